@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -46,9 +47,11 @@ func ParseAccess(text, database string) *Access {
 	s := accessScanner{Access: &Access{}, database: database, scopes: []scope{{}}, otherWords: make([]string, 0, 16)}
 	parts := make([]token, 0, 3) // of a name with dots
 	expectsPart := false
-	for t := range eachToken(text) {
+	for t := range eachStatementToken(text) {
 		switch {
 		case t.kind == comment:
+		case t.kind == settings:
+			s.Unrepeatable = cmp.Or(s.Unrepeatable, ParseAccess(t.text, database).Unrepeatable)
 		case len(parts) > 0 && t.kind == symbol && t.text == ".":
 			expectsPart = true
 		case expectsPart:

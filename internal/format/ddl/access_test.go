@@ -20,6 +20,10 @@ var accesses = []struct{ text, tables, calls, unrepeatable string }{
 	{text: "INSERT INTO t TABLE e.u", tables: "d.t", unrepeatable: "a qualified name that is not understood"},
 	{text: "UPDATE t SET user = 1, version = @@version", tables: "d.t", unrepeatable: "a system variable"},
 	{text: "INSERT INTO t VALUES (NEXT VALUE FOR s)", tables: "d.t", unrepeatable: "a sequence"},
+	{text: "SET STATEMENT a = SUBSTR('x' FROM 1 FOR 1), b = 2 FOR /*M! SET STATEMENT c = 3 FOR */ UPDATE <e>.t SET a = (SELECT 1 FROM u)", tables: "e.t d.u"},
+	{text: "CREATE PROCEDURE p() BEGIN DO 1; SET STATEMENT a = 1 FOR UPDATE <e>.t SET a = 1; END", tables: "e.t", calls: "d.p"},
+	{text: "SET STATEMENT sql_mode = @@global.sql_mode FOR DELETE FROM t", tables: "d.t", unrepeatable: "a system variable"},
+	{text: "UPDATE t SET statement = (SELECT 1 FROM u), b = NEXT VALUE FOR s", tables: "d.t d.u", unrepeatable: "a sequence"},
 }
 
 func TestParseAccess(t *testing.T) {

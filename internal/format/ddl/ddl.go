@@ -83,18 +83,15 @@ type parser struct {
 
 // Parse describes a statement that ran with a default database.
 func Parse(text, database string) *Statement {
-	all := tokenize(text)
-	p := parser{slices.DeleteFunc(all, func(t token) bool { return t.kind == comment }), database}
-	s := &Statement{HasComments: len(p.tokens) < len(all)}
+	all := slices.Collect(eachStatementToken(text))
+	s := &Statement{HasComments: slices.ContainsFunc(all, func(t token) bool { return t.kind == comment })}
+	p := parser{slices.DeleteFunc(all, token.isSkipped), database}
 	for words := p; len(words.tokens) > 0; {
 		if words.tokens[0].isName() {
 			s.Mentions = append(s.Mentions, words.place(Subject).Name())
 		} else {
 			words.next()
 		}
-	}
-	if p.accept("SET", "STATEMENT") {
-		p.skipPast("FOR")
 	}
 	switch s.Verb = p.next().keyword(); s.Verb {
 	case "TRUNCATE":

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// A Phrase is a run of tokens without comments, which a parser consumes from the front.
+// A Phrase is a run of tokens without comments and SET STATEMENT prefixes, which a parser consumes from the front.
 type Phrase struct {
 	source string
 	tokens []token
@@ -14,7 +14,7 @@ type Phrase struct {
 
 // NewPhrase splits SQL into tokens.
 func NewPhrase(text string) *Phrase {
-	return &Phrase{text, slices.DeleteFunc(tokenize(text), func(t token) bool { return t.kind == comment })}
+	return &Phrase{text, slices.DeleteFunc(slices.Collect(eachStatementToken(text)), token.isSkipped)}
 }
 
 // IsEmpty reports whether all tokens were consumed.

@@ -16,6 +16,7 @@ const (
 	doubleQuoted           // a name with ANSI_QUOTES, else a string
 	literal
 	comment
+	settings // the prefix SET STATEMENT ... FOR; its text is that of the assignments
 )
 
 type token struct {
@@ -27,6 +28,9 @@ type token struct {
 func (t token) isName() bool {
 	return t.kind == bareWord || t.kind == quotedName || t.kind == doubleQuoted
 }
+
+// isSkipped reports whether the token is no part of the statement's syntax.
+func (t token) isSkipped() bool { return t.kind == comment || t.kind == settings }
 
 // keyword returns a bare word in upper case, a symbol as it is, and "" for other tokens.
 func (t token) keyword() string {
@@ -72,6 +76,54 @@ func eachToken(text string) iter.Seq[token] {
 			}
 		}
 	}
+}
+
+// eachStatementToken is eachToken with one token for each SET STATEMENT ... FOR, which can also be in the body of a stored program.
+// Every recognizer of statements reads through it, so none mistakes the prefix for the statement, or its end for FOR UPDATE.
+func eachStatementToken(text string) iter.Seq[token] {
+	return func(yield func(token) bool) {
+		end := 0
+		for t := range eachToken(text) {
+			if t.start < end {
+				continue
+			}
+			if t.kind == bareWord && strings.EqualFold(t.text, "SET") {
+				t = withSettings(t, text)
+			}
+			end = t.end
+			if !yield(t) {
+				return
+			}
+		}
+	}
+}
+
+// withSettings extends the token SET to the prefix that it starts, if it starts one.
+func withSettings(set token, text string) token {
+	rest := text[set.end:]
+	count, depth, assignments := 0, 0, 0
+	for t := range eachToken(rest) {
+		if t.kind == comment {
+			continue
+		}
+		count++
+
+		switch word := t.keyword(); {
+		case count == 1 && word != "STATEMENT", count == 2 && !t.isName(): // UPDATE t SET statement = 1
+			return set
+		case count == 2:
+			assignments = t.start
+		case word == "(":
+			depth++
+		case word == ")":
+			depth--
+		case word == "FOR" && depth == 0:
+			return token{kind: settings, text: rest[assignments:t.start], start: set.start, end: set.end + t.end}
+		case word == ";", word == "SET" && depth == 0:
+			return set
+		}
+	}
+	return set
 }
 
 func firstToken(text string) (t token, length int) {

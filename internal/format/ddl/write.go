@@ -15,8 +15,8 @@ type Write struct {
 func headOf(text, database string) *parser {
 	const headTokens = 16
 	p := &parser{database: database}
-	for t := range eachToken(text) {
-		if t.kind != comment {
+	for t := range eachStatementToken(text) {
+		if !t.isSkipped() {
 			p.tokens = append(p.tokens, t)
 		}
 		if len(p.tokens) == headTokens {
@@ -56,9 +56,6 @@ func IsSchemaChange(text string) bool {
 		return false
 	}
 	p := headOf(text, "")
-	if p.accept("SET", "STATEMENT") {
-		p.skipPast("FOR")
-	}
 	if p.accept("ANALYZE") && p.accept("FORMAT", "=") { // MariaDB runs the statement that follows
 		p.next()
 	}
@@ -76,9 +73,9 @@ func ParseWrite(text, database string) Write {
 		}
 	}
 	var previous, qualifier token
-	for t := range eachToken(text) {
+	for t := range eachStatementToken(text) {
 		switch {
-		case t.kind == comment:
+		case t.isSkipped():
 			continue
 		case t.kind == symbol && t.text == ".":
 			qualifier = previous
