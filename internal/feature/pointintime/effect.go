@@ -69,6 +69,11 @@ func (s *schema) effectOf(text, database string, a *ddl.Access) *effect {
 		f.write(nameAt(target), a)
 	case a.Inserts || a.Updates || a.Deletes:
 		f.writeAny(ddl.ParseWrite(text, database).Targets, a, nil)
+		if len(f.written) == 0 { // all its names were taken for aliases, but one is a table that the backup lacks
+			for _, p := range a.Tables {
+				f.write(nameAt(p), a)
+			}
+		}
 	case !a.Selects: // it is not understood; a query only writes through its functions
 		f.writeAny(ddl.ParseWrite(text, database).Targets, &ddl.Access{Inserts: true, Updates: true, Deletes: true}, nil)
 	}

@@ -27,9 +27,12 @@ type logged struct {
 }
 
 // rowlessVerbs start the other logged statements that change no InnoDB table of an application. SET is SET PASSWORD or SET DEFAULT ROLE.
-var rowlessVerbs = []string{"REPAIR", "SET", "INSTALL", "UNINSTALL"}
+var rowlessVerbs = []string{"REPAIR", "SET", "INSTALL", "UNINSTALL", "RELEASE"}
+
+var definitionVerbs = []string{"CREATE", "ALTER", "DROP"}
 
 const (
+	notUnderstood = "is not understood"
 	unclearQuotes = "has backslashes that cannot be told from escapes"
 	usesTemporary = "may concern a temporary table"
 	otherCharset  = "has a name in another character set than UTF-8"
@@ -77,8 +80,12 @@ func (s *schema) statement(st *rowlog.Statement, e *rowlog.Event) {
 		return
 	case p.IsTemporary, p.IsMaintenance(), p.IsAboutAccounts(), slices.Contains(rowlessVerbs, p.Verb):
 		return
+	case p.Kind == "" && (slices.Contains(definitionVerbs, p.Verb) || ddl.NewPhrase(l.text).IsEmpty()):
+		// Such as ALTER INSTANCE, or the comment that a server logs in place of an event. It changes no table that it does not name.
+		l.unsafe = notUnderstood
+		s.followWrites(l)
 	case p.Kind == "":
-		l.unsafe = "is not understood"
+		l.unsafe = notUnderstood
 		s.write(l)
 	case p.Kind == "DATABASE":
 		s.changeDatabase(l)
@@ -112,7 +119,7 @@ func (s *schema) breakNonASCII() {
 func (s *schema) runFunctions(l *logged) {
 	query := *l
 	query.text, query.unsafe = ddl.Query(l.text), "is a CREATE TABLE ... SELECT"
-	s.write(&query)
+	s.followWrites(&query)
 }
 
 func (s *schema) changeDatabase(l *logged) {

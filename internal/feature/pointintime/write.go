@@ -23,15 +23,30 @@ var numberSeries = regexp.MustCompile(`^seq_\d+_to_\d+(_step_\d+)?$`)
 
 const withoutRows = "a statement without row events"
 
-// write is for a statement that has changed rows without row events. It can be replayed where all that it reaches is staged.
+// write is for a statement that has changed rows without row events.
 func (s *schema) write(l *logged) {
+	e := s.followWrites(l)
+	if e == nil || len(e.written)+len(e.unseen) > 0 {
+		return
+	}
+
+	// A server logs a query only if it has written. If the table was not found, the statement was misread, and may have changed any.
+	// The exception is a routine that only creates or drops a temporary table.
+	hasTemporary := func(o *object) bool { return ddl.Keywords(o.Create)["TEMPORARY"] }
+	if !slices.ContainsFunc(e.objects, hasTemporary) {
+		s.breakAll("it may have been changed by " + withoutRows + " whose written table was not found")
+	}
+}
+
+// followWrites records what a statement reaches. It can be replayed where all of that is staged. The result is nil if it may reach any table.
+func (s *schema) followWrites(l *logged) *effect {
 	switch {
 	case l.hasUnclearQuotes:
 		s.breakAll("it may have been changed by " + withoutRows + " that " + unclearQuotes)
-		return
+		return nil
 	case !s.backup.HasTriggers:
 		s.breakAll("the triggers in " + s.backup.Name + " are not known, so it may have been changed by " + withoutRows)
-		return
+		return nil
 	}
 
 	a := ddl.ParseAccess(l.text, l.Database)
@@ -63,6 +78,7 @@ func (s *schema) write(l *logged) {
 	if flaw == "" {
 		s.occurrences = append(s.occurrences, occurrence{s.event, s.groups, e})
 	}
+	return e
 }
 
 // whyNotRepeatable returns a predicate for a statement that may give equal tables other rows than it did at first. With MIXED, the server
