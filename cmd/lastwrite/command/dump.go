@@ -54,7 +54,8 @@ With --until, PATH has backups and archived binary logs, and the tables are
 written as of that point; extract --list finds it. What cannot be reproduced
 exactly is refused (status 4), with the latest point that is exact. Loading
 stops at a table that exists. With --replace, it saves the present rows and
-replaces the table. With --into, the tables go into another database.
+replaces the table, except on a Galera node, where its lock could freeze the
+cluster. With --into, the tables go into another database.
 
 The rows are those that the server would show after its recovery. For a crashed
 MariaDB node or an unprepared backup, dump applies the redo log in memory and

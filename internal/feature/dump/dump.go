@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
+	"github.com/lastwrite/lastwrite/internal/feature/replay"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 	"github.com/lastwrite/lastwrite/internal/format/frm"
 	"github.com/lastwrite/lastwrite/report/escape"
@@ -255,6 +256,13 @@ func (o *output) use(statements string) {
 	}
 }
 
+// countError follows a statement that builds a table for a later point. That table is only published if none has failed.
+func (o *output) countError() {
+	if o.relocate != nil {
+		o.sql("%s", replay.CountError)
+	}
+}
+
 func (o *output) relocated(statement string) string {
 	if o.relocate == nil {
 		return statement
@@ -287,6 +295,7 @@ func (o *output) record(key string, value any, comments ...string) {
 func (o *output) definition(create string) {
 	o.record("definition", map[string]string{"table": o.table, "sql": create})
 	o.sql("%s;\n", o.relocated(create))
+	o.countError()
 }
 
 // jsonPrefixes returns the start of a row's line, and the text before the value of each column. "}}" ends the line.

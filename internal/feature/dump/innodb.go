@@ -206,6 +206,7 @@ func (t *innodbTable) writeSQL(ctx context.Context, out *output, columns []table
 		out.sql("%s", insert)
 		err := out.writeChunk(chunk[len(","):])
 		out.sql(";\n%s", prose.If(isLenient, "SHOW WARNINGS;\n"))
+		out.countError()
 		return err
 	}, progress)
 	if err == nil && longest >= defaultPacketLimit {

@@ -87,6 +87,7 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 		return nil, cmp.Or(out.Flush(), err)
 	}
 	out.objects(j.laterObjects(summary))
+	out.sql("%s", pointintime.EndOfLoad)
 	var rows int64
 	for _, o := range summary.Tables {
 		rows += o.Rows
@@ -124,6 +125,7 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 		"If there is one, load this on each server with --init-command='SET sql_log_bin = 0'.", result.StopsFilteredReplicas)
 	notes = append(notes, j.LeftOut...)
 	add(len(result.Saved) > 0, "The load saves the present rows in %s.", join(result.Saved))
+	add(j.Replaces, "On a Galera node the load stops before any change, because its table lock can freeze the cluster. Use extract --undo or --into there.")
 	return notes
 }
 

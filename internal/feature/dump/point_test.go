@@ -136,8 +136,8 @@ func TestTablesAsOfASeqno(t *testing.T) {
 	orders, _ = run(t, 0, append(args, "shop.orders", "--into", "earlier")...)
 	assert.Equal(t, "1\t2\n2\t4\n", s.sql(orders+"SELECT * FROM earlier.orders; SELECT * FROM shop.orders"))
 
-	orders, _ = run(t, 0, append(args, "shop.orders", "--replace")...)
-	assert.Equal(t, "1\t2\n2\t4\n3\t6\n", s.sql(orders+"INSERT INTO shop.orders VALUES (3, 3); SELECT * FROM shop.orders"))
+	orders, _ = run(t, 0, append(args, "shop.orders")...)
+	assert.Equal(t, "1\t2\n2\t4\n3\t6\n", s.sql("DROP TABLE shop.orders;\n"+orders+"INSERT INTO shop.orders VALUES (3, 3); SELECT * FROM shop.orders"))
 
 	all, _ := run(t, 0, append(args, "shop.*")...)
 	s.load(all)
@@ -146,7 +146,7 @@ func TestTablesAsOfASeqno(t *testing.T) {
 	assert.Empty(t, s.sql("SHOW DATABASES LIKE 'lastwrite%'"))
 }
 
-func TestReplaceOnTwoGaleraNodes(t *testing.T) {
+func TestLoadOnTwoGaleraNodes(t *testing.T) {
 	t.Parallel()
 	cluster := realserver.Available(t).NewCluster(t, 2, realserver.Options{})
 	require.NoError(t, cluster.Start(t.Context()))
@@ -154,10 +154,30 @@ func TestReplaceOnTwoGaleraNodes(t *testing.T) {
 	all, _ := run(t, 0, "dump", shop+"/all.sql", "--table", "shop.*")
 	first.sql(all)
 	const state = "SET wsrep_sync_wait = 15; SELECT * FROM shop.orders; SHOW CREATE TABLE shop.orders; SELECT COUNT(*) FROM information_schema.triggers"
-	want := counterOption.ReplaceAllString(first.sql(state), "")
-	first.sql("DELETE FROM shop.orders WHERE id = 1")
 
+	// A table lock would wait for this transaction.
+	session, err := first.node.Connect(t.Context())
+	require.NoError(t, err)
+	defer session.Close()
+	require.NoError(t, session.Exec("BEGIN"))
+	require.NoError(t, session.Exec("DELETE FROM shop.orders"))
+	const position = "SHOW STATUS LIKE 'wsrep_last_committed'"
+	before := first.sql(position)
 	orders, _ := run(t, 0, "dump", shop+"/all.sql", "--table", "shop.orders", "--replace")
+	for _, setting := range []string{"wsrep_on = ON", "wsrep_on = OFF"} {
+		for how, messages := range first.loadPastErrors("root", "SET lock_wait_timeout = 1, "+setting+";\n"+orders) {
+			assert.Regexp(t, `(?m)^ERROR .* can freeze a Galera cluster; .* copy the rows back'$`, messages, how)
+			assert.NotContains(t, messages, "Lock wait timeout", how)
+		}
+	}
+	assert.Equal(t, before, first.sql(position))
+	assert.Empty(t, first.sql("SHOW DATABASES LIKE 'lastwrite%'"))
+	require.NoError(t, session.Exec("ROLLBACK"))
+
+	first.sql("DROP TABLE shop.orders")
+	orders, _ = run(t, 0, "dump", shop, "--table", "shop.orders", "--until", "bin.000002:1733")
+	want := counterOption.ReplaceAllString(first.sql(orders+state), "")
+	first.sql("DROP TABLE shop.orders")
 	require.Contains(t, orders, "fragment_size = 67108864")
 	first.sql(strings.ReplaceAll(orders, "fragment_size = 67108864", "fragment_size = 1")) // as for a large table
 	assert.Equal(t, want, counterOption.ReplaceAllString(second.sql(state), ""))

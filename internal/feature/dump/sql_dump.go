@@ -192,6 +192,7 @@ func (t dumpedTable) write(_ context.Context, out *output, progress func(int64))
 			out.sql("%s", session.Script())
 		}
 		_, err := out.WriteString(s.Script())
+		out.countError()
 		return err
 	}
 	create := t.Create

@@ -159,7 +159,7 @@ func (w *changeWriter) move(t *table, to location) {
 
 func (w *changeWriter) writeStep(s step) {
 	if s.statement == nil {
-		fmt.Fprintf(w.w, "SET NAMES utf8mb4, foreign_key_checks = 0;\nUSE %s;\nRENAME TABLE %s TO %s;\n", w.nameOf(s.to.database), w.staged(s.from), w.staged(s.to))
+		w.run("SET NAMES utf8mb4, foreign_key_checks = 0;\nUSE %s;\nRENAME TABLE %s TO %s", w.nameOf(s.to.database), w.staged(s.from), w.staged(s.to))
 	} else {
 		st := *s.statement
 		st.Text = []byte(s.parsed.Rewrite(string(st.Text), func(i int, p ddl.Place) string { return w.nameAt(s, i, p) }))

@@ -15,11 +15,15 @@ import (
 // A replica that filters by database does not get the stage, and would stop at a RENAME TABLE out of it. So the tables are first copied
 // into their own database: with binlog_format=ROW, CREATE TABLE ... LIKE a temporary table is logged as a whole definition.
 
-// findGalera sets @galera to 1 or NULL. Only a server with Galera knows the variable wsrep_on.
-const findGalera = `SET @galera = (SELECT 1 FROM (SELECT '' AS variable_name, '' AS variable_value
-  /*M! UNION ALL SELECT * FROM information_schema.session_variables */ /*!50706 UNION ALL SELECT * FROM performance_schema.session_variables */) v
-  WHERE variable_name = 'wsrep_on' AND variable_value = 'ON');
-`
+// Only a server with Galera knows the variable wsrep_on.
+const (
+	sessionVariables = `SELECT '' AS variable_name, '' AS variable_value
+  /*M! UNION ALL SELECT * FROM information_schema.session_variables */ /*!50706 UNION ALL SELECT * FROM performance_schema.session_variables */`
+	isGaleraOn = "variable_name = 'wsrep_on' AND variable_value = 'ON'"
+
+	// findGalera sets @galera to 1 or NULL.
+	findGalera = "SET @galera = (SELECT 1 FROM (" + sessionVariables + ") v\n  WHERE " + isGaleraOn + ");\n"
+)
 
 // uncopiedWords are in the definitions that a temporary table cannot have, or whose rows INSERT ... SELECT does not keep.
 var uncopiedWords = []string{
@@ -59,11 +63,12 @@ func (t *table) noteDefinition(text string) {
 // execute runs the statement that an expression returns, and nothing for NULL.
 func (s *stage) execute(expression string) {
 	s.prepare("statement", expression)
-	s.w.WriteString("EXECUTE statement;\n")
+	s.run("EXECUTE statement")
 }
 
 func (s *stage) prepare(name, expression string) {
-	fmt.Fprintf(s.w, "SET @statement = IFNULL(%s, 'DO 0');\nPREPARE %s FROM @statement;\n", expression, name)
+	s.run("SET @statement = IFNULL(%s, 'DO 0')", expression)
+	s.run("PREPARE %s FROM @statement", name)
 }
 
 // isTable is the condition for one table in information_schema.
@@ -79,6 +84,7 @@ func quotedSQL(expression string) string {
 // publish gives all tables their names at once.
 func (s *stage) publish() {
 	s.w.WriteString("\n" + tabledef.Session + "SET group_concat_max_len = 16777216;\n/*!80003 SET information_schema_stats_expiry = 0 */;\n")
+	s.disarmAfterError() // the stage may be incomplete
 	for _, d := range lists.Distinct(s.built, func(t *table) *database { return t.database }) {
 		create := tabledef.CreateDatabase(cmp.Or(s.Into, d.name), "") + " COLLATE "
 		s.execute(fmt.Sprintf("(SELECT CONCAT(%s, CONVERT(default_collation_name USING utf8mb4))\n  FROM information_schema.schemata WHERE schema_name = '%s')",
@@ -89,6 +95,7 @@ func (s *stage) publish() {
 	}
 	if s.Replaces {
 		s.refuseConflicts()
+		s.disarmAfterError()
 	}
 
 	obstacle := s.whyNotCopied()
@@ -124,8 +131,12 @@ func (s *stage) publish() {
 	if s.Replaces {
 		s.replace(slices.Insert(addKeys, 0, rename))
 	} else {
-		s.w.WriteString(strings.Join(append(addKeys, rename), ";\n") + ";\n")
+		for _, statement := range append(addKeys, rename) {
+			s.disarmAfterError()
+			s.run("%s", statement)
+		}
 	}
+	s.disarmAfterError() // the triggers that follow would go to a table that is not ours
 }
 
 // use selects the database that a table gets. replicate_do_db and binlog_do_db judge a schema change by that.
@@ -150,7 +161,7 @@ func (s *stage) copyTable(t *table) {
 	hasFulltext := slices.Contains(t.features, "FULLTEXT")
 	if hasFulltext { // a temporary table cannot have those indexes
 		template = quoted(Name{s.nameOf(t.database), fmt.Sprint(s.prefix, "shape", t.number)})
-		fmt.Fprintf(s.w, "USE %s;\nCREATE TABLE %s LIKE %s;\n", s.nameOf(t.database), template, s.staged(t.location))
+		s.run("USE %s;\nCREATE TABLE %s LIKE %s", s.nameOf(t.database), template, s.staged(t.location))
 		s.alterFulltext(t, template, "'DROP INDEX ', "+quotedSQL("index_name"))
 		s.use(t)
 	}
@@ -158,8 +169,9 @@ func (s *stage) copyTable(t *table) {
 
 	// The logged definition lacks the collation of the table, and of the columns that have the same (measured with MariaDB 10.11).
 	// So the table has another one for that moment.
-	fmt.Fprintf(s.w, "ALTER TABLE %[1]s DEFAULT COLLATE %[3]s;\nCREATE TABLE %[2]s LIKE %[1]s;\nDROP TEMPORARY TABLE %[1]s;\n",
-		shape, quoted(s.lastName(t)), unusedCollation)
+	s.run("ALTER TABLE %s DEFAULT COLLATE %s", shape, unusedCollation)
+	s.run("CREATE TABLE %s LIKE %s", quoted(s.lastName(t)), shape)
+	s.run("DROP TEMPORARY TABLE %s", shape)
 	s.execute(fmt.Sprintf("(SELECT CONCAT(%s, CONVERT(table_collation USING utf8mb4))\n  FROM information_schema.tables WHERE %s)",
 		literal("ALTER TABLE "+quoted(s.lastName(t))+" DEFAULT COLLATE "), isTable(s.stagedName(t))))
 	if hasFulltext {
@@ -177,7 +189,7 @@ func (s *stage) alterFulltext(t *table, empty, clause string) {
 }
 
 func (s *stage) copyRows(from, to Name) {
-	fmt.Fprintf(s.w, "SELECT GROUP_CONCAT(%s) INTO @columns FROM information_schema.columns\n  WHERE %s AND IFNULL(generation_expression, '') = '';\n",
+	s.run("SELECT GROUP_CONCAT(%s) INTO @columns FROM information_schema.columns\n  WHERE %s AND IFNULL(generation_expression, '') = ''",
 		quotedSQL("column_name"), isTable(from))
 
 	// In fragments, Galera replicates more than wsrep_max_ws_size. LOCK TABLES refuses that setting, so it does not stay.
@@ -203,7 +215,7 @@ func (s *stage) repointKeys(t *table) {
 	s.keepIndexNames(t)
 	s.prepare("add_keys", s.foreignKeys(t, "ADD", s.lastName))
 	s.execute(s.foreignKeys(t, "DROP", s.lastName))
-	s.w.WriteString("EXECUTE add_keys;\n")
+	s.run("EXECUTE add_keys")
 }
 
 // keepIndexNames makes the indexes that logged foreign keys have created ordinary ones. Adding those keys again would rename them.

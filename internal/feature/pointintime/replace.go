@@ -5,18 +5,11 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/replay"
 )
 
 // A table of the server is replaced by dropping it, after its rows were copied. If it were renamed, its triggers and the foreign keys of
 // its children would follow it. All that could make a statement after the DROP fail is checked before.
-
-// stopIf ends the load with a message if a query finds a row, whose one column takes the place of %s. Outside of stored programs only an
-// invalid setting raises an error with our text. The server prints that up to its first comma.
-func (s *stage) stopIf(column, rest, message string) {
-	before, after, _ := strings.Cut(strings.ReplaceAll("lastwrite: "+message, ",", " "), "%s")
-	fmt.Fprintf(s.w, "SET @found = (SELECT CONVERT(%s USING utf8mb4) FROM %s LIMIT 1);\n", column, rest)
-	fmt.Fprintf(s.w, "SET SESSION sql_mode = IF(@found IS NULL, @@SESSION.sql_mode, CONCAT(%s, @found, %s));\n", literal(before), literal(after))
-}
 
 // refuseExisting stops the load before it does anything.
 func (s *stage) refuseExisting(name Name, advice string) {
@@ -43,6 +36,11 @@ func tableNames(all []*table) string {
 
 // refuseIrreplaceable stops the load before it does anything.
 func (s *stage) refuseIrreplaceable() {
+	// On Galera, a write from another node waits for our table lock, and our copy waits for that write. Flow control then stops all nodes
+	// until the server is killed (measured with MariaDB 11.8). The global value counts too: the appliers run whatever this session has set.
+	s.stopIf("''", "("+sessionVariables+" /*M! UNION ALL SELECT * FROM information_schema.global_variables */) v\n  WHERE "+isGaleraOn,
+		"--replace locks the table and that can freeze a Galera cluster; nothing was changed; use extract --undo or dump --into NEW_DATABASE and copy the rows back")
+
 	for _, t := range s.tables {
 		// The copy of a system-versioned table would lack its history.
 		s.stopIf("''", "DUAL WHERE NOT EXISTS (SELECT 1 FROM information_schema.tables WHERE "+isTable(t.name())+" AND table_type = 'BASE TABLE')",
@@ -105,21 +103,26 @@ func (s *stage) refuseConflicts() {
 // replace saves the present rows under a lock, so that no write is lost between the copy and the DROP. last gives the new tables their names.
 func (s *stage) replace(last []string) {
 	var locked, dropped []string
+	s.disarmAfterError()
 	for _, t := range s.built {
 		s.use(t)
-		fmt.Fprintf(s.w, "CREATE TABLE %s LIKE %s;\n", quoted(s.savedName(t)), quoted(t.name()))
+		s.run("CREATE TABLE %s LIKE %s", quoted(s.savedName(t)), quoted(t.name()))
 		locked = append(locked, quoted(t.name()), quoted(s.savedName(t)), quoted(s.lastName(t)))
 		// Under LOCK TABLES, MySQL drops a parent together with its child, and then fails (measured with 8.4).
 		dropped = append(dropped, "DROP TABLE "+quoted(t.name()))
 		s.counts.Saved = append(s.counts.Saved, s.savedName(t))
 	}
-	s.w.WriteString("LOCK TABLES " + strings.Join(locked, " WRITE, ") + " WRITE;\n")
+
+	s.disarmAfterError()
+	s.run("LOCK TABLES %s WRITE", strings.Join(locked, " WRITE, "))
 	for _, t := range s.built {
 		s.copyRows(t.name(), s.savedName(t))
 		s.raiseCounter(t, t.name())
 	}
+	s.disarmAfterError() // the rows may not have been saved
 
 	// The client sends these as one packet, so the server finishes them even if the client is interrupted. They also start a new write of ours.
 	_ = s.w.Flush() // the last Flush reports it
 	fmt.Fprintf(s.w, "DELIMITER ;;\n%s;\nUNLOCK TABLES;\n%s;;\nDELIMITER ;\n", strings.Join(dropped, ";\n"), strings.Join(last, ";\n"))
+	s.w.WriteString(replay.CountError + "UNLOCK TABLES;\n") // a refused DROP ends the packet with the lock held
 }

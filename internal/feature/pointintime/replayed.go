@@ -60,7 +60,8 @@ func (w *changeWriter) install(o installedObject, e *effect) {
 func (w *changeWriter) removeObjects() {
 	for _, o := range w.installed {
 		w.interrupt()
-		fmt.Fprintf(w.w, "USE %s;\nDROP %s %s;\n", w.nameOf(o.database), strings.ToUpper(o.Kind), tabledef.QuoteName(o.Name.Object))
+		// This also fails if the object could not be created, and the statements have run without it.
+		w.run("USE %s;\nDROP %s %s", w.nameOf(o.database), strings.ToUpper(o.Kind), tabledef.QuoteName(o.Name.Object))
 	}
 	w.installed = nil
 }

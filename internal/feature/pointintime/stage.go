@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/replay"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/sqltext"
 	"github.com/lastwrite/lastwrite/internal/format/tabledef"
@@ -61,11 +62,12 @@ type stage struct {
 	isCopied  bool
 }
 
-// Write writes the SQL, for a session with tabledef.Session. After an error, the SQL removes what it has built, and fails.
+// Write writes the SQL, for a session with tabledef.Session. The caller ends it with EndOfLoad. After an error, the SQL removes what it has built, and fails.
 func (p *Plan) Write(ctx context.Context, w *bufio.Writer, to Destination, load Loader) (*Result, error) {
 	digest := fmt.Sprintf("%.4x", sha256.Sum256(fmt.Append(nil, p.Tables(), p.Point, to.Into)))
 	s := &stage{Plan: p, Destination: to, w: w, digest: digest, prefix: "lastwrite_" + digest + "_", counts: &Result{}}
 	fmt.Fprintf(w, "-- If a load is interrupted, drop the databases and tables whose names start with %s.\nSET default_storage_engine = InnoDB;\n", s.prefix)
+	w.WriteString(replay.StartCountingErrors)
 	if to.Replaces {
 		s.refuseIrreplaceable()
 	}
@@ -75,6 +77,7 @@ func (p *Plan) Write(ctx context.Context, w *bufio.Writer, to Destination, load 
 	if to.Into == "" { // see publish.go
 		s.execute("IF(@@log_bin AND @@binlog_format <> 'ROW', 'SET binlog_format = ROW', NULL)")
 	}
+	s.disarmAfterError()
 
 	for _, areSequences := range []bool{true, false} { // a default can refer to a sequence by its final name
 		if s.built = lists.Where(p.tables, func(t *table) bool { return t.isSequence == areSequences }); len(s.built) == 0 {
@@ -138,6 +141,9 @@ func (s *stage) build(ctx context.Context, load Loader) error {
 	s.needed, s.needs = needsOf(s.built)
 	s.byName = map[Name]location{}
 	s.databases = nil
+
+	// The backup and the replayed statements have unqualified names. If a USE of the stage fails, they must find no table of the application.
+	s.w.WriteString("USE information_schema;\n")
 	for _, t := range s.needed {
 		for _, l := range s.locationsOf(t) {
 			s.addDatabase(l.database)
@@ -151,6 +157,7 @@ func (s *stage) build(ctx context.Context, load Loader) error {
 			}
 		}
 	}
+	s.disarmAfterError() // a database may be missing, or belong to another load
 
 	for _, isFirstRound := range []bool{true, false} {
 		for _, t := range lists.Where(s.needed, func(t *table) bool { return t.origin != nil }) {
@@ -162,7 +169,7 @@ func (s *stage) build(ctx context.Context, load Loader) error {
 				part = Constraints
 			}
 			if part != Constraints || len(t.origin.Statements) > 1 {
-				fmt.Fprintf(s.w, "\nUSE %s;\n", s.nameOf(t.first.database))
+				s.run("\nUSE %s", s.nameOf(t.first.database))
 			}
 			if err := load(t.origin.Name, part, func(text string) string { return s.relocate(t, text) }); err != nil {
 				return err
@@ -188,7 +195,7 @@ func (s *stage) addDatabase(d *database) {
 		return
 	}
 	s.databases = append(s.databases, d)
-	fmt.Fprintf(s.w, "CREATE DATABASE %s%s;\n", s.nameOf(d), d.collation) // it fails on the remains of an interrupted load
+	s.run("CREATE DATABASE %s%s", s.nameOf(d), d.collation) // it fails on the remains of an interrupted load
 	if d.isLogged {
 		fmt.Fprintf(s.w, "DROP DATABASE %s;\n", s.nameOf(d))
 	}

@@ -148,6 +148,7 @@ func (s *SQL) begin() {
 func (s *SQL) Commit() {
 	if s.open {
 		s.w.WriteString("COMMIT;\n")
+		s.countError()
 		s.open = false
 	}
 }
@@ -286,4 +287,5 @@ func (s *SQL) binlog(events ...*rowlog.Event) {
 	}
 	_ = text.Close() // Flush reports it
 	s.w.WriteString("';\n")
+	s.countError()
 }

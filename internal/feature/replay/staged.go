@@ -83,7 +83,7 @@ func (s *SQL) StagedWrite(st *rowlog.Statement, c *rowlog.Context, cascades bool
 			s.EndWrites()
 		}
 		name, _ := sqltext.Identifier(st.Database)
-		fmt.Fprintf(s.w, "USE %s;\nSET SESSION collation_connection = %d;\n", name, session.ClientCollation)
+		fmt.Fprintf(s.w, "USE %s;\n%sSET SESSION collation_connection = %d;\n", name, CountError, session.ClientCollation)
 		s.w.WriteString("SET SESSION character_set_client = @@SESSION.character_set_connection;\n" + assignments(next.settings))
 		s.writes = next
 	}

@@ -63,6 +63,7 @@ func (s *SQL) Statement(st *rowlog.Statement) {
 	if st.Database != "" {
 		name, _ := sqltext.Identifier(st.Database)
 		s.w.WriteString("USE " + name + ";\n")
+		s.countError()
 	}
 	if session.ClientCollation != 0 { // character_set_client takes only the IDs of default collations
 		fmt.Fprintf(s.w, "SET SESSION collation_connection = %d;\n", session.ClientCollation)
@@ -127,6 +128,7 @@ func (s *SQL) text(text []byte, c sqltext.Charset, before string) {
 		s.w.Write(text)
 		s.w.WriteString(";\n")
 	}
+	s.countError()
 }
 
 // isVerbatim reports whether the clients read text as the server did, and find no
