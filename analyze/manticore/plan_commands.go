@@ -207,7 +207,10 @@ func (r *procedure) starts(disabled bool) (out []recovery.Action) {
 			if w := r.begin[g]; w != nil && w.Host == d.host {
 				begun = slices.Insert(begun, 0, g)
 				out = append(out, do.Check{SQL: askStatus(g), Expect: primary(g),
-					Why: "continue when this command prints primary"}.On(on))
+					Why: "continue when this command prints primary" + prose.If(d.host.hasAuthFile(), ". %s", loginAdvice)}.On(on))
+				if !w.keepsUserAtBootstrap() {
+					out = append(out, g.restoreUser(w, on)...)
+				}
 			}
 		}
 	}
@@ -240,18 +243,24 @@ func (r *procedure) starts(disabled bool) (out []recovery.Action) {
 	return out
 }
 
+// unansweredJoin has the errors of a start that no peer has answered in time (manticoresearch src/replication/cluster_get_nodes.cpp
+// CheckRemotesVersions, GetNodeListFromRemotes). The node still has a valid replication user then. After "auth failed" it may have none.
+const unansweredJoin = "failed to fetch donor user|no nodes available"
+
 // join waits until a node that was started is in the clusters that others began. A
 // node asks them once, at its start, and stays closed if nobody answers within a
-// second (manticoresearch src/searchdreplication.cpp, PreserveFailedCluster). Until
-// 2026 it dropped the cluster then, and says nothing of it.
+// second (manticoresearch src/searchdreplication.cpp, PreserveFailedCluster). Before
+// 28.3.1 it forgets the cluster then, and a restart would erase it from manticore.json.
 func (r *procedure) join(begun []*group, h *recovery.Host) (out []recovery.Action) {
 	for _, g := range begun {
 		if slices.Contains(r.joining(g), h) {
 			in := primary(g)
 			in.Closed = statusClosed
+			in.Cause, in.Curable = recovery.SQL("SHOW STATUS LIKE %s", "cluster_"+g.name+"_last_error"), unansweredJoin
 			out = append(out, do.Join{
 				SQL: askStatus(g), Expect: in, Later: true,
-				Why: "continue when this command prints primary. The loop restarts searchd if the join timed out",
+				Why: "continue when this command prints primary. The loop restarts searchd if no peer has answered. " +
+					"After another error or no output, do not restart it: that can erase the cluster from manticore.json",
 			}.On(h))
 		}
 	}

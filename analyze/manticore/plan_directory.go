@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
@@ -165,6 +166,12 @@ func (d *directory) config() string {
 			to.Tables = tables
 			edits = append(edits, setMember(c, "indexes", c.TablesAt, tables))
 			because = cmp.Or(because, "LWM031: puts a table back into the cluster")
+			whole = true
+		}
+		if user := d.lostUser(c); known && user != "" {
+			to.User = user
+			edits = append(edits, setMember(c, "user", parse.Span{}, user))
+			because = cmp.Or(because, "the replication user of its peers, without which a start drops the cluster")
 			whole = true
 		}
 		ofItself := c.SelfBootstrap && len(c.Nodes) == 1 && h.Server.Version.atLeast(keepsEntries)

@@ -154,6 +154,10 @@ func (r *joinProcedure) commands() {
 		} else {
 			checks = append(checks, r.checkPrimary(g))
 		}
+		if base := r.begin[g]; base.mayRunWithoutUser() {
+			promotions = append(promotions, g.restoreUser(base, r.on(base.Host))...)
+			r.draft.Warnings = append(r.draft.Warnings, r.forgottenUserWarnings(g)...)
+		}
 	}
 	joins := r.joins()
 	r.draft.Actions, r.draft.Guards = slices.Concat(checks, stops, edits, promotions, joins), r.unchanged
@@ -168,6 +172,7 @@ func (r *joinProcedure) checkPrimary(g *group) recovery.Action {
 	if base := r.begin[g]; g.verdict.Decided && g.mayBePartitioned(base) {
 		why += ". If all nodes print non-primary, repair the network between them, or use --plan force-primary-" + base.name()
 	}
+	why += prose.If(r.begin[g].Host.hasAuthFile(), ". %s", loginAdvice)
 	return do.Check{SQL: askStatus(g), Expect: primary(g), Why: why}.On(r.on(r.begin[g].Host))
 }
 
@@ -210,7 +215,8 @@ func (r *joinProcedure) joins() (out []recovery.Action) {
 			if g.componentOf(r.begin[g]).isSplit() {
 				why = "the nodes that reach " + r.begin[g].name() + " print primary at once. The others rejoin by themselves when you have repaired the network"
 			} else if m.mayHaveFailedToJoin() {
-				why = "if this command prints " + statusClosed + " or nothing, restart searchd. If it prints non-primary, " + why
+				why = "if this command prints " + statusClosed + " or nothing, collect again: a restart can erase the cluster from manticore.json. " +
+					"If it prints non-primary, " + why
 			}
 			out = append(out, do.Check{SQL: askStatus(g), Expect: primary(g), Why: why}.On(r.on(m.Host)))
 		}

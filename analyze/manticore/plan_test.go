@@ -168,20 +168,26 @@ func TestNodesThatJoinAreAsked(t *testing.T) {
 		assert.Equal(t, node, asked.Node)
 		assert.True(t, asked.Check)
 		assert.Contains(t, asked.Work.Until, `" = primary ]`, "a script can tell")
-		for said, restarts := range map[string]int{"primary": 0, "recovery-required": 1, "": 1, "disconnected": 0, "non-primary": 0} {
-			assert.Equal(t, restarts, restartsWhen(t, asked.Run, said), "%q", said)
+		for said, restarts := range map[string]int{"primary": 0, "recovery-required": 1, "": 0, "disconnected": 0, "non-primary": 0} {
+			assert.Equal(t, restarts, restartsWhen(t, asked.Run, said, "cluster 'posts', failed to fetch donor user from any node"), "%q", said)
 		}
+		assert.Equal(t, 1, restartsWhen(t, asked.Run, "recovery-required", "cluster 'posts', no nodes available(10.0.0.1:9312), error:"))
+		assert.Zero(t, restartsWhen(t, asked.Run, "recovery-required", ""))
+		assert.Zero(t, restartsWhen(t, asked.Run, "recovery-required", failedLogin))
 	}
 	assert.Contains(t, commands[4].Run, "UPDATE nodes")
 }
 
-// restartsWhen runs a printed line beside a server whose first answer is said, and
+const failedLogin = "auth failed: invalid encrypted length"
+
+// restartsWhen runs a printed line beside a server whose first answer is said, with a last error, and
 // which says primary after that. It counts how often the line starts it again.
-func restartsWhen(t *testing.T, line, said string) int {
+func restartsWhen(t *testing.T, line, said, lastError string) int {
 	t.Helper()
 	dir := t.TempDir()
 	for name, script := range map[string]string{
-		"mysql":     `if [ -e ` + dir + `/asked ]; then printf 'cluster_posts_status\tprimary\n'; else printf '%s' "$SAID"; fi; : > ` + dir + `/asked`,
+		"mysql": `case $* in *last_error*) printf '%s' "$ERROR"; exit;; esac; ` +
+			`if [ -e ` + dir + `/asked ]; then printf 'cluster_posts_status\tprimary\n'; else printf '%s' "$SAID"; fi; : > ` + dir + `/asked`,
 		"systemctl": `echo "$*" >> ` + dir + `/restarts`,
 		"sleep":     "",
 	} {
@@ -191,10 +197,15 @@ func restartsWhen(t *testing.T, line, said string) int {
 	if said != "" {
 		said = "cluster_posts_status\t" + said + "\n"
 	}
-	cmd.Env = append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "SAID="+said)
+	cmd.Env = append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "SAID="+said, "ERROR="+lastError)
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, string(out))
-	assert.Contains(t, string(out), "primary")
+	if lastError == failedLogin {
+		assert.Contains(t, string(out), "STOP: "+failedLogin)
+		assert.NotContains(t, string(out), "primary")
+	} else {
+		assert.Contains(t, string(out), "primary")
+	}
 	restarts, err := os.ReadFile(filepath.Join(dir, "restarts"))
 	if err == nil {
 		assert.Equal(t, "restart manticore\n", string(restarts))

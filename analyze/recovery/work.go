@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
@@ -20,7 +21,10 @@ type Said struct {
 	Value   string // what it has to say
 	AtLeast uint64 // or the number that it has to reach
 	Slow    bool   // it may take as long as a state transfer until it says that
-	Closed  string // Join: what it says, or nothing, when it has given up and has to be started again
+	Closed  string // Join: what it says when it has given up
+
+	// Join: the question for the cause, and parts of the answers that a restart cures, separated by |. Without the question, it cures all.
+	Cause, Curable string
 }
 
 // synced is a Galera node that has caught up
@@ -230,15 +234,25 @@ func (h *Host) lines(a instruction, s *session) []command {
 	return lines
 }
 
-// joins is a line that waits until a server has joined its cluster, for five minutes
-// at most, and starts it again whenever it has given up. It prints the last answer.
+// joins is a line that waits until a server has joined its cluster, for five minutes at most. It prints the last answer.
 func (h *Host) joins(a Said, s *session) shell.Code {
-	ask, again := h.environment().ask(h, a.Query), h.environment().lines(h, instruction{Action: Action{Op: Restart, Host: h}}, s)
-	if ask.IsEmpty() || len(again) != 1 {
+	ask := h.environment().ask(h, a.Query)
+	restart := h.environment().lines(h, instruction{Action: Action{Op: Restart, Host: h}}, s)
+	if ask.IsEmpty() || len(restart) != 1 {
 		return shell.Code{}
 	}
-	in, out := "*[!-]"+Quote(a.Value), "''|*"+Quote(a.Closed) // "non-primary" is not "primary"
-	react := shell.Case(`"$s"`, shell.Branch{Pattern: in, Code: shell.Cmd("break")}, shell.Branch{Pattern: out, Code: again[0].code})
+
+	// A server saves its configuration when it stops, without what a failed join has made it forget. So it is restarted only
+	// for a cause that is known to be harmless, and never when it does not know the cluster. Another cause ends the wait.
+	onClosed := restart[0].code
+	if a.Cause != "" {
+		curable := strings.Join(lists.Map(strings.Split(a.Curable, "|"), func(part string) string { return "*" + Quote(part) + "*" }), "|")
+		onClosed = shell.Seq(shell.Capture("e", h.environment().ask(h, a.Cause)), shell.Case(`"$e"`,
+			shell.Branch{Pattern: curable, Code: onClosed}, shell.Branch{Pattern: "?*", Code: shell.Cmd(`echo "STOP: $e"; break`)}))
+	}
+
+	joined := shell.Branch{Pattern: "*[!-]" + Quote(a.Value), Code: shell.Cmd("break")} // "non-primary" is not "primary"
+	react := shell.Case(`"$s"`, joined, shell.Branch{Pattern: "*" + Quote(a.Closed), Code: onClosed})
 	attempt := shell.Seq(shell.And(shell.Capture("s", ask), react), shell.Cmd("sleep 5"))
 	return shell.Seq(shell.Loop(shell.Cmd("for i in $(seq 60)"), attempt), shell.Cmd(`echo "$s"`))
 }
