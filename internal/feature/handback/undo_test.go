@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -70,6 +71,25 @@ func TestUndoFromCacheAndDefinitions(t *testing.T) {
 	for _, flags := range []string{"--undo --from 5", "--list --table absent", "--list --from 9 --to 5", "--table t.a1 --from 5"} {
 		extract(t, 3, append(strings.Fields(flags), node)...)
 	}
+}
+
+func TestAForcedUndoKeepsALaterWrite(t *testing.T) {
+	t.Parallel()
+	s := newStage(t, fastServer())
+	s.start("")
+
+	// The trigger makes the undo use row events, which find a row by its key alone.
+	s.sql("CREATE DATABASE shop; USE shop; CREATE TABLE t (id INT PRIMARY KEY, n INT); INSERT INTO t VALUES (1, 1), (2, 2);" +
+		"CREATE TRIGGER same BEFORE UPDATE ON t FOR EACH ROW SET NEW.n = NEW.n; UPDATE t SET n = 0")
+	r := undo(t, 0, s.node.Dir, s.seqno(), s.seqno())
+	s.sql("UPDATE shop.t SET n = 9 WHERE id = 1")
+
+	args := append(s.node.Client(), "--force")
+	client := exec.CommandContext(t.Context(), args[0], args[1:]...)
+	client.Stdin = strings.NewReader(r.script)
+	messages, _ := client.CombinedOutput() // the status depends on the client's release
+	assert.Contains(t, string(messages), "was changed since")
+	assert.Equal(t, "1\t9\n2\t0\n", s.sql("SELECT * FROM shop.t"))
 }
 
 func (s *stage) seqno() (seqno int) {

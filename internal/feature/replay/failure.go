@@ -13,6 +13,10 @@ const CountError = "SET @lastwrite_errors = @lastwrite_errors + (ROW_COUNT() < 0
 // HasNoErrors is an SQL condition. It is also false after the client has reconnected, which loses the count.
 const HasNoErrors = "@lastwrite_errors <=> 0"
 
+// rollBackAfterFailure precedes each COMMIT of a replay or an undo. After a failed check, the client may have continued with the
+// very change that the check was to prevent. That transaction and all later ones are rolled back.
+const rollBackAfterFailure = "PREPARE before_commit FROM @before_commit; EXECUTE before_commit;\n"
+
 func (s *SQL) countError() {
 	if s.isStaged {
 		s.w.WriteString(CountError)

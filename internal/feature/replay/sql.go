@@ -23,9 +23,10 @@ const (
 )
 
 // prepareCheck prepares a statement that fails unless a condition holds. Outside of stored programs
-// only an invalid setting raises an error with our text.
+// only an invalid setting raises an error with our text. A failure also decides rollBackAfterFailure.
 func prepareCheck(name, condition, unit string) string {
-	return "PREPARE " + name + " FROM 'SET SESSION sql_mode = IF(" + condition + ", @@SESSION.sql_mode,\n" +
+	verdict := "(@before_commit := IF(" + condition + ", @before_commit, ''ROLLBACK''))"
+	return "PREPARE " + name + " FROM 'SET SESSION sql_mode = IF(" + verdict + " = ''DO 0'', @@SESSION.sql_mode,\n" +
 		"  CONCAT(''lastwrite: the row is missing or was changed since; stopped at " + unit + "'', @seqno))';\n"
 }
 
@@ -64,6 +65,7 @@ func newSQL(w *bufio.Writer, f rowlog.Format, head []string, guard, unit string)
 	for _, line := range head {
 		s.Comment(line)
 	}
+	w.WriteString("SET @before_commit = 'DO 0';\n")
 	if guard != "" {
 		s.fail(guard)
 	}
@@ -76,7 +78,10 @@ func newSQL(w *bufio.Writer, f rowlog.Format, head []string, guard, unit string)
 	return s
 }
 
-func (s *SQL) fail(message string) { s.w.WriteString("SET SESSION sql_mode = '" + message + "';\n") }
+// fail writes one line, which a reviewer can delete.
+func (s *SQL) fail(message string) {
+	s.w.WriteString("SET @before_commit = 'ROLLBACK'; SET SESSION sql_mode = '" + message + "';\n")
+}
 
 // NotRendered stands for a transaction that is only in the binary log. The script fails there.
 func (s *SQL) NotRendered(why string) {
@@ -146,11 +151,16 @@ func (s *SQL) begin() {
 
 // Commit ends the block.
 func (s *SQL) Commit() {
-	if s.open {
-		s.w.WriteString("COMMIT;\n")
-		s.countError()
-		s.open = false
+	if !s.open {
+		return
 	}
+
+	if !s.isStaged {
+		s.w.WriteString(rollBackAfterFailure)
+	}
+	s.w.WriteString("COMMIT;\n")
+	s.countError()
+	s.open = false
 }
 
 // maxRendered is the largest rows event that becomes SQL text. A larger one is a
