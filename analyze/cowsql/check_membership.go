@@ -39,6 +39,9 @@ func checkMembership(g *parting, m *member) check.Problems {
 			"Its join did not finish, so its daemon exits with \"No node registered with address\". It has no data of its own. "+
 				"Once the cluster is up, remove it, reset this host and repeat the join.")
 		p.Severity = analyze.Warning
+	case m.Node.Member == "no" && g.hasJoinedAfterLogEnd(m):
+		p = check.New("LWC100", m.name(), m.itself(fmt.Sprintf("id %d", m.ID)),
+			"This node joined after the last entry that the logs still have. Unless the missing open segments are found, it has to join again.")
 	case m.Node.Member == "no":
 		p = check.New("LWC046", m.name(), m.itself(fmt.Sprintf("id %d", m.ID)),
 			"This node's ID %d is missing from the member list in the log of %s (index %s). Its own log ends at %s, before its removal. "+

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
@@ -29,6 +30,19 @@ func checkMissingOpenSegment(g *group) (found check.Problems) {
 			LossUnknown(fmt.Sprintf("%s of %s is missing", missing, m.name())))
 	}
 	return found
+}
+
+// checkUnloggedMembers reports the members whose joins show that the end of the log is missing.
+func checkUnloggedMembers(g *group) check.Problems {
+	joined := g.joinedAfterLogEnd()
+	if len(joined) == 0 || len(g.serving) > 0 {
+		return nil
+	}
+
+	m, who := g.refNode, prose.Join(lists.Map(joined, func(s cowsql.Server) string { return s.Address }))
+	p := check.New("LWC100", "", m.itself("no used open segment"),
+		"The member list of %s has %s, which no log has added. The open segments with the latest entries are missing: look for them on the hosts.", m.name(), who)
+	return check.Problems{p.LossUnknown(fmt.Sprintf("the logs end before %s joined, so their open-* files are missing", prose.Count(len(joined), "member")))}
 }
 
 // missingOpenSegment returns the name of the used open segment if only blank ones are left, else "".

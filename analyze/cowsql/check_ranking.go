@@ -86,5 +86,8 @@ func checkCleanStop(g *group, others check.Problems) check.Problems {
 	if g.newest() == nil || slices.ContainsFunc(g.members, unclean) || slices.ContainsFunc(others, isFault) {
 		return nil
 	}
+	if len(g.votersEndingEarly()) > 0 { // a shutdown does not explain these files best
+		return nil
+	}
 	return check.Problems{check.New("LWC071", "", nil, "No node has an open segment, as after a clean shutdown. They can be started normally.").With(closedLogs)}
 }

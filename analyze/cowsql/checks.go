@@ -62,6 +62,7 @@ var clusterChecks = []check.Cluster[*group]{
 	checkMissingMembers,
 	checkMissingStandbys,
 	checkMissingOpenSegment,
+	checkUnloggedMembers,
 	checkQuorum,
 	checkRanking,
 }

@@ -29,7 +29,20 @@ func (g *group) premises(base *member) []analyze.Premise {
 		premises = append(premises, analyze.LatestState.Of("").Assumed(condition, base.logEvidence()...).
 			EndedBy("add the directories that the restore has replaced"))
 	}
-	return append(premises, g.sourcePremises(base)...)
+	return slices.Concat(premises, g.earlyEndPremises(), g.sourcePremises(base))
+}
+
+// earlyEndPremises returns the condition under which the voters' logs have all committed entries, if their files suggest otherwise.
+func (g *group) earlyEndPremises() []analyze.Premise {
+	early := g.votersEndingEarly()
+	isSingle := len(g.members) == 1 && g.members[0].isSingleServer() // see logEndPremises
+	if len(early) == 0 || len(g.serving) > 0 || g.isRestore() || isSingle {
+		return nil
+	}
+
+	condition := fmt.Sprintf("%s on %s (the log ends %s)", analyze.NoOpenSegmentDeleted, prose.Join(names(early)), g.whyLogEndsEarly(early[0]))
+	evidence := analyze.Gather(early, func(m *member) []analyze.Evidence { return m.itself("no used open segment") })
+	return []analyze.Premise{analyze.LatestState.Of("").Assumed(condition, evidence...).EndedBy("look for open-* files on the hosts, or collect from them")}
 }
 
 // logEndPremises returns the condition under which the log of a single server has its last writes. Without its open

@@ -180,6 +180,8 @@ func (g *group) traps(p *draft, fixes []fix) []analyze.Command {
 	for _, m := range g.members {
 		if m.IsHalfJoined {
 			trap(m, "", "its join did not finish, so the daemon exits")
+		} else if g.hasJoinedAfterLogEnd(m) {
+			trap(m, "", "the remaining log ends before it joined, so it has to join again")
 		} else if m.Node.Member == "no" {
 			trap(m, "", "a member that was removed from the cluster must stay down")
 		}
