@@ -86,7 +86,8 @@ func checkSnapshots(g *group) (found check.Problems) {
 		case ok:
 			found = append(found, check.New("LWW054", m.Name, m.at(snap.Span, fmt.Sprintf("snapshot at entry %s", prose.Number(snap.Index))),
 				"A data node can be rebuilt from the object store: "+
-					"the latest snapshot is at entry %s, and the archived log continues to %s.", prose.Number(snap.Index), prose.Number(index)))
+					"the latest snapshot is at entry %s, and the archived log continues to %s.%s", prose.Number(snap.Index), prose.Number(index),
+				prose.If(s.LacksExtents, " The rebuild also needs the bucket's folder smartengine, which is not in this copy.")))
 			continue
 		case snap != nil:
 			p = check.New("LWW055", m.Name, m.at(snap.Span, fmt.Sprintf("snapshot at entry %s", prose.Number(snap.Index))),

@@ -28,6 +28,8 @@ func (m *model) storeDataPremise(claim analyze.Claim) analyze.Premise {
 		return claim.Contradicted("it has no usable snapshot of the tables")
 	case s.SnapshotFault != "":
 		return claim.Contradicted(s.SnapshotFault)
+	case s.LacksExtents:
+		return claim.Unknown("its folder smartengine, which has the table data, is not in this copy")
 	}
 	return claim.Shown("it has a snapshot of the tables", m.storeEnd())
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 	"github.com/lastwrite/lastwrite/parse/smartengine"
@@ -62,6 +63,26 @@ func (m *model) findEngine() (dir, wal string) {
 		}
 	}
 	return dir, m.findWALDir(dir)
+}
+
+// tableWithoutEngine returns the definition of a table that only the absent engine can have the rows of, "" if there is none.
+// InnoDB writes no .sdi files, and the other engines keep their rows next to them.
+func (m *model) tableWithoutEngine() string {
+	if m.Layout != layoutServer || m.Engine != nil || m.logger() {
+		return ""
+	}
+
+	files := m.Below(m.Data)
+	return lists.First(files, func(name string) bool {
+		dir := path.Dir(name)
+		isOfApplication := path.Dir(dir) == m.Data && !slices.Contains([]string{"mysql", "performance_schema", "sys"}, path.Base(dir))
+		if path.Ext(name) != ".sdi" || !isOfApplication {
+			return false
+		}
+
+		table := name[:max(len(dir), strings.LastIndexByte(name, '_'))] // TABLE_ID.sdi
+		return !slices.ContainsFunc([]string{".MYD", ".CSV", ".ARZ"}, func(extension string) bool { return m.Has(table + extension) })
+	})
 }
 
 // findWALDir returns the directory of the engine's write-ahead logs: of those that

@@ -272,7 +272,7 @@ func (m *model) node() {
 		n.Ending = m.ending()
 		if !m.log.HasEntries && m.log.Index == 0 {
 			n.Position.Bound = analyze.None
-		} else if m.cutShort() {
+		} else if m.cutShort() || m.hasOnlyFormerLog() {
 			n.Position.Bound = analyze.AtLeast
 		}
 		n.Start = m.start()

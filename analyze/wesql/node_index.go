@@ -30,6 +30,15 @@ func (m *model) elsewhere(line string) bool {
 	return !m.Conf.DataDir.Set || dir != path.Clean(m.Conf.DataDir.V)
 }
 
+// hasOnlyFormerLog reports whether log_bin names a directory that is not in the copy, and the log in the data directory predates that
+// option. With an absolute log_bin the server writes absolute lines, so a current log that was copied into the data directory has those.
+func (m *model) hasOnlyFormerLog() bool {
+	configured, data := m.Conf.LogBin.V, m.Conf.DataDir.V
+	isOutside := path.IsAbs(configured) && path.IsAbs(data) && path.Dir(configured) != path.Clean(data)
+	isRelative := len(m.Index.Entries) > 0 && !slices.ContainsFunc(m.Index.Entries, func(e entry) bool { return path.IsAbs(e.Path) })
+	return m.Layout == layoutServer && isOutside && m.LogDir == m.Data && isRelative
+}
+
 // linePrefix is what comes before the names in the index.
 func (m *model) linePrefix() string {
 	switch {

@@ -41,6 +41,10 @@ func (m *model) checkSnapshot(ctx context.Context, deep bool) error {
 		{s.snapshot().Engine, engineSnapshotFiles, m.snapshotEngineFault},
 	} {
 		name := path.Join(s.Dir, "snapshot", path.Base(strings.TrimSuffix(part.key, "/")))
+		if part.key == s.snapshot().Engine && m.Has(name) { // an archive, whose list of extents is not read
+			s.LacksExtents = !m.hasExtentFolder()
+		}
+
 		var fault string
 		var err error
 		switch {
@@ -144,7 +148,7 @@ func (m *model) snapshotPagesFault(ctx context.Context, dir string, deep bool) (
 }
 
 // snapshotEngineFault opens the engine of a snapshot. Later releases keep its files in the folders meta and wal
-// (sql/consistent_archive.h). The extents are most of a store, so only a deep run requires a copy to have any.
+// (sql/consistent_archive.h). The extents are most of a store, so a copy without any is a fault only in a deep run, and otherwise a doubt.
 func (m *model) snapshotEngineFault(ctx context.Context, dir string, deep bool) (string, error) {
 	sub := func(name string) fs.FS {
 		if !m.Dirs[name] {
@@ -153,15 +157,15 @@ func (m *model) snapshotEngineFault(ctx context.Context, dir string, deep bool) 
 		below, _ := fs.Sub(m.FS, name) // the tree has only valid paths
 		return below
 	}
-	o := smartengine.Options{Deep: deep, WAL: sub(path.Join(dir, "wal"))}
-	if s := m.Store; deep || m.Dirs[path.Join(s.Dir, "smartengine/v1/__smartengine__")] {
-		o.Objects = branchObjects{m.FS, s.Dir}
-	}
+	o := smartengine.Options{Deep: deep, WAL: sub(path.Join(dir, "wal")), Objects: branchObjects{m.FS, m.Store.Dir}}
 	engine, err := smartengine.Read(ctx, sub(path.Join(dir, "meta")), o)
-	switch {
-	case err != nil:
+	if err != nil {
 		return "", err
-	case len(engine.Missing) > 0:
+	}
+
+	m.Store.LacksExtents = len(engine.Missing) > 0 && !deep && !m.hasExtentFolder()
+	switch {
+	case len(engine.Missing) > 0 && !m.Store.LacksExtents:
 		return fmt.Sprintf("needs %s of table data that the store lacks, such as %s", prose.Count(len(engine.Missing), "object"), engine.Missing[0].Key()), nil
 	case !engine.Opening.Opens:
 		return "does not open: " + engine.Opening.Words, nil
@@ -171,6 +175,10 @@ func (m *model) snapshotEngineFault(ctx context.Context, dir string, deep bool) 
 		return "has damage in " + engine.Damage[0].File, nil
 	}
 	return "", nil
+}
+
+func (m *model) hasExtentFolder() bool {
+	return m.Dirs[path.Join(m.Store.Dir, "smartengine/v1/__smartengine__")]
 }
 
 // branchObjects finds the keys of a bucket in the copy of one branch, whatever the folders above it are called.

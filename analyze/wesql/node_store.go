@@ -46,6 +46,7 @@ type store struct {
 	UnlistedLast  uint64                       `json:"unlisted_last"`
 	SnapshotFault string                       `json:"snapshot_fault,omitempty"` // of this copy; the bucket may be intact
 	UnknownPart   string                       `json:"unknown_part,omitempty"`   // a part of the snapshot without any known file
+	LacksExtents  bool                         `json:"lacks_extents,omitempty"`  // the snapshot may need the folder with the table data, which is not in this copy
 }
 
 type archiveIndex struct {

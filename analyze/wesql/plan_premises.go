@@ -2,6 +2,7 @@ package wesql
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -14,12 +15,46 @@ import (
 
 // premises returns what every plan that continues from base rests on, apart from the comparisons of the nodes.
 func (g *group) premises(base *model) []analyze.Premise {
-	return []analyze.Premise{
+	return append([]analyze.Premise{
 		g.membersPremise(base),
 		analyze.NoOutsideWrites.Of("").Standing("no session wrote with sql_log_bin=0"),
 		base.filesPremise(),
 		g.durabilityPremise(base),
+	}, slices.Concat(g.snapshotPremises(base), g.formerLogPremises())...)
+}
+
+// formerLogPremises covers the nodes whose current logs were not provided. Any of them may be ahead of the base.
+func (g *group) formerLogPremises() []analyze.Premise {
+	return lists.Map(lists.Where(g.servers(), (*model).hasOnlyFormerLog), func(m *model) analyze.Premise {
+		dir := path.Dir(m.Conf.LogBin.V)
+		return analyze.LatestState.Of(m.Name).Unknown("the log of "+m.Name+" is in "+dir+", which was not provided", m.file(m.ConfFile, "log_bin")...).
+			EndedBy("copy that directory instead of the older log in the data directory")
+	})
+}
+
+// snapshotPremises covers what this copy of the store does not show of its snapshot. That matters if the tables come from there, whichever
+// log the plan continues from.
+func (g *group) snapshotPremises(base *model) []analyze.Premise {
+	source := g.source()
+	if source == nil || source != base && slices.ContainsFunc(g.servers(), (*model).serves) {
+		return nil
 	}
+	if source == base && base.Layout != layoutStore && base.serves() { // a data node that has the store below its directory
+		return nil
+	}
+	return source.snapshotDoubts(analyze.FilesComplete.Of(source.Name))
+}
+
+func (m *model) snapshotDoubts(claim analyze.Claim) (doubts []analyze.Premise) {
+	if part := m.Store.UnknownPart; part != "" {
+		doubts = append(doubts, claim.Assumed("the snapshot is complete (part "+part+" has none of the expected files)", m.storeEnd()...).
+			EndedBy("compare the copy of that part with the bucket"))
+	}
+	if m.Store.LacksExtents {
+		doubts = append(doubts, claim.Assumed("the bucket has the table data (its folder smartengine is not in this copy)", m.storeEnd()...).
+			EndedBy("add that folder to the copy"))
+	}
+	return doubts
 }
 
 func (m *model) positionEvidence() []analyze.Evidence {
@@ -40,9 +75,9 @@ func (g *group) membersPremise(base *model) analyze.Premise {
 
 func (m *model) filesPremise() analyze.Premise {
 	claim := analyze.FilesComplete.Of(m.Name)
-	if m.Store != nil && m.Store.UnknownPart != "" {
-		return claim.Assumed("the snapshot is complete (part "+m.Store.UnknownPart+" has none of the expected files)", m.storeEnd()...).
-			EndedBy("compare the copy of that part with the bucket")
+	if definition := m.tableWithoutEngine(); definition != "" {
+		return claim.Unknown("the directory of smartengine was not provided, although "+m.Name+" has tables there", m.file(definition, "a table")...).
+			EndedBy("add that directory to the copy")
 	}
 	if m.Layout == layoutStore {
 		return claim.Shown("the slices of "+m.Name+" were compared with the index of the archive", m.storeEnd())

@@ -1,12 +1,15 @@
 package wesql_test
 
 import (
+	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan/plantest"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/wesql"
@@ -25,4 +28,40 @@ func TestAServingNodeDoesNotProveThatCommitsWereDurable(t *testing.T) {
 		assert.Equal(t, analyze.Assumed, durable.Support, option)
 		assert.Equal(t, isAtRisk, durable.Risk != "", option)
 	}
+}
+
+func TestALogInTheDataDirectoryMayPredateLogBin(t *testing.T) {
+	for dir, isFormer := range map[string]bool{"/srv/logs": true, "/var/lib/mysql": false} {
+		c := run(t, three(build(2, filled(2, 20), "datadir=/var/lib/mysql", "log_bin="+dir+"/binlog")), analyze.Options{})[0]
+		assert.Equal(t, isFormer, strings.Contains(c.Plans[0].Unproven, "/srv/logs"), c.Plans[0].Unproven)
+		assert.Equal(t, isFormer, analyzetest.NodeOf(t, c, "n2").Position.Bound == analyze.AtLeast, dir)
+	}
+}
+
+func TestTablesOfAnEngineThatNoCopyHas(t *testing.T) {
+	for rows, isMissing := range map[string]bool{"shop/other.MYD": true, "shop/order_items.MYD": false} {
+		host := func(n int) fstest.MapFS {
+			m := build(n, filled(n, 20))
+			put(m, "shop/order_items_304.sdi", "{}")
+			put(m, rows, "")
+			return m
+		}
+		p := run(t, analyzetest.Nodes{"n1": host(1), "n2": host(2), "n3": host(3)}, analyze.Options{})[0].Plans[0]
+		assert.Equal(t, isMissing, strings.Contains(p.Unproven, "smartengine"), p.Unproven)
+	}
+}
+
+func TestAStoreWithoutItsTableData(t *testing.T) {
+	const branch = "bucket/repo/main/"
+	store := archive(filled(1, 20), 5, 10, 20)
+	put(store, branch+"snapshot/snapshot.index",
+		"2026-11-22 01:13:11|repo/main/snapshot/innodb_000001/|repo/main/snapshot/smartengine_000001.tar|binlog.000001|16141|5|1\n")
+	put(store, branch+"snapshot/smartengine_000001.tar", "x")
+	provided := func() string {
+		return run(t, analyzetest.Nodes{"store": store}, analyze.Options{})[0].Plans[0].Provided
+	}
+	assert.Contains(t, provided(), "folder smartengine")
+
+	put(store, branch+"smartengine/v1/__smartengine__/1", "x")
+	assert.NotContains(t, provided(), "folder smartengine")
 }
