@@ -52,10 +52,18 @@ func (m *member) shape() string {
 	return fmt.Sprint(m.UUID, m.Entry.Epoch, slices.Sorted(slices.Values(m.Tables)))
 }
 
+// lacksLog reports whether the member may have transactions that neither its tables nor a binlog in the copy show.
+// The sum of its TIDs then proves no seqno.
+func (m *member) lacksLog() bool {
+	h := m.Host
+	hasNoFile := h.Meta == nil && len(h.Logs) == 0 && !h.IsBackup
+	return h.BinlogAway || h.BinlogOff || hasNoFile && m.crashed()
+}
+
 // votes returns what the member's own files show.
 func (c *comparison) votes(m *member) []vote {
 	sum, ok := m.sum()
-	if !ok || m.Host.BinlogAway || m.Host.BinlogOff {
+	if !ok || m.lacksLog() {
 		return nil
 	}
 	if position, _ := m.exact(false); m.isUp() && m.Cache != nil && m.Cache.lastOwn() != position { // it was written to while it was read
@@ -116,8 +124,7 @@ func (k *ranking) seqno(m *member) (seqno int64, proven, writable bool) {
 	p := k.seqnos
 	sum, ok := m.sum()
 	same := len(k.maxima) > 0 && m.shape() != "" && m.shape() == k.maxima[0].shape()
-	withoutLog := m.Host.BinlogAway || m.Host.BinlogOff
-	if !p.OK || !ok || !same || withoutLog {
+	if !p.OK || !ok || !same || m.lacksLog() {
 		if m.clean() && k.lost(m) == 0 {
 			return m.State.Seqno, true, true
 		}

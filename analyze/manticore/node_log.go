@@ -40,6 +40,12 @@ func (h *host) findLogDir() {
 	}
 }
 
+// mayLogElsewhere reports whether the binlog directory in the copy may be one that searchd no longer uses. The first start of a package
+// creates the default one, and it keeps an empty list when binlog_path is set later. A node without unsaved writes has the same list.
+func (h *host) mayLogElsewhere() bool {
+	return h.Conf == nil && h.Meta != nil && h.Meta.Damage == nil && len(h.Logs) == 0
+}
+
 // logDirs returns the directories that hold files of a transaction log, the one
 // in use first: that which the server replayed at its last start, then one that
 // holds more than the tables, because a log that was left when binlog_path

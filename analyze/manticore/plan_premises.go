@@ -25,7 +25,26 @@ func (g *group) premises(base *member) []analyze.Premise {
 		analyze.NoOutsideWrites.Of("").Standing("no member changed a replicated table while it was outside the cluster"),
 		base.filesPremise(),
 		g.durabilityPremise(base),
-	}, append(g.lastStartPremises(base), g.setAsidePremises(base)...)...)
+	}, slices.Concat(g.lastStartPremises(base), g.setAsidePremises(base), g.logPlacePremises(base))...)
+}
+
+// logPlacePremises covers a crash after which no copy has a binlog, and nothing shows where the servers keep theirs.
+func (g *group) logPlacePremises(base *member) []analyze.Premise {
+	// The members of a cluster are set up alike, so one binlog or one manticore.conf shows the place.
+	isPlaceShown := slices.ContainsFunc(g.members, func(m *member) bool { return len(m.Host.Logs) > 0 || m.Host.Conf != nil })
+	crashed := lists.First(g.counted(), func(m *member) bool { return m.crashed() && len(m.Tables) > 0 && m.Host.mayLogElsewhere() })
+
+	// A member that was the last to stop, and did so cleanly, has all transactions in its tables.
+	if isPlaceShown || crashed == nil || base.isUp() || base.clean() && provider.IsMarkedSafe(base.State) {
+		return nil
+	}
+	return []analyze.Premise{crashed.Host.logPlacePremise()}
+}
+
+func (h *host) logPlacePremise() analyze.Premise {
+	evidence := h.file(path.Join(h.BinlogDir, "binlog.meta"), "0 files")
+	return analyze.FilesComplete.Of(h.Name).Assumed("binlog_path is not outside the copy ("+h.Name+" crashed, and has no binlog here)", evidence...).
+		EndedBy("add manticore.conf to the copy, and the directory that its binlog_path names")
 }
 
 // setAsidePremises covers the members that an unfinished recovery has reset. Their latest writes are in the binlogs and
