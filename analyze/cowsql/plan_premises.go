@@ -35,7 +35,7 @@ func (g *group) premises(base *member) []analyze.Premise {
 // earlyEndPremises returns the condition under which the voters' logs have all committed entries, if their files suggest otherwise.
 func (g *group) earlyEndPremises() []analyze.Premise {
 	early := g.votersEndingEarly()
-	isSingle := len(g.members) == 1 && g.members[0].isSingleServer() // see logEndPremises
+	isSingle := len(g.members) == 1 && !g.members[0].hasPeers() // see logEndPremises
 	if len(early) == 0 || len(g.serving) > 0 || g.isRestore() || isSingle {
 		return nil
 	}

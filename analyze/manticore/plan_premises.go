@@ -35,15 +35,16 @@ func (g *group) logPlacePremises(base *member) []analyze.Premise {
 	crashed := lists.First(g.counted(), func(m *member) bool { return m.crashed() && len(m.Tables) > 0 && m.Host.mayLogElsewhere() })
 
 	// A member that was the last to stop, and did so cleanly, has all transactions in its tables.
-	if isPlaceShown || crashed == nil || base.isUp() || base.clean() && provider.IsMarkedSafe(base.State) {
+	isBaseComplete := base.isUp() || base.clean() && provider.IsMarkedSafe(base.State)
+	if isPlaceShown || crashed == nil || isBaseComplete {
 		return nil
 	}
-	return []analyze.Premise{crashed.Host.logPlacePremise()}
+	return []analyze.Premise{crashed.Host.logPlacePremise(analyze.FilesComplete.Of(crashed.name()))}
 }
 
-func (h *host) logPlacePremise() analyze.Premise {
+func (h *host) logPlacePremise(claim analyze.Claim) analyze.Premise {
 	evidence := h.file(path.Join(h.BinlogDir, "binlog.meta"), "0 files")
-	return analyze.FilesComplete.Of(h.Name).Assumed("binlog_path is not outside the copy ("+h.Name+" crashed, and has no binlog here)", evidence...).
+	return claim.Assumed("binlog_path is not outside the copy ("+h.Name+" crashed, and has no binlog here)", evidence...).
 		EndedBy("add manticore.conf to the copy, and the directory that its binlog_path names")
 }
 

@@ -155,7 +155,7 @@ func standaloneDurability(m *member) analyze.Premise {
 	case h.Meta == nil || h.Meta.Damage != nil:
 		return claim.Assumed(h.Name + " was shut down cleanly (its binlog directory is empty or was not copied)").EndedBy("add the binlog directory to the copy")
 	case hasCrashed && h.mayLogElsewhere():
-		return h.logPlacePremise()
+		return h.logPlacePremise(claim)
 	case len(unlogged) > 0 && (h.Journal == nil || !h.Journal.Clean):
 		return claim.Assumed(fmt.Sprintf("%s was shut down cleanly (table %s has no binlog)", h.Name, unlogged[0]), evidenceOf(m, unlogged[0])...).EndedBy(addLog)
 	}
