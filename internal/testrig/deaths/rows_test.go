@@ -2,6 +2,7 @@ package deaths
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -154,9 +155,15 @@ func compareLargeTable(d *desk) {
 		"ALTER TABLE large ADD COLUMN ("+columns[1:]+"), ALGORITHM = INSTANT")
 	const reads = "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT SQL_NO_CACHE%`large`%'"
 
-	began := time.Now()
-	out := d.must(1, "sh recover.sh compare --checksums --compare-seconds 6")
-	assert.Less(d, time.Since(began), 15*time.Second, "with the connections and the copies of the script")
+	// The limit starts after the script has connected to the hosts, and copied itself there.
+	const stamped = `set -o pipefail; sh recover.sh compare --checksums --compare-seconds 6 | while read -r line; do echo "$(date +%s) $line"; done`
+	out := d.must(1, stamped)
+	var start, end int
+	_, err := fmt.Sscan(regexp.MustCompile(`\d+ Reading`).FindString(out), &start)
+	require.NoError(d, err)
+	_, err = fmt.Sscan(lastLine(out), &end)
+	require.NoError(d, err)
+	assert.LessOrEqual(d, end-start, 12, "the limit, the time for a client to end, and the log lines on the hosts")
 	assert.Regexp(d, `NOT compared: [^;]*shop.large[^;]* \(time limit\)`, lastLine(out))
 	assert.Equal(d, "0", d.sql("node2", reads))
 
@@ -169,7 +176,7 @@ func compareLargeTable(d *desk) {
 	defer func() { <-ended }()
 	for i, statement := range []string{"FLUSH LOCAL TABLES shop.large", "DROP TABLE shop.large"} {
 		d.run("on", d.machines[i], retried(recovery.Line("mariadb -NBe %s | grep -x 1", reads)))
-		began = time.Now()
+		began := time.Now()
 		d.sql(d.machines[i], statement)
 		assert.Less(d, time.Since(began), 5*time.Second, statement)
 		d.Logf("%s took %s", statement, time.Since(began))
