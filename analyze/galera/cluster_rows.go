@@ -111,7 +111,8 @@ func differentTables(a, b *model) []string {
 	for _, pair := range [][2]*model{{a, b}, {b, a}} {
 		for file, own := range pair[0].Digests.Tables {
 			other, isRead := pair[1].Digests.Tables[file]
-			if isRead && own != other || !isRead && pair[1].Digests.IsComplete && pair[1].neverHad(file) {
+			isAbsent := !isRead && pair[1].Digests.IsComplete && pair[1].neverHad(file)
+			if isAbsent || isRead && own != other {
 				files = append(files, file)
 			}
 		}
