@@ -28,7 +28,7 @@ var (
 	draw        = flag.Uint64("draw", 1, "seed of the table of sites, and of the order of events and outages")
 	outages     = flag.Int("outages", 10, "outages of one life")
 	events      = flag.Int("events", 2, "events before each outage")
-	scriptShare = flag.Int("script", 50, "percentage of the plans of lives that recover.sh executes")
+	scriptShare = flag.Int("script", 50, "percentage of the plans that recover.sh executes")
 	keep        = flag.String("keep", "", "directory for the evidence of answers that are not plain and right (default: the temporary directory)")
 	program     = flag.String("program", "", "the statically linked lastwrite to test (default: build it)")
 )

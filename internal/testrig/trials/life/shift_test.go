@@ -18,6 +18,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
+	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
 )
 
 // A shift is a mistake in our reading of InnoDB.
@@ -76,7 +77,10 @@ func (g *galera) tryShifts(expected expectation, kinds []string, turn int) {
 	for _, kind := range kinds {
 		for i, s := range shifts {
 			route := []string{"collection", "copies"}[(turn+i/2)%2]
-			way := []string{"typed", "script"}[(turn+i)%2]
+			way := "typed"
+			if (turn+i)**scriptShare%100 < *scriptShare {
+				way = "script"
+			}
 
 			g.attempt(strings.Join([]string{kind, s.name, route, way}, "/"), func() (string, error) {
 				outcome, err := g.tryAnswer(g.shiftedAnswer(route, s, kind, truth), way == "script", expected)
@@ -215,6 +219,9 @@ func (g *galera) followOrStop(a answer, isScript bool, clones []*host, expected 
 	stop := g.desk.Follow(g.ctx, a.Report, isScript)
 	if stop == nil {
 		return recovered, g.compare(clones, expected)
+	}
+	if errors.Is(stop, operator.ErrTimeUp) {
+		return "", stop
 	}
 	g.notef("the procedure has stopped: %s", lastLines(stop.Error(), 8))
 

@@ -23,6 +23,9 @@ const (
 	commandTimeout = 3 * time.Minute
 )
 
+// ErrTimeUp is the error of a procedure that has neither ended nor stopped in time.
+var ErrTimeUp = errors.New("the operator has given up waiting")
+
 // A Desk is a working directory with lastwrite, and an ssh that reaches some test hosts and nothing else.
 type Desk struct {
 	Dir    string
@@ -144,7 +147,12 @@ func (d *Desk) runScript(ctx context.Context, r Report) error {
 	if err := d.Run(ctx, "lastwrite plan "+r.Arguments+targets+" -o "+name); err != nil {
 		return err
 	}
-	if out, status := d.Shell(ctx, "exec sh "+name+" --yes"); status != 0 {
+
+	out, status := d.Shell(ctx, "exec sh "+name+" --yes")
+	switch {
+	case status < 0:
+		return fmt.Errorf("recover.sh: %w:\n%s", ErrTimeUp, out)
+	case status > 0:
 		return fmt.Errorf("recover.sh has stopped:\n%s", out)
 	}
 	return nil
@@ -197,5 +205,10 @@ func (d *Desk) typeCommand(ctx context.Context, h *testhost.Host, c analyze.Comm
 	if c.Check {
 		return testhost.Retry(ctx, commandTimeout, attempt)
 	}
-	return attempt(ctx)
+
+	err := attempt(ctx)
+	if err != nil && ctx.Err() != nil {
+		return errors.Join(ErrTimeUp, err)
+	}
+	return err
 }
