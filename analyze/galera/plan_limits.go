@@ -61,7 +61,10 @@ func (g *group) isRival(m, base *model) bool {
 		return !base.saysLast()
 	}
 	view := base.View
-	hasOutlived := view != nil && view.Complete && !g.inView(m, &view.View) && (m.View == nil || m.View.Seq < view.Seq)
+	if view == nil || !view.Complete {
+		return true
+	}
+	hasOutlived := !g.inView(m, &view.View) && (m.View == nil || m.View.Seq < view.Seq)
 	return !hasOutlived
 }
 
@@ -87,7 +90,8 @@ func (g *group) requiredSeqno(base *model) uint64 {
 // isConfirmedBehind reports whether the range of the base overlaps the position of a node, and a step settles
 // their order: it stops unless the server of the base commits enough of its prepared transactions.
 func (g *group) isConfirmedBehind(m, base *model) bool {
-	if m == base || !m.Condition.usable() || !m.hasKnownEnd() || !base.hasUndecidedCommits() || base.mayRecoverTooLow() {
+	isComparable := m != base && m.Condition.usable() && m.hasKnownEnd()
+	if !isComparable || !base.hasUndecidedCommits() || base.mayRecoverTooLow() {
 		return false
 	}
 

@@ -28,7 +28,8 @@ import (
 // keepsSavedSeqno reports whether grastate.dat has the seqno of a clean stop, and nothing refutes it.
 func (m *model) keepsSavedSeqno() bool {
 	u, _, ok := m.SavedPosition()
-	return ok && u == m.UUID && m.clean() && !m.contradicted() && m.Backup == nil
+	isOfCleanStop := ok && u == m.UUID && m.clean()
+	return isOfCleanStop && !m.contradicted() && m.Backup == nil
 }
 
 // beginsHistory reports whether InnoDB has no position under the cluster UUID that the plan gives the node.
@@ -133,7 +134,8 @@ func (a nodeAction) recoveryEdits(lines []string, records bool, guards []recover
 // Without the log, the server refuses to decide about prepared transactions.
 func (m *model) binlogOption() string {
 	index := m.BinlogIndex()
-	if !m.host().Bare() || len(m.Engine.Prepared) == 0 || index == "" || path.Dir(index) != m.Data || m.Layout.Server.LogBin.Set {
+	isUnconfigured := index != "" && path.Dir(index) == m.Data && !m.Layout.Server.LogBin.Set
+	if !m.host().Bare() || len(m.Engine.Prepared) == 0 || !isUnconfigured {
 		return ""
 	}
 	return recovery.Line("--log-bin=%s", strings.TrimSuffix(path.Base(index), ".index"))

@@ -197,6 +197,7 @@ func (n *nodeState) apply(a Action) {
 // ends reports whether a guard may fail after the action.
 func (a Action) ends(g Guard) bool {
 	demandsLine := g.key != "" && g.about == aboutFiles
+	editsLines := (a.Op == Edit || a.Op == Recover) && a.Only == ""
 	switch {
 	case a.Recovers && g.isDigest:
 		return true
@@ -204,7 +205,7 @@ func (a Action) ends(g Guard) bool {
 		return false
 	case a.Op == Recover && a.Position.Records && g.key == "seqno":
 		return true
-	case (a.Op == Edit || a.Op == Recover) && a.Only == "" && demandsLine && path.Clean(g.file) == path.Clean(a.Path):
+	case editsLines && demandsLine && path.Clean(g.file) == path.Clean(a.Path):
 		return a.lineWith(g.key) != ""
 	}
 	return slices.ContainsFunc(a.changedFiles(), g.isAffectedBy)

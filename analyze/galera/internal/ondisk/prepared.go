@@ -109,7 +109,8 @@ func (m *Directory) isFormerBinlog(index binlog.Index, isInUse bool, last innodb
 // a binary log that was not provided did not exist.
 func (m *Directory) reopenPrepared() {
 	e := m.Engine
-	if e == nil || !e.Exact || len(e.Prepared) == 0 || m.BinlogIndex() != "" || m.startsWithoutBinlog(innodb.LogPosition{}) {
+	wasResolved := e != nil && e.Exact && len(e.Prepared) > 0
+	if !wasResolved || m.BinlogIndex() != "" || m.startsWithoutBinlog(innodb.LogPosition{}) {
 		return
 	}
 
