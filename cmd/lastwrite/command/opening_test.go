@@ -19,7 +19,7 @@ func answerOfFolder(t *testing.T, dir string) analyze.Answer {
 
 func TestKilledNodesAreNotSaidToHaveStopped(t *testing.T) {
 	for _, tt := range []struct{ family, name, removed, want string }{
-		{"cowsql", "dqlite-cluster-lz4-snapshot", "*/open-*", "All 3 nodes have no open segment, as after a clean stop."},
+		{"cowsql", "dqlite-cluster-lz4-snapshot", "*/open-*", "The files do not show how the servers stopped."},
 		{"manticore", "left-cluster-local-writes", "*/var/log", "n1 and n2 crashed, or were copied while running."},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
