@@ -259,7 +259,10 @@ func (r *Recovery) introduction(b *bytes.Buffer, sites []analyze.Site) {
 // nodes writes the hosts, with the files by which they are recognised.
 func (r *Recovery) nodes(b *bytes.Buffer, sites []analyze.Site) {
 	if inPods(sites) {
-		b.WriteString("\n# This runs a command in a pod of its own, where a volume is mounted.\n# shellcheck disable=SC2086,SC2046,SC2005,SC2016 # names have no spaces; echo trims the IDs; the pod's shell expands the rest\n" + sites[0].Volume.Helper + "\n")
+		// The braces extend the directive to all functions.
+		b.WriteString("\n# These run a command in a pod of its own, where a volume is mounted.\n" +
+			"# shellcheck disable=SC2086,SC2046,SC2005,SC2016 # names have no spaces; echo trims the IDs; the pod's shell expands the rest\n" +
+			"{\n" + sites[0].Volume.Helper + "\n}\n")
 		b.WriteString("\n# The pods: number, name, data directory, the prefix that runs a command on its volume,\n" +
 			"# the backup directory there, and the command that names the pod that uses it. Then the\n" +
 			"# SHA-256 of the first 16 KiB of each analyzed file.\nnodes() {\n")
