@@ -18,7 +18,7 @@ func (g *group) stopping() []recovery.Action {
 		return !sharesHost
 	})
 	if !slices.ContainsFunc(nodes, (*model).mayBeWaiting) {
-		return stopEverywhere(lists.Map(nodes, (*model).host))
+		return withHintOnHungStart(stopEverywhere(lists.Map(nodes, (*model).host)), nodes)
 	}
 	stop := do.Stop{Force: true, Why: "a server that waits for the cluster ignores the stop, and is then killed"}
 	if slices.ContainsFunc(nodes, func(m *model) bool { return canRestoreView(m, nodes) && len(m.View.Members) < len(nodes) }) {
@@ -27,6 +27,22 @@ func (g *group) stopping() []recovery.Action {
 		stop.Why = "do this on one node after another, in this order, or the others may form a cluster. " + prose.Sentence(stop.Why)
 	}
 	return do.OnEach(lists.Map(nodes, (*model).host), stop)
+}
+
+// withHintOnHungStart tells how to end a start that the files do not show. A unit that recovers no position, as Red Hat's,
+// leaves them as the crash did while its server waits for the cluster and ignores the stop (measured with MariaDB 11.8).
+func withHintOnHungStart(stops []recovery.Action, nodes []*model) []recovery.Action {
+	mayHideStart := func(m *model) bool {
+		return m.host().UsesSystemd() && m.hasCrashed() && m.View != nil && m.unitState() == ""
+	}
+	if !slices.ContainsFunc(nodes, mayHideStart) {
+		return stops
+	}
+
+	for i := range stops {
+		stops[i].Why += ". If it hangs because the server waits for the cluster, use systemctl kill -s KILL on that unit"
+	}
+	return stops
 }
 
 // mayBeWaiting reports whether a unit was seen waiting for the cluster, or may have been while its files were copied.
