@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -78,6 +77,10 @@ func (g *galera) checkPositions(a answer) (failures error) {
 func (g *galera) watchRecovery(a answer, hosts []*host) func() error {
 	began := time.Now()
 	down := slices.DeleteFunc(slices.Clone(hosts), g.isUp)
+	for _, h := range down {
+		g.on(h, "[ ! -e "+errorLog+" ] || echo "+recoveryMark+" >>"+errorLog)
+	}
+
 	return func() error {
 		for _, h := range down {
 			if !a.isFine() && h.Name != a.Plans[0].Base {
@@ -103,30 +106,37 @@ func (g *galera) forecast(a answer, h *host) string {
 	return "IST"
 }
 
-// completedSST matches the last line of the joiner's SST script, and its time. For an IST the line says so.
-var completedSST = regexp.MustCompile(`WSREP_SST: \[INFO\] \w+ SST completed on joiner \((\d{8} [\d:.]+)\)`)
+const (
+	errorLog     = "/var/log/mysql/error.log"
+	recoveryMark = "recovery-begins"
+)
 
-// transferSince returns "SST" if a joiner's log has one after a moment. "IST" includes a join that needed no write set.
-func transferSince(log string, moment time.Time) string {
-	for _, m := range completedSST.FindAllStringSubmatch(log, -1) {
-		if m[1] >= moment.UTC().Format("20060102 15:04:05.000") {
-			return "SST"
-		}
+// logSince returns what a host has logged since watchRecovery. The SST script may write to the journal although the server has a file.
+func (g *galera) logSince(h *host, began time.Time) string {
+	script := fmt.Sprintf("journalctl --output cat --since @%d; [ ! -e %[2]s ] || tac %[2]s | sed /%s/q", began.Unix(), errorLog, recoveryMark)
+	if g.site.has(inContainer) {
+		script += fmt.Sprintf("; docker logs --since %d db 2>&1", began.Unix())
+	}
+
+	log, err := h.Output(g.ctx, script)
+	require.NoError(g, err)
+	return log
+}
+
+// transferIn returns "SST" if a joiner's log has one. "IST" includes a join that needed no write set.
+func transferIn(log string) string {
+	if strings.Contains(log, " SST completed on joiner") {
+		return "SST"
 	}
 	return "IST"
 }
 
 // checkTransfer compares the forecast for a joiner with its log. A false one harms no row, so the life goes on.
 func (g *galera) checkTransfer(a answer, h *host, began time.Time, hasRunningDonor bool) {
-	command := "journalctl --unit mariadb --output cat"
-	if g.site.has(inContainer) {
-		command = "docker logs db 2>&1"
-	}
-	log, err := h.Output(g.ctx, command+"; cat /var/log/mysql/error.log 2>/dev/null || true")
-	require.NoError(g, err)
+	log := g.logSince(h, began)
 	require.Contains(g, log, "Synchronized with group", "the log of %s does not show its join", h.Name)
 
-	forecast, transfer := g.forecast(a, h), transferSince(log, began)
+	forecast, transfer := g.forecast(a, h), transferIn(log)
 	g.count("galera: forecasts of an " + forecast)
 	if forecast == transfer {
 		return
@@ -183,9 +193,8 @@ func TestCheckPosition(t *testing.T) {
 	}
 }
 
-func TestTransferSince(t *testing.T) {
-	const log = "WSREP_SST: [INFO] rsync SST completed on joiner (20260301 10:00:05.120)\n" +
-		"WSREP_SST: [INFO] rsync IST completed on joiner (20260301 10:02:00.450)\n"
-	assert.Equal(t, "SST", transferSince(log, time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)))
-	assert.Equal(t, "IST", transferSince(log, time.Date(2026, 3, 1, 10, 1, 0, 0, time.UTC)))
+func TestTransferIn(t *testing.T) {
+	assert.Equal(t, "SST", transferIn("WSREP_SST: [INFO] rsync SST completed on joiner (20260301 10:00:05.120)"))
+	assert.Equal(t, "SST", transferIn("mariabackup SST completed on joiner\nWSREP: IST received"))
+	assert.Equal(t, "IST", transferIn("WSREP_SST: [INFO] rsync IST completed on joiner (20260301 10:02:00.450)"))
 }
