@@ -83,8 +83,8 @@ func effectOf(s *phrase.Step, commands []analyze.Command) string {
 	}
 	effects := lists.Map(commands, func(c analyze.Command) string {
 		effect := cmp.Or(c.Does, c.Task(), c.Work.Argument, c.Why, c.Run)
-		if len(c.Work.Sets) > 0 {
-			effect += " (" + strings.Join(strings.Fields(strings.Join(c.Work.Sets, ", ")), " ") + ")"
+		if sets := strings.Join(strings.Fields(strings.Join(c.Work.Sets, ", ")), " "); !strings.Contains(effect, sets) {
+			effect += " (" + sets + ")"
 		}
 		return effect
 	})
