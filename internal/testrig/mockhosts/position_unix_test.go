@@ -43,10 +43,10 @@ func TestTheServerHasTheLastWord(t *testing.T) {
 		withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
 			h := host(c.node)
 			h.env = []string{"RECOVERS=" + c.recovers, "REWRITES=yes"}
-			_, out := h.try("--yes")
+			_, out := h.try("--yes", "--node", c.node)
 
 			state := h.files()[h.data+"/grastate.dat"]
-			assert.Equal(t, !c.isAccepted, strings.Contains(out, "no position that fits this plan"), out)
+			assert.Equal(t, !c.isAccepted, strings.Contains(out, "STOP: the server recovered no position"), out)
 			if c.isAccepted {
 				assert.Contains(t, state, "seqno:   "+c.recovers)
 			} else {

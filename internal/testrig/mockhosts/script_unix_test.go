@@ -229,7 +229,7 @@ func TestScriptExplainsEachCommand(t *testing.T) {
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		for _, args := range [][]string{{"--dry-run"}, {"--yes", "--after", "2"}} {
 			out := host("node2").run(0, args...)
-			assert.Regexp(t, `\n3  node2: [^.]*grastate\.dat; bootstrap the cluster\n   [A-Z]`, out)
+			assert.Regexp(t, `\n3  node2: [^.]*grastate\.dat, and set safe_to_bootstrap: 1; bootstrap the cluster\n   [A-Z]`, out)
 			assert.Regexp(t, `\n   Bootstrap the cluster\. .*\n\( die.*\n(  .*\n)+  galera_new_cluster `, out)
 		}
 	})
