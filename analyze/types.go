@@ -146,6 +146,8 @@ type Node struct {
 
 	Status *nodestate.Status `json:"status,omitempty"` // of its server; nil if nothing is known
 
+	LastChanges LastChanges `json:"-"`
+
 	Observed   Observation `json:"-"`
 	Rows       RowState    `json:"-"`
 	Release    Release     `json:"-"`
@@ -182,8 +184,6 @@ type RowState struct {
 	CanCompare bool // diff --tables reads the rows of this family
 	NeedServer bool // only a server's recovery shows the committed rows
 	StopServer bool // its last start failed on one of them
-
-	LastChanges LastChanges
 }
 
 // A NameKind says what a Name is the name of.

@@ -117,6 +117,7 @@ func (g *group) cluster() analyze.Cluster {
 		m.Node.Member = g.member(m)
 		m.Node.Lacks = g.lacks(m)
 		m.Node.Rows = g.rowState(m)
+		m.Node.LastChanges = g.lastChanges(m)
 		if len(g.up) > 0 && m.isDown() {
 			m.Node.Lacks = cmp.Or(m.Node.Lacks, "stopped")
 		}

@@ -18,10 +18,9 @@ func (g *group) rowState(m *model) analyze.RowState {
 	isRefused = isRefused || e.Missing && m.isStandalone() // no other copy has its tables
 	hasOldLog := ondisk.IsFromMySQL(m.Node.Product) || m.Release() != [2]int{} && m.Release()[0] <= 10 && m.Release()[1] < 5
 	return analyze.RowState{
-		MayDiverge:  g.mayDiverge(m),
-		CanCompare:  true,
-		LastChanges: g.lastChanges(m),
-		AreDamaged:  isRefused || ondisk.HasMixedFiles(e) || m.Problems.Has(damagedTables) || len(m.cutTables()) > 0,
-		NeedServer:  hasOldLog && !e.Clean || slices.ContainsFunc(e.Doubts, func(d ondisk.Doubt) bool { return d.Cause() != innodb.PreparedUnknown }),
+		MayDiverge: g.mayDiverge(m),
+		CanCompare: true,
+		AreDamaged: isRefused || ondisk.HasMixedFiles(e) || m.Problems.Has(damagedTables) || len(m.cutTables()) > 0,
+		NeedServer: hasOldLog && !e.Clean || slices.ContainsFunc(e.Doubts, func(d ondisk.Doubt) bool { return d.Cause() != innodb.PreparedUnknown }),
 	}
 }

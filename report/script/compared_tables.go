@@ -23,8 +23,8 @@ func (r *Recovery) comparedTables(b *bytes.Buffer, uses features) {
 	var tables []analyze.Table
 	hasSchemaChange := false
 	for _, n := range r.Cluster.Nodes {
-		tables = append(tables, n.Rows.LastChanges.Tables...)
-		hasSchemaChange = hasSchemaChange || n.Rows.LastChanges.HasSchemaChange
+		tables = append(tables, n.LastChanges.Tables...)
+		hasSchemaChange = hasSchemaChange || n.LastChanges.HasSchemaChange
 	}
 	tables = lists.Distinct(tables, func(t analyze.Table) analyze.Table { return t })
 
