@@ -97,7 +97,11 @@ func (c *Cluster) RunNotes(ctx context.Context, dir string, w io.Writer) (failur
 	if err != nil {
 		return 0, err
 	}
-	steps := parseSteps(string(notes))
+	text := string(notes)
+	if absolute, err := filepath.Abs(dir); err == nil && c.isSingleHost { // the steps for pods expect kubectl where repair ran
+		text = strings.ReplaceAll(text, absolute+"/", OutputDir+"/")
+	}
+	steps := parseSteps(text)
 	if len(steps) == 0 {
 		return 0, fmt.Errorf("no commands in %s/restore-notes.txt", dir)
 	}
