@@ -56,7 +56,7 @@ func TestNoSecondCluster(t *testing.T) {
 			clusters := analyzetest.Memory(hosts).Run(t, []analyze.System{System{}}, analyze.Options{})
 			analyzetest.AssertFound(t, clusters, analyzetest.Want{ID: "LWG044", Node: "node2", File: test.file})
 			plan := clusters[0].Plans[0]
-			assert.Regexp(t, "^Edit .*grastate.dat.* on all 3 nodes and .* on node2, bootstrap node1, then start the others$", plan.Title)
+			assert.Regexp(t, "^Edit .* on node2, recover the seqno on all 3 nodes, bootstrap node1, then start the others$", plan.Title)
 			change := slices.IndexFunc(plan.Commands, func(c analyze.Command) bool { return c.Node == "node2" && strings.Contains(c.Run, test.change) })
 			start := slices.IndexFunc(plan.Commands, func(c analyze.Command) bool { return c.Work.Server == analyze.Forms })
 			assert.Greater(t, change, 0, "%v", plan.Commands)
