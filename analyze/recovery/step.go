@@ -203,7 +203,15 @@ func (s *step) code() shell.Code {
 // had its new content from the start.
 func (s *step) unlessDone() shell.Code {
 	isRepeatable := slices.Contains([]Op{Edit, EditList, CutLine, Write, Append, Renew}, s.Op)
-	if !s.isBound || !isRepeatable || slices.ContainsFunc(s.Guards, s.falsifies) || s.pending().IsEmpty() {
+	recordsSeqno := s.Op == Recover && s.Position.Records
+	if !s.isBound || slices.ContainsFunc(s.Guards, s.falsifies) || s.pending().IsEmpty() {
+		return shell.Code{}
+	}
+
+	if recordsSeqno { // this one fails: the file does not show that its seqno is the server's
+		return shell.Or(s.pending(), shell.Cmd("{ echo 'STOP: this step is done already'; exit 1; }"))
+	}
+	if !isRepeatable {
 		return shell.Code{}
 	}
 	return shell.Or(s.pending(), shell.Cmd("{ echo 'Done already.'; exit 0; }"))
