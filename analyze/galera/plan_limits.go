@@ -20,6 +20,9 @@ type seqnoLimits struct {
 	// needsServer says that only our numbers support the plan. The server must then confirm
 	// them before the first start, even where that start would recover the position.
 	needsServer bool
+
+	// expectation is what the operator can compare the result with, where no limit applies.
+	expectation string
 }
 
 func exactlyAt(seqno uint64) seqnoLimits {
@@ -29,12 +32,24 @@ func exactlyAt(seqno uint64) seqnoLimits {
 // explanation returns a sentence for the step, "" without limits.
 func (l seqnoLimits) explanation() string {
 	switch {
+	case l.expectation != "":
+		return ". " + l.expectation
 	case l.hasCeiling && l.atLeast > 0:
 		return ". The step fails unless the server finds " + prose.Seqno(l.atLeast)
 	case l.hasCeiling:
 		return ". The step fails above " + prose.Seqno(l.atMost) + ", where this node could be the most advanced"
 	}
 	return prose.If(l.atLeast > 0, ". The step fails below %s, which this plan needs", prose.Seqno(l.atLeast))
+}
+
+// limitsOfJointStart has none: the members elect the most advanced of them by their own positions, so no result of a
+// recovery changes the plan. If their positions differ, it names the one from which they should continue.
+func limitsOfJointStart(base *model, members []*model) seqnoLimits {
+	isBehind := func(m *model) bool { return m.Span.Last() < base.Span.Last() }
+	if !base.Span.Exact() || !slices.Contains(members, base) || !slices.ContainsFunc(members, isBehind) {
+		return seqnoLimits{}
+	}
+	return seqnoLimits{expectation: "The highest result should be " + prose.Seqno(base.Span.Last()) + ", on " + base.name()}
 }
 
 func (g *group) limitsOfBase(base *model) seqnoLimits {

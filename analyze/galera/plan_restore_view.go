@@ -51,8 +51,7 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 func draftViewFates(g *group, base *model, view restore) (d plan.Draft, members, others []nodeAction) {
 	for _, a := range nodeActions(g, base) {
 		if a.State = a.stateToWrite(false); slices.Contains(view.Nodes, a.model) {
-			// They elect the most advanced of them by their own positions, so no result of a recovery changes the plan.
-			members = append(members, nodeAction{model: a.model, Kept: true, State: a.State})
+			members = append(members, nodeAction{model: a.model, Kept: true, State: a.State, Limits: limitsOfJointStart(base, view.Nodes)})
 		} else {
 			others = append(others, a)
 		}
