@@ -3,9 +3,11 @@ package galera
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
@@ -43,13 +45,19 @@ func (l seqnoLimits) explanation() string {
 }
 
 // limitsOfJointStart has none: the members elect the most advanced of them by their own positions, so no result of a
-// recovery changes the plan. If their positions differ, it names the one from which they should continue.
-func limitsOfJointStart(base *model, members []*model) seqnoLimits {
-	isBehind := func(m *model) bool { return m.Span.Last() < base.Span.Last() }
-	if !base.Span.Exact() || !slices.Contains(members, base) || !slices.ContainsFunc(members, isBehind) {
+// recovery changes the plan. If their positions differ, it names those that are exact.
+func limitsOfJointStart(members []*model) seqnoLimits {
+	exact := lists.Where(members, func(m *model) bool { return m.Span.Exact() })
+	seqnos := lists.Distinct(exact, func(m *model) uint64 { return m.Span.Last() })
+	if len(seqnos) < 2 {
 		return seqnoLimits{}
 	}
-	return seqnoLimits{expectation: "The highest result should be " + prose.Seqno(base.Span.Last()) + ", on " + base.name()}
+
+	results := lists.Map(seqnos, func(seqno uint64) string {
+		nodes := lists.Where(exact, func(m *model) bool { return m.Span.Last() == seqno })
+		return prose.Seqno(seqno) + " on " + prose.Join(names(nodes))
+	})
+	return seqnoLimits{expectation: "Expect " + strings.Join(results, "; ")}
 }
 
 func (g *group) limitsOfBase(base *model) seqnoLimits {

@@ -51,7 +51,7 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 func draftViewFates(g *group, base *model, view restore) (d plan.Draft, members, others []nodeAction) {
 	for _, a := range nodeActions(g, base) {
 		if a.State = a.stateToWrite(false); slices.Contains(view.Nodes, a.model) {
-			members = append(members, nodeAction{model: a.model, Kept: true, State: a.State, Limits: limitsOfJointStart(base, view.Nodes)})
+			members = append(members, nodeAction{model: a.model, Kept: true, State: a.State, Limits: limitsOfJointStart(view.Nodes)})
 		} else {
 			others = append(others, a)
 		}
