@@ -60,7 +60,7 @@ func (h hosts) byOneRun(copies []string) comeback {
 	before, _, starts := strings.Cut(string(text), "\nrun forms ")
 	assert.True(h, starts, "the script bootstraps")
 	questions := strings.Count(before, "\nrun ") - strings.Count(before, "\nrun asks ") // a check needs no approval
-	if !h.pods() { // it asks once for each step
+	if !h.pods() {                                                                      // it asks once for each step
 		questions = strings.Count(before, "\nstep ") - 1
 	}
 	const script = "sh OUT/recover.sh --keep log"
