@@ -89,8 +89,8 @@ func (s *step) recoverPosition() {
 		scripts = append(scripts, `"s/^seqno:`+prose.Either(r.KeepsSaved, " *-1", ".*")+`/seqno:   $s/"`)
 	}
 	if len(scripts) > 0 {
-		file := s.at(s.Path)
-		s.do(backedUp(file), sedInPlace("", scripts, file))
+		s.backups = []string{s.at(s.Path)}
+		s.do(sedInPlace("", scripts, s.backups...))
 	}
 }
 
