@@ -187,5 +187,6 @@ func (a Action) guardsWithPaths() []Guard {
 
 // effect is equal for actions that do the same on their hosts.
 func (a Action) effect() string {
-	return fmt.Sprint(a.Op, []string{path.Clean(a.Path), a.To, a.From, a.Only, a.Also, a.Text, a.Code.Line()}, a.Lines, a.Lists, a.Size, a.Position, a.fileGuards())
+	texts := []string{path.Clean(a.Path), a.To, a.From, a.Only, a.Also, a.Text, a.Code.Line()}
+	return fmt.Sprint(a.Op, texts, a.Lines, a.Lists, a.Size, a.Position, a.fileGuards())
 }

@@ -303,7 +303,7 @@ func (g *galera) killServers(hosts []*host) error {
 	return g.life.killServers(hosts)
 }
 
-// keepDown tells Docker, before it starts, that somebody has stopped the container.
+// keepDown tells Docker, before it starts, that the container was stopped by hand.
 func (g *galera) keepDown(hosts []*host) {
 	scripts := []string{markBooted}
 	if g.site.has(inContainer) {
