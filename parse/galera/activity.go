@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/binlog"
@@ -102,6 +103,7 @@ type eventScanner struct {
 	broken bool              // the data is no sequence of events
 	time   uint32
 	tables []uint64
+	added  []AddedColumn
 
 	other   bool // it met an event that neither changes rows nor frames or annotates them
 	defines bool // it met a CREATE statement
@@ -117,6 +119,7 @@ const rowsHead = binlog.HeaderSize + 8
 func (s *eventScanner) reset() {
 	s.head, s.skip, s.broken, s.time, s.tables = s.head[:0], 0, false, 0, s.tables[:0]
 	s.other, s.ended, s.defines = false, false, false
+	s.added = nil
 }
 
 // hasRowsOnly reports whether the data so far is complete row changes and nothing else.
@@ -163,6 +166,9 @@ func (s *eventScanner) event(a *Activity, kind binlog.Type, body []byte, complet
 	case binlog.QueryType:
 		q, _ := binlog.ParseQuery(&binlog.Event{Header: binlog.Header{Type: kind}, Body: body})
 		s.defines = s.defines || q.Class == "CREATE TABLE" || q.Class == "CREATE"
+		if strings.HasPrefix(string(q.Class), "ALTER") {
+			s.added = append(s.added, addedColumns(body, q.Database)...)
+		}
 		s.other = s.other || !complete || q.Class != binlog.Begin && q.Class != binlog.Commit
 	case rowsQuery, annotateRows, binlog.XIDType, binlog.GTIDType, binlog.MySQLGTIDType, binlog.AnonymousGTIDType:
 	default:

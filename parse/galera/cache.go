@@ -55,8 +55,9 @@ type Cache struct {
 	Answers []Answer `json:",omitempty"` // what clients were told for certain, of each node the last
 	// CreateSelects are the sorted seqnos of CREATE TABLE ... SELECT, the schema change that is replicated as a
 	// transaction. Its sender commits it without storing the seqno in InnoDB (measured with MariaDB 10.11.19).
-	CreateSelects []int64  `json:",omitempty"`
-	Activity      Activity `json:"-"` // empty unless the write sets hold binary log events
+	CreateSelects []int64       `json:",omitempty"`
+	Activity      Activity      `json:"-"` // empty unless the write sets hold binary log events
+	AddedColumns  []AddedColumn `json:"-"`
 	Segments      []Segment
 	Buffers       int            // all buffers that were walked
 	Damage        []parse.Damage // at most maxDamage

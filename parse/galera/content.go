@@ -118,6 +118,9 @@ func (s *scanner) writeSet(b *orderedBuffer, at, n int64, d *digest) {
 	usable := !b.Damaged() && !b.Skipped()
 	if usable && !s.events.broken && s.events.time > 0 {
 		s.cache.Activity.add(b.Seqno, int64(s.events.time), s.events.tables, s.events.hasRowsOnly())
+		if len(s.cache.AddedColumns) < maxAddedColumns {
+			s.cache.AddedColumns = append(s.cache.AddedColumns, s.events.added...)
+		}
 		if s.events.defines && !b.TOI() {
 			s.cache.CreateSelects = append(s.cache.CreateSelects, b.Seqno)
 		}

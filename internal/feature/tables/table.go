@@ -207,3 +207,10 @@ func fitsFirstLeaf(index *btree.Index) bool {
 	})
 	return err == nil && leafErr == nil
 }
+
+// IsAddedInstantly reports whether InnoDB records that a column is newer than its table.
+func (t *Table) IsAddedInstantly(c Column) bool {
+	return slices.ContainsFunc(t.partitions, func(p *partition) bool {
+		return p.err == nil && p.positions != nil && p.index.IsAddedInstantly(p.positions[c.Stored])
+	})
+}

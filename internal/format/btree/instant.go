@@ -188,3 +188,11 @@ func (x *Index) readDefaults(r *Reader, page []byte, origin int) error {
 	}
 	return nil
 }
+
+// IsAddedInstantly reports whether an instant ALTER TABLE has added a field since the table was last rebuilt.
+func (x *Index) IsAddedInstantly(field int) bool {
+	if x.layout.IsMySQL {
+		return x.Fields[field].HasDefault
+	}
+	return field >= x.coreFields
+}

@@ -110,3 +110,24 @@ func ColumnsAfter(alter string, before []string) (after, renamed []string) {
 	}
 	return after, renamed
 }
+
+// AddedColumns returns the columns that ALTER TABLE adds, in lower case.
+func AddedColumns(alter string) (columns []string) {
+	for clause := range afterTableName(alter).Split(",") {
+		if !clause.Accept("ADD") {
+			continue
+		}
+		clause.Accept("COLUMN")
+		clause.skipCondition()
+		if clause.StartsWithAny("(") {
+			clause = clause.Group()
+		}
+
+		for item := range clause.Split(",") {
+			if isColumn(*item) {
+				columns = append(columns, item.column())
+			}
+		}
+	}
+	return columns
+}

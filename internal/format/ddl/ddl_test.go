@@ -54,3 +54,14 @@ func FuzzParse(f *testing.F) {
 		assert.LessOrEqual(t, len(ddl.Outline(text)), len(text))
 	})
 }
+
+func TestAddedColumns(t *testing.T) {
+	for statement, want := range map[string][]string{
+		"ALTER TABLE s.t ADD `Seen` DATETIME(6) DEFAULT NOW(6)":                              {"seen"},
+		"ALTER TABLE t ADD COLUMN IF NOT EXISTS (a DECIMAL(4,2), b INT, KEY (b)), ADD c INT": {"a", "b", "c"},
+		"ALTER TABLE t MODIFY a INT, ADD INDEX (a)":                                          nil,
+		"ALTER TABLE t ADD (a CHAR(9) COMMENT 'trunc":                                        {"a"},
+	} {
+		assert.Equal(t, want, ddl.AddedColumns(statement), statement)
+	}
+}

@@ -193,3 +193,11 @@ func (c *Column) prefixBytes(p frm.IndexPart) int {
 	}
 	return 0
 }
+
+// ComputedDefault returns the SQL of a default value that is no constant, "" if the column has none.
+func (c *Column) ComputedDefault() string {
+	if c.field.DefaultsToNow {
+		return "CURRENT_TIMESTAMP" + c.typeArguments()
+	}
+	return c.field.DefaultExpression
+}
