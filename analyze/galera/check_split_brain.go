@@ -115,6 +115,10 @@ func (g *group) forkProblem(a, b *model, r relation) check.Problem {
 		since = fmt.Sprintf("they were in separate views from %s on (that of %s had only %s)", prose.Seqno(r.Diverge), view.witness.name(),
 			prose.Join(peerNames(view.Members)))
 	}
+	if r.HasRejoined && !haveEndedTogether(a, b) {
+		return check.New("LWG015", "", evidence, "The logs of %s and %s show that %s, and no SST since. "+
+			"Each has kept its own rows, and the gcaches cannot be compared there. You must choose a side.", a.name(), b.name(), since).With(check.Diverges)
+	}
 	if r.HasRejoined {
 		p := check.New("LWG015", "", evidence, "The logs of %s and %s show that %s, and that they later joined by IST. "+
 			"Galera compares only seqnos, so each kept its own rows. No gcache has those write sets any more. You must choose a side.", a.name(), b.name(), since)

@@ -65,15 +65,19 @@ func lastDifference(a, b *model, r relation) uint64 {
 	return beforeEqual
 }
 
-// loggedFork returns the view in which one of two stopped nodes committed apart from the other before it joined by IST.
-// It is for caches that begin after that view, and so are equal.
+// loggedFork returns the view in which one of two stopped nodes committed apart from the other, if no SST has followed.
+// It is for caches that begin after that view. An IST, or the attempt of one, makes such nodes look like one history.
 func (g *comparison) loggedFork(a, b *model, r relation) (witnessedView, bool) {
 	if r.Diverge > 0 || a.UUID != b.UUID || a.isUp() || b.isUp() {
 		return witnessedView{}, false
 	}
-	if x, y := a.lastView(), b.lastView(); x == nil || y == nil || !sharesRun(x.Processes(), y.Processes()) { // they are still apart
+
+	// Of nodes that have stayed apart, the last views show the fork, and their writes can be counted.
+	isApart := !haveEndedTogether(a, b)
+	if _, isCountable := g.separatingView(byPosition(a, b)); isApart && isCountable {
 		return witnessedView{}, false
 	}
+
 	for _, pair := range [][2]*model{{a, b}, {b, a}} {
 		m := pair[0]
 		rivals := map[uint64]*ondisk.Sighting{}
@@ -83,12 +87,23 @@ func (g *comparison) loggedFork(a, b *model, r relation) (witnessedView, bool) {
 		for _, view := range m.viewsSinceSST() {
 			rival := rivals[view.Seqno]
 			isCompared := r.Overlap && r.From <= view.Seqno
-			if !isCompared && rival != nil && !sharesRun(rival.Processes(), view.Processes()) && m.hasLoggedWritesIn(view) {
+			if isCompared || rival == nil || sharesRun(rival.Processes(), view.Processes()) || !m.hasLoggedWritesIn(view) {
+				continue
+			}
+
+			// A stale bootstrap without a later transaction is only behind.
+			if own, may := pair[1].committed(view.Seqno + 1); !isApart || own.Data()+may > 0 {
 				return witnessedView{view, m}, true
 			}
 		}
 	}
 	return witnessedView{}, false
+}
+
+// haveEndedTogether reports whether the last views of two nodes are of one Primary Component.
+func haveEndedTogether(a, b *model) bool {
+	x, y := a.lastView(), b.lastView()
+	return x != nil && y != nil && sharesRun(x.Processes(), y.Processes())
 }
 
 // viewsSinceSST returns the views that the node's tables have gone through. That takes a log which reaches its last view.
@@ -109,6 +124,9 @@ func (m *model) hasLoggedWritesIn(view *ondisk.Sighting) bool {
 	next := lists.First(m.Log.Views, func(s ondisk.Sighting) bool { return s.Primary && s.Seqno > view.Seqno && isAfter(s.Source) })
 	return slices.ContainsFunc(m.Log.Bounds, func(b ondisk.LogLine) bool {
 		isInView := isAfter(b.Span) && m.Log.Precedes(b.Span, next.Source) && uint64(b.Seqno) < next.Seqno
+		if !next.Primary { // it is the last view
+			isInView = isAfter(b.Span) && m.Span.Floor.Reaches(uint64(b.Seqno))
+		}
 		mayIncludeIST := b.Field == string(serverlog.SSTInstalled) || b.Field == string(serverlog.ISTReceived)
 		return isInView && !mayIncludeIST && b.UUID == view.UUID && uint64(b.Seqno) > view.Seqno
 	})

@@ -189,3 +189,33 @@ func logged(first, last int64) func(*model) {
 		}
 	}
 }
+
+func TestLogsShowAForkOfNodesThatAreApartAgain(t *testing.T) {
+	at := func(offset uint64) parse.Span { return parse.Span{File: "error.log", Offset: int64(offset)} }
+	run := func(name string, number int) ondisk.Peer {
+		return ondisk.Peer{UUID: process(t, number), Name: name, Address: name}
+	}
+	view := func(seqno uint64, members ...ondisk.Peer) ondisk.Sighting {
+		return ondisk.Sighting{UUID: uuid(t, historyA), Seqno: seqno, Source: at(seqno), ViewChange: ondisk.ViewChange{Primary: true, Members: members}}
+	}
+	logOf := func(name string, end uint64, views ...ondisk.Sighting) maker {
+		m := node(t, name, int64(end-2), writes(name, 3)).with(nodeNamed(name)).with(logged(5, int64(end)))
+		m.Log.Views = views
+		m.Log.Bounds = []ondisk.LogLine{{Span: at(50), UUID: m.Engine.UUID, Seqno: 50}}
+		m.MergeViews()
+		return m
+	}
+
+	// n1 went on alone up to seqno 50. n2 was bootstrapped without those writes, and admitted n1 at seqno 70.
+	first, met := view(5, run("n1", 1), run("n2", 2)), view(70, run("n1", 3), run("n2", 4))
+	for name, n1 := range map[string]maker{
+		"the IST failed": logOf("n1", 50, first, view(10, run("n1", 1))),
+		"it left again":  logOf("n1", 75, first, view(10, run("n1", 1)), met),
+	} {
+		n2 := logOf("n2", 90, first, view(10, run("n2", 4)), met, view(76, run("n2", 4)), view(80, run("n2", 5)))
+		n2.Log.Bounds = nil
+		c := judged(t, analyze.Options{}, n1, n2)[0]
+		assert.False(t, c.Verdict.Decided, name)
+		assert.Contains(t, findingIDs(c, ""), "LWG015", name)
+	}
+}
