@@ -1,7 +1,10 @@
 package analyze
 
-// MaxComparedBytes is the size of a Galera node's tablespaces up to which the analysis compares their rows. That takes a second or two.
+// MaxComparedBytes is the budget of each Galera node: the total size of the tablespaces whose rows the analysis reads. That takes a second or two.
 const MaxComparedBytes = 256 << 20
+
+// ColumnName is the kind of the name of a column.
+const ColumnName NameKind = "column"
 
 // A RowReader reads the committed rows of a Galera node, which takes a recovery of InnoDB in memory. The zero value reads none.
 type RowReader struct {
@@ -9,6 +12,9 @@ type RowReader struct {
 	SystemRows func(n *Node, tables ...string) [][]Row
 	// Digests returns nil if the rows of the node are not known. It is nil itself for commands that compare no rows.
 	Digests func(n *Node) *RowDigests
+	// ColumnDigests returns a digest of each column of a table, nil if that has no key or cannot be read exactly.
+	// The values of a single column are easy to guess, so these digests must never be stored.
+	ColumnDigests func(n *Node, tablespace string) map[string]uint64
 	// IsForBundle says that the nodes will be compared without their files, so all that a comparison may need is read.
 	IsForBundle bool
 }
@@ -24,6 +30,20 @@ type RowDigests struct {
 	Definitions uint64 `json:"definitions"`
 	// IsComplete says that Tables has every InnoDB table.
 	IsComplete bool `json:"complete"`
+	// Skipped are the tables that did not fit into the budget, and Unreadable the others that Tables lacks. Older bundles have neither.
+	Skipped    []string `json:"skipped,omitempty"`
+	Unreadable []string `json:"unreadable,omitempty"`
+	// Backfills has the tables in which each node has filled an added column by itself.
+	Backfills map[string]Backfill `json:"backfills,omitempty"`
+}
+
+// A Backfill separates the values that ALTER TABLE ... ADD COLUMN computes on each node from the rest of a table.
+// Each digest covers all other columns too, so that no value can be guessed by itself.
+type Backfill struct {
+	// Rest stands for the rows without those values. It includes the whole seconds of a time, which are replicated.
+	Rest uint64 `json:"rest"`
+	// Columns stand for Rest together with one added column, by its name.
+	Columns map[string]uint64 `json:"columns"`
 }
 
 // A TableDigest does not depend on the order of the rows, or on their format.

@@ -65,7 +65,7 @@ func newPseudonyms(names []analyze.Name, key []byte) *pseudonym.Table {
 		switch {
 		case name.Kind == analyze.DatabaseName:
 			table.AddDatabase(name.Text)
-		case name.Kind == analyze.TableName && hasDatabases:
+		case name.Kind == analyze.TableName && hasDatabases, name.Kind == analyze.ColumnName:
 			table.AddTable(name.Text)
 		case name.Kind == analyze.HostName:
 			table.AddName(withoutPort(name.Text))

@@ -2,9 +2,10 @@ package galera
 
 import (
 	"fmt"
-	"strings"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -25,7 +26,7 @@ func differentRowsProblem(a, b *model, files []string) check.Problem {
 	const mostNamed = 3
 	named := files[:min(len(files), mostNamed)]
 	tables := lists.Map(named, func(file string) string {
-		return fmt.Sprintf("%s (%s)", strings.Replace(strings.TrimSuffix(file, ".ibd"), "/", ".", 1), describeTableDifference(a, b, file))
+		return fmt.Sprintf("%s (%s)", ondisk.TableOf(file), describeTableDifference(a, b, file))
 	})
 	if more := len(files) - len(named); more > 0 {
 		tables = append(tables, prose.Count(more, "more table"))
@@ -33,7 +34,7 @@ func differentRowsProblem(a, b *model, files []string) check.Problem {
 
 	var evidence []analyze.Evidence
 	for _, m := range []*model{a, b} {
-		if _, hasTable := m.Digests.Tables[files[0]]; hasTable {
+		if _, isRead := m.Digests.Tables[files[0]]; isRead || !m.neverHad(files[0]) {
 			evidence = append(evidence, m.whole(m.Layout.DataFile(files[0]), "its committed rows")...)
 		}
 	}
@@ -42,14 +43,23 @@ func differentRowsProblem(a, b *model, files []string) check.Problem {
 			"bootstrap of a node that was behind. Galera does not notice it. diff --tables --rows shows the rows. You must choose a side.",
 		a.name(), b.name(), prose.Join(tables))
 	p.Title = "The nodes have different rows at the same position"
-	p.Lead = "The nodes ran in one cluster with different rows; diff --tables shows them."
+
+	places := ondisk.TablesOf(files)
+	if columns := changedColumns(a, b, files[0]); len(columns) > 0 {
+		places = append(columns, places[1:]...)
+	}
+	p.Lead = "The nodes have different rows in " + briefList(places) + "."
 	return p.With(check.Diverges)
 }
 
 func describeTableDifference(a, b *model, file string) string {
 	x, isOnA := a.Digests.Tables[file]
 	y, isOnB := b.Digests.Tables[file]
-	switch {
+	switch columns := changedColumns(a, b, file); {
+	case !isOnA && !isOnB:
+		return "only on " + prose.Either(slices.Contains(a.Digests.Skipped, file), a.name(), b.name())
+	case len(columns) > 0:
+		return "equal keys, with other values of " + briefList(columns)
 	case !isOnA:
 		return fmt.Sprintf("only on %s, with %s", b.name(), prose.Count(y.Rows, "row"))
 	case !isOnB:
@@ -58,4 +68,45 @@ func describeTableDifference(a, b *model, file string) string {
 		return "other columns, as during a rolling schema upgrade"
 	}
 	return fmt.Sprintf("%s on %s, %s on %s", prose.Count(x.Rows, "row"), a.name(), prose.Number(y.Rows), b.name())
+}
+
+// checkBackfill reports added columns that the nodes have filled with different values.
+func checkBackfill(g *group) check.Problems {
+	for _, a := range g.nodes {
+		b := lists.First(g.nodes, func(o *model) bool { return len(g.relation(a, o).Backfilled) > 0 })
+		if b == nil {
+			continue
+		}
+
+		p := check.New("LWG202", "", append(a.rowsEvidence(), b.rowsEvidence()...),
+			"%s and %s have the same keys, but other values of %s. When ALTER TABLE adds a column, each node computes its default for the "+
+				"existing rows by itself. diff --node %[1]s --node %[2]s --tables --rows shows the values. A node that is behind may differ too.",
+			a.name(), b.name(), briefList(g.relation(a, b).Backfilled))
+		p.Lead = "A schema change left different values of " + briefList(g.backfilled()) + " on the nodes."
+		return check.Problems{p}
+	}
+	return nil
+}
+
+// checkUncomparedTables names the tables that a comparison of the rows has left out.
+func checkUncomparedTables(g *group) check.Problems {
+	var skipped, unreadable []string
+	var evidence []analyze.Evidence
+	for _, m := range g.nodes {
+		if slices.ContainsFunc(g.nodes, func(o *model) bool { return g.hasDigests[[2]*model{m, o}] }) {
+			skipped = append(skipped, m.Digests.Skipped...)
+			unreadable = append(unreadable, m.Digests.Unreadable...)
+			evidence = append(evidence, m.whole(m.Layout.SystemFile("ibdata1"), "data dictionary")...)
+		}
+	}
+	if len(skipped)+len(unreadable) == 0 {
+		return nil
+	}
+
+	list := func(files []string) string {
+		return briefList(lists.Map(slices.Compact(slices.Sorted(slices.Values(files))), ondisk.TableOf))
+	}
+	return check.Problems{check.New("LWG203", "", evidence, "%s%sThe other InnoDB tables were compared. diff --tables has no size limit.",
+		prose.If(len(skipped) > 0, "The rows of %s did not fit into the %d MiB that are read of each node. ", list(skipped), analyze.MaxComparedBytes>>20),
+		prose.If(len(unreadable) > 0, "The rows of %s could not be read exactly on every node. ", list(unreadable)))}
 }

@@ -87,6 +87,8 @@ var clusterChecks = []check.Cluster[*group]{
 	checkHistories,
 	checkUnusableAhead,
 	checkErased,
+	checkBackfill,
+	checkUncomparedTables,
 	checkRollForward,
 	checkSafeToBootstrap,
 	checkQuorum,

@@ -14,10 +14,12 @@ type relation struct {
 
 	Ancestry  ancestry
 	Separated witnessedView // the proof of Diverge, where the caches have none
-	// HasRejoined says that both went on together after Diverge, and no cache shows from when. Their own writes cannot be counted.
+	// HasRejoined says that the nodes met again after Diverge, and no cache shows from when. Their own writes cannot be counted.
 	HasRejoined bool
 	// Tables are the tablespaces whose rows differ, if only they show the divergence. Diverge is then the position of both, not where it began.
 	Tables []string
+	// Backfilled are the added columns that each node has filled with other values, if nothing else differs. That is no fork.
+	Backfilled []string
 }
 
 // reversed returns the relation with its sides exchanged.

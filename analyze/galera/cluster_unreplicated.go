@@ -76,6 +76,5 @@ func (m *model) strayLoss() analyze.Loss {
 
 // mayDiverge reports whether the rows of a node may differ from what its position says.
 func (g *comparison) mayDiverge(m *model) bool {
-	hasOtherRows := slices.ContainsFunc(g.nodes, func(o *model) bool { return len(g.relation(m, o).Tables) > 0 })
-	return m.mayBeVotedOut() || g.wroteAlone(m) || m.servesAlone() || hasOtherRows
+	return m.mayBeVotedOut() || g.wroteAlone(m) || m.servesAlone() || g.hasOtherRows(m)
 }

@@ -56,7 +56,8 @@ func readTables(models []*model, rows analyze.RowReader) {
 			m.readRecordedView(rows)
 		}
 		if rows.IsForBundle {
-			m.readDigests(rows)
+			m.readDigests(rows, lists.Where(models, func(o *model) bool { return o.UUID == m.UUID }))
+			m.dropGuessableDigests()
 		}
 	}
 }

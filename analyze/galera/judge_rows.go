@@ -1,6 +1,7 @@
 package galera
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -17,8 +18,9 @@ func (g *group) rowState(m *model) analyze.RowState {
 	isRefused := e.Refusal != "" && !e.NeedsTables && (!m.Condition.usable() || len(e.Absent) > 0)
 	isRefused = isRefused || e.Missing && m.isStandalone() // no other copy has its tables
 	hasOldLog := ondisk.IsFromMySQL(m.Node.Product) || m.Release() != [2]int{} && m.Release()[0] <= 10 && m.Release()[1] < 5
+	base := g.node(cmp.Or(g.options.Choose, g.verdict.Recommended))
 	return analyze.RowState{
-		MayDiverge: g.mayDiverge(m),
+		MayDiverge: g.mayDiverge(m) || len(g.relation(m, base).Backfilled) > 0,
 		CanCompare: true,
 		AreDamaged: isRefused || ondisk.HasMixedFiles(e) || m.Problems.Has(damagedTables) || len(m.cutTables()) > 0,
 		NeedServer: hasOldLog && !e.Clean || slices.ContainsFunc(e.Doubts, func(d ondisk.Doubt) bool { return d.Cause() != innodb.PreparedUnknown }),

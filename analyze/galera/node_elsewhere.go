@@ -1,7 +1,9 @@
 package galera
 
 import (
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -25,4 +27,26 @@ func (m *model) awaits() bool {
 // lacksLog reports whether the server was killed and no redo log was given.
 func (m *model) lacksLog() bool {
 	return !m.Arbitrator && !m.Engine.Clean && slices.ContainsFunc(m.Engine.Doubts, func(d ondisk.Doubt) bool { return d.Cause() == innodb.LogMissing })
+}
+
+// linkedFiles returns Storage.Files and Storage.Absent.
+func (m *model) linkedFiles() (files map[string]string, absent []string) {
+	files = map[string]string{}
+	for name := range m.DataFiles() {
+		files[name] = m.Layout.DataFile(name)
+	}
+	for _, p := range m.Layout.Places {
+		switch {
+		case p.Holds == ondisk.OneTable && p.Given != "":
+			files[strings.Replace(p.Link, ".isl", ".ibd", 1)] = p.Given
+		case p.Holds != ondisk.OneDatabase:
+		case p.Given == "":
+			absent = append(absent, p.Link)
+		default:
+			for _, name := range m.FilesIn(p.Given) {
+				files[path.Join(p.Link, name)] = path.Join(p.Given, name)
+			}
+		}
+	}
+	return files, absent
 }

@@ -115,7 +115,12 @@ func (m *model) names() []analyze.Name {
 		files = slices.Concat(files, m.Lost, m.Tables.Definitions, m.Tables.Indexed)
 	}
 	if m.Digests != nil {
-		files = append(files, slices.Sorted(maps.Keys(m.Digests.Tables))...)
+		tables := slices.Sorted(maps.Keys(m.Digests.Tables))
+		files = slices.Concat(files, tables, m.Digests.Skipped, m.Digests.Unreadable)
+		for _, table := range tables {
+			out.Add(analyze.ColumnName, slices.Sorted(maps.Keys(m.Digests.Backfills[table].Columns))...)
+			out.Add(analyze.ColumnName, slices.Sorted(maps.Keys(m.columnDigests[table]))...)
+		}
 	}
 	for _, p := range m.Layout.Places {
 		if p.Link != "" { // the database may be known by its link alone

@@ -24,6 +24,8 @@ type model struct {
 	Twin        *model     // a node of another history with the same data, to which this one gives way
 
 	hasTriedDigests bool
+	rowSelection    rowSelection                 // from which Digests are read
+	columnDigests   map[string]map[string]uint64 // by table and column, of tables that differ
 
 	// IsReinstated says that the saved position was invalidated, and the node is a candidate all the same: see reinstate.
 	IsReinstated bool

@@ -24,15 +24,17 @@ func draftBootstrap(g *group, base *model) (plan.Draft, bool) {
 func resyncAllID(base *model) string { return "continue-from-" + base.name() + "-others-empty" }
 
 // draftResyncAll is draftBootstrap with empty directories for all others. After a schema change
-// that may have taken effect on only some nodes, nothing else makes them equal without a comparison.
+// that may have taken effect on only some nodes, or with other values, nothing else makes them equal without a comparison.
 func draftResyncAll(g *group, base *model) (plan.Draft, bool) {
 	actions := nodeActions(g, base)
-	if len(inSchemaChange(actions)) == 0 || !othersKept(base, actions) {
+	isInterrupted := len(inSchemaChange(actions)) > 0 && othersKept(base, actions)
+	if !isInterrupted && !g.keepsBackfill(base, actions) {
 		return plan.Draft{}, false
 	}
+
 	for i, a := range actions {
 		if a.Kept && a.model != base {
-			actions[i] = a.discarded("LWG008")
+			actions[i] = a.discarded(prose.Either(isInterrupted, "LWG008", "LWG202"))
 		}
 	}
 	d, ok := draftBootstrapWith(g, base, actions)
@@ -56,12 +58,14 @@ func draftBootstrapWith(g *group, base *model, actions []nodeAction) (plan.Draft
 	if external == "" && !base.Engine.NeedsTables { // else no copy would be complete
 		d.Steps, d.Promise = repairSteps(g, base, actions)
 	}
-	isContained := func(m *model) bool { return base.continues(m) || g.haveSameData(m, base) }
+	isContained := func(m *model) bool { return base.continues(m) || g.containment(m, base).Result == contained }
 	isLeftOpen := func(m *model) bool { return m != base && !isContained(m) }
 	if slices.ContainsFunc(g.usable(), (*model).stoppedUnnamed) && (!slices.ContainsFunc(g.nodes, isContained) || slices.ContainsFunc(g.usable(), isLeftOpen)) {
 		d.AskFirst = unnamedMayDiffer
 	} else if base.mayBeVotedOut() {
 		d.AskFirst = "Provide the error log of " + base.name() + " first: it shows whether the node aborted because it was ahead, or was voted out."
+	} else if g.hasOtherRows(base) { // the nodes may never have been apart
+		d.AskFirst = "First find out which node has the right rows."
 	}
 
 	edits, copies, emptying := prepareNodes(g, base, actions)

@@ -2,12 +2,9 @@ package galera
 
 import (
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -18,53 +15,50 @@ func recoverPosition(m *model) string {
 	return "run the server with --wsrep-recover on a copy of " + m.name() + ", and analyze that copy"
 }
 
-// withoutData returns the comparison of a directory that has no writes of its own.
-func withoutData(m *model) plan.Comparison {
-	return plan.Ancestor(analyze.InHistory.Of(m.name()).Shown(m.name()+" has no writes of its own: "+m.Why, m.conditionEvidence()))
+// withoutData returns the comparison of a directory that has no writes of its own. base is nil if it was not provided.
+func (g *group) withoutData(m, base *model) plan.Comparison {
+	return g.containedBecause(m, base, analyze.InHistory.Of(m.name()).Shown(m.name()+" has no writes of its own: "+m.Why, m.conditionEvidence()))
 }
 
 // compareWithBase returns the writes of m that base lacks, whatever a plan does with m.
 func compareWithBase(g *group, m, base *model) plan.Comparison {
+	known := g.containment(m, base)
+	if m.Twin != nil && known.Result != contained {
+		if ofTwin := compareWithBase(g, m.Twin, base); ofTwin.IsProven() {
+			return g.containedBecause(m, base, append(ofTwin.Premises, sameDataPremise(m, m.Twin))...)
+		}
+	}
+
+	// A node with a table of its own may also be ahead, and its transactions have to be counted.
+	if known.Result == notCompared || known.Difference == ownTables {
+		return compareHistories(g, m, base)
+	}
+	return g.describeContainment(m, base, known)
+}
+
+// compareHistories finds the writes that m may have beyond base, or the reasons why it has none.
+func compareHistories(g *group, m, base *model) plan.Comparison {
 	claim := analyze.InHistory.Of(m.name())
 	r := g.relation(m, base)
 	switch {
 	case slices.Contains(g.up, m): // its files are behind its server
-		return plan.Ancestor(g.runsWith(m, base))
-	case g.haveSameData(m, base):
-		return plan.Ancestor(sameDataPremise(m, base))
-	case m.Twin != nil && compareWithBase(g, m.Twin, base).IsProven():
-		return plan.Ancestor(append(compareWithBase(g, m.Twin, base).Premises, sameDataPremise(m, m.Twin))...)
+		return g.containedBecause(m, base, g.runsWith(m, base))
 	case !m.Condition.usable():
 		return compareUnusable(g, m, base)
-	case len(r.Tables) > 0:
-		text := fmt.Sprintf("the rows that differ from those of %s in %s", base.name(), prose.Count(len(r.Tables), "table"))
-		return plan.Comparison{Relation: plan.Forked, Losses: []analyze.Loss{{Node: m.name(), Text: text, Unextractable: true}}}
 	case base.continues(m):
-		return plan.Ancestor(base.continuation(m))
+		return g.containedBecause(m, base, base.continuation(m))
 	case m.UUID != base.UUID: // no comparison extracts them: uncountedWrites saves what its cache holds
-		text := fmt.Sprintf("the writes in its own history %s that %s does not have", m.historyName(), base.name())
-		return plan.Comparison{Relation: plan.Forked, Losses: []analyze.Loss{{Node: m.name(), Text: text, Unextractable: true}}}
-	case r.HasRejoined:
-		text := fmt.Sprintf("the writes from %s on that %s does not have; no gcache holds them", prose.Seqno(r.Diverge), base.name())
-		return plan.Comparison{Relation: plan.Forked, Losses: []analyze.Loss{{Node: m.name(), Text: text, Unextractable: true}}}
-	case g.conflict(m, base) && g.sharedAfterFork(m, base) > 0 && m.withoutShared(r.A, base).Data()+r.AMay == 0 && !r.Open:
-		return plan.Ancestor(g.sharedHistory(m, base)) // it only lacks write sets below its position
+		return uncountedFork(m, fmt.Sprintf("the writes in its own history %s that %s does not have", m.historyName(), base.name()))
+	case g.conflict(m, base) && g.sharedAfterFork(m, base) > 0 && r.AMay == 0 && !r.Open:
+		return g.containedBecause(m, base, g.sharedHistory(m, base)) // it only lacks write sets below its position
 	case g.conflict(m, base), r.Diverge > 0 && r.A.Data()+r.AMay > 0:
-		c := g.lossFrom(m, base, plan.Forked, r.Diverge)
-		if r.Open {
-			for i := range c.Losses {
-				c.Losses[i].IsMinimum = true
-				c.Losses[i].Text = "at least " + c.Losses[i].Text
-			}
-			c.Premises = append(c.Premises, claim.Assumed("the nodes did not diverge before "+prose.Seqno(r.Diverge)).EndedBy(compareRows))
-		}
-		return c
+		return g.countedFork(m, base)
 	case g.suspicion(m, base) != "":
 		return plan.Comparison{Relation: plan.NotCompared, Premises: []analyze.Premise{g.sharedHistory(m, base)}}
 	case g.isConfirmedBehind(m, base):
-		return plan.Ancestor(g.confirmationPremise(m, base), g.sharedHistory(m, base))
+		return g.containedBecause(m, base, g.confirmationPremise(m, base), g.sharedHistory(m, base))
 	case g.wasReadLater(m, base):
-		return plan.Ancestor(claim.Shown(m.name()+" joined again after the running node "+base.name()+" was read", m.positionEvidence()))
+		return g.containedBecause(m, base, claim.Shown(m.name()+" joined again after the running node "+base.name()+" was read", m.positionEvidence()))
 	case m.Span.Known && m.Span.Floor.ProvesMoreThan(base.Span.Floor) && g.itemise(m, base.Span.Floor.FirstUnproven(), m.Span.Floor.LastProven()).MayHold():
 		c := g.lossFrom(m, base, plan.Ahead, base.Span.Floor.FirstUnproven())
 		if g.mayHoldMore(base) && base.Engine.IsRecoverable() { // its server may find them
@@ -78,34 +72,7 @@ func compareWithBase(g *group, m, base *model) plan.Comparison {
 	if analyze.Basis(premises).Doubt() != "" {
 		return plan.Comparison{Relation: plan.Ahead, Premises: premises}
 	}
-	return plan.Ancestor(premises...)
-}
-
-// uncomparedRowsPremises returns the doubts about a node whose data a plan replaces, although its write sets show no loss.
-func (g *group) uncomparedRowsPremises(m, base *model) []analyze.Premise {
-	// The files of a running server are not of one point in time, and other findings account for these differences.
-	areComparable := m.Condition.usable() && m.UUID == base.UUID && !m.isUp() && !base.isUp()
-	if !areComparable || g.conflict(m, base) || g.explainsDifference(m, base) || base.hasLostData() {
-		return nil
-	}
-	claim := analyze.NoOutsideWrites.Of(m.name())
-
-	// No replicated statement can have dropped a table between the two positions. This needs no rows, so it holds at any size.
-	ownTables := lists.Where(slices.Sorted(maps.Keys(g.sizes[m])), func(file string) bool {
-		table, isTablespace := strings.CutSuffix(file, ".ibd")
-		return isTablespace && strings.Contains(table, "/") && ondisk.HoldsRows(table) && base.neverHad(file)
-	})
-	if len(ownTables) > 0 && g.sameSchema(base, m) {
-		doubt := fmt.Sprintf("only %s has %s", m.name(), ondisk.FileList(lists.Map(ownTables, ondisk.TableOf)))
-		return []analyze.Premise{claim.Unknown(doubt, m.whole(m.Layout.DataFile(ownTables[0]), "a table that "+base.name()+" lacks")...).EndedBy(compareRows)}
-	}
-
-	// Smaller nodes would have been compared. A node that is behind has other rows in any case.
-	if g.shouldHaveSameRows(m, base) && (m.isTooLargeToCompare() || base.isTooLargeToCompare()) {
-		assumption := fmt.Sprintf("%s has no rows that %s lacks (their tables are too large to be compared here)", m.name(), base.name())
-		return []analyze.Premise{claim.Assumed(assumption, m.positionEvidence()...).EndedBy(compareRows)}
-	}
-	return nil
+	return g.containedBecause(m, base, premises...)
 }
 
 // runsWith returns the premise that two running nodes are in one history.
@@ -118,7 +85,7 @@ func (g *group) runsWith(m, base *model) analyze.Premise {
 
 // lossFrom returns the comparison of a node whose own writes begin at a seqno.
 func (g *group) lossFrom(m, base *model, relation plan.Relation, first uint64) plan.Comparison {
-	c := plan.Comparison{Relation: relation, Premises: g.endPremises(m, base)}
+	c := plan.Comparison{Relation: relation, Premises: append(g.endPremises(m, base), g.ownTablesPremises(m, base)...)}
 	if m.Span.Floor.Reaches(first) {
 		c.Losses = []analyze.Loss{g.loss(m, base, first, m.Span.Floor.LastProven())}
 	}
@@ -163,7 +130,7 @@ func compareUnusable(g *group, m, base *model) plan.Comparison {
 	}
 	isJoiner := m.SST != "" || m.isEmptiedJoiner() || m.Log.Unfinished != nil
 	if isJoiner && base.isPrimary() { // all that it has came from the cluster that still serves
-		return withoutData(m)
+		return g.withoutData(m, base)
 	}
 	end, e := base.Span.Floor.LastProven(), m.Engine
 	switch {
@@ -179,7 +146,7 @@ func compareUnusable(g *group, m, base *model) plan.Comparison {
 	if m.Cache != nil && m.Cache.UUID == base.UUID && m.Cache.Tally(end+1, m.Cache.Received()).Data() > 0 {
 		return plan.Comparison{Relation: plan.Ahead}
 	}
-	return withoutData(m)
+	return g.withoutData(m, base)
 }
 
 // compareFormerMember compares an unusable node that had a database. What its redo log shows after a gap was committed, and counts as lost.
@@ -193,9 +160,9 @@ func compareFormerMember(g *group, m, base *model) plan.Comparison {
 	isLogged := m.Condition == backwards && m.UUID == base.UUID && g.relation(m, base).Diverge == 0 && end == m.lastLoggedSeqno()
 	switch {
 	case g.hasAllWritesOf(base, m) && m.Condition == inconsistent: // it differs by the write set of the vote
-		return plan.Ancestor(analyze.InHistory.Of(m.name()).Shown(base.name()+" has the write sets of "+m.name(), m.positionEvidence()))
+		return g.containedBecause(m, base, analyze.InHistory.Of(m.name()).Shown(base.name()+" has the write sets of "+m.name(), m.positionEvidence()))
 	case g.hasAllWritesOf(base, m):
-		return plan.Ancestor(append(premises, g.sharedHistory(m, base))...)
+		return g.containedBecause(m, base, append(premises, g.sharedHistory(m, base))...)
 	case isLogged && !base.Span.Floor.Reaches(end):
 		loss := g.loss(m, base, base.Span.Floor.FirstUnproven(), end)
 		loss.Unextractable = !m.cacheFits() || base.Span.Floor.Reaches(m.Cache.Received())

@@ -37,7 +37,8 @@ func decideNode(g *group, m, base *model) nodeAction {
 		return nodeAction{model: m, Kept: true, State: m.stateToWrite(true), Limits: g.limitsOfBase(base)}
 	}
 	comparison := compareWithBase(g, m, base)
-	a := nodeAction{model: m, Join: join{How: sst}, Unproven: !comparison.IsProven() || g.mayDiverge(m)}
+	mayHaveOtherRows := g.mayDiverge(m) || len(g.backfillLosses(m, base))+len(g.uncomparedRowsPremises(m, base)) > 0
+	a := nodeAction{model: m, Join: join{How: sst}, Unproven: !comparison.IsProven() || mayHaveOtherRows}
 	r, resync := g.relation(m, base), ""
 	if problems := plan.NeedsResync(withDonor(m.Problems, base), base.Problems); len(problems) > 0 {
 		resync = problems[0].ID
@@ -60,6 +61,8 @@ func decideNode(g *group, m, base *model) nodeAction {
 		a.Reason = prose.Either(m.stoppedUnnamed() || base.stoppedUnnamed(), "LWG009", "LWG014")
 	case g.mayHaveForked(m, base):
 		a.Reason = prose.Either(r.fork() || r.HasRejoined, "LWG015", "LWG016")
+	case g.mayBeOnOtherSide(m, base):
+		a.Reason = "LWG015"
 	case g.apart(m, base):
 		a.Reason = "LWG069"
 	case resync != "":
@@ -159,6 +162,7 @@ func draftFates(g *group, base *model, actions []nodeAction) plan.Draft {
 		}
 		n.Losses = append(n.Losses, a.replaced(base)...)
 		if !a.Kept && !a.Idle {
+			n.Losses = append(n.Losses, g.backfillLosses(a.model, base)...)
 			d.Premises = append(d.Premises, g.uncomparedRowsPremises(a.model, base)...)
 		}
 		if !a.Kept {
@@ -192,7 +196,7 @@ func (g *group) couldReplace(m, base *model) bool {
 
 func arbitratorFates(g *group) []plan.Node {
 	return lists.Map(g.providedArbitrators(), func(m *model) plan.Node {
-		return plan.Node{Name: m.name(), Fate: analyze.FateUnused, Comparison: withoutData(m)}
+		return plan.Node{Name: m.name(), Fate: analyze.FateUnused, Comparison: g.withoutData(m, nil)}
 	})
 }
 

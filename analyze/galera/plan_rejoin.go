@@ -34,9 +34,9 @@ func draftRejoin(g *group) (plan.Draft, bool) {
 			return plan.Draft{}, false
 		}
 		a, h := nodeAction{model: m}, m.host()
-		n := plan.Node{Name: m.name(), Fate: a.fate(), Comparison: withoutData(m)}
+		n := plan.Node{Name: m.name(), Fate: a.fate(), Comparison: g.withoutData(m, nil)}
 		if m.hadOwnData() {
-			n.Comparison = plan.Ancestor(analyze.InHistory.Of(m.name()).Assumed("has every write of " + m.name()))
+			n.Comparison = g.containedBecause(m, nil, analyze.InHistory.Of(m.name()).Assumed("has every write of "+m.name()))
 		}
 		h.Alone = true
 		if renew := h.NewVolume(); renew.Host != nil { // without the others, which serve

@@ -17,7 +17,7 @@ import (
 func nonMemberFates(g *group) []plan.Node {
 	return lists.Map(g.nonMembers, func(m *model) plan.Node {
 		premise := analyze.InHistory.Of(m.name()).Standing(m.name()+" is no member, and keeps its own data", m.roleEvidence()...)
-		return plan.Node{Name: m.name(), Fate: analyze.FateUnused, Comparison: plan.Ancestor(premise)}
+		return plan.Node{Name: m.name(), Fate: analyze.FateUnused, Comparison: g.containedBecause(m, nil, premise)}
 	})
 }
 

@@ -59,7 +59,7 @@ func draftViewFates(g *group, base *model, view restore) (d plan.Draft, members,
 	d = draftFates(g, base, slices.Concat(members, others))
 	for i, a := range members {
 		text := a.name() + " is in the saved view, whose members continue from the most advanced of them"
-		d.Nodes[i].Comparison = plan.Ancestor(analyze.InHistory.Of(a.name()).Shown(text, a.finalViewEvidence()))
+		d.Nodes[i].Comparison = g.containedBecause(a.model, base, analyze.InHistory.Of(a.name()).Shown(text, a.finalViewEvidence()))
 	}
 	d.ID = "restore-primary-component"
 	d.Losses = g.confirmed(base)

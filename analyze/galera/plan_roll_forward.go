@@ -71,15 +71,20 @@ func draftRollForward(g *group, r *rollForward) (plan.Draft, bool) {
 	d.Actions = r.withReplay(d.Actions)
 	d.Never = append(lists.Where(d.Never, func(c analyze.Command) bool { return c.Within }), r.traps(actions)...)
 	d.Warnings = append(r.warnings(), d.Warnings...)
+
+	replayed := *g
+	replayed.isReplayed = true
 	for i, a := range actions {
 		switch n := &d.Nodes[i]; {
 		case a.model == w:
 			n.Restores = check.NeedsStateFile // a backup no longer lacks what was written after it
 		case slices.Contains(r.members, a.model):
-			n.Comparison = plan.Ancestor(analyze.InHistory.Of(a.name()).Shown("the replay reaches the last seqno of "+a.name(), r.source.eventEvidence(r.Last)))
+			n.Comparison = replayed.containedBecause(a.model, w,
+				analyze.InHistory.Of(a.name()).Shown("the replay reaches the last seqno of "+a.name(), r.source.eventEvidence(r.Last)))
 			n.Restores = unusableAhead
 		case a.hadOwnData() && slices.ContainsFunc(r.members, func(o *model) bool { return o.Condition.usable() && g.hasAllWritesOf(o, a.model) }):
-			n.Comparison = plan.Ancestor(analyze.InHistory.Of(a.name()).Shown("the replay reaches a node that has every write of "+a.name(), a.endEvidence()))
+			n.Comparison = replayed.containedBecause(a.model, w,
+				analyze.InHistory.Of(a.name()).Shown("the replay reaches a node that has every write of "+a.name(), a.endEvidence()))
 		}
 	}
 	d.Losses = slices.DeleteFunc(d.Losses, func(l analyze.Loss) bool { return l.Entries > 0 && r.First <= l.From && l.To <= r.Last })

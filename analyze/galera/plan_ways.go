@@ -59,7 +59,7 @@ func (g *group) drafts() []plan.Draft {
 	}
 	for _, p := range slices.Clone(out) {
 		if w := g.node(p.Base); w != nil {
-			if q, ok := draftResyncAll(g, w); ok {
+			if q, ok := draftResyncAll(g, w); ok && !slices.ContainsFunc(out, func(o plan.Draft) bool { return o.ID == q.ID }) {
 				out = append(out, q)
 			}
 		}
@@ -75,7 +75,7 @@ func (g *group) drafts() []plan.Draft {
 			out = slices.Insert(out, 0, p)
 		}
 	}
-	return out
+	return g.withEqualizingAdvice(out)
 }
 
 // draftContinue continues from a node with the least disruption.

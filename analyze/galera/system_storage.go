@@ -3,9 +3,7 @@ package galera
 import (
 	"context"
 	"io/fs"
-	"path"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
@@ -32,6 +30,7 @@ type Storage struct {
 	PositionDoubt string
 
 	release func()
+	node    *model
 }
 
 // KeyFiles are the contents of files of file_key_management that are not encrypted themselves.
@@ -78,6 +77,23 @@ func (k KeyFiles) OpenDataDirectory(ctx context.Context, fsys fs.FS, data string
 // Close closes the files.
 func (s *Storage) Close() { s.release() }
 
+// IsInBudget reports whether the analysis compares the rows of a table, which has the usual name of its tablespace.
+func (s *Storage) IsInBudget(table string) bool { return s.node.rowSelection.has(table) }
+
+// PrefetchBudget announces that the tables within the budget will be read.
+func (s *Storage) PrefetchBudget() {
+	for name, file := range s.Files {
+		if table, ok := tableOfTablespace(name); ok && s.IsInBudget(table) {
+			ondisk.ReaderOf(s.node.Directory).Prefetch(file)
+		}
+	}
+}
+
+// WasAdded reports whether a gcache of the cluster has the ALTER TABLE that added a column.
+func (s *Storage) WasAdded(database, table, column string) bool {
+	return s.node.rowSelection.wasAdded(database, table, column)
+}
+
 func (m *model) openStorage(ctx context.Context, given KeyFiles) (*Storage, error) {
 	files := ondisk.ReaderOf(m.Directory)
 	opened, err := files.OpenSnapshot(ctx, given)
@@ -85,10 +101,11 @@ func (m *model) openStorage(ctx context.Context, given KeyFiles) (*Storage, erro
 		return nil, err
 	}
 	s := &Storage{
-		Snapshot: opened.Snapshot, FS: files.FS, Files: map[string]string{}, IsMySQL: opened.IsMySQL,
-		Changing: m.Tables.Changing, IsChanging: m.IsChanging, release: opened.Close,
+		Snapshot: opened.Snapshot, FS: files.FS, IsMySQL: opened.IsMySQL,
+		Changing: m.Tables.Changing, IsChanging: m.IsChanging, release: opened.Close, node: m,
 	}
-	if m.listFiles(s); m.Engine != nil {
+	s.Files, s.Absent = m.linkedFiles()
+	if m.Engine != nil {
 		s.Stale = slices.Clone(m.Engine.Older)
 		m.qualifyStorage(s)
 	}
@@ -116,24 +133,5 @@ func (m *model) qualifyStorage(s *Storage) {
 		s.Position.Seqno = int64(m.Span.Floor.LastProven())
 	default:
 		s.PositionDoubt = "InnoDB may not have recorded the last seqno"
-	}
-}
-
-func (m *model) listFiles(s *Storage) {
-	for name := range m.DataFiles() {
-		s.Files[name] = m.Layout.DataFile(name)
-	}
-	for _, p := range m.Layout.Places {
-		switch {
-		case p.Holds == ondisk.OneTable && p.Given != "":
-			s.Files[strings.Replace(p.Link, ".isl", ".ibd", 1)] = p.Given
-		case p.Holds != ondisk.OneDatabase:
-		case p.Given == "":
-			s.Absent = append(s.Absent, p.Link)
-		default:
-			for _, name := range m.FilesIn(p.Given) {
-				s.Files[path.Join(p.Link, name)] = path.Join(p.Given, name)
-			}
-		}
 	}
 }

@@ -131,7 +131,8 @@ func unmeasured(p *analyze.Plan) []analyze.Loss {
 
 // without describes losses that have no number.
 func without(p *analyze.Plan, list []analyze.Loss) string {
-	if len(list) == 1 && list[0].Brief != "" {
+	isOther := func(l analyze.Loss) bool { return l.Brief != list[0].Brief || !l.Unextractable }
+	if list[0].Brief != "" && !slices.ContainsFunc(list[1:], isOther) {
 		return list[0].Brief
 	}
 	if whose := holders(list); !slices.Contains(whose, p.Base) {

@@ -66,14 +66,23 @@ func offerTableDiffs(c *analyze.Cluster, p *analyze.Plan, given Request) (comman
 	return commands
 }
 
-// tablesFlag makes diff compare the rows of two nodes whose write sets would not show how they differ, if the inputs have their tables.
-func tablesFlag(c *analyze.Cluster, a, b string) string {
+// compareSides returns the diff of two nodes. It compares their rows where the write sets would not show how they differ.
+func compareSides(c *analyze.Cluster, given Request, a, b string) string {
+	nodes := Line(" --node %s --node %s", a, b)
 	pair := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Name == a || n.Name == b })
-	isUnreadable := func(n *analyze.Node) bool { return n.Bundled || n.Model == nil || n.Running || n.Rows.NeedServer }
-	mayDiverge := func(n *analyze.Node) bool {
-		return n.Rows.MayDiverge || n.Rows.CanCompare && n.Position.History != pair[0].Position.History
+	mayDiverge := slices.ContainsFunc(pair, func(n *analyze.Node) bool { return n.Rows.MayDiverge })
+	hasOtherUUID := slices.ContainsFunc(pair, func(n *analyze.Node) bool { return n.Rows.CanCompare && n.Position.History != pair[0].Position.History })
+	isUnreadable := slices.ContainsFunc(pair, func(n *analyze.Node) bool { return n.Model == nil || n.Running || n.Rows.NeedServer })
+	isBundled := slices.ContainsFunc(pair, func(n *analyze.Node) bool { return n.Bundled })
+
+	switch {
+	case isUnreadable:
+	case isBundled && mayDiverge: // bundles have no rows, and their write sets may be identical
+		return stoppedInputs(c, given, pair...).Line("diff") + nodes + " --tables"
+	case !isBundled && (mayDiverge || hasOtherUUID):
+		return given.Line("diff") + nodes + " --tables"
 	}
-	return prose.If(slices.ContainsFunc(pair, mayDiverge) && !slices.ContainsFunc(pair, isUnreadable), " --tables")
+	return given.Line("diff") + nodes
 }
 
 // stoppedInputs returns the paths of this run, or placeholders if they lack the table files of stopped servers.

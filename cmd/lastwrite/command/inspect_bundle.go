@@ -50,7 +50,7 @@ func inspectBundle(ctx context.Context, env Env, inputs []*inventory.Input, o *i
 	list("paths", lists.Map(m.Inputs, func(in bundle.Input) string { return in.Path }))
 	list("nodes", lists.Map(a.nodes(), func(n *analyze.Node) string { return n.Name }))
 	names := a.document.SiteNames()
-	for _, kind := range []analyze.NameKind{analyze.HostName, analyze.ClusterName, analyze.DatabaseName, analyze.TableName} {
+	for _, kind := range []analyze.NameKind{analyze.HostName, analyze.ClusterName, analyze.DatabaseName, analyze.TableName, analyze.ColumnName} {
 		ofKind := lists.Where(names, func(n analyze.Name) bool { return n.Kind == kind && (kind != analyze.HostName || !shown[n.Text]) })
 		list(string(kind)+"s", lists.Map(ofKind, func(n analyze.Name) string { return n.Text }))
 	}

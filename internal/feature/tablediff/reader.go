@@ -2,6 +2,7 @@ package tablediff
 
 import (
 	"context"
+	"encoding/binary"
 	"fmt"
 	"slices"
 	"strings"
@@ -22,18 +23,22 @@ var accountTables = []string{"global_priv", "db", "tables_priv", "columns_priv",
 func Reader(ctx context.Context) analyze.RowReader {
 	return analyze.RowReader{
 		SystemRows: func(n *analyze.Node, names ...string) (rows [][]analyze.Row) {
-			withExactCatalog(ctx, n, func(c *tables.Catalog) { rows = systemRows(ctx, c, names) })
+			withExactCatalog(ctx, n, func(c *tables.Catalog, _ *galera.Storage) { rows = systemRows(ctx, c, names) })
 			return rows
 		},
 		Digests: func(n *analyze.Node) (digests *analyze.RowDigests) {
-			withExactCatalog(ctx, n, func(c *tables.Catalog) { digests = digestsOf(ctx, c) })
+			withExactCatalog(ctx, n, func(c *tables.Catalog, s *galera.Storage) { digests = digestsOf(ctx, c, s) })
+			return digests
+		},
+		ColumnDigests: func(n *analyze.Node, tablespace string) (digests map[string]uint64) {
+			withExactCatalog(ctx, n, func(c *tables.Catalog, _ *galera.Storage) { digests = columnDigests(ctx, c, tablespace) })
 			return digests
 		},
 	}
 }
 
 // withExactCatalog calls a function unless the rows may differ from those of the node's position.
-func withExactCatalog(ctx context.Context, n *analyze.Node, use func(*tables.Catalog)) {
+func withExactCatalog(ctx context.Context, n *analyze.Node, use func(*tables.Catalog, *galera.Storage)) {
 	storage, err := galera.OpenStorage(ctx, n)
 	if err != nil || storage == nil {
 		return
@@ -43,7 +48,7 @@ func withExactCatalog(ctx context.Context, n *analyze.Node, use func(*tables.Cat
 		return
 	}
 	if c, err := tables.Open(ctx, n.Name, storage); err == nil && len(c.Doubts) == 0 && c.PositionDoubt() == "" {
-		use(c)
+		use(c, storage)
 	}
 }
 
@@ -58,14 +63,17 @@ func systemRows(ctx context.Context, c *tables.Catalog, names []string) (all [][
 	return all
 }
 
-func digestsOf(ctx context.Context, c *tables.Catalog) *analyze.RowDigests {
+func digestsOf(ctx context.Context, c *tables.Catalog, storage *galera.Storage) *analyze.RowDigests {
+	storage.PrefetchBudget()
 	selection := tables.NewSelection(nil)
-	d := &analyze.RowDigests{Tables: map[string]analyze.TableDigest{}, IsComplete: true}
+	d := &analyze.RowDigests{Tables: map[string]analyze.TableDigest{}, Backfills: map[string]analyze.Backfill{}}
 	definitions, areKnown := otherDefinitions(ctx, c, selection)
 	for _, e := range selection.Filter(c.Entries) {
+		file := tablespaceOf(e)
 		definition, err := e.Definition()
 		if err != nil {
-			d.IsComplete, areKnown = false, false
+			d.Unreadable = append(d.Unreadable, file)
+			areKnown = false
 			continue
 		}
 		statement, err := definition.CreateStatement()
@@ -76,35 +84,56 @@ func digestsOf(ctx context.Context, c *tables.Catalog) *analyze.RowDigests {
 		if !strings.EqualFold(definition.Engine, "InnoDB") || definition.IsSequence {
 			continue
 		}
-		if digest, ok := digestOfTable(ctx, c, e); ok {
-			d.Tables[frm.FileName(e.Database)+"/"+frm.FileName(e.Table)+".ibd"] = digest
-		} else {
-			d.IsComplete = false
+		if !storage.IsInBudget(file) {
+			d.Skipped = append(d.Skipped, file)
+			continue
+		}
+		isExact := addTable(ctx, d, c, e, storage)
+		if !isExact {
+			d.Unreadable = append(d.Unreadable, file)
 		}
 	}
 
+	d.IsComplete = len(d.Skipped)+len(d.Unreadable) == 0
 	if areKnown {
 		d.Definitions = murmur3.StringSum64(strings.Join(definitions, "\x00"))
 	}
 	return d
 }
 
-func digestOfTable(ctx context.Context, c *tables.Catalog, e *tables.Entry) (sum analyze.TableDigest, isExact bool) {
+func tablespaceOf(e *tables.Entry) string {
+	return frm.FileName(e.Database) + "/" + frm.FileName(e.Table) + ".ibd"
+}
+
+// addTable adds the digests of a table, if it can be read exactly.
+func addTable(ctx context.Context, d *analyze.RowDigests, c *tables.Catalog, e *tables.Entry, storage *galera.Storage) (isExact bool) {
 	t, err := c.Open(ctx, e)
 	if err != nil {
-		return sum, false
+		return false
 	}
 	defer t.Close()
-	columns := lists.Map(newCodec(t).columns, func(c tables.Column) string { return fmt.Sprint(c.Name, " ", c.Type) })
-	sum.Columns = murmur3.StringSum64(strings.Join(columns, "\x00"))
 
-	quiet := comparison{Request: Request{Progress: func(string) Progress { return noProgress{} }}}
-	result, err := quiet.digest(ctx, t, nil, func(d digest) { sum.Sum += d.row })
-	if err != nil {
-		return sum, false
+	columns := newCodec(t).columns
+	backfill := newBackfill(t, func(c tables.Column) bool {
+		return t.IsAddedInstantly(c) || storage.WasAdded(e.Database, e.Table, c.Name)
+	})
+	sums, rows, isExact := sumHashes(ctx, t, 1+backfill.hashCount(), func(out []byte, row *tables.Row) ([]byte, error) {
+		hash, out, err := hashTuple(out, columns, row.Value)
+		if err != nil {
+			return out, err
+		}
+		return backfill.appendHashes(binary.LittleEndian.AppendUint64(out, hash), row)
+	})
+	if !isExact {
+		return false
 	}
-	sum.Rows = result.Rows
-	return sum, len(result.Losses)+len(result.Doubts) == 0
+
+	types := lists.Map(columns, func(c tables.Column) string { return fmt.Sprint(c.Name, " ", c.Type) })
+	d.Tables[tablespaceOf(e)] = analyze.TableDigest{Columns: murmur3.StringSum64(strings.Join(types, "\x00")), Rows: rows, Sum: sums[0]}
+	if len(backfill.added) > 0 {
+		d.Backfills[tablespaceOf(e)] = analyze.Backfill{Rest: sums[1], Columns: byName(backfill.added, sums[2:])}
+	}
+	return true
 }
 
 // otherDefinitions returns the views, triggers, routines, events and accounts, and whether the files show all of them.
@@ -129,9 +158,3 @@ func otherDefinitions(ctx context.Context, c *tables.Catalog, selection *tables.
 	slices.Sort(definitions)
 	return definitions, areKnown
 }
-
-type noProgress struct{}
-
-func (noProgress) Start(int64) {}
-func (noProgress) Add(int64)   {}
-func (noProgress) Done()       {}

@@ -57,3 +57,20 @@ func TestSystemRowsHaveTheLastView(t *testing.T) {
 	}
 	assert.ElementsMatch(t, []int{3, 2, 1}, sizes, "each left a smaller cluster")
 }
+
+func TestAnAddedTimestampIsToldFromTheRestOfItsTable(t *testing.T) {
+	nodes, _ := analyzetest.Field(t, "galera", "added-timestamp-called-split-brain")
+	reader := tablediff.Reader(t.Context())
+	c := nodes.Run(t, []analyze.System{galera.System{}}, analyze.Options{Rows: reader})[0]
+
+	assert.True(t, c.Verdict.Decided)
+	assert.Len(t, c.Plans[0].Proof.Kept, 3)
+	assert.Contains(t, lists.First(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWG202" }).Lead, "shop.orders.seen")
+	assert.Contains(t, c.Nodes[1].Names, analyze.Name{Kind: analyze.ColumnName, Text: "seen"})
+
+	issuer, applier := reader.ColumnDigests(c.Nodes[1], "shop/orders.ibd"), reader.ColumnDigests(c.Nodes[2], "shop/orders.ibd")
+	require.Contains(t, issuer, "seen")
+	for name := range issuer {
+		assert.Equal(t, name != "seen", issuer[name] == applier[name], name)
+	}
+}

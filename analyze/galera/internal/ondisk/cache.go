@@ -25,6 +25,8 @@ type Cache struct {
 	Damage      []parse.Damage
 
 	CreateSelects []int64 `json:",omitempty"` // see galera.Cache
+	// AddedColumns only guide the reading of rows, so a bundle does not need them.
+	AddedColumns []galera.AddedColumn `json:"-"`
 	// HasPagedEnd says that the ring ends before the node's position because the last write sets went to a gcache.page file.
 	HasPagedEnd bool `json:",omitempty"`
 	// IsOpen says that the provider has not closed the file: it runs, or has crashed. Bundles before 0.17.0 do not record it.
@@ -39,6 +41,7 @@ func ReadCache(at io.ReaderAt, name string, size int64) (*Cache, error) {
 		return nil, err
 	}
 	out := &Cache{File: name, UUID: c.Preamble.GID, Index: &c.Index, Changes: c.Changes, Answers: c.Answers, CreateSelects: c.CreateSelects, Damage: c.Damage}
+	out.AddedColumns = c.AddedColumns
 	out.IsOpen = !c.Preamble.Synced
 	if len(c.Activity.Base64) > 0 {
 		out.Activity = &c.Activity
