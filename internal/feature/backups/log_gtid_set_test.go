@@ -80,6 +80,25 @@ func TestGTIDSetIsPlacedOnlyWhereALogContinuesIt(t *testing.T) {
 	}
 }
 
+// A replica with parallel workers can log the transactions of a source out of order.
+func TestGTIDSetIsNotPlacedAmongInterleavedTransactions(t *testing.T) {
+	const numberOffset = binlog.HeaderSize + 1 + 16 // after the flags and the UUID
+	log, starts := mysqlLog(1, 4)
+	for slot, number := range map[uint64]uint64{1: 2, 2: 3, 3: 1} {
+		binary.LittleEndian.PutUint64(log[starts[slot]+numberOffset:], number)
+	}
+	f := folderOf(t, fstest.MapFS{"bin.000001": {Data: log}})
+
+	for set, want := range map[string]Offset{
+		sourceA + ":1-2": {}, // a replay would either skip 3 or repeat 1
+		sourceA + ":1-3": {"bin.000001", starts[4]},
+	} {
+		b := &Backup{Summary: &sqldump.Summary{GTIDSet: set}}
+		f.Place(t.Context(), b)
+		assert.Equal(t, want, Offset{b.Position.File, b.Position.Offset}, set)
+	}
+}
+
 func TestGTIDOfMySQLIsATarget(t *testing.T) {
 	log, starts := mysqlLog(1, 5)
 	f := folderOf(t, fstest.MapFS{"bin.000001": {Data: log}})
