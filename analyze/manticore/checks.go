@@ -46,6 +46,7 @@ var clusterChecks = []check.Cluster[*group]{
 	checkSafeToBootstrap,
 	ifDown(checkStartOrder),
 	checkCachedWriteSets,
+	checkOverwrites,
 	ifDown(checkForcedBootstrap),
 	checkViews,
 	checkLag,

@@ -166,7 +166,9 @@ func TestDamageShowsFindings(t *testing.T) {
 
 // TestEveryFindingIsProvoked keeps the two tests above complete.
 func TestEveryFindingIsProvoked(t *testing.T) {
-	seen := map[string]bool{"LWM060": true, "LWM110": true, "LWM051": true, "LWM052": true, "LWM053": true, "LWM062": true} // they have tests of their own
+	seen := map[string]bool{ // they have tests of their own
+		"LWM060": true, "LWM110": true, "LWM051": true, "LWM052": true, "LWM053": true, "LWM062": true, "LWM063": true,
+	}
 	for _, list := range corpusSightings() {
 		for _, s := range list {
 			seen[s.ID] = true

@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
-	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
 // A state UUID tells who bootstrapped, not what the tables hold. Since 28.4.4 a
@@ -97,11 +95,6 @@ func (r *roster) continues(m, parent *member) bool {
 	isStartKnown := seqno == 0 || m.Cache != nil && m.Cache.First == 1
 	isRestarted := isExact && m.young() && isStartKnown
 	return isRestarted && m.Entry != nil && r.isOfParentHistory(parent) && m.Entry.Epoch == parent.Entry.Epoch
-}
-
-func creationTime(uuid string) (time.Time, bool) {
-	id, _ := galera.ParseUUID(uuid)
-	return id.Time()
 }
 
 // sinceByPosition is since for a member that has an exact seqno.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
@@ -18,7 +19,6 @@ var moments = []told{
 	{"WARNING: remote version check failed", "failed", "finds no other node and does not join the cluster"},
 	{"WARNING: no nodes found, created new cluster", "bootstrapped", "bootstraps the cluster"},
 	{"WARNING: Failed to prepare for incremental state transfer", "joined", "requests an SST"},
-	{"WARNING: moving position backwards", "lost", "is overwritten with older data"},
 	{"FATAL: binlog", "failed", "fails to start: its binlog is damaged"},
 }
 
@@ -27,15 +27,20 @@ var moments = []told{
 func (g *group) timeline() []analyze.Moment {
 	out := []analyze.Moment{}
 	for _, m := range g.members {
+		recent := lists.Where(g.unexplainedOverwrites(m), m.isRecent)
 		for _, l := range each(m.Host.files, func(f *File) *manticore.ServerLog { return f.Journal }) {
 			for _, x := range l.Lines {
-				i := slices.IndexFunc(moments, func(k told) bool { return strings.HasPrefix(x.Text, k.line) })
+				kind := lists.First(moments, func(k told) bool { return strings.HasPrefix(x.Text, k.line) })
+				if slices.ContainsFunc(recent, func(o overwrite) bool { return o.line == x }) {
+					kind = told{event: "lost", text: "is overwritten with data that may be older"}
+				}
+
 				at, err := time.Parse(logTime, x.Time)
-				if i < 0 || err != nil {
+				if kind.event == "" || err != nil {
 					continue
 				}
 				out = append(out, analyze.Moment{
-					Time: at.Format(time.RFC3339), Node: m.name(), Event: moments[i].event, Text: moments[i].text, Evidence: m.Host.at(x.Span, x.Text),
+					Time: at.Format(time.RFC3339), Node: m.name(), Event: kind.event, Text: kind.text, Evidence: m.Host.at(x.Span, x.Text),
 				})
 			}
 		}

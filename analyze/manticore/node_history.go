@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -34,6 +35,11 @@ func (p *part) ownWriteSets() *galera.Index {
 		return current
 	}
 	return &c.Index
+}
+
+func creationTime(uuid string) (time.Time, bool) {
+	id, _ := galera.ParseUUID(uuid)
+	return id.Time()
 }
 
 // tookSST reports whether the server's last run asked for a full copy of this cluster

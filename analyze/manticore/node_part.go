@@ -162,7 +162,7 @@ func (p *part) joinedAt() (seqno int64) {
 		return 0
 	}
 	for _, l := range p.Host.Journal.Lines {
-		_, _ = fmt.Sscanf(l.Text, "WARNING: moving position backwards: %d -> %d", new(int64), &seqno)
+		_, _ = fmt.Sscanf(l.Text, movedBackwards, new(int64), &seqno)
 	}
 	return seqno
 }

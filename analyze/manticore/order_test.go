@@ -212,7 +212,7 @@ func TestTimeline(t *testing.T) {
 	}
 	assert.Equal(t, []string{
 		"n1 starts", "n1 finds no other node and does not " +
-			"join the cluster", "n3 starts", "n2 starts", "n2 is overwritten with older data", "n2 requests an SST",
+			"join the cluster", "n3 starts", "n2 starts", "n2 is overwritten with data that may be older", "n2 requests an SST",
 		"n1 was shut down", "n2 was shut down", "n3 was shut down",
 	}, told)
 }

@@ -83,6 +83,7 @@ var pastHarms = []harm{
 	{"harms/manticore/both-sides-are-primary", "--running node1 --running node2 --running node3 --plan continue-from-node1", checks{
 		replaces("node3"), alwaysStops("node3"),
 	}},
+	{"harms/manticore/newest-node-overwritten-after-a-clean-stop", "", checks{admitsEarlierLoss, finds("LWM063")}},
 	{"harms/manticore/ram-chunk-of-the-newest-node-is-gone", "", checks{continuesFrom("n1"), admitsLoss}},
 	{"harms/manticore/split-brain-stopped-cleanly", "", checks{countsLoss("continue-from-node3", 2), countsLoss("continue-from-node1", 6)}},
 	{"harms/manticore/split-brain-with-equal-seqnos", "--choose node2", checks{replaces("node1"), countsLoss("continue-from-node2", 3)}},

@@ -1,0 +1,54 @@
+package manticore
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// checkOverwrites reports the SSTs that may have replaced the last copy of some transactions. Unlike
+// checkSupersededLogs it needs no binlog, which a clean stop deletes.
+func checkOverwrites(g *group) (found check.Problems) {
+	for _, m := range g.members {
+		open := lists.Where(g.unexplainedOverwrites(m), func(o overwrite) bool { return !g.accountsFor(m, o) })
+		if len(open) == 0 {
+			continue
+		}
+
+		// The problem belongs to the cluster, because the loss remains whatever a plan does with the node.
+		o := open[len(open)-1]
+		at := loggedTime(o.line)
+		p := check.New("LWM063", "", m.Host.at(o.line.Span, o.line.Text),
+			"An SST%s replaced the tables of %s (state UUID %.8s%s) with those of another history (%.8s). "+
+				"If that history began on older tables, the later transactions of %s are lost. Check that the last writes before that time are present.",
+			prose.If(!at.IsZero(), " at %s", at.Format(time.DateTime)), m.name(), o.oldUUID,
+			prose.If(o.oldSeqno > 0, ", %s", prose.Seqno(o.oldSeqno)), o.newUUID, m.name())
+
+		if m.isRecent(o) {
+			p = p.LossUnknown("an SST may have overwritten newer tables of " + m.name()).Earlier()
+		} else {
+			p.Severity = analyze.Info
+		}
+		found = append(found, p)
+	}
+	return found
+}
+
+// accountsFor reports whether the plans keep or count what m had before an overwrite.
+func (g *group) accountsFor(m *member, o overwrite) bool {
+	// Plans count the write sets that remain in a cache, except in that of their base.
+	cached, isCached := g.surviving()
+	isBase := m.name() == g.verdict.Recommended || m.name() == g.options.Choose
+	if isCached && cached.member == m && cached.last == o.oldSeqno && !isBase {
+		return true
+	}
+
+	return slices.ContainsFunc(g.counted(), func(peer *member) bool {
+		seqno, isProven, _ := g.seqno(peer)
+		return peer.UUID == o.oldUUID && (o.oldSeqno == 0 || isProven && seqno >= o.oldSeqno)
+	})
+}

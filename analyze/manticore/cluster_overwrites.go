@@ -1,0 +1,87 @@
+package manticore
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
+
+// overwriteNotice is how long an overwrite counts as a part of the present incident.
+const overwriteNotice = 7 * 24 * time.Hour
+
+// unexplainedOverwrites returns the overwrites of a member in this cluster that may have replaced newer tables.
+func (r *roster) unexplainedOverwrites(m *member) []overwrite {
+	return lists.Where(m.Host.overwrites(), func(o overwrite) bool {
+		// The lines name no cluster.
+		isOfCluster := len(m.Host.Parts) == 1 || o.newUUID == m.UUID
+
+		// A node that still has its old UUID never received the tables.
+		if !isOfCluster || m.UUID == o.oldUUID {
+			return false
+		}
+
+		// A recovery returns the nodes of an accidental history to the original one, at a higher seqno.
+		if o.oldSeqno == 0 && !o.leadsToYoungerHistory() {
+			return false
+		}
+
+		// A plan has compared the nodes before its bootstrap, and has stated its loss.
+		return !slices.ContainsFunc(r.members, func(peer *member) bool { return peer.wasBootstrappedByPlan(o) || r.hasInherited(peer, o) })
+	})
+}
+
+// hasInherited reports whether the history of m began on tables with all write sets of the overwritten node.
+func (r *roster) hasInherited(m *member, o overwrite) bool {
+	seqno, hasSeqno := m.lastSeqno()
+	if !hasSeqno {
+		return false
+	}
+
+	// The old seqno is logged unless the new history had reached it, so only an empty one shows it.
+	if o.oldSeqno == 0 {
+		return m.UUID == o.newUUID && seqno == 0
+	}
+
+	sum, hasSum := m.sum()
+	ends := r.earlierHistories(m.UUID)
+	if !hasSum || m.Entry == nil || m.Entry.Epoch == 0 || ends[o.oldUUID] < o.oldSeqno {
+		return false
+	}
+
+	// A write set advances one TID or cluster_epoch, which starts at 1, and both outlast a history (measured with 29.2.2).
+	// A surplus proves nothing: the tables may have had transactions before they were replicated.
+	writeSets := seqno
+	for _, end := range ends {
+		writeSets += end
+	}
+	return sum+m.Entry.Epoch-1 == writeSets
+}
+
+// earlierHistories returns the highest logged seqno of each history from which overwrites lead to uuid.
+func (r *roster) earlierHistories(uuid string) map[string]int64 {
+	all := analyze.Gather(r.members, func(m *member) []overwrite { return m.Host.overwrites() })
+	ends := map[string]int64{}
+	for queue := []string{uuid}; len(queue) > 0; queue = queue[1:] {
+		for _, o := range lists.Where(all, func(o overwrite) bool { return o.newUUID == queue[0] && o.leadsToYoungerHistory() }) {
+			if _, isSeen := ends[o.oldUUID]; !isSeen {
+				queue = append(queue, o.oldUUID)
+			}
+			ends[o.oldUUID] = max(ends[o.oldUUID], o.oldSeqno)
+		}
+	}
+	return ends
+}
+
+// isRecent reports whether an overwrite was shortly before the collection, or before the end of the member's log.
+func (m *member) isRecent(o overwrite) bool {
+	lines := m.Host.Journal.Lines
+	now := loggedTime(lines[len(lines)-1])
+	if facts := m.Host.Node.Observed.Facts; facts != nil && facts.Time.After(now) {
+		now = facts.Time
+	}
+
+	at := loggedTime(o.line)
+	return at.IsZero() || now.Sub(at) < overwriteNotice
+}
