@@ -1,7 +1,9 @@
 package cowsql
 
 import (
+	"io/fs"
 	"slices"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
@@ -16,6 +18,8 @@ const (
 	entriesDuringSnapshot = 8
 	// A segment has 8 MiB, and is closed when the next batch does not fit (cowsql/raft src/uv_append.c uvAppendEnqueueRequest).
 	fullSegmentSize = 8<<20 - 128<<10
+	// A copy that does not preserve times can write local.db a few seconds after the log.
+	copyDuration = 15 * time.Second
 )
 
 // mayLackLogEnd reports whether nothing shows that the member's last segment was provided.
@@ -45,8 +49,27 @@ func (g *register) whyLogEndsEarly(m *member) string {
 		return "with a full segment"
 	case m.isIncusOrLXD() && g.hasTermWithoutEntries():
 		return "before the last election"
+	case m.hasHeartbeatAfterLogEnd():
+		return "before the last change of local.db"
 	}
 	return ""
+}
+
+// hasHeartbeatAfterLogEnd reports whether the times of the files show that Incus or LXD ran on after its last closed segment. Every heartbeat
+// rewrites the member list in local.db (ReplaceRaftNodes in the daemon's heartbeat handler), and a clean stop then closes the segment and writes db.bin.
+func (m *member) hasHeartbeatAfterLogEnd() bool {
+	// A recovery writes local.db too, while the daemon is down.
+	if m.Layout.LocalDB == nil || m.Layout.LostSettings() || m.Log.Last > m.Log.End {
+		return false
+	}
+	local, err := fs.Stat(m.FS, m.Layout.LocalDB.File)
+	if err != nil {
+		return false
+	}
+
+	// An election changes the metadata without closing a segment.
+	end := m.modified(lists.Where(m.Files, func(f *file) bool { return f.Name.Kind != cowsql.KindMetadata })...)
+	return !end.IsZero() && local.ModTime().Sub(end) > copyDuration
 }
 
 // hasTermWithoutEntries reports whether all voters have stored a term of which no log has an entry. A leader of Incus or LXD writes

@@ -2,9 +2,11 @@ package cowsql_test
 
 import (
 	"maps"
+	"path"
 	"strings"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
@@ -31,6 +33,27 @@ func TestACleanStopAfterASnapshotIsNotDoubted(t *testing.T) {
 		return d
 	}
 	assert.Empty(t, judge(t, map[string]fstest.MapFS{"n1": stopped(1), "n2": stopped(2), "n3": stopped(3)}).Plans[0].Provided)
+}
+
+func TestLocalDatabaseNewerThanTheLog(t *testing.T) {
+	nodes, _ := analyzetest.Field(t, "cowsql", "incus-recovered-on-one")
+	dirs := nodes.Load(t)
+	logEnd := time.Date(2026, time.March, 1, 0, 0, 0, 0, time.UTC)
+
+	for delay, isDoubted := range map[time.Duration]bool{-time.Minute: false, 5 * time.Second: false, time.Minute: true} {
+		for _, dir := range dirs {
+			maps.DeleteFunc(dir, func(name string, _ *fstest.MapFile) bool { return strings.HasPrefix(path.Base(name), "open-") })
+			for name, f := range dir {
+				f.ModTime = logEnd
+				if path.Base(name) == "local.db" {
+					f.ModTime = logEnd.Add(delay)
+				}
+			}
+		}
+
+		condition := judge(t, dirs).Plans[0].Provided
+		assert.Equal(t, isDoubted, strings.Contains(condition, "local.db"), "%s: %s", delay, condition)
+	}
 }
 
 // The joins of n2 and n3 were in the open segment of n1, and cluster.yaml still lists them.
