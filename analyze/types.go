@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/internal/audit"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse"
@@ -295,7 +296,8 @@ type Cluster struct {
 	ObjectLosses []ObjectLoss   `json:"object_losses,omitempty"` // of all plans
 	Usage        *DatabaseUsage `json:"usage,omitempty"`
 
-	Incident *Incident `json:"incident,omitempty"` // Run leaves it nil
+	Incident *Incident     `json:"incident,omitempty"` // Run leaves it nil
+	Audit    *audit.Record `json:"audit,omitempty"`    // Run leaves it nil
 
 	// ShownProduct replaces the name of Product for people, where the evidence shows less than that name says.
 	ShownProduct string `json:"-"`
@@ -573,6 +575,7 @@ type Work struct {
 	Script   string   // Run with one action on each line, "" if it is the same
 	Argument string   // the SQL statement, or the options of one start, that it gives to the server
 	Sets     []string // the lines "key: value" that an edit writes
+	Writes   []string // the lines of a file that it creates
 
 	EditsText   bool     // Files are text files, and keep their names
 	Recovers    bool     // it runs the server's crash recovery, which also rewrites data files

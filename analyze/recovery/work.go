@@ -134,6 +134,8 @@ func (a instruction) work() *analyze.Work {
 		w.Argument = a.Text
 	case Edit, Recover:
 		w.Sets = a.Lines
+	case Write:
+		w.Writes = a.Lines
 	}
 	switch a.Op {
 	case Stop, Disable:

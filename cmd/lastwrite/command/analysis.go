@@ -172,6 +172,7 @@ func (a *analysis) conclude(ctx context.Context, o *inputOptions) (err error) {
 		CommandLine:        a.request(),
 		Directories:        a.directories,
 		Lost:               o.Lost,
+		HasNewAddresses:    len(o.Addresses) > 0 || o.ClusterYAML != "",
 		Plan:               o.Plan,
 		RecognizesRepaired: o.Repaired && len(o.Lost) == 0,
 		Previous:           o.previous,

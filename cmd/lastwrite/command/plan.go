@@ -172,6 +172,8 @@ func (o *planOptions) pick(a *analysis) (*analyze.Cluster, *analyze.Plan, error)
 		case o.Plan+o.Choose == "" && !c.Verdict.Decided && !c.IsLoneRestore() && p.Replay == nil: // a roll-forward keeps what each choice would lose
 			offered := lists.Map(c.Plans, func(p analyze.Plan) string { return p.ID })
 			return nil, nil, usage("the files do not show which node to continue from: %s\nselect a plan with --plan: %s", c.Verdict.Reason, oneOf(offered))
+		case p.IsVetoed() && !p.Chosen:
+			return nil, nil, &exit{ExitIncomplete, fmt.Errorf("nothing was written: %s\nto use it all the same, add --plan %s", p.Unproven, p.ID)}
 		}
 		return c, p, nil
 	}

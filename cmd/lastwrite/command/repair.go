@@ -14,6 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/audit/planaudit"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
@@ -116,6 +117,7 @@ func repairByFile(ctx context.Context, env Env, planFile string, args []string, 
 		return err
 	}
 	paths := arguments(args)
+	whole := f.Plan // the part of one node does not show where the base ends
 	if f, err = o.part(f); err != nil {
 		return err
 	}
@@ -137,6 +139,10 @@ func repairByFile(ctx context.Context, env Env, planFile string, args []string, 
 	}
 	if err := a.sameInputs(f); err != nil {
 		return err
+	}
+	if vetoes := planaudit.Stored(a.result.Clusters, &whole); len(vetoes) > 0 {
+		return &exit{ExitIncomplete, fmt.Errorf("no copies were written: the audit has vetoed the plan in %s, because %s (LWX021)\n"+
+			"create a new plan from all nodes with lastwrite plan", planFile, vetoes[0].Reason)}
 	}
 	return a.writeCopies(ctx, env, f, o, escape.Text(f.Plan.Title)+"\n")
 }

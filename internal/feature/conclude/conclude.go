@@ -18,6 +18,8 @@ type Request struct {
 	Directories func() []string // its paths, with those from which bundles were made instead of the bundles
 	Lost        []string        // the members that were declared lost
 
+	HasNewAddresses bool // the operator has said where members are now
+
 	Cluster string // the ID of the only cluster to keep, "" for all
 	Plan    string // the ID of the only plan to keep, "" for all
 	Base    string // keeps only the plan that continues from this node, unless Plan is set
@@ -51,12 +53,10 @@ func Run(ctx context.Context, a *Analysis, r Request) error {
 	}
 	k.eachCluster(k.forbidLostHosts)
 	k.eachCluster(k.answer)
-	k.eachCluster(k.askAboutLoneArchive)
-	k.eachCluster(k.repairOnHosts)
-	k.eachCluster(k.fetchBeforeSaving)
 	k.describeIncidents()
 	k.confirmRecoveries(ctx)
 	k.eachCluster(incident.Open)
+	k.eachCluster(k.audit)
 	return nil
 }
 
@@ -86,4 +86,7 @@ func (k *conclusion) recognizeRepaired(c *analyze.Cluster) {
 
 func (k *conclusion) answer(c *analyze.Cluster) {
 	c.Answer = recovery.AnswerRequest(c, k.CommandLine, len(k.Result.Clusters)+len(k.Others) > 1)
+	k.askAboutLoneArchive(c)
+	k.repairOnHosts(c)
+	k.fetchBeforeSaving(c)
 }

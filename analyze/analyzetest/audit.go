@@ -1,0 +1,23 @@
+package analyzetest
+
+import (
+	"encoding/json"
+	"testing"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/audit/planaudit"
+)
+
+// assertNoVeto fails for each plan that the audit vetoes: either the judge or the audit is wrong.
+func assertNoVeto(t testing.TB, clusters []analyze.Cluster, o analyze.Options) {
+	t.Helper()
+	for i := range clusters {
+		record := planaudit.Run(&clusters[i], planaudit.Declared{Lost: o.Lost, HasNewAddresses: len(o.Addresses)+len(o.Target) > 0})
+		for _, result := range record.Plans {
+			if len(result.Vetoes) > 0 {
+				inputs, _ := json.Marshal([]any{record.Ledger, result.Plan})
+				t.Errorf("the audit vetoes the plan %s: %v\n%s", result.ID, result.Vetoes, inputs)
+			}
+		}
+	}
+}

@@ -1,0 +1,64 @@
+package cowsql
+
+import (
+	"strconv"
+
+	"github.com/lastwrite/lastwrite/internal/audit"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+)
+
+// Testify implements audit.Directory. It states what was read, and uses nothing that the judge has concluded.
+func (m *model) Testify(string) (t audit.Testimony) {
+	if id, own := m.Layout.identity(); id != 0 {
+		t.ID, t.Address = strconv.FormatUint(id, 10), own.Address
+	}
+
+	if s := m.newestSnapshot(); s != nil {
+		t.Witnesses = append(t.Witnesses, audit.Witness{Source: audit.Snapshot, Term: s.Term, Index: s.Index})
+		t.Views = append(t.Views, viewOf(s.Meta.Meta.ConfigurationIndex, s.Meta.Meta.Configuration))
+	}
+	for _, c := range m.Log.configurations() {
+		if c.Damage == nil && (len(t.Views) == 0 || c.Index > t.Views[0].Index) {
+			t.Views = append(t.Views, viewOf(c.Index, c.Configuration))
+		}
+	}
+	t.Views = t.Views[max(0, len(t.Views)-2):]
+
+	// After a missing segment, the indexes of the entries are guesses.
+	if m.Log.Floating != "" {
+		t.Unread = append(t.Unread, audit.RaftLog)
+		return t
+	}
+	if m.Log.End > 0 {
+		t.Witnesses = append(t.Witnesses, audit.Witness{Source: audit.RaftLog, Term: m.Log.EndTerm, Index: m.Log.End})
+	}
+	t.Entries = entriesOf(m.Log.Stretches)
+	return t
+}
+
+func viewOf(index uint64, c cowsql.Configuration) audit.View {
+	view := audit.View{Index: index}
+	for _, s := range c.Servers {
+		view.Members = append(view.Members, audit.Member{ID: strconv.FormatUint(s.ID, 10), Address: s.Address, Commits: s.Role == cowsql.Voter})
+	}
+	return view
+}
+
+func entriesOf(stretches []stretch) audit.Cursor {
+	var index uint64
+	return func() audit.Entry {
+		for len(stretches) > 0 && stretches[0].last() <= index {
+			stretches = stretches[1:]
+		}
+		if len(stretches) == 0 {
+			return audit.Entry{}
+		}
+
+		index = max(index+1, stretches[0].First)
+		d := stretches[0].at(index)
+		if d.Type != cowsql.Command { // their padding means nothing
+			return audit.Entry{Index: index, Term: d.Term}
+		}
+		return audit.Entry{Index: index, Term: d.Term, Digest: uint64(d.Size)<<32 | uint64(d.CRC), IsWrite: true}
+	}
+}

@@ -1,0 +1,154 @@
+package audit
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// A Ledger is what the files of one cluster state.
+type Ledger struct {
+	IsRaft bool    `json:"raft"` // entries have terms, and a majority commits them. Otherwise all members do, by seqno
+	Nodes  []*Node `json:"nodes"`
+
+	// Lost counts the members that the operator has declared lost.
+	Lost int `json:"lost"`
+	// HasNewAddresses says that the operator has stated where the members are now.
+	HasNewAddresses bool `json:"new_addresses"`
+	// EqualTables counts the tables that Node.Tables omit, because they are equal wherever rows were read.
+	EqualTables int `json:"equal_tables"`
+}
+
+// A Node is the evidence of one directory.
+type Node struct {
+	Name    string `json:"name"`
+	ID      string `json:"id,omitempty"`      // as in Member, if its own files have it
+	Address string `json:"address,omitempty"` // that its application is configured with
+	History string `json:"history,omitempty"` // the cluster UUID; "" in Raft, and without one
+	Epoch   uint64 `json:"epoch,omitempty"`   // Manticore raises it when the set of tables changes
+
+	IsRunning  bool `json:"running,omitempty"`  // it was read while it ran, so its position is a lower bound
+	HasLeft    bool `json:"left,omitempty"`     // it was stopped cleanly, which ends its membership in a Galera view
+	IsOutsider bool `json:"outsider,omitempty"` // it has a database, and nothing ties it to any cluster
+
+	Witnesses  []Witness   `json:"witnesses"`
+	Log        []Run       `json:"log"`
+	Tables     []Table     `json:"tables"`
+	Views      []View      `json:"views"` // its last ones, oldest first
+	Overwrites []Overwrite `json:"overwrites"`
+	Unread     []Source    `json:"unread" redact:"keep"`
+}
+
+// A Source is a kind of evidence.
+type Source string
+
+// The sources.
+const (
+	StateFile    Source = "state-file"     // grastate.dat
+	Engine       Source = "engine"         // the position that InnoDB recovers
+	RedoAfterGap Source = "redo-after-gap" // commits that InnoDB has logged, and cannot recover
+	BinaryLog    Source = "binary-log"     // it decides which of the last transactions were committed
+	ObjectStore  Source = "object-store"
+	RaftLog      Source = "raft-log"
+	Snapshot     Source = "snapshot"
+	ServerLog    Source = "server-log"
+	Text         Source = "text" // a pasted state file or listing
+	Rows         Source = "rows"
+)
+
+// A Witness is a file that shows how far the data of a node goes, at least.
+type Witness struct {
+	Source Source `json:"source" redact:"keep"`
+	Term   uint64 `json:"term,omitempty"`
+	Index  uint64 `json:"index"` // or seqno
+}
+
+// A Run is consecutive entries of a log or a gcache. The runs of two nodes have the same bounds, or do not overlap.
+type Run struct {
+	First   uint64 `json:"first"`
+	Last    uint64 `json:"last"`
+	Writes  uint64 `json:"writes"`  // the entries that change data
+	Variant int    `json:"variant"` // equal on the nodes that have equal entries here
+}
+
+// A Table stands for the rows of one table.
+type Table struct {
+	Database string `json:"database,omitempty"`
+	Table    string `json:"table"`
+	Variant  int    `json:"variant"`           // equal on the nodes that have equal rows; 0 if they were not read
+	Commits  uint64 `json:"commits,omitempty"` // Manticore's TID
+}
+
+// A View is a Galera view or a Raft configuration.
+type View struct {
+	Index   uint64   `json:"index"` // from which it is in force; 0 if the file does not tell
+	Members []Member `json:"members"`
+}
+
+// A Member is one server of a view.
+type Member struct {
+	ID      string `json:"id"`
+	Address string `json:"address,omitempty"`
+	Commits bool   `json:"commits"` // it is a voter, or a Galera node with data
+}
+
+// OverwriteNotice is how long before the end of its log an overwrite belongs to the present outage.
+const OverwriteNotice = 7 * 24 * time.Hour
+
+// An Overwrite is a recent state transfer that took a node back from one position to a lower one.
+type Overwrite struct {
+	Source Source `json:"source" redact:"keep"`
+	From   uint64 `json:"from"`
+}
+
+func (l *Ledger) node(name string) *Node {
+	if i := slices.IndexFunc(l.Nodes, func(n *Node) bool { return n.Name == name }); i >= 0 {
+		return l.Nodes[i]
+	}
+	return nil
+}
+
+// end returns the witness with the highest index, the zero value if there is none.
+func (n *Node) end() (highest Witness) {
+	for _, w := range n.Witnesses {
+		if w.Index >= highest.Index {
+			highest = w
+		}
+	}
+	return highest
+}
+
+// recoverableEnd is the highest index with which the node's own server can start.
+func (n *Node) recoverableEnd() (index uint64) {
+	for _, w := range n.Witnesses {
+		if w.Source != RedoAfterGap {
+			index = max(index, w.Index)
+		}
+	}
+	return index
+}
+
+func (n *Node) hasRead(s Source) bool { return !slices.Contains(n.Unread, s) }
+
+// runAt returns the run that has an index.
+func (n *Node) runAt(index uint64) (Run, bool) {
+	i, _ := slices.BinarySearchFunc(n.Log, index, func(r Run, index uint64) int { return cmp.Compare(r.Last, index) })
+	if i == len(n.Log) || n.Log[i].First > index {
+		return Run{}, false
+	}
+	return n.Log[i], true
+}
+
+// between returns how many of the entries after one index and up to another the node has, and how many of these certainly are writes.
+func (n *Node) between(after, last uint64) (entries, writes uint64) {
+	for _, r := range n.Log {
+		if r.Last <= after || r.First > last || last <= after {
+			continue
+		}
+		inside := min(r.Last, last) - max(r.First-1, after)
+		outside := r.Last - r.First + 1 - inside
+		entries += inside
+		writes += r.Writes - min(r.Writes, outside)
+	}
+	return entries, writes
+}

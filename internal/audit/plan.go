@@ -1,0 +1,82 @@
+package audit
+
+import "slices"
+
+// A Plan is what a recovery plan does, and what it admits.
+type Plan struct {
+	ID      string   `json:"id"`
+	Base    string   `json:"base"` // the node whose data it says it keeps
+	Effects []Effect `json:"effects"`
+
+	Losses []Loss `json:"losses"`
+	// Doubts are the nodes about which it states a condition or an unknown loss. "" stands for the cluster.
+	Doubts []string `json:"doubts"`
+	// DoubtsMembers says that it allows for members that were not provided.
+	DoubtsMembers bool `json:"doubts_members"`
+	// DeniesLoss says that its statement is "Nothing is lost", without a condition.
+	DeniesLoss bool `json:"denies_loss"`
+}
+
+// A Kind is what an operation does to a node.
+type Kind string
+
+// The kinds of effects.
+const (
+	Stop        Kind = "stop"
+	Start       Kind = "start"
+	Bootstrap   Kind = "bootstrap"    // it starts as the first member, and the others take its data
+	Edit        Kind = "edit"         // files change, in a way that may have no kind of its own
+	Replace     Kind = "replace"      // its data is set aside, or overwritten with that of another node
+	SetPosition Kind = "set-position" // Index becomes the seqno in its state file
+	EndAt       Kind = "end-at"       // its data ends at Index afterwards, by a repair or a replay
+	DropEntry   Kind = "drop-entry"   // its log loses the segment that has only the entry at Index
+	SetMembers  Kind = "set-members"  // its log gets a configuration of Members
+)
+
+// An Effect is one consequence of a plan's operations.
+type Effect struct {
+	Node    string   `json:"node"`
+	Kind    Kind     `json:"kind" redact:"keep"`
+	Index   uint64   `json:"index,omitempty"`
+	Members []Member `json:"members,omitempty"`
+}
+
+// A Loss is data of one node that a plan lists as lost.
+type Loss struct {
+	Node    string `json:"node"`
+	Entries uint64 `json:"entries"` // 0 if it has no upper bound
+}
+
+// admits reports whether the plan tells the operator that so many writes of a node are lost, or may be.
+func (a *audit) admits(n *Node, writes uint64) bool {
+	// A doubt about a third node is no warning about this one.
+	for _, subject := range []string{n.Name, a.plan.Base, ""} {
+		if slices.Contains(a.plan.Doubts, subject) {
+			return true
+		}
+	}
+
+	var counted uint64
+	for _, loss := range a.plan.Losses {
+		if !a.concerns(loss, n) {
+			continue
+		}
+		if loss.Entries == 0 {
+			return true
+		}
+		counted += loss.Entries
+	}
+	return counted >= writes
+}
+
+// concerns reports whether a loss is that of a node, or of one that has its last entry too. Such writes need to be listed only once.
+func (a *audit) concerns(loss Loss, n *Node) bool {
+	holder := a.node(loss.Node)
+	if holder == nil || holder == n { // without the holder's files, nothing shows that its writes are others
+		return true
+	}
+
+	own, hasOwn := n.runAt(n.end().Index)
+	other, hasOther := holder.runAt(n.end().Index)
+	return hasOwn && hasOther && own == other && holder.History == n.History
+}

@@ -1,0 +1,136 @@
+package planaudit
+
+import (
+	"bytes"
+	"cmp"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/audit"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/galera"
+)
+
+const stateFile = "grastate.dat"
+
+// effectsOf returns what a plan does, in place and through repaired copies. It reads the final commands and
+// the bytes that the steps write, so it also sees what the plan does not declare.
+func effectsOf(c *analyze.Cluster, p *analyze.Plan) []audit.Effect {
+	effects := slices.Concat(declaredEffects(c, p), commandEffects(p.Commands), commandEffects(p.Placement))
+	for i := range p.Steps {
+		effects = append(effects, stepEffects(&p.Steps[i])...)
+	}
+
+	// One plan recovers all Manticore clusters of its hosts, and a command does not say whose state file it edits.
+	if slices.ContainsFunc(p.Promise, func(x analyze.Promise) bool { return x.Cluster != "" && x.Cluster != c.Name }) {
+		effects = slices.DeleteFunc(effects, func(e audit.Effect) bool { return e.Kind == audit.SetPosition })
+	}
+
+	compare := func(a, b audit.Effect) int {
+		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Index, b.Index))
+	}
+	slices.SortStableFunc(effects, compare)
+	return slices.CompactFunc(effects, func(a, b audit.Effect) bool { return compare(a, b) == 0 })
+}
+
+// declaredEffects are those that no command shows: a server's own state transfer, and where the data ends.
+// repair verifies the latter on the copies that it has written.
+func declaredEffects(c *analyze.Cluster, p *analyze.Plan) (effects []audit.Effect) {
+	for _, f := range p.Fates {
+		if f.Fate.IsReplaced() || f.Fate == analyze.FateResynced {
+			effects = append(effects, audit.Effect{Node: f.Node, Kind: audit.Replace})
+		}
+	}
+
+	if p.Replay != nil {
+		return append(effects, audit.Effect{Node: p.Base, Kind: audit.EndAt, Index: p.Replay.Last})
+	}
+	for _, promise := range p.Promise {
+		if !c.Units.Seqnos {
+			effects = append(effects, audit.Effect{Node: promise.Node, Kind: audit.EndAt, Index: promise.Index})
+		}
+	}
+	return effects
+}
+
+func commandEffects(commands []analyze.Command) (effects []audit.Effect) {
+	serverKinds := map[analyze.ServerWork]audit.Kind{analyze.Stops: audit.Stop, analyze.Starts: audit.Start, analyze.Forms: audit.Bootstrap}
+	isEmptied := map[string]bool{}
+	for _, command := range commands {
+		w := command.Work
+		if w == nil {
+			continue
+		}
+		for _, site := range w.Sites {
+			if kind, ok := serverKinds[w.Server]; ok {
+				effects = append(effects, audit.Effect{Node: site.Node, Kind: kind})
+			}
+			if command.Changes {
+				effects = append(effects, audit.Effect{Node: site.Node, Kind: audit.Edit})
+			}
+			if len(w.Files) > 0 {
+				effects = append(effects, stateEffects(site.Node, w.Files[0], []byte(strings.Join(slices.Concat(w.Sets, w.Writes), "\n")+"\n"))...)
+			}
+			if slices.Contains(w.Files, site.Data) || w.Takes != "" || w.Restore != nil {
+				isEmptied[site.Node] = w.Moves && len(w.Files) == 1 && w.Takes == "" && w.Restore == nil
+			}
+		}
+	}
+
+	for node, staysEmpty := range isEmptied {
+		if staysEmpty {
+			effects = append(effects, audit.Effect{Node: node, Kind: audit.Replace})
+		}
+	}
+	return effects
+}
+
+func stepEffects(s *analyze.Step) []audit.Effect {
+	if s.Op != analyze.Write && s.Op != analyze.LeaveOut {
+		return nil
+	}
+	var content []byte
+	for _, part := range s.Parts {
+		content = append(content, part.Data...)
+	}
+
+	name := cowsql.ParseName(path.Base(s.File))
+	switch {
+	case name.Kind != cowsql.KindClosed || name.First != name.Last:
+		return stateEffects(s.Node, s.File, content)
+	case s.Op == analyze.LeaveOut:
+		return []audit.Effect{{Node: s.Node, Kind: audit.DropEntry, Index: name.First}}
+	}
+	return segmentEffects(s, name.First, content)
+}
+
+// stateEffects returns the position that some lines set, if they go into a state file.
+func stateEffects(node, file string, lines []byte) []audit.Effect {
+	if path.Base(file) != stateFile {
+		return nil
+	}
+
+	state := galera.ParseState(file, lines, int64(len(lines)))
+	if state.Seqno < 0 {
+		return nil
+	}
+	return []audit.Effect{{Node: node, Kind: audit.SetPosition, Index: uint64(state.Seqno)}}
+}
+
+// segmentEffects returns the configuration in a Raft segment of one entry.
+func segmentEffects(s *analyze.Step, index uint64, content []byte) []audit.Effect {
+	segment, err := cowsql.ReadSegment(bytes.NewReader(content), bytes.NewReader(content), s.File, int64(len(content)))
+	if err != nil || len(segment.Specials) != 1 || segment.Specials[0].Type != cowsql.Change {
+		return nil
+	}
+
+	configuration, _ := cowsql.ParseConfiguration(s.File, "", 0, segment.Specials[0].Payload)
+	effect := audit.Effect{Node: s.Node, Kind: audit.SetMembers, Index: index}
+	for _, server := range configuration.Servers {
+		effect.Members = append(effect.Members, audit.Member{ID: strconv.FormatUint(server.ID, 10), Address: server.Address, Commits: server.Role == cowsql.Voter})
+	}
+	return []audit.Effect{effect}
+}

@@ -1,0 +1,111 @@
+// Package planaudit submits plans to package audit. It collects the ledger from a cluster's family,
+// and translates the commands and the steps of a plan into effects.
+package planaudit
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/audit"
+)
+
+// Declared is what the operator has said about the members.
+type Declared struct {
+	Lost            []string
+	HasNewAddresses bool
+}
+
+// Run audits all plans of a cluster, and the loss statement of its answer. It changes nothing.
+func Run(c *analyze.Cluster, declared Declared) *audit.Record {
+	record := &audit.Record{Ledger: ledgerOf(c, declared)}
+	add := func(p audit.Plan) {
+		record.Plans = append(record.Plans, audit.Result{Plan: p, Vetoes: audit.Check(&record.Ledger, &p)})
+	}
+
+	for i := range c.Plans {
+		p := describe(c, &c.Plans[i])
+		p.DeniesLoss = isDenial(recovery.LossesOf(c, &c.Plans[i])) || i == 0 && isDenial(c.Answer.Loses)
+		add(p)
+	}
+
+	// A confirmed recovery has a loss statement, and no plan.
+	if len(c.Plans) == 0 && isDenial(c.Answer.Loses) {
+		add(audit.Plan{DeniesLoss: true})
+	}
+	return record
+}
+
+// Stored audits the plan of a file against the directories that it is about to be executed on.
+func Stored(clusters []analyze.Cluster, p *analyze.Plan) (vetoes []audit.Veto) {
+	// The operator has selected it although it was vetoed, and its notes say so.
+	if p.IsVetoed() {
+		return nil
+	}
+
+	for i := range clusters {
+		c := &clusters[i]
+		if !slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base }) && len(clusters) > 1 {
+			continue
+		}
+
+		// The file does not record --address, so a configuration that it writes counts as requested.
+		plan := describe(c, p)
+		setsMembers := func(e audit.Effect) bool { return e.Kind == audit.SetMembers }
+		ledger := ledgerOf(c, Declared{HasNewAddresses: slices.ContainsFunc(plan.Effects, setsMembers)})
+		vetoes = append(vetoes, audit.CheckOperations(&ledger, &plan)...)
+	}
+	return vetoes
+}
+
+func ledgerOf(c *analyze.Cluster, declared Declared) audit.Ledger {
+	ledger := audit.NewLedger(lists.Map(c.Nodes, func(n *analyze.Node) audit.Testimony { return testimonyOf(n, c.Name) }))
+	ledger.IsRaft = !c.Units.Seqnos
+	ledger.Lost = len(declared.Lost) + len(analyze.DeclaredLost(c.Nodes))
+	ledger.HasNewAddresses = declared.HasNewAddresses
+	return ledger
+}
+
+func testimonyOf(n *analyze.Node, cluster string) (t audit.Testimony) {
+	if directory, ok := n.Model.(audit.Directory); ok {
+		t = directory.Testify(cluster)
+	} else if n.Position.Index > 0 {
+		t.Witnesses = []audit.Witness{{Source: audit.Text, Term: n.Position.Term, Index: n.Position.Index}}
+		t.History = n.Position.History
+	}
+
+	t.Name = n.Name
+	t.IsRunning = n.Running || n.Observed.IsUp()
+	return t
+}
+
+func isDenial(l analyze.Losses) bool { return l.Known && l.Entries == 0 }
+
+func describe(c *analyze.Cluster, p *analyze.Plan) audit.Plan {
+	out := audit.Plan{ID: p.ID, Base: p.Base, Effects: effectsOf(c, p), DoubtsMembers: c.Verdict.Provisional}
+	for _, l := range p.Loses {
+		if l.IsMinimum {
+			l.Entries = 0
+		}
+		out.Losses = append(out.Losses, audit.Loss{Node: l.Node, Entries: l.Entries})
+	}
+
+	for _, premise := range lists.Where(p.Basis, isDoubt) {
+		switch premise.ID {
+		case analyze.MembersPresent:
+			out.DoubtsMembers = true
+		case analyze.CommitsDurable, analyze.WitnessesAgree: // these are not about writes that a provided file has
+		default:
+			out.Doubts = append(out.Doubts, premise.Subject)
+		}
+	}
+	if len(p.Basis) == 0 && p.Unproven != "" { // the plan files of early versions have no premises
+		out.Doubts = []string{""}
+	}
+	slices.Sort(out.Doubts)
+	out.Doubts = slices.Compact(out.Doubts)
+	return out
+}
+
+func isDoubt(p analyze.Premise) bool { return !p.Holds() && p.Support != analyze.Contradicted }

@@ -1,0 +1,100 @@
+package audit
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// checkDifferences vetoes a plan that silently gives up data which differs from that of the base.
+func (a *audit) checkDifferences(n *Node) {
+	switch {
+	case a.hasEqualRows(n):
+	case n.History == a.base.History:
+		a.checkEntries(n)
+		a.checkTables(n)
+	default:
+		a.checkOtherHistory(n)
+	}
+}
+
+func (a *audit) checkEntries(n *Node) {
+	first, writes := a.differingWrites(n)
+	if writes == 0 || a.hasLostElection(n) {
+		return
+	}
+
+	if len(n.Witnesses) == 0 { // it may not have applied all of them
+		writes = 1
+	}
+	if !a.admits(n, writes) {
+		a.veto(NoneDifferent, n, fmt.Sprintf("%s has other writes than %s from %d on, but the plan does not count that loss", n.Name, a.base.Name, first))
+	}
+}
+
+// differingWrites counts the writes in a node's data at whose indexes the base has other entries.
+func (a *audit) differingWrites(n *Node) (first, writes uint64) {
+	end := n.end().Index
+	for _, own := range n.Log {
+		other, isShared := a.base.runAt(own.First)
+		switch {
+		case !isShared, end > 0 && own.Last > end: // a gcache also has what was only received
+		case own.Variant != other.Variant:
+			first = cmp.Or(first, own.First)
+			writes += own.Writes
+		case a.IsRaft: // later entries may have rewritten the pages that differed
+			first, writes = 0, 0
+		}
+	}
+	return first, writes
+}
+
+// checkTables compares the tables of a replaced node. Those of a node that is behind differ in any case.
+func (a *audit) checkTables(n *Node) {
+	isLevel := len(n.Witnesses) > 0 && a.writesAfter(a.base, n.end().Index) == 0
+	if !isLevel || !a.does(n, Replace) || !a.canCompareRows(n) || a.admits(n, 1) {
+		return
+	}
+
+	ofBase := a.base.tablesByName()
+	for _, own := range n.Tables {
+		other, isShared := ofBase[own.name()]
+		differs := own.Variant > 0 && other.Variant > 0 && own.Variant != other.Variant
+		if differs || !isShared {
+			a.veto(NoneDifferent, n, fmt.Sprintf("%s of %s is not the same on %s, but the plan replaces it without counting that loss", own.name(), n.Name, a.base.Name))
+			return
+		}
+	}
+}
+
+// checkOtherHistory is for a node whose position says nothing about what the base has of its data.
+func (a *audit) checkOtherHistory(n *Node) {
+	// Manticore's TIDs continue in a new history, so checkTableCommits compares them.
+	if slices.ContainsFunc(n.Tables, func(t Table) bool { return t.Commits > 0 }) {
+		return
+	}
+
+	areNamed := n.History != "" && a.base.History != ""
+	if areNamed && a.does(n, Replace) && a.writesAfter(n, 0) > 0 && !a.admits(n, 1) {
+		a.veto(NoneDifferent, n, fmt.Sprintf("%s has writes under another cluster UUID than %s, but the plan does not count that loss", n.Name, a.base.Name))
+	}
+}
+
+func (a *audit) canCompareRows(n *Node) bool { return n.hasRead(Rows) && a.base.hasRead(Rows) }
+
+// hasEqualRows reports whether every table of a node and of the base was read, and is equal. Only that overrules their logs.
+func (a *audit) hasEqualRows(n *Node) bool {
+	isUnread := func(t Table) bool { return t.Variant == 0 }
+	return a.canCompareRows(n) && slices.Equal(n.Tables, a.base.Tables) && !slices.ContainsFunc(n.Tables, isUnread)
+}
+
+func (n *Node) tablesByName() map[string]Table {
+	byName := map[string]Table{}
+	for _, t := range n.Tables {
+		byName[t.name()] = t
+	}
+	return byName
+}
+
+func (t Table) name() string { return strings.TrimPrefix(t.Database+"."+t.Table, ".") }

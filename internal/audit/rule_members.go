@@ -1,0 +1,70 @@
+package audit
+
+import (
+	"fmt"
+	"slices"
+)
+
+// checkIsMember vetoes a plan that stops or changes the database of another application.
+func (a *audit) checkIsMember(n *Node) {
+	if n.IsOutsider && n != a.base && a.does(n, Stop, Edit, Replace) {
+		a.veto(OnlyMembers, n, fmt.Sprintf("nothing shows that %s is a member, but the plan stops or changes it", n.Name))
+	}
+}
+
+// checkMembersPresent vetoes a plan that forces a new cluster although members without a directory may have committed more.
+// A normal start needs no such check: the servers wait for those members.
+func (a *audit) checkMembersPresent() {
+	if a.base == nil || a.base.HasLeft || a.plan.DoubtsMembers || !a.does(a.base, Bootstrap, SetMembers) {
+		return
+	}
+	view := a.base.lastView()
+	voters := view.voters()
+
+	missing := len(voters) - a.Lost
+	seen := map[string]bool{}
+	for _, n := range a.Nodes {
+		if a.mayBeIn(view, n) && !seen[n.ID] {
+			missing--
+			seen[n.ID] = n.ID != "" // two copies of one member count once
+		}
+	}
+
+	enoughToCommit := 1
+	if a.IsRaft {
+		enoughToCommit = majority(len(voters))
+	}
+	if missing >= enoughToCommit {
+		a.veto(OnlyMembers, a.base, fmt.Sprintf("no directory stands for %d of the %d members that %s last had, but the plan does not say so", missing, len(voters), a.base.Name))
+	}
+}
+
+// mayBeIn reports whether a directory can be that of a member of the base's last view.
+func (a *audit) mayBeIn(view View, n *Node) bool {
+	switch {
+	case n.IsOutsider:
+		return false
+	case slices.Contains(view.voters(), n.ID):
+		return true
+	}
+
+	// A Galera node gets a new ID with each start. But one that left before the view cannot have been in it.
+	hasLeftBefore := n.HasLeft && n.History == a.base.History && n.end().Index < view.Index
+	return !hasLeftBefore
+}
+
+func (n *Node) lastView() View {
+	if len(n.Views) == 0 {
+		return View{}
+	}
+	return n.Views[len(n.Views)-1]
+}
+
+func (v View) voters() (ids []string) {
+	for _, m := range v.Members {
+		if m.Commits {
+			ids = append(ids, m.ID)
+		}
+	}
+	return ids
+}
