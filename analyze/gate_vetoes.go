@@ -19,37 +19,33 @@ func (p *Plan) IsVetoed() bool {
 // ApplyVetoes makes the loss of each plan that Cluster.Audit vetoes unknown, and puts a request for a decision before
 // a vetoed default. It changes no operation, and reports whether there was a veto.
 func (c *Cluster) ApplyVetoes() (isVetoed bool) {
-	var ask []Plan
 	for i, result := range c.Audit.Plans {
-		if len(result.Vetoes) == 0 {
-			continue
+		if len(result.Vetoes) > 0 {
+			isVetoed = true
+			c.reportVetoes(result)
+			c.Plans[i].doubtByVeto(result.Vetoes[0].Reason)
 		}
-		isVetoed = true
-		reason := result.Vetoes[0].Reason
-		c.reportVetoes(result)
-
-		title := "lastwrite's audit has vetoed its own answer: " + reason + ". This is a bug in lastwrite"
-		if i < len(c.Plans) {
-			p := &c.Plans[i]
-			p.doubtByVeto(reason)
-			if i > 0 || p.Chosen {
-				continue
-			}
-			title += ". Compare the nodes before you decide" + prose.If(len(p.Commands) > 0, ". To see the vetoed steps, add --plan %s", p.ID)
-		}
-
-		never := Command{Why: "start, stop or empty a node before you have a copy of every data directory"}
-		ask = append(ask, request(&Plan{ID: "vetoed", Never: []Command{never}}, title, "the answer contradicts the evidence"))
 	}
 
-	c.Plans = slices.Insert(c.Plans, 0, ask...)
+	if isVetoed && len(c.Audit.Plans[0].Vetoes) > 0 && !c.Plans[0].Chosen {
+		c.Plans = slices.Insert(c.Plans, 0, askAfterVeto(&c.Plans[0], c.Audit.Plans[0].Vetoes[0].Reason))
+	}
 	return isVetoed
+}
+
+func askAfterVeto(vetoed *Plan, reason string) Plan {
+	title := "Your decision: lastwrite has vetoed its own plan, because " + reason + ". This is a bug in lastwrite. Compare the nodes first"
+	title += prose.If(len(vetoed.Commands) > 0, ". To see the vetoed steps, add --plan %s", vetoed.ID)
+
+	ask := request(&Plan{ID: "vetoed"}, title, "the plan contradicts the evidence")
+	ask.Never = []Command{{Why: "start, stop or empty a node before you have a copy of every data directory"}}
+	return ask
 }
 
 func (c *Cluster) reportVetoes(result audit.Result) {
 	reasons := lists.Map(result.Vetoes, func(v audit.Veto) string { return v.Reason + " (" + string(v.Rule) + ")" })
 	var found Findings
-	found.Add("LWX021", "", nil, "The audit has vetoed %s: %s.", prose.Either(result.ID == "", "the loss statement", "the plan "+result.ID), prose.Join(reasons))
+	found.Add("LWX021", "", nil, "The audit has vetoed the plan %s: %s.", result.ID, prose.Join(reasons))
 	c.Findings = append(c.Findings, found.Found...)
 	SortFindings(c.Findings)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/audit"
 	"github.com/lastwrite/lastwrite/internal/secret/pseudonym"
 )
 
@@ -44,6 +45,7 @@ func (d *Document) SiteNames() []analyze.Name {
 		c := &d.Clusters[i]
 		names.Add(analyze.ClusterName, c.Name)
 		names.Add(analyze.HostName, c.Verdict.Missing...)
+		addAuditedNames(&names, c.Audit)
 		for _, n := range c.Nodes {
 			names.Add(analyze.HostName, n.Name, n.Identity.Name, n.Identity.Address)
 			if facts := n.Observed.Facts; facts != nil {
@@ -55,6 +57,24 @@ func (d *Document) SiteNames() []analyze.Name {
 		}
 	}
 	return names.List
+}
+
+// addAuditedNames adds the tables and the members of a ledger, which the rest of a report may not mention.
+func addAuditedNames(names *analyze.Names, record *audit.Record) {
+	if record == nil {
+		return
+	}
+
+	for _, n := range record.Ledger.Nodes {
+		names.Add(analyze.HostName, n.Alias)
+		for _, t := range n.Tables {
+			names.Add(analyze.DatabaseName, t.Database)
+			names.Add(analyze.TableName, t.Table)
+		}
+		for _, m := range analyze.Gather(n.Views, func(v audit.View) []audit.Member { return v.Members }) {
+			names.Add(analyze.HostName, m.Name, m.Address)
+		}
+	}
 }
 
 // newPseudonyms returns a table that knows the names, so it also hides those that are ordinary words.

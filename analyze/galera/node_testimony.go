@@ -1,9 +1,11 @@
 package galera
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
@@ -20,11 +22,17 @@ func (m *model) Testify(string) audit.Testimony {
 	}
 
 	t := audit.Testimony{Digests: tableDigests(d)}
-	t.HasLeft = d.Engine.Clean && d.View == nil
+	t.Alias = cmp.Or(d.Layout.Server.NodeName.V, d.Log.Name)
+	t.HasLeft = d.Engine.Clean && d.View == nil && provider.HasPosition(d.State)
+	t.IsBackup = d.Backup != nil || d.Node.BackupSet != nil
+	t.RanAlone = d.Log.Unreplicated != nil || d.Log.Upgraded != nil
+	t.IsUnsafe = !provider.HasHistory(d.State) || d.KilledInDDL()
 	t.IsOutsider = m.hasUserTables() && !hasTraceOfGalera(d) && !m.IsNamedByMember
 	t.Overwrites = loggedOverwrites(d)
 	if d.View != nil {
 		t.ID = provider.ProcessID(d.View.MyUUID)
+	} else if !d.Log.UUID.IsZero() {
+		t.ID = provider.ProcessID(d.Log.UUID)
 	}
 	if slices.ContainsFunc(d.Engine.Doubts, func(x ondisk.Doubt) bool { return x.Cause() == innodb.PreparedUnknown }) {
 		t.Unread = append(t.Unread, audit.BinaryLog)
@@ -98,27 +106,30 @@ func lastStatedView(d *ondisk.Directory) []audit.View {
 
 	view := audit.View{Index: last.Seqno}
 	for _, p := range last.Members {
-		view.Members = append(view.Members, audit.Member{ID: provider.ProcessID(p.UUID), Commits: !p.IsArbitrator()})
+		view.Members = append(view.Members, audit.Member{ID: provider.ProcessID(p.UUID), Name: p.Name, Commits: !p.IsArbitrator()})
 	}
 	return []audit.View{view}
 }
 
-// loggedOverwrites returns an SST that followed an abort with "Reversing history".
-func loggedOverwrites(d *ondisk.Directory) []audit.Overwrite {
-	abort, sst := d.Log.AbortedAhead, d.Log.LastSST
-	if abort == nil || sst == nil || !d.Log.Precedes(abort.Span, sst.Span) {
-		return nil
+// loggedOverwrites returns the recent SSTs that gave the node a lower position than it had.
+func loggedOverwrites(d *ondisk.Directory) (overwrites []audit.Overwrite) {
+	observed := &d.Node.Observed
+	add := func(from, to int64, at time.Time) {
+		isOld := observed.Last == nil || observed.Last.End.Sub(at) >= audit.OverwriteNotice
+		isOld = isOld || observed.Facts != nil && observed.Facts.Time.Sub(at) >= audit.OverwriteNotice
+		if from > max(to, 0) && !isOld {
+			overwrites = append(overwrites, audit.Overwrite{Source: audit.ServerLog, From: uint64(from)})
+		}
 	}
 
-	// The log keeps only the last SST, which may be a routine one long after the abort.
-	hasRejoined := slices.ContainsFunc(d.Log.Views, func(v ondisk.Sighting) bool {
-		return v.Seqno > uint64(abort.Seqno) && d.Log.Precedes(abort.Span, v.Source) && d.Log.Precedes(v.Source, sst.Span) && v.Seqno != uint64(sst.Seqno)
-	})
-	run := d.Node.Observed.Last
-	if hasRejoined || run != nil && run.End.Sub(d.Log.Copied) > audit.OverwriteNotice {
-		return nil
+	abort, sst := d.Log.AbortedAhead, d.Log.LastSST
+	if abort != nil && sst != nil && d.Log.Precedes(abort.Span, sst.Span) {
+		add(abort.Seqno, sst.Seqno, d.Log.Copied)
 	}
-	return []audit.Overwrite{{Source: audit.ServerLog, From: uint64(abort.Seqno)}}
+	if log := observed.Log; log != nil && log.Replacement != nil && log.Replacement.NewUUID == d.Engine.UUID.String() {
+		add(log.Replacement.OldSeqno, log.Replacement.NewSeqno, log.Replacement.Time)
+	}
+	return overwrites
 }
 
 // tableDigests returns the applications' tables, nil if no rows were read. Their names come from the files, so a table that the reader skips is unread.
@@ -137,6 +148,9 @@ func tableDigests(d *ondisk.Directory) map[audit.TableName]audit.TableDigest {
 		if isTablespace && !slices.Contains(d.Tables.Unused, file) || ondisk.IsUnreplicatedFile(file, size) {
 			tables[nameOf(file)] = audit.TableDigest{}
 		}
+	}
+	for _, file := range d.Engine.Gone {
+		tables[nameOf(file)] = audit.TableDigest{}
 	}
 	for file, digest := range d.Digests.Tables {
 		tables[nameOf(file)] = audit.TableDigest{Columns: digest.Columns, Rows: digest.Sum + uint64(digest.Rows)}

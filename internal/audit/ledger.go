@@ -23,6 +23,7 @@ type Ledger struct {
 type Node struct {
 	Name    string `json:"name"`
 	ID      string `json:"id,omitempty"`      // as in Member, if its own files have it
+	Alias   string `json:"alias,omitempty"`   // its wsrep_node_name
 	Address string `json:"address,omitempty"` // that its application is configured with
 	History string `json:"history,omitempty"` // the cluster UUID; "" in Raft, and without one
 	Epoch   uint64 `json:"epoch,omitempty"`   // Manticore raises it when the set of tables changes
@@ -30,6 +31,10 @@ type Node struct {
 	IsRunning  bool `json:"running,omitempty"`  // it was read while it ran, so its position is a lower bound
 	HasLeft    bool `json:"left,omitempty"`     // it was stopped cleanly, which ends its membership in a Galera view
 	IsOutsider bool `json:"outsider,omitempty"` // it has a database, and nothing ties it to any cluster
+	IsBackup   bool `json:"backup,omitempty"`
+	// RanAlone says that it has served without replication, and IsUnsafe that Galera has invalidated its state.
+	RanAlone bool `json:"ran_alone,omitempty"`
+	IsUnsafe bool `json:"unsafe,omitempty"`
 
 	Witnesses  []Witness   `json:"witnesses"`
 	Log        []Run       `json:"log"`
@@ -88,6 +93,7 @@ type View struct {
 // A Member is one server of a view.
 type Member struct {
 	ID      string `json:"id"`
+	Name    string `json:"name,omitempty"`
 	Address string `json:"address,omitempty"`
 	Commits bool   `json:"commits"` // it is a voter, or a Galera node with data
 }

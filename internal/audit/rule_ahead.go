@@ -14,9 +14,16 @@ func (a *audit) checkAhead(n *Node) {
 	a.checkTableCommits(n)
 
 	end := n.end()
-	kept, isKnown := a.keptEnd()
-	if !isKnown || n.History != a.base.History || a.hasLostElection(n) {
+	kept := a.endAfterPlan(a.base)
+	if len(a.base.Witnesses) == 0 || n.History != a.base.History || a.hasLostElection(n) {
 		return
+	}
+
+	// Raft's election finds every committed entry in the logs that stay in use.
+	for _, voter := range a.Nodes {
+		if a.IsRaft && (a.keepsOwnData(voter) || voter.IsRunning && !a.does(voter, Stop)) {
+			kept = max(kept, a.endAfterPlan(voter))
+		}
 	}
 	if writes := a.writesAfter(n, kept); writes > 0 && !a.admits(n, writes) {
 		a.veto(NoneAhead, n, fmt.Sprintf("%s is at %d and the kept data at %d, but the plan does not count that loss", n.Name, end.Index, kept))
@@ -40,12 +47,12 @@ func (a *audit) checkTableCommits(n *Node) {
 	}
 }
 
-// keptEnd returns the last index of the base after the plan.
-func (a *audit) keptEnd() (index uint64, isKnown bool) {
-	if stated := a.effectsOn(a.base, EndAt); len(stated) > 0 {
-		return stated[0].Index, true
+// endAfterPlan returns the last index of a node that keeps its data.
+func (a *audit) endAfterPlan(n *Node) uint64 {
+	if stated := a.effectsOn(n, EndAt); len(stated) > 0 {
+		return stated[0].Index
 	}
-	return a.base.recoverableEnd(), len(a.base.Witnesses) > 0
+	return n.recoverableEnd()
 }
 
 // writesAfter returns the least number of writes that a plan has to admit if it gives up what a node has after an index.

@@ -16,7 +16,8 @@ func (a *audit) checkBaseStays() {
 		return
 	}
 	for _, n := range a.Nodes {
-		if a.does(n, Bootstrap) {
+		receivesBase := a.base.IsBackup && a.does(n, Replace)
+		if a.does(n, Bootstrap) && !receivesBase {
 			a.veto(BaseKept, n, fmt.Sprintf("the plan continues from %s, but bootstraps %s", a.base.Name, n.Name))
 		}
 	}
@@ -24,7 +25,7 @@ func (a *audit) checkBaseStays() {
 
 // checkBaseEnd vetoes a plan that silently gives up the last writes of the base itself.
 func (a *audit) checkBaseEnd() {
-	kept, _ := a.keptEnd()
+	kept := a.endAfterPlan(a.base)
 	if writes := a.writesAfter(a.base, kept); writes > 0 && !a.base.IsRunning && !a.admits(a.base, writes) {
 		a.veto(BaseKept, a.base, fmt.Sprintf("%s goes back from %d to %d, but the plan does not count that loss", a.base.Name, a.base.end().Index, kept))
 	}

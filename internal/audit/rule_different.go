@@ -28,6 +28,11 @@ func (a *audit) checkEntries(n *Node) {
 	if len(n.Witnesses) == 0 { // it may not have applied all of them
 		writes = 1
 	}
+
+	// Galera compares only seqnos when a node joins, so its own writes would stay, whatever the plan counts.
+	if !a.IsRaft && len(n.Witnesses) > 0 && a.keepsOwnData(n) {
+		a.veto(NoneDifferent, n, fmt.Sprintf("%s has other writes than %s from %d on, but the plan lets it join with them", n.Name, a.base.Name, first))
+	}
 	if !a.admits(n, writes) {
 		a.veto(NoneDifferent, n, fmt.Sprintf("%s has other writes than %s from %d on, but the plan does not count that loss", n.Name, a.base.Name, first))
 	}
@@ -54,6 +59,11 @@ func (a *audit) differingWrites(n *Node) (first, writes uint64) {
 func (a *audit) checkTables(n *Node) {
 	isLevel := len(n.Witnesses) > 0 && a.writesAfter(a.base, n.end().Index) == 0
 	if !isLevel || !a.does(n, Replace) || !a.canCompareRows(n) || a.admits(n, 1) {
+		return
+	}
+
+	// The base then has changes on top of the node's rows, or one of them has failed in the middle of a write set.
+	if a.base.RanAlone && !n.RanAlone || a.base.IsUnsafe || n.IsUnsafe {
 		return
 	}
 

@@ -41,16 +41,14 @@ func (a *audit) checkMembersPresent() {
 
 // mayBeIn reports whether a directory can be that of a member of the base's last view.
 func (a *audit) mayBeIn(view View, n *Node) bool {
-	switch {
-	case n.IsOutsider:
-		return false
-	case slices.Contains(view.voters(), n.ID):
+	isNode := func(m Member) bool { return m.ID == n.ID || m.Name != "" && (m.Name == n.Name || m.Name == n.Alias) }
+	if slices.ContainsFunc(view.Members, isNode) {
 		return true
 	}
 
 	// A Galera node gets a new ID with each start. But one that left before the view cannot have been in it.
 	hasLeftBefore := n.HasLeft && n.History == a.base.History && n.end().Index < view.Index
-	return !hasLeftBefore
+	return !hasLeftBefore && !n.IsOutsider
 }
 
 func (n *Node) lastView() View {

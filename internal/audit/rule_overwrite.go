@@ -26,6 +26,5 @@ func (a *audit) mayBringBack(n *Node, o Overwrite) bool {
 
 	first, _ := a.differingWrites(n)
 	isOtherBranch := n.History != a.base.History || first > 0 || a.does(n, Replace)
-	kept, isKnown := a.keptEnd()
-	return isOtherBranch && (kept >= o.From || !isKnown)
+	return isOtherBranch && (a.endAfterPlan(a.base) >= o.From || len(a.base.Witnesses) == 0)
 }

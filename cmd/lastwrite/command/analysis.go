@@ -134,6 +134,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	if err := a.conclude(ctx, o); err != nil {
 		return nil, err
 	}
+	a.logVetoes(env)
 	n, incomplete := a.inputNotes()
 	for _, in := range a.inputs {
 		if text := inLog(ctx, in, result.Clusters); text != "" {

@@ -78,6 +78,15 @@ func (a *analysis) logProblems(env Env) {
 	}
 }
 
+// logVetoes reports each vetoed plan on standard error, whatever the command and its output are.
+func (a *analysis) logVetoes(env Env) {
+	for _, c := range a.result.Clusters {
+		if slices.ContainsFunc(c.Plans, func(p analyze.Plan) bool { return p.IsVetoed() }) {
+			fmt.Fprintf(env.Stderr, "lastwrite: the audit has vetoed a plan for %s. Please report this bug: lastwrite explain LWX021\n", c.ID)
+		}
+	}
+}
+
 // acceptPartialInput withdraws the error that the first input has no node, for a command that has found its files there.
 func (a *analysis) acceptPartialInput() {
 	if len(a.inputs) > 0 {

@@ -20,19 +20,10 @@ type Declared struct {
 // Run audits all plans of a cluster, and the loss statement of its answer. It changes nothing.
 func Run(c *analyze.Cluster, declared Declared) *audit.Record {
 	record := &audit.Record{Ledger: ledgerOf(c, declared)}
-	add := func(p audit.Plan) {
-		record.Plans = append(record.Plans, audit.Result{Plan: p, Vetoes: audit.Check(&record.Ledger, &p)})
-	}
-
 	for i := range c.Plans {
 		p := describe(c, &c.Plans[i])
 		p.DeniesLoss = isDenial(recovery.LossesOf(c, &c.Plans[i])) || i == 0 && isDenial(c.Answer.Loses)
-		add(p)
-	}
-
-	// A confirmed recovery has a loss statement, and no plan.
-	if len(c.Plans) == 0 && isDenial(c.Answer.Loses) {
-		add(audit.Plan{DeniesLoss: true})
+		record.Plans = append(record.Plans, audit.Result{Plan: p, Vetoes: audit.Check(&record.Ledger, &p)})
 	}
 	return record
 }
@@ -92,10 +83,12 @@ func describe(c *analyze.Cluster, p *analyze.Plan) audit.Plan {
 	}
 
 	for _, premise := range lists.Where(p.Basis, isDoubt) {
-		switch premise.ID {
-		case analyze.MembersPresent:
+		isGeneral := premise.Subject == "" || premise.Subject == p.Base
+		switch {
+		case premise.ID == analyze.MembersPresent:
 			out.DoubtsMembers = true
-		case analyze.CommitsDurable, analyze.WitnessesAgree: // these are not about writes that a provided file has
+		case premise.ID == analyze.CommitsDurable, premise.ID == analyze.WitnessesAgree: // not about writes that a provided file has
+		case premise.Support == analyze.Assumed && isGeneral: // "if no file was deleted" is no warning of a node that is ahead
 		default:
 			out.Doubts = append(out.Doubts, premise.Subject)
 		}
