@@ -8,8 +8,8 @@ import (
 	"github.com/lastwrite/lastwrite/internal/audit/planaudit"
 )
 
-// assertNoVeto fails for each plan that the audit vetoes: either the judge or the audit is wrong.
-func assertNoVeto(t testing.TB, clusters []analyze.Cluster, o analyze.Options) {
+// AssertNoVeto fails for each plan that the audit vetoes: either the judge or the audit is wrong.
+func AssertNoVeto(t testing.TB, clusters []analyze.Cluster, o analyze.Options) {
 	t.Helper()
 	for i := range clusters {
 		record := planaudit.Run(&clusters[i], planaudit.Declared{Lost: o.Lost, HasNewAddresses: len(o.Addresses)+len(o.Target) > 0})

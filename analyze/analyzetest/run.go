@@ -73,7 +73,7 @@ func (n Nodes) Run(t testing.TB, systems []analyze.System, o analyze.Options) []
 	require.Empty(t, result.Problems)
 	require.Empty(t, result.Empty)
 	AssertProofs(t, result.Clusters)
-	assertNoVeto(t, result.Clusters, o)
+	AssertNoVeto(t, result.Clusters, o)
 	return result.Clusters
 }
 

@@ -2,7 +2,6 @@ package galera
 
 import (
 	"cmp"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -26,7 +25,7 @@ func (m *model) Testify(string) audit.Testimony {
 	t.HasLeft = d.Engine.Clean && d.View == nil && provider.HasPosition(d.State)
 	t.IsBackup = d.Backup != nil || d.Node.BackupSet != nil
 	t.RanAlone = d.Log.Unreplicated != nil || d.Log.Upgraded != nil
-	t.IsUnsafe = !provider.HasHistory(d.State) || d.KilledInDDL()
+	t.IsUnsafe = !provider.HasHistory(d.State) || d.KilledInDDL() || d.Log.Inconsistent != nil
 	t.IsOutsider = m.hasUserTables() && !hasTraceOfGalera(d) && !m.IsNamedByMember
 	t.Overwrites = loggedOverwrites(d)
 	if d.View != nil {
@@ -132,7 +131,7 @@ func loggedOverwrites(d *ondisk.Directory) (overwrites []audit.Overwrite) {
 	return overwrites
 }
 
-// tableDigests returns the applications' tables, nil if no rows were read. Their names come from the files, so a table that the reader skips is unread.
+// tableDigests returns the applications' tables, nil if no rows were read. It begins with the files, so a table that the reader omits is unread.
 func tableDigests(d *ondisk.Directory) map[audit.TableName]audit.TableDigest {
 	if d.Digests == nil {
 		return nil
@@ -143,17 +142,48 @@ func tableDigests(d *ondisk.Directory) map[audit.TableName]audit.TableDigest {
 	}
 
 	tables := map[audit.TableName]audit.TableDigest{}
+	unread := slices.Clone(d.Engine.Gone)
+	lastWritten := lastWrittenTable(d.Cache)
 	for file, size := range d.DataFiles() {
-		isTablespace := path.Ext(file) == ".ibd" && strings.Contains(file, "/") && ondisk.HoldsRows(strings.TrimSuffix(file, ".ibd"))
-		if isTablespace && !slices.Contains(d.Tables.Unused, file) || ondisk.IsUnreplicatedFile(file, size) {
-			tables[nameOf(file)] = audit.TableDigest{}
+		stem, isTablespace := strings.CutSuffix(file, ".ibd")
+		_, isRead := d.Digests.Tables[file]
+		content, hasContent := d.Contents[file]
+		switch {
+		case isRead:
+		case hasContent: // equal files of another engine have equal rows
+			tables[nameOf(file)] = audit.TableDigest{Rows: tables[nameOf(file)].Rows + content}
+		case ondisk.IsUnreplicatedFile(file, size):
+			unread = append(unread, file)
+		case !isTablespace || !strings.Contains(stem, "/") || !ondisk.HoldsRows(stem) || slices.Contains(d.Tables.Unused, file):
+		case !d.Digests.IsComplete || nameOf(file) == lastWritten: // a sequence differs on each node, and counts only as the last write
+			unread = append(unread, file)
 		}
 	}
-	for _, file := range d.Engine.Gone {
+
+	for _, file := range unread {
 		tables[nameOf(file)] = audit.TableDigest{}
 	}
 	for file, digest := range d.Digests.Tables {
 		tables[nameOf(file)] = audit.TableDigest{Columns: digest.Columns, Rows: digest.Sum + uint64(digest.Rows)}
 	}
 	return tables
+}
+
+// lastWrittenTable returns the table of the last write set that changed rows, unless it changed several.
+func lastWrittenTable(c *ondisk.Cache) (none audit.TableName) {
+	if c == nil || c.Activity == nil {
+		return none
+	}
+
+	var last []uint64
+	c.Activity.Each(func(_, _ int64, tables []uint64) {
+		if len(tables) > 0 {
+			last = append(last[:0], tables...)
+		}
+	})
+	if len(last) != 1 {
+		return none
+	}
+	t := c.Activity.Tables[last[0]]
+	return audit.TableName{Database: t.Database, Table: t.Table}
 }

@@ -163,5 +163,6 @@ func judged(t *testing.T, o analyze.Options, list ...maker) []analyze.Cluster {
 		clusters[i].Units = System{}.Units()
 	}
 	analyzetest.AssertProofs(t, clusters)
+	analyzetest.AssertNoVeto(t, clusters, o)
 	return clusters
 }

@@ -1,10 +1,11 @@
 package manticore
 
 import (
-	"fmt"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/audit"
@@ -17,7 +18,9 @@ func (h *host) Testify(cluster string) (t audit.Testimony) {
 		return t
 	}
 
-	t.Overwrites = h.loggedOverwrites()
+	for name := range h.Sizes {
+		t.WasRecovered = t.WasRecovered || strings.Contains(name, analyze.Aside)
+	}
 	t.Epoch = uint64(max(p.Entry.Epoch, 0))
 	for _, name := range slices.Sorted(slices.Values(p.Stored)) {
 		if table := h.Tables[name]; table != nil && table.Known {
@@ -36,8 +39,10 @@ func (h *host) Testify(cluster string) (t audit.Testimony) {
 		return t
 	}
 
-	// After a crash only the TIDs are witnesses: the position in shared memory can be ahead of the tables.
 	t.History = p.State.UUID.String()
+	t.Overwrites = h.loggedOverwrites(t.History)
+
+	// After a crash only the TIDs are witnesses: the position in shared memory can be ahead of the tables.
 	t.HasLeft = provider.HasPosition(p.State) && p.View == nil
 	if t.HasLeft {
 		t.Witnesses = []audit.Witness{{Source: audit.StateFile, Index: uint64(p.State.Seqno)}}
@@ -48,20 +53,14 @@ func (h *host) Testify(cluster string) (t audit.Testimony) {
 	return t
 }
 
-// loggedOverwrites returns the recent state transfers that took the node to a lower position.
-func (h *host) loggedOverwrites() (overwrites []audit.Overwrite) {
-	if h.Journal == nil || len(h.Journal.Lines) == 0 {
-		return nil
-	}
-	end, _ := time.Parse(logTime, h.Journal.Lines[len(h.Journal.Lines)-1].Time)
-
-	for _, line := range h.Journal.Lines {
-		var from, to uint64
-		if _, err := fmt.Sscanf(line.Text, "WARNING: moving position backwards: %d -> %d", &from, &to); err != nil {
-			continue
-		}
-		if at, _ := time.Parse(logTime, line.Time); end.Sub(at) <= audit.OverwriteNotice {
-			overwrites = append(overwrites, audit.Overwrite{Source: audit.ServerLog, From: from})
+// loggedOverwrites returns the recent state transfers that took the node to a lower position in its present history.
+func (h *host) loggedOverwrites(history string) (overwrites []audit.Overwrite) {
+	for _, o := range h.overwrites() {
+		isOldAt := func(now time.Time) bool { return now.Sub(loggedTime(o.line)) >= audit.OverwriteNotice }
+		facts := h.Node.Observed.Facts
+		isOld := isOldAt(loggedTime(h.Journal.Lines[len(h.Journal.Lines)-1])) || facts != nil && isOldAt(facts.Time)
+		if o.oldSeqno > 0 && o.newUUID == history && !isOld {
+			overwrites = append(overwrites, audit.Overwrite{Source: audit.ServerLog, From: uint64(o.oldSeqno)})
 		}
 	}
 	return overwrites

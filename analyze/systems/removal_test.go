@@ -120,6 +120,7 @@ func answersWithout(t *testing.T, nodes analyzetest.Nodes, r *removal) []analyze
 		c := &result.Clusters[i]
 		c.Answer = recovery.Answer(c, nil, "", false)
 	}
+	analyzetest.AssertNoVeto(t, result.Clusters, analyze.Options{})
 	if !analyzetest.AssertProofs(t, result.Clusters) {
 		t.Logf("that is without %s of %s", r.file, r.node)
 	}

@@ -57,7 +57,9 @@ func effect(node string, kind Kind, index uint64) change {
 }
 
 func without(kind Kind) change {
-	return func(o *outage) { o.Effects = slices.DeleteFunc(o.Effects, func(e Effect) bool { return e.Kind == kind }) }
+	return func(o *outage) {
+		o.Effects = slices.DeleteFunc(o.Effects, func(e Effect) bool { return e.Kind == kind })
+	}
 }
 
 func logs(a, b string) change { return func(o *outage) { o.a.has(a); o.b.has(b) } }
@@ -119,7 +121,9 @@ func TestNoneAheadInRaft(t *testing.T) {
 }
 
 func TestNoneAheadByTIDs(t *testing.T) {
-	ahead := func(o *outage) { o.a.Tables, o.b.Tables = []Table{{Table: "t", Commits: 3}}, []Table{{Table: "t", Commits: 9}} }
+	ahead := func(o *outage) {
+		o.a.Tables, o.b.Tables = []Table{{Table: "t", Commits: 3}}, []Table{{Table: "t", Commits: 9}}
+	}
 	assert.Equal(t, NoneAhead, violated(ahead))
 	assert.Equal(t, NoneAhead, violated(ahead, func(o *outage) { o.b.History = "older" }))
 	assert.Empty(t, violated(ahead, func(o *outage) { o.a.Epoch = 2 }))
@@ -145,7 +149,9 @@ func TestAddressesKept(t *testing.T) {
 		o.a.Views = []View{{1, []Member{{ID: "1", Address: "old"}}}, {4, []Member{{ID: "1", Address: "new"}}}}
 	}
 	rewrites := func(view int) change {
-		return func(o *outage) { o.Effects = append(o.Effects, Effect{Node: "a", Kind: SetMembers, Members: o.a.Views[view].Members}) }
+		return func(o *outage) {
+			o.Effects = append(o.Effects, Effect{Node: "a", Kind: SetMembers, Members: o.a.Views[view].Members})
+		}
 	}
 
 	assert.Empty(t, violated(moved))

@@ -28,10 +28,11 @@ type Node struct {
 	History string `json:"history,omitempty"` // the cluster UUID; "" in Raft, and without one
 	Epoch   uint64 `json:"epoch,omitempty"`   // Manticore raises it when the set of tables changes
 
-	IsRunning  bool `json:"running,omitempty"`  // it was read while it ran, so its position is a lower bound
-	HasLeft    bool `json:"left,omitempty"`     // it was stopped cleanly, which ends its membership in a Galera view
-	IsOutsider bool `json:"outsider,omitempty"` // it has a database, and nothing ties it to any cluster
-	IsBackup   bool `json:"backup,omitempty"`
+	IsRunning    bool `json:"running,omitempty"`  // it was read while it ran, so its position is a lower bound
+	HasLeft      bool `json:"left,omitempty"`     // it was stopped cleanly, which ends its membership in a Galera view
+	IsOutsider   bool `json:"outsider,omitempty"` // it has a database, and nothing ties it to any cluster
+	IsBackup     bool `json:"backup,omitempty"`
+	WasRecovered bool `json:"recovered,omitempty"` // a Manticore node has the backups that the steps of a plan leave
 	// RanAlone says that it has served without replication, and IsUnsafe that Galera has invalidated its state.
 	RanAlone bool `json:"ran_alone,omitempty"`
 	IsUnsafe bool `json:"unsafe,omitempty"`

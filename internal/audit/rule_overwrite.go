@@ -1,17 +1,21 @@
 package audit
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // checkOverwrites vetoes a plain "Nothing is lost" after a node was overwritten with older data.
 // The record alone proves no loss, so any condition satisfies the rule.
 func (a *audit) checkOverwrites() {
-	if !a.plan.DeniesLoss {
+	// A plan that begins a new history moves every joiner backwards, and has stated its own loss.
+	if !a.plan.DeniesLoss || slices.ContainsFunc(a.Nodes, func(n *Node) bool { return n.WasRecovered }) {
 		return
 	}
 
 	for _, n := range a.Nodes {
 		for _, o := range n.Overwrites {
-			if !a.mayBringBack(n, o) {
+			if !a.mayBringBack(n, o) && a.mostTableCommits() < o.From {
 				a.veto(OverwriteShown, n, fmt.Sprintf("%s was at %d when it was overwritten with older data, but the plan denies any loss", n.Name, o.From))
 			}
 		}
@@ -27,4 +31,17 @@ func (a *audit) mayBringBack(n *Node, o Overwrite) bool {
 	first, _ := a.differingWrites(n)
 	isOtherBranch := n.History != a.base.History || first > 0 || a.does(n, Replace)
 	return isOtherBranch && (a.endAfterPlan(a.base) >= o.From || len(a.base.Witnesses) == 0)
+}
+
+// mostTableCommits returns the most write sets that the Manticore tables of a node account for. Unlike a seqno, that count
+// outlasts a new history, which may have begun on complete tables.
+func (a *audit) mostTableCommits() (most uint64) {
+	for _, n := range a.Nodes {
+		commits := max(n.Epoch, 1) - 1
+		for _, t := range n.Tables {
+			commits += t.Commits
+		}
+		most = max(most, commits)
+	}
+	return most
 }

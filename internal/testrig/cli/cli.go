@@ -4,12 +4,13 @@ package cli
 import (
 	"bytes"
 	"io"
+	"strings"
 	"testing"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
 )
 
-// Run runs a command line without environment variables and without a terminal.
+// Run runs a command line without environment variables and without a terminal. A veto of the audit fails the test.
 func Run(t *testing.T, args ...string) (status int, stdout []byte, stderr string) {
 	t.Helper()
 	var out, errs bytes.Buffer
@@ -18,5 +19,8 @@ func Run(t *testing.T, args ...string) (status int, stdout []byte, stderr string
 		Getenv:   func(string) string { return "" },
 		Terminal: func(io.Writer) (int, bool) { return 0, false },
 	})
+	if strings.Contains(errs.String(), "explain LWX021") {
+		t.Errorf("%q: %s", args, &errs)
+	}
 	return status, out.Bytes(), errs.String()
 }

@@ -114,6 +114,11 @@ func (d *Desk) Analyze(ctx context.Context, arguments string) (Report, error) {
 	}
 	r := document.Clusters[0]
 	r.Arguments = arguments
+	for _, f := range r.Findings {
+		if f.ID == "LWX021" { // a veto is a bug, even if the plan that follows is another one
+			return r, fmt.Errorf("analyze %s: %s", arguments, f.Detail)
+		}
+	}
 	return r, nil
 }
 
