@@ -8,8 +8,10 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/audit"
 	"github.com/lastwrite/lastwrite/internal/format/frm"
+	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -33,7 +35,7 @@ func (m *model) Testify(string) audit.Testimony {
 	} else if !d.Log.UUID.IsZero() {
 		t.ID = provider.ProcessID(d.Log.UUID)
 	}
-	if slices.ContainsFunc(d.Engine.Doubts, func(x ondisk.Doubt) bool { return x.Cause() == innodb.PreparedUnknown }) {
+	if slices.ContainsFunc(d.Engine.Doubts, needsBinaryLog) {
 		t.Unread = append(t.Unread, audit.BinaryLog)
 	}
 
@@ -46,6 +48,7 @@ func (m *model) Testify(string) audit.Testimony {
 
 	t.History = history.String()
 	t.Witnesses = positionWitnesses(d)
+	t.MayReach = uint64(highestPossibleSeqno(d))
 	t.Views = lastStatedView(d)
 	if d.Cache != nil && d.Cache.UUID == history {
 		t.Entries = provider.Entries(d.Cache.Index)
@@ -87,7 +90,41 @@ func positionWitnesses(d *ondisk.Directory) (witnesses []audit.Witness) {
 	return witnesses
 }
 
-// lastStatedView returns the newest primary view in the gcache, the log or the tables, unless gvwstate.dat has a later one.
+// highestPossibleSeqno returns how far the data can go beyond InnoDB's position, 0 if that is exact.
+func highestPossibleSeqno(d *ondisk.Directory) (highest int64) {
+	e, c := d.Engine, cmp.Or(d.Cache, &ondisk.Cache{})
+	_, saved, _ := d.SavedPosition()
+	switch {
+	case e.Exact && !e.UndoErased:
+		// NEXTVAL commits without telling InnoDB, but no node commits what it has not received.
+		isRefuted := c.UUID == e.UUID && c.Last > 0 && int64(c.Received()) < saved && !c.HasPagedEnd
+		if e.Clean && saved > e.Seqno && !isRefuted {
+			return saved
+		}
+		return 0
+	case len(e.Doubts) > 0 && len(lists.Where(e.Doubts, needsBinaryLog)) == len(e.Doubts):
+		for _, p := range e.Prepared {
+			highest = max(highest, p.Seqno)
+		}
+		return highest
+	}
+
+	highest = max(saved, int64(c.Last))
+	for _, t := range d.Transfers {
+		highest = max(highest, t.Seqno)
+	}
+	for _, line := range d.Log.Bounds {
+		highest = max(highest, line.Seqno)
+	}
+	for _, view := range d.Log.Views {
+		highest = max(highest, int64(view.Seqno))
+	}
+	return highest
+}
+
+func needsBinaryLog(d ondisk.Doubt) bool { return d.Cause() == innodb.PreparedUnknown }
+
+// lastStatedView returns the newest primary view in the gcache, the log or the tables, if gvwstate.dat still has its members.
 func lastStatedView(d *ondisk.Directory) []audit.View {
 	sightings := slices.Clip(d.Sightings)
 	if d.Recorded != nil {
@@ -99,7 +136,11 @@ func lastStatedView(d *ondisk.Directory) []audit.View {
 			last = s
 		}
 	}
-	if d.View == nil || len(d.View.Members) != len(last.Members) {
+
+	isUnsaved := func(p ondisk.Peer) bool {
+		return !slices.ContainsFunc(d.View.Members, func(m galera.ViewMember) bool { return m.UUID.SameProcess(p.UUID) })
+	}
+	if d.View == nil || len(last.Members) == 0 || slices.ContainsFunc(last.Members, isUnsaved) {
 		return nil
 	}
 

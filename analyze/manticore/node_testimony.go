@@ -28,7 +28,8 @@ func (h *host) Testify(cluster string) (t audit.Testimony) {
 		}
 	}
 
-	if p.View != nil && p.View.Complete {
+	// A position beside a view was written by a recovery, which has accounted for the members.
+	if p.View != nil && p.View.Complete && !provider.HasPosition(p.State) {
 		t.ID = provider.ProcessID(p.View.MyUUID)
 		t.Views = make([]audit.View, 1)
 		for _, member := range p.View.Members {

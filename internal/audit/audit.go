@@ -111,5 +111,3 @@ func (a *audit) effectsOn(n *Node, kinds ...Kind) (found []Effect) {
 }
 
 func (a *audit) does(n *Node, kinds ...Kind) bool { return len(a.effectsOn(n, kinds...)) > 0 }
-
-func (a *audit) keepsOwnData(n *Node) bool { return a.does(n, Start) && !a.does(n, Replace) }

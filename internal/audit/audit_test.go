@@ -114,8 +114,8 @@ func TestNoneAheadInRaft(t *testing.T) {
 	forced := func(o *outage) { o.a.Views, o.b.Views = viewOf(0, "1"), viewOf(0, "1", "2", "3") }
 
 	assert.Equal(t, NoneAhead, violated(raft, ahead))
-	assert.Empty(t, violated(raft, ahead, without(Replace)))
-	assert.Equal(t, NoneAhead, violated(raft, ahead, without(Replace), effect("b", EndAt, 3)))
+	assert.Empty(t, violated(raft, ahead, without(Replace), effect("b", Keep, 0)))
+	assert.Equal(t, NoneAhead, violated(raft, ahead, without(Replace), effect("b", Keep, 0), effect("b", EndAt, 3)))
 	assert.Empty(t, violated(raft, ahead, newTerm))
 	assert.Equal(t, NoneAhead, violated(raft, ahead, newTerm, forced))
 }
@@ -137,7 +137,8 @@ func TestBaseKept(t *testing.T) {
 	assert.Empty(t, violated(effect("a", SetPosition, 3)))
 	assert.Equal(t, BaseKept, violated(effect("a", SetPosition, 2), counts("a", 1)))
 	assert.Equal(t, BaseKept, violated(effect("a", SetPosition, 4)))
-	assert.Equal(t, BaseKept, violated(effect("a", SetPosition, 3), func(o *outage) { o.a.Unread = []Source{BinaryLog} }))
+	assert.Equal(t, BaseKept, violated(effect("a", SetPosition, 3), func(o *outage) { o.a.Unread, o.a.MayReach = []Source{BinaryLog}, 4 }))
+	assert.Empty(t, violated(effect("a", SetPosition, 4), func(o *outage) { o.a.MayReach = 4 }))
 
 	assert.Equal(t, BaseKept, violated(logs("vxx", "v"), effect("a", EndAt, 1)))
 	assert.Empty(t, violated(effect("a", EndAt, 1), counts("a", 2)), "the same entries of b count once")
@@ -168,6 +169,7 @@ func TestNoneDifferent(t *testing.T) {
 	assert.Empty(t, violated(forked, counts("b", 2)))
 	assert.Equal(t, NoneDifferent, violated(forked, counts("b", 2), without(Replace)), "it would join with its own writes")
 	assert.Empty(t, violated(forked, func(o *outage) { o.b.Witnesses[0].Index = 1 }), "it has only received them")
+	assert.Empty(t, violated(logs("vv", "vyy"), effect("a", Replay, 2), effect("a", EndAt, 3)))
 	assert.Empty(t, violated(logs("v-x", "vxx")))
 
 	assert.Empty(t, violated(forked, equalRows))

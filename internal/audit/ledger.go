@@ -37,6 +37,9 @@ type Node struct {
 	RanAlone bool `json:"ran_alone,omitempty"`
 	IsUnsafe bool `json:"unsafe,omitempty"`
 
+	// MayReach is the highest seqno that its server may find, if the witnesses are only a lower bound.
+	MayReach uint64 `json:"may_reach,omitempty"`
+
 	Witnesses  []Witness   `json:"witnesses"`
 	Log        []Run       `json:"log"`
 	Tables     []Table     `json:"tables"`

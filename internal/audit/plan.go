@@ -26,9 +26,11 @@ const (
 	Start       Kind = "start"
 	Bootstrap   Kind = "bootstrap"    // it starts as the first member, and the others take its data
 	Edit        Kind = "edit"         // files change, in a way that may have no kind of its own
+	Keep        Kind = "keep"         // its data stays in use
 	Replace     Kind = "replace"      // its data is set aside, or overwritten with that of another node
 	SetPosition Kind = "set-position" // Index becomes the seqno in its state file
 	EndAt       Kind = "end-at"       // its data ends at Index afterwards, by a repair or a replay
+	Replay      Kind = "replay"       // it gets the write sets of another node, from Index on
 	DropEntry   Kind = "drop-entry"   // its log loses the segment that has only the entry at Index
 	SetMembers  Kind = "set-members"  // its log gets a configuration of Members
 )
@@ -69,14 +71,20 @@ func (a *audit) admits(n *Node, writes uint64) bool {
 	return counted >= writes
 }
 
-// concerns reports whether a loss is that of a node, or of one that has its last entry too. Such writes need to be listed only once.
+// concerns reports whether a loss is that of a node, or of one on the same branch. Their common writes need to be listed only once.
 func (a *audit) concerns(loss Loss, n *Node) bool {
 	holder := a.node(loss.Node)
 	if holder == nil || holder == n { // without the holder's files, nothing shows that its writes are others
 		return true
 	}
 
-	own, hasOwn := n.runAt(n.end().Index)
-	other, hasOther := holder.runAt(n.end().Index)
+	// What the base loses of its own says nothing about a node that goes further.
+	common := n.end().Index
+	if holder != a.base {
+		common = min(common, holder.end().Index)
+	}
+
+	own, hasOwn := n.runAt(common)
+	other, hasOther := holder.runAt(common)
 	return hasOwn && hasOther && own == other && holder.History == n.History
 }

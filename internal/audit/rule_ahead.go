@@ -21,7 +21,7 @@ func (a *audit) checkAhead(n *Node) {
 
 	// Raft's election finds every committed entry in the logs that stay in use.
 	for _, voter := range a.Nodes {
-		if a.IsRaft && (a.keepsOwnData(voter) || voter.IsRunning && !a.does(voter, Stop)) {
+		if a.IsRaft && a.does(voter, Keep) && !a.does(voter, Replace) {
 			kept = max(kept, a.endAfterPlan(voter))
 		}
 	}
@@ -47,12 +47,12 @@ func (a *audit) checkTableCommits(n *Node) {
 	}
 }
 
-// endAfterPlan returns the last index of a node that keeps its data.
+// endAfterPlan returns the last index that a node can have if it keeps its data.
 func (a *audit) endAfterPlan(n *Node) uint64 {
 	if stated := a.effectsOn(n, EndAt); len(stated) > 0 {
 		return stated[0].Index
 	}
-	return n.recoverableEnd()
+	return max(n.recoverableEnd(), n.MayReach)
 }
 
 // writesAfter returns the least number of writes that a plan has to admit if it gives up what a node has after an index.

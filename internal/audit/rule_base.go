@@ -38,12 +38,13 @@ func (a *audit) checkWrittenPosition(n *Node) {
 		return
 	}
 
+	end := n.recoverableEnd()
 	for _, e := range a.effectsOn(n, SetPosition) {
 		switch {
-		case !n.hasRead(BinaryLog):
+		case !n.hasRead(BinaryLog) && n.MayReach > end:
 			a.veto(BaseKept, n, fmt.Sprintf("the plan sets the seqno of %s without the binary log that decides it", n.Name))
-		case e.Index != n.recoverableEnd():
-			a.veto(BaseKept, n, fmt.Sprintf("the plan sets the seqno of %s to %d, but its data is at %d", n.Name, e.Index, n.recoverableEnd()))
+		case e.Index < end, e.Index > max(end, n.MayReach):
+			a.veto(BaseKept, n, fmt.Sprintf("the plan sets the seqno of %s to %d, but its data is at %d", n.Name, e.Index, end))
 		}
 	}
 }

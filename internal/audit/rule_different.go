@@ -30,7 +30,7 @@ func (a *audit) checkEntries(n *Node) {
 	}
 
 	// Galera compares only seqnos when a node joins, so its own writes would stay, whatever the plan counts.
-	if !a.IsRaft && len(n.Witnesses) > 0 && a.keepsOwnData(n) {
+	if !a.IsRaft && len(n.Witnesses) > 0 && a.does(n, Start) && !a.does(n, Replace) {
 		a.veto(NoneDifferent, n, fmt.Sprintf("%s has other writes than %s from %d on, but the plan lets it join with them", n.Name, a.base.Name, first))
 	}
 	if !a.admits(n, writes) {
@@ -45,6 +45,7 @@ func (a *audit) differingWrites(n *Node) (first, writes uint64) {
 		other, isShared := a.base.runAt(own.First)
 		switch {
 		case !isShared, end > 0 && own.Last > end: // a gcache also has what was only received
+		case a.isReplayed(own):
 		case own.Variant != other.Variant:
 			first = cmp.Or(first, own.First)
 			writes += own.Writes
@@ -53,6 +54,10 @@ func (a *audit) differingWrites(n *Node) (first, writes uint64) {
 		}
 	}
 	return first, writes
+}
+
+func (a *audit) isReplayed(r Run) bool {
+	return slices.ContainsFunc(a.effectsOn(a.base, Replay), func(e Effect) bool { return e.Index <= r.Last && r.First <= a.endAfterPlan(a.base) })
 }
 
 // checkTables compares the tables of a replaced node. Those of a node that is behind differ in any case.

@@ -39,14 +39,18 @@ func effectsOf(c *analyze.Cluster, p *analyze.Plan) []audit.Effect {
 // declaredEffects are those that no command shows: a server's own state transfer, and where the data ends.
 // repair verifies the latter on the copies that it has written.
 func declaredEffects(c *analyze.Cluster, p *analyze.Plan) (effects []audit.Effect) {
-	for _, f := range p.Fates {
-		if f.Fate.IsReplaced() || f.Fate == analyze.FateResynced {
-			effects = append(effects, audit.Effect{Node: f.Node, Kind: audit.Replace})
+	for _, n := range c.Nodes {
+		isLeftOut := func(s analyze.Step) bool { return s.Op == analyze.LeaveOut && s.Node == n.Name && s.File == "." }
+		switch fate := p.FateOf(n.Name); {
+		case fate.IsReplaced(), fate == analyze.FateResynced:
+			effects = append(effects, audit.Effect{Node: n.Name, Kind: audit.Replace})
+		case fate == analyze.FateKept, len(p.Fates) == 0 && !slices.ContainsFunc(p.Steps, isLeftOut): // early plan files have no fates
+			effects = append(effects, audit.Effect{Node: n.Name, Kind: audit.Keep})
 		}
 	}
 
-	if p.Replay != nil {
-		return append(effects, audit.Effect{Node: p.Base, Kind: audit.EndAt, Index: p.Replay.Last})
+	if r := p.Replay; r != nil {
+		return append(effects, audit.Effect{Node: p.Base, Kind: audit.Replay, Index: r.First}, audit.Effect{Node: p.Base, Kind: audit.EndAt, Index: r.Last})
 	}
 	for _, promise := range p.Promise {
 		if !c.Units.Seqnos {
@@ -74,8 +78,11 @@ func commandEffects(commands []analyze.Command) (effects []audit.Effect) {
 			if len(w.Files) > 0 {
 				effects = append(effects, stateEffects(site.Node, w.Files[0], []byte(strings.Join(slices.Concat(w.Sets, w.Writes), "\n")+"\n"))...)
 			}
-			if slices.Contains(w.Files, site.Data) || w.Takes != "" || w.Restore != nil {
-				isEmptied[site.Node] = w.Moves && len(w.Files) == 1 && w.Takes == "" && w.Restore == nil
+
+			// A directory that is set aside stays empty, unless a later command installs or renames one.
+			installs := w.Takes != "" || w.Restore != nil
+			if installs || slices.Contains(w.Files, site.Data) {
+				isEmptied[site.Node] = w.Moves && len(w.Files) == 1 && !installs
 			}
 		}
 	}
