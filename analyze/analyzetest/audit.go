@@ -12,7 +12,7 @@ import (
 func AssertNoVeto(t testing.TB, clusters []analyze.Cluster, o analyze.Options) {
 	t.Helper()
 	for i := range clusters {
-		record := planaudit.Run(&clusters[i], planaudit.Declared{Lost: o.Lost, HasNewAddresses: len(o.Addresses)+len(o.Target) > 0})
+		record := planaudit.Run(&clusters[i], len(o.Addresses)+len(o.Target) > 0)
 		for _, result := range record.Plans {
 			if len(result.Vetoes) > 0 {
 				inputs, _ := json.Marshal([]any{record.Ledger, result.Plan})

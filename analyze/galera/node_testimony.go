@@ -3,14 +3,12 @@ package galera
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/audit"
-	"github.com/lastwrite/lastwrite/internal/format/frm"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -22,7 +20,7 @@ func (m *model) Testify(string) audit.Testimony {
 		return audit.Testimony{}
 	}
 
-	t := audit.Testimony{Digests: tableDigests(d)}
+	t := audit.Testimony{Digests: tableDigests(d), Local: localTables(d)}
 	t.Alias = cmp.Or(d.Layout.Server.NodeName.V, d.Log.Name)
 	t.HasLeft = d.Engine.Clean && d.View == nil && provider.HasPosition(d.State)
 	t.IsBackup = d.Backup != nil || d.Node.BackupSet != nil
@@ -170,61 +168,4 @@ func loggedOverwrites(d *ondisk.Directory) (overwrites []audit.Overwrite) {
 		add(log.Replacement.OldSeqno, log.Replacement.NewSeqno, log.Replacement.Time)
 	}
 	return overwrites
-}
-
-// tableDigests returns the applications' tables, nil if no rows were read. It begins with the files, so a table that the reader omits is unread.
-func tableDigests(d *ondisk.Directory) map[audit.TableName]audit.TableDigest {
-	if d.Digests == nil {
-		return nil
-	}
-	nameOf := func(file string) audit.TableName {
-		database, table := frm.TableOfFile(file)
-		return audit.TableName{Database: database, Table: table}
-	}
-
-	tables := map[audit.TableName]audit.TableDigest{}
-	unread := slices.Clone(d.Engine.Gone)
-	lastWritten := lastWrittenTable(d.Cache)
-	for file, size := range d.DataFiles() {
-		stem, isTablespace := strings.CutSuffix(file, ".ibd")
-		_, isRead := d.Digests.Tables[file]
-		content, hasContent := d.Contents[file]
-		switch {
-		case isRead:
-		case hasContent: // equal files of another engine have equal rows
-			tables[nameOf(file)] = audit.TableDigest{Rows: tables[nameOf(file)].Rows + content}
-		case ondisk.IsUnreplicatedFile(file, size):
-			unread = append(unread, file)
-		case !isTablespace || !strings.Contains(stem, "/") || !ondisk.HoldsRows(stem) || slices.Contains(d.Tables.Unused, file):
-		case !d.Digests.IsComplete || nameOf(file) == lastWritten: // a sequence differs on each node, and counts only as the last write
-			unread = append(unread, file)
-		}
-	}
-
-	for _, file := range unread {
-		tables[nameOf(file)] = audit.TableDigest{}
-	}
-	for file, digest := range d.Digests.Tables {
-		tables[nameOf(file)] = audit.TableDigest{Columns: digest.Columns, Rows: digest.Sum + uint64(digest.Rows)}
-	}
-	return tables
-}
-
-// lastWrittenTable returns the table of the last write set that changed rows, unless it changed several.
-func lastWrittenTable(c *ondisk.Cache) (none audit.TableName) {
-	if c == nil || c.Activity == nil {
-		return none
-	}
-
-	var last []uint64
-	c.Activity.Each(func(_, _ int64, tables []uint64) {
-		if len(tables) > 0 {
-			last = append(last[:0], tables...)
-		}
-	})
-	if len(last) != 1 {
-		return none
-	}
-	t := c.Activity.Tables[last[0]]
-	return audit.TableName{Database: t.Database, Table: t.Table}
 }

@@ -28,8 +28,9 @@ func (h *host) Testify(cluster string) (t audit.Testimony) {
 		}
 	}
 
-	// A position beside a view was written by a recovery, which has accounted for the members.
-	if p.View != nil && p.View.Complete && !provider.HasPosition(p.State) {
+	// A recovery empties the node list or writes a position, and has accounted for the members by then.
+	isAsCrashed := len(p.Entry.Nodes) > 0 && !provider.HasPosition(p.State)
+	if p.View != nil && p.View.Complete && isAsCrashed {
 		t.ID = provider.ProcessID(p.View.MyUUID)
 		t.Views = make([]audit.View, 1)
 		for _, member := range p.View.Members {

@@ -26,7 +26,6 @@ func cursorOf(log string) Cursor {
 type outage struct {
 	a, b   Testimony
 	isRaft bool
-	lost   int
 	Plan
 }
 
@@ -79,7 +78,7 @@ func violated(changes ...change) (rule Rule) {
 	}
 
 	ledger := NewLedger([]Testimony{o.a, o.b})
-	ledger.IsRaft, ledger.Lost = o.isRaft, o.lost
+	ledger.IsRaft = o.isRaft
 	for _, v := range Check(&ledger, &o.Plan) {
 		rule = v.Rule
 	}
@@ -185,7 +184,9 @@ func TestNoDifferentTable(t *testing.T) {
 	assert.Equal(t, NoneDifferent, violated(otherRows))
 	assert.Equal(t, NoneDifferent, violated(func(o *outage) { o.a.hasTables(7); o.b.hasTables(7, 0) }), "a table of its own")
 	assert.Empty(t, violated(otherRows, logs("vxx", "vx")))
-	assert.Empty(t, violated(otherRows, without(Replace)))
+	assert.Empty(t, violated(otherRows, logs("vxx", "vxv")))
+	assert.Equal(t, NoneDifferent, violated(otherRows, without(Replace)))
+	assert.Empty(t, violated(otherRows, func(o *outage) { o.a.Local = map[TableName]bool{{"shop", "p"}: true} }))
 	assert.Empty(t, violated(otherRows, func(o *outage) { o.a.RanAlone = true }))
 }
 
@@ -198,7 +199,6 @@ func TestOnlyMembers(t *testing.T) {
 	assert.Equal(t, OnlyMembers, violated(ofThree))
 	assert.Empty(t, violated(ofThree, raft), "a majority is present")
 	assert.Equal(t, OnlyMembers, violated(ofThree, raft, func(o *outage) { o.b.ID = "1" }), "two copies of one member")
-	assert.Empty(t, violated(ofThree, func(o *outage) { o.lost = 1 }))
 	assert.Empty(t, violated(ofThree, func(o *outage) { o.DoubtsMembers = true }))
 
 	standIn := func(o *outage) { o.a.Views, o.b.HasLeft = viewOf(3, "1", "3"), true }

@@ -20,6 +20,7 @@ type Testimony struct {
 	Node
 	Entries Cursor                    // nil without a log
 	Digests map[TableName]TableDigest // nil if no rows were read
+	Local   map[TableName]bool        // see Table.IsLocal
 }
 
 // NewLedger condenses the testimonies of a cluster's nodes.
@@ -27,14 +28,16 @@ func NewLedger(testimonies []Testimony) Ledger {
 	var l Ledger
 	var cursors []Cursor
 	var tables []map[TableName]TableDigest
+	isLocal := map[TableName]bool{}
 	for _, t := range testimonies {
 		l.Nodes = append(l.Nodes, new(t.Node))
 		cursors = append(cursors, t.Entries)
 		tables = append(tables, t.Digests)
+		maps.Copy(isLocal, t.Local)
 	}
 
 	l.setLogs(cursors)
-	l.setTables(tables)
+	l.setTables(tables, isLocal)
 	return l
 }
 
@@ -138,7 +141,7 @@ type TableName struct{ Database, Table string }
 type TableDigest struct{ Columns, Rows uint64 }
 
 // setTables stores the tables that are not equal on all nodes.
-func (l *Ledger) setTables(tables []map[TableName]TableDigest) {
+func (l *Ledger) setTables(tables []map[TableName]TableDigest, isLocal map[TableName]bool) {
 	all := map[TableName]TableDigest{}
 	for i, ofNode := range tables {
 		maps.Copy(all, ofNode)
@@ -164,7 +167,7 @@ func (l *Ledger) setTables(tables []map[TableName]TableDigest) {
 				seen = append(seen, digest)
 			}
 			if hasTable {
-				n.Tables = append(n.Tables, Table{Database: name.Database, Table: name.Table, Variant: slices.Index(seen, digest)})
+				n.Tables = append(n.Tables, Table{Database: name.Database, Table: name.Table, Variant: slices.Index(seen, digest), IsLocal: isLocal[name]})
 			}
 		}
 	}

@@ -11,8 +11,6 @@ type Ledger struct {
 	IsRaft bool    `json:"raft"` // entries have terms, and a majority commits them. Otherwise all members do, by seqno
 	Nodes  []*Node `json:"nodes"`
 
-	// Lost counts the members that the operator has declared lost.
-	Lost int `json:"lost"`
 	// HasNewAddresses says that the operator has stated where the members are now.
 	HasNewAddresses bool `json:"new_addresses"`
 	// EqualTables counts the tables that Node.Tables omit, because they are equal wherever rows were read.
@@ -86,6 +84,7 @@ type Table struct {
 	Table    string `json:"table"`
 	Variant  int    `json:"variant"`           // equal on the nodes that have equal rows; 0 if they were not read
 	Commits  uint64 `json:"commits,omitempty"` // Manticore's TID
+	IsLocal  bool   `json:"local,omitempty"`   // Galera does not keep it equal: it is of another engine, or each node has filled an added column
 }
 
 // A View is a Galera view or a Raft configuration.

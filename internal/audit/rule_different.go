@@ -60,10 +60,10 @@ func (a *audit) isReplayed(r Run) bool {
 	return slices.ContainsFunc(a.effectsOn(a.base, Replay), func(e Effect) bool { return e.Index <= r.Last && r.First <= a.endAfterPlan(a.base) })
 }
 
-// checkTables compares the tables of a replaced node. Those of a node that is behind differ in any case.
+// checkTables compares the tables of a node that is replaced, or that stays under "Nothing is lost".
 func (a *audit) checkTables(n *Node) {
-	isLevel := len(n.Witnesses) > 0 && a.writesAfter(a.base, n.end().Index) == 0
-	if !isLevel || !a.does(n, Replace) || !a.canCompareRows(n) || a.admits(n, 1) {
+	matters := a.does(n, Replace) || a.does(n, Start) && a.plan.DeniesLoss
+	if !matters || !a.canCompareRows(n) || !a.isLevel(n) || a.admits(n, 1) {
 		return
 	}
 
@@ -76,11 +76,26 @@ func (a *audit) checkTables(n *Node) {
 	for _, own := range n.Tables {
 		other, isShared := ofBase[own.name()]
 		differs := own.Variant > 0 && other.Variant > 0 && own.Variant != other.Variant
-		if differs || !isShared {
-			a.veto(NoneDifferent, n, fmt.Sprintf("%s of %s is not the same on %s, but the plan replaces it without counting that loss", own.name(), n.Name, a.base.Name))
+		if (differs || !isShared) && !own.IsLocal {
+			a.veto(NoneDifferent, n, fmt.Sprintf("%s of %s is not the same on %s, but the plan does not say so", own.name(), n.Name, a.base.Name))
 			return
 		}
 	}
+}
+
+// isLevel reports whether a node has exactly the writes of the base. Otherwise their tables differ in any case.
+func (a *audit) isLevel(n *Node) bool {
+	isExact := func(n *Node) bool { return len(n.Witnesses) > 0 && n.MayReach <= n.end().Index }
+	if !isExact(n) || !isExact(a.base) {
+		return false
+	}
+
+	// A node that has diverged only by its views is behind, although its seqno may be the same.
+	last := n.end().Index
+	if first, _ := a.differingWrites(n); first > 0 {
+		last = first - 1
+	}
+	return a.writesAfter(a.base, last) == 0 && a.writesAfter(n, a.base.end().Index) == 0 && !a.does(a.base, Replay)
 }
 
 // checkOtherHistory is for a node whose position says nothing about what the base has of its data.

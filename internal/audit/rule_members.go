@@ -13,7 +13,7 @@ func (a *audit) checkIsMember(n *Node) {
 }
 
 // checkMembersPresent vetoes a plan that forces a new cluster although members without a directory may have committed more.
-// A normal start needs no such check: the servers wait for those members.
+// That includes those declared lost. A normal start needs no such check: the servers wait for those members.
 func (a *audit) checkMembersPresent() {
 	if a.base == nil || a.base.HasLeft || a.plan.DoubtsMembers || !a.does(a.base, Bootstrap, SetMembers) {
 		return
@@ -21,7 +21,7 @@ func (a *audit) checkMembersPresent() {
 	view := a.base.lastView()
 	voters := view.voters()
 
-	missing := len(voters) - a.Lost
+	missing := len(voters)
 	seen := map[string]bool{}
 	for _, n := range a.Nodes {
 		if a.mayBeIn(view, n) && !seen[n.ID] {

@@ -11,15 +11,10 @@ import (
 	"github.com/lastwrite/lastwrite/internal/audit"
 )
 
-// Declared is what the operator has said about the members.
-type Declared struct {
-	Lost            []string
-	HasNewAddresses bool
-}
-
 // Run audits all plans of a cluster, and the loss statement of its answer. It changes nothing.
-func Run(c *analyze.Cluster, declared Declared) *audit.Record {
-	record := &audit.Record{Ledger: ledgerOf(c, declared)}
+// hasNewAddresses says that the operator has stated where the members are now.
+func Run(c *analyze.Cluster, hasNewAddresses bool) *audit.Record {
+	record := &audit.Record{Ledger: ledgerOf(c, hasNewAddresses)}
 	for i := range c.Plans {
 		p := describe(c, &c.Plans[i])
 		p.DeniesLoss = isDenial(recovery.LossesOf(c, &c.Plans[i])) || i == 0 && isDenial(c.Answer.Loses)
@@ -44,17 +39,16 @@ func Stored(clusters []analyze.Cluster, p *analyze.Plan) (vetoes []audit.Veto) {
 		// The file does not record --address, so a configuration that it writes counts as requested.
 		plan := describe(c, p)
 		setsMembers := func(e audit.Effect) bool { return e.Kind == audit.SetMembers }
-		ledger := ledgerOf(c, Declared{HasNewAddresses: slices.ContainsFunc(plan.Effects, setsMembers)})
+		ledger := ledgerOf(c, slices.ContainsFunc(plan.Effects, setsMembers))
 		vetoes = append(vetoes, audit.CheckOperations(&ledger, &plan)...)
 	}
 	return vetoes
 }
 
-func ledgerOf(c *analyze.Cluster, declared Declared) audit.Ledger {
+func ledgerOf(c *analyze.Cluster, hasNewAddresses bool) audit.Ledger {
 	ledger := audit.NewLedger(lists.Map(c.Nodes, func(n *analyze.Node) audit.Testimony { return testimonyOf(n, c.Name) }))
 	ledger.IsRaft = !c.Units.Seqnos
-	ledger.Lost = len(declared.Lost) + len(analyze.DeclaredLost(c.Nodes))
-	ledger.HasNewAddresses = declared.HasNewAddresses
+	ledger.HasNewAddresses = hasNewAddresses
 	return ledger
 }
 
@@ -76,6 +70,9 @@ func isDenial(l analyze.Losses) bool { return l.Known && l.Entries == 0 }
 func describe(c *analyze.Cluster, p *analyze.Plan) audit.Plan {
 	out := audit.Plan{ID: p.ID, Base: p.Base, Effects: effectsOf(c, p), DoubtsMembers: c.Verdict.Provisional}
 	for _, l := range p.Loses {
+		if l.Unreplicated { // it counts no write set
+			continue
+		}
 		if l.IsMinimum {
 			l.Entries = 0
 		}

@@ -8,7 +8,7 @@ import (
 
 // audit checks the finished plans and the loss statement. A veto changes no operation, but the answer has to be worded again.
 func (k *conclusion) audit(c *analyze.Cluster) {
-	c.Audit = planaudit.Run(c, planaudit.Declared{Lost: k.Lost, HasNewAddresses: k.HasNewAddresses})
+	c.Audit = planaudit.Run(c, k.HasNewAddresses)
 	if !c.ApplyVetoes() {
 		return
 	}

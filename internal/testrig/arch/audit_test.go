@@ -32,10 +32,10 @@ func TestAuditStandsAlone(t *testing.T) {
 // TestAuditGetsNoConclusion: its inputs use no ranking, finding or sentence. TestRooms keeps the comparisons out of a testimony.
 func TestAuditGetsNoConclusion(t *testing.T) {
 	conclusions := []string{"Problems", "Findings", "Condition", "Twin", "Forks", "Overwritten", "Judged", "Recommended", "MostRecent", "Title", "Why", "Headline"}
-	testimonies := 0
+	testifies := map[string]bool{}
 	for _, f := range files(t) {
-		if path.Base(f.name) == "node_testimony.go" {
-			testimonies++
+		if strings.HasPrefix(path.Base(f.name), "node_testimony") {
+			testifies[f.dir()] = true
 		} else if f.dir() != "internal/audit/planaudit" || f.isTest() {
 			continue
 		}
@@ -47,7 +47,7 @@ func TestAuditGetsNoConclusion(t *testing.T) {
 			return true
 		})
 	}
-	assert.Len(t, housed, testimonies, "each family has one")
+	assert.Len(t, testifies, len(housed), "each family has one")
 }
 
 // TestAuditRunsLast: it is the last pass of conclude.Run.

@@ -20,7 +20,7 @@ func TestRepairAuditsAStoredPlan(t *testing.T) {
 	lowerSeqno := func(f *repair.File) {
 		for _, s := range f.Plan.Steps {
 			if s.Node == f.Plan.Base && s.File == "grastate.dat" {
-				s.Parts[0].Data = regexp.MustCompile(`seqno: +19`).ReplaceAll(s.Parts[0].Data, []byte("seqno: 18"))
+				s.Parts[0].Data = regexp.MustCompile(`seqno: +38`).ReplaceAll(s.Parts[0].Data, []byte("seqno: 18"))
 			}
 		}
 	}
