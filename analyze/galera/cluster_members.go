@@ -56,9 +56,18 @@ func (g *comparison) absentFrom(v *ondisk.Sighting) []ondisk.Peer {
 		u, name := m.self()
 		return u.IsZero() && name == "" && m.endedIn(v)
 	})
+
+	// A directory stands for one member, so its name does not count if it is the only copy of another. Clones get a condition of their own.
+	isOnlyCopy := map[*model]bool{}
+	for _, p := range v.Members {
+		if copies := lists.Where(nodes, func(m *model) bool { return m.is(p) }); len(copies) == 1 {
+			isOnlyCopy[copies[0]] = true
+		}
+	}
+
 	out := lists.Where(v.Members, func(p ondisk.Peer) bool {
 		return !p.IsArbitrator() && !slices.ContainsFunc(all, func(m *model) bool { return m.is(p) }) &&
-			!slices.ContainsFunc(nodes, func(m *model) bool { return m.Node.Name == p.Name })
+			!slices.ContainsFunc(nodes, func(m *model) bool { return m.Node.Name == p.Name && !isOnlyCopy[m] })
 	})
 	if len(out) <= len(unnamed) || g.areArbitrators(out, v) {
 		return nil
