@@ -13,6 +13,7 @@ import (
 
 // Testify implements audit.Directory. It states what was read, and uses nothing that the judge has concluded.
 func (h *host) Testify(cluster string) (t audit.Testimony) {
+	t.IsShared = len(h.Parts)+len(h.Orphans) > 1
 	p := lists.First(h.Parts, func(p *part) bool { return p.Name == cluster })
 	if p == nil {
 		return t

@@ -87,6 +87,7 @@ func (a *audit) checkOperations() {
 	a.checkAddresses()
 	for _, n := range a.Nodes {
 		if n != a.base && !n.IsOutsider {
+			a.checkWasNotRemoved(n)
 			a.checkAhead(n)
 			a.checkDifferences(n)
 		}

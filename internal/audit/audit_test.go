@@ -44,7 +44,7 @@ func (t *Testimony) hasTables(rows ...uint64) {
 func viewOf(index uint64, ids ...string) []View {
 	view := View{Index: index}
 	for _, id := range ids {
-		view.Members = append(view.Members, Member{ID: id, Commits: true})
+		view.Members = append(view.Members, Member{ID: id, Address: "host" + id, Commits: true})
 	}
 	return []View{view}
 }
@@ -130,7 +130,8 @@ func TestNoneAheadByTIDs(t *testing.T) {
 
 func TestBaseKept(t *testing.T) {
 	assert.Equal(t, BaseKept, violated(effect("a", Replace, 0)))
-	assert.Equal(t, BaseKept, violated(without(Bootstrap), effect("b", Bootstrap, 0)))
+	assert.Equal(t, BaseKept, violated(effect("b", Bootstrap, 0)))
+	assert.Empty(t, violated(effect("b", Bootstrap, 0), func(o *outage) { o.b.IsShared = true }))
 	assert.Empty(t, violated(without(Bootstrap), effect("b", Bootstrap, 0), func(o *outage) { o.a.IsBackup = true }))
 
 	assert.Empty(t, violated(effect("a", SetPosition, 3)))
@@ -200,6 +201,10 @@ func TestOnlyMembers(t *testing.T) {
 	assert.Empty(t, violated(ofThree, raft), "a majority is present")
 	assert.Equal(t, OnlyMembers, violated(ofThree, raft, func(o *outage) { o.b.ID = "1" }), "two copies of one member")
 	assert.Empty(t, violated(ofThree, func(o *outage) { o.DoubtsMembers = true }))
+
+	removed := func(o *outage) { o.a.Views, o.b.Views = viewOf(2, "1"), viewOf(1, "1", "2") }
+	assert.Equal(t, OnlyMembers, violated(raft, removed, without(Replace)))
+	assert.Empty(t, violated(raft, removed, without(Replace), without(Start)))
 
 	standIn := func(o *outage) { o.a.Views, o.b.HasLeft = viewOf(3, "1", "3"), true }
 	assert.Equal(t, OnlyMembers, violated(standIn, logs("vxvx", "vx")))

@@ -31,6 +31,7 @@ type Node struct {
 	IsOutsider   bool `json:"outsider,omitempty"` // it has a database, and nothing ties it to any cluster
 	IsBackup     bool `json:"backup,omitempty"`
 	WasRecovered bool `json:"recovered,omitempty"` // a Manticore node has the backups that the steps of a plan leave
+	IsShared     bool `json:"shared,omitempty"`    // a Manticore host is in several clusters, and an effect on it may be for another one
 	// RanAlone says that it has served without replication, and IsUnsafe that Galera has invalidated its state.
 	RanAlone bool `json:"ran_alone,omitempty"`
 	IsUnsafe bool `json:"unsafe,omitempty"`

@@ -11,13 +11,9 @@ func (a *audit) checkBaseStays() {
 		a.veto(BaseKept, a.base, fmt.Sprintf("the plan continues from %s, but discards its data", a.base.Name))
 	}
 
-	// Hosts with several Manticore clusters can bootstrap one each, so it is enough that the base is among them.
-	if a.IsRaft || a.does(a.base, Bootstrap) {
-		return
-	}
 	for _, n := range a.Nodes {
 		receivesBase := a.base.IsBackup && a.does(n, Replace)
-		if a.does(n, Bootstrap) && !receivesBase {
+		if n != a.base && a.does(n, Bootstrap) && !receivesBase && !n.IsShared {
 			a.veto(BaseKept, n, fmt.Sprintf("the plan continues from %s, but bootstraps %s", a.base.Name, n.Name))
 		}
 	}
@@ -34,7 +30,7 @@ func (a *audit) checkBaseEnd() {
 // checkWrittenPosition vetoes a seqno in a state file that is not that of the data. The provider trusts the file,
 // so an IST then skips or repeats write sets. No stated loss excuses that: the nodes would differ from then on.
 func (a *audit) checkWrittenPosition(n *Node) {
-	if len(n.Witnesses) == 0 || a.does(n, Replace) {
+	if len(n.Witnesses) == 0 || a.does(n, Replace) || n.IsShared {
 		return
 	}
 

@@ -12,6 +12,20 @@ func (a *audit) checkIsMember(n *Node) {
 	}
 }
 
+// checkWasNotRemoved vetoes the start of a former Raft member, unless the plan changes the configuration.
+func (a *audit) checkWasNotRemoved(n *Node) {
+	if !a.IsRaft || !a.does(n, Start) || a.does(n, Replace) || a.does(a.base, SetMembers, DropEntry) {
+		return
+	}
+
+	now := a.base.lastView()
+	wasMember := slices.ContainsFunc(n.Views, func(v View) bool { return v.Index < now.Index && v.addressOf(n.ID) != "" })
+	isMember := slices.ContainsFunc(now.Members, func(m Member) bool { return m.ID == n.ID || m.Address == n.Address })
+	if wasMember && !isMember && now.Index <= a.base.end().Index { // a later entry is a recovery's, which may renumber the members
+		a.veto(OnlyMembers, n, fmt.Sprintf("%s was removed from the cluster, but the plan starts it", n.Name))
+	}
+}
+
 // checkMembersPresent vetoes a plan that forces a new cluster although members without a directory may have committed more.
 // That includes those declared lost. A normal start needs no such check: the servers wait for those members.
 func (a *audit) checkMembersPresent() {

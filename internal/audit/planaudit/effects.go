@@ -24,11 +24,6 @@ func effectsOf(c *analyze.Cluster, p *analyze.Plan) []audit.Effect {
 		effects = append(effects, stepEffects(&p.Steps[i])...)
 	}
 
-	// One plan recovers all Manticore clusters of its hosts, and a command does not say whose state file it edits.
-	if slices.ContainsFunc(p.Promise, func(x analyze.Promise) bool { return x.Cluster != "" && x.Cluster != c.Name }) {
-		effects = slices.DeleteFunc(effects, func(e audit.Effect) bool { return e.Kind == audit.SetPosition })
-	}
-
 	compare := func(a, b audit.Effect) int {
 		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Index, b.Index))
 	}
