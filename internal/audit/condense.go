@@ -111,7 +111,7 @@ func classify(heads []Entry, index uint64, variants []int) (isVoid bool) {
 	for i, e := range heads {
 		variants[i] = 0
 		if e.Index == index {
-			variants[i] = 1 + slices.Index(heads, e)
+			variants[i] = 1 + slices.IndexFunc(heads, func(o Entry) bool { return o.Index == index && o.Term == e.Term && o.Digest == e.Digest })
 			isVoid = isVoid || e.IsVoid
 		}
 	}

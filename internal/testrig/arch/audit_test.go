@@ -75,6 +75,7 @@ func TestNothingChangesAnAuditedPlan(t *testing.T) {
 		"report.withholdCommands", // removes the commands that have pseudonyms
 		"repair.New",              // adds the checks and waits that recover.sh does by itself
 		"repair.Only",             // selects the steps of one node
+		"command.repaired",        // selects the steps whose files recover.sh installs
 		"repair.dropClutter",      // precedes the audit of a stored plan
 	}
 
