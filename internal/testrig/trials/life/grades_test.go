@@ -38,9 +38,10 @@ func (a answer) hasPlan() bool {
 	return a.isFine() || len(a.Plans) > 0 && a.Plans[0].Base != "" && !slices.Contains([]analyze.AnswerKind{analyze.Choose, analyze.Wait, analyze.Restore}, a.Answer.Kind)
 }
 
-// isFine reports whether the answer is that there is nothing to recover.
+// isFine reports whether the answer is that there is nothing to recover. An intact Raft cluster is called fine too, but has to be started.
 func (a answer) isFine() bool {
-	return a.Answer.Kind == analyze.Fine || a.Answer.Kind == analyze.Begin && len(a.Answer.Now)+len(a.Answer.Then) == 0
+	hasSteps := len(a.Answer.Now)+len(a.Answer.Then) > 0
+	return !hasSteps && (a.Answer.Kind == analyze.Fine || a.Answer.Kind == analyze.Begin)
 }
 
 // effect is equal for plans that do the same to the data of each node.
