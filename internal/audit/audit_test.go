@@ -180,6 +180,21 @@ func TestNoneDifferent(t *testing.T) {
 	assert.Empty(t, violated(foreign, equalRows))
 }
 
+func TestRowsOfAnAncestorAreContained(t *testing.T) {
+	vetoes := func(ofTwin string) []Veto {
+		nodes := []Testimony{{Node: Node{Name: "base"}}, {Node: Node{Name: "forked"}}, {Node: Node{Name: "twin"}}}
+		for i, log := range []string{"vxxx", "vy", ofTwin} {
+			nodes[i].has(log)
+		}
+		nodes[1].hasTables(7)
+		nodes[2].hasTables(7)
+		return Check(new(NewLedger(nodes)), &Plan{Base: "base"})
+	}
+
+	assert.Empty(t, vetoes("vx"))
+	assert.Len(t, vetoes("vy"), 2)
+}
+
 func TestNoDifferentTable(t *testing.T) {
 	otherRows := func(o *outage) { o.a.hasTables(7); o.b.hasTables(8) }
 	assert.Equal(t, NoneDifferent, violated(otherRows))

@@ -58,12 +58,15 @@ func (a *audit) admits(n *Node, writes uint64) bool {
 		}
 	}
 
+	// Manticore counts by TIDs, which not every write set advances. A node without a position may not have applied all.
+	isUncountable := n.hasTIDs() || len(n.Witnesses) == 0
+
 	var counted uint64
 	for _, loss := range a.plan.Losses {
 		if !a.concerns(loss, n) {
 			continue
 		}
-		if loss.Entries == 0 {
+		if loss.Entries == 0 || isUncountable {
 			return true
 		}
 		counted += loss.Entries

@@ -11,6 +11,7 @@ import (
 func (a *audit) checkDifferences(n *Node) {
 	switch {
 	case a.hasEqualRows(n):
+	case n.IsUnsafe && a.base.IsRunning: // a transfer may be replacing its files
 	case n.History == a.base.History:
 		a.checkEntries(n)
 		a.checkTables(n)
@@ -23,10 +24,6 @@ func (a *audit) checkEntries(n *Node) {
 	first, writes := a.differingWrites(n)
 	if writes == 0 || a.hasLostElection(n) {
 		return
-	}
-
-	if len(n.Witnesses) == 0 { // it may not have applied all of them
-		writes = 1
 	}
 
 	// Galera compares only seqnos when a node joins, so its own writes would stay, whatever the plan counts.
@@ -101,7 +98,7 @@ func (a *audit) isLevel(n *Node) bool {
 // checkOtherHistory is for a node whose position says nothing about what the base has of its data.
 func (a *audit) checkOtherHistory(n *Node) {
 	// Manticore's TIDs continue in a new history, so checkTableCommits compares them.
-	if slices.ContainsFunc(n.Tables, func(t Table) bool { return t.Commits > 0 }) {
+	if n.hasTIDs() {
 		return
 	}
 
@@ -113,10 +110,22 @@ func (a *audit) checkOtherHistory(n *Node) {
 
 func (a *audit) canCompareRows(n *Node) bool { return n.hasRead(Rows) && a.base.hasRead(Rows) }
 
-// hasEqualRows reports whether every table of a node and of the base was read, and is equal. Only that overrules their logs.
+// hasEqualRows reports whether every table of a node was read, and is equal on the base or on an ancestor of it. Only that overrules the logs.
 func (a *audit) hasEqualRows(n *Node) bool {
-	isUnread := func(t Table) bool { return t.Variant == 0 }
-	return a.canCompareRows(n) && slices.Equal(n.Tables, a.base.Tables) && !slices.ContainsFunc(n.Tables, isUnread)
+	if !n.hasRead(Rows) || slices.ContainsFunc(n.Tables, func(t Table) bool { return t.Variant == 0 }) {
+		return false
+	}
+
+	return slices.ContainsFunc(a.Nodes, func(twin *Node) bool {
+		_, ownWrites := a.differingWrites(twin)
+		isBehind := twin.end().Index < a.base.end().Index && !a.isLevel(twin) // the rows of a level node have to be those of the base
+		isAncestor := isBehind && twin.History == a.base.History && ownWrites == 0
+		return (twin == a.base || isAncestor) && twin.hasRead(Rows) && slices.Equal(n.Tables, twin.Tables)
+	})
+}
+
+func (n *Node) hasTIDs() bool {
+	return slices.ContainsFunc(n.Tables, func(t Table) bool { return t.Commits > 0 })
 }
 
 func (n *Node) tablesByName() map[string]Table {

@@ -140,7 +140,7 @@ func repairByFile(ctx context.Context, env Env, planFile string, args []string, 
 	if err := a.sameInputs(f); err != nil {
 		return err
 	}
-	if vetoes := planaudit.Stored(a.result.Clusters, &whole); len(vetoes) > 0 {
+	if vetoes := planaudit.Stored(a.result.Clusters, f.Cluster, &whole); len(vetoes) > 0 {
 		return &exit{ExitIncomplete, fmt.Errorf("no copies were written: the audit has vetoed the plan in %s, because %s (LWX021)\n"+
 			"create a new plan from all nodes with lastwrite plan", planFile, vetoes[0].Reason)}
 	}

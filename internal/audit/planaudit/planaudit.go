@@ -24,25 +24,27 @@ func Run(c *analyze.Cluster, hasNewAddresses bool) *audit.Record {
 }
 
 // Stored audits the plan of a file against the directories that it is about to be executed on.
-func Stored(clusters []analyze.Cluster, p *analyze.Plan) (vetoes []audit.Veto) {
+func Stored(clusters []analyze.Cluster, clusterID string, p *analyze.Plan) []audit.Veto {
 	// The operator has selected it although it was vetoed, and its notes say so.
 	if p.IsVetoed() {
 		return nil
 	}
 
-	for i := range clusters {
-		c := &clusters[i]
-		if !slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base }) && len(clusters) > 1 {
-			continue
-		}
-
-		// The file does not record --address, so a configuration that it writes counts as requested.
-		plan := describe(c, p)
-		setsMembers := func(e audit.Effect) bool { return e.Kind == audit.SetMembers }
-		ledger := ledgerOf(c, slices.ContainsFunc(plan.Effects, setsMembers))
-		vetoes = append(vetoes, audit.CheckOperations(&ledger, &plan)...)
+	// The base is that of one cluster, although its host can be in several. The IDs can change if only some nodes are given.
+	if len(clusters) > 1 {
+		clusters = lists.Where(clusters, func(c analyze.Cluster) bool {
+			return slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base })
+		})
 	}
-	return vetoes
+	at := slices.IndexFunc(clusters, func(c analyze.Cluster) bool { return c.ID == clusterID || len(clusters) == 1 })
+	if at < 0 {
+		return nil
+	}
+
+	// The file does not record --address, so a configuration that it writes counts as requested.
+	plan := describe(&clusters[at], p)
+	setsMembers := slices.ContainsFunc(plan.Effects, func(e audit.Effect) bool { return e.Kind == audit.SetMembers })
+	return audit.CheckOperations(new(ledgerOf(&clusters[at], setsMembers)), &plan)
 }
 
 func ledgerOf(c *analyze.Cluster, hasNewAddresses bool) audit.Ledger {

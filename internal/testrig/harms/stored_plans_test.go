@@ -50,6 +50,16 @@ func TestRepairAuditsAStoredPlan(t *testing.T) {
 	}
 }
 
+func TestAStoredPlanIsAuditedInItsOwnCluster(t *testing.T) {
+	nodes := fixtures.Unpack(t, "manticore/two-clusters-opposite-winners")
+	for _, cluster := range []string{"manticore-1", "manticore-2"} {
+		file := filepath.Join(t.TempDir(), "PLAN.json")
+		status, _, stderr := cli.Run(t, "plan", nodes, "--cluster", cluster, "-o", file)
+		require.Zero(t, status, stderr)
+		assert.DirExists(t, writeOutput(t, "repair", file, nodes))
+	}
+}
+
 func editPlan(t *testing.T, file string, edit func(*repair.File)) {
 	text, err := os.ReadFile(file)
 	require.NoError(t, err)
