@@ -45,13 +45,16 @@ func (h *host) Testify(cluster string) (t audit.Testimony) {
 	t.History = p.State.UUID.String()
 	t.Overwrites = h.loggedOverwrites(t.History)
 
-	// After a crash only the TIDs are witnesses: the position in shared memory can be ahead of the tables.
-	t.HasLeft = provider.HasPosition(p.State) && p.View == nil
-	if t.HasLeft {
-		t.Witnesses = []audit.Witness{{Source: audit.StateFile, Index: uint64(p.State.Seqno)}}
+	if p.Cache == nil || p.Cache.UUID != t.History {
+		return t
 	}
-	if p.Cache != nil && p.Cache.UUID == t.History {
-		t.Entries = provider.Entries(p.Cache.Own)
+	t.Entries = provider.Entries(p.Cache.Own)
+
+	// grastate.dat may be edited or damaged, so it counts only where the gcache ends too. After a crash
+	// only the TIDs are witnesses: the position in shared memory can be ahead of the tables.
+	t.HasLeft = provider.HasPosition(p.State) && p.View == nil
+	if t.HasLeft && p.Cache.Last == p.State.Seqno {
+		t.Witnesses = []audit.Witness{{Source: audit.StateFile, Index: uint64(p.State.Seqno)}}
 	}
 	return t
 }
