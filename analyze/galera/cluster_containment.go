@@ -42,7 +42,7 @@ func (g *comparison) containment(m, base *model, reasons ...analyze.Premise) con
 		return containment{Result: contained, Premises: []analyze.Premise{sameDataPremise(m, base)}}
 	}
 
-	// A twin has the same data, so its history stands in for that of m. It cannot stand in for tables that were seen to differ.
+	// A twin has the same data, so its history counts instead of that of m. That does not cover tables that were seen to differ.
 	kind := g.findDifference(m, base)
 	isInHistoryOnly := kind == ownWriteSets || kind == loggedWrites
 	if m.Twin != nil && isInHistoryOnly && len(reasons) > 0 && g.findDifference(m.Twin, base) == 0 {

@@ -2,14 +2,11 @@ package manticore
 
 import (
 	"slices"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/audit"
 )
-
-// overwriteNotice is how long an overwrite counts as a part of the present incident.
-const overwriteNotice = 7 * 24 * time.Hour
 
 // unexplainedOverwrites returns the overwrites of a member in this cluster that may have replaced newer tables.
 func (r *roster) unexplainedOverwrites(m *member) []overwrite {
@@ -83,5 +80,5 @@ func (m *member) isRecent(o overwrite) bool {
 	}
 
 	at := loggedTime(o.line)
-	return at.IsZero() || now.Sub(at) < overwriteNotice
+	return at.IsZero() || now.Sub(at) < audit.OverwriteNotice
 }

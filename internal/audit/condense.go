@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// The ledger numbers the variants of entries and tables, and keeps no digest. That keeps it small, and nobody can test a guessed row against it.
+// The ledger numbers the variants of entries and tables, and keeps no digest. That keeps it small, and a guessed row cannot be tested against it.
 
 // A Directory is what a family has read of one node.
 type Directory interface {

@@ -49,7 +49,8 @@ func (a *audit) checkMembersPresent() {
 		enoughToCommit = majority(len(voters))
 	}
 	if missing >= enoughToCommit {
-		a.veto(OnlyMembers, a.base, fmt.Sprintf("no directory stands for %d of the %d members that %s last had, but the plan does not say so", missing, len(voters), a.base.Name))
+		a.veto(OnlyMembers, a.base, fmt.Sprintf("no directory stands for %d of the %d members that %s last had, but the plan does not say so",
+			missing, len(voters), a.base.Name))
 	}
 }
 

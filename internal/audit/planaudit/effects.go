@@ -91,22 +91,22 @@ func commandEffects(commands []analyze.Command) (effects []audit.Effect) {
 }
 
 func stepEffects(s *analyze.Step) []audit.Effect {
-	if s.Op != analyze.Write && s.Op != analyze.LeaveOut {
-		return nil
-	}
-	var content []byte
-	for _, part := range s.Parts {
-		content = append(content, part.Data...)
-	}
-
-	name := cowsql.ParseName(path.Base(s.File))
+	file := path.Base(s.File)
+	name := cowsql.ParseName(file)
+	hasOneEntry := name.Kind == cowsql.KindClosed && name.First == name.Last
 	switch {
-	case name.Kind != cowsql.KindClosed || name.First != name.Last:
-		return stateEffects(s.Node, s.File, content)
-	case s.Op == analyze.LeaveOut:
+	case s.Op == analyze.LeaveOut && hasOneEntry:
 		return []audit.Effect{{Node: s.Node, Kind: audit.DropEntry, Index: name.First}}
+	case s.Op == analyze.Write && hasOneEntry:
+		return segmentEffects(s, name.First, writtenBytes(s))
+	case s.Op == analyze.Write && file == stateFile:
+		return stateEffects(s.Node, s.File, writtenBytes(s))
 	}
-	return segmentEffects(s, name.First, content)
+	return nil
+}
+
+func writtenBytes(s *analyze.Step) []byte {
+	return analyze.Gather(s.Parts, func(p analyze.Part) []byte { return p.Data })
 }
 
 // stateEffects returns the position that some lines set, if they go into a state file.
