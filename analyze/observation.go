@@ -44,7 +44,8 @@ type Observation struct {
 	PeerChangesSchema bool `json:"-"`
 
 	history          *startlog.History
-	isDirectoryEmpty bool // in the copy of its host, so the node's position is from its log
+	stuck            string // see MarkStuck
+	isDirectoryEmpty bool   // in the copy of its host, so the node's position is from its log
 }
 
 // A RunState is the state of a server at the end of its log. A killed server logs nothing,
@@ -92,6 +93,7 @@ func (o *Observation) evidence() nodestate.Evidence {
 	}
 	e := nodestate.Evidence{Running: o.Running, Opened: o.Opened, Preparing: o.Preparing, Stopped: o.Stopped, Facts: o.Facts, Settings: o.Settings, Log: o.history}
 	e.PeerChangesSchema = o.PeerChangesSchema
+	e.Stuck = o.stuck
 	if e.Log == nil {
 		e.Log = o.Last.history("")
 	}
@@ -209,6 +211,7 @@ func (o *Observation) Stored(withoutNames bool) Observation {
 	stored := *o
 	stored.LooksRunning, stored.history = false, nil
 	stored.IsAuxiliary = false
+	stored.stuck = ""
 	stored.PeerChangesSchema = false
 	return stored
 }

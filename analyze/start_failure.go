@@ -74,6 +74,9 @@ func (c *Cluster) diagnoseStarts() {
 		case s == nil || s.Cause != nil:
 		case s.State == nodestate.Held:
 			c.addLead("LWX011", s.Summary, "", Quote(n.Name, parse.Span{File: s.Holds[0].File}, s.Holds[0].Unit))
+		case s.IsStuck():
+			c.addLead("LWX016", s.Summary, "", Quote(n.Name, parse.Span{File: ".", Field: "server"}, n.Observed.stuck))
+			c.Findings[len(c.Findings)-1].Impact.Harmless = "it concerns the server, not the data"
 		case s.IsInProgress() && isUp, s.FollowsFailure(), s.IsStalled():
 			c.addLead("LWX010", s.Summary, "", Quote(n.Name, parse.Span{File: n.Observed.history.Last().File}, string(s.State)))
 		case len(s.Holds) > 0:

@@ -33,8 +33,8 @@ func (n *Node) WitnessPremise() Premise {
 		return claim.Contradicted(n.Name+" cannot commit: "+e.CommitBlocker().Clause, evidence...)
 	case why != "":
 		return claim.Contradicted(n.Name+" serves, but "+why, evidence...)
-	case n.Observed.State() != StateServing:
-		return claim.Unknown("nothing shows that "+n.Name+" has a quorum", evidence...)
+	case !n.Observed.Serves():
+		return claim.Unknown("no query has shown that "+n.Name+" has a quorum", evidence...)
 	}
 	return claim.Shown(n.Name+" serves ("+strings.Join(e.Witnesses(), "; ")+")", evidence)
 }

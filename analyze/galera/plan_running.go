@@ -112,7 +112,7 @@ func stopBeforeJoin(g *group, m *model) recovery.Action {
 }
 
 func neverDisturb(up []*model) analyze.Command {
-	return recovery.Never(fmt.Sprintf("stop or restart %s, or run a bootstrap command on any node", prose.Join(names(up))))
+	return plan.NeverStop(nodesOf(up), "run a bootstrap command on any node")
 }
 
 // quorumReturns reports whether every member of the survivors' last Primary Component is

@@ -72,6 +72,8 @@ func (s *Status) describeState(names string) string {
 		return fmt.Sprintf("%s cannot start: %s has been masked since %s.", names, s.Holds[0].Unit, s.Holds[0].Since)
 	case s.State == Held:
 		return fmt.Sprintf("%s cannot start: recover.sh has held it since %s.", names, s.Holds[0].Since)
+	case s.IsStuck():
+		return "The server on " + names + " takes no part in its cluster, because " + s.stuck + "."
 	case s.IsStalled():
 		return fmt.Sprintf("The start of %s has shown no progress for %s, for an unknown reason%s", names, s.stalledFor, s.describeLines("its log"))
 	case s.State == Receiving && t != nil && t.BytesPerSecond > 0 && t.Bytes == 0:

@@ -57,6 +57,8 @@ type Evidence struct {
 	BackupError startlog.Quote
 	// PeerChangesSchema says that a member of its cluster was seen executing a schema change.
 	PeerChangesSchema bool
+	// Stuck says how the files or the position of a running server show that it takes no part in its cluster. It follows "because".
+	Stuck string
 }
 
 func (e *Evidence) facts() *Facts { return cmp.Or(e.Facts, &Facts{}) }
@@ -104,6 +106,9 @@ func (e *Evidence) State() State {
 
 func (e *Evidence) stateOfProcess() State {
 	last, unit := e.Log.Last(), e.manager()
+	if e.Stuck != "" {
+		return Disconnected
+	}
 	if reply := e.facts().Reply; reply != nil && reply.State != "" {
 		return reply.State
 	}

@@ -14,6 +14,7 @@ import (
 // A Status is the state of a server with its explanation, as reports show it.
 type Status struct {
 	State        State          `json:"state" redact:"keep"`
+	Service      Service        `json:"service,omitempty" redact:"keep"`
 	Observed     bool           `json:"observed"` // on the host; otherwise State is how a copied log ends
 	Summary      string         `json:"summary"`
 	Since        string         `json:"since,omitempty"` // by the host's clock
@@ -34,6 +35,7 @@ type Status struct {
 	mayReceive    bool // a restart has reached its transfer, whose progress is unknown
 	mayBeCutOff   bool
 	doubtfulMount string
+	stuck         string        // as in Evidence
 	omitsLog      bool          // a check of the files has written Summary
 	earlierCause  *Cause        // of the failed start before one that an operator began
 	inTransfer    bool          // the failed start had begun a state transfer
@@ -55,6 +57,8 @@ type cluster struct {
 func (c *cluster) assess(e *Evidence) *Status {
 	last, facts := e.Log.Last(), e.facts()
 	s := &Status{State: e.State(), Observed: e.Running || e.Stopped, Holds: facts.Holds, Unknown: facts.Unknown, Since: formatTime(last.Start)}
+	s.Service = e.Service()
+	s.stuck = e.Stuck
 	if !s.State.IsUp() {
 		c.explain(s, e)
 	} else if s.State == NoQuorum || e.IsStalled() {

@@ -1,0 +1,35 @@
+package plan
+
+import (
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+)
+
+// NeverStop returns the NEVER line of a plan that leaves servers running. also is what else it forbids, as in "run a quorum recovery".
+// Only a server that has answered is protected without a condition: for any other, a restart may be the cure.
+func NeverStop(running []*analyze.Node, also string) analyze.Command {
+	serving := lists.Where(running, func(n *analyze.Node) bool { return n.Observed.Serves() })
+	unasked := lists.Where(running, func(n *analyze.Node) bool { return n.Observed.Service() == nodestate.NotAsked })
+
+	// Next to a quorum, a member that is cut off holds nothing together, and may be restarted.
+	var waiting []*analyze.Node
+	if len(serving)+len(unasked) == 0 {
+		waiting = lists.Where(running, func(n *analyze.Node) bool { return n.Observed.NodeState() == nodestate.NoQuorum })
+	}
+
+	var parts []string
+	if len(serving) > 0 {
+		parts = append(parts, "stop or restart "+nodeNames(serving))
+	}
+	if len(unasked) > 0 {
+		parts = append(parts, "stop or restart "+nodeNames(unasked)+" while "+prose.Verb(len(unasked), "it serves", "they serve"))
+	}
+	if len(waiting) > 0 {
+		parts = append(parts, "stop or restart "+nodeNames(waiting)+" before these steps")
+	}
+	return analyze.Command{Why: strings.Join(append(parts, also), ", or ")}
+}

@@ -1,0 +1,19 @@
+package analyze
+
+import "github.com/lastwrite/lastwrite/internal/feature/nodestate"
+
+// Service returns what the server does for its clients.
+func (o *Observation) Service() nodestate.Service {
+	e := o.evidence()
+	return e.Service()
+}
+
+// Serves reports whether the server answered a query as a member with a quorum.
+func (o *Observation) Serves() bool { return o.Service() == nodestate.Serves }
+
+// MayServe reports whether the server serves, or runs and was not asked.
+func (o *Observation) MayServe() bool { return o.Serves() || o.Service() == nodestate.NotAsked }
+
+// MarkStuck records that the node's files or its position show that a running server takes no part in its cluster,
+// and needs a restart. why follows "because". It outranks a reply, which a Raft member relays from its leader.
+func (o *Observation) MarkStuck(why string) { o.stuck = why }
