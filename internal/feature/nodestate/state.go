@@ -129,6 +129,9 @@ func (e *Evidence) stateOfProcess() State {
 	case startlog.Disconnected:
 		return Disconnected
 	case startlog.Starting:
+		if last.IsOnlyLaunched() && e.Opened && e.facts().Time.Sub(last.Start) > startlog.LaunchTime { // it has outlived the earlier failure
+			return Running
+		}
 		return e.stateOfStart()
 	case startlog.UnknownState:
 		if e.Opened && unit.State != Activating {

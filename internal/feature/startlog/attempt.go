@@ -46,6 +46,8 @@ type Attempt struct {
 	servedAt     int     // the line at which it first served
 	intervention int     // the line that ended it from outside, if EndedBy says so
 	witnesses    []int64 // offsets of the lines that confirm or refute a cause
+
+	followsFailure bool // a start has failed, and none has served since
 }
 
 // HasFailed reports whether the attempt ended without having served, and not on request.
@@ -58,6 +60,16 @@ func (a *Attempt) Mentions(text string) bool {
 
 // mayHaveServed also holds for a daemon that logs nothing after a good start.
 func (a *Attempt) mayHaveServed() bool { return a.WasUp || a.State == UnknownState }
+
+// IsOnlyLaunched reports whether a start counts as incomplete only because an earlier one has failed. systemd calls a simple unit
+// started as soon as it has forked (systemd.service(5), Type=), and the server has logged no milestone since.
+func (a *Attempt) IsOnlyLaunched() bool {
+	isSimpleUnit := a.seen[unitStarted] && !a.seen[unitStarting]
+	return isSimpleUnit && a.State == Starting && !a.seen[processStarted] && a.Reached == Launched
+}
+
+// LaunchTime is longer than a daemon that logs no milestones needs to repeat a failure.
+const LaunchTime = time.Minute
 
 func (a *Attempt) hasEnded() bool { return a.State == Failed || a.State == Crashed }
 
@@ -77,6 +89,7 @@ func splitAttempts(family string, lines []Line) []*Attempt {
 		if carried, isNew := a.boundaryBefore(line); isNew && len(a.lines) > 0 {
 			previous := a
 			a = &Attempt{Run: Run{Family: family}}
+			a.followsFailure = previous.HasFailed() || previous.followsFailure && !previous.mayHaveServed()
 			at := len(previous.lines) - carried
 			for _, earlier := range previous.lines[at:] {
 				a.add(earlier)
@@ -104,8 +117,8 @@ func (a *Attempt) boundaryBefore(line Line) (carried int, isNew bool) {
 	switch line.milestone {
 	case unitStarting, unitDependencyFailed:
 		return 0, true
-	case unitStarted: // a simple unit logs no "Starting"
-		return 0, a.hasEnded() && !isUnitOpen || a.State == Stopped
+	case unitStarted: // a simple unit logs no "Starting", and a power cut no end
+		return 0, a.hasEnded() && !isUnitOpen || a.State == Stopped || a.seen[unitStarted] && !a.seen[unitStarting]
 	case unitReady:
 		return 0, a.hasEnded()
 	case unitSetupFailed:
@@ -145,6 +158,10 @@ var serverVersion = regexp.MustCompile(`(?:Starting MariaDB |\((?:mysqld|server)
 
 func (a *Attempt) add(line Line) {
 	a.lines, a.File, a.End = append(a.lines, line), line.File, line.Time
+	if a.IsOnlyLaunched() && a.End.Sub(a.Start) > LaunchTime {
+		a.State = UnknownState
+	}
+
 	m := line.milestone
 	switch {
 	case m == noMilestone:
@@ -189,6 +206,10 @@ func (a *Attempt) followStart(m milestone) {
 	case leaderAwaited:
 		if !a.hasEnded() && !a.WasUp && a.EndedBy == "" {
 			a.State, a.Reached = Starting, Connecting
+		}
+	case leaderMissed:
+		if a.State == Starting {
+			a.Reached = Connecting
 		}
 	case primaryView:
 		if a.isUp() {
@@ -266,6 +287,9 @@ func (a *Attempt) followUnit(m milestone) {
 		a.Start, a.Managed = cmp.Or(a.Start, a.End), true
 		if a.State == Starting && !a.seen[processStarted] && a.Reached == Launched { // the server logs elsewhere
 			a.State = UnknownState
+		}
+		if a.State == UnknownState && a.followsFailure && !a.seen[unitStarting] {
+			a.State = Starting
 		}
 	case unitReady:
 		a.markServing()

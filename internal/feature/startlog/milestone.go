@@ -20,6 +20,7 @@ const (
 	groupLeft
 	groupSkipped // searchd continues without its clusters
 	leaderAwaited
+	leaderMissed // k8s-dqlite logs this in its start, and also in any later election
 	votedOut
 	groupStateShown
 	localStateShown
@@ -85,6 +86,7 @@ var milestoneRules = []struct {
 	{groupLeft, milestoneLines.Rule(`-> CLOSED \(TO: `)},
 	{groupSkipped, milestoneLines.Rule(`WARNING: no clusters to start`)},
 	{leaderAwaited, milestoneLines.Rule(`Failed connecting to global database|Wait for other cluster (?:nodes|members) to`)},
+	{leaderMissed, milestoneLines.Rule(`\[go-dqlite\] attempt \d+: server \S+ no known leader`)},
 	{votedOut, milestoneLines.Rule(`Inconsistency detected|is inconsistent with group|Node consistency compromi`)},
 	{groupStateShown, milestoneLines.Rule(`Group state: `)},
 	{localStateShown, milestoneLines.Rule(`Local state: `)},

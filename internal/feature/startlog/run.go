@@ -79,6 +79,7 @@ func (q *Quote) Message() string {
 	text, _, _ = strings.Cut(text, " To force cluster bootstrap")                              // its advice splits a running cluster
 	text, _, _ = strings.Cut(text, " If you want to force")                                    // so does that of Bitnami's image
 	text = strings.Replace(text, `" err="`, ": ", 1)                                           // of Incus and LXD
+	text = strings.Replace(text, `" error="`, ": ", 1)                                         // of k8s-dqlite
 	text = strings.TrimSuffix(strings.ReplaceAll(strings.Trim(text, `"`), `\"`, `"`), `\n`)
 	words := strings.Fields(strings.ReplaceAll(text, `"`, "'"))
 	length := len(text)

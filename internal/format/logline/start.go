@@ -6,11 +6,11 @@ import (
 )
 
 // Expressions for the first line that a server logs. Those of Incus are in lxc/incus cmd/incusd/daemon.go,
-// those of MicroK8s in canonical/k8s-dqlite pkg/server/server.go.
+// those of MicroK8s in canonical/k8s-dqlite pkg/server/server.go: it announces no start, but each logs its failure domain.
 const (
 	MySQLStart = mysqlProcess + `|` + mariadbStart
 	AnyStart   = mysqlProcess + `|` + mariadbStart + `\d|` + searchdStart + `|is starting in normal mode|` +
-		`msg="LXD is starting"|msg="Starting up"|=> Starting LXD|msg="Starting k3s |msg="Starting dqlite`
+		`msg="LXD is starting"|msg="Starting up"|=> Starting LXD|msg="Starting k3s |msg="Starting dqlite|onfigure dqlite failure domain`
 )
 
 const (
