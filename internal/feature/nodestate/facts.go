@@ -17,6 +17,7 @@ type Facts struct {
 	Records   []Record  `json:"records,omitempty"`
 	Reply     *Reply    `json:"reply,omitempty"`
 	Transfer  *Transfer `json:"transfer,omitempty"`
+	RaftLog   *RaftLog  `json:"raft_log,omitempty"`
 	Storage   *Storage  `json:"storage,omitempty"`
 	Version   string    `json:"version,omitempty"` // of the installed program, where the log has none
 
@@ -99,6 +100,12 @@ type Reply struct {
 	Values  map[string]string `json:"values,omitempty"`
 	// ChangesSchema says that a Galera server with a backlog was executing a schema change, which waited for nothing.
 	ChangesSchema bool `json:"changes_schema,omitempty"`
+}
+
+// A RaftLog shows whether a serving Raft member receives entries. It is observed after the member's files were read. Its times are in UTC.
+type RaftLog struct {
+	Written   time.Time `json:"written"`             // the last change of a segment or a snapshot
+	IdleUntil time.Time `json:"idle_until,omitzero"` // set if that was long ago, and a second look at this time found no change
 }
 
 // A Transfer is the progress of the helpers that receive a state transfer.

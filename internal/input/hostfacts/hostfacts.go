@@ -40,7 +40,8 @@ func Local() Machine { return Machine{os.DirFS("/"), runProgram} }
 
 // Time limits. All facts are read at the same time.
 const (
-	replyWait   = 2 * time.Second // a server without a leader takes all of it
+	replyWait   = 2 * time.Second
+	leaderWait  = 5 * time.Second // for a query that a Raft member relays; without a leader it takes all of it
 	factWait    = 10 * time.Second
 	journalWait = 20 * time.Second
 )
@@ -72,6 +73,7 @@ func (m Machine) Read(ctx context.Context, s Server) (facts *nodestate.Facts, jo
 		defer crash.Exit()
 		r.readVersion(short)
 	})
+	written := r.lastRaftWrite()
 	r.readBootTime()
 	r.readStorage()
 	r.readHostName()
@@ -85,6 +87,7 @@ func (m Machine) Read(ctx context.Context, s Server) (facts *nodestate.Facts, jo
 	r.readChanges(short)
 	r.readContainerHolds()
 	r.readRecords()
+	r.watchRaftLog(written)
 	all.Wait()
 	slices.Sort(r.facts.Unknown)
 	return &r.facts, journal

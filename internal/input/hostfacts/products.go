@@ -9,6 +9,7 @@ const (
 	manticoreSQL
 	wesqlSQL
 	incusREST
+	etcdGRPC
 )
 
 // A product is how the packages of a server run it. analyze/recovery/service.go names the sources of the units.
@@ -45,8 +46,8 @@ var products = map[string]product{
 		versionCommand: []string{"incus", "--version"},
 	},
 	"lxd":        {units: []string{"lxd.service", "snap.lxd.daemon.service"}, programs: []string{"lxd"}, ports: []uint16{8443}, protocol: incusREST},
-	"microk8s":   {units: []string{"snap.microk8s.daemon-k8s-dqlite.service"}, programs: []string{"k8s-dqlite"}},
-	"k8s-dqlite": {units: []string{"snap.k8s.k8s-dqlite.service"}, programs: []string{"k8s-dqlite"}},
+	"microk8s":   {units: []string{"snap.microk8s.daemon-k8s-dqlite.service"}, programs: []string{"k8s-dqlite"}, protocol: etcdGRPC},
+	"k8s-dqlite": {units: []string{"snap.k8s.k8s-dqlite.service"}, programs: []string{"k8s-dqlite"}, protocol: etcdGRPC},
 	"k8sd":       {units: []string{"snap.k8s.k8sd.service"}, programs: []string{"k8sd"}},
 	"microcloud": {units: []string{"snap.microcloud.daemon.service"}, programs: []string{"microcloudd"}},
 	"microceph":  {units: []string{"snap.microceph.daemon.service"}, programs: []string{"microcephd"}},

@@ -27,9 +27,17 @@ func (r *reader) askServer(ctx context.Context, unixSockets []string, tcpSockets
 	if m := r.facts.Manager; m != nil && (m.State == nodestate.Activating || m.State == nodestate.Deactivating) {
 		return // a request that it does not accept would make a socket unit start it again
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), replyWait)
+
+	wait := replyWait
+	if r.asksLeader() {
+		wait = leaderWait
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), wait)
 	defer cancel()
+
 	switch {
+	case r.protocol == etcdGRPC:
+		r.askDatastore(ctx, unixSockets, tcpSockets)
 	case r.protocol == incusREST:
 		if socket := lists.First(unixSockets, func(s string) bool { return path.Base(s) == "unix.socket" }); socket != "" {
 			r.askDaemon(ctx, socket)
@@ -187,16 +195,26 @@ func (r *reader) askDaemon(ctx context.Context, socket string) {
 	}
 }
 
-func httpStatus(ctx context.Context, socket, resource string) (string, error) {
+// dialSocket returns a connection that ends at the deadline of the context.
+func dialSocket(ctx context.Context, socket string) (net.Conn, error) {
 	conn, err := (&net.Dialer{}).DialContext(ctx, "unix", socket)
+	if err != nil {
+		return nil, err
+	}
+
+	deadline, _ := ctx.Deadline()
+	if err := conn.SetDeadline(deadline); err != nil {
+		return nil, errors.Join(err, conn.Close())
+	}
+	return conn, nil
+}
+
+func httpStatus(ctx context.Context, socket, resource string) (string, error) {
+	conn, err := dialSocket(ctx, socket)
 	if err != nil {
 		return "", err
 	}
 	defer conn.Close()
-	deadline, _ := ctx.Deadline()
-	if err := conn.SetDeadline(deadline); err != nil {
-		return "", err
-	}
 	if _, err := io.WriteString(conn, "GET "+resource+" HTTP/1.0\r\n\r\n"); err != nil {
 		return "", err
 	}
