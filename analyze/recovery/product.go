@@ -69,7 +69,9 @@ func programs(product string) program {
 	case "k8s-dqlite":
 		return snapProgram(Service{Snap: "k8s"}, "k8s/common/var/lib/k8s-dqlite", "k8s kubectl get nodes")
 	case "k8sd":
-		return snapProgram(Service{Snap: "k8s"}, "k8s/common/var/lib/k8sd/state", "k8s kubectl get nodes")
+		p := snapProgram(Service{Snap: "k8s"}, "k8s/common/var/lib/k8sd/state", "k8s kubectl get nodes")
+		p.probe = nil // Kubernetes answers without this database
+		return p
 	case "microcloud", "microceph", "microovn":
 		// The other services of these snaps are the storage and the network of the
 		// site, which go on without this database (snap/snapcraft.yaml of each).
@@ -108,8 +110,16 @@ func galeraProgram(notRun string, s Service) program {
 	}
 }
 
+// snapClientProtocol asks with a command of the snap that succeeds only if its database answers.
+const snapClientProtocol analyze.Protocol = "snap_client"
+
 func snapProgram(s Service, data, serves string) program {
-	return program{service: s, kind: Snap, data: "/var/snap/" + data, serves: onHost("timeout 20 " + serves)}
+	probe := func(_ *Host, p *analyze.Probe) {
+		if p.Running != "" {
+			p.Protocol, p.Query = snapClientProtocol, serves
+		}
+	}
+	return program{service: s, kind: Snap, data: "/var/snap/" + data, serves: onHost("timeout 20 " + serves), probe: probe}
 }
 
 // answers is a check that the answer to a query matches a pattern of grep.

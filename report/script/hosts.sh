@@ -52,6 +52,8 @@ check_member() {
 	if is_in "$me" "$lost_nodes"; then return 0; fi #[lost_nodes]
 	check_server
 	check_old_server #[restore]
+	[ "$phase.$seen" != started.starting ] || require_daemon #[systemd incus]
+	[ "$phase.$seen" != started.isolated ] || require_snap_daemon #[snap]
 	if [ "$seen" = down ] && is_replay_pending; then return 0; fi #[replay]
 	if [ "$phase.$seen" = started.down ] && [ -n "$units$server$ask_running" ] && has_run; then
 		replan "The server of $self went down after this script started it: $reason.$(failure_details)"

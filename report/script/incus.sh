@@ -4,6 +4,20 @@
 # observe_server asks Incus or LXD. Its global database answers only through a leader.
 observe_server() {
 	[ -z "$units" ] || [ $unit_seen != down ] || return 0
+	if has_daemon_exited; then reason="$reason; its daemon has exited" && return; fi #[systemd]
+
+	# SQL makes a daemon panic that has not opened its database. Only the public API refuses requests
+	# until then (lxc/incus cmd/incusd/daemon.go createCmd, api_internal.go internalSQLPost).
+	if [ $unit_seen != running ]; then
+		limited 10 "${ask_members%% *} query --force-local /1.0" >/dev/null 2>&1
+		case $? in 1 | 124)
+			if [ "$seen" = running ]; then seen=isolated; fi
+			reason="$reason; its API does not answer"
+			return
+			;;
+		esac
+	fi
+
 	reply=$(limited 10 "$ask_sql" 'SELECT count(*) FROM nodes' 2>&1)
 	query_status=$?
 	case $query_status in
@@ -26,4 +40,16 @@ observe_server() {
 		reply=$(printf '%s\n' "$reply" | awk -F, '$2 ~ /^https:/ { name = $1 } /,(OFFLINE|BLOCKED),/ { printf " %s", name }')
 		reason="$reason; members online: $size${reply:+; not online:$reply}"
 	fi
+}
+
+# has_daemon_exited tells whether only "waitready" is left of a start. It keeps the unit activating for ten minutes.
+has_daemon_exited() {
+	[ -n "$units" ] && [ "$(unit_property "${units%% *}" SubState).$(unit_property "${units%% *}" MainPID)" = start-post.0 ]
+}
+
+require_daemon() {
+	has_daemon_exited || return 0
+	stop 1 "The daemon of $self has exited during its start, although its unit still waits for it.
+Fix any cause below, and run on $self:  systemctl restart --no-block ${units%% *}
+Then run this script again.$(failure_details)"
 }

@@ -62,7 +62,7 @@ func TestEnginesAreComplete(t *testing.T) {
 	}
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, own := range slices.Sorted(maps.Keys(environments)) {
-		for _, protocol := range []analyze.Protocol{"", analyze.GaleraProtocol, analyze.IncusProtocol, analyze.ManticoreProtocol} {
+		for _, protocol := range []analyze.Protocol{"", analyze.GaleraProtocol, analyze.IncusProtocol, analyze.ManticoreProtocol, "snap_client"} {
 			for round := range 10 {
 				environments[own].Probe.Protocol = protocol
 				uses := environmentFeatures([]analyze.Site{environments[own]})

@@ -68,7 +68,10 @@ func runners() map[string]runner {
 	kolla.given = ""
 	kolla.files = map[string]string{"etc/kolla/mariadb/galera.cnf": "[mysqld]\ndatadir=/var/lib/mysql/\nwsrep_sst_auth=root:se:cret\n"}
 	snap := runner{system: "cowsql", name: "open-segment-truncated", data: "var/snap/microk8s/current/var/kubernetes/backend", writes: "metadata1", edits: "open-1", first: "n1",
-		programs: map[string]string{"microk8s": unitProgram, "snap": `if [ -e "$HOST/runs" ]; then echo active; else echo inactive; fi`}}
+		programs: map[string]string{
+			"microk8s": unitProgram + `; [ "$1" != kubectl ] || { [ -z "$STAYS" ] && [ -e "$HOST/runs" ]; }`,
+			"snap":     `if [ -e "$HOST/runs" ]; then echo active; else echo inactive; fi`,
+		}}
 	return map[string]runner{
 		"docker":    shop("var/lib/docker/volumes/db/_data", map[string]string{"docker": containerProgram}),
 		"kolla":     kolla,
