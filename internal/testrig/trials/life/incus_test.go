@@ -74,7 +74,36 @@ func (c *incus) recoverByGuide(hosts []*host) error {
 }
 
 func (c *incus) outages() []step {
-	return append(c.commonOutages(), step{"the members have new addresses, and have not started yet", c.editAddress})
+	all := append(c.commonOutages(), step{"the members have new addresses, and have not started yet", c.editAddress})
+	return lists.Map(all, func(outage step) step {
+		return step{outage.name, func() {
+			require.NoError(c, testhost.Each(c.members, func(h *host) error { return h.Run(c.ctx, markBooted) }))
+			outage.run()
+		}}
+	})
+}
+
+func (c *incus) isStarting(h *host) bool {
+	return h.Run(c.ctx, "systemctl is-active incus | grep -qx activating") == nil
+}
+
+// startAtBoot starts the daemons of the hosts that have lost their mark in the outage.
+func (c *incus) startAtBoot() {
+	booted := lists.Where(c.members, func(h *host) bool { return h.Run(c.ctx, "[ ! -e /run/trial-booted ]") == nil })
+	if len(booted) == 0 || !c.site.has(startsAtBoot) {
+		return
+	}
+
+	c.notef("%v start their daemons at boot", names(booted))
+	c.count("incus: outages with starts at boot")
+	require.NoError(c, c.recoverByGuide(booted))
+
+	isUp := func(ctx context.Context) error {
+		return testhost.Each(booted, func(h *host) error { return h.Run(ctx, "systemctl --quiet is-active incus") })
+	}
+	if testhost.Retry(c.ctx, arrivalTime, isUp) == nil {
+		c.count("incus: outages with starts at boot, after which all were up")
+	}
 }
 
 // events are from lxc/incus doc/howto: cluster_form.md, cluster_manage.md, cluster_groups.md and cluster_recover.md.
