@@ -63,7 +63,7 @@ func (c *Cluster) gate() {
 	for i := range c.Plans {
 		p := &c.Plans[i]
 		premises := slices.Concat(p.Basis, c.unknownLosses(p), c.admitOutsiders(p))
-		if c.Verdict.Provisional {
+		if c.Verdict.Provisional && !p.NeedsOnlyMajority {
 			premises = slices.Insert(premises, 0, MembersPresent.Of("").Unknown(c.missingMembers()).InGeneral())
 		}
 		for _, gap := range c.gapsOfPlanToFollow(p) {

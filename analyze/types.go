@@ -413,6 +413,9 @@ type Plan struct {
 	NeedsServer    bool `json:"-"` // a server has to change the data before the start, so the copies of repair would not start
 
 	KeepsMembership bool `json:"-"` // the steps of one node also work while the others serve
+
+	// NeedsOnlyMajority says that the plan only starts an intact Raft majority, so that a provisional verdict does not delay it.
+	NeedsOnlyMajority bool `json:"-"`
 }
 
 // SelectSalvage is the Loss.Select of entries that a node's files hold and that no start of it applies.

@@ -62,7 +62,7 @@ func checkCertificateExpiry(g *group, w *member) check.Problems {
 			"The cluster certificate expires on %s. The members run an Incus release that starts even after that date. Renew it for the clients.", end)}
 	}
 	confirm := do.Run{
-		Decides: true, Text: recovery.Line("openssl x509 -noout -checkend 0 -in %s", from.live(h, c.File)),
+		Decides: true, IsTest: true, Text: recovery.Line("openssl x509 -noout -checkend 0 -in %s", from.live(h, c.File)),
 		Why: fmt.Sprintf("the analyzed cluster certificate is valid until %s. If the check fails, install a new cluster.crt and cluster.key "+
 			"on all members before you continue", end),
 	}.On(h)
@@ -75,6 +75,9 @@ func checkCertificateExpiry(g *group, w *member) check.Problems {
 	}
 	p := check.New("LWC086", from.name(), evidence,
 		"The cluster certificate expires on %s. Renew it: after that date the cluster does not start.", end)
+	if facts := from.Node.Observed.Facts; facts != nil && !facts.Time.IsZero() && c.Until.After(facts.Time.AddDate(0, 1, 0)) {
+		return check.Problems{p} // the host's own clock shows that there is time
+	}
 	return check.Problems{p.FixedBy(confirm)}
 }
 

@@ -66,10 +66,10 @@ func (m *member) emptiedOpenSegment() *file {
 
 // isMissingLogFiles reports whether the directory is no complete backup although it starts: the used open
 // segment is missing, the metadata of a log, or the entire log of a member that votes or has stored a term.
-func (m *member) isMissingLogFiles() bool {
+func (m *member) isMissingLogFiles(needsMetadata bool) bool {
 	metadata := lists.Where([]*file{m.file("metadata1"), m.file("metadata2")}, func(f *file) bool { return f != nil })
 	isComplete := func(f *file) bool { return f.Size < 0 || f.Size >= cowsql.MetadataSize } // the loader deletes a shorter one
-	if m.Node.Position.Index > 0 && !slices.ContainsFunc(metadata, isComplete) {
+	if needsMetadata && m.Node.Position.Index > 0 && !slices.ContainsFunc(metadata, isComplete) {
 		return true
 	}
 	hasHadLog := m.Server != nil && isVoter(*m.Server) || len(metadata) > 0

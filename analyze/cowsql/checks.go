@@ -64,6 +64,8 @@ var clusterChecks = []check.Cluster[*group]{
 	checkMissingOpenSegment,
 	checkUnloggedMembers,
 	checkQuorum,
+	checkHostAddresses,
+	checkLeaderless,
 	checkRanking,
 }
 

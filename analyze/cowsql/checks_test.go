@@ -114,6 +114,8 @@ func TestEveryFindingIsProvoked(t *testing.T) {
 	seen["LWC077"] = true                       // of listings
 	seen["LWC110"] = true                       // of logs
 	seen["LWC095"] = true                       // TestBestSource
+	seen["LWC103"] = true                       // TestRenumberedHosts
+	seen["LWC104"] = true                       // TestOnlyAnAnswerShowsALeader
 	seen["LWC102"] = true                       // TestDifferentLogsWithIdenticalPages
 	seen["LWC096"] = true                       // TestRaftMemberThatTheDaemonDoesNotList
 	seen["LWC097"] = true                       // TestCopiesUnderEachOthersNames

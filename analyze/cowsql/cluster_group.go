@@ -21,6 +21,9 @@ type member struct {
 	Best     *mending       // the most that can be made of it, nil if nothing can
 	Problems check.Problems // found by the node checks, before the verdict
 
+	ReceivesNothing   bool // it answers through the leader, but its own log stands still
+	AwaitsReadmission bool // see isReadmitted
+
 	IsHalfJoined  bool    // Raft lists it, but its daemon does not start: see hasFailedToJoin
 	IsBeforeStart bool    // it stands for the directory as it was before a start that dropped entries
 	AsFound       *member // with IsBeforeStart: the directory as it is
@@ -102,7 +105,7 @@ type parting struct {
 // A group is a cluster that was judged.
 type group struct {
 	parting
-	serving  []*member      // nil unless the cluster has a leader
+	serving  []*member      // see servingMembers
 	problems check.Problems // found by the cluster checks
 	reported check.Problems // of all checks
 	verdict  analyze.Verdict

@@ -24,7 +24,10 @@ func TestFurtherCopy(t *testing.T) {
 			maps.DeleteFunc(dirs["copy"], func(name string, _ *fstest.MapFile) bool { return name[0] == 's' })
 		}, "Start all 3 nodes as they are"},
 		"and the member lost its own": {func(dirs map[string]fstest.MapFS) { dirs["n2"]["info.yaml"] = file(nil) }, "Fix info.yaml on n2, then start all 3 nodes"},
-		"and another is missing":      {func(dirs map[string]fstest.MapFS) { delete(dirs, "n1") }, "Start both nodes as they are"},
+		"and another is missing": {
+			func(dirs map[string]fstest.MapFS) { delete(dirs, "n1") },
+			"A majority of the voters is intact, so 127.0.0.1:21200 can start later. Start n2 and n3 as they are",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dirs := map[string]fstest.MapFS{"copy": loaded(t, "dqlite-cluster-lz4-snapshot", "n2", "")}

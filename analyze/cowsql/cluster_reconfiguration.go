@@ -87,7 +87,7 @@ func (g *comparison) intendedReconfiguration(m *member) *reconfiguration {
 		return nil
 	case len(r.leftOut()) == 0:
 		return r
-	case r.isOnlyRemoval(): // the search for the newest node leaves the same entry, and the others may be ahead
+	case r.isOnlyRemoval() && !g.isQuorumRecovery(m, r): // the search for the newest node leaves the same entry, and the others may be ahead
 		return nil
 	case !m.isPreparedFor(&r.Configuration), g.wentOn(m, r.configurationAt):
 		return nil
@@ -103,7 +103,10 @@ func (g *comparison) intendedMembers(m *member) (uint64, *cowsql.Configuration) 
 	if r := m.pendingReconfiguration(); r != nil && m.hasOldAddress(r) {
 		return m.lastRunConfiguration()
 	}
-	return m.trueConfiguration(func(c configurationAt) bool { return m.settled(c) && !g.wentOn(m, c) })
+	return m.trueConfiguration(func(c configurationAt) bool {
+		servesWithIt := m.serves() && g.leavesOutOnlyAbsent(m, c)
+		return servesWithIt || m.settled(c) && !g.wentOn(m, c)
+	})
 }
 
 // referenceReconfiguration returns the pending reconfiguration that gives the cluster its members, nil if none does.
@@ -121,7 +124,7 @@ func (g *register) isEquallyReconfigured() bool {
 		return false
 	}
 	return !slices.ContainsFunc(g.members, func(m *member) bool {
-		if !m.takesPart() {
+		if !m.takesPart() || m.AwaitsReadmission {
 			return false
 		}
 		if m.isSpare() && m.Node.Position.Index == 0 { // it gets no entries
@@ -179,9 +182,9 @@ func serverOf(c *cowsql.Configuration, id uint64) (cowsql.Server, bool) {
 // write lower terms than its log has, and lose those entries to any member that still has its metadata.
 func (g *register) startsWithoutMetadata(m *member) bool {
 	hasNone := m.file("metadata1") == nil && m.file("metadata2") == nil
-	isAtNewestEntry := g.isEquallyReconfigured() && m.compare(g.refNode) == 0
+	isAtNewestEntry := hasNone && g.isEquallyReconfigured() && m.compare(g.refNode) == 0
 	loadsItsLog := m.Load.starts() && !m.Load.Bootstraps
-	return hasNone && isAtNewestEntry && loadsItsLog && g.highestTerm() == 1
+	return isAtNewestEntry && loadsItsLog && g.highestTerm() == 1
 }
 
 // identifyByNewAddresses completes a change of IDs that some info.yaml files have already: a directory that still has a former

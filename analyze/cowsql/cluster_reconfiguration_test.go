@@ -114,6 +114,7 @@ func TestMetadataThatTheRestoreGuideOmits(t *testing.T) {
 	delete(in["n2"], "metadata1")
 	delete(in["n3"], "metadata1")
 	assert.Equal(t, "start", judge(t, in).Plans[0].ID)
+	assert.False(t, analyzetest.NodeOf(t, judge(t, in), "n2").Gaps, "verify would call it incomplete")
 
 	in["n1"]["metadata1"] = file(raftlog.Metadata{Version: 1, Term: 5}.Encode())
 	assert.Equal(t, "mend", judge(t, in).Plans[0].ID, "the others would elect a leader in a lower term")

@@ -155,6 +155,9 @@ func (g *register) seat(m *member) {
 		m.Server = &g.reference.Servers[i]
 		n.Member, n.Role = "yes", m.Server.Role.String()
 		n.Identity.Address = cmp.Or(n.Identity.Address, m.Server.Address)
+	case g.refNode.Log.madeBy(g.refIndex) && m.isReadmitted(g.refNode):
+		m.Server, m.AwaitsReadmission = &cowsql.Server{ID: m.ID, Address: n.Identity.Address, Role: cowsql.Spare}, true
+		n.Member, n.Role = "yes", m.Server.Role.String()
 	case m.waitsToJoin():
 		n.Member = "unknown"
 	default:
@@ -258,6 +261,6 @@ func (m *member) leftOthers(members []*member) bool {
 	_, c := m.configuration()
 	return c != nil && m.Log.reconfigured() &&
 		slices.ContainsFunc(members, func(o *member) bool {
-			return o.Node.Member == "yes" && o.Copy == "" && !slices.ContainsFunc(c.Servers, func(s cowsql.Server) bool { return s.ID == o.ID })
+			return o.Node.Member == "yes" && o.Copy == "" && !o.AwaitsReadmission && serverIn(c, o.ID) == nil
 		})
 }

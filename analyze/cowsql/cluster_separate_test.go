@@ -16,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 func withSpares() raftlog.Configuration {
@@ -128,7 +129,7 @@ func twoLeaders(t *testing.T) []*analyze.Node {
 	log := slices.Concat(transactions(1, 2, 6), []raftlog.Entry{barrier(2)}, transactions(2, 50, 5))
 	nodes := judgeRunning(t, map[string]fstest.MapFS{"n1": survivor(1001), "n2": of(3, 2, 2, 0, log...), "n3": of(3, 3, 2, 0, log...)}).Nodes
 	for _, n := range nodes {
-		n.Observed = analyze.Observation{Running: true, Opened: true, Last: &analyze.LastRun{State: analyze.StateServing}}
+		n.Observed = analyze.Observation{Running: true, Opened: true, Facts: &nodestate.Facts{Reply: answered}}
 	}
 	return nodes
 }

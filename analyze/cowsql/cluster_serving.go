@@ -8,27 +8,36 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
-// servingMembers returns the running members of a cluster that has a leader: one of them answered a query, or a majority of the
-// voters runs. It returns nil if the operator has to choose a history, or asks for a recovery.
+// servingMembers returns the running members that a plan leaves alone: one of them serves, or only a query can tell whether they do.
+// It returns nil if the operator has to choose a history, or asks for a recovery.
 func (g *parting) servingMembers() []*member {
 	asksForRecovery := g.options.Choose != "" || len(g.options.Addresses)+len(g.options.Target) > 0
 	asksForRecovery = asksForRecovery && !g.hasDumpAtRisk() || g.options.Database != nil // a recovery would begin with the stop
 	up := lists.Where(g.members, func(m *member) bool {
-		isPlausible := m.isInPlace() && (m.hasAnswered() || m.Load.starts()) // a daemon in a restart loop runs for a moment
+		isPlausible := m.isInPlace() && (m.serves() || m.Load.starts() && len(m.Layout.Blank()) == 0) // a daemon in a restart loop runs for a moment
 		return m.Node.Observed.IsUp() && m.takesPart() && m.Wrong == "" && isPlausible
 	})
 	if len(up) == 0 || g.reference == nil || asksForRecovery || g.forkReason() != "" {
 		return nil
 	}
-	voters := lists.Where(up, func(m *member) bool { return m.Server != nil && isVoter(*m.Server) && !m.Node.Observed.IsStalled() })
-	if len(voters) <= g.reference.Voters()/2 && !slices.ContainsFunc(up, (*member).hasAnswered) {
+
+	// Fewer voters cannot have a leader among themselves, so they need the plan for a cluster that is down.
+	voters := lists.Where(up, func(m *member) bool { return m.votes() && m.Node.Observed.MayServe() })
+	if len(voters) <= g.reference.Voters()/2 && !slices.ContainsFunc(up, (*member).serves) {
 		return nil
 	}
 	return up
 }
 
-func (m *member) hasAnswered() bool {
-	return m.Node.Observed.Running && m.Node.Observed.State() == analyze.StateServing
+func (m *member) serves() bool { return m.Node.Observed.Serves() }
+
+func (m *member) votes() bool { return m.Server != nil && isVoter(*m.Server) }
+
+// hasLeader reports whether a member has answered a query. No number of processes shows that.
+func (g *group) hasLeader() bool { return slices.ContainsFunc(g.serving, (*member).serves) }
+
+func nodesOf(members []*member) []*analyze.Node {
+	return lists.Map(members, func(m *member) *analyze.Node { return m.Node })
 }
 
 // decideForServing replaces the verdict if the cluster serves. The running members were read at different moments, so none is behind another.

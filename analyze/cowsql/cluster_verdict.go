@@ -94,6 +94,9 @@ func (g *register) notGiven() []string {
 		out = []string{fmt.Sprintf("%s%d of %s", prose.Verb(n, "", "the data of "), n, prose.Join(out))}
 	}
 	out = append(out, slices.Sorted(slices.Values(lists.Map(g.standbys, func(s cowsql.Server) string { return s.Address })))...)
+	if !g.rebuildsAllMembers() {
+		out = append(out, addresses(lists.Where(g.removedVoters(), g.isAbsent))...)
+	}
 	for _, m := range g.members {
 		if m.Layout.Link != "" {
 			out = append(out, fmt.Sprintf("%s of %s (a symlink target)", m.Layout.Link, m.name()))

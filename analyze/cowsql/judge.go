@@ -82,8 +82,9 @@ func judge(members []*member, o analyze.Options) *group {
 		m.Node.Judged = g
 	}
 	g.verdict, g.torn = g.decide(g.candidates())
+	g.markStuckMembers()
 	g.decideForServing(g.servingMembers())
-	for _, m := range g.serving {
+	for _, m := range slices.Concat(g.serving, g.stuckFollowers()) {
 		m.Problems = problemsWhileServing(&g.parting, m)
 	}
 	g.runClusterChecks()
@@ -95,7 +96,7 @@ func (g *group) cluster(drafts []plan.Draft) analyze.Cluster {
 	c := analyze.Cluster{System: "cowsql", Verdict: g.verdict, Findings: g.reported.Findings()}
 	withoutSettings := g.withoutSettings()
 	for _, m := range g.members {
-		m.Node.Gaps = m.isMissingLogFiles() || m.Layout.LocalDB == nil && slices.Contains(withoutSettings, m)
+		m.Node.Gaps = m.isMissingLogFiles(!g.startsWithoutMetadata(m)) || m.Layout.LocalDB == nil && slices.Contains(withoutSettings, m)
 		m.Node.Ending = g.ending(m)
 		m.Node.Caveats = append(m.Node.Caveats, g.restoreCaveats(m)...)
 		c.Nodes = append(c.Nodes, m.Node)

@@ -25,7 +25,7 @@ func adoptRenamedLog(n *analyze.Node) {
 		return c != nil && len(c.Servers) > 1
 	}
 	hasOwnData := m.hasWrites() && (hasClusterLog(m) || !m.hasPeers())
-	if hasOwnData || n.Observed.State() == analyze.StateServing {
+	if hasOwnData || n.Observed.Serves() {
 		return
 	}
 	renamed := lists.Where(m.Siblings, func(s *model) bool { return hasClusterLog(s) && !s.isOldCopy() && !s.isLeftover(hostlayout.Staged) })

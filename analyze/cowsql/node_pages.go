@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"math"
 	"slices"
@@ -154,6 +155,9 @@ func (m *model) crossCheck(ctx context.Context) error {
 			st.lay(c)
 			return ctx.Err()
 		})
+		if errors.Is(err, fs.ErrNotExist) && m.Node.Observed.Running { // it has renamed a segment: see HasLostFiles
+			continue
+		}
 		if err != nil {
 			return err
 		}

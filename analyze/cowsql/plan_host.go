@@ -213,7 +213,7 @@ func (g *group) protectAbsent(p *draft) {
 
 // forbidLeftOut keeps down the members that an earlier recovery left out, and that were not provided.
 func (g *group) forbidLeftOut() []analyze.Command {
-	hosts := lists.Map(lists.Where(g.absent, g.isLeftOut), g.hostOf)
+	hosts := lists.Map(append(lists.Where(g.absent, g.isLeftOut), g.removedMajority()...), g.hostOf)
 	return recovery.Commands(do.OnEach(hosts, do.Start{
 		Within: "with its old directory", Why: "members that a recovery left out can elect a second leader",
 	}))

@@ -121,12 +121,13 @@ func (m *member) continues(source *member) bool {
 func (g *group) membersPremise(base *member) analyze.Premise {
 	claim := analyze.MembersPresent.Of("")
 	switch why := g.unseen(); {
-	case len(g.serving) > 0:
+	case g.hasLeader():
 		witnesses := analyze.Gather(g.serving, func(m *member) []analyze.Evidence { return m.Node.WitnessPremise().Evidence })
-		if len(witnesses) == 0 {
-			return claim.Standing("the running members have a leader, which has every committed entry")
-		}
 		return claim.Shown("the cluster has a leader, which has every committed entry", witnesses)
+	case len(g.serving) > 0:
+		return claim.Standing("a majority of the voters keeps running, and one of them has every committed entry")
+	case len(g.removedMajority()) > 0:
+		return claim.Unknown(prose.Join(addresses(g.removedMajority())) + " may have been ahead, and there is no copy of them")
 	case why != "" && g.isRestore():
 		return claim.Unknown(why).InGeneral()
 	case why != "" && g.isSoleVoter() && base.Node.Position.Index == 0:

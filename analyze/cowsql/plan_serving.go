@@ -3,6 +3,7 @@ package cowsql
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
@@ -11,9 +12,11 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
-// servingDrafts returns the plan for a cluster that has a leader. It changes only the members that are down.
+const quorumRecovery = "run a quorum recovery on any member"
+
+// servingDrafts returns the plan for a cluster that has a leader, or may have one. It changes only the members that are down.
 func servingDrafts(g *group) []plan.Draft {
-	nodes := lists.Map(g.members, func(m *member) *analyze.Node { return m.Node })
+	nodes := nodesOf(g.members)
 	analyze.AssessServers(nodes, false)
 	if wait, ok := plan.AskToWait(g.verdict.Recommended, nodes); ok {
 		return []plan.Draft{wait}
@@ -21,8 +24,30 @@ func servingDrafts(g *group) []plan.Draft {
 	if d, ok := draftRejoin(g, g.member(g.verdict.Recommended)); ok {
 		return []plan.Draft{d}
 	}
-	title := "The cluster is up on " + prose.Join(names(g.serving)) + ". Remove the broken members from it with your application, and add them again"
+	title := g.servingLead() + ". Remove the broken members from it with your application, and add them again"
 	return []plan.Draft{plan.Ask("replace-members", title, "the members that are down cannot be repaired from these files")}
+}
+
+func (g *group) servingLead() string {
+	if g.hasLeader() {
+		return "The cluster is up on " + prose.Join(names(g.serving))
+	}
+	return prose.Verb(len(g.serving), "A server runs on ", "Servers run on ") + prose.Join(names(g.serving)) + ", but no query has shown a leader"
+}
+
+// askForElection is the answer for followers that receive nothing. A leader never goes back behind the entries that a follower has
+// acknowledged to it (cowsql/raft src/progress.c progressMaybeDecrement), so a restart of a follower that has lost them changes nothing.
+func askForElection(g *group, p *draft) {
+	stuck := prose.Join(names(g.stuckFollowers()))
+	p.Kind, p.Sought = analyze.Wait, true
+	p.Title.Suffix = ". Let it elect a new leader, which sends " + stuck + " the missing entries"
+	p.Never[0] = analyze.Command{Why: "stop several members at once, or " + quorumRecovery}
+	p.Preface = []analyze.Command{
+		{Node: stuck, Does: "check its disk and its port", Run: analyze.Task("Check that it has free disk space, and that the other members reach its port.")},
+		{Node: strings.Join(names(lists.Where(g.serving, (*member).votes)), ", "), Does: "restart the leader's daemon", Run: analyze.Task(
+			"Restart only the database daemon of the leader. If you do not know the leader, restart these one at a time, " +
+				"and wait until each answers. Then collect again.")},
+	}
 }
 
 func draftRejoin(g *group, base *member) (plan.Draft, bool) {
@@ -31,7 +56,7 @@ func draftRejoin(g *group, base *member) (plan.Draft, bool) {
 	p.Kind = analyze.Begin
 	var fixes []fix
 	for _, m := range g.members {
-		switch isServing := slices.Contains(g.serving, m); {
+		switch isServing := slices.Contains(g.serving, m) || m.ReceivesNothing; {
 		case isServing, m.Layout.Link != "", m.waitsToJoin() && m.Server == nil:
 			p.Nodes = append(p.Nodes, plan.Node{Name: m.name(), Fate: analyze.FateKept, Comparison: g.ancestor(m, base)})
 			if !isServing {
@@ -48,20 +73,22 @@ func draftRejoin(g *group, base *member) (plan.Draft, bool) {
 		}
 	}
 	up := prose.Join(names(g.serving))
-	p.Title.Lead = prose.Either(slices.ContainsFunc(g.serving, (*member).hasAnswered), "The cluster is up on "+up, "A majority is running: "+up)
-	p.Never = append([]analyze.Command{{Why: "stop " + up + ", or run a quorum recovery on any member"}}, g.traps(p, nil)...)
+	p.Title.Lead = g.servingLead()
+	p.Never = append([]analyze.Command{plan.NeverStop(nodesOf(g.serving), quorumRecovery)}, g.traps(p, nil)...)
 	p.Never = append(p.Never, g.forbidLeftOut()...)
 	switch leftOut := g.called(lists.Where(g.absent, g.isLeftOut)); {
 	case g.hasDumpAtRisk():
 		askToCopyBeforeStop(p)
 	case len(fixes) > 0:
 		addRejoinSteps(g, p, fixes)
+	case len(g.stuckFollowers()) > 0:
+		askForElection(g, p)
 	case len(leftOut) > 0:
 		them := prose.Verb(len(leftOut), "it", "them")
 		p.Title.Suffix = fmt.Sprintf(". A recovery left out %s: keep %s down, remove %s from the cluster, and add %s again with an empty directory",
 			prose.Join(leftOut), them, them, them)
 	default:
-		p.SetIdleTitle(lists.Map(g.serving, func(m *member) *analyze.Node { return m.Node }), g.called(g.absent))
+		p.SetIdleTitle(nodesOf(g.serving), g.called(g.absent))
 		if p.Kind == analyze.Fine && len(g.members) == 1 && g.members[0].standsAlone() {
 			p.Title.Lead = "The server is healthy: it is up on " + up + ". There is nothing to recover"
 		}

@@ -30,7 +30,7 @@ func (g *group) servingSide(base *member) []*member {
 	}
 	side := lists.Where(g.members, func(m *member) bool { return m == base || m.takesPart() && !g.divided(base, m) })
 	voters := lists.Where(side, func(m *member) bool { return isVoterIn(config, m.ID) })
-	if len(voters) <= config.Voters()/2 || len(lists.Where(side, (*member).hasAnswered)) < len(side) {
+	if len(voters) <= config.Voters()/2 || len(lists.Where(side, (*member).serves)) < len(side) {
 		return nil
 	}
 	return side
@@ -58,7 +58,7 @@ func draftServingSide(g *group, base *member) (plan.Draft, bool) {
 	up := prose.Join(names(side))
 	stopped := lists.Map(p.Actions, func(a recovery.Action) string { return a.Host.Node })
 	p.Title = plan.Title{Lead: "The cluster is up on " + up, After: []string{"stop " + prose.Join(stopped) + " permanently"}}
-	p.Never = []analyze.Command{{Why: "stop " + up + ", or run a quorum recovery on any member"}}
+	p.Never = []analyze.Command{plan.NeverStop(nodesOf(side), quorumRecovery)}
 	command := removal(base.Layout.Product, "NAME")
 	p.Warnings = append(p.Warnings, fmt.Sprintf("%s can rejoin only with an empty directory. Remove such a member from the cluster first%s.",
 		prose.Join(stopped), prose.If(command != "", " (%s), which deletes its records from the database", command)))

@@ -75,13 +75,14 @@ func decide(a *draft, c *analyze.Cluster, given Request, several bool) {
 		p = &c.Plans[0]
 	}
 	a.Kind, a.headline.action, a.Loses = cmp.Or(p.Kind, analyze.Repair), p.Title, LossesOf(c, p)
-	if v.Provisional {
+	waits := v.Provisional && !p.NeedsOnlyMajority
+	if waits {
 		a.Kind, a.WaitsFor = analyze.Wait, v.Missing
 	}
 	sought := p.Kind == analyze.Wait && p.Sought // the plan itself says what is missing
 	ways := toChooseFrom(c, p)
 	switch {
-	case v.Provisional && !sought:
+	case waits && !sought:
 		r.askForMissing(a, c)
 		offerRejoin(a, c)
 	case len(ways) > 1:
@@ -180,7 +181,7 @@ func (r *rerun) offerSteps(c *analyze.Cluster) {
 		if hasCopies && touched(p) == analyze.Edit && !c.Verdict.Provisional {
 			p.Repair = r.line("repair") + plan + " --out repaired"
 		}
-		if !c.Verdict.Provisional && NoScriptFor(c, p) == "" {
+		if (!c.Verdict.Provisional || p.NeedsOnlyMajority) && NoScriptFor(c, p) == "" {
 			p.Script = r.line("plan") + plan + " -o recover.sh"
 		}
 	}

@@ -143,7 +143,7 @@ func without(p *analyze.Plan, list []analyze.Loss) string {
 
 // unproven says why more may be lost than the plan counts, "" if that is all.
 func unproven(c *analyze.Cluster, p *analyze.Plan) string {
-	if p.Unproven != "" || !c.Verdict.Provisional {
+	if p.Unproven != "" || !c.Verdict.Provisional || p.NeedsOnlyMajority {
 		return p.Unproven
 	}
 	return fmt.Sprintf("%s %s not provided", prose.Join(c.Verdict.Missing), prose.Verb(len(c.Verdict.Missing), "was", "were"))

@@ -85,7 +85,7 @@ type Draft struct {
 	Warnings   []string
 	Never      []analyze.Command
 
-	KeepsMembership bool // as in analyze.Plan
+	KeepsMembership, NeedsOnlyMajority bool // as in analyze.Plan
 
 	Preface   []analyze.Command                     // precede the actions
 	Actions   []recovery.Action                     // Build adds the fixes that the strategy has not placed

@@ -32,7 +32,7 @@ func wantsScript(file string) bool { return path.Ext(file) == ".sh" }
 // writeScript writes a plan as one script for all hosts, or says why there is
 // none and what to do instead.
 func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster, p *analyze.Plan, o *planOptions) error {
-	if c.Verdict.Provisional {
+	if c.Verdict.Provisional && !p.NeedsOnlyMajority {
 		return &exit{ExitIncomplete, fmt.Errorf("no script was written: %s\nsee the options: %s", strings.Join(c.Verdict.Missing, ", ")+
 			" may be ahead, and was not provided", a.analyzeLine())}
 	}

@@ -1,0 +1,104 @@
+package cowsql
+
+import (
+	"net/netip"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/parse"
+)
+
+// checkHostAddresses reports the members of a cluster that is down whose hosts no longer have their addresses.
+func checkHostAddresses(g *group) (found check.Problems) {
+	moved := lists.Where(g.members, func(m *member) bool { return m.hostLacksAddress() || g.getsNewAddress(m) && m.hasFailedToBind() })
+	if len(moved) == 0 {
+		return nil
+	}
+
+	flags := ""
+	for _, m := range moved {
+		address := "ADDRESS"
+		if facts := m.Node.Observed.Facts; facts != nil && len(facts.Addresses) == 1 {
+			address = facts.Addresses[0]
+		}
+		flags += recovery.Line(" --address %s", m.name()+"="+address)
+	}
+
+	for _, m := range moved {
+		evidence := m.itself("address " + m.Node.Identity.Address)
+		if m.hasFailedToBind() {
+			last := m.Node.Observed.Last
+			evidence = analyze.Quote(m.name(), parse.Span{File: last.File, Offset: last.Cause.Offset}, last.Cause.Quote)
+		}
+
+		p := check.New("LWC103", m.name(), evidence, "The cluster knows it as %s, but its host does not have that address.", m.Node.Identity.Address)
+		p.Lead = prose.Verb(len(moved), "The host of ", "The hosts of ") + prose.Join(names(moved)) +
+			prose.Verb(len(moved), " does not have its address", " do not have their addresses") + " in the cluster."
+		if !g.getsNewAddress(m) {
+			mayBeForwarded := m.isIncusOrLXD() && !slices.ContainsFunc(moved, (*member).hasFailedToBind) // these can listen on all addresses
+			p.Remedy = "Give each host its former address" + prose.If(mayBeForwarded, ", unless NAT forwards it") +
+				". Or analyze again with" + flags + " to keep the new ones."
+		}
+		found = append(found, p.Harmless("it concerns the network, not the data"))
+	}
+	return found
+}
+
+// hostLacksAddress reports whether the member's address was not among those of its host. A container has other addresses than its host.
+func (m *member) hostLacksAddress() bool {
+	facts := m.Node.Observed.Facts
+	if facts == nil || facts.Manager == nil || facts.Manager.Kind != nodestate.Systemd || len(facts.Addresses) == 0 {
+		return false
+	}
+	if !m.isStarted() || m.serves() || m.standsAlone() {
+		return false
+	}
+	own, err := netip.ParseAddrPort(m.Node.Identity.Address)
+	return err == nil && own.Addr().IsGlobalUnicast() && !slices.Contains(facts.Addresses, own.Addr().String())
+}
+
+func (m *member) hasFailedToBind() bool {
+	last := m.Node.Observed.Last
+	return last != nil && last.Cause != nil && last.Cause.ID == "address-not-local"
+}
+
+// getsNewAddress reports whether the operator has named another address for a member.
+func (g *group) getsNewAddress(m *member) bool {
+	for name := range g.options.Addresses {
+		if m.Server != nil && g.isCalled(*m.Server, name) {
+			return true
+		}
+	}
+	return len(g.options.Target) > 0
+}
+
+// checkLeaderless reports a majority of the voters that runs on intact files and does not serve. Another start would change nothing.
+func checkLeaderless(g *group) check.Problems {
+	hasOtherExplanation := func(m *member) bool { return m.Node.Observed.MayServe() || m.hostLacksAddress() }
+	isChanged := len(g.options.Addresses)+len(g.options.Target) > 0 || g.forkReason() != ""
+	if g.reference == nil || isChanged || slices.ContainsFunc(g.members, hasOtherExplanation) {
+		return nil
+	}
+
+	voters := lists.Where(g.members, func(m *member) bool {
+		seen := &m.Node.Observed
+		isWaiting := seen.IsUp() || seen.Running && seen.NodeState() == nodestate.Waiting && seen.IsStalled()
+		return isWaiting && m.votes() && m.takesPart() && !slices.ContainsFunc(m.Problems, isError)
+	})
+	if len(voters) <= g.reference.Voters()/2 {
+		return nil
+	}
+
+	return lists.Map(voters, func(m *member) check.Problem {
+		p := check.New("LWC104", m.name(), m.itself("no answer to a query"), "Its daemon runs, but answered no query.")
+		p.Lead = prose.Join(names(voters)) + prose.Verb(len(voters), " runs", " run") + ", but answered no query."
+		p.Remedy = prose.If(len(voters) > 1, "Check that the members reach each other's ports: they then elect a leader by themselves. ") +
+			"If clients still get no answer, restart the database daemon" + prose.If(len(voters) > 1, " on one member at a time") + "."
+		return p.Harmless("it concerns the server, not the data")
+	})
+}
