@@ -72,6 +72,12 @@ func (n *Node) HoldsNoData() bool {
 	return n.Empty || ok && model.HoldsNoData()
 }
 
+// holdsNoTables is HoldsNoData, or that only state files and caches are left.
+func (n *Node) holdsNoTables() bool {
+	model, ok := n.Model.(interface{ HoldsNoTables() bool })
+	return n.HoldsNoData() || ok && model.HoldsNoTables()
+}
+
 // hasWritesOf reports whether the node's family has compared it with a leftover, and found that to be an ancestor.
 func (n *Node) hasWritesOf(leftover *Node) bool {
 	model, ok := n.Model.(interface{ HasWritesOf(leftover *Node) bool })
@@ -178,7 +184,7 @@ func (r *run) chooseDirectory(ctx context.Context, f *found, n *Node) (*found, *
 	}
 	leftovers.Others = nil
 	add := func(name string, alone *Node) {
-		isRedundant := alone.HoldsNoData() || alone.Position.Bound == Exact && alone.Position == own.Position || own.hasWritesOf(alone)
+		isRedundant := alone.holdsNoTables() || alone.Position.Bound == Exact && alone.Position == own.Position || own.hasWritesOf(alone)
 		leftovers.Others = append(leftovers.Others, Leftover{Name: name, Position: alone.Position, IsRedundant: isRedundant})
 	}
 

@@ -75,7 +75,7 @@ func (c *Cluster) diagnoseStarts() {
 		case s.State == nodestate.Held:
 			c.addLead("LWX011", s.Summary, "", Quote(n.Name, parse.Span{File: s.Holds[0].File}, s.Holds[0].Unit))
 		case s.IsStuck():
-			c.addLead("LWX016", s.Summary, "", Quote(n.Name, parse.Span{File: ".", Field: "server"}, n.Observed.stuck))
+			c.addLead("LWX022", s.Summary, "", Quote(n.Name, parse.Span{File: ".", Field: "server"}, n.Observed.stuck))
 			c.Findings[len(c.Findings)-1].Impact.Harmless = "it concerns the server, not the data"
 		case s.IsInProgress() && isUp, s.FollowsFailure(), s.IsStalled():
 			c.addLead("LWX010", s.Summary, "", Quote(n.Name, parse.Span{File: n.Observed.history.Last().File}, string(s.State)))
@@ -194,6 +194,11 @@ func (c *Cluster) reportFailure(nodes []*Node) {
 		hosts := append(lists.Map(causes, func(x *nodestate.Cause) string { return x.Node }), names...)
 		hosts = lists.Distinct(hosts, func(name string) string { return name })
 		task := prose.If(causes[0].ID == nodestate.UnknownCause, "find the cause")
+
+		// A log has the same error for both. Only the host tells them apart.
+		if causes[0].ID == "disk-full" && nodes[0].Observed.Facts == nil {
+			task = "free disk space or inodes (df -h, df -i)"
+		}
 		c.StartFailures = append(c.StartFailures, StartFailure{Nodes: hosts, Fix: fix, Task: task})
 	}
 }

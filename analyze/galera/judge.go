@@ -21,6 +21,7 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 		m.applyContainerStart()
 	}
 	judgeAll(models)
+	markVotedOutServers(models)
 	readTables(models, o.Rows)
 	markOtherProjects(models)
 	var clusters []analyze.Cluster

@@ -12,7 +12,12 @@ func (m *model) place() string { return path.Clean(path.Join(m.Node.Path, m.Data
 
 // HoldsNoData reports whether a start on an empty directory has ended before it created InnoDB's files.
 func (m *model) HoldsNoData() bool {
-	return m.Engine != nil && m.Engine.Missing && m.UUID.IsZero() && !m.hasUserTables()
+	return m.HoldsNoTables() && m.UUID.IsZero()
+}
+
+// HoldsNoTables reports whether the directory has at most Galera's own files, as after an SST that failed early.
+func (m *model) HoldsNoTables() bool {
+	return m.Engine != nil && m.Engine.Missing && !m.hasUserTables()
 }
 
 // aside returns the path on the host of a data directory that lies beside the place

@@ -12,7 +12,12 @@ import (
 // seqno_reset).
 func (m *model) serves(position uint64) uint64 {
 	c := m.Cache
-	if m.cacheFits() && c.First > 0 && c.First <= position && position <= c.Last {
+	if !m.cacheFits() || c.First == 0 {
+		return position + 1
+	}
+
+	// A running donor drops nothing. Its position passes the end of the cache only because that was read first.
+	if c.First <= position && (position <= c.Last || m.isUp()) {
 		return c.First
 	}
 	return position + 1

@@ -2,9 +2,11 @@ package galera
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 // A voteEvidence says why a node in the condition "inconsistent" has no valid saved position. The state files alone cannot tell.
@@ -69,4 +71,17 @@ func (v voteEvidence) clause() string {
 		return "it may have been voted out as inconsistent"
 	}
 	return "its saved position was invalidated"
+}
+
+// markVotedOutServers finds the servers that still run after they have left the cluster. They accept connections, so they look alive.
+func markVotedOutServers(models []*model) {
+	// A schema change writes the zero UUID too, but keeps gvwstate.dat. Without pc.recovery no node has that file.
+	savesViews := slices.ContainsFunc(models, func(m *model) bool { return m.View != nil })
+
+	for _, m := range models {
+		hasLeft := m.Condition == inconsistent && m.View == nil && savesViews
+		if hasLeft && m.voteEvidence() != voteRefuted && m.Node.Observed.Service() == nodestate.NotAsked {
+			m.Node.Observed.MarkStuck(m.voteEvidence().clause())
+		}
+	}
 }

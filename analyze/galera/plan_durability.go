@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 const provideOptions = "provide the option files with each directory"
@@ -46,11 +47,13 @@ func (g *group) durabilityPremises(base *model) []analyze.Premise {
 	return append(premises, claim.Shown("the option files leave innodb_flush_log_at_trx_commit at 1", analyze.Gather(crashed, (*model).flushEvidence)))
 }
 
-// runningDurabilityPremise is for a cluster that is up. If it has come back from a crash of all members, that crash still counts.
+// runningDurabilityPremise is for a cluster that is up. If it has come back from a crash of all members, that crash
+// may have cost commits. No plan changes that.
 func (g *group) runningDurabilityPremise(base *model) analyze.Premise {
 	claim := analyze.CommitsDurable.Of("")
 	hasRestarted := g.hasRestartedAfterCrash(base)
-	if hasRestarted || base.Node.Observed.Last == nil { // only a log rules it out
+	mayHaveRestarted := hasRestarted || base.Node.Observed.Last == nil // only a log rules it out
+	if mayHaveRestarted && !g.isRestartSettled(base) {
 		if late := lists.Where(g.nodes, (*model).flushesLate); len(late) > 0 {
 			return afterRestart(lateFlushPremise(late))
 		}
@@ -58,15 +61,35 @@ func (g *group) runningDurabilityPremise(base *model) analyze.Premise {
 			return afterRestart(binlogPremise(exposed, "the last commits may have been rolled back"))
 		}
 		if hasRestarted && !base.hasOptions() {
-			return claim.Assumed("innodb_flush_log_at_trx_commit was 1 when the cluster crashed").EndedBy(provideOptions)
+			return claim.Assumed("innodb_flush_log_at_trx_commit was 1 when the cluster crashed").EndedBy(provideOptions).Earlier()
 		}
 	}
 	return claim.Standing("no commit was lost before the running server on "+base.name()+" started", base.serverEvidence()...)
 }
 
+// isRestartSettled reports whether the start of the running base belongs to an earlier incident.
+func (g *group) isRestartSettled(base *model) bool {
+	const settledAfter = 24 * time.Hour
+	seen := &base.Node.Observed
+	if seen.Last == nil || seen.Last.Start.IsZero() {
+		return false
+	}
+	if seen.Facts != nil && seen.Facts.Time.Sub(seen.Last.Start) > settledAfter {
+		return true
+	}
+
+	// A member has served beside it since, and has then gone down: that is the present incident.
+	return slices.ContainsFunc(g.nodes, func(m *model) bool {
+		last := m.Node.Observed.Last
+		return !m.isUp() && last != nil && last.Served != nil && last.Served.Time.After(seen.Last.Start)
+	}) || slices.ContainsFunc(analyze.CurrentRecoveries(nodesOf(g.nodes)), func(r nodestate.Record) bool {
+		return !r.Finished.IsZero() // its plan has stated the risk
+	})
+}
+
 func afterRestart(p analyze.Premise) analyze.Premise {
 	p.Risk = "The cluster may have restarted after a crash. " + p.Risk
-	return p
+	return p.Earlier()
 }
 
 // mayHaveLostRedo reports whether a crashed node may lack commits that it acknowledged. With the value 2, only a crash of the host loses them.

@@ -61,6 +61,11 @@ func lostEarlier(c *analyze.Cluster, past *analyze.Plan) string {
 	case len(past.Loses) > 0:
 		return "Lost earlier: " + counted(c, past).Amount + prose.If(past.Provided != "", " if %s", past.Provided) + "."
 	}
+
+	if risks := risksOf(past); len(risks) > 0 {
+		others := slices.DeleteFunc(slices.Clone(past.Basis), hasRisk).Condition()
+		return "Earlier: " + prose.Clause(strings.Join(risks, ". ")) + "." + prose.If(others != "", " Nothing else was lost if %s.", others)
+	}
 	return "Nothing was lost earlier if " + past.Provided + "."
 }
 
@@ -71,7 +76,7 @@ func wholeLoss(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 		return l
 	}
 	l.Known = false
-	risks := lists.Distinct(lists.Where(p.Basis, hasRisk), func(x analyze.Premise) string { return x.Risk })
+	risks := risksOf(p)
 	l.Caveat = " if " + p.Provided
 	if len(risks) > 0 {
 		if l.Kind == analyze.LosesNothing {
@@ -87,6 +92,10 @@ func wholeLoss(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 // unstated is the statement of an answer that has no plan to sum up.
 func unstated(why string) analyze.Losses {
 	return analyze.Losses{Kind: analyze.LossUnstated, Text: why}
+}
+
+func risksOf(p *analyze.Plan) []string {
+	return lists.Distinct(lists.Where(p.Basis, hasRisk), func(x analyze.Premise) string { return x.Risk })
 }
 
 func hasRisk(p analyze.Premise) bool { return p.Risk != "" }

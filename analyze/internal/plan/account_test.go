@@ -174,11 +174,10 @@ func TestFixesOfOneFileAreOneAction(t *testing.T) {
 
 func TestHealthyNeedsEveryCondition(t *testing.T) {
 	for name, change := range map[string]func(d *Draft, n *analyze.Node, absent *[]string){
-		"healthy":    func(*Draft, *analyze.Node, *[]string) {},
-		"no quorum":  func(_ *Draft, n *analyze.Node, _ *[]string) { n.Observed.Last.State = analyze.StateNoQuorum },
-		"no witness": func(_ *Draft, n *analyze.Node, _ *[]string) { n.Observed.Last = nil },
+		"healthy":   func(*Draft, *analyze.Node, *[]string) {},
+		"no quorum": func(_ *Draft, n *analyze.Node, _ *[]string) { n.Observed.Facts.Reply.State = nodestate.NoQuorum },
+		"no reply":  func(_ *Draft, n *analyze.Node, _ *[]string) { n.Observed.Facts = nil },
 		"replaced history": func(_ *Draft, n *analyze.Node, _ *[]string) {
-			n.Observed.Facts = &nodestate.Facts{Reply: &nodestate.Reply{State: nodestate.Serving}}
 			n.Observed.Log = &startlog.Excerpt{Replacement: &startlog.Replacement{OldSeqno: 9, NewSeqno: 1}}
 		},
 		"absent member": func(_ *Draft, _ *analyze.Node, absent *[]string) { *absent = []string{"n3"} },
@@ -190,6 +189,7 @@ func TestHealthyNeedsEveryCondition(t *testing.T) {
 	} {
 		d := twoNodes(analyze.FateKept, Comparison{Relation: Contained})
 		n := &analyze.Node{Name: "n1", Observed: analyze.Observation{Running: true, Opened: true, Last: &analyze.LastRun{State: analyze.StateServing}}}
+		n.Observed.Facts = &nodestate.Facts{Reply: &nodestate.Reply{State: nodestate.Serving}}
 		var absent []string
 		change(&d, n, &absent)
 		d.SetIdleTitle([]*analyze.Node{n}, absent)

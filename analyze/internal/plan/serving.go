@@ -40,6 +40,13 @@ func (d *Draft) SetIdleTitle(up []*analyze.Node, absent []string) {
 	witnesses := analyze.Basis(lists.Map(up, (*analyze.Node).WitnessPremise))
 	d.Witnesses = witnesses
 	lost := analyze.DeclaredLost(up)
+
+	// The steps for an error that no plan repairs may need a restart or a restore.
+	hasOwnSteps := slices.ContainsFunc(d.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error && p.Remedy == "" })
+	if hasOwnSteps || slices.ContainsFunc(up, (*analyze.Node).HasLostHistory) {
+		d.Never = []analyze.Command{{Why: "stop a server or force a new cluster, unless the steps for an error say so"}}
+	}
+
 	switch {
 	case len(cutOff) > 0:
 		d.Title.Suffix = ". Check the network to " + nodeNames(cutOff) + ", which " + prose.Verb(len(cutOff), "does", "do") + " not serve"

@@ -182,6 +182,9 @@ func (e *Evidence) withHostDetails(c *Cause) *Cause {
 			c.Fix = s.SpaceAdvice()
 		}
 		c.Fix += fmt.Sprintf(" The data directory has %s free now.", prose.Size(s.FreeBytes))
+		if s.Inodes > 0 && s.FreeInodes < s.Inodes/100 {
+			c.Fix += fmt.Sprintf(" It has only %s (df -i): remove many small files.", prose.Count(s.FreeInodes, "free inode"))
+		}
 	case c.ID == permissionDenied && s.Owner != "":
 		c.Fix += fmt.Sprintf(" The data directory has the owner %s and the mode %s.", s.Owner, s.Mode)
 	}
