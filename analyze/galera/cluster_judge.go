@@ -193,6 +193,7 @@ func (g roster) compared() comparison {
 	for _, m := range c.nodes {
 		c.sizes[m] = m.DataSizes()
 		m.Forks = c.forksByViews(m)
+		m.Concluded = c.conclusionsAbout(m)
 	}
 	for _, m := range lists.Where(c.nodes, (*model).hasDatabase) {
 		m.Lost = c.lostTables(m)
@@ -220,6 +221,17 @@ func relate(nodes []*model) map[[2]*model]relation {
 		}
 	}
 	return out
+}
+
+// conclusionsAbout returns the differences between a node and each of its peers, for diff.
+func (g *comparison) conclusionsAbout(m *model) map[*model]conclusion {
+	all := map[*model]conclusion{}
+	for _, peer := range g.nodes {
+		if r := g.relation(m, peer); r.Diverge > 0 || len(r.Backfilled) > 0 {
+			all[peer] = conclusion{Diverge: r.Diverge, IsFork: r.fork(), MayBeFork: r.mayFork(), Tables: r.Tables, Backfilled: r.Backfilled}
+		}
+	}
+	return all
 }
 
 // relation returns how a and b compare; a is side A.

@@ -60,6 +60,7 @@ func (System) Compare(_ context.Context, x, y *analyze.Node, limit int) (*analyz
 		sameContent := s.First == 0 && len(s.OnlyA)+len(s.OnlyB) == 0
 		s.Identical = s.History == analyze.OneHistory && sameEnd && sameContent
 	}
+	adoptConclusion(&s, a.Concluded[b])
 	d := &analyze.Difference{A: a.side(b), B: b.side(a), Sections: []analyze.Section{s}}
 	how := []string{a.describeJoin(b, &d.Facts, "a_joins_b"), b.describeJoin(a, &d.Facts, "b_joins_a")}
 	if (s.History == analyze.Forked || s.History == analyze.Undecided) && slices.Contains(how, ist) {

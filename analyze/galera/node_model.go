@@ -17,8 +17,9 @@ type model struct {
 	UUID      galera.UUID // of the history that the data belongs to, zero if none
 	Lost      []string    // tablespaces that are gone or empty here, and that another node has
 	Span      bounds
-	Forks     map[string]uint64 // by node: the seqno from which only views show a split brain with it
-	Problems  check.Problems    // of the node checks
+	Forks     map[string]uint64     // by node: the seqno from which only views show a split brain with it
+	Concluded map[*model]conclusion // by peer
+	Problems  check.Problems        // of the node checks
 
 	Overwritten *overwrite // nil unless an SST has replaced write sets of its own
 	Twin        *model     // a node of another history with the same data, to which this one gives way
@@ -73,3 +74,10 @@ func (m *model) stuck() bool { return m.Problems.Has(check.BlocksStart) }
 // hasLostData reports whether the node lacks data that its position counts. An older
 // node that is intact is then worth a second plan.
 func (m *model) hasLostData() bool { return len(m.Problems.Losses()) > 0 }
+
+// A conclusion is how a node differs from a peer, by all evidence. The fields are as in a relation.
+type conclusion struct {
+	Diverge            uint64
+	IsFork, MayBeFork  bool
+	Tables, Backfilled []string
+}

@@ -114,7 +114,9 @@ func diff(ctx context.Context, env Env, args []string, o *diffOptions) error {
 	o.noDigests = o.Tables
 	o.choose = choice.NewestOfEachPath
 	o.names = o.Nodes
-	o.rows = noRows
+	if o.Tables { // it reads all rows itself
+		o.rows = noRows
+	}
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return err
