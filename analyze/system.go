@@ -188,5 +188,5 @@ func (o Options) checkServer(all []*found) error {
 			known = append(known, line)
 		}
 	}
-	return fmt.Errorf("--server %s: %s", o.Server, strings.Join(known, "; "))
+	return fmt.Errorf("--server %s: %s\nit takes a version; to read hosts, use lastwrite collect --ssh", o.Server, strings.Join(known, "; "))
 }

@@ -53,7 +53,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		return nil, usage("--system %s: must be one of %s", o.System, strings.Join(families(), ", "))
 	}
 	if o.Host != "" && !slices.Contains(recovery.Kinds(), o.Host) {
-		return nil, usage("--host %s: must be one of %s", o.Host, strings.Join(recovery.Kinds(), ", "))
+		return nil, usage("--host %s: must be one of %s\n"+hostNameHint, o.Host, strings.Join(recovery.Kinds(), ", "))
 	}
 	if err := o.checkRestoreTargets(); err != nil {
 		return nil, err
@@ -90,9 +90,13 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	if err == nil && o.addPorts(result.Clusters) { // only the files have the ports
 		result, err = run()
 	}
-	if err == nil && o.Choose == "" {
-		o.Choose = conclude.BaseOfUnofferedPlan(result.Clusters, o.Plan)
-		if o.Choose != "" {
+	if err == nil {
+		var backup string
+		if backup, err = a.baseOfRestore(result.Clusters); err != nil {
+			return nil, err
+		}
+		if base := cmp.Or(o.Choose, backup, conclude.BaseOfUnofferedPlan(result.Clusters, o.Plan)); base != o.Choose {
+			o.Choose = base
 			result, err = run()
 		}
 	}
@@ -155,7 +159,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	a.incomplete, a.document = incomplete, report.New(reportTool(), listed, result.Clusters, n, catalog.Catalog{})
 	a.document.SetCustody(chain)
 	a.document.HasPseudonyms = slices.ContainsFunc(a.inputs, conclude.IsStrictBundle)
-	a.document.TicketFlags = o.ticketFlags()
+	a.document.TicketFlags = a.ticketFlags()
 	if v := a.choice.Verification; v != nil {
 		a.document.Backups = v.Backups
 	}

@@ -7,12 +7,14 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
@@ -52,6 +54,7 @@ PATH may also be a collection, or a bundle that is to be made strict.`,
 		Example: `  lastwrite bundle n1 n2 n3 -o ticket.tar.zst
   lastwrite inspect ticket.tar.zst
   lastwrite analyze ticket.tar.zst
+  lastwrite bundle /backup --until bin.000042:1234 -o ticket.tar.zst
   lastwrite bundle incident --redact strict -o ticket.tar.zst`,
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -70,6 +73,7 @@ PATH may also be a collection, or a bundle that is to be made strict.`,
 	f := cmd.Flags()
 	f.StringVar(&o.System, "system", "", "read only this `FAMILY`: "+strings.Join(families(), ", "))
 	o.addBackupFlag(f)
+	o.addUntilFlag(f)
 	f.BoolVar(&o.LiveOK, "live-ok", false, "read directories even if a server is running on them")
 	f.BoolVar(&o.NoProgress, "no-progress", false, "hide the progress bar")
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "hide the progress bar and warnings about individual files")
@@ -189,6 +193,10 @@ func (a *analysis) bundle(redaction string, r *report.Redactor) (*bundle.Bundle,
 	notes := r.Output(m.Notes).([]bundle.Note)
 	backupNotes := r.Output(m.BackupNotes).([]bundle.Note)
 	*m = r.Value(*m).(bundle.Manifest)
+	m.Until = a.until()
+	if target, _ := backups.ParseTarget(m.Until, time.UTC); target.IsPosition() { // only a log can be named after its host
+		m.Until = r.Text(m.Until)
+	}
 	m.Notes = notes
 	m.BackupNotes = backupNotes
 	if a.choice.Verification == nil {

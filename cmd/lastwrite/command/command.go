@@ -204,7 +204,14 @@ Supported databases:
   lastwrite plan incident -o recover.sh
   sh recover.sh                       # after a backup of the data directories
   lastwrite n1 n2 n3                  # analyze copies of data directories
-  lastwrite verify --deep /backup/db1`,
+  lastwrite verify --deep /backup/db1
+
+  # Restore a backup; add --until POINT to stop before a mistake.
+  lastwrite plan /backup --ssh db1,db2,db3 -o recover.sh
+
+  # Undo a statement: find it, then write the SQL that reverses it.
+  lastwrite extract /var/lib/mysql --list --table shop.orders
+  lastwrite extract /var/lib/mysql --undo --from 4711 --to 4711 --out undo`,
 		PersistentPreRun: env.startMeter,
 		SilenceErrors:    true,
 		SilenceUsage:     true,
@@ -215,7 +222,10 @@ Supported databases:
 			}
 			return nil
 		},
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			defer hintAtPipedInput(env)
+			return cmd.Help()
+		},
 	}
 	root.SetVersionTemplate("{{.Name}} {{.Version}}\n")
 	root.Flags().Bool("version", false, "print the version") // and not -v, which is --verbose elsewhere

@@ -77,7 +77,7 @@ object was skipped, or if rows are lost or in doubt.`,
   lastwrite dump shop/orders.ibd --format jsonl`,
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := cmp.Or(o.check(args), o.checkStaged()); err != nil {
+			if err := cmp.Or(tableMistake(args), o.check(args), o.checkStaged()); err != nil {
 				return err
 			}
 			return dumpTables(cmd.Context(), env, args, o)

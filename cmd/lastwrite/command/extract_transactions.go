@@ -140,6 +140,9 @@ func (a *analysis) extractSides(o *extractOptions) (node, notIn *analyze.Node, e
 		return nil, nil, usage("--not-in %s: the available nodes are %s", o.NotIn, names)
 	}
 	candidates := lists.Where(all, func(n *analyze.Node) bool { return n.Name == o.Node || o.Node == "" && n.Name != o.NotIn })
+	if members := lists.Where(candidates, func(n *analyze.Node) bool { return n.BackupSet == nil }); len(members) == 1 && (o.List || o.Undo) {
+		candidates = members // a backup has no cache
+	}
 	switch {
 	case o.Node == "" && len(candidates) != 1:
 		return nil, nil, usage("--node is missing: the available nodes are %s", names)

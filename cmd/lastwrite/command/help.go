@@ -58,6 +58,9 @@ func showTopic(env Env, word string) error {
 	if slices.Contains(recovery.Families(), familyOf(word)) {
 		return showRecovery(env, []string{word})
 	}
+	if commandsByIntent[word] == "help "+recoveryTopic {
+		return showRecovery(env, nil)
+	}
 	return usage("unknown command or topic %q; see: lastwrite help", word)
 }
 

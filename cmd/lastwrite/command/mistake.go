@@ -3,6 +3,7 @@ package command
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -51,6 +52,8 @@ func flagHint(cmd *cobra.Command, name string) string {
 	switch {
 	case slices.Contains(formats, name):
 		return "Did you mean -o " + name + "?"
+	case name == "dry-run" && slices.Contains([]string{"analyze", "plan", "repair"}, cmd.Name()):
+		return "No command changes its input. To see what repair would write, run: lastwrite analyze PATH... -v\nfor a script, run: sh recover.sh --dry-run"
 	case name == "format" && formats != nil:
 		return "Did you mean -o FORMAT?"
 	case slices.Contains(outputFormats["analyze"], name):
@@ -72,14 +75,62 @@ func flagHint(cmd *cobra.Command, name string) string {
 // commandsByIntent are the command lines for words that people try as commands.
 var commandsByIntent = map[string]string{
 	"recover": "help recovery", "recovery": "help recovery", "bootstrap": "help recovery", "fix": "help recovery",
-	"status": "collect", "diagnose": "analyze", "check": "verify", "undo": "help extract", "manual": "help manual",
+	"status": "collect", "diagnose": "analyze", "check": "verify", "manual": "help manual",
 	"backup": "help backups", "backups": "help backups",
+}
+
+// tasksByIntent explains the tasks that people try as commands, and that are flags of others.
+var tasksByIntent = map[string]string{
+	"restore": "For the steps that restore a backup, run: lastwrite analyze BACKUP\n" +
+		"for a script: lastwrite plan BACKUP --ssh HOSTS -o recover.sh\nsee: lastwrite help restore-backup",
+	"undo": "To find the statement, run: lastwrite extract PATH --list\n" +
+		"to reverse it: lastwrite extract PATH --undo --from POINT --to POINT --out DIR\nsee: lastwrite help get-rows-back",
+	"list": "To list the backups in a folder, run: lastwrite verify PATH\n" +
+		"for tables: lastwrite dump PATH --list\nfor transactions: lastwrite extract PATH --list",
+}
+
+// hostNameHint follows the refusal of a flag that people take for the name of a host.
+const hostNameHint = "to name hosts, use collect --ssh or plan --ssh, and for the steps of a restore, --onto"
+
+// hintAtPipedInput names the command that reads a pipe. The pipe is not read here, because a caller may never close it.
+func hintAtPipedInput(env Env) {
+	in := env.Stdin
+	if wrapped, ok := in.(*interruptible); ok {
+		in = wrapped.from
+	}
+
+	if file, ok := in.(*os.File); ok {
+		if info, err := file.Stat(); err == nil && info.Mode()&fs.ModeCharDevice == 0 {
+			fmt.Fprintln(env.Stderr, "lastwrite: standard input was not read. For a log or a listing, run: ... | lastwrite analyze -")
+		}
+	}
+}
+
+// tableMistake refuses the arguments of mysqldump, which takes a database and its tables after its options.
+func tableMistake(args []string) error {
+	isName := func(word string) bool {
+		_, err := os.Lstat(word)
+		return errors.Is(err, fs.ErrNotExist) && sqlName.MatchString(word)
+	}
+	names := args[1:]
+	if len(names) == 0 || isName(args[0]) || len(lists.Where(names, isName)) < len(names) {
+		return nil
+	}
+
+	patterns := lists.Map(names[1:], func(table string) string { return names[0] + "." + table })
+	if strings.Contains(names[0], ".") {
+		patterns = names
+	} else if len(patterns) == 0 {
+		patterns = []string{names[0] + ".*"}
+	}
+	flags := lists.Map(patterns, func(pattern string) givenFlag { return givenFlag{"table", pattern} })
+	return usage("%s: no such file or directory\nto select tables, run: %s", names[0], recovery.Line("lastwrite dump %s", args[0])+flagText(flags))
 }
 
 // commandMistake is the answer to a word that is no command.
 func commandMistake(root *cobra.Command, word string) error {
-	if word == "restore" {
-		return usage("unknown command %q. For the steps that restore a backup, run: lastwrite analyze BACKUP\nsee: lastwrite help restore", word)
+	if task, ok := tasksByIntent[word]; ok {
+		return usage("unknown command %q. %s", word, task)
 	}
 	if _, file := splitName(word); remoteHint(file) != "" {
 		return usage("%s", remoteHint(file))
@@ -94,6 +145,7 @@ func commandMistake(root *cobra.Command, word string) error {
 }
 
 var (
+	sqlName    = regexp.MustCompile(`^\w+(\.\w+)?$`)
 	urlPath    = regexp.MustCompile(`^[a-z][a-z0-9+]+://`)
 	remotePath = regexp.MustCompile(`^((?:[\w.-]+@)?\w[\w.-]+):(/.*)$`) // as for scp; one letter is a drive of Windows
 )

@@ -4,29 +4,36 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/previous"
-	"github.com/lastwrite/lastwrite/internal/input/collect"
+	"github.com/lastwrite/lastwrite/parse/plain"
 	"github.com/lastwrite/lastwrite/report/json"
 )
 
-// openPrevious reads the report of --previous. A collection is analyzed for it, with the same options.
-func (o *analyzeOptions) openPrevious(ctx context.Context, env Env) error {
-	manifest, err := collect.Open(o.Previous)
-	if err != nil {
-		return usage("--previous: %w", err)
-	}
-	if manifest == nil {
+// openPrevious reads the report of --previous. Any other input is analyzed for it, as the command's own paths are.
+func (o *analyzeOptions) openPrevious(ctx context.Context, env Env) (err error) {
+	if o.Previous == "" || isMeantAsReport(o.Previous) {
 		o.previous, err = readPrevious(o.Previous)
 		return err
 	}
-	options := inputOptions{System: o.System, Server: o.Server, Host: o.Host, Namespace: o.Namespace, Lost: slices.Clone(o.Lost), Quiet: true}
-	outage, err := analyse(ctx, env, []argument{{path: o.Previous}}, &options)
+
+	options := o.only(inPrevious)
+	options.Quiet = true
+	options.skipsPages = allTablespaces
+	outage, err := analyse(ctx, env, []argument{{path: o.Previous}}, options)
 	if err != nil {
-		return fmt.Errorf("--previous %s: %w", o.Previous, err)
+		return fmt.Errorf("--previous: %w", err)
 	}
+	if len(outage.result.Clusters) == 0 {
+		outage.close()
+		return usage("--previous: %s has no node; pass the collection, the bundles, the copies or the JSON report of the outage", o.Previous)
+	}
+	outage.logProblems(env)
+
 	var text bytes.Buffer
 	_ = json.Render(&text, outage.document) // strings and numbers always encode
 	if o.previous, err = previous.Read(&text); err != nil {
@@ -35,6 +42,20 @@ func (o *analyzeOptions) openPrevious(ctx context.Context, env Env) error {
 	}
 	o.outage = outage
 	return nil
+}
+
+// isMeantAsReport reports whether a path is a JSON file or other text, even a missing or damaged one.
+func isMeantAsReport(name string) bool {
+	in, err := openRegular(name)
+	if err != nil {
+		info, err := os.Stat(name)
+		return err != nil || !info.IsDir()
+	}
+	defer in.Close()
+
+	head, _ := io.ReadAll(io.LimitReader(plain.Decoded(in), 512)) // readPrevious reports the error
+	isBinary := slices.ContainsFunc(head, func(b byte) bool { return b < '\t' })
+	return !isBinary || filepath.Ext(name) == ".json"
 }
 
 // readPrevious reads the report of --previous, nil without one.

@@ -36,7 +36,7 @@ var replanSuffix = regexp.MustCompile(`(-[2-9]|-data|-stopped)+$`)
 
 // replan returns how to collect the members of a script again.
 func (a *analysis) replan(r *script.Recovery, o *planOptions) script.Replan {
-	decisions := o.decisionFlags()
+	decisions := o.givenFlags(inReplan)
 	isSideChosen := o.Plan != "" && !r.Cluster.Verdict.Decided && r.Plan.Replay == nil // the ID of its plan can change with a stop
 	if o.Choose != "" || isSideChosen {
 		decisions = append(decisions, givenFlag{"choose", r.Plan.Base})

@@ -68,7 +68,8 @@ files have arrived.`,
 			if len(args) == 1 {
 				return usage("a path is missing after the plan file\nusage: %s", cmd.UseLine())
 			}
-			if flag := lists.First(planningFlags, cmd.Flags().Changed); flag != "" {
+			isGiven := func(r flagRule) bool { return cmd.Flags().Changed(r.name) }
+			if flag := lists.First(o.flagRules(inPlanFile), isGiven).name; flag != "" {
 				return usage("--%s cannot change the plan in %s: omit one of them", flag, args[0])
 			}
 			return repairByFile(cmd.Context(), env, args[0], args[1:], o)
@@ -79,9 +80,6 @@ files have arrived.`,
 	cmd.Flags().StringVar(&o.Node, "node", "", "write only the directory of the node with this `NAME`")
 	return cmd
 }
-
-// planningFlags make or choose a plan.
-var planningFlags = []string{"plan", "choose", "cluster", "namespace", "id", "address", "cluster-yaml", "database", "until"}
 
 // isPlanFile reports whether the first argument is meant as a plan, even a missing or damaged one.
 func isPlanFile(name string) bool {

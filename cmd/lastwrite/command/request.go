@@ -2,9 +2,7 @@ package command
 
 import (
 	"cmp"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -20,7 +18,7 @@ func (o *inputOptions) request(paths []string) recovery.Request {
 	return recovery.Request{
 		Paths:      paths,
 		InputFlags: o.inputFlags(),
-		PlanFlags:  flagText(o.planFlags()),
+		PlanFlags:  flagText(o.givenFlags(inPlanHints)),
 		LiveOK:     o.LiveOK,
 		Redact:     o.redactFlag,
 	}
@@ -29,29 +27,14 @@ func (o *inputOptions) request(paths []string) recovery.Request {
 // inputFlags returns the flags that decide which directories are nodes, for a shell.
 func (o *inputOptions) inputFlags() string {
 	roles := map[backups.Role]string{backups.AsBackups: " --backup", backups.AsMembers: " --backup=false"}
-	return flagText([]givenFlag{{"system", cmp.Or(o.product, o.System)}}) + roles[o.Copies]
+	typed := o.only(inAllHints)
+	typed.System = cmp.Or(o.product, o.System)
+	return flagText(typed.givenFlags(inAllHints)) + roles[o.Copies]
 }
 
-// planFlags returns the flags that decide the plans. --plan and --cluster only select one, and are added with it.
-func (o *inputOptions) planFlags() []givenFlag {
-	flags := []givenFlag{
-		{"server", o.Server}, {"host", o.Host}, {"namespace", o.Namespace},
-		{"database", o.Database}, {"cluster-yaml", o.ClusterYAML},
-		{"choose", o.Choose}, {"until", o.Until}, {"onto", strings.Join(o.Onto, ",")},
-	}
-	for _, name := range o.Lost {
-		flags = append(flags, givenFlag{"lost", name})
-	}
-	for _, name := range o.Running {
-		flags = append(flags, givenFlag{"running", name})
-	}
-	for _, name := range slices.Sorted(maps.Keys(o.Members)) {
-		flags = append(flags, givenFlag{"id", name + "=" + o.Members[name]})
-	}
-	for _, name := range slices.Sorted(maps.Keys(o.Addresses)) {
-		flags = append(flags, givenFlag{"address", name + "=" + o.Addresses[name]})
-	}
-	return lists.Where(flags, func(f givenFlag) bool { return f.value != "" })
+// givenFlags returns the flags of the command line that have a use.
+func (o *inputOptions) givenFlags(use flagUse) []givenFlag {
+	return analyze.Gather(o.flagRules(use), flagRule.given)
 }
 
 // flagText returns the flags that have a value for a shell, each after a space.
@@ -65,25 +48,17 @@ func flagText(flags []givenFlag) (text string) {
 }
 
 // ticketFlags returns the flags of the line that selects a plan of a strict report on the real files.
-func (o *inputOptions) ticketFlags() string {
-	// A pseudonym in another flag selects nothing, and is refused. In these it would get into the steps.
-	placeholders := map[string]string{
-		"address": "MEMBER=HOST:PORT", "onto": "HOSTS", "namespace": "NAME", "database": "FILE", "cluster-yaml": "FILE",
-	}
+func (a *analysis) ticketFlags() string {
+	o := a.options.only(inPlanHints)
+	o.Until = a.until()
 
-	flags := o.planFlags()
-	for i, f := range flags {
-		if placeholder := placeholders[f.name]; placeholder != "" {
-			flags[i].value = placeholder
+	var flags []givenFlag
+	for _, rule := range o.flagRules(inPlanHints) {
+		for _, f := range rule.given() {
+			flags = append(flags, givenFlag{f.name, cmp.Or(rule.placeholder, f.value)})
 		}
 	}
-	return o.inputFlags() + flagText(flags)
-}
-
-// decisionFlags returns the flags that also apply to a new collection of the same members.
-func (o *inputOptions) decisionFlags() []givenFlag {
-	decisions := []string{"server", "database", "cluster-yaml", "lost", "id", "address"}
-	return lists.Where(o.planFlags(), func(f givenFlag) bool { return slices.Contains(decisions, f.name) })
+	return a.options.inputFlags() + flagText(flags)
 }
 
 // request returns the command line of the analysis.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
@@ -23,7 +24,7 @@ Learn more:
   lastwrite help tutorial           a first tour, on the shipped examples
   lastwrite help recovery           the procedure, step by step
   lastwrite help recovery galera    the guide for a family or a product
-  lastwrite help verify-nightly     checking backups; also restore-backup
+  lastwrite help restore-backup     also get-rows-back and verify-nightly
   lastwrite help manual             all pages, such as limits and scripting
 `
 
@@ -52,11 +53,8 @@ func usageText(env Env, jobs []job) func(*cobra.Command) error {
 				fmt.Fprintf(&b, "  %-*s %s\n", c.NamePadding(), c.Name(), c.Short)
 			}
 		}
-		if cmd.HasAvailableLocalFlags() {
-			flags := cmd.LocalFlags().FlagUsagesWrapped(min(cmp.Or(width, pageWidth), pageWidth))
-			for line := range strings.Lines("\nFlags:\n" + flags) {
-				b.WriteString(strings.TrimRight(line, " \n") + "\n")
-			}
+		for line := range strings.Lines(groupedFlags(cmd, min(cmp.Or(width, pageWidth), pageWidth))) {
+			b.WriteString(strings.TrimRight(line, " \n") + "\n")
 		}
 		if !cmd.HasParent() {
 			b.WriteString(learnMore)
@@ -64,6 +62,30 @@ func usageText(env Env, jobs []job) func(*cobra.Command) error {
 		_, err := fmt.Fprint(cmd.OutOrStdout(), b.String())
 		return err
 	}
+}
+
+// groupedFlags describes the flags of a command, by task if there are many.
+func groupedFlags(cmd *cobra.Command, width int) (text string) {
+	const mostUngrouped = 12
+	var flags []*pflag.Flag
+	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			flags = append(flags, f)
+		}
+	})
+
+	for _, group := range flagGroups {
+		set := pflag.NewFlagSet("", pflag.ContinueOnError)
+		for _, f := range flags {
+			if len(flags) > mostUngrouped && groupOfFlag(f.Name) == group || len(flags) <= mostUngrouped && group == ownGroup {
+				set.AddFlag(f)
+			}
+		}
+		if set.HasFlags() {
+			text += "\n" + string(group) + ":\n" + set.FlagUsagesWrapped(width)
+		}
+	}
+	return text
 }
 
 // groupCommands returns the subcommands of cmd under their headings.

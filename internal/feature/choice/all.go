@@ -68,7 +68,7 @@ func (c *chooser) requireBackups() error {
 	f := c.folder
 	switch {
 	case len(f.Backups) > 0:
-	case c.Target.IsSet():
+	case c.Target.IsSet() && !slices.ContainsFunc(c.Inputs, isBundleOfBackups):
 		return errNoBackups
 	case len(f.Logs) > 0 && !c.hasNodes():
 		const text = "archived binary logs need the backup that they continue; pass it too"

@@ -37,6 +37,8 @@ type Choice struct {
 	Ignored []string
 	// LoneArchive is the path of the only member if it may as well be a backup.
 	LoneArchive string
+	// BundledUntil is the --until with which a bundle was made.
+	BundledUntil string
 
 	unread []report.Note      // about what could not be listed
 	unused []*inventory.Entry // archives that gave nothing

@@ -34,6 +34,13 @@ func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Ch
 		l.AreOfCopy = true
 	}
 	hasCache := slices.ContainsFunc(servers, func(e *inventory.Entry) bool { return backups.HasWriteSetCache(ctx, e) })
+
+	// Beside backups the list is for --until, which needs places in the logs: they have no seqno for a schema change.
+	isForRestore := l.HasBackups && !l.ForUndo && !l.HasSeqnos && len(r.Names) == 0
+	if isForRestore && len(servers) == 1 {
+		hasCache = false
+	}
+
 	if !hasCache || slices.ContainsFunc(f.Logs, func(log *backups.Log) bool { return log.IsArgument() }) {
 		l.Found = f.Logs
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
@@ -114,16 +115,23 @@ func (c *chooser) noteUnopened() {
 	}
 }
 
+// isBundleOfBackups selects one input of each such bundle.
+func isBundleOfBackups(in *inventory.Input) bool {
+	return in.Stored != nil && in.Stored.Number == 0 && len(in.Stored.From.Manifest.Verification) > 0
+}
+
 // recallBundles adds what the bundles say about the backups that they were made from.
 func (c *chooser) recallBundles() error {
 	for _, in := range c.Inputs {
-		if in.Stored == nil || in.Stored.Number > 0 || len(in.Stored.From.Manifest.Verification) == 0 {
+		if !isBundleOfBackups(in) {
 			continue
 		}
 		from := in.Stored.From
-		if c.Target.IsSet() {
-			return fmt.Errorf("%s is a bundle, but --until needs the backups and binary logs", from.Path)
+		if c.Target.IsSet() && c.Target.Text != from.Manifest.Until {
+			return fmt.Errorf("%s is a bundle, but --until needs the backups and binary logs\nwhere they are, run: %s", from.Path,
+				recovery.Line("lastwrite bundle BACKUP --until %s -o FILE.tar.zst", c.Target.Text))
 		}
+		c.BundledUntil = cmp.Or(c.BundledUntil, from.Manifest.Until)
 		stored, err := verify.Decode(from.Manifest.Verification)
 		if err != nil {
 			return fmt.Errorf("%s: %w", from.Path, err)

@@ -22,11 +22,11 @@ func (c *chooser) isAlternativeToServer(b *backups.Backup) bool {
 	return c.hasStandaloneServer && isGoodBackup && b.Verdict.History == ""
 }
 
-// takeRestoredServer removes the only member from the analysis if the user has asked to restore a standalone server, and returns it.
+// takeRestoredServer removes the only member from the analysis if the user has asked for a restore, and returns it.
 // Its directory then only supplies binary logs and the names of its databases, so its server may be running.
 func (c *chooser) takeRestoredServer(ctx context.Context, points []*backups.Point) *inventory.Entry {
 	f := c.folder
-	if len(points) != 1 || !isOfStandaloneServer(ctx, f) {
+	if len(points) != 1 || len(f.Members) != 1 || len(f.Servers()) != 1 {
 		return nil
 	}
 
@@ -34,7 +34,10 @@ func (c *chooser) takeRestoredServer(ctx context.Context, points []*backups.Poin
 	if !c.isRequested(b) || !b.IsGood() || b.System() != "galera" {
 		return nil
 	}
-	if isOfCluster := b.Verdict.History != "" || b.Summary != nil && b.Summary.IsGalera; isOfCluster {
+
+	// Without a point, the cache of a Galera node may roll the backup forward.
+	isOfCluster := !isOfStandaloneServer(ctx, f) || b.Verdict.History != "" || b.Summary != nil && b.Summary.IsGalera
+	if isOfCluster && !c.Target.IsSet() {
 		return nil
 	}
 	f.Members = nil

@@ -209,7 +209,8 @@ func whyNoPosition(b *backups.Backup) string {
 func shortfall(p *backups.Point, target *backups.Target) string {
 	switch {
 	case p.Reached && p.MissesSeqno(target):
-		return "no transaction in the binary logs has that seqno, and schema changes have none there; take the point from extract --list"
+		return "no transaction in the binary logs has that seqno, and schema changes have none there; " +
+			"take a LOG:OFFSET from extract --list on these same paths"
 	case p.Reached:
 		return ""
 	case p.Gap != nil:

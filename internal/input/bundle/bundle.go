@@ -60,6 +60,8 @@ type Manifest struct {
 	Omitted      []analyze.OmittedBackup `json:"omitted,omitempty"`
 	// BackupNotes say which backup is a node, and why the others are not.
 	BackupNotes []Note `json:"backup_notes,omitempty"`
+	// Until is the point that was asked for, "" for the newest.
+	Until string `json:"until,omitempty"`
 	// LoneArchive is the path of the only node if that may be a backup as well as the last state of its server.
 	LoneArchive string `json:"lone_archive,omitempty"`
 
