@@ -9,7 +9,6 @@ package analyze
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/audit"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
@@ -155,8 +154,10 @@ type Node struct {
 	Ending     Ending      `json:"-"`
 	Standalone bool        `json:"-"` // it has tables, but no position in any cluster
 	Bundled    bool        `json:"-"` // it was read from a bundle, not from its files
-	IsExcerpt  bool        `json:"-"` // none of its data files was provided
-	Rejoins    bool        `json:"-"` // a normal start joins members that still run, and risks nothing
+	// LacksTables says that its files were collected without the tables.
+	LacksTables bool `json:"-"`
+	IsExcerpt   bool `json:"-"` // none of its data files was provided
+	Rejoins     bool `json:"-"` // a normal start joins members that still run, and risks nothing
 
 	Lacks   string      `json:"-"` // how much less data it has than the recommended node, "" where the positions tell
 	Holds   string      `json:"-"` // what it has, where no verdict says that: "2 tables, 908 documents"
@@ -387,6 +388,12 @@ type Plan struct {
 	// Export is the command line that writes the plan to PLAN.json.
 	Export string `json:"-"`
 
+	// Procedure is how Commands are carried out. Installation is the same for somebody who has the copies of repair.
+	Procedure    Procedure `json:"procedure,omitzero"`
+	Installation Procedure `json:"installation,omitzero" report:"-"`
+	// WayOut is the warning that says what to do if a start of this plan hangs, "" if the usual advice applies.
+	WayOut string `json:"-"`
+
 	// Fates say what becomes of the data of each node. A plan that only asks for something has none.
 	Fates []NodeFate `json:"fates,omitempty"`
 	// Basis has the premises of the loss statement. Unproven and Provided sum it up.
@@ -478,86 +485,6 @@ func (p Promise) Kept(q Position) bool {
 		return true
 	}
 	return p.Upper != nil && q.Term == p.Upper.Term && q.Index == p.Upper.Index
-}
-
-// A Command is one command line for the operator.
-type Command struct {
-	Node string `json:"node"` // where to run it, "" for any host
-	Run  string `json:"run"`
-	Why  string `json:"why"`
-	// Does says in a few words what it does: "stop the service".
-	Does string `json:"does,omitempty"`
-	// Later says that it is done once the first node serves again.
-	Later bool `json:"later,omitempty" report:"-"`
-	// Check says that Why tells what it has to print before one goes on.
-	Check bool `json:"check,omitempty"`
-	// Remote says that it is typed where kubectl is, not on the node.
-	Remote bool `json:"remote,omitempty"`
-	// Within says that Why begins with when or how it is forbidden, as in "before n2
-	// is up: ...", for a command that must not be run.
-	Within bool `json:"within,omitempty"`
-	// Changes says that it changes the files of the node.
-	Changes bool `json:"changes,omitempty"`
-	// Block is the same as Run for people, nil if Run is simple enough.
-	Block *Block `json:"block,omitempty"`
-	// Preliminary says that it precedes the recovery: it removes the cause of a failed start,
-	// or asks whether a server is up.
-	Preliminary bool `json:"-"`
-	// Repairs says that it is lastwrite repair.
-	Repairs bool `json:"-"`
-	// Order says how a start relates to those of the other nodes.
-	Order StartOrder `json:"-"`
-	// Work is the same for a program that carries it out, nil where only a
-	// person can.
-	Work *Work `json:"-"`
-}
-
-// A StartOrder says how several servers have to be started.
-type StartOrder uint8
-
-// The orders of starts.
-const (
-	InAnyOrder  StartOrder = iota
-	OneAtATime             // each has joined before the next one starts
-	AllTogether            // each waits for the others
-)
-
-// Nodes are the names in Node.
-func (c *Command) Nodes() []string { return strings.Split(c.Node, ", ") }
-
-// On reports whether the command is run on a node.
-func (c *Command) On(node string) bool {
-	const between = ", "
-	if node == "" {
-		return c.Node == ""
-	}
-	for from := 0; ; { // not with Nodes: thousands of nodes are looked for in commands for thousands
-		i := strings.Index(c.Node[from:], node)
-		if i < 0 {
-			return false
-		}
-		start, end := from+i, from+i+len(node)
-		begins := start == 0 || strings.HasSuffix(c.Node[:start], between)
-		ends := end == len(c.Node) || strings.HasPrefix(c.Node[end:], between)
-		if begins && ends {
-			return true
-		}
-		from = start + 1
-	}
-}
-
-// taskMark begins the Run of a task: a shell takes it for a comment.
-const taskMark = "# "
-
-// Task makes the Run of what only a person can do.
-func Task(what string) string { return taskMark + what }
-
-// Task returns what only a person can do, "" if Run is a command line.
-func (c *Command) Task() string {
-	if what, ok := strings.CutPrefix(c.Run, taskMark); ok {
-		return what
-	}
-	return ""
 }
 
 // Work is what a command does on its hosts, as data.

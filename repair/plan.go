@@ -163,8 +163,16 @@ func New(tool string, c analyze.Cluster, p analyze.Plan, identify func(node, fil
 		return nil, errors.New("no plan was written: it contains the database, and a bundle has no rows. Pass the data directories instead")
 	}
 	f := &File{Schema: Schema, Tool: tool, System: c.System, Product: c.Product, Cluster: c.ID, Plan: p, Inputs: []Digest{}}
-	f.Prechecks, f.Plan.Commands = recovery.ByHand(&c, p.Commands)
-	_, f.Plan.Placement = recovery.ByHand(&c, p.Placement)
+	f.Prechecks, f.Plan.Commands = recovery.Prechecks(p.Installed().Commands)
+	if p.Placement != nil {
+		f.Plan.Placement = f.Plan.Commands
+		_, f.Plan.Commands = recovery.Prechecks(p.Followed().Commands)
+	}
+
+	// The file stores each command once.
+	f.Plan.Procedure.Commands = nil
+	f.Plan.Installation.Commands = nil
+
 	for _, d := range uses(&p) {
 		known, err := identify(d.Node, d.File)
 		if err != nil {

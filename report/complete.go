@@ -94,7 +94,7 @@ func (m mapper) fields(s reflect.Value) {
 		case f.Tag.Get("report") == "-":
 			s.Field(i).SetZero()
 		case m.redacts && f.Tag.Get("redact") == "keep":
-		case f.IsExported() && (f.Tag.Get("json") != "-" || m.redacts && isRendered(f.Type)):
+		case s.Type() == reflect.TypeFor[analyze.Procedure](), f.IsExported() && (f.Tag.Get("json") != "-" || m.redacts && isRendered(f.Type)):
 			s.Field(i).Set(m.value(s.Field(i)))
 		case !f.IsExported() && f.Anonymous && f.Type.Kind() == reflect.Struct:
 			m.fields(s.Field(i))

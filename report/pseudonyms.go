@@ -30,6 +30,7 @@ func withholdCommands(c, original *analyze.Cluster, flags string) {
 		p.Script = ""
 		p.Repair = ""
 		p.Commands = withoutCode(p.Commands)
+		p.Procedure.Commands = withoutCode(p.Procedure.Commands)
 		selectors[p.ID] = p.See
 	}
 

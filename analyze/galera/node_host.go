@@ -138,3 +138,6 @@ func (m *model) homes(h *recovery.Host) []home {
 	}
 	return out
 }
+
+// RecoveryHost lets package recovery word a query for a node that has no step.
+func (m *model) RecoveryHost() *recovery.Host { return m.host() }

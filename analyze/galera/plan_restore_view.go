@@ -64,8 +64,8 @@ func draftViewFates(g *group, base *model, view restore) (d plan.Draft, members,
 	d.ID = "restore-primary-component"
 	d.Losses = g.confirmed(base)
 	d.Conditions = []string{externalPathsCondition(members)}
-	d.Warnings = []string{"This works only if gvwstate.dat is in place on all of these members and every one of them comes up. " +
-		"Otherwise they hang; use the bootstrap plan in that case."}
+	d.WayOut = "If a member does not come up, the others hang. Then leave this plan: " +
+		"analyze new copies, and bootstrap with --plan continue-from-" + base.name() + "."
 	d.Guards = g.guards()
 	d.Never = g.traps(base)
 	if len(d.Never) > 0 { // they name only the nodes that are behind, which would seem to allow the others

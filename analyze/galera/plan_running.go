@@ -49,7 +49,7 @@ func joinDrafts(g *group, w *model) []plan.Draft {
 		return []plan.Draft{join}
 	}
 	force := draftJoinSurvivors(g, true)
-	join.Warnings = append(join.Warnings, fmt.Sprintf("If %s stays non-Primary although every other member has been started, use the plan %s.", w.name(), force.ID))
+	join.WayOut = fmt.Sprintf("If %s stays non-Primary after these starts, use --plan %s.", w.name(), force.ID)
 	return []plan.Draft{join, force}
 }
 

@@ -59,7 +59,7 @@ func decide(a *draft, c *analyze.Cluster, given Request, several bool) {
 		}
 		a.Loses = unstated("data loss is unknown: no node can be started")
 		a.Inspect = offerDump(c, "", given)
-		a.Now = lists.Map(c.StartFailures, causeFix)
+		a.Now = append(lists.Map(c.StartFailures, causeFix), askForBackup(c)...)
 		return
 	}
 	r := rerun{Request: given}
@@ -89,32 +89,7 @@ func decide(a *draft, c *analyze.Cluster, given Request, several bool) {
 		r.askToChoose(a, c, ways)
 	default:
 		r.follow(a, c, p)
-		addManualSteps(a, c)
-		if !slices.ContainsFunc(p.Commands, isStart) {
-			a.Now = append(lists.Map(c.StartFailures, causeFix), a.Now...)
-		}
-		if at := slices.IndexFunc(a.Now, isCauseFix); at >= 0 && a.headline.causes != "" && len(c.StartFailures) > 0 {
-			a.headline.causeTask = causeTask(c) + prose.Either(at == 0, " before any other step. ", " before the next start. ")
-		}
-		offerConnectionTests(&a.Answer, c)
 	}
-}
-
-// addManualSteps adds what a person has to do, and a script does by itself.
-func addManualSteps(a *draft, c *analyze.Cluster) {
-	askWhetherUp(a, c)
-	releaseHolds(&a.Answer, c)
-	awaitDonors(&a.Answer, c)
-	resetStartLimits(&a.Answer, c)
-}
-
-// ByHand completes the commands of a plan as an answer does. prechecks ask whether the cluster is down at all.
-func ByHand(c *analyze.Cluster, commands []analyze.Command) (prechecks, steps []analyze.Command) {
-	a := &draft{Answer: analyze.Answer{Now: slices.Clone(commands)}}
-	addManualSteps(a, c)
-	isPrecheck := func(x analyze.Command) bool { return x.Preliminary && x.Check && x.Work == nil }
-	prechecks = lists.Where(a.Now, isPrecheck)
-	return prechecks, slices.DeleteFunc(a.Now, isPrecheck)
 }
 
 // finishPlans adds what every plan needs and no family knows. It changes no fate, loss, proof or title.
@@ -125,6 +100,7 @@ func (r *rerun) finishPlans(c *analyze.Cluster) {
 	addNotes(c)
 	offerSaves(c, r.Request)
 	offerReplays(c, r.Request)
+	r.assembleProcedures(c)
 }
 
 // askToReadAll answers for a cluster with unread files. analysis is the command line of this run.
@@ -301,24 +277,18 @@ func (r *rerun) follow(a *draft, c *analyze.Cluster, p *analyze.Plan) {
 		}
 		a.headline.ifNoOther = "First look for " + other + ". If there is none, "
 	}
-	commands := p.Commands
-	if len(p.Steps) > 0 && TakesCopies(p) {
-		if slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.Running }) { // repair refuses a directory in use
-			first := max(0, slices.IndexFunc(commands, func(x analyze.Command) bool { return !isStop(x) && !x.Preliminary }))
-			a.Now, commands = append(a.Now, commands[:first]...), commands[first:]
-		}
-		servers := prose.Either(c.IsSingleServer(), "the", "each") + " database server"
-		a.Now = append(a.Now,
-			analyze.Command{Run: r.line("repair") + planFlag(c, 0) + " --out OUT", Does: "write the repaired directories to ./OUT", Repairs: true},
-			analyze.Command{Run: analyze.Task("Copy ./OUT to " + servers + ", into the directory where you will run the next steps.")})
+
+	commands := p.Procedure.Commands
+	later := slices.IndexFunc(commands, func(x analyze.Command) bool { return x.Later })
+	if later < 0 {
+		later = len(commands)
 	}
-	a.Now = append(a.Now, prepareReplay(c, p)...)
-	for _, command := range commands {
-		if command.Later {
-			a.Then = append(a.Then, command)
-		} else {
-			a.Now = append(a.Now, command)
-		}
+	a.Now = append(a.Now, commands[:later]...)
+	a.Then = append(a.Then, commands[later:]...)
+
+	newInterruption(c, p.Commands).qualify(&a.headline)
+	if at := slices.IndexFunc(a.Now, isCauseFix); at >= 0 && a.headline.causes != "" && len(c.StartFailures) > 0 {
+		a.headline.causeTask = causeTask(c) + prose.Either(at == 0, " before any other step. ", " before the next start. ")
 	}
 }
 

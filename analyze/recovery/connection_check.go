@@ -11,12 +11,12 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
-// offerConnectionTests adds a test of the network for each node that does not reach members whose servers run.
-func offerConnectionTests(a *analyze.Answer, c *analyze.Cluster) {
-	at := max(0, slices.IndexFunc(a.Now, isCauseFix))
+// withConnectionTests adds a test of the network for each node that does not reach members whose servers run.
+func withConnectionTests(c *analyze.Cluster, commands []analyze.Command) []analyze.Command {
+	at := max(0, slices.IndexFunc(commands, isCauseFix))
 	var tests []analyze.Command
 	for _, n := range lists.Where(c.Nodes, runsOnHost) {
-		isStopped := slices.ContainsFunc(a.Now[:at], func(x analyze.Command) bool { return isStop(x) && x.On(n.Name) })
+		isStopped := slices.ContainsFunc(commands[:at], func(x analyze.Command) bool { return isStop(x) && x.On(n.Name) })
 		from, addresses := n.Name, []string(nil)
 		switch cause := n.Status.Cause; {
 		case cause != nil && cause.Endpoint != "":
@@ -39,22 +39,23 @@ func offerConnectionTests(a *analyze.Answer, c *analyze.Cluster) {
 			tests[same].Node += ", " + from
 		}
 	}
-	a.Now = slices.Insert(a.Now, at, tests...)
+	return slices.Insert(commands, at, tests...)
 }
 
-// awaitDonors lets a Galera donor give up its connection to a blocked joiner before that starts again.
+// withWaitsForDonors lets a Galera donor give up its connection to a blocked joiner before that starts again.
 // Its timeout would otherwise fail the new transfer (measured with MariaDB 11.8).
-func awaitDonors(a *analyze.Answer, c *analyze.Cluster) {
+func withWaitsForDonors(c *analyze.Cluster, commands []analyze.Command) []analyze.Command {
 	for _, n := range lists.Where(c.Nodes, runsOnHost) {
 		cause := cmp.Or(n.Status.Cause, &nodestate.Cause{})
-		at := slices.IndexFunc(a.Now, func(x analyze.Command) bool { return isStart(x) && x.On(n.Name) })
+		at := slices.IndexFunc(commands, func(x analyze.Command) bool { return isStart(x) && !x.Later && x.On(n.Name) })
 		if c.System == "galera" && cause.Endpoint != "" && cause.Node != n.Name && at >= 0 {
-			a.Now = slices.Insert(a.Now, at, analyze.Command{
+			commands = slices.Insert(commands, at, analyze.Command{
 				Node: cause.Node, Does: "wait until the blocked connection has ended", Why: "this takes up to two minutes",
 				Run: Line("for i in $(seq 130); do ss -tn dst %s | grep -q SYN-SENT || break; sleep 1; done", cause.Endpoint),
 			})
 		}
 	}
+	return commands
 }
 
 // runsOnHost reports whether a shell on the node's host shares the network of its server.

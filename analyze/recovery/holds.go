@@ -11,11 +11,13 @@ import (
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
-// releaseHolds puts the release of each held node before the step that starts it. A node that is up
+const releaseHeading = "release the hold on the service"
+
+// withReleases puts the release of each held node before the step that starts it. A node that is up
 // is released last: it would not start at its next boot. A script releases them itself.
-func releaseHolds(a *analyze.Answer, c *analyze.Cluster) {
+func withReleases(c *analyze.Cluster, commands []analyze.Command) []analyze.Command {
 	if awaitsScript(c) {
-		return
+		return commands
 	}
 	for _, n := range lists.Where(c.Nodes, func(n *analyze.Node) bool { return len(n.Observed.Holds()) > 0 }) {
 		lines := lists.Map(n.Observed.Holds(), releaseLine)
@@ -23,19 +25,17 @@ func releaseHolds(a *analyze.Answer, c *analyze.Cluster) {
 			lines = append(lines, "systemctl daemon-reload")
 		}
 		code := shell.And(lists.Map(lines, func(line string) shell.Code { return shell.Cmd(line) })...)
-		release := withCode(analyze.Command{Node: n.Name, Does: "release the hold on the service"}, code)
+		release := withCode(analyze.Command{Node: n.Name, Does: releaseHeading}, code)
 		starts := func(x analyze.Command) bool { return isStart(x) && x.On(n.Name) }
-		if at := slices.IndexFunc(a.Now, starts); at >= 0 {
-			release.Later = a.Now[at].Later
-			a.Now = slices.Insert(a.Now, at, release)
-		} else if at := slices.IndexFunc(a.Then, starts); at >= 0 {
-			release.Later = a.Then[at].Later
-			a.Then = slices.Insert(a.Then, at, release)
+		if at := slices.IndexFunc(commands, starts); at >= 0 {
+			release.Later = commands[at].Later
+			commands = slices.Insert(commands, at, release)
 		} else if n.Observed.IsUp() {
 			release.Later, release.Why = true, "otherwise the server does not start at the next boot"
-			a.Then = append(a.Then, release)
+			commands = append(commands, release)
 		}
 	}
+	return commands
 }
 
 // awaitsScript reports whether the answer is to let an interrupted script finish its replay. Its holds are then intended.

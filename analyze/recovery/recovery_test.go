@@ -155,7 +155,7 @@ func TestAnswerIsTheFirstPlan(t *testing.T) {
 // TestRepairIsAskedForOnce: a directory that repair wrote may be called OUT.
 func TestRepairIsAskedForOnce(t *testing.T) {
 	p := analyze.Plan{Title: "Install n1", Commands: []analyze.Command{{Run: "less /srv/OUT/restore-notes.txt"}}}
-	assert.Equal(t, p.Commands, recovery.Answer(cluster(p), []string{"OUT"}, "", false).Now)
+	assert.Equal(t, recovery.Numbered(p.Commands), recovery.Answer(cluster(p), []string{"OUT"}, "", false).Now)
 	p.Steps, p.Commands = []analyze.Step{{Op: analyze.Copy, Node: "n1"}}, []analyze.Command{{Run: "cp -a OUT/n1 /srv/n1", Work: &analyze.Work{Takes: "n1"}}}
 	assert.Len(t, recovery.Answer(cluster(p), []string{"n1"}, "", false).Now, 3)
 

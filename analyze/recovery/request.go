@@ -1,5 +1,7 @@
 package recovery
 
+import "github.com/lastwrite/lastwrite/analyze"
+
 // A Request is the command line of an analysis. Suggested commands repeat it, so that they reach the same answer.
 // The flags are made with Line, each with a space before it.
 type Request struct {
@@ -8,6 +10,10 @@ type Request struct {
 	PlanFlags  string   // decide the plans; analyze, plan and repair take them
 	LiveOK     bool
 	Redact     string // "" for the default
+
+	// Repairs returns the commands that write the repaired copies of a plan, and bring them to the hosts. It gets those
+	// for files that are at hand, and may be nil.
+	Repairs func(p *analyze.Plan, write, send analyze.Command) []analyze.Command
 }
 
 // Line returns a command line for the same inputs, with the flags that the command takes.

@@ -41,7 +41,7 @@ func TestReplacedHistoryIsALoss(t *testing.T) {
 			nodes[name] = withFile{dir, fstest.MapFS{"error.log": {Data: []byte(log)}}}
 		}
 		a := recovery.Answer(&nodes.Run(t, systems.All(), all)[0], nil, "", false)
-		assert.Equal(t, isHealthy, a.Kind == analyze.Fine, a.Headline)
+		assert.Equal(t, isHealthy, a.Now[len(a.Now)-1].Check, "only the query is left to do: %s", a.Headline)
 		assert.Equal(t, isHealthy, a.Loses.Text == recovery.PastLossesUnchecked, local)
 		assert.False(t, a.Loses.Known, local)
 	}

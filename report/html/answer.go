@@ -48,7 +48,10 @@ func title(c *analyze.Cluster) string {
 	case len(c.Plans) > 0 && slices.ContainsFunc(c.Plans[0].Fates, func(f analyze.NodeFate) bool { return f.Fate.IsReplaced() }):
 		return subject + " can be recovered by replacing the data of some nodes"
 	}
-	steps := len(numberedSteps(a))
+	steps := 0
+	for _, s := range numberedSteps(a) {
+		steps = max(steps, s.Number)
+	}
 	return subject + " can be restarted" + prose.If(steps > 0, " in %s", prose.Count(steps, "step"))
 }
 

@@ -41,9 +41,11 @@ func (p *page) cluster(c *analyze.Cluster, several bool) {
 		p.item(0, "**"+phrase.SideName(i)+"** "+text(p.labels.In(strings.TrimSuffix(phrase.Side(&c.Sides[i])+"; "+tables, "; "))))
 	}
 	if phrase.IsUndecided(&c.Answer) {
+		p.notices(phrase.AnswerNotices(c))
 		p.offers(slices.Concat(c.Answer.Now, c.Answer.Then))
 	} else if steps := phrase.AnswerSteps(&c.Answer); len(steps) > 0 {
 		p.line("### Steps")
+		p.notices(phrase.AnswerNotices(c))
 		p.offers(c.Answer.Inspect)
 		if len(c.Answer.Save) > 0 {
 			p.line(phrase.SaveBeforeSteps)
@@ -114,15 +116,21 @@ func (p *page) answer(c *analyze.Cluster) {
 	}
 }
 
+func (p *page) notices(texts []string) {
+	for _, notice := range texts {
+		p.item(0, fmt.Sprintf("**%s**: %s", analyze.Warning, text(p.labels.In(notice))))
+	}
+}
+
 // steps writes steps as tasks that a team ticks off, each command in a block of
 // its own.
 func (p *page) steps(list []phrase.Step) {
-	for i, s := range list {
+	for _, s := range list {
 		wait := ""
 		if s.Check {
 			wait = " **wait**"
 		}
-		prefix := fmt.Sprintf("- [ ] %d. **%s**%s: ", i+1, text(p.labels.In(s.Where)), wait)
+		prefix := fmt.Sprintf("- [ ] %s**%s**%s: ", prose.If(s.Number > 0, "%d. ", s.Number), text(p.labels.In(s.Where)), wait)
 		for _, paragraph := range s.Paragraphs() {
 			if paragraph.Text != "" {
 				p.gap()
@@ -257,22 +265,22 @@ func (p *page) evidence(point *phrase.Point) {
 func (p *page) plans(c *analyze.Cluster) {
 	for i := range c.Plans {
 		plan := &c.Plans[i]
-		p.plan(plan)
+		p.plan(plan, !phrase.IsAnswered(c, plan))
 		switch { // the team ticks off one list of steps
 		case phrase.IsAnswered(c, plan):
 			p.item(0, "steps: see above")
 		case phrase.IsAnswered(c, &c.Plans[0]) && plan.See != "":
 			p.item(0, "steps: "+code(plan.See))
 		default:
-			p.steps(phrase.Sequence(plan.Commands))
+			p.steps(phrase.Sequence(plan.Followed().Commands))
 		}
 	}
 }
 
-func (p *page) plan(plan *analyze.Plan) {
+func (p *page) plan(plan *analyze.Plan, needsNotices bool) {
 	p.line("#### " + strings.TrimSpace(text(p.labels.In(plan.Title))+" "+code(plan.ID)))
-	for _, w := range plan.Warnings {
-		p.item(0, fmt.Sprintf("**%s**: %s", analyze.Warning, text(w)))
+	if needsNotices {
+		p.notices(phrase.Notices(plan.Followed()))
 	}
 	if len(plan.Loses) == 0 {
 		p.item(0, "loses nothing")

@@ -123,7 +123,7 @@ func isRepaired(a *analyze.Answer, n string) bool {
 
 // startsWithOthers reports whether one command of the answer starts n and other nodes.
 func startsWithOthers(a *analyze.Answer, n string) bool {
-	return slices.ContainsFunc(a.Now, func(c analyze.Command) bool { return server(c) == analyze.Starts && c.On(n) && len(nodesOf(c)) > 1 })
+	return slices.ContainsFunc(a.Now, func(c analyze.Command) bool { return server(c) == analyze.Starts && c.On(n) && len(c.Hosts()) > 1 })
 }
 
 // bootstraps reports whether the answer forms the cluster on n.

@@ -18,25 +18,31 @@ type OutlineRow struct {
 	What        string
 	Brief       string // What, with the changes of files as one
 	IsCheck     bool
+	IsNoReturn  bool
 
 	order analyze.StartOrder // rows that differ in it stay apart
 	waits string             // likewise: what a start has to wait for
 }
 
-// Number returns the number of the step, or the range of the steps.
+// Number returns the number of the step, the range of the steps, or a dash for a precondition.
 func (r OutlineRow) Number() string {
+	if r.First == 0 {
+		return "-"
+	}
 	return strconv.Itoa(r.First) + prose.If(r.Last > r.First, "-%d", r.Last)
 }
 
 // Outline returns the steps without their commands and reasons. A check between two steps belongs to the one before it.
 func Outline(steps []Step) (rows []OutlineRow) {
 	var single []OutlineRow
+	passed := 0 // the first step that has no row yet
 	for i := range steps {
 		s := &steps[i]
 		if s.Commands[0].Work != nil && s.Commands[0].Work.Helps && len(s.Commands) == 1 { // only typed steps need it
+			passed = cmp.Or(passed, s.Number)
 			continue
 		}
-		isBetween := len(single) > 0 && i < len(steps)-1 && !s.Commands[0].Preliminary
+		isBetween := len(single) > 0 && single[len(single)-1].First > 0 && i < len(steps)-1 && !s.Commands[0].Preliminary
 		if s.Check && isBetween && !steps[i-1].Check && slices.Equal(s.Nodes, steps[i-1].Nodes) {
 			last := &single[len(single)-1]
 			last.Last = s.Number
@@ -45,15 +51,15 @@ func Outline(steps []Step) (rows []OutlineRow) {
 			continue
 		}
 		row := s.outline()
-		row.First = 1 // it includes the steps that were passed over
-		if len(single) > 0 {
-			row.First = single[len(single)-1].Last + 1
+		if s.Number > 0 {
+			row.First = cmp.Or(passed, s.Number)
+			passed = 0
 		}
 		single = append(single, row)
 	}
 	for _, row := range single {
 		last := len(rows) - 1
-		if last < 0 || rows[last].What != row.What || rows[last].order != row.order || rows[last].waits != row.waits {
+		if last < 0 || !rows[last].isLike(row) {
 			rows = append(rows, row)
 			continue
 		}
@@ -63,12 +69,21 @@ func Outline(steps []Step) (rows []OutlineRow) {
 	return lists.Map(rows, OutlineRow.withStartOrder)
 }
 
+func (r OutlineRow) isLike(next OutlineRow) bool {
+	isSameWork := r.What == next.What && r.order == next.order && r.waits == next.waits
+	return isSameWork && (r.First == 0) == (next.First == 0) && !next.IsNoReturn
+}
+
 // WithoutChecks drops the rows that only check. The next row takes their numbers, so that no step seems to be missing.
 func WithoutChecks(rows []OutlineRow) (kept []OutlineRow) {
 	first := 0
 	for _, r := range rows {
 		first = cmp.Or(first, r.First)
 		if r.IsCheck {
+			continue
+		}
+		if r.First == 0 { // a precondition takes no number
+			kept = append(kept, r)
 			continue
 		}
 		if first < r.First {
@@ -83,6 +98,8 @@ func WithoutChecks(rows []OutlineRow) (kept []OutlineRow) {
 }
 
 // FirstRows returns the first n rows, and one more that counts the steps of the others.
+//
+// Deprecated: a page shows all of an outline, or none of it.
 func FirstRows(rows []OutlineRow, n int) []OutlineRow {
 	if len(rows) <= n+1 {
 		return rows
@@ -99,7 +116,7 @@ func distinct(texts []string) []string {
 }
 
 func (s *Step) outline() OutlineRow {
-	row := OutlineRow{First: s.Number, Last: s.Number, IsCheck: s.Check}
+	row := OutlineRow{First: s.Number, Last: s.Number, IsCheck: s.Check, IsNoReturn: slices.ContainsFunc(s.Commands, isNoReturn)}
 	row.Nodes = lists.Map(s.Nodes, func(node string) string { return cmp.Or(node, "here") })
 	switch first := &s.Commands[0]; {
 	case s.Check && first.Preliminary:
@@ -141,7 +158,7 @@ func (s *Step) outline() OutlineRow {
 }
 
 // Condensed returns steps that only stop and start servers in fewer lines. A stop loses its reason, a start keeps the first
-// sentence of it, which has the order, and neighbours that then read the same become one step.
+// sentence of it, which has the order, and neighbours that then read the same share a heading.
 func Condensed(steps []Step) (out []Step) {
 	isSame := func(a, b analyze.Command) bool { return a.Run == b.Run && a.Does == b.Does && a.Why == b.Why }
 	for _, s := range steps {
@@ -153,9 +170,9 @@ func Condensed(steps []Step) (out []Step) {
 		}
 		if last := len(out) - 1; last >= 0 && !s.Commands[0].Remote && slices.EqualFunc(out[last].Commands, s.Commands, isSame) {
 			out[last].Where += ", " + s.Where
+			out[last].last = s.Number
 			continue
 		}
-		s.Number = len(out) + 1
 		out = append(out, s)
 	}
 	return out

@@ -22,7 +22,7 @@ func (s *Step) Paragraphs() (all []Paragraph) {
 	for _, a := range s.Actions() {
 		text, commands := a.Text, a.Commands
 		if first := &commands[0]; first.Does == "" && first.Task() != "" && !first.Preliminary { // the task goes before its reason
-			text, commands = Instruction(first.Task())+prose.If(first.Why != "", " %s", a.Text), commands[1:]
+			text, commands = Instruction(first.Task())+a.AfterTask(), commands[1:]
 		}
 		all = append(all, Paragraph{Text: text})
 		for _, group := range recovery.Blocks(commands) {
@@ -37,6 +37,14 @@ func (s *Step) Paragraphs() (all []Paragraph) {
 	return all
 }
 
+// AfterTask returns what follows the instruction of an action that begins with a task.
+func (a Action) AfterTask() string {
+	if a.Commands[0].Why != "" {
+		return " " + a.Text
+	}
+	return prose.If(slices.ContainsFunc(a.Commands, isNoReturn), " "+NoReturn)
+}
+
 // A Shortcut is a lastwrite command that replaces the steps of a plan.
 type Shortcut struct{ Text, Run string }
 
@@ -49,7 +57,7 @@ func Shortcuts(p *analyze.Plan) (all []Shortcut) {
 		all = append(all, Shortcut{"To write repaired copies, and leave the originals as they are:", p.Repair})
 	}
 	if p.Script != "" {
-		all = append(all, Shortcut{"Run the steps below by hand, or generate a script (with undo) that runs them:", p.Script})
+		all = append(all, Shortcut{"Run the steps below by hand, or generate a script that runs them:", p.Script})
 	}
 	return all
 }

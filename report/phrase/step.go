@@ -13,22 +13,32 @@ import (
 // A Step is what is done on some hosts before anything is done on others. Every
 // page and script has the same steps with the same numbers.
 type Step struct {
-	Number   int
+	Number   int      // 0 for a precondition of the next step
 	Where    string   // the nodes, as a list, or another place
 	Nodes    []string // "" for one that is no host of a node
 	What     string   // one or more sentences without the last full stop
 	Commands []analyze.Command
 	Check    bool // one goes on only if the answer is what What says
 	Together bool // its nodes do it at the same time
+
+	last int // the last number, if Condensed has merged steps
 }
 
-// Sequence puts the commands of a plan or an answer into steps.
+// Label returns what outputs print in front of a step.
+func (s *Step) Label() string { return OutlineRow{First: s.Number, Last: s.last}.Number() }
+
+// Sequence groups the commands of a procedure by their steps. It numbers a list that has no numbers.
 func Sequence(list []analyze.Command) []Step {
+	if !slices.ContainsFunc(list, func(c analyze.Command) bool { return c.Step > 0 }) {
+		list = recovery.Numbered(list)
+	}
+
 	var out []Step
 	for i, c := range list {
-		if i == 0 || !joins(c, list[i-1]) {
-			nodes := nodesOf(c)
-			out = append(out, Step{Number: len(out) + 1, Where: place(c), Nodes: nodes, Check: c.Check, Together: !c.Later && len(nodes) > 1 && server(c) >= analyze.Starts})
+		if i == 0 || c.Step != list[i-1].Step || c.Step == 0 && !recovery.Joins(&c, &list[i-1]) {
+			nodes := c.Hosts()
+			isJointStart := !c.Later && len(nodes) > 1 && server(c) >= analyze.Starts
+			out = append(out, Step{Number: c.Step, Where: place(c), Nodes: nodes, Check: c.Check, Together: isJointStart})
 		}
 		s := &out[len(out)-1]
 		s.Commands = append(s.Commands, c)
@@ -37,24 +47,6 @@ func Sequence(list []analyze.Command) []Step {
 		out[i].What = out[i].summary()
 	}
 	return out
-}
-
-// joins reports whether a command belongs to the step of the one before it. On
-// several hosts no server is started or stopped before all of them are ready.
-func joins(c, last analyze.Command) bool {
-	same := slices.Equal(nodesOf(c), nodesOf(last)) && c.Later == last.Later && c.Remote == last.Remote
-	alone := len(nodesOf(c)) < 2
-	quiet := server(c) == server(last) && (server(c) == analyze.Untouched || c.Why == last.Why)
-	checked := c.Check || last.Check || last.Preliminary
-	return same && !checked && (alone || quiet)
-}
-
-// nodesOf are the nodes that a command is for.
-func nodesOf(c analyze.Command) []string {
-	if c.Work == nil {
-		return c.Nodes()
-	}
-	return lists.Map(c.Work.Sites, func(s analyze.Site) string { return s.Node })
 }
 
 func server(c analyze.Command) analyze.ServerWork {
@@ -74,6 +66,11 @@ func place(c analyze.Command) string {
 	}
 	return c.Node
 }
+
+// NoReturn follows the instruction of the first command that cannot be undone.
+const NoReturn = "This is the point of no return."
+
+func isNoReturn(c analyze.Command) bool { return c.NoReturn }
 
 // An Action is one instruction of a step, with the commands that execute it.
 type Action struct {
@@ -107,6 +104,11 @@ func (s *Step) Actions() []Action {
 	}
 	if len(out) > 0 && out[0].Text == "" {
 		out[0].Text = prose.Either(s.Commands[0].Task() != "", "Do this by hand.", "Run this.")
+	}
+	for i := range out {
+		if slices.ContainsFunc(out[i].Commands, isNoReturn) {
+			out[i].Text = strings.TrimSpace(out[i].Text + " " + NoReturn)
+		}
 	}
 	return out
 }

@@ -41,25 +41,30 @@ func (r *Recovery) approval() (lines []string) {
 	for i := range answer.Never {
 		paragraph("NEVER " + phrase.Forbidden(&answer.Never[i]))
 	}
+	for _, notice := range phrase.Notices(r.Plan.Followed()) {
+		paragraph("Note: " + notice)
+	}
 	for _, run := range r.Plan.Save {
 		lines = append(lines, "  Before this script, save what would be lost: "+r.text(run))
 	}
 	lines = append(lines, "", fmt.Sprintf(rowFormat, "step", "hosts", "undo", "effect"))
 	isFinal := false
+	backup := r.backupRequest(Sites(r.Plan))
 	for _, s := range phrase.Sequence(r.Plan.Commands) {
+		if s.Number == backup.before {
+			lines = append(lines, r.row("-", backup.nodes, "-", "by hand: "+backup.text)...)
+		}
 		commands := lists.Where(s.Commands, func(c analyze.Command) bool { return !c.Work.Helps })
 		if len(commands) == 0 {
 			continue
 		}
 		isFinal = isFinal || r.Plan.Restore == nil && slices.ContainsFunc(commands, letsServerWrite) // a restore keeps the old data aside
-		lines = append(lines, r.row(&s, undoOf(&s, isFinal), effectOf(&s, commands))...)
+		lines = append(lines, r.row(s.Label(), r.stepNodes(&s), undoOf(&s, isFinal), effectOf(&s, commands))...)
 	}
 	return lines
 }
 
-func letsServerWrite(c analyze.Command) bool {
-	return c.Work.Server >= analyze.Starts || c.Work.Promotes
-}
+func letsServerWrite(c analyze.Command) bool { return c.LetsServerWrite() }
 
 // undoOf says whether undo reverts a step. It reverts nothing once a server has written.
 func undoOf(s *phrase.Step, isFinal bool) string {
@@ -91,8 +96,8 @@ func effectOf(s *phrase.Step, commands []analyze.Command) string {
 	return strings.Join(slices.Compact(effects), "; ")
 }
 
-func (r *Recovery) row(s *phrase.Step, undo, effect string) (lines []string) {
-	hosts := text.Wrap(r.text(strings.Join(r.stepNodes(s), ", ")), hostsWidth)
+func (r *Recovery) row(label string, nodes []string, undo, effect string) (lines []string) {
+	hosts := text.Wrap(r.text(strings.Join(nodes, ", ")), hostsWidth)
 	effects := text.Wrap(r.text(effect), tableWidth-rowIndent)
 	cell := func(column []string, i int) string {
 		if i < len(column) {
@@ -101,7 +106,7 @@ func (r *Recovery) row(s *phrase.Step, undo, effect string) (lines []string) {
 		return ""
 	}
 	for i := range max(len(hosts), len(effects)) {
-		line := fmt.Sprintf(rowFormat, cell([]string{fmt.Sprint(s.Number)}, i), cell(hosts, i), cell([]string{undo}, i), cell(effects, i))
+		line := fmt.Sprintf(rowFormat, cell([]string{label}, i), cell(hosts, i), cell([]string{undo}, i), cell(effects, i))
 		lines = append(lines, strings.TrimRight(line, " "))
 	}
 	return lines

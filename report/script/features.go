@@ -49,6 +49,7 @@ func environmentFeatures(members []analyze.Site) features {
 // addStepFeatures adds the kinds of commands that the plan has.
 func (r *Recovery) addStepFeatures(f features) {
 	f.add("repaired", len(r.Repaired) > 0)
+	f.add("own_backup", r.backupRequest(Sites(r.Plan)).before > 0)
 	f.add("replay", r.Plan.Replay != nil)
 	f.add("loses", r.losesData())
 	f.add("placeholders", r.Cluster.System == "wesql") // the operator replaces them in an installed option file

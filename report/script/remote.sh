@@ -242,6 +242,7 @@ select_step() {
 step_everywhere() {
 	select_step
 	(step_asks=no; show_step; [ $step_asks = yes ]) && asks=yes || asks=no
+	if [ "$current" = backup ]; then await_backup; return; fi #[own_backup]
 #[if lost_nodes]
 	reachable=''
 	for number in $those; do

@@ -93,14 +93,19 @@ func Write(w io.Writer, r *Recovery) error {
 	r.assumptions(&plan, members, uses)
 	r.restore(&plan, sites, uses)
 	engine := assemble(uses)
-	r.steps(&plan, sites)
+
+	// The ID names the notes on the hosts. Only the steps count, so that a script resumes an earlier one of the same plan.
+	identified := bytes.NewBufferString(plan.String())
+	r.steps(identified, sites, backupRequest{})
+	r.steps(&plan, sites, r.backupRequest(sites))
+
 	var b bytes.Buffer
 	b.WriteString("#!/bin/sh\n")
 	r.introduction(&b, sites)
 	listChanges(&b, uses)
 	fmt.Fprintf(&b, "#\n# The code after the steps has the SHA-256 %x.\n", sha256.Sum256([]byte(engine)))
 	b.WriteString("# shellcheck disable=SC2034 # not every family reads every setting\n" + selfCheck)
-	fmt.Fprintf(&b, "\nid=%.12x\n", sha256.Sum256([]byte(plan.String()+r.Replan.Source)))
+	fmt.Fprintf(&b, "\nid=%.12x\n", sha256.Sum256([]byte(identified.String()+r.Replan.Source)))
 	keep := "/var/lib/lastwrite"
 	if inPods(sites) { // whoever may use kubectl need not be root
 		keep = `${XDG_STATE_HOME:-$HOME/.local/state}/lastwrite`
@@ -113,6 +118,7 @@ func Write(w io.Writer, r *Recovery) error {
 	summary, downSince := r.incidentSummary()
 	fmt.Fprintf(&b, "# shellcheck disable=SC2016 # it is only printed\nincident=%s\ndown_since=%d\n", recovery.Quote(summary), downSince)
 	fmt.Fprintf(&b, "# shellcheck disable=SC2016 # it is only printed\napproval=%s\n", recovery.Quote(strings.Join(r.approval(), "\n")))
+	r.noReturn(&b)
 	fmt.Fprintf(&b, "record_head=%s\n", recovery.Quote(r.recordHead()))
 	b.Write(plan.Bytes())
 	b.WriteString("\n" + engine)
@@ -207,6 +213,9 @@ func (r *Recovery) introduction(b *bytes.Buffer, sites []analyze.Site) {
 		b.WriteString(strings.TrimRight("# "+r.text(fmt.Sprintf(format, args...)), " ") + "\n")
 	}
 	line("%s", r.title())
+	for _, row := range r.happened() {
+		line("%s", row)
+	}
 	line("")
 	if len(r.Problems) > 0 {
 		line("About the inputs of this plan:")
@@ -292,11 +301,14 @@ func (r *Recovery) nodes(b *bytes.Buffer, sites []analyze.Site) {
 }
 
 // steps writes the steps, with the same numbers and words as on the screen.
-func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site) {
+func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site, backup backupRequest) {
 	b.WriteString("\n# The steps: number, hosts and description.\n# shellcheck disable=SC2016 # conditions are for later\nsteps() {\n")
 	for i, s := range phrase.Sequence(r.Plan.Commands) {
 		if i > 0 {
 			b.WriteString("\n")
+		}
+		if s.Number == backup.before {
+			fmt.Fprintf(b, "expect_backup %s %s\n\n", nodeNumbers(backup.nodes, sites), recovery.Quote(r.text(backup.text)))
 		}
 		if !slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return !c.Work.Helps }) {
 			fmt.Fprintf(b, "# Step %d only prepares a shell for typed commands.\n", s.Number)

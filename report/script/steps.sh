@@ -44,6 +44,7 @@ run() {
 	fi
 	if [ -z "$stage" ] || [ "$mode" = show ]; then
 		[ $shown = yes ] || say "" "$at  $self: $what"
+		[ "$shown.$at" != "no.$no_return" ] || say "   $no_return_notice"
 		[ -z "$instruction" ] || say "   $instruction"
 	fi
 	shown=yes instruction=''

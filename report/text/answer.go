@@ -58,6 +58,13 @@ func (p *page) caveats(c *analyze.Cluster) {
 	p.labelLegend(c)
 }
 
+// notices writes what has to be read before the steps.
+func (p *page) notices(texts []string) {
+	for _, text := range texts {
+		p.entry(body, piece{yellow, "note"}, len("NEVER")+2, plain, text)
+	}
+}
+
 // labelLegend writes the pseudonyms that the labels of a strict report stand for.
 func (p *page) labelLegend(c *analyze.Cluster) {
 	labels := p.labels
@@ -76,7 +83,7 @@ func (p *page) steps(list []phrase.Step) {
 		for i, a := range s.Actions() {
 			switch first := &a.Commands[0]; {
 			case i == 0 && isManualStart(first): // the instruction goes before its reason
-				p.heading(&s, phrase.Instruction(first.Task())+prose.If(first.Why != "", " %s", a.Text))
+				p.heading(&s, phrase.Instruction(first.Task())+a.AfterTask())
 				a.Commands = a.Commands[1:]
 			case i == 0:
 				p.heading(&s, a.Text)
@@ -97,8 +104,8 @@ func isManualStart(c *analyze.Command) bool {
 // heading writes the number of a step, its hosts, and its first instruction.
 func (p *page) heading(s *phrase.Step, what string) {
 	where := p.short(s.Where) + ":"
-	number := fmt.Sprintf("%-*d", stepCells, s.Number)
-	lines := Wrap(escape.Text(where+" "+p.short(what)), p.width-stepCells)
+	number := fmt.Sprintf("%-*s ", stepCells-1, s.Label())
+	lines := Wrap(escape.Text(where+" "+p.short(what)), p.width-len(number))
 	first, rest := lines[0], ""
 	if safe := escape.Text(where); strings.HasPrefix(first, safe) {
 		first, rest = safe, first[len(safe):]
@@ -129,6 +136,10 @@ func (p *page) shell(run string) {
 func (p *page) way(c *analyze.Cluster) {
 	a := &c.Answer
 	list := slices.Concat(a.Now, a.Then)
+	if notices := phrase.AnswerNotices(c); len(notices) > 0 {
+		p.blank()
+		p.notices(notices)
+	}
 	if phrase.IsUndecided(a) {
 		p.offers(list, len(c.Nodes) > 1)
 		return

@@ -18,29 +18,29 @@ type density int
 
 const (
 	withEverything density = iota
+	withoutNotices         // the warnings of the plan, unless its commands are shown
 	withoutWarnings
 	withoutForecasts // what a start fails with if nothing is done
 	withoutRemedy
 	withoutRepairOffer
 	withFewBlankLines
-	withoutBlankLines
 	withShortSteps // the outline loses its checks, and commands their reasons; the script and the typed steps have them
 	withoutEvidence
-	withCutOutline // see layout.outlineRows
 	withoutSideDetails
 	withOneError
+	withoutBlankLines
 	withoutNodes
 )
 
 // A layout is one way to write the summary of a cluster.
 type layout struct {
 	density       density
-	showsCommands bool // instead of one line for each step
-	outlineRows   int  // from withCutOutline on: the most rows of the outline; the last one counts the other steps
+	showsCommands bool
+	showsOutline  bool // one line for each step
 }
 
 // summary writes a cluster on one screen, or as briefly as it can. It never omits what happened, the headline,
-// the loss, a caveat, a NEVER line, the first error or the next command.
+// the loss, a caveat, a NEVER line, the plan's own way out, the first error or the next command.
 func (p *page) summary(c *analyze.Cluster, title string) {
 	rows := screen
 	if p.rows > 0 && p.rows < screen/4 { // the warnings about the inputs stay in view, unless there are many
@@ -57,24 +57,21 @@ func (p *page) summary(c *analyze.Cluster, title string) {
 
 // layouts returns the ways to write a cluster, the most complete first.
 func layouts(c *analyze.Cluster) (all []layout) {
-	add := func(from, to density, showsCommands bool) {
-		for d := from; d <= to; d++ {
-			all = append(all, layout{density: d, showsCommands: showsCommands})
+	add := func(l layout, densest density) {
+		for ; l.density <= densest; l.density++ {
+			all = append(all, l)
 		}
 	}
 	if !hasOutline(c) {
-		add(withEverything, withoutNodes, true)
+		add(layout{showsCommands: true}, withoutNodes)
 		return all
 	}
 
 	if onlyStartsServers(&c.Answer) && c.Plans[0].Code == "" {
-		add(withEverything, withoutEvidence, true)
+		add(layout{showsCommands: true}, withoutEvidence)
 	}
-	add(withEverything, withoutEvidence, false)
-	for rows := screen / 2; rows > 0; rows-- {
-		all = append(all, layout{density: withCutOutline, outlineRows: rows})
-	}
-	add(withCutOutline, withoutNodes, false)
+	add(layout{showsOutline: true}, withoutEvidence)
+	add(layout{}, withoutNodes)
 	return all
 }
 
@@ -99,13 +96,14 @@ func (p *page) laidOut(c *analyze.Cluster, title string, l layout) {
 	p.para(0, dim, title)
 	p.blank()
 	p.answer(c, l.density < withoutRemedy)
+	omittedNotices := p.summaryNotices(c, l)
 	p.quotes(phrase.Quotes(c, false), phrase.Lead)
 	for _, row := range phrase.StartEvidence(c, false) {
 		if l.density < withoutForecasts || l.density < withoutEvidence && row.Kind != phrase.AsIs {
 			p.entry(body, piece{bold, row.Label()}, severityCells, plain, row.Text)
 		}
 	}
-	omitted := p.findingTitles(c, l.density)
+	omitted := p.findingTitles(c, l.density, omittedNotices)
 	section()
 	if l.density < withoutNodes && !p.sources(c) {
 		p.nodes(c, l.density < withoutSideDetails)
@@ -119,13 +117,33 @@ func (p *page) laidOut(c *analyze.Cluster, title string, l layout) {
 			steps = phrase.Condensed(steps)
 		}
 		p.steps(steps)
-	case !l.showsCommands:
+	case l.showsOutline:
 		p.outline(c, l)
 	}
 	section()
 	p.nextCommands(c, l)
 	p.blank()
 	p.para(0, dim, p.lastLine(omitted, !l.showsCommands && c.Plans[0].Script != ""))
+}
+
+// summaryNotices writes the notices of the procedure that a layout has room for, and counts the other warnings.
+// Commands never appear without all warnings of their plan.
+func (p *page) summaryNotices(c *analyze.Cluster, l layout) (omitted int) {
+	for _, text := range phrase.AnswerNotices(c) {
+		switch plan := &c.Plans[0]; {
+		case text == plan.Procedure.WayOut && plan.WayOut == "": // the usual advice is printed with the full steps
+		case text == plan.WayOut, l.showsCommands, l.density < withoutNotices:
+			p.notices([]string{text})
+		default:
+			omitted++
+		}
+	}
+
+	isBackup := func(x analyze.Command) bool { return x.IsBackup }
+	if !l.showsCommands && !l.showsOutline && slices.ContainsFunc(slices.Concat(c.Answer.Now, c.Answer.Then), isBackup) {
+		p.notices([]string{"Back up the data directories first: the input has no copy of them."})
+	}
+	return omitted
 }
 
 // lastLine says where the rest is.
@@ -137,7 +155,7 @@ func (p *page) lastLine(omitted string, offersSteps bool) string {
 }
 
 // findingTitles writes the errors and the warnings that a density allows, and returns what -v adds.
-func (p *page) findingTitles(c *analyze.Cluster, d density) (omitted string) {
+func (p *page) findingTitles(c *analyze.Cluster, d density, omittedWarnings int) (omitted string) {
 	var rest []string
 	errors := errorTopics(c)
 	if d >= withOneError && len(errors) > 1 {
@@ -149,8 +167,11 @@ func (p *page) findingTitles(c *analyze.Cluster, d density) (omitted string) {
 	warnings := lists.Where(phrase.Topics(c.Findings), func(t phrase.Topic) bool { return t.Severity == analyze.Warning })
 	if d < withoutWarnings {
 		p.titles(c, warnings)
-	} else if len(warnings) > 0 {
-		rest = append(rest, prose.Count(len(warnings), "warning"))
+	} else {
+		omittedWarnings += len(warnings)
+	}
+	if omittedWarnings > 0 {
+		rest = append(rest, prose.Count(omittedWarnings, "warning"))
 	}
 	return prose.Join(append(rest, "all details"))
 }
@@ -161,12 +182,6 @@ func (p *page) outline(c *analyze.Cluster, l layout) {
 	rows := phrase.Outline(phrase.AnswerSteps(&c.Answer))
 	if l.density >= withShortSteps {
 		rows = phrase.WithoutChecks(rows)
-	}
-	if l.density >= withCutOutline && l.outlineRows == 0 { // the last line says how to see the steps
-		return
-	}
-	if l.density >= withCutOutline {
-		rows = phrase.FirstRows(rows, l.outlineRows-1)
 	}
 	hosts := lists.Map(rows, func(r phrase.OutlineRow) string {
 		names := escape.Text(p.short(strings.Join(r.Nodes, ", ")))
@@ -187,7 +202,8 @@ func (p *page) outline(c *analyze.Cluster, l layout) {
 	p.blank()
 	for i, r := range rows {
 		column := numberCells + hostCells
-		what := prose.Either(displaywidth.String(r.What) <= p.width-body-column, r.What, r.Brief)
+		mark := prose.If(r.IsNoReturn, " (no undo)")
+		what := prose.Either(displaywidth.String(r.What+mark) <= p.width-body-column, r.What, r.Brief) + mark
 		p.entry(body, piece{bold, pad(r.Number(), numberCells) + hosts[i]}, column, plain, what)
 	}
 }
@@ -211,9 +227,16 @@ func (p *page) nextCommands(c *analyze.Cluster, l layout) {
 		p.shortcut(phrase.Shortcuts(plan)[0])
 	}
 	if plan.Script != "" {
-		p.shortcut(phrase.Shortcut{Text: "Write a script that checks each host, asks before each change, and can undo:", Run: plan.Script})
+		p.shortcut(phrase.Shortcut{Text: "Write a script that checks each host, asks, and can undo" + undoLimit(&plan.Procedure) + ":", Run: plan.Script})
 	}
 	if plan.Script == "" {
 		p.shortcut(phrase.Shortcut{Text: "To print the commands, and type them yourself:", Run: plan.See})
 	}
+}
+
+func undoLimit(p *analyze.Procedure) string {
+	if final := lists.First(p.Commands, func(c analyze.Command) bool { return c.NoReturn }); final.LetsServerWrite() {
+		return " until a server starts"
+	}
+	return prose.If(p.NoReturn > 0, " until step %d begins", p.NoReturn)
 }

@@ -176,6 +176,9 @@ func Steps(w io.Writer, d *report.Document, o Options) error {
 		for _, caveat := range c.Caveats {
 			p.para(0, yellow, caveat.Text)
 		}
+		for _, text := range phrase.AnswerNotices(c) {
+			p.para(0, yellow, text)
+		}
 		p.labelLegend(c)
 		if len(c.Plans) > 0 && c.Plans[0].Code != "" && !phrase.IsUndecided(&c.Answer) {
 			p.shortcut(phrase.Shortcuts(&c.Plans[0])[0])

@@ -44,7 +44,8 @@ func (d *Draft) build(a *account) analyze.Plan {
 		Basis:    basis,
 		Unproven: basis.Doubt(),
 		Provided: basis.Condition(),
-		Warnings: distinct(slices.Concat(a.lossWarnings, d.Warnings, a.warnings)),
+		Warnings: distinct(slices.Concat(a.lossWarnings, d.Warnings, a.warnings, []string{d.WayOut})),
+		WayOut:   d.WayOut,
 		Proof:    a.proof,
 	}
 	for _, n := range d.Nodes {

@@ -83,6 +83,7 @@ type Draft struct {
 	Doubts     []string               // why the loss of the strategy's own steps is unknown; "" is ignored
 	Conditions []string               // what has to be true for its steps to lose no more; "" is ignored
 	Warnings   []string
+	WayOut     string // as in analyze.Plan
 	Never      []analyze.Command
 
 	KeepsMembership, NeedsOnlyMajority bool // as in analyze.Plan

@@ -16,7 +16,7 @@ import (
 func TestHelpTakesPagesAndProducts(t *testing.T) {
 	for guess, meant := range map[string]string{
 		"restore": "manual restore", "restores": "manual restore", "backups": "manual backups", "backup": "manual backups",
-		"mariadb": "recovery galera", "cowsql": "recovery cowsql",
+		"mariadb": "recovery galera", "cowsql": "recovery cowsql", "bootstrap": "recovery",
 	} {
 		want, _, _ := run(0, strings.Fields("help "+meant)...)
 		got, stderr, status := run(0, "help", guess)
@@ -32,6 +32,13 @@ func TestAGuessGetsTheNextCommand(t *testing.T) {
 	for line, want := range map[string]string{
 		"restore":                            "lastwrite analyze BACKUP",
 		"restore backup --until 1300":        "lastwrite analyze BACKUP",
+		"undo":                               "lastwrite extract PATH --undo",
+		"list backup":                        "lastwrite dump PATH --list",
+		"repair n1 --dry-run":                "lastwrite analyze PATH... -v",
+		"dump . shop orders":                 "lastwrite dump . --table shop.orders",
+		"dump . shop":                        "lastwrite dump . --table 'shop.*'",
+		"plan db1 db2 db3":                   "-o recover.sh",
+		"analyze . --host db1":               "collect --ssh",
 		"backup":                             "lastwrite help backups",
 		"root@db1:/var/lib/mysql":            collect,
 		"analyze root@db1:/var/lib/mysql":    collect,
@@ -71,4 +78,17 @@ func TestASyntaxErrorInClusterYAMLHasItsLine(t *testing.T) {
 	_, stderr, status := run(0, "analyze", fixtures.Open(t, "cowsql", "clean-stop").Dir, "--cluster-yaml", file)
 	assert.Equal(t, command.ExitUsage, status)
 	assert.Contains(t, stderr, "cluster.yaml: line 2: it is indented with a tab")
+}
+
+func TestPipedInputGetsItsCommand(t *testing.T) {
+	reader, writer, err := os.Pipe()
+	require.NoError(t, err)
+	defer reader.Close()
+	defer writer.Close()
+
+	var stdout, stderr strings.Builder
+	env := command.System()
+	env.Stdin, env.Stdout, env.Stderr = reader, &stdout, &stderr
+	assert.Zero(t, command.Main([]string{}, env))
+	assert.Contains(t, stderr.String(), "| lastwrite analyze -")
 }

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
@@ -60,9 +62,10 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 		}
 		line("")
 	}
-	if len(f.Plan.Warnings) > 0 {
+	procedure := f.Plan.Installed()
+	if notices := phrase.Notices(procedure); len(notices) > 0 {
 		line("READ FIRST")
-		for _, w := range f.Plan.Warnings {
+		for _, w := range notices {
 			line("  - %s", w)
 		}
 		line("")
@@ -75,9 +78,16 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 		line("")
 	}
 
+	if isNumbered := slices.ContainsFunc(procedure.Commands, func(c analyze.Command) bool { return c.Step > 0 }); f.Plan.Placement != nil || !isNumbered {
+		line("THIS IS ANOTHER PROCEDURE than that of the report and of recover.sh. Its steps have numbers of their own.")
+	} else {
+		line("THIS IS THE PROCEDURE of the plan %s, with the step numbers of its report and of its recover.sh.", f.Plan.ID)
+	}
+	line("")
+
 	line("STEPS, in this order, as root. Paste each block whole.")
 	noteBlocks(line, "Check", f.Prechecks, d)
-	noteBlocks(line, "Step", installCommands(&f.Plan), d)
+	noteBlocks(line, "Step", procedure.Commands, d)
 	if len(f.Plan.Steps) == 0 {
 		return b.Bytes() // no directories to care for
 	}
@@ -100,9 +110,18 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 // noteBlocks writes steps as reports do, with their instructions as comments.
 func noteBlocks(line func(string, ...any), label string, commands []analyze.Command, d *delivery) {
 	const width = 98
-	for _, s := range phrase.Sequence(commands) {
+	steps := phrase.Sequence(commands)
+	number := 0
+	for k, s := range steps {
+		// Programs run the blocks under these headings, so a precondition has that of its step.
+		next := lists.First(steps[k:], func(s phrase.Step) bool { return s.Number > 0 })
+		number = max(number, next.Number)
+
 		line("")
-		line("# %s %d on %s", label, s.Number, s.Where)
+		line("# %s %d on %s", label, number, s.Where)
+		if s.Number == 0 {
+			line("# %s the step itself:", prose.Either(next.Number > 0, "Before", "After"))
+		}
 		for _, paragraph := range s.Paragraphs() {
 			for _, row := range text.Wrap(escape.Text(paragraph.Text), width) {
 				line("# %s", row)

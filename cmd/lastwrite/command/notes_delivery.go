@@ -27,14 +27,6 @@ type delivery struct {
 // A copyTransfer sends the directory of a node to a host.
 type copyTransfer struct{ node, host string }
 
-// installCommands returns the steps of a plan that the notes print.
-func installCommands(p *analyze.Plan) []analyze.Command {
-	if p.Placement != nil {
-		return p.Placement
-	}
-	return p.Commands
-}
-
 // newDelivery derives the transfers from the steps of a plan whose copies are below out.
 func newDelivery(p *analyze.Plan, out string, isOnOwnHost bool) *delivery {
 	d := &delivery{out: out, isOnOwnHost: isOnOwnHost}
@@ -44,7 +36,7 @@ func newDelivery(p *analyze.Plan, out string, isOnOwnHost bool) *delivery {
 
 	nodes := conclude.RepairedNodes(p)
 	isUsed := map[string]bool{}
-	for _, c := range installCommands(p) {
+	for _, c := range p.Installed().Commands {
 		for _, node := range c.UsedCopies(nodes) {
 			isUsed[node] = true
 			d.add(&c, node)

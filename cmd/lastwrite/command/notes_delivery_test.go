@@ -86,7 +86,7 @@ func TestNotesSendOnlyUsedCopies(t *testing.T) {
 func assertNamesUnusedCopies(t *testing.T, notes string, p *analyze.Plan) {
 	t.Helper()
 	isTaken := map[string]bool{}
-	for _, c := range lists.Where(installCommands(p), func(c analyze.Command) bool { return c.Work != nil }) {
+	for _, c := range lists.Where(p.Installed().Commands, func(c analyze.Command) bool { return c.Work != nil }) {
 		node, _, _ := strings.Cut(c.Work.Takes, "/")
 		isTaken[node] = true
 	}

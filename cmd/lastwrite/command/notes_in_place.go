@@ -32,7 +32,7 @@ func noteStepsInPlace(line func(string, ...any), p *analyze.Plan) {
 		line("    %s", p.See)
 	}
 	if p.Script != "" {
-		line("  Or generate a script (with undo) that runs them:")
+		line("  Or generate a script that runs them:")
 		line("    %s", p.Script)
 	}
 

@@ -34,8 +34,8 @@ type planOptions struct {
 func newPlan(env Env) *cobra.Command {
 	o := &planOptions{}
 	cmd := &cobra.Command{
-		Use:   "plan [NAME=]PATH... -o PLAN.json",
-		Short: "Write a recovery plan or script to a file, for review",
+		Use:   "plan [NAME=]PATH... -o recover.sh|PLAN.json",
+		Short: "Write a script or plan: recover a cluster, or restore a backup",
 		Long: `plan analyzes the nodes and writes one of the recovery plans to a new file: the
 first, unless you choose another. The file lists every step and the digest of
 every input file that it uses; repair refuses to work on different files.
@@ -54,7 +54,7 @@ Next: review the file, then execute it with repair, or run the script.`,
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if o.Output == "" {
-				return usage("-o PLAN.json is missing\nusage: %s", cmd.UseLine())
+				return usage("-o FILE is missing: add -o recover.sh for a script, or -o PLAN.json for repair\nusage: %s", cmd.UseLine())
 			}
 			if len(o.SSH) > 0 && !wantsScript(o.Output) {
 				return usage("--ssh applies only to a script: use -o recover.sh")
@@ -233,9 +233,18 @@ func printCosts(env Env, p *analyze.Plan) {
 	for _, l := range p.StatedLosses() {
 		printFolded(env, "  loses  ", escape.Text(lossText(l)))
 	}
-	for _, t := range p.Warnings {
+	for _, t := range planNotes(p.Installed()) {
 		printFolded(env, "  note   ", escape.Text(t))
 	}
+}
+
+// planNotes returns what has to be known about a procedure whose steps are in a file.
+func planNotes(p *analyze.Procedure) []string {
+	notes := phrase.Notices(p)
+	if backup := lists.First(p.Commands, func(c analyze.Command) bool { return c.IsBackup }); backup.IsBackup {
+		return append(slices.Clip(notes), fmt.Sprintf("Back up the data of %s before any change: %s.", prose.Join(backup.Nodes()), backup.Why))
+	}
+	return notes
 }
 
 // printSubstitute says so if a plan is neither the recommended one nor that of a chosen node.

@@ -117,7 +117,7 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	for _, text := range losses {
 		printFolded(env, "  loses  ", escape.Text(r.Labels.In(text)))
 	}
-	for _, t := range p.Warnings {
+	for _, t := range planNotes(p.Followed()) {
 		printFolded(env, "  note   ", escape.Text(r.Labels.In(t)))
 	}
 	if r.LostWarning != "" {

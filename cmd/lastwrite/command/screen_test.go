@@ -89,6 +89,11 @@ func assertSummary(t *testing.T, d *report.Document, c analyze.Cluster) {
 	page := b.String()
 	assert.Less(t, rows(page), 24, "the prompt needs a row:\n%s", page)
 
+	assert.NotContains(t, page, "more step", "an outline is whole or absent")
+	if firstStep.MatchString(page) {
+		assert.Contains(t, page, "\n\n", "the outline goes before the blank lines")
+	}
+
 	require.NotEmpty(t, a.Happened)
 	parts := []string{phrase.Cluster(&c, false), a.Happened, phrase.Advice(a), phrase.Losses(a)}
 	for i := range a.Never {
@@ -156,8 +161,11 @@ func assertAnswer(t *testing.T, c *analyze.Cluster, page string, labels report.L
 	require.NotEmpty(t, c.Plans)
 	assert.Contains(t, strings.ToLower(c.Answer.Headline), strings.ToLower(c.Plans[0].Title))
 	commands := slices.DeleteFunc(slices.Concat(c.Answer.Now, c.Answer.Then), func(c analyze.Command) bool { return c.Preliminary && c.Check })
-	// Those that make copies may be in front
 	if planned := c.Plans[0].Commands; len(planned) > 0 {
-		assert.Equal(t, planned, commands[len(commands)-len(planned):])
+		numbered := lists.Where(commands, func(c analyze.Command) bool { return c.Step > 0 })
+		for i := range numbered {
+			numbered[i].NoReturn = false
+		}
+		assert.Equal(t, planned, numbered)
 	}
 }

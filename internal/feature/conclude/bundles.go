@@ -11,8 +11,10 @@ import (
 
 // markBundledNodes records that extract can read only the nodes whose files are at hand.
 func (k *conclusion) markBundledNodes() {
-	for _, n := range k.Nodes() {
-		n.Bundled = k.Inputs[n.Input].IsBundleOnly()
+	for _, n := range analyze.Gather(k.Result.Clusters, func(c analyze.Cluster) []*analyze.Node { return c.Nodes }) {
+		in := k.Inputs[n.Input]
+		n.Bundled = in.IsBundleOnly()
+		n.LacksTables = in.Origin() != nil && in.Origin().Node.WithoutTables
 	}
 }
 

@@ -85,8 +85,10 @@ func (k *conclusion) recognizeRepaired(c *analyze.Cluster) {
 }
 
 func (k *conclusion) answer(c *analyze.Cluster) {
-	c.Answer = recovery.AnswerRequest(c, k.CommandLine, len(k.Result.Clusters)+len(k.Others) > 1)
+	request := k.CommandLine
+	request.Repairs = k.repairCommands
+	c.Answer = recovery.AnswerRequest(c, request, len(k.Result.Clusters)+len(k.Others) > 1)
 	k.askAboutLoneArchive(c)
-	k.repairOnHosts(c)
+	k.withdrawOffers(c)
 	k.fetchBeforeSaving(c)
 }

@@ -100,10 +100,9 @@ func (a *Analysis) onHosts(p *analyze.Plan) bool {
 	return len(nodes) == 1 && (first.Origin != nil || nodes[0].Observed.Stopped || nodes[0].Observed.Running)
 }
 
-// repairOnHosts puts the command lines of repairs into an answer that was made
-// from bundles, where repair has nothing to work on here.
-func (k *conclusion) repairOnHosts(c *analyze.Cluster) {
-	for i := range c.Plans { // its script and its copies would need the files
+// withdrawOffers removes the scripts and the repaired copies that would need files which are not at hand.
+func (k *conclusion) withdrawOffers(c *analyze.Cluster) {
+	for i := range c.Plans {
 		p := &c.Plans[i]
 		if k.BundleWithoutData(p.Steps) != nil || slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.Running }) {
 			p.Repair = ""
@@ -112,20 +111,23 @@ func (k *conclusion) repairOnHosts(c *analyze.Cluster) {
 			p.Script = ""
 		}
 	}
-	now := c.Answer.Now
-	i := slices.IndexFunc(now, func(c analyze.Command) bool { return c.Repairs })
-	if i < 0 || k.BundleWithoutData(c.Plans[0].Steps) == nil {
-		return
+}
+
+// repairCommands is recovery.Request.Repairs. With only bundles, repair has nothing to work on here.
+func (k *conclusion) repairCommands(p *analyze.Plan, write, send analyze.Command) []analyze.Command {
+	if k.BundleWithoutData(p.Steps) == nil {
+		return []analyze.Command{write, send}
 	}
-	commands := k.Repairs(&c.Plans[0], k.CommandLine, k.Directories(), "PLAN.json", "OUT")
-	rest := i + 1
-	if k.onHosts(&c.Plans[0]) {
-		here := lists.Where(commands, func(r analyze.Command) bool { return r.Node == "" })
-		remote := lists.Where(commands, func(r analyze.Command) bool { // on the other hosts, the steps only edit lines
-			return r.Node != "" && slices.ContainsFunc(now, func(c analyze.Command) bool { return takesFrom(&c, r.Node) })
-		})
-		commands = slices.Concat(here, []analyze.Command{recovery.SendPlan()}, remote)
-		rest++ // OUT is made where it is needed
+
+	export := []analyze.Command{recovery.WritePlan(p)}
+	repairs := k.Repairs(p, k.CommandLine, k.Directories(), "PLAN.json", "OUT")
+	if !k.onHosts(p) {
+		return slices.Concat(export, repairs, []analyze.Command{send})
 	}
-	c.Answer.Now = slices.Concat(now[:i:i], []analyze.Command{recovery.WritePlan(&c.Plans[0])}, commands, now[rest:])
+
+	here := lists.Where(repairs, func(r analyze.Command) bool { return r.Node == "" })
+	remote := lists.Where(repairs, func(r analyze.Command) bool { // on the other hosts, the steps only edit lines
+		return r.Node != "" && slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return takesFrom(&c, r.Node) })
+	})
+	return slices.Concat(export, here, []analyze.Command{recovery.SendPlan()}, remote)
 }

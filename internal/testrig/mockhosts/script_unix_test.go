@@ -68,7 +68,12 @@ func scriptOf(t *testing.T, name string, options ...string) (text string, nodes 
 }
 
 func scriptOfNodes(t *testing.T, directories []fixtures.Node, options ...string) (text string, nodes []scriptNode) {
-	dir, args := t.TempDir(), append([]string{"plan"}, options...)
+	paths, nodes := copiedHosts(t, directories)
+	return scriptText(t, append(paths, options...)...), nodes
+}
+
+func copiedHosts(t *testing.T, directories []fixtures.Node) (args []string, nodes []scriptNode) {
+	dir := t.TempDir()
 	for _, n := range directories {
 		host := filepath.Join(dir, n.Name)
 		require.NoError(t, os.MkdirAll(filepath.Join(host, "etc/mysql"), 0o700))
@@ -76,12 +81,16 @@ func scriptOfNodes(t *testing.T, directories []fixtures.Node, options ...string)
 		require.NoError(t, os.WriteFile(filepath.Join(host, "etc/mysql/my.cnf"), []byte("[mysqld]\ndatadir="+anyHost+"/"+n.Name+"\n"), 0o600))
 		args, nodes = append(args, host), append(nodes, scriptNode{n.Name, fileHeads(t, n.Path)})
 	}
-	file := filepath.Join(dir, "recover.sh")
-	status, out, errs := cli.Run(t, append(args, "-o", file)...)
+	return args, nodes
+}
+
+func scriptText(t *testing.T, args ...string) string {
+	file := filepath.Join(t.TempDir(), "recover.sh")
+	status, out, errs := cli.Run(t, append([]string{"plan", "-o", file}, args...)...)
 	require.Equal(t, 0, status, "%s%s", out, errs)
 	written, err := os.ReadFile(file)
 	require.NoError(t, err)
-	return string(written), nodes
+	return string(written)
 }
 
 func fileHeads(t *testing.T, dir string) fstest.MapFS {

@@ -1,0 +1,59 @@
+package recovery
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
+
+// askWhetherServing returns the query that decides for each server which runs and was not asked. It is for a plan that has
+// nothing to do if they serve.
+func askWhetherServing(c *analyze.Cluster) (queries []analyze.Command) {
+	if len(c.Plans[0].Fates) == 0 || c.Plans[0].Kind == analyze.Wait {
+		return nil
+	}
+
+	for _, n := range c.Nodes {
+		if n.Observed.Service() != nodestate.NotAsked || n.Role == "arbitrator" {
+			continue
+		}
+
+		query := decidingQuery(n)
+		if same := slices.IndexFunc(queries, func(x analyze.Command) bool { return x.Run == query.Run }); same >= 0 {
+			queries[same].Node += ", " + n.Name
+		} else {
+			queries = append(queries, query)
+		}
+	}
+	return queries
+}
+
+func decidingQuery(n *analyze.Node) analyze.Command {
+	h := hostOf(n)
+	code, sign := h.serves(), "answers this"
+	switch {
+	case n.Standalone && h.Service.Client != "":
+		code = h.environment().ask(h, "SELECT 1")
+	case h.program().isGalera && !code.IsEmpty():
+		sign = "answers Primary"
+	}
+
+	// A query also fails for a wrong login, so its failure alone is no reason for a stop.
+	query := analyze.Command{Node: n.Name, Check: true, Preliminary: true, Remote: h.Remote(), Does: "ask the server"}
+	query.Why = "a healthy member " + sign + ". If one does not, and its clients fail too, stop it, and analyze again"
+	return withCode(query, cmp.Or(code, shell.Cmd(analyze.Task("Send it a query, as its clients do."))))
+}
+
+// hostOf returns the host of a node that has no step.
+func hostOf(n *analyze.Node) *Host {
+	if model, ok := n.Model.(interface{ RecoveryHost() *Host }); ok {
+		return model.RecoveryHost()
+	}
+
+	h := NewHost(n.Name, n.Product, n.Path, n.Host, n.Identity.Address)
+	h.SetStart(n.Observed.Start)
+	return h
+}

@@ -1,0 +1,112 @@
+package recovery
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// An interruption describes the servers that commands stop although they may be serving.
+type interruption struct {
+	cluster *analyze.Cluster
+	stopped []analyze.Site
+	asked   []analyze.Site // those of them for which a query is known
+	serving []*analyze.Node
+
+	isSplit        bool // both sides may serve
+	opensOtherData bool // a single server starts without any error on a new database, so its being up is no sign of health
+}
+
+func newInterruption(c *analyze.Cluster, commands []analyze.Command) *interruption {
+	traits := c.Units.Recovery
+	x := &interruption{cluster: c, isSplit: len(c.Histories) > 1}
+	x.serving = lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Running && n.Observed.State() == analyze.StateServing })
+	if traits.SparesServing {
+		x.isSplit = len(x.serving) > 0
+	}
+	if traits.StopsAll && len(x.serving) > 0 && c.Verdict.Decided { // the plan stops them for the data of another node
+		x.isSplit = x.isSplit || !slices.ContainsFunc(x.serving, func(n *analyze.Node) bool { return slices.Contains(c.Verdict.MostRecent, n.Name) })
+	}
+	otherData := []string{analyze.SourceUnused, analyze.SourceDiffers, analyze.SourceIncomplete}
+	x.opensOtherData = len(c.Sources) > 1 && slices.Contains(otherData, c.Sources[0].Note)
+
+	up := map[string]bool{}
+	for _, n := range c.Nodes {
+		cannotStart := !c.Units.Bootstrap && (n.Start.Outcome == analyze.Refuses || n.Start.Outcome == analyze.Crashes)
+		explainsOutage := cannotStart && len(c.Nodes) == 1
+		up[n.Name] = n.Observed.IsUp() || n.Observed.MayBeUp() && !explainsOutage
+	}
+
+	first := lists.Where(commands, func(command analyze.Command) bool { return !command.Later })
+	x.stopped = lists.Where(sitesOf(lists.Where(first, interrupts(c))), func(s analyze.Site) bool { return up[s.Node] })
+	x.asked = lists.Where(x.stopped, func(s analyze.Site) bool { return s.Serves != "" })
+	return x
+}
+
+func (x *interruption) stops(n *analyze.Node) bool {
+	return slices.ContainsFunc(x.stopped, func(s analyze.Site) bool { return s.Node == n.Name })
+}
+
+// qualify puts the conditions of the stops into a headline.
+func (x *interruption) qualify(h *headline) {
+	c, traits := x.cluster, x.cluster.Units.Recovery
+
+	// A plan that leaves a server running is not for a cluster that is down, and its title names that server.
+	sparesRunning := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Running && !x.stops(n) })
+	appliesWhileUp := x.isSplit || sparesRunning || x.opensOtherData
+	if len(x.stopped) > 0 && !appliesWhileUp {
+		h.ifNotRunning = runningLead(c)
+	}
+
+	if interrupted := lists.Where(x.serving, x.stops); traits.SparesServing && len(interrupted) > 0 {
+		h.stopClients = "Stop the clients of " + prose.Join(lists.Map(interrupted, func(n *analyze.Node) string { return n.Name })) + " first. "
+	}
+
+	stopsCluster := traits.StopsAll && len(c.Nodes) > 1 && len(x.asked) > 0
+	if stopsCluster && runningLead(c) == "" && !x.isSplit {
+		h.ifDown = "If the cluster is down, "
+	}
+}
+
+// withCheck puts a read-only check before the first of the stops. A script does not need it, because it observes the servers itself.
+func (x *interruption) withCheck(commands []analyze.Command) []analyze.Command {
+	sites := x.asked
+	if len(sites) == 0 {
+		return commands
+	}
+
+	at := slices.IndexFunc(commands, interrupts(x.cluster))
+	names := lists.Map(sites, func(s analyze.Site) string { return s.Node })
+	ask := withCode(analyze.Command{Node: strings.Join(names, ", "), Check: true, Preliminary: true, Remote: commands[at].Remote}, sites[0].ServesCode)
+	ask.Why = prose.Verb(len(sites), "The server", "The servers") + " may still be running"
+	if task := ask.Task(); task != "" { // the outcomes follow the instruction that they refer to
+		ask.Run = analyze.Task(task + " " + x.outcomes() + ".")
+	} else {
+		ask.Why += ". " + x.outcomes()
+	}
+	if sites[len(sites)-1].Serves != sites[0].Serves {
+		ask.Why += fmt.Sprintf(". The command is for %s; adapt it for the others", names[0])
+	}
+	return slices.Insert(commands, at, ask)
+}
+
+// outcomes says what the result of the check means.
+func (x *interruption) outcomes() string {
+	switch c := x.cluster; {
+	case c.Units.Recovery.SparesServing && !x.isSplit:
+		return "If this command connects" + prose.If(len(x.asked) > 1, " on any of them") + ", do not continue. Instead, rerun lastwrite with --running NODE"
+	case x.opensOtherData:
+		return "If this check succeeds, it serves the database that the next steps replace. Analyze again if clients have written to it since"
+	case len(c.Nodes) == 1 || len(c.Sources) > 0:
+		return "If this check succeeds, the server is up and needs no recovery: skip the remaining steps"
+	case x.isSplit:
+		return "A node on which this check succeeds still accepts writes. Stop its clients, and analyze again if they have written since"
+	case len(c.Plans) > 0 && c.Plans[0].KeepsMembership:
+		return "If this check succeeds, the cluster is up: run the following steps only on the nodes that are down. If it fails, run all steps"
+	}
+	return "If this check succeeds, the cluster is up: do not continue. Rerun lastwrite with --running NODE for each node that runs"
+}

@@ -1,0 +1,180 @@
+package command
+
+import (
+	"bytes"
+	"fmt"
+	stdhtml "html"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/repair"
+	"github.com/lastwrite/lastwrite/report"
+	"github.com/lastwrite/lastwrite/report/html"
+	"github.com/lastwrite/lastwrite/report/markdown"
+	"github.com/lastwrite/lastwrite/report/phrase"
+	"github.com/lastwrite/lastwrite/report/text"
+)
+
+// The beginnings of the steps and the preconditions of each output. The first group is the number.
+var (
+	textHeading   = regexp.MustCompile(`(?m)^(?:(\d+)|-) +\S`)
+	taskHeading   = regexp.MustCompile(`(?m)^- \[ \] (?:(\d+)\.)?`)
+	htmlHeading   = regexp.MustCompile(`<li (?:value="(\d+)"|class="precondition")>`)
+	scriptHeading = regexp.MustCompile(`(?m)^(?:step|# Step) (\d+) `)
+	notesHeading  = regexp.MustCompile(`(?m)^# Step (\d+) on `)
+	outlineRow    = regexp.MustCompile(`(?m)^  (\d+)(?:-(\d+))? .*(?:\n {6,}.*)*`)
+	notALetter    = regexp.MustCompile(`[^a-z0-9]+`)
+)
+
+// letters removes what differs between the outputs: layout, case and markup.
+func letters(s string) string {
+	return notALetter.ReplaceAllString(strings.ToLower(stdhtml.UnescapeString(s)), "")
+}
+
+func stepsOf(output string, heading *regexp.Regexp) map[int]string {
+	steps := map[int]string{}
+	found := append(heading.FindAllStringSubmatchIndex(output, -1), []int{len(output)})
+	for i, at := range found[:len(found)-1] {
+		if at[2] >= 0 {
+			number, _ := strconv.Atoi(output[at[2]:at[3]])
+			steps[number] += letters(output[at[0]:found[i+1][0]])
+		}
+	}
+	return steps
+}
+
+// assertRendered checks that an output has each command under its number, and every warning.
+func assertRendered(t *testing.T, output string, heading *regexp.Regexp, commands []analyze.Command, warnings []string) {
+	t.Helper()
+	steps := stepsOf(output, heading)
+	last := 0
+	for _, c := range lists.Where(commands, func(c analyze.Command) bool { return c.Step > 0 }) {
+		last = c.Step
+		isCounted := c.Block != nil && len(c.Block.SetsAside) > 0 // several renames share a heading
+		if !isCounted && (c.Work == nil || !c.Work.Helps) {
+			assert.Contains(t, steps[c.Step], letters(c.Does), "step %d of %s", c.Step, heading)
+		}
+	}
+	assert.Len(t, steps, last, heading)
+
+	for _, warning := range warnings {
+		assert.Contains(t, letters(output), letters(warning), heading)
+	}
+}
+
+// TestOneProcedure: a step has one number in every output of its procedure, and no output with commands omits a warning.
+func TestOneProcedure(t *testing.T) {
+	for _, family := range bundledFamilies {
+		names := fixtures.Cases(family)
+		for _, name := range fixtures.ByTier(names[:1], names) {
+			t.Run(family+"/"+name, func(t *testing.T) {
+				t.Parallel()
+				args := lists.Map(fixtures.Open(t, family, name).Nodes, func(n fixtures.Node) argument { return argument{n.Name, n.Path} })
+				a := analyseTest(t, args)
+				if choices := a.result.Clusters[0].Answer.Choices; len(choices) > 0 {
+					var err error
+					a, err = analyse(t.Context(), testEnv(t), args, &inputOptions{Quiet: true, Plan: choices[0].Plan})
+					require.NoError(t, err)
+					defer a.close()
+				}
+
+				if c := &a.result.Clusters[0]; !phrase.IsUndecided(&c.Answer) && len(c.Plans) > 0 && len(c.Plans[0].Commands) > 0 {
+					assertReports(t, a, &c.Plans[0])
+					assertFiles(t, a, c)
+				}
+			})
+		}
+	}
+}
+
+func assertReports(t *testing.T, a *analysis, p *analyze.Plan) {
+	t.Helper()
+	c := a.document.Clusters[0]
+	c.Plans = c.Plans[:1]
+	d := &report.Document{Clusters: []analyze.Cluster{c}}
+	warnings := lists.Map(append(slices.Clone(p.Warnings), p.Procedure.WayOut), report.LabelsOf(d).In)
+
+	var b bytes.Buffer
+	rendered := func(err error) string {
+		require.NoError(t, err)
+		defer b.Reset()
+		return b.String()
+	}
+	assertRendered(t, rendered(text.Render(&b, d, text.Options{})), textHeading, p.Commands, warnings)
+	assertRendered(t, rendered(text.Steps(&b, d, text.Options{})), textHeading, p.Commands, warnings)
+	assertRendered(t, rendered(html.Render(&b, d)), htmlHeading, p.Commands, warnings)
+	unfolded, _, _ := strings.Cut(rendered(markdown.Render(&b, d)), "<details>")
+	assertRendered(t, unfolded, taskHeading, p.Commands, warnings)
+
+	page := rendered(text.Render(&b, d, text.Options{Summary: true}))
+	assert.Contains(t, letters(page), letters(report.LabelsOf(d).In(p.WayOut)))
+	if textHeading.MatchString(page) {
+		for _, warning := range warnings[:len(p.Warnings)] {
+			assert.Contains(t, letters(page), letters(warning))
+		}
+	}
+	for _, row := range outlineRow.FindAllStringSubmatch(page, -1) {
+		first, _ := strconv.Atoi(row[1])
+		last, _ := strconv.Atoi(row[2])
+		if strings.Contains(letters(row[0]), "noundo") {
+			assert.True(t, first <= p.Procedure.NoReturn && p.Procedure.NoReturn <= max(first, last), page)
+		}
+	}
+}
+
+func assertFiles(t *testing.T, a *analysis, c *analyze.Cluster) {
+	t.Helper()
+	p := &c.Plans[0]
+	if p.Script != "" {
+		var screen bytes.Buffer
+		env := testEnv(t)
+		env.Stdout = &screen
+		name := filepath.Join(t.TempDir(), "recover.sh")
+		require.NoError(t, a.writeScript(t.Context(), env, c, p, &planOptions{Output: name}))
+		script, err := os.ReadFile(name)
+		require.NoError(t, err)
+
+		head, _, _ := strings.Cut(string(script), "# From here on")
+		assertRendered(t, head, scriptHeading, p.Commands, p.Warnings)
+		assert.Contains(t, head, fmt.Sprintf("\nno_return=%d ", p.Procedure.NoReturn))
+		assertRendered(t, screen.String(), scriptHeading, nil, p.Warnings)
+	}
+
+	// The notes are written from a plan file.
+	var stored bytes.Buffer
+	f, err := repair.New("test", *c, *p, a.identify)
+	require.NoError(t, err)
+	require.NoError(t, f.Write(&stored))
+	f, err = repair.Read(&stored)
+	require.NoError(t, err)
+
+	notes := string(notesText(f, a, "out"))
+	assertRendered(t, notes, notesHeading, p.Installed().Commands, p.Warnings)
+	assert.Equal(t, p.Placement != nil, strings.Contains(notes, "ANOTHER PROCEDURE"))
+}
+
+func TestFlagTableNamesRealFlags(t *testing.T) {
+	commands := Root(testEnv(t)).Commands()
+	for _, rule := range new(inputOptions).flagTable() {
+		exists := false
+		for _, c := range commands {
+			exists = exists || c.Flags().Lookup(rule.name) != nil
+		}
+		assert.True(t, exists, rule.name)
+		assert.Equal(t, rule.uses&^inPlanFile != 0, rule.value != nil, "%s: a repeated flag needs its value", rule.name)
+	}
+
+	given := &inputOptions{Host: "docker", Lost: []string{"db3"}, Running: []string{"db1"}, Until: "7"}
+	assert.Equal(t, &inputOptions{Host: "docker", Lost: []string{"db3"}}, given.only(inPrevious))
+}
