@@ -99,7 +99,7 @@ func calledFunctions(code string) map[string]bool {
 		bodies[m[1]] = comment.ReplaceAllString(m[0], "")
 	}
 	called := map[string]bool{}
-	for queue := []string{"main", "node", "step", "action", "unasked", "run", "root"}; len(queue) > 0; queue = queue[1:] {
+	for queue := []string{"main", "node", "step", "action", "unasked", "compared", "expect_backup", "run", "root"}; len(queue) > 0; queue = queue[1:] {
 		if name := queue[0]; bodies[name] != "" && !called[name] {
 			called[name] = true
 			queue = append(queue, identifier.FindAllString(bodies[name], -1)...)
