@@ -36,6 +36,7 @@ ps) echo a b c d ;;
 container) exec cat "$SITE/containers.json" ;;
 run) echo "$@" >>"$SITE/runs"; while [ "$1" != -- ]; do shift; done; shift 2; cd "$SITE" && exec sh "$@" ;;
 esac`,
+	"mariadb":   `exit 1`,
 	"podman":    `exit 125`,
 	"systemctl": `case $* in *docker.s*) echo ActiveState=active ;; *) exit 1 ;; esac`,
 }

@@ -11,6 +11,7 @@ type ContainerStart struct {
 	Container string   `json:"container,omitempty"`
 	Project   string   `json:"project,omitempty"` // of Compose, or the stateful set
 	Compose   *Compose `json:"compose,omitempty"`
+	Unit      string   `json:"unit,omitempty"` // of systemd, if that creates and removes the container
 
 	// Options are those that matter to a recovery, each with the value that the server gets.
 	Options []StartOption `json:"options,omitempty"`

@@ -29,6 +29,8 @@ type Container struct {
 	Settings   map[string]string `json:"settings"`     // as in nodestate.Manager; "" is not set
 	IsReadOnly bool              `json:"is_read_only"` // its mounts of the data are
 
+	Reply *nodestate.Reply `json:"reply"` // of its server, nil without one
+
 	Holds []nodestate.Hold `json:"holds"`
 	// HasImageZone says that nothing overrides the time zone of the image, which the agent has too.
 	HasImageZone bool `json:"has_image_zone"`
@@ -47,14 +49,18 @@ const (
 )
 
 // Observe adds the container to what the agent sees of the server. A container can run without
-// its server, so the log has to show one.
+// its server, so a reply or the log has to show one.
 func (c *Container) Observe(h analyze.Host) analyze.Host {
 	if run, err := messages.LastRun(bytes.NewReader(c.Log), int64(len(c.Log))); err == nil && run.State != messages.UnknownState {
 		h.Running = h.Running || c.Running && !c.Restarting
 	}
+	h.Running = h.Running || c.Reply != nil
 	h.Stopped, h.Logs = !h.Running && !c.Running, map[string][]byte{ContainerLog: c.Log}
 	h.Facts = &nodestate.Facts{Manager: c.manager(), Unknown: []string{"processes, sockets and status of the server: they are in another container"}}
 	h.Facts.Holds = c.Holds
+	if c.Reply != nil {
+		h.Facts.Reply, h.Facts.Unknown = c.Reply, []string{"processes and sockets of the server: they are in another container"}
+	}
 	if c.HasImageZone {
 		h.Facts.Time, h.Facts.UTCOffset = hostfacts.WallClock(time.Now())
 	}

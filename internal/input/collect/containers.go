@@ -3,6 +3,7 @@ package collect
 import (
 	"context"
 	"fmt"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -66,25 +67,11 @@ func ContainerTargets(ctx context.Context, engine Transport, names, paths []stri
 	if i := slices.IndexFunc(names, func(name string) bool { return !validName.MatchString(name) }); i >= 0 {
 		return nil, fmt.Errorf("--%s %q is not the name of a container", engine, names[i])
 	}
-	if engine == Docker {
-		if err := requireDockerDaemon(ctx); err != nil {
-			return nil, err
-		}
+	containers, err := inspectContainers(ctx, engine, names)
+	if err != nil {
+		return nil, err
 	}
-	ids := names
-	if len(names) == 0 {
-		out, err := runClient(ctx, nil, string(engine), "ps", "--all", "--quiet")
-		if err != nil {
-			return nil, err
-		}
-		ids = strings.Fields(string(out))
-	}
-	var containers []container
-	if len(ids) > 0 {
-		if err := queryClient(ctx, &containers, append([]string{string(engine), "container", "inspect", "--"}, ids...)...); err != nil {
-			return nil, err
-		}
-	}
+
 	var targets []Target
 	for _, c := range containers {
 		c.Name = strings.TrimPrefix(c.Name, "/")
@@ -97,6 +84,11 @@ func ContainerTargets(ctx context.Context, engine Transport, names, paths []stri
 			targets = append(targets, containerTarget(engine, c, mounts))
 		case len(names) > 0:
 			return nil, fmt.Errorf("container %s mounts no known data directory; name the mount point with --path DIR", c.Name)
+		}
+	}
+	if len(targets) == 0 && engine == Podman {
+		if units := containerstart.ReadQuadlets(os.DirFS("/")); len(units) > 0 {
+			return nil, fmt.Errorf("the units of Quadlet have removed their containers. Leave them stopped, and read the volumes:\n%s", analyzeStored(units))
 		}
 	}
 	if len(targets) == 0 {
@@ -144,14 +136,43 @@ func containerTarget(engine Transport, c container, mounts []containerMount) Tar
 	argv = append(argv, "--", c.Image, "-c", bootstrapScript())
 	return Target{
 		record: Record{Name: c.Name, Transport: engine, Address: c.Name}, request: req,
-		inspect: func(ctx context.Context) *Container {
-			return &Container{
-				Running: c.State.Running, Restarting: c.State.Restarting, OOMKilled: c.State.OOMKilled, Restarts: c.RestartCount,
-				Error: c.State.Error, Settings: c.settings(), IsReadOnly: !slices.ContainsFunc(mounts, containerMount.MayBeWritable),
-				Holds: hostfacts.Local().ContainerHolds(string(engine), c.ID), HasImageZone: c.hasImageZone(),
-				Log: readLog(ctx, string(engine), "logs", "--tail="+logLines, "--", c.ID), Definition: c.definition(ctx, engine),
-			}
-		},
+		inspect: func(ctx context.Context) *Container { return c.observe(ctx, engine, mounts) },
 		connect: func(context.Context, bool) ([]string, func() error, error) { return argv, nil, nil },
 	}
+}
+
+// inspectContainers describes the named containers, or all of them.
+func inspectContainers(ctx context.Context, engine Transport, names []string) ([]container, error) {
+	if engine == Docker {
+		if err := requireDockerDaemon(ctx); err != nil {
+			return nil, err
+		}
+	}
+	ids := names
+	if len(names) == 0 {
+		out, err := runClient(ctx, nil, string(engine), "ps", "--all", "--quiet")
+		if err != nil {
+			return nil, err
+		}
+		ids = strings.Fields(string(out))
+	}
+	var containers []container
+	if len(ids) > 0 {
+		if err := queryClient(ctx, &containers, append([]string{string(engine), "container", "inspect", "--"}, ids...)...); err != nil {
+			return nil, err
+		}
+	}
+	return containers, nil
+}
+
+// observe reads the state and the log of a container, and asks its server. mounts are those of its data.
+func (c container) observe(ctx context.Context, engine Transport, mounts []containerMount) *Container {
+	seen := &Container{
+		Running: c.State.Running, Restarting: c.State.Restarting, OOMKilled: c.State.OOMKilled, Restarts: c.RestartCount,
+		Error: c.State.Error, Settings: c.settings(), IsReadOnly: !slices.ContainsFunc(mounts, containerMount.MayBeWritable),
+		Holds: hostfacts.Local().ContainerHolds(string(engine), c.ID), HasImageZone: c.hasImageZone(),
+		Log: readLog(ctx, string(engine), "logs", "--tail="+logLines, "--", c.ID), Definition: c.definition(ctx, engine),
+	}
+	seen.ask(ctx, lists.Map(mounts, func(m containerMount) string { return m.Destination }), string(engine), "exec", c.ID)
+	return seen
 }

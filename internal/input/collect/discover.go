@@ -46,6 +46,7 @@ func searchPlaces(machine fs.FS) (dirs []string) {
 		volumes, _ := fs.Glob(machine, volumeRoots[engine]+"/*/_data")
 		dirs = append(dirs, volumes...)
 	}
+	dirs = append(dirs, bindMounts(machine)...)
 	return slices.DeleteFunc(dirs, func(dir string) bool { return !fs.ValidPath(dir) || dir == "." })
 }
 

@@ -52,11 +52,15 @@ func requireDockerDaemon(ctx context.Context) error {
 
 // readWithoutDaemon returns the command line that analyzes the data directories of all database containers.
 func readWithoutDaemon(machine fs.FS, dataRoot string) string {
-	stored := lists.Distinct(containerstart.ReadStored(machine, dataRoot), func(s containerstart.Stored) string { return s.Definition.Name + "=" + s.DataDir })
+	stored := containerstart.ReadStored(machine, dataRoot)
 	if len(stored) == 0 {
 		return recovery.Line("sudo lastwrite analyze %s", path.Join(dataRoot, "volumes")) + "\nBind mounts are not there: name their directories too."
 	}
-	return "sudo lastwrite analyze " + recovery.Words(stored)
+	return analyzeStored(stored)
+}
+
+func analyzeStored(stored []containerstart.Stored) string {
+	return "sudo lastwrite analyze " + recovery.Words(lists.Distinct(stored, func(s containerstart.Stored) string { return s.Definition.Name + "=" + s.DataDir }))
 }
 
 func requireRemoteDockerDaemon(ctx context.Context, endpoint *url.URL) error {

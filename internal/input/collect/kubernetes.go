@@ -229,6 +229,9 @@ func (h *helperPod) inspect(ctx context.Context) *Container {
 			c.Log = readLog(ctx, append(slices.Clone(logs), "--previous")...)
 		}
 		c.Log = append(c.Log, readLog(ctx, logs...)...)
+
+		mountPoints := lists.Map(h.set.server().VolumeMounts, func(m podMount) string { return m.MountPath })
+		c.ask(ctx, mountPoints, kubectl(h.namespace, "exec", "--container="+name, "pod/"+h.member.Metadata.Name, "--")...)
 	}
 	return c
 }

@@ -17,6 +17,7 @@ type Definition struct {
 	Image   string             `json:"image"`
 	Project string             `json:"project"`
 	Compose *nodestate.Compose `json:"compose"`
+	Unit    string             `json:"unit"`
 	Ordinal int                `json:"ordinal"` // of a pod
 
 	Command []string          `json:"command"` // the entrypoint and its arguments

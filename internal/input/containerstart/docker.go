@@ -62,6 +62,9 @@ func (c Config) Definition(name string, mounts []EngineMount) *Definition {
 			Service: label("service"), Dir: label("project.working_dir"), Files: list("project.config_files"), EnvFiles: list("project.environment_file"),
 		}
 	}
+	if unit := c.Labels["PODMAN_SYSTEMD_UNIT"]; unitName.MatchString(unit) && !strings.HasPrefix(unit, "podman-compose@") { // that one need not exist
+		d.Unit = unit
+	}
 	for _, m := range mounts {
 		mount := Mount{Destination: m.Destination}
 		if m.Type == "bind" {
@@ -127,7 +130,7 @@ func ReadStored(machine fs.FS, dockerRoot string) (all []Stored) {
 	return all
 }
 
-// OnHost returns the start of the only Docker container that writes to a data directory of a machine, nil if there is none.
+// OnHost returns the start of the only container that writes to a data directory of a machine, nil if there is none.
 func OnHost(machine fs.FS, dataDir string) *nodestate.ContainerStart {
 	users := usersOf(machine, dataDir)
 	if len(users) != 1 {
@@ -147,6 +150,11 @@ func DirectoryOf(machine fs.FS, dataDir string) string {
 	return ""
 }
 
+// Defined returns the database containers that the files of a machine describe.
+func Defined(machine fs.FS) []Stored {
+	return append(ReadStored(machine, DockerRoot(machine)), ReadQuadlets(machine)...)
+}
+
 func usersOf(machine fs.FS, dataDir string) []Stored {
-	return lists.Where(ReadStored(machine, DockerRoot(machine)), func(s Stored) bool { return s.DataDir == dataDir })
+	return lists.Where(Defined(machine), func(s Stored) bool { return s.DataDir == dataDir })
 }

@@ -14,6 +14,7 @@ var (
 	identityOptions = []string{nodestate.ClusterAddress, "wsrep_cluster_name", "wsrep_node_name", "wsrep_node_address"}
 	valueOptions    = append([]string{
 		"wsrep_provider", nodestate.ProviderOptions, "wsrep_start_position", "innodb_flush_log_at_trx_commit", "sync_binlog", "innodb_force_recovery",
+		"wsrep_sst_method",
 	}, identityOptions...)
 	switchOptions    = []string{"wsrep_on", nodestate.NewCluster, "wsrep_recover"}
 	providerSwitches = []string{"pc.bootstrap", "pc.ignore_sb", "pc.recovery", "gcache.recover"}

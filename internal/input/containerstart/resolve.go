@@ -50,7 +50,7 @@ func (r *resolver) resolve() *nodestate.ContainerStart {
 	}
 	upgrade := r.Env[autoUpgrade]
 	return &nodestate.ContainerStart{
-		Container: r.Name, Project: r.Project, Compose: r.Compose, Options: r.options,
+		Container: r.Name, Project: r.Project, Compose: r.Compose, Unit: r.Unit, Options: r.options,
 		IsComplete: r.isStandard && r.image != nil && !hasGaps,
 		Upgrades:   upgrade != "" && upgrade != "0" || r.IsPartial,
 	}

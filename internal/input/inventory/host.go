@@ -103,9 +103,19 @@ func (in *Input) Observe(dir, product string, _ []string) (h analyze.Host) {
 		return h
 	}
 	root, data, ok := in.options.belowRoot(filepath.Join(in.Path(), filepath.FromSlash(dir)))
+	h = in.observeMachine(dir, product, h)
 	if ok && (!in.options.isServerPlace(root, data) || recovery.IsBindMounted(os.DirFS(root), data)) { // else a container on it is a backup job
 		h.Start = containerstart.OnHost(os.DirFS(root), "/"+data)
+		if root == "/" && in.options.OnHost && !strings.Contains(data, analyze.Aside) {
+			h = collect.ObserveContainer(context.Background(), "/"+data, h)
+		}
 	}
+	return h
+}
+
+// observeMachine adds the unit, the journal and the other facts of this machine.
+func (in *Input) observeMachine(dir, product string, h analyze.Host) analyze.Host {
+	root, data, ok := in.options.belowRoot(filepath.Join(in.Path(), filepath.FromSlash(dir)))
 	if _, _, isOwn := in.serverPlace(dir); !isOwn {
 		if ok && in.options.OnHost && !strings.HasSuffix(data, analyze.Aside) {
 			h.Path = "/" + data

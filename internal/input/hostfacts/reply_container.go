@@ -1,0 +1,40 @@
+package hostfacts
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+)
+
+// AskThrough asks a server whose socket this machine cannot reach. client runs the SQL client next to it, with its own login and
+// time limit. The result is nil unless the answer shows the state of a cluster member.
+func AskThrough(ctx context.Context, product string, client func(options []string) ([]byte, error)) *nodestate.Reply {
+	r := &reader{product: products[product]}
+	r.Run = func(_ context.Context, argv ...string) ([]byte, error) {
+		// Only the option files name the socket.
+		return client(slices.DeleteFunc(argv[1:], func(option string) bool { return option == "--no-defaults" }))
+	}
+
+	switch r.protocol {
+	case manticoreSQL:
+		r.query(ctx, manticoreReply, manticoreStatus)
+	case wesqlSQL:
+		r.query(ctx, wesqlReply, wesqlStatus)
+	default:
+		r.askGalera(ctx, nil)
+	}
+
+	reply := r.facts.Reply
+	if reply == nil || reply.State == "" {
+		return nil
+	}
+	if strings.HasPrefix(reply.Values["wsrep_cluster_state_uuid"], "00000000-0000-") { // the method decides whether a node can join
+		out, err := r.runStatement(ctx, "SELECT @@wsrep_sst_method", nil)
+		if method := strings.TrimSpace(string(out)); err == nil && plainValue.MatchString(method) {
+			reply.Values["wsrep_sst_method"] = method
+		}
+	}
+	return reply
+}
