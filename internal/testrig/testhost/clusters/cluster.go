@@ -24,6 +24,10 @@ type Cluster struct {
 	backup  string // tar's operands for the files that an operator copies, relative to /
 	// isSingleHost is true if all nodes are containers on the first host.
 	isSingleHost bool
+	// isPaced lets SQL clients pause between writes and before they reconnect, so that they can run for minutes.
+	isPaced bool
+	// placement has the hosts of the containers that are not on the first one.
+	placement map[string]*testhost.Host
 }
 
 // A product is the part of a cluster that depends on the database and on its manager.
@@ -117,7 +121,7 @@ func (c *Cluster) hostsFile() string {
 // hostOf returns the host on which the commands for a node run.
 func (c *Cluster) hostOf(node string) (*testhost.Host, error) {
 	if c.isSingleHost {
-		return c.Host(1), nil
+		return c.containerHost(node), nil
 	}
 	hosts, err := c.Named(node)
 	if err != nil {

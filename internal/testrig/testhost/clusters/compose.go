@@ -2,9 +2,12 @@ package clusters
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
 
 // A Leftover is a setting with which a node has formed its cluster, and that is still in place.
@@ -30,6 +33,32 @@ const (
 	FirstAndWildcard AddressList = "the first node and 0.0.0.0"
 )
 
+// A Password is how the definition of a container relates to the password of root.
+type Password string
+
+// The kinds.
+const (
+	InVariable Password = "in a variable"
+	InFile     Password = "in a file"
+	Random     Password = "random"
+	Changed    Password = "changed later"
+)
+
+// RootPassword is what the operator of a Stack knows.
+const RootPassword = "of-the-shop"
+
+func (p Password) variable() string {
+	switch p {
+	case InFile:
+		return "MARIADB_ROOT_PASSWORD_FILE=/run/secrets/root"
+	case Random:
+		return "MARIADB_RANDOM_ROOT_PASSWORD=1"
+	case Changed:
+		return "MARIADB_ROOT_PASSWORD=former"
+	}
+	return "MARIADB_ROOT_PASSWORD=" + RootPassword
+}
+
 // A Stack is a Compose project of three nodes, in /root/shop.
 type Stack struct {
 	HasBindMounts bool
@@ -37,6 +66,13 @@ type Stack struct {
 	Leftover      Leftover
 	Addresses     AddressList
 	RestartPolicy string
+	Password      Password
+	HasProbes     bool
+
+	// These are for the official image.
+	SSTMethod string
+	IsSpread  bool // each node has a host of its own, and its network
+	IsTidied  bool // the leftover is removed once the cluster is up
 }
 
 func (s Stack) address(nodes []string) string {
@@ -66,7 +102,7 @@ func (s Stack) DataDir(node string) string {
 	return dir
 }
 
-// Compose is a Docker host on which one stack after another runs, next to the standalone database of the project wiki.
+// Compose is three Docker hosts on which one stack after another runs, next to the standalone database of the project wiki.
 type Compose struct {
 	*Cluster
 	sql mariadb
@@ -76,7 +112,14 @@ type Compose struct {
 func NewCompose(suite, dir string) *Compose {
 	c := NewContainers(suite, "docker")
 	c.Relocate(dir)
-	return &Compose{c, c.product.(containers).mariadb}
+	c.isPaced = true
+	c.Root.Packages = append(c.Root.Packages, "openssh-server", "openssh-client")
+
+	sql := mariadb{c, func(node string) string {
+		return "docker exec --interactive " + containerName(node) + " mariadb --user=root --password=" + RootPassword
+	}}
+	c.product = containers{sql, "docker"}
+	return &Compose{c, sql}
 }
 
 const wikiProject = `services:
@@ -91,26 +134,30 @@ volumes:
   db:
 `
 
-// Boot creates the host, loads the images, and starts the second database.
+// Boot creates the hosts, and starts the second database on the first one. That reaches all with ssh.
 func (c *Compose) Boot(ctx context.Context) error {
-	if err := c.Create(ctx, 1); err != nil {
+	if err := c.Create(ctx, 3); err != nil {
 		return err
 	}
-	h := c.Host(1)
 	if err := c.recordNodes("db%d", 1, 3); err != nil {
 		return err
 	}
-	files := map[string]string{"/etc/docker/daemon.json": engineSettings["/etc/docker/daemon.json"], "/root/wiki/compose.yaml": wikiProject}
-	if err := h.WriteFiles(files); err != nil {
+
+	h := c.Host(1)
+	key, err := h.Output(ctx, `mkdir -p -m 700 .ssh && ssh-keygen -q -t ed25519 -N "" -f .ssh/id_ed25519 && cat .ssh/id_ed25519.pub`)
+	if err != nil {
 		return err
 	}
-	if err := h.Run(ctx, "systemctl start docker.service"); err != nil {
+	files := map[string]string{
+		"/etc/docker/daemon.json": engineSettings["/etc/docker/daemon.json"], "/root/wiki/compose.yaml": wikiProject,
+		"/root/.ssh/authorized_keys": key + "\n", "/root/.ssh/config": "StrictHostKeyChecking accept-new\n",
+		"/etc/hosts": c.hostsFile(),
+	}
+	if err := testhost.Each(c.Hosts(), func(h *testhost.Host) error { return h.WriteFiles(files) }); err != nil {
 		return err
 	}
-	for _, i := range []image{mariadbImage(c.Root.Suite), bitnamiImage(c.Root.Suite)} {
-		if err := i.loadInto(ctx, h, "docker load --quiet"); err != nil {
-			return err
-		}
+	if err := provide(ctx, h, mariadbImage(c.Root.Suite)); err != nil {
+		return err
 	}
 	return h.Run(ctx, "cd wiki && docker compose up --detach",
 		awaitedQuery("wiki-db-1", "CREATE DATABASE wiki; CREATE TABLE wiki.pages (id INT PRIMARY KEY) SELECT seq AS id FROM wiki.seq_1_to_500"))
@@ -128,68 +175,149 @@ func (c *Compose) SecondDatabase(ctx context.Context) (string, error) {
 		" && docker inspect --format '{{.Id}} {{.HostConfig.RestartPolicy.Name}}' wiki-db-1 && ls /var/lib/docker/volumes/wiki_db")
 }
 
+const startDaemons = "systemctl start docker.service ssh.service"
+
+// provide starts the daemons of a host, and loads an image that it lacks.
+func provide(ctx context.Context, h *testhost.Host, i image) error {
+	if h.Run(ctx, startDaemons, "docker image inspect "+i.tag) == nil {
+		return nil
+	}
+	return i.loadInto(ctx, h, "docker load --quiet")
+}
+
+// HostOf returns the host of a node of the current stack.
+func (c *Compose) HostOf(node string) *testhost.Host { return c.containerHost(node) }
+
+func (c *Compose) stackHosts() []*testhost.Host { return c.Hosts()[:max(1, len(c.placement))] }
+
+// OnAll runs a line on all hosts of the current stack at once.
+func (c *Compose) OnAll(ctx context.Context, line string) error {
+	return testhost.Each(c.stackHosts(), func(h *testhost.Host) error { return h.Run(ctx, line) })
+}
+
+// Query runs statements on a node.
+func (c *Compose) Query(ctx context.Context, node, statements string) (string, error) {
+	return c.sql.query(ctx, node, statements)
+}
+
 // Form replaces the stack with a new cluster.
 func (c *Compose) Form(ctx context.Context, s Stack) error {
-	h := c.Host(1)
-	nodes := c.product.nodes()
-	if err := h.Run(ctx, "if cd shop; then docker compose down --volumes --timeout 0; fi; rm -rf /root/shop /srv/shop /var/lib/docker/volumes/shop_*"); err != nil {
+	const remove = "if cd shop; then docker compose down --volumes --timeout 0; fi; " +
+		"rm -rf /root/shop /srv/shop /var/lib/docker/volumes/shop_* /var/lib/lastwrite"
+	if err := errors.Join(c.OnAll(ctx, remove), c.Ledger.Reset()); err != nil {
 		return err
 	}
-	if err := c.Ledger.Reset(); err != nil {
+	if err := c.define(ctx, s, s.First); err != nil {
 		return err
 	}
-	if err := h.WriteFiles(s.files(nodes)); err != nil {
-		return err
-	}
-	if s.HasBindMounts {
-		if err := h.Run(ctx, "install --directory --owner=1001 /srv/shop/{"+strings.Join(nodes, ",")+"}"); err != nil {
-			return err
-		}
-	}
-	others := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return node == s.First })
+
+	others := slices.DeleteFunc(c.product.nodes(), func(node string) bool { return node == s.First })
 	for _, node := range append([]string{s.First}, others...) {
-		if err := h.Run(ctx, "cd shop && docker compose up --detach "+node); err != nil {
+		if err := c.addNode(ctx, s, node); err != nil {
 			return err
 		}
-		if err := c.sql.awaitSynced(ctx, 3*syncTimeout, node); err != nil {
-			return fmt.Errorf("%w\n%s", err, describe(ctx, h, "docker logs --tail 30 "+containerName(node)+" 2>&1"))
+	}
+
+	if s.IsTidied {
+		if err := c.define(ctx, s, ""); err != nil {
+			return err
 		}
-		if node != s.First && !s.IsBitnami() { // the SST has replaced its accounts
-			if err := h.Run(ctx, "cp -p "+s.DataDir(s.First)+"/.my-healthcheck.cnf "+s.DataDir(node)); err != nil {
-				return err
-			}
+		if err := c.up(ctx, s.First, "true"); err != nil {
+			return err
 		}
 	}
 	return c.sql.createSchema(ctx)
 }
 
-// Reboot kills all processes of the host, and boots it. The daemon then applies the restart policies.
-func (c *Compose) Reboot(ctx context.Context) error {
-	if err := c.Host(1).PowerOff(); err != nil {
-		return err
+// define places the nodes, and writes their definitions. first is the node with the leftover.
+func (c *Compose) define(ctx context.Context, s Stack, first string) error {
+	nodes := c.product.nodes()
+	used := mariadbImage(c.Root.Suite)
+	if s.IsBitnami() {
+		used = bitnamiImage(c.Root.Suite)
 	}
-	return c.Wake(ctx, c.Hosts())
-}
 
-// CheckHealth logs in to each node as the health check of the official image does (MariaDB/mariadb-docker healthcheck.sh).
-func (c *Compose) CheckHealth(ctx context.Context) error {
-	for _, node := range c.product.nodes() {
-		login := "docker exec --user mysql " + containerName(node) + " mariadb --defaults-extra-file=/var/lib/mysql/.my-healthcheck.cnf --execute 'DO 1'"
-		if err := c.Host(1).Run(ctx, login); err != nil {
+	c.placement = map[string]*testhost.Host{}
+	if !s.IsSpread {
+		return errors.Join(provide(ctx, c.Host(1), used), c.Host(1).WriteFiles(s.files(nodes, nodes, first)))
+	}
+	for i, node := range nodes {
+		h := c.Host(i + 1)
+		c.placement[node] = h
+		if err := errors.Join(provide(ctx, h, used), h.WriteFiles(s.files(nodes, []string{node}, first))); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// files returns the Compose file, and the option files that it mounts.
-func (s Stack) files(nodes []string) map[string]string {
-	files := map[string]string{}
+func (c *Compose) addNode(ctx context.Context, s Stack, node string) error {
+	h := c.HostOf(node)
+	if s.HasBindMounts {
+		if err := h.Run(ctx, "install --directory --owner=1001 /srv/shop/"+node); err != nil {
+			return err
+		}
+	}
+
+	// The imitated entrypoints know only the plain variable.
+	if node == s.First {
+		return c.up(ctx, node, awaitedQuery(containerName(node), `ALTER USER root@localhost IDENTIFIED BY "`+RootPassword+`"`))
+	}
+	if err := c.up(ctx, node, "true"); err != nil || s.IsBitnami() {
+		return err
+	}
+
+	// The SST has replaced its accounts.
+	const file = "/.my-healthcheck.cnf"
+	login, err := c.HostOf(s.First).Output(ctx, "cat "+s.DataDir(s.First)+file)
+	if err != nil {
+		return err
+	}
+	return h.Run(ctx, "echo '"+login+"' >"+s.DataDir(node)+file, "chown 999 "+s.DataDir(node)+file)
+}
+
+// up creates a container, runs a line, and waits until the node is synced.
+func (c *Compose) up(ctx context.Context, node, then string) error {
+	h := c.HostOf(node)
+	if err := h.Run(ctx, "cd shop && docker compose up --detach --force-recreate --timeout 120 "+node, then); err != nil {
+		return err
+	}
+	if err := c.sql.awaitSynced(ctx, 3*syncTimeout, node); err != nil {
+		return fmt.Errorf("%w\n%s", err, describe(ctx, h, "docker logs --tail 30 "+containerName(node)+" 2>&1"))
+	}
+	return nil
+}
+
+// Reboot kills all processes of the stack's hosts, and boots them. The daemons then apply the restart policies.
+func (c *Compose) Reboot(ctx context.Context) error {
+	if err := testhost.Each(c.stackHosts(), (*testhost.Host).PowerOff); err != nil {
+		return err
+	}
+	if err := testhost.Each(c.stackHosts(), func(h *testhost.Host) error { return h.Boot(ctx) }); err != nil {
+		return err
+	}
+	return c.OnAll(ctx, startDaemons)
+}
+
+// CheckHealth logs in to each node as the health check of the official image does (MariaDB/mariadb-docker healthcheck.sh).
+func (c *Compose) CheckHealth(ctx context.Context) error {
+	for _, node := range c.product.nodes() {
+		login := "docker exec --user mysql " + containerName(node) + " mariadb --defaults-extra-file=/var/lib/mysql/.my-healthcheck.cnf --execute 'DO 1'"
+		if err := c.HostOf(node).Run(ctx, login); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// files returns the Compose file for the local nodes, and the files that it mounts.
+func (s Stack) files(nodes, local []string, first string) map[string]string {
+	files := map[string]string{"/root/shop/password": RootPassword + "\n"}
 	services := "services:\n"
 	volumes := "volumes:\n"
-	for _, node := range nodes {
+	for _, node := range local {
 		var leftover Leftover
-		if node == s.First {
+		if node == first {
 			leftover = s.Leftover
 		}
 		address := s.address(nodes)
@@ -202,17 +330,24 @@ func (s Stack) files(nodes []string) map[string]string {
 			volumes += "  " + node + ":\n"
 		}
 		services += fmt.Sprintf("  %[1]s:\n    hostname: %[1]s\n    restart: %[2]q\n    pull_policy: never\n", node, s.RestartPolicy)
+		if s.HasProbes {
+			services += "    healthcheck: {test: [CMD, mariadb-admin, ping], interval: 10s}\n"
+		}
+		if s.IsSpread {
+			services += "    network_mode: host\n    extra_hosts: [\"db1:10.0.0.1\", \"db2:10.0.0.2\", \"db3:10.0.0.3\"]\n"
+		}
 		switch {
 		case s.IsBitnami():
-			services += bitnamiService(source, address, leftover)
+			services += s.bitnamiService(source, address, leftover)
 		case s.Leftover == EmptyAddressFile:
 			files["/root/shop/"+node+".cnf"] = "[mysqld]\nwsrep_cluster_address = " + address + "\n"
-			services += officialService(node, source, "") + "      - ./" + node + ".cnf:/etc/mysql/conf.d/galera.cnf:ro\n"
+			services += s.officialService(node, source, "") + "      - ./" + node + ".cnf:/etc/mysql/conf.d/galera.cnf:ro\n"
 		case leftover == NewClusterOption:
-			services += officialService(node, source, " --wsrep-cluster-address="+address+" --wsrep-new-cluster")
+			services += s.officialService(node, source, " --wsrep-cluster-address="+address+" --wsrep-new-cluster")
 		default:
-			services += officialService(node, source, " --wsrep-cluster-address="+address)
+			services += s.officialService(node, source, " --wsrep-cluster-address="+address)
 		}
+		services += "      - ./password:/run/secrets/root:ro\n"
 	}
 	if s.HasBindMounts {
 		volumes = ""
@@ -221,18 +356,18 @@ func (s Stack) files(nodes []string) map[string]string {
 	return files
 }
 
-func officialService(node, source, options string) string {
+func (s Stack) officialService(node, source, options string) string {
 	return fmt.Sprintf(`    image: %s
     command: --wsrep-node-name=%[2]s --wsrep-node-address=%[2]s%s
     environment:
-      MARIADB_ROOT_PASSWORD: %s
+      - %s
     volumes:
       - %s:/var/lib/mysql
-`, mariadbTag, node, options, rootPassword, source)
+`, mariadbTag, node, " --wsrep-sst-method="+s.SSTMethod+options, s.Password.variable(), source)
 }
 
-func bitnamiService(source, address string, leftover Leftover) string {
-	variables := []string{"MARIADB_ROOT_PASSWORD=" + rootPassword}
+func (s Stack) bitnamiService(source, address string, leftover Leftover) string {
+	variables := []string{s.Password.variable()}
 	if leftover != VariableNoAddress {
 		variables = append(variables, "MARIADB_GALERA_CLUSTER_ADDRESS="+address)
 	}

@@ -1,6 +1,7 @@
 package clusters
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -65,6 +66,10 @@ func (c *Cluster) InstallPlainImage(ctx context.Context, h *testhost.Host) error
 	plain.files[strings.TrimPrefix(galeraOptionFile, "/")] = "[mysqld]\ninnodb_use_native_aio = OFF\nskip_name_resolve = ON\n"
 	plain.files["usr/local/bin/sync"] = "#!/bin/sh\n" // the SST script would flush every disk of the machine
 	return plain.loadInto(ctx, h, "docker load --quiet")
+}
+
+func (c *Cluster) containerHost(node string) *testhost.Host {
+	return cmp.Or(c.placement[node], c.Host(1))
 }
 
 func containerName(node string) string { return "shop-" + node + "-1" }
@@ -151,7 +156,7 @@ func (c containers) create(ctx context.Context, node, bootstrap string) error {
 }
 
 func (c containers) crash(ctx context.Context, nodes []string) error {
-	return testhost.Each(nodes, func(node string) error { return c.Host(1).Run(ctx, c.engine+" kill "+containerName(node)) })
+	return testhost.Each(nodes, func(node string) error { return c.containerHost(node).Run(ctx, c.engine+" kill "+containerName(node)) })
 }
 
 func (c containers) wake(ctx context.Context, _ []*testhost.Host) error { return c.resume(ctx) }

@@ -69,7 +69,13 @@ func (m mariadb) write(ctx context.Context, node string) error {
 	if err != nil {
 		return err
 	}
+	if m.isPaced {
+		defer pause(ctx, 5*time.Second)
+	}
 	return m.Ledger.writeSQL(ctx, h, m.client(node)+" --batch --skip-column-names --unbuffered --skip-reconnect real_load", func(id, previous string) string {
+		if m.isPaced {
+			pause(ctx, 150*time.Millisecond)
+		}
 		return fmt.Sprintf("UPDATE writes SET successor = %[1]s WHERE id = %[2]s; INSERT INTO writes VALUES (%[1]s, NULL, '%[3]s'); SELECT %[1]s;", id, previous, payload(id))
 	})
 }

@@ -12,13 +12,16 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 )
 
 var (
 	composeOutages = flag.Int("compose", 0, "outages under Docker Compose")
-	dockerHosts    = flag.Int("hosts", 1, "Docker hosts that share these outages")
+	dockerHosts    = flag.Int("hosts", 1, "sites that share these outages")
+	restartsStack  = flag.Bool("restart", true, "also recover each stack after down and up")
+	typesSteps     = flag.Bool("typed", false, "even seeds paste the steps for the outage too, and not only after the restart")
 )
 
 // A composeOutage is one draw.
@@ -52,12 +55,35 @@ func drawComposeOutage(seed uint64) composeOutage {
 		o.Addresses = clusters.FirstAndWildcard
 	}
 	o.RestartPolicy = []string{"no", "on-failure", "unless-stopped", "always"}[r.IntN(4)]
-	o.IsRebooted = !o.IsRemoved && r.IntN(2) == 0
+	o.IsRebooted = !o.IsRemoved && r.IntN(4) == 0
+	o.drawSite(r, seed)
 	if o.IsRebooted && o.Leftover == clusters.BootstrapVariable && o.Behind == o.First {
 		// Bitnami's forced bootstrap of the stale node would overwrite the others at the boot, before anybody is asked.
 		o.Behind = nodes[(slices.Index(nodes, o.First)+1)%len(nodes)]
 	}
 	return o
+}
+
+func (o *composeOutage) drawSite(r *rand.Rand, seed uint64) {
+	o.SSTMethod = []string{"rsync", "mariabackup"}[r.IntN(2)]
+	o.Password = []clusters.Password{clusters.InVariable, clusters.InFile, clusters.Random, clusters.Changed}[r.IntN(4)]
+	o.HasProbes = r.IntN(2) == 0
+
+	// Every third stack can come back by itself after its reboot, and the methods take turns there.
+	if seed%3 == 0 {
+		o.IsRebooted, o.IsRemoved, o.IsTidied = true, false, true
+		o.Leftover, o.Addresses = clusters.NewClusterOption, clusters.AllMembers
+		o.RestartPolicy = []string{"unless-stopped", "always"}[r.IntN(2)]
+		o.SSTMethod = []string{"mariabackup", "rsync"}[seed%2]
+	}
+
+	if o.IsBitnami() { // it has no random password, and no account for a health check
+		o.SSTMethod = "mariabackup"
+		o.Password = []clusters.Password{clusters.InVariable, clusters.InFile}[r.IntN(2)]
+	} else if r.IntN(3) == 0 {
+		o.IsSpread, o.Addresses = true, clusters.AllMembers
+		o.IsTyped, o.IsRemoved = false, false
+	}
 }
 
 // TestCompose: every acknowledged row is back on every node at the first attempt, and again after "down" and "up".
@@ -82,6 +108,12 @@ func runComposeOutage(t *testing.T, site *clusters.Compose, outage composeOutage
 	t.Logf("%+v", outage)
 	ctx := t.Context()
 	o := operator{T: t, cluster: site.Cluster, targets: "--docker"}
+	if outage.Password == clusters.Random || outage.Password == clusters.Changed {
+		o.login = "export MYSQL_PWD=" + clusters.RootPassword + "; "
+	}
+	if outage.IsSpread {
+		o.targets = "--ssh host1,host2,host3"
+	}
 	defer func() {
 		if t.Failed() {
 			logs, _ := o.host().Output(ctx, "cd shop; docker ps -a; docker compose logs --tail 25 2>&1") // they only explain the failure
@@ -100,7 +132,7 @@ func runComposeOutage(t *testing.T, site *clusters.Compose, outage composeOutage
 		o.underLoad(crash(outage.Behind), crash(others...))
 	}
 	if outage.IsDamaged {
-		o.enter("truncate -s 1M " + outage.DataDir(outage.Behind) + "/ibdata1")
+		require.NoError(t, site.HostOf(outage.Behind).Run(ctx, "truncate -s 1M "+outage.DataDir(outage.Behind)+"/ibdata1"))
 	}
 	if outage.IsRebooted {
 		o.enter("sleep 2")
@@ -112,31 +144,53 @@ func runComposeOutage(t *testing.T, site *clusters.Compose, outage composeOutage
 		require.Contains(t, strings.Join(strings.Fields(o.collect("nothing")), " "), "docker compose create")
 		o.enter("cd shop && docker compose create")
 	}
-	bringBack := func(dir, beforeScript string) {
+	t.Log("without lastwrite:", servedUUIDs(t, site))
+
+	bringBack := func(dir string, isTyped bool, beforeScript string) {
 		answer := o.awaitAnswer(dir)
 		require.NotEqual(t, analyze.Choose, answer.Kind, "there was no fork")
 		switch {
 		case len(answer.Now)+len(answer.Then) == 0: // the servers have come back by themselves
-		case outage.IsTyped:
+		case isTyped:
 			o.typeSteps(dir)
+		case strings.Contains(answer.Headline, "Ending that interrupts"):
+			o.underLoad(func() { o.runScript(dir, beforeScript) })
 		default:
 			o.runScript(dir, beforeScript)
 		}
 		o.requireAllRows()
+		t.Log("recovered:", dir, servedUUIDs(t, site))
 	}
-	if outage.StopsDaemon && !outage.IsRebooted { // it would stop the servers that have come back
-		bringBack("outage", "systemctl stop docker.socket docker.service")
-	} else {
-		bringBack("outage", "")
+	stopsDaemon := outage.StopsDaemon && !outage.IsRebooted // it would stop the servers that have come back
+	bringBack("outage", outage.IsTyped && *typesSteps, prose.If(stopsDaemon, "systemctl stop docker.socket docker.service"))
+	if slices.Contains(servedUUIDs(t, site), zeroUUID) { // a node has joined by rsync
+		bringBack("zero", false, "")
 	}
-	if !outage.IsBitnami() {
+	require.NotContains(t, servedUUIDs(t, site), zeroUUID)
+	if !outage.IsBitnami() && outage.SSTMethod == "rsync" { // mariabackup's script deletes the file
 		require.NoError(t, site.CheckHealth(ctx))
 	}
 
-	o.underLoad(func() {})
-	o.enter("cd shop && docker compose down --timeout 120 && docker compose up --detach && sleep 10")
-	bringBack("restart", "")
+	if *restartsStack {
+		o.underLoad(func() {})
+		require.NoError(t, site.OnAll(ctx, "cd shop && docker compose down --timeout 120"))
+		require.NoError(t, site.OnAll(ctx, "cd shop && docker compose up --detach && sleep 10"))
+		bringBack("restart", outage.IsTyped, "")
+	}
 	after, err := site.SecondDatabase(ctx)
 	require.NoError(t, err)
 	require.Equal(t, second, after)
+}
+
+const zeroUUID = "00000000-0000-0000-0000-000000000000"
+
+// servedUUIDs returns the cluster UUID of each node that answers a query of the table.
+func servedUUIDs(t *testing.T, site *clusters.Compose) (uuids []string) {
+	for _, node := range []string{"db1", "db2", "db3"} {
+		out, err := site.Query(t.Context(), node, "SELECT 1 FROM real_load.writes LIMIT 0; SHOW STATUS LIKE 'wsrep_cluster_state_uuid'")
+		if _, uuid, _ := strings.Cut(out, "\t"); err == nil {
+			uuids = append(uuids, uuid)
+		}
+	}
+	return uuids
 }

@@ -36,11 +36,12 @@ func requireHosts(t *testing.T, outages int) {
 	}
 }
 
-// An operator types commands on the only host of a cluster.
+// An operator types commands on the first host of a cluster.
 type operator struct {
 	*testing.T
 	cluster *clusters.Cluster
 	targets string // the option of collect
+	login   string // exports the password of root, if the containers lack it
 }
 
 func (o operator) host() *testhost.Host { return o.cluster.Host(1) }
@@ -106,7 +107,18 @@ func (o operator) awaitAnswer(dir string) analyze.Answer {
 // runScript recovers with recover.sh. before runs once the script exists.
 func (o operator) runScript(dir, before string) {
 	o.enter(fmt.Sprintf("rm -f %[1]s.sh; lastwrite plan %[1]s -o %[1]s.sh\n%s", dir, before))
-	o.enter("sh " + dir + ".sh --yes")
+	run := "sh " + dir + ".sh --yes"
+	if o.login == "" {
+		o.enter(run)
+		return
+	}
+
+	// The password is supplied only if the script asks for it.
+	if out := o.enter(run + " || echo has failed"); strings.HasSuffix(out, "has failed\n") {
+		require.Contains(o, out, "MYSQL_PWD")
+		o.Log("asked for the password; after a change:", strings.Contains(out, " by this script"))
+		o.enter(o.login + run)
+	}
 }
 
 // typeSteps pastes the printed blocks into one shell, up to the first that fails.
@@ -118,7 +130,7 @@ func (o operator) typeSteps(dir string) {
 		fmt.Fprintf(&session, "echo '--- block %d'\n%s\n[ $? = 0 ] || exit 1\n", i+1, block)
 	}
 	require.NoError(o, o.host().WriteFiles(map[string]string{"/root/typed.sh": session.String()}))
-	o.enter("bash typed.sh")
+	o.enter(o.login + "bash typed.sh")
 }
 
 var (
