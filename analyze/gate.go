@@ -119,7 +119,9 @@ func (c *Cluster) unknownLosses(p *Plan) (premises []Premise) {
 // stoppedWhileUp returns the nodes that a plan stops although they may have been serving while they were read.
 func (c *Cluster) stoppedWhileUp(p *Plan) (nodes []string) {
 	for _, n := range c.Nodes {
-		stops := func(x Command) bool { return x.Work != nil && x.Work.Server == Stops && x.On(n.Name) }
+		stops := func(x Command) bool {
+			return x.Work != nil && x.Work.Server == Stops && !x.Work.StopsServing && x.On(n.Name)
+		}
 		if n.Observed.IsUp() && n.Observed.State() != StateNoQuorum && slices.ContainsFunc(p.Commands, stops) {
 			nodes = append(nodes, n.Name)
 		}

@@ -44,3 +44,24 @@ type Target struct {
 	Position uint64 // at least this seqno
 	Cluster  string // its name, where a server can be in several
 }
+
+// A Site is the place of a node's data on its host.
+type Site struct {
+	Node  string
+	Kind  string // how its server is run, as --host has it
+	Data  string // the data directory there
+	Below string // the same in what was given, slash separated, "." for the root of the node
+	// Users is a line that names what uses the data, "" where the processes of the
+	// host tell: those of containers have other paths.
+	Users string
+	// Serves is a read-only line that succeeds if the server is up, "" if none is known.
+	Serves string
+	// ServesCode is Serves with its layout.
+	ServesCode shell.Code
+	// Volume is how the data is reached where no shell of a host sees it, else nil.
+	Volume *Volume
+	// Probe is how a script observes the server, nil if it cannot.
+	Probe *Probe
+	// RunsAsLogin: the server has no unit, and gets the user and the environment of the shell that starts it.
+	RunsAsLogin bool
+}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/audit"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
-	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -520,6 +519,9 @@ type Work struct {
 	AlsoStarts  []string // nodes that a cluster manager starts after this start, without a command of their own
 	Confirms    *Target  // set on the final check of a plan
 
+	StopsServing bool // the plan allows for all that the server commits until this stop
+	ComparesRows bool // a script that reaches all members runs its own comparison instead
+
 	Restore *RestoreWork // nil unless it is a step that only the restore of a backup has
 }
 
@@ -538,27 +540,6 @@ func Notes(commands []Command) []string {
 		}
 	}
 	return out
-}
-
-// A Site is the place of a node's data on its host.
-type Site struct {
-	Node  string
-	Kind  string // how its server is run, as --host has it
-	Data  string // the data directory there
-	Below string // the same in what was given, slash separated, "." for the root of the node
-	// Users is a line that names what uses the data, "" where the processes of the
-	// host tell: those of containers have other paths.
-	Users string
-	// Serves is a read-only line that succeeds if the server is up, "" if none is known.
-	Serves string
-	// ServesCode is Serves with its layout.
-	ServesCode shell.Code
-	// Volume is how the data is reached where no shell of a host sees it, else nil.
-	Volume *Volume
-	// Probe is how a script observes the server, nil if it cannot.
-	Probe *Probe
-	// RunsAsLogin: the server has no unit, and gets the user and the environment of the shell that starts it.
-	RunsAsLogin bool
 }
 
 // A Volume has the data of a server that does not run on a host of its own, but in a

@@ -19,7 +19,8 @@ func checkRunningHistory(g *group) (found check.Problems) {
 	for _, m := range members {
 		found = append(found, check.New("LWG009", m.name(), m.stateEvidence(),
 			"The cluster restored its Primary Component while no node knew its position, so the nodes may have different rows. "+
-				"Pause the applications, and compare the results of CHECKSUM TABLE.").
+				"No node can join it by mariabackup until a bootstrap gives it a new UUID.").
+			With(check.NeedsStateFile).
 			LossUnknown("the nodes were not compared when they restored the Primary Component"))
 	}
 	return found

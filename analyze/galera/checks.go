@@ -99,6 +99,7 @@ var clusterChecks = []check.Cluster[*group]{
 	checkLag,
 	checkUncommitted,
 	checkFailedTransfers,
+	checkNameService,
 	checkScenario,
 	checkOtherClusters,
 }

@@ -38,6 +38,7 @@ func TestEffectContract(t *testing.T) {
 			"salvage":        of(node(t, "n1", 1, log).with(func(m *model) { m.Engine.Refusal = "damaged" })),
 			"rejoin":         of(node(t, "n1", 1, log).state(zero, -1, false).with(func(m *model) { m.SST = "sst_in_progress" })),
 			"join-survivors": withFirst(running(analyze.StateServing)),
+			"new-uuid":       of(joiningBy(t, "mariabackup")...),
 			"force-primary":  withFirst(running(analyze.StateNoQuorum)),
 		},
 	})

@@ -17,6 +17,9 @@ func (m *model) host() *recovery.Host {
 	}
 	if start := m.Node.Observed.Start; kind == "" && start != nil && start.Volume != "" {
 		kind = string(recovery.Docker)
+		if start.Unit != "" {
+			kind = string(recovery.Podman)
+		}
 	}
 	h := recovery.NewHost(m.name(), m.Node.Product, m.Node.Path, kind, m.Node.Identity.Address)
 	h.Object = cmp.Or(h.Object, m.Resource)

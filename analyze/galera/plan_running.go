@@ -16,9 +16,11 @@ import (
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
-// survivorPlans are the plans for a cluster with running servers. None of them stops one: a
-// clean shutdown deletes gvwstate.dat, and the members could no longer restore their view.
-func (g *group) survivorPlans() []plan.Draft {
+// survivorPlans are the plans for a cluster with running servers.
+func (g *group) survivorPlans() []plan.Draft { return g.withNewUUID(g.plansWithoutStop()) }
+
+// plansWithoutStop leave the running servers alone: a clean shutdown deletes gvwstate.dat, and the members could no longer restore their view.
+func (g *group) plansWithoutStop() []plan.Draft {
 	w := g.up[0]
 	wait, mustWait := askToWait(g)
 	if !mustWait || g.startsOnlyOnFullDisks() || w.Node.Observed.State() == analyze.StateNoQuorum {

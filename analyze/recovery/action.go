@@ -116,6 +116,8 @@ type Action struct {
 	// Recovers marks an action that lets the server recover from its crash, which rewrites data files as a start does.
 	Recovers bool
 
+	stopsServing, comparesRows bool // as in analyze.Work
+
 	endsReplay bool // Run: as in analyze.Work
 	usesHelper bool // Run: it calls in_volume
 	recreates  bool // Run: it replaces the container, and would stop its server

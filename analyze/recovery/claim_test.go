@@ -17,24 +17,24 @@ const pv = "pvc-876725bc-84e3-45f0-81ac-b8cd74c2175f"
 // TestClaimNames reads namespace, claim and pod from the names that copies of volumes have.
 func TestClaimNames(t *testing.T) {
 	for _, test := range []struct{ node, dir, host, exec, file string }{
-		{"n", "data-db-1", "", "kubectl exec db-1 --", "data-db-1 rm -f /volume/x"},
-		{"n", "mysql-data-db-1", "", "kubectl exec db-1 --", "mysql-data-db-1 rm -f /volume/x"},
-		{"n", "shop-data-db-1-" + pv, "", "kubectl -n shop exec db-1 --", "data-db-1 rm -f /volume/x"},
-		{"n", pv + "_shop_mysql-data-db-1", "", "kubectl -n shop exec db-1 --", "mysql-data-db-1 rm -f /volume/x"},
+		{"n", "data-db-1", "", "kubectl exec db-1 -i --", "data-db-1 rm -f /volume/x"},
+		{"n", "mysql-data-db-1", "", "kubectl exec db-1 -i --", "mysql-data-db-1 rm -f /volume/x"},
+		{"n", "shop-data-db-1-" + pv, "", "kubectl -n shop exec db-1 -i --", "data-db-1 rm -f /volume/x"},
+		{"n", pv + "_shop_mysql-data-db-1", "", "kubectl -n shop exec db-1 -i --", "mysql-data-db-1 rm -f /volume/x"},
 		{"n", "mysql-data-mariadb-server-1", "", "kubectl exec mariadb-server-1 -c mariadb", "mysql-data-mariadb-server-1 rm -f /volume/x"},
 		{"n", "os-mysql-data-mariadb-server-1-" + pv, "", "kubectl -n os exec mariadb-server-1 -c mariadb", "mysql-data-mariadb-server-1 rm -f /volume/x"},
 		{"n", "mysql-db-cell1-galera-1/mysql", "", "kubectl exec cell1-galera-1 -c galera", "mysql-db-cell1-galera-1 rm -f /volume/mysql/x"},
 		{"n", pv + "_os_mysql-db-cell1-galera-1", "", "kubectl -n os exec cell1-galera-1 -c galera", "mysql-db-cell1-galera-1 rm -f /volume/mysql/x"},
-		{"shop_data-db-1", "/volume", "", "kubectl -n shop exec db-1 --", "data-db-1 rm -f /volume/x"},
-		{"data-db-1", "/volume", recovery.InNamespace("shop"), "kubectl -n shop exec db-1 --", "data-db-1 rm -f /volume/x"},
-		{"db-1", "copy", recovery.InNamespace("shop"), "kubectl -n shop exec db-1 --", "data-db-1 rm -f /volume/x"},
+		{"shop_data-db-1", "/volume", "", "kubectl -n shop exec db-1 -i --", "data-db-1 rm -f /volume/x"},
+		{"data-db-1", "/volume", recovery.InNamespace("shop"), "kubectl -n shop exec db-1 -i --", "data-db-1 rm -f /volume/x"},
+		{"db-1", "copy", recovery.InNamespace("shop"), "kubectl -n shop exec db-1 -i --", "data-db-1 rm -f /volume/x"},
 		{"storage-db-1", "copy", "kubernetes", "kubectl exec db-1 -c mariadb", "storage-db-1 rm -f /volume/x"},
 	} {
 		h := recovery.NewHost(test.node, "mariadb", test.dir, test.host, "")
 		got := recovery.Commands([]recovery.Action{{Op: recovery.Remove, Host: h, Path: h.Data + "/x"}, {Op: recovery.Query, Host: h, Text: "x"}})
 		require.Len(t, got, 3, test.dir)
 		assert.Equal(t, "in_volume "+strings.Replace(test.file, " rm ", " sh -c 'rm ", 1)+"'", got[1].Run, test.dir)
-		assert.True(t, strings.HasPrefix(got[2].Run, test.exec), "%s: %s", test.dir, got[2].Run)
+		assert.Contains(t, got[2].Run, test.exec, test.dir)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
@@ -34,7 +35,10 @@ func (e *container) traits() traits {
 func (e *container) hasPrograms(*Host) bool   { return false }
 func (e *container) derivedFrom(*Host) string { return "" }
 
-func (e *container) notes(*Host) []string {
+func (e *container) notes(h *Host) []string {
+	if h.owningUnit() != "" {
+		return []string{ownedByUnits + ", so there is no script. Follow the steps by hand, and do not reboot before the last one."}
+	}
 	if e.note == "" {
 		return nil
 	}
@@ -104,12 +108,16 @@ func (e *container) lines(h *Host, a instruction, s *session) []command {
 }
 
 func (e *container) commands(h *Host, a instruction, s *session) []command {
+	if lines := h.throughUnit(a); lines != nil {
+		return lines
+	}
+
 	run := e.program + " "
 	once := onceName(h.Node)
 	asks := a.Op == Query || a.Op == Check
 	if slices.Contains(s.once, h.Node) && (asks || a.Op == Stop || a.Op == Restart) {
 		if asks {
-			return only(answered(a, shell.Via(run+"exec "+once, h.statement("-e", a.Text)), run+"logs"))
+			return only(answered(a, shell.Via(e.exec(h)+once, h.statement("-e", a.Text)), run+"logs"))
 		}
 		s.once = slices.DeleteFunc(s.once, func(node string) bool { return node == h.Node })
 		stop := shell.Cmd(run + "stop " + once)
@@ -123,7 +131,8 @@ func (e *container) commands(h *Host, a instruction, s *session) []command {
 	}
 	switch a.Op {
 	case Stop:
-		return only(e.forEach(h, "stop"))
+		// The engine kills after 10 seconds, and a killed member can take the quorum with it.
+		return only(e.forEach(h, "stop"+prose.If(a.stopsServing && a.InTurn, " -t 900")))
 	case Disable:
 		return only(shell.And(e.forEach(h, "update --restart=no"), e.forEach(h, "stop")))
 	case Enable:
@@ -142,7 +151,7 @@ func (e *container) commands(h *Host, a instruction, s *session) []command {
 		if a.Op == Check && h.program().isGalera && h.Object != "" {
 			return only(e.awaitAnswer(h, a.Text))
 		}
-		return only(answered(a, shell.Via(run+"exec "+e.containers(h, "-q"), h.statement("-e", a.Text)), run+"logs"))
+		return only(answered(a, shell.Via(e.exec(h)+e.containers(h, "-q"), h.statement("-e", a.Text)), run+"logs"))
 	}
 	in := func(h *Host) string { return s.inVolume(e.beside(), containerName(h)) }
 	switch {
@@ -166,7 +175,7 @@ func (e *container) forEach(h *Host, command string) shell.Code {
 	each := func(command string) shell.Code { // a pipe from ps would hide its failure
 		return shell.AndFilled(shell.Cmd("c="+e.containers(h, "-aq")), shell.Cmd(`echo "$c" | xargs -r `+e.program+" "+command))
 	}
-	if command != "stop" || !anonymousVolume.MatchString(h.Object) {
+	if !strings.HasPrefix(command, "stop") || !anonymousVolume.MatchString(h.Object) {
 		return each(command)
 	}
 	return guarded(each(command), refusal{ // docker/cli docs/reference/commandline/container_run.md, "--rm"
@@ -202,10 +211,15 @@ func (e *container) onlyContainer(h *Host) refusal {
 
 // probe lets a script hold the node's containers, and check the guards of the start before its first step.
 func (e *container) probe(h *Host, p *analyze.Probe) {
-	p.Engine, p.Volume, p.Startable = e.program, h.Object, guarded(shell.Cmd("true"), e.onlyContainer(h)).Line()
+	needs := []refusal{e.onlyContainer(h), e.requireOwnContainer()}
+	if h.program().isGalera {
+		needs = append(needs, requirePassword(shell.Cmd(e.program+" inspect -f '{{json .Config}}' $c")))
+	}
+
+	p.Engine, p.Volume, p.Startable = e.program, h.Object, guarded(shell.Cmd("true"), needs...).Line()
 	p.Log = e.program + " logs --tail 15 " + e.containers(h, "-aq")
 	if len(h.Start.Bootstraps()) > 0 { // a step removes the setting
-		p.Startable = guarded(shell.Cmd("true"), append(h.requireComposeFiles(), e.onlyContainer(h))...).Line()
+		p.Startable = guarded(shell.Cmd("true"), append(h.requireComposeFiles(), needs...)...).Line()
 	} else if refusals := e.joinGuards(h, e.containers(h, "-aq")); len(refusals) > 0 {
 		p.Joinable = guarded(shell.Cmd("true"), refusals...).Line()
 	}
@@ -216,7 +230,7 @@ func (e *container) ask(h *Host, sql string) shell.Code {
 	if h.Service.Options != "" {
 		return shell.Code{}
 	}
-	return shell.Via(e.program+" exec "+e.containers(h, "-q"), h.statement("-NBe", sql))
+	return shell.Via(e.exec(h)+e.containers(h, "-q"), h.statement("-NBe", sql))
 }
 
 // startOnce starts a server with options in a container of its own, which is gone
@@ -288,18 +302,4 @@ func answered(a instruction, line shell.Code, log string) shell.Code {
 		return patiently(line, log)
 	}
 	return line
-}
-
-// statement runs SQL in a container, as root with the password that its
-// environment or a file has (MariaDB/mariadb-docker, percona/percona-docker,
-// bitnami/containers). option is the one of the client that takes it.
-func (h *Host) statement(option, text string) shell.Code {
-	client := h.Service.Client
-	if client != "mysql" && client != "mariadb" {
-		return shell.Cmd(client+" "+option, Quote(text))
-	}
-	return inShell(shell.Seq(
-		shell.Cmd(`files="$MARIADB_ROOT_PASSWORD_FILE $MYSQL_ROOT_PASSWORD_FILE"`),
-		shell.Cmd(`export MYSQL_PWD="${MARIADB_ROOT_PASSWORD-${MYSQL_ROOT_PASSWORD-$(cat $files)}}"`),
-		shell.Cmd(client+` -uroot `+option+` "$0"`))).With(Quote(text))
 }

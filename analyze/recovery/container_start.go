@@ -118,10 +118,9 @@ const podsBootstrap = "a pod may bootstrap at every start. Remove that setting f
 
 // podsJoin fails if the template of the host's stateful set has a setting that bootstraps, and prints that setting.
 func (h *Host) podsJoin() shell.Code {
-	template := shell.Cmd(h.kubectl()+Line(" get sts %s", h.claim().set), "-o jsonpath='{.spec.template.spec.containers}'")
 	settings := shell.Cmd("grep -oiE", `-e '"--wsrep.new.cluster"'`, `-e '[="]gcomm://"'`,
 		`-e '`+nodestate.BitnamiBootstrap+`(=|","value":")(yes|true|1)'`)
-	return shell.And(shell.Capture("pod", template), shell.Pipe(shell.Cmd(`! echo "$pod"`), settings))
+	return shell.And(shell.Capture("pod", h.podTemplate()), shell.Pipe(shell.Cmd(`! echo "$pod"`), settings))
 }
 
 // TestPodsJoin returns the test that no pod of the host's stateful set bootstraps at every start. It is empty outside
@@ -146,7 +145,7 @@ func (h *Host) AwaitJoin(later bool) []Action {
 
 // awaitAnswer runs a query as soon as the server of the node's container accepts connections. If it never does, it shows the log.
 func (e *container) awaitAnswer(h *Host, sql string) shell.Code {
-	query := shell.Via(e.program+" exec $c", h.statement("-e", sql)).Between("", " 2>&1")
+	query := shell.Via(e.exec(h)+"$c", h.statement("-e", sql)).Between("", " 2>&1")
 	attempt := shell.Seq(
 		shell.And(shell.Capture("s", query), shell.Cmd(`echo "$s"`), shell.Cmd("exit")),
 		shell.Cmd(`case $s in *'ERROR 2'*) sleep 2;; *) break;; esac`)) // the client cannot connect

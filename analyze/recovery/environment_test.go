@@ -41,11 +41,11 @@ var meanings = map[recovery.Kind]meaning{
 	recovery.Snap: {copied: "n1", data: "/var/lib/mysql", stop: "snap stop db", once: "snap start db", ask: "mysql -e "}, // of a snap nobody knows how it takes options
 	recovery.Docker: {
 		copied: "host/var/lib/docker/volumes/db1/_data", data: "/var/lib/docker/volumes/db1/_data",
-		stop: `docker ps -aq --filter volume=db1) && echo "$c" | xargs -r docker stop`, once: "| docker run -d --rm --name once-n1 --env-file ", ask: " docker exec $(docker ps -q --filter volume=db1) ",
+		stop: `docker ps -aq --filter volume=db1) && echo "$c" | xargs -r docker stop`, once: "| docker run -d --rm --name once-n1 --env-file ", ask: " docker exec -e MYSQL_PWD $(docker ps -q --filter volume=db1) ",
 	},
 	recovery.Podman: {
 		copied: "host/var/lib/containers/storage/volumes/db1/_data", data: "/var/lib/containers/storage/volumes/db1/_data",
-		stop: `podman ps -aq --filter volume=db1) && echo "$c" | xargs -r podman stop`, once: "| podman run -d --rm --name once-n1 --env-file ", ask: " podman exec $(podman ps -q --filter volume=db1) ",
+		stop: `podman ps -aq --filter volume=db1) && echo "$c" | xargs -r podman stop`, once: "| podman run -d --rm --name once-n1 --env-file ", ask: " podman exec -e MYSQL_PWD $(podman ps -q --filter volume=db1) ",
 	},
 	recovery.Kubernetes: {
 		copied: "data-db-1/data", data: "/volume/data", within: "in_volume data-db-1 ",
@@ -139,7 +139,7 @@ func TestContainerForOneStart(t *testing.T) {
 	})
 	require.Len(t, got, 4)
 	assert.Contains(t, got[0].Run, `"$c" | docker run -d --rm --name once-wesql-server --env-file /dev/stdin --volumes-from "$c" `)
-	assert.Contains(t, got[1].Run, "docker exec once-wesql-server ")
+	assert.Contains(t, got[1].Run, "docker exec -e MYSQL_PWD once-wesql-server ")
 	assert.Equal(t, "docker stop once-wesql-server && docker start wesql-server", got[2].Run)
-	assert.Contains(t, got[3].Run, "docker exec wesql-server ")
+	assert.Contains(t, got[3].Run, "docker exec -e MYSQL_PWD wesql-server ")
 }

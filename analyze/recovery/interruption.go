@@ -24,6 +24,10 @@ type interruption struct {
 func newInterruption(c *analyze.Cluster, commands []analyze.Command) *interruption {
 	traits := c.Units.Recovery
 	x := &interruption{cluster: c, isSplit: len(c.Histories) > 1}
+	if stopsServing(commands) { // the plan asks the servers itself
+		return x
+	}
+
 	x.serving = lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Running && n.Observed.State() == analyze.StateServing })
 	if traits.SparesServing {
 		x.isSplit = len(x.serving) > 0

@@ -94,10 +94,14 @@ func (h *Host) inServer(verb string) string {
 
 // podStatement runs SQL in the server's container. option is the client's option that takes it.
 func (h *Host) podStatement(option, text string) shell.Code {
-	if o := h.operator(); o != nil {
+	statement := h.statement(option, text)
+	if o := h.operator(); o != nil && o.statement(h, option, text) != statement { // it has a login of its own
 		return shell.Via(h.inServer("exec")+" --", o.statement(h, option, text))
 	}
-	return shell.Via(h.inServer("exec")+" --", h.statement(option, text))
+	if !h.logsInAsRoot() {
+		return shell.Via(h.inServer("exec")+" --", statement)
+	}
+	return shell.Via(pipePassword, shell.Via(h.inServer("exec")+" -i --", statement))
 }
 
 // InNamespace returns the value of analyze.Options.Host for pods in a namespace. "/CONTAINER" may
@@ -271,11 +275,33 @@ func (onKubernetes) volume(h *Host) *analyze.Volume {
 	return &analyze.Volume{
 		Helper: functions.Block(), Within: Line("in_volume %s", claim), Kept: path.Join(kept, Aside),
 		Server: h.kubectl() + Line(" get pvc %s -o name >/dev/null && ", claim) +
-			h.kubectl() + Line(` get pod %s --ignore-not-found -o 'jsonpath={.metadata.name} {.status.conditions[?(@.type=="Ready")].status}'`, pod),
+			h.kubectl() + Line(" get pod %s --ignore-not-found -o %s", pod, "jsonpath="+h.podState()),
 	}
 }
 
-func (onKubernetes) probe(h *Host, p *analyze.Probe) { p.Log = h.inServer("logs") + " --tail=15" }
+// podState is the template for "NAME RESTARTS:REASON READY". The server's container has a reason only while it does not run.
+func (h *Host) podState() string {
+	which := "*"
+	if name := h.serverContainer(); name != "" {
+		which = `?(@.name=="` + name + `")`
+	}
+
+	field := func(name string) string { return "{.status.containerStatuses[" + which + "]." + name + "}" }
+	return "{.metadata.name} " + field("restartCount") + ":" + field("state.waiting.reason") + field("state.terminated.reason") +
+		` {.status.conditions[?(@.type=="Ready")].status}`
+}
+
+func (onKubernetes) probe(h *Host, p *analyze.Probe) {
+	p.Log = h.inServer("logs") + " --tail=15"
+	if h.program().isGalera && !h.Managed() {
+		p.Startable = guarded(shell.Cmd("true"), requirePassword(h.podTemplate())).Line()
+	}
+}
+
+// podTemplate prints the containers of the host's stateful set as JSON.
+func (h *Host) podTemplate() shell.Code {
+	return shell.Cmd(h.kubectl()+Line(" get sts %s", h.claim().set), "-o jsonpath='{.spec.template.spec.containers}'")
+}
 
 func (onKubernetes) ask(h *Host, sql string) shell.Code { return h.podStatement("-NBe", sql) }
 

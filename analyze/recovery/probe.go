@@ -33,15 +33,17 @@ func (h *Host) probe() *analyze.Probe {
 	return &p
 }
 
+// anyStatement stands for the statement that a script supplies.
+const anyStatement = "STATEMENT"
+
 // queryLine returns the line that runs the statement "$1" on the host's server, "" if there is none.
 func (h *Host) queryLine() string {
-	const placeholder = "STATEMENT"
-	ask := h.environment().ask(h, placeholder).Line()
-	at := strings.LastIndex(ask, placeholder) // the name of the node comes before it
+	ask := h.environment().ask(h, anyStatement).Line()
+	at := strings.LastIndex(ask, anyStatement) // the name of the node comes before it
 	if at < 0 {
 		return ""
 	}
-	return ask[:at] + `"$1"` + ask[at+len(placeholder):]
+	return ask[:at] + `"$1"` + ask[at+len(anyStatement):]
 }
 
 // probeGalera adds the lines that observe a Galera node.

@@ -85,7 +85,7 @@ func WithReplay(bootstrap, check Action, transactions uint64) []Action {
 
 // client is a command that passes SQL from standard input to the server's container.
 func (e *container) client(h *Host) string {
-	return e.program + " exec -i " + e.containers(h, "-q") + " " + h.statement("-B", "--skip-force").Line()
+	return e.exec(h) + "-i " + e.containers(h, "-q") + " " + h.statement("-B", "--skip-force").Line()
 }
 
 // offerReplays gives each plan that rolls forward its extract command.

@@ -13,6 +13,14 @@ func NoScriptFor(c *analyze.Cluster, p *analyze.Plan) string {
 		return "a script recognizes each node by its data files, and only state files or positions were provided"
 	}
 
+	if slices.ContainsFunc(c.Nodes, isOwnedByUnit) {
+		return ownedByUnits + ", and a script cannot hold or start them"
+	}
+
+	if stopsServing(p.Commands) && !slices.ContainsFunc(p.Commands, isStart) {
+		return "the plan stops the cluster, and only the next analysis can start it"
+	}
+
 	// A script reports success at its end, so the transactions that it left out would go unnoticed.
 	if base := nodeNamed(c, p.Base); p.Restore != nil && base != nil && base.BackupSet != nil {
 		if shortfall := base.BackupSet.Shortfall; shortfall != "" {

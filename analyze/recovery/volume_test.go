@@ -118,7 +118,7 @@ func TestVolumesReadInHelperPods(t *testing.T) {
 	h := recovery.NewHost("data-db-1", "mariadb", "/volume/data", "", "")
 	assert.Equal(t, recovery.Kubernetes, h.Kind)
 	assert.Equal(t, "/volume/data", h.Data)
-	assert.Equal(t, "kubectl exec db-1 -- ", recovery.Commands([]recovery.Action{{Op: recovery.Query, Host: h, Text: "x"}})[0].Run[:len("kubectl exec db-1 -- ")])
+	assert.Contains(t, recovery.Commands([]recovery.Action{{Op: recovery.Query, Host: h, Text: "x"}})[0].Run, "kubectl exec db-1 -i -- ")
 	assert.Equal(t, recovery.Systemd, recovery.NewHost("data-db-1", "mariadb", "/srv/data", "", "").Kind)
 }
 

@@ -123,6 +123,7 @@ func (a instruction) work() *analyze.Work {
 	w.InTurn = a.InTurn
 	w.ReplacesPod = h.inBlocks() && a.startsServer()
 	w.IsTest = a.IsTest
+	w.StopsServing, w.ComparesRows = a.stopsServing, a.comparesRows
 	w.Recovers = a.Recovers
 	w.IsCompared = a.IsCompared
 	w.IsHarmless = a.IsHarmless || a.IsTest || a.Op == Check

@@ -17,6 +17,7 @@ import (
 type role struct {
 	isStopped, isStarted, isEdited bool
 	isLost, startsTogether         bool
+	isLive                         bool
 	isRecovered                    bool
 	observed                       analyze.Observation
 }
@@ -46,6 +47,7 @@ func (r *Recovery) roles() map[string]role {
 				o.isStarted = o.isStarted || c.Work.Server >= analyze.Starts
 				o.isEdited = o.isEdited || len(c.Work.Files) > 0
 				o.isRecovered = o.isRecovered || c.Work.Recovers
+				o.isLive = o.isLive || c.Work.StopsServing
 				o.isLost = o.isLost || isLost
 				o.startsTogether = o.startsTogether || step.Together
 				roles[s.Node] = o
@@ -88,6 +90,7 @@ func (r *Recovery) assumptions(b *bytes.Buffer, members []analyze.Site, uses fea
 		return o.isStopped && o.observed.IsUp()
 	})
 	list("rewritten_by_edit", " # a step runs the crash recovery of their server", func(o role) bool { return o.isRecovered })
+	list("live_nodes", " # they may serve under the zero UUID, and write, until a step stops them", func(o role) bool { return o.isLive })
 	list("lost_nodes", " # they may never return", func(o role) bool { return o.isLost })
 	r.spaceNeeds(b, members, uses)
 	if r.LostWarning != "" && uses["forms"] {

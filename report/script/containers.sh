@@ -110,13 +110,14 @@ find_live_containers() {
 	hosts_all
 }
 
-# require_startable stops before the first step if the node's start would be refused later.
+# require_startable stops before the first step if a later one could not start the node, or log in.
 require_startable() {
 	[ "$started" = no ] || return 0
+	if [ "$mode" = survey ] && ls "$keep/$id"/*/log >/dev/null 2>&1; then return 0; fi # it passed before the first step, and each step repeats it
 	if engine_is_off && ! has_descriptions; then return 0; fi # hold_containers says why
 	refusal=$(if engine_is_off; then answer_from_descriptions; fi
 		eval "${ask_startable:-true}" 2>&1 && if [ "$which" != "$base" ]; then eval "${ask_joinable:-true}" 2>&1; fi) ||
-		stop 1 "$self would fail to start, so none of its steps was run:
+		stop 1 "The steps of $self would fail, so none of them was run:
 $refusal"
 }
 

@@ -94,6 +94,7 @@ func listChanges(b *bytes.Buffer, uses features) {
 		{"containers stops", `hold each container that it stops with the restart policy "no"; the engine kills one that does not stop in time`},
 		{"containers stops", "if the Docker daemon is off: set that policy in the containers' hostconfig.json, and start the daemon"},
 		{"containers", "restore the restart policies that this and earlier scripts changed"},
+		{"pacemaker forms", "start Pacemaker where it is off, at the bootstrap step"},
 		{"galera_rows", "read tables to compare the nodes, and end its own query with KILL QUERY if a client waits for a table"},
 		{"edits", "restore the files of a step that failed or was interrupted; with undo, those of all steps"},
 		{"restore", "delete a restored copy whose replay did not end; with cleanup, delete the work directory"},

@@ -12,6 +12,7 @@ ours() {
 
 # changed_files lists the files of the located node that differ from the analysis, unless this script changed them.
 changed_files() {
+	if is_live; then return 0; fi #[live_nodes]
 	[ -z "$analyzed" ] || say "$analyzed" | while read -r sum file; do
 		if ours "$data/$file"; then continue; fi #[edits]
 		actual=$(digest "$data/$file")

@@ -5,7 +5,7 @@ refuses_login() { case $1 in *'ERROR 1045'* | *'ERROR 1698'*) true ;; *) false ;
 
 # ask_password reads the password of root from the terminal. It fails without an answer.
 ask_password() {
-	[ "$yes" = no ] && [ -z "$server" ] && [ -t 3 ] && [ -t 1 ] || return 1
+	[ "$yes" = no ] && [ -t 3 ] && [ -t 1 ] || return 1
 	stty -echo <&3
 	printf '%s ' "   The server of $self rejects the login. Password of the database user root (Enter to stop):"
 	IFS= read -r MYSQL_PWD <&3
@@ -19,9 +19,11 @@ ask_password() {
 require_login() {
 	if refuses_login "$1"; then
 		rerun="; $again"
+		remedy='Put the root password into the [client] section of ~/.my.cnf, or export it (this also works with --ssh):'
+		[ -z "$server" ] || remedy='Export the root password. This script passes it to the client in the container:'
 		if [ -n "$stage" ] || [ "$mode" = survey ]; then rerun=''; fi # the operator's command line is that of --ssh
 		stop 1 "The server of $self rejects the login: $(say "$1" | grep ERROR | head -n 1)
-Put the root password into the [client] section of ~/.my.cnf, or export it (this also works with --ssh):
+$remedy
 read -r MYSQL_PWD; export MYSQL_PWD$rerun"
 	fi
 }
@@ -37,7 +39,7 @@ observe_server() {
 	if [ $query_status -ne 0 ]; then
 		case $unit_seen.$query_status.$reply in
 		starting.*) ;;
-		running.* | *.124.* | *'ERROR 1'[0-9][0-9][0-9]*) seen=silent reason="$reason; ${reply:-the query timed out}" ;;
+		running.* | *.124.* | down.127.* | *'ERROR 1'[0-9][0-9][0-9]* | *'ERROR 2026'*) seen=silent reason="$reason; ${reply:-the query timed out}" ;;
 		*) seen=starting reason="$reason; it does not accept connections yet" ;;
 		esac
 		if is_managed && [ "$seen$(list_users)" = starting ]; then seen=down reason='the cluster manager has not started the server'; fi #[pacemaker]

@@ -40,3 +40,20 @@ prepare_start() {
 Run this script again when the cluster is up. If it was up and has failed again, analyze again."
 	fi
 }
+
+# count_restarts prints how often the manager of the located node has restarted its server.
+count_restarts() {
+	for unit in $(services); do unit_property "$unit" NRestarts; done #[systemd]
+	[ -z "$engine" ] || for container in $(containers); do "$engine" inspect -f '{{.RestartCount}}' "$container"; done #[containers]
+	return 0
+}
+
+# reject_restart_loop ends the wait for a server that keeps exiting: its manager never shows it as down. One exit can be harmless,
+# as when a joiner asks for an SST after a failed IST.
+reject_restart_loop() {
+	[ "$phase.$seen" = started.starting ] || return 0
+	restarts=$(count_restarts 2>/dev/null | grep -x '[0-9][0-9]*' | sed q)
+	restarts_before=${restarts_before:-$restarts}
+	[ "${restarts:-0}" -lt $((${restarts_before:-0} + 2)) ] ||
+		stop 1 "The server of $self keeps exiting, and has been restarted $restarts times. Fix the cause, then run this script again.$(failure_details)"
+}

@@ -5,8 +5,8 @@
 # for each bucket. A bucket that all nodes return alike is equal. The others are read again, and are
 # divided while clients change them. No row and no key leaves a server, and nothing is written.
 
-# compare_rows sets $rows_summary, the last line of a run. It stops if the nodes differ.
-compare_rows() {
+# read_rows sets $differences, $unfinished and $rows_summary, the last line of a run.
+read_rows() {
 	rows=${scratch:-$state}/rows
 	rm -rf "$rows"
 	(umask 077 && mkdir -p "$rows" && : >"$rows/results") || stop 1 "The rows were not compared: cannot write to $rows."
@@ -14,9 +14,13 @@ compare_rows() {
 	(read_tables)
 	rows_summary=$(summarize_rows)
 	differences=$(results_of differs)
-	unfinished=$(results_of 'late|unsettled|failed|silent|moved|unmatched')
+	unfinished=$(results_of 'late|unsettled|failed|silent|denied|moved|unmatched')
 	rm -rf "$rows"
+}
 
+# compare_rows stops if the nodes differ.
+compare_rows() {
+	read_rows
 	record_comparison
 	[ -z "$differences" ] || stop 1 "$(advise_on_differences)"
 	[ -n "$unfinished" ] || return 0
@@ -104,6 +108,7 @@ AND table_type NOT IN ('VIEW', 'TEMPORARY')" $((seconds / 2 + 1))
 
 	asked=$readers readers=''
 	for member in $asked; do
+		if refuses_login "$(cat "$rows/reply-$member" 2>/dev/null)"; then result denied "$(called "$member")" && continue; fi
 		if has_answered "$member"; then readers="${readers:+$readers }$member"; else result silent "$(called "$member")"; fi
 	done
 
@@ -376,6 +381,7 @@ failed the query failed, or gave way to a client
 busy rows that clients kept changing
 engine sequences, or not InnoDB
 silent no answer as a member
+denied root cannot log in: export MYSQL_PWD
 unreached not reached from here
 skipped
 END

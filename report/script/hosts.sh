@@ -50,7 +50,11 @@ check_members() {
 
 check_member() {
 	if is_in "$me" "$lost_nodes"; then return 0; fi #[lost_nodes]
+	[ "$phase" != untouched ] || is_in "$me" "$bystanders" || require_startable #[containers]
+	[ "$phase" != untouched ] || require_manager #[pacemaker]
 	check_server
+	require_live_base #[live_nodes]
+	if is_live && [ "$phase" = untouched ]; then require_space; fi #[live_nodes needed_space]
 	check_old_server #[restore]
 	[ "$phase.$seen" != started.starting ] || require_daemon #[systemd incus]
 	[ "$phase.$seen" != started.isolated ] || require_snap_daemon #[snap]
@@ -64,7 +68,6 @@ check_member() {
 		reject_writing_server
 		unchanged
 	fi
-	[ "$phase" != untouched ] || require_startable #[containers]
 	[ "$phase" != untouched ] || require_space #[needed_space]
 }
 
@@ -81,6 +84,7 @@ Free space there, without deleting files of the database. If the file system com
 
 # may_run_already tells whether the plan allows a server that this script has not started.
 may_run_already() {
+	if may_be_stopped; then return 0; fi #[live_nodes]
 	if keeps_old_server; then return 0; fi #[restore]
 	if is_managed && [ "$phase" = stopped ]; then return 0; fi #[pacemaker]
 	is_in "$me" "$start_only" && ! is_in "$seen" 'down unknown' && { [ -z "$units" ] || [ $unit_seen != down ]; } && return 0 #[start_only]
@@ -94,6 +98,7 @@ has_run() { [ -n "$(changed_files)$(overwritten)" ] || [ "$(data_shape)" != "$(c
 
 # require_not_serving stops unless it is safe to stop the observed server.
 require_not_serving() {
+	if may_be_stopped; then return 0; fi #[live_nodes]
 	if keeps_old_server; then return 0; fi #[restore]
 	if [ $started = yes ] || [ "$order" = whenever ]; then return 0; fi
 	case $seen in
@@ -114,6 +119,8 @@ ready_to_start() {
 # require_running stops if a server that is waited for has ended. A container or unit may
 # need a moment to show up; a cluster manager starts it when it likes.
 require_running() {
+	reject_restart_loop #[galera_hosts]
+	require_started_by_manager #[pacemaker]
 	[ "$seen" = down ] && [ -n "$units$server$ask_running" ] && [ $waited -ge 4 ] || return 0
 	check_member
 	stop 1 "The server of $self is down: $reason. Fix the cause, then run this script again.$(failure_details)"

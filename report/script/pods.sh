@@ -9,13 +9,31 @@ reach() {
 		locate "$one"
 		now=$(eval "$server") || stop 4 "Nothing was done: the volume of $self does not exist, or kubectl cannot reach it. Is this the right cluster? Check: kubectl config current-context"
 		if may_run_already; then continue; fi
-		case $mode$now in
-		go*True) replan "Nothing was done: the pod ${now% True} is serving. Is this the right cluster? Check: kubectl config current-context
-If it is, its data is newer than the analysis." ;;
-		esac
+		[ "$mode" = go ] || continue
+		refusal=$(eval "${ask_startable:-true}" 2>&1) || stop 1 "Nothing was done. $refusal"
+		require_idle_pod
 	done
 	self=$(called "$me") data=''
 	say "$title" "Running the steps of all pods: $self."
+}
+
+# require_idle_pod stops unless the located pod is known not to serve. Without a probe, a pod whose server waits is Ready too.
+require_idle_pod() {
+	reply=''
+	observe
+	case $seen.${now##* }.$reply in
+	serving.*) replan "Nothing was done: the pod ${now%% *} is serving. Is this the right cluster? Check: kubectl config current-context
+If it is, its data is newer than the analysis." ;;
+	down.* | isolated.* | starting.True.*'ERROR 200'[23]*) ;; # its client has found no server
+	silent.* | *.True.*) stop 1 "Nothing was done: the pod ${now%% *} may be serving, and its server cannot be asked: ${reply:-$reason}
+If it must be stopped, stop it manually, then analyze again." ;;
+	esac
+}
+
+# reject_crashing_pod ends the wait for a server that keeps exiting. Its first starts can fail because no name resolves yet.
+reject_crashing_pod() {
+	[ "$phase" = started ] && say "${listed:-}" | grep -qE ' ([3-9]|[0-9]{2,}):[A-Za-z]' && [ "$seen" != serving ] || return 0
+	stop 1 "The server of $self keeps exiting. Fix the cause, delete its pod, then run this script again.$(failure_details)"
 }
 
 # files runs a function on the files of each node of the step, in a helper pod that gets this script.
@@ -60,6 +78,7 @@ check_members() {
 		locate "$member"
 		observe
 		check_server
+		reject_crashing_pod
 	done) || exit
 }
 

@@ -164,6 +164,7 @@ watch_hosts() {
 		ticks=$((ticks + 1))
 		[ $((ticks % 10)) -eq 0 ] || continue
 		: >"$scratch/watching"
+		start_other_managers "$1" #[pacemaker forms]
 		survey_hosts "$1" || rm -f "$scratch/active"
 		rm -f "$scratch/watching"
 	done
@@ -241,6 +242,7 @@ select_step() {
 
 step_everywhere() {
 	select_step
+	if is_comparison_step; then require_equal_rows; return; fi #[live_nodes]
 	(step_asks=no; show_step; [ $step_asks = yes ]) && asks=yes || asks=no
 	if [ "$current" = backup ]; then await_backup; return; fi #[own_backup]
 #[if lost_nodes]
@@ -257,6 +259,7 @@ step_everywhere() {
 	fi
 	[ "$when" != sends ] || deliver_backup #[restore]
 	stage_on "$those" "Step $current is not done"
+	start_other_managers "$everyone" #[pacemaker forms]
 #[if compared]
 	[ "$(grep "^To compare in step $current: " "$scratch/output" | sort -u | wc -l)" -le 1 ] ||
 		require_yes "The hosts printed DIFFERENT lines in step $current" "The hosts printed DIFFERENT lines. Continue anyway?"

@@ -426,6 +426,8 @@ func how(c *analyze.Command, check bool) string {
 		return with("starts", w.Until)
 	case w.Server == analyze.Forms:
 		return with("forms", w.Until)
+	case w.ComparesRows:
+		return "compares"
 	case w.IsTest:
 		return "asks true"
 	case check && w.Slow && w.Until != "":

@@ -19,7 +19,7 @@ observe() {
 #[if listed_users]
 	if [ -n "$server" ] && listed=$(list_users 2>/dev/null); then
 		seen=down reason='no container or pod is running'
-		if [ -n "$listed" ]; then seen=running reason="${listed%% *} is running"; fi # a pod's readiness follows its name
+		if [ -n "$listed" ]; then seen=running reason="${listed%% *} is running"; fi # a pod's state follows its name
 	elif [ -n "$server" ]; then
 		query_failed "$server"
 	fi

@@ -33,6 +33,7 @@ run() {
 	case $how in starts | forms) for one in $me; do is_in "$one" "$launched" || launched="$launched $one"; done ;; esac
 	[ -z "$stage" ] || [ "$stage" = "$at" ] || return 0
 	run=$state/$count
+	if [ "$how" = compares ]; then how=asks step_compares=yes; fi #[live_nodes]
 	[ "$asks" = no ] || step_asks=yes #[hosts]
 	if [ "$mode" = go ]; then
 		finished_at=$(cat "$run/done" 2>/dev/null)
@@ -193,6 +194,7 @@ before_stop() {
 
 after_stop() {
 	require_unused
+	settle_files #[live_nodes]
 	if [ -f "$run/was-running" ] && is_in "$me" "$rewritten_by_stop"; then accept_server_writes; fi #[hosts rewritten_by_stop]
 	set_phase stopped
 	files unchanged # before any of them is edited
@@ -204,6 +206,7 @@ before_start() {
 	say "$me" | tr ' ' '\n' >>"$state/started" || stop 1 "Cannot write to $state. Is the disk full?"
 	set_phase started
 	permit_start #[systemd]
+	start_manager #[pacemaker forms]
 }
 
 # require_unused [unless-started] stops if something uses the files of the step's nodes.

@@ -107,7 +107,8 @@ func (a *analysis) stopLines(p *analyze.Plan, applies func(*analyze.Node) bool) 
 // node. Only an analysis after the stop covers that node's last writes.
 func (a *analysis) requireNotServing(env Env, c *analyze.Cluster, r *script.Recovery) error {
 	nodes, lines := a.stopLines(r.Plan, func(n *analyze.Node) bool { return n.Observed.State() == analyze.StateServing })
-	if len(nodes) == 0 || c.System != "galera" && c.System != "cowsql" {
+	allowsForWrites := slices.ContainsFunc(r.Plan.Commands, func(x analyze.Command) bool { return x.Work.StopsServing })
+	if len(nodes) == 0 || allowsForWrites || c.System != "galera" && c.System != "cowsql" {
 		return nil
 	}
 	if r.Replan.Source == "" {

@@ -1,0 +1,66 @@
+package recovery
+
+import (
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
+
+// The client in a container or pod logs in as root: with the operator's MYSQL_PWD, or else with the password that the container's
+// environment or a file has (MariaDB/mariadb-docker, percona/percona-docker, bitnami/containers). No command line has a password.
+
+func (h *Host) logsInAsRoot() bool {
+	return h.Service.Client == "mysql" || h.Service.Client == "mariadb"
+}
+
+// exec begins a command in a running container. For a variable without a value, the engine takes that of its own environment.
+func (e *container) exec(h *Host) string {
+	return e.program + " exec " + prose.If(h.logsInAsRoot(), "-e MYSQL_PWD ")
+}
+
+// pipePassword precedes kubectl exec, which passes no variables. It is a simple command, so that a loop can repeat it.
+const pipePassword = `sh -c 'printenv MYSQL_PWD | "$@"' -`
+
+// statement runs SQL in a container. option is the one of the client that takes it.
+func (h *Host) statement(option, text string) shell.Code {
+	client := h.Service.Client
+	if !h.logsInAsRoot() {
+		return shell.Cmd(client+" "+option, Quote(text))
+	}
+
+	query := " " + option + ` "$0"`
+	return inShell(shell.Seq(
+		shell.Cmd(prose.If(h.Remote(), "MYSQL_PWD=$(cat)")),
+		shell.Cmd(`files="$MARIADB_ROOT_PASSWORD_FILE $MYSQL_ROOT_PASSWORD_FILE"`),
+		shell.Cmd(`p=${MARIADB_ROOT_PASSWORD-${MYSQL_ROOT_PASSWORD-$(cat $files /dev/null)}}`),
+		shell.Cmd(`export MYSQL_PWD="${MYSQL_PWD:-$p}"`),
+		h.asHealthCheck(query, text),
+		shell.Cmd(client+" -uroot"+query))).With(Quote(text))
+}
+
+// asHealthCheck asks for the status with the account of the image's health check if root is refused, so that a changed password
+// does not end a recovery halfway. That account sees no table (MariaDB/mariadb-docker docker-entrypoint.sh, create_healthcheck_users),
+// so it must never answer for rows.
+func (h *Host) asHealthCheck(query, text string) shell.Code {
+	if h.Service.Client != "mariadb" || text != anyStatement && !strings.HasPrefix(text, "SHOW ") {
+		return shell.Code{}
+	}
+
+	return shell.Seq(shell.Cmd("f="+imageDataDir+"/"+HealthCheckFile), shell.And(
+		shell.Cmd(prose.If(text == anyStatement, "%s", `[ "${0%% *}" = SHOW ]`)),
+		shell.Cmd("[ -r $f ]"),
+		shell.Cmd(`mariadb -uroot -e "DO 0" 2>&1 | grep -q "ERROR 1045"`),
+		shell.Cmd("exec mariadb --defaults-extra-file=$f"+query)))
+}
+
+// requirePassword refuses if the definition, which a command prints as JSON, shows that it lacks the password of root.
+func requirePassword(definition shell.Code) refusal {
+	return refusal{
+		when: shell.And(shell.Cmd(`[ -z "${MYSQL_PWD+set}" ]`),
+			shell.Pipe(definition, shell.Cmd(`grep -qE '_(RANDOM_ROOT_PASSWORD|ROOT_PASSWORD_HASH(_FILE)?)(=[^"]|")'`))),
+		message: "The password of root is random or hashed, so the container does not have it. A random one is in the log of the first start. " +
+			"If it is lost, enter an empty one: the account of the health check then reads the status, and no rows are compared. " +
+			"Run: read -r MYSQL_PWD; export MYSQL_PWD",
+	}
+}

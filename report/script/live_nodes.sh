@@ -1,0 +1,49 @@
+
+# Galera: stopping a cluster that serves under the zero UUID.
+
+# is_live tells whether the located node may still change its files.
+is_live() { is_in "$which" "$live_nodes" && [ ! -f "$state/settled" ]; }
+
+# may_be_stopped tells whether the observed server is in the cluster that the plan ends. Any other UUID is that of a recovered one.
+may_be_stopped() { is_live && [ "$seen.$history" = serving.00000000-0000-0000-0000-000000000000 ]; }
+
+# require_live_base stops if the node that has to receive all writes has left the cluster.
+require_live_base() {
+	[ "$which.$phase" = "$base.untouched" ] || return 0
+	[ "$seen" = serving ] || replan "The plan relies on $self, which no longer serves: $reason."
+}
+
+# settle_files records the files as the stop has left them. From now on they must not change.
+settle_files() {
+	is_live || return 0
+	record "$state/settled" ''
+	accept_server_writes
+}
+
+is_comparison_step() (
+	step_compares=no
+	show_step >/dev/null
+	[ $step_compares = yes ]
+)
+
+# require_equal_rows compares all tables once, in the place of the typed checksums. Later writes reach all members alike.
+require_equal_rows() {
+	say "" "$current  $(called "$those"): compare the rows"
+	accepted=$(word "$keep/$id/$base/rows-accepted")
+	if as_root "$base" "test -f $accepted" </dev/null; then say "   done"; return; fi
+
+	require_assumptions "$everyone"
+	all_members=$everyone all_asked=$checksums checksums=yes
+	everyone=$(for number in $everyone; do if grep -q '^survey: serving' "$scratch/survey-$number"; then say "$number"; fi; done | paste -s -d ' ' -)
+	read_rows
+	record_comparison
+	everyone=$all_members checksums=$all_asked
+	say "$rows_summary"
+
+	if [ -n "$differences$unfinished" ] || [ "${rows_summary%% *}" != Rows ]; then
+		say "$differences" "This plan gives all nodes the rows of $(called "$base"), and keeps the old directories of the others." \
+			"To keep the rows of another node, plan again with --plan new-uuid-from-NODE."
+		require_yes "The rows are not known to be equal, and no server was stopped" "Continue with the rows of $(called "$base")?"
+	fi
+	as_root "$base" "touch $accepted" </dev/null
+}
