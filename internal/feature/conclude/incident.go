@@ -53,7 +53,8 @@ func (a *Analysis) lastWrites() func(*analyze.Node) time.Time {
 // compares only nodes of one run. outage may be nil.
 func (a *Analysis) comparisonWith(ctx context.Context, outage *Analysis) incident.Comparison {
 	none := func(string, string) *analyze.Section { return nil }
-	if outage == nil || slices.ContainsFunc(a.Inputs, func(in *inventory.Input) bool { return in.Stored == nil }) {
+	isDirectory := func(n analyze.ReadNode) bool { return a.Inputs[n.Node.Input].Stored == nil }
+	if outage == nil || slices.ContainsFunc(a.Result.Read, isDirectory) {
 		return none
 	}
 	joint, err := analyze.Run(ctx, lists.Map(slices.Concat(outage.Inputs, a.Inputs), (*inventory.Input).Source), systems.All(), analyze.Options{})

@@ -116,8 +116,8 @@ func nameOf(n *analyze.Node) string { return n.Name }
 // isServing reports whether a server runs in a quorum. Incus and LXD do not log that: their
 // log has to have grown since the outage, which takes an elected leader.
 func (k *confirmation) isServing(n *analyze.Node) bool {
-	if state := n.Observed.State(); !n.Observed.IsUp() || state != "" {
-		return n.Observed.IsUp() && state == analyze.StateServing
+	if state := n.Observed.State(); !n.Observed.MayServe() || state != "" {
+		return n.Observed.MayServe() && state == analyze.StateServing
 	}
 	return !slices.ContainsFunc(k.before.Nodes, func(old previous.Node) bool {
 		term, index := uint64(old.Position.Term), uint64(old.Position.Index)
