@@ -40,8 +40,8 @@ func Local() Machine { return Machine{os.DirFS("/"), runProgram} }
 
 // Time limits. All facts are read at the same time.
 const (
-	replyWait   = 2 * time.Second
-	leaderWait  = 5 * time.Second // for a query that a Raft member relays; without a leader it takes all of it
+	auditWait   = 2 * time.Second
+	replyWait   = 5 * time.Second // a Raft member without a leader takes all of it
 	factWait    = 10 * time.Second
 	journalWait = 20 * time.Second
 )

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"maps"
 	"net"
 	"os"
@@ -28,11 +29,7 @@ func (r *reader) askServer(ctx context.Context, unixSockets []string, tcpSockets
 		return // a request that it does not accept would make a socket unit start it again
 	}
 
-	wait := replyWait
-	if r.asksLeader() {
-		wait = leaderWait
-	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), wait)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), replyWait)
 	defer cancel()
 
 	switch {
@@ -100,9 +97,26 @@ func (r *reader) isChangingSchema(ctx context.Context, connection []string) bool
 // plainValue matches a value that is worth keeping, and too plain to hide anything in.
 var plainValue = regexp.MustCompile(`^[\w ./:-]{0,64}$`)
 
-// runStatement returns the rows of a statement. The client reads no option file, so it sends no password.
+// runStatement returns the rows of a statement. It sends a password only to a server that has refused a login without one.
 func (r *reader) runStatement(ctx context.Context, statement string, connection []string) ([]byte, error) {
-	args := slices.Concat([]string{"--no-defaults", "--batch", "--skip-column-names"}, connection, []string{"--execute=" + statement})
+	args := slices.Concat([]string{"--batch", "--skip-column-names"}, connection, []string{"--execute=" + statement})
+	out, err := r.runClient(ctx, append([]string{"--no-defaults"}, args...))
+	if err == nil || !refusedLogin.MatchString(err.Error()) || r.Root == nil {
+		return out, err
+	}
+
+	file := path.Join(os.Getenv("HOME"), ".my.cnf")
+	if _, absent := fs.Stat(r.Root, strings.TrimPrefix(file, "/")); absent != nil {
+		return out, err
+	}
+
+	// The file may name another host, or a statement for each connection. The command line overrides both.
+	return r.runClient(ctx, append([]string{"--defaults-file=" + file, "--host=localhost", "--init-command=SET autocommit=1"}, args...))
+}
+
+var refusedLogin = regexp.MustCompile(`ERROR (1045|1698)`)
+
+func (r *reader) runClient(ctx context.Context, args []string) ([]byte, error) {
 	out, err := r.Run(ctx, append([]string{"mariadb"}, args...)...)
 	switch {
 	case errors.Is(err, exec.ErrNotFound):

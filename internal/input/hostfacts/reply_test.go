@@ -56,3 +56,20 @@ func TestKeptDirectoriesAreNamed(t *testing.T) {
 	r := &reader{Machine: Machine{Root: fstest.MapFS{"db/mysql.before-recovery/ibdata1": {}, "db/mysql/ibdata1": {}}}}
 	assert.Equal(t, []string{"/db/mysql.before-recovery"}, r.setAsideDirectories("/db/mysql"))
 }
+
+func TestRefusedLoginIsRepeatedWithTheOptionFile(t *testing.T) {
+	t.Setenv("HOME", "/root")
+	client := func(_ context.Context, argv ...string) ([]byte, error) {
+		if argv[1] != "--defaults-file=/root/.my.cnf" {
+			return nil, errors.New("mariadb: ERROR 1045 (28000): Access denied")
+		}
+		assert.Subset(t, argv, []string{"--host=localhost", "--protocol=socket"})
+		return []byte("wsrep_cluster_status\tPrimary\n"), nil
+	}
+
+	for file, isAnswered := range map[string]bool{"root/.my.cnf": true, "etc/my.cnf": false} {
+		r := &reader{Machine: Machine{Root: fstest.MapFS{file: {}}, Run: client}}
+		r.askGalera(t.Context(), []string{"--protocol=socket"})
+		assert.Equal(t, isAnswered, r.facts.Reply != nil, file)
+	}
+}

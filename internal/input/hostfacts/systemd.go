@@ -142,7 +142,7 @@ var (
 // readKernelLog keeps the last OOM kills and denials that name the server's program.
 func (r *reader) readKernelLog(ctx context.Context) {
 	const kept = 8
-	ctx, cancel := context.WithTimeout(ctx, replyWait) // an audit log can be huge
+	ctx, cancel := context.WithTimeout(ctx, auditWait) // an audit log can be huge
 	defer cancel()
 	text, err := r.journalctl(ctx, "--lines=3000", "_TRANSPORT=kernel", "_TRANSPORT=audit")
 	r.failed("kernel log", err)
