@@ -188,7 +188,7 @@ func restartsWhen(t *testing.T, line, said, lastError string) int {
 	for name, script := range map[string]string{
 		"mysql": `case $* in *last_error*) printf '%s' "$ERROR"; exit;; esac; ` +
 			`if [ -e ` + dir + `/asked ]; then printf 'cluster_posts_status\tprimary\n'; else printf '%s' "$SAID"; fi; : > ` + dir + `/asked`,
-		"systemctl": `echo "$*" >> ` + dir + `/restarts`,
+		"systemctl": `[ $1 = is-active ] || echo "$*" >> ` + dir + `/restarts`,
 		"sleep":     "",
 	} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o700))

@@ -256,8 +256,20 @@ func (h *Host) joins(a Said, s *session) shell.Code {
 
 	joined := shell.Branch{Pattern: "*[!-]" + Quote(a.Value), Code: shell.Cmd("break")} // "non-primary" is not "primary"
 	react := shell.Case(`"$s"`, joined, shell.Branch{Pattern: "*" + Quote(a.Closed), Code: onClosed})
-	attempt := shell.Seq(shell.And(shell.Capture("s", ask), react), shell.Cmd("sleep 5"))
+	attempt := shell.Seq(shell.And(shell.Capture("s", ask), react), h.leaveLoopIfExited(), shell.Cmd("sleep 5"))
 	return shell.Seq(shell.Loop(shell.Cmd("for i in $(seq 60)"), attempt), shell.Cmd(`echo "$s"`))
+}
+
+// leaveLoopIfExited ends the wait for a server that no longer runs. It is empty for a pod, which may not exist yet.
+func (h *Host) leaveLoopIfExited() shell.Code {
+	leave := shell.Cmd("{ s='STOP: the server has exited: read its log'; break; }")
+	switch {
+	case h.HasUnit():
+		return shell.Or(shell.Cmd(Line("systemctl is-active -q %s", h.Service.Unit)), leave)
+	case h.users() != "" && !h.Remote():
+		return shell.Or(shell.Cmd(`[ -n "$(`+h.users()+`)" ]`), leave)
+	}
+	return shell.Code{}
 }
 
 // code words an action that is in no list.
