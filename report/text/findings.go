@@ -2,6 +2,7 @@ package text
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -14,8 +15,12 @@ const severityCells = len("warning") + 2
 
 // errorTopics returns the errors, starting with those about the data that the plan keeps or loses.
 func errorTopics(c *analyze.Cluster) []phrase.Topic {
+	// A NEVER line that cites a finding has stated its risk.
+	unstated := lists.Where(c.Findings, func(f analyze.Finding) bool {
+		return !slices.ContainsFunc(c.Answer.Never, func(never analyze.Command) bool { return strings.HasSuffix(never.Why, "("+f.ID+")") })
+	})
 	errors := func(decisive bool) []analyze.Finding {
-		return lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Severity == analyze.Error && f.Decisive == decisive })
+		return lists.Where(unstated, func(f analyze.Finding) bool { return f.Severity == analyze.Error && f.Decisive == decisive })
 	}
 	return phrase.Topics(append(errors(true), errors(false)...))
 }
