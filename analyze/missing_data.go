@@ -71,6 +71,11 @@ func (c *Cluster) addDataLessNode(n *Node) {
 	up := lists.Map(lists.Where(c.Nodes, func(n *Node) bool { return n.Observed.IsUp() }), func(n *Node) string { return n.Name })
 	n.isOutsider = true
 	c.Nodes = append(c.Nodes, n)
+	if c.rebuildsIn(n.Path) {
+		n.Holds = "empty, for the new node"
+		return
+	}
+
 	c.Never = append(c.Never, Command{Why: "start " + n.Name + " without its data: it may create a new, empty database"})
 	c.addLead("LWX014", fmt.Sprintf("No database was found in %s on %s.", n.Path, n.Name), "", Quote(n.Name, parse.Span{File: "."}, n.Path))
 	c.Findings[len(c.Findings)-1].Impact.Harmless = "the member counts as not provided"
@@ -81,6 +86,19 @@ func (c *Cluster) addDataLessNode(n *Node) {
 			p.Commands = []Command{{Run: Task("Once the data is back in its place, collect and analyze again. If it is elsewhere, add --path DIR.")}}
 		}
 	}
+}
+
+// rebuildsIn reports whether the plan starts a new WeSQL member in a directory. The vendor's guide has the operator create it beforehand.
+func (c *Cluster) rebuildsIn(dir string) bool {
+	if c.System != "wesql" || c.Verdict.Provisional || len(c.Plans) == 0 {
+		return false
+	}
+
+	p := &c.Plans[0]
+	isNewMember := func(s Site) bool { return s.Data == dir && p.FateOf(s.Node) == "" }
+	return slices.ContainsFunc(p.Commands, func(x Command) bool {
+		return x.Work != nil && x.Work.Server == Starts && slices.ContainsFunc(x.Work.Sites, isNewMember)
+	})
 }
 
 // reportUnmountedVolumes reports the servers that started although their volume was missing. They may have created a new database.

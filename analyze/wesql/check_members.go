@@ -82,6 +82,10 @@ func checkMissingMembers(g *group) check.Problems {
 	if m := lists.First(g.servers(), func(m *model) bool { return slices.Contains(m.addresses(), missing[0]) }); m != nil {
 		evidence = m.membersEvidence()
 	}
+	if g.hasConfirmedLeader() {
+		p := check.New("LWW025", "", evidence, "There is no copy of %s. The leader %s has every committed entry.", prose.Join(missing), g.leader().Name)
+		return check.Problems{p.Harmless("a majority follows an analyzed leader")}
+	}
 	return check.Problems{check.New("LWW025", "", evidence,
 		"There is no copy of %s, which may be ahead. Add each member's data directory, or use --lost for a member that is "+
 			"permanently lost.", prose.Join(missing))}
@@ -97,5 +101,8 @@ func checkOnlyLoggers(g *group) check.Problems {
 	p := check.New("LWW034", "", servers[logger].end(),
 		"No analyzed node has usable tables. A logger has only the log. "+
 			"The tables must come from a data node or the object store. The loggers can then supply the later entries.")
+	if source := g.source(); source != nil {
+		p.Detail = "No analyzed node has usable tables. A new data node gets them from " + source.Name + ", and the later entries from the loggers."
+	}
 	return check.Problems{g.unlessTablesExist(p)}
 }

@@ -108,7 +108,7 @@ func (g *group) unlessTablesExist(p check.Problem) check.Problem {
 		return p.Harmless("the plan takes the tables from a source that has them")
 	}
 	if len(g.stores()) == 0 {
-		return p.LossUnknown("no node has usable tables, and the object store was not analyzed")
+		return p.LossUnknown("the tables come from the object store, which was not analyzed")
 	}
 	return p.LossUnknown("no node and no object store has usable tables")
 }

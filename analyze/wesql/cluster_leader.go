@@ -40,3 +40,15 @@ func (r *roster) asLeaderLists(members, learners []string) (_, _ []string) {
 	added := lists.Where(voters, func(address string) bool { return !slices.Contains(members, address) })
 	return append(kept, added...), leader.replied("learners")
 }
+
+func (m *model) mayServe() bool { return m.Node.Observed.MayServe() }
+
+// hasConfirmedLeader reports whether a majority has answered that it follows one of the analyzed nodes.
+// That node has every committed entry, so no other member can be ahead of it.
+func (c *membership) hasConfirmedLeader() bool {
+	following := lists.Where(c.servers(), func(m *model) bool { return c.votes(m) && m.Node.Observed.Serves() })
+
+	// A node that was forced to lead has not been elected.
+	leader := c.leader()
+	return leader != nil && !leader.forced() && len(following) >= c.need()
+}

@@ -277,3 +277,19 @@ func (c *membership) copies(m, base *model) bool {
 	place := c.place0(m)
 	return base.rows() != nil && base.Node.Role == roleData && 0 < place && place <= len(c.addr)
 }
+
+// hasOnlyLoggers reports whether there are servers, and none of them ever had tables.
+func (r *roster) hasOnlyLoggers() bool {
+	return len(r.servers()) > 0 && !slices.ContainsFunc(r.servers(), func(m *model) bool { return m.Node.Role != roleLogger })
+}
+
+// droppedAddresses returns the former members that a log or a stored member list still names.
+func (c *membership) droppedAddresses() []string {
+	named := analyze.Gather(c.nodes, (*model).addresses)
+	for _, change := range analyze.Gather(c.servers(), (*model).changes) {
+		named = append(named, change.Addresses...)
+	}
+
+	named = lists.Distinct(named, func(weighted string) string { address, _, _ := strings.Cut(weighted, "#"); return address })
+	return lists.Where(named, func(a string) bool { return !slices.Contains(c.addr, a) && !slices.Contains(c.learners, a) })
+}

@@ -28,7 +28,7 @@ func (c *membership) counts(m *model) bool {
 // decide says who is most recent.
 func (c *membership) decide() analyze.Verdict {
 	v := analyze.Verdict{MostRecent: []string{}, MostRecentStartable: []string{}, Missing: c.missing()}
-	v.Provisional = len(v.Missing) > 0
+	v.Provisional = len(v.Missing) > 0 && !c.hasConfirmedLeader()
 	logs := c.logs()
 	if len(logs) == 0 {
 		v.Reason = "none of the directories has consensus log entries"

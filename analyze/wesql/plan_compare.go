@@ -13,7 +13,7 @@ func compareLogs(g *group, m, base *model, last uint64) plan.Comparison {
 		return []analyze.Loss{{Node: m.Name, Entries: end - first + 1, From: first, To: end, Text: prose.Range("entry", first, end) + why}}
 	}
 	switch f := g.fork(m, base); {
-	case f == nil && m.log.Index > last && (!base.isServing() || m.forced()): // the end of a log that still grows is a lower bound
+	case f == nil && m.log.Index > last && (!base.Node.Observed.Serves() || m.forced()): // the end of a log that still grows is a lower bound
 		return plan.Comparison{Relation: plan.Ahead, Losses: lost(last+1, ", which only this node has")}
 	case f == nil, loser(m, base, f) == m, f.Index > m.log.Index: // entries that lose an election were never committed
 		return plan.Ancestor(g.sharedHistory(m, base))

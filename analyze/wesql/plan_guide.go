@@ -17,7 +17,7 @@ import (
 // start the node as a learner, and rejoin it. A step that the member list shows as done is left out.
 
 // lostMembers returns the addresses without a directory that a new data node can take. After the guide's second step
-// the address is that of a learner, or only the operator knows it.
+// the address is that of a learner, or of a former member.
 func (g *group) lostMembers() []string {
 	if _, absent := g.unknown(); len(absent) > 0 || slices.ContainsFunc(g.servers(), (*model).serves) {
 		return absent
@@ -28,7 +28,15 @@ func (g *group) lostMembers() []string {
 	if lost := lists.Where(g.options.Lost, isAbsent); len(lost) > 0 {
 		return lost
 	}
-	return lists.Where(g.learners, isAbsent)
+	if learners := lists.Where(g.learners, isAbsent); len(learners) > 0 || !g.hasOnlyLoggers() {
+		return learners
+	}
+
+	// Of several, any may have been a logger, so the operator has to name the data node.
+	if dropped := lists.Where(g.droppedAddresses(), isAbsent); len(dropped) == 1 {
+		return dropped
+	}
+	return nil
 }
 
 // rebuildBesideSurvivors starts the quorum that is left, and adds the new node h to it. top has the longest log.
@@ -40,17 +48,7 @@ func (g *group) rebuildBesideSurvivors(top *model, h *recovery.Host, address str
 		starts = g.restartsAtNewAddresses(alive)
 	}
 	leaders, find := g.findLeader(top)
-
-	var removal []recovery.Action
-	listed := g.listedAddress(address)
-	isListed := slices.Contains(g.addr, address) || slices.Contains(g.learners, address)
-	if slices.Contains(g.addr, address) {
-		removal = callOnLeader(leaders, "downgrade_follower", listed, hasRole(listed, "Follower"), "demote the lost data node to a learner")
-	}
-	if isListed && listed != g.addressNow(address) {
-		removal = append(removal, callOnLeader(leaders, "drop_learner", listed, hasRole(listed, "Learner"), "remove its old address from the cluster")...)
-		isListed = false
-	}
+	removal, isListed := g.removeLost(leaders, address)
 
 	start := startWith(h, g.forceChange(g.addressNow(address)), "it starts as a learner, and restores its tables from the object store")
 	out := slices.Concat(starts, []recovery.Action{find}, removal, g.emptied(h, address), []recovery.Action{start})
@@ -61,12 +59,36 @@ func (g *group) rebuildBesideSurvivors(top *model, h *recovery.Host, address str
 	return append(out, dropOptions(h), g.confirmDataNode(h)) // not while it applies its log: see serving
 }
 
+// removeLost takes the vote from a lost member. isListed says that its replacement is then a known learner.
+func (g *group) removeLost(leaders []*recovery.Host, address string) (removal []recovery.Action, isListed bool) {
+	listed := g.listedAddress(address)
+	isListed = slices.Contains(g.addr, address) || slices.Contains(g.learners, address)
+	if slices.Contains(g.addr, address) {
+		removal = callOnLeader(leaders, "downgrade_follower", listed, hasRole(listed, "Follower"), "demote the lost node to a learner")
+	}
+	if isListed && listed != g.addressNow(address) {
+		removal = append(removal, callOnLeader(leaders, "drop_learner", listed, hasRole(listed, "Learner"), "remove its old address from the cluster")...)
+		isListed = false
+	}
+	return removal, isListed
+}
+
+// replaceLogger has the steps of the guide for a lost logger, which is initialized instead of restored.
+func (g *group) replaceLogger(base *model, h *recovery.Host, address string) []recovery.Action {
+	leaders, find := g.findLeader(base)
+	removal, isListed := g.removeLost(leaders, address)
+	now := g.addressNow(address)
+	return slices.Concat([]recovery.Action{find}, removal, g.startNewLogger(h, now), g.promote(leaders, h, now, isListed))
+}
+
 // findLeader returns the hosts that may lead, and the step that tells which one does.
 func (g *group) findLeader(asked *model) ([]*recovery.Host, recovery.Action) {
 	if leader := g.leader(); leader != nil && !g.moved() {
 		h := leader.host()
+		stillLeads := local("ROLE", "Leader")
+		stillLeads.Slow = false // no election is pending
 		return []*recovery.Host{h}, do.Check{
-			SQL: leaderQuery, Expect: local("ROLE", "Leader"),
+			SQL: leaderQuery, Expect: stillLeads,
 			Why: "confirm that this node is still the leader: its ROLE is Leader. Otherwise collect again",
 		}.On(h)
 	}
@@ -76,7 +98,12 @@ func (g *group) findLeader(asked *model) ([]*recovery.Host, recovery.Action) {
 }
 
 // rejoin makes a voter of a data node that runs as a learner.
-func (g *group) rejoin(leaders []*recovery.Host, h *recovery.Host, address string, isListed bool) (out []recovery.Action) {
+func (g *group) rejoin(leaders []*recovery.Host, h *recovery.Host, address string, isListed bool) []recovery.Action {
+	return append(g.promote(leaders, h, address, isListed), g.confirmDataNode(h))
+}
+
+// promote gives a running learner its vote, once it has caught up.
+func (g *group) promote(leaders []*recovery.Host, h *recovery.Host, address string, isListed bool) (out []recovery.Action) {
 	if !isListed {
 		isUnlisted := globalMembers + recovery.SQL(" HAVING SUM(IP_PORT = %s) = 0", address) // the sum of no rows is NULL
 		out = callOnLeader(leaders, "add_learner", address, isUnlisted, "add the node as a learner")
@@ -90,8 +117,7 @@ func (g *group) rejoin(leaders []*recovery.Host, h *recovery.Host, address strin
 		Why: fmt.Sprintf("continue when the learner has caught up: it has a CURRENT_LEADER, and LAST_LOG_INDEX is at least %s", prose.Number(caughtUp.AtLeast)),
 	}.On(h))
 
-	out = append(out, callOnLeader(leaders, "upgrade_learner", address, hasRole(address, "Learner"), "promote the learner to a follower. On error 6, retry")...)
-	return append(out, g.confirmDataNode(h))
+	return append(out, callOnLeader(leaders, "upgrade_learner", address, hasRole(address, "Learner"), "promote the learner to a follower. On error 6, retry")...)
 }
 
 // sharedEnd returns the last index that the log of each voter reaches, and so that of any leader.

@@ -40,6 +40,8 @@ func TestRebuildContinuesFromTheLeadersList(t *testing.T) {
 			options := analyze.Options{Lost: []string{lost}}
 			if c.hasDataNode {
 				dirs["n1"] = build(1, filled(1, 18))
+			}
+			if c.hasDataNode || c.voters == loggers { // the guide's second step shows which node is lost
 				options.Lost = nil
 			}
 			nodes := plantest.Read(t, wesql.System{}, dirs, options).Nodes

@@ -59,7 +59,7 @@ func (g *group) withGuideLayout(h *recovery.Host, name string) *recovery.Host {
 // preparesNode is the heading of the step that names the user of a new node itself.
 const preparesNode = "prepare my.cnf and the directories of the new node"
 
-// prepareDirectory creates the directories and the option file of a new data node without a unit. An option file that the operator has written stays.
+// prepareDirectory creates the directories and the option file of a new node without a unit. An option file that the operator has written stays.
 func prepareDirectory(h *recovery.Host, file string, options []string) recovery.Action {
 	isUnused := shell.Cmd(recovery.Line(`[ -z "$(ls -A %s 2>/dev/null | grep -vxF my.cnf)" ]`, h.Data))
 	write := shell.Cmd(`printf '%s\n'`).With(lists.Map(options, recovery.Quote)...).With("> " + recovery.Quote(file))
@@ -90,28 +90,34 @@ func backUpOptions(h *recovery.Host, file string) []recovery.Action {
 		Text: recovery.Line("[ ! -e %[1]s ] || cp -p %[1]s %[2]s-$(date +%%s)", file, kept)}.On(h)}
 }
 
-// initializeLogger fills the empty directory of a new logger.
-func (g *group) initializeLogger(h *recovery.Host, address string) []recovery.Action {
+// initializesLogger is the heading of the step that fills the directory of a new logger.
+const initializesLogger = "initialize an empty logger as a learner"
+
+// startNewLogger configures, initializes and starts a logger on a host without data.
+func (g *group) startNewLogger(h *recovery.Host, address string) []recovery.Action {
 	options := []string{
 		recovery.Line("--raft-replication-cluster-id=%s", g.clusterID()), "--raft-replication-start-index=1",
 		recovery.Line("--raft-replication-cluster-info=%s", address), "--raft-replication-learner-node=ON",
 	}
-	initialize := do.Run{Why: "initialize an empty logger as a learner",
-		Code: shell.Cmd("mysqld --initialize-insecure --user=mysql").With(options...)}.On(h)
-	place := do.Place{From: newLoggerOptions, Path: packagedOptions, Why: "replace any placeholders in capitals"}.On(h)
-	if !hasNoUnit(h) {
-		return append(backUpOptions(h, place.Path), place, rejectPlaceholders(h, place.Path), initialize)
-	}
+	settings := strings.Split(strings.TrimSpace(g.loggerOptions(h)), "\n")
 
-	place.Path = path.Join(h.Data, "my.cnf")
-	prepare := do.Run{
-		Code: makeSideDirectories(h), IsHarmless: true,
-		Does: "create the directories for the socket, the PID file and the error log",
-	}.On(h)
+	file := packagedOptions
+	out := slices.Concat(emptyDirectory(h), backUpOptions(h, file), []recovery.Action{do.Write{Path: file, Lines: settings}.On(h)})
+	initialize := shell.Cmd("mysqld --initialize-insecure --user=mysql").With(options...)
 
 	// --initialize needs an empty directory, so the option file goes there afterwards.
-	initialize.Code = shell.Cmd(recovery.Line("mysqld --defaults-file=%s --initialize-insecure", path.Join("OUT", place.From))).With(options...)
-	return []recovery.Action{prepare, rejectPlaceholders(h, path.Join("OUT", place.From)), initialize, place}
+	if hasNoUnit(h) {
+		file = path.Join(path.Dir(h.Data+guideSocket), "my.cnf")
+		out = []recovery.Action{prepareDirectory(h, file, settings)}
+		initialize = shell.And(
+			shell.Cmd(recovery.Line("mysqld --defaults-file=%s --initialize-insecure", file)).With(options...),
+			shell.Cmd(recovery.Line("cp %s %s", file, path.Join(h.Data, "my.cnf"))))
+	}
+
+	if slices.ContainsFunc(settings, placeholder.MatchString) {
+		out = append(out, rejectPlaceholders(h, file))
+	}
+	return append(out, do.Run{Code: initialize, Does: initializesLogger}.On(h), do.Start{}.On(h))
 }
 
 // hostOptions adds the port and the paths of a new node.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -30,6 +31,10 @@ func (g *group) drafts() []plan.Draft {
 	if p, ok := askForMovedFiles(g); ok {
 		return []plan.Draft{p}
 	}
+	if len(g.verdict.Missing) > 0 && g.hasConfirmedLeader() {
+		return []plan.Draft{askAboutAbsentMembers(g)}
+	}
+
 	var out []plan.Draft
 	offer := func(m *model) {
 		if m == nil || m.Layout != layoutServer || slices.ContainsFunc(out, func(p plan.Draft) bool { return p.Base == m.Name }) {
@@ -68,18 +73,45 @@ func (g *group) drafts() []plan.Draft {
 		return append(out, p)
 	case ok: // loggers alone serve nobody
 		return append([]plan.Draft{p}, out...)
-	case !served && g.source() == nil && !g.verdict.Provisional:
-		if len(g.servers()) == 0 || slices.ContainsFunc(g.servers(), func(m *model) bool { return m.Node.Role != roleLogger }) {
-			return nil
-		}
-		// These are the loggers of a cluster whose data node is gone.
+	case served, g.verdict.Provisional:
+	case g.hasOnlyLoggers() && (g.source() == nil || len(g.lostMembers()) == 0):
 		if p, ok := draftRebuildUnchecked(g); ok {
 			return []plan.Draft{p}
 		}
-		title := "Leave " + prose.Join(names(g.servers())) + " unchanged, and add a copy of the object store: a new data node gets its tables from there"
-		return []plan.Draft{plan.Ask("give-the-store", title, "loggers have no tables")}
+		return []plan.Draft{askBeforeRebuild(g)}
+	case g.source() == nil:
+		return nil
 	}
 	return out
+}
+
+// askAboutAbsentMembers is for a cluster that has a leader. A member without a copy may be intact or even running, so only the operator can give it up.
+func askAboutAbsentMembers(g *group) plan.Draft {
+	missing := g.verdict.Missing
+	title := fmt.Sprintf("%s leads, and has every committed entry. %s %s not provided",
+		g.leader().Name, prose.Join(missing), prose.Verb(len(missing), "was", "were"))
+	flags := strings.Join(lists.Map(missing, func(address string) string { return recovery.Line("--lost %s", address) }), " ")
+
+	d := plan.Ask("find-members", title, "not every member was analyzed")
+	d.Preface = []analyze.Command{{Run: analyze.Task("If a member still has its data directory, collect again with its host. " +
+		"To replace a lost member, analyze again with " + flags + ".")}}
+	d.Never = g.neverStop()
+	return d
+}
+
+// askBeforeRebuild names what the rebuild of a data node beside loggers still needs.
+func askBeforeRebuild(g *group) plan.Draft {
+	id := "give-the-store"
+	request := "add a copy of the object store: a new data node gets its tables from there"
+	switch {
+	case g.source() == nil && len(g.stores()) > 0:
+		request = "copy the whole branch of the object store again: " + g.stores()[0].Name + " cannot rebuild a data node. " +
+			"If the bucket has the same fault, restore it from a backup"
+	case len(g.lostMembers()) == 0:
+		id = "name-the-data-node"
+		request = "analyze again with --lost IP:PORT, the Raft address of the data node: the cluster no longer lists one"
+	}
+	return plan.Ask(id, "Leave "+prose.Join(names(g.servers()))+" unchanged, and "+request, "loggers have no tables")
 }
 
 // draftWithIntactTables is the plan for a most advanced node whose tables may keep uncommitted

@@ -19,11 +19,10 @@ import (
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
-// The output directories with the option files of new nodes. A logger is initialized with its file; the steps print that of a data node.
+// The output directories with the option files of new nodes. The steps print the same files.
 const (
-	rebuilt          = "rebuilt-data-node"
-	newLogger        = "new-logger"
-	newLoggerOptions = newLogger + "/my.cnf"
+	rebuilt   = "rebuilt-data-node"
+	newLogger = "new-logger"
 )
 
 // configure lets repair write the option files of a plan's new nodes.
@@ -32,15 +31,14 @@ func (g *group) configure(p *plan.Draft, address string) {
 		parts := []analyze.Part{{Data: []byte(text)}}
 		p.Steps = append(p.Steps, analyze.Step{Op: analyze.Write, Node: dir, File: "my.cnf", Because: because, Mode: 0o600, Parts: parts})
 	}
-	if i := slices.IndexFunc(p.Actions, writesDataOptions); i >= 0 {
-		add(rebuilt, "the values that must match the old node", g.dataOptions(p.Actions[i].Host, address))
-	}
-	if i := slices.IndexFunc(p.Actions, func(a recovery.Action) bool { return a.From == newLoggerOptions }); i >= 0 {
+	if i := slices.IndexFunc(p.Actions, func(a recovery.Action) bool { return a.Does == initializesLogger }); i >= 0 {
 		add(newLogger, "a node that stores the log but no tables", g.loggerOptions(p.Actions[i].Host))
+	} else if i := slices.IndexFunc(p.Actions, writesOptions); i >= 0 {
+		add(rebuilt, "the values that must match the old node", g.dataOptions(p.Actions[i].Host, address))
 	}
 }
 
-func writesDataOptions(a recovery.Action) bool {
+func writesOptions(a recovery.Action) bool {
 	return a.Edits == preparesNode || a.Op == recovery.Write && a.Path == packagedOptions
 }
 

@@ -124,12 +124,12 @@ func (g *group) durabilityPremise(base *model) analyze.Premise {
 	if listed := strings.Join(slices.Compact(options), ", "); listed != "" {
 		risk := prose.Either(losesOnCrash, "The", "If the hosts lost power, the") + " last commits may be gone (" + listed + ")"
 		condition := "the last commits reached a disk despite " + listed
-		if base.isServing() {
+		if base.Node.Observed.Serves() {
 			return claim.Unsynced(condition, "The cluster may have restarted after a crash. "+risk, evidence...).Earlier()
 		}
 		return claim.Unsynced(condition, risk, evidence...)
 	}
-	if base.isServing() {
+	if base.mayServe() {
 		return claim.Standing("no commit was lost before the running server on "+base.Name+" started", base.positionEvidence()...)
 	}
 	if slices.ContainsFunc(crashed, func(m *model) bool { return m.ConfFile == "" }) {
@@ -137,10 +137,6 @@ func (g *group) durabilityPremise(base *model) analyze.Premise {
 	}
 	return claim.Shown("the option files leave "+prose.Join(syncOptions)+" at 1",
 		analyze.Gather(crashed, func(m *model) []analyze.Evidence { return m.file(m.ConfFile, "no other value") }))
-}
-
-func (m *model) isServing() bool {
-	return m.Node.Running && m.Node.Observed.State() == analyze.StateServing
 }
 
 // sharedHistory returns the premise that m has no committed entry of its own below the position of base.

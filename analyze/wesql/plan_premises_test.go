@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/plan/plantest"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/wesql"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 func TestAServingNodeDoesNotProveThatCommitsWereDurable(t *testing.T) {
@@ -20,7 +21,7 @@ func TestAServingNodeDoesNotProveThatCommitsWereDurable(t *testing.T) {
 		nodes := plantest.Read(t, wesql.System{}, three(build(2, filled(2, 20), option)), analyze.Options{}).Nodes
 		for _, n := range nodes {
 			n.Running = true
-			n.Observed = analyze.Observation{Running: true, Opened: true, Last: &analyze.LastRun{State: analyze.StateServing}}
+			n.Observed = analyze.Observation{Running: true, Opened: true, Facts: &nodestate.Facts{Reply: ledBy("10.0.0.1:13306")}}
 		}
 		clusters, err := wesql.System{}.Judge(t.Context(), nodes, analyze.Options{})
 		require.NoError(t, err)

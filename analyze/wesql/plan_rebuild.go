@@ -63,6 +63,7 @@ func draftRebuild(g *group) (plan.Draft, bool) {
 	p.Nodes = lists.Map(g.nodes, func(m *model) plan.Node { return nodeAfterRebuild(g, m, top, keepsSurvivors) })
 	if keepsSurvivors {
 		p.Actions = g.rebuildBesideSurvivors(top, h, address)
+		p.Never = g.neverStop()
 		g.configure(&p, address)
 		return p, p.IsFeasible()
 	}
@@ -97,7 +98,7 @@ func draftRebuildUnchecked(g *group) (plan.Draft, bool) {
 	address := gone[0]
 	p := plan.Draft{
 		Strategy: "rebuild-unchecked", ID: "rebuild-data-node", Kind: analyze.Repair, Base: top.Name, Problems: g.allProblems(), Guards: g.guards(),
-		Title: g.rebuildTitle(address), Premises: g.premises(top), Restores: lacksQuorum,
+		Title: g.rebuildTitle(address), Premises: g.premises(top), Restores: lacksQuorum, Never: g.neverStop(),
 		Actions: g.rebuildBesideSurvivors(top, g.withGuideLayout(g.replacementHost(address), guideDataDir), address),
 	}
 	p.Title.Suffix = ". Not checked: that the bucket has an intact snapshot" +

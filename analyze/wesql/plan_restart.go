@@ -58,6 +58,7 @@ func draftRestart(g *group, base *model) (plan.Draft, bool) {
 	}
 	d.Kind, d.Title = w.title()
 	w.leaveMajorityRunning(&d)
+	w.reconnect(&d)
 	w.finishRebuild(&d)
 	g.configure(&d, "IP:PORT")
 	return d, d.IsFeasible()

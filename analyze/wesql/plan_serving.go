@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -14,7 +15,7 @@ import (
 // It may still have to stop the base later, to copy its directory.
 func (w *restart) leaveMajorityRunning(d *plan.Draft) {
 	g := w.group
-	up := lists.Where(g.servers(), func(m *model) bool { return m.Node.Running && m.Node.Observed.State() != analyze.StateNoQuorum })
+	up := lists.Where(g.servers(), (*model).mayServe)
 	isOnRunning := func(a recovery.Action) bool { return slices.Contains(names(up), a.Host.Node) }
 	isForCopy := func(a recovery.Action) bool {
 		return a.Later && a.Host.Node == w.base.Name && slices.ContainsFunc(d.Actions, isClone)
@@ -38,12 +39,48 @@ func (w *restart) leaveMajorityRunning(d *plan.Draft) {
 		d.Title.Suffix = ". That stops " + w.base.Name + prose.If(len(lists.Where(w.starting(), g.votes)) <= g.need(), ", and the cluster with it,") +
 			" during the copy"
 	}
+	if !slices.ContainsFunc(d.Actions, isClone) {
+		d.Never = append(d.Never, g.neverStop()...)
+	}
 	if len(up) == len(g.servers()) && len(w.replacedMembers()) == 0 {
 		d.Actions = nil
 		d.SetIdleTitle(lists.Map(up, func(m *model) *analyze.Node { return m.Node }), nil)
 		if leader := g.leader(); leader != nil && d.Kind == analyze.Fine {
 			d.Title.Suffix = ". The leader is " + leader.Name
 		}
+	}
+}
+
+// neverStop protects the servers that a plan leaves running.
+func (g *group) neverStop() []analyze.Command {
+	up := lists.Map(lists.Where(g.servers(), (*model).mayServe), func(m *model) *analyze.Node { return m.Node })
+	if len(up) == 0 || g.moved() { // new addresses take a restart
+		return nil
+	}
+	return []analyze.Command{plan.NeverStop(up, "force a node to be the only member")}
+}
+
+// reconnect is for members that run without a leader although a majority runs. A command to start them would do nothing.
+func (w *restart) reconnect(d *plan.Draft) {
+	g := w.group
+	running := lists.Where(w.starting(), func(m *model) bool { return m.Node.Running })
+	cutOff := lists.Where(running, func(m *model) bool { return !m.mayServe() })
+	isPlainStart := d.Kind == analyze.Begin && !g.moved() && len(w.gone()) == 0
+	if len(cutOff) == 0 || len(lists.Where(running, g.votes)) < g.need() || !isPlainStart {
+		return
+	}
+
+	d.Actions = slices.DeleteFunc(d.Actions, func(a recovery.Action) bool {
+		return a.Op == recovery.Start && slices.Contains(names(running), a.Host.Node)
+	})
+	repair := do.Run{Does: "reconnect the node", Text: analyze.Task("Repair the network between this node and the Raft ports of the other members. " +
+		"If they are reachable and it still has no leader, restart it.")}
+	d.Actions = append(do.OnEach(hosts(cutOff), repair), d.Actions...)
+
+	down := lists.Where(w.starting(), func(m *model) bool { return !m.Node.Running })
+	d.Title.Before = []string{
+		"reconnect " + prose.Join(names(cutOff)) + ", which " + prose.Verb(len(cutOff), "runs", "run") + " without a leader",
+		prose.If(len(down) > 0, "start %s", prose.Join(names(down))),
 	}
 }
 

@@ -10,9 +10,7 @@ import (
 
 // askToWait leaves a member alone that was seen starting next to a running majority. Its files are incomplete while it restores a snapshot.
 func askToWait(g *group) (plan.Draft, bool) {
-	up := lists.Where(g.servers(), func(m *model) bool {
-		return g.votes(m) && m.Node.Observed.IsUp() && m.Node.Observed.State() != analyze.StateNoQuorum
-	})
+	up := lists.Where(g.servers(), func(m *model) bool { return g.votes(m) && m.mayServe() })
 	if len(up) < max(1, g.need()) {
 		return plan.Draft{}, false
 	}

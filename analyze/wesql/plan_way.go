@@ -190,10 +190,19 @@ func (w *restart) actions(written bool) []recovery.Action {
 	for _, address := range w.gone() {
 		later = append(later, w.replace(address, w.group.replacementHost(address), nil)...)
 	}
+	if w.onlyReplacesLoggers() { // those steps find the leader, and check the new node
+		return append(now, later...)
+	}
 	if len(w.group.addr) > 1 && len(later) > 0 {
 		now = append(now, w.leader(nodes))
 	}
 	return append(append(now, afterwards(later)...), w.applied(len(later) > 0)...)
+}
+
+// onlyReplacesLoggers reports whether all analyzed nodes stay as they run, and lost loggers get new hosts.
+func (w *restart) onlyReplacesLoggers() bool {
+	needsSteps := func(d *directory) bool { return d.lost || d.copied || len(d.edits) > 0 || !d.model.mayServe() }
+	return len(w.gone()) > 0 && w.base.onStore() && !w.base.host().Together() && !slices.ContainsFunc(w.dirs, needsSteps)
 }
 
 // leader waits for the first nodes to elect one, before others follow.
@@ -382,15 +391,17 @@ func (w *restart) logger(h *recovery.Host, address, replaced string) []recovery.
 		base = leader.host()
 	}
 	h = g.withGuideLayout(h, "mysql_data_logger")
-	out := append(g.demote(base, replaced),
-		do.Enable{}.On(h),
-		do.Empty{Path: h.Data, Why: "the server fills it at startup"}.On(h))
-	if h.Together() { // the pod has its options, and fills an empty volume by itself
-		return append(out, g.join(base, h, address, "")...)
+	switch {
+	case h.Together(): // the pod has its options, and fills an empty volume by itself
+		return slices.Concat(g.demote(base, replaced), emptyDirectory(h), g.join(base, h, address, ""))
+	case slices.Contains(w.gone(), replaced):
+		return g.replaceLogger(w.base, h, replaced)
 	}
-	out = append(out, g.initializeLogger(h, address)...)
-	out = append(out, do.Start{}.On(h))
-	return append(out, g.admit(base, address)...)
+	return slices.Concat(g.demote(base, replaced), g.startNewLogger(h, address), g.admit(base, address))
+}
+
+func emptyDirectory(h *recovery.Host) []recovery.Action {
+	return []recovery.Action{do.Enable{}.On(h), do.Empty{Path: h.Data, Why: "the server fills it at startup"}.On(h)}
 }
 
 func (w *restart) address(h *recovery.Host) string {

@@ -84,7 +84,7 @@ func TestGuide(t *testing.T) {
 
 	for done, step := range guide {
 		w.reset(done + 1)
-		r := w.ask(w.collect(), done < 4)
+		r := w.ask(w.collect(), done == 0) // the demotion shows which node is lost
 		require.Equal(t, step.remaining, actionsOf(r), "after step %s", step.name)
 		if step.remaining == "" {
 			require.Equal(t, analyze.Fine, r.Answer.Kind)
