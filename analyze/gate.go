@@ -69,7 +69,7 @@ func (c *Cluster) gate() {
 		for _, gap := range c.gapsOfPlanToFollow(p) {
 			premises = append(premises, StepsKeepData.Of("").Unknown(gap).InGeneral())
 		}
-		if up := c.stoppedWhileUp(p); len(up) > 0 { // their files are older than their data
+		if up := slices.DeleteFunc(c.stoppedWhileUp(p), p.testsLatestState); len(up) > 0 { // their files are older than their data
 			condition := prose.Join(up) + prose.Verb(len(up), " has", " have") + " committed nothing since"
 			premises = append(premises, LatestState.Of("").Assumed(condition).EndedBy("stop the clients, then copy or collect again"))
 		}
@@ -77,6 +77,11 @@ func (c *Cluster) gate() {
 		p.addRemedies()
 		p.sumUpBasis()
 	}
+}
+
+// testsLatestState reports whether the steps themselves make sure that a node has committed nothing since it was read.
+func (p *Plan) testsLatestState(node string) bool {
+	return slices.ContainsFunc(p.Basis, func(x Premise) bool { return x.ID == LatestState && x.Subject == node && x.Support == Shown })
 }
 
 func (p *Plan) sumUpBasis() {

@@ -24,7 +24,7 @@ func checkDivergence(g *group) (found check.Problems) {
 		what := "Positions of different histories are not comparable. One node was force-bootstrapped or bootstrapped without its grastate.dat, or a " +
 			"directory belongs to another cluster."
 		if !slices.ContainsFunc(counted, func(m *member) bool { return m.past != counted[0].past }) {
-			what = "Write sets, transactions or views show that this is still one history: " +
+			what = "Write sets, transactions or member lists show that this is still one history: " +
 				"a node was started while the cluster was down and created a new UUID on top of the old rows. " +
 				"The nodes are ranked by their tables, not by seqno."
 		}

@@ -28,7 +28,7 @@ func checkOverwrites(g *group) (found check.Problems) {
 			prose.If(!at.IsZero(), " at %s", at.Format(time.DateTime)), m.name(), o.oldUUID,
 			prose.If(o.oldSeqno > 0, ", %s", prose.Seqno(o.oldSeqno)), o.newUUID, m.name())
 
-		if m.isRecent(o) {
+		if m.isRecent(o) && !g.wasRecoveredFrom(m, o) {
 			p = p.LossUnknown("an SST may have overwritten newer tables of " + m.name()).Earlier()
 		} else {
 			p.Severity = analyze.Info
@@ -47,8 +47,8 @@ func (g *group) accountsFor(m *member, o overwrite) bool {
 		return true
 	}
 
-	return slices.ContainsFunc(g.counted(), func(peer *member) bool {
-		seqno, isProven, _ := g.seqno(peer)
-		return peer.UUID == o.oldUUID && (o.oldSeqno == 0 || isProven && seqno >= o.oldSeqno)
+	return slices.ContainsFunc(g.inHistory(o.oldUUID), func(peer *member) bool {
+		seqno, isProven := g.inheritedSeqno(m, peer)
+		return o.oldSeqno == 0 || isProven && seqno >= o.oldSeqno
 	})
 }

@@ -21,6 +21,11 @@ func checkClusterEntry(g *ranking, m *member) check.Problems {
 		if h.broken() {
 			return nil
 		}
+		if m.clean() {
+			p := check.New("LWM008", h.Name, evidence, "The directory has the cluster's state files from a clean stop, but manticore.json has no entry for it. "+
+				"The tables are local, and writes to them are not replicated.")
+			return check.Problems{p.With(replacedByTransfer)}
+		}
 		p := check.New("LWM008", h.Name, evidence,
 			"The directory has the cluster's state files from a crash, but manticore.json has no entry for the cluster. "+
 				"Releases before 28.3.1 remove the entry after a failed start; the tables then accept local writes. "+

@@ -102,7 +102,8 @@ func (c *comparison) hasRival(lower, upper *member, isLevel bool) bool {
 // shareSide reports whether lower ends on the history of a third member, up to where upper has that history too.
 func (c *comparison) shareSide(lower, upper *member) bool {
 	last, known := lower.lastSeqno()
-	return known && slices.ContainsFunc(c.counted(), func(o *member) bool {
+	isInherited := last == 0 && lower.UUID != upper.UUID // its tables are from before its first write set
+	return known && !isInherited && slices.ContainsFunc(c.counted(), func(o *member) bool {
 		return c.overlap(lower, o).shared >= last && c.overlap(upper, o).shared >= last
 	})
 }

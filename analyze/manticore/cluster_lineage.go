@@ -74,17 +74,21 @@ func (r *roster) since(m *member) (n int64, ok bool) {
 }
 
 // isOfParentHistory reports whether all other histories began on tables of the member's: their UUIDs are younger,
-// and each has a host that was in the member's last view.
+// and each has a host that was in the member's history.
 func (r *roster) isOfParentHistory(m *member) bool {
-	own, isDated := creationTime(m.UUID)
-	if !isDated || m.View == nil || m.Entry == nil {
+	if m.Entry == nil {
 		return false
 	}
-	hosts := max(len(r.members), len(m.Entry.Nodes))
+
+	hadHostOf := func(history []*member) bool {
+		if m.View != nil && len(m.View.Members)+len(history) > max(len(r.members), len(m.Entry.Nodes)) {
+			return true
+		}
+		return hasSameNodeList(m.part, history[0].part) && (r.hadAllHosts(m) || allSavedTables(history[0], m, isSavedAlike))
+	}
 	others := rank.By(lists.Where(r.counted(), func(o *member) bool { return o.UUID != m.UUID }), func(o *member) string { return o.UUID })
 	return len(others) > 0 && !slices.ContainsFunc(others, func(history []*member) bool {
-		created, isDated := creationTime(history[0].UUID)
-		return !isDated || !created.After(own) || len(m.View.Members)+len(history) <= hosts
+		return !isYounger(history[0].UUID, m.UUID) || !hadHostOf(history)
 	})
 }
 
@@ -92,6 +96,10 @@ func (r *roster) isOfParentHistory(m *member) bool {
 // power cut can lose, and no binlog, which a clean stop deletes. A cluster that was created again starts with ALTER CLUSTER.
 func (r *roster) continues(m, parent *member) bool {
 	seqno, isExact := m.exact(false)
+	if sum, hasSum := m.sum(); !isExact && hasSum && m.isUp() { // its cache has not been through a power cut
+		seqno, isExact = r.sinceAfterCrash(m, sum)
+	}
+
 	isStartKnown := seqno == 0 || m.Cache != nil && m.Cache.First == 1
 	isRestarted := isExact && m.young() && isStartKnown
 	return isRestarted && m.Entry != nil && r.isOfParentHistory(parent) && m.Entry.Epoch == parent.Entry.Epoch

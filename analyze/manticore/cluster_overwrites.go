@@ -2,6 +2,7 @@ package manticore
 
 import (
 	"slices"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -81,4 +82,14 @@ func (m *member) isRecent(o overwrite) bool {
 
 	at := loggedTime(o.line)
 	return at.IsZero() || now.Sub(at) < audit.OverwriteNotice
+}
+
+// wasRecoveredFrom reports whether a plan has reunited the histories since an overwrite of m. Its report has stated the loss,
+// while a node still had the old history to compare with.
+func (r *roster) wasRecoveredFrom(m *member, o overwrite) bool {
+	var utcOffset time.Duration
+	if facts := m.Host.Node.Observed.Facts; facts != nil {
+		utcOffset = time.Duration(facts.UTCOffset) * time.Second
+	}
+	return slices.ContainsFunc(r.counted(), func(peer *member) bool { return peer.wasResetAfter(o, utcOffset) })
 }

@@ -60,6 +60,17 @@ func (m *member) lacksLog() bool {
 	return h.BinlogAway || h.BinlogOff || hasNoFile && m.crashed()
 }
 
+// hasOutlivedCrash reports whether the host of a member still has all that its server committed. Shared memory survives the server,
+// but not its host, and the page cache has each binlog record that was written.
+func (m *member) hasOutlivedCrash() bool {
+	return m.Memory != nil && m.Memory.UUID == m.UUID && m.writesEachCommit()
+}
+
+func (m *member) writesEachCommit() bool {
+	h := m.Host
+	return h.Conf != nil && h.binlogFlush() != "0" && !h.BinlogOff && len(h.tablesWhere(m.Tables, (*table).isUnlogged)) == 0
+}
+
 // votes returns what the member's own files show.
 func (c *comparison) votes(m *member) []vote {
 	sum, ok := m.sum()

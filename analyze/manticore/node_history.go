@@ -42,6 +42,13 @@ func creationTime(uuid string) (time.Time, bool) {
 	return id.Time()
 }
 
+// isYounger reports whether the first history was bootstrapped after the second.
+func isYounger(uuid, other string) bool {
+	created, isDated := creationTime(uuid)
+	otherCreated, isOtherDated := creationTime(other)
+	return isDated && isOtherDated && created.After(otherCreated)
+}
+
 // tookSST reports whether the server's last run asked for a full copy of this cluster
 // (galera galera/src/replicator_str.cpp prepare_state_request).
 func (p *part) tookSST() bool {
@@ -54,11 +61,33 @@ func (p *part) tookSST() bool {
 
 // failedToJoin reports whether the server's last run has given up on this cluster, whatever became of its others
 // (src/searchdreplication.cpp ReplicationServiceStart).
-func (p *part) failedToJoin() bool {
-	return p.Host.lastRunLogged(func(line string) bool {
-		return strings.HasPrefix(line, "WARNING: remote version check failed: cluster '"+p.Name+"'") ||
-			strings.HasPrefix(line, "WARNING: cluster '"+p.Name+"', no nodes available")
-	})
+func (p *part) failedToJoin() bool { return p.Host.lastRunLogged(p.isJoinFailure) }
+
+func (p *part) isJoinFailure(line string) bool {
+	return strings.HasPrefix(line, "WARNING: remote version check failed: cluster '"+p.Name+"'") ||
+		strings.HasPrefix(line, "WARNING: cluster '"+p.Name+"', no nodes available")
+}
+
+// loggedStarts returns the times of the starts that joined this cluster, and that of the first failed one after them.
+func (p *part) loggedStarts() (joined []time.Time, closedSince time.Time) {
+	if p.Host.Journal == nil {
+		return nil, closedSince
+	}
+
+	hasFailed := false
+	for _, l := range slices.Backward(p.Host.Journal.Lines) {
+		switch {
+		case !strings.HasPrefix(l.Text, "starting daemon version"):
+			hasFailed = hasFailed || p.isJoinFailure(l.Text)
+			continue
+		case !hasFailed:
+			joined = append(joined, loggedTime(l))
+		case len(joined) == 0:
+			closedSince = loggedTime(l)
+		}
+		hasFailed = false
+	}
+	return joined, closedSince
 }
 
 func (h *host) lastRunLogged(matches func(line string) bool) bool {
@@ -110,19 +139,24 @@ func (p *part) ledAlone() bool {
 // diedAlone reports whether a start could restore such a Primary Component from gvwstate.dat.
 func (p *part) diedAlone() bool { return p.View != nil && p.ledAlone() }
 
-// isUp reports whether searchd was running and had joined this cluster. It keeps running after a failed join.
+// isUp reports whether searchd was running and had joined this cluster.
 func (p *part) isUp() bool {
-	if p.Dir == "" && len(p.Host.Parts) == 0 { // the server has no cluster
-		return p.Host.Node.Observed.IsUp()
+	hasNoCluster := p.Dir == "" && len(p.Host.Parts) == 0
+	return p.Host.Node.Observed.IsUp() && (hasNoCluster || p.Entry != nil && p.whyClosed() == "")
+}
+
+// whyClosed returns what shows that a running searchd is outside this cluster, "" if nothing does. It keeps running after a failed join.
+func (p *part) whyClosed() string {
+	switch status := p.replied("status"); {
+	case status == statusPrimary, status == statusNonPrimary:
+	case status == statusClosed, p.failedToJoin():
+		return "its start has failed to join"
+	case p.isLeftBehind:
+		return "its peers have begun a new history without it"
+	case p.View == nil && !p.crashed(): // with pc.recovery off there is no gvwstate.dat
+		return "it has not joined since its last shutdown"
 	}
-	switch p.replied("status") {
-	case statusPrimary, statusNonPrimary:
-		return p.Host.Node.Observed.IsUp()
-	case statusClosed:
-		return false
-	}
-	isOpen := p.View != nil || p.crashed() // with pc.recovery off there is no gvwstate.dat
-	return p.Host.Node.Observed.IsUp() && p.Entry != nil && isOpen && !p.failedToJoin()
+	return ""
 }
 
 // runTogether reports whether two nodes are running, and no file puts them into different components.
@@ -142,6 +176,12 @@ func (p *part) outlastedCopyOf(o *part) bool {
 // sameView reports whether two nodes were last in the same Primary Component.
 func sameView(a, b *part) bool {
 	return provider.IsSameView(a.View, b.View) && len(a.View.Members) > 1
+}
+
+// hasSameNodeList reports whether two members list the same addresses. That outlasts a clean stop, which deletes gvwstate.dat.
+func hasSameNodeList(a, b *part) bool {
+	sorted := func(p *part) []string { return slices.Sorted(slices.Values(p.Entry.Nodes)) }
+	return a.Entry != nil && b.Entry != nil && len(a.Entry.Nodes) > 1 && slices.Equal(sorted(a), sorted(b))
 }
 
 // readHistory derives what the part's cache says about the history of its tables.

@@ -46,6 +46,13 @@ func (h *host) mayLogElsewhere() bool {
 	return h.Conf == nil && h.Meta != nil && h.Meta.Damage == nil && len(h.Logs) == 0
 }
 
+func (h *host) binlogFlush() string {
+	if value := h.Conf.BinlogFlush.Value; value == "0" || value == "1" || value == "3" {
+		return value
+	}
+	return "2"
+}
+
 // logDirs returns the directories that hold files of a transaction log, the one
 // in use first: that which the server replayed at its last start, then one that
 // holds more than the tables, because a log that was left when binlog_path

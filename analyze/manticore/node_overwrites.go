@@ -2,7 +2,9 @@ package manticore
 
 import (
 	"fmt"
+	"path"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -57,10 +59,13 @@ func (h *host) overwrites() (all []overwrite) {
 }
 
 // leadsToYoungerHistory reports whether the new history was bootstrapped after the old one.
-func (o overwrite) leadsToYoungerHistory() bool {
-	old, isOldDated := creationTime(o.oldUUID)
-	created, isDated := creationTime(o.newUUID)
-	return isOldDated && isDated && created.After(old)
+func (o overwrite) leadsToYoungerHistory() bool { return isYounger(o.newUUID, o.oldUUID) }
+
+// hasRequestedSST reports whether the log shows that the host came into a history from outside.
+func (h *host) hasRequestedSST(uuid string) bool {
+	return h.Journal != nil && slices.ContainsFunc(h.Journal.Lines, func(l manticore.LogLine) bool {
+		return strings.Contains(l.Text, "does not match group state UUID ("+uuid+")")
+	})
 }
 
 // loggedTime returns the time of a line in the server's zone, the zero time if it has none.
@@ -96,6 +101,19 @@ func (p *part) wasBootstrappedByPlan(o overwrite) bool {
 		seconds, err := strconv.ParseInt(stamp, 10, 64)
 		if delay := created.Sub(time.Unix(seconds, 0)); err == nil && 0 <= delay && delay < bootstrapDelay {
 			return hadEmptyList
+		}
+	}
+	return false
+}
+
+// wasResetAfter reports whether a plan has reset this node after an overwrite, whose log has that offset from UTC.
+func (p *part) wasResetAfter(o overwrite, utcOffset time.Duration) bool {
+	created, _ := creationTime(o.newUUID)
+	for name := range p.Host.Sizes {
+		stamp, isCache := strings.CutPrefix(name, path.Join(p.Dir, "galera.cache")+analyze.Aside+"-")
+		seconds, err := strconv.ParseInt(stamp, 10, 64)
+		if at := time.Unix(seconds, 0); isCache && err == nil && at.After(created) && at.Add(utcOffset).After(loggedTime(o.line)) {
+			return true
 		}
 	}
 	return false

@@ -25,6 +25,8 @@ type part struct {
 	Cache   *cache
 	Memory  *manticore.Committed
 	Left    []string // grastate.dat.new, grastate.dat.old
+
+	isLeftBehind bool // see hasLostViewToNewHistory
 }
 
 // uuid is the history that the part belongs to, "" if no file tells.

@@ -14,7 +14,12 @@ import (
 // observeServers corrects the forecasts of the hosts whose servers run: what counts there is what they serve.
 func observeServers(hosts []*host) {
 	parts := analyze.Gather(hosts, func(h *host) []*part { return h.Parts })
+	for _, p := range parts {
+		p.isLeftBehind = p.hasLostViewToNewHistory(parts)
+	}
+
 	for _, h := range lists.Where(hosts, func(h *host) bool { return h.Node.Observed.Running }) {
+		h.markIfClosed()
 		for name, t := range h.Tables {
 			if r := t.Rewind; r != nil && (r.FirstAbsent == 0 || r.FirstAbsent > h.LastReplay[name].from) {
 				t.Rewind = nil // the merge followed the start, so the documents are in memory
@@ -24,6 +29,34 @@ func observeServers(hosts []*host) {
 			p.markSupersededLogs(parts)
 		}
 		h.replay()
+	}
+}
+
+// hasLostViewToNewHistory reports whether half of the node's last Primary Component has a younger state UUID by now. The node
+// cannot be Primary then: that would have rewritten its gvwstate.dat.
+func (p *part) hasLostViewToNewHistory(all []*part) bool {
+	if p.View == nil || p.Entry == nil {
+		return false
+	}
+
+	peers := lists.Where(all, func(o *part) bool { return o.Name == p.Name && hasSameNodeList(p, o) })
+	moved := lists.Where(peers, func(o *part) bool { return isYounger(o.uuid(), p.uuid()) })
+
+	// A joiner has its old UUID until its SST ends.
+	if slices.ContainsFunc(moved, func(o *part) bool { return sameView(p, o) }) {
+		return false
+	}
+	remaining := max(len(peers), len(p.Entry.Nodes)) - len(moved)
+	return len(moved) > 0 && 2*remaining <= len(p.View.Members)
+}
+
+// markIfClosed tells the model of running servers that searchd is in none of its clusters.
+func (h *host) markIfClosed() {
+	// The files of a cluster whose directory is not in the copy show nothing.
+	mayBeOpen := func(p *part) bool { return p.whyClosed() == "" || p.State == nil && p.replied("status") == "" }
+	if len(h.Parts) > 0 && h.Node.Observed.IsUp() && !slices.ContainsFunc(h.Parts, mayBeOpen) {
+		h.Node.Observed.MarkStuck(h.Parts[0].whyClosed())
+		h.Node.Running = false
 	}
 }
 

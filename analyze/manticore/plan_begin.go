@@ -108,6 +108,9 @@ func (g *group) plans(all []*group) []analyze.Plan {
 	if p, ok := askForRegistry(g); ok && len(out) == 0 {
 		out = append(out, p)
 	}
+	if p, ok := askToRecreate(g); ok && len(out) == 0 {
+		out = append(out, p)
+	}
 	if p, ok := askWhetherDeleted(g); ok && len(out) == 0 {
 		out = append(out, p)
 	}
@@ -215,5 +218,5 @@ func (g *group) never(w *member) []analyze.Command {
 	}
 	others := lists.Where(g.asking(), func(m *member) bool { return m != w })
 	hosts := lists.Map(others, func(m *member) *recovery.Host { return m.Host.onHost() })
-	return recovery.Commands(do.OnEach(hosts, do.Start{Within: within, Why: why}))
+	return recovery.Commands(do.OnEach(hosts, do.Start{Within: within, Why: why + " (LWM046)"}))
 }

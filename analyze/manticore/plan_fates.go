@@ -39,6 +39,10 @@ func draftFates(g *group, base *member, dirs []*directory, running []*host) plan
 			n.Fate = analyze.FateUnused
 		case dir.needsReset(g, m):
 			n.Fate = analyze.FateReset
+			if g.isTestedAfterStop(m) {
+				text := "the steps end before they reset " + m.name() + " if it has committed anything since"
+				d.Premises = append(d.Premises, analyze.LatestState.Of(m.name()).Shown(text, m.positionEvidence()))
+			}
 		case m.UUID != base.UUID:
 			n.Fate = analyze.FateResynced
 		}

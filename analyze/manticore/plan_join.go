@@ -106,13 +106,13 @@ func draftJoin(g *group, bases begin, neighbours []*group, force bool) (plan.Dra
 	r.draft, r.dirs = &d, dirs
 	r.commands()
 	d.Title = r.title(g, force)
-	kept := prose.Join(names(g.componentOf(bases[g]).members))
-	d.Never = []analyze.Command{{Why: fmt.Sprintf("stop or restart %s, or start any node with --new-cluster", kept)}}
+	kept := lists.Map(g.componentOf(bases[g]).members, func(m *member) *analyze.Node { return m.Host.Node })
+	d.Never = []analyze.Command{plan.NeverStop(kept, "start any node with --new-cluster")}
 	d.Warnings = append(d.Warnings, stopWarnings(g, dirs)...)
 	if r.isIdle() {
 		d.Actions = nil
 		d.Title.Suffix = ""
-		d.SetIdleTitle(lists.Map(g.componentOf(bases[g]).members, func(m *member) *analyze.Node { return m.Host.Node }), g.verdict.Missing)
+		d.SetIdleTitle(kept, g.verdict.Missing)
 		return d, d.IsFeasible()
 	}
 	if first := neighbours[0]; first != g && first.verdict.Decided && g.verdict.Decided {
@@ -133,7 +133,9 @@ func (r *joinProcedure) isIdle() bool {
 
 // stopWarnings names the serving nodes that a plan has to stop.
 func stopWarnings(g *group, dirs []*directory) []string {
-	serving := lists.Where(g.members, func(m *member) bool { return g.componentOf(m).hasQuorum && directoryOf(dirs, m.Host) != nil })
+	serving := lists.Where(g.members, func(m *member) bool {
+		return g.componentOf(m).hasQuorum && directoryOf(dirs, m.Host) != nil && !g.isTestedAfterStop(m)
+	})
 	if len(serving) == 0 {
 		return nil
 	}
@@ -150,6 +152,9 @@ func (r *joinProcedure) commands() {
 	var checks, promotions []recovery.Action
 	for _, g := range r.groups {
 		if slices.Contains(r.forced, g) {
+			if base := r.begin[g]; base.mayHaveFailedToJoin() { // searchd refuses pc.bootstrap on a closed node
+				checks = append(checks, r.checkNonPrimary(g, base))
+			}
 			promotions = append(promotions, r.forcePrimary(g)...)
 		} else {
 			checks = append(checks, r.checkPrimary(g))
@@ -167,13 +172,24 @@ func (r *joinProcedure) commands() {
 	}
 }
 
+// ifClosed ends the query of a server whose files may be those of its previous run.
+const ifClosed = "If it prints " + statusClosed + " or nothing, searchd has not joined: add searchd.log to the copies, or use collect, and analyze again"
+
 func (r *joinProcedure) checkPrimary(g *group) recovery.Action {
 	why := prose.Either(len(r.dirs) > 0, "continue only if this command prints primary", "this command must print primary")
 	if base := r.begin[g]; g.verdict.Decided && g.mayBePartitioned(base) {
 		why += ". If all nodes print non-primary, repair the network between them, or use --plan force-primary-" + base.name()
 	}
+	why += prose.If(r.begin[g].mayHaveFailedToJoin(), ". %s", ifClosed)
 	why += prose.If(r.begin[g].Host.hasAuthFile(), ". %s", loginAdvice)
 	return do.Check{SQL: askStatus(g), Expect: primary(g), Why: why}.On(r.on(r.begin[g].Host))
+}
+
+func (r *joinProcedure) checkNonPrimary(g *group, m *member) recovery.Action {
+	return do.Check{
+		SQL: askStatus(g), Expect: recovery.Said{Query: askStatus(g), Value: statusNonPrimary},
+		Why: "continue only if this command prints non-primary" + prose.If(m.mayHaveFailedToJoin(), ". %s", ifClosed),
+	}.On(r.on(m.Host))
 }
 
 // mayBePartitioned reports whether a component that has a quorum by its files may have lost it to the network.
@@ -187,10 +203,7 @@ func (g *group) mayBePartitioned(m *member) bool {
 func (r *joinProcedure) forcePrimary(g *group) (out []recovery.Action) {
 	base := r.begin[g].Host
 	for _, h := range lists.Where(r.running, func(h *host) bool { return h != base && g.memberOn(h) != nil }) {
-		out = append(out, do.Check{
-			SQL: askStatus(g), Expect: recovery.Said{Query: askStatus(g), Value: "non-primary"},
-			Why: "continue only if this command prints non-primary",
-		}.On(r.on(h)))
+		out = append(out, r.checkNonPrimary(g, g.memberOn(h)))
 	}
 	force := do.Run{Text: analyze.Task("Set the option pc.bootstrap of the cluster to 1 with SET CLUSTER.")}.On(nil)
 	if identifier.MatchString(g.name) {
@@ -251,6 +264,9 @@ func (r *joinProcedure) title(g *group, force bool) (t plan.Title) {
 	switch {
 	case force:
 		t.Condition = "If all nodes are non-primary"
+	case slices.Contains(r.forced, g) && base.mayHaveFailedToJoin():
+		t.Lead = fmt.Sprintf("searchd is running on %s without quorum, or has not joined: its searchd.log shows which", up)
+		t.Condition = "If it is non-primary"
 	case slices.Contains(r.forced, g):
 		t.Lead = fmt.Sprintf("Cluster %q is running on %s without quorum", g.name, up)
 	default:

@@ -25,7 +25,25 @@ func (g *group) premises(base *member) []analyze.Premise {
 		analyze.NoOutsideWrites.Of("").Standing("no member changed a replicated table while it was outside the cluster"),
 		base.filesPremise(),
 		g.durabilityPremise(base),
-	}, slices.Concat(g.lastStartPremises(base), g.setAsidePremises(base), g.logPlacePremises(base))...)
+	}, slices.Concat(g.lastStartPremises(base), g.setAsidePremises(base), g.logPlacePremises(base), g.unloggedSSTPremises())...)
+}
+
+// unloggedSSTPremises covers a new history whose joiners came without searchd.log. One of them may have had the newest tables.
+func (g *group) unloggedSSTPremises() []analyze.Premise {
+	for _, m := range g.counted() {
+		older := lists.Where(g.counted(), func(o *member) bool { return o.past == m.past && isYounger(m.UUID, o.UUID) })
+		wasLast := func(o *member) bool { return provider.IsMarkedSafe(o.State) }
+
+		// A binlog from before the SST shows what a joiner had (LWM052). The first node of the history has lost nothing.
+		unknown := lists.Where(g.inHistory(m.UUID), func(o *member) bool {
+			return o.Host.Journal == nil && !slices.ContainsFunc(o.Tables, func(name string) bool { return len(o.Host.supersededLogs(name)) > 0 })
+		})
+		if len(older) > 0 && len(unknown) > 1 && !slices.ContainsFunc(older, wasLast) {
+			condition := "no SST between " + prose.Join(names(unknown)) + " has overwritten newer tables"
+			return []analyze.Premise{analyze.LatestState.Of("").Assumed(condition, m.state("uuid")...).Earlier().EndedBy("add their searchd.log to the copies")}
+		}
+	}
+	return nil
 }
 
 // logPlacePremises covers a crash after which no copy has a binlog, and nothing shows where the servers keep theirs.
@@ -161,17 +179,6 @@ func (g *group) durabilityPremise(base *member) analyze.Premise {
 	return flushPremise(exposed)
 }
 
-// hasOutlivedCrash reports whether the host of a member still has all that its server committed. Shared memory survives the server,
-// but not its host, and the page cache has each binlog record that was written.
-func (m *member) hasOutlivedCrash() bool {
-	return m.Memory != nil && m.Memory.UUID == m.UUID && m.writesEachCommit()
-}
-
-func (m *member) writesEachCommit() bool {
-	h := m.Host
-	return h.Conf != nil && h.binlogFlush() != "0" && !h.BinlogOff && len(h.tablesWhere(m.Tables, (*table).isUnlogged)) == 0
-}
-
 // cameBackUnchecked reports whether the running cluster follows a crash that may have cost commits, and no operator has attended to it.
 // Starts by themselves then create a new state UUID. A bootstrap that kept the UUID had the position from shared memory or from a person.
 func (g *group) cameBackUnchecked(base *member) bool {
@@ -249,13 +256,6 @@ func (m *member) rotatesWithoutSync() bool {
 	return h.Conf.SetsBinlogSize || slices.ContainsFunc(h.Logs, func(l *logFile) bool { return !l.Missing && l.Closed })
 }
 
-func (h *host) binlogFlush() string {
-	if value := h.Conf.BinlogFlush.Value; value == "0" || value == "1" || value == "3" {
-		return value
-	}
-	return "2"
-}
-
 func (h *host) flushEvidence() []analyze.Evidence {
 	if setting := h.Conf.BinlogFlush; setting.Set {
 		return h.at(setting.Span, "binlog_flush = "+h.binlogFlush())
@@ -274,6 +274,8 @@ func (g *group) sharedHistory(m, base *member) analyze.Premise {
 		return claim.Shown(text, append(m.positionEvidence(), base.positionEvidence()...))
 	case m.UUID == base.UUID && !m.ledAlone() && m.clean(), m.UUID == base.UUID && !m.ledAlone() && m.View != nil && len(m.View.Members) > 1:
 		return claim.Standing(fmt.Sprintf("%s continued the history that %s left while other members were running", base.name(), m.name()))
+	case g.descends(m, base), g.descends(base, m), g.haveCommonParent(m, base):
+		return claim.Standing(fmt.Sprintf("no third history took writes between those of %s and %s", m.name(), base.name()))
 	case m.zeroed():
 		return claim.Standing(m.name() + " has served no client since its state was marked as unsafe")
 	}

@@ -92,6 +92,19 @@ func recreateCluster(g *group, base *member) []recovery.Action {
 	return out
 }
 
+// askToRecreate continues the manual's "Recreate a cluster from existing local tables" after its step 5: all servers run, and none lists the cluster.
+// No file has the members any more, and each server may have taken local writes, so the operator has to confirm the source.
+func askToRecreate(g *group) (plan.Draft, bool) {
+	runsAlone := func(m *member) bool { return m.Host.inNone() && m.Host.Node.Observed.Running && len(m.Host.Tables) > 0 }
+	if len(g.members) < 2 || len(lists.Where(g.members, runsAlone)) < len(g.members) || !g.verdict.Decided {
+		return plan.Draft{}, false
+	}
+
+	base := g.member(g.verdict.Recommended)
+	title := "No node lists the cluster any more. If these are all its members, and no client has written since, create it again on " + base.name()
+	return plan.Ask("recreate", title, "no node lists the cluster", recreateCluster(g, base)...), true
+}
+
 func (g *group) canRebuildFrom(base *member) bool {
 	h := base.Host
 	isKnown := slices.ContainsFunc(g.members, func(m *member) bool { return m.Entry != nil || !m.Host.broken() })

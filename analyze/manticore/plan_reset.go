@@ -33,6 +33,8 @@ func (d *directory) needsReset(g *group, m *member) bool {
 		return true
 	case m.diedAlone() && !sameView(m.part, base.part), d.mayKeepStaleRAM(g, m):
 		return true
+	case m.UUID != base.UUID && g.isTestedAfterStop(m): // the reset has that test
+		return true
 	case m.UUID != base.UUID: // it gets a full copy in any case, but its cache could pass for one of the new history
 		return !compareWithBase(g, m, base).IsProven()
 	case len(plan.NeedsResync(m.Problems, base.Problems)) > 0, compareWithBase(g, m, base).Relation != plan.Contained:
@@ -122,7 +124,7 @@ func (m *member) hasRAMChunk(t *table) bool {
 	if t == nil || t.Meta == nil || t.Meta.Percolate {
 		return false
 	}
-	isLoaded := m.isUp() || m.Host.Node.Observed.Running && m.failedToJoin()
+	isLoaded := m.isUp() || m.Host.Node.Observed.Running && (m.failedToJoin() || m.isLeftBehind)
 	return t.RAM >= 0 || isLoaded && t.Refused == ""
 }
 
@@ -166,6 +168,9 @@ func (d *directory) reset(g *group, m *member) {
 	d.add(analyze.Step{Op: analyze.Write, File: m.statePath(), Because: "no position, so that it joins by SST", Parts: []analyze.Part{{Data: s.Encode()}}})
 	if provider.IsEditable(m.State) {
 		edit := do.Edit{Guards: m.stateGuards(), Why: "reset the position, so that the node gets a full copy"}.On(nil)
+		if g.isTestedAfterStop(m) {
+			edit.Guards = []recovery.Guard{recovery.HasValue("", "seqno", "0")}
+		}
 		if m.State.SavedState != s || m.isUp() { // an interrupted recovery may have done it
 			edit.Lines = provider.StateLines(s, "uuid", "seqno", "safe_to_bootstrap")
 		}
@@ -208,6 +213,12 @@ func (d *directory) drop(name string, action recovery.Action) {
 	if d.host.Has(name) {
 		d.leaveOut(name, action.Why)
 	}
+}
+
+// isTestedAfterStop reports whether the reset of a running member can test that no client has written since the analysis.
+// Its shutdown saves the seqno, which is then still 0 (measured with 29.2.2).
+func (g *group) isTestedAfterStop(m *member) bool {
+	return provider.IsEditable(m.State) && g.isUnwritten(m)
 }
 
 // stateGuards hold while grastate.dat is as analyzed. The stop of a running server changes it.

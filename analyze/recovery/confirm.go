@@ -80,8 +80,10 @@ func withConfirmation(cluster *analyze.Cluster, commands []analyze.Command, base
 	return append(slices.Clip(commands), withCode(check, code))
 }
 
-// countsFromZero reports whether a node is under the zero UUID, where seqno 0 does not mean that it is empty.
-func countsFromZero(n *analyze.Node) bool { return isZeroUUID(n.Position.History) }
+// countsFromZero reports whether a node is under the zero UUID, or in a new Manticore history. Seqno 0 does not mean that it is empty there.
+func countsFromZero(n *analyze.Node) bool {
+	return isZeroUUID(n.Position.History) || n.System == "manticore" && n.Running && n.Position.Index == 0
+}
 
 func isZeroUUID(history string) bool {
 	return strings.Contains(history, "-") && strings.Trim(history, "0-") == ""

@@ -35,6 +35,10 @@ func newInterruption(c *analyze.Cluster, commands []analyze.Command) *interrupti
 	if traits.StopsAll && len(x.serving) > 0 && c.Verdict.Decided { // the plan stops them for the data of another node
 		x.isSplit = x.isSplit || !slices.ContainsFunc(x.serving, func(n *analyze.Node) bool { return slices.Contains(c.Verdict.MostRecent, n.Name) })
 	}
+	if len(c.Plans) > 0 && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return servesAnotherHistory(n, &c.Plans[0]) }) {
+		x.isSplit = true
+	}
+
 	otherData := []string{analyze.SourceUnused, analyze.SourceDiffers, analyze.SourceIncomplete}
 	x.opensOtherData = len(c.Sources) > 1 && slices.Contains(otherData, c.Sources[0].Note)
 

@@ -33,6 +33,10 @@ func NoScriptFor(c *analyze.Cluster, p *analyze.Plan) string {
 			continue
 		}
 		for _, site := range command.Work.Sites {
+			if servesAnotherHistory(nodeNamed(c, site.Node), p) {
+				return "a script does not stop a searchd that accepts writes, as on " + site.Node + ". For a script, stop it yourself, and collect again"
+			}
+
 			canAsk := site.Probe != nil && site.Probe.Protocol != ""
 			runs := func(n *analyze.Node) bool { return n.Name == site.Node && n.Observed.Running }
 			if !canAsk && slices.ContainsFunc(c.Nodes, runs) {
@@ -41,4 +45,11 @@ func NoScriptFor(c *analyze.Cluster, p *analyze.Plan) string {
 		}
 	}
 	return NoScript(p)
+}
+
+// servesAnotherHistory reports whether a plan resets a running Manticore node once its stop has shown that no client has written.
+func servesAnotherHistory(n *analyze.Node, p *analyze.Plan) bool {
+	return n != nil && n.System == "manticore" && slices.ContainsFunc(p.Basis, func(x analyze.Premise) bool {
+		return x.ID == analyze.LatestState && x.Subject == n.Name && x.Support == analyze.Shown
+	})
 }

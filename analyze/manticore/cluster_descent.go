@@ -1,0 +1,118 @@
+package manticore
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
+
+// TIDs compare two histories only if the younger one began on tables of the older one. Its first node may instead have come from an
+// even older history, or from one in between, and no file names that. This file weighs the evidence.
+
+// inHistory returns the ranked members that have a state UUID.
+func (r *roster) inHistory(uuid string) []*member {
+	return lists.Where(r.counted(), func(m *member) bool { return m.UUID == uuid })
+}
+
+// hadAllHosts reports whether every host has been in the member's history, so that none can have brought tables from before it.
+func (r *roster) hadAllHosts(m *member) bool {
+	hosts := max(len(r.members), len(m.Entry.Nodes))
+	if m.View != nil && len(m.View.Members) >= hosts {
+		return true
+	}
+
+	// The tables have no transactions from before it.
+	if _, hasSeqno := m.lastSeqno(); hasSeqno && !m.young() {
+		return true
+	}
+
+	// All but its first node have asked for its tables.
+	return len(lists.Where(r.members, func(o *member) bool { return o.Host.hasRequestedSST(m.UUID) })) >= hosts-1
+}
+
+// allSavedTables reports whether old was stopped cleanly, and each of its tables passes a comparison with the saved one of m.
+func allSavedTables(m, old *member, passes func(t, ofOld *table) bool) bool {
+	return old.clean() && len(old.Tables) > 0 && !slices.ContainsFunc(old.Tables, func(name string) bool {
+		_, isKnown := m.tid(name)
+		_, isOldKnown := old.tid(name)
+		return !isKnown || !isOldKnown || !passes(m.Host.Tables[name], old.Host.Tables[name])
+	})
+}
+
+// isSavedAlike compares sizes too, because two histories can reach the same TID.
+func isSavedAlike(a, b *table) bool {
+	return a.Meta.TID == b.Meta.TID && a.Meta.Documents == b.Meta.Documents && a.Meta.Bytes == b.Meta.Bytes && a.RAM == b.RAM
+}
+
+func isSavedEarlier(a, b *table) bool {
+	return isSavedAlike(a, b) || a.Meta.Created != "" && a.Meta.Created < b.Meta.Created
+}
+
+// descends reports whether the history of m began directly on tables of the history of old.
+func (r *roster) descends(m, old *member) bool {
+	if !isYounger(m.UUID, old.UUID) || m.Entry == nil || old.Entry == nil {
+		return false
+	}
+	if allSavedTables(m, old, isSavedAlike) {
+		return true
+	}
+
+	history := r.inHistory(m.UUID)
+	if !r.hadAllHosts(old) || slices.ContainsFunc(history, func(o *member) bool { return o.mayHaveRunBetween(old) }) {
+		return false
+	}
+	return allSavedTables(m, old, isSavedEarlier) || slices.ContainsFunc(history, func(o *member) bool {
+		cameFromOld := func(x overwrite) bool { return x.oldUUID == old.UUID && x.newUUID == m.UUID }
+		return sharePast(o, old) || slices.ContainsFunc(o.Host.overwrites(), cameFromOld)
+	})
+}
+
+// haveCommonParent reports whether two histories began on tables of a third, as when hosts boot together.
+func (r *roster) haveCommonParent(a, b *member) bool {
+	return a.UUID != b.UUID && slices.ContainsFunc(r.counted(), func(old *member) bool { return r.descends(a, old) && r.descends(b, old) })
+}
+
+// mayHaveRunBetween reports whether the member's log shows a run after the history of old that may have been in a third one.
+func (m *member) mayHaveRunBetween(old *member) bool {
+	for _, o := range m.Host.overwrites() {
+		if o.newUUID == m.UUID {
+			return isYounger(o.oldUUID, old.UUID)
+		}
+	}
+
+	// The first node of a history logs no UUID.
+	_, closedSince := old.loggedStarts()
+	joined, _ := m.loggedStarts()
+	return !closedSince.IsZero() && len(lists.Where(joined, closedSince.Before)) > 1
+}
+
+// isUnwritten reports whether the member runs in a history that began on existing tables, and has no write set yet.
+func (r *roster) isUnwritten(m *member) bool {
+	if seqno, isExact := m.exact(false); isExact {
+		return m.isUp() && seqno == 0
+	}
+
+	// The cache of a joiner can still have write sets of its earlier history.
+	return slices.ContainsFunc(r.inHistory(m.UUID), func(o *member) bool {
+		written, isKnown := r.since(o)
+		isEmpty := o.Cache != nil && o.Cache.lastOwn() == 0 && isKnown && written == 0
+		return isEmpty && o.isUp() && (o == m || runTogether(o.part, m.part))
+	})
+}
+
+// inheritedSeqno returns the seqno of the history of old up to which it, or the history of m, has all write sets.
+func (k *ranking) inheritedSeqno(m, old *member) (seqno int64, ok bool) {
+	seqno, ok, _ = k.seqno(old)
+	if !ok && old.hasOutlivedCrash() {
+		seqno, ok = old.Memory.Seqno, true
+	}
+
+	// Each further transaction was a write set, unless an ALTER CLUSTER has replaced the table.
+	written, isKnown := k.since(m)
+	sum, _ := m.sum()
+	oldSum, hasSum := old.sum()
+	if isKnown && hasSum && k.descends(m, old) && m.Entry.Epoch == old.Entry.Epoch {
+		seqno += max(0, sum-written-oldSum)
+	}
+	return seqno, ok
+}
