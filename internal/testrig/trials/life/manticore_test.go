@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"fmt"
 	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -61,6 +62,45 @@ func (m *manticore) form() {
 	m.members = m.cluster.Hosts()
 	m.createProducts(m.members[0])
 	m.addProducts(m.members[0], 30)
+}
+
+// startAtBoot starts all units within seconds, after each outage that has left no server running. The order decides which node begins a new history.
+func (m *manticore) startAtBoot() {
+	if !m.site.has(startsAtBoot) || len(m.runningMembers()) > 0 {
+		return
+	}
+
+	m.count("manticore: outages with starts at boot")
+	delays := map[*host]time.Duration{}
+	for _, h := range m.members {
+		delays[h] = time.Duration(m.random.IntN(8000)) * time.Millisecond
+		m.notef("%s starts its server at boot, after %v", h.Name, delays[h])
+	}
+	require.NoError(m, testhost.Each(m.members, func(h *host) error {
+		pause(m.ctx, delays[h])
+		return h.Run(m.ctx, "systemctl start manticore")
+	}))
+
+	// The operator arrives after the transfers. One that hangs is a part of the outage.
+	for _, h := range m.members {
+		_ = testhost.Retry(m.ctx, arrivalTime, func(ctx context.Context) error {
+			s, err := m.status(ctx, h)
+			if err == nil && s["status"] == "primary" && s["node_state"] != "synced" {
+				return fmt.Errorf("%s is %s", h.Name, s["node_state"])
+			}
+			m.notef("%s is %s, at %.8s:%s", h.Name, s["status"], s["state_uuid"], s["last_committed"])
+			return err
+		})
+	}
+
+	hasAllWrites := func(h *host) bool {
+		contents, err := m.readTables(h, "writes")
+		return err == nil && len(contents.Lacks(m.acknowledged())) == 0
+	}
+	if !slices.ContainsFunc(m.members, hasAllWrites) {
+		m.known = "an SST at boot had overwritten the newest tables"
+		m.notef("%s", m.known)
+	}
 }
 
 // connect runs a function with one connection to a host's server.
