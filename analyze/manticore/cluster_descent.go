@@ -61,10 +61,23 @@ func (r *roster) descends(m, old *member) bool {
 	if !r.hadAllHosts(old) || slices.ContainsFunc(history, func(o *member) bool { return o.mayHaveRunBetween(old) }) {
 		return false
 	}
+
+	// Complete logs would have shown a history in between.
+	areLogged := !slices.ContainsFunc(history, func(o *member) bool { joined, _ := o.loggedStarts(); return len(joined) < 2 })
+	if areLogged && old.failedToJoin() {
+		return true
+	}
 	return allSavedTables(m, old, isSavedEarlier) || slices.ContainsFunc(history, func(o *member) bool {
 		cameFromOld := func(x overwrite) bool { return x.oldUUID == old.UUID && x.newUUID == m.UUID }
 		return sharePast(o, old) || slices.ContainsFunc(o.Host.overwrites(), cameFromOld)
 	})
+}
+
+// beganAfterAlter reports whether the history of m began on tables from after an ALTER CLUSTER that old has missed. That may have replaced
+// a table, so TIDs do not order them. A node that was the last of its history has missed nothing, and a written history may have its own ALTER.
+func (r *roster) beganAfterAlter(m, old *member) bool {
+	hasLaterEpoch := m.Entry != nil && old.Entry != nil && old.Entry.Epoch > 0 && m.Entry.Epoch > old.Entry.Epoch
+	return hasLaterEpoch && !old.ledAlone() && r.isUnwritten(m) && r.descends(m, old)
 }
 
 // haveCommonParent reports whether two histories began on tables of a third, as when hosts boot together.
@@ -74,10 +87,9 @@ func (r *roster) haveCommonParent(a, b *member) bool {
 
 // mayHaveRunBetween reports whether the member's log shows a run after the history of old that may have been in a third one.
 func (m *member) mayHaveRunBetween(old *member) bool {
-	for _, o := range m.Host.overwrites() {
-		if o.newUUID == m.UUID {
-			return isYounger(o.oldUUID, old.UUID)
-		}
+	if overwrites := m.Host.overwrites(); m.Host.hasRequestedSST(m.UUID) && len(overwrites) > 0 {
+		last := overwrites[len(overwrites)-1]
+		return isYounger(last.oldUUID, old.UUID) || last.newUUID != m.UUID && isYounger(last.newUUID, old.UUID)
 	}
 
 	// The first node of a history logs no UUID.

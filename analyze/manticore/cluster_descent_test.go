@@ -56,6 +56,7 @@ func TestNewHistoryAfterACleanStop(t *testing.T) {
 		"on equal tables":                {35, start, joined(36), closedAt(36, 35), "join-n1", true},
 		"on newer tables":                {40, start, joined(39), closedAt(36, 35), "join-n1", true},
 		"the joiner had the newest":      {35, start, joined(39), closedAt(36, 35), "join-n1", false},
+		"it forgot its position":         {35, start, start + sstRequest(zero, uuidB), closedAt(36, 35), "join-n1", false},
 		"no log shows what it had":       {35, "", "", closedAt(36, 35), "join-n1", false},
 		"the founder has run in between": {20, loggedOn(21, startLine) + start, joined(36), closedAt(36, 35), "continue-from-n3", false},
 		"it was never in the older one":  {35, start, joined(3), closedAt(3, 23), "", false},
@@ -72,6 +73,15 @@ func TestNewHistoryAfterACleanStop(t *testing.T) {
 			assert.Empty(t, p.Loses)
 			assert.Equal(t, c.isPlain, p.Provided+p.Unproven == "", p.Provided+p.Unproven)
 		})
+	}
+}
+
+func TestNewHistoryWithATableThatWasRebuiltMeanwhile(t *testing.T) {
+	for epoch, isDecided := range map[int]bool{1: true, 4: false} {
+		joiner := inNewHistory(2, 5, loggedOn(22, startLine)+movedBack(43, uuidA, uuidB))
+		v := run(t, three(inNewHistory(1, 5, ""), joiner, stoppedAt(3, epoch, 36, 35)), allRunning)[0].Verdict
+		assert.Equal(t, isDecided, v.Decided)
+		assert.NotContains(t, v.MostRecent, "n3")
 	}
 }
 

@@ -102,7 +102,10 @@ func (r *roster) continues(m, parent *member) bool {
 
 	isStartKnown := seqno == 0 || m.Cache != nil && m.Cache.First == 1
 	isRestarted := isExact && m.young() && isStartKnown
-	return isRestarted && m.Entry != nil && r.isOfParentHistory(parent) && m.Entry.Epoch == parent.Entry.Epoch
+	if !isRestarted || m.Entry == nil || !r.isOfParentHistory(parent) {
+		return false
+	}
+	return m.Entry.Epoch == parent.Entry.Epoch || r.beganAfterAlter(m, parent)
 }
 
 // sinceByPosition is since for a member that has an exact seqno.
@@ -207,6 +210,10 @@ func (c *comparison) step(a, b *member) relation {
 // directly is across by the files of the two. Equal TIDs alone prove nothing:
 // both histories went on counting.
 func (c *comparison) directly(a, b *member) relation {
+	if order := rank.Int(c.beganAfterAlter(a, b)) - rank.Int(c.beganAfterAlter(b, a)); order != 0 {
+		return relation{Order: order, OK: true, Why: []string{fmt.Sprintf("cluster_epoch %d versus %d", a.Entry.Epoch, b.Entry.Epoch)}}
+	}
+
 	r := relation{}
 	newA, okA := c.since(a)
 	newB, okB := c.since(b)

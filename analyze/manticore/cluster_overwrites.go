@@ -2,6 +2,7 @@ package manticore
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -92,4 +93,13 @@ func (r *roster) wasRecoveredFrom(m *member, o overwrite) bool {
 		utcOffset = time.Duration(facts.UTCOffset) * time.Second
 	}
 	return slices.ContainsFunc(r.counted(), func(peer *member) bool { return peer.wasResetAfter(o, utcOffset) })
+}
+
+// wasBegunByPlan reports whether the steps of a recovery bootstrapped a history, and have not yet restored the node list.
+func (r *roster) wasBegunByPlan(uuid string) bool {
+	return slices.ContainsFunc(r.inHistory(uuid), func(m *member) bool {
+		return m.Entry != nil && len(m.Entry.Nodes) == 0 && slices.ContainsFunc(m.Host.Below(m.Host.Data), func(name string) bool {
+			return strings.Contains(name, "manticore.json"+analyze.Aside)
+		})
+	})
 }

@@ -28,19 +28,29 @@ func (g *group) premises(base *member) []analyze.Premise {
 	}, slices.Concat(g.lastStartPremises(base), g.setAsidePremises(base), g.logPlacePremises(base), g.unloggedSSTPremises())...)
 }
 
-// unloggedSSTPremises covers a new history whose joiners came without searchd.log. One of them may have had the newest tables.
+// unloggedSSTPremises covers a new history whose joiners have no log of what they had. One of them may have had the newest tables.
 func (g *group) unloggedSSTPremises() []analyze.Premise {
 	for _, m := range g.counted() {
 		older := lists.Where(g.counted(), func(o *member) bool { return o.past == m.past && isYounger(m.UUID, o.UUID) })
 		wasLast := func(o *member) bool { return provider.IsMarkedSafe(o.State) }
+		if len(older) == 0 || slices.ContainsFunc(older, wasLast) || g.wasBegunByPlan(m.UUID) {
+			continue
+		}
+
+		// A joiner forgets its position if a peer has another cluster_epoch (src/searchdreplication.cpp ForceSst).
+		claim := analyze.LatestState.Of("")
+		if m.tookSST() && !slices.ContainsFunc(m.Host.overwrites(), func(o overwrite) bool { return o.newUUID == m.UUID }) {
+			condition := "the SST to " + m.name() + " has overwritten no newer tables"
+			return []analyze.Premise{claim.Assumed(condition, m.state("uuid")...).Earlier().EndedBy(compareWithSource)}
+		}
 
 		// A binlog from before the SST shows what a joiner had (LWM052). The first node of the history has lost nothing.
 		unknown := lists.Where(g.inHistory(m.UUID), func(o *member) bool {
 			return o.Host.Journal == nil && !slices.ContainsFunc(o.Tables, func(name string) bool { return len(o.Host.supersededLogs(name)) > 0 })
 		})
-		if len(older) > 0 && len(unknown) > 1 && !slices.ContainsFunc(older, wasLast) {
+		if len(unknown) > 1 {
 			condition := "no SST between " + prose.Join(names(unknown)) + " has overwritten newer tables"
-			return []analyze.Premise{analyze.LatestState.Of("").Assumed(condition, m.state("uuid")...).Earlier().EndedBy("add their searchd.log to the copies")}
+			return []analyze.Premise{claim.Assumed(condition, m.state("uuid")...).Earlier().EndedBy("add their searchd.log to the copies")}
 		}
 	}
 	return nil
