@@ -119,10 +119,15 @@ func (k *ranking) inheritedSeqno(m, old *member) (seqno int64, ok bool) {
 		seqno, ok = old.Memory.Seqno, true
 	}
 
+	// The position of a node that a plan gives up needs a second witness, unless its tables account for every write set.
+	oldSum, hasSum := old.sum()
+	isCached := old.Cache != nil && old.Cache.lastOwn() >= seqno
+	isCounted := old.Entry != nil && oldSum+old.Entry.Epoch-1 >= seqno
+	ok = ok && (isCached || isCounted || !slices.Contains(k.maxima, m))
+
 	// Each further transaction was a write set, unless an ALTER CLUSTER has replaced the table.
 	written, isKnown := k.since(m)
 	sum, _ := m.sum()
-	oldSum, hasSum := old.sum()
 	if isKnown && hasSum && k.descends(m, old) && m.Entry.Epoch == old.Entry.Epoch {
 		seqno += max(0, sum-written-oldSum)
 	}

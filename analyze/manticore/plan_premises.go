@@ -39,21 +39,24 @@ func (g *group) unloggedSSTPremises() []analyze.Premise {
 
 		// A joiner forgets its position if a peer has another cluster_epoch (src/searchdreplication.cpp ForceSst).
 		claim := analyze.LatestState.Of("")
-		if m.tookSST() && !slices.ContainsFunc(m.Host.overwrites(), func(o overwrite) bool { return o.newUUID == m.UUID }) {
+		if m.tookSST() && !m.hasSupersededLogs() && !slices.ContainsFunc(m.Host.overwrites(), func(o overwrite) bool { return o.newUUID == m.UUID }) {
 			condition := "the SST to " + m.name() + " has overwritten no newer tables"
 			return []analyze.Premise{claim.Assumed(condition, m.state("uuid")...).Earlier().EndedBy(compareWithSource)}
 		}
 
-		// A binlog from before the SST shows what a joiner had (LWM052). The first node of the history has lost nothing.
-		unknown := lists.Where(g.inHistory(m.UUID), func(o *member) bool {
-			return o.Host.Journal == nil && !slices.ContainsFunc(o.Tables, func(name string) bool { return len(o.Host.supersededLogs(name)) > 0 })
-		})
+		// The first node of the history has lost nothing.
+		unknown := lists.Where(g.inHistory(m.UUID), func(o *member) bool { return o.Host.Journal == nil && !o.hasSupersededLogs() })
 		if len(unknown) > 1 {
 			condition := "no SST between " + prose.Join(names(unknown)) + " has overwritten newer tables"
 			return []analyze.Premise{claim.Assumed(condition, m.state("uuid")...).Earlier().EndedBy("add their searchd.log to the copies")}
 		}
 	}
 	return nil
+}
+
+// hasSupersededLogs reports whether a binlog shows what a joiner had before its SST. LWM052 compares that.
+func (m *member) hasSupersededLogs() bool {
+	return slices.ContainsFunc(m.Tables, func(name string) bool { return len(m.Host.supersededLogs(name)) > 0 })
 }
 
 // logPlacePremises covers a crash after which no copy has a binlog, and nothing shows where the servers keep theirs.

@@ -233,6 +233,16 @@ func TestOverwriteShown(t *testing.T) {
 	assert.Empty(t, violated(from(3)), "the plan gives it the data of a node that is as far")
 	assert.Equal(t, OverwriteShown, violated(from(3), without(Replace)))
 	assert.Empty(t, violated(from(9), func(o *outage) { o.a.Tables = []Table{{Table: "t", Commits: 9}} }))
+
+	inherited := func(index uint64) change {
+		return func(o *outage) {
+			o.a.Overwrites = []Overwrite{{ServerLog, index}}
+			o.a.Tables, o.b.Tables = []Table{{Table: "t", Commits: 2}}, []Table{{Table: "t", Commits: 1}}
+			o.b.History = "old"
+		}
+	}
+	assert.Empty(t, violated(logs("", "xxxx"), inherited(5)), "the base has one commit more than a node at 4")
+	assert.Equal(t, OverwriteShown, violated(logs("", "xxxx"), inherited(6)))
 }
 
 // FuzzRuns compares the runs with the entries that they stand for.

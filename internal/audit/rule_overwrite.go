@@ -37,11 +37,20 @@ func (a *audit) mayBringBack(n *Node, o Overwrite) bool {
 // outlasts a new history, which may have begun on complete tables.
 func (a *audit) mostTableCommits() (most uint64) {
 	for _, n := range a.Nodes {
-		commits := max(n.Epoch, 1) - 1
-		for _, t := range n.Tables {
-			commits += t.Commits
+		most = max(most, n.tableCommits())
+
+		// A dropped table takes its commits along. The gcache of a node in the old history has the seqno for those that remain.
+		if a.base != nil && n.History != a.base.History && n.hasTIDs() && len(n.Log) > 0 {
+			reached := n.Log[len(n.Log)-1].Last + a.base.tableCommits()
+			most = max(most, reached-min(reached, n.tableCommits()))
 		}
-		most = max(most, commits)
 	}
 	return most
+}
+
+func (n *Node) tableCommits() (commits uint64) {
+	for _, t := range n.Tables {
+		commits += t.Commits
+	}
+	return commits + max(n.Epoch, 1) - 1
 }
