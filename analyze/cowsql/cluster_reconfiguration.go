@@ -104,8 +104,12 @@ func (g *comparison) intendedMembers(m *member) (uint64, *cowsql.Configuration) 
 		return m.lastRunConfiguration()
 	}
 	return m.trueConfiguration(func(c configurationAt) bool {
-		servesWithIt := m.serves() && g.leavesOutOnlyAbsent(m, c)
-		return servesWithIt || m.settled(c) && !g.wentOn(m, c)
+		// A power cut can empty the list that shows a recovery to be complete. Then the writes after it have to.
+		hasLostList := len(m.Layout.Blank()) > 0 && len(m.Layout.listed()) == 0
+		if hasLostList && m.Log.commandsIn(c.Index+1, m.Log.End) > 0 {
+			return g.leavesOutOnlyAbsent(m, c)
+		}
+		return m.settled(c) && !g.wentOn(m, c)
 	})
 }
 

@@ -261,6 +261,7 @@ func (m *member) leftOthers(members []*member) bool {
 	_, c := m.configuration()
 	return c != nil && m.Log.reconfigured() &&
 		slices.ContainsFunc(members, func(o *member) bool {
-			return o.Node.Member == "yes" && o.Copy == "" && !o.AwaitsReadmission && serverIn(c, o.ID) == nil
+			returnsByItself := o.AwaitsReadmission || m.Node.Observed.MayServe() && o.isReadmitted(m)
+			return o.Node.Member == "yes" && o.Copy == "" && !returnsByItself && serverIn(c, o.ID) == nil
 		})
 }

@@ -23,7 +23,12 @@ func (g *parting) servingMembers() []*member {
 
 	// Fewer voters cannot have a leader among themselves, so they need the plan for a cluster that is down.
 	voters := lists.Where(up, func(m *member) bool { return m.votes() && m.Node.Observed.MayServe() })
-	if len(voters) <= g.reference.Voters()/2 && !slices.ContainsFunc(up, (*member).serves) {
+	isRecoveredSurvivor := func(m *member) bool {
+		own := m.votesIn()
+		return own != nil && own.Voters() == 1 && m == g.refNode && m.Log.reconfigured()
+	}
+	mayHaveLeader := len(voters) > g.reference.Voters()/2 || slices.ContainsFunc(voters, isRecoveredSurvivor)
+	if !mayHaveLeader && !slices.ContainsFunc(up, (*member).serves) {
 		return nil
 	}
 	return up

@@ -155,3 +155,12 @@ func TestAnIntactMajorityStartsWithoutTheRest(t *testing.T) {
 	in["n2"][middleSegment] = file(nil)
 	assert.True(t, waits(in))
 }
+
+func TestAnEmptyListDoesNotUndoAQuorumRecovery(t *testing.T) {
+	files := node(1, 1, []raftlog.Entry{change(1, voters(3))}, transactions(1, 2, 8), []raftlog.Entry{change(1, voters(1))}, transactions(1, 11, 4))
+	files["cluster.yaml"] = file(nil)
+
+	c := judge(t, map[string]fstest.MapFS{"n1": files})
+	assert.False(t, c.Verdict.Provisional)
+	assert.Equal(t, "mend", c.Plans[0].ID)
+}
