@@ -5,12 +5,19 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/audit"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
 // Testify implements audit.Directory. It states what was read, and uses nothing that the judge has concluded.
 func (m *model) Testify(string) (t audit.Testimony) {
 	if id, own := m.Layout.identity(); id != 0 {
 		t.ID, t.Address = strconv.FormatUint(id, 10), own.Address
+	}
+
+	for _, v := range m.Versions {
+		if m.Layout.Product == hostlayout.Incus && !v.IsPending {
+			t.Listed = append(t.Listed, v.Address)
+		}
 	}
 
 	if s := m.newestSnapshot(); s != nil {

@@ -221,6 +221,11 @@ func TestOnlyMembers(t *testing.T) {
 	assert.Equal(t, OnlyMembers, violated(raft, removed, without(Replace)))
 	assert.Empty(t, violated(raft, removed, without(Replace), without(Start)))
 
+	listed := func(o *outage) { o.a.Listed, o.b.Address = []string{"b:8443"}, "b:8443" }
+	withoutVote := func(o *outage) { o.b.Views[0].Members[1].Commits = false }
+	assert.Equal(t, OnlyMembers, violated(raft, removed, listed, without(Replace)), "former voters can elect a second leader")
+	assert.Empty(t, violated(raft, removed, listed, withoutVote, without(Replace)))
+
 	standIn := func(o *outage) { o.a.Views, o.b.HasLeft = viewOf(3, "1", "3"), true }
 	assert.Equal(t, OnlyMembers, violated(standIn, logs("vxvx", "vx")))
 	assert.Empty(t, violated(standIn, logs("vxvx", "vxv")))

@@ -36,6 +36,9 @@ type Node struct {
 	RanAlone bool `json:"ran_alone,omitempty"`
 	IsUnsafe bool `json:"unsafe,omitempty"`
 
+	// Listed are the addresses in the table nodes of Incus. A quorum recovery leaves them there, and a removal does not.
+	Listed []string `json:"listed,omitempty"`
+
 	// MayReach is the highest seqno that its server may find, if the witnesses are only a lower bound.
 	MayReach uint64 `json:"may_reach,omitempty"`
 

@@ -21,7 +21,9 @@ func (a *audit) checkWasNotRemoved(n *Node) {
 	now := a.base.lastView()
 	wasMember := slices.ContainsFunc(n.Views, func(v View) bool { return v.Index < now.Index && v.addressOf(n.ID) != "" })
 	isMember := slices.ContainsFunc(now.Members, func(m Member) bool { return m.ID == n.ID || m.Address == n.Address })
-	if wasMember && !isMember && now.Index <= a.base.end().Index { // a later entry is a recovery's, which may renumber the members
+	votes := slices.ContainsFunc(n.lastView().Members, func(m Member) bool { return m.ID == n.ID && m.Commits })
+	isReadmitted := !votes && slices.Contains(a.base.Listed, n.Address)
+	if wasMember && !isMember && !isReadmitted && now.Index <= a.base.end().Index { // a later entry is a recovery's, which may renumber the members
 		a.veto(OnlyMembers, n, fmt.Sprintf("%s was removed from the cluster, but the plan starts it", n.Name))
 	}
 }
