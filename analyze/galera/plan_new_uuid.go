@@ -83,10 +83,14 @@ func (m *model) ownSSTMethod() string {
 	if o.Settings != nil {
 		method = cmp.Or(method, o.Settings.Options[option])
 	}
-	if o.Facts != nil && o.Facts.Reply != nil {
-		method = cmp.Or(o.Facts.Reply.Values[option], method)
+	return cmp.Or(m.repliedValue(option), method)
+}
+
+func (m *model) repliedValue(name string) string {
+	if facts := m.Node.Observed.Facts; facts != nil && facts.Reply != nil {
+		return facts.Reply.Values[name]
 	}
-	return method
+	return ""
 }
 
 func (g *group) zeroUUIDLead(serving []*model) string {
@@ -150,7 +154,13 @@ func hasUUID(u galera.UUID) recovery.Said {
 // compareServing checks that the plan is still needed, and that no member has rows of its own.
 func compareServing(serving []*model, otherwise string) []recovery.Action {
 	isZero := hasUUID(galera.UUID{})
-	out := []recovery.Action{do.Check{SQL: isZero.Query, Expect: isZero, Why: "continue only if the UUID is all zeros"}.On(serving[0].host())}
+
+	// A node that has joined since the restoration reports no UUID at all (measured with MariaDB 11.8).
+	reportsZero := func(m *model) bool { return m.repliedValue("wsrep_cluster_state_uuid") == isZero.Value }
+	hasRestored := func(m *model) bool { return m.Log.BeforeZero != nil }
+	asked := cmp.Or(lists.First(serving, reportsZero), lists.First(serving, hasRestored), serving[0])
+
+	out := []recovery.Action{do.Check{SQL: isZero.Query, Expect: isZero, Why: "continue only if the UUID is all zeros"}.On(asked.host())}
 	if len(serving) == 1 {
 		return out
 	}

@@ -5,7 +5,8 @@
 is_live() { is_in "$which" "$live_nodes" && [ ! -f "$state/settled" ]; }
 
 # may_be_stopped tells whether the observed server is in the cluster that the plan ends. Any other UUID is that of a recovered one.
-may_be_stopped() { is_live && [ "$seen.$history" = serving.00000000-0000-0000-0000-000000000000 ]; }
+# A node that has joined under the zero UUID reports none (measured with MariaDB 11.8).
+may_be_stopped() { is_live && is_in "$seen.$history" 'serving. serving.00000000-0000-0000-0000-000000000000'; }
 
 # require_live_base stops if the node that has to receive all writes has left the cluster.
 require_live_base() {
@@ -45,5 +46,5 @@ require_equal_rows() {
 			"To keep the rows of another node, plan again with --plan new-uuid-from-NODE."
 		require_yes "The rows are not known to be equal, and no server was stopped" "Continue with the rows of $(called "$base")?"
 	fi
-	as_root "$base" "touch $accepted" </dev/null
+	as_root "$base" "umask 077; mkdir -p $(word "$keep/$id/$base") && touch $accepted" </dev/null
 }

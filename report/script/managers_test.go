@@ -52,13 +52,13 @@ func TestNoWaitForAServerThatKeepsExiting(t *testing.T) {
 
 func TestOnlyTheZeroUUIDIsStoppedWhileItServes(t *testing.T) {
 	const zero = "history=00000000-0000-0000-0000-000000000000"
-	for setting, status := range map[string]int{zero: 0, "history=66e38578": 4, zero + "; touch settled": 4, zero + " live_nodes=2": 4} {
+	for setting, status := range map[string]int{zero: 0, "history=": 0, "history=66e38578": 4, zero + "; touch settled": 4, zero + " live_nodes=2": 4} {
 		assert.Equal(t, status, statusOf(t, "hosts", "live_nodes=1 seen=serving "+setting+"; require_not_serving"), setting)
 	}
 }
 
 func TestUnequalRowsNeedAnAnswerBeforeTheStop(t *testing.T) {
-	const mocks = `called() { :; }; as_root() { [ "${2%% *}" = touch ]; }; require_assumptions() { :; }; record_comparison() { :; }
+	const mocks = `called() { :; }; as_root() { [ "${2%% *}" != test ]; }; require_assumptions() { :; }; record_comparison() { :; }
 require_yes() { exit 5; }; read_rows() { :; }; rows_summary='Rows compared'; `
 	for result, status := range map[string]int{":": 0, "differences=t": 5, "unfinished=t": 5, "rows_summary='No rows'": 5} {
 		assert.Equal(t, status, statusOf(t, "hosts", mocks+result+"; require_equal_rows"), result)

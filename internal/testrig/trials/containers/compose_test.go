@@ -1,6 +1,7 @@
 package containers
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -189,7 +190,7 @@ func servedUUIDs(t *testing.T, site *clusters.Compose) (uuids []string) {
 	for _, node := range []string{"db1", "db2", "db3"} {
 		out, err := site.Query(t.Context(), node, "SELECT 1 FROM real_load.writes LIMIT 0; SHOW STATUS LIKE 'wsrep_cluster_state_uuid'")
 		if _, uuid, _ := strings.Cut(out, "\t"); err == nil {
-			uuids = append(uuids, uuid)
+			uuids = append(uuids, cmp.Or(uuid, zeroUUID)) // a joiner reports none for that
 		}
 	}
 	return uuids

@@ -115,7 +115,7 @@ func (o operator) runScript(dir, before string) {
 
 	// The password is supplied only if the script asks for it.
 	if out := o.enter(run + " || echo has failed"); strings.HasSuffix(out, "has failed\n") {
-		require.Contains(o, out, "MYSQL_PWD")
+		require.Regexp(o, `export\s+MYSQL_PWD[^=]`, out)
 		o.Log("asked for the password; after a change:", strings.Contains(out, " by this script"))
 		o.enter(o.login + run)
 	}
