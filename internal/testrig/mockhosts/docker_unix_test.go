@@ -33,7 +33,7 @@ start*)
 commit*) echo image ;;
 rmi*) ;;
 run*) exec 2>&1; DATA=$HOST/docker/volumes/$(echo "$*" | sed -n 's/.*--volumes-from \([^ ]*\).*/\1/p')/_data; ` + recoveringServer + ` ;;
-exec*) ! grep -qs hangs "$HOST/$2.runs" && answer_as_primary "$@" ;;
+exec*) ! grep -qs hangs "$HOST/$4.runs" && answer_as_primary "$@" ;;
 *) echo "docker: what is $*?" >&2; exit 1 ;;
 esac
 `
