@@ -46,7 +46,7 @@ fi
 ps*) [ ! -e "$HOST/runs" ] || echo db ;;
 start*) up ;;
 stop*) down ;;
-run*) mariadbd ;;
+run*) mariadbd 2>&1 ;;
 exec*) asked "$@" ;;
 esac`
 	unitProgram = `case $1 in start) up ;; stop | disable | mask) down ;; esac`
