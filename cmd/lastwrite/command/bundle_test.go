@@ -120,7 +120,8 @@ func comparable(t *testing.T, d *report.Document) map[string]any {
 		}
 		for _, when := range []string{"now", "then"} { // commands of lastwrite name the paths that were given
 			answer[when] = slices.DeleteFunc(answer[when].([]any), func(c any) bool {
-				return strings.HasPrefix(c.(map[string]any)["run"].(string), "lastwrite ")
+				isBackup := c.(map[string]any)["backup"] == true // see TestBundleAsksForABackup
+				return isBackup || strings.HasPrefix(c.(map[string]any)["run"].(string), "lastwrite ")
 			})
 		}
 		for _, p := range c.(map[string]any)["plans"].([]any) {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"testing"
 
@@ -130,4 +131,17 @@ func TestLeftoverWithoutTablesIsNoCondition(t *testing.T) {
 
 	f.write(leftover+"/shop/orders.ibd", []byte("rows"))
 	assert.False(t, f.onlyCluster(f.dir).Answer.Loses.Known)
+}
+
+// TestScriptResumesThatOfAnEarlierVersion: the ID names the notes on the hosts. Version 0.18.0 wrote this one.
+func TestScriptResumesThatOfAnEarlierVersion(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	copies := fixtures.Open(t, "galera", "all-killed-under-load").Dir
+	for name, input := range map[string]string{"copies.sh": copies, "bundle.sh": f.newBundle(copies)} {
+		status, output := f.run(nil, "plan", input, "-o", f.path(name))
+		require.Zero(t, status, output)
+		script, err := os.ReadFile(f.path(name))
+		require.NoError(t, err)
+		assert.Equal(t, "id=343540e8718041f4bdb7f30d", regexp.MustCompile(`(?m)^id=\w+`).FindString(string(script)), name)
+	}
 }
