@@ -132,7 +132,7 @@ func (p *page) summaryNotices(c *analyze.Cluster, l layout) (omitted int) {
 	for _, text := range phrase.AnswerNotices(c) {
 		switch plan := &c.Plans[0]; {
 		case text == plan.Procedure.WayOut && plan.WayOut == "": // the usual advice is printed with the full steps
-		case text == plan.WayOut, l.showsCommands, l.density < withoutNotices:
+		case text == plan.WayOut && plan.Code == "", l.showsCommands, l.density < withoutNotices: // a ticket code leads to a page that has it
 			p.notices([]string{text})
 		default:
 			omitted++

@@ -162,6 +162,8 @@ func (a *account) leave(p check.Problem, host *recovery.Host) outcome {
 		a.warn(p, "this plan cannot repair it, so fix it by hand before you start")
 	case p.Impact.Harmless != "" && p.Effects == 0:
 		a.warn(p, p.Impact.Harmless)
+	case p.Impact.LossUnknown != "" && p.Node == "":
+		a.warn(p, p.Impact.LossUnknown+". Read that page before you start")
 	default:
 		a.warn(p, "no step of this plan handles it, so read that page before you start")
 	}
