@@ -104,11 +104,14 @@ func TestUntilAlwaysRestores(t *testing.T) {
 // assertDiffAgrees runs diff on two nodes between which an answer asks to choose.
 func assertDiffAgrees(t *testing.T, c *analyze.Cluster, inputs []string) {
 	t.Helper()
-	if len(c.Answer.Choices) < 2 || len(c.Histories) < 2 {
+	bases := lists.Distinct(c.Answer.Choices, func(choice analyze.Choice) string {
+		return lists.First(c.Plans, func(p analyze.Plan) bool { return p.ID == choice.Plan }).Base
+	})
+	if len(bases) < 2 || len(c.Histories) < 2 {
 		return
 	}
 
-	args := []string{"diff", "-o", "json", "--node", c.Histories[0].Nodes[0], "--node", c.Histories[1].Nodes[0]}
+	args := []string{"diff", "-o", "json", "--node", bases[0], "--node", bases[1]}
 	status, stdout, stderr := raftRun(t, nil, append(args, inputs...)...)
 	var d analyze.Difference
 	require.NoError(t, json.Unmarshal([]byte(stdout), &d), stderr)
