@@ -31,6 +31,8 @@ type Command struct {
 	// Preliminary says that it precedes the recovery: it removes the cause of a failed start,
 	// or asks whether a server is up.
 	Preliminary bool `json:"-"`
+	// Finding is the ID of the error whose risk a forbidden command states, "" for none.
+	Finding string `json:"-" redact:"keep"`
 	// Repairs says that it is lastwrite repair.
 	Repairs bool `json:"-"`
 	// Order says how a start relates to those of the other nodes.

@@ -214,6 +214,7 @@ func (c *Cluster) addLead(id, sentence, fix string, evidence []Evidence) {
 	var found Findings
 	found.Add(id, "", evidence, "%s", strings.TrimSpace(sentence+" "+fix))
 	found.Found[0].Lead = sentence
+	found.Found[0].Advice = fix
 	c.Findings = append(c.Findings, found.Found...)
 }
 

@@ -242,6 +242,7 @@ type Finding struct {
 	Docs     string     `json:"docs" redact:"keep"` // path of the page in the repository
 	Lead     string     `json:"-"`                  // the cause of a failed start, as a sentence that precedes the headline
 	Remedy   string     `json:"-"`                  // with Lead: what the operator has to do first, as an imperative sentence
+	Advice   string     `json:"-"`                  // with Lead: what to do if no plan has a step
 	IsOfLog  bool       `json:"-"`                  // it reports a failure that a log shows
 	Decisive bool       `json:"-"`                  // in a report: it is about the data that the first plan keeps or loses
 	Impact   Impact     `json:"-"`

@@ -102,3 +102,5 @@ func checkLeaderless(g *group) check.Problems {
 		return p.Harmless("it concerns the server, not the data")
 	})
 }
+
+func isError(p check.Problem) bool { return p.Severity == analyze.Error }

@@ -119,5 +119,3 @@ func (d *draft) replacesFile(t treatment, file string) bool {
 	copied := slices.Contains(t.hostFiles(), file) || slices.Contains(t.keys(), file) || slices.ContainsFunc(d.Steps, isCopy)
 	return isArchive || path.Dir(file) == path.Clean(t.Data) && t.has(file) && !copied
 }
-
-func isError(p check.Problem) bool { return p.Severity == analyze.Error }

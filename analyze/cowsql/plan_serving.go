@@ -41,7 +41,7 @@ func askForElection(g *group, p *draft) {
 	stuck := prose.Join(names(g.stuckFollowers()))
 	p.Kind, p.Sought = analyze.Wait, true
 	p.Title.Suffix = ". Let it elect a new leader, which sends " + stuck + " the missing entries"
-	p.Never[0] = analyze.Command{Why: "stop several members at once, or " + quorumRecovery}
+	p.Never[0] = recovery.Never("stop several members at once, or " + quorumRecovery)
 	p.Preface = []analyze.Command{
 		{Node: stuck, Does: "check its disk and its port", Run: analyze.Task("Check that it has free disk space, and that the other members reach its port.")},
 		{Node: strings.Join(names(lists.Where(g.serving, (*member).votes)), ", "), Does: "restart the leader's daemon", Run: analyze.Task(

@@ -218,5 +218,9 @@ func (g *group) never(w *member) []analyze.Command {
 	}
 	others := lists.Where(g.asking(), func(m *member) bool { return m != w })
 	hosts := lists.Map(others, func(m *member) *recovery.Host { return m.Host.onHost() })
-	return recovery.Commands(do.OnEach(hosts, do.Start{Within: within, Why: why + " (LWM046)"}))
+	forbidden := recovery.Commands(do.OnEach(hosts, do.Start{Within: within, Why: why + " (LWM046)"}))
+	for i := range forbidden {
+		forbidden[i].Finding = "LWM046"
+	}
+	return forbidden
 }

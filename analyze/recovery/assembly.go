@@ -67,7 +67,7 @@ func (r *rerun) withPreparation(c *analyze.Cluster, i int) []analyze.Command {
 
 // procedure completes numbered commands.
 func (s assembly) procedure(commands []analyze.Command) analyze.Procedure {
-	p := analyze.Procedure{Commands: s.withPreconditions(commands)}
+	p := analyze.Procedure{Commands: slices.Clone(commands)}
 	p.Warnings = lists.Where(s.plan.Warnings, func(text string) bool { return text != s.plan.WayOut })
 	if s.plan.WayOut != "" || len(s.plan.Fates) > 0 && slices.ContainsFunc(commands, isStart) {
 		p.WayOut = cmp.Or(s.plan.WayOut, usualWayOut)
@@ -80,6 +80,8 @@ func (s assembly) procedure(commands []analyze.Command) analyze.Procedure {
 		p.Commands = withBackup(s.cluster, p.Commands)
 	}
 
+	// These follow the backup, because a released server could start by itself.
+	p.Commands = s.withPreconditions(p.Commands)
 	adoptPreconditions(p.Commands)
 	return p
 }

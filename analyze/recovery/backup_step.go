@@ -44,11 +44,6 @@ func withBackup(c *analyze.Cluster, commands []analyze.Command) []analyze.Comman
 		how = "Take a snapshot: a copy of the files of a running server is not consistent."
 	}
 
-	// A released server could start by itself during the backup.
-	for at > 0 && commands[at-1].Does == releaseHeading {
-		at--
-	}
-
 	names := lists.Map(nodes, func(n *analyze.Node) string { return n.Name })
 	return slices.Insert(commands, at, analyze.Command{
 		Node: strings.Join(names, ", "), Run: analyze.Task(how), Does: "back up the data directory", Why: "the input has no copy of it",

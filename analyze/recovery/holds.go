@@ -11,8 +11,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
-const releaseHeading = "release the hold on the service"
-
 // withReleases puts the release of each held node before the step that starts it. A node that is up
 // is released last: it would not start at its next boot. A script releases them itself.
 func withReleases(c *analyze.Cluster, commands []analyze.Command) []analyze.Command {
@@ -25,7 +23,7 @@ func withReleases(c *analyze.Cluster, commands []analyze.Command) []analyze.Comm
 			lines = append(lines, "systemctl daemon-reload")
 		}
 		code := shell.And(lists.Map(lines, func(line string) shell.Code { return shell.Cmd(line) })...)
-		release := withCode(analyze.Command{Node: n.Name, Does: releaseHeading}, code)
+		release := withCode(analyze.Command{Node: n.Name, Does: "release the hold on the service"}, code)
 		starts := func(x analyze.Command) bool { return isStart(x) && x.On(n.Name) }
 		if at := slices.IndexFunc(commands, starts); at >= 0 {
 			release.Later = commands[at].Later

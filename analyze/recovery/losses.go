@@ -50,7 +50,7 @@ func discarded(own analyze.Losses) string {
 	case analyze.LosesData:
 		return "This plan discards " + own.Amount + own.Caveat + "."
 	}
-	return ""
+	return prose.If(own.Text == PastLossesUnchecked, "This plan discards nothing.")
 }
 
 // lostEarlier words the part of a plan that is about the past.

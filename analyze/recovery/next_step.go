@@ -3,7 +3,6 @@ package recovery
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/catalog"
@@ -18,10 +17,8 @@ func stepsForErrors(c *analyze.Cluster) (steps []analyze.Command) {
 
 	errors := lists.Where(c.Findings, isError)
 	for _, id := range lists.Distinct(errors, func(f analyze.Finding) string { return f.ID }) {
-		// The detail of a finding that leads the headline ends with its remedy.
-		f := lists.First(errors, func(f analyze.Finding) bool { return f.ID == id })
-		if remedy, isLead := strings.CutPrefix(f.Detail, f.Lead+" "); isLead && f.Lead != "" {
-			steps = append(steps, analyze.Command{Node: f.Node, Run: analyze.Task(remedy)})
+		if f := lists.First(errors, func(f analyze.Finding) bool { return f.ID == id }); f.Advice != "" {
+			steps = append(steps, analyze.Command{Node: f.Node, Run: analyze.Task(f.Advice)})
 		}
 		steps = append(steps, analyze.Command{Run: Line("lastwrite explain %s", id), Why: "print the steps for error " + id + ", and follow them"})
 	}

@@ -90,8 +90,12 @@ func backUpOptions(h *recovery.Host, file string) []recovery.Action {
 		Text: recovery.Line("[ ! -e %[1]s ] || cp -p %[1]s %[2]s-$(date +%%s)", file, kept)}.On(h)}
 }
 
-// initializesLogger is the heading of the step that fills the directory of a new logger.
-const initializesLogger = "initialize an empty logger as a learner"
+// initializesLogger reports whether an action fills the directory of a new logger. A data node is restored instead.
+func initializesLogger(a recovery.Action) bool {
+	return a.Op == recovery.Run && a.Host != nil && a.Path == path.Join(a.Host.Data, loggerDictionary)
+}
+
+const loggerDictionary = "mysql.ibd"
 
 // startNewLogger configures, initializes and starts a logger on a host without data.
 func (g *group) startNewLogger(h *recovery.Host, address string) []recovery.Action {
@@ -117,7 +121,8 @@ func (g *group) startNewLogger(h *recovery.Host, address string) []recovery.Acti
 	if slices.ContainsFunc(settings, placeholder.MatchString) {
 		out = append(out, rejectPlaceholders(h, file))
 	}
-	return append(out, do.Run{Code: initialize, Does: initializesLogger}.On(h), do.Start{}.On(h))
+	fill := do.Run{Code: initialize, Path: path.Join(h.Data, loggerDictionary), Does: "initialize an empty logger as a learner"}
+	return append(out, fill.On(h), do.Start{}.On(h))
 }
 
 // hostOptions adds the port and the paths of a new node.

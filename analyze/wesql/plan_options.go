@@ -31,7 +31,7 @@ func (g *group) configure(p *plan.Draft, address string) {
 		parts := []analyze.Part{{Data: []byte(text)}}
 		p.Steps = append(p.Steps, analyze.Step{Op: analyze.Write, Node: dir, File: "my.cnf", Because: because, Mode: 0o600, Parts: parts})
 	}
-	if i := slices.IndexFunc(p.Actions, func(a recovery.Action) bool { return a.Does == initializesLogger }); i >= 0 {
+	if i := slices.IndexFunc(p.Actions, initializesLogger); i >= 0 {
 		add(newLogger, "a node that stores the log but no tables", g.loggerOptions(p.Actions[i].Host))
 	} else if i := slices.IndexFunc(p.Actions, writesOptions); i >= 0 {
 		add(rebuilt, "the values that must match the old node", g.dataOptions(p.Actions[i].Host, address))

@@ -51,7 +51,7 @@ func (r *Recovery) noReturn(b *bytes.Buffer) {
 // happened returns the lines that describe the outage, unless the headline does that.
 func (r *Recovery) happened() []string {
 	a := &r.Cluster.Answer
-	if strings.HasPrefix(a.Headline, a.Happened) {
+	if a.Happened == "" || a.Remainder != "" {
 		return nil
 	}
 	return text.Wrap(a.Happened, tableWidth)

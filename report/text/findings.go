@@ -17,7 +17,7 @@ const severityCells = len("warning") + 2
 func errorTopics(c *analyze.Cluster) []phrase.Topic {
 	// A NEVER line that cites a finding has stated its risk.
 	unstated := lists.Where(c.Findings, func(f analyze.Finding) bool {
-		return !slices.ContainsFunc(c.Answer.Never, func(never analyze.Command) bool { return strings.HasSuffix(never.Why, "("+f.ID+")") })
+		return !slices.ContainsFunc(c.Answer.Never, func(never analyze.Command) bool { return never.Finding == f.ID })
 	})
 	errors := func(decisive bool) []analyze.Finding {
 		return lists.Where(unstated, func(f analyze.Finding) bool { return f.Severity == analyze.Error && f.Decisive == decisive })

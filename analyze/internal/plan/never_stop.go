@@ -6,6 +6,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
@@ -31,5 +32,5 @@ func NeverStop(running []*analyze.Node, also string) analyze.Command {
 	if len(waiting) > 0 {
 		parts = append(parts, "stop or restart "+nodeNames(waiting)+" before these steps")
 	}
-	return analyze.Command{Why: strings.Join(append(parts, also), ", or ")}
+	return recovery.Never(strings.Join(append(parts, also), ", or "))
 }

@@ -118,7 +118,8 @@ func (a *Attempt) boundaryBefore(line Line) (carried int, isNew bool) {
 	case unitStarting, unitDependencyFailed:
 		return 0, true
 	case unitStarted: // a simple unit logs no "Starting", and a power cut no end
-		return 0, a.hasEnded() && !isUnitOpen || a.State == Stopped || a.seen[unitStarted] && !a.seen[unitStarting]
+		isSecondLaunch := a.seen[unitStarted] && !a.seen[unitStarting]
+		return 0, a.hasEnded() && !isUnitOpen || a.State == Stopped || isSecondLaunch
 	case unitReady:
 		return 0, a.hasEnded()
 	case unitSetupFailed:
