@@ -76,7 +76,6 @@ func (l *life) recoverControl(clones []*host) ([]*host, error) {
 
 func (l *life) stopServer(h *host) error        { return l.cluster.Stop(l.ctx, h) }
 func (l *life) killServers(hosts []*host) error { return l.cluster.Crash(l.ctx, names(hosts)) }
-func (*life) startAtBoot()                      {}
 func (*life) keepDown([]*host)                  {}
 func (*life) isStarting(*host) bool             { return false }
 func (*life) checkPositions(answer) error       { return nil }
