@@ -229,7 +229,11 @@ func (a *analysis) close() {
 // answered is the exit status of commands that print the answer: a cluster of
 // which a member may be ahead that was not given has none yet.
 func (a *analysis) answered(failOn string) error {
-	if slices.ContainsFunc(a.document.Clusters, func(c analyze.Cluster) bool { return c.Answer.Kind == analyze.Wait }) {
+	// A majority may start without such a member, but its ranking is still incomplete.
+	isIncomplete := func(c analyze.Cluster) bool {
+		return c.Answer.Kind == analyze.Wait || len(c.Plans) > 0 && c.Plans[0].NeedsOnlyMajority
+	}
+	if slices.ContainsFunc(a.document.Clusters, isIncomplete) {
 		return &exit{ExitIncomplete, nil}
 	}
 	return a.status(failOn)
