@@ -83,14 +83,16 @@ func TestUnitsStopAndStartTheirContainers(t *testing.T) {
 	}
 }
 
+func resolvingNoName(m *model) {
+	m.Node.Observed.Log = &startlog.Excerpt{Lines: []startlog.Line{{Text: "[ERROR] WSREP: 131: No address to connect (FATAL)", Begins: true}}}
+	m.Node.Observed.Last = &analyze.LastRun{File: "error.log", Cause: &analyze.Cause{ID: "name-unresolved", Quote: "Failed to resolve"}}
+}
+
 func TestUnresolvedNamesAreAFaultOnlyOnHosts(t *testing.T) {
 	for host, isFault := range map[string]bool{"systemd": true, "docker": false, "kubernetes": false} {
 		nodes := crashedTogether(t)
 		nodes[0].Node.Host = host
-		nodes[0].Node.Observed.Log = &startlog.Excerpt{Lines: []startlog.Line{{Text: "[ERROR] WSREP: 131: No address to connect (FATAL)", Begins: true}}}
-		nodes[0].Node.Observed.Last = &analyze.LastRun{
-			File: "error.log", Cause: &analyze.Cause{ID: "name-unresolved", Quote: "Failed to resolve"},
-		}
+		nodes[0].with(resolvingNoName)
 		assert.Equal(t, isFault, slices.Contains(findingIDs(judged(t, analyze.Options{}, nodes...)[0], "n1"), "LWG204"), host)
 	}
 }
