@@ -39,6 +39,7 @@ func provocations(t *testing.T) []provocation {
 		{"LWG201", "n3", renewedWithSameData(t)},
 		{"LWG202", "", backfilledApart(t)},
 		{"LWG203", "", []maker{n("n1").with(rowsOf(7)).with(skipping("t/big.ibd")), n("n2").with(rowsOf(7)).with(skipping("t/big.ibd"))}},
+		{"LWG204", "n1", []maker{n("n1").with(resolvingNoName)}},
 		{"LWG187", "n1", []maker{n("n1").with(nodeNamed("n2")), n("n2").with(nodeNamed("n1"))}},
 		{"LWG181", "r", []maker{n("n1"), n("r").with(neverJoined).with(withSource)}},
 		{"LWG182", "n2", []maker{n("n1"), n("n2").with(withSource)}},
