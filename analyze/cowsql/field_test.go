@@ -52,8 +52,7 @@ func outcomes() map[string]outcome {
 			`If the file is permanently lost, rename 2 files on node "host" so that the server ignores them, then start the node`, 114, "LWC011"},
 		"member-version-behind": {analyze.Begin, "Update m10 to the version of the other members, then start all members", 0, "LWC078"},
 		"old-segment-left-over": {analyze.Fine, "The database is fine. Start node \"host\" as it is", 0, "LWC071"},
-		"one-voter-missing": {analyze.Wait, "Do not start anything yet: member a3 (10.71.0.3:8443) was not provided and may be ahead. " +
-			"Node a1 is the most advanced so far.", 0, "LWC048"},
+		"one-voter-missing":     {analyze.Begin, "A majority of the voters is intact, so a3 can start later. Start a1 and a2 as they are", 0, "LWC048"},
 		"open-segment-closed-as-first": {analyze.Wait, "Do not start anything yet: one member was not provided and may be ahead. " +
 			"The files do not show which of 127.0.0.1:9001, 127.0.0.1:9002 and 127.0.0.1:9003 it is. The analyzed nodes are equally advanced.", 0, "LWC019"},
 		"payload-of-157-bytes":    {analyze.Repair, "Repair node \"1\", then start it", 0, "LWC079"},

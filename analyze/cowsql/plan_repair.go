@@ -88,7 +88,7 @@ func draftRepairInPlace(g *group, w *member) (plan.Draft, bool) {
 	g.word(p, fixes)
 	p.Never = g.traps(p, fixes)
 	g.offerStartWithoutMissing(p)
-	if g.verdict.Provisional && len(g.removedVoters()) == 0 {
+	if g.verdict.Provisional && len(g.removedVoters()) == 0 && !p.NeedsOnlyMajority {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s not provided. A member that is ahead wins the election "+
 			"when it returns.", prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were")))
 	}

@@ -32,7 +32,7 @@ func (g *group) servingLead() string {
 	if g.hasLeader() {
 		return "The cluster is up on " + prose.Join(names(g.serving))
 	}
-	return prose.Verb(len(g.serving), "A server runs on ", "Servers run on ") + prose.Join(names(g.serving)) + ", but no query has shown a leader"
+	return prose.Verb(len(g.serving), "A server is running on ", "Servers are running on ") + prose.Join(names(g.serving)) + ", but no query has shown a leader"
 }
 
 // askForElection is the answer for followers that receive nothing. A leader never goes back behind the entries that a follower has

@@ -63,8 +63,10 @@ func (x *interruption) stops(n *analyze.Node) bool {
 func (x *interruption) qualify(h *headline) {
 	c, traits := x.cluster, x.cluster.Units.Recovery
 
-	// A plan that leaves a server running is not for a cluster that is down, and its title names that server.
-	sparesRunning := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Running && !x.stops(n) })
+	// A plan that leaves the running servers alone is not for a cluster that is down, and its title names them.
+	running := lists.Where(c.Nodes, isRunning)
+	stopped := len(lists.Where(running, x.stops))
+	sparesRunning := stopped < len(running) && (stopped == 0 || traits.SparesServing)
 	appliesWhileUp := x.isSplit || sparesRunning || x.opensOtherData
 	if len(x.stopped) > 0 && !appliesWhileUp {
 		h.ifNotRunning = runningLead(c)

@@ -60,7 +60,7 @@ func TestCauseComesFirst(t *testing.T) {
 		running []string
 		cause   string // "" for none
 	}{
-		"own log":                   {logs: map[string]string{"node3/error.log": "dns"}, cause: "does not resolve"},
+		"own log":                   {logs: map[string]string{"node3/error.log": "dns"}, cause: "no name .* resolved"},
 		"timeout, peers were off":   {logs: map[string]string{"node3/error.log": "port-4567-joiner"}},
 		"timeout, a peer is up":     {logs: map[string]string{"node3/error.log": "port-4567-joiner"}, running: []string{"node1"}, cause: "4567"},
 		"backup for another joiner": {logs: map[string]string{"node3/error.log": "port-4567-joiner", "node1/mariabackup.backup.log": "backup-stray-directory"}},

@@ -5,7 +5,6 @@ package mockhosts
 import (
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -31,7 +30,8 @@ func TestScriptFromBundlesWaitsForTheBackup(t *testing.T) {
 	steps := regexp.MustCompile(`(?m)^step \d.*`)
 	assert.Equal(t, steps.FindAllString(fromCopies, -1), steps.FindAllString(text, -1))
 
-	for _, options := range [][]string{nil, {"--local"}} {
+	// Over ssh, a second run asks about the completed step again.
+	for answers, options := range map[string][]string{"\n\nq\n": nil, "\nq\n": {"--node", "node1"}} {
 		withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
 			h := withSSH(host("node1"))
 			before := h.files()
@@ -40,7 +40,7 @@ func TestScriptFromBundlesWaitsForTheBackup(t *testing.T) {
 			assert.Contains(t, h.calls(), "stop")
 			assert.Equal(t, before, h.files())
 
-			h.answers = strings.Repeat("\n", 2-len(options)) + "q\n"
+			h.answers = answers
 			assert.Contains(t, h.runBeside(5, options...), "point of no return")
 		})
 	}
