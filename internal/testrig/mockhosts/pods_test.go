@@ -340,5 +340,18 @@ func TestBundlesMakeTheSameScript(t *testing.T) {
 	require.NoError(t, err)
 	got, err := os.ReadFile(again)
 	require.NoError(t, err)
-	assert.Empty(t, cmp.Diff(string(want), string(got)))
+
+	// Bundles hold no data, so only their script asks for a backup. All else is the same.
+	assert.Contains(t, string(got), "\nexpect_backup '")
+	assert.NotContains(t, string(want), "expect_backup")
+	assert.Empty(t, cmp.Diff(backupParts.ReplaceAllString(string(want), ""), backupParts.ReplaceAllString(string(got), "")))
 }
+
+// backupParts matches what the request for a backup adds to a script or changes in it.
+var backupParts = regexp.MustCompile("(?m)" + strings.Join([]string{
+	`^(# )?- .*by hand: back up.*\n.*\n.*\n`,
+	`^expect_backup '.*\n\n`,
+	`^# The code after the steps has the SHA-256 .*\n`,
+	`^# +\d+  The operator's own backup\.\n`,
+	`^# The operator's own backup\.\n(?s:.*?)^await_backup\(\)(?s:.*?)^}\n\n`,
+}, "|"))
