@@ -1,6 +1,6 @@
 package analyze
 
-// A Procedure is how a plan is carried out. It is built once, and every output only renders it.
+// A Procedure is how a plan is executed. It is built once, and every output only renders it.
 type Procedure struct {
 	// Warnings are to be read before the first step.
 	Warnings []string `json:"warnings,omitempty"`

@@ -388,7 +388,7 @@ type Plan struct {
 	// Export is the command line that writes the plan to PLAN.json.
 	Export string `json:"-"`
 
-	// Procedure is how Commands are carried out. Installation is the same for somebody who has the copies of repair.
+	// Procedure is how Commands are executed. Installation is the same for somebody who has the copies of repair.
 	Procedure    Procedure `json:"procedure,omitzero"`
 	Installation Procedure `json:"installation,omitzero" report:"-"`
 	// WayOut is the warning that says what to do if a start of this plan hangs, "" if the usual advice applies.

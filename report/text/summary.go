@@ -40,7 +40,7 @@ type layout struct {
 }
 
 // summary writes a cluster on one screen, or as briefly as it can. It never omits what happened, the headline,
-// the loss, a caveat, a NEVER line, the plan's own way out, the first error or the next command.
+// the loss, a caveat, a NEVER line, the plan's own fallback, the first error or the next command.
 func (p *page) summary(c *analyze.Cluster, title string) {
 	rows := screen
 	if p.rows > 0 && p.rows < screen/4 { // the warnings about the inputs stay in view, unless there are many

@@ -71,7 +71,8 @@ confirm the recovery; 3: invalid command line or input; 4: incomplete analysis;
 	o.inputOptions.addMemberFlags(cmd.Flags())
 	o.reportOptions.addFlags(cmd.Flags())
 	acceptQuick(cmd)
-	cmd.Flags().StringVar(&o.Previous, "previous", "", "confirm a recovery against the outage in `PATH`: a collection, a bundle, a folder of them, or a JSON report")
+	cmd.Flags().StringVar(&o.Previous, "previous", "",
+		"confirm a recovery against the outage in `PATH`: a collection, a bundle, a folder of them, or a JSON report")
 	cmd.Flags().BoolVar(&o.Custody, "custody", false, "add a chain of custody: time, program, and input digests before and after (reads the input twice)")
 	cmd.Flags().StringVar(&o.FailOn, "fail-on", "error", "exit with status 1 for findings of this `SEVERITY` or worse: error, warning, never")
 	cmd.Flags().StringVar(&o.Choose, "choose", "", "continue from this `NODE`, even if the report does not offer it")
