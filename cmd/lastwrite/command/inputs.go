@@ -3,6 +3,7 @@ package command
 import (
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/spf13/pflag"
 
@@ -44,6 +45,8 @@ type inputOptions struct {
 	Copies  backups.Role
 	Exclude []string // patterns of entries that do not count
 	Latest  bool     // verify each job only back to its newest good backup
+
+	baseline time.Time // see backups.Options
 
 	choose choice.Func // nil for choice.Newest
 	names  []string    // of the nodes that other flags or a plan refer to

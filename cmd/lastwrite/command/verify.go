@@ -28,6 +28,7 @@ type verifyOptions struct {
 	Manifest       string
 	Write          string
 	MaxAge         string
+	Baseline       string
 	Verbose        bool
 	FailOn         string
 	CheckName      string
@@ -49,8 +50,9 @@ Other members are not needed.
 
 For a folder of backups it prints a verdict, the newest restorable point of each
 server or database, and one line for each backup. Archived binary logs in the
-folder extend those points. The newest run is compared with the one before: a
-missing database fails, and a missing table or lost rows are a warning.
+folder extend those points. The newest run is compared with earlier ones: a
+missing database or a large loss of rows fails until it is cured, or accepted
+with --baseline. Smaller losses are a warning, once.
 
 With the nodes of its cluster after it, verify also reports how far their caches
 and binary logs roll a Galera backup forward.
@@ -88,6 +90,7 @@ data directory; 130: interrupted.`,
 	o.addUntilFlag(cmd.Flags())
 	cmd.Flags().StringVar(&o.MaxAge, "max-age", "", "fail if the newest restorable point of a series is older than this `DURATION`, such as 26h or 8d")
 	cmd.Flags().BoolVar(&o.Latest, "latest", false, "check each series only back to its newest good backup, or two dumps, and list the older ones")
+	cmd.Flags().StringVar(&o.Baseline, "baseline", "", "accept a loss: compare only with the runs since this `TIME` in UTC, such as 2026-03-14T02:00")
 	cmd.Flags().StringArrayVar(&o.Exclude, "exclude", nil, "ignore the entries whose name or path matches this `PATTERN` (repeatable)")
 	cmd.Flags().StringVar(&o.FailOn, "fail-on", "error", "exit with status 1 for results of this `SEVERITY` or worse: error, warning, never")
 	cmd.Flags().BoolVar(&o.AllowEncrypted, "allow-encrypted", false, "let encrypted backups pass by their age and size")
@@ -113,6 +116,9 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	}
 	maxAge, err := parseMaxAge(o.MaxAge)
 	if err != nil {
+		return err
+	}
+	if o.baseline, err = parseBaseline(o.Baseline, env.Now()); err != nil {
 		return err
 	}
 	for _, glob := range o.Exclude {
@@ -165,16 +171,12 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	}
 	a.incomplete = a.incomplete || v.HasUnchecked()
 	v.Restorable = v.Restorable && !a.incomplete
+	v.FailsOnWarning = o.FailOn == "warning"
 	if v.Backups != nil {
 		v.Backups.Summary = v.Summary()
 	}
 	v = report.Complete(v)
-	status := ExitOK
-	if a.incomplete {
-		status = ExitIncomplete
-	} else if o.FailOn != "never" && !v.Restorable || o.FailOn == "warning" && v.Warnings() > 0 {
-		status = ExitFindings
-	}
+	status := o.statusOf(v, a.incomplete)
 	if err := o.writeResult(env, a, v, args, status); err != nil {
 		return err
 	}
@@ -183,6 +185,20 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 		return &exit{status, nil}
 	}
 	return nil
+}
+
+// statusOf returns the exit status. Where the output starts with a summary, the two agree: a failure counts more than an unchecked backup.
+func (o *verifyOptions) statusOf(v *verify.Result, isIncomplete bool) int {
+	isFailure := o.FailOn != "never" && v.Summary().Verdict == report.BackupBad
+	switch {
+	case isFailure && (!isIncomplete || hasSummary(v)):
+		return ExitFindings
+	case isIncomplete:
+		return ExitIncomplete
+	case o.FailOn != "never" && !v.Restorable:
+		return ExitFindings
+	}
+	return ExitOK
 }
 
 func verdictWord(verdict string) string {

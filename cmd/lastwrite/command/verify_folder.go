@@ -35,6 +35,23 @@ func parseMaxAge(text string) (time.Duration, error) {
 	return age, nil
 }
 
+// parseBaseline reads a day or a minute in UTC, as the screen shows them. It returns the zero time for "".
+func parseBaseline(text string, now time.Time) (time.Time, error) {
+	if text == "" {
+		return time.Time{}, nil
+	}
+
+	for _, layout := range []string{backups.BaselineLayout, "2006-01-02 15:04", time.DateOnly} {
+		baseline, err := time.Parse(layout, text)
+		if err == nil && baseline.Sub(now) > backups.MaxZoneError {
+			return time.Time{}, usage("--baseline %s: that is in the future, and would hide every loss until then", text)
+		} else if err == nil {
+			return baseline, nil
+		}
+	}
+	return time.Time{}, usage("--baseline %s: expected a time in UTC, such as 2026-03-14 or 2026-03-14T02:00", text)
+}
+
 // printFolder prints the newest restorable point, and a line for each backup and each range of logs. It returns the other nodes.
 func (o *verifyOptions) printFolder(env Env, w io.Writer, v *verify.Result, request verifyRequest) []verify.Node {
 	folder := v.Backups

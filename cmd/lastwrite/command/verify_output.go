@@ -35,6 +35,12 @@ type verifyRequest struct {
 	Status int
 }
 
+// hasSummary reports whether the screen needs a first line with the verdict on all inputs.
+func hasSummary(v *verify.Result) bool {
+	startsWithGood := len(v.Nodes) > 0 && v.Nodes[0].Restorable
+	return v.IsFolder() || startsWithGood && !v.Restorable
+}
+
 func (o *verifyOptions) render(env Env, w io.Writer, format string, v *verify.Result, request verifyRequest) error {
 	switch format {
 	case "json":
@@ -50,8 +56,7 @@ func (o *verifyOptions) render(env Env, w io.Writer, format string, v *verify.Re
 		return html.Render(w, v.Page(request.Paths))
 	}
 	nodes := v.Nodes
-	startsWithGood := len(nodes) > 0 && nodes[0].Restorable
-	if v.IsFolder() || startsWithGood && !v.Restorable {
+	if hasSummary(v) {
 		fmt.Fprintln(w, escape.Text(v.Summary().Text))
 	}
 	if v.IsFolder() {

@@ -87,7 +87,7 @@ func (r *packedRun) has(s *Series) bool {
 	return slices.ContainsFunc(r.backups, func(b *Backup) bool { return b.Series == s })
 }
 
-// findMissingMembers compares the newest archive of each job with the one before, and finds the dumps that it lacks.
+// findMissingMembers compares the newest archive of each job with the earlier ones that were read, and finds the dumps that it lacks.
 func (f *Folder) findMissingMembers() {
 	var newestFirst []*packedRun
 	byArchive := map[*inventory.Entry]*packedRun{}
@@ -109,7 +109,7 @@ func (f *Folder) findMissingMembers() {
 			later := lists.Where(runs[:i], func(r *packedRun) bool {
 				return slices.ContainsFunc(previous.backups, func(b *Backup) bool { return r.has(b.Series) })
 			})
-			if len(later) == 1 {
+			if len(later) > 0 {
 				f.compareRuns(later[0], previous)
 			}
 		}
@@ -119,10 +119,10 @@ func (f *Folder) findMissingMembers() {
 func (f *Folder) compareRuns(newest, previous *packedRun) {
 	for _, b := range previous.backups {
 		s := b.Series
-		if b.Kind != Dump || !b.IsGood() || s.Backups[0] != b || newest.has(s) {
+		if b.Kind != Dump || !b.IsGood() || s.Backups[0] != b || newest.has(s) || !f.isAfterBaseline(b) {
 			continue
 		}
-		s.Changes.Losses = append(s.Changes.Losses, fmt.Sprintf("%s lacks a dump that the run before it has: %s", f.nameOf(newest.archive), b.Name))
+		s.Changes.addLasting(fmt.Sprintf("%s lacks a dump that an earlier run has: %s", f.nameOf(newest.archive), b.Name), newest.backups[len(newest.backups)-1])
 		s.Changes.Names.Add(analyze.ClusterName, f.nameOf(newest.archive))
 	}
 }

@@ -4,62 +4,124 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io/fs"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 )
 
-// Changes are what the newest run of a series lacks of the one before. They end with the next run, so an intended change alarms once.
+// Changes are what the newest run of a series lacks of earlier ones.
 type Changes struct {
-	Losses   []string // of a database, of a dump, or of half the size of an encrypted file
-	Warnings []string
+	Losses   []string      // they fail the check
+	Warnings []string      // about the run before, so they end with the next one
 	Names    analyze.Names // of the databases and tables in these texts
 }
 
-const (
-	// minComparedRows is the size from which the loss of half the rows of a table is a warning. Smaller ones are often queues and sessions.
-	minComparedRows = 100
-	maxListed       = 5
-)
+// BaselineLayout is the form of Options.Baseline on the command line, in UTC.
+const BaselineLayout = "2006-01-02T15:04"
 
-// findChanges compares the newest point of each series with the run before it.
+// addLasting adds a loss that is found again every night, and says how to accept it.
+func (c *Changes) addLasting(text string, newest *Backup) {
+	c.Losses = append(c.Losses, text+"; if that is intended, add --baseline "+newest.Time.UTC().Format(BaselineLayout))
+}
+
+func (f *Folder) isAfterBaseline(b *Backup) bool { return !b.Time.Before(f.Baseline) }
+
+// findChanges compares the newest point of each series with the earlier runs.
 func (f *Folder) findChanges(ctx context.Context) {
 	if f.Target.IsSet() {
 		return
 	}
+
 	for _, s := range f.Series {
-		if previous := f.previous(ctx, s); previous != nil {
-			s.Changes.compare(s.Point.Backup, previous)
-		}
-		if text := s.shrinkage(); text != "" && s.Sealed() != nil { // nothing else can be seen of it
-			s.Changes.Losses = append(s.Changes.Losses, text)
-		} else if text != "" {
-			s.Changes.Warnings = append(s.Changes.Warnings, text)
-		}
+		f.compareContents(ctx, s)
+		f.compareSizes(s)
 	}
+
 	if len(f.Running) == 0 {
 		f.findMissingDumps()
 		f.findMissingMembers()
 	}
 }
 
-// previous returns the good backup before the newest point, nil if its tables are not known. A copy or a retry counts only if there is no other.
-func (f *Folder) previous(ctx context.Context, s *Series) *Backup {
+// compareContents reports a large loss against any earlier run, or else the smaller ones against the run before.
+func (f *Folder) compareContents(ctx context.Context, s *Series) {
 	if s.Point == nil || s.Point.Backup.catalog == nil {
-		return nil
+		return
 	}
 	newest := s.Point.Backup
-	earlier := lists.Where(s.Backups[slices.Index(s.Backups, newest)+1:], func(b *Backup) bool { return f.isComparable(newest, b) })
+	earlier := lists.Where(s.Backups[slices.Index(s.Backups, newest)+1:], func(b *Backup) bool { return f.isAfterBaseline(b) && f.isComparable(newest, b) })
 	if len(earlier) == 0 {
-		return nil
+		return
 	}
 
-	b := cmp.Or(lists.First(earlier, func(b *Backup) bool { return !areConcurrent(b.Time, newest.Time) }), earlier[0])
+	// A copy or a retry is the run before only if there is no other.
+	previous := cmp.Or(lists.First(earlier, func(b *Backup) bool { return !areConcurrent(b.Time, newest.Time) }), earlier[0])
+	var recent, largest *difference
+	for _, b := range earlier {
+		// A broken run must not become the standard, so the older ones count too. One that was not read is listed only if that is promising.
+		isPromising := b.catalog != nil || largest == nil && hasOtherDatabase(b, newest)
+		if b != previous && (!isPromising || s.isOfLargerJob(b, newest)) || !f.loadCatalog(ctx, b) {
+			continue
+		}
+
+		d := differenceOf(newest, b)
+		if b == previous {
+			recent = d
+		}
+		if d.isLarge() && (largest == nil || compareDifferences(d, largest) > 0) {
+			largest = d
+		}
+	}
+
+	c := &s.Changes
+	if largest != nil {
+		c.addLasting(cmp.Or(largest.describeDatabases(&c.Names), largest.describeTables(&c.Names)), newest)
+	} else if recent != nil {
+		c.addRecent(recent)
+	}
+}
+
+func (c *Changes) addRecent(d *difference) {
+	if text := d.describeDatabases(&c.Names); text != "" {
+		c.Losses = append(c.Losses, text+". If that is intended, the next run passes")
+	}
+	if text := d.describeTables(&c.Names); text != "" {
+		c.Warnings = append(c.Warnings, text)
+	}
+}
+
+// isOfLargerJob reports whether an earlier run has another schedule, whose job still writes runs of that size next to the smaller ones.
+// A weekly dump may have tables that the daily ones leave out.
+func (s *Series) isOfLargerJob(earlier, newest *Backup) bool {
+	if earlier.schedule == newest.schedule {
+		return false
+	}
+
+	latest := lists.First(s.Backups, func(b *Backup) bool { return b.schedule == earlier.schedule })
+	isInterleaved := slices.ContainsFunc(s.Backups, func(b *Backup) bool { return b.schedule == newest.schedule && b.Time.Before(latest.Time) })
+	if latest.catalog != nil && earlier.catalog != nil {
+		return isInterleaved && !differenceOf(latest, earlier).isLarge()
+	}
+	return isInterleaved && float64(latest.StoredSize) >= float64(earlier.StoredSize)*(1-notableShare)
+}
+
+// hasOtherDatabase reports whether an unread directory has a subdirectory that may be a database which the newest backup lacks.
+func hasOtherDatabase(unread, newest *Backup) bool {
+	if !unread.IsDir || unread.In == nil || unread.In.Archive != nil {
+		return false
+	}
+	return slices.ContainsFunc(analyze.List(unread.In.FS(), unread.DataDir()), func(e fs.DirEntry) bool {
+		return isDatabaseDirectory(e) && !slices.Contains(newest.catalog.databases, e.Name())
+	})
+}
+
+// loadCatalog lists a physical backup or a copy unless its tables are known, and reports whether they are now.
+func (f *Folder) loadCatalog(ctx context.Context, b *Backup) bool {
 	switch {
 	case b.catalog != nil:
 	case b.Entry.Kind == inventory.Archive:
@@ -67,10 +129,7 @@ func (f *Folder) previous(ctx context.Context, s *Series) *Backup {
 	default:
 		b.catalog = listEntry(ctx, b.Entry)
 	}
-	if b.catalog == nil {
-		return nil
-	}
-	return b
+	return b.catalog != nil
 }
 
 // isComparable reports whether the tables of an earlier backup are known, or can be listed.
@@ -92,47 +151,7 @@ func (f *Folder) isComparable(newest, earlier *Backup) bool {
 	return earlier.Entry.Kind != inventory.Dump && earlier.In.Archive == nil
 }
 
-func (c *Changes) compare(newest, previous *Backup) {
-	now := newest.catalog
-	before := previous.catalog
-	statesDatabases := len(now.databases) > 0 || newest.head.IsOfAll || newest.HasDataFiles()
-	lost := lists.Where(before.databases, func(name string) bool {
-		return statesDatabases && !slices.Contains(now.databases, name) && (name == "mysql" || isApplicationDatabase(name))
-	})
-	if len(lost) > 0 {
-		c.Losses = append(c.Losses, fmt.Sprintf("%s lacks the %s %s, which %s has; check the job's privileges. If that is intended, the next run passes",
-			newest.Name, prose.Either(len(lost) == 1, "database", "databases"), prose.JoinFirst(lost, maxListed), previous.Name))
-	}
-	for _, name := range lost {
-		c.Names.Add(analyze.DatabaseName, name)
-	}
-	var missing, smaller []string
-	for _, table := range sortedTables(before.rows) {
-		rows, isThere := now.rows[table]
-		name := prose.If(table.Database != "", "%s.", table.Database) + table.Table
-		switch _, isInDatabase := slices.BinarySearch(now.databases, table.Database); {
-		case !isInDatabase && len(now.databases)+len(before.databases) > 0:
-			continue
-		case !isThere:
-			missing = append(missing, name)
-		case before.rows[table] >= minComparedRows && 2*rows < before.rows[table] && !newest.IsPhysical():
-			smaller = append(smaller, fmt.Sprintf("%s (%s instead of %s)", name, prose.Number(rows), prose.Number(before.rows[table])))
-		default:
-			continue
-		}
-		c.Names.Add(analyze.DatabaseName, table.Database)
-		c.Names.Add(analyze.TableName, table.Table)
-	}
-	if len(missing) > 0 {
-		c.Warnings = append(c.Warnings, fmt.Sprintf("%s lacks the %s %s, which %s has",
-			newest.Name, prose.Either(len(missing) == 1, "table", "tables"), prose.JoinFirst(missing, maxListed), previous.Name))
-	}
-	if len(smaller) > 0 {
-		c.Warnings = append(c.Warnings, fmt.Sprintf("%s has less than half the rows of %s in %s", newest.Name, previous.Name, prose.JoinFirst(smaller, maxListed)))
-	}
-}
-
-// findMissingDumps finds the databases that a job dumped into files of their own in its previous run, and not in its newest.
+// findMissingDumps finds the databases that a job dumped into files of their own in an earlier run, and not in its newest.
 func (f *Folder) findMissingDumps() {
 	for job, siblings := range groupBy(f.Series, func(s *Series) string { return f.jobOfDump(s.Backups[0]) }) {
 		current := slices.MaxFunc(siblings, func(a, b *Series) int { return Compare(a.Backups[0], b.Backups[0]) }).Backups
@@ -147,17 +166,21 @@ func (f *Folder) findMissingDumps() {
 			isRarer := len(s.Backups) > 1 && last.Time.Sub(s.Backups[1].Time) > interval*3/2
 			mayBeByHand := database == "" && len(s.Backups) == 1
 			// A dump that was written much later than the others may be another server's, whose turn has not come yet.
-			offset := last.Time.Sub(current[1].Time)
-			isOfPreviousRun := offset > -interval/2 && offset < min(minInterval, interval/2)
-			if !isOfPreviousRun || isRarer || mayBeByHand {
+			isOfEarlierRun := slices.ContainsFunc(current[1:], func(run *Backup) bool {
+				offset := last.Time.Sub(run.Time)
+				return offset > -interval/2 && offset < min(minInterval, interval/2) && (run == current[1] || len(s.Backups) > 1)
+			})
+			if !isOfEarlierRun || isRarer || mayBeByHand || !f.isAfterBaseline(last) {
 				continue
 			}
 
+			// Its series also fails --max-age, which no baseline ends.
+			const remedy = "; if that is intended, move its dumps away or use --exclude"
 			if database == "" {
-				s.Changes.Losses = append(s.Changes.Losses, "the newest run lacks a dump that the run before it has: "+last.Name)
+				s.Changes.Losses = append(s.Changes.Losses, "the newest run lacks a dump that an earlier one has: "+last.Name+remedy)
 				continue
 			}
-			s.Changes.Losses = append(s.Changes.Losses, fmt.Sprintf("the newest run has no dump of %s; the last one is %s", database, last.Name))
+			s.Changes.Losses = append(s.Changes.Losses, fmt.Sprintf("the newest run has no dump of %s; the last one is %s", database, last.Name)+remedy)
 			s.Changes.Names.Add(analyze.DatabaseName, database)
 		}
 	}

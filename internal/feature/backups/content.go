@@ -94,11 +94,15 @@ func listDataDirectory(ctx context.Context, e *inventory.Entry) *catalog {
 	return listTables(files)
 }
 
+func isDatabaseDirectory(e fs.DirEntry) bool {
+	return e.IsDir() && isApplicationDatabase(e.Name()) && !strings.HasPrefix(e.Name(), "#")
+}
+
 // listTables returns the catalog of a physical backup, by the names of its files. An increment has a file for every table too.
 func listTables(backup fs.FS) *catalog {
 	c := &catalog{rows: map[sqldump.TableName]int64{}}
 	for _, dir := range analyze.List(backup, ".") {
-		if !dir.IsDir() || !isApplicationDatabase(dir.Name()) || strings.HasPrefix(dir.Name(), "#") {
+		if !isDatabaseDirectory(dir) {
 			continue
 		}
 		files := analyze.List(backup, dir.Name())

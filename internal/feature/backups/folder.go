@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -36,6 +36,7 @@ type Folder struct {
 
 	queue      []*item // the next one last
 	skipped    []*item
+	histories  []*runHistory
 	lookahead  []*item   // increments that were opened in the search for a base, before their turn
 	linking    []*Backup // the increments whose bases are being sought or verified
 	excluded   []*inventory.Entry
@@ -58,6 +59,8 @@ type Options struct {
 	Target  Target
 	Exclude []string // patterns of path.Match
 	Latest  bool     // each job is verified only back to its newest good backup
+	// Baseline is the time of the oldest run that the newest one is compared with; zero for all.
+	Baseline time.Time
 	// IsBeingWritten, if not nil, reports whether a job is still writing to a path.
 	IsBeingWritten func(path string) bool
 }
@@ -73,6 +76,13 @@ type item struct {
 	isPart  bool         // of an archive of the group, so it is read with that
 	isOpen  bool
 	backup  *Backup
+
+	// These are for the search for losses.
+	schedule string
+	size     int64
+	run      *item     // the archive that it is a part of, or itself
+	found    []*Backup // in a run
+	isNeeded bool      // although a later run is good
 }
 
 // Limits on the archives that are open together.
@@ -122,6 +132,8 @@ func (f *Folder) admit(ctx context.Context, entries []*inventory.Entry, group st
 
 func (f *Folder) newItem(ctx context.Context, e *inventory.Entry, group string) *item {
 	it := &item{Entry: e, job: jobOf(e), group: group, date: f.timeOf(e), isPart: group != "", isDated: f.hasDatedName(e)}
+	it.run = it
+	it.schedule = scheduleOf(e)
 	if e.Kind == inventory.Dump {
 		it.head = readHead(ctx, e)
 	}
@@ -138,7 +150,7 @@ func (f *Folder) groupItems(items []*item) {
 	all := lists.Map(items, func(it *item) *jobRun {
 		r := &jobRun{entry: it.Entry, path: outerPath(it.Entry), time: it.date, content: dumpContent(it.head), name: it.job}
 		if r.content == "" { // then stats_daily may be another database than stats
-			r.name += strings.Join(lists.Where(pathWords(outerPath(it.Entry)), scheduleWord.MatchString), " ")
+			r.name += it.schedule
 		}
 		return r
 	})
@@ -148,10 +160,19 @@ func (f *Folder) groupItems(items []*item) {
 		it.group = all[i].job + prose.If(it.head.FirstOfAll != "", "\x00%s", it.head.FirstOfAll)
 		it.group += prose.If(!it.IsArgument(), "\x00%d", it.Argument)
 	}
-	for _, same := range groupBy(items, func(it *item) string { return it.group }) {
+
+	groups := groupBy(items, func(it *item) string { return it.group })
+	for _, key := range slices.Sorted(maps.Keys(groups)) {
+		same := groups[key]
 		if len(same) == 1 { // an archive may hold a whole folder
 			same[0].group = ""
+			continue
 		}
+
+		for _, it := range same {
+			it.size = unopenedSize(it.Entry)
+		}
+		f.histories = append(f.histories, &runHistory{oldestFirst: same})
 	}
 }
 
@@ -192,14 +213,22 @@ func (f *Folder) addLog(ctx context.Context, e *inventory.Entry) {
 }
 
 // Walk opens the backups, the newest first, and shows each to visit. Once visit returns true, the earlier backups of the same job are
-// only listed, unless isWanted selects them. With Latest, that takes two runs of dumps, which are compared. Archives are released after their chain.
+// only listed, unless isWanted selects them. With Latest, that takes two runs of dumps, which are compared, and those before a drop in size.
+// Archives are released after their chain.
 func (f *Folder) Walk(ctx context.Context, isWanted func(e *inventory.Entry, name string) bool, visit func(*Backup) (isEnough bool)) {
 	settled := map[string]time.Time{}
 	newestGood := map[string]time.Time{}
-	for len(f.queue) > 0 && ctx.Err() == nil {
+	for ctx.Err() == nil {
+		if len(f.queue) == 0 {
+			f.queue = f.nextOlderRuns()
+		}
+		if len(f.queue) == 0 {
+			break
+		}
+
 		it := f.queue[len(f.queue)-1]
 		f.queue = f.queue[:len(f.queue)-1]
-		isSuperseded := it.precedes(settled[it.group]) && !it.isPart
+		isSuperseded := it.precedes(settled[it.group]) && !it.isPart && !it.isNeeded
 		if isSuperseded && !isWanted(it.Entry, f.nameOf(it.Entry)) {
 			f.skipped = append(f.skipped, it)
 			continue
@@ -266,6 +295,7 @@ func (f *Folder) open(ctx context.Context, it *item) (physical []*item) {
 			if inner.isPart {
 				inner.date = it.date
 				inner.isDated = it.isDated
+				inner.run = it.run
 			}
 			if inner.Kind == inventory.ToolBackup {
 				physical = append(physical, f.open(ctx, inner)...)
@@ -286,6 +316,7 @@ func (f *Folder) open(ctx context.Context, it *item) (physical []*item) {
 		physical = append(physical, it)
 	}
 	it.backup = b
+	it.run.found = append(it.run.found, b)
 	f.add(b)
 	return physical
 }
@@ -319,6 +350,7 @@ func (f *Folder) add(b *Backup) {
 	}
 	b.Name = cmp.Or(lists.First(names, func(name string) bool { return !f.names[name] }), b.Path)
 	b.job = jobOf(b.Entry)
+	b.schedule = scheduleOf(b.Entry)
 	if b.Kind != Unread || !b.IsDir { // a directory that is only listed may have very many files
 		b.measure()
 	}

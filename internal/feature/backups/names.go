@@ -142,6 +142,11 @@ func jobWords(name string) []string {
 	})
 }
 
+// scheduleOf returns the words such as "weekly" in the path of an entry.
+func scheduleOf(e *inventory.Entry) string {
+	return strings.Join(lists.Where(pathWords(outerPath(e)), scheduleWord.MatchString), " ")
+}
+
 func isDumpPath(name string) bool {
 	return inventory.IsDumpName(unfinishedSuffix.ReplaceAllString(name, ""))
 }

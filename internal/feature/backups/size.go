@@ -27,20 +27,25 @@ func (b *Backup) measure() {
 	e := b.file()
 	switch {
 	case !e.IsDir:
-		b.StoredSize = e.Size
-		if e.In != nil && e.In.Archive != nil { // its path is not one of this machine
-			return
-		}
-		for _, part := range source.LaterParts(e.Path) {
-			if info, err := os.Stat(part); err == nil {
-				b.StoredSize += info.Size()
-			}
-		}
+		b.StoredSize = e.Size + sizeOfLaterParts(e)
 	case e.In == nil:
 		b.StoredSize = sizeBelow(os.DirFS(e.Path), ".")
 	case e.In.Archive == nil || b.Kind != Unread && b.Kind != Missing:
 		b.StoredSize = sizeBelow(e.In.FS(), e.Member)
 	}
+}
+
+func sizeOfLaterParts(e *inventory.Entry) (size int64) {
+	if e.IsDir || e.In != nil && e.In.Archive != nil { // its path is not one of this machine
+		return 0
+	}
+
+	for _, part := range source.LaterParts(e.Path) {
+		if info, err := os.Stat(part); err == nil {
+			size += info.Size()
+		}
+	}
+	return size
 }
 
 func sizeBelow(fsys fs.FS, dir string) (size int64) {
@@ -55,32 +60,53 @@ func sizeBelow(fsys fs.FS, dir string) (size int64) {
 	return size
 }
 
-// shrinkage warns if the newest encrypted file, or else the full backup or dump of the newest point, has less than half
-// the size of the one before; "" otherwise.
-func (s *Series) shrinkage() string {
+// unopenedSize returns the stored bytes of an entry, 0 for a directory that is no dump: it may have very many files.
+func unopenedSize(e *inventory.Entry) int64 {
+	if e.Kind == inventory.Dump && e.IsDir {
+		return e.FilesSize
+	}
+	return e.Size + sizeOfLaterParts(e)
+}
+
+// formOf returns a key that backups share whose sizes can be compared: their place in a chain, and their compression.
+func formOf(b *Backup) string {
+	name := path.Base(b.file().Path)
+	return strings.Join(lists.Where(splitWords(name), chainWord.MatchString), " ") + strings.TrimPrefix(name, inventory.Stem(name))
+}
+
+// compareSizes warns if the full backup or dump of the newest point has less than half the size of the one before.
+// Nothing else can be seen of an encrypted file, so it fails, and is compared with all earlier ones.
+func (f *Folder) compareSizes(s *Series) {
 	newest := s.Sealed()
-	if newest == nil && s.Point == nil {
-		return ""
-	} else if newest == nil {
+	isSealed := newest != nil
+	if !isSealed && (s.Point == nil || len(s.Changes.Losses) > 0) {
+		return
+	} else if !isSealed {
 		newest = s.Point.Backup.Chain()[0]
 	}
-	formOf := func(b *Backup) string {
-		name := path.Base(b.file().Path)
-		return strings.Join(lists.Where(splitWords(name), chainWord.MatchString), " ") + strings.TrimPrefix(name, inventory.Stem(name))
-	}
-	previous := lists.First(s.Backups[slices.Index(s.Backups, newest)+1:], func(b *Backup) bool {
+
+	form := formOf(newest)
+	isPrevious := true
+	for _, b := range s.Backups[slices.Index(s.Backups, newest)+1:] {
 		mayBeIncrement := b.Kind == Unread && !b.IsSealed() && b.Entry.Kind != inventory.Dump && pattern(b.Name) != pattern(newest.Name)
 		hasSize := b.IsSealed() || !b.hasFailed()
-		return hasSize && formOf(b) == formOf(newest) && b.Kind != Incremental && !mayBeIncrement
-	})
-	if previous == nil {
-		return ""
+		if !hasSize || formOf(b) != form || b.Kind == Incremental || mayBeIncrement || !f.isAfterBaseline(b) {
+			continue
+		}
+		if b.Kind == Unread {
+			b.measure()
+		}
+
+		isHalved := 2*newest.StoredSize < b.StoredSize && (isPrevious || !s.isOfLargerJob(b, newest))
+		text := fmt.Sprintf("%s (%s) is much smaller than %s (%s)", newest.Name, prose.Size(newest.StoredSize), b.Name, prose.Size(b.StoredSize))
+		if isHalved && isSealed {
+			s.Changes.addLasting(text, newest)
+		} else if isHalved {
+			s.Changes.Warnings = append(s.Changes.Warnings, text)
+		}
+		if isHalved || !isSealed {
+			return
+		}
+		isPrevious = false
 	}
-	if previous.Kind == Unread {
-		previous.measure()
-	}
-	if 2*newest.StoredSize >= previous.StoredSize {
-		return ""
-	}
-	return fmt.Sprintf("%s (%s) is much smaller than %s (%s)", newest.Name, prose.Size(newest.StoredSize), previous.Name, prose.Size(previous.StoredSize))
 }

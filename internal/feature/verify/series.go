@@ -101,7 +101,9 @@ func describePoint(p *backups.Point) *report.RestorePoint {
 func (r *Result) RequireAge(limit time.Duration, now time.Time) {
 	defer r.settle()
 	if r.Backups == nil || r.Backups.Newest == nil && len(r.encryptedSeries()) == 0 {
-		r.Unmet = append(r.Unmet, "--max-age: there is no restorable point")
+		if len(r.withVerdict(report.BackupUnchecked)) == 0 { // else there may be one
+			r.Unmet = append(r.Unmet, "--max-age: there is no restorable point")
+		}
 		return
 	}
 	all := r.Backups.Series
@@ -121,12 +123,20 @@ func (r *Result) RequireAge(limit time.Duration, now time.Time) {
 		}
 
 		// Nothing in the files tells a job that was ended from one that has died, so no time ends this failure.
-		if text := whyTooOld(*s, newest, allowed, now); text != "" {
+		if text := whyTooOld(*s, newest, allowed, now); text != "" && !r.hasUncheckedSince(s, now.Add(-allowed)) {
 			s.Verdict = report.BackupBad
 			s.Reason = cmp.Or(s.Reason, text)
 			r.Unmet = append(r.Unmet, prose.If(len(all) > 1, "%s: ", s.Name)+text+prose.If(len(current) > 0, "; if that job has ended, use --exclude"))
 		}
 	}
+}
+
+// hasUncheckedSince reports whether a recent backup of a series could not be checked, so that its age is unknown.
+func (r *Result) hasUncheckedSince(s *report.Series, since time.Time) bool {
+	unchecked := lists.Where(r.withVerdict(report.BackupUnchecked), func(n Node) bool { return !n.IsSealed })
+	return slices.ContainsFunc(r.Backups.Entries, func(b report.Backup) bool {
+		return b.Series == s.Name && b.Time.After(since) && slices.ContainsFunc(unchecked, func(n Node) bool { return n.Name == b.Name })
+	})
 }
 
 func whyTooOld(s report.Series, made time.Time, limit time.Duration, now time.Time) string {

@@ -30,16 +30,23 @@ func (r *Result) failures() (texts []string) {
 		first, _, _ := strings.Cut(r.Unmet[0], ";")
 		texts = append(texts, first)
 	}
+	if len(texts) == 0 && r.FailsOnWarning && r.Warnings() > 0 {
+		first, _, _ := strings.Cut(r.warnedSeries()[0].Warning, ";")
+		texts = append(texts, first)
+	}
 	return texts
 }
 
-// Warnings counts the series with a warning that needs attention. Old bundles also have those of retired series, which do not.
-func (r *Result) Warnings() int {
+// warnedSeries returns the series with a warning that needs attention. Old bundles also have those of retired series, which do not.
+func (r *Result) warnedSeries() []report.Series {
 	if r.Backups == nil {
-		return 0
+		return nil
 	}
-	return len(lists.Where(r.Backups.Series, func(s report.Series) bool { return s.Warning != "" && !s.IsRetired }))
+	return lists.Where(r.Backups.Series, func(s report.Series) bool { return s.Warning != "" && !s.IsRetired })
 }
+
+// Warnings counts the series with a warning.
+func (r *Result) Warnings() int { return len(r.warnedSeries()) }
 
 // Summary returns the verdict on all inputs in one line, for a monitor that shows no more.
 func (r *Result) Summary() *report.BackupSummary {

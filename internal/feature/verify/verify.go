@@ -31,6 +31,7 @@ type Result struct {
 	Unmet []string `json:"unmet,omitempty"`
 
 	AllowsEncrypted bool `json:"-"` // see AllowEncrypted
+	FailsOnWarning  bool `json:"-"`
 }
 
 // Clusters verifies every node of the clusters. originOf is nil if they were not read from a list of entries.

@@ -39,6 +39,7 @@ type Entry struct {
 
 	IsDir      bool
 	Size       int64          // of a file
+	FilesSize  int64          // of a directory: of the files directly in it
 	Modified   time.Time      // of a directory: the latest of its files; zero if it is unknown
 	Signature  source.Content // of a file
 	LaterParts []string       // of a split dump: members of In, or paths of this machine if the dump is a path of the command line
@@ -135,17 +136,24 @@ func modified(info fs.FileInfo) time.Time {
 	return info.ModTime().UTC().Truncate(time.Second)
 }
 
-// lastChange returns the latest modification of the files in a directory, or its own if it has none.
-func lastChange(fsys fs.FS, dir string) (last time.Time) {
-	for _, e := range analyze.List(fsys, dir) {
-		if info, err := e.Info(); err == nil && !e.IsDir() && modified(info).After(last) {
-			last = modified(info)
+// describeDirectory sets the size and the latest modification of the files in a directory, or its own time if it has none.
+func (e *Entry) describeDirectory(fsys fs.FS, dir string) {
+	e.FilesSize = 0
+	e.Modified = time.Time{}
+	for _, file := range analyze.List(fsys, dir) {
+		info, err := file.Info()
+		if err != nil || file.IsDir() {
+			continue
+		}
+		e.FilesSize += info.Size()
+		if modified(info).After(e.Modified) {
+			e.Modified = modified(info)
 		}
 	}
-	if info, err := fs.Stat(fsys, dir); err == nil && last.IsZero() {
-		return modified(info)
+
+	if info, err := fs.Stat(fsys, dir); err == nil && e.Modified.IsZero() {
+		e.Modified = modified(info)
 	}
-	return last
 }
 
 func (e *Entry) hasArchiveSignature() bool {

@@ -46,7 +46,7 @@ func (l *List) addDirectory(ctx context.Context, number int) error {
 	}
 	defer probe.Close()
 	if source.IsCompressedBackup(probe.FS(), ".") {
-		l.addEntry(&Entry{Kind: Archive, Path: name, Argument: number, IsDir: true, Modified: lastChange(probe.FS(), ".")})
+		l.addEntry(&Entry{Kind: Archive, Path: name, Argument: number, IsDir: true}).describeDirectory(probe.FS(), ".")
 		return nil
 	}
 	tree, err := source.Open(ctx, name, l.options.Source)

@@ -74,7 +74,7 @@ func (s *search) addDataDirectories() {
 		}
 		e := byRoot[key]
 		e.Directories = append(e.Directories, d)
-		e.Modified = lastChange(s.FS(), e.DataDir())
+		e.describeDirectory(s.FS(), e.DataDir())
 		first, _, _ := strings.Cut(d.Data, "/")
 		s.dataDirs[data] = true
 		s.hosts[d.Dir] = true
@@ -90,7 +90,7 @@ func (s *search) addDirectory(kind Kind, dir string) *Entry {
 	e := s.newEntry(kind, dir)
 	e.IsDir = true
 	if kind != DataDirectory {
-		e.Modified = lastChange(s.FS(), dir)
+		e.describeDirectory(s.FS(), dir)
 	}
 	return s.list.addEntry(e)
 }
