@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -58,7 +59,11 @@ func (h *host) missingFromManifest() []string {
 	if manifest == nil {
 		return nil
 	}
-	return lists.Where(manifest.Files, func(name string) bool { return !h.Has(path.Clean(name)) })
+
+	// The manifest of a backup that was made with --compress keeps the suffix after the files are decompressed.
+	return lists.Where(manifest.Files, func(name string) bool {
+		return !h.Has(path.Clean(name)) && !h.Has(path.Clean(strings.TrimSuffix(name, ".zst")))
+	})
 }
 
 // isLeftOutOfBackup reports whether the manifest shows that a backup was made without a table, as with --tables.

@@ -187,7 +187,7 @@ type File struct {
 	Manifest  *Manifest            `json:"manifest,omitempty"`
 
 	Census      *Census `json:"census,omitempty"`       // with Table
-	DamagedFile string  `json:"damaged_file,omitempty"` // with DiskChunk: what a deep check found; with Table: its .settings
+	DamagedFile string  `json:"damaged_file,omitempty"` // with DiskChunk: one of its files; with Table: its .settings or a word file
 
 	// MemoryOf is the data_dir from which the name of a Memory file is derived. A pseudonym of the directory would give another name.
 	MemoryOf string `json:"memory_of,omitempty"`

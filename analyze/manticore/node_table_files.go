@@ -132,8 +132,10 @@ func (h *host) damagedTableFile(t *table) *tableDefect {
 	if isDamaged && t.hasLiveRAM() {
 		return &tableDefect{ram, "its RAM chunk is damaged, which can keep the table from loading"}
 	}
-	if file := h.files.at(t.Base + ".meta").DamagedFile; file != "" {
+	if file := h.files.at(t.Base + ".meta").DamagedFile; file == t.Base+".settings" {
 		return &tableDefect{file, path.Base(file) + " is damaged, and the table does not load until you remove that file"}
+	} else if file != "" {
+		return &tableDefect{file, path.Base(file) + " is truncated, so searches can miss documents"}
 	}
 	return cmp.Or(lists.Map(t.liveChunks(), func(n int64) *tableDefect { return h.damagedChunkFile(t.chunkBase(n)) })...)
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"maps"
+	"path"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -25,6 +26,8 @@ func (h *host) scanTables(ctx context.Context, isDeep bool) error {
 		t := h.Tables[name]
 		if settings := t.Base + ".settings"; h.Sizes[settings] > 0 && h.isInvalidJSON(settings) {
 			h.files[t.Meta.File].DamagedFile = settings
+		} else if words := h.truncatedWordFile(t); words != "" {
+			h.files[t.Meta.File].DamagedFile = words
 		}
 		logged, isDecoded := changes[name]
 		if needsCensus := len(h.Logs) > 0 || len(t.DeadChunks) > 0; needsCensus && isDecoded {
@@ -35,9 +38,27 @@ func (h *host) scanTables(ctx context.Context, isDeep bool) error {
 		}
 	}
 	if isDeep {
-		return h.checkChunks(ctx)
+		return h.checkChunks(ctx, (*manticore.DiskChunk).FindDamage)
 	}
-	return nil
+	return h.checkChunks(ctx, (*manticore.DiskChunk).FindTruncation)
+}
+
+// truncatedWordFile returns the path of a word file in the table's directory that is shorter than its .meta records, "" if none is.
+func (h *host) truncatedWordFile(t *table) string {
+	var files []manticore.WordFile
+	_ = h.withFile(t.Meta.File, func(file *io.SectionReader) (err error) { // the pass over the input has read it
+		files, err = manticore.ReadWordFiles(file)
+		return err
+	})
+
+	for _, file := range files {
+		// A file elsewhere is the operator's own, who may have edited it since.
+		name := path.Join(path.Dir(t.Base), file.Name)
+		if path.Base(file.Name) == file.Name && !h.IsPlain && h.Has(name) && h.Sizes[name] < file.Size {
+			return name
+		}
+	}
+	return ""
 }
 
 // isInvalidJSON is for a .settings file, which may be empty or missing (src/indexsettings.cpp MutableIndexSettings_c::Load).
@@ -153,14 +174,17 @@ func (s *simulation) rowVisitor(isRAM bool) manticore.DocumentVisitor {
 	}
 }
 
-// checkChunks reads the files of all disk chunks that searchd would load.
-func (h *host) checkChunks(ctx context.Context) error {
+// A chunkCheck returns the extension of a damaged file of a chunk.
+type chunkCheck func(*manticore.DiskChunk, map[string]*io.SectionReader) (extension string, err error)
+
+// checkChunks checks the files of all disk chunks that searchd would load.
+func (h *host) checkChunks(ctx context.Context, check chunkCheck) error {
 	for _, base := range h.chunkBases() {
 		f := h.files[base+".sph"]
 		if f == nil || f.DiskChunk == nil || !f.DiskChunk.Known || h.unloadableChunk(base) != nil {
 			continue
 		}
-		extension, err := h.findDamage(base, f.DiskChunk)
+		extension, err := h.findDamage(base, f.DiskChunk, check)
 		if errors.Is(err, fs.ErrNotExist) { // a running server has merged the chunk
 			continue
 		}
@@ -174,7 +198,7 @@ func (h *host) checkChunks(ctx context.Context) error {
 	return nil
 }
 
-func (h *host) findDamage(base string, header *manticore.DiskChunk) (extension string, err error) {
+func (h *host) findDamage(base string, header *manticore.DiskChunk, check chunkCheck) (extension string, err error) {
 	files := map[string]*io.SectionReader{}
 	for _, extension := range slices.Sorted(maps.Keys(header.MinSizes)) {
 		file, closer, err := h.open(base + extension)
@@ -184,7 +208,7 @@ func (h *host) findDamage(base string, header *manticore.DiskChunk) (extension s
 		defer closer.Close()
 		files[extension] = file
 	}
-	return header.FindDamage(files)
+	return check(header, files)
 }
 
 func (h *host) withFile(name string, read func(*io.SectionReader) error) error {

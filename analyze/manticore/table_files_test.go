@@ -24,8 +24,9 @@ func stoppedWithChunks(number, tid int) fstest.MapFS {
 	put(".0.sph", `{"index_format_version":67,"docinfo":12,"min_max_index":24,"dict_checkpoints_offset":4,`+
 		`"schema":{"fields":[{"name":"title","flags":3}],"attributes":[{"name":"id","type":6}]}}`)
 	put(".0.spm", "\x03\x00\x00\x00")
-	for _, extension := range []string{"spa", "spd", "spds", "spe", "sphi", "spi", "spp", "spt"} {
-		put(".0."+extension, strings.Repeat("x", 100))
+	put(".0.spt", "\x0c\x00\x00\x00\x40\x00\x00\x00"+strings.Repeat("\x00", 100))
+	for _, extension := range []string{"spa", "spd", "spds", "spe", "sphi", "spi", "spp"} {
+		put(".0."+extension, "\x01"+strings.Repeat("x", 98)+"\x00")
 	}
 	return m
 }
@@ -46,6 +47,11 @@ func TestANodeWithIncompleteTableFilesIsNoDonor(t *testing.T) {
 		{"a truncated RAM chunk", "LWM049", func(m fstest.MapFS) { m[t1+".ram"].Data = m[t1+".ram"].Data[:30] }},
 		{"a RAM chunk of zeros", "LWM049", func(m fstest.MapFS) { clear(m[t1+".ram"].Data) }},
 		{"truncated attributes", "LWM049", func(m fstest.MapFS) { m[t1+".0.spa"].Data = []byte("x") }},
+		{"truncated document lists", "LWM049", func(m fstest.MapFS) { m[t1+".0.spd"].Data = m[t1+".0.spd"].Data[:50] }},
+		{"truncated word forms", "LWM049", func(m fstest.MapFS) {
+			replaced(t, m, t1+".meta", `"chunk_names"`, `"dictionary_settings":{"wordforms_file_infos":[{"name":"forms.txt","info":{"size":9}}]},"chunk_names"`)
+			m[data+"/t1/forms.txt"] = file("a > b")
+		}},
 		{"truncated settings", "LWM049", func(m fstest.MapFS) { m[t1+".settings"] = file("{") }},
 		{"no header", "LWM017", func(m fstest.MapFS) { delete(m, t1+".0.sph") }},
 		{"a header of zeros", "LWM017", func(m fstest.MapFS) { clear(m[t1+".0.sph"].Data) }},

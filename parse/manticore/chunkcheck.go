@@ -14,20 +14,30 @@ type chunkCheck struct {
 	lastHitlist  int64
 	lastSkiplist int64
 	skipEntries  int64 // of the last skiplist
+
+	lastWithHits  int64 // offset of the last doclist that refers to a hitlist
+	skippedBlocks int64 // at the start of the dictionary; their words are not read
+}
+
+// A chunkStep checks the file with one extension.
+type chunkStep struct {
+	extension string
+	walk      func(*fileWalk)
 }
 
 // FindDamage reads the files of a chunk, by extension, and returns the extension of the first one that contradicts its own structure
 // or another file; "" if none does. The files have no checksums. The header must come from ReadDiskChunk. The error is for reading.
 func (c *DiskChunk) FindDamage(files map[string]*io.SectionReader) (extension string, err error) {
 	k := &chunkCheck{DiskChunk: c}
-	for _, step := range []struct {
-		extension string
-		walk      func(*fileWalk)
-	}{
+	return k.run(files, []chunkStep{
 		{".spt", k.lookup}, {".spa", k.attributes}, {".spb", k.blobs}, {".spds", k.docstore},
 		{".spi", k.dictionary}, {".spd", k.doclists}, {".spp", k.hitlists}, {".spe", k.skiplists},
-	} {
-		if file := files[step.extension]; file != nil && c.Rows > 0 {
+	})
+}
+
+func (k *chunkCheck) run(files map[string]*io.SectionReader, steps []chunkStep) (extension string, err error) {
+	for _, step := range steps {
+		if file := files[step.extension]; file != nil && k.Rows > 0 {
 			w := newFileWalk(file, file.Size())
 			if step.walk(w); w.failed {
 				return step.extension, w.err
@@ -100,6 +110,9 @@ func (k *chunkCheck) dictionary(w *fileWalk) {
 	for i := int64(0); i < k.format.checkpoints && !w.failed; i++ {
 		w.vector(1)
 		offset := w.qword()
+		if i < k.skippedBlocks {
+			continue
+		}
 		words.require(offset > words.pos || offset == words.pos && i > 0)
 		words.seek(offset)
 		k.wordBlock(words)
@@ -117,10 +130,13 @@ func (k *chunkCheck) wordBlock(w *fileWalk) {
 			pack = pack >> 4 & 7
 		}
 		w.skip(int64(pack) + 1)
-		k.lastDoclist = max(k.lastDoclist, w.varint())
+		doclist := w.varint()
+		k.lastDoclist = max(k.lastDoclist, doclist)
 		documents := w.varint()
 		k.postings += documents
-		w.varint() // hits
+		if hits := w.varint(); hits > documents { // a single hit is stored in the doclist
+			k.lastWithHits = max(k.lastWithHits, doclist)
+		}
 		if documents >= hintThreshold {
 			w.skip(1)
 		}
@@ -139,20 +155,27 @@ func (k *chunkCheck) doclists(w *fileWalk) {
 	w.require(w.byte() == 1 && k.lastDoclist < w.size)
 	var postings int64
 	for k.format.hasInlineHits && w.pos < w.size && !w.failed {
-		var rows, hitlist int64
-		for step := w.varint(); step != 0; step = w.varint() {
-			rows += step
-			postings++
-			hits := w.varint()
-			w.varint() // the fields, or the position of the only hit
-			if distance := w.varint(); hits != 1 {
-				hitlist += distance
-			}
-		}
-		w.require(rows <= k.Rows)
-		k.lastHitlist = max(k.lastHitlist, hitlist)
+		postings += k.doclist(w)
 	}
 	w.require(postings >= k.postings)
+}
+
+// doclist reads the documents of one word, and returns their number.
+func (k *chunkCheck) doclist(w *fileWalk) (postings int64) {
+	var rows, hitlist int64
+	for step := w.varint(); step != 0; step = w.varint() {
+		rows += step
+		postings++
+		hits := w.varint()
+		w.varint() // the fields, or the position of the only hit
+		if distance := w.varint(); hits != 1 {
+			hitlist += distance
+		}
+	}
+
+	w.require(rows <= k.Rows)
+	k.lastHitlist = max(k.lastHitlist, hitlist)
+	return postings
 }
 
 func (k *chunkCheck) hitlists(w *fileWalk) {

@@ -2,6 +2,7 @@ package manticore_test
 
 import (
 	"bytes"
+	"io"
 	"io/fs"
 	"os"
 	"strings"
@@ -35,6 +36,46 @@ func TestARealRAMChunkAgreesWithItsMetaUntilItIsCut(t *testing.T) {
 			require.True(t, cut.Damage != nil || cut.Columnar && !meta.Columnar, "%s cut at %d", n.Name, size)
 		}
 	}
+}
+
+func TestTheEndsOfARealDiskChunk(t *testing.T) {
+	base := fixtures.Open(t, "manticore-tables", "equal-nodes-after-a-boot").Nodes[0].Path + "/var/lib/manticore/a/a.2"
+	read := func(extension string) []byte {
+		content, err := os.ReadFile(base + extension)
+		require.NoError(t, err)
+		return content
+	}
+	section := func(content []byte) *io.SectionReader {
+		return io.NewSectionReader(bytes.NewReader(content), 0, int64(len(content)))
+	}
+
+	chunk, err := manticore.ReadDiskChunk(bytes.NewReader(read(".sph")), "a.2.sph", 0)
+	require.NoError(t, err)
+	files := map[string]*io.SectionReader{}
+	for extension := range chunk.MinSizes {
+		files[extension] = section(read(extension))
+	}
+
+	for _, extension := range []string{".spt", ".spds", ".spi", ".spd", ".spp", ".spe"} {
+		content := read(extension)
+		for _, size := range []int{1, len(content) / 3, len(content) / 2, len(content) - 1, len(content)} {
+			if extension == ".spi" && size == len(content)-1 { // a trailer follows the checkpoints
+				continue
+			}
+			files[extension] = section(content[:size])
+			found, err := chunk.FindTruncation(files)
+			require.NoError(t, err)
+			assert.Equal(t, size < len(content), found == extension, "%s at %d of %d", extension, size, len(content))
+		}
+	}
+}
+
+func TestWordFiles(t *testing.T) {
+	const header = `{"tokenizer_settings":{"synonyms_file":"e.txt","syn_file_info":{"size":12}},"dictionary_settings":{` +
+		`"stopwords_file_infos":[{"name":"s.txt","info":{"size":4}}],"stopwords_list":[7],"wordforms_file_infos":[{"name":"w.txt","info":{"size":9}}]}}`
+	files, err := manticore.ReadWordFiles(strings.NewReader(header))
+	require.NoError(t, err)
+	assert.Equal(t, []manticore.WordFile{{Name: "e.txt", Size: 12}, {Name: "w.txt", Size: 9}}, files)
 }
 
 func TestTheFilesOfANewerDiskChunkAreUnknown(t *testing.T) {

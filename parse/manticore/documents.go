@@ -63,18 +63,24 @@ func (c *DiskChunk) EachDocument(lookup *io.SectionReader, deadMap []byte, visit
 // uuidLookupVersion is the first format whose .spt has the offset of a UUID lookup (src/docidlookup.cpp LookupReader_c::SetData).
 const uuidLookupVersion = 71
 
-// walkLookup decodes a .spt file (src/docidlookup.cpp DocidLookupWriter_c).
-func (c *DiskChunk) walkLookup(w *fileWalk, visit func(id, row int64)) {
+// readLookupHeader returns the number of rows for each checkpoint of a .spt file.
+func (c *DiskChunk) readLookupHeader(w *fileWalk) (perCheckpoint int64) {
 	documents := w.dword()
-	perCheckpoint := w.dword()
+	perCheckpoint = w.dword()
 	w.require(documents == c.Rows && perCheckpoint > 0 && documents <= w.size/4)
 	w.skip(8) // the highest ID
 	if c.format.version >= uuidLookupVersion {
 		w.skip(8)
 	}
+	return perCheckpoint
+}
+
+// walkLookup decodes a .spt file (src/docidlookup.cpp DocidLookupWriter_c).
+func (c *DiskChunk) walkLookup(w *fileWalk, visit func(id, row int64)) {
+	perCheckpoint := c.readLookupHeader(w)
 	pairs := newFileWalk(w.at, w.size)
 	var id int64
-	for i := int64(0); i < documents && !w.failed; i++ {
+	for i := int64(0); i < c.Rows && !w.failed; i++ {
 		if i%perCheckpoint == 0 {
 			id = w.qword()
 			offset := w.qword()
