@@ -39,7 +39,7 @@ func TestAnArchiveIsOneRun(t *testing.T) {
 	}{
 		{[]string{"shop blog", "shop blog", "shop blog"}, 0},
 		{[]string{"shop", "shop", "shop blog"}, 0},
-		{[]string{"shop blog", "shop", "shop"}, 0},
+		{[]string{"shop blog", "shop", "shop"}, 1},
 		{[]string{"shop blog", "shop blog", "shop"}, 1},
 		{[]string{"shop blog crm", "shop blog crm", "shop crm"}, 1},
 		{[]string{"shop blog", "shop blog", "shop crm"}, 1},

@@ -149,9 +149,10 @@ func TestMetricsDoNotStayGreen(t *testing.T) {
 		assert.Subset(t, samples(0, f.path("backup"), "--fail-on", "warning"), passed)
 		assert.Subset(t, samples(3, failure...), []string{`lastwrite_verify_ok{check="a"} 0`, `lastwrite_verify_status{check="a"} 3`})
 	}
+	f.writeDump("backup", "shop", 27, 50)
 	f.writeDump("backup", "shop", 28, 5)
 	assert.Contains(t, samples(0, f.path("backup")), `lastwrite_verify_warnings{check="a"} 1`)
-	assert.Contains(t, samples(1, f.path("backup"), "--fail-on", "warning"), `lastwrite_verify_status{check="a"} 1`)
+	assert.Subset(t, samples(1, f.path("backup"), "--fail-on", "warning"), []string{`lastwrite_verify_status{check="a"} 1`, `lastwrite_verify_ok{check="a"} 0`})
 }
 
 func TestVerifyIncrementAfterSST(t *testing.T) {

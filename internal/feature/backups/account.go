@@ -14,6 +14,7 @@ import (
 
 // A census knows which paths hold something, and what the names of those paths look like.
 type census struct {
+	entries        map[string]*inventory.Entry // only if there is a link
 	occupied       map[string]bool
 	backupPatterns map[string]bool
 	memberPatterns map[string]bool
@@ -56,7 +57,29 @@ func (f *Folder) takeCensus() *census {
 			c.occupy(e, nil)
 		}
 	}
+
+	if slices.ContainsFunc(f.List.Entries, func(e *inventory.Entry) bool { return e.LinksTo != "" }) {
+		c.entries = map[string]*inventory.Entry{}
+		for _, e := range f.List.Entries {
+			c.entries[cleanPath(e)] = e
+		}
+	}
 	return c
+}
+
+// occupyAboveFailures records the directories around an entry that shows which job has failed, or that cannot be read.
+// They are then no failure of their own.
+func (c *census) occupyAboveFailures(entries []*inventory.Entry) {
+	for _, e := range entries {
+		name := cleanPath(e)
+		isFailedFile := !e.IsDir && e.In != nil && e.In.Archive == nil && e.LinksTo == "" && !isUnremarkable(e) && c.backupPatterns[pattern(inventory.Decrypted(name))]
+		if !isFailedFile && !(e.IsForeign && len(c.memberPatterns) == 0) || e.IsArgument() {
+			continue
+		}
+		for dir := path.Dir(name); !c.occupied[dir]; dir = path.Dir(dir) {
+			c.occupied[dir] = true
+		}
+	}
 }
 
 // Account decides, after Walk, about each entry that holds nothing: it is a failed backup if it is named like one,
@@ -64,6 +87,7 @@ func (f *Folder) takeCensus() *census {
 func (f *Folder) Account(ctx context.Context) {
 	f.adoptDamagedLogs(ctx)
 	c := f.takeCensus()
+	c.occupyAboveFailures(f.List.Entries)
 	isSettled := map[string]bool{}
 	isIgnored := map[string]bool{}
 	for _, e := range f.excluded {
@@ -137,11 +161,11 @@ func (c *census) isMeantAsBackup(e *inventory.Entry) bool {
 	return len(c.backupPatterns) > 0 && c.backupPatterns[pattern(inventory.Decrypted(name))]
 }
 
-// isCompanion recognizes the records of a stream, the encrypted form of a backup, and a link to one.
+// isCompanion recognizes the records of a stream, the encrypted form of a backup, and a link to another entry.
 func (c *census) isCompanion(e *inventory.Entry) bool {
 	name := cleanPath(e)
 	if e.LinksTo != "" {
-		return c.occupied[path.Join(path.Dir(name), e.LinksTo)] || c.occupied[path.Join(path.Dir(name), path.Base(e.LinksTo))] || c.occupied[e.LinksTo]
+		return c.isLinkToListed(e)
 	}
 	return e.IsDir && c.backupStems[name] || c.occupied[inventory.Decrypted(name)]
 }
@@ -159,6 +183,10 @@ const minSealedSize = 100
 
 func (f *Folder) failedBackup(e *inventory.Entry) *Backup {
 	b := &Backup{Entry: e, Kind: Missing, Time: f.timeOf(e), Fault: faultOf(e)}
+	if e.IsDir {
+		b.Time = cmp.Or(timeOfSnapshot(e), b.Time)
+	}
+
 	if isSealed(e) && e.Size < minSealedSize {
 		b.Fault = &inventory.Defect{Text: "it holds no backup: the encrypted file has only " + prose.Count(e.Size, "byte")}
 	} else if e.Signature == source.EncryptedContent {

@@ -65,6 +65,7 @@ type Backup struct {
 
 	runPath      string              // see chooseRunPaths
 	job          string              // by its path
+	listedTime   time.Time           // of its run, before that was opened
 	schedule     string              // see scheduleOf
 	head         sqldump.Head        // of a dump, read or not
 	filed        []sqldump.TableName // the tables after which the files of a dump are named

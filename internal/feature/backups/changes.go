@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -26,10 +27,18 @@ const BaselineLayout = "2006-01-02T15:04"
 
 // addLasting adds a loss that is found again every night, and says how to accept it.
 func (c *Changes) addLasting(text string, newest *Backup) {
-	c.Losses = append(c.Losses, text+"; if that is intended, add --baseline "+newest.Time.UTC().Format(BaselineLayout))
+	c.Losses = append(c.Losses, text+"; if that is intended, add --baseline "+newest.earliestTime().UTC().Format(BaselineLayout))
 }
 
-func (f *Folder) isAfterBaseline(b *Backup) bool { return !b.Time.Before(f.Baseline) }
+// earliestTime is the time of a run for the baseline. The start in its name counts too, because only that is known once it is no longer read.
+func (b *Backup) earliestTime() time.Time {
+	if !b.listedTime.IsZero() && b.listedTime.Before(b.Time) {
+		return b.listedTime
+	}
+	return b.Time
+}
+
+func (f *Folder) isAfterBaseline(b *Backup) bool { return !b.earliestTime().Before(f.Baseline) }
 
 // findChanges compares the newest point of each series with the earlier runs.
 func (f *Folder) findChanges(ctx context.Context) {

@@ -125,7 +125,9 @@ func compareDifferences(a, b *difference) int {
 
 // notableShrinkage returns the shrunk tables that deserve a warning, the largest loss first.
 func (d *difference) notableShrinkage() []sqldump.TableName {
-	lostIn := func(table sqldump.TableName) int64 { return d.earlier.catalog.rows[table] - d.newest.catalog.rows[table] }
+	lostIn := func(table sqldump.TableName) int64 {
+		return d.earlier.catalog.rows[table] - d.newest.catalog.rows[table]
+	}
 	isMostOfBackup := loss{d.transientRows.lost, d.transientRows.of + d.rows.of}.exceeds(0.5)
 	isNotable := d.rows.exceeds(notableShare) || d.isLarge()
 

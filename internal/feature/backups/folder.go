@@ -303,7 +303,7 @@ func (f *Folder) open(ctx context.Context, it *item) (physical []*item) {
 		}
 		return physical
 	}
-	b := &Backup{Entry: it.Entry, Time: f.timeOf(it.Entry), Fault: it.In.Defect(), head: it.head}
+	b := &Backup{Entry: it.Entry, Time: f.timeOf(it.Entry), Fault: it.In.Defect(), head: it.head, listedTime: it.date}
 	switch it.Kind {
 	case inventory.Dump:
 		b.Kind = Dump

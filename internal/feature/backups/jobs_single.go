@@ -12,8 +12,6 @@ import (
 var (
 	// storageWord matches the words that say where a job keeps a run, or who started it.
 	storageWord = regexp.MustCompile(`^(archive[ds]?|old|previous|last|latest|current|manual)$`)
-	// snapshotLevel matches the directories of the default levels of rsnapshot (rsnapshot.conf.default.in).
-	snapshotLevel = regexp.MustCompile(`\b(alpha|beta|gamma|delta)\.\d+(/|$)`)
 	// randomSuffix matches a word at the end of a name that may be random: it follows the date, or has the mixed case of mktemp.
 	randomSuffix = regexp.MustCompile(`#[-.]([[:alnum:]]+)(?:/|$)|[-.]([[:alnum:]]+[A-Z][[:alnum:]]*)(?:/|$)`)
 	// numberedServer matches the words whose numbers never count runs.

@@ -34,11 +34,11 @@ func (f *Folder) removeLeftovers() {
 			}
 		}
 	}
-	hasOwnBackups := slices.ContainsFunc(f.Backups, func(b *Backup) bool { return b.OtherProduct == "" })
+	hasOwnBackups := slices.ContainsFunc(f.Backups, func(b *Backup) bool { return !b.MayBeUnrelated() })
 	scripts := lists.Where(f.Backups, func(b *Backup) bool { return b.hasFailed() && f.isPartOfApplication(b) })
 	isLeftover := func(b *Backup) bool {
 		switch name := outerPath(b.Entry); {
-		case b.OtherProduct != "" && hasOwnBackups && !b.IsArgument(): // folders are often shared with other jobs
+		case b.MayBeUnrelated() && hasOwnBackups && !b.IsArgument(): // folders are often shared with other jobs
 			f.Ignored = append(f.Ignored, b.Entry)
 		case len(lastRuns) == 0 || !b.hasFailed():
 			return false
@@ -89,6 +89,9 @@ func (f *Folder) IsSuperseded(b *Backup) bool {
 		later = b.Series.Point.Backup
 	}
 	failed := &item{date: f.timeOf(b.Entry), isDated: f.hasDatedName(b.Entry)}
+	if b.Kind == Missing {
+		failed.date = b.Time
+	}
 	good := &item{date: f.timeOf(later.Entry), isDated: f.hasDatedName(later.Entry), backup: later}
 	return failed.precedes(good.provenDate())
 }

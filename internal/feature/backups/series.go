@@ -112,7 +112,38 @@ func (f *Folder) jobsOf(newestFirst []*Backup) map[*Backup]string {
 			jobs[newestFirst[i]] = cmp.Or(byPath[r.undatedPath()], byName[r.name], r.job)
 		}
 	}
+	assignFailures(jobs, newestFirst)
 	return jobs
+}
+
+// assignFailures gives each failure without any good run to the job whose path it has, so that it heals with that job.
+// That is the job with such a file, or else the one that has last written to such a directory.
+func assignFailures(jobs map[*Backup]string, newestFirst []*Backup) {
+	good := lists.Where(newestFirst, func(b *Backup) bool { return b.IsGood() || b.IsSealed() })
+	hasGoodRun := map[string]bool{}
+	for _, b := range good {
+		hasGoodRun[jobs[b]] = true
+	}
+	orphans := lists.Where(newestFirst, func(b *Backup) bool {
+		return b.hasFailed() && b.content() == "" && !b.IsArgument() && !hasGoodRun[jobs[b]]
+	})
+	if len(orphans) == 0 {
+		return
+	}
+
+	// Only the run is masked: an empty web-3 is another server than web-1, and must not heal with it.
+	byLocation := map[string]string{}
+	for _, b := range good {
+		suffix := dumpSuffix(b.Entry)
+		for name := outerPath(b.Entry); name != path.Dir(name); name, suffix = path.Dir(name), "" {
+			key := locationOf(name) + suffix
+			byLocation[key] = cmp.Or(byLocation[key], jobs[b])
+		}
+	}
+
+	for _, b := range orphans {
+		jobs[b] = cmp.Or(byLocation[locationOf(cleanPath(b.Entry))+dumpSuffix(b.Entry)], jobs[b])
+	}
 }
 
 // separateDisjointDatabases splits the jobs whose backups share no database of an application: they are of different

@@ -149,30 +149,98 @@ func TestFoldersNamedByAWordStayApart(t *testing.T) {
 	assert.Len(t, result.Unmet, 2)
 }
 
-func TestNewestRunIsComparedWithTheOneBefore(t *testing.T) {
-	before := []string{"shop.orders=200", "shop.items=200", "wiki.pages=900"}
+func TestNewestRunIsComparedWithEarlierOnes(t *testing.T) {
+	before := []string{"shop.orders=900", "shop.items=200", "shop.tags=100", "shop.sessions=800", "wiki.pages=150", "scratch.t=3"}
+	with := func(i int, tables ...string) []string { return slices.Replace(slices.Clone(before), i, i+1, tables...) }
 	for name, tt := range map[string]struct {
 		tables        []string
 		loss, warning string
+		lasts         bool
 	}{
-		"unchanged":     {tables: before},
-		"more":          {tables: append(slices.Clone(before), "crm.people=1")},
-		"no database":   {tables: before[2:], loss: "database shop"},
-		"no table":      {tables: before[1:], warning: "shop.orders"},
-		"far less rows": {tables: []string{"shop.orders=99", before[1], before[2]}, warning: "shop.orders (99 instead of 200)"},
+		"unchanged":           {tables: before},
+		"more":                {tables: append(slices.Clone(before), "crm.people=1")},
+		"no small database":   {tables: with(4), loss: "database wiki", lasts: true},
+		"no scratch database": {tables: with(5), loss: "database scratch"},
+		"no large table":      {tables: with(0), loss: "shop.orders", lasts: true},
+		"no small table":      {tables: with(2), warning: "shop.tags"},
+		"renamed table":       {tables: with(0, "shop.purchases=900"), warning: "shop.orders"},
+		"large table emptied": {tables: with(0, "shop.orders=0"), loss: "shop.orders (0 instead of 900)", lasts: true},
+		"small table emptied": {tables: with(2, "shop.tags=0"), warning: "shop.tags (0 instead of 100)"},
+		"a tenth of the rows": {tables: with(1, "shop.items=20"), warning: "shop.items (20 instead of 200)"},
+		"small table cleaned": {tables: with(1, "shop.items=90")},
+		"sessions emptied":    {tables: with(3, "shop.sessions=0")},
 	} {
 		f := testFolder{t, t.TempDir()}
-		f.write("all-2026-03-01.sql", night(1), dumpOf(night(1), "", before...))
-		f.write("all-2026-03-02.sql", night(2), dumpOf(night(2), "", tt.tables...))
-		result := f.check(2, true)
+		write := func(day int, tables []string) {
+			f.write(fmt.Sprintf("all-2026-03-%02d.sql", day), night(day), dumpOf(night(day), "", tables...))
+		}
+		write(1, before)
+		write(2, before)
+		write(3, tt.tables)
+		result := f.check(3, true)
 		assert.Equal(t, tt.loss == "", result.Restorable, name)
 		assert.Contains(t, strings.Join(result.Unmet, ""), tt.loss, name)
 		assert.Equal(t, min(len(tt.warning), 1), result.Warnings(), name)
 		assert.Contains(t, result.Backups.Series[0].Warning, tt.warning, name)
 
-		f.write("all-2026-03-03.sql", night(3), dumpOf(night(3), "", tt.tables...))
-		result = f.check(3, true)
-		assert.True(t, result.Restorable && result.Warnings() == 0, "%s: an intended change alarms once", name)
+		// Growth hides the loss in the size of the newest run, but not in the step before it.
+		for day := 4; day < 12; day++ {
+			write(day, append(slices.Clone(tt.tables), fmt.Sprintf("crm.events=%d", 25*(day-3))))
+			for _, isLatest := range []bool{true, false} {
+				result = f.check(day, isLatest)
+				assert.Equal(t, !tt.lasts, result.Restorable, "%s, day %d, latest %v", name, day, isLatest)
+				assert.Zero(t, result.Warnings(), name)
+			}
+		}
+
+		write(12, append(slices.Clone(before), "crm.events=300", "crm.people=1", "shop.purchases=900"))
+		assert.True(t, f.check(12, true).Restorable, "%s is cured", name)
+	}
+}
+
+func TestOlderRunsAreReadOnlyAfterADrop(t *testing.T) {
+	for name, tt := range map[string]struct {
+		rowsOf func(day int) int
+		read   int
+	}{
+		"constant":    {func(int) int { return 1000 }, 2},
+		"growing":     {func(day int) int { return 1000 + 10*day }, 2},
+		"fluctuating": {func(day int) int { return 1000 + day*day*37%61 }, 2},
+		"one drop":    {func(day int) int { return 1000 - min(day/10, 1)*100 }, 3},
+		"decline":     {func(day int) int { return 1000 - 30*day }, 3},
+	} {
+		f := testFolder{t, t.TempDir()}
+		for day := 1; day <= 20; day++ {
+			f.write(fmt.Sprintf("all-2026-03-%02d.sql", day), night(day), dumpOf(night(day), "", fmt.Sprintf("shop.orders=%d", tt.rowsOf(day))))
+		}
+		assert.Len(t, f.check(20, true).Nodes, tt.read, name)
+	}
+}
+
+func TestADamagedRunDoesNotHideTheCompleteOne(t *testing.T) {
+	f := testFolder{t, t.TempDir()}
+	for i, rows := range []int{900, 900, 10, 10, 10} {
+		day := i + 1
+		dump := dumpOf(night(day), "", fmt.Sprintf("shop.orders=%d", rows))
+		if day == 2 {
+			dump = dump[:len(dump)-60]
+		}
+		f.write(fmt.Sprintf("all-2026-03-%02d.sql", day), night(day), dump)
+	}
+	assert.Contains(t, strings.Join(f.check(5, true).Unmet, ""), "all-2026-03-01")
+}
+
+func TestAWeeklyDumpMayHoldMore(t *testing.T) {
+	f := testFolder{t, t.TempDir()}
+	for day := 1; day <= 11; day++ {
+		f.write(fmt.Sprintf("daily/all-2026-03-%02d.sql", day), night(day), dumpOf(night(day), "", "shop.orders=200"))
+	}
+	for _, day := range []int{1, 8} {
+		f.write(fmt.Sprintf("weekly/all-2026-03-%02d.sql", day), night(day), dumpOf(night(day), "", "shop.orders=200", "shop.history=2000"))
+	}
+
+	for _, isLatest := range []bool{true, false} {
+		assert.Empty(t, f.check(11, isLatest).Unmet)
 	}
 }
 

@@ -107,6 +107,7 @@ func (c *chooser) noteUnopened() {
 	for _, e := range slices.Concat(c.folder.Ignored, entriesOf(c.folder.Absent)) {
 		switch {
 		case e.Defect == nil || e.LinksTo != "" || e.IsArgument():
+		case e.IsRepository && len(c.folder.Backups) > 0: // the verification has a note
 		case e.Kind == inventory.Archive:
 			c.unused = append(c.unused, e)
 		case e.IsDir && !slices.Contains(c.Inputs, e.In):

@@ -69,7 +69,7 @@ func (v *Verifier) Result(ctx context.Context) *Result {
 	return r
 }
 
-// otherProducts has a note for each other product whose dumps lie among the backups.
+// otherProducts has a note for each other product whose dumps lie among the backups, and for each repository.
 func otherProducts(f *backups.Folder) (notes []report.Note) {
 	dumps := map[string][]*inventory.Entry{}
 	for _, e := range lists.Where(f.Ignored, func(e *inventory.Entry) bool { return e.OtherProduct != "" }) {
@@ -81,11 +81,15 @@ func otherProducts(f *backups.Folder) (notes []report.Note) {
 		text := "a dump of " + product + prose.If(len(all) > 1, " (one of %d)", len(all)) + ", which lastwrite cannot check"
 		notes = append(notes, report.Note{Severity: analyze.Info, Path: all[len(all)-1].Path, Text: text})
 	}
+
+	for _, e := range lists.Where(f.Ignored, func(e *inventory.Entry) bool { return e.IsRepository }) {
+		notes = append(notes, report.Note{Severity: analyze.Info, Path: e.Path, Text: e.Defect.Text})
+	}
 	return notes
 }
 
 func describeFolder(f *backups.Folder) *report.Backups {
-	others := lists.Where(f.Ignored, func(e *inventory.Entry) bool { return e.OtherProduct == "" })
+	others := lists.Where(f.Ignored, func(e *inventory.Entry) bool { return !e.MayBeUnrelated() })
 	d := &report.Backups{Ignored: lists.Map(others, f.RelativePath), Running: lists.Map(f.Running, f.RelativePath)}
 	d.Series = lists.Map(f.Series, func(s *backups.Series) report.Series { return describeSeries(f, s) })
 	d.Entries = lists.Map(f.NewestFirst(), describeBackup)

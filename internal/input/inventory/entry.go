@@ -52,6 +52,8 @@ type Entry struct {
 	HasStateFile bool
 	// IsForeign says that a directory is a backup in a format that is not read. Defect names the format.
 	IsForeign bool
+	// IsRepository says that such a directory belongs to a program that stores any files.
+	IsRepository bool
 	// OtherProduct names the database of a dump that is not of MariaDB or MySQL.
 	OtherProduct string
 	// IsScript says that an .sql file is part of an application's code.
@@ -93,6 +95,9 @@ func (e *Entry) MayBeText() bool {
 func (e *Entry) IsArgument() bool {
 	return e.In == nil || e.In.Outer == nil && (e.Member == "." || e.In.kind == source.File)
 }
+
+// MayBeUnrelated reports whether the entry is a backup that is not read, and need not be one of the databases next to it.
+func (e *Entry) MayBeUnrelated() bool { return e.OtherProduct != "" || e.IsRepository }
 
 // IsAlone reports whether nothing else was recognized in the input of the entry.
 func (e *Entry) IsAlone() bool { return e.In != nil && e.In.recognized == 1 }

@@ -158,14 +158,16 @@ func (s *search) addOtherDirectory(dir string, listing analyze.Listing, err erro
 	if err != nil {
 		e.Defect = defectOf(&source.InputError{Path: e.Path, Problem: source.Unreadable, Err: err}, e.Path)
 	} else {
-		e.Defect = foreignDefect(s.FS(), dir, listing)
+		foreign := source.ForeignDirectory(s.FS(), dir)
+		e.Defect = foreignDefect(foreign, listing)
 		e.IsForeign = e.Defect != nil
+		e.IsRepository = foreign.IsRepository
 	}
 	return e
 }
 
 // foreignDefect returns nil unless a directory is a backup in a format that is not read.
-func foreignDefect(fsys fs.FS, dir string, listing analyze.Listing) *Defect {
+func foreignDefect(foreign source.Foreign, listing analyze.Listing) *Defect {
 	if listing.File("@.json") && listing.File("@.sql") { // mysql/mysql-shell modules/util/dump/dumper.cc
 		if !listing.File("@.done.json") {
 			const text = "the dump of MySQL Shell did not finish: @.done.json, which it writes last, is missing"
@@ -173,7 +175,7 @@ func foreignDefect(fsys fs.FS, dir string, listing analyze.Listing) *Defect {
 		}
 		return limit(errors.New("it is a dump of MySQL Shell, which lastwrite cannot check; test it with util.loadDump, and leave it out with --exclude"))
 	}
-	if foreign := source.ForeignDirectory(fsys, dir); foreign.What != "" {
+	if foreign.What != "" {
 		return limit(errors.New("it is " + foreign.What + "; " + foreign.Advice))
 	}
 	return nil

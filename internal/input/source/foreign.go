@@ -2,11 +2,13 @@ package source
 
 import (
 	"bytes"
+	"io"
 	"io/fs"
 	"path"
 	"regexp"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
 )
 
@@ -14,6 +16,8 @@ import (
 type Foreign struct {
 	What   string // completes "it is"
 	Advice string // the next command
+
+	IsRepository bool // of a program that stores any files
 }
 
 func pipeFrom(command string) string {
@@ -33,15 +37,15 @@ func encryption(head []byte) Foreign {
 	const options = " (OPTIONS as when it was encrypted, such as -aes-256-cbc -pbkdf2)"
 	switch {
 	case begins("Salted__"):
-		return Foreign{"encrypted with openssl", pipeFrom("openssl enc -d OPTIONS -in FILE") + options}
+		return Foreign{What: "encrypted with openssl", Advice: pipeFrom("openssl enc -d OPTIONS -in FILE") + options}
 	case begins("U2FsdGVkX1"): // the same in base64
-		return Foreign{"encrypted with openssl", pipeFrom("openssl enc -d -a OPTIONS -in FILE") + options}
+		return Foreign{What: "encrypted with openssl", Advice: pipeFrom("openssl enc -d -a OPTIONS -in FILE") + options}
 	case begins("age-encryption.org/", "-----BEGIN AGE ENCRYPTED FILE-----"):
-		return Foreign{"encrypted with age", pipeFrom("age -d -i KEYFILE FILE")}
+		return Foreign{What: "encrypted with age", Advice: pipeFrom("age -d -i KEYFILE FILE")}
 	case begins("-----BEGIN PGP MESSAGE-----"), isSessionKeyPacket(head):
-		return Foreign{"encrypted with gpg", pipeFrom("gpg -d FILE")}
+		return Foreign{What: "encrypted with gpg", Advice: pipeFrom("gpg -d FILE")}
 	case begins("XBCRYP0"):
-		return Foreign{"encrypted with xbcrypt", pipeFrom("xbcrypt -d --encrypt-algo=AES256 --encrypt-key-file=KEYFILE -i FILE")}
+		return Foreign{What: "encrypted with xbcrypt", Advice: pipeFrom("xbcrypt -d --encrypt-algo=AES256 --encrypt-key-file=KEYFILE -i FILE")}
 	}
 	return Foreign{}
 }
@@ -49,12 +53,12 @@ func encryption(head []byte) Foreign {
 // sqlDump recognizes the output of mariadb-dump or mysqldump by its first block. The result is zero for any other file.
 func sqlDump(head []byte) Foreign {
 	if product := sqldump.OtherProduct(head); product != "" {
-		return Foreign{"a dump of " + product + ", which lastwrite cannot check", "test it with the programs of that product"}
+		return Foreign{What: "a dump of " + product + ", which lastwrite cannot check", Advice: "test it with the programs of that product"}
 	}
 	if !sqldump.Recognize(head) {
 		return Foreign{}
 	}
-	return Foreign{"an SQL dump, not a data directory", "lastwrite verify reports its time and position, and whether it is complete"}
+	return Foreign{What: "an SQL dump, not a data directory", Advice: "lastwrite verify reports its time and position, and whether it is complete"}
 }
 
 // isSessionKeyPacket recognizes the first packet of an encrypted OpenPGP message (RFC 9580, sections 4.2, 5.1 and 5.3).
@@ -95,21 +99,52 @@ func ForeignDirectory(fsys fs.FS, dir string) Foreign {
 		isSystemFile := strings.HasPrefix(name, "ibdata1.") || strings.HasPrefix(name, "xtrabackup_") || strings.HasPrefix(name, "backup-my.cnf.")
 		switch {
 		case isSystemFile && cloudChunk.MatchString(name):
-			return Foreign{"a backup in the chunks of xbcloud", "join them into a pipe: xbcloud get OPTIONS NAME | lastwrite verify -, " +
+			return Foreign{What: "a backup in the chunks of xbcloud", Advice: "join them into a pipe: xbcloud get OPTIONS NAME | lastwrite verify -, " +
 				"or from a copy: find DIR -type f -print0 | LC_ALL=C sort -z | xargs -0 cat | lastwrite verify -"}
 		case isSystemFile && path.Ext(name) == ".xbcrypt":
-			return Foreign{"a backup that XtraBackup encrypted", "decrypt a copy, after xbstream -x if it is a stream: " +
+			return Foreign{What: "a backup that XtraBackup encrypted", Advice: "decrypt a copy, after xbstream -x if it is a stream: " +
 				"xtrabackup --decrypt=AES256 --encrypt-key-file=KEYFILE --remove-original --target-dir=DIR"}
-		case name == "0.key", name == "0.data", name == "metadata.json", name == "root.tar":
-			found[name] = true
 		}
+		found[name+prose.If(e.IsDir(), "/")] = true
 	}
+
 	switch {
+	case found["config"] && found["keys/"] && found["data/"] && found["snapshots/"]: // restic/restic internal/backend/layout/layout_default.go
+		return Foreign{What: "a repository of restic, which lastwrite does not read", IsRepository: true,
+			Advice: "pipe a backup out of it: restic -r DIR dump latest PATH | lastwrite verify -"}
+	case found["config"] && found["data/"] && isOfBorg(fsys, dir):
+		return Foreign{What: "a repository of borg, which lastwrite does not read", IsRepository: true,
+			Advice: "pipe a backup out of it: borg export-tar DIR::ARCHIVE - | lastwrite verify -"}
+	case found["versions.json"] && found["config/"] && hasCompressedManticoreConfig(fsys, dir):
+		return Foreign{What: "a backup of manticore-backup --compress, which lastwrite does not read",
+			Advice: "decompress a copy, and verify that: find COPY -name '*.zst' -exec unzstd -q --rm {} +"}
 	case found["0.key"] && found["0.data"]: // canonical/k8s-dqlite pkg/migrator/migrator.go
-		return Foreign{"an export of microk8s dbctl, with keys and values instead of a raft log", "lastwrite cannot check it; microk8s dbctl restore FILE loads it"}
+		return Foreign{What: "an export of microk8s dbctl, with keys and values instead of a raft log", Advice: "lastwrite cannot check it; microk8s dbctl restore FILE loads it"}
 	case found["metadata.json"] && found["root.tar"]: // juju/juju core/backups/archive.go
-		return Foreign{"an export of juju create-backup, with dumps instead of a raft log",
-			"lastwrite cannot check it; restore it as the Juju manual describes, or pass the controllers' /var/lib/juju/dqlite"}
+		return Foreign{What: "an export of juju create-backup, with dumps instead of a raft log",
+			Advice: "lastwrite cannot check it; restore it as the Juju manual describes, or pass the controllers' /var/lib/juju/dqlite"}
 	}
 	return Foreign{}
+}
+
+// isOfBorg tests the README, as borg does (borgbackup/borg src/borg/repository.py is_repository).
+func isOfBorg(fsys fs.FS, dir string) bool {
+	f, err := fsys.Open(path.Join(dir, "README"))
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+
+	head, _ := io.ReadAll(io.LimitReader(f, 100)) // the part before an error has to do
+	return bytes.Contains(head, []byte("Borg Backup repository")) || bytes.Contains(head, []byte("Borg repository"))
+}
+
+// hasCompressedManticoreConfig finds manticore.json with the suffix that --compress adds to each file
+// (manticoresearch-backup src/Lib/FileStorage.php copyFile).
+func hasCompressedManticoreConfig(fsys fs.FS, dir string) (isFound bool) {
+	_ = fs.WalkDir(fsys, path.Join(dir, "config"), func(_ string, e fs.DirEntry, err error) error { // whoever reads it reports the error
+		isFound = isFound || err == nil && e.Name() == "manticore.json.zst"
+		return nil
+	})
+	return isFound
 }
