@@ -2,6 +2,7 @@ package command_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"regexp"
 	"strings"
@@ -102,6 +103,25 @@ func TestAFailureHealsWithItsJob(t *testing.T) {
 				assert.Equal(t, want, status, "%s in %s\n%s", failure, dirs[failed], output)
 			}
 		}
+	}
+}
+
+func TestADamagedArchiveOfOtherFilesHeals(t *testing.T) {
+	for damaged, want := range map[int]int{27: 0, 28: 1} {
+		f := folder{t, t.TempDir()}
+		for _, day := range []int{27, 28} {
+			f.writeDump(".", "shop", day, 5)
+			name := fmt.Sprintf("etc.202612%d", day)
+			f.write(name+"/services", []byte(fmt.Sprint(rand.New(rand.NewPCG(1, 1)).Perm(20000))))
+			f.tarball(name)
+			f.remove(name)
+			if day == damaged {
+				f.truncate(name+".tar.gz", 20000)
+			}
+		}
+
+		status, output := f.nightlyCheck()
+		assert.Equal(t, want, status, output)
 	}
 }
 

@@ -116,13 +116,14 @@ func (f *Folder) Account(ctx context.Context) {
 			f.Absent = append(f.Absent, absent)
 		case e.IsDir && e.Member == "." && !c.isCompanion(e): // its files are listed instead
 		default:
-			if !isIgnored[path.Dir(name)] || e.Defect != nil {
+			if !isIgnored[path.Dir(name)] || e.Defect != nil && e.LinksTo == "" {
 				f.Ignored = append(f.Ignored, e)
 			}
 			isIgnored[name] = true
 		}
 	}
 	f.removeLeftovers()
+	f.removeReplacedArchives()
 	f.Ignored = slices.DeleteFunc(f.Ignored, func(e *inventory.Entry) bool {
 		return len(f.Backups) > 0 && e.Defect == nil && checksumFile.MatchString(e.Path)
 	})

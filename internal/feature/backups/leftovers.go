@@ -55,6 +55,33 @@ func (f *Folder) removeLeftovers() {
 	f.Absent = slices.DeleteFunc(f.Absent, isLeftover)
 }
 
+// removeReplacedArchives lets Latest skip a damaged archive of other files, such as those of /etc, once its job has written an intact one.
+func (f *Folder) removeReplacedArchives() {
+	// Next to members, each archive may be the copy of another one.
+	if !f.Latest || len(f.Absent) == 0 || len(f.Members) > 0 {
+		return
+	}
+
+	lastIntact := map[string]time.Time{}
+	for _, e := range f.List.Entries {
+		if e.Content == nil || e.Content.Defect() != nil {
+			continue
+		}
+		if key := locationOf(cleanPath(e)); f.timeOf(e).After(lastIntact[key]) {
+			lastIntact[key] = f.timeOf(e)
+		}
+	}
+
+	isReplaced := func(b *Backup) bool {
+		failed := &item{date: b.Time, isDated: f.hasDatedName(b.Entry)}
+		return !b.IsDir && failed.precedes(lastIntact[locationOf(cleanPath(b.Entry))])
+	}
+	for _, b := range lists.Where(f.Absent, isReplaced) {
+		f.Ignored = append(f.Ignored, b.Entry)
+	}
+	f.Absent = slices.DeleteFunc(f.Absent, isReplaced)
+}
+
 // isVacant reports whether a directory has no files because retention has deleted them, or because its weekday has not come yet.
 func isVacant(b *Backup, lastRuns map[string]time.Time) bool {
 	if b.Kind != Missing || !b.IsDir || b.In.Archive != nil {

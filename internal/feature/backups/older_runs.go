@@ -34,7 +34,7 @@ func (f *Folder) nextOlderRuns() (items []*item) {
 			continue
 		}
 		runs := lists.Where(h.fullRuns(), func(it *item) bool { return !it.date.Before(f.Baseline) })
-		if it := largestBeforeDrop(runs); it != nil {
+		if it := firstBeforeDrop(runs); it != nil {
 			h.olderRuns++
 			it.isNeeded = true
 			items = append(items, it)
@@ -59,8 +59,8 @@ func (h *runHistory) fullRuns() []*item {
 	})
 }
 
-// largestBeforeDrop returns the largest unopened run after which the job has shrunk, nil if there is none.
-func largestBeforeDrop(oldestFirst []*item) *item {
+// firstBeforeDrop returns the oldest unopened run after which the job has shrunk, nil if there is none.
+func firstBeforeDrop(oldestFirst []*item) *item {
 	if len(oldestFirst) < 2 {
 		return nil
 	}
@@ -72,15 +72,21 @@ func largestBeforeDrop(oldestFirst []*item) *item {
 	largest := slices.MaxFunc(oldestFirst, func(a, b *item) int { return cmp.Compare(a.size, b.size) })
 	hasDeclined := float64(newest.size) < float64(largest.size)*(1-largeShare)
 
-	var best *item
+	// The run before the first drop also has the data that later ones have lost, unless that is newer. So a cleanup
+	// that recurs costs one run, and only a much deeper drop another.
+	deepest := map[string]float64{} // by schedule
 	for i, it := range oldestFirst[:len(changes)] {
-		isDrop := changes[i] < -minDrop && changes[i] < usual-unusualDrop*deviation
-		isSuspect := isDrop || hasDeclined && it.size == largest.size && changes[i] < 0
-		if isSuspect && !it.isOpen && (best == nil || it.size >= best.size) {
-			best = it
+		isDrop := changes[i] < min(-minDrop, usual-unusualDrop*deviation, 2*deepest[it.schedule])
+		if isDrop {
+			deepest[it.schedule] = changes[i]
+		}
+
+		startsDecline := hasDeclined && it.size == largest.size && changes[i] < 0
+		if (isDrop || startsDecline) && !it.isOpen {
+			return it
 		}
 	}
-	return best
+	return nil
 }
 
 // sizeChanges returns by which share the successor of each run but the newest is larger. That is the next run with

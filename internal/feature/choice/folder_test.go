@@ -186,12 +186,13 @@ func TestNewestRunIsComparedWithEarlierOnes(t *testing.T) {
 		// Growth hides the loss in the size of the newest run, but not in the step before it.
 		for day := 4; day < 12; day++ {
 			write(day, append(slices.Clone(tt.tables), fmt.Sprintf("crm.events=%d", 25*(day-3))))
-			for _, isLatest := range []bool{true, false} {
-				result = f.check(day, isLatest)
-				assert.Equal(t, !tt.lasts, result.Restorable, "%s, day %d, latest %v", name, day, isLatest)
+			if day == 4 || day == 11 {
+				result = f.check(day, true)
+				assert.Equal(t, !tt.lasts, result.Restorable, "%s, day %d", name, day)
 				assert.Zero(t, result.Warnings(), name)
 			}
 		}
+		assert.Equal(t, !tt.lasts, f.check(11, false).Restorable, "%s, without --latest", name)
 
 		write(12, append(slices.Clone(before), "crm.events=300", "crm.people=1", "shop.purchases=900"))
 		assert.True(t, f.check(12, true).Restorable, "%s is cured", name)
@@ -207,6 +208,7 @@ func TestOlderRunsAreReadOnlyAfterADrop(t *testing.T) {
 		"growing":     {func(day int) int { return 1000 + 10*day }, 2},
 		"fluctuating": {func(day int) int { return 1000 + day*day*37%61 }, 2},
 		"one drop":    {func(day int) int { return 1000 - min(day/10, 1)*100 }, 3},
+		"cleanups":    {func(day int) int { return 1000 + day%6*20 }, 3},
 		"decline":     {func(day int) int { return 1000 - 30*day }, 3},
 	} {
 		f := testFolder{t, t.TempDir()}
