@@ -134,7 +134,7 @@ trials-dump-crashes:
 # Verdicts on backups and their restore steps: docs/dev/trials-backups.md.
 .PHONY: trials-backups
 trials-backups:
-	LASTWRITE_TEST_FULL=1 go test -count=1 -timeout 6h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/testrig/trials/backups -folders 100 -nights 1 -trials 300 -chains 20 $(if $(ROOT),,-drills 24) $(TRIALS)
+	LASTWRITE_TEST_FULL=1 go test -count=1 -timeout 6h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/testrig/trials/backups -folders 100 -nights 1 -trials 300 -chains 20 $(if $(ROOT),,-drills 24 -programs) $(TRIALS)
 
 # Outages that an operator has already tried to repair: docs/dev/trials.md.
 .PHONY: trials-attempts

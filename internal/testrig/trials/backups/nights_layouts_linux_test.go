@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
@@ -18,7 +17,7 @@ type layout struct {
 	name        string
 	write       func(*nightlyJob)
 	namesServer bool // so several servers can share a directory
-	isOneFile   bool // or one directory, with all databases
+	isOneFile   bool // with all databases
 	isPhysical  bool
 }
 
@@ -29,9 +28,7 @@ var layouts = []layout{
 	{name: "teddysun", write: (*nightlyJob).teddysun, isOneFile: true, namesServer: true},
 	{name: "gobackup", write: (*nightlyJob).gobackup, isOneFile: true},
 	{name: "laravel-backup", write: (*nightlyJob).laravel, isOneFile: true},
-	{name: "automysqlbackup", write: (*nightlyJob).automysqlbackup},
 	{name: "docker-db-backup", write: (*nightlyJob).dockerDBBackup, namesServer: true},
-	{name: "mydumper", write: (*nightlyJob).mydumper, isOneFile: true},
 	{name: "overwritten", write: (*nightlyJob).overwritten, namesServer: true},
 }
 
@@ -46,10 +43,9 @@ type nightlyJob struct {
 	keeps   int // days
 	variant int // 0 to 3: selects options of the program
 
-	hasBoth   bool
-	now       time.Time
-	lastMonth time.Month
-	expiries  map[string]time.Time // by the paths that it has written
+	hasBoth  bool
+	now      time.Time
+	expiries map[string]time.Time // by the paths that it has written
 }
 
 const forever = 1000
@@ -101,7 +97,7 @@ func (j *nightlyJob) databases() []string {
 }
 
 var (
-	statedTime  = regexp.MustCompile(`(completed on|dump at:|_time =) \d{4}-\d\d-\d\d +\d+:\d\d:\d\d`)
+	statedTime  = regexp.MustCompile(`(completed on|_time =) \d{4}-\d\d-\d\d +\d+:\d\d:\d\d`)
 	serverStart = regexp.MustCompile(`(uuid = \w{8}-\w{4}-\w{4}-)\w{4}`)
 )
 
@@ -202,32 +198,6 @@ func (j *nightlyJob) laravel() {
 	j.put(j.now.Format("2006-01-02-15-04-05")+".zip", j.zipOf(j.now, files...))
 }
 
-// Debian's automysqlbackup 2.6, with a directory for each database. A job that has missed the first of a month makes up for it.
-func (j *nightlyJob) automysqlbackup() {
-	const weeksKept = 5
-	stamp := j.now.Format("2006-01-02_15h04m")
-	put := func(database, format string, days int) {
-		name := strings.ReplaceAll(format, "NAME", j.renamed(database)) + ".sql.gz"
-		j.put(name, j.gzipped(j.dump(database+"-selected")))
-		j.expire(name, days)
-	}
-
-	if j.lastMonth != j.now.Month() {
-		j.lastMonth = j.now.Month()
-		for _, name := range slices.Concat(j.databases(), []string{"mysql"}) {
-			put(name, fmt.Sprintf("monthly/NAME/NAME_%s.%s.NAME", stamp, j.now.Month()), forever)
-		}
-	}
-
-	for _, name := range j.databases() {
-		if _, week := j.now.ISOWeek(); j.now.Weekday() == time.Saturday {
-			put(name, fmt.Sprintf("weekly/NAME/NAME_week.%02d.%s", week, stamp), 7*weeksKept)
-		} else {
-			put(name, fmt.Sprintf("daily/NAME/NAME_%s.%s", stamp, j.now.Weekday()), 7)
-		}
-	}
-}
-
 // tiredofit/docker-db-backup, with a second job for PostgreSQL in half of the variants
 func (j *nightlyJob) dockerDBBackup() {
 	put := func(base string, dump []byte) {
@@ -244,18 +214,6 @@ func (j *nightlyJob) dockerDBBackup() {
 	if j.variant%2 == 1 {
 		put("pgsql_wiki", []byte("--\n-- PostgreSQL database dump\n--\n\n"+strings.Repeat("SELECT pg_catalog.setval('public.id', 1, true);\n", 50)))
 	}
-}
-
-// The directories of the real mydumper, with its default name
-func (j *nightlyJob) mydumper() {
-	dir := j.now.Format("export-20060102-150405")
-	for _, m := range j.members(fmt.Sprintf("%s/mydumper%d", j.state(), j.variant), dir) {
-		if filepath.Base(m.name) == "metadata" {
-			m.content = j.dated(m.content)
-		}
-		j.put(j.renamed(m.name), m.content)
-	}
-	j.expire(dir, j.keeps)
 }
 
 // A line in a crontab that keeps one undated dump

@@ -22,7 +22,10 @@ var (
 	onlyLayouts = flag.String("layouts", "", "simulate only the layouts that match this expression")
 )
 
-const nightsOfFolder = 60
+const (
+	nightsOfFolder      = 60
+	nightsUntilAccepted = 3 // after a loss
+)
 
 // What the check of a night has to report.
 const (
@@ -110,6 +113,10 @@ func (h *history) run(nights, wrong map[string]int) {
 			args = append(args, h.retire()...)
 		}
 
+		if night == h.loss+nightsUntilAccepted {
+			args = append(args, "--baseline", h.first.AddDate(0, 0, h.loss).UTC().Format("2006-01-02T15:04"))
+		}
+
 		want := h.expectation(night)
 		status, output := checkAt(day.Add(5*time.Hour+30*time.Minute), args)
 		nights[want]++
@@ -156,7 +163,7 @@ func (h *history) expectation(night int) string {
 	switch {
 	case night >= h.stop && night < h.end:
 		return stoppedNight
-	case night == h.loss:
+	case night >= h.loss && night < h.loss+min(nightsUntilAccepted, h.changed.keeps-1): // while a complete run is kept
 		return lossNight
 	}
 	return healthyNight

@@ -29,17 +29,10 @@ const sampleScript = `set -e; S=$1; mkdir "$2"; cd "$2"; shift 2
 dump() { mariadb-dump --no-defaults --user=root --socket="$S" --single-transaction "$@"; }
 for name; do
 	dump "$name" > "$name.sql"
-	dump --databases "$name" > "$name-selected.sql"
 	dump --skip-comments "$name" > "$name-bare.sql"
 done
 without="--ignore-table-data=mysql.help_topic --ignore-table-data=mysql.help_relation --ignore-table-data=mysql.proc"
 dump $without --all-databases > all.sql
-dump $without --databases mysql > mysql-selected.sql
-number=0
-for options in "" --compress --build-empty-files "--compress --build-empty-files --rows 50"; do
-	mydumper --defaults-file /dev/null -u root -S "$S" --regex '^(shop|blog)' $options -o mydumper$number
-	number=$((number + 1))
-done
 mariadb-backup --no-defaults --user=root --socket="$S" --backup --target-dir="$PWD/prepared"
 mariadb-backup --no-defaults --prepare --target-dir="$PWD/prepared"`
 
