@@ -72,8 +72,10 @@ func (f *Folder) takeCensus() *census {
 func (c *census) occupyAboveFailures(entries []*inventory.Entry) {
 	for _, e := range entries {
 		name := cleanPath(e)
-		isFailedFile := !e.IsDir && e.In != nil && e.In.Archive == nil && e.LinksTo == "" && !isUnremarkable(e) && c.backupPatterns[pattern(inventory.Decrypted(name))]
-		if !isFailedFile && !(e.IsForeign && len(c.memberPatterns) == 0) || e.IsArgument() {
+		isLooseFile := !e.IsDir && e.LinksTo == "" && e.In != nil && e.In.Archive == nil
+		isFailedFile := isLooseFile && !isUnremarkable(e) && c.backupPatterns[pattern(inventory.Decrypted(name))]
+		isUnreadBackup := e.IsForeign && len(c.memberPatterns) == 0
+		if !isFailedFile && !isUnreadBackup || e.IsArgument() {
 			continue
 		}
 		for dir := path.Dir(name); !c.occupied[dir]; dir = path.Dir(dir) {

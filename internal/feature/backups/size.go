@@ -90,7 +90,8 @@ func (f *Folder) compareSizes(s *Series) {
 	for _, b := range s.Backups[slices.Index(s.Backups, newest)+1:] {
 		mayBeIncrement := b.Kind == Unread && !b.IsSealed() && b.Entry.Kind != inventory.Dump && pattern(b.Name) != pattern(newest.Name)
 		hasSize := b.IsSealed() || !b.hasFailed()
-		if !hasSize || formOf(b) != form || b.Kind == Incremental || mayBeIncrement || !f.isAfterBaseline(b) {
+		isAlike := formOf(b) == form && b.Kind != Incremental && !mayBeIncrement
+		if !hasSize || !isAlike || !f.isAfterBaseline(b) {
 			continue
 		}
 		if b.Kind == Unread {
