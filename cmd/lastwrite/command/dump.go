@@ -14,6 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/dump"
+	"github.com/lastwrite/lastwrite/internal/feature/handback"
 	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 	"github.com/lastwrite/lastwrite/repair"
@@ -36,6 +37,9 @@ type dumpOptions struct {
 	Replace     bool
 	Accounts    bool
 	Unrecovered bool
+
+	mistake *handback.LogSelection // what extract --undo stages; Tables then has the tables that its events name
+	undone  []string               // the patterns of that command
 }
 
 func newDump(env Env) *cobra.Command {
@@ -53,9 +57,9 @@ dump, from which --table takes tables or databases.
 With --until, PATH has backups and archived binary logs, and the tables are
 written as of that point; extract --list finds it. What cannot be reproduced
 exactly is refused (status 4), with the latest point that is exact. Loading
-stops at a table that exists. With --replace, it saves the present rows and
-replaces the table, except on a Galera node, where its lock could freeze the
-cluster. With --into, the tables go into another database.
+stops at a table that exists. With --replace, it saves the present rows, and
+changes those that differ in one transaction; later writes are removed, which
+extract --undo would keep. With --into, the tables go into another database.
 
 The rows are those that the server would show after its recovery. For a crashed
 MariaDB node or an unprepared backup, dump applies the redo log in memory and
@@ -89,7 +93,7 @@ object was skipped, or if rows are lost or in doubt.`,
 	cmd.Flags().StringArrayVar(&o.Tables, "table", nil, "dump only this `DB.TABLE`; * and ? are wildcards (repeatable)")
 	o.addUntilFlag(cmd.Flags())
 	cmd.Flags().StringVar(&o.Into, "into", "", "put the tables into this `DATABASE`, without triggers, beside the live ones")
-	cmd.Flags().BoolVar(&o.Replace, "replace", false, "replace the live tables, and save their rows beside them")
+	cmd.Flags().BoolVar(&o.Replace, "replace", false, "give the live tables these rows, and save theirs beside them")
 	cmd.Flags().StringVar(&o.Format, "format", string(dump.SQL), "write the rows as `KIND`: sql or jsonl")
 	cmd.Flags().StringVar(&o.Out, "out", "", "write one file for each table into this new `DIR` (default: standard output)")
 	cmd.Flags().StringVar(&o.Definition, "definition", "", "take missing definitions from this schema or .frm `FILE`")
@@ -125,12 +129,7 @@ func dumpTables(ctx context.Context, env Env, args []string, o *dumpOptions) err
 		in.close()
 	}()
 
-	source, plan, err := in.prepare(ctx, args, nil)
-	if plan != nil && len(o.formerNames(plan)) > 0 && in.choice.Dump == nil { // an archive was unpacked without their pages
-		in.close()
-		in = &dumpInput{env: env, options: o, keys: keys}
-		source, plan, err = in.prepare(ctx, args, o.formerNames(plan))
-	}
+	source, plan, err := in.prepareWithPages(ctx, args)
 	if err != nil {
 		return err
 	}
@@ -151,6 +150,18 @@ func dumpTables(ctx context.Context, env Env, args []string, o *dumpOptions) err
 	return nil
 }
 
+// prepareWithPages opens the source a second time if the plan needs other tables than the selected ones: an archive was unpacked without their pages.
+func (in *dumpInput) prepareWithPages(ctx context.Context, args []string) (*dump.Source, *pointintime.Plan, error) {
+	source, plan, err := in.prepare(ctx, args, nil)
+	if plan == nil || in.choice.Dump != nil || len(in.options.formerNames(plan)) == 0 {
+		return source, plan, err
+	}
+
+	in.close()
+	*in = dumpInput{env: in.env, options: in.options, keys: in.keys}
+	return in.prepare(ctx, args, in.options.formerNames(plan))
+}
+
 // prepare opens the source, with the pages of the selected tables and of others. The plan is nil unless the tables are staged.
 func (in *dumpInput) prepare(ctx context.Context, args, others []string) (*dump.Source, *pointintime.Plan, error) {
 	o := in.options
@@ -162,6 +173,9 @@ func (in *dumpInput) prepare(ctx context.Context, args, others []string) (*dump.
 	o.rows = noRows
 	o.skipsPages = func(tablespace string) bool { return o.List || !selected.HasFile(tablespace) }
 	in.choice.Matches = tables.NewSelection(o.Tables).Has
+	if o.mistake != nil {
+		in.choice.Through = o.mistake.End
+	}
 	if in.selection = tables.NewSelection(o.Tables); o.isStaged() { // any table may get a selected name, or cascade into one
 		in.selection = tables.NewSelection(nil)
 	}

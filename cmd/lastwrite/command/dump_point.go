@@ -76,8 +76,11 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 	progress := in.env.meter.Phase("reading the logs")
 	progress.Start(0)
 	defer progress.Done()
-	plan, err := pointintime.Trace(ctx, backup, replay, tables.NewSelection(o.Tables), in.choice.Shortfall)
-	if refusal, isRefusal := errors.AsType[*pointintime.Refusal](err); isRefusal {
+
+	plan, err := o.tracePlan(ctx, backup, replay, in.choice.Shortfall)
+	if refusal, isRefusal := errors.AsType[*pointintime.Refusal](err); isRefusal && o.mistake != nil {
+		return nil, errors.New(prose.JoinFirst(refusal.Reasons, 3))
+	} else if isRefusal {
 		return nil, in.refuse(refusal, paths)
 	} else if err != nil {
 		return nil, &exit{ExitIncomplete, err}
@@ -89,6 +92,18 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 		source.Header.Warnings = append(source.Header.Warnings, p.Caveat())
 	}
 	return plan, nil
+}
+
+func (o *dumpOptions) tracePlan(ctx context.Context, backup *pointintime.Backup, replay *backups.Replay, shortfall string) (*pointintime.Plan, error) {
+	if o.mistake == nil {
+		return pointintime.Trace(ctx, backup, replay, tables.NewSelection(o.Tables), shortfall)
+	}
+
+	mistake := pointintime.Mistake{Starts: o.mistake.Starts}
+	if len(o.undone) > 0 {
+		mistake.Tables = tables.NewSelection(o.undone)
+	}
+	return pointintime.TraceUndo(ctx, backup, replay, mistake, shortfall)
 }
 
 // leftOut says what the logs have for the tables after the point.
@@ -153,7 +168,11 @@ func unmatchedTable(err error) error {
 func (o *dumpOptions) formerNames(plan *pointintime.Plan) []string {
 	selected := tables.NewSelection(o.Tables)
 	names := slices.DeleteFunc(plan.Origins(), func(n pointintime.Name) bool { return selected.Has(n.Database, n.Object) })
-	return lists.Map(names, func(n pointintime.Name) string { return "`" + strings.ReplaceAll(n.String(), "`", "``") + "`" })
+	return lists.Map(names, patternOf)
+}
+
+func patternOf(n pointintime.Name) string {
+	return "`" + strings.ReplaceAll(n.String(), "`", "``") + "`"
 }
 
 // printBoundary lets the operator check that the mistake is left out.

@@ -33,7 +33,9 @@ type extractOptions struct {
 	Format          string // of the replay files
 
 	List, Undo bool
+	InOrder    bool
 	Tables     []string
+	Shapes     []string
 	MinRows    int64
 }
 
@@ -54,12 +56,15 @@ is 1 if a committed transaction is missing or withheld.
 
 --list prints the transactions in the cache of a Galera node, or in binary logs:
 files, a backup folder, or the data directory of a standalone server. It marks
-DROP, TRUNCATE and large changes. A line of a binary log starts with the --until
-that makes dump, analyze and plan stop just before it.
+DROP, TRUNCATE and large changes. A long list is grouped by the shape of the
+statements, rare and large ones first. A line of a binary log starts with the
+--until that makes dump, analyze and plan stop just before it.
 
---undo writes undo.sql, which reverses the transactions from --from to --to,
-such as a mistaken DELETE, from the cache or the row events of binary logs. Rows
-that were changed again are withheld (status 1). The server may be running.
+--undo writes undo.sql, which reverses the transactions from --from to --to, or
+those of them that have a --shape. Later writes stay, and rows that conflict
+with them are withheld. Row events are reversed directly. With a backup among
+the paths, statements, TRUNCATE and cascades are too: the SQL then builds the
+tables as of just before and after. The server may be running.
 
 Of cowsql and dqlite it writes SQL for the rows that only A changed, of WeSQL
 the entries of the log as SQL, and of Manticore SQL for its lost documents.
@@ -77,19 +82,20 @@ Rows are written to DIR only, never to the terminal.`,
 		Example: `  lastwrite extract db1 db2 db3 --node db3 --not-in db1 --out lost
   lastwrite extract db3 --from '2026-03-01 21:14:00' --to 4711 --out since
   lastwrite extract /var/lib/mysql --list --table shop.orders --min-rows 100
-  lastwrite extract /backup --list --table shop.orders --from 2026-03-01
+  lastwrite extract /backup --list --table shop.orders --from 14:05
+  lastwrite extract /backup --undo --from bin.000042:4 --to 14:06 --out undo
   lastwrite extract /var/lib/mysql --undo --from 4711 --to 4711 --out undo
   lastwrite extract n1 --out n1.databases
   lastwrite extract n1 --at 4711 --out before-the-accident`,
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
-			case o.MinRows != 0 && !o.List:
-				return usage("--min-rows needs --list")
+			case o.InOrder && !o.List:
+				return usage("--in-order needs --list")
 			case o.List || o.Undo:
 				return searchTransactions(cmd.Context(), env, args, o)
-			case o.Tables != nil:
-				return usage("--table needs --list or --undo")
+			case o.Tables != nil || o.Shapes != nil || o.MinRows != 0:
+				return usage("--table, --shape and --min-rows need --list or --undo")
 			case o.Out == "":
 				return usage("--out is missing\nusage: %s", cmd.UseLine())
 			}
@@ -113,7 +119,9 @@ Rows are written to DIR only, never to the terminal.`,
 	cmd.Flags().BoolVar(&o.List, "list", false, "print the transactions in a Galera cache or in binary logs, and write no files")
 	cmd.Flags().BoolVar(&o.Undo, "undo", false, "write SQL that reverses the transactions")
 	cmd.Flags().StringArrayVar(&o.Tables, "table", nil, "list or undo only this `DB.TABLE`; * and ? are wildcards (repeatable)")
-	cmd.Flags().Int64Var(&o.MinRows, "min-rows", 0, "list only transactions that change at least `N` rows")
+	cmd.Flags().StringArrayVar(&o.Shapes, "shape", nil, "list or undo only transactions with a statement of this `ID` from the list (repeatable)")
+	cmd.Flags().BoolVar(&o.InOrder, "in-order", false, "list every transaction, oldest first, without grouping")
+	cmd.Flags().Int64Var(&o.MinRows, "min-rows", 0, "list or undo only transactions that change at least `N` rows")
 	cmd.Flags().Uint64Var(&o.At, "at", 0, "as of this log `INDEX` (default: the last one)")
 	cmd.Flags().BoolVar(&o.Salvage, "salvage", false, "continue despite missing entries, and mark the result unsafe")
 	return cmd

@@ -1,14 +1,85 @@
 package command
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 	"time"
 
 	node "github.com/lastwrite/lastwrite/analyze/galera"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
+
+// parseSearchBound is parseBound, and also reads the position at which a transaction starts in a binary log.
+func parseSearchBound(flag, text string) (handback.Bound, error) {
+	file, offset, _ := strings.Cut(strings.TrimSpace(text), ":")
+	if bytes, err := strconv.ParseInt(offset, 10, 64); err == nil && backups.SeriesOf(file) != "" {
+		return handback.Bound{Position: backups.Offset{Log: file, Bytes: bytes}}, nil
+	}
+	return parseBound(flag, text)
+}
+
+// isTimeOfDay reports whether a bound is a time without a date, such as 14:05.
+func isTimeOfDay(text string) bool {
+	_, _, ok := parseTime("2000-01-01 " + strings.TrimSpace(text))
+	return ok && strings.Contains(text, ":")
+}
+
+func (o *extractOptions) hasTimeOfDay() bool { return isTimeOfDay(o.From) || isTimeOfDay(o.To) }
+
+// searchBounds reads --from and --to. A time of day in --from is the last such time up to the newest transaction. In --to it is
+// the first one after --from, or else that on the day of the newest transaction.
+func (o *extractOptions) searchBounds(newest time.Time) (from, to handback.Bound, err error) {
+	const day = 24 * time.Hour
+	dated := func(flag, text string, near time.Time) (handback.Bound, error) {
+		if isTimeOfDay(text) {
+			text = near.UTC().Format(time.DateOnly) + " " + strings.TrimSpace(text)
+		}
+		return parseSearchBound(flag, text)
+	}
+
+	if newest.IsZero() { // only the syntax matters yet
+		newest = time.Unix(0, 0)
+	}
+	from, errFrom := dated("--from", o.From, newest.Add(day)) // an offset can put it on the next day of UTC
+	for isTimeOfDay(o.From) && from.Time.After(newest) {
+		from.Time = from.Time.Add(-day)
+	}
+
+	near := newest
+	if !from.Time.IsZero() {
+		near = from.Time.Add(-day)
+	}
+	to, errTo := dated("--to", o.To, near)
+	for isTimeOfDay(o.To) && to.Time.Before(from.Time) {
+		to.Time = to.Time.Add(day)
+	}
+
+	err = cmp.Or(errFrom, errTo)
+	if err == nil && (to.Seqno > 0 && from.Seqno > to.Seqno || !to.Time.IsZero() && from.Time.After(to.Time)) {
+		err = usage("--from %s is after --to %s", o.From, o.To)
+	}
+	return from, to, err
+}
+
+// boundsOnLastDay gives the times of day their dates, and prints them.
+func (o *extractOptions) boundsOnLastDay(env Env, newestTime func() (time.Time, error)) (from, to handback.Bound, err error) {
+	newest, err := newestTime()
+	if err != nil {
+		return from, to, &exit{ExitIncomplete, err}
+	}
+
+	from, to, err = o.searchBounds(newest)
+	if err == nil && isTimeOfDay(o.From) {
+		printer{env.Stdout}.line("--from %s is %s.", o.From, backups.Clock(from.Time))
+	}
+	if err == nil && isTimeOfDay(o.To) {
+		printer{env.Stdout}.line("--to %s is %s.", o.To, backups.Clock(to.Time))
+	}
+	return from, to, err
+}
 
 // parseBound reads a seqno, UUID:SEQNO, or a time that is in UTC unless it has an offset. --to includes the whole of a day or a minute.
 func parseBound(flag, text string) (handback.Bound, error) {

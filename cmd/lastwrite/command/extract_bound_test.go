@@ -51,3 +51,22 @@ func TestBoundsAreComparedWithTheNode(t *testing.T) {
 	}
 	assert.Error(t, (&extractOptions{To: "1" + boundHistory[1:] + ":47"}).checkBounds(Env{}, n))
 }
+
+func TestATimeOfDayIsNearTheNewestTransaction(t *testing.T) {
+	newest := time.Date(2026, 3, 2, 0, 30, 0, 0, time.UTC)
+	for _, c := range []struct{ from, to, want string }{
+		{"00:10", "00:45", "02 00:10:00, 02 00:45:59"},
+		{"23:50", "00:05:30", "01 23:50:00, 02 00:05:30"},
+		{"14:05", "14:05", "01 14:05:00, 01 14:05:59"},
+		{"02:10+02:00", "02:20+02:00", "02 00:10:00, 02 00:20:59"},
+		{"2026-02-20 14:05", "14:10", "20 14:05:00, 20 14:10:59"},
+		{"bin.000001:4", "00:20", "01 00:00:00, 02 00:20:59"},
+	} {
+		from, to, err := (&extractOptions{From: c.from, To: c.to}).searchBounds(newest)
+		assert.NoError(t, err)
+		assert.Equal(t, c.want, from.Time.UTC().Format("02 15:04:05, ")+to.Time.UTC().Format("02 15:04:05"), c)
+	}
+
+	_, _, err := (&extractOptions{From: "14:05", To: "2026-03-02"}).searchBounds(time.Time{})
+	assert.NoError(t, err, "before the logs are read")
+}

@@ -1,29 +1,19 @@
 package command
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"path"
-	"path/filepath"
+	"time"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
-	"github.com/lastwrite/lastwrite/repair"
-	"github.com/lastwrite/lastwrite/report"
+	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
+	"github.com/lastwrite/lastwrite/internal/feature/shapes"
 )
-
-// An undoManifest is the content of MANIFEST.json for an undo.
-type undoManifest struct {
-	Schema string      `json:"schema"`
-	Tool   report.Tool `json:"tool"`
-	*handback.UndoSummary
-}
 
 // checkSearch checks the flags of --list and --undo.
 func (o *extractOptions) checkSearch() error {
@@ -35,27 +25,34 @@ func (o *extractOptions) checkSearch() error {
 	case o.Undo && (o.From == "" || o.To == "" || o.Out == ""):
 		return usage("--undo needs --from, --to and --out\nto find a transaction, use --list instead of --undo")
 	}
+
+	for _, id := range o.Shapes {
+		if !shapes.IsID(id) {
+			return usage("--shape %s: not an ID such as 3fa2c1d0; --list shows them", id)
+		}
+	}
 	return nil
+}
+
+func (o *extractOptions) criteria() handback.Criteria {
+	return handback.Criteria{Tables: o.Tables, Filter: shapes.Filter{IDs: o.Shapes, MinRows: o.MinRows}}
 }
 
 // searchTransactions lists or reverses transactions. Their server may be running, so its files may change.
 func searchTransactions(ctx context.Context, env Env, args []string, o *extractOptions) error {
-	from, errFrom := parseSearchBound("--from", o.From)
-	to, errTo := parseSearchBound("--to", o.To)
-	err := cmp.Or(o.checkSearch(), errFrom, errTo)
+	from, to, err := o.searchBounds(time.Time{})
+	err = cmp.Or(o.checkSearch(), err)
 	if err == nil && o.Undo {
 		err = checkOutput(o.Out, args)
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case to.Seqno > 0 && from.Seqno > to.Seqno, !to.Time.IsZero() && from.Time.After(to.Time):
-		return usage("--from %s is after --to %s", o.From, o.To)
 	}
+
 	o.LiveOK, o.noDigests = true, true
 	o.rows = noRows
 	o.skipsPages = func(string) bool { return o.List }
-	logs := choice.Logs{ForUndo: o.Undo, HasSeqnos: from.Seqno+to.Seqno > 0}
+	logs := choice.Logs{ForUndo: o.Undo, HasSeqnos: from.Seqno+to.Seqno > 0, HasPlaces: from.Position.Log+to.Position.Log != ""}
 	o.choose = logs.Choose
 	a, err := analyseForSearch(ctx, env, args, o)
 	if err != nil {
@@ -63,9 +60,15 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 	}
 	defer a.close()
 	defer a.logProblems(env)
+
+	if len(logs.Found) > 0 && o.hasTimeOfDay() {
+		from, to, err = o.boundsOnLastDay(env, func() (time.Time, error) { return pointintime.NewestTime(ctx, logs.Found) })
+	}
 	switch {
+	case err != nil:
+		return err
 	case len(logs.Found) > 0 && o.Undo:
-		return a.undoFromLogs(ctx, env, &logs, from, to, o)
+		return a.undoFromLogs(ctx, env, &logs, from, to, args, o)
 	case len(logs.Found) > 0:
 		return listLogs(ctx, printer{env.Stdout}, &logs, from, to, args, o)
 	case from.Position.Log+to.Position.Log != "":
@@ -89,10 +92,18 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 	if err := o.checkBounds(env, request.Node); err != nil {
 		return err
 	}
+
+	if o.hasTimeOfDay() {
+		from, to, err = o.boundsOnLastDay(env, func() (time.Time, error) { return newestTimeOfCache(ctx, request) })
+	}
+	if err != nil {
+		return err
+	}
+
 	request.From, request.To = from, to
-	open := func(string) (*handback.Search, error) { return handback.OpenSearch(ctx, request, o.Tables) }
+	open := func(string) (*handback.Search, error) { return handback.OpenSearch(ctx, request, o.criteria()) }
 	if o.Undo {
-		return undoTransactions(ctx, printer{env.Stdout}, o.Out, open)
+		return undoTransactions(ctx, printer{env.Stdout}, o, open, nil)
 	}
 	s, err := open("")
 	if err != nil {
@@ -100,6 +111,15 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 	}
 	defer s.Close()
 	return listTransactions(ctx, printer{env.Stdout}, s, args, o)
+}
+
+func newestTimeOfCache(ctx context.Context, request handback.Request) (time.Time, error) {
+	s, err := handback.OpenSearch(ctx, request, handback.Criteria{})
+	if err != nil {
+		return time.Time{}, err
+	}
+	defer s.Close()
+	return s.NewestTime(ctx)
 }
 
 // analyseForSearch reads the inputs. Of a collection it reads the copied files: if the server was running,
@@ -149,7 +169,7 @@ func (a *analysis) searchRequest(o *extractOptions) (r handback.Request, err err
 }
 
 func listTransactions(ctx context.Context, p printer, s *handback.Search, args []string, o *extractOptions) error {
-	matches, hasGaps, err := s.List(ctx, o.MinRows, func(line string) { p.line("%s", line) })
+	list, hasGaps, err := s.List(ctx, o.InOrder, func(line string) { p.line("%s", line) })
 	if err != nil {
 		return &exit{ExitIncomplete, err}
 	}
@@ -160,9 +180,10 @@ func listTransactions(ctx context.Context, p printer, s *handback.Search, args [
 	if o.Node != "" {
 		input += recovery.Line(" --node %s", o.Node)
 	}
-	if matches == 0 {
+	if list.Matches == 0 {
 		p.line("No transaction matches.")
 	} else {
+		printGroupHint(p, list)
 		p.line("To write the SQL that reverses a transaction:")
 		p.line("lastwrite extract %s --undo --from SEQNO --to SEQNO --out undo", input)
 		p.line("For the --until of a restore, list the binary logs instead: pass their files or their folder.")
@@ -171,88 +192,4 @@ func listTransactions(ctx context.Context, p printer, s *handback.Search, args [
 		return &exit{ExitFindings, nil}
 	}
 	return nil
-}
-
-// undoTransactions writes the directory out. open may keep a temporary file in it.
-func undoTransactions(ctx context.Context, p printer, out string, open func(dir string) (*handback.Search, error)) error {
-	out = filepath.Clean(out)
-	var s *handback.UndoSummary
-	var unmatched error
-	err := repair.NewDir(out, func(dir string) (err error) {
-		search, err := open(dir)
-		if err != nil {
-			return err
-		}
-		if s, err = search.Undo(ctx, dir); err == nil {
-			unmatched = search.Unmatched()
-		}
-		if search.Close(); err != nil || unmatched != nil {
-			return cmp.Or(err, unmatched)
-		}
-
-		var summary bytes.Buffer
-		printUndo(printer{&summary}, s, ".")
-		return writeSummary(dir, &undoManifest{"lastwrite.undo/1", reportTool(), report.Complete(s)}, summary.Bytes())
-	})
-	if unmatched != nil {
-		return &exit{ExitUsage, unmatched}
-	} else if err != nil {
-		return &exit{ExitIncomplete, fmt.Errorf("%s was not written: %w", out, err)}
-	}
-	if printUndo(p, s, out); !s.Complete() {
-		return &exit{ExitFindings, nil}
-	}
-	return nil
-}
-
-func printUndo(p printer, s *handback.UndoSummary, dir string) {
-	file := func(name string) string { return recovery.Words([]string{filepath.Join(dir, name)}) }
-	p.para(0, "%s", s.Title())
-	p.line("")
-	if s.Rows > 0 {
-		p.line("  %9s %9s %9s  %s", "to insert", "to update", "to delete", "table")
-		for _, t := range s.Tables {
-			p.line("  %9d %9d %9d  %s", t.Inserted, t.Updated, t.Deleted, t.Name)
-		}
-		p.line("")
-	}
-	for _, g := range s.Gaps {
-		p.para(0, "GAP: %s: %s.", s.Range(g.First, g.Last), g.Reason)
-	}
-	for _, entry := range s.Irreversible {
-		p.para(0, "CANNOT BE UNDONE: %s: %s.", s.Places(entry.Seqnos), entry.Reason)
-	}
-	if s.WithheldRows > 0 {
-		p.para(0, "WITHHELD: %s that later changes may affect. Review %s.", prose.Count(s.WithheldRows, "row"), file(handback.ConflictFiles+".txt"))
-		printTotals(p, s.Withheld, 0)
-		p.para(0, "To query them, load %s, which creates the database %s.", file(handback.WithheldRowsFile), handback.WithheldDatabase)
-	}
-	for _, note := range s.Notes {
-		p.para(0, "%s", note)
-	}
-	if s.IsOfLogs() && len(s.Irreversible) > 0 {
-		p.para(0, "With a backup, dump --until %s has the tables as they were before.", s.Range(s.First, s.First))
-	}
-	if s.Rows == 0 {
-		p.line("There is nothing to run.")
-		return
-	}
-	p.para(0, "To undo the changes of %s, run this once, on %s. After an error it has changed nothing in InnoDB tables: extract again.",
-		prose.Count(s.Rows, "row"), prose.Either(s.IsOfLogs(), "the server", "one running node"))
-	p.line("%s < %s", prose.Either(s.MySQL, "mysql", "mariadb"), file(handback.UndoFile))
-	if s.HasRowByRow {
-		p.para(0, "If applications keep it from committing, run this instead. It commits each row by itself, and prints and skips those that have changed since.")
-		p.line("mariadb < %s", file(handback.RowByRowFile))
-	}
-}
-
-// printTotals prints at most limit lines, all if it is 0.
-func printTotals(p printer, totals []handback.Total, limit int) {
-	for i, total := range totals {
-		if i == limit && limit > 0 {
-			p.line("  %s has %s.", summaryFile, prose.Count(len(totals)-i, "more line"))
-			return
-		}
-		p.line("  %s", total)
-	}
 }

@@ -3,8 +3,6 @@ package command
 import (
 	"context"
 	"errors"
-	"strconv"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
@@ -12,17 +10,8 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
 )
 
-// parseSearchBound is parseBound, and also reads the position at which a transaction starts in a binary log.
-func parseSearchBound(flag, text string) (handback.Bound, error) {
-	file, offset, _ := strings.Cut(strings.TrimSpace(text), ":")
-	if bytes, err := strconv.ParseInt(offset, 10, 64); err == nil && backups.SeriesOf(file) != "" {
-		return handback.Bound{Position: backups.Offset{Log: file, Bytes: bytes}}, nil
-	}
-	return parseBound(flag, text)
-}
-
 // undoFromLogs reverses transactions in the binary logs of one server.
-func (a *analysis) undoFromLogs(ctx context.Context, env Env, logs *choice.Logs, from, to handback.Bound, o *extractOptions) error {
+func (a *analysis) undoFromLogs(ctx context.Context, env Env, logs *choice.Logs, from, to handback.Bound, args []string, o *extractOptions) error {
 	if logs.HasSeqnos {
 		return errSeqnoInLogs
 	}
@@ -36,9 +25,8 @@ func (a *analysis) undoFromLogs(ctx context.Context, env Env, logs *choice.Logs,
 	}
 
 	a.acceptPartialInput()
-	return undoTransactions(ctx, printer{env.Stdout}, o.Out, func(dir string) (*handback.Search, error) {
-		return handback.OpenLogSearch(ctx, r, o.Tables, dir)
-	})
+	open := func(dir string) (*handback.Search, error) { return handback.OpenLogSearch(ctx, r, o.criteria(), dir) }
+	return undoTransactions(ctx, printer{env.Stdout}, o, open, &undoStager{env: env, args: args, options: o, logs: logs})
 }
 
 // definitionsOf returns the data directory that came with the logs, nil if there is none. MySQL's tablespaces need no analysis.

@@ -119,12 +119,13 @@ func (d *digest) addStatement(e *binlog.Event) {
 	if s.IsBoundary() || s.IsSavepoint() || q.Class == binlog.OtherClass {
 		return
 	}
-	if c, ok := rowStatement(string(s.Text), s.Database); ok {
-		d.record(c)
+	w := ddl.Classify(string(s.Text), s.Database)
+	if w.Verb != "" {
+		d.record(change{w.Verb + prepositions[w.Verb], w.Target.Database, w.Target.Object})
 		return
 	}
-	parsed := ddl.Parse(string(s.Text), s.Database)
-	if len(parsed.Targets) == 0 || parsed.IsAboutAccounts() {
+	parsed := w.Schema
+	if parsed == nil || len(parsed.Targets) == 0 || parsed.IsAboutAccounts() {
 		d.record(change{verb: string(q.Class)})
 		return
 	}
@@ -133,19 +134,7 @@ func (d *digest) addStatement(e *binlog.Event) {
 	}
 }
 
-// rowStatement returns the first table of a statement that changes rows.
-func rowStatement(text, database string) (change, bool) {
-	p := ddl.NewPhrase(text)
-	verb := map[string]string{"INSERT": "INSERT INTO", "REPLACE": "REPLACE INTO", "UPDATE": "UPDATE", "DELETE": "DELETE FROM"}[strings.ToUpper(p.Next())]
-	for p.StartsWithAny("LOW_PRIORITY", "HIGH_PRIORITY", "DELAYED", "QUICK", "IGNORE", "INTO", "FROM") {
-		p.Skip()
-	}
-	table := p.Next()
-	if p.Accept(".") {
-		database, table = table, p.Next()
-	}
-	return change{verb, database, table}, verb != ""
-}
+var prepositions = map[string]string{"INSERT": " INTO", "REPLACE": " INTO", "DELETE": " FROM"}
 
 func (d *digest) record(c change) {
 	switch {

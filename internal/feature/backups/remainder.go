@@ -30,6 +30,14 @@ func (p *Point) Remainder() *Remainder {
 	return r
 }
 
+// ContinuedTo returns the point that the same backup and logs reach at a later place.
+func (p *Point) ContinuedTo(ctx context.Context, end Offset) *Point {
+	target := Target{Text: end.String(), offset: end.Bytes}
+	target.series, target.number = binlog.SplitName(end.Log)
+	f := follow(ctx, p.Backup, p.logs, &target)
+	return &Point{Backup: p.Backup, Replay: f.accepted, Gap: f.gap, Reached: f.reached, logs: p.logs}
+}
+
 // ReadEvents shows the events to v.
 func (r *Remainder) ReadEvents(ctx context.Context, v EventVisitor) error {
 	for _, l := range r.logs {

@@ -17,6 +17,7 @@ type Logs struct {
 	// ForUndo also chooses the data directory of the only server, which has the definitions of its tables.
 	ForUndo   bool
 	HasSeqnos bool             // the selection is in seqnos, which only the files of a Galera node have
+	HasPlaces bool             // it is in positions, which only logs have
 	Server    *inventory.Entry // that directory, nil if there is none
 	AreOfCopy bool             // they are in a copy of a data directory that counts as a backup, whose logs no restore uses
 }
@@ -27,7 +28,10 @@ func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Ch
 	f := c.folder
 	isStream := func(e *inventory.Entry) bool { return e.Signature == source.StreamContent }
 	f.FindLogs(ctx)
-	*l = Logs{ForUndo: l.ForUndo, HasSeqnos: l.HasSeqnos, HasBackups: len(f.Backups) > 0 || slices.ContainsFunc(list.Entries, isStream)}
+	*l = Logs{
+		ForUndo: l.ForUndo, HasSeqnos: l.HasSeqnos, HasPlaces: l.HasPlaces,
+		HasBackups: len(f.Backups) > 0 || slices.ContainsFunc(list.Entries, isStream),
+	}
 	servers := f.Servers()
 	if newest := lists.First(f.NewestFirst(), func(b *backups.Backup) bool { return b.Kind == backups.Copy }); newest != nil && len(f.Logs)+len(servers) == 0 {
 		servers = append(servers, newest.Entry)
@@ -37,7 +41,7 @@ func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Ch
 
 	// Beside backups the list is for --until, which needs places in the logs: they have no seqno for a schema change.
 	isForRestore := l.HasBackups && !l.ForUndo && !l.HasSeqnos && len(r.Names) == 0
-	if isForRestore && len(servers) == 1 {
+	if (isForRestore || l.HasPlaces) && len(servers) == 1 {
 		hasCache = false
 	}
 

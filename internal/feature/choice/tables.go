@@ -19,6 +19,8 @@ import (
 // chooses, or else an SQL dump.
 type Tables struct {
 	Matches func(database, table string) bool
+	// Through is a place after the target, up to which Point continues with the backup of the target. It is zero for none.
+	Through backups.Offset
 
 	Dump    *backups.Backup // nil unless the source is an SQL dump, which is no input
 	Point   *backups.Point  // nil without a target
@@ -119,6 +121,10 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 	}
 	if t.Shortfall = shortfall(t.Point, &f.Target); f.IsAfterTarget(ctx, t.Point) {
 		t.Shortfall = "the binary logs show that " + t.Point.Backup.Name + " is from after that time; for an SQL dump, set TZ to the time zone of its server"
+	}
+	if t.Shortfall == "" && t.Through.Log != "" {
+		t.Point = t.Point.ContinuedTo(ctx, t.Through)
+		t.Shortfall = shortfall(t.Point, &f.Target)
 	}
 	if t.Shortfall == "" && !f.Target.IsPosition() { // the time or the GTID of a mistake includes it
 		t.LastIn, t.LeftOut = t.Point.Boundary(ctx)

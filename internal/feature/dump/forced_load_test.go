@@ -83,7 +83,7 @@ func TestAClientThatContinuesAfterErrorsChangesNoLiveTable(t *testing.T) {
 	s.sql("DROP TRIGGER shop.floor")
 	assertUnchanged("root", created, "shop.customers exists")
 
-	// Without its rows saved, the table is not dropped. Only the first of the two loads gets that far.
+	// Without its rows saved, the table is not changed.
 	failingCopy := strings.Replace(replaced, "INSERT INTO `shop`.`customers_replaced_", "INSERT INTO `shop`.`missing_", 1)
 	require.NotEqual(t, replaced, failingCopy)
 	live := s.state()["customers"]
@@ -96,7 +96,8 @@ func TestAClientThatContinuesAfterErrorsChangesNoLiveTable(t *testing.T) {
 		}
 	}
 
-	assert.Equal(t, "1\t90\n2\t90\n3\t90\n", s.sql(replaced+"SELECT * FROM shop.customers"))
+	s.sql(replaced)
+	assert.Equal(t, "1\t90\n2\t90\n3\t90\n", s.sql("SELECT * FROM shop.customers"))
 	s.sql("INSERT INTO shop.customers VALUES (4, 1)")
 	assertUnchanged("root", replaced, "it has the rows that an earlier load saved")
 }

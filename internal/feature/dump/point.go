@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
+	"github.com/lastwrite/lastwrite/internal/feature/replay"
 	"github.com/lastwrite/lastwrite/internal/format/sqltext"
 	"github.com/lastwrite/lastwrite/internal/format/tabledef"
 )
@@ -44,6 +45,7 @@ type Staged struct {
 	Plan *pointintime.Plan
 	pointintime.Destination
 	LeftOut []string // sentences about the logs after the point
+	Purpose string   // the title of an undo
 }
 
 // An InexactError says that rows of the backup have turned out to be lost or in doubt.
@@ -67,7 +69,9 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	source := *j.Source
 	source.Header.Notes = nil // they are about the state of the backup, and about what was not asked for
 	point := j.Plan.Point.String() + prose.If(!j.Plan.Time.IsZero(), " (%s)", backups.Clock(j.Plan.Time))
-	if j.Plan.Point.Log != "" {
+	if j.Plan.IsUndo() {
+		source.Header.Notes = []string{j.Purpose + ". Load it once, as an account with all privileges. It changes the live tables in one transaction, at its end."}
+	} else if j.Plan.Point.Log != "" {
 		source.Header.Title += ", continued to " + point
 	}
 	j.Source = &source
@@ -77,6 +81,7 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	}
 	out := j.begin(w)
 	summary := &Summary{Header: j.Header}
+	summary.Header.Notes = nil
 	load := func(origin pointintime.Name, part pointintime.Part, relocate func(string) string) error {
 		out.relocate = relocate
 		out.omitsRows = part != pointintime.Contents
@@ -123,9 +128,19 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 		"The result is exact unless a trigger, view or routine there writes to these tables.", prose.JoinFirst(j.Plan.Foreign, shown))
 	add(result.StopsFilteredReplicas != "", "A replica that filters by database stops at this load, because %s. "+
 		"If there is one, load this on each server with --init-command='SET sql_log_bin = 0'.", result.StopsFilteredReplicas)
+	add(result.InSystemZone > 0, "The logs do not name the system time zone that %s used. If the server that loads this has another one, "+
+		"add --init-command=\"SET %s = 'ZONE'\" with a name or an offset such as +02:00.", prose.Count(result.InSystemZone, "statement"), replay.TimeZoneVariable)
 	notes = append(notes, j.LeftOut...)
-	add(len(result.Saved) > 0, "The load saves the present rows in %s.", join(result.Saved))
-	add(j.Replaces, "On a Galera node the load stops before any change, because its table lock can freeze the cluster. Use extract --undo or --into there.")
+
+	add(j.Replaces, "The load saves the present rows in %s. It removes the rows that were inserted after the point, and prints how many; "+
+		"extract --undo keeps them.", join(result.Saved))
+	add(j.Replaces && len(j.Plan.Children()) > 0, "It stops if a row of %s would lose its parent.", join(j.Plan.Children()))
+	if triggers := j.Plan.Triggers(); len(triggers) > 0 && (j.Replaces || j.Plan.IsUndo()) {
+		written := j.Plan.TriggersWriteTables()
+		add(true, "The load stops if it would fire the %s %s. %s", prose.Verb(len(triggers), "trigger", "triggers"), prose.JoinFirst(triggers, shown),
+			prose.Either(written == "", "To allow that, add --init-command='"+pointintime.FireTriggers+"'.",
+				"That would change "+written+" twice. To allow it, leave that table out with --table; or see lastwrite help live-tables."))
+	}
 	return notes
 }
 
@@ -154,14 +169,17 @@ func (j Staged) load(ctx context.Context, out *output, e Entry, part pointintime
 }
 
 // laterObjects returns the objects that follow the tables. A copy in another database gets none: they would act on the original tables.
-// Where tables are replaced, the views and routines of the server stay.
+// Where tables are replaced, those of the server stay.
 func (j Staged) laterObjects(summary *Summary) (written []object) {
-	isLeftOut := func(o *pointintime.Object) bool { return j.Into != "" || j.Replaces && o.Kind != "trigger" }
-	if others := lists.Where(j.Plan.Objects, isLeftOut); len(others) > 0 {
-		names := lists.Map(others, func(o *pointintime.Object) string { return o.Kind + " " + o.Name.String() })
-		summary.Header.Notes = append(summary.Header.Notes, "Not included with "+prose.Either(j.Replaces, "--replace", "--into")+": "+prose.JoinFirst(names, 5)+".")
+	if j.Into != "" || j.Replaces {
+		names := lists.Map(j.Plan.Objects, func(o *pointintime.Object) string { return o.Kind + " " + o.Name.String() })
+		if len(names) > 0 {
+			summary.Header.Notes = append(summary.Header.Notes, "Not included with "+prose.Either(j.Replaces, "--replace", "--into")+": "+prose.JoinFirst(names, 5)+".")
+		}
+		return nil
 	}
-	for _, o := range slices.DeleteFunc(slices.Clone(j.Plan.Objects), isLeftOut) {
+
+	for _, o := range j.Plan.Objects {
 		next := object{ObjectOutcome: ObjectOutcome{Kind: o.Kind, Name: o.Name.String(), Skipped: o.Skipped}}
 		if err := checkDatabase(o.Name.Database); err != nil {
 			next.Skipped = err.Error()

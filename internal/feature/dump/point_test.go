@@ -2,6 +2,7 @@ package dump_test
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -49,7 +50,7 @@ func TestUntilStopsBeforeTheListedTransaction(t *testing.T) {
 	list, _ := run(t, 0, "extract", shop, "--list")
 	sql, summary := run(t, 0, "dump", shop, "--table", "shop.audit", "--until", pointBefore(t, list, "LARGE DELETE"))
 	assert.Contains(t, summary, "151 row changes and 0 schema changes")
-	assert.NotRegexp(t, "DROP TABLE|orders", sql)
+	assert.NotRegexp(t, "(?m)^DROP TABLE|orders", sql)
 	assert.Regexp(t, `Left out of shop.audit, after the point: .*\d+ rows deleted`, summary)
 
 	beforeDrop := pointBefore(t, list, "<== DROP")
@@ -155,33 +156,50 @@ func TestLoadOnTwoGaleraNodes(t *testing.T) {
 	first.sql(all)
 	const state = "SET wsrep_sync_wait = 15; SELECT * FROM shop.orders; SHOW CREATE TABLE shop.orders; SELECT COUNT(*) FROM information_schema.triggers"
 
-	// A table lock would wait for this transaction.
+	// A table lock would wait for this transaction, and so would the write of the other node.
+	first.sql("UPDATE shop.orders SET note = 'wrong' WHERE id = 1; INSERT INTO shop.customers VALUES (3, 'Cy')")
 	session, err := first.node.Connect(t.Context())
 	require.NoError(t, err)
 	defer session.Close()
 	require.NoError(t, session.Exec("BEGIN"))
-	require.NoError(t, session.Exec("DELETE FROM shop.orders"))
-	const position = "SHOW STATUS LIKE 'wsrep_last_committed'"
-	before := first.sql(position)
+	require.NoError(t, session.Exec("SELECT * FROM shop.orders WHERE id = 2 FOR UPDATE"))
 	orders, _ := run(t, 0, "dump", shop+"/all.sql", "--table", "shop.orders", "--replace")
-	for _, setting := range []string{"wsrep_on = ON", "wsrep_on = OFF"} {
-		for how, messages := range first.loadPastErrors("root", "SET lock_wait_timeout = 1, "+setting+";\n"+orders) {
-			assert.Regexp(t, `(?m)^ERROR .* can freeze a Galera cluster; .* copy the rows back'$`, messages, how)
-			assert.NotContains(t, messages, "Lock wait timeout", how)
-		}
-	}
-	assert.Equal(t, before, first.sql(position))
-	assert.Empty(t, first.sql("SHOW DATABASES LIKE 'lastwrite%'"))
+	first.sql("SET lock_wait_timeout = 1;\n" + orders)
 	require.NoError(t, session.Exec("ROLLBACK"))
+	assert.Equal(t, "0\n", second.sql("SET wsrep_sync_wait = 15; SELECT COUNT(*) FROM shop.orders WHERE note = 'wrong'"))
+	assert.Empty(t, second.sql("SET wsrep_sync_wait = 15; SHOW DATABASES LIKE 'lastwrite%'"))
 
 	first.sql("DROP TABLE shop.orders")
 	orders, _ = run(t, 0, "dump", shop, "--table", "shop.orders", "--until", "bin.000002:1733")
 	want := counterOption.ReplaceAllString(first.sql(orders+state), "")
 	first.sql("DROP TABLE shop.orders")
-	require.Contains(t, orders, "fragment_size = 67108864")
-	first.sql(strings.ReplaceAll(orders, "fragment_size = 67108864", "fragment_size = 1")) // as for a large table
+	require.Contains(t, orders, "DIV 2, ', 4194304")
+	first.sql(strings.ReplaceAll(orders, "DIV 2, ', 4194304", "DIV 2, ', 1")) // as for a large table
 	assert.Equal(t, want, counterOption.ReplaceAllString(second.sql(state), ""))
 	assert.Equal(t, first.state(), second.state())
+}
+
+// TestReplacementAboveTheLimitOfAWriteSet needs streaming replication for its one transaction.
+func TestReplacementAboveTheLimitOfAWriteSet(t *testing.T) {
+	t.Parallel()
+	cluster := realserver.Available(t).NewCluster(t, 2, realserver.Options{})
+	require.NoError(t, cluster.Start(t.Context()))
+	first, second := &server{t, cluster.Nodes[0]}, &server{t, cluster.Nodes[1]}
+	first.sql("CREATE DATABASE shop; USE shop; CREATE TABLE t (id INT PRIMARY KEY, note TEXT); INSERT INTO t SELECT seq, REPEAT('x', 1000) FROM seq_1_to_3000")
+	file := filepath.Join(t.TempDir(), "shop.sql")
+	text, err := exec.CommandContext(t.Context(), "mariadb-dump", append(first.socketArgs(), "--net-buffer-length=100K", "--databases", "shop")...).Output()
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(file, text, 0o600))
+	first.sql("UPDATE shop.t SET note = ''; SET GLOBAL wsrep_max_ws_size = 1048576")
+
+	const restored = "SET wsrep_sync_wait = 15; SELECT COUNT(*) FROM shop.t WHERE note <> ''"
+	sql, _ := run(t, 0, "dump", file, "--table", "shop.t", "--replace")
+	_, err = first.node.SQL(t.Context(), sql)
+	require.ErrorContains(t, err, "nothing was changed")
+	assert.Equal(t, "0\n", second.sql(restored))
+
+	first.sql("SET @lastwrite_fragment_size = 100000;\n" + sql)
+	assert.Equal(t, "3000\n", second.sql(restored))
 }
 
 var counterOption = regexp.MustCompile(` AUTO_INCREMENT=\d+`)

@@ -1,19 +1,17 @@
 package handback
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
 	"io/fs"
-	"maps"
 	"path"
 	"slices"
-	"strings"
 	"time"
 
 	node "github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/shapes"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
@@ -23,22 +21,30 @@ import (
 // A Search selects transactions of one node, which may be running, to list them or to undo them.
 type Search struct {
 	*Extraction
-	from, to   Bound
-	tables     *tables.Selection // nil for all
-	isSelected map[string]bool   // by the name of a table map
+	from, to Bound
+	tables   *tables.Selection // nil for all
+	filter   shapes.Filter
+	reader   *shapes.Reader
 }
 
-func newSearch(patterns []string) *Search {
-	s := &Search{isSelected: map[string]bool{}}
-	if len(patterns) > 0 {
-		s.tables = tables.NewSelection(patterns)
+// Criteria narrow the transactions between two bounds.
+type Criteria struct {
+	Tables []string // patterns; nil for all
+	shapes.Filter
+}
+
+func newSearch(c Criteria) *Search {
+	s := &Search{filter: c.Filter}
+	if len(c.Tables) > 0 {
+		s.tables = tables.NewSelection(c.Tables)
 	}
+	s.reader = shapes.NewReader(s.tables)
 	return s
 }
 
 // OpenSearch makes the selection. r.NotIn must be nil. The caller closes the result.
-func OpenSearch(ctx context.Context, r Request, patterns []string) (*Search, error) {
-	s := newSearch(patterns)
+func OpenSearch(ctx context.Context, r Request, c Criteria) (*Search, error) {
+	s := newSearch(c)
 	s.from, s.to = r.From, r.To
 
 	// The definitions are those of the end of the cache, whether or not InnoDB has a position.
@@ -91,14 +97,7 @@ func (s *Search) isInPeriod(t *transaction) bool {
 	return !at.Before(s.from.Time) && (s.to.Time.IsZero() || !at.After(s.to.Time))
 }
 
-func (s *Search) hasTable(m *tableMap) bool {
-	isSelected, isKnown := s.isSelected[m.name]
-	if !isKnown {
-		isSelected = s.tables == nil || s.tables.Has(m.Database, m.Table)
-		s.isSelected[m.name] = isSelected
-	}
-	return isSelected
-}
+func (s *Search) hasTable(m *tableMap) bool { return s.reader.HasTable(m.TableMap) }
 
 // Unmatched returns an error for a pattern that matches no table of the node, and none in the transactions that were read.
 func (s *Search) Unmatched() error {
@@ -114,74 +113,63 @@ func (s *Search) hasStatement(st *ddl.Statement) bool {
 	return s.tables == nil || slices.ContainsFunc(slices.Concat(st.Tables, redefined(st, false)), s.tables.MayHave)
 }
 
-// List prints one line for each gap, and for each selected statement and transaction that changes at
-// least minRows rows of the selected tables. The caller escapes the lines.
-func (s *Search) List(ctx context.Context, minRows int64, printLine func(string)) (matches int, hasGaps bool, err error) {
+// statementsOf returns the statements of a transaction, and the selected tables that have row events in it.
+func (s *Search) statementsOf(t *transaction) (statements []*shapes.Statement, maps []*tableMap, err error) {
+	err = s.decoder.events(t, func(e *rowlog.Event, m *tableMap) error {
+		if m == nil {
+			s.reader.Add(e, nil)
+			return nil
+		}
+
+		s.reader.Add(e, m.TableMap)
+		if s.hasTable(m) && !slices.Contains(maps, m) {
+			maps = append(maps, m)
+		}
+		return nil
+	})
+	return s.reader.Take(), maps, err
+}
+
+// List prints the gaps and the selected transactions. The caller escapes the lines.
+func (s *Search) List(ctx context.Context, inOrder bool, printLine func(string)) (list *shapes.List, hasGaps bool, err error) {
+	list = shapes.NewList(s.filter, inOrder, printLine)
 	var oldest *transaction
 	err = s.lost.walk(ctx, s.first, s.end(), func(r *record) error {
 		if r.kind == gap && !s.isInFlight(span{r.first, r.last}) {
-			printLine(fmt.Sprintf("GAP: %s: %s", prose.Range("seqno", r.first, r.last), r.reason))
+			list.Remark(fmt.Sprintf("GAP: %s: %s", prose.Range("seqno", r.first, r.last), r.reason))
 			hasGaps = true
 		}
 		t := r.transaction
 		if oldest = cmp.Or(oldest, t); t == nil || !s.isInPeriod(t) {
 			return nil
 		}
-		changes, err := s.describe(t, minRows)
-		if changes != "" {
-			printLine(fmt.Sprintf("%s  %s  %s  %s", prose.Seqno(t.seqno), formatTime(t.time), s.lost.origin(t), changes))
-			matches++
-		}
+
+		statements, _, err := s.statementsOf(t)
+		list.Add(&shapes.Transaction{
+			Bound: prose.Number(t.seqno), Label: prose.Seqno(t.seqno), Time: time.Unix(int64(t.time), 0), Origin: s.lost.origin(t), Statements: statements,
+		})
 		return err
 	})
+	list.Finish()
+
 	for _, note := range s.lost.notes {
 		printLine(note)
 	}
 	if oldest != nil && s.from.Seqno == 0 {
 		printLine("The cache reaches back to " + formatTime(oldest.time) + ".")
 	}
-	return matches, hasGaps, err
+	return list, hasGaps, err
 }
 
-// describe returns the row counts of a transaction and the statement that changed the most rows, "" if it is not selected.
-func (s *Search) describe(t *transaction, minRows int64) (string, error) {
-	if i := slices.IndexFunc(t.parsed, s.hasStatement); i >= 0 {
-		return "statement  " + ddl.Brief(t.statements[i]) + ddl.Mark(t.statements[i], 0, 0), nil
-	}
-	counts := &Summary{tables: map[string]*Table{}}
-	var statement, largest []byte
-	var total, ofStatement, ofLargest int64
-	var changed [3]int64 // by operation
-	err := s.decoder.events(t, func(e *rowlog.Event, m *tableMap) error {
-		if text := e.Annotation(); text != nil {
-			statement, ofStatement = bytes.Clone(text), 0
-		}
-		if m == nil {
-			return nil
-		}
-		rows, _ := rowlog.ParseRows(e) // inspect has parsed it
-		n := rows.Count(m.TableMap, &s.lost.change)
-		if counts.countRows(m, t.seqno, rows.Operation, n, ""); s.hasTable(m) {
-			total, ofStatement = total+max(n, 1), ofStatement+max(n, 1)
-			changed[rows.Operation] += n
-		}
-		if ofStatement > ofLargest {
-			largest, ofLargest = statement, ofStatement
+// NewestTime returns the time of the last transaction, zero if there is none.
+func (s *Search) NewestTime(ctx context.Context) (newest time.Time, err error) {
+	err = s.lost.walk(ctx, s.first, s.last, func(r *record) error {
+		if r.transaction != nil {
+			newest = time.Unix(int64(r.transaction.time), 0)
 		}
 		return nil
 	})
-	if total < max(minRows, 1) {
-		return "", err
-	}
-	var parts []string
-	for _, name := range slices.Sorted(maps.Keys(counts.tables)) {
-		c := counts.tables[name]
-		text := prose.If(c.Inserted > 0, " %d inserted,", c.Inserted) + prose.If(c.Updated > 0, " %d updated,", c.Updated) +
-			prose.If(c.Deleted > 0, " %d deleted", c.Deleted)
-		parts = append(parts, name+":"+strings.TrimSuffix(text, ","))
-	}
-	mark := ddl.Mark(largest, changed[rowlog.Update], changed[rowlog.Delete])
-	return strings.Join(parts, "; ") + "  " + cmp.Or(ddl.Brief(largest), "(statement not logged)") + mark, err
+	return newest, err
 }
 
 // isInFlight reports whether missing seqnos may be those that a running server wrote while its files were read.

@@ -1,7 +1,6 @@
 package handback
 
 import (
-	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -34,6 +33,9 @@ type undoer struct {
 	rowByRow      *replay.SQL // nil once a reversal needs an entire row
 	withheldRows  *withheldTables
 
+	isSelected map[int64]bool
+	shapes     map[string]*Shape // by ID
+
 	catalog    *catalog
 	schema     *independence.Schema
 	staying    independence.Set
@@ -45,6 +47,7 @@ type undoer struct {
 	mayCascade bool               // from a related table
 	lastGap    int64
 	shown      []withheldRow
+	repetition repetitionGuard
 
 	tableKeys map[uint64]ddl.Name // all tables by their certification keys
 	keys      []galera.Key        // reused
@@ -53,6 +56,7 @@ type undoer struct {
 // Undo writes the SQL that reverses the selection into the directory dir.
 func (s *Search) Undo(ctx context.Context, dir string) (_ *UndoSummary, err error) {
 	u := &undoer{Search: s, outputs: outputs{dir: dir}, staying: independence.Set{}, related: map[ddl.Name]bool{}, cascaded: map[ddl.Name]int64{}}
+	u.isSelected, u.shapes = map[int64]bool{}, map[string]*Shape{}
 	defer func() {
 		err = errors.Join(err, u.outputs.close())
 		if err == nil && !u.summary.HasRowByRow {
@@ -93,6 +97,7 @@ func (s *Search) Undo(ctx context.Context, dir string) (_ *UndoSummary, err erro
 			return nil, errors.Join(checkNotOverwritten(s.lost, inRange), err)
 		}
 	}
+	u.repetition.write(u.sql)
 	if u.sql.Commit(); u.withheld != nil {
 		u.withheld.Commit()
 		err = u.writeWithheldRows(ctx)
@@ -115,39 +120,6 @@ func (u *undoer) newSQL(name string, head []string, guard string) (*replay.SQL, 
 		return replay.NewPositionSQL(w, u.decoder.outputFormat(), head, guard), nil
 	}
 	return replay.NewSQL(w, u.decoder.outputFormat(), head, guard), nil
-}
-
-// findRange finds the first and the last selected transaction, and their tables.
-func (u *undoer) findRange(ctx context.Context) error {
-	isOldest := u.from.Seqno == 0 && u.first > 2 // a history starts with view changes
-	return u.lost.walk(ctx, u.first, u.end(), func(r *record) error {
-		t := r.transaction
-		if r.kind == gap && !u.isInFlight(span{r.first, r.last}) {
-			u.summary.counts.count(r, false)
-		}
-		if t == nil {
-			return nil
-		}
-		if isOldest && int64(t.time) > u.from.Time.Unix() {
-			u.summary.cannotUndo(t.seqno, "the cache has no older transaction than this one of "+formatTime(t.time))
-		}
-		if isOldest = false; !u.isInPeriod(t) {
-			return nil
-		}
-		isSelected := slices.ContainsFunc(t.parsed, u.hasStatement)
-		err := u.decoder.events(t, func(_ *rowlog.Event, m *tableMap) error {
-			if m != nil && u.hasTable(m) {
-				u.schema.AddRelated(u.related, m.folded)
-				isSelected = true
-			}
-			return nil
-		})
-		if isSelected {
-			u.summary.First, u.summary.Last = cmp.Or(u.summary.First, t.seqno), t.seqno
-			u.summary.Transactions++
-		}
-		return err
-	})
 }
 
 // readHistory returns the transactions of the range, and records the claims of all later ones.

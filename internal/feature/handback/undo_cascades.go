@@ -80,6 +80,7 @@ func (r *reversal) noteCascades(original independence.Row) {
 	}
 	r.hasDeletes = r.hasDeletes || len(original.After) == 0
 	r.summary.hasUnknownCascades = r.summary.hasUnknownCascades || !original.HasAllForeignKeys
+	r.summary.mayLackChildren = r.summary.mayLackChildren || !original.HasAllForeignKeys && len(original.After) == 0
 	original.Cascades(func(child ddl.Name, isReversible bool) {
 		r.explained[child] = true
 		if !isReversible {

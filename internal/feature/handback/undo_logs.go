@@ -48,14 +48,14 @@ type spool struct {
 // A spooled is a transaction in the spool, or a gap.
 type spooled struct {
 	galera.Extent
-	start        backups.Offset
+	start, end   backups.Offset
 	time         uint32
 	gap          string
 	isRolledBack bool
 }
 
 // OpenLogSearch is OpenSearch for binary logs. It keeps a temporary file in dir until it is closed.
-func OpenLogSearch(ctx context.Context, r LogRequest, patterns []string, dir string) (_ *Search, err error) {
+func OpenLogSearch(ctx context.Context, r LogRequest, c Criteria, dir string) (_ *Search, err error) {
 	x := &Extraction{decoder: newDecoder()}
 	defer func() {
 		if err != nil {
@@ -72,7 +72,7 @@ func OpenLogSearch(ctx context.Context, r LogRequest, patterns []string, dir str
 	if err := copied.fill(ctx, r.Logs); err != nil {
 		return nil, err
 	}
-	s := newSearch(patterns)
+	s := newSearch(c)
 	if s.from, s.to, err = copied.bounds(); err != nil {
 		return nil, err
 	}
@@ -175,6 +175,7 @@ func (s *spool) Event(e *rowlog.Event, g *backups.EventGroup) error {
 // EndGroup implements backups.EventVisitor.
 func (s *spool) EndGroup(g *backups.EventGroup) {
 	if s.hasBegun(g) {
+		s.current.end = g.End
 		s.current.Length = s.file.size - s.current.Offset
 		s.entries = append(s.entries, s.current)
 	}

@@ -45,7 +45,7 @@ type reversedRow struct {
 
 // reverse reverses the selected rows of a transaction of the range.
 func (u *undoer) reverse(t *transaction) error {
-	if !u.isInPeriod(t) {
+	if !u.isSelected[t.seqno] {
 		return u.keep(t)
 	}
 	events, obstacle, err := u.rowsEvents(t)
@@ -156,6 +156,7 @@ func (r *reversal) reverseEvent(at rowsEvent) error {
 	}
 	r.write(r.withheld, at, &rows, withheld)
 	r.write(r.sql, at, &rows, reversed)
+	r.repetition.add(r.lost.table(m, r.t.seqno), rows.Operation, reversed)
 	r.writeRowByRow(reversed)
 	r.summary.counts.countRows(m, r.t.seqno, rowlog.Delete-rows.Operation, int64(len(reversed)), "")
 	r.summary.Rows += int64(len(reversed))

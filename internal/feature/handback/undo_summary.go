@@ -21,6 +21,10 @@ type UndoSummary struct {
 	Transactions int64  `json:"transactions"`
 	// Positions has the place in a binary log of each number in this summary. With it, the numbers are no seqnos.
 	Positions map[string]string `json:"positions,omitempty"`
+	Shapes    []*Shape          `json:"shapes"` // of the selected statements, the most frequent first
+	InLogs    LogSelection      `json:"-"`
+	// Staged is set if the script finds the rows itself, on the server. The counts below are then 0.
+	Staged *StagedUndo `json:"staged,omitempty"`
 
 	Rows         int64          `json:"rows"`   // that the script reverses
 	Tables       []*Table       `json:"tables"` // what the script does to them
@@ -31,6 +35,7 @@ type UndoSummary struct {
 	Notes        []string       `json:"notes"`
 	HasRowByRow  bool           `json:"row_by_row"` // there is a RowByRowFile
 	MySQL        bool           `json:"-"`
+	Advice       string         `json:"-"` // the command that the last note introduces
 
 	counts  *Summary
 	totals  totals
@@ -39,6 +44,25 @@ type UndoSummary struct {
 	position func(number int64) string // nil unless the source is binary logs
 
 	hasUnknownCascades, hasUnknownKeys bool
+	mayLackChildren                    bool // it restores deleted rows of a table whose foreign keys are not known
+}
+
+// A StagedUndo compares copies of the tables from just before and just after the selected transactions.
+type StagedUndo struct {
+	Backup   string   `json:"backup"`
+	Tables   []string `json:"tables"`
+	Results  string   `json:"results"` // the database in which the load records what it did
+	Warnings []string `json:"warnings"`
+}
+
+// Stage returns the summary of a staged undo of the same transactions.
+func (s *UndoSummary) Stage(staged *StagedUndo, notes []string) *UndoSummary {
+	result := &UndoSummary{
+		Node: s.Node, First: s.First, Last: s.Last, Transactions: s.Transactions, Shapes: s.Shapes,
+		Staged: staged, Notes: notes, MySQL: s.MySQL, position: s.position,
+	}
+	result.listPositions()
+	return result
 }
 
 // Irreversible lists the transactions that cannot be undone, or not entirely, for one reason.
@@ -121,7 +145,20 @@ func (s *UndoSummary) Places(seqnos []int64) string {
 
 // Complete reports whether the script reverses the entire selection.
 func (s *UndoSummary) Complete() bool {
+	if s.Staged != nil {
+		return len(s.Staged.Warnings) == 0
+	}
 	return s.Rows > 0 && len(s.Withheld)+len(s.Irreversible)+len(s.Gaps) == 0
+}
+
+// NeedsStage reports whether a staged undo may reverse more than the row events do.
+func (s *UndoSummary) NeedsStage() bool {
+	return s.Transactions > 0 && (!s.Complete() || s.mayLackChildren)
+}
+
+// HasOnlyConflicts reports whether the row events reverse some rows, and show all others.
+func (s *UndoSummary) HasOnlyConflicts() bool {
+	return s.Rows > 0 && len(s.Irreversible)+len(s.Gaps) == 0 && !s.mayLackChildren
 }
 
 // Title names the selection.

@@ -54,10 +54,16 @@ func TestUndoFromCacheAndDefinitions(t *testing.T) {
 	dir, args := behind(t)
 	all, node := run(t, 0, args...), cacheAndDefinitions(t, filepath.Join(dir, "node2"), "t")
 	table := all.Tables[0]
-	list := extract(t, 0, node, "--list", "--from", fmt.Sprint(all.First), "--table", table.Name)
+	list := extract(t, 0, node, "--list", "--in-order", "--from", fmt.Sprint(all.First), "--table", table.Name)
 	assert.Equal(t, table.Transactions, int64(strings.Count(list, " UTC  ")))
 	assert.NotContains(t, list, "'", "values stay out of the terminal")
 	assert.Contains(t, extract(t, 0, dir, "--list", "--node", "node2", "--table", table.Name), " --node node2 --undo ")
+
+	// A line of the grouped list selects its transactions.
+	group := regexp.MustCompile(`--shape (\w+) --from (\d+) --to (\d+)  (\d+) times`).FindStringSubmatch(extract(t, 0, node, "--list", "--table", table.Name))
+	require.NotNil(t, group)
+	ofShape := extract(t, 0, node, "--list", "--table", table.Name, "--shape", group[1], "--from", group[2], "--to", group[3])
+	assert.Equal(t, group[4], fmt.Sprint(strings.Count(ofShape, " UTC  ")))
 
 	r := undo(t, 0, node, all.First, all.Last, "--table", table.Name)
 	require.Len(t, r.Tables, 1)

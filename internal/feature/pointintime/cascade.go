@@ -63,6 +63,7 @@ func (s *schema) cascade(c cascadeStart) {
 	origin := c.parent
 	cause := prose.Either(c.operation == rowlog.Delete, "a delete in ", "an update in ") + origin.name().String()
 	s.follow(c.steps(), func(step cascadeStep) {
+		s.noteWritten(step.key.child, origin)
 		for _, parent := range []*table{origin, step.parent} {
 			s.depend(step.key.child, parent, true, func() string { return "a foreign key cascade may have changed it after " + cause })
 		}

@@ -37,6 +37,7 @@ type changeWriter struct {
 	context     rowlog.Context
 	installed   []installedObject
 	installedAt int // the version of the schema
+	pendingRuns []*run
 
 	event, group int
 	batched      int
@@ -44,7 +45,7 @@ type changeWriter struct {
 
 func (s *stage) replayChanges(ctx context.Context) error {
 	w := &changeWriter{
-		stage: s, sql: replay.NewStagedSQL(s.w, s.schema.format), group: 1, occurrences: s.schema.occurrences,
+		stage: s, sql: replay.NewStagedSQL(s.w, s.schema.format), group: 1, occurrences: s.schema.occurrences, pendingRuns: s.runs,
 		current: map[Name]*table{}, locations: map[*table]location{}, ending: map[int][]*table{},
 	}
 	for _, t := range s.needed {
@@ -70,10 +71,12 @@ func (s *stage) replayChanges(ctx context.Context) error {
 	}
 	slices.SortFunc(w.steps, func(a, b step) int { return cmp.Compare(a.order, b.order) })
 
+	w.startRun()
 	w.installObjects()
 	err := s.replay.ReadEvents(ctx, w)
 	w.removeObjects()
 	w.interrupt()
+	s.counts.InSystemZone += w.sql.InSystemZone()
 	if w.sql.EndStaged(); err == nil && w.event != s.schema.event {
 		return &backups.LogError{Text: "a binary log changed while it was read"}
 	}
@@ -85,6 +88,7 @@ func (w *changeWriter) Describe(rowlog.Format) {}
 
 // EndGroup implements backups.EventVisitor. It removes the rows that are no longer kept current: their foreign keys could refuse a later change.
 func (w *changeWriter) EndGroup(*backups.EventGroup) {
+	w.endRun()
 	for _, t := range w.ending[w.group] {
 		verb := prose.Either(w.needs[t].definition == w.group, "DROP", "TRUNCATE")
 		w.removeObjects()
@@ -93,6 +97,7 @@ func (w *changeWriter) EndGroup(*backups.EventGroup) {
 	}
 	w.group++
 	w.context = rowlog.Context{}
+	w.startRun()
 	w.installObjects()
 }
 

@@ -51,6 +51,10 @@ type visit struct {
 	writer *ddl.Access // of a view
 }
 
+func (s *schema) newEffectFinder() *effectFinder {
+	return &effectFinder{effect: &effect{version: s.version}, schema: s, isFollowed: map[visit]bool{}, changes: map[*table]*ddl.Access{}}
+}
+
 // effectOf returns the effect of a statement. Those that name one target share it with all that refer to the same things.
 func (s *schema) effectOf(text, database string, a *ddl.Access) *effect {
 	key := database + "\x00" + a.Key()
@@ -58,24 +62,24 @@ func (s *schema) effectOf(text, database string, a *ddl.Access) *effect {
 	if known != nil && known.version == s.version && len(a.Tables) == 1 { // that one is the target
 		return known
 	}
-	target, verb := ddl.WrittenTable(text, database)
-	if known != nil && known.version == s.version && verb != "" {
+	w := ddl.Classify(text, database)
+	if known != nil && known.version == s.version && w.Verb != "" {
 		return known
 	}
 
-	f := &effectFinder{effect: &effect{version: s.version}, schema: s, isFollowed: map[visit]bool{}, changes: map[*table]*ddl.Access{}}
+	f := s.newEffectFinder()
 	switch {
-	case verb != "":
-		f.write(nameAt(target), a)
+	case w.Verb != "":
+		f.write(nameAt(w.Target), a)
 	case a.Inserts || a.Updates || a.Deletes:
-		f.writeAny(ddl.ParseWrite(text, database).Targets, a, nil)
+		f.writeAny(w.Tables, a, nil)
 		if len(f.written) == 0 { // all its names were taken for aliases, but one is a table that the backup lacks
 			for _, p := range a.Tables {
 				f.write(nameAt(p), a)
 			}
 		}
 	case !a.Selects: // it is not understood; a query only writes through its functions
-		f.writeAny(ddl.ParseWrite(text, database).Targets, &ddl.Access{Inserts: true, Updates: true, Deletes: true}, nil)
+		f.writeAny(w.Tables, &ddl.Access{Inserts: true, Updates: true, Deletes: true}, nil)
 	}
 	f.refer(a, database)
 	f.addForeignKeys()
@@ -87,7 +91,7 @@ func (s *schema) effectOf(text, database string, a *ddl.Access) *effect {
 	if len(s.effects) > remembered {
 		clear(s.effects)
 	}
-	if verb != "" {
+	if w.Verb != "" {
 		s.effects[key] = f.effect
 	}
 	return f.effect

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/replay"
 )
 
@@ -23,6 +24,32 @@ func (s *stage) disarmAfterError() {
 const EndOfLoad = "SET @statement = IF(" + replay.HasNoErrors + ", 'DO 0', 'SET SESSION TRANSACTION READ WRITE');\n" +
 	"PREPARE statement FROM @statement;\nEXECUTE statement;\n" +
 	"SET SESSION sql_mode = IF(" + replay.HasNoErrors + ", @@SESSION.sql_mode, 'lastwrite: the load has failed; its first error above is the cause');\n"
+
+// refuseExisting stops the load before it does anything.
+func (s *stage) refuseExisting(name Name, advice string) {
+	s.stopIf("''", "information_schema.tables WHERE "+isTable(name), name.String()+" exists; "+advice)
+}
+
+// refuseRemains stops a load that finds its own databases, and prints the statements that remove them and the other tables that it creates.
+// It does not run those: a second load could then replay into the stage of the first.
+func (s *stage) refuseRemains(others []Name) {
+	hasPrefix := func(column string) string { return fmt.Sprintf("LEFT(%s, %d) = '%s'", column, len(s.prefix), s.prefix) }
+	databases := "information_schema.schemata WHERE " + hasPrefix("schema_name")
+	conditions := lists.Map(others, isTable)
+	for _, name := range lists.Distinct(s.tables, func(t *table) string { return t.database.name }) {
+		conditions = append(conditions, fmt.Sprintf("table_schema = %s AND %s", literal(name), hasPrefix("table_name")))
+	}
+
+	s.run("SET @found = EXISTS (SELECT 1 FROM %s)", databases)
+	queries := lists.Map(conditions, func(condition string) string {
+		return fmt.Sprintf("SELECT CONCAT('DROP TABLE ', %s, '.', %s, ';') FROM information_schema.tables WHERE %s",
+			quotedSQL("table_schema"), quotedSQL("table_name"), condition)
+	})
+	fmt.Fprintf(s.w, "SELECT * FROM (SELECT 'SET foreign_key_checks = 0;' AS `to remove an interrupted load`\n  UNION ALL %s\n"+
+		"  UNION ALL SELECT CONCAT('DROP DATABASE ', %s, ';') FROM %s) remains WHERE @found AND %s;\n",
+		strings.Join(queries, "\n  UNION ALL "), quotedSQL("schema_name"), databases, replay.HasNoErrors)
+	s.stopIf("''", databases, "another load of this file is running or was interrupted; if it has ended then run the statements above and load again")
+}
 
 // stopIf ends the load with a message if a query finds a row, whose one column takes the place of %s. Outside of stored programs only an
 // invalid setting raises an error with our text. The server prints that up to its first comma.

@@ -20,6 +20,7 @@ import (
 type laterChanges struct {
 	rows                      [3]int64 // by operation
 	statements, schemaChanges int64
+	inserted                  int64 // by those statements, as far as their texts show
 }
 
 // A laterReader reads the events after the point. It knows the tables by the names and keys that they had there.
@@ -74,6 +75,7 @@ func (c *laterChanges) String() string {
 		parts = append(parts, prose.If(c.rows[operation] > 0, "%s %s", prose.Count(c.rows[operation], "row"), verb))
 	}
 	parts = append(parts, prose.If(c.statements > 0, "%s that may have changed rows", prose.Count(c.statements, "statement")),
+		prose.If(c.inserted > 0, "which insert up to %s with VALUES", prose.Count(c.inserted, "row")),
 		prose.If(c.schemaChanges > 0, "%s", prose.Count(c.schemaChanges, "schema change")))
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ", ")
 }
@@ -133,8 +135,7 @@ func (r *laterReader) addRows(e *rowlog.Event, m *tableMap) {
 
 func (r *laterReader) addStatement(st *rowlog.Statement) {
 	text := string(st.Text)
-	if ddl.IsSchemaChange(text) {
-		p := ddl.Parse(text, st.Database)
+	if p := ddl.Classify(text, st.Database).Schema; p != nil {
 		for t, changes := range r.changes {
 			dropsDatabase := p.Kind == "DATABASE" && p.Verb == "DROP" && p.Targets[0] == ddl.NewName(t.database.name, "")
 			if dropsDatabase || !p.IsTemporary && slices.Contains(p.Tables, t.name().folded()) {
@@ -154,6 +155,9 @@ func (r *laterReader) addStatement(st *rowlog.Statement) {
 			continue
 		}
 		r.changes[t].statements++
+		if t == e.written[0] {
+			r.changes[t].inserted += int64(a.Rows)
+		}
 		for _, setting := range r.context.Settings {
 			if first, err := strconv.ParseUint(setting.Value, 10, 64); err == nil && setting.Name == "insert_id" && t == e.written[0] {
 				t.laterCounter = max(t.laterCounter, first+uint64(max(1, a.Rows)))

@@ -24,7 +24,7 @@ type object struct {
 const triggerKind = "trigger"
 
 func (s *schema) addObject(stored *Object) *object {
-	o := &object{Object: *stored, mentions: ddl.ParseWrite(stored.Create, stored.Name.Database).Mentions}
+	o := &object{Object: *stored, mentions: ddl.Mentions(stored.Create, stored.Name.Database)}
 	if stored.Skipped != "" && stored.Skipped != changedInLogs || stored.Script == nil {
 		o.flaw = "has no definition that can be run again"
 	}

@@ -2,8 +2,8 @@
 //
 // Trace follows all tables through the logs, so that it knows which of them has a selected name at the point, and whether
 // anything has changed it that the logs do not hold. The SQL builds the tables in databases of its own, together with those
-// that their statements and cascades need. It gives them their names with its last RENAME TABLE. So no client sees an earlier state, and
-// no replayed change reaches a table of the server.
+// that their statements and cascades need. So no client sees an earlier state, and no replayed change reaches a table of the server.
+// A missing table then gets its name by RENAME TABLE (publish.go). A live one gets guarded row changes in one transaction (merge.go).
 package pointintime
 
 import (
@@ -75,6 +75,7 @@ type Plan struct {
 	Foreign []string
 
 	tables []*table
+	runs   []*run // nil unless it is an undo
 	replay *backups.Replay
 	schema *schema
 }
@@ -97,14 +98,11 @@ func (r *Refusal) Error() string { return r.Reasons[0] }
 // Unless reading fails, the error is a *Refusal.
 func Trace(ctx context.Context, backup *Backup, replay *backups.Replay, selection *tables.Selection, shortfall string) (*Plan, error) {
 	s := newSchema(backup, selection)
-	t := &tracer{schema: s, end: backup.Position, prepared: map[string]backups.Offset{}}
-	t.noteIfExact()
-	err := replay.ReadEvents(ctx, t)
-	if damage, isDamage := errors.AsType[*backups.LogError](err); isDamage {
-		shortfall = damage.Text
-	} else if err != nil {
+	t, shortfall, err := s.trace(ctx, replay, shortfall)
+	if err != nil {
 		return nil, err
 	}
+
 	reasons := s.whyInexact()
 	if shortfall != "" {
 		reasons = slices.Insert(reasons, 0, shortfall)
@@ -114,14 +112,30 @@ func Trace(ctx context.Context, backup *Backup, replay *backups.Replay, selectio
 		isReachable := shortfall == "" && s.unmatched() == nil
 		return nil, &Refusal{Reasons: reasons, Latest: t.latest, LatestTime: t.latestTime, IsUnknownTable: isUnknown, IsReachable: isReachable}
 	}
+
+	slices.SortStableFunc(s.selected, func(a, b *table) int { return cmp.Compare(a.number, b.number) })
+	plan := t.plan(slices.Clone(s.selected), replay)
+	plan.Objects = s.selectedObjects()
+	return plan, nil
+}
+
+// trace applies the logs. It returns why they end early, which is shortfall unless one is damaged.
+func (s *schema) trace(ctx context.Context, replay *backups.Replay, shortfall string) (_ *tracer, whyShort string, _ error) {
+	t := &tracer{schema: s, end: s.backup.Position, prepared: map[string]backups.Offset{}}
+	t.noteIfExact()
+	err := replay.ReadEvents(ctx, t)
 	for _, start := range t.prepared {
 		s.uncommitted[start] = true
 	}
-	slices.SortStableFunc(s.selected, func(a, b *table) int { return cmp.Compare(a.number, b.number) })
-	return &Plan{
-		Point: t.end, Time: t.endTime, Objects: s.selectedObjects(), HasOtherServers: t.hasOtherServers, Foreign: s.foreign,
-		tables: slices.Clone(s.selected), replay: replay, schema: s,
-	}, nil
+
+	if damage, isDamage := errors.AsType[*backups.LogError](err); isDamage {
+		return t, damage.Text, nil
+	}
+	return t, shortfall, err
+}
+
+func (t *tracer) plan(built []*table, replay *backups.Replay) *Plan {
+	return &Plan{Point: t.end, Time: t.endTime, HasOtherServers: t.hasOtherServers, Foreign: t.foreign, tables: built, replay: replay, schema: t.schema}
 }
 
 // Tables returns the names of the tables at the point.

@@ -3,11 +3,11 @@ package pointintime
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/replay"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/tabledef"
 )
@@ -93,50 +93,60 @@ func (s *stage) publish() {
 	if s.Into == "" {
 		s.w.WriteString(findGalera)
 	}
-	if s.Replaces {
-		s.refuseConflicts()
-		s.disarmAfterError()
-	}
+	s.refuseTakenConstraints()
+	s.disarmAfterError()
 
 	obstacle := s.whyNotCopied()
 	if s.isCopied = s.Into == "" && obstacle == ""; s.Into == "" {
 		s.counts.StopsFilteredReplicas = cmp.Or(s.counts.StopsFilteredReplicas, obstacle)
 	}
 
-	// A table that replaces another one gets its name first, so that it is missing for the shortest time.
-	keyedName := s.lastName
-	if s.Replaces {
-		keyedName = (*table).name
-	}
 	var addKeys []string
 	for _, t := range s.built {
 		s.use(t)
 		if s.isCopied {
 			s.copyTable(t)
 		}
-		s.raiseCounter(t, s.stagedName(t))
-		switch {
-		case len(t.keys) == 0:
-		case s.isCopied:
-			s.keepIndexNames(t)
-			s.prepare(fmt.Sprint("keys", t.number), s.foreignKeys(t, "ADD", keyedName))
-			addKeys = append(addKeys, fmt.Sprint("EXECUTE keys", t.number))
-		case len(s.needed) > len(s.built):
-			s.repointKeys(t)
+		s.raiseCounter(t)
+		if !s.needsKeys(t) {
+			continue
+		}
+
+		s.keepIndexNames(t)
+		s.prepare(fmt.Sprint("keys", t.number), s.foreignKeys(t, "ADD"))
+		addKeys = append(addKeys, fmt.Sprint("EXECUTE keys", t.number))
+		if !s.isCopied {
+			s.execute(s.foreignKeys(t, "DROP"))
 		}
 	}
 
+	// The keys follow the names, so that nothing but a finished table refers to a live one. The client sends these as one packet,
+	// which the server finishes even if the client ends.
 	pairs := lists.Map(s.built, func(t *table) string { return quoted(s.lastName(t)) + " TO " + quoted(s.target(t.name())) })
-	rename := "RENAME TABLE " + strings.Join(pairs, ",\n  ")
-	if s.Replaces {
-		s.replace(slices.Insert(addKeys, 0, rename))
-	} else {
-		for _, statement := range append(addKeys, rename) {
-			s.disarmAfterError()
-			s.run("%s", statement)
-		}
-	}
+	last := slices.Insert(addKeys, 0, "RENAME TABLE "+strings.Join(pairs, ",\n  "))
+	s.disarmAfterError()
+	fmt.Fprintf(s.w, "DELIMITER ;;\n%s;;\nDELIMITER ;\n%s", strings.Join(last, ";\n"), replay.CountError)
 	s.disarmAfterError() // the triggers that follow would go to a table that is not ours
+}
+
+// needsKeys reports whether a table gets its foreign keys again. A copy has none, and a parent that stays in the stage gives way to the live one.
+func (s *stage) needsKeys(t *table) bool {
+	return slices.ContainsFunc(t.keys, func(k *foreignKey) bool {
+		return s.isCopied || !slices.ContainsFunc(s.built, func(parent *table) bool { return k.Parent == parent.name().folded() })
+	})
+}
+
+// refuseTakenConstraints stops the load if a table could not get its constraints after its name.
+func (s *stage) refuseTakenConstraints() {
+	// MariaDB 12.1 made the names of foreign keys local to their tables. Those of CHECK constraints are so too, but not in MySQL.
+	const constraints = "information_schema.table_constraints WHERE constraint_type IN ('FOREIGN KEY' /*!80016 , 'CHECK' */) /*M!120100 AND 0 */"
+	for _, d := range lists.Distinct(s.built, func(t *table) *database { return t.database }) {
+		names := lists.Map(lists.Where(s.built, func(t *table) bool { return t.database == d }), func(t *table) string { return string(literal(t.table)) })
+		s.run("SET @names = (SELECT GROUP_CONCAT(HEX(LOWER(constraint_name))) FROM %s\n  AND table_schema = '%s' AND table_name IN (%s))",
+			constraints, s.nameOf(d), strings.Join(names, ", "))
+		s.stopIf("constraint_name", fmt.Sprintf("%s\n  AND table_schema = %s AND FIND_IN_SET(HEX(LOWER(constraint_name)), @names)",
+			constraints, literal(cmp.Or(s.Into, d.name))), "another table has a constraint %s; nothing was created; use --into NEW_DATABASE")
+	}
 }
 
 // use selects the database that a table gets. replicate_do_db and binlog_do_db judge a schema change by that.
@@ -154,7 +164,7 @@ func (s *stage) lastName(t *table) Name {
 	return s.stagedName(t)
 }
 
-// copyTable leaves the foreign keys out. The table that it replaces still has their names.
+// copyTable leaves the foreign keys out.
 func (s *stage) copyTable(t *table) {
 	shape := quoted(Name{t.database.name, s.prefix + "shape"})
 	template := s.staged(t.location)
@@ -178,7 +188,7 @@ func (s *stage) copyTable(t *table) {
 		s.alterFulltext(t, quoted(s.lastName(t)), fmt.Sprintf("'ADD FULLTEXT ', %s, ' (', GROUP_CONCAT(%s ORDER BY seq_in_index),\n"+
 			"  ') COMMENT ', CONVERT(QUOTE(MAX(index_comment)) USING utf8mb4)", quotedSQL("index_name"), quotedSQL("column_name")))
 	}
-	s.copyRows(s.stagedName(t), s.lastName(t))
+	s.copyRows(s.stagedName(t), s.lastName(t), "TRUE")
 }
 
 // alterFulltext changes an empty table by one clause for each FULLTEXT index that t has in the stage.
@@ -188,18 +198,25 @@ func (s *stage) alterFulltext(t *table, empty, clause string) {
 		literal("ALTER TABLE "+empty+" ALGORITHM = COPY, "), clause, isTable(s.stagedName(t))))
 }
 
-func (s *stage) copyRows(from, to Name) {
+// copyRows copies the stored columns if an SQL condition holds.
+func (s *stage) copyRows(from, to Name, condition string) {
 	s.run("SELECT GROUP_CONCAT(%s) INTO @columns FROM information_schema.columns\n  WHERE %s AND IFNULL(generation_expression, '') = ''",
 		quotedSQL("column_name"), isTable(from))
 
-	// In fragments, Galera replicates more than wsrep_max_ws_size. LOCK TABLES refuses that setting, so it does not stay.
-	s.execute("IF(@galera, 'SET wsrep_trx_fragment_unit = bytes, wsrep_trx_fragment_size = 67108864', NULL)")
-	s.execute(fmt.Sprintf("CONCAT_WS(' ', %s, @columns, ') SELECT', @columns, %s)", literal("INSERT INTO "+quoted(to)+" ("), literal("FROM "+quoted(from))))
-	s.execute("IF(@galera, 'SET wsrep_trx_fragment_size = 0', NULL)")
+	// In fragments, Galera replicates more than wsrep_max_ws_size, and other writes commit between them.
+	s.setFragmentSize("4194304")
+	s.execute(fmt.Sprintf("IF(%s, CONCAT_WS(' ', %s, @columns, ') SELECT', @columns, %s), NULL)",
+		condition, literal("INSERT INTO "+quoted(to)+" ("), literal("FROM "+quoted(from))))
+	s.setFragmentSize("0")
 }
 
-// raiseCounter keeps a table from handing out a number that another table, or the logs after the point, have used.
-func (s *stage) raiseCounter(t *table, other Name) {
+// setFragmentSize turns Galera's streaming replication on or off, unless the SQL expression is NULL. A fragment is a write set, and has its limit.
+func (s *stage) setFragmentSize(bytes string) {
+	s.execute("IF(@galera, CONCAT('SET wsrep_trx_fragment_unit = bytes, wsrep_trx_fragment_size = LEAST(@@wsrep_max_ws_size DIV 2, ', " + bytes + ", ')'), NULL)")
+}
+
+// raiseCounter keeps a table from handing out a number that it has used in the stage, or in the logs after the point.
+func (s *stage) raiseCounter(t *table) {
 	if t.counter == "" {
 		return
 	}
@@ -207,15 +224,7 @@ func (s *stage) raiseCounter(t *table, other Name) {
 		return "(SELECT auto_increment FROM information_schema.tables WHERE " + isTable(name) + ")"
 	}
 	s.execute(fmt.Sprintf("CONCAT(%s, GREATEST(%d,\n  %s,\n  IFNULL(%s, 0)))",
-		literal("ALTER TABLE "+quoted(s.lastName(t))+" AUTO_INCREMENT = "), t.laterCounter, counter(s.lastName(t)), counter(other)))
-}
-
-// repointKeys is for a table that leaves the stage. The parents that stay behind give way to those of the server.
-func (s *stage) repointKeys(t *table) {
-	s.keepIndexNames(t)
-	s.prepare("add_keys", s.foreignKeys(t, "ADD", s.lastName))
-	s.execute(s.foreignKeys(t, "DROP", s.lastName))
-	s.run("EXECUTE add_keys")
+		literal("ALTER TABLE "+quoted(s.lastName(t))+" AUTO_INCREMENT = "), t.laterCounter, counter(s.lastName(t)), counter(s.stagedName(t))))
 }
 
 // keepIndexNames makes the indexes that logged foreign keys have created ordinary ones. Adding those keys again would rename them.
@@ -228,28 +237,24 @@ func (s *stage) keepIndexNames(t *table) {
 }
 
 // foreignKeys returns an expression for the ALTER TABLE that adds or drops the foreign keys which a table has in the stage.
-// nameOf returns what a built table is called when that runs.
-func (s *stage) foreignKeys(t *table, verb string, nameOf func(*table) Name) string {
+// It drops them in the stage, and adds them under the final names.
+func (s *stage) foreignKeys(t *table, verb string) string {
 	parent := "CASE"
-	for _, other := range s.built {
-		if slices.ContainsFunc(t.keys, func(k *foreignKey) bool { return k.Parent == other.name().folded() }) {
-			parent += fmt.Sprintf("\n    WHEN k.referenced_table_schema = '%s' AND k.referenced_table_name = %s THEN %s",
-				s.nameOf(other.database), literal(other.table), literal(quoted(nameOf(other))))
-		}
-	}
 	table := quotedSQL("k.referenced_table_name")
-	for _, d := range s.databases {
+	for _, d := range slices.Concat(s.databases, s.absent) {
 		prefix := tabledef.QuoteName(cmp.Or(s.Into, d.name)) + "."
 		parent += fmt.Sprintf("\n    WHEN k.referenced_table_schema = '%s' THEN CONCAT(%s, %s)", s.nameOf(d), literal(prefix), table)
 	}
-	parent += "\n    ELSE CONCAT(" + quotedSQL("k.referenced_table_schema") + ", '.', " + table + ") END"
+	parent += " END"
 
 	columns := func(name string) string { return "GROUP_CONCAT(" + quotedSQL(name) + " ORDER BY k.ordinal_position)" }
 	action := func(event string) string { // ALTER TABLE of MariaDB stores an explicit RESTRICT as NO ACTION (measured with 10.11)
 		return fmt.Sprintf("IF(MAX(r.%[1]s_RULE) = 'RESTRICT' /*!80000 AND 0 */, '', CONCAT(' ON %[1]s ', CONVERT(MAX(r.%[1]s_RULE) USING utf8mb4)))", event)
 	}
 	clause := "'DROP FOREIGN KEY ', " + quotedSQL("k.constraint_name")
+	altered := s.lastName(t)
 	if verb == "ADD" {
+		altered = s.target(t.name())
 		clause = "'ADD CONSTRAINT ', " + quotedSQL("k.constraint_name") + ",\n  ' FOREIGN KEY (', " + columns("k.column_name") +
 			",\n  ') REFERENCES ', MAX(" + parent + "),\n  ' (', " + columns("k.referenced_column_name") +
 			",\n  ')', " + action("DELETE") + ",\n  " + action("UPDATE")
@@ -258,14 +263,5 @@ func (s *stage) foreignKeys(t *table, verb string, nameOf func(*table) Name) str
   FROM information_schema.key_column_usage k JOIN information_schema.referential_constraints r ON r.constraint_name = k.constraint_name
   WHERE k.table_schema = '%[3]s' AND k.table_name = %[4]s AND r.constraint_schema = '%[3]s' AND r.table_name = %[4]s
   AND k.referenced_table_name IS NOT NULL GROUP BY k.constraint_name) clauses)`,
-		literal("ALTER TABLE "+quoted(nameOf(t))+" "), clause, s.nameOf(t.database), literal(t.table))
-}
-
-// byDatabase groups tables by the names of their databases.
-func byDatabase(all []*table) (names []string, groups map[string][]*table) {
-	groups = map[string][]*table{}
-	for _, t := range all {
-		groups[t.database.name] = append(groups[t.database.name], t)
-	}
-	return slices.Sorted(maps.Keys(groups)), groups
+		literal("ALTER TABLE "+quoted(altered)+" "), clause, s.nameOf(t.database), literal(t.table))
 }

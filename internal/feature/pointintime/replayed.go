@@ -79,7 +79,11 @@ func (w *changeWriter) relocateText(text string, e *effect) string {
 
 func (w *changeWriter) writeStatement(event *rowlog.Event, e *effect) {
 	st, _ := rowlog.ParseStatement(event) // Trace has parsed it
-	st.Text = []byte(w.relocateText(string(st.Text), e))
+	text := w.relocateText(string(st.Text), e)
+	if len(e.objects) == 0 { // the client would print the returned rows; a function in the clause could write
+		text = ddl.WithoutReturning(text)
+	}
+	st.Text = []byte(text)
 	st.Database = w.nameOf(e.home)
 	w.sql.StagedWrite(&st, &w.context, w.hasRows(e.checkedFor...))
 	w.counts.Statements++

@@ -29,6 +29,8 @@ type schema struct {
 	occurrences []occurrence
 	foreign     []string // the databases outside of the backup in which statements ran
 
+	mistake *mistakeTracer // nil unless transactions are undone
+
 	context         rowlog.Context // of the next statement
 	ofDefaultEngine []*table       // that the current group has changed
 
@@ -253,6 +255,7 @@ func (s *schema) enter(t *table, l location) {
 
 // leave frees the name of a table. how completes "it was".
 func (s *schema) leave(t *table, how string) {
+	s.noteRedefined(t, "was "+how)
 	isIt := func(other *table) bool { return other == t }
 	name := t.name().folded()
 	if s.tables[name] = slices.DeleteFunc(s.tables[name], isIt); len(s.tables[name]) == 0 {
@@ -329,6 +332,7 @@ func (s *schema) breakDefinition(t *table, text string) {
 
 // breakAll is for an event that may have changed any table.
 func (s *schema) breakAll(text string) {
+	s.noteUnknownWrite(text)
 	if s.allBrokenAt == s.version {
 		return
 	}

@@ -29,16 +29,17 @@ const (
 // A Loader writes a part of a table in the backup, for the current database. It passes each definition through relocate.
 type Loader func(origin Name, part Part, relocate func(statement string) string) error
 
-// A Destination says where the tables go. The zero value is their own names, which must be free.
+// A Destination says where the tables go. The zero value is their own names, which must be free. It does not apply to an undo.
 type Destination struct {
 	Into     string // the database for all tables, "" for their own
-	Replaces bool   // the tables exist, and give way
+	Replaces bool   // the tables exist, and get these rows
 }
 
 // A Result says what the SQL does.
 type Result struct {
 	Rows, Statements, SchemaChanges int64 // from the logs
 	LongestEvent                    int   // in bytes
+	InSystemZone                    int64 // the statements that used the time zone of their server's system
 
 	Auxiliary []Name // the tables whose rows are only staged to replay the others
 	Saved     []Name // the copies of the replaced tables
@@ -59,43 +60,75 @@ type stage struct {
 	needs     map[*table]*need
 	byName    map[Name]location // all names that the needed tables have at some time
 	databases []*database
+	absent    []*database // of the parents that are not staged; the load does not create them
 	isCopied  bool
 }
 
 // Write writes the SQL, for a session with tabledef.Session. The caller ends it with EndOfLoad. After an error, the SQL removes what it has built, and fails.
 func (p *Plan) Write(ctx context.Context, w *bufio.Writer, to Destination, load Loader) (*Result, error) {
-	digest := fmt.Sprintf("%.4x", sha256.Sum256(fmt.Append(nil, p.Tables(), p.Point, to.Into)))
-	s := &stage{Plan: p, Destination: to, w: w, digest: digest, prefix: "lastwrite_" + digest + "_", counts: &Result{}}
-	fmt.Fprintf(w, "-- If a load is interrupted, drop the databases and tables whose names start with %s.\nSET default_storage_engine = InnoDB;\n", s.prefix)
-	w.WriteString(replay.StartCountingErrors)
-	if to.Replaces {
-		s.refuseIrreplaceable()
+	s := &stage{Plan: p, Destination: to, w: w, digest: p.digest(to), counts: &Result{}}
+	s.prefix = prefixOf(s.digest)
+	w.WriteString("SET default_storage_engine = InnoDB, sql_safe_updates = 0, sql_select_limit = DEFAULT, autocommit = 1;\n" + replay.StartCountingErrors)
+
+	write := s.create
+	if to.Replaces || p.IsUndo() {
+		write = s.merge
 	}
-	for i := 0; i < len(p.tables) && !to.Replaces; i++ {
-		s.refuseExisting(s.target(p.tables[i].name()), "dump again with --replace or with --into NEW_DATABASE")
+	if err := write(ctx, load); err != nil {
+		w.WriteString("SET SESSION sql_mode = 'lastwrite: the dump is incomplete';\n")
+		return nil, err
 	}
-	if to.Into == "" { // see publish.go
-		s.execute("IF(@@log_bin AND @@binlog_format <> 'ROW', 'SET binlog_format = ROW', NULL)")
+	return s.counts, nil
+}
+
+func (p *Plan) digest(to Destination) string {
+	identity := fmt.Append(nil, p.Tables(), p.Point, to.Into)
+	for _, r := range p.runs {
+		identity = fmt.Append(identity, r.start, r.last-r.first)
+	}
+	return fmt.Sprintf("%.4x", sha256.Sum256(identity))
+}
+
+func prefixOf(digest string) string { return "lastwrite_" + digest + "_" }
+
+// create builds tables that do not exist, and gives them their names.
+func (s *stage) create(ctx context.Context, load Loader) error {
+	for _, t := range s.tables {
+		s.refuseExisting(s.target(t.name()), "dump again with --replace or with --into NEW_DATABASE")
+	}
+	s.refuseRemains(nil)
+	if s.Into == "" { // see publish.go
+		s.logRows()
 	}
 	s.disarmAfterError()
 
 	for _, areSequences := range []bool{true, false} { // a default can refer to a sequence by its final name
-		if s.built = lists.Where(p.tables, func(t *table) bool { return t.isSequence == areSequences }); len(s.built) == 0 {
+		s.built = lists.Where(s.tables, func(t *table) bool { return t.isSequence == areSequences })
+		if len(s.built) == 0 {
 			continue
 		}
+
 		err := s.build(ctx, load)
 		if err == nil {
 			s.publish()
 		}
-		for _, d := range s.databases {
-			fmt.Fprintf(w, "DROP DATABASE IF EXISTS %s;\n", s.nameOf(d))
-		}
+		s.dropDatabases()
 		if err != nil {
-			w.WriteString("SET SESSION sql_mode = 'lastwrite: the dump is incomplete';\n")
-			return nil, err
+			return err
 		}
 	}
-	return s.counts, nil
+	return nil
+}
+
+func (s *stage) logRows() {
+	s.execute("IF(@@log_bin AND @@binlog_format <> 'ROW', 'SET binlog_format = ROW', NULL)")
+}
+
+func (s *stage) dropDatabases() {
+	s.w.WriteString("SET foreign_key_checks = 0;\n")
+	for _, d := range s.databases {
+		fmt.Fprintf(s.w, "DROP DATABASE IF EXISTS %s;\n", s.nameOf(d))
+	}
 }
 
 // Check returns an error if the tables cannot go to a destination, or if a client could misread a name.
@@ -140,7 +173,7 @@ func (s *stage) staged(l location) string { return quoted(Name{s.nameOf(l.databa
 func (s *stage) build(ctx context.Context, load Loader) error {
 	s.needed, s.needs = needsOf(s.built)
 	s.byName = map[Name]location{}
-	s.databases = nil
+	s.databases, s.absent = nil, nil
 
 	// The backup and the replayed statements have unqualified names. If a USE of the stage fails, they must find no table of the application.
 	s.w.WriteString("USE information_schema;\n")
@@ -195,7 +228,7 @@ func (s *stage) addDatabase(d *database) {
 		return
 	}
 	s.databases = append(s.databases, d)
-	s.run("CREATE DATABASE %s%s", s.nameOf(d), d.collation) // it fails on the remains of an interrupted load
+	s.run("CREATE DATABASE %s%s", s.nameOf(d), d.collation) // it fails beside another load of this file
 	if d.isLogged {
 		fmt.Fprintf(s.w, "DROP DATABASE %s;\n", s.nameOf(d))
 	}
@@ -214,7 +247,8 @@ func (s *stage) relocate(t *table, text string) string {
 	})
 }
 
-// parent returns the name for a foreign key. It refers to a table that is staged too, or else to the server's own.
+// parent returns the name for a foreign key. A parent that is not staged is simply missing: a key to the live one would keep the
+// application from deleting its rows.
 func (s *stage) parent(name Name, r reference) string {
 	if s.needs[r.target] != nil {
 		return s.staged(r.location)
@@ -222,5 +256,8 @@ func (s *stage) parent(name Name, r reference) string {
 	if successor, isStaged := s.byName[name]; isStaged {
 		return s.staged(successor)
 	}
-	return quoted(s.target(name))
+
+	missing := s.schema.locate(name)
+	s.absent = appendNew(s.absent, missing.database)
+	return s.staged(missing)
 }

@@ -50,7 +50,7 @@ func (s *schema) statement(st *rowlog.Statement, e *rowlog.Event) {
 	mayLackEscapes := err != nil || session.LacksEscapes || l.charset == sqltext.Opaque
 	l.hasUnclearQuotes = mayLackEscapes && strings.Contains(l.text, `\`) || session.HasANSIQuotes && ddl.HasEscapeInDoubleQuotes(l.text)
 	if ddl.IsSchemaChange(l.text) {
-		l.Statement, l.parsed = st.Clone(), ddl.Parse(l.text, st.Database)
+		l.Statement, l.parsed = st.Clone(), ddl.Classify(l.text, st.Database).Schema
 	}
 
 	p := l.parsed
@@ -237,6 +237,7 @@ func (s *schema) create(l *logged) {
 	}
 	s.replace(name)
 	t := s.newTable(name)
+	s.noteRedefined(t, "was created")
 	t.isSequence = p.Kind == "SEQUENCE"
 	t.columns = ddl.Columns(l.text)
 	t.hasDefaultEngine = p.Kind == "TABLE"
@@ -275,6 +276,7 @@ func (s *schema) alter(l *logged, place ddl.Place) {
 			s.breakDefinition(s.require(nameAt(other)), "an ALTER TABLE moves rows between it and "+t.name().String())
 		}
 	}
+	defer s.noteAltered(t, l, slices.Clone(t.columns))
 	if s.addChange(l, t, from); p.Verb != "ALTER" || p.Kind != "TABLE" {
 		return
 	}

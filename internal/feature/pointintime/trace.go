@@ -80,6 +80,7 @@ func (t *tracer) EndGroup(g *backups.EventGroup) {
 	t.end = g.End
 	t.endTime = g.Time
 	t.noteIfExact()
+	t.endGroupOfMistake(g)
 	t.groups++
 	t.ofDefaultEngine = nil
 	t.context = rowlog.Context{}
@@ -146,6 +147,7 @@ func (t *tracer) rows(e *rowlog.Event, m *tableMap) {
 		t.breakDefinition(changed, "a schema change of it is not in the logs: its row events have other columns")
 	}
 	t.noteChangedRows(changed)
+	t.noteWritten(changed, nil)
 	if m.HasTriggers && !changed.hasUnknownTriggers && len(changed.triggers) == 0 { // as after mariadb-dump --skip-triggers
 		changed.hasUnknownTriggers = true
 		t.version++

@@ -170,6 +170,53 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
+func TestRunsOfAMistake(t *testing.T) {
+	for _, c := range []struct {
+		history, tables string
+		selected        []int64
+		want            string // the tables of each run, or a part of the refusal
+	}{
+		{history: "UPDATE other SET a = 1; UPDATE cart SET a = 1", selected: []int64{1}, want: "[cart]"},
+		{history: "DELETE FROM country", selected: []int64{0}, tables: "country", want: "[country customer orders]"},
+		{history: "ROWS customer delete 11", selected: []int64{0}, want: "[customer orders]"},
+		{history: "DELETE FROM cart", selected: []int64{0}, want: "[cart orders]"},
+		{history: "DELETE FROM cart", selected: []int64{0}, tables: "cart", want: "[cart]"},
+		{history: "TRUNCATE other", selected: []int64{0}, want: "[other]"},
+
+		{history: "UPDATE cart SET a = 1; UPDATE other SET a = 1; UPDATE cart SET a = 2", selected: []int64{0, 2}, want: "[cart]"},
+		{history: "UPDATE cart SET a = 1; ROWS cart insert 11; UPDATE cart SET a = 2", selected: []int64{0, 2}, want: "[cart] [cart]"},
+		{history: "UPDATE cart SET a = 1; UPDATE other SET a = 1; UPDATE other SET a = 2", selected: []int64{0, 2}, want: "[cart] [other]"},
+		{history: "UPDATE cart SET a = 1; UPDATE cart SET a = 2; UPDATE other SET a = 2", selected: []int64{0, 2}, want: "[cart] [other]"},
+		{history: "UPDATE orders SET a = 1; ROWS customer delete 11; UPDATE orders SET a = 2", selected: []int64{0, 2}, want: "[orders] [orders]"},
+		{history: "UPDATE cart SET a = 1; TRUNCATE cart; UPDATE cart SET a = 2", selected: []int64{0, 2}, want: "[cart] [cart]"},
+
+		{history: "DROP TABLE cart", selected: []int64{0}, want: "d.cart was dropped"},
+		{history: "ALTER TABLE cart DROP a", selected: []int64{0}, want: "d.cart was altered"},
+		{history: "UPDATE cart SET a = 1; ALTER TABLE cart ADD b INT; UPDATE cart SET a = 2", selected: []int64{0, 2}, want: "d.cart was altered"},
+		{history: "UPDATE cart SET a = UUID(); UPDATE cart SET a = 1", selected: []int64{1}, want: "uses UUID"},
+		{history: "MERGE INTO elsewhere", selected: []int64{0}, want: "whose written table was not found"},
+		{history: "UPDATE cart SET a = 1 + ROLLBACK", selected: []int64{0}, want: "is not committed"},
+		{history: "UPDATE cart SET a = 1", selected: []int64{0, 5}, want: "do not have the selected transactions"},
+	} {
+		mistake := Mistake{Starts: lists.Map(c.selected, func(n int64) backups.Offset { return backups.Offset{Log: "bin", Bytes: n} })}
+		if c.tables != "" {
+			mistake.Tables = tables.NewSelection([]string{c.tables})
+		}
+		tr := newTracer("", true)
+		tr.schema = newUndoSchema(tr.backup, mistake)
+		tr.apply(c.history)
+
+		_, runs, reasons := tr.findRuns()
+		if len(reasons) > 0 {
+			assert.Contains(t, strings.Join(reasons, "\n"), c.want, c.history)
+			continue
+		}
+		assert.Equal(t, c.want, strings.Join(lists.Map(runs, func(r *run) string {
+			return fmt.Sprint(slices.Sorted(slices.Values(lists.Map(r.tables, func(t *table) string { return t.table }))))
+		}), " "), c.history)
+	}
+}
+
 func TestObjectsAreThoseOfThePoint(t *testing.T) {
 	tr := newTracer("basket,pay,v", true)
 	tr.apply("CREATE TRIGGER h BEFORE INSERT ON cart FOR EACH ROW SET NEW.a = 1; DROP TRIGGER d.g; ALTER TABLE cart RENAME basket; CREATE VIEW v AS SELECT 1")

@@ -120,7 +120,7 @@ func (s *SQL) Reverse(r *ColumnReversal) {
 	}
 	s.describe()
 	s.Comment("A row event sets the old values of " + r.row + ".")
-	s.w.WriteString(r.check + ";\nEXECUTE " + expectFound + ";\n" + s.label + r.change + ";\n" + afterRowEvent)
+	s.w.WriteString(r.check + ";\nEXECUTE " + expectFound + ";\n" + s.label + r.change + ";\n" + noteError + afterRowEvent)
 	s.time = 0
 }
 

@@ -22,6 +22,6 @@ func (s *SQL) RequireDefinition(t *Table) {
 	fmt.Fprintf(s.w, "SET @found = (SELECT COUNT(*) = %d FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = %s AND TABLE_NAME = %s\n"+
 		"    AND (ORDINAL_POSITION, COLUMN_NAME) IN (%s))\n", len(columns), database, table, strings.Join(columns, ", "))
 	fmt.Fprintf(s.w, "  AND NOT EXISTS (SELECT 1 FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = %s AND EVENT_OBJECT_TABLE = %s);\n", database, table)
-	s.w.WriteString("SET SESSION sql_mode = IF(@found, @@SESSION.sql_mode,\n" +
+	s.w.WriteString("SET @before_commit = IF(@found, @before_commit, 'ROLLBACK');\nSET SESSION sql_mode = IF(@found, @@SESSION.sql_mode,\n" +
 		"  'lastwrite: the files had an outdated definition of the table; extract again in a minute or from the logs alone');\n")
 }

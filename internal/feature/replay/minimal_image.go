@@ -8,7 +8,8 @@ import "github.com/lastwrite/lastwrite/internal/format/rowlog"
 // ConfirmNoWrites is the statement with which the operator confirms that no application has written since the copies were made.
 const ConfirmNoWrites = "SET @nothing_written_since = 1"
 
-const requireNoWrites = "SET SESSION sql_mode = IF(@nothing_written_since, @@SESSION.sql_mode,\n" +
+const requireNoWrites = "SET @before_commit = IF(@nothing_written_since, @before_commit, 'ROLLBACK');\n" +
+	"SET SESSION sql_mode = IF(@nothing_written_since, @@SESSION.sql_mode,\n" +
 	"  CONCAT('lastwrite: a row has no old values to compare; see summary.txt; stopped at seqno ', @seqno));\n"
 
 // lacksOldValues reports whether a change replaces or deletes a value whose predecessor is not logged.

@@ -75,12 +75,33 @@ func (t *Table) appendOldRow(out []byte, row []rowlog.Value) (_ []byte, isComple
 
 // requireOldRow makes the script fail unless the table has a row, and locks that row.
 func (s *SQL) requireOldRow(t *Table, row []rowlog.Value) {
-	if t.hasNames {
-		for i, v := range row {
-			if t.columns[i].definition.IsRowEnd && !v.IsEndOfTime() { // no write changes a history row
-				return
-			}
+	for i, v := range row {
+		if t.hasNames && t.columns[i].definition.IsRowEnd && !v.IsEndOfTime() { // no write changes a history row
+			return
 		}
+	}
+	s.countCopies(t, row)
+	s.w.WriteString("EXECUTE " + expectFound + ";\n")
+}
+
+// RequireNoOtherCopy makes the script fail if a table has more copies of a row than the script has inserted. No key rejects them in a second load.
+func (s *SQL) RequireNoOtherCopy(t *Table, row []rowlog.Value, inserted int) {
+	if !t.hasNames {
+		s.lookUpColumns(t)
+	}
+	s.countCopies(t, row)
+
+	fmt.Fprintf(s.w, "SET @found = @found <= %d OR @lastwrite_is_first_load <=> 1;\nSET @before_commit = IF(@found, @before_commit, 'ROLLBACK');\n", inserted)
+	s.w.WriteString("SET SESSION sql_mode = IF(@found, @@SESSION.sql_mode,\n" +
+		"  'lastwrite: a restored row was there already; if this file has not been loaded before then SET @lastwrite_is_first_load = 1');\n")
+}
+
+// HasKey reports whether the table is known to have a primary key.
+func (t *Table) HasKey() bool { return t.key != nil }
+
+// countCopies sets @found, and locks the rows.
+func (s *SQL) countCopies(t *Table, row []rowlog.Value) {
+	if t.hasNames {
 		condition, _ := t.appendOldRow(nil, row)
 		fmt.Fprintf(s.w, "SELECT COUNT(*) INTO @found FROM %s WHERE %s FOR UPDATE;\n", t.name, condition)
 	} else {
@@ -92,7 +113,6 @@ func (s *SQL) requireOldRow(t *Table, row []rowlog.Value) {
 		}
 		s.w.WriteString("), ' LOCK IN SHARE MODE');\nPREPARE statement FROM @statement;\nEXECUTE statement;\n")
 	}
-	s.w.WriteString("EXECUTE " + expectFound + ";\n")
 }
 
 // lookUpColumns makes the server supply the names that no file has. The variable of a generated

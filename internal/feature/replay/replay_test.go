@@ -82,7 +82,7 @@ func FuzzRows(f *testing.F) {
 		f.Add("\x01"+c.typeAndMeta, uint8(1), "\x01\x01\x01\x00"+c.value+"\x01", true)
 	}
 	types := []binlog.Type{23, 24, 25, 30, 31, 32, 39}
-	starts := []string{"-- ", "START TRANSACTION;", "INSERT INTO `d`.`t` ", "UPDATE `d`.`t` ", "DELETE FROM `d`.`t`",
+	starts := []string{"-- ", "SET autocommit = ", "SET @before_commit = ", "INSERT INTO `d`.`t` ", "UPDATE `d`.`t` ", "DELETE FROM `d`.`t`",
 		"  (", "  WHERE ", "EXECUTE ", "BINLOG '", "SET SESSION ", "SELECT ", "SET @statement = ", "PREPARE statement ",
 		"  CONCAT('lastwrite: a row has no old values"}
 	f.Fuzz(func(t *testing.T, table string, typ uint8, rows string, known bool) {

@@ -42,7 +42,8 @@ type SQL struct {
 	time      uint32 // the timestamp of the session, 0 for the clock
 	lookedUp  *Table // whose column names the session has
 
-	writes writeSession // see StagedWrite
+	writes       writeSession // see StagedWrite
+	inSystemZone int64
 
 	isResumable       bool
 	isStaged          bool // see NewStagedSQL
@@ -70,7 +71,7 @@ func newSQL(w *bufio.Writer, f rowlog.Format, head []string, guard, unit string)
 		s.fail(guard)
 	}
 	w.WriteString(rowSession + "SET @seqno = 0, @found = 0;\n")
-	w.WriteString(prepareCheck(expectOneRow, "ROW_COUNT() = 1", unit) + prepareCheck(expectFound, "@found > 0", unit))
+	w.WriteString(prepareCheck(expectOneRow, "ROW_COUNT() = 1", unit) + prepareCheck(expectFound, "@found > 0 AND NOT (ROW_COUNT() < 0 AND @@error_count > 0)", unit))
 	if !f.IsMariaDB() { // MySQL refuses a description inside of a transaction (measured with 8.0)
 		s.describe()
 		w.WriteString("SET SESSION gtid_next = 'AUTOMATIC';\n") // else the next transaction is anonymous, which gtid_mode=ON refuses
@@ -143,10 +144,14 @@ func Shorten(statement []byte) string {
 }
 
 func (s *SQL) begin() {
-	if !s.open {
+	switch {
+	case s.open:
+	case s.isStaged:
 		s.w.WriteString("START TRANSACTION;\n")
-		s.open = true
+	default:
+		s.w.WriteString(startTransaction)
 	}
+	s.open = true
 }
 
 // Commit ends the block.
@@ -155,11 +160,10 @@ func (s *SQL) Commit() {
 		return
 	}
 
-	if !s.isStaged {
-		s.w.WriteString(rollBackAfterFailure)
-	}
+	s.unlessStaged(rollBackAfterFailure)
 	s.w.WriteString("COMMIT;\n")
 	s.countError()
+	s.unlessStaged(restoreAutocommit)
 	s.open = false
 }
 
@@ -235,6 +239,9 @@ func (s *SQL) plainRows(t *Table, flags uint16) {
 			s.w.WriteString(s.label)
 		}
 		s.w.Write(line)
+	}
+	if bytes.HasPrefix(s.builder.text, []byte("INSERT ")) { // the others check their row counts
+		s.countError()
 	}
 	setChecks("1")
 }

@@ -65,6 +65,7 @@ func (s *SQL) Statement(st *rowlog.Statement) {
 		s.w.WriteString("USE " + name + ";\n")
 		s.countError()
 	}
+	s.unlessStaged(disarmAfterFailure)
 	if session.ClientCollation != 0 { // character_set_client takes only the IDs of default collations
 		fmt.Fprintf(s.w, "SET SESSION collation_connection = %d;\n", session.ClientCollation)
 		s.w.WriteString("SET SESSION character_set_client = @@SESSION.character_set_connection;\n")
@@ -87,13 +88,23 @@ func (s *SQL) Statement(st *rowlog.Statement) {
 		s.w.WriteString("SET SESSION " + strings.Join(reset, ", ") + ";\n")
 	}
 	s.w.WriteString(rowSession)
+	s.unlessStaged(rearmAfterFailure)
 	s.time, s.lookedUp = 0, nil
 }
+
+// TimeZoneVariable is the user variable with the zone that a staged statement takes for SYSTEM.
+const TimeZoneVariable = "@lastwrite_time_zone"
+
+// InSystemZone returns how many statements so far depend on TimeZoneVariable.
+func (s *SQL) InSystemZone() int64 { return s.inSystemZone }
 
 func (s *SQL) settings(session *rowlog.Session) []rowlog.Setting {
 	out := session.Settings
 	add := func(name, value string) { out = append(out, rowlog.Setting{Name: name, Value: value}) }
-	if session.TimeZone != "" {
+	if session.TimeZone == "SYSTEM" && s.isStaged { // no event has the name of that zone, and a stage may be on another server
+		s.inSystemZone++
+		add("time_zone", "IFNULL("+TimeZoneVariable+", 'SYSTEM')")
+	} else if session.TimeZone != "" {
 		add("time_zone", string(sqltext.AppendString(nil, []byte(session.TimeZone), sqltext.ASCIIOnly)))
 	} else {
 		add("time_zone", "DEFAULT") // as on the nodes that applied it

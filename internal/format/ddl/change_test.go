@@ -66,7 +66,7 @@ func TestMark(t *testing.T) {
 		"UPDATE t SET a = (SELECT b FROM u WHERE c)": "UPDATE ALL", "UPDATE t SET a = 1 WHERE b": "", "UPDATE t JOIN u USING (a) SET b = 1": "",
 		"DELETE FROM t WHERE a": "", "ALTER TABLE t DROP INDEX a": "", "DROP TEMPORARY TABLE t": "", "INSERT INTO t VALUES ('DROP TABLE t')": "",
 	} {
-		assert.Equal(t, want, strings.TrimPrefix(ddl.Mark([]byte(text), 99, 99), "  <== "), text)
+		assert.Equal(t, want, ddl.Mark([]byte(text), 99, 99), text)
 	}
 	assert.Contains(t, ddl.Mark(nil, 0, 100), "LARGE DELETE")
 }
@@ -88,7 +88,9 @@ func FuzzChange(f *testing.F) {
 		st.WhyNotRepeatable(text)
 		ddl.ColumnsAfter(text, append(ddl.Columns(text), "a", "c"))
 		ddl.Mark([]byte(text), 0, 0)
-		ddl.ParseWrite(text, "d")
+		ddl.Classify(text, "d")
+		ddl.Shape(text)
+		ddl.WithoutReturning(text)
 		assert.Regexp(t, `^( (COLLATE|CHARACTER SET) '\w+')*$`, ddl.Collation(text))
 	})
 }

@@ -186,11 +186,14 @@ func Outline(text string) string {
 	return out.String()
 }
 
+// BriefBytes is how much of a statement Brief reads.
+const BriefBytes = 4096
+
 // Brief returns the start of the outline of a statement. It ends before a quote that follows a backslash: sql_mode
 // decides whether that closes a string, so the text after it could be a value.
 func Brief(statement []byte) string {
-	const read, shown = 4096, 120
-	start := string(statement[:min(len(statement), read)])
+	const shown = 120
+	start := string(statement[:min(len(statement), BriefBytes)])
 	isCut := false
 	for _, ambiguous := range []string{`\'`, `\"`} {
 		if at := strings.Index(start, ambiguous); at >= 0 {

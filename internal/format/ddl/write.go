@@ -5,10 +5,32 @@ import (
 	"strings"
 )
 
-// A Write describes a statement that changes rows, as binlog_format=STATEMENT and MIXED log it.
+// A Write says which tables a logged statement changes.
 type Write struct {
-	Targets  []Name // it changes no other table, except through triggers, views, routines and foreign keys
-	Mentions []Name // every word that may be the name of an object, once
+	// Tables has all that it may change, except through triggers, views, routines and foreign keys. It errs towards more names.
+	Tables []Name
+
+	// Verb is INSERT, REPLACE, UPDATE or DELETE if the statement changes the rows of Target alone, and otherwise "".
+	Verb   string
+	Target Place
+
+	Schema *Statement // nil for a query, or a statement that changes rows
+}
+
+// Classify describes a statement that ran with a default database. It is the one place that decides what a logged statement writes.
+func Classify(text, database string) Write {
+	if target, verb := WrittenTable(text, database); verb != "" {
+		return Write{Tables: []Name{target.Name()}, Verb: verb, Target: target}
+	}
+	if !IsSchemaChange(text) {
+		return Write{Tables: Mentions(text, database)}
+	}
+
+	st := Parse(text, database)
+	if st.Kind == "" && !st.IsMaintenance() && !st.IsAboutAccounts() { // it is not understood
+		return Write{Tables: st.Mentions, Schema: st}
+	}
+	return Write{Tables: st.Tables, Schema: st}
 }
 
 // headOf returns a parser for the first tokens of a statement of any size.
@@ -50,7 +72,7 @@ func StartsAsWrite(text string) bool {
 	return strings.EqualFold(start, "INSERT ") || strings.EqualFold(start, "UPDATE ") || strings.EqualFold(start, "DELETE ")
 }
 
-// IsSchemaChange reports whether Parse describes a statement. Otherwise ParseWrite does, in less memory.
+// IsSchemaChange reports whether Parse describes a statement. Otherwise it changes rows, and may be too large for Parse.
 func IsSchemaChange(text string) bool {
 	if StartsAsWrite(text) {
 		return false
@@ -62,14 +84,13 @@ func IsSchemaChange(text string) bool {
 	return !p.acceptAny("INSERT", "REPLACE", "UPDATE", "DELETE", "LOAD", "SELECT", "DO", "CALL", "WITH")
 }
 
-// ParseWrite describes a statement that ran with a default database.
-func ParseWrite(text, database string) Write {
-	var w Write
+// Mentions returns, once, every word that may be the name of an object.
+func Mentions(text, database string) (names []Name) {
 	isMentioned := map[Name]bool{}
 	mention := func(name Name) {
 		if !isMentioned[name] {
 			isMentioned[name] = true
-			w.Mentions = append(w.Mentions, name)
+			names = append(names, name)
 		}
 	}
 	var previous, qualifier token
@@ -86,32 +107,32 @@ func ParseWrite(text, database string) Write {
 		}
 		previous = t
 	}
-	w.Targets = w.Mentions
-	if table, verb := WrittenTable(text, database); verb != "" {
-		w.Targets = []Name{table.Name()}
-	}
-	return w
+	return names
 }
 
-// largeChange is the number of rows from which a delete or an update is marked.
-const largeChange = 100
+// LargeChange is the number of rows from which a delete or an update is marked.
+const LargeChange = 100
 
-// Mark returns the text that follows a transaction in a list if it destroys data, and otherwise "".
+// Marks that others act on.
+const (
+	Truncates = "TRUNCATE" // it empties a table or a partition
+	Large     = "LARGE "   // starts those for LargeChange
+)
+
+// Mark returns the label of a statement that destroys data, and otherwise "".
 func Mark(statement []byte, updated, deleted int64) string {
-	mark := destruction(string(statement))
 	switch {
-	case deleted >= largeChange:
-		mark = "LARGE DELETE"
-	case updated >= largeChange:
-		mark = "LARGE UPDATE"
-	case mark == "":
-		return ""
+	case deleted >= LargeChange:
+		return Large + "DELETE"
+	case updated >= LargeChange:
+		return Large + "UPDATE"
 	}
-	return "  <== " + mark
+	return destruction(string(statement))
 }
 
 func destruction(text string) string {
-	if _, verb := WrittenTable(text, ""); verb == "DELETE" || verb == "UPDATE" {
+	w := Classify(text, "")
+	if w.Verb == "DELETE" || w.Verb == "UPDATE" {
 		depth := 0 // the WHERE of a subquery limits nothing
 		for t := range eachToken(text) {
 			switch word := t.keyword(); {
@@ -123,26 +144,24 @@ func destruction(text string) string {
 				return ""
 			}
 		}
-		return verb + " ALL"
+		return w.Verb + " ALL"
 	}
-	if !IsSchemaChange(text) {
-		return ""
-	}
-	s := Parse(text, "")
+
+	s := w.Schema
 	switch {
-	case s.IsTemporary || !slices.Contains([]string{"TABLE", "DATABASE", "SEQUENCE"}, s.Kind):
+	case s == nil || s.IsTemporary || !slices.Contains([]string{"TABLE", "DATABASE", "SEQUENCE"}, s.Kind):
 		return ""
 	case s.Verb == "DROP" || s.Replaces:
 		return "DROP"
 	case s.Verb == "TRUNCATE":
-		return "TRUNCATE"
+		return Truncates
 	case s.Verb != "ALTER":
 		return ""
 	}
 	for clause := range afterTableName(text).Split(",") {
 		switch {
 		case clause.Accept("TRUNCATE"):
-			return "TRUNCATE"
+			return Truncates
 		case clause.Accept("DROP") && (clause.StartsWithAny("PARTITION") || isColumn(*clause)):
 			return "DROP"
 		}

@@ -101,6 +101,7 @@ var rules = []rule{
 	{dir: "internal/feature/replay", forbidden: outside},
 	{dir: "internal/feature/repaired"},
 	{dir: "internal/feature/dump"},
+	{dir: "internal/feature/shapes", forbidden: outside},
 	{dir: "internal/feature/handback"},
 	{dir: "internal/feature/independence", theirs: []string{"github.com/twmb/murmur3", "golang.org/x/text"}},
 	{dir: "internal/feature/tablediff", theirs: []string{"github.com/twmb/murmur3"}},

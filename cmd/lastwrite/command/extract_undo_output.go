@@ -1,0 +1,156 @@
+package command
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/handback"
+	"github.com/lastwrite/lastwrite/repair"
+	"github.com/lastwrite/lastwrite/report"
+)
+
+// An undoManifest is the content of MANIFEST.json for an undo.
+type undoManifest struct {
+	Schema string      `json:"schema"`
+	Tool   report.Tool `json:"tool"`
+	*handback.UndoSummary
+}
+
+// undoTransactions writes the directory of --out. open may keep a temporary file in it. stager is nil for the cache of a Galera node.
+func undoTransactions(ctx context.Context, p printer, o *extractOptions, open func(dir string) (*handback.Search, error), stager *undoStager) error {
+	out := filepath.Clean(o.Out)
+	var s *handback.UndoSummary
+	var unmatched error
+	err := repair.NewDir(out, func(dir string) (err error) {
+		search, err := open(dir)
+		if err != nil {
+			return err
+		}
+		if s, err = search.Undo(ctx, dir); err == nil {
+			unmatched = search.Unmatched()
+		}
+		if search.Close(); err != nil || unmatched != nil {
+			return cmp.Or(err, unmatched)
+		}
+
+		// Row events alone give a small script that fires no trigger, so a stage is only for what they cannot do.
+		if stager != nil && s.NeedsStage() {
+			if s, err = stager.replace(ctx, dir, s); err != nil {
+				return err
+			}
+		}
+
+		var summary bytes.Buffer
+		printUndo(printer{&summary}, s, o, ".", 0)
+		return writeSummary(dir, &undoManifest{"lastwrite.undo/1", reportTool(), report.Complete(s)}, summary.Bytes())
+	})
+	if unmatched != nil {
+		return &exit{ExitUsage, unmatched}
+	} else if err != nil {
+		return &exit{ExitIncomplete, fmt.Errorf("%s was not written: %w", out, err)}
+	}
+
+	printUndo(p, s, o, out, shownLines)
+	if !s.Complete() {
+		return &exit{ExitFindings, nil}
+	}
+	return nil
+}
+
+// printUndo prints the summary of the files in dir, with at most limit shapes, all if it is 0.
+func printUndo(p printer, s *handback.UndoSummary, o *extractOptions, dir string, limit int) {
+	file := func(name string) string { return recovery.Words([]string{filepath.Join(dir, name)}) }
+	load := func() { p.line("%s < %s", prose.Either(s.MySQL, "mysql", "mariadb"), file(handback.UndoFile)) }
+	p.para(0, "%s", s.Title())
+	printShapes(p, s, o, limit)
+	p.line("")
+	if s.Staged != nil {
+		printStagedUndo(p, s)
+		load()
+		return
+	}
+
+	if s.Rows > 0 {
+		p.line("  %9s %9s %9s  %s", "to insert", "to update", "to delete", "table")
+		for _, t := range s.Tables {
+			p.line("  %9d %9d %9d  %s", t.Inserted, t.Updated, t.Deleted, t.Name)
+		}
+		p.line("")
+	}
+	for _, g := range s.Gaps {
+		p.para(0, "GAP: %s: %s.", s.Range(g.First, g.Last), g.Reason)
+	}
+	for _, entry := range s.Irreversible {
+		p.para(0, "CANNOT BE UNDONE: %s: %s.", s.Places(entry.Seqnos), entry.Reason)
+	}
+	if s.WithheldRows > 0 {
+		p.para(0, "WITHHELD: %s that later changes may affect. Review %s.", prose.Count(s.WithheldRows, "row"), file(handback.ConflictFiles+".txt"))
+		printTotals(p, s.Withheld, 0)
+		p.para(0, "To query them, load %s, which creates the database %s.", file(handback.WithheldRowsFile), handback.WithheldDatabase)
+	}
+	for _, note := range s.Notes {
+		p.para(0, "%s", note)
+	}
+	if !s.IsOfLogs() && len(s.Irreversible) > 0 {
+		p.para(0, "With a backup and the binary logs, an undo also reverses TRUNCATE and cascades: see lastwrite help get-rows-back.")
+	}
+	if s.Advice != "" {
+		p.line("%s", s.Advice)
+	}
+	if s.Rows == 0 {
+		p.line("There is nothing to run.")
+		return
+	}
+
+	p.para(0, "To undo the changes of %s, run this once, on %s. After an error it has changed nothing in InnoDB tables: extract again.",
+		prose.Count(s.Rows, "row"), prose.Either(s.IsOfLogs(), "the server", "one running node"))
+	load()
+	if s.HasRowByRow {
+		p.para(0, "If applications keep it from committing, run this instead. It commits each row by itself, and prints and skips those that have changed since.")
+		p.line("mariadb < %s", file(handback.RowByRowFile))
+	}
+}
+
+func printShapes(p printer, s *handback.UndoSummary, o *extractOptions, limit int) {
+	for i, shape := range s.Shapes {
+		if i == limit && limit > 0 {
+			p.line("  %s has %s.", summaryFile, prose.Count(len(s.Shapes)-i, "more shape"))
+			break
+		}
+		p.line("  %s", prose.If(s.Transactions > 1, "--shape %s  %d of them  ", shape.ID, shape.Transactions)+shape.Statement)
+	}
+
+	if s.IsMixed() && o.Shapes == nil {
+		p.para(0, "WARNING: these transactions differ in their statements, so some may be good writes of other clients. This undo reverses them all. "+
+			"To narrow it, extract again with the --shape of the mistake.")
+	}
+}
+
+func printStagedUndo(p printer, s *handback.UndoSummary) {
+	p.para(0, "The SQL builds %s from %s, as of just before and just after the selection, and reverses the difference in one transaction. "+
+		"Later writes stay. It prints its counts and the rows that it withholds, and keeps both in the database %s.",
+		prose.JoinFirst(s.Staged.Tables, shownLines), s.Staged.Backup, s.Staged.Results)
+	for _, note := range s.Notes {
+		p.para(0, "%s", note)
+	}
+	for _, warning := range s.Staged.Warnings {
+		p.para(0, "WARNING: %s.", warning)
+	}
+	p.line("Run this once, as an account with all privileges. Applications may keep writing.")
+}
+
+// printTotals prints at most limit lines, all if it is 0.
+func printTotals(p printer, totals []handback.Total, limit int) {
+	for i, total := range totals {
+		if i == limit && limit > 0 {
+			p.line("  %s has %s.", summaryFile, prose.Count(len(totals)-i, "more line"))
+			return
+		}
+		p.line("  %s", total)
+	}
+}

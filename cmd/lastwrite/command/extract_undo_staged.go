@@ -1,0 +1,116 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/choice"
+	"github.com/lastwrite/lastwrite/internal/feature/dump"
+	"github.com/lastwrite/lastwrite/internal/feature/handback"
+	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
+	"github.com/lastwrite/lastwrite/internal/format/ddl"
+	"github.com/lastwrite/lastwrite/report/escape"
+)
+
+// An undoStager writes an undo from a backup and the binary logs since then.
+type undoStager struct {
+	env     Env
+	args    []string
+	options *extractOptions
+	logs    *choice.Logs
+}
+
+// stagedTemporary becomes undo.sql once it is complete.
+const stagedTemporary = "staged.tmp"
+
+// errTriggers keeps the undo from row events where those have only conflicts.
+var errTriggers = errors.New("its row changes would fire triggers")
+
+// replace puts a staged undo in the place of the incomplete one in dir. If there can be none, that stays, and its summary says why.
+func (u *undoStager) replace(ctx context.Context, dir string, direct *handback.UndoSummary) (*handback.UndoSummary, error) {
+	o := u.options
+	selection := repeatFlag("--table", o.Tables) + repeatFlag("--shape", o.Shapes) + prose.If(o.MinRows != 0, " --min-rows %d", o.MinRows)
+	if !u.logs.HasBackups || u.logs.AreOfCopy {
+		direct.Notes = append(direct.Notes, "With a backup from before, an undo also reverses statements, TRUNCATE and cascades, and withholds only real conflicts:")
+		direct.Advice = "lastwrite extract " + o.pathsWithBackup(u.logs, u.args) + selection + recovery.Line(" --undo --from %s --to %s --out undo2", o.From, o.To)
+		return direct, nil
+	}
+
+	temporary := filepath.Join(dir, stagedTemporary)
+	staged, err := u.write(ctx, temporary, direct)
+	if _, isOutput := errors.AsType[*os.PathError](err); isOutput || ctx.Err() != nil {
+		return nil, cmp.Or(ctx.Err(), err)
+	}
+	if err != nil {
+		u.explainRefusal(direct, err)
+		return direct, os.RemoveAll(temporary)
+	}
+
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		if e.Name() != stagedTemporary {
+			err = errors.Join(err, os.Remove(filepath.Join(dir, e.Name())))
+		}
+	}
+	return staged, errors.Join(err, os.Rename(temporary, filepath.Join(dir, handback.UndoFile)))
+}
+
+func (u *undoStager) explainRefusal(direct *handback.UndoSummary, reason error) {
+	direct.Notes = append(direct.Notes, "The backup was not used: "+strings.ReplaceAll(reason.Error(), "\n", "; ")+".")
+	if len(direct.Irreversible) == 0 {
+		return
+	}
+
+	names := lists.Map(direct.InLogs.Tables, func(p ddl.Place) string { return p.Database + "." + p.Object })
+	if u.options.Tables != nil {
+		names = u.options.Tables
+	}
+	direct.Notes = append(direct.Notes, "This writes the tables as they were before. If they still exist, add --into DATABASE or --replace.")
+	direct.Advice = "lastwrite dump " + u.options.pathsWithBackup(u.logs, u.args) + cmp.Or(repeatFlag("--table", names), " --table DB.TABLE") +
+		recovery.Line(" --until %s", direct.InLogs.Starts[0].String())
+}
+
+func (u *undoStager) write(ctx context.Context, file string, direct *handback.UndoSummary) (*handback.UndoSummary, error) {
+	o := &dumpOptions{inputOptions: u.options.inputOptions, Format: string(dump.SQL), mistake: &direct.InLogs, undone: u.options.Tables}
+	o.Until = direct.InLogs.Starts[0].String()
+	o.Tables = lists.Map(direct.InLogs.Tables, func(p ddl.Place) string { return patternOf(pointintime.Name{Database: p.Database, Object: p.Object}) })
+	in := &dumpInput{env: u.env, options: o}
+	defer in.close()
+
+	source, plan, err := in.prepareWithPages(ctx, u.args)
+	if err != nil {
+		return nil, err
+	}
+	if len(plan.Triggers()) > 0 && direct.HasOnlyConflicts() {
+		return nil, errTriggers
+	}
+
+	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	job := dump.Job{Source: source, Format: dump.SQL, Progress: func(table string) dump.Progress { return u.env.meter.Phase(escape.Text(table)) }}
+	summary, err := dump.Staged{Job: job, Plan: plan, Purpose: direct.Title()}.WriteStream(ctx, f)
+	if err := cmp.Or(err, f.Sync(), f.Close(), in.unchanged(ctx)); err != nil {
+		return nil, err
+	}
+
+	notes := summary.Header.Notes
+	if plan.Runs() > 1 {
+		notes = append(notes, fmt.Sprintf("Other writes of the same tables divide the selection into %d parts. The load compares the tables for each.", plan.Runs()))
+	}
+	if direct.Rows > 0 {
+		notes = append(notes, "Without the backup, a smaller script reverses "+prose.Count(direct.Rows, "row")+" from row events alone.")
+	}
+	return direct.Stage(&handback.StagedUndo{
+		Backup: in.choice.Point.Backup.Path, Tables: lists.Map(plan.Tables(), pointintime.Name.String), Results: plan.Results(), Warnings: summary.Header.Warnings,
+	}, notes), nil
+}
