@@ -126,6 +126,10 @@ trials-dump:
 trials-until:
 	go test -count=1 -timeout 2h -v ./internal/testrig/trials/dump -run Until -points 100 $(TRIALS)
 
+.PHONY: trials-undo
+trials-undo:
+	LASTWRITE_TEST_FULL=1 go test -count=1 -timeout 2h -v ./internal/testrig/trials/dump -run WhileApplicationsWrite -busy 18 $(TRIALS)
+
 .PHONY: trials-dump-crashes
 trials-dump-crashes:
 	LASTWRITE_TEST_FULL=1 go test -count=1 -timeout 6h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/feature/dump \

@@ -174,7 +174,25 @@ func (u *accidentTrial) accident(a *application) string {
 		return map[bool]string{true: "refused", false: failed}[assert.True(u, status == 4 && strings.Contains(messages, "to reach the point"), label)]
 	}
 
-	if !u.loadAndCompare(a, selected, isLeft, label) || !assert.Subset(u, a.writable(table), writable, "the writes after %s", label) {
+	// A replacement that stops has changed nothing. The tables are then dropped, and loaded without --replace.
+	live, before := u.source.contents(u.T, a.name, func(name string) bool { return slices.Contains(selected, name) }), u.source.fingerprints(u.T, a.name)
+	counters := u.counters(a, selected, isLeft)
+	stop := u.loadFile(a)
+	if isLeft && stop != "" {
+		require.Contains(u, stop, "nothing was changed", label)
+		require.Equal(u, before, u.source.fingerprints(u.T, a.name), label)
+		u.Logf("%s: %s", label, stop)
+		u.outcomes["--replace stopped"]++
+
+		require.NoError(u, a.run("SET foreign_key_checks = 0", "DROP TABLE "+strings.Join(lists.Map(selected, quote), ", "), "SET foreign_key_checks = 1"))
+		isLeft, live, counters = false, nil, u.counters(a, selected, false)
+		dump()
+		stop = u.loadFile(a)
+	}
+	require.Empty(u, stop, label)
+	maps.DeleteFunc(before, func(name, _ string) bool { return slices.Contains(selected, name) })
+
+	if !u.compare(a, selected, live, before, counters, label) || !assert.Subset(u, a.writable(table), writable, "the writes after %s", label) {
 		u.shell(`cp load.sql "failed-$1.sql"`, fmt.Sprint(point.file, "-", point.offset))
 		return failed
 	}
@@ -196,19 +214,31 @@ func (u *accidentTrial) putBack(a *application, table string) {
 	u.shell(tool("mariadb-dump", "mysqldump")+`-uroot --socket="$2" "$3" "$4" | `+clientLine()+` "$3"`, u.source.socket, u.oracle.socket, a.name, table)
 }
 
-func (u *accidentTrial) loadAndCompare(a *application, selected []string, isLeft bool, label string) bool {
-	s := u.source
-	isSelected := func(table string) bool { return slices.Contains(selected, table) }
-	live, others := s.contents(u.T, a.name, isSelected), s.fingerprints(u.T, a.name, selected...)
+// counters returns the least values of AUTO_INCREMENT after a load.
+func (u *accidentTrial) counters(a *application, selected []string, isLeft bool) map[string]int {
 	counters := map[string]int{}
 	for _, table := range selected {
 		if counters[table] = u.oracle.counter(u.T, a.name+"."+quote(table)); isLeft {
-			counters[table] = max(counters[table], s.counter(u.T, a.name+"."+quote(table)))
+			counters[table] = max(counters[table], u.source.counter(u.T, a.name+"."+quote(table)))
 		}
 	}
+	return counters
+}
 
-	_, message := s.load(u.T, []string{filepath.Join(u.dir, "load.sql")})
-	require.Empty(u, message, label)
+var raisedCounter = regexp.MustCompile(`(?m)^ALTER TABLE .* AUTO_INCREMENT = \d+`)
+
+// loadFile loads load.sql, and raises the counters that it names. It returns the error of the load.
+func (u *accidentTrial) loadFile(a *application) string {
+	printed := u.shell(clientLine()+" < load.sql 2>&1 || true", u.source.socket)
+	require.NoError(u, a.run(raisedCounter.FindAllString(printed, -1)...))
+	_, message, _ := strings.Cut(printed, "ERROR ")
+	return message
+}
+
+// compare takes the selected tables and the others from before the load.
+func (u *accidentTrial) compare(a *application, selected []string, live, others map[string]string, counters map[string]int, label string) bool {
+	s := u.source
+	isSelected := func(table string) bool { return slices.Contains(selected, table) }
 	saved := s.contents(u.T, a.name, savedCopy.MatchString)
 	rows := func(tables map[string]string) []string { return lists.Map(slices.Collect(maps.Values(tables)), rowsOf) }
 	isEqual := assert.ElementsMatch(u, rows(live), rows(saved), "saved by %s", label)

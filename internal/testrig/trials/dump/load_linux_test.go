@@ -3,7 +3,6 @@ package dump
 import (
 	"fmt"
 	"net"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -47,20 +46,15 @@ func (s *shop) dump(accident, table string, flags ...string) (messages string, s
 	return s.dumpTo("load.sql", append([]string{"backup", "--table", "shop." + table, "--until", fmt.Sprint(s.point.file, ":", s.point.offset)}, flags...)...)
 }
 
-func (s *shop) load() (rejection string) {
-	_, rejection = s.source.load(s.T, []string{filepath.Join(s.dir, "load.sql")})
+// load runs some statements, and then load.sql.
+func (s *shop) load(before ...string) (rejection string) {
+	s.shell(`{ printf '%s\n' "$@"; cat load.sql; } > session.sql`, before...)
+	_, rejection = s.source.load(s.T, []string{filepath.Join(s.dir, "session.sql")})
 	return rejection
 }
 
 func (s *shop) table(name string) map[string]string {
 	return s.source.contents(s.T, "shop", func(table string) bool { return table == name })
-}
-
-// cleanUp does what the head of the SQL says after an interrupted load.
-func (s *shop) cleanUp() {
-	for _, row := range s.source.pairs(s.T, "SELECT schema_name, '' FROM information_schema.schemata WHERE schema_name LIKE 'lastwrite%'") {
-		s.sql("DROP DATABASE " + row[0])
-	}
 }
 
 // TestUntilLoads has the situations that are too rare for a draw.
@@ -77,7 +71,7 @@ func TestUntilLoads(t *testing.T) {
 
 	s := &shop{untilTrial: u}
 	s.filteredReplicas(port)
-	s.failedLoads()
+	s.takenConstraint()
 	s.rareLogs()
 }
 
@@ -96,7 +90,7 @@ func (s *shop) filteredReplicas(port string) {
 		want := s.table("orders")
 		messages, _ := s.dump("DELETE FROM orders; INSERT INTO orders (customer) VALUES (1), (1)", "orders", "--replace")
 		assert.Contains(s, messages, "may have cascaded into shop.items")
-		require.Empty(s, s.load())
+		require.Empty(s, s.load("SET @lastwrite_fire_triggers = 1;"))
 		assert.Equal(s, want, s.table("orders"))
 		s.dump("SET foreign_key_checks = 0; DROP TABLE orders", "orders")
 		require.Empty(s, s.load())
@@ -113,36 +107,15 @@ func (s *shop) filteredReplicas(port string) {
 	}
 }
 
-func (s *shop) failedLoads() {
-	for later, rejection := range map[string]string{
-		"CREATE TRIGGER newer BEFORE UPDATE ON orders FOR EACH ROW SET NEW.n = 1":                                                       "newer",
-		"DROP TRIGGER counted; CREATE TRIGGER counted BEFORE UPDATE ON items FOR EACH ROW SET NEW.o = 1":                                "counted",
-		"ALTER TABLE orders DROP FOREIGN KEY buyer; CREATE TABLE n (c INT, CONSTRAINT buyer FOREIGN KEY (c) REFERENCES customers (id))": "buyer",
-		"ALTER TABLE orders ADD UNIQUE (n); CREATE TABLE newer (n INT, FOREIGN KEY (n) REFERENCES orders (n))":                          "newer",
-	} {
-		s.open(usualHistory)
-		s.dump(later, "orders", "--replace")
-		before := s.source.fingerprints(s.T, "shop")
-		assert.Regexp(s, "lastwrite: .* "+rejection, s.load(), later)
-		assert.Equal(s, before, s.source.fingerprints(s.T, "shop"), later)
-		s.cleanUp()
-	}
-
-	// The SQL ends anywhere before the exchange.
+// takenConstraint shows that a table gets its name only if it can get its foreign keys too.
+func (s *shop) takenConstraint() {
 	s.open(usualHistory)
-	s.dump("UPDATE orders SET n = 0", "orders", "--replace")
-	whole, err := os.ReadFile(s.dir + "/load.sql")
-	require.NoError(s, err)
-	const cuts = 8
-	live := s.source.fingerprints(s.T, "shop")
-	for i := range cuts {
-		end := strings.Index(string(whole), "DELIMITER ;;\nDROP TABLE") * (i + 1) / cuts
-		s.shell(`head -c "$2" load.sql | `+clientLine()+" || true", s.source.socket, fmt.Sprint(end))
-		for name := range s.source.fingerprints(s.T, "shop", "customers", "orders", "items", "totals") {
-			s.sql("DROP TABLE shop." + name)
-		}
-		assert.Equal(s, live, s.source.fingerprints(s.T, "shop"))
-		s.cleanUp()
+	s.dump("SET foreign_key_checks = 0; DROP TABLE orders; CREATE TABLE n (c INT, CONSTRAINT buyer FOREIGN KEY (c) REFERENCES customers (id))", "orders")
+	before := s.source.fingerprints(s.T, "shop")
+	assert.Regexp(s, "lastwrite: .* buyer", s.load())
+	assert.Equal(s, before, s.source.fingerprints(s.T, "shop"))
+	for _, row := range s.source.pairs(s.T, "SELECT schema_name, '' FROM information_schema.schemata WHERE schema_name LIKE 'lastwrite%'") {
+		s.sql("DROP DATABASE " + row[0])
 	}
 }
 
@@ -166,7 +139,7 @@ func (s *shop) rareLogs() {
 	for history, refusal := range histories {
 		s.open(history)
 		want, others := s.table("t"), s.source.fingerprints(s.T, "shop", "t")
-		messages, status := s.dump("DELETE FROM t", "t", "--replace")
+		messages, status := s.dump("DROP TABLE t", "t")
 		if refusal != "" {
 			assert.Equal(s, 4, status, history)
 			assert.Contains(s, messages, refusal)

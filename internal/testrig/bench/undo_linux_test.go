@@ -1,0 +1,86 @@
+package bench
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
+	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
+)
+
+// BenchmarkUndo reverses an UPDATE of 100,000 rows in a table of a million, after 1,000 transactions since the backup.
+// The reference restores the backup and replays those, which leaves the table on a second server.
+func BenchmarkUndo(b *testing.B) {
+	const rows, mostKiB = 1_000_000, 256 << 10
+	for _, name := range []string{"/usr/bin/time", "mariadb-backup", "mariadb-binlog", "mariadb-dump"} {
+		fixtures.Program(b, name)
+	}
+	program := build.Program(b)
+	settings := map[string]string{"innodb_buffer_pool_size": "1G", "innodb_log_file_size": "512M", "innodb_flush_log_at_trx_commit": "0"}
+	node := realserver.Available(b).NewCluster(b, 1, realserver.Options{Binlog: true, Settings: settings, Life: time.Hour}).Nodes[0]
+	sql := func(format string, args ...any) string {
+		out, err := node.SQL(b.Context(), fmt.Sprintf(format, args...))
+		require.NoError(b, err)
+		return out
+	}
+
+	require.NoError(b, node.StartAlone(b.Context()))
+	sql("SET sql_log_bin = 0; CREATE DATABASE shop; USE shop; CREATE TABLE orders (id BIGINT PRIMARY KEY, customer INT, total DECIMAL(10, 2), placed DATETIME, "+
+		"token CHAR(32)) CHARSET utf8mb4; INSERT INTO orders SELECT seq, seq * 7919 %% 100000, 1 + seq %% 99991 / 100, '2026-01-01' + INTERVAL seq SECOND, "+
+		"MD5(seq) FROM seq_1_to_%d", rows)
+	require.NoError(b, node.Stop(b.Context())) // a checkpoint, so that the backup is tables and not redo log
+	require.NoError(b, node.StartAlone(b.Context()))
+
+	client := node.Client()
+	socket := client[slices.IndexFunc(client, func(arg string) bool { return strings.HasPrefix(arg, "--socket") })]
+	folder := b.TempDir()
+	timed(b, 0, "mariadb-backup", "--no-defaults", "--backup", "--user=root", socket, "--datadir="+node.Dir, "--target-dir="+folder+"/full")
+	sql("USE shop; SET binlog_format = MIXED;\nDELIMITER ;;\nFOR i IN 1..1000 DO UPDATE orders SET total = total + 1 WHERE id = i * 997; END FOR;;")
+	want := sql("CHECKSUM TABLE shop.orders")
+	timed(b, 0, "cp", filepath.Join(node.Dir, strings.Fields(sql("SHOW MASTER STATUS"))[0]), folder)
+
+	b.Run("restore", func(b *testing.B) {
+		report := cpuTime(b, syscall.RUSAGE_CHILDREN)
+		for b.Loop() {
+			out, _ := timed(b, 0, "bash", "-c", tableRestoreScript, "bash", folder, filepath.Join(b.TempDir(), "data"))
+			require.Contains(b, out, want)
+		}
+		report()
+	})
+
+	// Row events need no backup. Each staged load adds its stage to the log, so each has a new backup.
+	for _, format := range []string{"ROW", "MIXED"} {
+		b.Run(format, func(b *testing.B) {
+			var used int64
+			var peak int
+			for b.Loop() {
+				b.StopTimer()
+				backup, out := b.TempDir(), filepath.Join(b.TempDir(), "undo")
+				require.NoError(b, node.Stop(b.Context()))
+				require.NoError(b, node.StartAlone(b.Context()))
+				timed(b, 0, "mariadb-backup", "--no-defaults", "--backup", "--user=root", socket, "--datadir="+node.Dir, "--target-dir="+backup+"/full")
+				position := strings.Fields(sql("SHOW MASTER STATUS; SET binlog_format = %s; UPDATE shop.orders SET total = 0 WHERE id %% 10 = 0", format))
+				at := position[0] + ":" + position[1]
+				start := processorTime(b, syscall.RUSAGE_CHILDREN) + serverTime(b, node)
+				b.StartTimer()
+
+				_, peak = timed(b, 0, program, "extract", backup, node.Dir, "--undo", "--from", at, "--to", at, "--out", out)
+				timed(b, 0, append([]string{"bash", "-c", `"${@:2}" < "$1/undo.sql"`, "bash", out}, client...)...)
+				used += processorTime(b, syscall.RUSAGE_CHILDREN) + serverTime(b, node) - start
+				require.Equal(b, want, sql("CHECKSUM TABLE shop.orders"))
+			}
+			b.ReportMetric(float64(used)/float64(b.N), "cpu-ns/op")
+			b.ReportMetric(float64(peak), "peak-KiB")
+			assert.Less(b, peak, mostKiB)
+		})
+	}
+}
