@@ -58,7 +58,8 @@ func (o *extractOptions) searchBounds(newest time.Time) (from, to handback.Bound
 	}
 
 	err = cmp.Or(errFrom, errTo)
-	if err == nil && (to.Seqno > 0 && from.Seqno > to.Seqno || !to.Time.IsZero() && from.Time.After(to.Time)) {
+	isReversed := to.Seqno > 0 && from.Seqno > to.Seqno || !to.Time.IsZero() && from.Time.After(to.Time)
+	if err == nil && isReversed {
 		err = usage("--from %s is after --to %s", o.From, o.To)
 	}
 	return from, to, err

@@ -39,7 +39,8 @@ func TestLiveTablesAreOnlyChangedByOneCall(t *testing.T) {
 		assert.NotRegexp(t, "LOCK TABLES|RENAME TABLE|DROP TABLE `shop`.`orders`|REFERENCES `shop`", sql)
 		assert.NotRegexp(t, "(?m)^(INSERT|UPDATE|DELETE|ALTER|TRUNCATE)[^(]*`shop`", sql)
 		assert.Equal(t, 1, strings.Count(sql, "COMMIT;\n  END"))
-		assertInOrder(t, sql, `CALL refuse\(IF\(@lastwrite_errors <=> 0`, `check_columns\(1, `, "SET foreign_key_checks = 1", `\.apply_changes\(\w+\);\n.*\nROLLBACK;`)
+		assertInOrder(t, sql, `CALL refuse\(IF\(@lastwrite_errors <=> 0`, `check_columns\(1, `,
+			"SET foreign_key_checks = 1", `\.apply_changes\(\w+\);\n.*\nROLLBACK;`)
 	}
 }
 

@@ -30,12 +30,11 @@ func (s *stage) refuseExisting(name Name, advice string) {
 	s.stopIf("''", "information_schema.tables WHERE "+isTable(name), name.String()+" exists; "+advice)
 }
 
-// refuseRemains stops a load that finds its own databases, and prints the statements that remove them and the other tables that it creates.
-// It does not run those: a second load could then replay into the stage of the first.
-func (s *stage) refuseRemains(others []Name) {
+// refuseRemains stops a load that finds its own databases, and prints the statements that remove them, its tables in other databases,
+// and the tables that meet one of some conditions. It does not run those: a second load could then replay into the stage of the first.
+func (s *stage) refuseRemains(conditions []string) {
 	hasPrefix := func(column string) string { return fmt.Sprintf("LEFT(%s, %d) = '%s'", column, len(s.prefix), s.prefix) }
 	databases := "information_schema.schemata WHERE " + hasPrefix("schema_name")
-	conditions := lists.Map(others, isTable)
 	for _, name := range lists.Distinct(s.tables, func(t *table) string { return t.database.name }) {
 		conditions = append(conditions, fmt.Sprintf("table_schema = %s AND %s", literal(name), hasPrefix("table_name")))
 	}

@@ -2,7 +2,7 @@ package pointintime
 
 import (
 	"context"
-	_ "embed"
+	"embed"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,8 +17,8 @@ import (
 // that each compare the live row first. Only the server knows those states, so procedures find and apply the difference. One CALL has all
 // live changes: a client that continues after an error cannot run a part of them.
 
-//go:embed merge.sql
-var procedures string
+//go:embed procedures
+var procedures embed.FS
 
 // Tables of the procedures. The temporary ones are not replicated.
 const (
@@ -39,8 +39,8 @@ var temporaryTables = []string{
 }
 
 // mergeSession is the session of the procedures.
-const mergeSession = tabledef.Session + "SET group_concat_max_len = 16777216, sql_big_selects = 1, sql_auto_is_null = 0, unique_checks = 1, timestamp = DEFAULT;\n" +
-	"/*!80003 SET information_schema_stats_expiry = 0 */;\n"
+const mergeSession = tabledef.Session + "SET group_concat_max_len = 16777216, sql_big_selects = 1, sql_auto_is_null = 0,\n" +
+	"  unique_checks = 1, timestamp = DEFAULT;\n/*!80003 SET information_schema_stats_expiry = 0 */;\n"
 
 // Conditions in SQL.
 const (
@@ -78,6 +78,7 @@ func (s *stage) merge(ctx context.Context, load Loader) error {
 	}
 	s.refuseUnmergeable()
 	s.logRows()
+	s.run("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED") // it locks only the live rows that change, and none for a copy
 	s.disarmAfterError()
 	s.installProcedures()
 
@@ -125,7 +126,8 @@ func (s *stage) refuseUnmergeable() {
 	s.w.WriteString("SET @lastwrite_refusal = NULL, @lastwrite_is_applied = NULL, @lastwrite_steps = 0, @lastwrite_changed = 0, @lastwrite_saved = 0;\n")
 	for _, t := range s.built {
 		// Other engines cannot roll back, and the history of a system-versioned table would record the changes as new ones.
-		s.stopIf("''", "DUAL WHERE NOT EXISTS (SELECT 1 FROM information_schema.tables WHERE "+isTable(t.name())+" AND table_type = 'BASE TABLE' AND engine = 'InnoDB')",
+		isPlain := isTable(t.name()) + " AND table_type = 'BASE TABLE' AND engine = 'InnoDB'"
+		s.stopIf("''", "DUAL WHERE NOT EXISTS (SELECT 1 FROM information_schema.tables WHERE "+isPlain+")",
 			t.name().String()+" is missing or no plain InnoDB table; use dump --until without --replace")
 	}
 
@@ -134,7 +136,10 @@ func (s *stage) refuseUnmergeable() {
 	s.execute(fmt.Sprintf("IF(@found, 'SELECT COUNT(*) INTO @found FROM %s.summary', NULL)", s.results()))
 	s.stopIf("''", "DUAL WHERE @found", "this file has been loaded already; see "+s.results()+".summary")
 
-	s.refuseRemains(s.counts.Saved)
+	// A saved copy is only left over if its load has not committed, which the empty summary shows.
+	s.refuseRemains(lists.Map(s.counts.Saved, func(saved Name) string {
+		return isTable(saved) + " AND EXISTS (SELECT 1 FROM information_schema.schemata WHERE schema_name = '" + s.results() + "')"
+	}))
 	for _, saved := range s.counts.Saved {
 		s.refuseExisting(saved, "it has the rows that an earlier load saved; drop it or give it another name")
 	}
@@ -163,8 +168,12 @@ func (s *stage) installProcedures() {
 	// A replica that filters by table has no such database, and would stop at a procedure in it.
 	s.run("SET @lastwrite_logs = @@log_bin AND @@sql_log_bin")
 	s.execute("IF(@lastwrite_logs, 'SET sql_log_bin = 0', NULL)")
-	qualified := strings.NewReplacer("results.", s.results()+".", "CREATE PROCEDURE ", "CREATE PROCEDURE "+s.work()+".").Replace(procedures)
-	fmt.Fprintf(s.w, "DELIMITER ;;\n%sDELIMITER ;\n", qualified)
+	qualifier := strings.NewReplacer("results.", s.results()+".", "CREATE PROCEDURE ", "CREATE PROCEDURE "+s.work()+".")
+	files, _ := procedures.ReadDir("procedures") // embedded files can be read
+	for _, f := range files {
+		text, _ := procedures.ReadFile("procedures/" + f.Name())
+		fmt.Fprintf(s.w, "\nDELIMITER ;;\n%sDELIMITER ;\n", qualifier.Replace(string(text)))
+	}
 	s.execute("IF(@lastwrite_logs, 'SET sql_log_bin = 1', NULL)")
 }
 
@@ -191,7 +200,8 @@ func (s *stage) applyDifference() {
 
 	// The server checks the foreign keys, so no row loses its parent. On Galera, only then does a write set conflict with a change of that parent.
 	// While the transaction waits for a row, it keeps others locked; so it soon gives up, and starts again.
-	s.run("SET foreign_key_checks = 1, innodb_lock_wait_timeout = 1, lock_wait_timeout = 1, @lastwrite_is_loading = TRUE /*M!100201 , check_constraint_checks = 1 */")
+	s.run("SET foreign_key_checks = 1, innodb_lock_wait_timeout = 1, lock_wait_timeout = 1 /*M!100201 , check_constraint_checks = 1 */")
+	s.run("SET @lastwrite_is_loading = TRUE")
 	s.setFragmentSize("CAST(@lastwrite_fragment_size AS UNSIGNED)")
 	s.call("apply_changes(%t)", s.Replaces)
 
@@ -202,7 +212,6 @@ func (s *stage) applyDifference() {
 
 // saveAndCompare takes the saved copy as the later state. A live row is only changed while it equals its copy, so no write is in neither.
 func (s *stage) saveAndCompare() {
-	s.run("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED") // INSERT ... SELECT then locks no live row
 	s.run("SET @lastwrite_run = 1")
 	for _, t := range s.built {
 		saved := quoted(s.savedName(t))
@@ -236,9 +245,11 @@ func (s *stage) cleanUp() {
 	if s.Replaces { // the saved copy stops a second load
 		s.executeIf(isApplied, "SELECT SUM(withheld) INTO @found FROM %s.summary", s.results())
 	}
-	s.executeIf(isRefused+" OR NOT @found", "DROP DATABASE %s", s.results())
 	s.dropDatabases()
 	fmt.Fprintf(s.w, "DROP DATABASE IF EXISTS %s;\nSET foreign_key_checks = 1;\n", s.work())
+
+	// The results go last. Without them, the remains of a finished load would look like those of a failed one.
+	s.executeIf(isRefused+" OR NOT @found", "DROP DATABASE %s", s.results())
 }
 
 // Triggers returns the triggers that the tables have at the point.

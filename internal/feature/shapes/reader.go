@@ -228,7 +228,8 @@ func (r *Reader) endRows() {
 func (r *Reader) addQuery(e *rowlog.Event) {
 	st, err := rowlog.ParseStatement(e)
 	text := string(st.Text)
-	if err != nil || st.IsBoundary() || st.IsSavepoint() || text == string(binlog.Rollback) || strings.HasPrefix(text, "XA ") {
+	controlsTransaction := st.IsBoundary() || st.IsSavepoint() || text == string(binlog.Rollback) || strings.HasPrefix(text, "XA ")
+	if err != nil || controlsTransaction {
 		return
 	}
 

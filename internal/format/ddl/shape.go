@@ -12,13 +12,15 @@ func Shape(text string) string {
 	for t := range eachStatementToken(text) {
 		word := t.keyword()
 		isNumber := t.kind == bareWord && t.text[0] >= '0' && t.text[0] <= '9'
+		isPunctuation := t.kind == symbol && strings.Contains("(),.-;", t.text)
+		startsRows := (word == "VALUES" || word == "VALUE") && len(words) > 0
 		switch {
-		case t.isSkipped(), isNumber, valueWords[word], t.kind == symbol && strings.Contains("(),.-;", t.text):
+		case t.isSkipped(), isNumber, valueWords[word], isPunctuation:
 		case t.kind == literal || t.kind == doubleQuoted:
 			if previous.kind == bareWord && isIntroducer(previous.text) {
 				words = words[:len(words)-1]
 			}
-		case (word == "VALUES" || word == "VALUE") && len(words) > 0 && (words[0] == "insert" || words[0] == "replace"):
+		case startsRows && (words[0] == "insert" || words[0] == "replace"):
 			return strings.Join(words, " ") // the rows can have functions, in any number
 		default:
 			words = append(words, strings.ToLower(t.text))

@@ -72,7 +72,12 @@ func TestFailedLoadsHarmNoLiveRow(t *testing.T) {
 			u.loadInterrupted(sql, assertUnchanged)
 			u.loadPastAnError(sql, assertUnchanged)
 
-			u.sql(sql)
+			// This load ends just after its commit, if it has anything left to do.
+			head, _, _ := strings.Cut(sql, "\nDROP DATABASE IF EXISTS")
+			u.sql(head)
+			saved := u.source.contents(t, "live", savedCopy.MatchString)
+			u.cleanUp(sql)
+			assert.Equal(t, saved, u.source.contents(t, "live", savedCopy.MatchString))
 			if o.name != "copy" {
 				require.Equal(t, want, u.rows("live"))
 			}
