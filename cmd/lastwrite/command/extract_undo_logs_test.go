@@ -1,6 +1,7 @@
 package command_test
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -16,16 +17,30 @@ func TestUndoFromAFolderOfLogs(t *testing.T) {
 	_, list := f.run(nil, "extract", f.dir, "--list")
 	positions := regexp.MustCompile(`(?m)^--until (binlog.000002:\d+) .* inserted`).FindStringSubmatch(list)
 	require.NotNil(t, positions, list)
+	input := f.dir
 	undo := func(from string) (status int, output, dir string) {
 		dir = filepath.Join(t.TempDir(), "undo")
-		status, output = f.run(nil, "extract", f.dir, "--undo", "--from", from, "--to", from, "--out", dir)
+		status, output = f.run(nil, "extract", input, "--undo", "--from", from, "--to", from, "--out", dir)
 		return status, output, dir
 	}
 
 	status, output, dir := undo(positions[1])
+	assert.Zero(t, status, output)
+	var manifest struct{ Staged struct{ Tables []string } }
+	text, err := os.ReadFile(filepath.Join(dir, "MANIFEST.json"))
+	require.NoError(t, err)
+	require.NoError(t, json.Unmarshal(text, &manifest))
+	assert.Equal(t, []string{"shop.items"}, manifest.Staged.Tables)
+	files, err := filepath.Glob(filepath.Join(dir, "*"))
+	require.NoError(t, err)
+	assert.Len(t, files, 3, "nothing is left of the undo from row events")
+
+	input = f.path("binlogs")
+	status, output, dir = undo(positions[1])
 	assert.Equal(t, 1, status, "without the definitions, a delete may cascade:\n%s", output)
 	assert.Contains(t, output, positions[1])
 	assert.NotContains(t, output, "seqno")
+	assert.Contains(t, output, "lastwrite extract BACKUP ")
 	assert.FileExists(t, filepath.Join(dir, "withheld.sql"))
 	assert.NoFileExists(t, filepath.Join(dir, "events.tmp"))
 

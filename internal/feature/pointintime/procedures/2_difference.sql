@@ -79,8 +79,8 @@ BEGIN
     ' FROM ', olds, ' STRAIGHT_JOIN ', later, ' n ON ', key_o_n, ' WHERE o.lastwrite_run = @lastwrite_run'));
 
   -- The counts show whether there are new keys, in a tenth of the time of a second join.
-  CALL add_step(target, 'compare', FALSE, CONCAT('SELECT (SELECT COUNT(*) FROM ', later, ') - (SELECT COUNT(*) FROM ', earlier, ') + COUNT(*) INTO @lastwrite_found FROM ',
-    olds, ' WHERE lastwrite_run = @lastwrite_run AND lastwrite_action = ''insert'''));
+  CALL add_step(target, 'compare', FALSE, CONCAT('SELECT (SELECT COUNT(*) FROM ', later, ') - (SELECT COUNT(*) FROM ', earlier, ') + COUNT(*)',
+    ' INTO @lastwrite_found FROM ', olds, ' WHERE lastwrite_run = @lastwrite_run AND lastwrite_action = ''insert'''));
   CALL add_step(target, 'compare', FALSE, CONCAT('INSERT INTO new_', fill, '''delete'', NULL, ', n_values,
     ' FROM ', later, ' n LEFT JOIN ', earlier, ' o ON ', key_o_n, ' WHERE @lastwrite_found > 0 AND o.', a_key, ' IS NULL'));
   CALL add_step(target, 'compare', FALSE, CONCAT('INSERT INTO tasks SELECT @lastwrite_run, ', target, ', lastwrite_action, COUNT(*) FROM ', olds,
@@ -124,8 +124,8 @@ BEGIN
     is_unchanged, ', IFNULL(o.lastwrite_cause, @lastwrite_rejected), ''it was changed later'')), ', o_values, ' FROM ', pairs,
     ' LEFT JOIN ', live_name, ' l ON ', key_o_l, o_in_run, '(l.', a_key, ' IS NULL OR NOT (', is_reversed, '))'));
   CALL add_step(target, 'withhold', FALSE, CONCAT('INSERT INTO results.withheld_', fill, '''delete'', IF(', equal_l_n,
-    ', IFNULL(n.lastwrite_cause, @lastwrite_rejected), ''it was changed later''), ', n_values, ' FROM ', news, ' STRAIGHT_JOIN ', live_name, ' l ON ', key_n_live,
-    n_in_run, 'TRUE'));
+    ', IFNULL(n.lastwrite_cause, @lastwrite_rejected), ''it was changed later''), ', n_values, ' FROM ', news, ' STRAIGHT_JOIN ', live_name,
+    ' l ON ', key_n_live, n_in_run, 'TRUE'));
 
   CALL add_step(target, 'reused', FALSE, CONCAT(olds, ' STRAIGHT_JOIN ', live_name, ' l ON ', key_o_l,
     o_in_run, 'o.lastwrite_action = ''insert'' AND NOT (', equal_l_o, ')'));
@@ -141,7 +141,8 @@ BEGIN
     CONCAT('UNHEX(SHA2(CONCAT(', GROUP_CONCAT('IFNULL(SHA2(CAST(o.', name, IF(is_float, ' + 0e0', ''), ' AS BINARY), 256), ''-'')' ORDER BY place), '), 256))')
     INTO o_values, digest FROM fields;
   CALL run(CONCAT('DROP TEMPORARY TABLE IF EXISTS ', counts));
-  CALL run(CONCAT('CREATE TEMPORARY TABLE ', counts, ' (run INT, digest BINARY(32), in_old INT, in_new INT, in_live INT, PRIMARY KEY (run, digest)) ENGINE = InnoDB'));
+  CALL run(CONCAT('CREATE TEMPORARY TABLE ', counts, ' (run INT, digest BINARY(32), in_old INT, in_new INT, in_live INT,',
+    ' PRIMARY KEY (run, digest)) ENGINE = InnoDB'));
   SET fill = CONCAT(target, ' (lastwrite_run, lastwrite_action, lastwrite_cause, lastwrite_digest, ', all_names, ') SELECT @lastwrite_run, ');
   SET matches = CONCAT(' o STRAIGHT_JOIN ', counts, ' c ON c.run = @lastwrite_run AND c.digest = ');
 
@@ -172,6 +173,6 @@ BEGIN
 
   -- Nothing shows which old row belongs to a new one. So an update is reversed only if every row is as the mistake has left it.
   CALL add_step(target, 'pairs', FALSE, recount);
-  CALL add_step(target, 'pairs', FALSE, CONCAT('SELECT MAX(in_old > 0) AND MAX(in_new > 0), MAX(in_live <> in_new) INTO @lastwrite_has_pairs, @lastwrite_found FROM ',
-    counts, ' WHERE run = @lastwrite_run'));
+  CALL add_step(target, 'pairs', FALSE, CONCAT('SELECT MAX(in_old > 0) AND MAX(in_new > 0), MAX(in_live <> in_new)',
+    ' INTO @lastwrite_has_pairs, @lastwrite_found FROM ', counts, ' WHERE run = @lastwrite_run'));
 END;;

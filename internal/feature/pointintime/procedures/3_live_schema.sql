@@ -62,7 +62,8 @@ BEGIN
     FROM foreign_keys k LEFT JOIN targets t ON t.live_database = k.child_database AND t.live_table = k.child_table
     WHERE LOWER(k.parent_database) = LOWER(in_database) AND LOWER(k.parent_table) = LOWER(in_table) GROUP BY k.child_database, k.child_table, k.name;
   DECLARE CONTINUE HANDLER FOR NOT FOUND SET is_done = TRUE;
-  SELECT live_database, live_table, live, column_names, key_n_l INTO in_database, in_table, live_name, parent_names, key_join FROM targets WHERE number = target;
+  SELECT live_database, live_table, live, column_names, key_n_l INTO in_database, in_table, live_name, parent_names, key_join
+    FROM targets WHERE number = target;
   SET reused = (SELECT body FROM steps WHERE number = target AND phase = 'reused');
 
   OPEN child_keys;
