@@ -43,6 +43,9 @@ type Options struct {
 	// RanksOnly says that the caller uses only positions and verdicts, so that nothing is read for the sake of the report.
 	RanksOnly bool
 
+	// SkipsUsage says that the caller neither shows nor stores Cluster.Usage, which costs two passes over a large datastore.
+	SkipsUsage bool
+
 	// Members says which member a node's directory is of, where no file tells;
 	// Addresses says where members are now whose hosts moved, as HOST:PORT or
 	// HOST. Members are called as in Lost. Families whose members have no fixed

@@ -13,7 +13,7 @@ const minMeasuredSize = 64 << 20
 func (g *group) usage() *analyze.DatabaseUsage {
 	m := g.member(g.verdict.Recommended)
 	switch {
-	case m == nil || g.options.RanksOnly || m.isIncusOrLXD():
+	case m == nil || g.options.RanksOnly || g.options.SkipsUsage || m.isIncusOrLXD():
 		return nil
 	case m.Kept:
 		return m.Summary.Usage

@@ -58,9 +58,10 @@ func (m *model) digestPages() *PageDigests {
 	}
 
 	record(st.Index)
-	view := View{m}
-	err := view.Walk(st.Index+1, end, func(e EntryView) error {
-		c, damage, err := view.command(e)
+	payloads := payloadReader{m: m}
+	defer payloads.close()
+	err := View{m}.Walk(st.Index+1, end, func(e EntryView) error {
+		c, damage, err := payloads.command(e)
 		if err != nil || damage != nil {
 			return cmp.Or(err, errors.New("a command cannot be decoded"))
 		}

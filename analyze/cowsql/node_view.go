@@ -2,10 +2,8 @@ package cowsql
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"path"
 	"slices"
 
@@ -57,6 +55,7 @@ func (v View) Walk(first, last uint64, f func(EntryView) error) error {
 		if s.last() < first || s.First > last {
 			continue
 		}
+		file := path.Join(v.m.Data, s.File)
 		for pos, e := range s.Run.All() {
 			if pos < s.From || pos >= s.To {
 				continue
@@ -65,7 +64,7 @@ func (v View) Walk(first, last uint64, f func(EntryView) error) error {
 			if index < first || index > last {
 				continue
 			}
-			view := EntryView{index, e.Term, e.Type, e.Size, e.CRC, path.Join(v.m.Data, s.File), e.Offset}
+			view := EntryView{index, e.Term, e.Type, e.Size, e.CRC, file, e.Offset}
 			if err := f(view); err != nil {
 				return err
 			}
@@ -74,10 +73,13 @@ func (v View) Walk(first, last uint64, f func(EntryView) error) error {
 	return nil
 }
 
-// pages calls f for the transactions among the entries from first to last.
+// pages calls f for the transactions among the entries from first to last. f must not keep their content.
 func (v View) pages(first, last uint64, f func(EntryView, cowsql.CommandBody) error) error {
+	payloads := payloadReader{m: v.m}
+	defer payloads.close()
+
 	return v.Walk(first, last, func(e EntryView) error {
-		c, damage, err := v.command(e)
+		c, damage, err := payloads.command(e)
 		if err != nil || damage != nil || c.Type != cowsql.CommandFrames {
 			return err
 		}
@@ -87,15 +89,9 @@ func (v View) pages(first, last uint64, f func(EntryView, cowsql.CommandBody) er
 
 // command reads the command that an entry holds; none if it is of another type.
 func (v View) command(e EntryView) (c cowsql.CommandBody, damage *parse.Damage, err error) {
-	if e.Type != cowsql.Command {
-		return c, nil, nil
-	}
-	payload, err := v.Payload(e)
-	if err != nil {
-		return c, nil, err
-	}
-	c, damage = cowsql.ParseCommand(e.File, "command", e.Offset, payload)
-	return c, damage, nil
+	payloads := payloadReader{m: v.m}
+	defer payloads.close()
+	return payloads.command(e)
 }
 
 // entries are those of a segment before its first damage, without their indexes.
@@ -106,31 +102,11 @@ func (v View) entries(f *file) (out []EntryView) {
 	return out
 }
 
-// errMoved says that a file does not hold what was read before.
-var errMoved = errors.New("content changed while it was read")
-
 // Payload reads the payload of an entry and checks it against its checksum.
 func (v View) Payload(e EntryView) ([]byte, error) {
-	f, err := v.m.FS.Open(e.File)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	at, ok := f.(io.ReaderAt)
-	if !ok {
-		return nil, &fs.PathError{Op: "read", Path: e.File, Err: errors.ErrUnsupported}
-	}
-	payload := make([]byte, e.Size) // Size bytes were read from this file once already
-	if _, err := at.ReadAt(payload, e.Offset); err != nil {
-		return nil, err
-	}
-	if f := v.m.file(relative(v.m.Data, e.File)); f != nil {
-		cowsql.FlipBack(payload, e.Offset, f.Flips)
-	}
-	if cowsql.CRC(0, payload) != e.CRC {
-		return nil, &fs.PathError{Op: "read", Path: e.File, Err: errMoved}
-	}
-	return payload, nil
+	payloads := payloadReader{m: v.m}
+	defer payloads.close()
+	return payloads.read(e)
 }
 
 // Snapshots returns the snapshots, oldest first.

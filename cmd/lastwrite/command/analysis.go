@@ -80,7 +80,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	run := func() (*analyze.Result, error) {
 		return analyze.Run(ctx, lists.Map(a.inputs, (*inventory.Input).Source), systems.All(), analyze.Options{
 			System: o.System, Server: o.Server, Lost: o.Lost, Running: o.Running, Deep: o.Deep, Choose: o.Choose, Host: host,
-			Product: o.product, RanksOnly: o.rows == memberRows,
+			Product: o.product, RanksOnly: o.rows == memberRows, SkipsUsage: o.skipsUsage || o.rows == noRows,
 			Names: o.names, Omitted: a.choice.Omitted, Target: target, SkipsTable: o.skipsTable, Onto: o.restoreTargets(),
 			Members: o.Members, Addresses: o.Addresses, Uncollected: a.failedTargets(), Database: database, ReadReplay: handback.Reader(ctx),
 			Rows: o.rows.reader(ctx),

@@ -12,7 +12,7 @@ type analyzeOptions struct {
 }
 
 func newAnalyze(env Env) *cobra.Command {
-	o := &analyzeOptions{inputOptions: inputOptions{Texts: true, Repaired: true, showsChoice: true}}
+	o := &analyzeOptions{inputOptions: inputOptions{Texts: true, Repaired: true, showsChoice: true, checksums: true}}
 	cmd := &cobra.Command{
 		Use:   "analyze [NAME=]PATH...",
 		Short: "Diagnose a failed cluster, and print the recovery steps",

@@ -111,7 +111,7 @@ type diffDocument struct {
 
 func diff(ctx context.Context, env Env, args []string, o *diffOptions) error {
 	o.Tables = o.Tables || o.Patterns != nil
-	o.noDigests = o.Tables
+	o.noDigests, o.checksums, o.skipsUsage = o.Tables, true, true
 	o.choose = choice.NewestOfEachPath
 	o.names = o.Nodes
 	if o.Tables { // it reads all rows itself

@@ -69,6 +69,8 @@ func (o *inputOptions) listInputs(ctx context.Context, env Env, args []argument)
 		options.Source.SkipPages = nil
 	} else if o.noDigests {
 		options.Digests = inventory.NoDigests
+	} else if o.checksums {
+		options.Digests = inventory.OnlyChecksums
 	}
 	paths := lists.Map(args, func(a argument) inventory.Path { return inventory.Path{Name: a.name, Path: a.path} })
 	options.StandIns = o.substituteSetAsideData(env, paths)

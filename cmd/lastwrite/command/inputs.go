@@ -63,9 +63,11 @@ type inputOptions struct {
 	skipsPages func(tablespace string) bool // see source.Options.SkipPages
 	skipsTable func(file string) bool       // see analyze.Options.SkipsTable
 	rows       rowUse
+	skipsUsage bool // see analyze.Options.SkipsUsage
 
 	product   string             // that --system named instead of its family
 	noDigests bool               // the command neither prints nor stores digests of the files that it analyzes
+	checksums bool               // nor does it, but see inventory.OnlyChecksums
 	onHost    bool               // the input is a data directory that collect found
 	container *collect.Container // with onHost: of the server, nil on a host
 	previous  *previous.Report   // to compare with, nil for none

@@ -85,6 +85,7 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 		return err
 	}
 	o.skipsPages = allTablespaces
+	o.skipsUsage = true
 	o.sshNodes = nodesOfSSH(o.SSH)
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {

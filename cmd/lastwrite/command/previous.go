@@ -22,7 +22,7 @@ func (o *analyzeOptions) openPrevious(ctx context.Context, env Env) (err error) 
 	}
 
 	options := o.only(inPrevious)
-	options.Quiet = true
+	options.Quiet, options.checksums, options.skipsUsage = true, true, true
 	options.skipsPages = allTablespaces
 	outage, err := analyse(ctx, env, []argument{{path: o.Previous}}, options)
 	if err != nil {

@@ -170,6 +170,8 @@ func (in *Input) Sweep(ctx context.Context, take func(string) analyze.Take) (err
 		read = in.tree.Sweep
 	case NoDigests:
 		read = in.tree.Scan
+	case OnlyChecksums:
+		read = in.tree.ReadWithChecksums
 	}
 	in.Manifest, err = read(ctx, func(name string) source.Consumer {
 		if in.assembled != nil {

@@ -33,7 +33,8 @@ type Digests int
 const (
 	DigestsOfReadFiles Digests = iota
 	NoDigests
-	AllDigests // every file is read for that
+	AllDigests    // every file is read for that
+	OnlyChecksums // no output has digests, but a file that is touched while it is read must not count as changed
 )
 
 // Options say how files are read.

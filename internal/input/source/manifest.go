@@ -44,7 +44,19 @@ type ManifestFile struct {
 	SHA256     [sha256.Size]byte // zero if the file was not hashed
 	Unreadable string            // why the file could not be hashed, "" if it could
 
-	stamp stamp
+	stamp    stamp
+	checksum uint64 // in place of the digest, 0 for none
+}
+
+// hashing returns the kind of hash that the file has.
+func (f *ManifestFile) hashing() hashing {
+	switch {
+	case f.SHA256 != [sha256.Size]byte{}:
+		return digestHash
+	case f.checksum != 0:
+		return checksumHash
+	}
+	return noHash
 }
 
 // A stamp tells, together with size, mode and mtime, whether a file was
@@ -234,7 +246,7 @@ func (m *Manifest) WriteHashdeep(w io.Writer) error {
 
 // Check compares the tree as it is now with m: the files that are there, and
 // size, mode, mtime and, where the system has them, ctime and inode of each. A
-// file for which these differ is hashed again if m has its digest, so that
+// file for which these differ is hashed again if m has its hash, so that
 // only a change of content counts. For an archive the archive file itself is
 // compared.
 //
@@ -283,7 +295,7 @@ func (t *Tree) Check(ctx context.Context, m *Manifest) (changed []string, err er
 		group.Go(func() error {
 			defer crash.Exit()
 			same := false
-			if ok && f.Digest() != "" && f.Unreadable == "" && f.Size == info.Size() {
+			if ok && f.hashing() != noHash && f.Unreadable == "" && f.Size == info.Size() {
 				var err error
 				if same, err = f.hashesAsBefore(groupCtx, func() (*extent, error) { return t.store.open(f.Path) }); err != nil {
 					return err
@@ -314,10 +326,10 @@ func (f *ManifestFile) hashesAsBefore(ctx context.Context, open func() (*extent,
 	}
 	defer x.close()
 	p := newPass(ctx, f.Size, func(int64) {})
-	p.reset(x, true)
-	digest, err := p.finish()
+	p.reset(x, f.hashing())
+	digest, checksum, err := p.finish()
 	if ctx.Err() != nil {
 		return false, context.Cause(ctx)
 	}
-	return err == nil && digest == f.SHA256, nil
+	return err == nil && digest == f.SHA256 && checksum == f.checksum, nil
 }

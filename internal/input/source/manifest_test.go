@@ -3,6 +3,7 @@ package source
 import (
 	"bytes"
 	"crypto/sha256"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -62,6 +63,10 @@ func TestHashdeepAcceptsTheManifest(t *testing.T) {
 
 func TestCheckTellsWhatChanged(t *testing.T) {
 	later := longAgo.Add(time.Hour)
+	readAll := func(r io.Reader, _ io.ReaderAt, _ int64) error {
+		_, err := io.Copy(io.Discard, r)
+		return err
+	}
 	for _, c := range []struct {
 		name            string
 		change          func(t *testing.T, dir string)
@@ -110,10 +115,16 @@ func TestCheckTellsWhatChanged(t *testing.T) {
 			require.NoError(t, err)
 			snapshot, err := tree.Snapshot(t.Context())
 			require.NoError(t, err)
+			checked, err := tree.ReadWithChecksums(t.Context(), func(string) Consumer { return readAll }, nil)
+			require.NoError(t, err)
+			require.Empty(t, checked.Files[0].Digest())
 			c.change(t, dir)
 			changed, err := tree.Check(t.Context(), swept)
 			require.NoError(t, err)
 			require.Equal(t, c.sweep, changed)
+			changed, err = tree.Check(t.Context(), checked)
+			require.NoError(t, err)
+			require.Equal(t, c.sweep, changed, "checksums serve as digests do")
 			for _, unhashed := range []*Manifest{snapshot, read} {
 				changed, err = tree.Check(t.Context(), unhashed)
 				require.NoError(t, err)

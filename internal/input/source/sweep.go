@@ -40,7 +40,7 @@ type Progress interface {
 // gets the error from its reader; the sweep goes on. Any other error of a
 // consumer, and the end of ctx, ends the sweep.
 func (t *Tree) Sweep(ctx context.Context, take func(name string) Consumer, p Progress) (*Manifest, error) {
-	m, err := t.sweep(ctx, skipNone, take, p, func(*ManifestFile) bool { return true }, 0)
+	m, err := t.sweep(ctx, skipNone, take, p, func(*ManifestFile) bool { return true }, noHash)
 	if m != nil {
 		m.hashed = true
 	}
@@ -49,7 +49,7 @@ func (t *Tree) Sweep(ctx context.Context, take func(name string) Consumer, p Pro
 
 // Hash reads the files that want chooses, and returns their digests.
 func (t *Tree) Hash(ctx context.Context, want func(f *ManifestFile) bool) (*Manifest, error) {
-	return t.sweep(ctx, t.isInstanceStorage, nil, nil, want, 0)
+	return t.sweep(ctx, t.isInstanceStorage, nil, nil, want, noHash)
 }
 
 // Read opens only the files that take wants: the others, the archive file and
@@ -57,17 +57,22 @@ func (t *Tree) Hash(ctx context.Context, want func(f *ManifestFile) bool) (*Mani
 // to 64 MiB that were read to their end have a digest; of the rest the manifest
 // keeps what the file system tells, and Check goes by that.
 func (t *Tree) Read(ctx context.Context, take func(name string) Consumer, p Progress) (*Manifest, error) {
-	return t.sweep(ctx, t.isInstanceStorage, take, p, func(*ManifestFile) bool { return false }, alwaysHashed)
+	return t.sweep(ctx, t.isInstanceStorage, take, p, func(*ManifestFile) bool { return false }, digestHash)
+}
+
+// ReadWithChecksums is Read with checksums in place of the digests. Check gives the same result, at a small part of the cost.
+func (t *Tree) ReadWithChecksums(ctx context.Context, take func(name string) Consumer, p Progress) (*Manifest, error) {
+	return t.sweep(ctx, t.isInstanceStorage, take, p, func(*ManifestFile) bool { return false }, checksumHash)
 }
 
 // Scan is Read for callers that use no digests. SHA-256 costs several times as much as checking InnoDB's pages.
 func (t *Tree) Scan(ctx context.Context, take func(name string) Consumer, p Progress) (*Manifest, error) {
-	return t.sweep(ctx, t.isInstanceStorage, take, p, func(*ManifestFile) bool { return false }, 0)
+	return t.sweep(ctx, t.isInstanceStorage, take, p, func(*ManifestFile) bool { return false }, noHash)
 }
 
-// sweep reads and hashes the files that whole selects. Other files that have a consumer are hashed up to a size of hashLimit.
+// sweep reads and hashes the files that whole selects. Other files that have a consumer get ofSmall, up to a size of alwaysHashed.
 func (t *Tree) sweep(ctx context.Context, skip func(dir string) bool, take func(name string) Consumer, p Progress,
-	whole func(*ManifestFile) bool, hashLimit int64) (*Manifest, error) {
+	whole func(*ManifestFile) bool, ofSmall hashing) (*Manifest, error) {
 	m, err := t.snapshot(ctx, skip)
 	if err != nil {
 		return nil, err
@@ -75,7 +80,7 @@ func (t *Tree) sweep(ctx context.Context, skip func(dir string) bool, take func(
 	var jobs []job
 	largest, total := int64(0), int64(0)
 	consider := func(f *ManifestFile, c Consumer) {
-		if j := (job{f, c, whole(f), hashLimit}); j.whole || c != nil {
+		if j := (job{f, c, whole(f), ofSmall}); j.whole || c != nil {
 			jobs = append(jobs, j)
 			largest, total = max(largest, f.Size), total+f.Size
 		}
@@ -128,10 +133,20 @@ func (t *Tree) sweep(ctx context.Context, skip func(dir string) bool, take func(
 
 // A job is one file to read, with its consumer or nil.
 type job struct {
-	file      *ManifestFile
-	consume   Consumer
-	whole     bool  // it is read to its end and hashed
-	hashLimit int64 // otherwise it is hashed only up to this size
+	file    *ManifestFile
+	consume Consumer
+	whole   bool    // it is read to its end, and gets a digest
+	ofSmall hashing // otherwise, up to a size of alwaysHashed
+}
+
+func (j job) hashing(size int64) hashing {
+	switch {
+	case j.whole:
+		return digestHash
+	case size <= alwaysHashed:
+		return j.ofSmall
+	}
+	return noHash
 }
 
 // alwaysHashed is the size up to which a file that is read anyway is hashed.
@@ -142,7 +157,7 @@ func (t *Tree) work(p *pass, j job, archive bool) error {
 	f := j.file
 	if archive {
 		c := t.store.container()
-		p.reset(c, true)
+		p.reset(c, digestHash)
 		err := f.complete(p, nil)
 		if info, statErr := c.file.Stat(); statErr != nil || !f.same(info) {
 			f.Unreadable = "it changed after it was opened"
@@ -158,7 +173,7 @@ func (t *Tree) work(p *pass, j job, archive bool) error {
 		return nil
 	}
 	defer x.close()
-	p.reset(x, j.whole || x.size <= j.hashLimit)
+	p.reset(x, j.hashing(x.size))
 	f.describe(x.info)
 	var failed error
 	if j.consume != nil {
@@ -185,7 +200,7 @@ func (f *ManifestFile) complete(p *pass, failed error) error {
 	if failed != nil && (p.err == nil || p.err == io.EOF) && !errors.As(failed, &read) {
 		return fmt.Errorf("%s: %w", Printable(f.Path), failed)
 	}
-	digest, err := p.finish()
+	digest, checksum, err := p.finish()
 	if cause := context.Cause(p.ctx); cause != nil {
 		return cause
 	}
@@ -196,6 +211,6 @@ func (f *ManifestFile) complete(p *pass, failed error) error {
 		f.Unreadable = reason(err)
 		return nil
 	}
-	f.SHA256 = digest
+	f.SHA256, f.checksum = digest, checksum
 	return nil
 }

@@ -69,8 +69,7 @@ func run(b *testing.B, args ...string) {
 	require.Zero(b, command.Main(args, env))
 }
 
-// BenchmarkAnalyze is the full check: every byte hashed, every checksum
-// verified, the report rendered.
+// BenchmarkAnalyze is the full check: every checksum verified, and the text report rendered.
 func BenchmarkAnalyze(b *testing.B) {
 	dir := directory(b)
 	defer cpuTime(b, syscall.RUSAGE_SELF)()
