@@ -42,7 +42,7 @@ func TestWeSQLClassification(t *testing.T) {
 		{failure + "Snapshot recovery: download persistent binlog.index failed.", notRebuilt, true},
 		{failure + "Snapshot recovery: Failed to create binlog archive dir.", notRebuilt, true},
 		{failure + "Snapshot recovery: recovey snapshot binlog mismatch consensus recovery binlog.", notRebuilt, true},
-		{failure + "Snapshot recovery: Crash recovery from object store, must set --objectstore_bucket", "The object store does not belong to this directory", true},
+		{failure + "Snapshot recovery: Crash recovery from object store, must set --objectstore_bucket", "The settings of the object store are missing or wrong", true},
 
 		{failure + "Failed to read consensus meta 'consensus_info'", noState, true},
 		{failure + "Failed to write consensus meta 'consensus_info'", noState, true},

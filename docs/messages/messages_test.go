@@ -26,7 +26,7 @@ func TestFind(t *testing.T) {
 		{"remembered in part", "may not be safe to bootstrap", refused},
 		{"of Manticore", "[Tue Mar  3 04:05:06.123 2026] [812] WARNING: It may not be safe to bootstrap the cluster from this node.", "The bootstrap was refused"},
 		{"the cause counts, not what passes it on", "Error: Failed to start the daemon: Failed to start dqlite server: raft_start(): io: closed segment 0000000000049266-0000000000049266 is past last snapshot snapshot-1-49152-31849044399", "Entries are missing between the newest snapshot and the log"},
-		{"only passed on", "Failed to start the daemon: exit status 1", "The daemon does not start; the reason is at the end"},
+		{"only passed on", "Failed to start the daemon: exit status 1", "The daemon does not start, or has exited"},
 		{"a port in the error of an address", "2026-03-01 4:05:06 0 [ERROR] WSREP: gcs/src/gcs.cpp:gcs_open():1700: Failed to open channel 'shop' at 'gcomm://db1,db2': -98 (Address already in use)", "A Galera port is in use"},
 		{"a damaged file in the error of an address", "[ERROR] WSREP: failed to open gcomm backend connection: 131: invalid UUID: 00000000 (FATAL) at gcomm/src/pc.cpp:PC():271", "A state file is damaged"},
 		{"a harmless line of a script", "WSREP_SST: [INFO] Progress reporting tool pv not found in path: /usr/bin:/bin (20240423 19:48:05.150)", "A note at a normal start"},

@@ -6,6 +6,15 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
+// A page with several patterns cannot know the wording of the reader's line.
+func TestPagesDoNotQuoteAdviceOfOnePattern(t *testing.T) {
+	for _, page := range All() {
+		if len(page.patterns) > 1 {
+			assert.NotRegexp(t, `(message|line) (suggests|asks|recommends|advises)`, page.Meaning+page.Data+page.Next, page.ID)
+		}
+	}
+}
+
 // These rendered lines share words with the patterns of a page, but have another cause.
 func TestSimilarWordsAreNoMatch(t *testing.T) {
 	for _, tt := range []struct{ family, wrongID, line string }{
