@@ -36,7 +36,7 @@ func (g *group) hasAllWritesOf(o, m *model) bool {
 	if !known { // only a later view without it shows that it was behind
 		_, name := m.self()
 		view := o.lastView()
-		return o.Span.Floor.Reaches(end) && name != "" && view != nil && !slices.ContainsFunc(view.Members, m.is)
+		return o.Span.Floor.Reaches(end) && name != "" && view != nil && !slices.ContainsFunc(view.Members, m.mayBe)
 	}
 	beyond := m.Cache.Tally(o.Span.Floor.FirstUnproven(), end)
 	return beyond.Data()+beyond.Unknown <= rejected

@@ -54,7 +54,8 @@ func (g *comparison) absentFrom(v *ondisk.Sighting) []ondisk.Peer {
 	all, nodes := lists.Where(g.all, showsMember), lists.Where(g.nodes, showsMember)
 	unnamed := lists.Where(nodes, func(m *model) bool {
 		u, name := m.self()
-		return u.IsZero() && name == "" && m.endedIn(v)
+		hasOnlyPrefix := slices.ContainsFunc(v.Members, m.mayBe) && !slices.ContainsFunc(v.Members, m.is)
+		return (u.IsZero() && name == "" || hasOnlyPrefix) && m.endedIn(v)
 	})
 
 	// A directory stands for one member, so its name does not count if it is the only copy of another. Clones get a condition of their own.

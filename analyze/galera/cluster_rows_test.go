@@ -204,6 +204,29 @@ func TestMembersComeFromTheTables(t *testing.T) {
 	assert.Empty(t, missing(foreign), "the view of another history")
 }
 
+func TestLongNamesAreCountedAndNotCompared(t *testing.T) {
+	const prefix = "production-europe-mariadb-galera-"
+	pod := func(number string, isConfigured bool) maker {
+		m := wrapped(t, prefix+number, 90, 40, "db0", "db1", "db2")
+		for i := range m.Recorded.Members {
+			m.Recorded.Members[i].Name = prefix[:maxViewName]
+		}
+		m.Log.Name = prefix[:maxViewName]
+		if isConfigured {
+			m.Layout.Server.NodeName.V = prefix + number
+		}
+		return m
+	}
+
+	for _, isConfigured := range []bool{true, false} {
+		all := judged(t, analyze.Options{}, pod("0", isConfigured), pod("1", isConfigured), pod("2", isConfigured))[0]
+		assert.Empty(t, all.Verdict.Missing, "configured: %v", isConfigured)
+
+		two := judged(t, analyze.Options{}, pod("0", isConfigured), pod("1", isConfigured))[0]
+		assert.NotEmpty(t, two.Verdict.Missing, "configured: %v", isConfigured)
+	}
+}
+
 func TestARecordedViewProvesNoForkWithALaterMember(t *testing.T) {
 	stopped := wrapped(t, "db1", 50, 30, "db1", "db2")
 	joinedLater := wrapped(t, "db3", 900, 800, "db3").state(historyA, 900, true)

@@ -46,7 +46,7 @@ func (m *model) isBootstrap(view *ondisk.Sighting) bool {
 func (g *roster) excludes(view *ondisk.Sighting, m *model) bool {
 	_, name := m.self()
 	couldBeIt := func(p ondisk.Peer) bool {
-		return name == "" && !p.IsArbitrator() && !slices.ContainsFunc(g.nodes, func(o *model) bool { return o.is(p) })
+		return (name == "" || isPrefixOf(p.Name, name)) && !p.IsArbitrator() && !slices.ContainsFunc(g.nodes, func(o *model) bool { return o.is(p) })
 	}
 	return !slices.ContainsFunc(view.Members, m.is) && !slices.ContainsFunc(view.Members, couldBeIt)
 }

@@ -220,6 +220,9 @@ func (r *remnant) absentMembers(nodes []*remnant) []string {
 		return !isArbitrator && !slices.ContainsFunc(nodes, func(o *remnant) bool { return o.log.Name == name || o.Name == name })
 	})
 	unidentified := lists.Where(nodes, func(o *remnant) bool {
+		if slices.ContainsFunc(absent, func(name string) bool { return isPrefixOf(name, o.log.Name) }) {
+			return true
+		}
 		return o.log.Name == "" && !slices.ContainsFunc(view.Members, func(m serverlog.Member) bool { return m.Name == o.Name })
 	})
 	if len(absent) <= len(unidentified) {

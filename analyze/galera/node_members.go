@@ -53,6 +53,9 @@ func (m *model) self() (u galera.UUID, name string) {
 	if name == "" {
 		name = m.named(u)
 	}
+	if m.Layout.Server.NodeName.V == "" && len(name) == maxViewName { // it may be the prefix that all members share
+		name = ""
+	}
 	if name == "" && m.seen(func(p ondisk.Peer) bool { return p.Name == m.Node.Name && !p.IsArbitrator() }).Name != "" {
 		name = m.Node.Name // directories are named after nodes more often than not
 	}
@@ -72,6 +75,21 @@ func (m *model) is(p ondisk.Peer) bool {
 		return true
 	}
 	return name != "" && name == p.Name && !m.Arbitrator
+}
+
+// maxViewName is how many bytes of a member's name the server gets, and so writes to its log and its tables
+// (codership/galera galera/src/galera_info.cpp galera_view_info_create). The gcache has entire names.
+const maxViewName = 31
+
+// isPrefixOf reports whether the name in a view can be a longer one. That identifies no node: the names of pods differ at their ends.
+func isPrefixOf(inView, name string) bool {
+	return len(inView) == maxViewName && len(name) > maxViewName && strings.HasPrefix(name, inView)
+}
+
+// mayBe reports whether a peer is this node, or has the prefix of its name.
+func (m *model) mayBe(p ondisk.Peer) bool {
+	_, name := m.self()
+	return m.is(p) || isPrefixOf(p.Name, name)
 }
 
 // lastView returns the newest primary configuration that the node saw in its
