@@ -139,12 +139,18 @@ func (f *finder) search(at location, isLog func(stem string) bool) {
 		f.history.fail(at.shown, err)
 	}
 
+	hasFile := func(name string) bool {
+		_, isFound := slices.BinarySearchFunc(entries, name, func(e fs.DirEntry, name string) int { return cmp.Compare(e.Name(), name) })
+		return isFound
+	}
 	for _, e := range entries {
 		if e.IsDir() || !mayBeLog(e.Name(), isLog) {
 			continue
 		}
 		r := rotationOf(e.Name())
-		if isLog(e.Name()) { // the options name it with a date or a number
+		if inner, ok := rotationBeforeExtension(e.Name()); ok && isLog(inner.stem) && hasFile(inner.stem) {
+			r = inner
+		} else if isLog(e.Name()) { // the options name it with a date or a number
 			r = rotation{stem: e.Name(), scheme: current}
 		} else if !isLog(r.stem) {
 			continue

@@ -44,11 +44,19 @@ func TestOrderOfRotatedFiles(t *testing.T) {
 		"error.log.2026-01-06.bz2 error.log.2026-01-07",
 		"error.log-20251231.gz | error.log.1 error.log",
 		"error.log-old error.log",
+		"error.log-202511.gz error.log-202512 error.log",
+		"error.2.log.gz error.1.log error.log",
+		"error-20251231.log.gz error-20260107.log error.log",
 		"container.log | error.log | journal.txt",
 	} {
 		fsys := files(strings.ReplaceAll(want, "|", "") + " error.log.conf slow.log.1 journal.ibd local.db-journal")
 		assert.Equal(t, want, order(Find(Node{FS: fsys, Dir: "."}, errorLog)))
 	}
+}
+
+func TestNumbersBeforeTheExtensionNeedTheCurrentFile(t *testing.T) {
+	places := Places{Dirs: []string{"."}, IsLog: IsLogName}
+	assert.Equal(t, "10.0.0.1.log | 10.0.0.2.log", order(Within(files("10.0.0.1.log 10.0.0.2.log"), places)))
 }
 
 func TestEmptyAndRepeatedFiles(t *testing.T) {

@@ -2,6 +2,7 @@ package loghistory
 
 import (
 	"cmp"
+	"path"
 	"regexp"
 	"strconv"
 	"strings"
@@ -27,9 +28,9 @@ type rotation struct {
 
 var (
 	compressedSuffix = regexp.MustCompile(`\.(?:gz|bz2|xz|zst|lz4)$`)
-	// rotatedSuffix matches what logrotate adds by default and with dateext, also with the hour or with %s
+	// rotatedSuffix matches what logrotate adds by default and with dateext, also by month, with the hour or with %s
 	// (logrotate/logrotate logrotate.8.in), and the name that people give the previous file.
-	rotatedSuffix = regexp.MustCompile(`(?:[-._](\d{4}-?\d\d-?\d\d(?:[-_T]?\d{2,10})?)|\.(\d{1,5})|[-._]old)$`)
+	rotatedSuffix = regexp.MustCompile(`(?:[-._](\d{4}-?\d\d-?\d\d(?:[-_T]?\d{2,10})?|20\d\d-?(?:0[1-9]|1[0-2]))|\.(\d{1,5})|[-._]old)$`)
 )
 
 // Stem returns the name of a log file without what rotation and compression have added.
@@ -63,6 +64,18 @@ func rotationOf(name string) rotation {
 		r.scheme = old
 	}
 	return r
+}
+
+// rotationBeforeExtension parses a name such as error.1.log.gz, which logrotate's "extension" and "addextension" make.
+// The logs of 10.0.0.1 and 10.0.0.2 have that form too, so the caller has to find the current file.
+func rotationBeforeExtension(name string) (r rotation, ok bool) {
+	plain := compressedSuffix.ReplaceAllString(name, "")
+	extension := path.Ext(plain)
+
+	r = rotationOf(strings.TrimSuffix(plain, extension))
+	r.stem += extension
+	r.isCompressed = plain != name
+	return r, IsLogName(plain) && (r.scheme == numbered || r.scheme == dated)
 }
 
 // compare orders the files of one log, the oldest first. It is 0 for a file and its compressed copy.
