@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -32,7 +33,7 @@ type mapper struct {
 }
 
 func (m mapper) value(v reflect.Value) reflect.Value {
-	if encodesItself(v.Type()) {
+	if plain(v.Type()) || shapeOf(v.Type()).encodesItself {
 		return v
 	}
 	if m.own != nil && (v.Type() == reflect.TypeFor[analyze.Command]() || v.Type() == reflect.TypeFor[analyze.Step]()) {
@@ -89,17 +90,44 @@ func (m mapper) value(v reflect.Value) reflect.Value {
 // fields maps the fields of a struct in place, those of an embedded type that
 // is not exported too.
 func (m mapper) fields(s reflect.Value) {
-	for i := range s.NumField() {
-		switch f := s.Type().Field(i); {
-		case f.Tag.Get("report") == "-":
+	for i, f := range shapeOf(s.Type()).fields {
+		switch {
+		case f.isOmitted:
 			s.Field(i).SetZero()
-		case m.redacts && f.Tag.Get("redact") == "keep":
-		case s.Type() == reflect.TypeFor[analyze.Procedure](), f.IsExported() && (f.Tag.Get("json") != "-" || m.redacts && isRendered(f.Type)):
+		case plain(f.Type), m.redacts && f.isKept:
+		case s.Type() == reflect.TypeFor[analyze.Procedure](), f.IsExported() && (f.isInJSON || m.redacts && isRendered(f.Type)):
 			s.Field(i).Set(m.value(s.Field(i)))
 		case !f.IsExported() && f.Anonymous && f.Type.Kind() == reflect.Struct:
 			m.fields(s.Field(i))
 		}
 	}
+}
+
+// A shape is what a mapper needs of a type. Reflection is slow to answer that for each of a node's thousands of files.
+type shape struct {
+	encodesItself bool
+	fields        []taggedField
+}
+
+type taggedField struct {
+	reflect.StructField
+	isOmitted, isKept, isInJSON bool
+}
+
+var shapes sync.Map // by reflect.Type
+
+func shapeOf(t reflect.Type) *shape {
+	if known, ok := shapes.Load(t); ok {
+		return known.(*shape)
+	}
+
+	s := &shape{encodesItself: encodesItself(t)}
+	for i := 0; t.Kind() == reflect.Struct && i < t.NumField(); i++ {
+		f := t.Field(i)
+		s.fields = append(s.fields, taggedField{f, f.Tag.Get("report") == "-", f.Tag.Get("redact") == "keep", f.Tag.Get("json") != "-"})
+	}
+	shapes.Store(t, s)
+	return s
 }
 
 // qualify maps the name of a table together with that of its database.

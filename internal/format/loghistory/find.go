@@ -159,8 +159,11 @@ func (f *finder) search(at location, isLog func(stem string) bool) {
 	}
 }
 
-// mayBeLog spares the expressions for the files of tables, of which a directory can have a hundred thousand.
+// mayBeLog spares the expressions for the files of tables and for Raft's segments, of which a directory can have a hundred thousand.
 func mayBeLog(name string, isLog func(string) bool) bool {
+	if strings.Trim(name, "0123456789-") == "" {
+		return false
+	}
 	switch path.Ext(name) {
 	case ".ibd", ".frm", ".MAD", ".MAI", ".MYD", ".MYI":
 		return false

@@ -31,6 +31,8 @@ var (
 	// rotatedSuffix matches what logrotate adds by default and with dateext, also by month, with the hour or with %s
 	// (logrotate/logrotate logrotate.8.in), and the name that people give the previous file.
 	rotatedSuffix = regexp.MustCompile(`(?:[-._](\d{4}-?\d\d-?\d\d(?:[-_T]?\d{2,10})?|20\d\d-?(?:0[1-9]|1[0-2]))|\.(\d{1,5})|[-._]old)$`)
+
+	dateSeparators = strings.NewReplacer("-", "", "_", "", "T", "")
 )
 
 // Stem returns the name of a log file without what rotation and compression have added.
@@ -54,7 +56,7 @@ func rotationOf(name string) rotation {
 	switch date, number := match[1], match[2]; {
 	case date != "":
 		const width = 18 // the most digits that match
-		digits := strings.NewReplacer("-", "", "_", "", "T", "").Replace(date)
+		digits := dateSeparators.Replace(date)
 		r.scheme = dated
 		r.number, _ = strconv.ParseInt(digits+strings.Repeat("0", width-len(digits)), 10, 64) // they fit
 	case number != "":
@@ -71,11 +73,14 @@ func rotationOf(name string) rotation {
 func rotationBeforeExtension(name string) (r rotation, ok bool) {
 	plain := compressedSuffix.ReplaceAllString(name, "")
 	extension := path.Ext(plain)
+	if !IsLogName(extension) {
+		return r, false
+	}
 
 	r = rotationOf(strings.TrimSuffix(plain, extension))
 	r.stem += extension
 	r.isCompressed = plain != name
-	return r, IsLogName(plain) && (r.scheme == numbered || r.scheme == dated)
+	return r, r.scheme == numbered || r.scheme == dated
 }
 
 // compare orders the files of one log, the oldest first. It is 0 for a file and its compressed copy.
