@@ -33,6 +33,26 @@ func Word[T ~int8 | ~uint8](what string, code T, words ...string) string {
 	return fmt.Sprintf("%s %d", what, code)
 }
 
+// FieldLineEnds is the field of the damage that LoneReturns finds.
+const FieldLineEnds = "line ends"
+
+// LoneReturns returns the damage of a text whose lines end in carriage returns alone. To a server it is one line.
+func LoneReturns(file string, data []byte) (d Damage, ok bool) {
+	at := bytes.IndexByte(data, '\r')
+	if at < 0 || bytes.HasPrefix(data[at:], []byte("\r\n")) {
+		return Damage{}, false
+	}
+
+	// A line feed ends lines, and other control characters show garbage.
+	isOtherControl := func(r rune) bool { return r < ' ' && r != '\r' && r != '\t' }
+	if bytes.ContainsFunc(bytes.TrimRight(data, "\r\n"), isOtherControl) {
+		return Damage{}, false
+	}
+
+	span := Span{File: file, Offset: int64(at), Length: 1, Field: FieldLineEnds}
+	return Damage{Span: span, Kind: BadText, Want: "a line feed", Got: "a carriage return alone"}, true
+}
+
 // Digits reports whether a text has digits and nothing else.
 func Digits(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
 

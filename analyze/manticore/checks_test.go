@@ -143,6 +143,9 @@ func scenarios() []scenario {
 		{want{ID: "LWM061", Node: "n1", File: data + "/binlog/binlog.0000"}, "after a transfer", afterTransfer(fullTransfer)},
 		{want{ID: "LWM048", Node: "n2", File: conf}, "zeros", files(func(m fstest.MapFS) { m[conf].Data = make([]byte, 100) })},
 		{want{ID: "LWM048", Node: "n2", File: conf}, "of Windows", files(func(m fstest.MapFS) { m[conf].Data = append([]byte("\xef\xbb\xbf"), m[conf].Data...) })},
+		{want{ID: "LWM048", Node: "n2", File: conf}, "carriage returns", files(func(m fstest.MapFS) {
+			m[conf].Data = bytes.ReplaceAll(m[conf].Data, []byte("\n"), []byte("\r"))
+		})},
 		{want{ID: "LWM048", Node: "n2", File: conf}, "no data_dir", files(func(m fstest.MapFS) { m[conf].Data = bytes.ReplaceAll(m[conf].Data, []byte("data_dir"), []byte("#")) })},
 		{want{ID: "LWM042", Node: "n2", File: data + "/auth.json"}, "open", files(func(m fstest.MapFS) { m[data+"/auth.json"] = &fstest.MapFile{Data: []byte("{}"), Mode: 0o644} })},
 		{want{ID: "LWM043", Node: "n2", File: state}, "zero", files(func(m fstest.MapFS) {

@@ -5,6 +5,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
@@ -34,16 +35,19 @@ func (h *host) confProblem() *confProblem {
 	if strings.HasPrefix(c.File, "etc/") {
 		name = "/" + c.File
 	}
+	orLineEnds := func(defect string) string { // those hide every setting
+		return prose.Either(c.HasLoneReturns, "lines that end in carriage returns alone", defect)
+	}
 	if d := c.Refused; d != nil {
 		says := fmt.Sprintf("failed to parse config file '%s':", name)
 		if d.Got == manticore.NoSection {
 			says = fmt.Sprintf("'searchd' config section not found in '%s'", name)
 		}
-		return &confProblem{c.File, d.Span, d.Got + " instead of " + d.Want, says}
+		return &confProblem{c.File, d.Span, orLineEnds(d.Got + " instead of " + d.Want), says}
 	}
 	registered := h.Salvage != nil && len(h.Salvage.Tables)+len(h.Salvage.Clusters) > 0
 	if c.DataDir.Value == "" && registered {
-		return &confProblem{c.File, parse.Span{File: c.File}, "no data_dir", ""}
+		return &confProblem{c.File, parse.Span{File: c.File}, orLineEnds("no data_dir"), ""}
 	}
 	return nil
 }

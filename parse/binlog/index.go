@@ -58,6 +58,9 @@ func ParseIndex(file string, data []byte) Index {
 		bad(maxIndex, 0, "", parse.BadValue, fmt.Sprintf("up to %d bytes", maxIndex), fmt.Sprintf("%d bytes", len(data)))
 		data = data[:maxIndex]
 	}
+	if d, ok := parse.LoneReturns(file, data); ok {
+		out.Damage = append(out.Damage, d)
+	}
 	for off := int64(0); off < int64(len(data)) && len(out.Entries) < maxFiles; {
 		line, _, ended := bytes.Cut(data[off:], []byte("\n"))
 		at := off

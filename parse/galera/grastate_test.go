@@ -105,6 +105,8 @@ func TestState(t *testing.T) {
 		{"blanks and order", "\n\nseqno:\t 7 \n  uuid: " + group + "  \n#uuid: x\n# seqno: 8\n", SavedState{"0.8", u, 7, true}, []string{"safe_to_bootstrap bad-text"}},
 		{"empty", "", SavedState{"0.8", UUID{}, -1, true}, nil},
 		{"only the comment", head, SavedState{"0.8", UUID{}, -1, true}, []string{"safe_to_bootstrap bad-text", "seqno bad-text", "uuid bad-text"}},
+		{"CR", "uuid: " + group + "\rseqno: 7\r", SavedState{"0.8", UUID{}, -1, true},
+			[]string{" bad-text", "safe_to_bootstrap bad-text", "seqno bad-text", "uuid bad-text", "line truncated"}},
 		{"no LF at the end", "uuid: " + group + "\nseqno: 7", SavedState{"0.8", u, -1, true}, []string{"safe_to_bootstrap bad-text", "seqno bad-text", "line truncated"}},
 		{"no safe_to_bootstrap, cut", "uuid: " + group + "\nseqno: 7\nsafe_to_bootstrap: 0", SavedState{"0.8", u, 7, true}, []string{"safe_to_bootstrap bad-text", "line truncated"}},
 		{"-1 without a sign", "uuid: " + group + "\nseqno: 18446744073709551615\n", SavedState{"0.8", u, math.MaxInt64, true}, []string{"safe_to_bootstrap bad-text", "seqno bad-text"}},

@@ -225,6 +225,12 @@ func quote(s string) string {
 
 // unprintable returns damage for bytes that no text file of this family has.
 func unprintable(file, text string) (parse.Damage, bool) {
+	if d, ok := parse.LoneReturns(file, []byte(text)); ok {
+		d.Offset, d.Length, d.Field = 0, 0, "" // it explains all other damage, so it sorts first
+		d.Want = "lines that end in line feeds"
+		return d, true
+	}
+
 	first, n := -1, 0
 	for i := range len(text) {
 		if c := text[i]; c < ' ' && !strings.ContainsRune(blanks, rune(c)) || c >= 0x7f {

@@ -42,6 +42,7 @@ type ServerConf struct {
 	Listen      []Setting `json:"listen"` // address:port[:protocol], in the order of the file
 
 	SetsBinlogSize bool `json:"sets_binlog_size,omitempty"` // it has binlog_max_log_size
+	HasLoneReturns bool `json:"has_lone_returns,omitempty"` // see parse.LoneReturns
 
 	Refused *parse.Damage `json:"refused,omitempty"` // because of which the server ends
 
@@ -57,6 +58,7 @@ func ReadServerConf(in io.Reader, file string) (*ServerConf, error) {
 	if err != nil {
 		return c, err
 	}
+	_, c.HasLoneReturns = parse.LoneReturns(file, bytes.TrimRight(data, "\r\n"))
 	check := checkConf(data)
 	c.read(plainConf(data))
 	if c.Script {

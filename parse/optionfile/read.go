@@ -26,7 +26,7 @@ const (
 
 // FieldLineEnds is the field of the damage of a file whose lines end in carriage returns alone.
 // The server reads it as one line, and so gets no option from it (checked with my_print_defaults).
-const FieldLineEnds = "line ends"
+const FieldLineEnds = parse.FieldLineEnds
 
 // A File is one option file that was read.
 type File struct {
@@ -153,8 +153,8 @@ func (r *reader) file(name string, data []byte, depth int, f File) {
 		stop(r.damage(name, 0, mark, "encoding", parse.BadText, "[group]", "a byte order mark (BOM), as Windows editors write it"))
 		data = text // it says where things are all the same
 	}
-	if text := bytes.TrimRight(data, "\r\n"); bytes.Contains(text, []byte("\r")) && !bytes.Contains(text, []byte("\n")) {
-		r.damage(name, int64(bytes.IndexByte(text, '\r')), 1, FieldLineEnds, parse.BadText, "a line feed", "a carriage return alone")
+	if d, ok := parse.LoneReturns(name, bytes.TrimRight(data, "\r\n")); ok {
+		r.damage(name, d.Offset, d.Length, d.Field, d.Kind, d.Want, d.Got)
 	}
 	group, grouped := "", false
 	for off := int64(0); off < int64(len(data)); {
