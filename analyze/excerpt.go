@@ -18,6 +18,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/feature/startlog"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/listing"
 	"github.com/lastwrite/lastwrite/parse/paste"
@@ -221,7 +222,7 @@ func (e *Excerpt) read(ctx context.Context, fsys fs.FS, name string, text *bufio
 			continue
 		}
 		content, err := io.ReadAll(io.LimitReader(text, maxState)) // a power loss may have left zeros
-		content = append([]byte{}, plain.Fold(content)...)
+		content = withLastLineEnded(append([]byte{}, plain.Fold(content)...))
 		if *own.into != nil { // a browser saved the files of several nodes in one folder
 			return e.beside(base, content), err
 		}
@@ -235,14 +236,33 @@ func (e *Excerpt) read(ctx context.Context, fsys fs.FS, name string, text *bufio
 	}
 	e.textFiles++
 	head, _ := text.Peek(text.Size()) // an error comes again with the first read
-	if len(head) < text.Size() {
+	isShort := len(head) < text.Size()
+	if isShort {
 		e.shortText = bytes.Clone(head)
 	}
 	nodes, err := paste.Read(text)
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		err = nil // a compressed log that was cut
 	}
+
+	// People quote a message without its time and level. Among several nodes nothing shows whose it is, and it must not become one itself.
+	if isShort && len(nodes) == 1 {
+		if again := paste.ParseWith(e.shortText, startlog.ReportsFailure); len(again) == 1 {
+			nodes = again
+		}
+	}
 	return e.pasted(nodes, path.Base(name)), err
+}
+
+// lastStateLine matches the lines with which a state file ends. Each of them is complete: unlike a seqno, no further digit can be missing.
+var lastStateLine = regexp.MustCompile(`(?:^|\n)(?:safe_to_bootstrap:[ \t]*[01]|cert_index:|#vwend)[ \t\r]*$`)
+
+// withLastLineEnded restores the final newline of a state file that was sent without its directory. Editors and mail programs drop it.
+func withLastLineEnded(content []byte) []byte {
+	if lastStateLine.Match(content) {
+		return append(content, '\n')
+	}
+	return content
 }
 
 // beside returns a further node whose state file lies in the directory of e. Then the

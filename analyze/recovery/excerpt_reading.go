@@ -163,7 +163,7 @@ func (r *LogReading) LimitToText(h *Host) {
 	}
 }
 
-// quoteEnd quotes the line that shows the last state of a log, and an error that a later line superseded.
+// quoteEnd quotes the line that shows the last state of a log, an error that a later line superseded, and without errors a line that a page explains.
 func (r *LogReading) quoteEnd(e *analyze.Excerpt) {
 	d := e.Diagnosis()
 	if past := d.Past; past != nil && past.Level == messages.Error {
@@ -171,10 +171,17 @@ func (r *LogReading) quoteEnd(e *analyze.Excerpt) {
 		r.Quote(e, past.Text, past.Time, meaning, false)
 	}
 
+	// The meaning of a state line is more careful than its page, which does not know what follows.
+	if remark := d.Remark; remark != nil && (d.StateLine == nil || !strings.Contains(d.StateLine.Text, remark.Text)) {
+		r.Quote(e, remark.Text, remark.Time, meaningOf(remark.Answer), slices.ContainsFunc(r.cluster.Quotes, isMajor))
+	}
+
 	if end := d.StateLine; end != nil && (d.Quote == nil || d.Quote.Text != end.Text) {
 		r.Quote(e, end.Text, end.Time, end.Meaning(), false)
 	}
 }
+
+func isMajor(q analyze.QuotedLine) bool { return !q.Minor }
 
 // quoteWord quotes the first line that has the name of a product, and reports whether there is one.
 func (r *LogReading) quoteWord(word string) bool {

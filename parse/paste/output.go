@@ -35,6 +35,11 @@ func matchesAny(rules []*sieve.Rule, has sieve.Found) bool {
 	return slices.ContainsFunc(rules, func(r *sieve.Rule) bool { return r.In(has) })
 }
 
+// isFragment reports whether a line is a part of a state file, a status or a listing, or stands between those.
+func isFragment(has sieve.Found) bool {
+	return matchesAny(fragments, has) || matchesAny(separators, has)
+}
+
 func isSeparator(text []byte, has sieve.Found) bool {
 	if prompted.In(has) {
 		if _, _, isPrompt := listing.Prompt(string(text)); isPrompt || hostPrompt.In(has) {
@@ -84,8 +89,8 @@ func (p *parser) closeGap(logContinues bool) {
 			return !logContinues
 		}
 		isOfLog := viewDetail.In(has) || preambleLine.In(has) || string(text) == "View:" || counted.In(has)
-		isFragment := permitted(text) || matchesAny(fragments, has)
-		return isSeparator(text, has) || isFragment && !afterTrace && !isOfLog
+		isPasted := permitted(text) || matchesAny(fragments, has)
+		return isSeparator(text, has) || isPasted && !afterTrace && !isOfLog
 	})
 	if end < 0 {
 		end = len(waiting)

@@ -153,6 +153,8 @@ type parser struct {
 	gap      gap
 	isTraced bool    // the text has the output of "set -x"
 	claimed  []claim // sentences that tell a position
+
+	isMessage func(line []byte) bool // see ParseWith; may be nil
 }
 
 // line looks at one line: at its text, and at the rules that match it. It returns
@@ -226,7 +228,7 @@ func (p *parser) line(whole []byte, s string, has sieve.Found) bool {
 		p.inLog = true
 		return true
 	}
-	if daemonLine.In(has) {
+	if daemonLine.In(has) || p.isMessage != nil && !isFragment(has) && p.isMessage([]byte(s)) {
 		p.toLog(whole)
 	}
 	if m := stateLine.Groups(has); m != nil && p.stateAtEnd(s, m[1]) {
@@ -372,14 +374,16 @@ func (p *parser) stateAtEnd(line, end string) bool {
 	return true
 }
 
-// state adds a line of grastate.dat. A key that is there already begins the
+// state adds a line of grastate.dat. Its first line, or a key that is there already, begins the
 // file of the next node.
 func (p *parser) state(text string) {
 	if p.again {
 		p.now.printed, p.now.State, p.again = append(p.now.printed, printing{p.now.earlier, p.now.State}), nil, false
 	}
 	key, _, _ := strings.Cut(text, ":")
-	if n := p.node(); bytes.Contains(n.State, []byte("\n"+key)) || bytes.HasPrefix(n.State, []byte(key)) || p.head != "" {
+	n := p.node()
+	isRepeated := bytes.Contains(n.State, []byte("\n"+key)) || bytes.HasPrefix(n.State, []byte(key))
+	if isFirstLine := text[0] == '#' && len(n.State) > 0; isRepeated || isFirstLine || p.head != "" {
 		p.next()
 	}
 	if len(p.now.State) == 0 {

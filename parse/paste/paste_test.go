@@ -42,6 +42,33 @@ const (
 	view  = "my_uuid: 4a6fd63b-e606-11f1-9622-238a470ac482\n#vwbeg\nview_id: 3 497eadcf-e606-11f1-84e5-37b180e7e024 3\nbootstrap: 0\nmember: 497eadcf-e606-11f1-84e5-37b180e7e024 0\n#vwend\n"
 )
 
+func TestARepeatedValueMakesNoNode(t *testing.T) {
+	const position = "Recovered position: 63162fcd-e604-11f1-b617-1e0bf65a9bc5:672\n"
+	one := fmt.Sprintf(state, 672)
+	named := "root@db1:~# cat grastate.dat\n" + one + "root@db2:~# cat grastate.dat\n" + one
+	const both = "db1: seqno:672\ndb2: seqno:672"
+	for _, tt := range []struct{ name, text, want string }{
+		{"after the files", named + "\nSo both have\n\nseqno: 672\n", both},
+		{"in a sentence", named + "\nAs you see, they all have seqno: 672\n", both},
+		{"before the files", "seqno: 672\n\n" + named, both},
+		{"before files without names", "seqno: 672\n\n" + one + one, ": seqno:672\n: seqno:672"},
+		{"twice", named + "\nseqno: 672\n\nI repeat\n\nseqno: 672\n", both},
+		{"the flag", named + "\nsafe_to_bootstrap: 0\n", both},
+		{"two lines", named + "\nseqno:   672\nsafe_to_bootstrap: 0\n", both},
+		{"under a heading", named + "\nQuestion:\nseqno: 672\n", both},
+		{"under the name of its node", named + "\nOn db1:\nseqno: 672\n", both},
+		{"a line of a view", "root@db1:~# cat gvwstate.dat\n" + view + "\n" + view[:strings.IndexByte(view, '\n')], "db1: view=6"},
+		{"a position", "WSREP: " + position + "\nroot@db1:~# galera_recovery\nWSREP: " + position, "db1: log=1"},
+
+		{"another value", named + "\nseqno: 673\n", both + "\n: seqno:673"},
+		{"another host", named + "\nOn db3:\nseqno: 672\n", both + "\ndb3: seqno:672"},
+		{"grep on each node", "seqno: 672\nseqno: 672\n", ": seqno:672\n: seqno:672"},
+		{"an entire file", named + "\n" + one, both + "\n: seqno:672"},
+	} {
+		assert.Equal(t, tt.want, show(paste.Parse([]byte(tt.text))), tt.name)
+	}
+}
+
 func TestParse(t *testing.T) {
 	one, two := fmt.Sprintf(state, 672), fmt.Sprintf(state, 673)
 	tests := []struct{ name, text, want string }{

@@ -30,8 +30,15 @@ func readBlock(r io.Reader, rest []byte) (block []byte, err error) {
 
 // Read returns the nodes of a text of any length, as Parse does. The error is about
 // reading; what was read until then is returned with it.
-func Read(r io.Reader) ([]*Node, error) {
-	t := text{}
+func Read(r io.Reader) ([]*Node, error) { return (&text{}).read(r) }
+
+// ParseWith is Parse for a caller that knows messages by their words. Such a line belongs to a log, although it has neither a time nor a level.
+func ParseWith(content []byte, isMessage func(line []byte) bool) []*Node {
+	nodes, _ := (&text{isMessage: isMessage}).read(bytes.NewReader(content)) // memory can be read
+	return nodes
+}
+
+func (t *text) read(r io.Reader) ([]*Node, error) {
 	r = logline.AsWritten(r)
 	var rest []byte // the beginning of a line
 	for {
@@ -85,6 +92,8 @@ type text struct {
 	host    string   // of the last line, "" where lines name none
 	hosts   []string // in the order of the text
 	parsers map[string]*parser
+
+	isMessage func(line []byte) bool // see ParseWith; may be nil
 }
 
 // add takes whole lines.
@@ -113,7 +122,7 @@ func (t *text) add(block []byte) {
 		}
 		p := t.parsers[t.host]
 		if p == nil {
-			p = &parser{}
+			p = &parser{isMessage: t.isMessage}
 			t.parsers[t.host], t.hosts = p, append(t.hosts, t.host)
 		}
 		for message := range bytes.Lines(logline.Message(line)) { // a record may have had a prefix
@@ -147,6 +156,6 @@ func (t *text) nodes() (out []*Node) {
 		}
 		claims = append(claims, t.parsers[host].claimed...)
 	}
-	out = withoutLooseLine(mergeMentions(out))
+	out = withoutLooseLine(mergeMentions(withoutRepetitions(out)))
 	return append(out, unread(claims, out)...)
 }

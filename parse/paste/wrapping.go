@@ -65,9 +65,6 @@ func unfolded(text []byte) []byte {
 	if bytes.IndexByte(text, '&') >= 0 && entity.Match(text) {
 		text = []byte(html.UnescapeString(string(text)))
 	}
-	if !bytes.Contains(text, []byte("\n")) {
-		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
-	}
 	text = logline.WithoutColours(text)
 	if bytes.Contains(text, coded) {
 		if decoded, err := io.ReadAll(quotedprintable.NewReader(bytes.NewReader(text))); err == nil {

@@ -9,19 +9,20 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/lastwrite/lastwrite/internal/format/compression"
+	"github.com/lastwrite/lastwrite/internal/format/logline"
 )
 
 // looked is how much of the beginning tells an encoding.
 const looked = 64
 
 // NewReader returns the text of r, which logrotate may have compressed and a mail may
-// carry, as Decoded does.
+// carry, as Decoded does. Lines that end in carriage returns alone get line feeds.
 func NewReader(r io.Reader) io.Reader {
 	in := bufio.NewReader(r)
 	if unpacked, err := compression.Remove(in); err == nil {
-		return unmailed(Decoded(unpacked))
+		return unmailed(logline.WithLineFeeds(Decoded(unpacked)))
 	}
-	return unmailed(Decoded(in))
+	return unmailed(logline.WithLineFeeds(Decoded(in)))
 }
 
 // Decoded returns a text in UTF-8 without a mark at its beginning. PowerShell 5

@@ -66,10 +66,11 @@ func explainLog(r io.Reader) (string, error) {
 	if d.Quote == nil && d.Past == nil && !log.Run.WasUp {
 		d = log.QuoteLastError()
 	}
-	if d.Quote == nil && len(log.Events) == 0 && hint != "" {
+	isUnexplained := d.Quote == nil && d.Remark == nil && len(log.Events) == 0
+	if isUnexplained && hint != "" {
 		return "# No line of this text shows a known error\n" + hint, nil
 	}
-	if d.Quote == nil && len(log.Events) == 0 && log.Run.Family == "" {
+	if isUnexplained && log.Run.Family == "" {
 		return "", usage("no page explains any of the %d lines; pass the log of a database server since its last start", log.Lines)
 	}
 	var b strings.Builder
@@ -127,8 +128,14 @@ func logDiagnosis(d *messages.Diagnosis) string {
 		level := prose.Either(d.Past.Level == messages.Error, "an error", "a warning")
 		return fmt.Sprintf("# The last run shows no known error\n\n%sBefore that run or its success, the log has %s (line %d: %s).\n\n%s",
 			lastState(d), level, d.Past.Line, d.Past.Answer.Title, nextWithoutCause)
+	case d.Remark != nil && !d.Remark.Answer.Normal:
+		return remarkPage(d.Remark)
 	case d.Quote == nil:
-		return "# This log shows no known error\n\n" + lastState(d) + "A log does not show that the data is intact.\n\n" + nextWithoutCause
+		text := "# This log shows no known error\n\n" + lastState(d) + "A log does not show that the data is intact.\n\n" + nextWithoutCause
+		if d.Remark != nil {
+			text += "\n" + remarkPage(d.Remark)
+		}
+		return text
 	}
 
 	lead := "The line that explains most is"
@@ -139,6 +146,10 @@ func logDiagnosis(d *messages.Diagnosis) string {
 		lead = recovery.Trouble{Diagnosis: d}.Sentence() + " See"
 	}
 	return fmt.Sprintf("%s line %d:\n\n%s%s", lead, d.Line, codeBlock(d.Quote.Text), answerPage(d.Quote.Answer))
+}
+
+func remarkPage(e *messages.Event) string {
+	return fmt.Sprintf("A page explains line %d:\n\n%s%s", e.Line, codeBlock(e.Text), answerPage(e.Answer))
 }
 
 // lastState returns the line that shows the last state of the server, and its meaning, as a paragraph; "" if there is none.

@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/parse/paste"
 	"github.com/lastwrite/lastwrite/parse/plain"
 )
 
@@ -23,16 +24,22 @@ const maxTicket = 4 << 20
 // inLog returns the diagnosis of a text whose error the report does not show, as in a ticket about
 // several nodes; "" if it has no known error.
 func inLog(ctx context.Context, in *inventory.Input, clusters []analyze.Cluster) string {
-	isFromLog := func(f analyze.Finding) bool { return recovery.IsLogFinding(f) || f.Lead != "" }
-	isShown := slices.ContainsFunc(clusters, func(c analyze.Cluster) bool { return slices.ContainsFunc(c.Findings, isFromLog) })
-	if isShown || in.Stored != nil || in.Kind() != source.File {
+	if in.Stored != nil || in.Kind() != source.File {
 		return ""
+	}
+
+	// The logs of several nodes are no single log. Only a line that belongs to none of them can add anything.
+	isFromLog := func(f analyze.Finding) bool { return recovery.IsLogFinding(f) || f.Lead != "" }
+	showsLogs := slices.ContainsFunc(clusters, func(c analyze.Cluster) bool { return slices.ContainsFunc(c.Findings, isFromLog) })
+	limit := int64(maxTicket)
+	if showsLogs {
+		limit = paste.MaxPasted
 	}
 	entries, err := fs.ReadDir(in.FS(), ".")
 	if err != nil || len(entries) != 1 {
 		return ""
 	}
-	if info, err := entries[0].Info(); err != nil || info.Size() >= maxTicket {
+	if info, err := entries[0].Info(); err != nil || info.Size() >= limit {
 		return ""
 	}
 	f, err := in.FS().Open(entries[0].Name())
@@ -49,22 +56,41 @@ func inLog(ctx context.Context, in *inventory.Input, clusters []analyze.Cluster)
 	if d.Quote == nil && len(clusters) == 0 {
 		return lastErrorOf(log.QuoteLastError())
 	}
-	if d.Quote == nil || d.Run.WasUp && d.Run.Error == nil {
+	if d.Quote == nil || d.Run.WasUp && d.Run.Error == nil && !d.Quote.Answer.Persists {
 		return ""
 	}
 
 	// The report has the status of each server. The page's advice would claim more than the row shows.
-	if len(clusters) > 0 && strings.Contains(d.Quote.Text, "wsrep_cluster_status") {
+	parts := paste.Parse([]byte(d.Quote.Text))
+	if len(clusters) > 0 && slices.ContainsFunc(parts, func(n *paste.Node) bool { return n.Status != nil }) {
 		return ""
 	}
 
-	return fmt.Sprintf("line %d: %s. %s", d.Line, d.Quote.Answer.Title, strings.ReplaceAll(d.Quote.Answer.Next, "`", ""))
+	isOfLog := slices.ContainsFunc(parts, func(n *paste.Node) bool { return n.Log != nil })
+	if showsLogs && (isOfLog || isShown(d.Quote, clusters)) {
+		return ""
+	}
+	return pageNote(d.Line, d.Quote.Answer)
 }
 
-// lastErrorOf quotes the last error of a text that names no known server; "" if it has no error either.
+func pageNote(line int64, page *messages.Answer) string {
+	return fmt.Sprintf("line %d: %s. %s", line, page.Title, strings.ReplaceAll(page.Next, "`", ""))
+}
+
+func isShown(q *messages.Quote, clusters []analyze.Cluster) bool {
+	hasLine := func(shown analyze.QuotedLine) bool { return shown.Text == q.Message() }
+	return slices.ContainsFunc(clusters, func(c analyze.Cluster) bool { return slices.ContainsFunc(c.Quotes, hasLine) })
+}
+
+// lastErrorOf quotes the last error of a text that names no known server, or else a line that a page explains; "" if it has neither.
 func lastErrorOf(d *messages.Diagnosis) string {
-	if d.Quote == nil {
+	switch {
+	case d.Remark != nil:
+		return pageNote(d.Remark.Line, d.Remark.Answer)
+	case d.Quote == nil:
 		return ""
+	case !d.Quote.Answer.Unknown:
+		return pageNote(d.Line, d.Quote.Answer)
 	}
 	return fmt.Sprintf("line %d has the last error, which lastwrite does not know: \"%s\"", d.Line, d.Quote.Message())
 }

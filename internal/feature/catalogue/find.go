@@ -9,15 +9,23 @@ import (
 // Find returns the pages that explain a line of a log, or a part of a message. It returns several pages
 // only if several families print the same text and the line does not identify its program.
 func Find(line string) []*Page {
+	if found := FindWhole(line); len(found) > 0 {
+		return found
+	}
+	normalized := normalize(line)
+	return findFragment(originOf("", line, normalized), normalized)
+}
+
+// FindWhole is Find for a complete line that somebody chose. Unlike FindIn, it explains the operating system's error of any program.
+func FindWhole(line string) []*Page {
 	if found := FindIn("", line); len(found) > 0 {
 		return found
 	}
 	normalized := normalize(line)
-	from := originOf("", line, normalized)
-	if page := osErrorPage(from, normalized, nil); page != nil {
+	if page := osErrorPage(originOf("", line, normalized), normalized, nil); page != nil {
 		return []*Page{page}
 	}
-	return findFragment(from, normalized)
+	return nil
 }
 
 // FindIn returns the pages that explain a complete line in the log of a family, or of any family if that is "".

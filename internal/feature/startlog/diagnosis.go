@@ -17,6 +17,8 @@ type Diagnosis struct {
 	Cause  *Cause // of the quote, nil if its page names none
 	// Past is a failure that a later start or success superseded; nil if there is a Quote.
 	Past *Event
+	// Remark is a line of a short excerpt that a page explains, although it shows no failure of a server; nil if there is a Quote or a Past.
+	Remark *Event
 	// StateLine shows the state of Run; nil if no single line does.
 	StateLine *StateLine
 }
@@ -37,6 +39,7 @@ func (l *Log) Diagnose() *Diagnosis {
 	case d.Quote != nil:
 		d.Line = l.Lines - int64(bytes.Count(bytes.TrimSuffix(l.tail[d.Quote.Offset:], []byte("\n")), []byte("\n")))
 	case e == nil:
+		l.addRemark(d)
 		return d
 	case l.isSuperseded(e):
 		d.Past = e
@@ -44,10 +47,16 @@ func (l *Log) Diagnose() *Diagnosis {
 	default:
 		d.Quote, d.Line = &Quote{Text: Redact(e.Text), Time: e.Time, Answer: e.Answer}, e.Line
 	}
-	if d.Family == "" && len(catalogue.Find(d.Quote.Text)) <= 1 {
-		d.Family = d.Quote.Answer.Family
-	}
+	d.Family = cmp.Or(d.Family, familyOfPage(d.Quote.Text, d.Quote.Answer))
 	return d
+}
+
+// familyOfPage returns the family of a line's page, or "" if several families print that line.
+func familyOfPage(line string, page *catalogue.Page) string {
+	if len(catalogue.Find(line)) > 1 {
+		return ""
+	}
+	return page.Family
 }
 
 // persistingError returns the last error of the last run that a successful start does not cure, or nil.

@@ -71,19 +71,22 @@ const (
 	maxTurns  = 16
 )
 
+// noteForm matches the lines that their server calls notes. rsync continues without a name.
+const noteForm = `\[Note\]|\[System\]|l(e?ve)?l=(info|dbug|debug)|\[INFO\]|\bDEBUG\b|\b(INFO|DBUG) *\[\d|name lookup failed for `
+
 // lines holds what every line of a log is asked for, all in one pass.
 var lines sieve.Set
 
 var (
 	// wrong is in lines that report an error, in the spellings of all servers.
 	wrong = lines.Rule(`(?i)error|eror|fatal|fail|panic|crit|abort|refus|corrupt|unrecoverable|not safe|may not be safe|` +
-		`killed|crashed via|got signal|assertion|no space|denied|\] WARNING: |Handling signal|past last snapshot|socat\[\d+\] E |` +
+		`killed|crashed via|got signal|assertion|no space|denied|WARNING: |Handling signal|past last snapshot|socat\[\d+\] E |` +
 		`non-primary|\bOFFLINE\b|wsrep_(ready|connected)\W+OFF`)
 	// grave is in lines that may tell of a loss without calling it an error.
 	grave = regexp.MustCompile(`(?i)diverg|discard|dropp|los[st]|missing|mismatch|damag|invalid|inconsisten|unexpected|reject|` +
 		`unable|can ?no?t|can't|could not|not found|no such|time[d ]*out|stale|truncat`)
 	warned = lines.Aside(`(?i)\[warning\]|warning: |l(e?ve)?l=warn|\bwarn\b`)
-	told   = lines.Aside(`\[Note\]|\[System\]|l(e?ve)?l=(info|dbug|debug)|\[INFO\]|\bDEBUG\b|\b(INFO|DBUG) *\[\d|name lookup failed for `) // rsync continues without a name
+	told   = lines.Aside(noteForm)
 	// mayTurn selects the few lines of a large log whose milestone is looked up.
 	mayTurn = lines.Rule(logline.AnyStart + `|ready for connections|Shutdown complete|accepting connections|got signal`)
 )
@@ -123,9 +126,9 @@ func (l *Log) follow(next *part) {
 
 // line looks at one line. What ls prints is not said by a server, even if the file
 // is called error.log.
-func (p *part) line(line []byte) {
+func (p *part) line(line []byte, isTail bool) {
 	has := lines.Look(line)
-	if has.None() || isListing(line) {
+	if has.None() && !isTail || isListing(line) {
 		return
 	}
 	turn := noMilestone
@@ -135,19 +138,29 @@ func (p *part) line(line []byte) {
 	if turn != noMilestone && !turn.isOfUnit() {
 		p.turns = append(p.turns, Line{milestone: turn})
 	}
+
 	level := levelOf(has)
-	if level == Note && !mayTurn.In(has) {
+	isSelected := level != Note || mayTurn.In(has)
+	if !isSelected && (!isTail || isCalledNote(line)) {
 		return
 	}
+
 	e := Event{Line: p.Lines, Lines: 1, Text: string(line), Level: level, isStart: turn.isStart()}
 	stamp := logline.DatedStamp(line)
+	if found := p.known.Find(e.Text, datePrefix(e.Text, stamp)); len(found) > 0 && (e.Level == Error || !found[0].Unknown) {
+		e.Answer = found[0]
+	}
+	if e.Answer != nil && level == Note {
+		e.Level = levelWith(e.Answer, line)
+	}
+	if !isSelected && e.Level == Note {
+		return
+	}
+
 	if stamp.IsSet() {
 		p.last = stamp.Second()
 	}
 	e.Time = p.last
-	if found := p.known.Find(e.Text, datePrefix(e.Text, stamp)); len(found) > 0 && (e.Level == Error || !found[0].Unknown) {
-		e.Answer = found[0]
-	}
 	if e.Answer != nil || e.isStart {
 		p.add(e)
 	}

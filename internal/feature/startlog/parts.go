@@ -51,7 +51,7 @@ func readPart(c logline.Chunk) *part {
 	defer memories.Put(known)
 	p := &part{known: known}
 	for line := range c.Lines(&p.Lines, nil) {
-		p.line(line.Text[:min(len(line.Text), maxEvent)])
+		p.line(line.Text[:min(len(line.Text), maxEvent)], c.IsTail)
 	}
 	return p
 }

@@ -23,7 +23,7 @@ var programLine = regexp.MustCompile(`^.{0,40}(?:\d:\d\d:\d\d.{12}|\[(?i:error|f
 	`^\W*(?:Error|ERROR|EROR|FATAL|CRIT\w*)\b[^:]{0,20}[:\[]|` +
 	`^\W*(?:[a-z/][^\s:]*(?: [^\s:]+){0,2}|Failed [^:]{1,80}): \S`)
 
-// QuoteLastError returns the diagnosis of a text in which no page explains any line: its last line that
+// QuoteLastError returns the diagnosis of a text in which no page explains a failure: its last line that
 // reports an error. Quote is nil if there is none, or if a start or a success follows it.
 func (l *Log) QuoteLastError() *Diagnosis {
 	d := &Diagnosis{Run: l.Run, Family: l.Run.Family, StateLine: l.stateLine}
@@ -34,9 +34,17 @@ func (l *Log) QuoteLastError() *Diagnosis {
 		case milestoneOf(line).supersedesErrors():
 			d.Quote = nil
 		case levelOf(lines.Look(line)) == Error && programLine.Match(line) && !isListing(line) && !isNormalLine(string(line)):
-			d.Quote, d.Line = clue{Quote: Quote{Text: string(line), Answer: unknownError(d.Family)}}.redacted(), number
+			page := unknownError(d.Family)
+			if found := catalogue.FindWhole(string(line)); len(found) > 0 && !found[0].Unknown {
+				page = found[0]
+			}
+			d.Quote, d.Line = clue{Quote: Quote{Text: string(line), Answer: page}}.redacted(), number
 		}
 		number++
+	}
+
+	if d.Quote == nil {
+		l.addRemark(d)
 	}
 	return d
 }

@@ -85,6 +85,7 @@ func (r *resolver) followOfficial() {
 
 // followBitnami: the variables are written into my.cnf, which then includes my_custom.cnf. The extra flags and the
 // arguments follow (bitnami/containers bitnami/mariadb-galera: libmariadbgalera.sh, mysql_initialize; run.sh).
+// A start at which no other member's name resolves gets an empty address (get_galera_cluster_address_value). The definition does not show that.
 func (r *resolver) followBitnami() {
 	const custom = bitnamiConf + "/my_custom.cnf"
 	isFromFile := func(variable string) bool { return strings.HasSuffix(variable, "_FILE") }
