@@ -29,7 +29,8 @@ func (e *Excerpt) HasLogOf(family string) bool {
 		return false
 	}
 	d := e.Diagnosis()
-	return d.Family == family && (d.Quote != nil || d.Remark != nil && e.isWholeText || d.Run.State != messages.UnknownState)
+	hasKnownLine := d.Quote != nil || d.Remark != nil && e.isWholeText
+	return d.Family == family && (hasKnownLine || d.Run.State != messages.UnknownState)
 }
 
 // IsBackupLog reports whether the excerpt is only the log of a donor's backup, and no node.

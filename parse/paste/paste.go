@@ -383,7 +383,8 @@ func (p *parser) state(text string) {
 	key, _, _ := strings.Cut(text, ":")
 	n := p.node()
 	isRepeated := bytes.Contains(n.State, []byte("\n"+key)) || bytes.HasPrefix(n.State, []byte(key))
-	if isFirstLine := text[0] == '#' && len(n.State) > 0; isRepeated || isFirstLine || p.head != "" {
+	isFirstLine := text[0] == '#' && len(n.State) > 0
+	if isRepeated || isFirstLine || p.head != "" {
 		p.next()
 	}
 	if len(p.now.State) == 0 {

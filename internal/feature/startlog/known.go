@@ -25,7 +25,8 @@ func isCalledNote(line []byte) bool { return !noteLines.Look(line).None() }
 // above all when people quote them. A server's own "Note" stands.
 func levelWith(page *catalogue.Page, line []byte) Level {
 	level := levelOf(lines.Look(line))
-	if level == Note && !isCalledNote(line) && (page.IsFault || page.Cause != "" || page.Persists) {
+	isFailure := page.IsFault || page.Cause != "" || page.Persists
+	if level == Note && isFailure && !isCalledNote(line) {
 		return Warning
 	}
 	return level
@@ -55,7 +56,8 @@ func (l *Log) addRemark(d *Diagnosis) {
 // remark returns the line of an excerpt that a page explains, nil if there is none. It is the last one, but a
 // line that is not normal outranks one that is.
 func (l *Log) remark() (found *Event) {
-	if l.Lines > maxRemarkLines || slices.ContainsFunc(l.Events, func(e Event) bool { return e.isStart }) && l.Lines > 1 {
+	isLogOfRun := l.Lines > 1 && slices.ContainsFunc(l.Events, func(e Event) bool { return e.isStart })
+	if l.Lines > maxRemarkLines || isLogOfRun {
 		return nil
 	}
 
@@ -63,7 +65,10 @@ func (l *Log) remark() (found *Event) {
 	for line := range (logline.Chunk{Text: l.tail}).Lines(&number, nil) {
 		text := line.Text[:min(len(line.Text), maxEvent)]
 		pages := catalogue.FindWhole(string(text))
-		if len(pages) == 0 || pages[0].Unknown || isListing(text) || found != nil && pages[0].Normal && !found.Answer.Normal {
+		if len(pages) == 0 || pages[0].Unknown || isListing(text) {
+			continue
+		}
+		if found != nil && pages[0].Normal && !found.Answer.Normal {
 			continue
 		}
 
