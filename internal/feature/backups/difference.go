@@ -38,7 +38,7 @@ type difference struct {
 	rows, transientRows loss
 }
 
-// A loss is a number of rows of the earlier backup, and how many of them the newest one lacks.
+// A loss is the number of rows that the newest backup lacks, and that of a complete backup.
 type loss struct{ lost, of int64 }
 
 func (l loss) exceeds(share float64) bool {
@@ -80,12 +80,19 @@ func differenceOf(newest, earlier *Backup) *difference {
 		sum.lost += had - has
 	}
 
-	// The rows of a table that was renamed or split are still there.
+	var rowsOfNewest int64
 	for table, rows := range now.rows {
-		if _, isOld := before.rows[table]; !isOld && !transientTable.MatchString(table.Table) {
+		if transientTable.MatchString(table.Table) {
+			continue
+		}
+		rowsOfNewest += rows
+		if _, isOld := before.rows[table]; !isOld { // the rows of a table that was renamed or split are still there
 			d.rows.lost -= rows
 		}
 	}
+
+	// The earlier run may be the broken one, against which any cleanup would be large.
+	d.rows.of = max(d.rows.of, rowsOfNewest)
 	return d
 }
 

@@ -232,6 +232,16 @@ func TestADamagedRunDoesNotHideTheCompleteOne(t *testing.T) {
 	assert.Contains(t, strings.Join(f.check(5, true).Unmet, ""), "all-2026-03-01")
 }
 
+func TestACleanupIsNotWeighedAgainstABrokenRun(t *testing.T) {
+	f := testFolder{t, t.TempDir()}
+	f.write("all-2026-03-01.sql", night(1), dumpOf(night(1), "", "shop.orders=0", "shop.carts=220"))
+	f.write("all-2026-03-02.sql", night(2), dumpOf(night(2), "", "shop.orders=3000", "shop.carts=80"))
+
+	result := f.check(2, true)
+	assert.True(t, result.Restorable)
+	assert.Zero(t, result.Warnings())
+}
+
 func TestAWeeklyDumpMayHoldMore(t *testing.T) {
 	f := testFolder{t, t.TempDir()}
 	for day := 1; day <= 11; day++ {
