@@ -11,8 +11,9 @@ import (
 const (
 	// maxOlderRuns is the number of additional runs of one job that Latest reads because of their sizes.
 	maxOlderRuns = 4
-	// minDrop is the share of its size that a run has to lose. Dates and counters alone change a compressed file by less.
-	minDrop = 0.001
+	// A run has to lose this share of its size, and this many bytes. Dates and counters alone change a compressed file by less.
+	minDrop      = 0.0001
+	minDropBytes = 32
 	// unusualDrop is how many median deviations a drop has to be from the job's median change.
 	unusualDrop = 4
 )
@@ -76,7 +77,7 @@ func firstBeforeDrop(oldestFirst []*item) *item {
 	// that recurs costs one run, and only a much deeper drop another.
 	deepest := map[string]float64{} // by schedule
 	for i, it := range oldestFirst[:len(changes)] {
-		isDrop := changes[i] < min(-minDrop, usual-unusualDrop*deviation, 2*deepest[it.schedule])
+		isDrop := changes[i] < min(-minDrop, -minDropBytes/float64(it.size), usual-unusualDrop*deviation, 2*deepest[it.schedule])
 		if isDrop {
 			deepest[it.schedule] = changes[i]
 		}
