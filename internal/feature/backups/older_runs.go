@@ -13,7 +13,7 @@ const (
 	maxOlderRuns = 4
 	// A run has to lose this share of its size, and this many bytes. Dates and counters alone change a compressed file by less.
 	minDrop      = 0.0001
-	minDropBytes = 32
+	minDropBytes = 128
 	// unusualDrop is how many median deviations a drop has to be from the job's median change.
 	unusualDrop = 4
 )
