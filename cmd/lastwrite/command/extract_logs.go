@@ -68,7 +68,7 @@ func (o *extractOptions) pathsWithBackup(logs *choice.Logs, args []string) strin
 
 func repeatFlag(flag string, values []string) (text string) {
 	for _, value := range values {
-		text += " " + recovery.Words([]string{flag, value})
+		text += " " + flag + " " + recovery.Words([]string{value})
 	}
 	return text
 }

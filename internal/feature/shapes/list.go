@@ -28,21 +28,21 @@ type Transaction struct {
 // A Filter selects transactions, beyond their tables and times.
 type Filter struct {
 	IDs     []string // nil for all shapes
-	MinRows int64    // statements have no count, and are always selected
+	MinRows int64    // statements without a count are always selected
 }
 
 // Has reports whether a transaction has a statement on a selected table that has one of the shapes.
 func (f Filter) Has(statements []*Statement) bool {
 	var rows int64
-	var hasShape, hasQuery bool
+	var hasShape, isUncounted bool
 	for _, s := range statements {
 		if s.IsSelected {
 			rows += s.selected.total()
-			hasQuery = hasQuery || s.isQuery || s.isUnread
+			isUncounted = isUncounted || s.selected.total() == 0
 			hasShape = hasShape || f.IDs == nil || slices.Contains(f.IDs, s.ID)
 		}
 	}
-	return hasShape && (hasQuery || rows >= f.MinRows)
+	return hasShape && (isUncounted || rows >= f.MinRows)
 }
 
 const (
@@ -69,11 +69,15 @@ type List struct {
 }
 
 // A groupKey keeps a large change apart from the usual ones of its shape.
-type groupKey struct{ source, id, mark string }
+type groupKey struct {
+	source, id, mark string
+	isLarge          bool
+}
 
 // A group is the transactions that have one shape.
 type group struct {
 	Statement
+	isLarge     bool // each of them is
 	count       int
 	first, last *Transaction
 	lines       []string // of the first few
@@ -162,10 +166,10 @@ func columns(texts ...string) string {
 func clock(t time.Time) string { return t.UTC().Format(time.DateTime) + " UTC" }
 
 func (l *List) addToGroup(t *Transaction, s *Statement) {
-	key := groupKey{t.Source, s.ID, s.mark}
+	key := groupKey{t.Source, s.ID, s.mark, s.selected.total() >= ddl.LargeChange}
 	g := l.byKey[key]
 	if g == nil {
-		g = &group{Statement: *s, first: t}
+		g = &group{Statement: *s, isLarge: key.isLarge, first: t}
 		g.rows, g.selected = rowCounts{}, byOperation{}
 		l.byKey[key] = g
 		l.groups = append(l.groups, g)
@@ -191,7 +195,7 @@ func (l *List) Finish() {
 	l.printLines(l.remarks)
 
 	slices.SortStableFunc(l.groups, func(a, b *group) int {
-		return cmp.Or(compareBools(b.mark != "", a.mark != ""), cmp.Compare(a.count, b.count),
+		return cmp.Or(compareBools(b.mark != "" || b.isLarge, a.mark != "" || a.isLarge), cmp.Compare(a.count, b.count),
 			cmp.Compare(b.selected.total(), a.selected.total()), b.last.Time.Compare(a.last.Time))
 	})
 	l.printLine(fmt.Sprintf("%s by the shape of their statements, rare and large ones first:", prose.Count(l.Matches, "transaction")))
@@ -202,7 +206,7 @@ func (l *List) Finish() {
 		}
 
 		// The application may use the same shape for a few rows.
-		minRows := prose.If(strings.HasPrefix(g.mark, ddl.Large), " --min-rows %d", ddl.LargeChange)
+		minRows := prose.If(g.isLarge, " --min-rows %d", ddl.LargeChange)
 		flags := fmt.Sprintf("--shape %s%s --from %s --to %s", g.ID, minRows, g.first.Bound, g.last.Bound)
 		l.printLine(columns(flags, fmt.Sprintf("%d times, %s", g.count, period(g.first.Time, g.last.Time)), g.describe(), g.arrow()))
 	}

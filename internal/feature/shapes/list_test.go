@@ -67,6 +67,11 @@ func TestAShapeSelectsItsTransactions(t *testing.T) {
 	assert.Len(t, list(Filter{}, true, busyLog()...), 47)
 }
 
+func TestAnImportIsApartFromTheInsertsOfItsShape(t *testing.T) {
+	transactions := append(busyLog(), "INSERT INTO t VALUES (1, 'a')"+strings.Repeat(", (1, 'a')", 150))
+	assert.Regexp(t, `^at 47 .*INSERT INTO t`, list(Filter{}, false, transactions...)[1])
+}
+
 func TestAShortListKeepsItsOrder(t *testing.T) {
 	lines := list(Filter{}, false, "ROWS 1", "BEGIN; INSERT INTO t VALUES (1); DELETE FROM t; COMMIT")
 	require.Len(t, lines, 2)

@@ -248,6 +248,9 @@ func (r *Reader) addQuery(e *rowlog.Event) {
 	if s.IsSelected && isCertain {
 		s.mark = ddl.Mark(st.Text, 0, 0)
 	}
+	if s.IsSelected && w.Verb == "INSERT" { // an import has the shape of the application's single rows
+		s.selected[rowlog.Insert] = int64(ddl.ParseAccess(text, st.Database).Rows)
+	}
 	r.merge(s, st.Text)
 }
 

@@ -113,19 +113,16 @@ func Mentions(text, database string) (names []Name) {
 // LargeChange is the number of rows from which a delete or an update is marked.
 const LargeChange = 100
 
-// Marks that others act on.
-const (
-	Truncates = "TRUNCATE" // it empties a table or a partition
-	Large     = "LARGE "   // starts those for LargeChange
-)
+// Truncates is the mark of a statement that empties a table or a partition.
+const Truncates = "TRUNCATE"
 
 // Mark returns the label of a statement that destroys data, and otherwise "".
 func Mark(statement []byte, updated, deleted int64) string {
 	switch {
 	case deleted >= LargeChange:
-		return Large + "DELETE"
+		return "LARGE DELETE"
 	case updated >= LargeChange:
-		return Large + "UPDATE"
+		return "LARGE UPDATE"
 	}
 	return destruction(string(statement))
 }

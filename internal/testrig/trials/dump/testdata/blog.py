@@ -98,6 +98,14 @@ def serve():
         print(json.dumps(line), flush=True)
 
 
+@transaction.atomic
+def delete_accounts():
+    """Django follows a cascade itself, but only between the models of installed applications."""
+    Comment.objects.filter(post__account_id__lte=30).delete()
+    Post.objects.filter(account_id__lte=30).delete()
+    Account.objects.filter(id__lte=30).delete()
+
+
 def archive_posts():
     for post in Post.objects.filter(id__lte=60):
         post.state = "archived"
@@ -118,7 +126,7 @@ def purge_comments():
     "wrong_plans": lambda: Account.objects.filter(id__lte=150).update(plan="premium"),
     "scale_views": lambda: Post.objects.update(views=F("views") * 100),
     "delete_comments": lambda: Comment.objects.all().delete(),
-    "delete_accounts": lambda: Account.objects.filter(id__lte=30).delete(),
+    "delete_accounts": delete_accounts,
     "truncate_comments": lambda: connection.cursor().execute("TRUNCATE comments"),
     "import_twice": lambda: Post.objects.bulk_create(Post(account_id=1 + i, title=f"import{i}") for i in range(150)),
     "archive_posts": archive_posts,
