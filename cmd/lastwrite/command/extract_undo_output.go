@@ -38,8 +38,7 @@ func undoTransactions(ctx context.Context, p printer, o *extractOptions, open fu
 			return cmp.Or(err, unmatched)
 		}
 
-		// Row events alone give a small script that fires no trigger, so a stage is only for what they cannot do.
-		if stager != nil && s.NeedsStage() {
+		if stager != nil && stager.isNeeded(s) {
 			if s, err = stager.replace(ctx, dir, s); err != nil {
 				return err
 			}

@@ -34,11 +34,20 @@ const stagedTemporary = "staged.tmp"
 // errTriggers keeps the undo from row events where those have only conflicts.
 var errTriggers = errors.New("its row changes would fire triggers")
 
-// replace puts a staged undo in the place of the incomplete one in dir. If there can be none, that stays, and its summary says why.
+// isNeeded reports whether a stage can do better than row events, whose script is small and fires no trigger.
+// On Galera, a write on another node of one of the rows, or of its parent, rolls that script back. A staged one tries again.
+func (u *undoStager) isNeeded(direct *handback.UndoSummary) bool {
+	mayBeRolledBack := u.logs.AreOfNode && direct.Rows > 0
+	return direct.NeedsStage() || mayBeRolledBack && u.hasBackup()
+}
+
+func (u *undoStager) hasBackup() bool { return u.logs.HasBackups && !u.logs.AreOfCopy }
+
+// replace puts a staged undo in the place of the one in dir. If there can be none, that stays, and its summary says why.
 func (u *undoStager) replace(ctx context.Context, dir string, direct *handback.UndoSummary) (*handback.UndoSummary, error) {
 	o := u.options
 	selection := repeatFlag("--table", o.Tables) + repeatFlag("--shape", o.Shapes) + prose.If(o.MinRows != 0, " --min-rows %d", o.MinRows)
-	if !u.logs.HasBackups || u.logs.AreOfCopy {
+	if !u.hasBackup() {
 		direct.Notes = append(direct.Notes, "With a backup from before, an undo also reverses statements, TRUNCATE and cascades, and withholds only real conflicts:")
 		direct.Advice = "lastwrite extract " + o.pathsWithBackup(u.logs, u.args) + selection + recovery.Line(" --undo --from %s --to %s --out undo2", o.From, o.To)
 		return direct, nil

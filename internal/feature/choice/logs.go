@@ -20,6 +20,7 @@ type Logs struct {
 	HasPlaces bool             // it is in positions, which only logs have
 	Server    *inventory.Entry // that directory, nil if there is none
 	AreOfCopy bool             // they are in a copy of a data directory that counts as a backup, whose logs no restore uses
+	AreOfNode bool             // a Galera node is among the servers
 }
 
 // Choose is a Func. It chooses no input if it finds logs.
@@ -38,6 +39,7 @@ func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Ch
 		l.AreOfCopy = true
 	}
 	hasCache := slices.ContainsFunc(servers, func(e *inventory.Entry) bool { return backups.HasWriteSetCache(ctx, e) })
+	l.AreOfNode = hasCache
 
 	// Beside backups the list is for --until, which needs places in the logs: they have no seqno for a schema change.
 	isForRestore := l.HasBackups && !l.ForUndo && !l.HasSeqnos && len(r.Names) == 0
