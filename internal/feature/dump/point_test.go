@@ -203,3 +203,38 @@ func TestReplacementAboveTheLimitOfAWriteSet(t *testing.T) {
 }
 
 var counterOption = regexp.MustCompile(` AUTO_INCREMENT=\d+`)
+
+// A write on another node aborts the transaction at any statement. The procedure must not go on outside it.
+func TestAbortedReplacementChangesNoRow(t *testing.T) {
+	t.Parallel()
+	cluster := realserver.Available(t).NewCluster(t, 2, realserver.Options{})
+	require.NoError(t, cluster.Start(t.Context()))
+	first, second := &server{t, cluster.Nodes[0]}, &server{t, cluster.Nodes[1]}
+	first.sql("CREATE DATABASE shop; USE shop; CREATE TABLE t (id INT PRIMARY KEY, price INT, views INT); INSERT INTO t SELECT seq, 1, 0 FROM seq_1_to_2000")
+	file := filepath.Join(t.TempDir(), "shop.sql")
+	text, err := exec.CommandContext(t.Context(), "mariadb-dump", append(first.socketArgs(), "--databases", "shop")...).Output()
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(file, text, 0o600))
+	first.sql("UPDATE shop.t SET price = 0")
+	sql, _ := run(t, 0, "dump", file, "--table", "shop.t", "--replace")
+
+	const writer = "SET wsrep_sync_wait = 15;\nDELIMITER ;;\nFOR i IN 1..20 DO SET @id = 1 + FLOOR(RAND() * 1000);\n" +
+		"UPDATE shop.t SET views = views + 1 WHERE id = @id; DO SLEEP(0.003); END FOR;;"
+	loaded := make(chan error, 1)
+	go func() {
+		_, err := first.node.SQL(t.Context(), sql)
+		loaded <- err
+	}()
+	for len(loaded) == 0 {
+		_, _ = second.node.SQL(t.Context(), writer) // it may lose a conflict itself
+	}
+
+	// The writer leaves the upper half alone, so none of its rows is withheld.
+	want := "1000\n"
+	if err := <-loaded; err != nil {
+		require.Regexp(t, "nothing was changed|ERROR 1213", err.Error())
+		want = "0\n"
+	}
+	assert.Equal(t, want, second.sql("SET wsrep_sync_wait = 15; SELECT COUNT(*) FROM shop.t WHERE price = 1 AND id > 1000"))
+	assert.Equal(t, first.sql("SET wsrep_sync_wait = 15; CHECKSUM TABLE shop.t"), second.sql("SET wsrep_sync_wait = 15; CHECKSUM TABLE shop.t"))
+}
