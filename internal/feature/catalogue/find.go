@@ -16,7 +16,7 @@ func Find(line string) []*Page {
 	return findFragment(originOf("", line, normalized), normalized)
 }
 
-// FindWhole is Find for a complete line that somebody chose. Unlike FindIn, it explains the operating system's error of any program.
+// FindWhole is Find for a complete line that the user chose. Unlike FindIn, it explains the operating system's error of any program.
 func FindWhole(line string) []*Page {
 	if found := FindIn("", line); len(found) > 0 {
 		return found

@@ -71,7 +71,8 @@ func newSQL(w *bufio.Writer, f rowlog.Format, head []string, guard, unit string)
 		s.fail(guard)
 	}
 	w.WriteString(rowSession + "SET @seqno = 0, @found = 0;\n")
-	w.WriteString(prepareCheck(expectOneRow, "ROW_COUNT() = 1", unit) + prepareCheck(expectFound, "@found > 0 AND NOT (ROW_COUNT() < 0 AND @@error_count > 0)", unit))
+	w.WriteString(prepareCheck(expectOneRow, "ROW_COUNT() = 1", unit))
+	w.WriteString(prepareCheck(expectFound, "@found > 0 AND NOT (ROW_COUNT() < 0 AND @@error_count > 0)", unit))
 	if !f.IsMariaDB() { // MySQL refuses a description inside of a transaction (measured with 8.0)
 		s.describe()
 		w.WriteString("SET SESSION gtid_next = 'AUTOMATIC';\n") // else the next transaction is anonymous, which gtid_mode=ON refuses

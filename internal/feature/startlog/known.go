@@ -43,7 +43,7 @@ func ReportsFailure(line []byte) bool {
 	})
 }
 
-// maxRemarkLines is the length up to which a text without a start is an excerpt that somebody chose, and not a log.
+// maxRemarkLines is the length up to which a text without a start is an excerpt that the user chose, and not a log.
 const maxRemarkLines = 100
 
 // addRemark completes a diagnosis that has no line.

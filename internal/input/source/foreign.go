@@ -119,7 +119,10 @@ func ForeignDirectory(fsys fs.FS, dir string) Foreign {
 		return Foreign{What: "a backup of manticore-backup --compress, which lastwrite does not read",
 			Advice: "decompress a copy, and verify that: find COPY -name '*.zst' -exec unzstd -q --rm {} +"}
 	case found["0.key"] && found["0.data"]: // canonical/k8s-dqlite pkg/migrator/migrator.go
-		return Foreign{What: "an export of microk8s dbctl, with keys and values instead of a raft log", Advice: "lastwrite cannot check it; microk8s dbctl restore FILE loads it"}
+		return Foreign{
+			What:   "an export of microk8s dbctl, with keys and values instead of a raft log",
+			Advice: "lastwrite cannot check it; microk8s dbctl restore FILE loads it",
+		}
 	case found["metadata.json"] && found["root.tar"]: // juju/juju core/backups/archive.go
 		return Foreign{What: "an export of juju create-backup, with dumps instead of a raft log",
 			Advice: "lastwrite cannot check it; restore it as the Juju manual describes, or pass the controllers' /var/lib/juju/dqlite"}
