@@ -186,20 +186,22 @@ func TestReplacementAboveTheLimitOfAWriteSet(t *testing.T) {
 	require.NoError(t, cluster.Start(t.Context()))
 	first, second := &server{t, cluster.Nodes[0]}, &server{t, cluster.Nodes[1]}
 	first.sql("CREATE DATABASE shop; USE shop; CREATE TABLE t (id INT PRIMARY KEY, note TEXT); INSERT INTO t SELECT seq, REPEAT('x', 1000) FROM seq_1_to_3000")
+	first.sql("USE shop; CREATE TABLE child (t INT REFERENCES t (id) ON UPDATE SET NULL); INSERT INTO child VALUES (1), (1), (2)")
 	file := filepath.Join(t.TempDir(), "shop.sql")
 	text, err := exec.CommandContext(t.Context(), "mariadb-dump", append(first.socketArgs(), "--net-buffer-length=100K", "--databases", "shop")...).Output()
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(file, text, 0o600))
-	first.sql("UPDATE shop.t SET note = ''; SET GLOBAL wsrep_max_ws_size = 1048576")
+	first.sql("UPDATE shop.t SET note = ''; DELETE FROM shop.child WHERE t = 1; SET GLOBAL wsrep_max_ws_size = 1048576")
 
 	const restored = "SET wsrep_sync_wait = 15; SELECT COUNT(*) FROM shop.t WHERE note <> ''"
-	sql, _ := run(t, 0, "dump", file, "--table", "shop.t", "--replace")
+	sql, _ := run(t, 0, "dump", file, "--table", "shop.*", "--replace")
 	_, err = first.node.SQL(t.Context(), sql)
 	require.ErrorContains(t, err, "nothing was changed")
 	assert.Equal(t, "0\n", second.sql(restored))
 
 	first.sql("SET @lastwrite_fragment_size = 100000;\n" + sql)
 	assert.Equal(t, "3000\n", second.sql(restored))
+	assert.Equal(t, "3\n", second.sql("SELECT COUNT(*) FROM shop.child"))
 }
 
 var counterOption = regexp.MustCompile(` AUTO_INCREMENT=\d+`)

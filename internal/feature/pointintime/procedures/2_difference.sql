@@ -13,9 +13,14 @@ BEGIN
   -- The stored part of a key with a generated column is not unique.
   UPDATE fields SET is_key = FALSE WHERE EXISTS (SELECT 1 FROM information_schema.columns
     WHERE table_schema = staged_database AND table_name = staged_table AND column_key = 'PRI' AND generation_expression <> '');
-  UPDATE fields JOIN information_schema.statistics s ON s.table_schema = staged_database AND s.table_name = staged_table
-    AND s.index_name = 'PRIMARY' AND CAST(s.column_name AS BINARY) = CAST(plain_name AS BINARY)
-    SET key_place = s.seq_in_index, key_length = s.sub_part;
+
+  -- No UPDATE of these procedures joins a system table or a derived one. With a lowered wsrep_max_ws_size, MariaDB 10.11.19 refuses that (error 4165).
+  UPDATE fields SET
+    key_place = (SELECT seq_in_index FROM information_schema.statistics WHERE table_schema = staged_database AND table_name = staged_table
+      AND index_name = 'PRIMARY' AND CAST(column_name AS BINARY) = CAST(plain_name AS BINARY)),
+    key_length = (SELECT sub_part FROM information_schema.statistics WHERE table_schema = staged_database AND table_name = staged_table
+      AND index_name = 'PRIMARY' AND CAST(column_name AS BINARY) = CAST(plain_name AS BINARY))
+    WHERE is_key;
 
   UPDATE fields SET
     same_o_n = CONCAT('o.', name, ' <=> n.', name, IF(is_text, CONCAT(' AND CAST(o.', name, ' AS BINARY) <=> CAST(n.', name, ' AS BINARY)'), '')),
@@ -131,16 +136,25 @@ BEGIN
     o_in_run, 'o.lastwrite_action = ''insert'' AND NOT (', equal_l_o, ')'));
 END;;
 
+CREATE PROCEDURE add_recount(target INT, in_phase VARCHAR(10), live_name TEXT, digest LONGTEXT)
+BEGIN
+  CALL add_step(target, in_phase, FALSE, CONCAT('DELETE FROM live_counts_', target));
+  CALL add_step(target, in_phase, FALSE, CONCAT('INSERT INTO live_counts_', target, ' SELECT ', digest, ', COUNT(*) FROM ', live_name, ' o GROUP BY 1'));
+  CALL add_step(target, in_phase, FALSE, CONCAT('UPDATE counts_', target, ' c LEFT JOIN live_counts_', target,
+    ' l ON l.digest = c.digest SET c.in_live = IFNULL(l.copies, 0) WHERE c.run = @lastwrite_run'));
+END;;
+
 -- Without a key, a row is its values. Equal rows count as one, and it is changed only if the live table has as many of them as the later one.
 CREATE PROCEDURE add_keyless_steps(target INT, earlier TEXT, later TEXT)
 BEGIN
   DECLARE counts TEXT DEFAULT CONCAT('counts_', target);
-  DECLARE live_name, all_names, o_values, digest, fill, recount, matches LONGTEXT;
+  DECLARE live_name, all_names, o_values, digest, fill, matches LONGTEXT;
   SELECT live, column_names INTO live_name, all_names FROM targets WHERE number = target;
   SELECT GROUP_CONCAT('o.', name ORDER BY place),
     CONCAT('UNHEX(SHA2(CONCAT(', GROUP_CONCAT('IFNULL(SHA2(CAST(o.', name, IF(is_float, ' + 0e0', ''), ' AS BINARY), 256), ''-'')' ORDER BY place), '), 256))')
     INTO o_values, digest FROM fields;
-  CALL run(CONCAT('DROP TEMPORARY TABLE IF EXISTS ', counts));
+  CALL run(CONCAT('DROP TEMPORARY TABLE IF EXISTS ', counts, ', live_', counts));
+  CALL run(CONCAT('CREATE TEMPORARY TABLE live_', counts, ' (digest BINARY(32) PRIMARY KEY, copies INT) ENGINE = InnoDB'));
   CALL run(CONCAT('CREATE TEMPORARY TABLE ', counts, ' (run INT, digest BINARY(32), in_old INT, in_new INT, in_live INT,',
     ' PRIMARY KEY (run, digest)) ENGINE = InnoDB'));
   SET fill = CONCAT(target, ' (lastwrite_run, lastwrite_action, lastwrite_cause, lastwrite_digest, ', all_names, ') SELECT @lastwrite_run, ');
@@ -157,14 +171,12 @@ BEGIN
   CALL add_step(target, 'compare', FALSE, CONCAT('INSERT INTO tasks SELECT run, ', target, ', ''delete'', SUM(in_new) FROM ', counts,
     ' WHERE run = @lastwrite_run AND in_new > 0 GROUP BY run'));
 
-  SET recount = CONCAT('UPDATE ', counts, ' c LEFT JOIN (SELECT ', digest, ' AS d, COUNT(*) AS copies FROM ', live_name,
-    ' o GROUP BY 1) l ON l.d = c.digest SET c.in_live = IFNULL(l.copies, 0) WHERE c.run = @lastwrite_run');
-  CALL add_step(target, 'count', FALSE, recount);
+  CALL add_recount(target, 'count', live_name, digest);
   CALL add_step(target, 'delete', TRUE, CONCAT('DELETE FROM o USING ', live_name, matches, digest, ' WHERE c.in_live = c.in_new'));
   CALL add_step(target, 'insert', TRUE, CONCAT('INSERT IGNORE INTO ', live_name, ' (', all_names, ') SELECT ', o_values, ' FROM old_', target, matches,
     'o.lastwrite_digest WHERE o.lastwrite_run = c.run AND o.lastwrite_cause IS NULL AND c.in_live = c.in_new'));
 
-  CALL add_step(target, 'withhold', FALSE, recount);
+  CALL add_recount(target, 'withhold', live_name, digest);
   CALL add_step(target, 'withhold', FALSE, CONCAT('INSERT INTO results.withheld_', fill, '''insert'', IF(c.in_live = c.in_new, ',
     'IFNULL(o.lastwrite_cause, @lastwrite_rejected), ''equal rows were written later''), c.digest, ', o_values, ' FROM old_', target, matches,
     'o.lastwrite_digest WHERE o.lastwrite_run = c.run AND c.in_live <> c.in_old'));
@@ -172,7 +184,7 @@ BEGIN
     ' FROM new_', target, matches, 'o.lastwrite_digest WHERE o.lastwrite_run = c.run AND c.in_old = 0 AND c.in_live > 0'));
 
   -- Nothing shows which old row belongs to a new one. So an update is reversed only if every row is as the mistake has left it.
-  CALL add_step(target, 'pairs', FALSE, recount);
+  CALL add_recount(target, 'pairs', live_name, digest);
   CALL add_step(target, 'pairs', FALSE, CONCAT('SELECT MAX(in_old > 0) AND MAX(in_new > 0), MAX(in_live <> in_new)',
     ' INTO @lastwrite_has_pairs, @lastwrite_found FROM ', counts, ' WHERE run = @lastwrite_run'));
 END;;

@@ -113,11 +113,11 @@ BEGIN
   INSERT INTO foreign_keys
     SELECT k.referenced_table_schema, k.referenced_table_name, k.table_schema, k.table_name, k.constraint_name,
       CONCAT('`', REPLACE(k.table_schema, '`', '``'), '`.`', REPLACE(k.table_name, '`', '``'), '`'),
-      CONCAT('`', REPLACE(k.column_name, '`', '``'), '`'), CONCAT('`', REPLACE(k.referenced_column_name, '`', '``'), '`'), FALSE
-    FROM information_schema.key_column_usage k WHERE k.referenced_table_name IS NOT NULL;
-  UPDATE foreign_keys k JOIN information_schema.referential_constraints r ON r.update_rule = 'SET NULL'
-    AND CAST(r.constraint_schema AS BINARY) = CAST(k.child_database AS BINARY) AND CAST(r.constraint_name AS BINARY) = CAST(k.name AS BINARY)
-    SET k.sets_null = TRUE;
+      CONCAT('`', REPLACE(k.column_name, '`', '``'), '`'), CONCAT('`', REPLACE(k.referenced_column_name, '`', '``'), '`'), r.update_rule IS NOT NULL
+    FROM information_schema.key_column_usage k LEFT JOIN information_schema.referential_constraints r ON r.update_rule = 'SET NULL'
+      AND CAST(r.constraint_schema AS BINARY) = CAST(k.table_schema AS BINARY) AND CAST(r.table_name AS BINARY) = CAST(k.table_name AS BINARY)
+      AND CAST(r.constraint_name AS BINARY) = CAST(k.constraint_name AS BINARY)
+    WHERE k.referenced_table_name IS NOT NULL;
 
   WHILE target IS NOT NULL DO
     IF NOT fires_triggers THEN CALL check_triggers(target); END IF;

@@ -5,7 +5,7 @@ CREATE PROCEDURE reverse_run()
 BEGIN
   DECLARE target, passes INT DEFAULT 0;
   DECLARE task_phase VARCHAR(10);
-  DECLARE task_place, planned, changed, changed_before, withheld_now BIGINT DEFAULT 0;
+  DECLARE task_place, planned, changed, changed_before, inserted_now, updated_now, deleted_now, withheld_now BIGINT DEFAULT 0;
   DECLARE shown TEXT;
   DELETE FROM current_tasks;
 
@@ -60,9 +60,10 @@ BEGIN
     IF withheld_now > 0 THEN CALL perform(target, 'pairs'); END IF;
     CALL refuse(IF(@lastwrite_has_pairs, CONCAT(shown, ' has no primary key and rejects an old row; take the rows from a copy (dump --into)'), NULL));
 
-    UPDATE results.summary JOIN (SELECT SUM(IF(phase = 'insert', row_count, 0)) AS i, SUM(IF(phase = 'update', row_count, 0)) AS u,
-      SUM(IF(phase = 'delete', row_count, 0)) AS d FROM current_tasks WHERE number = target) counted
-      SET inserted = inserted + i, updated = updated + u, deleted = deleted + d, withheld = withheld + withheld_now WHERE number = target;
+    SELECT SUM(IF(phase = 'insert', row_count, 0)), SUM(IF(phase = 'update', row_count, 0)), SUM(IF(phase = 'delete', row_count, 0))
+      INTO inserted_now, updated_now, deleted_now FROM current_tasks WHERE number = target;
+    UPDATE results.summary SET inserted = inserted + inserted_now, updated = updated + updated_now, deleted = deleted + deleted_now,
+      withheld = withheld + withheld_now WHERE number = target;
     SET target = (SELECT MIN(number) FROM current_tasks WHERE number > target);
   END WHILE;
 END;;
