@@ -34,9 +34,10 @@ func askToRestore(m *member) plan.Draft {
 	isDamaged := slices.ContainsFunc(m.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error })
 	title := "The directory " + m.name() + " was written by manticore-backup" +
 		prose.Either(isDamaged, ", and is damaged. Look for another backup", ". Restore it into an empty data directory with manticore-backup --restore")
-	var tasks []recovery.Action
-	if !isDamaged {
-		tasks = m.Host.restoreTasks()
+	tasks := m.Host.restoreTasks()
+	if isDamaged {
+		const task = "Check an earlier backup, or another copy of this one, with lastwrite verify --deep. Then analyze the newest one that passes."
+		tasks = []recovery.Action{do.Run{Text: analyze.Task(task)}.On(m.Host.onHost())}
 	}
 	d := plan.Ask("restore-backup", title, "a backup lacks the writes that followed it", tasks...)
 	d.Kind = analyze.Restore
