@@ -47,8 +47,7 @@ func (r *run) aim(t *testing.T, name string, s site, outage func(*galera), recov
 			g.load(g.members...)
 			outage(g)
 
-			expected := expectation{acknowledged: g.acknowledged(), control: g.runControl()}
-			require.Empty(g, expected.control.Lacks(expected.acknowledged), "the control lacks acknowledged writes")
+			expected := g.runControl()
 			require.NoError(g, g.desk.Connect(g.ctx, g.members))
 			recoverAll(g, expected)
 		})

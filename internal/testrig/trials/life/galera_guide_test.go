@@ -20,7 +20,8 @@ var (
 	savedSeqno     = regexp.MustCompile(`(?m)^seqno:\s*(\d+)`)
 )
 
-// recoverControl bootstraps the node with the highest seqno. Joiners could only copy its rows.
+// recoverControl bootstraps the node with the highest seqno, as in Galera's "Restarting the Cluster":
+// http://galeracluster.com/documentation-webpages/restartingcluster.html
 func (g *galera) recoverControl(hosts []*host) ([]*host, error) {
 	if err := g.readPositions(hosts); err != nil {
 		return nil, err
@@ -34,13 +35,16 @@ func (g *galera) recoverControl(hosts []*host) ([]*host, error) {
 	return []*host{best}, g.bootstrap(best)
 }
 
-// recoverByGuide lets the others join that node, one after another.
 func (g *galera) recoverByGuide(hosts []*host) error {
 	serving, err := g.recoverControl(hosts)
 	if err != nil {
 		return err
 	}
+	return g.joinOthers(serving, hosts)
+}
 
+// joinOthers starts the remaining nodes one after another.
+func (g *galera) joinOthers(serving, hosts []*host) error {
 	ctx, cancel := context.WithTimeout(g.ctx, 2*serviceTimeout)
 	defer cancel()
 	first := serving[0]

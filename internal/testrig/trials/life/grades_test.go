@@ -62,8 +62,7 @@ func (a answer) effect() string {
 // gradeAnswers asks on every route. The routes take turns in recovering the cluster; the plan of another route is tried on a clone if it differs.
 func (l *life) gradeAnswers() {
 	// The control precedes the starts at boot, so it does not excuse what the servers lose in them.
-	expected := expectation{acknowledged: l.acknowledged(), control: l.runControl()}
-	require.Empty(l, expected.control.Lacks(expected.acknowledged), "the control lacks acknowledged writes, so this is no ordinary outage")
+	expected := l.runControl()
 	l.family.startAtBoot()
 
 	answers := l.askOnAllRoutes()
@@ -128,7 +127,7 @@ func gradeOf(a answer, outcome error) (grade oracle.Grade, reason string) {
 // tryPlans returns the outcome of each distinct plan. The first one recovers the cluster itself, after the others have had their clones.
 func (l *life) tryPlans(answers []answer, expected expectation) map[string]error {
 	if len(answers) == 0 {
-		l.notef("no answer has a plan, so the guide recovers the cluster")
+		l.countRecovery(byLastwrite, errors.New("no answer has a plan, so the guide recovers the cluster"))
 		l.powerOff(l.members...)
 		l.boot(l.members...)
 		l.family.keepDown(l.members)
@@ -150,6 +149,11 @@ func (l *life) tryPlans(answers []answer, expected expectation) map[string]error
 		}
 	}
 	outcomes[first.effect()] = l.follow(first, l.members, expected)
+
+	l.countRecovery(byLastwrite, outcomes[first.effect()])
+	if first.isFine() {
+		l.count(l.familyName + ": " + byLastwrite + ": outages without a step")
+	}
 	return outcomes
 }
 
@@ -192,17 +196,6 @@ func (l *life) compareRows(hosts []*host, expected expectation) error {
 		return fmt.Errorf("%d acknowledged writes are missing, such as %s", len(missing), missing[0])
 	}
 	return contents.CheckAgainst(expected.control, expected.acknowledged)
-}
-
-func (l *life) runControl() (contents oracle.Contents) {
-	l.withClones(func(clones []*host) {
-		started, err := l.family.recoverControl(clones)
-		require.NoError(l, err, "the control")
-		require.NoError(l, l.family.awaitService(started), "the control")
-		contents, err = l.readAll(started)
-		require.NoError(l, err, "the control")
-	})
-	return contents
 }
 
 // readAll returns the contents of hosts, which must be equal.

@@ -52,8 +52,10 @@ type family interface {
 
 	// The life has defaults for the other methods.
 
-	// recoverControl is recoverByGuide for clones that only have to show their rows. It returns the hosts that it has started.
+	// recoverControl follows the guide until a server shows the rows. It returns the hosts that it has started.
 	recoverControl(clones []*host) ([]*host, error)
+	// joinOthers follows the rest of the guide.
+	joinOthers(serving, hosts []*host) error
 	// stopServer shuts a server down cleanly.
 	stopServer(h *host) error
 	// killServers ends servers at once, and nothing starts them again.
@@ -76,6 +78,7 @@ func (l *life) recoverControl(clones []*host) ([]*host, error) {
 
 func (l *life) stopServer(h *host) error        { return l.cluster.Stop(l.ctx, h) }
 func (l *life) killServers(hosts []*host) error { return l.cluster.Crash(l.ctx, names(hosts)) }
+func (*life) joinOthers(_, _ []*host) error     { return nil }
 func (*life) keepDown([]*host)                  {}
 func (*life) isStarting(*host) bool             { return false }
 func (*life) checkPositions(answer) error       { return nil }
