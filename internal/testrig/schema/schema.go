@@ -51,7 +51,7 @@ func words() map[string][]any {
 	return map[string][]any{
 		"analyze.Answer.kind":        answers,
 		"report.Document.schema":     {report.Schema},
-		"report.Input.kind":          {"directory", "archive", "bundle"},
+		"report.Input.kind":          {"directory", "archive", "bundle", "file"},
 		"report.Note.severity":       severities,
 		"analyze.Finding.severity":   severities,
 		"analyze.Node.member":        {"yes", "no", "unknown"},
