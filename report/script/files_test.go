@@ -20,7 +20,11 @@ import (
 // them. Each has the word for what it does and its files before a colon. They are
 // worded as package recovery words them.
 func TestFilesComeBack(t *testing.T) {
-	fixtures.FullTier(t)
+	fixtures.Linux(t)
+	programs := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(programs, "sync"), []byte("#!/bin/sh\n"), 0o700))
+	t.Setenv("PATH", programs+":"+os.Getenv("PATH"))
+
 	const empties = `moves .: d=$(mktemp -d -p %s .before-recovery-XXXX) && find . -mindepth 1 -maxdepth 1 ! -name '.before-recovery*' ! -name lost+found -exec mv -t "$d" {} +`
 	const stage = "edits shop.recovery-staged: mkdir shop.recovery-staged && echo 2 > shop.recovery-staged/table"
 	inside := strings.ReplaceAll(empties, "%s", ".")

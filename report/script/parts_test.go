@@ -50,7 +50,6 @@ func TestConditionsNameFeatures(t *testing.T) {
 // TestEnginesAreComplete: with no, all and random features of a plan, a script is valid shell, defines
 // each function that it calls once, reads no setting that it lacks, and has no code of another environment.
 func TestEnginesAreComplete(t *testing.T) {
-	fixtures.FullTier(t)
 	functions := map[string]bool{}
 	for _, m := range definition.FindAllStringSubmatch(allSources(t), -1) {
 		functions[m[1]] = strings.Contains(m[1], "_") // other names are also words of messages
@@ -63,7 +62,7 @@ func TestEnginesAreComplete(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, own := range slices.Sorted(maps.Keys(environments)) {
 		for _, protocol := range []analyze.Protocol{"", analyze.GaleraProtocol, analyze.IncusProtocol, analyze.ManticoreProtocol, "snap_client"} {
-			for round := range 10 {
+			for round := range fixtures.ByTier(2, 10) {
 				environments[own].Probe.Protocol = protocol
 				uses := environmentFeatures([]analyze.Site{environments[own]})
 				for _, name := range slices.Concat(stepFeatures, optionalSettings) {

@@ -22,7 +22,8 @@ import (
 // guidePrograms stand in for ssh and WeSQL. A server is a process that keeps its option file open until its .stop file appears.
 // logger2 leads: only there does wesql_cluster_global have rows.
 var guidePrograms = map[string]string{
-	"ssh": `case " $* " in *" -G "* | *" -O "*) exit 0 ;; esac; for line; do :; done; exec sh -c "$line"`,
+	"ssh":  `case " $* " in *" -G "* | *" -O "*) exit 0 ;; esac; for line; do :; done; exec sh -c "$line"`,
+	"sync": "",
 	"mysqld": `file=${1#*=}; echo "mysqld ${file%/*}" >>"$HOME/calls"; rm -f "${file%/*}.stop"
 (while [ -f "$file" ] && [ ! -e "${file%/*}.stop" ]; do sleep 1; done) <"$file" >/dev/null 2>&1 3<&- 4<&- 9<&- &`,
 	"mysqladmin": `echo "mysqladmin $4" >>"$HOME/calls"; : >"${3%_tmp/*}.stop"; sleep 3`,

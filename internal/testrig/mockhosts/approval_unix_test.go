@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
@@ -20,7 +19,6 @@ var approvalTable = regexp.MustCompile(`(?m)^step  hosts .*\n(?:.+\n)+`)
 
 // TestALossNeedsATypedYes continues from one side of a split brain, and reads the record that this leaves.
 func TestALossNeedsATypedYes(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := scriptOf(t, "split-brain-isolated-pc-bootstrap", append(sshTargets(), "--choose", "node1")...)
 	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {

@@ -42,12 +42,12 @@ esac
 // of them, which is undone before a start, then for all in one run.
 func TestContainersComeBack(t *testing.T) {
 	t.Parallel()
-	fixtures.FullTier(t)
+	fixtures.Linux(t)
 	from := t.TempDir()
 	args := []string{"plan", "-o", filepath.Join(from, "recover.sh")}
 	for _, n := range openMeasured(t, "galera", "grastate-deleted") {
 		data := filepath.Join(from, "docker/volumes", n.Name, "_data")
-		require.NoError(t, os.CopyFS(data, os.DirFS(n.Path)))
+		moveNode(t, n, data)
 		args = append(args, data)
 	}
 	status, out, errs := cli.Run(t, args...)

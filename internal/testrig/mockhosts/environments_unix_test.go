@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -96,7 +97,7 @@ func (r runner) cluster(t *testing.T) (dir string) {
 	args := []string{"plan", "-o", filepath.Join(dir, "recover.sh")}
 	for _, n := range openMeasured(t, r.system, r.name) {
 		root := filepath.Join(dir, n.Name)
-		require.NoError(t, os.CopyFS(filepath.Join(root, r.data), os.DirFS(n.Path)))
+		moveNode(t, n, filepath.Join(root, r.data))
 		if r.system == "cowsql" { // no copy holds it
 			require.NoError(t, os.WriteFile(filepath.Join(root, r.data, "cluster.key"), []byte("key"), 0o600))
 		}
@@ -112,10 +113,17 @@ func (r runner) cluster(t *testing.T) (dir string) {
 	return dir
 }
 
+var systemTable = regexp.MustCompile(`/mysql/\w+\.(frm|MAD|MAI)$`)
+
 // truncateDataFiles makes the hosts cheap to copy and to compare, once their script is written.
 func truncateDataFiles(t *testing.T, dir string) {
 	const known = 1 << 16 // more than the script looks at
 	require.NoError(t, filepath.Walk(dir, func(name string, e os.FileInfo, err error) error {
+		// The many system tables are named by no step. Those of the application stay.
+		if err == nil && e.Mode().IsRegular() && systemTable.MatchString(name) {
+			return os.Remove(name)
+		}
+
 		if err != nil || !e.Mode().IsRegular() || e.Size() <= known || e.Name() == "recover.sh" {
 			return err
 		}
@@ -200,8 +208,8 @@ func (h *ranHost) change(name string, edit func(string) error) {
 // TestEveryRunner uses the script rightly and wrongly in every environment. Whatever
 // goes wrong, no file changes, and undo puts back what did.
 func TestEveryRunner(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
+	fixtures.Linux(t)
 	misuses := map[string]struct {
 		before func(h *ranHost)
 		status int
@@ -233,7 +241,10 @@ func TestEveryRunner(t *testing.T) {
 		}, 1, "still use", "--yes --after 99"},
 		"without room for copies": {nil, 1, "cannot write to", "--yes --after 99 --keep /dev/null/keep"},
 	}
-	for _, name := range fixtures.Sample(slices.Sorted(maps.Keys(runners())), 1) {
+
+	// The fast tier has one runner of each kind: crmsh stands for Pacemaker, and containers have a test of their own.
+	names := slices.Sorted(maps.Keys(runners()))
+	for _, name := range fixtures.ByTier([]string{"crmsh", "snap"}, fixtures.Sample(names, 1)) {
 		r := runners()[name]
 		cluster := r.cluster(t)
 		for misuse, m := range misuses {

@@ -21,8 +21,11 @@ import (
 // it out of the script, and the old one back with undo. What only a person can do
 // is asked for.
 func TestScriptCarriesRepairedFiles(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
+	fixtures.Linux(t)
+	programs := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(programs, "sync"), []byte("#!/bin/sh\n"), 0o700))
+
 	for _, shell := range fixtures.Shells() {
 		t.Run(shell, func(t *testing.T) {
 			words := strings.Fields(shell)
@@ -44,6 +47,7 @@ func TestScriptCarriesRepairedFiles(t *testing.T) {
 			assert.Contains(t, string(text), "# This script contains database content")
 			run := func(status int, answers string, args ...string) string {
 				cmd := exec.Command(words[0], append(append(words[1:len(words):len(words)], script, "--keep", filepath.Join(dir, "keep"), "--node", "n1"), args...)...)
+				cmd.Env = append(os.Environ(), "PATH="+programs+":"+os.Getenv("PATH"))
 				cmd.Stdin = strings.NewReader(answers)
 				text, _ := cmd.CombinedOutput()
 				require.Equal(t, status, cmd.ProcessState.ExitCode(), "%s", text)

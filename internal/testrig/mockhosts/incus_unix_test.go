@@ -38,8 +38,8 @@ esac`,
 // TestIncusSurvivor brings back one member whose two peers are lost. They need no ssh
 // target, and the script reports success only once the database answers.
 func TestIncusSurvivor(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
+	fixtures.Linux(t)
 	dir := t.TempDir()
 	h := &scriptHost{T: t, shell: []string{"sh"}, name: "server1", dir: dir, data: filepath.Join(dir, "incus"), script: filepath.Join(dir, "recover.sh")}
 	require.NoError(t, os.CopyFS(h.data, os.DirFS(fixtures.Open(t, "cowsql", "incus-layout").Nodes[0].Path)))

@@ -9,8 +9,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // program replaces a program of the mocked hosts.
@@ -27,7 +25,6 @@ func needsProc(t *testing.T) {
 // TestOrphanedCommandEndsFirst kills the script while a command goes on. That command writes
 // only when the next run sleeps, so a run that does not wait would restore the file too early.
 func TestOrphanedCommandEndsFirst(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	needsProc(t)
 	text, nodes := deadScript(t)
@@ -64,7 +61,6 @@ echo late >>"$DATA/grastate.dat"
 
 // TestServerDoesNotKeepTheLock: a process that a start leaves behind is not waited for.
 func TestServerDoesNotKeepTheLock(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	needsProc(t)
 	text, nodes := deadScript(t)
@@ -81,7 +77,6 @@ func TestServerDoesNotKeepTheLock(t *testing.T) {
 
 // TestNoTaskBesideARun calls undo and cleanup while a command of the same script edits a file.
 func TestNoTaskBesideARun(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	for _, task := range []string{"undo", "cleanup"} {

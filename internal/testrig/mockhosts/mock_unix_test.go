@@ -9,7 +9,7 @@ package mockhosts
 // the storage engine, position the one that the running server reports, and primary says
 // that it is in the Primary Component. The script buckets prints further digests of shop.orders.
 const galeraHost = `#!/bin/sh
-unit() { cat "$HOST/unit" 2>/dev/null || echo inactive; }
+unit() { read -r state 2>/dev/null <"$HOST/unit" || state=inactive; echo "$state"; }
 value() { sed -n "s/^$1: *//p" "$DATA/grastate.dat"; }
 members() { ls "$HOST"/../*/primary 2>/dev/null; }
 power_off() { rm -rf "$HOST/unit" "$HOST/primary" "$HOST/run"; }
@@ -42,7 +42,7 @@ func hostPrograms() map[string]string {
 	return map[string]string{
 		"systemctl": `case "$1 $3" in
 "show Id") echo Id=mariadb.service ;;
-"show ActiveState" | "show SubState") echo "$3=$(unit)" ;;
+"show ActiveState" | "show SubState") printf %s "$3="; unit ;;
 "show UnitFileState") echo "$3=${ENABLED:-enabled}" ;;
 "show ActiveEnterTimestampMonotonic") echo "$3=0" ;;
 "show InactiveExitTimestampMonotonic") echo "$3=5" ;;

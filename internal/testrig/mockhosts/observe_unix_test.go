@@ -42,7 +42,6 @@ func (h *scriptHost) serveAt(seqno int) {
 // TestStartAfterPowerCut: a start resets the seqno in grastate.dat. Started again like that,
 // the most advanced node would count as the oldest. Only a new analysis can tell what to do.
 func TestStartAfterPowerCut(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	for _, plan := range []string{"restore-primary-component", "continue-from-node1"} {
 		text, nodes := scriptOf(t, "all-killed-under-load", "--plan", plan)
@@ -64,7 +63,6 @@ func TestStartAfterPowerCut(t *testing.T) {
 // TestBootstrapIsNotRepeated: the connection drops while the bootstrap goes through, and
 // another node joins.
 func TestBootstrapIsNotRepeated(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, operator.WithFaults(t, text, "fault"), nodes, func(host func(string) *scriptHost) {
@@ -130,7 +128,6 @@ func TestServingNodeIsNotStopped(t *testing.T) {
 
 // TestHungUnit: a server that waits for its cluster ignores SIGTERM.
 func TestHungUnit(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -152,7 +149,6 @@ func TestHungUnit(t *testing.T) {
 
 // TestScriptAfterItsEnd: what the script does once it has finished.
 func TestScriptAfterItsEnd(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -204,11 +200,14 @@ func TestDamagedScript(t *testing.T) {
 // TestScriptNeedsRoot runs the script as a user who may not read the data directory.
 func TestScriptNeedsRoot(t *testing.T) {
 	t.Parallel()
+	shells := fixtures.Shells()
 	if os.Geteuid() == 0 {
 		fixtures.Program(t, "setpriv")
+		shells = fixtures.StrictShells()
 	}
+
 	text, nodes := deadScript(t)
-	withScript(t, text, nodes, func(host func(string) *scriptHost) {
+	withShells(t, shells, text, nodes, func(host func(string) *scriptHost) {
 		two := host("node2")
 		if os.Geteuid() == 0 {
 			two.shell = slices.Concat([]string{"setpriv", "--bounding-set=-dac_override,-dac_read_search"}, two.shell)
@@ -224,7 +223,6 @@ func TestScriptNeedsRoot(t *testing.T) {
 // after each command on each host. Run again, it brings the whole cluster back, unless a
 // server has run and is down again: then it starts nothing.
 func TestInterruptedAtEveryCommand(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	var faults []string
@@ -232,7 +230,7 @@ func TestInterruptedAtEveryCommand(t *testing.T) {
 		faults = append(faults, fmt.Sprintf("%d kill", point), fmt.Sprintf("%d power", point))
 	}
 	shells := fixtures.Shells() // they take turns
-	for i, fault := range fixtures.ByTier([]string{"11 power"}, fixtures.Sample(faults, 3)) {
+	for i, fault := range fixtures.ByTier([]string{"3 power", "11 power"}, fixtures.Sample(faults, 3)) {
 		t.Run(fault, func(t *testing.T) {
 			t.Parallel()
 			withShells(t, []string{shells[i%len(shells)]}, operator.WithFaults(t, text, "fault"), nodes, func(host func(string) *scriptHost) {

@@ -10,13 +10,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 )
 
 // TestScriptFromBundlesWaitsForTheBackup: it stops the servers, and changes no file until the operator has one.
 func TestScriptFromBundlesWaitsForTheBackup(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	paths, nodes := copiedHosts(t, openMeasured(t, "galera", "all-killed-under-load"))
 	fromCopies := scriptText(t, append(sshTargets(), paths...)...)

@@ -70,6 +70,7 @@ type podCluster struct {
 
 // withPods calls test for every shell.
 func withPods(t *testing.T, script string, volumes []string, test func(c *podCluster)) {
+	fixtures.Linux(t)
 	for _, shell := range fixtures.Shells() {
 		t.Run(shell, func(t *testing.T) {
 			words := strings.Fields(shell)
@@ -95,8 +96,29 @@ func withPods(t *testing.T, script string, volumes []string, test func(c *podClu
 
 // podScript is podScriptWithData with volumes that are cheap to copy and to compare.
 func podScript(t *testing.T) (script string, volumes []string) {
-	script, volumes = podScriptWithData(t)
-	truncateDataFiles(t, filepath.Dir(script))
+	text, nodes := shareScript("pods", func() (_ string, nodes []scriptNode) {
+		script, volumes := podScriptWithData(t)
+		for _, volume := range volumes {
+			heads := fileHeads(t, volume)
+			for name, table := range fileHeads(t, filepath.Join(volume, "t")) {
+				heads["t/"+name] = table
+			}
+			nodes = append(nodes, scriptNode{filepath.Base(volume), heads})
+		}
+
+		text, err := os.ReadFile(script)
+		require.NoError(t, err)
+		return string(text), nodes
+	})
+
+	dir := t.TempDir()
+	script = filepath.Join(dir, "recover.sh")
+	require.NoError(t, os.WriteFile(script, []byte(text), 0o600))
+	for _, n := range nodes {
+		volume := filepath.Join(dir, n.Name)
+		require.NoError(t, os.CopyFS(volume, n.heads))
+		volumes = append(volumes, volume)
+	}
 	return script, volumes
 }
 
@@ -105,7 +127,7 @@ func podScriptWithData(t *testing.T) (script string, volumes []string) {
 	from := t.TempDir()
 	for i, n := range openMeasured(t, "galera", "grastate-deleted") {
 		volume := filepath.Join(from, fmt.Sprintf("data-db-%d", i))
-		require.NoError(t, os.CopyFS(volume, os.DirFS(n.Path)))
+		moveNode(t, n, volume)
 		volumes = append(volumes, volume)
 	}
 	script = filepath.Join(from, "recover.sh")
@@ -159,7 +181,6 @@ func (c *podCluster) volume(i int) string {
 
 // TestPodsComeBack: one run does all steps of all pods, and a second one nothing.
 func TestPodsComeBack(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	script, volumes := podScript(t)
 	withPods(t, script, volumes, func(c *podCluster) {
@@ -197,7 +218,6 @@ func (c *podCluster) untilStart() {
 // TestPodsAreUndone puts all volumes back before a server has started.
 func TestPodsAreUndone(t *testing.T) {
 	t.Parallel()
-	fixtures.FullTier(t)
 	script, volumes := podScript(t)
 	withPods(t, script, volumes, func(c *podCluster) {
 		before := c.files()
@@ -212,7 +232,6 @@ func TestPodsAreUndone(t *testing.T) {
 // TestPodsKeepEarlierBackups: the volumes have the notes of an earlier recovery. The next script must
 // not take them for its own interrupted steps, and restore or delete their files.
 func TestPodsKeepEarlierBackups(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	script, volumes := podScript(t)
 	text, err := os.ReadFile(script)
@@ -244,7 +263,6 @@ func TestPodsKeepEarlierBackups(t *testing.T) {
 // volume changes.
 func TestPodsAreRefused(t *testing.T) {
 	t.Parallel()
-	fixtures.FullTier(t)
 	script, volumes := podScript(t)
 	const scaled = "scale sts db --replicas=0\ndelete pod --ignore-not-found --timeout=15m db-0 db-1 db-2"
 	write := func(c *podCluster) {
@@ -285,7 +303,6 @@ func TestPodsAreRefused(t *testing.T) {
 
 // TestPodsThatNobodyStops: a plan may start servers whose pods are there and wait.
 func TestPodsThatNobodyStops(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	script, volumes := podScript(t)
 	text, err := os.ReadFile(script)
@@ -310,7 +327,6 @@ func TestPodScriptIsClean(t *testing.T) {
 
 // TestPodPositionDecides: a bootstrapped pod that lacks transactions stops the rest.
 func TestPodPositionDecides(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	script, volumes := podScript(t)
 	withPods(t, script, volumes, func(c *podCluster) {
@@ -322,7 +338,6 @@ func TestPodPositionDecides(t *testing.T) {
 
 // TestBundlesMakeTheSameScript: evidence is enough to recognise a volume later.
 func TestBundlesMakeTheSameScript(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	script, volumes := podScriptWithData(t)
 	dir := t.TempDir()

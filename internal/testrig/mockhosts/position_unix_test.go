@@ -59,7 +59,6 @@ func TestTheServerHasTheLastWord(t *testing.T) {
 }
 
 func TestPodsStartAfterTheirRecoveryHasRewrittenFiles(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	script, volumes := podScript(t)
 	withPods(t, script, volumes, func(c *podCluster) {

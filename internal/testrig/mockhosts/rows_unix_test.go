@@ -29,9 +29,9 @@ func (h *scriptHost) setBuckets(script string) {
 }
 
 // withServingNodes calls test with the script of a cluster whose three servers are up.
-func withServingNodes(t *testing.T, test func(one *scriptHost, host func(string) *scriptHost)) {
+func withServingNodes(t *testing.T, shells []string, test func(one *scriptHost, host func(string) *scriptHost)) {
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
-	withScript(t, text, nodes, func(host func(string) *scriptHost) {
+	withShells(t, shells, text, nodes, func(host func(string) *scriptHost) {
 		for _, n := range nodes {
 			host(n.Name).do(`echo active >"$HOST/unit"; echo 681 >"$HOST/position"`)
 		}
@@ -43,28 +43,25 @@ func TestRowsAreCompared(t *testing.T) {
 	t.Parallel()
 	const hotRowHidesAnother = `case $1 in *"% 4096, COUNT"*) bucket 7 2 "$reading" ;; *) bucket 7 1 "$reading"; bucket 4103 1 1 ;; esac`
 	for _, test := range []struct {
-		name, onNode2   string
-		hasWrites, slow bool
-		status          int
-		want            string
+		name, onNode2 string
+		hasWrites     bool
+		status        int
+		want          string
 	}{
 		{name: "equal", want: "node1, node2, node3: equal in shop.orders. NOT compared: shop.log (sequences, or not InnoDB); tables that"},
 		{name: "a row at one seqno", onNode2: "bucket 7 1 1", status: 1, want: "DIFFERENT in shop.orders."},
 		{name: "a write between the reads", onNode2: `[ $reading -gt 2 ] || bucket 7 1 1`, hasWrites: true, want: "equal in shop.orders."},
-		{name: "a row under writes", onNode2: "bucket 7 1 1", hasWrites: true, slow: true, status: 1, want: "DIFFERENT in shop.orders."},
-		{name: "a counter", onNode2: `bucket 7 1 "$reading"`, hasWrites: true, slow: true, want: "1 in shop.orders (rows that clients kept changing)"},
-		{name: "a row next to a counter", onNode2: hotRowHidesAnother, hasWrites: true, slow: true, status: 1, want: "DIFFERENT in shop.orders."},
+		{name: "a row under writes", onNode2: "bucket 7 1 1", hasWrites: true, status: 1, want: "DIFFERENT in shop.orders."},
+		{name: "a counter", onNode2: `bucket 7 1 "$reading"`, hasWrites: true, want: "1 in shop.orders (rows that clients kept changing)"},
+		{name: "a row next to a counter", onNode2: hotRowHidesAnother, hasWrites: true, status: 1, want: "DIFFERENT in shop.orders."},
 		{
-			name: "an error that the client ignores", onNode2: `echo "ERROR 1366 (HY000): the value private"`, slow: true, status: 1,
+			name: "an error that the client ignores", onNode2: `echo "ERROR 1366 (HY000): the value private"`, status: 1,
 			want: "No rows were compared. NOT compared: shop.orders with error 1366 (",
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
-			if test.slow {
-				fixtures.FullTier(t)
-			}
-			withServingNodes(t, func(one *scriptHost, host func(string) *scriptHost) {
+			withServingNodes(t, fixtures.Shells(), func(one *scriptHost, host func(string) *scriptHost) {
 				host("node2").setBuckets(test.onNode2)
 				if test.hasWrites {
 					one.env = append(one.env, "WRITES=yes")
@@ -79,10 +76,9 @@ func TestRowsAreCompared(t *testing.T) {
 }
 
 func TestComparisonEndsInTime(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	fixtures.Program(t, "timeout")
-	withServingNodes(t, func(one *scriptHost, host func(string) *scriptHost) {
+	withServingNodes(t, fixtures.StrictShells(), func(one *scriptHost, host func(string) *scriptHost) {
 		host("node2").setBuckets("command -p sleep 60")
 		began := time.Now()
 		assert.Contains(t, lastLine(one.runBeside(1, "compare", "--compare-seconds", "4")), "shop.orders (time limit)")
@@ -92,7 +88,7 @@ func TestComparisonEndsInTime(t *testing.T) {
 
 func TestComparisonNamesASilentNode(t *testing.T) {
 	t.Parallel()
-	withServingNodes(t, func(one *scriptHost, host func(string) *scriptHost) {
+	withServingNodes(t, fixtures.Shells(), func(one *scriptHost, host func(string) *scriptHost) {
 		host("node3").do("power_off")
 		assert.Regexp(t, `^Rows compared on node1, node2: .* node3 \(no answer`, lastLine(one.runBeside(1, "compare")))
 	})
@@ -100,7 +96,7 @@ func TestComparisonNamesASilentNode(t *testing.T) {
 
 func TestRowsAreComparedByHand(t *testing.T) {
 	t.Parallel()
-	withServingNodes(t, func(one *scriptHost, host func(string) *scriptHost) {
+	withServingNodes(t, fixtures.Shells(), func(one *scriptHost, host func(string) *scriptHost) {
 		out := one.run(0, "compare", "--node", "node1")
 		assert.Contains(t, lastLine(out), "No rows were compared.")
 		digests := regexp.MustCompile(`--with (1:681:\S+)`).FindStringSubmatch(out)[1]
@@ -121,7 +117,6 @@ func TestRowsAreComparedByHand(t *testing.T) {
 
 // A recovery whose nodes differ fails, and keeps the originals until they are equal.
 func TestDifferentRowsFailTheRecovery(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
 	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"testing/fstest"
 
@@ -48,23 +47,11 @@ type scriptNode struct {
 	heads fstest.MapFS
 }
 
-type writtenScript struct {
-	text  string
-	nodes []scriptNode
-}
-
-// writtenScripts has the results of scriptOf by its arguments.
-var writtenScripts sync.Map
-
 // scriptOf writes the script for the nodes of a case.
 func scriptOf(t *testing.T, name string, options ...string) (text string, nodes []scriptNode) {
-	key := fmt.Sprint(name, options)
-	if known, ok := writtenScripts.Load(key); ok {
-		return known.(writtenScript).text, known.(writtenScript).nodes
-	}
-	text, nodes = scriptOfNodes(t, openMeasured(t, "galera", name), options...)
-	writtenScripts.Store(key, writtenScript{text, nodes})
-	return text, nodes
+	return shareScript(fmt.Sprint(name, options), func() (string, []scriptNode) {
+		return scriptOfNodes(t, openMeasured(t, "galera", name), options...)
+	})
 }
 
 func scriptOfNodes(t *testing.T, directories []fixtures.Node, options ...string) (text string, nodes []scriptNode) {
@@ -77,11 +64,18 @@ func copiedHosts(t *testing.T, directories []fixtures.Node) (args []string, node
 	for _, n := range directories {
 		host := filepath.Join(dir, n.Name)
 		require.NoError(t, os.MkdirAll(filepath.Join(host, "etc/mysql"), 0o700))
-		require.NoError(t, os.CopyFS(filepath.Join(host, "var/lib/mysql"), os.DirFS(n.Path)))
+		data := filepath.Join(host, "var/lib/mysql")
+		moveNode(t, n, data)
 		require.NoError(t, os.WriteFile(filepath.Join(host, "etc/mysql/my.cnf"), []byte("[mysqld]\ndatadir="+anyHost+"/"+n.Name+"\n"), 0o600))
-		args, nodes = append(args, host), append(nodes, scriptNode{n.Name, fileHeads(t, n.Path)})
+		args, nodes = append(args, host), append(nodes, scriptNode{n.Name, fileHeads(t, data)})
 	}
 	return args, nodes
+}
+
+// moveNode moves an unpacked directory. A copy would write out its holes, which are most of its 100 MB.
+func moveNode(t *testing.T, n fixtures.Node, to string) {
+	require.NoError(t, os.MkdirAll(filepath.Dir(to), 0o700))
+	require.NoError(t, os.Rename(n.Path, to))
 }
 
 func scriptText(t *testing.T, args ...string) string {
@@ -112,8 +106,18 @@ func withScript(t *testing.T, text string, nodes []scriptNode, test func(host fu
 	withShells(t, fixtures.Shells(), text, nodes, test)
 }
 
+// watchInterval is the test with which a script surveys the other hosts every 10 seconds of a step.
+const watchInterval = "ticks % 10"
+
+// forBusyCores lengthens two times that no mocked step reaches on idle cores. On busy ones, the limit
+// would end a comparison, and the surveys would add to the load.
+var forBusyCores = strings.NewReplacer("${compare_seconds:-60}", "${compare_seconds:-600}", watchInterval, "ticks % 120")
+
 // withShells is withScript for some of the shells.
 func withShells(t *testing.T, shells []string, text string, nodes []scriptNode, test func(host func(name string) *scriptHost)) {
+	fixtures.Linux(t)
+	text = forBusyCores.Replace(text)
+
 	for _, shell := range shells {
 		t.Run(shell, func(t *testing.T) {
 			words := strings.Fields(shell)
@@ -232,7 +236,6 @@ func TestScriptBringsClusterBack(t *testing.T) {
 
 // TestScriptExplainsEachCommand: in a step with several actions, each explanation precedes its command.
 func TestScriptExplainsEachCommand(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -245,7 +248,6 @@ func TestScriptExplainsEachCommand(t *testing.T) {
 }
 
 func TestScriptIsUndone(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -265,7 +267,6 @@ func TestScriptIsUndone(t *testing.T) {
 // TestScriptRefuses uses the script wrongly, or on hosts that are not as they have
 // to be: no file changes, and no server starts.
 func TestScriptRefuses(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	for name, test := range map[string]struct {
@@ -321,7 +322,6 @@ func TestScriptRefuses(t *testing.T) {
 
 // TestScriptIsInterrupted kills the script in the middle of a command.
 func TestScriptIsInterrupted(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -350,7 +350,6 @@ func TestScriptIsClean(t *testing.T) {
 
 // TestPositionDecides: a bootstrapped node that lacks transactions stops the rest.
 func TestPositionDecides(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -364,7 +363,6 @@ func TestPositionDecides(t *testing.T) {
 // Hosts that start together wait for nobody, and say so.
 func TestJoinersTakeTurns(t *testing.T) {
 	t.Parallel()
-	fixtures.FullTier(t)
 	text, nodes := scriptOf(t, "all-killed-under-load", "--plan", "continue-from-node1")
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		two, three := host("node2"), host("node3")

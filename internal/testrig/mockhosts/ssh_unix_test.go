@@ -5,14 +5,11 @@ package mockhosts
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // ssh stands for the program: each target is named after the node whose directory
@@ -51,7 +48,6 @@ func sshTargets() []string {
 // TestScriptReachesAllHosts has one person look at all hosts from one place, begin, and go back.
 func TestScriptReachesAllHosts(t *testing.T) {
 	t.Parallel()
-	fixtures.FullTier(t)
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		one, targets := withSSH(host("node1")), sshTargets()
@@ -84,7 +80,6 @@ func TestScriptReachesAllHosts(t *testing.T) {
 // TestPresetTargets: a script that has the targets brings the cluster back with one line,
 // through sudo and with a password. After the next outage it refuses.
 func TestPresetTargets(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -112,14 +107,12 @@ func TestPresetTargets(t *testing.T) {
 
 // After a crash in a schema change, the script compares the schemas itself, unless a dump fails.
 func TestSchemasAreCompared(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
-	directories := slices.Clone(openMeasured(t, "galera", "idle-power-loss-pc-recovery"))
-	for i, n := range directories {
-		directories[i].Path = fixtures.Copy(t, n.Path)
+	directories := openMeasured(t, "galera", "idle-power-loss-pc-recovery")
+	for _, n := range directories {
 		const state = "# GALERA saved state\nversion: 2.1\nuuid:    00000000-0000-0000-0000-000000000000\nseqno:   -1\nsafe_to_bootstrap: 0\n"
-		require.NoError(t, os.WriteFile(filepath.Join(directories[i].Path, "grastate.dat"), []byte(state), 0o600))
-		require.NoError(t, os.WriteFile(filepath.Join(directories[i].Path, "mysql", "#sql-alter-1-1.frm"), []byte("x"), 0o600))
+		require.NoError(t, os.WriteFile(filepath.Join(n.Path, "grastate.dat"), []byte(state), 0o600))
+		require.NoError(t, os.WriteFile(filepath.Join(n.Path, "mysql", "#sql-alter-1-1.frm"), []byte("x"), 0o600))
 	}
 	text, nodes := scriptOfNodes(t, directories, sshTargets()...)
 	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {

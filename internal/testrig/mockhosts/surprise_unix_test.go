@@ -24,23 +24,36 @@ func (h *scriptHost) converse(atPrompt func(text string)) (status int, out strin
 	return operator.Converse(h.T, cmd, atPrompt)
 }
 
+const byHand = `rm -rf "$HOST/systemd"; sed -i 's/^seqno:.*/seqno: 9999/' "$DATA/grastate.dat"; start`
+
+type surprise struct{ name, plan, prompt, node, change string }
+
 // TestSurpriseAtAPrompt changes a member while the script waits for the operator. No further
 // server is stopped or started then.
 func TestSurpriseAtAPrompt(t *testing.T) {
+	t.Parallel()
+	assertStopsAt(t, []surprise{
+		{"a bootstrap before the stop", "restore-primary-component", "systemctl stop", "node3", byHand},
+		{"a server ran and is down again", "continue-from-node1", "galera_new_cluster", "node3", byHand + "; power_off"},
+		{"a host is unreachable", "continue-from-node1", "galera_new_cluster", "node3", `mv "$DATA" "$DATA.away"`},
+	})
+}
+
+// TestMoreSurprisesAtAPrompt repeats the foreign start of TestSurpriseAtAPrompt and the lost donor of TestSurpriseDuringAWait at other moments.
+func TestMoreSurprisesAtAPrompt(t *testing.T) {
 	fixtures.FullTier(t)
 	t.Parallel()
-	const byHand = `rm -rf "$HOST/systemd"; sed -i 's/^seqno:.*/seqno: 9999/' "$DATA/grastate.dat"; start`
-	type surprise struct{ name, plan, prompt, node, change string }
-	surprises := []surprise{
-		{"a bootstrap before the stop", "restore-primary-component", "systemctl stop", "node3", byHand},
+	assertStopsAt(t, []surprise{
 		{"a bootstrap before a joint start", "restore-primary-component", "systemctl start", "node3", byHand},
-		{"a server ran and is down again", "continue-from-node1", "galera_new_cluster", "node3", byHand + "; power_off"},
 		{"the donor loses power", "continue-from-node1", "systemctl start", "node1", "power_off"},
 		{"the donor loses its quorum", "continue-from-node1", "systemctl start", "node1", `rm "$HOST/primary"`},
-		{"a host is unreachable", "continue-from-node1", "galera_new_cluster", "node3", `mv "$DATA" "$DATA.away"`},
-	}
-	for _, s := range fixtures.ByTier(surprises[:1], surprises) {
+	})
+}
+
+func assertStopsAt(t *testing.T, surprises []surprise) {
+	for _, s := range surprises {
 		t.Run(s.name, func(t *testing.T) {
+			t.Parallel()
 			text, nodes := scriptOf(t, "all-killed-under-load", append(sshTargets(), "--plan", s.plan)...)
 			withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
 				one, calls := withSSH(host("node1")), "the prompt never came"
@@ -63,8 +76,10 @@ func TestSurpriseAtAPrompt(t *testing.T) {
 // the joiner ends with the one that started it.
 func TestSurpriseDuringAWait(t *testing.T) {
 	t.Parallel()
-	fixtures.FullTier(t)
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
+	require.Contains(t, text, watchInterval)
+	text = strings.Replace(text, watchInterval, "ticks % 5", 1)
+
 	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
 		one := withSSH(host("node1"))
 		one.program("systemctl", `if [ "$1" = start ]; then
@@ -81,7 +96,6 @@ fi
 
 func TestKillOverSSHNeedsConsent(t *testing.T) {
 	t.Parallel()
-	fixtures.FullTier(t)
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		one := withSSH(host("node1"))
@@ -96,7 +110,6 @@ func TestKillOverSSHNeedsConsent(t *testing.T) {
 }
 
 func TestSudoNeedsAPassword(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -109,7 +122,6 @@ func TestSudoNeedsAPassword(t *testing.T) {
 
 // TestReleaseOfAnotherScript: holds and recorded masks are removed by any script, other masks by none.
 func TestReleaseOfAnotherScript(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -126,7 +138,6 @@ func TestReleaseOfAnotherScript(t *testing.T) {
 }
 
 func TestLostHostIsForbidden(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	nodes := openMeasured(t, "galera", "all-killed-under-load")
 	args := []string{nodes[0].Path, nodes[1].Path, "--lost", "node3"}

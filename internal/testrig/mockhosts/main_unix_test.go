@@ -1,0 +1,45 @@
+//go:build unix
+
+package mockhosts
+
+import (
+	"flag"
+	"runtime"
+	"strconv"
+	"sync"
+	"testing"
+
+	"github.com/lastwrite/lastwrite/internal/testrig/gc"
+)
+
+func TestMain(m *testing.M) {
+	gc.CollectLessOften()
+
+	// A script often waits for its next tick, so more tests run than there are cores. -parallel overrides this.
+	if err := flag.Set("test.parallel", strconv.Itoa(max(8, runtime.GOMAXPROCS(0)))); err != nil {
+		panic(err)
+	}
+	m.Run()
+}
+
+// A sharedScript is written by the first test that needs it, while the others wait.
+type sharedScript struct {
+	sync.Mutex
+	text  string
+	nodes []scriptNode
+}
+
+var sharedScripts sync.Map
+
+// shareScript returns the result of write for a key. Unlike with sync.Once, if write ends its test, the next test tries again.
+func shareScript(key string, write func() (string, []scriptNode)) (text string, nodes []scriptNode) {
+	entry, _ := sharedScripts.LoadOrStore(key, &sharedScript{})
+	shared := entry.(*sharedScript)
+	shared.Lock()
+	defer shared.Unlock()
+
+	if shared.text == "" {
+		shared.text, shared.nodes = write()
+	}
+	return shared.text, shared.nodes
+}
