@@ -65,7 +65,7 @@ func TestHungJoinerIsKilledBeforePrimaryIsForced(t *testing.T) {
 	assert.Equal(t, "n2", p.Commands[0].Node)
 	assert.Contains(t, p.Commands[1].Run, "pc.bootstrap")
 
-	fixtures.Program(t, "sh")
+	fixtures.Linux(t)
 	const mocks = `systemctl() { if [ "$1" = is-active ]; then echo "$STATE"; else echo "$*"; fi; }; sleep() { :; }; `
 	for state, want := range map[string]string{
 		"activating": "stop --no-block mariadb\nkill -s KILL mariadb\n",
@@ -143,7 +143,7 @@ func restarting(m *model) {
 }
 
 func TestStopSparesAJoinThatBeganLater(t *testing.T) {
-	fixtures.Program(t, "sh")
+	fixtures.Linux(t)
 	const mocks = `systemctl() { if [ "$2" = is-active ]; then [ $STATE = active ]; else echo "ran $1"; fi; }; timeout() { shift; "$@"; }
 		ss() { case "$*" in *:$PORT*) echo "ESTAB 0 0 10.0.0.3:$PORT 10.0.0.1:9 users:((socat,pid=7,fd=6))";; esac; }; `
 	for _, tt := range []struct {

@@ -23,7 +23,6 @@ import (
 // TestCommandsOfHostileNames runs every case with names that a shell would
 // take for commands.
 func TestCommandsOfHostileNames(t *testing.T) {
-	fixtures.FullTier(t)
 	for _, name := range fixtures.Sample(fixtures.Cases("galera"), 6) {
 		nodes, _ := analyzetest.Case(t, "galera", name)
 		analyzetest.AssertCommands(t, nodes.Rename().Run(t, []analyze.System{System{}}, analyze.Options{}))
@@ -33,7 +32,6 @@ func TestCommandsOfHostileNames(t *testing.T) {
 // TestNoSecondCluster: a node that bootstraps at every start is changed before the
 // first command that starts a server, and nobody is told to start it as it is.
 func TestNoSecondCluster(t *testing.T) {
-	fixtures.FullTier(t)
 	const options = "[mysqld]\nwsrep_cluster_address = gcomm://"
 	for _, test := range []struct{ file, text, change string }{
 		{"etc/mysql/my.cnf", options + "\n", `wsrep_cluster_address = gcomm:\/\/10.0.0.1,10.0.0.2,10.0.0.3/`},

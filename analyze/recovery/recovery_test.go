@@ -40,7 +40,7 @@ func TestStatementsQuoteTheirValues(t *testing.T) {
 // TestCommandsOfHostileNames words every operation in every environment with
 // names that a shell would take for commands.
 func TestCommandsOfHostileNames(t *testing.T) {
-	fixtures.FullTier(t)
+	fixtures.Linux(t)
 	var script strings.Builder
 	for _, kind := range recovery.Kinds() {
 		for _, product := range []string{"mariadb", "percona-xtradb-cluster", "manticore", "wesql", "juju", "incus", "lxd", "microk8s"} {

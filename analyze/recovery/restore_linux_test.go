@@ -101,7 +101,6 @@ func TestRestoreInstallsACleanCopy(t *testing.T) {
 }
 
 func TestRestoreFailsBeforeTheStop(t *testing.T) {
-	fixtures.FullTier(t)
 	for name, change := range map[string]string{
 		"a newer backup":   "echo 'to_lsn = 50' > 'a backup/xtrabackup_checkpoints'",
 		"a shorter log":    "sed -i 2d bin.000001",
@@ -124,7 +123,6 @@ func TestRestoreFailsBeforeTheStop(t *testing.T) {
 }
 
 func TestRestoreLeavesTheDataOfARunningServer(t *testing.T) {
-	fixtures.FullTier(t)
 	for _, state := range []string{"active", "activating", "deactivating", ""} {
 		isConfirmed, holds := pasteRestore(t, []string{"sh"}, "program systemctl '[ $1 != show ] || echo ActiveState="+state+"'")
 		assert.False(t, isConfirmed, state)

@@ -28,14 +28,22 @@ import (
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
+// pastedCases are those of the fast tier.
+var pastedCases = map[string][]string{
+	"cowsql":          {"closed-segment-checksum-middle", "incus-layout", "split-brain-two-recoveries"},
+	"galera":          {"all-killed-under-load", "grastate-deleted", "split-brain-isolated-pc-bootstrap"},
+	"manticore":       {"helm-chart-volumes", "split-brain-after-boot", "torn-log-tail"},
+	"wesql":           {"split-brain-forced-single"},
+	"wesql-synthetic": {"engine-damage"},
+}
+
 // TestBlocks checks the width of all steps of every case, and pastes them into shells: where they belong, and by mistake.
 // Outside the sample it uses one shell.
 func TestBlocks(t *testing.T) {
-	fixtures.FullTier(t)
 	allShells := pasteShells(t)
 	for _, family := range bundledFamilies {
 		sample := fixtures.Sample(fixtures.Cases(family), 1)
-		for _, name := range fixtures.Cases(family) {
+		for _, name := range fixtures.ByTier(pastedCases[family], fixtures.Cases(family)) {
 			shells := allShells
 			if !slices.Contains(sample, name) {
 				shells = allShells[:1]

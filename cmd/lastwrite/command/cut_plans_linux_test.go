@@ -26,11 +26,15 @@ import (
 	"github.com/lastwrite/lastwrite/repair"
 )
 
+// cutCases are those of the fast tier: for each system, one whose plan changes files.
+var cutCases = map[string][]string{
+	"cowsql": {"closed-segment-checksum-middle"}, "galera": {"grastate-deleted"}, "manticore": {"torn-log-tail"}, "wesql-synthetic": {"engine-damage"},
+}
+
 // TestCutPlans lets each command of a plan fail, and cuts the plan before each. The plan of a new analysis must lead to the data of the whole plan.
 func TestCutPlans(t *testing.T) {
-	fixtures.FullTier(t)
 	for _, family := range bundledFamilies {
-		for _, name := range fixtures.Sample(fixtures.Cases(family), 7) {
+		for _, name := range fixtures.ByTier(cutCases[family], fixtures.Sample(fixtures.Cases(family), 7)) {
 			t.Run(family+"/"+name, func(t *testing.T) {
 				t.Parallel()
 				cutPlan(t, fixtures.Open(t, family, name))
@@ -45,7 +49,6 @@ var installedCases = map[string]string{
 
 // TestCopiesOnNewHosts installs the repaired copies into empty directories, and refuses those of another node.
 func TestCopiesOnNewHosts(t *testing.T) {
-	fixtures.FullTier(t)
 	for family, name := range installedCases {
 		t.Run(family, func(t *testing.T) {
 			t.Parallel()
@@ -204,7 +207,11 @@ func newCutHosts(t *testing.T, c *fixtures.Case, installsCopies bool) *cutHosts 
 	sites := analyze.Gather(commands, func(c analyze.Command) []analyze.Site { return cmp.Or(c.Work, &analyze.Work{}).Sites })
 	h := &cutHosts{T: t, dir: t.TempDir(), programs: t.TempDir(), checksums: map[syscall.Stat_t]uint32{}}
 	for name := range strings.FieldsSeq(filePrograms) {
-		require.NoError(t, os.Symlink(fixtures.Program(t, name), filepath.Join(h.programs, name)))
+		program, err := exec.LookPath(name)
+		if err != nil {
+			t.Skipf("missing prerequisite: %s is not installed", name)
+		}
+		require.NoError(t, os.Symlink(program, filepath.Join(h.programs, name)))
 	}
 	for _, n := range c.Nodes {
 		root := filepath.Join(h.dir, n.Name)
