@@ -86,7 +86,6 @@ func behind(t *testing.T) (dir string, args []string) {
 }
 
 func TestNodeThatIsBehind(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	dir, args := behind(t)
 	all := run(t, 0, args...)
@@ -164,7 +163,6 @@ func TestGRAFile(t *testing.T) {
 }
 
 func TestSplitBrain(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	dir := fixtures.Open(t, "galera", "split-brain-isolated-pc-bootstrap").Dir
 	r := run(t, 1, dir, "--node", "node3", "--not-in", "node1")
@@ -223,7 +221,6 @@ func TestPlansNameTheCommand(t *testing.T) {
 
 // TestSides: the first screen has the numbers that extract finds, also from a bundle, and hides the names on request.
 func TestSides(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	dir, bundle := fixtures.Open(t, "galera", "split-brain-isolated-pc-bootstrap").Dir, filepath.Join(t.TempDir(), "b.tar.zst")
 	lost := run(t, 1, dir, "--node", "node3", "--not-in", "node1")

@@ -45,7 +45,6 @@ func runPrinted(t *testing.T, line, out string) {
 }
 
 func TestRollForwardPlan(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	dir, args := behind(t)
 	nodes, out := args[:2], t.TempDir()
@@ -67,7 +66,6 @@ func TestRollForwardPlan(t *testing.T) {
 }
 
 func TestUncountedLossIsSaved(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	c := analyzed(t, fixtures.Open(t, "galera", "regenerated-uuid").Dir)
 	p := c.Plans[0]

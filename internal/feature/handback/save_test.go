@@ -22,16 +22,16 @@ import (
 // TestEveryLossIsSaved runs the extract commands of every plan of every case. The directories
 // of Galera are too large for that: analyzetest.AssertProofs checks their losses.
 func TestEveryLossIsSaved(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
+	withLoss := map[string][]string{"cowsql": {"split-brain-two-recoveries"}, "manticore": {"split-brain-after-boot"}, "wesql": {"split-brain-forced-single"}}
 	for _, family := range []string{"cowsql", "manticore", "wesql", "wesql-synthetic"} {
-		for _, name := range fixtures.Cases(family) {
+		for _, name := range fixtures.ByTier(withLoss[family], fixtures.Cases(family)) {
 			t.Run(family+"/"+name, func(t *testing.T) { assertSaved(t, fixtures.Open(t, family, name)) })
 		}
 	}
 	field, err := os.ReadDir("../../../fixtures/field/cowsql")
 	require.NoError(t, err)
-	for _, e := range field {
+	for _, e := range fixtures.ByTier(nil, field) {
 		t.Run("field/"+e.Name(), func(t *testing.T) { assertSaved(t, fixtures.Field(t, "cowsql", e.Name())) })
 	}
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
@@ -49,7 +48,6 @@ func cacheAndDefinitions(t *testing.T, node, database string) string {
 }
 
 func TestUndoFromCacheAndDefinitions(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	dir, args := behind(t)
 	all, node := run(t, 0, args...), cacheAndDefinitions(t, filepath.Join(dir, "node2"), "t")
