@@ -138,7 +138,6 @@ func hostiles() []hostile {
 // TestHostileGalera: no input makes the program hang, show what lies outside,
 // write control characters to a terminal, or change a file.
 func TestHostileGalera(t *testing.T) {
-	fixtures.FullTier(t)
 	for _, tt := range fixtures.Sample(hostiles(), 4) {
 		t.Run(tt.name, func(t *testing.T) {
 			c := fixtures.Open(t, "galera", "clean-stop-one-by-one")

@@ -48,8 +48,7 @@ func largePlan(t *testing.T, size int64) (node, plan string) {
 // TestRepairKilled kills the program at any moment of a repair: there is the
 // whole result, or none, and what is left is marked as unfinished.
 func TestRepairKilled(t *testing.T) {
-	fixtures.FullTier(t)
-	node, plan := largePlan(t, 48<<20)
+	node, plan := largePlan(t, fixtures.ByTier[int64](8, 48)<<20)
 	before, err := cli.ReadTree(node)
 	require.NoError(t, err)
 	start := time.Now()
@@ -57,12 +56,18 @@ func TestRepairKilled(t *testing.T) {
 	whole := time.Since(start)
 	r := rand.New(rand.NewPCG(1, 2))
 	killed := 0
-	for range 24 {
+	for round := range fixtures.ByTier(7, 25) {
 		dir := t.TempDir()
 		out := filepath.Join(dir, "out")
 		cmd := lastwrite(t, "repair", plan, node, "--out", out)
 		require.NoError(t, cmd.Start())
-		timer := time.AfterFunc(time.Duration(r.Int64N(int64(whole))), func() { _ = cmd.Process.Kill() })
+
+		// The first kill comes at once: if the cores were busy during the measured run, all others may be too late.
+		delay := time.Duration(r.Int64N(int64(whole)))
+		if round == 0 {
+			delay = 0
+		}
+		timer := time.AfterFunc(delay, func() { _ = cmd.Process.Kill() })
 		err := cmd.Wait()
 		timer.Stop()
 		left, readErr := os.ReadDir(dir)

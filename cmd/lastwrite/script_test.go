@@ -81,8 +81,8 @@ type (
 	environKey   struct{} // *[]string
 )
 
-// fastScripts are those of the fast tier.
-var fastScripts = []string{"analyze", "inputs", "status"}
+// fastScripts are those of the fast tier. They include the commands that write files, which must leave their inputs unchanged.
+var fastScripts = []string{"analyze", "bundle", "extract", "inputs", "repair", "status"}
 
 func setup(env *testscript.Env) error {
 	if t := env.T().(testing.TB); !slices.Contains(fastScripts, path.Base(t.Name())) {

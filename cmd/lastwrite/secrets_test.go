@@ -197,7 +197,6 @@ func assertSecret(t *testing.T, what string, said []byte) {
 // TestSecrets plants secrets where they may be on a host and looks for them
 // in everything that the program says and writes beside copies of data files.
 func TestSecrets(t *testing.T) {
-	fixtures.FullTier(t)
 	for _, tt := range []struct {
 		family, name string
 		plant        func(plant)

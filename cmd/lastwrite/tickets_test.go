@@ -67,7 +67,6 @@ var failedStarts = []failedStart{
 
 // TestTicketsLeakNothing: no report and no bundle has a secret or a row, and a strict one has no name either.
 func TestTicketsLeakNothing(t *testing.T) {
-	fixtures.FullTier(t)
 	name := strings.Repeat(mark, 5)
 	for level, markers := range map[string]*strings.Replacer{
 		"values": strings.NewReplacer("PASSWORD", "P"+name+"1", "ROW", secret("row"), "HOST", "db7", "TABLE", "invoices"),

@@ -57,7 +57,6 @@ func withUnreadable(t *testing.T, family, name, path string) (dir string) {
 }
 
 func TestUnreadableFileLeavesNoWinner(t *testing.T) {
-	fixtures.FullTier(t)
 	for _, tt := range []struct{ family, name, path, says string }{
 		{"cowsql", "kill9-under-load", "n1/open-1", "Cannot read 1 file of n1 (permission denied)."},
 		{"cowsql", "kill9-under-load", "n2", "Cannot read nodes/n2 (permission denied)."},

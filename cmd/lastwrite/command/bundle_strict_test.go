@@ -212,7 +212,6 @@ func TestBundleCheckFindsAnotherAnswer(t *testing.T) {
 
 // TestStrictOutputsHideReservedWords: a node, the cluster, a database and a table are named like a keyword of the analysis.
 func TestStrictOutputsHideReservedWords(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	args := lists.Map(renamedGalera(t, "crm"), argument.String)
 	dir := t.TempDir()

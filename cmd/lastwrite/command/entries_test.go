@@ -191,7 +191,6 @@ func TestFolderArgumentsAndBundleAgree(t *testing.T) {
 var stateFile = regexp.MustCompile(`(^|/)(metadata[12]|galera.cache|manticore.json|binlog.meta|aria_log_control|ib_buffer_pool|[^/]*\.(dat|log|err|cnf|conf|yaml|index))$`)
 
 func TestCopyWithoutDataIsNeverGood(t *testing.T) {
-	fixtures.FullTier(t)
 	forEachFamily(t, func(t *testing.T, random *rand.Rand, nodes []fixtures.Node) {
 		f := folder{t, t.TempDir()}
 		emptied := random.IntN(len(nodes))

@@ -168,7 +168,6 @@ func raftContent(t testing.TB, dir string) map[string]string {
 }
 
 func TestExtractRefuses(t *testing.T) {
-	fixtures.FullTier(t)
 	gap := fixtures.Open(t, "cowsql", "closed-segment-gap-no-snapshot")
 	spare := fixtures.Open(t, "cowsql", "five-nodes-voter-standby-spare")
 	tests := []struct {

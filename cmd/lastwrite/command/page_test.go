@@ -124,7 +124,6 @@ type emptyCatalog struct{}
 func (emptyCatalog) Lookup(string) (title, severity, docs string, ok bool) { return "", "", "", false }
 
 func TestCodeOfAStrictReportSelectsThePlanUntilANodeChanges(t *testing.T) {
-	fixtures.FullTier(t)
 	given := fixtures.Open(t, "galera", "split-brain-isolated-pc-bootstrap")
 	paths := lists.Map(given.Nodes, func(n fixtures.Node) string { return n.Path })
 	run := func(args ...string) (int, string) {

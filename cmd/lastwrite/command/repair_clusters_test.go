@@ -15,7 +15,6 @@ import (
 // TestRepairChecksEveryClusterOfAHost: a host in two clusters keeps a promise
 // for each, and one that is broken in the second is noticed.
 func TestRepairChecksEveryClusterOfAHost(t *testing.T) {
-	fixtures.FullTier(t)
 	c := fixtures.Open(t, "manticore", "two-clusters-opposite-winners")
 	dir := t.TempDir()
 	file := filepath.Join(dir, "plan.json")

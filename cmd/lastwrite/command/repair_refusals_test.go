@@ -36,7 +36,6 @@ func TestRepairDecidesNothingForTheOperator(t *testing.T) {
 }
 
 func TestRepairRefusesOtherInputs(t *testing.T) {
-	fixtures.FullTier(t)
 	c := fixtures.Open(t, "cowsql", "closed-segment-checksum-middle")
 	dir := t.TempDir()
 	plan := filepath.Join(dir, "plan")

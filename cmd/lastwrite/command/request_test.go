@@ -18,7 +18,6 @@ import (
 )
 
 func TestNoScriptEndsBeforeItsPoint(t *testing.T) {
-	fixtures.FullTier(t)
 	f := unpackFolder(t)
 	script := filepath.Join(t.TempDir(), "recover.sh")
 	plan := func(flags ...string) (int, string) {

@@ -57,7 +57,6 @@ func TestRestoreHasItsOwnPage(t *testing.T) {
 
 // The drill of the backup trial runs such scripts.
 func TestRestoreHasAScript(t *testing.T) {
-	fixtures.FullTier(t)
 	f := unpackFolder(t)
 	for want, options := range map[string][]string{
 		"node 2 'every other node' ":                  nil,
