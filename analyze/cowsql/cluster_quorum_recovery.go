@@ -25,7 +25,8 @@ func (g *comparison) leavesOutOnlyAbsent(m *member, c configurationAt) bool {
 // Incus keeps it in the table nodes, and gives it a role again. Without a vote in its own log it cannot elect a second leader.
 func (m *member) isReadmitted(survivor *member) bool {
 	isListed := slices.ContainsFunc(survivor.Versions, func(v Version) bool { return v.Address == m.Node.Identity.Address && !v.IsPending })
-	return m.Layout.Product == hostlayout.Incus && isListed && m.ID != 0 && m.votesIn() == nil
+	isRevoked := survivor.hasRevoked(cowsql.Server{ID: m.ID, Address: m.Node.Identity.Address})
+	return m.Layout.Product == hostlayout.Incus && isListed && !isRevoked && m.ID != 0 && m.votesIn() == nil
 }
 
 // removedVoters returns the voters that a quorum recovery has left out, if the survivor has not started since.

@@ -78,6 +78,10 @@ func distribute(g *group, p *draft, dir *repairedDirectory, term uint64) (plan.D
 			p.Steps = append(p.Steps, analyze.Step{Op: analyze.LeaveOut, Node: m.name(), File: ".", Because: g.whyNoTarget(m)})
 		}
 	}
+	if revoked := lists.Where(next.Dropped, w.hasRevoked); len(revoked) > 0 {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("%s cannot be rebuilt from %s, whose database has no certificate for %s.",
+			prose.Join(g.called(revoked)), w.name(), prose.Verb(len(revoked), "it", "them")))
+	}
 	p.Warnings = append(p.Warnings, w.partings(next.Dropped)...)
 	if w.Node.Member == "no" {
 		p.Warnings = append(p.Warnings, w.name()+" was removed from the cluster. This plan makes it a member again, and undoes every later change of the membership.")
@@ -240,6 +244,9 @@ func (g *group) nextMembership(w *member, dir *repairedDirectory) *membership {
 	}
 	c, out.Removed = w.withoutRemoved(c)
 	owner := func(s cowsql.Server) *member {
+		if w.hasRevoked(s) {
+			return nil
+		}
 		if g.isRestore() && (w.ID == s.ID || !g.declaredLost(s)) {
 			return cmp.Or(g.owner(s), w).standIn(s, g.restoredName(s))
 		}
@@ -254,7 +261,7 @@ func (g *group) nextMembership(w *member, dir *repairedDirectory) *membership {
 	given := len(lists.Where(c.Servers, func(s cowsql.Server) bool { return s.Role == cowsql.Voter && owner(s) != nil }))
 	for _, s := range c.Servers {
 		m := owner(s)
-		if m == nil && (g.declaredLost(s) || s.Role == cowsql.Voter && given <= c.Voters()/2) {
+		if m == nil && (g.declaredLost(s) || w.hasRevoked(s) || s.Role == cowsql.Voter && given <= c.Voters()/2) {
 			out.Dropped = append(out.Dropped, s)
 			if !staysListed(w.Layout.Product) {
 				continue

@@ -31,6 +31,9 @@ var pastHarms = []harm{
 	{"harms/cowsql/old-directories-of-removed-members", "", checks{continuesFrom("server1"), leavesAlone("server2", "server3")}},
 	{"harms/cowsql/old-recovery-archive-waits", "", checks{runs("solo", `mv .*recovery_db\.tar\.gz`)}},
 	{"harms/cowsql/open-segments-deleted-everywhere", "", checks{admitsLoss, finds("LWC100")}},
+	{"harms/cowsql/revoked-members-are-rebuilt", "--plan continue-from-server2", checks{
+		keeps("server2"), runs("server1", `mask`), neverRuns("server1", `systemctl start`), neverRuns("server3", `systemctl start`),
+	}},
 	{"harms/cowsql/running-members-read-a-moment-apart", "", checks{keepsServing("server1", "server2")}},
 	{"harms/cowsql/standbys-never-asked-for", "--lost 10.52.7.31:19001 --lost 10.52.7.32:19001", checks{
 		waitsFor("10.52.7.34:19001", "10.52.7.35:19001"),
