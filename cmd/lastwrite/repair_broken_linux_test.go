@@ -62,9 +62,13 @@ func TestRepairKilled(t *testing.T) {
 		cmd := lastwrite(t, "repair", plan, node, "--out", out)
 		require.NoError(t, cmd.Start())
 
-		// The first kill comes at once: if the cores were busy during the measured run, all others may be too late.
+		// The first kill comes as soon as the output is begun: if the cores were busy during the measured run, all others may be too late.
 		delay := time.Duration(r.Int64N(int64(whole)))
 		if round == 0 {
+			require.Eventually(t, func() bool {
+				begun, _ := os.ReadDir(dir)
+				return len(begun) > 0
+			}, time.Minute, time.Millisecond)
 			delay = 0
 		}
 		timer := time.AfterFunc(delay, func() { _ = cmd.Process.Kill() })
