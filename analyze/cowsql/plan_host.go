@@ -230,10 +230,17 @@ func (g *group) hostOf(s cowsql.Server) *recovery.Host {
 func (g *group) shutOut(dropped []cowsql.Server) []recovery.Action {
 	var out []recovery.Action
 	for _, s := range dropped {
-		if s.Role == cowsql.Voter {
-			out = append(out, do.Disable{Later: true, Why: "do this as soon as the host is back. " +
-				"With its old directory it would continue without the others"}.On(g.hostOf(s)))
+		if s.Role != cowsql.Voter {
+			continue
 		}
+
+		// recover.sh recognizes the host of a provided member by its files.
+		h := g.hostOf(s)
+		if m := g.owner(s); m != nil {
+			h = m.host()
+		}
+		out = append(out, do.Disable{Later: true, Why: "do this as soon as the host is back. " +
+			"With its old directory it would continue without the others"}.On(h))
 	}
 	if g.reference == nil || len(out) <= g.reference.Voters()/2 {
 		return nil

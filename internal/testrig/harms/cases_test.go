@@ -32,7 +32,7 @@ var pastHarms = []harm{
 	{"harms/cowsql/old-recovery-archive-waits", "", checks{runs("solo", `mv .*recovery_db\.tar\.gz`)}},
 	{"harms/cowsql/open-segments-deleted-everywhere", "", checks{admitsLoss, finds("LWC100")}},
 	{"harms/cowsql/revoked-members-are-rebuilt", "--plan continue-from-server2", checks{
-		keeps("server2"), runs("server1", `mask`), neverRuns("server1", `systemctl start`), neverRuns("server3", `systemctl start`),
+		keeps("server2"), hasScript, runs("server1", `mask`), neverRuns("server1", `systemctl start`), neverRuns("server3", `systemctl start`),
 	}},
 	{"harms/cowsql/running-members-read-a-moment-apart", "", checks{keepsServing("server1", "server2")}},
 	{"harms/cowsql/standbys-never-asked-for", "--lost 10.52.7.31:19001 --lost 10.52.7.32:19001", checks{

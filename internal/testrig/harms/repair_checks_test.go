@@ -69,3 +69,9 @@ func repairedFile(node, name, pattern string) check {
 		assert.Regexp(t, pattern, string(content))
 	}
 }
+
+func hasScript(t *testing.T, r *result) {
+	script := filepath.Join(t.TempDir(), "recover.sh")
+	_, _, stderr := cli.Run(t, append([]string{"plan", "-o", script}, r.args...)...)
+	assert.FileExists(t, script, stderr)
+}
