@@ -100,6 +100,12 @@ func TestRestoreInstallsACleanCopy(t *testing.T) {
 	}
 }
 
+func TestRestorePreparesNoWorldWritableCopy(t *testing.T) {
+	isConfirmed, holds := pasteRestore(t, []string{"sh"}, `program mariadb-backup '! find data -perm -o=w | grep .'`)
+	assert.True(t, isConfirmed)
+	assert.True(t, holds(`[ "$(stat -c %a 'a backup/ibdata1')" = 777 ]`), "the backup itself is unchanged")
+}
+
 func TestRestoreFailsBeforeTheStop(t *testing.T) {
 	for name, change := range map[string]string{
 		"a newer backup":   "echo 'to_lsn = 50' > 'a backup/xtrabackup_checkpoints'",

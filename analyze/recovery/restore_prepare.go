@@ -72,6 +72,11 @@ func (r *restoreRun) prepareLink(i int, b analyze.KeptBackup) (code []shell.Code
 	if i == 0 && slices.ContainsFunc(r.Set.Backups, func(b analyze.KeptBackup) bool { return len(b.Packings) == 0 }) { // the tool changes the copy itself
 		code = append(code, shell.Cmd("rm "+markerCopied))
 	}
+
+	// A copy from exFAT or a Windows share is writable for everybody. The tool then ignores the options in backup-my.cnf,
+	// and finds no plugin for an encrypted backup (measured with MariaDB 11.8).
+	code = append(code, shell.Cmd("chmod -R go-w", Quote(dir)))
+
 	if b.HasCompressedFiles {
 		code = append(code, shell.Cmd("quietly "+r.backupTool()+" --decompress --remove-original", Line("--target-dir=%s", dir)))
 	}
