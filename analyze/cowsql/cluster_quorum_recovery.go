@@ -25,8 +25,23 @@ func (g *comparison) leavesOutOnlyAbsent(m *member, c configurationAt) bool {
 // Incus keeps it in the table nodes, and gives it a role again. Without a vote in its own log it cannot elect a second leader.
 func (m *member) isReadmitted(survivor *member) bool {
 	isListed := slices.ContainsFunc(survivor.Versions, func(v Version) bool { return v.Address == m.Node.Identity.Address && !v.IsPending })
-	isRevoked := survivor.hasRevoked(cowsql.Server{ID: m.ID, Address: m.Node.Identity.Address})
-	return m.Layout.Product == hostlayout.Incus && isListed && !isRevoked && m.ID != 0 && m.votesIn() == nil
+	isTrusted := isListed && !survivor.hasRevoked(cowsql.Server{ID: m.ID, Address: m.Node.Identity.Address})
+	return m.Layout.Product == hostlayout.Incus && isTrusted && m.ID != 0 && m.votesIn() == nil
+}
+
+// hasRevoked reports whether a recovery of m has left a server out, and removed its certificate. Such a server must not
+// become a member again: the others reject its connections, so as a voter or the leader it takes the cluster down.
+func (m *member) hasRevoked(s cowsql.Server) bool {
+	// Certificates are matched to members by name, so a missing one alone proves nothing about a present member.
+	_, last := m.configuration()
+	if m.Layout.Product != hostlayout.Incus || last == nil || s.ID == m.ID || serverIn(last, s.ID) != nil {
+		return false
+	}
+
+	// Old bundles and damaged databases show no certificate at all.
+	areCertificatesKnown := slices.ContainsFunc(m.Versions, func(v Version) bool { return v.Certificate != "" })
+	isListedWithoutOne := slices.ContainsFunc(m.Versions, func(v Version) bool { return v.Address == s.Address && v.Certificate == "" })
+	return areCertificatesKnown && isListedWithoutOne
 }
 
 // removedVoters returns the voters that a quorum recovery has left out, if the survivor has not started since.

@@ -261,7 +261,8 @@ func (g *group) nextMembership(w *member, dir *repairedDirectory) *membership {
 	given := len(lists.Where(c.Servers, func(s cowsql.Server) bool { return s.Role == cowsql.Voter && owner(s) != nil }))
 	for _, s := range c.Servers {
 		m := owner(s)
-		if m == nil && (g.declaredLost(s) || w.hasRevoked(s) || s.Role == cowsql.Voter && given <= c.Voters()/2) {
+		cannotReturn := g.declaredLost(s) || w.hasRevoked(s)
+		if m == nil && (cannotReturn || s.Role == cowsql.Voter && given <= c.Voters()/2) {
 			out.Dropped = append(out.Dropped, s)
 			if !staysListed(w.Layout.Product) {
 				continue

@@ -1,7 +1,6 @@
 package cowsql
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
@@ -30,19 +29,4 @@ func revokeCertificates(base *member, servers []cowsql.Server) []recovery.Action
 		Code: code, Later: true, Does: "revoke the certificates of the lost members",
 		Why: "keep their hosts off until this is done. Otherwise they can replace the recovered data with their own",
 	}.On(h)}
-}
-
-// hasRevoked reports whether a recovery of m has left a server out, and removed its certificate. Such a server must not
-// become a member again: the others reject its connections, so as a voter or the leader it takes the cluster down.
-func (m *member) hasRevoked(s cowsql.Server) bool {
-	// Certificates are matched to members by name, so a missing one alone proves nothing about a present member.
-	_, last := m.configuration()
-	if m.Layout.Product != hostlayout.Incus || last == nil || s.ID == m.ID || serverIn(last, s.ID) != nil {
-		return false
-	}
-
-	// Old bundles and damaged databases show no certificate at all.
-	areCertificatesKnown := slices.ContainsFunc(m.Versions, func(v Version) bool { return v.Certificate != "" })
-	isListedWithoutOne := slices.ContainsFunc(m.Versions, func(v Version) bool { return v.Address == s.Address && v.Certificate == "" })
-	return areCertificatesKnown && isListedWithoutOne
 }
