@@ -123,6 +123,10 @@ type Host struct {
 	Start     *nodestate.ContainerStart // of its container or pod, nil if that was not seen
 	ImageSign string                    // a name in a copy that points to a container, if nothing says which kind
 
+	// ServerArguments are what the unit or Pacemaker's resource passes to the server beside its option files: unquoted,
+	// in order, --defaults-* first, one word for each option. Secrets and the options of a bootstrap are left out.
+	ServerArguments []string
+
 	product   string
 	namespace string // of its pod, if the operator named it
 	container string // of the database in its pod, if collect found another one first
