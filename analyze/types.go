@@ -514,7 +514,7 @@ type Work struct {
 	IsTest      bool     // its exit status decides whether to continue
 	IsHarmless  bool     // it changes no data and no service
 	IsCompared  bool     // it prints one line, which must be the same on all its hosts
-	Promotes    bool     // it makes a running server Primary
+	Promotes    bool     // it makes a running server Primary; a stop does that to the servers of other hosts
 	EndsReplay  bool     // after it the replay of a roll-forward is complete, and clients can connect
 	Reaches     uint64   // the position that a check demands, 0 if it demands none
 	AlsoStarts  []string // nodes that a cluster manager starts after this start, without a command of their own

@@ -43,8 +43,16 @@ func draftCompleteView(g *group) (plan.Draft, bool) {
 	if len(down)+len(inTheWay) == 0 { // they wait for another reason
 		return plan.Draft{}, false
 	}
+
+	d.Actions = append(d.Actions, g.stopArbitrators(arbitrators)...)
+	for i, stop := range d.Actions {
+		if len(down) == 0 && slices.Contains(inTheWay, stop.Host.Node) { // the view needs no start
+			d.Actions[i] = formingCluster(stop, view.Nodes)
+		}
+	}
+
 	const why = "run the command on these nodes at the same time. On a server that is already starting, it only waits"
-	d.Actions = slices.Concat(d.Actions, g.stopArbitrators(arbitrators), g.startViewAndJoiners(base, view, joiners, why))
+	d.Actions = slices.Concat(d.Actions, g.startViewAndJoiners(base, view, joiners, why))
 	later := append(lists.Map(joiners, nodeAction.name), arbitrators...)
 	d.Title = plan.Title{
 		Before: []string{prose.If(len(inTheWay) > 0, "stop %s", prose.Join(inTheWay))},

@@ -17,16 +17,53 @@ func (g *group) stopping() []recovery.Action {
 		sharesHost := m.aside() != "" && len(g.besides(m)) > 0 || g.hasSuccessor(m)
 		return !sharesHost
 	})
-	if !slices.ContainsFunc(nodes, (*model).mayBeWaiting) {
-		return withHintOnHungStart(stopEverywhere(lists.Map(nodes, (*model).host)), nodes)
+
+	// A container engine kills by itself what ignores a stop.
+	var stop do.Stop
+	if slices.ContainsFunc(nodes, func(m *model) bool { return m.host().UsesSystemd() && m.mayBeWaiting() }) {
+		stop = do.Stop{Force: true, Why: "a server that waits for the cluster ignores the stop, and is then killed"}
 	}
-	stop := do.Stop{Force: true, Why: "a server that waits for the cluster ignores the stop, and is then killed"}
-	if slices.ContainsFunc(nodes, func(m *model) bool { return canRestoreView(m, nodes) && len(m.View.Members) < len(nodes) }) {
-		nodes = inStopOrder(nodes)
-		stop.InTurn = true
-		stop.Why = "do this on one node after another, in this order, or the others may form a cluster. " + prose.Sentence(stop.Why)
+
+	switch hosts := lists.Map(nodes, (*model).host); {
+	case needsStopOrder(nodes):
+		return stopInTurn(inStopOrder(nodes), stop)
+	case stop.Force:
+		return do.OnEach(hosts, stop)
+	default:
+		return withHintOnHungStart(stopEverywhere(hosts), nodes)
 	}
-	return do.OnEach(lists.Map(nodes, (*model).host), stop)
+}
+
+// needsStopOrder reports whether some of the nodes could form a cluster once the others are stopped.
+// Pacemaker and Kubernetes stop all servers with one command, so there is no order to choose.
+func needsStopOrder(nodes []*model) bool {
+	return slices.ContainsFunc(nodes, func(m *model) bool {
+		return !m.host().Together() && canRestoreView(m, nodes) && len(m.View.Members) < len(nodes)
+	})
+}
+
+// stopInTurn stops the nodes one after another.
+func stopInTurn(ordered []*model, stop do.Stop) []recovery.Action {
+	stop.InTurn = true
+	stop.Why = "do this on one node after another, in this order, or the others may form a cluster" +
+		prose.If(stop.Why != "", ". %s", prose.Sentence(stop.Why))
+	stops := do.OnEach(lists.Map(ordered, (*model).host), stop)
+
+	// No order is safe between two servers that have each saved a view of itself alone.
+	for i, m := range ordered {
+		rest := lists.Where(ordered[i+1:], (*model).isWaiting)
+		if m.isWaiting() && len(rest) > 0 && canRestoreView(rest[0], rest) && len(rest[0].View.Members) == len(rest) {
+			stops[i] = formingCluster(stops[i], rest)
+		}
+	}
+	return stops
+}
+
+// formingCluster marks a stop after which the waiting members of a view see nobody else.
+func formingCluster(stop recovery.Action, members []*model) recovery.Action {
+	stop.Promotes = true
+	stop.Why += ". Seconds later, " + prose.Join(names(members)) + " can accept writes"
+	return stop
 }
 
 // withHintOnHungStart tells how to end a start that the files do not show. A unit that recovers no position, as Red Hat's,
@@ -45,19 +82,26 @@ func withHintOnHungStart(stops []recovery.Action, nodes []*model) []recovery.Act
 	return stops
 }
 
-// mayBeWaiting reports whether a unit was seen waiting for the cluster, or may have been while its files were copied.
+// mayBeWaiting reports whether a server was seen waiting for the cluster, or may have been while its files were copied.
 func (m *model) mayBeWaiting() bool {
 	mayHaveStarted := m.wasStartedAfterCrash() || m.Engine.IsEncrypted() && m.hasShortCache()
 	mayRun := !m.Node.Observed.Stopped && m.View != nil && mayHaveStarted
 	awaitsDonor := !m.isDown() && m.foundNoDonor()
-	return m.host().UsesSystemd() && (m.isWaiting() || mayRun || awaitsDonor)
+	return m.isWaiting() || mayRun || awaitsDonor
 }
 
-// canRestoreView reports whether all members of the view that m has saved are waiting among these nodes. They become Primary
+// mayWaitAtStop reports whether the server may be waiting by the time of the steps. The start of a container leaves
+// no trace in a copy, and the first command can wake an engine that then starts its containers.
+func (m *model) mayWaitAtStop() bool {
+	mayStartByItself := m.Node.Observed.NeedsStop() || m.host().Kind.HasContainers()
+	return m.mayBeWaiting() || m.isDown() && mayStartByItself
+}
+
+// canRestoreView reports whether all members of the view that m has saved may be waiting among these nodes. They become Primary
 // as soon as they see nobody else (codership/galera gcomm/src/pc_proto.cpp deliver_view).
 func canRestoreView(m *model, nodes []*model) bool {
-	waiting := savedViews(lists.Where(nodes, func(o *model) bool { return o.mayBeWaiting() && provider.IsSameView(o.View, m.View) }))
-	return m.View != nil && m.mayBeWaiting() && len(provider.AbsentMembers(m.View, waiting)) == 0
+	waiting := savedViews(lists.Where(nodes, func(o *model) bool { return o.mayWaitAtStop() && provider.IsSameView(o.View, m.View) }))
+	return m.View != nil && m.mayWaitAtStop() && len(provider.AbsentMembers(m.View, waiting)) == 0
 }
 
 // inStopOrder first stops one member of each view that could be restored. A member of the largest view goes

@@ -103,7 +103,8 @@ type Action struct {
 	Pending []Guard
 	// Results must all hold after a Run, or it fails. The other operations know theirs.
 	Results []Guard
-	// Promotes marks a Query that makes the running server Primary, or changes the members. Like a start, it cannot be undone.
+	// Promotes marks a Query that makes the running server Primary, or changes the members, and a Stop that lets
+	// other servers become Primary. Like a start, it cannot be undone.
 	Promotes bool
 	// InTurn marks a Stop that its hosts do one after another, in the order of the actions.
 	InTurn bool

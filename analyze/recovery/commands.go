@@ -52,6 +52,9 @@ func commandsOf(planned []Action) []analyze.Command {
 		if len(lines) == 0 && a.Op == Start {
 			out.startedByManager(a.Host.Node)
 		}
+		if a.InTurn { // sharing an earlier command would move this host ahead of others
+			first = max(first, len(out.commands)-len(lines))
+		}
 		for _, line := range lines {
 			if !out.also(first, line.code.Line(), a) {
 				out.add(a.command(line))

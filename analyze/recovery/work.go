@@ -121,6 +121,7 @@ func (a instruction) work() *analyze.Work {
 	h := a.Host
 	w := &analyze.Work{Sites: []analyze.Site{h.site()}, Moves: a.Op == SetAside || a.Op == Renew || a.Op == Rename, Notes: h.notes()}
 	w.InTurn = a.InTurn
+	w.Promotes = a.Promotes
 	w.ReplacesPod = h.inBlocks() && a.startsServer()
 	w.IsTest = a.IsTest
 	w.StopsServing, w.ComparesRows = a.stopsServing, a.comparesRows
@@ -150,8 +151,6 @@ func (a instruction) work() *analyze.Work {
 		w.Server, w.Waits = analyze.Starts, h.says(h.Service.Joined)
 	case Edit, EditList, CutLine, Configure, Write, Recover:
 		w.EditsText = true
-	case Query:
-		w.Promotes = a.Promotes
 	case Check, Join:
 		w.Waits, w.Slow = h.says(a.Expect), a.Expect.Slow
 		w.Reaches = a.Expect.AtLeast

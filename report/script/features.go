@@ -66,6 +66,8 @@ func (r *Recovery) addStepFeatures(f features) {
 		for _, c := range s.Commands {
 			w := c.Work
 			f.add("stops", isStop(c))
+			f.add("forming_stop", isStop(c) && w.Promotes)
+			f.add("ordered_stops", isStop(c) && w.InTurn && !w.StopsServing && r.Plan.Restore == nil)
 			f.add("disables", w.Back != "")
 			f.add("forms", w.Server == analyze.Forms)
 			f.add("edits", len(w.Files) > 0)

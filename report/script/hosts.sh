@@ -34,6 +34,7 @@ reject_writing_server() {
 	case $seen in down | unknown) return 0 ;; esac
 	remedy=''
 	[ "$seen" = silent ] || remedy=$(for unit in $(services); do say "" "systemctl stop --no-block $unit; $(kill_line "$unit")"; done) #[systemd]
+	remedy=" Keep the order of this script's stops, or the others may form a cluster.$remedy" #[galera ordered_stops]
 	replan "The server of $self runs or keeps restarting ($reason), and has written to $data since the analysis.
 If the next script stops for the same reason, stop that server before you collect. If it hangs in startup, kill it.$remedy"
 }

@@ -5,7 +5,7 @@
 expect_backup() {
 	if [ "$mode" = order ]; then say "backup each $1"; fi #[hosts]
 	case $mode.$stage in go. | show. | show.backup) ;; *) return 0 ;; esac
-	is_in "$me" "$1" || return 0 #[hosts]
+	is_in "$me" "$1" || return 0 #[hosts !forming_stop]
 	[ ! -f "$state/backed-up" ] && [ ! -f "$state/started" ] || return 0
 
 	say "" "-  $(called "$1"): $2"

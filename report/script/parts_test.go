@@ -20,7 +20,8 @@ import (
 )
 
 var (
-	stepFeatures     = strings.Fields("repaired loses raft_log kills together turns checks stops disables forms edits directories manual compared bystanders placeholders")
+	stepFeatures = strings.Fields("repaired loses raft_log kills together turns checks stops disables forms " +
+		"forming_stop ordered_stops edits directories manual compared bystanders placeholders")
 	optionalSettings = strings.Fields("donors start_only rewritten_by_stop rewritten_by_edit lost_nodes most_members needed_space decisions lost_warning")
 )
 

@@ -186,6 +186,7 @@ before_edit() {
 before_stop() {
 	require_not_serving #[hosts]
 	say "$1" >"$run/back" #[disables]
+	[ "$at" -lt "$no_return" ] || record "$state/formed" "$at" #[forming_stop]
 	set_phase stopping
 	[ "$order" = whenever ] || hold_server "$1" #[hosts]
 	stop_hung_units #[systemd kills]

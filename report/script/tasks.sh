@@ -4,6 +4,10 @@
 undo() {
 	if [ ! -d "$state" ] || is_in "$me" "$bystanders"; then finish "Nothing was done on this host, so there is nothing to undo."; fi
 	[ ! -f "$state/cleaned" ] || stop 4 "Nothing was restored: cleanup has deleted the originals."
+#[if forming_stop]
+	[ ! -f "$state/formed" ] || stop 4 "Nothing was restored: step $(cat "$state/formed") was the point of no return. The other servers may have accepted writes since.
+To finish the recovery, run this script again. To remove only its holds:  $again release"
+#[end]
 	me=$(sort -u "$state/edited" 2>/dev/null | paste -s -d ' ' -) #[pods]
 	require_restore_stopped #[restore]
 	require_unused

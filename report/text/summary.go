@@ -227,16 +227,22 @@ func (p *page) nextCommands(c *analyze.Cluster, l layout) {
 		p.shortcut(phrase.Shortcuts(plan)[0])
 	}
 	if plan.Script != "" {
-		p.shortcut(phrase.Shortcut{Text: "Write a script that checks each host, asks, and can undo" + undoLimit(&plan.Procedure) + ":", Run: plan.Script})
+		p.shortcut(phrase.Shortcut{Text: "Write a script that checks each host" + scriptPromises(&plan.Procedure) + ":", Run: plan.Script})
 	}
 	if plan.Script == "" {
 		p.shortcut(phrase.Shortcut{Text: "To print the commands, and type them yourself:", Run: plan.See})
 	}
 }
 
-func undoLimit(p *analyze.Procedure) string {
-	if final := lists.First(p.Commands, func(c analyze.Command) bool { return c.NoReturn }); final.LetsServerWrite() {
-		return " until a server starts"
+// scriptPromises continues the offer of a script with how far it can be undone.
+func scriptPromises(p *analyze.Procedure) string {
+	final := lists.First(p.Commands, func(c analyze.Command) bool { return c.NoReturn })
+	isStop := final.Work != nil && final.Work.Server == analyze.Stops
+	switch {
+	case isStop && p.NoReturn == 1:
+		return " and asks"
+	case final.LetsServerWrite() && !isStop:
+		return ", asks, and can undo until a server starts"
 	}
-	return prose.If(p.NoReturn > 0, " until step %d begins", p.NoReturn)
+	return ", asks, and can undo" + prose.If(p.NoReturn > 0, " until step %d begins", p.NoReturn)
 }

@@ -1,0 +1,55 @@
+package containers
+
+import (
+	"flag"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
+)
+
+var staleNodes = flag.String("stale", "", "for TestStopOrder: the stale node of each outage, as in db1,db2,db3")
+
+// TestStopOrder: after a boot, the members of the last view wait because they see a stale node. The first script
+// recovers the cluster, and none of its stops lets them form one under the zero UUID.
+func TestStopOrder(t *testing.T) {
+	requireHosts(t, len(*staleNodes))
+	site := clusters.NewCompose(suite, filepath.Join(testhost.WorkDir(), "trial-stop-order"))
+	t.Cleanup(func() { require.NoError(t, site.Destroy()) })
+	require.NoError(t, site.Boot(t.Context()))
+	operator{T: t, cluster: site.Cluster}.installProgram()
+
+	for stale := range strings.SplitSeq(*staleNodes, ",") {
+		t.Run(stale, func(t *testing.T) { recoverWaitingContainers(t, site, stale) })
+	}
+}
+
+func recoverWaitingContainers(t *testing.T, site *clusters.Compose, stale string) {
+	ctx := t.Context()
+	o := operator{T: t, cluster: site.Cluster, targets: "--docker"}
+	require.NoError(t, site.Form(ctx, clusters.Stack{
+		First: "db1", Leftover: clusters.NewClusterOption, IsTidied: true, Addresses: clusters.AllMembers,
+		RestartPolicy: "always", SSTMethod: "mariabackup", Password: clusters.InVariable,
+	}))
+	before := servedUUIDs(t, site)
+
+	o.underLoad(func() { require.NoError(t, site.Crash(ctx, []string{stale})) }, func() {})
+	o.enter("sleep 2")
+	require.NoError(t, site.Reboot(ctx))
+	o.enter("sleep 30")
+	require.Empty(t, servedUUIDs(t, site), "the outage did not arise: the others met before the stale node was up")
+
+	require.Equal(t, analyze.LosesNothing, o.awaitAnswer("outage").Loses.Kind)
+	if *typesSteps {
+		o.typeSteps("outage")
+	} else {
+		o.runScript("outage", "")
+	}
+	o.requireAllRows()
+	require.Equal(t, before, servedUUIDs(t, site))
+}

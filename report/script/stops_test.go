@@ -1,0 +1,34 @@
+//go:build unix
+
+package script
+
+import (
+	"os/exec"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// runAroundStop runs commands with the engine's steps and tasks, on a host whose other checks all pass.
+func runAroundStop(t *testing.T, uses features, commands string) string {
+	const host = `
+stop() { echo "stopped $1"; exit; }
+record() { echo "$2" >"$1"; }
+is_in() { false; }
+require_unused() { echo undone; exit; }
+stop_hung_units() { echo signal; }
+state=.
+`
+	cmd := exec.Command("sh", "-c", selectLines(source("steps")+source("tasks")+source("incus"), uses)+host+commands)
+	cmd.Dir = t.TempDir()
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	return string(out)
+}
+
+func TestNoUndoAfterTheStopThatFormsTheCluster(t *testing.T) {
+	uses := features{"forming_stop": true}
+	assert.Equal(t, "undone\n", runAroundStop(t, uses, "at=1 no_return=2; before_stop; undo"))
+	assert.Equal(t, "stopped 4\n", runAroundStop(t, uses, "at=2 no_return=2; before_stop; undo"))
+}
