@@ -1,7 +1,7 @@
 package analyze
 
 // A Block is a command as data, from which reports make the lines that a person pastes. Neighbours
-// can share their directory and guards. All texts but Refusals and Failure are shell code, and may have several lines.
+// can share their directory and guards. All texts but the messages are shell code, and may have several lines.
 type Block struct {
 	Within    string   `json:"within,omitempty"`    // the command that runs a shell where the files are, "" for the host's shell
 	Variables []string `json:"variables,omitempty"` // assignments, made before the change of directory
@@ -12,7 +12,8 @@ type Block struct {
 	Backups   []string `json:"backups,omitempty"`    // files that are copied before the actions
 	SetsAside []string `json:"sets_aside,omitempty"` // files that are renamed before the actions
 	Actions   []string `json:"actions,omitempty"`
-	Checks    []string `json:"checks,omitempty"`  // tests of the result
-	Failure   string   `json:"failure,omitempty"` // what a failure prints after "STOP: "
-	Merges    bool     `json:"merges,omitempty"`  // it can be one block with a neighbour
+	Failures  []string `json:"failures,omitempty"` // what the failure of each action prints, unless all print Failure
+	Checks    []string `json:"checks,omitempty"`   // tests of the result
+	Failure   string   `json:"failure,omitempty"`  // what a failure prints after "STOP: "
+	Merges    bool     `json:"merges,omitempty"`   // it can be one block with a neighbour
 }

@@ -81,7 +81,7 @@ func decideNode(g *group, m, base *model) nodeAction {
 		a.Reason = "LWG030"
 	default:
 		a.Kept, a.State, a.Join = true, m.stateToWrite(false), transfer
-		a.Limits = g.limitsOfJoiner(m, base)
+		a.Limits = g.limitsOfJoiner(base)
 	}
 	return a
 }

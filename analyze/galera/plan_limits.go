@@ -2,103 +2,76 @@ package galera
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // seqnoLimits are the positions of a server for which a plan holds. The hosts cannot compare their results, so a
 // bootstrap has one seqno that its base must reach, and that no joiner may exceed. Galera would not notice a joiner that is
 // ahead by one or two: the views of the new cluster take those seqnos, and no IST carries the joiner's transactions.
+//
+// Whatever the plan, a server also has to reach the floor of its own files: see recoveryFloor. That is the only limit of a
+// joint start, whose members elect the most advanced of them.
 type seqnoLimits struct {
 	atLeast    uint64
 	atMost     uint64
 	hasCeiling bool
 
-	// needsServer says that only our numbers support the plan. The server must then confirm
-	// them before the first start, even where that start would recover the position.
-	needsServer bool
-
-	// expectation is what the operator can compare the result with, where no limit applies.
-	expectation string
+	// trustsStart says that a start which recovers the position itself needs no step before it.
+	trustsStart bool
 }
 
 func exactlyAt(seqno uint64) seqnoLimits {
-	return seqnoLimits{atLeast: seqno, atMost: seqno, hasCeiling: true, needsServer: true}
+	return seqnoLimits{atLeast: seqno, atMost: seqno, hasCeiling: true}
 }
 
 // explanation returns a sentence for the step, "" without limits.
 func (l seqnoLimits) explanation() string {
 	switch {
-	case l.expectation != "":
-		return ". " + l.expectation
-	case l.hasCeiling && l.atLeast > 0:
+	case l.hasCeiling && l.atLeast == l.atMost:
 		return ". The step fails unless the server finds " + prose.Seqno(l.atLeast)
 	case l.hasCeiling:
-		return ". The step fails above " + prose.Seqno(l.atMost) + ", where this node could be the most advanced"
+		return ". The step fails unless the server finds a seqno from " + prose.Number(l.atLeast) + " to " + prose.Number(l.atMost)
 	}
-	return prose.If(l.atLeast > 0, ". The step fails below %s, which this plan needs", prose.Seqno(l.atLeast))
+	return prose.If(l.atLeast > 0, ". The step fails below %s", prose.Seqno(l.atLeast))
 }
 
-// limitsOfJointStart has none: the members elect the most advanced of them by their own positions, so no result of a
-// recovery changes the plan. If their positions differ, it names those that are exact.
-func limitsOfJointStart(members []*model) seqnoLimits {
-	exact := lists.Where(members, func(m *model) bool { return m.Span.Exact() })
-	seqnos := lists.Distinct(exact, func(m *model) uint64 { return m.Span.Last() })
-	if len(seqnos) < 2 {
-		return seqnoLimits{}
-	}
+// recoveryFloor returns the lowest position that the server can find in the analyzed files. With a lower
+// one it has opened other files, or lacks some. An IST from there would repeat write sets, or elect the wrong node.
+func (m *model) recoveryFloor() uint64 {
+	switch {
+	// These servers may find less than their data has. No IST then starts from their position.
+	case m.mayRecoverTooLow():
+		return uint64(max(m.Engine.Settled, 0))
+	case m.positionMayLag():
+		return uint64(m.Engine.Seqno)
 
-	results := lists.Map(seqnos, func(seqno uint64) string {
-		nodes := lists.Where(exact, func(m *model) bool { return m.Span.Last() == seqno })
-		return prose.Seqno(seqno) + " on " + prose.Join(names(nodes))
-	})
-	return seqnoLimits{expectation: "Expect " + strings.Join(results, "; ")}
+	// The error log can be ahead of a redo log that is flushed once a second.
+	case m.Span.Because == "log" && m.flushesLate() && m.Engine.UUID == m.UUID:
+		return uint64(max(m.Engine.Seqno, 0))
+	}
+	return m.Span.Floor.LastProven()
 }
 
 func (g *group) limitsOfBase(base *model) seqnoLimits {
-	hasRival := slices.ContainsFunc(g.usable(), func(m *model) bool { return g.isRival(m, base) })
-	return seqnoLimits{atLeast: g.requiredSeqno(base), needsServer: hasRival}
+	return seqnoLimits{atLeast: g.requiredSeqno(base)}
 }
 
-// limitsOfJoiner has none beside a running base, whose files lag behind its server.
-func (g *group) limitsOfJoiner(m, base *model) seqnoLimits {
+// limitsOfJoiner has no ceiling beside a running base, whose files lag behind its server. That base has
+// every write, so a joiner whose unit recovers its own directory just starts, as after any crash of one node.
+func (g *group) limitsOfJoiner(base *model) seqnoLimits {
 	if base.isUp() {
-		return seqnoLimits{}
+		return seqnoLimits{trustsStart: true}
 	}
-	return seqnoLimits{atMost: g.requiredSeqno(base), hasCeiling: true, needsServer: g.isRival(m, base)}
-}
-
-// isRival reports whether only positions show that a node is not ahead of the base.
-func (g *group) isRival(m, base *model) bool {
-	if m == base || m.UUID != base.UUID || g.conflict(m, base) {
-		return false
-	}
-
-	// The provider's own files are a second witness if they show that the base outlived the node.
-	if base.clean() {
-		return !base.saysLast()
-	}
-	view := base.View
-	if view == nil || !view.Complete {
-		return true
-	}
-	hasOutlived := !g.inView(m, &view.View) && (m.View == nil || m.View.Seq < view.Seq)
-	return !hasOutlived
+	return seqnoLimits{atMost: g.requiredSeqno(base), hasCeiling: true}
 }
 
 // requiredSeqno returns the position that the server of the base has to reach.
 func (g *group) requiredSeqno(base *model) uint64 {
-	// These servers may find less than their data has. All other nodes then get an SST.
-	switch {
-	case base.mayRecoverTooLow():
-		return uint64(max(base.Engine.Settled, 0))
-	case base.positionMayLag() && base.needsRecovery():
-		return uint64(base.Engine.Seqno)
+	if base.mayRecoverTooLow() || base.positionMayLag() && base.needsRecovery() { // all other nodes then get an SST
+		return base.recoveryFloor()
 	}
 
 	seqno := base.Span.Floor.LastProven()

@@ -32,9 +32,11 @@ func askForPositions(g *group) (plan.Draft, bool) {
 	}
 	title := fmt.Sprintf("Do not bootstrap yet: InnoDB is encrypted on %s. Run --wsrep-recover to read the position, then continue from the highest seqno",
 		prose.Join(names(unread)))
-	read := do.OnEach(lists.Map(unread, (*model).host), do.Run{
-		Code: shell.Pipe(recovery.RecoveryCommand(), shell.Cmd("grep 'Recovered position'")),
-		Why:  "run this with the service stopped. Then analyze again with --plan continue-from-NODE, where NODE has the highest seqno",
+	read := lists.Map(unread, func(m *model) recovery.Action {
+		return do.Run{
+			Code: shell.Pipe(m.host().RecoveryCommand(), shell.Cmd("grep 'Recovered position'")),
+			Why:  "run this with the service stopped. Then analyze again with --plan continue-from-NODE, where NODE has the highest seqno",
+		}.On(m.host())
 	})
 	return plan.Ask("read-positions", title, "the positions are encrypted", read...), true
 }

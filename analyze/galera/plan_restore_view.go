@@ -24,7 +24,7 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 	d, members, others := draftViewFates(g, base, view)
 	d.Strategy = "restore-view"
 	edits := analyze.Gather(members, func(a nodeAction) []recovery.Action { return a.edits(false) })
-	if len(edits) > 0 {
+	if slices.ContainsFunc(edits, isEdit) {
 		d.Kind = analyze.Edit
 	}
 	joiners := lists.Where(others, func(a nodeAction) bool { return !a.Idle })
@@ -51,7 +51,7 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 func draftViewFates(g *group, base *model, view restore) (d plan.Draft, members, others []nodeAction) {
 	for _, a := range nodeActions(g, base) {
 		if a.State = a.stateToWrite(false); slices.Contains(view.Nodes, a.model) {
-			members = append(members, nodeAction{model: a.model, Kept: true, State: a.State, Limits: limitsOfJointStart(view.Nodes)})
+			members = append(members, nodeAction{model: a.model, Kept: true, State: a.State})
 		} else {
 			others = append(others, a)
 		}

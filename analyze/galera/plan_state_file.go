@@ -18,7 +18,7 @@ import (
 //
 //	the node                                         its seqno
 //	stopped cleanly                                  stays
-//	crashed, and its start recovers the position     -1
+//	crashed, and its start recovers the position     -1, after a step has tested that position
 //	crashed, and its start does not, or is unknown   the result of the server's own recovery
 //
 // The units of Debian and mariadb.org recover it (MariaDB/server support-files/mariadb.service.in, scripts/galera_recovery.sh).
@@ -102,7 +102,7 @@ func (a nodeAction) positionEdits(have galera.SavedState, isSafe, unitRecovers b
 
 	// A manager that elects by the flag ignores it without a seqno.
 	startRecovers := (unitRecovers || h.RecoversPosition()) && !(isSafe && h.ElectsByFlag())
-	if !a.needsRecovery() || !h.CanRunRecovery() || startRecovers && !a.Limits.needsServer {
+	if !a.needsRecovery() || !h.CanRunRecovery() || startRecovers && a.Limits.trustsStart {
 		return a.editStateFile(changedLines(have, want), guards)
 	}
 
@@ -118,6 +118,7 @@ func (a nodeAction) recoveryEdits(lines []string, records bool, guards []recover
 		return nil
 	}
 
+	a.Limits.atLeast = max(a.Limits.atLeast, a.recoveryFloor())
 	r := recovery.PositionRecovery{
 		History: a.UUID.String(), AtLeast: a.Limits.atLeast, AtMost: a.Limits.atMost, HasCeiling: a.Limits.hasCeiling,
 		Records: records, KeepsSaved: a.Node.Running && provider.LacksSeqno(a.model.State), Options: a.binlogOption(),
@@ -128,6 +129,11 @@ func (a nodeAction) recoveryEdits(lines []string, records bool, guards []recover
 
 	why := "this changes the data files as a start does, so back them up first if you have no copy" + a.Limits.explanation()
 	return []recovery.Action{do.RecoverPosition{PositionRecovery: r, Path: a.stateFile(), Lines: lines, Guards: guards, Why: why}.On(a.host())}
+}
+
+// isEdit is false for a recovery that only tests the position, which the start would recover too.
+func isEdit(a recovery.Action) bool {
+	return a.Op != recovery.Recover || a.Position.Records || len(a.Lines) > 0
 }
 
 // binlogOption names a binary log in the data directory of a container, whose entrypoint may be the one to switch it on.

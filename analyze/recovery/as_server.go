@@ -8,26 +8,40 @@ import (
 // host name, from which the server derives the name of its binary log. $OPTIONS has the server's arguments there.
 // It bypasses the entrypoint, which may ignore further arguments and start the server for good.
 
-// recoveryArguments matches those arguments of a container that a crash recovery depends on, also within a script.
-const recoveryArguments = `--(loose.)?(defaults|datadir|log.b|server.id|innodb|lower|plugin|file|aria|encrypt|gtid|enforce)[^ "\]*`
+// splitOptions makes the shell split $OPTIONS only between two options, so that a value can contain spaces.
+const splitOptions = `IFS=\|`
 
-// findArguments is a filter that prints them, from a command in JSON.
+// findArguments is a filter that makes $OPTIONS of a container's command in JSON.
 func findArguments() shell.Code {
-	return shell.Pipe(shell.Cmd("grep -oE -e", "'"+recoveryArguments+"'"), shell.Cmd("xargs"))
+	// What precedes "--" belongs to an init program. A value can be the next word (MariaDB/server mysys/my_getopt.c).
+	joinValues := `sed -E 's/.*"--",//; s/(--[a-z][a-z0-9_-]*)(","| +)([[:alnum:]/.$])/\1=\3/g'`
+
+	// Every argument counts. A script also runs other programs, so of its words only those count that a recovery depends on.
+	argument := `-e '"--[^"\|]+"'`
+	inScript := []string{
+		`-e '--(loose.)?(defaults|datadir|log.b|server.id|innodb|lower|aria|gtid)[^ "\|]*'`,
+		`-e '--(loose.)?(early.plugin|plugin|file|keyring|hashicorp|encrypt|enforce)[^ "\|]*'`,
+	}
+
+	// The server must neither join a cluster nor create a database. With --loose it ignores the options of an entrypoint.
+	clean := shell.Filled("sed -E", `-e 's/"//g; s/^--loose./--/; /^--(wsrep|bootstrap|initialize)/d'`, `-e '/^--(no-)?defaults/!s/^--/--loose-/'`)
+	return shell.Pipe(shell.Cmd(joinValues), shell.Cmd("grep -oE "+argument).With(inScript...), clean, shell.Cmd(`tr '\n' '|'`))
 }
 
 // serverEntry is the entrypoint of as_server. Bitnami's script names the option file itself, and its chart mounts
 // another one (bitnami/containers mariadb-galera run.sh; bitnami/charts mariadb-galera/templates/statefulset.yaml).
 var serverEntry = shell.Seq(
 	shell.Loop(shell.Cmd("for f in /opt/bitnami/mariadb/conf/my.cnf /bitnami/conf/my.cnf"),
-		shell.Cmd(`[ ! -f $f ] || export OPTIONS="--defaults-file=$f $MARIADB_EXTRA_FLAGS"`)),
+		shell.Cmd(`[ ! -f $f ] || OPTIONS=$(printf "%s|" --defaults-file=$f $MARIADB_EXTRA_FLAGS)`)),
 	shell.Cmd(`"$@"`)).Between("entry='", "'")
 
 // asServer defines as_server for containers. The temporary image has the container's user and variables, and
 // the option files that an entrypoint has written, as those of Percona, Bitnami and kolla do.
+// A directory of the host in $host_data is mounted at volumeRoot. Only a remote key server needs $HELPER_NETWORK.
 func (e *container) asServer() shell.Code {
 	arguments := shell.Pipe(shell.Cmd(e.program+` inspect -f '{{json .Args}}' "$c"`), findArguments())
-	run := shell.Cmd(e.program+" run --rm --network none --security-opt label=disable", `--hostname "`+e.inspected("{{.Config.Hostname}}")+`"`,
+	run := shell.Cmd(e.program+` run --rm --network "${HELPER_NETWORK:-none}" --security-opt label=disable`,
+		`--hostname "`+e.inspected("{{.Config.Hostname}}")+`"`, `${host_data:+"--volume=$host_data:`+volumeRoot+`"}`,
 		`--volumes-from "$c" -e OPTIONS="$options" --entrypoint sh "$image" -c "$entry" - "$@"`)
 
 	return shell.Subshell(shell.Seq(
@@ -40,12 +54,17 @@ func (e *container) asServer() shell.Code {
 }
 
 func (e *container) inServerImage(h *Host, code shell.Code) (setup, run shell.Code) {
-	return e.asServer(), shell.Via(`as_server "`+e.containers(h, "-aq")+`"`, inShell(code))
+	return e.asServer(), onHostData(h, `"`+e.containers(h, "-aq")+`"`, code)
+}
+
+// onHostData calls as_server for a container, with the directory that the host sees.
+func onHostData(h *Host, container string, code shell.Code) shell.Code {
+	return shell.Via(Line("host_data=%s", h.Data), shell.Via("as_server "+container, inShell(code)))
 }
 
 // inServerImage: other containers share the volume.
-func (e onKolla) inServerImage(_ *Host, code shell.Code) (setup, run shell.Code) {
-	return e.asServer(), shell.Via("as_server mariadb", inShell(code))
+func (e onKolla) inServerImage(h *Host, code shell.Code) (setup, run shell.Code) {
+	return e.asServer(), onHostData(h, "mariadb", code)
 }
 
 // inServerImage: Pacemaker removes the container of a stopped bundle. It makes it from the image with the tag pcmklatest

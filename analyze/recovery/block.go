@@ -94,7 +94,10 @@ func blockClauses(blocks []*analyze.Block) []clause {
 			addOnce(backedUp(file).Block(), b.Failure, false)
 		}
 		aside = append(aside, b.SetsAside...)
-		add(clauses(b.Failure, lists.Map(slices.Concat(b.Actions, b.Checks), asCode)...)...)
+		for k, message := range failures(b) {
+			add(clauses(message, asCode(b.Actions[k]))...)
+		}
+		add(clauses(b.Failure, lists.Map(b.Checks, asCode)...)...)
 		for _, check := range b.Checks { // a later block may assume it
 			seen[check] = true
 		}
@@ -111,6 +114,14 @@ func refusals(b *analyze.Block) []string {
 		return b.Refusals
 	}
 	return slices.Repeat([]string{b.Failure}, len(b.Guards))
+}
+
+// failures returns the message of each action of a block.
+func failures(b *analyze.Block) []string {
+	if len(b.Failures) == len(b.Actions) {
+		return b.Failures
+	}
+	return slices.Repeat([]string{b.Failure}, len(b.Actions))
 }
 
 // pendingTest returns the test that makes a second paste of guarded blocks fail, "" if none is needed.

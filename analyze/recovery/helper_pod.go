@@ -134,7 +134,7 @@ func (h *Host) serverPod() shell.Code {
 		shell.Loop(shell.Cmd("for t in $claims"), addClaim),
 		shell.Cmd("v=${v%,}", "m="+extended(p.server+"volumeMounts", object{"name": template, "mountPath": volumeRoot})),
 		shell.Capture("options", shell.Pipe(command, findArguments())),
-		shell.Cmd("e="+elements(p.server+"env")+`'{"name":"OPTIONS","value":"'$options'"}'`))
+		shell.Cmd("e="+elements(p.server+"env")+`'{"name":"OPTIONS","value":"'"$options"'"}'`))
 	return p.code("as_server", definition, setup, serverEntry)
 }
 

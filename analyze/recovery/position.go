@@ -16,7 +16,7 @@ import (
 type PositionRecovery struct {
 	History string // the cluster UUID that the position must have
 
-	// Outside of these limits the plan would be another one, and the step fails.
+	// Outside of these limits the server contradicts the files, or the plan would be another one. The step then fails.
 	AtLeast    uint64
 	AtMost     uint64
 	HasCeiling bool
@@ -43,18 +43,37 @@ func HasSeqno(file string) Guard {
 }
 
 // RecoveryCommand runs the crash recovery of a packaged server, which prints its position and exits.
-func RecoveryCommand() shell.Code { return serverRecovery() }
+// It opens the directory of the default option files; Host.RecoveryCommand names one.
+func RecoveryCommand() shell.Code { return shell.Compact(serverRecovery("")) }
 
-// serverRecovery takes the options that have to come first. Newer packages of MariaDB have no program named mysqld.
-// The server would bind its socket, whose directory can be missing after a boot (measured with MariaDB 10.5 and 10.11).
-func serverRecovery(options ...string) shell.Code {
-	program := `$(PATH=$PATH:/usr/libexec; command -v mariadbd || command -v mysqld)`
-	return shell.Filled(slices.Concat([]string{program}, options, []string{"--user=mysql --wsrep-recover --skip-log-error --socket= 2>&1"})...)
+// RecoveryCommand runs the crash recovery on the host's data directory. The server prints its position and exits.
+func (h *Host) RecoveryCommand() shell.Code {
+	if !h.IsPackaged() {
+		return RecoveryCommand()
+	}
+	return shell.Compact(h.serverRecovery(""))
 }
 
-// recoveryOptions returns what the server of a host needs beside its option files.
-func (h *Host) recoveryOptions(own string) []string {
-	options := []string{prose.If(h.Kind.HasContainers() || h.Remote(), "$OPTIONS"), own}
+// serverRecovery needs a shell of its own, because it sets variables. It takes the options that have to come first.
+//
+// After a plain su, Debian's PATH lacks /usr/sbin. Newer packages of MariaDB have no program named mysqld. The server would bind its
+// socket, whose directory can be missing after a boot, and resolve its bind-address (measured with MariaDB 10.5, 10.11 and 11.8).
+func serverRecovery(variables string, options ...string) shell.Code {
+	program := strings.TrimSpace("PATH=$PATH:/usr/sbin:/usr/libexec "+variables) + "; $(command -v mariadbd || echo mysqld)"
+	own := []string{"--user=mysql --wsrep-recover", "--skip-log-error", "--skip-networking --socket= 2>&1"}
+	return shell.Filled(slices.Concat([]string{program}, options, own)...)
+}
+
+// serverRecovery passes what the server of a host needs beside its option files. Of two values, the server takes the later one.
+func (h *Host) serverRecovery(own string) shell.Code {
+	variables, options := "", lists.Map(h.ServerArguments, quoteOption)
+	if h.runsInImage() {
+		variables, options = splitOptions, []string{"$OPTIONS"}
+	}
+	options = append(options, own)
+	if dir := h.recoveryDirectory(); dir != "" {
+		options = append(options, Line("--datadir=%s", dir))
+	}
 
 	switch {
 	case h.product != "mariadb": // MySQL 8 logs the position as a note
@@ -62,24 +81,63 @@ func (h *Host) recoveryOptions(own string) []string {
 	case !h.IsPackaged():
 		// An entrypoint or an agent may supply these. The server demands them, but loads no provider for a recovery
 		// (MariaDB/server sql/wsrep_check_opts.cc; measured with 10.11 and 11.8).
-		options = append(options, "--wsrep-on=ON --wsrep-provider=unused", "--wsrep-cluster-address=unused --binlog-format=ROW")
+		options = append(options, "--wsrep-on=ON --wsrep-provider=unused", "--wsrep-cluster-address=unused", "--binlog-format=ROW")
 	}
-	return lists.Where(options, func(option string) bool { return option != "" })
+	return serverRecovery(variables, lists.Where(options, func(option string) bool { return option != "" })...)
 }
+
+// quoteOption is Quote for a word that is meant to be an option.
+func quoteOption(word string) string {
+	if name, isLong := strings.CutPrefix(word, "--"); isLong && Quote(name) == name {
+		return word
+	}
+	return Quote(word)
+}
+
+func (h *Host) runsInImage() bool { return h.Kind.HasContainers() || h.Remote() }
+
+// recoveryDirectory returns the path under which the recovering server sees the directory of the step. Without it, the
+// server might open an old directory, whose position would then go into the state file of this one.
+func (h *Host) recoveryDirectory() string {
+	switch {
+	case h.Kind.HasAgent() && h.Object == bundle:
+		return imageDataDir
+	case !h.runsInImage() || h.ServerPaths():
+		return path.Clean(h.Data)
+	case h.product != "mariadb":
+		// The path would be that of a second mount. MySQL 8 also scans the directories of its InnoDB options, and aborts if it
+		// finds a tablespace twice (mysql/mysql-server storage/innobase/fil/fil0fil.cc, Tablespace_dirs::scan).
+		return ""
+	case h.seesFiles():
+		return volumeRoot
+	}
+	return path.Clean(h.Data)
+}
+
+// What a Recover prints if it fails. The first cause is on the host, so a new analysis would only give the same step.
+const (
+	serverDidNotRun    = "the server did not run to its position: fix its error, and repeat this step"
+	positionDoesNotFit = "the position does not fit the plan: start no node, and analyze the files again"
+	stateNotWritten    = "grastate.dat could not be written"
+)
 
 // recoverPosition runs the server, tests its position, and only then changes grastate.dat.
 func (s *step) recoverPosition() {
 	r := s.Position
-	server := serverRecovery(s.Host.recoveryOptions(r.Options)...)
+	server := s.Host.serverRecovery(r.Options)
 	if e, ok := s.Host.environment().(imageRunner); ok && s.Host.seesFiles() {
 		var setup shell.Code
 		setup, server = e.inServerImage(s.Host, server)
-		s.do(setup)
+		s.doOrStop(serverDidNotRun, setup)
 	}
 
+	// A position of another history counts as -1, which fits no plan.
 	show := "-e '/Recovered position|ERROR|not found/w /dev/stderr'"
-	seqno := "-e " + Quote(`s/.*Recovered position: `+literally.Replace(r.History)+`:([0-9]*).*/\1/p`)
-	s.do(shell.Capture("s", shell.Pipe(server, shell.Filled("sed -nE", show, seqno))), r.test())
+	seqno := "-e " + Quote(`s/.*Recovered position: `+literally.Replace(r.History)+`:([0-9]+).*/\1/p`)
+	other := "-e 's/.*Recovered position.*/-1/p'"
+	read := shell.Capture("s", shell.Pipe(server, shell.Filled("sed -nE", show, seqno, other)))
+	s.doOrStop(serverDidNotRun, shell.AndFilled(read, shell.Cmd(`[ -n "$s" ]`)))
+	s.doOrStop(positionDoesNotFit, r.test())
 
 	scripts := s.sedScripts(editLines(s.Lines, ""))
 	if len(s.Lines) == 0 {
@@ -103,17 +161,8 @@ type imageRunner interface {
 // test holds if $s is a seqno within the limits.
 func (r *PositionRecovery) test() shell.Code {
 	return shell.AndFilled(
-		shell.Cmd(`[ -n "$s" ]`),
-		shell.Cmd(prose.If(r.AtLeast > 0, `[ "$s" -ge %d ]`, r.AtLeast)),
+		shell.Cmd(Line(`[ "$s" -ge %d ]`, r.AtLeast)),
 		shell.Cmd(prose.If(r.HasCeiling, `[ "$s" -le %d ]`, r.AtMost)))
-}
-
-// failure returns what a Recover prints if the server has no position for it.
-func (r *PositionRecovery) failure() string {
-	if r.AtLeast == 0 && !r.HasCeiling {
-		return "the server recovered no position of this cluster: start no node"
-	}
-	return "the server recovered no position that fits this plan. Start no node, and analyze the files as they are now"
 }
 
 // recoveryResults hold after a Recover.

@@ -45,7 +45,8 @@ type step struct {
 	dir      string // paths below it are relative; "" for none
 
 	variables, guards, actions, checks []shell.Code
-	refusals                           []string // of the guards
+	refusals                           []string              // of the guards
+	failures                           map[shell.Code]string // of the actions that have a message of their own
 	backups, setsAside                 []string
 }
 
@@ -151,6 +152,17 @@ func (s *step) do(actions ...shell.Code) {
 	s.actions = append(s.actions, slices.DeleteFunc(actions, shell.Code.IsEmpty)...)
 }
 
+// doOrStop adds an action whose failure prints a message of its own.
+func (s *step) doOrStop(message string, action shell.Code) {
+	if s.failures == nil {
+		s.failures = map[shell.Code]string{}
+	}
+	s.failures[action] = message
+	s.do(action)
+}
+
+func (s *step) failureOf(action shell.Code) string { return cmp.Or(s.failures[action], s.failure()) }
+
 // require adds a test before the actions. refusal is "" for the usual message.
 func (s *step) require(test shell.Code, refusal string) {
 	s.guards = append(s.guards, test)
@@ -177,7 +189,7 @@ func (s *step) failure() string {
 	case s.Failure != "":
 		return s.Failure
 	case s.Op == Recover:
-		return s.Position.failure()
+		return stateNotWritten
 	case s.unguarded != nil:
 		return "the start failed: read the server log"
 	case s.phase == stageCopy, s.phase == copyAndInstall && (s.Op == Place || s.fillsNewDirectory()):
@@ -195,7 +207,9 @@ func (s *step) code() shell.Code {
 		all = append(all, clause{code: test, message: s.refusals[i], isTest: true})
 	}
 	all = append(all, clauses(s.failure(), s.unlessDone())...)
-	all = append(all, clauses(s.failure(), slices.Concat(lists.Map(s.backups, backedUp), lists.Map(s.setsAside, setAside), s.actions, s.checks)...)...)
+	for _, action := range slices.Concat(lists.Map(s.backups, backedUp), lists.Map(s.setsAside, setAside), s.actions, s.checks) {
+		all = append(all, clauses(s.failureOf(action), action)...)
+	}
 	return untilFailure(all, s.dir != "" || !s.Code.IsEmpty() || s.fillsNewDirectory() || s.isBound)
 }
 
@@ -245,6 +259,9 @@ func (s *step) block() *analyze.Block {
 	}
 	if slices.ContainsFunc(s.refusals, func(refusal string) bool { return refusal != b.Failure }) {
 		b.Refusals = s.refusals
+	}
+	if len(s.failures) > 0 {
+		b.Failures = lists.Map(s.actions, s.failureOf)
 	}
 	return b
 }
