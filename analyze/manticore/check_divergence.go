@@ -45,6 +45,7 @@ func checkDivergence(g *group) (found check.Problems) {
 					b.Host.at(b.Cache.place(int64(r.Fork.At)), prose.Seqno(r.Fork.At))...),
 					"The write sets of %s and %s differ from %s on: two Primary Components wrote under the same state UUID.",
 					a.name(), b.name(), prose.Seqno(r.Fork.At)))
+			case r.Diverged && g.verdict.Decided: // a third member has all of both, so they have only lost binlog records
 			case r.Diverged:
 				found = append(found, check.New("LWM029", "", append(a.tables(), b.tables()...),
 					"%s and %s each have transactions that the other does not: %s. "+

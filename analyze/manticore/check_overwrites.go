@@ -1,6 +1,7 @@
 package manticore
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -23,10 +24,10 @@ func checkOverwrites(g *group) (found check.Problems) {
 		o := open[len(open)-1]
 		at := loggedTime(o.line)
 		p := check.New("LWM063", "", m.Host.at(o.line.Span, o.line.Text),
-			"An SST%s replaced the tables of %s (state UUID %.8s%s) with those of another history (%.8s). "+
+			"An SST%s replaced the tables of %s%s with those of another history%s. "+
 				"If that history began on older tables, the later transactions of %s are lost. Check that the last writes before that time are present.",
-			prose.If(!at.IsZero(), " at %s", at.Format(time.DateTime)), m.name(), o.oldUUID,
-			prose.If(o.oldSeqno > 0, ", %s", prose.Seqno(o.oldSeqno)), o.newUUID, m.name())
+			prose.If(!at.IsZero(), " at %s", at.Format(time.DateTime)), m.name(), o.describeOldPosition(),
+			prose.If(o.newUUID != "", " (%.8s)", o.newUUID), m.name())
 
 		if m.isRecent(o) && !g.wasRecoveredFrom(m, o) {
 			p = p.LossUnknown("an SST may have overwritten newer tables of " + m.name()).Earlier()
@@ -48,7 +49,19 @@ func (g *group) accountsFor(m *member, o overwrite) bool {
 	}
 
 	return slices.ContainsFunc(g.inHistory(o.oldUUID), func(peer *member) bool {
+		if o.followsCrash {
+			replayed := replayedTIDs(m.arrivalRuns())
+			return !slices.ContainsFunc(m.Tables, func(name string) bool { return peer.Host.held(name) < replayed[name] })
+		}
+
 		seqno, isProven := g.inheritedSeqno(m, peer)
 		return o.oldSeqno == 0 || isProven && seqno >= o.oldSeqno
 	})
+}
+
+func (o overwrite) describeOldPosition() string {
+	if o.hasLoggedUUIDs {
+		return fmt.Sprintf(" (state UUID %.8s%s)", o.oldUUID, prose.If(o.oldSeqno > 0, ", %s", prose.Seqno(o.oldSeqno)))
+	}
+	return prose.If(o.oldSeqno > 0, " (%s)", prose.Seqno(o.oldSeqno))
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -42,12 +41,12 @@ func (m *member) tablesEndingInLog() []string {
 // history began on existing tables, after which every joiner takes one.
 func (m *member) mayHaveTransferredState() bool {
 	logged := m.Host.Journal != nil && slices.ContainsFunc(m.Host.Journal.Lines, func(l manticore.LogLine) bool {
-		return strings.HasPrefix(l.Text, "WARNING: Failed to prepare for incremental state transfer")
+		return announcesSST(l.Text)
 	})
-	return logged || m.joinedAt() > 0 || m.young()
+	return logged || m.isJoiner() || m.young()
 }
 
-// checkSupersededLogs reports transactions that an SST has taken from a running node.
+// checkSupersededLogs reports transactions that an SST has taken from a node.
 func checkSupersededLogs(k *ranking, m *member) (found check.Problems) {
 	h := m.Host
 	for _, name := range m.Tables {
@@ -59,9 +58,13 @@ func checkSupersededLogs(k *ranking, m *member) (found check.Problems) {
 			}
 			lost := fmt.Sprintf("%s of table %s", prose.Range("transaction", max(received+1, int64(l.First)), last), name)
 			p := check.New("LWM052", h.Name, h.file(l.file.Path, "last TID "+prose.Number(last)),
-				"An SST replaced the tables with older ones. The server no longer serves %s, which %s still has. Copy that file before you stop the server.",
-				lost, path.Base(l.file.Path))
-			if !slices.ContainsFunc(k.counted(), func(o *member) bool { return !runTogether(m.part, o.part) && o.Host.held(name) >= last }) {
+				"An SST replaced the tables with older ones. They lack %s, which %s still has. "+
+					"The next start would replay that file onto the new tables.", lost, path.Base(l.file.Path)).With(check.Demoted)
+			if h.Node.Observed.Running {
+				p.Detail += " Copy it before you stop the server."
+			}
+
+			if !slices.ContainsFunc(k.counted(), func(o *member) bool { return m.hasCopyOn(o.part, l) }) {
 				p = p.With(check.MayBeAhead).LossUnknown(fmt.Sprintf("an SST removed %s from %s", lost, h.Name)).Earlier()
 			}
 			found = append(found, p)

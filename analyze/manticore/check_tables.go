@@ -54,16 +54,6 @@ func checkDocumentCounts(k *ranking, m *member) (found check.Problems) {
 	return found
 }
 
-// intactDocuments counts the documents of a table whose own files show no loss, and is nil for others.
-func (m *member) intactDocuments(name string) *int64 {
-	t := m.Host.Tables[name]
-	isLoaded := t != nil && t.Refused == "" && t.Known
-	if !isLoaded || m.Host.BinlogOff || m.Host.BinlogAway || m.tableDefect(t) != nil {
-		return nil
-	}
-	return m.Host.recoverableDocuments(t)
-}
-
 // checkPlainTables reports damaged tables that indexer has built.
 func checkPlainTables(_ *ranking, m *member) (found check.Problems) {
 	h := m.Host

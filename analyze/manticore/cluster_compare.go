@@ -37,7 +37,12 @@ func (c *comparison) relate(a, b *member) relation {
 	}
 	r := c.compare(a, b)
 	switch {
-	case a == b || r.Fork != nil || a.UUID != b.UUID:
+	case a == b || r.Fork != nil:
+	case a.UUID != b.UUID:
+		isShown := func() bool { return r.Order <= 0 && c.isOrderShown(a, b) || r.Order >= 0 && c.isOrderShown(b, a) }
+		if r.OK && a.Counts && b.Counts && !isShown() {
+			r.Order, r.OK, r.MayHaveForked = 0, false, true
+		}
 	case !r.OK && runTogether(a.part, b.part): // their tables were read at different times
 		r = relation{OK: true}
 	case r.OK && r.Order > 0 && a.outlastedCopyOf(b.part), r.OK && r.Order < 0 && b.outlastedCopyOf(a.part):

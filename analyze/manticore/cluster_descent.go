@@ -2,6 +2,7 @@ package manticore
 
 import (
 	"slices"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
@@ -27,7 +28,34 @@ func (r *roster) hadAllHosts(m *member) bool {
 	}
 
 	// All but its first node have asked for its tables.
-	return len(lists.Where(r.members, func(o *member) bool { return o.Host.hasRequestedSST(m.UUID) })) >= hosts-1
+	if len(lists.Where(r.members, func(o *member) bool { return o.Host.hasRequestedSST(m.UUID) })) >= hosts-1 {
+		return true
+	}
+	return len(lists.Where(r.members, func(o *member) bool { return o.wasInHistoryOf(m) })) >= hosts
+}
+
+// wasInHistoryOf reports whether a member has records of the history of old, or was in a cluster while old was.
+func (m *member) wasInHistoryOf(old *member) bool {
+	if m.UUID == old.UUID || sharePast(m, old) {
+		return true
+	}
+	created, isDated := creationTime(old.UUID)
+	if !isDated {
+		return false
+	}
+
+	// After a crash, gvwstate.dat keeps the ID of the process that created the state UUID a moment after it.
+	if m.View != nil {
+		if at, ok := m.View.MyUUID.Time(); ok && created.Sub(at).Abs() < time.Second {
+			return true
+		}
+	}
+
+	_, closedSince := old.loggedStarts()
+	return m.arrival != nil && slices.ContainsFunc(m.Host.runs()[:m.arrival.firstTry], func(r serverRun) bool {
+		reachesHistory := r.lastTime().After(created.Add(m.arrival.utcOffset))
+		return reachesHistory && !r.logged(m.isJoinFailure) && (closedSince.IsZero() || r.start().Before(closedSince))
+	})
 }
 
 // allSavedTables reports whether old was stopped cleanly, and each of its tables passes a comparison with the saved one of m.
@@ -48,6 +76,14 @@ func isSavedEarlier(a, b *table) bool {
 	return isSavedAlike(a, b) || a.Meta.Created != "" && a.Meta.Created < b.Meta.Created
 }
 
+// succeeds reports whether the founder of m's history has been in that of old, and nothing hints at a third one since.
+func (r *roster) succeeds(m, old *member) bool {
+	if !isYounger(m.UUID, old.UUID) || old.Entry == nil || !r.hadAllHosts(old) {
+		return false
+	}
+	return !slices.ContainsFunc(r.inHistory(m.UUID), func(o *member) bool { return o.mayHaveRunBetween(old) })
+}
+
 // descends reports whether the history of m began directly on tables of the history of old.
 func (r *roster) descends(m, old *member) bool {
 	if !isYounger(m.UUID, old.UUID) || m.Entry == nil || old.Entry == nil {
@@ -57,10 +93,10 @@ func (r *roster) descends(m, old *member) bool {
 		return true
 	}
 
-	history := r.inHistory(m.UUID)
-	if !r.hadAllHosts(old) || slices.ContainsFunc(history, func(o *member) bool { return o.mayHaveRunBetween(old) }) {
+	if !r.succeeds(m, old) {
 		return false
 	}
+	history := r.inHistory(m.UUID)
 
 	// Complete logs would have shown a history in between.
 	areLogged := !slices.ContainsFunc(history, func(o *member) bool { joined, _ := o.loggedStarts(); return len(joined) < 2 })
@@ -68,7 +104,7 @@ func (r *roster) descends(m, old *member) bool {
 		return true
 	}
 	return allSavedTables(m, old, isSavedEarlier) || slices.ContainsFunc(history, func(o *member) bool {
-		cameFromOld := func(x overwrite) bool { return x.oldUUID == old.UUID && x.newUUID == m.UUID }
+		cameFromOld := func(x overwrite) bool { return x.isLogged() && x.oldUUID == old.UUID && x.newUUID == m.UUID }
 		return sharePast(o, old) || slices.ContainsFunc(o.Host.overwrites(), cameFromOld)
 	})
 }
@@ -87,7 +123,8 @@ func (r *roster) haveCommonParent(a, b *member) bool {
 
 // mayHaveRunBetween reports whether the member's log shows a run after the history of old that may have been in a third one.
 func (m *member) mayHaveRunBetween(old *member) bool {
-	if overwrites := m.Host.overwrites(); m.Host.hasRequestedSST(m.UUID) && len(overwrites) > 0 {
+	overwrites := lists.Where(m.Host.overwrites(), func(o overwrite) bool { return o.hasLoggedUUIDs })
+	if m.Host.hasRequestedSST(m.UUID) && len(overwrites) > 0 {
 		last := overwrites[len(overwrites)-1]
 		return isYounger(last.oldUUID, old.UUID) || last.newUUID != m.UUID && isYounger(last.newUUID, old.UUID)
 	}
@@ -95,6 +132,9 @@ func (m *member) mayHaveRunBetween(old *member) bool {
 	// The first node of a history logs no UUID.
 	_, closedSince := old.loggedStarts()
 	joined, _ := m.loggedStarts()
+	if a := m.arrival; a != nil { // restarts within its present history do not count
+		joined = lists.Where(joined, func(at time.Time) bool { return !at.After(m.Host.runs()[a.run].start()) })
+	}
 	return !closedSince.IsZero() && len(lists.Where(joined, closedSince.Before)) > 1
 }
 
@@ -132,4 +172,34 @@ func (k *ranking) inheritedSeqno(m, old *member) (seqno int64, ok bool) {
 		seqno += max(0, sum-written-oldSum)
 	}
 	return seqno, ok
+}
+
+// isOrderShown reports whether more than counters show that upper has all writes of a member of another history.
+func (c *comparison) isOrderShown(lower, upper *member) bool {
+	follows := func(m, old *member) bool { return c.succeeds(m, old) || c.descends(m, old) }
+	areSiblings := slices.ContainsFunc(c.counted(), func(old *member) bool { return follows(lower, old) && follows(upper, old) })
+	isLinked := c.isPrefix(lower, upper) || c.shareSide(lower, upper) || follows(lower, upper) || follows(upper, lower) || areSiblings
+	return isLinked && !c.haveOtherDocuments(lower, upper)
+}
+
+// haveOtherDocuments reports whether two members have equal TIDs and different numbers of documents, although no start
+// is known to have skipped transactions. In different histories, they then have different writes.
+func (r *roster) haveOtherDocuments(a, b *member) bool {
+	if !sameTIDs(a, b) || len(r.doubtfulStarts(a))+len(r.doubtfulStarts(b)) > 0 {
+		return false
+	}
+	return slices.ContainsFunc(a.Tables, func(name string) bool {
+		x, y := a.intactDocuments(name), b.intactDocuments(name)
+		return x != nil && y != nil && *x != *y
+	})
+}
+
+// intactDocuments counts the documents of a table whose own files show no loss, and is nil for others.
+func (m *member) intactDocuments(name string) *int64 {
+	t := m.Host.Tables[name]
+	isLoaded := t != nil && t.Refused == "" && t.Known
+	if !isLoaded || m.Host.BinlogOff || m.Host.BinlogAway || m.tableDefect(t) != nil {
+		return nil
+	}
+	return m.Host.recoverableDocuments(t)
 }

@@ -58,7 +58,7 @@ func TestNewHistoryAfterACleanStop(t *testing.T) {
 		"the joiner had the newest":      {35, start, joined(39), closedAt(36, 35), "join-n1", false},
 		"it forgot its position":         {35, start, start + sstRequest(zero, uuidB), closedAt(36, 35), "join-n1", false},
 		"no log shows what it had":       {35, "", "", closedAt(36, 35), "join-n1", false},
-		"the founder has run in between": {20, loggedOn(21, startLine) + start, joined(36), closedAt(36, 35), "continue-from-n3", false},
+		"the founder has run in between": {20, loggedOn(21, startLine) + start, joined(36), closedAt(36, 35), "", false},
 		"it was never in the older one":  {35, start, joined(3), closedAt(3, 23), "", false},
 	} {
 		t.Run(name, func(t *testing.T) {

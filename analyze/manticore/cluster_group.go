@@ -211,6 +211,9 @@ func members(parts []*part, chosen string) []*member {
 		if p.Entry != nil {
 			m.Tables = slices.Concat(p.Stored, p.droppedTables(parts))
 		}
+		if p.Entry != nil && !p.Host.Salvage.Whole && len(p.Host.Salvage.Tables) == 0 { // the file may end within its list of tables
+			m.Tables = union(m.Tables, lists.Where(tables, func(name string) bool { return p.Host.Tables[name] != nil }))
+		}
 		if m.UUID == "" && m.Counts {
 			m.UUID = history
 		}

@@ -46,6 +46,16 @@ func (c *comparison) best(list []*member) (out []*member, undecided *[2]*member)
 			}
 		}
 	}
+
+	// No member has all writes of two that have forked, whatever its counters are.
+	for i, a := range list {
+		for _, b := range list[i+1:] {
+			if r := c.relate(a, b); r.Fork != nil || r.Diverged && a.UUID != b.UUID {
+				sides := lists.Where(list, func(m *member) bool { return m == a || m == b || slices.Contains(out, m) })
+				return sides, &[2]*member{a, b}
+			}
+		}
+	}
 	return out, nil
 }
 
@@ -90,6 +100,8 @@ func (c *comparison) whyUndecided(a, b *member) string {
 		return fmt.Sprintf("%s and %s have diverged: they have different write sets at %s", a.name(), b.name(), prose.Seqno(r.Fork.At))
 	case r.Diverged:
 		return fmt.Sprintf("%s and %s each have transactions that the other does not: %s", a.name(), b.name(), strings.Join(r.Why, "; "))
+	case r.MayHaveForked && a.UUID != b.UUID:
+		return fmt.Sprintf("%s and %s may have diverged: their state UUIDs differ, and only their TIDs give an order", a.name(), b.name())
 	case r.MayHaveForked:
 		return fmt.Sprintf("%s and %s may have diverged: the cluster was split, and their caches and binlogs do not overlap", a.name(), b.name())
 	case a.UUID != b.UUID && len(r.Why) > 0:

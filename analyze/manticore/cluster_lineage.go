@@ -215,8 +215,8 @@ func (c *comparison) directly(a, b *member) relation {
 	}
 
 	r := relation{}
-	newA, okA := c.since(a)
-	newB, okB := c.since(b)
+	newA, okA := c.writtenApart(a, b)
+	newB, okB := c.writtenApart(b, a)
 	sumA, _ := a.sum()
 	sumB, _ := b.sum()
 	onlyA, onlyB := a.droppedBy(b), b.droppedBy(a)
@@ -254,12 +254,41 @@ func (c *comparison) directly(a, b *member) relation {
 			r.Why = append(r.Why, fmt.Sprintf("table %s at TID %s versus %s", name, prose.Number(ta), prose.Number(tb)))
 		}
 	}
+
+	// Equal binlog records show only a common past: they may have outlasted an SST. The write sets of the younger
+	// history are in no older one, and cannot stand in for transactions that it did not inherit.
+	switch {
+	case okA && newA > 0 && isYounger(a.UUID, b.UUID):
+		holdsA, holdsB = false, holdsB && (sumB <= sumA-newA || a.logsOnlyOwnTables())
+	case okB && newB > 0 && isYounger(b.UUID, a.UUID):
+		holdsB, holdsA = false, holdsA && (sumA <= sumB-newB || b.logsOnlyOwnTables())
+	}
+
 	r.OK, r.Diverged = holdsA || holdsB, !holdsA && !holdsB
 	if r.Diverged && len(r.Why) == 0 {
 		r.Why = []string{"their TIDs are equal, but were reached under different state UUIDs"}
 	}
 	r.Order = rank.Int(holdsB) - rank.Int(holdsA)
 	return r
+}
+
+// writtenApart is since for the comparison with another member. Every history counts its seqnos from 0.
+func (r *roster) writtenApart(m, o *member) (n int64, ok bool) {
+	if seqno, isExact := m.exact(false); isExact && isYounger(m.UUID, o.UUID) && m.hasSavedTransactions() {
+		return seqno, true
+	}
+	return r.since(m)
+}
+
+// hasSavedTransactions reports whether a table has content that its binlogs do not show.
+func (m *member) hasSavedTransactions() bool {
+	return len(m.Host.tablesWhere(m.Tables, func(t *table) bool { return t.Meta.TID != 0 })) > 0
+}
+
+// logsOnlyOwnTables reports whether a member has founded its history, and has neither saved nor received a table since.
+func (m *member) logsOnlyOwnTables() bool {
+	isFounder := m.arrival != nil && !m.isJoiner()
+	return isFounder && len(m.Host.tablesWhere(m.Tables, m.wasSavedInHistory)) == 0
 }
 
 // droppedBy returns the member's tables that left the cluster of o without an ALTER CLUSTER, because its first node could

@@ -3,11 +3,9 @@ package manticore
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/audit"
 )
 
 // unexplainedOverwrites returns the overwrites of a member in this cluster that may have replaced newer tables.
@@ -17,7 +15,7 @@ func (r *roster) unexplainedOverwrites(m *member) []overwrite {
 		isOfCluster := len(m.Host.Parts) == 1 || o.newUUID == m.UUID
 
 		// A node that still has its old UUID never received the tables.
-		if !isOfCluster || m.UUID == o.oldUUID {
+		if !isOfCluster || o.oldUUID != "" && m.UUID == o.oldUUID {
 			return false
 		}
 
@@ -40,7 +38,7 @@ func (r *roster) hasInherited(m *member, o overwrite) bool {
 
 	// The old seqno is logged unless the new history had reached it, so only an empty one shows it.
 	if o.oldSeqno == 0 {
-		return m.UUID == o.newUUID && seqno == 0
+		return m.UUID == o.newUUID && seqno == 0 && !o.followsCrash
 	}
 
 	sum, hasSum := m.sum()
@@ -73,26 +71,12 @@ func (r *roster) earlierHistories(uuid string) map[string]int64 {
 	return ends
 }
 
-// isRecent reports whether an overwrite was shortly before the collection, or before the end of the member's log.
-func (m *member) isRecent(o overwrite) bool {
-	lines := m.Host.Journal.Lines
-	now := loggedTime(lines[len(lines)-1])
-	if facts := m.Host.Node.Observed.Facts; facts != nil && facts.Time.After(now) {
-		now = facts.Time
-	}
-
-	at := loggedTime(o.line)
-	return at.IsZero() || now.Sub(at) < audit.OverwriteNotice
-}
+func (m *member) isRecent(o overwrite) bool { return m.Host.isRecent(loggedTime(o.line)) }
 
 // wasRecoveredFrom reports whether a plan has reunited the histories since an overwrite of m. Its report has stated the loss,
 // while a node still had the old history to compare with.
 func (r *roster) wasRecoveredFrom(m *member, o overwrite) bool {
-	var utcOffset time.Duration
-	if facts := m.Host.Node.Observed.Facts; facts != nil {
-		utcOffset = time.Duration(facts.UTCOffset) * time.Second
-	}
-	return slices.ContainsFunc(r.counted(), func(peer *member) bool { return peer.wasResetAfter(o, utcOffset) })
+	return slices.ContainsFunc(r.counted(), func(peer *member) bool { return peer.wasResetAfter(o, m.Host.utcOffset()) })
 }
 
 // wasBegunByPlan reports whether the steps of a recovery bootstrapped a history, and have not yet restored the node list.

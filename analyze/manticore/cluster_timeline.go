@@ -18,7 +18,7 @@ var moments = []told{
 	{"shutdown complete", "stopped", "was shut down"},
 	{"WARNING: remote version check failed", "failed", "finds no other node and does not join the cluster"},
 	{"WARNING: no nodes found, created new cluster", "bootstrapped", "bootstraps the cluster"},
-	{"WARNING: Failed to prepare for incremental state transfer", "joined", "requests an SST"},
+	{requestsSST, "joined", "requests an SST"},
 	{"FATAL: binlog", "failed", "fails to start: its binlog is damaged"},
 }
 
@@ -27,7 +27,7 @@ var moments = []told{
 func (g *group) timeline() []analyze.Moment {
 	out := []analyze.Moment{}
 	for _, m := range g.members {
-		recent := lists.Where(g.unexplainedOverwrites(m), m.isRecent)
+		recent := lists.Where(g.unexplainedOverwrites(m), func(o overwrite) bool { return o.isLogged() && m.isRecent(o) })
 		for _, l := range each(m.Host.files, func(f *File) *manticore.ServerLog { return f.Journal }) {
 			for _, x := range l.Lines {
 				kind := lists.First(moments, func(k told) bool { return strings.HasPrefix(x.Text, k.line) })

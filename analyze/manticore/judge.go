@@ -27,6 +27,7 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 	slices.SortFunc(hosts, func(a, b *host) int { return cmp.Compare(a.Name, b.Name) })
 	separateEarlierLives(hosts)
 	observeServers(hosts)
+	findTransfers(hosts)
 	clusters, alone := rosters(hosts, o)
 	var gs []*group
 	for _, r := range clusters {

@@ -23,15 +23,20 @@ func (p *part) ownWriteSets() *galera.Index {
 		return &c.Index
 	}
 	older := c.Segments[1]
+
+	// No later restart makes the write sets beyond a joiner's position its own.
+	position, isExact := p.exact(false)
+	isObsolete := p.tookSST() || p.isJoiner() && isExact && c.Last > position
+
 	current := c.Index.Without(func(e galera.Entry) bool { return e.Offset() >= older.Start })
 	if current.Len() > 0 {
 		first := current.At(0).Seqno
 		_, continues := c.Index.Find(first - 1)
-		if hasWrapped := continues && older.End > c.Size/2; hasWrapped || !p.tookSST() {
+		if hasWrapped := continues && older.End > c.Size/2; hasWrapped || !isObsolete {
 			return c.Index.Without(func(e galera.Entry) bool { return e.Offset() >= older.Start && e.Seqno >= first })
 		}
 	}
-	if p.tookSST() {
+	if isObsolete {
 		return current
 	}
 	return &c.Index
@@ -49,13 +54,23 @@ func isYounger(uuid, other string) bool {
 	return isDated && isOtherDated && created.After(otherCreated)
 }
 
-// tookSST reports whether the server's last run asked for a full copy of this cluster
-// (galera galera/src/replicator_str.cpp prepare_state_request).
+// tookSST reports whether the server's last run received a full copy of this cluster.
 func (p *part) tookSST() bool {
+	h := p.Host
+	if a := p.arrival; a != nil && p.isJoiner() && a.run == len(h.runs())-1 {
+		return true
+	}
+
+	return p.loggedSST() || slices.ContainsFunc(p.Stored, func(name string) bool {
+		return slices.ContainsFunc(h.supersededLogs(name), h.wasReplayed) && h.LastReplay[name].from != h.Tables[name].Meta.TID
+	})
+}
+
+// loggedSST reports whether the provider has announced an SST in the last run. Silence proves nothing.
+func (p *part) loggedSST() bool {
 	isOnly := p.Host.Salvage != nil && len(p.Host.Salvage.Clusters) == 1
 	return !p.zeroed() && p.Host.lastRunLogged(func(line string) bool {
-		isRequest := strings.HasPrefix(line, "WARNING: Failed to prepare for incremental state transfer")
-		return isRequest && (isOnly || p.Cache != nil && strings.Contains(line, "("+p.Cache.UUID+")"))
+		return announcesSST(line) && (isOnly || p.Cache != nil && strings.Contains(line, "("+p.Cache.UUID+")"))
 	})
 }
 
@@ -187,7 +202,7 @@ func hasSameNodeList(a, b *part) bool {
 // readHistory derives what the part's cache says about the history of its tables.
 func (p *part) readHistory(commands *manticore.WriteSets) {
 	c := p.Cache
-	c.Own, c.WriteSets = p.ownWriteSets(), commands
+	c.Own, c.WriteSets, c.WithoutTID = p.ownWriteSets(), commands, nil
 	for e := range c.Own.Range(1, math.MaxInt64) {
 		isTruncation := false
 		if commands != nil {
@@ -201,7 +216,8 @@ func (p *part) readHistory(commands *manticore.WriteSets) {
 
 // startedAfterCrash reports whether the last start found binlogs, which a clean stop deletes.
 func (h *host) startedAfterCrash() bool {
-	return h.lastRunLogged(func(line string) bool { return strings.HasPrefix(line, "binlog: replaying log") })
+	runs := h.runs()
+	return len(runs) > 0 && runs[len(runs)-1].followsCrash()
 }
 
 // replayGap returns the warning with which the last start skipped over missing transactions, "" if it logged none

@@ -59,6 +59,8 @@ type host struct {
 	LastReplay  map[string]loggedReplay // by table; nil if searchd.log does not have the last start
 	SkippedDups []manticore.Cluster
 
+	overwritten []overwrite // see findOverwrites
+
 	SkippedAtStart int64 // logged transactions that the last start did not replay
 }
 

@@ -135,7 +135,7 @@ type logFile struct {
 	Path    string
 
 	HasEarlierLife bool            // of a table, whose records are not in Tables
-	Superseded     map[string]bool // the tables that an SST has replaced in the running server since it replayed the log
+	Superseded     map[string]bool // the tables that an SST has replaced since the log was written
 }
 
 func logName(n uint64, m *manticore.BinlogMeta) string {

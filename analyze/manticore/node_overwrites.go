@@ -10,36 +10,92 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
-// An overwrite is the logged request for an SST with which a node gave up its history for another one.
+// An overwrite is an SST with which a node gave up its history for another one.
 type overwrite struct {
-	oldUUID, newUUID string
-	oldSeqno         int64             // 0 if it was not logged: the new history had reached it
-	line             manticore.LogLine // the one with oldSeqno, or else the request
+	oldUUID, newUUID string            // "" if nothing shows it
+	oldSeqno         int64             // 0 if it was not logged: the new history had reached it, or the node had none
+	line             manticore.LogLine // the one with oldSeqno, or else the request, or else the start
+
+	hasLoggedUUIDs bool
+	followsCrash   bool // the node had no seqno, and had replayed more than the founder is known to have had
 }
 
-// The provider logs both seqnos if that of the group is lower (galera galera/src/certification.cpp assign_initial_position),
-// and then both UUIDs (galera/src/replicator_str.cpp prepare_for_IST).
-const movedBackwards = "WARNING: moving position backwards: %d -> %d"
+// Every provider logs both seqnos if that of the group is lower (galera galera/src/certification.cpp
+// assign_initial_position). Only Debian's logs the request too, with both UUIDs.
+const (
+	movedBackwards = "WARNING: moving position backwards: %d -> %d"
+	requestsSST    = "WARNING: Failed to prepare for incremental state transfer"
+)
 
 var uuidMismatch = regexp.MustCompile(`Local state UUID \((\S+)\) does not match group state UUID \((\S+)\)`)
 
+// abandonedSeqno returns the seqno from which a line moves the position back, 0 for other lines.
+func abandonedSeqno(line string) int64 {
+	var from, to int64
+	if _, err := fmt.Sscanf(line, movedBackwards, &from, &to); err != nil || to < 0 {
+		return 0
+	}
+	return from
+}
+
+func announcesSST(line string) bool {
+	return strings.HasPrefix(line, requestsSST) || abandonedSeqno(line) > 0
+}
+
+// findTransfers compares the hosts to find their SSTs, and corrects what their binlogs and caches count for.
+func findTransfers(hosts []*host) {
+	all := analyze.Gather(hosts, func(h *host) []*part { return h.Parts })
+	for _, p := range all {
+		p.arrival = p.findArrival(all)
+	}
+	markSupersededLogs(all)
+
+	for _, p := range lists.Where(all, func(p *part) bool { return p.Cache != nil }) {
+		p.readHistory(p.Cache.WriteSets)
+	}
+	for _, h := range hosts {
+		h.overwritten = h.findOverwrites(all)
+	}
+}
+
 // overwrites returns those of all clusters of the host, oldest first.
-func (h *host) overwrites() (all []overwrite) {
-	if h.Journal == nil {
-		return nil
+func (h *host) overwrites() []overwrite { return h.overwritten }
+
+func (h *host) findOverwrites(all []*part) (found []overwrite) {
+	// A line names no cluster. It is about one with a new history, if the host has any.
+	suspects := lists.Where(h.Parts, func(p *part) bool { return beganOnTables(p.sameHistory(all)) })
+	if len(suspects) == 0 {
+		suspects = h.Parts
 	}
 
-	var pending overwrite
-	for _, l := range h.Journal.Lines {
-		var from, to int64
-		if _, err := fmt.Sscanf(l.Text, movedBackwards, &from, &to); err == nil && to >= 0 {
-			pending = overwrite{oldSeqno: from, line: l}
+	for i, run := range h.runs() {
+		for _, o := range run.overwrites() {
+			if o.hasLoggedUUIDs {
+				found = append(found, o)
+			} else {
+				found = append(found, lists.Map(suspects, func(p *part) overwrite { return p.withUUIDs(o, i, all) })...)
+			}
 		}
-		if strings.HasPrefix(l.Text, "starting daemon version") {
-			pending = overwrite{}
+	}
+
+	for _, p := range h.Parts {
+		isLogged := slices.ContainsFunc(found, func(o overwrite) bool { return o.newUUID == p.uuid() })
+		if o, ok := p.unloggedOverwrite(all); ok && !isLogged {
+			found = append(found, o)
+		}
+	}
+	return found
+}
+
+// overwrites returns those that the provider has logged in a run.
+func (r serverRun) overwrites() (found []overwrite) {
+	for _, l := range r {
+		if seqno := abandonedSeqno(l.Text); seqno > 0 {
+			found = append(found, overwrite{oldSeqno: seqno, line: l})
 		}
 
 		// A new node has no history to lose, and neither has one that a plan has reset.
@@ -48,18 +104,72 @@ func (h *host) overwrites() (all []overwrite) {
 			continue
 		}
 
-		if pending.oldSeqno == 0 {
-			pending.line = l
+		if len(found) == 0 || found[len(found)-1].hasLoggedUUIDs {
+			found = append(found, overwrite{line: l})
 		}
-		pending.oldUUID, pending.newUUID = uuids[1], uuids[2]
-		all = append(all, pending)
-		pending = overwrite{}
+		o := &found[len(found)-1]
+		o.oldUUID, o.newUUID, o.hasLoggedUUIDs = uuids[1], uuids[2], true
 	}
-	return all
+	return found
 }
 
-// leadsToYoungerHistory reports whether the new history was bootstrapped after the old one.
-func (o overwrite) leadsToYoungerHistory() bool { return isYounger(o.newUUID, o.oldUUID) }
+// withUUIDs completes an overwrite that was logged in a run without them.
+func (p *part) withUUIDs(o overwrite, run int, all []*part) overwrite {
+	seqno, _ := p.exact(false)
+	switch {
+	case p.arrival != nil && run < p.arrival.firstTry: // it led into an earlier history
+	case seqno == o.oldSeqno && !beganOnTables(p.sameHistory(all)): // the node has never received the tables
+		o.oldUUID = p.uuid()
+	default:
+		o.oldUUID, o.newUUID = p.earlierUUID(all), p.uuid()
+	}
+	return o
+}
+
+// earlierUUID returns the youngest history before the node's own that a member still has, "" if there is none.
+func (p *part) earlierUUID(all []*part) (uuid string) {
+	for _, o := range all {
+		if o.Name == p.Name && isYounger(p.uuid(), o.uuid()) && (uuid == "" || isYounger(o.uuid(), uuid)) {
+			uuid = o.uuid()
+		}
+	}
+	return uuid
+}
+
+// unloggedOverwrite returns the arrival of a joiner that had run before its present history began.
+func (p *part) unloggedOverwrite(all []*part) (o overwrite, ok bool) {
+	a := p.arrival
+	runs := p.Host.runs()
+	if a == nil || !a.isJoiner || !runs[0].start().Before(a.began) || len(p.Host.staleLogs(p.Stored)) > 0 {
+		return o, false // LWM052 reports a stale binlog
+	}
+
+	o = overwrite{oldUUID: p.earlierUUID(all), newUUID: p.uuid(), line: runs[a.run][0]}
+	replayed := replayedTIDs(p.arrivalRuns())
+	o.followsCrash = slices.ContainsFunc(p.Stored, func(name string) bool { return replayed[name] > p.inheritedTID(name, all) })
+	return o, o.followsCrash || len(replayed) == 0
+}
+
+// inheritedTID returns a lower bound of the TID that a table had when the node's history began.
+func (p *part) inheritedTID(name string, all []*part) (tid int64) {
+	for _, o := range p.sameHistory(all) {
+		if !o.isJoiner() {
+			tid = max(tid, replayedTIDs(o.arrivalRuns())[name])
+		}
+		if seqno, isExact := o.exact(false); isExact {
+			tid = max(tid, o.Host.held(name)-seqno)
+		}
+	}
+	return tid
+}
+
+// isLogged reports whether the provider has logged the position or the history that the node gave up.
+func (o overwrite) isLogged() bool { return o.hasLoggedUUIDs || o.oldSeqno > 0 }
+
+// leadsToYoungerHistory reports whether the new history was bootstrapped after the old one, or may have been.
+func (o overwrite) leadsToYoungerHistory() bool {
+	return o.oldUUID == "" || isYounger(o.newUUID, o.oldUUID)
+}
 
 // hasRequestedSST reports whether the log shows that the host came into a history from outside.
 func (h *host) hasRequestedSST(uuid string) bool {

@@ -1,7 +1,6 @@
 package manticore
 
 import (
-	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -26,7 +25,8 @@ type part struct {
 	Memory  *manticore.Committed
 	Left    []string // grastate.dat.new, grastate.dat.old
 
-	isLeftBehind bool // see hasLostViewToNewHistory
+	isLeftBehind bool     // see hasLostViewToNewHistory
+	arrival      *arrival // nil unless a logged start has begun its history
 }
 
 // uuid is the history that the part belongs to, "" if no file tells.
@@ -154,17 +154,4 @@ func (h *host) fill(p *part) {
 			p.Left = append(p.Left, path.Join(p.Dir, name))
 		}
 	}
-}
-
-// joinedAt is the seqno at which the node was last overwritten with the data of
-// another history, 0 if its log does not tell (galera galera/src/replicator_str.cpp
-// "moving position backwards: 25 -> 0").
-func (p *part) joinedAt() (seqno int64) {
-	if p.Host.Journal == nil {
-		return 0
-	}
-	for _, l := range p.Host.Journal.Lines {
-		_, _ = fmt.Sscanf(l.Text, movedBackwards, new(int64), &seqno)
-	}
-	return seqno
 }

@@ -90,7 +90,7 @@ func (h *host) countBeforeStart(name string) int64 {
 		return t.Meta.Documents
 	}
 	for _, l := range slices.Backward(h.Journal.Lines) {
-		if l.Text == "shutdown complete" || strings.HasPrefix(l.Text, "WARNING: Failed to prepare for incremental state transfer") {
+		if l.Text == "shutdown complete" || announcesSST(l.Text) {
 			break
 		}
 		var before, after int64

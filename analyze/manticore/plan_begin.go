@@ -73,7 +73,10 @@ func (g *group) plans(all []*group) []analyze.Plan {
 		slices.SortStableFunc(out, bySmallerLoss)
 	} else {
 		var offered []*member
-		for _, m := range slices.SortedFunc(slices.Values(g.maxima), compareIdentities) {
+		staleLast := func(a, b *member) int {
+			return cmp.Or(len(a.Host.staleLogs(a.Tables))-len(b.Host.staleLogs(b.Tables)), compareIdentities(a, b))
+		}
+		for _, m := range slices.SortedFunc(slices.Values(g.maxima), staleLast) {
 			equal := func(o *member) bool { r := g.relate(o, m); return r.OK && r.Order == 0 }
 			if !slices.ContainsFunc(offered, equal) && offer(m) {
 				offered = append(offered, m)

@@ -435,6 +435,10 @@ func (d *directory) logs() {
 			changed = true
 			d.warnings = append(d.warnings, fmt.Sprintf("%s of %s is missing, and its transactions are lost.", path.Base(l.Path), h.Name))
 			continue
+		case slices.Contains(d.removableLogs(), l):
+			changed = true
+			d.dropLog(l.Path)
+			continue
 		case !l.Listed && !gains:
 			d.leaveOut(l.Path, "searchd does not replay it, and the tables already contain its transactions")
 			continue

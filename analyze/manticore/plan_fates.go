@@ -28,6 +28,9 @@ func draftFates(g *group, base *member, dirs []*directory, running []*host) plan
 	d.Nodes = []plan.Node{{Name: base.name(), Fate: analyze.FateKept}}
 	if dir := directoryOf(dirs, base.Host); dir != nil {
 		d.Nodes[0].Losses, d.Nodes[0].Restores = dir.short(base), unservedTable
+		if slices.ContainsFunc(base.Host.staleLogs(base.Tables), func(l *logFile) bool { return !base.Host.canSetAside(l) }) {
+			d.Doubts = append(d.Doubts, "the start of "+base.name()+" replays a binlog of its earlier history (LWM052)")
+		}
 	}
 	for _, m := range lists.Where(g.members, func(m *member) bool { return m != base }) {
 		n := plan.Node{Name: m.name(), Fate: analyze.FateKept, Comparison: compareWithBase(g, m, base), Restores: replacedByTransfer}

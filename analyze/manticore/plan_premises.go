@@ -38,25 +38,27 @@ func (g *group) unloggedSSTPremises() []analyze.Premise {
 		}
 
 		// A joiner forgets its position if a peer has another cluster_epoch (src/searchdreplication.cpp ForceSst).
+		isUnknown := func(o *member) bool {
+			isLogged := slices.ContainsFunc(o.Host.overwrites(), func(x overwrite) bool { return x.newUUID == o.UUID && x.isLogged() })
+			return !isLogged && !o.hasSupersededLogs()
+		}
 		claim := analyze.LatestState.Of("")
-		if m.tookSST() && !m.hasSupersededLogs() && !slices.ContainsFunc(m.Host.overwrites(), func(o overwrite) bool { return o.newUUID == m.UUID }) {
+		if (m.tookSST() || m.isJoiner()) && isUnknown(m) {
 			condition := "the SST to " + m.name() + " has overwritten no newer tables"
 			return []analyze.Premise{claim.Assumed(condition, m.state("uuid")...).Earlier().EndedBy(compareWithSource)}
 		}
 
 		// The first node of the history has lost nothing.
-		unknown := lists.Where(g.inHistory(m.UUID), func(o *member) bool { return o.Host.Journal == nil && !o.hasSupersededLogs() })
-		if len(unknown) > 1 {
+		unknown := lists.Where(g.inHistory(m.UUID), isUnknown)
+		isNamed := slices.ContainsFunc(unknown, func(o *member) bool { return o.tookSST() || o.isJoiner() })
+		if len(unknown) > 1 && !isNamed {
 			condition := "no SST between " + prose.Join(names(unknown)) + " has overwritten newer tables"
-			return []analyze.Premise{claim.Assumed(condition, m.state("uuid")...).Earlier().EndedBy("add their searchd.log to the copies")}
+			lacksLog := slices.ContainsFunc(unknown, func(o *member) bool { return o.Host.Journal == nil })
+			remedy := prose.Either(lacksLog, "add their searchd.log to the copies", compareWithSource)
+			return []analyze.Premise{claim.Assumed(condition, m.state("uuid")...).Earlier().EndedBy(remedy)}
 		}
 	}
 	return nil
-}
-
-// hasSupersededLogs reports whether a binlog shows what a joiner had before its SST. LWM052 compares that.
-func (m *member) hasSupersededLogs() bool {
-	return slices.ContainsFunc(m.Tables, func(name string) bool { return len(m.Host.supersededLogs(name)) > 0 })
 }
 
 // logPlacePremises covers a crash after which no copy has a binlog, and nothing shows where the servers keep theirs.
@@ -181,22 +183,65 @@ func (g *group) durabilityPremise(base *member) analyze.Premise {
 		hasAllCommits := m.clean() || g.remembers(m) || m.hasOutlivedCrash()
 		return m.UUID == base.UUID && !hasAllCommits && !hasLeftEarlier
 	})
+	isSaved := len(exposed) == 0 || base.clean() && provider.IsMarkedSafe(base.State)
+
 	switch {
-	case base.isUp() && g.cameBackUnchecked(base):
+	case base.isUp() && g.cameBackUnchecked(base), (base.isUp() || isSaved) && g.beganAfterCrash(base):
 		return flushPremise([]*member{base}).Earlier()
 	case base.isUp():
 		return claim.Standing("the running server on " + base.name() + " has all that it acknowledged")
-	case len(exposed) == 0, base.clean() && provider.IsMarkedSafe(base.State):
+	case isSaved:
 		return claim.Shown("the last members were shut down, or their tables reach the position in shared memory", base.positionEvidence())
 	}
 	return flushPremise(exposed)
+}
+
+// beganAfterCrash reports whether the history of base has recently begun by itself, after a crash that may have cost
+// commits. It looks at the runs in which the members arrived, so that no later restart changes the answer.
+func (g *group) beganAfterCrash(base *member) bool {
+	arrived := lists.Where(g.inHistory(base.UUID), func(m *member) bool { return m.arrival != nil })
+	if len(arrived) == 0 { // without logs, only a member that has stayed in the earlier history shows the crash
+		return slices.ContainsFunc(g.counted(), func(m *member) bool {
+			return isYounger(base.UUID, m.UUID) && m.past == base.past && m.crashed() && !m.isUp() && m.Memory == nil
+		})
+	}
+
+	crashed := lists.Where(arrived, func(m *member) bool {
+		return m.mayHaveLostCommitsBefore(m.arrival.firstTry) && m.Host.isRecent(m.arrival.began)
+	})
+
+	// The report of a plan has stated this doubt.
+	wasPlanned := slices.ContainsFunc(arrived, func(m *member) bool {
+		run := m.Host.runs()[m.arrival.run]
+		return m.wasBootstrappedByPlan(overwrite{newUUID: m.UUID, line: run[len(run)-1]})
+	})
+
+	// A majority that was shut down has saved all that a crashed member had acknowledged.
+	return len(crashed) > 0 && 2*len(crashed) >= len(arrived) && !wasPlanned
+}
+
+// mayHaveLostCommitsBefore reports whether a logged run follows a crash that the binlogs may not have survived whole.
+func (m *member) mayHaveLostCommitsBefore(run int) bool {
+	h := m.Host
+	return run >= 0 && h.runs()[run].followsCrash() && !(h.keptPowerBefore(run) && m.writesEachCommit())
+}
+
+// hasRecentCrash is mayHaveLostCommitsBefore for the last run and all recent ones.
+func (m *member) hasRecentCrash() bool {
+	runs := m.Host.runs()
+	for i, r := range runs {
+		if (i == len(runs)-1 || m.Host.isRecent(r.start())) && m.mayHaveLostCommitsBefore(i) {
+			return true
+		}
+	}
+	return false
 }
 
 // cameBackUnchecked reports whether the running cluster follows a crash that may have cost commits, and no operator has attended to it.
 // Starts by themselves then create a new state UUID. A bootstrap that kept the UUID had the position from shared memory or from a person.
 func (g *group) cameBackUnchecked(base *member) bool {
 	h := base.Host
-	if !h.startedAfterCrash() || h.keptPower() && base.writesEachCommit() {
+	if !base.mayHaveLostCommitsBefore(len(h.runs()) - 1) {
 		return false
 	}
 	if slices.ContainsFunc(g.counted(), func(m *member) bool { return m.UUID != base.UUID }) {

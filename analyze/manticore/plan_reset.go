@@ -29,6 +29,8 @@ func (d *directory) needsReset(g *group, m *member) bool {
 		return true
 	case len(m.uncertainTables()) > 0, len(base.uncertainTables()) > 0: // nor here (measured with 29.2.2: hidden UPDATEs)
 		return true
+	case len(m.Host.staleLogs(m.Tables)) > 0: // a start may have replayed them, which moves no seqno
+		return true
 	case m.hasHiddenTransactions(): // a transfer is safer than a replay from a lower TID
 		return true
 	case m.diedAlone() && !sameView(m.part, base.part), d.mayKeepStaleRAM(g, m):
@@ -83,18 +85,29 @@ func (d *directory) transferredTables(g *group, m *member) []string {
 	return lists.Where(m.Tables, func(name string) bool { return !slices.Contains(unserved, name) })
 }
 
-// keepUnprovenTables backs up the tables that an SST may overwrite, unless the base is shown to have all their transactions.
+// needsBackup reports whether an SST may overwrite transactions of a member that the base lacks.
+func (d *directory) needsBackup(g *group, m *member) bool {
+	base := d.begin[g]
+	switch {
+	case m == nil, base == nil, m == base, m.Member == "no":
+		return false
+	case m.UUID != base.UUID && m.Counts: // no file names the tables on which a history began
+		return true
+	case compareWithBase(g, m, base).IsProven() && !base.Problems.Has(incompleteTable):
+		return false
+	}
+
+	r := g.relate(m, base)
+	return !r.OK || r.Order != 0 || d.needsReset(g, m) // else it needs no transfer
+}
+
+// keepUnprovenTables backs up the tables of the members that need it, with the binlogs that continue them.
 func (d *directory) keepUnprovenTables(on *recovery.Host) []recovery.Action {
-	var dirs []string
+	var dirs, logs []string
 	var size int64
 	for _, g := range d.groups {
 		m := g.memberOn(d.host)
-		base := d.begin[g]
-		isNoJoiner := m == nil || base == nil || m == base
-		if isNoJoiner || m.Member == "no" || compareWithBase(g, m, base).IsProven() && !base.Problems.Has(incompleteTable) {
-			continue
-		}
-		if r := g.relate(m, base); r.OK && r.Order == 0 && !d.needsReset(g, m) { // it needs no transfer
+		if !d.needsBackup(g, m) {
 			continue
 		}
 		for _, name := range d.transferredTables(g, m) {
@@ -102,14 +115,33 @@ func (d *directory) keepUnprovenTables(on *recovery.Host) []recovery.Action {
 				dir := path.Dir(t.Base)
 				dirs = append(dirs, dir)
 				size += d.host.sizeOf(dir)
+				logs = union(logs, d.remainingLogs(t))
 			}
 		}
 	}
+	for _, file := range logs {
+		size += d.host.Sizes[file]
+	}
+
 	files := prose.Either(len(dirs) > 1, "the files of "+prose.Count(len(dirs), "table"), "these files")
 	why := recovery.WhyKept("a state transfer will overwrite "+files, size)
-	return lists.Map(dirs, func(dir string) recovery.Action {
-		return do.Keep{Recursive: true, Path: d.host.live(on, dir), Why: why}.On(on)
+	return lists.Map(slices.Concat(dirs, logs), func(name string) recovery.Action {
+		return do.Keep{Recursive: d.host.Dirs[name], Path: d.host.live(on, name), Why: why}.On(on)
 	})
+}
+
+// remainingLogs returns the binlogs with unsaved transactions of a table, unless a step keeps their originals anyway.
+func (d *directory) remainingLogs(t *table) (files []string) {
+	if d.host.Node.Observed.Running { // its stop saves the table, and deletes them
+		return nil
+	}
+	for _, l := range t.Logs {
+		isUntouched := slices.ContainsFunc(d.steps, func(s analyze.Step) bool { return s.File == l.file.Path && s.Op == analyze.Copy })
+		if isUntouched && int64(l.Last) > t.Meta.TID {
+			files = append(files, l.file.Path)
+		}
+	}
+	return files
 }
 
 func (h *host) sizeOf(dir string) (bytes int64) {
@@ -148,17 +180,26 @@ func (d *directory) dropLogs() bool {
 		return slices.ContainsFunc(l.Tables, func(t manticore.LogTable) bool { return t.Transactions > 0 && !slices.Contains(discarded, t.Name) })
 	})
 	switch isInData := h.BinlogDir == h.Data || below(h.BinlogDir, h.Data); {
+	case len(logs) > 0 && h.Meta != nil && len(d.removableLogs()) == len(logs):
 	case len(discarded) == 0, len(logs) == 0, isNeeded, !isInData:
 		return false
 	case h.Meta == nil, h.Node.Observed.Running: // a clean stop deletes them
 		return false
 	}
-	aside := do.SetAside{Why: "searchd must not replay it onto the new tables"}.On(nil)
-	d.drop(path.Join(h.BinlogDir, "binlog.meta"), aside)
+	d.dropLog(path.Join(h.BinlogDir, "binlog.meta"))
 	for _, l := range logs {
-		d.drop(l.Path, aside)
+		d.dropLog(l.Path)
 	}
 	return true
+}
+
+func (d *directory) dropLog(name string) {
+	d.drop(name, do.SetAside{Why: "searchd must not replay it onto the new tables"}.On(nil))
+}
+
+// removableLogs returns the stale binlogs that the plan sets aside, even on its base.
+func (d *directory) removableLogs() []*logFile {
+	return lists.Where(d.host.staleLogs(d.host.tableNames()), d.host.canSetAside)
 }
 
 // reset removes a member's position. The zero UUID also keeps a later analysis from ranking its tables.

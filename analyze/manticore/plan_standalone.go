@@ -140,7 +140,7 @@ func standaloneDurability(m *member) analyze.Premise {
 	hasCrashed := h.Journal != nil && h.Journal.Starts > 0 && !h.Journal.Clean
 	unlogged := h.tablesWhere(m.Tables, (*table).isUnlogged)
 	switch {
-	case h.Node.Observed.IsUp() && h.startedAfterCrash() && !(h.keptPower() && m.writesEachCommit()):
+	case h.Node.Observed.IsUp() && m.hasRecentCrash():
 		return flushPremise([]*member{m}).Earlier()
 	case h.Node.Observed.IsUp():
 		return claim.Standing("the running server on " + h.Name + " has all that it acknowledged")

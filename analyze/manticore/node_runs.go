@@ -1,0 +1,73 @@
+package manticore
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/internal/audit"
+	"github.com/lastwrite/lastwrite/parse/manticore"
+)
+
+// A serverRun is the kept lines of searchd.log from one start to the next. The oldest run may lack its first lines.
+type serverRun []manticore.LogLine
+
+// runs returns the logged runs of the server, oldest first.
+func (h *host) runs() (runs []serverRun) {
+	if h.Journal == nil {
+		return nil
+	}
+	for _, l := range h.Journal.Lines {
+		if len(runs) == 0 || strings.HasPrefix(l.Text, "starting daemon version") {
+			runs = append(runs, nil)
+		}
+		runs[len(runs)-1] = append(runs[len(runs)-1], l)
+	}
+	return runs
+}
+
+func (r serverRun) start() time.Time { return loggedTime(r[0]) }
+
+func (r serverRun) lastTime() time.Time { return loggedTime(r[len(r)-1]) }
+
+func (r serverRun) logged(matches func(line string) bool) bool {
+	return slices.ContainsFunc(r, func(l manticore.LogLine) bool { return matches(l.Text) })
+}
+
+// followsCrash reports whether the start found binlogs, which a clean stop deletes.
+func (r serverRun) followsCrash() bool {
+	return r.logged(func(line string) bool { return strings.HasPrefix(line, "binlog: replaying log") })
+}
+
+func (r serverRun) wasShutDown() bool {
+	return r.logged(func(line string) bool { return line == "shutdown complete" })
+}
+
+// replayedTIDs returns the highest TID that some runs have found in the binlogs, by table.
+func replayedTIDs(runs []serverRun) map[string]int64 {
+	tids := map[string]int64{}
+	for _, l := range slices.Concat(runs...) {
+		if match := replayLine.FindStringSubmatch(l.Text); match != nil {
+			tid, _ := strconv.ParseInt(match[3], 10, 64)
+			tids[match[1]] = max(tids[match[1]], tid)
+		}
+	}
+	return tids
+}
+
+// isRecent reports whether a logged time was shortly before the collection, or before the end of the log.
+func (h *host) isRecent(at time.Time) bool {
+	lines := h.Journal.Lines
+	now := loggedTime(lines[len(lines)-1])
+	if facts := h.Node.Observed.Facts; facts != nil && facts.Time.After(now) {
+		now = facts.Time
+	}
+	return at.IsZero() || now.Sub(at) < audit.OverwriteNotice
+}
+
+// keptPowerBefore reports whether the host has not been rebooted since the start of the run before the given one.
+func (h *host) keptPowerBefore(run int) bool {
+	facts := h.Node.Observed.Facts
+	return facts != nil && !facts.Booted.IsZero() && run > 0 && h.runs()[run-1].start().After(facts.Booted)
+}
