@@ -43,6 +43,12 @@ func (g *group) describeFork(a, b *model, f *fork) check.Problem {
 	if order(a, b) > 0 {
 		loser, winner = b, a
 	}
+	if g.loser(a, b, f) == nil {
+		return check.New("LWW019", loser.Name, evidence,
+			"The logs of %s and %s diverge at %s. A forced leader needs no majority, so the entries of both may have been committed. %s",
+			a.Name, b.Name, prose.Number(f.Index), g.only(a, b, f.Index))
+	}
+
 	n := loser.position().Index - f.Index + 1
 	return check.New("LWW019", loser.Name, evidence,
 		"%s has %d entries, %s to %s, that %s does not: the logs diverge at %s. "+

@@ -39,7 +39,7 @@ func checkQuorum(g *group) (found check.Problems) {
 		agrees[m] = m.position().Index
 		if f := g.fork(m, top); f != nil { // it votes, and deletes what was never committed
 			agrees[m] = f.Index - 1
-			if loser(m, top, f) != m {
+			if g.loser(m, top, f) != m {
 				return false
 			}
 		}

@@ -102,14 +102,43 @@ func forkOf(a, b *model, r *relation) *fork {
 // loser is the side of a fork whose entries were never committed, nil if that is
 // not proven. Who was forced to lead needed no majority, so that nothing follows
 // from its term.
-func loser(a, b *model, f *fork) *model {
-	switch {
-	case f.SameTerm != 0 || a.forced() || b.forced():
+func (r *roster) loser(a, b *model, f *fork) *model {
+	if f.SameTerm != 0 || a.forced() || b.forced() {
 		return nil
-	case order(a, b) > 0:
-		return b
 	}
-	return a
+
+	lower := a
+	if order(a, b) > 0 {
+		lower = b
+	}
+
+	// The mark of a forced leader ends with its next change of members. What a majority has may be committed.
+	holders := lists.Where(r.servers(), func(m *model) bool {
+		return m.Node.Role != roleLearner && r.relate(m, lower).LastEqual >= f.Index
+	})
+	if lower.Layout == layoutServer && len(holders) > 1 && 2*len(holders) > len(lower.addresses()) {
+		return nil
+	}
+	return lower
+}
+
+// mayHaveForked reports whether two servers have no entry to compare, and a sign of two histories: one was forced to
+// lead, or the terms fall from the earlier log to the later one. Their positions then give no order.
+func (r *roster) mayHaveForked(a, b *model) bool {
+	compared := r.rows[[2]*model{a, b}]
+	if compared == nil || compared.common() || len(a.runs) == 0 || len(b.runs) == 0 {
+		return false
+	}
+	if a.log.Index > b.log.Index {
+		a, b = b, a
+	}
+
+	// A third log may reach from the end of the one into the other.
+	isBridged := slices.ContainsFunc(r.nodes, func(o *model) bool {
+		return r.relate(a, o).LastEqual >= a.log.Index && r.relate(b, o).Equal > 0
+	})
+	areServers := a.Layout == layoutServer && b.Layout == layoutServer
+	return areServers && !isBridged && (a.forced() || b.forced() || a.log.Term > b.runs[0].Term)
 }
 
 // relate compares two logs. Of the copy that a plan makes of a node nothing is

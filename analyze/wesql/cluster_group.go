@@ -85,7 +85,7 @@ func rosters(all []*model, o analyze.Options) []*roster {
 func (r *roster) parted() [][]*model {
 	logs := r.logs()
 	slices.SortStableFunc(logs, func(a, b *model) int { return order(b, a) })
-	branches := rank.Branches(logs, func(a, b *model) bool { return r.fork(a, b) != nil })
+	branches := rank.Branches(logs, func(a, b *model) bool { return r.fork(a, b) != nil || r.mayHaveForked(a, b) })
 	for _, b := range branches {
 		slices.SortFunc(b, func(x, y *model) int { return cmp.Compare(x.Name, y.Name) })
 	}

@@ -99,6 +99,9 @@ func (c *membership) open(top *model, counted []*model) string {
 		if m == top {
 			continue
 		}
+		if c.mayHaveForked(m, top) {
+			return fmt.Sprintf("%s and %s may have had separate leaders, and their logs do not overlap: you must choose one", m.Name, top.Name)
+		}
 		f := c.fork(m, top)
 		if f == nil {
 			continue
@@ -109,6 +112,9 @@ func (c *membership) open(top *model, counted []*model) string {
 				"you must choose one", m.Name, top.Name, prose.Number(f.Index), f.SameTerm)
 		case m.forced() || top.forced():
 			return fmt.Sprintf("%s and %s diverge at entry %s, and one of them was forced to be the only member: "+
+				"you must choose one", m.Name, top.Name, prose.Number(f.Index))
+		case c.loser(m, top, f) == nil:
+			return fmt.Sprintf("%s and %s diverge at entry %s, and a majority has the entries of the earlier term: "+
 				"you must choose one", m.Name, top.Name, prose.Number(f.Index))
 		}
 	}

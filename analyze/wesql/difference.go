@@ -88,12 +88,12 @@ func classify(a, b *model, f *fork, r *relation) (analyze.Relation, string) {
 	case f != nil && (a.forced() || b.forced()):
 		return analyze.Forked, "one of them was forced to be the only member, so terms do not show which history is valid"
 	case f != nil: // the side with the older term lost
-		winner, lost := a, loser(a, b, f)
-		if lost == a {
-			winner = b
+		winner, lost := a, b
+		if order(a, b) <= 0 {
+			winner, lost = b, a
 		}
 		return analyze.Forked, fmt.Sprintf("the log of %s continues to term %d, so the entries of %s from there on were "+
-			"never committed", winner.Name, winner.position().Term, lost.Name)
+			"never committed, unless a leader was forced", winner.Name, winner.position().Term, lost.Name)
 	case a.position().Bound == analyze.None:
 		return analyze.Apart, a.Name + " has no entries"
 	case b.position().Bound == analyze.None:

@@ -13,9 +13,12 @@ func compareLogs(g *group, m, base *model, last uint64) plan.Comparison {
 		return []analyze.Loss{{Node: m.Name, Entries: end - first + 1, From: first, To: end, Text: prose.Range("entry", first, end) + why}}
 	}
 	switch f := g.fork(m, base); {
+	case g.mayHaveForked(m, base):
+		text := "any entries of a separate leader, which cannot be counted because the logs do not overlap"
+		return plan.Comparison{Relation: plan.Forked, Losses: []analyze.Loss{{Node: m.Name, Text: text}}}
 	case f == nil && m.log.Index > last && (!base.Node.Observed.Serves() || m.forced()): // the end of a log that still grows is a lower bound
 		return plan.Comparison{Relation: plan.Ahead, Losses: lost(last+1, ", which only this node has")}
-	case f == nil, loser(m, base, f) == m, f.Index > m.log.Index: // entries that lose an election were never committed
+	case f == nil, g.loser(m, base, f) == m, f.Index > m.log.Index: // entries that lose an election were never committed
 		return plan.Ancestor(g.sharedHistory(m, base))
 	default:
 		return plan.Comparison{Relation: plan.Forked, Losses: lost(f.Index, ", written by a separate leader; they remain in the original directory")}

@@ -92,7 +92,7 @@ func (w *restart) addNodes(d *plan.Draft, base *model) {
 		n.Comparison = plan.Ancestor(g.sharedHistory(m, base))
 		if m != w.base {
 			n.Comparison = compareLogs(g, m, base, w.base.log.Index)
-			if f := g.fork(m, base); f != nil && loser(m, base, f) == m {
+			if f := g.fork(m, base); f != nil && g.loser(m, base, f) == m {
 				d.Warnings = append(d.Warnings, fmt.Sprintf("%s has entries %s to %s, which were never committed or acknowledged. "+
 					"It deletes them when it follows %s.", m.Name, prose.Number(f.Index), prose.Number(m.log.Index), base.Name))
 			}
