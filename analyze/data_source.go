@@ -22,6 +22,9 @@ const (
 // SourceIncomplete is the note of a log that lacks writes which its db.bin has.
 const SourceIncomplete = "incomplete"
 
+// SourceMalformed is the note of a log whose entries give a malformed database.
+const SourceMalformed = "malformed"
+
 // NoOpenSegmentDeleted is a condition that even the directory of a healthy single server has after a clean stop.
 const NoOpenSegmentDeleted = "no open-* file was deleted"
 

@@ -18,6 +18,8 @@ type Probe struct {
 	Recover  string // Galera: prints UUID:SEQNO as InnoDB of the stopped server has them
 	Join     string // Galera: starts the server without bootstrapping it
 
+	SaveDump string // Incus: copies db.bin, unless the daemon is down
+
 	Log string // prints the last lines in the log of the server's container
 
 	Engine    string // the program that runs the server's container: docker or podman

@@ -43,7 +43,7 @@ func checkClusterCertificate(g *group, w *member) (found check.Problems) {
 			p.Evidence = append(p.Evidence, unloadable...)
 		}
 		task := fmt.Sprintf("Stop the service, and copy cluster.crt and cluster.key of %s into %s.", from.name(), path.Dir(m.live(h, c.File)))
-		fix := do.Run{Text: analyze.Task(task), Why: "the other members reject a different certificate"}.On(h)
+		fix := do.Run{Text: analyze.Task(task), Why: "the other members reject a different certificate" + recovery.StopAdvice(m.Node)}.On(h)
 		found = append(found, p.FixedBy(fix).Titled(title))
 	}
 	return found

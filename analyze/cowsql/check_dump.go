@@ -21,7 +21,7 @@ func checkDumpAtLogEnd(g *parting, m *member) check.Problems {
 		text = "The last closed segments are missing. The server would silently serve the older state, and its next shutdown would overwrite db.bin, " +
 			"the last copy."
 	}
-	return check.Problems{m.raftDamage("LWC024", m.whole(globalDatabase, "has changes that are not in the log"),
+	return check.Problems{m.raftDamage("LWC024", m.whole(m.dumpName(), "has changes that are not in the log"),
 		"%s db.bin is the database as of the last clean shutdown, and the plan continues from it.", text)}
 }
 
@@ -29,13 +29,15 @@ func checkDumpAtLogEnd(g *parting, m *member) check.Problems {
 // that of the base has.
 func checkNewerDump(g *group, w *member) check.Problems {
 	d := g.newerDump(w)
-	if d == nil {
+	if d == nil || w.isMalformed() { // checkMalformedLog reports that
 		return nil
 	}
 	tables := prose.Join(d.Tables[:min(len(d.Tables), 4)]) + prose.If(len(d.Tables) > 4, " (and %d more)", len(d.Tables)-4)
-	p := check.New("LWC090", "", d.whole(globalDatabase, "higher ids in "+prose.Count(len(d.Tables), "table")),
-		"db.bin of %s has rows that are not in the log, in %s: segments were deleted or lost. "+
-			"The server would silently serve the older state, and its next shutdown would overwrite db.bin, the last copy.", d.name(), tables)
+	risk := prose.Either(d.usesSavedDump(), ". If you have given up those rows, delete that copy",
+		", and its next shutdown would overwrite db.bin, the last copy")
+	p := check.New("LWC090", "", d.whole(d.dumpName(), "higher ids in "+prose.Count(len(d.Tables), "table")),
+		"%s of %s has rows that are not in the log, in %s: segments were deleted or lost. "+
+			"The server would silently serve the older state%s.", d.dumpName(), d.name(), tables, risk)
 	return check.Problems{p.With(needsDump).On(d.name()).LossUnknown("db.bin of " + d.name() + " has writes that are not in the log")}
 }
 
@@ -48,6 +50,10 @@ type newerDump struct {
 
 // newerDump returns the newest db.bin that is ahead of the directory made from w, nil if none is.
 func (g *group) newerDump(w *member) *newerDump {
+	if w.isOnlyDumpIntact() { // the ids of a malformed database prove nothing
+		return &newerDump{member: w}
+	}
+
 	kept, known := g.lastIDsOf(w)
 	_, since := w.beforeStart()
 	canRollBack := since > 0 && g.isSoleVoter()
@@ -67,7 +73,7 @@ func (g *group) newerDump(w *member) *newerDump {
 	}
 	// A clean stop writes db.bin and closes the open segments. So if w has none, and its
 	// own db.bin is ahead too, it has not run since its log was cut.
-	hasNotRunSince := kept != nil && w.Best.Lost == 0 && len(w.open) == 0 && slices.Contains(ahead, w)
+	hasNotRunSince := kept != nil && w.Best.Lost == 0 && len(w.open) == 0 && slices.Contains(ahead, w) && !w.usesSavedDump()
 	dumped := best.Database.Dump
 	othersHaveMore := slices.ContainsFunc(ahead, func(m *member) bool { return len(tablesAhead(m.Database.Dump, dumped)) > 0 })
 	return &newerDump{best, tablesAhead(dumped, kept), hasNotRunSince && !othersHaveMore && len(tablesAhead(kept, dumped)) == 0}

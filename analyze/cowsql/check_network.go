@@ -98,7 +98,8 @@ func checkLeaderless(g *group) check.Problems {
 		p := check.New("LWC104", m.name(), m.itself("no answer to a query"), "Its daemon runs, but answered no query.")
 		p.Lead = prose.Join(names(voters)) + prose.Verb(len(voters), " runs", " run") + ", but answered no query."
 		p.Remedy = prose.If(len(voters) > 1, "Check that the members reach each other's ports: they then elect a leader by themselves. ") +
-			"If clients still get no answer, restart the database daemon" + prose.If(len(voters) > 1, " on one member at a time") + "."
+			"If clients still get no answer, restart the database daemon" + prose.If(len(voters) > 1, " on one member at a time") +
+			recovery.StopAdvice(m.Node) + "."
 		return p.Harmless("it concerns the server, not the data")
 	})
 }

@@ -93,7 +93,7 @@ func (g *group) settingsActions(m *member) (out []recovery.Action) {
 		return []recovery.Action{task("Restore "+file+" from a backup, or from local.db.bak in the same directory.", knows)}
 	}
 	if donor != m {
-		out = append(out, task(fmt.Sprintf("Stop the service, and copy local.db of %s to %s.", donor.name(), file), knows))
+		out = append(out, task(fmt.Sprintf("Stop the service, and copy local.db of %s to %s.", donor.name(), file), knows+recovery.StopAdvice(m.Node)))
 	}
 	if m.Server == nil {
 		rerun := fmt.Sprintf("Run lastwrite again with --id %s=ADDRESS to write this host's address into the file: %s.", m.name(), g.whoElse())

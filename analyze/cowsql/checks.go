@@ -52,6 +52,7 @@ var baseChecks = []check.Node[*group, *member]{
 	checkFailedStart,
 	checkRolledBackVoters,
 	checkNewerDump,
+	checkMalformedLog,
 }
 
 // clusterChecks run after the verdict.

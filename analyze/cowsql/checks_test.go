@@ -119,6 +119,7 @@ func TestEveryFindingIsProvoked(t *testing.T) {
 	seen["LWC102"] = true                       // TestDifferentLogsWithIdenticalPages
 	seen["LWC096"] = true                       // TestRaftMemberThatTheDaemonDoesNotList
 	seen["LWC097"] = true                       // TestCopiesUnderEachOthersNames
+	seen["LWC111"] = true                       // TestMalformedLog
 	seen["LWC090"] = true                       // TestNewerDump
 	seen["LWC093"], seen["LWC094"] = true, true // TestFailedStart
 	seen["LWC091"], seen["LWC092"] = true, true // TestStartupRows

@@ -21,13 +21,14 @@ func (g *comparison) dumpOf(m *member, log *history) *dump {
 	isOfLog := func(e DumpEvidence) bool { return e.LogEnd == log.End && e.IsBeforeStart == m.IsBeforeStart }
 	switch {
 	case g.hasOtherServers(m), m.HasLaterDump:
+	case m.isMalformed(): // its entries are not at their own indexes
 	case log.Floating != "", len(log.Stretches) == 0: // no entry has an index to compare with
 	case len(log.Holes) == 0 && m.Node.Position.Index > log.End: // the snapshot is newer than the log, and may be newer than the dump
 	case m.Kept:
 		if at := slices.IndexFunc(m.Summary.Dumps, isOfLog); at >= 0 && len(log.Overlaps) == 0 {
 			m.Dump.DumpEvidence = m.Summary.Dumps[at]
 		}
-	case m.Dump.read(m.FS, m.path(globalDatabase)) == nil && !m.Dump.Missing:
+	case m.Dump.read(m.FS, m.path(m.dumpName())) == nil && !m.Dump.Missing:
 		m.dateDump(log)
 		m.Summary.Dumps = append(slices.DeleteFunc(m.Summary.Dumps, isOfLog), m.Dump.DumpEvidence)
 	}
@@ -54,6 +55,10 @@ func (m *member) dateDump(log *history) {
 			break
 		}
 		end = x.First - 1
+	}
+	// The run that replaced a saved dump has written the end of the log, so that dump cannot follow it.
+	if m.usesSavedDump() && len(log.Holes) == 0 && !m.IsBeforeStart {
+		d.Index = 0
 	}
 	// Entries that were written in the place of a dropped segment must never be applied to the pages of the dump.
 	dropped, isReused := m.lastReusedSegment()
@@ -82,7 +87,7 @@ func (g *register) hasDumpAtRisk() bool {
 		return false
 	}
 	d := g.dumpOf(m, m.Log)
-	return d.Since > 0 || d.Index > 0 || m.isDumpAheadOfLog()
+	return d.Since > 0 || d.Index > 0 || m.isDumpAheadOfLog() || m.isOnlyDumpIntact()
 }
 
 // hasOtherServers reports whether another directory is anything but a copy of the same single server.
@@ -284,7 +289,7 @@ func (g *comparison) missSegment() {
 	switch {
 	case len(g.members) > 1:
 		return
-	case m.Log.Floating != "", len(m.Log.Holes) > 0: // it is known already that something is missing
+	case m.Log.Floating != "", len(m.Log.Holes) > 0, m.isMalformed(): // it is known already that something is missing
 		return
 	case !m.Log.openEntries(), g.dumpOf(m, m.Log).Index > 0:
 		return

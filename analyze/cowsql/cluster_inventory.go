@@ -69,7 +69,7 @@ func ifComplete(objects *inventory.Inventory, isComplete bool) *inventory.Invent
 
 // dumpedObjects returns the objects in db.bin, nil if it cannot be read.
 func (m *model) dumpedObjects() *inventory.Inventory {
-	if !m.isIncusOrLXD() || m.file(globalDatabase) == nil {
+	if !m.isIncusOrLXD() || m.file(m.dumpName()) == nil {
 		return nil
 	}
 	return ifComplete(m.inventoryOf(replay{m: m, usesDump: true, first: 1}, nil))

@@ -21,6 +21,8 @@ type DatabaseState struct {
 	// db.bin. They are nil if that database cannot be read.
 	Log  map[string]int64 `json:"log,omitempty"`
 	Dump map[string]int64 `json:"dump,omitempty"`
+	// SavedDump is the copy of db.bin that stands for it, "" if none does. See chooseDump.
+	SavedDump string `json:"saved_dump,omitempty"`
 }
 
 // isIncusOrLXD reports whether the node has the global database of these daemons.
@@ -45,17 +47,19 @@ func (m *model) readGlobalDatabase() ([]Version, *DatabaseState, error) {
 			state.Log, state.Schema = lastIDs(tables), schemaVersions(tables)
 		}
 	}
-	main, wal, err := m.readDump()
+	main, wal, err := m.readDumpFile(globalDatabase)
 	if main != nil {
 		if dumped, damage := sqlite.ReadTables(globalDatabase, main, wal, sequence); len(damage) == 0 {
 			state.Dump = lastIDs(dumped)
 		}
 	}
-	return versionsIn(tables), state, err
+	return versionsIn(tables), state, errors.Join(err, m.chooseDump(state))
 }
 
-// readDump returns db.bin and its WAL; nil if there is none, or it is too large.
-func (m *model) readDump() (main, wal []byte, err error) {
+func (m *model) readDump() (main, wal []byte, err error) { return m.readDumpFile(m.dumpName()) }
+
+// readDumpFile returns a dump and its WAL; nil if there is none, or it is too large.
+func (m *model) readDumpFile(dump string) (main, wal []byte, err error) {
 	read := func(name string) ([]byte, error) {
 		info, err := fs.Stat(m.FS, m.path(name))
 		switch {
@@ -66,8 +70,8 @@ func (m *model) readDump() (main, wal []byte, err error) {
 		}
 		return fs.ReadFile(m.FS, m.path(name))
 	}
-	main, err = read(globalDatabase)
-	wal, walErr := read(globalDatabase + "-wal")
+	main, err = read(dump)
+	wal, walErr := read(dump + "-wal")
 	if err = errors.Join(err, walErr); err != nil {
 		return nil, nil, err
 	}

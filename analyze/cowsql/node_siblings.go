@@ -38,8 +38,9 @@ type SourceSummary struct {
 
 	Dumps            []DumpEvidence         `json:"dumps,omitempty"`
 	IsSegmentMissing bool                   `json:"segment_missing,omitempty"` // the pages show that, before the open segments
-	Usage            *analyze.DatabaseUsage `json:"usage,omitempty"`           // without the names of keys
-	IdleSince        []uint64               `json:"idle_since,omitempty"`      // indexes from which the daemon wrote only its own state
+	Malformed        *MalformedLog          `json:"malformed,omitempty"`
+	Usage            *analyze.DatabaseUsage `json:"usage,omitempty"`      // without the names of keys
+	IdleSince        []uint64               `json:"idle_since,omitempty"` // indexes from which the daemon wrote only its own state
 }
 
 func (r *reading) addSibling(data string) *reading {

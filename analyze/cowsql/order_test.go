@@ -57,7 +57,8 @@ func TestOldDirectoriesThatComeBack(t *testing.T) {
 				assert.Empty(t, later)
 			} else {
 				require.Len(t, later, 1)
-				assert.Contains(t, later[0], address(2)+", "+address(3)+": "+c.later)
+				assert.Contains(t, later[0], address(2)+", "+address(3)+": ")
+				assert.Contains(t, later[0], c.later)
 			}
 			for _, never := range p.Never {
 				assert.Equal(t, analyze.FateRebuilt, p.FateOf(never.Node))

@@ -104,7 +104,7 @@ func withDump(g *group, others []plan.Draft, w *member) []plan.Draft {
 		return others
 	}
 	for i := range others {
-		others[i].Title.Suffix += ", without the writes that only db.bin has"
+		others[i].Title.Suffix += prose.Either(w.isMalformed(), ", with its malformed database", ", without the writes that only db.bin has")
 	}
 	p, err := draftFromDump(g, w, d.member)
 	switch {
@@ -112,7 +112,8 @@ func withDump(g *group, others []plan.Draft, w *member) []plan.Draft {
 		p = cannotRestore("Do not start "+d.name()+": its db.bin is newer than the log and cannot be restored from this input", err)
 		p.Never = recovery.Commands([]recovery.Action{do.Start{Why: "its next shutdown would overwrite db.bin, the last copy"}.On(d.host())})
 	case !d.IsComplete:
-		p.Doubts = append(p.Doubts, "writes after the last clean shutdown of "+d.name()+" are not in its db.bin")
+		shutdown := prose.Either(d.usesSavedDump(), "an earlier", "the last") + " clean shutdown of " + d.name()
+		p.Doubts = append(p.Doubts, "writes after "+shutdown+" are not in its "+d.dumpName())
 		hasWritesOfItsOwn := w.Best != nil && w.hasData(w.Best) && len(others) > 0 && others[0].ID != "take-back"
 		if hasWritesOfItsOwn && !g.endsBeforeDump(w, d.member) {
 			offerChoice(&p, &others[0])
@@ -123,6 +124,10 @@ func withDump(g *group, others []plan.Draft, w *member) []plan.Draft {
 
 // endsBeforeDump reports whether damage ends the usable log of w at a state that db.bin of m has passed. Keeping that log then gains nothing.
 func (g *group) endsBeforeDump(w, m *member) bool {
+	if w.isMalformed() {
+		return !w.Summary.Malformed.IsDumpOlder
+	}
+
 	kept, _ := g.lastIDsOf(w)
 	isCutShort := w.Best.End < w.Node.Position.Index
 	return isCutShort && kept != nil && len(tablesAhead(kept, m.Database.Dump)) == 0
@@ -141,7 +146,7 @@ func offerChoice(options ...*plan.Draft) {
 }
 
 func draftFromDump(g *group, w, m *member) (plan.Draft, error) {
-	source := "the db.bin file of " + prose.Either(m.isInPlace(), m.name(), m.sourceName())
+	source := "the " + prose.If(m.usesSavedDump(), "saved ") + "db.bin file of " + prose.Either(m.isInPlace(), m.name(), m.sourceName())
 	if m.Kept { // repair.New refuses a plan without its data
 		p, err := draftFromSnapshot(g, "restore-dump", w, source, nil)
 		p.Warnings = append(p.Warnings, "A bundle has no rows: to write this plan, give lastwrite plan the directories themselves.")

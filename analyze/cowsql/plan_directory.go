@@ -85,9 +85,9 @@ func (w *repairedDirectory) writeMeta(s *snapshot, because string) {
 // writeDump writes db.bin as the snapshot that the log continues from.
 func (w *repairedDirectory) writeDump(m *member) {
 	because := fmt.Sprintf("db.bin is the database at index %s, as of the last clean shutdown", prose.Number(w.Dump.Index))
-	parts := []analyze.Part{{Data: w.Dump.header()}, {Node: m.name(), File: m.path(globalDatabase), Length: w.Dump.Size}}
+	parts := []analyze.Part{{Data: w.Dump.header()}, {Node: m.name(), File: m.path(m.dumpName()), Length: w.Dump.Size}}
 	if w.Dump.WALSize > 0 {
-		parts = append(parts, analyze.Part{Node: m.name(), File: m.path(globalDatabase + "-wal"), Length: w.Dump.WALSize})
+		parts = append(parts, analyze.Part{Node: m.name(), File: m.path(m.dumpName() + "-wal"), Length: w.Dump.WALSize})
 	}
 	if m.Default.LZ4Only {
 		parts = inLZ4Frame(parts)

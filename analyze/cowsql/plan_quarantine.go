@@ -57,6 +57,9 @@ func askToCopyBeforeStop(p *draft) {
 	p.Sought = true
 	p.Manual = true
 	p.Title.Lead = prose.If(m.droppedSentence() != "", "%s. ", m.droppedSentence()) + "db.bin still has writes that the running server lacks"
+	if m.isMalformed() {
+		p.Title.Lead = "Its database is malformed, and db.bin is still intact"
+	}
 	p.Doubts = append(p.Doubts, "db.bin of "+m.name()+" has writes that are not in the log")
 	next := do.Run{Text: analyze.Task("With that copy in place, stop the daemon and its socket, and analyze again for the repair.")}.On(h)
 	hasSameDump := func(s *model) bool {

@@ -46,7 +46,7 @@ func askForElection(g *group, p *draft) {
 		{Node: stuck, Does: "check its disk and its port", Run: analyze.Task("Check that it has free disk space, and that the other members reach its port.")},
 		{Node: strings.Join(names(lists.Where(g.serving, (*member).votes)), ", "), Does: "restart the leader's daemon", Run: analyze.Task(
 			"Restart only the database daemon of the leader. If you do not know the leader, restart these one at a time, " +
-				"and wait until each answers. Then collect again.")},
+				"and wait until each answers" + recovery.StopAdvice(p.base.Node) + ". Then collect again.")},
 	}
 }
 

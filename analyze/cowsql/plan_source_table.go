@@ -14,16 +14,16 @@ func (server *singleServer) table() (rows []analyze.DataSource) {
 	stamp := func(t time.Time) string { return prose.If(t.Unix() > 0, "%s", t.Format(time.RFC3339)) }
 	for _, s := range server.sources {
 		log := analyze.DataSource{Name: s.sourceName(), Modified: stamp(s.lastWritten()), Index: s.end(), Holds: s.Summary.LogHolds, Note: server.note(s)}
-		file := s.file(globalDatabase)
+		file := s.file(s.dumpName())
 		isDamaged := !s.Load.starts() || s.Best == nil || s.Best.Lost > 0
 		if file == nil || !isDamaged && !s.usesDump() && !s.hasBypassedDump() {
 			rows = append(rows, log)
 			continue
 		}
-		dump := analyze.DataSource{Name: path.Join(log.Name, globalDatabase), Modified: stamp(s.modified(file)), Holds: s.Summary.DumpHolds, Note: "not used"}
+		dump := analyze.DataSource{Name: path.Join(log.Name, s.dumpName()), Modified: stamp(s.modified(file)), Holds: s.Summary.DumpHolds, Note: "not used"}
 		if !s.usesDump() {
 			if s.hasBypassedDump() {
-				dump.Note = analyze.SourceDiffers
+				dump.Note = prose.Either(s.isOnlyDumpIntact(), "intact", analyze.SourceDiffers)
 			}
 			rows = append(rows, log, dump)
 			continue
@@ -31,7 +31,7 @@ func (server *singleServer) table() (rows []analyze.DataSource) {
 		combined := log
 		combined.Name = "both combined"
 		combined.Holds = s.Summary.Holds
-		log.Note = analyze.SourceIncomplete
+		log.Note = prose.Either(s.isMalformed(), analyze.SourceMalformed, analyze.SourceIncomplete)
 		log.Index = 0
 		if s.Kept || slices.Equal(dump.Holds, combined.Holds) {
 			dump.Note = combined.Note
@@ -62,6 +62,8 @@ func (server *singleServer) note(s *source) string {
 	switch {
 	case !s.isUsable():
 		return prose.Either(s.hasWrites(), "not usable", "no data")
+	case s.keepsMalformed():
+		return analyze.SourceMalformed
 	case s == server.best:
 		return "best"
 	case s.Summary.IsUnused && !server.best.Summary.IsUnused:

@@ -62,6 +62,9 @@ func (s *source) isUsable() bool {
 	return s.isServing() || len(s.drafts) > 0 && len(s.drafts[0].Promise) > 0 && !s.hasPeers()
 }
 
+// keepsMalformed reports whether the first draft leaves the server on a malformed database.
+func (s *source) keepsMalformed() bool { return s.isMalformed() && !s.usesDump() && s.keptLog == s.Log }
+
 // end returns the last index that the source's log can keep.
 func (s *source) end() uint64 {
 	if s.Best == nil {
@@ -75,7 +78,9 @@ func (s *source) summarize(all []*source) {
 	if s.Kept {
 		return
 	}
-	*s.Summary = SourceSummary{Dumps: s.Summary.Dumps, IsSegmentMissing: s.Summary.IsSegmentMissing, IdleSince: s.Summary.IdleSince}
+	*s.Summary = SourceSummary{
+		Dumps: s.Summary.Dumps, IsSegmentMissing: s.Summary.IsSegmentMissing, IdleSince: s.Summary.IdleSince, Malformed: s.Summary.Malformed,
+	}
 	s.Summary.Holds = s.countObjects(s.objects)
 	s.Summary.DumpHolds = s.countObjects(s.dumpedObjects())
 	s.Summary.LogHolds = s.Summary.Holds
@@ -143,9 +148,17 @@ func (s *source) hasWritesOf(other *source) bool {
 		return false
 	case fork > 0:
 		return other.idleSince(fork) || s.hasImportedWritesOf(other, fork)
+	case other.mayHaveRunApartFrom(s) && len(theirs.NotIn(own)) > 0:
+		return false
 	}
 	hasSameContent := maps.Equal(own.Objects, theirs.Objects) && s.usesDump() // db.bin has no index to compare
 	return hasSameContent || len(tablesAhead(own.LastIDs, theirs.LastIDs)) > 0 || s.keptEnd >= other.keptEnd
+}
+
+// mayHaveRunApartFrom reports whether no entry ties the server's own log to a source that would replace it. The server
+// may have continued from an old backup, and then the higher ids and indexes of that source are of another history.
+func (s *source) mayHaveRunApartFrom(other *source) bool {
+	return s.isInPlace() && s.keptLog.commandsIn(1, s.keptEnd) > 0 && compare(s.keptLog, other.keptLog).Commands == 0
 }
 
 // hasImportedWritesOf reports whether two logs fork only because a repair has replaced entries of s with db.bin, and reused their indexes.
@@ -177,6 +190,8 @@ func (s *source) supersedes(other *source) bool {
 	switch {
 	case !other.isUsable():
 		return true
+	case s.keepsMalformed() && !other.keepsMalformed(): // its indexes and ids do not show what it has
+		return false
 	case wereCompared:
 		return slices.Contains(s.Summary.Supersedes, other.sourceName())
 	}
@@ -213,6 +228,8 @@ func (server *singleServer) prefers(a, b *source) bool {
 		return a.isUsable() || !b.isUsable() && !b.hasWrites() && a.hasWrites()
 	case b.supersedes(a) || server.isRetired(a):
 		return false
+	case a.keepsMalformed() != b.keepsMalformed():
+		return b.keepsMalformed()
 	}
 	return a.supersedes(b) || slices.Compare(a.weight(), b.weight()) > 0
 }
@@ -228,6 +245,9 @@ func (s *source) weight() []int {
 // isRival reports whether the owner has to choose between a source and the best one.
 func (server *singleServer) isRival(s *source) bool {
 	best := server.best
+	if s.keepsMalformed() && best.isMalformed() { // the copy from before its stop
+		return false
+	}
 	hasOwnObjects := !s.Summary.IsUnused && !slices.Contains(best.Summary.HasObjectsOf, s.sourceName())
 	return s != best && hasOwnObjects && !best.supersedes(s) && !server.isRetired(s)
 }

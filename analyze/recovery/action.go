@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -154,10 +155,8 @@ func (a Action) reason() string {
 	if a.Within != "" {
 		return a.Within + ": " + a.Why
 	}
-	if warning := a.Host.stopWarning(a.Op); warning != "" {
-		return strings.TrimPrefix(a.Why+". "+warning, ". ")
-	}
-	return a.Why
+	sentences := []string{a.Why, a.Host.stopWarning(a.Op), a.Host.dumpWarning(a.Op)}
+	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), ". ")
 }
 
 // Each returns the same action for several hosts.

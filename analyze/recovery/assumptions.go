@@ -305,6 +305,8 @@ func (a Action) whileRunning() string {
 		return "the server is running already"
 	case a.Later:
 		return "the server is running: check the host"
+	case a.Host.savesDump(Stop):
+		return needsStop + " as above"
 	}
 	return needsStop
 }

@@ -43,7 +43,7 @@ func decidingQuery(n *analyze.Node) analyze.Command {
 
 	// A query also fails for a wrong login, so its failure alone is no reason for a stop.
 	query := analyze.Command{Node: n.Name, Check: true, Preliminary: true, Remote: h.Remote(), Does: "ask the server"}
-	query.Why = "a healthy member " + sign + ". If one does not, and its clients fail too, stop it, and analyze again"
+	query.Why = "a healthy member " + sign + ". If one does not, and its clients fail too, stop it, and analyze again" + StopAdvice(n)
 	return withCode(query, cmp.Or(code, shell.Cmd(analyze.Task("Send it a query, as its clients do."))))
 }
 

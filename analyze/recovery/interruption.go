@@ -39,7 +39,7 @@ func newInterruption(c *analyze.Cluster, commands []analyze.Command) *interrupti
 		x.isSplit = true
 	}
 
-	otherData := []string{analyze.SourceUnused, analyze.SourceDiffers, analyze.SourceIncomplete}
+	otherData := []string{analyze.SourceUnused, analyze.SourceDiffers, analyze.SourceIncomplete, analyze.SourceMalformed}
 	x.opensOtherData = len(c.Sources) > 1 && slices.Contains(otherData, c.Sources[0].Note)
 
 	up := map[string]bool{}

@@ -16,6 +16,8 @@ type program struct {
 	journal  []string               // see JournalUnits
 	serves   func(*Host) shell.Code // succeeds if the server is up, and changes nothing
 	probe    func(*Host, *analyze.Probe)
+
+	writesDump bool // a stop overwrites db.bin
 }
 
 // programs has the commands of the packages: MariaDB/server scripts/galera_new_cluster.sh,
@@ -55,14 +57,14 @@ func programs(product string) program {
 		return program{
 			service: Service{Unit: "incus.service", Sockets: "incus.socket", Waits: true}, data: "/var/lib/incus",
 			serves: onHost("systemctl is-active -q incus.service", "timeout 20 incus admin sql global 'SELECT 1'"),
-			probe:  probeDaemon("incus admin", "incus"),
+			probe:  probeDaemon("incus admin", "incus"), writesDump: true,
 		}
 	case "lxd":
 		return program{
 			service: Service{Unit: "lxd.service", Sockets: "lxd.socket", Waits: true, Snap: "lxd", Home: "/var/lib/lxd"},
 			kind:    Snap, data: "/var/snap/lxd/common/lxd",
 			serves: onHost("systemctl is-active -q lxd.service snap.lxd.daemon.service", "timeout 20 lxd sql global 'SELECT 1'"),
-			probe:  probeDaemon("lxd", "lxc"),
+			probe:  probeDaemon("lxd", "lxc"), writesDump: true,
 		}
 	case "microk8s":
 		return snapProgram(Service{Snap: "microk8s", Tool: "microk8s"}, "microk8s/current/var/kubernetes/backend", "microk8s kubectl get nodes")
@@ -164,6 +166,7 @@ func probeDaemon(admin, client string) func(*Host, *analyze.Probe) {
 		if h.traits().hasSnaps {
 			p.Protocol, p.Query, p.Members = analyze.IncusProtocol, admin+` sql global "$1"`, client+" cluster list"
 			p.StatusCode = shell.Cmd(admin + " waitready --timeout=300")
+			p.SaveDump = h.saveDump().Line()
 		}
 	}
 }

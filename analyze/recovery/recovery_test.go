@@ -327,6 +327,9 @@ func TestServicesThatHaveTheDatabase(t *testing.T) {
 		commands := recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: h}, {Op: recovery.Start, Host: h}})
 		var got []string
 		for _, c := range commands {
+			if c.Work.SavesDump { // see TestEveryStopSavesTheDump
+				_, c.Run, _ = strings.Cut(c.Run, "; } && ")
+			}
 			got = append(got, c.Run)
 		}
 		assert.Equal(t, want, got, product)

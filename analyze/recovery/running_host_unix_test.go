@@ -47,6 +47,7 @@ func TestAStopOnAnotherHostDoesNothing(t *testing.T) {
 	for _, server := range localServers {
 		for _, nodes := range [][]*analyze.Node{collected, copied} {
 			stop := recovery.Action{Op: recovery.Stop, Host: recovery.NewHost("db10", server.product, server.dir, server.kind, "")}
+			stop.Host.Live = h.dir
 			command := recovery.Commands(recovery.GuardedStops([]recovery.Action{stop}, nodes, identities))[0]
 			assert.NotContains(t, command.Why, "check the host")
 
@@ -71,7 +72,7 @@ func TestStopsOfOneStepShareTheirTest(t *testing.T) {
 
 	named := commands(runningNode("a", "one"), runningNode("b", "two"))
 	require.Len(t, named, 1)
-	h := newMockHost(t, managers(""))
+	h := newMockHost(t, managers("echo inactive"))
 	for host, passes := range map[string]bool{"one": true, "two": true, "a host of another cluster": false} {
 		_, ok := h.run("echo " + host + " >name; " + named[0].Run)
 		assert.Equal(t, passes, ok, host)

@@ -122,6 +122,7 @@ func (a instruction) work() *analyze.Work {
 	w := &analyze.Work{Sites: []analyze.Site{h.site()}, Moves: a.Op == SetAside || a.Op == Renew || a.Op == Rename, Notes: h.notes()}
 	w.InTurn = a.InTurn
 	w.Promotes = a.Promotes
+	w.SavesDump = h.savesDump(a.Op)
 	w.ReplacesPod = h.inBlocks() && a.startsServer()
 	w.IsTest = a.IsTest
 	w.StopsServing, w.ComparesRows = a.stopsServing, a.comparesRows
@@ -229,6 +230,9 @@ func (h *Host) lines(a instruction, s *session) []command {
 		if lines = append(h.environment().lines(h, enable, s), lines...); len(lines) == 2 {
 			lines = only(allOf(lines))
 		}
+	}
+	if h.savesDump(a.Op) && len(lines) > 0 {
+		lines[0] = command{code: h.afterSavingDump(a.Action, lines[0].code)}
 	}
 	if a.Op <= Restart && len(lines) > 0 && h.seesFiles() {
 		lines[0] = behindGuards(a, lines[0].code)

@@ -34,6 +34,7 @@ reject_writing_server() {
 	case $seen in down | unknown) return 0 ;; esac
 	remedy=''
 	[ "$seen" = silent ] || remedy=$(for unit in $(services); do say "" "systemctl stop --no-block $unit; $(kill_line "$unit")"; done) #[systemd]
+	remedy=" $(advise_dump_copy)$remedy" #[incus]
 	remedy=" Keep the order of this script's stops, or the others may form a cluster.$remedy" #[galera ordered_stops]
 	replan "The server of $self runs or keeps restarting ($reason), and has written to $data since the analysis.
 If the next script stops for the same reason, stop that server before you collect. If it hangs in startup, kill it.$remedy"
@@ -102,6 +103,7 @@ require_not_serving() {
 	if may_be_stopped; then return 0; fi #[live_nodes]
 	if keeps_old_server; then return 0; fi #[restore]
 	if [ $started = yes ] || [ "$order" = whenever ]; then return 0; fi
+	[ "$seen" != silent ] || advise_dump_copy #[incus]
 	case $seen in
 	serving) replan "$(foreign_start)" ;;
 	silent) stop 1 "The server of $self is running but does not respond, so it may be serving clients: $reason

@@ -42,6 +42,15 @@ observe_server() {
 	fi
 }
 
+# save_dump copies db.bin before this script signals the daemon, which may precede the command of the step.
+# A lost host is stopped in any case.
+save_dump() {
+	eval "${dump_copy:-}" || [ "$order" = whenever ] ||
+		stop 1 "The server of $self was not stopped: that would overwrite db.bin, which cannot be copied. Is the disk full?"
+}
+
+advise_dump_copy() { say "A stop overwrites db.bin. Copy it first:" "${dump_copy:-}"; }
+
 # has_daemon_exited tells whether only "waitready" is left of a start. It keeps the unit activating for ten minutes.
 has_daemon_exited() {
 	[ -n "$units" ] && [ "$(unit_property "${units%% *}" SubState).$(unit_property "${units%% *}" MainPID)" = start-post.0 ]

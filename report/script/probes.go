@@ -31,7 +31,7 @@ func probes(b *bytes.Buffer, sites []analyze.Site) {
 		b.WriteString(strings.Join(numbers[p], " | ") + ")\n")
 		for _, v := range [][2]string{
 			{"protocol", string(p.Protocol)}, {"units", p.Units}, {"ask_running", p.Running}, {"ask_sql", p.Query},
-			{"ask_members", p.Members}, {"ask_peers", p.Peers}, {"ask_log", p.Log},
+			{"ask_members", p.Members}, {"ask_peers", p.Peers}, {"ask_log", p.Log}, {"dump_copy", p.SaveDump},
 			{"engine", p.Engine}, {"engine_volume", p.Volume}, {"ask_startable", p.Startable}, {"ask_joinable", p.Joinable},
 		} {
 			if v[1] != "" {

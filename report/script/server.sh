@@ -89,6 +89,7 @@ foreign_start() {
 	[ "$seen" = serving ] || return 0
 	if [ "$base" != 0 ] && [ "$base" != "$which" ]; then say "NEVER start $(called "$base") now: joining may overwrite its data."; fi
 	say "If the next plan stops $self too, move its clients away and stop it yourself before you collect." #[!galera]
+	advise_dump_copy #[incus]
 }
 
 # describe_member prints the observed server, and what this script has done to its node.

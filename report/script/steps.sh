@@ -185,6 +185,7 @@ before_edit() {
 # before_stop takes the command that reverts the stop, if it needs one.
 before_stop() {
 	require_not_serving #[hosts]
+	save_dump #[incus]
 	say "$1" >"$run/back" #[disables]
 	[ "$at" -lt "$no_return" ] || record "$state/formed" "$at" #[forming_stop]
 	set_phase stopping

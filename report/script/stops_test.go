@@ -32,3 +32,10 @@ func TestNoUndoAfterTheStopThatFormsTheCluster(t *testing.T) {
 	assert.Equal(t, "undone\n", runAroundStop(t, uses, "at=1 no_return=2; before_stop; undo"))
 	assert.Equal(t, "stopped 4\n", runAroundStop(t, uses, "at=2 no_return=2; before_stop; undo"))
 }
+
+func TestDumpIsCopiedBeforeAHungUnitGetsASignal(t *testing.T) {
+	uses := features{"incus": true, "systemd": true, "kills": true}
+	assert.Equal(t, "copy\nsignal\n", runAroundStop(t, uses, "dump_copy='echo copy'; before_stop"))
+	assert.Equal(t, "stopped 1\n", runAroundStop(t, uses, "dump_copy=false; before_stop"))
+	assert.Equal(t, "signal\n", runAroundStop(t, uses, "dump_copy=false order=whenever; before_stop"), "a lost host")
+}

@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 func nodeNames(nodes []*analyze.Node) string {
@@ -27,7 +28,8 @@ func AskToWait(base string, nodes []*analyze.Node) (Draft, bool) {
 		}
 		hosts := strings.Join(lists.Map(stalled, func(n *analyze.Node) string { return n.Name }), ", ")
 		d.Preface = []analyze.Command{{Node: hosts, Does: "watch the server's process", Run: analyze.Task("While it uses CPU or disk, wait. " +
-			"Otherwise read the logs of the other members, and restart it with verbose logging. Then collect and analyze again.")}}
+			"Otherwise read the logs of the other members, and restart it with verbose logging" + recovery.StopAdvice(stalled...) +
+			". Then collect and analyze again.")}}
 	}
 	return d, len(busy) > 0
 }

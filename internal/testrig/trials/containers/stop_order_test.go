@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 )
@@ -39,10 +40,13 @@ func recoverWaitingContainers(t *testing.T, site *clusters.Compose, stale string
 	before := servedUUIDs(t, site)
 
 	o.underLoad(func() { require.NoError(t, site.Crash(ctx, []string{stale})) }, func() {})
-	o.enter("sleep 2")
+
+	// One member starts late. Otherwise the two may meet, and form a cluster, before the stale node listens.
+	late := "shop-" + prose.Either(stale == "db3", "db2", "db3") + "-1"
+	o.enter("docker update --restart=no " + late + " && sleep 2")
 	require.NoError(t, site.Reboot(ctx))
-	o.enter("sleep 30")
-	require.Empty(t, servedUUIDs(t, site), "the outage did not arise: the others met before the stale node was up")
+	o.enter("sleep 15 && docker update --restart=always " + late + " && docker start " + late + " && sleep 20")
+	require.Empty(t, servedUUIDs(t, site), "the outage did not arise")
 
 	require.Equal(t, analyze.LosesNothing, o.awaitAnswer("outage").Loses.Kind)
 	if *typesSteps {

@@ -1,0 +1,118 @@
+package raft
+
+import (
+	"flag"
+	"os"
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
+	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
+)
+
+var deletions = flag.Int("deleted", 0, "number of single servers that run after their rejected segments were deleted")
+
+// TestDeletedSegments: the daemon runs on a malformed database, and db.bin is the last good copy. The operator
+// collects, plans and runs the script, and stops the daemon only as told. All profiles of db.bin must come back.
+func TestDeletedSegments(t *testing.T) {
+	runSites(t, *deletions, func(uint64) int { return 1 }, func(s *site) {
+		p := &past{site: s}
+		dumped := p.runOnDeletedSegments()
+		desk, err := operator.NewDesk(p.scratch, p.program, func(text string) { p.Log(text) })
+		require.NoError(p, err)
+		require.NoError(p, desk.Connect(p.Context(), p.cluster.Hosts()))
+
+		p.stopAsTold(p.collectAndPlan(desk, "incident"))
+		p.collectAndPlan(desk, "incident-stopped")
+		_, status := desk.Shell(p.Context(), "sh incident-stopped.sh --yes")
+		require.Zero(p, status)
+
+		served, err := p.cluster.Profiles(p.Context(), p.first)
+		require.NoError(p, err)
+		assert.Empty(p, clusters.Missing(dumped, served))
+		p.notef("%d profiles are served; db.bin had %d", len(served), len(dumped))
+
+		p.createProfiles(1)
+		p.run(stopUnits, startAndWait, stopUnits)
+		p.archive("recovered.tar")
+		after := p.answer("recovered.tar")
+		assert.Empty(p, errorFindings([]analyze.Cluster{after}))
+		assert.NotEqual(p, analyze.Choose, after.Answer.Kind)
+	})
+}
+
+func (p *past) createProfiles(count int) {
+	for range count {
+		require.NoError(p, p.cluster.CreateProfile(p.Context(), p.first))
+	}
+}
+
+// runOnDeletedSegments starts a crashed daemon without the closed segments of a run. It returns the profiles in db.bin.
+func (p *past) runOnDeletedSegments() []string {
+	p.createProfiles(1100) // enough for a snapshot
+
+	// Depending on the pages that are missing, the daemon crashes instead.
+	for range 8 {
+		dumped, segments := p.crashAfterARun()
+		p.run("cp -aT " + databaseDir + " /root/intact")
+		for _, segment := range segments {
+			require.NoError(p, os.Remove(segment))
+		}
+		p.run("systemctl reset-failed; systemctl start --no-block incus.service; rm -f /root/up",
+			"incus admin waitready --timeout=15 && touch /root/up || true")
+		if _, err := os.Stat(p.first.Path("/root/up")); err == nil {
+			_, err = p.cluster.Profiles(p.Context(), p.first)
+			p.notef("the daemon runs; listing the profiles: %v", err)
+			return dumped
+		}
+
+		log, _ := p.first.Output(p.Context(), "journalctl -o cat | grep -iE 'error|assert' | tail -n 2") // it only explains
+		p.notef("the daemon does not start: %s", log)
+		p.run(killDaemon, "rm -r "+databaseDir+" && mv /root/intact "+databaseDir, startAndWait)
+	}
+	require.FailNow(p, "the outage did not arise")
+	return nil
+}
+
+// crashAfterARun kills the daemon soon after a clean restart. It returns the profiles in db.bin, and the segments of the run before.
+func (p *past) crashAfterARun() (dumped, segments []string) {
+	p.run(stopUnits)
+	earlier := len(p.segments())
+	p.run(startAndWait)
+	p.createProfiles(30 + p.random.IntN(100))
+	dumped, err := p.cluster.Profiles(p.Context(), p.first)
+	require.NoError(p, err)
+
+	p.run(stopUnits, startAndWait)
+	p.createProfiles(5 + p.random.IntN(25))
+	p.run(killDaemon)
+	return dumped, p.segments()[earlier:]
+}
+
+// collectAndPlan returns what plan has printed.
+func (p *past) collectAndPlan(desk *operator.Desk, name string) string {
+	require.NoError(p, desk.Run(p.Context(), "lastwrite collect --data --ssh "+p.first.Name+" --out "+name))
+	out, _ := desk.Shell(p.Context(), "lastwrite plan "+name+" -o "+name+".sh") // it may refuse
+	return out
+}
+
+var demandedStop = regexp.MustCompile(`as\s+root\s+on\s+\S+:\n(.*)`)
+
+// stopAsTold runs the stop that plan has demanded, twice. Without one, it follows the answer for a serving daemon.
+func (p *past) stopAsTold(refusal string) {
+	if stop := demandedStop.FindStringSubmatch(refusal); stop != nil {
+		p.totals["stops that plan demanded"]++
+		p.run(stop[1], stop[1])
+		return
+	}
+
+	commands := lists.Where(p.answer("incident").Answer.Now, func(c analyze.Command) bool { return c.Task() == "" })
+	p.totals["stops after the answer's steps"]++
+	require.NoError(p, p.follow(analyze.Answer{Now: commands}))
+	p.run(stopUnits)
+}
