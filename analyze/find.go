@@ -83,9 +83,9 @@ func visitBelow(fsys fs.FS, dir string, l Listing, depth int, visit func(string,
 
 // Separate takes back the root of a host that several candidates would share:
 // each then has its own directory alone, so that no file counts for two nodes.
-// What a recovery has set aside is no node, and leaves the options and logs to its server's directory.
+// What a recovery has set aside, or the server no longer uses, leaves the options and logs to its server's directory.
 func Separate(all []Candidate) {
-	isLeftover := func(c Candidate) bool { return OriginalPath(c.Data) != c.Data }
+	isLeftover := func(c Candidate) bool { return OriginalPath(c.Data) != c.Data || c.Unused != nil }
 	below := map[string]int{}      // candidates whose database is in or below a directory
 	nodesBelow := map[string]int{} // the same without leftovers
 	for _, c := range all {

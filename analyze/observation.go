@@ -24,6 +24,10 @@ type Observation struct {
 	// HostPath is where a collection found the directory on its host, if that is neither a usual nor a configured place.
 	HostPath string `json:"host_path,omitempty"`
 
+	Unused *UnusedDirectory `json:"unused,omitempty"`
+	// FormerDirectories are on the node's host, and are no nodes: see withoutOutdatedDirectories.
+	FormerDirectories []FormerDirectory `json:"-"`
+
 	Start *nodestate.ContainerStart `json:"start,omitempty"` // nil unless the server's container or pod was seen
 
 	// Fingerprint is the SHA-256 of the first FingerprintBytes of FingerprintFile, which usually differ between the members.

@@ -73,6 +73,7 @@ func observeSource(src Source, family string, c Candidate, traces Traces, logs *
 		}
 	}
 
+	o.Unused = c.Unused
 	o.Log = excerptOfLogs(family, logs, secrets)
 	o.FingerprintFile, o.Fingerprint = fingerprint(src.FS(), c.Dir, traces.Distinctive)
 	if len(traces.Options) > 0 {

@@ -100,7 +100,7 @@ func Run(ctx context.Context, sources []Source, systems []System, o Options) (re
 	r.groupLeftovers()
 	r.all = lists.Where(r.all, func(f *found) bool { return !r.isSuperseded(f) })
 	r.attachLogInputs()
-	nameAll(r.all, sources, slices.Concat(o.Names, o.Lost, o.Running, []string{o.Choose}, slices.Collect(maps.Keys(o.Members))))
+	r.nameDirectories(slices.Concat(o.Names, o.Lost, o.Running, []string{o.Choose}, slices.Collect(maps.Keys(o.Members))))
 	if err := r.open(); err != nil {
 		return nil, err
 	}
@@ -255,7 +255,7 @@ func (r *run) judge(ctx context.Context) error {
 		if list := r.excerpts[sys.Name()]; len(list) > 0 {
 			partial = sys.JudgeExcerpts(list, r.options.of(sys))
 		}
-		if list := r.nodes[sys.Name()]; len(list) > 0 {
+		if list := r.withoutOutdatedDirectories(ctx, r.nodes[sys.Name()]); len(list) > 0 {
 			adoptSeparateLogs(list, r.excerpts[sys.Name()])
 			var err error
 			if clusters, err = sys.Judge(ctx, list, r.options.of(sys)); err != nil {

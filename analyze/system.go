@@ -21,6 +21,8 @@ type Candidate struct {
 
 	// Beside is a database of the same program that no family reads: "etcd".
 	Beside string `json:"beside,omitempty" redact:"keep"`
+	// Unused is set if the copy of a host shows that its server has another directory. A bundle has it in the Observation.
+	Unused *UnusedDirectory `json:"-"`
 	// Siblings are the directories below Dir with other states of the same database, one in each line. A bundle has them in the evidence.
 	Siblings string `json:"-"`
 	// Path is Dir with the path of the input before it. Only System.Open gets it.

@@ -6,10 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
@@ -125,6 +128,8 @@ func (m *model) setOption(at parse.Span, option, why string) []recovery.Action {
 			Why: "this option bootstraps at every start or interferes with the recovery"}.On(h)}
 	case h.Remote():
 		return nil
+	case slices.Contains(m.Layout.CommandFiles, at.File):
+		return []recovery.Action{changeArgument(h, at.File, option)}
 	}
 	return []recovery.Action{lookFor(h, option, why)}
 }
@@ -170,4 +175,15 @@ func lookFor(h *recovery.Host, option, why string) recovery.Action {
 	pattern := strings.NewReplacer("-", "[-_]", "_", "[-_]").Replace(name)
 	return do.Run{Decides: true, Text: recovery.Line("grep -rnE %s /etc/my.cnf /etc/my.cnf.d /etc/mysql", pattern), Why: why +
 		". Continue when you have edited the file"}.On(h)
+}
+
+// changeArgument has a person change an option that a unit or Pacemaker passes, and that no option file can override.
+func changeArgument(h *recovery.Host, file, option string) recovery.Action {
+	name, value, sets := strings.Cut(option, " = ")
+	change := prose.Either(sets, "set --"+name+"="+value, "remove --"+name)
+	task := fmt.Sprintf("In %s, %s. Then run systemctl daemon-reload.", recovery.Quote("/"+file), change)
+	if file == serverstart.CIB {
+		task = "In additional_parameters of Pacemaker's resource, " + change + "."
+	}
+	return do.Run{Text: analyze.Task(task), Why: "the server gets this option as an argument at every start"}.On(h)
 }

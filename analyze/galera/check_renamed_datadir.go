@@ -1,6 +1,8 @@
 package galera
 
 import (
+	"fmt"
+
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -12,6 +14,12 @@ func checkRenamedDatadir(g *comparison, m *model) (found check.Problems) {
 		return check.Problems{check.New("LWG070", m.name(), m.stateEvidence(),
 			"The server of this host uses %s. To start it on this directory, change datadir first.", used).With(check.Demoted)}
 	}
+	for _, former := range m.Node.Observed.FormerDirectories {
+		state := prose.Either(former.Position.History == "", "has no state of a cluster", "ends at seqno "+fmt.Sprint(former.Position.Index))
+		found = append(found, check.New("LWG070", m.name(), m.stateEvidence(),
+			"The server uses %s. The host also has %s, which %s. It is not ranked, and no step changes it.", former.ServerPath, former.Path, state))
+	}
+
 	from := m.aside()
 	if from == "" {
 		return found

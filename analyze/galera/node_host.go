@@ -32,6 +32,9 @@ func (m *model) host() *recovery.Host {
 	} else if dir := m.Node.Observed.HostPath; dir != "" && h.IsPackaged() && !ondisk.AsideName.MatchString(path.Base(dir)) {
 		h.SetData(dir)
 	}
+	if h.IsPackaged() || h.Kind.HasAgent() {
+		h.ServerArguments = m.Layout.Arguments
+	}
 	if !h.ServerPaths() && h.Mounted() && m.Data != "." && !strings.HasPrefix(m.Data, "var/lib/") {
 		h.Data = path.Join(h.Data, m.Data) // the volume has other things too
 	}
@@ -144,3 +147,11 @@ func (m *model) homes(h *recovery.Host) []home {
 
 // RecoveryHost lets package recovery word a query for a node that has no step.
 func (m *model) RecoveryHost() *recovery.Host { return m.host() }
+
+// NamesDataDirectory reports whether the options of the server have the path of its data.
+func (m *model) NamesDataDirectory() bool { return m.Layout.Server.DataDir.V != "" }
+
+// HasNeverReplicated reports whether the directory has no trace of a cluster, like the one that a package installs.
+func (m *model) HasNeverReplicated() bool {
+	return m.State == nil && m.Cache == nil && m.UUID.IsZero() && m.Engine != nil && m.Engine.Refusal == ""
+}

@@ -66,7 +66,8 @@ func (m *model) belongs(name string) bool {
 		return false // it is a part under the name of the link
 	}
 	if m.InData(name) {
-		return m.Data != "." || !strings.HasPrefix(name, "etc/") && !recovery.IsMarker(name)
+		isOfHost := strings.HasPrefix(name, "etc/") || recovery.IsMarker(name) || slices.Contains(m.Layout.CommandFiles, name)
+		return m.Data != "." || !isOfHost
 	}
 	list := []string{m.Layout.States, path.Dir(m.Layout.Cache), m.Layout.System, m.Layout.Redo, m.Layout.Undo, m.Layout.Binlog}
 	return slices.ContainsFunc(list, func(dir string) bool { return dir != "." && strings.HasPrefix(name, dir+"/") })

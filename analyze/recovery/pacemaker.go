@@ -2,10 +2,10 @@ package recovery
 
 import (
 	"io/fs"
-	"regexp"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
@@ -38,13 +38,9 @@ const bundle = "galera-bundle"
 
 // The configuration of the manager, and that of the server in TripleO's containers.
 const (
-	clusterSettings = "var/lib/pacemaker/cib/cib.xml"
+	clusterSettings = serverstart.CIB
 	tripleOSettings = "var/lib/config-data/puppet-generated/mysql"
 )
-
-// agentsResource finds the resource of the galera agent in the configuration of
-// the manager, whose elements nest.
-var agentsResource = regexp.MustCompile(`<(?:primitive|master|clone|bundle)\b[^>]*\bid="([^"]+)"[^>]*>(?:\s*<(?:meta_attributes|docker|podman|network|storage)\b(?s:.*?)</(?:meta_attributes|docker|podman|network|storage)>)*\s*(?:<primitive\b[^>]*)?\btype="galera"`)
 
 // recognise: the agent leaves a copy of the state file under another name,
 // because of the way in which it calls sed.
@@ -52,10 +48,8 @@ func (onPacemaker) recognise(host fs.FS, data string) (object string, ok bool) {
 	if exists(host, tripleOSettings) {
 		return bundle, true
 	}
-	if cib := start(host, clusterSettings); cib != "" {
-		if m := agentsResource.FindStringSubmatch(cib); m != nil {
-			return m[1], true
-		}
+	if resource, found := serverstart.FindResource(host); found && resource.ID != "" {
+		return resource.ID, true
 	}
 	return "galera", exists(host, data+"/grastate.date")
 }

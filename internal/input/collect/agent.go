@@ -20,6 +20,10 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
+	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
 
 // A request tells the agent what to collect.
@@ -107,9 +111,12 @@ func (a *agent) sendNodes(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
+	former := lists.Map(formerPlaces(os.DirFS(a.root)), func(p Place) string { return filepath.Join(a.root, p.Dir) })
+	inUse := lists.Where(dirs, func(dir string) bool { return !slices.Contains(former, dir) })
 	for _, dir := range dirs {
 		n := Node{Name: a.Name, Path: dir}
-		if len(dirs) > 1 {
+		if len(dirs) > 1 && !slices.Equal(inUse, []string{dir}) {
 			n.Name += "-" + label(dir, dirs)
 		}
 		if err := a.sendNode(ctx, n); err != nil {
@@ -243,6 +250,9 @@ func (a *agent) sendNode(ctx context.Context, n Node) error {
 	}
 	n.Running, n.Data = e.Running || a.Container != nil && a.Container.Running, a.Data || a.AllData
 	n.WithoutTables = n.Data && !a.AllData && !needsTableFiles(e.Clusters)
+	if n.Data {
+		n.Withheld = configurationFiles(e.Files)
+	}
 	header, err := json.Marshal(n)
 	if err != nil {
 		return err
@@ -262,6 +272,13 @@ func (a *agent) sendNode(ctx context.Context, n Node) error {
 		}
 		return a.sendFile(e.Files, name, entry)
 	})
+}
+
+// configurationFiles returns the files from which a server gets its options. They can hold passwords under any name.
+func configurationFiles(node fs.FS) []string {
+	start := serverstart.Resolve(node, serverstart.Search{})
+	names := append(lists.Map(start.Files, func(f optionfile.File) string { return f.Name }), start.Command.Sources...)
+	return slices.DeleteFunc(names, recovery.IsSecret) // HasFile knows those
 }
 
 func (a *agent) send(name string, content []byte) error {

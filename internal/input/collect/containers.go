@@ -75,7 +75,7 @@ func ContainerTargets(ctx context.Context, engine Transport, names, paths []stri
 	var targets []Target
 	for _, c := range containers {
 		c.Name = strings.TrimPrefix(c.Name, "/")
-		mounts := lists.Where(c.Mounts, func(m containerMount) bool { return holdsDataDir(m.Destination, paths) })
+		mounts := c.dataMounts(paths)
 		switch {
 		case len(mounts) > 0 && slices.ContainsFunc(c.Mounts, containerMount.IsKollaConfig):
 			return nil, fmt.Errorf("container %s belongs to kolla-ansible, whose unit and options are on the host; collect all controllers with:\n"+
@@ -96,6 +96,14 @@ func ContainerTargets(ctx context.Context, engine Transport, names, paths []stri
 	}
 	slices.SortFunc(targets, func(a, b Target) int { return strings.Compare(a.record.Name, b.record.Name) })
 	return targets, nil
+}
+
+// dataMounts returns the mounts that hold one of paths, else the one of the server's --datadir, else those of usual data directories.
+func (c container) dataMounts(paths []string) []containerMount {
+	if named, _, found := c.Config.NamedDataMount(c.Mounts); found && len(paths) == 0 {
+		return []containerMount{named}
+	}
+	return lists.Where(c.Mounts, func(m containerMount) bool { return holdsDataDir(m.Destination, paths) })
 }
 
 // holdsDataDir reports whether a mount point is a data directory, or above one. They are

@@ -4,20 +4,14 @@ import (
 	"io/fs"
 	"math"
 	"os"
-	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 )
-
-// optionFiles may name another data directory.
-var optionFiles = []string{"etc/my.cnf", "etc/my.cnf.d/*.cnf", "etc/mysql/*.cnf", "etc/mysql/*/*.cnf", "etc/manticoresearch/manticore.conf"}
-
-var dataDirOption = regexp.MustCompile(`(?m)^[ \t]*data_?dir[ \t]*=[ \t]*["']?/([^"'#\r\n]+)`)
 
 // InstanceDirs are the directories of Incus and LXD that hold instances and images. They
 // can have millions of files, and databases of other clusters.
@@ -30,14 +24,8 @@ func InstanceDirs(dir fs.FS) []string {
 
 // searchPlaces returns the directories of a machine in which a server may keep its data.
 func searchPlaces(machine fs.FS) (dirs []string) {
-	for _, pattern := range optionFiles {
-		files, _ := fs.Glob(machine, pattern) // the patterns are valid
-		for _, name := range files {
-			text, _ := fs.ReadFile(machine, name) // the usual places are searched anyway
-			for _, m := range dataDirOption.FindAllSubmatch(text, -1) {
-				dirs = append(dirs, path.Clean(strings.TrimSpace(string(m[1]))))
-			}
-		}
+	for _, dir := range serverstart.NamedDataDirs(machine) {
+		dirs = append(dirs, dir[1:])
 	}
 	for _, p := range slices.Concat(configuredPlaces(machine), usualPlaces) {
 		dirs = append(dirs, p.Dir)

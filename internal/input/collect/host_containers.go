@@ -63,11 +63,11 @@ func ObserveContainer(ctx context.Context, dir string, h analyze.Host) analyze.H
 
 func containerOn(ctx context.Context, dir string) *Container {
 	holdsDir := func(m containerMount) bool {
-		return holdsDataDir(m.Destination, nil) && m.MayBeWritable() && strings.HasPrefix(dir+"/", path.Clean(m.Source)+"/")
+		return m.MayBeWritable() && strings.HasPrefix(dir+"/", path.Clean(m.Source)+"/")
 	}
 	isServer := func(c container) bool {
 		hasOtherManager := slices.ContainsFunc(c.Mounts, containerMount.IsKollaConfig) || strings.Contains(c.Name, "galera-bundle")
-		return slices.ContainsFunc(c.Mounts, holdsDir) && !hasOtherManager
+		return slices.ContainsFunc(c.dataMounts(nil), holdsDir) && !hasOtherManager
 	}
 
 	for _, engine := range enginesInUse() {
@@ -75,7 +75,7 @@ func containerOn(ctx context.Context, dir string) *Container {
 		all, _ := inspectContainers(short, engine, nil) // the files and the processes still count
 		cancel()
 		if servers := lists.Where(all, isServer); len(servers) == 1 {
-			return servers[0].observe(ctx, engine, lists.Where(servers[0].Mounts, holdsDir))
+			return servers[0].observe(ctx, engine, lists.Where(servers[0].dataMounts(nil), holdsDir))
 		}
 	}
 	return nil

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 )
 
 // SetAsideData returns the directory to which the last recovery renamed the data directory of a server of this machine, "" if there is none.
@@ -23,7 +23,7 @@ func SetAsideData(root, dir string) (original string, hasFiles bool) {
 		return "", false
 	}
 	machine := os.DirFS(root)
-	home := hostfacts.Resolve(machine, filepath.ToSlash(below))
+	home := serverstart.FollowLinks(machine, filepath.ToSlash(below))
 	if analyze.IsSetAsideByRestore(machine, home+analyze.Aside) {
 		return "", false
 	}

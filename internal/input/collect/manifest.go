@@ -71,6 +71,8 @@ type Node struct {
 	Data    bool   `json:"data"`           // the collection has its files
 
 	WithoutTables bool `json:"without_tables,omitempty"` // with Data: the files of the storage engine were left out
+	// Withheld are files of the server's configuration that were not copied with the data.
+	Withheld []string `json:"withheld,omitempty"`
 }
 
 // BundleFile returns the path of the node's bundle in the collection.

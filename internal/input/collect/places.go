@@ -11,8 +11,9 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/systems"
-	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 )
 
 // A Place is where a server keeps its data. Dir is relative to the root of the machine.
@@ -47,6 +48,12 @@ func configuredPlaces(machine fs.FS) (places []Place) {
 	return append(places, wesqlPlaces(machine)...)
 }
 
+// formerPlaces are those that the datadir of a MariaDB or MySQL server overrides.
+func formerPlaces(machine fs.FS) []Place {
+	dirs := serverstart.Resolve(machine, serverstart.Search{}).FormerDataDirs()
+	return lists.Map(dirs, func(dir string) Place { return Place{Dir: dir[1:]} })
+}
+
 // arbitratorNodes matches the setting without which the unit of garbd does not start (codership/galera garb/files/garb-systemd).
 var arbitratorNodes = regexp.MustCompile(`(?m)^[ \t]*(export +)?GALERA_NODES=["']?[^"'\s]`)
 
@@ -65,25 +72,26 @@ func IsServerPlace(machine fs.FS, dir string) bool { return ServerPlaces(machine
 
 // ServerPlaces returns IsServerPlace for many directories. It reads the option files and looks at the processes only once.
 func ServerPlaces(machine fs.FS) (isServerPlace func(dir string) bool) {
-	places := slices.Concat(configuredPlaces(machine), arbitratorPlaces(machine), usualPlaces)
+	places := slices.Concat(configuredPlaces(machine), arbitratorPlaces(machine), formerPlaces(machine), usualPlaces)
 	return func(dir string) bool {
-		target := hostfacts.Resolve(machine, dir)
+		target := serverstart.FollowLinks(machine, dir)
 		return slices.ContainsFunc(places, func(p Place) bool {
-			return strings.HasPrefix(dir+"/", p.Dir+"/") || strings.HasPrefix(target+"/", hostfacts.Resolve(machine, p.Dir)+"/")
+			return strings.HasPrefix(dir+"/", p.Dir+"/") || strings.HasPrefix(target+"/", serverstart.FollowLinks(machine, p.Dir)+"/")
 		})
 	}
 }
 
-// MovedTo returns the absolute path that a product's server is configured to use instead of a usual place, or "".
+// MovedTo returns the absolute path that a product's server is configured to use instead of a usual or overridden place, or "".
 func MovedTo(machine fs.FS, dir, product string) string {
 	own, err := fs.Stat(machine, dir)
-	if err != nil || !slices.ContainsFunc(usualPlaces, func(p Place) bool { return p.Dir == dir }) {
+	isFormer := slices.Contains(formerPlaces(machine), Place{Dir: dir})
+	if err != nil || !isFormer && !slices.ContainsFunc(usualPlaces, func(p Place) bool { return p.Dir == dir }) {
 		return ""
 	}
 	for _, p := range configuredPlaces(machine) {
-		isSameServer := p.Product == product || p.Family == "galera" && dir == "var/lib/mysql" // options do not show the vendor
+		isSameServer := p.Product == product || p.Family == "galera" && isFormer // options do not show the vendor
 		if used, err := fs.Stat(machine, p.Dir); isSameServer && (err != nil || !os.SameFile(own, used)) {
-			return "/" + hostfacts.Resolve(machine, p.Dir)
+			return "/" + serverstart.FollowLinks(machine, p.Dir)
 		}
 	}
 	return ""

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 )
 
 // WeSQL's guides install no unit. They start mysqld with --defaults-file, and keep that file in a data directory below /u01,
@@ -59,9 +60,8 @@ func defaultsFiles(machine fs.FS) (files []string) {
 
 // configuredDataDir returns the last absolute data directory in an option file, below the root; "" if it has none.
 func configuredDataDir(machine fs.FS, file string) (dir string) {
-	text, _ := fs.ReadFile(machine, file) // a file that cannot be read names none
-	for _, match := range dataDirOption.FindAllSubmatch(text, -1) {
-		dir = path.Clean(strings.TrimSpace(string(match[1])))
+	for _, named := range serverstart.DataDirsIn(machine, file) {
+		dir = named[1:]
 	}
 	return dir
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 )
 
 const (
@@ -68,15 +69,8 @@ func (c command) isStandard(image fs.FS) bool {
 	return len(programs) > 0 && !slices.ContainsFunc(programs, func(program string) bool { return !isKnown(program) })
 }
 
-// value returns what follows a long option in the last argument that has it.
-func (c command) value(option string) (value string, isSet bool) {
-	for _, word := range c.words {
-		if rest, ok := strings.CutPrefix(word, option); ok && (rest == "" || rest[0] == '=') {
-			value, isSet = strings.TrimPrefix(rest, "="), true
-		}
-	}
-	return value, isSet
-}
+// server returns the arguments of the server.
+func (c command) server() serverstart.Command { return serverstart.ParseCommand(c.words) }
 
 // chartBootstrap matches what galera.bootstrap.forceBootstrap adds to the script of Bitnami's chart
 // (bitnami/charts bitnami/mariadb-galera/templates/statefulset.yaml).

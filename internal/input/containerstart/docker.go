@@ -89,6 +89,32 @@ func DockerRoot(machine fs.FS) string {
 // dataBelowMount has the mount points of the images of Galera, each with the data directory below it.
 var dataBelowMount = map[string]string{"/var/lib/mysql": "", "/bitnami/mariadb": "data", "/bitnami": "mariadb/data"}
 
+// NamedDataMount returns the innermost mount around the --datadir of a container's server, and the path below it.
+func (c Config) NamedDataMount(mounts []EngineMount) (mount EngineMount, below string, found bool) {
+	command := parseCommand(slices.Concat(c.Entrypoint, c.Cmd))
+	dir, _ := command.server().Value("datadir")
+	if !path.IsAbs(dir) || !command.isStandard(nil) { // other programs have an option of that name
+		return mount, "", false
+	}
+
+	for _, m := range mounts {
+		rest, isInside := strings.CutPrefix(path.Clean(dir)+"/", path.Clean(m.Destination)+"/")
+		if isInside && len(m.Destination) > len(mount.Destination) {
+			mount, below, found = m, strings.TrimSuffix(rest, "/"), true
+		}
+	}
+	return mount, below, found
+}
+
+// dataBelow returns the path of the data directory below one of the mounts of a container.
+func (c Config) dataBelow(m EngineMount, mounts []EngineMount) (below string, holdsData bool) {
+	if named, below, found := c.NamedDataMount(mounts); found {
+		return below, named.Destination == m.Destination
+	}
+	below, holdsData = dataBelowMount[path.Clean(m.Destination)]
+	return below, holdsData
+}
+
 // A Stored is a database container, as the files of Docker's daemon describe it.
 type Stored struct {
 	Definition *Definition
@@ -114,7 +140,7 @@ func ReadStored(machine fs.FS, dockerRoot string) (all []Stored) {
 		}
 		mounts := lists.Map(slices.Sorted(maps.Keys(c.MountPoints)), func(key string) EngineMount { return c.MountPoints[key] })
 		for _, m := range mounts {
-			below, holdsData := dataBelowMount[path.Clean(m.Destination)]
+			below, holdsData := c.Config.dataBelow(m, mounts)
 			if !holdsData || !m.MayBeWritable() || slices.ContainsFunc(mounts, EngineMount.IsKollaConfig) {
 				continue
 			}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
 
@@ -80,16 +81,9 @@ func (l *optionList) addLine(line string, origin nodestate.StartOption) {
 	}
 }
 
-// addArguments records long options. A value may be the next word (MariaDB/server mysys/my_getopt.c).
+// addArguments records the options of a command line.
 func (l *optionList) addArguments(words []string, origin nodestate.StartOption) {
-	for i, word := range words {
-		line, isOption := strings.CutPrefix(word, "--")
-		if !isOption {
-			continue
-		}
-		if slices.Contains(valueOptions, strings.ReplaceAll(line, "-", "_")) && i+1 < len(words) {
-			line += "=" + words[i+1]
-		}
-		l.addLine(line, origin)
+	for _, s := range serverstart.ParseCommand(words).Settings() {
+		l.add(s, origin)
 	}
 }

@@ -70,15 +70,8 @@ func (r *resolver) option(name string) nodestate.StartOption {
 
 // followOfficial is for an entrypoint that passes its arguments on. The server reads the files that mariadbd --help --verbose lists.
 func (r *resolver) followOfficial() {
-	files := []string{"/etc/my.cnf", "/etc/mysql/my.cnf"}
-	if extra, isSet := r.command.value("--defaults-extra-file"); isSet {
-		files = append(files, extra)
-	}
-	if only, isSet := r.command.value("--defaults-file"); isSet {
-		files = []string{only}
-	}
-	if _, isSet := r.command.value("--no-defaults"); !isSet {
-		r.addFiles(files, func(string) bool { return true })
+	if usual, named := r.command.server().OptionFiles(); usual != nil || named != "" {
+		r.addFiles(append(usual, named), func(string) bool { return true })
 	}
 	r.addArguments(r.command.words, nodestate.StartOption{Source: nodestate.FromArgument})
 }
@@ -177,7 +170,7 @@ func (r *resolver) addSettings(c optionfile.Configuration, inContainer func(name
 	if slices.ContainsFunc(c.Files, isIgnored) || len(c.Damage) > 0 {
 		r.hasUnknown = true
 	}
-	for _, s := range c.Settings.In(optionfile.ServerGroups(optionfile.MariaDB, "")) {
+	for _, s := range c.Settings.In(r.command.server().Groups(optionfile.MariaDB)) {
 		file := inContainer(s.File)
 		mount := r.mountOf(file)
 		mayBeRewritten := !r.isStandard && (mount.Destination == "" || slices.Contains(identityOptions, s.Name))

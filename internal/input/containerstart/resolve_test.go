@@ -121,3 +121,17 @@ func FuzzResolve(f *testing.F) {
 		}
 	})
 }
+
+func TestDataDirArgumentSelectsTheMount(t *testing.T) {
+	mounts := []EngineMount{{Destination: "/var/lib/mysql"}, {Destination: "/db"}}
+	config := Config{Entrypoint: words{officialEntrypoint}, Cmd: words{"--datadir", "/db/data"}}
+	_, holdsData := config.dataBelow(mounts[0], mounts)
+	assert.False(t, holdsData)
+	below, holdsData := config.dataBelow(mounts[1], mounts)
+	assert.True(t, holdsData)
+	assert.Equal(t, "data", below)
+
+	config.Entrypoint = words{"mariadb-backup"}
+	_, holdsData = config.dataBelow(mounts[1], mounts)
+	assert.False(t, holdsData)
+}

@@ -11,18 +11,17 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 )
 
 // serverPackage matches the packages of the servers, their helpers and their libraries.
 var serverPackage = regexp.MustCompile(`(?i)mariadb|mysql|galera|percona|manticore|incus|lx[cd]|cowsql|dqlite|raft|sqlite|` +
 	`^(?:rsync|socat|stunnel|libssl|openssl-libs|libuv|liburing)`)
 
-var mysqlOptionFiles = []string{"etc/my.cnf", "etc/my.cnf.d/*.cnf", "etc/mysql/*.cnf", "etc/mysql/*/*.cnf"}
-
 // optionFiles are where packages put those of the servers that speak SQL.
 var optionFiles = map[protocol][]string{
-	galeraSQL:    mysqlOptionFiles,
-	wesqlSQL:     mysqlOptionFiles,
+	galeraSQL:    serverstart.OptionFilePatterns,
+	wesqlSQL:     serverstart.OptionFilePatterns,
 	manticoreSQL: {"etc/manticoresearch/*.conf"},
 }
 

@@ -80,6 +80,7 @@ func (m Machine) Read(ctx context.Context, s Server) (facts *nodestate.Facts, jo
 	r.readAddresses()
 	r.readRoutes()
 	r.readProcesses(short, r.readUnit(short))
+	r.readCommand(short)
 	r.readHolds()
 	r.readUnitFailures(short)
 	r.readPrograms()

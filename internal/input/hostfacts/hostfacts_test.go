@@ -74,7 +74,7 @@ func TestJoinerHasNotLostQuorum(t *testing.T) {
 func TestOldSystemdFailsAfterTheFirstUnit(t *testing.T) {
 	m := mockMachine("failed")
 	m.Run = func(_ context.Context, argv ...string) ([]byte, error) {
-		if argv[0] != "systemctl" {
+		if argv[0] != "systemctl" || argv[1] != "show" {
 			return nil, exec.ErrNotFound
 		}
 		state := map[bool]string{true: "failed", false: "inactive"}[argv[4] == "mysqld.service"]

@@ -8,10 +8,11 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 )
 
 func (r *reader) readStorage() {
-	storage, err := StatStorage("/" + Resolve(r.Root, r.Dir))
+	storage, err := StatStorage("/" + serverstart.FollowLinks(r.Root, r.Dir))
 	r.failed("free space", err)
 	r.facts.Storage, storage.ServerPath = storage, r.MovedTo
 	storage.SetAside = r.setAsideDirectories(storage.Path)
@@ -27,7 +28,7 @@ func (r *reader) readStorage() {
 	mounted := nodestate.MountPoints(string(table))
 	fstab, _ := fs.ReadFile(r.Root, "etc/fstab") // it is optional
 	expected := nodestate.MountPoints(string(fstab))
-	for dir := "/" + Resolve(r.Root, needed); strings.HasPrefix(dir, "/"); dir = path.Dir(dir) {
+	for dir := "/" + serverstart.FollowLinks(r.Root, needed); strings.HasPrefix(dir, "/"); dir = path.Dir(dir) {
 		if dir == "/" || slices.Contains(mounted, dir) {
 			storage.MountPoint = dir
 			return

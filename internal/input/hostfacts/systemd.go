@@ -11,8 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 )
 
 // unitSettings are the properties that a bundle keeps. Environment and the Exec lines can hold secrets.
@@ -58,6 +60,27 @@ func (r *reader) readUnit(ctx context.Context) (mainPID int) {
 	r.facts.Manager = m
 	mainPID, _ = strconv.Atoi(unit["MainPID"]) // 0 is none
 	return mainPID
+}
+
+// readCommand resolves the server's command with the variables of systemctl set-environment, which no file has. Call it after readUnit.
+func (r *reader) readCommand(ctx context.Context) {
+	if r.protocol != galeraSQL || r.facts.Manager == nil {
+		return
+	}
+	inherited, _ := r.Run(ctx, "systemctl", "show-environment") // the files still count
+	start := serverstart.Resolve(r.Root, serverstart.Search{Environment: string(inherited)})
+
+	// The unit runs galera_recovery without arguments (MariaDB/server support-files/mariadb.service.in), so that
+	// would pass the position of other files.
+	if start.Command.RedirectsRecovery() {
+		r.facts.Manager.RecoversPosition = false
+	}
+
+	used, _ := start.DataDir()
+	configured, _ := serverstart.Resolve(r.Root, serverstart.Search{}).DataDir()
+	if target := "/" + serverstart.FollowLinks(r.Root, used); used != configured && len(r.PIDs) == 0 {
+		r.facts.Storage.ServerPath = prose.If(target != r.facts.Storage.Path, "%s", target)
+	}
 }
 
 // passedPosition matches the two forms in which MariaDB's unit hands the output of galera_recovery to the server (support-files/mariadb.service.in).

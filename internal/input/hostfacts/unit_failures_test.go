@@ -27,7 +27,7 @@ func TestFailuresOfTheUnit(t *testing.T) {
 	m.Root.(fstest.MapFS)[dropIn] = &fstest.MapFile{Data: []byte("Environment=A=PLANTED MYSQLD_OPTS=--wsrep-new-cluster\n")}
 	m.Run = func(_ context.Context, argv ...string) ([]byte, error) {
 		switch {
-		case argv[0] != "systemctl":
+		case argv[0] != "systemctl" || argv[1] != "show":
 			return nil, exec.ErrNotFound
 		case strings.Contains(argv[2], "ExecStartPost"):
 			commands := execLine("ExecStartPre", "/bin/ignored", "yes", "1") + execLine("ExecStartPre", "/bin/good", "no", "0") +

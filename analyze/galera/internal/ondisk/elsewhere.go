@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
@@ -62,7 +63,9 @@ func (l *Layout) OptionPlaces(fsys fs.FS) {
 }
 
 // HostData is the data directory on the host.
-func (l *Layout) HostData() string { return path.Clean(cmp.Or(l.Server.DataDir.V, "/var/lib/mysql")) }
+func (l *Layout) HostData() string {
+	return path.Clean(cmp.Or(l.Server.DataDir.V, serverstart.DefaultDataDir))
+}
 
 // onHost is the absolute path of what an option or a link names.
 func (l *Layout) onHost(p string) string {

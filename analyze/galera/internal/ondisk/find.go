@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/format/loghistory"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -59,6 +60,7 @@ func Find(fsys fs.FS) ([]analyze.Candidate, error) {
 		}
 		return !ok
 	})
+	placeInHostCopies(fsys, out)
 	analyze.Separate(out)
 	return out, err
 }
@@ -189,13 +191,7 @@ func Parts(host fs.FS, data string) []string {
 	}
 	m := NewReader(&Directory{Data: data, Tree: analyze.Tree{Dirs: map[string]bool{}}}, host)
 	m.Layout = ReadLayout(host, data, c.Product)
-	home := m.Layout.HostData()
-	if to, err := fs.ReadLink(host, strings.TrimPrefix(home, "/")); err == nil {
-		home = path.Join(path.Dir(home), to)
-		if path.IsAbs(to) {
-			home = path.Clean(to)
-		}
-	}
+	home := "/" + serverstart.FollowLinks(host, m.Layout.HostData())
 	markers := recovery.Markers(host, data)
 	if slices.Contains(markers, recovery.KollaOptions) && strings.HasSuffix(data, KollaVolume) || recovery.IsBindMounted(host, data) {
 		return markers // its options name paths in the container
@@ -210,7 +206,7 @@ func Parts(host fs.FS, data string) []string {
 		return nil
 	})
 	m.linkPlaces()
-	out := slices.Concat(m.Layout.Options, markers, restoreMarkers(host, data))
+	out := slices.Concat(m.Layout.Options, m.Layout.CommandFiles, markers, restoreMarkers(host, data))
 	if file := m.Layout.certificateFile(host); strings.HasPrefix(file, "etc/") {
 		out = append(out, file)
 	}
@@ -222,11 +218,11 @@ func Parts(host fs.FS, data string) []string {
 	return out
 }
 
-// ConfiguredDirectory returns the data directory of the member that the option files of a machine describe, "" if there is none.
+// ConfiguredDirectory returns the data directory of the member that the files of a machine describe, "" if there is none.
 func ConfiguredDirectory(machine fs.FS) (dir, product string) {
 	l := ReadLayout(machine, "var/lib/mysql", MariaDB)
 	switch {
-	case len(l.Server.ClusterAddress.V.Members) == 0:
+	case len(l.Server.ClusterAddress.V.Members) == 0 && !slices.Contains(l.CommandFiles, serverstart.CIB): // the agent has the address
 		return "", ""
 	case !l.Server.WsrepOn.Set: // MariaDB replicates only with it
 		return l.HostData(), Percona

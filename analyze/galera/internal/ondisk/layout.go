@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
@@ -27,6 +28,9 @@ type Layout struct {
 	Damage  []parse.Damage
 	Boots   []LogLine // beside the option files, what makes every start of the service a bootstrap
 
+	Arguments    []string `json:",omitempty"` // that the unit or Pacemaker passes to the server, without secrets
+	CommandFiles []string `json:",omitempty"` // that define them
+
 	Data    string // datadir
 	States  string // wsrep_data_home_dir: grastate.dat, gvwstate.dat
 	Cache   string // galera.cache
@@ -42,85 +46,20 @@ type Layout struct {
 	Live    map[string]string // path on the host of each directory that an option names
 }
 
-// optionFiles are where a host keeps the first option file, below its root
-// (MariaDB/server and mysql/mysql-server mysys/my_default.c).
-//
-// On Debian and Ubuntu etc/mysql/my.cnf is a link through /etc/alternatives to the file of
-// the installed server (percona/percona-xtradb-cluster
-// build-ps/debian/percona-xtradb-cluster-server.postinst). A copy of etc/mysql lacks the second
-// link, so the product tells which file it is.
-func optionFiles(fsys fs.FS, data, product string) []string {
-	packaged := []string{"etc/mysql/mariadb.cnf"}
-	if IsFromMySQL(product) {
-		packaged = []string{"etc/mysql/mysql.cnf", "etc/mysql/percona-xtradb-cluster.cnf", "etc/mysql/mariadb.cnf"}
-	}
-	var first []string
-	if kind, _ := recovery.Recognise(fsys, data); kind.OptionFile() != "" {
-		first = []string{kind.OptionFile()}
-	}
-	return slices.Concat(first, []string{"etc/mysql/my.cnf", linkTarget(fsys, "etc/mysql/my.cnf"), "etc/my.cnf"}, packaged,
-		[]string{"etc/my.cnf.d/server.cnf", "my.cnf", "server.cnf", "mysqld.cnf", "mysql/my.cnf", path.Join(data, "my.cnf")})
-}
-
-// linkTarget follows symbolic links within the copy of a host, whose root absolute targets begin at.
-func linkTarget(fsys fs.FS, name string) string {
-	const maxLinks = 8
-	for range maxLinks {
-		to, err := fs.ReadLink(fsys, name)
-		if err != nil {
-			break
-		}
-		if !path.IsAbs(to) {
-			to = path.Join("/", path.Dir(name), to)
-		}
-		name = path.Clean(to)[1:]
-	}
-	return name
-}
-
-// optionDirs are where option files lie that no first file includes, as far as
-// was copied: of mariadb-operator the volume of a pod has "galera".
-var optionDirs = []string{
-	"galera", "conf.d", "mariadb.conf.d", "mysql.conf.d", "percona-xtradb-cluster.conf.d",
-	"etc/mysql/conf.d", "etc/mysql/mariadb.conf.d", "etc/mysql/mysql.conf.d", "etc/mysql/percona-xtradb-cluster.conf.d",
-	"etc/my.cnf.d", "etc/percona-xtradb-cluster.conf.d",
-}
-
-// readOptions reads the option files of a node. complete reports whether they are all that
-// the server reads: only then is an option that they lack not set.
-func readOptions(fsys fs.FS, data, product string) (out optionfile.Configuration, complete bool) {
-	read := func(name string) bool {
-		if info, err := fs.Stat(fsys, name); err != nil || !info.Mode().IsRegular() {
-			return false
-		}
-		c, err := optionfile.Read(fsys, name, optionfile.Below(fsys, "."))
-		if err != nil {
-			return false
-		}
-		out.Files, out.Settings = append(out.Files, c.Files...), append(out.Settings, c.Settings...)
-		out.Damage, out.Refused, out.Skipped = append(out.Damage, c.Damage...), c.Refused, c.Skipped
-		return true
-	}
-	if slices.ContainsFunc(optionFiles(fsys, data, product), read) {
-		return out, len(out.Skipped) == 0 // the others are included by it, or are those of another package
-	}
-	for _, dir := range optionDirs {
-		entries, _ := fs.ReadDir(fsys, dir)
-		for _, e := range entries {
-			if path.Ext(e.Name()) == ".cnf" {
-				read(path.Join(dir, e.Name()))
-			}
-		}
-	}
-	out.Refused = nil // an included file does not end a start
-	return out, false
+// resolveStart returns the command and the options of the server of a data directory.
+func resolveStart(fsys fs.FS, data, product string) serverstart.Start {
+	kind, _ := recovery.Recognise(fsys, data)
+	return serverstart.Resolve(fsys, serverstart.Search{
+		Flavor: flavor(product), Data: data, InContainer: kind.HasContainers(), OptionFile: kind.OptionFile(),
+	})
 }
 
 // ReadLayout follows the option files of the node. Without one everything is
 // in the data directory.
 func ReadLayout(fsys fs.FS, data, product string) Layout {
 	l := Layout{Product: product, Data: data, States: data, Cache: path.Join(data, "galera.cache"), System: data, Redo: data, Undo: data, Binlog: data}
-	c, _ := readOptions(fsys, data, product)
+	c := resolveStart(fsys, data, product)
+	l.Arguments, l.CommandFiles = c.Command.PublicArguments(), c.Command.Sources
 	for _, f := range c.Files {
 		if !slices.Contains(l.Options, f.Name) {
 			l.Options = append(l.Options, f.Name)
@@ -131,9 +70,12 @@ func ReadLayout(fsys fs.FS, data, product string) Layout {
 	}
 	l.Refused, l.Damage = c.Refused, c.Damage
 	var damage []parse.Damage
-	settings := c.Settings.In(optionfile.ServerGroups(flavor(product), ""))
+	settings := c.ServerSettings()
 	l.Server, damage = optionfile.NewServer(settings)
 	l.Damage = append(l.Damage, damage...)
+	if dir, isNamed := c.DataDir(); isNamed && !path.IsAbs(l.Server.DataDir.V) {
+		l.Server.DataDir.V = dir
+	}
 	l.place(fsys)
 	l.findBoots(fsys)
 	l.findSubdirs(settings)
@@ -143,9 +85,9 @@ func ReadLayout(fsys fs.FS, data, product string) Layout {
 // place turns the paths of the options into directories of the tree.
 func (l *Layout) place(fsys fs.FS) {
 	s := l.Server
-	l.Live = map[string]string{l.Data: cmp.Or(s.DataDir.V, "/var/lib/mysql")}
+	l.Live = map[string]string{l.Data: l.HostData()}
 	resolve := func(p, base string, dir bool) (string, bool) {
-		return locate(fsys, p, base, cmp.Or(s.DataDir.V, "/var/lib/mysql"), l.Data, dir)
+		return locate(fsys, p, base, l.HostData(), l.Data, dir)
 	}
 	move := func(to *string, v optionfile.Value[string], base string) {
 		if v.Set && v.V != "" {
@@ -297,8 +239,7 @@ func (l *Layout) findRemote(fsys fs.FS) {
 			return nil
 		}
 		if text, _, err := readSmall(fsys, name); err == nil {
-			host := cmp.Or(l.Server.DataDir.V, "/var/lib/mysql")
-			if p, ok := locate(fsys, strings.TrimSpace(string(text)), l.Data, host, l.Data, false); ok {
+			if p, ok := locate(fsys, strings.TrimSpace(string(text)), l.Data, l.HostData(), l.Data, false); ok {
 				l.Remote = append(l.Remote, p)
 			}
 		}

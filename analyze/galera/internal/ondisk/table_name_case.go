@@ -33,9 +33,9 @@ func (m *Reader) findFolding() error {
 		return err
 	}
 	at, quote, server := parse.Span{File: m.Layout.Options[0]}, name+" is not set", 0
-	options, complete := readOptions(m.FS, m.Data, m.Layout.Product)
-	switch s, set := options.Settings.In(optionfile.ServerGroups(optionfile.MySQL, "")).Last(name); {
-	case !set && !complete:
+	options := resolveStart(m.FS, m.Data, m.Layout.Product)
+	switch s, set := options.Settings.In(options.Command.Groups(optionfile.MySQL)).Last(name); {
+	case !set && !options.IsComplete:
 		return nil // a file that was not copied may set it
 	case set && !s.HasValue: // measured with MySQL 8.4
 		at, quote, server = s.Span, name, 1

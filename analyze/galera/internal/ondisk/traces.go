@@ -26,23 +26,20 @@ func (r *Reading) Traces() analyze.Traces {
 		LooksRunning: m.Backup == nil && (m.View != nil || notShutDown),
 		Options:      m.effectiveOptions(),
 	}
-	options, _ := readOptions(m.FS, m.Data, m.Layout.Product)
+	options := resolveStart(m.FS, m.Data, m.Layout.Product)
 	t.OptionFiles = lists.Map(options.Files, func(f optionfile.File) string { return f.Name })
+	t.OptionFiles = append(t.OptionFiles, options.Command.Sources...)
 	return t
 }
 
 // effectiveOptions returns the last value of each option that the server reads. The parser has dropped those that may be secrets.
 func (m *Reader) effectiveOptions() map[string]string {
-	files, isComplete := readOptions(m.FS, m.Data, m.Layout.Product)
-	if !isComplete {
+	files := resolveStart(m.FS, m.Data, m.Layout.Product)
+	if !files.IsComplete {
 		return nil
 	}
-	flavor := optionfile.MySQL
-	if m.Layout.Product == "mariadb" {
-		flavor = optionfile.MariaDB
-	}
 	options := map[string]string{}
-	for _, s := range files.Settings.In(optionfile.ServerGroups(flavor, "")) {
+	for _, s := range files.ServerSettings() {
 		if s.HasValue || strings.Contains(s.Name, "_") { // a word alone may be the second line of a password
 			options[s.Name] = s.Value
 		}
