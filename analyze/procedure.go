@@ -5,6 +5,9 @@ type Procedure struct {
 	// Warnings are to be read before the first step.
 	Warnings []string `json:"warnings,omitempty"`
 
+	// Guess says which data directories of the steps no evidence names, "" if there are none.
+	Guess string `json:"guess,omitempty"`
+
 	// Commands are the numbered steps, and between them their preconditions, which have no number. A precondition depends on the
 	// form of the input, or is something that a script does by itself. So the numbers are the same for a bundle and for its files.
 	Commands []Command `json:"-"`

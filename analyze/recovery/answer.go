@@ -101,6 +101,7 @@ func (r *rerun) finishPlans(c *analyze.Cluster) {
 	offerSaves(c, r.Request)
 	offerReplays(c, r.Request)
 	r.assembleProcedures(c)
+	noteGuessedPaths(c)
 }
 
 // askToReadAll answers for a cluster with unread files. analysis is the command line of this run.

@@ -74,7 +74,7 @@ func words() template.FuncMap {
 		"cluster": phrase.Cluster, "advice": phrase.Advice, "losses": phrase.Losses, "news": phrase.News,
 		"quotes": phrase.Quotes, "origin": phrase.Origin,
 		"title": title, "cards": cards, "offers": offers, "sideClass": nodeSideClass, "saveFirst": func() string { return phrase.SaveBeforeSteps },
-		"notices": phrase.Notices, "answerNotices": phrase.AnswerNotices,
+		"notices": phrase.Notices, "answerNotices": phrase.StepNotices,
 		"walk": phrase.Sequence, "numberedSteps": numberedSteps, "instruction": phrase.Instruction,
 		"forbidden": phrase.Forbidden, "sentence": prose.Sentence, "names": phrase.Names,
 		"ranked": report.Ranked, "nodeTable": newNodeTable, "role": phrase.Role, "clock": phrase.Clock,

@@ -41,11 +41,11 @@ func (p *page) cluster(c *analyze.Cluster, several bool) {
 		p.item(0, "**"+phrase.SideName(i)+"** "+text(p.labels.In(strings.TrimSuffix(phrase.Side(&c.Sides[i])+"; "+tables, "; "))))
 	}
 	if phrase.IsUndecided(&c.Answer) {
-		p.notices(phrase.AnswerNotices(c))
+		p.notices(phrase.StepNotices(c))
 		p.offers(slices.Concat(c.Answer.Now, c.Answer.Then))
 	} else if steps := phrase.AnswerSteps(&c.Answer); len(steps) > 0 {
 		p.line("### Steps")
-		p.notices(phrase.AnswerNotices(c))
+		p.notices(phrase.StepNotices(c))
 		p.offers(c.Answer.Inspect)
 		if len(c.Answer.Save) > 0 {
 			p.line(phrase.SaveBeforeSteps)

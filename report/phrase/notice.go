@@ -7,16 +7,18 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
-// Notices returns what has to be read before the steps of a procedure: its warnings, and what to do if a start hangs.
+// Notices returns what has to be read before the steps of a procedure: its warnings, a guessed path, and what to do if a start hangs.
 func Notices(p *analyze.Procedure) []string {
-	if p.WayOut == "" {
-		return p.Warnings
-	}
-	return append(slices.Clip(p.Warnings), p.WayOut)
+	return lists.Where(append(slices.Clip(p.Warnings), p.Guess, p.WayOut), func(text string) bool { return text != "" })
 }
 
-// AnswerNotices returns the notices of the procedure that an answer follows, except those that are among its caveats.
+// AnswerNotices returns the StepNotices that belong on the first screen.
 func AnswerNotices(c *analyze.Cluster) []string {
+	return lists.Where(StepNotices(c), func(text string) bool { return text != c.Plans[0].Followed().Guess })
+}
+
+// StepNotices returns the notices of the procedure that an answer follows, except those that are among its caveats.
+func StepNotices(c *analyze.Cluster) []string {
 	if len(c.Plans) == 0 || !IsAnswered(c, &c.Plans[0]) {
 		return nil
 	}

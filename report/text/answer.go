@@ -133,10 +133,10 @@ func (p *page) shell(run string) {
 }
 
 // way writes all steps of an answer.
-func (p *page) way(c *analyze.Cluster) {
+func (p *page) way(c *analyze.Cluster, notices []string) {
 	a := &c.Answer
 	list := slices.Concat(a.Now, a.Then)
-	if notices := phrase.AnswerNotices(c); len(notices) > 0 {
+	if len(notices) > 0 {
 		p.blank()
 		p.notices(notices)
 	}

@@ -21,7 +21,7 @@ func (p *page) fromText(c *analyze.Cluster, title string) {
 		q.quotes(quotes, meaning)
 		q.unquotedFindings(c)
 		q.gap()
-		q.way(c)
+		q.way(c, phrase.AnswerNotices(c))
 	}
 	fits := func(meaning func(string) string) bool {
 		return p.try(func(q *page) { write(q, meaning) }) <= screen-more

@@ -104,7 +104,7 @@ func (p *page) brief(c *analyze.Cluster) {
 	if !p.sources(c) {
 		p.nodes(c, true)
 	}
-	p.way(c)
+	p.way(c, phrase.AnswerNotices(c))
 	lastRow := end
 	if len(c.Sources) > 0 && c.Answer.Kind == analyze.Begin { // the check before the start must not displace the first warning
 		lastRow = max(end, p.rows+warningRows)
@@ -133,7 +133,7 @@ func (p *page) full(c *analyze.Cluster) {
 	p.answer(c, true)
 	p.quotes(phrase.Quotes(c, true), phrase.Whole)
 	p.startEvidence(c)
-	p.way(c)
+	p.way(c, phrase.StepNotices(c))
 	if phrase.IsRestorePage(c) {
 		p.incident(c)
 		p.findings(c)
@@ -176,7 +176,7 @@ func Steps(w io.Writer, d *report.Document, o Options) error {
 		for _, caveat := range c.Caveats {
 			p.para(0, yellow, caveat.Text)
 		}
-		for _, text := range phrase.AnswerNotices(c) {
+		for _, text := range phrase.StepNotices(c) {
 			p.para(0, yellow, text)
 		}
 		p.labelLegend(c)

@@ -1,0 +1,70 @@
+package recovery
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// noteGuessedPaths tells each procedure which of its data directories are only the defaults of their packages.
+func noteGuessedPaths(c *analyze.Cluster) {
+	for i := range c.Plans {
+		for _, p := range []*analyze.Procedure{&c.Plans[i].Procedure, &c.Plans[i].Installation} {
+			p.Guess = guessNotice(c, p.Commands)
+		}
+	}
+}
+
+func guessNotice(c *analyze.Cluster, commands []analyze.Command) string {
+	var dirs, nodes []string
+	for _, command := range commands {
+		if command.Work == nil {
+			continue
+		}
+		for _, site := range command.Work.Sites {
+			n := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == site.Node })
+			if dir := guessedDirectory(n, site); dir != "" && strings.Contains(command.Run, dir) {
+				dirs, nodes = append(dirs, dir), append(nodes, prose.Name(n.Name))
+			}
+		}
+	}
+	if len(dirs) == 0 {
+		return ""
+	}
+
+	slices.Sort(nodes)
+	remedy := "run lastwrite collect, and use its steps"
+	if c.System == "cowsql" { // no file of these servers names their directory
+		remedy = "type the steps with the right path, and do not use recover.sh"
+	}
+	return "The path " + dirs[0] + " on " + prose.Join(slices.Compact(nodes)) + " is a guess: the input does not name it. " +
+		"If the data is elsewhere, " + remedy + "."
+}
+
+// guessedDirectory returns the default directory that the commands use for a node, "" if the evidence shows it or another one.
+// Snaps have fixed paths, and the steps for containers and pods look up their volumes.
+func guessedDirectory(n *analyze.Node, site analyze.Site) string {
+	if kind := Kind(site.Kind); n == nil || !kind.environment().traits().isPackaged && !kind.HasAgent() {
+		return ""
+	}
+
+	product := programs(n.Product)
+	usual := cmp.Or(product.service.Home, product.data)
+	if !path.IsAbs(usual) || !strings.HasPrefix(site.Data+"/", usual+"/") {
+		return ""
+	}
+
+	model, hasOptions := n.Model.(interface{ NamesDataDirectory() bool })
+	isConfigured := hasOptions && model.NamesDataDirectory()
+	isSeenOnHost := n.Observed.Facts != nil || n.Observed.Stopped
+	copied := analyze.OriginalPath(path.Join("/", strings.ReplaceAll(n.Path, `\`, "/"), site.Below))
+	if isConfigured || isSeenOnHost || strings.Contains(copied+"/", usual+"/") {
+		return ""
+	}
+	return usual
+}
