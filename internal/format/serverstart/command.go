@@ -62,11 +62,17 @@ func ParseCommand(words []string) (c Command) {
 
 func (c *Command) add(word, file string) { c.arguments = append(c.arguments, argument{word, file}) }
 
-// dropBootstrap removes the options that differ from start to start.
-func (c *Command) dropBootstrap() {
-	c.arguments = slices.DeleteFunc(c.arguments, func(a argument) bool {
-		return a.name() == "wsrep-new-cluster" || a.name() == "wsrep-start-position"
-	})
+// launchOptions say how one process is launched. A step that runs the server itself must not repeat them.
+var launchOptions = []string{
+	"wsrep-new-cluster", "wsrep-start-position", "daemonize", "pid-file",
+
+	// Only the wrapper knows these (MariaDB/server scripts/mysqld_safe.sh, parse_arguments).
+	"core-file-size", "crash-script", "flush-caches", "group", "ledir", "malloc-lib", "mysqld", "mysqld-version", "nice", "no-auto-restart",
+	"no-watch", "nowatch", "numa-interleave", "skip-kill-mysqld", "skip-syslog", "syslog", "syslog-tag", "timezone", "wsrep-urls",
+}
+
+func (c *Command) dropLaunchOptions() {
+	c.arguments = slices.DeleteFunc(c.arguments, func(a argument) bool { return slices.Contains(launchOptions, a.name()) })
 }
 
 // Value returns the last value of an option, whose name is written with hyphens.

@@ -100,7 +100,7 @@ func (r Resource) command(host fs.FS) Command {
 	}
 
 	c := ParseCommand(append(words, splitWords(r.parameters["additional_parameters"])...))
-	c.dropBootstrap()
+	c.dropLaunchOptions()
 	c.Sources = []string{CIB}
 	for i := range c.arguments {
 		c.arguments[i].file = CIB

@@ -111,7 +111,7 @@ func TestPublicArguments(t *testing.T) {
 		"--skip-name-resolve", "--character-set-server=utf8mb4", "--datadir=/a#b",
 	}
 	const dropped = " --wsrep-sst-auth u:PLANTED --file-key-management-filekey=PLANTED --report-password=/PLANTED/x --pasword=PLANTED " +
-		"--wsrep-provider-options=socket.ssl_password=PLANTED --wsrep_new_cluster --wsrep-start-position=0:1"
+		"--wsrep-provider-options=socket.ssl_password=PLANTED --wsrep_new_cluster --wsrep-start-position=0:1 --daemonize --syslog"
 	unit := starting("mariadbd --innodb-buffer-pool-size 1G "+strings.Join(needed, " ")+dropped) + "Environment=MYSQL_GROUP_SUFFIX=.b"
 
 	start := Resolve(files{dropIn: unit}.host(), Search{})

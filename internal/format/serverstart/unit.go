@@ -45,7 +45,7 @@ func unitCommand(host fs.FS, inherited string) Command {
 
 	variables := u.environment(inherited)
 	c := ParseCommand(serverWords(u.execStart, variables))
-	c.dropBootstrap()
+	c.dropLaunchOptions()
 	if _, isSet := c.Value("defaults-group-suffix"); !isSet && variables["MYSQL_GROUP_SUFFIX"] != "" {
 		c.add("--defaults-group-suffix="+variables["MYSQL_GROUP_SUFFIX"], "") // mysys/my_default.c, get_defaults_options
 	}

@@ -60,3 +60,19 @@ func TestAgentFindsAnArbitrator(t *testing.T) {
 		assert.Equal(t, []string{filepath.Join(a.root, tt.want)}, dirs)
 	}
 }
+
+func TestDataDirectoryOfTheUnit(t *testing.T) {
+	const dropIn = "etc/systemd/system/mariadb.service.d/a.conf"
+	root := t.TempDir()
+	require.NoError(t, os.CopyFS(root, fstest.MapFS{
+		"etc/my.cnf": {Data: []byte("[mysqld]\ndatadir=/old\nwsrep_cluster_address=gcomm://a,b\n")}, "old/ibdata1": {},
+		dropIn: {Data: []byte("[Service]\nEnvironmentFile=/opt/db\n")}, "opt/db": {Data: []byte("MYSQLD_OPTS=--datadir=/new\n")},
+	}))
+
+	machine := os.DirFS(root)
+	assert.Equal(t, []string{"new", "old"}, searchPlaces(machine)[:2])
+	assert.Equal(t, "/new", MovedTo(machine, "old", "mariadb"))
+
+	node := Node{Data: true, Withheld: configurationFiles(machine)}
+	assert.False(t, node.HasFile("opt/db") || node.HasFile(dropIn), "they may hold passwords")
+}

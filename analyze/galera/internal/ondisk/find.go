@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/internal/format/serverstart"
@@ -215,7 +216,7 @@ func Parts(host fs.FS, data string) []string {
 			out = append(out, p.Given)
 		}
 	}
-	return out
+	return lists.Distinct(out, path.Clean)
 }
 
 // ConfiguredDirectory returns the data directory of the member that the files of a machine describe, "" if there is none.
