@@ -73,7 +73,8 @@ func (g *group) newerDump(w *member) *newerDump {
 	}
 	// A clean stop writes db.bin and closes the open segments. So if w has none, and its
 	// own db.bin is ahead too, it has not run since its log was cut.
-	hasNotRunSince := kept != nil && w.Best.Lost == 0 && len(w.open) == 0 && slices.Contains(ahead, w) && !w.usesSavedDump()
+	isOfLastStop := len(w.open) == 0 && !w.usesSavedDump()
+	hasNotRunSince := kept != nil && w.Best.Lost == 0 && isOfLastStop && slices.Contains(ahead, w)
 	dumped := best.Database.Dump
 	othersHaveMore := slices.ContainsFunc(ahead, func(m *member) bool { return len(tablesAhead(m.Database.Dump, dumped)) > 0 })
 	return &newerDump{best, tablesAhead(dumped, kept), hasNotRunSince && !othersHaveMore && len(tablesAhead(kept, dumped)) == 0}

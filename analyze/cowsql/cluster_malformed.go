@@ -6,25 +6,19 @@ import (
 	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
 
-// MalformedLog describes an intact log whose entries give a malformed database. A start leaves that behind when it
-// loads open segments in the place of deleted ones: it closes them under the wrong indexes, and no gap remains.
-type MalformedLog struct {
-	IntactAt     uint64 `json:"intact_at"` // the end of the last segment at which the database is intact
-	IsDumpIntact bool   `json:"dump_intact,omitempty"`
-	IsDumpOlder  bool   `json:"dump_older,omitempty"` // than the database at IntactAt
-}
-
 // maxCheckedSegments bounds the search for an intact state: each attempt rebuilds the database.
 const maxCheckedSegments = 16
 
 // findMalformedLog examines a single Incus or LXD whose files show no other reason for a malformed database.
 func (g *comparison) findMalformedLog() {
 	m := g.members[0]
-	if len(g.members) > 1 || m.Kept || m.IsBeforeStart || !m.isIncusOrLXD() || m.hasPeers() {
+	isSingleDaemon := len(g.members) == 1 && m.isIncusOrLXD() && !m.hasPeers()
+	if !isSingleDaemon || m.Kept || m.IsBeforeStart {
 		return
 	}
 	hasBadSnapshot := slices.ContainsFunc(m.pairs, func(s *snapshot) bool { return !s.sound() })
-	if !m.Load.starts() || len(m.Log.Holes) > 0 || m.Log.Floating != "" || len(m.Node.Damage) > 0 || hasBadSnapshot {
+	hasGap := len(m.Log.Holes) > 0 || m.Log.Floating != ""
+	if !m.Load.starts() || hasGap || len(m.Node.Damage) > 0 || hasBadSnapshot {
 		return
 	}
 

@@ -43,6 +43,14 @@ type SourceSummary struct {
 	IdleSince        []uint64               `json:"idle_since,omitempty"` // indexes from which the daemon wrote only its own state
 }
 
+// MalformedLog describes an intact log whose entries give a malformed database. A start leaves that behind when it
+// loads open segments in the place of deleted ones: it closes them under the wrong indexes, and no gap remains.
+type MalformedLog struct {
+	IntactAt     uint64 `json:"intact_at"` // the end of the last segment at which the database is intact
+	IsDumpIntact bool   `json:"dump_intact,omitempty"`
+	IsDumpOlder  bool   `json:"dump_older,omitempty"` // than the database at IntactAt
+}
+
 func (r *reading) addSibling(data string) *reading {
 	c := analyze.Candidate{Dir: r.candidate.Dir, Data: data, Product: r.candidate.Product, Layout: r.candidate.Layout}
 
