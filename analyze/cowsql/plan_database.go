@@ -101,6 +101,10 @@ func (g *group) encodeSnapshot(w *member, main, wal []byte) ([]byte, error) {
 func withDump(g *group, others []plan.Draft, w *member) []plan.Draft {
 	d := g.newerDump(w)
 	if d == nil {
+		if w.isMalformed() && len(others) > 0 && others[0].Kind == analyze.Begin {
+			others[0].Title.Lead = "A start does not repair that. Restore a backup, or an earlier state of the log"
+			others[0].Title.Condition = "To use the database anyway"
+		}
 		return others
 	}
 	for i := range others {

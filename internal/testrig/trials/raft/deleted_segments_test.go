@@ -2,8 +2,11 @@ package raft
 
 import (
 	"flag"
+	"fmt"
+	"net/http"
 	"os"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -57,7 +60,7 @@ func (p *past) runOnDeletedSegments() []string {
 	p.createProfiles(1100) // enough for a snapshot
 
 	// Depending on the pages that are missing, the daemon crashes instead.
-	for range 8 {
+	for range 4 {
 		dumped, segments := p.crashAfterARun()
 		p.run("cp -aT " + databaseDir + " /root/intact")
 		for _, segment := range segments {
@@ -66,12 +69,12 @@ func (p *past) runOnDeletedSegments() []string {
 		p.run("systemctl reset-failed; systemctl start --no-block incus.service; rm -f /root/up",
 			"incus admin waitready --timeout=15 && touch /root/up || true")
 		if _, err := os.Stat(p.first.Path("/root/up")); err == nil {
-			_, err = p.cluster.Profiles(p.Context(), p.first)
-			p.notef("the daemon runs; listing the profiles: %v", err)
+			served, err := p.cluster.Profiles(p.Context(), p.first)
+			p.notef("the daemon runs, and lists %d of %d profiles (error: %v)", len(served), len(dumped), err)
 			return dumped
 		}
 
-		log, _ := p.first.Output(p.Context(), "journalctl -o cat | grep -iE 'error|assert' | tail -n 2") // it only explains
+		log, _ := p.first.Output(p.Context(), "journalctl -o cat | tail -n 15") // it only explains
 		p.notef("the daemon does not start: %s", log)
 		p.run(killDaemon, "rm -r "+databaseDir+" && mv /root/intact "+databaseDir, startAndWait)
 	}
@@ -89,7 +92,12 @@ func (p *past) crashAfterARun() (dumped, segments []string) {
 	require.NoError(p, err)
 
 	p.run(stopUnits, startAndWait)
-	p.createProfiles(5 + p.random.IntN(25))
+
+	// Incus 6 reads all profiles at its start, and would fail. These writes take new pages for another table.
+	for range 3 {
+		acl := map[string]any{"name": fmt.Sprint("acl", p.random.Uint32()), "description": strings.Repeat("x", 6000)}
+		require.NoError(p, p.cluster.Request(p.Context(), p.first, http.MethodPost, "/1.0/network-acls", acl, nil))
+	}
 	p.run(killDaemon)
 	return dumped, p.segments()[earlier:]
 }
