@@ -14,6 +14,7 @@ func (m *model) Testify(string) (t audit.Testimony) {
 		t.ID, t.Address = strconv.FormatUint(id, 10), own.Address
 	}
 
+	t.WritesDump = m.Layout.Product == hostlayout.Incus || m.Layout.Product == hostlayout.LXD
 	for _, v := range m.Versions {
 		if m.Layout.Product == hostlayout.Incus && !v.IsPending {
 			t.Listed = append(t.Listed, v.Address)

@@ -128,7 +128,7 @@ func (g *comparison) viewBeforeSST(m *model) (erasure, bool) {
 // historyBeforeSST finds a node that joined a new history without a position. With one, LWX012 reports it.
 func (g *comparison) historyBeforeSST(m *model) (erasure, bool) {
 	created, _ := m.UUID.Time()
-	if !m.hasRecentSST() || !m.isRecent(created) || m.Node.HasLostHistory() {
+	if !m.hasRecentSST() || !m.isRecent(created) || m.Node.Replacement(m.UUID.String()) != nil || m.Succession != nil {
 		return erasure{}, false
 	}
 	view := m.formerView()
@@ -145,7 +145,7 @@ func (g *comparison) historyBeforeSST(m *model) (erasure, bool) {
 func (g *comparison) tablesBeforeHistory(m *model) (erasure, bool) {
 	created, isDated := m.UUID.Time()
 	peers := lists.Where(g.usable(), func(o *model) bool { return o.UUID == m.UUID })
-	isYounger := func(o *model) bool { return o.Tables.Oldest == nil || !o.Tables.Oldest.Written.Before(created) }
+	isYounger := func(o *model) bool { return !o.hasTablesOfEarlierHistory() }
 	if !isDated || len(peers) < 2 || slices.ContainsFunc(peers, isYounger) {
 		return erasure{}, false
 	}

@@ -10,8 +10,12 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
-// continues reports whether the node runs, or ran, under the zero UUID on data that includes all writes of a stopped node.
+// continues reports whether the node runs, or ran, under a new or the zero UUID on data that includes all writes of a stopped node.
 func (m *model) continues(stopped *model) bool {
+	if m.succeeds(stopped) {
+		return true
+	}
+
 	isLeftBehind := stopped.Engine != nil && !stopped.isUp() && stopped.Condition.usable()
 	if m.Engine == nil || !m.unnamed() || m.UUID == stopped.UUID || !isLeftBehind {
 		return false
@@ -51,6 +55,10 @@ func (m *model) hasReceivedAllOf(other *model) bool {
 
 // continuation returns the premise of continues.
 func (m *model) continuation(stopped *model) analyze.Premise {
+	if m.succeeds(stopped) {
+		return stopped.Succession.premise(stopped)
+	}
+
 	claim := analyze.InHistory.Of(stopped.name())
 	if m.hasReceivedAllOf(stopped) {
 		last := m.Log.BeforeZero
@@ -60,7 +68,7 @@ func (m *model) continuation(stopped *model) analyze.Premise {
 	return claim.Standing(fmt.Sprintf("%s went on under the zero UUID after %s had left it", m.name(), stopped.name()), stopped.stateEvidence()...)
 }
 
-// withoutContinued returns the nodes that no history under the zero UUID continues. Each member of that history
+// withoutContinued returns the nodes that no other history continues. Each member of that history
 // has to: any of them may become the donor.
 func withoutContinued(nodes []*model) []*model {
 	return lists.Where(nodes, func(m *model) bool {

@@ -67,10 +67,11 @@ func readTables(models []*model, rows analyze.RowReader) {
 // clusters is how many were found.
 func (g roster) judge(clusters int) *group {
 	for _, m := range g.nodes {
-		m.Twin = nil
+		m.Twin, m.Succession = nil, nil
 	}
 	g.shareProduct()
 	g.shareSchemaChange()
+	g.findSuccessions()
 	c := g.compared()
 	if c.findOverwrites() {
 		c = g.compared()

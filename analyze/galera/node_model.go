@@ -21,8 +21,9 @@ type model struct {
 	Concluded map[*model]conclusion // by peer
 	Problems  check.Problems        // of the node checks
 
-	Overwritten *overwrite // nil unless an SST has replaced write sets of its own
-	Twin        *model     // a node of another history with the same data, to which this one gives way
+	Overwritten *overwrite  // nil unless an SST has replaced write sets of its own
+	Succession  *succession // nil unless a later history has all its writes of an earlier one
+	Twin        *model      // a node of another history with the same data, to which this one gives way
 
 	hasTriedDigests bool
 	rowSelection    rowSelection                 // from which Digests are read

@@ -2,6 +2,7 @@ package galera
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -33,6 +34,10 @@ func (m *model) Testify(string) audit.Testimony {
 	} else if !d.Log.UUID.IsZero() {
 		t.ID = provider.ProcessID(d.Log.UUID)
 	}
+	if d.View != nil && d.View.Complete && d.Node.Observed.AwaitsCluster() {
+		t.Awaits = lists.Map(d.View.Members, func(member galera.ViewMember) string { return provider.ProcessID(member.UUID) })
+		slices.Sort(t.Awaits)
+	}
 	if slices.ContainsFunc(d.Engine.Doubts, needsBinaryLog) {
 		t.Unread = append(t.Unread, audit.BinaryLog)
 	}
@@ -48,6 +53,10 @@ func (m *model) Testify(string) audit.Testimony {
 	t.Witnesses = positionWitnesses(d)
 	t.MayReach = uint64(highestPossibleSeqno(d))
 	t.Views = lastStatedView(d)
+	t.Former = formerPositions(d)
+	if slices.ContainsFunc(d.Engine.Prepared, func(p innodb.Prepared) bool { return p.SharesSegment }) {
+		t.Unordered = uint64(max(d.Engine.Seqno-d.Engine.Settled, 0))
+	}
 	if d.Cache != nil && d.Cache.UUID == history {
 		t.Entries = provider.Entries(d.Cache.Index)
 	}
@@ -149,23 +158,45 @@ func lastStatedView(d *ondisk.Directory) []audit.View {
 	return []audit.View{view}
 }
 
-// loggedOverwrites returns the recent SSTs that gave the node a lower position than it had.
+// formerPositions returns the last position that the node logged in each earlier history, if it was in the first view of its present one.
+func formerPositions(d *ondisk.Directory) (positions []audit.Position) {
+	if !slices.ContainsFunc(d.Log.Views, func(v ondisk.Sighting) bool { return v.UUID == d.Engine.UUID && v.Seqno == 1 }) {
+		return nil
+	}
+
+	reached := map[string]uint64{}
+	for _, view := range d.Log.Views {
+		reached[view.UUID.String()] = view.Seqno
+	}
+	for _, line := range d.Log.Bounds {
+		reached[line.UUID.String()] = max(reached[line.UUID.String()], uint64(line.Seqno))
+	}
+	delete(reached, d.Engine.UUID.String())
+
+	for _, history := range slices.Sorted(maps.Keys(reached)) {
+		positions = append(positions, audit.Position{History: history, Index: reached[history]})
+	}
+	return positions
+}
+
+// loggedOverwrites returns the recent SSTs that gave the node a lower position than it had, or another history.
 func loggedOverwrites(d *ondisk.Directory) (overwrites []audit.Overwrite) {
 	observed := &d.Node.Observed
-	add := func(from, to int64, at time.Time) {
+	isRecent := func(at time.Time) bool {
 		isOld := observed.Last == nil || observed.Last.End.Sub(at) >= audit.OverwriteNotice
-		isOld = isOld || observed.Facts != nil && observed.Facts.Time.Sub(at) >= audit.OverwriteNotice
-		if from > max(to, 0) && !isOld {
-			overwrites = append(overwrites, audit.Overwrite{Source: audit.ServerLog, From: uint64(from)})
-		}
+		return !isOld && (observed.Facts == nil || observed.Facts.Time.Sub(at) < audit.OverwriteNotice)
 	}
 
 	abort, sst := d.Log.AbortedAhead, d.Log.LastSST
-	if abort != nil && sst != nil && d.Log.Precedes(abort.Span, sst.Span) {
-		add(abort.Seqno, sst.Seqno, d.Log.Copied)
+	if abort != nil && sst != nil && d.Log.Precedes(abort.Span, sst.Span) && abort.Seqno > max(sst.Seqno, 0) && isRecent(d.Log.Copied) {
+		overwrites = append(overwrites, audit.Overwrite{Source: audit.ServerLog, From: uint64(abort.Seqno)})
 	}
-	if log := observed.Log; log != nil && log.Replacement != nil && log.Replacement.NewUUID == d.Engine.UUID.String() {
-		add(log.Replacement.OldSeqno, log.Replacement.NewSeqno, log.Replacement.Time)
+
+	if r := d.Node.Replacement(d.Engine.UUID.String()); r != nil && isRecent(r.Time) {
+		views := lists.Where(d.Log.Views, func(v ondisk.Sighting) bool { return v.UUID.String() == r.OldUUID })
+		if r.OldSeqno > int64(len(views)) { // otherwise that history had no write
+			overwrites = append(overwrites, audit.Overwrite{Source: audit.ServerLog, From: uint64(r.OldSeqno), History: r.OldUUID})
+		}
 	}
 	return overwrites
 }

@@ -42,7 +42,7 @@ func TestAClusterUnderTheZeroUUIDContinuesItsHistory(t *testing.T) {
 		fate   analyze.Fate // of n3, "" if the operator has to choose
 	}{
 		"by its view":            {func([]maker) {}, analyze.FateEmptied},
-		"by its log":             {func(n []maker) { n[0].with(logsZeroAfter(t, historyA, 30)) }, analyze.FateResynced},
+		"by its log":             {func(n []maker) { n[0].with(logsZeroAfter(t, historyA, 30)) }, analyze.FateEmptied},
 		"n3 is ahead of the log": {func(n []maker) { n[0].with(logsZeroAfter(t, historyA, 18)) }, ""},
 		"another history":        {func(n []maker) { n[0].with(logsZeroAfter(t, historyB, 30)) }, ""},
 		"n3 has a later view":    {func(n []maker) { n[2].in(8, 2, 3) }, ""},

@@ -69,7 +69,7 @@ func draftBootstrapWith(g *group, base *model, actions []nodeAction) (plan.Draft
 	}
 
 	edits, copies, emptying := prepareNodes(g, base, actions)
-	if len(edits) > 0 || base.aside() != "" || len(base.Lost) > 0 {
+	if slices.ContainsFunc(edits, isEdit) || base.aside() != "" || len(base.Lost) > 0 {
 		d.Kind = analyze.Edit
 	}
 	d.Title = bootstrapTitle(g, base, actions, edits)

@@ -22,7 +22,7 @@ func draftCompleteView(g *group) (plan.Draft, bool) {
 		slices.ContainsFunc(view.Nodes, func(m *model) bool { return !g.canRestoreUnchanged(m, base) }) {
 		return plan.Draft{}, false
 	}
-	d, _, others := draftViewFates(g, base, view)
+	d, members, others := draftViewFates(g, base, view)
 	d.Strategy = "complete-view"
 	joiners := lists.Where(others, func(a nodeAction) bool { return !a.Idle })
 	down := names(lists.Where(view.Nodes, func(m *model) bool { return !m.isWaiting() }))
@@ -51,8 +51,12 @@ func draftCompleteView(g *group) (plan.Draft, bool) {
 		}
 	}
 
+	// A waiting server has recovered its position already, and the files that were read show the result.
+	stopped := lists.Where(members, func(a nodeAction) bool { return !a.isWaiting() })
+	tests := analyze.Gather(stopped, func(a nodeAction) []recovery.Action { return a.recoveryEdits(nil, false, a.stateGuards(a.host())) })
+
 	const why = "run the command on these nodes at the same time. On a server that is already starting, it only waits"
-	d.Actions = slices.Concat(d.Actions, g.startViewAndJoiners(base, view, joiners, why))
+	d.Actions = slices.Concat(d.Actions, tests, g.startViewAndJoiners(base, view, joiners, why))
 	later := append(lists.Map(joiners, nodeAction.name), arbitrators...)
 	d.Title = plan.Title{
 		Before: []string{prose.If(len(inTheWay) > 0, "stop %s", prose.Join(inTheWay))},
@@ -63,7 +67,7 @@ func draftCompleteView(g *group) (plan.Draft, bool) {
 	return d, d.IsFeasible()
 }
 
-// canRestoreUnchanged reports whether a member of the last view needs no step before the joint start. Its unit must
+// canRestoreUnchanged reports whether a member of the last view needs no edit before the joint start. Its unit must
 // pass the recovered position to the server, as that of Debian does: see plan_state_file.go.
 func (g *group) canRestoreUnchanged(m, base *model) bool {
 	hasUnconfirmedSeqno := provider.HasPosition(m.State) && !m.Span.Exact() // it would override that of the unit

@@ -60,7 +60,8 @@ func TestTheAwaitedMemberIsOnlyStarted(t *testing.T) {
 		n[1].with(waiting)
 		p := judged(t, analyze.Options{}, n...)[0].Plans[0]
 		assert.Equal(t, needsBootstrap, len(nodesWith(p, analyze.Forms)) > 0, unit)
-		assert.Equal(t, needsBootstrap, len(p.Commands) > 1, unit)
+		assert.Equal(t, needsBootstrap, len(nodesWith(p, analyze.Stops)) > 0, unit)
+		assert.Contains(t, recoveryOf(p.Commands, "n3"), `"$s" -ge 19 `, unit)
 	}
 }
 
@@ -72,7 +73,8 @@ func TestUnitsThatRecoverTheirPositionNeedNoEdit(t *testing.T) {
 		}
 		p := judged(t, analyze.Options{}, n...)[0].Plans[0]
 		assert.Equal(t, "restore-primary-component", p.ID)
-		assert.Equal(t, !allRecover, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return len(c.Work.Files) > 0 }))
+		assert.Equal(t, !allRecover, strings.Contains(transcript(p.Commands), "sed -i"))
+		assert.Equal(t, !allRecover, p.Kind == analyze.Edit)
 	}
 }
 

@@ -51,7 +51,7 @@ func (g *group) durabilityPremises(base *model) []analyze.Premise {
 // may have cost commits. No plan changes that.
 func (g *group) runningDurabilityPremise(base *model) analyze.Premise {
 	claim := analyze.CommitsDurable.Of("")
-	hasRestarted := g.hasRestartedAfterCrash(base)
+	hasRestarted := g.hasRestartedAfterCrash(base) || g.hasRecentTotalCrash(base)
 	mayHaveRestarted := hasRestarted || base.Node.Observed.Last == nil // only a log rules it out
 	if mayHaveRestarted && !g.isRestartSettled(base) {
 		if late := lists.Where(g.nodes, (*model).flushesLate); len(late) > 0 {
@@ -67,9 +67,21 @@ func (g *group) runningDurabilityPremise(base *model) analyze.Premise {
 	return claim.Standing("no commit was lost before the running server on "+base.name()+" started", base.serverEvidence()...)
 }
 
+// settledAfter is how long after it the restart of a crashed cluster belongs to the present incident.
+const settledAfter = 24 * time.Hour
+
+// hasRecentTotalCrash also finds a crash that later restarts have removed from the last run of every node.
+func (g *group) hasRecentTotalCrash(base *model) bool {
+	seen := &base.Node.Observed
+	restart := g.lastTotalCrash()
+	if restart.IsZero() || seen.Last == nil {
+		return false
+	}
+	return cmp.Or(cmp.Or(seen.Facts, &nodestate.Facts{}).Time, seen.Last.End).Sub(restart) <= settledAfter
+}
+
 // isRestartSettled reports whether the start of the running base belongs to an earlier incident.
 func (g *group) isRestartSettled(base *model) bool {
-	const settledAfter = 24 * time.Hour
 	seen := &base.Node.Observed
 	if seen.Last == nil || seen.Last.Start.IsZero() {
 		return false

@@ -38,7 +38,8 @@ func decideNode(g *group, m, base *model) nodeAction {
 	}
 	comparison := compareWithBase(g, m, base)
 	mayHaveOtherRows := g.mayDiverge(m) || len(g.backfillLosses(m, base))+len(g.uncomparedRowsPremises(m, base)) > 0
-	a := nodeAction{model: m, Join: join{How: sst}, Unproven: !comparison.IsProven() || mayHaveOtherRows}
+	hasOtherHistory := m.Condition.usable() && m.UUID != base.UUID // no server compares the two, so a mistake of ours would be final
+	a := nodeAction{model: m, Join: join{How: sst}, Unproven: !comparison.IsProven() || mayHaveOtherRows || hasOtherHistory}
 	r, resync := g.relation(m, base), ""
 	if problems := plan.NeedsResync(withDonor(m.Problems, base), base.Problems); len(problems) > 0 {
 		resync = problems[0].ID
@@ -55,8 +56,8 @@ func decideNode(g *group, m, base *model) nodeAction {
 		a.Reason = resync
 	case m.Twin != nil:
 		a.Reason = "LWG201"
-	case base.continues(m): // without the log's proof, its old files are kept
-		a.Lagging, a.Reason = base.hasReceivedAllOf(m), "LWG009"
+	case base.continues(m):
+		a.Reason = prose.Either(base.succeeds(m), "LWG014", "LWG009")
 	case m.UUID != base.UUID:
 		a.Reason = prose.Either(m.stoppedUnnamed() || base.stoppedUnnamed(), "LWG009", "LWG014")
 	case g.mayHaveForked(m, base):

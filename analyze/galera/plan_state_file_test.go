@@ -54,7 +54,7 @@ func TestNoStepWritesOurSeqno(t *testing.T) {
 	}
 }
 
-func TestAKnownUnitIsOnlyAskedIfNumbersAloneOrderTheNodes(t *testing.T) {
+func TestThePositionOfAKnownUnitIsTestedAndNotWritten(t *testing.T) {
 	base := func() maker { return inOneView(t, "db-0", 0, 30).with(onDebianHost) }
 
 	together := planFrom(t, "db-0", "", base(), inOneView(t, "db-1", 1, 27).with(onDebianHost))
@@ -62,8 +62,24 @@ func TestAKnownUnitIsOnlyAskedIfNumbersAloneOrderTheNodes(t *testing.T) {
 	assert.NotContains(t, transcript(together.Commands), "s/^seqno:")
 
 	outlived := planFrom(t, "db-0", "", base().in(4, 0, 1), inOneView(t, "db-1", 1, 27).with(onDebianHost))
-	assert.NotContains(t, transcript(outlived.Commands), "--wsrep-recover")
+	assert.Contains(t, recoveryOf(outlived.Commands, "db-0"), `"$s" -ge 30 `)
 	assert.NotContains(t, transcript(outlived.Commands), "s/^seqno:")
+}
+
+func TestEveryRecoveryHasTheFloorOfItsOwnFiles(t *testing.T) {
+	for _, kind := range recovery.Kinds() {
+		nodes := []maker{inOneView(t, "db-0", 0, 30), inOneView(t, "db-1", 1, 27).preparedUpTo(28)}
+		for _, n := range nodes {
+			n.Node.Host = kind
+		}
+
+		for _, p := range judged(t, analyze.Options{}, nodes...)[0].Plans {
+			for _, commands := range [][]analyze.Command{p.Commands, p.Placement} {
+				assert.Regexp(t, `--datadir=/.*"\$s" -ge 30 `, recoveryOf(commands, "db-0"), "%s %s", kind, p.ID)
+				assert.Regexp(t, `--datadir=/.*"\$s" -ge 27 `, recoveryOf(commands, "db-1"), "%s %s", kind, p.ID)
+			}
+		}
+	}
 }
 
 func TestAKnownUnitIsNotOverriddenByALeftoverSeqno(t *testing.T) {

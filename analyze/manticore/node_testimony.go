@@ -49,6 +49,12 @@ func (h *host) Testify(cluster string) (t audit.Testimony) {
 		return t
 	}
 	t.Entries = provider.Entries(p.Cache.Own)
+	t.WithoutTID = uint64(len(p.Cache.WithoutTID))
+	for e := range p.Cache.Own.Range(p.Cache.First, p.Cache.Last) {
+		if e.TOI() {
+			t.WithoutTID++
+		}
+	}
 
 	// grastate.dat may be edited or damaged, so it counts only where the gcache ends too. After a crash
 	// only the TIDs are witnesses: the position in shared memory can be ahead of the tables.

@@ -12,13 +12,15 @@ import "slices"
 // A Rule is an invariant of all plans.
 type Rule string
 
-// The rules. Each has a file of its own.
+// The rules. Their checks are in the files rule_*.go.
 const (
 	NoneAhead      Rule = "none-ahead"      // no witness of another node exceeds the kept data, unless that is counted
 	BaseKept       Rule = "base-kept"       // no step discards the base, falsifies a position or reverts the members
 	NoneDifferent  Rule = "none-different"  // differing entries and tables are counted, and unread is not equal
 	OnlyMembers    Rule = "only-members"    // only members are touched, and each member has its own directory
 	OverwriteShown Rule = "overwrite-shown" // a recorded overwrite rules out a plain "Nothing is lost"
+	PositionTested Rule = "position-tested" // no step accepts a lower seqno from a server than its files have
+	StopsSafe      Rule = "stops-safe"      // no stop replaces the only db.bin, or forms a cluster by surprise
 )
 
 // A Veto is a violation of a rule.
@@ -46,10 +48,17 @@ func Check(l *Ledger, p *Plan) []Veto {
 	a.checkOperations()
 	a.checkMembersPresent()
 	a.checkOverwrites()
+	a.checkStopOrder()
+	for _, n := range a.Nodes {
+		a.checkRecoveredPosition(n)
+		a.checkSetAside(n)
+		a.checkDumpIsSaved(n)
+	}
 	return a.vetoes
 }
 
-// CheckOperations is Check without the rules that need the whole cluster. A stored plan can be executed on one node at a time.
+// CheckOperations is Check without the rules about the whole cluster and the commands on its hosts.
+// A stored plan is executed on copies, perhaps of one node at a time.
 func CheckOperations(l *Ledger, p *Plan) []Veto {
 	a := newAudit(l, p)
 	a.checkOperations()

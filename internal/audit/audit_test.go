@@ -71,6 +71,7 @@ func doubts(node string) change { return func(o *outage) { o.Doubts = []string{n
 
 func violated(changes ...change) (rule Rule) {
 	o := &outage{Plan: Plan{Base: "a", DeniesLoss: true, Effects: []Effect{{Node: "a", Kind: Bootstrap}, {Node: "b", Kind: Replace}, {Node: "b", Kind: Start}}}}
+	effect("b", SetAside, 0)(o)
 	o.a.Node = Node{Name: "a", ID: "1", History: "h"}
 	o.b.Node = Node{Name: "b", ID: "2", History: "h"}
 	for _, apply := range append([]change{logs("vxx", "vxx")}, changes...) {
@@ -96,6 +97,7 @@ func TestNoneAhead(t *testing.T) {
 	assert.Equal(t, NoneAhead, violated(ahead, counts("b", 1)))
 	assert.Equal(t, NoneAhead, violated(ahead, counts("a", 2)))
 	assert.Equal(t, NoneAhead, violated(ahead, doubts("c")))
+	assert.Equal(t, NoneAhead, violated(ahead, doubts("a")), "a doubt about the base")
 	assert.Equal(t, NoneAhead, violated(logs("vxx", "vxx  ")), "entries that no log has")
 	assert.Equal(t, NoneAhead, violated(ahead, effect("a", EndAt, 4)), "a partial replay")
 
@@ -124,7 +126,7 @@ func TestNoneAheadByTIDs(t *testing.T) {
 		o.a.Tables, o.b.Tables = []Table{{Table: "t", Commits: 3}}, []Table{{Table: "t", Commits: 9}}
 	}
 	assert.Equal(t, NoneAhead, violated(ahead))
-	assert.Equal(t, NoneAhead, violated(ahead, func(o *outage) { o.b.History = "older" }))
+	assert.Equal(t, NoneAhead, violated(ahead, without(Replace), func(o *outage) { o.b.History = "older" }))
 	assert.Empty(t, violated(ahead, func(o *outage) { o.a.Epoch = 2 }))
 }
 
@@ -232,7 +234,9 @@ func TestOnlyMembers(t *testing.T) {
 }
 
 func TestOverwriteShown(t *testing.T) {
-	from := func(index uint64) change { return func(o *outage) { o.b.Overwrites = []Overwrite{{ServerLog, index}} } }
+	from := func(index uint64) change {
+		return func(o *outage) { o.b.Overwrites = []Overwrite{{Source: ServerLog, From: index}} }
+	}
 	assert.Equal(t, OverwriteShown, violated(from(9)))
 	assert.Empty(t, violated(from(9), func(o *outage) { o.DeniesLoss = false }))
 	assert.Empty(t, violated(from(3)), "the plan gives it the data of a node that is as far")
@@ -241,7 +245,7 @@ func TestOverwriteShown(t *testing.T) {
 
 	inherited := func(index uint64) change {
 		return func(o *outage) {
-			o.a.Overwrites = []Overwrite{{ServerLog, index}}
+			o.a.Overwrites = []Overwrite{{Source: ServerLog, From: index}}
 			o.a.Tables, o.b.Tables = []Table{{Table: "t", Commits: 2}}, []Table{{Table: "t", Commits: 1}}
 			o.b.History = "old"
 		}

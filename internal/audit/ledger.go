@@ -41,6 +41,17 @@ type Node struct {
 
 	// MayReach is the highest seqno that its server may find, if the witnesses are only a lower bound.
 	MayReach uint64 `json:"may_reach,omitempty"`
+	// Unordered counts its last seqnos, if its recovery commits them in any order, and so may report an earlier one.
+	Unordered uint64 `json:"unordered,omitempty"`
+	// WithoutTID counts the writes in the Log of a Manticore node that raised no TID.
+	WithoutTID uint64 `json:"without_tid,omitempty"`
+	// Former has the last positions that it logged in earlier histories, if it began its present one itself.
+	Former []Position `json:"former,omitempty"`
+
+	// Awaits are the IDs in the saved view of a Galera server that was seen waiting for its cluster, sorted.
+	Awaits []string `json:"awaits,omitempty"`
+	// WritesDump says that its daemon replaces db.bin when it stops.
+	WritesDump bool `json:"writes_dump,omitempty"`
 
 	Witnesses  []Witness   `json:"witnesses"`
 	Log        []Run       `json:"log"`
@@ -48,6 +59,12 @@ type Node struct {
 	Views      []View      `json:"views"` // its last ones, oldest first
 	Overwrites []Overwrite `json:"overwrites"`
 	Unread     []Source    `json:"unread" redact:"keep"`
+}
+
+// A Position is an index in a history.
+type Position struct {
+	History string `json:"history"`
+	Index   uint64 `json:"index"`
 }
 
 // A Source is a kind of evidence.
@@ -108,10 +125,11 @@ type Member struct {
 // OverwriteNotice is how long before the end of its log an overwrite belongs to the present outage.
 const OverwriteNotice = 7 * 24 * time.Hour
 
-// An Overwrite is a recent state transfer that took a node back from one position to a lower one.
+// An Overwrite is a recent state transfer that took a node back from one position to a lower one, or into another history.
 type Overwrite struct {
-	Source Source `json:"source" redact:"keep"`
-	From   uint64 `json:"from"`
+	Source  Source `json:"source" redact:"keep"`
+	From    uint64 `json:"from"`
+	History string `json:"history,omitempty"` // of From, if a Galera node has left that
 }
 
 func (l *Ledger) node(name string) *Node {

@@ -7,9 +7,11 @@ type Plan struct {
 	ID      string   `json:"id"`
 	Base    string   `json:"base"` // the node whose data it says it keeps
 	Effects []Effect `json:"effects"`
+	// Stops are those before the first start, in their order.
+	Stops []StopStep `json:"stops,omitempty"`
 
 	Losses []Loss `json:"losses"`
-	// Doubts are the nodes about which it states a condition or an unknown loss. "" stands for the cluster.
+	// Doubts are the nodes whose writes it says that it may give up. "" says that of all writes after the kept data.
 	Doubts []string `json:"doubts"`
 	// DoubtsMembers says that it allows for members that were not provided.
 	DoubtsMembers bool `json:"doubts_members"`
@@ -33,6 +35,10 @@ const (
 	Replay      Kind = "replay"       // it gets the write sets of another node, from Index on
 	DropEntry   Kind = "drop-entry"   // its log loses the segment that has only the entry at Index
 	SetMembers  Kind = "set-members"  // its log gets a configuration of Members
+
+	RecoverPosition Kind = "recover-position" // its server recovers a seqno, and the plan goes on if that is at least Index
+	SetAside        Kind = "set-aside"        // its data is moved or copied to where no transfer overwrites it
+	RewriteDump     Kind = "rewrite-dump"     // its daemon is stopped while db.bin has no copy
 )
 
 // An Effect is one consequence of a plan's operations.
@@ -43,6 +49,12 @@ type Effect struct {
 	Members []Member `json:"members,omitempty"`
 }
 
+// A StopStep stops some servers, in any order.
+type StopStep struct {
+	Nodes   []string `json:"nodes"`
+	IsFinal bool     `json:"final,omitempty"` // the plan says that it cannot be undone
+}
+
 // A Loss is data of one node that a plan lists as lost.
 type Loss struct {
 	Node    string `json:"node"`
@@ -51,11 +63,9 @@ type Loss struct {
 
 // admits reports whether the plan tells the operator that so many writes of a node are lost, or may be.
 func (a *audit) admits(n *Node, writes uint64) bool {
-	// A doubt about a third node is no warning about this one.
-	for _, subject := range []string{n.Name, a.plan.Base, ""} {
-		if slices.Contains(a.plan.Doubts, subject) {
-			return true
-		}
+	// A doubt about another node, be it the base, is no warning about this one.
+	if slices.Contains(a.plan.Doubts, n.Name) || slices.Contains(a.plan.Doubts, "") {
+		return true
 	}
 
 	// Manticore counts by TIDs, which not every write set advances. A node without a position may not have applied all.

@@ -95,19 +95,6 @@ func (a *audit) isLevel(n *Node) bool {
 	return a.writesAfter(a.base, last) == 0 && a.writesAfter(n, a.base.end().Index) == 0 && !a.does(a.base, Replay)
 }
 
-// checkOtherHistory is for a node whose position says nothing about what the base has of its data.
-func (a *audit) checkOtherHistory(n *Node) {
-	// Manticore's TIDs continue in a new history, so checkTableCommits compares them.
-	if n.hasTIDs() {
-		return
-	}
-
-	areNamed := n.History != "" && a.base.History != ""
-	if areNamed && a.does(n, Replace) && a.writesAfter(n, 0) > 0 && !a.admits(n, 1) {
-		a.veto(NoneDifferent, n, fmt.Sprintf("%s has writes under another cluster UUID than %s, but the plan does not count that loss", n.Name, a.base.Name))
-	}
-}
-
 func (a *audit) canCompareRows(n *Node) bool { return n.hasRead(Rows) && a.base.hasRead(Rows) }
 
 // hasEqualRows reports whether every table of a node was read, and is equal on the base or on an ancestor of it. Only that overrules the logs.

@@ -15,7 +15,7 @@ func (a *audit) checkOverwrites() {
 
 	for _, n := range a.Nodes {
 		for _, o := range n.Overwrites {
-			if !a.mayBringBack(n, o) && a.mostTableCommits() < o.From {
+			if !a.mayBringBack(n, o) && !a.wasCarriedOver(o.History, o.From, n.History) && a.mostTableCommits() < o.From {
 				a.veto(OverwriteShown, n, fmt.Sprintf("%s was at %d when it was overwritten with older data, but the plan denies any loss", n.Name, o.From))
 			}
 		}
@@ -24,7 +24,8 @@ func (a *audit) checkOverwrites() {
 
 // mayBringBack reports whether the base is on another branch than the overwritten node is now, and is as far as that node was.
 func (a *audit) mayBringBack(n *Node, o Overwrite) bool {
-	if a.base == nil || a.base == n {
+	// The position of the base counts only in the history that the node has lost.
+	if a.base == nil || a.base == n || o.History != "" && o.History != a.base.History {
 		return false
 	}
 

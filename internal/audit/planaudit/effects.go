@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,7 +20,7 @@ const stateFile = "grastate.dat"
 // effectsOf returns what a plan does, in place and through repaired copies. It reads the final commands and
 // the bytes that the steps write, so it also sees what the plan does not declare.
 func effectsOf(c *analyze.Cluster, p *analyze.Plan) []audit.Effect {
-	effects := slices.Concat(declaredEffects(c, p), commandEffects(p.Commands), commandEffects(p.Placement))
+	effects := slices.Concat(declaredEffects(c, p), commandEffects(p.Commands), commandEffects(p.Placement), dumpEffects(p.Commands), dumpEffects(p.Placement))
 	for i := range p.Steps {
 		effects = append(effects, stepEffects(&p.Steps[i])...)
 	}
@@ -70,6 +71,12 @@ func commandEffects(commands []analyze.Command) (effects []audit.Effect) {
 			if command.Changes {
 				effects = append(effects, audit.Effect{Node: site.Node, Kind: audit.Edit})
 			}
+			if w.Recovers {
+				effects = append(effects, audit.Effect{Node: site.Node, Kind: audit.RecoverPosition, Index: testedFloor(command.Run)})
+			}
+			if setsDataAside(&command) {
+				effects = append(effects, audit.Effect{Node: site.Node, Kind: audit.SetAside})
+			}
 			if len(w.Files) > 0 {
 				effects = append(effects, stateEffects(site.Node, w.Files[0], []byte(strings.Join(slices.Concat(w.Sets, w.Writes), "\n")+"\n"))...)
 			}
@@ -88,6 +95,25 @@ func commandEffects(commands []analyze.Command) (effects []audit.Effect) {
 		}
 	}
 	return effects
+}
+
+// floorTest matches the test in the shell, or in the words of a task.
+var floorTest = regexp.MustCompile(`(?:"\$s" -ge|seqno of at least) (\d+)`)
+
+// testedFloor returns the lowest seqno that a recovery accepts. It reads the command's text, because only that stops the step.
+func testedFloor(run string) (floor uint64) {
+	if match := floorTest.FindStringSubmatch(run); match != nil {
+		floor, _ = strconv.ParseUint(match[1], 10, 64) // one that overflows accepts nothing
+	}
+	return floor
+}
+
+// setsDataAside reports whether a command moves or copies more than the provider's state files, or asks for a snapshot.
+func setsDataAside(c *analyze.Command) bool {
+	isKept := func(file string) bool {
+		return c.Work.Moves && path.Ext(file) != ".dat" && path.Ext(file) != ".cache" || strings.HasSuffix(file, analyze.Aside)
+	}
+	return slices.ContainsFunc(c.Work.Files, isKept) || strings.Contains(c.Task(), "snapshot")
 }
 
 func stepEffects(s *analyze.Step) []audit.Effect {

@@ -70,7 +70,7 @@ func testimonyOf(n *analyze.Node, cluster string) (t audit.Testimony) {
 func isDenial(l analyze.Losses) bool { return l.Known && l.Entries == 0 }
 
 func describe(c *analyze.Cluster, p *analyze.Plan) audit.Plan {
-	out := audit.Plan{ID: p.ID, Base: p.Base, Effects: effectsOf(c, p), DoubtsMembers: c.Verdict.Provisional}
+	out := audit.Plan{ID: p.ID, Base: p.Base, Effects: effectsOf(c, p), Stops: stopsOf(p), DoubtsMembers: c.Verdict.Provisional}
 	for _, l := range p.Loses {
 		if l.Unreplicated { // it counts no write set
 			continue
@@ -82,14 +82,9 @@ func describe(c *analyze.Cluster, p *analyze.Plan) audit.Plan {
 	}
 
 	for _, premise := range lists.Where(p.Basis, isDoubt) {
-		isGeneral := premise.Subject == "" || premise.Subject == p.Base
-		switch {
-		case premise.ID == analyze.MembersPresent:
-			out.DoubtsMembers = true
-		case premise.ID == analyze.CommitsDurable, premise.ID == analyze.WitnessesAgree: // not about writes that a provided file has
-		case premise.Support == analyze.Assumed && isGeneral: // "if no file was deleted" is no warning of a node that is ahead
-		default:
-			out.Doubts = append(out.Doubts, premise.Subject)
+		out.DoubtsMembers = out.DoubtsMembers || premise.ID == analyze.MembersPresent
+		if subject, ok := doubtedWrites(premise, p.Base); ok {
+			out.Doubts = append(out.Doubts, subject)
 		}
 	}
 	if len(p.Basis) == 0 && p.Unproven != "" { // the plan files of early versions have no premises
@@ -98,6 +93,27 @@ func describe(c *analyze.Cluster, p *analyze.Plan) audit.Plan {
 	slices.Sort(out.Doubts)
 	out.Doubts = slices.Compact(out.Doubts)
 	return out
+}
+
+// doubtedWrites returns whose writes a premise puts in doubt, as in audit.Plan.Doubts. ok is false if it warns of
+// something else than writes that a provided file has.
+func doubtedWrites(p analyze.Premise, base string) (subject string, ok bool) {
+	isOfOtherNode := p.Subject != "" && p.Subject != base
+	switch {
+	case p.IsEarlier && p.Subject != base: // those writes were gone before the plan
+		return "", false
+	case isOfOtherNode:
+		return p.Subject, slices.Contains([]analyze.PremiseID{analyze.InHistory, analyze.NoOutsideWrites, analyze.StepsKeepData}, p.ID)
+	case p.Support == analyze.Assumed: // "if no file was deleted" is no warning of a node that is ahead
+		return "", false
+
+	// The steps give up an unknown amount, or the base is a backup.
+	case p.ID == analyze.StepsKeepData, p.ID == analyze.LatestState && p.Subject == base:
+		return "", true
+	}
+
+	// Damaged or missing files concern the end of the kept data.
+	return base, base != "" && (p.ID == analyze.FilesComplete || p.ID == analyze.LatestState)
 }
 
 func isDoubt(p analyze.Premise) bool { return !p.Holds() && p.Support != analyze.Contradicted }

@@ -1,0 +1,120 @@
+package galera
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/parse"
+)
+
+// logsView appends a view to the node's log. The lines of views are 100 bytes apart.
+func (m maker) logsView(history string, seqno uint64, names ...string) maker {
+	view := ondisk.Sighting{UUID: uuid(m.t, history), Seqno: seqno, Source: parse.Span{File: "error.log", Offset: int64(100 * len(m.Log.Views))}}
+	view.Primary = true
+	for i, name := range names {
+		view.Members = append(view.Members, ondisk.Peer{UUID: process(m.t, i), Name: name, Address: ondisk.UnknownAddress})
+	}
+	m.Log.Name, m.Log.Views = m.name(), append(m.Log.Views, view)
+	return m
+}
+
+func inNewHistory(t *testing.T, name string) maker {
+	m := node(t, name, 1, members("n1")).cache(historyB, 1, members("n1")).state(historyB, 1, name == "n1")
+	m.Engine.UUID = uuid(t, historyB)
+	return m
+}
+
+// survivor went on without n2 at seqno 11, and has returned under a new UUID.
+func survivor(t *testing.T) maker {
+	return inNewHistory(t, "n1").logsView(historyA, 1, "n1", "n2").logsView(historyA, 11, "n1").logsView(historyB, 1, "n1")
+}
+
+func TestOnlyASurvivorContinuesTheEarlierHistory(t *testing.T) {
+	newID := func(n1, _ maker) { n1.Log.Views[len(n1.Log.Views)-1].Members[0].UUID = process(t, 7) }
+	crashedWithN2 := func(n1, _ maker) { n1.Log.Views = slices.Delete(n1.Log.Views, 1, 2) }
+	oldTables := func(n1, _ maker) { n1.Tables.Oldest = &ondisk.DatedDefinition{File: "t/a.frm"} }
+	recovers := func(seqno int64) func(_, _ maker) {
+		return func(n1, _ maker) {
+			n1.Log.Bounds = []ondisk.LogLine{{Span: parse.Span{File: "error.log", Offset: 150}, UUID: uuid(t, historyA), Seqno: seqno}}
+		}
+	}
+	type changes []func(n1, n2 maker)
+
+	for name, c := range map[string]struct {
+		changes
+		isContinued bool
+	}{
+		"it has kept its ID":             {nil, true},
+		"it has recovered its seqno":     {changes{newID, oldTables, recovers(11)}, true},
+		"it was as far as n2":            {changes{crashedWithN2, recovers(10)}, true},
+		"it was emptied":                 {changes{newID}, false},
+		"it was emptied after a start":   {changes{newID, recovers(11)}, false},
+		"it was restored":                {changes{newID, oldTables, recovers(4)}, false},
+		"it was behind n2":               {changes{crashedWithN2, recovers(9)}, false},
+		"it may have been behind n2":     {changes{crashedWithN2}, false},
+		"n2 went on alone":               {changes{func(_, n2 maker) { n2.logsView(historyA, 5, "n2") }}, false},
+		"n2 was further":                 {changes{func(_, n2 maker) { n2.Node.Observed.Log.Replacement.OldSeqno = 12 }}, false},
+		"it was bootstrapped without n2": {changes{newID, func(n1, _ maker) { n1.Log.Views[1].Members[0].UUID = process(t, 7) }}, false},
+	} {
+		n1, n2 := survivor(t), inNewHistory(t, "n2").logsView(historyA, 1, "n1", "n2")
+
+		// The new history is the longer one, which proves nothing.
+		n2.Node.Observed.Log = &startlog.Excerpt{Replacement: &startlog.Replacement{OldUUID: historyA, OldSeqno: 10, NewUUID: historyB, NewSeqno: 99}}
+		for _, change := range c.changes {
+			change(n1, n2)
+		}
+
+		judged(t, analyze.Options{}, n1, n2)
+		assert.Equal(t, !c.isContinued, n2.Node.HasLostHistory(), name)
+	}
+}
+
+func TestANodeThatTheSurvivorOutlivedNeedsNoDecision(t *testing.T) {
+	for count, isDecided := range map[int]bool{9: true, 12: false} {
+		n2 := node(t, "n2", 1, members("n1", "n2"), writes("w", count))
+		c := judged(t, analyze.Options{}, survivor(t), n2)[0]
+
+		assert.Equal(t, isDecided, c.Verdict.Decided)
+		if isDecided {
+			assert.Equal(t, analyze.FateEmptied, c.Plans[0].FateOf("n2"), "its directory is set aside")
+			assert.Empty(t, c.Plans[0].Loses)
+		}
+	}
+}
+
+func TestRestartsDoNotEraseTheDoubtAfterACrashOfAllNodes(t *testing.T) {
+	// Each column is an hour: a view, a clean stop (x) or a start.
+	for logs, hasDoubt := range map[[2]string]bool{
+		{"v sv      ", "v sv      "}:                       true,
+		{"v svxsvv v", "v svv vxsv"}:                       true,
+		{"vx sv", "v vsv"}:                                 true,
+		{"v sv  vv", "vv v  sv"}:                           false,
+		{"vx sv", "v xsv"}:                                 false,
+		{"v sv" + strings.Repeat(" ", 24) + "xsv", "v sv"}: false,
+	} {
+		nodes := lists.Map([]int{0, 1}, func(i int) maker {
+			m := inOneView(t, []string{"db-0", "db-1"}[i], i, 30).with(running(analyze.StateServing))
+			m.Layout.Server.FlushLog.Set = true
+			for hour, letter := range logs[i] {
+				at := journalStart.Add(time.Duration(hour) * time.Hour)
+				if event, ok := map[rune]string{'v': "view", 'x': "stopped", 's': "started"}[letter]; ok {
+					m.Log.Moments = append(m.Log.Moments, analyze.Moment{Time: at.Format(time.RFC3339), Event: event})
+				}
+				m.Node.Observed.Last.End = at
+			}
+			return m
+		})
+
+		basis := judged(t, analyze.Options{}, nodes...)[0].Plans[0].Basis
+		isDoubt := func(p analyze.Premise) bool { return p.ID == analyze.CommitsDurable && !p.Holds() }
+		assert.Equal(t, hasDoubt, slices.ContainsFunc(basis, isDoubt), logs)
+	}
+}

@@ -1,0 +1,52 @@
+package galera
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
+
+// A downtime lies between a node's last sign of life as a member and its next start.
+type downtime struct {
+	from, to time.Time
+	isCrash  bool
+}
+
+// downtimes returns those in the node's log, whatever runs have followed them.
+func (m *model) downtimes() (found []downtime) {
+	var open *downtime
+	for _, moment := range m.Log.Moments {
+		at, err := time.Parse(time.RFC3339, moment.Time)
+		switch {
+		case err != nil:
+		case moment.Event == "view":
+			open = &downtime{from: at, isCrash: true}
+		case open == nil:
+		case moment.Event == "stopped":
+			open.from, open.isCrash = at, false
+		case moment.Event == "started":
+			open.to = at
+			found, open = append(found, *open), nil
+		}
+	}
+	return found
+}
+
+// lastTotalCrash returns the first start after the last members of the cluster had crashed, the zero time if no log shows that.
+// A node that outlives another one logs a view, so the downtimes of a rolling restart have no moment in common.
+func (g *group) lastTotalCrash() (restart time.Time) {
+	if len(g.missing) > 0 { // they may have served meanwhile
+		return restart
+	}
+
+	byNode := lists.Map(g.nodes, (*model).downtimes)
+	for _, crash := range lists.Where(slices.Concat(byNode...), func(d downtime) bool { return d.isCrash }) {
+		wasDownToo := func(d downtime) bool { return !d.from.After(crash.from) && d.to.After(crash.from) }
+		wasUp := func(own []downtime) bool { return !slices.ContainsFunc(own, wasDownToo) }
+		if !slices.ContainsFunc(byNode, wasUp) && crash.to.After(restart) {
+			restart = crash.to
+		}
+	}
+	return restart
+}
