@@ -56,7 +56,7 @@ func recoveryInWords(a instruction, unit string) string {
 		changes = append([]string{"that seqno" + prose.If(r.KeepsSaved, " (if the file has -1)")}, changes...)
 	}
 
-	return "Run the image once with podman run --rm --network none, the volumes and server options of " + unit + ", and --wsrep-recover. " +
+	return "Run the image once with podman run --rm --network none, the volumes and server options of " + unit + ", and --skip-networking --wsrep-recover. " +
 		"Continue only if the line Recovered position has the UUID " + r.History + limits + "." +
 		prose.If(len(changes) > 0, " Then set %s in %s.", strings.Join(changes, " and "), a.Path)
 }
