@@ -35,7 +35,7 @@ func draftCompleteView(g *group) (plan.Draft, bool) {
 		if a.Node.Observed.NeedsStop() {
 			inTheWay = append(inTheWay, a.name())
 		}
-		if len(a.preparation()) > 0 {
+		if slices.ContainsFunc(a.preparation(), isEdit) {
 			d.Kind = analyze.Edit
 		}
 		d.Actions = append(d.Actions, recovery.UnlessJoining(recovery.StopStuck(a.host()), &a.Node.Observed))
