@@ -5,16 +5,18 @@
 # for each bucket. A bucket that all nodes return alike is equal. The others are read again, and are
 # divided while clients change them. No row and no key leaves a server, and nothing is written.
 
-# read_rows sets $differences, $unfinished and $rows_summary, the last line of a run.
+# read_rows sets $differences, $unfinished, $open_differences and $rows_summary, the last line of a run.
 read_rows() {
 	rows=${scratch:-$state}/rows
 	rm -rf "$rows"
 	(umask 077 && mkdir -p "$rows" && : >"$rows/results") || stop 1 "The rows were not compared: cannot write to $rows."
 
+	recall_differences
 	(read_tables)
 	rows_summary=$(summarize_rows)
 	differences=$(results_of differs)
 	unfinished=$(results_of 'late|unsettled|failed|silent|denied|moved|unmatched')
+	open_differences=$(remaining_differences)
 	rm -rf "$rows"
 }
 
@@ -23,6 +25,7 @@ compare_rows() {
 	read_rows
 	record_comparison
 	[ -z "$differences" ] || stop 1 "$(advise_on_differences)"
+	[ -z "$open_differences" ] || report_open_differences
 	[ -n "$unfinished" ] || return 0
 
 	# The applier may have met a missing row meanwhile, and the cluster has voted that node out.
@@ -38,15 +41,19 @@ read_tables() {
 	exec 9<&- # it changes nothing, so the next run need not wait for it
 	seconds=${compare_seconds:-60}
 	if [ $checksums = yes ]; then all_tables=yes seconds=${compare_seconds:-86400}; fi
+	if [ -n "$open_differences" ] && [ "$task" = compare ]; then seconds=${compare_seconds:-86400}; fi
 	deadline=$(($(date +%s) + seconds))
 
 	choose_readers || return 0
+	add_differing_tables
 	list_tables
+	if [ $all_tables = no ] && lacks_differing_table; then all_tables=yes && list_tables; fi # it may have been renamed
 	if [ ! -s "$rows/tables" ] && [ $all_tables = no ]; then all_tables=yes && list_tables; fi # they were dropped
 	[ -n "$readers" ] || return 0
 	if [ "${readers#* }" = "$readers" ] && ! is_by_hand; then result skipped "rows, because only $(called "$readers") was read" && return; fi
 
 	say "$readers" >"$rows/readers"
+	[ $all_tables = no ] || result listed all
 	[ $all_tables = yes ] || result skipped "tables that the last write sets did not change"
 	say "" "Reading the rows on $(called "$readers"), for at most $seconds s. Clients can continue."
 
@@ -213,8 +220,8 @@ compare_table() {
 
 		verdict=$(judge_buckets)
 		case $verdict in
-		equal) result equal "$table_name" && return ;;
-		differs*) result differs "$table_name: $(describe_sides "${verdict#differs}")" && return ;;
+		equal) table_is_equal && return ;;
+		differs*) table_differs "${verdict#differs}" && return ;;
 		altered) buckets=4096 wanted=TRUE && : >"$rows/open" ;; # another key makes other buckets
 		open*) narrow_buckets ;;
 		*) result failed "$table_name" && return ;;
@@ -224,6 +231,14 @@ compare_table() {
 	if [ $restless -lt 5 ]; then result unsettled "$table_name" && return; fi
 	result equal "$table_name"
 	result busy "$open_rows in $table_name"
+}
+
+table_is_equal() { result equal "$table_name" && result cleared "$table"; }
+
+# table_differs SIDES
+table_differs() {
+	result differs "$table_name: $(describe_sides "$1")"
+	result marked "$table $(tr ' ' , <"$rows/readers") $table_name"
 }
 
 record_failure() {
@@ -314,7 +329,7 @@ describe_sides() { say "$1" | tr / '\n' | while read -r side; do called "$side";
 digest_table() {
 	if ! read_buckets 1 TRUE; then record_failure && return; fi
 	sed -n 's/^wsrep_last_committed.//p' "$rows/reply-$me" >>"$rows/seqnos"
-	say "$(say "$table" | short_digest)-$(grep '^rows' "$rows/reply-$me" | short_digest) $table_name" >>"$rows/digests"
+	say "$(say "$table" | short_digest)-$(grep '^rows' "$rows/reply-$me" | short_digest) $table $table_name" >>"$rows/digests"
 }
 
 short_digest() { sha256sum | cut -c 1-8; }
@@ -328,17 +343,17 @@ match_reading() {
 	if [ -z "$other_reading" ]; then
 		result skipped "the rows of $(called "$me"), until another host has run the line above"
 		say "This host cannot read the other nodes. Pause the applications, and run this on each of the other hosts:" \
-			"sh $(word "${0##*/}") compare$([ $checksums = no ] || say ' --checksums') --with $me:$seqno:$(cut -d ' ' -f 1 "$rows/digests" | paste -s -d . -)" \
+			"sh $(word "${0##*/}") compare$([ "$checksums$open_differences" = no ] || say ' --checksums') --with $me:$seqno:$(cut -d ' ' -f 1 "$rows/digests" | paste -s -d . -)" \
 			"With --ssh NODE=TARGET for each node instead of --with, one run compares all nodes, and the applications can continue."
 		return
 	fi
 
 	other=${other_reading%%:*}
 	say "$other $me" >"$rows/readers"
-	while read -r entry table_name; do
+	while read -r entry table table_name; do
 		case $other_reading in
-		*[:.]"$entry"*) result equal "$table_name" ;;
-		"$other:${seqno#changing}:"*"${entry%-*}-"*) result differs "$table_name: $(describe_sides "$other/$me")" ;;
+		*[:.]"$entry"*) table_is_equal ;;
+		"$other:${seqno#changing}:"*"${entry%-*}-"*) table_differs "$other/$me" ;;
 		*"${entry%-*}-"*) result moved "$table_name" ;;
 		*) result unmatched "$table_name" ;;
 		esac
@@ -388,18 +403,57 @@ END
 	say "${omitted:+ NOT compared: $omitted.}"
 }
 
-# record_comparison logs the result on each host. After a difference, cleanup keeps the originals until a complete comparison finds none.
+# add_differing_tables lets a comparison begin with the tables that have differed. The other hosts of one by hand
+# do not know them, and a long list does not fit into a statement: all tables are read then.
+add_differing_tables() {
+	[ -n "$open_differences" ] || return 0
+	last_tables="$last_tables $(differing_tables | grep -Ex '[0-9A-F]+[.][0-9A-F]+' | sed 60q | paste -s -d ' ' -)"
+	if is_by_hand; then all_tables=yes; fi
+}
+
+lacks_differing_table() {
+	[ -n "$open_differences" ] && differing_tables | grep -qvxF -e "$(cut -d ' ' -f 3 "$rows/tables")"
+}
+
+# remaining_differences prints the new differences, and the earlier ones that this comparison has not refuted. That takes
+# every row of the table, on all nodes that were read then. If no node has the table, all others stand in for it.
+remaining_differences() {
+	is_whole=no
+	if [ -n "$(results_of listed)" ] && [ -z "$unfinished$(results_of busy)" ]; then is_whole=yes; fi
+	compared=$(cat "$rows/readers" 2>/dev/null)
+
+	{
+		results_of marked
+		say "$open_differences" | while read -r table those_read table_name; do
+			[ -z "$table" ] || is_refuted || say "$table $those_read $table_name"
+		done
+	} | sort -u
+}
+
+is_refuted() {
+	if [ "$those_read" = all ]; then
+		[ -z "$(results_of unreached)" ] || return 1
+	else
+		for member in $(say "$those_read" | tr , ' '); do is_in "$member" "$compared" || return 1; done
+	fi
+	results_of cleared | grep -qxF -e "$table" || { [ $is_whole = yes ] && ! grep -qF -e " $table " "$rows/tables"; }
+}
+
+report_open_differences() {
+	if is_by_hand && [ -z "$other_reading" ]; then return 0; fi #[hosts]
+	reminder="An earlier comparison found DIFFERENT rows or columns, and this one has not shown that they are equal now:
+$(say "$open_differences" | cut -d ' ' -f 3- | sort -u | sed 's/^/  /')
+Pause the applications, and compare the same nodes again:  $again compare --checksums"
+	[ "$checksums.$task" = no. ] || stop 1 "$reminder
+$rows_summary"
+	say "" "$reminder"
+}
+
+# record_comparison logs the result on each host.
 record_comparison() {
 	recording="line=$(word "$(date -u '+%Y-%m-%d %H:%M:%S')  $rows_summary"); [ ! -f log ] || printf '%s\\n' \"\$line\" >>log"
-	if [ -n "$differences" ]; then recording="$recording; touch rows-differ"; fi
-	if [ -z "$differences$unfinished" ] && [ "${rows_summary%% *}" = Rows ]; then recording="$recording; rm -f rows-differ"; fi
-#[if hosts]
-	if [ -n "$scratch" ]; then
-		for member in $everyone; do as_root "$member" "cd $(word "$keep/$id/$member") && { $recording; }" </dev/null 2>/dev/null; done
-		return 0
-	fi
-#[end]
-	(cd "$state" && eval "$recording")
+	for member in $(record_keepers); do in_state_of "$member" "$recording" </dev/null; done
+	store_differences
 }
 
 advise_on_differences() {

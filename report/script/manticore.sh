@@ -41,11 +41,34 @@ END
 # last 1000 documents. Percolate tables and those with UUIDs may refuse the sum or the order.
 table_digest() {
 	documents=$(limited 600 "$ask_sql" "SELECT COUNT(*) FROM $1") || return
+	if has_differed "$1" && checksum=$(full_checksum "$1"); then
+		printf ' %s (%s documents, full checksum %s)' "$1" "${documents:-0}" "${checksum%% *}"
+		return
+	fi
+
 	checksum=$({
 		limited 600 "$ask_sql" "SELECT SUM(id) FROM $1"
 		limited 600 "$ask_sql" "SELECT * FROM $1 ORDER BY id DESC LIMIT 1000"
 	} 2>/dev/null | cksum)
 	printf ' %s (%s documents, checksum %s)' "$1" "${documents:-0}" "${checksum%% *}"
+}
+
+has_differed() { grep -qs "^$1 " "$state/rows-differ"; }
+
+# full_checksum covers all $documents of a table: new ones may have pushed a difference out of the last 1000.
+full_checksum() {
+	unread=${documents:-0} after='' sum=0
+	while [ "$unread" -gt 0 ]; do
+		page="FROM $1${after:+ WHERE id > $after} ORDER BY id ASC LIMIT 1000"
+		ids=$(limited 600 "$ask_sql" "SELECT id $page" 2>/dev/null) || return
+		values=$(limited 600 "$ask_sql" "SELECT * $page" 2>/dev/null) || return
+		sum=$(say "$sum" "$values" | cksum)
+
+		unread=$((unread - $(say "$ids" | grep -c .))) previous=$after
+		after=$(say "$ids" | tail -n 1)
+		case $after in '' | "$previous" | *[!0-9]*) [ "$unread" -eq 0 ] || return 1 ;; esac
+	done
+	[ "$unread" -eq 0 ] && say "$sum"
 }
 
 # content_digest describes the replicated tables, and the seqno at which it read them.
@@ -78,10 +101,41 @@ describe_bystanders() {
 
 # compare_contents checks the "Content of" lines in a file: members only have to agree at equal seqnos.
 compare_contents() {
+	recall_differences
+	open_differences=$(remaining_differences "$1" | sort -u)
+	store_differences
+
 	versions=$(sed -n 's/^Content of [^ ]*: //p' "$1" | sort -u)
 	[ -z "$(say "$versions" | cut -d : -f 1 | sort | uniq -d)" ] ||
 		replan "NOT confirmed: members have different documents at the same seqno. See the lines above."
+	[ -z "$open_differences" ] || stop 1 "NOT confirmed: members had different documents in $(differing_tables | paste -s -d ' ' -).
+This run has not shown that they are equal now. Pause the clients, and run this script again for all nodes."
 	if [ "$versions" = changing ] || [ "$(say "$versions" | wc -l)" -gt 1 ]; then
 		say "" "The tables of the members were NOT compared, because clients are writing. To compare them, pause the clients and run this script again."
 	fi
+}
+
+# remaining_differences prints the differences in the "Content of" lines of a file, and the earlier ones that these do
+# not refute. That takes one full checksum at one seqno from all members that were read then.
+remaining_differences() {
+	{ say "$open_differences" | sed -n 's/^./earlier &/p' && grep '^Content of [^ ]*: seqno ' "$1"; } | awk '
+		$1 == "earlier" { earlier[$2 " " $3]; next }
+		{
+			node = substr($3, 1, length($3) - 1); members[node] = $5; readers[$5] = readers[$5] "," node
+			for (i = 6; i < NF; i++) if ($(i + 1) ~ /^[(]/) {
+				tables[$i]; digest[node, $i] = $(i + 1) $(i + 3) $(i + 4) ($(i + 3) == "full" ? $(i + 5) : "")
+			}
+		}
+		END {
+			for (table in tables) for (a in members) for (b in members)
+				if (members[a] == members[b] && digest[a, table] != digest[b, table]) print table, substr(readers[members[a]], 2), table
+
+			for (line in earlier) {
+				split(line, field, " "); table = field[1]; count = split(field[2], read, ",")
+				for (n = 1; n <= count; n++) {
+					is_equal = members[read[n]] == members[read[1]] && digest[read[n], table] == digest[read[1], table]
+					if (!is_equal || digest[read[n], table] !~ /full/) print line, table
+				}
+			}
+		}'
 }

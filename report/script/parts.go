@@ -19,7 +19,7 @@ import (
 //go:embed *.sh
 var sources embed.FS
 
-var commonParts = []string{"engine", "steps", "server", "files", "backups", "lock", "tasks", "record"}
+var commonParts = []string{"engine", "steps", "server", "files", "backups", "lock", "tasks", "record", "differences"}
 
 var (
 	lineMarker = regexp.MustCompile(` #\[([\w !|]+)\]\n`)

@@ -45,6 +45,10 @@ cleanup() {
 	[ ! -f "$state/rows-differ" ] || stop 1 "Nothing was deleted: the nodes had different rows. When that is repaired, run this script with \"compare\".
 To accept the difference instead, delete $state/rows-differ."
 #[end]
+#[if manticore]
+	[ ! -f "$state/rows-differ" ] || stop 1 "Nothing was deleted: the nodes had different documents. When that is repaired, run this script again.
+To accept the difference instead, delete $state/rows-differ."
+#[end]
 	who=$self launched=$(cat "$state/launched")
 	if is_started_by_manager; then launched=$me; fi #[pacemaker]
 	for member in $launched; do

@@ -65,6 +65,7 @@ func TestRowComparison(t *testing.T) {
 		{"by hand", compareByHand},
 		{"steady writes", compareUnderWrites},
 		{"a large table", compareLargeTable},
+		{"a difference lasts", keepDifference},
 	} {
 		require.True(t, t.Run(part.name, func(t *testing.T) {
 			d := *site
@@ -119,6 +120,8 @@ func compareByHand(d *desk) {
 }
 
 func compareUnderWrites(d *desk) {
+	d.must(0, "sh recover.sh compare") // it ends the difference of the previous part
+
 	rounds := make(chan string, len(d.machines))
 	for i, host := range d.machines {
 		go func() {
@@ -147,6 +150,8 @@ func compareUnderWrites(d *desk) {
 
 // compareLargeTable uses a table that takes longer to read than the script may: its rows are many, and wide for a digest.
 func compareLargeTable(d *desk) {
+	d.must(0, "sh recover.sh compare") // it ends the difference of the previous part
+
 	columns := ""
 	for i := range 200 {
 		columns += fmt.Sprintf(", c%d DOUBLE DEFAULT 0.123456789012345", i)
@@ -181,4 +186,35 @@ func compareLargeTable(d *desk) {
 		assert.Less(d, time.Since(began), 5*time.Second, statement)
 		d.Logf("%s took %s", statement, time.Since(began))
 	}
+}
+
+// keepDifference changes a row and a column in tables that a plain comparison does not read.
+func keepDifference(d *desk) {
+	if strings.Contains(d.must(0, "test -f recover.sh || echo no script"), "no script") { // this part runs alone
+		d.run("kill")
+		d.wake(d.machines...)
+		d.plan("")
+		d.must(0, "sh recover.sh --yes")
+	}
+
+	// The schema of this test is among the last write sets, which makes a script compare all tables.
+	d.must(0, "sh recover.sh compare")
+	d.must(0, `sed -i "s/^last_tables=.*/last_tables=73686F70.766973697473 all_tables=no/" recover.sh`)
+	revert := d.changeOnlyOn("node2")
+	d.sql("node3", "SET wsrep_on = 0; ALTER TABLE shop.halt ADD extra INT")
+	d.must(0, "sh recover.sh compare")
+	d.must(1, "sh recover.sh compare --checksums")
+
+	out := d.must(1, "sh recover.sh compare")
+	assert.Contains(d, out, "\n  shop.orders: node1, node3 against node2\n")
+	assert.Contains(d, out, "\n  shop.halt: node1, node2 against node3\n")
+
+	revert()
+	d.sql("node1", "RENAME TABLE shop.halt TO shop.renamed")
+	assert.Contains(d, lastLine(d.must(1, "sh recover.sh compare")), "DIFFERENT in shop.renamed;")
+	assert.Contains(d, d.must(1, "sh recover.sh cleanup --yes"), "the nodes had different rows")
+
+	d.sql("node3", "SET wsrep_on = 0; ALTER TABLE shop.renamed DROP extra")
+	d.must(0, "sh recover.sh compare")
+	d.must(0, "sh recover.sh cleanup --yes")
 }

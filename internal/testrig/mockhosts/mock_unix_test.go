@@ -72,7 +72,9 @@ case "$*" in
 	printf 'wsrep_cluster_status\tPrimary\nwsrep_last_committed\t%s\n' "$(cat "$HOST/position")"
 	[ -z "$WRITES" ] || printf 'wsrep_last_committed\t9999\n'
 	case "$*" in
-	*"SELECT 'table'"*) printf 'table\t0\t1\t%s\t%s\t%s\n' 73686F70.6F7264657273 yes shop.orders 73686F70.6C6F67 no shop.log ;;
+	*"SELECT 'table'"*"$LISTED_ON_REQUEST"* | *"SELECT 'table'"*"AND TRUE"*)
+		printf 'table\t0\t1\t%s\t%s\t%s\n' 73686F70.6F7264657273 yes shop.orders 73686F70.6C6F67 no shop.log ;;
+	*"SELECT 'table'"*) printf 'table\t0\t1\t73686F70.6C6F67\tno\tshop.log\n' ;;
 	*)
 		echo >>"$HOST/readings"
 		printf 'rows\tdefinition\t0\t%s\nrows\t1\t5\t99\n' "$(cat "$HOST/columns" 2>/dev/null || echo usual)"

@@ -131,6 +131,32 @@ func TestDifferentRowsFailTheRecovery(t *testing.T) {
 	})
 }
 
+// A table outside the last write sets differs. Only a reading of all its rows on all nodes ends that.
+func TestDifferenceLastsUntilItsTableIsEqual(t *testing.T) {
+	t.Parallel()
+	const orders = "73686F70.6F7264657273"
+	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
+	text = regexp.MustCompile(`(?m)^last_tables=.*`).ReplaceAllString(text, "last_tables=73686F70.6C6F67 all_tables=no")
+	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
+		one, three := withSSH(host("node1")), host("node3")
+		one.env = append(one.env, "LISTED_ON_REQUEST="+orders)
+		three.setBuckets("bucket 7 1 1")
+		one.runBeside(0, "--yes")
+
+		one.runBeside(1, "compare", "--checksums")
+		assert.Contains(t, lastLine(one.runBeside(1, "compare")), "DIFFERENT in shop.orders")
+		assert.Contains(t, one.runBeside(1, "cleanup", "--yes"), "the nodes had different rows")
+
+		three.setBuckets(`bucket 7 1 "$reading"`)
+		one.env = append(one.env, "WRITES=yes")
+		assert.Contains(t, one.runBeside(1, "compare"), "An earlier comparison found", "the row may be one that clients change")
+
+		three.setBuckets("")
+		assert.Contains(t, lastLine(one.runBeside(0, "compare")), "equal in shop.orders")
+		one.runBeside(0, "cleanup", "--yes")
+	})
+}
+
 func TestScriptNamesTheTablesOfTheLastWriteSets(t *testing.T) {
 	t.Parallel()
 	text, _ := deadScript(t)
