@@ -178,7 +178,8 @@ func (k *ranking) inheritedSeqno(m, old *member) (seqno int64, ok bool) {
 func (c *comparison) isOrderShown(lower, upper *member) bool {
 	follows := func(m, old *member) bool { return c.succeeds(m, old) || c.descends(m, old) }
 	areSiblings := slices.ContainsFunc(c.counted(), func(old *member) bool { return follows(lower, old) && follows(upper, old) })
-	isLinked := c.isPrefix(lower, upper) || c.shareSide(lower, upper) || follows(lower, upper) || follows(upper, lower) || areSiblings
+	hasContent := c.isPrefix(lower, upper) || c.shareSide(lower, upper)
+	isLinked := hasContent || follows(lower, upper) || follows(upper, lower) || areSiblings
 	return isLinked && !c.haveOtherDocuments(lower, upper)
 }
 

@@ -67,8 +67,10 @@ func (p *part) isSuperseded(l tableLog, all []*part) bool {
 	}
 
 	// The founder of a history has such binlogs too, but its first save of the table reaches their end.
-	return p.fellBelowReplay(l) || t.reusedTIDsOf(l) || p.outlastedCleanStop(l, peers) ||
-		p.predatesHistory(l, all) && (wasTransferred || p.wasSavedInHistory(t))
+	if (wasTransferred || p.wasSavedInHistory(t)) && p.predatesHistory(l, all) {
+		return true
+	}
+	return p.fellBelowReplay(l) || t.reusedTIDsOf(l) || p.outlastedCleanStop(l, peers)
 }
 
 // wasReplayed reports whether a binlog was complete before the last start.
@@ -89,7 +91,8 @@ func (p *part) fellBelowReplay(l tableLog) bool {
 	wasRepaired := slices.ContainsFunc(h.Below(path.Dir(t.Base)), func(name string) bool {
 		return strings.HasPrefix(name, t.Meta.File+analyze.Aside)
 	})
-	return !wasRepaired && (from < t.Meta.TID && t.RAM >= 0 || p.isJoiner() && p.tookSST())
+	wasFlushed := from < t.Meta.TID && t.RAM >= 0
+	return !wasRepaired && (wasFlushed || p.isJoiner() && p.tookSST())
 }
 
 // reusedTIDsOf reports whether a later binlog continues the table from a lower TID than l has reached.
@@ -154,7 +157,8 @@ func (p *part) canRestoreOverwrittenTables(logs []tableLog, all []*part) bool {
 func (p *part) hasCopyOn(o *part, l tableLog) bool {
 	equal, different := l.compareWith(o.Host)
 	isOfItsHistory := different == 0 && (equal > 0 || isYounger(p.uuid(), o.uuid()))
-	return o.Name == p.Name && !o.zeroed() && isOfItsHistory && o.Host.held(l.Name) >= int64(l.Last) && o.uuid() != p.uuid()
+	hasStayed := o.Name == p.Name && !o.zeroed() && o.uuid() != p.uuid()
+	return hasStayed && isOfItsHistory && o.Host.held(l.Name) >= int64(l.Last)
 }
 
 // compareWith counts the records of a binlog for whose TIDs another host has equal and different ones.

@@ -202,7 +202,8 @@ func (g *group) beganAfterCrash(base *member) bool {
 	arrived := lists.Where(g.inHistory(base.UUID), func(m *member) bool { return m.arrival != nil })
 	if len(arrived) == 0 { // without logs, only a member that has stayed in the earlier history shows the crash
 		return slices.ContainsFunc(g.counted(), func(m *member) bool {
-			return isYounger(base.UUID, m.UUID) && m.past == base.past && m.crashed() && !m.isUp() && m.Memory == nil
+			mayHaveLostPower := m.crashed() && !m.isUp() && m.Memory == nil
+			return isYounger(base.UUID, m.UUID) && m.past == base.past && mayHaveLostPower
 		})
 	}
 

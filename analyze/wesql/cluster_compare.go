@@ -138,7 +138,8 @@ func (r *roster) mayHaveForked(a, b *model) bool {
 		return r.relate(a, o).LastEqual >= a.log.Index && r.relate(b, o).Equal > 0
 	})
 	areServers := a.Layout == layoutServer && b.Layout == layoutServer
-	return areServers && !isBridged && (a.forced() || b.forced() || a.log.Term > b.runs[0].Term)
+	hasSign := a.forced() || b.forced() || a.log.Term > b.runs[0].Term
+	return areServers && hasSign && !isBridged
 }
 
 // relate compares two logs. Of the copy that a plan makes of a node nothing is
