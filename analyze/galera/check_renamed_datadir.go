@@ -1,8 +1,6 @@
 package galera
 
 import (
-	"fmt"
-
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -15,7 +13,7 @@ func checkRenamedDatadir(g *comparison, m *model) (found check.Problems) {
 			"The server of this host uses %s. To start it on this directory, change datadir first.", used).With(check.Demoted)}
 	}
 	for _, former := range m.Node.Observed.FormerDirectories {
-		state := prose.Either(former.Position.History == "", "has no state of a cluster", "ends at seqno "+fmt.Sprint(former.Position.Index))
+		state := prose.Either(former.Position.History == "", "has no state of a cluster", "ends at seqno "+prose.Number(former.Position.Index))
 		found = append(found, check.New("LWG070", m.name(), m.stateEvidence(),
 			"The server uses %s. The host also has %s, which %s. It is not ranked, and no step changes it.", former.ServerPath, former.Path, state))
 	}

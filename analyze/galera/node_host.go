@@ -153,5 +153,6 @@ func (m *model) NamesDataDirectory() bool { return m.Layout.Server.DataDir.V != 
 
 // HasNeverReplicated reports whether the directory has no trace of a cluster, like the one that a package installs.
 func (m *model) HasNeverReplicated() bool {
-	return m.State == nil && m.Cache == nil && m.UUID.IsZero() && m.Engine != nil && m.Engine.Refusal == ""
+	isReadable := m.Engine != nil && m.Engine.Refusal == "" // damage could hide a position
+	return isReadable && m.State == nil && m.Cache == nil && m.UUID.IsZero()
 }

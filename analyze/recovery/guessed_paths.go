@@ -23,12 +23,12 @@ func noteGuessedPaths(c *analyze.Cluster) {
 func guessNotice(c *analyze.Cluster, commands []analyze.Command) string {
 	var dirs, nodes []string
 	for _, command := range commands {
-		if command.Work == nil {
+		if w := command.Work; w == nil || len(w.Files) == 0 && !w.Recovers && w.Server == analyze.Untouched {
 			continue
 		}
 		for _, site := range command.Work.Sites {
 			n := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == site.Node })
-			if dir := guessedDirectory(n, site); dir != "" && strings.Contains(command.Run, dir) {
+			if dir := guessedDirectory(n, site); dir != "" {
 				dirs, nodes = append(dirs, dir), append(nodes, prose.Name(n.Name))
 			}
 		}

@@ -32,7 +32,8 @@ func needsTableFiles(clusters []analyze.Cluster) bool {
 // HasFile reports whether the collection has the content of a file that the node's bundle lists.
 func (n Node) HasFile(name string) bool {
 	_, excluded := recovery.LeftOut(name) // keys and option files stay on the host
-	return n.Data && !excluded && !slices.Contains(n.Withheld, name) && (!n.WithoutTables || !isTableFile(name))
+	excluded = excluded || slices.Contains(n.Withheld, name)
+	return n.Data && !excluded && (!n.WithoutTables || !isTableFile(name))
 }
 
 // NodeFiles is the directory of a collected node: the bundle lists it, and an archive has the
