@@ -15,7 +15,7 @@ func checkRenamedDatadir(g *comparison, m *model) (found check.Problems) {
 	for _, former := range m.Node.Observed.FormerDirectories {
 		state := prose.Either(former.Position.History == "", "has no state of a cluster", "ends at seqno "+prose.Number(former.Position.Index))
 		found = append(found, check.New("LWG070", m.name(), m.stateEvidence(),
-			"The server uses %s. The host also has %s, which %s. It is not ranked, and no step changes it.", former.ServerPath, former.Path, state))
+			"The server uses %s. The host also has %s, which %s. It is not ranked, and the steps do not use it.", former.ServerPath, former.Path, state))
 	}
 
 	from := m.aside()

@@ -124,7 +124,8 @@ type Host struct {
 	ImageSign string                    // a name in a copy that points to a container, if nothing says which kind
 
 	// ServerArguments are what the unit or Pacemaker's resource passes to the server beside its option files: unquoted,
-	// in order, --defaults-* first, one word for each option. Secrets and the options of a bootstrap are left out.
+	// in order, --defaults-* first, one word for each option. Secrets, the options of a bootstrap, and --datadir,
+	// which is Data, are left out.
 	ServerArguments []string
 
 	product   string
