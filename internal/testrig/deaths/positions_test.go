@@ -81,7 +81,10 @@ func TestContainerOptionsAndSurvivor(t *testing.T) {
 		docker compose create`)
 	d.recoverFrom(collectedOutage{script: "--datadir=", serversRun: true}, "incident")
 
-	d.under(10*time.Second, func() { d.run("stop", "db1"); d.run("stop", "db3"); time.Sleep(2 * time.Second); d.run("crash", "db2") })
+	d.under(10*time.Second, func() {
+		d.must(0, "docker stop -t 60 shop-db1-1 && docker stop -t 60 shop-db3-1 && sleep 2")
+		d.run("crash", "db2")
+	})
 	for i, containers := range []string{"shop-db2-1", "shop-db1-1 shop-db3-1"} {
 		for name := range strings.FieldsSeq(containers) {
 			d.must(0, "since=$(date +%s); docker start "+name+"; "+retried("docker logs --since $since "+name+" 2>&1 | grep -q 'joined -> synced'"))
