@@ -47,14 +47,3 @@ func TestPositionsOfSeparateLeadersGiveNoOrder(t *testing.T) {
 		})
 	}
 }
-
-func TestACleanStopDoesNotProveThatEarlierCommitsWereDurable(t *testing.T) {
-	for option, isAtRisk := range map[string]bool{"sync_binlog=0": true, "sync_binlog=1": false} {
-		node := tables(build(1, filled(1, 20), option), row{term: 2, members: "10.0.0.1:13306@1", applied: 20, workers: 4})
-		hasRisk := false
-		for _, p := range run(t, analyzetest.Nodes{"n1": node}, analyze.Options{})[0].Plans[0].Basis {
-			hasRisk = hasRisk || p.ID == analyze.CommitsDurable && p.Risk != ""
-		}
-		assert.Equal(t, isAtRisk, hasRisk, option)
-	}
-}

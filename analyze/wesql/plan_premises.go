@@ -107,17 +107,13 @@ func (m *model) wasShutDown() bool {
 func (g *group) durabilityPremise(base *model) analyze.Premise {
 	claim := analyze.CommitsDurable.Of("")
 	crashed := lists.Where(g.servers(), func(m *model) bool { return !m.wasShutDown() })
-
-	// Nor does a clean shutdown: it shows only how the last run has ended.
-	exposed := crashed
 	if len(crashed) == 0 {
-		exposed = g.servers()
+		return claim.Shown("the servers were shut down", base.positionEvidence())
 	}
-
 	var options []string
 	losesOnCrash := false
 	var evidence []analyze.Evidence
-	for _, m := range exposed {
+	for _, m := range crashed {
 		for _, s := range m.lateSyncs() {
 			losesOnCrash = losesOnCrash || strings.HasSuffix(s.Name, "commit") && s.Value == "0"
 			options = append(options, s.Name+"="+s.Value)
@@ -128,13 +124,10 @@ func (g *group) durabilityPremise(base *model) analyze.Premise {
 	if listed := strings.Join(slices.Compact(options), ", "); listed != "" {
 		risk := prose.Either(losesOnCrash, "The", "If the hosts lost power, the") + " last commits may be gone (" + listed + ")"
 		condition := "the last commits reached a disk despite " + listed
-		if base.Node.Observed.Serves() || len(crashed) == 0 {
+		if base.Node.Observed.Serves() {
 			return claim.Unsynced(condition, "The cluster may have restarted after a crash. "+risk, evidence...).Earlier()
 		}
 		return claim.Unsynced(condition, risk, evidence...)
-	}
-	if len(crashed) == 0 {
-		return claim.Shown("the servers were shut down", base.positionEvidence())
 	}
 	if base.mayServe() {
 		return claim.Standing("no commit was lost before the running server on "+base.Name+" started", base.positionEvidence()...)
