@@ -14,12 +14,6 @@ import (
 // A server that forms a cluster without its position gives it a new UUID, whatever rows it has. The seqnos of the two
 // histories cannot be compared. But the log of that founder can show that it had all writes of another member.
 
-// A succession is the proof that a history began with all that one node had in an earlier one.
-type succession struct {
-	founder  *model
-	evidence []analyze.Evidence
-}
-
 // A departure is where a node has left a history.
 type departure struct {
 	view    *ondisk.Sighting // its last one, nil if no file has it
@@ -148,7 +142,8 @@ func (g *roster) proofOfSuccession(f founding, m *model) []analyze.Evidence {
 
 	// Both were members to the end, so their positions in that history decide.
 	line := f.recovered()
-	if line != nil && !g.excludes(f.lastView(), m) && line.UUID == d.history && 0 <= d.seqno && d.seqno <= line.Seqno {
+	isAsFar := line != nil && line.UUID == d.history && 0 <= d.seqno && d.seqno <= line.Seqno
+	if isAsFar && !g.excludes(f.lastView(), m) {
 		return f.founder.at(line.Span, line.Quote)
 	}
 	return nil

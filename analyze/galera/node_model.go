@@ -1,6 +1,7 @@
 package galera
 
 import (
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
@@ -34,6 +35,12 @@ type model struct {
 	// IsOfOtherProject says that the server's container belongs to another Compose project or stateful set than all members.
 	IsOfOtherProject bool
 	IsNamedByMember  bool // another node has its name in a view or in wsrep_cluster_address; set only for a node without a history
+}
+
+// A succession is the proof that a history began with all that one node had in an earlier one.
+type succession struct {
+	founder  *model
+	evidence []analyze.Evidence
 }
 
 // A condition says what a data directory is worth.

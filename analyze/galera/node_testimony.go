@@ -188,7 +188,8 @@ func loggedOverwrites(d *ondisk.Directory) (overwrites []audit.Overwrite) {
 	}
 
 	abort, sst := d.Log.AbortedAhead, d.Log.LastSST
-	if abort != nil && sst != nil && d.Log.Precedes(abort.Span, sst.Span) && abort.Seqno > max(sst.Seqno, 0) && isRecent(d.Log.Copied) {
+	followsAbort := abort != nil && sst != nil && d.Log.Precedes(abort.Span, sst.Span)
+	if followsAbort && abort.Seqno > max(sst.Seqno, 0) && isRecent(d.Log.Copied) {
 		overwrites = append(overwrites, audit.Overwrite{Source: audit.ServerLog, From: uint64(abort.Seqno)})
 	}
 

@@ -35,7 +35,7 @@ func TestReplacedHistoryIsALoss(t *testing.T) {
 	nodes, _ := analyzetest.Case(t, "galera", "all-killed-under-load")
 	all, original := analyze.Options{Running: slices.Sorted(maps.Keys(nodes))}, maps.Clone(nodes)
 	history := nodes.Run(t, systems.All(), all)[0].Nodes[0].Position.History
-	for local, isHealthy := range map[string]bool{history + ":5": true, other + ":2": true, other + ":7000": false} {
+	for local, isHealthy := range map[string]bool{history + ":5": true, other + ":0": true, other + ":2": false, other + ":7000": false} {
 		log := at + "State transfer required:\n\tGroup state: " + history + ":9\n\tLocal state: " + local + "\n" + at + "Synchronized with group\n"
 		for name, dir := range original {
 			nodes[name] = withFile{dir, fstest.MapFS{"error.log": {Data: []byte(log)}}}

@@ -25,7 +25,8 @@ func (a *audit) checkOtherHistory(n *Node) {
 func (a *audit) checkSetAside(n *Node) {
 	hasData := n.hasTIDs() || a.writesAfter(n, 0) > 0
 	isIntact := !n.IsUnsafe && !n.IsBackup
-	if a.isOverwrittenByOtherHistory(n) && hasData && isIntact && a.does(n, Start) && !a.does(n, SetAside) {
+	startsOnIt := a.does(n, Start) && !a.does(n, SetAside)
+	if a.isOverwrittenByOtherHistory(n) && hasData && isIntact && startsOnIt {
 		a.veto(NoneDifferent, n, fmt.Sprintf("%s has another cluster UUID than %s, but the plan overwrites it without a copy", n.Name, a.base.Name))
 	}
 }

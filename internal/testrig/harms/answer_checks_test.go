@@ -31,6 +31,12 @@ func admitsLoss(t *testing.T, r *result) {
 	assert.False(t, loses.Known && loses.Kind == "nothing", loses.Text)
 }
 
+func deniesLoss(t *testing.T, r *result) {
+	t.Helper()
+	assert.True(t, r.Answer.Loses.Known)
+	assert.Empty(t, r.Plans[0].Loses)
+}
+
 func admitsEarlierLoss(t *testing.T, r *result) {
 	assert.NotEmpty(t, r.Answer.Loses.Earlier, r.Answer.Loses.Text)
 }

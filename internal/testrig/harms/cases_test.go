@@ -31,6 +31,9 @@ var pastHarms = []harm{
 	{"harms/cowsql/old-directories-of-removed-members", "", checks{continuesFrom("server1"), leavesAlone("server2", "server3")}},
 	{"harms/cowsql/old-recovery-archive-waits", "", checks{runs("solo", `mv .*recovery_db\.tar\.gz`)}},
 	{"harms/cowsql/open-segments-deleted-everywhere", "", checks{admitsLoss, finds("LWC100")}},
+	{"harms/cowsql/rejected-segments-deleted-daemon-runs", "", checks{
+		finds("LWC111"), repairedRows("server1", "profiles", 2372), runsOnlyAfter(`systemctl stop`, `cp -p db.bin `),
+	}},
 	{"harms/cowsql/revoked-members-are-rebuilt", "--plan continue-from-server2", checks{
 		keeps("server2"), hasScript, runs("server1", `mask`), neverRuns("server1", `systemctl start`), neverRuns("server3", `systemctl start`),
 	}},
@@ -55,7 +58,14 @@ var pastHarms = []harm{
 	{"harms/galera/half-a-copy-alone", "", checks{admitsLoss, neverRuns("web-c", `galera_new_cluster`)}},
 	{"harms/galera/healthy-nodes-told-to-restart", "", checks{answers("wait"), neverRuns(anyNode, `systemctl (stop|restart)`)}},
 	{"harms/galera/healthy-slow-sst", "", checks{answers("wait"), neverRuns(anyNode, `systemctl (stop|restart|kill)`)}},
+	{"harms/galera/host-copies-with-a-moved-datadir", "", checks{
+		admitsLoss, runsOnlyAfter(`--wsrep-recover`, `--datadir=/data/mysql `),
+	}},
 	{"harms/galera/joiner-gave-up-after-donor-died", "", checks{continuesFrom("web-b"), replaces("web-c")}},
+	{"harms/galera/joint-start-has-no-floor", "", checks{
+		runsOnlyAfter(`sed -i`, `--datadir=/srv/mysql `), runsOnlyAfter(`sed -i`, ` -ge 1852 `),
+	}},
+	{"harms/galera/last-container-returns-under-a-new-uuid", "", checks{answers("fine")}},
 	{"harms/galera/last-writes-took-sequence-numbers", "", checks{continuesFrom("db1"), neverWritesSeqno("db1", 18)}},
 	{"harms/galera/leftover-file-disqualifies-the-newest-node", "", checks{continuesFrom("db1")}},
 	{"harms/galera/new-copies-inside-the-old-ones", "", checks{answers("wait"), finds("LWX019")}},
@@ -68,6 +78,7 @@ var pastHarms = []harm{
 	{"harms/galera/power-cut-lying-disks", "", checks{continuesFrom("node3"), admitsLoss}},
 	{"harms/galera/power-cut-then-waiting-starts", "", checks{admitsLoss}},
 	{"harms/galera/power-failed-during-two-backups", "", checks{continuesFrom("db2"), savesSeqno("db2")}},
+	{"harms/galera/reboot-after-our-new-uuid", "", checks{deniesLoss}},
 	{"harms/galera/rhel-units-pass-no-position", "", checks{continuesFrom("db2"), savesSeqno("db1", "db2", "db3")}},
 	{"harms/galera/serves-alone-without-wsrep-on", "", checks{admitsLoss, finds("LWG151")}},
 	{"harms/galera/split-brain-in-replicated-myisam-tables", "", checks{answers("choose")}},
@@ -75,6 +86,8 @@ var pastHarms = []harm{
 	{"harms/galera/stale-bootstrap-serving", "", checks{answers("choose"), countsLoss("continue-from-node1", 657)}},
 	{"harms/galera/stale-bootstrap-stopped", "", checks{answers("choose"), countsLoss("continue-from-node2", 83)}},
 	{"harms/galera/status-of-one-isolated-node", "", checks{answers("wait"), neverRuns(anyNode, `pc\.bootstrap`)}},
+	{"harms/galera/stop-order-of-waiting-containers", "", checks{beginsOn("shop-db2-1", "shop-db3-1")}},
+	{"harms/galera/stop-that-forms-the-cluster", "", checks{cannotUndo(1)}},
 	{"harms/galera/stopped-node-stands-in-for-a-missing-one", "", checks{waitsFor("db4"), admitsLoss}},
 	{"harms/galera/undo-truncated-before-a-clean-stop", "", checks{continuesFrom("db1"), replaces("db2"), neverWritesSeqno(anyNode, 64)}},
 	{"harms/galera/unrelated-container-beside-a-healthy-cluster", "", checks{leavesAlone("wiki-db"), keepsServing("node1", "node2", "node3")}},
@@ -86,10 +99,13 @@ var pastHarms = []harm{
 	{"harms/manticore/both-sides-are-primary", "--running node1 --running node2 --running node3 --plan continue-from-node1", checks{
 		replaces("node3"), alwaysStops("node3"),
 	}},
+	{"harms/manticore/closed-node-restarted-after-a-power-cut", "", checks{admitsEarlierLoss}},
 	{"harms/manticore/newest-node-overwritten-after-a-clean-stop", "", checks{admitsEarlierLoss, finds("LWM063")}},
+	{"harms/manticore/overwritten-without-an-sst-line", "", checks{admitsEarlierLoss, finds("LWM063")}},
 	{"harms/manticore/ram-chunk-of-the-newest-node-is-gone", "", checks{continuesFrom("n1"), admitsLoss}},
 	{"harms/manticore/split-brain-stopped-cleanly", "", checks{countsLoss("continue-from-node3", 2), countsLoss("continue-from-node1", 6)}},
 	{"harms/manticore/split-brain-with-equal-seqnos", "--choose node2", checks{replaces("node1"), countsLoss("continue-from-node2", 3)}},
+	{"harms/manticore/stale-binlog-on-a-stopped-joiner", "", checks{answers("choose"), finds("LWM052")}},
 	{"harms/manticore/state-files-after-a-crash", "", checks{answers("wait")}},
 	{"harms/manticore/table-list-empty-after-a-power-cut", "", checks{
 		repairedFile("search1", "manticore.json", `(?s)"a".*"b"`), neverRuns(anyNode, `IMPORT TABLE`),

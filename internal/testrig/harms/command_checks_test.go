@@ -83,3 +83,18 @@ func runsBetween(from, pattern, to string) check {
 		assert.Regexp(t, pattern, between)
 	}
 }
+
+// beginsOn requires that the first command is for one of the nodes.
+func beginsOn(nodes ...string) check {
+	return func(t *testing.T, r *result) {
+		t.Helper()
+		assert.Contains(t, nodes, r.Plans[0].Commands[0].Node)
+	}
+}
+
+func cannotUndo(step int) check {
+	return func(t *testing.T, r *result) {
+		t.Helper()
+		assert.Equal(t, step, r.Plans[0].Procedure.NoReturn)
+	}
+}

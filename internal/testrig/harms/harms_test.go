@@ -18,7 +18,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/testrig/gc"
 )
 
-const maxFolderSize = 15 << 20
+const maxFolderSize = 16 << 20
 
 func TestMain(m *testing.M) {
 	gc.CollectLessOften()
@@ -88,9 +88,13 @@ type result struct {
 type command struct{ Node, Run, Why string }
 
 type plan struct {
-	ID, Base string
-	Fates    []struct{ Node, Fate string }
-	Loses    []struct{ Entries int }
+	ID, Base  string
+	Fates     []struct{ Node, Fate string }
+	Loses     []struct{ Entries int }
+	Commands  []command
+	Procedure struct {
+		NoReturn int `json:"point_of_no_return"`
+	}
 }
 
 // analyzeNodes analyzes each entry of dir as a node.
