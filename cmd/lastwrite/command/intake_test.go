@@ -136,15 +136,21 @@ func TestLeftoverWithoutTablesIsNoCondition(t *testing.T) {
 	assert.False(t, f.onlyCluster(f.dir).Answer.Loses.Known)
 }
 
-// TestScriptResumesThatOfAnEarlierVersion: the ID names the notes on the hosts. Version 0.18.0 wrote this one.
+// TestScriptResumesThatOfAnEarlierVersion: the ID names the notes on the hosts. Version 0.20.1 wrote these.
+// Its recovery of a position had no test, so a later script must not take that step for done.
 func TestScriptResumesThatOfAnEarlierVersion(t *testing.T) {
-	f := folder{t, t.TempDir()}
-	copies := fixtures.Open(t, "galera", "all-killed-under-load").Dir
-	for name, input := range map[string]string{"copies.sh": copies, "bundle.sh": f.newBundle(copies)} {
-		status, output := f.run(nil, "plan", input, "-o", f.path(name))
-		require.Zero(t, status, output)
-		script, err := os.ReadFile(f.path(name))
-		require.NoError(t, err)
-		assert.Equal(t, "id=343540e8718041f4bdb7f30d", regexp.MustCompile(`(?m)^id=\w+`).FindString(string(script)), name)
+	for _, c := range []struct {
+		name, id string
+		resumes  bool
+	}{{"clean-stop-one-by-one", "id=14852668a294622d7dabe2bd", true}, {"all-killed-under-load", "id=343540e8718041f4bdb7f30d", false}} {
+		f := folder{t, t.TempDir()}
+		copies := fixtures.Open(t, "galera", c.name).Dir
+		for name, input := range map[string]string{"copies.sh": copies, "bundle.sh": f.newBundle(copies)} {
+			status, output := f.run(nil, "plan", input, "-o", f.path(name))
+			require.Zero(t, status, output)
+			script, err := os.ReadFile(f.path(name))
+			require.NoError(t, err)
+			assert.Equal(t, c.resumes, c.id == regexp.MustCompile(`(?m)^id=\w+`).FindString(string(script)), name)
+		}
 	}
 }

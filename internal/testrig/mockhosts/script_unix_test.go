@@ -64,7 +64,7 @@ func copiedHosts(t *testing.T, directories []fixtures.Node) (args []string, node
 	for _, n := range directories {
 		host := filepath.Join(dir, n.Name)
 		require.NoError(t, os.MkdirAll(filepath.Join(host, "etc/mysql"), 0o700))
-		data := filepath.Join(host, "var/lib/mysql")
+		data := filepath.Join(host, anyHost, n.Name)
 		moveNode(t, n, data)
 		require.NoError(t, os.WriteFile(filepath.Join(host, "etc/mysql/my.cnf"), []byte("[mysqld]\ndatadir="+anyHost+"/"+n.Name+"\n"), 0o600))
 		args, nodes = append(args, host), append(nodes, scriptNode{n.Name, fileHeads(t, data)})
