@@ -94,7 +94,7 @@ func (server *singleServer) effectsOf(s *source, d *plan.Draft) objectEffects {
 	}
 	if dumped := s.dumpedObjects(); isAhead(dumped) || dumped != nil && s.hasBypassedDump() && !s.rollsBack(d) {
 		compareWith(dumped, true)
-		if len(tablesAhead(kept.LastIDs, dumped.LastIDs)) == 0 {
+		if len(tablesAhead(kept.LastIDs, dumped.LastIDs)) == 0 && !s.isMalformed() { // a malformed log can have new rows under old ids
 			effects.add(analyze.ObjectReturns, kept.NotIn(dumped))
 		}
 	}

@@ -30,7 +30,11 @@ func TestDeletedSegments(t *testing.T) {
 		require.NoError(p, err)
 		require.NoError(p, desk.Connect(p.Context(), p.cluster.Hosts()))
 
-		p.stopAsTold(p.collectAndPlan(desk, "incident"))
+		if p.seed%2 == 0 {
+			p.stopByTheStepsOfACopy()
+		} else {
+			p.stopAsTold(p.collectAndPlan(desk, "incident"))
+		}
 		p.collectAndPlan(desk, "incident-stopped")
 		_, status := desk.Shell(p.Context(), "sh incident-stopped.sh --yes")
 		require.Zero(p, status)
@@ -104,9 +108,18 @@ func (p *past) crashAfterARun() (dumped, segments []string) {
 
 // collectAndPlan returns what plan has printed.
 func (p *past) collectAndPlan(desk *operator.Desk, name string) string {
-	require.NoError(p, desk.Run(p.Context(), "lastwrite collect --data --ssh "+p.first.Name+" --out "+name))
-	out, _ := desk.Shell(p.Context(), "lastwrite plan "+name+" -o "+name+".sh") // it may refuse
+	desk.Shell(p.Context(), "lastwrite collect --data --ssh "+p.first.Name+" --out "+name) // its status is that of the answer
+	out, _ := desk.Shell(p.Context(), "lastwrite plan "+name+" -o "+name+".sh")            // it may refuse
 	return out
+}
+
+// stopByTheStepsOfACopy types the stop of a plan that does not know that the daemon runs. It does so again after
+// a start, when db.bin is malformed.
+func (p *past) stopByTheStepsOfACopy() {
+	p.archive("server1.tar")
+	stop := lists.First(p.answer("server1.tar").Answer.Now, func(c analyze.Command) bool { return c.Does == "stop the service" })
+	require.NotEmpty(p, stop.Run)
+	p.run(stop.Run, startAndWait, stop.Run)
 }
 
 var demandedStop = regexp.MustCompile(`as\s+root\s+on\s+\S+:\n(.*)`)
