@@ -521,7 +521,6 @@ type Work struct {
 	Confirms    *Target  // set on the final check of a plan
 
 	StopsServing bool // the plan allows for all that the server commits until this stop
-	SavesDump    bool // the stop or restart of Incus or LXD first copies db.bin
 	ComparesRows bool // a script that reaches all members runs its own comparison instead
 
 	Restore *RestoreWork // nil unless it is a step that only the restore of a backup has

@@ -23,6 +23,8 @@ type DatabaseState struct {
 	Dump map[string]int64 `json:"dump,omitempty"`
 	// SavedDump is the copy of db.bin that stands for it, "" if none does. See chooseDump.
 	SavedDump string `json:"saved_dump,omitempty"`
+	// IsNewerDumpIntact says that the dump is ahead of the log, and passes SQLite's check.
+	IsNewerDumpIntact bool `json:"newer_dump_intact,omitempty"`
 }
 
 // isIncusOrLXD reports whether the node has the global database of these daemons.
@@ -53,7 +55,12 @@ func (m *model) readGlobalDatabase() ([]Version, *DatabaseState, error) {
 			state.Dump = lastIDs(dumped)
 		}
 	}
-	return versionsIn(tables), state, errors.Join(err, m.chooseDump(state))
+
+	err = errors.Join(err, m.chooseDump(state))
+	if len(tablesAhead(state.Dump, state.Log)) > 0 {
+		state.IsNewerDumpIntact = state.SavedDump != "" || intactIDs(main, wal) != nil
+	}
+	return versionsIn(tables), state, err
 }
 
 func (m *model) readDump() (main, wal []byte, err error) { return m.readDumpFile(m.dumpName()) }

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io/fs"
 
 	"github.com/pierrec/lz4/v4"
 
@@ -24,11 +25,11 @@ func draftFromDatabase(g *group, id string, w *member, source string, main, wal 
 	if err != nil {
 		return plan.Draft{}, err
 	}
-	return draftFromSnapshot(g, id, w, source, data)
+	return draftFromSnapshot(g, id, w, source, analyze.Part{Data: data})
 }
 
 // draftFromSnapshot is draftFromDatabase for the data file of the snapshot.
-func draftFromSnapshot(g *group, id string, w *member, source string, data []byte) (plan.Draft, error) {
+func draftFromSnapshot(g *group, id string, w *member, source string, parts ...analyze.Part) (plan.Draft, error) {
 	term := g.recoveryTerm()
 	index := uint64(1)
 	for _, m := range g.members {
@@ -40,7 +41,11 @@ func draftFromSnapshot(g *group, id string, w *member, source string, data []byt
 	}
 	dir := &repairedDirectory{mending: mending{End: index, EndTerm: term, Base: base, Config: &base.Meta.Meta.Configuration, Fence: fence{Term: term}}}
 	because := source + " as the database"
-	dir.Steps = []analyze.Step{{Op: analyze.Write, File: base.Data.Name.File, Because: because, Parts: []analyze.Part{{Data: data}}}}
+	op := analyze.Write
+	if len(parts) > 1 {
+		op = analyze.Assemble
+	}
+	dir.Steps = []analyze.Step{{Op: op, File: base.Data.Name.File, Because: because, Parts: parts}}
 	dir.writeMeta(base, because)
 	d := newDraft(g, id, w)
 	d.Strategy = "restore-database"
@@ -151,8 +156,16 @@ func offerChoice(options ...*plan.Draft) {
 
 func draftFromDump(g *group, w, m *member) (plan.Draft, error) {
 	source := "the " + prose.If(m.usesSavedDump(), "saved ") + "db.bin file of " + prose.Either(m.isInPlace(), m.name(), m.sourceName())
+	server, _ := implementation(g.server(w))
+	if d := m.bundledDump(); d != nil && (d.WALSize == 0 || !server.NoWAL) { // collect --data fetches the files
+		p, err := draftFromSnapshot(g, "restore-dump", w, source, m.dumpParts(d, server)...)
+		if d.WALSize > 0 && server.LZ4Only && g.options.Server == "" {
+			p.Warnings = append(p.Warnings, snapshotHasWAL)
+		}
+		return p, err
+	}
 	if m.Kept { // repair.New refuses a plan without its data
-		p, err := draftFromSnapshot(g, "restore-dump", w, source, nil)
+		p, err := draftFromSnapshot(g, "restore-dump", w, source, analyze.Part{})
 		p.Warnings = append(p.Warnings, "A bundle has no rows: to write this plan, give lastwrite plan the directories themselves.")
 		return p, err
 	}
@@ -161,6 +174,26 @@ func draftFromDump(g *group, w, m *member) (plan.Draft, error) {
 		return plan.Draft{}, err
 	}
 	return draftFromDatabase(g, "restore-dump", w, source, main, wal)
+}
+
+// bundledDump returns the sizes of a dump that a bundle lists, nil unless it was found intact on its host.
+func (m *member) bundledDump() *dump {
+	if !m.Kept || !m.isOnlyDumpIntact() && (m.Database == nil || !m.Database.IsNewerDumpIntact) {
+		return nil
+	}
+	main, err := fs.Stat(m.FS, m.path(m.dumpName()))
+	if err != nil {
+		return nil
+	}
+
+	d := &dump{DumpEvidence: DumpEvidence{Size: main.Size()}}
+	if wal, err := fs.Stat(m.FS, m.path(m.dumpName()+"-wal")); err == nil {
+		d.WALSize = wal.Size()
+	}
+	if max(d.Size, d.WALSize) > sqlite.MaxSize { // no such file was checked, and the sizes decide the number of parts
+		return nil
+	}
+	return d
 }
 
 // draftFromOperator is the only plan if the operator names a file as the database.

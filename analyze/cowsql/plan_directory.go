@@ -85,15 +85,21 @@ func (w *repairedDirectory) writeMeta(s *snapshot, because string) {
 // writeDump writes db.bin as the snapshot that the log continues from.
 func (w *repairedDirectory) writeDump(m *member) {
 	because := fmt.Sprintf("db.bin is the database at index %s, as of the last clean shutdown", prose.Number(w.Dump.Index))
-	parts := []analyze.Part{{Data: w.Dump.header()}, {Node: m.name(), File: m.path(m.dumpName()), Length: w.Dump.Size}}
-	if w.Dump.WALSize > 0 {
-		parts = append(parts, analyze.Part{Node: m.name(), File: m.path(m.dumpName() + "-wal"), Length: w.Dump.WALSize})
-	}
-	if m.Default.LZ4Only {
-		parts = inLZ4Frame(parts)
-	}
+	parts := m.dumpParts(w.Dump, m.Default)
 	w.Steps = append(w.Steps, analyze.Step{Op: analyze.Assemble, File: w.Base.Data.Name.File, Because: because, Parts: parts})
 	w.writeMeta(w.Base, because)
+}
+
+// dumpParts returns a snapshot that refers to the member's dump and its WAL.
+func (m *member) dumpParts(d *dump, server Implementation) []analyze.Part {
+	parts := []analyze.Part{{Data: d.header()}, {Node: m.name(), File: m.path(m.dumpName()), Length: d.Size}}
+	if d.WALSize > 0 {
+		parts = append(parts, analyze.Part{Node: m.name(), File: m.path(m.dumpName() + "-wal"), Length: d.WALSize})
+	}
+	if server.LZ4Only {
+		return inLZ4Frame(parts)
+	}
+	return parts
 }
 
 // inLZ4Frame wraps parts in an LZ4 frame of uncompressed blocks, so that the plan only refers to the files and holds no rows.

@@ -23,6 +23,8 @@ type draft struct {
 	targets int                       // how many get a new membership
 }
 
+const snapshotHasWAL = "dqlite 1.18.3 and 1.18.4 cannot load the snapshot that is made of db.bin. For them, add --server dqlite-1.18.4."
+
 func newDraft(g *group, id string, base *member) *draft {
 	d := &draft{base: base, byNode: map[string]check.Problems{}, started: map[string]treatment{}}
 	d.Draft = plan.Draft{
@@ -38,7 +40,7 @@ func newDraft(g *group, id string, base *member) *draft {
 	}
 	importsWAL := base.Best != nil && base.Best.Dump != nil && base.Best.Dump.WALSize > 0
 	if importsWAL && base.Default.LZ4Only && g.options.Server == "" {
-		d.Warnings = append(d.Warnings, "dqlite 1.18.3 and 1.18.4 cannot load the snapshot that is made of db.bin. For them, add --server dqlite-1.18.4.")
+		d.Warnings = append(d.Warnings, snapshotHasWAL)
 	}
 	for _, p := range d.Problems {
 		for _, node := range affectedNodes(p) {

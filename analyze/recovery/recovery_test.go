@@ -327,7 +327,7 @@ func TestServicesThatHaveTheDatabase(t *testing.T) {
 		commands := recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: h}, {Op: recovery.Start, Host: h}})
 		var got []string
 		for _, c := range commands {
-			if c.Work.SavesDump { // see TestEveryStopSavesTheDump
+			if strings.Contains(c.Run, recovery.SavedDumpPrefix) { // see TestEveryStopSavesTheDump
 				_, c.Run, _ = strings.Cut(c.Run, "; } && ")
 			}
 			got = append(got, c.Run)

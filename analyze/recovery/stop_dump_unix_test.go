@@ -25,7 +25,6 @@ func stopDaemon(t *testing.T, product string, stop recovery.Action, setup string
 	stop.Host = recovery.NewHost("n", product, "n", "", "")
 	stop.Host.Live = h.dir
 	command := recovery.Commands([]recovery.Action{stop})[0]
-	assert.True(t, command.Work.SavesDump)
 
 	h.run("echo good >db.bin; echo frames >db.bin-wal; echo active >state\n" + setup + "\n" + recovery.Pasted(command) + "\n" + command.Run)
 	files, err := filepath.Glob(filepath.Join(h.dir, recovery.SavedDumpPrefix+"*"))

@@ -122,7 +122,6 @@ func (a instruction) work() *analyze.Work {
 	w := &analyze.Work{Sites: []analyze.Site{h.site()}, Moves: a.Op == SetAside || a.Op == Renew || a.Op == Rename, Notes: h.notes()}
 	w.InTurn = a.InTurn
 	w.Promotes = a.Promotes
-	w.SavesDump = h.savesDump(a.Op)
 	w.ReplacesPod = h.inBlocks() && a.startsServer()
 	w.IsTest = a.IsTest
 	w.StopsServing, w.ComparesRows = a.stopsServing, a.comparesRows

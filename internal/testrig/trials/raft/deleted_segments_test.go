@@ -122,7 +122,7 @@ func (p *past) stopByTheStepsOfACopy() {
 	p.run(stop.Run, startAndWait, stop.Run)
 }
 
-var demandedStop = regexp.MustCompile(`as\s+root\s+on\s+\S+:\n(.*)`)
+var demandedStop = regexp.MustCompile(`as\s+root\s+on\s+\S+:\n(?:lastwrite: )?(.*)`)
 
 // stopAsTold runs the stop that plan has demanded, twice. Without one, it follows the answer for a serving daemon.
 func (p *past) stopAsTold(refusal string) {
