@@ -69,6 +69,7 @@ func draftBootstrapWith(g *group, base *model, actions []nodeAction) (plan.Draft
 	}
 
 	edits, copies, emptying := prepareNodes(g, base, actions)
+	edits, tests := g.splitTestsOfJoiners(base, edits)
 	if slices.ContainsFunc(edits, isEdit) || base.aside() != "" || len(base.Lost) > 0 {
 		d.Kind = analyze.Edit
 	}
@@ -81,6 +82,9 @@ func draftBootstrapWith(g *group, base *model, actions []nodeAction) (plan.Draft
 		hold, g.broughtBack(actions), mounted(actions), putBackFirst(base, actions))
 	start := withAbandonedReplay(base, g.starting(base, actions, release))
 	d.Actions, d.Placement = slices.Concat(stop, edits, emptying, start), slices.Concat(stop, copies, emptying, start)
+	for _, test := range tests {
+		d.Actions = beforeJoin(d.Actions, test)
+	}
 	d.Guards, d.Never = g.guards(), g.traps(base)
 	g.completeRestore(&d, base)
 	return d, d.IsFeasible()

@@ -118,7 +118,7 @@ func TestSurvivorOfUnknownStateIsAsked(t *testing.T) {
 	assert.Contains(t, first.Why, "force-primary-n1")
 }
 
-func TestSpaceIsTestedBeforeTheFirstChange(t *testing.T) {
+func TestTheSpaceOfAJoinerIsTestedAfterTheOthersServe(t *testing.T) {
 	for free, isShort := range map[uint64]bool{75 << 20: true, 200 << 20: false} {
 		n := crashedTogether(t)
 		n[0].Sizes["t/a.ibd"] = 104 << 20
@@ -126,7 +126,12 @@ func TestSpaceIsTestedBeforeTheFirstChange(t *testing.T) {
 		n[2].with(withoutUndo).with(freeSpace(free))
 		p := judged(t, analyze.Options{}, n...)[0].Plans[0]
 		assert.Contains(t, p.Fates, analyze.NodeFate{Node: "n3", Fate: analyze.FateEmptied, NeededBytes: 124 << 20})
-		assert.Equal(t, isShort, p.Commands[0].Work.IsTest && p.Commands[0].On("n3"))
+
+		at := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Work.IsTest && c.On("n3") })
+		if assert.Equal(t, isShort, at >= 0) && isShort {
+			assert.Equal(t, []string{"n3"}, nodesWith(analyze.Plan{Commands: p.Commands[at:]}, analyze.Starts))
+			assert.Empty(t, nodesWith(analyze.Plan{Commands: p.Commands[at:]}, analyze.Forms))
+		}
 		assert.Empty(t, recovery.NoScript(&p))
 	}
 }

@@ -54,7 +54,7 @@ func (g *group) startsOnlyOnFullDisks() bool {
 	return !slices.ContainsFunc(g.nodes, func(m *model) bool { return m.Node.Status.IsInProgress() && !m.startsOnFullDisk() })
 }
 
-// requireSpace begins a plan with a test of each disk that was seen too full for it, or that a log calls full.
+// requireSpace adds a test of each disk that was seen too full for a plan, or that a log calls full.
 func requireSpace(g *group, d plan.Draft) plan.Draft {
 	var tests []recovery.Action
 	var shortages []string
@@ -63,16 +63,29 @@ func requireSpace(g *group, d plan.Draft) plan.Draft {
 		if m == nil || n.Fate == analyze.FateUnused || n.Fate == analyze.FateKept && m.isUp() {
 			continue
 		}
+
 		needed := max(n.NeededBytes, minFreeBytes)
-		switch {
-		case m.lacksSpace(needed):
-			shortage := fmt.Sprintf("%s needs %d MiB of free space, and has %d MiB", m.name(), needed>>20, m.storage().FreeBytes>>20)
-			shortages = append(shortages, shortage)
-			tests = append(tests, spaceTest(m, needed, strings.TrimSuffix(m.storage().SpaceAdvice(), ".")))
-		case m.storage() == nil && m.Log.FullDisk != nil && !m.host().Remote():
+		if m.storage() == nil && m.Log.FullDisk != nil && !m.host().Remote() {
 			tests = append(tests, spaceTest(m, needed, "This disk was full: free up space before you start any server"))
 		}
+		if !m.lacksSpace(needed) {
+			continue
+		}
+
+		shortage := fmt.Sprintf("%s needs %d MiB of free space, and has %d MiB", m.name(), needed>>20, m.storage().FreeBytes>>20)
+		advice := strings.TrimSuffix(m.storage().SpaceAdvice(), ".")
+		if !g.canServeWithout(m, d.Actions) {
+			shortages = append(shortages, shortage)
+			tests = append(tests, spaceTest(m, needed, advice))
+			continue
+		}
+
+		advice += prose.If(n.Fate == analyze.FateEmptied, ". Without room for two copies, move all that has before-recovery in its name to another disk")
+		test := spaceTest(m, needed, advice)
+		d.Actions, d.Placement = beforeJoin(d.Actions, test), beforeJoin(d.Placement, test)
+		d.Title.Suffix += ". To join, " + shortage
 	}
+
 	if len(shortages) > 0 {
 		d.Title.Lead = "Free disk space first: " + strings.Join(shortages, "; ") + prose.If(d.Title.Lead != "", ". %s", d.Title.Lead)
 	}
@@ -81,6 +94,13 @@ func requireSpace(g *group, d plan.Draft) plan.Draft {
 		d.Placement = slices.Concat(tests, d.Placement)
 	}
 	return d
+}
+
+// canServeWithout reports whether a cluster that is down can return before a node has more space.
+func (g *group) canServeWithout(m *model, actions []recovery.Action) bool {
+	// Even the steps that prepare a joiner need some room.
+	hasRoomForSteps := !m.lacksSpace(minFreeBytes)
+	return len(g.up) == 0 && hasRoomForSteps && !m.host().Together() && joinOf(actions, m.name()) >= 0
 }
 
 func spaceTest(m *model, needed uint64, advice string) recovery.Action {

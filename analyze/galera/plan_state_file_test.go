@@ -66,6 +66,15 @@ func TestThePositionOfAKnownUnitIsTestedAndNotWritten(t *testing.T) {
 	assert.NotContains(t, transcript(outlived.Commands), "s/^seqno:")
 }
 
+func TestABootstrapWaitsOnlyForTheTestOfANodeThatMayBeAhead(t *testing.T) {
+	p := planFrom(t, "n2", "", staleFirst(t)...)
+	for name, isLater := range map[string]bool{"n1": true, "n2": false, "n3": false} {
+		test := lists.First(p.Commands, func(c analyze.Command) bool { return c.On(name) && c.Work.Recovers })
+		assert.NotEmpty(t, test.Run, name)
+		assert.Equal(t, isLater, test.Later, name)
+	}
+}
+
 func TestEveryRecoveryHasTheFloorOfItsOwnFiles(t *testing.T) {
 	for _, kind := range recovery.Kinds() {
 		nodes := []maker{inOneView(t, "db-0", 0, 30), inOneView(t, "db-1", 1, 27).preparedUpTo(28)}
