@@ -80,6 +80,16 @@ hold_offline() {
 
 holds_containers() { [ -n "$engine" ] && [ -n "$(ls -A "$keep/restart-policies" 2>/dev/null)" ]; }
 
+# is_container_held is holds_containers for the located node alone. It does not wake the daemon.
+is_container_held() {
+	holds_containers || return 1
+	if engine_is_off; then return 0; fi
+	for container in $(containers); do
+		if [ -f "$keep/restart-policies/$container" ]; then return 0; fi
+	done
+	return 1
+}
+
 # forget_replaced_containers drops the records of containers that were created again, with the policy of their definition.
 forget_replaced_containers() {
 	[ -f "$state/held-containers" ] || return 0

@@ -72,6 +72,9 @@ ask() {
 	read -r answer <&3 || { answer=q && say ""; }
 }
 
+# agrees tells whether the answer to a prompt that offers Enter means to go on.
+agrees() { case $answer in '' | [Yy] | [Yy][Ee][Ss]) true ;; *) false ;; esac }
+
 # approve shows what the plan does. A loss needs a typed answer.
 approve() {
 	say "" "$approval"

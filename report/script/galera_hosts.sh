@@ -1,5 +1,5 @@
 
-# Galera: probing the ports of peers, also of those without an ssh target.
+# Galera: probing the ports of peers, and following a node until it serves.
 
 # peers prints HOST PORT for each address in the server's wsrep_cluster_address.
 peers() {
@@ -40,6 +40,32 @@ prepare_start() {
 Run this script again when the cluster is up. If it was up and has failed again, analyze again."
 	fi
 }
+
+# reject_unplanned_survivor stops before the first change if a server runs without a quorum that the analysis took for down.
+# Its shutdown would delete gvwstate.dat and write its files, and so end this plan with all nodes down.
+reject_unplanned_survivor() {
+	[ "$phase.$seen" = untouched.isolated ] && ! may_run_already || return 0
+	if is_in "$me" "$rewritten_by_stop"; then return 0; fi #[rewritten_by_stop]
+	if is_live; then return 0; fi #[live_nodes]
+	replan "The server of $self runs without a quorum ($reason), and the analysis took it for down.
+Leave it running: the cluster can probably continue from it without a restart."
+}
+
+# release_serving_node ends the hold of a node that check_server has found in the planned history.
+# Whatever happens to the other nodes, it can then start again after a crash or a boot.
+release_serving_node() {
+	if [ "$phase.$seen.$synced" = started.serving.yes ] && is_held; then release_holds; fi
+}
+
+# note_failed_join records the files of a joiner whose start has just failed, if that start can be repeated. Galera erases the UUID of
+# a node that is ahead or inconsistent, or has begun an SST: its next start would overwrite data that no analysis has seen.
+note_failed_join() {
+	[ "$how" = starts ] && [ "$order" != together ] && [ "$me" != "$base" ] && [ -n "$expected_history" ] || return 0
+	if grep -qs "^uuid: *$expected_history" "$data/grastate.dat"; then data_shape >"$state/failed-join"; fi
+}
+
+# may_join_again tells whether nothing has changed the files of a joiner since its failed start.
+may_join_again() { [ "$seen" = down ] && [ -s "$state/failed-join" ] && [ "$(data_shape)" = "$(cat "$state/failed-join")" ]; }
 
 # count_restarts prints how often the manager of the located node has restarted its server.
 count_restarts() {

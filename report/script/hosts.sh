@@ -55,12 +55,15 @@ check_member() {
 	[ "$phase" != untouched ] || is_in "$me" "$bystanders" || require_startable #[containers]
 	[ "$phase" != untouched ] || require_manager #[pacemaker]
 	check_server
+	reject_unplanned_survivor #[galera]
+	release_serving_node #[galera !restore !replay]
 	require_live_base #[live_nodes]
 	if is_live && [ "$phase" = untouched ]; then require_space; fi #[live_nodes needed_space]
 	check_old_server #[restore]
 	[ "$phase.$seen" != started.starting ] || require_daemon #[systemd incus]
 	[ "$phase.$seen" != started.isolated ] || require_snap_daemon #[snap]
 	if [ "$seen" = down ] && is_replay_pending; then return 0; fi #[replay]
+	if may_join_again; then return 0; fi #[galera !restore]
 	if [ "$phase.$seen" = started.down ] && [ -n "$units$server$ask_running" ] && has_run; then
 		replan "The server of $self went down after this script started it: $reason.$(failure_details)"
 	fi
@@ -70,17 +73,19 @@ check_member() {
 		reject_writing_server
 		unchanged
 	fi
-	[ "$phase" != untouched ] || require_space #[needed_space]
+	[ "$phase" != untouched ] || require_space #[needed_space pacemaker|restore|live_nodes]
 }
 
-# require_space stops if the state transfer to the located node would not fit.
+# require_space stops if the state transfer to the located node would not fit. A joiner is tested at its start, so that its disk
+# keeps no other node down, unless a manager starts it or the plan stops a cluster that may serve.
 require_space() {
 	free=$(free_space "$data")
 	[ $space_check = yes ] && [ -n "$free" ] || return 0
 	for need in $needed_space; do
 		[ "${need%:*}" != "$which" ] || [ $((free / 1024)) -ge "${need#*:}" ] ||
-			stop 1 "$self needs ${need#*:} MiB free in $data for its state transfer, and has $((free / 1024)) MiB. It is unchanged.
-Free space there, without deleting files of the database. If the file system compresses data, add --no-space-check."
+			stop 1 "$self needs ${need#*:} MiB free in $data for its state transfer, and has $((free / 1024)) MiB. It was not started.
+Free space there, or move old data that has before-recovery in its name to another disk. Delete no file of the database.
+If the file system compresses data, add --no-space-check."
 	done
 }
 
@@ -116,6 +121,7 @@ ready_to_start() {
 	data_shape >"$state/before-start"
 	if is_in "$me" "$start_only" && may_run_already; then return 0; fi #[start_only]
 	require_unused unless-started
+	[ $started = yes ] || require_space #[needed_space !restore]
 	startable
 }
 
@@ -171,7 +177,7 @@ hold_server() {
 
 is_held() {
 	if holds_units; then return 0; fi #[systemd]
-	if holds_containers; then return 0; fi #[containers]
+	if is_container_held; then return 0; fi #[containers]
 	return 1
 }
 

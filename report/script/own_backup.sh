@@ -20,5 +20,5 @@ await_backup() {
 		return
 	fi
 	ask "   [Enter] the backup is complete   [q] quit:"
-	[ -z "$answer" ] || stop 5 "Make the backup, then run this script again. To cancel the recovery: $again undo"
+	agrees || stop 5 "Make the backup, then run this script again. To cancel the recovery: $again undo"
 }

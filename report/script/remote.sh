@@ -117,8 +117,12 @@ survey() {
 survey_hosts() (
 	for number in $1; do
 		{
-			there "$number" --survey "${2:-}" >"$scratch/survey-$number" 2>&1
-			result=$?
+			for retry in yes yes no; do # 255 is the status of ssh itself
+				there "$number" --survey "${2:-}" >"$scratch/survey-$number" 2>&1
+				result=$?
+				[ "$result.$retry" = 255.yes ] || break
+				sleep 1
+			done
 			[ $result -ne 0 ] || exit
 			case $result in
 			255) say "$(called "$number") cannot be reached. If only the connection failed, run this script again." ;;
@@ -255,7 +259,7 @@ step_everywhere() {
 #[end]
 	if [ "$yes.$asks" = no.yes ]; then
 		ask "   [Enter] run it there   [q] quit:"
-		[ -z "$answer" ] || stop 5 "To continue, run the same command again. To release the held services instead, add: release"
+		agrees || stop 5 "To continue, run the same command again. To release the held services instead, add: release"
 	fi
 	[ "$when" != sends ] || deliver_backup #[restore]
 	stage_on "$those" "Step $current is not done"

@@ -52,10 +52,11 @@ resolved() { (CDPATH='' cd -P -- "$1" && pwd -P) 2>/dev/null || say "$1"; }
 # shellcheck disable=SC2010 # a pattern cannot see where links lead
 is_open() { ls -l /proc/[0-9]*/fd 2>/dev/null | grep -qF -e "-> $(resolved "$1")/"; }
 
-# users names the processes that have files of a directory open.
+# users names the processes that have files of a directory open. Those that only read a log, as tail does, do not count.
 # shellcheck disable=SC2010 # ls heads each listing with the name of its directory
 users() {
-	ls -l /proc/[0-9]*/fd 2>/dev/null | grep -F -e /fd: -e "-> $(resolved "$1")/" | sed -n -e '/^\/proc/{h;d;}' -e 'g;s/[^0-9]//gp' | uniq |
+	ls -l /proc/[0-9]*/fd 2>/dev/null | grep -F -e /fd: -e "-> $(resolved "$1")/" | grep -vE '^lr-.*\.(err|log)$' |
+		sed -n -e '/^\/proc/{h;d;}' -e 'g;s/[^0-9]//gp' | uniq |
 		while read -r process; do printf '%s (%s) ' "$process" "$(cat "/proc/$process/comm" 2>/dev/null)"; done
 }
 

@@ -93,8 +93,8 @@ is_approved() {
 #[end]
 	[ "$yes.$asks" = no.yes ] || return 0
 	ask "   [Enter] run it   [s] skip it   [q] quit:"
+	if agrees; then return 0; fi
 	case $answer in
-	'') return 0 ;;
 	s*) mkdir -p "$run" && record "$run/done" skipped && note "skipped: $command" ;;
 	*) stop 5 "To continue, run this script again. To restore the original files: $again undo" ;;
 	esac
@@ -162,6 +162,7 @@ command_failed() {
 	esac
 #[end]
 	require_login "$(cat "$run/output")" #[galera]
+	note_failed_join #[galera_hosts !restore]
 	check_members
 	stop 1 "$1. Fix the cause, then run this script again.$(failure_details)"
 }
@@ -170,7 +171,7 @@ command_failed() {
 set_phase() {
 	for one in $me; do
 		record "$state/phase-$one" "$1" && record "$state/latest" "$count"
-		rm -f "$state/served-$one"
+		rm -f "$state/served-$one" "$state/failed-join"
 	done
 }
 

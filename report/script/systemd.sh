@@ -172,5 +172,5 @@ stop_hung_units() {
 
 agree_to_kill() {
 	ask "   [Enter] kill it   [q] quit:"
-	[ -z "$answer" ] || stop 5 "The server still hangs. Run this script again to continue."
+	agrees || stop 5 "The server still hangs. Run this script again to continue."
 }

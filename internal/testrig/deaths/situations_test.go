@@ -198,6 +198,9 @@ func galeraSituations() []situation {
 			assert.Contains(d, d.asRoot("node3", localScript+anyStep, 1), "so it would hang")
 			d.must(0, "sh recover.sh --yes")
 		}},
+		{"a joiner has a wrong option", joinerHasWrongOption},
+		{"a joiner has no room for two copies", joinerHasNoRoom},
+		{"the plan takes a survivor for down", survivorIsTakenForDown},
 		{"all hang in startup, with another datadir", hangInStartup},
 		{"root needs a password", rootNeedsPassword},
 		{"ssh drops during the bootstrap", sshDropsInBootstrap},

@@ -1,0 +1,57 @@
+package deaths
+
+import (
+	"time"
+
+	"github.com/stretchr/testify/assert"
+)
+
+// servesUnheld holds on a node that accepts writes, and would start at a boot.
+const servesUnheld = `mariadb -e "SHOW STATUS LIKE 'wsrep_ready'" | grep ON && ! systemctl cat mariadb | grep lastwrite-hold`
+
+func joinerHasWrongOption(d *desk) {
+	const file = "/etc/mysql/mariadb.conf.d/99-typo.cnf"
+	d.under(6*time.Second, func() { d.run("stop", "node3"); d.run("kill") })
+	d.wake(d.machines...)
+	d.plan("")
+	d.asRoot("node3", `printf '[mysqld]\nmax_conections = 9\n' >`+file, 0)
+
+	d.must(1, "yes yes | sh recover.sh")
+	d.asRoot("node1", servesUnheld, 0)
+	d.asRoot("node2", servesUnheld, 0)
+
+	d.asRoot("node3", "rm "+file, 0)
+	d.must(0, "sh recover.sh --yes")
+}
+
+func joinerHasNoRoom(d *desk) {
+	d.under(6*time.Second, func() { d.run("stop", "node3"); d.run("kill") })
+	d.wake(d.machines...)
+	unmount := d.mountDataDirectory("node3")
+	d.asRoot("node3", `cd /var/lib/mysql && truncate -s 1M ibdata1 && mount -o remount,size=$(($(du -sm . | cut -f 1) + 100))m .`, 0)
+	d.plan("")
+
+	assert.Contains(d, d.must(1, "sh recover.sh --yes"), "not enough free space")
+	d.asRoot("node1", servesUnheld, 0)
+	d.asRoot("node2", servesUnheld, 0)
+
+	d.asRoot("node3", `find /var/lib/mysql -name '*before-recovery*' -prune -exec mv -t "$(mktemp -d -p /srv)" {} +`, 0)
+	d.must(0, "sh recover.sh --yes")
+	unmount()
+}
+
+// survivorIsTakenForDown plans from copies, which do not show that a server still runs.
+func survivorIsTakenForDown(d *desk) {
+	d.under(6*time.Second, func() { d.run("kill", "node2", "node3") })
+	d.wake("node2", "node3")
+	d.asRoot("node1", retried(`mariadb -e "SHOW STATUS LIKE 'wsrep_cluster_status'" | grep non-Primary`)+"; ip neighbour flush all", 0)
+	server := d.asRoot("node1", "pgrep -x mariadbd", 0)
+
+	d.enter("rm -f recover.sh; for host in node1 node2 node3; do ssh $host sudo tar -C /var/lib/mysql -cS . >$host.tar; done")
+	d.must(0, "lastwrite plan node?.tar --ssh node1=node1 --ssh node2=node2 --ssh node3=node3 -o recover.sh && rm node?.tar")
+	assert.Contains(d, d.must(4, "sh recover.sh --yes"), "Leave it running")
+
+	d.plan("")
+	d.must(0, "sh recover.sh --yes")
+	assert.Equal(d, server, d.asRoot("node1", "pgrep -x mariadbd", 0))
+}
