@@ -87,7 +87,7 @@ func TestContainerOptionsAndSurvivor(t *testing.T) {
 	})
 	for i, containers := range []string{"shop-db2-1", "shop-db1-1 shop-db3-1"} {
 		for name := range strings.FieldsSeq(containers) {
-			d.must(0, "since=$(date +%s); docker start "+name+"; "+retried("docker logs --since $since "+name+" 2>&1 | grep -q 'joined -> synced'"))
+			d.must(0, "export since=$(date +%s); docker start "+name+"; "+retried("docker logs --since $since "+name+" 2>&1 | grep -q 'joined -> synced'"))
 		}
 
 		d.enter("rm -rf now; lastwrite collect --docker --out now")
