@@ -46,5 +46,8 @@ func (g *group) hasOutlived(base, m *model) bool {
 	}
 
 	view := base.View
-	return view != nil && view.Complete && !g.inView(m, &view.View) && (m.View == nil || m.View.Seq < view.Seq)
+	if view == nil || !view.Complete {
+		return false
+	}
+	return !g.inView(m, &view.View) && (m.View == nil || m.View.Seq < view.Seq)
 }
