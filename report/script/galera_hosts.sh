@@ -57,11 +57,19 @@ release_serving_node() {
 	if [ "$phase.$seen.$synced" = started.serving.yes ] && is_held; then release_holds; fi
 }
 
-# note_failed_join records the files of a joiner whose start has just failed, if that start can be repeated. Galera erases the UUID of
-# a node that is ahead or inconsistent, or has begun an SST: its next start would overwrite data that no analysis has seen.
+# note_failed_join records the files of a joiner whose start has just failed, if that start can be repeated.
+# A planned SST may have left half a copy, which only a new analysis sets aside.
 note_failed_join() {
 	[ "$how" = starts ] && [ "$order" != together ] && [ "$me" != "$base" ] && [ -n "$expected_history" ] || return 0
-	if grep -qs "^uuid: *$expected_history" "$data/grastate.dat"; then data_shape >"$state/failed-join"; fi
+	case " $needed_space" in *" $me:"*) return 0 ;; esac #[needed_space]
+	if has_no_writes_of_its_own; then data_shape >"$state/failed-join"; fi
+}
+
+# has_no_writes_of_its_own: Galera erases the UUID of a node that is ahead or inconsistent, and the next start overwrites its data.
+# It also does that while it waits for a transfer, so only the server's own lines can tell these apart.
+has_no_writes_of_its_own() {
+	grep -qs "^uuid: *$expected_history" "$data/grastate.dat" && return 0
+	journal 1000 | grep -q 'WSREP: gcomm: connect' && ! journal 1000 | grep -qiE 'Reversing history|inconsisten|consistency compromised' #[systemd]
 }
 
 # may_join_again tells whether nothing has changed the files of a joiner since its failed start.

@@ -28,7 +28,7 @@ func joinerHasNoRoom(d *desk) {
 	d.under(6*time.Second, func() { d.run("stop", "node3"); d.run("kill") })
 	d.wake(d.machines...)
 	unmount := d.mountDataDirectory("node3")
-	d.asRoot("node3", `cd /var/lib/mysql && truncate -s 1M ibdata1 && mount -o remount,size=$(($(du -sm . | cut -f 1) + 100))m .`, 0)
+	d.asRoot("node3", `cd /var/lib/mysql && truncate -s 1M ibdata1 && mount -o remount,size=$(($(du -sm . | cut -f 1) + 67))m .`, 0)
 	d.plan("")
 
 	assert.Contains(d, d.must(1, "sh recover.sh --yes"), "not enough free space")

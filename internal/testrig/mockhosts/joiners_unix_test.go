@@ -45,13 +45,16 @@ func TestAFailedJoinerKeepsNoOtherNodeHeld(t *testing.T) {
 func TestAJoinerWithUnseenDataIsNotStartedAgain(t *testing.T) {
 	t.Parallel()
 	text, nodes := deadScript(t)
-	for _, c := range []struct{ failure, afterwards string }{
-		{`sed -i 's/^uuid:.*/uuid: 00000000-0000-0000-0000-000000000000/' "$DATA/grastate.dat"`, "true"},
-		{"true", `echo a row >>"$DATA/ibdata1"`},
+	const losesUUID = `sed -i 's/^uuid:.*/uuid: 00000000-0000-0000-0000-000000000000/' "$DATA/grastate.dat"`
+	for _, c := range []struct{ failure, journal, afterwards string }{
+		{losesUUID, "the log is in a file", "true"},
+		{losesUUID, "WSREP: gcomm: connected. Reversing history", "true"},
+		{"true", "WSREP: gcomm: connected", `echo a row >>"$DATA/ibdata1"`},
 	} {
 		withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
 			three := host("node3")
 			host("node2").serveAt(700)
+			three.program("journalctl", "echo "+c.journal)
 			three.program("systemctl", failingStart+hostPrograms()["systemctl"])
 			require.NoError(t, os.WriteFile(filepath.Join(three.root(), "failure"), []byte(c.failure), 0o600))
 
