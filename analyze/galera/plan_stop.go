@@ -25,8 +25,10 @@ func (g *group) stopping() []recovery.Action {
 	}
 
 	switch hosts := lists.Map(nodes, (*model).host); {
-	case needsStopOrder(nodes):
+	case needsStopOrder(nodes) && stop.Force:
 		return stopInTurn(inStopOrder(nodes), stop)
+	case needsStopOrder(nodes):
+		return withHintOnHungStart(stopInTurn(inStopOrder(nodes), stop), nodes)
 	case stop.Force:
 		return do.OnEach(hosts, stop)
 	default:
@@ -69,10 +71,7 @@ func formingCluster(stop recovery.Action, members []*model) recovery.Action {
 // withHintOnHungStart tells how to end a start that the files do not show. A unit that recovers no position, as Red Hat's,
 // leaves them as the crash did while its server waits for the cluster and ignores the stop (measured with MariaDB 11.8).
 func withHintOnHungStart(stops []recovery.Action, nodes []*model) []recovery.Action {
-	mayHideStart := func(m *model) bool {
-		return m.host().UsesSystemd() && m.hasCrashed() && m.View != nil && m.unitState() == ""
-	}
-	if !slices.ContainsFunc(nodes, mayHideStart) {
+	if !slices.ContainsFunc(nodes, (*model).mayHideStart) {
 		return stops
 	}
 
@@ -80,6 +79,10 @@ func withHintOnHungStart(stops []recovery.Action, nodes []*model) []recovery.Act
 		stops[i].Why += ". If it hangs because the server waits for the cluster, use systemctl kill -s KILL on that unit"
 	}
 	return stops
+}
+
+func (m *model) mayHideStart() bool {
+	return m.host().UsesSystemd() && m.hasCrashed() && m.View != nil && m.unitState() == ""
 }
 
 // mayBeWaiting reports whether a server was seen waiting for the cluster, or may have been while its files were copied.
@@ -90,10 +93,10 @@ func (m *model) mayBeWaiting() bool {
 	return m.isWaiting() || mayRun || awaitsDonor
 }
 
-// mayWaitAtStop reports whether the server may be waiting by the time of the steps. The start of a container leaves
+// mayWaitAtStop reports whether the server may be waiting by the time of the steps. The start of a container or of Red Hat's unit leaves
 // no trace in a copy, and the first command can wake an engine that then starts its containers.
 func (m *model) mayWaitAtStop() bool {
-	mayStartByItself := m.Node.Observed.NeedsStop() || m.host().Kind.HasContainers()
+	mayStartByItself := m.Node.Observed.NeedsStop() || m.host().Kind.HasContainers() || m.mayHideStart()
 	return m.mayBeWaiting() || m.isDown() && mayStartByItself
 }
 

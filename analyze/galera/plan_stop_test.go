@@ -20,7 +20,7 @@ func TestStopOrderInEveryEnvironment(t *testing.T) {
 	for _, name := range recovery.Kinds() {
 		kind := recovery.Kind(name)
 		for _, isSeenWaiting := range []bool{true, false} {
-			if kind.UsesSnaps() || !isSeenWaiting && !kind.HasContainers() {
+			if kind.UsesSnaps() {
 				continue
 			}
 			nodes := lists.Map(staleFirst(t), func(m maker) maker {
@@ -28,6 +28,7 @@ func TestStopOrderInEveryEnvironment(t *testing.T) {
 				if isSeenWaiting {
 					return m.with(waiting)
 				}
+				m.Node.Observed = analyze.Observation{} // a plain copy
 				return m
 			})
 
