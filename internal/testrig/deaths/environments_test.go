@@ -61,7 +61,8 @@ func (h hosts) byOneRun(copies []string) comeback {
 	assert.True(h, starts, "the script bootstraps")
 	questions := strings.Count(before, "\nrun ") - strings.Count(before, "\nrun asks ") // a check needs no approval
 	if !h.pods() {                                                                      // it asks once for each step
-		questions = strings.Count(before, "\nstep ") - 1
+		_, steps, _ := strings.Cut(before, "\nsteps() {") // the table before them has the heading "step"
+		questions = strings.Count(steps, "\nstep ") - 1
 	}
 	const script = "sh OUT/recover.sh --keep log"
 	volumes := "find " + h.volumes() + " -type f " + unlessRecovered + " -exec sha256sum {} + | sort"
