@@ -424,19 +424,20 @@ remaining_differences() {
 
 	{
 		results_of marked
-		say "$open_differences" | while read -r table those_read table_name; do
-			[ -z "$table" ] || is_refuted || say "$table $those_read $table_name"
+		say "$open_differences" | while read -r marked_table those_read marked_name; do
+			[ -z "$marked_table" ] || is_refuted "$marked_table" "$those_read" || say "$marked_table $those_read $marked_name"
 		done
 	} | sort -u
 }
 
+# is_refuted TABLE NODES
 is_refuted() {
-	if [ "$those_read" = all ]; then
+	if [ "$2" = all ]; then
 		[ -z "$(results_of unreached)" ] || return 1
 	else
-		for member in $(say "$those_read" | tr , ' '); do is_in "$member" "$compared" || return 1; done
+		for member in $(say "$2" | tr , ' '); do is_in "$member" "$compared" || return 1; done
 	fi
-	results_of cleared | grep -qxF -e "$table" || { [ $is_whole = yes ] && ! grep -qF -e " $table " "$rows/tables"; }
+	results_of cleared | grep -qxF -e "$1" || { [ $is_whole = yes ] && ! grep -qF -e " $1 " "$rows/tables"; }
 }
 
 report_open_differences() {

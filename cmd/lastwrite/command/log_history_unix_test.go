@@ -154,8 +154,16 @@ func TestLogsOfAHostAreNotThoseOfAnotherDirectory(t *testing.T) {
 			require.NoError(t, err)
 			defer evidence.Close()
 
-			for _, cluster := range slices.Concat(evidence.Clusters, analyseTest(t, []argument{{path: c.env.Root}}).result.Clusters) {
+			for _, cluster := range evidence.Clusters {
 				assert.NotContains(t, lists.Map(cluster.Findings, func(f analyze.Finding) string { return f.ID }), "LWG069")
+			}
+
+			// In the copy of the host, they belong to the configured directory.
+			for _, cluster := range analyseTest(t, []argument{{path: c.env.Root}}).result.Clusters {
+				for _, n := range cluster.Nodes {
+					isConfigured := tt.options != "" && n.Observed.Unused == nil
+					assert.Equal(t, isConfigured, ranWithoutGalera(cluster, n.Name), n.Name)
+				}
 			}
 		})
 	}

@@ -214,9 +214,9 @@ func TestScriptBringsClusterBack(t *testing.T) {
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
 		one, two, three := host("node1"), host("node2"), host("node3")
-		assert.Contains(t, two.run(5, "--yes"), "step 1 on node1, node3")
-		one.run(5, "--yes", "--after", "1")
-		three.run(5, "--yes")
+		assert.Contains(t, one.run(5, "--yes"), "step 1 on node2, node3")
+		two.run(5, "--yes", "--after", "1")
+		three.run(5, "--yes", "--after", "1")
 		assert.Equal(t, strings.Repeat(stopped, 3), one.calls(), "every server is stopped before one starts")
 		two.run(0, "--yes", "--after", "2")
 		assert.Contains(t, two.files()[two.data+"/grastate.dat"], "safe_to_bootstrap: 1")
@@ -292,7 +292,8 @@ func TestScriptRefuses(t *testing.T) {
 			require.NoError(h, err)
 			require.NoError(h, f.Close())
 		}, []string{"--yes"}, 4, "ib_logfile0", ""},
-		"a joiner first": {"node3", nil, []string{"--yes"}, 5, "Before step", stopped},
+		"a joiner first": {"node3", nil, []string{"--yes", "--after", "1"}, 5, "Before step", stopped},
+		"a stop out of turn": {"node3", nil, []string{"--yes"}, 5, "Before step 1", ""},
 		"a joiner alone": {"node3", nil, []string{"--yes", "--after", "5"}, 1, "so it would hang", stopped},
 		"the server still runs": {"node2", func(h *scriptHost) {
 			f, err := os.Open(h.data + "/ibdata1")
@@ -302,7 +303,7 @@ func TestScriptRefuses(t *testing.T) {
 		"no room to keep anything": {"node2", nil, []string{"--yes", "--after", "2", "--keep", "/dev/null/keep"}, 1, "cannot write to", ""},
 		"no room for the server":   {"node3", func(h *scriptHost) { h.env = []string{"FREE=100"} }, []string{"--yes", "--after", "5"}, 1, "is full", stopped},
 		"a command fails":          {"node1", func(h *scriptHost) { h.env = []string{"CHOWN=1"} }, []string{"--yes", "--after", "1"}, 1, "files were restored", stopped},
-		"nobody answers":           {"node2", nil, nil, 5, "To continue, run", ""},
+		"nobody answers":           {"node1", nil, nil, 5, "To continue, run", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withScript(t, text, nodes, func(host func(string) *scriptHost) {
