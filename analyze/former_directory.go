@@ -65,7 +65,7 @@ func (r *run) withoutOutdatedDirectories(ctx context.Context, nodes []*Node) []*
 			return true
 		}
 		paths := UnusedDirectory{Path: n.hostDirectory(), ServerPath: n.ServerDirectory(nodes)}
-		next.Observed.FormerDirectories = append(next.Observed.FormerDirectories, FormerDirectory{paths, former.Position})
+		next.FormerDirectories = append(next.FormerDirectories, FormerDirectory{paths, former.Position})
 		return false
 	})
 }

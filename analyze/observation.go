@@ -25,8 +25,6 @@ type Observation struct {
 	HostPath string `json:"host_path,omitempty"`
 
 	Unused *UnusedDirectory `json:"unused,omitempty"`
-	// FormerDirectories are on the node's host, and are no nodes: see withoutOutdatedDirectories.
-	FormerDirectories []FormerDirectory `json:"-"`
 
 	Start *nodestate.ContainerStart `json:"start,omitempty"` // nil unless the server's container or pod was seen
 

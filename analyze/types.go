@@ -153,6 +153,8 @@ type Node struct {
 	Ending     Ending      `json:"-"`
 	Standalone bool        `json:"-"` // it has tables, but no position in any cluster
 	Bundled    bool        `json:"-"` // it was read from a bundle, not from its files
+	// FormerDirectories are on its host, and are no nodes: see withoutOutdatedDirectories.
+	FormerDirectories []FormerDirectory `json:"-"`
 	// LacksTables says that its files were collected without the tables.
 	LacksTables bool `json:"-"`
 	IsExcerpt   bool `json:"-"` // none of its data files was provided

@@ -12,7 +12,7 @@ func checkRenamedDatadir(g *comparison, m *model) (found check.Problems) {
 		return check.Problems{check.New("LWG070", m.name(), m.stateEvidence(),
 			"The server of this host uses %s. To start it on this directory, change datadir first.", used).With(check.Demoted)}
 	}
-	for _, former := range m.Node.Observed.FormerDirectories {
+	for _, former := range m.Node.FormerDirectories {
 		state := prose.Either(former.Position.History == "", "has no state of a cluster", "ends at seqno "+prose.Number(former.Position.Index))
 		found = append(found, check.New("LWG070", m.name(), m.stateEvidence(),
 			"The server uses %s. The host also has %s, which %s. It is not ranked, and the steps do not use it.", former.ServerPath, former.Path, state))

@@ -34,7 +34,7 @@ func (m *model) host() *recovery.Host {
 		h.SetData(dir)
 	}
 	if h.IsPackaged() || h.Kind.HasAgent() {
-		h.ServerArguments = lists.Where(m.Layout.Arguments, func(word string) bool { return !strings.HasPrefix(word, "--datadir=") })
+		h.SetServerArguments(lists.Where(m.Layout.Arguments, func(word string) bool { return !strings.HasPrefix(word, "--datadir=") }))
 	}
 	if !h.ServerPaths() && h.Mounted() && m.Data != "." && !strings.HasPrefix(m.Data, "var/lib/") {
 		h.Data = path.Join(h.Data, m.Data) // the volume has other things too

@@ -39,7 +39,7 @@ func TestAContainersOptionsStayWhole(t *testing.T) {
 func TestTheDirectoryOfTheStepOverridesThatOfTheUnit(t *testing.T) {
 	h := NewHost("n1", "mariadb", "", "", "")
 	h.SetData("/srv/my data")
-	h.ServerArguments = []string{"--defaults-file=/etc/db.cnf", "--datadir=/old", "--log-bin=/logs/$x"}
+	h.SetServerArguments([]string{"--defaults-file=/etc/db.cnf", "--datadir=/old", "--log-bin=/logs/$x"})
 
 	assert.Contains(t, h.RecoveryCommand().Line(), `) --defaults-file=/etc/db.cnf --datadir=/old '--log-bin=/logs/$x' --datadir='/srv/my data' `)
 }

@@ -123,10 +123,7 @@ type Host struct {
 	Start     *nodestate.ContainerStart // of its container or pod, nil if that was not seen
 	ImageSign string                    // a name in a copy that points to a container, if nothing says which kind
 
-	// ServerArguments are what the unit or Pacemaker's resource passes to the server beside its option files: unquoted,
-	// in order, --defaults-* first, one word for each option. Secrets, the options of a bootstrap, and --datadir,
-	// which is Data, are left out.
-	ServerArguments []string
+	unitArguments *[]string // see SetServerArguments; a slice would make hosts incomparable
 
 	product   string
 	namespace string // of its pod, if the operator named it
@@ -212,4 +209,12 @@ func (h *Host) SetData(dir string) {
 		h.Mount = dir
 	}
 	h.Data = dir
+}
+
+// SetServerArguments notes what the unit or Pacemaker's resource passes to the server beside its option files: unquoted, in order,
+// --defaults-* first, one word for each option. The caller leaves out secrets and the options of a bootstrap.
+func (h *Host) SetServerArguments(words []string) {
+	if len(words) > 0 {
+		h.unitArguments = &words
+	}
 }

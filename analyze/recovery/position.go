@@ -66,10 +66,14 @@ func serverRecovery(variables string, options ...string) shell.Code {
 
 // serverRecovery passes what the server of a host needs beside its option files. Of two values, the server takes the later one.
 func (h *Host) serverRecovery(own string) shell.Code {
-	variables, options := "", lists.Map(h.ServerArguments, quoteOption)
+	var variables string
+	var options []string
 	if h.runsInImage() {
 		variables, options = splitOptions, []string{"$OPTIONS"}
+	} else if h.unitArguments != nil {
+		options = lists.Map(*h.unitArguments, quoteOption)
 	}
+
 	options = append(options, own)
 	if dir := h.recoveryDirectory(); dir != "" {
 		options = append(options, Line("--datadir=%s", dir))
