@@ -11,11 +11,12 @@ import (
 // splitOptions makes the shell split $OPTIONS only between two options, so that a value can contain spaces.
 const splitOptions = `IFS=\|`
 
+// joinValues makes one word of an option and its value, which can be the next word (MariaDB/server mysys/my_getopt.c).
+// It drops what precedes "--": that belongs to an init program.
+const joinValues = `sed -E 's/.*"--",//; s/(--[a-z][a-z0-9_-]*)(","| +)([[:alnum:]/.$])/\1=\3/g'`
+
 // findArguments is a filter that makes $OPTIONS of a container's command in JSON.
 func findArguments() shell.Code {
-	// What precedes "--" belongs to an init program. A value can be the next word (MariaDB/server mysys/my_getopt.c).
-	joinValues := `sed -E 's/.*"--",//; s/(--[a-z][a-z0-9_-]*)(","| +)([[:alnum:]/.$])/\1=\3/g'`
-
 	// Every argument counts. A script also runs other programs, so of its words only those count that a recovery depends on.
 	argument := `-e '"--[^"\|]+"'`
 	inScript := []string{

@@ -36,6 +36,15 @@ func TestAContainersOptionsStayWhole(t *testing.T) {
 	}
 }
 
+func TestARestoreKeepsTheValueOfAStorageOption(t *testing.T) {
+	cmd := exec.CommandContext(t.Context(), "sh", "-c", findStorageOptions().Block())
+	cmd.Stdin = strings.NewReader(`["--innodb-page-size","8k","--port","3307","--lower-case-table-names=1"]` + "\n")
+	out, err := cmd.CombinedOutput()
+
+	require.NoError(t, err, "%s", out)
+	assert.Equal(t, "--innodb-page-size=8k --lower-case-table-names=1\n", string(out))
+}
+
 func TestTheDirectoryOfTheStepOverridesThatOfTheUnit(t *testing.T) {
 	h := NewHost("n1", "mariadb", "", "", "")
 	h.SetData("/srv/my data")

@@ -70,13 +70,18 @@ func (h *Host) tool(program string) string {
 // storageOptions matches the arguments of a container that a server needs to open its files.
 const storageOptions = `--(loose.)?(innodb|lower|plugin|file|aria|gtid|enforce)[^ "]*`
 
+// findStorageOptions is a filter that prints them with their values, from a command in JSON.
+func findStorageOptions() shell.Code {
+	return shell.Pipe(shell.Cmd(joinValues), shell.Cmd("grep -oE -e '"+storageOptions+"'"), shell.Cmd("xargs"))
+}
+
 // asServer runs code that starts the server's program on $DATA. In an image, code has the environment of the container, and its
 // options as "$@". It must have no single quotes there.
 func (h *Host) asServer(code shell.Code) shell.Code {
 	if h.imageEngine() == "" {
 		return code
 	}
-	options := shell.Pipe(shell.Cmd(h.inspect("{{json .Args}}")), shell.Cmd("grep -oE -e '"+storageOptions+"'"), shell.Cmd("xargs"))
+	options := shell.Pipe(shell.Cmd(h.inspect("{{json .Args}}")), findStorageOptions())
 	inside := shell.And(shell.Cmd("DATA="+imageDataDir+` && chown mysql "$DATA"`), code)
 	return shell.And(h.defineInImage(" --env-file /dev/stdin"), shell.Capture("options", options),
 		shell.Pipe(shell.Cmd(h.inspect("{{range .Config.Env}}{{println .}}{{end}}")), inShell(inside).Between("in_image ", "").With("- $options")))

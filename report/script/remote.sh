@@ -123,12 +123,12 @@ survey_hosts() (
 				[ "$result.$retry" = 255.yes ] || break
 				sleep 1
 			done
-			[ $result -ne 0 ] || exit
+			[ "$result" -ne 0 ] || exit
 			case $result in
 			255) say "$(called "$number") cannot be reached. If only the connection failed, run this script again." ;;
 			*) sed -e '/^survey: /d' -e '/^$/d' -e 's/^STOPPED. //' "$scratch/survey-$number" ;;
 			esac >>"$scratch/surprises"
-			[ $result -eq 1 ] || : >"$scratch/outdated"
+			[ "$result" -eq 1 ] || : >"$scratch/outdated"
 		} &
 	done
 	wait
