@@ -292,9 +292,9 @@ func TestScriptRefuses(t *testing.T) {
 			require.NoError(h, err)
 			require.NoError(h, f.Close())
 		}, []string{"--yes"}, 4, "ib_logfile0", ""},
-		"a joiner first": {"node3", nil, []string{"--yes", "--after", "1"}, 5, "Before step", stopped},
+		"a joiner first":     {"node3", nil, []string{"--yes", "--after", "1"}, 5, "Before step", stopped},
 		"a stop out of turn": {"node3", nil, []string{"--yes"}, 5, "Before step 1", ""},
-		"a joiner alone": {"node3", nil, []string{"--yes", "--after", "5"}, 1, "so it would hang", stopped},
+		"a joiner alone":     {"node3", nil, []string{"--yes", "--after", "5"}, 1, "so it would hang", stopped},
 		"the server still runs": {"node2", func(h *scriptHost) {
 			f, err := os.Open(h.data + "/ibdata1")
 			require.NoError(h, err)
