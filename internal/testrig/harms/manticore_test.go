@@ -71,7 +71,7 @@ func manticoreAnswers(t *testing.T, dir string) (answers []manticoreAnswer) {
 
 	for _, c := range answers {
 		isSplit := strings.Contains(c.Answer.Happened, "Split brain")
-		assert.False(t, isSplit && strings.HasPrefix(c.Answer.Loses.Text, "Nothing is lost"), c.Answer.Happened)
+		assert.False(t, isSplit && strings.HasPrefix(strings.ToLower(c.Answer.Loses.Text), "nothing is lost"), c.Answer.Happened)
 	}
 	return answers
 }
