@@ -17,6 +17,10 @@ type Procedure struct {
 
 	// WayOut says what to do if a start hangs, "" if nothing is started.
 	WayOut string `json:"way_out,omitempty"`
+
+	// Fallbacks replace a joint start that has failed before the cluster was Primary, without a new analysis. Each bootstraps
+	// another Base, and loses no more than the joint start. The best comes first.
+	Fallbacks []Plan `json:"-"`
 }
 
 // LetsServerWrite reports whether the command starts a server, or makes one Primary.

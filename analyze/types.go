@@ -515,6 +515,7 @@ type Work struct {
 	ReplacesPod bool     // the start deletes pods, whether or not their servers run
 	IsTest      bool     // its exit status decides whether to continue
 	IsHarmless  bool     // it changes no data and no service
+	IsAdvice    bool     // it fixes the cause of an earlier failed start, and a start without the fix cannot lose data
 	IsCompared  bool     // it prints one line, which must be the same on all its hosts
 	Promotes    bool     // it makes a running server Primary; a stop does that to the servers of other hosts
 	EndsReplay  bool     // after it the replay of a roll-forward is complete, and clients can connect
