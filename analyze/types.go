@@ -514,6 +514,7 @@ type Work struct {
 	InTurn      bool     // its hosts run it one after another
 	ReplacesPod bool     // the start deletes pods, whether or not their servers run
 	IsTest      bool     // its exit status decides whether to continue
+	TestsSpace  bool     // it tests the free space of a joiner, after the other nodes serve
 	IsHarmless  bool     // it changes no data and no service
 	IsAdvice    bool     // it fixes the cause of an earlier failed start, and a start without the fix cannot lose data
 	IsCompared  bool     // it prints one line, which must be the same on all its hosts

@@ -82,6 +82,7 @@ func requireSpace(g *group, d plan.Draft) plan.Draft {
 
 		advice += prose.If(n.Fate == analyze.FateEmptied, ". Without room for two copies, move all that has before-recovery in its name to another disk")
 		test := spaceTest(m, needed, advice)
+		test.TestsSpace = true
 		d.Actions, d.Placement = beforeJoin(d.Actions, test), beforeJoin(d.Placement, test)
 		d.Title.Suffix += ". To join, " + shortage
 	}

@@ -111,6 +111,8 @@ type Action struct {
 	InTurn bool
 	// IsTest marks a Run that changes nothing, and has to succeed before the plan continues. It needs Decides.
 	IsTest bool
+	// TestsSpace marks the test of the free space of a joiner, after the other nodes serve.
+	TestsSpace bool
 	// IsCompared marks a Run whose one line of output must be the same on all its hosts. It needs Decides.
 	IsCompared bool
 	// IsHarmless marks a Run that changes no data and no service, such as a flush.

@@ -124,6 +124,7 @@ func (a instruction) work() *analyze.Work {
 	w.Promotes = a.Promotes
 	w.ReplacesPod = h.inBlocks() && a.startsServer()
 	w.IsTest = a.IsTest
+	w.TestsSpace = a.TestsSpace
 	w.StopsServing, w.ComparesRows = a.stopsServing, a.comparesRows
 	w.Recovers = a.Recovers
 	w.IsCompared = a.IsCompared
