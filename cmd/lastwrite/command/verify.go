@@ -30,6 +30,7 @@ type verifyOptions struct {
 	MaxAge         string
 	Baseline       string
 	Verbose        bool
+	NoRows         bool
 	FailOn         string
 	CheckName      string
 	AllowEncrypted bool
@@ -58,8 +59,9 @@ With the nodes of its cluster after it, verify also reports how far their caches
 and binary logs roll a Galera backup forward.
 
 With --deep, every page of every InnoDB tablespace is checked: its checksum,
-page number and tablespace ID. With --manifest, the files are also compared with
-a hashdeep manifest.
+page number and tablespace ID. The rows of several Galera nodes are compared too,
+which reads each table several times; --no-rows omits that. With --manifest, the
+files are also compared with a hashdeep manifest.
 
 A compressed archive is unpacked into $TMPDIR, which needs room for its
 system files and logs. A directory or a plain .tar is read in place.
@@ -97,6 +99,7 @@ data directory; 130: interrupted.`,
 	cmd.Flags().StringVar(&o.CheckName, "check-name", "", "label all metrics with this `NAME`, if several checks write them")
 	cmd.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "show the premises of each verdict, with their evidence")
 	cmd.Flags().BoolVar(&o.Deep, "deep", false, "check every page of every InnoDB tablespace")
+	cmd.Flags().BoolVar(&o.NoRows, "no-rows", false, "with --deep, do not compare the rows of Galera nodes")
 	cmd.Flags().StringVar(&o.Manifest, "manifest", "", "compare a single DIR with this hashdeep `FILE` (paths relative to DIR)")
 	cmd.Flags().StringVar(&o.Write, "write-manifest", "", "write a manifest of a single DIR to this new `FILE`")
 	return cmd
@@ -105,6 +108,9 @@ data directory; 130: interrupted.`,
 func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) error {
 	if (o.Manifest != "" || o.Write != "") && len(args) != 1 {
 		return usage("a manifest applies to one directory, but %d were passed", len(args))
+	}
+	if o.NoRows && !o.Deep {
+		return usage("--no-rows needs --deep")
 	}
 	if o.Write != "" {
 		if err := checkOutput(o.Write, args); err != nil {
@@ -148,7 +154,7 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	if err := a.verifyRebuilds(ctx, v); err != nil {
 		return err
 	}
-	if o.Deep {
+	if o.Deep && !o.NoRows {
 		if err := a.verifyRows(ctx, env, v); err != nil {
 			return err
 		}
