@@ -5,6 +5,9 @@ type Procedure struct {
 	// Warnings are to be read before the first step.
 	Warnings []string `json:"warnings,omitempty"`
 
+	// Advice has the optional precautions. No step waits for them.
+	Advice []string `json:"advice,omitempty"`
+
 	// Guess says which data directories of the steps no evidence names, "" if there are none.
 	Guess string `json:"guess,omitempty"`
 

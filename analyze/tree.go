@@ -52,6 +52,14 @@ func (t *Tree) Below(dir string) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(t.Sizes)), func(name string) bool { return dir != "." && !strings.HasPrefix(name, dir+"/") })
 }
 
+// BytesBelow returns the total size of the files below dir.
+func (t *Tree) BytesBelow(dir string) (bytes int64) {
+	for _, name := range t.Below(dir) {
+		bytes += t.Sizes[name]
+	}
+	return bytes
+}
+
 // Renamed returns the file or directory below dir that somebody gave another
 // name or place instead of dir/name: name.old, old/name. It is "" if there is
 // none, or more than one.

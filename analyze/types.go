@@ -175,6 +175,8 @@ type Node struct {
 	Model   any         `json:"-"` // what the System read; nobody else looks inside
 	Judged  any         `json:"-"` // the cluster as the System judged it, for its Compare; nobody else looks inside
 
+	DataBytes int64 `json:"-"` // the size of the files of its data directory, 0 if unknown
+
 	BackupSet *BackupSet `json:"-"` // of a backup, if its source knows how it is kept
 
 	isOutsider bool // it has no data files, and was added after the family had drafted its plans
@@ -508,6 +510,8 @@ type Work struct {
 	Argument string   // the SQL statement, or the options of one start, that it gives to the server
 	Sets     []string // the lines "key: value" that an edit writes
 	Writes   []string // the lines of a file that it creates
+
+	Preserves string // the path whose original it keeps under another name, where no server overwrites it
 
 	EditsText   bool     // Files are text files, and keep their names
 	Recovers    bool     // it runs the server's crash recovery, which also rewrites data files

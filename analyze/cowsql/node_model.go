@@ -120,6 +120,9 @@ func (m *model) node(name string, c analyze.Candidate) *analyze.Node {
 	parse.SortDamage(n.Damage)
 	n.Start = m.start()
 	n.Facts = m.facts()
+	for _, f := range m.Files {
+		n.DataBytes += max(f.Size, 0)
+	}
 	n.Position = m.position()
 	m.Node = n
 	n.Names = m.names()

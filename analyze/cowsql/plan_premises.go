@@ -203,14 +203,7 @@ func (d *draft) keepUnprovenLogs() {
 		}
 		h := t.host()
 		why := prose.Either(t.Conflict > 0, "the leader will truncate its log", "a snapshot will replace its log, which could not be compared")
-		backup := do.Keep{Recursive: true, Path: t.live(h, t.home()), Why: recovery.WhyKept(why, t.size())}.On(h)
+		backup := do.Keep{Recursive: true, Path: t.live(h, t.home()), Why: recovery.WhyKept(why, t.Node.DataBytes)}.On(h)
 		d.Actions = slices.Insert(d.Actions, first, backup)
 	}
-}
-
-func (m *member) size() (bytes int64) {
-	for _, f := range m.Files {
-		bytes += max(f.Size, 0)
-	}
-	return bytes
 }

@@ -70,7 +70,9 @@ func (m *model) joinAt(donor *model, position uint64) join {
 func (g *group) volume(donor *model) string { return aboutMiB(donor.sizeOf(isTransferred)) }
 
 // dataSize says how much space the data directory takes, "" if that is unknown.
-func (m *model) dataSize() string { return aboutMiB(m.sizeOf(func(string) bool { return true })) }
+func (m *model) dataSize() string { return aboutMiB(m.dataBytes()) }
+
+func (m *model) dataBytes() int64 { return m.sizeOf(func(string) bool { return true }) }
 
 func aboutMiB(bytes int64) string { return prose.If(bytes > 0, " (about %d MiB)", max(1, bytes>>20)) }
 

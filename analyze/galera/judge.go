@@ -119,6 +119,7 @@ func (g *group) cluster() analyze.Cluster {
 		m.Node.Facts = g.facts(m)
 		m.Node.Member = g.member(m)
 		m.Node.Lacks = g.lacks(m)
+		m.Node.DataBytes = m.dataBytes()
 		m.Node.Rows = g.rowState(m)
 		m.Node.LastChanges = g.lastChanges(m)
 		if len(g.up) > 0 && m.isDown() {

@@ -50,9 +50,12 @@ func TestStopThatFormsTheClusterIsThePointOfNoReturn(t *testing.T) {
 	for waiters, forms := range map[int]bool{3: true, 2: false} {
 		nodes := staleFirst(t)
 		for _, m := range nodes[:waiters] {
-			m.with(waiting).Node.Bundled = true
+			m.with(waiting)
 		}
 		c := judged(t, analyze.Options{}, nodes...)[0]
+		for _, n := range c.Nodes {
+			n.Bundled, n.Rows.AreDamaged = true, true // so that they need a backup
+		}
 		recovery.Answer(&c, nil, "", false)
 
 		commands := c.Plans[0].Procedure.Commands

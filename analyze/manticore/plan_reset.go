@@ -114,7 +114,7 @@ func (d *directory) keepUnprovenTables(on *recovery.Host) []recovery.Action {
 			if t := d.host.Tables[name]; t != nil && t.Base != "" && d.host.Dirs[path.Dir(t.Base)] && path.Dir(t.Base) != d.host.Data {
 				dir := path.Dir(t.Base)
 				dirs = append(dirs, dir)
-				size += d.host.sizeOf(dir)
+				size += d.host.BytesBelow(dir)
 				logs = union(logs, d.remainingLogs(t))
 			}
 		}
@@ -142,13 +142,6 @@ func (d *directory) remainingLogs(t *table) (files []string) {
 		}
 	}
 	return files
-}
-
-func (h *host) sizeOf(dir string) (bytes int64) {
-	for _, name := range h.Below(dir) {
-		bytes += h.Sizes[name]
-	}
-	return bytes
 }
 
 // hasRAMChunk reports whether a table has that file once its server is stopped.

@@ -77,7 +77,7 @@ func (s assembly) procedure(commands []analyze.Command) analyze.Procedure {
 	if at := slices.IndexFunc(p.Commands, isIrreversible); at >= 0 && s.plan.Restore == nil {
 		p.Commands[at].NoReturn = true
 		p.NoReturn = p.Commands[at].Step
-		p.Commands = withBackup(s.cluster, p.Commands)
+		s.addBackups(&p)
 	}
 
 	// These follow the backup, because a released server could start by itself.

@@ -129,6 +129,9 @@ func (a instruction) work() *analyze.Work {
 	w.Recovers = a.Recovers
 	w.IsCompared = a.IsCompared
 	w.IsHarmless = a.IsHarmless || a.IsTest || a.Op == Check
+	if a.preservesOriginal() {
+		w.Preserves = path.Clean(a.Path)
+	}
 	if a.Op != Own { // whose From is a file of the host
 		w.Takes = a.From
 	}

@@ -288,6 +288,7 @@ func (m *model) node() {
 		m.identity()
 	}
 	m.picture()
+	n.DataBytes = m.BytesBelow(m.Data)
 	n.Facts = m.facts()
 }
 

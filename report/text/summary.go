@@ -132,6 +132,7 @@ func (p *page) summaryNotices(c *analyze.Cluster, l layout) (omitted int) {
 	for _, text := range phrase.AnswerNotices(c) {
 		switch plan := &c.Plans[0]; {
 		case text == plan.Procedure.WayOut && plan.WayOut == "": // the usual advice is printed with the full steps
+		case slices.Contains(plan.Procedure.Advice, text): // and so are optional precautions
 		case text == plan.WayOut && plan.Code == "", l.showsCommands, l.density < withoutNotices: // a ticket code leads to a page that has it
 			p.notices([]string{text})
 		default:
@@ -139,9 +140,8 @@ func (p *page) summaryNotices(c *analyze.Cluster, l layout) (omitted int) {
 		}
 	}
 
-	isBackup := func(x analyze.Command) bool { return x.IsBackup }
-	if !l.showsCommands && !l.showsOutline && slices.ContainsFunc(slices.Concat(c.Answer.Now, c.Answer.Then), isBackup) {
-		p.notices([]string{"Back up the data directories first: the input has no copy of them."})
+	if !l.showsCommands && !l.showsOutline {
+		p.notices(phrase.BackupNotices(slices.Concat(c.Answer.Now, c.Answer.Then)))
 	}
 	return omitted
 }

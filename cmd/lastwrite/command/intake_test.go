@@ -24,7 +24,7 @@ func (f folder) newBundle(args ...string) string {
 	return name
 }
 
-func TestBundleAsksForABackup(t *testing.T) {
+func TestOrdinaryOutageAsksForNoBackup(t *testing.T) {
 	f := folder{t, t.TempDir()}
 	isBackup := func(c analyze.Command) bool { return c.IsBackup }
 	numbers := func(c analyze.Cluster) []int {
@@ -35,12 +35,33 @@ func TestBundleAsksForABackup(t *testing.T) {
 		withData, without := f.onlyCluster(copies), f.onlyCluster(f.newBundle(copies))
 		assert.False(t, slices.ContainsFunc(withData.Answer.Now, isBackup), name)
 		assert.Equal(t, numbers(withData), numbers(without), name)
+		assert.False(t, slices.ContainsFunc(slices.Concat(without.Answer.Now, without.Answer.Then), isBackup), name)
+	}
+}
 
-		steps := slices.Concat(without.Answer.Now, without.Answer.Then)
-		at := slices.IndexFunc(steps, isBackup)
-		require.GreaterOrEqual(t, at, 0, name)
-		assert.Less(t, at, slices.IndexFunc(steps, func(c analyze.Command) bool { return c.NoReturn }), name)
-		assert.Len(t, steps[at].Nodes(), len(without.Nodes), name)
+func TestBundleAsksForBackupsOfWhatIsAtRisk(t *testing.T) {
+	for _, test := range []struct {
+		family, name, plan string
+		want               []string
+	}{
+		{"galera", "regenerated-uuid", "continue-from-node2", nil},        // renamed
+		{"cowsql", "split-brain-two-recoveries", "continue-from-n1", nil}, // renamed
+		{"cowsql", "term-conflict-highest-index-loses", "start", nil},     // copied by a step
+		{"cowsql", "closed-segment-checksum-middle", "mend", []string{"n1"}},
+		{"manticore", "split-brain-every-type", "continue-from-node3", []string{"node1", "node2"}},
+		{"wesql", "missing-middle-log-file", "continue-from-node1", []string{"node2"}},
+	} {
+		f := folder{t, t.TempDir()}
+		c := f.onlyCluster(f.newBundle(fixtures.Open(t, test.family, test.name).Dir), "--plan", test.plan)
+
+		var nodes []string
+		for _, x := range slices.Concat(c.Answer.Now, c.Answer.Then) {
+			if x.IsBackup {
+				nodes = append(nodes, x.Node)
+				assert.Regexp(t, `\([\d.]+ [KM]iB\)$`, x.Does, test.name)
+			}
+		}
+		assert.Equal(t, test.want, nodes, test.name)
 	}
 }
 

@@ -241,11 +241,7 @@ func printCosts(env Env, p *analyze.Plan) {
 
 // planNotes returns what has to be known about a procedure whose steps are in a file.
 func planNotes(p *analyze.Procedure) []string {
-	notes := phrase.Notices(p)
-	if backup := lists.First(p.Commands, func(c analyze.Command) bool { return c.IsBackup }); backup.IsBackup {
-		return append(slices.Clip(notes), fmt.Sprintf("Back up the data of %s before any change: %s.", prose.Join(backup.Nodes()), backup.Why))
-	}
-	return notes
+	return slices.Concat(phrase.Notices(p), phrase.BackupNotices(p.Commands))
 }
 
 // printSubstitute says so if a plan is neither the recommended one nor that of a chosen node.
