@@ -60,8 +60,7 @@ func (p *Proof) Handle(node string, ids ...string) {
 // gate completes the basis of every plan with what only the whole run knows, and sums it up in Plan.Unproven and
 // Plan.Provided. All commands and outputs derive the loss statement from these. A cluster with unread files has no plan by now.
 func (c *Cluster) gate() {
-	for i := range c.Plans {
-		p := &c.Plans[i]
+	for _, p := range c.plansAndFallbacks() {
 		premises := slices.Concat(p.Basis, c.unknownLosses(p), c.admitOutsiders(p))
 		if c.Verdict.Provisional && !p.NeedsOnlyMajority {
 			premises = slices.Insert(premises, 0, MembersPresent.Of("").Unknown(c.missingMembers()).InGeneral())
@@ -77,6 +76,7 @@ func (c *Cluster) gate() {
 		p.addRemedies()
 		p.sumUpBasis()
 	}
+	c.dropCostlierFallbacks()
 }
 
 // testsLatestState reports whether the steps themselves make sure that a node has committed nothing since it was read.

@@ -62,8 +62,8 @@ func (c *Cluster) reportDuplicates(nodes []ReadNode) {
 	c.addLead("LWX018", sentence, "", evidence)
 
 	premise := MembersPresent.Of("").Assumed(names+" were copied from different hosts", evidence...).EndedBy("copy each host again, or use lastwrite collect")
-	for i := range c.Plans {
-		if p := &c.Plans[i]; len(p.Basis) > 0 {
+	for _, p := range c.plansAndFallbacks() {
+		if len(p.Basis) > 0 {
 			p.Basis = append(slices.Clip(p.Basis), premise)
 		}
 	}

@@ -14,8 +14,7 @@ import (
 func (c *Cluster) weighLeftovers() {
 	for _, n := range lists.Where(c.Nodes, func(n *Node) bool { return n.Observed.Leftovers != nil }) {
 		c.reportUnfinishedRecovery(n)
-		for i := range c.Plans {
-			p := &c.Plans[i]
+		for _, p := range c.plansAndFallbacks() {
 			base := lists.First(c.Nodes, func(n *Node) bool { return n.Name == p.Base })
 			if base == nil || len(p.Basis) == 0 {
 				continue

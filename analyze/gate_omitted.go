@@ -29,8 +29,7 @@ func (b OmittedBackup) mayBeAheadOf(n *Node) bool {
 
 // weighBackups qualifies the loss of each plan whose base is a backup, or may be older than an omitted backup.
 func (c *Cluster) weighBackups(omitted []OmittedBackup) {
-	for i := range c.Plans {
-		p := &c.Plans[i]
+	for _, p := range c.plansAndFallbacks() {
 		base := lists.First(c.Nodes, func(n *Node) bool { return n.Name == p.Base })
 		if base == nil || len(p.Basis) == 0 || base.Observed.IsUp() {
 			continue

@@ -54,4 +54,5 @@ func (p *Plan) doubtByVeto(reason string) {
 	doubt := audited.Of("").Unknown("the audit has vetoed this plan, because " + reason).EndedBy("follow the steps of lastwrite explain LWX021")
 	p.Basis = append(slices.Clip(p.Basis), doubt)
 	p.sumUpBasis()
+	p.Procedure.Fallbacks = nil // they rest on the same judgement
 }

@@ -19,11 +19,37 @@ type StartFailure struct {
 	Nodes []string // on which the cause has to be removed
 	Fix   string   // an imperative sentence
 	Task  string   // what Fix is about, as in "find the cause"; "" for the removal of a known cause
+
+	CanWait  bool // other nodes can recover without the fix: the cause suggests no data that the analysis has missed
+	CanRetry bool // the cause itself does not make another start dangerous
 }
 
 // AssessServers sets the Status of the nodes of one cluster. hasOthers says that members without evidence may be up.
 // Run calls it for every cluster; a family whose plans read the result calls it earlier.
 func AssessServers(nodes []*Node, hasOthers bool) {
+	for i, status := range statusesOf(nodes, hasOthers) {
+		nodes[i].Status = status
+	}
+}
+
+// FailingServers names the nodes of a stopped cluster whose next start is likely to fail like their last, whatever the plan.
+func FailingServers(nodes []*Node) (names []string) {
+	for i, status := range statusesOf(nodes, false) {
+		n := nodes[i]
+		if !status.FailsByItself() {
+			continue
+		}
+
+		// The plans repair what the files themselves forecast.
+		isForecast := n.Start.Error != "" && pageOf(n.System, n.Start.Error).ID == cmp.Or(status.Cause.Symptom, status.Cause.ID)
+		if !isForecast {
+			names = append(names, n.Name)
+		}
+	}
+	return names
+}
+
+func statusesOf(nodes []*Node, hasOthers bool) []*nodestate.Status {
 	evidence := lists.Map(nodes, func(n *Node) *nodestate.Evidence {
 		if n.Successor(nodes) != nil { // the unit and the journal of its host are not about it
 			return &nodestate.Evidence{Node: n.Name}
@@ -38,9 +64,7 @@ func AssessServers(nodes []*Node, hasOthers bool) {
 		e.HasData = !n.Empty && !n.Observed.isDirectoryEmpty && n.Position.Bound != None
 		return &e
 	})
-	for i, status := range nodestate.Assess(evidence, hasOthers) {
-		nodes[i].Status = status
-	}
+	return nodestate.Assess(evidence, hasOthers)
 }
 
 // diagnoseStarts reports each server that failed to start, is starting or is held.
@@ -49,7 +73,10 @@ func (c *Cluster) diagnoseStarts() {
 	manual := lists.Where(c.Findings, func(f Finding) bool { return f.Remedy != "" })
 	for _, fix := range lists.Distinct(manual, func(f Finding) string { return f.Remedy }) {
 		same := lists.Where(manual, func(f Finding) bool { return f.Remedy == fix })
-		c.StartFailures = append(c.StartFailures, StartFailure{Nodes: lists.Map(same, func(f Finding) string { return f.Node }), Fix: fix})
+		c.StartFailures = append(c.StartFailures, StartFailure{
+			Nodes: lists.Map(same, func(f Finding) string { return f.Node }), Fix: fix,
+			CanWait: same[0].OnlyBlocksStart, CanRetry: same[0].OnlyBlocksStart,
+		})
 	}
 	failed := lists.Where(c.Nodes, func(n *Node) bool { return n.Status != nil && n.Status.Cause != nil })
 	failed = lists.Where(failed, func(n *Node) bool { return !c.adoptsCauseOfCheck(n) })
@@ -199,7 +226,9 @@ func (c *Cluster) reportFailure(nodes []*Node) {
 		if causes[0].ID == "disk-full" && nodes[0].Observed.Facts == nil {
 			task = "free disk space or inodes (df -h, df -i)"
 		}
-		c.StartFailures = append(c.StartFailures, StartFailure{Nodes: hosts, Fix: fix, Task: task})
+		c.StartFailures = append(c.StartFailures, StartFailure{
+			Nodes: hosts, Fix: fix, Task: task, CanWait: !causes[0].MayHideData(), CanRetry: !causes[0].EndangersData(),
+		})
 	}
 }
 

@@ -250,6 +250,9 @@ type Finding struct {
 	IsOfLog  bool       `json:"-"`                  // it reports a failure that a log shows
 	Decisive bool       `json:"-"`                  // in a report: it is about the data that the first plan keeps or loses
 	Impact   Impact     `json:"-"`
+
+	// OnlyBlocksStart says that the cause behind Remedy keeps the node from starting, and has no bearing on the plan.
+	OnlyBlocksStart bool `json:"-"`
 }
 
 // A History is one line of writes that nodes share. Two histories in a
@@ -333,6 +336,9 @@ type RecoveryTraits struct {
 	SparesServing  bool // plans stop a serving node only if another node has writes that it lacks
 	StopsAll       bool // plans begin with a stop of all nodes, also of those that serve
 	MayBeAutomatic bool // a healthy cluster may have recovered by itself, with a loss that no file shows
+
+	// FailedStartHarms says that a server drops from its configuration what it could not load or join.
+	FailedStartHarms bool
 }
 
 // A Peer is a member that the files of a cluster name, given or not, under

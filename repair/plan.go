@@ -172,6 +172,7 @@ func New(tool string, c analyze.Cluster, p analyze.Plan, identify func(node, fil
 	// The file stores each command once.
 	f.Plan.Procedure.Commands = nil
 	f.Plan.Installation.Commands = nil
+	f.Plan.Procedure.Fallbacks = nil // only recover.sh has them
 
 	for _, d := range uses(&p) {
 		known, err := identify(d.Node, d.File)

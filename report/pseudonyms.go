@@ -31,6 +31,7 @@ func withholdCommands(c, original *analyze.Cluster, flags string) {
 		p.Repair = ""
 		p.Commands = withoutCode(p.Commands)
 		p.Procedure.Commands = withoutCode(p.Procedure.Commands)
+		p.Procedure.Fallbacks = nil
 		selectors[p.ID] = p.See
 	}
 

@@ -12,6 +12,12 @@ import (
 func AssertNoVeto(t testing.TB, clusters []analyze.Cluster, o analyze.Options) {
 	t.Helper()
 	for i := range clusters {
+		for _, p := range clusters[i].Plans {
+			if len(p.Procedure.Fallbacks) > 0 {
+				AssertNoVeto(t, []analyze.Cluster{*clusters[i].WithFallbacksOf(&p)}, o)
+			}
+		}
+
 		record := planaudit.Run(&clusters[i], len(o.Addresses)+len(o.Target) > 0)
 		for _, result := range record.Plans {
 			if len(result.Vetoes) > 0 {

@@ -71,6 +71,7 @@ func checkCertificateExpiry(g *group, w *member) check.Problems {
 		p.Severity = analyze.Warning
 		p.Lead = "The cluster certificate expired on " + end + "."
 		p.Remedy = "Install the same new cluster.crt and cluster.key on all members."
+		p.OnlyBlocksStart = true
 		return check.Problems{p.FixedBy(confirm)}
 	}
 	p := check.New("LWC086", from.name(), evidence,

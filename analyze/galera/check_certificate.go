@@ -21,6 +21,7 @@ func checkCertificate(g *comparison, m *model) check.Problems {
 		return check.Problems{p}
 	}
 	p.Remedy = "Renew the TLS certificate for replication, and its CA if that has expired too."
+	p.OnlyBlocksStart = true
 	p.Lead = "The TLS certificate for replication expired on " + day + "."
 	return check.Problems{p}
 }

@@ -19,5 +19,6 @@ func checkClonedIdentity(g *comparison, m *model) check.Problems {
 	p := check.New("LWG021", m.name(), m.at(m.View.MyUUIDField.Span, m.View.MyUUID.String()), "%s Its directory was probably cloned.", lead)
 	p.Lead = lead
 	p.Remedy = "Rename gvwstate.dat in the data directory, while this server is stopped."
+	p.OnlyBlocksStart = true
 	return check.Problems{p}
 }

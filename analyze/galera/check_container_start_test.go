@@ -88,7 +88,7 @@ func TestEmptiedContainerCannotBootstrap(t *testing.T) {
 	require.Equal(t, analyze.FateEmptied, p.FateOf("n3"))
 	state := indexOfCommand(p, "'uuid:    00000000-0000-0000-0000-000000000000' 'seqno:   -1' 'safe_to_bootstrap: 0'")
 	assert.Greater(t, state, indexOfCommand(p, "mv -T"))
-	assert.Less(t, state, indexOfCommand(p, "docker start"))
+	assert.Less(t, state, indexOfWork(p, "n3", starts))
 	assert.Positive(t, indexOfCommand(p, "shop_n3/_data/mysql"))
 }
 

@@ -19,6 +19,7 @@ func checkNameService(g *group) (found check.Problems) {
 			"At its last start, no name in wsrep_cluster_address resolved.")
 		p.Lead = "The last start of " + prose.Join(names(failed)) + " failed because no name in wsrep_cluster_address resolved."
 		p.Remedy = "Run getent hosts NAME for each name in wsrep_cluster_address. If one has no address, repair DNS or add it to /etc/hosts."
+		p.OnlyBlocksStart = true
 		found = append(found, p)
 	}
 	return found

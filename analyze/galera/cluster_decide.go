@@ -142,7 +142,7 @@ func (g *comparison) endsWithItsCache(m *model, seqno uint64) bool {
 
 // prefer orders equals: a server that can open the directory, one that lost
 // nothing below its position, one that no check demotes, a state file that tells the truth, a
-// safe_to_bootstrap that can be believed, a clean stop, the higher lower bound, the cache that reaches
+// safe_to_bootstrap that can be believed, a clean stop, the higher lower bound, a host that can start it, the cache that reaches
 // back furthest, the member's identity.
 func (g *comparison) prefer(a, b *model) int {
 	return cmp.Or(
@@ -154,6 +154,7 @@ func (g *comparison) prefer(a, b *model) int {
 		cmp.Compare(rank.Int(!a.clean()), rank.Int(!b.clean())),
 		g.compareUndecided(b, a),
 		bound.CompareProven(g.reach[b].Floor, g.reach[a].Floor),
+		cmp.Compare(rank.Int(g.isUnable(a)), rank.Int(g.isUnable(b))),
 		cmp.Compare(a.serves(a.Span.Floor.LastProven()), b.serves(b.Span.Floor.LastProven())),
 		tiebreak.Compare(a.tieKey(), b.tieKey()),
 	)

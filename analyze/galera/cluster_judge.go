@@ -40,6 +40,7 @@ type comparison struct {
 	sizes     map[*model]map[string]int64 // of the files in the data directory
 
 	hasDigests map[[2]*model]bool // the pairs whose rows were compared
+	failing    []string           // the nodes whose starts fail for a cause of their own
 	isReplayed bool               // the base is to receive the write sets of the other nodes by a replay
 }
 

@@ -32,7 +32,7 @@ func TestServedWithoutReplication(t *testing.T) {
 		unfounded bool
 	}{
 		"one of three": {nodes: []maker{n("n1", 0, 20, alone), n("n2", 1, 20, quiet), n("n3", 2, 20, quiet)}, recent: []string{"n1"}, title: "n1 " +
-			"wrote data without replication. Recover the seqno on n1, empty n2 and n3, bootstrap n1, then rejoin the others with a full state transfer"},
+			"wrote data without replication. Recover the seqno on n1, bootstrap n1, empty n2 and n3, then rejoin the others with a full state transfer"},
 		"The others continued and " +
 			"crashed later": {nodes: []maker{n("n1", 0, 15, alone), n("n2", 1, 20, quiet), n("n3", 2, 20, quiet)}, loses: "its writes without " +
 			"replication (up to 85 transactions), which no other node has"},

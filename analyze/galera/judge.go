@@ -93,6 +93,7 @@ func (g roster) judge(clusters int) *group {
 		m.Node.Start = m.start()
 		m.Node.Rejoins = comesBack(m)
 	}
+	c.failing = analyze.FailingServers(nodesOf(c.nodes))
 	missing := c.notGiven()
 	if len(c.nodes) == 1 && c.nodes[0].Node.BackupSet != nil { // a restore replaces the data of all members
 		missing = nil

@@ -91,7 +91,9 @@ func TestStoppedWithPartsElsewhere(t *testing.T) {
 	c := analysed(t, host(nodes.Load(t), "innodb_log_group_home_dir = /srv/redo\n", map[string]string{"ib_logfile": "gone/"}), analyze.Options{})
 	assert.Equal(t, []string{"node3"}, c.Verdict.MostRecent)
 	assert.Equal(t, "/srv/redo is present on node1, node2 and node3", c.Plans[0].Provided)
-	assert.True(t, runs(c.Plans[0], "node1, node2, node3", "ls -ld /srv/redo"))
+	for _, node := range []string{"node1", "node2", "node3"} {
+		assert.True(t, runs(c.Plans[0], node, "ls -ld /srv/redo"), node)
+	}
 	assert.Empty(t, c.Plans[0].Steps, "no copy of a part is whole")
 }
 

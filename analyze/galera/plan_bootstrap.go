@@ -18,7 +18,7 @@ import (
 
 // draftBootstrap lets one node form the cluster, and the others join it.
 func draftBootstrap(g *group, base *model) (plan.Draft, bool) {
-	return draftBootstrapWith(g, base, nodeActions(g, base))
+	return draftBootstrapWith(g, base, g.actionsWithoutLost(base))
 }
 
 func resyncAllID(base *model) string { return "continue-from-" + base.name() + "-others-empty" }
@@ -26,7 +26,7 @@ func resyncAllID(base *model) string { return "continue-from-" + base.name() + "
 // draftResyncAll is draftBootstrap with empty directories for all others. After a schema change
 // that may have taken effect on only some nodes, or with other values, nothing else makes them equal without a comparison.
 func draftResyncAll(g *group, base *model) (plan.Draft, bool) {
-	actions := nodeActions(g, base)
+	actions := g.actionsWithoutLost(base)
 	isInterrupted := len(inSchemaChange(actions)) > 0 && othersKept(base, actions)
 	if !isInterrupted && !g.keepsBackfill(base, actions) {
 		return plan.Draft{}, false
@@ -48,16 +48,44 @@ func draftBootstrapWith(g *group, base *model, actions []nodeAction) (plan.Draft
 	if !base.Condition.usable() || !findsPosition {
 		return plan.Draft{}, false
 	}
+
+	// The position of an unable joiner is tested only after the bootstrap, so the base has to show that the cluster has not run since.
+	actions = g.withRetests(base, actions, func(m *model) bool {
+		return m.mayRewriteStateFiles() || m == base && m.needsRecovery() && slices.ContainsFunc(g.nodes, g.isUnable)
+	})
+	d := draftBootstrapFates(g, base, actions)
+	if externalPathsCondition(actions) == "" && !base.Engine.NeedsTables { // else no copy would be complete
+		d.Steps, d.Promise = repairSteps(g, base, actions)
+	}
+
+	edits, copies, emptying := prepareNodes(g, base, actions)
+	d.Joiners = g.lateJoiners(base, actions, edits)
+	if slices.ContainsFunc(edits, isEdit) || base.aside() != "" || len(base.Lost) > 0 {
+		d.Kind = analyze.Edit
+	}
+	d.Title = bootstrapTitle(g, base, actions, edits, d.Joiners)
+	if h := base.host(); h.Bare() && !h.Managed() {
+		edits, copies = withSingleNodeView(g, base, edits, copies)
+	}
+	hold, release := holds(base, actions)
+	stop := slices.Concat(withDefinitionChanges(g.stopping(actions), base, actions), g.stopArbitrators(g.arbitratorNodes()),
+		hold, g.broughtBack(actions), mounted(actions), putBackFirst(base, actions))
+	start := withAbandonedReplay(base, g.starting(base, actions, release))
+	d.Actions, d.Placement = slices.Concat(stop, edits, emptying, start), slices.Concat(stop, copies, emptying, start)
+	g.completeRestore(&d, base)
+	return d, d.IsFeasible()
+}
+
+// draftBootstrapFates returns the draft of a bootstrap without its title and its actions.
+func draftBootstrapFates(g *group, base *model, actions []nodeAction) plan.Draft {
 	d := draftFates(g, base, actions)
 	d.Strategy = "bootstrap"
 	d.ID, d.Restored = "continue-from-"+base.name(), base.Backup != nil
 	d.Losses = g.confirmed(base)
 	d.Warnings = g.warnings(base, actions)
-	external := externalPathsCondition(actions)
-	d.Conditions = []string{external}
-	if external == "" && !base.Engine.NeedsTables { // else no copy would be complete
-		d.Steps, d.Promise = repairSteps(g, base, actions)
-	}
+	d.Conditions = []string{externalPathsCondition(actions)}
+	d.Guards, d.Never = g.guardsAfterStarts(actions), g.traps(base)
+
 	isContained := func(m *model) bool { return base.continues(m) || g.containment(m, base).Result == contained }
 	isLeftOpen := func(m *model) bool { return m != base && !isContained(m) }
 	if slices.ContainsFunc(g.usable(), (*model).stoppedUnnamed) && (!slices.ContainsFunc(g.nodes, isContained) || slices.ContainsFunc(g.usable(), isLeftOpen)) {
@@ -67,27 +95,7 @@ func draftBootstrapWith(g *group, base *model, actions []nodeAction) (plan.Draft
 	} else if g.hasOtherRows(base) { // the nodes may never have been apart
 		d.AskFirst = "First find out which node has the right rows."
 	}
-
-	edits, copies, emptying := prepareNodes(g, base, actions)
-	edits, tests := g.splitTestsOfJoiners(base, edits)
-	if slices.ContainsFunc(edits, isEdit) || base.aside() != "" || len(base.Lost) > 0 {
-		d.Kind = analyze.Edit
-	}
-	d.Title = bootstrapTitle(g, base, actions, edits)
-	if h := base.host(); h.Bare() && !h.Managed() {
-		edits, copies = withSingleNodeView(g, base, edits, copies)
-	}
-	hold, release := holds(base, actions)
-	stop := slices.Concat(withDefinitionChanges(g.stopping(), base, actions), g.stopArbitrators(g.arbitratorNodes()),
-		hold, g.broughtBack(actions), mounted(actions), putBackFirst(base, actions))
-	start := withAbandonedReplay(base, g.starting(base, actions, release))
-	d.Actions, d.Placement = slices.Concat(stop, edits, emptying, start), slices.Concat(stop, copies, emptying, start)
-	for _, test := range tests {
-		d.Actions = beforeJoin(d.Actions, test)
-	}
-	d.Guards, d.Never = g.guards(), g.traps(base)
-	g.completeRestore(&d, base)
-	return d, d.IsFeasible()
+	return d
 }
 
 // repairSteps write a copy of each directory that is kept.
@@ -124,7 +132,7 @@ func prepareNodes(g *group, base *model, actions []nodeAction) (edits, copies, e
 			view = g.withoutOutdatedView(a.model)
 		}
 		setup, _ := a.fixes(a.model == base) // no copy replaces the option files
-		edits, views = append(edits, a.edits(a.model == base)...), append(views, view...)
+		edits, views = append(edits, a.edits(a.model == base)...), append(views, a.toleratingStarts(view)...)
 		copies = append(append(copies, setup...), a.installCopy(a.model == base)...)
 	}
 	return append(withSharedCommandFirst(edits), views...), copies, emptying
@@ -156,7 +164,7 @@ func withSingleNodeView(g *group, w *model, edits, copies []recovery.Action) (_,
 	alone := do.Write{Path: w.on(h, w.Layout.StateFile("gvwstate.dat")), Lines: g.aloneView(w),
 		Why: "with a single-node view, a normal container start forms the Primary Component"}
 	copies = append(copies, alone.On(h))
-	if !g.sawLast(w) {
+	if !g.sawLast(w) || w.mayRewriteStateFiles() {
 		return append(edits, alone.On(h)), copies
 	}
 

@@ -135,7 +135,9 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 	}
 	out := append(bootstrapping(w.host(), expected), release...)
 	others := slices.DeleteFunc(slices.Clone(actions), func(a nodeAction) bool { return a.model == w || a.Idle })
-	slices.SortStableFunc(others, func(a, b nodeAction) int { return cmp.Compare(rank.Int(!a.Kept), rank.Int(!b.Kept)) })
+	slices.SortStableFunc(others, func(a, b nodeAction) int {
+		return cmp.Or(cmp.Compare(rank.Int(g.isUnable(a.model)), rank.Int(g.isUnable(b.model))), cmp.Compare(rank.Int(!a.Kept), rank.Int(!b.Kept)))
+	})
 	if w.host().Together() && len(others) > 0 {
 		why := "wait until wsrep_local_state_comment is Synced on each"
 		if full := lists.Map(lists.Where(others, func(a nodeAction) bool { return !a.Kept }), nodeAction.name); len(full) > 0 {

@@ -21,14 +21,27 @@ type nodeAction struct {
 	Join    join              // how it joins the base
 	Reason  string            // why it needs an SST: a finding, for Step.Because
 	Lagging bool              // it is only too far behind: its donor notices, and sends everything
-	Idle    bool              // no server starts with it: the host has another directory
+	Idle    bool              // no server starts with it: the host has another directory, or is lost
 	// Unproven says that the base is not shown to have all its writes, so no transfer may overwrite its files.
 	Unproven bool
+	// IsRetested says that its server's recovery takes the place of the guards on its state files: see plan_retest.go.
+	IsRetested bool
 }
 
 // nodeActions decides about all nodes of a cluster that continues from base.
 func nodeActions(g *group, base *model) []nodeAction {
 	return lists.Map(g.nodes, func(m *model) nodeAction { return decideNode(g, m, base) })
+}
+
+// actionsWithoutLost is nodeActions for a plan that does nothing on the hosts that were declared lost. Their copies are still compared.
+func (g *group) actionsWithoutLost(base *model) []nodeAction {
+	return lists.Map(nodeActions(g, base), func(a nodeAction) nodeAction {
+		if a.model == base || !g.isLost(a.model) {
+			return a
+		}
+		a.Idle = true
+		return a.discarded("its host is lost")
+	})
 }
 
 // decideNode keeps a directory if it forms the cluster, or can join by IST.

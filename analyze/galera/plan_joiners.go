@@ -25,18 +25,27 @@ func beforeJoin(actions []recovery.Action, a recovery.Action) []recovery.Action 
 	return slices.Insert(slices.Clone(actions), at, a)
 }
 
-// splitTestsOfJoiners separates the recoveries that a bootstrap need not wait for: each only tests the
-// position of a node that has no other edit, and that the base has outlived.
-func (g *group) splitTestsOfJoiners(base *model, edits []recovery.Action) (first, later []recovery.Action) {
-	editsOf := map[string]int{}
-	for _, a := range edits {
-		editsOf[a.Host.Node]++
+// lateJoiners names the nodes whose preparation a bootstrap need not wait for.
+func (g *group) lateJoiners(base *model, actions []nodeAction, edits []recovery.Action) []string {
+	// The data of such a base may be put on the host of another node.
+	if base.Backup != nil || g.isLost(base) {
+		return nil
 	}
 
-	canWait := func(a recovery.Action) bool {
-		return !isEdit(a) && editsOf[a.Host.Node] == 1 && a.Host.UsesSystemd() && g.hasOutlived(base, g.node(a.Host.Node))
-	}
-	return slices.DeleteFunc(slices.Clone(edits), canWait), lists.Where(edits, canWait)
+	return lists.Map(lists.Where(actions, func(a nodeAction) bool {
+		// Its server's position is the second witness that the base is the right one. A host that fails cannot give it.
+		recovers := slices.ContainsFunc(edits, func(e recovery.Action) bool { return e.Op == recovery.Recover && e.Host.Node == a.name() })
+		provesChoice := a.Kept && recovers && !g.hasOutlived(base, a.model) && !g.isUnable(a.model)
+		return a.model != base && a.canPrepareAlone() && !provesChoice
+	}), nodeAction.name)
+}
+
+// canPrepareAlone reports whether a node stays down while the others start, and its steps concern no other.
+func (a nodeAction) canPrepareAlone() bool {
+	h := a.host()
+	startsAlone := !h.Together() && !h.Managed() && !h.Remote()
+	sharesDefinition := a.Problems.Has(inDefinition) // one Compose file has all containers
+	return !a.Idle && startsAlone && !sharesDefinition && a.Backup == nil
 }
 
 // hasOutlived reports whether the provider's own files show that a node is not ahead of the base, whatever our positions say.

@@ -126,6 +126,8 @@ func draftNewUUID(g *group, base *model, serving []*model) plan.Draft {
 
 	comparison := compareServing(serving, "If they differ, find the node with the right rows, and use --plan "+newUUIDPrefix+"NODE")
 	d.Actions = slices.Concat(comparison, stops, setup, g.beginHistory(base), edits, emptying, starts)
+	d.Joiners = g.lateJoiners(base, others, edits)
+	d.Title.After = append(d.Title.After, prose.If(len(d.Joiners) > 0, "start the %s", prose.Verb(len(others), "other node", "others")))
 	d.Guards, d.Never = g.guardsUnderZeroUUID(), []analyze.Command{neverBootstrapBeside()}
 	return d
 }

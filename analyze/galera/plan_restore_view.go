@@ -36,7 +36,7 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 		Suffix: prose.If(len(joiners) > 0, ". Afterwards, start %s", prose.Join(lists.Map(joiners, nodeAction.name))) + needsNoBootstrap,
 	}
 
-	stops := append(g.stopping(), g.stopArbitrators(g.arbitratorsOutside(view.Nodes))...)
+	stops := append(g.stopping(others), g.stopArbitrators(g.arbitratorsOutside(view.Nodes))...)
 	together := "start " + prose.Join(names(view.Nodes)) + " at the same time, each in its own terminal. Each waits until all of them are up"
 	starts := g.startViewAndJoiners(base, view, joiners, together)
 	d.Actions = slices.Concat(stops, mounted(members), edits, starts)
@@ -49,7 +49,7 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 
 // draftViewFates begins a draft in which the members of a saved view keep their data, and elect the most advanced of them.
 func draftViewFates(g *group, base *model, view restore) (d plan.Draft, members, others []nodeAction) {
-	for _, a := range nodeActions(g, base) {
+	for _, a := range g.withRetests(base, g.actionsWithoutLost(base), (*model).mayRewriteStateFiles) {
 		if a.State = a.stateToWrite(false); slices.Contains(view.Nodes, a.model) {
 			members = append(members, nodeAction{model: a.model, Kept: true, State: a.State})
 		} else {
@@ -64,13 +64,13 @@ func draftViewFates(g *group, base *model, view restore) (d plan.Draft, members,
 	d.ID = "restore-primary-component"
 	d.Losses = g.confirmed(base)
 	d.Conditions = []string{externalPathsCondition(members)}
-	d.WayOut = "If a member does not come up, the others hang. Then leave this plan: " +
-		"analyze new copies, and bootstrap with --plan continue-from-" + base.name() + "."
-	d.Guards = g.guards()
+	d.Joiners = lists.Map(lists.Where(others, nodeAction.canPrepareAlone), nodeAction.name)
+	d.Guards = g.guardsAfterStarts(others)
 	d.Never = g.traps(base)
 	if len(d.Never) > 0 { // they name only the nodes that are behind, which would seem to allow the others
 		d.Never = append(d.Never, recovery.Never("bootstrap any node during this plan"))
 	}
+	g.addFallbacks(&d, view)
 	return d, members, others
 }
 
@@ -85,10 +85,10 @@ func (g *group) startViewAndJoiners(base *model, view restore, joiners []nodeAct
 		changes := a.preparation()
 		when := "do this once the cluster is Primary. The node needs a full state transfer" + g.volume(base)
 		if a.Kept {
-			changes = postponed(append(changes, g.withoutOutdatedView(a.model)...))
+			changes = append(changes, a.toleratingStarts(g.withoutOutdatedView(a.model))...)
 			when = "do this once the others show wsrep_cluster_status = Primary"
 		}
-		starts = append(append(starts, changes...), do.Start{Later: true, Why: when}.On(a.host()))
+		starts = append(append(starts, postponed(changes)...), do.Start{Later: true, Why: when}.On(a.host()))
 	}
 	receivers := append(lists.Map(behind, func(m *model) nodeAction { return nodeAction{model: m} }), joiners...)
 	return slices.Concat(starts, flushJoiners(receivers, true), g.startArbitrators(g.arbitratorsOutside(view.Nodes)))

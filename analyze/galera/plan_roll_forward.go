@@ -68,7 +68,7 @@ func draftRollForward(g *group, r *rollForward) (plan.Draft, bool) {
 	d.ID, d.Kind, d.Title = "roll-forward-"+w.name(), analyze.Edit, r.title(actions)
 	d.Steps, d.Promise, d.Placement = nil, nil, nil // repair cannot write the result
 	d.Replay = &analyze.Replay{Node: r.source.name(), First: r.First, Last: r.Last, Transactions: r.Data()}
-	d.Actions = r.withReplay(d.Actions)
+	d.Actions, d.Joiners = r.withReplay(d.Actions), nil
 	d.Never = append(lists.Where(d.Never, func(c analyze.Command) bool { return c.Within }), r.traps(actions)...)
 	d.Warnings = append(r.warnings(), d.Warnings...)
 

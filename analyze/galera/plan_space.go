@@ -15,7 +15,6 @@ import (
 )
 
 const (
-	minFreeBytes  = 64 << 20 // for any start; recover.sh has the same number
 	spareBytes    = 16 << 20 // beside a state transfer, for the temporary tablespace and the logs
 	fullDiskBytes = 1 << 20  // with less, a start in progress is not waited for
 )
@@ -75,8 +74,12 @@ func requireSpace(g *group, d plan.Draft) plan.Draft {
 		shortage := fmt.Sprintf("%s needs %d MiB of free space, and has %d MiB", m.name(), needed>>20, m.storage().FreeBytes>>20)
 		advice := strings.TrimSuffix(m.storage().SpaceAdvice(), ".")
 		if !g.canServeWithout(m, d.Actions) {
-			shortages = append(shortages, shortage)
 			tests = append(tests, spaceTest(m, needed, advice))
+			if slices.Contains(d.Joiners, n.Name) { // the builder postpones the test with its other steps
+				d.Title.Suffix += ". To join, " + shortage
+			} else {
+				shortages = append(shortages, shortage)
+			}
 			continue
 		}
 

@@ -69,6 +69,10 @@ func (m *model) newStateFile() galera.SavedState {
 
 // stateEdits prepares grastate.dat of a node that keeps its directory.
 func (a nodeAction) stateEdits(isBase bool) []recovery.Action {
+	if a.IsRetested {
+		return a.retest(isBase)
+	}
+
 	h := a.host()
 	if !provider.IsEditable(a.model.State) {
 		return append(a.replaceStateFile(a.newStateFile()), a.editsOfNewStateFile(isBase)...)
@@ -88,6 +92,7 @@ func (a nodeAction) editsOfNewStateFile(isBase bool) []recovery.Action {
 
 // editsOfCopy follow the installation of a repaired copy, whose host may be a new one with another unit.
 func (a nodeAction) editsOfCopy(isBase bool) []recovery.Action {
+	a.IsRetested = false                                 // no server has run on the copy
 	if a.State.Seqno >= 0 && a.host().CanRunRecovery() { // that seqno would override the recovery of a start
 		return a.recoveryEdits(nil, true, []recovery.Guard{seqnoGuard(a.stateFile(), a.State.Seqno)})
 	}
@@ -114,7 +119,7 @@ func (a nodeAction) positionEdits(have galera.SavedState, isSafe, unitRecovers b
 
 // recoveryEdits returns the step in which the server recovers its position. It is empty for a node that needs none.
 func (a nodeAction) recoveryEdits(lines []string, records bool, guards []recovery.Guard) []recovery.Action {
-	if !a.needsRecovery() {
+	if !a.needsRecovery() && !a.IsRetested {
 		return nil
 	}
 
@@ -122,6 +127,7 @@ func (a nodeAction) recoveryEdits(lines []string, records bool, guards []recover
 	r := recovery.PositionRecovery{
 		History: a.UUID.String(), AtLeast: a.Limits.atLeast, AtMost: a.Limits.atMost, HasCeiling: a.Limits.hasCeiling,
 		Records: records, KeepsSaved: a.Node.Running && provider.LacksSeqno(a.model.State), Options: a.binlogOption(),
+		Repeats: a.IsRetested,
 	}
 	if a.Node.Running && a.Backup == nil { // the stop may have changed the file
 		guards = nil

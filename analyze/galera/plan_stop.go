@@ -12,16 +12,17 @@ import (
 )
 
 // stopping ends every server of the cluster.
-func (g *group) stopping() []recovery.Action {
+func (g *group) stopping(actions []nodeAction) []recovery.Action {
 	nodes := lists.Where(g.nodes, func(m *model) bool {
 		sharesHost := m.aside() != "" && len(g.besides(m)) > 0 || g.hasSuccessor(m)
-		return !sharesHost
+		isLeftOut := g.isLost(m) && slices.ContainsFunc(actions, func(a nodeAction) bool { return a.model == m && a.Idle })
+		return !sharesHost && !isLeftOut
 	})
 
 	// A container engine kills by itself what ignores a stop.
 	var stop do.Stop
 	if slices.ContainsFunc(nodes, func(m *model) bool { return m.host().UsesSystemd() && m.mayBeWaiting() }) {
-		stop = do.Stop{Force: true, Why: "a server that waits for the cluster ignores the stop, and is then killed"}
+		stop = stopOfWaitingUnit()
 	}
 
 	switch hosts := lists.Map(nodes, (*model).host); {
@@ -34,6 +35,10 @@ func (g *group) stopping() []recovery.Action {
 	default:
 		return withHintOnHungStart(stopEverywhere(hosts), nodes)
 	}
+}
+
+func stopOfWaitingUnit() do.Stop {
+	return do.Stop{Force: true, Why: "a server that waits for the cluster ignores the stop, and is then killed"}
 }
 
 // needsStopOrder reports whether some of the nodes could form a cluster once the others are stopped.

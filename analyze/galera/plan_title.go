@@ -12,9 +12,16 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
-func bootstrapTitle(g *group, base *model, actions []nodeAction, edits []recovery.Action) plan.Title {
-	t := plan.Title{Before: editClauses(edits, len(actions)), After: []string{"bootstrap " + base.name()}}
-	switch index, nodes := lostBinlog(actions); {
+func bootstrapTitle(g *group, base *model, actions []nodeAction, edits []recovery.Action, lateJoiners []string) plan.Title {
+	isLate := func(a recovery.Action) bool { return slices.Contains(lateJoiners, a.Host.Node) }
+	t := plan.Title{
+		Before: editClauses(slices.DeleteFunc(slices.Clone(edits), isLate), len(actions)),
+		After:  []string{"bootstrap " + base.name()},
+		Later:  editClauses(lists.Where(lists.Where(edits, isLate), isEdit), len(actions)),
+	}
+
+	early := lists.Where(actions, func(a nodeAction) bool { return !slices.Contains(lateJoiners, a.name()) })
+	switch index, nodes := lostBinlog(early); {
 	case len(base.Lost) > 0:
 		which := prose.Either(slices.ContainsFunc(base.Lost, base.replacedFile), "correct", "missing")
 		t.Before = []string{fmt.Sprintf("restore the %s table files of %s", which, base.name())}
@@ -28,7 +35,9 @@ func bootstrapTitle(g *group, base *model, actions []nodeAction, edits []recover
 		t.Lead = "The last binary log is missing on " + prose.Join(nodes)
 		t.Before = []string{fmt.Sprintf("rename the list of binary logs (%s) on %s", index, prose.Join(nodes))}
 	}
-	switch others := len(actions) - 1; {
+
+	lost := lists.Where(actions, func(a nodeAction) bool { return a.Idle && g.isLost(a.model) })
+	switch others := len(actions) - len(lost) - 1; {
 	case others == 0:
 	case g.wroteAlone(base) && !othersKept(base, actions):
 		t.Lead = base.name() + " " + base.Log.Unreplicated.Wrote() + " data without replication" + prose.If(t.Lead != "", ". %s", t.Lead)

@@ -42,10 +42,9 @@ func (g *group) drafts() []plan.Draft {
 	if g.verdict.Decided {
 		out = g.decidedPlans(out)
 		if p, ok := draftCompleteView(g); ok {
-			out = slices.Insert(out, min(len(out), rank.Int(g.options.Choose != "")), p)
-		} else if p, ok := draftRestoreView(g); ok { // it needs no bootstrap, so it comes first where it is as safe
-			second := g.options.Choose != "" || g.canElectOlderNode(g.node(g.verdict.Recommended))
-			out = slices.Insert(out, min(len(out), rank.Int(second)), p)
+			out = g.withJointStart(out, p, false)
+		} else if p, ok := draftRestoreView(g); ok {
+			out = g.withJointStart(out, p, g.canElectOlderNode(g.node(g.verdict.Recommended)))
 		} else if p, ok := askForPositions(g); ok {
 			out = append([]plan.Draft{p}, g.headPlans()...)
 		}

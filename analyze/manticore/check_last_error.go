@@ -23,6 +23,7 @@ func checkLastError(_ *ranking, m *member) check.Problems {
 	case !strings.Contains(line.Text, "failed to lock"):
 		p.Lead = fmt.Sprintf("The disk of %s was full when searchd last ran (\"No space left on device\").", h.Name)
 		p.Remedy = "Check df -h and df -i for the data and binlog directories, and free space. Do not delete a binlog: it has the unsaved documents."
+		p.OnlyBlocksStart = true
 	case !h.Node.Observed.Stopped: // else the other process has ended too
 		p.Lead = fmt.Sprintf("A start on %s ended with \"failed to lock\": another searchd was running.", h.Name)
 		p.Remedy = "Look for a running searchd with ps. If there is one, do not continue: collect the files again, or analyze with --running."

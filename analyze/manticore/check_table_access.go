@@ -34,6 +34,7 @@ func checkTableAccess(_ *ranking, m *member) check.Problems {
 		"At its last start, searchd had no permission to open table %s, and removed it from the cluster on this node.", table)
 	p.Lead = fmt.Sprintf("The server on %s had no permission to open table %s.", h.Name, table)
 	p.Remedy = "Make the user of searchd the owner of the data directory and all files in it."
+	p.OnlyBlocksStart = true
 	return check.Problems{p.With(unservedTable | replacedByTransfer)}
 }
 

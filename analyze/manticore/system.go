@@ -32,7 +32,7 @@ func (System) Name() string { return "manticore" }
 
 // Units returns how the replication counts.
 func (System) Units() analyze.Units {
-	return analyze.Units{Entry: "transaction", Seqnos: true, Recovery: analyze.RecoveryTraits{StopsAll: true}}
+	return analyze.Units{Entry: "transaction", Seqnos: true, Recovery: analyze.RecoveryTraits{StopsAll: true, FailedStartHarms: true}}
 }
 
 // Find returns the data directories below the root of fsys.

@@ -102,6 +102,10 @@ func (r *rerun) finishPlans(c *analyze.Cluster) {
 	offerReplays(c, r.Request)
 	r.assembleProcedures(c)
 	noteGuessedPaths(c)
+
+	for i := range c.Plans {
+		r.finishFallbacks(c, &c.Plans[i])
+	}
 }
 
 // askToReadAll answers for a cluster with unread files. analysis is the command line of this run.
@@ -288,8 +292,8 @@ func (r *rerun) follow(a *draft, c *analyze.Cluster, p *analyze.Plan) {
 	a.Then = append(a.Then, commands[later:]...)
 
 	newInterruption(c, p.Commands).qualify(&a.headline)
-	if at := slices.IndexFunc(a.Now, isCauseFix); at >= 0 && a.headline.causes != "" && len(c.StartFailures) > 0 {
-		a.headline.causeTask = causeTask(c) + prose.Either(at == 0, " before any other step. ", " before the next start. ")
+	if a.headline.causes != "" {
+		a.headline.causeTask = causeTask(c, commands)
 	}
 }
 

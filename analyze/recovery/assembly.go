@@ -31,7 +31,9 @@ func (r *rerun) assembleProcedures(c *analyze.Cluster) {
 		p.Placement = Numbered(p.Placement)
 		s := newAssembly(c, p)
 
+		fallbacks := p.Procedure.Fallbacks
 		p.Procedure = s.procedure(r.withPreparation(c, i))
+		p.Procedure.Fallbacks = fallbacks
 
 		// Its reader has the repaired copies already.
 		if p.Placement != nil {
@@ -40,6 +42,16 @@ func (r *rerun) assembleProcedures(c *analyze.Cluster) {
 			p.Installation = s.procedure(p.Commands)
 		}
 	}
+}
+
+// finishFallbacks completes the fallbacks of a plan. They get no command lines of lastwrite, because only its script runs them.
+func (r *rerun) finishFallbacks(c *analyze.Cluster, p *analyze.Plan) {
+	fallbacks := c.WithFallbacksOf(p)
+	addCauseFixes(fallbacks)
+	addConfirmations(fallbacks)
+	addNotes(fallbacks)
+	r.assembleProcedures(fallbacks)
+	noteGuessedPaths(fallbacks)
 }
 
 // withPreparation returns the commands of a plan, with those that produce the files which it installs or replays.

@@ -13,7 +13,7 @@ import (
 
 // withConnectionTests adds a test of the network for each node that does not reach members whose servers run.
 func withConnectionTests(c *analyze.Cluster, commands []analyze.Command) []analyze.Command {
-	at := max(0, slices.IndexFunc(commands, isCauseFix))
+	at := max(0, slices.IndexFunc(commands, func(x analyze.Command) bool { return isCauseFix(x) && !x.Later }))
 	var tests []analyze.Command
 	for _, n := range lists.Where(c.Nodes, runsOnHost) {
 		isStopped := slices.ContainsFunc(commands[:at], func(x analyze.Command) bool { return isStop(x) && x.On(n.Name) })

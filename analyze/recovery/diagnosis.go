@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -20,56 +19,9 @@ func lead(c *analyze.Cluster) string {
 	return strings.Join(lists.Distinct(leading, func(f analyze.Finding) string { return f.Lead + " " }), "")
 }
 
-// addCauseFixes makes the removal of each cause the first step of every plan that starts a server.
-func addCauseFixes(c *analyze.Cluster) {
-	for i := range c.Plans {
-		p := &c.Plans[i]
-		p.Commands, p.Placement = withCauseFixes(p.Commands, c), withCauseFixes(p.Placement, c)
-	}
-}
-
 func isStart(c analyze.Command) bool { return c.Work != nil && c.Work.Server >= analyze.Starts }
 
 func isStop(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Stops }
-
-func withCauseFixes(commands []analyze.Command, c *analyze.Cluster) []analyze.Command {
-	start, failures := lists.First(commands, isStart), c.StartFailures
-	if start.Work == nil || len(failures) == 0 {
-		return commands
-	}
-	var fixes []analyze.Command
-	for _, f := range failures {
-		fix := causeFix(f)
-		fix.Work = &analyze.Work{Sites: lists.Where(sitesOf(commands), func(s analyze.Site) bool { return slices.Contains(f.Nodes, s.Node) })}
-		if len(fix.Work.Sites) == 0 { // a running donor has no other step: the script asks on the joiner
-			fix.Work.Sites = start.Work.Sites[:1]
-		}
-		if !slices.ContainsFunc(commands, func(c analyze.Command) bool { return c.Run == fix.Run }) {
-			fixes = append(fixes, fix)
-		}
-	}
-	// Next to serving members, a server that keeps trying would start a transfer as soon as the cause is gone, and a later stop would end it.
-	at := 0
-	stopsMember := func(n *analyze.Node) bool { return n.Observed.IsUp() && commands[at].On(n.Name) }
-	for slices.ContainsFunc(c.Nodes, isRunning) && isStop(commands[at]) && !slices.ContainsFunc(c.Nodes, stopsMember) {
-		at++
-	}
-	return slices.Concat(commands[:at], fixes, commands[at:])
-}
-
-// isCauseFix reports whether a command precedes the plan and is a task, not a check.
-func isCauseFix(c analyze.Command) bool { return c.Preliminary && !c.Check }
-
-func causeFix(f analyze.StartFailure) analyze.Command {
-	does := cmp.Or(f.Task, "fix the cause of the failure")
-	return analyze.Command{Node: strings.Join(f.Nodes, ", "), Run: analyze.Task(f.Fix), Does: does, Preliminary: true}
-}
-
-// causeTask returns what the headline asks for before a server starts again.
-func causeTask(c *analyze.Cluster) string {
-	task := cmp.Or(c.StartFailures[0].Task, "fix this cause")
-	return strings.ToUpper(task[:1]) + task[1:]
-}
 
 // sitesOf returns the site of each node that has one of the commands.
 func sitesOf(commands []analyze.Command) (sites []analyze.Site) {

@@ -48,7 +48,7 @@ func (s *step) pending() shell.Code {
 	case Edit, EditList, Configure, CutLine:
 		return s.pendingEdit()
 	case Recover: // without a change of its own, it can be repeated
-		if len(s.Lines) > 0 {
+		if len(s.Lines) > 0 && !s.Position.Repeats {
 			return s.pendingEdit()
 		}
 	case Run:

@@ -24,6 +24,8 @@ type PositionRecovery struct {
 	Records bool // the seqno goes into grastate.dat
 	// KeepsSaved leaves a seqno that the server has saved at a stop since the analysis.
 	KeepsSaved bool
+	// Repeats says that the step also runs if grastate.dat has its result already, which a stop or an earlier attempt may have left.
+	Repeats bool
 
 	Options string // for the server, made with Line
 }

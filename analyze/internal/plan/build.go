@@ -21,7 +21,9 @@ func (s Subject) Build(drafts ...Draft) []analyze.Plan {
 		d.servers = s.Servers
 		if a := d.account(); !a.contradicted && !s.touchesOutsider(d) {
 			feasible = append(feasible, d)
-			plans = append(plans, d.build(a))
+			p := d.build(a)
+			p.Procedure.Fallbacks = s.buildFallbacks(d)
+			plans = append(plans, p)
 		}
 	}
 	if len(feasible) == 0 || s.leavesChoice(feasible) {
@@ -29,6 +31,16 @@ func (s Subject) Build(drafts ...Draft) []analyze.Plan {
 	}
 	if ask, ok := s.askBeforeDiscarding(feasible[0]); ok {
 		plans = slices.Insert(plans, 0, ask.build(ask.account()))
+	}
+	return plans
+}
+
+// buildFallbacks omits those that would have to ask for a decision first.
+func (s Subject) buildFallbacks(d *Draft) (plans []analyze.Plan) {
+	for _, fallback := range d.Fallbacks {
+		if built := s.Build(fallback); len(built) == 1 {
+			plans = append(plans, built[0])
+		}
 	}
 	return plans
 }
@@ -63,7 +75,7 @@ func (d *Draft) build(a *account) analyze.Plan {
 	p.Never = slices.Concat(d.Never, recovery.Commands(a.forbidden), d.forbidEarlyStarts(replaced, a.forbidden))
 	fixes := slices.Concat(a.fixes, a.manualFixes)
 	p.NeedsServer = slices.ContainsFunc(fixes, func(fix check.Problem) bool { return fix.NeedsServer })
-	p.Commands = d.commands(withFixes(d.Actions, fixes), false)
+	p.Commands = d.commands(d.withServiceFirst(withFixes(d.Actions, fixes)), false)
 	if d.Placement != nil { // repair rejects a copy that still has a fault in its data
 		p.Placement = d.commands(withFixes(d.Placement, slices.Concat(a.fixes.With(check.OutsideData), a.manualFixes)), true)
 	}

@@ -5,6 +5,8 @@
 package plan
 
 import (
+	"slices"
+
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -96,6 +98,11 @@ type Draft struct {
 	Identities func(*recovery.Host) []recovery.Guard
 	servers    []*analyze.Node // of its Subject
 
+	// Joiners are the nodes whose Actions and fixes wait until the cluster serves, except for their stops.
+	Joiners []string
+	// Fallbacks are as in analyze.Procedure.
+	Fallbacks []Draft
+
 	Restore   *analyze.RestoreSummary
 	Manual    bool   // a script could not recognize its hosts
 	Delegated string // the title, if the plan of another cluster has the commands
@@ -137,6 +144,23 @@ func (d *Draft) IsFeasible() bool { return !d.account().contradicted }
 
 // KnownLosses returns the losses that the plan will list, for choosing between drafts.
 func (d *Draft) KnownLosses() []analyze.Loss { return d.account().losses }
+
+// LosesNoMoreThan reports whether another draft states each loss, doubt and condition of this one.
+func (d *Draft) LosesNoMoreThan(other *Draft) bool {
+	statement := func(d *Draft) *analyze.Plan {
+		a := d.account()
+		return &analyze.Plan{Loses: a.losses, Basis: d.basis(a)}
+	}
+	return statement(d).LosesNoMoreThan(statement(other))
+}
+
+// CanStandIn reports whether the consent to another draft covers this one: it loses no more, and discards no further node.
+func (d *Draft) CanStandIn(other *Draft) bool {
+	discardsMore := slices.ContainsFunc(d.Nodes, func(n Node) bool {
+		return n.Fate.IsReplaced() && !slices.ContainsFunc(other.Nodes, func(o Node) bool { return o.Name == n.Name && o.Fate == n.Fate })
+	})
+	return !discardsMore && d.IsFeasible() && d.LosesNoMoreThan(other)
+}
 
 // NeedsResync returns the problems because of which a node must get a full copy of the base.
 func NeedsResync(ofNode, ofBase check.Problems) check.Problems {

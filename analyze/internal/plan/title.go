@@ -18,17 +18,28 @@ type Title struct {
 	Condition string   // "If the segment is permanently lost"
 	Before    []string // clauses for what precedes the replacement of nodes; "" is ignored
 	After     []string // and for what follows it
+	Later     []string // for the preparation of Draft.Joiners, which precedes the last clause of After
 	Unchanged string   // follows a start that needs no preparation: " as they are"
 	Suffix    string   // with its own punctuation
 }
 
 // compose returns the title, and its two halves if something precedes the last clause.
 func (t Title) compose(fixes []string, replaced []replacement) (title, preparation, start string) {
-	changes := append(distinct(t.Before), lists.Map(replaced, replacement.clause)...)
+	changes, later := distinct(t.Before), distinct(t.Later)
+	for _, r := range replaced {
+		if r.isLater {
+			later = append(later, r.clause())
+		} else {
+			changes = append(changes, r.clause())
+		}
+	}
+	after := distinct(t.After)
+	after = slices.Insert(after, max(0, len(after)-1), later...)
+
 	if len(changes) > 0 {
 		fixes, changes = append(fixes, prose.Sentence(changes[0])), changes[1:]
 	}
-	clauses := distinct(slices.Concat([]string{strings.Join(fixes, ". ")}, changes, t.After))
+	clauses := distinct(slices.Concat([]string{strings.Join(fixes, ". ")}, changes, after))
 	if len(clauses) == 0 {
 		return t.Lead + t.Suffix, "", ""
 	}
@@ -50,6 +61,8 @@ type replacement struct {
 	fate   analyze.Fate
 	source string
 	nodes  []string
+
+	isLater bool // all of them are among Draft.Joiners
 }
 
 func (d *Draft) replacements() (groups []replacement) {
@@ -61,9 +74,10 @@ func (d *Draft) replacements() (groups []replacement) {
 		source := cmp.Or(n.Source, d.Base)
 		at := slices.IndexFunc(groups, func(r replacement) bool { return r.fate == n.Fate && r.source == source })
 		if at < 0 {
-			at, groups = len(groups), append(groups, replacement{fate: n.Fate, source: source})
+			at, groups = len(groups), append(groups, replacement{fate: n.Fate, source: source, isLater: true})
 		}
 		groups[at].nodes, seen[n.Name] = append(groups[at].nodes, n.Name), true
+		groups[at].isLater = groups[at].isLater && slices.Contains(d.Joiners, n.Name)
 	}
 	return groups
 }

@@ -199,6 +199,17 @@ func (s *Status) IsInProgress() bool {
 	return s != nil && (s.State == Receiving || s.State == Starting || s.mayReceive)
 }
 
+// FailsByItself reports whether the last start failed for a cause on its own host that an operator has to remove.
+func (s *Status) FailsByItself() bool {
+	if s == nil || s.Cause == nil || s.hadServed || s.inTransfer {
+		return false
+	}
+
+	hasFailed := s.State == Failed || s.State == Restarting || s.State == Held
+	involvesPeers := s.Cause.isOfPeer || s.mayBeCutOff
+	return hasFailed && s.Cause.Fix != "" && !involvesPeers
+}
+
 // MayBeCutOff reports whether the server does not find its cluster, for a reason that may lie in the network.
 func (s *Status) MayBeCutOff() bool { return s.mayBeCutOff }
 

@@ -1,0 +1,10 @@
+package galera
+
+// minFreeBytes are needed for any start. recover.sh has the same number.
+const minFreeBytes = 64 << 20
+
+// hasFullDisk reports whether the host shows too little room for a start.
+func (m *model) hasFullDisk() bool {
+	facts := m.Node.Observed.Facts
+	return facts != nil && facts.Storage != nil && facts.Storage.Bytes > 0 && facts.Storage.FreeBytes < minFreeBytes
+}

@@ -1,0 +1,93 @@
+package galera
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// maxFallbacks allows for the failure of any one member.
+const maxFallbacks = 2
+
+// addFallbacks gives a joint start the bootstraps that can replace it, and the way out that names them.
+func (g *group) addFallbacks(joint *plan.Draft, view restore) {
+	candidates := lists.Where(g.bases(), func(m *model) bool { return slices.Contains(view.Nodes, m) && !g.isLost(m) })
+	for _, base := range candidates[:min(len(candidates), maxFallbacks)] {
+		if d, ok := draftFallback(g, base, view); ok && d.CanStandIn(joint) {
+			joint.Fallbacks = append(joint.Fallbacks, d)
+		}
+	}
+
+	joint.WayOut = "If a member does not come up, the others hang. Then leave this plan: " +
+		"analyze new copies, and bootstrap with --plan continue-from-" + joint.Base + "."
+	if other := lists.First(joint.Fallbacks, func(d plan.Draft) bool { return d.Base != joint.Base }); other.Base != "" {
+		joint.WayOut += " If " + joint.Base + " is that member, use --plan " + other.ID + "."
+	} else if g.isUnable(g.node(joint.Base)) {
+		joint.WayOut += " " + joint.Base + " has to be repaired for that: no other node is shown to have all its writes."
+	}
+}
+
+// draftFallback bootstraps base from every state in which a failed joint start can leave the members of a view.
+func draftFallback(g *group, base *model, view restore) (plan.Draft, bool) {
+	actions := g.withRetests(base, g.actionsWithoutLost(base), func(*model) bool { return true })
+	used := lists.Where(actions, func(a nodeAction) bool { return !a.Idle })
+	if slices.ContainsFunc(used, func(a nodeAction) bool { return slices.Contains(view.Nodes, a.model) && !a.IsRetested }) {
+		return plan.Draft{}, false
+	}
+
+	// A stop that lets servers form a cluster would move their positions.
+	stops := stopAfterJointStart(base, lists.Map(used, func(a nodeAction) *model { return a.model }), view)
+	if slices.ContainsFunc(stops, func(a recovery.Action) bool { return a.Promotes }) {
+		return plan.Draft{}, false
+	}
+
+	d := draftBootstrapFates(g, base, actions)
+	d.Kind = analyze.Edit
+	edits, _, emptying := prepareNodes(g, base, actions)
+	d.Actions = slices.Concat(stops, g.stopArbitrators(g.arbitratorNodes()), mounted(actions), edits, emptying, g.starting(base, actions, nil))
+
+	// Any of them may be the member that has failed.
+	d.Joiners = slices.DeleteFunc(lists.Map(used, nodeAction.name), func(name string) bool { return name == base.name() })
+	d.Title = bootstrapTitle(g, base, actions, edits, d.Joiners)
+	return g.completeDraft(d), d.AskFirst == ""
+}
+
+// stopAfterJointStart stops nodes of which all members of the view may be waiting. One of those goes first: they would
+// form a cluster as soon as the other nodes are out of their way.
+func stopAfterJointStart(member *model, nodes []*model, view restore) []recovery.Action {
+	var stop do.Stop
+	if member.host().UsesSystemd() {
+		stop = stopOfWaitingUnit()
+	}
+
+	if !slices.ContainsFunc(nodes, func(m *model) bool { return !slices.Contains(view.Nodes, m) }) {
+		return do.OnEach(lists.Map(nodes, (*model).host), stop)
+	}
+	rest := lists.Where(nodes, func(m *model) bool { return m != member })
+	return stopInTurn(append([]*model{member}, inStopOrder(rest)...), stop)
+}
+
+// withJointStart inserts a joint start among the bootstraps of a decided cluster. It comes first where it is as safe, and can succeed.
+func (g *group) withJointStart(bootstraps []plan.Draft, joint plan.Draft, isRiskier bool) []plan.Draft {
+	if len(bootstraps) == 0 {
+		return []plan.Draft{joint}
+	}
+
+	view, _ := g.restorable()
+	first := &bootstraps[0]
+	avoids := func(isOut func(*model) bool) bool {
+		return slices.ContainsFunc(view.Nodes, isOut) && !isOut(g.node(first.Base)) && first.LosesNoMoreThan(&joint)
+	}
+
+	switch {
+	case avoids(g.isLost):
+		return bootstraps
+	case avoids(g.isUnable), isRiskier, g.options.Choose != "":
+		return slices.Insert(bootstraps, 1, joint)
+	}
+	return slices.Insert(bootstraps, 0, joint)
+}

@@ -1,0 +1,155 @@
+package galera
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+)
+
+const jointStart = "restore-primary-component"
+
+func starts(w *analyze.Work) bool   { return w.Server >= analyze.Starts }
+func recovers(w *analyze.Work) bool { return w.Recovers }
+
+func indexOfWork(p analyze.Plan, node string, is func(*analyze.Work) bool) int {
+	return slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.On(node) && c.Work != nil && is(c.Work) })
+}
+
+func answered(t *testing.T, o analyze.Options, nodes ...maker) analyze.Cluster {
+	c := judged(t, o, nodes...)[0]
+	c.Answer = recovery.Answer(&c, nil, "", false)
+	return c
+}
+
+func basesOf(plans []analyze.Plan) []string {
+	return lists.Map(plans, func(p analyze.Plan) string { return p.Base })
+}
+
+// assertOnlyStoppedFirst fails if the cluster has to wait for more than the stop of a node.
+func assertOnlyStoppedFirst(t *testing.T, p analyze.Plan, node string) {
+	t.Helper()
+	for _, c := range lists.Where(p.Commands, func(c analyze.Command) bool { return c.On(node) }) {
+		assert.True(t, c.Later || c.Work.Server == analyze.Stops, "%s: %s", node, c.Does)
+	}
+}
+
+func TestFallbacksOfAJointStart(t *testing.T) {
+	for name, state := range map[string]func(*model){"down": func(*model) {}, "waiting": waiting} {
+		t.Run(name, func(t *testing.T) {
+			joint := answered(t, analyze.Options{}, lists.Map(staleFirst(t), func(m maker) maker { return m.with(state) })...).Plans[0]
+			require.Equal(t, jointStart, joint.ID)
+			require.Equal(t, []string{"n2", "n3"}, basesOf(joint.Procedure.Fallbacks))
+			assert.Contains(t, joint.WayOut, "If n2 is that member, use --plan continue-from-n3")
+
+			for _, p := range joint.Procedure.Fallbacks {
+				assert.Empty(t, recovery.NoScript(&p))
+				assert.Positive(t, p.Procedure.NoReturn)
+				assert.NotNil(t, p.Commands[len(p.Commands)-1].Work.Confirms)
+				assert.True(t, p.Commands[0].Work.InTurn)
+				assert.Equal(t, p.Base, nodesWith(p, analyze.Stops)[0], "the stop of n1 would let the others form the cluster")
+				assert.Len(t, nodesWith(p, analyze.Stops), 3)
+
+				for _, node := range []string{"n1", "n2", "n3"} {
+					at := indexOfWork(p, node, recovers)
+					require.Positive(t, at)
+					assert.Equal(t, at+1, indexOfWork(p, node, starts))
+					assert.Contains(t, p.Commands[at].Run, `"$s" -le 20`)
+					if node != p.Base {
+						assertOnlyStoppedFirst(t, p, node)
+					}
+				}
+			}
+		})
+	}
+}
+
+func TestNodeThatIsBehindIsNoFallback(t *testing.T) {
+	joint := answered(t, analyze.Options{}, crashedTogether(t)...).Plans[0]
+	assert.Equal(t, []string{"n1"}, basesOf(joint.Procedure.Fallbacks))
+}
+
+func TestMemberThatMayBeAheadRulesOutFallbacks(t *testing.T) {
+	nodes := crashedTogether(t)
+	nodes[1].within(19).Cache = nil
+	for _, p := range answered(t, analyze.Options{}, nodes...).Plans {
+		assert.Empty(t, p.Procedure.Fallbacks, p.ID)
+	}
+}
+
+func failingUnit(m *model) {
+	unit := m.Node.Observed.Facts.Manager
+	unit.State, unit.Result = nodestate.UnitFailed, "exit-code"
+}
+
+func fullDisk(m *model) { m.Node.Observed.Facts.Storage = &nodestate.Storage{Bytes: 1 << 30} }
+
+func TestUnableMemberKeepsNoOtherDown(t *testing.T) {
+	for name, fault := range map[string]func(*model){"its unit fails": failingUnit, "its disk is full": fullDisk} {
+		t.Run(name, func(t *testing.T) {
+			nodes := staleFirst(t)
+			nodes[1].with(fault)
+
+			p := answered(t, analyze.Options{}, nodes...).Plans[0]
+			require.Equal(t, "continue-from-n3", p.ID)
+			assertOnlyStoppedFirst(t, p, "n2")
+			assert.Equal(t, []string{"n1", "n2"}, nodesWith(p, analyze.Starts))
+			assert.Contains(t, p.Commands[indexOfWork(p, "n3", recovers)].Run, `"$s" -le 20`)
+		})
+	}
+}
+
+func TestUnableMemberWithTheLastWritesStaysTheBase(t *testing.T) {
+	nodes := crashedTogether(t)
+	nodes[0].with(onDebianHost).with(failingUnit)
+
+	p := answered(t, analyze.Options{}, nodes...).Plans[0]
+	assert.Equal(t, jointStart, p.ID)
+	assert.Contains(t, p.WayOut, "n1 has to be repaired")
+}
+
+func TestLostMemberHasNoStep(t *testing.T) {
+	plans := answered(t, analyze.Options{Lost: []string{"n2"}}, staleFirst(t)...).Plans
+	require.Equal(t, []string{"n3"}, basesOf(plans))
+
+	p := plans[0]
+	assert.Equal(t, analyze.FateUnused, p.FateOf("n2"))
+	assert.Empty(t, p.Loses)
+	assert.False(t, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.On("n2") }))
+}
+
+func TestPlaceOfACauseFix(t *testing.T) {
+	for name, tt := range map[string]struct {
+		failure           analyze.StartFailure
+		isLater, isAdvice bool
+	}{
+		"a joiner's option":       {analyze.StartFailure{Nodes: []string{"n1"}, CanWait: true, CanRetry: true}, true, true},
+		"a joiner's failing disk": {analyze.StartFailure{Nodes: []string{"n1"}, CanWait: true}, true, false},
+		"a joiner's mount":        {analyze.StartFailure{Nodes: []string{"n1"}}, false, false},
+		"the base too":            {analyze.StartFailure{Nodes: []string{"n1", "n2"}, CanWait: true, CanRetry: true}, false, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := judged(t, analyze.Options{}, staleFirst(t)...)[0]
+			tt.failure.Fix = "Remove the cause."
+			c.StartFailures = []analyze.StartFailure{tt.failure}
+			recovery.Answer(&c, nil, "", false)
+			recovery.Answer(&c, nil, "", false)
+
+			for _, p := range c.Plans {
+				fixes := lists.Where(p.Commands, func(x analyze.Command) bool { return x.Preliminary })
+				require.Len(t, fixes, 1)
+				assert.Equal(t, tt.isLater, fixes[0].Later)
+				assert.Equal(t, tt.isAdvice, fixes[0].Work.IsAdvice)
+				if tt.isLater {
+					assert.Equal(t, indexOfWork(p, "n1", recovers)-1, indexOfCommand(p, tt.failure.Fix))
+				}
+			}
+		})
+	}
+}

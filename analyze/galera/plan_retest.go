@@ -1,0 +1,121 @@
+package galera
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// A start that finds no cluster sets the seqno in grastate.dat to -1 (codership/galera galera/src/replicator_smm.cpp
+// update_state_uuid). A stop can save one, and deletes gvwstate.dat (gcomm/src/pc.cpp PC::close). Neither changes the data.
+// Where they can happen after the analysis, the steps retest the node: its server has to find the analyzed position.
+
+// mayRewriteStateFiles reports whether the server was seen starting or restarting, or its log ends without a quorum.
+func (m *model) mayRewriteStateFiles() bool {
+	seen := &m.Node.Observed
+	if m.Node.Running { // its steps have no guards on these files
+		return false
+	}
+	return seen.NeedsStop() || !seen.Stopped && seen.State() == analyze.StateNoQuorum
+}
+
+// withRetests marks the selected nodes for a retest, where one is possible.
+func (g *group) withRetests(base *model, actions []nodeAction, isSelected func(*model) bool) []nodeAction {
+	return lists.Map(actions, func(a nodeAction) nodeAction {
+		if a.IsRetested || !isSelected(a.model) || !a.canRetest(base) {
+			return a
+		}
+
+		a.IsRetested = true
+		switch {
+		case a.model != base:
+			a.Limits = g.limitsOfJoiner(base)
+		case !a.Limits.hasCeiling: // if the cluster has run since, another node may be further still
+			a.Limits.atMost, a.Limits.hasCeiling = base.Span.Last(), true
+		}
+		return a
+	})
+}
+
+// canRetest reports whether the server's recovery can take the place of the guards on the state files.
+func (a nodeAction) canRetest(base *model) bool {
+	h, state := a.host(), a.model.State
+	if h.Together() || h.Managed() || !h.CanRunRecovery() {
+		return false
+	}
+
+	// The limits need positions in one history, and files that do not lag behind their server.
+	hasLimits := a.Span.Known && a.Span.Ceiling.IsProven() && !base.isUp() && !a.Node.Running
+	if !hasLimits || a.beginsHistory() || base.beginsHistory() {
+		return false
+	}
+
+	// InnoDB's position would replace a higher one of a clean stop, and an IST would repeat write sets.
+	if a.keepsSavedSeqno() && a.positionMayLag() {
+		return false
+	}
+
+	// No step repairs files that an SST replaces, so the server may fail on them.
+	_, repairs := a.fixes(false)
+	opensOwnData := a.Kept || a.Lagging && !a.Unproven && len(repairs) == 0
+	isInPlace := a.Backup == nil && a.aside() == ""
+	return opensOwnData && isInPlace && provider.IsEditable(state) && state.UUID == base.UUID
+}
+
+// retest returns the step that tests the position and prepares grastate.dat, whatever starts and stops have left in it.
+func (a nodeAction) retest(isBase bool) []recovery.Action {
+	h, want := a.host(), a.model.State.SavedState
+
+	// The base always gets its flag, which the steps of a joint start may have cleared.
+	var lines []string
+	if isBase || want.SafeToBootstrap {
+		want.SafeToBootstrap = isBase
+		lines = provider.StateLines(want, "safe_to_bootstrap")
+	}
+
+	// A seqno that was saved since is the server's own. The analyzed one may be anybody's.
+	startRecovers := a.unitRecoversPosition() || h.RecoversPosition()
+	return a.recoveryEdits(lines, !startRecovers || provider.HasPosition(a.model.State), a.historyGuards())
+}
+
+// historyGuards hold until the node begins a state transfer, or another history.
+func (m *model) historyGuards() []recovery.Guard {
+	return []recovery.Guard{recovery.HasValue(m.stateFile(), "uuid", m.State.UUID.String())}
+}
+
+// guardsAfterStarts is guards for a plan that allows for starts and stops before its steps.
+func (g *group) guardsAfterStarts(actions []nodeAction) func(*recovery.Host) []recovery.Guard {
+	analyzed := g.guards()
+	return func(h *recovery.Host) []recovery.Guard {
+		a := lists.First(actions, func(a nodeAction) bool { return a.name() == h.Node })
+		guards := analyzed(h)
+		switch {
+		case a.model == nil || guards == nil:
+		case a.IsRetested:
+			return append(a.historyGuards(), a.identities(h)...)
+
+		// Its files are set aside, so no write is destroyed even if it has served since.
+		case a.fate() == analyze.FateEmptied && a.mayRewriteStateFiles() && provider.IsEditable(a.model.State):
+			if a.model.State.Seqno < 0 && a.Node.Observed.NeedsStop() {
+				return append(provider.SeqnoGuard(a.model.State, a.stateFile()), a.identities(h)...)
+			}
+			seqnos := slices.Compact([]int64{-1, a.model.State.Seqno, int64(a.Span.Last())})
+			return append([]recovery.Guard{recovery.HasNumber(a.stateFile(), "seqno", seqnos...)}, a.identities(h)...)
+		}
+		return guards
+	}
+}
+
+// toleratingStarts adapts the renames of gvwstate.dat to a node on which that file may be gone.
+func (a nodeAction) toleratingStarts(renames []recovery.Action) []recovery.Action {
+	if !a.IsRetested {
+		return renames
+	}
+	return lists.Map(renames, func(rename recovery.Action) recovery.Action {
+		return do.Remove{Path: rename.Path, Why: rename.Why}.On(rename.Host)
+	})
+}

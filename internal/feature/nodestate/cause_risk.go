@@ -1,0 +1,20 @@
+package nodestate
+
+import "slices"
+
+// MayHideData reports whether the cause suggests data that the analysis has not seen: on another volume, or in a server that still runs.
+func (c *Cause) MayHideData() bool {
+	return slices.Contains([]string{
+		volumeNotMounted, "datadir-missing", "path-missing",
+		"already-running", "files-locked", "state-file-locked", "lease-held",
+	}, c.ID)
+}
+
+// EndangersData reports whether another start could damage files, or serve without some of the data.
+// The line "Data:" of each page in docs/messages has the reason.
+func (c *Cause) EndangersData() bool {
+	return c.MayHideData() || slices.Contains([]string{
+		"io-error", readOnly, "state-file-unwritable", "sst-still-running", "setting-incompatible",
+		"encryption-key-missing", "keyring-unreadable", "plugin-missing", "compression-provider-missing",
+	}, c.ID)
+}
