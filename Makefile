@@ -75,7 +75,10 @@ crashloop:
 trials: trials-suites trials-galera trials-raft trials-manticore trials-power-cuts
 
 # Clusters with a past, and the vendors' guides. Both need root: docs/dev/trials-lives.md.
-.PHONY: trials-lives trials-aimed trials-guides
+.PHONY: trials-race trials-lives trials-aimed trials-guides
+trials-race:
+	go test -count=1 -timeout 6h -v ./internal/testrig/trials/life -run '^TestRace$$' -race-outages $(TRIALS)
+
 trials-lives:
 	go test -count=1 -timeout 6h -v ./internal/testrig/trials/life -families galera,incus $(TRIALS)
 

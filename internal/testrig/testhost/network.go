@@ -48,7 +48,7 @@ type Network struct {
 	// Files are written to each new host, by absolute name, before its first boot.
 	Files map[string]string
 
-	origin *Network // of a clone
+	origin *Network // of a clone: the first original, which has the container images
 }
 
 // Host returns the host with a number, starting at 1. It need not exist yet.
@@ -113,7 +113,7 @@ func (n *Network) createSwitch(ctx context.Context) error {
 // Clone copies the disks of all hosts, as they are at one moment, to hosts with the same names and addresses on a switch of their own.
 // The clones are powered off. The caller destroys them before the originals, also after an error.
 func (n *Network) Clone(ctx context.Context, dir string) (*Network, error) {
-	clone := &Network{Dir: dir, Root: n.Root, Prefix: n.Prefix, EngineDirs: n.EngineDirs, Files: n.Files, origin: n}
+	clone := &Network{Dir: dir, Root: n.Root, Prefix: n.Prefix, EngineDirs: n.EngineDirs, Files: n.Files, origin: cmp.Or(n.origin, n)}
 	if n.HasImages {
 		return clone, errors.New("hosts with images cannot be cloned")
 	}
@@ -161,9 +161,14 @@ func (n *Network) Partition(ctx context.Context, isolated ...*Host) error {
 	return n.configureSwitch(ctx, commands...)
 }
 
+// Shutdown ends all processes of the network. Its hosts can still be cloned.
+func (n *Network) Shutdown() error {
+	return errors.Join(Each(n.Hosts(), (*Host).PowerOff), n.switchProcess().kill())
+}
+
 // Destroy ends all processes of the network and deletes its hosts. The root file system stays.
 func (n *Network) Destroy() error {
-	if err := errors.Join(Each(n.Hosts(), (*Host).PowerOff), n.switchProcess().kill()); err != nil {
+	if err := n.Shutdown(); err != nil {
 		return err
 	}
 	return os.RemoveAll(n.Dir)

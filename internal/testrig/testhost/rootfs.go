@@ -19,6 +19,8 @@ type RootFS struct {
 	Dir      string
 	Suite    string
 	Packages []string
+	// Backports are the packages that come from the backports of the suite, with the dependencies that they need from there.
+	Backports []string
 }
 
 // SharedRoot returns the root file system for a kind of cluster in WorkDir.
@@ -49,9 +51,29 @@ func (r RootFS) Ensure(ctx context.Context) error {
 		return err
 	}
 	if missing := missingPackages(string(database), r.Packages); len(missing) > 0 {
-		return r.install(ctx, missing)
+		if err := r.install(ctx, missing); err != nil {
+			return err
+		}
+	}
+	if missing := missingPackages(string(database), r.Backports); len(missing) > 0 {
+		return r.installBackports(ctx, missing)
 	}
 	return nil
+}
+
+// installBackports uses the mirror that debootstrap has configured.
+func (r RootFS) installBackports(ctx context.Context, packages []string) error {
+	sources, err := os.ReadFile(filepath.Join(r.Dir, "etc/apt/sources.list"))
+	if err != nil {
+		return err
+	}
+
+	suite := r.Suite + "-backports"
+	backports := strings.ReplaceAll(string(sources), " "+r.Suite+" ", " "+suite+" ")
+	if err := writeFiles(r.Dir, map[string]string{"/etc/apt/sources.list.d/backports.list": backports}); err != nil {
+		return err
+	}
+	return r.install(ctx, append([]string{"--target-release", suite}, packages...))
 }
 
 // bootstrap builds the base system under another name, so that an interrupted run is simply repeated.

@@ -28,6 +28,15 @@ func NewIncus() *Incus {
 	return newDaemons("incus", "incus", "incus admin", "incus-base", "incus-client")
 }
 
+// NewBackportedIncus returns a cluster of the Incus in Debian 13's backports.
+func NewBackportedIncus() *Incus {
+	c := newDaemons("incus", "incus", "incus admin")
+	c.Root.Dir += "-backports"
+	c.Root.Backports = []string{"incus-base", "incus-client"}
+	c.Relocate(c.Dir + "-backports")
+	return c
+}
+
 // NewLXD returns a cluster of Debian 13's LXD.
 func NewLXD() *Incus { return newDaemons("lxd", "lxc", "lxd", "lxd", "lxd-client") }
 

@@ -20,16 +20,24 @@ var (
 	savedSeqno     = regexp.MustCompile(`(?m)^seqno:\s*(\d+)`)
 )
 
-// recoverControl bootstraps the node with the highest seqno, as in Galera's "Restarting the Cluster":
-// http://galeracluster.com/documentation-webpages/restartingcluster.html
+// recoverControl knows which node is damaged, and empties it.
 func (g *galera) recoverControl(hosts []*host) ([]*host, error) {
+	if err := g.enterOnAll(hosts, "cd "+g.dataDir()+" && { [ -e shop/products.ibd ] || rm -rf ./*; }"); err != nil {
+		return nil, err
+	}
 	if err := g.readPositions(hosts); err != nil {
 		return nil, err
 	}
+	return g.bootstrapMostAdvanced(hosts)
+}
+
+// bootstrapMostAdvanced bootstraps the node with the highest seqno, as in Galera's "Restarting the Cluster":
+// http://galeracluster.com/documentation-webpages/restartingcluster.html
+func (g *galera) bootstrapMostAdvanced(hosts []*host) ([]*host, error) {
 	g.notef("the servers' own positions: %v", g.positions)
 
 	best := slices.MaxFunc(hosts, func(a, b *host) int { return cmp.Compare(g.positions[a.Name], g.positions[b.Name]) })
-	if err := best.Run(g.ctx, "sed -i 's/safe_to_bootstrap: 0/safe_to_bootstrap: 1/' "+g.dataDir()+"/grastate.dat"); err != nil {
+	if _, err := g.enter(best, "sed -i 's/safe_to_bootstrap: 0/safe_to_bootstrap: 1/' "+g.dataDir()+"/grastate.dat"); err != nil {
 		return nil, err
 	}
 	return []*host{best}, g.bootstrap(best)
@@ -77,9 +85,9 @@ func (g *galera) readPositions(hosts []*host) error {
 	})
 }
 
-// readPosition returns the seqno of grastate.dat, or else that of --wsrep-recover, or -1. It empties a node that lacks a table.
+// readPosition returns the seqno of grastate.dat, or else that of --wsrep-recover, or -1.
 func (g *galera) readPosition(h *host) (int64, error) {
-	state, err := h.Output(g.ctx, "cd "+g.dataDir()+" && if [ -e shop/products.ibd ]; then cat grastate.dat; else rm -rf ./*; fi")
+	state, err := g.enter(h, "cd "+g.dataDir()+" && { [ ! -e ibdata1 ] || cat grastate.dat; }")
 	if err != nil || state == "" {
 		return -1, err
 	}
@@ -91,7 +99,7 @@ func (g *galera) readPosition(h *host) (int64, error) {
 	if g.site.has(inContainer) {
 		command = "docker run --rm " + g.containerOptions() + " " + command
 	}
-	out, err := h.Output(g.ctx, command)
+	out, err := g.enter(h, command)
 	m := recoveredSeqno.FindStringSubmatch(out)
 	if err != nil || m == nil {
 		return -1, err
@@ -100,7 +108,7 @@ func (g *galera) readPosition(h *host) (int64, error) {
 	// Only Debian's unit passes the position to the server. A state file without a history cannot have one.
 	if !g.site.has(debianUnit) {
 		edit := fmt.Sprintf("cd %s && { grep -q %s grastate.dat || sed -i 's/^seqno:.*/seqno: %s/' grastate.dat; }", g.dataDir(), zeroUUID, m[1])
-		if err := h.Run(g.ctx, edit); err != nil {
+		if _, err := g.enter(h, edit); err != nil {
 			return -1, err
 		}
 	}

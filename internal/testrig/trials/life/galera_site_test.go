@@ -270,7 +270,7 @@ func (g *galera) bootstrap(h *host) error {
 	if g.site.has(inContainer) {
 		command = g.createContainer("--wsrep-new-cluster") + " && docker start db"
 	}
-	if err := h.Run(g.ctx, command); err != nil {
+	if _, err := g.enter(h, command); err != nil {
 		return err
 	}
 	return g.awaitService([]*host{h})
@@ -281,7 +281,7 @@ func (g *galera) endBootstrap(h *host, members []*host) error {
 	if !g.site.has(inContainer) {
 		return nil
 	}
-	if err := h.Run(g.ctx, stopContainer, g.createContainer(""), "docker start db"); err != nil {
+	if err := g.enterOnAll([]*host{h}, stopContainer, g.createContainer("")+" && docker start db"); err != nil {
 		return err
 	}
 	return g.awaitService(members)

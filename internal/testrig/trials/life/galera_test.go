@@ -4,6 +4,8 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -85,18 +87,25 @@ func (g *galera) form() {
 }
 
 // socket returns the path of a server's socket on this machine.
-func (g *galera) socket(ctx context.Context, h *host) (string, error) {
+func (g *galera) socket(h *host) (string, error) {
 	const socket = "/run/mysqld/mysqld.sock"
 	if !g.site.has(inContainer) {
 		return h.Path(socket), nil
 	}
-	pid, err := h.Output(ctx, "pgrep --oldest --exact mariadbd")
-	return h.Path("/proc/" + pid + "/root" + socket), err
+
+	// A race polls this, so it starts no process.
+	programs, _ := filepath.Glob(h.Path("/proc/[0-9]*/comm")) // the pattern is valid
+	for _, file := range programs {
+		if name, _ := os.ReadFile(file); string(name) == "mariadbd\n" {
+			return filepath.Dir(file) + "/root" + socket, nil
+		}
+	}
+	return "", fmt.Errorf("no server runs on %s", h.Name)
 }
 
 // connect runs a function with one connection to a host's server.
 func (g *galera) connect(ctx context.Context, h *host, use func(*sql.Conn) error) error {
-	socket, err := g.socket(ctx, h)
+	socket, err := g.socket(h)
 	if err != nil {
 		return err
 	}

@@ -28,6 +28,9 @@ type incus struct {
 
 func newIncus(l *life) family {
 	daemons := clusters.NewIncus()
+	if l.site.has(incus7) {
+		daemons = clusters.NewBackportedIncus()
+	}
 	l.cluster = daemons.Cluster
 	return &incus{life: l, daemons: daemons}
 }
@@ -41,8 +44,21 @@ func (c *incus) filesWithLogs() []string {
 }
 
 func (c *incus) form() {
+	if c.site.has(standalone) {
+		c.formStandalone()
+		return
+	}
 	require.NoError(c, c.cluster.Up(c.ctx, 3))
 	c.members = c.cluster.Hosts()
+}
+
+// formStandalone leaves a server with a snapshot, which is due after 1,024 entries.
+func (c *incus) formStandalone() {
+	require.NoError(c, c.cluster.Up(c.ctx, 1, "standalone"))
+	c.members = c.cluster.Hosts()
+	h := c.members[0]
+	c.on(h, "incus config set core.https_address="+h.Address+":8443")
+	require.NoError(c, c.daemons.LengthenLog(c.ctx, h, 1100))
 }
 
 func (c *incus) write(ctx context.Context, h *host) error {

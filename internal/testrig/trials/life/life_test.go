@@ -1,6 +1,7 @@
 package life
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -115,6 +116,7 @@ type life struct {
 
 	storyMutex sync.Mutex
 	story      []string
+	lap        *lap // the timed recovery that is under way
 }
 
 func newLife(t *testing.T, r *run, familyName string, seed uint64, s site) *life {
@@ -246,6 +248,9 @@ func (l *life) record(text string) {
 	l.storyMutex.Lock()
 	defer l.storyMutex.Unlock()
 	l.story = append(l.story, time.Now().Format(time.TimeOnly)+" "+text)
+	if l.lap != nil {
+		l.lap.transcribe(text)
+	}
 }
 
 func (l *life) notef(format string, args ...any) {
@@ -261,6 +266,34 @@ func (l *life) on(h *host, script string) {
 	defer cancel()
 	l.record(h.Name + "# " + script)
 	require.NoError(l, h.Run(ctx, script))
+}
+
+// enter types one command of a guide on a host, and returns its output.
+func (l *life) enter(h *host, command string) (string, error) {
+	ctx, cancel := context.WithTimeout(l.ctx, serviceTimeout)
+	defer cancel()
+	l.countCommands(1)
+	l.record(h.Name + "# " + command)
+
+	out, err := h.Output(ctx, command)
+	if err != nil {
+		l.record(lastLines(err.Error(), 8))
+	} else {
+		l.record(h.Name + ": " + cmp.Or(lastLines(out, 8), "done"))
+	}
+	return out, err
+}
+
+// enterOnAll types commands in the terminals of several hosts at once, up to the first that fails on each.
+func (l *life) enterOnAll(hosts []*host, commands ...string) error {
+	return testhost.Each(hosts, func(h *host) error {
+		for _, command := range commands {
+			if _, err := l.enter(h, command); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }
 
 // divide returns count of the members and the others, in random order.

@@ -48,6 +48,11 @@ const (
 	byMariaDBOperator   trait = "mariadb-operator's settings"
 	byOpenStackOperator trait = "the OpenStack operator's settings"
 	byBitnamiChart      trait = "the Bitnami chart's settings"
+
+	// Only the race has these.
+	incus6     trait = "Incus 6"
+	incus7     trait = "Incus 7"
+	standalone trait = "one server"
 )
 
 // dimensions are those of which each pair of values occurs among the sites.

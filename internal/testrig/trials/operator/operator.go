@@ -43,6 +43,12 @@ type Report struct {
 	Arguments string `json:"-"`
 }
 
+// CarriesFiles reports whether the first plan has to bring files to a host.
+func (r Report) CarriesFiles() bool {
+	p := r.Plans[0]
+	return p.Replay != nil || slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return strings.Contains(c.Run, "OUT/") })
+}
+
 // A Node is what a report says about one node. Its facts depend on the family.
 type Node struct {
 	Name     string
@@ -84,9 +90,12 @@ func (d *Desk) Shell(ctx context.Context, line string) (output string, status in
 	cmd.Dir = d.Dir
 	cmd.Env = append(os.Environ(), "PATH="+d.binDir()+":"+os.Getenv("PATH"))
 	cmd.WaitDelay = 5 * time.Second
-	out, _ := cmd.CombinedOutput() // the status tells
-	d.Record("$ " + line + "\n" + string(out))
-	return string(out), cmd.ProcessState.ExitCode()
+
+	d.Record("$ " + line)
+	out := &screen{record: d.Record}
+	cmd.Stdout, cmd.Stderr = out, out
+	_ = cmd.Run() // the status tells
+	return out.close(), cmd.ProcessState.ExitCode()
 }
 
 // Run runs a command line of lastwrite or tar. Their status 1 only reports findings, or a file that has changed.
@@ -133,15 +142,13 @@ func (d *Desk) Follow(ctx context.Context, r Report, prefersScript bool) error {
 		}
 	}
 
-	p := r.Plans[0]
-	carriesFiles := p.Replay != nil || slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return strings.Contains(c.Run, "OUT/") })
-	if p.Script != "" && (prefersScript || carriesFiles) {
-		return d.runScript(ctx, r)
+	if r.Plans[0].Script != "" && (prefersScript || r.CarriesFiles()) {
+		return d.planAndRun(ctx, r)
 	}
 	return d.TypeSteps(ctx, slices.Concat(r.Answer.Now, r.Answer.Then))
 }
 
-func (d *Desk) runScript(ctx context.Context, r Report) error {
+func (d *Desk) planAndRun(ctx context.Context, r Report) error {
 	name := fmt.Sprintf("recover-%d.sh", time.Now().UnixNano())
 	targets := ""
 	for _, h := range d.hosts {
@@ -152,8 +159,12 @@ func (d *Desk) runScript(ctx context.Context, r Report) error {
 	if err := d.Run(ctx, "lastwrite plan "+r.Arguments+targets+" -o "+name); err != nil {
 		return err
 	}
+	return d.RunScript(ctx, "exec sh "+name+" --yes")
+}
 
-	out, status := d.Shell(ctx, "exec sh "+name+" --yes")
+// RunScript runs a command line with recover.sh, and returns an error unless that finishes.
+func (d *Desk) RunScript(ctx context.Context, line string) error {
+	out, status := d.Shell(ctx, line)
 	switch {
 	case status < 0:
 		return fmt.Errorf("recover.sh: %w:\n%s", ErrTimeUp, out)
