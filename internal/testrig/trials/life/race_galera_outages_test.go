@@ -96,7 +96,7 @@ func (g *galera) splitBrain() scene {
 	require.NoError(g, g.awaitService(others))
 	require.True(g, g.await(time.Minute, func() bool { return !g.isServing(g.ctx, isolated[0]) }), "the isolated node keeps its quorum")
 
-	g.exec(isolated[0], resetQuorum)
+	g.on(isolated[0], g.besideServer(resetQuorum))
 	g.load(isolated...)
 	g.cutWhileWriting(others...)
 	return scene{disabled: names(g.members)}

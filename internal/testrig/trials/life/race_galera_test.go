@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	resetQuorum = "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=YES'"
+	// resetQuorum has two forms. With Debian 13's wsrep-provider plugin the server refuses the guide's statement, and has a variable for it.
+	resetQuorum = `mariadb -e "SET GLOBAL wsrep_provider_options = \"pc.bootstrap=YES\"" || mariadb -e "SET GLOBAL wsrep_provider_pc_bootstrap = 1"`
 
 	// meetingTime is longer than listening servers need to find each other and to form a cluster.
 	meetingTime = 8 * time.Second
@@ -87,7 +88,7 @@ func (g *galera) followGuide(inventory) error {
 
 	// No listed outage leaves more than one, so there are no positions to compare.
 	if up := g.runningMembers(); len(up) > 0 {
-		if _, err := g.enter(up[0], g.besideServer(`mariadb -e "SET GLOBAL wsrep_provider_options = \"pc.bootstrap=YES\""`)); err != nil {
+		if _, err := g.enter(up[0], g.besideServer(resetQuorum)); err != nil {
 			return err
 		}
 		return g.joinInTurn(up)
