@@ -20,6 +20,9 @@ func (h *host) onHost() *recovery.Host {
 	out := recovery.NewHost(h.Name, "manticore", path.Join(h.Node.Path, h.Data), h.Node.Host, h.Node.Identity.Address)
 	out.Below = h.Data
 	out.Standalone = len(h.Parts) == 0 && (!h.broken() || len(h.Orphans) == 0)
+	if h.mayRequireLogin() {
+		out.Service.Client += withoutTLS
+	}
 	out.SetData(h.DataDir)
 	out.SetLeftovers(h.Node.Observed.Leftovers)
 	return out

@@ -2,7 +2,6 @@ package manticore
 
 import (
 	"fmt"
-	"path"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -17,10 +16,6 @@ import (
 // Joiners then take that empty user and fail. Each node saves it, and its next start drops the cluster (ClusterDescOk).
 
 const loginAdvice = "searchd requires a login: put that of an administrator into ~/.my.cnf on each node"
-
-// hasAuthFile reports whether authentication is or was on. A server with a data_dir has its users in no other place
-// (src/auth/auth_common.cpp AuthGetPath).
-func (h *host) hasAuthFile() bool { return h.Has(path.Join(h.Data, "auth.json")) }
 
 // replicationUser returns the user that the cluster needs, "" if it needs none or no member names it. That of base is the latest.
 func (g *group) replicationUser(base *member) string {

@@ -156,8 +156,14 @@ func runProgram(ctx context.Context, argv ...string) ([]byte, error) {
 	case ctx.Err() != nil:
 		return nil, fmt.Errorf("%s did not answer in time", argv[0])
 	case hasExited && len(exit.Stderr) > 0:
-		first, _, _ := strings.Cut(string(exit.Stderr), "\n")
-		return out, fmt.Errorf("%s: %.120s", argv[0], first)
+		return out, fmt.Errorf("%s: %.120s", argv[0], errorLine(string(exit.Stderr)))
 	}
 	return out, err
+}
+
+// errorLine returns the error of an SQL client, which can follow a warning about TLS, or else the first line.
+func errorLine(stderr string) string {
+	lines := strings.Split(stderr, "\n")
+	at := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "ERROR ") })
+	return lines[max(at, 0)]
 }

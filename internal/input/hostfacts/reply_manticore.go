@@ -31,9 +31,13 @@ func (r *reader) askManticore(ctx context.Context, sockets []tcpSocket) {
 	}
 
 	if address, ok := listener(sockets, manticoreHTTPPort, manticoreAPIPort); ok && ctx.Err() == nil {
-		var values map[string]string
-		if values, err = statusOverHTTP(ctx, address); err == nil {
+		values, httpErr := statusOverHTTP(ctx, address)
+		if httpErr == nil {
 			r.record(manticoreReply(values))
+			return
+		}
+		if err == nil || !refusedLogin.MatchString(err.Error()) { // a refused login tells the operator what to provide
+			err = httpErr
 		}
 	}
 	r.failed(statusFact, err)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 	"testing/fstest"
@@ -11,6 +13,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 func TestOnlyABacklogWithoutProgressIsFrozen(t *testing.T) {
@@ -72,4 +76,28 @@ func TestRefusedLoginIsRepeatedWithTheOptionFile(t *testing.T) {
 		r.askGalera(t.Context(), []string{"--protocol=socket"})
 		assert.Equal(t, isAnswered, r.facts.Reply != nil, file)
 	}
+}
+
+func TestAWarningDoesNotHideARefusedLogin(t *testing.T) {
+	fixtures.Linux(t)
+	home := t.TempDir()
+	const client = `#!/bin/sh
+case "$*" in
+--no-defaults*) printf 'WARNING: option --ssl-verify-server-cert is disabled\nERROR 1045 (42000): Access denied\n' >&2; exit 1 ;;
+*--skip-ssl) echo answer ;;
+*) echo 'ERROR 2026 (HY000): TLS/SSL error' >&2; exit 1 ;;
+esac
+`
+	require.NoError(t, os.WriteFile(filepath.Join(home, "mariadb"), []byte(client), 0o700))
+	t.Setenv("PATH", home)
+	t.Setenv("HOME", home)
+
+	r := &reader{Machine: Local()}
+	_, err := r.runStatement(t.Context(), manticoreStatus, nil)
+	require.ErrorContains(t, err, "ERROR 1045")
+
+	require.NoError(t, os.WriteFile(filepath.Join(home, ".my.cnf"), nil, 0o600))
+	out, err := r.runStatement(t.Context(), manticoreStatus, nil)
+	require.NoError(t, err)
+	assert.Equal(t, "answer\n", string(out))
 }
