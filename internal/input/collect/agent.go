@@ -216,10 +216,11 @@ func label(dir string, all []string) string {
 	return fmt.Sprint(slices.Index(all, dir) + 1)
 }
 
-// A server that is being restarted writes for some seconds, and then waits for its cluster.
+// A server that is being restarted writes for some seconds, and then waits for its cluster. Most
+// starts are short, so the pause grows with each attempt, to about ten seconds in all.
 const (
 	readAttempts = 6
-	readPause    = 2 * time.Second
+	firstPause   = 330 * time.Millisecond
 )
 
 // readSettled reads a directory again while a starting server changes it. The last attempt
@@ -234,7 +235,7 @@ func (a *agent) readSettled(ctx context.Context, n Node) (*Evidence, error) {
 		select {
 		case <-ctx.Done():
 			return nil, context.Cause(ctx)
-		case <-time.After(readPause):
+		case <-time.After(firstPause << (attempt - 1)):
 		}
 	}
 }

@@ -40,6 +40,8 @@ type Target struct {
 	record  Record
 	request request
 
+	isPatient bool // ssh gets the long timeout
+
 	// inspect returns the state of the target's container, nil on a host.
 	inspect func(ctx context.Context) *Container
 
@@ -105,6 +107,7 @@ func prepare(dir string, targets []Target) (*Manifest, []Target, error) {
 	var added []Target
 	for i, t := range targets {
 		name := t.record.Name
+		t.isPatient = len(manifest.Targets) > 0 // a second attempt must also reach a host on a bad network
 		if slices.ContainsFunc(targets[:i], func(o Target) bool { return o.record.Name == name }) {
 			return nil, nil, fmt.Errorf("two targets have the name %s; write NAME=[USER@]HOST to name them", name)
 		}

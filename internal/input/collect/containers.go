@@ -179,8 +179,11 @@ func (c container) observe(ctx context.Context, engine Transport, mounts []conta
 		Running: c.State.Running, Restarting: c.State.Restarting, OOMKilled: c.State.OOMKilled, Restarts: c.RestartCount,
 		Error: c.State.Error, Settings: c.settings(), IsReadOnly: !slices.ContainsFunc(mounts, containerMount.MayBeWritable),
 		Holds: hostfacts.Local().ContainerHolds(string(engine), c.ID), HasImageZone: c.hasImageZone(),
-		Log: readLog(ctx, string(engine), "logs", "--tail="+logLines, "--", c.ID), Definition: c.definition(ctx, engine),
 	}
+
+	definition := inBackground(func() *containerstart.Definition { return c.definition(ctx, engine) })
+	log := inBackground(func() []byte { return readLog(ctx, string(engine), "logs", "--tail="+logLines, "--", c.ID) })
 	seen.ask(ctx, lists.Map(mounts, func(m containerMount) string { return m.Destination }), string(engine), "exec", c.ID)
+	seen.Definition, seen.Log = definition(), log()
 	return seen
 }

@@ -68,8 +68,17 @@ var (
 	errLeftBehind = errors.New("could not be removed")
 )
 
-// collect runs one session, and writes the files of the target's nodes into dir.
-func (t *Target) collect(ctx context.Context, dir string, o Options, prompts bool) (nodes []Node, err error) {
+// collect writes the files of the target's nodes into dir. It waits only briefly for a host that is off.
+func (t *Target) collect(ctx context.Context, dir string, o Options, prompts bool) ([]Node, error) {
+	nodes, err := t.runSession(ctx, dir, o, prompts)
+	if errors.Is(err, errSlowHost) {
+		t.isPatient = true
+		return t.runSession(ctx, dir, o, prompts)
+	}
+	return nodes, err
+}
+
+func (t *Target) runSession(ctx context.Context, dir string, o Options, prompts bool) (nodes []Node, err error) {
 	argv, release, err := t.connect(ctx, prompts)
 	if release != nil {
 		defer func() { err = errors.Join(err, release()) }()
@@ -79,6 +88,7 @@ func (t *Target) collect(ctx context.Context, dir string, o Options, prompts boo
 	}
 	loggedIn := func() {}
 	if prompts || o.Prompts && t.record.Transport == SSH && usesJumpHost(ctx, t.record.Address) {
+		t.isPatient = true // the timeout includes the time to type a jump host's password
 		o.login.Lock()
 		resume := o.Meter.Pause()
 		loggedIn = sync.OnceFunc(func() {
@@ -87,6 +97,10 @@ func (t *Target) collect(ctx context.Context, dir string, o Options, prompts boo
 		})
 		defer loggedIn()
 	}
+	if t.record.Transport == SSH {
+		argv = withConnectTimeout(argv, t.isPatient)
+	}
+
 	session, end := context.WithCancel(ctx)
 	defer end()
 	cmd := exec.CommandContext(session, argv[0], argv[1:]...)
@@ -135,6 +149,9 @@ func (t *Target) explain(stderr string, err error) error {
 	denied := strings.Contains(stderr, "Permission denied (") || strings.Contains(stderr, "Host key verification failed")
 	if t.record.Transport == SSH && denied {
 		return fmt.Errorf("%w: %s", errLogin, stderr)
+	}
+	if t.record.Transport == SSH && !t.isPatient && lateGreeting.MatchString(stderr) {
+		return errSlowHost
 	}
 	if errors.Is(err, errDynamic) {
 		return fmt.Errorf("%s; %w", cmp.Or(stderr, errConnection.Error()), errDynamic)

@@ -2,9 +2,11 @@ package collect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/netip"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -30,7 +32,7 @@ func SSHTarget(spec string, paths []string) (Target, error) {
 		return Target{}, fmt.Errorf("--ssh %q is not [NAME=][USER@]HOST; ports and jump hosts belong in ~/.ssh/config", spec)
 	}
 	connect := func(ctx context.Context, prompts bool) ([]string, func() error, error) {
-		argv := []string{"ssh", "-T", "-o", "ConnectTimeout=15", "-o", "ServerAliveInterval=15", "-o", "LogLevel=ERROR"}
+		argv := []string{"ssh", "-T", "-o", "ServerAliveInterval=15", "-o", "LogLevel=ERROR"}
 		if _, err := runClient(ctx, nil, "ssh", "-o", "RemoteCommand=none", "-V", "--"); err == nil { // OpenSSH before 7.6 rejects the option
 			argv = append(argv, "-o", "RemoteCommand=none")
 		}
@@ -41,6 +43,26 @@ func SSHTarget(spec string, paths []string) (Target, error) {
 	}
 	return Target{record: Record{Name: name, Transport: SSH, Address: destination}, request: request{Paths: paths, Destination: destination}, connect: connect}, nil
 }
+
+// Seconds for ssh's ConnectTimeout, which covers the TCP connection and the server's greeting: ssh_config(5).
+const (
+	quickConnect   = 4 // three SYNs, at 0, 1 and 3 seconds (RFC 6298)
+	patientConnect = 15
+)
+
+// errSlowHost means that a host has accepted the connection, so it is not off, and gets more time.
+var errSlowHost = errors.New("the host is slow")
+
+func withConnectTimeout(ssh []string, isPatient bool) []string {
+	seconds := quickConnect
+	if isPatient {
+		seconds = patientConnect
+	}
+	return slices.Insert(ssh, 2, "-o", fmt.Sprint("ConnectTimeout=", seconds))
+}
+
+// lateGreeting matches the timeouts of ssh after its TCP connection. The one before it begins with "ssh: connect to host".
+var lateGreeting = regexp.MustCompile(`timed out during banner exchange|Connection to \S+ port \d+ timed out`)
 
 var jumpOption = regexp.MustCompile(`(?m)^proxy(jump|command) `)
 

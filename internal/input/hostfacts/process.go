@@ -45,7 +45,7 @@ func (r *reader) readProcesses(ctx context.Context, mainPID int) {
 		r.sampleTransfer(family, own, owners)
 	}
 	if slices.ContainsFunc(family, r.isServer) {
-		r.askServer(ctx, r.unixListeners(owners), own)
+		r.askServer(ctx, family[0].pid, r.unixListeners(owners), own)
 	}
 }
 

@@ -24,12 +24,12 @@ import (
 const statusFact = "status of the server"
 
 // askServer asks a server for its status, on a socket that its own process listens on.
-func (r *reader) askServer(ctx context.Context, unixSockets []string, tcpSockets []tcpSocket) {
+func (r *reader) askServer(ctx context.Context, pid int, unixSockets []string, tcpSockets []tcpSocket) {
 	if m := r.facts.Manager; m != nil && (m.State == nodestate.Activating || m.State == nodestate.Deactivating) {
 		return // a request that it does not accept would make a socket unit start it again
 	}
 
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), replyWait)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.replyLimit(ctx, pid, tcpSockets))
 	defer cancel()
 
 	switch {

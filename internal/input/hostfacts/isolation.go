@@ -1,0 +1,49 @@
+package hostfacts
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"time"
+)
+
+// isolatedWait replaces replyWait for a daemon that is known to have no leader. It is still asked, and an answer counts.
+const isolatedWait = time.Second
+
+// noLeader matches the error of a daemon that has asked every member (cowsql/go-cowsql internal/protocol/errors.go ErrNoAvailableLeader).
+var noLeader = regexp.MustCompile(`no available (?:cowsql|dqlite) leader server found`)
+
+// replyLimit returns how long the server with this process and these sockets gets for its answer.
+//
+// A slow server must not be taken for a dead one, so the short limit needs two witnesses. The sockets alone would
+// also fit a sole voter whose other members are off, and the log alone a cluster that has elected a leader since.
+func (r *reader) replyLimit(ctx context.Context, pid int, sockets []tcpSocket) time.Duration {
+	if r.protocol == incusREST && r.reachesNoPeer(sockets) && r.hasLoggedNoLeader(ctx, pid) {
+		return isolatedWait
+	}
+	return replyWait
+}
+
+// reachesNoPeer reports whether a server has tried to reach another member, and is connected to no other host.
+func (r *reader) reachesNoPeer(sockets []tcpSocket) bool {
+	hasTried := false
+	for _, s := range sockets {
+		switch {
+		case s.state == tcpListen, s.remote.Addr() == s.local.Addr():
+		case s.state == tcpEstablished:
+			return false
+		case slices.Contains(r.ports, s.remote.Port()):
+			hasTried = true
+		}
+	}
+	return hasTried
+}
+
+func (r *reader) hasLoggedNoLeader(ctx context.Context, pid int) bool {
+	ctx, cancel := context.WithTimeout(ctx, isolatedWait)
+	defer cancel()
+
+	text, err := r.journalctl(ctx, "--boot", "--since=-2min", "--lines=200", fmt.Sprint("_PID=", pid))
+	return err == nil && noLeader.Match(text)
+}
