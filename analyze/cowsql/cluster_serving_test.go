@@ -164,3 +164,14 @@ func TestAnEmptyListDoesNotUndoAQuorumRecovery(t *testing.T) {
 	assert.False(t, c.Verdict.Provisional)
 	assert.Equal(t, "mend", c.Plans[0].ID)
 }
+
+func TestAHungSingleDaemonIsRestarted(t *testing.T) {
+	for _, reply := range []*nodestate.Reply{answered, unanswered, nil} {
+		files := node(1, 1, []raftlog.Entry{change(1, voters(1))}, transactions(1, 2, 4))
+		files["cluster.yaml"] = file(fmt.Appendf(nil, "- Address: %s\n  ID: %d\n  Role: 0\n", address(1), id(1)))
+		c := judgeHosts(t, analyze.Options{}, collected(1, files, reply))
+		isStop := func(x analyze.Command) bool { return x.Work != nil && x.Work.Server == analyze.Stops }
+		assert.Equal(t, reply == unanswered, slices.ContainsFunc(c.Plans[0].Commands, isStop))
+		assert.Empty(t, c.StartFailures, "no manual step precedes it")
+	}
+}

@@ -159,6 +159,8 @@ func (g *group) inPlace(fixes []fix) (all []recovery.Action, out bool) {
 		if !f.needed() {
 			if g.needsRestart(f.member) {
 				stop = append(stop, do.Stop{Why: "a start does nothing while the unit still waits for the last one"}.On(h))
+			} else if f.hangsAlone() {
+				stop = append(stop, do.Stop{Why: "do this only if it still answers no query. A start does nothing while the daemon runs"}.On(h))
 			}
 			continue
 		}

@@ -63,7 +63,7 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 	case len(whole)+len(mended) == 0:
 		p.ID, p.Kind, p.Title.Unchanged = "start", analyze.Begin, prose.Verb(len(names), " as it is", " as they are")
 		if len(names) == 1 {
-			p.Title.After = []string{"start " + plan.NodeLabel(names[0])}
+			p.Title.After = []string{prose.Either(fixes[0].hangsAlone(), "restart ", "start ") + plan.NodeLabel(names[0])}
 			p.Actions = fixes[0].requireData(actions)
 		}
 		if len(p.Steps) > 0 && len(g.serving) == 0 { // for other hosts

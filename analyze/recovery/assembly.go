@@ -9,8 +9,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
-const usualWayOut = "If a start hangs or fails, do not continue, and do not kill a state transfer. Collect or copy again, and analyze that."
-
 // An assembly makes the procedures of one plan.
 type assembly struct {
 	cluster *analyze.Cluster // as if the plan had been selected
@@ -82,7 +80,7 @@ func (s assembly) procedure(commands []analyze.Command) analyze.Procedure {
 	p := analyze.Procedure{Commands: slices.Clone(commands)}
 	p.Warnings = lists.Where(s.plan.Warnings, func(text string) bool { return text != s.plan.WayOut })
 	if s.plan.WayOut != "" || len(s.plan.Fates) > 0 && slices.ContainsFunc(commands, isStart) {
-		p.WayOut = cmp.Or(s.plan.WayOut, usualWayOut)
+		p.WayOut = cmp.Or(s.plan.WayOut, usualWayOut(s.cluster))
 	}
 
 	// A restore keeps the old data aside, so that even its starts can be undone.

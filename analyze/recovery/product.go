@@ -3,6 +3,7 @@ package recovery
 import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
@@ -175,3 +176,9 @@ func probeDaemon(admin, client string) func(*Host, *analyze.Probe) {
 //
 // Deprecated: the journal is read for every product.
 func (h *Host) JournalUnits() []string { return h.program().journal }
+
+// usualWayOut says what to do if a start hangs. Only the families that replicate with Galera have state transfers.
+func usualWayOut(c *analyze.Cluster) string {
+	transfer := prose.If(c.Units.Seqnos, ", and do not kill a state transfer")
+	return "If a start hangs or fails, do not continue" + transfer + ". Collect or copy again, and analyze that."
+}
