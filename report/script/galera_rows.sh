@@ -15,7 +15,7 @@ read_rows() {
 	(read_tables)
 	rows_summary=$(summarize_rows)
 	differences=$(results_of differs)
-	unfinished=$(results_of 'late|unsettled|failed|silent|denied|moved|unmatched')
+	unfinished=$(results_of 'late|large|unsettled|failed|silent|denied|moved|unmatched')
 	open_differences=$(remaining_differences)
 	rm -rf "$rows"
 }
@@ -60,6 +60,8 @@ read_tables() {
 	while read -r _ bytes table is_innodb table_name; do
 		if [ "$is_innodb" = no ]; then # a read would lock MyISAM and Aria tables against writers
 			result engine "$table_name"
+		elif is_too_large; then
+			result large "$table_name of $(table_size)"
 		elif is_by_hand; then #[hosts]
 			digest_table #[hosts]
 		else
@@ -67,6 +69,14 @@ read_tables() {
 		fi
 	done <"$rows/tables"
 	if is_by_hand; then match_reading; fi #[hosts]
+}
+
+# is_too_large succeeds if $table cannot be read within the time limit even at 1 GiB a second. One thread of
+# the server hashes every row, and a scan that is cut off has only displaced the clients' pages from the cache.
+is_too_large() { [ $((bytes / 1073741824)) -gt "$seconds" ]; }
+
+table_size() {
+	if [ "$bytes" -ge 4294967296 ]; then say "$((bytes / 1073741824)) GiB"; else say "$((bytes / 1048576)) MiB"; fi
 }
 
 is_by_hand() { [ -z "$scratch" ]; } #[hosts]
@@ -186,7 +196,7 @@ $limit sh -c "$ask" sh "$statements" </dev/null; kill $!'
 # Generated columns follow from the others, and the text of a FLOAT has only six digits.
 # shellcheck disable=SC2016 # the backticks are SQL
 read_buckets() {
-	[ "$bytes" -lt 100000000 ] || [ "$(date +%s)" -ge $deadline ] || say "   reading $table_name ($((bytes / 1048576)) MiB)"
+	[ "$bytes" -lt 100000000 ] || [ "$(date +%s)" -ge $deadline ] || say "   reading $table_name ($(table_size))"
 	database="_utf8 X'${table%.*}'" relation="_utf8 X'${table#*.}'"
 	is_table="table_schema = $database AND table_name = $relation AND $identifier = '$table'"
 	column_hash="CONCAT('IFNULL(CRC32(', $(quoted_name column_name), IF(data_type = 'float', ' + 0e0', ''), '), -1)')"
@@ -392,6 +402,7 @@ unsettled still unequal at the end, which writes of clients can cause
 moved unequal, but read at other seqnos: pause the applications, and run compare without --with first
 unmatched read on one host only
 late time limit
+large too large for the time limit
 failed the query failed, or gave way to a client
 busy rows that clients kept changing
 engine sequences, or not InnoDB

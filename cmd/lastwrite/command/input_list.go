@@ -57,7 +57,7 @@ func (o *inputOptions) listInputs(ctx context.Context, env Env, args []argument)
 		Source: source.Options{
 			TempDir: env.TempDir, LiveOK: o.LiveOK, Processes: env.processes, Progress: env.meter.Phase("unpacking"), SkipPages: o.skipsPages,
 		},
-		Progress: func(number int) source.Progress { return env.meter.Phase(nth("reading", number+1, len(args))) },
+		Progress: func(number int) source.Progress { return o.readingProgress(env, number, len(args)) },
 		Stdin:    env.Stdin, KeepsPipedPages: o.printsSteps || o.Texts, // these commands compare nodes, which may need their rows
 		Root: env.Root, AdmitsMissingData: o.admitsMissingData, OnHost: o.onHost, Container: o.container,
 	}

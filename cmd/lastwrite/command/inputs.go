@@ -73,6 +73,8 @@ type inputOptions struct {
 	previous  *previous.Report   // to compare with, nil for none
 	opened    []*inventory.Input // the inputs, if they are open already
 	outage    *analysis          // of the collection that previous was made from, nil for a JSON report
+
+	beforeReading func(activity string, bytes int64) // gets the size of each pass over an input
 }
 
 func (o *inputOptions) addFlags(f *pflag.FlagSet) {

@@ -140,6 +140,7 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	o.noDigests = !o.Digests
 	o.rows = noRows
 	o.skipsPages = allTablespaces
+	o.beforeReading = func(activity string, bytes int64) { o.announce(env, activity, bytes) }
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return err
@@ -155,7 +156,7 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 		return err
 	}
 	if o.Deep && !o.NoRows {
-		if err := a.verifyRows(ctx, env, v); err != nil {
+		if err := a.verifyRows(ctx, env, v, o); err != nil {
 			return err
 		}
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // verifyRows compares the rows of the members of each Galera cluster with those of its most advanced one, as diff --tables does.
-func (a *analysis) verifyRows(ctx context.Context, env Env, v *verify.Result) error {
+func (a *analysis) verifyRows(ctx context.Context, env Env, v *verify.Result, o *verifyOptions) error {
 	for _, c := range a.result.Clusters {
 		members := lists.Where(c.Nodes, func(n *analyze.Node) bool {
 			isCopyOfMember := n.BackupSet == nil && n.Member == "yes" && !n.Observed.Running
@@ -23,6 +23,12 @@ func (a *analysis) verifyRows(ctx context.Context, env Env, v *verify.Result) er
 		if len(members) < 2 {
 			continue
 		}
+
+		var bytes int64
+		for _, n := range members {
+			bytes += n.DataBytes
+		}
+		o.announce(env, "comparing rows in several passes (--no-rows omits that)", bytes)
 
 		newest := slices.MaxFunc(members, func(a, b *analyze.Node) int { return cmp.Compare(a.Position.Index, b.Position.Index) })
 		for _, n := range lists.Where(members, func(n *analyze.Node) bool { return n != newest }) {

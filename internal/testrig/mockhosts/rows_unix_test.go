@@ -86,6 +86,20 @@ func TestComparisonEndsInTime(t *testing.T) {
 	})
 }
 
+func TestComparisonSkipsATableThatCannotBeReadInTime(t *testing.T) {
+	t.Parallel()
+	withServingNodes(t, fixtures.Shells(), func(one *scriptHost, host func(string) *scriptHost) {
+		client := filepath.Join(one.dir, "bin", "mariadb")
+		mock, err := os.ReadFile(client)
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(client, []byte(strings.ReplaceAll(string(mock), `table\t0\t1\t`, `table\t0\t536870912000\t`)), 0o700))
+
+		assert.Contains(t, lastLine(one.runBeside(1, "compare", "--compare-seconds", "400")), "shop.orders of 500 GiB (too large for the time limit)")
+		assert.NoFileExists(t, filepath.Join(host("node2").root(), "readings"))
+		assert.Contains(t, lastLine(one.runBeside(0, "compare", "--compare-seconds", "3600")), "equal in shop.orders")
+	})
+}
+
 func TestComparisonNamesASilentNode(t *testing.T) {
 	t.Parallel()
 	withServingNodes(t, fixtures.Shells(), func(one *scriptHost, host func(string) *scriptHost) {
