@@ -1,6 +1,7 @@
 package galera
 
 import (
+	"fmt"
 	"regexp"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -67,14 +68,24 @@ func (m *model) joinAt(donor *model, position uint64) join {
 }
 
 // volume says how much a full state transfer copies.
-func (g *group) volume(donor *model) string { return aboutMiB(donor.sizeOf(isTransferred)) }
+func (g *group) volume(donor *model) string { return aboutSize(donor.sizeOf(isTransferred)) }
 
 // dataSize says how much space the data directory takes, "" if that is unknown.
-func (m *model) dataSize() string { return aboutMiB(m.dataBytes()) }
+func (m *model) dataSize() string { return aboutSize(m.dataBytes()) }
 
 func (m *model) dataBytes() int64 { return m.sizeOf(func(string) bool { return true }) }
 
-func aboutMiB(bytes int64) string { return prose.If(bytes > 0, " (about %d MiB)", max(1, bytes>>20)) }
+func aboutSize(bytes int64) string {
+	return prose.If(bytes > 0, " (about %s)", roundedSize(uint64(max(bytes, 1<<20))))
+}
+
+// roundedSize words a size in whole MiB, as df -m does, and from 4 GiB in larger units.
+func roundedSize(bytes uint64) string {
+	if bytes >= 4<<30 {
+		return prose.Size(bytes)
+	}
+	return fmt.Sprintf("%d MiB", bytes>>20)
+}
 
 // sizeOf sums the sizes of the selected files in the data directory.
 func (m *model) sizeOf(isSelected func(name string) bool) (bytes int64) {

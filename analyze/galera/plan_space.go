@@ -71,9 +71,9 @@ func requireSpace(g *group, d plan.Draft) plan.Draft {
 			continue
 		}
 
-		shortage := fmt.Sprintf("%s needs %d MiB of free space, and has %d MiB", m.name(), needed>>20, m.storage().FreeBytes>>20)
+		shortage := fmt.Sprintf("%s needs %s of free space, and has %s", m.name(), roundedSize(needed), roundedSize(m.storage().FreeBytes))
 		advice := strings.TrimSuffix(m.storage().SpaceAdvice(), ".")
-		if !g.canServeWithout(m, d.Actions) {
+		if !g.canServeWithout(n, &d) {
 			tests = append(tests, spaceTest(m, needed, advice))
 			if slices.Contains(d.Joiners, n.Name) { // the builder postpones the test with its other steps
 				d.Title.Suffix += ". To join, " + shortage
@@ -83,10 +83,12 @@ func requireSpace(g *group, d plan.Draft) plan.Draft {
 			continue
 		}
 
-		advice += prose.If(n.Fate == analyze.FateEmptied, ". Without room for two copies, move all that has before-recovery in its name to another disk")
 		test := spaceTest(m, needed, advice)
 		test.TestsSpace = true
-		d.Actions, d.Placement = beforeJoin(d.Actions, test), beforeJoin(d.Placement, test)
+		if n.Fate == analyze.FateEmptied {
+			test = g.withTransferInPlace(test, n, g.node(d.Base))
+		}
+		d.Actions, d.Placement = beforeStart(d.Actions, test), beforeStart(d.Placement, test)
 		d.Title.Suffix += ". To join, " + shortage
 	}
 
@@ -100,21 +102,46 @@ func requireSpace(g *group, d plan.Draft) plan.Draft {
 	return d
 }
 
-// canServeWithout reports whether a cluster that is down can return before a node has more space.
-func (g *group) canServeWithout(m *model, actions []recovery.Action) bool {
+// canServeWithout reports whether the space test of a node can wait until its start, because the others serve by then.
+func (g *group) canServeWithout(n plan.Node, d *plan.Draft) bool {
+	m, base := g.node(n.Name), g.node(d.Base)
+	start := startOf(d.Actions, n.Name)
+
 	// Even the steps that prepare a joiner need some room.
-	hasRoomForSteps := !m.lacksSpace(minFreeBytes)
-	return len(g.up) == 0 && hasRoomForSteps && !m.host().Together() && joinOf(actions, m.name()) >= 0
+	if m.lacksSpace(minFreeBytes) || m.host().Together() || start < 0 || base == nil {
+		return false
+	}
+	if len(g.up) == 0 {
+		return d.Actions[start].Later
+	}
+
+	// Beside running servers a test comes first, unless only the renamed directory can make room.
+	return n.Fate == analyze.FateEmptied && (d.Actions[start].Later || base.Node.Observed.NodeState() == nodestate.Serving)
+}
+
+func startOf(actions []recovery.Action, node string) int {
+	return slices.IndexFunc(actions, func(a recovery.Action) bool { return a.Op == recovery.Start && a.Host.Node == node })
+}
+
+// beforeStart inserts a test directly before the start of its node.
+func beforeStart(actions []recovery.Action, test recovery.Action) []recovery.Action {
+	at := startOf(actions, test.Host.Node)
+	if at < 0 {
+		return actions
+	}
+
+	test.Later = actions[at].Later
+	return slices.Insert(slices.Clone(actions), at, test)
 }
 
 func spaceTest(m *model, needed uint64, advice string) recovery.Action {
 	h := m.host()
 	mib := needed >> 20
 	if h.Remote() || h.Bare() {
-		return do.Run{Text: analyze.Task(fmt.Sprintf("Make sure that its volume has %d MiB free.", mib)), Why: advice}.On(h)
+		return do.Run{Text: analyze.Task(fmt.Sprintf("Make sure that its volume has %s free.", roundedSize(needed))), Why: advice}.On(h)
 	}
 	return do.Run{
-		Decides: true, IsTest: true, Why: fmt.Sprintf("check that %d MiB are free. %s", mib, advice),
+		Decides: true, IsTest: true, Why: fmt.Sprintf("check that %s are free. %s", roundedSize(needed), advice),
 		Code:    shell.Pipe(shell.Cmd(recovery.Line("df -Pm %s", h.Data)), shell.Cmd(recovery.Line("awk '{ print; free = $4 } END { exit free < %d }'", mib))),
 		Failure: "not enough free space",
 	}.On(h)

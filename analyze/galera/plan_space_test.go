@@ -1,0 +1,50 @@
+package galera
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+)
+
+func TestAJoinerWithoutRoomIsOfferedATransferInPlace(t *testing.T) {
+	const beside, inside = "rm -rf /var/lib/mysql.before-recovery'", "rm -rf /var/lib/mysql/lost+found/.before-recovery-* "
+	for name, test := range map[string]struct {
+		mountPoint  string
+		oldBytes    int64
+		othersServe bool
+		want        string
+	}{
+		"a directory":           {mountPoint: "/", oldBytes: 500 << 30, want: beside},
+		"a mount point":         {mountPoint: "/var/lib/mysql", oldBytes: 500 << 30, want: inside},
+		"a running cluster":     {mountPoint: "/", oldBytes: 500 << 30, othersServe: true, want: beside},
+		"too little to gain":    {mountPoint: "/", oldBytes: 1 << 30},
+		"the mounts are unseen": {oldBytes: 500 << 30},
+	} {
+		nodes := crashedTogether(t)
+		if test.othersServe {
+			copy(nodes, servingTogether(t)[:2])
+		}
+		for i, bytes := range []int64{500 << 30, 500 << 30, test.oldBytes} {
+			nodes[i].Sizes[nodes[i].Layout.DataFile("ibdata1")] = bytes
+		}
+		nodes[2].SST = "sst_in_progress"
+		nodes[2].with(freeSpace(200 << 30)).storage().MountPoint = test.mountPoint
+
+		commands := judged(t, analyze.Options{}, nodes...)[0].Plans[0].Commands
+		at := slices.IndexFunc(commands, func(c analyze.Command) bool { return c.Work.TestsSpace })
+		require.Positive(t, at, name)
+		assert.Contains(t, commands[at].Why, "500 GiB", name)
+		assert.True(t, slices.ContainsFunc(commands[:at], func(c analyze.Command) bool { return c.Work.Preserves == "/var/lib/mysql" }), name)
+
+		if test.want == "" {
+			assert.NotContains(t, commands[at].Run, "rm -rf", name)
+		} else {
+			assert.Contains(t, commands[at].Run, "run: "+test.want, name)
+			assert.Contains(t, commands[at].Why, "That destroys", name)
+		}
+	}
+}
