@@ -9,22 +9,6 @@ import (
 
 // What concerns only a joiner comes after the others serve. A fault of that node then keeps no other one down.
 
-// joinOf returns the index of the start with which a node joins the recovered cluster, -1 if there is none.
-func joinOf(actions []recovery.Action, node string) int {
-	return slices.IndexFunc(actions, func(a recovery.Action) bool { return a.Op == recovery.Start && a.Later && a.Host.Node == node })
-}
-
-// beforeJoin inserts an action directly before the start of its node.
-func beforeJoin(actions []recovery.Action, a recovery.Action) []recovery.Action {
-	at := joinOf(actions, a.Host.Node)
-	if at < 0 {
-		return actions
-	}
-
-	a.Later = true
-	return slices.Insert(slices.Clone(actions), at, a)
-}
-
 // lateJoiners names the nodes whose preparation a bootstrap need not wait for.
 func (g *group) lateJoiners(base *model, actions []nodeAction, edits []recovery.Action) []string {
 	// The data of such a base may be put on the host of another node.
