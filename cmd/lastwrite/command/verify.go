@@ -59,9 +59,9 @@ With the nodes of its cluster after it, verify also reports how far their caches
 and binary logs roll a Galera backup forward.
 
 With --deep, every page of every InnoDB tablespace is checked: its checksum,
-page number and tablespace ID. The rows of several Galera nodes are compared too,
-which reads each table several times; --no-rows omits that. With --manifest, the
-files are also compared with a hashdeep manifest.
+page number and tablespace ID. The rows of several Galera nodes are compared
+too, which reads each table several times; --no-rows omits that. With
+--manifest, the files are also compared with a hashdeep manifest.
 
 A compressed archive is unpacked into $TMPDIR, which needs room for its
 system files and logs. A directory or a plain .tar is read in place.
