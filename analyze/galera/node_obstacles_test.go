@@ -138,7 +138,7 @@ func TestLostTables(t *testing.T) {
 	c := analyzetest.Memory(dirs).Run(t, []analyze.System{System{}}, analyze.Options{})[0]
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG063", Node: "node3", File: "t/a1.ibd", Says: "2 tables on node3"})
 	assert.Equal(t, []string{"node2"}, c.Verdict.MostRecent, "what node3 has more is a view")
-	assert.Equal(t, "Edit grastate.dat on node2, bootstrap node2, empty node3, then start the others", c.Plans[0].Title)
+	assert.Equal(t, "Edit grastate.dat on node2, empty node3, bootstrap node2, then start the others", c.Plans[0].Title)
 	assert.Empty(t, c.Plans[0].Loses)
 	assert.True(t, slices.ContainsFunc(c.Plans[0].Commands, func(x analyze.Command) bool {
 		return x.Node == "node3" && x.Work.Moves && slices.Contains(x.Work.Files, "/var/lib/mysql")

@@ -130,7 +130,7 @@ func TestEmptiedDirectoryIsFurnished(t *testing.T) {
 	})
 	p := planFrom(t, "n1", "", killedAt(t, "n1", 30).with(options(settings+"wsrep_cluster_address = gcomm://n1,n2\n")), emptied)
 	for _, text := range []string{transcript(p.Commands), transcript(p.Placement)} {
-		assert.Regexp(t, `(?s)n2: [^\n]*mv .*n2: d=[^\n]*'/var/lib/mysql/#tmp'\) && mkdir .*n2: d=[^\n]*/var/lib/mysql/logs\) && mkdir .*n2: [^\n]*systemctl start`, text)
+		assert.Regexp(t, `(?s)n2: [^\n]*mv .*n2: d=[^\n]*'/var/lib/mysql/#tmp'\) && mkdir .*n2: d=[^\n]*/var/lib/mysql/logs\) && mkdir .*galera_new_cluster`, text)
 		assert.Contains(t, text, `\( -name '*.key' -o -name '*.pem' -o -name keyfile.enc \)`)
 		assert.Regexp(t, `(?m)^n2: .*wsrep_cluster_address = gcomm:\\/\\/n1,n2`, text)
 		assert.NotContains(t, text, "--initialize")
