@@ -49,9 +49,7 @@ func draftBootstrap(g *group, bases begin, neighbours []*group) (plan.Draft, boo
 	if bases[g].Host.Node.BackupSet != nil {
 		d.Title.Before = append(d.Title.Before, "install the backup "+d.Base)
 	}
-	if repaired := lists.Where(dirs, func(dir *directory) bool { return len(dir.repairs) > 0 }); len(repaired) > 0 {
-		d.Title.Before = append(d.Title.Before, "repair the tables of "+prose.Join(lists.Map(repaired, func(dir *directory) string { return dir.host.Name })))
-	}
+	addRepairsToTitle(&d, dirs)
 	serving := lists.Where(g.members, func(m *member) bool { return g.componentOf(m).hasQuorum })
 	if g.verdict.Decided && len(serving) > 0 && g.runningWith(bases[g]) == nil {
 		d.Title.Lead = fmt.Sprintf("The running cluster lacks data of %s, so move the clients away and stop it", d.Base)
@@ -60,6 +58,18 @@ func draftBootstrap(g *group, bases begin, neighbours []*group) (plan.Draft, boo
 		d.Delegated = fmt.Sprintf("Follow the plan of cluster %s: it bootstraps %s too", first.name, g.name)
 	}
 	return d, d.IsFeasible()
+}
+
+func addRepairsToTitle(d *plan.Draft, dirs []*directory) {
+	clause := func(ofJoiners bool) string {
+		repaired := lists.Where(dirs, func(dir *directory) bool {
+			return len(dir.repairs) > 0 && slices.Contains(d.Joiners, dir.host.Name) == ofJoiners
+		})
+		names := lists.Map(repaired, func(dir *directory) string { return dir.host.Name })
+		return prose.If(len(names) > 0, "repair the tables of %s", prose.Join(names))
+	}
+	d.Title.Before = append(d.Title.Before, clause(false))
+	d.Title.Later = []string{clause(true)}
 }
 
 // hostsOf returns the hosts of some clusters, by name.

@@ -26,11 +26,11 @@ type procedure struct {
 }
 
 // commands fills in what to run: the smallest change to the files where they
-// lie, and the same with whole directories that repair wrote. The hosts that
-// begin a cluster come last, and are started next.
+// lie, and the same with whole directories that repair wrote.
 func (r *procedure) commands() {
 	edits, placement := r.fileChanges()
 	r.draft.Guards = r.unchanged
+	r.draft.Joiners = r.lateJoiners()
 	stop := do.OnEach(r.hosts, do.Disable{Why: "finish this step on each of these nodes first. " +
 		"Otherwise a rebooted node could bootstrap its own cluster"})
 	start := r.starts(true)
@@ -39,6 +39,21 @@ func (r *procedure) commands() {
 	if r.draft.Kind == analyze.Begin {
 		r.draft.Actions = r.starts(false)
 	}
+}
+
+// lateJoiners names the hosts whose files can change after the bootstrap. They are disabled until their own starts.
+func (r *procedure) lateJoiners() (names []string) {
+	// A backup may be installed on the host of another node.
+	if slices.ContainsFunc(r.dirs, func(d *directory) bool { return d.host.Node.BackupSet != nil }) {
+		return nil
+	}
+
+	for i, d := range r.dirs {
+		if on := r.hosts[i]; !r.begins(d.host) && !on.Together() && !on.Remote() {
+			names = append(names, on.Node)
+		}
+	}
+	return names
 }
 
 // fileChanges returns both forms of the changes to files. It sets the hosts, and the kind of the draft.

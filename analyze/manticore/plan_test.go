@@ -159,6 +159,7 @@ func TestClustersOnTheSameHostsStartTogether(t *testing.T) {
 // whole list of nodes.
 func TestNodesThatJoinAreAsked(t *testing.T) {
 	commands := one(t, three(posts(1, 30, nil), posts(2, 12, nil), posts(3, 12, nil))).Plans[0].Commands
+	commands = slices.DeleteFunc(commands, func(c analyze.Command) bool { return c.Changes })
 	require.Greater(t, len(commands), 5)
 	commands = commands[len(commands)-5:]
 	for i, node := range []string{"n2", "n3"} {
@@ -176,6 +177,20 @@ func TestNodesThatJoinAreAsked(t *testing.T) {
 		assert.Zero(t, restartsWhen(t, asked.Run, "recovery-required", failedLogin))
 	}
 	assert.Contains(t, commands[4].Run, "UPDATE nodes")
+}
+
+func TestJoinersAreEditedAfterTheBootstrap(t *testing.T) {
+	commands := one(t, three(posts(1, 30, nil), posts(2, 12, nil), posts(3, 12, nil))).Plans[0].Commands
+
+	var order []string
+	for _, c := range commands {
+		if c.Changes {
+			order = append(order, "edit "+c.Node)
+		} else if c.LetsServerWrite() {
+			order = append(order, "start "+c.Node)
+		}
+	}
+	assert.Equal(t, []string{"edit n1", "start n1", "edit n2", "start n2", "edit n3", "start n3"}, slices.Compact(order))
 }
 
 const failedLogin = "auth failed: invalid encrypted length"
