@@ -9,6 +9,16 @@ import (
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
+// incomingFile is the name of a file while a step copies it.
+const incomingFile = ".incoming"
+
+// IsLeftover reports whether a step has left a file: an original, or a copy that it did not install.
+// The next attempt replaces such a file, so it says nothing about the state of the data.
+func IsLeftover(name string) bool {
+	base := path.Base(name)
+	return base == incomingFile || strings.HasSuffix(base, staged) || strings.Contains(base, Aside)
+}
+
 // replaceFile adds the Replace of a file.
 func (s *schedule) replaceFile(a Action) {
 	s.stageFile(a.installation(switchToStaged), a.Replacement.Why)
@@ -76,7 +86,7 @@ func (s *step) placeFile(fill func(to string) shell.Code) {
 		s.do(shell.Cmd("mv -T "+copied, file))
 		return
 	}
-	incoming := s.at(path.Join(path.Dir(s.Path), ".incoming")) // a partial copy must not pass for a complete one
+	incoming := s.at(path.Join(path.Dir(s.Path), incomingFile)) // a partial copy must not pass for a complete one
 	s.do(shell.Or(fill(incoming), shell.Cmd("! rm -f "+incoming)),
 		shell.AndFilled(s.withFileMode(incoming), s.owned(incoming)),
 		shell.AndFilled(shell.Cmd("sync "+incoming), shell.Cmd("mv -T "+incoming, prose.Either(s.phase == stageCopy, copied, file))))

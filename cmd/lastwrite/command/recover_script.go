@@ -238,7 +238,7 @@ func (a *analysis) filesOf(s analyze.Site) ([]script.File, error) {
 		if sum == "" && f.Size <= script.HeadBytes && tells(f.Path) { // older bundles have no others
 			sum = f.SHA256
 		}
-		if path.Dir(f.Path) == dir && sum != "" && !isSetAside(f.Path) {
+		if path.Dir(f.Path) == dir && sum != "" && !recovery.IsLeftover(f.Path) {
 			out = append(out, script.File{Name: path.Base(f.Path), SHA256: sum})
 		}
 	}
@@ -285,10 +285,7 @@ func headsOf(tree fs.FS, dir string) ([]script.File, error) {
 func tells(name string) bool {
 	base := path.Base(name)
 	_, left := recovery.LeftOut(base)
-	left = left || isSetAside(base)
+	left = left || recovery.IsLeftover(base)
 	log := slices.Contains([]string{".err", ".log"}, path.Ext(base))
 	return !left && !log && strings.TrimSpace(base) == base && !strings.ContainsFunc(base, unicode.IsControl)
 }
-
-// isSetAside reports whether an earlier recovery renamed a file. The script's own rename would replace it.
-func isSetAside(name string) bool { return strings.Contains(path.Base(name), recovery.Aside) }
