@@ -8,7 +8,9 @@ import (
 
 // isUnable reports whether the server of a node is known not to start, for a cause that no recovery removes.
 func (g *comparison) isUnable(m *model) bool {
-	return g.isLost(m) || m.hasFullDisk() || slices.Contains(g.failing, m.name())
+	// A node in another condition may have failed on what the steps repair.
+	failsOnHost := m.Condition == sound && slices.Contains(g.failing, m.name())
+	return g.isLost(m) || m.hasFullDisk() || failsOnHost
 }
 
 // isLost reports whether the operator has declared the host of a provided node lost. A server that was seen running refutes that.

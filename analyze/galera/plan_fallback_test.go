@@ -153,3 +153,34 @@ func TestPlaceOfACauseFix(t *testing.T) {
 		})
 	}
 }
+
+func TestJoinerThatCouldBootstrapIsEditedFirst(t *testing.T) {
+	nodes := staleFirst(t)
+	nodes[0].state(historyA, -1, true)
+
+	p := planFrom(t, "n2", "", nodes...)
+	assert.Less(t, indexOfCommand(p, "safe_to_bootstrap: 0"), indexOfWork(p, "n2", starts))
+	assert.False(t, p.Commands[indexOfWork(p, "n1", recovers)].Later)
+}
+
+func TestRestartingServerIsTestedByItsPosition(t *testing.T) {
+	restarting := func(m *model) { m.Node.Observed.Facts.Manager.State = nodestate.Activating }
+	history := slices.Concat(members("n1", "n2"), writes("w", 9))
+
+	for name, nodes := range map[string][]maker{
+		"stopped cleanly": {node(t, "n1", 1, history).state(historyA, 10, true), node(t, "n2", 1, history[:8])},
+		"crashed":         {node(t, "n1", 1, history).crashed(10).in(3, 0, 2), node(t, "n2", 1, history[:8]).crashed(8).in(3, 1, 2)},
+	} {
+		p := planFrom(t, "n1", "", nodes[0].with(onDebianHost).with(restarting), nodes[1].with(onDebianHost).with(restarting))
+
+		assert.Contains(t, recoveryOf(p.Commands, "n1"), `[ "$s" -ge 10 ] && [ "$s" -le 10 ]`, name)
+		assert.Contains(t, recoveryOf(p.Commands, "n2"), `[ "$s" -ge 8 ] && [ "$s" -le 10 ]`, name)
+		assert.NotRegexp(t, `grep -qw ('seqno|'[^']*' \S*gvwstate)`, transcript(p.Commands), name)
+	}
+}
+
+func TestFallbackMustReachThePreparedTransactionsOfOthers(t *testing.T) {
+	joint := answered(t, analyze.Options{}, inOneView(t, "db-0", 0, 27).preparedUpTo(28), inOneView(t, "db-1", 1, 26).preparedUpTo(30)).Plans[0]
+	require.Equal(t, []string{"db-1"}, basesOf(joint.Procedure.Fallbacks))
+	assert.Contains(t, recoveryOf(joint.Procedure.Fallbacks[0].Commands, "db-1"), `[ "$s" -ge 28 ] && [ "$s" -le 30 ]`)
+}

@@ -3,6 +3,7 @@ package galera
 import (
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
@@ -17,10 +18,16 @@ func (g *group) lateJoiners(base *model, actions []nodeAction, edits []recovery.
 	}
 
 	return lists.Map(lists.Where(actions, func(a nodeAction) bool {
-		// Its server's position is the second witness that the base is the right one. A host that fails cannot give it.
+		// Its server's position is the second witness that the base is the right one.
 		recovers := slices.ContainsFunc(edits, func(e recovery.Action) bool { return e.Op == recovery.Recover && e.Host.Node == a.name() })
-		provesChoice := a.Kept && recovers && !g.hasOutlived(base, a.model) && !g.isUnable(a.model)
-		return a.model != base && a.canPrepareAlone() && !provesChoice
+		provesChoice := a.Kept && recovers && !g.hasOutlived(base, a.model)
+
+		// Until its steps, a reboot or a bootstrap on the wrong host would form a second cluster.
+		canBootstrap := provider.IsMarkedSafe(a.model.State) || a.Problems.Has(alwaysBootstraps)
+
+		// A server that does not start can do neither.
+		concernsCluster := (provesChoice || canBootstrap) && !g.isUnable(a.model)
+		return a.model != base && a.canPrepareAlone() && !concernsCluster
 	}), nodeAction.name)
 }
 

@@ -152,10 +152,24 @@ func (s *step) recoverPosition() {
 	if r.Records {
 		scripts = append(scripts, `"s/^seqno:`+prose.Either(r.KeepsSaved, " *-1", ".*")+`/seqno:   $s/"`)
 	}
-	if len(scripts) > 0 {
-		s.backups = []string{s.at(s.Path)}
-		s.do(sedInPlace("", scripts, s.backups...))
+
+	switch file := s.at(s.Path); {
+	case len(scripts) == 0:
+	case r.Repeats:
+		s.do(shell.Or(s.hasRecoveredState(), shell.Group(shell.And(backedUp(file), sedInPlace("", scripts, file)))))
+	default:
+		s.backups = []string{file}
+		s.do(sedInPlace("", scripts, file))
 	}
+}
+
+// hasRecoveredState holds if grastate.dat has all that the step would write.
+func (s *step) hasRecoveredState() shell.Code {
+	tests := lists.Map(hasLines(s.Path, s.Lines), s.test)
+	if s.Position.Records {
+		tests = append(tests, shell.Cmd(`grep -qx "seqno: *$s"`, s.at(s.Path)))
+	}
+	return shell.And(tests...)
 }
 
 // An imageRunner is an environment whose host sees the files of a server, but has its programs only in an image.

@@ -80,3 +80,16 @@ func TestAVetoCanBeRecomputedFromJSON(t *testing.T) {
 	require.NotEmpty(t, record.Plans[0].Vetoes)
 	assert.Equal(t, record.Plans[0].Vetoes, audit.Check(&record.Ledger, &record.Plans[0].Plan))
 }
+
+func TestAVetoRemovesAFallback(t *testing.T) {
+	a := analyzed(t, caseNodes(t, "galera", "all-killed-under-load"))
+	fallbacks := a.Result.Clusters[0].Plans[0].Procedure.Fallbacks
+	require.Len(t, fallbacks, 2)
+	bootstrap := slices.IndexFunc(fallbacks[0].Commands, func(c analyze.Command) bool { return c.Work.Server == analyze.Forms })
+	fallbacks[0].Commands[bootstrap].Work.Sites[0].Node = fallbacks[1].Base
+
+	joint := concluded(t, a, Request{}).Plans[0]
+	assert.False(t, joint.IsVetoed())
+	require.Len(t, joint.Procedure.Fallbacks, 1)
+	assert.Equal(t, fallbacks[1].Base, joint.Procedure.Fallbacks[0].Base)
+}
