@@ -30,7 +30,7 @@ func outcomes() map[string]outcome {
 		"m105-joiner-killed-in-rsync-sst":         {"Recover the seqno on node1 and node2, empty node3, then start node1 and node2 at the same time. Afterwards, start node3. Do not bootstrap: a joint start restores the saved Primary Component", "LWG005", "node3"},
 		"m105-killed-after-schema-changes":        {"Recover the seqno on node1, then bootstrap node1", "LWG008", "node1"},
 		"m105-redo-log-deleted":                   {"Recover the seqno on node1 and node3, empty node2, bootstrap node3, then start the others", "LWG018", "node2"},
-		"m105-upgraded-before-recovery":           {"Apply the redo log with MariaDB 10.5 on all 3 nodes, recover the seqno on all 3 nodes, bootstrap node1, then start the others", "LWG055", "node1"},
+		"m105-upgraded-before-recovery":           {"Apply the redo log with MariaDB 10.5 on node1, recover the seqno on node1, bootstrap node1, apply the redo log with MariaDB 10.5 on node2 and node3, recover the seqno on node2 and node3, then start the others", "LWG055", "node1"},
 		"m118-clean-stop-4k-pages":                {"Bootstrap node3, then start the others", "LWG002", "node1"},
 		"m118-encrypted-binary-log":               {"Recover the seqno on node1, then bootstrap node1", "LWG028", "node1"},
 		"m118-encrypted-tablespaces":              {"Recover the seqno on node1 and node2, then start them at the same time. Afterwards, start node3. Do not bootstrap: a joint start restores the saved Primary Component", "LWG022", "node3"},
@@ -38,7 +38,7 @@ func outcomes() map[string]outcome {
 		"m118-prepared-backup":                    {"Restore the backup named node1, then bootstrap the restored node", "LWG057", "node1"},
 		"mariadb-operator-volumes-bootstrap-left": {"Recover the seqno on all 3 nodes, bootstrap storage-mariadb-galera-0, then start the others", "LWG044", "storage-mariadb-galera-0"},
 		"one-member-of-three-at-hand":             {"Recover the seqno on n1, then bootstrap n1", "LWG035", ""},
-		"pxc-all-killed-newest-in-redo":           {"Recover the seqno on n2, empty n1 and n3, bootstrap n2, then start the others", "LWG022", "n1"},
+		"pxc-all-killed-newest-in-redo":           {"Recover the seqno on n2, bootstrap n2, empty n1 and n3, then start the others", "LWG022", "n1"},
 	}
 }
 
