@@ -138,7 +138,13 @@ func (g *galera) join(h *host) error {
 	if _, err := g.enter(h, g.startCommand()); err != nil {
 		return err
 	}
-	if !g.await(time.Minute, func() bool { return g.isServing(g.ctx, h) }) {
+
+	// A joiner that fails closes its port, also if its server keeps running. A unit's start has waited for the port to open.
+	if g.site.has(inContainer) {
+		g.await(arrivalTime, func() bool { return isListening(h) || g.restarts(h) > 0 })
+	}
+	g.await(time.Minute, func() bool { return !isListening(h) || g.isServing(g.ctx, h) })
+	if !g.isServing(g.ctx, h) {
 		return errors.New(h.Name + " does not join")
 	}
 	return nil
