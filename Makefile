@@ -74,7 +74,7 @@ crashloop:
 #   make trials TRIALS='-seed 500 -trials 10'
 trials: trials-suites trials-galera trials-raft trials-manticore trials-power-cuts
 
-# Clusters with a past, and the vendors' guides. Both need root: docs/dev/trials-lives.md.
+# The race, clusters with a past, and the vendors' guides. All need root: docs/dev/trials-race.md and docs/dev/trials-lives.md.
 .PHONY: trials-race trials-lives trials-aimed trials-guides
 trials-race:
 	go test -count=1 -timeout 6h -v ./internal/testrig/trials/life -run '^TestRace$$' -race-outages $(TRIALS)
@@ -87,19 +87,19 @@ trials-aimed:
 
 trials-guides:
 	go test -count=1 -timeout 2h -v ./internal/testrig/trials/raft -run 'Guide$$' -guides
-	go test -count=1 -timeout 2h -v ./internal/testrig/trials/powercut ./internal/testrig/trials/manticore -p 1 -run TestGuide -guide
+	go test -count=1 -timeout 2h -v ./internal/testrig/trials/life ./internal/testrig/trials/manticore -p 1 -run TestGuide -guide
 	LASTWRITE_TEST_FULL=1 go test -count=1 -timeout 1h -v ./internal/testrig/trials/wesql -guide
 
 # Galera and Incus clusters on test hosts that lose their page cache. Needs root and loop devices. For another draw:
 #   make trials-power-cuts CUTS='-seed 500 -galera 12 -incus 0'
 .PHONY: trials-power-cuts
 trials-power-cuts:
-	go test -count=1 -timeout 24h -v ./internal/testrig/trials/powercut -galera 60 -incus 20 $(CUTS)
+	go test -count=1 -timeout 24h -v ./internal/testrig/trials/life -run TestPowerCuts -outages 6 -clusters 5 -galera 60 -incus 20 $(CUTS)
 
 # Galera under Docker Compose, and with $KUBERNETES_BIN in pods. Needs root: docs/dev/trials-containers.md.
 .PHONY: trials-containers
 trials-containers:
-	go test -count=1 -timeout 6h -v ./internal/testrig/trials/containers -compose 12 -pods 3 $(TRIALS)
+	go test -count=1 -timeout 6h -v ./internal/testrig/trials/life -compose 12 -pods 3 $(TRIALS)
 
 # Snapshots of MariaDB's own test suites. Needs root and Debian's mariadb-test. For another draw:
 #   make trials-suites SUITES='-seed 7'
@@ -146,10 +146,10 @@ trials-backups:
 # Outages that an operator has already tried to repair: docs/dev/trials.md.
 .PHONY: trials-attempts
 trials-attempts:
-	LASTWRITE_TEST_FULL=1 go test -count=1 -timeout 24h -v ./internal/testrig/trials -run EarlierAttempts -attempts 10 -outages 3 $(TRIALS)
+	LASTWRITE_TEST_FULL=1 go test -count=1 -timeout 24h -v ./internal/testrig/trials/loopback -run EarlierAttempts -attempts 10 -outages 3 $(TRIALS)
 
 trials-galera:
-	go test -count=1 -timeout 24h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/testrig/trials -trials 30 $(TRIALS)
+	go test -count=1 -timeout 24h -v $(if $(ROOT),-exec '$(CURDIR)/.ci/in-root $(ROOT)') ./internal/testrig/trials/loopback -trials 30 $(TRIALS)
 
 # Known causes of failed starts, injected on test hosts: docs/dev/trials-starts.md.
 trials-starts:

@@ -11,10 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var (
-	isAimed = flag.Bool("aimed", false, "run the aimed outages: shifted positions, the README's uses, and sequences")
-	only    = flag.String("only", "", "a regular expression for the names of the recoveries of aimed outages")
-)
+var isAimed = flag.Bool("aimed", false, "run the aimed outages: shifted positions, the README's uses, and sequences")
 
 const jointStart = "restore-primary-component"
 

@@ -1,4 +1,6 @@
-// Package life keeps one real cluster at a drawn site through drawn events and outages, without cleaning up. It grades the
-// answer to each outage on every route of evidence, against a control that recovers a clone of the hosts without lastwrite.
-// Its aimed outages make lastwrite's positions wrong on purpose. docs/dev/trials-lives.md describes both.
+// Package life takes real clusters on test hosts through events and outages, and recovers them as an operator would.
+// The servers and the clients' ledger grade each recovery.
+//
+// The race times the README's route against the vendor's guide: docs/dev/trials-race.md. The lives, the power cuts, the
+// operator's mistakes and the aimed outages are in docs/dev/trials-lives.md, and Compose and pods in docs/dev/trials-containers.md.
 package life

@@ -48,6 +48,7 @@ ExecStart=
 ExecStart=/usr/sbin/mariadbd --basedir=/usr $MYSQLD_OPTS $_WSREP_NEW_CLUSTER
 ExecStartPost=
 `
+	keyFile      = "/etc/trial-keys"
 	errorLogFile = "log_error = /var/log/mysql/error.log\n"
 	pidInData    = "pid_file = /var/lib/mysql/mariadb.pid\n"
 )
@@ -56,6 +57,10 @@ ExecStartPost=
 var traitOptions = map[trait]string{
 	binlogInData:    "log_bin = mysql-bin\n",
 	binlogElsewhere: "log_bin = /var/log/mysql/mysql-bin.log\n",
+
+	losesPageCache:    "innodb_log_file_size = 4M\nlog_slave_updates = ON\n",
+	noUndoTablespaces: "innodb_undo_tablespaces = 0\n",
+	encrypted:         "plugin_load_add = file_key_management\nfile_key_management_filename = " + keyFile + "\ninnodb_encrypt_tables = ON\ninnodb_encrypt_log = ON\n",
 
 	// openstack/kolla-ansible ansible/roles/mariadb/templates/galera.cnf.j2
 	byKolla: errorLogFile + pidInData + "wsrep_slave_threads = 4\nexpire_logs_days = 14\ncharacter_set_server = utf8\ncollation_server = utf8_general_ci\n",
@@ -134,6 +139,13 @@ func (g *galera) accounts() string {
 func (g *galera) siteFiles() map[string]string {
 	dir := g.optionDir()
 	files := map[string]string{"/usr/local/bin/sync": "#!/bin/sh\n"} // the SST script would flush every disk of the machine
+	if g.site.has(losesPageCache) {                                  // such a host needs its sync, which flushes only its own disk
+		files = map[string]string{"/etc/mysql/debian-start": "#!/bin/sh\n"} // it would check all tables after each start
+	}
+	if g.site.has(encrypted) {
+		files[keyFile] = "1;" + strings.Repeat("5a", 32) + "\n"
+	}
+
 	options := "[mysqld]\n" + galeraSizes
 	for _, t := range g.site {
 		options += traitOptions[t]

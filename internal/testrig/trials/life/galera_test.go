@@ -34,7 +34,7 @@ const (
 
 func init() { families["galera"] = newGalera }
 
-// galera is Debian 13's MariaDB.
+// galera is Debian's MariaDB.
 type galera struct {
 	*life
 	changes int // numbers the objects that events create
@@ -44,18 +44,22 @@ type galera struct {
 
 func newGalera(l *life) family {
 	g := &galera{life: l}
-	l.cluster = clusters.NewGalera("trixie")
+	l.cluster = clusters.NewGalera(*suite)
 	if l.site.has(inContainer) {
-		l.cluster = clusters.NewContainers("trixie", "docker")
+		l.cluster = clusters.NewContainers(*suite, "docker")
 		l.cluster.Prefix = "node"
 	}
 	l.cluster.Files = g.siteFiles()
 	return g
 }
 
-// form converts a standalone server that has data, and joins two new ones.
+// form converts a standalone server that has data, and joins new ones.
 func (g *galera) form() {
-	require.NoError(g, g.cluster.Create(g.ctx, 3))
+	size := 3
+	if g.site.has(withArbitrator) {
+		size--
+	}
+	require.NoError(g, g.cluster.Create(g.ctx, size))
 	g.members = g.cluster.Hosts()
 	first := g.members[0]
 	require.NoError(g, testhost.Each(g.members, g.prepareHost))
@@ -183,7 +187,7 @@ func scanLine(rows *sql.Rows) (string, error) {
 
 func (g *galera) write(ctx context.Context, h *host) error {
 	return g.connect(ctx, h, func(conn *sql.Conn) (err error) {
-		for previous := int64(0); err == nil; pause(ctx, 60*time.Millisecond) {
+		for previous := int64(0); err == nil; pause(ctx, g.writeInterval(60*time.Millisecond)) {
 			previous, err = g.writeAfter(ctx, conn, previous)
 		}
 		return err
@@ -231,8 +235,13 @@ func (g *galera) awaitService(hosts []*host) error {
 }
 
 func (g *galera) awaitWithin(limit time.Duration, hosts []*host) error {
+	return g.awaitSize(limit, hosts, len(hosts))
+}
+
+// awaitSize waits until hosts are synced in a cluster with this many members.
+func (g *galera) awaitSize(limit time.Duration, hosts []*host, size int) error {
 	const status = "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_local_state_comment', 'wsrep_cluster_size', 'wsrep_ready')"
-	want := fmt.Sprintf("wsrep_local_state_comment\tSynced wsrep_cluster_size\t%d wsrep_ready\tON", len(hosts))
+	want := fmt.Sprintf("wsrep_local_state_comment\tSynced wsrep_cluster_size\t%d wsrep_ready\tON", size)
 	return testhost.Each(hosts, func(h *host) error {
 		return testhost.Retry(g.ctx, limit, func(ctx context.Context) error {
 			rows, err := g.query(ctx, h, status)

@@ -62,7 +62,7 @@ func (c *incus) formStandalone() {
 }
 
 func (c *incus) write(ctx context.Context, h *host) error {
-	for ; ; pause(ctx, 250*time.Millisecond) {
+	for ; ; pause(ctx, c.writeInterval(250*time.Millisecond)) {
 		if err := c.daemons.CreateProfile(ctx, h); err != nil {
 			return err
 		}
@@ -75,7 +75,12 @@ func (c *incus) awaitService(hosts []*host) error {
 
 // read gets its rows from the leader, whichever member is asked.
 func (c *incus) read(h *host) (contents oracle.Contents, err error) {
-	err = testhost.Retry(c.ctx, serviceTimeout, func(ctx context.Context) (err error) { // roles change for a while after a start
+	limit := serviceTimeout // roles change for a while after a start
+	if c.site.has(standalone) {
+		limit = 5 * time.Second
+	}
+
+	err = testhost.Retry(c.ctx, limit, func(ctx context.Context) (err error) {
 		if contents.Writes, err = c.daemons.Profiles(ctx, h); err == nil {
 			contents.Rows, err = c.daemons.Rows(ctx, h)
 		}

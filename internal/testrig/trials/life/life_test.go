@@ -120,12 +120,16 @@ type life struct {
 }
 
 func newLife(t *testing.T, r *run, familyName string, seed uint64, s site) *life {
-	require.NoError(t, os.MkdirAll(testhost.WorkDir(), 0o755))
-	dir, err := os.MkdirTemp(testhost.WorkDir(), "life-")
-	require.NoError(t, err)
+	parent := testhost.WorkDir()
+	if s.has(losesPageCache) {
+		parent = *memoryDir
+	}
+	dir := newTempDir(t, parent)
+
 	l := &life{T: t, run: r, familyName: familyName, seed: seed, site: s, random: rand.New(rand.NewPCG(seed, 0)), dir: dir}
 	l.family = families[familyName](l)
 	l.cluster.Relocate(filepath.Join(dir, "hosts"))
+	l.cluster.HasImages = s.has(losesPageCache)
 	l.clearDesk()
 
 	t.Cleanup(func() {
@@ -134,9 +138,17 @@ func newLife(t *testing.T, r *run, familyName string, seed uint64, s site) *life
 			l.keepEvidence()
 		}
 		assert.NoError(t, l.cluster.Destroy())
-		assert.NoError(t, os.RemoveAll(dir))
 	})
 	return l
+}
+
+// newTempDir returns a new directory that is removed after the test.
+func newTempDir(t *testing.T, parent string) string {
+	require.NoError(t, os.MkdirAll(parent, 0o755))
+	dir, err := os.MkdirTemp(parent, "life-")
+	require.NoError(t, err)
+	t.Cleanup(func() { assert.NoError(t, os.RemoveAll(dir)) })
+	return dir
 }
 
 // live goes on after the outage l.number.
@@ -251,6 +263,13 @@ func (l *life) record(text string) {
 	if l.lap != nil {
 		l.lap.transcribe(text)
 	}
+}
+
+// Errorf records every failure in the story, also those of require.
+func (l *life) Errorf(format string, args ...any) {
+	l.Helper()
+	l.record("FAILURE: " + fmt.Sprintf(format, args...))
+	l.T.Errorf(format, args...)
 }
 
 func (l *life) notef(format string, args ...any) {

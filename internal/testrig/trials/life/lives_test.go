@@ -30,6 +30,8 @@ var (
 	events      = flag.Int("events", 2, "events before each outage")
 	scriptShare = flag.Int("script", 50, "percentage of the plans that recover.sh executes")
 	keep        = flag.String("keep", "", "directory for the evidence of answers that are not plain and right (default: the temporary directory)")
+	only        = flag.String("only", "", "a regular expression for the names of aimed recoveries, power cuts, mistakes or procedures")
+	suite       = flag.String("suite", "trixie", "the Debian release whose MariaDB runs")
 	program     = flag.String("program", "", "the statically linked lastwrite to test (default: build it)")
 )
 
@@ -121,10 +123,12 @@ func gradeKey(family, route string, grade oracle.Grade) string {
 	return fmt.Sprintf("%s: %s: %s", family, route, grade)
 }
 
-func (r *run) count(name string) {
+func (r *run) count(name string) { r.add(name, 1) }
+
+func (r *run) add(name string, n int) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	r.totals[name]++
+	r.totals[name] += n
 }
 
 func (r *run) summary() string {

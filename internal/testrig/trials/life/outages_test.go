@@ -100,6 +100,14 @@ func (l *life) startLoad(writers ...*host) (stop func()) {
 	return stop
 }
 
+// writeInterval returns a client's pause between writes. A power cut has to meet writes that are not yet on a disk.
+func (l *life) writeInterval(usual time.Duration) time.Duration {
+	if l.site.has(losesPageCache) {
+		return 20 * time.Millisecond
+	}
+	return usual
+}
+
 // load writes for a moment.
 func (l *life) load(writers ...*host) { l.startLoad(writers...)() }
 
@@ -123,7 +131,7 @@ func (l *life) kill(hosts ...*host) {
 	require.NoError(l, l.family.killServers(hosts))
 }
 
-// powerOff keeps the page cache. The trial of power cuts has hosts that lose it.
+// powerOff keeps the page cache. cutLife.cut loses it.
 func (l *life) powerOff(hosts ...*host) {
 	l.notef("%v lose power", names(hosts))
 	require.NoError(l, testhost.Each(hosts, (*host).PowerOff))

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
@@ -22,12 +21,7 @@ func snapshotDir(t *testing.T) string {
 		require.NoError(t, os.MkdirAll(*keptSnapshots, 0o755))
 		return *keptSnapshots
 	}
-
-	require.NoError(t, os.MkdirAll(testhost.WorkDir(), 0o755))
-	dir, err := os.MkdirTemp(testhost.WorkDir(), "snapshots-")
-	require.NoError(t, err)
-	t.Cleanup(func() { assert.NoError(t, os.RemoveAll(dir)) })
-	return dir
+	return newTempDir(t, testhost.WorkDir())
 }
 
 // snapshotIn returns the hosts of a cleanly stopped cluster at the life's site. It forms one if the directory has none.

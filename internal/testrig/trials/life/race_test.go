@@ -36,7 +36,7 @@ type racer interface {
 	resume()
 	// startEnabled does what a boot does on a host whose server is enabled.
 	startEnabled(h *host) error
-	// awaitSettled waits until the start at boot has succeeded, has failed, or waits without a limit.
+	// awaitSettled waits until the start at boot has succeeded, has failed, or keeps waiting for other members.
 	awaitSettled(h *host)
 	// restarts returns how often the manager of a server has started it again.
 	restarts(h *host) int
@@ -163,7 +163,7 @@ func (c *race) arrive(stage func() scene) inventory {
 	}
 }
 
-// completeBoot starts the enabled servers, and returns when their state no longer depends on the operator's time of arrival.
+// completeBoot starts the enabled servers, and returns when they have settled.
 func (c *race) completeBoot(s scene) {
 	if s.afterBoot != nil {
 		s.afterBoot()

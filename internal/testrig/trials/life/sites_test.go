@@ -49,6 +49,13 @@ const (
 	byOpenStackOperator trait = "the OpenStack operator's settings"
 	byBitnamiChart      trait = "the Bitnami chart's settings"
 
+	// Only the power cuts have these.
+	losesPageCache    trait = "hosts that lose their page cache"
+	encrypted         trait = "encryption"
+	noUndoTablespaces trait = "no undo tablespaces"
+	withArbitrator    trait = "garbd as the third member"
+	withReplica       trait = "an asynchronous replica"
+
 	// Only the race has these.
 	incus6     trait = "Incus 6"
 	incus7     trait = "Incus 7"

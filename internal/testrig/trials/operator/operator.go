@@ -19,6 +19,7 @@ import (
 )
 
 const (
+	seatTimeout    = 45 * time.Minute // pods are slow to be scheduled
 	scriptTimeout  = 8 * time.Minute
 	commandTimeout = 3 * time.Minute
 )
@@ -32,6 +33,7 @@ type Desk struct {
 	Record func(text string) // gets every command and its output
 	User   string            // as whom ssh logs in; "" for root
 	hosts  []*testhost.Host
+	seat   *testhost.Host // where its commands run; nil for this machine
 }
 
 // A Report is the part of a cluster's JSON report that trials judge, with the arguments that gave it.
@@ -65,6 +67,10 @@ func NewDesk(dir, program string, record func(text string)) (*Desk, error) {
 	return d, os.Symlink(program, filepath.Join(d.binDir(), "lastwrite"))
 }
 
+// DeskOn returns a desk in root's home directory on a host, with that host's lastwrite, ssh and container engine.
+// It only runs command lines.
+func DeskOn(h *testhost.Host, record func(text string)) *Desk { return &Desk{Record: record, seat: h} }
+
 func (d *Desk) binDir() string { return filepath.Join(d.Dir, ".bin") }
 
 // Connect lets ssh and typed steps reach these hosts. It has to be repeated after a boot.
@@ -84,18 +90,28 @@ func (d *Desk) Connect(ctx context.Context, hosts []*testhost.Host) error {
 
 // Shell runs a command line, and returns its output and exit status.
 func (d *Desk) Shell(ctx context.Context, line string) (output string, status int) {
-	ctx, cancel := context.WithTimeout(ctx, scriptTimeout)
+	cmd, cancel := d.command(ctx, line)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, "sh", "-c", line)
-	cmd.Dir = d.Dir
-	cmd.Env = append(os.Environ(), "PATH="+d.binDir()+":"+os.Getenv("PATH"))
-	cmd.WaitDelay = 5 * time.Second
 
 	d.Record("$ " + line)
 	out := &screen{record: d.Record}
 	cmd.Stdout, cmd.Stderr = out, out
 	_ = cmd.Run() // the status tells
 	return out.close(), cmd.ProcessState.ExitCode()
+}
+
+func (d *Desk) command(ctx context.Context, line string) (*exec.Cmd, context.CancelFunc) {
+	if d.seat != nil {
+		ctx, cancel := context.WithTimeout(ctx, seatTimeout)
+		return d.seat.Command(ctx, line), cancel
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, scriptTimeout)
+	cmd := exec.CommandContext(ctx, "sh", "-c", line)
+	cmd.Dir = d.Dir
+	cmd.Env = append(os.Environ(), "PATH="+d.binDir()+":"+os.Getenv("PATH"))
+	cmd.WaitDelay = 5 * time.Second
+	return cmd, cancel
 }
 
 // Run runs a command line of lastwrite or tar. Their status 1 only reports findings, or a file that has changed.
@@ -180,51 +196,63 @@ func (d *Desk) TypeSteps(ctx context.Context, commands []analyze.Command) error 
 		if c.Check && strings.Contains(c.Why, "may still be running") { // the caller has named the servers that are up
 			continue
 		}
-		if c.Node == "" {
-			if err := d.Run(ctx, c.Run); err != nil {
-				return err
-			}
-			continue
-		}
 
 		hosts := lists.Where(d.hosts, func(h *testhost.Host) bool { return c.On(h.Name) })
-		if len(hosts) != len(c.Nodes()) {
+		if c.Node != "" && len(hosts) != len(c.Nodes()) {
 			return fmt.Errorf("a step is for %s, which names no host: %s", c.Node, c.Run)
 		}
-		together := len(hosts)
-		if strings.Contains(c.Why, "one node after another") {
-			together = 1
-		}
-		for group := range slices.Chunk(hosts, together) {
-			if err := testhost.Each(group, func(h *testhost.Host) error { return d.typeCommand(ctx, h, c) }); err != nil {
-				return err
-			}
+		if _, err := d.TypeStep(ctx, c, hosts, false); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
+// TypeStep runs one printed command on hosts, and returns the output of each. A command without a node runs at the desk.
+func (d *Desk) TypeStep(ctx context.Context, c analyze.Command, hosts []*testhost.Host, isInTurn bool) ([]string, error) {
+	if c.Node == "" {
+		return nil, d.Run(ctx, c.Run)
+	}
+	together := max(len(hosts), 1)
+	if isInTurn || strings.Contains(c.Why, "one node after another") {
+		together = 1
+	}
+
+	outputs := make([]string, len(hosts))
+	for group := range slices.Chunk(hosts, together) {
+		err := testhost.Each(group, func(h *testhost.Host) (err error) {
+			outputs[slices.Index(hosts, h)], err = d.typeCommand(ctx, h, c)
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return outputs, nil
+}
+
 // typeCommand runs one command. An operator repeats a check that fails while the server is still starting.
-func (d *Desk) typeCommand(ctx context.Context, h *testhost.Host, c analyze.Command) error {
+func (d *Desk) typeCommand(ctx context.Context, h *testhost.Host, c analyze.Command) (out string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	if strings.HasPrefix(c.Run, "lastwrite repair ") {
 		if err := d.prepareRepair(ctx, h, c); err != nil {
-			return err
+			return "", err
 		}
 	}
-	attempt := func(ctx context.Context) error {
-		out, err := h.Output(ctx, c.Run)
+	attempt := func(ctx context.Context) (err error) {
+		out, err = h.Output(ctx, c.Run)
 		d.Record(h.Name + "# " + c.Run + "\n" + out)
 		return err
 	}
 	if c.Check {
-		return testhost.Retry(ctx, commandTimeout, attempt)
+		err = testhost.Retry(ctx, commandTimeout, attempt)
+		return out, err
 	}
 
-	err := attempt(ctx)
+	err = attempt(ctx)
 	if err != nil && ctx.Err() != nil {
-		return errors.Join(ErrTimeUp, err)
+		return "", errors.Join(ErrTimeUp, err)
 	}
-	return err
+	return out, err
 }
