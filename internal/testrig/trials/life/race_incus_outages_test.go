@@ -23,6 +23,9 @@ func (c *incus) twoStayOff() scene {
 	pause(c.ctx, time.Second)
 	c.powerOff(lost...)
 	require.True(c, c.await(time.Minute, func() bool { return !c.isServing(c.ctx, survivor[0]) }), "the survivor keeps its quorum")
+
+	// These entries expire before a person arrives. Until then, connections to the lost hosts hang instead of failing.
+	c.on(survivor[0], "ip neighbour flush all")
 	return scene{inventory: inventory{lost: names(lost)}}
 }
 
