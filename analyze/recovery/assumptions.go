@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/statetable"
 )
 
 // The Guards of an action are its assumptions, in the order of their tests: the shell may write, this is the right node,
@@ -283,7 +284,7 @@ func (s schedule) addHostAssumptions() {
 			s[i].awaitsStop = isStopped[h.Node] && a.changes() && a.Op != Run
 		case a.isBound || isStopped[h.Node] && a.risksData():
 			s[i].Guards = slices.Concat([]Guard{a.accessGuard()}, a.Guards)
-			if isStopped[h.Node] && a.Op != Start { // a start does nothing to a running server, but a bootstrap may restart it
+			if isStopped[h.Node] && a.stage().Forbids(statetable.Running) {
 				s[i].Guards = append(s[i].Guards, h.stoppedGuard(a.whileRunning()))
 			}
 		}

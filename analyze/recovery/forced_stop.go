@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/statetable"
 )
 
 // StopStuck returns the stop of a server whose start has failed or hangs, and whose unit is still busy with it.
@@ -20,19 +21,41 @@ func UnlessJoining(stop Action, seen *analyze.Observation) Action {
 	if !stop.Host.HasUnit() {
 		return stop
 	}
-	facts := cmp.Or(seen.Facts, &nodestate.Facts{})
+
+	unit, facts := stop.Host.Service.Unit, cmp.Or(seen.Facts, &nodestate.Facts{})
+	tests := map[statetable.State]shell.Code{statetable.Receiving: shell.Cmd(transferTest(facts))}
+	if facts.Transfer.IsConnected() { // that of the failed start; only a new start counts
+		isStarting := shell.Cmd(Line("systemctl is-active %s | grep -qx activating", unit))
+		tests[statetable.Receiving] = shell.Group(shell.And(isStarting, tests[statetable.Receiving]))
+	}
+	if facts.Manager == nil || facts.Manager.State != nodestate.Active {
+		tests[statetable.Serving] = shell.Cmd(Line("systemctl -q is-active %s", unit))
+	}
+
+	stop.Code = shell.Code{}
+	for _, state := range statetable.States() {
+		if test, isKnown := tests[state]; isKnown && statetable.StopRunning.Forbids(state) {
+			stop.Code = shell.Or(test, stop.Code)
+		}
+	}
+	return stop
+}
+
+// NewTransferTest returns a line that succeeds while a Galera host receives a transfer that the analysis did not see, "" if no line can tell.
+func (r Role) NewTransferTest() string {
+	facts := cmp.Or(r.Observed.Facts, &nodestate.Facts{})
+	if r.system != "galera" || facts.Transfer.IsConnected() {
+		return ""
+	}
+	return transferTest(facts)
+}
+
+func transferTest(facts *nodestate.Facts) string {
 	ports := "sport = :4444"
 	if awaitsSST := facts.Transfer != nil; !awaitsSST { // the donor connects for the IST even if the SST is stuck
 		ports += " or sport = :4568"
 	}
-	stop.Code = shell.Cmd("ss -tnp " + ports + " | grep -q 'ESTAB.*pid='") // a connection that nobody has accepted has no process
-	if facts.Transfer.IsConnected() {                                      // that of the failed start; only a new start counts
-		stop.Code = shell.Group(shell.And(shell.Cmd(Line("systemctl is-active %s | grep -qx activating", stop.Host.Service.Unit)), stop.Code))
-	}
-	if facts.Manager == nil || facts.Manager.State != nodestate.Active {
-		stop.Code = shell.Or(shell.Cmd(Line("systemctl -q is-active %s", stop.Host.Service.Unit)), stop.Code)
-	}
-	return stop
+	return "ss -tnp " + ports + " | grep -q 'ESTAB.*pid='" // a connection that no process has accepted has no pid
 }
 
 // stopLine completes the command that stops a unit.

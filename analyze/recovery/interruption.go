@@ -8,11 +8,13 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/statetable"
 )
 
 // An interruption describes the servers that commands stop although they may be serving.
 type interruption struct {
 	cluster *analyze.Cluster
+	roles   map[string]Role
 	stopped []analyze.Site
 	asked   []analyze.Site // those of them for which a query is known
 	serving []*analyze.Node
@@ -23,7 +25,7 @@ type interruption struct {
 
 func newInterruption(c *analyze.Cluster, commands []analyze.Command) *interruption {
 	traits := c.Units.Recovery
-	x := &interruption{cluster: c, isSplit: len(c.Histories) > 1}
+	x := &interruption{cluster: c, roles: RolesOf(c, commands), isSplit: len(c.Histories) > 1}
 	if stopsServing(commands) { // the plan asks the servers itself
 		return x
 	}
@@ -51,8 +53,13 @@ func newInterruption(c *analyze.Cluster, commands []analyze.Command) *interrupti
 
 	first := lists.Where(commands, func(command analyze.Command) bool { return !command.Later })
 	x.stopped = lists.Where(sitesOf(lists.Where(first, interrupts(c))), func(s analyze.Site) bool { return up[s.Node] })
-	x.asked = lists.Where(x.stopped, func(s analyze.Site) bool { return s.Serves != "" })
+	x.asked = lists.Where(x.stopped, func(s analyze.Site) bool { return s.Serves != "" && x.forbids(s, statetable.Serving) })
 	return x
+}
+
+// forbids reports whether the state table forbids the stop of a server in a state.
+func (x *interruption) forbids(s analyze.Site, state statetable.State) bool {
+	return x.roles[s.Node].FirstStage().Forbids(state)
 }
 
 func (x *interruption) stops(n *analyze.Node) bool {
@@ -82,7 +89,7 @@ func (x *interruption) qualify(h *headline) {
 	}
 }
 
-// withCheck puts a read-only check before the first of the stops. A script does not need it, because it observes the servers itself.
+// withCheck puts a read-only check before the first of the stops. A script observes the same states itself.
 func (x *interruption) withCheck(commands []analyze.Command) []analyze.Command {
 	sites := x.asked
 	if len(sites) == 0 {
@@ -108,7 +115,9 @@ func (x *interruption) withCheck(commands []analyze.Command) []analyze.Command {
 func (x *interruption) outcomes() string {
 	switch c := x.cluster; {
 	case c.Units.Recovery.SparesServing && !x.isSplit:
-		return "If this command connects" + prose.If(len(x.asked) > 1, " on any of them") + ", do not continue. Instead, rerun lastwrite with --running NODE"
+		sparesIsolated := slices.ContainsFunc(x.asked, func(s analyze.Site) bool { return x.forbids(s, statetable.Isolated) })
+		result := prose.Either(sparesIsolated, "connects", "prints Primary")
+		return "If this command " + result + prose.If(len(x.asked) > 1, " on any of them") + ", do not continue. Instead, rerun lastwrite with --running NODE"
 	case x.opensOtherData:
 		return "If this check succeeds, it serves the database that the next steps replace. Analyze again if clients have written to it since"
 	case len(c.Nodes) == 1 || len(c.Sources) > 0:
