@@ -1,6 +1,6 @@
 package galera
 
-// minFreeBytes are needed for any start. recover.sh has the same number.
+// minFreeBytes are needed for any start but that of a joiner. recover.sh has the same number.
 const minFreeBytes = 64 << 20
 
 // hasFullDisk reports whether the host shows too little room for a start.

@@ -29,7 +29,7 @@ func (a nodeAction) neededSpace(donor *model) uint64 {
 	if a.fate() != analyze.FateEmptied {
 		bytes -= a.sizeOf(isCreated)
 	}
-	return uint64(max(bytes, minFreeBytes))
+	return uint64(max(bytes, spareBytes))
 }
 
 // storage returns the file system of the data directory, nil if its size was not seen.
@@ -64,8 +64,12 @@ func requireSpace(g *group, d plan.Draft) plan.Draft {
 		}
 
 		needed := max(n.NeededBytes, minFreeBytes)
+		if g.canServeWithout(n, &d) { // the others keep serving if its disk fills up
+			needed = max(n.NeededBytes, spareBytes)
+		}
+
 		if m.storage() == nil && m.Log.FullDisk != nil && !m.host().Remote() {
-			tests = append(tests, spaceTest(m, needed, "This disk was full: free up space before you start any server"))
+			tests = append(tests, spaceTest(m, max(needed, minFreeBytes), "This disk was full: free up space before you start any server"))
 		}
 		if !m.lacksSpace(needed) {
 			continue
@@ -108,7 +112,7 @@ func (g *group) canServeWithout(n plan.Node, d *plan.Draft) bool {
 	start := startOf(d.Actions, n.Name)
 
 	// Even the steps that prepare a joiner need some room.
-	if m.lacksSpace(minFreeBytes) || m.host().Together() || start < 0 || base == nil {
+	if m.lacksSpace(spareBytes) || m.host().Together() || start < 0 || base == nil {
 		return false
 	}
 	if len(g.up) == 0 {

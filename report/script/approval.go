@@ -41,17 +41,20 @@ func (r *Recovery) approval() (lines []string) {
 	for i := range answer.Never {
 		paragraph("NEVER " + phrase.Forbidden(&answer.Never[i]))
 	}
-	for _, notice := range phrase.Notices(r.Plan.Followed()) {
+	for _, notice := range phrase.Notices(r.followed()) {
 		paragraph("Note: " + notice)
+	}
+	if r.mayKill() {
+		paragraph("Note: A server that hangs in its start is killed.")
 	}
 	for _, run := range r.Plan.Save {
 		lines = append(lines, "  Before this script, save what would be lost: "+r.text(run))
 	}
 	lines = append(lines, "", fmt.Sprintf(rowFormat, "step", "hosts", "undo", "effect"))
 	isFinal := false
-	backup := r.backupRequest(Sites(r.Plan))
+	backups := r.backupRequests()
 	for _, s := range phrase.Sequence(r.Plan.Commands) {
-		if s.Number == backup.before {
+		if backup, isDue := backupBefore(backups, s.Number); isDue {
 			lines = append(lines, r.row("-", backup.nodes, "-", "by hand: "+backup.text)...)
 		}
 		commands := lists.Where(s.Commands, func(c analyze.Command) bool { return !c.Work.Helps })
@@ -62,6 +65,14 @@ func (r *Recovery) approval() (lines []string) {
 		lines = append(lines, r.row(s.Label(), r.stepNodes(&s), undoOf(&s, isFinal), effectOf(&s, commands))...)
 	}
 	return lines
+}
+
+// mayKill reports whether the plan stops a unit or a container.
+func (r *Recovery) mayKill() bool {
+	return r.has(func(c analyze.Command) bool {
+		probe := c.Work.Sites[0].Probe
+		return isStop(c) && probe != nil && probe.Units+probe.Engine != ""
+	})
 }
 
 func letsServerWrite(c analyze.Command) bool { return c.LetsServerWrite() }
@@ -90,6 +101,9 @@ func effectOf(s *phrase.Step, commands []analyze.Command) string {
 		effect := cmp.Or(c.Does, c.Task(), c.Work.Argument, c.Why, c.Run)
 		if sets := strings.Join(strings.Fields(strings.Join(c.Work.Sets, ", ")), " "); !strings.Contains(effect, sets) {
 			effect += " (" + sets + ")"
+		}
+		if isAdvice(c) {
+			return "only if the start fails again: " + effect
 		}
 		return effect
 	})

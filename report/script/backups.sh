@@ -43,7 +43,6 @@ back_up() {
 preserve() {
 	how=$1
 	shift
-#[if directories]
 	for path; do # a command replaces the directory behind a symbolic link
 		if [ -L "$path" ] && [ ! -f "$path" ]; then set -- "$(readlink -f "$path")" "$@"; fi
 	done
@@ -55,7 +54,6 @@ preserve() {
 		;;
 	*) if [ -d "$1.recovery-staged" ]; then set -- "$1.recovery-staged" "$@"; fi ;; # it takes the place of $1
 	esac
-#[end]
 	i=0
 	for path; do
 		i=$((i + 1))
@@ -63,12 +61,10 @@ preserve() {
 		with_inodes <"$run/$i.asides" >"$run/$i.inodes" || return 1
 		if [ ! -e "$path" ] && [ ! -L "$path" ]; then
 			say nothing >"$run/$i.was"
-#[if directories]
 		elif [ "$how" = edits ] && is_empty_directory "$path"; then # a rename may replace it
 			: >"$run/$i.entries" && say "empty $(inode "$path")" >"$run/$i.was"
 		elif [ "$how" = moves ] || [ -d "$path" ]; then
 			entries "$path" >"$run/$i.entries" && say "moved $(inode "$path")" >"$run/$i.was"
-#[end]
 		else
 			cp -a "$path" "$run/$i.copy" && say copied >"$run/$i.was"
 		fi || return 1
@@ -87,7 +83,7 @@ record_result() {
 		for other in "$state"/*/*.was; do
 			near=$(cat "${other%.was}.path")
 			case $path/ in "$near"/*) shape "$near" >"${other%.was}.now" ;; esac
-			case $near in "$path"/*) shape "$near" >"${other%.was}.now" ;; esac #[directories]
+			case $near in "$path"/*) shape "$near" >"${other%.was}.now" ;; esac
 		done
 	done
 }
@@ -99,7 +95,7 @@ with_inodes() { while read -r named_path; do say "$(inode "$named_path") $named_
 new_originals() {
 	{
 		asides "$path"
-		if [ -f "$1.entries" ]; then recent "$path" "$1.entries" | grep -e '/\.*before-recovery-[^/]*$' | grep -v -e -sst_in_progress/; fi #[directories]
+		if [ -f "$1.entries" ]; then recent "$path" "$1.entries" | grep -e '/\.*before-recovery-[^/]*$' | grep -v -e -sst_in_progress/; fi
 	} | with_inodes | while read -r number original; do
 		if ! grep -q "^$number " "$1.inodes"; then say "$number $original"; fi
 	done
@@ -120,7 +116,7 @@ list_originals() {
 delete_originals() {
 	kept_originals | while read -r original; do rm -rf "$original"; done
 	rm -f "$state"/*/*.copy "$state"/*/*.originals
-	rm -f "$state.rewritten" #[pods rewritten_by_edit]
+	rm -f "$state.rewritten" #[pods]
 	remove_volume_notes #[pods]
 }
 
@@ -134,10 +130,10 @@ restore_files() {
 		case $kind in
 		nothing) rm -rf "$path" ;;
 		copied) cp -a "$saved.copy" "$path.undo" && mv -f "$path.undo" "$path" ;;
-		moved) return_to "$path" ;; #[directories]
-		empty) if [ -d "$path" ] && [ "$(inode "$path")" = "$number" ]; then refill "$path"; else rm -rf "$path"; fi ;; #[directories]
+		moved) return_to "$path" ;;
+		empty) if [ -d "$path" ] && [ "$(inode "$path")" = "$number" ]; then refill "$path"; else rm -rf "$path"; fi ;;
 		esac || stop 1 "$path could not be restored. The original is in $run, or at $path.before-recovery"
-		rm -rf "${path%.recovery-staged}".incoming-?????? # a copy that was never renamed #[directories]
+		rm -rf "${path%.recovery-staged}".incoming-?????? # a copy that was never renamed
 		asides "$path" | while read -r aside; do # copies that the command made
 			if ! grep -qxF -e "$aside" "$saved.asides" && [ -f "$aside" ]; then rm -f "$aside"; fi
 		done
@@ -184,14 +180,12 @@ backwards() { find "$state" -mindepth 2 -maxdepth 2 -name begun | sed 's,.*/\([0
 undoable() {
 	differs=$(
 		changed_files
-#[if edits]
 		for now in "$state"/*/*.now; do
 			[ -f "$now" ] && path=$(cat "${now%.now}.path") && [ "$(shape "$path")" != "$(cat "$now")" ] && say "    $path"
 		done
-#[end]
 	)
 	[ -n "$differs" ] || return 0
-	differs=$(say "$differs" "The originals are kept:" && list_originals) #[edits]
+	differs=$(say "$differs" "The originals are kept:" && list_originals)
 	stop 4 "Nothing was restored: a server has used $data of $self since, and undo would lose its writes. These have changed:
 $differs"
 }

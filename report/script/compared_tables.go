@@ -15,8 +15,8 @@ import (
 const maxNamedTables = 60
 
 // comparedTables writes the tables whose rows the script compares at its end.
-func (r *Recovery) comparedTables(b *bytes.Buffer, uses features) {
-	if !uses["galera_rows"] {
+func (r *Recovery) comparedTables(b *bytes.Buffer, members []analyze.Site) {
+	if !speaksGalera(members) {
 		return
 	}
 

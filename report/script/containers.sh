@@ -42,6 +42,17 @@ Otherwise they start with it: back up the data directories, start it, stop the c
 	done
 }
 
+# kill_waiting_container spares the time for which the engine waits for a server that ignores the stop.
+kill_waiting_container() {
+	[ -n "$engine" ] && [ "$node_state.$was_starting.$started" = starting.yes.no ] || return 0
+	case $reply in *'ERROR 2002'*) ;; *) return 0 ;; esac # only a server without a socket has no clients
+
+	for container in $(containers); do
+		note "\$ $engine kill $container"
+		"$engine" kill "$container" >/dev/null 2>&1
+	done
+}
+
 # docker_root prints the daemon's data-root, from its unit, the unit's environment files or daemon.json.
 # A daemon that has it both as a flag and in that file does not start (moby/moby docs/reference/dockerd.md).
 docker_root() {

@@ -19,7 +19,7 @@ stop() {
 # replan ends the script because an assumption of the plan has failed.
 replan() {
 	if [ -n "$stage" ] || [ "$mode" = survey ]; then stop 4 "$1"; fi # the caller adds the rest
-	[ -z "$restore_id" ] || stop 4 "$(say "$1" && state_left && restore_advice)" #[restore]
+	if is_restore; then stop 4 "$(say "$1" && state_left && restore_advice)"; fi #[galera_hosts]
 	stop 4 "$1
 $(state_left)
 $(replan_lines)"
@@ -30,13 +30,13 @@ replan_lines() {
 	while [ -e "$collection-$attempt" ] || [ -e "$collection-$attempt.sh" ]; do attempt=$((attempt + 1)); done
 	next=$(word "$collection-$attempt")
 	say "" "Start no server by hand. Analyze again, and use the new script:" "$recollect --out $next" "lastwrite plan $next -o $next.sh" "sh $next.sh"
-	say "This plan was made with $decisions. Repeat that only if the new analysis asks for it." #[decisions]
+	[ -z "$decisions" ] || say "This plan was made with $decisions. Repeat that only if the new analysis asks for it."
 }
 
 finish() { say "$@" && exit 0; }
 
 usage() {
-	say "sh $0              run the steps in order, asking before each command" \
+	say "sh $0              show the plan, ask, and run its steps" \
 		"sh $0 undo         restore the original files, unless a server has written since" \
 		"sh $0 cleanup      delete the backups of the originals, once the cluster is confirmed"
 	say "sh $0 compare      compare the rows of the nodes again" #[galera]
@@ -44,9 +44,10 @@ usage() {
 	say "" \
 		"  --dry-run         show the steps without running them" \
 		"  --status          show the completed steps and the state of the server" \
-		"  --yes             do not ask before each command" \
+		"  --step            ask before each command" \
+		"  --yes             do not ask" \
 		"  --keep DIR        directory for backups and the log (default $keep)"
-	say "  --discard NAMES   let the restore remove these databases, separated by commas" #[restore]
+	say "  --discard NAMES   let the restore remove these databases, separated by commas" #[galera_hosts]
 	say "  --checksums       compare all tables, not only those of the last write sets, for up to a day" #[galera]
 	say "  --compare-seconds N  the time limit of the comparison (default 60)" #[galera]
 	say "  --with DIGESTS    compare with the digests that another host has printed" #[galera_hosts]
@@ -54,7 +55,9 @@ usage() {
 	say "  --node NAME       run as this node (required if it has no data directory)" #[hosts]
 	say "  --ssh NODE=TARGET run all steps on all hosts from here (repeat for each node)" #[hosts]
 	say "  --local           run only this host's steps, ignoring the preset ssh targets" #[hosts]
-	say "  --no-space-check  do not compare the free space with the size of a state transfer" #[needed_space]
+	say "  --no-space-check  do not compare the free space with the size of a state transfer" #[galera_hosts]
+	say "  --in-place NODE   delete the old data of this joiner if its state transfer needs the space" #[galera_hosts]
+	say "  --bootstrap NODE  leave a joint start, and bootstrap this node" #[galera_hosts]
 	say "  --no-peer-check   do not probe the Galera port of the other nodes before a start" #[galera_hosts]
 }
 
@@ -70,28 +73,36 @@ word() {
 ask() {
 	printf '%s ' "$1"
 	read -r answer <&3 || { answer=q && say ""; }
+	is_surveyed=no # the prompt may have been open for a long time #[hosts]
 }
+
+asks_each() { [ "$stepwise.$yes" = yes.no ]; }
 
 # agrees tells whether the answer to a prompt that offers Enter means to go on.
 agrees() { case $answer in '' | [Yy] | [Yy][Ee][Ss]) true ;; *) false ;; esac }
 
-# approve shows what the plan does. A loss needs a typed answer.
+# approve shows what the plan does, and asks once for all its steps. A loss needs a typed answer.
 approve() {
 	say "" "$approval"
-#[if loses]
 	[ $yes = no ] || return 0
-	say ""
-	ask "This plan loses data, or may. Accept that? Type yes, or press Enter to stop here:"
-	[ "$answer" = yes ] || stop 5 "The loss was not accepted, and this run has changed nothing."
-#[end]
+
+	if [ $loses = yes ]; then
+		say ""
+		ask "This plan loses data, or may. Accept that, and run its steps? Type yes, or press Enter to stop here:"
+		[ "$answer" = yes ] || stop 5 "The loss was not accepted, and this run has changed nothing."
+	elif [ $stepwise = no ]; then
+		say ""
+		ask "[Enter] run all steps   [s] step by step   [q] quit:"
+		if [ "$answer" = s ]; then stepwise=yes && return; fi
+		agrees || stop 5 "This run has changed nothing. To continue, run this script again."
+	fi
 }
 
 read_options() {
-	mode=go task='' yes=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes again="sh $(word "$0")"
-	space_check=yes #[needed_space]
-	DISCARD='' #[restore]
+	mode=go task='' yes=no stepwise=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes again="sh $(word "$0")"
+	space_check=yes in_place='' bootstrap='' DISCARD='' #[galera_hosts]
 	compare_seconds='' other_reading='' #[galera]
-	relay='' alone=no #[hosts kills|manual|together]
+	relay='' alone=no #[hosts]
 	while [ $# -gt 0 ]; do
 		case $1 in
 		undo | cleanup | release) mode=$1 task=$1 ;;
@@ -99,17 +110,20 @@ read_options() {
 		--dry-run) mode=show task=--dry-run ;;
 		--status) mode=status task=--status ;;
 		--yes) yes=yes ;;
+		--step) stepwise=yes ;;
 		--checksums) checksums=yes ;;
 		--compare-seconds) case ${2:-} in '' | 0* | *[!0-9]* | ???????*) stop 3 "$1 needs a number from 1 to 999999." ;; esac; compare_seconds=$2; shift ;; #[galera]
 		--with) [ $# -gt 1 ] || stop 3 "$1 needs a value."; other_reading=$2 targets=''; shift ;; #[galera_hosts]
 		--no-peer-check) peer_check=no again="$again $1" ;;
-		--no-space-check) space_check=no again="$again $1" ;; #[needed_space]
-		--discard) [ $# -gt 1 ] || stop 3 "$1 needs a value."; DISCARD=$2 again="$again $1 $(word "$2")"; shift ;; #[restore]
+		--no-space-check) space_check=no again="$again $1" ;; #[galera_hosts]
+		--discard) [ $# -gt 1 ] || stop 3 "$1 needs a value."; DISCARD=$2 again="$again $1 $(word "$2")"; shift ;; #[galera_hosts]
+		--in-place) [ $# -gt 1 ] || stop 3 "$1 needs a node."; in_place="$in_place $2"; shift ;; #[galera_hosts]
+		--bootstrap) [ $# -gt 1 ] || stop 3 "$1 needs a node."; bootstrap=$2 again="$again $1 $(word "$2")"; shift ;; #[galera_hosts]
 		--local) targets='' again="$again --local" ;;
 		# These, --stage and --password-stdin are how --ssh calls the script on a host. #[hosts]
 		--survey) mode=survey ;; #[hosts]
-		--alone) alone=yes ;; #[galera_hosts together]
-		--relay | --agreed) relay=$1 ;; #[hosts kills|manual]
+		--alone) alone=yes ;; #[galera_hosts]
+		--relay | --agreed) relay=$1 ;; #[hosts]
 		--password-stdin) IFS= read -r MYSQL_PWD && export MYSQL_PWD ;;
 		--after | --node | --stage | --ssh | --keep)
 			[ $# -gt 1 ] || stop 3 "$1 needs a value."
@@ -135,7 +149,9 @@ $2" again="$again --ssh $(word "$2")" ;;
 # node takes a row of the table of nodes, if it is the one with the number $which.
 node() {
 	[ "$1" = "$which" ] || return 0
-	self=$2 data=$3 within=${4:-} volume=${5:-} server=${6:-} analyzed=$(cat)
+	self=$2 data=$3 within=${4:-} volume=${5:-} server=${6:-} analyzed=''
+	while IFS= read -r analyzed_line; do analyzed="${analyzed:+$analyzed
+}$analyzed_line"; done
 }
 
 # is_in NUMBER LIST
@@ -148,13 +164,25 @@ called() (
 	say "$names"
 )
 
+# nodes_at STAGE prints the nodes that have this stage before their first step.
+nodes_at() {
+	(for member in $all_nodes; do
+		select_role "$member"
+		[ "$first_stage" != "$1" ] || printf '%s ' "$member"
+	done)
+}
+
+# bystanders prints the members that no step changes.
+bystanders() { nodes_at watch && nodes_at serve; }
+
 # locate makes a node the current one, and reads what this script has done to its server.
 locate() {
 	which=$1 started=no phase=untouched
 	nodes
 	select_probe "$1"
+	select_role "$1"
 	if [ -s "$state/phase-$1" ]; then read -r phase <"$state/phase-$1"; fi
-	if grep -qsxF -e "$1" "$state/started"; then started=yes; fi
+	if [ -f "$state/started" ] && grep -qxF -e "$1" "$state/started"; then started=yes; fi
 }
 
 main() {
@@ -162,7 +190,7 @@ main() {
 	state='' reporter='' worker='' stage='' me=''
 	if [ "${1:-}" = --in-pod ]; then shift && pod_main "$@"; return; fi #[pods]
 	read_options "$@"
-	earlier='' queued='' count=0 shown=no launched=''
+	earlier='' queued='' count=0 shown=no launched='' next_kind='' command='' attempts=1 is_watching=no
 	[ -z "$targets" ] || stop 3 "--ssh does not apply to pods: all steps run from here." #[pods]
 	reach #[pods]
 	enter_host #[hosts]
@@ -184,10 +212,11 @@ main() {
 	go)
 		if [ -z "$stage" ]; then
 			check_members
+			check_ahead #[hosts]
 			[ -f "$state/finished" ] || approve
 		fi
 		begin_run
-		resume_restore #[restore]
+		if is_restore; then resume_restore; fi #[galera_hosts]
 		;;
 	show) say "" "$approval" ;;
 	esac

@@ -2,12 +2,12 @@ package script
 
 import (
 	"bytes"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // features is the set of what one script uses. It selects the engine's code: see assemble.
@@ -24,58 +24,51 @@ func (f features) satisfy(condition string) bool {
 	return !slices.ContainsFunc(strings.Fields(condition), func(terms string) bool { return !slices.ContainsFunc(strings.Split(terms, "|"), holds) })
 }
 
-// environmentFeatures returns where a script runs, what runs the servers, and how they are queried.
-func environmentFeatures(members []analyze.Site) features {
-	onHosts := !inPods(members)
-	f := features{"pods": !onHosts, "hosts": onHosts, "local": onHosts, "remote": onHosts}
+// engineFeatures returns the family, where a script runs, what runs the servers, and how they are queried.
+// Nothing else selects code, so all plans of a site have the same engine.
+func engineFeatures(system string, members []analyze.Site) features {
+	onHosts, isGalera := !inPods(members), system == "galera"
+	f := features{"pods": !onHosts, "wesql": system == "wesql", "raft_log": onHosts && system == "cowsql"}
+	for _, part := range []string{"hosts", "host_states", "host_starts", "local", "remote", "schedule"} {
+		f.add(part, onHosts)
+	}
+	for _, part := range []string{"galera", "galera_rows", "protocol"} {
+		f.add(part, isGalera)
+	}
+	for _, part := range []string{"galera_hosts", "galera_joiners", "galera_fallback", "live_nodes", "replay", "restore"} {
+		f.add(part, isGalera && onHosts)
+	}
+
 	for _, s := range members {
 		f.add("login", s.RunsAsLogin)
 		f.add("pacemaker", recovery.Kind(s.Kind).HasAgent())
-		f.add("listed_users", s.Users != "" || s.Volume != nil)
-		f.add("unobserved", s.Probe == nil || s.Probe.Units == "") // the state of the server can be unknown
 		if p := s.Probe; p != nil {
 			f.add("systemd", p.Units != "")
 			f.add("snap", p.Running != "")
 			f.add("containers", p.Engine != "")
 			f.add("protocol", source(string(p.Protocol)) != "")
 			f.add(string(p.Protocol), true)
-			f.add(string(p.Protocol)+"_hosts", onHosts)
-			f.add("galera_rows", p.Protocol == analyze.GaleraProtocol)
 		}
 	}
+	f.add("password", isGalera || f["manticore"])
 	return f
 }
 
-// addStepFeatures adds the kinds of commands that the plan has.
-func (r *Recovery) addStepFeatures(f features) {
-	f.add("repaired", len(r.Repaired) > 0)
-	f.add("own_backup", r.backupRequest(Sites(r.Plan)).before > 0)
-	f.add("replay", r.Plan.Replay != nil)
-	f.add("loses", r.losesData())
-	f.add("placeholders", r.Cluster.System == "wesql") // the operator replaces them in an installed option file
-	f.add("raft_log", f["hosts"] && r.Cluster.System == "cowsql")
-	for _, o := range r.roles() {
-		f.add("kills", f["systemd"] && o.isStopped && o.mayHang())
-	}
-	for _, s := range phrase.Sequence(r.Plan.Commands) {
-		if s.Commands[0].Work.Confirms != nil {
-			continue
-		}
-		f.add(strings.TrimSpace(order(&s, r.Plan)), true)
-		f.add("checks", s.Check)
-		for _, c := range s.Commands {
-			w := c.Work
-			f.add("stops", isStop(c))
-			f.add("forming_stop", isStop(c) && w.Promotes)
-			f.add("ordered_stops", isStop(c) && w.InTurn && !w.StopsServing && r.Plan.Restore == nil)
-			f.add("disables", w.Back != "")
-			f.add("forms", w.Server == analyze.Forms)
-			f.add("edits", len(w.Files) > 0)
-			f.add("directories", len(w.Files) > 0 && !w.EditsText) // or renames
-			f.add("compared", w.IsCompared)
-			f.add("manual", c.Task() != "" || s.Check && w.Until == "" && !w.IsTest)
-		}
-	}
+// speaksGalera is false for a MariaDB server without a cluster.
+func speaksGalera(members []analyze.Site) bool {
+	return slices.ContainsFunc(members, func(s analyze.Site) bool { return s.Probe != nil && s.Probe.Protocol == analyze.GaleraProtocol })
+}
+
+// withPlanFeatures adds the kinds of commands that the plan has, for the header.
+func (r *Recovery) withPlanFeatures(engine features) features {
+	f := maps.Clone(engine)
+	f["restore"] = r.Plan.Restore != nil
+	f["galera_rows"] = speaksGalera(Sites(r.Plan))
+	f["fallback"] = len(r.fallbacks()) > 0
+	f["stops"] = r.has(isStop) || f["fallback"]
+	f["forms"] = r.has(isBootstrap)
+	f["edits"] = r.has(func(c analyze.Command) bool { return len(c.Work.Files) > 0 }) || f["fallback"]
+	return f
 }
 
 // loginKeep is the directory for the notes of a script that does not run as root, below the home directory of each host.
@@ -91,11 +84,15 @@ func listChanges(b *bytes.Buffer, uses features) {
 		{"pods", "write its log to ~/.local/state/lastwrite (--keep), and backups to .before-recovery in the volumes"},
 		{"pods", "create and delete helper pods that mount the volumes"},
 		{"systemd stops", "hold each unit that it stops: with the drop-in zz-lastwrite-hold.conf, nothing else starts it, not even a boot"},
-		{"systemd kills", "send SIGKILL to a server that hangs in startup and ignores SIGTERM; it asks first, unless you add --yes"},
+		{"systemd|containers stops", "send SIGKILL to a server that hangs in startup"},
 		{"systemd", "remove the holds and masks of this and earlier scripts on all members, and reload systemd"},
 		{"containers stops", `hold each container that it stops with the restart policy "no"; the engine kills one that does not stop in time`},
 		{"containers stops", "if the Docker daemon is off: set that policy in the containers' hostconfig.json, and start the daemon"},
 		{"containers", "restore the restart policies that this and earlier scripts changed"},
+		{"hosts", "repeat the failed start of a joiner or a Raft member twice"},
+		{"galera_hosts galera_rows !restore", "before that, delete what a failed transfer has left in a directory that was empty"},
+		{"galera_hosts galera_rows edits !restore", "only if you agree, or add --in-place: delete the renamed data of a joiner that lacks the space"},
+		{"fallback", "if the joint start fails, run the steps of a bootstrap instead; it asks first, unless you add --yes"},
 		{"pacemaker forms", "start Pacemaker where it is off, at the bootstrap step"},
 		{"galera_rows", "read tables to compare the nodes, and end its own query with KILL QUERY if a client waits for a table"},
 		{"edits", "restore the files of a step that failed or was interrupted; with undo, those of all steps"},

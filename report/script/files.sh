@@ -12,22 +12,21 @@ ours() {
 
 # changed_files lists the files of the located node that differ from the analysis, unless this script changed them.
 changed_files() {
-	if is_live; then return 0; fi #[live_nodes]
+	if is_live; then return 0; fi #[galera_hosts]
 	[ -z "$analyzed" ] || say "$analyzed" | while read -r sum file; do
-		if ours "$data/$file"; then continue; fi #[edits]
+		if ours "$data/$file"; then continue; fi
+		if holds_no_entries "$file" "$sum"; then continue; fi #[raft_log]
 		actual=$(digest "$data/$file")
-		if grep -qsxF -e "$actual $file" "$state.rewritten"; then continue; fi #[rewritten_by_stop|rewritten_by_edit]
-		[ "${actual%% *}" = "$sum" ] || say "    $file"
+		[ "${actual%% *}" = "$sum" ] || grep -qsxF -e "$actual $file" "$state.rewritten" || say "    $file"
 	done
 }
 
 # accept_server_writes records the files as this script's own stop or crash recovery left them.
-# They were as analyzed just before it, and a server without a quorum commits nothing. No undo
+# A server without a quorum commits nothing. No undo
 # reverts these writes, so the record is kept next to the notes, for a run after it.
 accept_server_writes() {
 	rewritten=$(changed_files)
 	[ -z "$rewritten" ] || say "$rewritten" | while read -r file; do say "$(digest "$data/$file") $file"; done >>"$state.rewritten"
-	rm -f "$run/was-running"
 }
 
 digest() { if [ -f "$1" ]; then head -c 16384 "$1" | sha256sum; else say missing; fi; }
@@ -47,20 +46,22 @@ free_space() { df -Pk "$1" 2>/dev/null | sed -n '2s/.* \([0-9][0-9]*\)  *[0-9]*%
 # startable stops if a server should not start on the data.
 startable() {
 	unchanged
-#[if edits]
 	if [ "$started" = no ] && [ -n "$(overwritten)" ]; then
 		replan "These files changed after this script edited them:
 $(overwritten | sed 's/^/    /')"
 	fi
-#[end]
-	free=$(free_space "$data") # a server needs at least 64 MiB
-	[ "${free:-65536}" -ge 65536 ] || stop 1 "The disk of $data is full ($free KiB left). Free some space, then run this script again."
+	free=$(free_space "$data") minimum=65536
+	if is_in "$me" "$joiners"; then minimum=16384; fi # the others keep serving if its disk fills up #[hosts]
+	[ "${free:-65536}" -lt $minimum ] || return 0
+	full="The disk of $data is full ($free KiB left). Free some space, then run this script again."
+	stop_alone "$full" #[hosts]
+	stop 1 "$full" #[pods]
 }
 
 # overwritten lists the files that are no longer as this script left them.
 overwritten() {
 	for now in "$state"/*/*.now; do
-		if grep -qs '/my\.cnf$' "${now%.now}.path"; then continue; fi #[placeholders]
+		if grep -qs '/my\.cnf$' "${now%.now}.path"; then continue; fi #[wesql]
 		if grep -qs '^file ' "$now" && [ "$(shape "$(cat "${now%.now}.path")")" != "$(cat "$now")" ]; then cat "${now%.now}.path"; fi
 	done | sort -u
 }
@@ -82,10 +83,8 @@ is_empty_directory() { [ -d "$1" ] && [ ! -L "$1" ] && [ -z "$(ls -A "$1")" ]; }
 shape() {
 	if [ -L "$1" ]; then
 		say "link $(readlink "$1")"
-#[if directories]
 	elif is_empty_directory "$1"; then
 		say "nothing"
-#[end]
 	elif [ -d "$1" ]; then
 		say "directory $(find "$1" -name '.before-recovery*' -prune -o ! -path "$1" -exec ls -ldn {} + | sort | cksum)"
 	elif [ -e "$1" ]; then

@@ -1,5 +1,5 @@
 
-# Galera: probing the ports of peers, and following a node until it serves.
+# Galera: probing the ports of peers, and confirming a position.
 
 # peers prints HOST PORT for each address in the server's wsrep_cluster_address.
 peers() {
@@ -19,8 +19,8 @@ find_live_peers() {
 	addresses=$(peers)
 	[ -n "$addresses" ] && command -v bash >/dev/null && command -v timeout >/dev/null || return 1
 	live_peers=$(say "$addresses" | while read -r address port; do
-		if timeout 3 bash -c ': <>"/dev/tcp/$0/$1"' "$address" "$port" </dev/null 2>/dev/null; then say "$address:$port"; fi
-	done | paste -s -d ' ' -)
+		if timeout 2 bash -c ': <>"/dev/tcp/$0/$1"' "$address" "$port" </dev/null 2>/dev/null; then say "$address:$port"; fi &
+	done | sort | paste -s -d ' ' -)
 }
 
 # require_alone stops if any other node runs before the cluster is formed.
@@ -32,62 +32,45 @@ require_alone() {
 Collect that host too. If it is an arbitrator, stop it and run this script again instead."
 }
 
-prepare_start() {
-	[ "$protocol" = galera ] || return 0
-	if [ "$how" = forms ]; then require_alone; return; fi #[forms]
-	if [ "$order" != together ] && [ "$me" != "$base" ] && find_live_peers && [ -z "$live_peers" ]; then
-		stop 1 "$self was not started: no other node in its wsrep_cluster_address is reachable, so it would hang.
+require_donor() {
+	if find_live_peers && [ -z "$live_peers" ]; then
+		stop_alone "$self was not started: no other node in its wsrep_cluster_address is reachable, so it would hang.
 Run this script again when the cluster is up. If it was up and has failed again, analyze again."
 	fi
 }
 
-# reject_unplanned_survivor stops before the first change if a server runs without a quorum that the analysis took for down.
-# Its shutdown would delete gvwstate.dat and write its files, and so end this plan with all nodes down.
-reject_unplanned_survivor() {
-	[ "$phase.$seen" = untouched.isolated ] && ! may_run_already || return 0
-	if is_in "$me" "$rewritten_by_stop"; then return 0; fi #[rewritten_by_stop]
-	if is_live; then return 0; fi #[live_nodes]
-	replan "The server of $self runs without a quorum ($reason), and the analysis took it for down.
-Leave it running: the cluster can probably continue from it without a restart."
+prepare_start() {
+	[ "$protocol" = galera ] || return 0
+	if [ -f "$state.unconfirmed" ] && [ "$restart_limit" != any ]; then
+		replan "The server of $self has written since the analysis, and has not confirmed its position."
+	fi
+
+	if [ "$how" = forms ]; then
+		require_alone
+	elif [ "$order" != together ] && [ "$me" != "$base" ]; then
+		require_donor
+		note_empty_joiner
+	fi
 }
 
-# release_serving_node ends the hold of a node that check_server has found in the planned history.
-# Whatever happens to the other nodes, it can then start again after a crash or a boot.
-release_serving_node() {
-	if [ "$phase.$seen.$synced" = started.serving.yes ] && is_held; then release_holds; fi
+# recover_early is the stage in which the hosts run their crash recoveries at the same time.
+recover_early() {
+	[ ! -f "$run/done" ] || return 0
+	if is_in "$me" "$early_recoveries" || [ -f "$state.unconfirmed" ]; then perform "$@"; fi
 }
 
-# note_failed_join records the files of a joiner whose start has just failed, if that start can be repeated.
-# A planned SST may have left half a copy, which only a new analysis sets aside.
-note_failed_join() {
-	[ "$how" = starts ] && [ "$order" != together ] && [ "$me" != "$base" ] && [ -n "$expected_history" ] || return 0
-	case " $needed_space" in *" $me:"*) return 0 ;; esac #[needed_space]
-	if has_no_writes_of_its_own; then data_shape >"$state/failed-join"; fi
-}
+# confirm_position follows a crash recovery, whose step has tested the UUID and the lowest seqno. A server that has
+# written since the analysis must also be no further than then: otherwise it has been in a cluster meanwhile.
+confirm_position() {
+	recovered=$(sed -n 's/.*Recovered position: [-0-9a-f]*:\([0-9][0-9]*\).*/\1/p' "$run/output" | tail -n 1)
+	if [ -f "$state.unconfirmed" ] && [ "$restart_limit" != any ]; then
+		limit=$(grep -s . "$state/recovered" || say "$restart_limit")
+		if ! [ "$recovered" -le "$limit" ] 2>/dev/null; then
+			revert_edit
+			replan "The server of $self has written since the analysis. It was at seqno $limit, and is now at ${recovered:-an unknown one}."
+		fi
+	fi
 
-# has_no_writes_of_its_own: Galera erases the UUID of a node that is ahead or inconsistent, and the next start overwrites its data.
-# It also does that while it waits for a transfer, so only the server's own lines can tell these apart.
-has_no_writes_of_its_own() {
-	grep -qs "^uuid: *$expected_history" "$data/grastate.dat" && return 0
-	journal 1000 | grep -q 'WSREP: gcomm: connect' && ! journal 1000 | grep -qiE 'Reversing history|inconsisten|consistency compromised' #[systemd]
-}
-
-# may_join_again tells whether nothing has changed the files of a joiner since its failed start.
-may_join_again() { [ "$seen" = down ] && [ -s "$state/failed-join" ] && [ "$(data_shape)" = "$(cat "$state/failed-join")" ]; }
-
-# count_restarts prints how often the manager of the located node has restarted its server.
-count_restarts() {
-	for unit in $(services); do unit_property "$unit" NRestarts; done #[systemd]
-	[ -z "$engine" ] || for container in $(containers); do "$engine" inspect -f '{{.RestartCount}}' "$container"; done #[containers]
-	return 0
-}
-
-# reject_restart_loop ends the wait for a server that keeps exiting: its manager never shows it as down. One exit can be harmless,
-# as when a joiner asks for an SST after a failed IST.
-reject_restart_loop() {
-	[ "$phase.$seen" = started.starting ] || return 0
-	restarts=$(count_restarts 2>/dev/null | grep -x '[0-9][0-9]*' | sed q)
-	restarts_before=${restarts_before:-$restarts}
-	[ "${restarts:-0}" -lt $((${restarts_before:-0} + 2)) ] ||
-		stop 1 "The server of $self keeps exiting, and has been restarted $restarts times. Fix the cause, then run this script again.$(failure_details)"
+	record "$state/recovered" "$recovered"
+	rm -f "$state.unconfirmed"
 }

@@ -88,7 +88,7 @@ choose_readers() {
 	for member in $all_nodes; do
 		select_probe "$member"
 		[ "$protocol" = galera ] || continue
-		if is_in "$member" "$lost_nodes"; then continue; fi #[lost_nodes]
+		if is_in "$member" "$(nodes_at lost)"; then continue; fi
 		members=$((members + 1))
 #[if hosts]
 		if ! is_in "$member" "${everyone:-$me}"; then

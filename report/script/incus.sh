@@ -5,11 +5,12 @@
 observe_server() {
 	[ -z "$units" ] || [ $unit_seen != down ] || return 0
 	if has_daemon_exited; then reason="$reason; its daemon has exited" && return; fi #[systemd]
+	choose_query_limit || return 0
 
 	# SQL makes a daemon panic that has not opened its database. Only the public API refuses requests
 	# until then (lxc/incus cmd/incusd/daemon.go createCmd, api_internal.go internalSQLPost).
 	if [ $unit_seen != running ]; then
-		limited 10 "${ask_members%% *} query --force-local /1.0" >/dev/null 2>&1
+		limited $query_limit "${ask_members%% *} query --force-local /1.0" >/dev/null 2>&1
 		case $? in 1 | 124)
 			if [ "$seen" = running ]; then seen=isolated; fi
 			reason="$reason; its API does not answer"
@@ -18,9 +19,9 @@ observe_server() {
 		esac
 	fi
 
-	reply=$(limited 10 "$ask_sql" 'SELECT count(*) FROM nodes' 2>&1)
-	query_status=$?
-	case $query_status in
+	reply=$(limited $query_limit "$ask_sql" 'SELECT count(*) FROM nodes' 2>&1)
+	query_result=$?
+	case $query_result in
 	0) ;;
 	126 | 127)
 		seen=silent reason=$reply
@@ -42,6 +43,19 @@ observe_server() {
 	fi
 }
 
+# choose_query_limit sets the seconds for an answer, which a daemon without a leader uses up. It fails if no answer would change the next step.
+choose_query_limit() {
+	query_limit=10
+	[ -n "$stage" ] || [ "$mode" = survey ] || return 0
+	[ "$stage" != hold ] || return 1
+
+	case $phase.$first_stage in
+	untouched.start | untouched.watch) return 1 ;;
+	started.*) [ "$mode" != survey ] || [ -f "$state/finished" ] || query_limit=1 ;;
+	*) [ $lacked_quorum = no ] || query_limit=1 ;; # an election since the analysis would also have changed its files
+	esac
+}
+
 # save_dump copies db.bin before this script signals the daemon, which may precede the command of the step.
 # A lost host is stopped in any case.
 save_dump() {
@@ -54,11 +68,4 @@ advise_dump_copy() { say "A stop overwrites db.bin. Copy it first:" "${dump_copy
 # has_daemon_exited tells whether only "waitready" is left of a start. It keeps the unit activating for ten minutes.
 has_daemon_exited() {
 	[ -n "$units" ] && [ "$(unit_property "${units%% *}" SubState).$(unit_property "${units%% *}" MainPID)" = start-post.0 ]
-}
-
-require_daemon() {
-	has_daemon_exited || return 0
-	stop 1 "The daemon of $self has exited during its start, although its unit still waits for it.
-Fix any cause below, and run on $self:  systemctl restart --no-block ${units%% *}
-Then run this script again.$(failure_details)"
 }

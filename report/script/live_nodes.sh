@@ -2,15 +2,15 @@
 # Galera: stopping a cluster that serves under the zero UUID.
 
 # is_live tells whether the located node may still change its files.
-is_live() { is_in "$which" "$live_nodes" && [ ! -f "$state/settled" ]; }
+is_live() { [ "$first_stage" = stop-serving ] && [ ! -f "$state/settled" ]; }
 
-# may_be_stopped tells whether the observed server is in the cluster that the plan ends. Any other UUID is that of a recovered one.
+# has_zero_uuid tells whether the observed server is in the cluster that the plan ends. Any other UUID is that of a recovered one.
 # A node that has joined under the zero UUID reports none (measured with MariaDB 11.8).
-may_be_stopped() { is_live && is_in "$seen.$history" 'serving. serving.00000000-0000-0000-0000-000000000000'; }
+has_zero_uuid() { [ -z "$history" ] || [ "$history" = 00000000-0000-0000-0000-000000000000 ]; }
 
 # require_live_base stops if the node that has to receive all writes has left the cluster.
 require_live_base() {
-	[ "$which.$phase" = "$base.untouched" ] || return 0
+	[ "$which.$phase.$first_stage" = "$base.untouched.stop-serving" ] || return 0
 	[ "$seen" = serving ] || replan "The plan relies on $self, which no longer serves: $reason."
 }
 
@@ -20,12 +20,6 @@ settle_files() {
 	record "$state/settled" ''
 	accept_server_writes
 }
-
-is_comparison_step() (
-	step_compares=no
-	show_step >/dev/null
-	[ $step_compares = yes ]
-)
 
 # require_equal_rows compares all tables once, in the place of the typed checksums. Later writes reach all members alike.
 require_equal_rows() {

@@ -37,16 +37,17 @@ is_here() {
 
 # reject_host ends the script with the reason why no data directory is as it was analyzed.
 reject_host() {
-	[ -n "$places" ] || name_restore_hosts #[restore]
+	if is_restore && [ -z "$places" ]; then name_restore_hosts; fi #[galera_hosts]
 	for member in $all_nodes; do
 		locate "$member"
 		require_access
 		if ! is_wanted || [ -z "$analyzed" ] || [ ! -d "$data" ]; then continue; fi
 		observe
 		self='this host' which=0
-		if [ "$seen" = serving ] && is_in "$member" "$start_only"; then finish "The server of this host is up already ($reason)."; fi #[start_only]
+		if [ "$seen.$first_stage" = serving.start ]; then finish "The server of this host is up already ($reason)."; fi
 		[ "$seen" != serving ] || replan "$(foreign_start)"
-		reject_writing_server
+		is_in "$seen" 'down unknown' || replan "$(describe_changes)${restart_limit:+
+To continue with this script instead, name the node of this host:  $again --node NAME}"
 	done
 	[ -z "$near" ] || replan "Nothing was done.$near"
 	replan "Nothing was done: this host has none of the analyzed data directories:$places
@@ -59,12 +60,12 @@ place_step() {
 	earlier=$earlier$queued queued='' last=$((at - 1)) mine=no with='' ahead=''
 	for one in $hosts; do
 		if [ "$one" = "$me" ]; then mine=yes; else with="$with $one"; fi
-		if [ "$one.$order" = "$me.turns" ]; then ahead=$with with=''; fi #[turns]
+		if [ "$one.$order" = "$me.turns" ]; then ahead=$with with=''; fi
 	done
 	if [ "$mode" = order ]; then say "$at $order $hosts"; fi
-	if [ "$order$stage" = whenever ]; then reminders=$reminders$(step_on "$with") with=''; fi #[lost_nodes]
+	if [ "$order$stage" = whenever ]; then reminders=$reminders$(step_on "$with") with=''; fi
 	[ -z "$stage" ] && [ "$at" -gt "$after" ] || return 0 # --ssh keeps the order itself
-	[ -z "$ahead" ] || last=$at earlier=$earlier$(step_on "$ahead") #[turns]
+	[ -z "$ahead" ] || last=$at earlier=$earlier$(step_on "$ahead")
 	queued=$(step_on "$with")
 }
 
@@ -114,5 +115,5 @@ show_remaining_steps() {
 	if [ $partial = yes ]; then say "The cluster is not complete yet. Run this script here again to confirm it."; fi
 	if [ $partial = no ] && [ -n "$launched" ] && [ "$expected_members" -gt 1 ]; then earlier='' queued=''; fi
 	[ -z "$earlier$queued$reminders" ] || say "Next, on the other hosts:$earlier$queued$reminders"
-	remind_of_holds "$bystanders" #[bystanders]
+	remind_of_holds "$(bystanders)"
 }

@@ -51,7 +51,7 @@ await_orphans() {
 execute() {
 	case $how.$# in
 	stops.* | edits.[1-9]* | moves.[1-9]*) ;;
-	edits.0) ;; #[restore]
+	edits.0) is_restore || exec 9<&- 3<&- ;; #[galera_hosts]
 	*) exec 9<&- 3<&- ;; # a server that is started without a unit would keep them open
 	esac
 	cd "$state" && umask "$mask" && eval "$command"
@@ -67,7 +67,7 @@ begin_run() {
 	lock
 	trap on_exit EXIT
 	trap interrupted INT TERM HUP PIPE
-	trap 'stop 1 "The command has not ended after 60 min, and continues. Run this script again to keep waiting."' ALRM
+	trap stalled ALRM
 	if [ -n "$stage" ]; then end_with_connection; fi #[hosts]
 }
 
@@ -87,7 +87,7 @@ on_exit() {
 	[ -z "$watchdog" ] || kill -9 "$watchdog" 2>/dev/null #[hosts]
 	case ${worker:+$how} in
 	stops) ;; # the next run waits for it
-	asks | waits) kill "$worker" 2>/dev/null; unlock ;; #[checks]
+	asks | waits) kill "$worker" 2>/dev/null; unlock ;;
 	*) unlock ;;
 	esac
 	if [ $exit_status -ne 0 ] && [ -z "$stage" ] && is_held; then say "" "$(hold_notice)"; fi #[hosts]

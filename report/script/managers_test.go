@@ -3,31 +3,22 @@
 package script
 
 import (
-	"os/exec"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/analyze"
 )
 
-// statusOf runs the parts of a Galera script with mocks, and returns the exit status.
+// statusOf runs code with the engine of Galera in pods or on hosts, and returns the exit status.
 func statusOf(t *testing.T, place, code string) int {
-	uses := features{place: true, "galera": true, "forms": true, "listed_users": true, "protocol": true, "containers": place == "hosts"}
-	uses["live_nodes"] = place == "hosts"
-	text := ""
-	for _, part := range []string{"engine", "steps", "server", "galera", "galera_hosts", "pacemaker", "live_nodes", place} {
-		text += selectLines(source(part), uses)
+	site := analyze.Site{Kind: "pacemaker", Probe: &analyze.Probe{Engine: "docker"}}
+	if place == "pods" {
+		site = analyze.Site{Volume: &analyze.Volume{}}
 	}
 
-	const mocks = `
-state=$PWD stage=1 which=1 me=1 base=1 protocol=galera ask_sql=client phase=untouched yes=yes started=no
-limited() { eval "$2"; }
-failure_details() { :; }
-`
-	cmd := exec.CommandContext(t.Context(), "sh", "-c", text+mocks+code)
-	cmd.Dir = t.TempDir()
-	out, _ := cmd.CombinedOutput()
-	assert.NotContains(t, string(out), "not found")
-	return cmd.ProcessState.ExitCode()
+	status, _ := runEngine(t, engineFeatures("galera", []analyze.Site{site}), "protocol=galera ask_sql=client forms=yes\n"+code)
+	return status
 }
 
 func TestTheServerOfAReadyPodDecides(t *testing.T) {
@@ -39,21 +30,21 @@ func TestTheServerOfAReadyPodDecides(t *testing.T) {
 }
 
 func TestNoWaitForAServerThatKeepsExiting(t *testing.T) {
-	const started = "phase=started seen=starting; "
+	const started = "observe() { :; }; phase=started started=yes seen=starting stage=; "
 	for pod, status := range map[string]int{"db-0 1:Error False": 0, "db-0 4: False": 0, "db-0 3:Error False": 1, "db-0 12:CrashLoopBackOff False": 1} {
-		assert.Equal(t, status, statusOf(t, "pods", started+"listed='"+pod+"'; reject_crashing_pod"), pod)
+		assert.Equal(t, status, statusOf(t, "pods", started+"listed='"+pod+"'; check_member"), pod)
 	}
 
 	const engine = "engine=count; containers() { echo c; }; count() { echo $n; }; "
 	for counts, status := range map[string]int{"7 7 8": 0, "0 1 2": 1} {
-		assert.Equal(t, status, statusOf(t, "hosts", started+engine+"for n in "+counts+"; do reject_restart_loop; done"), counts)
+		assert.Equal(t, status, statusOf(t, "hosts", started+engine+"for n in "+counts+"; do check_member; done"), counts)
 	}
 }
 
 func TestOnlyTheZeroUUIDIsStoppedWhileItServes(t *testing.T) {
 	const zero = "history=00000000-0000-0000-0000-000000000000"
-	for setting, status := range map[string]int{zero: 0, "history=": 0, "history=66e38578": 4, zero + "; touch settled": 4, zero + " live_nodes=2": 4} {
-		assert.Equal(t, status, statusOf(t, "hosts", "live_nodes=1 seen=serving "+setting+"; require_not_serving"), setting)
+	for setting, status := range map[string]int{zero: 0, "history=": 0, "history=66e38578": 4, zero + " phase=stopped; touch settled": 4, zero + " first_stage=stop": 4} {
+		assert.Equal(t, status, statusOf(t, "hosts", "observe() { :; }; server=ps first_stage=stop-serving seen=serving "+setting+"; check_member"), setting)
 	}
 }
 
@@ -72,8 +63,8 @@ func TestPacemakerStartsOnlyForTheBootstrap(t *testing.T) {
 }
 
 func TestTheComparisonReplacesOnlyItsOwnStep(t *testing.T) {
-	const plan = `show_step() { mode=show mine=yes; at=1; run compares </dev/null; at=2; run stops </dev/null; }; shown=yes; `
-	for stage, status := range map[string]int{"1": 0, "2": 1} {
-		assert.Equal(t, status, statusOf(t, "hosts", plan+"stage="+stage+"; is_comparison_step"), stage)
+	const plan = `require_equal_rows() { exit 0; }; stage_on() { exit 1; }; show_step() { :; }; select_step() { those=1; }; everyone=1 comparison_step=1 `
+	for step, status := range map[string]int{"1": 0, "2": 1} {
+		assert.Equal(t, status, statusOf(t, "hosts", plan+"current="+step+"; step_everywhere"), step)
 	}
 }

@@ -4,7 +4,8 @@
 # observe_server asks searchd. It keeps running without its clusters, and serves if any of them is primary.
 # The size is that of the cluster that the plan is for. The tables are also those of other clusters that are as large.
 observe_server() {
-	if ! reply=$(limited 20 "$ask_sql" "SHOW STATUS LIKE 'cluster%'" 2>&1); then
+	query_status "SHOW STATUS LIKE 'cluster%'"
+	if [ $query_result -ne 0 ]; then
 		case $unit_seen.$reply in
 		starting.*) ;;
 		down.*'ERROR 200'[23]*) seen=starting reason="$reason; it does not accept connections yet" ;;
@@ -92,7 +93,7 @@ show_content() {
 # describe_bystanders adds the tables of the nodes that kept running: those that joined must equal them.
 describe_bystanders() {
 	for member in $me; do
-		is_in "$member" "$bystanders" || continue
+		is_in "$member" "$(bystanders)" || continue
 		locate "$member"
 		observe
 		if [ "$seen" = serving ]; then show_content; fi

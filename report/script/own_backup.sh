@@ -1,21 +1,21 @@
 
 # The operator's own backup.
 
-# expect_backup NODES TEXT precedes the first change. It is no step, so no host waits for another.
+# expect_backup STEP NODES TEXT precedes a step that puts data at risk. It is no step, so no host waits for another.
 expect_backup() {
-	if [ "$mode" = order ]; then say "backup each $1"; fi #[hosts]
-	case $mode.$stage in go. | show. | show.backup) ;; *) return 0 ;; esac
-	is_in "$me" "$1" || return 0 #[hosts !forming_stop]
-	[ ! -f "$state/backed-up" ] && [ ! -f "$state/started" ] || return 0
+	if [ "$mode" = order ]; then say "backup$1 each $2"; fi #[hosts]
+	case $mode.$stage in go. | show. | "show.backup$1") ;; *) return 0 ;; esac
+	is_in "$me" "$2" || [ "$1" = "$forming_stop" ] || return 0 #[hosts]
+	[ ! -f "$state/backed-up-$1" ] && ! grep -qsx "${2%% *}" "$state/started" || return 0
 
-	say "" "-  $(called "$1"): $2"
+	say "" "-  $(called "$2"): $3"
 	[ "$mode" = go ] || return 0
 	await_backup
-	record "$state/backed-up" ''
+	record "$state/backed-up-$1" ''
 }
 
 await_backup() {
-	if [ $yes = yes ]; then
+	if [ "$yes" = yes ]; then
 		say "   With --yes, this script assumes that you have it."
 		return
 	fi

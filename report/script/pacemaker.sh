@@ -6,6 +6,8 @@ is_managed() { [ -z "$units$server" ] && [ "$protocol" = galera ]; }
 # is_started_by_manager tells whether Pacemaker starts this host's server, after a step on another host.
 is_started_by_manager() { [ -z "$launched" ] && is_managed; }
 
+manager_may_start() { is_managed && [ "$phase" = stopped ]; }
+
 # is_manager_off: status 102 is "not connected".
 is_manager_off() {
 	crm_resource --list >/dev/null 2>&1
@@ -15,16 +17,14 @@ is_manager_off() {
 # require_manager stops before the first change if no step could start the server.
 require_manager() {
 	is_managed || return 0
-	command -v pcs >/dev/null || command -v crm >/dev/null || stop 1 "$self is unchanged: it has neither pcs nor crm." #[forms]
+	[ "$forms" = no ] || command -v pcs >/dev/null || command -v crm >/dev/null || stop 1 "$self is unchanged: it has neither pcs nor crm."
 	is_manager_off || return 0
-#[if forms]
+
+	[ "$forms" = yes ] ||
+		stop 1 "$self is unchanged: Pacemaker is off there. If a step edits its files, first ban the resource from it on another node (crm_resource --ban).
+Then run on $self:  systemctl start pacemaker"
 	[ "$(systemctl show -p LoadState pacemaker.service 2>/dev/null)" = LoadState=loaded ] ||
 		stop 1 "$self is unchanged: Pacemaker is off, and pacemaker.service is masked or missing. Correct that, but do not start it yet."
-#[end]
-#[if !forms]
-	stop 1 "$self is unchanged: Pacemaker is off there. If a step edits its files, first ban the resource from it on another node (crm_resource --ban).
-Then run on $self:  systemctl start pacemaker"
-#[end]
 }
 
 warn_manager_not_held() {
@@ -54,7 +54,7 @@ start_manager() {
 start_other_managers() {
 	[ ! -f "$scratch/managers" ] && as_root "$base" "test -f $(word "$keep/$id/$base/needs-managers")" </dev/null || return 0
 	for peer in $1; do
-		if is_in "$peer" "$lost_nodes"; then continue; fi #[lost_nodes]
+		if is_in "$peer" "$(nodes_at lost)"; then continue; fi
 		as_root "$peer" 'systemctl start --no-block pacemaker' </dev/null
 	done
 	: >"$scratch/managers"

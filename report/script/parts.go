@@ -19,7 +19,9 @@ import (
 //go:embed *.sh
 var sources embed.FS
 
-var commonParts = []string{"engine", "steps", "server", "files", "backups", "lock", "tasks", "record", "differences"}
+var commonParts = []string{
+	"engine", "steps", "server", "table", "waits", "files", "backups", "own_backup", "repaired", "lock", "tasks", "record", "differences",
+}
 
 var (
 	lineMarker = regexp.MustCompile(` #\[([\w !|]+)\]\n`)
@@ -31,8 +33,8 @@ var (
 )
 
 const engineIntroduction = `# From here on the script has no names or values of your cluster. Its notes in $state record what
-# it attempted. It checks the assumptions of the plan before each action and during each wait. If
-# one fails, it stops and asks for a new analysis. Its sections, with their numbers of lines:
+# it attempted. Before each action and during each wait, it observes the server and follows the
+# state table. All plans of one family and environment have this code. Its sections, with their numbers of lines:
 `
 
 // source returns the text of a part, "" if there is no such part.
@@ -46,7 +48,7 @@ func source(part string) string {
 
 // assemble returns the engine for a set of features.
 func assemble(uses features) string {
-	var parts []string
+	parts := []string{stateTable()}
 	for _, name := range slices.Concat(commonParts, slices.Sorted(maps.Keys(uses))) {
 		if uses[name] || slices.Contains(commonParts, name) {
 			parts = append(parts, selectLines(source(name), uses))
@@ -99,7 +101,7 @@ func calledFunctions(code string) map[string]bool {
 		bodies[m[1]] = comment.ReplaceAllString(m[0], "")
 	}
 	called := map[string]bool{}
-	for queue := []string{"main", "node", "step", "action", "unasked", "compared", "expect_backup", "run", "root"}; len(queue) > 0; queue = queue[1:] {
+	for queue := []string{"main", "node", "step", "action", "unasked", "compared", "kind", "expect_backup", "run", "root"}; len(queue) > 0; queue = queue[1:] {
 		if name := queue[0]; bodies[name] != "" && !called[name] {
 			called[name] = true
 			queue = append(queue, identifier.FindAllString(bodies[name], -1)...)

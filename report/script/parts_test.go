@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"io/fs"
 	"maps"
-	"math/rand/v2"
 	"os/exec"
 	"regexp"
 	"runtime"
@@ -16,13 +15,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/fixtures"
-)
-
-var (
-	stepFeatures = strings.Fields("repaired loses raft_log kills together turns checks stops disables forms " +
-		"forming_stop ordered_stops edits directories manual compared bystanders placeholders")
-	optionalSettings = strings.Fields("donors start_only rewritten_by_stop rewritten_by_edit lost_nodes most_members needed_space decisions lost_warning")
 )
 
 func allSources(t *testing.T) (text string) {
@@ -34,13 +26,17 @@ func allSources(t *testing.T) (text string) {
 	return text
 }
 
-func systemdGalera() features {
-	return environmentFeatures([]analyze.Site{{Probe: &analyze.Probe{Units: "db", Protocol: analyze.GaleraProtocol}}})
+var protocols = map[string][]analyze.Protocol{
+	"galera": {analyze.GaleraProtocol, ""}, "cowsql": {analyze.IncusProtocol, "snap_client", ""}, "manticore": {analyze.ManticoreProtocol}, "wesql": {""},
+}
+
+func onSystemd(system string) features {
+	return engineFeatures(system, []analyze.Site{{Probe: &analyze.Probe{Units: "db", Protocol: protocols[system][0]}}})
 }
 
 // TestConditionsNameFeatures: a misspelled feature would silently remove its code from every script.
 func TestConditionsNameFeatures(t *testing.T) {
-	known := slices.Concat(stepFeatures, optionalSettings, slices.Collect(maps.Keys(systemdGalera())))
+	known := slices.Collect(maps.Keys(onSystemd("galera")))
 	for _, m := range regexp.MustCompile(`#\[(?:if )?(.*)\]`).FindAllStringSubmatch(allSources(t), -1) {
 		for _, name := range identifier.FindAllString(m[1], -1) {
 			assert.True(t, name == "end" || slices.Contains(known, name) || source(name) != "", m[0])
@@ -48,8 +44,8 @@ func TestConditionsNameFeatures(t *testing.T) {
 	}
 }
 
-// TestEnginesAreComplete: with no, all and random features of a plan, a script is valid shell, defines
-// each function that it calls once, reads no setting that it lacks, and has no code of another environment.
+// TestEnginesAreComplete: for each family and environment, a script is valid shell, defines
+// each function that it calls once, and has no code of another environment.
 func TestEnginesAreComplete(t *testing.T) {
 	functions := map[string]bool{}
 	for _, m := range definition.FindAllStringSubmatch(allSources(t), -1) {
@@ -60,16 +56,10 @@ func TestEnginesAreComplete(t *testing.T) {
 		"observe_snap": {Probe: &analyze.Probe{Running: "snap"}}, "is_managed": {Kind: "pacemaker", Probe: &analyze.Probe{}},
 		"kubectl": {Volume: &analyze.Volume{}, Probe: &analyze.Probe{}},
 	}
-	random := rand.New(rand.NewPCG(1, 2))
-	for _, own := range slices.Sorted(maps.Keys(environments)) {
-		for _, protocol := range []analyze.Protocol{"", analyze.GaleraProtocol, analyze.IncusProtocol, analyze.ManticoreProtocol, "snap_client"} {
-			for round := range fixtures.ByTier(2, 10) {
-				environments[own].Probe.Protocol = protocol
-				uses := environmentFeatures([]analyze.Site{environments[own]})
-				for _, name := range slices.Concat(stepFeatures, optionalSettings) {
-					uses[name] = round == 1 || round > 1 && random.IntN(2) == 0
-				}
-				uses["restore"] = uses["hosts"] && round%2 == 1 // pods have no script for it
+	for own, site := range environments {
+		for system := range protocols {
+			for _, site.Probe.Protocol = range protocols[system] {
+				uses := engineFeatures(system, []analyze.Site{site})
 				engine := assemble(uses)
 				assertValidShell(t, engine, uses)
 				words := slices.Compact(slices.Sorted(slices.Values(identifier.FindAllString(comment.ReplaceAllString(engine, ""), -1))))
@@ -77,7 +67,6 @@ func TestEnginesAreComplete(t *testing.T) {
 					if functions[word] {
 						require.Equal(t, 1, strings.Count(engine, "\n"+word+"() "), "definitions of %s in %v", word, uses)
 					}
-					require.True(t, uses[word] || !slices.Contains(optionalSettings, word), "%s is read in %v", word, uses)
 				}
 				for word := range environments {
 					require.Equal(t, word == own, slices.Contains(words, word), "%s in %v", word, uses)
@@ -97,17 +86,21 @@ func assertValidShell(t *testing.T, engine string, uses features) {
 	require.NoError(t, err, "%s in %v", out, uses)
 }
 
-// TestHeaderAgreesWithCode: the header announces a kind of change exactly if the engine has its code.
-func TestHeaderAgreesWithCode(t *testing.T) {
-	changes := map[string]string{"SIGKILL": `eval "$(kill_line`, "hold each unit": "AssertPathExists", "delete the backups": `rm -rf "$original"`}
-	uses := systemdGalera()
-	for _, next := range []string{"checks", "stops", "edits", "kills"} {
-		uses[next] = true
-		var header bytes.Buffer
-		listChanges(&header, uses)
-		for announcement, code := range changes {
-			assert.Equal(t, strings.Contains(header.String(), announcement), strings.Contains(assemble(uses), code), "%s after %s", announcement, next)
-		}
+func TestHeaderAnnouncesTheChangesOfItsPlan(t *testing.T) {
+	r := Recovery{Plan: &analyze.Plan{}}
+	header := func() string {
+		var b bytes.Buffer
+		listChanges(&b, r.withPlanFeatures(onSystemd("galera")))
+		return b.String()
+	}
+
+	for announcement, work := range map[string]*analyze.Work{
+		"SIGKILL": {Server: analyze.Stops}, "hold each unit": {Server: analyze.Stops}, "delete the backups": {Files: []string{"f"}},
+	} {
+		r.Plan.Commands = nil
+		assert.NotContains(t, header(), announcement)
+		r.Plan.Commands = []analyze.Command{{Work: work}}
+		assert.Contains(t, header(), announcement)
 	}
 }
 

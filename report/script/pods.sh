@@ -8,7 +8,7 @@ reach() {
 	for one in $me; do
 		locate "$one"
 		now=$(eval "$server") || stop 4 "Nothing was done: the volume of $self does not exist, or kubectl cannot reach it. Is this the right cluster? Check: kubectl config current-context"
-		if may_run_already; then continue; fi
+		if is_in "$first_stage" 'start serve watch' || manager_may_start; then continue; fi
 		[ "$mode" = go ] || continue
 		refusal=$(eval "${ask_startable:-true}" 2>&1) || stop 1 "Nothing was done. $refusal"
 		require_idle_pod
@@ -30,10 +30,14 @@ If it must be stopped, stop it manually, then analyze again." ;;
 	esac
 }
 
-# reject_crashing_pod ends the wait for a server that keeps exiting. Its first starts can fail because no name resolves yet.
-reject_crashing_pod() {
-	[ "$phase" = started ] && say "${listed:-}" | grep -qE ' ([3-9]|[0-9]{2,}):[A-Za-z]' && [ "$seen" != serving ] || return 0
-	stop 1 "The server of $self keeps exiting. Fix the cause, delete its pod, then run this script again.$(failure_details)"
+# refine_state allows for Kubernetes, which ends and replaces pods in its own time. The first starts can fail because no name resolves yet.
+refine_state() {
+	case $node_stage.$phase.$seen in
+	change.*.starting) node_state=open ;;
+	serve.started.down) node_state=starting ;;
+	*.serving) ;;
+	form.* | join.*) if say "${listed:-}" | grep -qE ' ([3-9]|[0-9]{2,}):[A-Za-z]'; then node_state=looping; fi ;;
+	esac
 }
 
 # files runs a function on the files of each node of the step, in a helper pod that gets this script.
@@ -76,17 +80,12 @@ remove_volume_notes() {
 check_members() {
 	(for member in $all_nodes; do
 		locate "$member"
-		observe
-		check_server
-		reject_crashing_pod
+		check_member
 	done) || exit
 }
 
-# may_run_already: after the first start, Kubernetes or an operator starts the other pods.
-may_run_already() {
-	if is_in "$which" "$start_only"; then return 0; fi #[start_only]
-	[ -f "$state/started" ] || is_in "$which" "$bystanders"
-}
+# manager_may_start: after the first start, Kubernetes or an operator starts the other pods.
+manager_may_start() { [ -f "$state/started" ]; }
 
 # ready_to_start stops if a server should not start on its data. A pod that is there,
 # and that no step has stopped, is not started a second time.

@@ -15,21 +15,39 @@ import (
 
 // A backupRequest is the one precondition that a script cannot meet by itself.
 type backupRequest struct {
-	before int // the number of the next step, 0 if no backup is needed
+	before int // the number of the next step
 	nodes  []string
 	text   string
 }
 
-func (r *Recovery) backupRequest(sites []analyze.Site) backupRequest {
-	commands := r.Plan.Procedure.Commands
-	at := slices.IndexFunc(commands, func(c analyze.Command) bool { return c.IsBackup })
-	if at < 0 {
-		return backupRequest{}
-	}
+// backupRequests returns at most one request for a step.
+func (r *Recovery) backupRequests() (requests []backupRequest) {
+	for at, c := range r.Plan.Procedure.Commands {
+		if !c.IsBackup {
+			continue
+		}
 
+		request := r.backupRequest(at)
+		if last := len(requests) - 1; last >= 0 && requests[last].before == request.before {
+			requests[last].nodes = append(requests[last].nodes, request.nodes...)
+			requests[last].text += " On " + c.Node + ", " + request.text
+			continue
+		}
+		requests = append(requests, request)
+	}
+	return requests
+}
+
+func backupBefore(requests []backupRequest, step int) (request backupRequest, isDue bool) {
+	request = lists.First(requests, func(b backupRequest) bool { return b.before == step })
+	return request, request.text != ""
+}
+
+func (r *Recovery) backupRequest(at int) backupRequest {
+	commands := r.Plan.Procedure.Commands
 	backup := commands[at]
 	next := lists.First(commands[at:], func(c analyze.Command) bool { return c.Step > 0 })
-	nodes := lists.Where(lists.Map(sites, func(s analyze.Site) string { return s.Node }), backup.On)
+	nodes := lists.Where(lists.Map(Sites(r.Plan), func(s analyze.Site) string { return s.Node }), backup.On)
 	if len(nodes) == 0 { // a cluster manager starts them
 		nodes = next.Hosts()
 	}
@@ -41,9 +59,18 @@ func (r *Recovery) backupRequest(sites []analyze.Site) backupRequest {
 	return backupRequest{before: next.Step, nodes: nodes, text: words}
 }
 
+// followed returns the procedure with the way out that this script has.
+func (r *Recovery) followed() *analyze.Procedure {
+	p := r.Plan.Followed()
+	if bases := lists.Map(r.fallbacks(), func(p analyze.Plan) string { return p.Base }); len(bases) > 0 {
+		p.WayOut = "If the joint start fails, this script offers a bootstrap of " + strings.Join(bases, " or ") + ", which loses no more."
+	}
+	return p
+}
+
 // noReturn writes what the script says at the point of no return.
 func (r *Recovery) noReturn(b *bytes.Buffer) {
-	p := &r.Plan.Procedure
+	p := r.followed()
 	notice := recovery.Quote(r.text(strings.TrimSpace(phrase.NoReturn + " " + p.WayOut)))
 	fmt.Fprintf(b, "# shellcheck disable=SC2016 # it is only printed\nno_return=%d no_return_notice=%s\n", p.NoReturn, notice)
 }

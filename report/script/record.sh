@@ -7,10 +7,8 @@ write_record() {
 	{
 		say "$record_head" "script $id" "data $data" "begun $(cat "$state/record-begun")"
 		[ ! -f "$state/started" ] || say "started yes"
-		if is_replay_pending; then say "replaying yes"; fi #[replay]
+		if is_replay_pending; then say "replaying yes"; fi #[galera_hosts]
 		[ ! -f "$state/finished" ] || sed 's/ /T/; s/ UTC$/Z/; s/^/finished /' "$state/finished"
-#[if edits]
 		kept_originals | while read -r original; do [ ! -d "$original" ] || say "aside $original"; done
-#[end]
 	} >"$state/record.new" && flush "$state/record.new" && mv "$state/record.new" "$state/record" && flush "$state/record"
 }

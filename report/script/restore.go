@@ -15,8 +15,8 @@ import (
 func sendsBackup(c *analyze.Command) bool { return c.Work.Restore != nil && c.Work.Restore.Send != "" }
 
 // restore writes the values and the functions that restore.sh needs.
-func (r *Recovery) restore(b *bytes.Buffer, sites []analyze.Site, uses features) {
-	if uses["restore"] = r.Plan.Restore != nil; !uses["restore"] {
+func (r *Recovery) restore(b *bytes.Buffer, sites []analyze.Site) {
+	if r.Plan.Restore == nil {
 		return
 	}
 	var all analyze.RestoreWork

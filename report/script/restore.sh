@@ -14,23 +14,21 @@ is_stage_pending() {
 	rm -f "$run/done"
 }
 
-# keeps_old_server tells whether the located node may still run on the data that the restore replaces.
-keeps_old_server() { [ -z "$analyzed" ] && is_in "$phase" 'untouched stopping'; }
+is_restore() { [ -n "$restore_id" ]; }
 
 # check_old_server stops before the first change if the restore could not be completed.
 check_old_server() {
-	if [ "$phase" != untouched ] || ! keeps_old_server; then return 0; fi
-	require_startable #[containers]
+	[ "$first_stage" = replace ] || return 0
 	[ "$seen" != serving ] || [ "$size" -le "${restore_members:-$size}" ] ||
 		stop 1 "The cluster of $self has $size members, and this script restores $restore_members. Another member would keep serving the old data.
 Name all of them in a new plan. Stop an arbitrator by hand, and start it after the restore."
 }
 
-# verify_restored_history stops if a server that this script has started serves other data.
-verify_restored_history() {
-	[ "$phase.$seen.$synced" = started.serving.yes ] || return 0
+# contradict_restore prints a line if a server that this script has started serves other data.
+contradict_restore() {
+	[ "$phase.$synced" = started.yes ] || return 0
 	case $history in "$restore_id"-*) return 0 ;; esac
-	replan "The server of $self has the cluster UUID $history, which is not that of this restore. Did it join a node that was not stopped?"
+	say "The server of $self has the cluster UUID $history, which is not that of this restore. Did it join a node that was not stopped?"
 }
 
 restore_advice() {

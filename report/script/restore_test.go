@@ -19,10 +19,9 @@ echo 'DATA=data OLD=old' >work/paths
 me=1 data=data state=state work=./work analyzed='' restore_members=3 restore_id=abc
 say() { printf '%s\n' "$@"; }
 stop() { exit "$1"; }
-replan() { exit 4; }
 is_in() { case " $2 " in *" $1 "*) ;; *) false ;; esac; }
 kept_originals() { echo data.before-recovery; }
-for idle in select_work locate observe require_startable move_outside_files; do eval "$idle() { :; }"; done
+for idle in select_work locate observe move_outside_files; do eval "$idle() { :; }"; done
 `
 
 // onRestoredHost runs a line with the functions of a restore, and returns its status and the directory of the host.
@@ -36,11 +35,11 @@ func onRestoredHost(t *testing.T, line string) (status int, dir string) {
 
 func TestGuardsOfARestore(t *testing.T) {
 	for line, want := range map[string]int{
-		"phase=untouched seen=serving size=3; check_old_server": 0,
-		"phase=untouched seen=serving size=4; check_old_server": 1,
+		"first_stage=replace seen=serving size=3; check_old_server": 0,
+		"first_stage=replace seen=serving size=4; check_old_server": 1,
 
-		"phase=started seen=serving synced=yes history=abc-1; verify_restored_history": 0,
-		"phase=started seen=serving synced=yes history=def-1; verify_restored_history": 4,
+		"phase=started seen=serving synced=yes history=abc-1; contradict_restore | grep UUID": 1,
+		"phase=started seen=serving synced=yes history=def-1; contradict_restore | grep UUID": 0,
 
 		"started=yes seen=down; require_restore_stopped":    0,
 		"started=yes seen=serving; require_restore_stopped": 1,

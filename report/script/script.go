@@ -5,13 +5,11 @@ package script
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -62,10 +60,14 @@ type Recovery struct {
 	LostWarning string
 	// Incident is the summary for this plan, nil for that of the cluster.
 	Incident *analyze.Incident
+	// FallbackIncidents are those of the plan's fallbacks, by their bases.
+	FallbackIncidents map[string]*analyze.Incident
 	// Directory is where the relative paths of a backup start.
 	Directory string
 	// Problems are the errors and warnings about the inputs of the analysis.
 	Problems []report.Note
+
+	isFallback bool
 }
 
 // Replan is what a script prints when an assumption of its plan has failed.
@@ -81,31 +83,18 @@ const ContentNotice = "This script contains database content (repaired files, wi
 
 // Write writes the script. There must be no reason against it: see recovery.NoScript.
 func Write(w io.Writer, r *Recovery) error {
-	var plan bytes.Buffer
 	sites := Sites(r.Plan)
 	members := slices.Concat(sites, r.Bystanders)
-	r.nodes(&plan, members)
-	probes(&plan, members)
-	target(&plan, r.Plan, members)
-	uses := environmentFeatures(members)
-	r.addStepFeatures(uses)
-	r.comparedTables(&plan, uses)
-	r.assumptions(&plan, members, uses)
-	r.restore(&plan, sites, uses)
+	uses := engineFeatures(r.Cluster.System, members)
 	engine := assemble(uses)
-
-	// The ID names the notes on the hosts. Only the steps count, so that a script resumes an earlier one of the same plan.
-	identified := bytes.NewBufferString(plan.String())
-	r.steps(identified, sites, backupRequest{})
-	r.steps(&plan, sites, r.backupRequest(sites))
 
 	var b bytes.Buffer
 	b.WriteString("#!/bin/sh\n")
 	r.introduction(&b, sites)
-	listChanges(&b, uses)
+	listChanges(&b, r.withPlanFeatures(uses))
 	fmt.Fprintf(&b, "#\n# The code after the steps has the SHA-256 %x.\n", sha256.Sum256([]byte(engine)))
 	b.WriteString("# shellcheck disable=SC2034 # not every family reads every setting\n" + selfCheck)
-	fmt.Fprintf(&b, "\nid=%.12x\n", sha256.Sum256([]byte(identified.String()+r.Replan.Source)))
+
 	keep := "/var/lib/lastwrite"
 	if inPods(sites) { // whoever may use kubectl need not be root
 		keep = `${XDG_STATE_HOME:-$HOME/.local/state}/lastwrite`
@@ -113,18 +102,45 @@ func Write(w io.Writer, r *Recovery) error {
 	if uses["login"] { // enter_host completes it
 		keep = loginKeep
 	}
-	fmt.Fprintf(&b, "keep=%s\ntitle=%s\n", keep, recovery.Quote(r.title()))
+	fmt.Fprintf(&b, "\nid=%s\nkeep=%s\ntitle=%s\n", r.id(sites, members), keep, recovery.Quote(r.title()))
 	fmt.Fprintf(&b, "preset_targets=%s\n", recovery.Quote(r.targets(members)))
-	summary, downSince := r.incidentSummary()
-	fmt.Fprintf(&b, "# shellcheck disable=SC2016 # it is only printed\nincident=%s\ndown_since=%d\n", recovery.Quote(summary), downSince)
-	fmt.Fprintf(&b, "# shellcheck disable=SC2016 # it is only printed\napproval=%s\n", recovery.Quote(strings.Join(r.approval(), "\n")))
-	r.noReturn(&b)
-	fmt.Fprintf(&b, "record_head=%s\n", recovery.Quote(r.recordHead()))
-	b.Write(plan.Bytes())
+	writeSettings(&b, "What the script prints when it ends.", r.closingSettings())
+
+	r.nodes(&b, members)
+	fmt.Fprintf(&b, "all_nodes='%s'\n", numbersWhere(members, func(analyze.Site) bool { return true }))
+	probes(&b, members)
+	b.WriteString(prose.If(uses["galera"], "%s", galeraDefaults))
+	r.comparedTables(&b, members)
+	r.writePlan(&b, members, 0)
+	r.writeFallbacks(&b, members)
+
 	b.WriteString("\n" + engine)
 	r.repaired(&b, sites)
 	_, err := w.Write(b.Bytes())
 	return err
+}
+
+// galeraDefaults are the settings that only some plans of that family write.
+const galeraDefaults = `
+last_tables='' all_tables=no
+restore_id='' restore_members='' last_marker='' marked=0 work='' backup_directory='' first_directory=''
+`
+
+// writePlan writes all that depends on the steps. Their notes are numbered after those of earlierCommands.
+func (r *Recovery) writePlan(b *bytes.Buffer, members []analyze.Site, earlierCommands int) {
+	summary, downSince := r.incidentSummary()
+	fmt.Fprintf(b, "\n# shellcheck disable=SC2016 # it is only printed\nincident=%s\ndown_since=%d\n", recovery.Quote(summary), downSince)
+	fmt.Fprintf(b, "# shellcheck disable=SC2016 # it is only printed\napproval=%s\n", recovery.Quote(strings.Join(r.approval(), "\n")))
+	r.noReturn(b)
+	fmt.Fprintf(b, "record_head=%s\n", recovery.Quote(r.recordHead()))
+
+	s := r.newSchedule(members)
+	target(b, r.Plan, members)
+	writeSettings(b, "The kind of the plan.", r.planSettings(members))
+	r.writeRoles(b, s)
+	writeSettings(b, "The schedule, in numbers of steps and of nodes.", s.settings())
+	r.restore(b, Sites(r.Plan))
+	r.steps(b, members, stepNotation{backups: r.backupRequests(), hasKinds: true, earlierCommands: earlierCommands})
 }
 
 // selfCheck stops a script that was damaged on its way to the host. Its first two lines
@@ -245,7 +261,8 @@ func (r *Recovery) introduction(b *bytes.Buffer, sites []analyze.Site) {
 		line("Copy this file to %s, and run it there as root:", nodes)
 	}
 	line("")
-	line("  sh recover.sh             run the steps%s, asking before each command", prose.If(!inPods(sites) && len(r.SSH) == 0, " of that host"))
+	line("  sh recover.sh             show the plan, ask, and run the steps%s", prose.If(!inPods(sites) && len(r.SSH) == 0, " of that host"))
+	line("  sh recover.sh --step      ask before each of them")
 	line("  sh recover.sh --dry-run   only show them")
 	if r.Plan.Restore != nil {
 		line("  sh recover.sh undo        return to the old data; first stop any server that runs on the restored data")
@@ -298,146 +315,4 @@ func (r *Recovery) nodes(b *bytes.Buffer, sites []analyze.Site) {
 		b.WriteString("END\n")
 	}
 	b.WriteString("}\n")
-}
-
-// steps writes the steps, with the same numbers and words as on the screen.
-func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site, backup backupRequest) {
-	b.WriteString("\n# The steps: number, hosts and description.\n# shellcheck disable=SC2016 # conditions are for later\nsteps() {\n")
-	for i, s := range phrase.Sequence(r.Plan.Commands) {
-		if i > 0 {
-			b.WriteString("\n")
-		}
-		if s.Number == backup.before {
-			fmt.Fprintf(b, "expect_backup %s %s\n\n", nodeNumbers(backup.nodes, sites), recovery.Quote(r.text(backup.text)))
-		}
-		if !slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return !c.Work.Helps }) {
-			fmt.Fprintf(b, "# Step %d only prepares a shell for typed commands.\n", s.Number)
-			continue
-		}
-		if s.Commands[0].Work.Confirms != nil {
-			fmt.Fprintf(b, "# Step %d is the confirmation. Every host ends with it: see the expected result above.\n", s.Number)
-			continue
-		}
-		actions := separateActions(s)
-		what, isItemized := overview(&s, actions)
-		fmt.Fprintf(b, "step %d %s %s%s\n", s.Number, nodeNumbers(r.stepNodes(&s), sites), recovery.Quote(r.text(what)), order(&s, r.Plan))
-		for _, a := range actions {
-			if isItemized {
-				fmt.Fprintf(b, "action %s\n", recovery.Quote(r.text(a.Text)))
-			}
-			writeCommands(b, a.Commands, s.Check)
-		}
-	}
-	b.WriteString("}\n")
-}
-
-// separateActions returns the actions of a step. A script asks before a start by itself, also if people paste it with an edit.
-func separateActions(s phrase.Step) []phrase.Action {
-	s.Commands = lists.Map(s.Commands, func(c analyze.Command) analyze.Command {
-		if c.Work.Server >= analyze.Starts {
-			c.Block = nil
-		}
-		return c
-	})
-	return s.Actions()
-}
-
-// overview returns the heading of a step. If the step has several named actions, the heading
-// only lists them, and isItemized is true: each is then explained in front of its commands.
-func overview(s *phrase.Step, actions []phrase.Action) (heading string, isItemized bool) {
-	names := lists.Map(actions, phrase.Action.Heading)
-	if len(names) < 2 || slices.Contains(names, "") {
-		return s.What, false
-	}
-	return strings.Join(names, "; "), true
-}
-
-func writeCommands(b *bytes.Buffer, commands []analyze.Command, check bool) {
-	for _, c := range commands {
-		if c.Work.Helps {
-			continue
-		}
-		if c.Work.IsHarmless {
-			b.WriteString("unasked\n")
-		}
-		if c.Work.IsCompared {
-			b.WriteString("compared\n")
-		}
-		code := restoreCode(b, &c, cmp.Or(c.Work.Script, c.Run))
-		end := "END"
-		for slices.Contains(strings.Split(code, "\n"), end) {
-			end += "_"
-		}
-		fmt.Fprintf(b, "run %s <<'%s'\n%s\n%s\n", how(&c, check), end, code, end)
-	}
-}
-
-// nodeNumbers returns the script's numbers of nodes, as one word of a shell.
-func nodeNumbers(names []string, sites []analyze.Site) string {
-	return recovery.Quote(strings.Join(lists.Map(names, func(name string) string {
-		return strconv.Itoa(1 + slices.IndexFunc(sites, func(s analyze.Site) bool { return s.Node == name }))
-	}), " "))
-}
-
-// isForLostMembers reports whether a step only keeps hosts from starting that the plan
-// does not use otherwise. They may never be reachable again.
-func isForLostMembers(s *phrase.Step, p *analyze.Plan) bool {
-	isLaterStop := func(c analyze.Command) bool { return c.Later && c.Work.Server == analyze.Stops }
-	return isLaterStop(s.Commands[0]) && !slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
-		return !isLaterStop(c) && slices.ContainsFunc(s.Nodes, c.On)
-	})
-}
-
-// order tells when the hosts of a step do it: the word is one of the script's own.
-func order(s *phrase.Step, p *analyze.Plan) string {
-	c := s.Commands[len(s.Commands)-1]
-	switch {
-	case c.Work.Sites[0].Volume != nil: // one shell does all
-		return ""
-	case sendsBackup(&c):
-		return " sends"
-	case isForLostMembers(s, p):
-		return " whenever"
-	case c.Work.InTurn:
-		return " turns"
-	case s.Together:
-		return " together"
-	case len(s.Nodes) > 1 && c.Later && c.Work.Server >= analyze.Starts: // each joins those that serve
-		return " turns"
-	case slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return c.Work.Reads }):
-		return " after"
-	}
-	return ""
-}
-
-// how tells what the script has to look after: the word is one of its own.
-func how(c *analyze.Command, check bool) string {
-	w := c.Work
-	with := func(word string, values ...string) string {
-		if len(values) == 0 || values[0] == "" {
-			return word
-		}
-		return word + " " + recovery.Words(values)
-	}
-	switch {
-	case w.Server == analyze.Stops:
-		return with("stops", w.Back)
-	case w.Server == analyze.Starts:
-		return with("starts", w.Until)
-	case w.Server == analyze.Forms:
-		return with("forms", w.Until)
-	case w.ComparesRows:
-		return "compares"
-	case w.IsTest:
-		return "asks true"
-	case check && w.Slow && w.Until != "":
-		return with("waits", w.Until)
-	case check:
-		return with("asks", w.Until)
-	case w.EndsReplay:
-		return "ends_replay"
-	case w.Moves:
-		return with("moves", w.Files...)
-	}
-	return with("edits", w.Files...)
 }

@@ -23,7 +23,7 @@ select_probe() { false; }
 refuses_login() { false; }
 require_login() { :; }
 `
-	code := source("server") + source("systemd") + source("snap") + source("containers") + source("galera") + rest + node + "\nobserve\necho " + result
+	code := source("server") + source("systemd") + source("snap") + source("containers") + source("galera") + source("password") + rest + node + "\nobserve\necho " + result
 	out, err := exec.CommandContext(t.Context(), "sh", "-c", code).Output()
 	require.NoError(t, err)
 	return strings.TrimSpace(string(out))

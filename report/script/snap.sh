@@ -7,22 +7,19 @@ observe_snap() {
 	if say "$listed" | grep -qw active; then seen=running reason='the service is active'; fi
 }
 
-# require_snap_daemon stops if the database's daemon has failed, or keeps restarting. Other services keep the snap active.
-require_snap_daemon() {
-	[ -n "$ask_running" ] && [ -n "$protocol" ] || return 0
+# snap_daemon prints the unit of the database's daemon. Other services keep the snap active when that one has failed.
+snap_daemon() {
 	case ${ask_running##* } in
-	microk8s) daemon=snap.microk8s.daemon-k8s-dqlite ;;
-	k8s) daemon=snap.k8s.k8s-dqlite ;;
-	lxd) daemon=snap.lxd.daemon ;;
-	*) daemon=snap.${ask_running##* } ;;
+	microk8s) say snap.microk8s.daemon-k8s-dqlite ;;
+	k8s) say snap.k8s.k8s-dqlite ;;
+	lxd) say snap.lxd.daemon ;;
+	*) say "snap.${ask_running##* }" ;;
 	esac
-
-	shown_unit=$(systemctl show -p ActiveState -p NRestarts "$daemon" 2>/dev/null)
-	restarts=$(say "$shown_unit" | sed -n 's/^NRestarts=//p')
-	earlier_restarts=${earlier_restarts:-${restarts:-0}} # their cause may be gone
-	say "$shown_unit" | grep -qx ActiveState=failed || [ "${restarts:-0}" -ge $((earlier_restarts + 2)) ] || return 0
-
-	stop 1 "The daemon of $self has exited during its start. To see why:  journalctl -n 30 -u $daemon
-Fix the cause, and run:  systemctl restart $daemon
-Then run this script again."
 }
+
+snap_daemon_property() {
+	[ -n "$ask_running" ] && [ -n "$protocol" ] || return 0
+	systemctl show -p "$1" "$(snap_daemon)" 2>/dev/null | sed -n "s/^$1=//p"
+}
+
+has_snap_daemon_failed() { [ "$(snap_daemon_property ActiveState)" = failed ]; }

@@ -3,7 +3,7 @@
 
 # step NUMBER NODES WHAT [together|turns|after|whenever] begins a step. Its nodes do it
 # at the same time, one after another, or when they like. Until the first server starts
-# no host waits for the others, but for a step that needs what they have. Nobody waits
+# no host waits for the others, but for a step that needs what they have. No host waits
 # for a step "whenever": its hosts are lost.
 step() {
 	at=$1 hosts=$2 what=$3 order=${4:-each} shown=no instruction='' next_asks=yes
@@ -17,28 +17,37 @@ action() { instruction=$1; }
 # unasked marks the next command as one that changes nothing, and so needs no prompt.
 unasked() { next_asks=no; }
 
-#[if compared]
 # compared marks the next command as a check whose one line of output must be the same on all hosts of its step.
 compared() { next_is_compared=yes; }
 
-#[end]
+# kind recovers|advice|space marks the next command: a crash recovery, the fix of an earlier failure, or the test of a joiner's disk.
+kind() { next_kind=$1; }
+
 # run HOW [CONDITION or FILE...] has a command of the current step.
 run() {
-	count=$((count + 1)) command=$(cat) how=$1 asks=$next_asks
-	next_asks=yes
-	is_compared=${next_is_compared:-no} next_is_compared=no #[compared]
+	count=$((count + 1)) how=$1 asks=$next_asks command_kind=$next_kind
+	next_asks=yes next_kind=''
+	is_compared=${next_is_compared:-no} next_is_compared=no
 	shift
 	case $how in starts | forms | asks | waits) serves=yes ;; esac #[hosts]
 	[ "$mine" = yes ] && [ "$mode" != order ] || return 0
 	case $how in starts | forms) for one in $me; do is_in "$one" "$launched" || launched="$launched $one"; done ;; esac
-	[ -z "$stage" ] || [ "$stage" = "$at" ] || return 0
-	run=$state/$count
-	if [ "$how" = compares ]; then how=asks step_compares=yes; fi #[live_nodes]
+	run=$state/$count command=$(cat)
+
+	if [ "$mode.$command_kind" = go.advice ]; then return 0; fi # failure_details prints it
+	case $stage.$how.$command_kind in
+	.*) ;;
+	hold.stops.*) hold_early "${1:-}"; exit 0 ;; #[hosts]
+	recover.*.recovers) recover_early "$@"; exit 0 ;; #[galera_hosts]
+	*) is_in "$at" "$stage" || return 0 ;;
+	esac
+
+	if [ "$how" = compares ]; then how=asks; fi #[galera_hosts]
 	[ "$asks" = no ] || step_asks=yes #[hosts]
 	if [ "$mode" = go ]; then
 		finished_at=$(cat "$run/done" 2>/dev/null)
 		if ! reconcile "$@"; then
-			if [ -n "$stage" ] && [ -n "$finished_at" ]; then say "Not repeated: $finished_at."; fi # --ssh has printed the command
+			if [ -n "$stage" ] && [ -n "$finished_at" ]; then say "Already $finished_at."; fi # --ssh has printed the command
 			return 0
 		fi
 		if [ "$order" != whenever ] && { [ $serves = yes ] || is_in "$order" 'after turns'; }; then await_other_hosts; fi #[hosts]
@@ -58,8 +67,8 @@ run() {
 
 # reconcile compares the notes on a command with the host. It fails if the command has had its effect.
 reconcile() {
-	if [ "$is_compared" = yes ] && [ -n "$stage" ]; then return 0; fi #[compared]
-	if [ "$marked" = "$count" ]; then is_stage_pending; return; fi #[restore]
+	if [ "$is_compared" = yes ] && [ -n "$stage" ]; then return 0; fi
+	if [ "$marked" = "$count" ]; then is_stage_pending; return; fi #[galera_hosts]
 	if is_latest_start; then reconcile_start "$@"; return; fi #[hosts]
 	[ ! -f "$run/done" ]
 }
@@ -80,18 +89,16 @@ require_yes() {
 # is_approved shows a command, and asks whether to run it. It fails if the answer is to skip it.
 is_approved() {
 	[ -n "$stage" ] || say "$command"
-#[if hosts together]
+#[if hosts]
 	[ "$order$stage" != together ] || say "   This start blocks until $(called "$with") start too. Run this script there now, without waiting for this host."
 #[end]
-#[if manual]
 	case $command in \#*)
 		require_yes "This step is manual: ${command#\# }" "Do that now, in another terminal. Is it done?"
 		command="true $command"
 		return 0
 		;;
 	esac
-#[end]
-	[ "$yes.$asks" = no.yes ] || return 0
+	asks_each && [ "$asks" = yes ] || return 0
 	ask "   [Enter] run it   [s] skip it   [q] quit:"
 	if agrees; then return 0; fi
 	case $answer in
@@ -104,38 +111,49 @@ is_approved() {
 # perform runs a command, and checks that it had its effect.
 perform() {
 	check_members # the prompt may have been open for a long time
-	unpack #[repaired]
+	unpack
 	mkdir -p "$run" || stop 1 "Cannot write to $state. Is the disk full?"
+	if [ "$command_kind" = space ]; then require_space; mark_done; return; fi #[galera_hosts]
+	case $how.$command in edits.*waitready*) await_answer ;; esac # that would wait for a daemon that has exited #[incus]
+
 	case $how in
-	edits | moves) [ $# -eq 0 ] || before_edit "$@" ;; #[edits]
-	asks | waits) if [ -n "${1:-}" ]; then await_answer; fi ;; #[galera checks]
-	stops) before_stop "${1:-}" ;; #[stops]
+	edits | moves) [ $# -eq 0 ] || before_edit "$@" ;;
+	asks | waits) if [ -n "${1:-}" ]; then await_answer; fi ;; #[galera|raft_log]
+	stops) before_stop "${1:-}" ;;
 	starts | forms) before_start ;;
 	esac
+
 	record "$run/begun" ''
+	run_logged "$@"
+	if [ "$command_kind" = recovers ]; then files accept_server_writes; fi #[galera]
+	[ $status -eq 0 ] || command_failed "The command failed with status $status" $#
+	if [ "$command_kind" = recovers ]; then confirm_position; fi #[galera_hosts]
+
+	case $how in
+	edits | moves) [ $# -eq 0 ] || files record_result ;;
+	stops) after_stop ;;
+	ends_replay) record "$state/replayed" '' ;; #[galera]
+	starts | forms) await_start "${1:-}" ;;
+	asks | waits) await "${1:-}" ;;
+	esac
+	write_record #[hosts]
+	mark_done
+}
+
+# run_logged runs $command, shows its output, and sets $status.
+run_logged() {
 	note "\$ $command"
 	write_record #[hosts]
 	flush_notes
-	case $how in edits | moves) start_progress ;; *) start_progress 3600 ;; esac
+
+	case $how in edits | moves) start_progress ;; *) start_progress "$(patience)" ;; esac
 	run_command "$@"
 	status=$?
 	end_progress
 	worker=''
-	case $how in edits) if is_in "$me" "$rewritten_by_edit"; then files accept_server_writes; fi ;; esac #[hosts rewritten_by_edit]
-	case $how in edits) if [ $# -gt 0 ] && is_in "${me%% *}" "$rewritten_by_edit"; then files accept_server_writes; fi ;; esac #[pods rewritten_by_edit]
+
 	sed 's/^/   /' "$run/output"
 	sed 's/^/    /' "$run/output" >>"$state/log"
-	[ $status -eq 0 ] || command_failed "The command failed with status $status" $#
-	case $how in
-	edits | moves) [ $# -eq 0 ] || files record_result ;; #[edits]
-	stops) after_stop ;; #[stops]
-	ends_replay) record "$state/replayed" '' ;; #[replay]
-	starts | forms) await_start "${1:-}" ;;
-	asks) await "${1:-}" 60 ;; #[checks]
-	waits) await "$1" 3600 ;; #[checks]
-	esac
-	write_record #[hosts]
-	mark_done
 }
 
 # run_command lets a signal end the wait for a command, unless that command edits files.
@@ -150,21 +168,33 @@ run_command() {
 	esac
 }
 
-# command_failed MESSAGE NUMBER_OF_FILES
+# command_failed MESSAGE NUMBER_OF_FILES returns only if a repeated start has succeeded.
 command_failed() {
-#[if edits]
-	case $how.$2 in edits.[1-9]* | moves.[1-9]*)
-		files restore_files
-		rm -f "$run/begun"
-		[ ! -s "$state.rewritten" ] || replan "$1, and its files were restored. The shutdown of the server had changed some." #[hosts rewritten_by_stop]
-		stop 1 "$1, and its files were restored. Fix the cause, then run this script again."
-		;;
-	esac
-#[end]
-	require_login "$(cat "$run/output")" #[galera]
-	note_failed_join #[galera_hosts !restore]
+	case $how.$2 in edits.[1-9]* | moves.[1-9]*) edit_failed "$1, and its files were restored" ;; esac
+
+	require_login "$(cat "$run/output")" #[password]
 	check_members
+	case $how in starts | forms) repeat_start "$1"; return ;; esac #[hosts]
 	stop 1 "$1. Fix the cause, then run this script again.$(failure_details)"
+}
+
+edit_failed() {
+	revert_edit
+#[if hosts]
+
+	# A guard has refused the files that a server left, so the step would fail again.
+	if [ -s "$state.rewritten" ] && grep -q '^STOP: the data has changed' "$run/output"; then
+		if is_joint_member "$me"; then abandon_joint_start "$1."; fi #[galera]
+		replan "$1. The server had changed some before it stopped."
+	fi
+	if grep -q '^STOP: the server did not run' "$run/output"; then give_up_node "$1"; fi #[galera]
+#[end]
+	stop 1 "$1. Fix the cause, then run this script again."
+}
+
+revert_edit() {
+	files restore_files
+	rm -f "$run/begun"
 }
 
 # set_phase records what this script last did to the servers of the current step.
@@ -185,31 +215,32 @@ before_edit() {
 
 # before_stop takes the command that reverts the stop, if it needs one.
 before_stop() {
-	require_not_serving #[hosts]
+	note_running_server #[hosts]
 	save_dump #[incus]
-	say "$1" >"$run/back" #[disables]
-	[ "$at" -lt "$no_return" ] || record "$state/formed" "$at" #[forming_stop]
+	[ -z "$1" ] || say "$1" >"$run/back"
+	[ "$forming_stop" = 0 ] || [ "$at" -lt "$forming_stop" ] || record "$state/formed" "$at"
+
 	set_phase stopping
 	[ "$order" = whenever ] || hold_server "$1" #[hosts]
-	stop_hung_units #[systemd kills]
-	reject_hung_units #[systemd !kills]
+	stop_hung_units #[systemd]
+	kill_waiting_container #[containers galera]
 }
 
 after_stop() {
 	require_unused
-	settle_files #[live_nodes]
-	if [ -f "$run/was-running" ] && is_in "$me" "$rewritten_by_stop"; then accept_server_writes; fi #[hosts rewritten_by_stop]
+	settle_files #[galera_hosts]
+	accept_running_server #[hosts]
 	set_phase stopped
 	files unchanged # before any of them is edited
+	require_saved_view #[galera_hosts]
 }
 
 before_start() {
 	ready_to_start
-	prepare_start #[galera_hosts]
 	say "$me" | tr ' ' '\n' >>"$state/started" || stop 1 "Cannot write to $state. Is the disk full?"
 	set_phase started
 	permit_start #[systemd]
-	start_manager #[pacemaker forms]
+	start_manager #[pacemaker]
 }
 
 # require_unused [unless-started] stops if something uses the files of the step's nodes.
@@ -246,17 +277,17 @@ conclude() {
 	write_record #[hosts]
 	note "done"
 	flush_notes
-	if [ $checksums = yes ]; then say "No checksums: only Galera nodes support them."; fi #[!galera]
+	if [ $checksums.$compares_rows = yes.no ]; then say "No checksums: only Galera nodes support them."; fi
 	[ -z "$stage" ] || return 0
-	compare_rows #[galera]
+	[ $compares_rows = no ] || compare_rows #[galera]
 	say "" "All steps of $who are done (finished at $(cat "$state/finished")). Log: $state/log"
 	show_remaining_steps #[hosts]
 	if [ $partial = no ] && [ -z "$earlier$queued" ]; then
-		if [ -f "$state/edited" ] && [ ! -f "$state/cleaned" ]; then say "When the data has been checked, delete the kept originals:  $again cleanup"; fi #[edits]
+		if [ -f "$state/edited" ] && [ ! -f "$state/cleaned" ]; then say "When the data has been checked, delete the kept originals:  $again cleanup"; fi
 		[ "$seen" = unknown ] || [ -z "$launched" ] || show_incident "$self: $reason."
 	fi
-	say "" "$lost_warning" #[lost_warning]
-	say "" "$rows_summary" #[galera]
+	[ -z "$lost_warning" ] || say "" "$lost_warning"
+	[ $compares_rows = no ] || say "" "$rows_summary" #[galera]
 }
 
 # show_incident RESULT prints the paragraph for the ticket.

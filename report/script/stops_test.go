@@ -18,7 +18,8 @@ record() { echo "$2" >"$1"; }
 is_in() { false; }
 require_unused() { echo undone; exit; }
 stop_hung_units() { echo signal; }
-state=.
+bystanders() { :; }
+state=. forming_stop=0
 `
 	cmd := exec.Command("sh", "-c", selectLines(source("steps")+source("tasks")+source("incus"), uses)+host+commands)
 	cmd.Dir = t.TempDir()
@@ -28,13 +29,13 @@ state=.
 }
 
 func TestNoUndoAfterTheStopThatFormsTheCluster(t *testing.T) {
-	uses := features{"forming_stop": true}
-	assert.Equal(t, "undone\n", runAroundStop(t, uses, "at=1 no_return=2; before_stop; undo"))
-	assert.Equal(t, "stopped 4\n", runAroundStop(t, uses, "at=2 no_return=2; before_stop; undo"))
+	uses := features{}
+	assert.Equal(t, "undone\n", runAroundStop(t, uses, "at=1 forming_stop=2; before_stop; undo"))
+	assert.Equal(t, "stopped 4\n", runAroundStop(t, uses, "at=2 forming_stop=2; before_stop; undo"))
 }
 
 func TestDumpIsCopiedBeforeAHungUnitGetsASignal(t *testing.T) {
-	uses := features{"incus": true, "systemd": true, "kills": true}
+	uses := features{"incus": true, "systemd": true}
 	assert.Equal(t, "copy\nsignal\n", runAroundStop(t, uses, "dump_copy='echo copy'; before_stop"))
 	assert.Equal(t, "stopped 1\n", runAroundStop(t, uses, "dump_copy=false; before_stop"))
 	assert.Equal(t, "signal\n", runAroundStop(t, uses, "dump_copy=false order=whenever; before_stop"), "a lost host")

@@ -13,9 +13,10 @@ unit_property() {
 	say "${property#*=}"
 }
 
-# services prints the service units of the located node under their real names.
+# services prints the service units of the located node under their real names. Only the instances of a template come and go.
 services() {
 	[ -n "$units" ] || return 0
+	if [ "$which" = "$me" ] && [ -n "${known_services:-}" ] && [ "$units" = "${units#*@}" ]; then say "$known_services" && return; fi
 	for service in $(eval "systemctl show -p Id $units" 2>/dev/null); do
 		service=${service#Id=}
 		case $service in *.service) [ "$(unit_property "$service" LoadState)" = not-found ] || say "$service" ;; esac
@@ -41,15 +42,21 @@ observe_units() {
 	unit_seen=$seen
 }
 
-# journal prints the last lines that the server has logged, without control characters.
-journal() {
-	for unit in $(services); do journalctl -q -u "$unit" -n "$1" -o cat --no-pager 2>/dev/null; done | tr -d '\000-\011\013-\037\177' | cut -c 1-200
+# server_log prints the last lines that the server has logged, without control characters.
+server_log() {
+	{
+		for unit in $(services); do journalctl -q -u "$unit" -n "$1" -o cat --no-pager; done
+#[if galera]
+		error_log=$(eval "$ask_peers" | sed -n 's/^--log[-_]error=//p' | tail -n 1)
+		[ -z "$error_log" ] || (cd "$data" && [ -f "$error_log" ] && tail -n "$1" -- "$error_log")
+#[end]
+	} 2>/dev/null | tr -d '\000-\011\013-\037\177' | cut -c 1-200
 }
 
-latest_log_line() { journal 1 | sed -n '1s/^/; last log line: /p'; }
+latest_log_line() { server_log 1 | sed -n '$s/^/; last log line: /p'; }
 
 log_excerpt() {
-	errors=$({ journal 200 | grep 'No space left' | tail -n 1; journal 60 | grep -i error | tail -n 3; } | sed 's/^/    /')
+	errors=$({ server_log 200 | grep 'No space left' | tail -n 1; server_log 60 | grep -i error | tail -n 3; } | sed 's/^/    /')
 	if [ -n "$errors" ]; then say "" "The last errors in its log:" "$errors"; fi
 }
 
@@ -60,7 +67,7 @@ hold_units() {
 	rm -f "$permit"
 	note_startup_unit #[incus]
 	for unit in $(services); do
-		[ -z "$1" ] || { mkdir -p "$keep/masks" && : >"$keep/masks/$unit"; } || stop 1 "Cannot write to $keep. Is the disk full?" #[disables]
+		[ -z "$1" ] || { mkdir -p "$keep/masks" && : >"$keep/masks/$unit"; } || stop 1 "Cannot write to $keep. Is the disk full?"
 		(umask 022 && mkdir -p "$unit_dir/$unit.d" &&
 			say "# Written by lastwrite's recover.sh, which removes it when it finishes." \
 				"[Unit]" "AssertPathExists=$permit" "[Service]" "Restart=no" >"$unit_dir/$unit.d/$hold_file") ||
@@ -77,18 +84,26 @@ holds_units() {
 	return 1
 }
 
-# unmask_unit removes a mask that a script has made. Scripts of earlier releases did not
-# record theirs, but held the unit too.
+# has_own_mask tells whether a script has masked a unit. Scripts of earlier releases did not record that, but held the unit too.
+has_own_mask() { [ -f "$keep/masks/$1" ] || { [ -f "$unit_dir/$1.d/$hold_file" ] && grep -qs '^systemctl unmask' "$keep"/*/*/*/back; }; }
+
 unmask_unit() {
-	[ -f "$keep/masks/$1" ] || { [ -f "$unit_dir/$1.d/$hold_file" ] && grep -qs '^systemctl unmask' "$keep"/*/*/*/back; } || return 0
+	has_own_mask "$1" || return 0
 	eval "systemctl unmask $units" >/dev/null 2>&1 || stop 1 "$1 is still masked. Run:  systemctl unmask $units"
 	rm -f "$keep/masks/$1"
 }
 
+require_unmasked() {
+	for unit in $(services); do
+		[ "$(unit_property "$unit" LoadState)" != masked ] || has_own_mask "$unit" ||
+			stop_alone "$unit is masked, and not by a recovery script. To allow its start on $self:  systemctl unmask $unit"
+	done
+}
+
 permit_start() {
+	require_unmasked
 	for unit in $(services); do
 		unmask_unit "$unit"
-		[ "$(unit_property "$unit" LoadState)" != masked ] || stop 1 "$unit is masked, and not by a recovery script. To allow its start on $self:  systemctl unmask $unit"
 		if [ -f "$unit_dir/$unit.d/$hold_file" ]; then mkdir -p "${permit%/*}" && : >"$permit"; fi
 	done
 }
@@ -126,13 +141,6 @@ check_units() {
 	done
 }
 
-# reject_hung_units stops if a unit is starting that the analysis saw down. Its server may ignore the stop.
-reject_hung_units() {
-	for unit in $(services); do
-		[ "$(unit_property "$unit" ActiveState)" != activating ] || replan "The server of $self was down at the analysis, and is starting now."
-	done
-}
-
 # never_ready tells whether a unit has been started, and has not become active since.
 never_ready() {
 	case $(unit_property "$1" ActiveState) in
@@ -154,17 +162,14 @@ stop_hung_units() {
 	for hung in $(services); do
 		never_ready "$hung" || continue
 		if [ "$relay" != --agreed ]; then
-			say "   $hung has not finished starting. Asking it to stop."
 			systemctl stop --no-block "$hung"
-			for _ in 1 2 3 4 5 6 7 8 9 10; do
-				if never_ready "$hung"; then sleep 1; fi
-			done
+			[ $was_starting = yes ] || for _ in 1 2; do if never_ready "$hung"; then sleep 1; fi; done #[!galera]
 			never_ready "$hung" || continue
-			say "   It ignores SIGTERM, which is usual while a server waits for a quorum." "$(kill_line "$hung")"
+			say "   $hung has not finished starting. A server that waits for a quorum ignores a stop." "$(kill_line "$hung")"
 		fi
-		if [ -n "$relay" ]; then relay_question 6 ''; elif [ $yes = no ]; then agree_to_kill; fi
-		observe
-		require_not_serving
+
+		if [ $stepwise = yes ] && [ -n "$relay" ]; then relay_question 6 ''; elif asks_each; then agree_to_kill; fi
+		[ $stepwise = no ] || check_members # the prompt may have been open for a long time
 		note "\$ $(kill_line "$hung")"
 		eval "$(kill_line "$hung")"
 	done

@@ -2,24 +2,22 @@
 # The tasks undo, cleanup, release and --status.
 
 undo() {
-	if [ ! -d "$state" ] || is_in "$me" "$bystanders"; then finish "Nothing was done on this host, so there is nothing to undo."; fi
+	if [ ! -d "$state" ] || is_in "$me" "$(bystanders)"; then finish "Nothing was done on this host, so there is nothing to undo."; fi
 	[ ! -f "$state/cleaned" ] || stop 4 "Nothing was restored: cleanup has deleted the originals."
-#[if forming_stop]
+	[ ! -f "$state/in-place" ] || stop 4 "Nothing was restored: the transfer in place has deleted the old data." #[galera_hosts]
 	[ ! -f "$state/formed" ] || stop 4 "Nothing was restored: step $(cat "$state/formed") was the point of no return. The other servers may have accepted writes since.
 To finish the recovery, run this script again. To remove only its holds:  $again release"
-#[end]
 	me=$(sort -u "$state/edited" 2>/dev/null | paste -s -d ' ' -) #[pods]
-	require_restore_stopped #[restore]
+	if is_restore; then require_restore_stopped; fi #[galera_hosts]
 	require_unused
 	for one in $me; do
 		locate "$one"
 		observe
 		[ "$seen" != serving ] || stop 1 "Nothing was restored: the server of $self is up ($reason). Do not stop it."
 	done
-	files undoable #[!restore]
-	undo_restore #[restore]
-	files put_back #[edits]
-#[if disables]
+	files undoable #[!galera_hosts]
+	if is_restore; then undo_restore; else files undoable; fi #[galera_hosts]
+	files put_back
 	for number in $(backwards); do
 		run=$state/$number
 		if [ -s "$run/back" ]; then
@@ -27,13 +25,12 @@ To finish the recovery, run this script again. To remove only its holds:  $again
 			sh "$run/back" 9<&- || say "That command failed. Run it manually."
 		fi
 	done
-#[end]
 	release_holds #[hosts]
 	note "undone"
 	unlock
 	mv "$state" "$state.undone-$(date +%s)"
-	restored='All original files are restored.' #[!rewritten_by_edit]
-	restored='The edited files are restored. A crash recovery that has run stays in the data files.' #[rewritten_by_edit]
+	restored='All original files are restored.'
+	[ "$recovers" = no ] || restored='The edited files are restored. A crash recovery that has run stays in the data files.'
 	say "$restored Stopped pods remain stopped." #[pods]
 	say "$restored The service is stopped." #[hosts]
 }
@@ -55,21 +52,19 @@ To accept the difference instead, delete $state/rows-differ."
 		locate "$member"
 		observe
 		is_complete || [ "$seen" = unknown ] || stop 1 "Nothing was deleted: the cluster is not complete on $self ($reason)."
-		verify_history #[galera]
+		[ -z "$(contradict_plan)" ] || replan "$(contradict_plan)" #[galera]
 	done
 	me=$(sort -u "$state/edited" 2>/dev/null | paste -s -d ' ' -) #[pods]
-#[if edits]
 	say "" "The originals of $who, which may hold the only copy of discarded transactions:"
 	files list_originals
-	if [ "$yes" = no ]; then
+	if [ "$yes" = no ] && [ -f "$state/edited" ]; then
 		ask "Delete them? Type yes, or press Enter to keep them:"
 		[ "$answer" = yes ] || stop 5 "Nothing was deleted."
 	fi
-#[end]
 	: >"$state/cleaned"
-	files delete_originals #[edits]
-	remove_work_directory #[restore]
-	rm -rf "$state/OUT" #[repaired]
+	files delete_originals
+	if is_restore; then remove_work_directory; fi #[galera_hosts]
+	rm -rf "$state/OUT"
 	[ -n "$only" ] || rm -f "$keep/recover-$id.sh" # other nodes of this host may still need it
 	write_record #[hosts]
 	note "deleted the originals"

@@ -72,6 +72,10 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 		return err
 	}
 	r.Bystanders, r.Incident = bystanders(c, p, o.Lost), incident.ForPlan(c, p, o.Lost)
+	r.FallbackIncidents = map[string]*analyze.Incident{}
+	for _, fallback := range p.Procedure.Fallbacks {
+		r.FallbackIncidents[fallback.Base] = incident.ForPlan(c, &fallback, o.Lost)
+	}
 	r.Lost = o.Lost
 	r.Problems = a.problems()
 	if p.Restore != nil { // it has a step for every host

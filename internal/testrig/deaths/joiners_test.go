@@ -24,6 +24,43 @@ func joinerHasWrongOption(d *desk) {
 	d.must(0, "sh recover.sh --yes")
 }
 
+// joinerFailedEarlier removes the cause after the analysis, so the script must not ask for that.
+func joinerFailedEarlier(d *desk) {
+	const file = "/etc/mysql/mariadb.conf.d/99-typo.cnf"
+	d.under(6*time.Second, func() { d.run("stop", "node3"); d.run("kill") })
+	d.wake(d.machines...)
+	d.asRoot("node3", `printf '[mysqld]\nmax_conections = 9\n' >`+file+"; systemctl start mariadb", 1)
+	d.plan("")
+
+	d.asRoot("node3", "rm "+file, 0)
+	assert.Contains(d, d.must(0, "sh recover.sh --yes"), "only if the start fails again")
+}
+
+// jointMemberFails breaks the unit of the plan's base after the analysis. The other members then hang in their starts.
+func jointMemberFails(d *desk) {
+	d.run("load", "2")
+	d.run("kill")
+	d.wake(d.machines...)
+	defer d.configureUnit("[Service]\nExecStartPre=/bin/sh -c 'if [ -e /srv/broken ]; then sleep 5; false; fi'")()
+	d.plan("--plan restore-primary-component")
+
+	d.asRoot("node1", "touch /srv/broken", 0)
+	d.must(1, "yes | sh recover.sh")
+	d.asRoot("node2", servesUnheld, 0)
+	d.asRoot("node3", servesUnheld, 0)
+
+	d.asRoot("node1", "rm /srv/broken", 0)
+	d.must(0, "sh recover.sh --yes")
+}
+
+// daemonExitsOnce kills the first daemon that the script starts on a host.
+func daemonExitsOnce(d *desk) {
+	d.dieUnderLoad(0)
+	d.plan("")
+	d.asRoot("server2", `systemd-run sh -c 'until pgrep -f "incusd wait[r]eady" && systemctl kill --kill-who=main -s KILL incus; do sleep 0.02; done'`, 0)
+	assert.Contains(d, d.must(0, "sh recover.sh --yes"), "members online: 3")
+}
+
 func joinerHasNoRoom(d *desk) {
 	d.under(6*time.Second, func() { d.run("stop", "node3"); d.run("kill") })
 	d.wake(d.machines...)
@@ -31,12 +68,11 @@ func joinerHasNoRoom(d *desk) {
 	d.asRoot("node3", `cd /var/lib/mysql && truncate -s 1M ibdata1 && mount -o remount,size=$(($(du -sm . | cut -f 1) + 67))m .`, 0)
 	d.plan("")
 
-	assert.Contains(d, d.must(1, "sh recover.sh --yes"), "not enough free space")
+	assert.Contains(d, d.must(1, "sh recover.sh --yes"), "--in-place node3")
 	d.asRoot("node1", servesUnheld, 0)
 	d.asRoot("node2", servesUnheld, 0)
 
-	d.asRoot("node3", `find /var/lib/mysql -name '*before-recovery*' -prune -exec mv -t "$(mktemp -d -p /srv)" {} +`, 0)
-	d.must(0, "sh recover.sh --yes")
+	d.must(0, "sh recover.sh --yes --in-place node3")
 	unmount()
 }
 

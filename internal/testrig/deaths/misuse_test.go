@@ -41,7 +41,7 @@ func (h hosts) misuses() []misuse {
 	return []misuse{
 		{name: "until a server would start", args: "--yes", status: status, says: says},
 		{ // the first run waits for an answer
-			name: "two at once", before: "(until [ -e /run/quit ]; do sleep 0.2; done | " + onHost + ") >/dev/null 2>&1 & until " + locked + "; do sleep 0.2; done",
+			name: "two at once", before: "(until [ -e /run/quit ]; do sleep 0.2; done | " + onHost + " --step) >/dev/null 2>&1 & until " + locked + "; do sleep 0.2; done",
 			args: "--yes", status: 1, says: "already running on this host", after: "touch /run/quit; while " + locked + "; do sleep 0.2; done",
 		},
 		{

@@ -199,6 +199,8 @@ func galeraSituations() []situation {
 			d.must(0, "sh recover.sh --yes")
 		}},
 		{"a joiner has a wrong option", joinerHasWrongOption},
+		{"a joiner failed before the analysis", joinerFailedEarlier},
+		{"a member of a joint start fails", jointMemberFails},
 		{"a joiner has no room for two copies", joinerHasNoRoom},
 		{"the plan takes a survivor for down", survivorIsTakenForDown},
 		{"all hang in startup, with another datadir", hangInStartup},
@@ -229,7 +231,8 @@ func galeraSituations() []situation {
 			d.run("stop", "node3", "node2", "node1")
 			d.everywhere("systemctl start --no-block mariadb; " + retried("journalctl -u mariadb --since -3s | grep 'gcomm: connecting'"))
 			d.plan("")
-			d.recoverAfterRefusal()
+			d.asRoot("node3", retried("systemctl show -p NRestarts mariadb | grep -v =0"), 0)
+			d.must(0, "sh recover.sh --yes")
 		}},
 		{"power cut in a joint start with Red Hat's unit", func(d *desk) {
 			defer d.useRedHatUnit()()
@@ -282,7 +285,7 @@ func hangInStartup(d *desk) {
 	time.Sleep(10 * time.Second)
 	d.everywhere("systemctl is-active mariadb | grep activating")
 	d.plan("")
-	d.recoverAfterRefusal()
+	d.must(0, "sh recover.sh --yes")
 }
 
 func rootNeedsPassword(d *desk) {
@@ -296,7 +299,7 @@ func rootNeedsPassword(d *desk) {
 	typed := d.asRoot("node1", `(sleep 5; printf 'x y\n\n\n\n'; sleep 5) | script -qec 'sh /home/ops/recover.sh --local --after 3' /dev/null`, 0)
 	assert.Contains(d, typed, "Password of the database user root")
 	assert.NotContains(d, typed, "x y", "the password is not echoed")
-	assert.Contains(d, d.must(0, "MYSQL_PWD='x y' sh recover.sh --yes"), "node1: Not repeated: done at")
+	assert.Contains(d, d.must(0, "MYSQL_PWD='x y' sh recover.sh --yes"), "node1: Already done at")
 	d.asRoot("node1", `MYSQL_PWD='x y' mariadb -e "ALTER USER root@localhost IDENTIFIED VIA unix_socket"`, 0)
 }
 
@@ -326,11 +329,9 @@ func slowTransfer(d *desk) {
 	status, out := d.enter("sh recover.sh --yes") // systemd ends the joiner, unless MariaDB extends the timeout in time
 	assert.Contains(d, out, "running for 30 s")
 	if status != 0 {
-		require.Equal(d, 4, status)
-		d.plan("--lost node3")
-		assert.Contains(d, d.must(5, "sh recover.sh --yes"), "Set TimeoutStartSec=infinity")
+		require.Equal(d, 1, status)
 		d.asRoot("node2", "sed -i s/=30/=infinity/ /etc/systemd/system/mariadb.service.d/situation.conf && systemctl daemon-reload", 0)
-		d.must(0, `(printf '\nyes\n'; yes '') | sh recover.sh`)
+		d.must(0, "sh recover.sh --yes")
 	}
 	d.asRoot("node1", "mv /usr/bin/wsrep_sst_rsync.fast /usr/bin/wsrep_sst_rsync", 0)
 	d.wake("node3")
@@ -366,6 +367,7 @@ func incusSituations() []situation {
 			d.plan("")
 			assert.Contains(d, d.must(0, "sh recover.sh --yes"), "members online: 3")
 		}},
+		{"a daemon exits in its start", daemonExitsOnce},
 		{"two are restored from a backup, and one reboots in the script", rebootWhileReplacing},
 		{"two hosts are lost", func(d *desk) {
 			d.run("load", "6")
@@ -395,7 +397,7 @@ func rebootWhileReplacing(d *desk) {
 	}
 	d.plan("")
 	for reboots := 0; ; reboots++ {
-		out := d.asRoot("server2", fmt.Sprintf(`printf '\nq\n' | %s`, strings.TrimSuffix(localScript, " --yes")), 5)
+		out := d.asRoot("server2", fmt.Sprintf(`printf '\nq\n' | %s --step`, strings.TrimSuffix(localScript, " --yes")), 5)
 		if strings.Contains(out, "systemctl start") || strings.Contains(out, "This host must wait") {
 			require.Positive(d, reboots)
 			break

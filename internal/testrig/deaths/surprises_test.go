@@ -159,7 +159,7 @@ func (s *surprised) bootstrapByHand() { s.followScreens(s.runBesideBootstrap(fun
 // runBesideBootstrap bootstraps the node that is behind. Whoever does that also removes a hold that is in the way.
 func (s *surprised) runBesideBootstrap(afterwards func()) (status int, out string) {
 	s.planJointStart()
-	status, out = s.runScript("sh recover.sh", 1+s.random.IntN(2), func() {
+	status, out = s.runScript("sh recover.sh --step", 1+s.random.IntN(2), func() {
 		s.asRoot("node3", "rm -f /etc/systemd/system/mariadb.service.d/zz-lastwrite-hold.conf && systemctl daemon-reload && "+
 			"sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster", 0)
 		afterwards()
@@ -176,7 +176,7 @@ func (s *surprised) startByHand() {
 	a, b := s.others()
 	s.dieInTurn(a, "node1", b)
 	s.plan("")
-	s.followScreens(s.runScript("sh recover.sh", 1+s.random.IntN(2), func() {
+	s.followScreens(s.runScript("sh recover.sh --step", 1+s.random.IntN(2), func() {
 		s.on(s.machines[s.random.IntN(3)], "rm -f "+holdFile+"; systemctl daemon-reload; systemctl start --no-block mariadb; sleep 15")
 	}))
 }
@@ -188,7 +188,7 @@ func (s *surprised) lostHostReturns() {
 	s.run("kill", lost)
 	s.plan("--lost " + lost)
 	assert.Contains(s, s.must(0, "sed '/^line_end/q' recover.sh"), "if it returns")
-	status, out := s.runScript("sh recover.sh", 1+s.random.IntN(2), func() {
+	status, out := s.runScript("sh recover.sh --step", 1+s.random.IntN(2), func() {
 		s.powerOn(lost)
 		s.asRoot(lost, retried("ss -ltn | grep :4567"), 0)
 		s.everywhere("ip neighbour flush all")

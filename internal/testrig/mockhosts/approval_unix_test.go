@@ -35,7 +35,7 @@ func TestALossNeedsATypedYes(t *testing.T) {
 		assert.Empty(t, one.calls(), "Enter accepts no loss")
 
 		one.answers = "yes\n\nq\n"
-		one.runBeside(5)
+		one.runBeside(5, "--step")
 		assert.NotEmpty(t, one.calls())
 		files, err := filepath.Glob(filepath.Join(one.dir, "keep/*/*/*/record"))
 		require.NoError(t, err)

@@ -85,8 +85,6 @@ func TestContainersComeBack(t *testing.T) {
 				text, _ := os.ReadFile(filepath.Join(host, "node1.policy"))
 				return string(text)
 			}
-			assert.Contains(t, run(1, "BOOTSTRAPS=node3", "--yes"), "bootstraps at every start")
-			assert.NoFileExists(t, filepath.Join(host, "calls"), "the refusal comes before the first step")
 			require.NoError(t, os.WriteFile(filepath.Join(host, "node1.runs"), []byte("hangs"), 0o600))
 			assert.Contains(t, run(1, "STAYS=yes", "--yes", "--node", "node1"), "still use")
 			run(5, "", "--yes", "--node", "node1")
@@ -100,6 +98,10 @@ func TestContainersComeBack(t *testing.T) {
 			for name := range before { // directories got another time
 				assert.Equal(t, before[name].Digest, now[name].Digest, name)
 			}
+
+			assert.Contains(t, run(1, "BOOTSTRAPS=node3", "--yes"), "bootstraps at every start")
+			assert.NoFileExists(t, filepath.Join(host, "node3.runs"))
+			assert.FileExists(t, filepath.Join(host, "node1.runs"), "a joiner's options keep no other node down")
 
 			assert.Contains(t, run(0, "", "--yes"), "All steps are done")
 			assert.Equal(t, "always:0\n", policy())

@@ -58,7 +58,7 @@ func TestScriptCarriesRepairedFiles(t *testing.T) {
 			assert.Contains(t, run(5, "", "--yes"), "This step is manual: stop the application that uses this database")
 
 			const damaged = "n1/0000000000000002-0000000000000041"
-			assert.Contains(t, run(0, "yes\n\n\nyes\n"), "NOT confirmed")
+			assert.Contains(t, run(0, "\nyes\nyes\n"), "NOT confirmed")
 			repaired, err := os.ReadFile(filepath.Join(out, damaged))
 			require.NoError(t, err)
 			now, err := os.ReadFile(filepath.Join(nodes, damaged))

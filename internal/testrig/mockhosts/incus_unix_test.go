@@ -23,7 +23,10 @@ func incusPrograms() map[string]string {
 "show ActiveState") echo "$3=$(unit)" ;;
 "show UnitFileState") echo "$3=enabled" ;;
 "start incus-startup.service") : >"$HOST/startup" ;;
-start*) [ -n "$FAILS" ] || echo active >"$HOST/unit" ;;
+"show SubState") [ "$(unit)" != activating ] || echo "$3=start-post" ;;
+"show MainPID") echo "$3=0" ;;
+start*) [ -n "$FAILS" ] || echo activating >"$HOST/unit" ;; # its daemon exits at once
+restart*) echo active >"$HOST/unit" ;;
 esac`,
 		"incus": `[ "$(unit)" = active ] || { [ "$2" = waitready ] || echo woken >>"$CALLS"; exit 1; }
 case $* in

@@ -15,11 +15,11 @@ import (
 // failingStart runs the server as far as its files, and then the commands in $HOST/failure.
 const failingStart = `if [ "$1" = start ] && [ -f "$HOST/failure" ]; then
 dd if=/dev/urandom of="$DATA/ib_logfile0" bs=512 seek=8 count=1 conv=notrunc 2>/dev/null
-sh "$HOST/failure"; rm "$HOST/failure"; exit 1
+echo failure >>"$CALLS"; sh "$HOST/failure"; exit 1
 fi
 `
 
-// One connection fails, a reader follows a log, the operator types yes, and the last joiner's start fails once.
+// One connection fails, a reader follows a log, the operator types yes, and the last joiner's start fails until it is fixed.
 func TestAFailedJoinerKeepsNoOtherNodeHeld(t *testing.T) {
 	t.Parallel()
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
@@ -36,8 +36,9 @@ func TestAFailedJoinerKeepsNoOtherNodeHeld(t *testing.T) {
 		one.runBeside(1)
 		assert.Equal(t, []bool{false, false, true}, []bool{one.held(), host("node2").held(), three.held()})
 
+		three.do(`rm "$HOST/failure"`)
 		one.runBeside(0, "--yes")
-		assert.Equal(t, strings.Repeat(stopped, 3)+"bootstrap\nstart\nstart\n", one.calls())
+		assert.Equal(t, strings.Repeat(stopped, 3)+"bootstrap\nstart\nfailure\nfailure\nfailure\nstart\n", one.calls())
 		assert.False(t, three.held())
 	})
 }
@@ -46,10 +47,13 @@ func TestAJoinerWithUnseenDataIsNotStartedAgain(t *testing.T) {
 	t.Parallel()
 	text, nodes := deadScript(t)
 	const losesUUID = `sed -i 's/^uuid:.*/uuid: 00000000-0000-0000-0000-000000000000/' "$DATA/grastate.dat"`
-	for _, c := range []struct{ failure, journal, afterwards string }{
-		{losesUUID, "the log is in a file", "true"},
-		{losesUUID, "WSREP: gcomm: connected. Reversing history", "true"},
-		{"true", "WSREP: gcomm: connected", `echo a row >>"$DATA/ibdata1"`},
+	for _, c := range []struct {
+		failure, journal, afterwards string
+		attempts                     int
+	}{
+		{losesUUID, "the log is in a file", "true", 1},
+		{losesUUID, "WSREP: gcomm: connected. Reversing history", "true", 1},
+		{"true", "WSREP: gcomm: connected", `echo a row >>"$DATA/ibdata1"`, 3},
 	} {
 		withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
 			three := host("node3")
@@ -59,11 +63,11 @@ func TestAJoinerWithUnseenDataIsNotStartedAgain(t *testing.T) {
 			require.NoError(t, os.WriteFile(filepath.Join(three.root(), "failure"), []byte(c.failure), 0o600))
 
 			three.try("--node", "node3", "--yes", "--after", "9")
-			require.NoFileExists(t, filepath.Join(three.root(), "failure"))
+			three.do(`rm "$HOST/failure"`)
 			three.do(c.afterwards)
 
 			three.runBeside(4, "--node", "node3", "--yes")
-			assert.Equal(t, stopped, three.calls())
+			assert.Equal(t, stopped+strings.Repeat("failure\n", c.attempts), three.calls())
 		})
 	}
 }

@@ -134,7 +134,7 @@ func TestHungUnit(t *testing.T) {
 		two, three := host("node2"), host("node3")
 		two.do(`echo activating >"$HOST/unit"`)
 		two.answers = "\nq\n"
-		assert.Contains(t, two.run(5, "--after", "1"), "[Enter] kill it")
+		assert.Contains(t, two.run(5, "--step", "--after", "1"), "[Enter] kill it")
 		assert.Empty(t, two.calls())
 		assert.Contains(t, two.run(5, "--yes"), "A held service does not start")
 		assert.Equal(t, "kill\nstop\n", two.calls())

@@ -5,31 +5,40 @@ package mockhosts
 import (
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 )
 
-// TestScriptFromBundlesWaitsForTheBackup: it stops the servers, and changes no file until the operator has one.
-func TestScriptFromBundlesWaitsForTheBackup(t *testing.T) {
+func TestScriptFromBundlesAsksForTheBackupOfEachJoiner(t *testing.T) {
 	t.Parallel()
-	paths, nodes := copiedHosts(t, openMeasured(t, "galera", "all-killed-under-load"))
-	fromCopies := scriptText(t, append(sshTargets(), paths...)...)
-	assert.NotContains(t, fromCopies, "expect_backup")
-
+	copies := fixtures.Open(t, "manticore", "split-brain-every-type").Dir
 	bundle := filepath.Join(t.TempDir(), "ticket.tar.zst")
-	status, _, stderr := cli.Run(t, append([]string{"bundle", "-o", bundle}, paths...)...)
+	status, _, stderr := cli.Run(t, "bundle", "-o", bundle, copies)
 	require.Zero(t, status, stderr)
-	text := scriptText(t, append(sshTargets(), bundle)...)
 
-	steps := regexp.MustCompile(`(?m)^step \d.*`)
+	fromCopies, text := scriptText(t, copies, "--plan", "continue-from-node3"), scriptText(t, bundle, "--plan", "continue-from-node3")
+	steps, backups := regexp.MustCompile(`(?m)^step \d.*`), regexp.MustCompile(`(?m)^expect_backup \d.*iB\)`)
 	assert.Equal(t, steps.FindAllString(fromCopies, -1), steps.FindAllString(text, -1))
+	assert.NotRegexp(t, backups, fromCopies)
+
+	_, afterBootstrap, _ := strings.Cut(text, "\nrun forms")
+	assert.Len(t, backups.FindAllString(afterBootstrap, -1), 2)
+}
+
+// The script stops the servers, and changes no file until the operator has the backup. The mocked cluster needs none, so the test adds the request.
+func TestScriptWaitsForTheBackup(t *testing.T) {
+	t.Parallel()
+	text, nodes := scriptOf(t, "all-killed-under-load", append(sshTargets(), "--plan", jointStart)...)
+	text = strings.Replace(text, "\nstep 2 ", "\nexpect_backup 2 '1 2 3' 'back up'\nstep 2 ", 1)
 
 	// Over ssh, a second run asks about the completed step again.
-	for answers, options := range map[string][]string{"\n\nq\n": nil, "\nq\n": {"--node", "node1"}} {
+	for answers, options := range map[string][]string{"s\n\n\nq\n": nil, "s\n\nq\n": {"--node", "node1"}} {
 		withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
 			h := withSSH(host("node1"))
 			before := h.files()

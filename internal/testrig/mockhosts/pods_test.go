@@ -307,7 +307,7 @@ func TestPodsThatNobodyStops(t *testing.T) {
 	script, volumes := podScript(t)
 	text, err := os.ReadFile(script)
 	require.NoError(t, err)
-	text = regexp.MustCompile(`(?s)\nrun (stops|edits) .*?\nEND`).ReplaceAll(text, nil)
+	text = regexp.MustCompile(`(?s)(\nkind recovers)?\nrun (stops|edits) .*?\nEND`).ReplaceAll(text, nil)
 	require.NoError(t, os.WriteFile(script, text, 0o600))
 	withPods(t, script, volumes, func(c *podCluster) {
 		require.NoError(c, os.WriteFile(filepath.Join(c.dir, "pods/db-1"), []byte("db-1 False\n"), 0o600))
@@ -356,17 +356,5 @@ func TestBundlesMakeTheSameScript(t *testing.T) {
 	got, err := os.ReadFile(again)
 	require.NoError(t, err)
 
-	// Bundles hold no data, so only their script asks for a backup. All else is the same.
-	assert.Contains(t, string(got), "\nexpect_backup '")
-	assert.NotContains(t, string(want), "expect_backup")
-	assert.Empty(t, cmp.Diff(backupParts.ReplaceAllString(string(want), ""), backupParts.ReplaceAllString(string(got), "")))
+	assert.Empty(t, cmp.Diff(string(want), string(got)))
 }
-
-// backupParts matches what the request for a backup adds to a script or changes in it.
-var backupParts = regexp.MustCompile("(?m)" + strings.Join([]string{
-	`^(# )?- .*by hand: back up.*\n.*\n.*\n`,
-	`^expect_backup '.*\n\n`,
-	`^# The code after the steps has the SHA-256 .*\n`,
-	`^# +\d+  The operator's own backup\.\n`,
-	`^# The operator's own backup\.\n(?s:.*?)^await_backup\(\)(?s:.*?)^}\n\n`,
-}, "|"))

@@ -17,9 +17,9 @@ import (
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
 )
 
-// converse runs the script interactively.
+// converse runs the script step by step.
 func (h *scriptHost) converse(atPrompt func(text string)) (status int, out string) {
-	cmd := exec.CommandContext(h.Context(), h.shell[0], slices.Concat(h.shell[1:], []string{h.script, "--keep", filepath.Join(h.dir, "keep")})...)
+	cmd := exec.CommandContext(h.Context(), h.shell[0], slices.Concat(h.shell[1:], []string{h.script, "--step", "--keep", filepath.Join(h.dir, "keep")})...)
 	cmd.Env = h.environment()
 	return operator.Converse(h.T, cmd, atPrompt)
 }
@@ -101,10 +101,10 @@ func TestKillOverSSHNeedsConsent(t *testing.T) {
 		one := withSSH(host("node1"))
 		one.do(`echo activating >"$HOST/unit"`)
 		one.answers = "\nq\n"
-		assert.Contains(t, one.runBeside(5), "[Enter] kill it")
+		assert.Contains(t, one.runBeside(5, "--step"), "[Enter] kill it")
 		assert.NotContains(t, one.calls(), "kill")
 		one.answers = "\n\nq\n"
-		one.runBeside(5)
+		one.runBeside(5, "--step")
 		assert.Equal(t, "kill\n"+strings.Repeat(stopped, 3), one.calls())
 	})
 }

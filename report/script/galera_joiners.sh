@@ -1,0 +1,74 @@
+
+# Galera: the disk of a joiner, and its failed start.
+
+# require_space stops if the state transfer to the located node would not fit, unless the operator gives up its old data.
+require_space() {
+	lacks_space || return 0
+	shortage="$self needs $needed_mib MiB free in $data for its state transfer, and has $((free / 1024)) MiB. It was not started."
+	remedy="Free space there, or move old data that has before-recovery in its name to another disk. Delete no file of the database.
+If the file system compresses data, add --no-space-check."
+
+	if can_transfer_in_place; then
+		offer="A transfer in place fits. It deletes the old data of $self ($old_mib MiB), which is the only copy of any rows that the others lack."
+		if ! is_in "$self" "$in_place"; then
+			[ "$yes$relay" != yes ] || stop_alone "$(say "$shortage" "$remedy" "$offer" "To accept that, add:  --in-place $(word "$self")")"
+			require_yes '' "$(say "$shortage" "$offer" "$(old_directories)" "Delete it?")"
+		fi
+		delete_old_directories
+	fi
+	if lacks_space; then stop_alone "$(say "$shortage" "$remedy")"; fi
+}
+
+lacks_space() {
+	free=$(free_space "$data")
+	[ $space_check = yes ] && [ -n "$free" ] && [ $((free / 1024)) -lt "$needed_mib" ]
+}
+
+# old_directories lists the data that this script has set aside on this host.
+old_directories() { kept_originals | while read -r original; do [ ! -d "$original" ] || say "$original"; done; }
+
+# can_transfer_in_place is only for a joiner whose turn has come: until the others serve, its data may be needed.
+can_transfer_in_place() {
+	is_in "$me" "$joiners" && [ "${at:-0}" -gt "$service_step" ] && [ -n "$(old_directories)" ] || return 1
+	old_mib=$(old_directories | tr '\n' '\000' | xargs -0 du -ck | awk 'END { print int($1 / 1024) }')
+	[ $((free / 1024 + old_mib)) -ge "$needed_mib" ]
+}
+
+delete_old_directories() {
+	require_donor
+	note "transfer in place: deleting $(old_directories | paste -s -d ' ' -)"
+	record "$state/in-place" ''
+	old_directories | while read -r original; do rm -rf "$original"; done
+	sync -f "$data" 2>/dev/null
+}
+
+# note_empty_joiner lists what a node without any data has before its first start.
+note_empty_joiner() {
+	if [ $started = no ] && [ ! -e "$data/grastate.dat" ] && [ ! -e "$data/ibdata1" ] && [ ! -e "$data/mysql" ]; then
+		entries "$data" >"$state/before-transfer"
+	fi
+}
+
+# discard_partial_transfer empties that node again: the crash recovery of its unit can fail on half a copy.
+discard_partial_transfer() {
+	[ -f "$state/before-transfer" ] || return 0
+	note "deleting the files of the failed transfer"
+	recent "$data" "$state/before-transfer" | while read -r entry; do
+		case ${entry#"$data"/} in *before-recovery* | lost+found | *.err | *.log) ;; *) rm -rf "$entry" ;; esac
+	done
+	rm -f "$state/failed-join"
+}
+
+# can_repeat_start needs a run that has watched the start: only that shows that the node has never served.
+can_repeat_start() {
+	[ $is_watching = yes ] && ! is_restore || return 1
+	[ -f "$state/before-transfer" ] || has_no_writes_of_its_own
+}
+
+# has_no_writes_of_its_own: Galera erases the UUID of a node that is ahead or inconsistent, and the next start overwrites its data.
+# It also does that while it waits for a transfer, so only the server's own lines can tell these apart.
+has_no_writes_of_its_own() {
+	[ -n "$expected_history" ] || return 1
+	grep -qs "^uuid: *$expected_history" "$data/grastate.dat" && return 0
+	server_log 1000 | grep -q 'WSREP: gcomm: connect' && ! server_log 1000 | grep -qiE 'Reversing history|inconsisten|consistency compromised' #[systemd]
+}

@@ -1,0 +1,117 @@
+package script
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/statetable"
+)
+
+const roleIntroduction = `
+# Each node's stages in the state table, before its first step and after its start. A server that was
+# seen starting may have changed its files only if it has a restart_limit: the highest seqno that it may then recover.
+# shellcheck disable=SC2016,SC2209 # these are texts and commands for later
+select_role() {
+allows_shutdown=no was_starting=no lacked_quorum=no restart_limit='' needed_mib=0 ask_transfer='' plain_start='' advice=''
+case $1 in
+`
+
+func (r *Recovery) roles() map[string]recovery.Role {
+	return recovery.RolesOf(r.Cluster, r.Plan.Commands)
+}
+
+func (r *Recovery) writeRoles(b *bytes.Buffer, s *schedule) {
+	b.WriteString(roleIntroduction)
+	for i, site := range s.members {
+		role := s.roles[site.Node]
+		first := role.FirstStage()
+		if r.Plan.Restore != nil && len(r.Files(site)) == 0 { // nothing of its old data was analyzed
+			first = statetable.Replace
+		}
+
+		fmt.Fprintf(b, "%d)\n\tfirst_stage=%s started_stage=%s\n", i+1, first, role.StartedStage(site.Node == r.Plan.Base))
+		for _, v := range r.roleSettings(s, site) {
+			if v.value != "" {
+				fmt.Fprintf(b, "\t%s=%s\n", v.name, recovery.Quote(v.value))
+			}
+		}
+		b.WriteString("\t;;\n")
+	}
+	b.WriteString("esac\n}\n")
+}
+
+func (r *Recovery) roleSettings(s *schedule, site analyze.Site) []setting {
+	role := s.roles[site.Node]
+	own := lists.Where(r.Plan.Commands, func(c analyze.Command) bool { return isOn(c, site.Node) })
+	advice := lists.Map(lists.Where(own, isAdvice), func(c analyze.Command) string { return c.Task() })
+	hasUnit := site.Probe != nil && site.Probe.Units != ""
+
+	// No step depends on the files of a Raft member that is only restarted.
+	allowsShutdown := role.AllowsShutdown() || r.Cluster.System == "cowsql" && role.IsStopped && !role.IsEdited
+
+	settings := []setting{
+		{name: "allows_shutdown", value: prose.If(allowsShutdown, "yes")},
+		{name: "was_starting", value: prose.If(wasStarting(role), "yes")},
+		{name: "lacked_quorum", value: prose.If(role.Observed.Running && role.Observed.State() != analyze.StateServing, "yes")},
+		{name: "restart_limit", value: r.restartLimit(s, site.Node)},
+		{name: "needed_mib", value: prose.If(r.neededBytes(site.Node) > 0, "%d", r.neededBytes(site.Node)>>20)},
+		{name: "ask_transfer", value: prose.If(hasUnit && role.IsStopped, "%s", role.NewTransferTest())},
+		{name: "advice", value: r.text(strings.Join(advice, " "))},
+	}
+
+	hasOptions := slices.ContainsFunc(own, func(c analyze.Command) bool { return isStart(c) && c.Work.Argument != "" })
+	if hasUnit && s.isJoiner(site.Node) && !hasOptions {
+		settings = append(settings, setting{name: "plain_start", value: site.Probe.Join})
+	}
+	return settings
+}
+
+func wasStarting(role recovery.Role) bool { return role.Observed.NeedsStop() && !role.Observed.IsUp() }
+
+// restartLimit returns the condition under which the files of a node may have been changed by failed starts: a seqno, "any", or "" for never.
+func (r *Recovery) restartLimit(s *schedule, name string) string {
+	role := s.roles[name]
+	node := lists.First(r.Cluster.Nodes, func(n *analyze.Node) bool { return n.Name == name })
+
+	switch {
+	case node == nil:
+		return ""
+	case r.Cluster.System == "cowsql": // Raft compares the logs itself
+		return prose.If(role.FirstStage() == statetable.Start, "any")
+	case r.Cluster.System != "galera" || !role.IsStopped:
+		return ""
+	case s.isConfirmedFirst(name):
+		return strconv.FormatUint(node.Position.Index, 10)
+	}
+
+	// Its data is set aside, whatever the start has done to it.
+	return prose.If(r.Plan.FateOf(name) == analyze.FateEmptied && (wasStarting(role) || r.isFallback), "any")
+}
+
+func (r *Recovery) neededBytes(node string) uint64 {
+	return lists.First(r.Plan.Fates, func(f analyze.NodeFate) bool { return f.Node == node }).NeededBytes
+}
+
+// stateTable returns the part of the engine that has the table.
+func stateTable() string {
+	var b strings.Builder
+	b.WriteString("\n# The state table.\n\n# look_up sets the $reaction to $node_state at $node_stage. Any state without a rule is refused.\n")
+	b.WriteString("look_up() {\n\treaction=refuse\n")
+	for _, stage := range statetable.Stages() {
+		for _, action := range lists.Distinct(statetable.States(), stage.On) {
+			states := lists.Where(statetable.States(), func(s statetable.State) bool { return stage.On(s) == action })
+			if action != statetable.Refuse {
+				names := lists.Map(states, func(s statetable.State) string { return string(s) })
+				fmt.Fprintf(&b, "\trule %-12s %-9s '%s'\n", stage, "'"+action+"'", strings.Join(names, " "))
+			}
+		}
+	}
+	return b.String() + "}\n"
+}

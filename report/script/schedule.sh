@@ -1,0 +1,249 @@
+
+# With ssh: the order of the steps on all hosts.
+#
+# A host ends a step with the script's own statuses, or with one of these:
+#   6, 7  the operator has to agree to a kill, or to answer a question
+#   8     a fault concerns only this node
+#   9     the server rejects the login
+#   10    the joint start cannot complete, although this node is fit for a bootstrap
+
+# everywhere does the steps of all hosts in their order, or another task on each of them.
+everywhere() {
+	mode=order all=$(steps) copy=$(word "$keep/recover-$id.sh") unreached='' is_surveyed=no
+	open_connections
+	distribute
+	if [ -n "$bootstrap" ]; then "plan_from_$bootstrap"; all=$(steps); fi #[galera]
+
+	case $task in
+	--dry-run) show_everywhere ;;
+	compare) compare_rows && finish "" "$rows_summary" ;; #[galera]
+	?*) task_everywhere ;;
+	*)
+		say "$title"
+		require_assumptions "$everyone"
+		if is_restore; then show_survey; fi #[galera]
+		surveyed_at=$(date +%s)
+		approve
+		[ $(($(date +%s) - surveyed_at)) -gt 1 ] || is_surveyed=yes
+		run_everywhere
+		;;
+	esac
+}
+
+run_everywhere() {
+	left_out='' batch_steps='' batch_nodes=''
+	for current in $(say "$all" | cut -d ' ' -f 1); do step_everywhere; done
+	[ -z "$left_out" ] || end_without_joiners
+
+	say "" "Confirming the result."
+	require_assumptions "$everyone"
+	current=end when=together
+	run_batch "$everyone" end "The result is not confirmed"
+	compare_contents "$scratch/output" #[manticore]
+	[ $compares_rows = no ] || compare_rows #[galera]
+
+	say "" "All steps are done on all hosts."
+	remind_of_holds "$unwatched"
+	confirmed=$(grep -F "Serving on $(called "$base"): " "$scratch/output" || grep '^Serving on ' "$scratch/output" | tail -n 1)
+	show_incident "${confirmed#Serving on }"
+	[ -z "$lost_warning" ] || say "" "$lost_warning"
+	[ -z "$unreached" ] || say "NOT done on $(called "$unreached"), which had no target. If such a host comes back, run this there first:" \
+		"sh $(word "${0##*/}") --node NAME"
+	[ $compares_rows = no ] || say "" "$rows_summary" #[galera]
+}
+
+# without NODES OTHERS prints the nodes that are not among the others.
+without() {
+	remaining=''
+	for number in $1; do is_in "$number" "$2" || remaining="${remaining:+$remaining }$number"; done
+	say "$remaining"
+}
+
+select_step() {
+	read -r _ when those <<END
+$(say "$all" | grep "^$current ")
+END
+}
+
+show_step() { self=$(called "$those") me=${those%% *} mode=show stage=$current && steps; }
+
+step_everywhere() {
+	select_step
+	those=$(without "$those" "$left_out")
+	[ -n "$those" ] && ! is_in "$current" "$advice_steps" || return 0
+	if [ "$current" = "$comparison_step" ]; then require_equal_rows; return; fi #[galera]
+	case $current in backup*) (show_step); await_backup; return ;; esac
+
+	# A later step of the other nodes may need all members.
+	if [ -n "$left_out" ] && [ "$current" -gt "$first_join" ] && [ -n "$(without "$those" "$joiners")" ]; then end_without_joiners; fi
+
+	(step_asks=no; show_step; [ $step_asks = yes ]) && asks=yes || asks=no
+	absent=$(without "$those" "$everyone")
+	unreached=$unreached${absent:+ $absent} those=$(without "$those" "$absent")
+	[ -n "$those" ] || return 0
+	if asks_each && [ "$asks" = yes ]; then
+		ask "   [Enter] run it there   [q] quit:"
+		agrees || stop 5 "To continue, run the same command again. To release the held services instead, add: release"
+	fi
+
+	[ "$when" != sends ] || deliver_backup #[galera]
+	[ "$current" != "${stop_steps%% *}" ] || hold_everywhere
+	[ "$current" != "$recovery_step" ] || recover_everywhere #[galera]
+	if is_in "$current" "$recovered_steps" && ! asks_each; then return 0; fi #[galera]
+
+	batch_steps=${batch_steps:+$batch_steps }$current batch_nodes="$(without "$batch_nodes" "$those") $those"
+	if is_in "$current" "$merged_steps" && ! asks_each; then return 0; fi
+	stage_on "$(without "$batch_nodes" "$left_out")" "$batch_steps"
+	batch_steps='' batch_nodes=''
+
+	start_other_managers "$everyone" #[pacemaker]
+	[ "$(grep -s "^To compare in step $current: " "$scratch/output" | sort -u | wc -l)" -le 1 ] ||
+		require_yes "The hosts printed DIFFERENT lines in step $current" "The hosts printed DIFFERENT lines. Continue anyway?"
+}
+
+# require_survey checks all members, unless that has just been done.
+require_survey() { [ $is_surveyed = yes ] || require_assumptions "$everyone"; }
+
+# hold_everywhere keeps a server from restarting while the others are stopped.
+hold_everywhere() {
+	require_survey
+#[if containers]
+	if [ $one_host = yes ] && (locate "${held_nodes%% *}" && engine_is_off); then # that hold starts the daemon for all
+		run_batch "${held_nodes%% *}" hold "The service is not held"
+	fi
+#[end]
+	run_batch "$held_nodes" hold "The service is not held"
+	is_surveyed=yes
+}
+
+# recover_everywhere runs the crash recoveries at the same time. That of a joiner is brought forward only if its files have changed.
+recover_everywhere() {
+	recovering=$late_recoveries
+	asks_each || recovering="$early_recoveries $recovering"
+	[ -n "${recovering# }" ] || return 0
+
+	require_survey
+	step_when=$when when=each
+	run_batch "$recovering" recover "The crash recovery is not done"
+	when=$step_when
+}
+
+# stage_on NODES STEPS does steps on some nodes, at once or in turn.
+stage_on() {
+	[ "$current" != "$service_step" ] || [ -z "$stop_steps" ] || is_surveyed=no
+	if [ "$when" = together ] || is_in "$current" "$parallel_steps"; then
+		require_survey
+#[if galera]
+		if [ "$when" = together ] && ! cat "$scratch"/survey-* | grep '^survey: ' | grep -qv '^survey: down ' && [ -z "$(nodes_at serve)" ]; then
+			require_assumptions "${1##* }" --alone
+		fi
+#[end]
+		run_batch "$1" "$2" "Step $current is not done"
+		return
+	fi
+
+	for turn in $1; do
+		require_survey
+		run_batch "$turn" "$2" "Step $current is not done"
+	done
+}
+
+# run_batch NODES STAGE FAILURE [--agreed] runs steps on nodes at once, and watches the other members.
+run_batch() {
+	stage_jobs=''
+	rm -f "$scratch"/status-* "$scratch/watching"
+	for number in $1; do
+		on_stage "$number" "$2" "${4:-}" &
+		stage_jobs="$stage_jobs $!"
+	done
+	(trap exit TERM && watch_hosts "$(without "$everyone" "$1")") >/dev/null 2>&1 &
+	watcher=$!
+
+	# shellcheck disable=SC2086 # they are numbers
+	wait $stage_jobs
+	kill $watcher 2>/dev/null
+	[ ! -f "$scratch/watching" ] || wait $watcher
+
+	# All servers are held during the first stops, and each host checks its own before it acts.
+	is_surveyed=no
+	if is_in "$current" "$stop_steps"; then is_surveyed=yes; fi
+	if [ -n "$(ended_with '*')" ] || [ -f "$scratch/surprises" ]; then settle_batch "$@"; fi
+}
+
+# ended_with STATUS prints the nodes of the last batch whose status matches a pattern.
+# shellcheck disable=SC2086 # it is a pattern
+ended_with() { cat "$scratch"/status-$1 2>/dev/null | sort -n | paste -s -d ' ' -; }
+
+# settle_batch takes the arguments of a batch that has not succeeded everywhere.
+settle_batch() {
+	unable=$(ended_with 8) asking=$(ended_with '[679]')
+	failed=$(without "$(ended_with '*')" "$asking $(ended_with 130)")
+	why="$3 on $(called "${failed:-$1}"). $(cat "$scratch/surprises" 2>/dev/null || say "See the errors above.")"
+	if [ -f "$scratch/surprises" ] || [ -n "$(without "$failed" "$unable $(ended_with 10)")" ]; then fail_batch; fi
+
+#[if galera]
+	if [ "$(without "$failed" "$joint_members")" != "$failed" ] && [ "$current" != end ] && [ "$current" -le "$service_step" ]; then
+		fall_back "$unable" "$why"
+		if [ -n "$(ended_with 10)" ]; then : >"$scratch/outdated"; fi
+		fail_batch
+	fi
+#[end]
+	if [ ! -f "$scratch/active" ] || [ -n "$(ended_with 10)$(ended_with 130)" ]; then fail_batch; fi
+	[ -z "$unable" ] || leave_out "$2"
+	[ -n "$asking" ] || return 0
+
+	[ -z "$(ended_with 6)" ] || agree_to_kill #[systemd]
+	[ -z "$(ended_with 7)" ] || require_yes '' "$(called "$asking"):"
+	[ -z "$(ended_with 9)" ] || ask_password "$(called "$asking")" || fail_batch #[password]
+	require_assumptions "$everyone"
+	run_batch "$asking" "$2" "$3" --agreed
+}
+
+fail_batch() {
+	say "" "Checking the members."
+	survey_hosts "$everyone"
+	give_up "$why"
+}
+
+# leave_out STAGE continues without the $unable nodes, if the service does not depend on them.
+leave_out() {
+	dispensable=''
+	if [ "$1" = recover ]; then
+		dispensable=$late_recoveries
+	elif [ "$1" != end ] && [ "$current" -gt "$service_step" ]; then
+		dispensable=$joiners
+	fi
+	[ -z "$(without "$unable" "$dispensable")" ] || fail_batch
+
+	left_out="$left_out $unable"
+	say "   Continuing without $(called "$unable")."
+}
+
+end_without_joiners() {
+	require_assumptions "$everyone"
+	give_up "Not in the cluster yet: $(called "$left_out"). See the errors above."
+}
+
+# on_stage NODE STAGE [--agreed] runs steps on the host of a node, and puts its name before each line.
+on_stage() {
+	host=$(called "$1") extra=$3
+	if [ $yes = no ]; then extra=${3:---relay}; fi
+	if [ "$2" = end ] && [ $checksums.$compares_rows = yes.no ]; then extra=--checksums; fi
+	{
+		there "$1" --stage "'$2'" --yes "$extra"
+		result=$?
+		[ $result -eq 0 ] || say "$1" >>"$scratch/status-$result"
+		case $result in
+		0) is_in "$2" 'hold recover' || say "done" ;;
+		4) : >"$scratch/outdated" ;;
+		5) : >"$scratch/needs-operator" ;;
+		255) say "The connection to $host was lost." >>"$scratch/surprises" ;;
+		esac
+
+		# The other hosts of such a step would wait for this one. An edit is never interrupted for that.
+		[ "$when" != together ] || is_in $result '0 6 7 9' || rm -f "$scratch/active"
+	} 2>&1 | while IFS= read -r line && [ -d "$scratch" ]; do
+		say "$line" >>"$scratch/output"
+		if [ -n "$line" ]; then say "   $host: $line"; fi
+	done
+}

@@ -1,0 +1,70 @@
+package script
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// A setting is a variable that the engine reads.
+type setting struct{ name, value, comment string }
+
+func writeSettings(b *bytes.Buffer, heading string, settings []setting) {
+	fmt.Fprintf(b, "\n# %s\n", heading)
+	for _, s := range settings {
+		fmt.Fprintf(b, "%s=%s%s\n", s.name, recovery.Quote(s.value), prose.If(s.comment != "", " # %s", s.comment))
+	}
+}
+
+func yesNo(isTrue bool) string { return prose.Either(isTrue, "yes", "no") }
+
+// numbersWhere returns the script's numbers of some members.
+func numbersWhere(members []analyze.Site, has func(analyze.Site) bool) string {
+	var numbers []string
+	for i, s := range members {
+		if has(s) {
+			numbers = append(numbers, strconv.Itoa(i+1))
+		}
+	}
+	return strings.Join(numbers, " ")
+}
+
+func isStop(c analyze.Command) bool      { return c.Work.Server == analyze.Stops }
+func isStart(c analyze.Command) bool     { return c.Work.Server >= analyze.Starts }
+func isBootstrap(c analyze.Command) bool { return c.Work.Server == analyze.Forms }
+func isRecovery(c analyze.Command) bool  { return c.Work.Recovers }
+func isAdvice(c analyze.Command) bool    { return c.Work.IsAdvice }
+
+func (r *Recovery) has(is func(analyze.Command) bool) bool {
+	return slices.ContainsFunc(r.Plan.Commands, is)
+}
+
+// limitsMembers reports whether one more member than planned would be a lost host.
+func (r *Recovery) limitsMembers() bool { return r.LostWarning != "" && r.has(isBootstrap) }
+
+func (r *Recovery) planSettings(members []analyze.Site) []setting {
+	return []setting{
+		{"loses", yesNo(r.losesData()), ""},
+		{"forms", yesNo(r.has(isBootstrap)), ""},
+		{"recovers", yesNo(r.has(isRecovery)), ""},
+		{"replays", yesNo(r.Plan.Replay != nil), ""},
+		{"compares_rows", yesNo(speaksGalera(members)), ""},
+		{"most_members", prose.If(r.limitsMembers(), "%d", len(members)), "one more would be a lost host"},
+	}
+}
+
+func (r *Recovery) closingSettings() []setting {
+	return []setting{
+		{name: "recollect", value: cmp.Or(r.Replan.Collect, "lastwrite collect --ssh HOST,...")},
+		{name: "collection", value: cmp.Or(r.Replan.Directory, "incident")},
+		{name: "decisions", value: r.Replan.Decisions},
+		{name: "lost_warning", value: r.text(r.LostWarning)},
+	}
+}

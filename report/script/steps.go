@@ -1,0 +1,184 @@
+package script
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/report/phrase"
+)
+
+// A stepNotation has the additions to the steps that are no part of a script's ID.
+type stepNotation struct {
+	backups         []backupRequest
+	hasKinds        bool
+	earlierCommands int
+}
+
+// steps writes the steps, with the same numbers and words as on the screen.
+func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site, notation stepNotation) {
+	b.WriteString("\n# The steps: number, hosts and description.\n# shellcheck disable=SC2016 # conditions are for later\nsteps() {\n")
+	if notation.earlierCommands > 0 {
+		fmt.Fprintf(b, "count=%d\n", notation.earlierCommands)
+	}
+
+	for i, s := range phrase.Sequence(r.Plan.Commands) {
+		if i > 0 {
+			b.WriteString("\n")
+		}
+		if backup, isDue := backupBefore(notation.backups, s.Number); isDue {
+			fmt.Fprintf(b, "expect_backup %d %s %s\n\n", s.Number, nodeNumbers(backup.nodes, sites), recovery.Quote(r.text(backup.text)))
+		}
+		if !slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return !c.Work.Helps }) {
+			fmt.Fprintf(b, "# Step %d only prepares a shell for typed commands.\n", s.Number)
+			continue
+		}
+		if s.Commands[0].Work.Confirms != nil {
+			fmt.Fprintf(b, "# Step %d is the confirmation. Every host ends with it: see the expected result above.\n", s.Number)
+			continue
+		}
+		actions := separateActions(s)
+		what, isItemized := overview(&s, actions)
+		fmt.Fprintf(b, "step %d %s %s%s\n", s.Number, nodeNumbers(r.stepNodes(&s), sites), recovery.Quote(r.text(what)), order(&s, r.Plan))
+		for _, a := range actions {
+			if isItemized {
+				fmt.Fprintf(b, "action %s\n", recovery.Quote(r.text(a.Text)))
+			}
+			notation.writeCommands(b, a.Commands, s.Check)
+		}
+	}
+	b.WriteString("}\n")
+}
+
+// separateActions returns the actions of a step. A script asks before a start by itself, also if people paste it with an edit.
+func separateActions(s phrase.Step) []phrase.Action {
+	s.Commands = lists.Map(s.Commands, func(c analyze.Command) analyze.Command {
+		if c.Work.Server >= analyze.Starts {
+			c.Block = nil
+		}
+		return c
+	})
+	return s.Actions()
+}
+
+// overview returns the heading of a step. If the step has several named actions, the heading
+// only lists them, and isItemized is true: each is then explained in front of its commands.
+func overview(s *phrase.Step, actions []phrase.Action) (heading string, isItemized bool) {
+	names := lists.Map(actions, phrase.Action.Heading)
+	if len(names) < 2 || slices.Contains(names, "") {
+		return s.What, false
+	}
+	return strings.Join(names, "; "), true
+}
+
+func (n stepNotation) writeCommands(b *bytes.Buffer, commands []analyze.Command, check bool) {
+	for _, c := range commands {
+		if c.Work.Helps {
+			continue
+		}
+		if c.Work.IsHarmless {
+			b.WriteString("unasked\n")
+		}
+		if c.Work.IsCompared {
+			b.WriteString("compared\n")
+		}
+		if kind := kindOf(c.Work); kind != "" && n.hasKinds {
+			fmt.Fprintf(b, "kind %s\n", kind)
+		}
+		code := restoreCode(b, &c, cmp.Or(c.Work.Script, c.Run))
+		end := "END"
+		for slices.Contains(strings.Split(code, "\n"), end) {
+			end += "_"
+		}
+		fmt.Fprintf(b, "run %s <<'%s'\n%s\n%s\n", how(&c, check), end, code, end)
+	}
+}
+
+// kindOf names the commands that the engine treats in a way of its own, "" for the others.
+func kindOf(w *analyze.Work) string {
+	switch {
+	case w.Recovers:
+		return "recovers"
+	case w.IsAdvice:
+		return "advice"
+	case w.TestsSpace:
+		return "space"
+	}
+	return ""
+}
+
+// nodeNumbers returns the script's numbers of nodes, as one word of a shell.
+func nodeNumbers(names []string, sites []analyze.Site) string {
+	return recovery.Quote(strings.Join(lists.Map(names, func(name string) string {
+		return strconv.Itoa(1 + slices.IndexFunc(sites, func(s analyze.Site) bool { return s.Node == name }))
+	}), " "))
+}
+
+// isForLostMembers reports whether a step only keeps hosts from starting that the plan
+// does not use otherwise. They may never be reachable again.
+func isForLostMembers(s *phrase.Step, p *analyze.Plan) bool {
+	isLaterStop := func(c analyze.Command) bool { return c.Later && c.Work.Server == analyze.Stops }
+	return isLaterStop(s.Commands[0]) && !slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
+		return !isLaterStop(c) && slices.ContainsFunc(s.Nodes, c.On)
+	})
+}
+
+// order tells when the hosts of a step do it: the word is one of the script's own.
+func order(s *phrase.Step, p *analyze.Plan) string {
+	c := s.Commands[len(s.Commands)-1]
+	switch {
+	case c.Work.Sites[0].Volume != nil: // one shell does all
+		return ""
+	case sendsBackup(&c):
+		return " sends"
+	case isForLostMembers(s, p):
+		return " whenever"
+	case c.Work.InTurn:
+		return " turns"
+	case s.Together:
+		return " together"
+	case len(s.Nodes) > 1 && c.Later && c.Work.Server >= analyze.Starts: // each joins those that serve
+		return " turns"
+	case slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return c.Work.Reads }):
+		return " after"
+	}
+	return ""
+}
+
+// how tells what the script has to look after: the word is one of its own.
+func how(c *analyze.Command, check bool) string {
+	w := c.Work
+	with := func(word string, values ...string) string {
+		if len(values) == 0 || values[0] == "" {
+			return word
+		}
+		return word + " " + recovery.Words(values)
+	}
+	switch {
+	case w.Server == analyze.Stops:
+		return with("stops", w.Back)
+	case w.Server == analyze.Starts:
+		return with("starts", w.Until)
+	case w.Server == analyze.Forms:
+		return with("forms", w.Until)
+	case w.ComparesRows:
+		return "compares"
+	case w.IsTest:
+		return "asks true"
+	case check && w.Slow && w.Until != "":
+		return with("waits", w.Until)
+	case check:
+		return with("asks", w.Until)
+	case w.EndsReplay:
+		return "ends_replay"
+	case w.Moves:
+		return with("moves", w.Files...)
+	}
+	return with("edits", w.Files...)
+}

@@ -1,0 +1,108 @@
+
+# Checking a member against the state table.
+
+# rule STAGE REACTION STATES is a line of the table.
+rule() { if [ "$1" = "$node_stage" ] && is_in "$node_state" "$3"; then reaction=$2; fi; }
+
+# check_member observes the located node, and sets $reaction. It returns only if the table lets the plan continue.
+check_member() {
+	rechecks=0
+	while observe && classify && [ "$reaction" = recheck ] && [ $rechecks -lt 30 ]; do
+		rechecks=$((rechecks + 1))
+		sleep 2
+	done
+
+	if [ "$mode" = survey ]; then say "survey: $(describe_member)"; fi #[hosts]
+	case $reaction in
+	halt) halt_run ;;
+	refuse | recheck) refuse_plan ;;
+	done) note_serving ;;
+	esac
+}
+
+# classify sets $node_stage and $node_state from the notes and the last observation, and looks up their $reaction.
+classify() {
+	find_stage
+	node_state=$seen contradiction=''
+	contradiction=$(contradict_plan) #[galera]
+	if [ -n "$contradiction" ]; then node_state=foreign; else refine_state; fi
+	look_up
+#[if hosts]
+
+	if [ "$reaction" != refuse ] && has_unexplained_changes; then
+		node_state=changed
+		look_up
+	fi
+#[end]
+}
+
+find_stage() {
+	case $first_stage.$phase.$started in
+	lost.* | *.untouched.* | *.stopping.no) node_stage=$first_stage ;;
+	*.stopping.yes) node_stage=stop-serving ;; # this script has started that server
+	*.stopped.*) node_stage=change ;;
+	*) node_stage=$started_stage ;;
+	esac
+
+	if [ "$phase" = started ]; then
+		if is_replay_pending; then return 0; fi #[galera_hosts]
+		[ ! -f "$state/served-$which" ] || node_stage=serve
+		[ ! -f "$state/finished" ] || node_stage=finished
+	elif is_in "$node_stage" 'change stop stop-running' && manager_may_start; then #[pods|pacemaker]
+		node_stage=start #[pods|pacemaker]
+	fi
+}
+
+# note_serving ends the hold of a started node. Whatever happens to the others, it can then start again after a crash or a boot.
+note_serving() {
+	[ "$phase" = started ] || return 0
+	: >"$state/served-$which" #[galera]
+	if is_restore || is_replay_pending; then return 0; fi #[galera_hosts]
+	if [ $synced = yes ] && is_held; then release_holds; fi #[hosts]
+}
+
+halt_run() {
+	if [ "$node_state" = looping ]; then
+		stop 1 "The server of $self keeps exiting. Fix the cause, delete its pod, then run this script again.$(failure_details)" #[pods]
+		give_up_node "The server of $self keeps exiting, and has been restarted $restarts times" #[hosts]
+	fi
+
+	advise_dump_copy #[incus]
+	stop 1 "The server of $self is running but does not respond, so it may be serving clients: $reason
+It was not stopped. If it must be stopped, stop it manually, then run this script again."
+}
+
+refuse_plan() {
+#[if galera_hosts]
+	if [ "$node_stage.$seen.$is_watching" = form.down.yes ] && [ -n "$fallbacks" ] && is_joint_member "$me"; then
+		give_up_node "The server of $self went down during the joint start"
+	fi
+#[end]
+	[ "$node_state" != changed ] || require_access #[hosts]
+	replan "$(describe_refusal)"
+}
+
+describe_refusal() {
+	case $node_stage.$phase.$seen.$node_state in
+	*.started.*.foreign | serve.*.foreign | watch.*.foreign | start.*.foreign) say "${contradiction:-$(foreign_start)}" ;;
+	finished.*) say "This script finished here at $(cat "$state/finished"), and the server of $self is not up now: $reason" "This is a new outage." ;;
+	serve.untouched.*) say "The plan relies on $self, which no longer serves: $reason." ;;
+	serve.*.isolated) say "The server of $self has left the Primary Component: $reason." ;;
+	*.started.*) say "The server of $self went down after this script started it: $reason.$(failure_details)" ;;
+	*.changed) describe_changes ;; #[hosts]
+	*.receiving) say "The server of $self receives a state transfer, so a cluster is up. Leave it running." ;;
+	stop.*.isolated)
+		say "The server of $self runs without a quorum ($reason), and the analysis took it for down." \
+			"Leave it running: the cluster can probably continue from it without a restart."
+		;;
+	*) foreign_start ;;
+	esac
+}
+
+foreign_start() {
+	say "The server of $self is up ($reason). This script did not start it, and does not stop it."
+	[ "$seen" = serving ] || return 0
+	if [ "$base" != 0 ] && [ "$base" != "$which" ]; then say "NEVER start $(called "$base") now: joining may overwrite its data."; fi
+	say "If the next plan stops $self too, move its clients away and stop it yourself before you collect." #[!galera]
+	advise_dump_copy #[incus]
+}
