@@ -92,6 +92,7 @@ is_approved() {
 #[if hosts]
 	[ "$order$stage" != together ] || say "   This start blocks until $(called "$with") start too. Run this script there now, without waiting for this host."
 #[end]
+	[ "$command_kind" != space ] || return 0 # require_space takes its place #[galera_hosts]
 	case $command in \#*)
 		require_yes "This step is manual: ${command#\# }" "Do that now, in another terminal. Is it done?"
 		command="true $command"
