@@ -52,6 +52,7 @@ note_empty_joiner() {
 # discard_partial_transfer empties that node again: the crash recovery of its unit can fail on half a copy.
 discard_partial_transfer() {
 	[ -f "$state/before-transfer" ] || return 0
+	require_donor
 	note "deleting the files of the failed transfer"
 	recent "$data" "$state/before-transfer" | while read -r entry; do
 		case ${entry#"$data"/} in *before-recovery* | lost+found | *.err | *.log) ;; *) rm -rf "$entry" ;; esac

@@ -115,7 +115,8 @@ func (s *schedule) isParallel(step phrase.Step) bool {
 	isFirstStop := slices.ContainsFunc(s.stops, func(stop phrase.Step) bool { return stop.Number == step.Number })
 	isLocal := func(c analyze.Command) bool {
 		isOwnEdit := len(c.Work.Files) > 0 || c.Work.IsHarmless && !c.Check
-		return c.Work.Server == analyze.Untouched && c.Task() == "" && (isOwnEdit || c.Check && c.Work.Until != "")
+		isOwnCheck := c.Check && c.Work.Until != ""
+		return c.Work.Server == analyze.Untouched && c.Task() == "" && (isOwnEdit || isOwnCheck)
 	}
 	return order(&step, s.plan) == "" && s.plan.Restore == nil && (isFirstStop || every(step.Commands, isLocal))
 }

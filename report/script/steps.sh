@@ -47,7 +47,8 @@ run() {
 	if [ "$mode" = go ]; then
 		finished_at=$(cat "$run/done" 2>/dev/null)
 		if ! reconcile "$@"; then
-			if [ -n "$stage" ] && [ -n "$finished_at" ]; then say "Already $finished_at."; fi # --ssh has printed the command
+			# --ssh has printed the command. A crash recovery has just run, together with those of the other hosts.
+			if [ -n "$stage" ] && [ -n "$finished_at" ] && [ "$command_kind" != recovers ]; then say "Already $finished_at."; fi
 			return 0
 		fi
 		if [ "$order" != whenever ] && { [ $serves = yes ] || is_in "$order" 'after turns'; }; then await_other_hosts; fi #[hosts]

@@ -56,7 +56,7 @@ server_log() {
 latest_log_line() { server_log 1 | sed -n '$s/^/; last log line: /p'; }
 
 log_excerpt() {
-	errors=$({ server_log 200 | grep 'No space left' | tail -n 1; server_log 60 | grep -i error | tail -n 3; } | sed 's/^/    /')
+	errors=$({ server_log 200 | grep 'No space left' | tail -n 1; server_log 60 | grep -i error | grep -v 'Aborted connection' | tail -n 3; } | sed 's/^/    /')
 	if [ -n "$errors" ]; then say "" "The last errors in its log:" "$errors"; fi
 }
 

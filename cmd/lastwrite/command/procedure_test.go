@@ -146,7 +146,14 @@ func assertFiles(t *testing.T, a *analysis, c *analyze.Cluster) {
 		require.NoError(t, err)
 
 		head, _, _ := strings.Cut(string(script), "# From here on")
-		assertRendered(t, head, scriptHeading, p.Commands, p.Warnings)
+		plans := strings.Split(head, "\nplan_from_")
+		require.Len(t, plans[1:], len(p.Procedure.Fallbacks))
+		warnings := p.Warnings
+		for i, fallback := range p.Procedure.Fallbacks {
+			assertRendered(t, plans[1+i], scriptHeading, fallback.Commands, fallback.Warnings)
+			warnings = p.Procedure.Warnings // the fallbacks are the script's way out
+		}
+		assertRendered(t, plans[0], scriptHeading, p.Commands, warnings)
 		assert.Contains(t, head, fmt.Sprintf("\nno_return=%d ", p.Procedure.NoReturn))
 		assertRendered(t, screen.String(), scriptHeading, nil, p.Warnings)
 	}

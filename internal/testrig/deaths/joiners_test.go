@@ -27,9 +27,9 @@ func joinerHasWrongOption(d *desk) {
 // joinerFailedEarlier removes the cause after the analysis, so the script must not ask for that.
 func joinerFailedEarlier(d *desk) {
 	const file = "/etc/mysql/mariadb.conf.d/99-typo.cnf"
-	d.under(6*time.Second, func() { d.run("stop", "node3"); d.run("kill") })
-	d.wake(d.machines...)
-	d.asRoot("node3", `printf '[mysqld]\nmax_conections = 9\n' >`+file+"; systemctl start mariadb", 1)
+	d.asRoot("node3", `printf '[mysqld]\nmax_connections = many\n' >`+file+"; systemctl restart mariadb", 1)
+	d.under(3*time.Second, func() { d.run("kill", "node1", "node2") })
+	d.wake("node1", "node2")
 	d.plan("")
 
 	d.asRoot("node3", "rm "+file, 0)
