@@ -185,7 +185,8 @@ func (g *cutGalera) fillDisk() {
 	g.recoverAll(truth{mayHaveDamage: true})
 }
 
-// leaveNoRoom damages a node that is also a replica, on a disk that cannot hold a second copy. The script must stop before it changes anything.
+// leaveNoRoom damages a node that is also a replica, on a disk that cannot hold a second copy.
+// Without consent the script must keep the old data and not start the node. Once there is room, a second run must finish.
 func (g *cutGalera) leaveNoRoom() {
 	damaged, others := g.divide(1)
 	h := damaged[0]
@@ -193,11 +194,19 @@ func (g *cutGalera) leaveNoRoom() {
 	g.stop(h)
 	g.startCutLoad(others)()
 	g.on(h, "rm "+hostDataDir+"/shop/writes.ibd && fallocate --length $(($(df --output=avail / | tail -n 1) - 40960))K /filler")
+	g.on(h, "cksum <"+hostDataDir+"/ibdata1 >/run/original")
+
 	out, status := g.desk.Shell(g.ctx, "lastwrite plan "+g.gather(g.members)+sshTargets(g.members)+" -o full.sh >/dev/null; sh full.sh --yes")
-	if status != 1 || !strings.Contains(out, "MiB free") || g.hasOriginal(h) {
+	if status != 1 || !strings.Contains(out, "MiB free") || g.server.hasProcess(h) {
 		g.violatef("an SST without room", "%s", out)
 	}
+	require.NoError(g, g.awaitService(others))
+
 	g.on(h, "rm /filler")
+	require.NoError(g, g.desk.RunScript(g.ctx, "exec sh full.sh --yes"))
+	if err := h.Run(g.ctx, "cksum <"+hostDataDir+".before-recovery/ibdata1 | cmp - /run/original"); err != nil {
+		g.violatef("an original deleted without consent", "%v", err)
+	}
 	g.recover(truth{present: g.members})
 	g.on(h, "rm "+hostDataDir+".replication/master.info && rm -r "+hostDataDir+".replication")
 }

@@ -24,7 +24,7 @@ func TestTicket(t *testing.T) {
 	r.aim(t, "crash", site{debianUnit}, crashInOneView.run, func(g *galera, expected expectation) {
 		before := g.sendBundles("before", g.members)
 		steps := g.analyze(before).Answer.Now
-		require.True(g, slices.ContainsFunc(steps, func(c analyze.Command) bool { return c.IsBackup }))
+		require.False(g, slices.ContainsFunc(steps, func(c analyze.Command) bool { return c.IsBackup }), "the plan puts no data at risk")
 
 		for i, follow := range []func(string, []*host) error{g.typeSteps, g.runScriptOnEachHost, g.takeWayOut} {
 			name := []string{"typed", "script", "way-out"}[i]
