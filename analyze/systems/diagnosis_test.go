@@ -74,8 +74,10 @@ func TestCauseComesFirst(t *testing.T) {
 				return
 			}
 			assert.Regexp(t, "^The (last start|SST) .* (because|Observed:) .*"+tt.cause, a.Headline)
-			first := slices.IndexFunc(a.Now, func(c analyze.Command) bool { return !c.Check && (c.Work == nil || c.Work.Server != analyze.Stops) })
-			assert.NotEmpty(t, a.Now[first].Task(), "only checks and stops precede the removal of the cause")
+
+			steps := slices.DeleteFunc(slices.Concat(a.Now, a.Then), func(c analyze.Command) bool { return !c.On("node3") })
+			first := slices.IndexFunc(steps, func(c analyze.Command) bool { return !c.Check && (c.Work == nil || c.Work.Server != analyze.Stops) })
+			assert.NotEmpty(t, steps[first].Task(), "on its node, only checks and stops precede the removal of the cause")
 		})
 	}
 }

@@ -30,9 +30,9 @@ require_running() {
 	fi
 }
 
-# repeat_start FAILURE returns once a start command has succeeded. A run makes three attempts.
+# repeat_start FAILURE returns once a start command has succeeded. A run makes three attempts, if it can see that each has ended.
 repeat_start() {
-	while [ "$reaction" = retry ] && [ $attempts -lt 3 ] && [ -f "$state/start-command" ]; do
+	while [ "$reaction" = retry ] && [ $attempts -lt 3 ] && has_own_manager && [ -f "$state/start-command" ]; do
 		attempts=$((attempts + 1))
 		say "   $1. Attempt $attempts of 3."
 		sleep 3

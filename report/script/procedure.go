@@ -20,7 +20,7 @@ type backupRequest struct {
 	text   string
 }
 
-// backupRequests returns at most one request for a step.
+// backupRequests returns at most one request for a step. A plan without a loss asks for all its backups at once.
 func (r *Recovery) backupRequests() (requests []backupRequest) {
 	for at, c := range r.Plan.Procedure.Commands {
 		if !c.IsBackup {
@@ -28,7 +28,7 @@ func (r *Recovery) backupRequests() (requests []backupRequest) {
 		}
 
 		request := r.backupRequest(at)
-		if last := len(requests) - 1; last >= 0 && requests[last].before == request.before {
+		if last := len(requests) - 1; last >= 0 && r.canAskTogether(requests[last], request) {
 			requests[last].nodes = append(requests[last].nodes, request.nodes...)
 			requests[last].text += " On " + c.Node + ", " + request.text
 			continue
@@ -36,6 +36,12 @@ func (r *Recovery) backupRequests() (requests []backupRequest) {
 		requests = append(requests, request)
 	}
 	return requests
+}
+
+func (r *Recovery) canAskTogether(first, second backupRequest) bool {
+	// A copy is consistent only after the stop of its server.
+	hasStopBetween := r.has(func(c analyze.Command) bool { return isStop(c) && first.before <= c.Step && c.Step < second.before })
+	return first.before == second.before || !r.losesData() && !hasStopBetween
 }
 
 func backupBefore(requests []backupRequest, step int) (request backupRequest, isDue bool) {

@@ -29,7 +29,7 @@ stalled() {
 	if [ "$order" = together ] && [ -n "$fallbacks" ]; then abandon_joint_start "The joint start has made no progress on $self for 5 min."; fi
 #[end]
 	stop 1 "The server of $self has made no progress for 60 min: $reason
-It was not stopped. Check its log, and run this script again to keep waiting."
+This script leaves it as it is. Check its log, and run this script again to keep waiting."
 }
 
 # pause waits before the next look at the server. Every 20 seconds it shows why, and checks the members.

@@ -157,13 +157,17 @@ func TestLeftoverWithoutTablesIsNoCondition(t *testing.T) {
 	assert.False(t, f.onlyCluster(f.dir).Answer.Loses.Known)
 }
 
-// TestScriptResumesThatOfAnEarlierVersion: the ID names the notes on the hosts. Version 0.20.1 wrote these.
-// Its recovery of a position had no test, so a later script must not take that step for done.
+// TestScriptResumesThatOfAnEarlierVersion: the ID names the notes on the hosts.
+// In version 0.20.1 the recovery of a position had no test, so a later script must not take that step for done.
 func TestScriptResumesThatOfAnEarlierVersion(t *testing.T) {
 	for _, c := range []struct {
 		name, id string
 		resumes  bool
-	}{{"clean-stop-one-by-one", "id=14852668a294622d7dabe2bd", true}, {"all-killed-under-load", "id=343540e8718041f4bdb7f30d", false}} {
+	}{
+		{"clean-stop-one-by-one", "id=14852668a294622d7dabe2bd", true},  // 0.20.1
+		{"all-killed-under-load", "id=343540e8718041f4bdb7f30d", false}, // 0.20.1
+		{"all-killed-under-load", "id=5e2a77f69bb0f14f2c56a8d3", true},  // 0.21.0
+	} {
 		f := folder{t, t.TempDir()}
 		copies := fixtures.Open(t, "galera", c.name).Dir
 		for name, input := range map[string]string{"copies.sh": copies, "bundle.sh": f.newBundle(copies)} {

@@ -27,7 +27,7 @@ func joinerHasWrongOption(d *desk) {
 // joinerFailedEarlier removes the cause after the analysis, so the script must not ask for that.
 func joinerFailedEarlier(d *desk) {
 	const file = "/etc/mysql/mariadb.conf.d/99-typo.cnf"
-	d.asRoot("node3", `printf '[mysqld]\nmax_connections = many\n' >`+file+"; systemctl restart mariadb", 1)
+	d.asRoot("node3", `printf '[mysqld]\nmax_conections = 9\n' >`+file+"; systemctl restart mariadb", 1)
 	d.under(3*time.Second, func() { d.run("kill", "node1", "node2") })
 	d.wake("node1", "node2")
 	d.plan("")

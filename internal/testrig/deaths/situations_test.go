@@ -398,7 +398,7 @@ func rebootWhileReplacing(d *desk) {
 	d.plan("")
 	for reboots := 0; ; reboots++ {
 		out := d.asRoot("server2", fmt.Sprintf(`printf '\nq\n' | %s --step`, strings.TrimSuffix(localScript, " --yes")), 5)
-		if strings.Contains(out, "systemctl start") || strings.Contains(out, "This host must wait") {
+		if strings.Contains(out, "\nsystemctl start") || strings.Contains(out, "This host must wait") {
 			require.Positive(d, reboots)
 			break
 		}
