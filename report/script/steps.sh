@@ -189,6 +189,7 @@ edit_failed() {
 		if is_joint_member "$me"; then abandon_joint_start "$1."; fi #[galera]
 		replan "$1. The server had changed some before it stopped."
 	fi
+	if grep -qx 'STOP: analyze again' "$run/output"; then replan "$1. They are not as they were analyzed."; fi
 	if grep -q '^STOP: the server did not run' "$run/output"; then give_up_node "$1"; fi #[galera]
 #[end]
 	stop 1 "$1. Fix the cause, then run this script again."

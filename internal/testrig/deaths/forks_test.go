@@ -100,7 +100,7 @@ func (s *surprised) cutReplay() {
 	s.run("stop", "node1")
 	s.asRoot("node1", "truncate -s 1M /var/lib/mysql/ibdata1", 0)
 	s.plan("")
-	s.must(5, `printf 'yes\n\n\n\nq\n' | sh recover.sh --step`)
+	s.must(5, `(sed -n 's/^loses=yes/yes/p' recover.sh; printf '\n\n\nq\n') | sh recover.sh --step`)
 	s.asRoot(base, "systemctl is-active mariadb && ! mariadb -e 'SELECT 1' && ! ss -ltn | grep :3306", 0)
 	s.run("kill", base)
 	s.wake(base)

@@ -24,7 +24,7 @@ func joinerHasWrongOption(d *desk) {
 	d.must(0, "sh recover.sh --yes")
 }
 
-// joinerFailedEarlier removes the cause after the analysis, so the script must not ask for that.
+// joinerFailedEarlier has a cause that a step removes, so the script must not ask for that.
 func joinerFailedEarlier(d *desk) {
 	const file = "/etc/mysql/mariadb.conf.d/99-typo.cnf"
 	d.asRoot("node3", `printf '[mysqld]\nmax_conections = 9\n' >`+file+"; systemctl restart mariadb", 1)
@@ -32,8 +32,8 @@ func joinerFailedEarlier(d *desk) {
 	d.wake("node1", "node2")
 	d.plan("")
 
-	d.asRoot("node3", "rm "+file, 0)
 	assert.Contains(d, d.must(0, "sh recover.sh --yes"), "only if the start fails again")
+	d.asRoot("node3", "rm "+file, 0)
 }
 
 // jointMemberFails breaks the unit of the plan's base after the analysis. The other members then hang in their starts.
