@@ -120,7 +120,7 @@ func comparable(t *testing.T, d *report.Document) map[string]any {
 		}
 		for _, when := range []string{"now", "then"} { // commands of lastwrite name the paths that were given
 			answer[when] = slices.DeleteFunc(answer[when].([]any), func(c any) bool {
-				isBackup := c.(map[string]any)["backup"] == true // see TestBundleAsksForABackup
+				isBackup := c.(map[string]any)["backup"] == true // see TestBundleAsksForBackupsOfWhatIsAtRisk
 				return isBackup || strings.HasPrefix(c.(map[string]any)["run"].(string), "lastwrite ")
 			})
 		}
@@ -129,6 +129,8 @@ func comparable(t *testing.T, d *report.Document) map[string]any {
 			delete(p.(map[string]any), "script")
 			delete(p.(map[string]any), "repair")
 			delete(p.(map[string]any), "save")
+			procedure, _ := p.(map[string]any)["procedure"].(map[string]any)
+			delete(procedure, "advice") // like a backup, it is for nodes of which the input has no copy
 			basis, _ := p.(map[string]any)["basis"].([]any)
 			for _, l := range slices.Concat(p.(map[string]any)["loses"].([]any), basis) {
 				loss := l.(map[string]any)
