@@ -13,7 +13,28 @@ ours() {
 # changed_files lists the files of the located node that differ from the analysis, unless this script changed them.
 changed_files() {
 	if is_live; then return 0; fi #[galera_hosts]
-	[ -z "$analyzed" ] || say "$analyzed" | while read -r sum file; do
+	[ -n "$analyzed" ] || return 0
+#[if galera_hosts]
+	heads=$(digest_of_all)
+	if [ -s "$state/checked" ] && read -r checked <"$state/checked" && [ "$checked" = "$heads" ]; then return 0; fi
+#[end]
+
+	changes=$(compare_each_file)
+	[ -z "$changes" ] || say "$changes"
+	if [ -z "$changes" ] && [ -d "$state" ]; then say "$heads" 2>/dev/null >"$state/checked"; fi #[galera_hosts]
+}
+
+# digest_of_all covers the same bytes as compare_each_file with two processes, so a repeated check costs little.
+digest_of_all() {
+	set --
+	while read -r _ file; do set -- "$@" "$data/$file"; done <<END
+$analyzed
+END
+	head -c 16384 "$@" 2>&1 | sha256sum
+}
+
+compare_each_file() {
+	say "$analyzed" | while read -r sum file; do
 		if ours "$data/$file"; then continue; fi
 		if holds_no_entries "$file" "$sum"; then continue; fi #[raft_log]
 		actual=$(digest "$data/$file")

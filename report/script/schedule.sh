@@ -104,6 +104,8 @@ step_everywhere() {
 # require_survey checks all members, unless that has just been done.
 require_survey() { [ $is_surveyed = yes ] || require_assumptions "$everyone"; }
 
+are_all_down() { ! grep -h '^survey: ' "$scratch"/survey-* | grep -qv '^survey: down '; }
+
 # hold_everywhere keeps a server from restarting while the others are stopped.
 hold_everywhere() {
 	require_survey
@@ -112,7 +114,9 @@ hold_everywhere() {
 		run_batch "${held_nodes%% *}" hold "The service is not held"
 	fi
 #[end]
-	run_batch "$held_nodes" hold "The service is not held"
+
+	# Where all servers are down, each stop only sets its own hold.
+	are_all_down || run_batch "$held_nodes" hold "The service is not held"
 	is_surveyed=yes
 }
 
@@ -134,7 +138,7 @@ stage_on() {
 	if [ "$when" = together ] || is_in "$current" "$parallel_steps"; then
 		require_survey
 #[if galera]
-		if [ "$when" = together ] && ! cat "$scratch"/survey-* | grep '^survey: ' | grep -qv '^survey: down ' && [ -z "$(nodes_at serve)" ]; then
+		if [ "$when" = together ] && are_all_down && [ -z "$(nodes_at serve)" ]; then
 			require_assumptions "${1##* }" --alone
 		fi
 #[end]
@@ -164,7 +168,7 @@ run_batch() {
 	kill $watcher 2>/dev/null
 	[ ! -f "$scratch/watching" ] || wait $watcher
 
-	# All servers are held during the first stops, and each host checks its own before it acts.
+	# All servers are held or down during the first stops, and each host checks its own before it acts.
 	is_surveyed=no
 	if is_in "$current" "$stop_steps"; then is_surveyed=yes; fi
 	if [ -n "$(ended_with '*')" ] || [ -f "$scratch/surprises" ]; then settle_batch "$@"; fi

@@ -37,7 +37,8 @@ observe_units() {
 		inactive. | failed. | inactive.0 | failed.0) [ "$seen" = down ] || continue ;;
 		*) [ "$seen" != running ] || continue; seen=starting ;;
 		esac
-		reason="$unit is $active ($(unit_property "$unit" SubState))"
+		reason="$unit is $active"
+		[ "$seen" = down ] || reason="$reason ($(unit_property "$unit" SubState))"
 	done
 	unit_seen=$seen
 }

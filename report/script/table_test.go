@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/statetable"
 )
 
@@ -26,6 +27,7 @@ select_probe() { false; }
 
 // runEngine runs code with the functions of an engine, and returns its status and its output.
 func runEngine(t *testing.T, uses features, code string) (status int, out string) {
+	fixtures.Linux(t)
 	cmd := exec.CommandContext(t.Context(), "sh")
 	cmd.Stdin = strings.NewReader(strings.TrimSuffix(assemble(uses), "main \"$@\"\n") + engineMocks + code)
 	cmd.Dir = t.TempDir()
@@ -137,5 +139,13 @@ await '[ $waited -gt 9000 ]'`
 	for file, want := range map[string]int{"orders.ibd": 0, "db1.err": 1, "metadata1": 1} {
 		status, out := runEngine(t, onSystemd("galera"), "file="+file+" "+transfer)
 		assert.Equal(t, want, status, out)
+	}
+}
+
+func TestARepeatedCheckSeesEveryChange(t *testing.T) {
+	const checked = `data=.; echo 1 >'a b'; : >c; analyzed=$(sha256sum 'a b' c); changed_files; [ -s checked ] || echo no note; `
+	for change, want := range map[string]string{"true": "", "echo 2 >'a b'": "a b", "rm c": "c", "mv 'a b' c; : >'a b'": "a b c"} {
+		_, out := runEngine(t, onSystemd("galera"), checked+change+"; changed_files >first; echo $(changed_files)")
+		assert.Equal(t, want, out, change)
 	}
 }
