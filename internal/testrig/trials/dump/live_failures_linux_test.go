@@ -125,23 +125,33 @@ func (u *liveTrial) loadInterrupted(sql string, assertUnchanged func(string)) {
 		lock = "UPDATE live.p SET n = n WHERE id = 1"
 	}
 	for _, kill := range []string{"KILL QUERY", "KILL CONNECTION"} {
-		u.hold("BEGIN", lock)
-		ended := make(chan struct{})
-		go func() {
-			defer close(ended)
-			_, _ = u.client("SET innodb_lock_wait_timeout = 2;\n"+sql, "--force")
-		}()
-		var waiting [][2]string
-		require.Eventually(u, func() bool {
-			waiting = u.source.pairs(u.T, "SELECT trx_mysql_thread_id, '' FROM information_schema.innodb_trx WHERE trx_state = 'LOCK WAIT' AND trx_rows_modified > 0")
-			return len(waiting) > 0
-		}, time.Minute, 150*time.Millisecond)
-		u.sql(kill + " " + waiting[0][0])
-
-		<-ended
-		u.hold("ROLLBACK")
+		u.killWaitingLoad(sql, lock, kill)
 		assertUnchanged(kill)
 	}
+}
+
+// killWaitingLoad kills a load once it has changed rows, and waits for those of a locking statement.
+func (u *liveTrial) killWaitingLoad(sql, lock, kill string) {
+	defer u.hold("ROLLBACK") // also after a failure: the next test drops these tables
+	u.hold("BEGIN", lock)
+	earlierConnection := strings.TrimSpace(u.sql("SELECT CONNECTION_ID()"))
+
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		_, _ = u.client("SET innodb_lock_wait_timeout = 2;\n"+sql, "--force")
+	}()
+
+	// innodb_trx is a cache, which may still show the previous load.
+	var waiting [][2]string
+	require.Eventually(u, func() bool {
+		waiting = u.source.pairs(u.T, "SELECT trx_mysql_thread_id, '' FROM information_schema.innodb_trx "+
+			"WHERE trx_state = 'LOCK WAIT' AND trx_rows_modified > 0 AND trx_mysql_thread_id > "+earlierConnection)
+		return len(waiting) > 0
+	}, time.Minute, 150*time.Millisecond)
+
+	u.sql(kill + " " + waiting[0][0])
+	<-ended
 }
 
 // hold runs statements in the session that stays open.
