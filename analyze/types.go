@@ -513,6 +513,8 @@ type Work struct {
 	Notes  []string   // what to know about the environment before the first command
 
 	Script   string   // Run with one action on each line, "" if it is the same
+	Assumes  string   // the tests of Run that only a new analysis can satisfy once they fail, "" if it has none
+	Repeat   string   // a start without its tests of the files, which its first attempt changes; "" if it has none
 	Argument string   // the SQL statement, or the options of one start, that it gives to the server
 	Sets     []string // the lines "key: value" that an edit writes
 	Writes   []string // the lines of a file that it creates
@@ -525,6 +527,7 @@ type Work struct {
 	ReplacesPod bool     // the start deletes pods, whether or not their servers run
 	IsTest      bool     // its exit status decides whether to continue
 	TestsSpace  bool     // it tests the free space of a joiner, after the other nodes serve
+	NeedsServer bool     // it waits for a server that an earlier step has started, even if that has exited
 	IsHarmless  bool     // it changes no data and no service
 	IsAdvice    bool     // it fixes the cause of an earlier failed start, and a start without the fix cannot lose data
 	IsCompared  bool     // it prints one line, which must be the same on all its hosts

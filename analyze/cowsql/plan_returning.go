@@ -25,8 +25,10 @@ func revokeCertificates(base *member, servers []cowsql.Server) []recovery.Action
 		shell.Cmd("incus admin waitready --timeout=300"),
 		shell.Capture("c", shell.Cmd("incus admin sql global", recovery.Quote(query))),
 		shell.Pipe(shell.Cmd(`echo "$c"`), shell.Cmd("grep -oE '[0-9a-f]{64}'"), shell.Cmd("xargs -rn1 incus config trust remove")))
-	return []recovery.Action{do.Run{
+	revoke := do.Run{
 		Code: code, Later: true, Does: "revoke the certificates of the lost members",
 		Why: "keep their hosts off until this is done. Otherwise they can replace the recovered data with their own",
-	}.On(h)}
+	}.On(h)
+	revoke.NeedsServer = true
+	return []recovery.Action{revoke}
 }

@@ -113,6 +113,8 @@ type Action struct {
 	IsTest bool
 	// TestsSpace marks the test of the free space of a joiner, after the other nodes serve.
 	TestsSpace bool
+	// NeedsServer marks a Run that waits for a server which an earlier step has started.
+	NeedsServer bool
 	// IsCompared marks a Run whose one line of output must be the same on all its hosts. It needs Decides.
 	IsCompared bool
 	// IsHarmless marks a Run that changes no data and no service, such as a flush.

@@ -71,7 +71,10 @@ func (a instruction) command(line command) analyze.Command {
 		Check: a.Op == Check || a.Op == Join || a.Decides, Remote: a.Host.Remote(), Changes: a.changes(), Work: a.work(),
 	}, line.code)
 	c.Block = cmp.Or(line.block, c.Block)
-	c.Work.Script = line.code.Block()
+	c.Work.Script, c.Work.Assumes = line.code.Block(), line.assumed.Line()
+	if a.startsServer() {
+		c.Work.Repeat = line.unguarded.Line()
+	}
 	return c
 }
 

@@ -16,6 +16,9 @@ import (
 type command struct {
 	code  shell.Code     // stands alone, for JSON and the script
 	block *analyze.Block // the same for people; nil if that is the layout of code
+
+	assumed   shell.Code // the guards of code that test the analyzed files
+	unguarded shell.Code // code without any guard
 }
 
 // only returns code as the only command of an action.
@@ -63,7 +66,7 @@ func worded(a instruction, do func(*step)) command {
 			s.checks = lists.Map(a.results(), s.test)
 		}
 	}
-	c := command{code: alone.code()}
+	c := command{code: alone.code(), assumed: alone.assumed()}
 	if !strings.Contains(c.code.Line(), "\n") { // see shell.Code.Block
 		c.block = pasted.block()
 	}
@@ -75,7 +78,9 @@ func behindGuards(a instruction, code shell.Code) command {
 	if len(a.Guards)+len(a.Results) == 0 && a.Dir+a.Failure == "" || strings.HasPrefix(code.Line(), analyze.Task("")) {
 		return command{code: code}
 	}
-	return worded(a, func(s *step) { s.do(code) })
+	c := worded(a, func(s *step) { s.do(code) })
+	c.unguarded = code
+	return c
 }
 
 // ownCode returns the commands of a Run.
@@ -211,6 +216,21 @@ func (s *step) code() shell.Code {
 		all = append(all, clauses(s.failureOf(action), action)...)
 	}
 	return untilFailure(all, s.dir != "" || !s.Code.IsEmpty() || s.fillsNewDirectory() || s.isBound)
+}
+
+// assumed returns the guards whose failure needs a new analysis.
+func (s *step) assumed() shell.Code {
+	var tests []shell.Code
+	for i, test := range s.guards {
+		if s.refusals[i] == analyzeAgain {
+			tests = append(tests, test)
+		}
+	}
+
+	if len(tests) == 0 || !s.Host.seesFiles() {
+		return shell.Code{}
+	}
+	return shell.And(shell.Cmd(prose.If(s.dir != "", "cd %s", Quote(s.dir))), shell.And(tests...))
 }
 
 // unlessDone ends a command whose result is there already. Unlike a pasted block it then succeeds: the file may have

@@ -125,6 +125,7 @@ func (a instruction) work() *analyze.Work {
 	w.ReplacesPod = h.inBlocks() && a.startsServer()
 	w.IsTest = a.IsTest
 	w.TestsSpace = a.TestsSpace
+	w.NeedsServer = a.NeedsServer
 	w.StopsServing, w.ComparesRows = a.stopsServing, a.comparesRows
 	w.Recovers = a.Recovers
 	w.IsCompared = a.IsCompared

@@ -3,9 +3,10 @@
 
 ready_to_start() {
 	if [ "$node_state" = failed ]; then prepare_repeat; fi
+	if is_replay_pending; then prepare_repeat; fi #[galera]
 	data_shape >"$state/before-start"
 	start_time 1 >"$state/boot" #[raft_log]
-	record "$state/start-command" "$command"
+	record "$state/start-command" "${plain_start:-$command}"
 	is_watching=yes
 
 	if [ "$first_stage" != start ] || is_in "$node_state" 'down open unknown'; then
@@ -54,11 +55,11 @@ repeat_start() {
 
 # prepare_repeat adapts $command to a node whose start has failed.
 prepare_repeat() {
+	command=${plain_start:-$command} # the guards of the first start test files that it has changed
 	for unit in $(services); do systemctl reset-failed "$unit" 2>/dev/null; done #[systemd]
 	if has_daemon_exited; then command="systemctl restart --no-block ${units%% *}"; fi #[systemd incus]
 	if has_snap_daemon_failed; then command="systemctl restart $(snap_daemon)"; fi #[snap]
 	discard_partial_transfer #[galera]
-	command=${plain_start:-$command} # the guards of the first start test files that it has changed
 }
 
 # give_up_node FAILURE ends a run for a fault that concerns only this host. --ssh may continue with the others.

@@ -3,7 +3,6 @@ package script
 import (
 	"bytes"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -19,7 +18,7 @@ const roleIntroduction = `
 # seen starting may have changed its files only if it has a restart_limit: the highest seqno that it may then recover.
 # shellcheck disable=SC2016,SC2209 # these are texts and commands for later
 select_role() {
-allows_shutdown=no was_starting=no lacked_quorum=no restart_limit='' needed_mib=0 ask_transfer='' plain_start='' advice=''
+allows_shutdown=no was_starting=no lacked_quorum=no restart_limit='' needed_mib=0 ask_transfer='' advice=''
 case $1 in
 `
 
@@ -56,7 +55,7 @@ func (r *Recovery) roleSettings(s *schedule, site analyze.Site) []setting {
 	// No step depends on the files of a Raft member that is only restarted.
 	allowsShutdown := role.AllowsShutdown() || r.Cluster.System == "cowsql" && role.IsStopped && !role.IsEdited
 
-	settings := []setting{
+	return []setting{
 		{name: "allows_shutdown", value: prose.If(allowsShutdown, "yes")},
 		{name: "was_starting", value: prose.If(wasStarting(role), "yes")},
 		{name: "lacked_quorum", value: prose.If(role.Observed.Running && role.Observed.State() != analyze.StateServing, "yes")},
@@ -65,12 +64,6 @@ func (r *Recovery) roleSettings(s *schedule, site analyze.Site) []setting {
 		{name: "ask_transfer", value: prose.If(hasUnit && role.IsStopped, "%s", role.NewTransferTest())},
 		{name: "advice", value: r.text(strings.Join(advice, " "))},
 	}
-
-	hasOptions := slices.ContainsFunc(own, func(c analyze.Command) bool { return isStart(c) && c.Work.Argument != "" })
-	if hasUnit && s.isJoiner(site.Node) && !hasOptions {
-		settings = append(settings, setting{name: "plain_start", value: site.Probe.Join})
-	}
-	return settings
 }
 
 func wasStarting(role recovery.Role) bool { return role.Observed.NeedsStop() && !role.Observed.IsUp() }

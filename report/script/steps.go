@@ -88,8 +88,8 @@ func (n stepNotation) writeCommands(b *bytes.Buffer, commands []analyze.Command,
 		if c.Work.IsCompared {
 			b.WriteString("compared\n")
 		}
-		if kind := kindOf(c.Work); kind != "" && n.hasKinds {
-			fmt.Fprintf(b, "kind %s\n", kind)
+		if n.hasKinds {
+			describeWork(b, c.Work)
 		}
 		code := restoreCode(b, &c, cmp.Or(c.Work.Script, c.Run))
 		end := "END"
@@ -97,6 +97,19 @@ func (n stepNotation) writeCommands(b *bytes.Buffer, commands []analyze.Command,
 			end += "_"
 		}
 		fmt.Fprintf(b, "run %s <<'%s'\n%s\n%s\n", how(&c, check), end, code, end)
+	}
+}
+
+// describeWork writes what the engine needs to know about the next command besides its code.
+func describeWork(b *bytes.Buffer, w *analyze.Work) {
+	if kind := kindOf(w); kind != "" {
+		fmt.Fprintf(b, "kind %s\n", kind)
+	}
+	if w.Assumes != "" && len(w.Files) > 0 {
+		fmt.Fprintf(b, "assumes %s\n", recovery.Quote(w.Assumes))
+	}
+	if w.Repeat != "" {
+		fmt.Fprintf(b, "repeats %s\n", recovery.Quote(w.Repeat))
 	}
 }
 
@@ -109,6 +122,8 @@ func kindOf(w *analyze.Work) string {
 		return "advice"
 	case w.TestsSpace:
 		return "space"
+	case w.NeedsServer:
+		return "client"
 	}
 	return ""
 }

@@ -20,13 +20,21 @@ unasked() { next_asks=no; }
 # compared marks the next command as a check whose one line of output must be the same on all hosts of its step.
 compared() { next_is_compared=yes; }
 
-# kind recovers|advice|space marks the next command: a crash recovery, the fix of an earlier failure, or the test of a joiner's disk.
+# kind recovers|advice|space|client marks the next command: a crash recovery, the fix of an earlier failure,
+# the test of a joiner's disk, or a change through a running server.
 kind() { next_kind=$1; }
+
+# assumes TEST repeats the guards of the next command that test the analyzed files. It tells why that command has failed.
+assumes() { next_assumed=$1; }
+
+# repeats COMMAND has the next start without its guards, for the attempts after the first. #[hosts]
+repeats() { next_start=$1; } #[hosts]
 
 # run HOW [CONDITION or FILE...] has a command of the current step.
 run() {
-	count=$((count + 1)) how=$1 asks=$next_asks command_kind=$next_kind
-	next_asks=yes next_kind=''
+	count=$((count + 1)) how=$1 asks=$next_asks command_kind=$next_kind assumed=${next_assumed:-true}
+	next_asks=yes next_kind='' next_assumed=''
+	plain_start=${next_start:-} next_start='' #[hosts]
 	is_compared=${next_is_compared:-no} next_is_compared=no
 	shift
 	case $how in starts | forms | asks | waits) serves=yes ;; esac #[hosts]
@@ -116,7 +124,7 @@ perform() {
 	unpack
 	mkdir -p "$run" || stop 1 "Cannot write to $state. Is the disk full?"
 	if [ "$command_kind" = space ]; then require_space; mark_done; return; fi #[galera_hosts]
-	case $how.$command in edits.*waitready*) await_answer ;; esac # that would wait for a daemon that has exited #[incus]
+	if [ "$command_kind" = client ]; then await_answer; fi # it would wait for a daemon that has exited #[incus]
 
 	case $how in
 	edits | moves) [ $# -eq 0 ] || before_edit "$@" ;;
@@ -182,16 +190,16 @@ command_failed() {
 
 edit_failed() {
 	revert_edit
-#[if hosts]
 
-	# A guard has refused the files that a server left, so the step would fail again.
-	if [ -s "$state.rewritten" ] && grep -q '^STOP: the data has changed' "$run/output"; then
-		if is_joint_member "$me"; then abandon_joint_start "$1."; fi #[galera]
+	# A guard has refused the files, so the step would fail again.
+	if ! (eval "$assumed") </dev/null >/dev/null 2>&1; then
+		[ -s "$state.rewritten" ] || replan "$1. They are not as they were analyzed."
+		if is_joint_member "$me"; then abandon_joint_start "$1."; fi #[galera_hosts]
 		replan "$1. The server had changed some before it stopped."
 	fi
-	if grep -qx 'STOP: analyze again' "$run/output"; then replan "$1. They are not as they were analyzed."; fi
-	if grep -q '^STOP: the server did not run' "$run/output"; then give_up_node "$1"; fi #[galera]
-#[end]
+
+	# Any position, even a wrong one, concerns the whole plan. A server that prints none concerns only its host. #[galera_hosts]
+	if [ "$command_kind" = recovers ] && ! grep -q 'Recovered position' "$run/output"; then give_up_node "$1"; fi #[galera_hosts]
 	stop 1 "$1. Fix the cause, then run this script again."
 }
 

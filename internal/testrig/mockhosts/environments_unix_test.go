@@ -298,3 +298,30 @@ func TestEveryRunner(t *testing.T) {
 		})
 	}
 }
+
+// An interrupted typed step has left its temporary file, and the first start of each daemon fails inside an active snap.
+func TestASnapServesDespiteALeftoverAndAnExit(t *testing.T) {
+	t.Parallel()
+	fixtures.Linux(t)
+	r := runners()["snap"]
+	r.files = map[string]string{r.data + "/.incoming": "half a segment"}
+	r.programs["microk8s"] = unitProgram + `; [ "$1" != kubectl ] || [ -e "$HOST/restarted" ]`
+	r.programs["systemctl"] = `case $1 in
+restart) echo "$2" >"$HOST/restarted" ;;
+show) [ ! -e "$HOST/runs" ] || [ -e "$HOST/restarted" ] || echo ActiveState=failed ;;
+esac`
+	hosts := r.hosts(t, r.cluster(t), []string{"sh"})
+
+	p := operator.NewPerson(t, func(host, command string) (int, string) { return hosts[host].on(command) })
+	for name, h := range hosts {
+		p.Next[name] = "sh " + h.script() + " --yes"
+	}
+	for p.Round() {
+	}
+
+	assert.Zero(t, p.Failed)
+	for _, h := range hosts {
+		h.run(0, "Serving on", "--yes")
+		assert.FileExists(t, filepath.Join(h.dir, "restarted"))
+	}
+}

@@ -4,6 +4,7 @@ package mockhosts
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -164,6 +165,24 @@ func TestAFailedEditAfterAnAcceptedStopResumes(t *testing.T) {
 
 		s.env = append(s.env, "RECOVERS=")
 		s.runBeside(0, "--yes")
+		s.assertServing(allNodes)
+	})
+}
+
+// Each look at the joiner takes 20 minutes, and its transfer needs nine of them.
+func TestALongTransferIsAwaited(t *testing.T) {
+	t.Parallel()
+	withSite(t, "node-voted-out-inconsistent", "continue-from-node1", func(s sshSite) {
+		date, err := exec.LookPath("date")
+		require.NoError(t, err)
+		const chunks = `chunks=$(cat "$DATA/received" 2>/dev/null | wc -l); `
+		s.program("date", chunks+`[ "$1" = +%s ] || exec `+date+` "$@"; echo $(($(`+date+` +%s) + chunks * 1200))`)
+		s.program("sleep", `[ "${HOST##*/}.$(unit)" != node3.active ] || echo >>"$DATA/received"`)
+		s.program("mariadb", chunks+`step=Synced; [ "${HOST##*/}" != node3 ] || [ $chunks -ge 9 ] || step=Joined
+`+strings.ReplaceAll(hostPrograms()["mariadb"], "Synced", "'$step'"))
+
+		s.host("node3").do(`cp "$DATA/measured-position" "$HOST/innodb"`)
+		assert.Regexp(t, `node3: +waiting for 9\d{3} s`, s.runBeside(0, "--yes"))
 		s.assertServing(allNodes)
 	})
 }
