@@ -30,8 +30,16 @@ func askForPositions(g *group) (plan.Draft, bool) {
 		d.Never = append(d.Never, neverDisturb(up))
 		return d, true
 	}
+
+	// InnoDB aborts a recovery whose redo log names a missing tablespace, so that server may never print a position.
+	incomplete := lists.Where(unread, func(m *model) bool { return len(m.Lost) > 0 })
+	if unread = lists.Where(unread, func(m *model) bool { return len(m.Lost) == 0 }); len(unread) == 0 {
+		return plan.Draft{}, false
+	}
+
 	title := fmt.Sprintf("Do not bootstrap yet: InnoDB is encrypted on %s. Run --wsrep-recover to read the position, then continue from the highest seqno",
 		prose.Join(names(unread)))
+	title += prose.If(len(incomplete) > 0, ". %s may be ahead: restore the missing table files first, if you can", prose.Join(names(incomplete)))
 	read := lists.Map(unread, func(m *model) recovery.Action {
 		return do.Run{
 			Code: shell.Pipe(m.host().RecoveryCommand(), shell.Cmd("grep 'Recovered position'")),
