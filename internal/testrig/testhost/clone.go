@@ -17,6 +17,11 @@ func (h *Host) copyDisk(ctx context.Context, target *Host) error {
 	if err := os.MkdirAll(target.dir, 0o755); err != nil {
 		return err
 	}
+	if h.network.HasImages {
+		if err := Copy(ctx, h.imageFile(), target.imageFile()); err != nil {
+			return err
+		}
+	}
 	return copyWithout(ctx, h.diskDir(), target.diskDir(), layers)
 }
 

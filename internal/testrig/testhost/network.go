@@ -114,8 +114,9 @@ func (n *Network) createSwitch(ctx context.Context) error {
 // The clones are powered off. The caller destroys them before the originals, also after an error.
 func (n *Network) Clone(ctx context.Context, dir string) (*Network, error) {
 	clone := &Network{Dir: dir, Root: n.Root, Prefix: n.Prefix, EngineDirs: n.EngineDirs, Files: n.Files, origin: cmp.Or(n.origin, n)}
-	if n.HasImages {
-		return clone, errors.New("hosts with images cannot be cloned")
+	clone.HasImages = n.HasImages
+	if n.HasImages && slices.ContainsFunc(n.Hosts(), (*Host).IsOn) { // the image lacks what is in the page cache
+		return clone, errors.New("hosts with images can be cloned only while they are off")
 	}
 	if err := clone.createSwitch(ctx); err != nil {
 		return clone, err

@@ -46,7 +46,7 @@ type selfStarter interface {
 	startUnits() (hasStarted, hasFormed bool)
 }
 
-// A cutLife is a life on hosts that lose their page cache. They cannot be cloned for a control, and may really lose writes, so
+// A cutLife is a life on hosts that lose their page cache. They may really lose writes, so
 // each outage is graded by its truth. The life ends after the first outage that violates a property.
 type cutLife struct {
 	*life

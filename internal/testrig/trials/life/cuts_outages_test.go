@@ -146,9 +146,8 @@ func (l *cutLife) cut(hosts ...*host) {
 	for _, h := range hosts {
 		l.setMarker(h)
 	}
-	require.NoError(l, testhost.CutPower(l.ctx, hosts...))
+	l.powerOff(hosts...)
 	l.wasCut = true
-	l.notef("%v lost power", names(hosts))
 }
 
 // bootAfterCut powers hosts on, and counts whether they have lost their page cache. Their servers stay down.

@@ -131,9 +131,13 @@ func (l *life) kill(hosts ...*host) {
 	require.NoError(l, l.family.killServers(hosts))
 }
 
-// powerOff keeps the page cache. cutLife.cut loses it.
+// powerOff keeps the page cache, except at a site that loses it.
 func (l *life) powerOff(hosts ...*host) {
 	l.notef("%v lose power", names(hosts))
+	if l.site.has(losesPageCache) {
+		require.NoError(l, testhost.CutPower(l.ctx, lists.Where(hosts, (*host).IsOn)...))
+		return
+	}
 	require.NoError(l, testhost.Each(hosts, (*host).PowerOff))
 }
 

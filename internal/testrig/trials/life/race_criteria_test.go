@@ -25,7 +25,7 @@ func (r raceResult) check() error {
 		return errors.New("no member serves, so the loss is unknown: " + ours.Failure)
 	case ours.IsFinished && !ours.HasEqualRows:
 		return errors.New("the members' rows are unequal or unreadable")
-	case !r.IsHard && ours.Lost > 0: // an ordinary outage leaves every write on a member that returns
+	case r.Category != hard && ours.Lost > 0: // an ordinary outage leaves every write on a member that returns
 		return fmt.Errorf("%d acknowledged writes are lost", ours.Lost)
 	case guide.Lost != unmeasured && ours.Lost > guide.Lost:
 		return fmt.Errorf("%d acknowledged writes are lost, and the guide loses %d", ours.Lost, guide.Lost)
@@ -43,9 +43,9 @@ func isUpperBound(stated analyze.Losses) bool {
 // checkMedians grades each family whose ordinary outages all have a result.
 func checkMedians(results []raceResult) (failures error) {
 	for family := range families {
-		rows := inGroup(results, groupName(false, family))
+		rows := inGroup(results, groupName(ordinary, family))
 		isPending := func(o listedOutage) bool {
-			return !o.isHard && o.family == family && !slices.ContainsFunc(rows, func(r raceResult) bool { return r.Outage == o.name })
+			return o.category == ordinary && o.family == family && !slices.ContainsFunc(rows, func(r raceResult) bool { return r.Outage == o.name })
 		}
 		if len(rows) == 0 || slices.ContainsFunc(listedOutages, isPending) {
 			continue
@@ -65,17 +65,17 @@ func TestCriteriaOfAnOutage(t *testing.T) {
 	five := analyze.Losses{Kind: analyze.LosesData, Entries: 5, Amount: "5 transactions"}
 
 	assert.NoError(t, raceResult{Lastwrite: losing(0), Guide: losing(0)}.check())
-	assert.NoError(t, raceResult{IsHard: true, Lastwrite: losing(5), Guide: losing(5), Announced: five}.check())
-	assert.NoError(t, raceResult{IsHard: true, Lastwrite: losing(5), Guide: down, Announced: five}.check())
+	assert.NoError(t, raceResult{Category: hard, Lastwrite: losing(5), Guide: losing(5), Announced: five}.check())
+	assert.NoError(t, raceResult{Category: hard, Lastwrite: losing(5), Guide: down, Announced: five}.check())
 
 	for name, r := range map[string]raceResult{
 		"a stop":              {Lastwrite: routeResult{HasEqualRows: true}, Guide: losing(0)},
-		"both stay down":      {IsHard: true, Lastwrite: down, Guide: down},
+		"both stay down":      {Category: hard, Lastwrite: down, Guide: down},
 		"unequal rows":        {Lastwrite: routeResult{IsFinished: true}, Guide: down},
 		"an ordinary loss":    {Lastwrite: losing(5), Guide: losing(5), Announced: five},
-		"more than the guide": {IsHard: true, Lastwrite: losing(5), Guide: losing(4), Announced: five},
-		"more than announced": {IsHard: true, Lastwrite: losing(6), Guide: losing(9), Announced: five},
-		"a condition":         {IsHard: true, Lastwrite: losing(1), Guide: losing(9), Announced: analyze.Losses{Kind: analyze.LosesNothing}},
+		"more than the guide": {Category: hard, Lastwrite: losing(5), Guide: losing(4), Announced: five},
+		"more than announced": {Category: hard, Lastwrite: losing(6), Guide: losing(9), Announced: five},
+		"a condition":         {Category: hard, Lastwrite: losing(1), Guide: losing(9), Announced: analyze.Losses{Kind: analyze.LosesNothing}},
 	} {
 		assert.Error(t, r.check(), name)
 	}
@@ -85,7 +85,7 @@ func TestCriterionOfTheMedians(t *testing.T) {
 	all := func(ours, guides float64) (results []raceResult) {
 		for _, o := range listedOutages {
 			results = append(results, raceResult{
-				Family: o.family, Outage: o.name, IsHard: o.isHard,
+				Family: o.family, Outage: o.name, Category: o.category,
 				Lastwrite: routeResult{FirstWrite: ours}, Guide: routeResult{IsFinished: true, FirstWrite: guides},
 			})
 		}

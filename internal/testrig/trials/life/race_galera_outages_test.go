@@ -113,3 +113,13 @@ func damagedNewest(damage string) func(*galera) scene {
 		return scene{}
 	}
 }
+
+// mistakeOnStale returns an outage in which an earlier operator has taken the stale node for the newest.
+func mistakeOnStale(mistake string) func(*galera) scene {
+	return func(g *galera) scene {
+		stale, others := g.divide(1)
+		g.stop(stale...)
+		g.cutWhileWriting(others...)
+		return scene{disabled: names(g.members), afterBoot: func() { g.on(g.member(stale[0].Name), "cd "+g.dataDir()+" && "+mistake) }}
+	}
+}

@@ -82,7 +82,7 @@ func (c *race) timeRoute(route string, follow func() error) routeResult {
 	require.NoError(c, c.desk.Connect(c.ctx, c.members))
 
 	// Clients of a side that still serves would change the loss while the routes are compared.
-	holdsClients := c.outage.isHard && len(c.servingMembers()) > 0
+	holdsClients := c.outage.category == hard && len(c.servingMembers()) > 0
 	result := routeResult{FirstWrite: never, AllMembers: never, Load: loadAverage()}
 	c.lap = &lap{began: time.Now(), transcript: transcript}
 	defer func() { c.lap = nil }()

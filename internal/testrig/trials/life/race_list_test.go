@@ -1,18 +1,27 @@
 package life
 
+// A category is a set of outages that are counted together.
+type category string
+
+const (
+	ordinary category = "ordinary"
+	mishap   category = "mishap" // an ordinary outage, with a lost page cache or an operator's mistake
+	hard     category = "hard"
+)
+
 // A listedOutage is one entry of the race. The seed draws its victims and the amount of its writes.
 type listedOutage struct {
 	name, family string
 	site         site
 	cause        func(family) scene
-	isHard       bool
+	category     category
 	hasSurvivor  bool // a server still runs, so each route gets its own repetition of the outage
 }
 
-func (o listedOutage) fullName() string { return groupName(o.isHard, o.family) + "/" + o.name }
+func (o listedOutage) fullName() string { return groupName(o.category, o.family) + "/" + o.name }
 
-func (o listedOutage) hard() listedOutage {
-	o.isHard = true
+func (o listedOutage) as(c category) listedOutage {
+	o.category = c
 	return o
 }
 
@@ -22,11 +31,11 @@ func (o listedOutage) withSurvivor() listedOutage {
 }
 
 func ofGalera(name string, s site, cause func(*galera) scene) listedOutage {
-	return listedOutage{name: name, family: "galera", site: s, cause: func(f family) scene { return cause(f.(*galera)) }}
+	return listedOutage{name: name, family: "galera", site: s, category: ordinary, cause: func(f family) scene { return cause(f.(*galera)) }}
 }
 
 func ofIncus(name string, s site, cause func(*incus) scene) listedOutage {
-	return listedOutage{name: name, family: "incus", site: s, cause: func(f family) scene { return cause(f.(*incus)) }}
+	return listedOutage{name: name, family: "incus", site: s, category: ordinary, cause: func(f family) scene { return cause(f.(*incus)) }}
 }
 
 // The sites of the race.
@@ -35,6 +44,7 @@ var (
 	manualSite    = site{debianUnit, startsByHand, noBinlog, byRsync}
 	redHatSite    = site{redHatUnit, startsByHand, binlogInData, byRsync, passwordAccess}
 	containerSite = site{inContainer, startsAtBoot, noBinlog, byMariabackup, passwordAccess}
+	volatileSite  = site{debianUnit, startsAtBoot, noBinlog, byRsync, losesPageCache}
 
 	incus6Cluster = site{incus6, startsAtBoot}
 	incus7Cluster = site{incus7, startsAtBoot}
@@ -65,14 +75,21 @@ var listedOutages = []listedOutage{
 	ofIncus("incus7-lost-quorum", incus7Cluster, (*incus).twoStayOff).withSurvivor(),
 	ofIncus("incus7-new-addresses", incus7Cluster, (*incus).newAddresses),
 
-	ofGalera("stale-bootstrap-serving", debianSite, (*galera).staleBootstrap).hard(),
-	ofGalera("stale-bootstrap-down", redHatSite, (*galera).staleBootstrap).hard(),
-	ofGalera("split-brain-debian", manualSite, (*galera).splitBrain).hard(),
-	ofGalera("split-brain-docker", containerSite, (*galera).splitBrain).hard(),
-	ofGalera("damaged-newest-table", manualSite, damagedNewest("rm shop/products.ibd")).hard(),
-	ofGalera("damaged-newest-ibdata", redHatSite, damagedNewest("truncate --size 1M ibdata1")).hard(),
-	ofIncus("incus6-torn-segment", incus6Server, (*incus).tornSegment).hard(),
-	ofIncus("incus7-torn-segment", incus7Server, (*incus).tornSegment).hard(),
-	ofIncus("incus6-past-last-snapshot", incus6Server, (*incus).pastLastSnapshot).hard(),
-	ofIncus("incus7-past-last-snapshot", incus7Server, (*incus).pastLastSnapshot).hard(),
+	ofGalera("stale-bootstrap-serving", debianSite, (*galera).staleBootstrap).as(hard),
+	ofGalera("stale-bootstrap-down", redHatSite, (*galera).staleBootstrap).as(hard),
+	ofGalera("split-brain-debian", manualSite, (*galera).splitBrain).as(hard),
+	ofGalera("split-brain-docker", containerSite, (*galera).splitBrain).as(hard),
+	ofGalera("damaged-newest-table", manualSite, damagedNewest("rm shop/products.ibd")).as(hard),
+	ofGalera("damaged-newest-ibdata", redHatSite, damagedNewest("truncate --size 1M ibdata1")).as(hard),
+	ofIncus("incus6-torn-segment", incus6Server, (*incus).tornSegment).as(hard),
+	ofIncus("incus7-torn-segment", incus7Server, (*incus).tornSegment).as(hard),
+	ofIncus("incus6-past-last-snapshot", incus6Server, (*incus).pastLastSnapshot).as(hard),
+	ofIncus("incus7-past-last-snapshot", incus7Server, (*incus).pastLastSnapshot).as(hard),
+
+	ofGalera("unsynced-staggered-cuts", volatileSite, (*galera).staggeredCuts).as(mishap),
+	ofGalera("unsynced-host-stays-off", volatileSite, (*galera).hostStaysOff).as(mishap),
+	ofIncus("unsynced-incus", site{incus6, startsAtBoot, losesPageCache}, (*incus).staggeredKills).as(mishap),
+	ofGalera("refused-bootstrap", manualSite, mistakeOnStale("! galera_new_cluster")).as(mishap),
+	ofGalera("flag-on-wrong-host", redHatSite, mistakeOnStale("sed -i '/^safe_to_bootstrap/s/0/1/' grastate.dat")).as(mishap),
+	ofGalera("deleted-state-file", containerSite, mistakeOnStale("rm grastate.dat")).as(mishap),
 }

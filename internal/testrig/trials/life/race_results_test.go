@@ -43,18 +43,16 @@ type routeResult struct {
 type raceResult struct {
 	Program          string // its digest
 	Family, Outage   string
-	IsHard           bool
+	Category         category
 	Seed             uint64
 	Lastwrite, Guide routeResult
 	Announced        analyze.Losses
 	Files            string
 }
 
-func (r raceResult) group() string { return groupName(r.IsHard, r.Family) }
+func (r raceResult) group() string { return groupName(r.Category, r.Family) }
 
-func groupName(isHard bool, family string) string {
-	return prose.Either(isHard, "hard/", "ordinary/") + family
-}
+func groupName(c category, family string) string { return string(c) + "/" + family }
 
 // A resultBook is the directory in which the runs of a race add up. A repeated outage does not replace its earlier result.
 type resultBook struct{ dir, program string }

@@ -38,6 +38,9 @@ func (l *life) snapshotIn(dir string) *testhost.Network {
 	l.load(l.members...)
 	for _, h := range slices.Backward(l.members) {
 		l.stop(h)
+		if l.site.has(losesPageCache) {
+			l.on(h, "sync")
+		}
 	}
 
 	require.NoError(l, l.cluster.Shutdown())

@@ -103,7 +103,7 @@ func TestRace(t *testing.T) {
 
 // runRoutes lets the routes take turns in going first.
 func (c *race) runRoutes(formed *testhost.Network) raceResult {
-	result := raceResult{Outage: c.outage.name, Family: c.outage.family, IsHard: c.outage.isHard, Seed: c.seed, Files: c.out}
+	result := raceResult{Outage: c.outage.name, Family: c.outage.family, Category: c.outage.category, Seed: c.seed, Files: c.out}
 	order := []string{guideRoute, lastwriteRoute}
 	if (c.seed+c.number)%2 == 0 {
 		slices.Reverse(order)
@@ -152,7 +152,7 @@ func (c *race) arrive(stage func() scene) inventory {
 	for attempt := 1; ; attempt++ {
 		s := stage()
 		c.members = except(c.members, s.lost...)
-		if c.outage.isHard || len(c.servingMembers()) == 0 {
+		if c.outage.category == hard || len(c.servingMembers()) == 0 {
 			return s.inventory
 		}
 

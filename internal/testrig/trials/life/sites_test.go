@@ -49,8 +49,9 @@ const (
 	byOpenStackOperator trait = "the OpenStack operator's settings"
 	byBitnamiChart      trait = "the Bitnami chart's settings"
 
+	losesPageCache trait = "hosts that lose their page cache"
+
 	// Only the power cuts have these.
-	losesPageCache    trait = "hosts that lose their page cache"
 	encrypted         trait = "encryption"
 	noUndoTablespaces trait = "no undo tablespaces"
 	withArbitrator    trait = "garbd as the third member"
