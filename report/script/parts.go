@@ -93,6 +93,9 @@ func selectLines(part string, uses features) string {
 	return b.String()
 }
 
+// entryPoints are main, and the functions that the plan's tables call.
+var entryPoints = []string{"main", "node", "step", "action", "unasked", "compared", "kind", "assumes", "repeats", "expect_backup", "run", "root"}
+
 // calledFunctions returns the functions that main and the plan's tables can reach. Any mention
 // outside a comment counts as a call, because functions are also passed by name.
 func calledFunctions(code string) map[string]bool {
@@ -101,7 +104,7 @@ func calledFunctions(code string) map[string]bool {
 		bodies[m[1]] = comment.ReplaceAllString(m[0], "")
 	}
 	called := map[string]bool{}
-	for queue := []string{"main", "node", "step", "action", "unasked", "compared", "kind", "expect_backup", "run", "root"}; len(queue) > 0; queue = queue[1:] {
+	for queue := slices.Clone(entryPoints); len(queue) > 0; queue = queue[1:] {
 		if name := queue[0]; bodies[name] != "" && !called[name] {
 			called[name] = true
 			queue = append(queue, identifier.FindAllString(bodies[name], -1)...)

@@ -149,3 +149,16 @@ func TestARepeatedCheckSeesEveryChange(t *testing.T) {
 		assert.Equal(t, want, out, change)
 	}
 }
+
+func TestAFailedEditEndsByItsCause(t *testing.T) {
+	const edit = `run=. stage=2 assumed=true command_kind=''; : >output
+revert_edit() { :; }; failure_details() { :; }
+`
+	for setting, want := range map[string]int{
+		"true": 1, "assumed=false": 4, "command_kind=recovers assumed=false": 4,
+		"command_kind=recovers": 8, "command_kind=recovers; echo WSREP: Recovered position: a:1 >output": 1,
+	} {
+		status, out := runEngine(t, onSystemd("galera"), edit+setting+"; edit_failed failed")
+		assert.Equal(t, want, status, "%s: %s", setting, out)
+	}
+}

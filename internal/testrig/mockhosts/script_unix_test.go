@@ -161,6 +161,7 @@ func (h *scriptHost) runBeside(status int, args ...string) string {
 	h.Helper()
 	got, out := h.try(args...)
 	require.Equal(h, status, got, "%s", out)
+	assert.NotRegexp(h, `\.sh: (line )?\d+: \w+: (command )?not found`, out)
 	return out
 }
 
