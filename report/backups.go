@@ -84,7 +84,13 @@ type Backup struct {
 	Size   int64  `json:"size,omitempty"`   // stored bytes
 	Tables int    `json:"tables,omitempty"` // of the application, in a dump
 	Rows   int64  `json:"rows,omitempty"`
+
+	// IsIncomplete says that it fails the check even if it can be restored: it lacks data that earlier backups have.
+	IsIncomplete bool `json:"incomplete,omitempty"`
 }
+
+// ShownVerdict returns the verdict for people, for whom a backup that fails the check is never good.
+func (b Backup) ShownVerdict() string { return prose.Either(b.IsIncomplete, BackupBad, b.Verdict) }
 
 // SizeText returns the size for people, "-" if there is none.
 func (b Backup) SizeText() string { return prose.Either(b.Size == 0, "-", prose.Size(b.Size)) }

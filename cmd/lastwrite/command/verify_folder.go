@@ -71,7 +71,7 @@ func (o *verifyOptions) printFolder(env Env, w io.Writer, v *verify.Result, requ
 		if len(nodes) > 0 && nodes[0].Name == b.Name {
 			n = nodes[0]
 			nodes = nodes[1:]
-			word = verdictWord(n.Verdict)
+			word = verdictWord(prose.Either(b.IsIncomplete, report.BackupBad, n.Verdict))
 		}
 		when := prose.Either(b.Time.IsZero(), "-", b.Time.Format("2006-01-02 15:04"))
 		line := fmt.Sprintf("%s  %-*s  %-16s  %-*s  %8s  %s", word, min(nameWidth, widestColumn), escape.Text(b.Name), when,

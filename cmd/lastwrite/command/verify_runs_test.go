@@ -122,6 +122,7 @@ func TestPackedBackupsAreCompared(t *testing.T) {
 	status, output := f.run(nil, "verify", "--latest", f.dir)
 	assert.Equal(t, 1, status)
 	assert.Contains(t, output, "lacks the database wiki")
+	assert.Equal(t, 2, strings.Count(output, "\nBAD "), "the row of that dump, and the reason: %s", output)
 }
 
 func TestFilesBesideTheDumps(t *testing.T) {

@@ -20,6 +20,8 @@ type Changes struct {
 	Losses   []string      // they fail the check
 	Warnings []string      // about the run before, so they end with the next one
 	Names    analyze.Names // of the databases and tables in these texts
+
+	Incomplete *Backup // the newest one, if a loss is about its contents
 }
 
 // BaselineLayout is the form of Options.Baseline on the command line, in UTC.
@@ -27,6 +29,7 @@ const BaselineLayout = "2006-01-02T15:04"
 
 // addLasting adds a loss that is found again every night, and says how to accept it.
 func (c *Changes) addLasting(text string, newest *Backup) {
+	c.Incomplete = newest
 	c.Losses = append(c.Losses, text+"; if that is intended, add --baseline "+newest.earliestTime().UTC().Format(BaselineLayout))
 }
 
@@ -91,12 +94,13 @@ func (f *Folder) compareContents(ctx context.Context, s *Series) {
 	if largest != nil {
 		c.addLasting(cmp.Or(largest.describeDatabases(&c.Names), largest.describeTables(&c.Names)), newest)
 	} else if recent != nil {
-		c.addRecent(recent)
+		c.addRecent(recent, newest)
 	}
 }
 
-func (c *Changes) addRecent(d *difference) {
+func (c *Changes) addRecent(d *difference, newest *Backup) {
 	if text := d.describeDatabases(&c.Names); text != "" {
+		c.Incomplete = newest
 		c.Losses = append(c.Losses, text+". If that is intended, the next run passes")
 	}
 	if text := d.describeTables(&c.Names); text != "" {

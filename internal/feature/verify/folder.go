@@ -121,6 +121,7 @@ func describeBackup(b *backups.Backup) report.Backup {
 	d := report.Backup{Name: b.Name, Path: b.Path, Kind: string(b.Kind), Time: b.Time, Server: b.Server, Position: b.Describe(), Verdict: b.Outcome()}
 	d.Series = b.Series.Name
 	d.Size = b.StoredSize
+	d.IsIncomplete = b.Series.Changes.Incomplete == b
 	if s := b.Summary; s != nil {
 		d.Tables = s.Application.Tables
 		d.Rows = s.Application.Rows
