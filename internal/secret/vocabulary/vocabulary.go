@@ -48,8 +48,8 @@ func IsReserved(word string) bool { return words()[strings.ToLower(word)] }
 var genericWords = strings.Fields(`
 	cowsql dqlite galera garb garbd incus juju k3s k8s k8sd lxd manticore manticoresearch mariadb microceph microcloud microk8s microovn
 	mysql mysqld percona pxc searchd wesql wsrep
-	bin binlog cache common data database db default etc global information_schema lib local localhost log logs performance_schema
-	snap state svc sys test tmp var
+	bin binlog cache common data database datadir db default etc global information_schema lib local localhost log logs performance_schema
+	snap state storage svc sys test tmp var
 	backup backups bak cluster copy dump full host incremental logger node server stdin
 	bz2 gz lz4 mbstream sql tar tgz txt xb xbstream xz zip zst`)
 
