@@ -24,13 +24,28 @@ func (m *model) unitState() string {
 
 // configuredDataNodes counts the addresses in a node's wsrep_cluster_address that are not those of a provided arbitrator.
 func (g *roster) configuredDataNodes(m *model) int {
-	settings := cmp.Or(m.Node.Observed.Settings, &nodestate.Settings{})
-	list, _, _ := strings.Cut(strings.TrimPrefix(settings.Options["wsrep_cluster_address"], "gcomm://"), "?")
-	addresses := strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ' ' })
+	addresses := m.clusterAddresses()
 	listed := lists.Where(g.providedArbitrators(), func(a *model) bool {
 		return a.Node.Observed.Facts == nil || slices.ContainsFunc(addresses, a.hasAddress) // a copy shows no address
 	})
 	return max(0, len(addresses)-len(listed))
+}
+
+func (m *model) clusterAddresses() []string {
+	settings := cmp.Or(m.Node.Observed.Settings, &nodestate.Settings{})
+	list, _, _ := strings.Cut(strings.TrimPrefix(settings.Options["wsrep_cluster_address"], "gcomm://"), "?")
+	return strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ' ' })
+}
+
+// unanalyzedAddresses returns those in a node's wsrep_cluster_address that belong to no collected host, nil if they cannot be told apart.
+func (g *roster) unanalyzedAddresses(m *model) []string {
+	others := lists.Where(m.clusterAddresses(), func(address string) bool {
+		return !slices.ContainsFunc(g.all, func(o *model) bool { return o.Node.Observed.Facts != nil && o.hasAddress(address) })
+	})
+	if len(others) != g.configuredDataNodes(m)-len(g.nodes) {
+		return nil
+	}
+	return others
 }
 
 // hasAddress reports whether HOST or HOST:PORT names a collected host.

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -122,7 +123,10 @@ func (g *group) environmentWarnings(w *model, actions []nodeAction) (out []strin
 		out = append(out, fmt.Sprintf("`%s` on the deployment host also recovers the cluster, starting with %s (before 2024.2 the command is "+
 			"mariadb_recovery). Without the option it picks the highest seqno and does not compare cluster UUIDs.", own, w.name()))
 	}
-	switch {
+	switch absent := g.unanalyzedAddresses(w); {
+	case h.Kind.HasAgent() && len(absent) > 0 && !w.saysLast(): // ClusterLabs/resource-agents heartbeat/galera.in detect_first_master
+		out = append(out, "Pacemaker's agent waits for the seqno of every member, and "+prose.Join(absent)+prose.Verb(len(absent), " was", " were")+
+			" not analyzed. These steps bootstrap without that. If Pacemaker is off, leave it off until the files are edited.")
 	case h.Kind.HasAgent() && g.agentAgrees(w, actions):
 		out = append(out, "If Pacemaker is off and all nodes are available, starting it is enough: its agent bootstraps a node with the same data. "+
 			"Do not run these steps after that. They are for a Pacemaker that is waiting for a node.")

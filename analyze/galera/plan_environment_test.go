@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -202,6 +203,15 @@ func TestFailedKollaRecovery(t *testing.T) {
 		assert.Contains(t, transcript(p.Commands), "/"+data+"/grastate.dat")
 		assert.Contains(t, strings.Join(p.Warnings, "\n"), "kolla-ansible mariadb-recovery -i INVENTORY")
 	}
+}
+
+func TestPacemakerAdviceNamesTheAwaitedMember(t *testing.T) {
+	collected := func(m *model) {
+		m.Node.Observed.Facts = &nodestate.Facts{}
+		m.Node.Observed.Settings = &nodestate.Settings{Options: map[string]string{"wsrep_cluster_address": "gcomm://n1,n2,db9"}}
+	}
+	p := planFrom(t, "n1", "pacemaker", killedAt(t, "n1", 30).with(collected), killedAt(t, "n2", 20).with(collected))
+	assert.Contains(t, strings.Join(p.Warnings, "\n"), "db9")
 }
 
 // TestPacemakerIsAPartOfTheHost: an analysis or a bundle of the data directory alone knows the manager.
