@@ -139,8 +139,13 @@ func (o *Observation) HasRestoredView() bool { return o.history.HasRestoredView(
 
 // OnlyFailedSinceShutdown reports whether the log shows a clean shutdown, and after it only starts that cannot have applied a write set.
 func (o *Observation) OnlyFailedSinceShutdown() bool {
+	return o.OnlyStartedSinceShutdown() && len(o.history.FailedStarts()) > 0
+}
+
+// OnlyStartedSinceShutdown is OnlyFailedSinceShutdown, also for starts that still wait or were cancelled.
+func (o *Observation) OnlyStartedSinceShutdown() bool {
 	served := o.history.Served()
-	if served == nil || served.State != startlog.Stopped || len(o.history.FailedStarts()) == 0 {
+	if served == nil || served.State != startlog.Stopped || len(o.history.Attempts) == 1 {
 		return false
 	}
 	return !slices.ContainsFunc(o.history.Attempts[1:], func(a *startlog.Attempt) bool { return a.Reached >= startlog.Received })

@@ -32,8 +32,10 @@ func checkOverwritten(g *comparison, m *model) check.Problems {
 	end := slices.Max(lists.Map(victims, (*model).formerEnd))
 	saved := longest.Overwritten.Cached
 	extent := "the newer data"
+	amount := "at least " + prose.Count(saved.Data(), "transaction")
 	if end > 0 {
-		extent = fmt.Sprintf("up to %s (%s)", prose.Count(end-saved.First+1-saved.Views-saved.Skipped, "transaction"), prose.Range("seqno", saved.First, end))
+		amount = "up to " + prose.Count(end-saved.First+1-saved.Views-saved.Skipped, "transaction")
+		extent = fmt.Sprintf("%s (%s)", amount, prose.Range("seqno", saved.First, end))
 	}
 	p.Lead = fmt.Sprintf("An SST has overwritten %s, and erased %s. The gcache of %s still has %s; look for the rest in a backup or a replica.",
 		prose.Join(names(victims)), extent, longest.name(), prose.Count(saved.Data(), "transaction"))
@@ -42,7 +44,8 @@ func checkOverwritten(g *comparison, m *model) check.Problems {
 	}
 	loss := analyze.Loss{
 		Node: longest.name(), Entries: saved.Last - saved.First + 1, From: saved.First, To: saved.Last, Uncounted: saved.Views + saved.Skipped, IsMinimum: true,
-		Text: "at least " + prose.Count(saved.Data(), "transaction") + " that an SST has already erased", Select: seqnoFlags(saved.First, saved.Last),
+		Text:   fmt.Sprintf("%s that an SST has already erased, of which %s can be saved", amount, prose.Number(saved.Data())),
+		Select: seqnoFlags(saved.First, saved.Last),
 	}
 	loss.Brief = loss.Text
 	return check.Problems{p.With(check.OutsideData).Loses(loss).Earlier()}

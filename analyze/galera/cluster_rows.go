@@ -25,7 +25,7 @@ func (g *comparison) relateByRows() {
 		for _, b := range candidates[i+1:] {
 			isLevel := g.shouldHaveSameRows(a, b)
 			isKnownAncestor := g.relation(a, b).Ancestry.isShown() && !g.areRivals(a, b)
-			if isKnownAncestor && !isLevel { // their rows differ by the write sets between them
+			if isKnownAncestor && !isLevel && !a.mayBeVotedOut() && !b.mayBeVotedOut() { // their rows differ only by the write sets between them
 				continue
 			}
 			a.readDigests(g.options.Rows, candidates)

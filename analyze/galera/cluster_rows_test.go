@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
 // comparing are the options of a command that compares rows. The nodes of these tests have their digests already, as in a bundle.
@@ -261,4 +262,27 @@ func TestAnEarlierLossIsStatedApart(t *testing.T) {
 	plain := judged(t, analyze.Options{}, stoppedInTurn(t)...)[0]
 	assert.Equal(t, analyze.Losses{Known: true, Kind: analyze.LosesNothing, Text: "nothing is lost"}, recovery.LossesOf(&plain, &plain.Plans[0]))
 	assert.Empty(t, plain.Plans[0].Basis.Remedy())
+}
+
+func TestCountsDecideTheConditionOnAVotedOutNode(t *testing.T) {
+	for name, tt := range map[string]struct {
+		rows        int64
+		laterWrites int
+		want        analyze.Support
+	}{
+		"more rows at one position":  {44, 0, analyze.Contradicted},
+		"more rows, and it's behind": {44, 3, analyze.Unsupported},
+		"fewer rows prove nothing":   {4, 0, analyze.Assumed},
+	} {
+		common := slices.Concat(members("n1", "n2"), writes("common", 10))
+		out := node(t, "n1", 1, common).state(galera.UUID{}, -1, false).with(nodeNamed("n1")).with(votedOut).with(rowsOf(8))
+		out.Digests.Tables["t/a.ibd"] = analyze.TableDigest{Columns: 1, Rows: tt.rows}
+		kept := node(t, "n2", 1, common, members("n2"), writes("later", tt.laterWrites)).with(nodeNamed("n2")).with(rowsOf(7))
+
+		p := judged(t, comparing, out, kept)[0].Plans[0]
+		at := slices.IndexFunc(p.Basis, func(x analyze.Premise) bool { return x.ID == analyze.NoOutsideWrites && x.Subject == "n1" })
+		require.GreaterOrEqual(t, at, 0, name)
+		assert.Equal(t, tt.want, p.Basis[at].Support, name)
+		assert.Equal(t, tt.want == analyze.Contradicted, len(p.Loses) > 0, name)
+	}
 }

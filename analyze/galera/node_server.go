@@ -44,8 +44,9 @@ func (m *model) isWritingRedo() bool { return m.Node.Observed.IsUp() || m.serves
 
 // wasShutDown reports whether the node left no commit unflushed. A clean InnoDB alone does not show that: --wsrep-recover,
 // which the units run before each start, also shuts it down cleanly after a crash, but leaves seqno -1 in grastate.dat.
+// So does a start that finds no cluster after a shutdown, which only the log tells from that.
 func (m *model) wasShutDown() bool {
-	isStillOpen := provider.HasHistory(m.State) && !provider.HasPosition(m.State)
+	isStillOpen := provider.HasHistory(m.State) && !provider.HasPosition(m.State) && !m.Node.Observed.OnlyStartedSinceShutdown()
 	return m.hasClosedCache() && !isStillOpen
 }
 

@@ -52,7 +52,10 @@ func (g *group) durabilityPremises(base *model) []analyze.Premise {
 func (g *group) runningDurabilityPremise(base *model) analyze.Premise {
 	claim := analyze.CommitsDurable.Of("")
 	hasRestarted := g.hasRestartedAfterCrash(base) || g.hasRecentTotalCrash(base)
-	mayHaveRestarted := hasRestarted || base.Node.Observed.Last == nil // only a log rules it out
+
+	// Only a log rules a restart out. While all nodes serve, the answer claims nothing about the past, so a setting alone is no alarm.
+	hasOutage := slices.ContainsFunc(g.nodes, func(m *model) bool { return !m.Node.Observed.Serves() })
+	mayHaveRestarted := hasRestarted || hasOutage && base.Node.Observed.Last == nil
 	if mayHaveRestarted && !g.isRestartSettled(base) {
 		if late := lists.Where(g.nodes, (*model).flushesLate); len(late) > 0 {
 			return afterRestart(lateFlushPremise(late))

@@ -180,6 +180,7 @@ func draftFates(g *group, base *model, actions []nodeAction) plan.Draft {
 			d.Premises = append(d.Premises, g.uncomparedRowsPremises(a.model, base)...)
 		}
 		if !a.Kept {
+			n.Losses = append(n.Losses, g.surplusLosses(a.model, base)...)
 			n.NeededBytes = a.neededSpace(base)
 			d.Uncounted = append(d.Uncounted, uncountedWrites(g, a.model, base)...)
 		}

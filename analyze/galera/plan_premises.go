@@ -85,8 +85,7 @@ func (g *group) outsideWritesPremises(base *model) []analyze.Premise {
 				m.at(m.Log.Upgraded.Span, m.Log.Upgraded.Quote)...).EndedBy(compareRows))
 		}
 		if m != base && m.mayBeVotedOut() {
-			premises = append(premises, claim.Assumed(fmt.Sprintf("%s has no rows that %s lacks (%s)", m.name(), base.name(), m.voteEvidence().clause()),
-				m.stateEvidence()...).EndedBy(compareRows))
+			premises = append(premises, g.votedOutPremise(m, base))
 		}
 	}
 	return premises

@@ -110,6 +110,12 @@ func (g *group) durabilityPremise(base *model) analyze.Premise {
 	if len(crashed) == 0 {
 		return claim.Shown("the servers were shut down", base.positionEvidence())
 	}
+
+	// While all members serve, the answer claims nothing about the past, so a setting alone is no alarm.
+	if !slices.ContainsFunc(g.servers(), func(m *model) bool { return !m.Node.Observed.Serves() }) {
+		crashed = nil
+	}
+
 	var options []string
 	losesOnCrash := false
 	var evidence []analyze.Evidence

@@ -17,17 +17,21 @@ import (
 )
 
 func TestAServingNodeDoesNotProveThatCommitsWereDurable(t *testing.T) {
-	for option, isAtRisk := range map[string]bool{"sync_binlog=0": true, "sync_binlog=1": false} {
-		nodes := plantest.Read(t, wesql.System{}, three(build(2, filled(2, 20), option)), analyze.Options{}).Nodes
-		for _, n := range nodes {
+	for _, tt := range []struct {
+		option   string
+		serving  int
+		isAtRisk bool
+	}{{"sync_binlog=0", 2, true}, {"sync_binlog=1", 2, false}, {"sync_binlog=0", 3, false}} {
+		nodes := plantest.Read(t, wesql.System{}, three(build(2, filled(2, 20), tt.option)), analyze.Options{}).Nodes
+		for _, n := range nodes[:tt.serving] {
 			n.Running = true
 			n.Observed = analyze.Observation{Running: true, Opened: true, Facts: &nodestate.Facts{Reply: ledBy("10.0.0.1:13306")}}
 		}
 		clusters, err := wesql.System{}.Judge(t.Context(), nodes, analyze.Options{})
 		require.NoError(t, err)
 		durable := lists.First(clusters[0].Plans[0].Basis, func(p analyze.Premise) bool { return p.ID == analyze.CommitsDurable })
-		assert.Equal(t, analyze.Assumed, durable.Support, option)
-		assert.Equal(t, isAtRisk, durable.Risk != "", option)
+		assert.Equal(t, analyze.Assumed, durable.Support, tt)
+		assert.Equal(t, tt.isAtRisk, durable.Risk != "", tt)
 	}
 }
 

@@ -29,7 +29,9 @@ type System struct{}
 func (System) Name() string { return "wesql" }
 
 // Units returns how a consensus log counts.
-func (System) Units() analyze.Units { return analyze.Units{Entry: "entry"} }
+func (System) Units() analyze.Units {
+	return analyze.Units{Entry: "entry", Recovery: analyze.RecoveryTraits{MayBeAutomatic: true}}
+}
 
 // Servers returns nil: the files tell the release.
 func (System) Servers() []string { return nil }

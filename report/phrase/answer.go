@@ -30,9 +30,9 @@ func Advice(a *analyze.Answer) string {
 }
 
 // Losses returns whether that is safe, as a sentence. Where there is nothing to
-// do yet it is "".
+// do, or nothing yet, it is "".
 func Losses(a *analyze.Answer) string {
-	if News(a) == Trap {
+	if News(a) == Trap || isHealthy(a) {
 		return ""
 	}
 	if a.Loses.Earlier != "" {
@@ -52,12 +52,17 @@ func News(a *analyze.Answer) Mood {
 	switch {
 	case a.Kind == analyze.Choose || a.Kind == analyze.Wait || a.Kind == analyze.Restore:
 		return Trap
-	case a.Kind == analyze.Fine && a.Loses.Text == recovery.PastLossesUnchecked:
+	case isHealthy(a):
 		return Good
 	case !a.Loses.Known || a.Loses.Entries > 0:
 		return Doubtful
 	}
 	return Good
+}
+
+// isHealthy reports whether a cluster serves, and nothing points to an earlier loss.
+func isHealthy(a *analyze.Answer) bool {
+	return a.Kind == analyze.Fine && a.Loses.Text == recovery.PastLossesUnchecked
 }
 
 func sentence(text string) string {
