@@ -45,19 +45,10 @@ func decide(a *draft, c *analyze.Cluster, given Request, several bool) {
 		if c.IsSingleServer() {
 			a.headline.action = "The database cannot be repaired from these files. Restore from a backup."
 		}
-		if !slices.ContainsFunc(c.Nodes, hasData) {
-			a.headline.action = "The input contains no data. Find the data directories, or restore from a backup."
-			if slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Standalone }) {
-				a.headline.action = "The input has tables, but no cluster position. If it is a standalone server, start it as usual. " +
-					"Otherwise, find the data directories of the cluster."
-			}
-			// A start without InnoDB's files may create a new, empty database.
-			if !slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return !n.Standalone || !n.Rows.AreDamaged }) {
-				a.headline.action = "Files of the database are missing or damaged. " +
-					"Find intact ones before any start, or restore from a backup."
-			}
-		}
 		a.Loses = unstated("data loss is unknown: no node can be started")
+		if !slices.ContainsFunc(c.Nodes, hasData) {
+			answerWithoutPosition(a, c)
+		}
 		a.Inspect = offerDump(c, "", given)
 		a.Now = append(lists.Map(c.StartFailures, causeFix), askForBackup(c)...)
 		return
@@ -90,6 +81,27 @@ func decide(a *draft, c *analyze.Cluster, given Request, several bool) {
 	default:
 		r.follow(a, c, p)
 	}
+}
+
+// answerWithoutPosition is for inputs in which no node has a position in a cluster.
+func answerWithoutPosition(a *draft, c *analyze.Cluster) {
+	standalone := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Standalone })
+	if len(standalone) == 0 {
+		a.headline.action = "The input contains no data. Find the data directories, or restore from a backup."
+		return
+	}
+
+	// A start without InnoDB's files may create a new, empty database, and one on a damaged redo log overwrites the rest of it.
+	if len(lists.Where(standalone, hasDamagedRows)) == len(standalone) {
+		a.headline.action = "Files of the database are missing or damaged. Find intact ones before any start, or restore from a backup."
+		a.Loses = unstated("data loss is unknown: files of the database are missing or damaged")
+		return
+	}
+
+	start := prose.Either(slices.ContainsFunc(c.Findings, isError), "fix the errors below before any start", "start it as usual")
+	a.headline.action = "The input has tables, but no cluster position. If it is a standalone server, " + start +
+		". Otherwise, find the data directories of the cluster."
+	a.Loses = unstated("data loss is unknown: no node has a cluster position")
 }
 
 // finishPlans adds what every plan needs and no family knows. It changes no fate, loss, proof or title.

@@ -224,6 +224,9 @@ func restoresAlone(c *analyze.Cluster, n *analyze.Node) (how string, ok bool) {
 	if intact {
 		return startsIntact, true
 	}
+	if n.Start.Outcome == analyze.Unknown && n.Rows.AreDamaged {
+		return "files of the database are missing or damaged", false
+	}
 	how = map[analyze.Outcome]string{
 		analyze.Clean: "starts, but not with all its data or not on its own", analyze.Discards: "starts, but silently drops data",
 		analyze.Refuses: "does not start", analyze.Crashes: "crashes", analyze.Hangs: "hangs", analyze.Unknown: "may or may not start",
