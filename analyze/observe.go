@@ -75,6 +75,9 @@ func observeSource(src Source, family string, c Candidate, traces Traces, logs *
 
 	o.Unused = c.Unused
 	o.Log = excerptOfLogs(family, logs, secrets)
+	if o.Log != nil {
+		o.Log.Corruptions = uncured(src.FS(), path.Join(c.Dir, c.Data), o.Log.Corruptions)
+	}
 	o.FingerprintFile, o.Fingerprint = fingerprint(src.FS(), c.Dir, traces.Distinctive)
 	if len(traces.Options) > 0 {
 		o.Settings = &nodestate.Settings{Options: secrets.RemoveFromOptions(traces.Options)}
@@ -94,7 +97,11 @@ func excerptOfLogs(family string, logs *loghistory.History, secrets *secret.Set)
 func excerptOfText(family, name string, text []byte) *startlog.Excerpt {
 	var logs loghistory.History
 	logs.Set(loghistory.InMemory(name, text), false)
-	return excerptOfLogs(family, &logs, &secret.Set{})
+	excerpt := excerptOfLogs(family, &logs, &secret.Set{})
+	if excerpt != nil { // no file shows whether earlier damage was repaired
+		excerpt.Corruptions = slices.DeleteFunc(excerpt.Corruptions, func(c startlog.Corruption) bool { return !c.IsCurrent })
+	}
+	return excerpt
 }
 
 // adoptLog takes a log that was provided apart from the data directory, unless the node has a later one.

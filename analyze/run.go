@@ -281,6 +281,8 @@ func (r *run) judge(ctx context.Context) error {
 		c.noteUntestedReleases()
 		c.withoutUnread(unread)
 		c.diagnoseStarts()
+		c.reportCorruption()
+		c.demoteLaggards()
 		c.weighBackups(r.options.Omitted)
 		c.weighLeftovers()
 		r.doubtDuplicates(ctx, c)

@@ -67,6 +67,10 @@ func checkPages(_ *comparison, m *model) (found check.Problems) {
 	return append(found, damagedOtherFiles(m)...)
 }
 
+func checkLoggedCorruption(g *comparison, m *model) check.Problems {
+	return check.LoggedCorruption(m.Node, nodesOf(g.nodes))
+}
+
 // damagedOtherFiles reports what a deep run found in definitions and in the files of Aria and MyISAM.
 func damagedOtherFiles(m *model) check.Problems {
 	var damaged pageList

@@ -46,6 +46,7 @@ var nodeChecks = []check.Node[*comparison, *model]{
 	checkUndoTablespaces,
 	checkHoles,
 	checkPages,
+	checkLoggedCorruption,
 
 	checkBackup,
 	checkLostHistory,

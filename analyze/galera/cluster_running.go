@@ -17,7 +17,9 @@ import (
 func (g *comparison) survivors() []*model {
 	up := lists.Where(g.nodes, (*model).isUp)
 	if slices.ContainsFunc(up, (*model).isPrimary) {
-		slices.SortStableFunc(up, func(a, b *model) int { return cmp.Compare(rank.Int(!a.isPrimary()), rank.Int(!b.isPrimary())) })
+		slices.SortStableFunc(up, func(a, b *model) int {
+			return cmp.Or(rank.Int(b.isPrimary())-rank.Int(a.isPrimary()), rank.Int(b.Node.Observed.MayServe())-rank.Int(a.Node.Observed.MayServe()))
+		})
 	} else {
 		slices.SortStableFunc(up, func(a, b *model) int { return -g.furthest(a, b) })
 	}

@@ -126,6 +126,9 @@ func (g *group) cluster() analyze.Cluster {
 		if len(g.up) > 0 && m.isDown() {
 			m.Node.Lacks = cmp.Or(m.Node.Lacks, "stopped")
 		}
+		if m.aside() != "" && slices.ContainsFunc(g.nodes, (*model).isPartlyRestored) { // the directory is no longer the state of its host
+			m.Node.Holds, m.Node.Ending = "old data, set aside", analyze.EndingUnknown
+		}
 		m.draw(g)
 	}
 	checks := clusterChecks

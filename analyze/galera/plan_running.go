@@ -284,7 +284,9 @@ func (g *group) survivorTitle(down []string, force bool) plan.Title {
 	state := prose.Verb(len(g.up), "The server on ", "The servers on ") + up + prose.Verb(len(g.up), " is", " are") + " running"
 	switch w.Node.Observed.State() {
 	case analyze.StateServing:
-		state = "The cluster is up on " + prose.Join(names(lists.Where(g.up, (*model).isPrimary)))
+		if serving := lists.Where(g.up, func(m *model) bool { return m.isPrimary() && m.Node.Observed.MayServe() }); len(serving) > 0 {
+			state = "The cluster is up on " + prose.Join(names(serving))
+		}
 	case analyze.StateNoQuorum:
 		state += " without quorum"
 	}

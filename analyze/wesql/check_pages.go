@@ -1,6 +1,10 @@
 package wesql
 
-import "github.com/lastwrite/lastwrite/analyze/internal/check"
+import (
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
 
 // checkPages reports the damaged tablespaces that a deep run found.
 func checkPages(_ *membership, m *model) (found check.Problems) {
@@ -11,6 +15,10 @@ func checkPages(_ *membership, m *model) (found check.Problems) {
 			LossUnknown("tables of "+m.Name+" have damaged pages"))
 	}
 	return found
+}
+
+func checkLoggedCorruption(c *membership, m *model) check.Problems {
+	return check.LoggedCorruption(m.Node, lists.Map(c.nodes, func(o *model) *analyze.Node { return o.Node }))
 }
 
 // checkPlainTablespaces reports a missing or truncated tablespace of a plain MySQL directory.

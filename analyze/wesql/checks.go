@@ -13,6 +13,7 @@ var serverChecks = []check.Node[*membership, *model]{
 	checkRedoLog,
 	checkUndoTablespaces,
 	checkPages,
+	checkLoggedCorruption,
 	checkEngineDirectory,
 	checkUnappliedEntries,
 	checkEngine,

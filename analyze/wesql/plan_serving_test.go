@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/wesql"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/feature/startlog"
 )
 
 // judgeRunning analyzes running servers that all gave one reply.
@@ -65,4 +66,29 @@ func TestLostLoggerNeedsNoRepair(t *testing.T) {
 	assert.Regexp(t, `(?s)downgrade_follower.*log_type_node=ON.*--initialize.*upgrade_learner`, commands(p.Commands))
 	assert.False(t, recovery.TakesCopies(p))
 	assert.Empty(t, recovery.NoScriptFor(&c, p))
+}
+
+func TestLoggedCorruptionIsNotHealthy(t *testing.T) {
+	judge := func(isCorrupt, isStopped bool) analyze.Plan {
+		nodes := plantest.Read(t, wesql.System{}, three(build(2, filled(2, 20))), analyze.Options{}).Nodes
+		for _, n := range nodes {
+			if n.Running = n.Name != "n2" || !isStopped; n.Running {
+				n.Observed = analyze.Observation{Running: true, Opened: true, Facts: &nodestate.Facts{Reply: ledBy("10.0.0.1:13306")}}
+			}
+			if n.Name == "n2" && isCorrupt {
+				n.Observed.Log = &startlog.Excerpt{Corruptions: []startlog.Corruption{{File: "error.log"}}}
+			}
+		}
+
+		clusters, err := wesql.System{}.Judge(t.Context(), nodes, analyze.Options{})
+		require.NoError(t, err)
+		return clusters[0].Plans[0]
+	}
+
+	assert.Equal(t, analyze.Fine, judge(false, false).Kind)
+	assert.NotEqual(t, analyze.Fine, judge(true, false).Kind)
+
+	afterStop := judge(true, true)
+	assert.True(t, afterStop.FateOf("n2").IsReplaced(), afterStop.Title)
+	assert.Empty(t, afterStop.Loses)
 }

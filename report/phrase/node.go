@@ -8,7 +8,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 // A Mood is what a node is worth for the recovery. It is the consequence that
@@ -71,7 +70,7 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 			s.Next = "will get new tables"
 		}
 	case isBase && n.Running, !isBase && n.Observed.IsUp():
-		s.Next = cmp.Or(n.Status.Trouble(), "running")
+		s.Next = n.Status.RunningLabel()
 	case isBase && c.Units.Seqnos && bootstraps(&c.Answer, n.Name):
 		s.Next = "bootstrap node"
 	case isBase && startsFirst && outcome == analyze.Clean && !c.Units.Bootstrap:
@@ -157,13 +156,17 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 	case n.Holds != "":
 		return n.Holds
 	case n.Member == "no":
-		return prose.Either(n.Standalone, "has tables, and belongs to no cluster", "not a member")
+		return prose.Either(n.Standalone, "belongs to no cluster", "not a member")
 	case n.Role == "arbitrator":
 		return "arbitrator, holds no data"
 	case n.Standalone:
 		return "has tables, but no cluster position"
+	case n.Empty && n.Observed.HasUnfinishedTransfer():
+		return "empty after a failed state transfer"
 	case n.Empty:
 		return "empty: is its disk mounted?"
+	case n.HasLoggedCorruption() && n.Observed.IsUp():
+		return damaged
 	case n.Role == "spare":
 		return "spare (does not replicate)"
 	case !HasPosition(n) && c.System == "manticore" && len(c.Nodes) > 1 && slices.Contains(v.MostRecent, n.Name):
@@ -199,10 +202,18 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 		return "last entries are from an older term"
 	case n.Position.Bound == analyze.Exact && best.Position.Bound == analyze.AtLeast && c.Units.Bootstrap:
 		return "may be ahead or behind"
-	case n.Position.Index >= best.Position.Index && n.Position.Bound == analyze.Exact:
+	case n.Position.Bound != analyze.Exact:
+		return "exact position unknown"
+	case n.Gaps || hasErrorInFiles(c, n):
 		return "incomplete files"
 	}
-	return "exact position unknown"
+	return prose.Either(n.Position.Index == best.Position.Index, "same position as ", "higher position than ") + best.Name
+}
+
+func hasErrorInFiles(c *analyze.Cluster, n *analyze.Node) bool {
+	return slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool {
+		return f.Node == n.Name && f.Severity == analyze.Error && f.Impact.Harmless == "" && !f.Impact.Editable
+	})
 }
 
 // firstRank describes a node that the verdict ranks first. The members of a running cluster share that rank, and so do
@@ -213,12 +224,11 @@ func firstRank(c *analyze.Cluster, n *analyze.Node) string {
 	for _, o := range peers {
 		furthest = max(furthest, o.Position.Index)
 	}
-	isStalled := n.Status != nil && n.Status.State == nodestate.Stalled
 	switch {
 	case c.IsSingleServer():
 		return ""
-	case isStalled && n.Position.Bound == analyze.Exact && furthest > n.Position.Index:
-		return lag(c, furthest-n.Position.Index)
+	case n.Observed.IsUp() && furthest > n.Position.Index: // running members are read at different moments
+		return prose.Number(furthest-n.Position.Index) + " lower when it was read"
 	case c.Verdict.Provisional:
 		return "most advanced so far"
 	case hasHigherPosition(c, n):

@@ -104,8 +104,8 @@ func TestTheFirstRankClaimsOnlyWhatThePositionsShow(t *testing.T) {
 	assert.Equal(t, "may be the most advanced", phrase.StateOf(c, c.Nodes[1]).Data)
 
 	c = tied()
-	c.Nodes[1].Status = &nodestate.Status{State: nodestate.Stalled}
-	assert.Equal(t, "up to 3 transactions behind", phrase.StateOf(c, c.Nodes[1]).Data)
+	c.Nodes[1].Observed = analyze.Observation{Running: true, Facts: &nodestate.Facts{Reply: &nodestate.Reply{State: nodestate.Serving}}}
+	assert.Equal(t, "3 lower when it was read", phrase.StateOf(c, c.Nodes[1]).Data)
 
 	c = tied()
 	c.System = "manticore"

@@ -176,7 +176,10 @@ func (p *page) offers(list []analyze.Command, several bool) {
 		if several && c.Node != "" {
 			head = append(head, "on "+c.Node)
 		}
-		if c.Why != "" && (c.Why != last.Why || len(head) == 0) {
+		switch isAction := c.IsBackup || c.Work != nil && c.Work.Server != analyze.Untouched; {
+		case isAction && c.Does != "": // its reason alone is no instruction
+			head = append(head, c.Does+prose.If(c.Why != "", ". %s", prose.Sentence(c.Why)))
+		case c.Why != "" && (c.Why != last.Why || len(head) == 0):
 			head = append(head, c.Why)
 		}
 		if last = c; len(head) > 0 {

@@ -45,7 +45,8 @@ func (d *Draft) SetIdleTitle(up []*analyze.Node, absent []string) {
 
 	// The steps for an error that no plan repairs may need a restart or a restore.
 	hasOwnSteps := slices.ContainsFunc(d.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error && p.Remedy == "" })
-	if hasOwnSteps || slices.ContainsFunc(up, (*analyze.Node).HasLostHistory) {
+	hasLoggedHarm := slices.ContainsFunc(up, func(n *analyze.Node) bool { return n.HasLostHistory() || n.HasLoggedCorruption() })
+	if hasOwnSteps || hasLoggedHarm {
 		d.Never = []analyze.Command{{Why: "stop a server or force a new cluster, unless the steps for an error say so"}}
 	}
 
@@ -57,7 +58,7 @@ func (d *Draft) SetIdleTitle(up []*analyze.Node, absent []string) {
 			prose.If(len(absent) > len(lost), ". Any other member that is down needs a normal start")
 	case len(absent) > 0:
 		d.Title.Suffix = ". The data of " + prose.Join(absent) + " was not analyzed. A member that is down needs a normal start"
-	case slices.ContainsFunc(up, (*analyze.Node).HasLostHistory), len(witnesses.Texts(analyze.Contradicted)) > 0: // a finding leads the headline
+	case hasLoggedHarm, len(witnesses.Texts(analyze.Contradicted)) > 0: // a finding leads the headline
 	case slices.ContainsFunc(d.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error }):
 		d.Title.Suffix = ". Fix the errors below before the next restart"
 	case !witnesses.Holds():

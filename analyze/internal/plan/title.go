@@ -103,8 +103,11 @@ func (d *Draft) forbidEarlyStarts(replaced []replacement, forbidden []recovery.A
 		nodes := lists.Where(r.nodes, func(node string) bool {
 			return !slices.ContainsFunc(forbidden, func(a recovery.Action) bool { return a.Op == recovery.Start && a.Host.Node == node })
 		})
-		if len(nodes) > 0 {
-			why := prose.Either(slices.ContainsFunc(nodes, hasData), "it would use its old data", "it has no data yet")
+
+		// A node without data that is only to be emptied asks for a full copy as it is.
+		hasOldData := slices.ContainsFunc(nodes, hasData)
+		if hasOldData || len(nodes) > 0 && r.fate != analyze.FateEmptied {
+			why := prose.Either(hasOldData, "it would use its old data", "it has no data yet")
 			never = append(never, recovery.NeverStart(nodes, "before it is "+string(r.fate), why))
 		}
 	}

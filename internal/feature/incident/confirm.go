@@ -100,6 +100,7 @@ func (k *confirmation) serviceProblems() (problems []string) {
 	add(missing, "was neither collected nor declared lost", "were neither collected nor declared lost")
 	add(lists.Map(lists.Where(k.servers, func(n *analyze.Node) bool { return !k.isServing(n) }), nameOf), "is not known to be serving",
 		"are not known to be serving")
+	add(lists.Map(lists.Where(k.servers, (*analyze.Node).HasLoggedCorruption), nameOf), "has logged corruption", "have logged corruption")
 	held := lists.Where(k.now.Nodes, func(n *analyze.Node) bool { return len(n.Observed.Holds()) > 0 })
 	add(lists.Map(held, nameOf), "is held or masked, and would not start at a boot", "are held or masked, and would not start at a boot")
 	switch {

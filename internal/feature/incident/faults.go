@@ -18,6 +18,7 @@ func newFault(one, many, ids string) fault { return fault{predicate{one, many}, 
 // faults are ordered by what explains more: a missing file can make the rest look damaged.
 var faults = []fault{
 	newFault("did not finish a state transfer (SST)", "did not finish a state transfer (SST)", "LWG005"),
+	newFault("is partly restored", "are partly restored", "LWG195"),
 	newFault("was voted out as inconsistent", "were voted out as inconsistent", "LWG007"),
 	newFault("ran without replication", "ran without replication", "LWG069"),
 	newFault("belongs to another cluster", "belong to another cluster", "LWC044"),

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/previous"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/feature/startlog"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -58,6 +59,14 @@ func TestOutages(t *testing.T) {
 			}
 			assert.Equal(t, tt.event, strings.Join(events, " "))
 		})
+	}
+}
+
+func TestRecoveryRunDoesNotDateTheCrash(t *testing.T) {
+	seen := analyze.Observation{Stopped: true, Last: &analyze.LastRun{State: analyze.StateServing, WasUp: true, End: at(1)}}
+	for isUnrecovered, want := range map[bool]time.Time{true: at(7), false: at(1)} {
+		n := &analyze.Node{System: "galera", Observed: seen, Live: isUnrecovered}
+		assert.Equal(t, want.Format(time.RFC3339), outageOf(n, at(7), nil).Time)
 	}
 }
 
@@ -121,6 +130,9 @@ func TestConfirm(t *testing.T) {
 	hold := func(c *analyze.Cluster) {
 		c.Nodes[0].Observed.Facts = &nodestate.Facts{Holds: []nodestate.Hold{{Unit: "mariadb.service"}}}
 	}
+	corrupt := func(c *analyze.Cluster) {
+		c.Nodes[0].Observed.Log = &startlog.Excerpt{Corruptions: []startlog.Corruption{{}}}
+	}
 	asRaft := func(c *analyze.Cluster) { c.Units.Seqnos = false }
 	for name, tt := range map[string]struct {
 		kind      analyze.AnswerKind
@@ -141,6 +153,7 @@ func TestConfirm(t *testing.T) {
 		"no quorum":           {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes[2].Observed.Last.State = analyze.StateNoQuorum }, nil, false, "db3 is not"},
 		"one is missing":      {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes = c.Nodes[:2] }, nil, false, "db3 was neither"},
 		"one is held":         {analyze.Edit, same, hold, nil, false, "db1 is held"},
+		"one is corrupt":      {analyze.Edit, same, corrupt, nil, false, "db1 has logged"},
 		"one is lost":         {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes = c.Nodes[:2] }, []string{"db3"}, true, "db1 and db2 serve"},
 		"second side kept":    {analyze.Choose, forkAt(81, analyze.Forked, "transaction"), nil, nil, true, "Discarded on db1: 20 transactions."},
 		"side unknown":        {analyze.Choose, none, nil, nil, false, "which side"},

@@ -62,11 +62,20 @@ func outageOf(n *analyze.Node, lastWrite time.Time, moments []analyze.Moment) (o
 		o.Text += " at " + clock.format(last.Start)
 	case last != nil && last.Served != nil && last.Served.Ending != analyze.OutageUnknown:
 		o = loggedOutage(last.Served, clock)
+	case wasRecoveredAfterCrash(n):
+		o = unloggedOutage(seen, time.Time{}, moments)
 	default:
 		o = unloggedOutage(seen, lastWrite, moments)
 	}
 	o.Node = n.Name
 	return o
+}
+
+// wasRecoveredAfterCrash reports whether InnoDB was closed after the crash of a Galera node, as by the --wsrep-recover of
+// Pacemaker's agent. The times of the files are then those of that run.
+func wasRecoveredAfterCrash(n *analyze.Node) bool {
+	hasCrashed := n.Ending == analyze.EndingUnclean || n.Observed.State() == analyze.StateServing
+	return n.System == "galera" && hasCrashed && !n.Live
 }
 
 // loggedOutage is that of a server which logged its end.

@@ -36,3 +36,16 @@ func (e *Evidence) Service() Service {
 
 // IsStuck reports whether the files or the position of a running server show that it needs a restart.
 func (s *Status) IsStuck() bool { return s.State == Disconnected && s.stuck != "" }
+
+// RunningLabel describes a running server in a few words. Only one that may serve is just "running".
+func (s *Status) RunningLabel() string {
+	switch {
+	case s.Trouble() != "":
+		return s.Trouble()
+	case s == nil || s.Service != DoesNotServe:
+		return "running"
+	case s.State == NoQuorum:
+		return "no quorum"
+	}
+	return "does not serve"
+}

@@ -6,6 +6,7 @@ import "slices"
 type Excerpt struct {
 	Lines       []Line       `json:"lines"`
 	Replacement *Replacement `json:"replacement,omitempty"` // the last, in any attempt
+	Corruptions []Corruption `json:"corruptions,omitempty"`
 }
 
 // Limits of an excerpt.
@@ -17,7 +18,7 @@ const (
 // Excerpt returns the milestones of the attempts, and the first and last warnings and errors of the starts that did not serve.
 // A serving server logs statements, so its other lines are kept only if they are quoted as a cause.
 func (h *History) Excerpt() *Excerpt {
-	e, routine := &Excerpt{Replacement: h.replacement}, h.routineMessages()
+	e, routine := &Excerpt{Replacement: h.replacement, Corruptions: h.corruptions}, h.routineMessages()
 	for i, a := range h.Attempts {
 		if i > 0 && i < len(h.Attempts)-maxExcerptAttempts {
 			continue

@@ -18,6 +18,7 @@ type History struct {
 	Skipped  *Line // a later start that a condition of the unit prevented
 
 	replacement *Replacement
+	corruptions []Corruption
 }
 
 // diagnosedAttempts is how many of the last attempts get a cause.
@@ -33,7 +34,7 @@ func NewHistory(family string, lines []Line) *History {
 	for from > 0 && !all[from].mayHaveServed() {
 		from--
 	}
-	h := &History{Attempts: all[from:], Skipped: lastSkippedStart(lines), replacement: lastReplacement(all)}
+	h := &History{Attempts: all[from:], Skipped: lastSkippedStart(lines), replacement: lastReplacement(all), corruptions: corruptionsOf(all)}
 	cache, routine := &catalogue.Cache{Family: family}, h.routineMessages()
 	for _, a := range h.diagnosed() {
 		a.diagnose(cache, routine)

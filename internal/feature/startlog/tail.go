@@ -35,7 +35,7 @@ const (
 )
 
 // ReadLines returns the lines at the end of a log, oldest first, back to the last start that served. Before the tail it keeps only the
-// latest milestone of each kind in each attempt.
+// latest milestone of each kind in each attempt, and reports of corruption.
 func ReadLines(file string, r io.ReaderAt, size int64) ([]Line, error) {
 	var t tail
 	err := t.readAtRandom(file, r, size)
@@ -62,6 +62,7 @@ type tail struct {
 	seen                [milestoneCount]bool
 	hasStart, hasServed bool
 	isComplete          bool
+	corruptions         int // reports that were kept from before the tail
 
 	following int64 // bytes in the parts that were read
 	decoded   int64 // of those, the ones that had to be read in order
@@ -78,7 +79,11 @@ func (t *tail) prepend(file string, line logline.Line, size int64) bool {
 	text := line.Text[:min(len(line.Text), maxEvent)]
 	distance := t.following + size - line.Offset
 	m, inTail := milestoneOf(text), distance <= logline.TailSize
-	if inTail || m != noMilestone && !t.seen[m] {
+	isCorruption := !inTail && t.corruptions < maxCorruptions && reportsCorruption(text)
+	if isCorruption {
+		t.corruptions++
+	}
+	if inTail || isCorruption || m != noMilestone && !t.seen[m] {
 		t.kept = append(t.kept, Line{File: file, Offset: line.Offset, Text: string(text), milestone: m})
 	}
 

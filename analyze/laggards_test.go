@@ -1,0 +1,25 @@
+package analyze
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+)
+
+func TestOnlyALaggardThatDoesNotServeLosesTheFirstRank(t *testing.T) {
+	c := &Cluster{Verdict: Verdict{Recommended: "first"}}
+	add := func(name string, index uint64, state nodestate.State) {
+		seen := Observation{Running: true, Facts: &nodestate.Facts{Reply: &nodestate.Reply{State: state}}}
+		c.Nodes = append(c.Nodes, &Node{Name: name, Position: Position{Index: index}, Observed: seen})
+		c.Verdict.MostRecent = append(c.Verdict.MostRecent, name)
+	}
+	add("first", 300, nodestate.Serving)
+	add("read earlier", 298, nodestate.Serving)
+	add("cut off, but level", 300, nodestate.NoQuorum)
+	add("cut off", 58, nodestate.NoQuorum)
+
+	c.demoteLaggards()
+	assert.Equal(t, []string{"first", "read earlier", "cut off, but level"}, c.Verdict.MostRecent)
+}

@@ -1,0 +1,68 @@
+package systems_test
+
+import (
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/parse/innodb"
+)
+
+func TestLoggedCorruptionCountsUntilItIsCured(t *testing.T) {
+	nodes, _ := analyzetest.Case(t, "galera", "all-killed-under-load")
+	names := slices.Sorted(maps.Keys(nodes))
+	dirs := nodes.Load(t)
+	victim := dirs[names[0]]
+
+	tables, _ := fs.Glob(victim, "[^m]*/*.ibd")
+	require.NotEmpty(t, tables)
+	intact := victim[tables[0]].Data
+	space, _ := innodb.ReadSpace(intact)
+	damaged := slices.Clone(intact)
+	damaged[3*space.Physical+200] ^= 1
+
+	const at = "2030-03-01  4:00:00 0 "
+	const start = at + "[Note] Starting MariaDB 10.11.19-MariaDB source revision 0 as process 7\n" + at + "[Note] WSREP: Synchronized with group\n"
+	ofFile := at + "[ERROR] InnoDB: File './" + tables[0] + "' is corrupted\n"
+	ofPage := at + "[ERROR] InnoDB: Failed to read page 3 from file './" + tables[0] + "': Page read from tablespace is corrupted.\n" + ofFile
+	ofSpace := at + fmt.Sprintf("[ERROR] [MY-011906] [InnoDB] Database page corruption on disk or a failed file read of page "+
+		"[page id: space=%d, page number=3].\n", space.ID)
+
+	run := func(log string, table []byte, running []string) *analyze.Cluster {
+		victim["error.log"], victim[tables[0]] = &fstest.MapFile{Data: []byte(start + log)}, &fstest.MapFile{Data: table}
+		return &analyzetest.Memory(dirs).Run(t, systems.All(), analyze.Options{Running: running})[0]
+	}
+	for name, tt := range map[string]struct {
+		log       string
+		table     []byte
+		isCorrupt bool
+	}{
+		"a damaged page":                {ofPage, damaged, true},
+		"a restart is no cure":          {ofPage + start, damaged, true},
+		"MySQL names no file":           {ofSpace + start, damaged, true},
+		"long before the end":           {ofPage + strings.Repeat(at+"[Note] other\n", 30_000), damaged, true},
+		"no page is named":              {ofFile, intact, true},
+		"no page, and a restart":        {ofFile + start, intact, false},
+		"an SST or a restore":           {ofPage + ofSpace + start, intact, false},
+		"reloaded while the server ran": {ofPage, intact, false},
+		"dropped":                       {strings.ReplaceAll(ofPage, ".ibd", "2.ibd"), intact, false},
+	} {
+		c := run(tt.log, tt.table, names)
+		assert.Equal(t, tt.isCorrupt, slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWX023" }), name)
+	}
+
+	afterStop := run(ofPage, damaged, names[1:])
+	assert.True(t, afterStop.Plans[0].FateOf(names[0]).IsReplaced())
+	assert.Equal(t, analyze.LosesNothing, recovery.Answer(afterStop, nil, "", false).Loses.Kind)
+}
