@@ -275,7 +275,7 @@ func TestCountsDecideTheConditionOnAVotedOutNode(t *testing.T) {
 		"fewer rows prove nothing":   {4, 0, analyze.Assumed},
 	} {
 		common := slices.Concat(members("n1", "n2"), writes("common", 10))
-		out := node(t, "n1", 1, common).state(galera.UUID{}, -1, false).with(nodeNamed("n1")).with(votedOut).with(rowsOf(8))
+		out := node(t, "n1", 1, common).state(galera.UUID{}.String(), -1, false).with(nodeNamed("n1")).with(votedOut).with(rowsOf(8))
 		out.Digests.Tables["t/a.ibd"] = analyze.TableDigest{Columns: 1, Rows: tt.rows}
 		kept := node(t, "n2", 1, common, members("n2"), writes("later", tt.laterWrites)).with(nodeNamed("n2")).with(rowsOf(7))
 

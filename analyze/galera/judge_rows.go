@@ -16,7 +16,8 @@ func (g *group) rowState(m *model) analyze.RowState {
 		return analyze.RowState{NeedServer: true}
 	}
 	isRefused := e.Refusal != "" && !e.NeedsTables && (!m.Condition.usable() || len(e.Absent) > 0)
-	isRefused = isRefused || (e.Missing || e.Beyond != nil && !m.isWritingRedo()) && m.isStandalone() // no other copy has its tables
+	hasRedoGap := e.Beyond != nil && !m.isWritingRedo()
+	isRefused = isRefused || (e.Missing || hasRedoGap) && m.isStandalone() // no other copy has its tables
 	hasOldLog := ondisk.IsFromMySQL(m.Node.Product) || m.Release() != [2]int{} && m.Release()[0] <= 10 && m.Release()[1] < 5
 	base := g.node(cmp.Or(g.options.Choose, g.verdict.Recommended))
 	return analyze.RowState{

@@ -165,7 +165,7 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 		return "empty after a failed state transfer"
 	case n.Empty:
 		return "empty: is its disk mounted?"
-	case n.HasLoggedCorruption() && n.Observed.IsUp():
+	case n.HasLoggedCorruption() && (n.Observed.IsUp() || fateOf(c, n).IsReplaced()):
 		return damaged
 	case n.Role == "spare":
 		return "spare (does not replicate)"

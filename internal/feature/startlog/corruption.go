@@ -27,7 +27,7 @@ var corruptionReport = milestoneLines.Rule(`InnoDB: File '[^']*' is corrupted|In
 	`database disk image is malformed`)
 
 var (
-	corruptFile  = regexp.MustCompile(`[Ff]ile '([^']+)'`)
+	corruptFile  = regexp.MustCompile(`(?i)file '([^']+)'`)
 	corruptSpace = regexp.MustCompile(`space=(\d+)`)
 	corruptPage  = regexp.MustCompile(`(?:page number=|read page )(\d+)`)
 )
