@@ -36,7 +36,6 @@ var onceContradicted = []string{
 	"galera/intact-waiter-called-incomplete",
 	"galera/standalone-told-to-start-on-a-damaged-redo-log",
 	"galera/voted-out-node-has-its-own-rows",
-	"manticore/newest-node-overwritten-after-a-clean-stop",
 }
 
 // TestNoContradiction: no label, verdict or bundle contradicts a field that lastwrite itself reports.
