@@ -245,7 +245,7 @@ func (a *analysis) status(failOn string) error {
 		return &exit{ExitIncomplete, nil}
 	}
 	for _, c := range a.document.Clusters {
-		if r := c.Incident.Recovery; r != nil && !r.Confirmed && !r.PositionsOnly && failOn != "never" {
+		if r := cmp.Or(c.Incident, &analyze.Incident{}).Recovery; r != nil && !r.Confirmed && !r.PositionsOnly && failOn != "never" {
 			return &exit{ExitFindings, nil}
 		}
 		for _, f := range c.Findings {
