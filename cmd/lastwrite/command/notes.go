@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -30,14 +29,10 @@ func writeNotes(ctx context.Context, dir, out string, f *repair.File, a *analysi
 	if err := f.Write(&plan); err != nil {
 		return err
 	}
-	whole := map[string]bool{} // files that the plan copies as they are
-	for _, s := range f.Plan.Steps {
-		whole[path.Join(s.Node, s.File)] = s.Op == analyze.Copy
-	}
 	return errors.Join(
 		writeNewMode(filepath.Join(dir, repaired.PlanName), plan.Bytes(), 0o600), // it may hold a database
 		writeNew(filepath.Join(dir, repaired.NotesName), notesText(f, a, out)),
-		writeManifest(ctx, dir, whole))
+		writeManifest(ctx, dir))
 }
 
 // notesText is what an operator reads with the directories in hand, which are
@@ -166,21 +161,15 @@ func keysOf(a *analysis, nodes []string) []string {
 	return out
 }
 
-// writeManifest writes the hashdeep text for all files below a directory that
-// lastwrite wrote. Where they are so large that reading them takes longer than
-// cloning them did, those in whole are listed without a digest.
-func writeManifest(ctx context.Context, dir string, whole map[string]bool) error {
+// writeManifest lists every file below a directory that lastwrite wrote, with its digest.
+func writeManifest(ctx context.Context, dir string) error {
 	t, err := source.Open(ctx, dir, source.Options{LiveOK: true})
 	if err != nil {
 		return err
 	}
 	defer t.Close()
-	m, err := t.Snapshot(ctx)
-	if err != nil {
-		return err
-	}
-	large := m.Bytes() > 4<<30
-	m, err = t.Hash(ctx, func(f *source.ManifestFile) bool { return !large || !whole[f.Path] })
+
+	m, err := t.Sweep(ctx, nil, nil)
 	if err != nil {
 		return err
 	}

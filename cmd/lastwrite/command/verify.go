@@ -247,7 +247,7 @@ func printRemarks(env Env, w io.Writer, v *verify.Result) {
 	for _, f := range v.Files {
 		fmt.Fprintf(w, "BAD   %s: %s\n", escape.Text(f.Path), f.Problem)
 	}
-	if v.Compared > 0 && len(v.Files) == 0 {
+	if v.Compared > 0 && len(v.Files) == 0 && v.SizesOnly == 0 {
 		fmt.Fprintf(w, "good  all %d files match the manifest\n", v.Compared)
 	}
 }

@@ -28,6 +28,10 @@ func (r *Result) CompareManifest(manifest io.Reader, have *source.Manifest) erro
 		unlisted[f.Path] = f
 	}
 	for _, w := range want {
+		if w.Digest() == "" {
+			r.SizesOnly++
+		}
+
 		f, ok := unlisted[w.Path]
 		switch {
 		case !ok:

@@ -21,6 +21,10 @@ func (r *Result) Remarks() (remarks []report.Note) {
 	for _, text := range r.Unmet {
 		add(analyze.Error, text)
 	}
+	if r.SizesOnly > 0 {
+		add(analyze.Warning, "sizes only: the manifest has no digest for "+prose.Number(r.SizesOnly)+" of its "+prose.Count(r.Compared, "file")+
+			". Their content was not compared.")
+	}
 	if folder := r.Backups; folder != nil {
 		for _, s := range lists.Where(folder.Series, func(s report.Series) bool { return s.Warning != "" }) {
 			add(analyze.Warning, s.Warning+".")

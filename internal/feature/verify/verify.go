@@ -26,6 +26,8 @@ type Result struct {
 	Compared   int           `json:"compared"` // number of files in the manifests
 	Notes      []report.Note `json:"notes"`
 
+	SizesOnly int `json:"sizes_only,omitempty"` // how many of Compared have no digest in their manifest
+
 	Backups *report.Backups `json:"backups,omitempty"`
 	// Unmet says why the newest restorable point is too old or not the chosen one, what the newest run or a checksum file lacks, and which members differ.
 	Unmet []string `json:"unmet,omitempty"`
