@@ -18,9 +18,10 @@ func TestEffectContract(t *testing.T) {
 		files[data+"/manticore.json"].Data = nil
 	}
 	plantest.AssertContract(t, plantest.Family{System: system, AddCheck: manticore.AddCheck, Equals: crashed, Cases: map[string]plantest.Case{
-		"bootstrap":  crashed,
-		"standalone": plantest.Read(t, system, analyzetest.Nodes{"n1": standalone(30)}, analyze.Options{}),
-		"rebuild":    plantest.Read(t, system, analyzetest.Memory(unlisted), analyze.Options{}),
-		"join":       plantest.Read(t, system, serving, analyze.Options{Running: []string{"n1", "n2"}}),
+		"bootstrap":     crashed,
+		"standalone":    plantest.Read(t, system, analyzetest.Nodes{"n1": standalone(30)}, analyze.Options{}),
+		"rebuild":       plantest.Read(t, system, analyzetest.Memory(unlisted), analyze.Options{}),
+		"force-primary": plantest.Read(t, system, serving, analyze.Options{Running: []string{"n1", "n2"}}),
+		"join":          plantest.Read(t, system, serving, analyze.Options{Running: []string{"n1", "n2"}}),
 	}})
 }

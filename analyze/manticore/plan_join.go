@@ -95,6 +95,9 @@ func draftJoin(g *group, bases begin, neighbours []*group, force bool) (plan.Dra
 	dirs, refused := bases.write(stopped, neighbours, true)
 	d := draftFates(g, bases[g], dirs, r.running)
 	d.Strategy = "join"
+	if force { // it is offered beside the plain join, with the same fates, and needs its own ticket code
+		d.Strategy = "force-primary"
+	}
 	d.ID, d.Server = prose.Either(len(r.forced) > 0, "force-primary-", "join-")+d.Base, g.options.Server
 	if !g.verdict.Decided {
 		d.ID = "continue-from-" + d.Base

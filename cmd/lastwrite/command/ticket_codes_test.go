@@ -25,6 +25,18 @@ func planCodes(clusters []analyze.Cluster) (codes []string) {
 	return codes
 }
 
+func assertDistinctCodes(t *testing.T, clusters []analyze.Cluster) {
+	t.Helper()
+	for _, c := range clusters {
+		owners := map[string]string{}
+		for _, p := range c.Plans {
+			code := report.PlanCode(&c, &p)
+			assert.Empty(t, owners[code], "that plan has the code of %s", p.ID)
+			owners[code] = p.ID
+		}
+	}
+}
+
 // renamed gives the nodes of a case names that sort as its directories do, or in reverse.
 func renamed(c *fixtures.Case, isReversed bool) []argument {
 	args := nodeArguments(c)
@@ -55,6 +67,18 @@ func TestNamesDoNotChangeTheCodes(t *testing.T) {
 			backward := analyseTest(t, renamed(given, true)).result.Clusters
 			assert.ElementsMatch(t, planCodes(forward), planCodes(backward))
 		})
+	}
+}
+
+// assertDistinctCodesWhileRunning declares a minority and a majority as running. That can add plans with equal fates.
+func assertDistinctCodesWhileRunning(t *testing.T, args []argument, nodes []string) {
+	t.Helper()
+	for _, running := range [][]string{nodes[:1], nodes[:len(nodes)/2+1]} {
+		options := &inputOptions{Quiet: true, LiveOK: true, Texts: true, admitsMissingData: true, rows: noRows, Running: running}
+		a, err := analyse(t.Context(), testEnv(t), args, options)
+		require.NoError(t, err)
+		assertDistinctCodes(t, a.result.Clusters)
+		a.close()
 	}
 }
 
