@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/secret/vocabulary"
 )
 
@@ -38,6 +39,9 @@ func (m mapper) value(v reflect.Value) reflect.Value {
 	}
 	if m.own != nil && (v.Type() == reflect.TypeFor[analyze.Command]() || v.Type() == reflect.TypeFor[analyze.Step]()) {
 		m.text = m.own
+	}
+	if v.Type() == reflect.TypeFor[nodestate.Reply]() {
+		return reflect.ValueOf(v.Interface().(nodestate.Reply).Redacted(m.text))
 	}
 	out := reflect.New(v.Type()).Elem()
 	out.Set(v)

@@ -12,6 +12,17 @@ import (
 	"github.com/lastwrite/lastwrite/report"
 )
 
+func TestStrictRedactionKeepsTheVariablesOfACluster(t *testing.T) {
+	redactor := (&report.Document{}).KeyedRedactor(report.RedactStrict, []byte("key"))
+	for _, cluster := range []string{"wombat", "wombat_size", "Wombat_2"} {
+		reply := func(name string) *nodestate.Reply {
+			prefix := "cluster_" + name
+			return &nodestate.Reply{Values: map[string]string{prefix + "_status": "non-primary", prefix + "_size": "1", prefix + "_node_state": "synced"}}
+		}
+		assert.Equal(t, reply(redactor.Text(cluster)), redactor.Value(reply(cluster)))
+	}
+}
+
 func TestStrictRedactionCoversRepliesAndAlteredTables(t *testing.T) {
 	redactor := (&report.Document{}).KeyedRedactor(report.RedactStrict, []byte("key"))
 	for _, evidence := range []any{

@@ -171,8 +171,27 @@ func conclusionsOf(clusters []analyze.Cluster, rename func(string) string) [][]s
 			fmt.Sprintf("entries lost: %d (%s)", c.Answer.Loses.Entries, prose.Either(c.Answer.Loses.Known, "proven", "not proven")),
 			"needs a decision: " + strconv.FormatBool(c.Answer.Kind == analyze.Choose),
 			"the recommended node is among them: " + strconv.FormatBool(slices.Contains(c.Verdict.MostRecentStartable, c.Verdict.Recommended)),
+			"servers: " + list(lists.Map(c.Nodes, func(n *analyze.Node) string { return rename(n.Name) + " " + serverStateOf(n) })),
+			"answer: " + string(c.Answer.Kind),
+			"plans: " + list(lists.Map(c.Plans, func(p analyze.Plan) string { return planOutline(&c, &p) })),
+			"first plan: " + list(lists.Map(c.Plans[:min(1, len(c.Plans))], func(p analyze.Plan) string { return planKind(&p) })),
 		}
 	})
 	slices.SortFunc(all, slices.Compare)
 	return all
+}
+
+func serverStateOf(n *analyze.Node) string {
+	state := n.Observed.NodeState()
+	if n.Status != nil {
+		state = n.Status.State
+	}
+	return cmp.Or(string(state), "unknown") + prose.If(n.Running, " (up)")
+}
+
+func planKind(p *analyze.Plan) string { return cmp.Or(p.Proof.Strategy, string(p.Kind)) }
+
+// planOutline describes a plan without names. Its code must be the same, or the answer to a ticket would not fit the files.
+func planOutline(c *analyze.Cluster, p *analyze.Plan) string {
+	return planKind(p) + " (" + prose.Either(len(p.Commands) > 0, report.PlanCode(c, p), "no steps") + ")"
 }

@@ -30,9 +30,14 @@ func assertSameAnswer(t *testing.T, args []argument) {
 	a, err := analyse(t.Context(), testEnv(t), args, &inputOptions{Quiet: true, LiveOK: true, Texts: true, admitsMissingData: true})
 	require.NoError(t, err)
 	defer a.close()
-	if len(a.result.Read) == 0 || a.bundled() != nil {
-		t.Skip("bundle refuses texts alone, and bundles")
+	if len(a.result.Read) == 0 {
+		t.Skip("bundle refuses texts alone")
 	}
+	assertDistinctCodes(t, a.result.Clusters)
+	if nodes := lists.Distinct(a.nodes(), nodeName); len(nodes) > 1 {
+		assertDistinctCodesWhileRunning(t, args, nodes)
+	}
+
 	kindsOf := func(clusters []analyze.Cluster) []analyze.AnswerKind {
 		return slices.Sorted(slices.Values(lists.Map(clusters, func(c analyze.Cluster) analyze.AnswerKind { return c.Answer.Kind })))
 	}
@@ -41,6 +46,7 @@ func assertSameAnswer(t *testing.T, args []argument) {
 		require.NoError(t, err, level)
 		assert.Equal(t, kindsOf(a.result.Clusters), kindsOf(made.clusters), level)
 		assert.ElementsMatch(t, planCodes(a.result.Clusters), planCodes(made.clusters), level)
+		assert.Empty(t, made.difference, level)
 	}
 }
 

@@ -2,6 +2,9 @@ package nodestate
 
 import (
 	"cmp"
+	"maps"
+	"regexp"
+	"slices"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -100,6 +103,26 @@ type Reply struct {
 	Values  map[string]string `json:"values,omitempty"`
 	// ChangesSchema says that a Galera server with a backlog was executing a schema change, which waited for nothing.
 	ChangesSchema bool `json:"changes_schema,omitempty"`
+}
+
+// clusterVariable matches the status variables of Manticore, which have the name of a cluster in theirs.
+var clusterVariable = regexp.MustCompile(`^cluster_(.+)_(status|size|node_state)$`)
+
+// Redacted returns a copy whose texts have gone through redact. The name of a cluster in a variable is
+// redacted by itself, so that the analysis finds the variable under the cluster's pseudonym.
+func (r Reply) Redacted(redact func(string) string) Reply {
+	values := make(map[string]string, len(r.Values))
+	for _, name := range slices.Sorted(maps.Keys(r.Values)) {
+		value := redact(r.Values[name])
+		if parts := clusterVariable.FindStringSubmatch(name); parts != nil {
+			values["cluster_"+redact(parts[1])+"_"+parts[2]] = value
+		} else {
+			values[redact(name)] = value
+		}
+	}
+
+	r.Values = values
+	return r
 }
 
 // A RaftLog shows whether a serving Raft member receives entries. It is observed after the member's files were read. Its times are in UTC.
