@@ -76,7 +76,7 @@ func (g *group) only(m, o *member, name string) string {
 // checkTableLists reports members that replicate different tables.
 func checkTableLists(g *group) (found check.Problems) {
 	counted := g.counted()
-	listed := lists.Where(counted, func(m *member) bool { return m.Entry != nil })
+	listed := lists.Where(counted, func(m *member) bool { return m.Entry != nil && !m.Host.broken() })
 	shape := func(m *member) string {
 		text := "tables " + prose.Join(slices.Sorted(slices.Values(m.Entry.Tables)))
 		if m.Entry.Epoch > 0 {

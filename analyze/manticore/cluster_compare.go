@@ -78,6 +78,10 @@ func (c *comparison) compare(a, b *member) relation {
 	if epochs {
 		note(cmp.Compare(a.Entry.Epoch, b.Entry.Epoch), "cluster_epoch %d versus %d", a.Entry.Epoch, b.Entry.Epoch)
 	}
+	if order := orderWithoutEpoch(a, b); order != 0 {
+		epochs = true
+		note(order, "an ALTER CLUSTER ran in between")
+	}
 	for _, name := range union(a.Tables, b.Tables) {
 		inA, inB := slices.Contains(a.Tables, name), slices.Contains(b.Tables, name)
 		if inA != inB {

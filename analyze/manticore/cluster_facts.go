@@ -20,6 +20,9 @@ func (g *group) node(m *member) *analyze.Node {
 	n.Position = g.position(m)
 	n.Ending = m.ending()
 	n.Lacks = g.lagByTID(m)
+	if g.wasOnlyReadEarlier(m) {
+		n.Lacks = "synced (collected earlier)"
+	}
 	if s, ok := g.surviving(); ok && s.member == m {
 		n.Lacks = "behind, but has " + prose.Count(s.count(), "extra transaction") + " in its gcache"
 	}

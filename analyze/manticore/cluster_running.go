@@ -85,3 +85,17 @@ func (r *roster) isRunning() bool { return slices.ContainsFunc(r.counted(), (*me
 func (g *group) isInStep(a, b *member) bool {
 	return runTogether(a.part, b.part) && !replyApart(a, b) && g.relate(a, b).Fork == nil && g.componentOf(a).hasQuorum
 }
+
+// wasOnlyReadEarlier reports whether a member that ranks lower has answered that it is synced with the first one, and was collected before it.
+func (g *group) wasOnlyReadEarlier(m *member) bool {
+	best := g.member(g.verdict.Recommended)
+	if best == nil || slices.Contains(g.maxima, m) || m.replied("node_state") != "synced" || best.replied("status") != statusPrimary {
+		return false
+	}
+
+	collectedAt := func(m *member) int64 {
+		facts := m.Host.Node.Observed.Facts
+		return facts.Time.Unix() - int64(facts.UTCOffset)
+	}
+	return g.isInStep(m, best) && collectedAt(m) <= collectedAt(best)
+}

@@ -1,6 +1,10 @@
 package manticore
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/rank"
+)
 
 // A TID counts the commits of one life of a table. A table that leaves the cluster and is added again may have been
 // recreated, imported or altered meanwhile, and its files replace those of all members. ALTER CLUSTER DROP and ADD
@@ -9,6 +13,9 @@ import "slices"
 // mayBeReplaced reports whether two members of one history may have different lives of a table. Their TIDs and their binlog
 // records then prove nothing, and cluster_epoch, the seqnos and the write sets order them.
 func mayBeReplaced(a, b *member, name string) bool {
+	if orderWithoutEpoch(a, b) != 0 {
+		return slices.Contains(a.tablesAlteredAfter(b), name) || slices.Contains(b.tablesAlteredAfter(a), name)
+	}
 	if a.Entry == nil || b.Entry == nil || a.UUID != b.UUID {
 		return false
 	}
@@ -20,6 +27,31 @@ func mayBeReplaced(a, b *member, name string) bool {
 		return false
 	}
 	return !later.keptTableSince(earlier, name)
+}
+
+// orderWithoutEpoch stands in for the comparison of cluster_epoch where a damaged manticore.json has lost it. The later member
+// has applied an ALTER CLUSTER after the last seqno of the other one. The result is 0 if no cache shows that.
+func orderWithoutEpoch(a, b *member) int {
+	hasLostEpoch := func(m *member) bool { return m.Host.broken() && (m.Entry == nil || m.Entry.Epoch == 0) }
+	if a.UUID != b.UUID || !hasLostEpoch(a) && !hasLostEpoch(b) {
+		return 0
+	}
+	return rank.Int(len(a.tablesAlteredAfter(b)) > 0) - rank.Int(len(b.tablesAlteredAfter(a)) > 0)
+}
+
+func (m *member) tablesAlteredAfter(o *member) (names []string) {
+	since, isKnown := o.lastSeqno()
+	applied, isExact := m.exact(false)
+	if !isKnown || !isExact || m.Cache == nil || m.Cache.UUID != m.UUID || m.Cache.WriteSets == nil {
+		return nil
+	}
+
+	for name, seqno := range m.Cache.WriteSets.LastAlter {
+		if _, isOwn := m.Cache.Own.Find(seqno); isOwn && since < seqno && seqno <= applied {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // hasReplacedTable reports whether the sums of the TIDs of two members are not comparable.

@@ -78,7 +78,9 @@ func (d *directory) repairTable(name string, rewinds, isKept bool) {
 		edits = append(edits, edit{meta.DocumentsAt.Offset, meta.DocumentsAt.Length, fmt.Sprint(meta.Documents)})
 	}
 	if census != nil && isKept {
-		d.warnings = append(d.warnings, fmt.Sprintf("After the repair, table %s on %s has %s.", name, d.host.Name, prose.Count(census.Recoverable, "document")))
+		replayed := census.Recoverable - t.Census.Flushed // the stated loss is as of the last save
+		d.warnings = append(d.warnings, fmt.Sprintf("After the repair, table %s on %s has %s%s.", name, d.host.Name, prose.Count(census.Recoverable, "document"),
+			prose.If(t.canDropChunks() && replayed > 0, ", of which its binlog adds %s", prose.Number(replayed))))
 	}
 	d.repaired[meta.File] = &File{Table: &meta, Census: census}
 	d.add(analyze.Step{Op: analyze.Assemble, File: meta.File, Because: strings.Join(reasons, "; "), Parts: editedParts(d.host.Name, meta.File, edits)})
@@ -166,7 +168,8 @@ func (h *host) droppedDocuments(name string) string {
 	if remaining == 0 {
 		return fmt.Sprintf("all %s that table %s had at its last save (%s)", prose.Count(t.Meta.Documents, "document"), name, t.Refused)
 	}
-	return fmt.Sprintf("an estimated %s or more of the %s of table %s (%s)", prose.Number(t.Meta.Documents-remaining), prose.Count(t.Meta.Documents, "document"), name, t.Refused)
+	return fmt.Sprintf("an estimated %s or more of the %s that table %s had at its last save (%s)",
+		prose.Number(t.Meta.Documents-remaining), prose.Count(t.Meta.Documents, "document"), name, t.Refused)
 }
 
 func (h *host) wholeTable(name string) string {

@@ -308,7 +308,11 @@ func (a *Attempt) followUnit(m milestone) {
 			a.EndedBy = Operator
 		}
 	case unitExited, unitFailed:
-		if isCancelled := a.seen[unitCommandCancelled] && a.EndedBy == Operator; !isCancelled {
+		isCancelled := a.seen[unitCommandCancelled] && a.EndedBy == Operator
+
+		// searchd ends a requested stop with status 1 if binlogs remain (measured with 29.2.2).
+		isStopped := a.Family == "manticore" && a.seen[stopCompleted] && a.EndedBy == Operator
+		if !isCancelled && !isStopped {
 			a.fail()
 		}
 	default:
