@@ -81,17 +81,12 @@ func (f *ManifestFile) same(info fs.FileInfo) bool {
 	return f.Size == info.Size() && f.Mode == info.Mode() && f.ModTime.Equal(info.ModTime()) && f.stamp == stampOf(info)
 }
 
-// Snapshot describes every regular file without reading it: the manifest has
-// no digests, and Check goes by what the file system tells.
-func (t *Tree) Snapshot(ctx context.Context) (*Manifest, error) {
-	return t.snapshot(ctx, t.isInstanceStorage)
-}
-
 func (m *Manifest) skips(dir string) bool { return m.skip != nil && m.skip(dir) }
 
 func skipNone(string) bool { return false }
 
-// snapshot is Snapshot without the contents of the directories that skip selects.
+// snapshot describes every regular file outside the directories that skip selects, without reading it. The
+// manifest has no digests, and Check goes by what the file system tells.
 func (t *Tree) snapshot(ctx context.Context, skip func(dir string) bool) (*Manifest, error) {
 	m, described := &Manifest{skip: skip}, map[string]fs.FileInfo{}
 	err := t.walk(ctx, skip, func(it item) {
@@ -172,14 +167,6 @@ func (t *Tree) archiveFile() *ManifestFile {
 
 func sortFiles(files []ManifestFile) {
 	slices.SortFunc(files, func(a, b ManifestFile) int { return cmp.Compare(a.Path, b.Path) })
-}
-
-// Bytes returns the sum of the sizes of all files.
-func (m *Manifest) Bytes() (sum int64) {
-	for i := range m.Files {
-		sum += m.Files[i].Size
-	}
-	return sum
 }
 
 // SHA256 returns the digest over the content of the tree in hexadecimal, ""

@@ -47,11 +47,6 @@ func (t *Tree) Sweep(ctx context.Context, take func(name string) Consumer, p Pro
 	return m, err
 }
 
-// Hash reads the files that want chooses, and returns their digests.
-func (t *Tree) Hash(ctx context.Context, want func(f *ManifestFile) bool) (*Manifest, error) {
-	return t.sweep(ctx, t.isInstanceStorage, nil, nil, want, noHash)
-}
-
 // Read opens only the files that take wants: the others, the archive file and
 // what a consumer leaves unread are not read, whatever their size. Files of up
 // to 64 MiB that were read to their end have a digest; of the rest the manifest
