@@ -223,6 +223,26 @@ func (k *ranking) isForkLocated(m, o *member) bool {
 	})
 }
 
+// isParentOf reports whether the history of child began on an earlier state of the tables of parent, and both still have those tables.
+func (k *ranking) isParentOf(parent, child *member) bool {
+	return k.descends(child, parent) && !k.relate(parent, child).Foreign &&
+		parent.Entry.Epoch == child.Entry.Epoch && slices.Equal(union(parent.Tables, nil), union(child.Tables, nil))
+}
+
+// isLeadCounted reports whether the sums of the TIDs give the number of transactions that a younger history did not inherit.
+// They do not show to which tables these belong.
+func (k *ranking) isLeadCounted(parent, child *member) bool {
+	isCountable := func(m *member) bool {
+		seqno, isExact := m.exact(false)
+		hasAllCommits := m.clean() || m.isUp() || m.hasOutlivedCrash()
+
+		// A member that was written to while it was read has no votes.
+		return isExact && hasAllCommits && len(k.votes(m)) > 0 && k.withoutTID(m, seqno) == 0
+	}
+	_, hasSuffix := k.suffix(parent, child)
+	return hasSuffix && k.isParentOf(parent, child) && isCountable(parent) && isCountable(child)
+}
+
 // wrote reports whether the member's cache has a write set for a table in a suffix.
 func (m *member) wrote(table string, s suffix) bool {
 	return m.Cache != nil && m.Cache.WriteSets != nil && m.Cache.WriteSets.LastWrite[table] >= s.first

@@ -42,7 +42,8 @@ func orderWithoutEpoch(a, b *member) int {
 func (m *member) tablesAlteredAfter(o *member) (names []string) {
 	since, isKnown := o.lastSeqno()
 	applied, isExact := m.exact(false)
-	if !isKnown || !isExact || m.Cache == nil || m.Cache.UUID != m.UUID || m.Cache.WriteSets == nil {
+	hasOwnCache := m.Cache != nil && m.Cache.UUID == m.UUID && m.Cache.WriteSets != nil
+	if !isKnown || !isExact || !hasOwnCache {
 		return nil
 	}
 

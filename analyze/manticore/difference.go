@@ -222,7 +222,9 @@ func (g *group) compareTable(a, b *member, name string) analyze.Section {
 
 // tableHistory says whether a fork of the cluster affects a table whose binlogs do not show one.
 func (g *group) tableHistory(a, b *member, name string) analyze.Relation {
-	if r := g.relate(a, b); r.Fork == nil && !r.MayHaveForked || a.Member == "no" || b.Member == "no" {
+	r := g.relate(a, b)
+	mayBeForked := r.Fork != nil || r.MayHaveForked || r.Diverged && a.UUID != b.UUID
+	if !mayBeForked || a.Member == "no" || b.Member == "no" {
 		return analyze.OneHistory
 	}
 	x, knownA := g.suffix(a, b)

@@ -35,6 +35,8 @@ type LostCluster struct {
 	MayOverlap bool
 	// HasRival says that the other host may have transactions that are not part of this history.
 	HasRival bool
+	// Descent is set if the history of one host began on tables of the other's.
+	Descent *Descent
 }
 
 // A LostTable is a range of TIDs of one table.
@@ -68,7 +70,7 @@ func LostOf(x, y *analyze.Node) (*Lost, bool) {
 	if !ok {
 		return nil, false
 	}
-	out := &Lost{FS: a.FS}
+	out := &Lost{FS: a.FS, Logs: a.lostLogs()}
 	for _, s := range a.in {
 		c := s.lostTo(lists.First(b.in, func(o seat) bool { return o.g == s.g }).m)
 		out.Clusters, out.Tables = append(out.Clusters, c), append(out.Tables, c.Tables...)
@@ -76,24 +78,33 @@ func LostOf(x, y *analyze.Node) (*Lost, bool) {
 			out.WriteSets = append(out.WriteSets, *c.Unapplied)
 		}
 	}
-	for _, l := range a.Logs {
+	return out, true
+}
+
+func (h *host) lostLogs() (logs []LostLog) {
+	for _, l := range h.Logs {
 		if !l.Missing && l.Log != nil && !l.HasEarlierLife { // its TIDs are ambiguous
-			out.Logs = append(out.Logs, LostLog{l.Path, l.Log})
+			logs = append(logs, LostLog{l.Path, l.Log})
 		}
 	}
-	return out, true
+	return logs
+}
+
+func (h *host) metaFiles() map[string]string {
+	files := map[string]string{}
+	for name, t := range h.Tables {
+		if t.Meta != nil {
+			files[name] = t.Meta.File
+		}
+	}
+	return files
 }
 
 // lostTo returns what s has and other lacks. other is nil for a host that is not in the cluster.
 func (s seat) lostTo(other *member) LostCluster {
-	m, c := s.m, LostCluster{Name: s.g.name, Metas: map[string]string{}}
+	m, c := s.m, LostCluster{Name: s.g.name, Metas: s.m.Host.metaFiles()}
 	if only, ok := s.g.surviving(); ok && only.member == m {
 		c.Unapplied = &LostWriteSets{m.Cache.File, &m.Cache.Index, only.first, only.last}
-	}
-	for name, t := range m.Host.Tables {
-		if t.Meta != nil {
-			c.Metas[name] = t.Meta.File
-		}
 	}
 	if other == nil {
 		return c
@@ -118,6 +129,9 @@ func (s seat) lostTo(other *member) LostCluster {
 	if m.UUID != other.UUID && (c.OpenStart || s.g.relate(m, other).Foreign) {
 		c.widenToCache(m)
 	}
+	if c.HasRival && c.Unapplied == nil {
+		c.Descent = s.g.descent(m, other)
+	}
 	return c
 }
 
@@ -128,8 +142,13 @@ func (c *LostCluster) widenToCache(m *member) {
 	if !known || m.Cache == nil || m.Cache.UUID != m.UUID || c.Unapplied != nil {
 		return
 	}
+	cached := last
+	if m.isUp() { // its position may have been read after its cache
+		cached = min(last, m.Cache.lastOwn())
+	}
+
 	first := last + 1
-	for e, ok := m.Cache.Own.Find(last); ok && !e.TOI(); e, ok = m.Cache.Own.Find(first - 1) {
+	for e, ok := m.Cache.Own.Find(cached); ok && !e.TOI(); e, ok = m.Cache.Own.Find(first - 1) {
 		first = e.Seqno
 	}
 	if first <= last {

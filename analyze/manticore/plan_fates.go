@@ -49,7 +49,7 @@ func draftFates(g *group, base *member, dirs []*directory, running []*host) plan
 		case m.UUID != base.UUID:
 			n.Fate = analyze.FateResynced
 		}
-		if n.Comparison.Relation == plan.Forked && m.Member != "no" && !g.isForkLocated(m, base) {
+		if n.Comparison.Relation == plan.Forked && m.Member != "no" && !g.isForkLocated(m, base) && !g.isLeadCounted(m, base) {
 			d.Doubts = append(d.Doubts, fmt.Sprintf("the files do not show %s the nodes diverged", prose.Either(g.relate(m, base).Diverged, "where", "whether")))
 		}
 		isCounted := isCached && m.Cache != nil && m.Cache.Last <= cached.last && !m.Problems.Has(blocksVerdict)

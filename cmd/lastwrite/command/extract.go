@@ -16,6 +16,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/handback"
 	"github.com/lastwrite/lastwrite/internal/feature/rebuild"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report/escape"
@@ -141,6 +142,12 @@ func extract(ctx context.Context, env Env, args []string, o *extractOptions) err
 	if err := a.openFiles(ctx, env, "extract", nil); err != nil {
 		return err
 	}
+	for _, n := range a.nodes() {
+		if handback.ChecksLaterCopies(n) {
+			a.inputs[n.Input].AllowLaterCopies()
+		}
+	}
+
 	if o.selectsTransactions() {
 		return a.extractTransactions(ctx, env, o)
 	}

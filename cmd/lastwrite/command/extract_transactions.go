@@ -206,8 +206,17 @@ func printTransactions(p printer, s *handback.Summary, format handback.Format, d
 	if s.NotIn == "" {
 		p.para(0, "A replay repeats these changes. To reverse them, extract with --undo.")
 	}
-	p.para(0, "To replay %s%s, run %s before applications write:", prose.Count(s.Replayable, "transaction"), prose.If(s.NotIn != "", " on %s", s.NotIn),
-		prose.Either(format == handback.Both, "one of these commands once,", "this"))
+
+	// Only the check of the old rows protects the writes since the copy. Minimal row images allow none.
+	allowsWrites := s.IsKeptRunning && s.Confirmation == "" && (format == handback.Both || format == handback.SQLOnly)
+	if s.IsKeptRunning && (format == handback.Both || format == handback.BinlogOnly) {
+		p.para(0, "%s.binlog would overwrite what %s has written since its copy.", handback.ReplayFiles, s.NotIn)
+	}
+	if allowsWrites {
+		format = handback.SQLOnly
+	}
+	p.para(0, "To replay %s%s, run %s %s:", prose.Count(s.Replayable, "transaction"), prose.If(s.NotIn != "", " on %s", s.NotIn),
+		prose.Either(format == handback.Both, "one of these commands once,", "this"), prose.Either(allowsWrites, "once", "before applications write"))
 	client, decoder := prose.Either(s.MySQL, "mysql --comments", "mariadb"), prose.Either(s.MySQL, "mysqlbinlog --skip-gtids", "mariadb-binlog")
 	if format == handback.Script {
 		p.line("sh %s %s", file(handback.ReplayFiles+".sh"), client)

@@ -36,12 +36,23 @@ func BaseOfUnofferedPlan(clusters []analyze.Cluster, id string) string {
 			}
 			prefix, endsWithBase := strings.CutSuffix(p.ID, p.Base)
 			node, hasPrefix := strings.CutPrefix(id, prefix)
-			if endsWithBase && hasPrefix && slices.Contains(equalPeers(&clusters[i], p.Base), node) {
+			isPeer := slices.Contains(equalPeers(&clusters[i], p.Base), node) || runInOneHistory(&clusters[i], p.Base, node)
+			if endsWithBase && hasPrefix && isPeer {
 				base = node
 			}
 		}
 	}
 	return base
+}
+
+// runInOneHistory reports whether two nodes are up on the same side. Which of them leads changes with every collection.
+func runInOneHistory(c *analyze.Cluster, a, b string) bool {
+	running := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Running && (n.Name == a || n.Name == b) })
+	return len(running) == 2 && shareHistory(c, a, b)
+}
+
+func shareHistory(c *analyze.Cluster, a, b string) bool {
+	return slices.ContainsFunc(c.Histories, func(h analyze.History) bool { return slices.Contains(h.Nodes, a) && slices.Contains(h.Nodes, b) })
 }
 
 // equalPeers returns the nodes that have the position of a node, in the same history.
@@ -53,9 +64,7 @@ func equalPeers(c *analyze.Cluster, name string) (peers []string) {
 
 	for _, n := range c.Nodes {
 		// The sides of a split brain can have the same position, and different data.
-		isTogether := slices.ContainsFunc(c.Histories, func(h analyze.History) bool {
-			return slices.Contains(h.Nodes, name) && slices.Contains(h.Nodes, n.Name)
-		})
+		isTogether := shareHistory(c, name, n.Name)
 		isEqual := n.Position.Term == node.Position.Term && n.Position.Index == node.Position.Index
 		if n != node && isTogether && isEqual {
 			peers = append(peers, n.Name)

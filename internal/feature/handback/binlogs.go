@@ -3,7 +3,9 @@ package handback
 import (
 	"cmp"
 	"context"
+	"errors"
 	"io"
+	"io/fs"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/parse/binlog"
@@ -65,7 +67,9 @@ func (h *history) readBinlogs(ctx context.Context, from int64) error {
 	}
 	for _, name := range slices.Backward(h.node.Binlogs) {
 		f, err := h.files.open(h.node, name)
-		if err != nil {
+		if errors.Is(err, fs.ErrNotExist) { // a running server has purged it; the gap remains
+			break
+		} else if err != nil {
 			return err
 		}
 		groups, rotated, err := h.readGroups(ctx, f)

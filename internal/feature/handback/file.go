@@ -30,7 +30,7 @@ type files struct{ opened []fs.File }
 func (o *files) open(n *node.Sources, name string) (*file, error) {
 	f, err := n.FS.Open(name)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%s: %w", n.Name, err)
 	}
 	o.opened = append(o.opened, f)
 	info, err := f.Stat()

@@ -123,6 +123,7 @@ func (x *Extraction) subtract(ctx context.Context, r *Request) (err error) {
 		x.note("The caches of %s and %s have no seqno in common, so a split brain cannot be excluded.", a.Name, b.Name)
 	}
 	x.first, x.lost.other, x.lost.shared = base+1, x.kept, base
+	x.noteRunningSides()
 	if b.Defect != "" {
 		x.note("Do not replay on %s before you have read its findings: %s.", b.Name, prose.Clause(b.Defect))
 	}

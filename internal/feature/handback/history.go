@@ -2,7 +2,9 @@ package handback
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"math"
 	"slices"
@@ -38,7 +40,7 @@ type cache struct {
 	layout   galera.Layout
 	index    *galera.Index
 	last     int64                // the highest seqno for which it is known to be of the history
-	rowsOnly []bool               // for each entry of index; nil for a page file
+	rowsOnly []bool               // for each entry of index; nil for a page file or a later copy
 	known    map[galera.UUID]bool // of a page file: the processes whose write sets are of the history
 }
 
@@ -101,7 +103,11 @@ func (h *history) addCaches(n *node.Sources, last int64) error {
 	if err != nil {
 		return err
 	}
-	layout, encrypted, err := galera.ReadLayout(f.r, f.size, n.Index)
+	index, err := indexOfCopy(n, f, n.Index)
+	if err != nil {
+		return err
+	}
+	layout, encrypted, err := galera.ReadLayout(f.r, f.size, index)
 	switch {
 	case err != nil:
 		return err
@@ -111,7 +117,12 @@ func (h *history) addCaches(n *node.Sources, last int64) error {
 	case n.Index.Len() == 0:
 		return nil
 	}
-	h.caches = append(h.caches, &cache{file: f, layout: layout, index: n.Index, rowsOnly: n.RowsOnly, last: last})
+
+	ring := &cache{file: f, layout: layout, index: index, last: last}
+	if index == n.Index {
+		ring.rowsOnly = n.RowsOnly
+	}
+	h.caches = append(h.caches, ring)
 	if len(n.Pages) == 0 {
 		return nil
 	}
@@ -127,7 +138,10 @@ func (h *history) addCaches(n *node.Sources, last int64) error {
 	}
 	for _, name := range n.Pages {
 		page := &cache{layout: layout, last: last, known: known}
-		if page.file, err = h.files.open(n, name); err != nil {
+		page.file, err = h.files.open(n, name)
+		if errors.Is(err, fs.ErrNotExist) { // a running server has deleted it; its write sets are a gap
+			continue
+		} else if err != nil {
 			return err
 		}
 		if page.index, err = galera.ReadPage(page.file.r, name, page.file.size, layout); err != nil {

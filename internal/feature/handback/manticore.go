@@ -59,18 +59,43 @@ func WriteDocuments(ctx context.Context, dir string, x, y *analyze.Node) (_ *Lis
 		kept, _ = family.LostOf(y, x)
 	}
 	for _, c := range lost.Clusters {
-		cw := &clusterWriter{documentWriter: w, side: newSearchSide(x.Name, lost, c), conflicts: newDocumentSet()}
+		var rival *searchSide
 		if i := slices.IndexFunc(kept.Clusters, func(k family.LostCluster) bool { return k.Name == c.Name }); i >= 0 && c.HasRival {
-			if err := cw.conflicts.addSide(ctx, newSearchSide(w.listing.NotIn, kept, kept.Clusters[i])); err != nil {
-				return nil, err
-			}
+			rival = newSearchSide(y, kept, kept.Clusters[i])
 		}
-		if err := cw.write(ctx); err != nil {
+		if err := w.writeCluster(ctx, newSearchSide(x, lost, c), rival); err != nil {
 			return nil, err
 		}
 	}
-	w.summarize()
+
+	if y != nil && x.Running {
+		w.listing.add("%s was running, so what it committed after its copy is not saved. Move its clients away, and collect again.", x.Name)
+	}
+	if y != nil && y.Running {
+		w.listing.add("%s was running, so its writes after the copy were not checked for conflicts. "+
+			"If clients may change the same documents, pause them, and collect again: the replay would overwrite those.", y.Name)
+	}
+	w.summarize(y != nil && y.Running)
 	return w.listing, nil
+}
+
+// writeCluster saves one side of a cluster. rival is nil if the kept host has no transactions of its own.
+func (w *documentWriter) writeCluster(ctx context.Context, side, rival *searchSide) error {
+	if side.Descent != nil {
+		lost, kept, err := sidesOfDescent(ctx, side.Descent)
+		if err != nil {
+			return err
+		}
+		side, rival = cmp.Or(lost, side), cmp.Or(kept, rival)
+	}
+
+	cw := &clusterWriter{documentWriter: w, side: side, conflicts: newDocumentSet()}
+	if rival != nil {
+		if err := cw.conflicts.addSide(ctx, rival); err != nil {
+			return err
+		}
+	}
+	return cw.write(ctx)
 }
 
 func (w *documentWriter) incomplete(format string, args ...any) {
@@ -78,13 +103,14 @@ func (w *documentWriter) incomplete(format string, args ...any) {
 	w.listing.Complete = false
 }
 
-func (w *documentWriter) summarize() {
+func (w *documentWriter) summarize(isKeptRunning bool) {
 	l := w.listing
 	if len(l.Summary) == 0 {
 		l.add("%s has no transaction that %s lacks.", l.Node, cmp.Or(l.NotIn, "its next start"))
 	}
 	if s := w.replay; s.transactions > 0 {
-		l.add("%s has %s. Run it on one node of the recovered cluster, before clients write again:", s.name, prose.Count(s.transactions, "transaction"))
+		l.add("%s has %s. Run it on one node of the recovered cluster%s:",
+			s.name, prose.Count(s.transactions, "transaction"), prose.If(!isKeptRunning, ", before clients write again"))
 		l.add("mysql -h0 -P9306 < %s", s.name)
 	}
 	if s := w.withheld; s.transactions > 0 {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	node "github.com/lastwrite/lastwrite/analyze/galera"
@@ -43,8 +44,8 @@ type searchSide struct {
 	schemas map[string]*searchlog.Schema
 }
 
-func newSearchSide(name string, lost *family.Lost, c family.LostCluster) *searchSide {
-	return &searchSide{c, &node.Sources{Name: name, FS: lost.FS}, lost.Logs, map[string]*searchlog.Schema{}}
+func newSearchSide(n *analyze.Node, lost *family.Lost, c family.LostCluster) *searchSide {
+	return &searchSide{c, &node.Sources{Name: n.Name, FS: lost.FS, IsBundled: n.Bundled, IsRunning: n.Running}, lost.Logs, map[string]*searchlog.Schema{}}
 }
 
 // schema returns an empty schema for a table without a readable .meta. Its documents are then reported as not decoded.
@@ -104,9 +105,7 @@ func surveySource(ctx context.Context, source searchSource) (s sourceSurvey, err
 			return nil
 		}
 		s.decoded++
-		for _, c := range t.changes {
-			s.truncates = s.truncates || c.Truncate
-		}
+		s.truncates = s.truncates || t.truncates()
 		return nil
 	})
 	s.isComplete = len(gaps)+undecoded == 0
@@ -141,8 +140,10 @@ func (s *searchSide) readLogs(ctx context.Context, visit func(*searchTransaction
 			break
 		}
 		f, err := s.host.FS.Open(l.Path)
-		if err != nil {
-			return nil, err
+		if errors.Is(err, fs.ErrNotExist) { // a flush of a running server has deleted it; its TIDs are a gap
+			continue
+		} else if err != nil {
+			return nil, fmt.Errorf("%s: %w", s.host.Name, err)
 		}
 		if err := errors.Join(manticore.EachTransaction(f, l.Log, decode), f.Close()); err != nil {
 			return nil, err
@@ -193,11 +194,15 @@ func (s *searchSide) eachWriteSet(r *family.LostWriteSets, visit func(e galera.E
 	if err != nil {
 		return err
 	}
-	layout, _, err := galera.ReadLayout(f.r, f.size, r.Index)
+	index, err := indexOfCopy(s.host, f, r.Index)
 	if err != nil {
 		return err
 	}
-	for e := range r.Index.Range(r.First, r.Last) {
+	layout, _, err := galera.ReadLayout(f.r, f.size, index)
+	if err != nil {
+		return err
+	}
+	for e := range index.Range(r.First, r.Last) {
 		if e.Damaged() {
 			continue
 		}

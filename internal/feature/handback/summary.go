@@ -43,6 +43,8 @@ type Summary struct {
 	Sources  []string `json:"sources"`
 	Notes    []string `json:"notes"`
 	MySQL    bool     `json:"-"` // the events are those of MySQL and Percona
+	// IsKeptRunning says that NotIn may have newer rows than its copy.
+	IsKeptRunning bool `json:"-"`
 	// Confirmation is the statement that must precede replay.sql, "" if all its old rows can be checked.
 	Confirmation string `json:"-"`
 
@@ -98,7 +100,7 @@ func (x *Extraction) newSummary() *Summary {
 		tables: map[string]*Table{}, sources: map[string]bool{},
 	}
 	if x.kept != nil {
-		s.NotIn = x.kept.node.Name
+		s.NotIn, s.IsKeptRunning = x.kept.node.Name, x.kept.node.IsRunning
 	}
 	if x.fork != nil {
 		s.ForkedAt, s.Kept = x.fork.first, x.fork.keptCount

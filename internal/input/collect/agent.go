@@ -263,15 +263,19 @@ func (a *agent) sendNode(ctx context.Context, n Node) error {
 	}
 	return fs.WalkDir(e.Files, ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
-		case err != nil || name == ".":
+		case name == ".":
 			return err
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
+		case err == nil && (entry.IsDir() || n.HasFile(name)):
+			err = a.sendFile(e.Files, name, entry)
 		}
-		if !entry.IsDir() && !n.HasFile(name) {
+
+		// A server deletes logs and page files as it works. The bundle still lists them, so their readers report the gap.
+		if n.Running && errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}
-		return a.sendFile(e.Files, name, entry)
+		return err
 	})
 }
 
@@ -308,7 +312,12 @@ func (a *agent) sendFile(dir fs.FS, name string, entry fs.DirEntry) error {
 		return err
 	}
 	defer f.Close()
-	h.Typeflag, h.Size = tar.TypeReg, info.Size()
+
+	// A running server may have replaced the file since it was listed.
+	if info, err = f.Stat(); err != nil {
+		return err
+	}
+	h.Typeflag, h.Size, h.ModTime = tar.TypeReg, info.Size(), info.ModTime().Truncate(time.Second)
 	if err := a.out.WriteHeader(h); err != nil {
 		return err
 	}

@@ -67,14 +67,14 @@ func TestTableFilesAreLeftOut(t *testing.T) {
 
 func TestNodeFiles(t *testing.T) {
 	var archive fs.FS
-	listing := fstest.MapFS{"d/same": {Data: []byte("??")}, "d/grown": {Data: []byte("?")}, "d/table": {}}
-	dir, err := fs.Sub(NewNodeFiles(listing, func() fs.FS { return archive }), "d")
+	listing := fstest.MapFS{"d/same": {Data: []byte("??")}, "d/grown": {Data: []byte("?")}, "d/table": {}, "d/log": {}}
+	dir, err := fs.Sub(NewNodeFiles(listing, func() fs.FS { return archive }, func(name string) bool { return name == "d/log" }), "d")
 	require.NoError(t, err)
-	archive = fstest.MapFS{"d/same": {Data: []byte("ab")}, "d/grown": {Data: []byte("ab")}}
+	archive = fstest.MapFS{"d/same": {Data: []byte("ab")}, "d/grown": {Data: []byte("ab")}, "d/log": {Data: []byte("ab")}}
 	text, err := fs.ReadFile(dir, "same")
 	require.NoError(t, err)
 	assert.Equal(t, "ab", string(text))
-	for name, want := range map[string]error{"grown": errChanged, "table": errNotCopied, "other": fs.ErrNotExist} {
+	for name, want := range map[string]error{"grown": errChanged, "table": errNotCopied, "other": fs.ErrNotExist, "log": nil} {
 		_, err := dir.Open(name)
 		assert.ErrorIs(t, err, want, name)
 	}

@@ -36,17 +36,25 @@ func (n Node) HasFile(name string) bool {
 	return n.Data && !excluded && (!n.WithoutTables || !isTableFile(name))
 }
 
+// MayHaveAdvanced reports whether the node's server may have written or deleted a file between the bundle and the copy.
+// A table definition does not count: a newer one would not describe the rows of the bundle's write sets.
+func (n Node) MayHaveAdvanced(name string) bool {
+	return n.Running && n.HasFile(name) && path.Ext(name) != ".frm"
+}
+
 // NodeFiles is the directory of a collected node: the bundle lists it, and an archive has the
 // content of the files that were copied.
 type NodeFiles struct {
 	listing fs.FS
 	archive func() fs.FS
-	dir     string
+	// mayBeLater reports whether the reader can use a copy that is newer than the bundle's evidence.
+	mayBeLater func(name string) bool
+	dir        string
 }
 
 // NewNodeFiles returns the directory. archive returns nil until a command has opened it.
-func NewNodeFiles(listing fs.FS, archive func() fs.FS) NodeFiles {
-	return NodeFiles{listing, archive, "."}
+func NewNodeFiles(listing fs.FS, archive func() fs.FS, mayBeLater func(name string) bool) NodeFiles {
+	return NodeFiles{listing, archive, mayBeLater, "."}
 }
 
 var (
@@ -61,6 +69,10 @@ func (f NodeFiles) Open(name string) (fs.File, error) {
 	if archive == nil || err != nil || listed.IsDir() {
 		return f.listing.Open(name)
 	}
+	if f.mayBeLater(path.Join(f.dir, name)) {
+		return archive.Open(path.Join(f.dir, name))
+	}
+
 	copied, err := fs.Stat(archive, path.Join(f.dir, name))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -83,5 +95,5 @@ func (f NodeFiles) ReadDir(name string) ([]fs.DirEntry, error) { return fs.ReadD
 // Sub implements fs.SubFS.
 func (f NodeFiles) Sub(dir string) (fs.FS, error) {
 	listing, err := fs.Sub(f.listing, dir)
-	return NodeFiles{listing, f.archive, path.Join(f.dir, dir)}, err
+	return NodeFiles{listing, f.archive, f.mayBeLater, path.Join(f.dir, dir)}, err
 }

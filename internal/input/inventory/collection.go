@@ -106,3 +106,11 @@ func (in *Input) OpenCollectedData(ctx context.Context, tempDir string) (err err
 	}
 	return err
 }
+
+// AllowLaterCopies opens the collected files of a running server even if they are newer than its bundle.
+// The caller must check what it reads against the evidence.
+func (in *Input) AllowLaterCopies() { in.allowsLater = true }
+
+func (in *Input) mayBeLater(name string) bool {
+	return in.allowsLater && in.Origin().Node.MayHaveAdvanced(name)
+}

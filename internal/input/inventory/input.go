@@ -51,6 +51,7 @@ type Input struct {
 	assembled   *mariabackup.View // nil if the files are read as they are stored
 	withoutData collect.Place     // see Options.AdmitsMissingData
 	data        *source.Tree      // the files of a collected bundle, once they were opened
+	allowsLater bool              // see AllowLaterCopies
 	parents     []*source.Tree    // see Parent
 	redacted    *StoredInput      // its evidence under pseudonyms, which is analyzed in its place
 }
@@ -87,7 +88,7 @@ func (in *Input) FS() fs.FS {
 	case in.assembled != nil:
 		return in.assembled
 	case in.Origin() != nil:
-		return collect.NewNodeFiles(in.tree.FS(), in.CollectedData)
+		return collect.NewNodeFiles(in.tree.FS(), in.CollectedData, in.mayBeLater)
 	}
 	return in.tree.FS()
 }
