@@ -2,9 +2,12 @@ package manticore
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
 // deniedTable returns a table that the server's last run was not permitted to open, and has therefore removed from
@@ -50,4 +53,13 @@ func checkRefusedTables(_ *ranking, m *member) (found check.Problems) {
 		}
 	}
 	return found
+}
+
+func checkLoggedCorruption(k *ranking, m *member) check.Problems {
+	return check.LoggedCorruption(m.Host.Node, lists.Map(k.members, func(o *member) *analyze.Node { return o.Host.Node }))
+}
+
+// hasLoggedDamage reports whether the server has logged corruption, or has not loaded a table that it still lacks.
+func (m *member) hasLoggedDamage() bool {
+	return m.Host.Node.HasLoggedCorruption() || slices.ContainsFunc(m.Problems, func(p check.Problem) bool { return p.ID == "LWM017" })
 }

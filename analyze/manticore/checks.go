@@ -32,6 +32,7 @@ var memberChecks = []check.Node[*ranking, *member]{
 	checkClusterEntry,
 	checkStateFile,
 	checkTableAccess,
+	checkLoggedCorruption,
 	ifStopped(checkPosition),
 	ifStopped(checkStaleLog),
 	checkSupersededLogs,

@@ -296,6 +296,7 @@ func (r *joinProcedure) title(g *group, force bool) (t plan.Title) {
 		t.After = []string{"add " + prose.Join(names(left)) + " back with an empty data directory"}
 	case base.deniedTable() != "":
 		t.Suffix = ". Correct the owner of the files, then restart one node at a time"
+	case slices.ContainsFunc(g.members, (*member).hasLoggedDamage): // its finding has the steps
 	default:
 		t.Suffix = ". If it is Primary, there is nothing to recover"
 	}

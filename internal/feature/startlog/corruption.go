@@ -22,9 +22,10 @@ type Corruption struct {
 
 // corruptionReport matches the errors of InnoDB and SQLite (MariaDB/server storage/innobase/fil/fil0fil.cc fil_space_t::set_corrupted, and
 // the catalogue's observed lines for "page-damaged"), and of smartengine (wesql/wesql storage/smartengine/core/storage/io_extent.cc).
+// searchd warns of an inconsistent RAM segment (manticoresearch src/sphinxrt.cpp CheckSegmentConsistency, DumpInsert, DumpMerge).
 var corruptionReport = milestoneLines.Rule(`InnoDB: File '[^']*' is corrupted|InnoDB[:\]] Database page corruption on disk|` +
 	`InnoDB: Failed to read page .*: Page read from tablespace is corrupted|io_extent\.cc:\d+\) the data is corrupted|` +
-	`database disk image is malformed`)
+	`database disk image is malformed|WARNING: (?:CheckSegmentConsistency returned|Damaged (?:Insert|Merge) saved as)`)
 
 var (
 	corruptFile  = regexp.MustCompile(`(?i)file '([^']+)'`)
