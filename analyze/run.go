@@ -232,6 +232,7 @@ func (r *run) read(ctx context.Context) error {
 			where := path.Join(r.sources[f.source].Path(), f.candidate.Dir)
 			n.Input, n.Path, n.Dir, n.Host = f.source, where, f.candidate.Dir, r.options.Host
 			n.Bundled = f.stored != nil
+			n.IsRecalled = n.Bundled
 			n.Running = n.Observed.IsUp()
 			if backups, ok := r.sources[f.source].(BackupSource); ok {
 				n.BackupSet = backups.BackupSetOf(path.Join(f.candidate.Dir, f.candidate.Data))

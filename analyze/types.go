@@ -153,6 +153,7 @@ type Node struct {
 	Ending     Ending      `json:"-"`
 	Standalone bool        `json:"-"` // it has tables, but no position in any cluster
 	Bundled    bool        `json:"-"` // it was read from a bundle, not from its files
+	IsRecalled bool        `json:"-"` // the same, but it stays set if a collection has later copies of the files
 	// FormerDirectories are on its host, and are no nodes: see withoutOutdatedDirectories.
 	FormerDirectories []FormerDirectory `json:"-"`
 	// LacksTables says that its files were collected without the tables.

@@ -33,7 +33,7 @@ type Sources struct {
 	IsMySQL      bool // Percona XtraDB Cluster or MySQL with Galera
 	IsClean      bool // it shut down cleanly, so its tablespaces are current without the redo log
 	IsRunning    bool // its server ran while it was read
-	IsBundled    bool // Index is from a bundle, so the files may be later copies
+	IsRecalled   bool // Index is from a bundle, so the files may be later copies
 
 	Cache     string        // galera.cache, "" if it is missing
 	Index     *galera.Index // empty if the cache is of another history
@@ -71,7 +71,7 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 	files := ondisk.ReaderOf(m.Directory)
 	s := &Sources{
 		Name: n.Name, FS: files.FS, Data: m.Data, History: m.UUID, HasPosition: m.Span.Known, Index: &galera.Index{},
-		IsUnnamed: m.historyName() != m.UUID, IsRunning: n.Running || n.Observed.IsUp(), IsBundled: n.Bundled,
+		IsUnnamed: m.historyName() != m.UUID, IsRunning: n.Running || n.Observed.IsUp(), IsRecalled: n.IsRecalled,
 		IsBackup: m.Backup != nil, IsVotedOut: m.Condition == inconsistent, IsMySQL: ondisk.IsFromMySQL(n.Product),
 		Binlogs: files.BinlogFiles(), Failed: map[int64]string{}, Processes: map[galera.UUID]string{},
 		ErrorLogs: m.Layout.Logs, Forks: m.Forks, ForeignKeys: m.readForeignKeys, OpenInnoDB: files.OpenInnoDB,

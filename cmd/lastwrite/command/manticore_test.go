@@ -40,7 +40,7 @@ func TestManticoreHistoryOnOlderTables(t *testing.T) {
 		lost, _ := manticore.LostOf(a.node("node3"), a.node(kept))
 		descent := lost.Clusters[0].Descent
 		require.NotNil(t, descent, kept)
-		assert.True(t, descent.IsParentLost && descent.Parent.IsSettled && descent.Child.Node.Running && descent.Child.Node.Bundled, kept)
+		assert.True(t, descent.IsParentLost && descent.Parent.IsSettled && descent.Child.Node.Running && descent.Child.Node.IsRecalled, kept)
 	}
 }
 

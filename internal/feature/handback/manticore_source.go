@@ -45,7 +45,7 @@ type searchSide struct {
 }
 
 func newSearchSide(n *analyze.Node, lost *family.Lost, c family.LostCluster) *searchSide {
-	return &searchSide{c, &node.Sources{Name: n.Name, FS: lost.FS, IsBundled: n.Bundled, IsRunning: n.Running}, lost.Logs, map[string]*searchlog.Schema{}}
+	return &searchSide{c, &node.Sources{Name: n.Name, FS: lost.FS, IsRecalled: n.IsRecalled, IsRunning: n.Running}, lost.Logs, map[string]*searchlog.Schema{}}
 }
 
 // schema returns an empty schema for a table without a readable .meta. Its documents are then reported as not decoded.

@@ -16,7 +16,7 @@ func ChecksLaterCopies(n *analyze.Node) bool { return n.System == "galera" || n.
 // A collection copies the file after it has made the bundle. A running server has by then overwritten the oldest
 // write sets, and added those that it committed between the reads of its cache and of its position.
 func indexOfCopy(n *node.Sources, f *file, known *galera.Index) (*galera.Index, error) {
-	if !n.IsBundled || known.Len() == 0 {
+	if !n.IsRecalled || known.Len() == 0 {
 		return known, nil
 	}
 	copied, err := galera.ReadCache(f.r, f.label, f.size)

@@ -34,7 +34,7 @@ func TestLaterCopyOfACache(t *testing.T) {
 	require.NoError(t, err)
 
 	lastUsable := func(known *galera.Index, isRunning bool) int64 {
-		index, err := indexOfCopy(&node.Sources{IsBundled: true, IsRunning: isRunning}, &file{r: bytes.NewReader(content), size: int64(len(content))}, known)
+		index, err := indexOfCopy(&node.Sources{IsRecalled: true, IsRunning: isRunning}, &file{r: bytes.NewReader(content), size: int64(len(content))}, known)
 		require.NoError(t, err)
 		return index.At(index.Len() - 1).Seqno
 	}
