@@ -43,6 +43,8 @@ type Proof struct {
 	Disclosed []FindingRef
 	// Strategy names the code that drafted the plan.
 	Strategy string
+	// HasTwin says that another plan has the same strategy, fates and loss, so that its ticket code needs more.
+	HasTwin bool
 }
 
 // A FindingRef names the findings of one ID on one node, "" for the cluster.

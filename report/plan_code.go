@@ -3,6 +3,8 @@ package report
 import (
 	"crypto/sha256"
 	"fmt"
+	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -38,6 +40,29 @@ func PlanCode(c *analyze.Cluster, p *analyze.Plan) string {
 		text = fmt.Appendln(text, p.Restore.Point)
 	}
 
+	if p.Proof.HasTwin {
+		text = fmt.Appendln(text, keptData(c, p))
+	}
+
 	sum := sha256.Sum256(text)
 	return fmt.Sprintf("%s%x", PlanCodePrefix, sum[:5])
+}
+
+// numberedFile matches the segments and snapshots of Raft. No pseudonym changes their names.
+var numberedFile = regexp.MustCompile(`^(?:snapshot|open)?[0-9-]+$`)
+
+// keptData identifies the data from which a plan continues, by content. The order of the plans would not do: it can depend on names.
+func keptData(c *analyze.Cluster, p *analyze.Plan) (marks []string) {
+	if base := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base }); base != nil {
+		marks = append(marks, base.Observed.Fingerprint)
+	}
+
+	// One node can have several sources, such as global and global.bak.
+	for _, part := range analyze.Gather(p.Steps, func(s analyze.Step) []analyze.Part { return s.Parts }) {
+		if name := path.Base(part.File); numberedFile.MatchString(name) {
+			marks = append(marks, fmt.Sprintf("%s@%d+%d", name, part.Offset, part.Length))
+		}
+	}
+	slices.Sort(marks)
+	return marks
 }

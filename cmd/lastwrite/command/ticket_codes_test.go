@@ -115,3 +115,23 @@ func TestPlanIDOfAnEqualNodeSelectsIt(t *testing.T) {
 		assert.Equal(t, n.Name, a.result.Clusters[0].Plans[0].Base)
 	}
 }
+
+func TestTwinPlansHaveTheirOwnCodes(t *testing.T) {
+	t.Parallel()
+	args := nodeArguments(fixtures.Field(t, "cowsql", "same-range-twice"))
+	c := &analyseTest(t, args).result.Clusters[0]
+	require.Len(t, c.Plans, 2)
+
+	for _, p := range c.Plans {
+		code := report.PlanCode(c, &p)
+		a, err := analyse(t.Context(), testEnv(t), args, &inputOptions{Plan: code})
+		require.NoError(t, err)
+		t.Cleanup(a.close)
+		assert.Equal(t, p.ID, a.result.Clusters[0].Plans[0].ID)
+		assert.Equal(t, []string{code}, planCodes(a.result.Clusters))
+
+		p.Proof.HasTwin = false
+		_, err = analyse(t.Context(), testEnv(t), args, &inputOptions{Plan: report.PlanCode(c, &p)})
+		assert.Error(t, err, "the code of earlier releases fits both")
+	}
+}

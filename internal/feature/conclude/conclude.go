@@ -47,6 +47,7 @@ func Run(ctx context.Context, a *Analysis, r Request) error {
 	k.markBundledNodes()
 	k.compareWithPrevious()
 	k.eachCluster(k.recognizeRepaired)
+	k.eachCluster(markTwins)
 	k.selectCluster()
 	if err := k.selectPlan(); err != nil {
 		return err

@@ -10,9 +10,27 @@ import (
 	"github.com/lastwrite/lastwrite/report"
 )
 
+// markTwins gives the plans that would share a ticket code their own ones. All other plans keep the codes of earlier releases.
+func markTwins(c *analyze.Cluster) {
+	codes := lists.Map(c.Plans, func(p analyze.Plan) string { return report.PlanCode(c, &p) })
+	for i, code := range codes {
+		if first := slices.Index(codes, code); first < i {
+			c.Plans[first].Proof.HasTwin, c.Plans[i].Proof.HasTwin = true, true
+		}
+	}
+}
+
+// hasCode accepts both forms of a plan's code: whether its twin is offered can depend on the flags.
+func hasCode(c *analyze.Cluster, p analyze.Plan, code string) bool {
+	return slices.ContainsFunc([]bool{false, true}, func(hasTwin bool) bool {
+		p.Proof.HasTwin = hasTwin
+		return report.PlanCode(c, &p) == code
+	})
+}
+
 // plansWithCode returns the plans that the code of a ticket selects.
 func plansWithCode(c *analyze.Cluster, code string) []analyze.Plan {
-	exact := lists.Where(c.Plans, func(p analyze.Plan) bool { return report.PlanCode(c, &p) == code })
+	exact := lists.Where(c.Plans, func(p analyze.Plan) bool { return hasCode(c, p, code) })
 	if len(exact) > 0 {
 		return exact
 	}
@@ -20,7 +38,7 @@ func plansWithCode(c *analyze.Cluster, code string) []analyze.Plan {
 	// Version 0.12.0 chose among equal nodes by name. Its codes can have a peer of the plan's base as their base.
 	return lists.Where(c.Plans, func(p analyze.Plan) bool {
 		return slices.ContainsFunc(equalPeers(c, p.Base), func(peer string) bool {
-			return report.PlanCode(withSwappedNames(c, p.Base, peer), &p) == code
+			return hasCode(withSwappedNames(c, p.Base, peer), p, code)
 		})
 	})
 }
