@@ -60,6 +60,10 @@ type Section struct {
 	Unknown   uint64    `json:"unknown"`          // that cannot be compared
 	First     uint64    `json:"first_difference"` // 0 if there is none
 
+	// RebuiltAt is the index at which a repair gave B the data of A in place of its entries, 0 if none did. RebuiltFrom names that data.
+	RebuiltAt   uint64 `json:"-"`
+	RebuiltFrom string `json:"-"`
+
 	Differences []Pair `json:"differences"` // as many as asked for
 	OnlyA       []Only `json:"only_a"`
 	OnlyB       []Only `json:"only_b"`

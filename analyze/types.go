@@ -171,10 +171,12 @@ type Node struct {
 	Host    string      `json:"-"` // Options.Host
 	Dir     string      `json:"-"` // directory within the input, slash separated, "." for its root
 	Checked []FileCheck `json:"-"` // with Options.Deep, in the order of the paths
-	Caveats []string    `json:"-"` // clauses that qualify a successful verification
-	Names   []Name      `json:"-"` // what a strict redaction has to hide, beside node, cluster and addresses
-	Model   any         `json:"-"` // what the System read; nobody else looks inside
-	Judged  any         `json:"-"` // the cluster as the System judged it, for its Compare; nobody else looks inside
+
+	IsDatabaseUnchecked bool     `json:"-"` // only its Raft log was checked; a caveat says why
+	Caveats             []string `json:"-"` // clauses that qualify a successful verification
+	Names               []Name   `json:"-"` // what a strict redaction has to hide, beside node, cluster and addresses
+	Model               any      `json:"-"` // what the System read; nobody else looks inside
+	Judged              any      `json:"-"` // the cluster as the System judged it, for its Compare; nobody else looks inside
 
 	DataBytes int64 `json:"-"` // the size of the files of its data directory, 0 if unknown
 

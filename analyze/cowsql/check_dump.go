@@ -29,7 +29,7 @@ func checkDumpAtLogEnd(g *parting, m *member) check.Problems {
 // that of the base has.
 func checkNewerDump(g *group, w *member) check.Problems {
 	d := g.newerDump(w)
-	if d == nil || w.isMalformed() { // checkMalformedLog reports that
+	if d == nil || w.isMalformed() { // checkMalformedLogs reports that
 		return nil
 	}
 	tables := prose.Join(d.Tables[:min(len(d.Tables), 4)]) + prose.If(len(d.Tables) > 4, " (and %d more)", len(d.Tables)-4)
@@ -50,8 +50,11 @@ type newerDump struct {
 
 // newerDump returns the newest db.bin that is ahead of the directory made from w, nil if none is.
 func (g *group) newerDump(w *member) *newerDump {
-	if w.isOnlyDumpIntact() { // the ids of a malformed database prove nothing
-		return &newerDump{member: w}
+	if w.isMalformed() { // the ids of a malformed database prove nothing
+		if m := g.newestIntactDump(w); m != nil {
+			return &newerDump{member: m}
+		}
+		return nil
 	}
 
 	kept, known := g.lastIDsOf(w)
@@ -62,12 +65,13 @@ func (g *group) newerDump(w *member) *newerDump {
 		return nil
 	}
 	ahead := lists.Where(g.members, func(m *member) bool {
+		if m.isMalformed() {
+			return m.isStarted() && m.Wrong == "" && !g.divided(m, w) && m.isOnlyDumpIntact() && m.hasDumpAheadOf(kept) && len(g.serving) == 0
+		}
 		isEndUnusable := g.isSoleVoter() && m.Log.Floating != ""
 		return m.isStarted() && m.hasDumpAheadOf(kept) && (isEndUnusable || m.hasDumpAheadOf(m.Database.Log))
 	})
-	best := rank.Top(ahead, func(a, b *member) int {
-		return len(tablesAhead(a.Database.Dump, b.Database.Dump)) - len(tablesAhead(b.Database.Dump, a.Database.Dump))
-	})
+	best := rank.Top(ahead, compareDumps)
 	if best == nil {
 		return nil
 	}

@@ -23,7 +23,7 @@ func checkRecoveryEntries(g *parting, m *member) (found check.Problems) {
 		} else {
 			p.Detail += "The node has since run with this configuration."
 		}
-		if !a.Last || g.hasOutlivedRecovery(m) {
+		if !a.Last || g.hasOutlivedRecovery(m) || g.repeatedConfiguration(m) != nil {
 			p.Severity = analyze.Info
 		}
 		found = append(found, p)

@@ -13,6 +13,10 @@ func problemsWhileServing(g *parting, m *member) check.Problems {
 		p.Impact = analyze.Impact{}
 		found = append(found, check.Problem{Finding: p.Finding}.Harmless("the running server has applied these entries, but may not start again"))
 	}
+	for _, p := range checkMalformedReplica(g, m) {
+		p.Remedy = "Stop the daemon on " + m.name() + " alone, and analyze again: the plan then replaces its data."
+		found = append(found, check.Problem{Finding: p.Finding}.Harmless("another running member has an intact database"))
+	}
 	if g.isSoleVoter() { // no leader sends it the entries again
 		for _, l := range m.quarantinedByOnlyVoter() {
 			found = append(found, g.ignoredSegment(m, l)...)

@@ -24,6 +24,7 @@ var nodeChecks = []check.Node[*parting, *member]{
 	checkIgnoredFiles,
 	checkSnapshots,
 	checkEntries,
+	checkMalformedReplica,
 	checkMemberLists,
 	checkApplicationStart,
 	checkPendingRecovery,
@@ -52,7 +53,7 @@ var baseChecks = []check.Node[*group, *member]{
 	checkFailedStart,
 	checkRolledBackVoters,
 	checkNewerDump,
-	checkMalformedLog,
+	checkMalformedLogs,
 }
 
 // clusterChecks run after the verdict.

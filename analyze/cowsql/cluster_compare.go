@@ -132,7 +132,7 @@ func compared(members []*member, o analyze.Options) comparison {
 	}
 	g.settleTwice()
 	g.proveIndexes()
-	g.findMalformedLog()
+	g.markMalformedMembers()
 	g.missSegment()
 	return g
 }

@@ -300,7 +300,11 @@ func (g *comparison) missSegment() {
 		why, err = m.provesMissing(0, 0)
 		m.Summary.IsSegmentMissing = err == nil && why != ""
 	}
-	if m.Summary.IsSegmentMissing {
+	failsWithOpen := m.Summary.Malformed != nil && m.Summary.Malformed.IsOnlyInOpen && !m.IsBeforeStart && !m.Node.Observed.Running
+	if failsWithOpen && !m.Summary.IsSegmentMissing {
+		why = "the database fails SQLite's check only with these entries"
+	}
+	if m.Summary.IsSegmentMissing || failsWithOpen {
 		m.Log.Floating = why + ": a closed segment is missing before the open ones"
 		m.Node.Position = m.position()
 	}

@@ -21,8 +21,9 @@ type member struct {
 	Best     *mending       // the most that can be made of it, nil if nothing can
 	Problems check.Problems // found by the node checks, before the verdict
 
-	ReceivesNothing   bool // it answers through the leader, but its own log stands still
-	AwaitsReadmission bool // see isReadmitted
+	ReceivesNothing      bool // it answers through the leader, but its own log stands still
+	HasMalformedDatabase bool // see markMalformedMembers
+	AwaitsReadmission    bool // see isReadmitted
 
 	IsHalfJoined  bool    // Raft lists it, but its daemon does not start: see hasFailedToJoin
 	IsBeforeStart bool    // it stands for the directory as it was before a start that dropped entries

@@ -36,6 +36,35 @@ func (m *model) pendingReconfiguration() *reconfiguration {
 	return &reconfiguration{last, before}
 }
 
+// repeatedConfiguration returns a recovery entry at the end of the log that changes no member, and with which the member
+// can start: it hides no entry of a peer. repair writes such entries. It is nil if there is none.
+func (g *register) repeatedConfiguration(m *member) *reconfiguration {
+	all := m.Log.configurations()
+	if len(all) == 0 || m.pendingReconfiguration() != nil || g.referenceReconfiguration() != nil {
+		return nil
+	}
+	last := all[len(all)-1]
+	if last.Index != m.Log.End+1 || last.Index != m.Log.Last || last.Damage != nil {
+		return nil
+	}
+
+	// The vendors' tools write term 1, in which a leader may have had other entries. repair takes a term that none has used.
+	base := m.newestSnapshot()
+	followsImport := base != nil && base.isImported() && base.Index == m.Log.End && base.Term == last.Term && last.Term > 1
+	if !followsImport && last.Term <= m.Node.Position.Term {
+		return nil
+	}
+
+	// Its term would win an election against a member that did not get the repaired directory.
+	if slices.ContainsFunc(g.members, func(o *member) bool {
+		entry, _, ok := o.Log.at(last.Index)
+		return o.takesPart() && !o.isSpare() && (!ok || entry.Term != last.Term || entry.Type != cowsql.Change)
+	}) {
+		return nil
+	}
+	return &reconfiguration{last, &last.Configuration}
+}
+
 // lastRunConfiguration returns the newest configuration before the recovery entries at the end of the log.
 func (m *model) lastRunConfiguration() (uint64, *cowsql.Configuration) {
 	hasRun := func(c configurationAt, _ *cowsql.Configuration) bool { return c.Index <= m.Log.End }

@@ -36,6 +36,8 @@ func (g *parting) servingMembers() []*member {
 
 func (m *member) serves() bool { return m.Node.Observed.Serves() }
 
+func (m *member) mayServe() bool { return m.Node.Observed.MayServe() }
+
 func (m *member) votes() bool { return m.Server != nil && isVoter(*m.Server) }
 
 // hasLeader reports whether a member has answered a query. No number of processes shows that.
@@ -45,7 +47,16 @@ func nodesOf(members []*member) []*analyze.Node {
 	return lists.Map(members, func(m *member) *analyze.Node { return m.Node })
 }
 
-// decideForServing replaces the verdict if the cluster serves. The running members were read at different moments, so none is behind another.
+// maxReadingLag is the number of entries by which running members count as level, because they are read at different moments.
+const maxReadingLag = 100
+
+// lagsBehind reports whether a running member is behind another by more than the moments of reading explain.
+func (m *member) lagsBehind(o *member) bool {
+	own, theirs := m.Node.Position, o.Node.Position
+	return m.compare(o) < 0 && (!m.mayServe() || own.Term < theirs.Term || theirs.Index-own.Index > maxReadingLag)
+}
+
+// decideForServing replaces the verdict if the cluster serves.
 func (g *group) decideForServing(up []*member) {
 	bases := lists.Where(up, func(m *member) bool { return m.Best != nil })
 	if len(bases) == 0 {
@@ -56,8 +67,9 @@ func (g *group) decideForServing(up []*member) {
 		return
 	}
 	g.serving, g.torn = up, nil
+	level := lists.Where(up, func(m *member) bool { return !m.lagsBehind(base) && (!m.isMalformed() || base.isMalformed()) })
 	g.verdict = analyze.Verdict{
-		Decided: true, Recommended: base.name(), MostRecent: names(up), MostRecentStartable: g.verdict.MostRecentStartable, Missing: []string{},
+		Decided: true, Recommended: base.name(), MostRecent: names(level), MostRecentStartable: g.verdict.MostRecentStartable, Missing: []string{},
 		Reason: prose.Join(names(up)) + prose.Verb(len(up), " is", " are") + " running",
 	}
 }

@@ -43,8 +43,17 @@ func (g *parting) shouldReplicate(m *member) bool {
 	if m.Server == nil || m.isSpare() || m.Wrong != "" || g.forkReason() != "" {
 		return false
 	}
+	return !m.hasJustStarted()
+}
+
+func (m *member) hasJustStarted() bool {
 	seen := &m.Node.Observed
-	return seen.Last == nil || seen.Facts.Time.Sub(seen.Last.Start) >= catchUpTime
+	return seen.Last != nil && seen.Facts != nil && seen.Facts.Time.Sub(seen.Last.Start) < catchUpTime
+}
+
+// catchingUp returns the serving members that lag, and have not run long enough to show whether they receive entries.
+func (g *group) catchingUp(base *member) []*member {
+	return lists.Where(g.serving, func(m *member) bool { return m.serves() && !m.isSpare() && m.hasJustStarted() && m.lagsBehind(base) })
 }
 
 // standsStillBehind reports whether m lacks entries that a peer had before m was last looked at. A lower position

@@ -22,7 +22,12 @@ func (System) Compare(ctx context.Context, x, y *analyze.Node, limit int) (*anal
 	a, b := x.Model.(*model), y.Model.(*model)
 	s := analyze.Section{Title: "Logs", Noun: "entry"}
 	d := &analyze.Difference{A: a.side(), B: b.side()}
-	if x.Judged != y.Judged {
+	rebuilt := findRebuild(a, b)
+	if rebuilt != nil {
+		s.RebuiltAt, s.RebuiltFrom = rebuilt.index, rebuilt.source
+	}
+	rebuilt = cmp.Or(rebuilt, findRebuild(b, a))
+	if x.Judged != y.Judged && rebuilt == nil && !a.isEarlierStateOf(b) && !b.isEarlierStateOf(a) {
 		s.History, s.Reason = analyze.Foreign, fmt.Sprintf("%s and %s belong to different clusters", x.Name, y.Name)
 		d.Sections = append(d.Sections, s)
 		return d, nil
@@ -37,7 +42,7 @@ func (System) Compare(ctx context.Context, x, y *analyze.Node, limit int) (*anal
 	fork := uint64(0) // first index after which nothing is equal
 	if n := len(diffs); n > 0 {
 		s.First = diffs[0].First
-		if s.Equal > 0 && diffs[n-1].Last == both.To {
+		if (s.Equal > 0 || rebuilt != nil) && diffs[n-1].Last == both.To {
 			fork = diffs[n-1].First
 		}
 	}
@@ -45,6 +50,11 @@ func (System) Compare(ctx context.Context, x, y *analyze.Node, limit int) (*anal
 		s.Different += r.Last - r.First + 1
 	}
 	switch {
+	case s.Equal == 0 && rebuilt != nil:
+		s.History, s.Reason = analyze.OneHistory, fmt.Sprintf("%s was rebuilt from %s", rebuilt.node, rebuilt.source)
+		if s.Different > 0 {
+			s.History = analyze.Forked
+		}
 	case s.Equal == 0 && s.Different > 0:
 		s.History, s.Reason = analyze.Foreign, fmt.Sprintf("none of the %s in both logs is identical, although their configurations belong to the "+
 			"same cluster; if a file is missing before the open segments, all their entries have wrong indexes: "+
@@ -82,7 +92,7 @@ func (System) Compare(ctx context.Context, x, y *analyze.Node, limit int) (*anal
 		return nil, err
 	}
 	counts := func(o analyze.Only) bool { return o.Why != "compacted" }
-	s.Identical = s.History == analyze.OneHistory && !slices.ContainsFunc(s.OnlyA, counts) && !slices.ContainsFunc(s.OnlyB, counts)
+	s.Identical = s.History == analyze.OneHistory && s.Equal > 0 && !slices.ContainsFunc(s.OnlyA, counts) && !slices.ContainsFunc(s.OnlyB, counts)
 	d.Sections = append(d.Sections, s)
 	return d, nil
 }

@@ -23,6 +23,9 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 			if err := directory.crossCheck(ctx); err != nil {
 				return nil, err
 			}
+			if err := directory.checkIntegrity(ctx, o.Deep); err != nil {
+				return nil, err
+			}
 		}
 		adoptRenamedLog(n)
 	}
@@ -99,6 +102,10 @@ func (g *group) cluster(drafts []plan.Draft) analyze.Cluster {
 		m.Node.Gaps = m.isMissingLogFiles(!g.startsWithoutMetadata(m)) || m.Layout.LocalDB == nil && slices.Contains(withoutSettings, m)
 		m.Node.Ending = g.ending(m)
 		m.Node.Caveats = append(m.Node.Caveats, g.restoreCaveats(m)...)
+		if reason := m.uncheckedReason(); reason != "" {
+			m.Node.IsDatabaseUnchecked = true
+			m.Node.Caveats = append(m.Node.Caveats, reason)
+		}
 		c.Nodes = append(c.Nodes, m.Node)
 		m.draw()
 	}

@@ -1,6 +1,7 @@
 package cowsql
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"maps"
@@ -23,6 +24,8 @@ type DatabaseState struct {
 	Dump map[string]int64 `json:"dump,omitempty"`
 	// SavedDump is the copy of db.bin that stands for it, "" if none does. See chooseDump.
 	SavedDump string `json:"saved_dump,omitempty"`
+	// DumpSum is the contentSum of the dump, by which a later analysis recognizes a snapshot that was made of it.
+	DumpSum uint64 `json:"dump_sum,omitempty"`
 	// IsNewerDumpIntact says that the dump is ahead of the log, and passes SQLite's check.
 	IsNewerDumpIntact bool `json:"newer_dump_intact,omitempty"`
 }
@@ -59,6 +62,11 @@ func (m *model) readGlobalDatabase() ([]Version, *DatabaseState, error) {
 	err = errors.Join(err, m.chooseDump(state))
 	if len(tablesAhead(state.Dump, state.Log)) > 0 {
 		state.IsNewerDumpIntact = state.SavedDump != "" || intactIDs(main, wal) != nil
+	}
+	if state.Dump != nil {
+		var d dump
+		err = errors.Join(err, d.read(m.FS, m.path(cmp.Or(state.SavedDump, globalDatabase))))
+		state.DumpSum = contentSum(d.Pages)
 	}
 	return versionsIn(tables), state, err
 }

@@ -131,6 +131,22 @@ func (st *state) sumOf(database string, numbers []uint64) (sum uint64) {
 	return sum
 }
 
+// contentSum identifies a database by the checksums of its pages. It omits page 1, whose header a restore rewrites.
+func contentSum(checksums []uint32) (sum uint64) {
+	for i := 1; i < len(checksums); i++ {
+		sum += pageTerm("", uint64(i+1), checksums[i])
+	}
+	return sum
+}
+
+func (i *image) contentSum() uint64 {
+	var checksums []uint32
+	for page := range slices.Chunk(*i, serverPage) {
+		checksums = append(checksums, cowsql.CRC(0, page))
+	}
+	return contentSum(checksums)
+}
+
 func pageTerm(database string, number uint64, checksum uint32) uint64 {
 	if checksum == 0 { // a page that no entry wrote
 		return 0

@@ -38,17 +38,10 @@ type SourceSummary struct {
 
 	Dumps            []DumpEvidence         `json:"dumps,omitempty"`
 	IsSegmentMissing bool                   `json:"segment_missing,omitempty"` // the pages show that, before the open segments
+	Integrity        Integrity              `json:"integrity,omitempty" redact:"keep"`
 	Malformed        *MalformedLog          `json:"malformed,omitempty"`
 	Usage            *analyze.DatabaseUsage `json:"usage,omitempty"`      // without the names of keys
 	IdleSince        []uint64               `json:"idle_since,omitempty"` // indexes from which the daemon wrote only its own state
-}
-
-// MalformedLog describes an intact log whose entries give a malformed database. A start leaves that behind when it
-// loads open segments in the place of deleted ones: it closes them under the wrong indexes, and no gap remains.
-type MalformedLog struct {
-	IntactAt     uint64 `json:"intact_at"` // the end of the last segment at which the database is intact
-	IsDumpIntact bool   `json:"dump_intact,omitempty"`
-	IsDumpOlder  bool   `json:"dump_older,omitempty"` // than the database at IntactAt
 }
 
 func (r *reading) addSibling(data string) *reading {

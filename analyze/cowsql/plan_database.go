@@ -106,14 +106,10 @@ func (g *group) encodeSnapshot(w *member, main, wal []byte) ([]byte, error) {
 func withDump(g *group, others []plan.Draft, w *member) []plan.Draft {
 	d := g.newerDump(w)
 	if d == nil {
-		if w.isMalformed() && len(others) > 0 && others[0].Kind == analyze.Begin {
-			others[0].Title.Lead = "A start does not repair that. Restore a backup, or an earlier state of the log"
-			others[0].Title.Condition = "To use the database anyway"
-		}
 		return others
 	}
 	for i := range others {
-		others[i].Title.Suffix += prose.Either(w.isMalformed(), ", with its malformed database", ", without the writes that only db.bin has")
+		others[i].Title.Suffix += prose.Either(w.isMalformed(), keepsMalformedClause, ", without the writes that only db.bin has")
 	}
 	p, err := draftFromDump(g, w, d.member)
 	switch {
@@ -134,7 +130,7 @@ func withDump(g *group, others []plan.Draft, w *member) []plan.Draft {
 // endsBeforeDump reports whether damage ends the usable log of w at a state that db.bin of m has passed. Keeping that log then gains nothing.
 func (g *group) endsBeforeDump(w, m *member) bool {
 	if w.isMalformed() {
-		return !w.Summary.Malformed.IsDumpOlder
+		return !m.Summary.Malformed.IsDumpOlder
 	}
 
 	kept, _ := g.lastIDsOf(w)
@@ -164,16 +160,21 @@ func draftFromDump(g *group, w, m *member) (plan.Draft, error) {
 		}
 		return p, err
 	}
-	if m.Kept { // repair.New refuses a plan without its data
-		p, err := draftFromSnapshot(g, "restore-dump", w, source, analyze.Part{})
-		p.Warnings = append(p.Warnings, "A bundle has no rows: to write this plan, give lastwrite plan the directories themselves.")
-		return p, err
+	if m.Kept {
+		return draftWithoutData(g, "restore-dump", w, source)
 	}
 	main, wal, err := m.readDump()
 	if err != nil {
 		return plan.Draft{}, err
 	}
 	return draftFromDatabase(g, "restore-dump", w, source, main, wal)
+}
+
+// draftWithoutData is draftFromDatabase for a bundle. repair.New refuses such a plan.
+func draftWithoutData(g *group, id string, w *member, source string) (plan.Draft, error) {
+	p, err := draftFromSnapshot(g, id, w, source, analyze.Part{})
+	p.Warnings = append(p.Warnings, "A bundle has no rows: to write this plan, give lastwrite plan the directories themselves.")
+	return p, err
 }
 
 // bundledDump returns the sizes of a dump that a bundle lists, nil unless it was found intact on its host.

@@ -48,11 +48,17 @@ func (g *parting) repairDirectory(m *member, term uint64) (*repairedDirectory, b
 }
 
 // repairKeepingMembers is repairDirectory for a plan that writes no configuration. It keeps the recovery entries
-// that give the cluster its members.
+// that give the cluster its members, and those of an earlier repair.
 func (g *parting) repairKeepingMembers(m *member) (*repairedDirectory, bool) {
 	w, ok := g.repairDirectory(m, 0)
 	r := m.pendingReconfiguration()
-	if !ok || r == nil || g.referenceReconfiguration() == nil {
+	if g.referenceReconfiguration() == nil {
+		r = nil
+		if ok && w.End == m.Log.End {
+			r = g.repeatedConfiguration(m)
+		}
+	}
+	if !ok || r == nil {
 		return w, ok
 	}
 

@@ -42,7 +42,7 @@ func (g *group) keep(p *draft, m *member, dir *mending) {
 		losses = append(losses, m.unreadableLoss(p.base.Best.End)...)
 	} else if dir.Gone > 0 {
 		losses = append(losses, analyze.Loss{
-			Node: m.name(), Entries: dir.Gone, From: dir.GoneAt.First, To: dir.GoneAt.Last, Text: lostAlready, Unextractable: true,
+			Node: m.name(), Entries: dir.Gone, From: dir.GoneAt.First, To: dir.GoneAt.Last, Text: lostAlready, Unextractable: true, IsEarlier: true,
 		})
 	}
 	if m.Conflict > 0 && !p.started[m.name()].NewMembership { // raft truncates this tail by itself
@@ -134,7 +134,7 @@ func (m *member) unreadableLoss(end uint64) []analyze.Loss {
 		return nil
 	}
 	first := max(tail.First, end+1)
-	return []analyze.Loss{{Node: m.name(), Entries: tail.Last - first + 1, From: first, To: tail.Last, Text: lostAlready, Unextractable: true}}
+	return []analyze.Loss{{Node: m.name(), Entries: tail.Last - first + 1, From: first, To: tail.Last, Text: lostAlready, Unextractable: true, IsEarlier: true}}
 }
 
 // lossesAgainst returns what m holds that the data of w does not.

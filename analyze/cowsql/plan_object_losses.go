@@ -18,6 +18,9 @@ func (g *group) keptObjects(m *member, d *plan.Draft) *inventory.Inventory {
 		return nil
 	case len(g.serving) > 0 && m.Best.Dump != nil: // the server has loaded only the log
 		return m.loggedObjects()
+	case d.EmbedsDatabase && g.restoresIntactState(m):
+		r, _ := m.replayUpTo(m.Summary.Malformed.IntactAt) // it was replayed before
+		return ifComplete(m.inventoryOf(r, nil))
 	case d.EmbedsDatabase:
 		return g.newerDump(m).dumpedObjects()
 	case d.ID == "take-back":

@@ -93,7 +93,7 @@ func (g *group) reportDroppedWhileServing(p *draft) {
 	losses := m.droppedLosses()
 	readable := g.setAside(m)
 	if readable > 0 {
-		losses = append(losses, m.withSalvage(analyze.Loss{Node: m.name(), Entries: readable, Text: "in files that an earlier start quarantined"}))
+		losses = append(losses, m.withSalvage(analyze.Loss{Node: m.name(), Entries: readable, Text: "in files that an earlier start quarantined", IsEarlier: true}))
 	}
 	isUncounted := slices.ContainsFunc(m.Log.Leftovers, m.isUnreadableOpenSegment)
 	if m.droppedSentence() == "" || len(losses) == 0 && !isUncounted {

@@ -30,7 +30,7 @@ func servingDrafts(g *group) []plan.Draft {
 
 func (g *group) servingLead() string {
 	if g.hasLeader() {
-		return "The cluster is up on " + prose.Join(names(g.serving))
+		return "The cluster is up on " + prose.Join(names(lists.Where(g.serving, (*member).mayServe)))
 	}
 	return prose.Verb(len(g.serving), "A server is running on ", "Servers are running on ") + prose.Join(names(g.serving)) + ", but no query has shown a leader"
 }
@@ -87,6 +87,10 @@ func draftRejoin(g *group, base *member) (plan.Draft, bool) {
 		them := prose.Verb(len(leftOut), "it", "them")
 		p.Title.Suffix = fmt.Sprintf(". A recovery left out %s: keep %s down, remove %s from the cluster, and add %s again with an empty directory",
 			prose.Join(leftOut), them, them, them)
+	case len(g.catchingUp(base)) > 0:
+		behind := names(g.catchingUp(base))
+		p.Title.Suffix = ". " + prose.Join(behind) + prose.Verb(len(behind), " has just started, and is", " have just started, and are") +
+			" far behind. Collect again in a minute"
 	default:
 		p.SetIdleTitle(nodesOf(g.serving), g.called(g.absent))
 		if p.Kind == analyze.Fine && len(g.members) == 1 && g.members[0].standsAlone() {

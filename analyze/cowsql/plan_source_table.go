@@ -14,6 +14,12 @@ func (server *singleServer) table() (rows []analyze.DataSource) {
 	stamp := func(t time.Time) string { return prose.If(t.Unix() > 0, "%s", t.Format(time.RFC3339)) }
 	for _, s := range server.sources {
 		log := analyze.DataSource{Name: s.sourceName(), Modified: stamp(s.lastWritten()), Index: s.end(), Holds: s.Summary.LogHolds, Note: server.note(s)}
+		if s.usesIntactState() {
+			intact := analyze.DataSource{Name: log.Name + " at entry " + prose.Number(s.keptEnd), Index: s.keptEnd, Holds: s.Summary.Holds, Note: log.Note}
+			rows = append(rows, analyze.DataSource{Name: log.Name, Modified: log.Modified, Note: analyze.SourceMalformed}, intact)
+			continue
+		}
+
 		file := s.file(s.dumpName())
 		isDamaged := !s.Load.starts() || s.Best == nil || s.Best.Lost > 0
 		if file == nil || !isDamaged && !s.usesDump() && !s.hasBypassedDump() {
@@ -50,7 +56,12 @@ func (s *source) usesDump() bool {
 		return fillsGap && !s.isServing()
 	}
 	first := &s.drafts[0]
-	return first.EmbedsDatabase && s.group.options.Database == nil || s.rollsBack(first) && s.hasBypassedDump()
+	return first.EmbedsDatabase && s.group.options.Database == nil && !s.usesIntactState() || s.rollsBack(first) && s.hasBypassedDump()
+}
+
+// usesIntactState reports whether the first draft restores an earlier state of the log.
+func (s *source) usesIntactState() bool {
+	return len(s.drafts) > 0 && s.drafts[0].EmbedsDatabase && s.group.options.Database == nil && s.group.restoresIntactState(s.member)
 }
 
 // hasBypassedDump reports whether the server has continued without writes that are in db.bin.

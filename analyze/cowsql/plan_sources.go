@@ -33,6 +33,9 @@ func newSingleServer(groups []*group) *singleServer {
 	for _, g := range groups {
 		s := &source{member: g.members[0], group: g, drafts: g.drafts(), keptLog: g.members[0].Log}
 		s.keptEnd = s.end()
+		if s.usesIntactState() {
+			s.keptEnd = s.Summary.Malformed.IntactAt
+		}
 		if len(s.drafts) > 0 && s.rollsBack(&s.drafts[0]) {
 			_, before, _ := g.rolledBackMember(s.member)
 			s.keptLog = before.Log
@@ -63,7 +66,9 @@ func (s *source) isUsable() bool {
 }
 
 // keepsMalformed reports whether the first draft leaves the server on a malformed database.
-func (s *source) keepsMalformed() bool { return s.isMalformed() && !s.usesDump() && s.keptLog == s.Log }
+func (s *source) keepsMalformed() bool {
+	return s.isMalformed() && !s.usesDump() && !s.usesIntactState() && s.keptLog == s.Log
+}
 
 // end returns the last index that the source's log can keep.
 func (s *source) end() uint64 {
@@ -79,7 +84,8 @@ func (s *source) summarize(all []*source) {
 		return
 	}
 	*s.Summary = SourceSummary{
-		Dumps: s.Summary.Dumps, IsSegmentMissing: s.Summary.IsSegmentMissing, IdleSince: s.Summary.IdleSince, Malformed: s.Summary.Malformed,
+		Dumps: s.Summary.Dumps, IsSegmentMissing: s.Summary.IsSegmentMissing, IdleSince: s.Summary.IdleSince,
+		Integrity: s.Summary.Integrity, Malformed: s.Summary.Malformed,
 	}
 	s.Summary.Holds = s.countObjects(s.objects)
 	s.Summary.DumpHolds = s.countObjects(s.dumpedObjects())
@@ -107,6 +113,9 @@ func (s *source) summarize(all []*source) {
 
 // provenEnd is end without the open segments, if db.bin stands in for a lost segment before them: their indexes have shifted.
 func (s *source) provenEnd() uint64 {
+	if s.usesIntactState() {
+		return s.keptEnd
+	}
 	if s.usesDump() && len(s.Log.Holes) == 0 {
 		return min(s.end(), s.Log.lastClosed())
 	}

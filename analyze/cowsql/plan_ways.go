@@ -18,7 +18,7 @@ import (
 // drafts returns the recovery plans, the one to take first.
 func (g *group) drafts() []plan.Draft {
 	if len(g.serving) > 0 {
-		return servingDrafts(g)
+		return g.admitUncheckedDatabase(servingDrafts(g))
 	}
 	if ask, ok := askForProperNames(g); ok {
 		return []plan.Draft{ask}
@@ -87,7 +87,11 @@ func (g *group) drafts() []plan.Draft {
 		p.Secondary = len(out) > 0
 		add(p, ok)
 	}
-	if base != nil && (g.verdict.Decided || base.Best == nil) {
+	switch {
+	case base == nil, !g.verdict.Decided && base.Best != nil:
+	case base.isMalformed():
+		out = withIntactSource(g, out, base)
+	default:
 		out = withDump(g, out, base)
 	}
 	if len(out) == 0 {
@@ -113,7 +117,7 @@ func (g *group) drafts() []plan.Draft {
 			out[i].Title.Suffix += ". lastwrite did not check etcd, which holds the Kubernetes objects"
 		}
 	}
-	return out
+	return g.admitUncheckedDatabase(out)
 }
 
 // warnOfProduct says how to get the steps of MicroK8s, if only a guess has chosen those of Canonical Kubernetes.

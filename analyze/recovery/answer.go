@@ -280,7 +280,8 @@ func (r *rerun) follow(a *draft, c *analyze.Cluster, p *analyze.Plan) {
 	looksStopped := a.Loses.Kind == analyze.LosesNothing && p.Provided == analyze.NoOpenSegmentDeleted
 	isLossless := a.Loses.Known && a.Loses.Entries == 0 || looksStopped
 	if a.Kind == analyze.Begin && isLossless && healthy(c) && !slices.ContainsFunc(c.Nodes, isRunning) {
-		a.Kind, a.headline.action = analyze.Fine, "The database is fine. "+p.Title
+		isUnchecked := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.IsDatabaseUnchecked })
+		a.Kind, a.headline.action = analyze.Fine, prose.Either(isUnchecked, "The log is intact. ", "The database is fine. ")+p.Title
 	}
 	last := len(lists.Where(c.Nodes, hasData)) == 1 && p.Base != "" && !slices.ContainsFunc(c.Nodes, countsFromZero) // no other provided node has the data
 	loses := a.Loses.Entries > 0 || p.Unproven != ""

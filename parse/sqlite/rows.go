@@ -90,9 +90,12 @@ func withWAL(name string, main, wal []byte) ([]byte, []parse.Damage) {
 	return image, w.Damage
 }
 
+// untrustedOptions are those of every connection to a database from the evidence.
+const untrustedOptions = "_defensive=1&_pragma=trusted_schema(0)&_pragma=cell_size_check(1)&_pragma=query_only(1)"
+
 // inMemory hands over a connection to a database that is open in memory.
 func inMemory(image []byte, use func(*sql.Conn) error) error {
-	db, err := sql.Open("sqlite", "file::memory:?_defensive=1&_pragma=trusted_schema(0)&_pragma=cell_size_check(1)&_pragma=query_only(1)")
+	db, err := sql.Open("sqlite", "file::memory:?"+untrustedOptions)
 	if err != nil {
 		return err
 	}

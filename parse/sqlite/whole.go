@@ -42,13 +42,7 @@ func Checkpointed(main, wal []byte) ([]byte, error) {
 	image = image[:pages*int(h.PageSize)]
 	binary.BigEndian.PutUint32(image[28:], uint32(pages))
 	binary.BigEndian.PutUint32(image[92:], h.ChangeCounter)
-	err := onCopy(image, func(ctx context.Context, c *sql.Conn) error {
-		var result string
-		if err := c.QueryRowContext(ctx, "PRAGMA quick_check(1)").Scan(&result); err != nil || result != "ok" {
-			return errors.New("PRAGMA quick_check fails") // its message can quote the schema
-		}
-		return nil
-	})
+	err := CheckIntegrity(context.Background(), WritesOf(image), MaxSize)
 	image[18], image[19] = 2, 2
 	return image, err
 }

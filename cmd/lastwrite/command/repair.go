@@ -158,12 +158,16 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, o *
 	}
 	p.Start(size)
 	var unforeseen []string
+	var malformed error
 	err = repair.Execute(ctx, f, in, o.Out, p.Add, func(dir string) (err error) {
 		p.Done()
 		if err := writeNotes(ctx, dir, o.Out, f, a); err != nil {
 			return err
 		}
 		unforeseen, err = keepsPromise(ctx, env, dir, f, &o.inputOptions)
+		if errors.Is(err, repaired.ErrMalformed) { // the copies stay, because no better ones may exist
+			malformed, err = &exit{ExitFindings, err}, nil
+		}
 		return err
 	})
 	p.Done()
@@ -171,6 +175,9 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, o *
 		return &exit{ExitUsage, fmt.Errorf("%w\nnothing was kept", err)}
 	}
 	result := "every node matches the plan"
+	if malformed != nil {
+		result = "NOT every database is intact"
+	}
 	if len(unforeseen) > 0 {
 		result = "NOT every server starts"
 		for _, refusal := range unforeseen {
@@ -199,7 +206,7 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, o *
 				"lastwrite plan", in.Path, shortList(in.Changed))}
 		}
 	}
-	return nil
+	return malformed
 }
 
 func readPlan(name string) (*repair.File, error) {
@@ -284,6 +291,7 @@ func keepsPromise(ctx context.Context, env Env, dir string, f *repair.File, o *i
 		return nil, nil
 	}
 	options := inputOptions{System: f.System, Server: cmp.Or(o.Server, f.Plan.Server), Quiet: o.Quiet, LiveOK: true}
+	options.Deep = f.System == "cowsql" // for its databases, whatever their size
 	a, err := analyse(ctx, env, args, &options)
 	if err != nil {
 		return nil, fmt.Errorf("the result could not be analyzed: %w", err)

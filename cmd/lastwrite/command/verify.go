@@ -98,7 +98,7 @@ data directory; 130: interrupted.`,
 	cmd.Flags().BoolVar(&o.AllowEncrypted, "allow-encrypted", false, "let encrypted backups pass by their age and size")
 	cmd.Flags().StringVar(&o.CheckName, "check-name", "", "label all metrics with this `NAME`, if several checks write them")
 	cmd.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "show the premises of each verdict, with their evidence")
-	cmd.Flags().BoolVar(&o.Deep, "deep", false, "check every page of every InnoDB tablespace")
+	cmd.Flags().BoolVar(&o.Deep, "deep", false, "check every page of InnoDB and SQLite databases")
 	cmd.Flags().BoolVar(&o.NoRows, "no-rows", false, "with --deep, do not compare the rows of Galera nodes")
 	cmd.Flags().StringVar(&o.Manifest, "manifest", "", "compare a single DIR with this hashdeep `FILE` (paths relative to DIR)")
 	cmd.Flags().StringVar(&o.Write, "write-manifest", "", "write a manifest of a single DIR to this new `FILE`")

@@ -103,6 +103,7 @@ func (k *confirmation) serviceProblems() (problems []string) {
 	add(lists.Map(lists.Where(k.servers, (*analyze.Node).HasLoggedCorruption), nameOf), "has logged corruption", "have logged corruption")
 	held := lists.Where(k.now.Nodes, func(n *analyze.Node) bool { return len(n.Observed.Holds()) > 0 })
 	add(lists.Map(held, nameOf), "is held or masked, and would not start at a boot", "are held or masked, and would not start at a boot")
+	add(lists.Map(lists.Where(k.servers, k.hasCorruptData), nameOf), "has corrupt data", "have corrupt data")
 	switch {
 	case k.now.Unread != nil:
 		problems = append(problems, "not every file was read")
@@ -110,6 +111,13 @@ func (k *confirmation) serviceProblems() (problems []string) {
 		problems = append(problems, "the nodes are not in one history")
 	}
 	return problems
+}
+
+// corruptionFindings report damaged data on which a server keeps running: by its own log in any family, or by SQLite's check.
+var corruptionFindings = []string{"LWX023", "LWC111"}
+
+func (k *confirmation) hasCorruptData(n *analyze.Node) bool {
+	return slices.ContainsFunc(k.now.Findings, func(f analyze.Finding) bool { return f.Node == n.Name && slices.Contains(corruptionFindings, f.ID) })
 }
 
 func nameOf(n *analyze.Node) string { return n.Name }
@@ -150,6 +158,7 @@ type keptHistory struct {
 	base     string
 	index    uint64 // up to which the history of base has to be in the cluster
 	compared bool   // the entries themselves were found, not only the position
+	source   string // from which the cluster was rebuilt, "" if it has the entries
 	problem  string
 	// unproven are the nodes that kept their own data, and of which only the position is known. The steps may have written that.
 	unproven []string
@@ -178,6 +187,8 @@ func (k *confirmation) checkHistory(p *previous.Plan) keptHistory {
 			kept.problem = fmt.Sprintf("%s differs from the earlier data of %s from %s on", n.Name, p.Base, k.place(s.First))
 		case n.Position.Index < kept.index:
 			kept.problem = fmt.Sprintf("%s is at %s, and %s was at %s", n.Name, k.place(n.Position.Index), p.Base, k.place(kept.index))
+		case s != nil && s.RebuiltAt > 0 && s.RebuiltAt >= kept.index:
+			kept.compared, kept.source = true, s.RebuiltFrom
 		case s != nil && hasCompared(s, kept.index):
 			kept.compared = true
 		case k.now.Units.Seqnos && slices.Contains(p.Fates, analyze.NodeFate{Node: n.Name, Fate: analyze.FateKept}) && k.wasBehind(n.Name, kept.index):
@@ -230,6 +241,9 @@ func (k *confirmation) success(kept keptHistory) string {
 	lowest := slices.Min(lists.Map(k.servers, func(n *analyze.Node) uint64 { return n.Position.Index }))
 	state := fmt.Sprintf("%s %s in one history, at %s or later",
 		prose.Join(shortened(lists.Map(k.servers, nameOf))), prose.Verb(len(k.servers), "serves", "serve"), k.place(lowest))
+	if kept.source != "" {
+		return fmt.Sprintf("The recovery is confirmed: %s. It continues from %s.", state, kept.source)
+	}
 	if kept.isProven() {
 		return fmt.Sprintf("The recovery is confirmed: %s. It contains the history of %s up to %s.", state, kept.base, k.place(kept.index))
 	}

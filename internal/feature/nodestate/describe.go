@@ -75,7 +75,7 @@ func (s *Status) describeState(names string) string {
 	case s.IsStuck():
 		return "The server on " + names + " takes no part in its cluster, because " + s.stuck + "."
 	case s.IsStalled():
-		return fmt.Sprintf("The start of %s has shown no progress for %s, for an unknown reason%s", names, s.stalledFor, s.describeLines("its log"))
+		return fmt.Sprintf("The start of %s has shown no progress for %s%s", names, s.stalledFor, s.describeLines("its log"))
 	case s.State == Receiving && t != nil && t.BytesPerSecond > 0 && t.Bytes == 0:
 		return fmt.Sprintf("%s is receiving a state transfer: its volume grows by %s/s.", names, prose.Size(t.BytesPerSecond))
 	case s.State == Receiving && t != nil && t.BytesPerSecond > 0:

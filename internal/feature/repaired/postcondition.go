@@ -1,6 +1,7 @@
 package repaired
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -9,6 +10,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/repair"
 )
+
+// ErrMalformed says that the directories are as planned, but a database in them is not intact.
+var ErrMalformed = errors.New("the database is malformed")
 
 // CheckPostconditions compares the analysis of the directories that a repair wrote with
 // its plan. Startup failures that a plan of version 1 could not predict are warnings.
@@ -35,7 +39,22 @@ func CheckPostconditions(f *repair.File, clusters []analyze.Cluster) (warnings [
 	for i := range clusters {
 		errs = append(errs, cowsql.CheckElection(&clusters[i]))
 	}
-	return warnings, errors.Join(errs...)
+	return warnings, cmp.Or(errors.Join(errs...), checkDatabases(clusters))
+}
+
+func checkDatabases(clusters []analyze.Cluster) error {
+	var malformed []string
+	for _, c := range clusters {
+		for _, n := range c.Nodes {
+			if view, isRaft := cowsql.ViewOf(n); isRaft && view.IsMalformed() {
+				malformed = append(malformed, n.Name)
+			}
+		}
+	}
+	if len(malformed) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%w in the result for %s\nsee: lastwrite explain LWC111", ErrMalformed, prose.Join(malformed))
 }
 
 // refusesToBootstrap reports whether a start fails only because the node has to join

@@ -1,0 +1,70 @@
+package cowsql
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+const keepsMalformedClause = ", with its malformed database"
+
+// restoresIntactState reports whether an earlier state of its own log is the best replacement for the database of w.
+func (g *group) restoresIntactState(w *member) bool {
+	if !w.isMalformed() || w.Summary.Malformed.IntactSum == 0 {
+		return false
+	}
+	if _, since := w.beforeStart(); since > 0 && g.isSoleVoter() { // a rollback also restores the entries that a start has quarantined
+		return false
+	}
+	dumped := g.newestIntactDump(w)
+	return dumped == nil || dumped.Summary.Malformed.IsDumpOlder
+}
+
+// withIntactSource puts the plan that restores the newest intact database before those that keep the malformed one of w.
+func withIntactSource(g *group, others []plan.Draft, w *member) []plan.Draft {
+	switch {
+	case g.restoresIntactState(w):
+		if p, err := draftFromIntactState(g, w); err == nil {
+			for i := range others {
+				others[i].Title.Suffix += keepsMalformedClause
+			}
+			return slices.Insert(others, 0, p)
+		}
+	case g.newestIntactDump(w) != nil:
+		return withDump(g, others, w)
+	}
+
+	if len(others) > 0 && others[0].Kind == analyze.Begin {
+		others[0].Title.Lead = "A start does not repair that. Restore a backup, or an earlier state of the log"
+		others[0].Title.Condition = "To use the database anyway"
+	}
+	return others
+}
+
+// draftFromIntactState restores the last state of the log at which the database was intact.
+func draftFromIntactState(g *group, w *member) (p plan.Draft, err error) {
+	const id = "restore-intact-state"
+	index := w.Summary.Malformed.IntactAt
+	entry := "entry " + prose.Number(index)
+	source := "the log of " + prose.Either(w.isInPlace(), w.name(), w.sourceName()) + " as of " + entry
+	if w.Kept {
+		p, err = draftWithoutData(g, id, w, source)
+	} else {
+		p, err = draftFromDatabase(g, id, w, source, w.onlyDatabaseAt(index), nil)
+	}
+	p.Doubts = append(p.Doubts, "the writes after "+entry+" are in no intact database")
+	return p, err
+}
+
+// admitUncheckedDatabase adds to the first draft that SQLite's check did not run on a member.
+func (g *group) admitUncheckedDatabase(drafts []plan.Draft) []plan.Draft {
+	for _, m := range g.members {
+		if reason := m.uncheckedReason(); reason != "" && len(drafts) > 0 {
+			drafts[0].Title.Suffix += ". " + prose.Sentence(reason)
+			break
+		}
+	}
+	return drafts
+}
