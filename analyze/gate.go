@@ -99,7 +99,10 @@ func (p *Plan) sumUpBasis() {
 func (p *Plan) Divided() (own, past *Plan) {
 	part := func(isEarlier bool) *Plan {
 		q := *p
-		q.Basis = lists.Where(p.Basis, func(x Premise) bool { return x.IsEarlier == isEarlier })
+		q.Basis = lists.Where(p.Basis, func(x Premise) bool {
+			repeatsLoss := x.ID == StepsKeepData && x.Support == Contradicted // Loses has it, in the right part
+			return x.IsEarlier == isEarlier && !repeatsLoss
+		})
 		q.Loses = lists.Where(p.Loses, func(l Loss) bool { return l.IsEarlier == isEarlier })
 		q.sumUpBasis()
 		return &q

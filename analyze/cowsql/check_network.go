@@ -95,13 +95,13 @@ func checkLeaderless(g *group) check.Problems {
 	}
 
 	return lists.Map(voters, func(m *member) check.Problem {
-		p := check.New("LWC104", m.name(), m.itself("no answer to a query"), "Its daemon runs, but answered no query.").
+		p := check.New("LWC104", m.name(), m.itself("no answer to a query"), "Its daemon runs, but a test query failed or timed out.").
 			Harmless("it concerns the server, not the data")
 		if m.hangsAlone() { // the plan restarts it
 			return p
 		}
 
-		p.Lead = prose.Join(names(voters)) + prose.Verb(len(voters), " runs", " run") + ", but answered no query."
+		p.Lead = prose.Join(names(voters)) + prose.Verb(len(voters), " runs", " run") + ", but a test query failed or timed out."
 		p.Remedy = prose.If(len(voters) > 1, "Check that the members reach each other's ports: they then elect a leader by themselves. ") +
 			"If clients still get no answer, restart the database daemon" + prose.If(len(voters) > 1, " on one member at a time") +
 			recovery.StopAdvice(m.Node) + "."

@@ -175,3 +175,18 @@ func TestAHungSingleDaemonIsRestarted(t *testing.T) {
 		assert.Empty(t, c.StartFailures, "no manual step precedes it")
 	}
 }
+
+func TestAMemberThatLagsIsNotMostAdvanced(t *testing.T) {
+	log := [][]raftlog.Entry{{change(1, voters(3))}, transactions(1, 2, 4), transactions(1, 6, 200), transactions(1, 206, 4)}
+	for name, x := range map[string]struct {
+		third   *collectedHost
+		isLevel bool
+	}{
+		"read earlier": {collected(3, node(3, 1, log[:3]...), answered), true},
+		"cut off":      {collected(3, node(3, 1, log[:3]...), unanswered), false},
+		"far behind":   {collected(3, node(3, 1, log[:2]...), answered), false},
+	} {
+		c := judgeHosts(t, analyze.Options{}, collected(1, node(1, 1, log...), answered), collected(2, node(2, 1, log...), answered), x.third)
+		assert.Equal(t, x.isLevel, slices.Contains(c.Verdict.MostRecent, "n3"), name)
+	}
+}

@@ -103,7 +103,7 @@ func (k *confirmation) serviceProblems() (problems []string) {
 	add(lists.Map(lists.Where(k.servers, (*analyze.Node).HasLoggedCorruption), nameOf), "has logged corruption", "have logged corruption")
 	held := lists.Where(k.now.Nodes, func(n *analyze.Node) bool { return len(n.Observed.Holds()) > 0 })
 	add(lists.Map(held, nameOf), "is held or masked, and would not start at a boot", "are held or masked, and would not start at a boot")
-	add(lists.Map(lists.Where(k.servers, k.hasCorruptData), nameOf), "has corrupt data", "have corrupt data")
+	add(lists.Map(lists.Where(k.servers, k.hasMalformedDatabase), nameOf), "has a malformed database", "have malformed databases")
 	switch {
 	case k.now.Unread != nil:
 		problems = append(problems, "not every file was read")
@@ -113,11 +113,9 @@ func (k *confirmation) serviceProblems() (problems []string) {
 	return problems
 }
 
-// corruptionFindings report damaged data on which a server keeps running: by its own log in any family, or by SQLite's check.
-var corruptionFindings = []string{"LWX023", "LWC111"}
-
-func (k *confirmation) hasCorruptData(n *analyze.Node) bool {
-	return slices.ContainsFunc(k.now.Findings, func(f analyze.Finding) bool { return f.Node == n.Name && slices.Contains(corruptionFindings, f.ID) })
+// hasMalformedDatabase reports whether SQLite's check has found damage, which the server logs only once a query reads it.
+func (k *confirmation) hasMalformedDatabase(n *analyze.Node) bool {
+	return slices.ContainsFunc(k.now.Findings, func(f analyze.Finding) bool { return f.Node == n.Name && f.ID == "LWC111" })
 }
 
 func nameOf(n *analyze.Node) string { return n.Name }

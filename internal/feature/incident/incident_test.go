@@ -133,6 +133,10 @@ func TestConfirm(t *testing.T) {
 	corrupt := func(c *analyze.Cluster) {
 		c.Nodes[0].Observed.Log = &startlog.Excerpt{Corruptions: []startlog.Corruption{{}}}
 	}
+	malformed := func(c *analyze.Cluster) { c.Findings = []analyze.Finding{{ID: "LWC111", Node: "db2"}} }
+	rebuilt := func(string, string) *analyze.Section {
+		return &analyze.Section{History: analyze.OneHistory, RebuiltAt: 101, RebuiltFrom: "db.bin"}
+	}
 	asRaft := func(c *analyze.Cluster) { c.Units.Seqnos = false }
 	for name, tt := range map[string]struct {
 		kind      analyze.AnswerKind
@@ -152,6 +156,8 @@ func TestConfirm(t *testing.T) {
 		"one is down":         {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes[2].Observed.Running = false }, nil, false, "db3 is not known to be serving"},
 		"no quorum":           {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes[2].Observed.Last.State = analyze.StateNoQuorum }, nil, false, "db3 is not"},
 		"one is missing":      {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes = c.Nodes[:2] }, nil, false, "db3 was neither"},
+		"one is malformed":    {analyze.Edit, same, malformed, nil, false, "db2 has a malformed"},
+		"rebuilt":             {analyze.Repair, rebuilt, asRaft, nil, true, "continues from db.bin"},
 		"one is held":         {analyze.Edit, same, hold, nil, false, "db1 is held"},
 		"one is corrupt":      {analyze.Edit, same, corrupt, nil, false, "db1 has logged"},
 		"one is lost":         {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes = c.Nodes[:2] }, []string{"db3"}, true, "db1 and db2 serve"},

@@ -21,28 +21,37 @@ import (
 var deletions = flag.Int("deleted", 0, "number of single servers that run after their rejected segments were deleted")
 
 // TestDeletedSegments: the daemon runs on a malformed database, and db.bin is the last good copy. The operator
-// collects, plans and runs the script, and stops the daemon only as told. All profiles of db.bin must come back.
+// collects, plans and runs the script, and stops the daemon only as told. All profiles of db.bin must come back,
+// and --previous must confirm that.
 func TestDeletedSegments(t *testing.T) {
 	runSites(t, *deletions, func(uint64) int { return 1 }, func(s *site) {
 		p := &past{site: s}
-		dumped := p.runOnDeletedSegments()
 		desk, err := operator.NewDesk(p.scratch, p.program, func(text string) { p.Log(text) })
 		require.NoError(p, err)
 		require.NoError(p, desk.Connect(p.Context(), p.cluster.Hosts()))
 
+		control, status := desk.Shell(p.Context(), "lastwrite collect --ssh "+p.first.Name+" --out control")
+		require.Zero(p, status, control)
+		require.Equal(p, analyze.Fine, p.answer("control").Answer.Kind)
+
+		dumped := p.runOnDeletedSegments()
 		if p.seed%2 == 0 {
 			p.stopByTheStepsOfACopy()
 		} else {
 			p.stopAsTold(p.collectAndPlan(desk, "incident"))
 		}
 		p.collectAndPlan(desk, "incident-stopped")
-		_, status := desk.Shell(p.Context(), "sh incident-stopped.sh --yes")
+		_, status = desk.Shell(p.Context(), "sh incident-stopped.sh --yes")
 		require.Zero(p, status)
 
 		served, err := p.cluster.Profiles(p.Context(), p.first)
 		require.NoError(p, err)
 		assert.Empty(p, clusters.Missing(dumped, served))
 		p.notef("%d profiles are served; db.bin had %d", len(served), len(dumped))
+
+		desk.Shell(p.Context(), "lastwrite collect --ssh "+p.first.Name+" --out after") // its status is that of the answer
+		check := p.answer("after", "--previous", "incident-stopped").Incident.Recovery
+		assert.True(p, check.Confirmed, check.Text)
 
 		p.createProfiles(1)
 		p.run(stopUnits, startAndWait, stopUnits)

@@ -1,0 +1,117 @@
+package cowsql_test
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/fixtures/raftlog"
+	"github.com/lastwrite/lastwrite/internal/feature/repaired"
+	"github.com/lastwrite/lastwrite/repair"
+)
+
+// writing returns an entry that writes pages of a database, from a page number on.
+func writing(database string, first uint64, pages []byte) raftlog.Entry {
+	frames := raftlog.Frames{Database: database, PageSize: 4096}
+	for page := range slices.Chunk(pages, 4096) {
+		frames.Pages = append(frames.Pages, raftlog.Page{Number: first + uint64(len(frames.Pages)), Data: page})
+	}
+	return raftlog.Entry{Term: 1, Type: raftlog.Command, Payload: frames.Encode()}
+}
+
+func TestMalformedMembers(t *testing.T) {
+	t.Parallel()
+	_, database, _ := stoppedServer(t)
+	log := [][]raftlog.Entry{{change(1, voters(3))}, {writing("app", 1, database)}, {writing("app", 2, make([]byte, 4096))}}
+	members := map[string]fstest.MapFS{"n1": node(1, 1, log...), "n2": node(2, 1, log[:2]...), "n3": node(3, 1, log[:2]...)}
+	assertRepaired := func(c analyze.Cluster) {
+		require.ErrorIs(t, postcondition(c), repaired.ErrMalformed)
+		after := judge(t, analyzetest.CarryOut(t, c.Plans[0], analyzetest.Memory(members)))
+		require.NoError(t, postcondition(after))
+		assert.Equal(t, "start", after.Plans[0].ID)
+	}
+
+	c := judge(t, members)
+	assert.Equal(t, []string{"n2", "n3"}, c.Verdict.MostRecent)
+	assert.NotEmpty(t, c.Plans[0].Loses)
+	assertRepaired(c)
+
+	c = judgeHosts(t, analyze.Options{}, collected(1, members["n1"], answered), collected(2, members["n2"], answered), collected(3, members["n3"], answered))
+	assert.Contains(t, alarms(c), "LWC111")
+	assert.NotEqual(t, analyze.Fine, c.Plans[0].Kind)
+	assert.Empty(t, c.Plans[0].Commands, "the cluster serves")
+
+	members["n2"], members["n3"] = node(2, 1, log...), node(3, 1, log...)
+	c = judge(t, members)
+	assert.Equal(t, "restore-intact-state", c.Plans[0].ID)
+	assert.NotEmpty(t, c.Plans[0].Unproven)
+	assertRepaired(c)
+}
+
+func postcondition(c analyze.Cluster) error {
+	_, err := repaired.CheckPostconditions(&repair.File{}, []analyze.Cluster{c})
+	return err
+}
+
+// TestIntegrityBudget: each database costs a pass over the log, so many small ones exceed the budget.
+func TestIntegrityBudget(t *testing.T) {
+	t.Parallel()
+	_, database, _ := stoppedServer(t)
+	var entries []raftlog.Entry
+	for i := range 260 {
+		entries = append(entries, writing(fmt.Sprint("db", i), 2, make([]byte, 4096)))
+	}
+	entries = append(entries, writing("last", 1, database[:len(database)/4096/2*4096]))
+	in := analyzetest.Nodes{"n": node(1, 1, []raftlog.Entry{change(1, voters(1))}, entries)}
+
+	for _, isDeep := range []bool{false, true} {
+		c := in.Run(t, systems.All(), analyze.Options{Deep: isDeep})[0]
+		assert.Equal(t, !isDeep, c.Nodes[0].IsDatabaseUnchecked)
+		assert.Equal(t, isDeep, slices.Contains(alarms(c), "LWC111"))
+	}
+}
+
+func TestRebuildIsRecognized(t *testing.T) {
+	t.Parallel()
+	files, logged, later := stoppedServer(t)
+	malformed := maps.Clone(files)
+	malformed[globalDir+raftlog.ClosedName(3, 3)] = file(segment(writing("db.bin", 2, make([]byte, 4096))).Encode())
+	stale := executed(t, logged, "UPDATE nodes SET description = 'old'")
+	foreign := executed(t, later, "UPDATE schema SET updated_at = 1")
+
+	for name, tt := range map[string]struct {
+		before    fstest.MapFS
+		database  []byte // that the operator restores instead of following the plan
+		isRebuild bool
+	}{
+		"newer db.bin":       {withDumps(files, later, nil), nil, true},
+		"only intact db.bin": {withDumps(malformed, later, nil), nil, true},
+		"intact state":       {malformed, nil, true},
+		"stale db.bin":       {withDumps(files, stale, nil), stale, false},
+		"foreign database":   {withDumps(malformed, later, nil), foreign, false},
+	} {
+		in, o := analyzetest.Nodes{"n": tt.before}, analyze.Options{}
+		if tt.database != nil {
+			o.Database = &analyze.DatabaseFile{Name: "other.db", Main: tt.database}
+		}
+		p := in.Run(t, systems.All(), o)[0].Plans[0]
+		p.Steps = slices.DeleteFunc(p.Steps, func(s analyze.Step) bool { return s.Op == analyze.SQL })
+		after := judge(t, analyzetest.CarryOut(t, p, in))
+		assert.Equal(t, "start", after.Plans[0].ID, name)
+
+		before := in.Run(t, systems.All(), analyze.Options{})[0]
+		d, err := cowsql.System{}.Compare(t.Context(), before.Nodes[0], after.Nodes[0], 1)
+		require.NoError(t, err)
+		assert.Equal(t, tt.isRebuild, d.Sections[0].RebuiltAt > 0, name)
+		assert.Equal(t, tt.isRebuild, d.Sections[0].History == analyze.OneHistory, name)
+	}
+}
