@@ -45,11 +45,11 @@ func TestDumpOfTheLastStopFillsHoles(t *testing.T) {
 	fixtures.FullTier(t)
 	const dir, before, last = "database/global/", "0000000000000980-0000000000001026", "0000000000001027-0000000000001342"
 	whole := standalone(t)
-	later := func(n int) raftlog.Segment { // one transaction each, with a page that no database has
+	later := func(n int, page uint64) raftlog.Segment { // one transaction each, with a page that no database has
 		var s raftlog.Segment
 		for i := range n {
 			s = append(s, raftlog.Batch{{Term: 1, Type: raftlog.Command, Payload: raftlog.Frames{
-				Database: "db.bin", PageSize: 4096, Pages: []raftlog.Page{{Number: 2, Data: bytes.Repeat([]byte{byte(i)}, 4096)}, {Number: uint64(i%2) << 63, Data: make([]byte, 4096)}},
+				Database: "db.bin", PageSize: 4096, Pages: []raftlog.Page{{Number: page, Data: bytes.Repeat([]byte{byte(i)}, 4096)}, {Number: uint64(i%2) << 63, Data: make([]byte, 4096)}},
 			}.Encode()}})
 		}
 		return s
@@ -67,14 +67,14 @@ func TestDumpOfTheLastStopFillsHoles(t *testing.T) {
 		{"the last segment is missing", func(f fstest.MapFS) { delete(f, dir+last) }, 1026, 1026, true},
 		{"open segments took the indexes of the last one", func(f fstest.MapFS) {
 			delete(f, dir+last)
-			f[dir+"open-1"] = file(append(later(2).Encode(), make([]byte, 4096)...))
+			f[dir+"open-1"] = file(append(later(2, 2).Encode(), make([]byte, 4096)...))
 		}, 1026, 1028, true},
 		{"a start set the last segment aside", func(f fstest.MapFS) {
 			rename(f, dir+last, dir+"corrupt-1797830004978598721-"+last)
 			f[dir+"open-1"] = again(t, f[dir+before], 1, 1) // as the database is
 		}, 0, 1342, false},
 		{"it is older than the hole", func(f fstest.MapFS) {
-			f[dir+"0000000000001343-0000000000001350"] = file(later(8).Encode()[:40000])
+			f[dir+"0000000000001343-0000000000001350"] = file(later(8, 1000).Encode()[:40000]) // after its end, so the database stays intact
 		}, 0, 1346, false},
 	} {
 		t.Run(x.what, func(t *testing.T) {

@@ -52,8 +52,7 @@ const maxReadingLag = 100
 
 // lagsBehind reports whether a running member is behind another by more than the moments of reading explain.
 func (m *member) lagsBehind(o *member) bool {
-	own, theirs := m.Node.Position, o.Node.Position
-	return m.compare(o) < 0 && (!m.mayServe() || own.Term < theirs.Term || theirs.Index-own.Index > maxReadingLag)
+	return m.compare(o) < 0 && (!m.mayServe() || m.Node.Position.Index+maxReadingLag < o.Node.Position.Index)
 }
 
 // decideForServing replaces the verdict if the cluster serves.

@@ -85,7 +85,8 @@ func TestRebuildIsRecognized(t *testing.T) {
 	files, logged, later := stoppedServer(t)
 	malformed := maps.Clone(files)
 	malformed[globalDir+raftlog.ClosedName(3, 3)] = file(segment(writing("db.bin", 2, make([]byte, 4096))).Encode())
-	stale := executed(t, logged, "UPDATE nodes SET description = 'old'")
+	continued := maps.Clone(files)
+	continued[globalDir+raftlog.ClosedName(3, 3)] = file(segment(writing("db.bin", 1, later)).Encode())
 	foreign := executed(t, later, "UPDATE schema SET updated_at = 1")
 
 	for name, tt := range map[string]struct {
@@ -96,7 +97,7 @@ func TestRebuildIsRecognized(t *testing.T) {
 		"newer db.bin":       {withDumps(files, later, nil), nil, true},
 		"only intact db.bin": {withDumps(malformed, later, nil), nil, true},
 		"intact state":       {malformed, nil, true},
-		"stale db.bin":       {withDumps(files, stale, nil), stale, false},
+		"stale db.bin":       {withDumps(continued, logged, nil), logged, false},
 		"foreign database":   {withDumps(malformed, later, nil), foreign, false},
 	} {
 		in, o := analyzetest.Nodes{"n": tt.before}, analyze.Options{}

@@ -53,7 +53,7 @@ func TestSearch(t *testing.T) {
 	}{
 		{"remembered", "past last snapshot", []string{"LWC011"}},
 		{"as logged", "2026-11-21 23:49:10 0 [Note] WSREP: skip pc recovery and remove state file", []string{"LWG045"}},
-		{"text only", "quick_check", []string{"LWC034", "LWC087", "LWC111"}},
+		{"text only", "quick_check", []string{"LWC034"}},
 		{"unknown", "kernel: Out of memory: Killed process 812 (java)", nil},
 		{"empty", " \n", nil},
 	}

@@ -17,7 +17,7 @@ func TestCheckpointed(t *testing.T) {
 
 	zeroed := append([]byte(nil), main...)
 	clear(zeroed[512:1024])
-	for want, bad := range map[string][]byte{"header": []byte("text"), "truncated": main[:1024], "quick_check": zeroed} {
+	for want, bad := range map[string][]byte{"header": []byte("text"), "truncated": main[:1024], "integrity_check": zeroed} {
 		_, err := Checkpointed(bad, nil)
 		assert.ErrorContains(t, err, want)
 	}

@@ -125,16 +125,20 @@ func onServer(t *testing.T, lib *reallib.Library, dir string, use func(*reallib.
 	return cluster.OnLeader(ctx, "app", use)
 }
 
-// realCheck returns "intact", "malformed", or "no answer" if the server refuses to start or crashes.
+// realCheck returns "intact", "malformed", "no tables", or "no answer" if the server refuses to start or crashes.
 func realCheck(t *testing.T, lib *reallib.Library, dir string) string {
 	var result reallib.ResultSet
 	err := onServer(t, lib, dir, func(c *reallib.Conn) (err error) {
-		result, err = c.Query("PRAGMA integrity_check(1)")
+		if result, err = c.Query("PRAGMA integrity_check(1)"); err == nil {
+			_, err = c.Query("SELECT count(*) FROM t0") // without page 1, the server checks an empty database
+		}
 		return err
 	})
 	switch {
 	case err == nil && fmt.Sprint(result.Rows) == "[[ok]]":
 		return "intact"
+	case err != nil && strings.Contains(err.Error(), "no such table"):
+		return "no tables"
 	case err == nil, strings.Contains(err.Error(), "malformed"):
 		return "malformed"
 	}
