@@ -300,7 +300,7 @@ func (g *comparison) missSegment() {
 		why, err = m.provesMissing(0, 0)
 		m.Summary.IsSegmentMissing = err == nil && why != ""
 	}
-	failsWithOpen := m.Summary.Malformed != nil && m.Summary.Malformed.IsOnlyInOpen && !m.IsBeforeStart && !m.Node.Observed.Running
+	failsWithOpen := m.failsOnlyWithOpenSegments() && !m.Node.Observed.Running
 	if failsWithOpen && !m.Summary.IsSegmentMissing {
 		why = "the database fails SQLite's check only with these entries"
 	}

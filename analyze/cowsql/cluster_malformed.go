@@ -8,17 +8,25 @@ import (
 // markMalformedMembers finds the members whose databases stay malformed, however their logs are repaired.
 func (g *comparison) markMalformedMembers() {
 	for _, m := range g.members {
-		found := m.Summary.Malformed
-		if found == nil || m.IsBeforeStart {
-			continue
-		}
-
 		// A plan keeps misplaced open segments from being loaded: see missSegment and proveIndexes.
 		// Those of a running server may have been read at different moments.
-		isOpenUnproven := len(g.members) == 1 || m.Log.Floating != "" || len(m.Log.Holes) > 0 || m.Node.Observed.Running
-		m.HasMalformedDatabase = !found.IsOnlyInOpen || !isOpenUnproven
+		isOpenUnproven := len(g.members) == 1 && len(m.Log.Holes) == 0 || m.Log.Floating != "" || m.Node.Observed.Running
+		m.HasMalformedDatabase = m.failsCheck() && (!m.Summary.Malformed.IsOnlyInOpen || !isOpenUnproven)
 	}
 }
+
+// failsCheck reports whether the result of checkIntegrity is bad, and still holds: a comparison may have given entries other indexes.
+func (m *member) failsCheck() bool {
+	found := m.Summary.Malformed
+	if found == nil || m.IsBeforeStart {
+		return false
+	}
+	r, _ := m.replayUpTo(atEnd)
+	return r.last == found.At || r.last > found.At && !found.IsOnlyInOpen
+}
+
+// failsOnlyWithOpenSegments reports whether the database is malformed by entries whose places are not proven.
+func (m *member) failsOnlyWithOpenSegments() bool { return m.failsCheck() && !m.isMalformed() }
 
 func (m *member) isMalformed() bool { return m.HasMalformedDatabase }
 

@@ -32,6 +32,7 @@ const (
 // MalformedLog describes a log whose entries give a malformed database. A start leaves that behind when it
 // loads open segments in the place of deleted ones: it closes them under the wrong indexes, and no gap remains.
 type MalformedLog struct {
+	At           uint64 `json:"at,omitempty"`           // the index that was checked
 	IntactAt     uint64 `json:"intact_at"`              // the last snapshot or end of a segment at which the databases are intact
 	IntactSum    uint64 `json:"intact_sum,omitempty"`   // the contentSum of that state, 0 if no plan can restore it
 	IsOnlyInOpen bool   `json:"only_in_open,omitempty"` // they are intact without the open segments
@@ -98,7 +99,7 @@ func (r replay) checkDatabases(ctx context.Context, isDeep bool) (worst error) {
 
 // findIntactSources looks for replacements of a database that is malformed at an index.
 func (m *model) findIntactSources(ctx context.Context, malformedAt uint64, isDeep bool) *MalformedLog {
-	found := &MalformedLog{IsOnlyInOpen: len(m.states()) == 0 && m.Log.commandsIn(1, m.Log.lastClosed()) == 0}
+	found := &MalformedLog{At: malformedAt, IsOnlyInOpen: len(m.states()) == 0 && m.Log.commandsIn(1, m.Log.lastClosed()) == 0}
 	var logged map[string]int64
 	if r, ok := m.lastIntactState(ctx, malformedAt, isDeep); ok {
 		found.IntactAt, found.IsOnlyInOpen = r.last, r.last >= m.Log.lastClosed()

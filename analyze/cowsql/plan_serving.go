@@ -87,6 +87,11 @@ func draftRejoin(g *group, base *member) (plan.Draft, bool) {
 		them := prose.Verb(len(leftOut), "it", "them")
 		p.Title.Suffix = fmt.Sprintf(". A recovery left out %s: keep %s down, remove %s from the cluster, and add %s again with an empty directory",
 			prose.Join(leftOut), them, them, them)
+	case slices.ContainsFunc(g.serving, (*member).failsOnlyWithOpenSegments):
+		failing := prose.Join(names(lists.Where(g.serving, (*member).failsOnlyWithOpenSegments)))
+		p.Title.Suffix = ". The database of " + failing + " fails SQLite's check, perhaps only because it was read during writes. " +
+			"Collect or copy again. If that remains, see lastwrite explain LWC111"
+		p.Doubts = append(p.Doubts, "the database of "+failing+" may be malformed")
 	case len(g.catchingUp(base)) > 0:
 		behind := names(g.catchingUp(base))
 		p.Title.Suffix = ". " + prose.Join(behind) + prose.Verb(len(behind), " has just started, and is", " have just started, and are") +

@@ -60,7 +60,8 @@ and binary logs roll a Galera backup forward.
 
 With --deep, every page of every InnoDB tablespace is checked: its checksum,
 page number and tablespace ID. The rows of several Galera nodes are compared
-too, which reads each table several times; --no-rows omits that. With
+too, which reads each table several times; --no-rows omits that. A cowsql or
+dqlite database gets SQLite's integrity check, whatever its size. With
 --manifest, the files are also compared with a hashdeep manifest.
 
 A compressed archive is unpacked into $TMPDIR, which needs room for its

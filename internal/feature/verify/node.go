@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
@@ -150,6 +151,9 @@ func restores(c *analyze.Cluster, n *analyze.Node) (how string, ok bool) {
 	}
 	if hasUnrepairedPages(n) {
 		how, ok = "tables are damaged", false
+	}
+	if view, isRaft := cowsql.ViewOf(n); isRaft && view.IsMalformed() && (ok || n.Start.Outcome == analyze.Clean) {
+		how, ok = "its database is malformed", false
 	}
 	if ok && n.Gaps { // a plan that works without the files does not prove that the copy is good
 		how, ok = "files are missing; "+how, false
