@@ -66,7 +66,8 @@ func (g *group) newerDump(w *member) *newerDump {
 	}
 	ahead := lists.Where(g.members, func(m *member) bool {
 		if m.isMalformed() {
-			return m.isStarted() && m.Wrong == "" && !g.divided(m, w) && m.isOnlyDumpIntact() && m.hasDumpAheadOf(kept) && len(g.serving) == 0
+			isOnSameSide := m.isStarted() && m.Wrong == "" && !g.divided(m, w)
+			return isOnSameSide && m.isOnlyDumpIntact() && m.hasDumpAheadOf(kept) && len(g.serving) == 0
 		}
 		isEndUnusable := g.isSoleVoter() && m.Log.Floating != ""
 		return m.isStarted() && m.hasDumpAheadOf(kept) && (isEndUnusable || m.hasDumpAheadOf(m.Database.Log))

@@ -53,13 +53,6 @@ func (m *model) inventoryOf(r replay, examine func(image)) (objects *inventory.I
 	return objects, isComplete
 }
 
-func (m *model) databaseNames() []string {
-	if m.isIncusOrLXD() {
-		return []string{globalDatabase}
-	}
-	return lists.Map(m.Node.Facts.(*Facts).Databases, func(d DatabaseFacts) string { return d.Name })
-}
-
 func ifComplete(objects *inventory.Inventory, isComplete bool) *inventory.Inventory {
 	if !isComplete {
 		return nil

@@ -48,7 +48,8 @@ func (g *parting) intactPeer(m *member) *member {
 // newestIntactDump returns the member with the newest intact db.bin among w and its malformed peers, nil if there is none.
 func (g *parting) newestIntactDump(w *member) *member {
 	return rank.Top(lists.Where(g.members, func(m *member) bool {
-		return m.isOnlyDumpIntact() && m.Database != nil && (m == w || m.isStarted() && !g.divided(m, w))
+		isOnSameSide := m == w || m.isStarted() && !g.divided(m, w)
+		return isOnSameSide && m.isOnlyDumpIntact() && m.Database != nil
 	}), compareDumps)
 }
 

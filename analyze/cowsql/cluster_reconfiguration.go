@@ -50,15 +50,16 @@ func (g *register) repeatedConfiguration(m *member) *reconfiguration {
 
 	// The vendors' tools write term 1, in which a leader may have had other entries. repair takes a term that none has used.
 	base := m.newestSnapshot()
-	followsImport := base != nil && base.isImported() && base.Index == m.Log.End && base.Term == last.Term && last.Term > 1
-	if !followsImport && last.Term <= m.Node.Position.Term {
+	followsImport := base != nil && base.isImported() && base.Index == m.Log.End && base.Term == last.Term
+	if last.Term <= 1 || !followsImport && last.Term <= m.Node.Position.Term {
 		return nil
 	}
 
 	// Its term would win an election against a member that did not get the repaired directory.
 	if slices.ContainsFunc(g.members, func(o *member) bool {
 		entry, _, ok := o.Log.at(last.Index)
-		return o.takesPart() && !o.isSpare() && (!ok || entry.Term != last.Term || entry.Type != cowsql.Change)
+		hasEntry := ok && entry.Term == last.Term && entry.Type == cowsql.Change
+		return o.takesPart() && !o.isSpare() && !hasEntry
 	}) {
 		return nil
 	}

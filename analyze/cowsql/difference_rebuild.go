@@ -25,10 +25,11 @@ func findRebuild(earlier, later *model) *rebuild {
 
 		sum := contentSum(s.Data.Snapshot.Databases[0].PageCRC)
 		found := earlier.Summary.Malformed
+		needsIntactState := found != nil && (!found.IsDumpIntact || found.IsDumpOlder)
 		switch {
 		case earlier.needsDumpWith(sum), earlier.hasDatedDump(s) && earlier.isEarlierStateOf(later):
 			return &rebuild{later.Node.Name, s.Index, "the earlier db.bin"}
-		case found != nil && sum != 0 && sum == found.IntactSum && (!found.IsDumpIntact || found.IsDumpOlder):
+		case needsIntactState && sum != 0 && sum == found.IntactSum:
 			return &rebuild{later.Node.Name, s.Index, "the earlier database as of entry " + prose.Number(found.IntactAt)}
 		}
 		return nil // it has replaced the content of any older snapshot

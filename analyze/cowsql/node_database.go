@@ -35,6 +35,13 @@ func (m *model) isIncusOrLXD() bool {
 	return m.Layout.Product == hostlayout.Incus || m.Layout.Product == hostlayout.LXD
 }
 
+func (m *model) databaseNames() []string {
+	if m.isIncusOrLXD() {
+		return []string{globalDatabase}
+	}
+	return lists.Map(m.Node.Facts.(*Facts).Databases, func(d DatabaseFacts) string { return d.Name })
+}
+
 // readGlobalDatabase reads the global database as of the end of the log, and its dump.
 func (m *model) readGlobalDatabase() ([]Version, *DatabaseState, error) {
 	if !m.isIncusOrLXD() {

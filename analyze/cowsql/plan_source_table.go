@@ -56,7 +56,8 @@ func (s *source) usesDump() bool {
 		return fillsGap && !s.isServing()
 	}
 	first := &s.drafts[0]
-	return first.EmbedsDatabase && s.group.options.Database == nil && !s.usesIntactState() || s.rollsBack(first) && s.hasBypassedDump()
+	restoresDump := first.EmbedsDatabase && s.group.options.Database == nil && !s.usesIntactState()
+	return restoresDump || s.rollsBack(first) && s.hasBypassedDump()
 }
 
 // usesIntactState reports whether the first draft restores an earlier state of the log.
