@@ -522,6 +522,9 @@ type Work struct {
 	Sets     []string // the lines "key: value" that an edit writes
 	Writes   []string // the lines of a file that it creates
 
+	Shown      string // Script without its guards and checks, for a prompt; "" if it is the same
+	AsksJoined string // a start: the command that shows a person whether the node has caught up, unless a later one does
+
 	Preserves string // the path whose original it keeps under another name, where no server overwrites it
 
 	EditsText   bool     // Files are text files, and keep their names

@@ -107,18 +107,18 @@ func (g *group) sawLast(w *model) bool {
 const settled = "once the others are Synced, return to the normal start configuration"
 
 func stopEverywhere(hosts []*recovery.Host) []recovery.Action {
-	return do.OnEach(hosts, do.Stop{Why: "do this even after a crash, to prevent an automatic restart"})
+	return do.OnEach(hosts, do.Stop{Why: "do this even after a crash"})
 }
 
 // bootstrapping starts h alone and looks whether it has what it should have.
 func bootstrapping(h *recovery.Host, expected recovery.Said) []recovery.Action {
-	text := "it prints " + expected.Value + ". If it does not"
+	text := "check that it prints " + expected.Value + ". If it does not, do not continue"
 	if expected.AtLeast > 0 {
-		text = fmt.Sprintf("wsrep_last_committed is %d or more. If it is lower", expected.AtLeast)
+		text = fmt.Sprintf("continue only if wsrep_last_committed is %d or more", expected.AtLeast)
 	}
 	return []recovery.Action{
 		do.Bootstrap{Why: "do this once, and on this node only"}.On(h),
-		do.Check{Later: true, Why: "check that " + text + ", do not continue", SQL: expected.Query, Expect: expected}.On(h),
+		do.Check{Later: true, Why: text, SQL: expected.Query, Expect: expected}.On(h),
 	}
 }
 

@@ -133,7 +133,7 @@ func (a nodeAction) recoveryEdits(lines []string, records bool, guards []recover
 		guards = nil
 	}
 
-	why := "this changes the data files as a start does, so back them up first if you have no copy" + a.Limits.explanation()
+	why := "this writes to the data files" + a.Limits.explanation()
 	return []recovery.Action{do.RecoverPosition{PositionRecovery: r, Path: a.stateFile(), Lines: lines, Guards: guards, Why: why}.On(a.host())}
 }
 

@@ -81,7 +81,7 @@ func withHintOnHungStart(stops []recovery.Action, nodes []*model) []recovery.Act
 	}
 
 	for i := range stops {
-		stops[i].Why += ". If it hangs because the server waits for the cluster, use systemctl kill -s KILL on that unit"
+		stops[i].Why += ". If a waiting server hangs, use systemctl kill -s KILL on its unit"
 	}
 	return stops
 }

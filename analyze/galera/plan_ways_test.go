@@ -142,7 +142,7 @@ func TestRestoredWithoutPositions(t *testing.T) {
 func TestCheckAfterBootstrapSaysWhenToStop(t *testing.T) {
 	check := func(expected recovery.Said) string { return bootstrapping(&recovery.Host{}, expected)[1].Why }
 	assert.Equal(t, "check that it prints Primary. If it does not, do not continue", check(recovery.Said{Value: "Primary"}))
-	assert.Equal(t, "check that wsrep_last_committed is 7 or more. If it is lower, do not continue", check(recovery.Said{AtLeast: 7}))
+	assert.Equal(t, "continue only if wsrep_last_committed is 7 or more", check(recovery.Said{AtLeast: 7}))
 }
 
 func TestLateJoinerLosesItsOutdatedView(t *testing.T) {

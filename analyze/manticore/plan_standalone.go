@@ -103,7 +103,7 @@ func addStandaloneActions(d *plan.Draft, dir *directory) {
 		d.Actions = start
 		return
 	}
-	stop := []recovery.Action{do.Stop{Why: "do this even after a crash, to prevent an automatic restart"}.On(on)}
+	stop := []recovery.Action{do.Stop{Why: "do this even after a crash"}.On(on)}
 	d.Title.Before = []string{"repair the files of " + plan.NodeLabel(d.Base)}
 	if len(dir.repairs) > 0 {
 		d.Title.Before[0] += " to " + prose.Join(union(dir.repairs, nil))

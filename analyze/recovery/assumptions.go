@@ -31,7 +31,8 @@ const (
 const (
 	analyzeAgain  = "analyze again"
 	needsRoot     = "no such directory, or not root (sudo -i)"
-	needsStop     = "the server is running: stop it"
+	serverRuns    = "the server is running"
+	needsStop     = serverRuns + ": stop it"
 	needsLastStep = "do the earlier steps, or analyze again"
 	needsCopy     = "prepare the copy first"
 	notEmptied    = "not emptied, or it has run since: analyze again"
@@ -303,9 +304,9 @@ func (s schedule) addHostAssumptions() {
 func (a Action) whileRunning() string {
 	switch {
 	case a.Op == Bootstrap:
-		return "the server is running already"
+		return serverRuns + " already"
 	case a.Later:
-		return "the server is running: check the host"
+		return serverRuns + ": check the host"
 	case a.Host.savesDump(Stop):
 		return needsStop + " as above"
 	}

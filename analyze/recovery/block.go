@@ -41,9 +41,16 @@ func continues(b, last *analyze.Block, variables map[string]string) bool {
 	})
 }
 
-// Pasted returns what a person pastes for one group of Blocks. It changes the directory once, tests
-// each guard once, and stops at the first failure.
+// Pasted returns what a person pastes for one group of Blocks, after the functions that it needs. It changes
+// the directory once, tests each guard once, and stops at the first failure.
 func Pasted(group ...analyze.Command) string {
+	var s Sheet
+	block := s.Block(group...)
+	return strings.TrimPrefix(s.Definitions()+"\n"+block, "\n")
+}
+
+// inline returns a block that has all its code itself.
+func inline(group []analyze.Command) string {
 	first := group[0].Block
 	if first == nil || group[0].Task() != "" {
 		return group[0].Run
@@ -80,7 +87,7 @@ func blockClauses(blocks []*analyze.Block) []clause {
 	addOnce := func(text, message string, isTest bool) {
 		if !seen[text] {
 			seen[text] = true
-			add(clause{code: asCode(text), message: message, isTest: isTest})
+			add(clause{code: asCode(text), message: message, isTest: isTest, isPrecaution: !isTest})
 		}
 	}
 	for i, b := range blocks {
@@ -97,9 +104,9 @@ func blockClauses(blocks []*analyze.Block) []clause {
 		for k, message := range failures(b) {
 			add(clauses(message, asCode(b.Actions[k]))...)
 		}
-		add(clauses(b.Failure, lists.Map(b.Checks, asCode)...)...)
-		for _, check := range b.Checks { // a later block may assume it
-			seen[check] = true
+		for _, check := range b.Checks {
+			add(clause{code: asCode(check), message: b.Failure, isPrecaution: true})
+			seen[check] = true // a later block may assume it
 		}
 	}
 	return append(all, clauses(blocks[len(blocks)-1].Failure, lists.Map(renames(aside), asCode)...)...)

@@ -14,6 +14,8 @@ type clause struct {
 	code    shell.Code
 	message string // "" for that of the step
 	isTest  bool   // it changes nothing, and may share a line
+
+	isPrecaution bool // it copies a file before its edit, or tests the result
 }
 
 func clauses(message string, codes ...shell.Code) []clause {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
@@ -72,6 +73,7 @@ func (a instruction) command(line command) analyze.Command {
 	}, line.code)
 	c.Block = cmp.Or(line.block, c.Block)
 	c.Work.Script, c.Work.Assumes = line.code.Block(), line.assumed.Line()
+	c.Work.Shown = prose.If(line.shown != line.code, "%s", line.shown.Block())
 	if a.startsServer() {
 		c.Work.Repeat = line.unguarded.Line()
 	}

@@ -52,13 +52,13 @@ func withConfirmation(cluster *analyze.Cluster, commands []analyze.Command, base
 		// A node that has joined under the zero UUID reports the size 0 until the next change of the membership (measured with MariaDB 11.8).
 		showsSize := members > 1 && !joinsUnderZeroUUID(commands, base)
 		if showsSize {
-			expected = append(expected, fmt.Sprintf("a cluster size of at least %d", members))
+			expected = append(expected, fmt.Sprintf("size %d or more", members))
 		}
 		if position := expectedPosition(commands, base); position > 0 {
 			target.History, target.Position = base.History, position
-			expected = append(expected, "state UUID "+base.History, fmt.Sprintf("a last_committed of at least %d", position))
+			expected = append(expected, "UUID "+base.History, fmt.Sprintf("last_committed %d or more", position))
 		}
-		check.Why = "confirm that the output shows " + prose.Join(expected) + prose.If(members > 1, ". A node that has just started may need a minute")
+		check.Why = prose.If(members > 1, "within a minute, ") + "expect " + prose.Join(expected)
 		if probe.Units == "" && showsSize { // only the start of a unit blocks until its node has joined
 			code = awaitMembers(probe.BareStatus, members)
 		}

@@ -117,7 +117,7 @@ func (x *interruption) outcomes() string {
 	case c.Units.Recovery.SparesServing && !x.isSplit:
 		sparesIsolated := slices.ContainsFunc(x.asked, func(s analyze.Site) bool { return x.forbids(s, statetable.Isolated) })
 		result := prose.Either(sparesIsolated, "connects", "prints Primary")
-		return "If this command " + result + prose.If(len(x.asked) > 1, " on any of them") + ", do not continue. Instead, rerun lastwrite with --running NODE"
+		return "If this command " + result + prose.If(len(x.asked) > 1, " on any of them") + ", do not continue: rerun lastwrite with --running NODE"
 	case x.opensOtherData:
 		return "If this check succeeds, it serves the database that the next steps replace. Analyze again if clients have written to it since"
 	case len(c.Nodes) == 1 || len(c.Sources) > 0:

@@ -153,6 +153,11 @@ func (s *step) recoverPosition() {
 		scripts = append(scripts, `"s/^seqno:`+prose.Either(r.KeepsSaved, " *-1", ".*")+`/seqno:   $s/"`)
 	}
 
+	s.essence = []shell.Code{shell.Capture("s", shell.Cmd(prose.Either(s.Host.product == "mariadb", "mariadbd", "mysqld")+" --wsrep-recover ..."))}
+	if len(scripts) > 0 {
+		s.essence = append(s.essence, sedInPlace("", scripts, s.at(s.Path)))
+	}
+
 	switch file := s.at(s.Path); {
 	case len(scripts) == 0:
 	case r.Repeats:
@@ -196,7 +201,7 @@ func (a Action) recoveryResults() []Guard {
 
 // recoveryHeading names what a Recover does.
 func (a Action) recoveryHeading() string {
-	heading := "let the server " + prose.Either(a.Position.Records, "recover its seqno into "+path.Base(a.Path), "confirm its seqno")
+	heading := prose.Either(a.Position.Records, "recover the seqno into "+path.Base(a.Path), "let the server confirm its seqno")
 	if slices.ContainsFunc(a.Lines, func(line string) bool { return strings.HasSuffix(line, "safe_to_bootstrap: 1") }) {
 		return heading + ", and set safe_to_bootstrap: 1"
 	}

@@ -18,6 +18,7 @@ type command struct {
 	block *analyze.Block // the same for people; nil if that is the layout of code
 
 	assumed   shell.Code // the guards of code that test the analyzed files
+	shown     shell.Code // what it does, for people
 	unguarded shell.Code // code without any guard
 }
 
@@ -51,6 +52,7 @@ type step struct {
 	refusals                           []string              // of the guards
 	failures                           map[shell.Code]string // of the actions that have a message of their own
 	backups, setsAside                 []string
+	essence                            []shell.Code // stands for actions that are mostly tests
 }
 
 // worded makes both forms of an action. do adds what the action does.
@@ -66,7 +68,7 @@ func worded(a instruction, do func(*step)) command {
 			s.checks = lists.Map(a.results(), s.test)
 		}
 	}
-	c := command{code: alone.code(), assumed: alone.assumed()}
+	c := command{code: alone.code(), assumed: alone.assumed(), shown: alone.shown()}
 	if !strings.Contains(c.code.Line(), "\n") { // see shell.Code.Block
 		c.block = pasted.block()
 	}
@@ -216,6 +218,16 @@ func (s *step) code() shell.Code {
 		all = append(all, clauses(s.failureOf(action), action)...)
 	}
 	return untilFailure(all, s.dir != "" || !s.Code.IsEmpty() || s.fillsNewDirectory() || s.isBound)
+}
+
+// shown returns the commands without their guards, backups and checks.
+func (s *step) shown() shell.Code {
+	actions := s.actions
+	if s.essence != nil {
+		actions = s.essence
+	}
+	cd := shell.Cmd(prose.If(s.dir != "" && !s.startsServer(), "cd %s", Quote(s.dir)))
+	return shell.And(slices.Concat(s.variables, []shell.Code{cd}, lists.Map(s.setsAside, setAside), actions)...)
 }
 
 // assumed returns the guards whose failure needs a new analysis.

@@ -154,6 +154,9 @@ func (a instruction) work() *analyze.Work {
 		w.Server = analyze.Forms
 	case Start, Restart:
 		w.Server, w.Waits = analyze.Starts, h.says(h.Service.Joined)
+		if h.program().isGalera && a.Order == analyze.OneAtATime && h.HasUnit() && !h.Kind.HasContainers() {
+			w.AsksJoined = h.environment().ask(h, synced.Query).Line()
+		}
 	case Edit, EditList, CutLine, Configure, Write, Recover:
 		w.EditsText = true
 	case Check, Join:
@@ -236,10 +239,12 @@ func (h *Host) lines(a instruction, s *session) []command {
 		}
 	}
 	if h.savesDump(a.Op) && len(lines) > 0 {
-		lines[0] = command{code: h.afterSavingDump(a.Action, lines[0].code)}
+		lines[0] = command{code: h.afterSavingDump(a.Action, lines[0].code), shown: lines[0].code}
 	}
 	if a.Op <= Restart && len(lines) > 0 && h.seesFiles() {
+		shown := lines[0].shown
 		lines[0] = behindGuards(a, lines[0].code)
+		lines[0].shown = cmp.Or(shown, lines[0].shown)
 	}
 	return lines
 }

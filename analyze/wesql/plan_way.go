@@ -489,7 +489,7 @@ func (w *restart) rivals() []recovery.Action {
 
 // stop stops the node before its files change.
 func (d *directory) stop() recovery.Action {
-	return do.Stop{Why: "do this even after a crash, to prevent an automatic restart"}.On(d.model.host())
+	return do.Stop{Why: "do this even after a crash"}.On(d.model.host())
 }
 
 // keepTail keeps the log files with entries that were never committed: the node

@@ -111,5 +111,5 @@ func TestBindMountOnTheHost(t *testing.T) {
 	}
 	_, out, errs := cli.Run(t, args...)
 	assert.Contains(t, string(out), "docker ps -aq --filter volume=/srv/db1)", errs)
-	assert.Contains(t, string(out), " cd /srv/db1 &&")
+	assert.Contains(t, string(out), " in_dir /srv/db1 &&")
 }

@@ -75,7 +75,7 @@ func words() template.FuncMap {
 		"quotes": phrase.Quotes, "origin": phrase.Origin,
 		"title": title, "cards": cards, "offers": offers, "sideClass": nodeSideClass, "saveFirst": func() string { return phrase.SaveBeforeSteps },
 		"notices": phrase.Notices, "answerNotices": phrase.StepNotices,
-		"walk": phrase.Sequence, "numberedSteps": numberedSteps, "instruction": phrase.Instruction,
+		"walk": phrase.Sequence, "typed": phrase.Typed, "numberedSteps": numberedSteps, "instruction": phrase.Instruction,
 		"forbidden": phrase.Forbidden, "sentence": prose.Sentence, "names": phrase.Names,
 		"ranked": report.Ranked, "nodeTable": newNodeTable, "role": phrase.Role, "clock": phrase.Clock,
 		"showsNodes": phrase.ShowsNodes, "chart": chart, "axis": axis, "meaning": meaning, "characters": characters,

@@ -125,7 +125,15 @@ func (p *page) notices(texts []string) {
 // steps writes steps as tasks that a team ticks off, each command in a block of
 // its own.
 func (p *page) steps(list []phrase.Step) {
-	for _, s := range list {
+	typed := phrase.Typed(list)
+	if typed.Rule != "" {
+		p.line(text(typed.Rule))
+	}
+	if typed.Definitions != "" {
+		p.command("", typed.Definitions)
+	}
+
+	for _, s := range typed.Steps {
 		wait := ""
 		if s.Check {
 			wait = " **wait**"

@@ -30,7 +30,7 @@ func (s *Step) Paragraphs() (all []Paragraph) {
 				all = append(all, Paragraph{Text: Instruction(task)})
 			} else if group[0].Run != "" {
 				last := &all[len(all)-1]
-				last.Commands = append(last.Commands, recovery.Pasted(group...))
+				last.Commands = append(last.Commands, s.Block(group...))
 			}
 		}
 	}

@@ -21,7 +21,8 @@ type Step struct {
 	Check    bool // one goes on only if the answer is what What says
 	Together bool // its nodes do it at the same time
 
-	last int // the last number, if Condensed has merged steps
+	last  int             // the last number, if Condensed has merged steps
+	sheet *recovery.Sheet // see Typed
 }
 
 // Label returns what outputs print in front of a step.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -30,7 +31,23 @@ func (r *Recovery) id(sites, members []analyze.Site) string {
 
 	r.restore(&b, sites)
 	r.steps(&b, sites, stepNotation{})
-	return fmt.Sprintf("%.12x", sha256.Sum256([]byte(b.String()+r.Replan.Source)))
+	return fmt.Sprintf("%.12x", sha256.Sum256([]byte(inReleasedWords(b.String())+r.Replan.Source)))
+}
+
+// releasedWords has the sentences of steps that were reworded, each with its text in that notation.
+var releasedWords = strings.NewReplacer(
+	"this even after a crash", "this even after a crash, to prevent an automatic restart",
+	"If a waiting server hangs, use systemctl kill -s KILL on its unit",
+	"If it hangs because the server waits for the cluster, use systemctl kill -s KILL on that unit",
+	"This writes to the data files", "This changes the data files as a start does, so back them up first if you have no copy",
+	"recover the seqno into ", "let the server recover its seqno into ",
+	"Recover the seqno into ", "Let the server recover its seqno into ",
+)
+
+var positionCheck = regexp.MustCompile(`Continue only if (wsrep_last_committed is \d+ or more)`)
+
+func inReleasedWords(steps string) string {
+	return positionCheck.ReplaceAllString(releasedWords.Replace(steps), "Check that $1. If it is lower, do not continue")
 }
 
 func (r *Recovery) releasedRoles(b *bytes.Buffer, members []analyze.Site) {

@@ -108,6 +108,9 @@ func describeWork(b *bytes.Buffer, w *analyze.Work) {
 	if w.Assumes != "" && len(w.Files) > 0 {
 		fmt.Fprintf(b, "assumes %s\n", recovery.Quote(w.Assumes))
 	}
+	if w.Shown != "" && w.Restore == nil {
+		fmt.Fprintf(b, "shows %s\n", recovery.Quote(w.Shown))
+	}
 	if w.Repeat != "" {
 		fmt.Fprintf(b, "repeats %s\n", recovery.Quote(w.Repeat))
 	}

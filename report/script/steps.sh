@@ -27,6 +27,9 @@ kind() { next_kind=$1; }
 # assumes TEST repeats the guards of the next command that test the analyzed files. It tells why that command has failed.
 assumes() { next_assumed=$1; }
 
+# shows TEXT is the next command without its guards, for the screen. --dry-run and the log have all of it.
+shows() { next_display=$1; }
+
 # repeats COMMAND has the next start without its guards, for the attempts after the first. #[hosts]
 repeats() { next_start=$1; } #[hosts]
 
@@ -34,6 +37,7 @@ repeats() { next_start=$1; } #[hosts]
 run() {
 	count=$((count + 1)) how=$1 asks=$next_asks command_kind=$next_kind assumed=${next_assumed:-true}
 	next_asks=yes next_kind='' next_assumed=''
+	display=${next_display:-} next_display=''
 	plain_start=${next_start:-} next_start='' #[hosts]
 	is_compared=${next_is_compared:-no} next_is_compared=no
 	shift
@@ -41,6 +45,7 @@ run() {
 	[ "$mine" = yes ] && [ "$mode" != order ] || return 0
 	case $how in starts | forms) for one in $me; do is_in "$one" "$launched" || launched="$launched $one"; done ;; esac
 	run=$state/$count command=$(cat)
+	if [ -z "$display" ] || [ "$task" = --dry-run ]; then display=$command; fi
 
 	if [ "$mode.$command_kind" = go.advice ]; then return 0; fi # failure_details prints it
 	case $stage.$how.$command_kind in
@@ -69,8 +74,8 @@ run() {
 	shown=yes instruction=''
 	case $mode in
 	go) if is_approved; then perform "$@"; fi ;;
-	status) say "$command" "   $(cat "$run/done" 2>/dev/null || say "not done")" ;;
-	*) say "$command" ;;
+	status) say "$display" "   $(cat "$run/done" 2>/dev/null || say "not done")" ;;
+	*) say "$display" ;;
 	esac
 }
 
@@ -97,7 +102,7 @@ require_yes() {
 
 # is_approved shows a command, and asks whether to run it. It fails if the answer is to skip it.
 is_approved() {
-	[ -n "$stage" ] || say "$command"
+	[ -n "$stage" ] || say "$display"
 #[if hosts]
 	[ "$order$stage" != together ] || say "   This start blocks until $(called "$with") start too. Run this script there now, without waiting for this host."
 #[end]

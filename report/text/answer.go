@@ -75,63 +75,6 @@ func (p *page) labelLegend(c *analyze.Cluster) {
 	}
 }
 
-// steps writes steps: where, in a line of its own, and below that the commands,
-// whole and at the edge, so that a triple click takes one.
-func (p *page) steps(list []phrase.Step) {
-	for _, s := range list {
-		p.blank()
-		for i, a := range s.Actions() {
-			switch first := &a.Commands[0]; {
-			case i == 0 && isManualStart(first): // the instruction goes before its reason
-				p.heading(&s, phrase.Instruction(first.Task())+a.AfterTask())
-				a.Commands = a.Commands[1:]
-			case i == 0:
-				p.heading(&s, a.Text)
-			case a.Text != "":
-				p.para(stepCells, plain, a.Text)
-			}
-			for _, group := range recovery.Blocks(a.Commands) {
-				p.command(group...)
-			}
-		}
-	}
-}
-
-func isManualStart(c *analyze.Command) bool {
-	return c.Does == "" && c.Task() != "" && c.Work != nil && c.Work.Server >= analyze.Starts
-}
-
-// heading writes the number of a step, its hosts, and its first instruction.
-func (p *page) heading(s *phrase.Step, what string) {
-	where := p.short(s.Where) + ":"
-	number := fmt.Sprintf("%-*s ", stepCells-1, s.Label())
-	lines := Wrap(escape.Text(where+" "+p.short(what)), p.width-len(number))
-	first, rest := lines[0], ""
-	if safe := escape.Text(where); strings.HasPrefix(first, safe) {
-		first, rest = safe, first[len(safe):]
-	}
-	p.line(0, piece{bold, number + first}, piece{plain, rest})
-	for _, line := range lines[1:] {
-		p.line(stepCells, piece{plain, line})
-	}
-}
-
-// command writes what to type, or what a person has to do, as a sentence.
-func (p *page) command(group ...analyze.Command) {
-	if task := group[0].Task(); task != "" {
-		p.para(stepCells, bold, phrase.Instruction(task))
-		return
-	}
-	p.shell(recovery.Pasted(group...))
-}
-
-// shell writes a command as it is typed.
-func (p *page) shell(run string) {
-	for line := range strings.Lines(run) {
-		p.line(0, piece{bold, strings.TrimRight(line, "\n")})
-	}
-}
-
 // way writes all steps of an answer.
 func (p *page) way(c *analyze.Cluster, notices []string) {
 	a := &c.Answer
@@ -152,10 +95,6 @@ func (p *page) way(c *analyze.Cluster, notices []string) {
 				p.shortcut(shortcut)
 			}
 		}
-	}
-	if advice := phrase.BlockAdvice(list); advice != "" {
-		p.blank()
-		p.para(0, plain, advice)
 	}
 	p.steps(steps)
 }
@@ -185,7 +124,7 @@ func (p *page) offers(list []analyze.Command, several bool) {
 		if last = c; len(head) > 0 {
 			p.para(0, bold, prose.Sentence(strings.Join(head, ", "))+":")
 		}
-		p.command(c)
+		p.command(recovery.Pasted, c)
 	}
 }
 

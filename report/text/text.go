@@ -160,36 +160,6 @@ func (p *page) full(c *analyze.Cluster) {
 	p.plans(c)
 }
 
-// Steps writes what is to be typed, and nothing else.
-func Steps(w io.Writer, d *report.Document, o Options) error {
-	p := &page{width: max(cmp.Or(o.Width, defaultWidth), minWidth), color: o.Color, labels: report.LabelsOf(d)}
-	p.notes(d, analyze.Error, analyze.Warning)
-	p.blank()
-
-	for i := range d.Clusters {
-		c := &d.Clusters[i]
-		if len(d.Clusters) > 1 {
-			p.blank()
-			p.para(0, dim, phrase.Cluster(c, true))
-		}
-		steps := slices.Concat(c.Answer.Now, c.Answer.Then)
-		for _, caveat := range c.Caveats {
-			p.para(0, yellow, caveat.Text)
-		}
-		for _, text := range phrase.StepNotices(c) {
-			p.para(0, yellow, text)
-		}
-		p.labelLegend(c)
-		if len(c.Plans) > 0 && c.Plans[0].Code != "" && !phrase.IsUndecided(&c.Answer) {
-			p.shortcut(phrase.Shortcuts(&c.Plans[0])[0])
-		}
-		p.save(&c.Answer)
-		p.steps(phrase.Sequence(steps))
-	}
-	_, err := w.Write(append(bytes.Trim(p.buf.Bytes(), "\n"), '\n'))
-	return errors.Join(p.err, err)
-}
-
 // try returns how many rows something takes.
 func (p *page) try(write func(*page)) int {
 	q := &page{width: p.width, labels: p.labels, rerun: p.rerun, never: slices.Clone(p.never)}

@@ -178,6 +178,11 @@ func onlyBacksUp(group []analyze.Command) bool {
 
 // assertRefusesMistakes runs a group, as a block and as its first line of JSON, where it must change nothing.
 func (h *pasteHost) assertRefusesMistakes(p *analyze.Plan, group []analyze.Command, hosts map[string]*pasteHost) {
+	var sheet recovery.Sheet
+	if block := sheet.Block(group...); sheet.Definitions() != "" {
+		h.assertUnchangedBy(block, p.ID+": without the functions")
+	}
+
 	if onlyAdds(group) {
 		return
 	}

@@ -44,7 +44,7 @@ func TestNotesHaveTheStepsOnce(t *testing.T) {
 	require.NoError(t, err)
 	delivery, steps, _ := strings.Cut(string(text), "\nSTEPS")
 	assert.Contains(t, delivery, "sudo tar -C /root/OUT")
-	assert.Equal(t, 1, strings.Count(steps, "cp -aT /root/OUT/server1/"))
+	assert.Equal(t, 1, strings.Count(steps, "stage_copy /root/OUT/server1/"))
 	assert.Equal(t, 1, strings.Count(steps, "systemctl start"))
 	assert.NotContains(t, steps, " OUT/")
 	assert.NotContains(t, steps, filepath.ToSlash(out))

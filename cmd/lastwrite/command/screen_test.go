@@ -147,10 +147,12 @@ func rows(page string) int {
 func assertAnswer(t *testing.T, c *analyze.Cluster, page string, labels report.Labels) {
 	t.Helper()
 	assert.Contains(t, words(page), words(labels.In(c.Answer.Headline)))
-	for _, step := range phrase.AnswerSteps(&c.Answer) {
+	typed := phrase.Typed(phrase.AnswerSteps(&c.Answer))
+	assert.Contains(t, page, typed.Definitions)
+	for _, step := range typed.Steps {
 		for _, group := range recovery.Blocks(step.Commands) {
 			if group[0].Task() == "" {
-				assert.Contains(t, page, recovery.Pasted(group...))
+				assert.Contains(t, page, step.Block(group...))
 			}
 		}
 	}

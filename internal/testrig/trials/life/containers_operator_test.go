@@ -122,11 +122,11 @@ func (o stackOperator) pasteScreen(dir string) {
 }
 
 var (
-	stepHeading = regexp.MustCompile(`^\d+ +\S`)
+	stepHeading = regexp.MustCompile(`^(\d+ +\S|First paste this)`)
 	headingLine = regexp.MustCompile(`^   \S`)
 )
 
-// printedBlocks returns the commands below the numbered headings of a screen.
+// printedBlocks returns the functions, and the commands below the numbered headings of a screen.
 func printedBlocks(screen string) (blocks []string) {
 	isInStep := false
 	isInBlock := false
