@@ -13,6 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
@@ -188,5 +189,20 @@ func TestAMemberThatLagsIsNotMostAdvanced(t *testing.T) {
 	} {
 		c := judgeHosts(t, analyze.Options{}, collected(1, node(1, 1, log...), answered), collected(2, node(2, 1, log...), answered), x.third)
 		assert.Equal(t, x.isLevel, slices.Contains(c.Verdict.MostRecent, "n3"), name)
+	}
+}
+
+func TestAMemberThatHasJustStartedFarBehindIsNotHealthyYet(t *testing.T) {
+	log := [][]raftlog.Entry{{change(1, voters(3))}, transactions(1, 2, 4), transactions(1, 6, 200)}
+	for segments, isFine := range map[int]bool{2: false, 3: true} {
+		nodes := judgeHosts(t, analyze.Options{},
+			collected(1, node(1, 1, log...), answered), collected(2, node(2, 1, log...), answered), collected(3, node(3, 1, log[:segments]...), answered)).Nodes
+		nodes[2].Observed.Last = &analyze.LastRun{State: analyze.StateServing, Start: collectedAt.Add(-5 * time.Second)}
+
+		clusters, err := cowsql.System{}.Judge(t.Context(), nodes, analyze.Options{})
+		require.NoError(t, err)
+		p := clusters[0].Plans[0]
+		assert.Equal(t, isFine, p.Kind == analyze.Fine, p.Title)
+		assert.Empty(t, p.Commands)
 	}
 }

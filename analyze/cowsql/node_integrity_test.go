@@ -116,3 +116,16 @@ func TestRebuildIsRecognized(t *testing.T) {
 		assert.Equal(t, tt.isRebuild, d.Sections[0].History == analyze.OneHistory, name)
 	}
 }
+
+func TestRunningServerThatFailsOnlyWithOpenSegmentsIsInDoubt(t *testing.T) {
+	t.Parallel()
+	_, database, _ := stoppedServer(t)
+	log := [][]raftlog.Entry{{change(1, voters(3))}, {writing("app", 1, database)}}
+	torn := node(1, 1, log...)
+	torn["open-1"] = file(segment(writing("app", 2, make([]byte, 4096))).Encode())
+
+	c := judgeHosts(t, analyze.Options{}, collected(1, torn, answered), collected(2, node(2, 1, log...), answered), collected(3, node(3, 1, log...), answered))
+	assert.NotEqual(t, analyze.Fine, c.Plans[0].Kind)
+	assert.NotContains(t, alarms(c), "LWC111")
+	assert.Empty(t, c.Plans[0].Commands)
+}

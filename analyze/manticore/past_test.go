@@ -226,3 +226,21 @@ func TestLeftoverIsADoubtUnlessItIsAnAncestor(t *testing.T) {
 		assert.Equal(t, c.isDoubted, strings.Contains(p.Provided, analyze.Aside), name)
 	}
 }
+
+func TestASyncedMemberThatWasCollectedEarlierIsNotBehind(t *testing.T) {
+	for offset, isLevel := range map[int64]bool{-2: true, +2: false} {
+		hosts := three(inView(1, 30, 1, 2, 3), inView(2, 30, 1, 2, 3), inView(3, 20, 1, 2, 3))
+		nodes := plantest.Read(t, manticore.System{}, analyzetest.Memory(hosts), analyze.Options{}).Nodes
+		reply := &nodestate.Reply{State: nodestate.Serving, Values: map[string]string{
+			"cluster_posts_status": "primary", "cluster_posts_size": "3", "cluster_posts_node_state": "synced",
+		}}
+		for i, second := range []int64{0, 0, offset} {
+			nodes[i].Running = true
+			nodes[i].Observed = analyze.Observation{Running: true, Opened: true, Facts: &nodestate.Facts{Reply: reply, Time: time.Unix(1e9+second, 0)}}
+		}
+
+		clusters, err := manticore.System{}.Judge(t.Context(), nodes, analyze.Options{})
+		require.NoError(t, err)
+		assert.Equal(t, isLevel, strings.HasPrefix(clusters[0].Nodes[2].Lacks, "synced"), offset)
+	}
+}

@@ -1,0 +1,27 @@
+package sqlite
+
+import (
+	"slices"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+// Each check registers a file system in SQLite's global list.
+func TestConcurrentChecksSeeTheirOwnPages(t *testing.T) {
+	intact := sample(t, "types.db")
+	zeroed := slices.Clone(intact)
+	clear(zeroed[512:1024])
+
+	var checks sync.WaitGroup
+	for range 8 {
+		checks.Go(func() {
+			for range 25 {
+				assert.NoError(t, CheckIntegrity(t.Context(), WritesOf(intact), MaxSize))
+				assert.ErrorIs(t, CheckIntegrity(t.Context(), WritesOf(zeroed), MaxSize), ErrMalformed)
+			}
+		})
+	}
+	checks.Wait()
+}
