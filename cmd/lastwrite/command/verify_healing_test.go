@@ -52,6 +52,18 @@ func TestBaselineAcceptsALoss(t *testing.T) {
 	}
 }
 
+func TestAQuarterOfAllRowsFailsTheCheck(t *testing.T) {
+	for remaining, want := range map[int]int{520: 1, 670: 1, 680: 0} {
+		f := folder{t, t.TempDir()}
+		for i, rows := range []int{900, 900, remaining, remaining} {
+			f.writeDump("daily", "shop", 22+i, rows)
+		}
+		status, output := f.nightlyCheck()
+		assert.Equal(t, want, status, output)
+		assert.Contains(t, output, "--master-data")
+	}
+}
+
 func TestPhysicalBackupsRememberADatabase(t *testing.T) {
 	fixtures.FullTier(t)
 	for _, isPacked := range []bool{false, true} {

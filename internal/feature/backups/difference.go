@@ -27,6 +27,16 @@ const (
 // transientTable matches the names of tables that applications empty as a matter of routine.
 var transientTable = regexp.MustCompile(`(?i)(^|_)(sessions?|queues?|tmp|temp)$|(^|_)cache(_|$)`)
 
+// A load of extract --undo or dump --replace leaves these, and the operator is told to drop them.
+var (
+	ownDatabase = regexp.MustCompile(`^lastwrite_[0-9a-f]{8}_`)
+	savedTable  = regexp.MustCompile(`_replaced_[0-9a-f]{8}$`)
+)
+
+func isLeftByLoad(t sqldump.TableName) bool {
+	return ownDatabase.MatchString(t.Database) || savedTable.MatchString(t.Table)
+}
+
 // A difference is what the newest backup of a series lacks of an earlier one.
 type difference struct {
 	newest, earlier *Backup
@@ -36,6 +46,8 @@ type difference struct {
 	shrunk    []sqldump.TableName // that have less than half their rows
 
 	rows, transientRows loss
+	// decline also counts the tables that have lost less than half, and those that have grown.
+	decline loss
 }
 
 // A loss is the number of rows that the newest backup lacks, and that of a complete backup.
@@ -53,10 +65,11 @@ func differenceOf(newest, earlier *Backup) *difference {
 
 	statesDatabases := len(now.databases) > 0 || newest.head.IsOfAll || newest.HasDataFiles()
 	d.databases = lists.Where(before.databases, func(name string) bool {
-		return statesDatabases && !slices.Contains(now.databases, name) && (name == "mysql" || isApplicationDatabase(name))
+		matters := name == "mysql" || isApplicationDatabase(name) && !ownDatabase.MatchString(name)
+		return statesDatabases && matters && !slices.Contains(now.databases, name)
 	})
 
-	for _, table := range sortedTables(before.rows) {
+	for _, table := range slices.DeleteFunc(sortedTables(before.rows), isLeftByLoad) {
 		had := before.rows[table]
 		has, isThere := now.rows[table]
 		sum := &d.rows
@@ -75,6 +88,9 @@ func differenceOf(newest, earlier *Backup) *difference {
 		case newest.Summary != nil && 2*has < had:
 			d.shrunk = append(d.shrunk, table)
 		default:
+			if sum == &d.rows && newest.Summary != nil && earlier.Summary != nil {
+				d.decline.lost += had - has
+			}
 			continue
 		}
 		sum.lost += had - has
@@ -82,7 +98,7 @@ func differenceOf(newest, earlier *Backup) *difference {
 
 	var rowsOfNewest int64
 	for table, rows := range now.rows {
-		if transientTable.MatchString(table.Table) {
+		if transientTable.MatchString(table.Table) || isLeftByLoad(table) {
 			continue
 		}
 		rowsOfNewest += rows
@@ -93,12 +109,13 @@ func differenceOf(newest, earlier *Backup) *difference {
 
 	// The earlier run may be the broken one, against which any cleanup would be large.
 	d.rows.of = max(d.rows.of, rowsOfNewest)
+	d.decline = loss{d.decline.lost + d.rows.lost, d.rows.of}
 	return d
 }
 
 // isLarge reports whether the difference fails the check for as long as the earlier backup is in the folder.
 func (d *difference) isLarge() bool {
-	if slices.ContainsFunc(d.databases, d.hadData) || d.rows.exceeds(largeShare) {
+	if slices.ContainsFunc(d.databases, d.hadData) || d.rows.exceeds(largeShare) || d.decline.exceeds(largeShare) {
 		return true
 	}
 
@@ -182,6 +199,10 @@ func (d *difference) describeTables(names *analyze.Names) string {
 	})
 	if len(shrunk) > 0 {
 		texts = append(texts, fmt.Sprintf("%s has less than half the rows of %s in %s", d.newest.Name, d.earlier.Name, prose.JoinFirst(shrunk, maxListed)))
+	}
+	if d.decline.exceeds(largeShare) && !d.rows.exceeds(largeShare) {
+		texts = append(texts, fmt.Sprintf("%s has %s fewer than the %s of %s",
+			d.newest.Name, prose.Count(d.decline.lost, "row"), prose.Number(d.decline.of), d.earlier.Name))
 	}
 	return strings.Join(texts, "; ")
 }

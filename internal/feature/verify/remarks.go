@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -53,8 +54,14 @@ func (r *Result) Remarks() (remarks []report.Note) {
 
 func (r *Result) folderNotes() (texts []string) {
 	folder := r.Backups
-	if p := folder.Newest; p != nil && p.Caveat == "" && p.LogFile == "" && len(folder.Logs) > 0 {
-		texts = append(texts, p.Backup+" records no position in the binary log, so no log can be applied to it")
+	if p := folder.Newest; p != nil && p.Caveat == "" && p.LogFile == "" {
+		// Its logs may still be on the server, and are needed only after an accident.
+		isDump := slices.ContainsFunc(folder.Entries, func(b report.Backup) bool { return b.Name == p.Backup && b.Kind == string(backups.Dump) })
+		lacksOption := isDump && p.GTIDs == ""
+		if lacksOption || len(folder.Logs) > 0 {
+			texts = append(texts, p.Backup+" records no position in the binary log, so no log can be applied to it"+
+				prose.If(lacksOption, "; mariadb-dump and mysqldump need --master-data=2 for that"))
+		}
 	}
 	if encrypted := r.encryptedSeries(); len(encrypted) > 0 {
 		texts = append(texts, shortList(encrypted)+": only the age and size of encrypted backups can be checked without their key"+
