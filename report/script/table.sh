@@ -102,7 +102,7 @@ describe_refusal() {
 foreign_start() {
 	say "The server of $self is up ($reason). This script did not start it, and does not stop it."
 	[ "$seen" = serving ] || return 0
-	if [ "$base" != 0 ] && [ "$base" != "$which" ]; then say "NEVER start $(called "$base") now: joining may overwrite its data."; fi
+	is_in "$base" "0 $which $(nodes_at serve)" || say "NEVER start $(called "$base") now: joining may overwrite its data."
 	say "If the next plan stops $self too, move its clients away and stop it yourself before you collect." #[!galera]
 	advise_dump_copy #[incus]
 }
