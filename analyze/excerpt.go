@@ -85,7 +85,26 @@ func (e *Excerpt) Lacks(name string) bool {
 	if e.Has(name) || e.Listing == nil || e.Listing.Omits || len(e.Listing.Files) < fewest {
 		return false
 	}
+
+	// The end of a text may be cut off. In another order than by name, any file could follow.
+	mayContinue := e.Pasted && !e.Listing.Ended
+	if e.Listing.Unread > 0 || mayContinue && !isOrderedByName(e.Listing) {
+		return false
+	}
 	return slices.ContainsFunc(e.Listing.Files, func(f listing.File) bool { return f.Name > name })
+}
+
+var punctuation = regexp.MustCompile(`[^\pL\d]`)
+
+// isOrderedByName reports whether a listing has complete columns, or lines in the order of some locale.
+func isOrderedByName(d *listing.Directory) bool {
+	if d.Files[0].Top {
+		return !d.Cut
+	}
+
+	names := lists.Map(d.Files, func(f listing.File) string { return f.Name })
+	collated := lists.Map(names, func(name string) string { return strings.ToLower(punctuation.ReplaceAllString(name, "")) })
+	return slices.IsSorted(names) || slices.IsSorted(collated)
 }
 
 // OfManticore reports whether a path, the state file or the user names Manticore Search,
@@ -337,6 +356,7 @@ func (e *Excerpt) pasted(nodes []*paste.Node, file string) (out []*Excerpt) {
 			n.Log = nil
 		}
 		first := Excerpt{Path: e.Path, Input: e.Input, Host: n.Name, Origin: n.Path, Pasted: true, State: n.State, View: n.View, Log: n.Log, Status: n.Status, stem: stem, dir: e.dir}
+		first.shortText = e.shortText
 		for _, d := range n.Directories {
 			next := first
 			next.Listing = d

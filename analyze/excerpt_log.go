@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/feature/startlog"
 	"github.com/lastwrite/lastwrite/internal/format/logline"
 )
 
@@ -21,6 +22,15 @@ func (e *Excerpt) Diagnosis() *messages.Diagnosis {
 		}
 	}
 	return e.diagnosis
+}
+
+// ContainerProgram returns "kubectl", "docker" or "podman" if the text shows that a server of a family runs under it, and otherwise "".
+func (e *Excerpt) ContainerProgram(family string) string {
+	text := e.shortText
+	if text == nil {
+		text = e.Log
+	}
+	return string(startlog.EnvironmentOf(family, text))
 }
 
 // HasLogOf reports whether the excerpt has a log of a family that shows a state or a known error.

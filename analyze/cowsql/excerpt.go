@@ -148,7 +148,7 @@ func newListed(e *analyze.Excerpt, o analyze.Options) *listed {
 	l.index()
 	l.findHoles()
 	l.whole = l.whole && !l.endsInColumn() && !omits
-	l.cut = l.Pasted && l.sorted && !e.Listing.Ended && l.endsEarly()
+	l.cut = l.Pasted && !e.Listing.Ended && l.endsEarly()
 	im, ok := implementation(o.Server)
 	if !ok {
 		im, _ = implementation("dqlite")
@@ -261,11 +261,18 @@ func (l *listed) findHoles() {
 	}
 }
 
-// endsEarly reports whether a snapshot, or the .meta file of one, would be the
-// next name: a log that doesn't begin at index 1 needs a snapshot.
+// endsEarly reports whether a snapshot, or the .meta file of one, may follow the
+// last name: a log that doesn't begin at index 1 needs a snapshot.
 func (l *listed) endsEarly() bool {
 	n := l.Files[len(l.Files)-1].Name
-	return n.Kind == cowsql.KindSnapshotData || n.File < "snapshot-" && l.first > 1
+	isInSnapshot := strings.HasPrefix(n.File, "snapshot-") && n.Kind != cowsql.KindSnapshotMeta // the name itself may be truncated
+	isPastSnapshots := len(l.pairs) > 0 || l.sorted && n.File > "snapshot-"
+	return isInSnapshot || !isPastSnapshots && l.first > 1
+}
+
+// showsOpenSegments reports whether the listing continues past the place of their names.
+func (l *listed) showsOpenSegments() bool {
+	return !l.Pasted || l.Listing.Ended || len(l.pairs) > 0
 }
 
 // proven reports whether what isn't listed isn't there.
@@ -356,8 +363,8 @@ func (l *listed) snapshots() {
 			continue
 		}
 		switch {
-		case !l.proven() && len(l.pairs) == 0, l.Listing.Cut && !l.sorted, l.cut && i == len(l.Files)-1:
-			// its .meta may be where the text was cut
+		case !l.proven() && len(l.pairs) == 0, l.Listing.Cut && !l.sorted, l.cut && i >= len(l.Files)-2:
+			// its .meta may be where the text was cut, or be the last name, truncated
 		case len(l.pairs) > 0 && n.Index < l.pairs[len(l.pairs)-1].Index:
 			left, size = append(left, n.File), size+max(f.Size, 0)
 		default:
@@ -418,7 +425,7 @@ func (l *listed) summary() string {
 		say("%s (%s): the server was running, or had been killed, when the listing was made. "+
 			"The names do not show "+
 			"which entries %s.", prose.Count(len(l.open), "open segment"), prose.Join(names), prose.Verb(len(names), "it contains", "they contain"))
-	case l.whole && len(l.closed) > 0 && len(l.holes) == 0:
+	case l.whole && l.showsOpenSegments() && len(l.closed) > 0 && len(l.holes) == 0:
 		say("There is no open segment, so the node was stopped cleanly.")
 	}
 	if l.cut {

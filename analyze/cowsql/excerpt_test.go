@@ -126,3 +126,13 @@ func TestHighestListedIndexIsMarked(t *testing.T) {
 	assert.Equal(t, "highest index by file names", c.Nodes[1].Holds)
 	assert.False(t, c.Verdict.Decided)
 }
+
+func TestTruncatedListingProvesNoAbsence(t *testing.T) {
+	const complete = first + next + meta + open + pair
+	for end := len(first + next); end < len(complete); end++ {
+		c := pasted(t, text{"n1", complete[:end]})
+
+		assert.Equal(t, analyze.Unknown, c.Nodes[0].Start.Outcome, complete[:end])
+		assert.NotRegexp(t, "LWC01|LWC030|stopped cleanly", details(c), complete[:end])
+	}
+}

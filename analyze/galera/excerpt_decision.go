@@ -85,7 +85,7 @@ func draftUnranked(objection string, nodes []*remnant, logs *recovery.LogReading
 		if _, isGuess := nodes[0].shownProduct(); isGuess {
 			host.Service.Client = "mysql"
 		}
-		d.Preface = append(logs.Remedies(), checkEveryStatus(host), recovery.CollectEveryNode(host))
+		d.Preface = append(logs.Remedies(), checkEveryStatus(host, logs.Place(host)), logs.CollectRequest(host))
 		d.Never = append(d.Never, recovery.NeverDisturbPrimary())
 	}
 

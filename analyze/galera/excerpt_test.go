@@ -141,7 +141,8 @@ func TestSentStateFiles(t *testing.T) {
 }
 
 func TestPastedDataDirectory(t *testing.T) {
-	const rest = "aria_log_control\nib_buffer_pool\nib_logfile0\nibdata1\nmysql\nperformance_schema\nsys\n"
+	const prompt = "root@db1:~# exit\n"
+	const rest = "aria_log_control\nib_buffer_pool\nib_logfile0\nibdata1\nmysql\nperformance_schema\nsys\n" + prompt
 	for listing, want := range map[string]string{
 		"grastate.dat\n" + rest: "",
 		"galera.cache\n" + rest: "LWG010",
@@ -150,6 +151,7 @@ func TestPastedDataDirectory(t *testing.T) {
 		"grastate.dat\n" + strings.ReplaceAll(rest, "sys\n", "sst_in_progress\n"): "LWG005",
 		"-rw-rw---- 1 mysql mysql 0 Mar  1 04:05 grastate.dat\n" + rest:           "LWG013",
 		"grastate.dat\nib_logfile0\n":                                             "", // the list may go on
+		"sys\nmysql\ngrastate.dat\nib_logfile0\ngalera.cache\n":                   "", // so may one in the order of time
 	} {
 		result, err := analyze.Run(context.Background(), []analyze.Source{text(listing)}, []analyze.System{galera.System{}}, analyze.Options{})
 		require.NoError(t, err)

@@ -30,19 +30,19 @@ func explainText(c *analyze.Cluster, nodes []*remnant, logs *recovery.LogReading
 	remarks = slices.Concat(remarks, describeStatus(nodes, logs), quoteSplit(nodes, logs))
 	d := plan.AskForFiles(logs.Headline(remarks...), lists.Map(nodes, (*remnant).host))
 
-	d.Preface = slices.Concat(logs.Remedies(), []analyze.Command{checkEveryStatus(host)}, logs.LogRequest(host))
+	d.Preface = slices.Concat(logs.Remedies(), []analyze.Command{checkEveryStatus(host, logs.Place(host))}, logs.LogRequest(host))
 	if logs.HasQuorumLoss() || slices.ContainsFunc(nodes, (*remnant).lacksQuorum) {
 		d.Preface = append(d.Preface, recovery.AwaitQuorum())
 	}
-	d.Preface = slices.Concat(d.Preface, []analyze.Command{recovery.CollectEveryNode(host)}, offerPositionRecovery(nodes))
+	d.Preface = slices.Concat(d.Preface, []analyze.Command{logs.CollectRequest(host)}, offerPositionRecovery(nodes))
 	d.Never = append(d.Never, recovery.NeverDisturbPrimary())
 	return d
 }
 
-func checkEveryStatus(host *recovery.Host) analyze.Command {
+func checkEveryStatus(host *recovery.Host, place string) analyze.Command {
 	query := recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status")
 	check := recovery.Commands([]recovery.Action{do.Query{SQL: query}.On(host)})[0]
-	check.Node, check.Why = "", "on every node, check whether the server is running and Primary"
+	check.Node, check.Why = "", prose.Either(place == "", "on every node", "in every "+place)+", check whether the server is running and Primary"
 	return check
 }
 

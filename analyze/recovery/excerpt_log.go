@@ -61,8 +61,8 @@ func (t Trouble) outcome() string {
 	switch state := t.Run.State; {
 	case t.isQuorumLoss():
 		return "a server had no quorum"
-	case !t.IsOwn() && t.Cause != nil:
-		return "another node could not join"
+	case !t.IsOwn() && t.Cause != nil: // an excerpt may be of the joiner itself
+		return "a node could not join"
 	case !t.IsOwn():
 		return ""
 	case t.Run.IsBackup:
@@ -88,7 +88,9 @@ func (t Trouble) Sentence() string {
 	switch {
 	case t.isQuorumLoss():
 		rest = "."
-	case t.Cause == nil && outcome == "" && !t.Quote.Answer.Unknown:
+	case t.Cause == nil && t.Quote.Answer.Unknown:
+		rest = ", and no line shows a known cause."
+	case t.Cause == nil && outcome == "":
 		return prose.If(origin != "", "%s: ", origin) + title
 	case t.Cause == nil:
 		rest = ". " + title
@@ -166,13 +168,13 @@ func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
 
 	p.Title, p.Commands = logs.Headline(), logs.Remedies()
 	if request := logs.LogRequest(host); len(request) > 0 {
-		p.Commands = slices.Concat(p.Commands, askIfServing(host), request)
+		p.Commands = slices.Concat(p.Commands, askIfServing(host, logs.Place(host)), request)
 	}
-	p.Commands = append(p.Commands, CollectEveryNode(host))
+	p.Commands = append(p.Commands, logs.CollectRequest(host))
 }
 
 // askIfServing returns the read-only check whether a server runs, if one is known.
-func askIfServing(h *Host) []analyze.Command {
+func askIfServing(h *Host, place string) []analyze.Command {
 	query := h.serves()
 	if h.Standalone { // it has no status of a cluster
 		query = h.environment().ask(h, "SELECT 1")
@@ -181,7 +183,8 @@ func askIfServing(h *Host) []analyze.Command {
 		return nil
 	}
 
-	return []analyze.Command{withCode(analyze.Command{Why: "check whether the server runs. If this shows a result, do not stop it"}, query)}
+	why := prose.If(place != "", "in the %s, ", place) + "check whether the server runs. If this shows a result, do not stop it"
+	return []analyze.Command{withCode(analyze.Command{Why: why}, query)}
 }
 
 // CollectLog returns the step that analyzes the complete log of a server on its host, if its unit is known.
@@ -206,13 +209,7 @@ func analyzeJournal(units string) []analyze.Command {
 
 // CollectEveryNode returns the command that collects what text does not show. Unlike a bundle
 // of a directory, it also works while the servers run.
-func CollectEveryNode(h *Host) analyze.Command {
-	targets := prose.Either(h.Remote(), "--kubernetes NAMESPACE/STATEFULSET", "--ssh HOST,...")
-	return analyze.Command{
-		Run: "lastwrite collect " + targets + " --out incident",
-		Why: "for a plan and its loss, collect from every server. This changes nothing",
-	}
-}
+func CollectEveryNode(h *Host) analyze.Command { return collectFrom(h.hintEnvironment()) }
 
 // BundleEveryNode returns the command that collects the evidence of a stopped server.
 //

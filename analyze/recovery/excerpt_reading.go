@@ -240,10 +240,12 @@ func (r *LogReading) LogRequest(h *Host) []analyze.Command {
 		isNeeded = t.IsUnexplained() || t.Quote.Answer.IsSymptom() && t.Run.Start.IsZero()
 	}
 
-	request := CollectLog(h)
+	request, environment := CollectLog(h), r.environment(h)
 	switch {
 	case !isNeeded:
 		return nil
+	case environment != "":
+		return analyzeContainerLog(environment)
 	case r.mayBeMariaDB && len(request) > 0:
 		return analyzeJournal("-u 'mariadb*' -u 'mysql*'")
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/feature/startlog"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/parse/paste"
 	"github.com/lastwrite/lastwrite/parse/plain"
@@ -74,7 +75,7 @@ func explainLog(r io.Reader) (string, error) {
 		return "", usage("no page explains any of the %d lines; pass the log of a database server since its last start", log.Lines)
 	}
 	var b strings.Builder
-	b.WriteString(logDiagnosis(d))
+	b.WriteString(logDiagnosis(d, startlog.EnvironmentOf(d.Family, head)))
 	b.WriteString(earlierLoss(log, d))
 	b.WriteString(hint)
 	if log.Served {
@@ -122,27 +123,27 @@ func earlierLoss(log *messages.Log, d *messages.Diagnosis) string {
 }
 
 // logDiagnosis returns the line that matters most, with its page.
-func logDiagnosis(d *messages.Diagnosis) string {
+func logDiagnosis(d *messages.Diagnosis, environment startlog.Environment) string {
 	switch {
 	case d.Past != nil:
 		level := prose.Either(d.Past.Level == messages.Error, "an error", "a warning")
 		return fmt.Sprintf("# The last run shows no known error\n\n%sBefore that run or its success, the log has %s (line %d: %s).\n\n%s",
-			lastState(d), level, d.Past.Line, d.Past.Answer.Title, nextWithoutCause)
+			lastState(d), level, d.Past.Line, d.Past.Answer.Title, nextWithoutCause(environment))
 	case d.Remark != nil && !d.Remark.Answer.Normal:
 		return remarkPage(d.Remark)
 	case d.Quote == nil:
-		text := "# This log shows no known error\n\n" + lastState(d) + "A log does not show that the data is intact.\n\n" + nextWithoutCause
+		text := "# This log shows no known error\n\n" + lastState(d) + "A log does not show that the data is intact.\n\n" + nextWithoutCause(environment)
 		if d.Remark != nil {
 			text += "\n" + remarkPage(d.Remark)
 		}
 		return text
+	case d.Quote.Answer.Unknown:
+		return fmt.Sprintf("# No line shows a known cause\n\nNo page explains the error in line %d:\n\n%s%s",
+			d.Line, codeBlock(d.Quote.Text), nextWithoutCause(environment))
 	}
 
 	lead := "The line that explains most is"
-	switch {
-	case d.Quote.Answer.Unknown && d.Run.Error == nil:
-		lead = "No page explains the error in"
-	case d.Cause != nil, d.Run.State == messages.NonPrimary:
+	if d.Cause != nil || d.Run.State == messages.NonPrimary {
 		lead = recovery.Trouble{Diagnosis: d}.Sentence() + " See"
 	}
 	return fmt.Sprintf("%s line %d:\n\n%s%s", lead, d.Line, codeBlock(d.Quote.Text), answerPage(d.Quote.Answer))

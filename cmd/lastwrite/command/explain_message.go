@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/docs/findings"
 	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/feature/startlog"
 )
 
 // explainMessage returns the Markdown that answers a line of a log. ok is false
@@ -90,10 +91,12 @@ func unknownLine(line string) (markdown string, ok bool) {
 	} else if len(strings.Fields(line)) < lineWords {
 		return "", false
 	}
-	return "# lastwrite does not recognize this line\n\n" + origin + ". No page explains it, so the state of your data is unknown.\n\n" + nextWithoutCause, true
+	return "# lastwrite does not recognize this line\n\n" + origin + ". No page explains it, so the state of your data is unknown.\n\n" + nextWithoutCause(""), true
 }
 
 // nextWithoutCause asks for the evidence that would show a cause.
-const nextWithoutCause = "**Next:** Check whether the servers still run before you stop or start anything. Then pass the entire log since the last start: " +
-	"`lastwrite explain FILE`, or `journalctl -b -u UNIT | lastwrite explain -`. Copies of the data directories show more than any log: " +
-	"`lastwrite analyze node1 node2 node3`.\n"
+func nextWithoutCause(environment startlog.Environment) string {
+	return "**Next:** Check whether the servers still run before you stop or start anything. Then pass the entire log since the last start: " +
+		"`lastwrite explain FILE`, or `" + environment.LogCommand() + " | lastwrite explain -`. Copies of the data directories show more than any log: " +
+		"`lastwrite analyze node1 node2 node3`.\n"
+}

@@ -73,7 +73,7 @@ func TestLogsAlone(t *testing.T) {
 			"db1 db3", "db3, a start failed, probably because .* 4567.* NEVER bootstrap .* Keep every Primary node running.* db1.* was up", "galera_new_cluster|systemctl stop"},
 		{"an IST hangs", map[string]string{"b.log": log("port-4568-hanging")}, "ticket", "has not completed .* ports 4568", "galera_new_cluster|systemctl"},
 		{"port 4444 is blocked", map[string]string{"a.log": log("port-4444-donor"), "b.log": log("port-4444-joiner")},
-			"node1 node2", "node1, another node could not join because .* port 4444", "galera_new_cluster"},
+			"node1 node2", "node1, a node could not join because .* port 4444", "galera_new_cluster"},
 		{"no peer was reached", map[string]string{"b.log": log("cluster-name-joiner")}, "ticket", `for p in \S+/4567 .*/dev/tcp`, "galera_new_cluster|size of at least"},
 		{"an unknown error ends the start", map[string]string{"t.txt": "2026-03-02 08:00:01 0 [ERROR] out of sprockets\n2026-03-02 08:00:01 0 [ERROR] Aborting\n"},
 			"ticket", `^From text only .*"out of sprockets".*SELECT 1.* journalctl -b -u 'mariadb`, "galera_new_cluster|systemctl start"},

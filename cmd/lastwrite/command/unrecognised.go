@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
+	"github.com/lastwrite/lastwrite/internal/feature/startlog"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/parse/paste"
@@ -30,9 +31,9 @@ func unrecognised(in *inventory.Input) string {
 		return "this is an option file of WeSQL, which does not show the state of a node. Pass the data directories of the data node and of " +
 			"the loggers; if the data node is lost, add a copy of its object store (see lastwrite help wesql)"
 	case in.Kind() == source.File && knownMessage(in) != nil:
-		return fmt.Sprintf("this is one message without its log: %q. For its meaning, run lastwrite explain 'MESSAGE'", knownMessage(in).Title) + requestForLog
+		return fmt.Sprintf("this is one message without its log: %q. For its meaning, run lastwrite explain 'MESSAGE'", knownMessage(in).Title) + requestForLog(in)
 	case in.Kind() == source.File:
-		return "this text contains no listing of a data directory and no state file" + promisingLine(in) + requestForLog
+		return "this text contains no listing of a data directory and no state file" + promisingLine(in) + requestForLog(in)
 	case repaired.RebuildPlan(in.FS()) != nil:
 		return none +
 			"lastwrite repair wrote it for servers that create their own data directories: follow restore-notes.txt, and check it with lastwrite verify"
@@ -43,8 +44,16 @@ func unrecognised(in *inventory.Input) string {
 }
 
 // requestForLog follows the refusal of a text.
-const requestForLog = ". Check whether the servers still run before you stop or start anything. Then provide the log of each since its last start " +
-	"(journalctl -b -u UNIT | lastwrite analyze -), or run lastwrite bundle on its data directory"
+func requestForLog(in *inventory.Input) string {
+	var sample []byte
+	if f, err := openOnlyFile(in); err == nil {
+		defer f.Close()
+		sample, _ = io.ReadAll(io.LimitReader(f, 64<<10)) // the part before an error is enough
+	}
+
+	return ". Check whether the servers still run before you stop or start anything. Then provide the log of each since its last start " +
+		"(" + startlog.EnvironmentOf("", sample).LogCommand() + " | lastwrite analyze -), or run lastwrite bundle on its data directory"
+}
 
 // foreignIn returns the first directory near the root of a tree that is a backup in a form that is not read.
 func foreignIn(fsys fs.FS) (dir string, found source.Foreign) {

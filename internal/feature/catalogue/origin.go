@@ -50,7 +50,7 @@ var names = []originRule{
 		`\[?my-025\d{3}|objectsotre|easynet|\bpaxos\b|(^|\] )server \d+ ?: `)},
 	{"cowsql", "", nameSet.Rule(`dqlite|cowsql|\bk3s\b|micro(k8s|cluster|ceph|ovn|cloud)|juju|\blxd\b|incus|kubelite|` +
 		`raft_(start|init|bootstrap|recover)|closed segment|snapshot-\d+-\d+-\d+`)},
-	{"galera", "", nameSet.Rule(`wsrep|galera|mariadb|mysqld|innodb|gcomm|gcs/src|percona|\bpxc\b|\bgarb`)},
+	{"galera", "", nameSet.Rule(`wsrep|galera|mariadb|mysqld|innodb|gcomm|gcs/src|percona|\bpxc\b|\bgarb|mbstream|xbstream|rsync_sst`)},
 }
 
 // formats are shared with other programs, so they only rule families out. They apply to the line as printed.

@@ -99,10 +99,10 @@ func (a *Attempt) rootCause(clues []clue) (found *clue, probable bool) {
 	return found, found != nil && found.level == Warning
 }
 
-// lastBurst returns the clues after the last long pause.
+// lastBurst returns the clues after the last long pause. The first lines of an excerpt may have no time, which shows no pause.
 func lastBurst(clues []clue) []clue {
 	for i := len(clues) - 1; i > 0; i-- {
-		if clues[len(clues)-1].Time.Sub(clues[i-1].Time) > burstGap {
+		if at := clues[i-1].Time; !at.IsZero() && clues[len(clues)-1].Time.Sub(at) > burstGap {
 			return clues[i:]
 		}
 	}

@@ -106,7 +106,9 @@ func (a *Attempt) diagnose(cache *catalogue.Cache, routine map[string]bool) {
 		all = lastBurst(all)
 	}
 	demoteCleanup(all)
-	explained := slices.DeleteFunc(slices.Clone(all), func(c clue) bool { return c.Answer == nil || c.Answer.Unknown && c.level != Error })
+	explained := slices.DeleteFunc(slices.Clone(all), func(c clue) bool {
+		return c.Answer == nil || c.Answer.Unknown && c.level != Error || c.Answer.ID == unknownNote
+	})
 	switch {
 	case a.State == Running, a.State == UnknownState, a.WasUp && (a.State == Stopping || a.State == Stopped):
 		return
@@ -142,11 +144,15 @@ func (a *Attempt) diagnose(cache *catalogue.Cache, routine map[string]bool) {
 func (a *Attempt) findJoinFailures(clues []clue) {
 	const kept = 8
 	a.findDonorErrors(clues, kept)
-	clues = slices.Clone(clues)
+
+	clues, side := slices.Clone(clues), a.ownSide()
 	for i, c := range clues {
-		clues[i] = c.asDonorError().asRefusal()
+		clues[i] = c.asTransferError(side).asRefusal()
 	}
-	clues = slices.DeleteFunc(clues, func(c clue) bool { return c.index < a.servedAt || c.Answer == nil || c.Answer.Stages == 0 })
+	clues = slices.DeleteFunc(clues, func(c clue) bool {
+		return c.Answer == nil || c.Answer.Stages == 0 || a.isOfOwnJoin(c) || c.isPlainNote()
+	})
+
 	for end := len(a.lines); len(clues) > 0 && len(a.JoinFailures) < kept; {
 		start := end - 1
 		for start > 0 && a.lines[start].milestone != transferRequested && a.lines[start].milestone != transferCompleted {
@@ -165,6 +171,19 @@ func (a *Attempt) findJoinFailures(clues []clue) {
 		}
 		clues, end = clues[:at], start
 	}
+}
+
+// isOfOwnJoin reports whether a clue is from before the server first served. An excerpt may begin while the server
+// is up, and show that only later.
+func (a *Attempt) isOfOwnJoin(c clue) bool {
+	showsJoin := !a.Start.IsZero() || a.seen[groupConnecting] || a.seen[joinerEntered] || a.seen[stateReceived]
+	return c.index < a.servedAt && showsJoin
+}
+
+// isPlainNote reports whether a note only states a fact, such as an address. That can explain a failure, but shows none.
+func (c clue) isPlainNote() bool {
+	line := []byte(c.Text)
+	return isCalledNote(line) && !wrong.In(lines.Look(line)) && !grave.Match(line) && c.level == Note
 }
 
 // unusualLines selects the three clues that say most, in the order of the log.

@@ -1,22 +1,60 @@
 package startlog
 
 import (
+	"cmp"
 	"regexp"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
 )
 
-// transferHelper matches the lines of the programs that send an SST. They share the log of the donor.
-var transferHelper = regexp.MustCompile(`(?:^|\]: )(?:rsync: |WSREP_SST: |[mx]bstream: |(?:sh: (?:line )?\d+: )?\S*wsrep_sst_\w+: )`)
+var (
+	// transferHelper matches the lines of the programs of an SST. They share the log of the server that runs them.
+	transferHelper = regexp.MustCompile(`(?:^|\]: )(?:rsync: |WSREP_SST: |\S*[mx]bstream: |(?:sh: (?:line )?\d+: )?\S*wsrep_sst_\w+: )`)
+	// rsyncError captures the process that failed, if the line names it: rsync.c, who_am_i. The donor's rsync prints the errors of both ends.
+	rsyncError = regexp.MustCompile(`(?:^|\]: )rsync: (?:\[(\w+)\])?`)
+)
 
-// asDonorError makes a general error of such a program, such as a denied access, a cause of the transfer's failure.
-func (c clue) asDonorError() clue {
+// A transferSide is the node on which an SST failed, as prefixes of a cause and of its remedy.
+type transferSide struct{ cause, remedy string }
+
+var (
+	donorSide   = transferSide{"the donor could not send its data: ", "On the donor: "}
+	joinerSide  = transferSide{"the joiner could not receive the data: ", "On the joiner: "}
+	unknownSide = transferSide{"the transfer failed on one of the two nodes: ", "Check both the joiner and the donor. "}
+
+	rsyncSides = map[string]transferSide{"sender": donorSide, "receiver": joinerSide, "generator": joinerSide}
+)
+
+// ownSide returns the part that the server had in a failed transfer.
+func (a *Attempt) ownSide() transferSide {
+	// A joiner does not become Synced after a failed SST.
+	isDonor := a.seen[nodeSynced] || a.Mentions("--role 'donor'")
+	isJoiner := !a.seen[nodeSynced] && (a.seen[joinerEntered] || a.seen[streamOpened] || a.Mentions("--role 'joiner'"))
+
+	switch {
+	case isDonor == isJoiner:
+		return unknownSide
+	case isDonor:
+		return donorSide
+	}
+	return joinerSide
+}
+
+// asTransferError makes a general error of a program of the SST, such as a denied access, a cause of the transfer's failure.
+// side is that of the log.
+func (c clue) asTransferError(side transferSide) clue {
 	isGeneralError := c.Answer != nil && c.Answer.Stages == 0 && c.level == Error && c.isCertainCause()
 	if !isGeneralError || !transferHelper.MatchString(c.Text) {
 		return c
 	}
+	if process := rsyncError.FindStringSubmatch(c.Text); process != nil {
+		side = cmp.Or(rsyncSides[strings.ToLower(process[1])], unknownSide)
+	}
+
 	page := *c.Answer
-	page.Stages, page.Cause, page.Fix = catalogue.Transferring, "the donor could not send its data: "+page.Cause, "On the donor: "+page.Fix
+	page.Stages, page.Cause = catalogue.Transferring, side.cause+page.Cause
+	page.Fix, page.Next = side.remedy+page.Fix, side.remedy+page.Next
 	c.Answer = &page
 	return c
 }

@@ -54,7 +54,7 @@ func (l *Log) addRemark(d *Diagnosis) {
 }
 
 // remark returns the line of an excerpt that a page explains, nil if there is none. It is the last one, but a
-// line that is not normal outranks one that is.
+// line that is not normal outranks one that is, and one with a cause outranks all.
 func (l *Log) remark() (found *Event) {
 	isLogOfRun := l.Lines > 1 && slices.ContainsFunc(l.Events, func(e Event) bool { return e.isStart })
 	if l.Lines > maxRemarkLines || isLogOfRun {
@@ -68,7 +68,7 @@ func (l *Log) remark() (found *Event) {
 		if len(pages) == 0 || pages[0].Unknown || isListing(text) {
 			continue
 		}
-		if found != nil && pages[0].Normal && !found.Answer.Normal {
+		if found != nil && remarkRank(pages[0]) < remarkRank(found.Answer) {
 			continue
 		}
 
@@ -83,4 +83,14 @@ func (l *Log) remark() (found *Event) {
 		found.Text = Redact(found.Text)
 	}
 	return found
+}
+
+func remarkRank(page *catalogue.Page) int {
+	switch {
+	case page.Normal:
+		return 0
+	case page.Cause == "" || page.Probable:
+		return 1
+	}
+	return 2
 }

@@ -147,7 +147,7 @@ func (p *part) line(line []byte, isTail bool) {
 
 	e := Event{Line: p.Lines, Lines: 1, Text: string(line), Level: level, isStart: turn.isStart()}
 	stamp := logline.DatedStamp(line)
-	if found := p.known.Find(e.Text, datePrefix(e.Text, stamp)); len(found) > 0 && (e.Level == Error || !found[0].Unknown) {
+	if found := p.known.Find(e.Text, datePrefix(e.Text, stamp)); len(found) > 0 && (!found[0].Unknown || level == Error && statesError(line, found[0])) {
 		e.Answer = found[0]
 	}
 	if e.Answer != nil && level == Note {

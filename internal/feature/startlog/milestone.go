@@ -92,6 +92,8 @@ var milestoneRules = []struct {
 	{localStateShown, milestoneLines.Rule(`Local state: `)},
 	{joinerEntered, milestoneLines.Rule(`Shifting PRIMARY -> JOINER`)},
 	{streamOpened, milestoneLines.Rule(`Proceeding with SST`)},
+	// After a failed SST, MariaDB logs a success with the undefined position (measured with 10.11.19).
+	{noMilestone, milestoneLines.Rule(`SST succeeded for position 00000000-0000-|SST complete, seqno: -|Installed new state from SST: 00000000-0000-`)},
 	{stateReceived, milestoneLines.Rule(`SST succeeded for position|SST complete, seqno|Installed new state from SST`)},
 	{nodeSynced, milestoneLines.Rule(`Synchronized with group|INFO: Shifting JOINED -> SYNCED`)},
 	{clientsAccepted, milestoneLines.Rule(`: ready for connections|\] accepting connections|^accepting connections|msg="Daemon started"|=> LXD is ready|` +

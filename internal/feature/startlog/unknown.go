@@ -23,8 +23,21 @@ var programLine = regexp.MustCompile(`^.{0,40}(?:\d:\d\d:\d\d.{12}|\[(?i:error|f
 	`^\W*(?:Error|ERROR|EROR|FATAL|CRIT\w*)\b[^:]{0,20}[:\[]|` +
 	`^\W*(?:[a-z/][^\s:]*(?: [^\s:]+){0,2}|Failed [^:]{1,80}): \S`)
 
+// unknownNote is the ID of each family's catch-all page for notes.
+const unknownNote = "unknown-note"
+
+// errorLevel matches the level of an error as programs print it: as a field, or as a label before a message.
+var errorLevel = regexp.MustCompile(`\[(?i:error|fatal)\]|\bl(?:eve|v)l"?[=:] ?"?(?i:err?or|fatal|crit)|\b[EF]\d{4} \d\d:|` +
+	`(?:^[\s>\x60]*|[\d\]:|]\s+)(?:(?:ERR?OR|FATAL|CRIT\w*)\b.{4}|(?:[Ee]rror|panic|[a-z]\S* failed|Failed [^:]{1,80}): +\S)`)
+
+// statesError reports whether a line with a catch-all page is an error. A word such as "failed" does not make it one:
+// headings, sentences and debug messages have those too.
+func statesError(line []byte, page *catalogue.Page) bool {
+	return page.ID != unknownNote && (bytes.Contains(line, []byte("[ERROR]")) || errorLevel.Match(line))
+}
+
 // QuoteLastError returns the diagnosis of a text in which no page explains a failure: its last line that
-// reports an error. Quote is nil if there is none, or if a start or a success follows it.
+// reports an error, preferably one with a page. Quote is nil if there is none, or if a start or a success follows it.
 func (l *Log) QuoteLastError() *Diagnosis {
 	d := &Diagnosis{Run: l.Run, Family: l.Run.Family, StateLine: l.stateLine}
 	number := l.Lines - int64(bytes.Count(bytes.TrimSuffix(l.tail, []byte("\n")), []byte("\n")))
@@ -38,7 +51,10 @@ func (l *Log) QuoteLastError() *Diagnosis {
 			if found := catalogue.FindWhole(string(line)); len(found) > 0 && !found[0].Unknown {
 				page = found[0]
 			}
-			d.Quote, d.Line = clue{Quote: Quote{Text: string(line), Answer: page}}.redacted(), number
+			hasKnownError := d.Quote != nil && !d.Quote.Answer.Unknown
+			if !page.Unknown || !hasKnownError && statesError(line, page) {
+				d.Quote, d.Line = clue{Quote: Quote{Text: string(line), Answer: page}}.redacted(), number
+			}
 		}
 		number++
 	}
@@ -52,5 +68,5 @@ func (l *Log) QuoteLastError() *Diagnosis {
 // isNormalLine reports whether healthy servers print a line, although it reads like an error.
 func isNormalLine(line string) bool {
 	found := catalogue.Find(line)
-	return len(found) > 0 && (found[0].Normal || found[0].ID == "unknown-note")
+	return len(found) > 0 && (found[0].Normal || found[0].ID == unknownNote)
 }
