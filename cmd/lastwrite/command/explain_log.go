@@ -129,7 +129,7 @@ func logDiagnosis(d *messages.Diagnosis, environment startlog.Environment) strin
 		level := prose.Either(d.Past.Level == messages.Error, "an error", "a warning")
 		return fmt.Sprintf("# The last run shows no known error\n\n%sBefore that run or its success, the log has %s (line %d: %s).\n\n%s",
 			lastState(d), level, d.Past.Line, d.Past.Answer.Title, nextWithoutCause(environment))
-	case d.Remark != nil && !d.Remark.Answer.Normal:
+	case d.Remark != nil && !d.Remark.Answer.Normal && !d.Remark.IsRoutineNote():
 		return remarkPage(d.Remark)
 	case d.Quote == nil:
 		text := "# This log shows no known error\n\n" + lastState(d) + "A log does not show that the data is intact.\n\n" + nextWithoutCause(environment)

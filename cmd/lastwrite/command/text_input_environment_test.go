@@ -1,6 +1,7 @@
 package command_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -25,4 +26,12 @@ func TestHintsFitTheEnvironmentOfAText(t *testing.T) {
 		page, _, _ := pipe(t, tt.text, "explain", "-")
 		assert.Contains(t, page, tt.log)
 	}
+}
+
+func TestNotesAfterAParagraphAskForTheLog(t *testing.T) {
+	const note = "2026-03-01 04:00:01 0 [Note] WSREP: New COMPONENT: primary = yes, bootstrap = no "
+	page, _, _ := pipe(t, strings.Repeat("Our shop is slow. ", 20)+note+note, "explain", "-")
+
+	assert.Contains(t, page, "| lastwrite explain -")
+	assert.NotContains(t, page, "Our shop")
 }

@@ -80,12 +80,14 @@ func (c candidate) compare(other candidate, from origin, line string) int {
 }
 
 // compareDepth ranks the parts of a wrapped error, as the programs of the cowsql family print it: the last part is the cause.
+// searchd wraps the answer of a peer in the same way.
 func (c candidate) compareDepth(other candidate, line string) int {
 	if strings.Contains(line, "assertion") { // of the C library: the function comes first, and says more
 		return 0
 	}
 	for _, page := range []*Page{c.page, other.page} {
-		if page.Family != "cowsql" || page.Consequence || page.Unknown {
+		isWrapped := page.Family == "cowsql" || page.Family == "manticore" && strings.Contains(line, "remote error: ")
+		if !isWrapped || page.Consequence || page.Unknown {
 			return 0
 		}
 	}

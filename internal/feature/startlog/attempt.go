@@ -162,6 +162,9 @@ func (a *Attempt) add(line Line) {
 	if a.IsOnlyLaunched() && a.End.Sub(a.Start) > LaunchTime {
 		a.State = UnknownState
 	}
+	if a.survivesFatalError(line) {
+		a.State, a.EndedBy = UnknownState, ""
+	}
 
 	m := line.milestone
 	switch {
@@ -179,6 +182,13 @@ func (a *Attempt) add(line Line) {
 		}
 	}
 	a.seen[m], a.lastAt[m], a.Changed = true, line.Time, line.Time
+}
+
+// survivesFatalError reports whether searchd continues after a FATAL line, in a log without its start.
+// A running searchd also logs failed requests at that level.
+func (a *Attempt) survivesFatalError(next Line) bool {
+	onlyFatalError := [milestoneCount]bool{fatalError: true}
+	return a.Family == "manticore" && a.seen == onlyFatalError && strings.Contains(next.Text, "] WARNING: ")
 }
 
 func (a *Attempt) isUp() bool {

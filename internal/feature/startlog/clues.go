@@ -150,7 +150,7 @@ func (a *Attempt) findJoinFailures(clues []clue) {
 		clues[i] = c.asTransferError(side).asRefusal()
 	}
 	clues = slices.DeleteFunc(clues, func(c clue) bool {
-		return c.Answer == nil || c.Answer.Stages == 0 || a.isOfOwnJoin(c) || c.isPlainNote()
+		return c.Answer == nil || c.Answer.Stages == 0 || a.isOfOwnJoin(c) || c.level == Note && isPlainNote(c.Text)
 	})
 
 	for end := len(a.lines); len(clues) > 0 && len(a.JoinFailures) < kept; {
@@ -181,9 +181,9 @@ func (a *Attempt) isOfOwnJoin(c clue) bool {
 }
 
 // isPlainNote reports whether a note only states a fact, such as an address. That can explain a failure, but shows none.
-func (c clue) isPlainNote() bool {
-	line := []byte(c.Text)
-	return isCalledNote(line) && !wrong.In(lines.Look(line)) && !grave.Match(line) && c.level == Note
+func isPlainNote(text string) bool {
+	line := []byte(text)
+	return isCalledNote(line) && !wrong.In(lines.Look(line)) && !grave.Match(line)
 }
 
 // unusualLines selects the three clues that say most, in the order of the log.

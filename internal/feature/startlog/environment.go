@@ -20,7 +20,7 @@ var environmentSigns = []struct {
 }{
 	// These servers run on the host, and some of them run containers themselves.
 	{"", regexp.MustCompile(`(?i)dqlite|cowsql|\b(?:lxd|incus)|(?:mariadb|mysqld?|manticore)\.service`)},
-	{Kubectl, regexp.MustCompile(`(?i)\b(?:kubectl|kubernetes|helm|statefulset|crashloopbackoff|pods?|svc\.cluster\.local)\b`)},
+	{Kubectl, regexp.MustCompile(`(?i)\b(?:kubectl|kubernetes|k8s|helm|(?:mariadb|cluster)-operator|statefulset|crashloopbackoff|pods?|svc\.cluster\.local)\b`)},
 	{Podman, regexp.MustCompile(`(?i)\bpodman\b`)},
 	{Docker, regexp.MustCompile(`(?i)\bdocker\b|\[Entrypoint\]`)},
 }

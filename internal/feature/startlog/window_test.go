@@ -142,3 +142,11 @@ func TestRelayWithoutPeersShowsNoSilence(t *testing.T) {
 	assert.Empty(t, shownPage(diagnoseText(relay)))
 	assert.Equal(t, "peer-silent", shownPage(diagnoseText(relay+"ssl://192.0.2.1:4567")))
 }
+
+func TestSearchdSurvivesAFailedRequest(t *testing.T) {
+	const at = "[Sun Aug 24 13:32:00.231 2025] [25] "
+	answer := at + "WARNING: cluster 'shop', no nodes available(db1:9312), error: 'db1:9312': remote error: unknown cluster 'shop'\n"
+
+	assert.Equal(t, "cluster-unknown", shownPage(diagnoseText(answer)))
+	assert.Equal(t, UnknownState, diagnoseText(at+"FATAL: unknown cluster 'shop'\n"+answer).Run.State)
+}
