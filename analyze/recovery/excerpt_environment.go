@@ -29,7 +29,7 @@ func (r *LogReading) environment(h *Host) startlog.Environment {
 	return ""
 }
 
-// CollectRequest is CollectEveryNode for the environment that the text shows.
+// CollectRequest returns the command that collects what text does not show, in the environment that the text suggests.
 func (r *LogReading) CollectRequest(h *Host) analyze.Command { return collectFrom(r.environment(h)) }
 
 func collectFrom(environment startlog.Environment) analyze.Command {

@@ -209,11 +209,13 @@ func analyzeJournal(units string) []analyze.Command {
 
 // CollectEveryNode returns the command that collects what text does not show. Unlike a bundle
 // of a directory, it also works while the servers run.
+//
+// Deprecated: use LogReading.CollectRequest.
 func CollectEveryNode(h *Host) analyze.Command { return collectFrom(h.hintEnvironment()) }
 
 // BundleEveryNode returns the command that collects the evidence of a stopped server.
 //
-// Deprecated: use CollectEveryNode.
+// Deprecated: use LogReading.CollectRequest.
 func BundleEveryNode(h *Host) analyze.Command {
 	return analyze.Command{
 		Run: Line("lastwrite bundle %s -o NODE.tar.zst", h.Data),

@@ -17,10 +17,7 @@ var (
 
 // SeparateMessages gives each message of a log a line of its own again, where a page or a mail has run them together.
 func SeparateMessages(text []byte) []byte {
-	const (
-		shortest      = 80  // of a line with two messages
-		longestPrefix = 200 // that syslog or a log collector adds; a longer text is the reporter's own
-	)
+	const shortest = 80 // of a line with two messages
 
 	out := make([]byte, 0, len(text))
 	for line := range bytes.Lines(text) {
@@ -31,7 +28,7 @@ func SeparateMessages(text []byte) []byte {
 				if secret.QuotesData(string(message)) { // a row may look like a message
 					break
 				}
-				if level.Match(message) || len(message) > longestPrefix {
+				if level.Match(message) {
 					out = append(append(out, message...), '\n')
 					from = at[0] + 1
 				}

@@ -28,10 +28,12 @@ func TestHintsFitTheEnvironmentOfAText(t *testing.T) {
 	}
 }
 
-func TestNotesAfterAParagraphAskForTheLog(t *testing.T) {
-	const note = "2026-03-01 04:00:01 0 [Note] WSREP: New COMPONENT: primary = yes, bootstrap = no "
-	page, _, _ := pipe(t, strings.Repeat("Our shop is slow. ", 20)+note+note, "explain", "-")
+func TestRoutineNotesAskForTheLog(t *testing.T) {
+	const note = "2026-03-01 04:00:01 0 [Note] WSREP: State transfer required: "
+	for _, text := range []string{note, strings.Repeat("Our shop is slow. ", 20) + note} {
+		page, _, _ := pipe(t, text, "explain", "-")
 
-	assert.Contains(t, page, "| lastwrite explain -")
-	assert.NotContains(t, page, "Our shop")
+		assert.Contains(t, page, "| lastwrite explain -")
+		assert.NotContains(t, page, "Our shop")
+	}
 }

@@ -150,7 +150,8 @@ func (a *Attempt) findJoinFailures(clues []clue) {
 		clues[i] = c.asTransferError(side).asRefusal()
 	}
 	clues = slices.DeleteFunc(clues, func(c clue) bool {
-		return c.Answer == nil || c.Answer.Stages == 0 || a.isOfOwnJoin(c) || c.level == Note && isPlainNote(c.Text)
+		showsNoFailure := c.level == Note && isPlainNote(c.Text)
+		return c.Answer == nil || c.Answer.Stages == 0 || a.isOfOwnJoin(c) || showsNoFailure
 	})
 
 	for end := len(a.lines); len(clues) > 0 && len(a.JoinFailures) < kept; {

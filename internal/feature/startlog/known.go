@@ -70,7 +70,7 @@ func (l *Log) remark() (found *Event) {
 	for line := range (logline.Chunk{Text: l.tail}).Lines(&number, nil) {
 		text := line.Text[:min(len(line.Text), maxEvent)]
 		pages := catalogue.FindWhole(string(text))
-		if len(pages) == 0 || pages[0].Unknown || isListing(text) {
+		if len(pages) == 0 || pages[0].Unknown || isListing(text) || isNoteInParagraph(text) {
 			continue
 		}
 		if found != nil && remarkRank(pages[0]) < remarkRank(found.Answer) {
@@ -88,6 +88,12 @@ func (l *Log) remark() (found *Event) {
 		found.Text = Redact(found.Text)
 	}
 	return found
+}
+
+// isNoteInParagraph reports whether a note follows more text than any prefix of a log. A quote of that line would show the reporter's words.
+func isNoteInParagraph(line []byte) bool {
+	const longestPrefix = 200
+	return bytes.Index(line, []byte("[Note] ")) > longestPrefix
 }
 
 func remarkRank(page *catalogue.Page) int {
