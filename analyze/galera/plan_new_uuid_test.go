@@ -41,7 +41,9 @@ func TestTheBaseOfANewUUIDLeavesLast(t *testing.T) {
 
 	assert.Equal(t, []string{"n3", "n2", "n1"}, lists.Map(lists.Where(p.Commands, isStop), func(c analyze.Command) string { return c.Node }))
 	beforeStops := p.Commands[:slices.IndexFunc(p.Commands, isStop)]
-	assert.True(t, slices.ContainsFunc(beforeStops, func(c analyze.Command) bool { return c.Work.ComparesRows }))
+	for _, node := range []string{"n1", "n2"} {
+		assert.True(t, slices.ContainsFunc(beforeStops, func(c analyze.Command) bool { return c.Work.ComparesRows && c.On(node) }), node)
+	}
 	assert.Equal(t, analyze.FateEmptied, p.FateOf("n2"), "its old directory is kept")
 
 	edit := lists.First(p.Commands, func(c analyze.Command) bool { return c.Changes })

@@ -63,8 +63,8 @@ func TestPacemakerStartsOnlyForTheBootstrap(t *testing.T) {
 }
 
 func TestTheComparisonReplacesOnlyItsOwnStep(t *testing.T) {
-	const plan = `require_equal_rows() { exit 0; }; stage_on() { exit 1; }; show_step() { :; }; select_step() { those=1; }; everyone=1 comparison_step=1 `
-	for step, status := range map[string]int{"1": 0, "2": 1} {
+	const plan = `require_equal_rows() { exit 0; }; stage_on() { exit 1; }; show_step() { :; }; select_step() { those=1; }; everyone=1 comparison_steps="1 3" `
+	for step, status := range map[string]int{"1": 0, "2": 1, "3": 0} {
 		assert.Equal(t, status, statusOf(t, "hosts", plan+"current="+step+"; step_everywhere"), step)
 	}
 }

@@ -149,6 +149,9 @@ func (s *schedule) settings() []setting {
 	isRecovered := func(step phrase.Step) bool {
 		return len(s.early) > 0 && step.Number <= s.recoveryStep && every(step.Commands, isRecovery)
 	}
+	comparesRows := func(step phrase.Step) bool {
+		return slices.ContainsFunc(step.Commands, func(c analyze.Command) bool { return c.Work.ComparesRows })
+	}
 	isJointMember := func(site analyze.Site) bool {
 		return s.system == "galera" && s.serviceStep > 0 && s.roles[site.Node].StartsTogether
 	}
@@ -163,7 +166,7 @@ func (s *schedule) settings() []setting {
 		{"recovered_steps", steps(lists.Where(s.steps, isRecovered)), ""},
 		{"early_recoveries", nodes(s.early), ""},
 		{"late_recoveries", nodes(s.late), ""},
-		{"comparison_step", first(func(c analyze.Command) bool { return c.Work.ComparesRows }), ""},
+		{"comparison_steps", steps(lists.Where(s.steps, comparesRows)), ""},
 		{"forming_stop", first(func(c analyze.Command) bool { return isStop(c) && c.Work.Promotes }), ""},
 		{"service_step", strconv.Itoa(s.serviceStep), "after it, a failed joiner stops no other node"},
 		{"first_join", first(func(c analyze.Command) bool { return isStart(c) && every(c.Hosts(), s.isJoiner) }), ""},

@@ -71,7 +71,7 @@ step_everywhere() {
 	select_step
 	those=$(without "$those" "$left_out")
 	[ -n "$those" ] && ! is_in "$current" "$advice_steps" || return 0
-	if [ "$current" = "$comparison_step" ]; then require_equal_rows; return; fi #[galera]
+	if is_in "$current" "$comparison_steps"; then require_equal_rows; return; fi #[galera]
 	case $current in backup*) (show_step); await_backup; return ;; esac
 
 	# A later step of the other nodes may need all members.

@@ -21,11 +21,12 @@ func (d *Draft) withServiceFirst(actions []recovery.Action) []recovery.Action {
 		}
 	}
 
-	// The stops stay: no other server may run while the cluster forms.
+	// The stops stay: no other server may run while the cluster forms. So do the queries, which need the server.
+	staying := []recovery.Op{recovery.Stop, recovery.Disable, recovery.Query, recovery.Check}
 	var out []recovery.Action
 	postponed := map[string][]recovery.Action{}
 	for _, a := range actions[:start] {
-		if !canWait[a.Host.Node] || a.Op == recovery.Stop || a.Op == recovery.Disable {
+		if !canWait[a.Host.Node] || slices.Contains(staying, a.Op) {
 			out = append(out, a)
 			continue
 		}
