@@ -121,7 +121,13 @@ func (s assembly) isDamaged(n *analyze.Node, changes []analyze.Command) bool {
 
 	// Damage without an error is the torn write that any crash leaves. A missing file is an error without damage.
 	isError := func(f analyze.Finding) bool { return f.Node == n.Name && f.Severity == analyze.Error }
-	repairsFile := func(x analyze.Command) bool { return x.Changes && (x.Work == nil || !x.Work.EditsText) }
+	repairsFile := func(x analyze.Command) bool {
+		// The owner that a new state file gets is part of its edit.
+		isTextEdit := func(edit analyze.Command) bool {
+			return edit.Work != nil && edit.Work.EditsText && slices.Equal(edit.Work.Files, x.Work.Files)
+		}
+		return x.Changes && (x.Work == nil || !slices.ContainsFunc(changes, isTextEdit))
+	}
 	return slices.ContainsFunc(s.cluster.Findings, isError) && (len(n.Damage) > 0 || slices.ContainsFunc(changes, repairsFile))
 }
 
