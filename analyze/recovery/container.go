@@ -142,16 +142,18 @@ func (e *container) commands(h *Host, a instruction, s *session) []command {
 			s.once = append(s.once, h.Node)
 			return only(e.startOnce(e.containers(h, "-aq"), once, a.Text))
 		}
-		return only(e.start(h, a.Op == Start))
+		return []command{{code: e.start(h, a.Op == Start), shown: shell.Cmd(run + "start " + e.containers(h, "-aq"))}}
 	case Restart:
 		return only(shell.Seq(e.forEach(h, "stop"), e.start(h, false)))
 	case Settle:
 		return nil
 	case Query, Check:
+		exec := e.exec(h) + e.containers(h, "-q")
+		shown := shell.Cmd(exec, h.Service.Client+" -e "+Quote(a.Text))
 		if a.Op == Check && h.program().isGalera && h.Object != "" {
-			return only(e.awaitAnswer(h, a.Text))
+			return []command{{code: e.awaitAnswer(h, a.Text), shown: shown}}
 		}
-		return only(answered(a, shell.Via(e.exec(h)+e.containers(h, "-q"), h.statement("-e", a.Text)), run+"logs"))
+		return []command{{code: answered(a, shell.Via(exec, h.statement("-e", a.Text)), run+"logs"), shown: shown}}
 	}
 	in := func(h *Host) string { return s.inVolume(e.beside(), containerName(h)) }
 	switch {

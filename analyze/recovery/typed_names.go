@@ -12,6 +12,8 @@ var namedGuards = []shell.Template{
 	shell.NewTemplate("in_dir", `cd <1> && [ -w . ] || die '`+needsRoot+`'`),
 	shell.NewTemplate("can_write", `[ -w <1> ] || die '`+needsRoot+`'`),
 
+	shell.NewTemplate("is_host", `uname -n | grep -qxF -e <2> || die 'this is not <1'>'`),
+	shell.NewTemplate("is_either_host", `uname -n | grep -qxF -e <2> -e <3> || die 'this is not <1'>'`),
 	shell.NewTemplate("is_node", `! grep -qsE <2> <3> || die 'this is not <1'>'`),
 	shell.NewTemplate("is_node_by_hash", `! head -c 16384 <2> | sha256sum | grep -qE <3> || die 'this is not <1'>'`),
 

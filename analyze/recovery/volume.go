@@ -35,6 +35,9 @@ func inShell(code shell.Code) shell.Code {
 // within runs a command in a volume. input, which may be empty, runs in the operator's shell and feeds it.
 func (c command) within(volume string, input shell.Code) command {
 	c.code = shell.Pipe(input, shell.Via(volume, inShell(c.code)))
+	if !c.shown.IsEmpty() {
+		c.shown = shell.Pipe(input, shell.Via(volume, inShell(c.shown)))
+	}
 	if c.block != nil {
 		c.block.Within = prose.If(!input.IsEmpty(), "%s |\n", input.Block()) + volume
 	}

@@ -307,7 +307,7 @@ func TestPodsThatNobodyStops(t *testing.T) {
 	script, volumes := podScript(t)
 	text, err := os.ReadFile(script)
 	require.NoError(t, err)
-	text = regexp.MustCompile(`(?s)(\nkind recovers)?\nrun (stops|edits) .*?\nEND`).ReplaceAll(text, nil)
+	text = regexp.MustCompile(`(?s)\nkind recovers|\nrun (stops|edits) .*?\nEND`).ReplaceAll(text, nil)
 	require.NoError(t, os.WriteFile(script, text, 0o600))
 	withPods(t, script, volumes, func(c *podCluster) {
 		require.NoError(c, os.WriteFile(filepath.Join(c.dir, "pods/db-1"), []byte("db-1 False\n"), 0o600))

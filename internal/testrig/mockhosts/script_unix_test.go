@@ -243,7 +243,8 @@ func TestScriptExplainsEachCommand(t *testing.T) {
 		for _, args := range [][]string{{"--dry-run"}, {"--yes", "--after", "2"}} {
 			out := host("node2").run(0, args...)
 			assert.Regexp(t, `\n3  node2: [^.]*grastate\.dat, and set safe_to_bootstrap: 1; bootstrap the cluster\n   [A-Z]`, out)
-			assert.Regexp(t, `\n   Bootstrap the cluster\. .*\n\( die.*\n(  .*\n)+  galera_new_cluster `, out)
+			assert.Regexp(t, `\n   Bootstrap the cluster\. .*\n(\( die.*\n(  .*\n)+  )?galera_new_cluster`, out)
+			assert.Equal(t, args[0] == "--dry-run", strings.Contains(out, "die()"), "only a dry run shows the guards")
 		}
 	})
 }
