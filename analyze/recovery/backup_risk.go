@@ -16,6 +16,7 @@ const (
 	riskDiscarded risk = "the plan discards some of its data"
 	riskOwnWrites risk = "it may have the only copy of some writes"
 	riskDamaged   risk = "it is damaged or incomplete"
+	riskDoubted   risk = "the analysis leaves its data in doubt"
 	riskReplaced  risk = "a state transfer will overwrite it"
 	riskRewritten risk = "the steps rewrite it"
 )
@@ -34,6 +35,8 @@ func (s assembly) riskOf(n *analyze.Node, changes []analyze.Command) risk {
 		return riskOwnWrites
 	case s.isDamaged(n, changes):
 		return riskDamaged
+	case s.isInDoubt(analyze.FilesComplete, n.Name):
+		return riskDoubted
 	case fate == analyze.FateReset, fate == analyze.FateEmptied:
 		return riskReplaced
 	case fate == analyze.FateRebuilt, s.isRewritten(n, changes):
@@ -112,7 +115,7 @@ func (s assembly) mayHaveOwnWrites(n *analyze.Node) bool {
 }
 
 func (s assembly) isDamaged(n *analyze.Node, changes []analyze.Command) bool {
-	if hasDamagedRows(n) || n.Rows.StopServer || s.isInDoubt(analyze.FilesComplete, n.Name) {
+	if hasDamagedRows(n) || n.Rows.StopServer {
 		return true
 	}
 	if n.Rows.CanCompare { // its tables were examined, and a torn state file or cache holds no rows
@@ -121,13 +124,7 @@ func (s assembly) isDamaged(n *analyze.Node, changes []analyze.Command) bool {
 
 	// Damage without an error is the torn write that any crash leaves. A missing file is an error without damage.
 	isError := func(f analyze.Finding) bool { return f.Node == n.Name && f.Severity == analyze.Error }
-	repairsFile := func(x analyze.Command) bool {
-		// The owner that a new state file gets is part of its edit.
-		isTextEdit := func(edit analyze.Command) bool {
-			return edit.Work != nil && edit.Work.EditsText && slices.Equal(edit.Work.Files, x.Work.Files)
-		}
-		return x.Changes && (x.Work == nil || !slices.ContainsFunc(changes, isTextEdit))
-	}
+	repairsFile := func(x analyze.Command) bool { return x.Changes && (x.Work == nil || !x.Work.EditsText) }
 	return slices.ContainsFunc(s.cluster.Findings, isError) && (len(n.Damage) > 0 || slices.ContainsFunc(changes, repairsFile))
 }
 

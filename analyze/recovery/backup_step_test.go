@@ -15,7 +15,6 @@ type backupCase struct {
 	base, joiner *analyze.Node
 	joinerHost   *Host
 	actions      []Action
-	findings     []analyze.Finding
 }
 
 func newBackupCase() *backupCase {
@@ -31,7 +30,7 @@ func newBackupCase() *backupCase {
 }
 
 func (c *backupCase) procedure() analyze.Procedure {
-	cluster := &analyze.Cluster{Nodes: []*analyze.Node{c.base, c.joiner}, Units: analyze.Units{Seqnos: true}, Findings: c.findings}
+	cluster := &analyze.Cluster{Nodes: []*analyze.Node{c.base, c.joiner}, Units: analyze.Units{Seqnos: true}}
 	p := analyze.Procedure{Commands: Commands(c.actions)}
 	newAssembly(cluster, &c.Plan).addBackups(&p)
 	return p
@@ -63,11 +62,6 @@ func TestBackupsAreInProportion(t *testing.T) {
 		"a replay":                {change: func(c *backupCase) { c.Replay = &analyze.Replay{} }, first: "n1"},
 		"a renamed directory":     {change: func(c *backupCase) { c.emptyJoiner(); c.joinerHost.Spared = "lost+found" }},
 		"a possible mount point":  {change: (*backupCase).emptyJoiner, later: "n2"},
-		"a new state file": {change: func(c *backupCase) {
-			h, file := c.actions[0].Host, "/var/lib/mysql/gvwstate.dat"
-			c.findings = []analyze.Finding{{Node: "n1", Severity: analyze.Error}}
-			c.actions = slices.Insert(c.actions, 2, Action{Op: Write, Host: h, Path: file, Lines: []string{"a"}}, Action{Op: Own, Host: h, Path: file})
-		}},
 		"a joiner that runs": {first: "n2", change: func(c *backupCase) {
 			c.loseWrites()
 			c.joiner.Observed.Running = true
