@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -67,6 +68,9 @@ func withEntryJoined(all []clause) []clause {
 	return slices.Delete(all, at, at+1)
 }
 
+// preparation splits the copy of db.bin from the stop, and a staged copy from its rename. The latter ones stay in the step.
+var preparation = regexp.MustCompile(`(?s)^(\{ .*?\n\}|new=.*"\$new") &&\n(.*)$`)
+
 // abbreviate defines the function that stands for a clause, if there is one.
 func (s *Sheet) abbreviate(c clause) []typedClause {
 	// One function serves all steps, so its message must fit a server that the plan has started too.
@@ -90,10 +94,10 @@ func (s *Sheet) abbreviate(c clause) []typedClause {
 		return []typedClause{{clause: c, isCall: true}}
 	}
 
-	// A stop follows the group that saves db.bin.
-	if group, rest, hasRest := strings.Cut(code, "\n} &&\n"); hasRest {
-		if call, ok := s.call(namedCommands, group+"\n}"); ok {
-			return []typedClause{{clause: clause{code: shell.And(call, asCode(rest)), message: c.message}, isCall: true}}
+	if parts := preparation.FindStringSubmatch(code); parts != nil {
+		if call, ok := s.call(namedCommands, parts[1]); ok {
+			c.code = shell.And(call, asCode(parts[2]))
+			return []typedClause{{clause: c, isCall: true}}
 		}
 	}
 	return []typedClause{{clause: c}}

@@ -42,9 +42,8 @@ var namedRecoveries = []shell.Template{
 // namedCommands are the long or frequent commands that no vendor's guide has.
 var namedCommands = []shell.Template{
 	shell.NewTemplate("back_up", `cp -p <1> <1>`+dated),
-	shell.NewTemplate("set_aside", `mv -T <1> <1>`+dated),
 	shell.NewTemplate("rename_and_recreate", `if mountpoint -q "$d"; then ... fi`),
-	shell.NewTemplate("stage_copy", `new=$(mktemp -d "$d".incoming-XXXXXX) && trap ... cp -aT <1> "$new" && ...`),
+	shell.NewTemplate("stage_copy", `new=$(mktemp -d "$d".incoming-XXXXXX) && trap ... cp -aT <1> "$new" && ... "$new"`),
 	shell.NewTemplate("save_db_bin", `{ systemctl show -p ActiveState <1> ... [ -x <2> ] && [ ! -e <3>/db.bin ]; } || ( cd <3> && ... }`),
 
 	shell.NewTemplate("start_container", `if c=$(... --filter <1>) ... ps -a --filter <1> echo ... false else ... start $c fi`),
