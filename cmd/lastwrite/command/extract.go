@@ -62,8 +62,8 @@ statements, rare and large ones first. A line of a binary log starts with the
 --until that makes dump, analyze and plan stop just before it.
 
 --undo writes undo.sql, which reverses the transactions from --from to --to, or
-those of them that have a --shape. Later writes stay, and rows that conflict
-with them are withheld. Row events are reversed directly. With a backup among
+those of them that have a --shape. Rows that show a conflict with a later
+write are withheld. Row events are reversed directly. With a backup among
 the paths, statements, TRUNCATE and cascades are too: the SQL then builds the
 tables as of just before and after. The server may be running.
 

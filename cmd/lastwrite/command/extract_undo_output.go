@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
+	"github.com/lastwrite/lastwrite/internal/feature/shapes"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -69,7 +70,7 @@ func printUndo(p printer, s *handback.UndoSummary, o *extractOptions, dir string
 	printShapes(p, s, o, limit)
 	p.line("")
 	if s.Staged != nil {
-		printStagedUndo(p, s)
+		printStagedUndo(p, s, file(handback.ConflictFiles+".txt"), limit)
 		load()
 		return
 	}
@@ -130,10 +131,14 @@ func printShapes(p printer, s *handback.UndoSummary, o *extractOptions, limit in
 	}
 }
 
-func printStagedUndo(p printer, s *handback.UndoSummary) {
+func printStagedUndo(p printer, s *handback.UndoSummary, conflictFile string, limit int) {
 	p.para(0, "The SQL builds %s from %s, as of just before and just after the selection, and reverses the difference in one transaction. "+
-		"Later writes stay. It prints its counts and the rows that it withholds, and keeps both in the database %s.",
+		"It withholds the rows whose live values show a later write. It prints them and its counts, and keeps both in the database %s.",
 		prose.JoinFirst(s.Staged.Tables, shownLines), s.Staged.Backup, s.Staged.Results)
+	if n := s.Staged.Conflicts; n > 0 {
+		p.para(0, "The row events show later changes that concern %s. Review %s.", prose.Count(n, "row"), conflictFile)
+	}
+	printLaterWrites(p, s.Staged.Later, limit)
 	for _, note := range s.Notes {
 		p.para(0, "%s", note)
 	}
@@ -141,6 +146,23 @@ func printStagedUndo(p printer, s *handback.UndoSummary) {
 		p.para(0, "WARNING: %s.", warning)
 	}
 	p.line("Run this once, as an account with all privileges. Applications may keep writing.")
+}
+
+// printLaterWrites prints at most limit shapes, all if it is 0.
+func printLaterWrites(p printer, later shapes.Later, limit int) {
+	p.line("")
+	p.para(0, "The load cannot see a write that set the same value as the mistake, or that missed a row because of it. The logs were read up to %s%s. %s",
+		later.ReadUpTo, prose.If(later.Damage != "", " (%s)", later.Damage),
+		prose.Either(len(later.Writes) > 0, "Check these later statements, which may have written the same rows:", "No later update or delete of these tables was found."))
+	for i, w := range later.Writes {
+		if i == limit && limit > 0 {
+			p.line("  %s has %s.", summaryFile, prose.Count(len(later.Writes)-i, "more shape"))
+			break
+		}
+		p.line("  %s%s  %s", w.First, prose.If(w.Transactions > 1, " and %d more of --shape %s", w.Transactions-1, w.ID), w.Statement)
+	}
+	p.line("With binlog_format=ROW, a statement that changed nothing is not logged.")
+	p.line("")
 }
 
 // printTotals prints at most limit lines, all if it is 0.

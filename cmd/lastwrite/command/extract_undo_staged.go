@@ -48,7 +48,7 @@ func (u *undoStager) replace(ctx context.Context, dir string, direct *handback.U
 	o := u.options
 	selection := repeatFlag("--table", o.Tables) + repeatFlag("--shape", o.Shapes) + prose.If(o.MinRows != 0, " --min-rows %d", o.MinRows)
 	if !u.hasBackup() {
-		direct.Notes = append(direct.Notes, "With a backup from before, an undo also reverses statements, TRUNCATE and cascades, and withholds only real conflicts:")
+		direct.Notes = append(direct.Notes, "With a backup from before, an undo also reverses statements, TRUNCATE and cascades, and compares the live values:")
 		direct.Advice = "lastwrite extract " + o.pathsWithBackup(u.logs, u.args) + selection + recovery.Line(" --undo --from %s --to %s --out undo2", o.From, o.To)
 		return direct, nil
 	}
@@ -68,6 +68,9 @@ func (u *undoStager) replace(ctx context.Context, dir string, direct *handback.U
 		if e.Name() != stagedTemporary {
 			err = errors.Join(err, os.Remove(filepath.Join(dir, e.Name())))
 		}
+	}
+	if staged.Staged.Conflicts > 0 {
+		err = errors.Join(err, os.WriteFile(filepath.Join(dir, handback.ConflictFiles+".txt"), []byte(direct.StagedConflicts()), 0o600))
 	}
 	return staged, errors.Join(err, os.Rename(temporary, filepath.Join(dir, handback.UndoFile)))
 }
@@ -112,6 +115,11 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 		return nil, err
 	}
 
+	later, err := plan.LaterWrites(ctx, in.choice.Point.Remainder())
+	if err != nil {
+		return nil, err
+	}
+
 	notes := summary.Header.Notes
 	if plan.Runs() > 1 {
 		notes = append(notes, fmt.Sprintf("Other writes of the same tables divide the selection into %d parts. The load compares the tables for each.", plan.Runs()))
@@ -121,5 +129,6 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 	}
 	return direct.Stage(&handback.StagedUndo{
 		Backup: in.choice.Point.Backup.Path, Tables: lists.Map(plan.Tables(), pointintime.Name.String), Results: plan.Results(), Warnings: summary.Header.Warnings,
+		Later: later,
 	}, notes), nil
 }

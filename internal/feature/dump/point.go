@@ -130,6 +130,9 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 		"If there is one, load this on each server with --init-command='SET sql_log_bin = 0'.", result.StopsFilteredReplicas)
 	add(result.InSystemZone > 0, "The logs do not name the system time zone that %s used. If the server that loads this has another one, "+
 		"add --init-command=\"SET %s = 'ZONE'\" with a name or an offset such as +02:00.", prose.Count(result.InSystemZone, "statement"), replay.TimeZoneVariable)
+	rounded := j.Plan.Rounded()
+	add(len(rounded) > 0, "An SQL dump rounds the FLOAT values of %s to six digits. Restored values may be rounded, and a replayed statement that tests one "+
+		"may match other rows.%s A physical backup is exact.", join(rounded), prose.If(j.Replaces || j.Plan.IsUndo(), " A live value within that rounding stays."))
 	notes = append(notes, j.LeftOut...)
 
 	add(j.Replaces, "The load saves the present rows in %s. It removes the rows that were inserted after the point, and prints how many; "+

@@ -107,6 +107,7 @@ func (s *Source) addDumpedTable(f *sqlFile, t *sqldump.Table, continuesInLogs bo
 	e.describe = func() *pointintime.BackupTable {
 		described := &pointintime.BackupTable{Name: pointintime.Name{Database: t.Database, Object: t.Table}, Statements: []string{t.Create.Text}}
 		described.IsSequence = strings.HasPrefix(t.Create.Text, "CREATE SEQUENCE")
+		described.HasRoundedFloats = ddl.Keywords(t.Create.Text)["FLOAT"]
 		for _, c := range t.Constraints {
 			described.Statements = append(described.Statements, c.Text)
 		}

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/independence"
+	"github.com/lastwrite/lastwrite/internal/feature/shapes"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -41,6 +43,9 @@ type UndoSummary struct {
 	totals  totals
 	reasons map[string]int // indexes of Irreversible
 
+	conflicts       int64    // the withheld rows that a later row event opposes
+	conflictEntries []string // of those that the report shows
+
 	position func(number int64) string // nil unless the source is binary logs
 
 	hasUnknownCascades, hasUnknownKeys bool
@@ -53,16 +58,27 @@ type StagedUndo struct {
 	Tables   []string `json:"tables"`
 	Results  string   `json:"results"` // the database in which the load records what it did
 	Warnings []string `json:"warnings"`
+
+	Later     shapes.Later `json:"later"`
+	Conflicts int64        `json:"conflicts"` // the rows for which the row events show a later change
 }
 
 // Stage returns the summary of a staged undo of the same transactions.
 func (s *UndoSummary) Stage(staged *StagedUndo, notes []string) *UndoSummary {
+	staged.Conflicts = s.conflicts
 	result := &UndoSummary{
 		Node: s.Node, First: s.First, Last: s.Last, Transactions: s.Transactions, Shapes: s.Shapes,
 		Staged: staged, Notes: notes, MySQL: s.MySQL, position: s.position,
 	}
 	result.listPositions()
 	return result
+}
+
+// StagedConflicts returns the conflict report for a staged undo of the same transactions.
+func (s *UndoSummary) StagedConflicts() string {
+	return fmt.Sprintf("The row events show later changes that concern %s; this file has %d.\n"+
+		"The load withholds such a row only if its live values conflict. Check the others.\n%s",
+		prose.Count(s.conflicts, "row"), len(s.conflictEntries), strings.Join(s.conflictEntries, ""))
 }
 
 // Irreversible lists the transactions that cannot be undone, or not entirely, for one reason.
@@ -179,6 +195,11 @@ type withheldRow struct {
 	opponent  int64
 }
 
+// isConflict tells a later change of rows from the causes that only mean that the row events do not show enough.
+func (u *undoer) isConflict(why collision, opponent int64) bool {
+	return !u.isSelected[opponent] && !slices.Contains([]independence.Cause{laterGap, independence.SchemaChange, independence.UnknownKeys}, why.cause)
+}
+
 func (r *reversal) noteWithheld(m *tableMap, operation rowlog.Operation, c rowlog.Change, why collision, opponent int64) (err error) {
 	if r.withheldRows == nil {
 		if r.withheldRows, err = r.newWithheldTables(); err != nil {
@@ -187,6 +208,9 @@ func (r *reversal) noteWithheld(m *tableMap, operation rowlog.Operation, c rowlo
 	}
 	r.withheldRows.table(r.lost, m, r.t.seqno).add(r.t.seqno, operation, &c, why.String()+", at "+r.lost.name(opponent))
 	r.summary.totals[Total{Table: m.name, Cause: why.cause}]++
+	if r.isConflict(why, opponent) {
+		r.summary.conflicts++
+	}
 	if r.summary.WithheldRows++; len(r.shown) < maxWithheldRows {
 		r.shown = append(r.shown, withheldRow{r.lost.describeChange(m, r.t.seqno, &c), why, opponent})
 	}
@@ -224,9 +248,13 @@ func (u *undoer) writeWithheldRows(ctx context.Context) error {
 		fmt.Fprintln(w, escape.Text(total.String()))
 	}
 	for _, row := range u.shown {
-		fmt.Fprintf(w, "\n%s %s\nCause: %s, at %s\n", u.lost.name(row.Seqno), row.rowChange, escape.Text(row.collision.String()), u.lost.name(row.opponent))
+		entry := fmt.Sprintf("\n%s %s\nCause: %s, at %s\n", u.lost.name(row.Seqno), row.rowChange, escape.Text(row.collision.String()), u.lost.name(row.opponent))
 		if later := latest[row.identities[len(row.identities)-1]]; later != nil && later.Seqno > row.Seqno {
-			fmt.Fprintf(w, "  %s %s\n", u.lost.name(later.Seqno), later)
+			entry += fmt.Sprintf("  %s %s\n", u.lost.name(later.Seqno), later)
+		}
+		fmt.Fprint(w, entry)
+		if u.isConflict(row.collision, row.opponent) {
+			u.summary.conflictEntries = append(u.summary.conflictEntries, entry)
 		}
 	}
 	return nil

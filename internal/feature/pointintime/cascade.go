@@ -64,6 +64,9 @@ func (s *schema) cascade(c cascadeStart) {
 	cause := prose.Either(c.operation == rowlog.Delete, "a delete in ", "an update in ") + origin.name().String()
 	s.follow(c.steps(), func(step cascadeStep) {
 		s.noteWritten(step.key.child, origin)
+		if step.operation == rowlog.Update || step.key.OnDelete != ddl.Cascade {
+			s.noteAssigned(step.key.child, step.key.Columns, step.key.Columns != nil)
+		}
 		for _, parent := range []*table{origin, step.parent} {
 			s.depend(step.key.child, parent, true, func() string { return "a foreign key cascade may have changed it after " + cause })
 		}

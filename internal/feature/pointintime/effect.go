@@ -15,6 +15,7 @@ type effect struct {
 	written, read []*table
 	objects       []*object // the triggers, routines and views, each after those that it uses
 	cascades      []cascadeStart
+	assigned      []string // the columns that any part of it may update
 
 	// checkedFor are the tables that are only exact if foreign keys are checked. The checks read parents.
 	checkedFor, parents []*table
@@ -40,7 +41,6 @@ type effectFinder struct {
 	*effect
 	schema     *schema
 	isFollowed map[visit]bool
-	assigned   []string               // by any part of it
 	changes    map[*table]*ddl.Access // what happens to each written table
 
 	ignoresErrors, setsValues bool

@@ -23,7 +23,8 @@ var procedures embed.FS
 // Tables of the procedures. The temporary ones are not replicated.
 const (
 	targetsTable = `targets (number INT PRIMARY KEY, live_database VARCHAR(64), live_table VARCHAR(64), label TEXT, live TEXT,
-  column_names MEDIUMTEXT, key_names TEXT, key_n_l TEXT, counter BIGINT UNSIGNED)`
+  column_names MEDIUMTEXT, key_names TEXT, key_n_l TEXT, counter BIGINT UNSIGNED,
+  assigned MEDIUMTEXT, may_move_rows BOOL, group_of_row MEDIUMTEXT, has_rounded_floats BOOL, has_long_float MEDIUMTEXT)`
 	summaryTable = `summary (number INT PRIMARY KEY, table_name TEXT, inserted BIGINT, updated BIGINT, deleted BIGINT, withheld BIGINT, withheld_rows_in TEXT)`
 )
 
@@ -32,10 +33,13 @@ var temporaryTables = []string{
 	"tasks (run INT, number INT, phase VARCHAR(10), row_count BIGINT, PRIMARY KEY (run, number, phase))",
 	"current_tasks (place INT PRIMARY KEY, number INT, phase VARCHAR(10), row_count BIGINT)",
 	"fields (place INT PRIMARY KEY, plain_name VARCHAR(64), name VARCHAR(130), is_key BOOL, is_text BOOL, is_float BOOL, is_automatic BOOL,\n" +
-		"  kind VARCHAR(20), key_place INT, key_length INT, same_o_n TEXT, same_l_n TEXT, same_l_o TEXT)",
+		"  kind VARCHAR(20), key_place INT, key_length INT, same_o_n TEXT, same_l_n TEXT, same_l_o TEXT,\n" +
+		"  is_assigned BOOL, is_rounded BOOL, is_long TEXT, may_be_undamaged TEXT)",
+	"held_groups (run INT, number INT, group_number INT UNSIGNED, PRIMARY KEY (run, number, group_number))",
 	"definitions (name VARCHAR(64) PRIMARY KEY, place INT, staged_kind MEDIUMTEXT, live_kind MEDIUMTEXT, refuses_null BOOL, keyed_in INT)",
 	"foreign_keys (parent_database VARCHAR(64), parent_table VARCHAR(64), child_database VARCHAR(64), child_table VARCHAR(64), name VARCHAR(64),\n" +
-		"  child TEXT, child_column VARCHAR(130), parent_column VARCHAR(130), sets_null BOOL, PRIMARY KEY (child_database, child_table, name, child_column))",
+		"  child TEXT, child_column VARCHAR(130), parent_column VARCHAR(130), sets_null BOOL, follows_updates BOOL,\n" +
+		"  PRIMARY KEY (child_database, child_table, name, child_column))",
 }
 
 // mergeSession is the session of the procedures.
@@ -161,8 +165,9 @@ func (s *stage) installProcedures() {
 		s.run("CREATE TEMPORARY TABLE %s.%s ENGINE = InnoDB", s.work(), definition)
 	}
 	for _, t := range s.built {
-		s.run("INSERT INTO %s.targets (number, live_database, live_table, label, live) VALUES (%d, %s, %s, %s, %s)",
-			s.work(), s.numberOf(t), literal(t.database.name), literal(t.table), literal(t.name().String()), literal(quoted(t.name())))
+		s.run("INSERT INTO %s.targets (number, live_database, live_table, label, live, assigned, has_rounded_floats) VALUES (%d, %s, %s, %s, %s, %s, %t)",
+			s.work(), s.numberOf(t), literal(t.database.name), literal(t.table), literal(t.name().String()), literal(quoted(t.name())),
+			t.assigned.sql(), t.hasRoundedFloats())
 	}
 
 	// A replica that filters by table has no such database, and would stop at a procedure in it.

@@ -49,8 +49,10 @@ type BackupTable struct {
 	Name       Name
 	Statements []string // CREATE, and those that add its keys
 	IsSequence bool
-	Fault      string                      // why its rows cannot be read exactly, as a clause; "" if they can
-	Fits       func(*rowlog.TableMap) bool // nil if the types of its columns are not known
+	// HasRoundedFloats means that it has a FLOAT column, and is in an SQL dump.
+	HasRoundedFloats bool
+	Fault            string                      // why its rows cannot be read exactly, as a clause; "" if they can
+	Fits             func(*rowlog.TableMap) bool // nil if the types of its columns are not known
 }
 
 // An Object is a view, a trigger, a routine or an event.
@@ -151,6 +153,15 @@ func (p *Plan) Origins() (names []Name) {
 	}
 	return names
 }
+
+// Rounded returns the tables whose FLOAT values the stage gets with only six digits.
+func (p *Plan) Rounded() []Name {
+	needed, needs := needsOf(p.tables)
+	rounded := lists.Where(needed, func(t *table) bool { return needs[t].rows > 0 && t.hasRoundedFloats() })
+	return lists.Map(rounded, func(t *table) Name { return t.name() })
+}
+
+func (t *table) hasRoundedFloats() bool { return t.origin != nil && t.origin.HasRoundedFloats }
 
 func (s *schema) unmatched() error {
 	s.selection.Reset()

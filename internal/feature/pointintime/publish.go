@@ -21,8 +21,9 @@ const (
   /*M! UNION ALL SELECT * FROM information_schema.session_variables */ /*!50706 UNION ALL SELECT * FROM performance_schema.session_variables */`
 	isGaleraOn = "variable_name = 'wsrep_on' AND variable_value = 'ON'"
 
-	// findGalera sets @galera to 1 or NULL.
-	findGalera = "SET @galera = (SELECT 1 FROM (" + sessionVariables + ") v\n  WHERE " + isGaleraOn + ");\n"
+	// findGalera sets @galera and @can_stream to 1 or NULL. Galera 3 has no streaming replication.
+	findGalera = "SET @galera = (SELECT 1 FROM (" + sessionVariables + ") v\n  WHERE " + isGaleraOn + ");\n" +
+		"SET @can_stream = (SELECT @galera FROM (" + sessionVariables + ") v\n  WHERE variable_name = 'wsrep_trx_fragment_unit');\n"
 )
 
 // uncopiedWords are in the definitions that a temporary table cannot have, or whose rows INSERT ... SELECT does not keep.
@@ -212,7 +213,7 @@ func (s *stage) copyRows(from, to Name, condition string) {
 
 // setFragmentSize turns Galera's streaming replication on or off, unless the SQL expression is NULL. A fragment is a write set, and has its limit.
 func (s *stage) setFragmentSize(bytes string) {
-	s.execute("IF(@galera, CONCAT('SET wsrep_trx_fragment_unit = bytes, wsrep_trx_fragment_size = LEAST(@@wsrep_max_ws_size DIV 2, ', " + bytes + ", ')'), NULL)")
+	s.execute("IF(@can_stream, CONCAT('SET wsrep_trx_fragment_unit = bytes, wsrep_trx_fragment_size = LEAST(@@wsrep_max_ws_size DIV 2, ', " + bytes + ", ')'), NULL)")
 }
 
 // raiseCounter keeps a table from handing out a number that it has used in the stage, or in the logs after the point.

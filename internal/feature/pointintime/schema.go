@@ -94,6 +94,8 @@ type table struct {
 	laterCounter uint64   // the number after those in the logs after the point
 	features     []string // the keywords in its definitions that decide how it is copied
 
+	assigned assignedColumns // by the mistake of an undo
+
 	hasDefaultEngine, hasVolatileDefault, hasUnknownTriggers bool
 
 	isSelected, isSequence bool

@@ -148,6 +148,7 @@ func (t *tracer) rows(e *rowlog.Event, m *tableMap) {
 	}
 	t.noteChangedRows(changed)
 	t.noteWritten(changed, nil)
+	t.noteUpdatedColumns(changed, m, &rows)
 	if m.HasTriggers && !changed.hasUnknownTriggers && len(changed.triggers) == 0 { // as after mariadb-dump --skip-triggers
 		changed.hasUnknownTriggers = true
 		t.version++

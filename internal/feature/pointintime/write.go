@@ -66,6 +66,7 @@ func (s *schema) followWrites(l *logged) *effect {
 	isPlainInsert := a.Inserts && !a.Selects && !a.Updates && !a.IgnoresErrors
 	for _, t := range e.written {
 		s.noteWritten(t, nil)
+		s.noteAssigned(t, e.assigned, true)
 		if flaw != "" && t.fault == nil {
 			s.breakRows(t, "it may have been changed by "+withoutRows+" that "+flaw)
 		}

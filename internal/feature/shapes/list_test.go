@@ -77,3 +77,9 @@ func TestAShortListKeepsItsOrder(t *testing.T) {
 	require.Len(t, lines, 2)
 	assert.Regexp(t, `^at 1 .*DELETE FROM t  <== DELETE ALL$`, lines[1])
 }
+
+func TestStagingIsNotListed(t *testing.T) {
+	const stage = "lastwrite_0123abcd_1"
+	assert.Empty(t, list(Filter{}, false, "CREATE DATABASE "+stage, "DELETE FROM "+stage+".t", "DROP TABLE "+stage+".t", "DROP DATABASE IF EXISTS "+stage))
+	assert.Len(t, list(Filter{}, false, "DROP TABLE "+stage+".t, d.t", "RENAME TABLE "+stage+".t TO d.t", "DROP DATABASE lastwrite_notes"), 3)
+}

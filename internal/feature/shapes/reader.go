@@ -76,6 +76,7 @@ type Statement struct {
 	mark     string
 	isQuery  bool // it has no row events
 	isUnread bool
+	isRepair bool
 
 	rows     rowCounts
 	selected byOperation
@@ -106,7 +107,7 @@ type Reader struct {
 	change     rowlog.Change
 }
 
-// NewReader takes the selected tables, or nil for all.
+// NewReader takes the selected tables, or nil for all but lastwrite's staging tables.
 func NewReader(selection *tables.Selection) *Reader {
 	return &Reader{tables: selection, isSelected: map[string]bool{}, hasSelected: map[string]bool{}, byID: map[string]*Statement{}}
 }
@@ -136,7 +137,9 @@ func (r *Reader) Take() []*Statement {
 	statements := r.statements
 	for _, s := range statements {
 		delete(r.byID, s.ID)
-		if len(s.rows) > 0 {
+		if s.isRepair {
+			s.mark = ""
+		} else if len(s.rows) > 0 {
 			s.mark = cmp.Or(ddl.Mark(nil, s.selected[rowlog.Update], s.selected[rowlog.Delete]), s.mark)
 		}
 	}
@@ -153,7 +156,10 @@ func (r *Reader) HasTable(m *rowlog.TableMap) bool {
 		return isSelected
 	}
 
-	isSelected = r.tables == nil || r.tables.Has(m.Database, m.Table)
+	isSelected = !isStaging(m.Database, m.Table)
+	if r.tables != nil {
+		isSelected = r.tables.Has(m.Database, m.Table)
+	}
 	r.isSelected[name] = isSelected
 	if isSelected {
 		r.hasSelected[strings.ToLower(m.Database)] = true
@@ -214,6 +220,7 @@ func (r *Reader) endRows() {
 	if r.annotation != nil {
 		s.ID = idOf(r.database, ddl.Shape(string(r.annotation)))
 		s.mark = ddl.Mark(r.annotation, 0, 0)
+		s.isRepair = isRepair(r.annotation)
 	} else {
 		slices.Sort(r.updated)
 		s.effect = prose.If(len(r.updated) > 0, "%s %s", prose.Verb(len(r.updated), "column", "columns"), strings.Trim(fmt.Sprint(r.updated), "[]"))
@@ -258,7 +265,7 @@ func (r *Reader) addQuery(e *rowlog.Event) {
 // neither a pattern names, nor the events have shown with such a table.
 func (r *Reader) namesTable(w ddl.Write) (mayMatch, isCertain bool) {
 	if r.tables == nil {
-		return true, true
+		return !writesOnlyStaging(w), true
 	}
 	if st := w.Schema; st != nil && st.Kind == "DATABASE" {
 		dropped := st.Targets[0]

@@ -1,7 +1,7 @@
 -- The statements that find the difference of a table, and those that reverse it.
 
 -- Fills the temporary table fields with the stored columns of a staged table. A collation can call two different strings equal.
-CREATE PROCEDURE read_columns(staged_database VARCHAR(64), staged_table VARCHAR(64))
+CREATE PROCEDURE read_columns(target INT, staged_database VARCHAR(64), staged_table VARCHAR(64))
 BEGIN
   DELETE FROM fields;
   INSERT INTO fields (place, plain_name, name, is_key, is_text, is_float, is_automatic, kind)
@@ -26,6 +26,10 @@ BEGIN
     same_o_n = CONCAT('o.', name, ' <=> n.', name, IF(is_text, CONCAT(' AND CAST(o.', name, ' AS BINARY) <=> CAST(n.', name, ' AS BINARY)'), '')),
     same_l_n = CONCAT('l.', name, ' <=> n.', name, IF(is_text, CONCAT(' AND CAST(l.', name, ' AS BINARY) <=> CAST(n.', name, ' AS BINARY)'), '')),
     same_l_o = CONCAT('l.', name, ' <=> o.', name, IF(is_text, CONCAT(' AND CAST(l.', name, ' AS BINARY) <=> CAST(o.', name, ' AS BINARY)'), ''));
+
+  UPDATE fields SET is_assigned = (SELECT assigned IS NULL OR LOCATE(LOWER(name), assigned) > 0 FROM targets WHERE number = target),
+    is_rounded = is_float AND (SELECT has_rounded_floats FROM targets WHERE number = target);
+  CALL allow_for_rounding();
 END;;
 
 -- Prepares the statements for a table. They find the difference between the tables earlier and later, which are SQL names.
@@ -33,11 +37,14 @@ END;;
 CREATE PROCEDURE add_table(target INT, staged_database VARCHAR(64), staged_table VARCHAR(64), earlier TEXT, later TEXT)
 BEGIN
   DECLARE all_names, key_parts, copied, declared LONGTEXT;
-  CALL read_columns(staged_database, staged_table);
+  CALL read_columns(target, staged_database, staged_table);
   SELECT GROUP_CONCAT(name ORDER BY place), GROUP_CONCAT(IF(is_key, CONCAT(name, IFNULL(CONCAT('(', key_length, ')'), '')), NULL) ORDER BY key_place, place)
     INTO all_names, key_parts FROM fields;
   UPDATE targets SET column_names = all_names, key_names = (SELECT GROUP_CONCAT(IF(is_key, name, NULL) ORDER BY place) FROM fields),
     counter = (SELECT auto_increment FROM information_schema.tables WHERE table_schema = staged_database AND table_name = staged_table) WHERE number = target;
+
+  CALL describe_groups(target);
+  UPDATE targets SET has_long_float = (SELECT GROUP_CONCAT(is_long SEPARATOR ' OR ') FROM fields) WHERE number = target;
 
   SET copied = CONCAT(' ENGINE = InnoDB SELECT ', all_names, ' FROM ', later, ' LIMIT 0');
   IF earlier IS NULL THEN
@@ -62,12 +69,21 @@ BEGIN
   END IF;
 END;;
 
+-- Adds the steps that lock the live rows of a join, and withhold those rows of the difference for which the expression cause is not NULL.
+CREATE PROCEDURE add_mark(target INT, joined LONGTEXT, side CHAR(1), row_action CHAR(6), cause LONGTEXT)
+BEGIN
+  DECLARE unmarked TEXT DEFAULT CONCAT(' WHERE ', side, '.lastwrite_run = @lastwrite_run AND ', side, '.lastwrite_action = ''', row_action, ''' AND ',
+    side, '.lastwrite_cause IS NULL');
+  CALL add_step(target, 'mark', FALSE, CONCAT('SELECT COUNT(', cause, ') INTO @lastwrite_found FROM ', joined, unmarked, ' FOR UPDATE'));
+  CALL add_step(target, 'mark', FALSE, CONCAT('UPDATE ', joined, ' SET ', side, '.lastwrite_cause = ', cause, unmarked, ' AND @lastwrite_found > 0'));
+END;;
+
 CREATE PROCEDURE add_keyed_steps(target INT, earlier TEXT, later TEXT)
 BEGIN
   DECLARE olds TEXT DEFAULT CONCAT('old_', target, ' o');
   DECLARE news TEXT DEFAULT CONCAT('new_', target, ' n');
   DECLARE live_name, all_names, a_key, o_values, n_values, key_o_n, key_o_l, key_n_live, equal_o_n, equal_l_n, equal_l_o LONGTEXT;
-  DECLARE is_unchanged, is_reversed, is_pending, assignments, pairs, joined, fill, o_in_run, n_in_run LONGTEXT;
+  DECLARE obstacle, is_unchanged, is_reversed, is_pending, assignments, pairs, joined, fill, o_in_run, n_in_run LONGTEXT;
   SELECT live, column_names INTO live_name, all_names FROM targets WHERE number = target;
   SELECT MIN(name), GROUP_CONCAT('o.', name, ' = n.', name SEPARATOR ' AND '), GROUP_CONCAT('o.', name, ' = l.', name SEPARATOR ' AND '),
     GROUP_CONCAT('n.', name, ' = l.', name SEPARATOR ' AND ') INTO a_key, key_o_n, key_o_l, key_n_live FROM fields WHERE is_key;
@@ -97,11 +113,23 @@ BEGIN
   -- so it is no conflict. It is always assigned, which keeps it from moving now.
   SELECT GROUP_CONCAT(IF(is_automatic, 'TRUE', CONCAT('(', same_o_n, ' OR ', same_l_n, ' OR ', same_l_o, ')')) SEPARATOR ' AND '),
     GROUP_CONCAT('(', same_o_n, ' OR ', IF(is_automatic, CONCAT('NOT (', same_l_n, ')'), same_l_o), ')' SEPARATOR ' AND '),
-    GROUP_CONCAT(IF(is_key AND NOT is_text, NULL, CONCAT('l.', name, ' = IF(', same_l_n, ', o.', name, ', l.', name, ')')))
+    GROUP_CONCAT(IF(is_key AND NOT is_text, NULL,
+      CONCAT('l.', name, ' = IF(', same_l_n, IF(is_rounded, CONCAT(' AND NOT (', same_o_n, ')'), ''), ', o.', name, ', l.', name, ')')))
     INTO is_unchanged, is_reversed, assignments FROM fields;
   SET pairs = CONCAT(olds, ' STRAIGHT_JOIN ', news, ' ON n.lastwrite_run = o.lastwrite_run AND ', key_o_n);
   SET o_in_run = ' WHERE o.lastwrite_run = @lastwrite_run AND ';
   SET n_in_run = ' WHERE n.lastwrite_run = @lastwrite_run AND n.lastwrite_action = ''delete'' AND ';
+
+  -- Later writes are found before any row changes. One that has led back to the old value is a conflict too: it may have taken 1 from a number
+  -- to which the mistake had added 1. Afterwards, only a cascade of this load can give a locked row its old values.
+  SELECT CONCAT('CASE WHEN l.', a_key, ' IS NULL THEN ''it was deleted later''',
+    IFNULL(GROUP_CONCAT(' WHEN NOT (', same_o_n, ') AND ', may_be_undamaged, ' THEN ''the dump has rounded its FLOAT''' SEPARATOR ''), ''),
+    ' WHEN ', is_reversed, ' OR NOT (', GROUP_CONCAT(IF(is_automatic, 'TRUE', CONCAT('(', same_o_n, ' OR ', same_l_n, ')')) SEPARATOR ' AND '),
+    ') THEN ''it was changed later'' END') INTO obstacle FROM fields;
+  CALL add_mark(target, CONCAT(pairs, ' LEFT JOIN ', live_name, ' l ON ', key_o_l), 'o', 'update', obstacle);
+  CALL add_mark(target, CONCAT(olds, ' STRAIGHT_JOIN ', live_name, ' l ON ', key_o_l), 'o', 'insert', '''its key is in use again''');
+  CALL add_mark(target, CONCAT(news, ' LEFT JOIN ', live_name, ' l ON ', key_n_live), 'n', 'delete',
+    CONCAT('CASE WHEN l.', a_key, ' IS NULL THEN ''it was deleted later'' WHEN NOT (', equal_l_n, ') THEN ''it was changed later'' END'));
 
   -- Each statement compares the live row under its lock. With IGNORE, the server skips a row that would break a key or a constraint.
   CALL add_step(target, 'insert', TRUE, CONCAT('INSERT IGNORE INTO ', live_name, ' (', all_names, ') SELECT ', o_values, ' FROM ', olds,
@@ -120,17 +148,16 @@ BEGIN
   -- A row that is locked here gets no new child before the phase 'children' has looked for one.
   CALL add_step(target, 'lock', FALSE, CONCAT('SELECT COUNT(*) INTO @lastwrite_found FROM ', news, ' STRAIGHT_JOIN ', live_name, ' l ON ', key_n_live,
     n_in_run, 'TRUE FOR UPDATE'));
-  CALL add_step(target, 'lock', FALSE, CONCAT('UPDATE ', news, ' SET lastwrite_cause = NULL', n_in_run, 'TRUE'));
+  CALL add_step(target, 'lock', FALSE, CONCAT('UPDATE ', news, ' SET lastwrite_cause = NULL', n_in_run, 'n.lastwrite_cause LIKE ''% refers to it'''));
 
   CALL add_step(target, 'withhold', FALSE, CONCAT('INSERT INTO results.withheld_', fill, '''insert'', IF(l.', a_key, ' IS NULL, ',
     'IFNULL(o.lastwrite_cause, @lastwrite_rejected), ''its key is in use again''), ', o_values, ' FROM ', olds, ' LEFT JOIN ', live_name, ' l ON ', key_o_l,
-    o_in_run, 'o.lastwrite_action = ''insert'' AND NOT (', equal_l_o, ')'));
-  CALL add_step(target, 'withhold', FALSE, CONCAT('INSERT INTO results.withheld_', fill, '''update'', IF(l.', a_key, ' IS NULL, ''it was deleted later'', IF(',
-    is_unchanged, ', IFNULL(o.lastwrite_cause, @lastwrite_rejected), ''it was changed later'')), ', o_values, ' FROM ', pairs,
-    ' LEFT JOIN ', live_name, ' l ON ', key_o_l, o_in_run, '(l.', a_key, ' IS NULL OR NOT (', is_reversed, '))'));
-  CALL add_step(target, 'withhold', FALSE, CONCAT('INSERT INTO results.withheld_', fill, '''delete'', IF(', equal_l_n,
-    ', IFNULL(n.lastwrite_cause, @lastwrite_rejected), ''it was changed later''), ', n_values, ' FROM ', news, ' STRAIGHT_JOIN ', live_name,
-    ' l ON ', key_n_live, n_in_run, 'TRUE'));
+    o_in_run, 'o.lastwrite_action = ''insert'' AND (o.lastwrite_cause IS NOT NULL OR NOT (', equal_l_o, '))'));
+  CALL add_step(target, 'withhold', FALSE, CONCAT('INSERT INTO results.withheld_', fill, '''update'', IFNULL(o.lastwrite_cause, @lastwrite_rejected), ',
+    o_values, ' FROM ', pairs, ' LEFT JOIN ', live_name, ' l ON ', key_o_l,
+    o_in_run, '(o.lastwrite_cause IS NOT NULL OR l.', a_key, ' IS NULL OR NOT (', is_reversed, '))'));
+  CALL add_step(target, 'withhold', FALSE, CONCAT('INSERT INTO results.withheld_', fill, '''delete'', IFNULL(n.lastwrite_cause, @lastwrite_rejected), ',
+    n_values, ' FROM ', news, ' LEFT JOIN ', live_name, ' l ON ', key_n_live, n_in_run, '(n.lastwrite_cause IS NOT NULL OR l.', a_key, ' IS NOT NULL)'));
 
   CALL add_step(target, 'reused', FALSE, CONCAT(olds, ' STRAIGHT_JOIN ', live_name, ' l ON ', key_o_l,
     o_in_run, 'o.lastwrite_action = ''insert'' AND NOT (', equal_l_o, ')'));
@@ -148,7 +175,7 @@ END;;
 CREATE PROCEDURE add_keyless_steps(target INT, earlier TEXT, later TEXT)
 BEGIN
   DECLARE counts TEXT DEFAULT CONCAT('counts_', target);
-  DECLARE live_name, all_names, o_values, digest, fill, matches LONGTEXT;
+  DECLARE live_name, all_names, o_values, digest, fill, matches, obstacle LONGTEXT;
   SELECT live, column_names INTO live_name, all_names FROM targets WHERE number = target;
   SELECT GROUP_CONCAT('o.', name ORDER BY place),
     CONCAT('UNHEX(SHA2(CONCAT(', GROUP_CONCAT('IFNULL(SHA2(CAST(o.', name, IF(is_float, ' + 0e0', ''), ' AS BINARY), 256), ''-'')' ORDER BY place), '), 256))')
@@ -171,17 +198,24 @@ BEGIN
   CALL add_step(target, 'compare', FALSE, CONCAT('INSERT INTO tasks SELECT run, ', target, ', ''delete'', SUM(in_new) FROM ', counts,
     ' WHERE run = @lastwrite_run AND in_new > 0 GROUP BY run'));
 
+  -- The phase 'pairs' has just counted the live rows.
+  SET obstacle = 'CASE WHEN c.in_live > c.in_new THEN ''equal rows were written later'' WHEN c.in_live < c.in_new THEN ''it was changed or deleted later'' END';
+  CALL add_mark(target, CONCAT('old_', target, matches, 'o.lastwrite_digest'), 'o', 'insert', obstacle);
+  CALL add_mark(target, CONCAT('new_', target, matches, 'o.lastwrite_digest'), 'o', 'delete', obstacle);
+
   CALL add_recount(target, 'count', live_name, digest);
-  CALL add_step(target, 'delete', TRUE, CONCAT('DELETE FROM o USING ', live_name, matches, digest, ' WHERE c.in_live = c.in_new'));
+  CALL add_step(target, 'delete', TRUE, CONCAT('DELETE FROM o USING ', live_name, matches, digest, ' WHERE c.in_live = c.in_new AND NOT EXISTS (SELECT 1',
+    ' FROM new_', target, ' n WHERE n.lastwrite_run = c.run AND n.lastwrite_digest = c.digest AND n.lastwrite_cause IS NOT NULL)'));
   CALL add_step(target, 'insert', TRUE, CONCAT('INSERT IGNORE INTO ', live_name, ' (', all_names, ') SELECT ', o_values, ' FROM old_', target, matches,
     'o.lastwrite_digest WHERE o.lastwrite_run = c.run AND o.lastwrite_cause IS NULL AND c.in_live = c.in_new'));
 
   CALL add_recount(target, 'withhold', live_name, digest);
   CALL add_step(target, 'withhold', FALSE, CONCAT('INSERT INTO results.withheld_', fill, '''insert'', IF(c.in_live = c.in_new, ',
     'IFNULL(o.lastwrite_cause, @lastwrite_rejected), ''equal rows were written later''), c.digest, ', o_values, ' FROM old_', target, matches,
-    'o.lastwrite_digest WHERE o.lastwrite_run = c.run AND c.in_live <> c.in_old'));
-  CALL add_step(target, 'withhold', FALSE, CONCAT('INSERT INTO results.withheld_', fill, '''delete'', ''equal rows were written later'', c.digest, ', o_values,
-    ' FROM new_', target, matches, 'o.lastwrite_digest WHERE o.lastwrite_run = c.run AND c.in_old = 0 AND c.in_live > 0'));
+    'o.lastwrite_digest WHERE o.lastwrite_run = c.run AND (o.lastwrite_cause IS NOT NULL OR c.in_live <> c.in_old)'));
+  CALL add_step(target, 'withhold', FALSE, CONCAT('INSERT INTO results.withheld_', fill, '''delete'', IFNULL(o.lastwrite_cause, ',
+    '''equal rows were written later''), c.digest, ', o_values, ' FROM new_', target, matches,
+    'o.lastwrite_digest WHERE o.lastwrite_run = c.run AND (o.lastwrite_cause IS NOT NULL OR c.in_old = 0 AND c.in_live > 0)'));
 
   -- Nothing shows which old row belongs to a new one. So an update is reversed only if every row is as the mistake has left it.
   CALL add_recount(target, 'pairs', live_name, digest);

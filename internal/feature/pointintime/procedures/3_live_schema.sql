@@ -32,16 +32,46 @@ BEGIN
   CALL refuse((SELECT CONCAT(shown, ' has another primary key now; take the rows from a copy (dump --into)') FROM definitions WHERE keyed_in = 1 LIMIT 1));
 END;;
 
+-- The stage does not know the columns that were added after the mistake. A restored row gets their defaults, as it would have from ALTER TABLE.
+CREATE PROCEDURE check_later_columns(target INT)
+BEGIN
+  DECLARE in_database, in_table VARCHAR(64);
+  DECLARE shown, live_name, staged_names, key_join, without_default, is_written LONGTEXT;
+  SELECT live_database, live_table, label, live, column_names, key_n_l INTO in_database, in_table, shown, live_name, staged_names, key_join
+    FROM targets WHERE number = target;
+
+  -- Without a constant default, nothing shows whether a client has written the column.
+  SELECT MIN(IF(lacks_default, name, NULL)),
+    GROUP_CONCAT(IF(lacks_default OR is_computed, 'TRUE', CONCAT('NOT CAST(l.', name, ' AS BINARY) <=> CAST(DEFAULT(l.', name, ') AS BINARY)')) SEPARATOR ' OR ')
+    INTO without_default, is_written
+    FROM (SELECT CONCAT('`', REPLACE(column_name, '`', '``'), '`') AS name, is_nullable = 'NO' AND column_default IS NULL AS lacks_default,
+        UPPER(extra) LIKE '%DEFAULT_GENERATED%' AS is_computed
+      FROM information_schema.columns WHERE table_schema = in_database AND table_name = in_table AND IFNULL(generation_expression, '') = '') live_columns
+    WHERE LOCATE(CAST(LOWER(name) AS BINARY), CAST(LOWER(staged_names) AS BINARY)) = 0;
+
+  -- INSERT IGNORE would make up a value.
+  IF EXISTS (SELECT 1 FROM tasks WHERE number = target AND phase = 'insert') THEN
+    CALL refuse(CONCAT('the later column ', without_default, ' of ', shown, ' has no value for the old rows; give it a default and load again'));
+  END IF;
+  IF is_written IS NOT NULL AND EXISTS (SELECT 1 FROM tasks WHERE number = target AND phase = 'delete') THEN
+    CALL refuse(IF(key_join IS NULL, CONCAT(shown, ' has a later column and no primary key; take the rows from a copy (dump --into)'), NULL));
+    CALL add_mark(target, CONCAT('new_', target, ' n STRAIGHT_JOIN ', live_name, ' l ON ', key_join), 'n', 'delete',
+      CONCAT('IF(', is_written, ', ''it has a value in a later column'', NULL)'));
+  END IF;
+END;;
+
 -- The old rows have fired their triggers once, and the other tables have those effects already.
 CREATE PROCEDURE check_triggers(target INT)
 BEGIN
   DECLARE in_database, in_table VARCHAR(64);
-  DECLARE shown, events TEXT;
+  DECLARE shown TEXT;
   SELECT live_database, live_table, label INTO in_database, in_table, shown FROM targets WHERE number = target;
-  SELECT GROUP_CONCAT(DISTINCT UPPER(phase)) INTO events FROM tasks WHERE number = target;
+
+  -- In MariaDB 12, event_manipulation can list several events (MariaDB/server sql/sql_show.cc store_trigger).
   CALL refuse((SELECT CONCAT('the trigger ', MIN(trigger_name), ' of ', shown, ' would fire; see Triggers in: lastwrite help live-tables')
     FROM information_schema.triggers WHERE event_object_schema = in_database AND event_object_table = in_table
-    AND LOCATE(CAST(event_manipulation AS BINARY), CAST(events AS BINARY)) > 0 AND LOCATE('@lastwrite_is_loading', action_statement) = 0));
+    AND EXISTS (SELECT 1 FROM tasks WHERE number = target AND LOCATE(CAST(UPPER(phase) AS BINARY), CAST(event_manipulation AS BINARY)) > 0)
+    AND LOCATE('@lastwrite_is_loading', action_statement) = 0));
 END;;
 
 -- Adds the steps for the live foreign keys that refer to a table. The server keeps any row from losing its parent. These steps keep
@@ -74,6 +104,8 @@ BEGIN
       CALL refuse(CONCAT(in_database, '.', in_table, ' has children and no primary key; take the rows from a copy (dump --into)'));
     END IF;
 
+    CALL link_children(target, child_target, refers);
+
     -- A row that refers only to itself has no child.
     SET is_itself = 'FALSE';
     IF child = live_name THEN
@@ -82,7 +114,7 @@ BEGIN
     END IF;
     SET refers = CONCAT(' AND EXISTS (SELECT 1 FROM ', child, ' c WHERE ', refers, ' AND NOT (', is_itself, '))');
     SET marks = CONCAT(' n STRAIGHT_JOIN ', live_name, ' l ON ', key_join, ' SET n.lastwrite_cause = ',
-      QUOTE(CONCAT('a row of ', child_database, '.', child_table, ' refers to it')), ' WHERE n.lastwrite_run = @lastwrite_run AND ');
+      QUOTE(CONCAT('a row of ', child_database, '.', child_table, ' refers to it')), ' WHERE n.lastwrite_run = @lastwrite_run AND n.lastwrite_cause IS NULL AND ');
 
     CALL add_step(target, 'children', FALSE, CONCAT('UPDATE new_', target, marks, 'n.lastwrite_action = ''delete''', refers));
     IF sets_null THEN
@@ -113,15 +145,19 @@ BEGIN
   INSERT INTO foreign_keys
     SELECT k.referenced_table_schema, k.referenced_table_name, k.table_schema, k.table_name, k.constraint_name,
       CONCAT('`', REPLACE(k.table_schema, '`', '``'), '`.`', REPLACE(k.table_name, '`', '``'), '`'),
-      CONCAT('`', REPLACE(k.column_name, '`', '``'), '`'), CONCAT('`', REPLACE(k.referenced_column_name, '`', '``'), '`'), r.update_rule IS NOT NULL
-    FROM information_schema.key_column_usage k LEFT JOIN information_schema.referential_constraints r ON r.update_rule = 'SET NULL'
+      CONCAT('`', REPLACE(k.column_name, '`', '``'), '`'), CONCAT('`', REPLACE(k.referenced_column_name, '`', '``'), '`'),
+      r.update_rule <=> 'SET NULL', r.update_rule IS NOT NULL
+    FROM information_schema.key_column_usage k LEFT JOIN information_schema.referential_constraints r ON r.update_rule IN ('SET NULL', 'CASCADE')
       AND CAST(r.constraint_schema AS BINARY) = CAST(k.table_schema AS BINARY) AND CAST(r.table_name AS BINARY) = CAST(k.table_name AS BINARY)
       AND CAST(r.constraint_name AS BINARY) = CAST(k.constraint_name AS BINARY)
     WHERE k.referenced_table_name IS NOT NULL;
 
   WHILE target IS NOT NULL DO
     IF NOT fires_triggers THEN CALL check_triggers(target); END IF;
+    CALL check_later_columns(target);
+    CALL check_rounding(target);
     CALL add_child_steps(target);
+    CALL add_group_steps(target);
     SET target = (SELECT MIN(number) FROM targets WHERE number > target);
   END WHILE;
 END;;

@@ -5,7 +5,7 @@ CREATE PROCEDURE reverse_run()
 BEGIN
   DECLARE target, passes INT DEFAULT 0;
   DECLARE task_phase VARCHAR(10);
-  DECLARE task_place, planned, changed, changed_before, inserted_now, updated_now, deleted_now, withheld_now BIGINT DEFAULT 0;
+  DECLARE task_place, planned, changed, changed_before, inserted_now, updated_now, deleted_now, withheld_now, unaccounted BIGINT DEFAULT 0;
   DECLARE shown TEXT;
   DELETE FROM current_tasks;
 
@@ -53,16 +53,23 @@ BEGIN
 
     -- A row that was changed and is still not the old one has got a wrong value, as from a trigger.
     SELECT SUM(row_count) INTO changed FROM current_tasks WHERE number = target;
-    IF changed + withheld_now > (SELECT SUM(row_count) FROM tasks WHERE run = @lastwrite_run AND number = target) THEN
+    SET unaccounted = (SELECT SUM(row_count) FROM tasks WHERE run = @lastwrite_run AND number = target) - changed - withheld_now;
+    IF unaccounted < 0 THEN
       CALL refuse(CONCAT('a row of ', shown, ' did not get its old values; take the rows from a copy (dump --into)'));
     END IF;
     SET @lastwrite_has_pairs = FALSE;
     IF withheld_now > 0 THEN CALL perform(target, 'pairs'); END IF;
     CALL refuse(IF(@lastwrite_has_pairs, CONCAT(shown, ' has no primary key and rejects an old row; take the rows from a copy (dump --into)'), NULL));
 
+    -- Each row is changed or listed. The exception has got its old values by a cascade from its parent, which no statement counts.
+    IF unaccounted > 0 AND NOT EXISTS (SELECT 1 FROM foreign_keys k JOIN targets t ON t.live_database = k.child_database AND t.live_table = k.child_table
+      WHERE t.number = target AND k.follows_updates) THEN
+      CALL refuse(CONCAT(unaccounted, ' of the rows of ', shown, ' would be neither changed nor listed; pause its writers and load again'));
+    END IF;
+
     SELECT SUM(IF(phase = 'insert', row_count, 0)), SUM(IF(phase = 'update', row_count, 0)), SUM(IF(phase = 'delete', row_count, 0))
       INTO inserted_now, updated_now, deleted_now FROM current_tasks WHERE number = target;
-    UPDATE results.summary SET inserted = inserted + inserted_now, updated = updated + updated_now, deleted = deleted + deleted_now,
+    UPDATE results.summary SET inserted = inserted + inserted_now, updated = updated + updated_now + unaccounted, deleted = deleted + deleted_now,
       withheld = withheld + withheld_now WHERE number = target;
     SET target = (SELECT MIN(number) FROM current_tasks WHERE number > target);
   END WHILE;
@@ -94,7 +101,7 @@ END;;
 CREATE PROCEDURE apply_changes(is_replaced BOOL)
 BEGIN
   DECLARE tries, error_number INT DEFAULT 0;
-  DECLARE is_conflict BOOL;
+  DECLARE is_conflict, has_new_groups BOOL;
   DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN
     GET DIAGNOSTICS CONDITION 1 @lastwrite_error = MESSAGE_TEXT;
     ROLLBACK;
@@ -120,7 +127,8 @@ BEGIN
       SET is_conflict = TRUE;
       DO SLEEP(RAND() / 5);
     END;
-    SET is_conflict = FALSE, tries = tries + 1;
+    SET is_conflict = FALSE, has_new_groups = FALSE, tries = tries + 1;
+    SET @lastwrite_held = (SELECT COUNT(*) FROM held_groups);
 
     START TRANSACTION;
     INSERT INTO results.summary SELECT number, label, 0, 0, 0, 0, NULL FROM targets;
@@ -129,12 +137,13 @@ BEGIN
       CALL reverse_run();
       SET @lastwrite_run = (SELECT MAX(run) FROM tasks WHERE run < @lastwrite_run);
     END WHILE;
-    IF is_replaced THEN CALL refuse_obstacles(); END IF;
+    IF is_replaced THEN CALL refuse_obstacles(); ELSE CALL hold_groups(has_new_groups); END IF;
     UPDATE results.summary SET withheld_rows_in = CONCAT('results.withheld_', number) WHERE withheld > 0;
     COMMIT;
-  END; UNTIL NOT is_conflict OR tries = 50 END REPEAT;
+  END; UNTIL NOT (is_conflict OR has_new_groups) OR tries = 50 END REPEAT;
 
   CALL refuse(IF(is_conflict, 'other clients wrote the same rows during each of 50 tries; pause them and load again', NULL));
+  CALL refuse(IF(has_new_groups, 'a long chain of rows depends on a withheld one; take the rows from a copy (dump --into)', NULL));
   SET @lastwrite_is_applied = TRUE;
 END;;
 

@@ -30,6 +30,7 @@ type liveCase struct {
 
 	replaces bool
 	prints   string // a regular expression for the output of the load
+	says     string // one for the summary of the undo
 	refusal  string // one for its error; no table may change then
 }
 
@@ -42,6 +43,9 @@ const (
 	tree = `CREATE TABLE t (id INT PRIMARY KEY, up INT, FOREIGN KEY (up) REFERENCES t (id) ON DELETE CASCADE);
 		INSERT INTO t VALUES (9, 9), (5, 9), (2, 5), (1, 2);`
 	keyless = "CREATE TABLE k (a INT, b VARCHAR(5), f FLOAT); INSERT INTO k VALUES (1, 'a', 0.1), (1, 'a', 0.1), (1, 'A', 0.1), (2, NULL, 1.5), (2, NULL, 2.5);"
+	roles   = `CREATE TABLE r (id INT PRIMARY KEY); INSERT INTO r VALUES (1), (2), (3);
+		CREATE TABLE ur (u INT, r INT, PRIMARY KEY (u, r), FOREIGN KEY (r) REFERENCES r (id)); INSERT INTO ur VALUES (11, 1), (12, 2);`
+	floats  = "CREATE TABLE t (id INT PRIMARY KEY, n INT, f FLOAT); INSERT INTO t VALUES (1, 1, 12345.67), (2, 2, 1.2345678), (3, 3, 0), (4, 4, NULL);"
 	audited = `CREATE TABLE t (id INT PRIMARY KEY, n INT); CREATE TABLE audit (id INT); INSERT INTO t VALUES (1, 1), (2, 2);`
 )
 
@@ -98,6 +102,31 @@ func liveCases() []liveCase {
 		{name: "a trigger that changes the row", tables: audited + "CREATE TRIGGER doubled BEFORE INSERT ON t FOR EACH ROW SET NEW.n = 2 * NEW.n",
 			mistake: wrong("DELETE FROM t"), session: "SET @lastwrite_fire_triggers = 1", refusal: "did not get its old values"},
 
+		{name: "a later write leads to the old value", tables: audited, format: "ROW", mistake: wrong("UPDATE t SET n = n + 1"),
+			remains: "UPDATE t SET n = 2 WHERE id = 1", later: "UPDATE t SET n = n - 1 WHERE id = 1",
+			says: `conflicts\.txt(?s:.*)UPDATE t SET n = n -`, prints: `live.t\t0\t1\t0\t1`},
+		{name: "no key, an insert is changed later", tables: keyless, mistake: wrong("INSERT INTO k (a) VALUES (7), (8)"),
+			remains: "INSERT INTO k (a) VALUES (7)", later: "UPDATE k SET b = 'x' WHERE a = 7", prints: `live.k\t0\t0\t1\t1`},
+		{name: "a cascade reverses the child", mistake: wrong("UPDATE t SET code = 11"), prints: `live.u\t0\t1\t0\t0`,
+			tables: `CREATE TABLE t (id INT PRIMARY KEY, code INT UNIQUE); INSERT INTO t VALUES (1, 1);
+				CREATE TABLE u (id INT PRIMARY KEY, code INT, FOREIGN KEY (code) REFERENCES t (code) ON UPDATE CASCADE); INSERT INTO u VALUES (1, 1)`},
+		{name: "a changed key is deleted later", tables: roles, mistake: wrong("UPDATE ur SET r = 3"), later: "DELETE FROM ur WHERE u = 12",
+			prints: `live.ur\t1\t0\t1\t2`},
+		{name: "a changed key lacks its old parent", tables: roles, mistake: wrong("UPDATE ur SET r = 3"),
+			remains: "UPDATE ur SET r = 3 WHERE u = 12", later: "DELETE FROM r WHERE id = 2", prints: `live.ur\t1\t0\t1\t2`},
+		{name: "shifted keys stay together", tables: audited, format: "ROW", mistake: wrong("UPDATE t SET id = id - 1 ORDER BY id"),
+			remains: "UPDATE t SET id = id - 1 ORDER BY id", later: "UPDATE t SET n = 7 WHERE id = 0", prints: `live.t\t0\t0\t0\t3`},
+		{name: "a withheld parent keeps its children", tables: family, mistake: wrong("INSERT INTO p (id) VALUES (4), (5)", "INSERT INTO c VALUES (4, 4), (5, 5)"),
+			remains: "INSERT INTO p (id) VALUES (4); INSERT INTO c VALUES (4, 4)", later: "UPDATE p SET n = 1, at = at WHERE id = 4", prints: `live.c\t0\t0\t1\t1`},
+		{name: "a later column keeps its row", tables: audited, mistake: wrong("INSERT INTO t VALUES (3, 3), (4, 4)"),
+			remains: "INSERT INTO t VALUES (3, 3)", later: "ALTER TABLE t ADD m INT DEFAULT 5, ADD x TEXT; UPDATE t SET m = 1 WHERE id = 3", prints: `live.t\t0\t0\t1\t1`},
+		{name: "a later column has no default", tables: audited, mistake: wrong("DELETE FROM t"), later: "ALTER TABLE t ADD m INT NOT NULL", refusal: "give it a default"},
+		{name: "a multiplied float", tables: floats, mistake: wrong("UPDATE t SET f = f * 100"), remains: "UPDATE t SET f = CAST(f AS CHAR)", says: "FLOAT"},
+		{name: "a float beside the mistake", tables: floats, format: "ROW", mistake: wrong("UPDATE t SET n = 0"), later: "DELETE FROM t WHERE id = 4"},
+		{name: "a float that the mistake has kept", tables: floats, mistake: wrong("UPDATE t SET f = 12345.67 WHERE id <> 2"), prints: `live.t\t0\t2\t0\t1`},
+		{name: "a float under a changed key", tables: floats, mistake: wrong("UPDATE t SET id = id + 10"), refusal: "would round"},
+
+		{name: "replace keeps exact floats", replaces: true, tables: floats, mistake: wrong("UPDATE t SET n = 0 WHERE id = 1"), prints: `live.t\t0\t1\t0\t0`},
 		{name: "replace", replaces: true, tables: family, mistake: wrong("UPDATE p SET n = 0", "DELETE FROM p WHERE id = 1", "INSERT INTO p (name) VALUES ('a')"),
 			prints: `later rows removed(?s:.*)live.p\t1\t2\t1\t0`},
 		{name: "replace without a key", replaces: true, tables: keyless, mistake: wrong("UPDATE k SET b = 'A'", "INSERT INTO k VALUES (2, NULL, 1.5)")},
@@ -247,6 +276,7 @@ func (u *liveTrial) prepare(c liveCase) string {
 	}
 	sql, screen := u.undo(from, to, c.flags...)
 	assert.NotContains(u, screen, "WARNING")
+	assert.Regexp(u, c.says, screen)
 	return sql
 }
 

@@ -224,9 +224,10 @@ func (s *server) contents(t *testing.T, database string, selects func(table stri
 		text += fmt.Sprintln(s.pairs(t, "SELECT trigger_name, CONCAT_WS(' ', action_timing, event_manipulation, action_order, action_statement, sql_mode) "+
 			"FROM information_schema.triggers WHERE event_object_schema = ? AND event_object_table = ? ORDER BY 1", database, table[0]))
 		var values []string
-		const columns = "SELECT column_name, '' FROM information_schema.columns WHERE table_schema = ? AND table_name = ? ORDER BY 1"
+		// The text of a FLOAT has only six digits.
+		const columns = "SELECT column_name, IF(data_type = 'float', ' + 0e0', '') FROM information_schema.columns WHERE table_schema = ? AND table_name = ? ORDER BY 1"
 		for _, c := range s.pairs(t, columns, database, table[0]) {
-			values = append(values, "IFNULL(IF(LENGTH("+quote(c[0])+") > 40, MD5("+quote(c[0])+"), HEX(CONCAT("+quote(c[0])+"))), 'NULL')")
+			values = append(values, "IFNULL(IF(LENGTH("+quote(c[0])+") > 40, MD5("+quote(c[0])+"), HEX(CONCAT("+quote(c[0])+c[1]+"))), 'NULL')")
 		}
 		for _, row := range s.pairs(t, "SELECT CONCAT_WS(' ', "+strings.Join(values, ", ")+"), '' FROM "+name+" ORDER BY 1") {
 			text += row[0] + "\n"

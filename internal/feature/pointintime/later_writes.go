@@ -1,0 +1,113 @@
+package pointintime
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/feature/shapes"
+	"github.com/lastwrite/lastwrite/internal/format/ddl"
+	"github.com/lastwrite/lastwrite/internal/format/rowlog"
+	"github.com/lastwrite/lastwrite/parse/binlog"
+)
+
+// The load of an undo compares values. It cannot see a later write that has left the value of the mistake, that has copied it, or that
+// has missed a row because of it. Only the operator can judge those, so the summary names the statements.
+
+// A laterWriteFinder reads the transactions after the first one of a mistake. It knows the tables as they were after the last one.
+type laterWriteFinder struct {
+	*Plan
+	shapes.Later
+	maps   tableMaps
+	reader *shapes.Reader // gets only the events that are to be named
+	byID   map[string]*shapes.LaterWrite
+
+	hasBegun bool
+}
+
+// LaterWrites returns the statements that are not undone, and may have written rows of the mistake.
+func (p *Plan) LaterWrites(ctx context.Context, remainder *backups.Remainder) (shapes.Later, error) {
+	f := &laterWriteFinder{Plan: p, reader: shapes.NewReader(nil), byID: map[string]*shapes.LaterWrite{}}
+	f.ReadUpTo = p.Point.String()
+	if len(p.schema.mistake.Starts) > 1 { // others may lie between them
+		if err := p.replay.ReadEvents(ctx, f); err != nil {
+			return shapes.Later{}, err
+		}
+	}
+
+	f.hasBegun = true
+	err := remainder.ReadEvents(ctx, f)
+	if damage, isDamage := errors.AsType[*backups.LogError](err); isDamage {
+		f.Damage, err = damage.Text, nil
+	}
+	slices.SortStableFunc(f.Writes, func(a, b *shapes.LaterWrite) int { return cmp.Compare(a.Transactions, b.Transactions) })
+	return f.Later, err
+}
+
+// Describe implements backups.EventVisitor.
+func (f *laterWriteFinder) Describe(rowlog.Format) {}
+
+// Event implements backups.EventVisitor.
+func (f *laterWriteFinder) Event(e *rowlog.Event, g *backups.EventGroup) error {
+	m, ok := f.maps.follow(e)
+	switch {
+	case f.schema.mistake.isSelected[g.Start]:
+		f.hasBegun = true
+	case !f.hasBegun:
+	case !ok, e.Type == binlog.PayloadType, e.Type == incidentType:
+		f.reader.AddUnread("changes that cannot be read")
+	case m != nil:
+		if f.rowsMayWrite(e, m) {
+			f.reader.Add(e, m.TableMap)
+		}
+	case e.Annotation() != nil, (e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType) && f.statementMayWrite(e):
+		f.reader.Add(e, nil)
+	}
+	return nil
+}
+
+// EndGroup implements backups.EventVisitor.
+func (f *laterWriteFinder) EndGroup(g *backups.EventGroup) {
+	f.ReadUpTo = g.End.String()
+	for _, s := range f.reader.Take() {
+		w := f.byID[s.ID]
+		if w == nil {
+			w = &shapes.LaterWrite{ID: s.ID, Statement: s.Outline(), First: g.Start.String()}
+			f.byID[s.ID] = w
+			f.Writes = append(f.Writes, w)
+		}
+		w.Transactions++
+	}
+}
+
+// rowsMayWrite leaves out inserts: the load sees each one that takes the place of an old row.
+func (f *laterWriteFinder) rowsMayWrite(e *rowlog.Event, m *tableMap) bool {
+	rows, err := rowlog.ParseRows(e)
+	if err != nil || rows.Operation == rowlog.Insert {
+		return false
+	}
+	t := f.schema.findOrAbsent(m.name())
+	return slices.Contains(f.tables, t) || f.reachesTables(f.schema.cascadeOfRows(t, m, &rows, &f.maps.change))
+}
+
+func (f *laterWriteFinder) statementMayWrite(event *rowlog.Event) bool {
+	st, err := rowlog.ParseStatement(event)
+	if err != nil || st.IsBoundary() {
+		return false
+	}
+	text := string(st.Text)
+	if w := ddl.Classify(text, st.Database); w.Schema != nil {
+		return !w.Schema.IsMaintenance() && slices.ContainsFunc(f.tables, func(t *table) bool { return slices.Contains(w.Tables, t.name().folded()) })
+	}
+
+	a := ddl.ParseAccess(text, st.Database)
+	e := f.schema.effectOf(text, st.Database, a)
+	isPlainInsert := a.Inserts && !a.Selects && !a.Updates && !a.Deletes && !a.IgnoresErrors && len(e.objects) == 0
+	return !isPlainInsert && (shareTable(e.written, f.tables) || slices.ContainsFunc(e.cascades, f.reachesTables))
+}
+
+func (f *laterWriteFinder) reachesTables(c cascadeStart) bool {
+	return shareTable(f.schema.reach(c), f.tables)
+}
