@@ -33,7 +33,7 @@ func TestUndoFromAFolderOfLogs(t *testing.T) {
 	assert.Equal(t, []string{"shop.items"}, manifest.Staged.Tables)
 	files, err := filepath.Glob(filepath.Join(dir, "*"))
 	require.NoError(t, err)
-	assert.Len(t, files, 3, "nothing is left of the undo from row events")
+	assert.Len(t, files, 4, "nothing is left of the undo from row events")
 
 	input = f.path("binlogs")
 	status, output, dir = undo(positions[1])

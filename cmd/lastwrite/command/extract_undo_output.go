@@ -70,7 +70,7 @@ func printUndo(p printer, s *handback.UndoSummary, o *extractOptions, dir string
 	printShapes(p, s, o, limit)
 	p.line("")
 	if s.Staged != nil {
-		printStagedUndo(p, s, file(handback.ConflictFiles+".txt"), limit)
+		printStagedUndo(p, s, file, limit)
 		load()
 		return
 	}
@@ -107,6 +107,7 @@ func printUndo(p printer, s *handback.UndoSummary, o *extractOptions, dir string
 		return
 	}
 
+	p.para(0, "Row events do not show a later write that set the same value as the mistake, or that missed a row because of it. Repeat such writes afterwards.")
 	p.para(0, "To undo the changes of %s, run this once, on %s. After an error it has changed nothing in InnoDB tables: extract again.",
 		prose.Count(s.Rows, "row"), prose.Either(s.IsOfLogs(), "the server", "one running node"))
 	load()
@@ -131,12 +132,12 @@ func printShapes(p printer, s *handback.UndoSummary, o *extractOptions, limit in
 	}
 }
 
-func printStagedUndo(p printer, s *handback.UndoSummary, conflictFile string, limit int) {
+func printStagedUndo(p printer, s *handback.UndoSummary, file func(name string) string, limit int) {
 	p.para(0, "The SQL builds %s from %s, as of just before and just after the selection, and reverses the difference in one transaction. "+
 		"It withholds the rows whose live values show a later write. It prints them and its counts, and keeps both in the database %s.",
 		prose.JoinFirst(s.Staged.Tables, shownLines), s.Staged.Backup, s.Staged.Results)
 	if n := s.Staged.Conflicts; n > 0 {
-		p.para(0, "The row events show later changes that concern %s. Review %s.", prose.Count(n, "row"), conflictFile)
+		p.para(0, "The row events show later changes that concern %s. Review %s.", prose.Count(n, "row"), file(handback.ConflictFiles+".txt"))
 	}
 	printLaterWrites(p, s.Staged.Later, limit)
 	for _, note := range s.Notes {
@@ -145,6 +146,7 @@ func printStagedUndo(p printer, s *handback.UndoSummary, conflictFile string, li
 	for _, warning := range s.Staged.Warnings {
 		p.para(0, "WARNING: %s.", warning)
 	}
+	p.para(0, "On Galera, if the load ends with ERROR 1213, continue with %s.", file(handback.RetryFile))
 	p.line("Run this once, as an account with all privileges. Applications may keep writing.")
 }
 

@@ -69,6 +69,7 @@ func (u *undoStager) replace(ctx context.Context, dir string, direct *handback.U
 			err = errors.Join(err, os.Remove(filepath.Join(dir, e.Name())))
 		}
 	}
+	err = errors.Join(err, os.WriteFile(filepath.Join(dir, handback.RetryFile), []byte(staged.Staged.Retry), 0o600))
 	if staged.Staged.Conflicts > 0 {
 		err = errors.Join(err, os.WriteFile(filepath.Join(dir, handback.ConflictFiles+".txt"), []byte(direct.StagedConflicts()), 0o600))
 	}
@@ -129,6 +130,6 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 	}
 	return direct.Stage(&handback.StagedUndo{
 		Backup: in.choice.Point.Backup.Path, Tables: lists.Map(plan.Tables(), pointintime.Name.String), Results: plan.Results(), Warnings: summary.Header.Warnings,
-		Later: later,
+		Later: later, Retry: summary.Retry,
 	}, notes), nil
 }

@@ -91,6 +91,7 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	if err != nil {
 		return nil, cmp.Or(out.Flush(), err)
 	}
+	summary.Retry = counts.Retry
 	out.objects(j.laterObjects(summary))
 	out.sql("%s", pointintime.EndOfLoad)
 	var rows int64

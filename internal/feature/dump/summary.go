@@ -13,6 +13,8 @@ import (
 
 // A Summary accounts for every selected table and object.
 type Summary struct {
+	Retry string `json:"-"` // see pointintime.Result
+
 	Header  Header
 	Tables  []Outcome
 	Objects []ObjectOutcome

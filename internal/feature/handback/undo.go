@@ -20,6 +20,7 @@ import (
 // The scripts of an undo.
 const (
 	UndoFile     = "undo.sql"            // reverses the selection in one transaction
+	RetryFile    = "retry.sql"           // continues a staged undo that a Galera conflict has stopped
 	RowByRowFile = "undo-row-by-row.sql" // commits each row, and skips those that have changed
 )
 
@@ -48,18 +49,36 @@ type undoer struct {
 	lastGap    int64
 	shown      []withheldRow
 	repetition repetitionGuard
+	parents    *keptParents
+	isKept     map[*tableMap]bool // staying has claims of it
 
 	tableKeys map[uint64]ddl.Name // all tables by their certification keys
 	keys      []galera.Key        // reused
 }
 
 // Undo writes the SQL that reverses the selection into the directory dir.
-func (s *Search) Undo(ctx context.Context, dir string) (_ *UndoSummary, err error) {
+func (s *Search) Undo(ctx context.Context, dir string) (*UndoSummary, error) {
+	parents := &keptParents{withheld: independence.Set{}}
+	for {
+		parents.startPass()
+		if summary, err := s.undoPass(ctx, dir, parents); err != nil || !parents.isSplit {
+			return summary, err
+		}
+	}
+}
+
+// undoPass leaves no files if it has to be repeated.
+func (s *Search) undoPass(ctx context.Context, dir string, parents *keptParents) (_ *UndoSummary, err error) {
 	u := &undoer{Search: s, outputs: outputs{dir: dir}, staying: independence.Set{}, related: map[ddl.Name]bool{}, cascaded: map[ddl.Name]int64{}}
 	u.isSelected, u.shapes = map[int64]bool{}, map[string]*Shape{}
+	u.parents, u.isKept = parents, map[*tableMap]bool{}
 	defer func() {
 		err = errors.Join(err, u.outputs.close())
-		if err == nil && !u.summary.HasRowByRow {
+		if parents.isSplit {
+			for _, f := range u.outputs.files {
+				err = errors.Join(err, os.Remove(f.Name()))
+			}
+		} else if err == nil && !u.summary.HasRowByRow {
 			err = os.Remove(filepath.Join(dir, RowByRowFile))
 		}
 	}()
@@ -159,7 +178,8 @@ func (u *undoer) keep(t *transaction) error {
 	}
 	return u.decoder.events(t, func(e *rowlog.Event, m *tableMap) error {
 		// One event of an unrelated table shows that it was written, in case its foreign keys are not known.
-		if m != nil && (u.related[m.folded] || m.claims == nil) {
+		if m != nil && (u.related[m.folded] || !u.isKept[m]) {
+			u.isKept[m] = true
 			u.keepRows(t, e, m, targets)
 		}
 		return nil

@@ -226,6 +226,8 @@ func (r *reversal) opposition(m *tableMap, table *independence.Table, c reversed
 	if len(inverse.Before) > 0 {
 		oppose(independence.Claim{Cause: independence.Cascade}, r.cascaded[table.Name])
 	}
+	r.parents.oppose(inverse, oppose)
+	r.parents.add(inverse, r.t.seqno, opponent)
 	if opponent == 0 {
 		return collision{}, 0
 	}

@@ -61,6 +61,7 @@ type StagedUndo struct {
 
 	Later     shapes.Later `json:"later"`
 	Conflicts int64        `json:"conflicts"` // the rows for which the row events show a later change
+	Retry     string       `json:"-"`         // the content of RetryFile
 }
 
 // Stage returns the summary of a staged undo of the same transactions.

@@ -133,6 +133,8 @@ INSERT INTO p VALUES (1, 'a'), (2, 'b'), (3, 'c'); INSERT INTO c (id, p) VALUES 
 		{mistake: "UPDATE c SET p = 2; DELETE FROM p", want: "1a 2b 3c 1", withheld: 1, irreversible: 1},
 		{mistake: "TRUNCATE log", want: "1a 2b 3c 7>1 0", irreversible: 1},
 		{mistake: "SET binlog_row_image = MINIMAL; DELETE FROM c", want: "1a 2b 3c 1", irreversible: 1},
+		{mistake: "INSERT INTO p VALUES (4, 'd'), (5, 'e'); INSERT INTO c (id, p) VALUES (8, 4), (9, 5)", later: "UPDATE p SET name = 'x' WHERE id = 4",
+			want: "1a 2b 3c 4x 7>1 8>4 1", withheld: 2},
 	} {
 		database := fmt.Sprintf("case%d", i)
 		use := "USE " + database + ";\n"

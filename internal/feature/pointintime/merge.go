@@ -81,12 +81,15 @@ func (s *stage) merge(ctx context.Context, load Loader) error {
 		s.counts.Saved = lists.Map(s.built, s.savedName)
 	}
 	s.refuseUnmergeable()
-	s.logRows()
-	s.run("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED") // it locks only the live rows that change, and none for a copy
-	s.disarmAfterError()
+	s.refuseEarlierLoad()
+	s.startMerge()
 	s.installProcedures()
 
 	err := s.build(ctx, load)
+	if err == nil && s.IsUndo() {
+		s.keepDifference()
+		s.counts.Retry = s.retryScript()
+	}
 	if err == nil {
 		s.applyDifference()
 	} else {
@@ -94,8 +97,18 @@ func (s *stage) merge(ctx context.Context, load Loader) error {
 	}
 
 	s.cleanUp()
-	s.stopIf("REPLACE(@lastwrite_refusal, ',', '')", "DUAL WHERE @lastwrite_refusal IS NOT NULL", "nothing was changed: %s")
+	s.stopIfRefused()
 	return err
+}
+
+func (s *stage) startMerge() {
+	s.logRows()
+	s.run("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED") // it locks only the live rows that change, and none for a copy
+	s.disarmAfterError()
+}
+
+func (s *stage) stopIfRefused() {
+	s.stopIf("REPLACE(@lastwrite_refusal, ',', '')", "DUAL WHERE @lastwrite_refusal IS NOT NULL", "nothing was changed: %s")
 }
 
 // parentsFirst returns tables in an order in which their rows can be inserted, as far as there is one.
@@ -139,7 +152,9 @@ func (s *stage) refuseUnmergeable() {
 	s.run("SET @found = (SELECT COUNT(*) FROM information_schema.tables WHERE %s)", isTable(Name{s.results(), "summary"}))
 	s.execute(fmt.Sprintf("IF(@found, 'SELECT COUNT(*) INTO @found FROM %s.summary', NULL)", s.results()))
 	s.stopIf("''", "DUAL WHERE @found", "this file has been loaded already; see "+s.results()+".summary")
+}
 
+func (s *stage) refuseEarlierLoad() {
 	// A saved copy is only left over if its load has not committed, which the empty summary shows.
 	s.refuseRemains(lists.Map(s.counts.Saved, func(saved Name) string {
 		return isTable(saved) + " AND EXISTS (SELECT 1 FROM information_schema.schemata WHERE schema_name = '" + s.results() + "')"
@@ -159,11 +174,7 @@ func (s *stage) installProcedures() {
 
 	s.run("CREATE TABLE %s.%s", s.work(), targetsTable)
 	s.run("CREATE TABLE %s.%s", s.results(), summaryTable)
-	for _, definition := range temporaryTables {
-		name, _, _ := strings.Cut(definition, " ")
-		s.run("DROP TEMPORARY TABLE IF EXISTS %s.%s", s.work(), name) // of an earlier load in this session
-		s.run("CREATE TEMPORARY TABLE %s.%s ENGINE = InnoDB", s.work(), definition)
-	}
+	s.createTemporaryTables()
 	for _, t := range s.built {
 		s.run("INSERT INTO %s.targets (number, live_database, live_table, label, live, assigned, has_rounded_floats) VALUES (%d, %s, %s, %s, %s, %s, %t)",
 			s.work(), s.numberOf(t), literal(t.database.name), literal(t.table), literal(t.name().String()), literal(quoted(t.name())),
@@ -180,6 +191,14 @@ func (s *stage) installProcedures() {
 		fmt.Fprintf(s.w, "\nDELIMITER ;;\n%sDELIMITER ;\n", qualifier.Replace(string(text)))
 	}
 	s.execute("IF(@lastwrite_logs, 'SET sql_log_bin = 1', NULL)")
+}
+
+func (s *stage) createTemporaryTables() {
+	for _, definition := range temporaryTables {
+		name, _, _ := strings.Cut(definition, " ")
+		s.run("DROP TEMPORARY TABLE IF EXISTS %s.%s", s.work(), name) // of an earlier load in this session
+		s.run("CREATE TEMPORARY TABLE %s.%s ENGINE = InnoDB", s.work(), definition)
+	}
 }
 
 // call runs a procedure. A failure of any other statement may have left its tables incomplete, but only apply_changes writes live ones.

@@ -45,6 +45,8 @@ type Result struct {
 	Saved     []Name // the copies of the replaced tables
 	// StopsFilteredReplicas says why the tables cannot be copied out of the stage, "" if they are.
 	StopsFilteredReplicas string
+
+	Retry string // the SQL that finishes an undo after a conflict on Galera
 }
 
 // A stage builds some tables in databases of its own.
@@ -64,11 +66,13 @@ type stage struct {
 	isCopied  bool
 }
 
+const startOfLoad = "SET default_storage_engine = InnoDB, sql_safe_updates = 0, sql_select_limit = DEFAULT, autocommit = 1;\n" + replay.StartCountingErrors
+
 // Write writes the SQL, for a session with tabledef.Session. The caller ends it with EndOfLoad. After an error, the SQL removes what it has built, and fails.
 func (p *Plan) Write(ctx context.Context, w *bufio.Writer, to Destination, load Loader) (*Result, error) {
 	s := &stage{Plan: p, Destination: to, w: w, digest: p.digest(to), counts: &Result{}}
 	s.prefix = prefixOf(s.digest)
-	w.WriteString("SET default_storage_engine = InnoDB, sql_safe_updates = 0, sql_select_limit = DEFAULT, autocommit = 1;\n" + replay.StartCountingErrors)
+	w.WriteString(startOfLoad)
 
 	write := s.create
 	if to.Replaces || p.IsUndo() {

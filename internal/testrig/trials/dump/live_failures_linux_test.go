@@ -174,3 +174,31 @@ func (u *liveTrial) loadPastAnError(sql string, assertUnchanged func(string)) {
 		assertUnchanged("an error in " + statement)
 	}
 }
+
+// The server poses as a Galera node, and the first load ends where a conflict would end it.
+func TestARetryNeedsNoSecondStage(t *testing.T) {
+	t.Parallel()
+	u := newLiveTrial(t)
+	sql := u.prepare(liveCase{tables: family + keyless, mistake: []string{"BEGIN; DELETE FROM p WHERE id < 3; DELETE FROM k; COMMIT"}})
+	retry, err := os.ReadFile(filepath.Join(u.dir, "undo", "retry.sql"))
+	require.NoError(t, err)
+	assertRefused := func(reason string) {
+		before := u.rows("live")
+		printed, _ := u.client(string(retry), "--force")
+		assert.Contains(t, printed, reason)
+		assert.Equal(t, before, u.rows("live"))
+	}
+	assertRefused("nothing to retry")
+
+	// Like Galera 3, it has no variable for streaming.
+	head := sql[:regexp.MustCompile(`CALL \w+\.apply_changes`).FindStringIndex(sql)[0]]
+	u.sql(strings.NewReplacer("SET @galera = (", "SET @galera = 1 OR (", "wsrep_trx_fragment_unit", "absent_variable").Replace(head))
+	u.sql("CREATE TRIGGER live.added BEFORE INSERT ON live.p FOR EACH ROW SET NEW.n = 0")
+	assertRefused("trigger added")
+
+	u.sql("DROP TRIGGER live.added;\n" + string(retry))
+	assert.Equal(t, u.rows("control"), u.rows("live"))
+	assert.Len(t, u.ownObjects(), 1, "only the results stay")
+	u.sql("DELETE FROM live.k")
+	assertRefused("loaded already")
+}

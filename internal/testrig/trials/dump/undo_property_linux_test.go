@@ -14,6 +14,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
 var undoDraws = flag.Int("undos", 6, "how many mistakes TestUndoAccountsForEveryRow draws")
@@ -208,6 +210,7 @@ func (d *undoDraw) check(format string, isPhysical bool) string {
 func TestUndoAccountsForEveryRow(t *testing.T) {
 	t.Parallel()
 	shared := newLiveTrial(t)
+	canBackUp := *mySQLDir == "" && realserver.Available(t).CanBackUp()
 	outcomes := map[string]int{}
 	for i := range *undoDraws {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
@@ -217,7 +220,7 @@ func TestUndoAccountsForEveryRow(t *testing.T) {
 					t.Log(strings.Join(d.history, "\n"))
 				}
 			}()
-			outcomes[d.check([]string{"ROW", "MIXED"}[i%2], i%3 == 2 && *mySQLDir == "")]++
+			outcomes[d.check([]string{"ROW", "MIXED"}[i%2], i%3 == 2 && canBackUp)]++
 		})
 	}
 	t.Log(outcomes)
