@@ -39,7 +39,7 @@ func undoTransactions(ctx context.Context, p printer, o *extractOptions, open fu
 			return cmp.Or(err, unmatched)
 		}
 
-		if stager != nil && stager.isNeeded(s) {
+		if stager != nil && stager.mayBeNeeded(s) {
 			if s, err = stager.replace(ctx, dir, s); err != nil {
 				return err
 			}

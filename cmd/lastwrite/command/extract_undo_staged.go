@@ -34,11 +34,19 @@ const stagedTemporary = "staged.tmp"
 // errTriggers keeps the undo from row events where those have only conflicts.
 var errTriggers = errors.New("its row changes would fire triggers")
 
+// errNeedless keeps it where the backup shows that it is complete.
+var errNeedless = errors.New("the row events are sufficient")
+
 // isNeeded reports whether a stage can do better than row events, whose script is small and fires no trigger.
 // On Galera, a write on another node of one of the rows, or of its parent, rolls that script back. A staged one tries again.
 func (u *undoStager) isNeeded(direct *handback.UndoSummary) bool {
 	mayBeRolledBack := u.logs.AreOfNode && direct.Rows > 0
 	return direct.NeedsStage() || mayBeRolledBack && u.hasBackup()
+}
+
+// mayBeNeeded adds the case that only the foreign keys in the backup can decide.
+func (u *undoStager) mayBeNeeded(direct *handback.UndoSummary) bool {
+	return u.isNeeded(direct) || direct.HasUnknownCascades() && u.hasBackup()
 }
 
 func (u *undoStager) hasBackup() bool { return u.logs.HasBackups && !u.logs.AreOfCopy }
@@ -102,7 +110,10 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 	if err != nil {
 		return nil, err
 	}
-	if len(plan.Triggers()) > 0 && direct.HasOnlyConflicts() {
+	if !u.isNeeded(direct) && !plan.SetsNull() {
+		return nil, errNeedless
+	}
+	if len(plan.Triggers()) > 0 && direct.HasOnlyConflicts() && !plan.SetsNull() {
 		return nil, errTriggers
 	}
 

@@ -173,6 +173,9 @@ func (s *UndoSummary) NeedsStage() bool {
 	return s.Transactions > 0 && (!s.Complete() || s.mayLackChildren)
 }
 
+// HasUnknownCascades reports whether the selection may have followed foreign keys that the files do not show.
+func (s *UndoSummary) HasUnknownCascades() bool { return s.hasUnknownCascades }
+
 // HasOnlyConflicts reports whether the row events reverse some rows, and show all others.
 func (s *UndoSummary) HasOnlyConflicts() bool {
 	return s.Rows > 0 && len(s.Irreversible)+len(s.Gaps) == 0 && !s.mayLackChildren

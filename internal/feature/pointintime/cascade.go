@@ -64,6 +64,9 @@ func (s *schema) cascade(c cascadeStart) {
 	cause := prose.Either(c.operation == rowlog.Delete, "a delete in ", "an update in ") + origin.name().String()
 	s.follow(c.steps(), func(step cascadeStep) {
 		s.noteWritten(step.key.child, origin)
+		if m, isSelected := s.inMistake(); isSelected && m.has(origin) && step.key.action(step.operation) != ddl.Cascade {
+			m.setsNull = true
+		}
 		if step.operation == rowlog.Update || step.key.OnDelete != ddl.Cascade {
 			s.noteAssigned(step.key.child, step.key.Columns, step.key.Columns != nil)
 		}

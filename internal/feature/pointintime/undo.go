@@ -37,6 +37,7 @@ type mistakeTracer struct {
 	isSelected map[backups.Offset]bool
 	hasBegun   bool
 	found      int
+	setsNull   bool
 
 	written   []*table // by the current group
 	groups    []writingGroup
@@ -82,6 +83,9 @@ func newUndoSchema(backup *Backup, mistake Mistake) *schema {
 
 // IsUndo reports whether the plan reverses transactions.
 func (p *Plan) IsUndo() bool { return p.runs != nil }
+
+// SetsNull reports whether a cascade of the mistake may have set references to NULL. Reversing its row events would not restore those.
+func (p *Plan) SetsNull() bool { return p.schema.mistake.setsNull }
 
 // Runs returns how often the load compares tables.
 func (p *Plan) Runs() int { return len(p.runs) }

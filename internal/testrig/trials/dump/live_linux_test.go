@@ -63,6 +63,8 @@ func liveCases() []liveCase {
 		{name: "cascades", tables: family, mistake: wrong("DELETE FROM p"), flags: []string{"--table", "live.p"},
 			later: "INSERT INTO p (id) VALUES (4); INSERT INTO c VALUES (3, 4)"},
 		{name: "cascades of row events", tables: family, format: "ROW", mistake: wrong("DELETE FROM p"), later: "INSERT INTO p (id) VALUES (4)"},
+		{name: "row events hide SET NULL", tables: strings.Replace(family, "DELETE SET NULL", "UPDATE SET NULL", 1), format: "ROW",
+			mistake: wrong("UPDATE p SET id = 13 WHERE id = 3")},
 		{name: "truncate", tables: family, mistake: wrong("TRUNCATE c"), later: "INSERT INTO c VALUES (3, 3)"},
 		{name: "truncate resets the counter", tables: "CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY) AUTO_INCREMENT = 9; INSERT INTO t VALUES (1)",
 			mistake: wrong("TRUNCATE t"), prints: "ALTER TABLE `live`.`t` AUTO_INCREMENT = 9;"},
