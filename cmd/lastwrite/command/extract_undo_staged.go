@@ -110,7 +110,13 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 	if err != nil {
 		return nil, err
 	}
-	if !u.isNeeded(direct) && !plan.SetsNull() {
+	later, err := plan.LaterWrites(ctx, in.choice.Point.Remainder())
+	if err != nil {
+		return nil, err
+	}
+
+	// Without the keys, row events do not show whether a later write has taken a value, or has cascaded. Their script would stop there.
+	if !u.isNeeded(direct) && !plan.SetsNull() && len(later.Writes) == 0 && !later.HasInserts {
 		return nil, errNeedless
 	}
 	if len(plan.Triggers()) > 0 && direct.HasOnlyConflicts() && !plan.SetsNull() {
@@ -124,11 +130,6 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 	job := dump.Job{Source: source, Format: dump.SQL, Progress: func(table string) dump.Progress { return u.env.meter.Phase(escape.Text(table)) }}
 	summary, err := dump.Staged{Job: job, Plan: plan, Purpose: direct.Title()}.WriteStream(ctx, f)
 	if err := cmp.Or(err, f.Sync(), f.Close(), in.unchanged(ctx)); err != nil {
-		return nil, err
-	}
-
-	later, err := plan.LaterWrites(ctx, in.choice.Point.Remainder())
-	if err != nil {
 		return nil, err
 	}
 

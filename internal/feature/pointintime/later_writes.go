@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/shapes"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
@@ -85,11 +86,20 @@ func (f *laterWriteFinder) EndGroup(g *backups.EventGroup) {
 // rowsMayWrite leaves out inserts: the load sees each one that takes the place of an old row.
 func (f *laterWriteFinder) rowsMayWrite(e *rowlog.Event, m *tableMap) bool {
 	rows, err := rowlog.ParseRows(e)
+	t := f.schema.findOrAbsent(m.name())
 	if err != nil || rows.Operation == rowlog.Insert {
+		f.noteInsert(t)
 		return false
 	}
-	t := f.schema.findOrAbsent(m.name())
-	return slices.Contains(f.tables, t) || f.reachesTables(f.schema.cascadeOfRows(t, m, &rows, &f.maps.change))
+
+	keys := lists.Where(f.schema.children[t.name().folded()], func(k *foreignKey) bool {
+		return rows.Operation == rowlog.Delete || mayUpdateKey(t, k, m, &rows, &f.maps.change)
+	})
+	return slices.Contains(f.tables, t) || f.reachesTables(cascadeStart{t, keys, rows.Operation})
+}
+
+func (f *laterWriteFinder) noteInsert(written ...*table) {
+	f.HasInserts = f.HasInserts || shareTable(written, f.tables)
 }
 
 func (f *laterWriteFinder) statementMayWrite(event *rowlog.Event) bool {
@@ -105,9 +115,14 @@ func (f *laterWriteFinder) statementMayWrite(event *rowlog.Event) bool {
 	a := ddl.ParseAccess(text, st.Database)
 	e := f.schema.effectOf(text, st.Database, a)
 	isPlainInsert := a.Inserts && !a.Selects && !a.Updates && !a.Deletes && !a.IgnoresErrors && len(e.objects) == 0
-	return !isPlainInsert && (shareTable(e.written, f.tables) || slices.ContainsFunc(e.cascades, f.reachesTables))
+	if isPlainInsert {
+		f.noteInsert(e.written...)
+		return false
+	}
+	return shareTable(e.written, f.tables) || slices.ContainsFunc(e.cascades, f.reachesTables)
 }
 
+// reachesTables includes the keys without a cascade: an old row may have lost its parent.
 func (f *laterWriteFinder) reachesTables(c cascadeStart) bool {
-	return shareTable(f.schema.reach(c), f.tables)
+	return shareTable(f.schema.reach(c), f.tables) || slices.ContainsFunc(c.keys, func(k *foreignKey) bool { return slices.Contains(f.tables, k.child) })
 }

@@ -5,6 +5,8 @@ type Later struct {
 	Writes   []*LaterWrite `json:"writes"`           // the rarest first
 	ReadUpTo string        `json:"read_up_to"`       // a position
 	Damage   string        `json:"damage,omitempty"` // that ended the reading
+
+	HasInserts bool `json:"-"` // Writes leaves out the plain ones
 }
 
 // A LaterWrite counts the transactions that have one shape.

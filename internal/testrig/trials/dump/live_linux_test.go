@@ -65,6 +65,8 @@ func liveCases() []liveCase {
 		{name: "cascades of row events", tables: family, format: "ROW", mistake: wrong("DELETE FROM p"), later: "INSERT INTO p (id) VALUES (4)"},
 		{name: "row events hide SET NULL", tables: strings.Replace(family, "DELETE SET NULL", "UPDATE SET NULL", 1), format: "ROW",
 			mistake: wrong("UPDATE p SET id = 13 WHERE id = 3")},
+		{name: "row events hide a later cascade", tables: family, format: "ROW", mistake: wrong("UPDATE c SET id = id + 10"), later: "DELETE FROM p WHERE id = 1",
+			says: "DELETE FROM p"},
 		{name: "truncate", tables: family, mistake: wrong("TRUNCATE c"), later: "INSERT INTO c VALUES (3, 3)"},
 		{name: "truncate resets the counter", tables: "CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY) AUTO_INCREMENT = 9; INSERT INTO t VALUES (1)",
 			mistake: wrong("TRUNCATE t"), prints: "ALTER TABLE `live`.`t` AUTO_INCREMENT = 9;"},
