@@ -114,7 +114,8 @@ func (f *laterWriteFinder) statementMayWrite(event *rowlog.Event) bool {
 
 	a := ddl.ParseAccess(text, st.Database)
 	e := f.schema.effectOf(text, st.Database, a)
-	isPlainInsert := a.Inserts && !a.Selects && !a.Updates && !a.Deletes && !a.IgnoresErrors && len(e.objects) == 0
+	settlesDuplicates := a.Updates || a.Deletes || a.IgnoresErrors
+	isPlainInsert := a.Inserts && !a.Selects && !settlesDuplicates && len(e.objects) == 0
 	if isPlainInsert {
 		f.noteInsert(e.written...)
 		return false

@@ -227,7 +227,7 @@ func (s *server) contents(t *testing.T, database string, selects func(table stri
 		// The text of a FLOAT has only six digits.
 		const columns = "SELECT column_name, IF(data_type = 'float', ' + 0e0', '') FROM information_schema.columns WHERE table_schema = ? AND table_name = ? ORDER BY 1"
 		for _, c := range s.pairs(t, columns, database, table[0]) {
-			values = append(values, "IFNULL(IF(LENGTH("+quote(c[0])+") > 40, MD5("+quote(c[0])+"), HEX(CONCAT("+quote(c[0])+c[1]+"))), 'NULL')")
+			values = append(values, "IFNULL(IF(LENGTH("+quote(c[0])+") > 40, SHA2("+quote(c[0])+", 256), HEX(CONCAT("+quote(c[0])+c[1]+"))), 'NULL')")
 		}
 		for _, row := range s.pairs(t, "SELECT CONCAT_WS(' ', "+strings.Join(values, ", ")+"), '' FROM "+name+" ORDER BY 1") {
 			text += row[0] + "\n"
