@@ -33,6 +33,8 @@ type Command struct {
 	Preliminary bool `json:"-"`
 	// Finding is the ID of the error whose risk a forbidden command states, "" for none.
 	Finding string `json:"-" redact:"keep"`
+	// Rule is the NEVER line that stands for this forbidden command and others in short outputs, "" for none.
+	Rule string `json:"-"`
 	// Repairs says that it is lastwrite repair.
 	Repairs bool `json:"-"`
 	// Order says how a start relates to those of the other nodes.

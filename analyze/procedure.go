@@ -5,6 +5,9 @@ type Procedure struct {
 	// Warnings are to be read before the first step.
 	Warnings []string `json:"warnings,omitempty"`
 
+	// Never has what the plan and its cluster forbid.
+	Never []Command `json:"-"`
+
 	// Advice has the optional precautions. No step waits for them.
 	Advice []string `json:"advice,omitempty"`
 

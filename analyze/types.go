@@ -398,6 +398,10 @@ type Plan struct {
 	Repair string `json:"repair,omitempty"`
 	// Code selects the plan on the real files, as the value of --plan. Only a report with pseudonyms has it.
 	Code string `json:"code,omitempty"`
+	// Fetch is the command line that collects the data files, if only their absence prevents a Script.
+	Fetch string `json:"-"`
+	// Routine is the part of Title that only lists the usual steps, "" if there is none. A page that shows the steps omits it.
+	Routine string `json:"-"`
 	// Export is the command line that writes the plan to PLAN.json.
 	Export string `json:"-"`
 

@@ -40,6 +40,7 @@ func checkHostAddresses(g *group) (found check.Problems) {
 		p.Lead = prose.Verb(len(moved), "The host of ", "The hosts of ") + prose.Join(names(moved)) +
 			prose.Verb(len(moved), " does not have its address", " do not have their addresses") + " in the cluster."
 		if !g.getsNewAddress(m) {
+			p.Lead += " If that is intended, analyze again with" + flags + "."
 			mayBeForwarded := m.isIncusOrLXD() && !slices.ContainsFunc(moved, (*member).hasFailedToBind) // these can listen on all addresses
 			p.Remedy = "Give each host its former address" + prose.If(mayBeForwarded, ", unless NAT forwards it") +
 				". Or analyze again with" + flags + " to keep the new ones."

@@ -84,6 +84,7 @@ func draftRejoin(g *group, base *member) (plan.Draft, bool) {
 	case len(g.stuckFollowers()) > 0:
 		askForElection(g, p)
 	case len(leftOut) > 0:
+		p.Never[0] = recovery.Never(quorumRecovery) // the recovery is over, so a restart does no harm
 		them := prose.Verb(len(leftOut), "it", "them")
 		p.Title.Suffix = fmt.Sprintf(". A recovery left out %s: keep %s down, remove %s from the cluster, and add %s again with an empty directory",
 			prose.Join(leftOut), them, them, them)

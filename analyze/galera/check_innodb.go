@@ -71,9 +71,13 @@ func checkPosition(_ *comparison, m *model) (found check.Problems) {
 			text = " Its redo log is archived (innodb_log_archive), a format that this version of lastwrite does not read. Nothing is damaged: " +
 				"the server can read it."
 		}
-		found = append(found, check.New("LWG027", m.name(), evidence,
+		p := check.New("LWG027", m.name(), evidence,
 			"The position is %s. InnoDB's crash recovery cannot be reproduced: %s. %s%s",
-			m.reach(), cmp.Or(strings.Join(why, ", "), "the reason is unknown"), m.boundSources(), text))
+			m.reach(), cmp.Or(strings.Join(why, ", "), "the reason is unknown"), m.boundSources(), text)
+		if m.lacksLog() && m.NewerLogFile() == "" {
+			p.Title = "The redo log is missing, so the exact position is unknown"
+		}
+		found = append(found, p)
 	}
 	if n := len(e.Prepared); n > 0 {
 		committed := len(lists.Where(e.Prepared, func(p innodb.Prepared) bool { return p.Committed }))

@@ -225,7 +225,12 @@ func (g *group) warnings(w *model, actions []nodeAction) []string {
 			"when it joins.", prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were"))
 	}
 	out = append(out, g.environmentWarnings(w, actions)...)
-	isBehind := func(x nodeAction) bool { return x.Kept && w.Span.Floor.IsAbove(x.Span.Ceiling) }
+
+	_, bootstraps := g.forbidden(w)
+	isBehind := func(x nodeAction) bool {
+		hasNever := slices.ContainsFunc(bootstraps, func(c analyze.Command) bool { return c.On(x.name()) })
+		return x.Kept && w.Span.Floor.IsAbove(x.Span.Ceiling) && !hasNever && !g.lead(w, x.model).IsZero()
+	}
 	behind := lists.Map(lists.Where(actions, isBehind), nodeAction.name)
 	if len(behind) > 0 {
 		add("Start %s first. If %s %s bootstrapped instead, %s would fail to join with \"Reversing history\", and an SST would then destroy "+

@@ -187,6 +187,24 @@ func (m *model) dumper() string {
 // traps are the starts that lose data: bootstraps that succeed as the directories
 // are, or once safe_to_bootstrap is set, and nodes that bootstrap at every start.
 func (g *group) traps(w *model) []analyze.Command {
+	starts, bootstraps := g.forbidden(w)
+	isTemporary := func(c analyze.Command) bool { return c.Within }
+	if len(bootstraps) > 1 && !slices.ContainsFunc(bootstraps, isTemporary) {
+		nodes := analyze.Gather(bootstraps, func(c analyze.Command) []string { return c.Hosts() })
+		bootstraps = underRule(bootstraps, "bootstrap "+strings.Join(lists.Map(nodes, prose.Name), " or ")+": you could lose data")
+	}
+	return append(starts, bootstraps...)
+}
+
+func underRule(never []analyze.Command, rule string) []analyze.Command {
+	return lists.Map(never, func(c analyze.Command) analyze.Command {
+		c.Rule = rule
+		return c
+	})
+}
+
+// forbidden returns the two kinds of traps.
+func (g *group) forbidden(w *model) (earlyStarts, otherBootstraps []analyze.Command) {
 	var starts, bootstraps []recovery.Action
 	for _, m := range g.nodes {
 		if m.Problems.Has(alwaysBootstraps) && len(g.nodes) > 1 && !m.host().Managed() {
@@ -232,7 +250,7 @@ func (g *group) traps(w *model) []analyze.Command {
 		starts = append(starts, do.Run{Text: analyze.Task("start the nodes " +
 			"before the edits"), Why: "their data would differ from node to node"}.On(&recovery.Host{}))
 	}
-	return recovery.Commands(append(starts, bootstraps...))
+	return recovery.Commands(starts), recovery.Commands(bootstraps)
 }
 
 // forbidBootstrap is a bootstrap that must not be.

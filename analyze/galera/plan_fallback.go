@@ -22,10 +22,9 @@ func (g *group) addFallbacks(joint *plan.Draft, view restore) {
 		}
 	}
 
-	joint.WayOut = "If a member does not come up, the others hang. Then leave this plan: " +
-		"analyze new copies, and bootstrap with --plan continue-from-" + joint.Base + "."
+	joint.WayOut = "If the joint start hangs, analyze new copies with --plan continue-from-" + joint.Base + "."
 	if other := lists.First(joint.Fallbacks, func(d plan.Draft) bool { return d.Base != joint.Base }); other.Base != "" {
-		joint.WayOut += " If " + joint.Base + " is that member, use --plan " + other.ID + "."
+		joint.WayOut += " If " + joint.Base + " does not come up, use --plan " + other.ID + "."
 	} else if g.isUnable(g.node(joint.Base)) {
 		joint.WayOut += " " + joint.Base + " has to be repaired for that: no other node is shown to have all its writes."
 	}

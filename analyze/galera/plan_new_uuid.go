@@ -110,7 +110,7 @@ func draftNewUUID(g *group, base *model, serving []*model) plan.Draft {
 	d.Strategy = "new-uuid"
 	d.ID, d.Kind = newUUIDPrefix+base.name(), analyze.Edit
 	d.Title = plan.Title{
-		Lead:   g.zeroUUIDLead(serving),
+		Lead: g.zeroUUIDLead(serving), IsRoutine: true,
 		Before: []string{prose.If(len(serving) > 1, "compare the rows"), "stop all nodes (" + base.name() + " last)"},
 		After:  []string{"bootstrap " + base.name()},
 	}

@@ -33,7 +33,14 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 	d.Title = plan.Title{
 		Before: editClauses(edits, len(g.nodes)),
 		After:  []string{"start " + prose.Either(isAllEdited && !isAnyEmptied, "them", prose.Join(names(view.Nodes))) + " at the same time"},
-		Suffix: prose.If(len(joiners) > 0, ". Afterwards, start %s", prose.Join(lists.Map(joiners, nodeAction.name))) + needsNoBootstrap,
+		Sequel: prose.If(len(joiners) > 0, ". Afterwards, start %s", prose.Join(lists.Map(joiners, nodeAction.name))),
+
+		IsRoutine: true,
+	}
+	if len(d.Never) > 0 { // they say it too
+		d.Title.Sequel += needsNoBootstrap
+	} else {
+		d.Title.Suffix = needsNoBootstrap
 	}
 
 	stops := append(g.stopping(others), g.stopArbitrators(g.arbitratorsOutside(view.Nodes))...)
@@ -66,9 +73,12 @@ func draftViewFates(g *group, base *model, view restore) (d plan.Draft, members,
 	d.Conditions = []string{externalPathsCondition(members)}
 	d.Joiners = lists.Map(lists.Where(others, nodeAction.canPrepareAlone), nodeAction.name)
 	d.Guards = g.guardsAfterStarts(others)
-	d.Never = g.traps(base)
+
+	const rule = "bootstrap any node during this plan: the cluster restores itself"
+	starts, bootstraps := g.forbidden(base)
+	d.Never = append(starts, underRule(bootstraps, rule)...)
 	if len(d.Never) > 0 { // they name only the nodes that are behind, which would seem to allow the others
-		d.Never = append(d.Never, recovery.Never("bootstrap any node during this plan"))
+		d.Never = append(d.Never, recovery.Never(rule))
 	}
 	g.addFallbacks(&d, view)
 	return d, members, others

@@ -34,6 +34,8 @@ func bootstrapTitle(g *group, base *model, actions []nodeAction, edits []recover
 	case index != "":
 		t.Lead = "The last binary log is missing on " + prose.Join(nodes)
 		t.Before = []string{fmt.Sprintf("rename the list of binary logs (%s) on %s", index, prose.Join(nodes))}
+	default:
+		t.IsRoutine = true
 	}
 
 	lost := lists.Where(actions, func(a nodeAction) bool { return a.Idle && g.isLost(a.model) })

@@ -39,7 +39,9 @@ func (e *container) notes(h *Host) []string {
 	if h.owningUnit() != "" {
 		return []string{ownedByUnits + ", so there is no script. Follow the steps by hand, and do not reboot before the last one."}
 	}
-	if e.note == "" {
+
+	hasDaemonAnswered := e.name == Docker && h.Start != nil && h.Start.Volume == "" // otherwise its files were read
+	if e.note == "" || hasDaemonAnswered {
 		return nil
 	}
 	return []string{e.note}

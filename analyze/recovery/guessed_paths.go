@@ -38,12 +38,14 @@ func guessNotice(c *analyze.Cluster, commands []analyze.Command) string {
 	}
 
 	slices.Sort(nodes)
-	remedy := "run lastwrite collect, and use its steps"
+	nodes = slices.Compact(nodes)
+	where := prose.If(len(nodes) < len(c.Nodes), " on %s", prose.Join(nodes))
+
+	remedy := "use lastwrite collect"
 	if c.System == "cowsql" { // no file of these servers names their directory
 		remedy = "type the steps with the right path, and do not use recover.sh"
 	}
-	return "The path " + dirs[0] + " on " + prose.Join(slices.Compact(nodes)) + " is a guess: the input does not name it. " +
-		"If the data is elsewhere, " + remedy + "."
+	return dirs[0] + where + " is a guess. If the data is elsewhere, " + remedy + "."
 }
 
 // guessedDirectory returns the default directory that the commands use for a node, "" if the evidence shows it or another one.

@@ -179,6 +179,6 @@ func (h *Host) JournalUnits() []string { return h.program().journal }
 
 // usualWayOut says what to do if a start hangs. Only the families that replicate with Galera have state transfers.
 func usualWayOut(c *analyze.Cluster) string {
-	transfer := prose.If(c.Units.Seqnos, ", and do not kill a state transfer")
-	return "If a start hangs or fails, do not continue" + transfer + ". Collect or copy again, and analyze that."
+	transfer := prose.If(c.Units.Seqnos && !c.IsSingleServer(), " or kill an SST")
+	return "If a start hangs or fails, do not continue" + transfer + ": analyze new copies."
 }

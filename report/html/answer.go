@@ -132,7 +132,13 @@ func nodeSideClass(c *analyze.Cluster, node string) string {
 	if len(c.Sides) > 0 {
 		return sideClass(sideOf(c, node))
 	}
-	return sideClass(slices.IndexFunc(c.Answer.Choices, func(choice analyze.Choice) bool {
-		return slices.ContainsFunc(c.Plans, func(p analyze.Plan) bool { return p.ID == choice.Plan && p.Base == node })
-	}))
+
+	bases := lists.Map(c.Answer.Choices, func(choice analyze.Choice) string {
+		return lists.First(c.Plans, func(p analyze.Plan) bool { return p.ID == choice.Plan }).Base
+	})
+	own := lists.Where(c.Histories, func(h analyze.History) bool { return slices.Contains(h.Nodes, node) })
+	if slices.Contains(bases, node) || len(own) != 1 || len(c.Histories) < 2 { // a common ancestor is on no side
+		return sideClass(slices.Index(bases, node))
+	}
+	return sideClass(slices.IndexFunc(bases, func(base string) bool { return slices.Contains(own[0].Nodes, base) }))
 }

@@ -76,7 +76,7 @@ func words() template.FuncMap {
 		"title": title, "cards": cards, "offers": offers, "sideClass": nodeSideClass, "saveFirst": func() string { return phrase.SaveBeforeSteps },
 		"notices": phrase.Notices, "answerNotices": phrase.StepNotices,
 		"walk": phrase.Sequence, "typed": phrase.Typed, "numberedSteps": numberedSteps, "instruction": phrase.Instruction,
-		"forbidden": phrase.Forbidden, "sentence": prose.Sentence, "names": phrase.Names,
+		"forbidden": phrase.Forbidden, "rules": phrase.Rules, "sentence": prose.Sentence, "names": phrase.Names,
 		"ranked": report.Ranked, "nodeTable": newNodeTable, "role": phrase.Role, "clock": phrase.Clock,
 		"showsNodes": phrase.ShowsNodes, "chart": chart, "axis": axis, "meaning": meaning, "characters": characters,
 		"tally": phrase.Tally, "topics": phrase.Topics, "severity": phrase.Severity, "place": phrase.Place,

@@ -280,6 +280,9 @@ func (p *page) plans(c *analyze.Cluster) {
 		case phrase.IsAnswered(c, &c.Plans[0]) && plan.See != "":
 			p.item(0, "steps: "+code(plan.See))
 		default:
+			for _, rule := range phrase.Rules(plan.Procedure.Never) {
+				p.item(0, "**Never** "+text(p.labels.In(rule)))
+			}
 			p.steps(phrase.Sequence(plan.Followed().Commands))
 		}
 	}

@@ -51,6 +51,9 @@ func Outline(steps []Step) (rows []OutlineRow) {
 			continue
 		}
 		row := s.outline()
+		if s.isContinued {
+			row.What, row.Brief = "continued: "+row.What, "continued: "+row.Brief
+		}
 		if s.Number > 0 {
 			row.First = cmp.Or(passed, s.Number)
 			passed = 0
@@ -132,15 +135,16 @@ func (s *Step) outline() OutlineRow {
 	}
 
 	var all, brief []string
+	hasMainWork := len(lists.Where(s.Commands, isSideWork)) < len(s.Commands)
 	changes := lists.Where(s.Commands, changesFiles)
 	for _, a := range s.Actions() {
 		for i, heading := range headingsOf(a.Commands) {
 			c := a.Commands[i]
 			heading = cmp.Or(heading, prose.Clause(strings.TrimSuffix(Lead(sentence(cmp.Or(c.Task(), c.Why))), ".")))
-			if heading == "" {
+			if heading == "" || hasMainWork && isSideWork(c) {
 				continue
 			}
-			heading = withStateKeys(withoutNumberedNames(heading), c.Work)
+			heading = withStateKeys(withoutNumberedNames(inFewerWords(heading)), c.Work)
 			all = append(all, heading)
 			if len(changes) > 1 && changesFiles(c) {
 				heading = changeSummary(changes)

@@ -29,6 +29,20 @@ func withoutNumberedNames(heading string) string {
 	return strings.Replace(heading, "the repaired a ", "a repaired ", 1)
 }
 
+// An outline says what is done, and leaves it to the steps to say how.
+var (
+	sideWork = regexp.MustCompile(`^(flush the received files to disk|prepare the new .* next to the old data)$`)
+	emptying = regexp.MustCompile(`^rename .* and create an empty directory in its place`)
+	details  = strings.NewReplacer("seqno into grastate.dat, and set safe_to_bootstrap: 1", "seqno", "seqno into grastate.dat", "seqno",
+		", and rename the old one", "")
+)
+
+func isSideWork(c analyze.Command) bool { return sideWork.MatchString(c.Does) }
+
+func inFewerWords(heading string) string {
+	return details.Replace(emptying.ReplaceAllString(heading, "set the data aside"))
+}
+
 // withStateKeys says what an edit of grastate.dat sets. It omits positions, so that the edits of several nodes share a row.
 func withStateKeys(heading string, w *analyze.Work) string {
 	if heading != "edit grastate.dat" || w == nil || len(w.Sets) == 0 {

@@ -48,6 +48,9 @@ func (a Action) AfterTask() string {
 // A Shortcut is a lastwrite command that replaces the steps of a plan.
 type Shortcut struct{ Text, Run string }
 
+// FetchForScript introduces Plan.Fetch.
+const FetchForScript = "For a script, fetch the data files, and plan from the new collection:"
+
 // Shortcuts returns the alternatives to the steps by hand.
 func Shortcuts(p *analyze.Plan) (all []Shortcut) {
 	if p.Code != "" {
@@ -58,6 +61,9 @@ func Shortcuts(p *analyze.Plan) (all []Shortcut) {
 	}
 	if p.Script != "" {
 		all = append(all, Shortcut{"Run the steps below by hand, or generate a script that runs them:", p.Script})
+	}
+	if p.Fetch != "" {
+		all = append(all, Shortcut{FetchForScript, p.Fetch})
 	}
 	return all
 }

@@ -35,6 +35,9 @@ func failsToStart(c *analyze.Cluster, n *analyze.Node) bool {
 	// Beside a node that runs or may bootstrap, it is normal that the others can only join.
 	canLead := func(o *analyze.Node) bool { return o.Running || o.Start.Outcome == analyze.Clean }
 	isOnlyUnsafe := n.Start.Joins || strings.Contains(n.Start.Error, "may not be safe to bootstrap")
+	if isOnlyUnsafe && isForecastOfBootstrap(n) && !bootstraps(&c.Answer, n.Name) { // nobody is to try it
+		return false
+	}
 	return !isOnlyUnsafe || !slices.ContainsFunc(c.Nodes, canLead)
 }
 
@@ -42,6 +45,7 @@ func failsToStart(c *analyze.Cluster, n *analyze.Node) bool {
 func startError(n *analyze.Node) string {
 	message, _, _ := strings.Cut(n.Start.Error, "\n")
 	message, _, _ = strings.Cut(message, ". ")
-	isBootstrap := n.System == "galera" && !n.Standalone // what its forecast is for
-	return prose.Either(isBootstrap, "a bootstrap", "a start") + ` fails with "` + strings.TrimSpace(message) + `"`
+	return prose.Either(isForecastOfBootstrap(n), "a bootstrap", "a start") + ` fails with "` + strings.TrimSpace(message) + `"`
 }
+
+func isForecastOfBootstrap(n *analyze.Node) bool { return n.System == "galera" && !n.Standalone }

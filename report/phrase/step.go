@@ -21,8 +21,9 @@ type Step struct {
 	Check    bool // one goes on only if the answer is what What says
 	Together bool // its nodes do it at the same time
 
-	last  int             // the last number, if Condensed has merged steps
-	sheet *recovery.Sheet // see Typed
+	isContinued bool            // a precondition has interrupted the step, and this is its rest
+	last        int             // the last number, if Condensed has merged steps
+	sheet       *recovery.Sheet // see Typed
 }
 
 // Label returns what outputs print in front of a step.
@@ -44,7 +45,11 @@ func Sequence(list []analyze.Command) []Step {
 		s := &out[len(out)-1]
 		s.Commands = append(s.Commands, c)
 	}
+
+	number := 0
 	for i := range out {
+		out[i].isContinued = out[i].Number > 0 && out[i].Number == number
+		number = max(number, out[i].Number)
 		out[i].What = out[i].summary()
 	}
 	return out
@@ -105,6 +110,9 @@ func (s *Step) Actions() []Action {
 	}
 	if len(out) > 0 && out[0].Text == "" {
 		out[0].Text = prose.Either(s.Commands[0].Task() != "", "Do this by hand.", "Run this.")
+	}
+	if s.isContinued {
+		out[0].Text = "Continue step " + s.Label() + ". " + out[0].Text
 	}
 	for i := range out {
 		if slices.ContainsFunc(out[i].Commands, isNoReturn) {

@@ -8,6 +8,7 @@ import (
 	"github.com/clipperhouse/displaywidth"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/report"
@@ -24,7 +25,7 @@ const (
 // page leaves out. With room, it adds the way to end a doubt.
 func (p *page) answer(c *analyze.Cluster, hasRoom bool) {
 	a := &c.Answer
-	color := map[phrase.Mood]style{phrase.Good: advice, phrase.Doubtful: yellow, phrase.Trap: alarm}[phrase.News(a)]
+	color := newsStyles[phrase.News(a)]
 	if a.Happened != "" {
 		p.para(body, bold, a.Happened)
 	}
@@ -34,16 +35,31 @@ func (p *page) answer(c *analyze.Cluster, hasRoom bool) {
 	if losses := phrase.Losses(a); losses != "" {
 		p.para(body, color, losses)
 	}
+	p.qualifications(c, hasRoom)
+	p.forbid(lists.Map(a.Never, func(never analyze.Command) string { return phrase.Forbidden(&never) }))
+}
+
+var newsStyles = map[phrase.Mood]style{phrase.Good: advice, phrase.Doubtful: yellow, phrase.Trap: alarm}
+
+// qualifications writes what follows the loss.
+func (p *page) qualifications(c *analyze.Cluster, hasRoom bool) {
 	p.objectLosses(c)
 	if remedy := phrase.Remedy(c); remedy != "" && hasRoom {
 		p.para(body, plain, remedy)
 	}
+	p.restoreRows(c)
+	p.caveats(c)
+}
+
+func (p *page) restoreRows(c *analyze.Cluster) {
 	for _, row := range phrase.AnswerRestoreRows(c) {
 		p.entry(body, piece{bold, row.Kind}, len("left out")+2, plain, row.Text)
 	}
-	p.caveats(c)
-	for i := range a.Never {
-		said := phrase.Forbidden(&a.Never[i])
+}
+
+// forbid writes NEVER lines.
+func (p *page) forbid(lines []string) {
+	for _, said := range lines {
 		if !slices.Contains(p.never, said) { // a host can be in several clusters
 			p.never = append(p.never, said)
 			p.entry(body, piece{alarm, "NEVER"}, len("NEVER")+2, red, said)

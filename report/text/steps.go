@@ -44,13 +44,18 @@ func Steps(w io.Writer, d *report.Document, o Options) error {
 // beforeSteps writes what the steps lose, what must never be done beside them, and the other warnings.
 func (p *page) beforeSteps(c *analyze.Cluster) {
 	first := phrase.Losses(&c.Answer)
-	for i := range c.Answer.Never {
-		first += " NEVER " + phrase.Forbidden(&c.Answer.Never[i])
+	if phrase.News(&c.Answer) == phrase.Trap { // it has no loss yet, and its headline is the warning
+		first = phrase.Headline(&c.Answer)
+	}
+	for _, rule := range phrase.Rules(c.Answer.Never) {
+		first += " NEVER " + rule
 	}
 	if first != "" {
 		p.para(0, bold, strings.TrimSpace(first))
 	}
 
+	p.objectLosses(c)
+	p.restoreRows(c)
 	for _, caveat := range c.Caveats {
 		p.para(0, yellow, caveat.Text)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
@@ -22,7 +23,6 @@ const (
 	withoutWarnings
 	withoutForecasts // what a start fails with if nothing is done
 	withoutRemedy
-	withoutRepairOffer
 	withFewBlankLines
 	withShortSteps // the outline loses its checks, and commands their reasons; the script and the typed steps have them
 	withoutEvidence
@@ -64,13 +64,16 @@ func layouts(c *analyze.Cluster) (all []layout) {
 	}
 	if !hasOutline(c) {
 		add(layout{showsCommands: true}, withoutNodes)
+		if !phrase.IsUndecided(&c.Answer) && len(c.Plans) > 0 {
+			add(layout{showsOutline: true}, withoutNodes)
+		}
 		return all
 	}
 
-	if onlyStartsServers(&c.Answer) && c.Plans[0].Code == "" {
+	if isPlainStart(&c.Answer) && c.Plans[0].Code == "" {
 		add(layout{showsCommands: true}, withoutEvidence)
 	}
-	add(layout{showsOutline: true}, withoutEvidence)
+	add(layout{showsOutline: true}, withoutBlankLines)
 	add(layout{}, withoutNodes)
 	return all
 }
@@ -80,8 +83,11 @@ func hasOutline(c *analyze.Cluster) bool {
 	return !phrase.IsUndecided(&c.Answer) && len(c.Plans) > 0 && c.Plans[0].See != ""
 }
 
-func onlyStartsServers(a *analyze.Answer) bool {
-	return !slices.ContainsFunc(slices.Concat(a.Now, a.Then), func(c analyze.Command) bool { return c.Changes || c.Repairs })
+// isPlainStart reports whether the steps change no file, and each command takes one line.
+func isPlainStart(a *analyze.Answer) bool {
+	return !slices.ContainsFunc(slices.Concat(a.Now, a.Then), func(c analyze.Command) bool {
+		return c.Changes || c.Repairs || strings.Contains(strings.TrimSpace(recovery.Pasted(c)), "\n")
+	})
 }
 
 func (p *page) laidOut(c *analyze.Cluster, title string, l layout) {
@@ -95,7 +101,7 @@ func (p *page) laidOut(c *analyze.Cluster, title string, l layout) {
 	}
 	p.para(0, dim, title)
 	p.blank()
-	p.answer(c, l.density < withoutRemedy)
+	p.opening(c, l)
 	omittedNotices := p.summaryNotices(c, l)
 	p.quotes(phrase.Quotes(c, false), phrase.Lead)
 	for _, row := range phrase.StartEvidence(c, false) {
@@ -121,10 +127,33 @@ func (p *page) laidOut(c *analyze.Cluster, title string, l layout) {
 		p.outline(c, l)
 	}
 	section()
+	if !l.showsCommands && showsWayOut(c) {
+		p.para(0, plain, c.Plans[0].WayOut)
+	}
 	p.nextCommands(c, l)
 	p.blank()
-	p.para(0, dim, p.lastLine(omitted, !l.showsCommands && c.Plans[0].Script != ""))
+	p.para(0, dim, p.lastLine(omitted, !l.showsCommands && (c.Plans[0].See == "" || nextCommand(&c.Plans[0]).Run != c.Plans[0].See)))
 }
+
+// opening is the answer without what the rest of a summary repeats.
+func (p *page) opening(c *analyze.Cluster, l layout) {
+	a := &c.Answer
+	write := func(s style, sentences ...string) {
+		if text := strings.TrimSpace(strings.Join(sentences, " ")); text != "" {
+			p.para(body, s, text)
+		}
+	}
+
+	color := newsStyles[phrase.News(a)]
+	write(bold, a.Happened)
+	write(color, prose.Either(l.showsOutline, phrase.AdviceBesideSteps(c), phrase.Advice(a)))
+	write(color, phrase.WroteLast(c), phrase.Losses(a))
+	p.qualifications(c, l.density < withoutRemedy)
+	p.forbid(phrase.Rules(a.Never))
+}
+
+// showsWayOut reports whether the plan has a fallback of its own. A ticket code leads to a page that has it.
+func showsWayOut(c *analyze.Cluster) bool { return c.Plans[0].WayOut != "" && c.Plans[0].Code == "" }
 
 // summaryNotices writes the notices of the procedure that a layout has room for, and counts the other warnings.
 // Commands never appear without all warnings of their plan.
@@ -133,7 +162,8 @@ func (p *page) summaryNotices(c *analyze.Cluster, l layout) (omitted int) {
 		switch plan := &c.Plans[0]; {
 		case text == plan.Procedure.WayOut && plan.WayOut == "": // the usual advice is printed with the full steps
 		case slices.Contains(plan.Procedure.Advice, text): // and so are optional precautions
-		case text == plan.WayOut && plan.Code == "", l.showsCommands, l.density < withoutNotices: // a ticket code leads to a page that has it
+		case text == plan.WayOut && !l.showsCommands && showsWayOut(c): // it follows the steps
+		case l.showsCommands, l.density < withoutNotices:
 			p.notices([]string{text})
 		default:
 			omitted++
@@ -164,16 +194,23 @@ func (p *page) findingTitles(c *analyze.Cluster, d density, omittedWarnings int)
 	}
 	p.titles(c, errors)
 
-	warnings := lists.Where(phrase.Topics(c.Findings), func(t phrase.Topic) bool { return t.Severity == analyze.Warning })
-	if d < withoutWarnings {
-		p.titles(c, warnings)
-	} else {
-		omittedWarnings += len(warnings)
-	}
+	warnings := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Severity == analyze.Warning })
+	shown := phrase.Topics(lists.Where(warnings, func(f analyze.Finding) bool {
+		isInHeadline := f.Lead != ""
+		return !isInHeadline && (d < withoutWarnings && len(errors) == 0 || d < withoutNodes && explainsReplacement(c, f.Node))
+	}))
+	p.titles(c, shown)
+	omittedWarnings += len(phrase.Topics(warnings)) - len(shown)
 	if omittedWarnings > 0 {
 		rest = append(rest, prose.Count(omittedWarnings, "warning"))
 	}
 	return prose.Join(append(rest, "all details"))
+}
+
+// explainsReplacement reports whether only warnings say why the plan replaces the data of a node.
+func explainsReplacement(c *analyze.Cluster, node string) bool {
+	isError := func(f analyze.Finding) bool { return f.Node == node && f.Severity == analyze.Error }
+	return hasOutline(c) && c.Plans[0].FateOf(node).IsReplaced() && !slices.ContainsFunc(c.Findings, isError)
 }
 
 // outline writes one line for each step.
@@ -218,31 +255,20 @@ func (p *page) nextCommands(c *analyze.Cluster, l layout) {
 		return
 	}
 	p.save(a)
-	plan := &c.Plans[0]
-	if plan.Code != "" {
-		p.shortcut(phrase.Shortcuts(plan)[0])
-		return
-	}
-	if plan.Repair != "" && l.density < withoutRepairOffer {
-		p.shortcut(phrase.Shortcuts(plan)[0])
-	}
-	if plan.Script != "" {
-		p.shortcut(phrase.Shortcut{Text: "Write a script that checks each host" + scriptPromises(&plan.Procedure) + ":", Run: plan.Script})
-	}
-	if plan.Script == "" {
-		p.shortcut(phrase.Shortcut{Text: "To print the commands, and type them yourself:", Run: plan.See})
+	if next := nextCommand(&c.Plans[0]); next.Run != "" {
+		p.shortcut(next)
 	}
 }
 
-// scriptPromises continues the offer of a script with how far it can be undone.
-func scriptPromises(p *analyze.Procedure) string {
-	final := lists.First(p.Commands, func(c analyze.Command) bool { return c.NoReturn })
-	isStop := final.Work != nil && final.Work.Server == analyze.Stops
+// nextCommand returns the shortest way to execute a plan.
+func nextCommand(plan *analyze.Plan) phrase.Shortcut {
 	switch {
-	case isStop && p.NoReturn == 1:
-		return " and asks"
-	case final.LetsServerWrite() && !isStop:
-		return ", asks, and can undo until a server starts"
+	case plan.Code != "":
+		return phrase.Shortcuts(plan)[0]
+	case plan.Script != "":
+		return phrase.Shortcut{Text: "Write a script that checks each host, asks, and runs the steps:", Run: plan.Script}
+	case plan.Fetch != "":
+		return phrase.Shortcut{Text: phrase.FetchForScript, Run: plan.Fetch}
 	}
-	return ", asks, and can undo" + prose.If(p.NoReturn > 0, " until step %d begins", p.NoReturn)
+	return phrase.Shortcut{Text: "To print the commands, and type them yourself:", Run: plan.See}
 }

@@ -72,6 +72,7 @@ func (d *Draft) build(a *account) analyze.Plan {
 		return p
 	}
 	p.Title, p.Does, p.Start = d.Title.compose(a.fixTitles(), replaced)
+	p.Routine = d.Title.routine(a.fixTitles(), replaced)
 	p.Never = slices.Concat(d.Never, recovery.Commands(a.forbidden), d.forbidEarlyStarts(replaced, a.forbidden))
 	fixes := slices.Concat(a.fixes, a.manualFixes)
 	p.NeedsServer = slices.ContainsFunc(fixes, func(fix check.Problem) bool { return fix.NeedsServer })

@@ -20,7 +20,10 @@ type Title struct {
 	After     []string // and for what follows it
 	Later     []string // for the preparation of Draft.Joiners, which precedes the last clause of After
 	Unchanged string   // follows a start that needs no preparation: " as they are"
+	Sequel    string   // further instructions, with their own punctuation
 	Suffix    string   // with its own punctuation
+
+	IsRoutine bool // the clauses and Sequel say no more than the steps and the NEVER lines
 }
 
 // compose returns the title, and its two halves if something precedes the last clause.
@@ -50,10 +53,21 @@ func (t Title) compose(fixes []string, replaced []replacement) (title, preparati
 	}
 	text = prose.If(t.Lead != "", "%s. ", t.Lead) + text
 	if last == 0 {
-		return text + t.Unchanged + t.Suffix, "", ""
+		return text + t.Unchanged + t.Sequel + t.Suffix, "", ""
 	}
-	start = ", then " + clauses[last] + t.Suffix
+	start = ", then " + clauses[last] + t.Sequel + t.Suffix
 	return text + start, text, start
+}
+
+// routine returns analyze.Plan.Routine. A fix is news, and may share a sentence with the clauses.
+func (t Title) routine(fixes []string, replaced []replacement) string {
+	if !t.IsRoutine || len(fixes) > 0 {
+		return ""
+	}
+
+	t.Lead, t.Condition, t.Suffix = "", "", ""
+	text, _, _ := t.compose(nil, replaced)
+	return text
 }
 
 // A replacement is a group of nodes whose data is discarded in the same way.

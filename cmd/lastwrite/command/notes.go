@@ -44,9 +44,6 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 	line("created by %s; plan.json lists every step", f.Tool)
 	line("")
 
-	if a.hasStepsInPlace(&f.Plan) {
-		noteStepsInPlace(line, &f.Plan)
-	}
 	if losses := f.Plan.StatedLosses(); len(losses) > 0 {
 		line("DATA LOSS")
 		for _, l := range losses {
@@ -58,12 +55,17 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 		line("")
 	}
 	procedure := f.Plan.Installed()
-	if notices := phrase.Notices(procedure); len(notices) > 0 {
+	never := lists.Map(phrase.Rules(f.Plan.Never), func(rule string) string { return "NEVER " + rule })
+	if notices := append(never, phrase.Notices(procedure)...); len(notices) > 0 {
 		line("READ FIRST")
 		for _, w := range notices {
 			line("  - %s", w)
 		}
 		line("")
+	}
+
+	if a.hasStepsInPlace(&f.Plan) {
+		noteStepsInPlace(line, &f.Plan)
 	}
 
 	d := newDelivery(&f.Plan, out, a.isOnOwnHost(f))

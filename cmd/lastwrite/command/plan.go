@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -125,7 +126,7 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	}
 	printSubstitute(env, c, p, o.Choose)
 	from := a.subject().BundleWithoutData(p.Steps)
-	printPlan(env, p, o.Output, a.subject().Repairs(p, o.request(args), a.directories(), o.Output, "NEW"))
+	printPlan(env, c, p, o.Output, a.subject().Repairs(p, o.request(args), a.directories(), o.Output, "NEW"))
 	if p.EmbedsDatabase {
 		printFolded(env, "", escape.Text(o.Output)+" contains the entire database, including any secrets. Do not attach it to tickets.")
 	}
@@ -204,9 +205,12 @@ func (a *analysis) identify(node, file string) (repair.Digest, error) {
 }
 
 // printPlan sums up what the plan does.
-func printPlan(env Env, p *analyze.Plan, file string, repairs []analyze.Command) {
+func printPlan(env Env, c *analyze.Cluster, p *analyze.Plan, file string, repairs []analyze.Command) {
 	w := env.Stdout
 	printFolded(env, "", escape.Text(p.Title))
+	if len(p.StatedLosses()) == 0 {
+		printFolded(env, "", escape.Text(lossSentence(c, p)))
+	}
 	printCosts(env, p)
 	if len(p.Steps) == 0 {
 		fmt.Fprintf(w, "\nwritten to %s; it creates no directories. To see the steps for the hosts:\n  %s\n", escape.Text(file), escape.Text(p.See))
@@ -221,6 +225,10 @@ func printPlan(env Env, p *analyze.Plan, file string, repairs []analyze.Command)
 	}
 }
 
+func lossSentence(c *analyze.Cluster, p *analyze.Plan) string {
+	return phrase.Losses(&analyze.Answer{Loses: recovery.LossesOf(c, p)})
+}
+
 func lossText(l analyze.Loss) string {
 	text := phrase.Loss(&l)
 	if l.Node == "" {
@@ -233,6 +241,9 @@ func lossText(l analyze.Loss) string {
 func printCosts(env Env, p *analyze.Plan) {
 	for _, l := range p.StatedLosses() {
 		printFolded(env, "  loses  ", escape.Text(lossText(l)))
+	}
+	for _, rule := range phrase.Rules(p.Procedure.Never) {
+		printFolded(env, "  NEVER  ", escape.Text(rule))
 	}
 	for _, t := range planNotes(p.Installed()) {
 		printFolded(env, "  note   ", escape.Text(t))

@@ -118,8 +118,14 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	if len(p.Loses) == 0 && p.Restore.Explains(p.Unproven) {
 		losses = []string{recovery.LossesOf(c, p).Amount}
 	}
+	if len(losses) == 0 {
+		printFolded(env, "", escape.Text(r.Labels.In(lossSentence(c, p))))
+	}
 	for _, text := range losses {
 		printFolded(env, "  loses  ", escape.Text(r.Labels.In(text)))
+	}
+	for _, rule := range phrase.Rules(p.Never) {
+		printFolded(env, "  NEVER  ", escape.Text(r.Labels.In(rule)))
 	}
 	for _, t := range planNotes(p.Followed()) {
 		printFolded(env, "  note   ", escape.Text(r.Labels.In(t)))

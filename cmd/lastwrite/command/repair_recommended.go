@@ -11,7 +11,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report/escape"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // repairRecommended is repair without a plan file.
@@ -53,7 +52,7 @@ func repairRecommended(ctx context.Context, env Env, args []string, o *repairOpt
 	}
 	printSubstitute(env, c, p, o.Choose)
 	printFolded(env, "", escape.Text(p.Title))
-	printFolded(env, "", escape.Text(phrase.Losses(&analyze.Answer{Loses: recovery.LossesOf(c, p)})))
+	printFolded(env, "", escape.Text(lossSentence(c, p)))
 	printCosts(env, p)
 	for _, run := range p.Save {
 		fmt.Fprintf(env.Stdout, "  save   %s\n", escape.Text(run))

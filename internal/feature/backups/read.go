@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
@@ -132,7 +133,8 @@ func (b *Backup) ReadDump(ctx context.Context) {
 		})
 	}
 	if _, isOfMachine := errors.AsType[*fs.PathError](err); isOfMachine || source.IsLimit(err) {
-		b.Fault = &inventory.Defect{Text: "the SQL dump cannot be read here (" + err.Error() + "); pass a readable, decompressed copy", IsLimit: true}
+		remedy := prose.Either(errors.Is(err, fs.ErrPermission), "run with sudo", "pass a readable, decompressed copy")
+		b.Fault = &inventory.Defect{Text: "the SQL dump cannot be read here (" + err.Error() + "); " + remedy, IsLimit: true}
 	} else if err != nil {
 		b.Fault = &inventory.Defect{Text: "the SQL dump is incomplete: the file is truncated or damaged (" + err.Error() + ")"}
 	}

@@ -107,7 +107,15 @@ func (k *conclusion) withdrawOffers(c *analyze.Cluster) {
 		if k.BundleWithoutData(p.Steps) != nil || slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.Running }) {
 			p.Repair = ""
 		}
-		if recovery.TakesCopies(p) && k.BundleWithoutData(k.ScriptSteps(p)) != nil {
+		if p.Script == "" || !recovery.TakesCopies(p) {
+			continue
+		}
+
+		steps := k.ScriptSteps(p)
+		if b := k.BundleWithoutData(steps); b != nil {
+			if b.Origin != nil {
+				p.Fetch = b.Origin.RecollectLine(steps)
+			}
 			p.Script = ""
 		}
 	}

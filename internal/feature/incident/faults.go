@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
 // A fault says in an operator's words what some errors have in common. Their titles and details follow on the page.
@@ -32,7 +33,7 @@ var faults = []fault{
 	newFault("dropped a damaged part of its log at an earlier start", "dropped damaged parts of their logs at an earlier start", "LWC027"),
 	newFault("has a damaged snapshot", "have damaged snapshots", "LWC032 LWC034 LWC036 LWC039"),
 	newFault("has damaged Raft metadata", "have damaged Raft metadata", "LWC001 LWC002 LWC003 LWC008"),
-	newFault("has lost its Raft metadata", "have lost their Raft metadata", "LWC005 LWW037"),
+	newFault("has lost its Raft metadata", "have lost their Raft metadata", "LWC004 LWC005 LWW037"),
 	newFault("has a damaged redo log", "have damaged redo logs", "LWG026"),
 	newFault("has a damaged binlog", "have damaged binlogs", "LWM011"),
 	newFault("has a table that does not load", "have tables that do not load", "LWM017"),
@@ -42,7 +43,11 @@ var faults = []fault{
 	newFault("has damaged or incomplete smartengine files", "have damaged or incomplete smartengine files", "LWW040 LWW041 LWW043"),
 	newFault("has different data than another replica at the same index", "have different data than another replica at the same index", "LWC041"),
 	newFault("has a file that stops the application from starting", "have files that stop the application from starting", "LWC054"),
+	newFault("has a missing, empty or half-saved manticore.json", "have a missing, empty or half-saved manticore.json", "LWM002"),
 }
+
+// graveWarnings count as faults: the server would start, but a plan repairs them first.
+var graveWarnings = []string{"LWC004", "LWM002"}
 
 var isEmpty = predicate{"has no data", "have no data"}
 
@@ -52,8 +57,11 @@ func faultOf(c *analyze.Cluster, n *analyze.Node) (_ predicate, ok bool) {
 		return isEmpty, true
 	}
 
+	own := lists.Where(c.Findings, func(f analyze.Finding) bool {
+		return f.Node == n.Name && (severityOf(f) == analyze.Error || severityOf(f) == analyze.Warning && slices.Contains(graveWarnings, f.ID))
+	})
 	for _, f := range faults {
-		if slices.ContainsFunc(errorsWithID(c, f.ids...), func(found analyze.Finding) bool { return found.Node == n.Name }) {
+		if slices.ContainsFunc(own, func(found analyze.Finding) bool { return slices.Contains(f.ids, found.ID) }) {
 			return f.predicate, true
 		}
 	}

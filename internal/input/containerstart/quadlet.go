@@ -14,6 +14,7 @@ var unitName = regexp.MustCompile(`^\w[\w@.-]*\.service$`)
 
 // ReadQuadlets returns the database containers that root's Quadlet files define. They exist only while their units run.
 // The keys and the default names are those of podman-systemd.unit(5). Drop-ins are not read, so no option is taken from them.
+// Specifiers have the values that systemd.unit(5) gives them for the system manager.
 func ReadQuadlets(machine fs.FS) (all []Stored) {
 	files, _ := fs.Glob(machine, quadletDir+"/*.container") // the pattern is valid
 	for _, file := range files {
@@ -24,11 +25,10 @@ func ReadQuadlets(machine fs.FS) (all []Stored) {
 			HasImageCommand: true, IsPartial: true,
 		}
 
-		for _, volume := range keys["Volume"] {
-			source, rest, _ := strings.Cut(volume, ":")
-			destination, options, _ := strings.Cut(rest, ":")
-			below, holdsData := dataBelowMount[path.Clean(destination)]
-			if !holdsData || strings.Contains(","+options+",", ",ro,") || !unitName.MatchString(d.Unit) {
+		for _, m := range keys.mounts() {
+			source := strings.NewReplacer("%%", "%", "%h", "/root", "%S", "/var/lib", "%N", strings.TrimSuffix(d.Unit, ".service")).Replace(m.source)
+			below, holdsData := dataBelowMount[path.Clean(m.destination)]
+			if !holdsData || m.isReadOnly || source == "" || !unitName.MatchString(d.Unit) {
 				continue
 			}
 
@@ -55,13 +55,43 @@ func (k unitKeys) last(key string) string {
 	return ""
 }
 
+type unitMount struct {
+	source, destination string
+	isReadOnly          bool
+}
+
+// mounts returns the values of Volume= and Mount=. They are those of --volume and --mount in podman-run(1).
+func (k unitKeys) mounts() (all []unitMount) {
+	for _, volume := range k["Volume"] {
+		source, rest, _ := strings.Cut(volume, ":")
+		destination, options, _ := strings.Cut(rest, ":")
+		all = append(all, unitMount{source, destination, strings.Contains(","+options+",", ",ro,")})
+	}
+
+	for _, mount := range k["Mount"] {
+		o := map[string]string{}
+		for option := range strings.SplitSeq(mount, ",") {
+			key, value, hasValue := strings.Cut(option, "=")
+			if !hasValue {
+				value = "true"
+			}
+			o[key] = value
+		}
+		if o["type"] == "bind" || o["type"] == "volume" {
+			isReadOnly := cmp.Or(o["ro"], o["readonly"]) == "true"
+			all = append(all, unitMount{cmp.Or(o["source"], o["src"]), cmp.Or(o["destination"], o["dst"], o["target"]), isReadOnly})
+		}
+	}
+	return all
+}
+
 func readUnitFile(machine fs.FS, file string) unitKeys {
 	text, _ := fs.ReadFile(machine, file) // an unreadable file defines nothing
 	keys := unitKeys{}
 	for line := range strings.Lines(string(text)) {
 		key, value, _ := strings.Cut(line, "=")
 		key = strings.TrimSpace(key)
-		keys[key] = append(keys[key], strings.TrimSpace(value))
+		keys[key] = append(keys[key], strings.Trim(strings.TrimSpace(value), `"`))
 	}
 	return keys
 }

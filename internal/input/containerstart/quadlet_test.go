@@ -24,6 +24,16 @@ func TestQuadletsOwnTheirVolumes(t *testing.T) {
 	assert.Empty(t, ReadQuadlets(withQuadlet("#Volume=a:/var/lib/mysql\nVolume=b:/var/lib/mysql:Z,ro\nVolume=c:/data")))
 }
 
+func TestQuadletMountsInOtherNotations(t *testing.T) {
+	for _, line := range []string{
+		`Volume="/root/db1:/var/lib/mysql"`, "Volume=%h/%N:/var/lib/mysql",
+		"Mount=type=bind,source=/root/db1,destination=/var/lib/mysql", `Mount="type=bind,src=%h/db1,target=/var/lib/mysql,ro=false"`,
+	} {
+		assert.NotNil(t, OnHost(withQuadlet(line), "/root/db1"), line)
+	}
+	assert.Empty(t, ReadQuadlets(withQuadlet("Mount=type=tmpfs,dst=/var/lib/mysql\nMount=type=bind,src=/a,dst=/var/lib/mysql,ro")))
+}
+
 func TestTheLabelOfPodmanComposeNamesNoOwner(t *testing.T) {
 	for label, unit := range map[string]string{"db1.service": "db1.service", "podman-compose@shop.service": "", "-H.service": ""} {
 		assert.Equal(t, unit, Config{Labels: map[string]string{"PODMAN_SYSTEMD_UNIT": label}}.Definition("db", nil).Unit)
