@@ -41,6 +41,12 @@ func WroteLast(c *analyze.Cluster) string {
 		if !isFinal || slices.Contains(v.MostRecent, n.Name) != (n.Position.Index == highest) {
 			return ""
 		}
+
+		// View changes have seqnos too. A node that lacks a write has a NEVER line.
+		lacksWrites := slices.ContainsFunc(c.Answer.Never, func(never analyze.Command) bool { return never.On(n.Name) })
+		if c.Units.Bootstrap && n.Position.Index < highest && !lacksWrites {
+			return ""
+		}
 	}
 	return prose.Join(lists.Map(v.MostRecent, prose.Name)) + " wrote last."
 }

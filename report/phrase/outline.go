@@ -136,7 +136,7 @@ func (s *Step) outline() OutlineRow {
 
 	var all, brief []string
 	hasMainWork := len(lists.Where(s.Commands, isSideWork)) < len(s.Commands)
-	changes := lists.Where(s.Commands, changesFiles)
+	changes := lists.Where(s.Commands, func(c analyze.Command) bool { return changesFiles(c) && !isSideWork(c) })
 	for _, a := range s.Actions() {
 		for i, heading := range headingsOf(a.Commands) {
 			c := a.Commands[i]

@@ -49,3 +49,27 @@ func TestOutlineWithoutChecksSkipsNoNumber(t *testing.T) {
 	require.Len(t, rows, 1)
 	assert.Equal(t, "1-2", rows[0].Number())
 }
+
+func TestInterruptedStepIsMarkedAsContinued(t *testing.T) {
+	steps := phrase.Sequence([]analyze.Command{
+		{Node: "n1", Run: "true", Does: "stop the service", Step: 1},
+		{Run: "true", Repairs: true},
+		{Node: "n1", Run: "true", Does: "start the service", Step: 1},
+	})
+	require.Len(t, steps, 3)
+	assert.NotContains(t, steps[0].What, "continue")
+	assert.Contains(t, steps[2].What, "continue step 1")
+	assert.Contains(t, phrase.Outline(steps)[2].What, "continued")
+}
+
+func TestAdviceBesideStepsKeepsConditions(t *testing.T) {
+	for headline, want := range map[string]string{
+		"Bootstrap n1.":                        "",
+		"A disk is full. Bootstrap n1. Hurry.": "A disk is full. Hurry.",
+		"If all are down, bootstrap n1.":       "If all are down, follow the steps below.",
+		"Bootstrap n1, but not yet.":           "Bootstrap n1, but not yet.",
+	} {
+		c := &analyze.Cluster{Answer: analyze.Answer{Headline: headline}, Plans: []analyze.Plan{{Routine: "Bootstrap n1"}}}
+		assert.Equal(t, want, phrase.AdviceBesideSteps(c))
+	}
+}

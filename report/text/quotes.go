@@ -11,7 +11,7 @@ import (
 
 // fromText writes the answer to logs and status output: the lines that matter, their meaning, and what to do next.
 // It has no table of nodes, because the parts of a text may be any servers.
-func (p *page) fromText(c *analyze.Cluster, title string) {
+func (p *page) fromText(c *analyze.Cluster, title string, isSummary bool) {
 	quotes := phrase.Quotes(c, p.verbose)
 	write := func(q *page, meaning func(string) string) {
 		q.para(0, dim, title)
@@ -32,6 +32,11 @@ func (p *page) fromText(c *analyze.Cluster, title string) {
 		write(p, phrase.Whole)
 	} else {
 		p.isDense = !fits(phrase.Lead)
+		if isSummary && p.try(func(q *page) { q.isDense = true; write(q, phrase.Lead) }) > screen-more {
+			p.shortestFromText(c, title)
+			p.isDense = false
+			return
+		}
 		write(p, phrase.Lead)
 		p.isDense = false
 	}
@@ -51,8 +56,8 @@ func (p *page) fromText(c *analyze.Cluster, title string) {
 func (p *page) quotes(list []analyze.QuotedLine, meaning func(string) string) {
 	for _, q := range list {
 		p.entry(body, piece{cyan, ">"}, 3, cyan, strings.TrimSpace(phrase.Origin(q)+` "`+q.Text+`"`))
-		if q.Meaning != "" {
-			p.para(body+3, plain, meaning(q.Meaning))
+		if text := meaning(q.Meaning); text != "" {
+			p.para(body+3, plain, text)
 		}
 	}
 }
@@ -73,4 +78,14 @@ func (p *page) unquotedFindings(c *analyze.Cluster) {
 	for _, t := range phrase.Topics(lists.Where(c.Findings, isUnquoted)) {
 		p.title(&t, "")
 	}
+}
+
+// shortestFromText keeps the answer in view: it has no blank lines, and leaves the meanings of the quotes to -v.
+func (p *page) shortestFromText(c *analyze.Cluster, title string) {
+	p.para(0, dim, title)
+	p.answer(c, false)
+	p.quotes(phrase.Quotes(c, false), func(string) string { return "" })
+	p.unquotedFindings(c)
+	p.way(c, phrase.AnswerNotices(c))
+	p.para(0, dim, p.lastLine("what the quotes mean, and all details", false))
 }

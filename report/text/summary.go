@@ -28,6 +28,7 @@ const (
 	withoutEvidence
 	withoutSideDetails
 	withOneError
+	withoutCaption // of the command that writes the script
 	withoutBlankLines
 	withoutNodes
 )
@@ -190,7 +191,10 @@ func (p *page) findingTitles(c *analyze.Cluster, d density, omittedWarnings int)
 	errors := errorTopics(c)
 	if d >= withOneError && len(errors) > 1 {
 		rest = append(rest, prose.Count(len(errors)-1, "more error"))
-		errors = errors[:1]
+		isNews := func(t phrase.Topic) bool {
+			return !slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == t.ID && f.Lead != "" })
+		}
+		errors = append(lists.Where(errors, isNews), errors[0])[:1]
 	}
 	p.titles(c, errors)
 
@@ -240,7 +244,9 @@ func (p *page) outline(c *analyze.Cluster, l layout) {
 	for i, r := range rows {
 		column := numberCells + hostCells
 		mark := prose.If(r.IsNoReturn, " (no undo)")
-		what := prose.Either(displaywidth.String(r.What+mark) <= p.width-body-column, r.What, r.Brief) + mark
+		height := func(text string) int { return len(Wrap(escape.Text(text+mark), p.width-body-column)) }
+		hasRoom := height(r.What) <= height(r.Brief) || height(r.What) <= 2 && l.density < withShortSteps
+		what := prose.Either(hasRoom, r.What, r.Brief) + mark
 		p.entry(body, piece{bold, pad(r.Number(), numberCells) + hosts[i]}, column, plain, what)
 	}
 }
@@ -255,7 +261,11 @@ func (p *page) nextCommands(c *analyze.Cluster, l layout) {
 		return
 	}
 	p.save(a)
-	if next := nextCommand(&c.Plans[0]); next.Run != "" {
+	switch next := nextCommand(&c.Plans[0]); {
+	case next.Run == "":
+	case next.Run == c.Plans[0].Script && l.density >= withoutCaption:
+		p.shell(next.Run)
+	default:
 		p.shortcut(next)
 	}
 }

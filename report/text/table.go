@@ -58,6 +58,7 @@ func (p *page) table(indent int, header []string, rows [][]piece, keep int) {
 	p.err = errors.Join(p.err, t.Render())
 	for line := range strings.Lines(buf.String()) {
 		p.buf.WriteString(blanks(indent) + trimEnd(line) + "\n")
+		p.rows++
 	}
 }
 

@@ -56,7 +56,7 @@ func Render(w io.Writer, d *report.Document, o Options) error {
 		c := &d.Clusters[i]
 		title := phrase.Cluster(c, len(d.Clusters) > 1)
 		if c.FromText {
-			p.fromText(c, title)
+			p.fromText(c, title, isSummary)
 			continue
 		}
 		if !o.Verbose {

@@ -62,3 +62,13 @@ func TestUnrelatedHistoriesAreComparedByRows(t *testing.T) {
 	assert.Contains(t, a.Headline, "cannot be counted")
 	assert.Regexp(t, "^lastwrite diff .* --tables$", a.Now[0].Run)
 }
+
+func TestPageHasTheFactThatDecidesThePlan(t *testing.T) {
+	fixtures.FullTier(t)
+	for fact, given := range map[string]*fixtures.Case{
+		"node2: The redo log is missing":            fixtures.Field(t, "galera", "m105-redo-log-deleted"),
+		"All 3 nodes have lost their Raft metadata": fixtures.Open(t, "cowsql", "metadata-both-missing"),
+	} {
+		assert.Contains(t, words(rendered(t, analyseTest(t, nodeArguments(given)).document, "text", true)), fact)
+	}
+}

@@ -56,8 +56,8 @@ var notWords = regexp.MustCompile(`<[^>]*>|[^\pL\pN]+`)
 func lettersOf(text string) string { return notWords.ReplaceAllString(html.UnescapeString(text), "") }
 
 // verdictOf returns the sentences that no output may omit.
-func verdictOf(d *report.Document, c *analyze.Cluster) []string {
-	all := []string{c.Answer.Happened, phrase.Advice(&c.Answer), phrase.Losses(&c.Answer)}
+func verdictOf(d *report.Document, c *analyze.Cluster, advice string) []string {
+	all := []string{c.Answer.Happened, advice, phrase.Losses(&c.Answer)}
 	all = append(all, lists.Map(c.Caveats, func(x analyze.Caveat) string { return x.Text })...)
 	return lists.Map(all, func(sentence string) string { return lettersOf(report.LabelsOf(d).In(sentence)) })
 }
@@ -69,7 +69,7 @@ func assertSameInAllFormats(t *testing.T, d *report.Document) {
 
 	for _, format := range []string{"text", "markdown", "html"} {
 		beforeDetails, _, _ := strings.Cut(rendered(t, d, format, false), "<details")
-		for _, sentence := range verdictOf(d, &d.Clusters[0]) {
+		for _, sentence := range verdictOf(d, &d.Clusters[0], phrase.Advice(a)) {
 			assert.Contains(t, lettersOf(beforeDetails), sentence, format)
 		}
 	}
@@ -84,7 +84,8 @@ func assertEndsInVerdict(t *testing.T, d *report.Document, dir string) {
 	}
 	visible := strings.Join(lines, "")
 	c := &d.Clusters[len(d.Clusters)-1]
-	for _, sentence := range verdictOf(d, c) {
+	advice := prose.Either(outlineRow.MatchString(visible), phrase.AdviceBesideSteps(c), phrase.Advice(&c.Answer))
+	for _, sentence := range verdictOf(d, c, advice) {
 		assert.Contains(t, lettersOf(visible), sentence, visible)
 	}
 	steps := slices.Concat(c.Answer.Now, c.Answer.Then)

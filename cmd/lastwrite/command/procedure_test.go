@@ -112,7 +112,10 @@ func assertReports(t *testing.T, a *analysis, p *analyze.Plan) {
 		return b.String()
 	}
 	assertRendered(t, rendered(text.Render(&b, d, text.Options{})), textHeading, p.Commands, warnings)
-	assertRendered(t, rendered(text.Steps(&b, d, text.Options{})), textHeading, p.Commands, warnings)
+	steps := rendered(text.Steps(&b, d, text.Options{}))
+	assertRendered(t, steps, textHeading, p.Commands, warnings)
+	first := lists.Map(append(phrase.Rules(c.Answer.Never), phrase.Losses(&c.Answer)), report.LabelsOf(d).In)
+	assertRendered(t, textHeading.Split(steps, 2)[0], textHeading, nil, first)
 	assertRendered(t, rendered(html.Render(&b, d)), htmlHeading, p.Commands, warnings)
 	unfolded, _, _ := strings.Cut(rendered(markdown.Render(&b, d)), "<details>")
 	assertRendered(t, unfolded, taskHeading, p.Commands, warnings)
@@ -155,7 +158,7 @@ func assertFiles(t *testing.T, a *analysis, c *analyze.Cluster) {
 		}
 		assertRendered(t, plans[0], scriptHeading, p.Commands, warnings)
 		assert.Contains(t, head, fmt.Sprintf("\nno_return=%d ", p.Procedure.NoReturn))
-		assertRendered(t, screen.String(), scriptHeading, nil, p.Warnings)
+		assertRendered(t, screen.String(), scriptHeading, nil, append(phrase.Rules(p.Never), p.Warnings...))
 	}
 
 	// The notes are written from a plan file.
@@ -167,7 +170,7 @@ func assertFiles(t *testing.T, a *analysis, c *analyze.Cluster) {
 	require.NoError(t, err)
 
 	notes := string(notesText(f, a, "out"))
-	assertRendered(t, notes, notesHeading, p.Installed().Commands, p.Warnings)
+	assertRendered(t, notes, notesHeading, p.Installed().Commands, append(phrase.Rules(f.Plan.Never), p.Warnings...))
 	assert.Equal(t, p.Placement != nil, strings.Contains(notes, "ANOTHER PROCEDURE"))
 }
 

@@ -90,15 +90,16 @@ func assertSummary(t *testing.T, d *report.Document, c analyze.Cluster) {
 	assert.Less(t, rows(page), 24, "the prompt needs a row:\n%s", page)
 
 	assert.NotContains(t, page, "more step", "an outline is whole or absent")
-	if firstStep.MatchString(page) {
-		assert.Contains(t, page, "\n\n", "the outline goes before the blank lines")
+	advice := phrase.Advice(a)
+	if outlineRow.MatchString(page) {
+		advice = phrase.AdviceBesideSteps(&c)
+	} else if !firstStep.MatchString(page) {
+		assert.NotRegexp(t, `step \d|steps below`, words(page))
 	}
 
 	require.NotEmpty(t, a.Happened)
-	parts := []string{phrase.Cluster(&c, false), a.Happened, phrase.Advice(a), phrase.Losses(a)}
-	for i := range a.Never {
-		parts = append(parts, phrase.Forbidden(&a.Never[i]))
-	}
+	parts := []string{phrase.Cluster(&c, false), a.Happened, advice, phrase.Losses(a)}
+	parts = append(parts, phrase.Rules(a.Never)...)
 	rest := words(page)
 	for _, part := range parts {
 		_, after, isInOrder := strings.Cut(rest, words(report.LabelsOf(alone).In(part)))

@@ -224,11 +224,20 @@ func whyOmitted(b *backups.Backup) string {
 		return "this SQL dump has no rows, only the definitions of its tables"
 	case b.IsSplitInArchive():
 		return "the parts of this SQL dump are inside an archive; unpack it, and pass the result"
+	case !b.IsOfWholeServer() && isContinuedByLogs(b):
+		r := b.Series.Point.Replay
+		return fmt.Sprintf("this is a complete SQL dump of %s, not a data directory. The binary logs have %s. To load both into a running server, "+
+			"use the output of lastwrite dump with the same paths and %s", point, prose.Count(r.Transactions, "later transaction"),
+			recovery.Line("--until %s", fmt.Sprintf("%s:%d", r.End.File, r.End.Offset)))
 	case !b.IsOfWholeServer():
 		return fmt.Sprintf("this is a complete SQL dump of %s, not a data directory. Load it into a running server with its client", point)
 	}
 	return fmt.Sprintf("this backup of %s is not used; to restore it, add %s", point, recovery.Line("--choose %s", b.Name)) +
 		prose.If(b.Kind == backups.Copy, ". If it is another member, add --backup=false")
+}
+
+func isContinuedByLogs(b *backups.Backup) bool {
+	return b.Series != nil && b.Series.Point != nil && b.Series.Point.Backup == b && b.Series.Point.Replay.Transactions > 0
 }
 
 func omit(b *backups.Backup) analyze.OmittedBackup {

@@ -280,6 +280,12 @@ func (a *Attempt) stop(state State) {
 }
 
 func (a *Attempt) fail() {
+	// A Raft daemon that waits for its quorum may have to be killed. That completes the operator's stop, and is no fault to fix.
+	if a.Family == "cowsql" && !a.WasUp && a.EndedBy == Operator && (a.State == Stopping || a.State == Stopped) {
+		a.State = Stopped
+		return
+	}
+
 	a.State, a.EndedBy = Failed, cmp.Or(a.EndedBy, Server)
 	if a.WasUp {
 		a.State = Crashed
