@@ -46,7 +46,7 @@ func TestFallbacksOfAJointStart(t *testing.T) {
 			joint := answered(t, analyze.Options{}, lists.Map(staleFirst(t), func(m maker) maker { return m.with(state) })...).Plans[0]
 			require.Equal(t, jointStart, joint.ID)
 			require.Equal(t, []string{"n2", "n3"}, basesOf(joint.Procedure.Fallbacks))
-			assert.Contains(t, joint.WayOut, "If n2 is that member, use --plan continue-from-n3")
+			assert.Contains(t, joint.WayOut, "If n2 does not come up, use --plan continue-from-n3")
 
 			for _, p := range joint.Procedure.Fallbacks {
 				assert.Empty(t, recovery.NoScript(&p))

@@ -154,7 +154,7 @@ func TestGuessedPathIsNamedOnceWithTheSteps(t *testing.T) {
 	nodes := copyNodes(t, "n%d")
 	for line, want := range map[string]int{"analyze": 0, "analyze --steps": 1, "analyze -v": 1, "analyze --steps --host docker": 0} {
 		_, out, _ := cli.Run(t, append(strings.Fields(line), nodes)...)
-		assert.Equal(t, want, strings.Count(string(out), "guess:"), line)
+		assert.Equal(t, want, strings.Count(string(out), "is a guess"), line)
 	}
 
 	c, _ := onlyClusterOf(t, copyNodes(t, "n%d/var/lib/mysql"))
