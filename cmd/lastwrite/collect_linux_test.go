@@ -139,6 +139,20 @@ func TestCollectedDataGivesAScriptWithRepairedFiles(t *testing.T) {
 	assert.NotContains(t, string(listing), "server.key")
 }
 
+func TestReportOfARepairLeadsToItsScript(t *testing.T) {
+	fixtures.FullTier(t)
+	s := newMockSite(t, "cowsql", "closed-segment-checksum-middle", onOwnHost)
+	_, out := s.collect("--path", "data", "--ssh", strings.Join(s.nodes, ","))
+	_, line, isOffered := strings.Cut(out, "\nlastwrite collect --out ")
+	require.True(t, isOffered, out)
+
+	line, _, _ = strings.Cut(line, "\n")
+	again := strings.Fields(line)
+	s.out = again[0]
+	_, out = s.collect(again[1:]...)
+	assert.Contains(t, out, " -o recover.sh")
+}
+
 func TestExtractFromACollection(t *testing.T) {
 	fixtures.FullTier(t)
 	s := newMockSite(t, "galera", "split-brain-isolated-pc-bootstrap", onOwnHost)

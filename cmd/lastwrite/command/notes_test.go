@@ -57,7 +57,7 @@ func TestNotesOfferTheEditInPlaceFirst(t *testing.T) {
 	notes := notesOfStored(t, a, p)
 	assert.Equal(t, 1, assertSendsUsedCopies(t, notes))
 	assert.Contains(t, notes, "NOT SENT, because no step uses this copy: node1.")
-	assert.Regexp(t, `(?s)^ON THE ORIGINAL HOSTS .* --steps\n.* -o recover\.sh\n`, strings.Split(notes, "\n\n")[1])
+	assert.Regexp(t, `(?s)^ON THE ORIGINAL HOSTS .* --steps\n.* -o recover\.sh\n`, strings.Split(notes, "\n\n")[2], "it follows the title and the warnings")
 
 	p.Restore = &analyze.RestoreSummary{}
 	assert.NotContains(t, notesOfStored(t, a, p), "ON THE ORIGINAL HOSTS")
