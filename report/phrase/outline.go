@@ -135,13 +135,13 @@ func (s *Step) outline() OutlineRow {
 	}
 
 	var all, brief []string
-	hasMainWork := len(lists.Where(s.Commands, isSideWork)) < len(s.Commands)
-	changes := lists.Where(s.Commands, func(c analyze.Command) bool { return changesFiles(c) && !isSideWork(c) })
+	hasMainWork := len(lists.Where(s.Commands, onlyStages)) < len(s.Commands)
+	changes := lists.Where(s.Commands, func(c analyze.Command) bool { return changesFiles(c) && !onlyStages(c) })
 	for _, a := range s.Actions() {
 		for i, heading := range headingsOf(a.Commands) {
 			c := a.Commands[i]
 			heading = cmp.Or(heading, prose.Clause(strings.TrimSuffix(Lead(sentence(cmp.Or(c.Task(), c.Why))), ".")))
-			if heading == "" || hasMainWork && isSideWork(c) {
+			if heading == "" || hasMainWork && onlyStages(c) {
 				continue
 			}
 			heading = withStateKeys(withoutNumberedNames(inFewerWords(heading)), c.Work)

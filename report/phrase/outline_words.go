@@ -31,13 +31,18 @@ func withoutNumberedNames(heading string) string {
 
 // An outline says what is done, and leaves it to the steps to say how.
 var (
-	sideWork = regexp.MustCompile(`^(flush the received files to disk|prepare the new .* next to the old data)$`)
 	emptying = regexp.MustCompile(`^rename .* and create an empty directory in its place`)
 	details  = strings.NewReplacer("seqno into grastate.dat, and set safe_to_bootstrap: 1", "seqno", "seqno into grastate.dat", "seqno",
-		", and rename the old one", "")
+		", and rename the old one", "", "flush the received files to disk", "flush to disk")
 )
 
-func isSideWork(c analyze.Command) bool { return sideWork.MatchString(c.Does) }
+const stagedSuffix = ".recovery-staged"
+
+// onlyStages reports whether a command prepares a repaired file that a later one installs.
+func onlyStages(c analyze.Command) bool {
+	w := c.Work
+	return w != nil && w.Takes != "" && len(w.Files) == 1 && strings.HasSuffix(w.Files[0], stagedSuffix)
+}
 
 func inFewerWords(heading string) string {
 	return details.Replace(emptying.ReplaceAllString(heading, "set the data aside"))
@@ -111,7 +116,7 @@ const dataDirectory = "the data directory"
 // fileLabel names a file that a command changes. A copy next to it counts as the file itself.
 func fileLabel(file string, sites []analyze.Site) string {
 	file, _, _ = strings.Cut(file, analyze.Aside)
-	file = strings.TrimSuffix(file, ".recovery-staged")
+	file = strings.TrimSuffix(file, stagedSuffix)
 	name := path.Base(file)
 	switch {
 	case slices.ContainsFunc(sites, func(s analyze.Site) bool { return s.Data == path.Clean(file) }):

@@ -41,9 +41,9 @@ func databaseRow(r *analyze.RestoreSummary) EvidenceRow {
 	switch {
 	case len(r.Removes) > 0:
 		return EvidenceRow{"removes", prose.Verb(len(r.Removes), "the database ", "the databases ") + prose.JoinFirst(r.Removes, most) +
-			"; step 1 stops until you confirm that"}
+			"; the restore stops until you confirm that"}
 	case len(r.Databases) > 0:
-		return EvidenceRow{"removes", "any database besides " + prose.JoinFirst(r.Databases, most) + "; step 1 stops if there is one"}
+		return EvidenceRow{"removes", "any database besides " + prose.JoinFirst(r.Databases, most) + "; the restore stops if there is one"}
 	}
 	return EvidenceRow{}
 }

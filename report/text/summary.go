@@ -201,7 +201,9 @@ func (p *page) findingTitles(c *analyze.Cluster, d density, omittedWarnings int)
 	warnings := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Severity == analyze.Warning })
 	shown := phrase.Topics(lists.Where(warnings, func(f analyze.Finding) bool {
 		isInHeadline := f.Lead != ""
-		return !isInHeadline && (d < withoutWarnings && len(errors) == 0 || d < withoutNodes && explainsReplacement(c, f.Node))
+		hasRoom := d < withoutWarnings && len(errors) == 0
+		isDecisive := d < withoutNodes && explainsReplacement(c, f.Node)
+		return !isInHeadline && (hasRoom || isDecisive)
 	}))
 	p.titles(c, shown)
 	omittedWarnings += len(phrase.Topics(warnings)) - len(shown)

@@ -281,7 +281,8 @@ func (a *Attempt) stop(state State) {
 
 func (a *Attempt) fail() {
 	// A Raft daemon that waits for its quorum may have to be killed. That completes the operator's stop, and is no fault to fix.
-	if a.Family == "cowsql" && !a.WasUp && a.EndedBy == Operator && (a.State == Stopping || a.State == Stopped) {
+	isBeingStopped := a.EndedBy == Operator && (a.State == Stopping || a.State == Stopped)
+	if a.Family == "cowsql" && !a.WasUp && isBeingStopped {
 		a.State = Stopped
 		return
 	}
