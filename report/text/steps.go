@@ -51,16 +51,23 @@ func (p *page) beforeSteps(c *analyze.Cluster) {
 		first += " NEVER " + rule
 	}
 	if first != "" {
-		p.para(0, bold, strings.TrimSpace(first))
+		p.hanging(bold, strings.TrimSpace(first))
 	}
 
 	p.objectLosses(c)
 	p.restoreRows(c)
 	for _, caveat := range c.Caveats {
-		p.para(0, yellow, caveat.Text)
+		p.hanging(yellow, caveat.Text)
 	}
 	for _, text := range phrase.StepNotices(c) {
-		p.para(0, yellow, text)
+		p.hanging(yellow, text)
+	}
+}
+
+// hanging indents all lines of a paragraph but the first: one that begins with a number would look like a step.
+func (p *page) hanging(s style, text string) {
+	for i, line := range Wrap(escape.Text(p.short(text)), p.width-body) {
+		p.line(min(i, 1)*body, piece{s, line})
 	}
 }
 

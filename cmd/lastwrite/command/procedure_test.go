@@ -158,7 +158,8 @@ func assertFiles(t *testing.T, a *analysis, c *analyze.Cluster) {
 		}
 		assertRendered(t, plans[0], scriptHeading, p.Commands, warnings)
 		assert.Contains(t, head, fmt.Sprintf("\nno_return=%d ", p.Procedure.NoReturn))
-		assertRendered(t, screen.String(), scriptHeading, nil, append(phrase.Rules(p.Never), p.Warnings...))
+		labels := report.LabelsOf(a.document)
+		assertRendered(t, labels.In(screen.String()), scriptHeading, nil, lists.Map(append(phrase.Rules(p.Never), p.Warnings...), labels.In))
 	}
 
 	// The notes are written from a plan file.
