@@ -22,3 +22,10 @@ func TestLedgerFindsMissingWrites(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, []string{"1"}, Missing(acknowledged, []string{"default", "3", "12"}))
 }
+
+func TestLaterStepsKeepOnlyDefinitions(t *testing.T) {
+	const definitions = "die() { exit 1; }\nsave() {\n  sync\n}\n"
+	assert.Equal(t, definitions, leadingDefinitions(definitions+"save &&\n  systemctl stop incus"))
+	assert.Equal(t, definitions, leadingDefinitions(definitions+"( save || die )"))
+	assert.Empty(t, leadingDefinitions("( put() { :; }\n  put )"))
+}

@@ -119,11 +119,22 @@ func (c *Cluster) RunNotes(ctx context.Context, dir string, w io.Writer) (failur
 	for i, s := range steps {
 		fmt.Fprintf(w, "step %d on %s: %s\n", i+1, strings.Join(s.nodes, ", "), s.command)
 		failures += c.runStep(ctx, step{s.nodes, functions + s.command}, w)
-		if functionDefinition.MatchString(s.command) { // an operator's shell would still have it
-			functions += s.command + "\n"
-		}
+		functions += leadingDefinitions(s.command) // an operator's shell would still have them
 	}
 	return failures, nil
+}
+
+// leadingDefinitions returns the functions that a block defines before its first command. Their bodies are indented.
+func leadingDefinitions(block string) string {
+	var definitions strings.Builder
+	for line := range strings.Lines(block + "\n") {
+		isContinued := definitions.Len() > 0 && strings.ContainsAny(line[:1], " \t})")
+		if !isContinued && !functionDefinition.MatchString(line) {
+			break
+		}
+		definitions.WriteString(line)
+	}
+	return definitions.String()
 }
 
 // Revert powers all hosts off and restores their state at the last Export.
