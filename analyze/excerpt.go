@@ -102,7 +102,9 @@ func isOrderedByName(d *listing.Directory) bool {
 		return !d.Cut
 	}
 
-	names := lists.Map(d.Files, func(f listing.File) string { return f.Name })
+	// A directory that is only known from the paths below it has no line of its own.
+	files := lists.Where(d.Files, func(f listing.File) bool { return !f.IsDir || f.Size >= 0 })
+	names := lists.Map(files, func(f listing.File) string { return f.Name })
 	collated := lists.Map(names, func(name string) string { return strings.ToLower(punctuation.ReplaceAllString(name, "")) })
 	return slices.IsSorted(names) || slices.IsSorted(collated)
 }
