@@ -23,7 +23,7 @@ type stepNotation struct {
 
 // steps writes the steps, with the same numbers and words as on the screen.
 func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site, notation stepNotation) {
-	b.WriteString("\n# The steps: number, hosts and description.\n# shellcheck disable=SC2016 # conditions are for later\nsteps() {\n")
+	b.WriteString("\n# The steps: number, hosts and description.\n# shellcheck disable=SC1003,SC2016 # conditions and shown commands are quoted text\nsteps() {\n")
 	if notation.earlierCommands > 0 {
 		fmt.Fprintf(b, "count=%d\n", notation.earlierCommands)
 	}
