@@ -44,7 +44,8 @@ func checkRedoDamage(_ *comparison, m *model) check.Problems {
 		lost += fmt.Sprintf(", at least up to %s,", prose.Number(b.Seqno))
 	}
 	reason := fmt.Sprintf("%s are behind a gap in the redo log of %s", lost, m.name())
-	return check.Problems{p.With(check.Demoted | check.MayBeAhead).LossUnknown(reason).Loses(analyze.Loss{Node: m.name(), Unknown: true, Text: reason})}
+	loss := analyze.Loss{Node: m.name(), Unknown: true, Text: fmt.Sprintf("%s behind a gap in the redo log of %s", lost, m.name())}
+	return check.Problems{p.With(check.Demoted | check.MayBeAhead).LossUnknown(reason).Loses(loss)}
 }
 
 // describeGapScan says whether a server that stops at the gap has consistent tables.

@@ -35,7 +35,7 @@ func failsToStart(c *analyze.Cluster, n *analyze.Node) bool {
 	// Beside a node that runs or may bootstrap, it is normal that the others can only join.
 	canLead := func(o *analyze.Node) bool { return o.Running || o.Start.Outcome == analyze.Clean }
 	isOnlyUnsafe := n.Start.Joins || strings.Contains(n.Start.Error, "may not be safe to bootstrap")
-	if isOnlyUnsafe && isForecastOfBootstrap(n) && !bootstraps(&c.Answer, n.Name) { // nobody is to try it
+	if isOnlyUnsafe && isForecastOfBootstrap(n) && !bootstraps(&c.Answer, n.Name) { // the operator must not try it
 		return false
 	}
 	return !isOnlyUnsafe || !slices.ContainsFunc(c.Nodes, canLead)
