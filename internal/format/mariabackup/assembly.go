@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -70,14 +71,14 @@ func Assemble(ctx context.Context, fsys fs.FS, r *Record, base *Assembly) (*Asse
 		a.link(name, t, base, parents)
 	}
 	if base != nil && !r.IsXtraBackup {
-		a.findDuplicates(files, base)
+		a.findDuplicates(ctx, files, base)
 	}
 	return a, ctx.Err()
 }
 
 // findDuplicates looks for a table that was renamed early in the run of an increment, so that the tool copied it as a new one and
 // noted nothing about its old name. --prepare then fails on two files with one tablespace ID (measured with MariaDB 10.11.19).
-func (a *Assembly) findDuplicates(files []string, base *Assembly) {
+func (a *Assembly) findDuplicates(ctx context.Context, files []string, base *Assembly) {
 	isMentioned := map[string]bool{}
 	for _, name := range files {
 		if table, rest, _ := strings.Cut(name, "."); rest != "frm" {
@@ -90,11 +91,36 @@ func (a *Assembly) findDuplicates(files []string, base *Assembly) {
 			copied[t.id()] = t.file
 		}
 	}
+
+	logged := sync.OnceValue(func() map[string]uint32 { return base.loggedFiles(ctx) })
 	for _, name := range slices.Sorted(maps.Keys(base.tablespaces)) {
-		if file := copied[base.tablespaces[name].id()]; file != "" && path.Ext(name) == ".ibd" && !isMentioned[name] {
+		if len(copied) == 0 || path.Ext(name) != ".ibd" || isMentioned[name] {
+			continue
+		}
+
+		id := base.tablespaces[name].id()
+		if id == 0 { // the table was so new that only --prepare writes its first page
+			id = logged()[name]
+		}
+		if file := copied[id]; file != "" {
 			a.Defects = append(a.Defects, defect(Unpreparable, file, "--prepare fails, because %s has the tablespace ID of %s in the base", file, name)...)
 		}
 	}
+}
+
+// loggedFiles returns nil if the redo log cannot be read, which is a defect of its own.
+func (a *Assembly) loggedFiles(ctx context.Context) map[string]uint32 {
+	f, err := openFile(a.fsys, a.record.LogName())
+	if err != nil {
+		return nil
+	}
+	defer f.Close()
+
+	ids, err := innodb.LoggedFiles(ctx, []innodb.File{{Name: a.record.LogName(), At: f, Size: f.size}})
+	if err != nil {
+		return nil
+	}
+	return ids
 }
 
 // list returns the files at the top and in the directories of databases.
