@@ -147,6 +147,9 @@ func (r *restoreRun) moveCopy() shell.Code {
 		puts := lists.Map(separableFiles, func(f separableFile) shell.Code { return shell.Cmd(`put "$` + f.variable + `" ` + f.names) })
 		code = append(code, shell.AndFilled(puts...))
 	}
+	if r.hasXtraBackupOptions() {
+		code = append(code, placeBinaryLog())
+	}
 	if r.Set.Backups[0].Checkpoints == "" { // a plain copy may have the directories of keys, which exist already
 		code = append(code, shell.Loop(shell.Cmd("for dir in data/*"),
 			shell.Cmd(`[ ! -d "$DATA/${dir#*/}" ] || { cp -a "$dir" "$DATA" && rm -r "$dir"; } || exit`)))

@@ -52,6 +52,10 @@ func pasteAll(blocks []string, holds func(string) bool) (isConfirmed bool) {
 
 // newRestoreSite returns the blocks that restore the backup and one log.
 func newRestoreSite(t *testing.T, shell []string, change, log string) (blocks []string, holds func(string) bool) {
+	return newSiteOf(t, "mariadb", [2]int{10, 11}, shell, change, log)
+}
+
+func newSiteOf(t *testing.T, product string, release [2]int, shell []string, change, log string) (blocks []string, holds func(string) bool) {
 	dir, err := os.MkdirTemp("", "lw")
 	require.NoError(t, err)
 	t.Cleanup(func() { os.RemoveAll(dir) })
@@ -68,7 +72,7 @@ func newRestoreSite(t *testing.T, shell []string, change, log string) (blocks []
 		return err == nil
 	}
 	require.True(t, holds(restoreSite+change))
-	h := NewHost("db", "mariadb", "", "", "")
+	h := NewHost("db", product, "", "", "")
 	h.Data = dir + "/live"
 	h.Standalone = true
 	set := &analyze.BackupSet{
@@ -77,7 +81,10 @@ func newRestoreSite(t *testing.T, shell []string, change, log string) (blocks []
 
 		Databases: []string{"my-shop", "shop"}, ListsDatabases: true,
 	}
-	for _, group := range Blocks(Commands(Restore{Set: set, Host: h, Release: [2]int{10, 11}, Unanalyzed: []string{"db"}}.Actions())) {
+	if log == "" {
+		set.Logs = nil
+	}
+	for _, group := range Blocks(Commands(Restore{Set: set, Host: h, Release: release, Unanalyzed: []string{"db"}}.Actions())) {
 		blocks = append(blocks, Pasted(group...))
 	}
 	return blocks, holds
@@ -170,4 +177,31 @@ func TestReplayRefusesBesideARunningServer(t *testing.T) {
 	assert.False(t, holds(started+blocks[replay]))
 	assert.True(t, holds("cd live.restore-* && [ ! -e server.log ] && [ -e "+DecodedSQL+" ]"))
 	assert.True(t, holds(blocks[replay]))
+}
+
+const xtraBackupSite = `program mysqld 'echo Ver 8.4.2'
+program mysql "echo $PWD/live"
+program xtrabackup "echo \"\$@\" > $PWD/arguments"
+printf 'binlog.000012\t197\n' > 'a backup/xtrabackup_binlog_info'
+echo new > 'a backup/binlog.000012' && echo ./binlog.000012 > 'a backup/binlog.index'
+encrypt() { echo master_key_id=1 > 'a backup/backup-my.cnf'; }
+`
+
+func TestRestoreOfXtraBackupFollowsTheOptions(t *testing.T) {
+	for change, test := range map[string]string{
+		"": `grep new logs/bin.000012 && grep -x "$PWD/logs/bin.000012" logs/bin.index && ! ls live/binlog.*`,
+
+		"echo --log-bin-index=list.index >> options": `grep new "$(cat live/list.index)"`,
+		"echo --log-bin=binlog > options":            `grep new "$(cat live/binlog.index)"`,
+		": > options":                                "grep new live/binlog.000012 && grep -x ./binlog.000012 live/binlog.index",
+
+		"echo --keyring_file_data=/k/ring >> options":                "! grep keyring arguments",
+		"encrypt; echo --keyring_file_data=/k/ring >> options":       "grep -e ' --keyring_file_data=/k/ring$' arguments",
+		"encrypt; echo --loose-keyring-vault-config=v.cf >> options": `grep -e "--keyring-vault-config=$PWD/live/v.cf" arguments`,
+		"encrypt; touch live/component_keyring_file.cnf":             `grep "keyring-config=$PWD/live/component_keyring_file.cnf" arguments`,
+	} {
+		blocks, holds := newSiteOf(t, "mysql", [2]int{8, 4}, []string{"sh"}, xtraBackupSite+change, "")
+		assert.True(t, pasteAll(blocks, holds), change)
+		assert.True(t, holds(test), change)
+	}
 }

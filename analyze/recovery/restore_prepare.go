@@ -95,9 +95,12 @@ func (r *restoreRun) prepareLink(i int, b analyze.KeptBackup) (code []shell.Code
 	if i == 0 && b.IsPrepared {
 		return code
 	}
+	if r.hasXtraBackupOptions() {
+		code = append(code, r.findKeyring(prose.Either(i == 0, "data", dir)))
+	}
 	keepsTransactions := !r.isMariaDB() && i < len(r.backups)-1 // xtrabackup would roll back those that a later increment commits
 	return append(code, shell.Cmd("quietly "+r.backupTool()+" --prepare"+prose.If(keepsTransactions, " --apply-log-only")+` --target-dir="$PWD/data"`,
-		prose.If(i > 0, `--incremental-dir="$PWD"/%s`, Quote(dir))))
+		prose.If(i > 0, `--incremental-dir="$PWD"/%s`, Quote(dir)), prose.Either(r.hasXtraBackupOptions(), keyringArgument, "")))
 }
 
 // writeSQL makes replay.sql of the dump and the logs. One session runs all of it, because it changes the accounts.
