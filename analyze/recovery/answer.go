@@ -101,6 +101,9 @@ func answerWithoutPosition(a *draft, c *analyze.Cluster) {
 	start := prose.Either(slices.ContainsFunc(c.Findings, isError), "fix the errors below before any start", "start it as usual")
 	a.headline.action = "The input has tables, but no cluster position. If it is a standalone server, " + start +
 		". Otherwise, find the data directories of the cluster."
+	if len(c.Nodes) == 1 && c.Nodes[0].Role == "replica" {
+		a.headline.action = "It is an asynchronous replica, so its source may have later writes. " + prose.Sentence(start) + ", and then check SHOW REPLICA STATUS."
+	}
 	a.Loses = unstated("data loss is unknown: no node has a cluster position")
 }
 

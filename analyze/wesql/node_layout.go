@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 	"github.com/lastwrite/lastwrite/parse/wesql"
@@ -45,7 +46,7 @@ func layoutOf(fsys fs.FS, name string, l analyze.Listing) string {
 	switch {
 	case l.Dir("smartengine") && (mysql8 || l.File("auto.cnf", "ibdata1", "my.cnf")), logIndex(fsys, name, l) != "":
 		return layoutServer
-	case plain && !mayReplicate(fsys, name, l) && !innodb.InGroup(fsys, path.Join(name, "ibdata1")):
+	case plain && !mayBeMember(fsys, name, l) && !innodb.InGroup(fsys, path.Join(name, "ibdata1")):
 		return layoutPlain
 	}
 	return ""
@@ -63,14 +64,25 @@ func hasMySQL8Schema(fsys fs.FS, name string, l analyze.Listing) bool {
 	return hasOwnDirectory || slices.ContainsFunc(analyze.List(fsys, path.Join(name, "mysql")), isDefinition)
 }
 
-// mayReplicate reports whether a MySQL server without raft parts has a relay log, or a log whose
-// kind cannot be read. A binary log shows nothing, because MySQL 8 writes one by default.
-func mayReplicate(fsys fs.FS, name string, l analyze.Listing) bool {
-	return slices.ContainsFunc(l, func(e fs.DirEntry) bool {
-		base, number := binlog.SplitName(e.Name())
-		return number > 0 && (strings.Contains(base, "relay") || !headOfLog(fsys, path.Join(name, e.Name())).Format)
-	})
+// mayBeMember reports whether a MySQL server without raft parts has the relay log of Group Replication, or only logs whose kind
+// cannot be read, which may be consensus logs.
+func mayBeMember(fsys fs.FS, name string, l analyze.Listing) bool {
+	logs := lists.Where(l, func(e fs.DirEntry) bool { _, number := binlog.SplitName(e.Name()); return number > 0 })
+	if slices.ContainsFunc(logs, func(e fs.DirEntry) bool { return strings.Contains(e.Name(), "group_replication_") }) {
+		return true
+	}
+
+	logs = slices.DeleteFunc(logs, func(e fs.DirEntry) bool { return isRelayLog(e.Name()) })
+	return len(logs) > 0 && !slices.ContainsFunc(logs, func(e fs.DirEntry) bool { return headOfLog(fsys, path.Join(name, e.Name())).Format })
 }
+
+func isRelayLog(file string) bool {
+	base, number := binlog.SplitName(path.Base(file))
+	return number > 0 && strings.Contains(base, "relay")
+}
+
+// hasRelayLog reports whether a server is a replica, or was one: RESET REPLICA ALL leaves such a file.
+func (m *model) hasRelayLog() bool { return slices.ContainsFunc(m.Below(m.Data), isRelayLog) }
 
 // isStore reports whether a directory is a branch of an object store.
 func isStore(fsys fs.FS, name string, l analyze.Listing) bool {

@@ -60,5 +60,5 @@ func TestDefaultBinaryLogIsOfAPlainServer(t *testing.T) {
 	put(m, "db-relay-bin.000001", ordinaryLog())
 	found, err = wesql.System{}.Find(m)
 	require.NoError(t, err)
-	assert.Empty(t, found, "a replica")
+	assert.Len(t, found, 1, "a replica")
 }

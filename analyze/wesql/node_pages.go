@@ -102,5 +102,8 @@ func (m *model) describePages() {
 	if m.Layout == layoutPlain {
 		n.Gaps = m.Redo.Unwhole != nil
 		n.Caveats = append(n.Caveats, "plain MySQL is not a supported product: whether the server starts was not checked, nor any table outside InnoDB")
+		if m.hasRelayLog() {
+			n.Caveats = append(n.Caveats, "it has the relay logs of a replica, so it may be behind its source")
+		}
 	}
 }

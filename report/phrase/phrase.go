@@ -24,6 +24,8 @@ func Cluster(c *analyze.Cluster, several bool) string {
 		title = restoreTitle(c)
 	case len(c.Sources) > 0:
 		title = c.ProductName() + " server" + prose.If(len(c.Sources) > 1, ", %s analyzed", prose.Count(len(c.Sources), "source"))
+	case c.IsSingleServer() && c.Nodes[0].Role == "replica":
+		title = c.Nodes[0].ProductName() + " replica"
 	case c.IsSingleServer():
 		title = "Standalone " + c.Nodes[0].ProductName() + " server"
 	case c.ShowsNoCluster:

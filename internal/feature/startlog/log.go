@@ -201,7 +201,9 @@ func (l *Log) findCause() {
 		if !e.Answer.Consequence && !e.Answer.Unknown {
 			n = 1 + int(e.Level)
 		}
-		if n >= most {
+		// A replica logs the failed statement first, in the same words as a Galera node.
+		isDetail := l.Cause != nil && l.Cause.Answer.ID == "replication-stopped" && e.Answer.ID == "statement-failed"
+		if n >= most && !isDetail {
 			l.Cause, most = e, n
 		}
 	}

@@ -14,6 +14,9 @@ func caveats(c *analyze.Cluster, n *analyze.Node) []string {
 	if n.System == "galera" && len(c.Verdict.Missing) > 0 {
 		out = append(out, "other members were not compared; to recover their cluster, run analyze on all of them before any bootstrap")
 	}
+	if n.Role == "replica" {
+		out = append(out, "it is a replica, so it may be behind its source")
+	}
 	var unverifiable uint64
 	for _, file := range n.Checked {
 		for _, count := range file.Kinds {
