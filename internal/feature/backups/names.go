@@ -27,6 +27,9 @@ var (
 	// isoDate matches year, month and day, and optionally the time. Other orders are ambiguous.
 	isoDate = regexp.MustCompile(`(?:^|\D)((20\d\d)[-_./]?(0[1-9]|1[0-2])[-_./]?([0-3]\d)` +
 		`(?:[-_T. ]{0,2}([0-2]\d)[-_:.h]?([0-5]\d)(?:[-_:.m]?([0-5]\d))?[msZ]?)?)(?:\D|$)`)
+	// hashLikeClock matches a hexadecimal word that starts with the digits of a time.
+	hashLikeClock    = regexp.MustCompile(`^(\d{4,6}[a-fA-F][[:xdigit:]]+)(?:[^[:alnum:]]|$)`)
+	serverAfterClock = regexp.MustCompile(`(?i)^\d+db\d{0,2}$`)
 	// yearLast matches a date whose year and time would be taken for an isoDate, as in 14.03.2026_02.15.
 	yearLast = regexp.MustCompile(`(^|[^\d.])[0-3]\d[-._][0-3]\d[-._]20\d\d([-._]\d\d[-._:h]?\d\d([-._:m]?\d\d)?)?`)
 	unixTime = regexp.MustCompile(`(?:^|[-_./])(1[6-9]\d{8})(?:[-_./]|$)`)
@@ -59,13 +62,26 @@ func cutDates(name string) (masked string, latest stamp) {
 	name = yearLast.ReplaceAllString(name, "${1}#")
 	for _, syntax := range []*regexp.Regexp{unixTime, isoDate} {
 		for at := syntax.FindStringSubmatchIndex(name); at != nil; at = syntax.FindStringSubmatchIndex(name) {
-			if found := parseStamp(syntax.FindStringSubmatch(name)[1:]); found.time.After(latest.time) {
+			fields := syntax.FindStringSubmatch(name)[1:]
+			const dayEnd, hourStart = 9, 10
+			if syntax == isoDate && at[hourStart] > at[dayEnd] && isHash(name[at[hourStart]:]) {
+				clear(fields[4:])
+				at[3] = at[dayEnd]
+			}
+
+			if found := parseStamp(fields); found.time.After(latest.time) {
 				latest = found
 			}
 			name = name[:at[2]] + "#" + name[at[3]:]
 		}
 	}
 	return name, latest
+}
+
+// isHash reports whether a text starts with a random word whose first digits only look like a time, as 2011e26b does and 0200db1 does not.
+func isHash(text string) bool {
+	m := hashLikeClock.FindStringSubmatch(text)
+	return m != nil && !serverAfterClock.MatchString(m[1])
 }
 
 func parseStamp(fields []string) stamp {

@@ -90,6 +90,15 @@ func TestSeriesFollowTheContent(t *testing.T) {
 				testDump{"shop-2026-03-04-oaks.sql", local, "shop", 4, 0}),
 			map[string]int{"shop.sql": 4},
 		},
+		"hashes that begin like a time": {
+			slices.Concat(nightly("shop-2026-03-DAY-2011e26b.sql", local, "shop", 0, 1), nightly("shop-2026-03-DAY-120000af.sql", local, "shop", 0, 2),
+				nightly("shop-2026-03-DAY-9fDAY41c7.sql", local, "shop", 0, 3, 4)),
+			map[string]int{"shop.sql": 4},
+		},
+		"servers after the time": {
+			slices.Concat(nightly("2026-03-DAY-0200db1.sql", local, "shop", 0, 1, 2), nightly("2026-03-DAY-0200db2.sql", local, "shop", 0, 3, 4)),
+			map[string]int{"db1.sql": 2, "db2.sql": 2},
+		},
 		"slots with a counter": {nightly("shopDAY.sql", local, "shop", 0, 1, 2, 3), map[string]int{"shop.sql": 3}},
 		"a dump by hand beside a file that is overwritten": {
 			[]testDump{{"shop-before-upgrade.sql", local, "shop", 1, 0}, {"shop.sql", local, "shop", 9, 0}}, map[string]int{"shop.sql": 2},
