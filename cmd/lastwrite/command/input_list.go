@@ -84,9 +84,11 @@ func (a *analysis) openInputs(ctx context.Context, env Env, o *inputOptions) err
 		return usage("--until %s: %w", o.Until, err)
 	}
 	request := choice.Request{
-		Options: backups.Options{System: o.System, Copies: o.Copies, Target: target, Exclude: o.Exclude, Latest: o.Latest, Baseline: o.baseline},
-		Names:   lists.Where(append(slices.Clip(o.names), o.Choose), func(name string) bool { return name != "" }),
-		Texts:   o.Texts, Check: analyze.Options{Deep: o.Deep},
+		Options: backups.Options{
+			System: o.System, Copies: o.Copies, Target: target, Exclude: o.Exclude, Latest: o.Latest, Baseline: o.baseline, MaxAge: o.maxAge,
+		},
+		Names: lists.Where(append(slices.Clip(o.names), o.Choose), func(name string) bool { return name != "" }),
+		Texts: o.Texts, Check: analyze.Options{Deep: o.Deep},
 	}
 	if start := time.Now(); env.Root != "" {
 		request.IsBeingWritten = func(path string) bool { return activity.IsBeingWritten(ctx, path, start, env.processes) }

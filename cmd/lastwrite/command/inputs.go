@@ -47,6 +47,7 @@ type inputOptions struct {
 	Latest  bool     // verify each job only back to its newest good backup
 
 	baseline time.Time // see backups.Options
+	maxAge   time.Duration
 
 	choose choice.Func // nil for choice.Newest
 	names  []string    // of the nodes that other flags or a plan refer to

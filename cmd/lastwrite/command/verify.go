@@ -134,6 +134,7 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 		}
 	}
 	o.choose = choice.All
+	o.maxAge = maxAge
 	if maxAge > 0 && len(args) == 1 && o.Copies == backups.ByName { // only a backup has an age; further paths may be the nodes
 		o.Copies = backups.AsBackups
 	}

@@ -128,14 +128,20 @@ func (f *Folder) compareRuns(newest, previous *packedRun) {
 	}
 }
 
-// listArchive returns the catalog of the only physical backup or copy in an archive that was not opened, nil if there is none.
-func (f *Folder) listArchive(ctx context.Context, archive *inventory.Entry) *catalog {
-	f.Release(nil, archive.In)
-	found := lists.Where(f.List.Expand(ctx, archive), func(e *inventory.Entry) bool {
-		return e.Kind == inventory.ToolBackup || e.Kind == inventory.DataDirectory
-	})
-	if len(found) != 1 {
-		return nil
+// onlyBackupIn opens an archive that was only listed. It returns its only physical backup or copy, or else a dump, or nil.
+func (f *Folder) onlyBackupIn(ctx context.Context, archive *Backup) *inventory.Entry {
+	if archive.unpacked == nil {
+		f.Release(nil, archive.In)
+		archive.unpacked = append([]*inventory.Entry{}, lists.Where(f.List.Expand(ctx, archive.Entry), func(e *inventory.Entry) bool {
+			return e.Kind == inventory.ToolBackup || e.Kind == inventory.DataDirectory || e.Kind == inventory.Dump
+		})...)
 	}
-	return listEntry(ctx, found[0])
+
+	switch found := lists.Where(archive.unpacked, func(e *inventory.Entry) bool { return e.Kind != inventory.Dump }); {
+	case len(found) == 1:
+		return found[0]
+	case len(found) == 0 && len(archive.unpacked) > 0:
+		return archive.unpacked[0]
+	}
+	return nil
 }

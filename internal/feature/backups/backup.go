@@ -46,12 +46,12 @@ type Backup struct {
 	*inventory.Entry
 	Name       string
 	Kind       Kind
-	Time       time.Time // when the run ended; if it states none, when its files were last changed
-	HasTime    bool      // the backup states Time
-	Server     string    // version of its source
-	Position   mariabackup.LogPosition
-	Fault      *inventory.Defect // why its file cannot be read to the end, or holds no backup
-	StoredSize int64             // of its file, or of the files in its directory; 0 if it was not measured
+	Time       time.Time               // when the run ended; if it states none, when its files were last changed
+	HasTime    bool                    // the backup states Time
+	Server     string                  // version of its source
+	Position   mariabackup.LogPosition // as it states it; after Place, in the logs that continue it
+	Fault      *inventory.Defect       // why its file cannot be read to the end, or holds no backup
+	StoredSize int64                   // of its file, or of the files in its directory; 0 if it was not measured
 	Parent     *Backup
 	Verdict    *Verdict // nil until it is verified
 
@@ -63,6 +63,11 @@ type Backup struct {
 
 	EmptyFiles []string // of a directory of mydumper: the files for rows that have no bytes
 
+	origin    origin
+	placement placement
+	progress  *progress // nil if it was not read
+
+	unpacked     []*inventory.Entry  // the backups in an archive that was only listed; nil until it is opened
 	runPath      string              // see chooseRunPaths
 	job          string              // by its path
 	listedTime   time.Time           // of its run, before that was opened
@@ -80,6 +85,7 @@ type Verdict struct {
 	History  string // Galera's cluster UUID, "" for a standalone server
 	Seqno    uint64
 	HasSeqno bool
+	IsLive   bool // it is a copy of a server that was not shut down
 
 	Position analyze.Position // of its node, in any family
 	Reach    string           // the same in words, for the other families

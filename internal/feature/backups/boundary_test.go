@@ -30,7 +30,7 @@ func TestStatementsAreDescribedWithoutValues(t *testing.T) {
 func TestGTIDTargetPassesLocalStatements(t *testing.T) {
 	target, err := ParseTarget("0-1-9", time.UTC)
 	require.NoError(t, err)
-	f := &follower{target: &target}
+	f := &follower{target: &target, replayed: reach{}}
 	for i, g := range []binlog.GTID{{Server: 1, Sequence: 8}, {Server: 2, Sequence: 9}, {Server: 2, Sequence: 10}, {Server: 1, Sequence: 9}} {
 		assert.Equal(t, i < 3, f.add(&Log{}, transaction{gtid: g, hasGTID: true}), g)
 	}

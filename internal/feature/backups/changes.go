@@ -17,8 +17,9 @@ import (
 
 // Changes are what the newest run of a series lacks of earlier ones.
 type Changes struct {
-	Losses   []string      // they fail the check
-	Warnings []string      // about the run before, so they end with the next one
+	Losses   []string // they fail the check
+	Warnings []string // they fail it only on request
+	Notes    []string
 	Names    analyze.Names // of the databases and tables in these texts
 
 	Incomplete *Backup // the newest one, if a loss is about its contents
@@ -106,6 +107,9 @@ func (c *Changes) addRecent(d *difference, newest *Backup) {
 	if text := d.describeTables(&c.Names); text != "" {
 		c.Warnings = append(c.Warnings, text)
 	}
+	if text := d.describeCleanups(&c.Names); text != "" {
+		c.Notes = append(c.Notes, text)
+	}
 }
 
 // isOfLargerJob reports whether an earlier run has another schedule, whose job still writes runs of that size next to the smaller ones.
@@ -138,7 +142,10 @@ func (f *Folder) loadCatalog(ctx context.Context, b *Backup) bool {
 	switch {
 	case b.catalog != nil:
 	case b.Entry.Kind == inventory.Archive:
-		b.catalog = f.listArchive(ctx, b.Entry)
+		if e := f.onlyBackupIn(ctx, b); e != nil && e.Kind != inventory.Dump {
+			b.catalog = listEntry(ctx, e)
+			f.loadProgress(ctx, b) // while the archive is open
+		}
 	default:
 		b.catalog = listEntry(ctx, b.Entry)
 	}

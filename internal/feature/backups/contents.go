@@ -63,7 +63,7 @@ func (p *Point) MissesSeqno(t *Target) bool {
 // NamesakesOfTarget returns the different logs that have the name in a target position. Copies of one log count once.
 func (f *Folder) NamesakesOfTarget() (logs []*Log) {
 	for _, l := range f.Logs {
-		if l.series == f.Target.series && l.number == f.Target.number && !l.Created.IsZero() && !slices.ContainsFunc(logs, l.isCopyOf) {
+		if f.Target.isIn(l) && !l.Created.IsZero() && !slices.ContainsFunc(logs, l.isCopyOf) {
 			logs = append(logs, l)
 		}
 	}

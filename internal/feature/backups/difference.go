@@ -182,11 +182,7 @@ func (d *difference) describeDatabases(names *analyze.Names) string {
 
 // describeTables returns "" if no table is missing or notably smaller. It adds the names that it quotes.
 func (d *difference) describeTables(names *analyze.Names) string {
-	quote := func(table sqldump.TableName) string {
-		names.Add(analyze.DatabaseName, table.Database)
-		names.Add(analyze.TableName, table.Table)
-		return prose.If(table.Database != "", "%s.", table.Database) + table.Table
-	}
+	quote := func(table sqldump.TableName) string { return quoteTable(table, names) }
 
 	var texts []string
 	if len(d.tables) > 0 {
@@ -194,15 +190,38 @@ func (d *difference) describeTables(names *analyze.Names) string {
 			d.newest.Name, prose.Either(len(d.tables) == 1, "table", "tables"), prose.JoinFirst(lists.Map(d.tables, quote), maxListed), d.earlier.Name))
 	}
 
-	shrunk := lists.Map(d.notableShrinkage(), func(table sqldump.TableName) string {
-		return fmt.Sprintf("%s (%s instead of %s)", quote(table), prose.Number(d.newest.catalog.rows[table]), prose.Number(d.earlier.catalog.rows[table]))
-	})
-	if len(shrunk) > 0 {
-		texts = append(texts, fmt.Sprintf("%s has less than half the rows of %s in %s", d.newest.Name, d.earlier.Name, prose.JoinFirst(shrunk, maxListed)))
+	if shrunk := d.notableShrinkage(); len(shrunk) > 0 {
+		texts = append(texts, d.describeShrinkage(shrunk, names))
 	}
 	if d.decline.exceeds(largeShare) && !d.rows.exceeds(largeShare) {
 		texts = append(texts, fmt.Sprintf("%s has %s fewer than the %s of %s",
 			d.newest.Name, prose.Count(d.decline.lost, "row"), prose.Number(d.decline.of), d.earlier.Name))
 	}
 	return strings.Join(texts, "; ")
+}
+
+// describeCleanups returns "" unless tables have lost many rows, and only their names keep that from being a warning.
+func (d *difference) describeCleanups(names *analyze.Names) string {
+	notable := d.notableShrinkage()
+	cleaned := lists.Where(d.shrunk, func(table sqldump.TableName) bool {
+		lost := d.earlier.catalog.rows[table] - d.newest.catalog.rows[table]
+		return transientTable.MatchString(table.Table) && lost >= minLostRows && !slices.Contains(notable, table)
+	})
+	if len(cleaned) == 0 {
+		return ""
+	}
+	return d.describeShrinkage(cleaned, names) + "; tables with such names are often emptied, so this is no warning"
+}
+
+func (d *difference) describeShrinkage(tables []sqldump.TableName, names *analyze.Names) string {
+	texts := lists.Map(tables, func(t sqldump.TableName) string {
+		return fmt.Sprintf("%s (%s instead of %s)", quoteTable(t, names), prose.Number(d.newest.catalog.rows[t]), prose.Number(d.earlier.catalog.rows[t]))
+	})
+	return fmt.Sprintf("%s has less than half the rows of %s in %s", d.newest.Name, d.earlier.Name, prose.JoinFirst(texts, maxListed))
+}
+
+func quoteTable(table sqldump.TableName, names *analyze.Names) string {
+	names.Add(analyze.DatabaseName, table.Database)
+	names.Add(analyze.TableName, table.Table)
+	return prose.If(table.Database != "", "%s.", table.Database) + table.Table
 }

@@ -33,6 +33,7 @@ type Folder struct {
 	// FindPoints sets these.
 	Series []*Series
 	Point  *Point // the newest of all series, nil if nothing can be restored
+	Unused []UnusedLogs
 
 	queue      []*item // the next one last
 	skipped    []*item
@@ -61,6 +62,8 @@ type Options struct {
 	Latest  bool     // each job is verified only back to its newest good backup
 	// Baseline is the time of the oldest run that the newest one is compared with; zero for all.
 	Baseline time.Time
+	// MaxAge is how long the position of a series may stand still; 0 for the default.
+	MaxAge time.Duration
 	// IsBeingWritten, if not nil, reports whether a job is still writing to a path.
 	IsBeingWritten func(path string) bool
 }
@@ -208,6 +211,7 @@ func (f *Folder) addMember(e *inventory.Entry) {
 
 func (f *Folder) addLog(ctx context.Context, e *inventory.Entry) {
 	if l := newLog(ctx, e); l != nil {
+		l.isArchived = true
 		f.Logs = append(f.Logs, l)
 	}
 }

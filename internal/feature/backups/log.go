@@ -30,6 +30,9 @@ type Log struct {
 	storedSize   int64
 	before       gtidState // nil unless it is a log of MariaDB
 	previous     gtidSet   // nil unless it is a log of MySQL
+	serverID     uint32    // of its writer
+	firstAuthor  uint32    // the server_id of its first transaction, 0 if it has none
+	isArchived   bool      // it is in no data directory
 }
 
 // A gtidState has the last GTID of each replication domain.
@@ -60,6 +63,7 @@ func newLog(ctx context.Context, e *inventory.Entry) *Log {
 		events := binlog.NewReader(content, l.Name, headSize, binlog.Options{})
 		if events.Next() {
 			l.Created = time.Unix(int64(events.Event.Time), 0).UTC()
+			l.serverID = events.Event.ServerID
 		}
 		if !events.Next() {
 			return nil
@@ -69,6 +73,11 @@ func newLog(ctx context.Context, e *inventory.Entry) *Log {
 			l.before = parseGTIDList(events.Event.Body)
 		case binlog.PreviousGTIDsType:
 			l.previous = parsePreviousGTIDs(events.Event.Body)
+		}
+		for g := new(grouper); !g.isOpen && events.Next(); {
+			if g.add(&events.Event); g.isOpen {
+				l.firstAuthor = events.Event.ServerID
+			}
 		}
 		return nil
 	})

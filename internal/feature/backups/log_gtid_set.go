@@ -8,8 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
@@ -93,42 +91,6 @@ func (s gtidSet) includes(other gtidSet) bool {
 		}
 	}
 	return true
-}
-
-// StatedGTIDs returns the GTID set of a dump of MySQL, "" if it has none.
-func (b *Backup) StatedGTIDs() string {
-	if b.Summary == nil {
-		return ""
-	}
-	return b.Summary.GTIDSet
-}
-
-// Place gives a dump that states only its GTID set the position at which a log has exactly those transactions.
-func (f *Folder) Place(ctx context.Context, b *Backup) {
-	set := parseGTIDSet(b.StatedGTIDs())
-	if b.Position.File != "" || set == nil {
-		return
-	}
-
-	logs := lists.Where(f.allLogs(ctx), func(l *Log) bool { return l.previous != nil && set.includes(l.previous) })
-	slices.SortStableFunc(logs, func(x, y *Log) int { // the set ends in the last log that starts within it
-		return cmp.Or(cmp.Compare(len(y.previous), len(x.previous)), y.Created.Compare(x.Created), cmp.Compare(y.number, x.number))
-	})
-	for _, l := range logs[:min(len(logs), maxCopies)] {
-		if offset, ok := l.endOf(ctx, set); ok {
-			b.Position = mariabackup.LogPosition{File: l.Name, Offset: offset}
-			return
-		}
-	}
-}
-
-// placeNewest places backups until one has a position that is not after the target. Each costs the reading of a log.
-func (f *Folder) placeNewest(ctx context.Context, newestFirst []*Backup) {
-	for _, b := range newestFirst {
-		if f.Place(ctx, b); b.Position.File != "" && f.IsUsable(b) {
-			return
-		}
-	}
 }
 
 // endOf returns the offset before which the logs have the transactions of a set, and after which this log has none of them.

@@ -59,6 +59,12 @@ func folderOf(t *testing.T, files fstest.MapFS) *Folder {
 	return NewFolder(t.Context(), list, Options{})
 }
 
+func dumpWith(f *Folder, s sqldump.Summary) *Backup {
+	b := &Backup{Entry: f.List.Entries[0], Kind: Dump, Summary: &s, Verdict: &Verdict{}}
+	b.adoptDumpPosition()
+	return b
+}
+
 func TestGTIDSetIsPlacedOnlyWhereALogContinuesIt(t *testing.T) {
 	first, inFirst := mysqlLog(1, 3)
 	third, inThird := mysqlLog(7, 9)
@@ -74,7 +80,7 @@ func TestGTIDSetIsPlacedOnlyWhereALogContinuesIt(t *testing.T) {
 		sourceB + ":1-2":                     {},
 		sourceA + ":tag:1":                   {},
 	} {
-		b := &Backup{Summary: &sqldump.Summary{GTIDSet: set}}
+		b := dumpWith(f, sqldump.Summary{GTIDSet: set})
 		f.Place(t.Context(), b)
 		assert.Equal(t, want, Offset{b.Position.File, b.Position.Offset}, set)
 	}
@@ -93,7 +99,7 @@ func TestGTIDSetIsNotPlacedAmongInterleavedTransactions(t *testing.T) {
 		sourceA + ":1-2": {}, // a replay would either skip 3 or repeat 1
 		sourceA + ":1-3": {"bin.000001", starts[4]},
 	} {
-		b := &Backup{Summary: &sqldump.Summary{GTIDSet: set}}
+		b := dumpWith(f, sqldump.Summary{GTIDSet: set})
 		f.Place(t.Context(), b)
 		assert.Equal(t, want, Offset{b.Position.File, b.Position.Offset}, set)
 	}
@@ -102,7 +108,7 @@ func TestGTIDSetIsNotPlacedAmongInterleavedTransactions(t *testing.T) {
 func TestGTIDOfMySQLIsATarget(t *testing.T) {
 	log, starts := mysqlLog(1, 5)
 	f := folderOf(t, fstest.MapFS{"bin.000001": {Data: log}})
-	b := &Backup{Entry: f.List.Entries[0], Summary: &sqldump.Summary{GTIDSet: sourceA + ":1-2"}, Verdict: &Verdict{}}
+	b := dumpWith(f, sqldump.Summary{GTIDSet: sourceA + ":1-2"})
 	f.Place(t.Context(), b)
 	for text, isReached := range map[string]bool{sourceA + ":4": true, sourceA + ":1-4": true, sourceB + ":4": false} {
 		target, err := ParseTarget(text, time.UTC)

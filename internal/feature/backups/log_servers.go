@@ -54,7 +54,7 @@ func (f *Folder) allLogs(ctx context.Context) []*Log {
 
 // isCopyOf reports whether two files are the same log, of which either may have only the beginning.
 func (l *Log) isCopyOf(other *Log) bool {
-	return l.Name == other.Name && l.Created.Equal(other.Created) && maps.Equal(l.before, other.before)
+	return l.Name == other.Name && l.serverID == other.serverID && l.Created.Equal(other.Created) && maps.Equal(l.before, other.before)
 }
 
 // withLogsOfServer adds a server's logs to archived ones. Of two copies it keeps the archived one only if that is whole.
@@ -74,14 +74,14 @@ func withLogsOfServer(archived, own []*Log) []*Log {
 // findPoint returns the newest point of some backups. The logs in a data directory count only if they continue one of them:
 // the server may have purged its logs, or be another one, and neither is a fault of the backups.
 func (f *Folder) findPoint(ctx context.Context, newestFirst []*Backup, archived []*Log) *Point {
-	base := newestOf(ctx, newestFirst, archived, &f.Target)
+	base := f.newestOf(ctx, newestFirst, archived)
 	if base == nil {
 		return nil
 	}
 
 	var further []*Point
 	for _, own := range f.logsOfServers(ctx) {
-		p := newestOf(ctx, newestFirst, withLogsOfServer(archived, own), &f.Target)
+		p := f.newestOf(ctx, newestFirst, withLogsOfServer(archived, own))
 		switch {
 		case p.Reached, p.Backup != base.Backup, p.Replay.Transactions > base.Replay.Transactions:
 			further = append(further, p)

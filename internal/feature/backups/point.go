@@ -23,13 +23,15 @@ type Point struct {
 	Gap     *Gap // ends the replay; nil if the logs or the target do
 	Reached bool // the user's target
 
-	logs []*Log // all that were offered to the replay
+	logs     []*Log // all that were offered to the replay
+	replayed reach
 }
 
 // newestOf takes the newest good backup, unless an older one has logs of another name that reach further.
-func newestOf(ctx context.Context, newestFirst []*Backup, logs []*Log, target *Target) (best *Point) {
+func (f *Folder) newestOf(ctx context.Context, newestFirst []*Backup, all []*Log) (best *Point) {
+	target := &f.Target
 	unfollowed := map[string]bool{}
-	for _, l := range logs {
+	for _, l := range all {
 		unfollowed[l.series] = true
 	}
 	for _, b := range newestFirst {
@@ -37,21 +39,33 @@ func newestOf(ctx context.Context, newestFirst []*Backup, logs []*Log, target *T
 		if best != nil && (best.Reached || !unfollowed[series]) || !b.IsGood() {
 			continue
 		}
+		stated := SeriesOf(b.origin.position.File)
+		f.Place(ctx, b)
+		series, _ = binlog.SplitName(b.Position.File)
 		order, ok := target.compareBackup(b)
 		if !ok || order > 0 {
 			continue
 		}
+
+		logs := b.placement.own(all)
 		p := &Point{Backup: b, Reached: order == 0, logs: logs}
 		if unfollowed[series] && !p.Reached {
 			delete(unfollowed, series)
-			f := follow(ctx, b, logs, target)
-			p = &Point{Backup: b, Replay: f.accepted, Gap: f.gap, Reached: f.reached, logs: logs}
+			delete(unfollowed, stated) // Place has compared them
+			p = follow(ctx, b, logs, target).point(logs)
+		}
+		if !p.Reached && p.Replay.Transactions == 0 {
+			p.Gap = cmp.Or(p.Gap, b.placement.gap)
 		}
 		if best == nil || p.Time().After(best.Time()) {
 			best = p
 		}
 	}
 	return best
+}
+
+func (f *follower) point(logs []*Log) *Point {
+	return &Point{Backup: f.backup, Replay: f.accepted, Gap: f.gap, Reached: f.reached, logs: logs, replayed: f.replayed}
 }
 
 // Time returns when the database was in this state.
@@ -115,9 +129,15 @@ func (p *Point) Caveat() string {
 		return prose.Count(r.Unlogged, "seqno") + " after the backup " + prose.Verb(r.Unlogged, "is", "are") + " in no binary log. Membership changes and " +
 			"conflicts explain that. But if log_slave_updates was off, the logs lack the writes of all other nodes"
 	}
+	if p.lacksReplicatedWrites() {
+		return "the binary logs lack transactions that the server of " + p.Backup.Name + " received as a replica. If it still is one, " +
+			"the replay lacks the later writes of that source"
+	}
 	// The set is that of the snapshot only under a global lock (mysql/mysql-server client/mysqldump.cc main, since bug 105761),
 	// and a dump does not state its options.
-	if b := p.Backup; b.StatedGTIDs() != "" && b.Summary.LogFile == "" && p.Replay.Transactions > 0 && p.Replay.first.Before(b.Time) {
+	b := p.Backup
+	statesOnlySet := b.Kind == Dump && b.origin.set != "" && b.origin.position.File == ""
+	if statesOnlySet && p.Replay.Transactions > 0 && p.Replay.first.Before(b.Time) {
 		return "the server was written to during " + b.Name + ", which states only a GTID set. That is its position only if mysqldump 8.0.32 or later " +
 			"made it with --single-transaction, or any with --lock-all-tables"
 	}

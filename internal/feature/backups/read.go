@@ -37,7 +37,7 @@ func (b *Backup) readRecord(ctx context.Context) {
 	b.Record = r
 	b.catalog = listTables(dir)
 	b.Server = r.Server
-	b.Position = r.Position
+	b.adoptRecordedPosition()
 	b.Defects = r.Defects(dir)
 	b.HasTime = !r.End.IsZero()
 	b.Time = cmp.Or(r.End, b.Time)
@@ -141,7 +141,7 @@ func (b *Backup) ReadDump(ctx context.Context) {
 	s := b.Summary
 	b.catalog = &catalog{databases: s.DatabaseNames, rows: s.Rows}
 	b.Server = s.Server
-	b.Position = mariabackup.LogPosition{File: s.LogFile, Offset: s.LogOffset, GTIDs: s.GTIDs}
+	b.adoptDumpPosition()
 	if s.Completed.IsZero() {
 		b.adoptTime(s.Times)
 	} else {

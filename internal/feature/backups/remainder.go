@@ -34,8 +34,7 @@ func (p *Point) Remainder() *Remainder {
 func (p *Point) ContinuedTo(ctx context.Context, end Offset) *Point {
 	target := Target{Text: end.String(), offset: end.Bytes}
 	target.series, target.number = binlog.SplitName(end.Log)
-	f := follow(ctx, p.Backup, p.logs, &target)
-	return &Point{Backup: p.Backup, Replay: f.accepted, Gap: f.gap, Reached: f.reached, logs: p.logs}
+	return follow(ctx, p.Backup, p.logs, &target).point(p.logs)
 }
 
 // ReadEvents shows the events to v.

@@ -46,20 +46,22 @@ type follower struct {
 	seen     Replay // includes transactions that cannot be placed against the target yet
 	accepted Replay
 	state    gtidState
+	set      gtidSet // of the backup
+	replayed reach
 	reached  bool // the target
 	gap      *Gap
 }
 
 // follow reads the logs from the position of a backup, up to the target or the first gap.
 func follow(ctx context.Context, b *Backup, all []*Log, target *Target) *follower {
-	f := &follower{backup: b}
+	f := &follower{backup: b, set: parseGTIDSet(b.origin.set), replayed: reach{}}
 	f.target = target.of(b)
 	if b.Verdict.HasSeqno {
 		f.seen.Seqno = b.Verdict.Seqno
 	}
 	f.accepted = f.seen
-	series, number := binlog.SplitName(b.Position.File)
-	logs := sortedCopies(lists.Where(all, func(l *Log) bool { return l.series == series && l.number >= number }), b)
+	_, number := binlog.SplitName(b.Position.File)
+	logs := sortedCopies(b.laterLogs(all), b)
 	var previous *Log
 	var end ending
 	for len(logs) > 0 && !f.reached && f.gap == nil {
@@ -88,6 +90,12 @@ func follow(ctx context.Context, b *Backup, all []*Log, target *Target) *followe
 	}
 	f.reached = f.reached || f.gap == nil && !target.time.IsZero() && end.lastEvent.After(target.time)
 	return f
+}
+
+// laterLogs returns the logs that are named like that of the position, or like one after it.
+func (b *Backup) laterLogs(all []*Log) []*Log {
+	series, number := binlog.SplitName(b.Position.File)
+	return lists.Where(all, func(l *Log) bool { return l.series == series && l.number >= number })
 }
 
 // sortedCopies orders logs by number. Of several copies, the nearest to the backup and the longest is first.
@@ -159,13 +167,14 @@ func (f *follower) walk(ctx context.Context, l *Log, hasStart bool) ending {
 	isBeforeStart := hasStart
 	arrive := func() {
 		isBeforeStart = false
-		isForeign = start.GTIDs != "" && !f.state.isAt(start.GTIDs)
+		isForeign = start.GTIDs != "" && !f.state.isAt(start.GTIDs) || f.set != nil && !f.set.includes(l.previous)
 	}
 	end, err := l.walk(ctx, func(x transaction) bool {
 		if isBeforeStart && x.end > start.Offset {
 			arrive()
 			isForeign = isForeign || x.start < start.Offset
 		}
+		isForeign = isForeign || !isBeforeStart && f.contains(x)
 		if x.hasGTID && f.state != nil {
 			f.state[x.gtid.Domain] = x.gtid
 		}
@@ -210,6 +219,7 @@ func (f *follower) add(l *Log, x transaction) bool {
 	if x.database.name != "" {
 		r.databases = append(r.databases, x.database)
 	}
+	f.replayed.add(x)
 	r.Transactions++
 	r.End = mariabackup.LogPosition{File: l.Name, Offset: x.end, GTIDs: f.state.String()}
 	if x.time.After(r.Time) {

@@ -299,6 +299,7 @@ func (f *Folder) FindPoints(ctx context.Context, isCandidate func(*Backup) bool)
 	}
 	dropForeignGaps(logs)
 	f.findChanges(ctx)
+	f.findUnusedLogs(ctx)
 	f.Point = f.NewestPoint(func(*Backup) bool { return true })
 }
 

@@ -30,8 +30,7 @@ func (f *Folder) nearestSeries(words []string, logName string) (nearest []*Serie
 		shared := -1
 		for _, b := range s.Backups {
 			if SeriesOf(b.Position.File) == logName {
-				own := strings.Fields(strings.TrimSuffix(b.job, ".sql"))
-				shared = max(shared, len(lists.Where(words, func(word string) bool { return slices.Contains(own, word) })))
+				shared = max(shared, b.sharedWords(words))
 			}
 		}
 		if shared > most {
@@ -45,6 +44,12 @@ func (f *Folder) nearestSeries(words []string, logName string) (nearest []*Serie
 	return nearest
 }
 
+// sharedWords counts the words that the path of a backup has too.
+func (b *Backup) sharedWords(words []string) int {
+	own := strings.Fields(strings.TrimSuffix(b.job, ".sql"))
+	return len(lists.Where(words, func(word string) bool { return slices.Contains(own, word) }))
+}
+
 // dropForeignGaps keeps a gap only if no other series follows the same logs to their end. They are then
 // another server's logs, or they were purged up to a later backup.
 func dropForeignGaps(logs map[*Series][]*Log) {
@@ -52,7 +57,7 @@ func dropForeignGaps(logs map[*Series][]*Log) {
 	for s, own := range logs {
 		if p := s.Point; p != nil && p.Gap == nil && !p.Reached {
 			for _, l := range own {
-				isFollowed[l] = isFollowed[l] || l.Name == p.Backup.Position.File
+				isFollowed[l] = isFollowed[l] || l.Name == p.Backup.Position.File && !p.Backup.placement.isForeign[l]
 			}
 		}
 	}

@@ -84,9 +84,11 @@ func (t *Target) IsSet() bool { return t.Text != "" }
 // IsPosition reports whether the target is a place in a log. Any other includes the transaction that it names.
 func (t *Target) IsPosition() bool { return t.series != "" }
 
+func (t *Target) isIn(l *Log) bool { return l.series == t.series && l.number == t.number }
+
 // of returns what the target means for a backup: UUID:NUMBER is a seqno for Galera, and a GTID for MySQL.
 func (t *Target) of(b *Backup) *Target {
-	if t.source.UUID == "" || b.StatedGTIDs() == "" || b.Summary.IsGalera {
+	if t.source.UUID == "" || b.StatedGTIDs() == "" || b.isOfGalera() {
 		return t
 	}
 	return &Target{Text: t.Text, source: t.source}
@@ -119,7 +121,7 @@ func (t *Target) compareBackup(b *Backup) (order int, ok bool) {
 		return 0, false
 	}
 	series, number := binlog.SplitName(b.Position.File)
-	return t.comparePosition(number, b.Position.Offset), series == t.series
+	return t.comparePosition(number, b.Position.Offset), series == t.series && !b.placement.missesTarget
 }
 
 // compareTransaction orders a transaction and the target. ok is false if it cannot be placed.

@@ -57,9 +57,14 @@ func All(ctx context.Context, list *inventory.List, r Request) (*Choice, error) 
 
 func (c *chooser) verifyAll(ctx context.Context) {
 	f := c.folder
-	f.Walk(ctx, c.isNamed, func(b *backups.Backup) bool { return c.verifier.Verify(ctx, b) && c.Latest && c.isUsable(ctx, b) })
+	f.Walk(ctx, c.isNamed, func(b *backups.Backup) bool {
+		isGood := c.verifier.Verify(ctx, b)
+		b.ReadProgress(ctx)
+		return isGood && c.Latest && c.isUsable(ctx, b)
+	})
 	f.Account(ctx)
 	f.FindPoints(ctx, func(*backups.Backup) bool { return true })
+	f.FindStandstills(ctx)
 	c.Verification = c.verifier.Result(ctx)
 }
 

@@ -156,6 +156,7 @@ func TestNewestRunIsComparedWithEarlierOnes(t *testing.T) {
 		tables        []string
 		loss, warning string
 		lasts         bool
+		notes         int
 	}{
 		"unchanged":           {tables: before},
 		"more":                {tables: append(slices.Clone(before), "crm.people=1")},
@@ -168,7 +169,7 @@ func TestNewestRunIsComparedWithEarlierOnes(t *testing.T) {
 		"small table emptied": {tables: with(2, "shop.tags=0"), warning: "shop.tags (0 instead of 100)"},
 		"a tenth of the rows": {tables: with(1, "shop.items=20"), warning: "shop.items (20 instead of 200)"},
 		"small table cleaned": {tables: with(1, "shop.items=90")},
-		"sessions emptied":    {tables: with(3, "shop.sessions=0")},
+		"sessions emptied":    {tables: with(3, "shop.sessions=0"), notes: 1},
 	} {
 		f := testFolder{t, t.TempDir()}
 		write := func(day int, tables []string) {
@@ -182,6 +183,7 @@ func TestNewestRunIsComparedWithEarlierOnes(t *testing.T) {
 		assert.Contains(t, strings.Join(result.Unmet, ""), tt.loss, name)
 		assert.Equal(t, min(len(tt.warning), 1), result.Warnings(), name)
 		assert.Contains(t, result.Backups.Series[0].Warning, tt.warning, name)
+		assert.Len(t, result.Notes, tt.notes, name)
 
 		// Growth hides the loss in the size of the newest run, but not in the step before it.
 		for day := 4; day < 12; day++ {

@@ -167,8 +167,17 @@ func (c *chooser) notePoint(p *backups.Point) {
 	if p.Gap != nil {
 		c.note(analyze.Warning, where, "the binary logs cannot be followed further: %s", p.Gap.Text)
 	}
-	if caveat := p.Caveat(); caveat != "" {
-		c.note(analyze.Warning, where, "%s", caveat)
+	for _, caveat := range []string{p.Caveat(), p.Junction()} {
+		if caveat != "" {
+			c.note(analyze.Warning, where, "%s", caveat)
+		}
+	}
+	for _, u := range c.folder.Unused {
+		severity := analyze.Info
+		if u.Exceed == p {
+			severity = analyze.Warning
+		}
+		c.note(severity, u.Directory, "%s", u.Text)
 	}
 }
 

@@ -119,12 +119,12 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 	if t.Point, t.Refusal = t.bestPoint(c); t.Point == nil {
 		return c.finish(ctx)
 	}
-	if t.Shortfall = shortfall(t.Point, &f.Target); f.IsAfterTarget(ctx, t.Point) {
+	if t.Shortfall = shortfall(t.Point, f); f.IsAfterTarget(ctx, t.Point) {
 		t.Shortfall = "the binary logs show that " + t.Point.Backup.Name + " is from after that time; for an SQL dump, set TZ to the time zone of its server"
 	}
 	if t.Shortfall == "" && t.Through.Log != "" {
 		t.Point = t.Point.ContinuedTo(ctx, t.Through)
-		t.Shortfall = shortfall(t.Point, &f.Target)
+		t.Shortfall = shortfall(t.Point, f)
 	}
 	if t.Shortfall == "" && !f.Target.IsPosition() { // the time or the GTID of a mistake includes it
 		t.LastIn, t.LeftOut = t.Point.Boundary(ctx)
@@ -212,9 +212,10 @@ func whyNoPosition(b *backups.Backup) string {
 	return "the backup states no position in the binary log; for a dump that takes --master-data=2"
 }
 
-func shortfall(p *backups.Point, target *backups.Target) string {
+func shortfall(p *backups.Point, f *backups.Folder) string {
+	later := lists.First(f.Unused, func(u backups.UnusedLogs) bool { return u.Exceed == p })
 	switch {
-	case p.Reached && p.MissesSeqno(target):
+	case p.Reached && p.MissesSeqno(&f.Target):
 		return "no transaction in the binary logs has that seqno, and schema changes have none there; " +
 			"take a LOG:OFFSET from extract --list on these same paths"
 	case p.Reached:
@@ -223,6 +224,10 @@ func shortfall(p *backups.Point, target *backups.Target) string {
 		return "the binary logs have a gap: " + p.Gap.Text
 	case p.Backup.Position.File == "":
 		return whyNoPosition(p.Backup)
+	case later.Text != "":
+		return later.Text
+	case p.Replay.Transactions == 0 && len(f.Unused) > 0:
+		return "no binary log continues " + p.Backup.Name + ", which ends in " + p.Backup.Position.File + "; " + f.Unused[0].Text
 	case p.Replay.Transactions == 0:
 		return "no binary log has a transaction after " + p.Backup.Name + ", which ends in " + p.Backup.Position.File
 	}

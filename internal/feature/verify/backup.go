@@ -77,6 +77,7 @@ func (v *Verifier) Verify(ctx context.Context, b *backups.Backup) bool {
 	n := e.conclude(required...)
 	b.Name = n.Name
 	b.Verdict.Basis = n.Basis
+	b.Verdict.IsLive = n.Live
 	b.Verdict.Reason = prose.If(!n.Restorable, "%s", n.How)
 	v.nodes[b] = n
 	return b.IsGood()

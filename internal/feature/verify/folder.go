@@ -60,13 +60,29 @@ func (v *Verifier) Result(ctx context.Context) *Result {
 	}
 	r.Unmet = append(r.Unmet, f.ChecksumFaults()...)
 	if len(f.Backups) > 0 {
-		r.Notes = otherProducts(f)
+		r.Notes = append(seriesNotes(f), otherProducts(f)...)
 		r.Backups = describeFolder(f)
 		r.Backups.Names = v.names.List
 	} else if len(r.Nodes) == 0 {
 		return nil
 	}
 	return r
+}
+
+// seriesNotes says whose logs continue the backups, which logs do not, and which changes are no warning.
+func seriesNotes(f *backups.Folder) (notes []report.Note) {
+	for _, s := range lists.Where(f.Series, func(s *backups.Series) bool { return s.Point != nil }) {
+		for _, text := range append([]string{s.Point.Junction()}, s.Changes.Notes...) {
+			if text != "" {
+				notes = append(notes, report.Note{Severity: analyze.Info, Path: f.List.Paths[s.Point.Backup.Argument].Path, Text: text})
+			}
+		}
+	}
+
+	for _, u := range lists.Where(f.Unused, func(u backups.UnusedLogs) bool { return !u.IsWarning }) {
+		notes = append(notes, report.Note{Severity: analyze.Info, Path: u.Directory, Text: u.Text})
+	}
+	return notes
 }
 
 // otherProducts has a note for each other product whose dumps lie among the backups, and for each repository.

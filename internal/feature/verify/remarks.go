@@ -54,13 +54,12 @@ func (r *Result) Remarks() (remarks []report.Note) {
 
 func (r *Result) folderNotes() (texts []string) {
 	folder := r.Backups
-	if p := folder.Newest; p != nil && p.Caveat == "" && p.LogFile == "" {
+	if p := folder.Newest; p != nil && p.Caveat == "" && p.LogFile+p.GTIDs == "" {
 		// Its logs may still be on the server, and are needed only after an accident.
 		isDump := slices.ContainsFunc(folder.Entries, func(b report.Backup) bool { return b.Name == p.Backup && b.Kind == string(backups.Dump) })
-		lacksOption := isDump && p.GTIDs == ""
-		if lacksOption || len(folder.Logs) > 0 {
+		if isDump || len(folder.Logs) > 0 {
 			texts = append(texts, p.Backup+" records no position in the binary log, so no log can be applied to it"+
-				prose.If(lacksOption, "; mariadb-dump and mysqldump need --master-data=2 for that"))
+				prose.If(isDump, "; mariadb-dump and mysqldump need --master-data=2 for that"))
 		}
 	}
 	if encrypted := r.encryptedSeries(); len(encrypted) > 0 {

@@ -90,6 +90,9 @@ func describePoint(p *backups.Point) *report.RestorePoint {
 		return nil
 	}
 	end := cmp.Or(p.Replay.End, p.Backup.Position)
+	if p.Replay.Transactions == 0 {
+		end.GTIDs = cmp.Or(end.GTIDs, p.Backup.StatedGTIDs())
+	}
 	return &report.RestorePoint{
 		Time: p.Time(), Position: p.Position(), Backup: p.Backup.Name, Needs: p.Needs(), Transactions: p.Replay.Transactions,
 		LogFile: end.File, LogOffset: end.Offset, GTIDs: end.GTIDs, Caveat: p.Caveat(),

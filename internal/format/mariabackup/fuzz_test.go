@@ -41,7 +41,9 @@ func FuzzChain(f *testing.F) {
 	names := []string{
 		"inc1/xtrabackup_checkpoints", "inc1/xtrabackup_info", "inc1/xtrabackup_binlog_info", "inc1/backup-my.cnf", "inc1/aria_log_control",
 		"inc1/shop/orders.ibd.meta", "inc1/shop/orders.ibd.delta", "full/ib_logfile0", "full/xtrabackup_checkpoints", "inc1/shop/orders.ren",
+		"inc1/xtrabackup_slave_info",
 	}
+	chain["inc1/xtrabackup_slave_info"] = &fstest.MapFile{Data: []byte("SET GLOBAL gtid_slave_pos = '0-1-19';\nCHANGE MASTER TO master_use_gtid = slave_pos;\n")}
 	chain["inc1/shop/orders.ren"] = &fstest.MapFile{Data: []byte("shop/orders")}
 	for i, name := range names {
 		f.Add(uint8(i), chain[name].Data)

@@ -19,7 +19,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
-	"github.com/lastwrite/lastwrite/parse/plain"
 )
 
 // Files of every backup of MariaDB.
@@ -42,6 +41,10 @@ type Record struct {
 	End      time.Time // in UTC; zero if it is not recorded
 	Partial  bool      // made with --databases, --tables or their like
 	Position LogPosition
+	GTIDSet  string // MySQL's
+
+	IsOfReplica bool        // --slave-info has found a source
+	Source      LogPosition // in the log of that
 
 	IsXtraBackup bool
 	UsesKeys     bool // the server has keys for encryption at rest
@@ -52,7 +55,7 @@ type Record struct {
 	log  logHeader
 }
 
-// A LogPosition is a place in the binary log of the server that was backed up.
+// A LogPosition is a place in the binary log of one server.
 type LogPosition struct {
 	File   string `json:"file"` // "" if it is not known
 	Offset int64  `json:"offset"`
@@ -88,6 +91,7 @@ func ReadRecord(fsys fs.FS) *Record {
 	r.Partial = r.info.Get("partial") == "Y"
 	r.End = endTime(r.info.Get("end_time"), r.RunID)
 	r.readPosition(fsys)
+	r.readSource(fsys)
 	isMySQL := r.Server != "" && !strings.Contains(r.Server, "MariaDB") && !exists(fsys, "aria_log_control")
 	r.IsXtraBackup = !r.log.isOfBackup && (isMySQL || exists(fsys, innodb.CopiedLog))
 	options, _ := readHead(fsys, OptionFile, galera.MaxText) // Defects reports an unreadable file
@@ -116,19 +120,20 @@ var (
 
 // readPosition takes the position from the info file, or else from the binlog_info file. If the two disagree, it is not known.
 func (r *Record) readPosition(fsys fs.FS) {
-	var recorded, noted LogPosition
+	var recorded LogPosition
 	if m := recordedPosition.FindStringSubmatch(r.info.Get("binlog_pos")); m != nil {
 		recorded = newPosition(m[1:])
 	}
-	if _, text := readEither(fsys, "binlog_info"); len(text) > 0 {
-		text, _ = io.ReadAll(plain.Decoded(bytes.NewReader(text))) // memory can be read
-		noted = newPosition(append(strings.Fields(string(text)), "", "", ""))
-	}
+	fields := append(strings.Fields(readText(fsys, "binlog_info")), "", "", "")
+	noted := newPosition(fields)
 	switch {
 	case recorded.File == "":
 		r.Position = noted
 	case noted.File == "", noted == recorded:
 		r.Position = recorded
+	}
+	if r.Position.File != "" {
+		r.adoptGTIDSet(fields[2:])
 	}
 }
 

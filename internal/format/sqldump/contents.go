@@ -5,15 +5,11 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 )
 
 var (
 	server   = regexp.MustCompile(`^-- Server version\s+(\S+)`)
-	position = regexp.MustCompile(`^(?:-- )?CHANGE (?:MASTER|REPLICATION SOURCE) TO \w+_LOG_FILE='([^']+)', \w+_LOG_POS=(\d+)`)
-	gtids    = regexp.MustCompile(`^(?:-- )?SET GLOBAL gtid_slave_pos='([\d,-]+)'`)
-	gtidSet  = regexp.MustCompile(`^(?:/\* )?SET @@GLOBAL.GTID_PURGED=(?:/\*!80000 '\+'\*/ )?'\+?([\w:,\s-]+)'`)
 	lastSet  = regexp.MustCompile(`^/\*M?!\d+ SET (SQL_NOTES=@OLD_SQL_NOTES|NOTE_VERBOSITY=@OLD_NOTE_VERBOSITY) \*/;`)
 	setNames = regexp.MustCompile(`^(?:/\*!\d+ )?SET NAMES (\w+)`)
 	setMode  = regexp.MustCompile(`^/\*!\d+ SET sql_mode +=`)
@@ -32,6 +28,9 @@ type table struct {
 	values       int    // in each row
 	rows         int64
 	firstRowLine int64
+
+	isInnoDB        bool
+	hasAppliedGTIDs bool
 }
 
 // A dataSection is the part of a dump with the rows of one table.
@@ -92,6 +91,7 @@ func (p *parser) tableNamed(text []byte) *table {
 		}
 		p.tables[name] = &table{}
 	}
+	p.tables[name].hasAppliedGTIDs = name.hasAppliedGTIDs()
 	return p.tables[name]
 }
 
@@ -149,24 +149,6 @@ func (p *parser) noteComment(line []byte) {
 	} else if mysqldumpForm.Header.Match(line) {
 		p.IsComplete = false
 	}
-}
-
-func (p *parser) notePosition(line []byte) {
-	if m := gtids.FindSubmatch(line); m != nil {
-		p.GTIDs = string(m[1])
-	} else if m := position.FindSubmatch(line); m != nil && p.LogFile == "" {
-		p.LogFile = string(m[1])
-		p.LogOffset, _ = strconv.ParseInt(string(m[2]), 10, 64) // too large a number is in no log
-	}
-}
-
-// noteGTIDSet reads MySQL's set, which has a line for each source. One that follows a table is not the state of the rows.
-func (p *parser) noteGTIDSet() {
-	const maxSize = 32 << 10
-	if len(p.tables) > 0 || !p.in.startsWith("SET @@GLOBAL.GTID") && !p.in.startsWith("/* SET @@GLOBAL.GTID") {
-		return
-	}
-	p.GTIDSet = strings.Join(strings.Fields(submatch(gtidSet, p.in.peek(maxSize))), "")
 }
 
 // noteStatement looks at the first line of a statement, and returns the table that it creates, if any.
@@ -256,6 +238,7 @@ func (p *parser) endSection() {
 }
 
 func (p *parser) summarize() {
+	p.summarizeAppliedGTIDs()
 	for name, isSelected := range p.selected {
 		p.DatabaseNames = append(p.DatabaseNames, name)
 		if isSelected {

@@ -24,6 +24,8 @@ type Summary struct {
 	GTIDs     string
 	GTIDSet   string // MySQL's, from before the first table
 
+	Replication Replication
+
 	Databases     int      // that it selects; with 0, the client has to name one
 	DatabaseNames []string // those that it selects, or else the one in its header; sorted
 	HasUsers      bool     // the database mysql is one of them
@@ -96,6 +98,7 @@ func readWith(r io.Reader, splitter *splitter) (*Summary, error) {
 	s.IsUTF16 = s.IsUTF16 || bytes.Count(mark, []byte{0}) == 2
 	p := &parser{Summary: s, in: newScanner(plain.Decoded(raw)), delimiter: ";", selected: map[string]bool{}, tables: map[TableName]*table{}}
 	p.splitter = splitter
+	p.applied = map[string]appliedGTID{}
 	if p.isOtherProgram() {
 		s.LacksEndMark = s.ending == nil || s.isEndingOptional
 		p.enterDatabase(s.Database, false)

@@ -117,6 +117,7 @@ func TestContents(t *testing.T) {
 
 func FuzzRead(f *testing.F) {
 	dump := sample(f)
+	f.Add([]byte("-- CHANGE MASTER '' TO MASTER_LOG_FILE='b.000001', MASTER_LOG_POS=4;\nUSE `mysql`;\nINSERT INTO `gtid_slave_pos` VALUES (0,1,1,7);\n"))
 	f.Add(slices.Concat(dump[:1500], dump[len(dump)-500:]))
 	for _, other := range otherPrograms {
 		f.Add([]byte(other.head + otherBody + other.ending))

@@ -45,6 +45,9 @@ type parser struct {
 
 	hasStatements bool // one was read
 
+	isOfSource bool                   // a comment has announced the position of a replica's source
+	applied    map[string]appliedGTID // by domain
+
 	splitter *splitter // nil unless the statements are wanted
 }
 
@@ -137,6 +140,9 @@ func (p *parser) readStatement(created *table) (isWhole bool) {
 			if ownLine.Match(line) || mysqldumpForm.reportsError(line) {
 				return false
 			}
+			if created != nil && hasPrefix(line, ") ENGINE=InnoDB") {
+				created.isInnoDB = true
+			}
 			if m := wideCharset.FindSubmatch(line); m != nil && created != nil {
 				created.charset = max(created.charset, string(m[1]))
 			}
@@ -169,6 +175,9 @@ func (p *parser) readInsert(line []byte) (isWhole bool) {
 	p.in.hasQuestionMark = false
 	for {
 		p.skipFiller()
+		if t.hasAppliedGTIDs {
+			p.noteAppliedGTID(t)
+		}
 		values := readRow()
 		if values == 0 || t.values != 0 && values != t.values {
 			return false
