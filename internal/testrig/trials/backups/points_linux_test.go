@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -32,7 +33,7 @@ func TestPoints(t *testing.T) {
 		s.archive(random, chain, folder)
 		until, want := s.chooseTarget(random, s.stateOf(chain[0]))
 		isPassed := t.Run(fmt.Sprintf("%d until %q", number, until), func(t *testing.T) {
-			assertChainIsRead(t, folder, root)
+			assertChainIsRead(t, chain, folder, root)
 			promised := analyzeFolder(t, folder, until).Backups.Newest
 			i := slices.IndexFunc(s.states, func(x state) bool { return x.gtid == promised.GTIDs })
 			require.GreaterOrEqual(t, i, 0, "the source was never at %s", promised.GTIDs)
@@ -40,7 +41,7 @@ func TestPoints(t *testing.T) {
 			t.Logf("%s, from %s", promised.Position, promised.Needs)
 		})
 		if !isPassed {
-			keep(t, folder, fmt.Sprintf("%d-chain%d", *seed, number))
+			keep(t, root, fmt.Sprintf("%d-chain%d", *seed, number))
 		}
 		require.NoError(t, os.RemoveAll(root))
 	}
@@ -90,12 +91,13 @@ func (s *source) chooseTarget(random *rand.Rand, full state) (until string, isRi
 }
 
 // assertChainIsRead compares the rows of the chain with those of a copy that mariadb-backup has prepared.
-func assertChainIsRead(t *testing.T, folder, root string) {
-	out, err := shell(t, `cd "$1" && cp -a runs copies && first= && for d in $(ls -d copies/*/ | sort -V); do
-		[ -n "$(ls "$d" | grep '_info$')" ] || continue
-		mariadb-backup --no-defaults --prepare --use-memory=16M --target-dir="${first:-$d}" ${first:+--incremental-dir="$PWD/$d"} || exit
-		first=${first:-$d}; done; mv "$first" prepared`, root)
+func assertChainIsRead(t *testing.T, chain []*run, folder, root string) {
+	runs := lists.Map(chain, func(r *run) string { return r.dir })
+	out, err := shell(t, `prepare() { mariadb-backup --no-defaults --prepare --use-memory=16M --target-dir="$PWD/prepared" "$@"; }
+		cd "$1" && cp -a "$2" prepared && shift 2 && prepare || exit
+		for d; do rm -rf increment && cp -a "$d" increment && prepare --incremental-dir="$PWD/increment" || exit; done`, append([]string{root}, runs...)...)
 	if err != nil {
+		require.NoError(t, os.WriteFile(root+"/prepare.log", fmt.Appendln(nil, out, err), 0o644))
 		status, output := lastwrite("verify", folder)
 		assert.Equal(t, 1, status, "%s\n%s", tail(out), output)
 		t.Logf("the tool made a chain that it cannot prepare:\n%s", output)

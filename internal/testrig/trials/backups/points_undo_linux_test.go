@@ -1,65 +1,26 @@
 package backups
 
 import (
-	"context"
-	"database/sql"
 	"encoding/json"
 	"flag"
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
 
 var (
 	undos      = flag.Int("undos", 0, "number of mistakes that are undone from binary logs")
 	undoServer = flag.String("undo-server", "mariadbd", "the program of their server: mariadbd, or the path of a mysqld")
 )
-
-// A plainServer is a MariaDB or MySQL with row events and otherwise default settings.
-type plainServer struct {
-	dir, client string
-	db          *sql.DB
-}
-
-func (s *plainServer) path(name string) string { return filepath.Join(s.dir, name) }
-
-func startPlainServer(t *testing.T) *plainServer {
-	s := &plainServer{dir: scratch(t), client: "mariadb"}
-	options := []string{"--no-defaults", "--user=root", "--datadir=" + s.path("data")}
-	initialize := exec.CommandContext(t.Context(), "mariadb-install-db", append(options, "--skip-test-db", "--auth-root-authentication-method=normal")...)
-	if filepath.Base(*undoServer) == "mysqld" {
-		initialize = exec.CommandContext(t.Context(), *undoServer, append(options, "--initialize-insecure")...)
-		options = append(options, "--mysqlx=OFF")
-		s.client = filepath.Join(filepath.Dir(*undoServer), "mysql")
-	}
-	out, err := initialize.CombinedOutput()
-	require.NoError(t, err, "%s", out)
-
-	server := exec.CommandContext(context.WithoutCancel(t.Context()), *undoServer,
-		append(options, "--skip-networking", "--socket="+s.path("s"), "--log-bin=bin", "--binlog-format=ROW", "--server-id=1")...)
-	require.NoError(t, server.Start())
-	s.db = connect(t, s.path("s"))
-	t.Cleanup(func() {
-		s.db.Close()
-		require.NoError(t, server.Process.Signal(syscall.SIGTERM))
-		require.NoError(t, server.Wait())
-	})
-	require.NoError(t, testhost.Retry(t.Context(), time.Minute, s.db.PingContext))
-	return s
-}
 
 // The tables of the application. Each has the columns id, price and note.
 var undoTables = map[string]string{
@@ -100,7 +61,8 @@ func TestUndoFromLogs(t *testing.T) {
 		t.Skip("a long trial that runs only with -undos: see docs/dev/trials-backups.md")
 	}
 	t.Logf("seed %d", *seed)
-	server := startPlainServer(t)
+	server := startPlainServer(t, *undoServer)
+	defer keepIfFailed(t, server.dir)
 	for number := range *undos {
 		random := rand.New(rand.NewPCG(*seed, uint64(number)))
 		table := pick(random, "plain", "child", "watched", "computed", "keyless")

@@ -254,11 +254,13 @@ func (s *source) backUp(dir string, base *run, isStream bool, killAfter time.Dur
 		err = cmd.Wait()
 		r.took = time.Since(start)
 	})
+	require.NoError(s.t, os.WriteFile(dir+".log", log.Bytes(), 0o644))
 	if r.isKilled = err != nil; r.isKilled && killAfter == 0 {
 		s.t.Logf("mariadb-backup failed by itself: %s", tail(log.String()))
 	}
 	if isStream {
-		_, _ = shell(s.t, `mbstream -x -C "$1" < "$2"`, dir, r.stream) // a killed run may leave a stream that ends early
+		out, err := shell(s.t, `mbstream -x -C "$1" < "$2"`, dir, r.stream)
+		require.True(s.t, err == nil || r.isKilled, out) // a killed run may leave a stream that ends early
 	}
 	return r
 }
@@ -291,9 +293,12 @@ func mustShell(t *testing.T, script string, args ...string) {
 
 func tail(log string) string { return log[max(0, len(log)-700):] }
 
-func lastwrite(args ...string) (status int, output string) {
+func lastwrite(args ...string) (status int, output string) { return lastwriteAt(time.Now(), args...) }
+
+func lastwriteAt(now time.Time, args ...string) (status int, output string) {
 	var out bytes.Buffer
 	env := command.System()
+	env.Now = func() time.Time { return now }
 	env.Root = ""
 	env.Stdout = &out
 	env.Stderr = &out

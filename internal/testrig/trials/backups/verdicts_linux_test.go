@@ -18,7 +18,6 @@ var (
 	trials   = flag.Int("trials", 0, "number of backups to verify")
 	chains   = flag.Int("chains", 0, "number of chains with binary logs whose restorable point is checked")
 	seed     = flag.Uint64("seed", uint64(time.Now().Unix()), "of the load, the forms and the damage")
-	keepDir  = flag.String("keep", "", "copy the backups of failed trials into this directory")
 	duration = flag.Duration("duration", 24*time.Hour, "start no further trial after this time")
 )
 
@@ -144,6 +143,7 @@ func (x *trial) judge(t *testing.T, number int, folder string) string {
 		return fail("an undamaged backup is called BAD")
 	case status != 0:
 		t.Logf("trial %d: the tool made a backup that does not restore: %v\n%s", number, err, output)
+		keep(t, folder, fmt.Sprintf("%d-%d", *seed, number))
 		return "BAD, and does not restore"
 	case err == nil:
 		return "good, and restores"
@@ -152,11 +152,4 @@ func (x *trial) judge(t *testing.T, number int, folder string) string {
 		return "good, but " + x.damage.whyInvisible(err)
 	}
 	return fail("it is called good, but %v", err)
-}
-
-// keep saves the folder of a failed trial, if -keep asks for that.
-func keep(t *testing.T, folder, name string) {
-	if *keepDir != "" {
-		mustShell(t, `mkdir -p "$2" && cp -a "$1" "$2/$3"`, folder, *keepDir, name)
-	}
 }
