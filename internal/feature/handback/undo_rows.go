@@ -35,6 +35,9 @@ type reversal struct {
 	lostTables map[ddl.Name]bool // whose rows its cascades changed for good
 	explained  map[ddl.Name]bool // whose keys its events or known foreign keys account for
 	isStarted  map[*replay.SQL]bool
+
+	batch     *replay.Batch // of undo.sql
+	statement []byte        // the last one that it quotes
 }
 
 // A reversedRow is a change with the SQL that reverses it by column, or with nil if that needs the entire row.
@@ -68,6 +71,7 @@ func (u *undoer) reverse(t *transaction) error {
 		return u.keep(t)
 	}
 	r := reversal{undoer: u, t: t, lostTables: map[ddl.Name]bool{}, explained: map[ddl.Name]bool{}, isStarted: map[*replay.SQL]bool{}}
+	r.batch = u.sql.NewBatch(replay.MaxBatchRows)
 	if r.targets, err = u.cascadeTargets(t); err != nil {
 		return err
 	}
@@ -76,6 +80,7 @@ func (u *undoer) reverse(t *transaction) error {
 			return err
 		}
 	}
+	r.batch.Flush()
 	r.reportCascades()
 	return nil
 }
@@ -267,31 +272,41 @@ func (r *reversal) write(sql *replay.SQL, at rowsEvent, rows *rowlog.Rows, chang
 		return
 	}
 	r.start(sql)
-	if at.statement != nil {
+	batch, isQuoted := r.batch, bytes.Equal(at.statement, r.statement)
+	if sql == r.withheld { // a reviewer copies single rows
+		batch, isQuoted = sql.NewBatch(1), false
+		defer batch.Flush()
+	} else {
+		r.statement = at.statement
+	}
+	if at.statement != nil && !isQuoted {
+		batch.Flush()
 		sql.Comment("reverses: " + string(at.statement))
 	}
-	table, batch := r.lost.table(at.table, r.t.seqno), len(changes)
+
+	table := r.lost.table(at.table, r.t.seqno)
 	if sql == r.sql && r.summary.IsOfLogs() && r.lost.node.IsMySQL && !r.isRequired[at.table.folded] {
+		batch.Flush()
 		sql.RequireDefinition(table)
 		r.isRequired[at.table.folded] = true
 	}
 
+	if rows.Operation == rowlog.Delete { // one INSERT has them all
+		batch.Flush()
+		sql.Rows(table, &at.table.event, new(rows.Inverse(&r.decoder.event, lists.Map(changes, func(c reversedRow) rowlog.Change { return c.Change }))))
+		return
+	}
+
 	var children []replay.Child
 	if rows.Operation == rowlog.Insert && rows.Flags&rowlog.NoForeignKeyChecks == 0 {
-		children, batch = r.cascadingChildren(at.table.claims), 1
+		children = r.cascadingChildren(at.table.claims)
 	}
-	if rows.Operation == rowlog.Update {
-		batch = 1
-	}
-	for some := range slices.Chunk(changes, batch) {
-		if some[0].byColumn != nil {
-			sql.Reverse(some[0].byColumn)
-			continue
+	for _, c := range changes {
+		if c.byColumn != nil {
+			batch.Reverse(c.byColumn)
+		} else {
+			batch.Change(table, &at.table.event, new(rows.Inverse(&r.decoder.event, []rowlog.Change{c.Change})), children)
 		}
-		for _, child := range children {
-			sql.RequireNoChildren(table, some[0].After, child)
-		}
-		sql.Rows(table, &at.table.event, new(rows.Inverse(&r.decoder.event, lists.Map(some, func(c reversedRow) rowlog.Change { return c.Change }))))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
 	"github.com/lastwrite/lastwrite/internal/format/sqltext"
 )
@@ -18,9 +19,18 @@ type ColumnReversal struct {
 	// Columns are those that a later change must not have written.
 	Columns []int
 
-	row    string // for people
-	check  string // sets @found and the row event; "" if change is an UPDATE
-	change string
+	batchKind
+	row            string // for people
+	key, condition string // find the row, and also compare it
+	bytes          int
+
+	// For an UPDATE: the columns and their expressions.
+	assigned []int
+	values   []string
+
+	// For a row event: one that sets the timestamps back if a condition holds, and one that keeps them.
+	isUnmoved                         string
+	withTimestamps, withoutTimestamps rowlog.Event
 }
 
 // ByColumn returns the reversal of the update c in the event e, nil if that needs the entire row.
@@ -46,23 +56,33 @@ func (t *Table) ByColumn(tableMap, e *rowlog.Event, rows *rowlog.Rows, c *rowlog
 	if !ok {
 		return nil
 	}
-	r := &ColumnReversal{Columns: changed, row: t.name + ": " + t.Describe(c.After, t.key...)}
-	if assignments, ok := t.assignments(c, changed, timestamps); ok && !t.hasTriggers {
-		r.change = "UPDATE " + t.name + " SET " + assignments + " WHERE " + condition
+
+	r := &ColumnReversal{Columns: changed, row: t.name + ": " + t.Describe(c.After, t.key...), key: t.keyCondition(c.After), condition: condition}
+	r.batchKind = batchKind{columnUpdates, t, tableMap, rows.Flags &^ rowlog.EndOfStatement, fmt.Sprint(changed)}
+	r.assigned = slices.Concat(changed, timestamps)
+	r.bytes = len(condition)
+	for _, i := range r.assigned {
+		r.bytes += len(r.key) + len(c.Before[i].Bytes)
+	}
+	if r.values, ok = t.oldValues(c, changed, timestamps); ok && !t.hasTriggers {
 		return r
 	}
+
 	// A row event fires no trigger, and needs no literal. It would not compute a stored column.
-	isUnmoved, ok := t.condition(c.After, timestamps)
+	r.isUnmoved, ok = t.condition(c.After, timestamps)
 	if !isMariaDB || !ok || slices.ContainsFunc(t.columns, func(c column) bool { return c.definition.IsGenerated && c.definition.IsData }) {
 		return nil
 	}
-	event := func(assigned []int) string {
-		return encodeEvents(tableMap, new(rows.MinimalUpdate(e, t.Map, c.Before, t.key, assigned)))
-	}
-	r.check = fmt.Sprintf("SELECT COUNT(*), IF(MAX(%s), '%s', '%s'), '' INTO @found, @binlog_fragment_0, @binlog_fragment_1 FROM %s WHERE %s FOR UPDATE",
-		isUnmoved, event(slices.Concat(changed, timestamps)), event(changed), t.name, condition)
-	r.change = "BINLOG @binlog_fragment_0, @binlog_fragment_1"
+	r.form = columnEvents
+	r.withTimestamps = rows.MinimalUpdate(e, t.Map, c.Before, t.key, r.assigned)
+	r.withoutTimestamps = rows.MinimalUpdate(e, t.Map, c.Before, t.key, changed)
 	return r
+}
+
+// keyCondition is for an image whose key is known to be comparable.
+func (t *Table) keyCondition(image []rowlog.Value) string {
+	condition, _ := t.condition(image, t.key)
+	return condition
 }
 
 // condition requires the values of some columns of an image.
@@ -78,49 +98,84 @@ func (t *Table) condition(image []rowlog.Value, columns []int) (_ string, ok boo
 			return "", false
 		}
 	}
-	text, _ := t.appendOldRow(nil, some)
-	return string(text), true
+	return t.oldRow(some), true
 }
 
-// assignments sets the old values. An assignment keeps ON UPDATE from firing.
-func (t *Table) assignments(c *rowlog.Change, changed, timestamps []int) (_ string, ok bool) {
+// oldValues returns an expression for each column. An assignment keeps ON UPDATE from firing.
+func (t *Table) oldValues(c *rowlog.Change, changed, timestamps []int) (values []string, ok bool) {
 	b := builder{Table: t}
+	literal := func(i int, image []rowlog.Value) string {
+		b.text = b.text[:0]
+		b.value(i, image[i])
+		return string(b.text)
+	}
+
 	for _, i := range changed {
-		b.add(", " + t.columns[i].name + " = ")
-		b.value(i, c.Before[i])
+		values = append(values, literal(i, c.Before))
 	}
 	for _, i := range timestamps {
-		name := t.columns[i].name
-		b.add(", " + name + " = IF(" + name + " <=> ")
-		b.value(i, c.After[i])
-		b.add(", ")
-		b.value(i, c.Before[i])
-		b.add(", " + name + ")")
+		values = append(values, fmt.Sprintf("IF(%s <=> %s, %s, %[1]s)", t.columns[i].name, literal(i, c.After), literal(i, c.Before)))
 	}
-	return strings.TrimPrefix(string(b.text), ", "), b.inexact == ""
+	return values, b.inexact == ""
 }
 
-func encodeEvents(events ...*rowlog.Event) string {
+func whereOf(reversals []*ColumnReversal) string {
+	return " WHERE " + anyOf(lists.Map(reversals, func(r *ColumnReversal) string { return r.condition }))
+}
+
+// updateOf returns the statement for reversals of the same columns in different rows.
+func updateOf(reversals []*ColumnReversal) string {
+	first := reversals[0]
+	var assignments []string
+	for n, i := range first.assigned {
+		value := first.values[n]
+		if len(reversals) > 1 { // ELSE with the column would convert the literals to a common type
+			choices := lists.Map(reversals, func(r *ColumnReversal) string { return "\n  WHEN " + r.key + " THEN " + r.values[n] })
+			value = "CASE" + strings.Join(choices, "") + "\n  END"
+		}
+		assignments = append(assignments, first.table.columns[i].name+" = "+value)
+	}
+
+	statement := "UPDATE " + first.table.name + " SET " + strings.Join(assignments, ", ") + whereOf(reversals)
+	if len(reversals) > 1 {
+		statement += inOrderOf(lists.Map(reversals, func(r *ColumnReversal) string { return r.key }))
+	}
+	return statement
+}
+
+// eventsOf returns the query that locks the rows, and sets @found and the events for applyEvents.
+func eventsOf(reversals []*ColumnReversal) string {
+	first := reversals[0]
+	parts := []string{"'" + encodeEvent(first.tableMap) + "'"}
+	for i, r := range reversals {
+		isLast := i == len(reversals)-1
+		part := "'" + encodeEvent(inStatement(r.withoutTimestamps, isLast)) + "'"
+		if len(r.assigned) > len(r.Columns) {
+			part = fmt.Sprintf("IF(MAX(%s AND %s), '%s', %s)", r.key, r.isUnmoved, encodeEvent(inStatement(r.withTimestamps, isLast)), part)
+		}
+		parts = append(parts, part)
+	}
+	return fmt.Sprintf("SELECT COUNT(*) = %d, CONCAT(%s), '' INTO @found, @binlog_fragment_0, @binlog_fragment_1 FROM %s%s FOR UPDATE",
+		len(reversals), strings.Join(parts, ", "), first.table.name, whereOf(reversals))
+}
+
+const applyEvents = "BINLOG @binlog_fragment_0, @binlog_fragment_1"
+
+func encodeEvent(e *rowlog.Event) string {
 	var out strings.Builder
 	text := base64.NewEncoder(base64.StdEncoding, &out)
 	c := encoder{w: text}
-	for _, e := range events {
-		c.Event(e)
-	}
+	c.Event(e)
 	_ = text.Close() // a strings.Builder does not fail
 	return out.String()
 }
 
-// Reverse writes a reversal into the transaction of the script, which fails if one of the columns has another value.
-func (s *SQL) Reverse(r *ColumnReversal) {
-	s.begin()
-	if r.check == "" {
-		s.w.WriteString(s.label + r.change + ";\nEXECUTE " + expectOneRow + ";\n")
-		return
-	}
+func (s *SQL) reverseByEvents(reversals []*ColumnReversal) {
 	s.describe()
-	s.Comment("A row event sets the old values of " + r.row + ".")
-	s.w.WriteString(r.check + ";\nEXECUTE " + expectFound + ";\n" + s.label + r.change + ";\n" + noteError + afterRowEvent)
+	for _, r := range reversals {
+		s.Comment("A row event sets the old values of " + r.row + ".")
+	}
+	s.w.WriteString(eventsOf(reversals) + ";\nEXECUTE " + expectFound + ";\n" + s.label + applyEvents + ";\n" + noteError + afterRowEvent)
 	s.time = 0
 }
 
@@ -152,12 +207,17 @@ func (s *SQL) BeginRowByRow() { s.w.WriteString(rowByRow) }
 
 // ReverseAlone writes a reversal that commits by itself. If the row has changed, the script prints it and continues.
 func (s *SQL) ReverseAlone(r *ColumnReversal) {
-	if r.check != "" {
+	check, change := "", applyEvents
+	if r.form == columnEvents {
 		s.describe()
+		check = eventsOf([]*ColumnReversal{r})
+	} else {
+		change = updateOf([]*ColumnReversal{r})
 	}
-	fmt.Fprintf(s.w, "SET @row = %s, @check = %s,\n  @change = %s;\n", quoteText(r.row), quoteText(r.check), quoteText(r.change))
+
+	fmt.Fprintf(s.w, "SET @row = %s, @check = %s,\n  @change = %s;\n", quoteText(r.row), quoteText(check), quoteText(change))
 	s.w.WriteString("EXECUTE reverse_row; EXECUTE report_row;\n")
-	if r.check != "" {
+	if check != "" {
 		s.w.WriteString(afterRowEvent)
 	}
 }

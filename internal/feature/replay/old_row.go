@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
 	"github.com/lastwrite/lastwrite/internal/format/sqltext"
 )
@@ -73,6 +74,31 @@ func (t *Table) appendOldRow(out []byte, row []rowlog.Value) (_ []byte, isComple
 	return out[:len(out)-len(and)], isComplete
 }
 
+func (t *Table) oldRow(row []rowlog.Value) string {
+	condition, _ := t.appendOldRow(nil, row)
+	return string(condition)
+}
+
+// requireOldRows is requireOldRow for different rows. A count would not do: without a key, two copies of one could stand in for another.
+func (s *SQL) requireOldRows(t *Table, rows [][]rowlog.Value) {
+	if t.hasNames {
+		conditions := lists.Map(rows, t.oldRow)
+		fmt.Fprintf(s.w, "SELECT MAX(%s) INTO @found FROM %s\n  WHERE %s FOR UPDATE;\n", strings.Join(conditions, ")\n  AND MAX("), t.name, anyOf(conditions))
+	} else {
+		s.lookUpColumns(t)
+		s.w.WriteString(`SET @found = 0, @rows = CONCAT_WS('\0'`) // no name has that character
+		for _, row := range rows {
+			s.w.WriteString(",\n  CONCAT_WS(' AND ', 'TRUE'" + t.untypedComparisons(row) + ")")
+		}
+		s.w.WriteString(");\n" + searchForRows + executeStatement)
+	}
+	s.w.WriteString("EXECUTE " + expectFound + ";\n")
+}
+
+const searchForRows = `SET @statement = CONCAT(@search, ' AND (', REPLACE(@rows, '\0', ' OR '), ')',
+  ' HAVING MAX(', REPLACE(@rows, '\0', ') AND MAX('), ') LOCK IN SHARE MODE');
+`
+
 // requireOldRow makes the script fail unless the table has a row, and locks that row.
 func (s *SQL) requireOldRow(t *Table, row []rowlog.Value) {
 	for i, v := range row {
@@ -86,9 +112,6 @@ func (s *SQL) requireOldRow(t *Table, row []rowlog.Value) {
 
 // RequireNoOtherCopy makes the script fail if a table has more copies of a row than the script has inserted. No key rejects them in a second load.
 func (s *SQL) RequireNoOtherCopy(t *Table, row []rowlog.Value, inserted int) {
-	if !t.hasNames {
-		s.lookUpColumns(t)
-	}
 	s.countCopies(t, row)
 
 	fmt.Fprintf(s.w, "SET @found = @found <= %d OR @lastwrite_is_first_load <=> 1;\nSET @before_commit = IF(@found, @before_commit, 'ROLLBACK');\n", inserted)
@@ -102,22 +125,34 @@ func (t *Table) HasKey() bool { return t.key != nil }
 // countCopies sets @found, and locks the rows.
 func (s *SQL) countCopies(t *Table, row []rowlog.Value) {
 	if t.hasNames {
-		condition, _ := t.appendOldRow(nil, row)
-		fmt.Fprintf(s.w, "SELECT COUNT(*) INTO @found FROM %s WHERE %s FOR UPDATE;\n", t.name, condition)
-	} else {
-		s.w.WriteString("SET @statement = CONCAT(CONCAT_WS(' AND ', @search")
-		for i, v := range row {
-			if condition := t.columns[i].untypedComparison(v); condition != "" {
-				fmt.Fprintf(s.w, ", REPLACE(%s, '?', @column%d)", sqltext.AppendString(nil, []byte(condition), sqltext.ASCIIOnly), i+1)
-			}
-		}
-		s.w.WriteString("), ' LOCK IN SHARE MODE');\nPREPARE statement FROM @statement;\nEXECUTE statement;\n")
+		fmt.Fprintf(s.w, "SELECT COUNT(*) INTO @found FROM %s WHERE %s FOR UPDATE;\n", t.name, t.oldRow(row))
+		return
 	}
+
+	s.lookUpColumns(t)
+	s.w.WriteString("SET @statement = CONCAT(CONCAT_WS(' AND ', @search" + t.untypedComparisons(row))
+	s.w.WriteString("), ' LOCK IN SHARE MODE');\nPREPARE statement FROM @statement;\nEXECUTE statement;\n")
+}
+
+// untypedComparisons returns expressions that give the conditions on a row the names from lookUpColumns, each after a comma.
+func (t *Table) untypedComparisons(row []rowlog.Value) string {
+	var out []byte
+	for i, v := range row {
+		if condition := t.columns[i].untypedComparison(v); condition != "" {
+			out = fmt.Appendf(out, ", REPLACE(%s, '?', @column%d)", sqltext.AppendString(nil, []byte(condition), sqltext.ASCIIOnly), i+1)
+		}
+	}
+	return string(out)
 }
 
 // lookUpColumns makes the server supply the names that no file has. The variable of a generated
 // or hidden column is NULL, which removes its comparison.
 func (s *SQL) lookUpColumns(t *Table) {
+	if s.lookedUp == t {
+		return
+	}
+	s.lookedUp = t
+
 	text := func(name string) string {
 		return "_utf8mb4 " + string(sqltext.AppendString(nil, []byte(name), sqltext.Unicode))
 	}
@@ -163,27 +198,30 @@ type Child struct {
 	ParentColumns   []int
 }
 
-// RequireNoChildren makes the script fail if a row of child refers to a row of t.
-func (s *SQL) RequireNoChildren(t *Table, row []rowlog.Value, child Child) {
+// requireNoChildren makes the script fail if a row of child refers to one of some rows of t.
+func (s *SQL) requireNoChildren(t *Table, rows [][]rowlog.Value, child Child) {
 	isQuoted := true
 	quote := func(name string) string {
 		quoted, ok := sqltext.Identifier(name)
 		isQuoted = isQuoted && ok
 		return quoted
 	}
-	var conditions []string
-	for i, column := range child.ParentColumns {
-		value, _ := t.columns[column].appendValue(nil, row[column])
-		conditions = append(conditions, quote(child.Columns[i])+" = "+string(value))
-	}
 	table := quote(child.Database) + "." + quote(child.Table)
-	if table == t.name && t.hasNames { // a row may refer to itself
-		itself, _ := t.appendOldRow(nil, row)
-		conditions = append(conditions, "("+string(itself)+") IS NOT TRUE")
-	}
-	if s.begin(); !isQuoted {
+	references := lists.Map(rows, func(row []rowlog.Value) string {
+		var conditions []string
+		for i, column := range child.ParentColumns {
+			value, _ := t.columns[column].appendValue(nil, row[column])
+			conditions = append(conditions, quote(child.Columns[i])+" = "+string(value))
+		}
+		if table == t.name && t.hasNames { // a row may refer to itself
+			conditions = append(conditions, "("+t.oldRow(row)+") IS NOT TRUE")
+		}
+		return strings.Join(conditions, " AND ")
+	})
+
+	if !isQuoted {
 		s.NotRendered("a name in a child table of " + t.name + " cannot be quoted for the client")
 		return
 	}
-	fmt.Fprintf(s.w, "SELECT COUNT(*) = 0 INTO @found FROM %s WHERE %s FOR UPDATE;\nEXECUTE %s;\n", table, strings.Join(conditions, " AND "), expectFound)
+	fmt.Fprintf(s.w, "SELECT COUNT(*) = 0 INTO @found FROM %s WHERE %s FOR UPDATE;\nEXECUTE %s;\n", table, anyOf(references), expectFound)
 }

@@ -176,8 +176,32 @@ const maxRendered = 1 << 20
 // returns the number of rows, and the reason if they are written as a BINLOG statement.
 func (s *SQL) Rows(t *Table, tableMap, e *rowlog.Event) (count int64, inexact string) {
 	b := &s.builder
+	rows, count, err := s.render(t, e)
+	s.begin()
+	if t.isSequence && count == 1 && s.advanceSequence(t, s.change.After) {
+		return count, ""
+	}
+	if count > 0 { // all rows of an event have the same columns
+		s.requireNoWritesFor(t, &rows)
+	}
+	switch {
+	case b.inexact == "":
+		s.plainRows(t, rows.Flags)
+	case err != nil || rows.Operation == rowlog.Insert:
+		s.commentRows()
+		s.rowEvent(tableMap, e)
+	default:
+		s.commentRows()
+		s.checkedRowEvents(t, tableMap, e, &rows)
+	}
+	return count, b.inexact
+}
+
+// render fills the builder, and leaves the last row in s.change.
+func (s *SQL) render(t *Table, e *rowlog.Event) (rows rowlog.Rows, count int64, err error) {
+	b := &s.builder
 	b.Table, b.text, b.inexact = t, b.text[:0], t.inexact
-	rows, err := rowlog.ParseRows(e)
+	rows, err = rowlog.ParseRows(e)
 	large := len(e.Body) > maxRendered
 	switch {
 	case b.inexact != "":
@@ -204,24 +228,7 @@ func (s *SQL) Rows(t *Table, tableMap, e *rowlog.Event) (count int64, inexact st
 	if err != nil {
 		b.text, b.inexact, count = b.text[:0], "its rows cannot be decoded", 0
 	}
-	s.begin()
-	if t.isSequence && count == 1 && s.advanceSequence(t, s.change.After) {
-		return count, ""
-	}
-	if count > 0 { // all rows of an event have the same columns
-		s.requireNoWritesFor(t, &rows)
-	}
-	switch {
-	case b.inexact == "":
-		s.plainRows(t, rows.Flags)
-	case err != nil || rows.Operation == rowlog.Insert:
-		s.commentRows()
-		s.rowEvent(tableMap, e)
-	default:
-		s.commentRows()
-		s.checkedRowEvents(t, tableMap, e, &rows)
-	}
-	return count, b.inexact
+	return rows, count, err
 }
 
 // plainRows writes the text of the builder. The rows have passed their CHECK constraints in their own session.
@@ -249,10 +256,6 @@ func (s *SQL) plainRows(t *Table, flags uint16) {
 
 // checkedRowEvents writes one event for each row, because an event can change the same row twice.
 func (s *SQL) checkedRowEvents(t *Table, tableMap, e *rowlog.Event, rows *rowlog.Rows) {
-	if !t.hasNames && s.lookedUp != t {
-		s.lookUpColumns(t)
-		s.lookedUp = t
-	}
 	_ = rows.Each(t.Map, &s.change, func() { // the caller has decoded them
 		s.requireOldRow(t, s.change.Before)
 		single := rows.Single(e, &s.change)
@@ -270,18 +273,27 @@ func (s *SQL) commentRows() {
 	}
 }
 
-// rowEvent writes e as a BINLOG statement.
-func (s *SQL) rowEvent(tableMap, e *rowlog.Event) {
+// rowEvent writes rows events of one table as a BINLOG statement.
+func (s *SQL) rowEvent(tableMap *rowlog.Event, events ...*rowlog.Event) {
 	s.describe()
-	last := *e
-	if last.Body[6]&rowlog.EndOfStatement == 0 {
-		last.Body = bytes.Clone(e.Body)
-		last.Body[6] |= rowlog.EndOfStatement
+	statement := []*rowlog.Event{tableMap}
+	for i, e := range events {
+		statement = append(statement, inStatement(*e, i == len(events)-1))
 	}
+
 	s.w.WriteString(s.label)
-	s.binlog(tableMap, &last)
+	s.binlog(statement...)
 	s.w.WriteString(afterRowEvent)
 	s.time = 0
+}
+
+// inStatement returns a rows event that ends its statement, or one that does not.
+func inStatement(e rowlog.Event, isLast bool) *rowlog.Event {
+	if isLast != (e.Body[6]&rowlog.EndOfStatement != 0) {
+		e.Body = bytes.Clone(e.Body)
+		e.Body[6] ^= rowlog.EndOfStatement
+	}
+	return &e
 }
 
 // describe gives the server the format description, which it needs before the first row event.
