@@ -38,6 +38,7 @@ type changeWriter struct {
 	installed   []installedObject
 	installedAt int // the version of the schema
 	pendingRuns []*run
+	touched     map[*table]*touchedKeys
 
 	event, group int
 	batched      int
@@ -46,7 +47,7 @@ type changeWriter struct {
 func (s *stage) replayChanges(ctx context.Context) error {
 	w := &changeWriter{
 		stage: s, sql: replay.NewStagedSQL(s.w, s.schema.format), group: 1, occurrences: s.schema.occurrences, pendingRuns: s.runs,
-		current: map[Name]*table{}, locations: map[*table]location{}, ending: map[int][]*table{},
+		current: map[Name]*table{}, locations: map[*table]location{}, ending: map[int][]*table{}, touched: map[*table]*touchedKeys{},
 	}
 	for _, t := range s.needed {
 		for _, c := range t.changes {
@@ -88,6 +89,7 @@ func (w *changeWriter) Describe(rowlog.Format) {}
 
 // EndGroup implements backups.EventVisitor. It removes the rows that are no longer kept current: their foreign keys could refuse a later change.
 func (w *changeWriter) EndGroup(*backups.EventGroup) {
+	w.noteCascades()
 	w.endRun()
 	for _, t := range w.ending[w.group] {
 		verb := prose.Either(w.needs[t].definition == w.group, "DROP", "TRUNCATE")
@@ -151,6 +153,7 @@ func (w *changeWriter) writeRows(e *rowlog.Event, m *tableMap, updatesKey bool) 
 	rows, _ := rowlog.ParseRows(e) // Trace has parsed it
 	home := w.locations[w.current[m.name()]].database
 	w.sql.StagedRows(new(m.InDatabase(&m.event, w.nameOf(home))), e, updatesKey || rows.Operation == rowlog.Delete)
+	w.touched[w.current[m.name()]].addRows(m, &rows, &w.maps.change)
 	w.counts.Rows += max(1, rows.Count(m.TableMap, &w.maps.change))
 	w.counts.LongestEvent = max(w.counts.LongestEvent, len(e.Body))
 }

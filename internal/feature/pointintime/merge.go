@@ -181,15 +181,21 @@ func (s *stage) installProcedures() {
 			t.assigned.sql(), t.hasRoundedFloats())
 	}
 
-	// A replica that filters by table has no such database, and would stop at a procedure in it.
-	s.run("SET @lastwrite_logs = @@log_bin AND @@sql_log_bin")
-	s.execute("IF(@lastwrite_logs, 'SET sql_log_bin = 0', NULL)")
 	qualifier := strings.NewReplacer("results.", s.results()+".", "CREATE PROCEDURE ", "CREATE PROCEDURE "+s.work()+".")
 	files, _ := procedures.ReadDir("procedures") // embedded files can be read
-	for _, f := range files {
-		text, _ := procedures.ReadFile("procedures/" + f.Name())
-		fmt.Fprintf(s.w, "\nDELIMITER ;;\n%sDELIMITER ;\n", qualifier.Replace(string(text)))
-	}
+	s.withoutLogging(func() {
+		for _, f := range files {
+			text, _ := procedures.ReadFile("procedures/" + f.Name())
+			fmt.Fprintf(s.w, "\nDELIMITER ;;\n%sDELIMITER ;\n", qualifier.Replace(string(text)))
+		}
+	})
+}
+
+// withoutLogging is for procedures and triggers. A replica that filters by table lacks their databases, and would stop at them.
+func (s *stage) withoutLogging(write func()) {
+	s.run("SET @lastwrite_logs = @@log_bin AND @@sql_log_bin")
+	s.execute("IF(@lastwrite_logs, 'SET sql_log_bin = 0', NULL)")
+	write()
 	s.execute("IF(@lastwrite_logs, 'SET sql_log_bin = 1', NULL)")
 }
 

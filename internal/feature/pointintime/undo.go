@@ -20,7 +20,7 @@ type Mistake struct {
 	Tables *tables.Selection // nil for all; the children that their cascades reach are added
 }
 
-// maxRuns limits the time of a load: each run reads its tables several times.
+// maxRuns limits the time of a load: a run may have to read its tables several times.
 const maxRuns = 2000
 
 // A run is a sequence of selected transactions, between which no other one writes their tables.
@@ -41,6 +41,7 @@ type mistakeTracer struct {
 
 	written   []*table // by the current group
 	groups    []writingGroup
+	cascaded  map[int][]*table  // by group: the tables that a cascade may have changed
 	redefined map[*table]string // how, as a predicate
 	reasons   []string
 }
@@ -74,7 +75,7 @@ func TraceUndo(ctx context.Context, backup *Backup, replay *backups.Replay, mist
 
 func newUndoSchema(backup *Backup, mistake Mistake) *schema {
 	s := newSchema(backup, tables.NewSelection([]string{""})) // no name selects a table: the mistake does
-	s.mistake = &mistakeTracer{Mistake: mistake, isSelected: map[backups.Offset]bool{}, redefined: map[*table]string{}}
+	s.mistake = &mistakeTracer{Mistake: mistake, isSelected: map[backups.Offset]bool{}, cascaded: map[int][]*table{}, redefined: map[*table]string{}}
 	for _, start := range mistake.Starts {
 		s.mistake.isSelected[start] = true
 	}
@@ -111,6 +112,9 @@ func (m *mistakeTracer) has(t *table) bool {
 // noteWritten records that the current group may change rows of a table. origin is the table from which a cascade has come, or nil.
 func (s *schema) noteWritten(t, origin *table) {
 	m, isSelected := s.inMistake()
+	if m != nil && origin != nil {
+		m.cascaded[s.groups] = appendNew(m.cascaded[s.groups], t)
+	}
 	if m == nil || t.isSequence || slices.Contains(m.written, t) { // the numbers of a sequence stay used
 		return
 	}
@@ -229,10 +233,11 @@ func (w *changeWriter) startRun() {
 	if r.number == 1 {
 		for _, t := range w.built {
 			w.call("add_table(%s, NULL, %s)", w.stagedArguments(t), literal(quoted(w.stagedName(t))))
+			w.recordKeys(t)
 		}
 	}
 	for _, t := range r.tables {
-		w.call("perform(%d, 'copy')", w.numberOf(t))
+		w.updateCopy(t)
 	}
 }
 
@@ -247,7 +252,7 @@ func (w *changeWriter) endRun() {
 	w.leaveReplay("What has changed since.")
 	w.run("SET @lastwrite_run = %d", r.number)
 	for _, t := range r.tables {
-		w.call("perform(%d, 'compare')", w.numberOf(t))
+		w.compareWithCopy(t, r)
 	}
 }
 

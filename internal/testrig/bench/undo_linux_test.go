@@ -2,7 +2,9 @@ package bench
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -19,6 +21,7 @@ import (
 
 // BenchmarkUndo reverses an UPDATE of 100,000 rows in a table of a million, after 1,000 transactions since the backup.
 // The reference restores the backup and replays those, which leaves the table on a second server.
+// LASTWRITE_BENCH_EARLIER names an earlier program, which then reverses the same row events.
 func BenchmarkUndo(b *testing.B) {
 	const rows, mostKiB = 1_000_000, 256 << 10
 	for _, name := range []string{"/usr/bin/time", "mariadb-backup", "mariadb-binlog", "mariadb-dump"} {
@@ -57,9 +60,26 @@ func BenchmarkUndo(b *testing.B) {
 		report()
 	})
 
+	const bulk = "UPDATE shop.orders SET total = 0 WHERE id % 10 = 0"
+	type undoCase struct {
+		name, program, format string
+		mistakes              []string
+	}
+	var singles []string
+	for id := range 8 {
+		singles = append(singles, fmt.Sprint("UPDATE shop.orders SET total = 0 WHERE id = ", 1+id))
+	}
+	cases := []undoCase{
+		{"ROW", program, "ROW", []string{bulk}}, {"MIXED", program, "MIXED", []string{bulk}},
+		{"one", program, "MIXED", singles[:1]}, {"eight", program, "MIXED", singles},
+	}
+	if earlier := os.Getenv("LASTWRITE_BENCH_EARLIER"); earlier != "" {
+		cases = slices.Insert(cases, 0, undoCase{"earlier", earlier, "ROW", []string{bulk}})
+	}
+
 	// Row events need no backup. Each staged load adds its stage to the log, so each has a new backup.
-	for _, format := range []string{"ROW", "MIXED"} {
-		b.Run(format, func(b *testing.B) {
+	for _, c := range cases {
+		b.Run(c.name, func(b *testing.B) {
 			var used int64
 			var peak int
 			for b.Loop() {
@@ -68,19 +88,40 @@ func BenchmarkUndo(b *testing.B) {
 				require.NoError(b, node.Stop(b.Context()))
 				require.NoError(b, node.StartAlone(b.Context()))
 				timed(b, 0, "mariadb-backup", "--no-defaults", "--backup", "--user=root", socket, "--datadir="+node.Dir, "--target-dir="+backup+"/full")
-				position := strings.Fields(sql("SHOW MASTER STATUS; SET binlog_format = %s; UPDATE shop.orders SET total = 0 WHERE id %% 10 = 0", format))
-				at := position[0] + ":" + position[1]
+				selection := makeMistakes(sql, c.format, c.mistakes)
+				if len(c.mistakes) > 1 {
+					screen, _ := timed(b, 0, append([]string{program, "extract", backup, node.Dir, "--out", out + "-all"}, selection...)...)
+					selection = append(selection, "--shape", shapeOfMistake.FindStringSubmatch(screen)[1])
+				}
 				start := processorTime(b, syscall.RUSAGE_CHILDREN) + serverTime(b, node)
 				b.StartTimer()
 
-				_, peak = timed(b, 0, program, "extract", backup, node.Dir, "--undo", "--from", at, "--to", at, "--out", out)
+				_, peak = timed(b, 0, append([]string{c.program, "extract", backup, node.Dir, "--out", out}, selection...)...)
 				timed(b, 0, append([]string{"bash", "-c", `"${@:2}" < "$1/undo.sql"`, "bash", out}, client...)...)
 				used += processorTime(b, syscall.RUSAGE_CHILDREN) + serverTime(b, node) - start
+				b.StopTimer()
 				require.Equal(b, want, sql("CHECKSUM TABLE shop.orders"))
+				b.StartTimer()
 			}
 			b.ReportMetric(float64(used)/float64(b.N), "cpu-ns/op")
 			b.ReportMetric(float64(peak), "peak-KiB")
 			assert.Less(b, peak, mostKiB)
 		})
 	}
+}
+
+var shapeOfMistake = regexp.MustCompile(`--shape (\w+) .* SET total`)
+
+// makeMistakes returns the flags of their undo. The good writes between them cancel each other out.
+func makeMistakes(sql func(format string, args ...any) string, format string, mistakes []string) []string {
+	const good = "UPDATE shop.orders SET customer = -customer WHERE id = 99;"
+	var starts []string
+	for i, mistake := range mistakes {
+		if i > 0 {
+			sql("SET binlog_format = %s; %s %[2]s", format, good)
+		}
+		position := strings.Fields(sql("SHOW MASTER STATUS; SET binlog_format = %s; %s", format, mistake))
+		starts = append(starts, position[0]+":"+position[1])
+	}
+	return []string{"--undo", "--from", starts[0], "--to", starts[len(starts)-1]}
 }

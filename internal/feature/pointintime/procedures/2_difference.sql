@@ -78,6 +78,34 @@ BEGIN
   CALL add_step(target, 'mark', FALSE, CONCAT('UPDATE ', joined, ' SET ', side, '.lastwrite_cause = ', cause, unmarked, ' AND @lastwrite_found > 0'));
 END;;
 
+-- Adds the steps that record the difference of a run. They read the rows o of some_earlier and n of some_later, which may be joins.
+CREATE PROCEDURE add_comparison(target INT, in_phase VARCHAR(10), earlier TEXT, later TEXT, some_earlier LONGTEXT, some_later LONGTEXT)
+BEGIN
+  DECLARE olds TEXT DEFAULT CONCAT('old_', target, ' o');
+  DECLARE a_key, key_o_n, o_values, n_values, equal_o_n, fill LONGTEXT;
+  SELECT MIN(name), GROUP_CONCAT('o.', name, ' = n.', name SEPARATOR ' AND ') INTO a_key, key_o_n FROM fields WHERE is_key;
+  SELECT GROUP_CONCAT('o.', name ORDER BY place), GROUP_CONCAT('n.', name ORDER BY place), GROUP_CONCAT(same_o_n SEPARATOR ' AND '),
+    CONCAT(target, ' (lastwrite_run, lastwrite_action, ', GROUP_CONCAT(name ORDER BY place), ') SELECT @lastwrite_run, ')
+    INTO o_values, n_values, equal_o_n, fill FROM fields;
+
+  CALL add_step(target, in_phase, FALSE, CONCAT('INSERT INTO old_', fill, 'IF(n.', a_key, ' IS NULL, ''insert'', ''update''), ', o_values,
+    ' FROM ', some_earlier, ' LEFT JOIN ', later, ' n ON ', key_o_n, ' WHERE NOT (', equal_o_n, ')'));
+  CALL add_step(target, in_phase, FALSE, CONCAT('INSERT INTO new_', fill, '''update'', ', n_values,
+    ' FROM ', olds, ' STRAIGHT_JOIN ', later, ' n ON ', key_o_n, ' WHERE o.lastwrite_run = @lastwrite_run'));
+
+  -- The counts show whether there are new keys, in a tenth of the time of a second join. MySQL opens a temporary table only once in a statement.
+  CALL add_step(target, in_phase, FALSE, CONCAT('SELECT COUNT(*) INTO @lastwrite_found FROM ', some_later));
+  CALL add_step(target, in_phase, FALSE, CONCAT('SELECT @lastwrite_found - (SELECT COUNT(*) FROM ', some_earlier, ') + COUNT(*)',
+    ' INTO @lastwrite_found FROM ', olds, ' WHERE lastwrite_run = @lastwrite_run AND lastwrite_action = ''insert'''));
+  CALL add_step(target, in_phase, FALSE, CONCAT('INSERT INTO new_', fill, '''delete'', ', n_values,
+    ' FROM ', some_later, ' LEFT JOIN ', earlier, ' o ON ', key_o_n, ' WHERE @lastwrite_found > 0 AND o.', a_key, ' IS NULL'));
+
+  CALL add_step(target, in_phase, FALSE, CONCAT('INSERT INTO tasks SELECT @lastwrite_run, ', target, ', lastwrite_action, COUNT(*) FROM ', olds,
+    ' WHERE lastwrite_run = @lastwrite_run GROUP BY lastwrite_action'));
+  CALL add_step(target, in_phase, FALSE, CONCAT('INSERT INTO tasks SELECT @lastwrite_run, ', target, ', lastwrite_action, COUNT(*) FROM new_', target,
+    ' WHERE lastwrite_run = @lastwrite_run AND lastwrite_action = ''delete'' GROUP BY lastwrite_action'));
+END;;
+
 CREATE PROCEDURE add_keyed_steps(target INT, earlier TEXT, later TEXT)
 BEGIN
   DECLARE olds TEXT DEFAULT CONCAT('old_', target, ' o');
@@ -94,20 +122,7 @@ BEGIN
 
   CALL add_step(target, 'copy', FALSE, CONCAT('DELETE FROM o USING ', earlier, ' o LEFT JOIN ', later, ' n ON ', key_o_n, ' WHERE NOT (', equal_o_n, ')'));
   CALL add_step(target, 'copy', FALSE, CONCAT('INSERT IGNORE INTO ', earlier, ' (', all_names, ') SELECT ', all_names, ' FROM ', later));
-  CALL add_step(target, 'compare', FALSE, CONCAT('INSERT INTO old_', fill, 'IF(n.', a_key, ' IS NULL, ''insert'', ''update''), NULL, ', o_values,
-    ' FROM ', earlier, ' o LEFT JOIN ', later, ' n ON ', key_o_n, ' WHERE NOT (', equal_o_n, ')'));
-  CALL add_step(target, 'compare', FALSE, CONCAT('INSERT INTO new_', fill, '''update'', NULL, ', n_values,
-    ' FROM ', olds, ' STRAIGHT_JOIN ', later, ' n ON ', key_o_n, ' WHERE o.lastwrite_run = @lastwrite_run'));
-
-  -- The counts show whether there are new keys, in a tenth of the time of a second join.
-  CALL add_step(target, 'compare', FALSE, CONCAT('SELECT (SELECT COUNT(*) FROM ', later, ') - (SELECT COUNT(*) FROM ', earlier, ') + COUNT(*)',
-    ' INTO @lastwrite_found FROM ', olds, ' WHERE lastwrite_run = @lastwrite_run AND lastwrite_action = ''insert'''));
-  CALL add_step(target, 'compare', FALSE, CONCAT('INSERT INTO new_', fill, '''delete'', NULL, ', n_values,
-    ' FROM ', later, ' n LEFT JOIN ', earlier, ' o ON ', key_o_n, ' WHERE @lastwrite_found > 0 AND o.', a_key, ' IS NULL'));
-  CALL add_step(target, 'compare', FALSE, CONCAT('INSERT INTO tasks SELECT @lastwrite_run, ', target, ', lastwrite_action, COUNT(*) FROM ', olds,
-    ' WHERE lastwrite_run = @lastwrite_run GROUP BY lastwrite_action'));
-  CALL add_step(target, 'compare', FALSE, CONCAT('INSERT INTO tasks SELECT @lastwrite_run, ', target, ', lastwrite_action, COUNT(*) FROM ', news,
-    ' WHERE lastwrite_run = @lastwrite_run AND lastwrite_action = ''delete'' GROUP BY lastwrite_action'));
+  CALL add_comparison(target, 'compare', earlier, later, CONCAT(earlier, ' o'), CONCAT(later, ' n'));
 
   -- An update is reversed by column, so that later writes of other columns stay. A column with ON UPDATE moves with any of those,
   -- so it is no conflict. It is always assigned, which keeps it from moving now.
