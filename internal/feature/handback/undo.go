@@ -49,6 +49,7 @@ type undoer struct {
 	lastGap    int64
 	shown      []withheldRow
 	repetition repetitionGuard
+	stamped    stampedRows
 	parents    *keptParents
 	isKept     map[*tableMap]bool // staying has claims of it
 
@@ -72,6 +73,7 @@ func (s *Search) undoPass(ctx context.Context, dir string, parents *keptParents)
 	u := &undoer{Search: s, outputs: outputs{dir: dir}, staying: independence.Set{}, related: map[ddl.Name]bool{}, cascaded: map[ddl.Name]int64{}}
 	u.isSelected, u.shapes = map[int64]bool{}, map[string]*Shape{}
 	u.parents, u.isKept = parents, map[*tableMap]bool{}
+	u.stamped.isStamped = map[stamp]bool{}
 	defer func() {
 		err = errors.Join(err, u.outputs.close())
 		if parents.isSplit {
@@ -153,6 +155,7 @@ func (u *undoer) readHistory(ctx context.Context) (inRange []*transaction, err e
 		case r.transaction == nil:
 		case r.first <= u.summary.Last:
 			inRange = append(inRange, r.transaction)
+			u.stamped.until = max(u.stamped.until, r.transaction.time)
 		default:
 			return u.keep(r.transaction)
 		}
@@ -187,9 +190,11 @@ func (u *undoer) keep(t *transaction) error {
 }
 
 func (u *undoer) keepRows(t *transaction, e *rowlog.Event, m *tableMap, targets cascadeTargets) {
+	table := u.lost.table(m, t.seqno)
 	u.lost.eachRow(u.schema, t, e, m, func(row independence.Row) {
 		row.HasNoChildren = targets.isEmpty()
 		u.stay(row, t.seqno)
+		u.stamped.add(table, row, e.Time)
 	})
 }
 

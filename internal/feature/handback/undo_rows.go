@@ -137,12 +137,16 @@ func (r *reversal) reverseEvent(at rowsEvent) error {
 		return nil
 	}
 	var reversed, withheld []reversedRow
-	isMariaDB := r.decoder.outputFormat().IsMariaDB()
+	rendered, isMariaDB := r.lost.table(m, r.t.seqno), r.decoder.outputFormat().IsMariaDB()
 	for _, c := range slices.Backward(changes) {
 		if rows.Flags&rowlog.NoForeignKeyChecks == 0 {
 			r.noteCascades(independence.Row{Table: table, Before: c.Before, After: c.After})
 		}
-		row := reversedRow{c, r.lost.table(m, r.t.seqno).ByColumn(&m.event, e, &rows, &c, isMariaDB)}
+		undone := &c
+		if rows.Operation == rowlog.Update && r.stamped.has(rendered, c.After, e.Time) {
+			undone = rendered.WithoutTimestamps(&c)
+		}
+		row := reversedRow{c, rendered.ByColumn(&m.event, e, &rows, undone, isMariaDB)}
 		why, opponent := r.opposition(m, table, row)
 		if opponent == 0 {
 			reversed = append(reversed, row)
@@ -161,7 +165,7 @@ func (r *reversal) reverseEvent(at rowsEvent) error {
 	}
 	r.write(r.withheld, at, &rows, withheld)
 	r.write(r.sql, at, &rows, reversed)
-	r.repetition.add(r.lost.table(m, r.t.seqno), rows.Operation, reversed)
+	r.repetition.add(rendered, rows.Operation, reversed)
 	r.writeRowByRow(reversed)
 	r.summary.counts.countRows(m, r.t.seqno, rowlog.Delete-rows.Operation, int64(len(reversed)), "")
 	r.summary.Rows += int64(len(reversed))

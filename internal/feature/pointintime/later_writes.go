@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
@@ -28,7 +30,7 @@ type laterWriteFinder struct {
 	hasBegun bool
 }
 
-// LaterWrites returns the statements that are not undone, and may have written rows of the mistake.
+// LaterWrites returns the statements that are not undone, and may have written rows of the mistake. It precedes Write, which needs their times.
 func (p *Plan) LaterWrites(ctx context.Context, remainder *backups.Remainder) (shapes.Later, error) {
 	f := &laterWriteFinder{Plan: p, reader: shapes.NewReader(nil), byID: map[string]*shapes.LaterWrite{}}
 	f.ReadUpTo = p.Point.String()
@@ -62,11 +64,31 @@ func (f *laterWriteFinder) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	case m != nil:
 		if f.rowsMayWrite(e, m) {
 			f.reader.Add(e, m.TableMap)
+			f.noteSecond(e)
 		}
-	case e.Annotation() != nil, (e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType) && f.statementMayWrite(e):
+	case e.Annotation() != nil:
 		f.reader.Add(e, nil)
+	case (e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType) && f.statementMayWrite(e):
+		f.reader.Add(e, nil)
+		f.noteSecond(e)
 	}
 	return nil
+}
+
+// noteSecond is for a write that may have given a column with ON UPDATE the same value as the mistake.
+// The time zone of a DATETIME is not known, but zones differ by quarters of an hour.
+func (f *laterWriteFinder) noteSecond(e *rowlog.Event) {
+	if m := f.schema.mistake; m.seconds[e.Time] {
+		m.sharedSeconds = appendNew(m.sharedSeconds, e.Time%900)
+	}
+}
+
+// sharedSeconds returns the value of @lastwrite_shared_seconds.
+func (p *Plan) sharedSeconds() string {
+	if !p.IsUndo() || p.schema.mistake.sharedSeconds == nil {
+		return "NULL"
+	}
+	return "'" + strings.Join(lists.Map(p.schema.mistake.sharedSeconds, func(second uint32) string { return fmt.Sprint(second) }), ",") + "'"
 }
 
 // EndGroup implements backups.EventVisitor.

@@ -34,7 +34,7 @@ var temporaryTables = []string{
 	"current_tasks (place INT PRIMARY KEY, number INT, phase VARCHAR(10), row_count BIGINT)",
 	"fields (place INT PRIMARY KEY, plain_name VARCHAR(64), name VARCHAR(130), is_key BOOL, is_text BOOL, is_float BOOL, is_automatic BOOL,\n" +
 		"  kind VARCHAR(20), key_place INT, key_length INT, same_o_n TEXT, same_l_n TEXT, same_l_o TEXT,\n" +
-		"  is_assigned BOOL, is_rounded BOOL, is_long TEXT, may_be_undamaged TEXT)",
+		"  is_assigned BOOL, is_rounded BOOL, is_long TEXT, may_be_undamaged TEXT, is_of_mistake MEDIUMTEXT)",
 	"held_groups (run INT, number INT, group_number INT UNSIGNED, PRIMARY KEY (run, number, group_number))",
 	"definitions (name VARCHAR(64) PRIMARY KEY, place INT, staged_kind MEDIUMTEXT, live_kind MEDIUMTEXT, refuses_null BOOL, keyed_in INT)",
 	"foreign_keys (parent_database VARCHAR(64), parent_table VARCHAR(64), child_database VARCHAR(64), child_table VARCHAR(64), name VARCHAR(64),\n" +
@@ -175,6 +175,7 @@ func (s *stage) installProcedures() {
 	s.run("CREATE TABLE %s.%s", s.work(), targetsTable)
 	s.run("CREATE TABLE %s.%s", s.results(), summaryTable)
 	s.createTemporaryTables()
+	s.run("SET @lastwrite_shared_seconds = %s", s.sharedSeconds())
 	for _, t := range s.built {
 		s.run("INSERT INTO %s.targets (number, live_database, live_table, label, live, assigned, has_rounded_floats) VALUES (%d, %s, %s, %s, %s, %s, %t)",
 			s.work(), s.numberOf(t), literal(t.database.name), literal(t.table), literal(t.name().String()), literal(quoted(t.name())),

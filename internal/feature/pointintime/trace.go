@@ -109,6 +109,10 @@ const (
 func (t *tracer) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	t.event++
 	t.group = *g
+	if t.mistake != nil && t.mistake.isSelected[g.Start] {
+		t.mistake.seconds[e.Time] = true
+	}
+
 	m, ok := t.maps.follow(e)
 	switch {
 	case !ok:

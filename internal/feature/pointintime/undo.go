@@ -39,6 +39,9 @@ type mistakeTracer struct {
 	found      int
 	setsNull   bool
 
+	seconds       map[uint32]bool // those of the selected events
+	sharedSeconds []uint32        // those with a later write too, within their quarter of an hour
+
 	written   []*table // by the current group
 	groups    []writingGroup
 	cascaded  map[int][]*table  // by group: the tables that a cascade may have changed
@@ -76,6 +79,7 @@ func TraceUndo(ctx context.Context, backup *Backup, replay *backups.Replay, mist
 func newUndoSchema(backup *Backup, mistake Mistake) *schema {
 	s := newSchema(backup, tables.NewSelection([]string{""})) // no name selects a table: the mistake does
 	s.mistake = &mistakeTracer{Mistake: mistake, isSelected: map[backups.Offset]bool{}, cascaded: map[int][]*table{}, redefined: map[*table]string{}}
+	s.mistake.seconds = map[uint32]bool{}
 	for _, start := range mistake.Starts {
 		s.mistake.isSelected[start] = true
 	}

@@ -79,6 +79,17 @@ func (t *Table) ByColumn(tableMap, e *rowlog.Event, rows *rowlog.Rows, c *rowlog
 	return r
 }
 
+// WithoutTimestamps returns an update for ByColumn that has not moved the columns with ON UPDATE in whole seconds.
+func (t *Table) WithoutTimestamps(c *rowlog.Change) *rowlog.Change {
+	out := c.Clone()
+	for i, column := range t.columns {
+		if column.definition.UpdatesToNow && column.Scale == 0 && !slices.Contains(t.key, i) {
+			out.Before[i] = c.After[i]
+		}
+	}
+	return &out
+}
+
 // keyCondition is for an image whose key is known to be comparable.
 func (t *Table) keyCondition(image []rowlog.Value) string {
 	condition, _ := t.condition(image, t.key)

@@ -110,8 +110,9 @@ CREATE PROCEDURE add_keyed_steps(target INT, earlier TEXT, later TEXT)
 BEGIN
   DECLARE olds TEXT DEFAULT CONCAT('old_', target, ' o');
   DECLARE news TEXT DEFAULT CONCAT('new_', target, ' n');
+  DECLARE shared_seconds TEXT DEFAULT @lastwrite_shared_seconds;
   DECLARE live_name, all_names, a_key, o_values, n_values, key_o_n, key_o_l, key_n_live, equal_o_n, equal_l_n, equal_l_o LONGTEXT;
-  DECLARE obstacle, is_unchanged, is_reversed, is_pending, assignments, pairs, joined, fill, o_in_run, n_in_run LONGTEXT;
+  DECLARE obstacle, is_rewritten, is_unchanged, is_reversed, is_pending, assignments, pairs, joined, fill, o_in_run, n_in_run LONGTEXT;
   SELECT live, column_names INTO live_name, all_names FROM targets WHERE number = target;
   SELECT MIN(name), GROUP_CONCAT('o.', name, ' = n.', name SEPARATOR ' AND '), GROUP_CONCAT('o.', name, ' = l.', name SEPARATOR ' AND '),
     GROUP_CONCAT('n.', name, ' = l.', name SEPARATOR ' AND ') INTO a_key, key_o_n, key_o_l, key_n_live FROM fields WHERE is_key;
@@ -124,12 +125,17 @@ BEGIN
   CALL add_step(target, 'copy', FALSE, CONCAT('INSERT IGNORE INTO ', earlier, ' (', all_names, ') SELECT ', all_names, ' FROM ', later));
   CALL add_comparison(target, 'compare', earlier, later, CONCAT(earlier, ' o'), CONCAT(later, ' n'));
 
+  -- A later write in the second of the mistake has not moved a column with ON UPDATE. The other columns show whether the row has had one.
+  SELECT GROUP_CONCAT(same_o_n, ' AND NOT (', same_l_n, ')' SEPARATOR ' OR ') INTO is_rewritten FROM fields WHERE NOT (is_automatic OR is_rounded);
+  UPDATE fields SET is_of_mistake = CONCAT_WS(' AND ', same_l_n, IF(is_automatic AND kind NOT LIKE '%(%', CONCAT('(SUBSTRING(n.', name, ', 15, 2) % 15 * 60',
+    ' + RIGHT(n.', name, ', 2) IN (', shared_seconds, ') AND (', is_rewritten, ')) IS NOT TRUE'), NULL));
+
   -- An update is reversed by column, so that later writes of other columns stay. A column with ON UPDATE moves with any of those,
   -- so it is no conflict. It is always assigned, which keeps it from moving now.
   SELECT GROUP_CONCAT(IF(is_automatic, 'TRUE', CONCAT('(', same_o_n, ' OR ', same_l_n, ' OR ', same_l_o, ')')) SEPARATOR ' AND '),
-    GROUP_CONCAT('(', same_o_n, ' OR ', IF(is_automatic, CONCAT('NOT (', same_l_n, ')'), same_l_o), ')' SEPARATOR ' AND '),
+    GROUP_CONCAT('(', same_o_n, ' OR ', IF(is_automatic, CONCAT('NOT (', is_of_mistake, ')'), same_l_o), ')' SEPARATOR ' AND '),
     GROUP_CONCAT(IF(is_key AND NOT is_text, NULL,
-      CONCAT('l.', name, ' = IF(', same_l_n, IF(is_rounded, CONCAT(' AND NOT (', same_o_n, ')'), ''), ', o.', name, ', l.', name, ')')))
+      CONCAT('l.', name, ' = IF(', is_of_mistake, IF(is_rounded, CONCAT(' AND NOT (', same_o_n, ')'), ''), ', o.', name, ', l.', name, ')')))
     INTO is_unchanged, is_reversed, assignments FROM fields;
   SET pairs = CONCAT(olds, ' STRAIGHT_JOIN ', news, ' ON n.lastwrite_run = o.lastwrite_run AND ', key_o_n);
   SET o_in_run = ' WHERE o.lastwrite_run = @lastwrite_run AND ';

@@ -18,10 +18,13 @@ import (
 // undoRowEvents makes a mistake, and returns its undo from the log, and perhaps the data directory.
 func (u *liveTrial) undoRowEvents(mistake string, hasDefinitions bool) string {
 	start := u.write("ROW", "SET sql_mode = ''; BEGIN; "+mistake+"; COMMIT")
-	u.shell("rm -rf backup/live.sql undo")
+	u.shell("rm backup/live.sql")
 	u.archive()
+	return u.undoFrom(map[bool]string{true: "source", false: "backup"}[hasDefinitions], start)
+}
 
-	input := map[bool]string{true: "source", false: "backup"}[hasDefinitions]
+func (u *liveTrial) undoFrom(input, start string) string {
+	u.shell("rm -rf undo")
 	screen, messages, status := u.lastwrite("extract", input, "--undo", "--from", start, "--to", start, "--out", "undo")
 	require.Zero(u, status, screen+messages)
 	return u.undoFile("undo.sql")
@@ -188,5 +191,26 @@ func TestTouchedRowsAreTheWholeDifference(t *testing.T) {
 				assert.Regexp(t, "nothing was changed: .* was not recorded", output)
 			}
 		})
+	}
+}
+
+func TestAWriteInTheSameSecondKeepsItsTimestamp(t *testing.T) {
+	t.Parallel()
+	const (
+		clock = "SET timestamp = 1700000000; "
+		later = clock + "UPDATE t SET m = 1 WHERE id = 1"
+	)
+	u := newLiveTrial(t)
+	for _, c := range []struct{ format, input string }{{"STATEMENT", "backup"}, {"ROW", "backup"}, {"ROW", "source"}} {
+		u.open("CREATE TABLE t (id INT PRIMARY KEY, n INT, m INT, at TIMESTAMP NULL ON UPDATE NOW(), wall DATETIME ON UPDATE NOW());" +
+			"INSERT INTO t (id) VALUES (1), (2)")
+		u.flush()
+		start := u.write(c.format, clock+"UPDATE t SET n = 0")
+		u.write(c.format, later)
+		u.sql("SET sql_log_bin = 0; USE control; " + later)
+		u.archive()
+
+		u.sql(u.undoFrom(c.input, start))
+		assert.Equal(t, u.rows("control"), u.rows("live"), c)
 	}
 }
