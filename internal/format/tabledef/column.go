@@ -131,7 +131,7 @@ func (c *Column) HasPlaceholder() bool {
 
 // isPlugin ignores the plugins that only restrict a built-in type.
 func (c *Column) isPlugin() bool {
-	return c.field.Plugin != "" && c.field.Plugin != "json" && c.field.Type != rowlog.Geometry
+	return c.field.Plugin != "" && c.field.Plugin != "json" && !c.isXML() && c.field.Type != rowlog.Geometry
 }
 
 func (c *Column) hasCollation() bool {

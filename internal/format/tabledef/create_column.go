@@ -56,7 +56,7 @@ func (c *Column) typeSQL() string {
 		return f.DeclaredType
 	case f.Plugin == "vector", f.Type == rowlog.Vector:
 		return fmt.Sprintf("vector(%d)", f.Length/4)
-	case c.isPlugin():
+	case c.isPlugin(), c.isXML():
 		return f.Plugin
 	case c.encoding == text && c.collation.IsBinary():
 		return binaryTypeNames.Replace(typeNames[f.Type]) + c.typeArguments()

@@ -33,3 +33,14 @@ func TestSchemaAsToolsPrintIt(t *testing.T) {
 		}
 	}
 }
+
+func TestXMLIsText(t *testing.T) {
+	table, err := tabledef.ParseSchema("CREATE TABLE t (x xmltype) CHARSET utf8mb4").Table("d", "t", false)
+	require.NoError(t, err)
+	assert.Contains(t, table.PlainColumns(), "`x` xmltype CHARACTER SET utf8mb4")
+	assert.True(t, table.Columns[0].IsLong)
+
+	literal, err := table.Columns[0].AppendSQL(nil, []byte("<é/>"))
+	require.NoError(t, err)
+	assert.Equal(t, "'<é/>'", string(literal))
+}

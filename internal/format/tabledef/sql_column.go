@@ -51,6 +51,10 @@ func (p *sqlParser) setType(f *frm.Field, name string) {
 		f.Type, f.Collation = rowlog.Vector, sqltext.BinaryCollation
 		return
 	}
+	if name == xmlType {
+		f.Type, f.Plugin = rowlog.LongBlob, name
+		return
+	}
 	if name == "json" {
 		f.Collation, _ = charset.Find("utf8mb4_bin")
 	}

@@ -6,6 +6,11 @@ import (
 	"net/netip"
 )
 
+// xmlType is stored like LONGTEXT (MariaDB/server plugin/type_xmltype/sql_type_xmltype.h Field_xmltype).
+const xmlType = "xmltype"
+
+func (c *Column) isXML() bool { return c.field.Plugin == xmlType && c.field.IsBlob() }
+
 func (c *Column) setPluginType(serverVersion int) error {
 	switch c.field.Plugin {
 	case "inet4":
