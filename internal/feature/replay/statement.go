@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
@@ -98,8 +99,16 @@ const TimeZoneVariable = "@lastwrite_time_zone"
 // InSystemZone returns how many statements so far depend on TimeZoneVariable.
 func (s *SQL) InSystemZone() int64 { return s.inSystemZone }
 
+// keyRequirement takes the place of a logged 0, which the strict mode of Percona XtraDB Cluster 8.4.11 rejects. Only a table without a key needs it.
+const keyRequirement = "@@sql_require_primary_key AND EXISTS (SELECT 1 FROM performance_schema.global_variables\n" +
+	"  WHERE variable_name = _utf8mb4 'pxc_strict_mode' AND variable_value IN (_utf8mb4 'ENFORCING', _utf8mb4 'MASTER'))"
+
 func (s *SQL) settings(session *rowlog.Session) []rowlog.Setting {
-	out := session.Settings
+	out := slices.Clone(session.Settings)
+	if i := slices.Index(out, rowlog.Setting{Name: "sql_require_primary_key", Value: "0"}); i >= 0 {
+		out[i].Value = keyRequirement
+	}
+
 	add := func(name, value string) { out = append(out, rowlog.Setting{Name: name, Value: value}) }
 	if session.TimeZone == "SYSTEM" && s.isStaged { // no event has the name of that zone, and a stage may be on another server
 		s.inSystemZone++

@@ -2,6 +2,7 @@ package dump
 
 import (
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -38,4 +39,23 @@ func TestMySQLApplication(t *testing.T) {
 	target.pairs(t, "DROP DATABASE shop")
 	_, rejection = target.load(t, rest)
 	assert.Empty(t, rejection)
+}
+
+// Another variable stands in for the strict mode of Percona XtraDB Cluster.
+func TestMySQLStrictModeKeepsRequiringKeys(t *testing.T) {
+	if *mySQLDir == "" {
+		t.Skip("needs -mysql: see docs/dev/trials-dump.md")
+	}
+	u := newLiveTrial(t)
+	u.open("CREATE TABLE t (id INT PRIMARY KEY)")
+	u.write("ROW", "CREATE TABLE k (id INT); ALTER TABLE t ADD n INT")
+	point := u.write("ROW", "DROP TABLE t, k")
+	u.archive()
+	u.sql("SET GLOBAL sql_require_primary_key = ON")
+	u.sql(u.dump(point, "--table", "live.k", "--into", "copy"))
+
+	strict := strings.NewReplacer("pxc_strict_mode", "default_storage_engine", "ENFORCING", "InnoDB")
+	u.sql(strict.Replace(u.dump(point, "--table", "live.t", "--into", "copy")))
+	output, _ := u.client(strict.Replace(u.dump(point, "--table", "live.k", "--into", "copy2")))
+	assert.Contains(t, output, "ERROR 3750")
 }
