@@ -114,9 +114,48 @@ var (
 	clientCommand = regexp.MustCompile(`(?is)\n\s*delimiter\s|\\r.*\n\s*(system|source|tee|pager|edit)\s`)
 )
 
+// quotedOrComment matches the parts of a statement in which a backslash can stand.
+var quotedOrComment = regexp.MustCompile("(?s)`[^`]*`" + `|'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|/\*.*?\*/|(?:#|--[ \t\r])[^\n]*`)
+
+var backslashAndByte = regexp.MustCompile(`(?s)\\.?`)
+
+// withPlainEscapes returns Create with the same meaning, and only escapes that are no commands of the client.
+// In a string, the server drops any other backslash (measured with MySQL 8.4). In a comment, it is doubled.
+func (o *Object) withPlainEscapes() string {
+	const ansiQuotes, noBackslashEscapes = 1 << 2, 1 << 20
+
+	// In other character sets, the byte of a backslash can be a part of a character.
+	if o.sqlMode&noBackslashEscapes != 0 || !slices.Contains([]string{"utf8", "utf8mb3", "utf8mb4", "latin1", "ascii"}, o.charset) {
+		return o.Create
+	}
+
+	hasOtherBackslash := false
+	text := quotedOrComment.ReplaceAllStringFunc(o.Create, func(part string) string {
+		isName := part[0] == '`' || part[0] == '"' && o.sqlMode&ansiQuotes != 0
+		if isName || strings.HasPrefix(part, "/*!") || strings.HasPrefix(part, "/*+") {
+			hasOtherBackslash = hasOtherBackslash || strings.Contains(part, `\`)
+			return part
+		}
+
+		return backslashAndByte.ReplaceAllStringFunc(part, func(escape string) string {
+			switch {
+			case stringEscape.MatchString(escape):
+				return escape
+			case part[0] == '\'' || part[0] == '"':
+				return escape[1:]
+			}
+			return `\` + escape
+		})
+	})
+	if hasOtherBackslash {
+		return o.Create
+	}
+	return text
+}
+
 // ofMySQL refuses a stored program in which the client could find a command.
 func (o *Object) ofMySQL() *Object {
-	o.isMySQL = true
+	o.isMySQL, o.Create = true, o.withPlainEscapes()
 	hasSpecialByte := strings.ContainsAny(stringEscape.ReplaceAllString(o.Create, ""), "\\\x00")
 	if hasSpecialByte || clientCommand.MatchString(o.Create) || strings.Contains(o.Create, mysqlDelimiter) {
 		o.Err = cmp.Or(o.Err, errors.New("the client could take a part of its text for a command of its own"))

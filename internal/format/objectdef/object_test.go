@@ -75,3 +75,17 @@ func TestMySQLProgramsHaveNoClientCommands(t *testing.T) {
 		assert.Equal(t, isWritten, o.Err == nil, body)
 	}
 }
+
+func TestMySQLProgramsKeepTheMeaningOfBackslashes(t *testing.T) {
+	for _, c := range []struct{ mode, body, want string }{
+		{"0", `DO 'a\.b\\d\%', "\! x"`, `DO 'a.b\\d\%', "! x"`},
+		{"0", "DO /* it's C:\\dir */ '\\d' -- \\\n+ 1", "DO /* it's C:\\\\dir */ 'd' -- \\\\\n+ 1"},
+		{"0", "DO `a\\d`", ""},
+		{"4", `DO "a\d"`, ""},
+		{"1048576", `DO '\d'`, ""},
+	} {
+		o := objectdef.MySQLTrigger(mysqlRow("action_timing", "BEFORE", "event_type", "INSERT", "action_statement", c.body, "sql_mode", c.mode), "t")
+		assert.Equal(t, c.want == "", o.Err != nil, c.body)
+		assert.Contains(t, o.Create, c.want)
+	}
+}

@@ -59,3 +59,23 @@ func TestMySQLStrictModeKeepsRequiringKeys(t *testing.T) {
 	output, _ := u.client(strict.Replace(u.dump(point, "--table", "live.k", "--into", "copy2")))
 	assert.Contains(t, output, "ERROR 3750")
 }
+
+func TestMySQLRoutineWithBackslashes(t *testing.T) {
+	if *mySQLDir == "" {
+		t.Skip("needs -mysql: see docs/dev/trials-dump.md")
+	}
+	dataDir := t.TempDir() + "/data"
+	s := startServer(t, dataDir)
+	s.pairs(t, "CREATE DATABASE shop")
+	s.pairs(t, `CREATE FUNCTION shop.f() RETURNS TEXT NO SQL RETURN /* C:\dir */ CONCAT('^\d+\.\\w\_\é', "\s\n")`)
+	want := s.pairs(t, "SELECT shop.f(), ''")
+	s.stop(t)
+	files, _ := runDump(t, dataDir)
+
+	s = startServer(t, dataDir)
+	defer s.stop(t)
+	s.pairs(t, "DROP DATABASE shop")
+	_, rejection := s.load(t, files)
+	require.Empty(t, rejection)
+	assert.Equal(t, want, s.pairs(t, "SELECT shop.f(), ''"))
+}
