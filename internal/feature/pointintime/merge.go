@@ -273,8 +273,9 @@ func (s *stage) cleanUp() {
 	}
 
 	s.w.WriteString("USE information_schema;\nSET @found = TRUE;\n")
+	s.executeIf(isApplied, "SELECT SUM(withheld) INTO @lastwrite_withheld FROM %s.summary", s.results())
 	if s.Replaces { // the saved copy stops a second load
-		s.executeIf(isApplied, "SELECT SUM(withheld) INTO @found FROM %s.summary", s.results())
+		s.executeIf(isApplied, "SET @found = @lastwrite_withheld")
 	}
 	s.dropDatabases()
 	fmt.Fprintf(s.w, "DROP DATABASE IF EXISTS %s;\nSET foreign_key_checks = 1;\n", s.work())

@@ -66,7 +66,8 @@ type stage struct {
 	isCopied  bool
 }
 
-const startOfLoad = "SET default_storage_engine = InnoDB, sql_safe_updates = 0, sql_select_limit = DEFAULT, autocommit = 1;\n" + replay.StartCountingErrors
+const startOfLoad = "SET default_storage_engine = InnoDB, sql_safe_updates = 0, sql_select_limit = DEFAULT, autocommit = 1, @lastwrite_withheld = 0;\n" +
+	replay.StartCountingErrors
 
 // Write writes the SQL, for a session with tabledef.Session. The caller ends it with EndOfLoad. After an error, the SQL removes what it has built, and fails.
 func (p *Plan) Write(ctx context.Context, w *bufio.Writer, to Destination, load Loader) (*Result, error) {

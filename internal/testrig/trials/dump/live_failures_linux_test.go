@@ -202,3 +202,16 @@ func TestARetryNeedsNoSecondStage(t *testing.T) {
 	u.sql("DELETE FROM live.k")
 	assertRefused("loaded already")
 }
+
+func TestWithheldRowsCanFailTheLoad(t *testing.T) {
+	t.Parallel()
+	u := newLiveTrial(t)
+	for _, later := range []string{"", "UPDATE t SET n = 7 WHERE id = 1"} {
+		sql := u.prepare(liveCase{tables: audited, mistake: []string{"UPDATE t SET n = 0"}, later: later})
+		output, err := u.client(sql, "--init-command=SET @lastwrite_fail_if_withheld = 1")
+		t.Log(output)
+		assert.Equal(t, later != "", err != nil)
+		assert.Equal(t, u.rows("control"), u.rows("live"))
+		assert.Len(t, u.ownObjects(), 1, "only the results stay")
+	}
+}
