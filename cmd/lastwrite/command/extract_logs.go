@@ -38,7 +38,7 @@ func listLogs(ctx context.Context, p printer, logs *choice.Logs, from, to handba
 		p.line("No transaction matches.")
 	} else {
 		printGroupHint(p, l.List)
-		printRestoreCommands(p, logs, l.List, args, o)
+		printRestoreCommands(p, logs, l, args, o)
 	}
 	if filter.Tables != nil && filter.Tables.Unmatched() != nil {
 		p.line("%s that the logs change.", filter.Tables.Unmatched())
@@ -73,7 +73,7 @@ func repeatFlag(flag string, values []string) (text string) {
 	return text
 }
 
-func printRestoreCommands(p printer, logs *choice.Logs, list *shapes.List, args []string, o *extractOptions) {
+func printRestoreCommands(p printer, logs *choice.Logs, list *pointintime.Listing, args []string, o *extractOptions) {
 	input, table := o.pathsWithBackup(logs, args), repeatFlag("--table", o.Tables)
 	if list.HasWrites {
 		paths := prose.Either(list.HasStatements, input, recovery.Words(args)+o.inputFlags())
@@ -82,6 +82,6 @@ func printRestoreCommands(p printer, logs *choice.Logs, list *shapes.List, args 
 	}
 	p.line("The --until of a line stops just before its transaction; its time or GTID would")
 	p.line("include it. For a dropped table, or for everything:")
-	p.line("lastwrite dump %s%s --until LOG:OFFSET | mariadb", input, cmp.Or(table, " --table DB.TABLE"))
+	p.line("lastwrite dump %s%s --until LOG:OFFSET | %s", input, cmp.Or(table, " --table DB.TABLE"), prose.Either(list.IsMySQL, "mysql", "mariadb"))
 	p.line("lastwrite analyze %s --until LOG:OFFSET", input)
 }

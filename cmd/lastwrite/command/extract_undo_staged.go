@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -67,7 +68,7 @@ func (u *undoStager) replace(ctx context.Context, dir string, direct *handback.U
 		return nil, cmp.Or(ctx.Err(), err)
 	}
 	if err != nil {
-		u.explainRefusal(direct, err)
+		u.explainRefusal(ctx, direct, err)
 		return direct, os.RemoveAll(temporary)
 	}
 
@@ -84,7 +85,7 @@ func (u *undoStager) replace(ctx context.Context, dir string, direct *handback.U
 	return staged, errors.Join(err, os.Rename(temporary, filepath.Join(dir, handback.UndoFile)))
 }
 
-func (u *undoStager) explainRefusal(direct *handback.UndoSummary, reason error) {
+func (u *undoStager) explainRefusal(ctx context.Context, direct *handback.UndoSummary, reason error) {
 	direct.Notes = append(direct.Notes, "The backup was not used: "+strings.ReplaceAll(reason.Error(), "\n", "; ")+".")
 	if len(direct.Irreversible) == 0 {
 		return
@@ -94,9 +95,32 @@ func (u *undoStager) explainRefusal(direct *handback.UndoSummary, reason error) 
 	if u.options.Tables != nil {
 		names = u.options.Tables
 	}
+
+	// Without names, the refusal may concern another table than the one that the operator will choose.
+	if err := u.tryDump(ctx, direct, names); err != nil {
+		first, _, _ := strings.Cut(err.Error(), "\n")
+		if isSame := strings.Contains(reason.Error(), first); isSame || len(names) > 0 {
+			direct.Notes = append(direct.Notes, "dump --until cannot write the earlier tables either"+prose.If(!isSame, ": %s", first)+
+				". Restore a backup from before the mistake on a spare server, and copy the rows from there. They lack the changes since that backup.")
+			return
+		}
+	}
+
 	direct.Notes = append(direct.Notes, "This writes the tables as they were before. If they still exist, add --into DATABASE or --replace.")
 	direct.Advice = "lastwrite dump " + u.options.pathsWithBackup(u.logs, u.args) + cmp.Or(repeatFlag("--table", names), " --table DB.TABLE") +
 		recovery.Line(" --until %s", direct.InLogs.Starts[0].String())
+}
+
+// tryDump returns why dump --until would refuse some tables as of just before the mistake.
+func (u *undoStager) tryDump(ctx context.Context, direct *handback.UndoSummary, tables []string) error {
+	o := &dumpOptions{inputOptions: u.options.inputOptions, Format: string(dump.SQL)}
+	o.Until, o.Tables = direct.InLogs.Starts[0].String(), tables
+	in := &dumpInput{env: u.env, options: o}
+	in.env.Stderr = io.Discard // the undo has printed the same remarks on the inputs
+	defer in.close()
+
+	_, _, err := in.prepareWithPages(ctx, u.args)
+	return err
 }
 
 func (u *undoStager) write(ctx context.Context, file string, direct *handback.UndoSummary) (*handback.UndoSummary, error) {
@@ -135,7 +159,7 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 
 	notes := summary.Header.Notes
 	if plan.Runs() > 1 {
-		notes = append(notes, fmt.Sprintf("Other writes of the same tables divide the selection into %d parts. The load compares the tables for each.", plan.Runs()))
+		notes = append(notes, fmt.Sprintf("Other writes of the same tables divide the selection into %d parts. The load reverses the last one first.", plan.Runs()))
 	}
 	if direct.Rows > 0 {
 		notes = append(notes, "Without the backup, a smaller script reverses "+prose.Count(direct.Rows, "row")+" from row events alone.")

@@ -27,6 +27,7 @@ type Filter struct {
 type Listing struct {
 	*shapes.List
 	HasGaps     bool
+	IsMySQL     bool      // the server of the last log
 	First, Last time.Time // of all transactions in the logs
 }
 
@@ -103,7 +104,7 @@ func (l *lister) gap(text string) {
 }
 
 // Describe implements backups.EventVisitor.
-func (l *lister) Describe(rowlog.Format) {}
+func (l *lister) Describe(f rowlog.Format) { l.IsMySQL = !f.IsMariaDB() }
 
 func (l *lister) isInPeriod(g *backups.EventGroup) bool {
 	return !g.Time.Before(l.filter.From) && (l.filter.To.IsZero() || !g.Time.After(l.filter.To))

@@ -215,3 +215,30 @@ func TestWithheldRowsCanFailTheLoad(t *testing.T) {
 		assert.Len(t, u.ownObjects(), 1, "only the results stay")
 	}
 }
+
+func TestAdviceNamesCommandsThatRun(t *testing.T) {
+	t.Parallel()
+	u := newLiveTrial(t)
+	for _, c := range []struct {
+		engine, mistake, edit string
+		isAdvised             bool
+	}{
+		{"InnoDB", "DELETE FROM t", "/^-- CHANGE /d; /gtid/Id", false},
+		{"MyISAM", "DELETE FROM t", "", false},
+		{"InnoDB", "DROP TABLE t", "", true},
+	} {
+		u.open("CREATE TABLE t (id INT PRIMARY KEY) ENGINE = " + c.engine + "; INSERT INTO t VALUES (1)")
+		u.shell(`rm -rf undo; sed -i "$1" backup/live.sql`, c.edit)
+		start := u.write("STATEMENT", c.mistake)
+		u.archive()
+
+		screen, messages, _ := u.lastwrite("extract", "backup", "--undo", "--from", start, "--to", start, "--out", "undo")
+		t.Log(screen, messages)
+		_, _, status := u.lastwrite("dump", "backup", "--table", "live.t", "--until", start)
+		assert.Equal(t, c.isAdvised, status == 0, c)
+		assert.Equal(t, c.isAdvised, strings.Contains(screen, "lastwrite dump "), c)
+	}
+
+	list, _, _ := u.lastwrite("extract", "backup", "--list")
+	assert.Equal(t, *mySQLDir != "", strings.Contains(list, "| mysql\n"), list)
+}
