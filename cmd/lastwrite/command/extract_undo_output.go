@@ -155,7 +155,8 @@ func printLaterWrites(p printer, later shapes.Later, limit int) {
 	p.line("")
 	p.para(0, "The load cannot see a write that set the same value as the mistake, or that missed a row because of it. The logs were read up to %s%s. %s",
 		later.ReadUpTo, prose.If(later.Damage != "", " (%s)", later.Damage),
-		prose.Either(len(later.Writes) > 0, "Check these later statements, which may have written the same rows:", "No later update or delete of these tables was found."))
+		prose.Either(len(later.Writes) > 0, "Check these later statements, which may have written the same rows:",
+			"No later update or delete of these tables was found."))
 	for i, w := range later.Writes {
 		if i == limit && limit > 0 {
 			p.line("  %s has %s.", summaryFile, prose.Count(len(later.Writes)-i, "more shape"))

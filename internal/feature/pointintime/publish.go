@@ -213,7 +213,8 @@ func (s *stage) copyRows(from, to Name, condition string) {
 
 // setFragmentSize turns Galera's streaming replication on or off, unless the SQL expression is NULL. A fragment is a write set, and has its limit.
 func (s *stage) setFragmentSize(bytes string) {
-	s.execute("IF(@can_stream, CONCAT('SET wsrep_trx_fragment_unit = bytes, wsrep_trx_fragment_size = LEAST(@@wsrep_max_ws_size DIV 2, ', " + bytes + ", ')'), NULL)")
+	s.execute("IF(@can_stream, CONCAT('SET wsrep_trx_fragment_unit = bytes, wsrep_trx_fragment_size = LEAST(@@wsrep_max_ws_size DIV 2, ', " +
+		bytes + ", ')'), NULL)")
 }
 
 // raiseCounter keeps a table from handing out a number that it has used in the stage, or in the logs after the point.
