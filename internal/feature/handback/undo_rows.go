@@ -305,7 +305,11 @@ func (r *reversal) write(sql *replay.SQL, at rowsEvent, rows *rowlog.Rows, chang
 	if rows.Operation == rowlog.Insert && rows.Flags&rowlog.NoForeignKeyChecks == 0 {
 		children = r.cascadingChildren(at.table.claims)
 	}
+	refersToItself := slices.ContainsFunc(at.table.claims.Children, func(link independence.Link) bool { return link.Constraint.Child == at.table.folded })
 	for _, c := range changes {
+		if rows.Operation == rowlog.Insert && refersToItself { // its child may be in the batch
+			batch.Flush()
+		}
 		if c.byColumn != nil {
 			batch.Reverse(c.byColumn)
 		} else {

@@ -2,7 +2,6 @@ package replay
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -10,7 +9,7 @@ import (
 )
 
 // A statement costs far more than a row, and an undo keeps its rows locked until it commits. So consecutive changes of the same
-// kind share their statements. Each row is still compared, and they change in the same order.
+// kind share their statements. Each row is still compared, and updates keep their order.
 
 // The limits of a batch. The server tests each row against the conditions of all others.
 const (
@@ -63,7 +62,8 @@ func (s *SQL) NewBatch(maxRows int) *Batch {
 // makeRoom starts another batch for a row that this one has changed: all rows are compared before the first change.
 func (b *Batch) makeRoom(kind batchKind, identity string, bytes int) {
 	isFull := len(b.reversals)+len(b.rows) >= b.maxRows || b.bytes+bytes > maxBatchBytes
-	if kind != b.batchKind || b.isChanged[identity] || isFull {
+	lacksIndex := kind.form != entireRowEvents && !kind.table.hasPrimaryKey // see source
+	if kind != b.batchKind || b.isChanged[identity] || isFull || lacksIndex {
 		b.Flush()
 	}
 	b.batchKind, b.isChanged[identity] = kind, true
@@ -77,6 +77,7 @@ func (b *Batch) Reverse(r *ColumnReversal) {
 }
 
 // Change adds an event with one update or delete of an entire row, and keeps it. The script fails if a row of children refers to that row.
+// Deletes are in no order, so the caller flushes between those of a table that refers to itself.
 func (b *Batch) Change(t *Table, tableMap, e *rowlog.Event, children []Child) {
 	s := b.sql
 	rows, count, err := s.render(t, e)
@@ -85,11 +86,8 @@ func (b *Batch) Change(t *Table, tableMap, e *rowlog.Event, children []Child) {
 	isAlone := err != nil || count != 1 || t.isSequence || t.lacksOldValues(rows.Operation, &c)
 	if s.builder.inexact == "" {
 		kind.form = plainDeletes
-		isAlone = isAlone || rows.Operation != rowlog.Delete || t.key == nil || rows.Flags&rowlog.NoForeignKeyChecks != 0
+		isAlone = isAlone || rows.Operation != rowlog.Delete || rows.Flags&rowlog.NoForeignKeyChecks != 0
 	}
-
-	// The child of a row may be an earlier row of the batch.
-	isAlone = isAlone || slices.ContainsFunc(children, func(child Child) bool { return strings.EqualFold(child.Table, t.Map.Table) })
 	if isAlone {
 		b.Flush()
 	}
@@ -123,8 +121,8 @@ func (b *Batch) Flush() {
 	case len(b.rows) == 1:
 		s.Rows(b.table, b.tableMap, b.rows[0].event)
 	case b.form == plainDeletes:
-		keys := lists.Map(oldRows, b.table.keyCondition)
-		s.changeRows("DELETE FROM "+b.table.name+"\n  WHERE "+anyOf(lists.Map(oldRows, b.table.oldRow))+inOrderOf(keys), len(keys))
+		conditions := anyOf(lists.Map(oldRows, b.table.oldRow))
+		s.changeRows("DELETE FROM "+b.table.name+" USING "+b.table.source(len(oldRows))+"\n  WHERE "+conditions, len(oldRows))
 	default:
 		b.writeEvents(oldRows)
 	}
@@ -141,7 +139,7 @@ func (b *Batch) writeEvents(oldRows [][]rowlog.Value) {
 		s.commentRows()
 	}
 
-	s.requireOldRows(b.table, oldRows)
+	s.requireOldRows(b.table, oldRows...)
 	s.rowEvent(b.tableMap, events...)
 }
 
@@ -158,7 +156,11 @@ func (s *SQL) changeRows(statement string, count int) {
 // anyOf joins conditions that have no OR outside of parentheses.
 func anyOf(conditions []string) string { return strings.Join(conditions, "\n  OR ") }
 
-// inOrderOf keeps the order of the rows: one may free a unique value for the next, or be its child.
-func inOrderOf(keys []string) string {
-	return "\n  ORDER BY FIELD(1, " + strings.Join(keys, ", ") + ")"
+// source names the table in a search for a number of keys. With outdated statistics, the server would read and lock
+// the whole table for each batch (measured with MariaDB 10.11).
+func (t *Table) source(keys int) string {
+	if keys == 1 {
+		return t.name
+	}
+	return t.name + " FORCE INDEX (PRIMARY)"
 }

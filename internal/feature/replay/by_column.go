@@ -147,9 +147,10 @@ func updateOf(reversals []*ColumnReversal) string {
 		assignments = append(assignments, first.table.columns[i].name+" = "+value)
 	}
 
-	statement := "UPDATE " + first.table.name + " SET " + strings.Join(assignments, ", ") + whereOf(reversals)
-	if len(reversals) > 1 {
-		statement += inOrderOf(lists.Map(reversals, func(r *ColumnReversal) string { return r.key }))
+	statement := "UPDATE " + first.table.source(len(reversals)) + " SET " + strings.Join(assignments, ", ") + whereOf(reversals)
+	if len(reversals) > 1 { // a row may free a unique value for the next
+		keys := lists.Map(reversals, func(r *ColumnReversal) string { return r.key })
+		statement += "\n  ORDER BY FIELD(1, " + strings.Join(keys, ", ") + ")"
 	}
 	return statement
 }
@@ -167,7 +168,7 @@ func eventsOf(reversals []*ColumnReversal) string {
 		parts = append(parts, part)
 	}
 	return fmt.Sprintf("SELECT COUNT(*) = %d, CONCAT(%s), '' INTO @found, @binlog_fragment_0, @binlog_fragment_1 FROM %s%s FOR UPDATE",
-		len(reversals), strings.Join(parts, ", "), first.table.name, whereOf(reversals))
+		len(reversals), strings.Join(parts, ", "), first.table.source(len(reversals)), whereOf(reversals))
 }
 
 const applyEvents = "BINLOG @binlog_fragment_0, @binlog_fragment_1"

@@ -79,34 +79,19 @@ func (t *Table) oldRow(row []rowlog.Value) string {
 	return string(condition)
 }
 
-// requireOldRows is requireOldRow for different rows. A count would not do: without a key, two copies of one could stand in for another.
-func (s *SQL) requireOldRows(t *Table, rows [][]rowlog.Value) {
-	if t.hasNames {
-		conditions := lists.Map(rows, t.oldRow)
-		fmt.Fprintf(s.w, "SELECT MAX(%s) INTO @found FROM %s\n  WHERE %s FOR UPDATE;\n", strings.Join(conditions, ")\n  AND MAX("), t.name, anyOf(conditions))
-	} else {
-		s.lookUpColumns(t)
-		s.w.WriteString(`SET @found = 0, @rows = CONCAT_WS('\0'`) // no name has that character
-		for _, row := range rows {
-			s.w.WriteString(",\n  CONCAT_WS(' AND ', 'TRUE'" + t.untypedComparisons(row) + ")")
-		}
-		s.w.WriteString(");\n" + searchForRows + executeStatement)
-	}
-	s.w.WriteString("EXECUTE " + expectFound + ";\n")
-}
-
-const searchForRows = `SET @statement = CONCAT(@search, ' AND (', REPLACE(@rows, '\0', ' OR '), ')',
-  ' HAVING MAX(', REPLACE(@rows, '\0', ') AND MAX('), ') LOCK IN SHARE MODE');
-`
-
-// requireOldRow makes the script fail unless the table has a row, and locks that row.
+// requireOldRow is requireOldRows for a replay, which can also have history rows.
 func (s *SQL) requireOldRow(t *Table, row []rowlog.Value) {
 	for i, v := range row {
 		if t.hasNames && t.columns[i].definition.IsRowEnd && !v.IsEndOfTime() { // no write changes a history row
 			return
 		}
 	}
-	s.countCopies(t, row)
+	s.requireOldRows(t, row)
+}
+
+// requireOldRows makes the script fail unless the table has each of some rows, and locks them.
+func (s *SQL) requireOldRows(t *Table, rows ...[]rowlog.Value) {
+	s.countCopies(t, rows...)
 	s.w.WriteString("EXECUTE " + expectFound + ";\n")
 }
 
@@ -122,16 +107,24 @@ func (s *SQL) RequireNoOtherCopy(t *Table, row []rowlog.Value, inserted int) {
 // HasKey reports whether the table is known to have a primary key.
 func (t *Table) HasKey() bool { return t.key != nil }
 
-// countCopies sets @found, and locks the rows.
-func (s *SQL) countCopies(t *Table, row []rowlog.Value) {
+// countCopies locks the copies of some rows. It sets @found to their number for one row, and for several to whether each has one.
+// Each row has its own subquery: no index may be known, and for one long condition the server might choose none.
+func (s *SQL) countCopies(t *Table, rows ...[]rowlog.Value) {
 	if t.hasNames {
-		fmt.Fprintf(s.w, "SELECT COUNT(*) INTO @found FROM %s WHERE %s FOR UPDATE;\n", t.name, t.oldRow(row))
+		counts := lists.Map(rows, func(row []rowlog.Value) string { return lockedCount(t.name, t.oldRow(row)) })
+		fmt.Fprintf(s.w, "SELECT %s INTO @found;\n", strings.Join(counts, "\n  AND "))
 		return
 	}
 
 	s.lookUpColumns(t)
-	s.w.WriteString("SET @statement = CONCAT(CONCAT_WS(' AND ', @search" + t.untypedComparisons(row))
-	s.w.WriteString("), ' LOCK IN SHARE MODE');\nPREPARE statement FROM @statement;\nEXECUTE statement;\n")
+	counts := lists.Map(rows, func(row []rowlog.Value) string {
+		return "CONCAT_WS(' AND ', @search" + t.untypedComparisons(row) + "), ' LOCK IN SHARE MODE)'"
+	})
+	s.w.WriteString("SET @statement = CONCAT('SELECT ', " + strings.Join(counts, ",\n  ' AND ', ") + ", ' INTO @found');\n" + executeStatement)
+}
+
+func lockedCount(table, condition string) string {
+	return "(SELECT COUNT(*) FROM " + table + " WHERE " + condition + " FOR UPDATE)"
 }
 
 // untypedComparisons returns expressions that give the conditions on a row the names from lookUpColumns, each after a comma.
@@ -165,7 +158,7 @@ func (s *SQL) lookUpColumns(t *Table) {
 	fmt.Fprintf(s.w, "SELECT %s INTO %s FROM information_schema.columns %s AND COALESCE(generation_expression, '') = '';\n",
 		strings.Join(names, ", "), strings.Join(variables, ", "), where)
 	fmt.Fprintf(s.w, "SELECT CONCAT(%s, IF(MAX(table_type) = 'SYSTEM VERSIONED', ' FOR SYSTEM_TIME ALL', ''), ' WHERE TRUE') INTO @search "+
-		"FROM information_schema.tables %s;\n", text("SELECT COUNT(*) INTO @found FROM "+t.name), where)
+		"FROM information_schema.tables %s;\n", text("(SELECT COUNT(*) FROM "+t.name), where)
 }
 
 // untypedComparison returns a condition on the column "?" that holds whatever its sign and its
@@ -216,12 +209,12 @@ func (s *SQL) requireNoChildren(t *Table, rows [][]rowlog.Value, child Child) {
 		if table == t.name && t.hasNames { // a row may refer to itself
 			conditions = append(conditions, "("+t.oldRow(row)+") IS NOT TRUE")
 		}
-		return strings.Join(conditions, " AND ")
+		return lockedCount(table, strings.Join(conditions, " AND "))
 	})
 
 	if !isQuoted {
 		s.NotRendered("a name in a child table of " + t.name + " cannot be quoted for the client")
 		return
 	}
-	fmt.Fprintf(s.w, "SELECT COUNT(*) = 0 INTO @found FROM %s WHERE %s FOR UPDATE;\nEXECUTE %s;\n", table, anyOf(references), expectFound)
+	fmt.Fprintf(s.w, "SELECT NOT (%s) INTO @found;\nEXECUTE %s;\n", anyOf(references), expectFound)
 }

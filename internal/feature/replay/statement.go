@@ -99,7 +99,8 @@ const TimeZoneVariable = "@lastwrite_time_zone"
 // InSystemZone returns how many statements so far depend on TimeZoneVariable.
 func (s *SQL) InSystemZone() int64 { return s.inSystemZone }
 
-// keyRequirement takes the place of a logged 0, which the strict mode of Percona XtraDB Cluster 8.4.11 rejects. Only a table without a key needs it.
+// keyRequirement takes the place of a logged 0, which the strict mode of Percona XtraDB Cluster 8.4.11 rejects
+// (percona/percona-xtradb-cluster pull request 2353). Only a table without a key needs it.
 const keyRequirement = "@@sql_require_primary_key AND EXISTS (SELECT 1 FROM performance_schema.global_variables\n" +
 	"  WHERE variable_name = _utf8mb4 'pxc_strict_mode' AND variable_value IN (_utf8mb4 'ENFORCING', _utf8mb4 'MASTER'))"
 

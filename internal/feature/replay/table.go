@@ -24,6 +24,7 @@ type Table struct {
 	hasNames              bool // the names of the columns are known, and all names can be quoted
 	hasChecks, isSequence bool
 	hasTriggers           bool
+	hasPrimaryKey         bool // key is that index, and no other unique one
 	allowsColumns         bool // an update can be reversed by column
 }
 
@@ -77,6 +78,7 @@ func NewTable(m *rowlog.TableMap, d *tabledef.Table, reason string) *Table {
 		fallBack("its definition is unknown")
 	} else {
 		t.key, t.hasChecks, t.isSequence = d.Key, d.HasChecks, d.IsSequence && t.hasNames
+		t.hasPrimaryKey = d.Key != nil && len(d.Unique) > 0 && d.Unique[0].Name == "PRIMARY"
 		fallBack(d.Special)
 		t.hasTriggers = reason == HasTriggers || m.HasTriggers
 		isOrdinary := t.inexact == "" || t.inexact == HasTriggers || t.inexact == tabledef.HasGeneratedColumns

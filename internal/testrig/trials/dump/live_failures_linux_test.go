@@ -209,8 +209,7 @@ func TestWithheldRowsCanFailTheLoad(t *testing.T) {
 	for _, later := range []string{"", "UPDATE t SET n = 7 WHERE id = 1"} {
 		sql := u.prepare(liveCase{tables: audited, mistake: []string{"UPDATE t SET n = 0"}, later: later})
 		output, err := u.client(sql, "--init-command=SET @lastwrite_fail_if_withheld = 1")
-		t.Log(output)
-		assert.Equal(t, later != "", err != nil)
+		assert.Equal(t, later != "", err != nil, output)
 		assert.Equal(t, u.rows("control"), u.rows("live"))
 		assert.Len(t, u.ownObjects(), 1, "only the results stay")
 	}
@@ -233,10 +232,9 @@ func TestAdviceNamesCommandsThatRun(t *testing.T) {
 		u.archive()
 
 		screen, messages, _ := u.lastwrite("extract", "backup", "--undo", "--from", start, "--to", start, "--out", "undo")
-		t.Log(screen, messages)
 		_, _, status := u.lastwrite("dump", "backup", "--table", "live.t", "--until", start)
 		assert.Equal(t, c.isAdvised, status == 0, c)
-		assert.Equal(t, c.isAdvised, strings.Contains(screen, "lastwrite dump "), c)
+		assert.Equal(t, c.isAdvised, strings.Contains(screen, "lastwrite dump "), screen+messages)
 	}
 
 	list, _, _ := u.lastwrite("extract", "backup", "--list")

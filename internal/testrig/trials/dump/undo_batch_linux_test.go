@@ -43,12 +43,13 @@ func (u *liveTrial) flush() {
 	}
 }
 
+const hundred = "WITH RECURSIVE r (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM r WHERE i < 100) "
+
 // A batch is applied whole and in order, or one changed row stops it.
 func TestBatchesOfRowEvents(t *testing.T) {
 	t.Parallel()
 	const (
-		hundred = "WITH RECURSIVE r (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM r WHERE i < 100) "
-		plain   = "CREATE TABLE t (k VARCHAR(3), id INT, n INT UNIQUE, m INT, at TIMESTAMP NULL ON UPDATE CURRENT_TIMESTAMP, PRIMARY KEY (id, k));" +
+		plain = "CREATE TABLE t (k VARCHAR(3), id INT, n INT UNIQUE, m INT, at TIMESTAMP NULL ON UPDATE CURRENT_TIMESTAMP, PRIMARY KEY (id, k));" +
 			"INSERT INTO t " + hundred + "SELECT 'é', i, i, i % 50, '2020-01-01' FROM r;"
 		triggered = plain + "CREATE TRIGGER kept BEFORE UPDATE ON t FOR EACH ROW SET NEW.m = LEAST(NEW.m, OLD.m);"
 		shifted   = "UPDATE t SET n = n - 1, m = 0 ORDER BY n; UPDATE t SET n = n + 1 ORDER BY n DESC; UPDATE t SET n = n + 1 ORDER BY n DESC"
@@ -70,7 +71,7 @@ func TestBatchesOfRowEvents(t *testing.T) {
 		{"a later child", plain + "CREATE TABLE c (n INT PRIMARY KEY, FOREIGN KEY (n) REFERENCES t (n) ON DELETE CASCADE)", inserted,
 			"INSERT INTO c VALUES (170)", "DELETE FROM c", true},
 		{"a chain", plain + "ALTER TABLE t ADD up INT, ADD FOREIGN KEY (up) REFERENCES t (n)",
-			"INSERT INTO t (k, id, n, up) " + hundred + "SELECT '', 100 + i, 100 + i, 99 + i FROM r", flip, flip, true},
+			"INSERT INTO t (k, id, n, up) " + hundred + "SELECT '', 100 + i, 100 + i, IF(i = 91, 1, 99 + i) FROM r WHERE i > 90", flip, flip, true},
 		{"equal rows", keyless, "UPDATE k SET a = a + 1; UPDATE k SET a = a + 1", "UPDATE k SET f = 3 WHERE f = 2.5", "UPDATE k SET f = 2.5 WHERE f = 3", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -89,6 +90,35 @@ func TestBatchesOfRowEvents(t *testing.T) {
 			u.sql("USE live; " + c.removal + ";\n" + sql)
 			assert.Equal(t, u.rows("control"), u.rows("live"))
 		})
+	}
+}
+
+// The optimizer would rather read this whole table, in which another client has locked a row that the undo does not need.
+func TestBatchesLockOnlyTheirRows(t *testing.T) {
+	t.Parallel()
+	u := newLiveTrial(t)
+	const triggered = "CREATE TRIGGER noted BEFORE UPDATE ON t FOR EACH ROW SET @n = 1"
+	for _, c := range []struct {
+		trigger, mistake string
+		hasDefinitions   bool
+	}{
+		{"DO 0", "UPDATE t SET n = 0 WHERE id > 1", true}, {"DO 0", "UPDATE t SET n = 0 WHERE id > 1", false},
+		{triggered, "UPDATE t SET n = 0 WHERE id > 1", true}, {"DO 0", "INSERT INTO t SELECT -id, n FROM t", true},
+	} {
+		u.open("CREATE TABLE t (id INT PRIMARY KEY, n INT); INSERT INTO t " + hundred + "SELECT i, i FROM r; " + c.trigger)
+		u.flush()
+		sql := u.undoRowEvents(c.mistake, c.hasDefinitions)
+
+		u.hold("BEGIN", "SELECT n INTO @n FROM live.t WHERE id = 1 FOR UPDATE")
+		u.backUp()
+		u.sql("SET innodb_lock_wait_timeout = 1, binlog_format = MIXED;\n" + sql)
+		u.hold("ROLLBACK")
+
+		// The load is in the logs now, and must not block the next repair.
+		point := u.write("ROW", "DELETE FROM t")
+		u.archive()
+		u.sql(u.dump(point, "--table", "live.t", "--into", "copy"))
+		assert.Equal(t, u.rows("control"), u.rows("copy"), c)
 	}
 }
 
