@@ -64,17 +64,18 @@ func BenchmarkUndo(b *testing.B) {
 	type undoCase struct {
 		name, program, format string
 		mistakes              []string
+		hasOnlyLog            bool
 	}
 	var singles []string
 	for id := range 8 {
 		singles = append(singles, fmt.Sprint("UPDATE shop.orders SET total = 0 WHERE id = ", 1+id))
 	}
 	cases := []undoCase{
-		{"ROW", program, "ROW", []string{bulk}}, {"MIXED", program, "MIXED", []string{bulk}},
-		{"one", program, "MIXED", singles[:1]}, {"eight", program, "MIXED", singles},
+		{"ROW", program, "ROW", []string{bulk}, false}, {"log", program, "ROW", []string{bulk}, true}, {"MIXED", program, "MIXED", []string{bulk}, false},
+		{"one", program, "MIXED", singles[:1], false}, {"eight", program, "MIXED", singles, false},
 	}
 	if earlier := os.Getenv("LASTWRITE_BENCH_EARLIER"); earlier != "" {
-		cases = slices.Insert(cases, 0, undoCase{"earlier", earlier, "ROW", []string{bulk}})
+		cases = slices.Insert(cases, 0, undoCase{"earlier", earlier, "ROW", []string{bulk}, false}, undoCase{"earlier-log", earlier, "ROW", []string{bulk}, true})
 	}
 
 	// Row events need no backup. Each staged load adds its stage to the log, so each has a new backup.
@@ -93,10 +94,15 @@ func BenchmarkUndo(b *testing.B) {
 					screen, _ := timed(b, 0, append([]string{program, "extract", backup, node.Dir, "--out", out + "-all"}, selection...)...)
 					selection = append(selection, "--shape", shapeOfMistake.FindStringSubmatch(screen)[1])
 				}
+				inputs := []string{backup, node.Dir}
+				if c.hasOnlyLog {
+					inputs = []string{b.TempDir()}
+					timed(b, 0, "cp", filepath.Join(node.Dir, strings.Fields(sql("SHOW MASTER STATUS"))[0]), inputs[0])
+				}
 				start := processorTime(b, syscall.RUSAGE_CHILDREN) + serverTime(b, node)
 				b.StartTimer()
 
-				_, peak = timed(b, 0, append([]string{c.program, "extract", backup, node.Dir, "--out", out}, selection...)...)
+				_, peak = timed(b, 0, slices.Concat([]string{c.program, "extract", "--out", out}, inputs, selection)...)
 				timed(b, 0, append([]string{"bash", "-c", `"${@:2}" < "$1/undo.sql"`, "bash", out}, client...)...)
 				used += processorTime(b, syscall.RUSAGE_CHILDREN) + serverTime(b, node) - start
 				b.StopTimer()

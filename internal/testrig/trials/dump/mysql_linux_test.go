@@ -47,7 +47,7 @@ func TestMySQLStrictModeKeepsRequiringKeys(t *testing.T) {
 		t.Skip("needs -mysql: see docs/dev/trials-dump.md")
 	}
 	u := newLiveTrial(t)
-	u.open("CREATE TABLE t (id INT PRIMARY KEY)")
+	u.open("CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1)")
 	u.write("ROW", "CREATE TABLE k (id INT); ALTER TABLE t ADD n INT")
 	point := u.write("ROW", "DROP TABLE t, k")
 	u.archive()

@@ -36,10 +36,10 @@ func (u *liveTrial) undoFile(name string) string {
 	return string(text)
 }
 
-// flush writes the definitions of MySQL, which are in the tablespaces.
+// flush waits until MySQL has written its definitions to the tablespaces.
 func (u *liveTrial) flush() {
-	for table := range u.rows("live") {
-		u.sql("FLUSH TABLES live." + quote(table) + " FOR EXPORT")
+	for *mySQLDir != "" && !strings.HasSuffix(u.sql("SHOW STATUS LIKE 'Innodb_buffer_pool_pages_dirty'"), "\t0\n") {
+		u.sql("SET GLOBAL innodb_max_dirty_pages_pct_lwm = 0, GLOBAL innodb_max_dirty_pages_pct = 0; DO SLEEP(0.5)")
 	}
 }
 
@@ -173,7 +173,7 @@ func (d *undoDraw) interleave(settings string) string {
 	d.history = []string{d.schema() + "; CREATE TABLE marker (k VARCHAR(3) CHARSET latin1, day DATE, n INT, PRIMARY KEY (day, k));" +
 		"INSERT INTO marker VALUES ('é', '2020-01-01', 0)"}
 	d.open(d.history[0])
-	d.hold("SET " + settings)
+	d.hold("SET " + settings + " /*!80000 , binlog_rows_query_log_events = ON */")
 
 	first := d.try("live", marked)
 	for i := range 4 {
