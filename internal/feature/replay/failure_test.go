@@ -35,14 +35,27 @@ func TestEveryRowChangeIsCheckedInsideOfATransaction(t *testing.T) {
 }
 
 func TestAnUndoCommitsOnlyIfEveryRowWasAsExpected(t *testing.T) {
+	table := &Table{name: "t", columns: []column{{name: "n"}}, hasPrimaryKey: true}
+	event := rowlog.Event{Body: make([]byte, 8)}
 	sql := script(func(s *SQL) {
-		s.Reverse(&ColumnReversal{change: "UPDATE first"})
-		s.Reverse(&ColumnReversal{check: "SELECT second", change: "BINLOG second"})
+		b := s.NewBatch(MaxBatchRows)
+		for _, form := range []batchForm{columnUpdates, columnEvents} {
+			for _, key := range []string{"first", "second", "first"} { // the second change of a row starts another batch
+				b.Reverse(&ColumnReversal{
+					batchKind: batchKind{form: form, table: table, tableMap: &event}, key: key, condition: key,
+					Columns: []int{0}, assigned: []int{0}, values: []string{"7"}, withoutTimestamps: event,
+				})
+			}
+		}
+		b.Flush()
 		s.Commit()
 	})
 
-	assert.Contains(t, sql, "UPDATE first;\nEXECUTE "+expectOneRow)
-	assert.Regexp(t, "SELECT second;\nEXECUTE "+expectFound+";\nBINLOG second;\n"+notesFailure, sql)
+	assert.Regexp(t, `UPDATE [^;]*WHERE first\s+OR second[^;]*;\nSET @found = ROW_COUNT\(\) = 2; EXECUTE `+expectFound, sql)
+	assert.Contains(t, sql, "UPDATE t SET n = 7 WHERE first;\nEXECUTE "+expectOneRow)
+	for _, count := range []string{"2", "1"} {
+		assert.Regexp(t, `SELECT COUNT\(\*\) = `+count+",[^;]* FOR UPDATE;\nEXECUTE "+expectFound+";\nBINLOG [^;]*;\n"+notesFailure, sql)
+	}
 
 	assert.Equal(t, 1, strings.Count(sql, "START TRANSACTION"))
 	assert.Equal(t, 1, strings.Count(sql, "COMMIT"))
