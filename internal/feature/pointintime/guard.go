@@ -23,7 +23,8 @@ func (s *stage) disarmAfterError() {
 // EndOfLoad follows the last statement of a load. It makes a disarmed session usable again, and reports the failure where it is seen.
 const EndOfLoad = "SET @statement = IF(" + replay.HasNoErrors + ", 'DO 0', 'SET SESSION TRANSACTION READ WRITE');\n" +
 	"PREPARE statement FROM @statement;\nEXECUTE statement;\n" +
-	"SET SESSION sql_mode = IF(" + replay.HasNoErrors + ", @@SESSION.sql_mode, 'lastwrite: the load has failed; its first error above is the cause');\n" + failIfWithheld
+	"SET SESSION sql_mode = IF(" + replay.HasNoErrors + ", @@SESSION.sql_mode, 'lastwrite: the load has failed; its first error above is the cause');\n" +
+	failIfWithheld
 
 // failIfWithheld is optional, because released loads end with status 0, and scripts may take any other for a rollback.
 const failIfWithheld = "SET SESSION sql_mode = IF(@lastwrite_fail_if_withheld AND @lastwrite_withheld,\n" +

@@ -36,8 +36,9 @@ func (u *liveTrial) undoFile(name string) string {
 	return string(text)
 }
 
-// flush waits until MySQL has written its definitions to the tablespaces.
+// flush writes the redo log, and waits until MySQL has written its definitions to the tablespaces.
 func (u *liveTrial) flush() {
+	u.sql("FLUSH ENGINE LOGS")
 	for *mySQLDir != "" && !strings.HasSuffix(u.sql("SHOW STATUS LIKE 'Innodb_buffer_pool_pages_dirty'"), "\t0\n") {
 		u.sql("SET GLOBAL innodb_max_dirty_pages_pct_lwm = 0, GLOBAL innodb_max_dirty_pages_pct = 0; DO SLEEP(0.5)")
 	}
