@@ -354,3 +354,15 @@ func TestVerifyFindsFilesThatDoNotBelongTogether(t *testing.T) {
 	_, output := f.run(nil, "verify", f.path("full"))
 	assert.Contains(t, output, "not of one backup")
 }
+
+func TestRenamedSystemTablespaceIsNotMissing(t *testing.T) {
+	f := unpackFolder(t)
+	f.write("full/backup-my.cnf", bytes.ReplaceAll(f.read("full/backup-my.cnf"), []byte("ibdata1"), []byte("system1")))
+	require.NoError(t, os.Rename(f.path("full/ibdata1"), f.path("full/system1")))
+	status, output := f.run(nil, "verify", f.path("full"))
+	assert.Equal(t, command.ExitIncomplete, status, output)
+
+	f.remove("full/system1")
+	status, output = f.run(nil, "verify", f.path("full"))
+	assert.Equal(t, command.ExitFindings, status, output)
+}

@@ -209,11 +209,7 @@ func (v *Verifier) examineFiles(ctx context.Context, e *examination) error {
 		return err
 	}
 	if dirs, _ := in.Chosen(); len(dirs) == 0 { // an error leaves none
-		if _, err := fs.Stat(in.FS(), path.Join(e.Member, "ibdata1")); err != nil {
-			e.contradict(analyze.DataPresent, "the system tablespace (ibdata1) is missing", "ibdata1")
-			return nil
-		}
-		return errors.New("it is not a backup of MariaDB or of a Galera node; test it with a restore")
+		return e.examineUnrecognized(in.FS())
 	}
 	in.WithoutDigests()
 	result, err := analyze.Run(ctx, []analyze.Source{in}, systems.All(), v.Options)
@@ -237,6 +233,24 @@ func (v *Verifier) examineFiles(ctx context.Context, e *examination) error {
 		}
 	}
 	return err
+}
+
+// examineUnrecognized is for a backup that no family takes for a data directory. The error says why it was not checked.
+func (e *examination) examineUnrecognized(files fs.FS) error {
+	const usual = "ibdata1"
+	name := usual
+	if e.IsPhysical() {
+		name = cmp.Or(e.Record.SystemFile, usual)
+	}
+
+	if _, err := fs.Stat(files, path.Join(e.Member, name)); err != nil {
+		e.contradict(analyze.DataPresent, "the system tablespace ("+name+") is missing", name)
+		return nil
+	}
+	if name != usual {
+		return errors.New("lastwrite cannot read a backup whose system tablespace is not named ibdata1; test it with a restore")
+	}
+	return errors.New("it is not a backup of MariaDB or of a Galera node; test it with a restore")
 }
 
 func (v *Verifier) examineNode(ctx context.Context, e *examination, c *analyze.Cluster, n *analyze.Node, in *inventory.Input) error {

@@ -46,6 +46,7 @@ type Record struct {
 	IsOfReplica bool        // --slave-info has found a source
 	Source      LogPosition // in the log of that
 
+	SystemFile   string // the first file of the system tablespace, "" if the options do not name it
 	IsXtraBackup bool
 	UsesKeys     bool // the server has keys for encryption at rest
 	HasDeltas    bool
@@ -76,6 +77,8 @@ func (r *Record) Process() string { return r.RunID[min(len(r.RunID), len("xxxxxx
 // percona/percona-xtrabackup backup_mysql.cc write_backup_config_file).
 var keyOption = regexp.MustCompile(`(?m)^(plugin_load=.*key_management|master_key_id=[1-9])`)
 
+var systemFileOption = regexp.MustCompile(`(?m)^innodb_data_file_path\s*=\s*(?:[^:\n]*/)?([\w.-]+):`)
+
 // ReadRecord reads the record of the backup at the root of fsys. What cannot be read stays zero.
 func ReadRecord(fsys fs.FS) *Record {
 	r := &Record{info: &galera.BackupInfo{}, log: readLogHeader(fsys)}
@@ -96,6 +99,9 @@ func ReadRecord(fsys fs.FS) *Record {
 	r.IsXtraBackup = !r.log.isOfBackup && (isMySQL || exists(fsys, innodb.CopiedLog))
 	options, _ := readHead(fsys, OptionFile, galera.MaxText) // Defects reports an unreadable file
 	r.UsesKeys = keyOption.Match(options)
+	if m := systemFileOption.FindSubmatch(options); m != nil {
+		r.SystemFile = string(m[1])
+	}
 	r.HasDeltas = exists(fsys, "ibdata1.delta") || exists(fsys, "ibdata1.meta")
 	return r
 }
