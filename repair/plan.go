@@ -84,10 +84,7 @@ func Read(r io.Reader) (*File, error) {
 // dropClutter removes the copies of files such as .DS_Store, which plans of earlier releases have.
 func (f *File) dropClutter() {
 	f.Plan.Steps = slices.DeleteFunc(f.Plan.Steps, func(s analyze.Step) bool { return s.Op == analyze.Copy && clutter.Is(s.File) })
-	isUsed := map[Digest]bool{}
-	for _, d := range uses(&f.Plan) {
-		isUsed[d] = true
-	}
+	isUsed := usedSet(&f.Plan)
 	f.Inputs = slices.DeleteFunc(f.Inputs, func(d Digest) bool { return clutter.Is(d.File) && !isUsed[Digest{Node: d.Node, File: d.File}] })
 }
 
@@ -132,10 +129,8 @@ func (f *File) Only(node string) *File {
 	out := *f
 	out.Plan.Steps = slices.DeleteFunc(slices.Clone(f.Plan.Steps), func(s analyze.Step) bool { return s.Node != node || s.Op == analyze.LeaveOut && s.File == "." })
 	out.Plan.Promise = slices.DeleteFunc(slices.Clone(f.Plan.Promise), func(p analyze.Promise) bool { return p.Node != node })
-	used := uses(&out.Plan)
-	out.Inputs = slices.DeleteFunc(slices.Clone(f.Inputs), func(d Digest) bool {
-		return !slices.Contains(used, Digest{Node: d.Node, File: d.File})
-	})
+	isUsed := usedSet(&out.Plan)
+	out.Inputs = slices.DeleteFunc(slices.Clone(f.Inputs), func(d Digest) bool { return !isUsed[Digest{Node: d.Node, File: d.File}] })
 	return &out
 }
 
@@ -155,6 +150,14 @@ func uses(p *analyze.Plan) []Digest {
 		}
 	}
 	return out
+}
+
+func usedSet(p *analyze.Plan) map[Digest]bool {
+	isUsed := map[Digest]bool{}
+	for _, d := range uses(p) {
+		isUsed[d] = true
+	}
+	return isUsed
 }
 
 // New makes the plan file of one plan. identify describes an input file.
