@@ -30,6 +30,11 @@ type Source interface {
 	Unread() []string
 }
 
+// A forecaster is a Source that learns what its Sweep will take before any source is swept, to show the progress over all of them.
+type forecaster interface {
+	Forecast(ctx context.Context, take func(name string) Take)
+}
+
 // A Problem is something that kept Run from reading all there is.
 type Problem struct {
 	Path string
@@ -204,6 +209,11 @@ func (r *run) read(ctx context.Context) error {
 	leftovers, err := r.openLeftovers()
 	if err != nil {
 		return err
+	}
+	for i, src := range r.sources {
+		if f, ok := src.(forecaster); ok && !isStored(src) {
+			f.Forecast(ctx, takeFor(slices.Concat(leftovers, r.all), i))
+		}
 	}
 	for i, src := range r.sources {
 		if isStored(src) {

@@ -71,6 +71,9 @@ type Options struct {
 	// and plans are then incomplete: it is for callers that only read the rows of other tables. nil skips none.
 	SkipsTable func(file string) bool
 
+	// SkipsWriteSets reads a gcache only if the position of the rows depends on it. It is for the same callers as SkipsTable.
+	SkipsWriteSets bool
+
 	// Database is to replace the database of a cowsql or dqlite cluster; nil for none.
 	Database *DatabaseFile
 

@@ -3,8 +3,11 @@ package progress
 
 import (
 	"io"
+	"slices"
 	"sync"
 	"time"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 const (
@@ -22,6 +25,7 @@ type Meter struct {
 	mu         sync.Mutex
 	timer      *time.Timer // nil unless it runs
 	activity   string      // shown between phases
+	totals     totals
 	phases     []*Phase
 	started    time.Time
 	quietUntil time.Time
@@ -91,11 +95,15 @@ func (m *Meter) tick() {
 func (m *Meter) line() string {
 	width := m.width() - 1 // some terminals wrap at their last column
 	clock := time.Since(m.started).Truncate(time.Second).String()
-	if len(m.phases) == 0 {
-		return fit(width, clock, m.activity)
+	p := &Phase{what: m.activity}
+	if len(m.phases) > 0 {
+		p = m.phases[len(m.phases)-1]
 	}
-	p := m.phases[len(m.phases)-1]
-	return fit(width, clock, p.line(time.Since(p.started), width-len(clock)-2))
+
+	if m.totals.left > 0 {
+		return fit(width, slices.Concat([]string{clock}, m.totals.bar(), []string{p.what})...)
+	}
+	return fit(width, clock, p.label(), prose.If(m.totals.read > 0, "%s read", prose.Size(m.totals.read)))
 }
 
 func (m *Meter) draw(line string) {

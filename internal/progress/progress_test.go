@@ -47,7 +47,7 @@ func TestNoSecondIsSilent(t *testing.T) {
 			p := m.Phase(fmt.Sprint("table", i))
 			p.Start(100)
 			p.Add(25)
-			assert.Contains(t, after(interval), fmt.Sprintf("table%d  [====            ]   25%%", i), "a new phase has no delay")
+			assert.Contains(t, after(interval), fmt.Sprintf("table%d (25%% of 100 B)", i), "a new phase has no delay")
 			p.Done()
 		}
 		m.Stop()
@@ -111,30 +111,39 @@ func TestAddFromManyGoroutines(t *testing.T) {
 	})
 }
 
-func TestLine(t *testing.T) {
-	tests := []struct {
-		name        string
-		width       int
-		total, done int64
-		elapsed     time.Duration
-		want        string
-	}{
-		{"unknown total", 80, 0, 3 << 30, 2 * time.Second, "reading  3.0 GiB  1.5 GiB/s"},
-		{"inputs grew", 80, 10, 20, time.Second, "reading  20 B  20 B/s"},
-		{"nothing read", 80, 1 << 20, 0, time.Second, "reading  [                ]    0%  0 B of 1.0 MiB  0 B/s"},
-		{"all read", 80, 1024, 1024, time.Second, "reading  [================]  100%  1.0 KiB of 1.0 KiB  1.0 KiB/s  0s left"},
-		{"narrow", 38, 1 << 20, 1 << 19, time.Second, "reading  [========        ]   50%"},
-		{"very narrow", 5, 1 << 20, 1 << 19, time.Second, ""},
-		{"minutes", 80, 1000, 10, time.Second, "reading  [                ]    1%  10 B of 1000 B  10 B/s  1m39s left"},
-	}
-	for _, test := range tests {
-		t.Run(test.name, func(t *testing.T) {
-			p := &Phase{what: "reading", total: test.total, done: test.done}
-			got := p.line(test.elapsed, test.width-1)
-			assert.Equal(t, test.want, got)
-			assert.Less(t, len(got), test.width)
-		})
-	}
+func TestOneBarCountsAllReads(t *testing.T) {
+	onTerminal(t, func(t *testing.T, m *Meter, after func(time.Duration) string) {
+		first, second := m.Expect(30<<30), m.Expect(50<<30)
+		m.Read(20<<30, first)
+		assert.Equal(t, eraseLine+"1s  [===         ] 25%  20 GiB of 80 GiB  analyze", after(delay))
+
+		m.Phase("next").Start(1)
+		m.Read(20<<30, nil)
+		assert.Contains(t, after(interval), "40%  40 GiB of 100 GiB  next", "a read that was not expected")
+		first.Done()
+		assert.Contains(t, after(interval), "40 GiB of 90 GiB", "bytes that were skipped")
+		m.Read(60<<30, second)
+		assert.Equal(t, eraseLine+"1s  next (0% of 1 B)  100 GiB read", after(interval), "no more is known")
+	})
+}
+
+func TestAnEstimateHasABasis(t *testing.T) {
+	onTerminal(t, func(t *testing.T, m *Meter, after func(time.Duration) string) {
+		work := m.Expect(1 << 30)
+		for range 9 {
+			m.Read(19<<10, work)
+			assert.NotContains(t, after(time.Second), "left", "too little was read")
+		}
+		m.Read(1<<29, work)
+		assert.Contains(t, after(time.Second), "10s left")
+		after(mostPause)
+		assert.NotContains(t, after(time.Minute), "left", "nothing advances")
+	})
+}
+
+func TestFit(t *testing.T) {
+	assert.Equal(t, "1s  reading", fit(12, "1s", "", "reading", "1 GiB"))
+	assert.Empty(t, fit(1, "1s"))
 }
 
 func TestRemaining(t *testing.T) {

@@ -110,7 +110,7 @@ func (t *Tablespace) readHeader(number uint32, page []byte) error {
 
 func (t *Tablespace) readStoredHeader(number uint32, page []byte) error {
 	if t.PageCompressed || t.Encrypted || t.ID == 0 {
-		return t.readStored(number, page)
+		return t.readStored(t.read, number, page)
 	}
 	if err := readFull(t.files[0], page[:IndexHeaderSize], int64(number)*int64(t.Physical)); err != nil {
 		return err

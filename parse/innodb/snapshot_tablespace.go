@@ -10,6 +10,8 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+
+	"github.com/lastwrite/lastwrite/internal/format/filememo"
 )
 
 // ErrEncrypted is the result of reading an encrypted page without its key.
@@ -19,6 +21,7 @@ var ErrEncrypted = errors.New("it is encrypted")
 type Tablespace struct {
 	spaceFiles
 	snapshot *Snapshot
+	checked  *tally // for a later Verify of the file, or nil
 
 	usedCopy, isAhead atomic.Bool
 
@@ -35,6 +38,7 @@ func (s *Snapshot) Tablespace(f File, id uint32) (*Tablespace, error) {
 	}
 	t := &Tablespace{spaceFiles: spaceFiles{v.result.Space, []File{f}}, snapshot: s}
 	if !v.result.Guessed {
+		t.checked = filememo.Of[tally](f.At)
 		return t, nil
 	}
 	if t.ID == 0 || t.ID == NoID {
@@ -96,11 +100,16 @@ func (t *Tablespace) Numbers() iter.Seq[uint32] {
 
 // Read fills page, which has the physical size, with a verified and recovered page. It reverses page
 // compression, but not ROW_FORMAT=COMPRESSED.
-func (t *Tablespace) Read(number uint32, page []byte) error {
+func (t *Tablespace) Read(number uint32, page []byte) error { return t.readWith(t.read, number, page) }
+
+// A pageReader is spaceFiles.read, or stands in for it.
+type pageReader func(number uint32, page []byte) (f File, at int64, err error)
+
+func (t *Tablespace) readWith(read pageReader, number uint32, page []byte) error {
 	redo := t.snapshot.redo[t.ID][number]
 	var lsn uint64
 	if redo == nil || !redo.isFresh {
-		if err := t.readStored(number, page); err != nil {
+		if err := t.readStored(read, number, page); err != nil {
 			return err
 		}
 		if lsn = binary.BigEndian.Uint64(page[offLSN:]); t.snapshot.end != 0 && lsn > t.snapshot.end {
@@ -133,15 +142,19 @@ func (t *Tablespace) ReadUnverified(number uint32, page []byte) error {
 	return nil
 }
 
-func (t *Tablespace) readStored(number uint32, page []byte) error {
-	f, at, err := t.read(number, page)
+func (t *Tablespace) readStored(read pageReader, number uint32, page []byte) error {
+	f, at, err := read(number, page)
 	switch {
 	case err != nil:
 		clear(page)
 	case at >= f.Size:
 		err = errors.New("the file ends before it")
 	default:
-		err = t.decode(number, page)
+		verdict := t.Check(page, number)
+		if at+int64(len(page)) <= f.Size { // a page that is cut may have lost only zeros
+			t.checked.add(t.Space, number, verdict)
+		}
+		err = t.decodeChecked(number, page, verdict)
 	}
 	if err != nil && !errors.Is(err, ErrEncrypted) && t.restore(number, page) {
 		t.usedCopy.Store(true)
@@ -151,7 +164,11 @@ func (t *Tablespace) readStored(number uint32, page []byte) error {
 }
 
 func (t *Tablespace) decode(number uint32, page []byte) error {
-	switch v := t.Check(page, number); {
+	return t.decodeChecked(number, page, t.Check(page, number))
+}
+
+func (t *Tablespace) decodeChecked(number uint32, page []byte, v Verdict) error {
+	switch {
 	case v.Displaced():
 		return errors.New("another page is in its place")
 	case !v.Good():

@@ -103,11 +103,17 @@ func Verify(in io.Reader, at io.ReaderAt, size int64, file string) (Result, erro
 	defer descriptorBuffers.Put(descriptors)
 	v.extents = descriptors[:0]
 
-	if !v.settleFromBuffer(in, size) {
+	skipping, maySkip := at.(skippable)
+	if maySkip || !v.settleFromBuffer(in, size) {
 		if err := v.settle(at, size); err != nil {
 			return v.result, err
 		}
 	}
+	if maySkip && !v.result.Unknown {
+		err := v.checkSkipping(skipping, size)
+		return v.result, err
+	}
+
 	pageSize := v.result.Space.Physical
 	pages := bufio.NewReaderSize(in, pageSize) // in itself if it has a buffer: pages are checked in place
 	for !v.result.Unknown {
@@ -145,7 +151,7 @@ func (v *verifier) page(page []byte) {
 	case verdict.Kind == Zero && v.inUse(number):
 		r.addBlank(number)
 	case verdict.Good():
-		v.newest(number, verdict)
+		r.addNewest(number, verdict)
 	case v.free(number):
 		r.FreeBad++
 		return
@@ -159,6 +165,10 @@ func (v *verifier) page(page []byte) {
 		}
 		v.damage(pageDamage(r.File, offset, page, number, verdict))
 	}
+	r.addKind(verdict)
+}
+
+func (r *Result) addKind(verdict Verdict) {
 	r.Kinds[verdict.Kind]++
 	if verdict.Encrypted {
 		r.Encrypted++
@@ -171,11 +181,11 @@ func (v *verifier) damage(d parse.Damage) {
 	}
 }
 
-// newest keeps the pages with the greatest LSN.
-func (v *verifier) newest(number uint32, verdict Verdict) {
-	list := v.result.Newest
+// addNewest keeps the pages with the greatest LSN, and among equals the first of the file.
+func (r *Result) addNewest(number uint32, verdict Verdict) {
+	list, lsn := r.Newest, verdict.Header.LSN
 	at := len(list)
-	for at > 0 && list[at-1].LSN < verdict.Header.LSN {
+	for at > 0 && (list[at-1].LSN < lsn || list[at-1].LSN == lsn && list[at-1].Number > number) {
 		at--
 	}
 	if at == MaxNewest || verdict.Kind == Zero {
@@ -185,6 +195,6 @@ func (v *verifier) newest(number uint32, verdict Verdict) {
 		list = append(list, PageLSN{})
 	}
 	copy(list[at+1:], list[at:])
-	list[at] = PageLSN{number, verdict.Header.LSN}
-	v.result.Newest = list
+	list[at] = PageLSN{number, lsn}
+	r.Newest = list
 }

@@ -46,6 +46,7 @@ func (v *verifier) settle(at io.ReaderAt, size int64) error {
 	r.Guessed = true
 	for parse.IsZero(head) {
 		v.zeros += int64(len(head))
+		v.zeros += holeAt(at, v.zeros) / guessAfter * guessAfter
 		if head = head[:min(int64(len(head)), size-v.zeros)]; len(head) == 0 {
 			r.Space = Space{Logical: 16 << 10, Physical: 16 << 10}
 			return nil

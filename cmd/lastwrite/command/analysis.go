@@ -77,18 +77,21 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	if err != nil {
 		return nil, err
 	}
-	run := func() (*analyze.Result, error) {
+	run := func(deep bool) (*analyze.Result, error) {
 		return analyze.Run(ctx, lists.Map(a.inputs, (*inventory.Input).Source), systems.All(), analyze.Options{
-			System: o.System, Server: o.Server, Lost: o.Lost, Running: o.Running, Deep: o.Deep, Choose: o.Choose, Host: host,
+			System: o.System, Server: o.Server, Lost: o.Lost, Running: o.Running, Deep: deep, Choose: o.Choose, Host: host,
 			Product: o.product, RanksOnly: o.rows == memberRows, SkipsUsage: o.skipsUsage || o.rows == noRows,
 			Names: o.names, Omitted: a.choice.Omitted, Target: target, SkipsTable: o.skipsTable, Onto: o.restoreTargets(),
 			Members: o.Members, Addresses: o.Addresses, Uncollected: a.failedTargets(), Database: database, ReadReplay: handback.Reader(ctx),
-			Rows: o.rows.reader(ctx),
+			Rows: o.rows.reader(ctx, env), SkipsWriteSets: o.skipsWriteSets,
 		})
 	}
-	result, err := run()
+	if o.beforeAnalysis != nil {
+		o.beforeAnalysis(a, func() (*analyze.Result, error) { return run(false) })
+	}
+	result, err := run(o.Deep)
 	if err == nil && o.addPorts(result.Clusters) { // only the files have the ports
-		result, err = run()
+		result, err = run(o.Deep)
 	}
 	if err == nil {
 		var backup string
@@ -97,7 +100,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		}
 		if base := cmp.Or(o.Choose, backup, conclude.BaseOfUnofferedPlan(result.Clusters, o.Plan)); base != o.Choose {
 			o.Choose = base
-			result, err = run()
+			result, err = run(o.Deep)
 		}
 	}
 	if err != nil {

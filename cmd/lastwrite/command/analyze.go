@@ -56,6 +56,7 @@ confirm the recovery; 3: invalid command line or input; 4: incomplete analysis;
 			o.Digests = o.previous.HasDigests()
 			o.skipsPages = allTablespaces
 			o.redactFlag = o.Redact
+			o.isLastReading = !o.Custody // which hashes all files again
 			a, err := analyse(cmd.Context(), env, arguments(args), &o.inputOptions)
 			if err != nil {
 				return err

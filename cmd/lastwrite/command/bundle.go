@@ -104,6 +104,7 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 	if o.Redact != string(report.RedactValues) { // the default of a report too
 		o.redactFlag = o.Redact
 	}
+	o.isLastReading = true
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/tablediff"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
@@ -21,31 +22,21 @@ func (a *analysis) compareTables(ctx context.Context, env Env, nodes [2]*analyze
 	if err != nil {
 		return nil, err
 	}
-	r := tablediff.Request{Selection: tables.NewSelection(o.Patterns), TempDir: env.TempDir}
-	r.Progress = func(table string) tablediff.Progress { return env.meter.Phase(escape.Text(table)) }
+	r := newRowRequest(env, o.Patterns)
 	if o.Rows {
 		r.ShownRows = cmp.Or(o.Limit, math.MaxInt)
 	}
 	d := &diffDocument{Schema: diffSchema, Tool: reportTool(), System: nodes[0].System, Equal: true, ofTables: true}
 	for i, side := range []*analyze.Side{&d.A, &d.B} {
 		n := nodes[i]
-		storage, err := keys.OpenStorage(ctx, n)
+		catalog, release, err := openRows(ctx, keys, n)
 		if err != nil {
-			return nil, &exit{ExitIncomplete, err}
-		} else if storage == nil {
-			return nil, usage("--tables supports Galera, cowsql and dqlite; %s has none of their databases", n.Name)
-		}
-		defer storage.Close()
-		if storage.NeedsKey {
-			return nil, &exit{ExitIncomplete, fmt.Errorf("%s: %s", n.Name, missingLogKey)}
-		} else if storage.Unrecovered != "" {
-			return nil, &exit{ExitIncomplete, fmt.Errorf("the rows of %s are not known: %s", n.Name, storage.Unrecovered)}
-		}
-		if r.Sides[i], err = tables.Open(ctx, n.Name, storage); err != nil {
 			return nil, err
 		}
+		defer release()
+		r.Sides[i] = catalog
 		side.Name, side.Path = n.Name, n.Path
-		side.Facts.Add("position", storage.Position, "position %s", storage.Position)
+		side.Facts.Add("position", catalog.Snapshot.Position, "position %s", catalog.Snapshot.Position)
 		for _, doubt := range r.Sides[i].Doubts {
 			side.Facts.Add("doubt", doubt, "WARNING: %s", doubt)
 			d.Equal = false
@@ -66,6 +57,35 @@ func (a *analysis) compareTables(ctx context.Context, env Env, nodes [2]*analyze
 		d.Facts.Add("hint", "--rows", "Add --rows to see the rows.")
 	}
 	return report.Complete(d), nil
+}
+
+func newRowRequest(env Env, patterns []string) tablediff.Request {
+	r := tablediff.Request{Selection: tables.NewSelection(patterns), TempDir: env.TempDir}
+	r.Progress = func(table string) tablediff.Progress { return env.meter.Phase(escape.Text(table)) }
+	return r
+}
+
+// openRows opens the tables of a node whose committed rows are known.
+func openRows(ctx context.Context, keys galera.KeyFiles, n *analyze.Node) (c *tables.Catalog, release func(), err error) {
+	storage, err := keys.OpenStorage(ctx, n)
+	switch {
+	case err != nil:
+		return nil, nil, &exit{ExitIncomplete, err}
+	case storage == nil:
+		return nil, nil, usage("--tables supports Galera, cowsql and dqlite; %s has none of their databases", n.Name)
+	case storage.NeedsKey:
+		err = &exit{ExitIncomplete, fmt.Errorf("%s: %s", n.Name, missingLogKey)}
+	case storage.Unrecovered != "":
+		err = &exit{ExitIncomplete, fmt.Errorf("the rows of %s are not known: %s", n.Name, storage.Unrecovered)}
+	default:
+		c, err = tables.Open(ctx, n.Name, storage)
+	}
+
+	if err != nil {
+		storage.Close()
+		return nil, nil, err
+	}
+	return c, storage.Close, nil
 }
 
 // tableSection prints rows unwrapped, so that they can be copied.

@@ -171,6 +171,7 @@ func (in *dumpInput) prepare(ctx context.Context, args, others []string) (*dump.
 		o.skipsTable = func(file string) bool { return !selected.HasFile(file) }
 	}
 	o.rows = noRows
+	o.skipsWriteSets = !o.isStaged() && o.mistake == nil
 	o.skipsPages = func(tablespace string) bool { return o.List || !selected.HasFile(tablespace) }
 	in.choice.Matches = tables.NewSelection(o.Tables).Has
 	if o.mistake != nil {
@@ -214,6 +215,7 @@ func (in *dumpInput) write(ctx context.Context, source *dump.Source, plan *point
 	o := in.options
 	job := dump.Job{Source: source, Format: dump.Format(o.Format)}
 	job.Progress = func(table string) dump.Progress { return in.env.meter.Phase(escape.Text(table)) }
+	in.expectTables(ctx)
 	writeStream := job.WriteStream
 	writeFiles := job.WriteFiles
 	if plan != nil {

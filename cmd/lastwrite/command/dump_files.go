@@ -37,7 +37,7 @@ func (in *dumpInput) openTablespace(ctx context.Context, args []argument) (*dump
 	if beside := filepath.Join(filepath.Dir(file), table+".frm"); isPresent(beside) { // MySQL 8 needs none
 		definitions = append(definitions, beside)
 	}
-	tree, err := source.OpenFile(file, file, source.Options{TempDir: in.env.TempDir})
+	tree, err := source.OpenFile(file, file, source.Options{TempDir: in.env.TempDir, Meter: in.env.meter})
 	if err != nil {
 		return nil, &exit{ExitUsage, err}
 	}

@@ -21,6 +21,8 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/dump"
 	"github.com/lastwrite/lastwrite/internal/feature/rebuild"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
 // A dumpInput finds what to dump: a node, a data directory without Galera, or tablespace files.
@@ -226,4 +228,15 @@ func (in *dumpInput) unchanged(ctx context.Context) (err error) {
 		err = requireUnchanged(ctx, in.analysis.inputs[i])
 	}
 	return err
+}
+
+// expectTables gives the progress bar the tablespaces of the selected tables.
+func (in *dumpInput) expectTables(ctx context.Context) {
+	if in.node == nil || in.options.isStaged() { // the logs decide which tables are read
+		return
+	}
+	selected := tables.NewSelection(in.options.Tables)
+	in.analysis.inputs[in.node.Input].Expect(ctx, source.UntilClosed, func(name string) bool {
+		return path.Ext(name) == ".ibd" && inventory.IsWithin(name, in.node.Dir) && selected.HasFile(name)
+	})
 }

@@ -56,6 +56,7 @@ func (o *inputOptions) listInputs(ctx context.Context, env Env, args []argument)
 	options := inventory.Options{
 		Source: source.Options{
 			TempDir: env.TempDir, LiveOK: o.LiveOK, Processes: env.processes, Progress: env.meter.Phase("unpacking"), SkipPages: o.skipsPages,
+			Meter: env.meter,
 		},
 		Progress: func(number int) source.Progress { return o.readingProgress(env, number, len(args)) },
 		Stdin:    env.Stdin, KeepsPipedPages: o.printsSteps || o.Texts, // these commands compare nodes, which may need their rows
@@ -109,6 +110,9 @@ func (a *analysis) openInputs(ctx context.Context, env Env, o *inputOptions) err
 		return &exit{ExitUsage, err}
 	}
 	a.inputs = a.choice.Inputs
+	for _, in := range a.inputs {
+		in.ForecastsSweep = o.isLastReading
+	}
 	return nil
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/previous"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
@@ -66,6 +67,9 @@ type inputOptions struct {
 	rows       rowUse
 	skipsUsage bool // see analyze.Options.SkipsUsage
 
+	skipsWriteSets bool // see analyze.Options.SkipsWriteSets
+	isLastReading  bool // the command reads little after the analysis, which can therefore have the progress bar
+
 	product   string             // that --system named instead of its family
 	noDigests bool               // the command neither prints nor stores digests of the files that it analyzes
 	checksums bool               // nor does it, but see inventory.OnlyChecksums
@@ -76,6 +80,8 @@ type inputOptions struct {
 	outage    *analysis          // of the collection that previous was made from, nil for a JSON report
 
 	beforeReading func(activity string, bytes int64) // gets the size of each pass over an input
+	// beforeAnalysis runs when the inputs are open. shallow analyzes them without Deep.
+	beforeAnalysis func(a *analysis, shallow func() (*analyze.Result, error))
 }
 
 func (o *inputOptions) addFlags(f *pflag.FlagSet) {

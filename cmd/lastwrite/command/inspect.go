@@ -83,7 +83,7 @@ func inspectPath(ctx context.Context, env Env, arg string, o *inspectOptions) er
 	} else if len(stored) > 0 {
 		return inspectBundle(ctx, env, stored, o)
 	}
-	tree, err := source.Open(ctx, arg, source.Options{TempDir: env.TempDir, LiveOK: o.LiveOK, Processes: env.processes})
+	tree, err := source.Open(ctx, arg, source.Options{TempDir: env.TempDir, LiveOK: o.LiveOK, Processes: env.processes, Meter: env.meter})
 	var notArchive *source.NotArchiveError
 	var unusable *source.InputError
 	var incomplete *source.IncompleteError

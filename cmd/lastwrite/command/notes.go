@@ -24,7 +24,7 @@ import (
 
 // writeNotes adds the notes, the plan and a manifest to a repaired directory.
 // It is written in dir, and will be called out.
-func writeNotes(ctx context.Context, dir, out string, f *repair.File, a *analysis) error {
+func writeNotes(ctx context.Context, dir, out string, f *repair.File, a *analysis, hashing source.Progress) error {
 	var plan bytes.Buffer
 	if err := f.Write(&plan); err != nil {
 		return err
@@ -32,7 +32,7 @@ func writeNotes(ctx context.Context, dir, out string, f *repair.File, a *analysi
 	return errors.Join(
 		writeNewMode(filepath.Join(dir, repaired.PlanName), plan.Bytes(), 0o600), // it may hold a database
 		writeNew(filepath.Join(dir, repaired.NotesName), notesText(f, a, out)),
-		writeManifest(ctx, dir))
+		writeManifest(ctx, dir, hashing))
 }
 
 // notesText is what an operator reads with the directories in hand, which are
@@ -164,14 +164,14 @@ func keysOf(a *analysis, nodes []string) []string {
 }
 
 // writeManifest lists every file below a directory that lastwrite wrote, with its digest.
-func writeManifest(ctx context.Context, dir string) error {
+func writeManifest(ctx context.Context, dir string, p source.Progress) error {
 	t, err := source.Open(ctx, dir, source.Options{LiveOK: true})
 	if err != nil {
 		return err
 	}
 	defer t.Close()
 
-	m, err := t.Sweep(ctx, nil, nil)
+	m, err := t.Sweep(ctx, nil, p)
 	if err != nil {
 		return err
 	}

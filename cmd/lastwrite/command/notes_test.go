@@ -23,9 +23,9 @@ func TestManifestIsInterrupted(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "data"), []byte("x"), 0o600))
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	assert.ErrorIs(t, writeManifest(ctx, dir), context.Canceled)
+	assert.ErrorIs(t, writeManifest(ctx, dir, nil), context.Canceled)
 	assert.NoFileExists(t, filepath.Join(dir, repaired.ManifestName))
-	require.NoError(t, writeManifest(t.Context(), dir))
+	require.NoError(t, writeManifest(t.Context(), dir, nil))
 	assert.FileExists(t, filepath.Join(dir, repaired.ManifestName))
 }
 

@@ -88,6 +88,7 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	o.skipsPages = allTablespaces
 	o.skipsUsage = true
 	o.sshNodes = nodesOfSSH(o.SSH)
+	o.isLastReading = true
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return err
@@ -195,10 +196,8 @@ func (a *analysis) noPlanFrom(node string, available []string) error {
 // it.
 func (a *analysis) identify(node, file string) (repair.Digest, error) {
 	if n := a.node(node); n != nil {
-		for _, f := range a.inputs[n.Input].Manifest.Files {
-			if f.Path == path.Join(n.Dir, file) {
-				return repair.Digest{Node: node, File: file, Size: f.Size, SHA256: f.Digest(), Modified: f.ModTime.UTC().Format(time.RFC3339)}, nil
-			}
+		if f := a.inputs[n.Input].Manifest.Find(path.Join(n.Dir, file)); f != nil {
+			return repair.Digest{Node: node, File: file, Size: f.Size, SHA256: f.Digest(), Modified: f.ModTime.UTC().Format(time.RFC3339)}, nil
 		}
 	}
 	return repair.Digest{}, fmt.Errorf("%s:%s could not be read", node, file)

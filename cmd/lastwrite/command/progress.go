@@ -58,3 +58,11 @@ func nth(what string, n, of int) string {
 	}
 	return fmt.Sprintf("%s %d of %d", what, min(n, of), of)
 }
+
+// A countedProgress is a phase whose bytes go to a function.
+type countedProgress struct {
+	*progress.Phase
+	count func(bytes int64)
+}
+
+func (p countedProgress) Add(bytes int64) { p.count(bytes) }

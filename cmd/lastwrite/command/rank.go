@@ -32,6 +32,7 @@ Next: analyze shows the reasons. The exit status is 0 regardless of findings, or
 			o.noDigests = true
 			o.rows = memberRows
 			o.skipsPages = allTablespaces
+			o.isLastReading = true
 			a, err := analyse(cmd.Context(), env, arguments(args), &o.inputOptions)
 			if err != nil {
 				return err

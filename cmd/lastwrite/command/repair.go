@@ -151,19 +151,21 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, o *
 	if err != nil {
 		return err
 	}
+	size := copiedBytes(f)
+	a.announceCopies(env, &f.Plan, size, o.Out)
+
+	work := env.meter.Expect(2 * size) // the manifest reads the copies
+	count := func(n int64) { env.meter.Read(n, work) }
 	p := env.meter.Phase("writing")
-	size := int64(0) // of a file that is cut, more than is copied
-	for _, d := range f.Inputs {
-		size += d.Size
-	}
-	p.Start(size)
+	p.Start(0)
 	var unforeseen []string
 	var malformed error
-	err = repair.Execute(ctx, f, in, o.Out, p.Add, func(dir string) (err error) {
+	err = repair.Execute(ctx, f, in, o.Out, count, func(dir string) (err error) {
 		p.Done()
-		if err := writeNotes(ctx, dir, o.Out, f, a); err != nil {
+		if err := writeNotes(ctx, dir, o.Out, f, a, countedProgress{env.meter.Phase("hashing"), count}); err != nil {
 			return err
 		}
+		work.Done()
 		unforeseen, err = keepsPromise(ctx, env, dir, f, &o.inputOptions)
 		if errors.Is(err, repaired.ErrMalformed) { // the copies stay, because no better ones may exist
 			malformed, err = &exit{ExitFindings, err}, nil

@@ -5,6 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/feature/tablediff"
+	"github.com/lastwrite/lastwrite/report/escape"
 )
 
 // A rowUse says what the analysis of a command reads of the tables of Galera nodes.
@@ -17,8 +18,16 @@ const (
 	noRows                     // the command has no use for the answer, or reads the rows itself
 )
 
-func (u rowUse) reader(ctx context.Context) analyze.RowReader {
+func (u rowUse) reader(ctx context.Context, env Env) analyze.RowReader {
 	reader := tablediff.Reader(ctx)
+	digests := reader.Digests
+	reader.Digests = func(n *analyze.Node) *analyze.RowDigests {
+		phase := env.meter.Phase("reading the rows of " + escape.Text(n.Name))
+		phase.Start(0)
+		defer phase.Done()
+		return digests(n)
+	}
+
 	switch u {
 	case comparedRows:
 	case bundledRows:

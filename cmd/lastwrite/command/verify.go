@@ -60,7 +60,7 @@ and binary logs roll a Galera backup forward.
 
 With --deep, every page of every InnoDB tablespace is checked: its checksum,
 page number and tablespace ID. The rows of several Galera nodes are compared
-too, which reads each table several times; --no-rows omits that. A cowsql or
+too, which takes more processor time; --no-rows omits that. A cowsql or
 dqlite database gets SQLite's integrity check, whatever its size. With
 --manifest, the files are also compared with a hashdeep manifest.
 
@@ -143,6 +143,8 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	o.rows = noRows
 	o.skipsPages = allTablespaces
 	o.beforeReading = func(activity string, bytes int64) { o.announce(env, activity, bytes) }
+	o.isLastReading = true
+	rows := newRowCheck(ctx, env, o)
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return err
@@ -157,8 +159,8 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	if err := a.verifyRebuilds(ctx, v); err != nil {
 		return err
 	}
-	if o.Deep && !o.NoRows {
-		if err := a.verifyRows(ctx, env, v, o); err != nil {
+	if rows != nil {
+		if err := rows.addVerdicts(ctx, a.result, v); err != nil {
 			return err
 		}
 	}

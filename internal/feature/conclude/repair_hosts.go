@@ -100,11 +100,21 @@ func (a *Analysis) onHosts(p *analyze.Plan) bool {
 	return len(nodes) == 1 && (first.Origin != nil || nodes[0].Observed.Stopped || nodes[0].Observed.Running)
 }
 
-// withdrawOffers removes the scripts and the repaired copies that would need files which are not at hand.
+// hasNeedlessCopies reports whether repair would copy gigabytes for a plan that works in place.
+func hasNeedlessCopies(c *analyze.Cluster, p *analyze.Plan) bool {
+	const largeNode = 1 << 30
+	isLarge := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.DataBytes >= largeNode && n.BackupSet == nil })
+	return isLarge && p.Script != "" && !recovery.TakesCopies(p)
+}
+
+// withdrawOffers removes the scripts and the repaired copies that would need files which are not at hand, and needless copies.
 func (k *conclusion) withdrawOffers(c *analyze.Cluster) {
 	for i := range c.Plans {
 		p := &c.Plans[i]
 		if k.BundleWithoutData(p.Steps) != nil || slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.Running }) {
+			p.Repair = ""
+		}
+		if hasNeedlessCopies(c, p) {
 			p.Repair = ""
 		}
 		if p.Script == "" || !recovery.TakesCopies(p) {

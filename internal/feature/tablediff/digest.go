@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"hash/maphash"
 	"slices"
+	"unsafe"
 
 	"github.com/twmb/murmur3"
 
@@ -19,11 +21,11 @@ const (
 	digestSize = 16
 )
 
-// A digest stands for the SQL literals of a row and of its key, which do not depend on the row format.
+// A digest stands for the values of a row and of its key, which do not depend on the row format.
 // Without a primary key, the whole row is the key.
 type digest struct{ key, row uint64 }
 
-// A codec computes the digests of a table.
+// A codec has the columns that the digests of a table cover.
 type codec struct {
 	definition   *tabledef.Table
 	key, columns []tables.Column
@@ -39,7 +41,7 @@ func (c *codec) matches(other *codec) bool {
 	return slices.EqualFunc(c.key, other.key, sameName) && slices.EqualFunc(c.columns, other.columns, sameName)
 }
 
-// hashTuple uses the space after buffer, and returns buffer with the capacity that this took.
+// hashTuple hashes SQL literals, as the digests in bundles do. It uses the space after buffer, and returns buffer with the capacity that this took.
 func hashTuple(buffer []byte, columns []tables.Column, value func(tables.Column) []byte) (uint64, []byte, error) {
 	text, err := tables.AppendTuple(buffer, columns, value)
 	if err != nil {
@@ -48,10 +50,53 @@ func hashTuple(buffer []byte, columns []tables.Column, value func(tables.Column)
 	return murmur3.Sum64(text[len(buffer):]), text[:len(buffer)], nil
 }
 
-func (c *codec) digest(buffer []byte, value func(tables.Column) []byte) (d digest, _ []byte, err error) {
-	d.row, buffer, err = hashTuple(buffer, c.columns, value)
-	if d.key = d.row; len(c.key) > 0 && err == nil {
-		d.key, buffer, err = hashTuple(buffer, c.key, value)
+// longString is the length from which a string is hashed where it lies, and not quoted. A date or a UUID is shorter, and so equals its text.
+const longString = 48
+
+// No SQL literal starts with these bytes.
+const stringMark, integerMark = 0, 1
+
+var rowSeed = maphash.MakeSeed()
+
+// fastHash views the bytes as a string for the length of the call: maphash.Bytes takes 128 bytes at a time, at a fraction of the speed.
+func fastHash(b []byte) uint64 {
+	return maphash.Comparable(rowSeed, unsafe.String(unsafe.SliceData(b), len(b)))
+}
+
+// hashValues is a faster hashTuple whose result differs in each process.
+func hashValues(buffer []byte, columns []tables.Column, value func(tables.Column) []byte) (_ uint64, _ []byte, err error) {
+	text := buffer
+	for _, c := range columns {
+		if stored := value(c); stored == nil {
+			text = append(text, "NULL"...)
+		} else if n, isInteger := c.Integer(stored); isInteger {
+			text = binary.LittleEndian.AppendUint64(append(text, integerMark), uint64(n))
+		} else if content := c.StringContent(stored); len(content) >= longString {
+			text = binary.LittleEndian.AppendUint64(append(text, stringMark), fastHash(content))
+		} else if text, err = c.AppendSQL(text, stored); err != nil {
+			return 0, buffer, err
+		}
+		text = append(text, ',')
+	}
+	return fastHash(text[len(buffer):]), text[:len(buffer)], nil
+}
+
+func (c *comparison) hashKey(buffer []byte, columns []tables.Column, value func(tables.Column) []byte) (uint64, []byte, error) {
+	if c.ShownRows > 0 { // the order of the keys decides which rows are shown, and that must be the same in each run
+		return hashTuple(buffer, columns, value)
+	}
+	return hashValues(buffer, columns, value)
+}
+
+// digestOf returns the digest of one row, and buffer as hashTuple does.
+func (c *comparison) digestOf(codec *codec, buffer []byte, value func(tables.Column) []byte) (d digest, _ []byte, err error) {
+	if len(codec.key) == 0 {
+		d.key, buffer, err = c.hashKey(buffer, codec.columns, value)
+		return digest{d.key, d.key}, buffer, err
+	}
+
+	if d.row, buffer, err = hashValues(buffer, codec.columns, value); err == nil {
+		d.key, buffer, err = c.hashKey(buffer, codec.key, value)
 	}
 	return d, buffer, err
 }
@@ -72,7 +117,7 @@ func (c *comparison) digest(ctx context.Context, t *tables.Table, filter func(*t
 			if filter != nil && !filter(row) {
 				return out, nil
 			}
-			d, out, err := codec.digest(out, row.Value)
+			d, out, err := c.digestOf(codec, out, row.Value)
 			return d.append(out), err
 		},
 		Write: func(chunk []byte) error {
@@ -115,7 +160,7 @@ func (c *comparison) fetchSide(ctx context.Context, t *Table, side int) error {
 	codec, copies := newCodec(open), make([]int, len(t.Shown))
 	_, err = c.scan(ctx, open, tables.Scan{
 		Encode: func(out []byte, row *tables.Row) ([]byte, error) {
-			d, out, err := codec.digest(out, row.Value)
+			d, out, err := c.digestOf(codec, out, row.Value)
 			pair, isWanted := t.wanted[d.key]
 			if err != nil || !isWanted {
 				return out, err

@@ -10,7 +10,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -25,6 +24,10 @@ type Request struct {
 	ShownRows int // for each table
 	TempDir   string
 	Progress  func(table string) Progress
+
+	Summaries [2]Summaries // nil for a side that is compared only once
+	// OmitsExplained spares the second pass over a table whose differences the write sets explain. Its Explained is 0 then.
+	OmitsExplained bool
 }
 
 // A Progress shows how far a pass over a table is.
@@ -54,10 +57,12 @@ type Table struct {
 
 	areRowsCompared, hasForeignKeys bool
 
-	entries [2]*tables.Entry
-	codec   *codec
-	differs *[buckets]bool // nil if no rows differ
-	wanted  map[uint64]int // the keys of Shown
+	entries       [2]*tables.Entry
+	codec         *codec
+	differs       []bool         // by bucket; nil if no rows differ
+	surplus       uint64         // the sum of the newer rows, less that of the older ones and of the changes in the write sets
+	hasUnverified bool           // the write sets have changes that are not in surplus
+	wanted        map[uint64]int // the keys of Shown
 }
 
 // A RowPair is a differing row as SQL literals; a side that lacks it has "".
@@ -93,16 +98,26 @@ func Compare(ctx context.Context, r Request) (*Result, error) {
 	if err := r.Selection.Unmatched(); err != nil {
 		return nil, err
 	}
-	for number, e := range slices.CompactFunc(names, func(a, b *tables.Entry) bool { return a.Compare(b) == 0 }) {
+	for _, e := range slices.CompactFunc(names, func(a, b *tables.Entry) bool { return a.Compare(b) == 0 }) {
 		t := &Table{Name: e.Name(), entries: [2]*tables.Entry{r.Sides[0].Find(e.Database, e.Table), r.Sides[1].Find(e.Database, e.Table)}}
 		c.tables = append(c.tables, t)
-		if err := c.compareTable(ctx, uint32(number), t); err != nil {
+		if err := c.compareTable(ctx, t); err != nil {
 			return nil, err
 		}
 	}
 	writes, err := readWriteSets(ctx, c)
 	if err != nil {
 		return nil, err
+	}
+	for number, t := range c.tables {
+		if t.differs == nil || c.OmitsExplained && t.surplus == 0 && !t.hasUnverified {
+			continue
+		}
+		for side := range t.entries {
+			if err := c.spillRows(ctx, uint32(number), side); err != nil {
+				return nil, err
+			}
+		}
 	}
 	if err := c.spill.eachKey(ctx, c.classify); err != nil {
 		return nil, err
@@ -120,85 +135,94 @@ func Compare(ctx context.Context, r Request) (*Result, error) {
 }
 
 // compareTable takes a table that the side behind lacks for empty there: the write sets may create and fill it.
-func (c *comparison) compareTable(ctx context.Context, number uint32, t *Table) error {
+func (c *comparison) compareTable(ctx context.Context, t *Table) error {
 	if missing := slices.Index(t.entries[:], nil); missing >= 0 {
 		t.Schema = fmt.Sprintf("only %s has the table", c.Sides[1-missing].Node)
 		if missing == c.Gap.Ahead || c.Gap.Transactions == nil {
 			return nil
 		}
 	}
-	open := map[int]*tables.Table{}
+
+	var sides [2]*summary
 	for side, e := range t.entries {
 		if e == nil {
 			continue
 		}
-		table, err := c.Sides[side].Open(ctx, e)
+		s, err := c.summarize(ctx, side, e)
 		if err != nil {
-			t.NotCompared = fmt.Sprintf("on %s, %s", c.Sides[side].Node, err)
-			return ctx.Err()
+			return err
 		}
-		defer table.Close()
-		open[side] = table
-		t.hasForeignKeys = t.hasForeignKeys || len(table.Definition.ForeignKeys) > 0
+		if s.openErr != nil {
+			t.NotCompared = fmt.Sprintf("on %s, %s", c.Sides[side].Node, s.openErr)
+			return nil
+		}
+		sides[side] = s
+		t.hasForeignKeys = t.hasForeignKeys || len(s.codec.definition.ForeignKeys) > 0
 	}
-	first := cmp.Or(open[0], open[1])
-	second := cmp.Or(open[1], open[0])
-	if definitionOf(first) != definitionOf(second) {
+
+	first := cmp.Or(sides[0], sides[1])
+	second := cmp.Or(sides[1], sides[0])
+	if first.definition != second.definition {
 		t.Schema = "the definitions differ"
 	}
-	t.codec, t.IsSequence = newCodec(first), first.Definition.IsSequence
-	if !t.codec.matches(newCodec(second)) {
+	t.codec, t.IsSequence = first.codec, first.codec.definition.IsSequence
+	if !t.codec.matches(second.codec) {
 		t.Schema = "the columns or the primary keys differ"
-		return nil
-	}
-	if t.IsSequence { // each node caches values of its own
-		return nil
-	}
-	t.areRowsCompared = true
-	if err := c.compareBuckets(ctx, t, open); err != nil || t.differs == nil {
-		return err
-	}
-	for _, side := range slices.Sorted(maps.Keys(open)) {
-		if _, err := c.digest(ctx, open[side], nil, func(d digest) { c.add(number, origin(side), d) }); err != nil {
-			return err
-		}
-	}
-	return c.spill.err
-}
-
-// definitionOf leaves AUTO_INCREMENT out, which differs between healthy nodes.
-func definitionOf(t *tables.Table) string {
-	d := *t.Definition
-	d.AutoIncrement = 0
-	text, _ := d.CreateStatement() // the columns are compared even without it
-	return text
-}
-
-func (c *comparison) compareBuckets(ctx context.Context, t *Table, open map[int]*tables.Table) error {
-	var sums [2][buckets]uint64
-	for _, side := range slices.Sorted(maps.Keys(open)) {
-		result, err := c.digest(ctx, open[side], nil, func(d digest) { sums[side][d.key%buckets] += d.row })
-		if err != nil {
-			return err
-		}
-		t.Rows[side] = result.Rows
-		if len(result.Losses) > 0 { // their keys are row content
-			result.Doubts = append(result.Doubts, "some rows are unreadable; lastwrite dump lists them")
-		}
-		t.Doubts = append(t.Doubts, lists.Map(result.Doubts, func(doubt string) string { return fmt.Sprintf("on %s, %s", c.Sides[side].Node, doubt) })...)
-	}
-	if sums[0] != sums[1] {
-		t.differs = new([buckets]bool)
-		for i := range buckets {
-			t.differs[i] = sums[0][i] != sums[1][i]
-		}
+	} else if !t.IsSequence { // each node caches values of its own
+		c.compareBuckets(t, sides, min(len(first.sums), len(second.sums)))
 	}
 	return nil
 }
 
+func (c *comparison) compareBuckets(t *Table, sides [2]*summary, count int) {
+	t.areRowsCompared = true
+	var sums [2]bucketSums
+	for side, s := range sides {
+		s = cmp.Or(s, &summary{})
+		sums[side], t.Rows[side] = s.sums.folded(count), s.rows
+		t.Doubts = append(t.Doubts, lists.Map(s.doubts, func(doubt string) string { return fmt.Sprintf("on %s, %s", c.Sides[side].Node, doubt) })...)
+	}
+	if slices.Equal(sums[0], sums[1]) {
+		return
+	}
+
+	t.differs = make([]bool, count)
+	for i := range count {
+		t.differs[i] = sums[0][i] != sums[1][i]
+		t.surplus += sums[c.Gap.Ahead][i] - sums[1-c.Gap.Ahead][i]
+	}
+}
+
+// spillRows is the second pass over one side of a table.
+func (c *comparison) spillRows(ctx context.Context, number uint32, side int) error {
+	e := c.tables[number].entries[side]
+	if e == nil {
+		return nil
+	}
+	open, err := c.Sides[side].Open(ctx, e)
+	if err != nil {
+		return err
+	}
+	defer open.Close()
+
+	_, err = c.digest(ctx, open, nil, func(d digest) { c.add(number, origin(side), d) })
+	return cmp.Or(err, c.spill.err)
+}
+
 func (c *comparison) add(table uint32, from origin, d digest) {
-	if c.tables[table].differs[d.key%buckets] {
-		c.spill.add(entry{d, table, from})
+	t := c.tables[table]
+	if !t.differs[d.key%uint64(len(t.differs))] {
+		return
+	}
+
+	c.spill.add(entry{d, table, from})
+	switch from {
+	case beforeImage:
+		t.surplus += d.row
+	case afterImage:
+		t.surplus -= d.row
+	default:
+		t.hasUnverified = t.hasUnverified || from == unverified
 	}
 }
 

@@ -138,7 +138,7 @@ func (w *writeSets) addImage(e *tables.Entry, from origin, m image) bool {
 	case isPartial, w.cascades.reachesRow(e, m.value):
 		from = unverified
 	}
-	d, buffer, err := codec.digest(w.buffer, m.value)
+	d, buffer, err := w.digestOf(codec, w.buffer, m.value)
 	if w.buffer = buffer; err == nil {
 		w.add(w.numbers[e], from, d)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/crash"
 	"github.com/lastwrite/lastwrite/internal/format/btree"
+	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 const (
@@ -72,10 +73,13 @@ func (s Scan) runPartition(ctx context.Context, t *Table, p *partition, result *
 	for range workers {
 		group.Go(func() error {
 			defer crash.Exit()
-			w := &worker{encode: s.Encode, reader: p.index.NewReader(), row: Row{table: t, positions: p.positions}, buffers: buffers}
+			pages := &innodb.ReadAhead{Tablespace: p.space}
+			defer pages.Release()
+			w := &worker{encode: s.Encode, reader: p.index.In(pages).NewReader(), row: Row{table: t, positions: p.positions}, buffers: buffers}
 			w.setsPartialRowsAside = s.SetsPartialRowsAside
 			w.partition = RowID(p.number) << 48
 			for b := range pending {
+				pages.Plan(b.leaves)
 				w.read(ctx, b)
 			}
 			return nil

@@ -47,6 +47,29 @@ func (c *Column) AppendSQL(out, stored []byte) ([]byte, error) {
 	return result, nil
 }
 
+// StringContent returns the bytes that AppendSQL would quote. It returns nil for an invalid value, and for a column that has no strings.
+func (c *Column) StringContent(stored []byte) []byte {
+	if c.encoding == text && c.fits(stored) {
+		if content, ok := c.content(stored); ok {
+			return content
+		}
+	}
+	return nil
+}
+
+// Integer returns the value of an integer column. ok is false for any other column, and for a value that is invalid or too large.
+func (c *Column) Integer(stored []byte) (n int64, ok bool) {
+	switch {
+	case !c.fits(stored), c.systemTime == rowEnd:
+	case c.encoding == signedInteger:
+		return signed(stored), true
+	case c.encoding == unsignedInteger:
+		n = int64(bigEndian(stored))
+		return n, n >= 0
+	}
+	return 0, false
+}
+
 // AppendJSON is like AppendSQL. Byte strings, and text that cannot be converted to UTF-8, become {"base64":"..."}.
 func (c *Column) AppendJSON(out, stored []byte) ([]byte, error) {
 	if !c.fits(stored) {

@@ -30,6 +30,8 @@ type Input struct {
 	IsVerified bool
 	// Defects say why rows that are read from an isolated backup may be missing or outdated.
 	Defects []string
+	// ForecastsSweep says that the next Sweep of the inputs is all the bulk reading that the command has left.
+	ForecastsSweep bool
 
 	list    *List
 	options Options
@@ -174,17 +176,35 @@ func (in *Input) Sweep(ctx context.Context, take func(string) analyze.Take) (err
 	case OnlyChecksums:
 		read = in.tree.ReadWithChecksums
 	}
-	in.Manifest, err = read(ctx, func(name string) source.Consumer {
-		if in.assembled != nil {
-			name = in.assembled.NameOf(name)
-		}
-		if name == "" || in.IsVerified {
-			return nil
-		}
-		return source.Consumer(take(name))
-	}, in.progress())
+	in.Manifest, err = read(ctx, func(name string) source.Consumer { return in.consumer(name, take) }, in.progress())
 	return err
 }
+
+func (in *Input) consumer(name string, take func(string) analyze.Take) source.Consumer {
+	if in.assembled != nil {
+		name = in.assembled.NameOf(name)
+	}
+	if name == "" || in.IsVerified {
+		return nil
+	}
+	return source.Consumer(take(name))
+}
+
+// Forecast announces a Sweep to the progress line, if ForecastsSweep is set.
+func (in *Input) Forecast(ctx context.Context, take func(string) analyze.Take) {
+	if in.ForecastsSweep {
+		in.ForecastsSweep = false
+		in.Expect(ctx, source.UntilSwept, func(name string) bool { return in.options.Digests == AllDigests || in.consumer(name, take) != nil })
+	}
+}
+
+// Expect is that of source.Tree.
+func (in *Input) Expect(ctx context.Context, until source.Until, selects func(name string) bool) {
+	in.tree.Expect(ctx, until, selects)
+}
+
+// KeepMemos is that of source.Tree.
+func (in *Input) KeepMemos() { in.tree.KeepMemos() }
 
 // HashAll returns the digests of all files of the input.
 func (in *Input) HashAll(ctx context.Context) (*source.Manifest, error) {

@@ -9,6 +9,8 @@ import (
 	"os"
 	"strings"
 	"sync"
+
+	"github.com/lastwrite/lastwrite/internal/progress"
 )
 
 // openExtent opens path, which must be a regular file, as a whole.
@@ -168,7 +170,7 @@ func (a *archive) startProgress(size int64) (done func()) {
 
 // newSource returns the source for the archive's own bytes.
 func (a *archive) newSource(ctx context.Context, r io.Reader) *source {
-	return &source{ctx: ctx, r: r, progress: a.spool.options.Progress}
+	return &source{ctx: ctx, r: r, progress: a.spool.options.Progress, meter: a.spool.options.Meter}
 }
 
 // readCompressed reads the tar archive or stream in a compressed file.
@@ -243,7 +245,8 @@ type source struct {
 	r        io.Reader
 	seeker   io.ReadSeeker // nil if it can only be read
 	offset   int64
-	progress Progress // nil if nobody watches
+	progress Progress        // nil if nobody watches
+	meter    *progress.Meter // the same
 	// read and nonzero tell tar whether it came to the mark of its end: the
 	// number of bytes since mark, and whether one of the last was not zero.
 	read    int64
@@ -258,6 +261,7 @@ func (s *source) Read(p []byte) (int, error) {
 	if s.progress != nil {
 		s.progress.Add(int64(n))
 	}
+	s.meter.Read(int64(n), nil)
 	s.offset += int64(n)
 	s.read += int64(n)
 	if n > 0 {

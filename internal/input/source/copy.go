@@ -21,7 +21,8 @@ func Copy(ctx context.Context, dst *os.File, src fs.File, offset, length int64, 
 	if !ok {
 		return copyReader(dst, src, offset, length, add)
 	}
-	x := f.extent
+	x := new(*f.extent)
+	x.meter = nil // add counts these bytes
 	left := x.size - offset
 	if length >= 0 && length > left || left < 0 {
 		return fmt.Errorf("%s: %w: %d of %d bytes from byte %d", x.name, io.ErrUnexpectedEOF, max(left, 0), length, offset)

@@ -4,6 +4,9 @@ import (
 	"io"
 	"io/fs"
 	"os"
+
+	"github.com/lastwrite/lastwrite/internal/format/filememo"
+	"github.com/lastwrite/lastwrite/internal/progress"
 )
 
 // An extent is the content of one regular file: a whole file on disk, or a
@@ -18,6 +21,11 @@ type extent struct {
 	sparse     bool // asking for holes may pay
 	closes     bool // the extent owns file
 	fault      func(name string, offset int64) error
+
+	// These are set when a tree opens the file.
+	memo     *filememo.Memo
+	meter    *progress.Meter
+	forecast forecast
 }
 
 // ReadAt implements io.ReaderAt.
@@ -33,6 +41,7 @@ func (x *extent) ReadAt(p []byte, off int64) (int, error) {
 			return 0, &fs.PathError{Op: "read", Path: x.name, Err: err}
 		}
 	}
+	x.meter.Read(min(int64(len(p)), x.size-off), x.forecast.work)
 	if left := x.size - off; int64(len(p)) > left {
 		n, err := x.storage().ReadAt(p[:left], x.base+off)
 		if err == nil {
@@ -53,6 +62,10 @@ func (x *extent) storage() io.ReaderAt {
 // hole tells whether offset lies in a hole, and where that ends, or where the
 // next hole begins.
 func (x *extent) hole(offset int64) (bool, int64) {
+	if parts, ok := x.parts.(*scattered); ok {
+		hole, until := parts.hole(x.base+offset, x.base+x.size)
+		return hole, until - x.base
+	}
 	if !x.sparse {
 		return false, x.size
 	}
@@ -61,6 +74,9 @@ func (x *extent) hole(offset int64) (bool, int64) {
 }
 
 func (x *extent) close() error {
+	if x.forecast.until == UntilClosed {
+		x.forecast.work.Done()
+	}
 	if !x.closes {
 		return nil
 	}

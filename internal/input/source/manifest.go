@@ -165,6 +165,15 @@ func (t *Tree) archiveFile() *ManifestFile {
 	return &f
 }
 
+// Find returns the file with a path, nil if there is none.
+func (m *Manifest) Find(path string) *ManifestFile {
+	i, found := slices.BinarySearchFunc(m.Files, path, func(f ManifestFile, path string) int { return cmp.Compare(f.Path, path) })
+	if !found {
+		return nil
+	}
+	return &m.Files[i]
+}
+
 func sortFiles(files []ManifestFile) {
 	slices.SortFunc(files, func(a, b ManifestFile) int { return cmp.Compare(a.Path, b.Path) })
 }

@@ -7,6 +7,8 @@ import (
 	"hash"
 	"hash/maphash"
 	"io"
+	"io/fs"
+	"sync/atomic"
 )
 
 const passBuffer = 512 << 10
@@ -34,9 +36,10 @@ type pass struct {
 	checksum maphash.Hash
 	buffer   *bufio.Reader
 
-	extent *extent
-	offset int64 // of the next byte that is not hashed yet
-	err    error // sticky, io.EOF at the end
+	extent  *extent
+	offset  int64        // of the next byte that is not hashed yet
+	counted atomic.Int64 // bytes that were read, in order or at random
+	err     error        // sticky, io.EOF at the end
 }
 
 // newPass returns a pass for files of at most largest bytes.
@@ -51,6 +54,7 @@ func (p *pass) reset(x *extent, h hashing) {
 	p.digest.Reset()
 	p.checksum.Reset()
 	p.buffer.Reset(p)
+	p.counted.Store(0)
 	p.hashing, p.extent, p.offset, p.err = h, x, 0, nil
 }
 
@@ -70,7 +74,7 @@ func (p *pass) Read(b []byte) (int, error) {
 	case noHash:
 	}
 	p.offset += int64(n)
-	p.add(int64(n))
+	p.count(int64(n))
 	if err == io.EOF && p.offset < p.extent.size {
 		err = errShrunk
 	}
@@ -93,3 +97,41 @@ func (p *pass) finish() (digest [sha256.Size]byte, checksum uint64, err error) {
 	}
 	return digest, checksum, nil
 }
+
+// count reports progress, for each file up to its size.
+func (p *pass) count(n int64) {
+	before := p.counted.Add(n) - n
+	p.add(max(min(n, p.extent.size-before), 0))
+}
+
+// atRandom returns the current file for a consumer that does not read it in order.
+func (p *pass) atRandom() io.ReaderAt {
+	if p.hashing != noHash { // the pass reads all of it anyway
+		return randomFile{p.extent, p}
+	}
+	return skippableFile{randomFile{p.extent, p}}
+}
+
+// A randomFile counts, is interrupted and notices a shorter file, as its pass does.
+type randomFile struct {
+	*extent
+	pass *pass
+}
+
+func (f randomFile) ReadAt(b []byte, offset int64) (int, error) {
+	if err := context.Cause(f.pass.ctx); err != nil {
+		return 0, &fs.PathError{Op: "read", Path: f.name, Err: err}
+	}
+	n, err := f.extent.ReadAt(b, offset)
+	f.pass.count(int64(n))
+	if err == io.EOF && offset+int64(n) < f.size {
+		err = &fs.PathError{Op: "read", Path: f.name, Err: errShrunk}
+	}
+	return n, err
+}
+
+// A skippableFile lets innodb.Verify leave parts of it unread.
+type skippableFile struct{ randomFile }
+
+// Hole tells whether an offset lies in a hole, and where that hole or that data ends.
+func (f skippableFile) Hole(offset int64) (isHole bool, until int64) { return f.hole(offset) }

@@ -75,3 +75,20 @@ func (f *scattered) ReadAt(p []byte, offset int64) (n int, err error) {
 	}
 	return n, nil
 }
+
+// noData is where the segments of holes are stored.
+type noData struct{}
+
+func (noData) ReadAt(p []byte, _ int64) (int, error) {
+	clear(p)
+	return len(p), nil
+}
+
+// hole is nextHole for a scattered file.
+func (f *scattered) hole(offset, end int64) (isHole bool, until int64) {
+	i := f.find(offset)
+	if i == len(f.segments) || f.segments[i].offset > offset {
+		return false, end
+	}
+	return f.segments[i].from == noData{}, min(f.segments[i].end(), end)
+}

@@ -141,6 +141,9 @@ func (f *skimmed) ReadAt(p []byte, offset int64) (int, error) {
 			return n, err
 		}
 		within := offset % f.pageSize
+		if first := f.pageSize - within; int64(len(p)) > first { // each page may be stored in another place
+			return f.readInTwo(p, offset, first)
+		}
 		if at := offset/f.pageSize*pageHeader + within; within+int64(len(p)) <= pageHeader && at < f.headerBytes {
 			return f.headers.ReadAt(p, at)
 		}
@@ -157,6 +160,15 @@ func (f *skimmed) ReadAt(p []byte, offset int64) (int, error) {
 		}
 	}
 	return f.whole.Load().ReadAt(p, offset)
+}
+
+func (f *skimmed) readInTwo(p []byte, offset, first int64) (int, error) {
+	n, err := f.ReadAt(p[:first], offset)
+	if err != nil {
+		return n, err
+	}
+	rest, err := f.ReadAt(p[first:], offset+first)
+	return n + rest, err
 }
 
 // CheckResult implements innodb.Checked.

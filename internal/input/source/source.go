@@ -27,6 +27,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/clutter"
+	"github.com/lastwrite/lastwrite/internal/progress"
 )
 
 // A Kind tells directories from archives.
@@ -57,6 +58,8 @@ type Options struct {
 	KeepCompressed bool
 	// Progress, if not nil, is told how much of an archive was read.
 	Progress Progress
+	// Meter, if not nil, counts all that is read of the tree.
+	Meter *progress.Meter
 
 	faults // injected by tests
 }
@@ -93,6 +96,8 @@ type Tree struct {
 	listings  map[string][]fs.DirEntry
 	described map[string]fs.FileInfo  // regular files, as the latest snapshot saw them
 	opened    map[string]ManifestFile // regular files opened through FS, as they were then
+	forecasts map[string]forecast
+	memos     map[string]*keptMemo // nil until KeepMemos
 }
 
 // A store is where a Tree gets its files from. Names are valid in the sense of
@@ -186,6 +191,7 @@ func newTree(path string, o Options) *Tree {
 		strangers: make(map[string]Stranger),
 		clutter:   make(map[string]bool),
 		listings:  make(map[string][]fs.DirEntry),
+		forecasts: make(map[string]forecast),
 		opened:    make(map[string]ManifestFile),
 	}
 }
@@ -288,6 +294,10 @@ func (t *Tree) openFile(name string) (*extent, error) {
 	x, err := t.store.open(name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, errNotRegular) {
 		t.report(Stranger{Path: name, Reason: "file that cannot be opened: " + reason(err), Unread: true})
+	}
+	if err == nil {
+		x.memo = t.memoOf(name, x)
+		x.meter, x.forecast = t.options.Meter, t.forecastOf(name)
 	}
 	return x, err
 }

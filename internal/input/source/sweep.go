@@ -159,6 +159,7 @@ func (t *Tree) work(p *pass, j job, archive bool) error {
 		}
 		return err
 	}
+	defer t.forecastOf(f.Path).work.Done()
 	x, err := t.openFile(f.Path)
 	if err != nil {
 		f.Unreadable = reason(err)
@@ -172,9 +173,9 @@ func (t *Tree) work(p *pass, j job, archive bool) error {
 	f.describe(x.info)
 	var failed error
 	if j.consume != nil {
-		failed = j.consume(p.buffer, x, x.size)
+		failed = j.consume(p.buffer, p.atRandom(), x.size)
 		if !j.whole && failed == nil && p.err == nil && p.offset < x.size {
-			p.add(x.size - p.offset)
+			p.count(x.size)
 			return nil
 		}
 	}

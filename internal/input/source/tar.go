@@ -103,7 +103,7 @@ func (a *archive) addTar(s *source, r *tar.Reader, h *tar.Header, whole *extent)
 			if h.Size > whole.size-s.offset {
 				return a.incomplete(name, io.ErrUnexpectedEOF)
 			}
-		} else if n.content, err = a.unpack(name, r, h.Size); err != nil {
+		} else if n.content, err = a.tarContent(name, s, r, h, whole); err != nil {
 			return a.spoolError(name, err)
 		}
 		a.add(name, n)
@@ -121,6 +121,16 @@ func (a *archive) addTar(s *source, r *tar.Reader, h *tar.Header, whole *extent)
 		a.refuse(name, fmt.Sprintf("archive member of the unknown type %q, refused", h.Typeflag))
 	}
 	return nil
+}
+
+// tarContent unpacks a member, unless it is a sparse one that can be served in place.
+func (a *archive) tarContent(name string, s *source, r *tar.Reader, h *tar.Header, whole *extent) (extent, error) {
+	if whole != nil {
+		if x, ok := sparseInPlace(h, headersBefore(s, whole), whole, s.offset); ok {
+			return x, nil
+		}
+	}
+	return a.unpack(name, r, h.Size)
 }
 
 // addStranger puts in a member that can be listed but not opened.

@@ -113,7 +113,8 @@ func (m *Reader) missingAfterPrepare(r *innodb.Recovery, engines map[string]byte
 func (m *Reader) FindBackup() {
 	dir, err := fs.Sub(m.FS, m.Data)
 	hasStateElsewhere := m.State != nil && path.Dir(m.State.File) != m.Data
-	if err != nil || m.View != nil || m.Cache != nil || hasStateElsewhere {
+	hasCache := m.Cache != nil || m.hasSkippedCache
+	if err != nil || m.View != nil || hasCache || hasStateElsewhere {
 		return
 	}
 	isUntouched := mariabackup.Recognize(dir, ".", analyze.List(dir, "."))

@@ -78,8 +78,9 @@ type Directory struct {
 
 	Late LateReader // nil for a bundle and for an arbitrator
 
-	links  linkTargets
-	reader *Reader
+	listings map[string][]string // for FilesIn, once Tree is complete
+	links    linkTargets
+	reader   *Reader
 }
 
 // A Reader fills a Directory from its files.
@@ -87,6 +88,8 @@ type Reader struct {
 	*Directory
 	FS    fs.FS // rooted at the host root of the node
 	reads tableReads
+
+	hasSkippedCache bool // the node has a gcache, and Cache is nil
 }
 
 // NewReader makes fsys the files of a directory.

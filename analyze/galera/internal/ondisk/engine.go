@@ -307,16 +307,26 @@ func (m *Reader) addRedo(f *engineFiles, dir string) error {
 // undoFile matches undo tablespaces: undo001 of MariaDB, undo_001 of MySQL 8.
 var undoFile = regexp.MustCompile(`^(undo\d{3}|undo_\d{3}|.+\.ibu)$`)
 
-// FilesIn lists the files of one directory, sorted.
+// FilesIn lists the files of one directory, sorted. The caller must not change the list.
 func (m *Directory) FilesIn(dir string) []string {
-	var out []string
-	for name := range m.Sizes {
-		if parent, base := path.Split(name); cmp.Or(strings.TrimSuffix(parent, "/"), ".") == dir {
-			out = append(out, base)
-		}
+	if m.listings != nil {
+		return m.listings[dir]
 	}
-	slices.Sort(out)
-	return out
+	return m.listFiles()[dir]
+}
+
+// listFiles returns the sorted names in each directory.
+func (m *Directory) listFiles() map[string][]string {
+	listings := map[string][]string{}
+	for name := range m.Sizes {
+		parent, base := path.Split(name)
+		dir := cmp.Or(strings.TrimSuffix(parent, "/"), ".")
+		listings[dir] = append(listings[dir], base)
+	}
+	for _, names := range listings {
+		slices.Sort(names)
+	}
+	return listings
 }
 
 func (f *engineFiles) add(fsys fs.FS, name, shown string) (innodb.File, error) {

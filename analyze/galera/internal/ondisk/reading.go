@@ -43,14 +43,8 @@ type Reading struct {
 func (r *Reading) Take(name string) analyze.Take {
 	switch {
 	case clutter.Is(name):
-	case name == r.layout.Cache:
-		return func(_ io.Reader, at io.ReaderAt, size int64) error {
-			c, err := ReadCache(at, name, size)
-			r.mu.Lock()
-			r.cache = c
-			r.mu.Unlock()
-			return err
-		}
+	case name == r.layout.Cache && !r.options.SkipsWriteSets:
+		return r.takeCache
 	case r.options.Deep && (r.layout.holds(name) || r.isNewTablespace(name)):
 		return r.checkPages(name)
 	case r.options.Deep && isDoublewrite(name):
@@ -77,10 +71,12 @@ func (r *Reading) Finish(ctx context.Context) (*analyze.Node, error) {
 	maps.DeleteFunc(tree.Sizes, func(name string, _ int64) bool { return clutter.Is(name) })
 	m.Tree, errs = tree, append(errs, err)
 	m.Log = *r.log
-	errs = append(errs, m.states())
+	m.hasSkippedCache = r.options.SkipsWriteSets && m.Has(r.layout.Cache)
+	errs = append(errs, m.states(), m.readSkippedCache())
 	m.surroundings()
 	m.linkPlaces()
 	errs = append(errs, m.follow(ctx))
+	m.listings = m.listFiles()
 	m.readHints()
 	if !m.Arbitrator {
 		m.recognizeUpgrade()
@@ -96,6 +92,7 @@ func (r *Reading) Finish(ctx context.Context) (*analyze.Node, error) {
 		}
 		engine, err := readEngine(ctx, m)
 		m.Engine = engine
+		errs = append(errs, m.readSkippedCache())
 		m.noted()
 		m.findPagedEnd()
 		m.Late = lateReader{m}
@@ -292,6 +289,7 @@ func (r *Reading) recalled(ctx context.Context) (_ *analyze.Node, err error) {
 	m.Tree, err = analyze.NewTree(ctx, m.FS)
 	maps.DeleteFunc(m.Sizes, func(name string, _ int64) bool { return clutter.Is(name) })
 	err = errors.Join(err, m.follow(ctx))
+	m.listings = m.listFiles()
 	m.readHints()
 	m.MergeViews()
 	m.reopenPrepared()

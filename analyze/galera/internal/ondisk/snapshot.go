@@ -25,6 +25,7 @@ func ListDirectory(ctx context.Context, fsys fs.FS, data string) (*Directory, er
 		return nil, err
 	}
 	m := NewReader(&Directory{Data: data, Tree: tree}, fsys)
+	m.listings = m.listFiles()
 	m.Layout = ReadLayout(fsys, data, Percona)
 	m.UpgradedTo = m.readUpgradeInfo()
 	m.FindBackup()
