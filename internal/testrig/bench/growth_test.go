@@ -18,13 +18,36 @@ import (
 
 const module = "github.com/lastwrite/lastwrite/"
 
-// TestRankWorkIsLinear counts the statements that rank executes, with the counters of a
-// coverage build: ten times the segment files may cost at most twelve times the work.
 func TestRankWorkIsLinear(t *testing.T) {
-	fixtures.FullTier(t)
-	instrumented := build.Program(t, "-cover", "-covermode=atomic", "-coverpkg="+module+"...")
+	instrumented := countingProgram(t)
+	assertLinear(t, func(files int) map[string]int64 {
+		node := t.TempDir()
+		require.NoError(t, large.Names(node, files))
+		return workOf(t, instrumented, []string{"rank", node})
+	})
+}
 
-	few, many := rankWork(t, instrumented, 300), rankWork(t, instrumented, 3000)
+func TestRepairWorkIsLinear(t *testing.T) {
+	instrumented := countingProgram(t)
+	c := fixtures.Open(t, "galera", "clean-stop-one-by-one")
+	assertLinear(t, func(files int) map[string]int64 {
+		for i := range files {
+			require.NoError(t, os.WriteFile(filepath.Join(c.Node(t, "node3").Path, "t", strconv.Itoa(i)+".cfg"), nil, 0o600))
+		}
+		plan := filepath.Join(t.TempDir(), "plan.json")
+		return workOf(t, instrumented, []string{"plan", c.Dir, "-o", plan}, []string{"repair", plan, c.Dir, "--node", "node3", "--out", plan + ".out"})
+	})
+}
+
+// countingProgram counts the statements that it executes, with the counters of a coverage build.
+func countingProgram(t *testing.T) string {
+	fixtures.FullTier(t)
+	return build.Program(t, "-cover", "-covermode=atomic", "-coverpkg="+module+"...")
+}
+
+// assertLinear lets ten times the files cost at most twelve times the work.
+func assertLinear(t *testing.T, workFor func(files int) map[string]int64) {
+	few, many := workFor(300), workFor(3000)
 	var fewTotal, manyTotal int64
 	for block, count := range many {
 		fewTotal, manyTotal = fewTotal+few[block], manyTotal+count
@@ -37,18 +60,19 @@ func TestRankWorkIsLinear(t *testing.T) {
 	assert.LessOrEqual(t, manyTotal, 12*fewTotal)
 }
 
-// rankWork returns the number of statements executed in each block of source code.
-func rankWork(t *testing.T, instrumented string, segments int) map[string]int64 {
+// workOf returns the number of statements executed in each block of source code.
+func workOf(t *testing.T, instrumented string, commands ...[]string) map[string]int64 {
 	t.Helper()
-	node, counters := t.TempDir(), t.TempDir()
-	require.NoError(t, large.Names(node, segments))
-	rank := exec.Command(instrumented, "rank", node)
-	rank.Env = append(os.Environ(), "GOCOVERDIR="+counters)
-	out, err := rank.CombinedOutput()
-	require.NoError(t, err, string(out))
+	counters := t.TempDir()
+	for _, args := range commands {
+		cmd := exec.Command(instrumented, args...)
+		cmd.Env = append(os.Environ(), "GOCOVERDIR="+counters)
+		out, err := cmd.CombinedOutput()
+		require.NoError(t, err, string(out))
+	}
 
 	profile := filepath.Join(t.TempDir(), "profile")
-	out, err = exec.Command("go", "tool", "covdata", "textfmt", "-i="+counters, "-o="+profile).CombinedOutput()
+	out, err := exec.Command("go", "tool", "covdata", "textfmt", "-i="+counters, "-o="+profile).CombinedOutput()
 	require.NoError(t, err, string(out))
 	text, err := os.ReadFile(profile)
 	require.NoError(t, err)

@@ -64,7 +64,7 @@ func directory(b *testing.B) string {
 	return dir
 }
 
-func run(b *testing.B, args ...string) {
+func run(b testing.TB, args ...string) {
 	env := command.Env{Stdout: io.Discard, Stderr: io.Discard, Getenv: os.Getenv, Terminal: func(io.Writer) (int, bool) { return 0, false }}
 	require.Zero(b, command.Main(args, env))
 }
