@@ -44,6 +44,17 @@ type Backfill struct {
 	Rest uint64 `json:"rest"`
 	// Columns stand for Rest together with one added column, by its name.
 	Columns map[string]uint64 `json:"columns"`
+	// Zoned is for a time that was added instantly, nil without one.
+	Zoned *ZonedBackfill `json:"zoned,omitempty"`
+}
+
+// A ZonedBackfill is a Backfill for nodes that have computed an added time in different time zones.
+type ZonedBackfill struct {
+	// Rest omits each time that may be the filled one in some time zone. It includes the whole seconds of all other times.
+	Rest    uint64            `json:"rest"`
+	Columns map[string]uint64 `json:"columns"`
+	// Filled stands for Rest together with the whole seconds that InnoDB records for the older rows.
+	Filled uint64 `json:"filled"`
 }
 
 // A TableDigest does not depend on the order of the rows, or on their format.

@@ -118,6 +118,22 @@ func TestOtherDifferencesBesideAnAddedColumnAreADecision(t *testing.T) {
 	}
 }
 
+func TestWholeSecondsMayDifferOnlyIfTheyWereFilledSo(t *testing.T) {
+	seen := func(sum uint64) map[string]uint64 { return map[string]uint64{"seen": sum} }
+	isDecided := func(other *analyze.ZonedBackfill) bool {
+		nodes := backfilledApart(t)
+		for i, zoned := range []*analyze.ZonedBackfill{{Rest: 1, Filled: 1, Columns: seen(1)}, other} {
+			nodes[1+i].with(func(m *model) { m.Digests.Backfills["t/a.ibd"] = analyze.Backfill{Rest: uint64(i), Columns: seen(uint64(i)), Zoned: zoned} })
+		}
+		return judged(t, comparing, nodes...)[0].Verdict.Decided
+	}
+
+	assert.True(t, isDecided(&analyze.ZonedBackfill{Rest: 1, Filled: 2, Columns: seen(2)}), "another time zone")
+	assert.False(t, isDecided(&analyze.ZonedBackfill{Rest: 1, Filled: 1, Columns: seen(2)}), "an UPDATE by whole hours")
+	assert.False(t, isDecided(&analyze.ZonedBackfill{Rest: 2, Filled: 2, Columns: seen(2)}), "other rows")
+	assert.False(t, isDecided(nil), "an older bundle")
+}
+
 func TestALargeTableIsNoDoubtUnlessItIsReplaced(t *testing.T) {
 	loss := func(nodes ...maker) string {
 		for _, m := range nodes {

@@ -55,10 +55,15 @@ func backfilledColumns(a, b *model, table string) []string {
 
 	// Rest has the keys, so neither node has a row of its own.
 	own, other := a.Digests.Backfills[table], b.Digests.Backfills[table]
-	if own.Rest != other.Rest {
+	if own.Rest == other.Rest {
+		return differentColumns(table, own.Columns, other.Columns)
+	}
+
+	// Whole seconds may differ only if InnoDB records that ALTER TABLE computed different ones. Otherwise an UPDATE changed them.
+	if own.Zoned == nil || other.Zoned == nil || own.Zoned.Rest != other.Zoned.Rest || own.Zoned.Filled == other.Zoned.Filled {
 		return nil
 	}
-	return differentColumns(table, own.Columns, other.Columns)
+	return differentColumns(table, own.Zoned.Columns, other.Zoned.Columns)
 }
 
 // changedColumns returns the columns in which rows with equal keys differ, nil if that is not known.

@@ -131,7 +131,7 @@ func addTable(ctx context.Context, d *analyze.RowDigests, c *tables.Catalog, e *
 	types := lists.Map(columns, func(c tables.Column) string { return fmt.Sprint(c.Name, " ", c.Type) })
 	d.Tables[tablespaceOf(e)] = analyze.TableDigest{Columns: murmur3.StringSum64(strings.Join(types, "\x00")), Rows: rows, Sum: sums[0]}
 	if len(backfill.added) > 0 {
-		d.Backfills[tablespaceOf(e)] = analyze.Backfill{Rest: sums[1], Columns: byName(backfill.added, sums[2:])}
+		d.Backfills[tablespaceOf(e)] = backfill.digests(sums[1:])
 	}
 	return true
 }

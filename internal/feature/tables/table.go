@@ -214,3 +214,11 @@ func (t *Table) IsAddedInstantly(c Column) bool {
 		return p.err == nil && p.positions != nil && p.index.IsAddedInstantly(p.positions[c.Stored])
 	})
 }
+
+// InstantValue returns the stored value of an instantly added column in the older rows, nil if there is none.
+func (t *Table) InstantValue(c Column) []byte {
+	if p := t.partitions[0]; p.err == nil && p.index.IsAddedInstantly(p.positions[c.Stored]) {
+		return p.index.Fields[p.positions[c.Stored]].Default
+	}
+	return nil
+}

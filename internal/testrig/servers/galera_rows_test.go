@@ -126,6 +126,22 @@ func TestGaleraRowsThatDifferInOtherWays(t *testing.T) {
 	assert.Contains(t, c.Answer.Headline, "shop.orders.seen, shop.tokens and shop.visits")
 }
 
+func TestGaleraRowsAfterATimestampAddedInAnotherZone(t *testing.T) {
+	r := newRowsTrial(t, 2)
+	r.sql(1, "SET GLOBAL time_zone = '+00:00';")
+	r.sql(0, "SET time_zone = '+05:45';"+addTimestamp+"UPDATE shop.orders SET amount = 0 WHERE id = 1; INSERT INTO shop.orders (id) VALUES (51);")
+	const hour = "SELECT HOUR(seen) FROM shop.orders WHERE id = 2;"
+	require.NotEqual(t, r.sql(0, hour), r.sql(1, hour))
+
+	c := r.stop()
+	require.True(t, c.Verdict.Decided)
+	assert.Contains(t, detailOf(c, "LWG202"), "shop.orders.seen")
+
+	r.follow(c.Plans[0])
+	r.sql(0, "SET wsrep_on=0; UPDATE shop.orders SET seen = seen + INTERVAL 1 SECOND WHERE id = 2;")
+	assert.False(t, r.stop().Verdict.Decided)
+}
+
 func TestGaleraRowsAboveTheBudget(t *testing.T) {
 	r := newRowsTrial(t, 2)
 	r.sql(0, "CREATE TABLE shop.archive (id INT PRIMARY KEY, filler MEDIUMBLOB);")
