@@ -126,6 +126,8 @@ func site(root string) []member {
 	}
 }
 
+var lastChange = regexp.MustCompile(`(GTID of the last change '\d+-\d+-)\d+`)
+
 // mailcow/mailcow-dockerized helper-scripts/backup_and_restore.sh
 func (j *nightlyJob) mailcow() {
 	dir := "mailcow-" + j.now.Format("2006-01-02-15-04-05")
@@ -134,6 +136,7 @@ func (j *nightlyJob) mailcow() {
 		j.put(dir+"/backup_"+volume+".tar.gz", j.gzipped(j.tarOf(j.now, member{"/" + volume + "/data", []byte("of another service\n")})))
 	}
 	j.put(dir+"/backup_mariadb.tar.gz", j.tarball(j.state()+"/prepared", "/backup_mariadb", j.now, func(record []byte) []byte {
+		record = lastChange.ReplaceAll(record, fmt.Appendf(nil, "${1}%d", j.now.Unix()))        // as of a server that is written to
 		return serverStart.ReplaceAll(j.dated(record), fmt.Appendf(nil, "${1}800%d", j.number)) // as of another server process
 	}))
 	j.expire(dir, j.keeps)

@@ -85,7 +85,7 @@ func (s *samples) tarball(sample, prefix string, when time.Time, edit func([]byt
 			if isRecord(m) {
 				s.packed[sample+" record"] = m.content
 				s.packed[sample+" name"] = []byte(m.name)
-			} else {
+			} else if !strings.HasSuffix(m.name, "_binlog_info") { // it would contradict the edited position
 				others = append(others, m)
 			}
 		}
