@@ -155,7 +155,8 @@ func newLiveTrial(t *testing.T) *liveTrial {
 		realserver.Available(t)
 	}
 	u := &liveTrial{newUntilTrial(t, "--server-id=1", "--log-bin-trust-function-creators=1", "--character-set-server=utf8mb4",
-		"--lock-wait-timeout=120")} // a lock that a failed test leaves must not block the others
+		"--loose-binlog-rows-query-log-events", // MySQL has no statement texts without it
+		"--lock-wait-timeout=120")}             // a lock that a failed test leaves must not block the others
 	t.Cleanup(func() { _ = u.source.db.Close() })
 	return u
 }

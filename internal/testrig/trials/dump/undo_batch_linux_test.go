@@ -174,7 +174,7 @@ func (d *undoDraw) interleave(settings string) string {
 	d.history = []string{d.schema() + "; CREATE TABLE marker (k VARCHAR(3) CHARSET latin1, day DATE, n INT, PRIMARY KEY (day, k));" +
 		"INSERT INTO marker VALUES ('é', '2020-01-01', 0)"}
 	d.open(d.history[0])
-	d.hold("SET " + settings + " /*!80000 , binlog_rows_query_log_events = ON */")
+	d.hold("SET " + settings)
 
 	first := d.try("live", marked)
 	for i := range 4 {
