@@ -3,8 +3,10 @@ package containerstart
 import (
 	"cmp"
 	"io/fs"
+	"maps"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -16,10 +18,14 @@ var unitName = regexp.MustCompile(`^\w[\w@.-]*\.service$`)
 // The keys and the default names are those of podman-systemd.unit(5). Drop-ins are not read, so no option is taken from them.
 // Specifiers have the values that systemd.unit(5) gives them for the system manager.
 func ReadQuadlets(machine fs.FS) (all []Stored) {
-	files, _ := fs.Glob(machine, quadletDir+"/*.container") // the pattern is valid
-	for _, file := range files {
-		name := strings.TrimSuffix(path.Base(file), ".container")
-		keys := readUnitFile(machine, file)
+	files := findQuadlets(machine)
+	for _, file := range slices.Sorted(maps.Keys(files)) {
+		name, isContainer := strings.CutSuffix(file, ".container")
+		if !isContainer {
+			continue
+		}
+
+		keys := readUnitFile(machine, files[file])
 		d := &Definition{
 			Name: cmp.Or(keys.last("ContainerName"), "systemd-"+name), Unit: cmp.Or(keys.last("ServiceName"), name) + ".service",
 			HasImageCommand: true, IsPartial: true,
@@ -33,7 +39,7 @@ func ReadQuadlets(machine fs.FS) (all []Stored) {
 			}
 
 			if base, isUnit := strings.CutSuffix(source, ".volume"); isUnit {
-				source = cmp.Or(readUnitFile(machine, path.Join(quadletDir, source)).last("VolumeName"), "systemd-"+base)
+				source = cmp.Or(readUnitFile(machine, files[source]).last("VolumeName"), "systemd-"+base)
 			}
 			dir := source
 			if !path.IsAbs(source) {
@@ -43,6 +49,25 @@ func ReadQuadlets(machine fs.FS) (all []Stored) {
 		}
 	}
 	return all
+}
+
+// findQuadlets returns the path of each of root's Quadlet files by its name. The generator also reads subdirectories, except
+// that of the rootless users, and takes the first file of a name (containers/podman pkg/systemd/quadlet/unitdirs.go getRootDirs).
+func findQuadlets(machine fs.FS) map[string]string {
+	files := map[string]string{}
+	_ = fs.WalkDir(machine, quadletDir, func(dir string, e fs.DirEntry, err error) error { // an unreadable directory defines nothing
+		switch {
+		case err != nil, dir == quadletDir+"/users":
+			return fs.SkipDir
+		case e.IsDir():
+			entries, _ := fs.ReadDir(machine, dir)
+			for _, file := range entries {
+				files[file.Name()] = cmp.Or(files[file.Name()], path.Join(dir, file.Name()))
+			}
+		}
+		return nil
+	})
+	return files
 }
 
 // unitKeys has the values of each key of a unit file, whatever its section.

@@ -34,6 +34,19 @@ func TestQuadletMountsInOtherNotations(t *testing.T) {
 	assert.Empty(t, ReadQuadlets(withQuadlet("Mount=type=tmpfs,dst=/var/lib/mysql\nMount=type=bind,src=/a,dst=/var/lib/mysql,ro")))
 }
 
+func TestQuadletsInSubdirectories(t *testing.T) {
+	machine := withQuadlet("Volume=/srv/first:/var/lib/mysql")
+	for _, file := range []string{"a/db1.container", "shop/db/db2.container", "users/1000/db3.container"} {
+		machine[quadletDir+"/"+file] = &fstest.MapFile{Data: []byte("Volume=named.volume:/var/lib/mysql")}
+	}
+
+	volumes := map[string]string{}
+	for _, s := range ReadQuadlets(machine) {
+		volumes[s.Definition.Unit] = s.Volume
+	}
+	assert.Equal(t, map[string]string{"db1.service": "/srv/first", "db2.service": "shop"}, volumes)
+}
+
 func TestTheLabelOfPodmanComposeNamesNoOwner(t *testing.T) {
 	for label, unit := range map[string]string{"db1.service": "db1.service", "podman-compose@shop.service": "", "-H.service": ""} {
 		assert.Equal(t, unit, Config{Labels: map[string]string{"PODMAN_SYSTEMD_UNIT": label}}.Definition("db", nil).Unit)
