@@ -193,7 +193,7 @@ $limit sh -c "$ask" sh "$statements" </dev/null; kill $!'
 # read_buckets BUCKETS CONDITION reads the digests of $table. In CONDITION, KEY stands for the hash of a row's key.
 #
 # The server composes the query, so names need no quoting here. Without a primary key, the row is the key.
-# Generated columns follow from the others, and the text of a FLOAT has only six digits.
+# Generated columns follow from the others, and the text of a FLOAT has only six digits. MySQL 9.6 has no MD5().
 # shellcheck disable=SC2016 # the backticks are SQL
 read_buckets() {
 	[ "$bytes" -lt 100000000 ] || [ "$(date +%s)" -ge $deadline ] || say "   reading $table_name ($(table_size))"
@@ -205,9 +205,9 @@ read_buckets() {
 SELECT GROUP_CONCAT($column_hash ORDER BY ordinal_position), GROUP_CONCAT(IF(column_key = 'PRI', $column_hash, NULL) ORDER BY ordinal_position)
 INTO @columns, @key FROM information_schema.columns WHERE $is_table AND extra NOT RLIKE 'VIRTUAL|STORED|PERSISTENT|ROW ';
 SET @key = CONCAT('CRC32(CONCAT_WS(''/'', ', IFNULL(@key, @columns), '))');
-SELECT 'rows', 'definition', 0, MD5(CONCAT_WS('/', @engine, @columns, @key));
+SELECT 'rows', 'definition', 0, SHA2(CONCAT_WS('/', @engine, @columns, @key), 256);
 SET @read = IF(@engine = 'InnoDB', CONCAT('SELECT SQL_NO_CACHE ''rows'' AS lastwrite$$, ', @key, ' % $1, COUNT(*), ',
-'SUM(CAST(CONV(LEFT(MD5(CONCAT_WS(''/'', ', @columns, ')), 15), 16, 10) AS UNSIGNED)) FROM ', $(quoted_name "$database"), '.', $(quoted_name "$relation"),
+'SUM(CAST(CONV(LEFT(SHA2(CONCAT_WS(''/'', ', @columns, '), 256), 15), 16, 10) AS UNSIGNED)) FROM ', $(quoted_name "$database"), '.', $(quoted_name "$relation"),
 ' WHERE ', REPLACE('$2', 'KEY', @key), ' GROUP BY 2'), 'DO 0');
 PREPARE s FROM @read; EXECUTE s"
 }
