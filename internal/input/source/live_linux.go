@@ -27,8 +27,11 @@ func processLives(pid int, written time.Time) bool {
 		return false
 	}
 	age, err := processAge(pid)
+	if err != nil { // /proc hides it, or it has just ended
+		return syscall.Kill(pid, 0) != syscall.ESRCH
+	}
 	const slack = 2 * time.Second // resolution of clocks and file systems
-	return err != nil || !time.Now().Add(-age).After(written.Add(slack))
+	return !time.Now().Add(-age).After(written.Add(slack))
 }
 
 // processAge returns the time since a process began.
