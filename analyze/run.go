@@ -288,7 +288,7 @@ func (r *run) judge(ctx context.Context) error {
 		c.withoutFormerDirectories()
 		c.withoutExchangedNames()
 		r.withoutNestedCopies(c)
-		c.withoutNewer()
+		c.weighNewerFormats()
 		c.noteUntestedReleases()
 		c.withoutUnread(unread)
 		c.diagnoseStarts()

@@ -64,6 +64,9 @@ func (d Damage) String() string { return fmt.Sprintf("%s: %s", d.Span, d.Quote()
 // counted one by one, so that one which fills more than a byte was written over.
 const maxVersion = 255
 
+// IsNewer reports whether it is no damage, but the format of a later release.
+func (d Damage) IsNewer() bool { return d.Kind == NewVersion }
+
 // UnknownVersion is the kind of damage of a format version that is none of those
 // up to newest.
 func UnknownVersion[T ~int64 | ~uint32 | ~uint64](version, newest T) Kind {

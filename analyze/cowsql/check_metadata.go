@@ -14,7 +14,7 @@ import (
 
 // checkMetadata examines metadata1 and metadata2, which hold the term and the vote.
 func checkMetadata(g *parting, m *member) (found check.Problems) {
-	if m.Layout.Link != "" {
+	if m.Layout.Link != "" || m.hasNewerMetadata() {
 		return nil
 	}
 	files := [2]*file{m.file("metadata1"), m.file("metadata2")}

@@ -2,7 +2,6 @@ package cowsql
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -71,7 +70,7 @@ func (m *member) logEvidence() []analyze.Evidence {
 func (m *model) DataPremise() analyze.Premise {
 	claim := analyze.DataPresent.Of(m.Node.Name)
 	switch {
-	case slices.ContainsFunc(m.Node.Damage, func(d parse.Damage) bool { return d.Kind == parse.NewVersion }):
+	case len(m.Node.NewerFormats()) > 0:
 		return claim.Unknown("a newer release wrote its files")
 	case m.newestState() != nil || m.Log.commandsIn(1, m.Log.End) > 0:
 		return claim.Shown("its snapshots and log entries were decoded", (&member{model: m}).logEvidence())

@@ -109,11 +109,14 @@ func (s *simulation) run() {
 // whether that succeeds.
 func (s *simulation) initAndLoad() bool {
 	s.maintenance()
-	if f := s.metadata(); f != okay {
+
+	// The release that wrote newer metadata finds a term in it.
+	hasNewerMetadata := s.names.get("metadata1").isNewer() || s.names.get("metadata2").isNewer()
+	if !hasNewerMetadata && s.metadata() != okay {
 		s.refuse("raft_init")
 		return false
 	}
-	if s.boot && s.Term == 0 {
+	if s.boot && s.Term == 0 && !hasNewerMetadata {
 		s.Bootstraps = true
 		s.change("create", "metadata1", "")
 		const first = "0000000000000001-0000000000000001"

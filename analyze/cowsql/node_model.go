@@ -118,6 +118,7 @@ func (m *model) node(name string, c analyze.Candidate) *analyze.Node {
 	}
 	n.Damage = append(n.Damage, m.Layout.Damage...)
 	parse.SortDamage(n.Damage)
+	n.DespiteNewer = m.despiteNewer()
 	n.Start = m.start()
 	n.Facts = m.facts()
 	for _, f := range m.Files {
@@ -127,23 +128,6 @@ func (m *model) node(name string, c analyze.Candidate) *analyze.Node {
 	m.Node = n
 	n.Names = m.names()
 	return n
-}
-
-// newerEntries returns, once for each segment, the entries with valid checksums in an encoding of a later release.
-func (m *model) newerEntries() (out []parse.Damage) {
-	for _, c := range m.Log.configurations() {
-		if c.Damage != nil && c.Damage.Kind == parse.NewVersion {
-			d := *c.Damage
-			d.Span = parse.Span{File: c.File, Field: d.Field}
-			out = append(out, d)
-		}
-	}
-	for _, s := range m.Log.Stretches {
-		if got := s.Run.NewerCommand; got != "" {
-			out = append(out, parse.Damage{Span: parse.Span{File: s.File, Field: "command.format"}, Kind: parse.NewVersion, Want: "1 with types 1 to 4", Got: got})
-		}
-	}
-	return lists.Distinct(out, func(d parse.Damage) parse.Damage { return d })
 }
 
 // position is how far the node's real content goes.

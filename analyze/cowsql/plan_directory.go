@@ -181,12 +181,12 @@ func (w *repairedDirectory) metadata(m *member, term uint64, fresh bool) {
 	l := m.Load
 	read := l.Metadata != "" && l.Stage != "raft_init" && l.Stage != "raft_bootstrap"
 	fits := l.Term >= w.EndTerm && l.Term < mostTerms
-	own := !fresh && read && fits && !m.metadataDoubtful()
+	own := !fresh && (read && fits && !m.metadataDoubtful() || m.hasNewerMetadata())
 	for _, name := range []string{"metadata1", "metadata2"} {
 		f := m.file(name)
 		switch {
 		case f == nil:
-		case own && f.Size == cowsql.MetadataSize && f.Metadata.Version > 0:
+		case own && (f.isNewer() || f.Size == cowsql.MetadataSize && f.Metadata.Version > 0):
 			w.copyWhole(m, name, "")
 		default:
 			w.Steps = append(w.Steps, analyze.Step{Op: analyze.LeaveOut, File: name, Because: "replaced by a fresh metadata1"})

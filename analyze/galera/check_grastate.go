@@ -17,7 +17,7 @@ import (
 func checkStateFiles(g *comparison, m *model) (found check.Problems) {
 	var damage []parse.Damage
 	if m.State != nil {
-		damage = append(damage, m.State.Damage...)
+		damage = append(damage, m.State.Faults()...)
 	}
 	if m.View != nil {
 		damage = append(damage, m.View.Damage...)

@@ -113,7 +113,7 @@ func (g *comparison) together(list []*model) []*model {
 	})
 	for _, m := range newest {
 		sameView := provider.IsSameView(m.View, newest[0].View)
-		measured := g.reach[m].Known || m.Engine.IsEncrypted()
+		measured := g.reach[m].Known || m.Engine.NeedsServer()
 		if !sameView || !measured || !m.Engine.IsRecoverable() || m.positionMayLag() {
 			return nil
 		}

@@ -91,6 +91,7 @@ func (g roster) judge(clusters int) *group {
 	}
 	for _, m := range c.all {
 		m.Node.Start = m.start()
+		m.Node.DespiteNewer = m.despiteNewer()
 		m.Node.Rejoins = comesBack(m)
 	}
 	c.failing = analyze.FailingServers(nodesOf(c.nodes))

@@ -3,6 +3,7 @@ package galera
 import (
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/bound"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -77,6 +78,20 @@ func (m *model) bounds() bounds {
 		return exactly(uint64(seqno), "grastate") // a clean end states its position
 	}
 	return b
+}
+
+// despiteNewer says what does not depend on the node's files of a newer format.
+func (m *model) despiteNewer() analyze.Remainder {
+	// A fault beside a newer format may only be a part of that format.
+	if m.State != nil && m.State.IsNewer() && len(m.State.Faults()) > 0 {
+		return analyze.StateRemains
+	}
+
+	// What the pages seem to lack may be in the unread redo log. Only an unfinished SST is proven by other files.
+	if m.Arbitrator || !m.Engine.HasNewerLog() || m.Condition == incomplete || m.Condition.usable() && m.Engine.IsRecoverable() {
+		return analyze.StepsRemain
+	}
+	return analyze.StateRemains
 }
 
 // lowerBound returns the highest position that the node's files state. Beyond the end of the cache only

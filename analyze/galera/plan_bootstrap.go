@@ -44,7 +44,7 @@ func draftResyncAll(g *group, base *model) (plan.Draft, bool) {
 }
 
 func draftBootstrapWith(g *group, base *model, actions []nodeAction) (plan.Draft, bool) {
-	findsPosition := base.Span.Known || base.Engine.IsEncrypted() || g.only(base)
+	findsPosition := base.Span.Known || base.Engine.NeedsServer() || g.only(base)
 	if !base.Condition.usable() || !findsPosition {
 		return plan.Draft{}, false
 	}

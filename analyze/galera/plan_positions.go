@@ -13,7 +13,7 @@ import (
 )
 
 // askForPositions asks the servers for the positions that only they can read, because
-// they have the encryption keys. It applies if nothing else prevents a ranking.
+// they have the encryption keys, or know a newer format. It applies if nothing else prevents a ranking.
 func askForPositions(g *group) (plan.Draft, bool) {
 	list := g.usable()
 	unread := lists.Where(list, func(m *model) bool { return !m.Span.Exact() })
@@ -21,12 +21,15 @@ func askForPositions(g *group) (plan.Draft, bool) {
 	if len(list) < 2 || ranked || g.options.Choose != "" || g.undecidable(list)+g.strayWrites(list) != "" {
 		return plan.Draft{}, false
 	}
-	if slices.ContainsFunc(unread, func(m *model) bool { return !m.Engine.IsEncrypted() || m.host().Remote() }) {
+	if slices.ContainsFunc(unread, func(m *model) bool { return !m.Engine.NeedsServer() || m.host().Remote() }) {
 		return plan.Draft{}, false
 	}
+
+	hasNewerLog := slices.ContainsFunc(unread, func(m *model) bool { return m.Engine.HasNewerLog() })
+	hidden := prose.Either(hasNewerLog, "in a redo log of a newer format", "encrypted")
 	if up := lists.Where(list, (*model).isUp); len(up) > 0 && up[0].Node.Observed.State() == "" { // --wsrep-recover would need their stop
-		d := plan.Ask("read-positions", "The positions in these copies are encrypted. Run lastwrite collect, which asks the running servers",
-			"the positions are encrypted")
+		d := plan.Ask("read-positions", "The positions in these copies are "+hidden+". Run lastwrite collect, which asks the running servers",
+			"the positions are "+hidden)
 		d.Never = append(d.Never, neverDisturb(up))
 		return d, true
 	}
@@ -37,8 +40,8 @@ func askForPositions(g *group) (plan.Draft, bool) {
 		return plan.Draft{}, false
 	}
 
-	title := fmt.Sprintf("Do not bootstrap yet: InnoDB is encrypted on %s. Run --wsrep-recover to read the position, then continue from the highest seqno",
-		prose.Join(names(unread)))
+	title := fmt.Sprintf("Do not bootstrap yet: %s on %s. Run --wsrep-recover to read the position, then continue from the highest seqno",
+		prose.Either(hasNewerLog, "the redo log has a newer format", "InnoDB is encrypted"), prose.Join(names(unread)))
 	title += prose.If(len(incomplete) > 0, ". %s may be ahead: restore the missing table files first, if you can", prose.Join(names(incomplete)))
 	read := lists.Map(unread, func(m *model) recovery.Action {
 		return do.Run{
@@ -46,13 +49,13 @@ func askForPositions(g *group) (plan.Draft, bool) {
 			Why:  "run this with the service stopped. Then analyze again with --plan continue-from-NODE, where NODE has the highest seqno",
 		}.On(m.host())
 	})
-	return plan.Ask("read-positions", title, "the positions are encrypted", read...), true
+	return plan.Ask("read-positions", title, "the positions are "+hidden, read...), true
 }
 
 // mayBeNewest reports whether positions that are only bounded on intact nodes leave open that m is ahead of the others.
 func (g *group) mayBeNewest(m *model, list []*model) bool {
 	isBounded := func(o *model) bool {
-		return !o.Span.Exact() && (o.Engine.IsEncrypted() || o.hasUndecidedCommits() || o.positionMayLag())
+		return !o.Span.Exact() && (o.Engine.NeedsServer() || o.hasUndecidedCommits() || o.positionMayLag())
 	}
 	return slices.ContainsFunc(list, isBounded) &&
 		!slices.ContainsFunc(list, func(o *model) bool { return g.reach[o].Floor.IsAbove(g.reach[m].Ceiling) })

@@ -92,7 +92,7 @@ func (m *model) mayHideStart() bool {
 
 // mayBeWaiting reports whether a server was seen waiting for the cluster, or may have been while its files were copied.
 func (m *model) mayBeWaiting() bool {
-	mayHaveStarted := m.wasStartedAfterCrash() || m.Engine.IsEncrypted() && m.hasShortCache()
+	mayHaveStarted := m.wasStartedAfterCrash() || m.Engine.NeedsServer() && m.hasShortCache()
 	mayRun := !m.Node.Observed.Stopped && m.View != nil && mayHaveStarted
 	awaitsDonor := !m.isDown() && m.foundNoDonor()
 	return m.isWaiting() || mayRun || awaitsDonor

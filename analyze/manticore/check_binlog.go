@@ -27,7 +27,7 @@ func checkLogVersion(_ *ranking, m *member) (found check.Problems) {
 			found = append(found, p.With(check.BlocksStart).Because("its binlog has a different format version"))
 		}
 	}
-	if d := h.Meta; d != nil && d.Damage != nil {
+	if d := h.Meta; d != nil && d.Damage != nil && !d.Damage.IsNewer() {
 		p := check.New("LWM013", h.Name, h.damage(d.Damage),
 			"searchd exits when it reads binlog.meta, unless its own version is newer than the file's.")
 		found = append(found, p.With(rewritten))

@@ -18,7 +18,7 @@ func checkSharedMemory(_ *ranking, m *member) (found check.Problems) {
 			"For this data_dir the name would be %s. The file belongs to another server or to a differently spelled data_dir, so this server "+
 				"never reads it.", manticore.SharedMemoryName(h.DataDir)))
 	}
-	if h.Memory != nil && h.Memory.Damage != nil {
+	if h.Memory != nil && h.Memory.Damage != nil && !h.hasNewerMemory() {
 		found = append(found, check.New("LWM021", h.Name, h.damage(h.Memory.Damage),
 			"searchd logs an error, ignores the file and removes it."))
 	}

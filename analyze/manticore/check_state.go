@@ -67,8 +67,8 @@ func checkStateFile(_ *ranking, m *member) (found check.Problems) {
 		found = append(found, check.New("LWM005", h.Name, h.file(m.statePath(), "missing"),
 			"Without grastate.dat Galera treats the node as new: --new-cluster creates a new history at seqno 0, and --new-cluster-force fails because "+
 				"it cannot rename the file. The tables are not affected."))
-	case len(s.Damage) > 0:
-		found = append(found, check.New("LWM005", h.Name, h.damage(&s.Damage[0]),
+	case len(s.Faults()) > 0:
+		found = append(found, check.New("LWM005", h.Name, h.damage(&s.Faults()[0]),
 			"Galera reads grastate.dat as %s, safe_to_bootstrap %d.", s, rank.Int(s.SafeToBootstrap)))
 	}
 	if len(m.Left) > 0 {

@@ -12,19 +12,19 @@ var hostChecks = []check.Node[*ranking, *member]{
 	checkRegistry,
 	checkManifest,
 	checkLastError,
-	ifKnownFormat(checkLogVersion),
-	ifKnownFormat(checkLogOutsideCopy),
-	ifKnownFormat(ifStopped(checkMissingLogs)),
-	ifKnownFormat(ifStopped(checkDamagedLogs)),
-	ifKnownFormat(ifStopped(checkUnlistedLogs)),
-	ifKnownFormat(checkTables),
-	ifKnownFormat(checkTableFiles),
-	ifKnownFormat(checkUnlistedChunks),
+	ifLogsAreRead(checkLogVersion),
+	checkLogOutsideCopy,
+	ifLogsAreRead(ifStopped(checkMissingLogs)),
+	ifLogsAreRead(ifStopped(checkDamagedLogs)),
+	ifLogsAreRead(ifStopped(checkUnlistedLogs)),
+	ifLogsAreRead(checkTables),
+	ifLogsAreRead(checkTableFiles),
+	ifLogsAreRead(checkUnlistedChunks),
 	ifStopped(checkPlainTables),
-	ifKnownFormat(checkHiddenTransactions),
-	ifKnownFormat(checkRefusedTables),
-	ifKnownFormat(checkSharedMemory),
-	ifKnownFormat(checkAuthFile),
+	ifLogsAreRead(checkHiddenTransactions),
+	checkRefusedTables,
+	checkSharedMemory,
+	checkAuthFile,
 }
 
 // memberChecks examine a host in one cluster, before the verdict.
@@ -36,7 +36,7 @@ var memberChecks = []check.Node[*ranking, *member]{
 	ifStopped(checkPosition),
 	ifStopped(checkStaleLog),
 	checkSupersededLogs,
-	ifKnownFormat(checkDocumentCounts),
+	ifLogsAreRead(checkDocumentCounts),
 }
 
 // clusterChecks run after the verdict.
@@ -58,10 +58,10 @@ var clusterChecks = []check.Cluster[*group]{
 	checkSharedHosts,
 }
 
-// ifKnownFormat skips a check on a host with files of a release that is newer than this program.
-func ifKnownFormat(run check.Node[*ranking, *member]) check.Node[*ranking, *member] {
+// ifLogsAreRead skips a check on a host whose binlogs have a newer format.
+func ifLogsAreRead(run check.Node[*ranking, *member]) check.Node[*ranking, *member] {
 	return func(k *ranking, m *member) check.Problems {
-		if len(m.Host.Newer) > 0 {
+		if m.Host.hasUnreadLogs {
 			return nil
 		}
 		return run(k, m)

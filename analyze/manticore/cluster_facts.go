@@ -31,6 +31,7 @@ func (g *group) node(m *member) *analyze.Node {
 		n.Lacks = prose.Either(hasEarlierLife, "has the binlog of a replaced table", "its tables lack documents")
 	}
 	n.Start = m.Start
+	n.DespiteNewer = g.despiteNewer(m)
 	n.DataBytes = h.BytesBelow(h.Data)
 	n.Facts = g.facts(m)
 	n.Names = h.names()

@@ -26,7 +26,7 @@ func (r *roster) compared() *comparison {
 // ranked finds the members that hold the most.
 func (c *comparison) ranked() *ranking {
 	counted := c.counted()
-	if len(counted) == 0 || len(c.newer()) > 0 {
+	if len(counted) == 0 || len(c.membersBelow(analyze.RankRemains)) > 0 {
 		return &ranking{comparison: c}
 	}
 	maxima, undecided := c.best(counted)
@@ -66,7 +66,7 @@ func (k *ranking) decide() analyze.Verdict {
 		v.Reason = "none of the directories has the data of a member"
 		return v
 	}
-	if len(k.newer()) > 0 { // package analyze says so
+	if len(k.membersBelow(analyze.RankRemains)) > 0 { // package analyze says so
 		return v
 	}
 	v.Missing = k.missing()
@@ -80,12 +80,6 @@ func (k *ranking) decide() analyze.Verdict {
 	v.Recommended = k.recommended(donors).name()
 	v.Reason = k.reason(donors)
 	return v
-}
-
-// newer returns the members with files of a release that is newer than this
-// program. Who is newest is not known then.
-func (r *roster) newer() []*member {
-	return lists.Where(r.members, func(m *member) bool { return m.Member != "no" && len(m.Host.Newer) > 0 })
 }
 
 func (c *comparison) whyUndecided(a, b *member) string {

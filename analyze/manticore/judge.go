@@ -111,8 +111,8 @@ func (j *judged) DataPremise() analyze.Premise {
 		return header != nil && !header.Known && header.Damage == nil
 	})
 	switch {
-	case len(j.Newer) > 0:
-		return claim.Unknown("its files are from a newer release than lastwrite knows", j.damage(&j.Newer[0])...)
+	case len(j.Node.NewerFormats()) > 0:
+		return claim.Unknown("its files are from a newer release than lastwrite knows", j.damage(&j.Node.NewerFormats()[0])...)
 	case len(old) > 0:
 		return claim.Unknown(tooOld(old))
 	case len(undecoded) > 0:

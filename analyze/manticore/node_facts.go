@@ -124,6 +124,9 @@ func (h *host) node(c analyze.Candidate) *analyze.Node {
 	for _, t := range each(h.files, func(f *File) *manticore.TableMeta { return f.Table }) {
 		add(t.Damage)
 	}
+	for _, c := range each(h.files, func(f *File) *manticore.DiskChunk { return f.DiskChunk }) {
+		add(c.Newer)
+	}
 	for _, m := range each(h.files, func(f *File) *manticore.SharedMemory { return f.Memory }) {
 		add(m.Damage)
 	}

@@ -52,14 +52,14 @@ type host struct {
 	Meta        *manticore.BinlogMeta
 	Logs        []*logFile
 	Tables      map[string]*table
-	Parts       []*part        // the host in each of its clusters
-	Orphans     []*part        // directories of clusters that manticore.json does not name
-	Newer       []parse.Damage // versions of files that a release wrote which this program does not know
+	Parts       []*part // the host in each of its clusters
+	Orphans     []*part // directories of clusters that manticore.json does not name
 	Replay      replay
 	LastReplay  map[string]loggedReplay // by table; nil if searchd.log does not have the last start
 	SkippedDups []manticore.Cluster
 
-	overwritten []overwrite // see findOverwrites
+	overwritten   []overwrite // see findOverwrites
+	hasUnreadLogs bool        // binlogs of a newer format may have transactions that the tables lack
 
 	SkippedAtStart int64 // logged transactions that the last start did not replay
 }
@@ -82,6 +82,8 @@ type table struct {
 	Rewind     *Rewind // nil if a start replays all that the chunks lack
 
 	EarlierLife string // a binlog with records of a replaced table that a start would replay
+
+	isOpaque bool // see hasUnknownLayout; its chunks are not examined
 }
 
 // held is how many transactions of a table the files of the host hold, 0 if it
@@ -117,32 +119,8 @@ func (h *host) build() {
 		h.findLastReplay()
 	}
 	h.findAddresses()
-	h.findNewer()
+	h.hasUnreadLogs = h.hasNewerLogs() && !h.hasFlushedAll()
 	h.Server = h.findServer()
-}
-
-// findNewer looks for files of a release that is newer than this program. What
-// they hold is not known, and no other release is to be tried on them.
-func (h *host) findNewer() {
-	note := func(d *parse.Damage) {
-		if d != nil && d.Kind == parse.NewVersion {
-			h.Newer = append(h.Newer, *d)
-		}
-	}
-	if h.Meta != nil {
-		note(h.Meta.Damage)
-	}
-	for _, l := range h.Logs {
-		note(l.Damage)
-	}
-	for _, name := range slices.Sorted(maps.Keys(h.Tables)) {
-		if m := h.Tables[name].Meta; m != nil {
-			note(m.Damage)
-		}
-	}
-	if h.Memory != nil {
-		note(h.Memory.Damage)
-	}
 }
 
 func (h *host) findConfig() {
@@ -258,6 +236,7 @@ func (h *host) addTable(name, base string) {
 			t.RAM = size
 		}
 	}
+	t.isOpaque = h.hasUnknownLayout(t)
 	t.Refused = h.refused(t)
 	h.Tables[name] = t
 }
@@ -306,8 +285,9 @@ func (h *host) refused(t *table) string {
 		return "its directory is not in the copy"
 	case m == nil:
 		return "it has no .meta"
-	case m.Binary && m.Percolate, m.Damage != nil && m.Damage.Kind == parse.NewVersion: // its own release serves it
+	case m.Binary && m.Percolate, t.isOpaque: // its own release serves it
 		return ""
+	case t.isNewer():
 	case m.Damage != nil && m.Damage.Kind == parse.BadVersion:
 		return "its .meta has a different version: " + m.Damage.Got
 	case m.Damage != nil:

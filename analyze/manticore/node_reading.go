@@ -126,7 +126,7 @@ func (r *reading) Finish(ctx context.Context) (*analyze.Node, error) {
 	h := &host{Name: r.name, FS: r.dir, Data: r.candidate.Data, files: r.files, Tree: tree, IsBackup: r.candidate.Layout == layoutBackup}
 	h.IsPlain = r.candidate.Layout == layoutPlain
 	h.build()
-	if !r.isRecalled && len(h.Newer) == 0 {
+	if !r.isRecalled && !h.hasUnreadLogs {
 		if err := h.scanTables(ctx, r.options.Deep); err != nil {
 			return nil, err
 		}

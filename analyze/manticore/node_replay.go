@@ -30,14 +30,13 @@ func (h *host) replay() {
 			t.Start, t.Listed, t.Whole, t.Known = t.Meta.TID, t.Meta.TID, t.Meta.TID, t.Meta.TID >= 0
 		}
 	}
-	if len(h.Newer) > 0 {
-		h.Replay.Outcome = analyze.Unknown
+	h.configStart()
+	if h.hasNewerLogs() {
 		for _, t := range h.Tables {
-			t.Known = false
+			t.Known = t.Known && !h.hasUnreadLogs
 		}
 		return
 	}
-	h.configStart()
 	h.metaStart()
 	for _, l := range h.Logs {
 		h.replayLog(l)

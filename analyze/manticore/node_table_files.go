@@ -41,7 +41,7 @@ func (h *host) chunkHeader(t *table, number int64) *manticore.DiskChunk {
 
 // hasChunks reports whether a table is a real-time table whose list of disk chunks is known.
 func (t *table) hasChunks() bool {
-	return t.Meta != nil && t.Meta.Damage == nil && !t.Meta.Percolate && !t.Meta.Binary
+	return t.Meta != nil && (t.Meta.Damage == nil || t.isNewer() && !t.isOpaque) && !t.Meta.Percolate && !t.Meta.Binary
 }
 
 func (t *table) liveChunks() []int64 {
@@ -113,7 +113,7 @@ func (h *host) unloadableChunk(base string) *tableDefect {
 // searchd loads a table without its RAM chunk silently (src/sphinxrt.cpp LoadRamChunk).
 func (p *part) tableDefect(t *table) *tableDefect {
 	h := p.Host
-	if t == nil || t.Refused != "" || !t.hasChunks() || len(h.Newer) > 0 {
+	if t == nil || t.Refused != "" || !t.hasChunks() || h.hasUnreadLogs {
 		return nil
 	}
 	if p.zeroed() { // a reset has set its RAM chunks aside, or a transfer is replacing the files

@@ -22,7 +22,8 @@ type begin map[*group]*member
 // each of their directories is written once, for all clusters that it is in.
 func (g *group) plans(all []*group) []analyze.Plan {
 	neighbours := g.neighbours(all)
-	if newer := analyze.Gather(neighbours, (*group).newer); len(newer) > 0 {
+	withoutSteps := func(o *group) []*member { return o.membersBelow(analyze.StepsRemain) }
+	if newer := analyze.Gather(neighbours, withoutSteps); len(newer) > 0 {
 		return plan.Build(plan.AskForNewerProgram(lists.Distinct(newer, (*member).name)))
 	}
 	if stop, ok := askToStop(g); ok {

@@ -352,7 +352,7 @@ func (d *directory) state(g *group, m *member) {
 	if !ok {
 		return // the provider takes the node for new
 	}
-	if m.State != nil && len(m.State.Damage) == 0 && m.UUID != w.UUID && !m.State.SafeToBootstrap {
+	if m.State != nil && len(m.State.Faults()) == 0 && m.UUID != w.UUID && !m.State.SafeToBootstrap {
 		return // of another history: it takes a full state transfer as it is
 	}
 	s := galera.SavedState{Version: galera.StateVersion, UUID: id, Seqno: -1, SafeToBootstrap: m == w}
@@ -373,7 +373,7 @@ func (d *directory) state(g *group, m *member) {
 	if s.Seqno >= 0 {
 		d.promise = append(d.promise, analyze.Promise{Node: d.host.Name, Cluster: g.name, Index: uint64(s.Seqno)})
 	}
-	if m.State != nil && m.State.SavedState == s && len(m.State.Damage) == 0 && !m.isUp() {
+	if m.State != nil && m.State.SavedState == s && len(m.State.Faults()) == 0 && !m.isUp() {
 		return // as it is
 	}
 	because := fmt.Sprintf("LWM039: %s", prose.Seqno(s.Seqno))
@@ -424,7 +424,7 @@ func (g *group) remembers(m *member) bool {
 func (d *directory) logs() {
 	h := d.host
 	var numbers []uint64
-	changed := h.Meta != nil && h.Meta.Damage != nil
+	changed := h.Meta != nil && h.Meta.Damage != nil && !h.hasNewerLogs()
 	// searchd exits on a binlog.meta that is newer than itself (src/binlog.cpp Binlog_c::LoadMeta).
 	version := cmp.Or(h.Server.binlogVersion(), manticore.LogVersion)
 	digits := 4

@@ -25,7 +25,7 @@ func (g *group) premises(base *member) []analyze.Premise {
 		analyze.NoOutsideWrites.Of("").Standing("no member changed a replicated table while it was outside the cluster"),
 		base.filesPremise(),
 		g.durabilityPremise(base),
-	}, slices.Concat(g.lastStartPremises(base), g.setAsidePremises(base), g.logPlacePremises(base), g.unloggedSSTPremises())...)
+	}, slices.Concat(g.lastStartPremises(base), g.setAsidePremises(base), g.logPlacePremises(base), g.unloggedSSTPremises(), g.bulkImportPremises(base))...)
 }
 
 // unloggedSSTPremises covers a new history whose joiners have no log of what they had. One of them may have had the newest tables.

@@ -31,7 +31,7 @@ func standaloneDraft(g *group) plan.Draft {
 	m := *g.members[0]
 	h := m.Host
 	m.Tables = slices.Sorted(maps.Keys(h.Tables))
-	if len(h.Newer) > 0 {
+	if h.hasUnreadLogs && !m.isUp() {
 		return plan.AskForNewerProgram([]string{h.Name})
 	}
 	if ask, ok := askToKill(h); ok {

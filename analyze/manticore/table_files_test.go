@@ -130,3 +130,23 @@ func TestAStoppedNodeWithMoreDocumentsIsNotOverwritten(t *testing.T) {
 	c := run(t, in, analyze.Options{Running: []string{"n2", "n3"}})[0]
 	assert.Equal(t, "continue-from-n1", c.Plans[0].ID)
 }
+
+func TestANewerDiskChunkIsNamedAndKeepsTheRanking(t *testing.T) {
+	newest := stoppedWithChunks(2, 31)
+	replaced(t, newest, t1+".0.sph", `"index_format_version":67`, `"index_format_version":99`)
+	cluster := one(t, three(stoppedWithChunks(1, 30), newest, stoppedWithChunks(3, 20)))
+
+	assert.False(t, hasFinding(cluster, "LWM017", "LWM049"))
+	assert.Equal(t, "n2", cluster.Plans[0].Base)
+	assert.Contains(t, cluster.Plans[0].Unproven, "t1.0.sph")
+}
+
+func TestAnUnreadableRAMChunkBesideReadableOnesIsNoNewFormat(t *testing.T) {
+	nodes := []fstest.MapFS{stoppedWithChunks(1, 30), stoppedWithChunks(2, 31), stoppedWithChunks(3, 20)}
+	for _, m := range nodes {
+		replaced(t, m, t1+".meta", `"meta_version":`, `"meta_version":9`)
+	}
+	clear(nodes[1][t1+".ram"].Data)
+
+	assert.Equal(t, "newer-lastwrite", one(t, three(nodes[0], nodes[1], nodes[2])).Plans[0].ID)
+}

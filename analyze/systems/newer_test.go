@@ -1,10 +1,15 @@
 package systems_test
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/binary"
 	"hash/crc32"
+	"io/fs"
 	"path"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -16,8 +21,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
-	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
 // A raised version is a number in the files of a case that the next change of a
@@ -26,6 +31,7 @@ type raised struct {
 	family, of, what string
 	file             string              // pattern of the file's name
 	raise            func([]byte) []byte // returns nil for a file that does not have the number
+	remains          analyze.Remainder
 }
 
 // little raises a number whose lowest byte comes first.
@@ -89,67 +95,169 @@ func extents(b []byte) []byte {
 	return b
 }
 
-var nextReleases = []raised{
-	{"cowsql", "kill9-under-load", "segments", `^(open-\d+|\d{16}-\d{16})$`, little(0, 8)},
-	{"cowsql", "kill9-under-load", "metadata", `^metadata[12]$`, little(0, 8)},
-	{"cowsql", "varied-sql-workload", "descriptions of snapshots", `^snapshot-.*\.meta$`, little(0, 8)},
-	{"cowsql", "varied-sql-workload", "snapshots", `^snapshot-[\d-]+$`, little(0, 8)},
-	{"galera", "all-killed-under-load", "the redo log", `^ib_logfile0$`, redo},
-	{"galera", "all-killed-under-load", "the write-set cache", `^galera\.cache$`, text("Version: 2", "Version: 17")},
-	{"galera", "all-killed-under-load", "the saved state", `^grastate\.dat$`, text("version: 2.1", "version: 3.0")},
-	{"manticore", "all-killed-one-behind", "the list of logs", `^binlog\.meta$`, little(4, 4)},
-	{"manticore", "all-killed-one-behind", "the transaction log", `^binlog\.\d+$`, little(4, 4)},
-	{"manticore", "all-killed-one-behind", "tables", `^t1\.meta$`, text(`"meta_version":23`, `"meta_version":25`)},
-	{"manticore", "all-killed-one-behind", "shared memory", `^mcrpl_`, little(4, 4)},
-	{"wesql", "split-brain-forced-single", "the redo log", `^#ib_redo\d+$`, redo},
-	{"wesql", "split-brain-forced-single", "the consensus log", `^master-bin\.\d+$`, binaryLog},
-	{"wesql", "split-brain-forced-single", "tables", `^\d+\.sst$`, extents},
+// member sets a number in a JSON file.
+func member(key, to string) func([]byte) []byte {
+	pattern := regexp.MustCompile(`"` + key + `":\d+`)
+	return func(b []byte) []byte { return pattern.ReplaceAll(b, []byte(`"`+key+`":`+to)) }
 }
 
-// TestNewerReleases: the release that wrote a file reads it. Whoever does not
-// know its format may not call it damaged, give up what it holds, let a node
-// begin that is behind, or write into it.
+var (
+	nextState = text("version: 2.1", "version: 2.2")
+	nextTable = member("meta_version", strconv.Itoa(manticore.TableMetaVersion+1))
+)
+
+var nextReleases = []raised{
+	{"cowsql", "kill9-under-load", "segments", `^(open-\d+|\d{16}-\d{16})$`, little(0, 8), analyze.StateRemains},
+	{"cowsql", "kill9-under-load", "metadata", `^metadata[12]$`, little(0, 8), analyze.StepsRemain},
+	{"cowsql", "varied-sql-workload", "descriptions of snapshots", `^snapshot-.*\.meta$`, little(0, 8), analyze.StateRemains},
+	{"cowsql", "varied-sql-workload", "snapshots", `^snapshot-[\d-]+$`, little(0, 8), analyze.PositionRemains},
+	{"galera", "clean-stop-one-by-one", "the redo log", `^ib_logfile0$`, redo, analyze.StepsRemain},
+	{"galera", "clean-stop-one-by-one", "the saved state", `^grastate\.dat$`, nextState, analyze.StepsRemain},
+	{"galera", "tassta-f-all-stopped", "the redo log", `^ib_logfile0$`, redo, analyze.StepsRemain},
+	{"galera", "all-killed-under-load", "the redo log", `^ib_logfile0$`, redo, analyze.StepsRemain},
+	{"galera", "all-killed-under-load", "the saved state", `^grastate\.dat$`, nextState, analyze.RankRemains},
+	{"galera", "donor-killed-while-paused", "the redo log", `^ib_logfile0$`, redo, analyze.StateRemains},
+	{"galera", "split-brain-two-bootstraps-same-uuid", "the saved state", `^grastate\.dat$`, nextState, analyze.PositionRemains},
+	{"manticore", "clean-stop-staggered", "the list of logs", `^binlog\.meta$`, little(4, 4), analyze.StepsRemain},
+	{"manticore", "clean-stop-staggered", "tables", `^t1\.meta$`, nextTable, analyze.StepsRemain},
+	{"manticore", "clean-stop-staggered", "the saved state", `^grastate\.dat$`, nextState, analyze.StepsRemain},
+	{"manticore", "all-killed-one-behind", "the list of logs", `^binlog\.meta$`, little(4, 4), analyze.StateRemains},
+	{"manticore", "all-killed-one-behind", "the transaction log", `^binlog\.\d+$`, little(4, 4), analyze.StateRemains},
+	{"manticore", "all-killed-one-behind", "tables", `^t1\.meta$`, nextTable, analyze.StepsRemain},
+	{"manticore", "all-killed-one-behind", "shared memory", `^mcrpl_`, little(4, 4), analyze.RankRemains},
+	{"wesql", "single-node-default-config-kill9", "the redo log", `^#ib_redo\d+$`, redo, analyze.StepsRemain},
+	{"wesql", "single-node-default-config-kill9", "the consensus log", `^master-bin\.\d+$`, binaryLog, analyze.StateRemains},
+	{"wesql", "kubeblocks-volumes-log-beside-data", "tables", `^\d+\.sst$`, extents, analyze.StepsRemain},
+	{"wesql", "split-brain-forced-single", "the redo log", `^#ib_redo\d+$`, redo, analyze.PositionRemains},
+	{"wesql", "split-brain-forced-single", "the consensus log", `^master-bin\.\d+$`, binaryLog, analyze.StateRemains},
+	{"wesql", "split-brain-forced-single", "tables", `^\d+\.sst$`, extents, analyze.PositionRemains},
+}
+
+// on returns the nodes with the number raised, and the names of those files.
+func (r raised) on(t *testing.T, nodes analyzetest.Nodes) (analyzetest.Nodes, []string) {
+	t.Helper()
+	out, pattern := analyzetest.Nodes{}, regexp.MustCompile(r.file)
+	var written []string
+	for node, dir := range nodes {
+		files := fstest.MapFS{}
+		require.NoError(t, fs.WalkDir(dir, ".", func(name string, e fs.DirEntry, err error) error {
+			if err != nil || !pattern.MatchString(e.Name()) {
+				return err
+			}
+			b, err := fs.ReadFile(dir, name)
+			if b = r.raise(b); b != nil {
+				files[name] = &fstest.MapFile{Data: b}
+				written = append(written, e.Name())
+			}
+			return err
+		}))
+		out[node] = replacedFiles{dir, files}
+	}
+	require.NotEmpty(t, written, "no file has the number")
+	return out, written
+}
+
+// replacedFiles gives some files another content of the same size.
+type replacedFiles struct {
+	fs.FS
+	files fstest.MapFS
+}
+
+func (r replacedFiles) Open(name string) (fs.File, error) {
+	if r.files[name] != nil {
+		return r.files.Open(name)
+	}
+	return r.FS.Open(name)
+}
+
+// TestNewerReleases: the release that wrote a file reads it. Whoever does not know its format may not call it
+// damaged, give up what it holds, let a node begin that is behind, write into it, or promise anything.
 func TestNewerReleases(t *testing.T) {
-	for _, r := range fixtures.Sample(nextReleases, 4) {
-		t.Run(r.family+", "+r.what, func(t *testing.T) {
+	for _, r := range nextReleases {
+		t.Run(r.family+", "+r.of+", "+r.what, func(t *testing.T) {
+			t.Parallel()
 			nodes, _ := analyzetest.Case(t, r.family, r.of)
-			in, pattern := nodes.Load(t), regexp.MustCompile(r.file)
-			newest, refused := []string{""}, map[string]bool{}
-			for _, c := range analyzetest.Memory(in).Run(t, systems.All(), analyze.Options{}) {
-				newest = append(newest, c.Verdict.MostRecent...)
-				for _, n := range c.Nodes {
-					refused[n.Name+n.Start.Error] = n.Start.Outcome == analyze.Refuses
+			before := nodes.Run(t, systems.All(), analyze.Options{})[0]
+			newer, written := r.on(t, nodes)
+			c := newer.Run(t, systems.All(), analyze.Options{})[0]
+			a := recovery.Answer(&c, nil, "", false)
+
+			assertNoMoreConfident(t, before, c)
+			assert.False(t, a.Loses.Known, a.Loses.Text)
+			assert.NotEqual(t, analyze.Restore, a.Kind, a.Headline)
+			assert.Zero(t, a.Loses.Entries, a.Headline)
+			assert.True(t, slices.ContainsFunc(written, func(name string) bool { return strings.Contains(c.Plans[0].Unproven, name) }), c.Plans[0].Unproven)
+			for _, x := range append(a.Now, a.Then...) {
+				for _, file := range cmp.Or(x.Work, &analyze.Work{}).Files {
+					assert.NotContains(t, written, path.Base(file), x.Run)
 				}
 			}
-			var written []string
-			for _, files := range in {
-				for name, f := range files {
-					if !pattern.MatchString(path.Base(name)) {
-						continue
-					}
-					if b := r.raise(append([]byte{}, f.Data...)); b != nil {
-						files[name] = &fstest.MapFile{Data: b, Mode: f.Mode}
-						written = append(written, path.Base(name))
-					}
-				}
-			}
-			require.NotEmpty(t, written, "no file has the number")
-			for _, c := range analyzetest.Memory(in).Run(t, systems.All(), analyze.Options{}) {
-				a := recovery.Answer(&c, nil, "", false)
-				assert.Contains(t, newest, c.Verdict.Recommended)
-				assert.NotEqual(t, analyze.Restore, a.Kind, a.Headline)
-				assert.Zero(t, a.Loses.Entries, a.Headline)
-				for _, n := range c.Nodes {
-					if n.Start.Outcome == analyze.Refuses || n.Start.Outcome == analyze.Crashes {
-						assert.True(t, refused[n.Name+n.Start.Error], "%s: %s", n.Name, n.Start.Error)
-					}
-				}
-				for _, x := range append(a.Now, a.Then...) {
-					for _, name := range written {
-						assert.False(t, x.Changes && strings.Contains(x.Run, name), x.Run)
-					}
+
+			assert.Equal(t, r.remains >= analyze.RankRemains, c.Verdict.Decided)
+			assert.Equal(t, r.remains == analyze.StepsRemain, c.Verdict.Decided && c.Plans[0].ID == before.Plans[0].ID, c.Plans[0].ID)
+			assert.Empty(t, c.Plans[0].Steps)
+			for i, n := range c.Nodes {
+				if r.remains >= analyze.PositionRemains && before.Nodes[i].Position.Bound != analyze.None {
+					assert.NotEqual(t, analyze.None, n.Position.Bound, n.Name)
 				}
 			}
 		})
 	}
+}
+
+func assertNoMoreConfident(t *testing.T, before, after analyze.Cluster) {
+	t.Helper()
+	assert.Contains(t, append([]string{""}, before.Verdict.MostRecent...), after.Verdict.Recommended)
+	for i, n := range after.Nodes {
+		old := before.Nodes[i]
+		assert.Contains(t, []analyze.Outcome{old.Start.Outcome, analyze.Unknown}, n.Start.Outcome, n.Name)
+		assert.Contains(t, []string{old.Start.Error, ""}, n.Start.Error, n.Name)
+		assert.LessOrEqual(t, n.Position.Index, old.Position.Index, n.Name)
+		if n.Position.Bound == analyze.Exact {
+			assert.Equal(t, old.Position, n.Position, n.Name)
+		}
+	}
+}
+
+func TestNewerCacheKeepsTheRanking(t *testing.T) {
+	for _, name := range []string{"all-killed-under-load", "clean-stop-one-by-one"} {
+		nodes, _ := analyzetest.Case(t, "galera", name)
+		newer, _ := raised{file: `^galera\.cache$`, raise: text("Version: 2", "Version: 3")}.on(t, nodes)
+		c := newer.Run(t, systems.All(), analyze.Options{})[0]
+
+		assert.True(t, c.Verdict.Decided, name)
+		assertNoMoreConfident(t, nodes.Run(t, systems.All(), analyze.Options{})[0], c)
+	}
+}
+
+func TestCurrentManticoreTablesAreRead(t *testing.T) {
+	nodes, _ := analyzetest.Case(t, "manticore", "all-killed-one-behind")
+	current, _ := raised{file: `^t1\.meta$`, raise: member("meta_version", "25")}.on(t, nodes)
+	c := current.Run(t, systems.All(), analyze.Options{})[0]
+
+	assert.Equal(t, []string{"n1", "n2"}, c.Verdict.MostRecent)
+	assert.NotEmpty(t, c.Plans[0].Steps)
+	assert.Empty(t, c.Plans[0].Unproven)
+	assert.Contains(t, c.Plans[0].Provided, "bulk import")
+}
+
+func TestNewerManticoreTableWithOtherFiles(t *testing.T) {
+	nodes, _ := analyzetest.Case(t, "manticore", "clean-stop-staggered")
+	newer, _ := raised{file: `^t1\.meta$`, raise: nextTable}.on(t, nodes)
+
+	otherLayout, _ := raised{file: `^t1\.ram$`, raise: func(b []byte) []byte { return bytes.Repeat([]byte{0xff}, len(b)) }}.on(t, newer)
+	assert.Equal(t, "continue-from-n2", otherLayout.Run(t, systems.All(), analyze.Options{})[0].Plans[0].ID)
+
+	// An SST from the newest node would spread the loss of its documents.
+	files := newer.Load(t)
+	delete(files["n2"], "var/lib/manticore/t1/t1.ram")
+	assert.Equal(t, "newer-lastwrite", analyzetest.Memory(files).Run(t, systems.All(), analyze.Options{})[0].Plans[0].ID)
+}
+
+func TestRunningManticoreWithNewerLogsKeepsItsPlan(t *testing.T) {
+	nodes, _ := analyzetest.Case(t, "manticore", "all-killed-one-behind")
+	newer, _ := raised{file: `^binlog\.(meta|\d+)$`, raise: little(4, 4)}.on(t, nodes)
+	all := analyze.Options{Running: []string{"n1", "n2", "n3"}}
+
+	assert.Equal(t, nodes.Run(t, systems.All(), all)[0].Plans[0].ID, newer.Run(t, systems.All(), all)[0].Plans[0].ID)
 }

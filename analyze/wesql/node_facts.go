@@ -288,8 +288,20 @@ func (m *model) node() {
 		m.identity()
 	}
 	m.picture()
+	n.DespiteNewer = m.despiteNewer()
 	n.DataBytes = m.BytesBelow(m.Data)
 	n.Facts = m.facts()
+}
+
+// despiteNewer says what does not depend on the node's files of a newer format. Only the Raft log decides the position.
+func (m *model) despiteNewer() analyze.Remainder {
+	for _, d := range m.Node.NewerFormats() {
+		isRedo := path.Dir(d.File) == m.in("#innodb_redo") && m.Redo.Refusal == "" // older bundles have a refusal for it
+		if !isRedo && path.Ext(d.File) != ".sst" {
+			return analyze.StateRemains
+		}
+	}
+	return analyze.StepsRemain
 }
 
 func (m *model) identity() {

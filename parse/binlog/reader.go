@@ -325,12 +325,14 @@ func (r *Reader) describe(h *Header) bool {
 		return r.cut(h, len(b))
 	}
 	f, ok := parseFormat(*h, b[HeaderSize:])
-	if !ok && (!r.o.Lenient || len(f.PostHeaders) == 0) {
+	if !ok {
 		kind := parse.BadVersion
 		if at := len(b) - checksumSize; f.HasChecksum && binary.LittleEndian.Uint32(b[at:]) == formatCRC(b[:at]) { // so was it written
 			kind = parse.UnknownVersion(uint64(f.BinlogVersion), 4)
 		}
-		return r.stop(r.Offset, h.Length, h.Type.String(), kind, "binary log version 4", fmt.Sprintf("%d", f.BinlogVersion))
+		if kind == parse.NewVersion || !r.o.Lenient || len(f.PostHeaders) == 0 {
+			return r.stop(r.Offset, h.Length, h.Type.String(), kind, "binary log version 4", fmt.Sprintf("%d", f.BinlogVersion))
+		}
 	}
 	body := b[HeaderSize:]
 	if f.HasChecksum {

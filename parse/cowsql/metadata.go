@@ -32,7 +32,7 @@ func ParseMetadata(file string, buf []byte, size int64) (MetadataFile, *parse.Da
 		VotedFor: c.U64("voted_for"),
 	}
 	switch {
-	case size > MetadataSize:
+	case size > MetadataSize && unknownFormat(m.Format) != parse.NewVersion: // a newer format may be longer
 		c.FailAt("size", parse.Trailing, MetadataSize, size-MetadataSize, "32 bytes", fmt.Sprintf("%d bytes", size))
 	case m.Format != 1:
 		c.FailAt("format", unknownFormat(m.Format), 0, 8, "1", fmt.Sprint(m.Format))

@@ -160,6 +160,15 @@ func (s *StateFile) readLine(l line) {
 	}
 }
 
+// IsNewer reports whether the version is above StateVersion. The provider reads the other
+// lines whatever it is (galera/src/saved_state.cpp SavedState::SavedState).
+func (s *StateFile) IsNewer() bool { return slices.ContainsFunc(s.Damage, parse.Damage.IsNewer) }
+
+// Faults returns the damage apart from a newer version.
+func (s *StateFile) Faults() []parse.Damage {
+	return slices.DeleteFunc(slices.Clone(s.Damage), parse.Damage.IsNewer)
+}
+
 // newerState reports whether a version of a state file is above StateVersion. What
 // is no number with a point, as in a scanned text, says nothing.
 func newerState(version string) bool {

@@ -101,10 +101,17 @@ func (r *recovery) openLog(ctx context.Context) (bool, error) {
 		}
 	}
 	r.Log, r.ring = l, g
-	r.refuse(l.File, message)
 	if damage != nil {
 		r.Damage = append(r.Damage, *damage)
 	}
+
+	// Only an older release would refuse this log.
+	if damage != nil && damage.IsNewer() {
+		r.reason(LogNotApplied, damage.Span)
+		return false, nil
+	}
+
+	r.refuse(l.File, message)
 	at := parse.Span{File: l.File}
 	switch {
 	case l.Files == 0 && r.options.IsPrepared:

@@ -242,8 +242,7 @@ func (l *Log) check(head []byte) (*parse.Damage, string) {
 	}
 	if l.Format == FormatUnknown {
 		return &parse.Damage{Span: parse.Span{File: l.File, Length: 4, Field: "redo.header.format"}, Kind: parse.NewVersion, // the checksum is right
-				Want: "a known format", Got: fmt.Sprintf("%#08x", l.Number)},
-			fmt.Sprintf("InnoDB: Unsupported redo log format. The redo log was created with %s.", l.Creator)
+			Want: "a known format", Got: fmt.Sprintf("%#08x", l.Number)}, ""
 	}
 	if l.version.framing != unframed {
 		return nil, ""

@@ -82,7 +82,8 @@ func TestTheFilesOfANewerDiskChunkAreUnknown(t *testing.T) {
 	const header = `{"index_format_version":99,"docinfo":"many"}`
 	chunk, err := manticore.ReadDiskChunk(strings.NewReader(header), "t.0.sph", int64(len(header)))
 	require.NoError(t, err)
-	assert.Equal(t, &manticore.DiskChunk{}, chunk)
+	assert.Equal(t, &manticore.DiskChunk{Newer: chunk.Newer}, chunk)
+	assert.Equal(t, "99", chunk.Newer.Got)
 }
 
 func FuzzChunks(f *testing.F) {

@@ -3,6 +3,7 @@ package manticore
 import (
 	"bufio"
 	"cmp"
+	"fmt"
 	"io"
 	"math/bits"
 	"slices"
@@ -15,7 +16,7 @@ const chunkVersion = 72
 
 // A DiskChunk is what the header of a disk chunk, its .sph file, says about the other files.
 type DiskChunk struct {
-	// Known is false for the binary header before 5.0.0, and for a newer format. Nothing else is set then.
+	// Known is false for the binary header before 5.0.0, and for a newer format. Only Newer can be set then.
 	Known    bool             `json:"known"`
 	Rows     int64            `json:"rows"`      // deleted ones included
 	MinSizes map[string]int64 `json:"min_sizes"` // of the files without which the chunk is not loaded, by extension
@@ -23,6 +24,8 @@ type DiskChunk struct {
 
 	Columns int    `json:"columns,omitempty"` // fields and attributes; 0 in older bundles
 	Created string `json:"created,omitempty"` // as in TableMeta
+
+	Newer *parse.Damage `json:"newer,omitempty"` // the number of a format that is not known here; nil in older bundles
 
 	format chunkFormat
 }
@@ -61,8 +64,11 @@ func ReadDiskChunk(in io.Reader, file string, size int64) (*DiskChunk, error) {
 	})
 	version, hasVersion := root.child("index_format_version").integer()
 	switch {
-	case err != nil || version > chunkVersion:
+	case err != nil:
 		return &DiskChunk{}, err
+	case version > chunkVersion:
+		span := root.child("index_format_version").span(file, "index_format_version")
+		return &DiskChunk{Newer: &parse.Damage{Span: span, Kind: parse.NewVersion, Want: fmt.Sprintf("up to %d", chunkVersion), Got: fmt.Sprint(version)}}, nil
 	case damage != nil:
 		return &DiskChunk{Damage: damage}, nil
 	case !hasVersion:

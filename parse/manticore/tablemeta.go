@@ -23,9 +23,13 @@ const (
 // (src/sphinxrt.cpp META_VERSION) and of percolate tables (src/sphinxpq.cpp). A
 // server refuses to serve a table whose version is newer than its own.
 const (
-	TableMetaVersion     = 24
+	TableMetaVersion     = 25
 	PercolateMetaVersion = 9
 )
+
+// BulkImportVersion is the meta_version of the first release with a bulk import, 32.0. It has the keys and the RAM
+// segments of 24, and only adds stored fields for chunked embeddings (src/sphinxrt.cpp at 5cc8be46).
+const BulkImportVersion = 25
 
 // percolateVersionOf6 is what 6.3.8 writes. 7.0.0 returned to 9, and reserves 11 for the next change (src/sphinxpq.cpp META_VERSION).
 const percolateVersionOf6 = 10

@@ -13,7 +13,7 @@ import (
 // IsEditable reports whether replacing lines can give grastate.dat any state. Otherwise a plan replaces the file.
 func IsEditable(s *galera.StateFile) bool {
 	hasAllLines := s != nil && s.UUIDField.Present && s.SeqnoField.Present && s.SafeField.Present
-	return hasAllLines && len(s.Damage) == 0
+	return hasAllLines && len(s.Faults()) == 0
 }
 
 // StateLines returns the lines of a grastate.dat that have these keys, or all lines without any key.

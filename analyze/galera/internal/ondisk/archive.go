@@ -25,9 +25,15 @@ func (m *Directory) NewerLogFile() string {
 	return path.Join(m.Layout.Redo, slices.Max(names))
 }
 
-// archived corrects a recovery of files whose redo log is archived: it is there, and
-// its server carries it out. Only this program does not read it.
-func (m *Directory) archived(r *innodb.Recovery) {
+// allowForUnreadLog corrects a recovery of files whose redo log is archived or has a newer format: it is
+// there, and its server applies it. Only this program does not read it.
+func (m *Directory) allowForUnreadLog(r *innodb.Recovery) {
+	wasShutDown := m.State != nil && m.State.Seqno >= 0 && m.View == nil // as the provider left it
+	if slices.ContainsFunc(r.Damage, parse.Damage.IsNewer) {
+		r.Log.Clean = wasShutDown
+		return
+	}
+
 	file := m.NewerLogFile()
 	if file == "" || len(m.FilesIn(m.Layout.System)) == 0 {
 		return
@@ -38,5 +44,5 @@ func (m *Directory) archived(r *innodb.Recovery) {
 	}
 	r.Reasons = append(slices.DeleteFunc(r.Reasons, missing), innodb.Reason{Cause: innodb.LogNotApplied, At: parse.Span{File: file}})
 	r.StartError, r.Bound = "", min(r.Bound, innodb.AtLeast)
-	r.Log.Clean = m.State != nil && m.State.Seqno >= 0 && m.View == nil // as the provider left it
+	r.Log.Clean = wasShutDown
 }

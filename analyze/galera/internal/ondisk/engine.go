@@ -59,7 +59,7 @@ func readEngine(ctx context.Context, m *Reader) (*Engine, error) {
 	if r, err = m.fits(ctx, f, o, r); err != nil {
 		return &Engine{Seqno: -1}, err
 	}
-	m.archived(r)
+	m.allowForUnreadLog(r)
 	if len(f.Log) > 0 && m.foreign(r) && m.notGiven(RedoLog) { // it is left from the time before the log was moved
 		f.Log = nil
 		if r, err = innodb.Recover(ctx, f.Files, o); err != nil {
@@ -210,6 +210,12 @@ func (e *Engine) IsRecoverable() bool {
 func (e *Engine) IsEncrypted() bool {
 	return e.IsRecoverable() && slices.ContainsFunc(e.Doubts, func(d Doubt) bool { return d.Cause() == innodb.LogEncrypted || d.Cause() == innodb.PageEncrypted })
 }
+
+// HasNewerLog reports whether the redo log has a format that this program does not know.
+func (e *Engine) HasNewerLog() bool { return slices.ContainsFunc(e.Damage, parse.Damage.IsNewer) }
+
+// NeedsServer reports whether the files are intact, and only their server can read the position.
+func (e *Engine) NeedsServer() bool { return e.IsEncrypted() || e.IsRecoverable() && e.HasNewerLog() }
 
 func newEngine(r *innodb.Recovery, f *engineFiles) *Engine {
 	e := &Engine{
