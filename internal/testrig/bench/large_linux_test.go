@@ -35,12 +35,14 @@ func measureLarge(b *testing.B, tenths int) {
 	b.Chdir(dir)
 
 	files, _ := spaces(b, "n1")
-	runTool(b, "sh", "-c", "cat n1/x/* n1/galera.cache behind/x/* behind/galera.cache >/dev/null") // all from memory, for each program
+	cache := func(node string) { runTool(b, "sh", "-c", `cat "$0"/x/* "$0"/galera.cache >/dev/null`, node) } // all from memory, for each program
+	cache("n1")
 	measureReads(b, "innochecksum", "", append([]string{"innochecksum"}, files...)...)
 	measureBoth(b, program, "shallow", "good", "verify", "n1")
 	measureBoth(b, program, "one", "pages checked", "verify", "--deep", "n1")
 	measureBoth(b, program, "pages", "pages checked", "verify", "--deep", "--no-rows", "n1", "n2", "n3")
 	measureBoth(b, program, "equal", "n1 and n3: their rows agree", "verify", "--deep", "n1", "n2", "n3")
+	cache("behind")
 	measureBoth(b, program, "unequal", "n1 and behind: their rows agree", "verify", "--deep", "n1", "n2", "behind")
 	measureBoth(b, program, "dump", "INSERT", "dump", "n1", "--table", "x.two")
 }
