@@ -123,7 +123,9 @@ func TestWholeSecondsMayDifferOnlyIfTheyWereFilledSo(t *testing.T) {
 	isDecided := func(other *analyze.ZonedBackfill) bool {
 		nodes := backfilledApart(t)
 		for i, zoned := range []*analyze.ZonedBackfill{{Rest: 1, Filled: 1, Columns: seen(1)}, other} {
-			nodes[1+i].with(func(m *model) { m.Digests.Backfills["t/a.ibd"] = analyze.Backfill{Rest: uint64(i), Columns: seen(uint64(i)), Zoned: zoned} })
+			nodes[1+i].with(func(m *model) {
+				m.Digests.Backfills["t/a.ibd"] = analyze.Backfill{Rest: uint64(i), Columns: seen(uint64(i)), Zoned: zoned}
+			})
 		}
 		return judged(t, comparing, nodes...)[0].Verdict.Decided
 	}
