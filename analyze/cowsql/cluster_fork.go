@@ -97,7 +97,7 @@ func (g *register) forksBetween(a, b *member) (forks []fork) {
 	r := g.relation(a, b)
 	switch {
 	case a.isSpare() && !a.knows(b) || b.isSpare() && !b.knows(a): // its log is of the time before it joined
-	case r.Shift != 0 || !r.overlap():
+	case r.Shift != 0 || !r.overlap(), a.IsRenumbered, b.IsRenumbered:
 	case r.Equal == 0 && !a.isSpare() && !b.isSpare():
 		forks = append(forks, fork{Kind: unrelated, A: a, B: b, Diff: span{r.From, r.To}})
 	default:

@@ -23,6 +23,7 @@ type member struct {
 
 	ReceivesNothing      bool // it answers through the leader, but its own log stands still
 	HasMalformedDatabase bool // see markMalformedMembers
+	IsRenumbered         bool // see hasRenumberedTail
 	AwaitsReadmission    bool // see isReadmitted
 
 	IsHalfJoined  bool    // Raft lists it, but its daemon does not start: see hasFailedToJoin

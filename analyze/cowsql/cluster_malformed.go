@@ -30,6 +30,23 @@ func (m *member) failsOnlyWithOpenSegments() bool { return m.failsCheck() && !m.
 
 func (m *member) isMalformed() bool { return m.HasMalformedDatabase }
 
+// hasRenumberedTail reports whether a malformed log ends with entries that an intact one has under higher indexes.
+// A start has closed its open segments in the place of a missing one. It has no writes of its own, so it is no side of a fork.
+func (m *member) hasRenumberedTail(intact *member, r relation) bool {
+	if r.Tail >= 0 || len(r.Diffs) != 1 || !m.failsCheck() || intact.Summary.Integrity != integrityPassed {
+		return false
+	}
+
+	for index := r.Diffs[0].First; index <= m.Log.End; index++ {
+		ours, _, isOurs := m.Log.at(index)
+		theirs, _, isTheirs := intact.Log.at(index + uint64(-r.Tail))
+		if !isOurs || !isTheirs || !ours.same(theirs) {
+			return false
+		}
+	}
+	return true
+}
+
 // isOnlyDumpIntact reports whether db.bin can replace a malformed database.
 func (m *member) isOnlyDumpIntact() bool { return m.isMalformed() && m.Summary.Malformed.IsDumpIntact }
 

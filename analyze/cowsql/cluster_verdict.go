@@ -24,6 +24,11 @@ func (g *comparison) proveIndexes() {
 			r := g.relation(m, o)
 			agree := r.Equal > 0 && len(r.Diffs) == 0 && r.To == min(m.Log.End, o.Log.End)
 			switch {
+			case m.IsRenumbered:
+			case m.hasRenumberedTail(o, r):
+				m.IsRenumbered, m.Log.EndsEarly = true, false
+				m.Log.Floating = fmt.Sprintf("from index %s on, its entries are %s lower than on %s: a segment is missing",
+					prose.Number(r.Diffs[0].First), prose.Count(uint64(-r.Tail), "index"), o.name())
 			case r.Shift < 0:
 				m.Log.EndsEarly = false
 				m.Log.Floating = fmt.Sprintf("every entry is %s lower than on %s, which has the same entries: "+

@@ -57,6 +57,24 @@ func TestMalformedMembers(t *testing.T) {
 	assertRepaired(c)
 }
 
+func TestRenumberedEntriesAreNoSplitBrain(t *testing.T) {
+	t.Parallel()
+	_, database, _ := stoppedServer(t)
+	torn := []raftlog.Entry{change(1, voters(3)), writing("app", 1, database), writing("app", 2, make([]byte, 4096))}
+	missing := []raftlog.Entry{writing("app", 2, database[4096:8192])}
+	later := []raftlog.Entry{writing("app", 1, database[:4096]), writing("app", 3, database[8192:12288])}
+	members := map[string]fstest.MapFS{"n1": node(1, 1, torn, later), "n2": node(2, 1, torn, missing, later), "n3": node(3, 1, torn, missing, later)}
+
+	c := judge(t, members)
+	assert.Equal(t, []string{"n2", "n3"}, c.Verdict.MostRecent)
+	assert.NotContains(t, alarms(c), "LWC042")
+	assert.Equal(t, analyze.FateRebuilt, c.Plans[0].FateOf("n1"))
+	assert.Empty(t, c.Plans[0].Loses)
+
+	members["n1"] = node(1, 1, torn, later, []raftlog.Entry{writing("app", 3, make([]byte, 4096))})
+	assert.NotEmpty(t, judge(t, members).Plans[0].Loses, "n1 has a write of its own")
+}
+
 func postcondition(c analyze.Cluster) error {
 	_, err := repaired.CheckPostconditions(&repair.File{}, []analyze.Cluster{c})
 	return err

@@ -145,9 +145,11 @@ func realCheck(t *testing.T, lib *reallib.Library, dir string) string {
 	return "no answer"
 }
 
-func verifyDeep(dir string) (output string, isGood bool) {
+func verifyDeep(dir string) (output string, isGood bool) { return lastwrite("verify", "--deep", dir) }
+
+func lastwrite(args ...string) (output string, succeeds bool) {
 	var out strings.Builder
 	env := command.Env{Stdout: &out, Stderr: &out, Getenv: os.Getenv, Terminal: func(io.Writer) (int, bool) { return 0, false }}
-	status := command.Main([]string{"verify", "--deep", dir}, env)
+	status := command.Main(args, env)
 	return out.String(), status == 0
 }
