@@ -206,6 +206,9 @@ func (g roster) compared() comparison {
 		m.Node.Gaps = m.gaps()
 		m.Node.Ending = m.ending()
 		m.Node.Standalone = m.isStandalone()
+		if m.Node.Standalone && m.role() == roleReplica {
+			m.Node.Role = roleReplica
+		}
 		m.Node.Empty = m.Condition == fresh && !m.Node.Standalone
 		m.Node.Live = !m.Arbitrator && !m.Engine.Clean && m.Backup == nil
 	}
