@@ -144,7 +144,7 @@ func TestANewerDiskChunkIsNamedAndKeepsTheRanking(t *testing.T) {
 func TestAnUnreadableRAMChunkBesideReadableOnesIsNoNewFormat(t *testing.T) {
 	nodes := []fstest.MapFS{stoppedWithChunks(1, 30), stoppedWithChunks(2, 31), stoppedWithChunks(3, 20)}
 	for _, m := range nodes {
-		replaced(t, m, t1+".meta", `"meta_version":`, `"meta_version":9`)
+		replaced(t, m, t1+".meta", `"meta_version":23`, `"meta_version":30`)
 	}
 	clear(nodes[1][t1+".ram"].Data)
 

@@ -127,6 +127,7 @@ var nextReleases = []raised{
 	{"manticore", "all-killed-one-behind", "shared memory", `^mcrpl_`, little(4, 4), analyze.RankRemains},
 	{"wesql", "single-node-default-config-kill9", "the redo log", `^#ib_redo\d+$`, redo, analyze.StepsRemain},
 	{"wesql", "single-node-default-config-kill9", "the consensus log", `^master-bin\.\d+$`, binaryLog, analyze.StateRemains},
+	{"wesql", "kubeblocks-volumes-log-beside-data", "the consensus log", `^mysql-bin\.\d+$`, binaryLog, analyze.StateRemains},
 	{"wesql", "kubeblocks-volumes-log-beside-data", "tables", `^\d+\.sst$`, extents, analyze.StepsRemain},
 	{"wesql", "split-brain-forced-single", "the redo log", `^#ib_redo\d+$`, redo, analyze.PositionRemains},
 	{"wesql", "split-brain-forced-single", "the consensus log", `^master-bin\.\d+$`, binaryLog, analyze.StateRemains},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 	"github.com/lastwrite/lastwrite/parse/wesql"
@@ -104,7 +105,7 @@ func logIndex(fsys fs.FS, name string, l analyze.Listing) string {
 	for _, e := range l {
 		n := e.Name()
 		base, number := binlog.SplitName(n)
-		if number > 0 && e.Type().IsRegular() && !slices.Contains(bases, base) && headOfLog(fsys, path.Join(name, n)).Consensus() {
+		if number > 0 && e.Type().IsRegular() && !slices.Contains(bases, base) && mayBeConsensusLog(headOfLog(fsys, path.Join(name, n)), l) {
 			bases = append(bases, base)
 		}
 	}
@@ -118,6 +119,12 @@ func logIndex(fsys fs.FS, name string, l analyze.Listing) string {
 		}
 	}
 	return path.Join(name, bases[0]+".index")
+}
+
+// mayBeConsensusLog also accepts a log whose format is too new to show its kind, unless it is beside the tables of a plain server.
+func mayBeConsensusLog(head *wesql.Log, beside analyze.Listing) bool {
+	isPlain := beside.Dir("mysql") && !beside.Dir("smartengine")
+	return head.Consensus() || !isPlain && slices.ContainsFunc(head.Damage, parse.Damage.IsNewer)
 }
 
 // headOfLog reads the first events of a file. The result is empty if it cannot be read.
