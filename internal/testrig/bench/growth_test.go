@@ -30,12 +30,13 @@ func TestRankWorkIsLinear(t *testing.T) {
 func TestRepairWorkIsLinear(t *testing.T) {
 	instrumented := countingProgram(t)
 	c := fixtures.Open(t, "galera", "clean-stop-one-by-one")
+	node := c.Node(t, "node3").Path
 	assertLinear(t, func(files int) map[string]int64 {
 		for i := range files {
-			require.NoError(t, os.WriteFile(filepath.Join(c.Node(t, "node3").Path, "t", strconv.Itoa(i)+".cfg"), nil, 0o600))
+			require.NoError(t, os.WriteFile(filepath.Join(node, "t", strconv.Itoa(i)+".cfg"), nil, 0o600))
 		}
 		plan := filepath.Join(t.TempDir(), "plan.json")
-		return workOf(t, instrumented, []string{"plan", c.Dir, "-o", plan}, []string{"repair", plan, c.Dir, "--node", "node3", "--out", plan + ".out"})
+		return workOf(t, instrumented, []string{"plan", c.Dir, "-o", plan}, []string{"repair", plan, node, "--node", "node3", "--out", plan + ".out"})
 	})
 }
 
