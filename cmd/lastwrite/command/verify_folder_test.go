@@ -102,3 +102,16 @@ func TestVerifyDoesNotCheckSphinx(t *testing.T) {
 	require.Len(t, v.Nodes, 1)
 	assert.Equal(t, report.BackupUnchecked, v.Nodes[0].Verdict)
 }
+
+func TestCopiesInArchivesOutlastTheSearchForABase(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	f.adopt(unpackFolder(t).path("inc2"), "increment-2026-12-28")
+	copies := folder{t, "../../../fixtures/harms/cowsql/monday-and-friday"}.read("nodes.tar.zst")
+	f.writeOn(1, "a.tar.zst", string(copies))
+	f.writeOn(1, "b.tar.zst", string(copies))
+
+	status, output := f.run(nil, "verify", f.dir)
+	assert.Equal(t, 1, status, output)
+	assert.Regexp(t, `good +a/monday`, output)
+	assert.Regexp(t, `good +b/monday`, output)
+}

@@ -307,11 +307,16 @@ func (f *Folder) open(ctx context.Context, it *item) (physical []*item) {
 		}
 		return physical
 	}
+
+	// The search for the base of an increment may have released its archive.
+	_, err := it.In.Files(ctx)
 	b := &Backup{Entry: it.Entry, Time: f.timeOf(it.Entry), Fault: it.In.Defect(), head: it.head, listedTime: it.date}
-	switch it.Kind {
-	case inventory.Dump:
+	switch {
+	case err != nil:
+		b.Kind, b.Fault = Unread, &inventory.Defect{Text: "its archive cannot be opened again: " + err.Error()}
+	case it.Kind == inventory.Dump:
 		b.Kind = Dump
-	case inventory.DataDirectory:
+	case it.Kind == inventory.DataDirectory:
 		b.Kind = Copy
 		b.HasTime = !b.Time.IsZero()
 		b.catalog = listEntry(ctx, b.Entry)
