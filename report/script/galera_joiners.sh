@@ -4,12 +4,12 @@
 # require_space stops if the state transfer to the located node would not fit, unless the operator gives up its old data.
 require_space() {
 	lacks_space || return 0
-	shortage="$self needs $needed_mib MiB free in $data for its state transfer, and has $((free / 1024)) MiB. It was not started."
+	shortage="$self needs $(size_of_mib "$needed_mib") free in $data for its state transfer, and has $(size_of_mib $((free / 1024))). It was not started."
 	remedy="Free space there, or move old data that has before-recovery in its name to another disk. Delete no file of the database.
 If the file system compresses data, add --no-space-check."
 
 	if can_transfer_in_place; then
-		offer="A transfer in place fits. It deletes the old data of $self ($old_mib MiB), which is the only copy of any rows that the others lack."
+		offer="A transfer in place fits. It deletes the old data of $self ($(size_of_mib "$old_mib")), which is the only copy of any rows that the others lack."
 		if ! is_in "$self" "$in_place"; then
 			[ "$yes$relay" != yes ] || stop_alone "$(say "$shortage" "$remedy" "$offer" "To accept that, add:  --in-place $(word "$self")")"
 			require_yes '' "$(say "$shortage" "$offer" "$(old_directories)" "Delete it?")"

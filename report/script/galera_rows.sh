@@ -75,9 +75,7 @@ read_tables() {
 # the server hashes every row, and a scan that is cut off has only displaced the clients' pages from the cache.
 is_too_large() { [ $((bytes / 1073741824)) -gt "$seconds" ]; }
 
-table_size() {
-	if [ "$bytes" -ge 4294967296 ]; then say "$((bytes / 1073741824)) GiB"; else say "$((bytes / 1048576)) MiB"; fi
-}
+table_size() { size_of_mib $((bytes / 1048576)); }
 
 is_by_hand() { [ -z "$scratch" ]; } #[hosts]
 is_by_hand() { false; } #[pods]
