@@ -1,16 +1,11 @@
 package cowsql
 
 import (
-	"slices"
-
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
-
-// isNewer reports whether the file has a format that this program does not know.
-func (f *file) isNewer() bool { return f != nil && slices.ContainsFunc(f.Damage, parse.Damage.IsNewer) }
 
 // hasNewerMetadata reports whether the term and the vote are unknown because of their format.
 func (m *model) hasNewerMetadata() bool {

@@ -181,7 +181,8 @@ func (w *repairedDirectory) metadata(m *member, term uint64, fresh bool) {
 	l := m.Load
 	read := l.Metadata != "" && l.Stage != "raft_init" && l.Stage != "raft_bootstrap"
 	fits := l.Term >= w.EndTerm && l.Term < mostTerms
-	own := !fresh && (read && fits && !m.metadataDoubtful() || m.hasNewerMetadata())
+	isSound := read && fits && !m.metadataDoubtful()
+	own := !fresh && (isSound || m.hasNewerMetadata())
 	for _, name := range []string{"metadata1", "metadata2"} {
 		f := m.file(name)
 		switch {

@@ -200,3 +200,6 @@ func (d *directory) closedEndBefore(index uint64) bool {
 	isClosed := func(f *file) bool { return f.Name.Kind == cowsql.KindClosed }
 	return slices.ContainsFunc(d.Files, isClosed) && !slices.ContainsFunc(d.Files, func(f *file) bool { return isClosed(f) && f.Name.Last >= index })
 }
+
+// isNewer reports whether the file has a format that this program does not know.
+func (f *file) isNewer() bool { return f != nil && slices.ContainsFunc(f.Damage, parse.Damage.IsNewer) }

@@ -88,7 +88,8 @@ func (m *model) despiteNewer() analyze.Remainder {
 	}
 
 	// What the pages seem to lack may be in the unread redo log. Only an unfinished SST is proven by other files.
-	if m.Arbitrator || !m.Engine.HasNewerLog() || m.Condition == incomplete || m.Condition.usable() && m.Engine.IsRecoverable() {
+	switch {
+	case m.Arbitrator, !m.Engine.HasNewerLog(), m.Condition == incomplete, m.Condition.usable() && m.Engine.IsRecoverable():
 		return analyze.StepsRemain
 	}
 	return analyze.StateRemains

@@ -41,7 +41,8 @@ func (h *host) chunkHeader(t *table, number int64) *manticore.DiskChunk {
 
 // hasChunks reports whether a table is a real-time table whose list of disk chunks is known.
 func (t *table) hasChunks() bool {
-	return t.Meta != nil && (t.Meta.Damage == nil || t.isNewer() && !t.isOpaque) && !t.Meta.Percolate && !t.Meta.Binary
+	isRead := t.Meta != nil && (t.Meta.Damage == nil || t.isNewer() && !t.isOpaque)
+	return isRead && !t.Meta.Percolate && !t.Meta.Binary
 }
 
 func (t *table) liveChunks() []int64 {

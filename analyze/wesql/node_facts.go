@@ -295,6 +295,10 @@ func (m *model) node() {
 
 // despiteNewer says what does not depend on the node's files of a newer format. Only the Raft log decides the position.
 func (m *model) despiteNewer() analyze.Remainder {
+	if m.Layout == layoutStore {
+		return analyze.AllRemains
+	}
+
 	for _, d := range m.Node.NewerFormats() {
 		isRedo := path.Dir(d.File) == m.in("#innodb_redo") && m.Redo.Refusal == "" // older bundles have a refusal for it
 		if !isRedo && path.Ext(d.File) != ".sst" {

@@ -19,6 +19,7 @@ const (
 	PositionRemains           // other files show the position
 	RankRemains               // the node was compared with the others by those files alone
 	StepsRemain               // its findings and steps assume nothing about the newer files
+	AllRemains                // it is no server, and its family reports the format
 )
 
 // NeedsNewer returns the plan for nodes with files of a release that this program
@@ -35,11 +36,8 @@ func (n *Node) NewerFormats() []parse.Damage { return lists.Where(n.Damage, pars
 // weighNewerFormats withdraws the conclusions that depend on files of a newer format. The release that
 // wrote such a file reads it, so it is neither damaged nor lost. No step may edit it, and no promise may rest on it.
 func (c *Cluster) weighNewerFormats() {
-	// A node that is called no member counts too, because that can rest on the unread files. An object store is left to its family.
-	nodes := lists.Where(c.Nodes, func(n *Node) bool {
-		isReported := func(f Finding) bool { return f.ID == "LWX005" && f.Node == n.Name && n.Member == "no" }
-		return len(n.NewerFormats()) > 0 && !slices.ContainsFunc(c.Findings, isReported)
-	})
+	// A node that is called no member counts too, because that can rest on the unread files.
+	nodes := lists.Where(c.Nodes, func(n *Node) bool { return n.DespiteNewer < AllRemains && len(n.NewerFormats()) > 0 })
 	if len(nodes) == 0 {
 		return
 	}
