@@ -22,7 +22,7 @@ import (
 // BenchmarkLarge measures three killed Galera nodes of 8 GiB each, and of a tenth of that. The full size needs 16 GiB of disk.
 //
 // The equal nodes are hard links to the files of one server. lastwrite takes no advantage of that, as the bytes read show;
-// it only lets the page cache hold all three. LASTWRITE_BENCH_BEFORE names an earlier program to measure beside this one.
+// it only lets the page cache hold all three. LASTWRITE_BENCH_EARLIER names an earlier program to measure beside this one.
 func BenchmarkLarge(b *testing.B) {
 	b.Run("tenth", func(b *testing.B) { measureLarge(b, 1) })
 	b.Run("full", func(b *testing.B) { measureLarge(b, 10) })
@@ -148,7 +148,7 @@ func runTool(b testing.TB, name string, args ...string) {
 // measureBoth measures a command of this program, and of the earlier one if there is any.
 func measureBoth(b *testing.B, program, name, expected string, args ...string) {
 	measureReads(b, name, expected, slices.Concat([]string{program}, args)...)
-	if before := os.Getenv("LASTWRITE_BENCH_BEFORE"); before != "" {
+	if before := os.Getenv("LASTWRITE_BENCH_EARLIER"); before != "" {
 		measureReads(b, name+"-before", expected, slices.Concat([]string{before}, args)...)
 	}
 }
