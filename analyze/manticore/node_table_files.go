@@ -40,9 +40,10 @@ func (h *host) chunkHeader(t *table, number int64) *manticore.DiskChunk {
 }
 
 // hasChunks reports whether a table is a real-time table whose list of disk chunks is known.
-func (t *table) hasChunks() bool {
-	isRead := t.Meta != nil && (t.Meta.Damage == nil || t.isNewer() && !t.isOpaque)
-	return isRead && !t.Meta.Percolate && !t.Meta.Binary
+func (t *table) hasChunks() bool { return t.hasReadableMeta() && !t.Meta.Percolate }
+
+func (t *table) hasReadableMeta() bool {
+	return t.Meta != nil && (t.Meta.Damage == nil || t.isNewer() && !t.isOpaque) && !t.Meta.Binary
 }
 
 func (t *table) liveChunks() []int64 {
@@ -114,11 +115,14 @@ func (h *host) unloadableChunk(base string) *tableDefect {
 // searchd loads a table without its RAM chunk silently (src/sphinxrt.cpp LoadRamChunk).
 func (p *part) tableDefect(t *table) *tableDefect {
 	h := p.Host
-	if t == nil || t.Refused != "" || !t.hasChunks() || h.hasUnreadLogs {
+	if t == nil || t.Refused != "" || !t.hasReadableMeta() || h.hasUnreadLogs {
 		return nil
 	}
 	if p.zeroed() { // a reset has set its RAM chunks aside, or a transfer is replacing the files
 		return nil
+	}
+	if t.Meta.Percolate { // it has no chunks, but fails on its .settings too (src/sphinxpq.cpp PercolateIndex_c::Prealloc)
+		return h.damagedTableFile(t)
 	}
 	if t.EarlierLife != "" {
 		return &tableDefect{t.EarlierLife, "a start replays " + path.Base(t.EarlierLife) + ", which has transactions from before ALTER CLUSTER replaced the table"}

@@ -19,7 +19,7 @@ import (
 // A table whose IDs cannot be read gets no Census, and the premises say so.
 func (h *host) scanTables(ctx context.Context, isDeep bool) error {
 	changes := h.readChanges(ctx)
-	for _, name := range h.tablesWhere(h.tableNames(), (*table).hasChunks) {
+	for _, name := range h.tablesWhere(h.tableNames(), (*table).hasReadableMeta) {
 		if err := ctx.Err(); err != nil {
 			return err
 		}

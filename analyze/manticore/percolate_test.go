@@ -1,0 +1,26 @@
+package manticore_test
+
+import (
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestSettingsOfAPercolateTableAreChecked(t *testing.T) {
+	percolate := func(number int, settings string) fstest.MapFS {
+		m := posts(number, 30, clean)
+		m[t1+".meta"] = file(`{"meta_version":9,"index_format_version":67,"schema":{},"pqs":[],"tid":30}`)
+		m[t1+".settings"] = file(settings)
+		delete(m, t1+".ram")
+		return m
+	}
+
+	for settings, isDamaged := range map[string]bool{"": false, `{"preopen":true}`: false, `{"preopen":tr`: true} {
+		c := one(t, three(percolate(1, settings), percolate(2, "{}"), percolate(3, "{}")))
+		assert.Equal(t, isDamaged, hasFinding(c, "LWM049"), settings)
+		if isDamaged {
+			assert.NotEqual(t, "n1", c.Plans[0].Base)
+		}
+	}
+}
