@@ -14,3 +14,6 @@ var onDocker = &container{
 		regexp.MustCompile(`(?:^|/)([^/]+)/_data(?:/|$)`),
 	},
 }
+
+// collectedVolume is where collect mounts a volume of a daemon with another data-root. It captures the path on the host.
+var collectedVolume = regexp.MustCompile(`(?:^|/)docker-data-root((?:/.+)?/volumes/[^/]+/_data)(?:/|$)`)

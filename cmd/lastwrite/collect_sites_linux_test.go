@@ -82,6 +82,25 @@ func TestCollectFromBindMounts(t *testing.T) {
 	assert.Contains(t, s.read("recover.sh"), "volume=/srv/node2 ")
 }
 
+func TestCollectFromAnotherDataRoot(t *testing.T) {
+	fixtures.FullTier(t)
+	volume := func(node string) string { return "/srv/engine/volumes/" + node + "/_data" }
+	s := newMockSite(t, "galera", "grastate-deleted", func(_ int, node string) string { return "docker-data-root" + volume(node) })
+	var containers []string
+	for _, node := range s.nodes {
+		containers = append(containers, fmt.Sprintf(`{"Name": "/%[1]s",
+			"Mounts": [{"Type": "volume", "Name": %[1]q, "Source": %[2]q, "Destination": "/var/lib/mysql"}]}`, node, volume(node)))
+	}
+	s.write("containers.json", "["+strings.Join(containers, ",")+"]")
+
+	s.collect("--docker")
+	status, _, errs := cli.Run(t, "plan", s.out, "-o", filepath.Join(s.dir, "recover.sh"))
+	require.Zero(t, status, errs)
+	assert.Contains(t, s.read("recover.sh"), " "+volume("node2")+"/grastate.dat")
+	assert.Contains(t, s.read("recover.sh"), "volume=node2 ")
+	assert.NotContains(t, s.read("recover.sh"), "/var/lib/docker/volumes")
+}
+
 // TestUnreachableHostWithoutAView: after a clean stop, with a wrapped cache and the log in the journal, no
 // file names the members. A host that collect cannot reach may be ahead, unless another one left last.
 func TestUnreachableHostWithoutAView(t *testing.T) {

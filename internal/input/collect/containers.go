@@ -132,7 +132,7 @@ func containerTarget(engine Transport, c container, mounts []containerMount) Tar
 	for _, m := range mounts {
 		dir := strings.TrimPrefix(m.Destination, "/")
 		if m.Type == "volume" && validName.MatchString(m.Name) {
-			dir = path.Join(volumeRoots[engine], m.Name, "_data")
+			dir = volumeMountPoint(engine, m)
 			argv = append(argv, "--volume="+m.Name+":/"+dir+":ro")
 		} else if m.Type == "bind" && path.IsAbs(m.Source) {
 			// At its own mount point, the directory would get the option files of the unmodified image.
@@ -147,6 +147,18 @@ func containerTarget(engine Transport, c container, mounts []containerMount) Tar
 		inspect: func(ctx context.Context) *Container { return c.observe(ctx, engine, mounts) },
 		connect: func(context.Context, bool) ([]string, func() error, error) { return argv, nil, nil },
 	}
+}
+
+// volumeMountPoint returns where the helper mounts a named volume. If Docker has another data-root, the path tells the analysis that too.
+func volumeMountPoint(engine Transport, m containerMount) string {
+	usual := path.Join(volumeRoots[engine], m.Name, "_data")
+
+	// The path of another driver's volume may exist only while it is mounted, and a colon would end the path in --volume.
+	isLocal := path.IsAbs(m.Source) && strings.HasSuffix(m.Source, "/volumes/"+m.Name+"/_data")
+	if engine != Docker || !isLocal || m.Source == "/"+usual || strings.Contains(m.Source, ":") {
+		return usual
+	}
+	return path.Join("docker-data-root", path.Clean(m.Source))
 }
 
 // inspectContainers describes the named containers, or all of them.
