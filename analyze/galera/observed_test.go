@@ -124,3 +124,17 @@ func TestNodeIsNotKeptAfterAFailedSST(t *testing.T) {
 		assert.Equal(t, want, judged(t, analyze.Options{}, n...)[0].Plans[0].FateOf("n3"))
 	}
 }
+
+func TestStepsWaitForPerconasUnitOnlyAfterABoot(t *testing.T) {
+	for uptime, waits := range map[time.Duration]bool{time.Minute: true, time.Hour: false} {
+		nodes := crashedTogether(t)
+		for _, m := range nodes {
+			facts := hostFacts(m.name(), "/var/lib/mysql")
+			facts.Booted = facts.Time.Add(-uptime)
+			m.Node.Product, m.Node.Observed.Facts = "percona-xtradb-cluster", facts
+		}
+
+		p := judged(t, analyze.Options{}, nodes...)[0].Plans[0]
+		assert.Equal(t, waits, indexOfCommand(p, "check-grastate") >= 0, uptime)
+	}
+}

@@ -27,7 +27,7 @@ func (onSystemd) lines(h *Host, a instruction, _ *session) []command {
 	if h.Service.Unit == "" && h.Service.Snap != "" { // there is no package of it
 		return h.snapLines(a)
 	}
-	return h.unitLines(a)
+	return h.afterBootRefusal(a.Op, h.unitLines(a))
 }
 
 // unitLines words an action for a server of a Debian or RPM package.
