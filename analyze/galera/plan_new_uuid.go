@@ -68,7 +68,11 @@ func (g *group) joiners() []*model {
 }
 
 func (g *group) joinsByBackup() bool {
-	return slices.ContainsFunc(g.joiners(), func(m *model) bool { return strings.Contains(g.sstMethod(m), "backup") })
+	return slices.ContainsFunc(g.joiners(), func(m *model) bool {
+		method, status := g.sstMethod(m), m.Node.Status
+		hasFailedByBackup := status != nil && status.Cause != nil && status.Cause.ID == "sst-without-uuid"
+		return strings.Contains(method, "backup") || method == "" && hasFailedByBackup
+	})
 }
 
 // sstMethod returns the method that a joiner asks for, "" if it is not known. The members of a cluster usually share it.

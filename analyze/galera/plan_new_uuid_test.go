@@ -98,3 +98,18 @@ func TestUnresolvedNamesAreAFaultOnlyOnHosts(t *testing.T) {
 		assert.Equal(t, isFault, slices.Contains(findingIDs(judged(t, analyze.Options{}, nodes...)[0], "n1"), "LWG204"), host)
 	}
 }
+
+func TestAJoinThatFailedOnTheZeroUUIDNeedsNoManualStep(t *testing.T) {
+	const failure = "mariadbd[7]: [ERROR] WSREP: Failed to parse uuid:seqno pair: ':2'\n" +
+		"mariadbd[7]: [Note] WSREP: SST received: 00000000-0000-0000-0000-000000000000:-1\n" +
+		"mariadbd[7]: [ERROR] WSREP: Receiving IST failed, node restart required: IST receiver reported failure: 'IST started with wrong seqno: 1'\n"
+	nodes := cameBack(t)
+	nodes[2].withJournal(logConnecting + logPrimary + "mariadbd[7]: [Note] WSREP: Shifting PRIMARY -> JOINER (TO: 2)\n" + failure + logAborted)
+	c := judged(t, analyze.Options{}, nodes...)[0]
+
+	cause := nodes[2].Node.Status.Cause
+	require.NotNil(t, cause)
+	assert.Equal(t, "sst-without-uuid", cause.ID)
+	assert.Empty(t, cause.Fix)
+	assert.Equal(t, "new-uuid-from-n1", c.Plans[0].ID)
+}
