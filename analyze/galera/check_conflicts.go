@@ -2,10 +2,13 @@ package galera
 
 import (
 	"path"
+	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
 // checkTablespaceConflicts reports files that end crash recovery, because they have the name of another tablespace.
@@ -29,4 +32,35 @@ func checkTablespaceConflicts(_ *comparison, m *model) (found check.Problems) {
 		}.On(h)))
 	}
 	return found
+}
+
+// checkTablespaceIDs reports leftover files that the server ignores, and on which mariabackup fails (measured with MariaDB 10.11).
+func checkTablespaceIDs(g *comparison, m *model) check.Problems {
+	if m.Node.Product != ondisk.MariaDB || m.Backup != nil || !m.Condition.usable() {
+		return nil
+	}
+
+	// Since 10.6, a start removes the temporary files of a schema change.
+	release := m.Release()
+	keepsTemporary := release != [2]int{} && slices.Compare(release[:], []int{10, 6}) < 0
+	goesAway := func(file string) bool {
+		return !keepsTemporary && strings.Contains(file, "/#sql") || slices.Contains(m.inTheWay(), m.Layout.DataFile(file))
+	}
+
+	var files []string
+	for _, pair := range m.Tables.SameID {
+		// If tables claim both files, one has replaced a tablespace, which has its own finding.
+		if slices.ContainsFunc(pair[:], m.IsUnused) && !slices.ContainsFunc(pair[:], goesAway) {
+			files = append(files, pair[:]...)
+		}
+	}
+	if files = slices.Compact(slices.Sorted(slices.Values(files))); len(files) == 0 {
+		return nil
+	}
+
+	unused := ondisk.FileList(lists.Where(files, m.IsUnused))
+	return check.Problems{check.New("LWG144", m.name(), g.fileEvidence(m, files, "duplicate tablespace ID"),
+		"Files share a tablespace ID: %s. No table uses %s. The server starts, but mariabackup refuses to copy the directory, for a backup or an SST.",
+		ondisk.FileList(files), unused).
+		Warns("An SST by mariabackup from %s fails until you move %s out of its data directory (LWG144).", m.name(), unused)}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 )
 
-// checkFullTextFiles reports missing tablespaces of full-text indexes.
+// checkFullTextFiles reports missing and truncated tablespaces of full-text indexes.
 func checkFullTextFiles(g *comparison, m *model) check.Problems {
 	files := m.Tables.FullText
 	if len(files) == 0 || !m.hasDatabase() {
@@ -16,8 +16,8 @@ func checkFullTextFiles(g *comparison, m *model) check.Problems {
 	}
 	tables := ondisk.FileList(ondisk.TablesOf(m.Tables.Indexed))
 	loss := fmt.Sprintf("the full-text index of %s. Rebuild the index before clients connect, or a search can crash the server", tables)
-	return check.Problems{check.New("LWG076", m.name(), g.fileEvidence(m, files, "no data"),
-		"Files of the full-text index of %s are missing or empty: %s. The rows are intact, but the server can crash at the first search. %s",
+	return check.Problems{check.New("LWG076", m.name(), g.fileEvidence(m, files, "missing or truncated"),
+		"Files of the full-text index of %s are missing or truncated: %s. The rows are intact, but the server can crash at the first search. %s",
 		tables, ondisk.FileList(files), g.elsewhere(m, files)).
 		With(check.NeedsResync).
 		Loses(analyze.Loss{Node: m.name(), Text: loss, Brief: loss}).

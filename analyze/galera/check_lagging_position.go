@@ -25,7 +25,10 @@ func checkLaggingPosition(_ *comparison, m *model) check.Problems {
 	if m.Engine.UndoErased {
 		cause = "truncating an undo tablespace erases the positions stored in it"
 	}
-	if m.clean() && !m.Span.Exact() {
+	_, _, isSaved := m.SavedPosition()
+	if !isSaved && m.hasLostSavedSeqno() {
+		cause += ", and a failed start has reset the seqno in grastate.dat"
+	} else if m.clean() && !m.Span.Exact() {
 		cause += ". No gcache confirms grastate.dat, so the file may also have been edited"
 	}
 
@@ -33,7 +36,7 @@ func checkLaggingPosition(_ *comparison, m *model) check.Problems {
 		"InnoDB records %s, but the data reaches %s: %s. The node cannot join by IST, so it needs an SST unless it is the one to bootstrap.",
 		prose.Seqno(m.Engine.Seqno), m.reach(), cause).
 		With(check.NeedsResync | check.Demoted)
-	if !m.Span.Exact() { // a bootstrap may continue at another seqno than the data has, so that equal seqnos no longer mean equal data
+	if !m.Span.Exact() || !isSaved { // a bootstrap may continue at another seqno than the data has, so that equal seqnos no longer mean equal data
 		p = p.With(check.ResyncsPeers)
 	}
 	return check.Problems{p}

@@ -1,6 +1,7 @@
 package galera
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -199,5 +200,44 @@ func TestPartitionAddedOnAPeer(t *testing.T) {
 		m.Sizes["t/p.frm"], peer.Sizes["t/p.frm"], peer.Sizes["t/p#P#p2.ibd"] = 900, 900, 1<<16
 		c := judged(t, analyze.Options{}, m, peer)[0]
 		assert.Equal(t, !added, slices.Contains(findingIDs(c, "n1"), "LWG063"))
+	}
+}
+
+// The last write set is a NEXTVAL, of which only grastate.dat had the seqno.
+func TestFailedStartAfterAShutdownHidesTheLastSeqno(t *testing.T) {
+	history := slices.Concat(members("n1", "n2"), writes("w", 20))
+	for name, tt := range map[string]struct {
+		ending   string
+		inInnoDB int64
+		want     analyze.Bound
+	}{
+		"InnoDB lags":         {logShutdown, 20, analyze.AtLeast},
+		"InnoDB has all":      {logShutdown, 21, analyze.Exact},
+		"a crash, not a stop": {"", 20, analyze.Exact},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := node(t, "n1", 1, history).state(historyA, -1, false).withJournal(logConnecting + logServing + tt.ending + logConnecting + logAborted)
+			m.Engine.Seqno = tt.inInnoDB
+			c := judged(t, analyze.Options{}, m, node(t, "n2", 1, history[:20]))[0]
+
+			assert.Equal(t, tt.want, nodeOf(t, c, "n1").Position.Bound)
+			if tt.want != analyze.Exact {
+				assert.Equal(t, []string{"n1"}, keptNodes(c.Plans[0]), "equal seqnos do not prove equal data")
+			}
+		})
+	}
+}
+
+func TestLeftoverWithTheIDOfATable(t *testing.T) {
+	fixtures.FullTier(t)
+	nodes, _ := analyzetest.Case(t, "galera", "clean-stop-one-by-one")
+	original := nodes.Load(t)["node3"]
+	for file, isRefused := range map[string]bool{"t/copy.ibd": true, "t/#sql-ib9.ibd": false, "t/old/a1.ibd": false} {
+		files := maps.Clone(original)
+		files[file] = files["t/a1.ibd"]
+		c := analysed(t, map[string]fstest.MapFS{"node3": files}, analyze.Options{})
+
+		assert.Equal(t, isRefused, slices.Contains(findingIDs(c, "node3"), "LWG144"), file)
+		assert.Empty(t, c.Plans[0].Loses)
 	}
 }

@@ -30,6 +30,7 @@ var nodeChecks = []check.Node[*comparison, *model]{
 	checkFileOwners,
 	checkFileModes,
 	checkTablespaceConflicts,
+	checkTablespaceIDs,
 	checkStartupFiles,
 	checkRelease,
 	checkSystemDatabase,

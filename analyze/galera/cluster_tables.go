@@ -129,7 +129,9 @@ func (g *comparison) sameSchema(a, b *model) bool {
 
 // holds reports whether a node has data files of all these tables, which are theirs.
 func (m *model) holds(tables []string) bool {
-	return !slices.ContainsFunc(tables, func(name string) bool { return m.Sizes[m.Layout.DataFile(name)] == 0 || m.replacedFile(name) })
+	return !slices.ContainsFunc(tables, func(name string) bool {
+		return m.Sizes[m.Layout.DataFile(name)] == 0 || m.replacedFile(name) || slices.Contains(m.Tables.FullText, name)
+	})
 }
 
 // replacedFile reports whether the file of a table is there and does not hold what the

@@ -24,8 +24,8 @@ func (m *model) positionMayLag() bool {
 		return u == m.UUID && seqno > e.Seqno && !m.isRefutedByCache(uint64(seqno))
 	}
 
-	// After a crash, a cache that is ahead is normal. Only an erased undo tablespace gives a reason for doubt.
-	if !e.UndoErased || !m.hasCachedHistory() {
+	// After a crash, a cache that is ahead is normal. Only an erased position gives a reason for doubt.
+	if !e.UndoErased && !m.hasLostSavedSeqno() || !m.hasCachedHistory() {
 		return false
 	}
 	for next := range m.Cache.Index.Range(e.Seqno+1, int64(m.Cache.Last)) {
@@ -37,6 +37,18 @@ func (m *model) positionMayLag() bool {
 		}
 	}
 	return false
+}
+
+// hasLostSavedSeqno reports whether the log shows that a failed start has reset the seqno of a clean stop in grastate.dat.
+// A start that got a donor does not count: it may have cached write sets that it never applied.
+func (m *model) hasLostSavedSeqno() bool {
+	seen := &m.Node.Observed
+	if !m.clean() || !m.hasCachedHistory() || !seen.OnlyStartedSinceShutdown() || seen.HasUnfinishedTransfer() {
+		return false
+	}
+
+	// InnoDB records every view, so files that lack one are older than that stop.
+	return m.Cache.Tally(uint64(m.Engine.Seqno)+1, m.Cache.Last).Views == 0
 }
 
 // mayRecoverTooLow reports whether the server's own recovery may find a lower position than that of the data. It commits

@@ -29,7 +29,7 @@ func (m *model) start() analyze.Start {
 	}
 	s := analyze.Start{Outcome: analyze.Clean, Server: m.server(), Why: m.serverWhy()}
 	refusal, outcome := m.refusal(), analyze.Refuses
-	s.Joins = refusal == "" && !m.forgets() && !ondisk.HasMixedFiles(m.Engine)
+	s.Joins = refusal == "" && !m.forgets() && !ondisk.HasMixedFiles(m.Engine) && !m.mayAbort()
 	words := refusal
 	if refusal == ondisk.SilentHang {
 		outcome, words = analyze.Hangs, ""
@@ -55,10 +55,7 @@ func (m *model) start() analyze.Start {
 		s.Joins = false
 		s.Why = m.Backup.Defects[0].Text
 		return s
-	case m.mayFailAriaRecovery(), m.hasTruncatedPrivileges(), m.mayFailOnShortTablespace():
-		s.Outcome, s.Joins = analyze.Unknown, false
-		return s
-	case m.awaits(), ondisk.HasMixedFiles(m.Engine):
+	case m.mayAbort(), m.awaits(), ondisk.HasMixedFiles(m.Engine):
 		s.Outcome = analyze.Unknown
 		return s
 	case m.Condition == backwards || m.WithGap != nil || m.forgets():
@@ -70,6 +67,14 @@ func (m *model) start() analyze.Start {
 	}
 	s.Changes = m.changes()
 	return s
+}
+
+// mayAbort reports whether the node has damage on which some starts fail and others do not.
+func (m *model) mayAbort() bool {
+	// Before 10.8, MariaDB creates a redo log if there is none, and then reads pages that no recovery has completed.
+	// A log that was only moved, or is in a place that was not provided, has its own forecast.
+	hasLostLog := m.lacksLog() && !m.forgets() && !m.awaits() && m.NewerLogFile() == ""
+	return hasLostLog || m.mayFailAriaRecovery() || m.hasTruncatedPrivileges() || m.mayFailOnShortTablespace()
 }
 
 // changes are what a bootstrap does to files that tell about the past.

@@ -108,6 +108,9 @@ func highestPossibleSeqno(d *ondisk.Directory) (highest int64) {
 		if e.Clean && saved > e.Seqno && !isRefuted {
 			return saved
 		}
+		if e.Clean && saved < 0 && c.UUID == e.UUID && d.Node.Observed.OnlyStartedSinceShutdown() { // a start has reset the saved seqno
+			return int64(c.Last)
+		}
 		return 0
 	case len(e.Doubts) > 0 && len(lists.Where(e.Doubts, needsBinaryLog)) == len(e.Doubts):
 		for _, p := range e.Prepared {

@@ -17,7 +17,11 @@ import (
 // MariaDB 10.11 rebuilds or skips some, and aborts on others.
 func (m *model) mayFailOnShortTablespace() bool {
 	isEmpty := func(file string) bool { return m.Has(m.Layout.DataFile(file)) }
-	return !m.Engine.Clean && (len(m.cutTables()) > 0 || slices.ContainsFunc(m.Engine.Gone, isEmpty) || m.hasUnlistedEmptyTablespace())
+	hasEmpty := slices.ContainsFunc(slices.Concat(m.Engine.Gone, m.Tables.FullText), isEmpty) || m.hasUnlistedEmptyTablespace()
+
+	// Recovery opens every tablespace that the redo log names, also those of full-text indexes and of the server itself.
+	isAuxiliary := func(file string) bool { return !ondisk.HoldsRows(file) }
+	return !m.Engine.Clean && (hasEmpty || len(m.cutTables()) > 0 || slices.ContainsFunc(m.Engine.Cut, isAuxiliary))
 }
 
 // hasUnlistedEmptyTablespace reports whether the dictionary is unreadable, as under encryption, and a

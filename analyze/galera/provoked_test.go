@@ -143,6 +143,9 @@ func provocations(t *testing.T) []provocation {
 		{"LWG061", "n1", []maker{n("n1").with(func(m *model) {
 			m.Obstacles = []ondisk.Obstacle{{Error: ondisk.DeniedMessage("grastate.dat"), At: parse.Span{File: "grastate.dat"}, Like: "ibdata1"}}
 		})}},
+		{"LWG144", "n1", []maker{n("n1").with(func(m *model) {
+			m.Tables.SameID, m.Tables.Unused = [][2]string{{"t/a.ibd", "t/b.ibd"}}, []string{"t/b.ibd"}
+		})}},
 		{"LWG140", "n1", []maker{n("n1").with(func(m *model) { m.AddConflicts([]innodb.Conflict{{File: "./t/a.ibd", Error: "exists"}}) })}},
 		{"LWG151", "n1", []maker{n("n1").with(servingAlone)}},
 		{"LWG150", "n1", []maker{n("n1").state(zero, -1, false).with(func(m *model) {

@@ -49,6 +49,7 @@ func (m *Reader) hasPlainPosition() bool {
 		return true
 	}
 
-	mayLag := e.UndoErased || m.State.Seqno > e.Seqno // the gcache has the seqnos that InnoDB has not recorded
+	mayBeReset := e.Clean && m.View == nil && m.State.Seqno < 0
+	mayLag := e.UndoErased || mayBeReset || m.State.Seqno > e.Seqno // the gcache has the seqnos that InnoDB has not recorded
 	return e.Exact && e.UUID == m.State.UUID && !mayLag
 }

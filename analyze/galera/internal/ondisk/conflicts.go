@@ -2,7 +2,9 @@ package ondisk
 
 import (
 	"fmt"
+	"maps"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/parse"
@@ -35,4 +37,22 @@ func (m *Directory) AddConflicts(conflicts []innodb.Conflict) {
 		}
 		seen[file] = true
 	}
+}
+
+// filesWithSameID compares the headers that readEnds has read in the directories of databases.
+func (m *Reader) filesWithSameID() (pairs [][2]string) {
+	first := map[uint32]string{}
+	for _, name := range slices.Sorted(maps.Keys(m.reads.tablespaces)) {
+		file, read := strings.TrimPrefix(name, m.Data+"/"), m.reads.tablespaces[name]
+		if strings.Count(file, "/") != 1 || !read.hasHeader || read.space.ID == 0 { // a first page that was never written has the ID 0
+			continue
+		}
+
+		if other, isTaken := first[read.space.ID]; isTaken {
+			pairs = append(pairs, [2]string{other, file})
+		} else {
+			first[read.space.ID] = file
+		}
+	}
+	return pairs
 }

@@ -20,7 +20,7 @@ import (
 type TableFiles struct {
 	Definitions []string `json:",omitempty"` // .frm files of tables whose data is there
 	Parts       []string `json:",omitempty"` // partition lists, files of MyISAM and Aria; these and definitions also if truncated
-	FullText    []string `json:",omitempty"` // tablespaces of full-text indexes
+	FullText    []string `json:",omitempty"` // tablespaces of full-text indexes, also if truncated
 	Indexed     []string `json:",omitempty"` // the .frm files of the tables that these indexes belong to
 	WsrepSchema []string `json:",omitempty"` // tablespaces of mysql.wsrep_*
 
@@ -32,6 +32,8 @@ type TableFiles struct {
 	Crashed   []string `json:",omitempty"` // index files of MyISAM and Aria that are marked as crashed
 	Discarded []string `json:",omitempty"` // tablespaces that wait for an import
 	Unused    []string `json:",omitempty"` // .ibd files that no table uses, sorted
+
+	SameID [][2]string `json:",omitempty"` // pairs of .ibd files with one tablespace ID
 
 	AriaLog string `json:",omitempty"` // the log file that crash recovery needs for the Aria tables of applications
 
@@ -73,6 +75,7 @@ func (m *Reader) FindTableFiles(r *innodb.Recovery) error {
 	m.findStaleTables(r, ddlLog)
 	t := &m.Tables
 	m.findAuxiliaryTablespaces(r)
+	t.SameID = m.filesWithSameID()
 	clean := r.Log.Clean && m.View == nil && m.State != nil && m.State.Seqno >= 0
 	t.AriaLog = m.missingAriaLog(clean)
 	if !m.HasSystemFile(".frm") { // MySQL 8, or a copy that was made without definitions
@@ -109,7 +112,8 @@ func (m *Reader) findAuxiliaryTablespaces(r *innodb.Recovery) {
 	var indexed []innodb.Table
 	for _, table := range r.Tables {
 		file := table.Name + ".ibd"
-		if table.Remote || table.New || !m.isStillMissing(file) || m.beingRenamed(table) {
+		isTruncatedIndex := m.isShort(m.Layout.DataFile(file)) && fullText.MatchString(path.Base(file))
+		if table.Remote || table.New || !m.isStillMissing(file) && !isTruncatedIndex || m.beingRenamed(table) {
 			continue
 		}
 		if id := fullText.FindStringSubmatch(path.Base(file)); id != nil {

@@ -36,11 +36,17 @@ func (m *Reader) readEnds() (tableEnds, error) {
 		err = cmp.Or(err, read.endErr)
 		if read.blank != nil {
 			ends.blank[tableOf(name)] = read.blank
-		} else if read.hasHeader && m.Sizes[name] < read.space.MinFileSize() {
+		} else if m.isShort(name) {
 			ends.short = append(ends.short, tableOf(name))
 		}
 	}
 	return ends, err
+}
+
+// isShort reports whether readEnds has found a tablespace shorter than its first page states.
+func (m *Reader) isShort(name string) bool {
+	read := m.reads.tablespaces[name]
+	return read.hasHeader && m.Sizes[name] < read.space.MinFileSize()
 }
 
 // pages are those that the redo log has to be asked about.
