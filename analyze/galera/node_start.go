@@ -29,7 +29,8 @@ func (m *model) start() analyze.Start {
 	}
 	s := analyze.Start{Outcome: analyze.Clean, Server: m.server(), Why: m.serverWhy()}
 	refusal, outcome := m.refusal(), analyze.Refuses
-	s.Joins = refusal == "" && !m.forgets() && !ondisk.HasMixedFiles(m.Engine) && !m.mayAbort()
+	hasItsLog := !m.forgets() && !m.hasLostLog()
+	s.Joins = refusal == "" && hasItsLog && !ondisk.HasMixedFiles(m.Engine) && !m.mayAbort()
 	words := refusal
 	if refusal == ondisk.SilentHang {
 		outcome, words = analyze.Hangs, ""
@@ -58,6 +59,9 @@ func (m *model) start() analyze.Start {
 	case m.mayAbort(), m.awaits(), ondisk.HasMixedFiles(m.Engine):
 		s.Outcome = analyze.Unknown
 		return s
+	case m.hasLostLog(): // before 10.8, MariaDB creates a new one, and goes on with the pages as they are
+		s.Outcome, s.Discards = analyze.Discards, &analyze.Range{}
+		s.Others = []analyze.OtherStart{{Server: "pages that needed the lost redo log", Outcome: analyze.Crashes}}
 	case m.Condition == backwards || m.WithGap != nil || m.forgets():
 		s.Outcome = analyze.Discards // the damaged end of its log, or all of it
 		s.Discards = &analyze.Range{}
@@ -71,10 +75,12 @@ func (m *model) start() analyze.Start {
 
 // mayAbort reports whether the node has damage on which some starts fail and others do not.
 func (m *model) mayAbort() bool {
-	// Before 10.8, MariaDB creates a redo log if there is none, and then reads pages that no recovery has completed.
-	// A log that was only moved, or is in a place that was not provided, has its own forecast.
-	hasLostLog := m.lacksLog() && !m.forgets() && !m.awaits() && m.NewerLogFile() == ""
-	return hasLostLog || m.mayFailAriaRecovery() || m.hasTruncatedPrivileges() || m.mayFailOnShortTablespace()
+	return m.mayFailAriaRecovery() || m.hasTruncatedPrivileges() || m.mayFailOnShortTablespace()
+}
+
+// hasLostLog reports whether the redo log of a crashed node is gone, and not just moved or in a place that was not provided.
+func (m *model) hasLostLog() bool {
+	return m.lacksLog() && !m.forgets() && !m.awaits() && m.NewerLogFile() == ""
 }
 
 // changes are what a bootstrap does to files that tell about the past.

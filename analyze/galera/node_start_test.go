@@ -8,14 +8,14 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 )
 
-func TestNoStartIsPromisedIfCrashRecoveryLacksItsFiles(t *testing.T) {
+func TestNoCleanStartIsPromisedIfCrashRecoveryLacksItsFiles(t *testing.T) {
 	const index = "t/FTS_000000000000001b_DELETED.ibd"
 	for name, tt := range map[string]struct {
 		damage func(maker)
 		want   analyze.Outcome
 	}{
 		"intact":                    {func(maker) {}, analyze.Clean},
-		"no redo log, before 10.8":  {func(m maker) { m.within(5) }, analyze.Unknown},
+		"no redo log, before 10.8":  {func(m maker) { m.within(5) }, analyze.Discards},
 		"truncated full-text index": {func(m maker) { m.Engine.Cut = []string{index} }, analyze.Unknown},
 		"empty full-text index":     {func(m maker) { m.Tables.FullText, m.Sizes[index] = []string{index}, 0 }, analyze.Unknown},
 		"truncated statistics":      {func(m maker) { m.Engine.Cut = []string{"mysql/innodb_index_stats.ibd"} }, analyze.Unknown},

@@ -99,7 +99,7 @@ func TestUnresolvedNamesAreAFaultOnlyOnHosts(t *testing.T) {
 	}
 }
 
-func TestAJoinThatFailedOnTheZeroUUIDNeedsNoManualStep(t *testing.T) {
+func TestAJoinThatFailedOnTheZeroUUIDLeadsToANewUUID(t *testing.T) {
 	const failure = "mariadbd[7]: [ERROR] WSREP: Failed to parse uuid:seqno pair: ':2'\n" +
 		"mariadbd[7]: [Note] WSREP: SST received: 00000000-0000-0000-0000-000000000000:-1\n" +
 		"mariadbd[7]: [ERROR] WSREP: Receiving IST failed, node restart required: IST receiver reported failure: 'IST started with wrong seqno: 1'\n"
@@ -110,6 +110,6 @@ func TestAJoinThatFailedOnTheZeroUUIDNeedsNoManualStep(t *testing.T) {
 	cause := nodes[2].Node.Status.Cause
 	require.NotNil(t, cause)
 	assert.Equal(t, "sst-without-uuid", cause.ID)
-	assert.Empty(t, cause.Fix)
+	assert.Contains(t, cause.Related, "LWG009")
 	assert.Equal(t, "new-uuid-from-n1", c.Plans[0].ID)
 }

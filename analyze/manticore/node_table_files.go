@@ -43,7 +43,10 @@ func (h *host) chunkHeader(t *table, number int64) *manticore.DiskChunk {
 func (t *table) hasChunks() bool { return t.hasReadableMeta() && !t.Meta.Percolate }
 
 func (t *table) hasReadableMeta() bool {
-	return t.Meta != nil && (t.Meta.Damage == nil || t.isNewer() && !t.isOpaque) && !t.Meta.Binary
+	if t.Meta == nil || t.Meta.Binary {
+		return false
+	}
+	return t.Meta.Damage == nil || t.isNewer() && !t.isOpaque
 }
 
 func (t *table) liveChunks() []int64 {

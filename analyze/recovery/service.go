@@ -73,7 +73,7 @@ func NewHost(node, product, dir, kind, address string) *Host {
 		h.Kind = cmp.Or(h.program().kind, Systemd)
 	}
 	h.environment().locate(h, below)
-	if volume := collectedVolume.FindStringSubmatch(dir); volume != nil && h.Kind == Docker {
+	if volume := collectedVolume.FindStringSubmatch(dir); volume != nil && h.Kind.HasContainers() {
 		h.Data = path.Join(volume[1], below)
 	}
 	return h

@@ -113,7 +113,8 @@ func (m *Reader) findAuxiliaryTablespaces(r *innodb.Recovery) {
 	for _, table := range r.Tables {
 		file := table.Name + ".ibd"
 		isTruncatedIndex := m.isShort(m.Layout.DataFile(file)) && fullText.MatchString(path.Base(file))
-		if table.Remote || table.New || !m.isStillMissing(file) && !isTruncatedIndex || m.beingRenamed(table) {
+		lacksData := isTruncatedIndex || m.isStillMissing(file)
+		if table.Remote || table.New || !lacksData || m.beingRenamed(table) {
 			continue
 		}
 		if id := fullText.FindStringSubmatch(path.Base(file)); id != nil {
