@@ -60,8 +60,8 @@ func (m *model) start() analyze.Start {
 		s.Outcome = analyze.Unknown
 		return s
 	case m.hasLostLog(): // before 10.8, MariaDB creates a new one, and goes on with the pages as they are
-		s.Outcome, s.Discards = analyze.Discards, &analyze.Range{}
-		s.Others = []analyze.OtherStart{{Server: "pages that needed the lost redo log", Outcome: analyze.Crashes}}
+		s.Outcome = analyze.Discards
+		s.Others = []analyze.OtherStart{{Server: "some states of its unrecovered pages", Outcome: analyze.Crashes}}
 	case m.Condition == backwards || m.WithGap != nil || m.forgets():
 		s.Outcome = analyze.Discards // the damaged end of its log, or all of it
 		s.Discards = &analyze.Range{}
