@@ -32,6 +32,8 @@ func ShortOutcome(s *analyze.Start) string {
 	switch {
 	case s.Closed():
 		return "does not join"
+	case s.Outcome == analyze.Discards:
+		return "drops data"
 	case s.Outcome == analyze.Clean:
 		return "starts"
 	case s.Outcome == analyze.Unknown:
