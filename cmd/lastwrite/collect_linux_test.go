@@ -57,7 +57,7 @@ func newMockSite(t *testing.T, family, name string, place func(i int, node strin
 	}
 	require.NoError(t, os.Mkdir(filepath.Join(s.dir, "tmp"), 0o700))
 	for i, n := range fixtures.Open(t, family, name).Nodes {
-		require.NoError(t, os.CopyFS(filepath.Join(s.dir, place(i, n.Name)), os.DirFS(n.Path)))
+		fixtures.CopyTo(t, filepath.Join(s.dir, place(i, n.Name)), n.Path)
 		s.nodes = append(s.nodes, n.Name)
 	}
 	t.Setenv("SITE", s.dir)

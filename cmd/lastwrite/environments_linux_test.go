@@ -23,7 +23,7 @@ import (
 func copyNodes(t *testing.T, format string) string {
 	root := t.TempDir()
 	for i, n := range fixtures.Open(t, "galera", "grastate-deleted").Nodes {
-		require.NoError(t, os.CopyFS(filepath.Join(root, fmt.Sprintf(format, i)), os.DirFS(n.Path)))
+		fixtures.CopyTo(t, filepath.Join(root, fmt.Sprintf(format, i)), n.Path)
 	}
 	return root
 }

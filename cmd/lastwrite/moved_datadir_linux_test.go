@@ -123,7 +123,7 @@ func TestOldDataDirectoryInAHostCopy(t *testing.T) {
 	slices.SortFunc(alone.Nodes, func(a, b *analyze.Node) int { return cmp.Compare(a.Position.Index, b.Position.Index) })
 	oldest, newest := alone.Nodes[0].Path, alone.Nodes[2].Path
 	current, old := newest+movedDir, newest+"/var/lib/mysql"
-	require.NoError(t, os.CopyFS(old, os.DirFS(oldest+movedDir)))
+	fixtures.CopyTo(t, old, oldest+movedDir)
 
 	bundle := filepath.Join(t.TempDir(), "all.tar.zst")
 	cli.Run(t, append([]string{"bundle", "-o", bundle}, roots...)...)

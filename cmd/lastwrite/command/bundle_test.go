@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/internal/testrig/schema"
 	"github.com/lastwrite/lastwrite/report"
 	reportjson "github.com/lastwrite/lastwrite/report/json"
@@ -67,7 +68,9 @@ func testEnv(t *testing.T) Env {
 
 func analyseTest(t *testing.T, args []argument) *analysis {
 	t.Helper()
-	a, err := analyse(t.Context(), testEnv(t), args, &inputOptions{Quiet: true, LiveOK: true})
+	env := testEnv(t)
+	env.processes = new(source.ProcessScan) // one for all inputs, as in Main
+	a, err := analyse(t.Context(), env, args, &inputOptions{Quiet: true, LiveOK: true})
 	require.NoError(t, err)
 	t.Cleanup(a.close)
 	return a

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"hash/crc32"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -23,6 +22,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/repair"
 )
 
@@ -166,7 +166,7 @@ type cutHosts struct {
 	dir       string
 	nodes     []string
 	programs  string // the only directory of the search path
-	checksums map[syscall.Stat_t]uint32
+	checksums map[syscall.Stat_t]uint64
 }
 
 // A cutStep is a block on one of its hosts.
@@ -180,8 +180,13 @@ type cutRecovery struct {
 	steps   []cutStep
 }
 
+// cutProcesses serves all analyses of the hosts, on which no server ever runs.
+var cutProcesses source.ProcessScan
+
 func analyseHosts(t *testing.T, args []argument) *analysis {
-	a, err := analyse(t.Context(), testEnv(t), args, &inputOptions{Quiet: true, LiveOK: true, Host: "systemd", noDigests: true})
+	env := testEnv(t)
+	env.processes = &cutProcesses
+	a, err := analyse(t.Context(), env, args, &inputOptions{Quiet: true, LiveOK: true, Host: "systemd", noDigests: true})
 	require.NoError(t, err)
 	return a
 }
@@ -205,7 +210,7 @@ func newCutHosts(t *testing.T, c *fixtures.Case, installsCopies bool) *cutHosts 
 		return nil
 	}
 	sites := analyze.Gather(commands, func(c analyze.Command) []analyze.Site { return cmp.Or(c.Work, &analyze.Work{}).Sites })
-	h := &cutHosts{T: t, dir: t.TempDir(), programs: t.TempDir(), checksums: map[syscall.Stat_t]uint32{}}
+	h := &cutHosts{T: t, dir: t.TempDir(), programs: t.TempDir(), checksums: map[syscall.Stat_t]uint64{}}
 	for name := range strings.FieldsSeq(filePrograms) {
 		program, err := exec.LookPath(name)
 		if err != nil {
@@ -279,9 +284,9 @@ func (h *cutHosts) state(withLeftovers bool) string {
 		key := syscall.Stat_t{Ino: stat.Ino, Size: stat.Size, Mtim: stat.Mtim}
 		sum, isKnown := h.checksums[key]
 		if info.Mode().IsRegular() && (!isKnown || stat.Nlink == 1) {
-			content, err := os.ReadFile(h.dir + name)
+			var err error
+			sum, err = fixtures.Digest(h.dir + name)
 			require.NoError(h, err)
-			sum = crc32.ChecksumIEEE(content)
 			h.checksums[key] = sum
 		}
 		lines = append(lines, fmt.Sprint(drawnSuffix.ReplaceAllString(name, "$1-"), " ", sum))

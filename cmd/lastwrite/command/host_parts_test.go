@@ -24,7 +24,7 @@ func TestPartsOfAServer(t *testing.T) {
 	for _, dir := range []string{"etc/mysql", "var/lib", "srv/redo", "disk2"} {
 		require.NoError(t, os.MkdirAll(at(dir), 0o755))
 	}
-	require.NoError(t, os.CopyFS(at("var/lib/mysql"), os.DirFS(node)))
+	fixtures.CopyTo(t, at("var/lib/mysql"), node)
 	require.NoError(t, os.WriteFile(at("etc/mysql/my.cnf"), []byte("[mysqld]\ninnodb_log_group_home_dir = /srv/redo\n"), 0o644))
 	require.NoError(t, os.Rename(at("var/lib/mysql/ib_logfile0"), at("srv/redo/ib_logfile0")))
 	require.NoError(t, os.Rename(at("var/lib/mysql/t"), at("disk2/t")))
@@ -52,7 +52,7 @@ func TestPartsOfAServer(t *testing.T) {
 	assert.Contains(t, files, "srv/redo/ib_logfile0")
 	assert.Contains(t, files, "disk2/t/a0.ibd")
 
-	require.NoError(t, os.CopyFS(at("backup/n1"), os.DirFS(at("srv"))))
+	fixtures.CopyTo(t, at("backup/n1"), at("srv"))
 	require.NoError(t, os.Rename(at("var/lib/mysql"), at("backup/mysql")))
 	got = run(at("backup/mysql")).result.Clusters[0].Nodes[0]
 	assert.True(t, got.Gaps, "a copy does not get the redo log of the server that runs here")
@@ -70,7 +70,7 @@ func TestPartsOfAManticoreServer(t *testing.T) {
 	for _, n := range fixtures.Open(t, "manticore", "shared-memory-ahead-of-tables").Nodes {
 		env := testEnv(t)
 		env.Root = t.TempDir()
-		require.NoError(t, os.CopyFS(env.Root, os.DirFS(n.Path)))
+		fixtures.CopyTo(t, env.Root, n.Path)
 		a, err := analyse(t.Context(), env, []argument{{n.Name, filepath.Join(env.Root, "var/lib/manticore")}}, &inputOptions{Quiet: true, LiveOK: true})
 		require.NoError(t, err)
 		t.Cleanup(a.close)

@@ -147,7 +147,7 @@ func TestLogsOfAHostAreNotThoseOfAnotherDirectory(t *testing.T) {
 			c.write(filepath.Join(c.env.Root, "var/log/mysql/error.log"), takeLog(t, c.data))
 			if tt.options != "" {
 				c.write(filepath.Join(c.env.Root, "etc/my.cnf"), tt.options)
-				require.NoError(t, os.CopyFS(filepath.Join(c.env.Root, "srv/mysql"), os.DirFS(c.peers[0].path)))
+				fixtures.CopyTo(t, filepath.Join(c.env.Root, "srv/mysql"), c.peers[0].path)
 			}
 
 			evidence, err := c.env.readOnHost(t.Context(), c.node, c.data, nil)

@@ -73,7 +73,7 @@ func TestScriptRebuildsWeSQLInTheLayoutOfItsGuide(t *testing.T) {
 	args := []string{"plan", "--lost", lost, "--ssh", lost + "=host", "--ssh", "logger1=host", "--ssh", "logger2=host", "-o", script}
 	for _, n := range fixtures.Open(t, "wesql-synthetic", "data-node-lost").Nodes {
 		dir := filepath.Join(home, n.Name)
-		require.NoError(t, os.CopyFS(dir, os.DirFS(n.Path)))
+		fixtures.CopyTo(t, dir, n.Path)
 		if options, err := os.ReadFile(filepath.Join(dir, "my.cnf")); err == nil {
 			write(n.Name+"/my.cnf", strings.Replace(string(options), "datadir=/var/lib/wesql", "datadir="+dir+"\nsocket="+dir+"_tmp/mysqld.sock", 1))
 		}

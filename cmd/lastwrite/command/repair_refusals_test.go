@@ -53,7 +53,7 @@ func TestRepairRefusesOtherInputs(t *testing.T) {
 	assert.False(t, repairs(plan, c.Dir, "--node", "n9"))
 
 	onHost := filepath.Join(dir, "data")
-	require.NoError(t, os.CopyFS(onHost, os.DirFS(c.Node(t, "n2").Path)))
+	fixtures.CopyTo(t, onHost, c.Node(t, "n2").Path)
 	assert.True(t, repairs(plan, onHost, "--node", "n2"), "a directory on its host has another name")
 	assert.False(t, repairs(plan, "n3="+onHost, "--node", "n2"))
 

@@ -85,7 +85,7 @@ func TestEveryCommandPrintsTheProblemsOfItsInputs(t *testing.T) {
 	fixtures.FullTier(t)
 	f := folder{t, t.TempDir()}
 	nodes := f.path("nodes")
-	require.NoError(t, os.CopyFS(nodes, os.DirFS(fixtures.Open(t, "cowsql", "incus-layout").Dir)))
+	fixtures.CopyTo(t, nodes, fixtures.Open(t, "cowsql", "incus-layout").Dir)
 	stray := f.path("stray")
 	require.NoError(t, os.Mkdir(stray, 0o700))
 

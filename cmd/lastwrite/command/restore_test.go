@@ -81,7 +81,7 @@ func TestRestoreHasAScript(t *testing.T) {
 func TestLoneArchiveIsAskedAbout(t *testing.T) {
 	fixtures.FullTier(t)
 	f := folder{t, t.TempDir()}
-	require.NoError(t, os.CopyFS(f.path("db3-2026-03-14"), os.DirFS(fixtures.Open(t, "galera", "clean-stop-one-by-one").Nodes[0].Path)))
+	fixtures.CopyTo(t, f.path("db3-2026-03-14"), fixtures.Open(t, "galera", "clean-stop-one-by-one").Nodes[0].Path)
 	f.tarball("db3-2026-03-14")
 	archive := f.path("db3-2026-03-14.tar.gz")
 	input := archive

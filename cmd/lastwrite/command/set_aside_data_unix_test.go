@@ -144,7 +144,7 @@ func TestLeftoverThatMayBeAheadIsNotAbsent(t *testing.T) {
 	for _, suffix := range []string{analyze.Aside, analyze.Aside + "-1798549709", ".recovery-staged"} {
 		c := newSetAsideCase(t, "galera", "clean-stop-one-by-one", "node3", "var/lib/mysql", "var/lib/mysql")
 		require.NoError(t, os.Rename(c.data, c.data+suffix))
-		require.NoError(t, os.CopyFS(c.data, os.DirFS(c.peers[0].path)))
+		fixtures.CopyTo(t, c.data, c.peers[0].path)
 		for way, after := range c.answers("var/lib/mysql") {
 			assert.Len(t, after.Nodes, 3, way)
 			assert.False(t, after.Answer.Loses.Known, way)
@@ -163,7 +163,7 @@ func TestLeftoversAreReadOnAHostAsInItsCopy(t *testing.T) {
 			c.write(filepath.Join(c.env.Root, "etc/my.cnf"), memberOptions)
 			before := c.answers("var/lib/mysql")
 
-			require.NoError(t, os.CopyFS(c.data+leftover, os.DirFS(c.peers[0].path)))
+			fixtures.CopyTo(t, c.data+leftover, c.peers[0].path)
 			for way, after := range c.answers("var/lib/mysql") {
 				assert.Equal(t, before[way].Answer.Headline, after.Answer.Headline, way)
 				assert.Equal(t, before[way].Answer.Loses, after.Answer.Loses, way)

@@ -24,7 +24,7 @@ type xtraBackup struct {
 func imitateXtraBackup(t *testing.T) xtraBackup {
 	const header, block, offFirstLSN, offCreator = 2048, 512, 8, 16
 	x := xtraBackup{folder: folder{t, t.TempDir()}}
-	require.NoError(t, os.CopyFS(x.path("full"), os.DirFS(fixtures.Field(t, "galera", "pxc-all-killed-newest-in-redo").Node(t, "n1").Data)))
+	fixtures.CopyTo(t, x.path("full"), fixtures.Field(t, "galera", "pxc-all-killed-newest-in-redo").Node(t, "n1").Data)
 	older := x.read("full/#innodb_redo/#ib_redo73")
 	newer := x.read("full/#innodb_redo/#ib_redo74")
 	files := []innodb.File{{Name: "a", At: bytes.NewReader(older), Size: int64(len(older))}, {Name: "b", At: bytes.NewReader(newer), Size: int64(len(newer))}}

@@ -1,12 +1,12 @@
 package cli
 
 import (
-	"hash/maphash"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // A Tree is what a directory holds, by path.
@@ -44,20 +44,8 @@ func ReadTree(dir string) (Tree, error) {
 	})
 }
 
-// Tests hash gigabytes, for which SHA-256 is too slow. A CRC can miss a change of a page that ends with its own CRC.
-var digestSeed = maphash.MakeSeed()
-
 // ReadDigest sets the digest to that of a file.
-func (l *Leaf) ReadDigest(name string) error {
-	f, err := os.Open(name)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-
-	var h maphash.Hash
-	h.SetSeed(digestSeed)
-	_, err = io.Copy(&h, f)
-	l.Digest = h.Sum64()
+func (l *Leaf) ReadDigest(name string) (err error) {
+	l.Digest, err = fixtures.Digest(name)
 	return err
 }
