@@ -35,7 +35,7 @@ func TestScriptCarriesRepairedFiles(t *testing.T) {
 			dir := t.TempDir()
 			nodes := filepath.Join(dir, "nodes")
 			for _, n := range fixtures.Open(t, "cowsql", "closed-segment-checksum-middle").Nodes {
-				require.NoError(t, os.CopyFS(filepath.Join(nodes, n.Name), os.DirFS(n.Path)))
+				fixtures.CopyTo(t, filepath.Join(nodes, n.Name), n.Path)
 			}
 			script, plan, out := filepath.Join(dir, "recover.sh"), filepath.Join(dir, "PLAN.json"), filepath.Join(dir, "OUT")
 			for _, args := range [][]string{{"plan", nodes, "-o", script}, {"plan", nodes, "-o", plan}, {"repair", plan, nodes, "--out", out}} {
@@ -85,7 +85,7 @@ func TestScriptKnowsEmptyHost(t *testing.T) {
 	nodes := fixtures.Open(t, "cowsql", "incus-layout").Nodes
 	for i, n := range nodes {
 		host := filepath.Join(dir, n.Name)
-		require.NoError(t, os.CopyFS(host, os.DirFS(n.Path)))
+		fixtures.CopyTo(t, host, n.Path)
 		if i == 0 {
 			require.NoError(t, os.RemoveAll(filepath.Join(host, "database/global")))
 		}

@@ -45,7 +45,7 @@ func TestIncusSurvivor(t *testing.T) {
 	fixtures.Linux(t)
 	dir := t.TempDir()
 	h := &scriptHost{T: t, shell: []string{"sh"}, name: "server1", dir: dir, data: filepath.Join(dir, "incus"), script: filepath.Join(dir, "recover.sh")}
-	require.NoError(t, os.CopyFS(h.data, os.DirFS(fixtures.Open(t, "cowsql", "incus-layout").Nodes[0].Path)))
+	fixtures.CopyTo(t, h.data, fixtures.Open(t, "cowsql", "incus-layout").Nodes[0].Path)
 	status, out, errs := cli.Run(t, "plan", "server1="+h.data, "--lost", "server2", "--lost", "server3", "--ssh", "server1=here", "-o", h.script)
 	require.Zero(t, status, "%s%s", out, errs)
 	assert.Contains(t, string(out), "contains database content")

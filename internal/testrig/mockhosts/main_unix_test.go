@@ -4,6 +4,7 @@ package mockhosts
 
 import (
 	"flag"
+	"os"
 	"runtime"
 	"strconv"
 	"sync"
@@ -14,12 +15,23 @@ import (
 
 func TestMain(m *testing.M) {
 	gc.CollectLessOften()
+	loadLessLocale()
 
 	// A script often waits for its next tick, so more tests run than there are cores. -parallel overrides this.
 	if err := flag.Set("test.parallel", strconv.Itoa(max(8, runtime.GOMAXPROCS(0)))); err != nil {
 		panic(err)
 	}
 	m.Run()
+}
+
+// loadLessLocale spares each of the many programs that a script starts the files of the locale that no script depends on.
+// Characters, sorting, numbers, times and messages stay those of the user.
+func loadLessLocale() {
+	for _, category := range []string{"ADDRESS", "IDENTIFICATION", "MEASUREMENT", "MONETARY", "NAME", "PAPER", "TELEPHONE"} {
+		if err := os.Setenv("LC_"+category, "C"); err != nil {
+			panic(err)
+		}
+	}
 }
 
 // A sharedScript is written by the first test that needs it, while the others wait.

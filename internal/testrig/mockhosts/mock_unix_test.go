@@ -84,9 +84,14 @@ case "$*" in
 	echo answered
 	;;
 *wsrep%*)
-	printf 'wsrep_cluster_status\t%s\nwsrep_local_state_comment\tSynced\n' "$([ -e "$HOST/primary" ] && echo Primary || echo non-Primary)"
-	printf 'wsrep_cluster_size\t%s\nwsrep_cluster_state_uuid\t%s\n' "${SIZE:-$(members | wc -l)}" "$(cut -d : -f 1 "$HOST/innodb")"
-	printf 'wsrep_last_committed\t%s\n' "${REACHES:-$(cat "$HOST/position")}"
+	component=non-Primary size=0 history='' position=''
+	[ ! -e "$HOST/primary" ] || component=Primary
+	for member in "$HOST"/../*/primary; do [ ! -e "$member" ] || size=$((size + 1)); done
+	IFS=: read -r history _ <"$HOST/innodb"
+	[ -n "$REACHES" ] || read -r position <"$HOST/position"
+	printf 'wsrep_cluster_status\t%s\nwsrep_local_state_comment\tSynced\n' "$component"
+	printf 'wsrep_cluster_size\t%s\nwsrep_cluster_state_uuid\t%s\n' "${SIZE:-$size}" "$history"
+	printf 'wsrep_last_committed\t%s\n' "${REACHES:-$position}"
 	;;
 *committed*) printf 'wsrep_last_committed\t%s\n' "${REACHES:-$(cat "$HOST/position")}" ;;
 *) printf 'wsrep_local_state_comment\tSynced\n' ;;

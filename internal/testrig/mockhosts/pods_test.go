@@ -21,7 +21,9 @@ import (
 
 // kubectl stands for the program. Its volumes are directories, in which it runs what
 // helper pods do. A pod that is there is a file, and its server writes when it starts.
-const kubectl = "#!/bin/sh\n" + answersAsPrimary + `printf '%s\n' "$*" | head -n 1 >>"$CLUSTER/calls"
+const kubectl = "#!/bin/sh\n" + answersAsPrimary + `call=$* newline='
+'
+printf '%s\n' "${call%%"$newline"*}" >>"$CLUSTER/calls"
 [ "$1" != -n ] || shift 2
 start() {
 	[ -z "$STARTS" ] || exit 1
@@ -32,7 +34,7 @@ start() {
 case "$1 $2" in
 "get pvc") test -d "$CLUSTER/volumes/$3" && echo "$3" ;;
 "get sts") echo "${WHEN_SCALED-Retain}" ;;
-"get pod") test ! -e "$CLUSTER/pods/$3" || cat "$CLUSTER/pods/$3" ;;
+"get pod") test ! -e "$CLUSTER/pods/$3" || exec cat "$CLUSTER/pods/$3" ;;
 "delete pod") [ -n "$STAYS" ] || for pod; do rm -f "$CLUSTER/pods/$pod"; done ;;
 "scale sts") for i in $(seq 0 $((${4#*=} - 1))); do start "$3-$i"; done ;;
 "patch sts")
@@ -52,7 +54,8 @@ run\ *)
 	shift 5 # with the entrypoint
 	for word; do
 		shift
-		set -- "$@" "$(printf '%s\n' "$word" | here)"
+		case $word in */volume* | */tmp/recover.sh* | *"$newline") word=$(printf '%s\n' "$word" | here) ;; esac
+		set -- "$@" "$word"
 	done
 	here | DATA=$volume "$@"
 	;;

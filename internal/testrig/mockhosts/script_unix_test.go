@@ -4,6 +4,7 @@ package mockhosts
 
 import (
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -93,9 +94,12 @@ func fileHeads(t *testing.T, dir string) fstest.MapFS {
 	heads := fstest.MapFS{}
 	for _, e := range entries {
 		if e.Type().IsRegular() {
-			data, err := os.ReadFile(filepath.Join(dir, e.Name()))
+			f, err := os.Open(filepath.Join(dir, e.Name()))
 			require.NoError(t, err)
-			heads[e.Name()] = &fstest.MapFile{Data: slices.Clone(data[:min(len(data), script.HeadBytes)])}
+			head, err := io.ReadAll(io.LimitReader(f, script.HeadBytes))
+			require.NoError(t, err)
+			require.NoError(t, f.Close())
+			heads[e.Name()] = &fstest.MapFile{Data: head}
 		}
 	}
 	return heads
