@@ -29,7 +29,7 @@ func mayBeReplaced(a, b *member, name string) bool {
 	return !later.keptTableSince(earlier, name)
 }
 
-// orderWithoutEpoch stands in for the comparison of cluster_epoch where a damaged manticore.json has lost it. The later member
+// orderWithoutEpoch replaces the comparison of cluster_epoch where a damaged manticore.json has lost it. The later member
 // has applied an ALTER CLUSTER after the last seqno of the other one. The result is 0 if no cache shows that.
 func orderWithoutEpoch(a, b *member) int {
 	hasLostEpoch := func(m *member) bool { return m.Host.broken() && (m.Entry == nil || m.Entry.Epoch == 0) }

@@ -23,7 +23,7 @@ type Work struct {
 	left  int64
 }
 
-// totals count the bytes of the whole command. A read that nobody expected adds to both ends of the bar, so the bar never moves back.
+// totals count the bytes of the whole command. An unexpected read adds to both ends of the bar, so the bar never moves back.
 type totals struct {
 	read int64
 	left int64 // of all expected work

@@ -102,7 +102,7 @@ func (t *Tablespace) Numbers() iter.Seq[uint32] {
 // compression, but not ROW_FORMAT=COMPRESSED.
 func (t *Tablespace) Read(number uint32, page []byte) error { return t.readWith(t.read, number, page) }
 
-// A pageReader is spaceFiles.read, or stands in for it.
+// A pageReader is spaceFiles.read, or a substitute.
 type pageReader func(number uint32, page []byte) (f File, at int64, err error)
 
 func (t *Tablespace) readWith(read pageReader, number uint32, page []byte) error {

@@ -38,7 +38,10 @@ func (p *page) backups(folder *report.Backups) {
 		}))
 	}
 	p.table([]string{"Backup", "Time", "Position", "Size", "Kind", "Verdict"}, lists.Map(folder.Entries, func(b report.Backup) []string {
-		return []string{text(b.Name), text(backupTime(b.Time)), cell(cmp.Or(b.Position, "-")), cell(b.SizeText()), text(b.KindText()), verdictCell(b.ShownVerdict(), b.Reason)}
+		return []string{
+			text(b.Name), text(backupTime(b.Time)), cell(cmp.Or(b.Position, "-")), cell(b.SizeText()), text(b.KindText()),
+			verdictCell(b.ShownVerdict(), b.Reason),
+		}
 	}))
 	for _, logs := range folder.Logs {
 		p.item(0, "Binary logs: "+code(logs.First)+prose.If(logs.Count > 1, " to %s", code(logs.Last)))

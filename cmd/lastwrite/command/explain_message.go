@@ -91,7 +91,8 @@ func unknownLine(line string) (markdown string, ok bool) {
 	} else if len(strings.Fields(line)) < lineWords {
 		return "", false
 	}
-	return "# lastwrite does not recognize this line\n\n" + origin + ". No page explains it, so the state of your data is unknown.\n\n" + nextWithoutCause(""), true
+	return "# lastwrite does not recognize this line\n\n" + origin +
+		". No page explains it, so the state of your data is unknown.\n\n" + nextWithoutCause(""), true
 }
 
 // nextWithoutCause asks for the evidence that would show a cause.

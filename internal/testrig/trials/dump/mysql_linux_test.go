@@ -41,7 +41,7 @@ func TestMySQLApplication(t *testing.T) {
 	assert.Empty(t, rejection)
 }
 
-// Another variable stands in for the strict mode of Percona XtraDB Cluster.
+// Another variable imitates the strict mode of Percona XtraDB Cluster.
 func TestMySQLStrictModeKeepsRequiringKeys(t *testing.T) {
 	if *mySQLDir == "" {
 		t.Skip("needs -mysql: see docs/dev/trials-dump.md")
