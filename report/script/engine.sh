@@ -2,7 +2,7 @@
 # Options, messages and the main program.
 
 say() { printf '%s\n' "$@"; }
-size_of_mib() { if [ "$1" -lt 10240 ]; then say "$1 MiB"; else say "$(($1 / 1024)).$(($1 % 1024 * 10 / 1024)) GiB"; fi; }
+size_of_mib() { if [ "$1" -lt 10240 ]; then say "$1 MiB"; else say "$(($1 / 1024)).$(($1 % 1024 * 10 / 1024)) GiB" | sed 's/\.0 / /'; fi; }
 
 # note writes a line for the ticket.
 note() { printf '%s  %s\n' "$(date -u '+%Y-%m-%d %H:%M:%S')" "$*" >>"$state/log"; }
