@@ -447,7 +447,9 @@ func TestClusters(t *testing.T) {
 	put(plain, "ibdata1", "")
 	put(plain, "auto.cnf", "")
 	put(plain, "#innodb_redo/#ib_redo1", "")
-	for name, file := range map[string]string{"a node of Galera": "grastate.dat", "an unreadable log": "binlog.000007", "a member of a group": "n1-relay-bin-group_replication_applier.000002"} {
+	for name, file := range map[string]string{
+		"a node of Galera": "grastate.dat", "an unreadable log": "binlog.000007", "a member of a group": "n1-relay-bin-group_replication_applier.000002",
+	} {
 		m := edit(fstest.MapFS{}, func(m fstest.MapFS) {
 			put(m, "mysql.ibd", "")
 			put(m, "auto.cnf", "")

@@ -73,7 +73,8 @@ func startPair(t *testing.T, program string, logsUpdates bool) *pair {
 	require.NoError(t, listener.Close())
 
 	p := &pair{t: t, folder: scratch(t)}
-	p.primary = startPlainServer(t, program, append(replicationOptions(program), "--skip-networking=0", "--bind-address=127.0.0.1", fmt.Sprint("--port=", port))...)
+	p.primary = startPlainServer(t, program, append(replicationOptions(program),
+		"--skip-networking=0", "--bind-address=127.0.0.1", fmt.Sprint("--port=", port))...)
 	p.replica = startPlainServer(t, program,
 		append(replicationOptions(program), "--server-id=2", "--relay-log=db-relay-bin", fmt.Sprint("--log-slave-updates=", logsUpdates))...)
 	p.primary.run(t, "CREATE USER repl@localhost IDENTIFIED BY '"+replicationPassword+"'; GRANT REPLICATION SLAVE ON *.* TO repl@localhost;"+
