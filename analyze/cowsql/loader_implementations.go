@@ -28,6 +28,8 @@ type Implementation struct {
 	decodesAllConfigurations bool
 	// OpensAtStart: two open segments are prepared as soon as the node runs.
 	OpensAtStart bool
+	// mayBeLater: the user has not named the server, so it may be the release that wrote a newer format.
+	mayBeLater bool
 }
 
 // implementations lists what --server accepts; the first is the default when

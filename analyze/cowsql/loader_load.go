@@ -111,7 +111,7 @@ func (s *simulation) initAndLoad() bool {
 	s.maintenance()
 
 	// The release that wrote newer metadata finds a term in it.
-	hasNewerMetadata := s.names.get("metadata1").isNewer() || s.names.get("metadata2").isNewer()
+	hasNewerMetadata := s.Implementation.mayBeLater && (s.names.get("metadata1").isNewer() || s.names.get("metadata2").isNewer())
 	if !hasNewerMetadata && s.metadata() != okay {
 		s.refuse("raft_init")
 		return false

@@ -41,6 +41,7 @@ type model struct {
 func newModel(d *directory, l *layout, dir string, o analyze.Options) *model {
 	m := &model{directory: d, Layout: l}
 	m.Default, m.Why = m.choose(o.Server, dir)
+	m.Default.mayBeLater = o.Server == ""
 	id, _ := l.identity()
 	m.ID = id
 	m.Load = simulate(d, m.Default, id)

@@ -22,6 +22,9 @@ func (m *model) despiteNewer() analyze.Remainder {
 	for _, f := range lists.Where(m.Files, (*file).isNewer) {
 		switch f.Name.Kind {
 		case cowsql.KindMetadata: // the log alone decides an election
+			if !m.Default.mayBeLater { // that server refuses the file
+				remainder = analyze.PositionRemains
+			}
 		case cowsql.KindSnapshotData:
 			remainder = analyze.PositionRemains
 		default:
