@@ -103,7 +103,7 @@ func member(key, to string) func([]byte) []byte {
 
 var (
 	nextState = text("version: 2.1", "version: 2.2")
-	nextTable = member("meta_version", strconv.Itoa(manticore.TableMetaVersion+1))
+	nextTable = member("meta_version", strconv.Itoa(manticore.BulkImportVersion+1))
 )
 
 var nextReleases = []raised{

@@ -19,15 +19,15 @@ const (
 	percolateMagic = 0x50535451
 )
 
-// The newest meta_version that is known here, of real-time tables
+// The newest meta_version that was measured, of real-time tables
 // (src/sphinxrt.cpp META_VERSION) and of percolate tables (src/sphinxpq.cpp). A
 // server refuses to serve a table whose version is newer than its own.
 const (
-	TableMetaVersion     = 25
+	TableMetaVersion     = 24
 	PercolateMetaVersion = 9
 )
 
-// BulkImportVersion is the meta_version of the first release with a bulk import, 32.0. It has the keys and the RAM
+// BulkImportVersion is the newest meta_version that is read: that of 32.0, which added a bulk import. It has the keys and the RAM
 // segments of 24, and only adds stored fields for chunked embeddings (src/sphinxrt.cpp at 5cc8be46).
 const BulkImportVersion = 25
 
@@ -152,7 +152,7 @@ func (m *TableMeta) json(in io.Reader, size int64) error {
 		}
 	}
 	m.Columnar = slices.ContainsFunc(root.child("schema").elements("attributes"), isColumnar)
-	newest := int64(TableMetaVersion)
+	newest := int64(BulkImportVersion)
 	if m.Percolate {
 		newest = percolateVersionOf6
 	}
