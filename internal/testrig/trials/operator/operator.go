@@ -218,8 +218,11 @@ func (d *Desk) TypeStep(ctx context.Context, c analyze.Command, hosts []*testhos
 		together = 1
 	}
 
+	inPrintedOrder := slices.SortedStableFunc(slices.Values(hosts), func(a, b *testhost.Host) int {
+		return slices.Index(c.Nodes(), a.Name) - slices.Index(c.Nodes(), b.Name)
+	})
 	outputs := make([]string, len(hosts))
-	for group := range slices.Chunk(hosts, together) {
+	for group := range slices.Chunk(inPrintedOrder, together) {
 		err := testhost.Each(group, func(h *testhost.Host) (err error) {
 			outputs[slices.Index(hosts, h)], err = d.typeCommand(ctx, h, c)
 			return err
