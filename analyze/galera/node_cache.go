@@ -16,6 +16,11 @@ func (m *model) serves(position uint64) uint64 {
 		return position + 1
 	}
 
+	// With gcache.recover=no, every start empties the cache (measured with MariaDB 11.8).
+	if recovers := m.Layout.Server.Provider.GCacheRecover; recovers.Set && !recovers.V && !m.isUp() {
+		return position + 1
+	}
+
 	// A running donor drops nothing. Its position passes the end of the cache only because that was read first.
 	if c.First <= position && (position <= c.Last || m.isUp()) {
 		return c.First

@@ -47,6 +47,19 @@ func TestRunningDonorKeepsItsCache(t *testing.T) {
 	assert.Equal(t, donor.Cache.First, donor.with(answering).serves(beyond))
 }
 
+func TestStartedDonorWithoutCacheRecoverySendsAnSST(t *testing.T) {
+	n := crashedTogether(t)
+	judged(t, analyze.Options{}, n...)
+	donor, joiner := n[0], n[1]
+	last := donor.Span.Floor.LastProven()
+	assert.Equal(t, ist, joiner.joinAt(donor.model, last-1).How)
+
+	donor.Layout.Server.Provider.GCacheRecover.Set = true
+	assert.Equal(t, sst, joiner.joinAt(donor.model, last-1).How)
+	assert.Equal(t, ist, joiner.joinAt(donor.model, last).How, "it needs no write set")
+	assert.Equal(t, ist, joiner.joinAt(donor.with(answering).model, last-1).How)
+}
+
 func TestVotedOutServerIsRestarted(t *testing.T) {
 	for name, keepsView := range map[string]bool{"voted out": false, "in a schema change": true} {
 		n := crashedTogether(t)
