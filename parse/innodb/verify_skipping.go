@@ -11,7 +11,7 @@ import (
 // A skippable file need not be read from its first byte to its last, as one that is hashed does.
 type skippable interface {
 	io.ReaderAt
-	// Hole tells whether an offset lies in a hole, and where that hole or that data ends.
+	// Hole reports whether an offset is in a hole, and where that hole or that data ends.
 	Hole(offset int64) (isHole bool, until int64)
 }
 

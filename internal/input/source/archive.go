@@ -245,7 +245,7 @@ type source struct {
 	r        io.Reader
 	seeker   io.ReadSeeker // nil if it can only be read
 	offset   int64
-	progress Progress        // nil if nobody watches
+	progress Progress        // nil without a progress line
 	meter    *progress.Meter // the same
 	// read and nonzero tell tar whether it came to the mark of its end: the
 	// number of bytes since mark, and whether one of the last was not zero.

@@ -133,5 +133,5 @@ func (f randomFile) ReadAt(b []byte, offset int64) (int, error) {
 // A skippableFile lets innodb.Verify leave parts of it unread.
 type skippableFile struct{ randomFile }
 
-// Hole tells whether an offset lies in a hole, and where that hole or that data ends.
+// Hole reports whether an offset is in a hole, and where that hole or that data ends.
 func (f skippableFile) Hole(offset int64) (isHole bool, until int64) { return f.hole(offset) }
