@@ -45,7 +45,7 @@ func checkLogOutsideCopy(k *ranking, m *member) check.Problems {
 		"The binlog was not copied, so the node may have more transactions than its tables show. Copy %s too.",
 		h.Conf.BinlogPath.Value)
 	p = p.With(check.BlocksStart).Because("its binlog was not copied")
-	if m.Cache != nil && m.Cache.UUID == m.UUID && k.seqnos.OK {
+	if m.Cache != nil && m.Cache.UUID == m.UUID && k.seqnos.OK && !m.mayHaveLostCacheEnd() {
 		if top, ok := k.maxima[0].sum(); ok && m.Cache.Last-k.seqnos.K <= top {
 			return check.Problems{p} // it never received more than the newest node holds
 		}
@@ -85,8 +85,8 @@ func (k *ranking) unlessHeldElsewhere(m *member, p check.Problem, reason string)
 		last, recorded = max(last, c.Last), true
 	}
 	held := slices.ContainsFunc(k.counted(), func(o *member) bool {
-		seqno, proven, _ := k.seqno(o)
-		return o.UUID == m.UUID && proven && seqno >= last
+		seqno, isKnown := k.reachedSeqno(o)
+		return o.UUID == m.UUID && isKnown && seqno >= last
 	})
 	if recorded && held {
 		return p.Harmless("another node's tables contain every write set that this node recorded")

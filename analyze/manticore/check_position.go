@@ -87,8 +87,9 @@ func checkCachedWriteSets(g *group) (found check.Problems) {
 	c := s.member.Cache
 	found = append(found, check.New("LWM047", s.member.name(), append(s.member.Host.at(c.place(s.first), prose.Seqno(s.first)),
 		s.member.Host.at(c.place(s.last), prose.Seqno(s.last))...),
-		"No table contains %s (%s), but the galera.cache of %s does. The node was overwritten by a state transfer, or killed before it applied them. "+
+		"%s contains %s (%s), but the galera.cache of %s does. The node was overwritten by a state transfer, or killed before it applied them. "+
 			"Keep a copy: searchd empties the file when the node joins.",
+		prose.Either(g.seqnos.IsEstimate, "Unless the other caches have lost their end, no table", "No table"),
 		prose.Range("write set", s.first, s.last), prose.Count(s.count(), "transaction"), s.member.name()))
 	return found
 }

@@ -61,7 +61,7 @@ func checkSupersededLogs(k *ranking, m *member) (found check.Problems) {
 				"An SST replaced the tables with older ones. They lack %s, which %s still has. "+
 					"The next start would replay that file onto the new tables.", lost, path.Base(l.file.Path)).With(check.Demoted)
 			if h.Node.Observed.Running {
-				p.Detail += " Copy it before you stop the server."
+				p.Detail += " Extract its transactions before you stop the server, which may delete it."
 			}
 
 			if !slices.ContainsFunc(k.counted(), func(o *member) bool { return m.hasCopyOn(o.part, l) }) {

@@ -26,6 +26,12 @@ func (p *proof) discountEmptyUpdates() {
 	}
 }
 
+// hasWholeLogs reports whether a start replays every binlog to its end.
+func (h *host) hasWholeLogs() bool {
+	hasFlaw := func(l *logFile) bool { return l.Missing || l.Damage != nil || !l.Listed }
+	return h.Replay.Outcome == analyze.Clean && len(h.Replay.Silent) == 0 && !slices.ContainsFunc(h.Logs, hasFlaw)
+}
+
 func differByEmptyUpdates(own, peer vote) bool {
 	m, o := own.Member, peer.Member
 	h := m.Host
@@ -34,9 +40,7 @@ func differByEmptyUpdates(own, peer vote) bool {
 	}
 
 	// In the same view it has not restarted since the position of the peer, so its binlogs have each commit after that.
-	hasFlaw := func(l *logFile) bool { return l.Missing || l.Damage != nil || !l.Listed }
-	hasWholeLogs := h.Replay.Outcome == analyze.Clean && len(h.Replay.Silent) == 0 && !slices.ContainsFunc(h.Logs, hasFlaw)
-	if !m.hasOutlivedCrash() || !sameView(m.part, o.part) || !hasWholeLogs {
+	if !m.hasOutlivedCrash() || !sameView(m.part, o.part) || !h.hasWholeLogs() {
 		return false
 	}
 

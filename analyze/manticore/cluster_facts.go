@@ -55,7 +55,8 @@ func (g *group) lagByTID(m *member) string {
 	ahead, isAheadKnown := best.sum()
 	own, isOwnKnown := m.sum()
 	isComparable := isAheadKnown && isOwnKnown && !hasReplacedTable(m, best)
-	if !isComparable || own >= ahead || g.position(m).Index < g.position(best).Index {
+	isShownBySeqno := g.position(m).Bound != analyze.None && g.position(m).Index < g.position(best).Index
+	if !isComparable || own >= ahead || isShownBySeqno {
 		return ""
 	}
 	return prose.Count(ahead-own, "transaction") + " behind (by its tables)"

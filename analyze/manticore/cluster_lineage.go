@@ -330,9 +330,9 @@ func (g *group) surviving() (out survivors, ok bool) {
 		return out, false
 	}
 	w := g.maxima[0]
-	seqno, proven, _ := g.seqno(w)
+	seqno, hasSeqno := g.reachedSeqno(w)
 	sum, known := w.sum()
-	if !proven || !known {
+	if !hasSeqno || !known {
 		return out, false
 	}
 	for _, m := range g.maxima { // equal tables also hold the UPDATEs that changed nothing

@@ -20,6 +20,9 @@ type proof struct {
 	Voters []string // members whose files show K
 	Votes  []vote   // all that was seen
 
+	// IsEstimate replaces OK if only caches that may have lost their end show K. The real difference may then be larger.
+	IsEstimate bool
+
 	EmptyUpdates map[*member]int64 // those that matched nothing, after the position of the voters
 }
 
@@ -31,6 +34,12 @@ type vote struct {
 	Source   string // what the report calls it
 	Received bool   // counts write sets that were received, applied or not
 }
+
+func (v vote) mayLag() bool { return v.Received && v.Member.mayHaveLostCacheEnd() }
+
+// mayHaveLostCacheEnd reports whether the host may have lost power under its server. The cache is a mapped file that no commit syncs, so it
+// can then end long before the binlogs. Nodes that were idle together lose the same write sets (measured with 29.2.2).
+func (m *member) mayHaveLostCacheEnd() bool { return !m.clean() && !m.isUp() && m.Memory == nil }
 
 // sum is the number of transactions in the member's replicated tables.
 func (m *member) sum() (sum int64, ok bool) {
@@ -101,7 +110,7 @@ func (c *comparison) votes(m *member) []vote {
 // proveSeqnos looks for the smallest difference that at least two members with the
 // same list of tables show, and no other member a smaller one. Records that
 // are lost, and write sets that were received and never applied, only make it
-// larger.
+// larger. A cache that has lost its end makes it smaller, so such caches can only confirm another source.
 func (c *comparison) proveSeqnos(members, maxima []*member) proof {
 	var p proof
 	shape := maxima[0].shape()
@@ -123,6 +132,11 @@ func (c *comparison) proveSeqnos(members, maxima []*member) proof {
 			// files are not seen: it does not count if the same member has
 			// another source for the number.
 			p.OK = !slices.ContainsFunc(smaller, func(name string) bool { return !slices.Contains(values[k], name) })
+			firm := lists.Where(p.Votes, func(v vote) bool { return !v.mayLag() })
+			if !slices.ContainsFunc(firm, func(v vote) bool { return v.K == k }) {
+				p.OK, p.IsEstimate = false, p.OK && len(firm) == 0
+			}
+
 			if p.OK {
 				p.discountEmptyUpdates()
 			}
@@ -138,7 +152,18 @@ func (c *comparison) proveSeqnos(members, maxima []*member) proof {
 // write sets up to it, which is certain with one table, or if nothing is
 // missing.
 func (k *ranking) seqno(m *member) (seqno int64, proven, writable bool) {
+	return k.seqnoBy(k.seqnos, m)
+}
+
+// reachedSeqno is seqno for comparisons with caches, and also accepts an estimate. One that is too low only makes them report too much.
+func (k *ranking) reachedSeqno(m *member) (seqno int64, ok bool) {
 	p := k.seqnos
+	p.OK = p.OK || p.IsEstimate
+	seqno, ok, _ = k.seqnoBy(p, m)
+	return seqno, ok
+}
+
+func (k *ranking) seqnoBy(p proof, m *member) (seqno int64, proven, writable bool) {
 	sum, ok := m.sum()
 	same := len(k.maxima) > 0 && m.shape() != "" && m.shape() == k.maxima[0].shape()
 	if !p.OK || !ok || !same || m.lacksLog() {
@@ -184,6 +209,7 @@ func (g *group) position(m *member) analyze.Position {
 		p.Index, p.Bound = uint64(max(seqno, 0)), analyze.Exact
 	case m.clean():
 		p.Index, p.Bound = uint64(m.State.Seqno), analyze.Exact
+	case !m.isUp() && m.Host.Conf != nil && m.Host.binlogFlush() == "0": // shared memory counts commits that no binlog has
 	case m.Memory != nil && m.Memory.UUID == m.UUID && m.Memory.Seqno >= 0:
 		p.Index, p.Bound = uint64(m.Memory.Seqno), analyze.Exact
 	}

@@ -37,6 +37,10 @@ type LostCluster struct {
 	HasRival bool
 	// Descent is set if the history of one host began on tables of the other's.
 	Descent *Descent
+	// Overwritten is set if an SST has taken further transactions from the host, and left their binlogs.
+	Overwritten *Overwritten
+	// OtherHistory has, by the path of a binlog, the tables whose records there belong to another history with the same TIDs.
+	OtherHistory map[string][]string
 }
 
 // A LostTable is a range of TIDs of one table.
@@ -109,6 +113,7 @@ func (s seat) lostTo(other *member) LostCluster {
 	if other == nil {
 		return c
 	}
+	c.Overwritten, c.OtherHistory = s.g.staleWrites(m, other), m.Host.loggedTables(true)
 	for _, name := range m.Tables {
 		if t := m.Host.Tables[name]; t != nil && t.counted() && s.firstLacking(other, name) <= t.Whole {
 			c.Tables = append(c.Tables, LostTable{name, t.Meta.File, uint64(s.firstLacking(other, name)), uint64(t.Whole)})
@@ -125,6 +130,9 @@ func (s seat) lostTo(other *member) LostCluster {
 		if c.Unapplied != nil && c.Unapplied.First > own.first {
 			c.Suffix.Last = min(own.last, c.Unapplied.First-1)
 		}
+		if m.mayHaveLostCacheEnd() && m.UUID == other.UUID { // the TIDs show how far the history goes on behind it
+			c.Suffix.Last += max(0, s.g.leadInTIDs(m, other)-m.applied(own.first, own.last))
+		}
 	}
 	if m.UUID != other.UUID && (c.OpenStart || s.g.relate(m, other).Foreign) {
 		c.widenToCache(m)
@@ -133,6 +141,14 @@ func (s seat) lostTo(other *member) LostCluster {
 		c.Descent = s.g.descent(m, other)
 	}
 	return c
+}
+
+// leadInTIDs counts the transactions that the tables of m have and those of another member of its history lack.
+func (g *group) leadInTIDs(m, other *member) (count int64) {
+	for _, name := range m.Tables {
+		count += max(0, m.Host.held(name)-g.alone(m, other, name)+1)
+	}
+	return count
 }
 
 // widenToCache selects all write sets since the member's last ALTER CLUSTER. The seqnos of two state UUIDs do

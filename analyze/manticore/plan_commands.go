@@ -144,7 +144,10 @@ func (r *procedure) forget(d *directory, on *recovery.Host) []recovery.Action {
 		if m == nil || m.Entry == nil {
 			return false
 		}
-		return !d.baseRuns && !m.clean() && !g.remembers(m) || d.needsReset(g, m)
+		if d.baseRuns { // the host may have the file although the copy does not
+			return m.mayLackLastCommits() || d.needsReset(g, m)
+		}
+		return !m.clean() && !g.remembers(m) || d.needsReset(g, m)
 	})
 	if on.Bare() || !stale { // it goes with the container
 		return nil

@@ -342,6 +342,9 @@ func (d *directory) state(g *group, m *member) {
 	}
 	if d.needsReset(g, m) {
 		d.reset(g, m)
+		if d.baseRuns && g.mayOverstatePosition(m) {
+			d.warnings = append(d.warnings, "The tables of "+m.name()+" may end before the position that it has recorded. An IST would skip the difference.")
+		}
 		return
 	}
 	if d.baseRuns {
@@ -386,8 +389,8 @@ func (d *directory) state(g *group, m *member) {
 		because = "joins by SST: the tables of this directory do not prove a seqno"
 	}
 	if provider.IsEditable(m.State) && m.State.UUID == s.UUID {
-		d.edits[name] = []recovery.Action{do.Edit{Lines: g.stateLines(m, w, s), Guards: m.stateGuards(), Why: "write the position recovered from " +
-			"the tables, and allow the bootstrap on one node only"}.On(nil)}
+		why := prose.If(s.Seqno >= 0, "write the position recovered from the tables, and ") + "allow the bootstrap on one node only"
+		d.edits[name] = []recovery.Action{do.Edit{Lines: g.stateLines(m, w, s), Guards: m.stateGuards(), Why: why}.On(nil)}
 	}
 	d.add(analyze.Step{Op: analyze.Write, File: name, Because: because, Parts: []analyze.Part{{Data: s.Encode()}}})
 }

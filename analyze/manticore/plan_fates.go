@@ -15,6 +15,7 @@ import (
 // directories that the plan writes, running the hosts that it leaves alone.
 func draftFates(g *group, base *member, dirs []*directory, running []*host) plan.Draft {
 	d := plan.Draft{Base: base.name(), Problems: g.allProblems(), Restores: rewritten, Premises: g.premises(base)}
+	d.Uncounted = staleLogSaves(g, base)
 	if base.zeroed() {
 		d.Doubts = append(d.Doubts, base.name()+" may have been inconsistent, or in the middle of a schema change")
 	}
@@ -22,7 +23,9 @@ func draftFates(g *group, base *member, dirs []*directory, running []*host) plan
 	if isCached = isCached && cached.member != base; isCached {
 		d.Losses = []analyze.Loss{{
 			Node: cached.member.name(), Entries: cached.count(), From: uint64(cached.first), To: uint64(cached.last),
-			Text: prose.Range("write set", cached.first, cached.last) + ", which only its galera.cache contains", Select: analyze.SelectSalvage,
+			Text: prose.Range("write set", cached.first, cached.last) + ", which only its galera.cache " +
+				prose.Either(g.seqnos.IsEstimate, "is known to contain", "contains"),
+			Select: analyze.SelectSalvage,
 		}}
 	}
 	d.Nodes = []plan.Node{{Name: base.name(), Fate: analyze.FateKept}}

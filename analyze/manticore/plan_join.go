@@ -112,6 +112,10 @@ func draftJoin(g *group, bases begin, neighbours []*group, force bool) (plan.Dra
 	kept := lists.Map(g.componentOf(bases[g]).members, func(m *member) *analyze.Node { return m.Host.Node })
 	d.Never = []analyze.Command{plan.NeverStop(kept, "start any node with --new-cluster")}
 	d.Warnings = append(d.Warnings, stopWarnings(g, dirs)...)
+	if m := r.nextStaleNode(g); m != nil {
+		r.askToStopForReset(g, m)
+		return d, d.IsFeasible() && !force
+	}
 	if r.isIdle() {
 		d.Actions = nil
 		d.Title.Suffix = ""

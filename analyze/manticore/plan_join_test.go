@@ -103,3 +103,38 @@ func TestRebootedJoinerDropsItsRAMChunk(t *testing.T) {
 		assert.Equal(t, want == analyze.FateReset, movesOut, "the table's directory keeps no leftover")
 	}
 }
+
+func TestJoinerStartsFromWhatItsTablesHold(t *testing.T) {
+	unflushed := func(n *node) { n.conf = "binlog_flush = 0" }
+	ahead := func(n *node) { n.clusters[0].memory += 5 }
+	uncopied := func(n *node) { n.clusters[0].memory = 0 }
+	for name, c := range map[string]struct {
+		changes          []func(*node)
+		running          string
+		isReset, forgets bool
+	}{
+		"each commit is written":             {nil, "n1 n2", false, false},
+		"a clean stop has flushed":           {[]func(*node){unflushed, clean}, "n1 n2", false, false},
+		"commits may be unwritten":           {[]func(*node){unflushed}, "n1 n2", true, true},
+		"shared memory was not copied":       {[]func(*node){unflushed, uncopied}, "n1 n2", false, true},
+		"shared memory is ahead":             {[]func(*node){ahead}, "n1 n2", true, true},
+		"grastate.dat is ahead":              {[]func(*node){ahead, clean}, "n1 n2", true, true},
+		"a single peer shows the difference": {[]func(*node){ahead, clean}, "n1", true, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			hosts := three(inView(1, 30, 1, 2), inView(2, 30, 1, 2), posts(3, 9, func(n *node) {
+				for _, change := range c.changes {
+					change(n)
+				}
+			}))
+			if c.running == "n1" {
+				hosts["n1"] = inView(1, 30, 1)
+				delete(hosts, "n2")
+			}
+
+			p := run(t, hosts, analyze.Options{Running: strings.Fields(c.running)})[0].Plans[0]
+			assert.Equal(t, c.isReset, p.FateOf("n3") == analyze.FateReset)
+			assert.Equal(t, c.forgets, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return strings.Contains(c.Run, memory) }))
+		})
+	}
+}

@@ -44,12 +44,33 @@ func (d *directory) needsReset(g *group, m *member) bool {
 	case len(g.branches) > 1 && !g.isPrefix(m, base):
 		return true
 	case d.baseRuns: // an IST would trust a position that its tables may not have
-		return m.Problems.Has(replacedByTransfer) || m.Host.Replay.Outcome != analyze.Clean
+		return m.Problems.Has(replacedByTransfer) || m.Host.Replay.Outcome != analyze.Clean || g.mayOverstatePosition(m)
 	}
 	own, isProven, _ := g.seqno(m)
 	start, _, isWritten := g.seqno(base)
 	misleads := own > start || own == start && g.relate(m, base).Order != 0
 	return isProven && isWritten && misleads
+}
+
+// mayOverstatePosition reports whether a joiner has recorded a position that its tables may not reach. An IST would skip the
+// difference, and leave it synced without those documents (measured with 29.2.2).
+func (g *group) mayOverstatePosition(m *member) bool {
+	// While clients write, the running nodes prove no seqno, so this cannot depend on a visible gap.
+	if g.ahead(m) > 0 || m.Memory != nil && m.mayLackLastCommits() {
+		return true
+	}
+
+	// A single running peer is too few for an accusation, but enough to prefer a full copy.
+	return slices.ContainsFunc(g.seqnos.Votes, func(own vote) bool {
+		holdsMore := func(peer vote) bool { return peer.Member.isUp() && peer.K < own.K }
+		return own.Member == m && !own.Received && slices.ContainsFunc(g.seqnos.Votes, holdsMore)
+	})
+}
+
+// mayLackLastCommits reports whether a start may not replay all that a crashed server had committed. Shared memory gets each
+// seqno at once (src/replication/cluster_binlog.cpp WriteSeqno), whatever becomes of the binlog record.
+func (m *member) mayLackLastCommits() bool {
+	return !m.clean() && (!m.writesEachCommit() || m.lacksLog() || !m.Host.hasWholeLogs())
 }
 
 // mayKeepStaleRAM reports whether an SST could leave old documents on a member. It replaces only the files that the
@@ -60,8 +81,9 @@ func (d *directory) mayKeepStaleRAM(g *group, m *member) bool {
 	own, _, hasOwn := g.seqno(m)
 	start, _, hasStart := g.seqno(base)
 	isLevel := hasOwn && hasStart && own == start && m.UUID == base.UUID
-	knowsSeqno := !d.baseRuns || m.clean() || g.remembers(m) // only a bootstrap writes it into grastate.dat
-	if isLevel && knowsSeqno {                               // it needs no transfer
+	keepsMemory := g.remembers(m) && len(m.Host.Parts) == 1 // the reset of another cluster removes the file that they share
+	knowsSeqno := !d.baseRuns || m.clean() || keepsMemory   // only a bootstrap writes it into grastate.dat
+	if isLevel && knowsSeqno {                              // it needs no transfer
 		return false
 	}
 	donors := lists.Where(g.counted(), func(o *member) bool {

@@ -58,7 +58,16 @@ func WriteDocuments(ctx context.Context, dir string, x, y *analyze.Node) (_ *Lis
 		w.listing.NotIn = y.Name
 		kept, _ = family.LostOf(y, x)
 	}
+	isInStep := false
 	for _, c := range lost.Clusters {
+		if c.Overwritten != nil && c.Overwritten.IsInStep { // any other difference is only that between the times of the copies
+			c.Tables, c.Suffix = nil, nil
+			isInStep = len(lost.Clusters) == 1
+		}
+		if err := w.writeOverwritten(ctx, c.Overwritten); err != nil {
+			return nil, err
+		}
+
 		var rival *searchSide
 		if i := slices.IndexFunc(kept.Clusters, func(k family.LostCluster) bool { return k.Name == c.Name }); i >= 0 && c.HasRival {
 			rival = newSearchSide(y, kept, kept.Clusters[i])
@@ -68,7 +77,7 @@ func WriteDocuments(ctx context.Context, dir string, x, y *analyze.Node) (_ *Lis
 		}
 	}
 
-	if y != nil && x.Running {
+	if y != nil && x.Running && !isInStep {
 		w.listing.add("%s was running, so what it committed after its copy is not saved. Move its clients away, and collect again.", x.Name)
 	}
 	if y != nil && y.Running {
@@ -77,6 +86,17 @@ func WriteDocuments(ctx context.Context, dir string, x, y *analyze.Node) (_ *Lis
 	}
 	w.summarize(y != nil && y.Running)
 	return w.listing, nil
+}
+
+// writeOverwritten saves the transactions of stale binlogs, if there are any. They are older than all others of the host.
+func (w *documentWriter) writeOverwritten(ctx context.Context, o *family.Overwritten) error {
+	if o == nil {
+		return nil
+	}
+	w.listing.add("An SST has replaced the tables of %s. Its earlier transactions come from the binlogs that remained.", w.listing.Node)
+
+	side := func(b family.Branch) *searchSide { return newSearchSide(b.Node, b.Files, b.Files.Clusters[0]) }
+	return w.writeCluster(ctx, side(o.Before), side(o.Since))
 }
 
 // writeCluster saves one side of a cluster. rival is nil if the kept host has no transactions of its own.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	node "github.com/lastwrite/lastwrite/analyze/galera"
@@ -121,7 +122,11 @@ func (s *searchSide) readLogs(ctx context.Context, visit func(*searchTransaction
 	gap := func(table string, first, last uint64) {
 		gaps = append(gaps, fmt.Sprintf("%s of %s: not in a readable binary log", prose.Range("TID", first, last), table))
 	}
+	var otherHistory []string // the tables to skip in the current file
 	decode := func(record *manticore.Transaction) error {
+		if slices.Contains(otherHistory, record.Table) {
+			return context.Cause(ctx)
+		}
 		r := remaining[record.Table]
 		if r == nil || record.TID < r.First || record.TID > r.Last { // the server skips a repeated TID too
 			return context.Cause(ctx)
@@ -139,6 +144,7 @@ func (s *searchSide) readLogs(ctx context.Context, visit func(*searchTransaction
 		if len(remaining) == 0 {
 			break
 		}
+		otherHistory = s.OtherHistory[l.Path]
 		f, err := s.host.FS.Open(l.Path)
 		if errors.Is(err, fs.ErrNotExist) { // a flush of a running server has deleted it; its TIDs are a gap
 			continue

@@ -100,6 +100,7 @@ var pastHarms = []harm{
 		replaces("node3"), alwaysStops("node3"),
 	}},
 	{"harms/manticore/closed-node-restarted-after-a-power-cut", "", checks{admitsEarlierLoss}},
+	{"harms/manticore/killed-joiner-keeps-its-position", "", checks{replaces("idx1"), runs("idx1", `rm -f /dev/shm/mcrpl_`), keepsServing("idx2", "idx3")}},
 	{"harms/manticore/newest-node-overwritten-after-a-clean-stop", "", checks{admitsEarlierLoss, finds("LWM063")}},
 	{"harms/manticore/overwritten-without-an-sst-line", "", checks{admitsEarlierLoss, finds("LWM063")}},
 	{"harms/manticore/ram-chunk-of-the-newest-node-is-gone", "", checks{continuesFrom("n1"), admitsLoss}},
@@ -110,6 +111,7 @@ var pastHarms = []harm{
 	{"harms/manticore/table-list-empty-after-a-power-cut", "", checks{
 		repairedFile("search1", "manticore.json", `(?s)"a".*"b"`), neverRuns(anyNode, `IMPORT TABLE`),
 	}},
+	{"harms/manticore/two-lagging-caches-prove-a-seqno", "", checks{continuesFrom("idx2"), neverWritesSeqno("idx2", 47), neverWritesSeqno("idx3", 47)}},
 	{"harms/manticore/two-serve-one-down", "--running node1 --running node2", checks{keepsServing("node1", "node2")}},
 
 	{"harms/wesql/one-left-still-replaying", "--lost 127.0.0.1:23102 --lost 127.0.0.1:23103", checks{
