@@ -30,6 +30,10 @@ func checkOptionFiles(_ *comparison, m *model) (found check.Problems) {
 		found = append(found, m.optionProblem(d.Span, d.Got, recovery.ExplainDefaults(d.File, d.Got, recovery.BadDefaults)).FixedBy(m.corrected()...))
 	}
 	for _, d := range m.Layout.Damage {
+		if path.Base(d.File) == serverstart.PersistedFile {
+			found = append(found, m.optionProblem(d.Span, d.Got, d.File+" cannot be parsed, so the settings of SET PERSIST are unknown. "+
+				"Correct or remove that file before any start.").LossUnknown("the flush settings of "+m.name()+" are unknown"))
+		}
 		if d.Field == optionfile.FieldLineEnds {
 			found = append(found, m.optionProblem(d.Span, d.Got, fmt.Sprintf("The lines of %s end in carriage returns alone, so neither the server "+
 				"nor lastwrite sees its options. Convert them to line feeds, and analyze again.", d.File)).

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
@@ -46,7 +47,8 @@ func (m *model) applyContainerStart() {
 }
 
 func override[T any](option *optionfile.Value[T], with optionfile.Value[T]) {
-	if with.Set {
+	isPersisted := path.Base(option.At.File) == serverstart.PersistedFile // that outranks the command line
+	if with.Set && !isPersisted {
 		*option = with
 	}
 }

@@ -6,9 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 )
 
 func (m *model) host() *recovery.Host {
@@ -32,9 +33,11 @@ func (m *model) host() *recovery.Host {
 		h.SetData(dir)
 	} else if dir := m.Node.Observed.HostPath; dir != "" && h.IsPackaged() && !ondisk.AsideName.MatchString(path.Base(dir)) {
 		h.SetData(dir)
+	} else if h.IsPackaged() && m.usesNewDefaultDirectory() {
+		h.SetData(serverstart.MariaDBDataDir)
 	}
 	if h.IsPackaged() || h.Kind.HasAgent() {
-		h.SetServerArguments(lists.Where(m.Layout.Arguments, func(word string) bool { return !strings.HasPrefix(word, "--datadir=") }))
+		h.SetServerArguments(m.Layout.Arguments)
 	}
 	if !h.ServerPaths() && h.Mounted() && m.Data != "." && !strings.HasPrefix(m.Data, "var/lib/") {
 		h.Data = path.Join(h.Data, m.Data) // the volume has other things too
@@ -57,6 +60,12 @@ func (m *model) host() *recovery.Host {
 		h.Service.Client = "mysql"
 	}
 	return h
+}
+
+// usesNewDefaultDirectory also goes by the path of the copy, which is all that a bare directory or an older bundle has.
+func (m *model) usesNewDefaultDirectory() bool {
+	copied := analyze.OriginalPath(path.Join("/", strings.ReplaceAll(m.Node.Path, `\`, "/"), m.Data))
+	return m.Layout.HostData() == serverstart.MariaDBDataDir || strings.HasSuffix(copied, serverstart.MariaDBDataDir)
 }
 
 // isPercona5 reports whether the server is Percona XtraDB Cluster 5.x, whose tables have .frm files.

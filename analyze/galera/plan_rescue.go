@@ -85,7 +85,7 @@ func salvageActions(m *model) []recovery.Action {
 	}
 	return append(out,
 		run("copy the entire data directory. Never work on the original", copies),
-		run("start a temporary server on the copy; "+lowest, server.Between("", " &")),
+		run("start a temporary server on the copy; "+lowest, shell.Via(shell.FindServers, server).Between("", " &")),
 		run("dump the data. If the dump fails, dump table by table", shell.And(ping, dump.With(to))))
 }
 

@@ -50,5 +50,5 @@ func TestTheDirectoryOfTheStepOverridesThatOfTheUnit(t *testing.T) {
 	h.SetData("/srv/my data")
 	h.SetServerArguments([]string{"--defaults-file=/etc/db.cnf", "--datadir=/old", "--log-bin=/logs/$x"})
 
-	assert.Contains(t, h.RecoveryCommand().Line(), `) --defaults-file=/etc/db.cnf --datadir=/old '--log-bin=/logs/$x' --datadir='/srv/my data' `)
+	assert.Contains(t, h.RecoveryCommand().Line(), `) --defaults-file=/etc/db.cnf '--log-bin=/logs/$x' --datadir='/srv/my data' `)
 }

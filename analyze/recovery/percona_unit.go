@@ -1,11 +1,17 @@
 package recovery
 
 import (
+	"regexp"
+	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
+
+// bootstrapUnit runs the server of the Percona node that has formed the cluster, in the place of mysql.service.
+const bootstrapUnit = "mysql@bootstrap"
 
 // SetUptime has no effect.
 //
@@ -22,11 +28,38 @@ func (h *Host) afterBootRefusal(op Op, lines []command) []command {
 		return lines
 	}
 
-	unit := prose.Either(op == Bootstrap, "mysql@bootstrap", h.Service.Unit)
+	unit := prose.Either(op == Bootstrap, bootstrapUnit, h.Service.Unit)
 	wait := shell.Loop(shell.Cmd("for i in $(seq 20)"), shell.Seq(
 		shell.Cmd("systemctl cat "+unit+" 2>&1 | grep -q '^Exec.*check-grastate' || break"),
 		shell.Cmd("mysql-systemd check-grastate && break"),
 		shell.Cmd("echo 'Waiting until the host has been up for five minutes.'"),
 		shell.Cmd("sleep 15")))
-	return only(shell.And(wait, allOf(lines)))
+	start := allOf(lines)
+	if op == Bootstrap {
+		start = guarded(start, h.requireBootstrapArguments()...)
+	}
+	return only(shell.And(wait, start))
+}
+
+// requireBootstrapArguments lets Percona's bootstrap run only on the files of the ordinary unit. mysql@bootstrap gets no drop-in of
+// mysql.service: it has a command of its own, with EXTRA_ARGS (percona/percona-xtradb-cluster build-ps/debian/extra/mysql@.service).
+func (h *Host) requireBootstrapArguments() (refusals []refusal) {
+	if h.unitArguments == nil || !strings.Contains(h.Service.Sockets, bootstrapUnit) {
+		return nil
+	}
+
+	definition := shell.Cmd("{ systemctl cat " + bootstrapUnit + "; cat /etc/*/mysql.bootstrap; }")
+	for _, word := range *h.unitArguments {
+		if !serverstart.ParseCommand([]string{word}).RedirectsRecovery() {
+			continue
+		}
+
+		hasWord := shell.Cmd(Line("grep -qE %s", "^[^#]*"+regexp.QuoteMeta(word)+`/?([^[:alnum:]_./-]|$)`))
+		refusals = append(refusals, refusal{
+			when: negated(shell.Pipe(definition, hasWord)),
+			message: "STOP: mysql@bootstrap would open other files than mysql.service. Put " + printable(word) + " first in EXTRA_ARGS. " +
+				"That is in mysql.bootstrap, in /etc/default or /etc/sysconfig. Then repeat this step.",
+		})
+	}
+	return refusals
 }

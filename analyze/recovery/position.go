@@ -58,10 +58,10 @@ func (h *Host) RecoveryCommand() shell.Code {
 
 // serverRecovery needs a shell of its own, because it sets variables. It takes the options that have to come first.
 //
-// After a plain su, Debian's PATH lacks /usr/sbin. Newer packages of MariaDB have no program named mysqld. The server would bind its
+// Newer packages of MariaDB have no program named mysqld. The server would bind its
 // socket, whose directory can be missing after a boot, and resolve its bind-address (measured with MariaDB 10.5, 10.11 and 11.8).
 func serverRecovery(variables string, options ...string) shell.Code {
-	program := strings.TrimSpace("PATH=$PATH:/usr/sbin:/usr/libexec "+variables) + "; $(command -v mariadbd || echo mysqld)"
+	program := strings.TrimSpace(shell.FindServers+" "+variables) + "; $(command -v mariadbd || echo mysqld)"
 	own := []string{"--user=mysql --wsrep-recover", "--skip-log-error", "--skip-networking --socket= 2>&1"}
 	return shell.Filled(slices.Concat([]string{program}, options, own)...)
 }
@@ -73,7 +73,8 @@ func (h *Host) serverRecovery(own string) shell.Code {
 	if h.runsInImage() {
 		variables, options = splitOptions, []string{"$OPTIONS"}
 	} else if h.unitArguments != nil {
-		options = lists.Map(*h.unitArguments, quoteOption)
+		isKept := func(word string) bool { return !strings.HasPrefix(word, "--datadir=") } // the step names its own
+		options = lists.Map(lists.Where(*h.unitArguments, isKept), quoteOption)
 	}
 
 	options = append(options, own)

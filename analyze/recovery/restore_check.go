@@ -47,12 +47,12 @@ func (r *restoreRun) checkHost(h restoreHost) Action {
 		guards = append(guards, demand("the volume does not exist", commandf(`DATA=%s && [ -d "$DATA" ]`, h.Data)))
 		record = recordData(`$(stat -Lc %u:%g "$DATA")`)
 	} else {
+		enter.code = shell.AndFilled(shell.Cmd(shell.FindServers), enter.code)
 		guards = append([]Guard{enter, r.requireRelease(server, shell.Cmd(server+" --version"))}, r.requireOptions(h)...)
 		record = recordPaths(h)
 	}
 
-	hasSpace := commandf(`[ "$(df -Pk "$DATA" | awk 'NR == 2 { print $4 }')" -gt %d ]`, r.Bytes>>10)
-	guards = append(guards, demand("the data directory needs "+prose.Size(r.Bytes)+" of free space", hasSpace))
+	guards = append(guards, r.requireSpace())
 	if r.Set.ListsDatabases {
 		guards = append(guards, r.requireNoOtherDatabase())
 	}
@@ -62,6 +62,11 @@ func (r *restoreRun) checkHost(h restoreHost) Action {
 	a.Why = prose.Either(r.Host.Standalone, "the old server keeps running", "the old servers keep running")
 	a.IsHarmless = true
 	return a
+}
+
+func (r *restoreRun) requireSpace() Guard {
+	hasSpace := commandf(`[ "$(df -Pk "$DATA" | awk 'NR == 2 { print $4 }')" -gt %d ]`, r.Bytes>>10)
+	return demand("the data directory needs "+prose.Size(r.Bytes)+" of free space", hasSpace)
 }
 
 // requireRelease takes the command that prints the version of the server.
@@ -77,13 +82,15 @@ func (r *restoreRun) requireRelease(server string, version shell.Code) Guard {
 // What an interrupted restore has left in the data directory is not the host's own.
 func (r *restoreRun) requireNoOtherDatabase() Guard {
 	names := slices.Concat([]string{"mysql", "sys", "performance_schema"}, lists.Map(r.Set.Databases, frm.FileName))
-	words := slices.Concat([]string{`printf '%s\n'`}, lists.Map(names, Quote), []string{`"${DISCARD:-}"`})
-	known := shell.Capture("known", shell.Pipe(shell.Filled(words...), shell.Cmd(`tr , '\n'`)))
+	words := slices.Concat([]string{`printf %s,`}, lists.Map(names, Quote), []string{`"${DISCARD:-}"`})
+	known := shell.Capture("others='' known", shell.Filled(words...))
 
-	tables := shell.Cmd(`find -L "$DATA" -mindepth 2 -maxdepth 2`, `\( -name '*.frm' -o -name '*.ibd' -o -name '*.sdi' \)`)
-	others := shell.Pipe(tables, shell.Cmd(`awk -F / '{ print $(NF - 1) }' | sort -u | grep -vxF -e "$known"`))
+	// The shell lists the tables itself: a program that fails would find none.
+	findOthers := shell.Loop(shell.Cmd(`for f in "$DATA"/*/*.frm "$DATA"/*/*.ibd "$DATA"/*/*.sdi`), shell.Seq(
+		shell.Cmd(`db=${f%/*} && db=${db##*/}`),
+		shell.Cmd(`case ,$known$others in *,"$db",*) ;; *) [ ! -e "$f" ] || others=$others$db, ;; esac`)))
 	return demand("the restore would remove the databases above. If that is intended, set DISCARD=NAME,... or give the script --discard NAME,...",
-		known, shell.Or(shell.Cmd("[ -e "+unfinishedWord+" ]"), others.Between("! ", "")))
+		known, findOthers, shell.Or(shell.Cmd("[ -e "+unfinishedWord+" ]"), shell.Cmd(`[ -z "$others" ]`), shell.Cmd(`! echo "${others%,}"`)))
 }
 
 // recordData writes the variables of every host. OLD takes the old files that are outside the data directory.
@@ -97,17 +104,18 @@ func (r *restoreRun) printOptions() string {
 
 // requireOptions reads the option files, and sets $DATA.
 func (r *restoreRun) requireOptions(h restoreHost) []Guard {
-	guards := []Guard{demand("the option files cannot be read", shell.Cmd("options=$("+r.printOptions()+")"),
-		shell.Cmd(`option() { echo "$options" | sed -n "s/^--\(loose.\)*$1=//p" | tail -n 1 | grep .; }`))}
+	guards := []Guard{demand("the option files cannot be read", shell.Cmd("options=$("+r.printOptions()+" && echo --read=all)"),
+		shell.Cmd(`option() { echo "$options" | sed -n "s/^--\(loose.\)*$1=//p" | tail -n 1 | grep .; }`), shell.Cmd(`[ "$(option read)" = all ]`))}
 	if r.Host.Standalone {
 		guards = append(guards, demand("this host has wsrep_on, and the backup is of a standalone server", shell.Cmd("! option wsrep.on | grep -iE 'on|1|true'")))
 	}
 
-	findData := commandf(`DATA=$(option datadir || echo %s) && mkdir -p "$DATA"`, h.usualData)
+	guards = append(guards, r.requireDataDirectory(h)...)
+	createData := shell.Cmd(`mkdir -p "$DATA"`)
 	if h.isLinked() {
-		guards = append(guards, demand("the data directory cannot be created", findData, shell.Cmd(`ln -sfn "$DATA" `+dataLink)))
+		guards = append(guards, demand("the data directory cannot be created", createData, shell.Cmd(`ln -sfn "$DATA" `+dataLink)))
 	} else {
-		guards = append(guards, demand("the options name another data directory than the analyzed one", findData, commandf(`[ "$DATA" -ef %s ]`, h.Data)))
+		guards = append(guards, demand("the server has another data directory than the analyzed one", createData, commandf(`[ "$DATA" -ef %s ]`, h.Data)))
 	}
 	return append(guards, demand("the file of the encryption keys is missing", shell.Cmd(`option file.key.management.filename | (cd "$DATA" && xargs -r ls -L)`)))
 }
@@ -122,5 +130,5 @@ func recordPaths(h restoreHost) shell.Code {
 	record := shell.Cmd(`v=$(option "${o#*=}"); case $v in /*) ;; *) v=$DATA/$v;; esac; echo "${o%=*}='$v'"`)
 	const perLine = 2
 	head := shell.Cmd("for o in "+strings.Join(pairs[:perLine], " "), strings.Join(pairs[perLine:2*perLine], " "), strings.Join(pairs[2*perLine:], " "))
-	return shell.And(recordData(h.Service.Owner), shell.Loop(head, record).Between("", " >> paths"))
+	return shell.And(recordData(h.Service.Owner), commandf("echo %s >> paths", shell.FindServers), shell.Loop(head, record).Between("", " >> paths"))
 }

@@ -113,6 +113,22 @@ func TestRestorePreparesNoWorldWritableCopy(t *testing.T) {
 	assert.True(t, holds(`[ "$(stat -c %a 'a backup/ibdata1')" = 777 ]`), "the backup itself is unchanged")
 }
 
+const servesUntilStop = `program systemctl "[ \$1 != stop ] || touch $PWD/stopped; [ -e $PWD/stopped ] && echo ActiveState=inactive || echo ActiveState=active"
+`
+
+func TestRestoreFindsADirectoryThatNoOptionFileNames(t *testing.T) {
+	const moved = "mv live moved; program mariadb \"echo $PWD/moved/\"\n"
+	for source, change := range map[string]string{
+		"the running server": servesUntilStop,
+		"the unit":           `program systemctl "echo ActiveState=inactive; echo Environment=MYSQLD_OPTS=--datadir=$PWD/moved"`,
+		"the program":        `echo "echo 'datadir     $PWD/moved/'" >> bin/mariadbd`,
+	} {
+		isConfirmed, holds := pasteRestore(t, []string{"sh"}, moved+change)
+		assert.True(t, isConfirmed, source)
+		assert.True(t, holds("grep new moved/ibdata1 && grep old moved.before-recovery/ibdata1 && [ ! -e live ]"), source)
+	}
+}
+
 func TestRestoreFailsBeforeTheStop(t *testing.T) {
 	for name, change := range map[string]string{
 		"a newer backup":   "echo 'to_lsn = 50' > 'a backup/xtrabackup_checkpoints'",
@@ -125,6 +141,8 @@ func TestRestoreFailsBeforeTheStop(t *testing.T) {
 		"no key file":      "echo --file-key-management-filename=keys >> options",
 		"no key plugin":    "echo plugin_load=file_key_management > 'a backup/backup-my.cnf'",
 		"another database": "mkdir live/payroll && touch live/payroll/staff.frm",
+		"a denied login":   servesUntilStop + "program mariadb '! echo ERROR 1045: Access denied'",
+		"other data":       servesUntilStop + "echo --datadir=$PWD/logs >> options",
 		"a Galera node":    "echo --wsrep_on=ON >> options",
 	} {
 		t.Run(name, func(t *testing.T) {

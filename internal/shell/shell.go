@@ -11,6 +11,9 @@ import (
 // the operator after it, it then fits in 100 columns.
 const Width = 90
 
+// FindServers is the assignment that lets a shell find mariadbd and mysqld. After a plain su, Debian's PATH lacks /usr/sbin.
+const FindServers = "PATH=$PATH:/usr/sbin:/usr/libexec"
+
 // Code is a command, or a list of commands. The zero Code is empty, and lists skip it.
 type Code struct {
 	line, block string

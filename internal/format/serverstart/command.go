@@ -99,8 +99,10 @@ func (c Command) OptionFiles() (usual []string, named string) {
 }
 
 // Groups returns the groups that the server reads. Those with a suffix have no precedence: the order in the files decides.
-func (c Command) Groups(flavor optionfile.Flavor) optionfile.Groups {
-	groups := optionfile.ServerGroups(flavor, "")
+func (c Command) Groups(flavor optionfile.Flavor) optionfile.Groups { return c.groupsOf(flavor, "") }
+
+func (c Command) groupsOf(flavor optionfile.Flavor, release string) optionfile.Groups {
+	groups := optionfile.ServerGroups(flavor, release)
 	if suffix, _ := c.Value("defaults-group-suffix"); suffix != "" {
 		for _, name := range slices.Clone(groups.Names) {
 			groups.Names = append(groups.Names, name+suffix)

@@ -12,13 +12,13 @@ import (
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
 
-// DefaultDataDir is that of the packages.
-const DefaultDataDir = "/var/lib/mysql"
-
 // A Search says which server is meant.
 type Search struct {
 	Flavor optionfile.Flavor
 	Data   string // its data directory in the tree, which may have an option file; "" if it is not known
+
+	// Release selects groups such as [mariadb-10.11]. Without it, those of all releases count.
+	Release string
 
 	InContainer bool   // the units of the host do not start it
 	OptionFile  string // the one that its container gets from the host, if any
@@ -35,12 +35,14 @@ type Start struct {
 	// IsComplete says that all option files were read. Only then does an option that is not set have its default.
 	IsComplete bool
 
-	flavor optionfile.Flavor
+	flavor     optionfile.Flavor
+	release    string
+	defaultDir string
 }
 
 // Resolve reads the tree of a host, or as much of it as was copied.
 func Resolve(host fs.FS, search Search) Start {
-	s := Start{flavor: search.Flavor}
+	s := Start{flavor: search.Flavor, release: search.Release, defaultDir: defaultDataDir(host, search)}
 	resource, hasAgent := FindResource(host)
 	switch {
 	case search.InContainer || resource.InBundle:
@@ -56,6 +58,7 @@ func Resolve(host fs.FS, search Search) Start {
 		s.addAgentDefault(host)
 	}
 	s.Settings = append(s.Settings, s.Command.Settings()...)
+	s.readPersisted(host, search.Data)
 	return s
 }
 
@@ -69,13 +72,15 @@ func (s *Start) addAgentDefault(host fs.FS) {
 }
 
 // ServerSettings returns the settings of the groups that the server reads.
-func (s Start) ServerSettings() optionfile.Settings { return s.Settings.In(s.Command.Groups(s.flavor)) }
+func (s Start) ServerSettings() optionfile.Settings {
+	return s.Settings.In(s.Command.groupsOf(s.flavor, s.release))
+}
 
 // DataDir returns the absolute path of the data directory, and whether an option names it.
 func (s Start) DataDir() (dir string, isNamed bool) {
 	settings := s.ServerSettings()
 	named, _ := settings.Last("datadir")
-	if dir = cmp.Or(named.Value, DefaultDataDir); !path.IsAbs(dir) { // as mariadbd --help --verbose shows it
+	if dir = cmp.Or(named.Value, s.defaultDir); !path.IsAbs(dir) { // as mariadbd --help --verbose shows it
 		base, _ := settings.Last("basedir")
 		dir = path.Join("/", cmp.Or(base.Value, "/usr"), dir)
 	}
@@ -85,7 +90,7 @@ func (s Start) DataDir() (dir string, isNamed bool) {
 // FormerDataDirs returns the directories that the server would use without the option that names its own.
 func (s Start) FormerDataDirs() []string {
 	own, _ := s.DataDir()
-	return slices.DeleteFunc(append(dataDirs(s.ServerSettings()), DefaultDataDir), func(dir string) bool { return dir == own })
+	return slices.DeleteFunc(append(dataDirs(s.ServerSettings()), DefaultDataDirs()...), func(dir string) bool { return dir == own })
 }
 
 // OptionFilePatterns match the option files of the packages, and those that people put beside them.

@@ -22,6 +22,7 @@ type Place struct{ Dir, Family, Product string }
 // usualPlaces are those of the packages and snaps. Those without a family also exist on hosts that are in no cluster.
 var usualPlaces = []Place{
 	{Dir: "var/lib/mysql"},
+	{Dir: "var/lib/mariadb"},
 	{"var/lib/manticore", "manticore", "manticore"},
 	{"var/lib/wesql", "wesql", "wesql"},
 	{"var/lib/incus", "cowsql", "incus"},

@@ -64,7 +64,7 @@ func (l *Layout) OptionPlaces(fsys fs.FS) {
 
 // HostData is the data directory on the host.
 func (l *Layout) HostData() string {
-	return path.Clean(cmp.Or(l.Server.DataDir.V, serverstart.DefaultDataDir))
+	return path.Clean(cmp.Or(l.Server.DataDir.V, l.DefaultData, serverstart.DefaultDataDir))
 }
 
 // onHost is the absolute path of what an option or a link names.

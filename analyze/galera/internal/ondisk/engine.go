@@ -158,10 +158,13 @@ func (m *Directory) lastVersionWith(creator string) string {
 }
 
 // releaseBeforeRecovery is Release while the engine has not been read.
-func (m *Reader) releaseBeforeRecovery() [2]int {
+func (m *Reader) releaseBeforeRecovery() [2]int { return ReleaseOf(m.lastVersionWith(m.redoCreator())) }
+
+// redoCreator returns the program that created the redo log, with its version.
+func (m *Reader) redoCreator() string {
 	const creatorStart, creatorEnd = 16, 48             // in the header of the log, as package innodb reads it
 	head, _ := readHead(m.FS, m.RedoFile(), creatorEnd) // the recovery reports the error
-	return ReleaseOf(m.lastVersionWith(string(head[min(len(head), creatorStart):])))
+	return string(head[min(len(head), creatorStart):])
 }
 
 // versionPrefix matches the version in mysql_upgrade_info. A bundle gets nothing else of that file.

@@ -3,6 +3,7 @@ package ondisk
 import (
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -60,7 +61,7 @@ func placeInHostCopies(fsys fs.FS, all []analyze.Candidate) {
 		case hasOwnRoot || !host.mayHaveServed(data):
 		case isFound[path.Join(host.root, host.dataDir)]:
 			c.Dir, c.Data, c.Unused = dir, ".", unused
-		case host.isNamed && unused.Path == serverstart.DefaultDataDir: // only the old directory was copied
+		case host.isNamed && slices.Contains(serverstart.DefaultDataDirs(), unused.Path): // only the old directory was copied
 			c.Unused = unused
 		case analyze.List(fsys, dir).File("grastate.dat"): // the link, the mount or the unit that leads here was not copied
 			c.Dir, c.Data = host.root, data

@@ -21,6 +21,7 @@ const KollaVolume = "/mariadb/_data"
 // A Layout says where the parts of a node lie, as paths below its root.
 type Layout struct {
 	Product string `json:"-"` // whose option files these are; only while the files are read
+	release string // the same for the groups of a release; "" for all
 	Server  optionfile.Server
 	Options []string      // option files that were read
 	Ignored []string      // of them, those that the server does not read because everybody may write to them
@@ -30,6 +31,9 @@ type Layout struct {
 
 	Arguments    []string `json:",omitempty"` // that the unit or Pacemaker passes to the server, without secrets
 	CommandFiles []string `json:",omitempty"` // that define them
+
+	// DefaultData is the data directory on the host if no option names it, and it is not /var/lib/mysql.
+	DefaultData string `json:",omitempty"`
 
 	Data    string // datadir
 	States  string // wsrep_data_home_dir: grastate.dat, gvwstate.dat
@@ -46,19 +50,38 @@ type Layout struct {
 	Live    map[string]string // path on the host of each directory that an option names
 }
 
-// resolveStart returns the command and the options of the server of a data directory.
-func resolveStart(fsys fs.FS, data, product string) serverstart.Start {
-	kind, _ := recovery.Recognise(fsys, data)
+// resolveStart returns the command and the options of the server.
+func (l *Layout) resolveStart(fsys fs.FS) serverstart.Start {
+	kind, _ := recovery.Recognise(fsys, l.Data)
 	return serverstart.Resolve(fsys, serverstart.Search{
-		Flavor: flavor(product), Data: data, InContainer: kind.HasContainers(), OptionFile: kind.OptionFile(),
+		Flavor: flavor(l.Product), Release: l.release, Data: l.Data, InContainer: kind.HasContainers(), OptionFile: kind.OptionFile(),
 	})
+}
+
+// selectRelease reads the options again once the files have shown the release: a server ignores the groups of all others.
+func (m *Reader) selectRelease() {
+	m.UpgradedTo = m.readUpgradeInfo()
+	release := m.releaseBeforeRecovery()
+	if version, isOfServer := strings.CutPrefix(m.redoCreator(), "MariaDB "); isOfServer && release == [2]int{} {
+		release = ReleaseOf(version)
+	}
+	if release == [2]int{} {
+		return
+	}
+
+	remote, logs := m.Layout.Remote, m.Layout.Logs // a search has found these
+	m.Layout = readLayout(m.FS, m.Data, m.Layout.Product, Patch{release[0], release[1]}.Short())
+	m.Layout.Remote, m.Layout.Logs = remote, logs
 }
 
 // ReadLayout follows the option files of the node. Without one everything is
 // in the data directory.
-func ReadLayout(fsys fs.FS, data, product string) Layout {
+func ReadLayout(fsys fs.FS, data, product string) Layout { return readLayout(fsys, data, product, "") }
+
+func readLayout(fsys fs.FS, data, product, release string) Layout {
 	l := Layout{Product: product, Data: data, States: data, Cache: path.Join(data, "galera.cache"), System: data, Redo: data, Undo: data, Binlog: data}
-	c := resolveStart(fsys, data, product)
+	l.release = release
+	c := l.resolveStart(fsys)
 	l.Arguments, l.CommandFiles = c.Command.PublicArguments(), c.Command.Sources
 	for _, f := range c.Files {
 		if !slices.Contains(l.Options, f.Name) {
@@ -75,6 +98,8 @@ func ReadLayout(fsys fs.FS, data, product string) Layout {
 	l.Damage = append(l.Damage, damage...)
 	if dir, isNamed := c.DataDir(); isNamed && !path.IsAbs(l.Server.DataDir.V) {
 		l.Server.DataDir.V = dir
+	} else if !isNamed && dir != serverstart.DefaultDataDir {
+		l.DefaultData = dir
 	}
 	l.place(fsys)
 	l.findBoots(fsys)

@@ -50,7 +50,7 @@ func (l *Layout) errorLogPaths(fsys fs.FS, file string) []string {
 
 // queryLogs returns the names of the general and the slow log. They can have the name of an error log, and any size.
 func (r *Reading) queryLogs() (names []string) {
-	options := resolveStart(r.dir, r.layout.Data, r.layout.Product)
+	options := r.layout.resolveStart(r.dir)
 	for _, option := range []string{"general_log_file", "slow_query_log_file", "log_slow_query_file"} {
 		if s, ok := options.Settings.Last(option); ok {
 			names = append(names, path.Base(s.Value))

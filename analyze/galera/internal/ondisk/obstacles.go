@@ -126,7 +126,7 @@ func (m *Reader) FindObstacles() {
 
 // writesBinlog reports whether the binary log is on. Its index stays behind when log_bin is removed from the options.
 func (m *Reader) writesBinlog() bool {
-	isComplete := resolveStart(m.FS, m.Data, m.Layout.Product).IsComplete
+	isComplete := m.Layout.resolveStart(m.FS).IsComplete
 	return m.BinlogIndex() != "" && (m.Layout.Server.LogBin.Set || !isComplete)
 }
 

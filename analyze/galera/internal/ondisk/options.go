@@ -37,7 +37,7 @@ func (m *Reader) findRefusedOption() {
 		return
 	}
 	o := Obstacle{Error: fmt.Sprintf("unknown variable '%s'", r.Name), At: r.Span, Quote: r.Name, Option: r.Name}
-	options := resolveStart(m.FS, m.Data, m.Layout.Product)
+	options := m.Layout.resolveStart(m.FS)
 	if s, ok := options.Settings.Last(r.Name); ok {
 		o.At = s.Span
 	}

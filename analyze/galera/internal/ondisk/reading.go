@@ -66,11 +66,12 @@ func (r *Reading) Finish(ctx context.Context) (*analyze.Node, error) {
 
 	var errs []error
 	m := NewReader(&Directory{Data: r.candidate.Data, Pages: r.pages, Copies: r.copies, Evidence: Evidence{Layout: r.layout, Cache: r.cache, Arbitrator: r.candidate.Layout == LayoutArbitrator}}, r.dir)
-	m.Damage = append(m.Damage, r.layout.Damage...)
 	tree, err := analyze.NewTree(ctx, r.dir)
 	maps.DeleteFunc(tree.Sizes, func(name string, _ int64) bool { return clutter.Is(name) })
 	m.Tree, errs = tree, append(errs, err)
 	m.Log = *r.log
+	m.selectRelease()
+	m.Damage = append(m.Damage, m.Layout.Damage...)
 	m.hasSkippedCache = r.options.SkipsWriteSets && m.Has(r.layout.Cache)
 	errs = append(errs, m.states(), m.readSkippedCache())
 	m.surroundings()

@@ -33,7 +33,7 @@ func (m *Reader) findFolding() error {
 		return err
 	}
 	at, quote, server := parse.Span{File: m.Layout.Options[0]}, name+" is not set", 0
-	options := resolveStart(m.FS, m.Data, m.Layout.Product)
+	options := m.Layout.resolveStart(m.FS)
 	switch s, set := options.Settings.In(options.Command.Groups(optionfile.MySQL)).Last(name); {
 	case !set && !options.IsComplete:
 		return nil // a file that was not copied may set it

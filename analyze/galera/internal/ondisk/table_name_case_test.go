@@ -14,7 +14,7 @@ func TestFoldingNeedsAllOptionFiles(t *testing.T) {
 		false: {{"my.cnf": {Data: []byte("!includedir /etc/mysql/mysql.conf.d/\n")}}, {"etc/mysql/conf.d/mysqldump.cnf": {Data: []byte("[mysqldump]\n")}}},
 	} {
 		for _, files := range host {
-			complete := resolveStart(files, ".", Percona).IsComplete
+			complete := (&Layout{Data: ".", Product: Percona}).resolveStart(files).IsComplete
 			assert.Equal(t, want, complete, "%v", files)
 		}
 	}

@@ -26,7 +26,7 @@ func (r *Reading) Traces() analyze.Traces {
 		LooksRunning: m.Backup == nil && (m.View != nil || notShutDown),
 		Options:      m.effectiveOptions(),
 	}
-	options := resolveStart(m.FS, m.Data, m.Layout.Product)
+	options := m.Layout.resolveStart(m.FS)
 	t.OptionFiles = lists.Map(options.Files, func(f optionfile.File) string { return f.Name })
 	t.OptionFiles = append(t.OptionFiles, options.Command.Sources...)
 	return t
@@ -34,7 +34,7 @@ func (r *Reading) Traces() analyze.Traces {
 
 // effectiveOptions returns the last value of each option that the server reads. The parser has dropped those that may be secrets.
 func (m *Reader) effectiveOptions() map[string]string {
-	files := resolveStart(m.FS, m.Data, m.Layout.Product)
+	files := m.Layout.resolveStart(m.FS)
 	if !files.IsComplete {
 		return nil
 	}
