@@ -85,11 +85,11 @@ func (g *group) replaceLogger(base *model, h *recovery.Host, address string) []r
 func (g *group) findLeader(asked *model) ([]*recovery.Host, recovery.Action) {
 	if leader := g.leader(); leader != nil && !g.moved() {
 		h := leader.host()
-		stillLeads := local("ROLE", "Leader")
+		stillLeads := local("CURRENT_LEADER", leader.own())
 		stillLeads.Slow = false // no election is pending
 		return []*recovery.Host{h}, do.Check{
 			SQL: leaderQuery, Expect: stillLeads,
-			Why: "confirm that this node is still the leader: its ROLE is Leader. Otherwise collect again",
+			Why: "confirm that this node is still the leader: CURRENT_LEADER is " + leader.own() + ". Otherwise collect again",
 		}.On(h)
 	}
 	find := awaitAnyLeader(asked.host())
@@ -105,7 +105,7 @@ func (g *group) rejoin(leaders []*recovery.Host, h *recovery.Host, address strin
 // promote gives a running learner its vote, once it has caught up.
 func (g *group) promote(leaders []*recovery.Host, h *recovery.Host, address string, isListed bool) (out []recovery.Action) {
 	if !isListed {
-		isUnlisted := globalMembers + recovery.SQL(" HAVING SUM(IP_PORT = %s) = 0", address) // the sum of no rows is NULL
+		isUnlisted := globalMembers + recovery.SQL(" WHERE SERVER_ID > 0 HAVING SUM(IP_PORT = %s) = 0", address) // the sum of no rows is NULL
 		out = callOnLeader(leaders, "add_learner", address, isUnlisted, "add the node as a learner")
 	}
 
@@ -138,7 +138,8 @@ func (g *group) confirmDataNode(h *recovery.Host) recovery.Action {
 	return confirm
 }
 
-// globalMembers has rows only on the leader (plugin/raft_replication/consensus_common.cc collect_show_global_results).
+// globalMembers lists the members only on the leader. Any other node returns one row of zeros and empty texts
+// (plugin/raft_replication/i_s_consensus.cc fill_wesql_cluster_global).
 const globalMembers = "SELECT 1 FROM information_schema.wesql_cluster_global"
 
 func hasRole(address, role string) string {

@@ -63,6 +63,7 @@ func TestRebuildContinuesFromTheLeadersList(t *testing.T) {
 				if match := procedureCall.FindStringSubmatch(command.Run); match != nil {
 					assert.Equal(t, "l3", command.Node)
 					assert.Equal(t, lost, match[2])
+					assert.Contains(t, command.Run, "wesql_cluster_global WHERE ", "a follower's empty row must not pass for a member list")
 					calls = append(calls, match[1])
 				}
 			}
@@ -71,6 +72,7 @@ func TestRebuildContinuesFromTheLeadersList(t *testing.T) {
 			assert.False(t, recovery.TakesCopies(&p))
 			if c.calls != "" {
 				assert.Empty(t, recovery.NoScriptFor(&clusters[0], &p))
+				assert.Regexp(t, `SELECT CURRENT_LEADER .* = `+leader, p.Commands[0].Work.Until, "a leading logger never has the ROLE Leader")
 			}
 		})
 	}

@@ -27,9 +27,9 @@ func local(what, value string) recovery.Said {
 	return recovery.Said{Query: "SELECT " + what + " FROM information_schema.wesql_cluster_local", Value: value, Slow: true}
 }
 
-// serving waits until the node that leads has applied its log. It calls itself
-// Leader long before that, and SERVER_READY_FOR_RW is Yes afterwards
-// (plugin/raft_replication/consensus_common.cc collect_show_local_results). Whoever
+// serving waits until the node that leads has applied its log. It is the
+// CURRENT_LEADER long before that, and SERVER_READY_FOR_RW is Yes afterwards
+// (plugin/raft_replication/i_s_consensus.cc fill_wesql_cluster_local). Whoever
 // stops it earlier breaks its tables for good: measured.
 func serving(h *recovery.Host) recovery.Action {
 	return do.Check{SQL: leaderQuery, Expect: local("SERVER_READY_FOR_RW", "Yes"), Why: "continue when " +
@@ -37,11 +37,11 @@ func serving(h *recovery.Host) recovery.Action {
 }
 
 // leading waits for a node that has to lead. A logger has no tables, and is never
-// ready for writes.
+// ready for writes. Its ROLE is Prepared unless raft_replication_auto_leader_transfer is off (fill_wesql_cluster_local).
 func leading(m *model) recovery.Action {
 	if m.Node.Role == roleLogger {
-		return do.Check{SQL: leaderQuery, Expect: local("ROLE", "Leader"), Why: "continue when its " +
-			"ROLE is Leader"}.On(m.host())
+		return do.Check{SQL: leaderQuery, Expect: local("ROLE IN ('Prepared', 'Leader')", "1"), Why: "continue when it leads: its " +
+			"ROLE is Prepared or Leader"}.On(m.host())
 	}
 	return serving(m.host())
 }
@@ -214,7 +214,11 @@ func (w *restart) leader(nodes []*model) recovery.Action {
 					"%s must not lead, because it has purged entries that %[2]s needs", w.base.Name, behind, prose.Number(w.base.log.Index), m.Name)}.On(w.base.host())
 		}
 	}
-	if w.orderMatters() {
+
+	// An elected logger passes the lead to a data node at once, so its own turn may never be seen
+	// (raft/consensus/algorithm/paxos.cc leaderTransferIfNecessary_).
+	handsOver := w.base.Node.Role == roleLogger && slices.ContainsFunc(nodes, func(m *model) bool { return m.serves() && w.group.votes(m) })
+	if w.orderMatters() && !handsOver {
 		return leading(w.base)
 	}
 	return awaitAnyLeader(w.base.host())

@@ -186,8 +186,8 @@ func galeraReply(values map[string]string) *nodestate.Reply {
 	return reply
 }
 
-// wesqlStatus asks for the leader, and for the members. Only the leader lists these
-// (wesql/wesql plugin/raft_replication/consensus_common.cc collect_show_global_results).
+// wesqlStatus asks for the leader, and for the members. Only the leader lists these: another node returns one empty address
+// (wesql/wesql plugin/raft_replication/i_s_consensus.cc fill_wesql_cluster_global).
 const wesqlStatus = "SELECT 'leader', CURRENT_LEADER FROM information_schema.wesql_cluster_local; " +
 	"SELECT IF(ROLE = 'Learner', 'learners', 'voters') AS kind, GROUP_CONCAT(IP_PORT) FROM information_schema.wesql_cluster_global GROUP BY kind"
 

@@ -22,6 +22,7 @@ import (
 
 // The mock is this test binary under the names mysqld and mysql. Its servers hold their directories as InnoDB does, and share one
 // member list. They change it as wesql/wesql raft/consensus/algorithm/paxos.cc changeMember does, and write no log entry.
+// Their replies follow fill_wesql_cluster_local and fill_wesql_cluster_global in plugin/raft_replication/i_s_consensus.cc.
 
 const (
 	stateFile   = "/u01/cluster.json"
@@ -167,14 +168,14 @@ func serve(socket, address string) error {
 var (
 	call     = regexp.MustCompile(`^CALL dbms_consensus\.(\w+)\('(.*)'\);?$`)
 	hasRole  = regexp.MustCompile(`_global WHERE IP_PORT = '(.*)' AND ROLE = '(.*)'$`)
-	isAbsent = regexp.MustCompile(`_global HAVING SUM\(IP_PORT = '(.*)'\) = 0$`)
+	isAbsent = regexp.MustCompile(`_global (?:WHERE SERVER_ID > 0 )?HAVING SUM\(IP_PORT = '(.*)'\) = 0$`)
 	ofLocal  = regexp.MustCompile(`(?i)^SELECT (.*) FROM information_schema.wesql_cluster_local;?$`)
 )
 
 // execute knows the statements of the guide and of lastwrite. Any other is an error.
 func (s *state) execute(out io.Writer, own, statement string) error {
 	leads := own == s.Leader
-	row := ""
+	row, fromEmptyRow := "", "" // a node that does not lead has one empty row instead of the members
 	switch {
 	case call.MatchString(statement) && leads:
 		match := call.FindStringSubmatch(statement)
@@ -182,14 +183,18 @@ func (s *state) execute(out io.Writer, own, statement string) error {
 	case ofLocal.MatchString(statement):
 		return s.selectLocal(out, own, ofLocal.FindStringSubmatch(statement)[1])
 	case hasRole.MatchString(statement):
-		if match := hasRole.FindStringSubmatch(statement); s.Roles[match[1]] == match[2] {
+		if match := hasRole.FindStringSubmatch(statement); s.Roles[match[1]] == match[2] && match[1] != s.Leader {
 			row = "1\n"
 		}
 	case isAbsent.MatchString(statement):
 		if s.Roles[isAbsent.FindStringSubmatch(statement)[1]] == "" {
 			row = "1\n"
 		}
+		if !strings.Contains(statement, "WHERE") {
+			fromEmptyRow = "1\n"
+		}
 	case strings.HasSuffix(statement, "_global GROUP BY kind"):
+		fromEmptyRow = "voters\t\n"
 		for kind, role := range map[string]string{"voters": "Follower", "learners": "Learner"} {
 			if members := lists.Where(slices.Sorted(maps.Keys(s.Roles)), func(a string) bool { return s.Roles[a] == role }); len(members) > 0 {
 				row += kind + "\t" + strings.Join(members, ",") + "\n"
@@ -199,9 +204,10 @@ func (s *state) execute(out io.Writer, own, statement string) error {
 		return fmt.Errorf("%s does not execute %q", own, statement)
 	}
 
-	if leads {
-		fmt.Fprint(out, row)
+	if !leads {
+		row = fromEmptyRow
 	}
+	fmt.Fprint(out, row)
 	return nil
 }
 
@@ -211,10 +217,10 @@ func (s *state) selectLocal(out io.Writer, own, columns string) error {
 		leader, role, hasLeader, index = s.Leader, s.Roles[own], "1", "2507"
 	}
 	if own == s.Leader {
-		role = "Leader"
+		role = "Prepared" // a logger, under raft_replication_auto_leader_transfer
 	}
 	if own == s.Leader && own == dataAddress {
-		isReady = "Yes"
+		role, isReady = "Leader", "Yes"
 	}
 
 	value, isKnown := map[string]string{
@@ -234,9 +240,11 @@ func (s *state) changeMember(procedure, address string) error {
 		s.Roles[address] = "Learner"
 	case procedure == "drop_learner" && role == "Learner":
 		delete(s.Roles, address)
-	case procedure == "upgrade_learner" && role == "Learner" && s.Running[address]:
+	case procedure == "upgrade_learner" && role == "Learner": // with so short a log, also one that has never run
 		s.Roles[address] = "Follower"
-		s.Leader = address // raft_replication_auto_leader_transfer
+		if s.Running[address] {
+			s.Leader = address // leaderTransferIfNecessary_
+		}
 	default:
 		return fmt.Errorf("%s of %s, which is %q", procedure, address, role)
 	}
