@@ -15,6 +15,11 @@ func (n *Node) HasLoggedCorruption() bool {
 	return n.Observed.Log != nil && len(n.Observed.Log.Corruptions) > 0
 }
 
+// hasFailedAsDonor reports whether such damage has stopped a state transfer from the node.
+func (n *Node) hasFailedAsDonor() bool {
+	return n.HasLoggedCorruption() && slices.ContainsFunc(n.Observed.Log.Corruptions, func(c startlog.Corruption) bool { return c.IsOfTransfer })
+}
+
 // canBeRefilled reports whether other members run in the node's history, and none of them has logged corruption. Any of them may be the donor.
 func (n *Node) canBeRefilled(nodes []*Node) bool {
 	if n.System == "cowsql" { // its members replicate pages, and so their damage

@@ -19,6 +19,15 @@ type NodeFate struct {
 	Fate Fate   `json:"fate" redact:"keep"`
 	// NeededBytes is the free space that a full copy to the node needs, 0 without one.
 	NeededBytes uint64 `json:"-"`
+
+	SecondCopy `json:"-"`
+}
+
+// SecondCopy marks the node whose files have to outlast the state transfers, until those of the base have been read in full.
+type SecondCopy struct {
+	IsSecondCopy bool
+	AwaitsIST    bool // it keeps them only if it joins before the cache of the base has moved on
+	NeedsBackup  bool // no step can keep them, or read the base first
 }
 
 // IsReplaced reports whether a step has to discard the node's data before the node may start.

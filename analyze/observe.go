@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"cmp"
 	"io/fs"
 	"maps"
 	"path"
@@ -27,6 +28,9 @@ func (r *run) observe(f *found) (o Observation) {
 		o = observeSource(r.sources[f.source], f.system.Name(), f.candidate, traces, f.logs)
 	}
 	o.analyzeLog(f.system.Name())
+	if f.stored != nil && o.Log != nil {
+		o.Log.InferCorruptions(o.history)
+	}
 	if slices.Contains(r.options.Running, f.name) {
 		o.assumeRunning()
 	}
@@ -57,8 +61,11 @@ func observeSource(src Source, family string, c Candidate, traces Traces, logs *
 		return loghistory.Find(loghistory.Node{FS: src.FS(), Dir: c.Dir}, loghistory.Places{Files: files})
 	}
 
+	var backupReports []startlog.Corruption
 	for _, name := range traces.BackupLogs {
-		o.Backup = laterRun(o.Backup, failedBackup(startlog.NewHistory(family, startlog.ReadLatest(named(name), secrets))))
+		history := startlog.NewHistory(family, startlog.ReadLatest(named(name), secrets))
+		o.Backup = laterRun(o.Backup, failedBackup(history))
+		backupReports = append(backupReports, history.BackupCorruptions()...)
 	}
 	logs.Logs = append(logs.Logs, named(traces.Logs...).Logs...)
 
@@ -77,6 +84,10 @@ func observeSource(src Source, family string, c Candidate, traces Traces, logs *
 	o.Log = excerptOfLogs(family, logs, secrets)
 	if o.Log != nil {
 		o.Log.Corruptions = uncured(src.FS(), path.Join(c.Dir, c.Data), o.Log.Corruptions)
+	}
+	if remaining := uncured(src.FS(), path.Join(c.Dir, c.Data), backupReports); len(remaining) > 0 {
+		o.Log = cmp.Or(o.Log, &startlog.Excerpt{})
+		o.Log.Corruptions = append(o.Log.Corruptions, remaining...)
 	}
 	o.FingerprintFile, o.Fingerprint = fingerprint(src.FS(), c.Dir, traces.Distinctive)
 	if len(traces.Options) > 0 {

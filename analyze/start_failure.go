@@ -59,6 +59,7 @@ func statusesOf(nodes []*Node, hasOthers bool) []*nodestate.Status {
 			e.Backup = backup.Cause.logged(n.System, backup.File)
 			e.BackupError = startlog.Quote{Text: backup.Error, File: backup.File, Time: backup.End}
 		}
+		e.DamageStopsTransfers = n.hasFailedAsDonor()
 		e.Node = n.Name
 		e.Address = n.Identity.Address
 		e.HasData = !n.Empty && !n.Observed.isDirectoryEmpty && n.Position.Bound != None

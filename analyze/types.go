@@ -551,6 +551,7 @@ type Work struct {
 
 	StopsServing bool // the plan allows for all that the server commits until this stop
 	ComparesRows bool // a script that reaches all members runs its own comparison instead
+	ReadsTables  bool // it tests that the server can read all its rows, which can take hours
 
 	Restore *RestoreWork // nil unless it is a step that only the restore of a backup has
 }

@@ -53,6 +53,7 @@ func draftBootstrapWith(g *group, base *model, actions []nodeAction) (plan.Draft
 	actions = g.withRetests(base, actions, func(m *model) bool {
 		return m.mayRewriteStateFiles() || m == base && m.needsRecovery() && slices.ContainsFunc(g.nodes, g.isUnable)
 	})
+	actions = g.withSecondCopy(base, actions, everyNode)
 	d := draftBootstrapFates(g, base, actions)
 	if externalPathsCondition(actions) == "" && !base.Engine.NeedsTables { // else no copy would be complete
 		d.Steps, d.Promise = repairSteps(g, base, actions)

@@ -41,6 +41,8 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 	why := "the node will need a full state transfer (SST). Keep the renamed directory until the recovery is confirmed"
 	if a.Unproven && m.dataSize() != "" {
 		why += ": it may have the only copy of some writes. It stays on the disk" + m.dataSize()
+	} else if a.IsRenamed {
+		why += ": it is the second copy, in case the donor is damaged. It stays on the disk" + m.dataSize()
 	}
 	isEmptied := []recovery.Guard{recovery.IsEmptied(m.on(h, m.Layout.StateFile("grastate.dat")))}
 	var out []recovery.Action
@@ -136,7 +138,8 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 	out := append(bootstrapping(w.host(), expected), release...)
 	others := slices.DeleteFunc(slices.Clone(actions), func(a nodeAction) bool { return a.model == w || a.Idle })
 	slices.SortStableFunc(others, func(a, b nodeAction) int {
-		return cmp.Or(cmp.Compare(rank.Int(g.isUnable(a.model)), rank.Int(g.isUnable(b.model))), cmp.Compare(rank.Int(!a.Kept), rank.Int(!b.Kept)))
+		return cmp.Or(cmp.Compare(rank.Int(g.isUnable(a.model)), rank.Int(g.isUnable(b.model))),
+			cmp.Compare(rank.Int(!a.Kept), rank.Int(!b.Kept)), secondCopyLast(a, b))
 	})
 	if w.host().Together() && len(others) > 0 {
 		why := "wait until wsrep_local_state_comment is Synced on each"

@@ -40,6 +40,9 @@ func correctStateFile(m *model) []recovery.Action {
 // those of any other: an emptied node with an empty cluster address would bootstrap.
 func (a nodeAction) beforeSST() (edits, emptying []recovery.Action) {
 	setup, _ := a.fixes(false)
+	if a.IsRetested && a.IsRenamed {
+		return append(setup, a.retest(false)...), emptyDataDir(a)
+	}
 	if a.IsRetested {
 		return append(setup, a.retest(false)...), nil
 	}

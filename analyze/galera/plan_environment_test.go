@@ -78,7 +78,8 @@ func TestFlagIsClearedOnOtherNodes(t *testing.T) {
 
 // TestTypedSeqnoIsCorrected: an entrypoint would pass it on, and the node would join as one that is ahead.
 func TestTypedSeqnoIsCorrected(t *testing.T) {
-	p := planFrom(t, "n1", "", killedAt(t, "n1", 30), farBehind(t, "n2").crashed(3).state(historyA, 999999, false), farBehind(t, "n3"))
+	p := planFrom(t, "n1", "", killedAt(t, "n1", 30), farBehind(t, "n2").crashed(3).state(historyA, 999999, false), farBehind(t, "n3"),
+		killedAt(t, "n4", 20))
 	assert.Regexp(t, `(?m)^n2: .*seqno:   -1/`, transcript(p.Commands))
 	assert.NotRegexp(t, `(?m)^n3: .*grastate.dat.before-recovery`, transcript(p.Commands))
 }

@@ -32,7 +32,7 @@ func (g *group) addFallbacks(joint *plan.Draft, view restore) {
 
 // draftFallback bootstraps base from every state in which a failed joint start can leave the members of a view.
 func draftFallback(g *group, base *model, view restore) (plan.Draft, bool) {
-	actions := g.withRetests(base, g.actionsWithoutLost(base), func(*model) bool { return true })
+	actions := g.withSecondCopy(base, g.withRetests(base, g.actionsWithoutLost(base), everyNode), everyNode)
 	used := lists.Where(actions, func(a nodeAction) bool { return !a.Idle })
 	if slices.ContainsFunc(used, func(a nodeAction) bool { return slices.Contains(view.Nodes, a.model) && !a.IsRetested }) {
 		return plan.Draft{}, false
@@ -81,6 +81,12 @@ func (g *group) withJointStart(bootstraps []plan.Draft, joint plan.Draft, isRisk
 	avoids := func(isOut func(*model) bool) bool {
 		return slices.ContainsFunc(view.Nodes, isOut) && !isOut(g.node(first.Base)) && first.LosesNoMoreThan(&joint)
 	}
+
+	// A joint start that overwrites all other members leaves no second copy.
+	needsBackup := func(d *plan.Draft) bool {
+		return slices.ContainsFunc(d.Nodes, func(n plan.Node) bool { return n.NeedsBackup })
+	}
+	isRiskier = isRiskier || needsBackup(&joint) && !needsBackup(first) && first.LosesNoMoreThan(&joint)
 
 	switch {
 	case avoids(g.isLost):

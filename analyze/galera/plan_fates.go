@@ -26,6 +26,10 @@ type nodeAction struct {
 	Unproven bool
 	// IsRetested says that its server's recovery takes the place of the guards on its state files: see plan_retest.go.
 	IsRetested bool
+
+	// See plan_second_copy.go.
+	Protection protection
+	IsRenamed  bool // its directory is set aside, although the base has all its writes
 }
 
 // nodeActions decides about all nodes of a cluster that continues from base.
@@ -111,7 +115,7 @@ func (a nodeAction) fate() analyze.Fate {
 		return analyze.FateKept
 	case a.Idle:
 		return analyze.FateUnused
-	case !a.Unproven && (a.Lagging || a.Node.Empty && a.Cache == nil): // it asks for an SST as it is
+	case !a.Unproven && !a.IsRenamed && (a.Lagging || a.Node.Empty && a.Cache == nil): // it asks for an SST as it is
 		return analyze.FateResynced
 	case a.isResetInPlace():
 		return analyze.FateReset
@@ -124,7 +128,7 @@ func (a nodeAction) fate() analyze.Fate {
 // (MariaDB/server scripts/galera_recovery.sh). In a container they move there only if they may be needed again.
 func (a nodeAction) isResetInPlace() bool {
 	h := a.host()
-	return h.Mounted() && (h.Spared == "" || !h.IsPackaged() && !a.Unproven)
+	return h.Mounted() && (h.Spared == "" || !h.IsPackaged() && !a.Unproven && !a.IsRenamed)
 }
 
 // withDonor returns problems as they are in a cluster that continues from base. An SST does not
@@ -161,6 +165,7 @@ func draftFates(g *group, base *model, actions []nodeAction) plan.Draft {
 	d := plan.Draft{Base: base.name(), Kind: analyze.Begin, Problems: withDonor(g.problems, base), SameSide: g.oneSide, Premises: g.premises(base)}
 	for _, a := range actions {
 		n := plan.Node{Name: a.name(), Fate: a.fate(), Repairs: check.NeedsStateFile | externalPaths | unreplicatedWrites}
+		n.SecondCopy = analyze.SecondCopy{IsSecondCopy: a.Protection != unprotected, AwaitsIST: a.Protection == byIST, NeedsBackup: a.Protection == byBackup}
 		if len(base.Lost) > 0 { // putBackFirst
 			n.Repairs |= needsTables
 		}

@@ -33,10 +33,13 @@ func (g *group) lateJoiners(base *model, actions []nodeAction, edits []recovery.
 
 // canPrepareAlone reports whether a node stays down while the others start, and its steps concern no other.
 func (a nodeAction) canPrepareAlone() bool {
-	h := a.host()
-	startsAlone := !h.Together() && !h.Managed() && !h.Remote()
 	sharesDefinition := a.Problems.Has(inDefinition) // one Compose file has all containers
-	return !a.Idle && startsAlone && !sharesDefinition && a.Backup == nil
+	return !a.Idle && a.startsAlone() && !sharesDefinition && a.Backup == nil
+}
+
+func (m *model) startsAlone() bool {
+	h := m.host()
+	return !h.Together() && !h.Managed() && !h.Remote()
 }
 
 // hasOutlived reports whether the provider's own files show that a node is not ahead of the base, whatever our positions say.

@@ -110,6 +110,7 @@ func draftNewUUID(g *group, base *model, serving []*model) plan.Draft {
 		}
 		return a
 	})
+	actions = g.withSecondCopy(base, actions, everyNode)
 	d := draftFates(g, base, actions)
 	d.Strategy = "new-uuid"
 	d.ID, d.Kind = newUUIDPrefix+base.name(), analyze.Edit

@@ -58,12 +58,15 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 func draftViewFates(g *group, base *model, view restore) (d plan.Draft, members, others []nodeAction) {
 	for _, a := range g.withRetests(base, g.actionsWithoutLost(base), (*model).mayRewriteStateFiles) {
 		if a.State = a.stateToWrite(false); slices.Contains(view.Nodes, a.model) {
-			members = append(members, nodeAction{model: a.model, Kept: true, State: a.State})
+			members = append(members, nodeAction{model: a.model, Kept: true, State: a.State, Join: a.joinInView(base)})
 		} else {
 			others = append(others, a)
 		}
 	}
-	d = draftFates(g, base, slices.Concat(members, others))
+
+	all := g.withSecondCopy(base, slices.Concat(members, others), func(m *model) bool { return !slices.Contains(view.Nodes, m) })
+	members, others = all[:len(members)], all[len(members):]
+	d = draftFates(g, base, all)
 	for i, a := range members {
 		text := a.name() + " is in the saved view, whose members continue from the most advanced of them"
 		d.Nodes[i].Comparison = g.containedBecause(a.model, base, analyze.InHistory.Of(a.name()).Shown(text, a.finalViewEvidence()))
@@ -84,14 +87,20 @@ func draftViewFates(g *group, base *model, view restore) (d plan.Draft, members,
 	return d, members, others
 }
 
+// joinInView forecasts the transfer to a member of a joint start. There is no forecast without exact positions.
+func (m *model) joinInView(base *model) join {
+	if !m.Span.Exact() || !base.Span.Exact() {
+		return join{}
+	}
+	return m.joinAt(base, m.Span.Floor.LastProven())
+}
+
 // startViewAndJoiners starts the members of a view together, and then the other nodes and the arbitrators.
 func (g *group) startViewAndJoiners(base *model, view restore, joiners []nodeAction, why string) []recovery.Action {
-	behind := lists.Where(view.Nodes, func(m *model) bool {
-		return m.Span.Exact() && base.Span.Exact() && m.joinAt(base, m.Span.Floor.LastProven()).How == sst
-	})
+	behind := lists.Where(view.Nodes, func(m *model) bool { return m.joinInView(base).How == sst })
 	why += prose.If(len(behind) > 0, ". Expect a full state transfer%s to %s", g.volume(base), prose.Join(names(behind)))
 	starts := do.OnEach(lists.Map(view.Nodes, (*model).host), do.Start{Order: analyze.AllTogether, Why: why})
-	for _, a := range joiners {
+	for _, a := range slices.SortedStableFunc(slices.Values(joiners), secondCopyLast) {
 		changes := a.preparation()
 		when := "do this once the cluster is Primary. The node needs a full state transfer" + g.volume(base)
 		if a.Kept {

@@ -151,6 +151,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 		a.Kept = a.Kept || slices.Contains(g.up, a.model)
 		return a
 	})
+	all = g.withSecondCopy(w, all, func(*model) bool { return force || w.isPrimary() || g.needsPrimaryCheck(w) })
 	p := draftFates(g, w, all)
 	p.Strategy = "join-survivors"
 	p.ID = "join-" + w.name()
@@ -162,7 +163,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 		promotion = g.forcePrimary(w)
 	}
 	down := lists.Where(all, func(a nodeAction) bool { return !slices.Contains(g.up, a.model) && !a.Idle })
-	for _, a := range down {
+	for _, a := range slices.SortedStableFunc(slices.Values(down), secondCopyLast) {
 		m := a.model
 		changes := a.preparation()
 		if a.Kept {

@@ -22,6 +22,7 @@ func (g *group) withTransferInPlace(test recovery.Action, n plan.Node, base *mod
 	}
 
 	cost := g.costOfDeletion(n, base) + prose.If(m.isMountPoint(), ", and what earlier recoveries have kept on that disk")
+	cost += prose.If(n.IsSecondCopy, ". It is also the last other copy, if a table of %s is damaged", base.name())
 	test.Why += ". You can also decide to delete it, once the other nodes serve and you have checked their data. That destroys " + cost
 	if test.IsTest {
 		test.Failure += ". If you decide to delete the old data for good, run: " + command

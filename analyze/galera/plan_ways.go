@@ -172,4 +172,6 @@ func (g *group) heads() []*model {
 }
 
 // completeDraft adds what all strategies need.
-func (g *group) completeDraft(d plan.Draft) plan.Draft { return requireSpace(g, protectReplicas(g, d)) }
+func (g *group) completeDraft(d plan.Draft) plan.Draft {
+	return requireSpace(g, protectSecondCopy(g, protectReplicas(g, d)))
+}

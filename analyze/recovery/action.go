@@ -122,7 +122,7 @@ type Action struct {
 	// Recovers marks an action that lets the server recover from its crash, which rewrites data files as a start does.
 	Recovers bool
 
-	stopsServing, comparesRows bool // as in analyze.Work
+	stopsServing, comparesRows, readsTables bool // as in analyze.Work
 
 	endsReplay bool // Run: as in analyze.Work
 	usesHelper bool // Run: it calls in_volume

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
 // A risk is the reason for the backup of a data directory, as a clause.
@@ -18,6 +19,7 @@ const (
 	riskDamaged   risk = "it is damaged or incomplete"
 	riskDoubted   risk = "the analysis leaves its data in doubt"
 	riskReplaced  risk = "a state transfer will overwrite it"
+	riskLastCopy  risk = "a state transfer will overwrite it, and it is the last other copy if the donor is damaged"
 	riskRewritten risk = "the steps rewrite it"
 )
 
@@ -37,6 +39,8 @@ func (s assembly) riskOf(n *analyze.Node, changes []analyze.Command) risk {
 		return riskDamaged
 	case s.isInDoubt(analyze.FilesComplete, n.Name):
 		return riskDoubted
+	case s.secondCopy().Node == n.Name && s.secondCopy().NeedsBackup:
+		return riskLastCopy
 	case fate == analyze.FateReset, fate == analyze.FateEmptied:
 		return riskReplaced
 	case fate == analyze.FateRebuilt, s.isRewritten(n, changes):
@@ -45,6 +49,10 @@ func (s assembly) riskOf(n *analyze.Node, changes []analyze.Command) risk {
 
 	// What remains is what any start does: a crash recovery, and a transfer from a node that has all its writes.
 	return noRisk
+}
+
+func (s assembly) secondCopy() analyze.NodeFate {
+	return lists.First(s.plan.Fates, func(f analyze.NodeFate) bool { return f.IsSecondCopy })
 }
 
 // lacksCopy reports whether a node has data of which the operator has provided no copy.

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -135,11 +136,10 @@ func (s assembly) precautions(nodes []*analyze.Node) (advice []string) {
 		advice = append(advice, crashRecoveryAdvice)
 	}
 
-	isOverwritten := func(n *analyze.Node) bool { return s.plan.FateOf(n.Name) == analyze.FateResynced }
-	donor := lists.First(nodes, func(n *analyze.Node) bool { return n.Name == s.plan.Base && !n.Observed.IsUp() })
-	if donor != nil && programs(donor.Product).isGalera && slices.ContainsFunc(nodes, isOverwritten) {
-		advice = append(advice, "An SST can spread damaged pages. To check the donor first, run lastwrite verify --deep --no-rows "+
-			"on the data directory of "+donor.Name+totalSize(donor)+" while its server is stopped.")
+	// recover.sh asks the donor itself, if it runs on all hosts.
+	if n := lists.First(nodes, func(n *analyze.Node) bool { return n.Name == s.secondCopy().Node }); n != nil && s.secondCopy().AwaitsIST {
+		advice = append(advice, fmt.Sprintf("New writes can turn the IST of %s into an SST, which overwrites the last other copy. "+
+			"If wsrep_local_cached_downto on %s is above %d by then, back up %s before its start.", n.Name, s.plan.Base, n.Position.Index+1, n.Name))
 	}
 	return advice
 }

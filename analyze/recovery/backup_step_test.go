@@ -58,10 +58,13 @@ func TestBackupsAreInProportion(t *testing.T) {
 		"other rows":              {change: func(c *backupCase) { c.joiner.Rows.MayDiverge = true }, later: "n2"},
 		"no fate":                 {change: func(c *backupCase) { c.Fates = c.Fates[:1] }, later: "n2"},
 		"a reset":                 {change: func(c *backupCase) { c.Fates[1].Fate = analyze.FateReset }, later: "n2"},
-		"a damaged base":          {change: func(c *backupCase) { c.base.Rows.AreDamaged = true }, first: "n1", later: "n2"},
-		"a replay":                {change: func(c *backupCase) { c.Replay = &analyze.Replay{} }, first: "n1"},
-		"a renamed directory":     {change: func(c *backupCase) { c.emptyJoiner(); c.joinerHost.Spared = "lost+found" }},
-		"a possible mount point":  {change: (*backupCase).emptyJoiner, later: "n2"},
+		"the last other copy": {change: func(c *backupCase) {
+			c.Fates[1].SecondCopy = analyze.SecondCopy{IsSecondCopy: true, NeedsBackup: true}
+		}, later: "n2"},
+		"a damaged base":         {change: func(c *backupCase) { c.base.Rows.AreDamaged = true }, first: "n1", later: "n2"},
+		"a replay":               {change: func(c *backupCase) { c.Replay = &analyze.Replay{} }, first: "n1"},
+		"a renamed directory":    {change: func(c *backupCase) { c.emptyJoiner(); c.joinerHost.Spared = "lost+found" }},
+		"a possible mount point": {change: (*backupCase).emptyJoiner, later: "n2"},
 		"a joiner that runs": {first: "n2", change: func(c *backupCase) {
 			c.loseWrites()
 			c.joiner.Observed.Running = true
@@ -90,6 +93,6 @@ func TestPrecautionsAreOnlyAdvice(t *testing.T) {
 	c.base.Live, c.joiner.Live = false, false
 	assert.Empty(t, c.procedure().Advice)
 
-	c.Fates[1].Fate = analyze.FateResynced
-	assert.Contains(t, c.procedure().Advice[0], "--no-rows on the data directory of n1 (500 GiB)")
+	c.Fates[1].SecondCopy = analyze.SecondCopy{IsSecondCopy: true, AwaitsIST: true}
+	assert.Contains(t, c.procedure().Advice[0], "wsrep_local_cached_downto on n1")
 }

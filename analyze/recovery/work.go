@@ -127,6 +127,7 @@ func (a instruction) work() *analyze.Work {
 	w.TestsSpace = a.TestsSpace
 	w.NeedsServer = a.NeedsServer
 	w.StopsServing, w.ComparesRows = a.stopsServing, a.comparesRows
+	w.ReadsTables = a.readsTables
 	w.Recovers = a.Recovers
 	w.IsCompared = a.IsCompared
 	w.IsHarmless = a.IsHarmless || a.IsTest || a.Op == Check
@@ -220,6 +221,9 @@ func (h *Host) says(a Said) []string {
 
 // lines words an action for the host.
 func (h *Host) lines(a instruction, s *session) []command {
+	if a.readsTables {
+		return h.tableRead(a)
+	}
 	if a.Op == Join {
 		if line := h.joins(a.Expect, s); !line.IsEmpty() {
 			return only(line)

@@ -39,6 +39,9 @@ func TestLoggedCorruptionCountsUntilItIsCured(t *testing.T) {
 	ofSpace := at + fmt.Sprintf("[ERROR] [MY-011906] [InnoDB] Database page corruption on disk or a failed file read of page "+
 		"[page id: space=%d, page number=3].\n", space.ID)
 
+	const retry = "[00] 2030-03-01 04:00:00 Database page corruption detected at page 3, retrying...\n"
+	ofTransfer := strings.Repeat(retry, 9) + "[00] 2030-03-01 04:00:01 Error: failed to read page after 10 retries. File ./" + tables[0] + " seems to be corrupted.\n"
+
 	run := func(log string, table []byte, running []string) *analyze.Cluster {
 		victim["error.log"], victim[tables[0]] = &fstest.MapFile{Data: []byte(start + log)}, &fstest.MapFile{Data: table}
 		return &analyzetest.Memory(dirs).Run(t, systems.All(), analyze.Options{Running: running})[0]
@@ -56,11 +59,18 @@ func TestLoggedCorruptionCountsUntilItIsCured(t *testing.T) {
 		"no page, and a restart":        {ofFile + start, intact, false},
 		"an SST or a restore":           {ofPage + ofSpace + start, intact, false},
 		"reloaded while the server ran": {ofPage, intact, false},
+		"a failed transfer":             {ofTransfer + start, damaged, true},
+		"a page that was being written": {strings.Repeat(retry, 4), intact, false},
+		"reloaded after the transfer":   {ofTransfer + strings.Repeat(at+"[Note] other\n", 30_000), intact, false},
 		"dropped":                       {strings.ReplaceAll(ofPage, ".ibd", "2.ibd"), intact, false},
 	} {
 		c := run(tt.log, tt.table, names)
 		assert.Equal(t, tt.isCorrupt, slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWX023" }), name)
 	}
+
+	victim["mariabackup.backup.log"] = &fstest.MapFile{Data: []byte(ofTransfer)}
+	assert.True(t, slices.ContainsFunc(run("", damaged, names).Nodes, (*analyze.Node).HasLoggedCorruption), "only the transfer's own log has it")
+	assert.False(t, slices.ContainsFunc(run("", intact, names).Nodes, (*analyze.Node).HasLoggedCorruption), "that log outlasts the repair")
 
 	afterStop := run(ofPage, damaged, names[1:])
 	assert.True(t, afterStop.Plans[0].FateOf(names[0]).IsReplaced())

@@ -10,6 +10,9 @@ import (
 // LostAndFound is the directory of fsck. Its content is clutter, but its presence marks a mount point.
 const LostAndFound = "lost+found"
 
+// RenamedLostAndFound is its name after MariaDB has taken it for a database. It can have the old data that a recovery has kept.
+const RenamedLostAndFound = "lost@002bfound"
+
 var patterns = []string{
 	"._*", ".DS_Store", "__MACOSX", ".AppleDouble", ".Spotlight-V100", ".Trashes", ".fseventsd", ".TemporaryItems", // macOS
 	"Thumbs.db", "desktop.ini", "$RECYCLE.BIN", "System Volume Information", "*:Zone.Identifier", // Windows
@@ -22,7 +25,7 @@ func Patterns() []string { return slices.Clone(patterns) }
 // Is reports whether a slash-separated path is clutter, or is inside it.
 func Is(name string) bool {
 	for element := range strings.SplitSeq(name, "/") {
-		if isLinkedLostAndFound(element) || slices.ContainsFunc(patterns, func(pattern string) bool { return matches(pattern, element) }) {
+		if element == RenamedLostAndFound || isLinkedLostAndFound(element) || slices.ContainsFunc(patterns, func(pattern string) bool { return matches(pattern, element) }) {
 			return true
 		}
 	}

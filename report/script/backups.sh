@@ -104,8 +104,16 @@ new_originals() {
 # kept_originals lists those that are still there.
 kept_originals() {
 	cat "$state"/*/*.originals 2>/dev/null | while read -r number original; do
-		if [ -e "$original" ] && [ "$(inode "$original")" = "$number" ]; then say "$original"; fi
+		find_original "$number" "$original"
 	done | sort -u
+}
+
+# find_original INODE PATH prints the present path of an original. After its start on Debian, MariaDB takes
+# lost+found for a database, and renames it (measured with 11.8).
+find_original() {
+	for candidate in "$2" "$(say "$2" | sed 's,/lost+found/,/lost@002bfound/,')"; do
+		if [ -e "$candidate" ] && [ "$(inode "$candidate")" = "$1" ]; then say "$candidate" && return; fi
+	done
 }
 
 list_originals() {
@@ -114,7 +122,18 @@ list_originals() {
 }
 
 delete_originals() {
-	kept_originals | while read -r original; do rm -rf "$original"; done
+	cat "$state"/*/*.originals 2>/dev/null | sort -u | while read -r number recorded; do
+		original=$(find_original "$number" "$recorded")
+		if [ -z "$original" ]; then
+			say "No longer at this path, so not deleted: $recorded"
+			continue
+		fi
+
+		rm -rf "$original" || exit 1
+		say "Deleted $original"
+		case ${original%/*} in */lost@002bfound) rmdir "${original%/*}" 2>/dev/null || true ;; esac
+	done || stop 1 "Not all originals could be deleted. Fix the cause, then run cleanup again."
+
 	rm -f "$state"/*/*.copy "$state"/*/*.originals
 	rm -f "$state.rewritten" #[pods]
 	remove_volume_notes #[pods]

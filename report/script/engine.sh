@@ -26,10 +26,14 @@ $(state_left)
 $(replan_lines)"
 }
 
-replan_lines() {
+next_collection() {
 	attempt=2
 	while [ -e "$collection-$attempt" ] || [ -e "$collection-$attempt.sh" ]; do attempt=$((attempt + 1)); done
-	next=$(word "$collection-$attempt")
+	say "$collection-$attempt"
+}
+
+replan_lines() {
+	next=$(word "$(next_collection)")
 	say "" "Start no server by hand. Analyze again, and use the new script:" "$recollect --out $next" "lastwrite plan $next -o $next.sh" "sh $next.sh"
 	[ -z "$decisions" ] || say "This plan was made with $decisions. Repeat that only if the new analysis asks for it."
 }
@@ -101,7 +105,7 @@ approve() {
 
 read_options() {
 	mode=go task='' yes=no stepwise=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes again="sh $(word "$0")"
-	space_check=yes in_place='' bootstrap='' DISCARD='' #[galera_hosts]
+	space_check=yes donor_is_watched=no in_place='' bootstrap='' DISCARD='' #[galera_hosts]
 	compare_seconds='' other_reading='' #[galera]
 	relay='' alone=no #[hosts]
 	while [ $# -gt 0 ]; do
@@ -123,6 +127,7 @@ read_options() {
 		--local) targets='' again="$again --local" ;;
 		# These, --stage and --password-stdin are how --ssh calls the script on a host. #[hosts]
 		--survey) mode=survey ;; #[hosts]
+		--watched-donor) donor_is_watched=yes ;; #[galera_hosts]
 		--alone) alone=yes ;; #[galera_hosts]
 		--relay | --agreed) relay=$1 ;; #[hosts]
 		--password-stdin) IFS= read -r MYSQL_PWD && export MYSQL_PWD ;;

@@ -3,6 +3,7 @@
 
 # require_space stops if the state transfer to the located node would not fit, unless the operator gives up its old data.
 require_space() {
+	[ $space_check = yes ] || is_in "$self" "$in_place" || return 0
 	lacks_space || return 0
 	shortage="$self needs $(size_of_mib "$needed_mib") free in $data for its state transfer, and has $(size_of_mib $((free / 1024))). It was not started."
 	remedy="Free space there, or move old data that has before-recovery in its name to another disk. Delete no file of the database.
@@ -10,18 +11,19 @@ If the file system compresses data, add --no-space-check."
 
 	if can_transfer_in_place; then
 		offer="A transfer in place fits. It deletes the old data of $self ($(size_of_mib "$old_mib")), which is the only copy of any rows that the others lack."
+		[ "$me" != "$renamed_copy" ] || offer="$offer It is also the last other copy, if a table of the donor is damaged."
 		if ! is_in "$self" "$in_place"; then
 			[ "$yes$relay" != yes ] || stop_alone "$(say "$shortage" "$remedy" "$offer" "To accept that, add:  --in-place $(word "$self")")"
 			require_yes '' "$(say "$shortage" "$offer" "$(old_directories)" "Delete it?")"
 		fi
 		delete_old_directories
 	fi
-	if lacks_space; then stop_alone "$(say "$shortage" "$remedy")"; fi
+	if [ $space_check = yes ] && lacks_space; then stop_alone "$(say "$shortage" "$remedy")"; fi
 }
 
 lacks_space() {
 	free=$(free_space "$data")
-	[ $space_check = yes ] && [ -n "$free" ] && [ $((free / 1024)) -lt "$needed_mib" ]
+	[ -n "$free" ] && [ $((free / 1024)) -lt "$needed_mib" ]
 }
 
 # old_directories lists the data that this script has set aside on this host.
@@ -34,8 +36,17 @@ can_transfer_in_place() {
 	[ $((free / 1024 + old_mib)) -ge "$needed_mib" ]
 }
 
-delete_old_directories() {
+# require_serving_donor precedes the deletion of old data. An open port proves no donor: a waiting node and an arbitrator listen too.
+# With --ssh, the base has just been seen serving.
+require_serving_donor() {
 	require_donor
+	[ "$donor_is_watched" = no ] || return 0
+	require_yes "The old data of $self is deleted only if another node serves, and this host cannot see that" \
+		"Does another data node show wsrep_cluster_status = Primary and wsrep_local_state_comment = Synced?"
+}
+
+delete_old_directories() {
+	require_serving_donor
 	note "transfer in place: deleting $(old_directories | paste -s -d ' ' -)"
 	record "$state/in-place" ''
 	old_directories | while read -r original; do rm -rf "$original"; done
@@ -71,5 +82,5 @@ can_repeat_start() {
 has_no_writes_of_its_own() {
 	[ -n "$expected_history" ] || return 1
 	grep -qs "^uuid: *$expected_history" "$data/grastate.dat" && return 0
-	server_log 1000 | grep -q 'WSREP: gcomm: connect' && ! server_log 1000 | grep -qiE 'Reversing history|inconsisten|consistency compromised' #[systemd]
+	server_log 1000 | grep -qE '(WSREP:|\[Galera]) gcomm: connect' && ! server_log 1000 | grep -qiE 'Reversing history|inconsisten|consistency compromised' #[systemd]
 }

@@ -63,7 +63,10 @@ prepare_repeat() {
 }
 
 # give_up_node FAILURE ends a run for a fault that concerns only this host. --ssh may continue with the others.
-give_up_node() { stop_alone "$1. Fix the cause, then run this script again.$(failure_details)"; }
+give_up_node() {
+	note_failed_transfer #[galera]
+	stop_alone "$1. Fix the cause, then run this script again.$(failure_details)"
+}
 
 stop_alone() {
 	[ -z "$stage" ] || stop 8 "$1"

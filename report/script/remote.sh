@@ -35,6 +35,7 @@ there() {
 	[ $peer_check = yes ] || options="$options --no-peer-check"
 	[ $space_check = yes ] || options="$options --no-space-check" #[galera_hosts]
 	[ -z "$DISCARD" ] || options="$options --discard $(word "$DISCARD")" #[galera_hosts]
+	! is_in "$base" "$everyone" || options="$options --watched-donor" #[galera]
 	[ -z "$in_place" ] || options="$options --in-place $(word "$in_place")" #[galera]
 	[ -z "$bootstrap" ] || options="$options --bootstrap $(word "$(called "$bootstrap")")" #[galera]
 	[ $stepwise = no ] || options="$options --step"

@@ -18,7 +18,7 @@ const roleIntroduction = `
 # seen starting may have changed its files only if it has a restart_limit: the highest seqno that it may then recover.
 # shellcheck disable=SC2016,SC2209 # these are texts and commands for later
 select_role() {
-allows_shutdown=no was_starting=no lacked_quorum=no restart_limit='' needed_mib=0 ask_transfer='' advice=''
+allows_shutdown=no was_starting=no lacked_quorum=no restart_limit='' needed_mib=0 ist_seqno='' ask_transfer='' advice=''
 case $1 in
 `
 
@@ -61,6 +61,7 @@ func (r *Recovery) roleSettings(s *schedule, site analyze.Site) []setting {
 		{name: "lacked_quorum", value: prose.If(role.Observed.Running && role.Observed.State() != analyze.StateServing, "yes")},
 		{name: "restart_limit", value: r.restartLimit(s, site.Node)},
 		{name: "needed_mib", value: prose.If(r.neededBytes(site.Node) > 0, "%d", r.neededBytes(site.Node)>>20)},
+		{name: "ist_seqno", value: r.istSeqno(s, site.Node)},
 		{name: "ask_transfer", value: prose.If(hasUnit && role.IsStopped, "%s", role.NewTransferTest())},
 		{name: "advice", value: r.text(strings.Join(advice, " "))},
 	}

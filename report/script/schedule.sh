@@ -31,7 +31,7 @@ everywhere() {
 }
 
 run_everywhere() {
-	left_out='' batch_steps='' batch_nodes=''
+	left_out='' transfer_advice='' batch_steps='' batch_nodes=''
 	for current in $(say "$all" | cut -d ' ' -f 1); do step_everywhere; done
 	[ -z "$left_out" ] || end_without_joiners
 
@@ -147,6 +147,8 @@ stage_on() {
 	fi
 
 	for turn in $1; do
+		if is_in "$turn" "$left_out"; then continue; fi
+		protect_ist_copy "$turn" #[galera]
 		require_survey
 		run_batch "$turn" "$2" "Step $current is not done"
 	done
@@ -221,11 +223,13 @@ leave_out() {
 
 	left_out="$left_out $unable"
 	say "   Continuing without $(called "$unable")."
+	[ "$1" = recover ] || protect_other_joiners #[galera]
 }
 
 end_without_joiners() {
 	require_assumptions "$everyone"
-	give_up "Not in the cluster yet: $(called "$left_out"). See the errors above."
+	give_up "Not in the cluster yet: $(called "$left_out"). See the errors above.${transfer_advice:+
+$transfer_advice}"
 }
 
 # on_stage NODE STAGE [--agreed] runs steps on the host of a node, and puts its name before each line.

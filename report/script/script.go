@@ -138,7 +138,7 @@ func (r *Recovery) writePlan(b *bytes.Buffer, members []analyze.Site, earlierCom
 	target(b, r.Plan, members)
 	writeSettings(b, "The kind of the plan.", r.planSettings(members))
 	r.writeRoles(b, s)
-	writeSettings(b, "The schedule, in numbers of steps and of nodes.", s.settings())
+	writeSettings(b, "The schedule, in numbers of steps and of nodes.", append(s.settings(), s.secondCopySettings()...))
 	r.restore(b, Sites(r.Plan))
 	r.steps(b, members, stepNotation{backups: r.backupRequests(), hasKinds: true, earlierCommands: earlierCommands})
 }

@@ -125,6 +125,8 @@ func kindOf(w *analyze.Work) string {
 		return "advice"
 	case w.TestsSpace:
 		return "space"
+	case w.ReadsTables:
+		return "reads"
 	case w.NeedsServer:
 		return "client"
 	}

@@ -20,8 +20,8 @@ unasked() { next_asks=no; }
 # compared marks the next command as a check whose one line of output must be the same on all hosts of its step.
 compared() { next_is_compared=yes; }
 
-# kind recovers|advice|space|client marks the next command: a crash recovery, the fix of an earlier failure,
-# the test of a joiner's disk, or a change through a running server.
+# kind recovers|advice|space|client|reads marks the next command: a crash recovery, the fix of an earlier failure,
+# the test of a joiner's disk, a change through a running server, or the read of all tables.
 kind() { next_kind=$1; }
 
 # assumes TEST repeats the guards of the next command that test the analyzed files. It tells why that command has failed.
@@ -84,6 +84,7 @@ reconcile() {
 	if [ "$is_compared" = yes ] && [ -n "$stage" ]; then return 0; fi
 	if [ "$marked" = "$count" ]; then is_stage_pending; return; fi #[galera_hosts]
 	if is_latest_start; then reconcile_start "$@"; return; fi #[hosts]
+	if [ "$command_kind" = reads ] && [ "$me" = "$renamed_copy" ] && [ ! -f "$state/tables-read" ]; then return 0; fi # it was skipped #[galera]
 	[ ! -f "$run/done" ]
 }
 
@@ -130,6 +131,7 @@ perform() {
 	mkdir -p "$run" || stop 1 "Cannot write to $state. Is the disk full?"
 	if [ "$command_kind" = space ]; then require_space; mark_done; return; fi #[galera_hosts]
 	if [ "$command_kind" = client ]; then await_answer; fi # it would wait for a daemon that has exited #[incus]
+	if [ "$command_kind" = reads ]; then await_synced; fi #[galera]
 
 	case $how in
 	edits | moves) [ $# -eq 0 ] || before_edit "$@" ;;
@@ -143,6 +145,7 @@ perform() {
 	if [ "$command_kind" = recovers ]; then files accept_server_writes; fi #[galera]
 	[ $status -eq 0 ] || command_failed "The command failed with status $status" $#
 	if [ "$command_kind" = recovers ]; then confirm_position; fi #[galera_hosts]
+	if [ "$command_kind" = reads ]; then record "$state/tables-read" ''; fi #[galera]
 
 	case $how in
 	edits | moves) [ $# -eq 0 ] || files record_result ;;
@@ -161,7 +164,7 @@ run_logged() {
 	write_record #[hosts]
 	flush_notes
 
-	case $how in edits | moves) start_progress ;; *) start_progress "$(patience)" ;; esac
+	case $how.$command_kind in edits.* | moves.* | *.reads) start_progress ;; *) start_progress "$(patience)" ;; esac
 	run_command "$@"
 	status=$?
 	end_progress
@@ -188,6 +191,7 @@ command_failed() {
 	case $how.$2 in edits.[1-9]* | moves.[1-9]*) edit_failed "$1, and its files were restored" ;; esac
 
 	require_login "$(cat "$run/output")" #[password]
+	if [ "$command_kind" = reads ]; then show_second_copy; fi #[galera_hosts]
 	check_members
 	case $how in starts | forms) repeat_start "$1"; return ;; esac #[hosts]
 	stop 1 "$1. Fix the cause, then run this script again.$(failure_details)"
@@ -217,7 +221,7 @@ revert_edit() {
 set_phase() {
 	for one in $me; do
 		record "$state/phase-$one" "$1" && record "$state/latest" "$count"
-		rm -f "$state/served-$one" "$state/failed-join"
+		rm -f "$state/served-$one" "$state/failed-join" "$state/failed-transfer"
 	done
 }
 

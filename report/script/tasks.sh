@@ -37,6 +37,7 @@ To finish the recovery, run this script again. To remove only its holds:  $again
 
 # cleanup deletes the originals and copies that the steps kept. The log stays.
 cleanup() {
+	require_tables_read #[galera]
 	[ -f "$state/finished" ] || stop 1 "Nothing was deleted: the steps of $self are not finished."
 #[if galera]
 	[ ! -f "$state/rows-differ" ] || stop 1 "Nothing was deleted: the nodes had different rows. When that is repaired, run this script with \"compare\".
@@ -68,7 +69,7 @@ To accept the difference instead, delete $state/rows-differ."
 	[ -n "$only" ] || rm -f "$keep/recover-$id.sh" # other nodes of this host may still need it
 	write_record #[hosts]
 	note "deleted the originals"
-	say "The originals are deleted. The log is kept: $state/log"
+	say "The log is kept: $state/log"
 }
 
 # show_state ends the output of --status.

@@ -48,6 +48,7 @@ type Node struct {
 	Losses     []analyze.Loss // what the steps give up besides, such as unreplicated tables
 
 	NeededBytes uint64 // as in analyze.NodeFate
+	analyze.SecondCopy
 
 	// These say which problems end with the strategy's own steps. A repair lets the node start and
 	// proves nothing about its data, so the declared loss stays in the plan.

@@ -70,7 +70,7 @@ func (c *cluster) causeOfFailure(e *Evidence, a *startlog.Attempt) *Cause {
 	}
 	explainsDonorErrors := logged != nil && !logged.isAboutNetwork && a.Reached >= startlog.Joined
 	if mayHaveConnected(a) && !explainsDonorErrors {
-		logged = cmp.Or(c.peerCause(e, a), c.blockedPort(e), logged)
+		logged = cmp.Or(c.peerCause(e, a), c.blockedPort(e), c.damagedDonor(e, a), logged)
 	}
 	if a.Reached == startlog.Connecting && logged != nil && logged.Probable && logged.isAboutNetwork {
 		logged = cmp.Or(c.isolation(e), logged)

@@ -55,6 +55,8 @@ type Evidence struct {
 	Backup    *startlog.Cause // why its backup for a joiner failed
 	// BackupError is the first error in the log of that backup, known or not. Its Text is "" if there is none.
 	BackupError startlog.Quote
+	// DamageStopsTransfers says that such a backup has met a damaged page, and nothing shows a repair.
+	DamageStopsTransfers bool
 	// PeerChangesSchema says that a member of its cluster was seen executing a schema change.
 	PeerChangesSchema bool
 	// PeerIsBusy says that a member to which it may relay queries was too busy to answer.

@@ -18,6 +18,8 @@ type Corruption struct {
 
 	// IsCurrent says that the server has not restarted since, and had completed its start. Crash recovery repairs torn pages.
 	IsCurrent bool `json:"current,omitempty"`
+	// IsOfTransfer says that the report is from the backup program of a donor.
+	IsOfTransfer bool `json:"transfer,omitempty"`
 }
 
 // corruptionReport matches the errors of InnoDB and SQLite (MariaDB/server storage/innobase/fil/fil0fil.cc fil_space_t::set_corrupted, and
@@ -25,7 +27,7 @@ type Corruption struct {
 // searchd warns of an inconsistent RAM segment (manticoresearch src/sphinxrt.cpp CheckSegmentConsistency, DumpInsert, DumpMerge).
 var corruptionReport = milestoneLines.Rule(`InnoDB: File '[^']*' is corrupted|InnoDB[:\]] Database page corruption on disk|` +
 	`InnoDB: Failed to read page .*: Page read from tablespace is corrupted|io_extent\.cc:\d+\) the data is corrupted|` +
-	`database disk image is malformed|WARNING: (?:CheckSegmentConsistency returned|Damaged (?:Insert|Merge) saved as)`)
+	`database disk image is malformed|WARNING: (?:CheckSegmentConsistency returned|Damaged (?:Insert|Merge) saved as)|` + backupGivesUp)
 
 var (
 	corruptFile  = regexp.MustCompile(`(?i)file '([^']+)'`)
@@ -48,11 +50,16 @@ func corruptionsOf(attempts []*Attempt) (found []Corruption) {
 			}
 
 			file, space, page := firstGroup(corruptFile, line.Text), firstGroup(corruptSpace, line.Text), firstGroup(corruptPage, line.Text)
+			abandoned := firstGroup(abandonedFile, line.Text)
+			if abandoned != "" {
+				file, page = abandoned, lastRetriedPage(a.lines[:at])
+			}
+
 			if place := file + ":" + space + ":" + page; !seen[place] && len(found) < maxCorruptions {
 				seen[place] = true
 				found = append(found, Corruption{
 					File: line.File, Offset: line.Offset, DataFile: file, Space: optionalNumber(space), Page: optionalNumber(page),
-					IsCurrent: i == len(attempts)-1 && a.mayHaveServed() && at >= a.servedAt,
+					IsCurrent: i == len(attempts)-1 && a.mayHaveServed() && at >= a.servedAt, IsOfTransfer: abandoned != "",
 				})
 			}
 		}

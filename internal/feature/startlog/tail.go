@@ -79,7 +79,7 @@ func (t *tail) prepend(file string, line logline.Line, size int64) bool {
 	text := line.Text[:min(len(line.Text), maxEvent)]
 	distance := t.following + size - line.Offset
 	m, inTail := milestoneOf(text), distance <= logline.TailSize
-	isCorruption := !inTail && t.corruptions < maxCorruptions && reportsCorruption(text)
+	isCorruption := !inTail && t.corruptions < maxCorruptions && (reportsCorruption(text) || t.needsRetry(text))
 	if isCorruption {
 		t.corruptions++
 	}
@@ -96,6 +96,11 @@ func (t *tail) prepend(file string, line logline.Line, size int64) bool {
 
 	t.isComplete = !inTail && (t.hasServed || t.hasStart && distance >= maxFailedBytes)
 	return !t.isComplete
+}
+
+// needsRetry reports whether a line names the page for the report that was kept last.
+func (t *tail) needsRetry(text []byte) bool {
+	return len(t.kept) > 0 && backupRetry.In(milestoneLines.Look(text)) && abandonedFile.MatchString(t.kept[len(t.kept)-1].Text)
 }
 
 // candidates returns the lines of a chunk that prepend may keep.

@@ -68,6 +68,7 @@ rm -f "$HOST/unit" "$HOST/primary" # it restarts the unit
 [ -z "$FULL" ] || { echo "ERROR 1040 (08004): Too many connections" >&2; exit 1; }
 case "$*" in
 *"KILL QUERY"*) ;;
+*"CHECKSUM TABLE"*EXTENDED*) printf 'mysql.db\t7\nshop.orders\t%s\n' "$(cat "$HOST/checksum" 2>/dev/null || echo 8)" ;;
 *"SELECT 'answered'")
 	printf 'wsrep_cluster_status\tPrimary\nwsrep_last_committed\t%s\n' "$(cat "$HOST/position")"
 	[ -z "$WRITES" ] || printf 'wsrep_last_committed\t9999\n'
@@ -92,6 +93,7 @@ case "$*" in
 	printf 'wsrep_cluster_status\t%s\nwsrep_local_state_comment\tSynced\n' "$component"
 	printf 'wsrep_cluster_size\t%s\nwsrep_cluster_state_uuid\t%s\n' "${SIZE:-$size}" "$history"
 	printf 'wsrep_last_committed\t%s\n' "${REACHES:-$position}"
+	printf 'wsrep_local_cached_downto\t%s\n' "${CACHED_FROM:-1}"
 	;;
 *committed*) printf 'wsrep_last_committed\t%s\n' "${REACHES:-$(cat "$HOST/position")}" ;;
 *) printf 'wsrep_local_state_comment\tSynced\n' ;;
@@ -116,6 +118,7 @@ kill -9 $(cat "$KEEP"/*/*/busy/process)`,
 // as a node of the case grastate-deleted would after its recovery.
 const answersAsPrimary = `answer_as_primary() {
 	case "$*" in
+	*'CHECKSUM TABLE'*EXTENDED*) printf 'mysql.db\t7\n' ;;
 	*wsrep%*) printf 'wsrep_cluster_status\tPrimary\nwsrep_local_state_comment\tSynced\nwsrep_cluster_size\t3\n'
 		printf 'wsrep_cluster_state_uuid\t4b745218-e609-11f1-81e7-6ab4a564cbbd\nwsrep_last_committed\t%s\n' "${REACHES:-681}" ;;
 	*committed*) printf 'wsrep_last_committed\t%s\n' "${REACHES:-681}" ;;

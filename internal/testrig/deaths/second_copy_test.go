@@ -1,0 +1,182 @@
+package deaths
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+const (
+	sumOfArchive   = `mariadb -NBe 'SELECT COUNT(*), SUM(CRC32(note)) FROM shop.archive'`
+	damageArchive  = "printf damage | dd of=/var/lib/mysql/shop/archive.ibd bs=1 seek=200000 conv=notrunc"
+	writePastCache = `for i in $(seq 12); do mariadb -e "REPLACE INTO shop.filler VALUES (1, REPEAT(UUID(), 15000))"; done`
+)
+
+// TestSecondCopy recovers clusters whose joiners both need an SST from node3. Whatever is wrong with that donor, all nodes end with
+// the rows of an idle table, as the servers counted them before the outage.
+func TestSecondCopy(t *testing.T) {
+	if !*deaths {
+		t.Skip("clusters of real hosts die only with -deaths")
+	}
+
+	situations := []situation{
+		{"sound", soundDonor}, {"damaged", damagedDonor}, {"mount point", secondCopyOnMountPoint},
+		{"no room", secondCopyWithoutRoom}, {"lost IST", cacheMovesOn}, {"dying", dyingDonor},
+	}
+	for _, method := range []string{"mariabackup", "rsync"} {
+		t.Run(method, func(parent *testing.T) {
+			site := newArchiveSite(parent, method)
+			want := site.run("on", "node1", sumOfArchive)
+
+			for _, s := range situations {
+				require.True(parent, parent.Run(s.name, func(t *testing.T) {
+					d := *site
+					d.T = t
+					defer d.logJournalsOnFailure()
+
+					s.run(&d)
+					for _, host := range d.machines {
+						assert.Equal(t, want, d.run("on", host, sumOfArchive), host)
+					}
+					d.assertAllWrites()
+					d.everywhere("rm -rf /var/lib/mysql.before-recovery* /srv/rows")
+				}))
+			}
+		})
+	}
+}
+
+func newArchiveSite(t *testing.T, method string) *desk {
+	options := filepath.Join(t.TempDir(), "99-sst.cnf")
+	text := "[mysqld]\nwsrep_sst_method=" + method + "\nwsrep_sst_auth=mysql:\nwsrep_provider_options=gcache.size=4M\n"
+	require.NoError(t, os.WriteFile(options, []byte(text), 0o600))
+
+	d := newDesk(t, "dead-galera trixie", func(h hosts) { h.addSSH("mariadb-backup"); h.boot([]string{options}) }, 3)
+	d.must(0, "ssh node2 'sudo install /dev/stdin /usr/local/bin/lastwrite' </usr/local/bin/lastwrite")
+	d.asRoot("node1", `mariadb -e 'CREATE DATABASE IF NOT EXISTS shop; USE shop; CREATE TABLE filler (id INT PRIMARY KEY, pad LONGTEXT);
+		CREATE TABLE archive (id INT PRIMARY KEY, note TEXT); INSERT INTO archive SELECT seq, MD5(seq) FROM seq_1_to_9000'`, 0)
+	d.run("load", "1")
+	return d
+}
+
+// leaveBehind stops node1 and node2, lets node3 write past its gcache, and stops it too.
+func (d *desk) leaveBehind() {
+	d.run("stop", "node1")
+	d.run("stop", "node2")
+	d.asRoot("node3", writePastCache, 0)
+	d.run("stop", "node3")
+
+	// A server that preloads the damaged page would log it.
+	d.asRoot("node3", "rm -f /var/lib/mysql/ib_buffer_pool", 0)
+}
+
+// reloadArchive does what the page LWX023 says, with a directory on node2.
+func (d *desk) reloadArchive(dir string) {
+	d.asRoot("node2", "lastwrite dump "+dir+" --table shop.archive --out /srv/rows", 0)
+	d.asRoot("node3", "mariadb -e 'SET foreign_key_checks = 0; DROP TABLE shop.archive'", 0)
+	d.must(0, `ssh node2 "sudo sh -c 'cat /srv/rows/*.sql'" | ssh node3 sudo mariadb`)
+}
+
+func soundDonor(d *desk) {
+	d.leaveBehind()
+	d.plan("")
+	d.must(0, "echo | sh recover.sh")
+	d.asRoot("node2", "innochecksum /var/lib/mysql.before-recovery/shop/archive.ibd", 0)
+
+	d.must(0, "sh recover.sh cleanup --yes")
+	d.asRoot("node2", "test ! -e /var/lib/mysql.before-recovery", 0)
+}
+
+var printedDump = regexp.MustCompile(`lastwrite dump (\S+) --table`)
+
+func damagedDonor(d *desk) {
+	d.leaveBehind()
+	d.asRoot("node3", damageArchive, 0)
+	d.plan("")
+	out := d.must(1, "sh recover.sh --yes")
+	d.must(1, "sh recover.sh cleanup --yes")
+
+	// rsync has copied the damage, and the script names the kept directory. mariabackup has failed, and node2 is untouched.
+	intact := "/var/lib/mysql"
+	if match := printedDump.FindStringSubmatch(out); match != nil {
+		intact = match[1]
+	}
+	d.asRoot("node2", "innochecksum "+intact+"/shop/archive.ibd", 0)
+
+	d.enter("lastwrite collect " + d.targets + " --out damaged >/dev/null")
+	page := strings.Join(strings.Fields(d.must(1, "lastwrite analyze damaged")), " ")
+	assert.Contains(d, page, "LWX023")
+	assert.Contains(d, page, "shop/archive.ibd")
+	assert.NotContains(d, page, "Nothing is lost")
+
+	d.reloadArchive(intact)
+	d.must(0, "sh recover.sh --yes")
+}
+
+func secondCopyOnMountPoint(d *desk) {
+	const oldTables = "find /var/lib/mysql/ -mindepth 3 -name archive.ibd"
+	d.leaveBehind()
+	unmount := d.mountDataDirectory("node2")
+	d.plan("")
+	d.must(0, "sh recover.sh --yes")
+	d.asRoot("node2", "innochecksum $("+oldTables+")", 0)
+
+	d.must(0, "sh recover.sh cleanup --yes")
+	assert.Empty(d, d.asRoot("node2", oldTables, 0))
+	unmount()
+}
+
+func secondCopyWithoutRoom(d *desk) {
+	d.leaveBehind()
+	d.asRoot("node3", damageArchive, 0)
+	unmount := d.mountDataDirectory("node2")
+	d.asRoot("node2", `cd /var/lib/mysql && mount -o remount,size=$(($(du -sm . | cut -f 1) + 67))m .`, 0)
+	d.plan("")
+
+	d.must(1, "sh recover.sh --yes")
+	d.asRoot("node2", "innochecksum /var/lib/mysql/shop/archive.ibd", 0)
+	d.reloadArchive("/var/lib/mysql")
+	d.must(0, "sh recover.sh --yes")
+	unmount()
+}
+
+// cacheMovesOn plans ISTs from a donor whose clients then write more than its gcache holds.
+func cacheMovesOn(d *desk) {
+	for _, host := range d.machines {
+		d.run("stop", host)
+	}
+	d.asRoot("node3", damageArchive+" && rm -f /var/lib/mysql/ib_buffer_pool && galera_new_cluster", 0)
+	d.plan("")
+	d.asRoot("node3", writePastCache, 0)
+
+	d.must(1, "sh recover.sh --yes")
+	d.asRoot("node2", "innochecksum /var/lib/mysql/shop/archive.ibd", 0)
+	d.reloadArchive("/var/lib/mysql")
+	d.must(0, "sh recover.sh --yes")
+}
+
+// dyingDonor loses node3 for good during the first transfer.
+func dyingDonor(d *desk) {
+	d.leaveBehind()
+	d.plan("")
+	d.asRoot("node3", slowNetwork, 0)
+
+	var status int
+	var script sync.WaitGroup
+	script.Go(func() { status, _ = d.enter("sh recover.sh --yes") })
+	d.asRoot("node3", retried("pgrep -f 'role.*dono[r]'")+"; sleep 12", 0)
+	d.run("kill", "node3")
+	script.Wait()
+	require.NotZero(d, status)
+	d.asRoot("node2", "innochecksum /var/lib/mysql/shop/archive.ibd", 0)
+
+	d.machines, d.targets = d.machines[:2], "--ssh node1,node2"
+	d.plan("--lost node3")
+	d.must(0, "sh recover.sh --yes")
+}

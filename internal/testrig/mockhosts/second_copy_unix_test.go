@@ -1,0 +1,88 @@
+//go:build unix
+
+package mockhosts
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// receivingStart gives an empty directory the state file of node2, as an SST would.
+const receivingStart = `[ "$1" != start ] || [ -e "$DATA/grastate.dat" ] || cp "$DIR/node2/grastate.dat" "$DATA"
+`
+
+// scriptWithTransfers is for a cluster that continues from node2, whose gcache no start recovers.
+func scriptWithTransfers(t *testing.T) (string, []scriptNode) {
+	return shareScript("with transfers", func() (string, []scriptNode) {
+		paths, nodes := copiedHosts(t, openMeasured(t, "galera", "grastate-deleted"))
+		for i, host := range paths {
+			options := "[mysqld]\ndatadir=" + anyHost + "/" + nodes[i].Name + "\nwsrep_provider_options=gcache.recover=no\n"
+			require.NoError(t, os.WriteFile(filepath.Join(host, "etc/mysql/my.cnf"), []byte(options), 0o600))
+		}
+		return scriptText(t, append(paths, sshTargets()...)...), nodes
+	})
+}
+
+func TestAFailedTransferReplacesNoFurtherData(t *testing.T) {
+	t.Parallel()
+	text, nodes := scriptWithTransfers(t)
+	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
+		one := withSSH(host("node1"))
+		one.program("journalctl", "echo '[Galera] gcomm: connected'")
+		one.program("systemctl", failingStart+hostPrograms()["systemctl"])
+		for _, name := range []string{"node1", "node3"} {
+			host(name).do(`echo 'rm -f "$DATA/ibdata1" "$DATA/grastate.dat"' >"$HOST/failure"`)
+		}
+
+		one.runBeside(1, "--yes")
+		assert.Equal(t, strings.Repeat(stopped, 3)+"bootstrap\nfailure\nfailure\nfailure\n", one.calls())
+		intact, _ := filepath.Glob(filepath.Join(one.dir, "node[13]/ibdata1"))
+		assert.Len(t, intact, 1)
+	})
+}
+
+func TestTheSecondCopyStaysUntilAllTablesAreRead(t *testing.T) {
+	t.Parallel()
+	text, nodes := scriptWithTransfers(t)
+	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
+		one := withSSH(host("node1"))
+		one.program("systemctl", receivingStart+hostPrograms()["systemctl"])
+		kept := func() []string {
+			files, _ := filepath.Glob(filepath.Join(one.dir, "node?.before-recovery/ibdata1"))
+			return files
+		}
+
+		one.do(`for h in "$HOST"/../node?; do echo NULL >"$h/checksum"; done`)
+		assert.Contains(t, one.runBeside(1, "--yes"), "Not read: shop.orders")
+		one.runBeside(1, "cleanup", "--yes")
+		require.Len(t, kept(), 1)
+
+		one.do(`rm "$HOST"/../node?/checksum`)
+		one.runBeside(0, "--yes")
+		deleted := "Deleted " + filepath.Dir(kept()[0])
+		assert.Contains(t, one.runBeside(0, "cleanup", "--yes"), deleted)
+		assert.Empty(t, kept())
+	})
+}
+
+func TestTheDonorIsReadBeforeAnUnplannedSST(t *testing.T) {
+	t.Parallel()
+	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
+	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
+		one := withSSH(host("node1"))
+		one.env = append(one.env, "CACHED_FROM=5000", "REACHES=6000")
+
+		host("node2").do(`echo NULL >"$HOST/checksum"`)
+		one.runBeside(1, "--yes")
+		assert.Less(t, strings.Count(one.calls(), "start\n"), 2)
+
+		host("node2").do(`rm "$HOST/checksum"`)
+		one.runBeside(0, "--yes")
+		assert.Equal(t, 2, strings.Count(one.calls(), "start\n"))
+	})
+}
