@@ -53,6 +53,8 @@ var pastHarms = []harm{
 	{"harms/galera/data-directory-is-a-file-system-of-its-own", "", checks{replaces("mail3"), runs("mail3", `-exec mv -t`)}},
 	{"harms/galera/database-in-ibdata-lost-its-folder", "", checks{answers("choose"), finds("LWG063")}},
 	{"harms/galera/different-rows-called-same-data", "", checks{answers("choose")}},
+	{"harms/galera/damaged-donor-called-nothing-lost", "", checks{admitsLoss, finds("LWX023")}},
+	{"harms/galera/sst-from-a-known-damaged-node", "", checks{admitsLoss, hasFate([]string{"node1", "node2"}, "emptied")}},
 	{"harms/galera/emptied-node-has-a-table-of-its-own", "--choose db1", checks{admitsLoss}},
 	{"harms/galera/empty-node-replaced-all-data", "--running node1 --running node2 --running node3", checks{admitsLoss, finds("LWX012")}},
 	{"harms/galera/half-a-copy-alone", "", checks{admitsLoss, neverRuns("web-c", `galera_new_cluster`)}},

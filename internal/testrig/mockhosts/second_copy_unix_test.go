@@ -12,14 +12,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// receivingStart gives an empty directory the state file of node2, as an SST would.
-const receivingStart = `[ "$1" != start ] || [ -e "$DATA/grastate.dat" ] || cp "$DIR/node2/grastate.dat" "$DATA"
+// receivingStart gives an empty directory the state file of node3, as an SST would.
+const receivingStart = `[ "$1" != start ] || [ -e "$DATA/grastate.dat" ] || cp "$DIR/node3/grastate.dat" "$DATA"
 `
 
-// scriptWithTransfers is for a cluster that continues from node2, whose gcache no start recovers.
+// scriptWithTransfers is for a cluster that continues from node3, whose gcache no start recovers.
 func scriptWithTransfers(t *testing.T) (string, []scriptNode) {
 	return shareScript("with transfers", func() (string, []scriptNode) {
-		paths, nodes := copiedHosts(t, openMeasured(t, "galera", "grastate-deleted"))
+		paths, nodes := copiedHosts(t, openMeasured(t, "galera", "clean-stop-one-by-one"))
 		for i, host := range paths {
 			options := "[mysqld]\ndatadir=" + anyHost + "/" + nodes[i].Name + "\nwsrep_provider_options=gcache.recover=no\n"
 			require.NoError(t, os.WriteFile(filepath.Join(host, "etc/mysql/my.cnf"), []byte(options), 0o600))
@@ -35,13 +35,13 @@ func TestAFailedTransferReplacesNoFurtherData(t *testing.T) {
 		one := withSSH(host("node1"))
 		one.program("journalctl", "echo '[Galera] gcomm: connected'")
 		one.program("systemctl", failingStart+hostPrograms()["systemctl"])
-		for _, name := range []string{"node1", "node3"} {
+		for _, name := range []string{"node1", "node2"} {
 			host(name).do(`echo 'rm -f "$DATA/ibdata1" "$DATA/grastate.dat"' >"$HOST/failure"`)
 		}
 
 		one.runBeside(1, "--yes")
 		assert.Equal(t, strings.Repeat(stopped, 3)+"bootstrap\nfailure\nfailure\nfailure\n", one.calls())
-		intact, _ := filepath.Glob(filepath.Join(one.dir, "node[13]/ibdata1"))
+		intact, _ := filepath.Glob(filepath.Join(one.dir, "node[12]/ibdata1"))
 		assert.Len(t, intact, 1)
 	})
 }

@@ -13,7 +13,7 @@ import (
 // WithFaults returns a script that runs the command line hook before and after each
 // command of its steps.
 func WithFaults(t *testing.T, script, hook string) string {
-	const before, after = "\tcase $how in edits | moves) start_progress", "\tstatus=$?\n\tend_progress\n"
+	const before, after = "\tcase $how.$command_kind in edits.* | moves.* | *.reads) start_progress", "\tstatus=$?\n\tend_progress\n"
 	require.Contains(t, script, before)
 	require.Contains(t, script, after)
 	return strings.NewReplacer(before, "\t"+hook+"\n"+before, after, after+"\t"+hook+"\n").Replace(script)
