@@ -11,39 +11,20 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/report"
 )
 
-// storedArchives returns the archives of a family's cases, in the repository and outside.
-func storedArchives(t *testing.T, family string) (archives []string) {
-	dirs := []string{filepath.Join("../../../fixtures", family)}
-	for _, collection := range []string{"corpus", "field", "solved"} {
-		if dir, ok := fixtures.External(collection, family); ok {
-			dirs = append(dirs, dir)
-		}
-	}
-	seen := map[string]bool{}
-	for _, dir := range dirs {
-		found, err := filepath.Glob(filepath.Join(dir, "*", "nodes.tar.zst"))
-		require.NoError(t, err)
-		for _, archive := range found {
-			if name := filepath.Base(filepath.Dir(archive)); !seen[name] {
-				seen[name] = true
-				archives = append(archives, archive)
-			}
-		}
-	}
-	return archives
-}
-
 // TestBundlesOfStoredCases: bundle refuses no case. Its result, which is also what collect stores, gives the same answer or asks for the data.
 func TestBundlesOfStoredCases(t *testing.T) {
 	fixtures.FullTier(t)
-	for _, family := range slices.Concat(bundledFamilies, []string{"manticore-tables"}) {
-		for _, archive := range fixtures.Sample(storedArchives(t, family), 2) {
-			t.Run(family+"/"+filepath.Base(filepath.Dir(archive)), func(t *testing.T) {
-				a, err := analyse(t.Context(), testEnv(t), []argument{{path: archive}}, &inputOptions{Quiet: true, Texts: true, admitsMissingData: true})
+	all := fixtures.Stored(t, "corpus", "field", "solved")
+	for _, family := range bundledFamilies {
+		cases := lists.Where(all, func(c fixtures.StoredCase) bool { return strings.HasPrefix(c.Name, family+"/") })
+		for _, stored := range fixtures.Sample(cases, 2) {
+			t.Run(stored.Name, func(t *testing.T) {
+				a, err := analyse(t.Context(), testEnv(t), []argument{{path: stored.Archive}}, &inputOptions{Quiet: true, Texts: true, admitsMissingData: true})
 				require.NoError(t, err)
 				defer a.close()
 				if len(a.result.Read) == 0 || a.bundled() != nil {

@@ -40,7 +40,11 @@ var onceContradicted = []string{
 
 // TestNoContradiction: no label, verdict or bundle contradicts a field that lastwrite itself reports.
 func TestNoContradiction(t *testing.T) {
-	cases := storedCases(t)
+	cases := map[string]string{}
+	for _, c := range fixtures.Stored(t, "corpus", "field", "solved", "unsolved") {
+		cases[c.Name] = c.Archive
+	}
+
 	names := append(fixtures.Sample(slices.Sorted(maps.Keys(cases)), fixtures.ByTier(0, 24)), onceContradicted...)
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		t.Run(name, func(t *testing.T) {

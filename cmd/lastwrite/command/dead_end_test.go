@@ -2,8 +2,6 @@ package command_test
 
 import (
 	"encoding/json"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -28,32 +26,10 @@ var (
 	stopAdvice     = regexp.MustCompile(`(?s)## What to do.*\b(Stop|Restart) (all|every|the (server|node|cluster)).*## What it costs`)
 )
 
-// storedCases returns the archive of each case in the repository and in the optional data, by its family and name.
-func storedCases(t *testing.T) map[string]string {
-	patterns := []string{"../../../fixtures/*/*/nodes.tar.zst", "../../../fixtures/*/*/*/nodes.tar.zst"}
-	for _, set := range []string{"corpus", "field", "solved", "unsolved"} {
-		if dir, ok := fixtures.External(set); ok {
-			patterns = append(patterns, filepath.Join(dir, "*/*/nodes.tar.zst"))
-		}
-	}
-
-	cases := map[string]string{}
-	for _, pattern := range patterns {
-		archives, err := filepath.Glob(pattern)
-		require.NoError(t, err)
-		for _, archive := range archives {
-			dir := filepath.Dir(archive)
-			cases[filepath.Base(filepath.Dir(dir))+"/"+filepath.Base(dir)] = archive
-		}
-	}
-	return cases
-}
-
 // memberFlags returns no flags, and each combination of --running and --lost that the checks of a case use.
-func memberFlags(archive string) []string {
+func memberFlags(c fixtures.StoredCase) []string {
 	var truth struct{ Checks []struct{ Text []string } }
-	text, _ := os.ReadFile(filepath.Join(filepath.Dir(archive), "truth.json")) // not every case has checks
-	_ = json.Unmarshal(text, &truth)
+	_ = json.Unmarshal(c.Truth, &truth) // not every case has checks
 
 	all := []string{""}
 	for _, check := range truth.Checks {
@@ -65,13 +41,14 @@ func memberFlags(archive string) []string {
 // TestNoDeadEnd: a page with an error has steps, a choice or a request for named evidence, and none of its NEVER lines forbids them.
 func TestNoDeadEnd(t *testing.T) {
 	fixtures.FullTier(t)
-	cases := storedCases(t)
+	cases := fixtures.Stored(t, "corpus", "field", "solved", "unsolved")
 	require.Greater(t, len(cases), 30)
 
-	for name, archive := range cases {
-		t.Run(name, func(t *testing.T) {
+	for _, stored := range cases {
+		archive := stored.Archive
+		t.Run(stored.Name, func(t *testing.T) {
 			t.Parallel()
-			for _, flags := range memberFlags(archive) {
+			for _, flags := range memberFlags(stored) {
 				_, stdout, stderr := raftRun(t, nil, append([]string{"analyze", "-o", "json", archive}, strings.Fields(flags)...)...)
 				var d report.Document
 				require.NoError(t, json.Unmarshal([]byte(stdout), &d), stderr)
