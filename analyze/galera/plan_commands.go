@@ -42,7 +42,7 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 	if a.Unproven && m.dataSize() != "" {
 		why += ": it may have the only copy of some writes. It stays on the disk" + m.dataSize()
 	} else if a.IsRenamed {
-		why += ": it is the second copy, in case the donor is damaged. It stays on the disk" + m.dataSize()
+		why += ": it is your backup in case the donor is damaged. It stays on the disk" + m.dataSize()
 	}
 	isEmptied := []recovery.Guard{recovery.IsEmptied(m.on(h, m.Layout.StateFile("grastate.dat")))}
 	var out []recovery.Action
