@@ -68,6 +68,17 @@ func TestASecondCopyOutlastsTheTransfers(t *testing.T) {
 	}
 }
 
+func TestJoinersOfAServingNodeStartInTurn(t *testing.T) {
+	nodes := crashedTogether(t)
+	nodes[0] = servingTogether(t)[0]
+
+	starts := lists.Where(judged(t, analyze.Options{}, nodes...)[0].Plans[0].Commands, func(c analyze.Command) bool { return c.Work.Server == analyze.Starts })
+	require.NotEmpty(t, starts)
+	for _, start := range starts {
+		assert.Equal(t, analyze.OneAtATime, start.Order)
+	}
+}
+
 func TestPodsWithoutKnownRoomNeedABackup(t *testing.T) {
 	p := planFrom(t, "data-db-0", "kubernetes", killedAt(t, "data-db-0", 30), farBehind(t, "data-db-1"))
 

@@ -39,7 +39,7 @@ func Sequence(list []analyze.Command) []Step {
 	for i, c := range list {
 		if i == 0 || c.Step != list[i-1].Step || c.Step == 0 && !recovery.Joins(&c, &list[i-1]) {
 			nodes := c.Hosts()
-			isJointStart := !c.Later && len(nodes) > 1 && server(c) >= analyze.Starts
+			isJointStart := !c.Later && len(nodes) > 1 && server(c) >= analyze.Starts && c.Order != analyze.OneAtATime
 			out = append(out, Step{Number: c.Step, Where: place(c), Nodes: nodes, Check: c.Check, Together: isJointStart})
 		}
 		s := &out[len(out)-1]

@@ -163,7 +163,7 @@ func order(s *phrase.Step, p *analyze.Plan) string {
 		return " turns"
 	case s.Together:
 		return " together"
-	case len(s.Nodes) > 1 && c.Later && c.Work.Server >= analyze.Starts: // each joins those that serve
+	case len(s.Nodes) > 1 && (c.Later || c.Order == analyze.OneAtATime) && c.Work.Server >= analyze.Starts: // each joins those that serve
 		return " turns"
 	case slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return c.Work.Reads }):
 		return " after"
