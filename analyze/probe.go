@@ -26,6 +26,9 @@ type Probe struct {
 	Volume    string // the volume or bind mount by which Engine finds that container
 	Startable string // fails with the reason if a start of the server would be refused
 	Joinable  string // the same for a start that has to join a cluster
+
+	ContainerUnit string // the systemd unit that starts the container, if the host has it
+	Leftovers     string // prints the temporary settings of the steps that an operator still has, each with its remedy
 }
 
 // A Protocol says how a server is asked for its state in the cluster.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/internal/hosttest"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
@@ -136,8 +137,7 @@ func (m *member) dataTest() shell.Code {
 	const entryHeader = 16 // precedes the data of a batch
 	// A new database has files with the same names, but zeros where this one has its last entry.
 	for _, last := range m.entryAt(m.Log.Last) {
-		read := shell.Cmd(recovery.Line("od -An -j%d -N%d %s", last.Offset-entryHeader, last.Length+entryHeader, path.Base(last.File)))
-		return shell.Pipe(read, shell.Cmd("grep -q '[1-7]'"))
+		return hosttest.HasData(recovery.Quote(path.Base(last.File)), last.Offset-entryHeader, last.Length+entryHeader)
 	}
 	return shell.Code{}
 }

@@ -113,7 +113,7 @@ func TestEmptyBinaryLog(t *testing.T) {
 	dirs["node1"]["binlog.000002"] = &fstest.MapFile{}
 	c := analyzetest.Memory(dirs).Run(t, []analyze.System{System{}}, analyze.Options{Choose: "node1"})[0]
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG054", Node: "node1", File: "binlog.000002", Says: "its line at the end of binlog.index"})
-	assert.Contains(t, c.Plans[0].Commands[1].Run, " && sed -i '/binlog\\.000002$/d' /var/lib/mysql/binlog.index && ! grep ")
+	assert.Contains(t, c.Plans[0].Commands[1].Run, " && sed -i '/binlog\\.000002$/d' /var/lib/mysql/binlog.index && grep -cw ")
 	assert.Contains(t, c.Plans[0].Commands[2].Run, " mv -T /var/lib/mysql/binlog.000002 /var/lib/mysql/binlog.000002.before-recovery-")
 }
 

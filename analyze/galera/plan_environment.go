@@ -93,7 +93,7 @@ func prepareEmptyDir(m *model, h *recovery.Host) []recovery.Action {
 		Makes: h.Data, Why: "initialize the directory while it is empty. The unit cannot do that later",
 		Code: shell.Or(
 			shell.Cmd(recovery.Line("test -d %s", path.Join(h.Data, "mysql"))),
-			shell.Cmd("mysqld --initialize --user=mysql --tmpdir=/tmp", recovery.Line("--datadir=%s", h.Data))),
+			shell.Cmd(shell.FindServers+" mysqld --initialize --user=mysql --tmpdir=/tmp", recovery.Line("--datadir=%s", h.Data))),
 	}.On(h))
 }
 

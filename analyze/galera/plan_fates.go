@@ -26,6 +26,8 @@ type nodeAction struct {
 	Unproven bool
 	// IsRetested says that its server's recovery takes the place of the guards on its state files: see plan_retest.go.
 	IsRetested bool
+	// GetsNewVolume says that its pod gets another volume, because no step can edit this one: see plan_pods.go.
+	GetsNewVolume bool
 
 	// See plan_second_copy.go.
 	Protection protection
@@ -115,6 +117,8 @@ func (a nodeAction) fate() analyze.Fate {
 		return analyze.FateKept
 	case a.Idle:
 		return analyze.FateUnused
+	case a.GetsNewVolume:
+		return analyze.FateEmptied
 	case !a.Unproven && !a.IsRenamed && (a.Lagging || a.Node.Empty && a.Cache == nil): // it asks for an SST as it is
 		return analyze.FateResynced
 	case a.isResetInPlace():

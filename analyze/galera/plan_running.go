@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/internal/hosttest"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -151,7 +152,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 		a.Kept = a.Kept || slices.Contains(g.up, a.model)
 		return a
 	})
-	all = g.withSecondCopy(w, all, func(*model) bool { return force || w.isPrimary() || g.needsPrimaryCheck(w) })
+	all = g.withSecondCopy(w, g.withNewVolumes(all), func(*model) bool { return force || w.isPrimary() || g.needsPrimaryCheck(w) })
 	p := draftFates(g, w, all)
 	p.Strategy = "join-survivors"
 	p.ID = "join-" + w.name()
@@ -165,6 +166,11 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 	down := lists.Where(all, func(a nodeAction) bool { return !slices.Contains(g.up, a.model) && !a.Idle })
 	for _, a := range slices.SortedStableFunc(slices.Values(down), secondCopyLast) {
 		m := a.model
+		if g.isPinned(m) {
+			starts = append(starts, a.rejoinPinned()...)
+			continue
+		}
+
 		changes := a.preparation()
 		if a.Kept {
 			changes = append(changes, g.withoutOutdatedView(m)...)
@@ -240,11 +246,8 @@ func (m *model) killHungStart() []recovery.Action {
 		shell.Cmd(recovery.Line("systemctl stop --no-block %s", unit)),
 		shell.Cmd(recovery.Line("systemctl kill -s KILL %s", unit)),
 		shell.Cmd("sleep 20"))
-	code := shell.Case(recovery.Line("$(systemctl is-active %s)", unit),
-		shell.Branch{Pattern: "*activating", Code: kill},
-		shell.Branch{Pattern: "active", Code: shell.Cmd("! echo STOP: analyze again")})
 	return []recovery.Action{do.Run{
-		Code: code,
+		Code: hosttest.WhileStarting(recovery.Quote(unit), kill),
 		Why:  "kill the server on this node only: it hangs in startup and ignores a normal stop. Then wait until the others have dropped it",
 	}.On(h)}
 }

@@ -50,7 +50,7 @@ func TestPlansWithRunningServers(t *testing.T) {
 		assert.Equal(t, tt.plans, planIDs(c), name)
 		for _, p := range c.Plans {
 			if p.ID == "force-primary-n1" {
-				assert.Regexp(t, `pc.bootstrap=YES'" \|\| mariadb .*wsrep_provider_pc_bootstrap`, p.Commands[0].Run)
+				assert.Regexp(t, `pc.bootstrap=YES'"; \} 2>&1\) \|\| mariadb .*wsrep_provider_pc_bootstrap`, p.Commands[0].Run)
 			}
 			assert.Equal(t, p.ID == "continue-from-n1", stopsNode(p, "n1"), "%s: %s", name, p.ID)
 		}
@@ -144,8 +144,8 @@ func restarting(m *model) {
 
 func TestStopSparesAJoinThatBeganLater(t *testing.T) {
 	fixtures.Linux(t)
-	const mocks = `systemctl() { if [ "$2" = is-active ]; then [ $STATE = active ]; else echo "ran $1"; fi; }; timeout() { shift; "$@"; }
-		ss() { case "$*" in *:$PORT*) echo "ESTAB 0 0 10.0.0.3:$PORT 10.0.0.1:9 users:((socat,pid=7,fd=6))";; esac; }; `
+	const mocks = `systemctl() { if [ "$1" = is-active ]; then echo $STATE; else echo "ran $1"; fi; }; timeout() { shift; "$@"; }
+		ss() { echo State; case "$*" in *:$PORT*) echo "ESTAB 0 0 10.0.0.3:$PORT 10.0.0.1:9 users:((socat,pid=7,fd=6))";; esac; }; `
 	for _, tt := range []struct {
 		now      string
 		transfer *nodestate.Transfer

@@ -7,11 +7,11 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/internal/hosttest"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
-	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 const (
@@ -146,7 +146,7 @@ func spaceTest(m *model, needed uint64, advice string) recovery.Action {
 	}
 	return do.Run{
 		Decides: true, IsTest: true, Why: fmt.Sprintf("check that %s are free. %s", roundedSize(needed), advice),
-		Code:    shell.Pipe(shell.Cmd(recovery.Line("df -Pm %s", h.Data)), shell.Cmd(recovery.Line("awk '{ print; free = $4 } END { exit free < %d }'", mib))),
+		Code:    hosttest.HasFreeSpace(recovery.Quote(h.Data), mib),
 		Failure: "not enough free space",
 	}.On(h)
 }

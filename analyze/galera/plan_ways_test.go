@@ -121,7 +121,7 @@ func TestContainersBeginWithOneEdit(t *testing.T) {
 		}
 	}
 	require.Len(t, edits, 4)
-	assert.Regexp(t, `^\{ docker inspect .* node1 .* && as_server node1 sh -c .* ! grep -qsE .*--wsrep-recover.*safe_to_bootstrap: 1/`, edits[2])
+	assert.Regexp(t, `^\{ docker inspect .* node1 .* && as_server node1 sh -c .* grep -cE .*--wsrep-recover.*safe_to_bootstrap: 1/`, edits[2])
 	assert.Regexp(t, `in_volume node1 .*safe_to_bootstrap: 1.*/\^member:/\{/84738047-e604-11f1-....-eafecd97094f/!d\}`, edits[3], "only after the recovery")
 }
 

@@ -159,7 +159,7 @@ func (a Action) reason() string {
 	if a.Within != "" {
 		return a.Within + ": " + a.Why
 	}
-	sentences := []string{a.Why, a.Host.stopWarning(a.Op), a.Host.dumpWarning(a.Op)}
+	sentences := []string{a.Why, a.Host.stopWarning(a.Op), a.Host.dumpWarning(a.Op), a.Host.forcedPodWarning(a.Op)}
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), ". ")
 }
 

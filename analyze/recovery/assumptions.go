@@ -330,43 +330,6 @@ func (a instruction) accessGuard() Guard {
 	return Guard{about: aboutAccess, before: "[ -w ", file: dir, after: " ]", refusal: needsRoot}
 }
 
-// stoppedGuard holds if the server neither runs nor starts. Each test needs an answer: a query that fails proves nothing.
-func (h *Host) stoppedGuard(refusal string) Guard {
-	g := Guard{about: aboutServer, refusal: refusal}
-	switch {
-	case !h.isStopped().IsEmpty():
-		g.code = h.isStopped()
-	case h.users() != "":
-		g.code = listsNothing(shell.Cmd(h.users()), "grep .")
-	case h.Remote():
-		g.code = listsNothing(shell.Cmd(h.kubectl()+Line(" get pod %s", h.claim().pod), "--ignore-not-found -o name"), "grep .")
-	case h.engine() != "":
-		g.code = shell.Pipe(shell.Cmd(h.engine()+Line(" inspect -f '{{.State.Running}}' %s", containerName(h))), shell.Cmd("grep -qx false"))
-	default:
-		g.before = `! ls -l /proc/*/fd 2>/dev/null | grep -qF "> $(readlink -f `
-		g.file = cmp.Or(h.Live, h.Data)
-		g.after = ` || echo -)/"`
-		g.refusal = "a process has the data open: stop the server"
-	}
-	return g
-}
-
-// listsNothing holds if a query succeeds, and a filter finds nothing in its output. The filter must match the word "unknown".
-func listsNothing(query shell.Code, filter string) shell.Code {
-	return shell.Pipe(shell.Group(shell.Or(query, shell.Cmd("echo unknown"))).Between("! ", ""), shell.Cmd(filter))
-}
-
-// isStopped is the test of the host's service manager, empty if it has none.
-func (h *Host) isStopped() shell.Code {
-	switch {
-	case h.HasUnit(): // is-active of old releases answers alike for an unloaded unit and a failed call (systemd src/systemctl/systemctl.c, check_one_unit)
-		return shell.Pipe(shell.Cmd("systemctl show -p ActiveState "+h.Service.Unit), shell.Cmd("grep -qwE 'inactive|failed'"))
-	case h.traits().hasSnaps && h.Service.Snap != "":
-		return listsNothing(shell.Cmd("snap services "+h.Service.Snap), "grep -qwE 'active|unknown'")
-	}
-	return shell.Code{}
-}
-
 // engine returns the program that runs the host's containers, "" if it has none.
 func (h *Host) engine() string {
 	if e, ok := h.environment().(interface{ engine() string }); ok {
@@ -380,7 +343,7 @@ func (e *container) engine() string { return e.program }
 // afterStop lets a command that runs in a volume fail while the server runs. Only the operator's shell can tell that.
 func (c command) afterStop(h *Host) command {
 	g := h.stoppedGuard(needsStop)
-	test := shell.Or(g.code, shell.Cmd(Line("! echo %s", "STOP: "+g.refusal)))
+	test := shell.Or(g.code, shell.Cmd(Line("! echo %s", "STOP: the server is running, or its state is unknown: check that its stop was done")))
 	c.code = shell.And(test, c.code)
 	if c.block != nil && c.block.Within != "" {
 		c.block.Within = test.Block() + " &&\n" + c.block.Within

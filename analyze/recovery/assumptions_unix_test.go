@@ -32,7 +32,7 @@ func editsOf(dir string, seqnos, identities map[string]string) []analyze.Command
 }
 
 func TestAnEditTestsItsNodeAndItsServer(t *testing.T) {
-	h := newMockHost(t, map[string]string{"systemctl": "cat unit"})
+	h := newMockHost(t, map[string]string{"systemctl": "echo ActiveState=$(cat unit)"})
 	edits := editsOf(h.dir, map[string]string{"db1": "7", "db2": "5", "db3": "5"}, map[string]string{"db1": "aa", "db2": "bb", "db3": "cc"})
 	require.Equal(t, []string{"db1", "db2, db3"}, lists.Map(edits, func(c analyze.Command) string { return c.Node }))
 	for _, test := range []struct {

@@ -104,7 +104,7 @@ func isComposeStack(c *analyze.Cluster) bool {
 // awaitMembers returns a line that prints the status of a Galera cluster once it has a number
 // of members, or fails after five minutes.
 func awaitMembers(status shell.Code, members int) shell.Code {
-	hasAll := shell.Cmd(Line(`echo "$s" | awk '/_size/&&$2<%d{exit 1}'`, members))
+	hasAll := shell.Cmd(Line(`[ "$(echo "$s" | awk '/_size/ { print $2 }')" -ge %d ] 2>/dev/null`, members))
 	attempt := shell.Seq(shell.And(status.Between("s=$(", " 2>&1)"), hasAll, shell.Cmd("break")), shell.Cmd("sleep 2"))
 	return shell.Seq(shell.Loop(shell.Cmd("for i in $(seq 150)"), attempt), shell.Cmd(`echo "$s"`),
 		shell.Cmd(`[ $i != 150 ] || ! echo 'timed out after 5 minutes: check the logs of the missing nodes'`))

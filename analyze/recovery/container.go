@@ -182,9 +182,11 @@ func (e *container) forEach(h *Host, command string) shell.Code {
 	if !strings.HasPrefix(command, "stop") || !anonymousVolume.MatchString(h.Object) {
 		return each(command)
 	}
+
+	isKept := shell.Cmd(e.program + " inspect -f '{{.HostConfig.AutoRemove}}' $c | uniq | paste -s - | grep -qx false")
 	return guarded(each(command), refusal{ // docker/cli docs/reference/commandline/container_run.md, "--rm"
-		when:    each("inspect -f '{{.HostConfig.AutoRemove}}' | grep -q true"),
-		message: "This container was run with --rm: a stop would delete its anonymous volume. Copy the data to a named volume first.",
+		when:    shell.Seq(shell.Cmd("c="+e.containers(h, "-aq")), negated(isKept)),
+		message: "This container was run with --rm, or cannot be inspected. A stop could delete its anonymous volume. Copy the data to a named volume first.",
 	})
 }
 
@@ -207,7 +209,7 @@ func (e *container) start(h *Host, joins bool) shell.Code {
 // several: no rule tells the server's from that of a backup job.
 func (e *container) onlyContainer(h *Host) refusal {
 	return refusal{
-		when:    shell.Seq(shell.Cmd("c="+e.containers(h, "-aq")), shell.Cmd(`[ $(echo "$c" | wc -w) != 1 ]`)),
+		when:    shell.Seq(shell.Cmd("c="+e.containers(h, "-aq")), shell.Cmd(`! [ "$(echo "$c" | wc -w)" -eq 1 ]`)),
 		show:    e.program + Line(" ps -a --filter volume=%s", h.Object),
 		message: "Exactly one container must use this volume. If there is none, create it without starting it (" + e.program + " compose create). If there are several, remove the others.",
 	}

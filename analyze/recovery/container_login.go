@@ -58,8 +58,9 @@ func (h *Host) asHealthCheck(query, text string) shell.Code {
 func requirePassword(definition shell.Code) refusal {
 	return refusal{
 		when: shell.And(shell.Cmd(`[ -z "${MYSQL_PWD+set}" ]`),
-			shell.Pipe(definition, shell.Cmd(`grep -qE '_(RANDOM_ROOT_PASSWORD|ROOT_PASSWORD_HASH(_FILE)?)(=[^"]|")'`))),
-		message: "The password of root is random or hashed, so the container does not have it. A random one is in the log of the first start. " +
+			negated(shell.Pipe(definition, shell.Cmd(`grep -vE '_(RANDOM_ROOT_PASSWORD|ROOT_PASSWORD_HASH(_FILE)?)(=[^"]|")'`), isJSON))),
+		message: "The password of root is random or hashed, so the container does not have it; or its definition cannot be read. " +
+			"A random one is in the log of the first start. " +
 			"If it is lost, enter an empty one: the account of the health check then reads the status, and no rows are compared. " +
 			"Run: read -r MYSQL_PWD; export MYSQL_PWD",
 	}

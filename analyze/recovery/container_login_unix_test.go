@@ -56,7 +56,7 @@ func TestWhatAScriptNeedsOfAContainer(t *testing.T) {
 		`"com.docker.swarm.service.name":"shop_db"`:                 "shop_db",
 		`{} removed=true`:                                           "removed=true",
 	} {
-		h := newMockHost(t, map[string]string{"docker": "[ $1 != ps ] || exec echo c1; echo '" + definition + "'"})
+		h := newMockHost(t, map[string]string{"docker": "[ $1 != ps ] || exec echo c1; echo '{" + definition + "} removed=false' | sed '/removed=true/s/removed=false//'"})
 		out, ok := h.run("unset MYSQL_PWD; " + probeOf(dockerVolume).Startable)
 
 		assert.Equal(t, refusal == "", ok, definition)

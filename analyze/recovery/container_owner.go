@@ -64,10 +64,14 @@ func recoveryInWords(a instruction, unit string) string {
 // requireOwnContainer refuses if the container $c would not outlast its stop: a unit or Swarm replaces it, or it was run with --rm.
 // podman-compose gives every container the label of a unit, whether or not that exists.
 func (e *container) requireOwnContainer() refusal {
+	const owner = `"(PODMAN_SYSTEMD_UNIT|com.docker.swarm.service.name)":"[^"]+"`
+	inspect := e.program + ` inspect -f '{{json .Config.Labels}} removed={{.HostConfig.AutoRemove}}' $c`
 	return refusal{
-		when: shell.Pipe(shell.Cmd(e.program+` inspect -f '{{json .Config.Labels}} removed={{.HostConfig.AutoRemove}}' $c`),
-			shell.Cmd(`grep -oE '"(PODMAN_SYSTEMD_UNIT|com.docker.swarm.service.name)":"[^"]+"|removed=true'`), shell.Cmd("grep -v podman-compose@")),
-		message: "A systemd unit or Swarm owns this container, or its stop removes it. This script cannot drive that. " +
+		show: inspect + " | grep -oE '" + owner + "|removed=true'",
+		when: negated(shell.Pipe(shell.Cmd(inspect),
+			shell.Cmd(`sed 's/"podman-compose@[^"]*"/""/'`),
+			shell.Cmd("grep -vE '"+owner+"'"), shell.Cmd("grep -q removed=false"))),
+		message: "A systemd unit or Swarm owns this container, its stop removes it, or it cannot be inspected. This script cannot drive that. " +
 			"Follow lastwrite analyze --steps by hand: stop and start each server through its manager, and run the recovery " +
 			"in a container with the same image, volumes and options.",
 	}

@@ -87,11 +87,14 @@ func (h *Host) changeStatefulSet(own []nodestate.StartOption, edits []string) Ac
 	}
 }
 
-// bootstrapSettings is a filter that succeeds if the JSON of a container's configuration has a setting that bootstraps. Only entire
+// isJSON ends a pipe whose filters drop a definition of one line if it has a harmful setting. So the pipe also fails without a definition.
+var isJSON = shell.Cmd("grep -q '^[[{]'")
+
+// withoutBootstrap is a filter that passes the JSON of a container's configuration unless it has a setting that bootstraps. Only entire
 // arguments and values count: a script in the command may use the option on a condition.
-func bootstrapSettings() shell.Code {
-	return shell.Cmd("grep -qiE", `-e '("|(ARGS|FLAGS)=([^"]* )?)--wsrep.new.cluster(=1|=on)?[" ]'`,
-		`-e '=gcomm://"'`, `-e '`+nodestate.BitnamiBootstrap+`=(yes|true|1)"'`)
+func withoutBootstrap() shell.Code {
+	return shell.Pipe(shell.Cmd("grep -viE", `-e '("|(ARGS|FLAGS)=([^"]* )?)--wsrep.new.cluster(=1|=on)?[" ]'`,
+		`-e '=gcomm://"'`, `-e '`+nodestate.BitnamiBootstrap+`=(yes|true|1)"'`), isJSON)
 }
 
 // joinGuards refuse to start a Galera container that bootstraps instead of joining.
@@ -99,28 +102,37 @@ func (e *container) joinGuards(h *Host, name string) []refusal {
 	if !h.program().isGalera {
 		return nil
 	}
+
+	remedy := "Remove that setting, and list all members in its cluster address. Create it again, and do not start it (" + e.program + " compose create)."
+	if h.Own() != "" { // only the deployment tool knows the definition
+		remedy = "An unfinished mariadb-recovery leaves it so. Let that tool finish, from the node whose data this plan keeps. " +
+			"Run kolla-ansible mariadb-recovery -e mariadb_recover_inventory_name=NODE. If a script holds the nodes, release them first."
+	}
+
 	config := shell.Cmd(e.program + " inspect -f '{{json .Config}}' " + name)
 	refusals := []refusal{{
-		when: shell.Pipe(config, bootstrapSettings()),
-		message: "This container bootstraps at every start. Remove that setting, and list all members in its cluster address. " +
-			"Create it again, and do not start it (" + e.program + " compose create).",
+		when:    negated(shell.Pipe(config, withoutBootstrap())),
+		message: "This container bootstraps at every start, or cannot be inspected. " + remedy,
 	}}
 	if h.product == "percona-xtradb-cluster" { // percona/percona-docker percona-xtradb-cluster-8.0/dockerdir/entrypoint.sh
 		refusals = append(refusals, refusal{
-			when:    shell.Pipe(config, shell.Cmd(`grep '"CLUSTER_NAME='`), shell.Cmd(`grep -qvE '"(CLUSTER_JOIN|DISCOVERY_SERVICE|PXC_SERVICE)=[^"]|gcomm://'`)),
+			when: negated(shell.Pipe(config,
+				shell.Cmd(`awk '!/"CLUSTER_NAME=/ || /"(CLUSTER_JOIN|DISCOVERY_SERVICE|PXC_SERVICE)=[^"]|gcomm:/'`), isJSON)),
 			message: "Without CLUSTER_JOIN this container bootstraps at every start. Create it again with all members in CLUSTER_JOIN.",
 		})
 	}
 	return refusals
 }
 
-const podsBootstrap = "a pod may bootstrap at every start. Remove that setting from the stateful set (kubectl edit sts), and repeat this step"
+const podsBootstrap = "a pod may bootstrap at every start. " +
+	"Look for --wsrep-new-cluster, an empty gcomm:// or " + nodestate.BitnamiBootstrap + ". " +
+	"Remove that setting from the stateful set (kubectl edit sts), and repeat this step"
 
-// podsJoin fails if the template of the host's stateful set has a setting that bootstraps, and prints that setting.
+// podsJoin fails if the template of the host's stateful set has a setting that bootstraps, or cannot be read.
 func (h *Host) podsJoin() shell.Code {
-	settings := shell.Cmd("grep -oiE", `-e '"--wsrep.new.cluster"'`, `-e '[="]gcomm://"'`,
+	settings := shell.Cmd("grep -viE", `-e '"--wsrep.new.cluster"'`, `-e '[="]gcomm://"'`,
 		`-e '`+nodestate.BitnamiBootstrap+`(=|","value":")(yes|true|1)'`)
-	return shell.And(shell.Capture("pod", h.podTemplate()), shell.Pipe(shell.Cmd(`! echo "$pod"`), settings))
+	return shell.Pipe(h.podTemplate(), settings, isJSON)
 }
 
 // TestPodsJoin returns the test that no pod of the host's stateful set bootstraps at every start. It is empty outside

@@ -31,7 +31,7 @@ func TestPodsThatBootstrapFailTheTest(t *testing.T) {
 		`{"name":"` + nodestate.BitnamiBootstrap + `","value":"yes"}`: false, `"export ` + nodestate.BitnamiBootstrap + `=yes"`: false,
 		`"args":["--wsrep-new-cluster"]`: false, `"args":["--wsrep-cluster-address=gcomm://db"]`: true,
 	} {
-		_, ok := newMockHost(t, map[string]string{"kubectl": "echo '" + template + "'"}).run(test)
+		_, ok := newMockHost(t, map[string]string{"kubectl": "echo '[" + template + "]'"}).run(test)
 		assert.Equal(t, passes, ok, template)
 	}
 }
@@ -50,12 +50,12 @@ func TestFailedStartShowsTheLog(t *testing.T) {
 // TestStopOutlastsTheOperatorsRecovery: the last scale follows the reconciliation that was running.
 func TestStopOutlastsTheOperatorsRecovery(t *testing.T) {
 	stop := lines("mariadb", "storage-db-1", recovery.Action{Op: recovery.Stop})[0]
-	h := newMockHost(t, map[string]string{"kubectl": `[ "$1 $2" = 'get mariadb' ] || exit 0
+	h := newMockHost(t, map[string]string{"kubectl": `[ "$1 $2" = 'get mariadb' ] || exec echo Retain
 		if [ $(grep -c 'get mariadb' calls) -lt 3 ]; then echo GaleraNotReady; else echo Suspended; fi`})
 	h.must(stop)
 	assert.Regexp(t, `(?s)suspend.*(get mariadb [^\n]*\nkubectl scale sts db --replicas=0\n.*){3}delete pod`, h.read("calls"))
 
-	h = newMockHost(t, map[string]string{"seq": "echo 1 2", "kubectl": `[ "$1 $2" != 'get mariadb' ] || echo GaleraNotReady`})
+	h = newMockHost(t, map[string]string{"seq": "echo 1 2", "kubectl": `[ "$1 $2" = 'get mariadb' ] && echo GaleraNotReady || echo Retain`})
 	_, ok := h.run(stop)
 	assert.False(t, ok)
 }
@@ -66,9 +66,9 @@ func TestUnitsThatCannotBeMasked(t *testing.T) {
 	assert.Contains(t, h.read("calls"), "systemctl disable --now jujuagentd-machine-0.service\n")
 }
 
-func TestStopOfMicroK8sNamesItsContainers(t *testing.T) {
+func TestStopOfMicroK8sKeepsItsContainers(t *testing.T) {
 	stop := recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: recovery.NewHost("n1", "microk8s", "n1", "", "")}})[0]
-	assert.Contains(t, stop.Why, "containers")
+	assert.Equal(t, "snap stop --disable microk8s", stop.Run)
 }
 
 func TestInstalledDirectoryKeepsTheHealthCheck(t *testing.T) {

@@ -131,10 +131,11 @@ func (h *Host) compose() (command shell.Code, files []string) {
 		With(lists.Map(c.EnvFiles, func(file string) string { return Line("--env-file %s", relative(file)) })...), files
 }
 
-// unsetVariables prints the warnings of Compose about variables that it would leave empty, and fails if there are none
+// hasAllVariables fails with the warnings of Compose if it would leave variables empty, or cannot read the project
 // (compose-spec/compose-go template/template.go).
-func unsetVariables(compose shell.Code) shell.Code {
-	return shell.Pipe(compose.With("config -q 2>&1"), shell.Cmd("grep 'variable is not set'"))
+func hasAllVariables(compose shell.Code) shell.Code {
+	return shell.Group(shell.Seq(shell.Capture("said", compose.With("config -q 2>&1")),
+		shell.Cmd(`case $?$said in *'variable is not set'* | [1-9]*) ! echo "$said" ;; esac`)))
 }
 
 const exportVariables = "Export the variables with which the stack was started. Empty ones count too."
@@ -163,7 +164,7 @@ func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOptio
 	listChanges := shell.Cmd(`{ echo "$old" | grep -vxF "$new" | grep -oE '^\w+='; false; }`) // values may be secrets
 	isUnchanged := shell.Or(shell.Cmd("[ ! -s "+record+" ]"), shell.Cmd(`echo "$new" | sha256sum | cmp -s - `+record), listChanges)
 
-	isTarget := shell.Pipe(shell.Cmd(`! echo "$config"`), bootstrapSettings())
+	isTarget := shell.Pipe(shell.Cmd(`printf '%s\n' "$config"`), withoutBootstrap())
 	if slices.ContainsFunc(own, isAddress) {
 		isTarget = shell.And(isTarget, shell.Cmd(`echo "$config" | `+Line("grep -qF %s", r.address())))
 	}
@@ -175,7 +176,7 @@ func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOptio
 			shell.Cmd(`refuse() { echo "STOP: $*"; exit 1; }`),
 			shell.Group(compose.With(`"$@"`)).Between("compose() ", ""),
 			describeService(c.Service),
-			require(unsetVariables(shell.Cmd("compose")).Between("! ", ""), "nothing was changed. "+exportVariables),
+			require(hasAllVariables(shell.Cmd("compose")), "nothing was changed. "+exportVariables),
 			shell.Cmd("old=$(describe)"),
 			remember,
 			shell.Cmd("sed -i"+dated+record+" -E").With(rewrite...).With(Words(files)),
@@ -207,13 +208,14 @@ func (r BootstrapRemoval) WhileServing(h *Host) []Action {
 
 	c := h.Start.Compose
 	compose, files := h.compose()
-	bootstraps := shell.Cmd("grep -qiE", `-e '--wsrep.new.cluster'`, `-e "gcomm://['\"]?$"`, `-e '`+nodestate.BitnamiBootstrap+`: .?(yes|true|1)'`)
+	bootstraps := shell.Cmd("grep -ciE", `-e '--wsrep.new.cluster'`, `-e "gcomm://['\"]?$"`, `-e '`+nodestate.BitnamiBootstrap+`: .?(yes|true|1)'`)
 	return []Action{{
 		Op: Run, Host: h, Dir: c.Dir, IsHarmless: true,
 		Code: shell.And(
 			shell.Cmd("sed -i"+dated+" -E").With(rewrite...).With(Words(files)),
 			shell.Capture("config", compose.With(Line("config %s", c.Service))),
-			shell.Pipe(shell.Cmd(`! echo "$config"`), bootstraps)),
+			shell.Cmd(`echo "$config" | grep -q ^services:`),
+			shell.Pipe(shell.Cmd(`echo "$config"`), bootstraps, shell.Cmd("grep -qx 0"))),
 		Does: "in " + path.Base(c.Files[0]) + ", " + prose.Join(lists.Map(own, BootstrapRemedy)),
 		Why: "this stops no server. The container keeps its old settings until you run " + Line("docker compose up -d --no-deps %s", c.Service) +
 			", which restarts that member: do so soon, while the others serve",
@@ -235,6 +237,6 @@ func (h *Host) requireComposeFiles() (refusals []refusal) {
 		})
 	}
 	compose, _ := h.compose()
-	inProject := shell.And(shell.Cmd(Line("cd %s", h.Start.Compose.Dir)), unsetVariables(compose))
-	return append(refusals, refusal{when: shell.Subshell(inProject), message: exportVariables})
+	inProject := shell.And(shell.Cmd(Line("cd %s", h.Start.Compose.Dir)), hasAllVariables(compose))
+	return append(refusals, refusal{when: negated(shell.Subshell(inProject)), message: exportVariables})
 }

@@ -27,10 +27,10 @@ func addressOf(members string) nodestate.StartOption {
 // mockCompose creates its one container from compose.yaml and the file "shell", which stands for the exported variables.
 const mockCompose = `case $* in
 	*'config -q') [ ! -e warnings ] || cat warnings >&2 ;;
-	*'config db1') cat compose.yaml shell ;;
+	*'config db1') echo services:; cat compose.yaml shell ;;
 	*'up --no-start'*) cat compose.yaml shell >container ;;
 	*ps\ *) echo c1 ;;
-	*'json .Config'*) sed 's/.*/"&"/; s/ /","/g' container ;;
+	*'json .Config'*) sed 's/.*/"&"/; s/ /","/g' container | paste -sd, - | sed 's/.*/{&}/' ;;
 	inspect*) [ -e describes ] && cat container ;;
 	esac; true`
 

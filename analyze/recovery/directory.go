@@ -56,7 +56,7 @@ func (s *step) moveAside() {
 // requireFreeName stops a pasted block if the name without a time is taken: nothing else tells a replacement from its original.
 func (s *step) requireFreeName(file string) {
 	if s.isPasted {
-		s.require(shell.Cmd("! ls -d "+file+Aside+" 2>/dev/null"), "this step is done already. If an earlier recovery left that directory, rename it")
+		s.require(shell.Cmd("[ ! -e "+file+Aside+" ]"), "this step is done already. If *"+Aside+" is from an earlier recovery, rename it")
 	}
 }
 

@@ -107,7 +107,7 @@ func TestStartOfOneAlone(t *testing.T) {
 	for _, name := range recovery.Kinds() {
 		h := recovery.NewHost("db-1", "mariadb", meanings[recovery.Kind(name)].copied, name, "")
 		for _, c := range recovery.Commands([]recovery.Action{{Op: recovery.Start, Host: h}}) {
-			assert.False(t, h.Together() && !strings.Contains(c.Run, "--replicas=2"), "%s: %s", name, c.Run)
+			assert.False(t, h.Together() && !strings.Contains(c.Run, "end > 2 ? end : 2"), "%s: %s", name, c.Run)
 		}
 		assert.Len(t, recovery.Commands([]recovery.Action{{Op: recovery.Bootstrap, Host: h}}), 1, name)
 	}

@@ -151,6 +151,7 @@ func TestAutoRecoveryIsRestored(t *testing.T) {
 	got := lines("percona-xtradb-cluster", "datadir-shop-pxc-2", recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.Settle})
 	for before, after := range map[string]string{"false": "false", "true": "true", "": "true"} {
 		h := newMockHost(t, map[string]string{"kubectl": `case "$*" in
+			get*whenScaled*) echo Retain ;;
 			get*spec.pxc.autoRecovery*) cat setting ;;
 			get*annotations*) cat annotation ;;
 			annotate*) printf yes >annotation ;;

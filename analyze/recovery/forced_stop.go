@@ -25,11 +25,11 @@ func UnlessJoining(stop Action, seen *analyze.Observation) Action {
 	unit, facts := stop.Host.Service.Unit, cmp.Or(seen.Facts, &nodestate.Facts{})
 	tests := map[statetable.State]shell.Code{statetable.Receiving: shell.Cmd(transferTest(facts))}
 	if facts.Transfer.IsConnected() { // that of the failed start; only a new start counts
-		isStarting := shell.Cmd(Line("systemctl is-active %s | grep -qx activating", unit))
+		isStarting := shell.Cmd(Line("! systemctl is-active %s | grep -qxE 'active|inactive|failed|deactivating'", unit))
 		tests[statetable.Receiving] = shell.Group(shell.And(isStarting, tests[statetable.Receiving]))
 	}
 	if facts.Manager == nil || facts.Manager.State != nodestate.Active {
-		tests[statetable.Serving] = shell.Cmd(Line("systemctl -q is-active %s", unit))
+		tests[statetable.Serving] = shell.Cmd(Line("! systemctl is-active %s | grep -qxE 'inactive|failed|(de)?activating'", unit))
 	}
 
 	stop.Code = shell.Code{}
@@ -42,6 +42,7 @@ func UnlessJoining(stop Action, seen *analyze.Observation) Action {
 }
 
 // NewTransferTest returns a line that succeeds while a Galera host receives a transfer that the analysis did not see, "" if no line can tell.
+// It also succeeds if ss does not answer.
 func (r Role) NewTransferTest() string {
 	facts := cmp.Or(r.Observed.Facts, &nodestate.Facts{})
 	if r.system != "galera" || facts.Transfer.IsConnected() {
@@ -55,7 +56,9 @@ func transferTest(facts *nodestate.Facts) string {
 	if awaitsSST := facts.Transfer != nil; !awaitsSST { // the donor connects for the IST even if the SST is stuck
 		ports += " or sport = :4568"
 	}
-	return "ss -tnp " + ports + " | grep -q 'ESTAB.*pid='" // a connection that no process has accepted has no pid
+
+	// Only the heading may remain. A connection that no process has accepted has no pid.
+	return "! ss -tnp " + ports + " | grep -E '^St|ESTAB.*pid=' | tail -1 | grep -q ^St"
 }
 
 // stopLine completes the command that stops a unit.
@@ -67,7 +70,7 @@ func (s Service) stopLine(a instruction, stop string) shell.Code {
 	if a.Code.IsEmpty() {
 		return line
 	}
-	return guarded(line, refusal{when: a.Code, message: "STOP: it has joined or receives data; analyze again"})
+	return guarded(line, refusal{when: a.Code, message: "STOP: it has joined or receives data, or a test failed; analyze again"})
 }
 
 // forcedStop kills a server that does not react to a stop. The instances of Incus and LXD must survive that.

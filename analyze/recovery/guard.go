@@ -8,7 +8,7 @@ import (
 
 // A refusal is a condition under which a command must not run.
 type refusal struct {
-	when    shell.Code // code that a shell finds true then
+	when    shell.Code // code that a shell finds true then, and also if it gets no answer
 	show    string     // a line that prints the details, "" for none
 	message string     // the cause and the remedy
 }

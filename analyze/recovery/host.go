@@ -160,7 +160,6 @@ type Service struct {
 	Waits     bool   // the start of the unit ends only when the whole cluster answers
 	Snap      string // name of the snap, or of the service in it that has the database
 	Home      string // the data directory of the package, where the usual one is that of the snap
-	Tool      string // a program that stops and starts it instead: "microk8s"
 	Owner     string // user and group of the data directory
 	Client    string // the program that takes SQL, with its options
 	Options   string // variable of the units' environment that holds options of the server
@@ -170,6 +169,11 @@ type Service struct {
 	StopBootstrap string
 	// Start and Stop are the commands of a server without a unit. The options of one start are appended to Start.
 	Start, Stop string
+
+	// Tool has no effect.
+	//
+	// Deprecated: snapd stops and starts every snap.
+	Tool string
 }
 
 // Bare reports whether the server is started without the script that asks the

@@ -149,23 +149,25 @@ func identityTest(identity Guard, own, others []*nodeState) (test Guard, refuses
 			isComplete = false
 		}
 	}
-	test = Guard{about: aboutNode, file: identity.file, refusal: notThisNode(own)}
+	test = Guard{about: aboutNode, file: identity.file, onlyIf: "-e", refusal: notThisNode(own)}
 	refuses = func(value string) bool { return slices.Contains(foreign, value) }
 	switch {
 	case identity.isDigest:
-		test.before = Line("! head -c %d ", analyze.FingerprintBytes)
-		test.filter = shell.Pipe(shell.Cmd("sha256sum"), shell.Cmd(Line("grep -qE %s", pattern(foreign))))
-	case !isComplete && identity.isStable && knowsOwn && len(pattern(ownValues)) <= maxPattern: // grep has status 2 without the file
-		test.before = Line("grep -qsE %s ", pattern(ownValues))
-		test.allowsNoFile = true
+		test.before, test.onlyIf = Line("head -c %d ", analyze.FingerprintBytes), "-s"
+		test.filter = shell.Pipe(shell.Cmd("sha256sum"), shell.Cmd(Line("grep -vE %s", pattern(foreign))+" | "+isDigestOfData))
+	case !isComplete && identity.isStable && knowsOwn && len(pattern(ownValues)) <= maxPattern:
+		test.before = Line("grep -qE %s ", pattern(ownValues))
 		refuses = func(value string) bool {
 			return value != "" && !slices.ContainsFunc(ownValues, func(v string) bool { return strings.HasPrefix(value, v) })
 		}
 	default:
-		test.before = Line("! grep -qsE %s ", pattern(foreign))
+		test.before, test.after = Line("grep -cE %s ", pattern(foreign)), countIsZero
 	}
 	return test, refuses
 }
+
+// isDigestOfData passes the output of sha256sum, unless that has read nothing.
+const isDigestOfData = "grep -v ^e3b0c442 | grep -q ' -$'"
 
 func notThisNode(own []*nodeState) string {
 	const maxNames = 60

@@ -103,7 +103,7 @@ func (x *interruption) withCheck(commands []analyze.Command) []analyze.Command {
 	if task := ask.Task(); task != "" { // the outcomes follow the instruction that they refer to
 		ask.Run = analyze.Task(task + " " + x.outcomes() + ".")
 	} else {
-		ask.Why += ". " + x.outcomes()
+		ask.Why += ". " + x.outcomes() + ". If access is denied or a program is not found, fix that and ask again"
 	}
 	if sites[len(sites)-1].Serves != sites[0].Serves {
 		ask.Why += fmt.Sprintf(". The command is for %s; adapt it for the others", names[0])

@@ -88,6 +88,7 @@ func (e onKolla) replay(h *Host) string {
 // probe: the container is started by its name, so others may share its volume.
 func (e onKolla) probe(h *Host, p *analyze.Probe) {
 	p.Log = e.program + " logs --tail 15 mariadb"
+	p.ContainerUnit = kollaUnit + ".service"
 	p.Engine, p.Volume, p.Joinable = e.program, h.Object, guarded(shell.Cmd("true"), e.joinGuards(h, "mariadb")...).Line()
 }
 

@@ -130,6 +130,14 @@ func (h *Host) scale(replicas int) shell.Code {
 	return shell.Cmd(h.kubectl() + Line(" scale sts %s --replicas=%d", h.claim().set, replicas))
 }
 
+// runOnly lets the stateful set run these pods, and no others.
+func (h *Host) runOnly(these pods) []command {
+	if h.claim().ownSet() { // no step ever changes its first ordinal
+		return only(h.retainingClaims(h.scale(these.count)))
+	}
+	return only(h.retainingClaims(h.patch("sts", h.claim().set, podRange(these.from, these.count))))
+}
+
 // podLines words an action for a pod whose volume a node directory is.
 func (h *Host) podLines(a instruction, s *session) []command {
 	c, running := h.claim(), s.running
@@ -145,8 +153,13 @@ func (h *Host) podLines(a instruction, s *session) []command {
 		return s.started
 	}
 	stopped, operator := running[c.set], h.operator()
+	hasSurvivors := len(h.ordinalsAmong(s.survivors)) > 0
 	switch a.Op {
 	case Stop, Disable:
+		if hasSurvivors {
+			return h.stopBeside(s)
+		}
+
 		running[c.set] = pods{}
 		// A set that starts its pods one by one does not stop them while two are not
 		// ready, as after a crash of all: measured with 1.34. So they are deleted once
@@ -161,14 +174,18 @@ func (h *Host) podLines(a instruction, s *session) []command {
 		if operator != nil {
 			return operator.bootstrap(h, s)
 		}
-		running[c.set] = pods{ordinal(c.pod), 1}
-		if ordinal(c.pod) > 0 { // alone, without those before it
-			return only(h.retainingClaims(h.patch("sts", c.set, object{"ordinals": object{"start": ordinal(c.pod)}, "replicas": 1})))
+		if hasSurvivors {
+			return h.startBeside(s)
 		}
-		return only(h.retainingClaims(h.scale(1)))
+
+		running[c.set] = pods{ordinal(c.pod), 1}
+		return h.runOnly(running[c.set])
 	case Start:
 		if operator != nil {
 			return nil // it starts all pods
+		}
+		if _, isKnown := running[c.set]; hasSurvivors || !isKnown && !c.ownSet() { // without a stop, other pods may serve
+			return h.startBeside(s)
 		}
 		if s.started != nil && s.set == c.set {
 			return s.started
@@ -176,10 +193,7 @@ func (h *Host) podLines(a instruction, s *session) []command {
 		s.set = c.set
 		now := pods{0, max(stopped.from+stopped.count, h.replicas(s.alike))}
 		running[c.set] = now
-		s.started = only(h.retainingClaims(h.scale(now.count)))
-		if stopped.from > 0 {
-			s.started = only(h.retainingClaims(h.patch("sts", c.set, object{"ordinals": object{"start": 0}, "replicas": now.count})))
-		}
+		s.started = h.runOnly(now)
 		return s.started
 	case Restart:
 		return simple(h.kubectl() + Line(" delete pod %s", c.pod))
@@ -274,7 +288,7 @@ func (onKubernetes) volume(h *Host) *analyze.Volume {
 	}
 	return &analyze.Volume{
 		Helper: functions.Block(), Within: Line("in_volume %s", claim), Kept: path.Join(kept, Aside),
-		Server: h.kubectl() + Line(" get pvc %s -o name >/dev/null && ", claim) +
+		Server: h.kubectl() + Line(" get pvc %s -o name | grep -q . && ", claim) +
 			h.kubectl() + Line(" get pod %s --ignore-not-found -o %s", pod, "jsonpath="+h.podState()),
 	}
 }
@@ -293,6 +307,7 @@ func (h *Host) podState() string {
 
 func (onKubernetes) probe(h *Host, p *analyze.Probe) {
 	p.Log = h.inServer("logs") + " --tail=15"
+	p.Leftovers = h.listLeftovers().Line()
 	if h.program().isGalera && !h.Managed() {
 		p.Startable = guarded(shell.Cmd("true"), requirePassword(h.podTemplate())).Line()
 	}

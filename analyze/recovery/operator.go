@@ -58,10 +58,10 @@ func (mariadbOperator) recoversPosition() bool { return false }
 // says Suspended, which only the next reconciliation writes (internal/controller/mariadb_controller_status.go).
 func (mariadbOperator) pause(h *Host) shell.Code {
 	set := h.claim().set
-	reasons := shell.Cmd(h.kubectl()+Line(" get mariadb %s", set), "-o jsonpath='{.status.conditions[*].reason}'")
+	reasons := shell.Cmd(h.kubectl()+Line(" get mariadb %s", set), "-o jsonpath='{.kind}{.status.conditions[*].reason}'")
 	attempt := shell.Seq(
 		shell.Or(shell.And(shell.Capture("r", reasons), h.scale(0)), shell.Cmd("exit")),
-		shell.Cmd(`case $r in ''|*Suspended*) exit;; esac`),
+		shell.Cmd(`case $r in MariaDB|*Suspended*) exit;; esac`),
 		shell.Cmd("sleep 2"))
 	giveUp := fail("STOP: the operator is not suspended yet. Check that it runs, and repeat this step")
 	return shell.And(h.patch("mariadb", set, object{"suspend": true}),

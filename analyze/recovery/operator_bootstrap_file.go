@@ -60,8 +60,8 @@ func (h *Host) removeBootstrapFiles() Action {
 // isKnownToOperator fails if the resource was created anew. The operator then runs no recovery, and gives pod 0 a bootstrap file
 // if it has no grastate.dat (internal/controller/statefulset_galera_controller.go; cmd/init/galera.go, configureGaleraBootstrap).
 func (h *Host) isKnownToOperator() shell.Code {
-	conditions := shell.Cmd(h.kubectl()+Line(" get mariadb %s", h.claim().set), "-o jsonpath='{.status.conditions[*].type}'")
+	conditions := shell.Cmd(h.kubectl()+Line(" get mariadb %s", h.claim().set), "-o jsonpath='{.kind}{.status.conditions[*].type}'")
 	return shell.And(shell.Capture("status", conditions), shell.Case(`"$status"`,
-		shell.Branch{Pattern: "''|*GaleraConfigured*", Code: shell.Cmd("true")},
+		shell.Branch{Pattern: "MariaDB|*GaleraConfigured*", Code: shell.Cmd("true")},
 		shell.Branch{Pattern: "*", Code: fail("The operator takes this for a new cluster, which starts from pod 0.")}))
 }

@@ -70,7 +70,7 @@ func (e onPacemaker) ask(h *Host, sql string) shell.Code {
 
 // stop stops the resource. It refuses if the agent has bootstrapped by itself since the
 // analysis, and does nothing where the manager is off (status 102: not connected). So the
-// state files can be corrected before the agent reads them.
+// state files can be corrected before the agent reads them. The answers are in ClusterLabs/pacemaker tools/crm_resource_print.c.
 func (onPacemaker) stop(h *Host) shell.Code {
 	// Where several hosts run pcs at once, all but one fail and print the entire CIB (measured with 0.12).
 	resource, pcs := h.Object, Line("pcs resource disable %s", h.Object)
@@ -82,7 +82,8 @@ func (onPacemaker) stop(h *Host) shell.Code {
 	return shell.Seq(shell.Cmd(Line("s=$(crm_resource --locate -r %s 2>&1)", resource)), shell.Case("$?$s",
 		shell.Branch{Pattern: "102*"},
 		shell.Branch{Pattern: "*Promoted*|*Master*", Code: refuse},
-		shell.Branch{Pattern: "*", Code: shell.And(disable, shell.Cmd(managerSettled))}))
+		shell.Branch{Pattern: "*'is running on'*|*'is NOT running'*", Code: shell.And(disable, shell.Cmd(managerSettled))},
+		shell.Branch{Pattern: "*", Code: shell.Seq(shell.Cmd(`echo "$s"`), fail("STOP: the state of the resource is unknown. Use sudo -i."))}))
 }
 
 // managerSettled waits until the manager has nothing left to do.
@@ -101,10 +102,11 @@ func (e onPacemaker) lines(h *Host, a instruction, s *session) []command {
 		}
 		return only(shell.Or(shell.Cmd(Line(pcs, h.Object)), shell.Cmd(prose.If(h.Object != bundle, "%s", Line(crm, h.Object))), otherwise))
 	}
+	isAlone := h.Alone || len(s.survivors) > 0
 	here := Line(` -r %s -N "$(crm_node -n)"`, h.Object)
 	switch a.Op {
 	case Stop, Disable:
-		if h.Alone {
+		if isAlone {
 			return only(shell.And(shell.Cmd("crm_resource --ban"+here), shell.Cmd(managerSettled)))
 		}
 		return only(e.stop(h))
@@ -112,7 +114,7 @@ func (e onPacemaker) lines(h *Host, a instruction, s *session) []command {
 		return manager("pcs resource enable %[1]s && pcs resource cleanup %[1]s", "{ crm resource start %[1]s && crm resource cleanup %[1]s; }",
 			shell.Group(fail("If Pacemaker is off, run systemctl start pacemaker on all nodes. Then repeat this step.")))
 	case Start:
-		if h.Alone {
+		if isAlone {
 			return only(shell.And(shell.Cmd("crm_resource --clear"+here), shell.Cmd("crm_resource --cleanup"+here)))
 		}
 		return nil // the manager does it

@@ -64,5 +64,6 @@ func copyGuards(node, dir, from string, steps []analyze.Step, identities []Guard
 
 // hasNoData is a test that a directory has nothing but keys, certificates and option files, which no copy brings.
 func hasNoData(dir string) shell.Code {
-	return shell.Pipe(shell.Cmd("! ls "+dir), shell.Cmd(`grep -qvE '^lost\+found$|\.(key|crt|pem|cnf)$'`))
+	withoutOthers := shell.Cmd(`grep -vE '^\..|^lost\+found$|\.(key|crt|pem|cnf)$' | paste -s - | grep -qxF .`)
+	return shell.Or(shell.Cmd("[ ! -e "+dir+" ]"), shell.Pipe(shell.Cmd("ls -a "+dir), withoutOthers))
 }

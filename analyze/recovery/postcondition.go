@@ -9,7 +9,7 @@ import (
 
 // LacksMatch holds while no line of a file matches an extended regular expression.
 func LacksMatch(file, pattern string) Guard {
-	return Guard{before: Line("! grep -qE %s ", pattern), file: file}
+	return Guard{before: Line("grep -cE %s ", pattern), file: file, after: countIsZero}
 }
 
 // hasLines hold while a file has each of the lines.
@@ -36,7 +36,7 @@ func (a Action) results() (tests []Guard) {
 			tests = append(tests, LacksMatch(a.Path, `^\s*(loose.)?(`+strings.Join(lists.Map(off, optionPattern), "|")+`)([^-_a-z]|$)`))
 		}
 	case CutLine:
-		tests = []Guard{{before: "! " + HasText("", a.Text).before}}
+		tests = []Guard{{before: Line("grep -cw %s ", literalPattern.Replace(a.Text)), after: countIsZero}}
 	case Rename:
 		tests = []Guard{IsMissing(a.Path)}
 	case PutBack:

@@ -13,13 +13,14 @@ import (
 )
 
 // A Guard is an assumption of an action, with its test in the shell. Most say that a file is still as it was analyzed.
+// A test must need a positive answer from each of its programs: TestGuardsFailClosed breaks them in turn.
 // The file "" stands for the Path of the action.
 type Guard struct {
 	about               subject
 	before, file, after string
 	filter              shell.Code // judges the output; empty if the status tells
 	code                shell.Code // the entire test, if it is about no file
-	allowsNoFile        bool       // only status 1 of the test is a failure
+	onlyIf              string     // an option of test, such as -e. A file for which that is false passes
 	unlessEmpty         string     // a directory without whose data the test passes, see ForAnyHost
 	refusal             string     // what a failure prints: the remedy, if that is not a new analysis
 
@@ -52,8 +53,11 @@ func HasText(file, text string) Guard {
 
 // LacksNumber holds while a file has no line "key: NUMBER".
 func LacksNumber(file, key string) Guard {
-	return Guard{before: Line("! grep -qx %s ", key+": *-*[0-9][0-9]*"), file: file}
+	return Guard{before: Line("grep -cx %s ", key+": *-*[0-9][0-9]*"), file: file, after: countIsZero, onlyIf: "-e"}
 }
+
+// countIsZero follows grep -c. A negated grep would also pass if it could not run, or read the file.
+const countIsZero = " | grep -qx 0"
 
 // HasSize holds while a file has a size.
 func HasSize(file string, size int64) Guard {
@@ -71,10 +75,10 @@ func IsEmptied(file string) Guard {
 }
 
 // HasNoTermAfter holds while no metadata file of a Raft directory has a later term. The term is
-// the third of the four 64-bit numbers in each.
+// the third of the four 64-bit numbers in each. The zeros give an answer for a directory without these files.
 func HasNoTermAfter(dir string, term uint64) Guard {
-	isLater := shell.Cmd(Line("awk '{ term = $3 } term > %d { exit 1 }'", term))
-	return Guard{before: "od -An -w32 -tu8 ", file: path.Join(dir, "metadata"), after: "?", filter: isLater}
+	isHighest := shell.Cmd(Line(`awk '{ print $3 }' | sort -rn | { read -r term && [ "$term" -le %d ]; }`, term))
+	return Guard{before: "od -An -w32 -tu8 -N96 ", file: path.Join(dir, "metadata"), after: "? /dev/zero", filter: isHighest}
 }
 
 const closedSegment, openSegment = "[0-9]+-[0-9]+", "open-[0-9]+"
@@ -86,12 +90,17 @@ func HasSegments(dir string, files []string, inUse int) Guard {
 	matching := func(pattern string) []string {
 		return lists.Where(files, regexp.MustCompile("^"+pattern+"$").MatchString)
 	}
-	list := shell.Cmd(Line("grep -xE %s", closedSegment+prose.If(len(matching(openSegment)) == 0, "|"+openSegment)))
-	isAnalyzed := shell.Cmd(Line("awk 'NR > %d { exit 1 }'", inUse))
-	if closed := matching(closedSegment); len(closed) > 0 {
-		isAnalyzed = shell.Pipe(shell.Cmd(Line("tail -n %d", inUse+1)), shell.Cmd(Line("grep -qx %s", slices.Max(closed))))
+	pattern := closedSegment + prose.If(len(matching(openSegment)) == 0, "|"+openSegment)
+
+	closed := matching(closedSegment)
+	if len(closed) == 0 { // the directory itself is counted too, which shows that it was listed
+		isFew := shell.Cmd(Line(`{ read -r n && [ "$n" -ge 1 ] && [ "$n" -le %d ]; }`, inUse+1))
+		filter := shell.Pipe(shell.Cmd(Line("grep -cxE %s", `\.|`+pattern)), isFew)
+		return Guard{before: "ls -a ", file: dir, after: "/", filter: filter, onlyIf: "-e", isLocal: true}
 	}
-	return Guard{before: "ls ", file: dir, after: "/", filter: shell.Pipe(list, isAnalyzed), isLocal: true}
+
+	isAnalyzed := shell.Pipe(shell.Cmd(Line("tail -n %d", inUse+1)), shell.Cmd(Line("grep -qx %s", slices.Max(closed))))
+	return Guard{before: "ls ", file: dir, after: "/", filter: shell.Pipe(shell.Cmd(Line("grep -xE %s", pattern)), isAnalyzed), isLocal: true}
 }
 
 // hasOption holds while an option file sets one of the options, given as for Configure.

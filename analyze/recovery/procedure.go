@@ -27,5 +27,5 @@ func (p Procedure) Commands() []analyze.Command {
 	}
 
 	actions = GuardedStops(actions, p.Servers, identities)
-	return commandsOf(ContinuingUnfinished(actions), session{isProcedure: true})
+	return commandsOf(ContinuingUnfinished(actions), session{isProcedure: true, survivors: survivorsOf(actions, p.Servers)})
 }

@@ -70,7 +70,7 @@ func programs(product string) program {
 			probe:  probeDaemon("lxd", "lxc"), writesDump: true,
 		}
 	case "microk8s":
-		return snapProgram(Service{Snap: "microk8s", Tool: "microk8s"}, "microk8s/current/var/kubernetes/backend", "microk8s kubectl get nodes")
+		return snapProgram(Service{Snap: "microk8s"}, "microk8s/current/var/kubernetes/backend", "microk8s kubectl get nodes")
 	case "k8s-dqlite":
 		return snapProgram(Service{Snap: "k8s"}, "k8s/common/var/lib/k8s-dqlite", "k8s kubectl get nodes")
 	case "k8sd":

@@ -233,7 +233,7 @@ func TestOptionsOfOneStart(t *testing.T) {
 		{Op: recovery.Own, Host: h, Path: "/x/a b", From: "/x/c"},
 		{Op: recovery.CutLine, Host: h, Path: "/x/index", Text: "log.000002"},
 	}) {
-		edit, _, _ := strings.Cut(strings.Replace(c.Run, " && ! grep", " && grep", 1), " && grep") // see TestEveryEditChecksItsResult
+		edit, _, _ := strings.Cut(c.Run, " && grep") // see TestEveryEditChecksItsResult
 		got = append(got, regexp.MustCompile(`^cp -p .*? && `).ReplaceAllString(edit, ""))
 	}
 	assert.Equal(t, []string{

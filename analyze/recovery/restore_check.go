@@ -75,7 +75,7 @@ func (r *restoreRun) requireRelease(server string, version shell.Code) Guard {
 		return demand(server+" is not installed", version)
 	}
 	release := fmt.Sprintf("%d.%d", r.Release[0], r.Release[1])
-	return demand("the backup needs "+server+" of release "+release, shell.Pipe(version, commandf("grep -F %s", "Ver "+release+".")))
+	return demand("the backup needs "+server+" of release "+release, shell.Pipe(version, commandf("grep -qF %s", "Ver "+release+".")))
 }
 
 // requireNoOtherDatabase prints the databases with tables that would disappear: the backup may be of another server.

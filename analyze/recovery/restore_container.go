@@ -42,7 +42,7 @@ func (h *Host) inspect(format string) string {
 // requireContainer demands that exactly one container has the volume, as the data directory of its image.
 func (h *Host) requireContainer() Guard {
 	mounts := shell.Cmd(h.inspect("{{range .Mounts}}{{println .Source .Destination}}{{end}}"))
-	isMounted := shell.Pipe(mounts, commandf("grep -xF %s", h.Data+" "+imageDataDir))
+	isMounted := shell.Pipe(mounts, commandf("grep -qxF %s", h.Data+" "+imageDataDir))
 	return demand("exactly one container must mount this volume at "+imageDataDir, h.findContainer(), isMounted)
 }
 

@@ -11,7 +11,10 @@ func (h *Host) retainingClaims(code shell.Code) shell.Code {
 	if _, ok := h.operator().(mariadbOperator); ok {
 		where = "spec.storage.pvcRetentionPolicy"
 	}
-	policy := shell.Cmd(h.kubectl()+Line(" get sts %s", h.claim().set), "-o jsonpath='{.spec.persistentVolumeClaimRetentionPolicy.whenScaled}'")
+	policy := shell.Cmd(h.kubectl()+Line(" get sts %s", h.claim().set), "-o jsonpath='{.spec.persistentVolumeClaimRetentionPolicy.whenScaled} {.kind}'")
 	refuse := fail("STOP: scaling would delete the volumes. Set whenScaled to Retain first (" + where + ")")
-	return shell.And(shell.Capture("policy", policy), shell.If(shell.Cmd(`[ "$policy" = Delete ]`), refuse, shell.Code{}), code)
+
+	// Older releases have no such policy. The kind tells that from an empty answer.
+	isKept := shell.Case(`"$policy"`, shell.Branch{Pattern: "Retain* | ' StatefulSet'"}, shell.Branch{Pattern: "*", Code: refuse})
+	return shell.And(shell.Capture("policy", policy), isKept, code)
 }

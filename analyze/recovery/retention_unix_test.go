@@ -24,8 +24,8 @@ func TestScalingReadsRetentionPolicy(t *testing.T) {
 			if !resizes.MatchString(c.Run) {
 				continue
 			}
-			for policy, isSafe := range map[string]bool{"echo Retain": true, "true": true, "echo Delete": false, "false": false} {
-				mock := `kubectl() { case $* in *whenScaled*) ` + policy + ";; get*) ;; *) echo changed;; esac; }\n"
+			for policy, isSafe := range map[string]bool{"echo Retain": true, "echo ' StatefulSet'": true, "true": false, "echo Delete": false, "false": false} {
+				mock := `kubectl() { case $* in *whenScaled*) ` + policy + ";; *reason*) echo Suspended;; get*) ;; *) echo changed;; esac; }\n"
 				out, err := exec.CommandContext(t.Context(), "sh", "-c", mock+c.Run).CombinedOutput()
 				assert.Equal(t, isSafe, err == nil, "%s: %s", policy, c.Run)
 				assert.Equal(t, isSafe, strings.Contains(string(out), "changed"), "%s: %s", policy, c.Run)

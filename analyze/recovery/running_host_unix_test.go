@@ -72,7 +72,7 @@ func TestStopsOfOneStepShareTheirTest(t *testing.T) {
 
 	named := commands(runningNode("a", "one"), runningNode("b", "two"))
 	require.Len(t, named, 1)
-	h := newMockHost(t, managers("echo inactive"))
+	h := newMockHost(t, managers("echo ActiveState=inactive"))
 	for host, passes := range map[string]bool{"one": true, "two": true, "a host of another cluster": false} {
 		_, ok := h.run("echo " + host + " >name; " + named[0].Run)
 		assert.Equal(t, passes, ok, host)
@@ -83,7 +83,7 @@ func TestStopsOfOneStepShareTheirTest(t *testing.T) {
 }
 
 func TestAnEditAfterTheStopTestsTheHostName(t *testing.T) {
-	h := newMockHost(t, managers("echo inactive"))
+	h := newMockHost(t, managers("echo ActiveState=inactive"))
 	var actions []recovery.Action
 	for _, node := range []string{"a", "b"} {
 		on := recovery.NewHost(node, "mariadb", node, "", "")
@@ -102,7 +102,8 @@ func TestAnEditAfterTheStopTestsTheHostName(t *testing.T) {
 
 // TestAFailedQueryIsNoStop lets each manager fail without an answer.
 func TestAFailedQueryIsNoStop(t *testing.T) {
-	const stopped = `case $* in *ActiveState*) echo ActiveState=inactive ;; services*) echo lxd enabled inactive ;; *State.Running*) echo false ;; esac`
+	const stopped = `case $* in *ActiveState*) echo ActiveState=inactive ;; services*) echo Service; echo lxd enabled inactive ;;
+		*pvc* | images*) echo found ;; *State.Running*) echo false ;; esac`
 	others := []struct{ product, dir, kind string }{{"mariadb", "n", "docker"}, {"mariadb", "data-db-1", "kubernetes"}}
 
 	for body, isStopped := range map[string]bool{stopped: true, "echo 'cannot connect' >&2; exit 1": false, "exit 127": false} {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
 // NoScriptFor is NoScript for a plan of c. It also refuses a restore that ends before its point, and a script that
@@ -15,6 +16,12 @@ func NoScriptFor(c *analyze.Cluster, p *analyze.Plan) string {
 
 	if slices.ContainsFunc(c.Nodes, isOwnedByUnit) {
 		return ownedByUnits + ", and a script cannot hold or start them"
+	}
+
+	// No test could let such a script continue: without the volume it may lose the newest data, and with it the analysis is outdated.
+	lacksVolume := func(n *analyze.Node) bool { return n.Status.LacksVolume() && !isLeftAlone(p, p.Commands, n.Name) }
+	if n := lists.First(c.Nodes, lacksVolume); n != nil {
+		return "a volume of " + n.Name + " is not mounted, and may have newer data. Mount it, or remove its obsolete line from /etc/fstab. Then collect again"
 	}
 
 	if stopsServing(p.Commands) && !slices.ContainsFunc(p.Commands, isStart) {

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 func TestScriptStopsRunningServerOnlyIfItCanAsk(t *testing.T) {
@@ -18,4 +19,15 @@ func TestScriptStopsRunningServerOnlyIfItCanAsk(t *testing.T) {
 	assert.Contains(t, reason(true, ""), "n1")
 	assert.Empty(t, reason(false, ""))
 	assert.Empty(t, reason(true, analyze.GaleraProtocol))
+}
+
+func TestNoScriptWhileAVolumeIsNotMounted(t *testing.T) {
+	start := Commands([]Action{{Op: Start, Host: NewHost("n1", "mariadb", "n1", "", "")}})
+	for point, hasScript := range map[string]bool{"": true, "/var/lib/mysql": false} {
+		facts := &nodestate.Facts{Storage: &nodestate.Storage{MissingMount: point}, Manager: &nodestate.Manager{State: nodestate.Inactive}}
+		c := &analyze.Cluster{Nodes: []*analyze.Node{{Name: "n1", Observed: analyze.Observation{Stopped: true, Facts: facts}}}}
+		analyze.AssessServers(c.Nodes, false)
+
+		assert.Equal(t, hasScript, NoScriptFor(c, &analyze.Plan{Commands: start}) == "", point)
+	}
 }

@@ -1,6 +1,10 @@
 package recovery
 
-import "regexp"
+import (
+	"regexp"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
 
 // Snap hosts run the server from a snap.
 const Snap Kind = "snap"
@@ -22,37 +26,35 @@ func (onSnap) lines(h *Host, a instruction, _ *session) []command { return h.sna
 // snapLines words an action for a server from a snap.
 func (h *Host) snapLines(a instruction) []command {
 	s := h.Service
-	tool := func(verb string) string {
-		if s.Tool != "" {
-			return s.Tool + " " + verb
-		}
-		return "snap " + verb + " " + s.Snap
-	}
+
+	// "microk8s stop" would also kill all containers. Otherwise these options do what it and "microk8s start" do (canonical/microk8s
+	// microk8s-resources/wrappers). The containers outlive containerd, which has stop-mode: sigterm in snap/snapcraft.yaml.
+	isHeld := s.Snap == "microk8s"
 	switch a.Op {
 	case Stop:
-		return simple(tool("stop"))
+		return simple("snap stop " + prose.If(isHeld, "--disable ") + s.Snap)
 	case Disable:
 		return simple("snap stop --disable " + s.Snap)
 	case Enable:
 		return simple("snap start --enable " + s.Snap)
 	case Bootstrap, Start:
-		return simple(tool("start"))
+		return simple("snap start " + prose.If(isHeld, "--enable ") + s.Snap)
 	case Restart:
-		return simple(tool("restart"))
+		return simple("snap restart " + s.Snap)
 	case Settle:
 		return nil
 	}
 	return h.onServer(a)
 }
 
-// stopWarning returns the sentence on what else an operation ends, "" if it stops only the database. The sources are
-// canonical/lxd-pkg-snap snapcraft/commands/daemon.stop, and canonical/microk8s microk8s-resources/wrappers/microk8s-stop.wrapper.
+// stopWarning returns the sentence on what else an operation ends, "" if it stops only the database. The source is
+// canonical/lxd-pkg-snap snapcraft/commands/daemon.stop.
 func (h *Host) stopWarning(op Op) string {
 	switch {
 	case (op == Stop || op == Disable) && h.Kind.UsesSnaps() && h.Service.Snap == "lxd":
 		return "If the daemon runs, this also shuts down all its instances"
-	case op == Stop && h.Service.Tool == "microk8s" && h.traits().hasSnaps:
-		return "This also ends all containers of the node"
+	case op == Stop && h.Service.Snap == "microk8s" && h.traits().hasSnaps:
+		return "The containers keep running. The snap stays disabled until its start step, even after a boot"
 	}
 	return ""
 }

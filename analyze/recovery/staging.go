@@ -160,8 +160,8 @@ func (s *Staging) Actions(bytes int64) (actions []Action) {
 func (s *Staging) send() shell.Code {
 	// GNU tar ends with 1 if a file grew while it was read (tar src/create.c dump_file0). The next step checks the decoded log.
 	isGrowing := prose.If(s.mayGrow, ` || [ "$?${grows:-}" = 1yes ]`)
-	transfer := shell.Pipe(shell.Cmd(`! { { tar -chf - -C "$@"`+isGrowing+` || echo failed >&3; }`),
-		shell.Cmd(`root tar -xof - -C "$to" || echo failed; } 3>&1 | grep .`))
+	transfer := shell.Pipe(shell.Cmd(`said=$({ { tar -chf - -C "$@"`+isGrowing+` || echo failed >&3; }`),
+		shell.Cmd(`root tar -xof - -C "$to" || echo failed; } 3>&1) && [ -z "$said" ]`))
 	code := []shell.Code{
 		commandf("work=%s", s.Dir),
 		shell.Cmd(`root test -e "$work/` + markerChecked + `" && root test ! -e "$work/` + MarkerReady + `"`),

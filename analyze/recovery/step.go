@@ -180,12 +180,14 @@ func (s *step) test(g Guard) shell.Code {
 	if !g.code.IsEmpty() {
 		return g.code
 	}
-	test := shell.Pipe(shell.Cmd(strings.TrimSpace(g.before), s.at(cmp.Or(g.file, s.Path))+g.after), g.filter)
+
+	file := s.at(cmp.Or(g.file, s.Path))
+	test := shell.Pipe(shell.Cmd(strings.TrimSpace(g.before), file+g.after), g.filter)
+	if g.onlyIf != "" {
+		test = shell.Or(shell.Cmd("[ ! "+g.onlyIf+" "+file+" ]"), test).Between("{ ", "; }")
+	}
 	if g.unlessEmpty != "" {
 		return shell.Or(hasNoData(s.at(g.unlessEmpty)), test)
-	}
-	if g.allowsNoFile {
-		return shell.Or(test, shell.Cmd("[ $? != 1 ]"))
 	}
 	return test
 }

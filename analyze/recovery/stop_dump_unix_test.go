@@ -15,7 +15,8 @@ import (
 
 // overwritingDaemon is a service manager whose every command, but for a query, overwrites db.bin.
 const overwritingDaemon = `case $1 in
-show | services) cat state ;;
+show) echo ActiveState=$(cat state) ;;
+services) echo Service; echo lxd.daemon enabled $(cat state) ;;
 *) echo bad >db.bin; echo bad >db.bin-wal ;;
 esac`
 

@@ -75,7 +75,7 @@ var preparation = regexp.MustCompile(`(?s)^(\{ .*?\n\}|new=.*"\$new") &&\n(.*)$`
 func (s *Sheet) abbreviate(c clause) []typedClause {
 	// One function serves all steps, so its message must fit a server that the plan has started too.
 	if strings.HasPrefix(c.message, serverRuns) {
-		c.message = serverRuns + ": check the host, and that its stop was done"
+		c.message = serverRuns + ", or its state is unknown: check the host and the stop step"
 	}
 
 	code := c.code.Block()

@@ -20,6 +20,8 @@ type session struct {
 	unnamed []string      // nodes whose container has a placeholder that was explained
 	define  shell.Code    // a function that the next command needs
 
+	survivors []*Host // see survivorsOf
+
 	isProcedure bool // the commands are steps, and not only quoted, as after NEVER
 }
 

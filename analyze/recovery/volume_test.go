@@ -48,7 +48,9 @@ func TestPodsOfAStatefulSet(t *testing.T) {
 		recovery.Action{Op: recovery.Bootstrap}, recovery.Action{Op: recovery.Start})
 	assert.Equal(t, []string{
 		`kubectl -n mysql scale sts shop-mariadb-galera --replicas=0 && ` + thenGone("kubectl -n mysql", "shop-mariadb-galera-1"),
-		"{ ! { kubectl -n mysql get pod shop-mariadb-galera-1 --ignore-not-found -o name || echo unknown; } | grep . || ! echo 'STOP: the server is running: stop it'; } && " +
+		`{ up=$(kubectl -n mysql get pod shop-mariadb-galera-1 --ignore-not-found -o name) && [ -z "$up" ] && ` +
+			"kubectl -n mysql get pvc data-shop-mariadb-galera-1 -o name | grep -q . || " +
+			"! echo 'STOP: the server is running, or its state is unknown: check that its stop was done'; } && " +
 			"in_volume data-shop-mariadb-galera-1 sh -c 'rm -f /volume/data/tc.log'",
 		`kubectl -n mysql patch sts shop-mariadb-galera --type=merge -p '{"spec":{"ordinals":{"start":1},"replicas":1}}'`,
 		`kubectl -n mysql patch sts shop-mariadb-galera --type=merge -p '{"spec":{"ordinals":{"start":0},"replicas":2}}'`,
@@ -137,7 +139,7 @@ func TestContainersOfAVolume(t *testing.T) {
 		recovery.Action{Op: recovery.SetAside, Path: data}, recovery.Action{Op: recovery.Empty, Path: data})
 	require.Len(t, got, 3)
 	assert.Equal(t, `c=$(docker ps -aq --filter volume=shop_db1) && echo "$c" | xargs -r docker stop`, got[0])
-	assert.Regexp(t, `d=\$\(readlink -f `+data+`\) .* ! \{ docker ps --filter volume=shop_db1 .* mv -T "\$d" "\$d".before-recovery `, got[1])
+	assert.Regexp(t, `d=\$\(readlink -f `+data+`\) .* up=\$\(docker ps --filter volume=shop_db1 .* mv -T "\$d" "\$d".before-recovery `, got[1])
 	assert.Equal(t, `d=$(readlink -f `+data+` || echo `+data+`) && mkdir -p -m 0700 "$d" && `+
 		`owner=$(stat -Lc %u:%g "$d".before-recovery) && chown -R "$owner" "$d" && chmod "$(stat -Lc %a "$d".before-recovery)" "$d"`, got[2])
 }
@@ -174,5 +176,5 @@ func TestSparedDirectory(t *testing.T) {
 
 // withoutRetentionGuard removes the guard that TestScalingReadsRetentionPolicy runs.
 func withoutRetentionGuard(line string) string {
-	return regexp.MustCompile(`^policy=\$\(.*?whenScaled.*?; fi && `).ReplaceAllString(line, "")
+	return regexp.MustCompile(`^policy=\$\(.*?whenScaled.*? esac && `).ReplaceAllString(line, "")
 }

@@ -233,7 +233,9 @@ func (h *Host) lines(a instruction, s *session) []command {
 	lines := h.environment().lines(h, a, s)
 	if a.Else != "" && len(lines) == 1 {
 		a.Text, a.Else = a.Else, ""
-		return only(shell.Or(lines[0].code, allOf(h.lines(a, s))))
+		// The first error is expected where the second statement works, so it is shown only if both fail.
+		first := shell.Capture("refused", shell.Group(lines[0].code).Between("", " 2>&1"))
+		return only(shell.Or(first, allOf(h.lines(a, s)), shell.Cmd(`! echo "$refused"`)))
 	}
 	if a.When != "" && len(lines) == 1 {
 		if ask := h.environment().ask(h, a.When); !ask.IsEmpty() {

@@ -11,6 +11,12 @@ engine_is_off() {
 # containers prints the IDs of all containers on the volume of the located node.
 containers() { "$engine" ps -aq --no-trunc --filter "volume=$engine_volume"; }
 
+# list_running_containers fails for an engine without any container or image. That is not the server's, so its empty list proves nothing.
+list_running_containers() {
+	running_containers=$(eval "$server") || return
+	if [ -n "$running_containers" ]; then say "$running_containers"; else [ -n "$(containers)" ] || [ -n "$("$engine" images -q)" ]; fi
+}
+
 # record_policy ID NAME:RETRIES fails if the container does not restart by itself.
 record_policy() {
 	case $2 in '' | :* | no:*) return 1 ;; esac
@@ -75,7 +81,11 @@ has_descriptions() { [ -n "$(for member in $all_nodes; do locate "$member" && li
 # answer_from_descriptions replaces the client in this shell, so that the guards of a start do not wake the daemon.
 # shellcheck disable=SC2317,SC2329 # they call it
 answer_from_descriptions() {
-	docker() { if [ "$1" = ps ]; then list_descriptions; else cat "$4"; fi; }
+	docker() {
+		if [ "$1" = ps ]; then list_descriptions; return; fi
+		if grep -qs '"AutoRemove":true' "${4%/*}/hostconfig.json"; then removed=true; else removed=false; fi
+		description=$(cat "$4") && say "$description removed=$removed"
+	}
 }
 
 # hold_offline changes the policy in the files that the daemon reads when it starts.
@@ -126,7 +136,7 @@ release_containers() {
 find_live_containers() {
 	live_peers=$(for member in $all_nodes; do
 		locate "$member"
-		if [ "$member" != "$me" ] && [ -n "$engine" ]; then list_users; fi
+		if [ "$member" != "$me" ] && [ -n "$engine" ]; then list_users || say "$self (its state is unknown)"; fi
 	done | paste -s -d ' ' -)
 	hosts_all
 }

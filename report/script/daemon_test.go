@@ -14,7 +14,7 @@ const afterItsStart = "\nphase=started started=yes; observe; classify; echo $see
 
 func TestAStartingIncusGetsNoSQL(t *testing.T) {
 	const node = `units=incus.service protocol=incus ask_sql=true ask_members='incus cluster list'
-systemctl() { case $3 in Id) echo incus.service ;; ActiveState) echo activating ;; SubState) echo start-post ;; MainPID) echo "$pid" ;; esac; }
+systemctl() { case $3 in Id) echo Id=incus.service ;; ActiveState) echo activating ;; SubState) echo start-post ;; MainPID) echo "$pid" ;; esac; }
 `
 	for daemon, want := range map[string]string{
 		"pid=7; incus() { false; }": "starting wait",
@@ -28,7 +28,7 @@ systemctl() { case $3 in Id) echo incus.service ;; ActiveState) echo activating 
 
 func TestASnapServesOnlyWithAnAnswer(t *testing.T) {
 	const node = `ask_running='snap services microk8s' protocol=snap_client
-snap() { echo active; }
+snap() { say Service 'db enabled active'; }
 systemctl() { say "ActiveState=${active:-active}" NRestarts=5; }
 `
 	uses := engineFeatures("cowsql", []analyze.Site{{Probe: &analyze.Probe{Running: "snap", Protocol: "snap_client"}}})

@@ -204,7 +204,8 @@ main() {
 	case $mode in
 	undo | cleanup)
 		lock
-		trap unlock EXIT
+		trap unlock EXIT #[hosts]
+		trap 'unlock; warn_of_leftovers' EXIT #[pods]
 		"$mode"
 		return
 		;;

@@ -43,7 +43,7 @@ func engineFeatures(system string, members []analyze.Site) features {
 		f.add("login", s.RunsAsLogin)
 		f.add("pacemaker", recovery.Kind(s.Kind).HasAgent())
 		if p := s.Probe; p != nil {
-			f.add("systemd", p.Units != "")
+			f.add("systemd", p.Units != "" || p.ContainerUnit != "")
 			f.add("snap", p.Running != "")
 			f.add("containers", p.Engine != "")
 			f.add("protocol", source(string(p.Protocol)) != "")

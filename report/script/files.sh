@@ -73,8 +73,10 @@ $(overwritten | sed 's/^/    /')"
 	fi
 	free=$(free_space "$data") minimum=65536
 	if is_in "$me" "$joiners"; then minimum=16384; fi # the others keep serving if its disk fills up #[hosts]
-	[ "${free:-65536}" -lt $minimum ] || return 0
+	[ -e "$data" ] || return 0 # the server creates it
+	if [ "$free" -ge $minimum ] 2>/dev/null; then return 0; fi
 	full="The disk of $data is full ($free KiB left). Free some space, then run this script again."
+	[ -n "$free" ] || full="The free space of $data is unknown, because df has failed. Fix that, then run this script again."
 	stop_alone "$full" #[hosts]
 	stop 1 "$full" #[pods]
 }

@@ -8,9 +8,9 @@ observe_server() {
 		case $unit_seen.$query_result.$reply in
 		starting.*) ;;
 		running.* | *.124.* | down.127.* | *'ERROR 1'[0-9][0-9][0-9]* | *'ERROR 2026'*) seen=silent reason="$reason; ${reply:-the query timed out}" ;;
-		*) seen=starting reason="$reason; it does not accept connections yet" ;;
+		*) if shows_no_server; then seen=starting reason="$reason; it does not accept connections yet"; else seen=silent reason="$reason; $reply"; fi ;;
 		esac
-		if is_managed && [ "$seen$(list_users)" = starting ]; then seen=down reason='the cluster manager has not started the server'; fi #[pacemaker]
+		if is_managed && [ "$seen$(list_users || say unknown)" = starting ]; then seen=down reason='the cluster manager has not started the server'; fi #[pacemaker]
 		return
 	fi
 	component='' member_state='' addresses=''
@@ -36,6 +36,19 @@ END
 	[ "$size" != 0 ] || size=$(say "$addresses" | tr , '\n' | grep -c .)
 	reason="$reason, cluster size $size, at $history:$position"
 	case $member_state in Synced | Donor*) ;; *) synced=no ;; esac
+}
+
+# shows_no_server tells whether a failed query means that no server accepts connections. Before a stop, that needs
+# the word of the client or of the container's manager. After it, nothing depends on the difference.
+shows_no_server() {
+	[ "$phase" = untouched ] || return 0
+	if is_managed && [ -z "$(list_users || say unknown)" ]; then return 0; fi #[pacemaker]
+	case $query_result.$reply in
+	*'ERROR 2'[0-9][0-9][0-9]*) true ;;
+	137.* | *'is restarting'* | *'not running'* | *'o such container'* | *'state improper'* | *'stopped '*) true ;; # it has just exited #[containers]
+	*) [ "${listed##* }" != True ] ;; # the pod is not Ready #[pods]
+	*) false ;; #[hosts]
+	esac
 }
 
 # contradict_plan prints how the observed server differs from the planned cluster. A node that is still catching up is not judged yet.

@@ -11,22 +11,44 @@ peers() {
 
 # find_live_peers sets $live_peers to the addresses on which a server or arbitrator listens.
 # It fails if it cannot look.
-# shellcheck disable=SC2016 # bash expands these
 find_live_peers() {
 	live_peers=''
 	[ $peer_check = yes ] || return 1
 	if [ -n "$engine" ]; then find_live_containers; return; fi #[containers]
 	addresses=$(peers)
 	[ -n "$addresses" ] && command -v bash >/dev/null && command -v timeout >/dev/null || return 1
-	live_peers=$(say "$addresses" | while read -r address port; do
-		if timeout 2 bash -c ': <>"/dev/tcp/$0/$1"' "$address" "$port" </dev/null 2>/dev/null; then say "$address:$port"; fi &
-	done | sort | paste -s -d ' ' -)
+
+	set -f
+	# shellcheck disable=SC2046 # one word for each peer
+	set -- $(say "$addresses" | while read -r address port; do probe_port "$address" "$port" & done | sort)
+	set +f
+
+	for probed; do
+		case $probed in closed) ;; open=*) live_peers="${live_peers:+$live_peers }${probed#open=}" ;; *) return 1 ;; esac
+	done
+	[ $# -gt 0 ]
+}
+
+# probe_port HOST PORT prints open=HOST:PORT, closed or unknown.
+# shellcheck disable=SC2016 # bash expands these
+probe_port() {
+	case $2 in '' | *[!0-9]*) say unknown && return ;; esac
+	timeout 2 bash -c ': <>"/dev/tcp/$0/$1"' "$1" "$2" </dev/null 2>/dev/null
+	case $? in 0) say "open=$1:$2" ;; 1 | 124 | 143) say closed ;; *) say unknown ;; esac
+}
+
+# has_no_peers tells whether the option files were read, and name no member.
+has_no_peers() {
+	server_options=$(eval "$ask_peers" 2>/dev/null) || return
+	case $server_options in *gcomm://[[:alnum:][]*) return 1 ;; --*) ;; *) return 1 ;; esac
+	say "   NOTE: cannot check for other running nodes, because the option files name none."
 }
 
 # require_alone stops if any other node runs before the cluster is formed.
 require_alone() {
-	if ! find_live_peers && [ $peer_check = yes ] && [ -n "$units" ]; then
-		say "   NOTE: cannot check for other running nodes. That needs bash, timeout and a wsrep_cluster_address."
+	if ! find_live_peers && [ $peer_check = yes ] && [ -n "$units" ] && ! has_no_peers; then
+		stop 1 "$self was not started: this script cannot check for other running nodes. That needs bash, timeout and my_print_defaults.
+Install them. Or make sure that no other node runs, and run this script again with --no-peer-check."
 	fi
 	[ -z "$live_peers" ] || replan "$self was not started: a Galera node is running at $live_peers. A start now could cause a split brain.
 Collect that host too. If it is an arbitrator, stop it and run this script again instead."

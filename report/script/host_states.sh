@@ -6,7 +6,7 @@ refine_state() {
 	started.down) classify_ended_start ;;
 	*.starting)
 		if [ -n "$units$ask_running" ] && [ $unit_seen = down ]; then node_state=open; fi
-		if [ -n "$units" ] && [ -n "$ask_transfer" ] && eval "$ask_transfer" 2>/dev/null; then node_state=receiving; fi #[galera]
+		if [ -n "$units" ] && [ -n "$ask_transfer" ] && eval "$ask_transfer" 2>/dev/null; then note_transfer; fi #[galera]
 		;;
 	untouched.serving) # a start of the unit would add a second server
 		if [ "$node_stage.$unit_seen" = start.down ] && [ -n "$units" ]; then node_state=foreign; fi
@@ -17,6 +17,12 @@ refine_state() {
 	if has_daemon_exited; then node_state=failed; fi #[systemd incus]
 	if has_snap_daemon_failed; then node_state=failed; fi #[snap]
 	if is_looping; then node_state=looping; fi
+}
+
+# note_transfer follows a test that has not ruled a state transfer out.
+note_transfer() {
+	node_state=receiving
+	ss -tn 2>/dev/null | grep -q ^State || node_state=silent reason="$reason; without the program ss (iproute2), a state transfer cannot be ruled out"
 }
 
 # has_own_manager tells whether a unit, a container engine or snapd shows the end of the server at once.

@@ -4,6 +4,7 @@
 # enter_host identifies the node of this host. It does not return from tasks that need none.
 enter_host() {
 	reminders='' after=$given serves=no watchdog='' scratch='' one_host=no
+	PATH=$PATH:/usr/sbin:/sbin:/snap/bin # a plain su, sudo or ssh may leave these out
 	read_bootstrap #[galera]
 	if [ -z "$targets$only" ] && [ "$mode" != release ] && hosts_all; then one_host=yes; fi #[containers]
 	if [ -n "$targets" ] || [ $one_host = yes ]; then
@@ -64,10 +65,11 @@ state_left() {
 # hold_server keeps the server from starting by itself, until this script or any other releases it. It takes the command that reverts the stop.
 hold_server() {
 	if [ "$phase" = untouched ] && [ -f "$state/held" ] && is_held; then return 0; fi
-	note "holding the service${1:+; to revert the stop: $1}"
+	[ -z "$1" ] || note "to revert the stop: $1"
 	hold_units "$1" #[systemd]
 	hold_containers #[containers]
-	[ -z "$ask_running" ] || say "   NOTE: this script cannot hold a snap. Do not reboot or refresh it before the start step." #[snap]
+	if is_held; then note "holding the service"; fi
+	[ -z "$ask_running" ] || stop_disables_snap || say "   NOTE: $(snap_notice)" #[snap]
 	warn_manager_not_held #[pacemaker]
 }
 
@@ -84,11 +86,17 @@ hold_early() {
 is_held() {
 	if holds_units; then return 0; fi #[systemd]
 	if is_container_held; then return 0; fi #[containers]
+	if stop_disables_snap && [ "$phase" = stopped ]; then return 0; fi #[snap]
 	return 1
 }
 
+# hold_notice promises no hold where this script has none to set, as under Pacemaker.
 hold_notice() {
+	(select_probe 1 && snap_notice) #[snap]
+#[if systemd|containers]
 	say "A held service does not start, even at a boot, until this script or a later one finishes." "To release it without that:  $again release"
+#[end]
+	return 0
 }
 
 release_holds() {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/internal/statetable"
 )
 
@@ -47,8 +48,33 @@ var releasedWords = strings.NewReplacer(
 
 var positionCheck = regexp.MustCompile(`Continue only if (wsrep_last_committed is \d+ or more)`)
 
+// releasedGuards has the guards of Galera's hosts that now need a positive answer, each with its code in that notation.
+var releasedGuards = []struct {
+	statement *regexp.Regexp
+	test      string
+}{
+	{guardStatement(`\{ \[ ! -e \S+ \] \|\|\s+grep -cE (.*) \| grep -qx 0; \}`), "! grep -qsE $1"},
+	{guardStatement(`\{ \[ ! -s \S+ \] \|\|\s+(head -c \d+ \S+) \|\s+sha256sum \|\s+grep -vE (\S+) .*; \}`), "! $1 | sha256sum | grep -qE $2"},
+	{guardStatement(`(systemctl show -p ActiveState \S+) -p LoadState \|\s+paste .*failed\)'`), "$1 | grep -qwE 'inactive|failed'"},
+}
+
+func guardStatement(test string) *regexp.Regexp {
+	return regexp.MustCompile(test + ` \|\|\s+(?P<die>die .*)`)
+}
+
+// withReleasedGuards also restores the line break before die, which depends on the length of the test.
+func withReleasedGuards(steps string) string {
+	for _, g := range releasedGuards {
+		steps = g.statement.ReplaceAllStringFunc(steps, func(statement string) string {
+			part := func(template string) shell.Code { return shell.Cmd(g.statement.ReplaceAllString(statement, template)) }
+			return shell.Hang(shell.OrFilled(part(g.test), part("$die")).Block())
+		})
+	}
+	return steps
+}
+
 func inReleasedWords(steps string) string {
-	return positionCheck.ReplaceAllString(releasedWords.Replace(steps), "Check that $1. If it is lower, do not continue")
+	return positionCheck.ReplaceAllString(releasedWords.Replace(withReleasedGuards(steps)), "Check that $1. If it is lower, do not continue")
 }
 
 func (r *Recovery) releasedRoles(b *bytes.Buffer, members []analyze.Site) {

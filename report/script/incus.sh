@@ -10,29 +10,10 @@ observe_server() {
 	# SQL makes a daemon panic that has not opened its database. Only the public API refuses requests
 	# until then (lxc/incus cmd/incusd/daemon.go createCmd, api_internal.go internalSQLPost).
 	if [ $unit_seen != running ]; then
-		limited $query_limit "${ask_members%% *} query --force-local /1.0" >/dev/null 2>&1
-		case $? in 1 | 124)
-			if [ "$seen" = running ]; then seen=isolated; fi
-			reason="$reason; its API does not answer"
-			return
-			;;
-		esac
+		ask_daemon 'its API does not answer' $query_limit "${ask_members%% *} query --force-local /1.0" || return 0
 	fi
 
-	reply=$(limited $query_limit "$ask_sql" 'SELECT count(*) FROM nodes' 2>&1)
-	query_result=$?
-	case $query_result in
-	0) ;;
-	126 | 127)
-		seen=silent reason=$reply
-		return
-		;;
-	*)
-		if [ "$seen" = running ]; then seen=isolated; fi
-		reason="$reason; its database has no leader"
-		return
-		;;
-	esac
+	ask_daemon 'its database has no leader' $query_limit "$ask_sql" 'SELECT count(*) FROM nodes' || return 0
 	seen=serving size=1 reason='its database has a leader'
 	if [ "$expected_members" -gt 1 ]; then
 		reply=$(limited 30 "$ask_members --format csv" 2>/dev/null)

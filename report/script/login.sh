@@ -5,9 +5,9 @@
 require_login_user() {
 	[ "$mode" = go ] || [ "$mode" = survey ] || return 0
 	if [ -d "$data" ]; then
-		[ -n "$(find "$data/." -prune -user "$(id -u)")" ] ||
+		[ "$(find "$data/." -prune -user "$(id -u)")" = "$data/." ] ||
 			stop 1 "Nothing was done: $(id -un) does not own $data. Run this script as the user that runs the server of $self."
-	elif [ "$(id -u)" = 0 ]; then
+	elif ! [ "$(id -u)" -gt 0 ]; then
 		stop 1 "Nothing was done: run this script as the user that is to run the server of $self, not as root."
 	fi
 	for program in mysqld mysqladmin mysql; do
@@ -18,6 +18,6 @@ require_login_user() {
 # observe_processes takes any process that has a file of the data directory open for the server.
 observe_processes() {
 	seen=down reason='no process uses the data directory'
-	listed=$(list_users)
+	listed=$(list_users) || query_failed 'ls -l /proc/*/fd'
 	[ -z "$listed" ] || seen=running reason="the data directory is open in process ${listed% }"
 }

@@ -3,11 +3,13 @@
 package script
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // statusOf runs code with the engine of Galera in pods or on hosts, and returns the exit status.
@@ -66,5 +68,20 @@ func TestTheComparisonReplacesOnlyItsOwnStep(t *testing.T) {
 	const plan = `require_equal_rows() { exit 0; }; stage_on() { exit 1; }; show_step() { :; }; select_step() { those=1; }; everyone=1 comparison_steps="1 3" `
 	for step, status := range map[string]int{"1": 0, "2": 1, "3": 0} {
 		assert.Equal(t, status, statusOf(t, "hosts", plan+"current="+step+"; step_everywhere"), step)
+	}
+}
+
+func TestEveryExitNamesTheForcedPod(t *testing.T) {
+	pod := recovery.NewHost("db-1", "mariadb", "storage-db-1", "", "")
+	site := recovery.Commands([]recovery.Action{{Op: recovery.Bootstrap, Host: pod}})[0].Work.Sites[0]
+	setup := "ask_leftovers=" + recovery.Quote(site.Probe.Leftovers) + `
+kubectl() { case $* in *force*) echo "MariaDB$forced" ;; *) echo MariaDBfalse ;; esac; }
+keep=$PWD id=x; mkdir -p x/pods; reach; `
+
+	for _, end := range []string{"stop 4 refused", "begin_run; stop 1 failed", "begin_run; kill -TERM $$", "begin_run"} {
+		for forced, warns := range map[string]bool{"db-1": true, "": false} {
+			_, out := runEngine(t, engineFeatures("galera", []analyze.Site{site}), "exec 3</dev/null; forced="+forced+"\n"+setup+end)
+			assert.Equal(t, warns, strings.Contains(out, `"forceClusterBootstrapInPod":null`), "%s: %s", end, out)
+		}
 	}
 }

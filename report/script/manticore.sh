@@ -35,7 +35,12 @@ observe_server() {
 	done <<END
 $reply
 END
-	[ -n "$reason" ] || reason='searchd is in no cluster'
+	[ -z "$reason" ] || return 0
+
+	# An empty list is also what a broken client prints.
+	reason='searchd is in no cluster'
+	query_status "SHOW STATUS LIKE 'uptime'"
+	case $reply in *uptime*) ;; *) seen=silent reason="its client prints no status: $reply" ;; esac
 }
 
 # table_digest prints the number of documents of a table, and a checksum of the sum of all IDs and of the

@@ -5,6 +5,7 @@
 # of a cluster that is down.
 reach() {
 	me=$all_nodes state=$keep/$id/pods
+	trap warn_of_leftovers EXIT
 	for one in $me; do
 		locate "$one"
 		now=$(eval "$server") || stop 4 "Nothing was done: the volume of $self does not exist, or kubectl cannot reach it. Is this the right cluster? Check: kubectl config current-context"
@@ -15,6 +16,12 @@ reach() {
 	done
 	self=$(called "$me") data=''
 	say "$title" "Running the steps of all pods: $self."
+}
+
+# warn_of_leftovers ends every run once a step may have changed the resource of an operator.
+warn_of_leftovers() {
+	[ "$mode" != show ] && ls -d "$state"* >/dev/null 2>&1 || return 0 # undo renames the notes
+	eval "${ask_leftovers:-}" 2>/dev/null
 }
 
 # require_idle_pod stops unless the located pod is known not to serve. Without a probe, a pod whose server waits is Ready too.

@@ -141,13 +141,14 @@ survey_hosts() (
 				[ "$result.$retry" = 255.yes ] || break
 				sleep 1
 			done
-			[ "$result" -ne 0 ] || exit
+			if [ "$result" -eq 0 ] && grep -q '^survey: ' "$scratch/survey-$number"; then exit; fi
 			case $result in
+			0) say "$(called "$number") has not reported its state. Does ssh run commands there?" ;;
 			255) say "$(called "$number") cannot be reached. If only the connection failed, run this script again." ;;
 			*) sed -e '/^survey: /d' -e '/^$/d' -e 's/^STOPPED. //' "$scratch/survey-$number" ;;
 			esac >>"$scratch/surprises"
 			[ "$result" -ne 9 ] || say "$number" >"$scratch/rejected" #[password]
-			is_in "$result" '1 9' || : >"$scratch/outdated"
+			is_in "$result" '0 1 9' || : >"$scratch/outdated"
 		} &
 	done
 	wait

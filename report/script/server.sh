@@ -23,8 +23,9 @@ observe() {
 		query_failed "$server"
 	fi
 #[if hosts]
-	if [ "$seen$server" = down ] && listed=$(list_users) && [ -n "$listed" ]; then
-		seen=starting reason="$reason; the data directory is open in process $listed"
+	if [ "$seen$server" = down ]; then
+		listed=$(list_users) || query_failed 'ls -l /proc/*/fd'
+		[ -z "$listed" ] || seen=starting reason="$reason; the data directory is open in process $listed"
 	fi
 #[end]
 #[if protocol]
@@ -37,9 +38,26 @@ observe() {
 # query_failed COMMAND counts a server as running whose manager does not answer.
 query_failed() { seen=silent reason="its state is unknown, because this command has failed: $1"; }
 
+# ask_daemon MEANING SECONDS LINE [ARGUMENT] runs a client. If that fails before the start, only a timeout or an error of the connection
+# or of the daemon shows that it does not serve.
+ask_daemon() {
+	reply=$(limited "$2" "LC_ALL=C $3" "${4:-}" 2>&1)
+	case $phase.$?.$reply in
+	"$phase".0.*) return 0 ;;
+	"$phase".12[67].* | *ermission* | *denied* | *authorized* | *Forbidden*) seen=silent reason=$reply ;;
+	started.* | "$phase".124.* | "$phase".143.* | *[Ee]rror* | *connect* | *'not running'*)
+		if [ "$seen" = running ]; then seen=isolated; fi
+		reason="$reason; $1"
+		;;
+	*) seen=silent reason="its client has failed: $reply" ;;
+	esac
+	return 1
+}
+
 # list_users names the processes, containers or pods that use the data of the located node.
 list_users() {
 	if engine_is_off; then return 0; fi #[containers]
+	if [ -n "$engine" ]; then list_running_containers; return; fi #[containers]
 	if [ -n "$server" ]; then eval "$server"; elif [ -n "$data" ]; then users "$data"; fi
 }
 
@@ -51,11 +69,22 @@ resolved() { (CDPATH='' cd -P -- "$1" && pwd -P) 2>/dev/null || say "$1"; }
 is_open() { ls -l /proc/[0-9]*/fd 2>/dev/null | grep -qF -e "-> $(resolved "$1")/"; }
 
 # users names the processes that have files of a directory open. Those that only read a log, as tail does, do not count.
+# It fails if it sees no process at all.
 # shellcheck disable=SC2010 # ls heads each listing with the name of its directory
 users() {
-	ls -l /proc/[0-9]*/fd 2>/dev/null | grep -F -e /fd: -e "-> $(resolved "$1")/" | grep -vE '^lr-.*\.(err|log)$' |
-		sed -n -e '/^\/proc/{h;d;}' -e 'g;s/[^0-9]//gp' | uniq |
-		while read -r process; do printf '%s (%s) ' "$process" "$(cat "/proc/$process/comm" 2>/dev/null)"; done
+	open_files=$(ls -l /proc/[0-9]*/fd 2>/dev/null | grep -F -e /fd: -e "-> $(resolved "$1")/")
+	case $open_files in /proc/*) ;; *) return 1 ;; esac
+
+	say "$open_files" | while read -r open_file; do
+		case $open_file in
+		/proc/*) process=${open_file%/fd:} ;;
+		lr-*.err | lr-*.log) ;;
+		*)
+			[ -z "$process" ] || printf '%s (%s) ' "${process#/proc/}" "$(cat "$process/comm" 2>/dev/null)"
+			process=''
+			;;
+		esac
+	done
 }
 
 # limited SECONDS LINE [ARGUMENT] runs a command line that may hang.

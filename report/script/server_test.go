@@ -34,7 +34,7 @@ func TestAFailedQueryDoesNotCountAsDown(t *testing.T) {
 		"units=mariadb; systemctl() ":      `case $3 in Id) echo Id=mariadb.service ;; ActiveState) echo ActiveState=inactive ;; esac`,
 		"server='docker ps'; docker() ":    "true",
 		"server='kubectl get'; kubectl() ": "true",
-		"ask_running='snap list'; snap() ": "echo inactive",
+		"ask_running='snap list'; snap() ": "say Service 'db enabled inactive'",
 	} {
 		assert.Equal(t, "down", observation(t, setting+"{ "+answer+"; }", "$seen"), setting)
 		assert.Equal(t, "silent", observation(t, setting+"{ false; }", "$seen"), setting)

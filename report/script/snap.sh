@@ -1,10 +1,25 @@
 
 # Snaps.
 
+# observe_snap needs the state of every service. snap translates them by LC_MESSAGES, and ignores LC_ALL.
 observe_snap() {
-	listed=$(limited 30 "$ask_running" 2>/dev/null) || { query_failed "$ask_running"; return 0; }
-	seen=down reason='the service is inactive'
-	if say "$listed" | grep -qw active; then seen=running reason='the service is active'; fi
+	listed=$(limited 30 "LC_MESSAGES=C $ask_running" 2>/dev/null) || listed=''
+	case $(say "$listed" | awk 'NR > 1 { print $3 }' | sort -u) in
+	inactive) seen=down reason='the service is inactive' ;;
+	active*) seen=running reason='the service is active' ;;
+	*) query_failed "$ask_running" ;;
+	esac
+}
+
+# stop_disables_snap tells whether the stop step itself keeps the snap from starting.
+stop_disables_snap() { [ "${ask_running##* }" = microk8s ]; }
+
+snap_notice() {
+	if stop_disables_snap; then
+		say "A stopped MicroK8s stays disabled, even at a boot, until a start step runs." "To start it without that:  snap start --enable microk8s"
+	else
+		say "This script cannot hold a snap. A boot or a refresh can start it before its start step."
+	fi
 }
 
 # snap_daemon prints the unit of the database's daemon. Other services keep the snap active when that one has failed.

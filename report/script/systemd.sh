@@ -23,8 +23,14 @@ services() {
 	done
 }
 
+# starting_units prints the units that can start the server: its own, or the one that starts its container.
+starting_units() {
+	services
+	[ -z "$engine" ] || [ -z "${container_unit:-}" ] || [ "$(unit_property "$container_unit" LoadState)" = not-found ] || say "$container_unit" #[containers]
+}
+
 observe_units() {
-	if ! eval "systemctl show -p Id $units" >/dev/null 2>&1; then
+	if ! listed=$(eval "systemctl show -p Id $units" 2>/dev/null) || [ "$listed" = "${listed#Id=}" ]; then
 		query_failed "systemctl show $units"
 		unit_seen=$seen
 		return 0
@@ -35,7 +41,8 @@ observe_units() {
 		case $active.$(unit_property "$unit" Job) in
 		active.* | reloading.*) seen=running ;;
 		inactive. | failed. | inactive.0 | failed.0) [ "$seen" = down ] || continue ;;
-		*) [ "$seen" != running ] || continue; seen=starting ;;
+		inactive.* | failed.* | *activating.*) [ "$seen" != running ] || continue; seen=starting ;;
+		*) query_failed "systemctl show $unit" && break ;;
 		esac
 		reason="$unit is $active"
 		[ "$seen" = down ] || reason="$reason ($(unit_property "$unit" SubState))"
@@ -54,7 +61,12 @@ server_log() {
 	} 2>/dev/null | tr -d '\000-\011\013-\037\177' | cut -c 1-200
 }
 
-latest_log_line() { server_log 1 | sed -n '$s/^/; last log line: /p'; }
+latest_log_line() {
+	{
+		server_log 1
+		container_log #[containers]
+	} | sed -n '$s/^/; last log line: /p'
+}
 
 log_excerpt() {
 	errors=$({ server_log 200 | grep 'No space left' | tail -n 1; server_log 60 | grep -i error | grep -v 'Aborted connection' | tail -n 3; } | sed 's/^/    /')
@@ -64,22 +76,22 @@ log_excerpt() {
 # hold_units keeps the units from starting or restarting by themselves. Whether they are
 # enabled stays as it is. With an argument, the stop masks them, which is recorded.
 hold_units() {
-	[ -n "$units" ] || return 0
+	[ -n "$(starting_units)" ] || return 0
 	rm -f "$permit"
 	note_startup_unit #[incus]
-	for unit in $(services); do
-		[ -z "$1" ] || { mkdir -p "$keep/masks" && : >"$keep/masks/$unit"; } || stop 1 "Cannot write to $keep. Is the disk full?"
+	for unit in $(starting_units); do
+		[ -z "$1" ] || [ -z "$units" ] || { mkdir -p "$keep/masks" && : >"$keep/masks/$unit"; } || stop 1 "Cannot write to $keep. Is the disk full?"
 		(umask 022 && mkdir -p "$unit_dir/$unit.d" &&
 			say "# Written by lastwrite's recover.sh, which removes it when it finishes." \
 				"[Unit]" "AssertPathExists=$permit" "[Service]" "Restart=no" >"$unit_dir/$unit.d/$hold_file") ||
 			stop 1 "$unit cannot be held: $unit_dir is not writable. Run this script as root."
 		flush "$keep/masks" "$unit_dir/$unit.d"
 	done
-	systemctl daemon-reload
+	systemctl daemon-reload || stop 1 "The service is not held: systemctl daemon-reload has failed. Fix the cause, then run this script again."
 }
 
 holds_units() {
-	for unit in $(services); do
+	for unit in $(starting_units); do
 		if [ -f "$unit_dir/$unit.d/$hold_file" ] || [ -f "$keep/masks/$unit" ]; then return 0; fi
 	done
 	return 1
@@ -103,14 +115,14 @@ require_unmasked() {
 
 permit_start() {
 	require_unmasked
-	for unit in $(services); do
+	for unit in $(starting_units); do
 		unmask_unit "$unit"
 		if [ -f "$unit_dir/$unit.d/$hold_file" ]; then mkdir -p "${permit%/*}" && : >"$permit"; fi
 	done
 }
 
 release_units() {
-	for unit in $(services); do
+	for unit in $(starting_units); do
 		[ "$mode.$phase" = go.stopped ] || unmask_unit "$unit" # the plan leaves that node down
 		[ -f "$unit_dir/$unit.d/$hold_file" ] || [ "$phase" != untouched ] || continue # an interrupted release may lack the reload
 		rm -f "$unit_dir/$unit.d/$hold_file" "$permit" || stop 1 "The hold of $unit cannot be removed. Run this script as root."

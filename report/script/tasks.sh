@@ -33,6 +33,7 @@ To finish the recovery, run this script again. To remove only its holds:  $again
 	[ "$recovers" = no ] || restored='The edited files are restored. A crash recovery that has run stays in the data files.'
 	say "$restored Stopped pods remain stopped." #[pods]
 	say "$restored The service is stopped." #[hosts]
+	if stop_disables_snap; then snap_notice; fi #[snap]
 }
 
 # cleanup deletes the originals and copies that the steps kept. The log stays.
@@ -90,5 +91,6 @@ release_all() {
 		locate "$member"
 		if is_wanted; then release_holds; fi
 	done
+	if stop_disables_snap; then finish "$(snap_notice)"; fi #[snap]
 	finish "The service can start again, also by itself at a boot. Nothing was started."
 }

@@ -91,13 +91,15 @@ type pasteShell struct{ program, path string }
 
 // hostStubs stand for the programs that need users, services and a cluster. The file started counts as a change of the host.
 var hostStubs = map[string]string{
-	"chown": "", "sync": "", "snap": `[ ! -e "$ROOT/running" ] || echo active`, "galera_new_cluster": `echo >>"$ROOT/started"`,
-	"systemctl": `if [ -e "$ROOT/running" ]; then echo active; elif [ "$1" = show ]; then echo inactive; else echo >>"$ROOT/started"; fi`,
+	"chown": "", "sync": "", "galera_new_cluster": `echo >>"$ROOT/started"`,
+	"systemctl": `if [ -e "$ROOT/running" ]; then echo active; elif [ "$1" = show ]; then echo ActiveState=inactive; else echo >>"$ROOT/started"; fi`,
 	"mariadbd":  `echo "Recovered position: $POSITION"`,
 	"date":      `echo $$`, // the time differs at every call, so that a repeated backup never has the same name by luck
-	"kubectl":   `[ ! -e "$ROOT/running" ] || echo pod/db`,
+	"kubectl":   `case $* in *"get pvc"*) echo claim ;; *) [ ! -e "$ROOT/running" ] || echo pod/db ;; esac`,
+	"snap":      `echo Service; if [ -e "$ROOT/running" ]; then echo db enabled active; else echo db enabled inactive; fi`,
 	"docker": `if [ -e "$ROOT/running" ]; then echo true; elif [ "$1" = start ]; then echo >>"$ROOT/started"
-		elif [ "$1" = run ]; then mariadbd; elif [ "$2" = -aq ]; then echo db; elif [ "$1" = inspect ]; then echo false; fi`,
+		elif [ "$1" = run ]; then mariadbd; elif [ "$2" = -aq ]; then echo db; elif [ "$3" = "{{json .Config}}" ]; then echo {}
+		elif [ "$1" = inspect ]; then echo false; fi`,
 }
 
 // mockPosition is what the stub of a server recovers. These tests are about the shell, so it agrees with the analysis.

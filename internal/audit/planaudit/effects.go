@@ -108,12 +108,13 @@ func testedFloor(run string) (floor uint64) {
 	return floor
 }
 
-// setsDataAside reports whether a command moves or copies more than the provider's state files, or asks for a snapshot.
+// setsDataAside reports whether a command moves or copies more than the provider's state files, keeps a pod's volume, or asks for a snapshot.
 func setsDataAside(c *analyze.Command) bool {
 	isKept := func(file string) bool {
 		return c.Work.Moves && path.Ext(file) != ".dat" && path.Ext(file) != ".cache" || strings.HasSuffix(file, analyze.Aside)
 	}
-	return slices.ContainsFunc(c.Work.Files, isKept) || strings.Contains(c.Task(), "snapshot")
+	retainsVolume := strings.Contains(c.Run, `"persistentVolumeReclaimPolicy":"Retain"`)
+	return slices.ContainsFunc(c.Work.Files, isKept) || retainsVolume || strings.Contains(c.Task(), "snapshot")
 }
 
 func stepEffects(s *analyze.Step) []audit.Effect {

@@ -216,6 +216,11 @@ func (s *Status) MayBeCutOff() bool { return s.mayBeCutOff }
 // FailedInTransfer reports whether the failed start had begun a state transfer. Incomplete files are then its result, not its cause.
 func (s *Status) FailedInTransfer() bool { return s.inTransfer }
 
+// LacksVolume reports whether the node has to be analyzed again once a volume is mounted.
+func (s *Status) LacksVolume() bool {
+	return s != nil && (s.doubtfulMount != "" || s.Cause != nil && s.Cause.ID == volumeNotMounted)
+}
+
 // DoubtfulMount returns a mount point that lacks its volume and is not the cause, if no member serves: the volume may have the newest data.
 func (s *Status) DoubtfulMount() string {
 	if s == nil {

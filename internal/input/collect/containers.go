@@ -192,6 +192,9 @@ func (c container) observe(ctx context.Context, engine Transport, mounts []conta
 		Error: c.State.Error, Settings: c.settings(), IsReadOnly: !slices.ContainsFunc(mounts, containerMount.MayBeWritable),
 		Holds: hostfacts.Local().ContainerHolds(string(engine), c.ID), HasImageZone: c.hasImageZone(),
 	}
+	if slices.ContainsFunc(c.Mounts, containerMount.IsKollaConfig) {
+		seen.Holds = append(hostfacts.Local().KollaHolds(), seen.Holds...)
+	}
 
 	definition := inBackground(func() *containerstart.Definition { return c.definition(ctx, engine) })
 	log := inBackground(func() []byte { return readLog(ctx, string(engine), "logs", "--tail="+logLines, "--", c.ID) })

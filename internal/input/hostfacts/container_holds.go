@@ -39,3 +39,14 @@ func (r *reader) readContainerHolds() {
 		}
 	}
 }
+
+// KollaHolds returns the hold on the unit that starts the container of kolla-ansible.
+func (m Machine) KollaHolds() []nodestate.Hold {
+	const unit = "kolla-mariadb-container.service"
+	file := "etc/systemd/system/" + unit + ".d/zz-lastwrite-hold.conf"
+	info, err := fs.Lstat(m.Root, file)
+	if err != nil {
+		return nil
+	}
+	return []nodestate.Hold{{Unit: unit, File: "/" + file, Since: info.ModTime().Format(time.DateTime)}}
+}

@@ -21,7 +21,8 @@ import (
 const docker = "#!/bin/sh\n" + answersAsPrimary + `case "$*" in
 "ps -aq"* | "ps -q"*) echo "$*" | sed 's/.*=//' ;;
 inspect*Restart*) cat "$HOST/$4.policy" 2>/dev/null || echo always:0 ;;
-inspect*) [ "$4" != "$BOOTSTRAPS" ] || echo '{"Cmd":["--wsrep-new-cluster"]}' ;;
+inspect*Labels*) echo '{} removed=false' ;;
+inspect*) if [ "$4" = "$BOOTSTRAPS" ]; then echo '{"Cmd":["--wsrep-new-cluster"]}'; else echo '{}'; fi ;;
 update*) echo "${2#*=}:0" >"$HOST/$3.policy" ;;
 ps*) [ ! -e "$HOST/${3#*=}.runs" ] || echo "${3#*=}" ;;
 stop*) [ -n "$STAYS" ] || rm -f "$HOST/$2.runs"; echo "$*" >>"$HOST/calls" ;;
@@ -31,9 +32,9 @@ start*)
 	dd if=/dev/urandom of="$HOST/docker/volumes/$2/_data/ib_logfile0" bs=512 seek=8 count=1 conv=notrunc 2>/dev/null
 	;;
 commit*) echo image ;;
-rmi*) ;;
+rmi* | images*) ;;
 run*) exec 2>&1; DATA=$HOST/docker/volumes/$(echo "$*" | sed -n 's/.*--volumes-from \([^ ]*\).*/\1/p')/_data; ` + recoveringServer + ` ;;
-exec*) ! grep -qs hangs "$HOST/$4.runs" && answer_as_primary "$@" ;;
+exec*) ! grep -qs hangs "$HOST/$4.runs" && answer_as_primary "$@" || ! echo ERROR 2003 ;;
 *) echo "docker: what is $*?" >&2; exit 1 ;;
 esac
 `

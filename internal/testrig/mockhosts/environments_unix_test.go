@@ -36,7 +36,7 @@ type runner struct {
 const (
 	serverFunctions = "#!/bin/sh\n" + answersAsPrimary + `up() { : >"$HOST/runs"; printf %s "$(date +%N) started" | dd of="$HOST/$WRITES" bs=512 seek=1 conv=notrunc 2>/dev/null; }
 down() { [ -n "$STAYS" ] || rm -f "$HOST/runs"; }
-asked() { [ -z "$STAYS" ] && [ -e "$HOST/runs" ] && answer_as_primary "$@"; }
+asked() { [ -z "$STAYS" ] && [ -e "$HOST/runs" ] && answer_as_primary "$@" || ! echo ERROR 2003; }
 if [ -n "$TWICE" ] && [ ! -e "$HOST/second" ] && [ -s "$HOST"/var/lib/lastwrite/*/*/busy/process ]; then
 	TWICE='' sh "$HOST/recover.sh" --yes >"$HOST/second" 2>&1 # once, while the first run has the lock and waits for this
 fi
@@ -45,11 +45,14 @@ fi
 "ps -aq"* | "ps -q "*) echo db ;;
 "ps -qf"*) echo galera-bundle-podman-0 ;;
 ps*) [ ! -e "$HOST/runs" ] || echo db ;;
+inspect*Labels*) echo "{} removed=false" ;;
+inspect*json*) echo {} ;;
 start*) up ;;
 stop*) down ;;
 run*) mariadbd 2>&1 ;;
 exec*) asked "$@" ;;
 esac`
+	notRunning  = "echo resource galera is NOT running"
 	unitProgram = `case $1 in start) up ;; stop | disable | mask) down ;; esac`
 )
 
@@ -59,19 +62,19 @@ func runners() map[string]runner {
 	shop := func(data string, programs map[string]string) runner {
 		return runner{system: "galera", name: "grastate-deleted", data: data, given: data, writes: "ib_logfile0", edits: "grastate.dat", first: "node2", programs: programs}
 	}
-	pacemaker := shop("var/lib/mysql", map[string]string{"pcs": `case $2 in enable) up ;; disable) down ;; esac`, "crm_resource": "", "mariadb": `asked "$@"`})
+	pacemaker := shop("var/lib/mysql", map[string]string{"pcs": `case $2 in enable) up ;; disable) down ;; esac`, "crm_resource": notRunning, "mariadb": `asked "$@"`})
 	pacemaker.given = ""
 	pacemaker.files = map[string]string{"var/lib/pacemaker/cib/cib.xml": `<master id="shop-db"><primitive id="db" class="ocf" provider="heartbeat" type="galera"/></master>`}
 	crm := pacemaker
-	crm.programs = map[string]string{"pcs": "exit 127", "crm": `case "$*" in *start*) up ;; *stop*) down ;; esac`, "crm_resource": "", "mariadb": `asked "$@"`}
+	crm.programs = map[string]string{"pcs": "exit 127", "crm": `case "$*" in *start*) up ;; *stop*) down ;; esac`, "crm_resource": notRunning, "mariadb": `asked "$@"`}
 	kolla := shop("var/lib/docker/volumes/mariadb/_data", map[string]string{"systemctl": unitProgram, "docker": `[ "$1" != exec ] || [ "$MYSQL_PWD" = se:cret ] || exit 1
 ` + containerProgram})
 	kolla.given = ""
 	kolla.files = map[string]string{"etc/kolla/mariadb/galera.cnf": "[mysqld]\ndatadir=/var/lib/mysql/\nwsrep_sst_auth=root:se:cret\n"}
 	snap := runner{system: "cowsql", name: "open-segment-truncated", data: "var/snap/microk8s/current/var/kubernetes/backend", writes: "metadata1", edits: "open-1", first: "n1",
 		programs: map[string]string{
-			"microk8s": unitProgram + `; [ "$1" != kubectl ] || { [ -z "$STAYS" ] && [ -e "$HOST/runs" ]; }`,
-			"snap":     `if [ -e "$HOST/runs" ]; then echo active; else echo inactive; fi`,
+			"microk8s": `[ "$1" = kubectl ] && [ -z "$STAYS" ] && [ -e "$HOST/runs" ] || ! echo Unable to connect`,
+			"snap":     unitProgram + `; echo Service; if [ -e "$HOST/runs" ]; then echo db on active; else echo db off inactive; fi`,
 		}}
 	return map[string]runner{
 		"docker":    shop("var/lib/docker/volumes/db/_data", map[string]string{"docker": containerProgram}),
@@ -145,7 +148,8 @@ func (r runner) hosts(t *testing.T, cluster string, shell []string) map[string]*
 		out[filepath.Base(root)] = &ranHost{T: t, runner: r, shell: shell, dir: root}
 	}
 	for _, h := range out {
-		own := strings.NewReplacer("/var/lib/", h.dir+"/var/lib/", "/var/snap/", h.dir+"/var/snap/", "/etc/kolla/", h.dir+"/etc/kolla/").Replace(string(text))
+		own := strings.NewReplacer("/var/lib/", h.dir+"/var/lib/", "/var/snap/", h.dir+"/var/snap/", "/etc/kolla/", h.dir+"/etc/kolla/",
+			"=/etc/systemd/system", "=$HOST/systemd", "=/run/lastwrite", "=$HOST/run").Replace(string(text))
 		require.NoError(t, os.WriteFile(h.script(), []byte(own), 0o600))
 		programs := map[string]string{
 			"sleep": "exit 0", "sync": "exit 0", "chown": "exit 0", "df": "printf 'x\\n/dev/x 1 1 %s 1%% /\\n' \"${FREE:-999999}\"",
@@ -305,7 +309,7 @@ func TestASnapServesDespiteALeftoverAndAnExit(t *testing.T) {
 	fixtures.Linux(t)
 	r := runners()["snap"]
 	r.files = map[string]string{r.data + "/.incoming": "half a segment"}
-	r.programs["microk8s"] = unitProgram + `; [ "$1" != kubectl ] || [ -e "$HOST/restarted" ]`
+	r.programs["microk8s"] = `[ -e "$HOST/restarted" ]`
 	r.programs["systemctl"] = `case $1 in
 restart) echo "$2" >"$HOST/restarted" ;;
 show) [ ! -e "$HOST/runs" ] || [ -e "$HOST/restarted" ] || echo ActiveState=failed ;;
@@ -324,4 +328,21 @@ esac`
 		h.run(0, "Serving on", "--yes")
 		assert.FileExists(t, filepath.Join(h.dir, "restarted"))
 	}
+}
+
+// kolla's unit would start the container at a boot, whatever its restart policy is.
+func TestKollasUnitIsHeld(t *testing.T) {
+	t.Parallel()
+	fixtures.Linux(t)
+	r := runners()["kolla"]
+	h := r.hosts(t, r.cluster(t), []string{"sh"})[r.first]
+	hold := filepath.Join(h.dir, "systemd/kolla-mariadb-container.service.d/zz-lastwrite-hold.conf")
+
+	h.env = []string{"FREE=100"}
+	h.run(1, "A held service", "--yes --after 99")
+	assert.FileExists(t, hold)
+
+	h.env = nil
+	h.run(0, "All steps", "--yes --after 99")
+	assert.NoFileExists(t, hold)
 }

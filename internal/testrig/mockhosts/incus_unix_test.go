@@ -28,7 +28,7 @@ func incusPrograms() map[string]string {
 start*) [ -n "$FAILS" ] || echo activating >"$HOST/unit" ;; # its daemon exits at once
 restart*) echo active >"$HOST/unit" ;;
 esac`,
-		"incus": `[ "$(unit)" = active ] || { [ "$2" = waitready ] || echo woken >>"$CALLS"; exit 1; }
+		"incus": `[ "$(unit)" = active ] || { [ "$2" = waitready ] || echo woken >>"$CALLS"; echo Error: not ready; exit 1; }
 case $* in
 *fingerprint*) printf '| %064d |\n' 2 3 ;;
 config*) echo "$4" >>"$HOST/revoked" ;;

@@ -33,7 +33,7 @@ start() {
 }
 case "$1 $2" in
 "get pvc") test -d "$CLUSTER/volumes/$3" && echo "$3" ;;
-"get sts") echo "${WHEN_SCALED-Retain}" ;;
+"get sts") case $5 in *containers}) echo '[{}]' ;; *) echo "${WHEN_SCALED-Retain}" ;; esac ;;
 "get pod") test ! -e "$CLUSTER/pods/$3" || exec cat "$CLUSTER/pods/$3" ;;
 "delete pod") [ -n "$STAYS" ] || for pod; do rm -f "$CLUSTER/pods/$pod"; done ;;
 "scale sts") for i in $(seq 0 $((${4#*=} - 1))); do start "$3-$i"; done ;;

@@ -1,0 +1,51 @@
+package galera
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+)
+
+// A pod is pinned if only the stop of the serving pods could keep it stopped: it lies between them, or an operator owns the set.
+// No step can edit its volume. So it joins with its files as they are, or gets a new volume.
+
+func (g *group) isPinned(m *model) bool {
+	return !slices.Contains(g.up, m) && !m.host().CanStopBeside(lists.Map(g.up, (*model).host))
+}
+
+// canJoinUnedited reports whether the edits of a node would only spare it an SST.
+func (a nodeAction) canJoinUnedited() bool {
+	setup, data := a.fixes(false)
+	isContained := a.Kept || a.fate() == analyze.FateResynced
+	mayMislead := a.model.State != nil && (a.model.State.SafeToBootstrap || a.contradicted())
+	return len(a.preparation()) == 0 || isContained && !mayMislead && len(setup)+len(data) == 0
+}
+
+// withNewVolumes gives up the files of the pinned pods that cannot join with them.
+func (g *group) withNewVolumes(actions []nodeAction) []nodeAction {
+	return lists.Map(actions, func(a nodeAction) nodeAction {
+		if a.Idle || !g.isPinned(a.model) || a.canJoinUnedited() {
+			return a
+		}
+
+		if a.Kept {
+			a = a.discarded(a.Reason)
+		}
+		a.GetsNewVolume = true
+		return a
+	})
+}
+
+// rejoinPinned returns all steps of a pinned pod.
+func (a nodeAction) rejoinPinned() []recovery.Action {
+	h := a.host()
+	if a.GetsNewVolume {
+		renew := h.NewVolume()
+		renew.Does = "replace the volume"
+		return []recovery.Action{renew, do.Start{Why: "it needs an SST"}.On(h)}
+	}
+	return []recovery.Action{do.Restart{Why: "Kubernetes creates the pod again, and the others keep running. It may need an SST"}.On(h)}
+}

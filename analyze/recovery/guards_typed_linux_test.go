@@ -1,0 +1,236 @@
+package recovery
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/hosttest"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
+
+type mocks = map[string]string
+
+// The answers that several rows share.
+const (
+	unitAnswer = `case $* in *Id*) echo Id=mariadb.service ;; *ActiveState*) either ActiveState=inactive ActiveState=active ;; esac`
+	snapAnswer = `echo Service Startup Current Notes; echo x.a enabled inactive -
+		if [ "$LC_MESSAGES" = C ]; then either 'x.b enabled inactive -' 'x.b enabled active -'; else either 'x.b an inaktiv -' 'x.b an aktiv -'; fi`
+	engineAnswer   = `case $2 in -aq) echo c1 ;; *) either '' db ;; esac`
+	podAnswer      = `case $2 in pvc) echo persistentvolumeclaim/data-db-1 ;; pod) either '' 'db-1 0: True' ;; *) echo wsrep_cluster_status Primary ;; esac`
+	openFiles      = `echo /proc/7/fd:; either 'lrwx 0 -> /dev/null' "lrwx 3 -> $(cd -P data && pwd)/ibdata1"`
+	spaceAnswer    = `echo Filesystem; either '/dev/x 9 9 999999 1% /' '/dev/x 9 9 0 100% /'`
+	transferAnswer = `echo State Recv-Q; either '' 'ESTAB users:(rsync,pid=7)'`
+)
+
+func testOf(guards ...Guard) string { return shell.And(lists.Map(guards, (&step{}).test)...).Block() }
+
+func unless(refusals ...refusal) string { return guarded(shell.Cmd("true"), refusals...).Block() }
+
+func guardHostOf(product, dir, kind string) *Host {
+	h := NewHost("db", product, dir, kind, "")
+	h.Data = "data"
+	return h
+}
+
+func typedGuards() []guardCase {
+	return slices.Concat(serverGuards(), fileGuardCases(), containerGuards(), podGuards(), restoreGuards())
+}
+
+func serverGuards() []guardCase {
+	stopped := func(h *Host, programs mocks) guardCase {
+		return guardCase{covers: "stopped:stoppedGuard stopped:unusedGuard", code: testOf(h.stoppedGuard("")), mocks: programs}
+	}
+	mariadb, percona := guardHostOf("mariadb", "db", ""), guardHostOf("percona-xtradb-cluster", "db", "")
+	percona.SetServerArguments([]string{"--datadir=/srv/db"})
+	withInitScript := guardHostOf("percona-xtradb-cluster", "db", "")
+	withInitScript.Service.UseInitScript(true)
+
+	stuckStop := mariadb.code(UnlessJoining(Action{Op: Stop, Host: mariadb}, &analyze.Observation{})).Block()
+	recovers := Action{Op: Recover, Path: "data/grastate.dat", Position: &PositionRecovery{History: "aa", AtLeast: 7}}
+	cases := []guardCase{
+		stopped(mariadb, mocks{"systemctl": unitAnswer}),
+		stopped(mariadb, mocks{"systemctl": "either LoadState=loaded LoadState=not-found; echo ActiveState=inactive"}),
+		stopped(percona, mocks{"systemctl": "[ $4 = mysql@bootstrap ] || HARM=; " + unitAnswer}),
+		stopped(withInitScript, mocks{"systemctl": "echo ActiveState=inactive", "ls": openFiles}),
+		stopped(guardHostOf("mariadb", "db", "docker"), mocks{"docker": "either false true"}),
+		{
+			covers: "stop_dump:afterSavingDump", code: guardHostOf("lxd", "db", "").afterSavingDump(Action{}, shell.Cmd("true")).Block(),
+			mocks: mocks{"snap": snapAnswer}, // db.bin cannot be copied, so only a stopped daemon passes
+		},
+		{covers: "forced_stop:UnlessJoining forced_stop:stopLine", code: stuckStop, mocks: mocks{"systemctl": "either activating active", "ss": "echo State"}},
+		{covers: "forced_stop:transferTest", code: stuckStop, mocks: mocks{"systemctl": "echo activating", "ss": transferAnswer}},
+		{covers: "hosttest:WhileStarting", code: hosttest.WhileStarting("db", shell.Cmd("true")).Block(), mocks: mocks{"systemctl": "either failed active"}},
+		{
+			covers: "pacemaker:stop", code: "pcs() { :; }\n" + guardHostOf("mariadb", "db", "pacemaker").code(Action{Op: Stop}).Block(),
+			mocks: mocks{"crm_resource": "either 'resource galera is NOT running' 'resource galera is running on: n1 Promoted'"},
+		},
+		{
+			covers: "percona_unit:requireBootstrapArguments percona_unit:afterBootRefusal", code: unless(percona.requireBootstrapArguments()...),
+			mocks:    mocks{"systemctl": "echo ExecStart=mysqld", "cat": `either 'EXTRA_ARGS="--datadir=/srv/db"' 'EXTRA_ARGS="--datadir=/srv/db2"'`},
+			unneeded: "systemctl",
+		},
+		{
+			covers: "position:recoverPosition", code: strings.ReplaceAll(mariadb.code(recovers).Block(), shell.FindServers, ":"),
+			mocks: mocks{"mariadbd": "either 'Recovered position: aa:7' 'Recovered position: aa:6'"},
+		},
+		{
+			covers: "confirm:awaitMembers", code: "seq() { echo 1; }\n" + awaitMembers(shell.Cmd("mariadb"), 3).Block(),
+			mocks: mocks{"mariadb": "either 'wsrep_cluster_size 3' 'wsrep_cluster_size 2'"},
+		},
+		{
+			covers: "table_read:tableRead table_read:ReadAllTables", code: mariadb.code(mariadb.ReadAllTables("", "")).Block(),
+			mocks:    mocks{"mariadb": `either 'a.t\t7' 'a.t\tNULL'`},
+			isAnswer: "awk/empty awk/unexpected", // its status is the verdict
+		},
+		{covers: "work:says", code: mariadb.says(synced)[0], mocks: mocks{"mariadb": `either 'x\tSynced' 'x\tJoined'`}},
+	}
+
+	// A new environment gets its row by itself.
+	all := mocks{"systemctl": unitAnswer, "snap": snapAnswer, "docker": engineAnswer, "podman": engineAnswer, "kubectl": podAnswer, "ls": openFiles}
+	for _, kind := range Kinds() {
+		h := guardHostOf("mariadb", "docker/volumes/db/_data", kind)
+		h.Service.Snap = "x"
+		cases = append(cases, stopped(h, all))
+	}
+	return cases
+}
+
+// identityOf returns the test that tells the node with the first value from the others.
+func identityOf(identity Guard, values ...string) Guard {
+	nodes := lists.Map(values, func(value string) *nodeState {
+		identity.value = value
+		return &nodeState{analyzed: []Guard{identity}}
+	})
+	test, _ := identityTest(identity, nodes[:1], nodes[1:])
+	return test
+}
+
+func fileGuardCases() []guardCase {
+	onFile := func(covers, contents string, guards ...Guard) guardCase {
+		return guardCase{covers: covers, code: testOf(guards...), files: "either " + contents + " >f"}
+	}
+	inDirectory := func(covers, names string, g Guard) guardCase {
+		return guardCase{covers: covers, code: testOf(g), files: "cd data && touch $(either " + names + ")"}
+	}
+
+	const digestOfB = "0263" // of the line "b"
+	byDigest := onFile("identity:identityTest", "a b", identityOf(Guard{about: aboutNode, file: "f", isDigest: true}, "ffff", digestOfB))
+	byDigest.isAnswer = "head/unexpected" // a file may have any content that is not another node's
+
+	copied := []analyze.Step{{Op: analyze.Copy, Node: "n", File: "f", Parts: []analyze.Part{{Node: "n"}}}}
+	ofCopy := copyGuards("n", "data", "n", copied, []Guard{{about: aboutNode, file: "data/f", value: digestOfB, isDigest: true}})
+	results := func(a Action) []Guard { return Action{Path: "f", Guards: a.results()}.guardsWithPaths() }
+	return []guardCase{
+		onFile("precondition:HasValue", "'k: 1' 'k: 2'", HasValue("f", "k", "1")),
+		onFile("precondition:HasNumber", "'k: 1' 'k: 2'", HasNumber("f", "k", 1, 3)),
+		onFile("precondition:HasText", "a b", HasText("f", "a")),
+		onFile("precondition:LacksNumber", "k: 'k: 2'", LacksNumber("f", "k")),
+		onFile("precondition:HasSize", "a ab", HasSize("f", 2)),
+		onFile("precondition:hasOption", "a=1 b=1", Action{Path: "f", Guards: []Guard{hasOption([]string{"a"})}}.guardsWithPaths()...),
+		onFile("position:HasSeqno", "'seqno: 1' 'seqno: -1'", HasSeqno("f")),
+		onFile("postcondition:LacksMatch", "a b", LacksMatch("f", "b")),
+		onFile("postcondition:hasLines", "a b", hasLines("f", []string{"a"})...),
+		onFile("postcondition:results", "a b", results(Action{Op: CutLine, Text: "b"})...),
+		onFile("identity:identityTest", "'k: a' 'k: b'", identityOf(HasIdentity("f", "k", ""), "a", "b")),
+		onFile("identity:identityTest", "ka kb", identityOf(HasSetting("f", "k", ""), "a", strings.Repeat("b", 80))),
+		byDigest,
+		inDirectory("precondition:HasSegments", "1-2 3-4", HasSegments("data", []string{"1-2"}, 0)),
+		inDirectory("precondition:HasSegments", "db.bin 3-4", HasSegments("data", nil, 0)),
+		inDirectory("placement:hasNoData", "ca.pem ibdata1", Guard{code: hasNoData("data")}),
+		{covers: "placement:copyGuards", code: testOf(ofCopy...), files: "mkdir -p OUT/n && either b a >OUT/n/f"},
+		{covers: "precondition:HasNoTermAfter", code: testOf(HasNoTermAfter("data", 10)), files: "{ head -c 16 /dev/zero; either '' z; } >data/metadata1"},
+		{covers: "running_host:hostNameTest", code: testOf(identityOf(hasHostName(nil), "a", "b")), mocks: mocks{"uname": "either a b"}},
+		{covers: "hosttest:HasFreeSpace", code: hosttest.HasFreeSpace("data", 5).Block(), mocks: mocks{"df": spaceAnswer}},
+		onFile("hosttest:LacksLine", "a b", Guard{code: hosttest.LacksLine("f", "b")}),
+		inDirectory("hosttest:HasOnly", "my.cnf ibdata1", Guard{code: hosttest.HasOnly("data", "my.cnf")}),
+		{covers: "hosttest:HasData", code: hosttest.HasData("f", 0, 2).Block(), files: `either ab '\0\0' >f`},
+	}
+}
+
+func containerGuards() []guardCase {
+	const volume = "docker/volumes/db/_data"
+	inspected := func(covers, answers string, refusals ...refusal) guardCase {
+		return guardCase{covers: covers, code: unless(refusals...), mocks: mocks{"docker": "either " + answers}}
+	}
+	joins := func(product, kind string) []refusal {
+		return onDocker.joinGuards(guardHostOf(product, volume, kind), "c1")
+	}
+
+	anonymous := guardHostOf("mariadb", "docker/volumes/"+strings.Repeat("ab", 32)+"/_data", "")
+	return []guardCase{
+		inspected("container:onlyContainer", "c1 'c1 c2'", onDocker.onlyContainer(guardHostOf("mariadb", volume, ""))),
+		inspected("container_start:joinGuards", `{} '{"Cmd":["--wsrep-new-cluster"]}'`, joins("mariadb", "kolla")...),
+		inspected("container_start:joinGuards", `{} '{"Env":["CLUSTER_NAME=a"]}'`, joins("percona-xtradb-cluster", "")...),
+		inspected("container_login:requirePassword", `{} '{"Env":["MARIADB_RANDOM_ROOT_PASSWORD=1"]}'`, requirePassword(shell.Cmd("docker inspect"))),
+		inspected("container_owner:requireOwnContainer", `'{"PODMAN_SYSTEMD_UNIT":"podman-compose@a"} removed=false' '{"PODMAN_SYSTEMD_UNIT":"db"} removed=false'`,
+			onDocker.requireOwnContainer()),
+		{
+			covers: "container:forEach", code: "xargs() { :; }\n" + onDocker.forEach(anonymous, "stop").Block(),
+			mocks: mocks{"docker": "case $1 in ps) echo c1 ;; *) either false true ;; esac"},
+		},
+		{
+			covers: "container_target:hasAllVariables", code: hasAllVariables(shell.Cmd("docker compose")).Block(),
+			mocks:    mocks{"docker": "either '' 'The X variable is not set' >&2"},
+			isAnswer: "docker/empty docker/unexpected", // config -q prints only warnings, of any kind
+		},
+	}
+}
+
+func podGuards() []guardCase {
+	asked := func(covers string, code shell.Code, kubectl string) guardCase {
+		return guardCase{covers: covers, code: code.Block(), mocks: mocks{"kubectl": kubectl}}
+	}
+	pod, managed := guardHostOf("mariadb", "data-db-0", ""), guardHostOf("mariadb", "storage-db-1", "")
+	steps := []instruction{{Action: Action{Host: pod}}}
+	beside := &session{all: steps, alike: steps, survivors: []*Host{guardHostOf("mariadb", "data-db-1", "")}}
+	set := func(size, start string) string {
+		return "case $* in *whenScaled*) echo Retain ;; get*) either " + size + " ;; *dry-run*) either " + start + " ;; esac"
+	}
+
+	return []guardCase{
+		asked("retention:retainingClaims", pod.retainingClaims(shell.Cmd("true")), "either ' StatefulSet' 'Delete StatefulSet'"),
+		asked("container_start:podsJoin", pod.podsJoin(), `either '[{}]' '[{"args":["--wsrep-new-cluster"]}]'`),
+		asked("operator:pause", shell.Seq(shell.Cmd("seq() { echo 1; }"), mariadbOperator{}.pause(managed)), "either MariaDBSuspended MariaDBRecovering"),
+		asked("operator_bootstrap_file:isKnownToOperator", managed.isKnownToOperator(), "either MariaDBGaleraConfigured MariaDBReady"),
+		asked("operator_leftovers:settingWarning", managed.listLeftovers().Between(`[ -z "$(`, `)" ]`), "either MariaDB MariaDBdb-1"),
+		asked("survivors:stopBeside", allOf(pod.stopBeside(beside)), set("+2 +3", "1 1")),
+		asked("survivors:stopBeside", allOf(pod.stopBeside(beside)), set("+2 +2", "1 ''")),
+		asked("survivors:readPodRange", allOf(pod.startBeside(beside)), set("1+1 +", "")),
+	}
+}
+
+func restoreGuards() []guardCase {
+	h := guardHostOf("mariadb", "db", "")
+	h.Standalone = true
+	r := Restore{Host: h, Set: &analyze.BackupSet{Databases: []string{"shop"}}, Release: [2]int{11, 8}, Bytes: 4096}.run()
+	const shortcuts = `DATA=data; timeout() { shift; "$@"; }; option() { echo data; }; systemctl() { echo ActiveState=active; }` + "\n"
+
+	inContainer := NewHost("db", "mariadb", "docker/volumes/db/_data", "", "")
+	return []guardCase{
+		{
+			covers: "restore_check:requireRelease", code: testOf(r.requireRelease("mariadbd", shell.Cmd("mariadbd --version"))),
+			mocks: mocks{"mariadbd": "either 'Ver 11.8.9' 'Ver 10.11.9'"},
+		},
+		{covers: "restore_check:requireSpace", code: testOf(r.requireSpace()), mocks: mocks{"df": spaceAnswer}},
+		{covers: "restore_check:requireNoOtherDatabase", code: shortcuts + testOf(r.requireNoOtherDatabase()), files: "d=data/$(either shop crm); mkdir $d; : >$d/t.frm"},
+		{
+			covers: "restore_check:requireOptions", code: testOf(r.requireOptions(r.first)[:2]...),
+			mocks:    mocks{"my_print_defaults": "either --wsrep_on=OFF --wsrep_on=ON"},
+			isAnswer: "my_print_defaults/empty my_print_defaults/unexpected", // a host need not have any option that is asked for
+		},
+		{
+			covers: "restore_directory:requireDataDirectory restore_directory:requireServedDirectory", code: shortcuts + testOf(r.requireDataDirectory(r.first)...),
+			mocks: mocks{"mariadb": `either "$ROOT/data/" "$ROOT/bin/"`}, unneeded: "paste grep sed",
+		},
+		{
+			covers: "restore_container:requireContainer", code: testOf(inContainer.requireContainer()),
+			mocks: mocks{"docker": "either '" + inContainer.Data + " " + imageDataDir + "' '" + inContainer.Data + " /backup'"},
+		},
+		{
+			covers: "restore:confirmStandalone", code: r.confirmStandalone().Code.Block(),
+			files: "mkdir " + r.first.work + " && : >" + r.first.marker(MarkerInstalled), mocks: mocks{"mariadb": "either data bin"},
+		},
+	}
+}
