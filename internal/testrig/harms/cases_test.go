@@ -26,6 +26,9 @@ var pastHarms = []harm{
 	{"harms/cowsql/lost-members-return", "", checks{answers("choose")}},
 	{"harms/cowsql/lxd-gap-that-db-bin-fills", "", checks{repairedRows("host", "instances", 7)}},
 	{"harms/cowsql/microceph-database-cut-on-one", "", checks{runs("ceph2", `microceph\.daemon`), neverRuns("ceph2", `snap stop microceph( |$)`)}},
+	{"harms/cowsql/microk8s-repair-ends-all-containers", "--lost 10.0.0.1:19001 --lost 10.0.0.2:19001", checks{
+		runs("server3", `snap stop --disable`), neverRuns(anyNode, `microk8s stop`),
+	}},
 	{"harms/cowsql/monday-and-friday", "", checks{answers("choose"), countsLoss("continue-from-monday", 17)}},
 	{"harms/cowsql/new-addresses-are-undone", "", checks{repairedMember("10.0.0.21:8443")}},
 	{"harms/cowsql/old-directories-of-removed-members", "", checks{continuesFrom("server1"), leavesAlone("server2", "server3")}},
@@ -52,6 +55,7 @@ var pastHarms = []harm{
 	{"harms/galera/copies-of-db1-and-db3-swapped", "", checks{answers("wait"), finds("LWG187")}},
 	{"harms/galera/data-directory-is-a-file-system-of-its-own", "", checks{replaces("mail3"), runs("mail3", `-exec mv -t`)}},
 	{"harms/galera/database-in-ibdata-lost-its-folder", "", checks{answers("choose"), finds("LWG063")}},
+	{"harms/galera/default-directory-of-ubuntu-26-04", "", checks{runs("sql2", `/var/lib/mariadb`), neverRuns(anyNode, `/var/lib/mysql`)}},
 	{"harms/galera/different-rows-called-same-data", "", checks{answers("choose")}},
 	{"harms/galera/damaged-donor-called-nothing-lost", "", checks{admitsLoss, finds("LWX023")}},
 	{"harms/galera/sst-from-a-known-damaged-node", "", checks{admitsLoss, hasFate([]string{"node1", "node2"}, "emptied")}},
@@ -88,6 +92,9 @@ var pastHarms = []harm{
 	{"harms/galera/stale-bootstrap-serving", "", checks{answers("choose"), countsLoss("continue-from-node1", 657)}},
 	{"harms/galera/stale-bootstrap-stopped", "", checks{answers("choose"), countsLoss("continue-from-node2", 83)}},
 	{"harms/galera/status-of-one-isolated-node", "", checks{answers("wait"), neverRuns(anyNode, `pc\.bootstrap`)}},
+	{"harms/galera/stop-of-joiners-ends-the-serving-pod", "--choose db-1", checks{
+		runs("db-0", `"start":1\},"replicas":1`), neverRuns(anyNode, `replicas(=|":)0`),
+	}},
 	{"harms/galera/stop-order-of-waiting-containers", "", checks{beginsOn("shop-db2-1", "shop-db3-1")}},
 	{"harms/galera/stop-that-forms-the-cluster", "", checks{cannotUndo(1)}},
 	{"harms/galera/stopped-node-stands-in-for-a-missing-one", "", checks{waitsFor("db4"), admitsLoss}},
