@@ -14,7 +14,9 @@ var (
 	setNames = regexp.MustCompile(`^(?:/\*!\d+ )?SET NAMES (\w+)`)
 	setMode  = regexp.MustCompile(`^/\*!\d+ SET sql_mode +=`)
 
-	createTable  = regexp.MustCompile(`^(?i)CREATE (?:OR REPLACE |TEMPORARY )?TABLE +(?:IF NOT EXISTS +)?(.+)`)
+	createTable = regexp.MustCompile(`^(?i)CREATE (?:OR REPLACE |TEMPORARY )?TABLE +(?:IF NOT EXISTS +)?(.+)`)
+	// alwaysTrue matches the values of --where that keep all rows.
+	alwaysTrue   = regexp.MustCompile(`^(?i)\s*(1|true|1 ?= ?1)( order by \w+( asc| desc)?)?\s*$`)
 	createObject = regexp.MustCompile(`^(/\*M?!\d+ )?(CREATE|GRANT)\b`)
 )
 
@@ -24,11 +26,13 @@ const maxNames = 1 << 20
 type table struct {
 	isCreated    bool
 	isDumped     bool
+	isFiltered   bool
 	charset      string // the largest Unicode character set of its columns, "" if they have none
 	values       int    // in each row
 	rows         int64
 	firstRowLine int64
 
+	storesRows      bool // its engine has rows of its own, unlike MERGE or FEDERATED
 	isInnoDB        bool
 	hasAppliedGTIDs bool
 }
@@ -134,6 +138,8 @@ func (p *parser) noteComment(line []byte) {
 	p.hasRoutines = p.hasRoutines || hasPrefix(line, "-- Dumping routines for database ")
 	if name, ok := bytes.CutPrefix(line, []byte("-- Dumping data for table ")); ok {
 		p.startSection(p.tableNamed(name))
+	} else if condition, ok := bytes.CutPrefix(line, []byte("-- WHERE:")); ok && p.section.table != nil {
+		p.section.table.isFiltered = !alwaysTrue.Match(condition)
 	} else if ending := &mysqldumpForm.Endings[0]; ending.Line.Match(line) {
 		p.endDump()
 		if times := ending.Times(line); times != nil {
@@ -170,6 +176,10 @@ func (p *parser) noteStatement(line []byte) *table {
 		p.enterDatabase(name, true)
 	case hasPrefix(line, "LOAD DATA "):
 		p.LoadsFiles = true
+	case hasPrefix(line, "CREATE SEQUENCE ") && len(p.Sequences) < maxNames:
+		name, _ := cutName(line[len("CREATE SEQUENCE "):])
+		p.Sequences = append(p.Sequences, TableName{p.database, name})
+		p.HasObjects = true
 	case createObject.Match(line) && !hasPrefix(line, "CREATE DATABASE "):
 		p.HasObjects = true
 	case p.isOtherProgram():
@@ -239,6 +249,11 @@ func (p *parser) endSection() {
 
 func (p *parser) summarize() {
 	p.summarizeAppliedGTIDs()
+	p.summarizeOmissions()
+	if p.HasSeveralPositions {
+		p.LogFile, p.LogOffset, p.GTIDs, p.GTIDSet = "", 0, "", ""
+	}
+
 	for name, isSelected := range p.selected {
 		p.DatabaseNames = append(p.DatabaseNames, name)
 		if isSelected {
@@ -269,5 +284,27 @@ func (p *parser) summarize() {
 	}
 	if (p.form == nil || p.form.EmptyTable == NoTrace) && p.Application.Rows > 0 {
 		p.Application.Dumped = p.Application.Tables
+	}
+}
+
+// summarizeOmissions relies on the comment or the statements with which mysqldump announces the rows of even an empty table.
+func (p *parser) summarizeOmissions() {
+	announcesRows := p.Server != ""
+	for _, t := range p.tables {
+		announcesRows = announcesRows || t.isDumped
+	}
+	if p.Program != Mysqldump || !announcesRows {
+		return
+	}
+
+	p.Omissions = map[TableName]Omission{}
+	for name, t := range p.tables {
+		switch {
+		case IsSystemDatabase(name.Database):
+		case t.isFiltered:
+			p.Omissions[name] = FilteredRows
+		case t.storesRows && !t.isDumped && t.rows == 0:
+			p.Omissions[name] = AllRows
+		}
 	}
 }

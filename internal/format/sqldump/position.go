@@ -61,16 +61,24 @@ func (p *parser) notePosition(line []byte) {
 		}
 	case p.LogFile == "":
 		p.LogFile, p.LogOffset = file, offset
+	case len(p.tables) > 0 && (file != p.LogFile || offset != p.LogOffset):
+		p.HasSeveralPositions = true
 	}
 }
 
 // noteGTIDSet reads MySQL's set, which has a line for each source. One that follows a table is not the state of the rows.
 func (p *parser) noteGTIDSet() {
 	const maxSize = 32 << 10
-	if len(p.tables) > 0 || !p.in.startsWith("SET @@GLOBAL.GTID") && !p.in.startsWith("/* SET @@GLOBAL.GTID") {
+	if !p.in.startsWith("SET @@GLOBAL.GTID") && !p.in.startsWith("/* SET @@GLOBAL.GTID") {
 		return
 	}
-	p.GTIDSet = strings.Join(strings.Fields(submatch(gtidSet, p.in.peek(maxSize))), "")
+
+	set := strings.Join(strings.Fields(submatch(gtidSet, p.in.peek(maxSize))), "")
+	if len(p.tables) == 0 {
+		p.GTIDSet = set
+	} else if p.GTIDSet != "" && p.GTIDSet != set {
+		p.HasSeveralPositions = true
+	}
 }
 
 // hasAppliedGTIDs also matches the tables of gtid_pos_auto_engines.

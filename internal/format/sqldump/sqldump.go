@@ -24,6 +24,9 @@ type Summary struct {
 	GTIDs     string
 	GTIDSet   string // MySQL's, from before the first table
 
+	// HasSeveralPositions means that dumps of different states were appended to one file. It then states no position.
+	HasSeveralPositions bool
+
 	Replication Replication
 
 	Databases     int      // that it selects; with 0, the client has to name one
@@ -38,6 +41,9 @@ type Summary struct {
 	LoadsFiles    bool // it has LOAD DATA, so its rows are in other files
 
 	Rows map[TableName]int64 // of each table of the application
+	// Omissions has the tables of the application whose rows the program was told to leave out.
+	Omissions map[TableName]Omission
+	Sequences []TableName
 
 	IsComplete   bool
 	LacksEndMark bool // the program writes no closing line, or none is known, as with --compact
@@ -54,6 +60,15 @@ type Summary struct {
 
 // A TableName names a table. Database is "" if the dump does not state it.
 type TableName struct{ Database, Table string }
+
+// An Omission says which rows of a table a dump lacks.
+type Omission int
+
+// The omissions. The zero value is none.
+const (
+	FilteredRows Omission = iota + 1 // --where
+	AllRows                          // --no-data or --ignore-table-data
+)
 
 // Contents counts what a dump restores.
 type Contents struct {

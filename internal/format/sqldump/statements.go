@@ -140,8 +140,9 @@ func (p *parser) readStatement(created *table) (isWhole bool) {
 			if ownLine.Match(line) || mysqldumpForm.reportsError(line) {
 				return false
 			}
-			if created != nil && hasPrefix(line, ") ENGINE=InnoDB") {
-				created.isInnoDB = true
+			if created != nil && hasPrefix(line, ") ENGINE=") {
+				created.isInnoDB = hasPrefix(line, ") ENGINE=InnoDB")
+				created.storesRows = created.isInnoDB || hasPrefix(line, ") ENGINE=MyISAM") || hasPrefix(line, ") ENGINE=Aria")
 			}
 			if m := wideCharset.FindSubmatch(line); m != nil && created != nil {
 				created.charset = max(created.charset, string(m[1]))
