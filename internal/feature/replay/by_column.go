@@ -215,7 +215,7 @@ PREPARE report_row FROM 'SELECT @seqno AS seqno, @row AS not_restored, @error AS
 `
 
 // BeginRowByRow follows the head of a script of ReverseAlone. Only MariaDB can run it.
-func (s *SQL) BeginRowByRow() { s.w.WriteString(rowByRow) }
+func (s *SQL) BeginRowByRow() { s.w.WriteString(rowByRow + disarmAfterFailure) }
 
 // ReverseAlone writes a reversal that commits by itself. If the row has changed, the script prints it and continues.
 func (s *SQL) ReverseAlone(r *ColumnReversal) {
@@ -236,6 +236,7 @@ func (s *SQL) ReverseAlone(r *ColumnReversal) {
 
 // EndRowByRow makes the script fail at its end if it has skipped a row.
 func (s *SQL) EndRowByRow() {
+	s.w.WriteString(rearmAfterFailure)
 	s.w.WriteString("\nSET SESSION sql_mode = IF(@skipped = 0, @@SESSION.sql_mode, CONCAT('lastwrite: restored all rows but the ', @skipped, ' listed above'));\n")
 }
 
