@@ -38,7 +38,7 @@ func (c *Cluster) weighBackups(omitted []OmittedBackup) {
 			p.Basis = append(slices.Clip(p.Basis), LatestState.Of(base.Name).Unknown(base.BackupSet.Doubt()).InGeneral())
 		} else if at := slices.IndexFunc(omitted, func(b OmittedBackup) bool { return b.mayBeAheadOf(base) }); at >= 0 {
 			condition := "the backup " + omitted[at].Name + " has no newer data than " + base.Name
-			p.Basis = append(slices.Clip(p.Basis), LatestState.Of(base.Name).Assumed(condition).EndedBy("analyze that backup by itself"))
+			p.Basis = append(slices.Clip(p.Basis), LatestState.Of(base.Name).Assumed(condition).EndedBy("compare the time that lastwrite verify shows for that backup with the last write of "+base.Name))
 		}
 	}
 }

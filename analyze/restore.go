@@ -28,10 +28,13 @@ type BackupSet struct {
 	Shortfall string `json:"shortfall,omitempty"`
 
 	// These are for the page of the restore. They name tables, and have no values.
-	Sources string `json:"sources,omitempty"`  // the backups and logs that the point needs
-	LastIn  string `json:"last_in,omitempty"`  // the last transaction of the point, "" if no log has it
-	LeftOut string `json:"left_out,omitempty"` // the first one after it, "" if no log has one
-	Names   []Name `json:"-"`                  // the databases and tables in these
+	Sources  string `json:"sources,omitempty"` // the backups and logs that the point needs
+	Server   string `json:"server,omitempty"`  // see Provenance
+	Backup   string `json:"backup,omitempty"`
+	LogRange string `json:"log_range,omitempty"`
+	LastIn   string `json:"last_in,omitempty"`  // the last transaction of the point, "" if no log has it
+	LeftOut  string `json:"left_out,omitempty"` // the first one after it, "" if no log has one
+	Names    []Name `json:"-"`                  // the databases and tables in these
 
 	LeftOutCount   uint64   `json:"left_out_count,omitempty"`  // the transactions that the logs have after the point
 	Databases      []string `json:"databases,omitempty"`       // of the application, at the point
@@ -60,6 +63,9 @@ type RestoreSummary struct {
 	IsCluster bool     `json:"cluster"`
 	Hosts     []string `json:"hosts"` // the first receives the backup
 	From      string   `json:"from,omitempty"`
+	Server    string   `json:"server,omitempty"`
+	Backup    string   `json:"backup,omitempty"`
+	Logs      string   `json:"logs,omitempty"`
 	LastIn    string   `json:"last_in,omitempty"`
 	LeftOut   string   `json:"left_out,omitempty"`
 	Keeps     string   `json:"keeps,omitempty"`

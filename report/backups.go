@@ -45,6 +45,8 @@ type Series struct {
 	IsRetired bool          `json:"retired,omitempty"` // only in old bundles: its database was taken for dropped, and the warning fails no check
 	// Encrypted is the time of its newest file, if only the age and the size of that can be seen.
 	Encrypted time.Time `json:"encrypted,omitempty,omitzero"`
+
+	IsManual bool `json:"manual,omitempty"` // its backups were made by hand, so --max-age does not apply beside a job
 }
 
 // A RestorePoint is the newest state that can be restored, or the newest that is not after --until.
@@ -58,6 +60,10 @@ type RestorePoint struct {
 	LogOffset    int64     `json:"log_offset"`
 	GTIDs        string    `json:"gtids"`
 	Caveat       string    `json:"caveat,omitempty"`
+
+	// These are set only for the newest point of a folder.
+	Source    analyze.Provenance `json:"source,omitzero"`
+	Undecided string             `json:"undecided,omitempty"` // why a restore needs a choice
 }
 
 // The verdicts on a backup.

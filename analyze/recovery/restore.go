@@ -257,6 +257,7 @@ func (r *restoreRun) confirm(h restoreHost, proof string, tests ...shell.Code) A
 func (r Restore) Summary() *analyze.RestoreSummary {
 	s := &analyze.RestoreSummary{
 		Point: r.Set.Reaches, IsCluster: !r.Host.Standalone, From: r.Set.Sources, LastIn: r.Set.LastIn, LeftOut: r.Set.LeftOut,
+		Server: r.Set.Server, Backup: r.Set.Backup, Logs: r.Set.LogRange,
 		Hosts: lists.Map(append([]*Host{r.Host}, r.Others...), func(h *Host) string { return h.Node }),
 
 		LeftOutCount: r.Set.LeftOutCount, Databases: r.Set.Databases, Removes: r.Set.Removes,

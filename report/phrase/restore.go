@@ -62,8 +62,11 @@ func RestoreRows(p *analyze.Plan) []EvidenceRow {
 	if r == nil {
 		return nil
 	}
-	rows := []EvidenceRow{
-		{"from", r.From}, {"last in", r.LastIn}, {"left out", r.LeftOut}, {"lacks", r.Lacks}, databaseRow(r), {"keeps", r.Keeps}, {OntoRow, r.Advice},
+
+	rows := []EvidenceRow{{"from", r.From}}
+	for _, row := range (analyze.Provenance{Server: r.Server, Backup: r.Backup, Logs: r.Logs, LastIn: r.LastIn, LeftOut: r.LeftOut}).Rows() {
+		rows = append(rows, EvidenceRow{row[0], row[1]})
 	}
+	rows = append(rows, []EvidenceRow{{"lacks", r.Lacks}, databaseRow(r), {"keeps", r.Keeps}, {OntoRow, r.Advice}}...)
 	return slices.DeleteFunc(rows, func(row EvidenceRow) bool { return row.Text == "" })
 }

@@ -30,6 +30,7 @@ type analysis struct {
 	result     *analyze.Result
 	document   *report.Document
 	incomplete bool
+	undecided  error             // lists the backups of which a restore needs one, nil if there is no such choice
 	others     []analyze.Cluster // that were not chosen; a way out may need their files
 }
 

@@ -1,6 +1,8 @@
 package command
 
 import (
+	"cmp"
+
 	"github.com/spf13/cobra"
 )
 
@@ -65,7 +67,7 @@ confirm the recovery; 3: invalid command line or input; 4: incomplete analysis;
 			if err := o.writeReports(cmd.Context(), env, a, arguments(args), &o.inputOptions); err != nil {
 				return err
 			}
-			return a.answered(o.FailOn)
+			return cmp.Or(a.undecided, a.answered(o.FailOn))
 		},
 	}
 	o.inputOptions.addFlags(cmd.Flags())

@@ -43,6 +43,7 @@ type Env struct {
 	Root     string           // of the machine, whose servers may have parts outside of their data directories; "" for none
 	Now      func() time.Time // for --custody and verify; nil means time.Now
 
+	args      []string        // of the command line
 	meter     *progress.Meter // nil without a terminal
 	processes *source.ProcessScan
 }
@@ -122,6 +123,7 @@ func Main(args []string, env Env) int {
 		out.writer = env.meter.Writer(f, env.isTerminal(f))
 		env.Stdout = out
 	}
+	env.args = args
 	root := Root(env)
 	args = implied(root, args)
 	root.SetArgs(args)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/dump"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
@@ -89,7 +90,7 @@ object was skipped, or if rows are lost or in doubt.`,
 	}
 	o.addFlags(cmd.Flags())
 	unlisted(cmd, "lost", "server", "host", "running")
-	cmd.Flags().StringVar(&o.Node, "node", "", "dump the node with this `NAME`, if PATH contains several")
+	cmd.Flags().StringVar(&o.Node, "node", "", "dump the node or backup with this `NAME`, if PATH contains several")
 	cmd.Flags().StringArrayVar(&o.Tables, "table", nil, "dump only this `DB.TABLE`; * and ? are wildcards (repeatable)")
 	o.addUntilFlag(cmd.Flags())
 	cmd.Flags().StringVar(&o.Into, "into", "", "put the tables into this `DATABASE`, without triggers, beside the live ones")
@@ -204,8 +205,12 @@ func (in *dumpInput) prepare(ctx context.Context, args, others []string) (*dump.
 			source.Header.Warnings = append(source.Header.Warnings, defect)
 		}
 	}
+	if p := in.choice.Source; p != nil {
+		source.Header.Source, _ = p.Provenance(ctx)
+	}
 	if !o.isStaged() {
-		return source, nil, nil
+		names := lists.Map(source.Tables, func(e dump.Entry) pointintime.Name { return pointintime.Name{Database: e.Database, Object: e.Table} })
+		return source, nil, in.checkOmissions(source, names)
 	}
 	plan, err := in.trace(ctx, source, args)
 	return source, plan, err
@@ -249,7 +254,6 @@ func (in *dumpInput) write(ctx context.Context, source *dump.Source, plan *point
 	}
 	if !o.Quiet || !summary.IsComplete() || summary.Header.IsUnverified {
 		printLines(printer{in.env.Stderr}, summary.Lines(shownLosses))
-		in.printBoundary()
 	}
 	return summary.IsComplete(), in.unchanged(ctx)
 }

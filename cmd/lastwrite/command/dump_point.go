@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -85,8 +86,15 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 	} else if err != nil {
 		return nil, &exit{ExitIncomplete, err}
 	}
-	if err := plan.Check(o.destination()); err != nil {
+	if err := cmp.Or(plan.Check(o.destination()), in.checkOmissions(source, plan.Origins()), in.refuseNamesakes(plan)); err != nil {
 		return nil, &exit{ExitIncomplete, err}
+	}
+
+	if p := cmp.Or(in.choice.Point, in.choice.Source); p != nil {
+		plan.Origin = p.Origin()
+	}
+	if o.mistake != nil {
+		plan.Origin.Cluster = cmp.Or(plan.Origin.Cluster, o.mistake.Origin.Cluster)
 	}
 	if p := in.choice.Point; p != nil && p.Caveat() != "" && (!plan.HasOtherServers || p.Replay.Seqno == 0) {
 		source.Header.Warnings = append(source.Header.Warnings, p.Caveat())
@@ -114,7 +122,7 @@ func (in *dumpInput) leftOut(ctx context.Context, plan *pointintime.Plan) ([]str
 	progress := in.env.meter.Phase("reading the later logs")
 	progress.Start(0)
 	defer progress.Done()
-	return plan.ReadLater(ctx, in.choice.Point.Remainder())
+	return plan.ReadLater(ctx, in.choice.Point.Remainder(ctx))
 }
 
 func (in *dumpInput) refuse(r *pointintime.Refusal, paths []string) error {
@@ -173,15 +181,4 @@ func (o *dumpOptions) formerNames(plan *pointintime.Plan) []string {
 
 func patternOf(n pointintime.Name) string {
 	return "`" + strings.ReplaceAll(n.String(), "`", "``") + "`"
-}
-
-// printBoundary lets the operator check that the mistake is left out.
-func (in *dumpInput) printBoundary() {
-	p := printer{in.env.Stderr}
-	if in.choice.LastIn != "" {
-		p.line("last in   %s", in.choice.LastIn)
-	}
-	if in.choice.LeftOut != "" {
-		p.line("left out  %s", in.choice.LeftOut)
-	}
 }

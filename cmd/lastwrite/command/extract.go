@@ -52,8 +52,9 @@ replay.sql and replay.binlog, either of which applies the transactions on B, and
 summary.txt, which accounts for every seqno. After a split brain the replay
 files hold only what is independent of B's writes; the rest is in withheld.sql
 and in conflicts.txt and .html, with both versions of each row. --from and --to
-take a seqno or a time in UTC, and also work without --not-in. The exit status
-is 1 if a committed transaction is missing or withheld.
+take a seqno or a time, and also work without --not-in. A time needs a zone (Z,
++01:00) unless this machine is in UTC. The exit status is 1 if a committed
+transaction is missing or withheld.
 
 --list prints the transactions in the cache of a Galera node, or in binary logs:
 files, a backup folder, or the data directory of a standalone server. It marks
@@ -81,10 +82,10 @@ that a start of it does not serve.
 
 Rows are written to DIR only, never to the terminal.`,
 		Example: `  lastwrite extract db1 db2 db3 --node db3 --not-in db1 --out lost
-  lastwrite extract db3 --from '2026-03-01 21:14:00' --to 4711 --out since
+  lastwrite extract db3 --from '2026-03-01 21:14:00Z' --to 4711 --out since
   lastwrite extract /var/lib/mysql --list --table shop.orders --min-rows 100
-  lastwrite extract /backup --list --table shop.orders --from 14:05
-  lastwrite extract /backup --undo --from bin.000042:4 --to 14:06 --out undo
+  lastwrite extract /backup --list --table shop.orders --from 14:05Z
+  lastwrite extract /backup --undo --from bin.000042:379 --to 14:06Z --out undo
   lastwrite extract /var/lib/mysql --undo --from 4711 --to 4711 --out undo
   lastwrite extract n1 --out n1.databases
   lastwrite extract n1 --at 4711 --out before-the-accident`,
@@ -112,7 +113,7 @@ Rows are written to DIR only, never to the terminal.`,
 	o.inputOptions.addFlags(cmd.Flags())
 	unlisted(cmd, "lost", "server", "host")
 	cmd.Flags().StringVar(&o.Out, "out", "", "write the files into this new `DIR`")
-	cmd.Flags().StringVar(&o.Node, "node", "", "extract from the node with this `NAME`, if the paths contain several")
+	cmd.Flags().StringVar(&o.Node, "node", "", "use the node or backup with this `NAME`, if the paths contain several")
 	cmd.Flags().StringVar(&o.NotIn, "not-in", "", "extract only the writes that the node with this `NAME` does not have")
 	cmd.Flags().StringVar(&o.From, "from", "", "MariaDB: start at this `SEQNO` or time, or undo from LOG:OFFSET")
 	cmd.Flags().StringVar(&o.To, "to", "", "MariaDB: end with this `SEQNO` or time, or undo up to LOG:OFFSET")

@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"errors"
 	"strconv"
 	"strings"
 	"time"
@@ -12,19 +13,32 @@ import (
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
-// parseSearchBound is parseBound, and also reads the position at which a transaction starts in a binary log.
-func parseSearchBound(flag, text string) (handback.Bound, error) {
-	file, offset, _ := strings.Cut(strings.TrimSpace(text), ":")
-	if bytes, err := strconv.ParseInt(offset, 10, 64); err == nil && backups.SeriesOf(file) != "" {
-		return handback.Bound{Position: backups.Offset{Log: file, Bytes: bytes}}, nil
+// parseSearchBound reads a seqno, a time, or the position at which a transaction starts. --to includes the whole of a day or a minute.
+func parseSearchBound(flag, text string, local *time.Location) (handback.Bound, error) {
+	if text == "" {
+		return handback.Bound{}, nil
 	}
-	return parseBound(flag, text)
+
+	m, err := backups.ParseMoment(text, local)
+	if errors.Is(err, backups.ErrNoMoment) || m.GTID != nil {
+		err = errNoBound
+	}
+	if err != nil {
+		return handback.Bound{}, usage("%s %s: %w", flag, text, err)
+	}
+
+	if flag == "--to" && m.Length > 0 {
+		m.Time = m.Time.Add(m.Length - time.Nanosecond)
+	}
+	return handback.Bound{Time: m.Time, Seqno: int64(m.Number), Position: m.Position}, nil
 }
+
+var errNoBound = errors.New("neither a seqno nor a time such as '2026-03-01 21:14:00Z'")
 
 // isTimeOfDay reports whether a bound is a time without a date, such as 14:05.
 func isTimeOfDay(text string) bool {
-	_, _, ok := parseTime("2000-01-01 " + strings.TrimSpace(text))
-	return ok && strings.Contains(text, ":")
+	m, err := backups.ParseMoment("2000-01-01 "+strings.TrimSpace(text), time.UTC)
+	return err == nil && !m.Time.IsZero() && strings.Contains(text, ":")
 }
 
 func (o *extractOptions) hasTimeOfDay() bool { return isTimeOfDay(o.From) || isTimeOfDay(o.To) }
@@ -35,9 +49,9 @@ func (o *extractOptions) searchBounds(newest time.Time) (from, to handback.Bound
 	const day = 24 * time.Hour
 	dated := func(flag, text string, near time.Time) (handback.Bound, error) {
 		if isTimeOfDay(text) {
-			text = near.UTC().Format(time.DateOnly) + " " + strings.TrimSpace(text)
+			return parseSearchBound(flag, near.UTC().Format(time.DateOnly)+" "+strings.TrimSpace(text), time.UTC)
 		}
-		return parseSearchBound(flag, text)
+		return parseSearchBound(flag, text, time.Local)
 	}
 
 	if newest.IsZero() { // only the syntax matters yet
@@ -73,6 +87,7 @@ func (o *extractOptions) boundsOnLastDay(env Env, newestTime func() (time.Time, 
 	}
 
 	from, to, err = o.searchBounds(newest)
+	err = cmp.Or(err, requireZone("--from", o.From, from.Time), requireZone("--to", o.To, to.Time))
 	if err == nil && isTimeOfDay(o.From) {
 		printer{env.Stdout}.line("--from %s is %s.", o.From, backups.Clock(from.Time))
 	}
@@ -82,52 +97,31 @@ func (o *extractOptions) boundsOnLastDay(env Env, newestTime func() (time.Time, 
 	return from, to, err
 }
 
-// parseBound reads a seqno, UUID:SEQNO, or a time that is in UTC unless it has an offset. --to includes the whole of a day or a minute.
+// requireZone checks a time of day once its date is known, because a zone may equal UTC only in winter.
+func requireZone(flag, text string, day time.Time) error {
+	if !isTimeOfDay(text) {
+		return nil
+	}
+	if _, err := backups.ParseMoment(day.Format(time.DateOnly)+" "+strings.TrimSpace(text), time.Local); err != nil {
+		return usage("%s %s: %w", flag, text, err)
+	}
+	return nil
+}
+
+// parseBound is parseSearchBound for the files of a node, which have no positions.
 func parseBound(flag, text string) (handback.Bound, error) {
-	if text == "" {
-		return handback.Bound{}, nil
+	bound, err := parseSearchBound(flag, text, time.Local)
+	if bound.Position.Log != "" {
+		return handback.Bound{}, usage("%s %s: %w", flag, text, errNoBound)
 	}
-	if _, seqno := parsePosition(text); seqno > 0 {
-		return handback.Bound{Seqno: seqno}, nil
-	}
-	t, length, ok := parseTime(text)
-	if !ok {
-		return handback.Bound{}, usage("%s %s: neither a seqno nor a time such as '2026-03-01 21:14:00' (UTC)", flag, text)
-	}
-	if flag == "--to" && length > 0 {
-		t = t.Add(length - time.Nanosecond)
-	}
-	return handback.Bound{Time: t}, nil
+	return bound, err
 }
 
-// parsePosition reads SEQNO or UUID:SEQNO. The seqno of any other text is 0.
+// parsePosition returns the parts of SEQNO or UUID:SEQNO. Both are zero for any other text.
 func parsePosition(text string) (history galera.UUID, seqno int64) {
-	text = strings.TrimSpace(text)
-	if prefix, number, hasPrefix := strings.Cut(text, ":"); hasPrefix {
-		var isUUID bool
-		if history, isUUID = galera.ParseUUID(prefix); !isUUID {
-			return history, 0
-		}
-		text = number
-	}
-	seqno, err := strconv.ParseInt(text, 10, 63)
-	if err != nil {
-		return history, 0
-	}
-	return history, seqno
-}
-
-// parseTime also returns the length of the day or the minute that the text names, and 0 if it has seconds.
-func parseTime(text string) (t time.Time, length time.Duration, ok bool) {
-	lengths := map[string]time.Duration{"": 24 * time.Hour, " 15:04": time.Minute, "T15:04": time.Minute, " 15:04:05": 0, "T15:04:05": 0}
-	for clock, length := range lengths {
-		for _, zone := range []string{"", " UTC", "Z07:00", " Z07:00", "Z0700", " Z0700", "Z07", " Z07"} {
-			if t, err := time.Parse(time.DateOnly+clock+zone, strings.TrimSpace(text)); err == nil {
-				return t, length, true
-			}
-		}
-	}
-	return t, 0, false
+	m, _ := backups.ParseMoment(text, time.UTC) // parseBound reports the error
+	history, _ = galera.ParseUUID(m.UUID)
+	return history, int64(m.Number)
 }
 
 // checkBounds refuses a position in another history, and warns of a number that is probably a time.

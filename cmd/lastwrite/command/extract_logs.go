@@ -19,8 +19,27 @@ import (
 // listLogs prints the transactions in binary logs, each with the value of --until that leaves it out.
 func listLogs(ctx context.Context, p printer, logs *choice.Logs, from, to handback.Bound, args []string, o *extractOptions) error {
 	if from.Seqno+to.Seqno > 0 || from.Position.Log+to.Position.Log != "" {
-		return usage("in a list of binary logs, --from and --to take a time such as 21:14 or '2026-03-01 21:14:00' (UTC)")
+		return usage("in a list of binary logs, --from and --to take a time such as 21:14Z or '2026-03-01 21:14:00+01:00'")
 	}
+
+	// Servers name their logs alike, so a common list would not show whose position a line has.
+	servers := backups.ByServer(logs.Found)
+	var failure error
+	for i, own := range servers {
+		if last := own[len(own)-1]; len(servers) > 1 {
+			if i > 0 {
+				p.line("")
+			}
+			p.line("Server %d of %d: %s, in %s", i+1, len(servers), last.DescribeServer(), last.Directory())
+		}
+		ofServer := *logs
+		ofServer.Found = own
+		failure = cmp.Or(failure, listLogsOfServer(ctx, p, &ofServer, from, to, args, o))
+	}
+	return failure
+}
+
+func listLogsOfServer(ctx context.Context, p printer, logs *choice.Logs, from, to handback.Bound, args []string, o *extractOptions) error {
 	filter := pointintime.Filter{Filter: o.criteria().Filter, From: from.Time, To: to.Time, InOrder: o.InOrder}
 	if len(o.Tables) > 0 {
 		filter.Tables = tables.NewSelection(o.Tables)

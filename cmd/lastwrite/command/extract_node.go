@@ -48,6 +48,10 @@ func (a *analysis) raftNode(name string) (*raftNode, error) {
 
 // nothing is the error for inputs in which no node directory was recognised.
 func (a *analysis) nothing() error {
+	if a.undecided != nil {
+		return a.undecided
+	}
+
 	reason := "no node directory was recognized"
 	if len(a.choice.BackupNotes) > 0 { // the problems say why
 		reason += ", and no backup can be used"

@@ -52,7 +52,7 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 	o.LiveOK, o.noDigests = true, true
 	o.rows = noRows
 	o.skipsPages = func(string) bool { return o.List }
-	logs := choice.Logs{ForUndo: o.Undo, HasSeqnos: from.Seqno+to.Seqno > 0, HasPlaces: from.Position.Log+to.Position.Log != ""}
+	logs := choice.Logs{ForUndo: o.Undo, HasSeqnos: from.Seqno+to.Seqno > 0, HasPlaces: from.Position.Log+to.Position.Log != "", From: from.Position}
 	o.choose = logs.Choose
 	a, err := analyseForSearch(ctx, env, args, o)
 	if err != nil {

@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"github.com/lastwrite/lastwrite/analyze/galera"
-	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
 )
@@ -15,11 +14,8 @@ func (a *analysis) undoFromLogs(ctx context.Context, env Env, logs *choice.Logs,
 	if logs.HasSeqnos {
 		return errSeqnoInLogs
 	}
-	r := handback.LogRequest{From: from, To: to}
+	r := handback.LogRequest{Logs: logs.Found, From: from, To: to}
 	var err error
-	if r.Logs, err = backups.OneSeries(logs.Found, from.Position.Log); err != nil {
-		return &exit{ExitUsage, err}
-	}
 	if r.Server, err = a.definitionsOf(ctx, logs); err != nil {
 		return &exit{ExitIncomplete, err}
 	}

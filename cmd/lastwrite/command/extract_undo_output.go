@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -68,6 +69,7 @@ func printUndo(p printer, s *handback.UndoSummary, o *extractOptions, dir string
 	load := func() { p.line("%s < %s", prose.Either(s.MySQL, "mysql", "mariadb"), file(handback.UndoFile)) }
 	p.para(0, "%s", s.Title())
 	printShapes(p, s, o, limit)
+	printLines(p, s.SourceLines())
 	p.line("")
 	if s.Staged != nil {
 		printStagedUndo(p, s, file, limit)
@@ -100,7 +102,7 @@ func printUndo(p printer, s *handback.UndoSummary, o *extractOptions, dir string
 		p.para(0, "With a backup and the binary logs, an undo also reverses TRUNCATE and cascades: see lastwrite help get-rows-back.")
 	}
 	if s.Advice != "" {
-		p.line("%s", s.Advice)
+		printLines(p, strings.Split(s.Advice, "\n"))
 	}
 	if s.Rows == 0 {
 		p.line("There is nothing to run.")
@@ -108,6 +110,7 @@ func printUndo(p printer, s *handback.UndoSummary, o *extractOptions, dir string
 	}
 
 	p.para(0, "Row events do not show a later write that set the same value as the mistake, or that missed a row because of it. Repeat such writes afterwards.")
+	p.para(0, "%s", s.InLogs.Origin.Describe())
 	p.para(0, "To undo the changes of %s, run this once, on %s. After an error it has changed nothing in InnoDB tables: extract again.",
 		prose.Count(s.Rows, "row"), prose.Either(s.IsOfLogs(), "the server", "one running node"))
 	load()
@@ -147,6 +150,7 @@ func printStagedUndo(p printer, s *handback.UndoSummary, file func(name string) 
 	for _, warning := range s.Staged.Warnings {
 		p.para(0, "WARNING: %s.", warning)
 	}
+	p.para(0, "%s", s.InLogs.Origin.Describe())
 	p.para(0, "On Galera, if the load ends with ERROR 1213, continue with %s.", file(handback.RetryFile))
 	p.line("Run this once, as an account with all privileges. Applications may keep writing.")
 }

@@ -67,6 +67,11 @@ func (u *undoStager) replace(ctx context.Context, dir string, direct *handback.U
 	if _, isOutput := errors.AsType[*os.PathError](err); isOutput || ctx.Err() != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
+
+	// Row events that lack nothing but the foreign keys need no choice: their script asks the server for those.
+	if _, isUndecided := errors.AsType[*undecidedError](err); isUndecided && !direct.Complete() {
+		return nil, err
+	}
 	if err != nil {
 		u.explainRefusal(ctx, direct, err)
 		return direct, os.RemoveAll(temporary)
@@ -86,6 +91,12 @@ func (u *undoStager) replace(ctx context.Context, dir string, direct *handback.U
 }
 
 func (u *undoStager) explainRefusal(ctx context.Context, direct *handback.UndoSummary, reason error) {
+	if undecided, ok := errors.AsType[*undecidedError](reason); ok {
+		direct.Notes = append(direct.Notes, "No backup was used: "+undecided.lines[0]+".")
+		direct.Advice = strings.Join(undecided.lines[1:], "\n")
+		return
+	}
+
 	direct.Notes = append(direct.Notes, "The backup was not used: "+strings.ReplaceAll(reason.Error(), "\n", "; ")+".")
 	if len(direct.Irreversible) == 0 {
 		return
@@ -113,7 +124,7 @@ func (u *undoStager) explainRefusal(ctx context.Context, direct *handback.UndoSu
 
 // tryDump returns why dump --until would refuse some tables as of just before the mistake.
 func (u *undoStager) tryDump(ctx context.Context, direct *handback.UndoSummary, tables []string) error {
-	o := &dumpOptions{inputOptions: u.options.inputOptions, Format: string(dump.SQL)}
+	o := &dumpOptions{inputOptions: u.options.inputOptions, Format: string(dump.SQL), Node: u.logs.Backup}
 	o.Until, o.Tables = direct.InLogs.Starts[0].String(), tables
 	in := &dumpInput{env: u.env, options: o}
 	in.env.Stderr = io.Discard // the undo has printed the same remarks on the inputs
@@ -125,7 +136,7 @@ func (u *undoStager) tryDump(ctx context.Context, direct *handback.UndoSummary, 
 
 func (u *undoStager) write(ctx context.Context, file string, direct *handback.UndoSummary) (*handback.UndoSummary, error) {
 	o := &dumpOptions{inputOptions: u.options.inputOptions, Format: string(dump.SQL), mistake: &direct.InLogs, undone: u.options.Tables}
-	o.Until = direct.InLogs.Starts[0].String()
+	o.Until, o.Node = direct.InLogs.Starts[0].String(), u.logs.Backup
 	o.Tables = lists.Map(direct.InLogs.Tables, func(p ddl.Place) string { return patternOf(pointintime.Name{Database: p.Database, Object: p.Object}) })
 	in := &dumpInput{env: u.env, options: o}
 	defer in.close()
@@ -134,7 +145,10 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 	if err != nil {
 		return nil, err
 	}
-	later, err := plan.LaterWrites(ctx, in.choice.Point.Remainder())
+	if at := plan.Origin; at.GTID != direct.InLogs.Origin.GTID || at.Start != direct.InLogs.Origin.Start {
+		return nil, errors.New("the logs that continue " + in.choice.Point.Backup.Name + " are not those of the selection")
+	}
+	later, err := plan.LaterWrites(ctx, in.choice.Point.Remainder(ctx))
 	if err != nil {
 		return nil, err
 	}
@@ -164,8 +178,10 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 	if direct.Rows > 0 {
 		notes = append(notes, "Without the backup, a smaller script reverses "+prose.Count(direct.Rows, "row")+" from row events alone.")
 	}
-	return direct.Stage(&handback.StagedUndo{
+	staged := direct.Stage(&handback.StagedUndo{
 		Backup: in.choice.Point.Backup.Path, Tables: lists.Map(plan.Tables(), pointintime.Name.String), Results: plan.Results(), Warnings: summary.Header.Warnings,
 		Later: later, Retry: summary.Retry,
-	}, notes), nil
+	}, notes)
+	staged.Source, staged.InLogs.Origin = source.Header.Source, plan.Origin
+	return staged, nil
 }

@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/input/activity"
@@ -87,8 +89,8 @@ func (a *analysis) openInputs(ctx context.Context, env Env, o *inputOptions) err
 	request := choice.Request{
 		Options: backups.Options{
 			System: o.System, Copies: o.Copies, Target: target, Exclude: o.Exclude, Latest: o.Latest, Baseline: o.baseline, MaxAge: o.maxAge,
+			Names: lists.Where(append(slices.Clip(o.names), o.Choose), func(name string) bool { return name != "" }),
 		},
-		Names: lists.Where(append(slices.Clip(o.names), o.Choose), func(name string) bool { return name != "" }),
 		Texts: o.Texts, Check: analyze.Options{Deep: o.Deep},
 	}
 	if start := time.Now(); env.Root != "" {
@@ -101,13 +103,19 @@ func (a *analysis) openInputs(ctx context.Context, env Env, o *inputOptions) err
 	if a.list, err = o.listInputs(ctx, env, a.args); err == nil {
 		a.choice, err = choose(ctx, a.list, request)
 	}
-	switch {
+	switch refusal, isRefusal := errors.AsType[*backups.Refusal](err); {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
+	case isRefusal:
+		return listOptions(env, refusal, prose.Either(o.printsSteps, "--choose", "--node"))
 	case source.IsDiskFull(err):
 		return &exit{ExitIncomplete, err}
 	case err != nil:
 		return &exit{ExitUsage, err}
+	}
+
+	if refusal := a.choice.Undecided; refusal != nil {
+		a.undecided = listOptions(env, refusal, "--choose")
 	}
 	a.inputs = a.choice.Inputs
 	for _, in := range a.inputs {

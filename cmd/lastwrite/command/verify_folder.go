@@ -41,15 +41,15 @@ func parseBaseline(text string, now time.Time) (time.Time, error) {
 		return time.Time{}, nil
 	}
 
-	for _, layout := range []string{backups.BaselineLayout, "2006-01-02 15:04", time.DateOnly} {
-		baseline, err := time.Parse(layout, text)
-		if err == nil && baseline.Sub(now) > backups.MaxZoneError {
-			return time.Time{}, usage("--baseline %s: that is in the future, and would hide every loss until then", text)
-		} else if err == nil {
-			return baseline, nil
-		}
+	// The value is copied from a message into a cron job, so it means the same in every zone.
+	baseline, err := backups.ParseMoment(text, time.UTC)
+	switch {
+	case err != nil || baseline.Time.IsZero():
+		return time.Time{}, usage("--baseline %s: expected a time in UTC, such as 2026-03-14 or 2026-03-14T02:00", text)
+	case baseline.Time.Sub(now) > backups.MaxZoneError:
+		return time.Time{}, usage("--baseline %s: that is in the future, and would hide every loss until then", text)
 	}
-	return time.Time{}, usage("--baseline %s: expected a time in UTC, such as 2026-03-14 or 2026-03-14T02:00", text)
+	return baseline.Time, nil
 }
 
 // printFolder prints the newest restorable point, and a line for each backup and each range of logs. It returns the other nodes.
@@ -101,9 +101,15 @@ func printNewest(env Env, w io.Writer, folder *report.Backups, request verifyReq
 	}
 	heading := prose.Either(request.Until == "", "Newest restorable point: ", "Restorable point: ")
 	fmt.Fprint(w, foldedFor(env, heading, escape.Text(backups.Clock(p.Time)+prose.If(p.Position != "", ", %s", p.Position))))
-	fmt.Fprint(w, foldedFor(env, "  from   ", escape.Text(p.Needs)))
+	fmt.Fprint(w, foldedFor(env, "  from      ", escape.Text(p.Needs)))
+	for _, row := range p.Source.Rows() {
+		fmt.Fprint(w, foldedFor(env, fmt.Sprintf("  %-10s", row[0]), escape.Text(row[1])))
+	}
+	if p.Undecided != "" {
+		fmt.Fprint(w, foldedFor(env, "  note      ", escape.Text("a restore will ask for a choice: "+p.Undecided)))
+	}
 	if b := lists.First(folder.Entries, func(b report.Backup) bool { return b.Name == p.Backup }); b.Kind != string(backups.Dump) {
-		fmt.Fprintln(w, "  steps  "+escape.Text(request.Steps))
+		fmt.Fprintln(w, "  steps     "+escape.Text(request.Steps))
 	}
 	fmt.Fprintln(w)
 }

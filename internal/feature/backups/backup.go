@@ -63,18 +63,21 @@ type Backup struct {
 
 	EmptyFiles []string // of a directory of mydumper: the files for rows that have no bytes
 
-	origin    origin
-	placement placement
-	progress  *progress // nil if it was not read
+	origin     origin
+	placement  placement
+	loggedTime time.Time // of a dump near a target time: when its logs reached its position; otherwise zero
+	progress   *progress // nil if it was not read
 
-	unpacked     []*inventory.Entry  // the backups in an archive that was only listed; nil until it is opened
-	runPath      string              // see chooseRunPaths
-	job          string              // by its path
-	listedTime   time.Time           // of its run, before that was opened
-	schedule     string              // see scheduleOf
-	head         sqldump.Head        // of a dump, read or not
-	filed        []sqldump.TableName // the tables after which the files of a dump are named
-	catalog      *catalog            // nil if it was not read
+	unpacked     []*inventory.Entry         // the backups in an archive that was only listed; nil until it is opened
+	runPath      string                     // see chooseRunPaths
+	job          string                     // by its path
+	listedTime   time.Time                  // of its run, before that was opened
+	schedule     string                     // see scheduleOf
+	head         sqldump.Head               // of a dump, read or not
+	filed        []sqldump.TableName        // the tables after which the files of a dump are named
+	catalog      *catalog                   // nil if it was not read
+	named        map[sqldump.TableName]bool // see tables
+	labelled     *label                     // see label
 	isLinked     bool
 	compressions []string // of a dump that was read
 }

@@ -22,40 +22,26 @@ func (p *Point) DescribeBoundary(ctx context.Context, set *analyze.BackupSet) {
 	}
 }
 
-// Boundary returns the last transaction that is in, and the first that is left out. Each is "" if no log has it.
-func (p *Point) Boundary(ctx context.Context) (lastIn, leftOut string) {
-	var set analyze.BackupSet
-	p.describeBoundary(ctx, &set, 1)
-	return set.LastIn, set.LeftOut
-}
-
 // describeBoundary reads until it has counted limit transactions after the point.
 func (p *Point) describeBoundary(ctx context.Context, set *analyze.BackupSet, limit uint64) {
-	end := p.Backup.Position
-	if p.Replay.Transactions > 0 {
-		end = p.Replay.End
-	}
-	series, first := binlog.SplitName(end.File)
-	logs := sortedCopies(lists.Where(p.logs, func(l *Log) bool { return l.series == series && l.number >= first }), p.Backup)
-	if n := len(p.Replay.Logs); n > 0 { // the copy that is replayed
-		logs = slices.Insert(logs, 0, p.Replay.Logs[n-1])
-	}
-	logs = slices.CompactFunc(logs, func(a, b *Log) bool { return a.number == b.number })
+	set.Server, set.Backup, set.LogRange = p.describeServer(), p.describeBackup(), p.describeLogs()
+
+	end, logs := p.End(), p.Remainder(ctx).logs
 	var names analyze.Names
 	for i, l := range logs {
-		if l.number != first+int64(i) || i > 0 && !p.Reached || set.LeftOutCount == limit {
+		if logs[0].Name != end.Log || i > 0 && !p.Reached || set.LeftOutCount == limit {
 			break
 		}
 		var d digest
 		_, _ = l.walkEvents(ctx, func(e *binlog.Event) { // the walk to the point has reported what cannot be read
-			if set.LeftOut == "" {
+			if set.LeftOut == "" && (i > 0 || e.Offset >= p.Replay.last.start) {
 				d.add(e)
 			}
 		}, func(x transaction) bool {
 			switch {
-			case i == 0 && x.end == end.Offset:
+			case i == 0 && x.end == end.Bytes:
 				set.LastIn = d.describe(x, &names)
-			case i == 0 && x.end < end.Offset:
+			case i == 0 && x.end < end.Bytes:
 			case !p.Reached: // no later transaction can be replayed
 				return false
 			default:
@@ -154,5 +140,5 @@ func (d *digest) describe(x transaction, names *analyze.Names) string {
 		return strings.TrimSpace(c.verb + " " + strings.Trim(c.database+"."+c.object, "."))
 	})
 	what := prose.Either(len(texts) == 0, "a transaction", strings.Join(texts, "; ")) + prose.If(d.hasMore, "; ...")
-	return strings.TrimSuffix(Clock(x.time), " UTC") + "  " + what + prose.If(x.hasGTID, " (GTID %s)", x.gtid)
+	return Clock(x.time) + "  " + what + prose.If(x.gtidText() != "", " (GTID %s)", x.gtidText())
 }

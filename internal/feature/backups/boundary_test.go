@@ -22,7 +22,7 @@ func TestStatementsAreDescribedWithoutValues(t *testing.T) {
 	} {
 		var d digest
 		d.add(&binlog.Event{Header: binlog.Header{Type: binlog.QueryType}, Body: rowlog.NewStatement(statement, 0, 1).Body})
-		assert.Equal(t, "2026-03-14 09:30:00  "+want, d.describe(transaction{time: time.Date(2026, 3, 14, 9, 30, 0, 0, time.UTC)}, &analyze.Names{}))
+		assert.Equal(t, "2026-03-14 09:30:00 UTC  "+want, d.describe(transaction{time: time.Date(2026, 3, 14, 9, 30, 0, 0, time.UTC)}, &analyze.Names{}))
 	}
 }
 

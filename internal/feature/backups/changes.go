@@ -160,6 +160,11 @@ func (f *Folder) isComparable(newest, earlier *Backup) bool {
 		return false
 	}
 
+	// Each dump by hand has the tables that its occasion needed.
+	if newest.Kind == Dump && newest.isManual() {
+		return false
+	}
+
 	switch {
 	case earlier.Kind != Unread:
 		return earlier.IsGood() && earlier.catalog != nil && !earlier.IsSchemaOnly()
@@ -184,7 +189,7 @@ func (f *Folder) findMissingDumps() {
 			last := s.Backups[0]
 			database := last.head.Database
 			isRarer := len(s.Backups) > 1 && last.Time.Sub(s.Backups[1].Time) > interval*3/2
-			mayBeByHand := database == "" && len(s.Backups) == 1
+			mayBeByHand := database == "" && len(s.Backups) == 1 || s.IsManual()
 			// A dump that was written much later than the others may be another server's, whose turn has not come yet.
 			isOfEarlierRun := slices.ContainsFunc(current[1:], func(run *Backup) bool {
 				offset := last.Time.Sub(run.Time)

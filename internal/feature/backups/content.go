@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -21,6 +22,7 @@ import (
 type catalog struct {
 	databases []string                    // sorted
 	rows      map[sqldump.TableName]int64 // of each table of the application; 0 if they were not counted
+	hasData   map[sqldump.TableName]bool  // of data files: the table has a file with rows, unlike a view
 }
 
 func isApplicationDatabase(name string) bool { return !sqldump.IsSystemDatabase(name) }
@@ -98,9 +100,14 @@ func isDatabaseDirectory(e fs.DirEntry) bool {
 	return e.IsDir() && isApplicationDatabase(e.Name()) && !strings.HasPrefix(e.Name(), "#")
 }
 
+var (
+	dataSuffix   = regexp.MustCompile(`^(ibd|MYD|MAD)`)
+	fulltextFile = regexp.MustCompile(`^(?i)fts_[[:xdigit:]]{16}_`)
+)
+
 // listTables returns the catalog of a physical backup, by the names of its files. An increment has a file for every table too.
 func listTables(backup fs.FS) *catalog {
-	c := &catalog{rows: map[sqldump.TableName]int64{}}
+	c := &catalog{rows: map[sqldump.TableName]int64{}, hasData: map[sqldump.TableName]bool{}}
 	for _, dir := range analyze.List(backup, ".") {
 		if !isDatabaseDirectory(dir) {
 			continue
@@ -111,6 +118,9 @@ func listTables(backup fs.FS) *catalog {
 		for _, file := range files {
 			stem, suffix, _ := strings.Cut(file.Name(), ".")
 			table, _, _ := strings.Cut(stem, "#") // a partition follows it, and a temporary table starts with it
+			if dataSuffix.MatchString(suffix) && !fulltextFile.MatchString(table) {
+				c.hasData[sqldump.TableName{Database: dir.Name(), Table: table}] = true
+			}
 			if table != "" && (suffix == "frm" || !hasDefinitions && strings.HasPrefix(suffix, "ibd")) {
 				c.rows[sqldump.TableName{Database: dir.Name(), Table: table}] = 0
 				isDatabase = true

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/format/frm"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
@@ -17,23 +16,6 @@ import (
 // ReadContent passes the text of an SQL dump to use.
 func (b *Backup) ReadContent(ctx context.Context, use func(io.Reader) error) error {
 	return read(ctx, b.Entry, func(content io.Reader, _ []string) error { return use(content) })
-}
-
-// HasTable reports whether a backup that was read has a table that matches.
-func (b *Backup) HasTable(matches func(database, table string) bool) bool {
-	if b.catalog == nil {
-		return false
-	}
-	for name := range b.catalog.rows {
-		if b.HasDataFiles() {
-			name.Database = frm.NameOfFile(name.Database)
-			name.Table = frm.NameOfFile(name.Table)
-		}
-		if matches(name.Database, name.Table) {
-			return true
-		}
-	}
-	return false
 }
 
 // WasMadeWithoutLock reports whether transactions could commit while a physical backup noted its position.
@@ -60,23 +42,13 @@ func (p *Point) MissesSeqno(t *Target) bool {
 	return t.of(p.Backup).seqno > 0 && cmp.Or(p.Replay.Seqno, p.Backup.Verdict.Seqno) != t.seqno
 }
 
-// NamesakesOfTarget returns the different logs that have the name in a target position. Copies of one log count once.
-func (f *Folder) NamesakesOfTarget() (logs []*Log) {
-	for _, l := range f.Logs {
-		if f.Target.isIn(l) && !l.Created.IsZero() && !slices.ContainsFunc(logs, l.isCopyOf) {
-			logs = append(logs, l)
-		}
-	}
-	return logs
-}
-
 // FindLogs opens the archives that may hold binary logs. Backup streams have none.
 func (f *Folder) FindLogs(ctx context.Context) {
 	f.queue = slices.DeleteFunc(f.queue, func(it *item) bool {
 		isStream := it.Kind == inventory.Archive && (it.Signature == source.StreamContent || it.IsDir)
 		return isStream && len(f.Logs) > 0
 	})
-	f.Walk(ctx, func(e *inventory.Entry, _ string) bool { return e.IsArgument() }, func(*Backup) bool { return true })
+	f.Walk(ctx, func(e *inventory.Entry, name string) bool { return e.IsArgument() || slices.Contains(f.Names, name) }, func(*Backup) bool { return true })
 	f.adoptDamagedLogs(ctx)
 }
 
@@ -129,23 +101,6 @@ func InOrderOfWriting(logs []*Log) []*Log {
 			len(a.compressions)-len(b.compressions), cmp.Compare(b.storedSize, a.storedSize), cmp.Compare(a.Path, b.Path))
 	})
 	return slices.CompactFunc(logs, func(a, b *Log) bool { return key(a) == key(b) && a.number == b.number && a.Created.Equal(b.Created) })
-}
-
-// IsAfterTarget reports whether the logs show that a backup has transactions from after a target time. An SQL dump states no time zone,
-// so its own time may hide that.
-func (f *Folder) IsAfterTarget(ctx context.Context, p *Point) (isAfter bool) {
-	start := p.Backup.Position
-	for _, l := range p.logs {
-		if l.Name != start.File || f.Target.time.IsZero() || p.Replay.Transactions > 0 {
-			continue
-		}
-		isAfter = isAfter || l.Created.After(f.Target.time) && p.Backup.Kind == Dump
-		_, _ = l.walk(ctx, func(x transaction) bool { // a gap reports the error
-			isAfter = isAfter || x.end <= start.Offset && x.time.After(f.Target.time)
-			return x.end < start.Offset
-		})
-	}
-	return isAfter
 }
 
 // Follows reports whether a log has the name of another, with a higher number.

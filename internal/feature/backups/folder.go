@@ -58,8 +58,10 @@ type Options struct {
 	System  string // only this family, "" for all
 	Copies  Role
 	Target  Target
+	Names   []string // of the nodes and backups that the command line or a plan refers to
 	Exclude []string // patterns of path.Match
 	Latest  bool     // each job is verified only back to its newest good backup
+	ForRows bool     // the command takes rows from a backup, and does not only check it
 	// Baseline is the time of the oldest run that the newest one is compared with; zero for all.
 	Baseline time.Time
 	// MaxAge is how long the position of a series may stand still; 0 for the default.
@@ -222,6 +224,7 @@ func (f *Folder) addLog(ctx context.Context, e *inventory.Entry) {
 func (f *Folder) Walk(ctx context.Context, isWanted func(e *inventory.Entry, name string) bool, visit func(*Backup) (isEnough bool)) {
 	settled := map[string]time.Time{}
 	newestGood := map[string]time.Time{}
+	lastRead := map[string]*item{}
 	for ctx.Err() == nil {
 		if len(f.queue) == 0 {
 			f.queue = f.nextOlderRuns()
@@ -233,6 +236,8 @@ func (f *Folder) Walk(ctx context.Context, isWanted func(e *inventory.Entry, nam
 		it := f.queue[len(f.queue)-1]
 		f.queue = f.queue[:len(f.queue)-1]
 		isSuperseded := it.precedes(settled[it.group]) && !it.isPart && !it.isNeeded
+		isSuperseded = isSuperseded && (!f.ForRows || !it.mayHaveMoreThan(lastRead[it.group]))
+		delete(lastRead, it.group)
 		if isSuperseded && !isWanted(it.Entry, f.nameOf(it.Entry)) {
 			f.skipped = append(f.skipped, it)
 			continue
@@ -241,7 +246,11 @@ func (f *Folder) Walk(ctx context.Context, isWanted func(e *inventory.Entry, nam
 			f.Release(nil, it.In)
 		}
 		f.open(ctx, it)
-		if b := it.backup; b != nil && visit(b) && it.group != "" {
+		if b := it.backup; b != nil && visit(b) && it.group != "" && !b.IsFiltered() {
+			if settled[it.group].IsZero() {
+				lastRead[it.group] = it
+			}
+
 			// Archives with one name may be of several servers, so only the second dump with the same content ends the search.
 			key := it.group + "\x00" + cmp.Or(dumpContent(b.head), memberName(b.Entry))
 			newestGood[key] = cmp.Or(newestGood[key], it.date)
@@ -257,6 +266,14 @@ func (f *Folder) Walk(ctx context.Context, isWanted func(e *inventory.Entry, nam
 			f.add(&Backup{Entry: it.Entry, Kind: Unread, Time: it.date, head: it.head})
 		}
 	}
+}
+
+// mayHaveMoreThan reports whether a dump has to be compared with the newest good one, which may be partial. That is nil unless it is the next run.
+func (it *item) mayHaveMoreThan(newest *item) bool {
+	if newest == nil || newest.backup.Summary == nil || it.Kind != inventory.Dump {
+		return false
+	}
+	return len(newest.backup.Summary.Omissions) > 0 || it.size > newest.size || pattern(it.Path) != pattern(newest.Path)
 }
 
 // provenDate is the date of an opened item. A copy renews the time of a file, so the time that the backup states limits it.
@@ -376,6 +393,11 @@ func (f *Folder) IsOnly(b *Backup) bool {
 	isSingle := len(f.Backups) == 1 && len(f.Logs) == 0 && !slices.ContainsFunc(f.queue, isPending)
 	isSelfContained := b.Kind == Full || b.Kind == Copy
 	return isSingle && isSelfContained && f.IsWholeArgument(b.Entry) && !f.isOneOfRuns(b.Path)
+}
+
+// IsAlone reports during Walk whether there is no other backup to compare one with.
+func (f *Folder) IsAlone(b *Backup) bool {
+	return len(f.Backups) == 1 && f.Backups[0] == b && len(f.queue) == 0
 }
 
 // NewestFirst returns the backups in that order.

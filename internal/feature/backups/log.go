@@ -3,6 +3,8 @@ package backups
 import (
 	"context"
 	"encoding/binary"
+	"fmt"
+	"hash/crc32"
 	"io"
 	"maps"
 	"math"
@@ -28,11 +30,16 @@ type Log struct {
 	number       int64
 	compressions []string
 	storedSize   int64
-	before       gtidState // nil unless it is a log of MariaDB
-	previous     gtidSet   // nil unless it is a log of MySQL
-	serverID     uint32    // of its writer
-	firstAuthor  uint32    // the server_id of its first transaction, 0 if it has none
-	isArchived   bool      // it is in no data directory
+	before       gtidState        // nil unless it is a log of MariaDB
+	previous     gtidSet          // nil unless it is a log of MySQL
+	serverID     uint32           // of its writer
+	firstAuthor  uint32           // the server_id of its first transaction, 0 if it has none
+	firstOffset  int64            // of its first transaction, or else of its end
+	version      string           // of its writer
+	lacksGroups  bool             // no GTID event starts its transactions, as before MySQL 5.7 and MariaDB 10.0
+	marks        []uint32         // the checksums of its first events, which tell servers apart that started a log in the same second
+	probes       map[int64]*probe // by offset
+	isArchived   bool             // it is in no data directory
 }
 
 // A gtidState has the last GTID of each replication domain.
@@ -58,12 +65,13 @@ func newLog(ctx context.Context, e *inventory.Entry) *Log {
 	}
 	l.storedSize = e.Size
 	_ = read(ctx, l.Entry, func(content io.Reader, compressions []string) error { // the error recurs if the log is needed
-		const headSize = 1 << 20
+		const headSize, markedEvents = 1 << 20, 64
 		l.compressions = compressions
 		events := binlog.NewReader(content, l.Name, headSize, binlog.Options{})
 		if events.Next() {
 			l.Created = time.Unix(int64(events.Event.Time), 0).UTC()
 			l.serverID = events.Event.ServerID
+			l.version = versionOf(&events.Event)
 		}
 		if !events.Next() {
 			return nil
@@ -74,14 +82,44 @@ func newLog(ctx context.Context, e *inventory.Entry) *Log {
 		case binlog.PreviousGTIDsType:
 			l.previous = parsePreviousGTIDs(events.Event.Body)
 		}
-		for g := new(grouper); !g.isOpen && events.Next(); {
-			if g.add(&events.Event); g.isOpen {
-				l.firstAuthor = events.Event.ServerID
-			}
+		l.findFirstTransaction(events)
+		for len(l.marks) < markedEvents && events.Next() {
+			l.marks = append(l.marks, crc32.ChecksumIEEE(events.Event.Body)^events.Event.Time)
 		}
 		return nil
 	})
 	return l
+}
+
+// findFirstTransaction starts at the current event.
+func (l *Log) findFirstTransaction(events *binlog.Reader) {
+	var g grouper
+	for more := true; more && !l.lacksGroups; more = events.Next() {
+		e := &events.Event
+		g.add(e)
+		if g.isOpen {
+			l.firstAuthor, l.firstOffset = e.ServerID, e.Offset
+			return
+		}
+		l.firstOffset = e.End()
+		l.lacksGroups = e.Type == binlog.QueryType
+	}
+}
+
+var releaseNumber = regexp.MustCompile(`^\d+\.\d+\.\d+`)
+
+// versionOf returns the release in a format description, "" if it has none.
+func versionOf(e *binlog.Event) string {
+	const at = 2
+	return string(releaseNumber.Find(e.Body[min(len(e.Body), at):]))
+}
+
+// unsupported returns an error if the transactions of a log cannot be told apart. It would otherwise look empty.
+func (l *Log) unsupported() error {
+	if !l.lacksGroups {
+		return nil
+	}
+	return fmt.Errorf("release %s wrote this binary log, and lastwrite reads those of MySQL 5.7, MariaDB 10.0 and later; use mysqlbinlog", l.version)
 }
 
 var datePrefix = regexp.MustCompile(`^20\d\d-?\d\d-?\d\d[-_.T:\d]*[-_.]`)
@@ -133,6 +171,7 @@ type ending struct {
 	offset      int64 // after the last good event
 	lastEvent   time.Time
 	isClosed    bool // by a rotation or a shutdown
+	isRotated   bool
 	isInUse     bool
 	isEncrypted bool
 	isTruncated bool
@@ -146,6 +185,10 @@ func (l *Log) walk(ctx context.Context, visit func(transaction) bool) (ending, e
 
 // walkEvents is walk, and shows each event to see first.
 func (l *Log) walkEvents(ctx context.Context, see func(*binlog.Event), visit func(transaction) bool) (end ending, err error) {
+	if err := l.unsupported(); err != nil {
+		return end, err
+	}
+
 	size := l.storedSize
 	if len(l.compressions) > 0 {
 		_ = read(ctx, l.Entry, func(content io.Reader, _ []string) (err error) { // what precedes an error is read
@@ -160,7 +203,8 @@ func (l *Log) walkEvents(ctx context.Context, see func(*binlog.Event), visit fun
 		for events.Next() {
 			e := &events.Event
 			end.lastEvent = time.Unix(int64(e.Time), 0).UTC()
-			end.isClosed = e.Type == binlog.RotateType || e.Type == binlog.StopType
+			end.isRotated = e.Type == binlog.RotateType
+			end.isClosed = end.isRotated || e.Type == binlog.StopType
 			see(e)
 			if g.add(e) && !visit(g.current) {
 				break

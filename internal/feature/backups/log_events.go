@@ -66,6 +66,10 @@ func (r *Replay) ReadEvents(ctx context.Context, v EventVisitor) error {
 }
 
 func (l *Log) readEvents(ctx context.Context, start, end int64, v EventVisitor) error {
+	if err := l.unsupported(); err != nil {
+		return err
+	}
+
 	size := l.storedSize
 	if len(l.compressions) > 0 {
 		size = 1 << 62 // the reader finds the end

@@ -45,7 +45,10 @@ func (f *Folder) addUnused(ctx context.Context, w writer, points []*Point) {
 	end := w.end(ctx)
 	isCovered := slices.ContainsFunc(points, func(p *Point) bool { return p.reach().covers(end.reach) })
 	p := lists.First(points, func(p *Point) bool { return !p.Reached && end.reach.exceeds(p.reach()) })
+	doubted := lists.First(points, func(p *Point) bool { return p.Doubt() != "" && w.has(p.Backup.Position.File) })
 	switch {
+	case doubted != nil:
+		u.Text += ": " + doubted.Doubt()
 	case isCovered:
 		u.Text += ": no GTID there is later than the restorable point"
 	case p == nil:
@@ -95,5 +98,12 @@ func (p *Point) Junction() string {
 
 // lacksReplicatedWrites reports whether the replayed logs never had what the server of the backup has received from a source.
 func (p *Point) lacksReplicatedWrites() bool {
+	if at := p.Backup.placement; at.isOwn && len(p.Backup.origin.applied) == 1 && p.Backup.origin.applied.hasServer(at.start.serverID) {
+		return false // no server is its own source, so it was rebuilt from its replica
+	}
 	return p.Replay.Transactions > 0 && !p.Backup.isOfGalera() && !parseGTIDState(p.Backup.Position.GTIDs).includes(p.Backup.origin.applied)
 }
+
+// Doubt says why logs that have the position of the backup may be another server's, "" if nothing suggests that.
+// They are used only for a backup that a flag names.
+func (p *Point) Doubt() string { return p.Backup.placement.doubt }

@@ -1,9 +1,7 @@
 package backups
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 	"io/fs"
 	"maps"
 	"path"
@@ -54,7 +52,9 @@ func (f *Folder) allLogs(ctx context.Context) []*Log {
 
 // isCopyOf reports whether two files are the same log, of which either may have only the beginning.
 func (l *Log) isCopyOf(other *Log) bool {
-	return l.Name == other.Name && l.serverID == other.serverID && l.Created.Equal(other.Created) && maps.Equal(l.before, other.before)
+	shared := min(len(l.marks), len(other.marks))
+	startsAlike := l.Created.Equal(other.Created) && maps.Equal(l.before, other.before) && slices.Equal(l.marks[:shared], other.marks[:shared])
+	return l.Name == other.Name && l.serverID == other.serverID && startsAlike
 }
 
 // withLogsOfServer adds a server's logs to archived ones. Of two copies it keeps the archived one only if that is whole.
@@ -101,23 +101,4 @@ func (f *Folder) findPoint(ctx context.Context, newestFirst []*Backup, archived 
 		return base
 	}
 	return further[0]
-}
-
-// OneSeries returns the logs of one server in their order, each in its longest copy. name is one of them, or "".
-func OneSeries(all []*Log, name string) ([]*Log, error) {
-	logs := lists.Where(all, func(l *Log) bool { return name == "" || l.series == SeriesOf(name) })
-	if name != "" && !slices.ContainsFunc(logs, func(l *Log) bool { return l.Name == name }) {
-		return nil, fmt.Errorf("the paths have no binary log %s", name)
-	}
-
-	slices.SortStableFunc(logs, func(x, y *Log) int { // a compressed copy may be of a log that was still growing
-		return cmp.Or(cmp.Compare(x.number, y.number), len(x.compressions)-len(y.compressions), cmp.Compare(y.storedSize, x.storedSize))
-	})
-	logs = slices.CompactFunc(logs, (*Log).isCopyOf)
-	for i := 1; i < len(logs); i++ {
-		if previous, l := logs[i-1], logs[i]; !l.Follows(previous) {
-			return nil, fmt.Errorf("%s and %s are logs of different servers; pass only those of one", previous.Path, l.Path)
-		}
-	}
-	return logs, nil
 }

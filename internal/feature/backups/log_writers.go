@@ -13,10 +13,58 @@ import (
 // A writer is the logs of one server, by their name and its server_id, in the order of their numbers.
 type writer []*Log
 
+// writersOf sorts logs by server. Unrelated servers often have the same name and ID, so the logs of two folders are joined only if they fit together.
 func writersOf(logs []*Log) (all []writer) {
-	logs = slices.SortedStableFunc(slices.Values(logs), func(a, b *Log) int {
+	byFolder := map[string][]*Log{}
+	byDirectory := groupBy(logs, (*Log).Directory)
+	for _, dir := range slices.Sorted(maps.Keys(byDirectory)) {
+		byFolder[withoutRun(dir)] = append(byFolder[withoutRun(dir)], byDirectory[dir]...)
+	}
+
+	for _, folder := range slices.Sorted(maps.Keys(byFolder)) {
+		for _, w := range writersInFolder(byFolder[folder]) {
+			if at := slices.IndexFunc(all, w.fitsWith); at >= 0 {
+				all[at] = sortedByNumber(slices.Concat(all[at], w))
+			} else {
+				all = append(all, w)
+			}
+		}
+	}
+	return all
+}
+
+// fitsWith reports whether one server can have written the logs of two folders.
+func (w writer) fitsWith(other writer) bool {
+	if !w.last().IsOfSeries(other.last()) {
+		return false
+	}
+	isOwn := map[*Log]bool{}
+	for _, l := range w {
+		isOwn[l] = true
+	}
+
+	fits := true
+	both := sortedByNumber(lists.Where(slices.Concat(w, other), func(l *Log) bool { return !l.Created.IsZero() }))
+	for i := 1; i < len(both); i++ {
+		switch previous, l := both[i-1], both[i]; {
+		case isOwn[previous] == isOwn[l]:
+		case l.number == previous.number:
+			fits = fits && l.isCopyOf(previous)
+		default:
+			fits = fits && l.serverID == previous.serverID && !l.Created.Before(previous.Created)
+		}
+	}
+	return fits
+}
+
+func sortedByNumber(logs []*Log) []*Log {
+	return slices.SortedStableFunc(slices.Values(logs), func(a, b *Log) int {
 		return cmp.Or(cmp.Compare(a.series, b.series), cmp.Compare(a.number, b.number), cmp.Compare(a.storedSize, b.storedSize))
 	})
+}
+
+func writersInFolder(logs []*Log) (all []writer) {
+	logs = sortedByNumber(logs)
 	for _, l := range logs {
 		// A folder's next log is its server's, even if that has got a new ID, or if the beginning of the log is damaged.
 		at := slices.IndexFunc(all, func(w writer) bool {
@@ -47,6 +95,10 @@ func (w writer) serverID() uint32 {
 		}
 	}
 	return 0
+}
+
+func (w writer) from(first *Log) []*Log {
+	return lists.Where(w, func(l *Log) bool { return l.number >= first.number })
 }
 
 func (w writer) has(name string) bool {

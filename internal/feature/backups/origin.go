@@ -44,6 +44,16 @@ func (s gtidState) withLater(other gtidState) gtidState {
 	return later
 }
 
+// isOutrunBy reports whether other has a higher number of the same server in a domain.
+func (s gtidState) isOutrunBy(other gtidState) bool {
+	for domain, g := range s {
+		if other[domain].Server == g.Server && other[domain].Sequence > g.Sequence {
+			return true
+		}
+	}
+	return false
+}
+
 func (s gtidState) hasServer(id uint32) bool {
 	for _, g := range s {
 		if g.Server == id {
@@ -67,6 +77,9 @@ func (b *Backup) adoptDumpPosition() {
 		o.isOfSource = true
 		o.applied = o.applied.withLater(o.state)
 		o.state = o.applied // the dump program stops the replica
+	case o.state.isOutrunBy(o.applied):
+		// One server has written both GTIDs, so the row is from before its logs were reset, or from the dump that rebuilt it.
+		o.applied = nil
 	case s.LogFile != "" && r.IsTransactional: // without a position, the tables may have been read at different times
 		o.state = o.state.withLater(o.applied)
 	}

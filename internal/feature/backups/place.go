@@ -16,49 +16,122 @@ type placement struct {
 	isForeign map[*Log]bool // the position means nothing in these
 	gap       *Gap          // the logs of its source resume only after the backup
 
+	start      *Log     // has the position; nil if none was found
+	isOwn      bool     // the position is the stated one
+	isUnproven bool     // every log has that offset, and no GTID confirms it
+	doubt      string   // why logs with that offset may be another server's, as a clause
+	branches   []*Point // the ends of logs that continue the backup with different transactions
+
 	amongLogs    int  // how many were known
 	missesTarget bool // that is a file position in foreign logs
 }
 
-// Place decides whose logs continue a backup, and sets its position in them. GTIDs decide wherever both have them.
+// Place decides whose logs continue a backup, and sets its position in them.
 func (f *Folder) Place(ctx context.Context, b *Backup) {
 	all := f.allLogs(ctx)
-	// The nodes of a cluster may give the same GTID to different transactions, and share a server_id.
-	hasOnlyOwnLogs := b.isOfGalera() && b.origin.position.File != ""
-	if len(all) == b.placement.amongLogs || hasOnlyOwnLogs || b.Verdict == nil {
+	if len(all) == b.placement.amongLogs || b.Verdict == nil {
 		return
 	}
 
-	b.readSources(ctx)
-	stated := placement{position: b.origin.position, isForeign: map[*Log]bool{}}
-	var found []placement
-	hasStatedLog := false
-	for _, w := range writersOf(all) {
-		if p, ok := f.placeByGTID(ctx, b, w, all); ok {
-			found = append(found, p)
-			stated.exclude(w)
-		} else if !b.mayBeOf(ctx, w) {
-			stated.exclude(w)
-			stated.gap = cmp.Or(stated.gap, b.gapIn(ctx, f.mayShareGTIDs(b, w)))
-		} else if w.has(stated.position.File) {
-			hasStatedLog = true
-		}
+	// The nodes of a cluster may give the same GTID to different transactions, and share a server_id.
+	best := placement{position: b.origin.position}
+	if !b.isOfGalera() || b.origin.position.File == "" {
+		b.readSources(ctx)
+		best = f.furthest(ctx, b, f.placements(ctx, b, all), all)
 	}
 
-	if hasStatedLog {
-		stated.gap = nil
-		found = append(found, stated)
-	} else if len(found) == 0 {
-		found = append(found, stated)
-	}
-
-	best := f.furthest(ctx, b, found, all)
 	ofTarget := lists.Where(all, f.Target.isIn)
 	best.missesTarget = len(ofTarget) > 0 && len(best.own(ofTarget)) == 0
 	best.amongLogs = len(all)
 	b.placement = best
 	b.Position = best.position
+
+	// A dump states no time zone, so its own time may be on the wrong side of the target.
+	if target := f.Target.time; b.Kind == Dump && !target.IsZero() && (!b.HasTime || target.Sub(b.Time).Abs() < MaxZoneError) {
+		if l := f.logAtPosition(ctx, b); l != nil {
+			b.loggedTime = cmp.Or(l.probe(ctx, b.Position.Offset).last, l.Created)
+		}
+	}
 }
+
+// placements returns the places of a backup in the logs of each server, at least one.
+func (f *Folder) placements(ctx context.Context, b *Backup, all []*Log) (found []placement) {
+	// It has the logs that should have the stated position. The replay says what is wrong with them.
+	faulty := placement{position: b.origin.position, isForeign: map[*Log]bool{}}
+	hasStatedLog, dependsOnZone := false, false
+
+	for _, w := range writersOf(all) {
+		p, ok := f.placeIn(ctx, b, w, all)
+		switch {
+		case ok && p.doubt != "" && !f.isChosen(b):
+			faulty.exclude(w)
+			faulty.doubt = p.doubt
+			dependsOnZone = dependsOnZone || b.Kind == Dump && p.doubt == b.describeReset(w)
+		case ok:
+			faulty.exclude(w)
+			found = append(found, p)
+		case !b.mayBeOf(ctx, w):
+			faulty.exclude(w)
+			faulty.gap = cmp.Or(faulty.gap, b.gapIn(ctx, f.mayShareGTIDs(b, w)))
+		default:
+			hasStatedLog = hasStatedLog || w.has(b.origin.position.File)
+		}
+	}
+
+	// In a wrong time zone, the true logs may be the doubted ones. Others must not win by that.
+	if dependsOnZone {
+		found = lists.Where(found, func(p placement) bool { return !p.isUnproven })
+	}
+	if hasStatedLog {
+		faulty.gap = nil
+	}
+	if slices.ContainsFunc(found, func(p placement) bool { return p.isOwn }) {
+		return b.withoutAbandonedBranches(ctx, f.nearestOwn(b, found), all)
+	}
+	if hasStatedLog || len(found) == 0 {
+		found = append(found, faulty)
+	}
+	return found
+}
+
+// placeIn finds a backup in the logs of one server. A stated position that is proven there decides, and no GTID moves it.
+func (f *Folder) placeIn(ctx context.Context, b *Backup, w writer, all []*Log) (placement, bool) {
+	own, isOwn := b.placeAsStated(ctx, w, all)
+	if isOwn && !own.isUnproven {
+		return own, true
+	}
+
+	// With both, these are either the logs of a replica's source, or its own, which have reached an outdated GTID after the backup.
+	byGTID, ok := f.placeByGTID(ctx, b, w, all)
+	if ok && (!isOwn || !byGTID.start.probe(ctx, byGTID.position.Offset).last.After(b.Time)) {
+		return byGTID, true
+	}
+	return own, isOwn
+}
+
+// newPlacement admits only the logs of one writer, and of the namesakes of start only its copies.
+func newPlacement(position mariabackup.LogPosition, start *Log, w writer, all []*Log) placement {
+	p := placement{position: position, start: start, isForeign: map[*Log]bool{}}
+	p.exclude(all)
+	for _, l := range w {
+		p.isForeign[l] = l.Name == start.Name && !l.isCopyOf(start)
+	}
+	return p
+}
+
+// logAtPosition returns the log that fits the position of a placed backup, nil if there is none.
+func (f *Folder) logAtPosition(ctx context.Context, b *Backup) *Log {
+	named := lists.Where(b.placement.own(f.allLogs(ctx)), func(l *Log) bool { return l.Name == b.Position.File })
+	set := parseGTIDSet(b.origin.set)
+	return lists.First(sortedCopies(named, b), func(l *Log) bool {
+		at := l.probe(ctx, b.Position.Offset)
+		hasGTIDs := b.Position.GTIDs == "" || at.state.isAt(b.Position.GTIDs)
+		return at.isBoundary && hasGTIDs && (set == nil || b.placement.start != nil)
+	})
+}
+
+// isChosen reports whether a flag names the backup.
+func (f *Folder) isChosen(b *Backup) bool { return slices.Contains(f.Names, b.Name) }
 
 func (p placement) exclude(logs []*Log) {
 	for _, l := range logs {
@@ -73,7 +146,7 @@ func (p placement) own(logs []*Log) []*Log {
 // follow walks from the placement, without changing the backup.
 func (p placement) follow(ctx context.Context, b *Backup, all []*Log, target *Target) *follower {
 	placed := *b
-	placed.Position = p.position
+	placed.Position, placed.placement = p.position, p
 	return follow(ctx, &placed, p.own(all), target)
 }
 
@@ -83,8 +156,10 @@ func (f *Folder) furthest(ctx context.Context, b *Backup, found []placement, all
 		return found[0]
 	}
 
+	var walks []*follower
 	scores := lists.Map(found, func(p placement) []int {
 		walk := p.follow(ctx, b, all, &f.Target)
+		walks = append(walks, walk)
 		isStated := rank.Int(b.isStated(p.position))
 		if !f.Target.IsPosition() {
 			return []int{rank.Int(walk.reached), int(max(walk.accepted.Time.Unix(), 0)), int(walk.accepted.Transactions), rank.Int(walk.gap == nil), isStated}
@@ -96,7 +171,23 @@ func (f *Folder) furthest(ctx context.Context, b *Backup, found []placement, all
 		return []int{rank.Int(len(ofTarget) > 0), rank.Int(ofTarget.has(end.File) && end.Offset == f.Target.offset), isStated}
 	})
 	highest := slices.MaxFunc(scores, slices.Compare)
-	return found[slices.IndexFunc(scores, func(score []int) bool { return slices.Equal(score, highest) })]
+	at := slices.IndexFunc(scores, func(score []int) bool { return slices.Equal(score, highest) })
+	best := found[at]
+
+	// A position or a GTID names its branch. A time does not, and neither does the end of the logs.
+	if f.Target.IsSet() && f.Target.time.IsZero() {
+		return best
+	}
+	for i, other := range walks {
+		// The server's own logs win against those that end earlier, unless those have its position too. Only GTIDs can then show a replica.
+		areBothOwn := i != at && best.isOwn && found[i].isOwn
+		mayBeReplica := areBothOwn && best.start.serverID != found[i].start.serverID && other.accepted.last.gtidText() != ""
+		isFork := (areBothOwn || !best.isOwn) && other.hasWritesBeyond(walks[at])
+		if isFork || areBothOwn && !mayBeReplica {
+			best.branches = []*Point{walks[at].point(nil), other.point(nil)}
+		}
+	}
+	return best
 }
 
 func (b *Backup) isStated(p mariabackup.LogPosition) bool {
@@ -148,4 +239,9 @@ func (f *Folder) placeNewest(ctx context.Context, newestFirst []*Backup) {
 			return
 		}
 	}
+}
+
+// IsNamed reports whether the user has asked for the rows of this very backup: with a flag, or as the only one among the paths.
+func (f *Folder) IsNamed(b *Backup) bool {
+	return f.isChosen(b) || f.ForRows && len(f.Backups) == 1 && b.file().IsArgument()
 }

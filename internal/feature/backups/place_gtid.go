@@ -20,10 +20,10 @@ func (f *Folder) placeByGTID(ctx context.Context, b *Backup, w writer, all []*Lo
 		return placement{}, false
 	}
 
-	p := placement{position: position, isForeign: map[*Log]bool{}}
-	p.exclude(all)
-	for _, l := range w {
-		p.isForeign[l] = l.Name == start.Name && !l.isCopyOf(start)
+	p := newPlacement(position, start, w, all)
+	p.isOwn = b.isStated(position)
+	if !p.isOwn && b.predates(w) && start.probe(ctx, position.Offset).last.After(b.Time) {
+		p.doubt = b.describeReset(w)
 	}
 	if b.origin.position.File == "" || b.isStated(position) {
 		return p, true
@@ -36,11 +36,21 @@ func (f *Folder) placeByGTID(ctx context.Context, b *Backup, w writer, all []*Lo
 
 	// A backup with writes that these logs never saw may be of a promoted replica. What its former primary has after the
 	// common GTIDs was then lost in the failover, and is older than the backup.
-	if own := b.reach(); len(own) > 1 {
+	mayHideWrites := b.mayHideOwnWrites(w.serverID())
+	if own := b.reach(); len(own) > 1 || mayHideWrites {
 		end := w.end(ctx)
-		return p, !own.exceeds(end.reach) || end.time.After(b.Time)
+		return p, !own.exceeds(end.reach) && !mayHideWrites || end.time.After(b.Time)
 	}
 	return p, true
+}
+
+// mayHideOwnWrites reports whether the GTIDs of a backup are only rows of gtid_slave_pos from a source, behind which the server may have written itself.
+func (b *Backup) mayHideOwnWrites(source uint32) bool {
+	o := b.origin
+	if b.IsPhysical() {
+		return !b.Record.IsOfReplica && o.applied.hasServer(source)
+	}
+	return !o.isOfSource && o.position.GTIDs != "" && !o.state.isAt(o.position.GTIDs)
 }
 
 // findGTIDs returns nil if no log has such a position.
@@ -162,6 +172,11 @@ func (l *Log) endOfState(ctx context.Context, b *Backup) (position mariabackup.L
 func (f *follower) contains(x transaction) bool {
 	if !x.hasGTID {
 		return f.set.has(x.source)
+	}
+
+	// What a server writes after the position in its own log is new, whatever numbers gtid_slave_pos has kept.
+	if p := f.backup.placement; p.isOwn && x.gtid.Server == p.start.serverID {
+		return false
 	}
 
 	// In a domain of the position itself, numbers may go back: gtid_strict_mode is off by default.

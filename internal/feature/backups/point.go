@@ -125,6 +125,9 @@ func (p *Point) Needs() string {
 
 // Caveat says what the replay may lack, "" if nothing.
 func (p *Point) Caveat() string {
+	if p.Doubt() != "" && p.Replay.Transactions > 0 {
+		return "the binary logs may be another server's: " + p.Doubt()
+	}
 	if r := p.Replay; r.Seqno > 0 && r.Unlogged > 0 {
 		return prose.Count(r.Unlogged, "seqno") + " after the backup " + prose.Verb(r.Unlogged, "is", "are") + " in no binary log. Membership changes and " +
 			"conflicts explain that. But if log_slave_updates was off, the logs lack the writes of all other nodes"

@@ -138,7 +138,12 @@ func (b *Backup) ReadDump(ctx context.Context) {
 	} else if err != nil {
 		b.Fault = &inventory.Defect{Text: "the SQL dump is incomplete: the file is truncated or damaged (" + err.Error() + ")"}
 	}
-	s := b.Summary
+	b.AdoptSummary(b.Summary)
+}
+
+// AdoptSummary takes the contents, the position and the time of a dump from a reading of it.
+func (b *Backup) AdoptSummary(s *sqldump.Summary) {
+	b.Summary = s
 	b.catalog = &catalog{databases: s.DatabaseNames, rows: s.Rows}
 	b.Server = s.Server
 	b.adoptDumpPosition()

@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"cmp"
 	"context"
 	"math"
 
@@ -14,16 +15,22 @@ type Remainder struct {
 	start Offset
 }
 
-// Remainder returns the logs after the point. It reads none of them.
-func (p *Point) Remainder() *Remainder {
-	end := p.Backup.Position
-	if p.Replay.Transactions > 0 {
-		end = p.Replay.End
+// End returns the position in the logs after the last transaction.
+func (p *Point) End() Offset {
+	end := cmp.Or(p.Replay.End, p.Backup.Position)
+	return Offset{end.File, end.Offset}
+}
+
+// Remainder returns the logs after the point.
+func (p *Point) Remainder(ctx context.Context) *Remainder {
+	r := &Remainder{start: p.End()}
+	if n := len(p.Replay.Logs); n > 0 { // the copy that is replayed
+		r.logs = append(r.logs, p.Replay.Logs[n-1])
 	}
-	r := &Remainder{start: Offset{end.File, end.Offset}}
-	series, number := binlog.SplitName(end.File)
+
+	series, number := binlog.SplitName(r.start.Log)
 	for _, l := range sortedCopies(lists.Where(p.logs, func(l *Log) bool { return l.series == series && l.number >= number }), p.Backup) {
-		if len(r.logs) == 0 || l.number == r.logs[len(r.logs)-1].number+1 {
+		if n := len(r.logs); n == 0 || l.number == r.logs[n-1].number+1 && !l.isFromBeforeReset(ctx, r.logs[n-1]) {
 			r.logs = append(r.logs, l)
 		}
 	}
@@ -32,8 +39,7 @@ func (p *Point) Remainder() *Remainder {
 
 // ContinuedTo returns the point that the same backup and logs reach at a later place.
 func (p *Point) ContinuedTo(ctx context.Context, end Offset) *Point {
-	target := Target{Text: end.String(), offset: end.Bytes}
-	target.series, target.number = binlog.SplitName(end.Log)
+	target := targetAt(end)
 	return follow(ctx, p.Backup, p.logs, &target).point(p.logs)
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -27,6 +28,7 @@ type Replay struct {
 	Unlogged     uint64 // seqnos up to Seqno that are no transaction in the logs
 
 	first         time.Time // of the first transaction
+	last          transaction
 	databases     []databaseChange
 	endsInOpenLog bool // its server may still be writing to the last log
 }
@@ -41,20 +43,38 @@ type Gap struct {
 
 // A follower walks from a backup through the logs.
 type follower struct {
-	target   *Target
-	backup   *Backup
-	seen     Replay // includes transactions that cannot be placed against the target yet
-	accepted Replay
-	state    gtidState
-	set      gtidSet // of the backup
-	replayed reach
-	reached  bool // the target
-	gap      *Gap
+	target        *Target
+	backup        *Backup
+	seen          Replay // includes transactions that cannot be placed against the target yet
+	accepted      Replay
+	state         gtidState
+	set           gtidSet // of the backup
+	replayed      reach
+	acceptedState gtidState
+	written       map[author]uint64 // the number of each server's last transaction with rows
+	reached       bool              // the target
+	gap           *Gap
+}
+
+// An author is a server in the GTIDs of MariaDB or MySQL.
+type author struct {
+	stream
+	serverID uint32
+}
+
+// hasWritesBeyond reports whether the replay changes rows in a transaction that another one lacks.
+func (f *follower) hasWritesBeyond(other *follower) bool {
+	for key, number := range f.written {
+		if number > other.written[key] {
+			return true
+		}
+	}
+	return false
 }
 
 // follow reads the logs from the position of a backup, up to the target or the first gap.
 func follow(ctx context.Context, b *Backup, all []*Log, target *Target) *follower {
-	f := &follower{backup: b, set: parseGTIDSet(b.origin.set), replayed: reach{}}
+	f := &follower{backup: b, set: parseGTIDSet(b.origin.set), replayed: reach{}, acceptedState: gtidState{}, written: map[author]uint64{}}
 	f.target = target.of(b)
 	if b.Verdict.HasSeqno {
 		f.seen.Seqno = b.Verdict.Seqno
@@ -71,6 +91,9 @@ func follow(ctx context.Context, b *Backup, all []*Log, target *Target) *followe
 			continue
 		}
 		l := lists.First(copies, func(l *Log) bool { return f.continuesWith(previous, end, l) })
+		if l == nil && previous != nil && !slices.ContainsFunc(copies, previous.mayPrecede) && copies[0].Created.Before(end.lastEvent) {
+			continue
+		}
 		if l == nil {
 			f.gap = f.gapBefore(previous, end, copies[0], number)
 			break
@@ -81,15 +104,35 @@ func follow(ctx context.Context, b *Backup, all []*Log, target *Target) *followe
 			f.accepted.endsInOpenLog = end.isInUse
 		}
 	}
+	f.accepted.End.GTIDs = f.acceptedState.String()
 	isTruncated := previous != nil && end.isTruncated && !end.isInUse // mariadb-binlog --raw clears that flag, and writes whole events
 	if f.gap == nil && !f.reached && isTruncated {
 		f.gap = &Gap{Log: previous.Name, Text: fmt.Sprintf("%s is truncated at byte %d", previous.Name, end.offset)}
+	}
+	if f.gap == nil && !f.reached && previous != nil {
+		f.gap = resetAfter(ctx, previous, all)
 	}
 	if f.gap != nil && f.gap.Resumes.IsZero() && len(logs) > 0 {
 		f.gap.Resumes = logs[0].Created
 	}
 	f.reached = f.reached || f.gap == nil && !target.time.IsZero() && end.lastEvent.After(target.time)
 	return f
+}
+
+// resetAfter returns a gap if the folder of the last log has a newer series with lower numbers, and otherwise nil.
+func resetAfter(ctx context.Context, last *Log, all []*Log) *Gap {
+	logs := append(sortedByNumber(lists.Where(all, func(l *Log) bool { return last.Follows(l) && l.Directory() == last.Directory() })), last)
+	for i, l := range logs[:len(logs)-1] {
+		if !l.mayPrecede(last) && logs[i+1].isFromBeforeReset(ctx, l) {
+			return &Gap{Log: l.Name, Text: l.Name + " is newer than " + last.Name + ", so the logs were reset after the backup", Resumes: l.Created}
+		}
+	}
+	return nil
+}
+
+// isFromBeforeReset reports whether a log is older than one with a lower number. A clock that was set back does not count.
+func (l *Log) isFromBeforeReset(ctx context.Context, previous *Log) bool {
+	return !previous.mayPrecede(l) && !previous.probe(ctx, math.MaxInt64).end.isRotationTo(l)
 }
 
 // laterLogs returns the logs that are named like that of the position, or like one after it.
@@ -128,9 +171,23 @@ func (f *follower) continuesWith(previous *Log, end ending, l *Log) bool {
 	case end.isTruncated: // mariadb-binlog stops there
 		return false
 	case f.state != nil && l.before != nil:
-		return maps.Equal(f.state, l.before)
+		return maps.Equal(f.state, l.before) && (end.isRotationTo(l) || previous.mayPrecede(l))
+	case l.number != previous.number+1:
+		return false
+	case end.isRotated: // without GTIDs, only the time tells the next log from another server's
+		return end.isRotationTo(l) || l.Directory() == previous.Directory() && previous.mayPrecede(l)
 	}
-	return l.number == previous.number+1 && (end.isClosed || end.isInUse)
+	return (end.isClosed || end.isInUse) && previous.mayPrecede(l)
+}
+
+// isRotationTo reports whether a log was started when the one before it was closed.
+func (e ending) isRotationTo(next *Log) bool {
+	return e.isRotated && next.Created.Sub(e.lastEvent).Abs() <= 2*time.Second
+}
+
+// mayPrecede is false if the other log is older, despite its higher number. An archive keeps such logs after RESET MASTER.
+func (l *Log) mayPrecede(next *Log) bool {
+	return next.Created.IsZero() || !next.Created.Before(l.Created)
 }
 
 func (f *follower) gapBefore(previous *Log, end ending, next *Log, first int64) *Gap {
@@ -146,7 +203,7 @@ func (f *follower) gapBefore(previous *Log, end ending, next *Log, first int64) 
 	case first == next.number && next.Created.IsZero():
 		g.Text = next.Name + " is damaged at its beginning"
 	case first == next.number:
-		g.Text = next.Name + " does not continue the GTIDs of the log before it"
+		g.Text = next.Name + " does not continue " + prose.If(next.before != nil, "the GTIDs of ") + "the log before it"
 	}
 	return g
 }
@@ -221,7 +278,11 @@ func (f *follower) add(l *Log, x transaction) bool {
 	}
 	f.replayed.add(x)
 	r.Transactions++
-	r.End = mariabackup.LogPosition{File: l.Name, Offset: x.end, GTIDs: f.state.String()}
+	r.End = mariabackup.LogPosition{File: l.Name, Offset: x.end}
+	r.last = x
+	if x.xid > 0 {
+		f.written[author{stream{x.gtid.Domain, x.source.UUID}, x.gtid.Server}] = max(x.gtid.Sequence, uint64(x.source.Number))
+	}
 	if x.time.After(r.Time) {
 		r.Time = x.time
 	}
@@ -237,6 +298,7 @@ func (f *follower) add(l *Log, x transaction) bool {
 	}
 	if isPlaced && (f.target.seqno == 0 || r.Seqno > 0) {
 		f.accepted = *r
+		maps.Copy(f.acceptedState, f.state)
 		f.reached = order == 0
 	}
 	return !f.reached

@@ -21,6 +21,8 @@ type Series struct {
 	Backups []*Backup // the newest first
 	Point   *Point    // nil if nothing can be restored
 	Changes Changes
+
+	logs []*Log // the archived ones that may continue it
 }
 
 // Sealed returns the newest backup of which only age and size can be seen, nil if there is none after the newest point.
@@ -285,31 +287,38 @@ func (f *Folder) Period(s *Series) string {
 	})
 }
 
-// FindPoints groups the backups into series, and finds the newest restorable point of each among the good backups that isCandidate selects.
-func (f *Folder) FindPoints(ctx context.Context, isCandidate func(*Backup) bool) {
+// Group sorts the backups into series, and rejects the dumps that their series shows to be useless.
+func (f *Folder) Group() {
 	f.Series = f.groupSeries()
 	f.rejectEmptyDumps()
+}
+
+// FindPoints groups the backups into series, and finds the newest restorable point of each among the good backups that isCandidate selects.
+func (f *Folder) FindPoints(ctx context.Context, isCandidate func(*Backup) bool) {
+	f.Group()
 	for _, s := range f.Series { // the name of its log tells which logs a series has
 		f.placeNewest(ctx, lists.Where(s.Backups, isCandidate))
 	}
+
 	logs := f.assignLogs()
+	f.withdrawContestedLogs(logs)
 	for _, s := range f.Series {
+		s.logs = logs[s]
 		candidates := lists.Where(s.Backups, func(b *Backup) bool { return isCandidate(b) && !b.IsSchemaOnly() })
 		s.Point = f.findPoint(ctx, candidates, logs[s])
 	}
 	dropForeignGaps(logs)
 	f.findChanges(ctx)
 	f.findUnusedLogs(ctx)
-	f.Point = f.NewestPoint(func(*Backup) bool { return true })
+	f.Point = f.newestOfAnyServer()
 }
 
-// NewestPoint returns the newest point of the series whose backup matches, nil if there is none.
+// newestOfAnyServer returns the point that heads the list of a folder, unless Resolve chooses one. Nothing is restored from it.
 // A dump of some databases counts only if there is no backup of a whole server.
-func (f *Folder) NewestPoint(matches func(*Backup) bool) (best *Point) {
+func (f *Folder) newestOfAnyServer() (best *Point) {
 	for _, s := range f.Series {
-		p := s.Point
-		switch {
-		case p == nil || !matches(p.Backup):
+		switch p := s.Point; {
+		case p == nil:
 		case best == nil, cmp.Or(p.Backup.coverage()-best.Backup.coverage(), p.Time().Compare(best.Time()), Compare(p.Backup, best.Backup)) > 0:
 			best = p
 		}
@@ -317,10 +326,15 @@ func (f *Folder) NewestPoint(matches func(*Backup) bool) (best *Point) {
 	return best
 }
 
+// IsManual reports whether a series consists of extra backups by hand, which nothing renews.
+func (s *Series) IsManual() bool {
+	return !slices.ContainsFunc(s.Backups, func(b *Backup) bool { return !b.isManual() })
+}
+
 // coverage ranks a backup: without rows of the application, of some databases, or of a whole server.
 func (b *Backup) coverage() int {
 	switch {
-	case b.lacksRows():
+	case b.lacksRows(), b.IsFiltered():
 		return 0
 	case !b.IsOfWholeServer():
 		return 1

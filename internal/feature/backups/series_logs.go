@@ -1,6 +1,8 @@
 package backups
 
 import (
+	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -65,5 +67,29 @@ func dropForeignGaps(logs map[*Series][]*Log) {
 		if s.Point != nil && slices.ContainsFunc(own, func(l *Log) bool { return isFollowed[l] }) {
 			s.Point.Gap = nil
 		}
+	}
+}
+
+// withdrawContestedLogs takes logs from a backup that only their first offset connects with them, if another server's backup fits them too.
+func (f *Folder) withdrawContestedLogs(assigned map[*Series][]*Log) {
+	claimants := lists.Where(f.NewestFirst(), func(b *Backup) bool {
+		p := b.placement
+		return p.isOwn && !b.origin.isOfSource && (!p.start.isArchived || slices.Contains(assigned[b.Series], p.start))
+	})
+
+	rivals := map[*Backup]*Backup{}
+	for _, b := range lists.Where(claimants, func(b *Backup) bool { return b.placement.isUnproven && !f.isChosen(b) }) {
+		rivals[b] = lists.First(claimants, func(other *Backup) bool {
+			return other.Series != b.Series && !b.placement.isForeign[other.placement.start] && areTwins(b, other)
+		})
+	}
+
+	for b, rival := range rivals {
+		if rival == nil {
+			continue
+		}
+		p := &b.placement
+		p.exclude(slices.Collect(maps.Keys(p.isForeign)))
+		p.doubt = fmt.Sprintf("%s states an offset that every log has, and %s fits the same logs", b.Name, rival.Name)
 	}
 }

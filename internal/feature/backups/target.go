@@ -3,8 +3,6 @@ package backups
 import (
 	"cmp"
 	"errors"
-	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -25,46 +23,32 @@ type Target struct {
 	offset int64
 }
 
-var (
-	gtidSyntax  = regexp.MustCompile(`^(\d{1,10})-(\d{1,10})-(\d{1,19})$`)
-	dateSyntax  = regexp.MustCompile(`^\d{4}-\d\d-\d\d$`)
-	timeSyntax  = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d)? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?$`)
-	seqnoSyntax = regexp.MustCompile(`^(?:([0-9a-f-]{36}):(?:1-)?)?([1-9][\d,]*)$`)
-)
-
-// ParseTarget reads a time, a seqno, a GTID or FILE:OFFSET. A time needs a zone, unless local is UTC.
+// ParseTarget reads the value of --until; see ParseMoment.
 func ParseTarget(text string, local *time.Location) (Target, error) {
-	text = strings.TrimSpace(text)
-	t := Target{Text: text}
-	var err error
-	file, offset, _ := strings.Cut(text, ":")
-	if m := timeSyntax.FindStringSubmatch(text); m != nil {
-		t.time, err = parseTime(m[1]+" "+m[2]+m[3]+":00"[len(m[3]):], m[4], local)
-	} else if dateSyntax.MatchString(text) {
-		err = errors.New("add the time of day, as in '" + text + " 23:59:59Z'")
-	} else if m := seqnoSyntax.FindStringSubmatch(text); m != nil {
-		t.seqno, err = strconv.ParseUint(strings.ReplaceAll(m[2], ",", ""), 10, 63)
-		t.source = binlog.SourceGTID{UUID: m[1], Number: int64(t.seqno)}
-	} else if g, ok := parseGTID(text); ok {
-		t.gtid = &g
-	} else if t.series, t.number = binlog.SplitName(file); t.number >= 0 && offset != "" {
-		t.offset, err = strconv.ParseInt(offset, 10, 64)
-	} else if text != "" {
+	t := Target{Text: strings.TrimSpace(text)}
+	if !t.IsSet() {
+		return t, nil
+	}
+	if day, _ := ParseMoment(text, time.UTC); day.Length > time.Minute { // the next call returns any error
+		return t, errors.New("add the time of day, as in '" + t.Text[:len(time.DateOnly)] + " 23:59:59Z'")
+	}
+
+	m, err := ParseMoment(text, local)
+	if errors.Is(err, ErrNoMoment) {
 		err = errors.New("expected a time ('2026-03-14 09:30:00Z'), a seqno, a GTID (0-1-4711 or UUID:4711) or a log position (mysql-bin.000042:1234)")
 	}
+	if m.Position.Log != "" {
+		return targetAt(m.Position), err
+	}
+	t.time, t.seqno, t.gtid = m.Time, m.Number, m.GTID
+	t.source = binlog.SourceGTID{UUID: m.UUID, Number: int64(m.Number)}
 	return t, err
 }
 
-func parseTime(clock, zone string, local *time.Location) (time.Time, error) {
-	t, err := time.Parse(time.DateTime, clock)
-	if _, offset := t.In(local).Zone(); err != nil || slices.Contains([]string{"Z", "UTC"}, zone) || zone == "" && offset == 0 {
-		return t, err
-	}
-	if zone == "" {
-		return t, errors.New("add the time zone: Z for UTC, in which lastwrite prints times, or " + t.In(local).Format("-07:00") + " for local time")
-	}
-	t, err = time.Parse(time.DateTime+"-0700", clock+(strings.ReplaceAll(zone, ":", "") + "00")[:5])
-	return t.UTC(), err
+func targetAt(end Offset) Target {
+	t := Target{Text: end.String(), offset: end.Bytes}
+	t.series, t.number = binlog.SplitName(end.Log)
+	return t
 }
 
 func parseGTID(text string) (binlog.GTID, bool) {
@@ -99,6 +83,8 @@ func (t *Target) compareBackup(b *Backup) (order int, ok bool) {
 	switch t = t.of(b); {
 	case !t.IsSet():
 		return -1, true
+	case !t.time.IsZero() && !b.loggedTime.IsZero():
+		return t.compareTime(b.loggedTime), true
 	case !t.time.IsZero():
 		return t.compareTime(b.Time), b.HasTime
 	case t.seqno > 0:

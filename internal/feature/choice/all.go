@@ -65,7 +65,7 @@ func (c *chooser) verifyAll(ctx context.Context) {
 	f.Account(ctx)
 	f.FindPoints(ctx, func(*backups.Backup) bool { return true })
 	f.FindStandstills(ctx)
-	c.Verification = c.verifier.Result(ctx)
+	c.resolveRestore(ctx)
 }
 
 // requireBackups reports a target or archived logs without any backup.

@@ -20,8 +20,7 @@ type Func func(context.Context, *inventory.List, Request) (*Choice, error)
 // A Request is what the user has asked for.
 type Request struct {
 	backups.Options
-	Names []string // of the nodes that the command line or a plan refers to
-	Texts bool     // a single file may be a pasted text
+	Texts bool // a single file may be a pasted text
 	Check analyze.Options
 }
 
@@ -33,6 +32,8 @@ type Choice struct {
 	BackupNotes []report.Note
 	// Verification has the verdicts on the backups that were checked, nil if there are none.
 	Verification *verify.Result
+	// Undecided says why no backup was chosen for a restore although several fit, nil otherwise.
+	Undecided *backups.Refusal
 	// Ignored are the unrelated entries beside members.
 	Ignored []string
 	// LoneArchive is the path of the only member if it may as well be a backup.
@@ -53,7 +54,8 @@ type chooser struct {
 	folder   *backups.Folder
 	verifier *verify.Verifier
 
-	hasStandaloneServer bool // as its only member
+	restore             backups.Resolution // of a whole server
+	hasStandaloneServer bool               // as its only member
 }
 
 func newChooser(ctx context.Context, list *inventory.List, r Request) *chooser {

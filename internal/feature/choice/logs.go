@@ -14,10 +14,12 @@ import (
 type Logs struct {
 	Found      []*backups.Log // nil if Newest has chosen nodes instead
 	HasBackups bool
+	Backup     string // the one that the request names, "" if none; Found then has only the logs of its server
 	// ForUndo also chooses the data directory of the only server, which has the definitions of its tables.
 	ForUndo   bool
 	HasSeqnos bool             // the selection is in seqnos, which only the files of a Galera node have
 	HasPlaces bool             // it is in positions, which only logs have
+	From      backups.Offset   // the start of the selection, if that is a position
 	Server    *inventory.Entry // that directory, nil if there is none
 	AreOfCopy bool             // they are in a copy of a data directory that counts as a backup, whose logs no restore uses
 	AreOfNode bool             // a Galera node is among the servers
@@ -30,7 +32,7 @@ func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Ch
 	isStream := func(e *inventory.Entry) bool { return e.Signature == source.StreamContent }
 	f.FindLogs(ctx)
 	*l = Logs{
-		ForUndo: l.ForUndo, HasSeqnos: l.HasSeqnos, HasPlaces: l.HasPlaces,
+		ForUndo: l.ForUndo, HasSeqnos: l.HasSeqnos, HasPlaces: l.HasPlaces, From: l.From,
 		HasBackups: len(f.Backups) > 0 || slices.ContainsFunc(list.Entries, isStream),
 	}
 	servers := f.Servers()
@@ -56,6 +58,16 @@ func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Ch
 	isCluster := len(servers) > 1 && len(f.Logs) == 0 // --node selects one of its nodes
 	if l.ForUndo && (isCluster || l.HasSeqnos && len(servers) > 0) {
 		l.Found = nil
+	}
+	if named := lists.First(f.Backups, c.isChosen); named != nil && len(l.Found) > 0 {
+		c.verifier.Verify(ctx, named)
+		l.Backup, l.Found = named.Name, f.LogsOf(ctx, named, l.Found)
+	}
+	if len(l.Found) > 0 && l.ForUndo {
+		var err error
+		if l.Found, err = f.OfOneServer(ctx, l.Found, l.From); err != nil {
+			return nil, err
+		}
 	}
 	if len(l.Found) > 0 {
 		if l.ForUndo && len(servers) == 1 {

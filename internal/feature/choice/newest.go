@@ -30,11 +30,16 @@ func (c *chooser) chooseNewest(ctx context.Context, argumentOf func(chain []*bac
 		return isIntactChain(b)
 	})
 	f.Account(ctx)
+	return c.openChains(ctx, c.chainEnds(argumentOf), argumentOf)
+}
+
+// openChains makes nodes of the members, and of the chains that end with some backups.
+func (c *chooser) openChains(ctx context.Context, ends []*backups.Backup, argumentOf func(chain []*backups.Backup) int) (*Choice, error) {
+	f := c.folder
 	hasFiles := slices.ContainsFunc(f.Backups, (*backups.Backup).HasDataFiles)
 	if err := c.rejectedPath(func(e *inventory.Entry) bool { return hasFiles && e.Kind == inventory.BinaryLog }); err != nil {
 		return nil, err
 	}
-	ends := c.chainEnds(argumentOf)
 	f.Release(ends)
 	if err := c.addMembers(ctx, c.outsideBackupFolders()); err != nil {
 		return nil, err
@@ -119,6 +124,6 @@ func (c *chooser) noteUnread(ends []*backups.Backup) {
 	}
 	if len(others) > 0 {
 		c.note(severity, others[0].Path, "this %s was not read%s; lastwrite verify lists all backups",
-			prose.Either(others[0].Kind == backups.Dump, "SQL dump", "backup"), prose.If(len(others) > 1, ", nor %s", prose.Count(len(others)-1, "older one")))
+			prose.Either(others[0].Kind == backups.Dump, "SQL dump", "backup"), prose.If(len(others) > 1, ", nor %s", prose.Count(len(others)-1, "other one")))
 	}
 }

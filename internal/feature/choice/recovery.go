@@ -18,6 +18,7 @@ import (
 
 // ForRecovery chooses the members, and the backups of the newest restorable point. It verifies each job only back to that point.
 func ForRecovery(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
+	r.ForRows = true
 	c := newComparingChooser(ctx, list, r)
 	f := c.folder
 	c.hasStandaloneServer = isOfStandaloneServer(ctx, f)
@@ -36,7 +37,10 @@ func ForRecovery(ctx context.Context, list *inventory.List, r Request) (*Choice,
 		isChosen := func(b *backups.Backup) bool { return slices.Contains(c.Names, b.Name) }
 		hasChoice := slices.ContainsFunc(f.Backups, isChosen)
 		f.FindPoints(ctx, func(b *backups.Backup) bool { return !hasChoice || isChosen(b) })
-		c.Verification = c.verifier.Result(ctx)
+		c.resolveRestore(ctx)
+	}
+	if c.isUndecided() && c.hasNodes() { // a report on them would pass for the answer
+		return nil, c.restore.Refusal
 	}
 	return c.chooseForRecovery(ctx)
 }
@@ -46,6 +50,29 @@ func ForBundle(ctx context.Context, list *inventory.List, r Request) (*Choice, e
 	c := newComparingChooser(ctx, list, r)
 	c.verifyAll(ctx)
 	return c.chooseForRecovery(ctx)
+}
+
+// resolveRestore chooses the backup of a whole server, and completes the verification with it.
+func (c *chooser) resolveRestore(ctx context.Context) {
+	f := c.folder
+	hasRows := func(b *backups.Backup) bool { return b.IsGood() && !b.IsSchemaOnly() }
+	c.restore = f.Resolve(ctx, backups.Need{Accepts: func(b *backups.Backup) bool { return hasRows(b) && c.isSource(b) }})
+
+	// If only databases were dumped, verify names the source that dump would take for all their tables.
+	shown := c.restore
+	if shown.Point == nil && f.Point != nil && !f.Point.Backup.IsOfWholeServer() {
+		databases := f.Point.Backup.Summary.DatabaseNames
+		shown = f.Resolve(ctx, backups.Need{Accepts: hasRows, Tables: func(database, _ string) bool { return slices.Contains(databases, database) }})
+	}
+	if shown.Point != nil && f.Point != nil && f.Point.Backup.System() == "galera" && !c.hasNodes() {
+		f.Point = shown.Point
+	}
+	c.Verification = c.verifier.Result(ctx, shown)
+}
+
+// isUndecided reports whether a refusal prevents the restore. Beside members, a backup that the user has not asked for is only compared with them.
+func (c *chooser) isUndecided() bool {
+	return c.restore.Refusal != nil && (!c.hasNodes() || c.isRequested(c.restore.Point.Backup))
 }
 
 // isSelfExplanatory reports whether there is nothing to choose, so that the findings on a backup say all.
@@ -89,8 +116,16 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 		}
 		describeContent(ctx, p, server, in.BackupSet)
 		c.notePoint(p)
+		if s := p.Backup.Summary; s != nil && len(s.Omissions) > 0 {
+			c.note(analyze.Warning, p.Backup.Path, "this dump lacks some or all rows of %s, and so will the restored server", prose.Count(len(s.Omissions), "table"))
+		}
 	}
-	c.noteOmitted(chosen)
+	if c.isUndecided() {
+		c.Undecided = c.restore.Refusal
+		c.note(analyze.Error, f.List.Paths[0].Path, "no restore is planned: %s", c.Undecided.Reason)
+	} else {
+		c.noteOmitted(chosen)
+	}
 	if err := c.recallBundles(); err != nil {
 		return nil, err
 	}
@@ -104,7 +139,10 @@ func (c *chooser) pointsToRestore() (points []*backups.Point) {
 	if len(f.Backups) > 0 && c.isSelfExplanatory(f.Backups[0]) {
 		return []*backups.Point{{Backup: f.Backups[0]}}
 	}
-	if p := f.NewestPoint(func(b *backups.Backup) bool { return b.System() == "galera" && c.isSource(b) }); p != nil {
+	if c.isUndecided() {
+		return nil
+	}
+	if p := c.restore.Point; p != nil {
 		points = append(points, p)
 	}
 	for _, s := range f.Series {
@@ -151,8 +189,11 @@ func (c *chooser) notePoint(p *backups.Point) {
 		c.note(analyze.Warning, b.Path, "taken for a backup%s. If the copies are different servers, add --backup=false",
 			prose.Either(c.folder.IsOfServer(b), " of the server", ", by the names beside it"))
 	}
-	if c.isSelfExplanatory(b) || c.folder.IsOfServer(b) || b.Series.Point != p {
+	if c.isSelfExplanatory(b) || c.folder.IsOfServer(b) || b.Series.Point != p && c.restore.Point != p {
 		return
+	}
+	if c.restore.Point == p {
+		c.noteResolution(c.restore)
 	}
 	if c.hasNodes() || b.System() != "galera" {
 		c.note(analyze.Warning, where, "%s %s, from %s. For all backups, run lastwrite verify; for an earlier point, add --until",
@@ -178,6 +219,17 @@ func (c *chooser) notePoint(p *backups.Point) {
 			severity = analyze.Warning
 		}
 		c.note(severity, u.Directory, "%s", u.Text)
+	}
+}
+
+// noteResolution says what the resolver has skipped, or could not decide.
+func (c *chooser) noteResolution(r backups.Resolution) {
+	where := c.folder.List.Paths[r.Point.Backup.Argument].Path
+	for _, text := range r.Warnings {
+		c.note(analyze.Warning, where, "%s", text)
+	}
+	if r.Refusal != nil {
+		c.note(analyze.Warning, where, "%s", r.Refusal.Reason)
 	}
 }
 
@@ -231,6 +283,8 @@ func whyOmitted(b *backups.Backup) string {
 		return "this backup was not checked: " + b.Verdict.Reason
 	case b.IsSchemaOnly():
 		return "this SQL dump has no rows, only the definitions of its tables"
+	case b.IsFiltered():
+		return "this SQL dump was made with --where, so it has only some rows"
 	case b.IsSplitInArchive():
 		return "the parts of this SQL dump are inside an archive; unpack it, and pass the result"
 	case !b.IsOfWholeServer() && isContinuedByLogs(b):

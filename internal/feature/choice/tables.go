@@ -11,12 +11,13 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
 )
 
-// Tables chooses the source of some tables. With a target that is a backup and its logs. Without one it is what Newest
-// chooses, or else an SQL dump.
+// Tables chooses the source of some tables. With a target that is a backup and its logs. Without one it is a node,
+// or else a backup.
 type Tables struct {
 	Matches func(database, table string) bool
 	// Through is a place after the target, up to which Point continues with the backup of the target. It is zero for none.
@@ -27,28 +28,95 @@ type Tables struct {
 	Refusal string          // why there is no source
 	// Shortfall says why Point is not the target, "" if it is.
 	Shortfall string
-	// LastIn and LeftOut are the transactions on both sides of Point, "" if the target is a position or no log has them.
-	LastIn, LeftOut string
+
+	Source  *backups.Point // at the target, or else the backup itself; nil if the source is a node
+	IsNamed bool           // the user has asked for that very backup
 }
 
 // Choose is a Func.
 func (t *Tables) Choose(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
+	r.ForRows = true
 	c := newComparingChooser(ctx, list, r)
 	if r.Target.IsSet() {
 		return t.chooseAtPoint(ctx, c)
 	}
-	chosen, err := c.chooseNewest(ctx, func(chain []*backups.Backup) int { return chain[0].Argument })
-	dumps := lists.Where(c.folder.NewestFirst(), func(b *backups.Backup) bool { return b.Kind == backups.Dump })
-	if named := lists.Where(dumps, c.isChosen); len(named) > 0 {
-		dumps = named
-	} else if len(dumps) == 0 || c.hasTableFiles() {
-		c.noteUnappliedLogs()
-		return chosen, err
+	defer c.noteUnappliedLogs()
+
+	f := c.folder
+	f.Walk(ctx, func(e *inventory.Entry, name string) bool { return e.IsArgument() || c.isNamed(e, name) }, func(b *backups.Backup) bool {
+		if b.Kind == backups.Dump {
+			return c.hasNodes() || f.IsAlone(b) || c.verifier.Verify(ctx, b) && f.IsUsable(b)
+		}
+		c.link(ctx, b)
+		return isIntactChain(b)
+	})
+	f.Account(ctx)
+
+	ofBase := func(chain []*backups.Backup) int { return chain[0].Argument }
+	ends := c.chainEnds(ofBase)
+	isTablespace := func(e *inventory.Entry) bool { return path.Ext(e.Path) == ".ibd" }
+	hasTableFiles := c.hasNodes() || len(ends) == 0 && slices.ContainsFunc(f.List.Entries, isTablespace)
+	if hasTableFiles && !slices.ContainsFunc(f.Backups, c.isChosen) {
+		return c.openChains(ctx, ends, ofBase)
 	}
-	c.Choice = Choice{}
-	t.chooseDump(ctx, c, dumps)
-	c.noteUnappliedLogs()
-	return &c.Choice, context.Cause(ctx)
+
+	resolved := t.resolveWithoutLogs(ctx, c, ends)
+	switch {
+	case resolved.Refusal != nil:
+		return nil, resolved.Refusal
+	case resolved.Point == nil:
+		if b := lists.First(f.NewestFirst(), func(b *backups.Backup) bool { return b.Kind == backups.Dump && b.IsDir }); b != nil && len(ends) == 0 {
+			t.Refusal = b.Path + " has its own files for each table; load those with the program that wrote them"
+			return &c.Choice, nil
+		}
+		return c.openChains(ctx, ends, ofBase)
+	}
+
+	b := resolved.Point.Backup
+	t.adopt(c, resolved)
+	if b.Kind == backups.Dump {
+		t.Dump = b
+		return &c.Choice, context.Cause(ctx)
+	}
+
+	// The backups in other paths stay, because they may have the rows of damaged pages.
+	ends = lists.Where(ends, func(other *backups.Backup) bool { return other == b || ofBase(other.Chain()) != ofBase(b.Chain()) })
+	return c.openChains(ctx, ends, func(chain []*backups.Backup) int {
+		if chain[len(chain)-1] == b && !c.hasNodes() {
+			return 0
+		}
+		return ofBase(chain)
+	})
+}
+
+// resolveWithoutLogs chooses among the dumps and some chains. A damaged backup counts if there is no other, because rows can be read from it.
+func (t *Tables) resolveWithoutLogs(ctx context.Context, c *chooser, ends []*backups.Backup) backups.Resolution {
+	f := c.folder
+	hasOwnChain := slices.ContainsFunc(ends, func(b *backups.Backup) bool { return b.Chain()[0].Argument == 0 })
+	readable := lists.Where(f.Backups, func(b *backups.Backup) bool {
+		isSource := slices.Contains(ends, b) && (!hasOwnChain || b.Chain()[0].Argument == 0 || c.isChosen(b))
+		return isSource || b.Kind == backups.Dump && !b.IsDir
+	})
+	if len(readable) > 1 || len(f.Backups) > 1 && len(ends) == 0 {
+		for _, b := range readable {
+			c.verifier.Verify(ctx, b)
+		}
+	}
+	f.Group()
+
+	// A good backup of other tables must not hide the only one that has these.
+	if having := lists.Where(readable, func(b *backups.Backup) bool { return b.HasTable(t.Matches) || c.isChosen(b) }); len(having) > 0 {
+		readable = having
+	}
+	if good := lists.Where(readable, func(b *backups.Backup) bool { return b.IsGood() || c.isChosen(b) }); len(good) > 0 {
+		readable = good
+	}
+	return f.Resolve(ctx, backups.Need{Tables: t.Matches, IgnoresLogs: true, Accepts: func(b *backups.Backup) bool { return slices.Contains(readable, b) }})
+}
+
+func (t *Tables) adopt(c *chooser, resolved backups.Resolution) {
+	t.Source, t.IsNamed = resolved.Point, c.folder.IsNamed(resolved.Point.Backup)
+	c.noteResolution(resolved)
 }
 
 func (c *chooser) noteUnappliedLogs() {
@@ -58,35 +126,6 @@ func (c *chooser) noteUnappliedLogs() {
 }
 
 func (c *chooser) isChosen(b *backups.Backup) bool { return slices.Contains(c.Names, b.Name) }
-
-func (c *chooser) hasTableFiles() bool {
-	isTablespace := func(e *inventory.Entry) bool { return path.Ext(e.Path) == ".ibd" }
-	return c.hasNodes() || slices.ContainsFunc(c.folder.Backups, (*backups.Backup).HasDataFiles) || slices.ContainsFunc(c.folder.List.Entries, isTablespace)
-}
-
-// chooseDump takes the newest dump that has a selected table. Of each job it reads back to the newest complete run.
-func (t *Tables) chooseDump(ctx context.Context, c *chooser, newestFirst []*backups.Backup) {
-	files := lists.Where(newestFirst, func(b *backups.Backup) bool { return !b.IsDir })
-	if len(files) == 0 {
-		t.Refusal = newestFirst[0].Path + " has its own files for each table; load those with the program that wrote them"
-		return
-	}
-	t.Dump = files[0]
-	isSettled := map[string]bool{}
-	for _, b := range files {
-		if len(files) == 1 || isSettled[b.RunPattern()] {
-			continue
-		}
-		if b.ReadDump(ctx); b.HasTable(t.Matches) {
-			t.Dump = b
-			break
-		}
-		isSettled[b.RunPattern()] = b.Summary.IsComplete
-	}
-	if len(newestFirst) > 1 {
-		c.note(analyze.Warning, t.Dump.Path, "this is the newest of %s with such a table; for another one, pass its path", prose.Count(len(newestFirst), "SQL dump"))
-	}
-}
 
 func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error) {
 	f := c.folder
@@ -107,28 +146,27 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 	if len(c.Names) > 0 && !hasChoice {
 		return nil, fmt.Errorf("--node %s: the available backups are %s", c.Names[0], namesOf(f.NewestFirst()))
 	}
-	if logs := f.NamesakesOfTarget(); len(logs) > 1 && !hasChoice {
-		t.Refusal = fmt.Sprintf("%s and %s are different logs, so that position is ambiguous\npass only the backups and logs of its server, "+
-			"or choose a backup of it with --node", logs[0].Path, logs[1].Path)
-		return c.finish(ctx)
-	}
+
 	f.FindPoints(ctx, func(b *backups.Backup) bool {
 		isWanted := !hasChoice || c.isChosen(b)
 		return isWanted && isReadable(b) && (!b.IsGood() || c.isUsable(ctx, b))
 	})
-	if t.Point, t.Refusal = t.bestPoint(c); t.Point == nil {
+	resolved := f.Resolve(ctx, backups.Need{Tables: t.Matches, Accepts: func(b *backups.Backup) bool { return b.IsGood() && !b.IsSchemaOnly() && isReadable(b) }})
+	switch {
+	case resolved.Refusal != nil:
+		return nil, resolved.Refusal
+	case resolved.Point == nil:
+		t.Refusal = c.whyNoPoint()
 		return c.finish(ctx)
 	}
-	if t.Shortfall = shortfall(t.Point, f); f.IsAfterTarget(ctx, t.Point) {
-		t.Shortfall = "the binary logs show that " + t.Point.Backup.Name + " is from after that time; for an SQL dump, set TZ to the time zone of its server"
-	}
+
+	t.adopt(c, resolved)
+	t.Point, t.Shortfall = resolved.Point, shortfall(resolved.Point, f)
 	if t.Shortfall == "" && t.Through.Log != "" {
 		t.Point = t.Point.ContinuedTo(ctx, t.Through)
 		t.Shortfall = shortfall(t.Point, f)
 	}
-	if t.Shortfall == "" && !f.Target.IsPosition() { // the time or the GTID of a mistake includes it
-		t.LastIn, t.LeftOut = t.Point.Boundary(ctx)
-	}
+
 	b := t.Point.Backup
 	if b.WasMadeWithoutLock(ctx) {
 		t.Refusal = b.Name + " was made with --no-lock, so its rows need not be those of its position in the binary log"
@@ -152,42 +190,6 @@ func namesOf(list []*backups.Backup) string {
 	return prose.JoinFirst(lists.Map(list, func(b *backups.Backup) string { return b.Name }), 8)
 }
 
-// bestPoint prefers the series that have a selected table, and then those that reach the target.
-func (t *Tables) bestPoint(c *chooser) (_ *backups.Point, refusal string) {
-	var points []*backups.Point
-	for _, s := range c.folder.Series {
-		if s.Point != nil && s.Point.Backup.System() == "galera" {
-			points = append(points, s.Point)
-		}
-	}
-	if len(points) == 0 {
-		return nil, c.whyNoPoint()
-	}
-	for _, isPreferred := range []func(*backups.Point) bool{
-		func(p *backups.Point) bool { return p.Backup.HasTable(t.Matches) },
-		func(p *backups.Point) bool { return p.Reached },
-	} {
-		if preferred := lists.Where(points, isPreferred); len(preferred) > 0 {
-			points = preferred
-		}
-	}
-	best := slices.MaxFunc(points, func(a, b *backups.Point) int {
-		return cmp.Or(a.Time().Compare(b.Time()), backups.Compare(a.Backup, b.Backup))
-	})
-	lastLog := func(p *backups.Point) *backups.Log {
-		return append([]*backups.Log{nil}, p.Replay.Logs...)[len(p.Replay.Logs)]
-	}
-	isOfOtherServer := func(p *backups.Point) bool {
-		sharesLogs := lastLog(p) != nil && lastLog(p) == lastLog(best) || p.Replay.End == best.Backup.Position || p.Backup.Position == best.Backup.Position
-		return p != best && p.Reached && !sharesLogs
-	}
-	if slices.ContainsFunc(points, isOfOtherServer) {
-		sources := lists.Map(points, func(p *backups.Point) *backups.Backup { return p.Backup })
-		return nil, "the backups of several servers reach that point; choose one with --node: " + namesOf(sources)
-	}
-	return best, ""
-}
-
 func (c *chooser) whyNoPoint() string {
 	const shown = 3
 	lines := []string{"no good backup is known to be from before " + c.Target.Text}
@@ -198,6 +200,8 @@ func (c *chooser) whyNoPoint() string {
 			lines = append(lines, b.Path+": "+whyOmitted(b))
 		case b.Kind == backups.Dump && b.IsDir:
 			lines = append(lines, b.Path+": a dump with its own files for each table is not read")
+		case (&backups.Point{Backup: b}).Doubt() != "":
+			lines = append(lines, whyDoubted(&backups.Point{Backup: b}))
 		case b.Position.File == "":
 			lines = append(lines, b.Path+": "+whyNoPosition(b))
 		}
@@ -205,7 +209,14 @@ func (c *chooser) whyNoPoint() string {
 	return strings.Join(lines, "\n")
 }
 
+func whyDoubted(p *backups.Point) string {
+	return "the binary logs may be another server's: " + p.Doubt() + "; if they are its own, add " + recovery.Line("--node %s", p.Backup.Name)
+}
+
 func whyNoPosition(b *backups.Backup) string {
+	if b.Summary != nil && b.Summary.HasSeveralPositions {
+		return backups.SeveralPositions
+	}
 	if b.StatedGTIDs() != "" {
 		return "no binary log continues the GTID set of the backup, " + b.StatedGTIDs()
 	}

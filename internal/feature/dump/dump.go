@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
 	"github.com/lastwrite/lastwrite/internal/feature/replay"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
@@ -56,6 +57,8 @@ type Header struct {
 	Title    string   `json:"title"`           // the node and its position
 	Notes    []string `json:"notes,omitempty"`
 	Warnings []string `json:"warnings,omitempty"` // why any row may be wrong
+
+	Source analyze.Provenance `json:"source,omitzero"` // of a backup
 
 	IsUnverified bool `json:"-"` // nothing shows whether the files are current
 }

@@ -136,6 +136,7 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 		"may match other rows.%s A physical backup is exact.", join(rounded), prose.If(j.Replaces || j.Plan.IsUndo(), " A live value within that rounding stays."))
 	notes = append(notes, j.LeftOut...)
 
+	add(j.Replaces, "%s", j.Plan.Origin.Describe())
 	add(j.Replaces, "The load saves the present rows in %s. It removes the rows that were inserted after the point, and prints how many; "+
 		"extract --undo keeps them.", join(result.Saved))
 	add(j.Replaces && len(j.Plan.Children()) > 0, "It stops if a row of %s would lose its parent.", join(j.Plan.Children()))

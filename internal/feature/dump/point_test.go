@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/internal/feature/replay"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
@@ -164,7 +165,9 @@ func TestLoadOnTwoGaleraNodes(t *testing.T) {
 	require.NoError(t, session.Exec("BEGIN"))
 	require.NoError(t, session.Exec("SELECT * FROM shop.orders WHERE id = 2 FOR UPDATE"))
 	orders, _ := run(t, 0, "dump", shop+"/all.sql", "--table", "shop.orders", "--replace")
-	first.sql("SET lock_wait_timeout = 1;\n" + orders)
+	_, err = first.node.SQL(t.Context(), orders)
+	require.ErrorContains(t, err, replay.AnyServer, "the dump is of another server")
+	first.sql(replay.AnyServer + ", lock_wait_timeout = 1;\n" + orders)
 	require.NoError(t, session.Exec("ROLLBACK"))
 	assert.Equal(t, "0\n", second.sql("SET wsrep_sync_wait = 15; SELECT COUNT(*) FROM shop.orders WHERE note = 'wrong'"))
 	assert.Empty(t, second.sql("SET wsrep_sync_wait = 15; SHOW DATABASES LIKE 'lastwrite%'"))

@@ -45,6 +45,10 @@ func FromSQLDump(ctx context.Context, b *backups.Backup, selection *tables.Selec
 	if f.Program == "" && len(f.Tables) == 0 {
 		return nil, nil, errors.New("it is no SQL dump of MariaDB or MySQL")
 	}
+	if b.Summary == nil {
+		b.AdoptSummary(f.Summary)
+	}
+
 	s := &Source{Header: Header{Node: b.Name, Title: b.Path, Warnings: f.doubts(err)}, prologue: tabledef.Session, isSQLDump: true}
 	s.collationOf = func(database string) string { return f.Collations[database] }
 	s.sandbox = prose.If(f.IsSandboxed, "/*M!999999\\- enable the sandbox mode */\n")

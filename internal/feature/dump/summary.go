@@ -92,7 +92,7 @@ func (s *Summary) Lines(maxLosses int) []string {
 }
 
 func (h Header) lines() []string {
-	lines := slices.Clone(h.Notes)
+	lines := slices.Concat(h.Source.Lines(), h.Notes)
 	for _, warning := range h.Warnings {
 		lines = append(lines, "WARNING: "+warning)
 	}

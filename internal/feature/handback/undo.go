@@ -37,21 +37,22 @@ type undoer struct {
 	isSelected map[int64]bool
 	shapes     map[string]*Shape // by ID
 
-	catalog    *catalog
-	schema     *independence.Schema
-	staying    independence.Set
-	ids        independence.IDs
-	images     rowImages          // of tables without a definition; nil unless the source is binary logs
-	isRequired map[ddl.Name]bool  // the script has checked the definition
-	related    map[ddl.Name]bool  // the selected tables, and those that foreign keys connect with them
-	cascaded   map[ddl.Name]int64 // tables of which a reversed transaction lost rows to a cascade
-	mayCascade bool               // from a related table
-	lastGap    int64
-	shown      []withheldRow
-	repetition repetitionGuard
-	stamped    stampedRows
-	parents    *keptParents
-	isKept     map[*tableMap]bool // staying has claims of it
+	catalog        *catalog
+	schema         *independence.Schema
+	staying        independence.Set
+	ids            independence.IDs
+	images         rowImages          // of tables without a definition; nil unless the source is binary logs
+	isRequired     map[ddl.Name]bool  // the script has checked the definition
+	related        map[ddl.Name]bool  // the selected tables, and those that foreign keys connect with them
+	cascaded       map[ddl.Name]int64 // tables of which a reversed transaction lost rows to a cascade
+	mayCascade     bool               // from a related table
+	unknownParents []ddl.Name         // tables with deleted rows, whose foreign keys are not known
+	lastGap        int64
+	shown          []withheldRow
+	repetition     repetitionGuard
+	stamped        stampedRows
+	parents        *keptParents
+	isKept         map[*tableMap]bool // staying has claims of it
 
 	tableKeys map[uint64]ddl.Name // all tables by their certification keys
 	keys      []galera.Key        // reused
@@ -104,7 +105,7 @@ func (s *Search) undoPass(ctx context.Context, dir string, parents *keptParents)
 		return nil, err
 	}
 	run := "Run it once, on " + prose.Either(u.summary.IsOfLogs(), "the server", "one node") + ", as an account with all privileges. "
-	head := []string{u.summary.Title() + ".", run + "An error rolls all of it back."}
+	head := append([]string{u.summary.Title() + ".", run + "An error rolls all of it back."}, u.summary.SourceLines()...)
 	if u.sql, err = u.newSQL(UndoFile, head, ""); err != nil {
 		return nil, err
 	}
@@ -118,6 +119,7 @@ func (s *Search) undoPass(ctx context.Context, dir string, parents *keptParents)
 			return nil, errors.Join(checkNotOverwritten(s.lost, inRange), err)
 		}
 	}
+	u.requireNoCascades()
 	u.repetition.write(u.sql)
 	if u.sql.Commit(); u.withheld != nil {
 		u.withheld.Commit()
@@ -137,10 +139,14 @@ func (u *undoer) newSQL(name string, head []string, guard string) (*replay.SQL, 
 	if err != nil {
 		return nil, err
 	}
+
+	start := replay.NewSQL
 	if u.summary.IsOfLogs() {
-		return replay.NewPositionSQL(w, u.decoder.outputFormat(), head, guard), nil
+		start = replay.NewPositionSQL
 	}
-	return replay.NewSQL(w, u.decoder.outputFormat(), head, guard), nil
+	sql := start(w, u.decoder.outputFormat(), head, guard)
+	sql.RequireOrigin(u.summary.InLogs.Origin)
+	return sql, nil
 }
 
 // readHistory returns the transactions of the range, and records the claims of all later ones.

@@ -80,7 +80,10 @@ func (r *reversal) noteCascades(original independence.Row) {
 	}
 	r.hasDeletes = r.hasDeletes || len(original.After) == 0
 	r.summary.hasUnknownCascades = r.summary.hasUnknownCascades || !original.HasAllForeignKeys
-	r.summary.mayLackChildren = r.summary.mayLackChildren || !original.HasAllForeignKeys && len(original.After) == 0
+	if !original.HasAllForeignKeys && len(original.After) == 0 && !slices.Contains(r.unknownParents, original.Name) {
+		r.summary.mayLackChildren = true
+		r.unknownParents = append(r.unknownParents, original.Name)
+	}
 	original.Cascades(func(child ddl.Name, isReversible bool) {
 		r.explained[child] = true
 		if !isReversible {
@@ -98,5 +101,16 @@ func (r *reversal) reportCascades() {
 	for _, name := range slices.SortedFunc(maps.Keys(r.lostTables), compareNames) {
 		r.summary.cannotUndo(r.t.seqno, "a foreign key cascade may have deleted or changed rows of "+name.String()+", and those are not logged")
 		r.cascaded[name] = r.t.seqno
+	}
+}
+
+// requireNoCascades asks the server for the foreign keys that binary logs do not show. It precedes the only COMMIT.
+// A write set shows its cascades itself.
+func (u *undoer) requireNoCascades() {
+	if !u.summary.IsOfLogs() {
+		return
+	}
+	for _, parent := range u.unknownParents {
+		u.sql.RequireNoCascade(parent, u.unknownParents)
 	}
 }

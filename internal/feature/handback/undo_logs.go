@@ -41,6 +41,7 @@ type spool struct {
 	buffer   *bufio.Writer
 	format   rowlog.Format
 
+	log     *backups.Log // that is being read
 	entries []spooled
 	current spooled
 }
@@ -50,6 +51,8 @@ type spooled struct {
 	galera.Extent
 	start, end   backups.Offset
 	time         uint32
+	gtid         string
+	log          *backups.Log
 	gap          string
 	isRolledBack bool
 }
@@ -116,6 +119,7 @@ func (s *spool) fill(ctx context.Context, logs []*backups.Log) error {
 			name, text := logs[i-1].MissingUntil(l)
 			s.addGap(backups.Offset{Log: name}, text)
 		}
+		s.log = l
 		err := l.ReadEvents(ctx, s)
 		if damage, isDamage := errors.AsType[*backups.LogError](err); isDamage {
 			s.addGap(backups.Offset{Log: l.Name}, damage.Text)
@@ -151,7 +155,7 @@ func (s *spool) Event(e *rowlog.Event, g *backups.EventGroup) error {
 		return nil
 	}
 	if g.Start != s.current.start {
-		s.current = spooled{Extent: galera.Extent{Offset: s.file.size}, start: g.Start, time: uint32(g.Time.Unix())}
+		s.current = spooled{Extent: galera.Extent{Offset: s.file.size}, start: g.Start, time: uint32(g.Time.Unix()), gtid: g.GTID, log: s.log}
 	}
 
 	switch e.Type {

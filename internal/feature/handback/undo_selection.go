@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/feature/replay"
 	"github.com/lastwrite/lastwrite/internal/feature/shapes"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
 )
@@ -22,6 +25,7 @@ type LogSelection struct {
 	Starts []backups.Offset // of each transaction, in order
 	End    backups.Offset   // of the last one
 	Tables []ddl.Place      // that their events name
+	Origin replay.Origin    // also of a selection in a cache
 }
 
 // findRange finds the selected transactions, their shapes and their tables.
@@ -60,6 +64,7 @@ func (u *undoer) addToSelection(t *transaction, statements []*shapes.Statement, 
 	u.isSelected[t.seqno] = true
 	s.First, s.Last = cmp.Or(s.First, t.seqno), t.seqno
 	s.Transactions++
+	u.noteSource(t)
 
 	for _, statement := range statements {
 		if !statement.IsSelected {
@@ -81,6 +86,42 @@ func (u *undoer) addToSelection(t *transaction, statements []*shapes.Statement, 
 		entry := u.lost.spool.entries[t.seqno-1]
 		s.InLogs.Starts, s.InLogs.End = append(s.InLogs.Starts, entry.start), entry.end
 	}
+}
+
+// noteSource extends the times of the selection to a transaction, and makes that the mark of its server.
+func (u *undoer) noteSource(t *transaction) {
+	s := u.summary
+	when := time.Unix(int64(t.time), 0).UTC()
+	if s.From.IsZero() || when.Before(s.From) {
+		s.From = when
+	}
+	if when.After(s.To) {
+		s.To = when
+	}
+
+	o := &s.InLogs.Origin
+	o.IsMySQL = !u.decoder.outputFormat().IsMariaDB()
+	if history := u.lost.node.History; !history.IsZero() && o.Cluster == "" {
+		o.Cluster = history.String()
+		s.Source.Server = "cluster " + o.Cluster
+	}
+	if u.lost.spool == nil {
+		return
+	}
+
+	e := &u.lost.spool.entries[t.seqno-1]
+	if o.Log != e.log.Name {
+		s.Source.Server, s.Source.Logs = e.log.DescribeServer(), "in "+e.log.Directory()
+	}
+	o.ServerID, o.Log, o.Start, o.End, o.GTID = e.log.ServerID(), e.log.Name, e.start.Bytes, e.end.Bytes, e.gtid
+}
+
+// SourceLines name the source, and the times of the selection.
+func (s *UndoSummary) SourceLines() []string {
+	if s.Transactions == 0 {
+		return nil
+	}
+	return append(s.Source.Lines(), "reverses  "+backups.Clock(s.From)+prose.If(s.To.After(s.From), " to %s", backups.Clock(s.To)))
 }
 
 func (s *UndoSummary) noteTables(places ...ddl.Place) {

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/independence"
@@ -21,6 +23,11 @@ type UndoSummary struct {
 	First        int64  `json:"first_seqno"` // 0 if no transaction is selected
 	Last         int64  `json:"last_seqno"`
 	Transactions int64  `json:"transactions"`
+
+	From   time.Time          `json:"from,omitzero"` // the times of the selected transactions
+	To     time.Time          `json:"to,omitzero"`
+	Source analyze.Provenance `json:"source,omitzero"`
+
 	// Positions has the place in a binary log of each number in this summary. With it, the numbers are no seqnos.
 	Positions map[string]string `json:"positions,omitempty"`
 	Shapes    []*Shape          `json:"shapes"` // of the selected statements, the most frequent first
@@ -69,6 +76,7 @@ func (s *UndoSummary) Stage(staged *StagedUndo, notes []string) *UndoSummary {
 	staged.Conflicts = s.conflicts
 	result := &UndoSummary{
 		Node: s.Node, First: s.First, Last: s.Last, Transactions: s.Transactions, Shapes: s.Shapes,
+		From: s.From, To: s.To, InLogs: s.InLogs,
 		Staged: staged, Notes: notes, MySQL: s.MySQL, position: s.position,
 	}
 	result.listPositions()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/replay"
+	"github.com/lastwrite/lastwrite/internal/format/ddl"
 )
 
 // run writes a statement that must succeed.
@@ -61,4 +62,25 @@ func (s *stage) stopIf(column, rest, message string) {
 	before, after, _ := strings.Cut(strings.ReplaceAll("lastwrite: "+message, ",", " "), "%s")
 	s.run("SET @found = (SELECT CONVERT(%s USING utf8mb4) FROM %s LIMIT 1)", column, rest)
 	s.run("SET SESSION sql_mode = IF(@found IS NULL, @@SESSION.sql_mode, CONCAT(%s, @found, %s))", literal(before), literal(after))
+}
+
+func (s *stage) refuseOtherServer() {
+	for _, check := range s.Origin.Checks() {
+		s.run("%s", check)
+	}
+}
+
+// refuseUnknownChildren stops a load that would restore deleted rows without those that their cascades have removed.
+// The children that the backup defines were followed already, so this finds the ones that a partial backup lacks.
+func (s *stage) refuseUnknownChildren() {
+	if s.schema.backup.IsComplete {
+		return
+	}
+
+	for _, t := range s.built {
+		parent := t.name().folded()
+		known := lists.Map(s.schema.children[parent], func(k *foreignKey) ddl.Name { return k.child.name().folded() })
+		s.run("SET @found = EXISTS (SELECT 1 FROM %s.tasks WHERE number = %d AND phase = 'insert')", s.work(), s.numberOf(t))
+		s.executeIf("@found AND "+isGoingOn, "SET @lastwrite_refusal = %s", replay.UncoveredChild(parent, known))
+	}
 }

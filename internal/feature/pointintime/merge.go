@@ -80,6 +80,8 @@ func (s *stage) merge(ctx context.Context, load Loader) error {
 	if s.Replaces {
 		s.counts.Saved = lists.Map(s.built, s.savedName)
 	}
+
+	s.refuseOtherServer()
 	s.refuseUnmergeable()
 	s.refuseEarlierLoad()
 	s.startMerge()
@@ -227,6 +229,7 @@ func (s *stage) applyDifference() {
 	if s.Replaces {
 		s.saveAndCompare()
 	}
+	s.refuseUnknownChildren()
 	s.call("prepare_changes(%s)", prose.Either(s.TriggersWriteTables() == "", "@lastwrite_fire_triggers <=> 1", "FALSE"))
 
 	// The server checks the foreign keys, so no row loses its parent. On Galera, only then does a write set conflict with a change of that parent.

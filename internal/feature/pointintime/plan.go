@@ -16,6 +16,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/feature/replay"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
@@ -75,6 +76,8 @@ type Plan struct {
 	HasOtherServers bool
 	// Foreign are the databases outside of the backup in which statements ran. Their triggers and routines are not known.
 	Foreign []string
+	// Origin is the server whose live tables an undo or a replacement may change. The caller sets it.
+	Origin replay.Origin
 
 	tables []*table
 	runs   []*run // nil unless it is an undo

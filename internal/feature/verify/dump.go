@@ -14,7 +14,7 @@ import (
 func (e *examination) examineDump() {
 	s := e.Summary
 	e.node.Position = cmp.Or(e.Describe(), "-")
-	e.node.How = prose.Either(e.IsDir, "an SQL dump", "a complete SQL dump") + prose.If(e.HasTime, " of %s", backups.Clock(e.Time)) +
+	e.node.How = prose.Either(e.IsDir || len(s.Omissions) > 0, "an SQL dump", "a complete SQL dump") + prose.If(e.HasTime, " of %s", backups.Clock(e.Time)) +
 		", with " + prose.Count(s.Application.Tables, "table") + " and " + prose.Count(s.Application.Rows, "row")
 	switch {
 	case e.Fault != nil:
@@ -43,6 +43,12 @@ func (e *examination) examineDump() {
 		e.addCaveat("the dump has only definitions, so it is no restorable point")
 	} else if skipped > 0 && !e.IsDir {
 		e.addCaveat("the dump has only the definition of " + prose.Count(skipped, "table"))
+	}
+	if n := e.FilteredTables(); n > 0 {
+		e.addCaveat("the dump is not complete: --where has selected the rows of " + prose.Count(n, "table"))
+	}
+	if s.HasSeveralPositions {
+		e.addCaveat(backups.SeveralPositions)
 	}
 	if s.LossyCharset != "" {
 		e.addCaveat("the dump's character set " + s.LossyCharset + " cannot hold all characters of its tables, and rows have question marks; " +

@@ -16,7 +16,7 @@ import (
 )
 
 // Result returns the verdicts on the backups that were verified, and on the entries that hold none. It is nil if there is nothing to say.
-func (v *Verifier) Result(ctx context.Context) *Result {
+func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Result {
 	f := v.folder
 	r := &Result{}
 	family := f.Family()
@@ -49,7 +49,9 @@ func (v *Verifier) Result(ctx context.Context) *Result {
 			r.Nodes = append(r.Nodes, n)
 		}
 	}
-	if text := f.UnmetTarget(); text != "" {
+	if chosen.Refusal != nil && f.Target.IsSet() {
+		r.Unmet = append(r.Unmet, chosen.Refusal.Reason)
+	} else if text := f.UnmetTarget(); text != "" {
 		r.Unmet = append(r.Unmet, text)
 	}
 	for _, s := range f.Series {
@@ -62,11 +64,28 @@ func (v *Verifier) Result(ctx context.Context) *Result {
 	if len(f.Backups) > 0 {
 		r.Notes = append(seriesNotes(f), otherProducts(f)...)
 		r.Backups = describeFolder(f)
+		v.describeSource(ctx, r.Backups.Newest, chosen)
 		r.Backups.Names = v.names.List
 	} else if len(r.Nodes) == 0 {
 		return nil
 	}
 	return r
+}
+
+// describeSource completes the newest point, which may be nil.
+func (v *Verifier) describeSource(ctx context.Context, newest *report.RestorePoint, chosen backups.Resolution) {
+	if newest == nil || v.folder.Point.Backup.System() != "galera" {
+		return
+	}
+
+	source, names := v.folder.Point.Provenance(ctx)
+	newest.Source = source
+	if chosen.Refusal != nil {
+		newest.Undecided = chosen.Refusal.Reason
+	}
+	for _, name := range slices.Concat(names, chosen.Names.List) {
+		v.names.Add(name.Kind, name.Text)
+	}
 }
 
 // seriesNotes says whose logs continue the backups, which logs do not, and which changes are no warning.

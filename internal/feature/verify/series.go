@@ -18,7 +18,7 @@ const day = 24 * time.Hour
 var periods = map[string]time.Duration{"weekly": 7 * day, "monthly": 31 * day, "yearly": 366 * day}
 
 func describeSeries(f *backups.Folder, s *backups.Series) report.Series {
-	d := report.Series{Name: s.Name, Verdict: report.BackupGood, Newest: describePoint(s.Point), Period: f.Period(s)}
+	d := report.Series{Name: s.Name, Verdict: report.BackupGood, Newest: describePoint(s.Point), Period: f.Period(s), IsManual: s.IsManual()}
 	d.Warning = strings.Join(s.Changes.Warnings, "; ")
 	for _, outcome := range []string{report.BackupUnchecked, report.BackupBad} {
 		if b := lists.First(s.Backups, func(b *backups.Backup) bool { return b.Verdict != nil && b.Outcome() == outcome && !f.IsSuperseded(b) }); b != nil {
@@ -120,6 +120,10 @@ func (r *Result) RequireAge(limit time.Duration, now time.Time) {
 		if !ok { // its backups have failed already, or are dumps of the schema
 			continue
 		}
+		if s.IsManual && slices.ContainsFunc(all, func(other report.Series) bool { return !other.IsManual && other.Newest != nil }) {
+			continue
+		}
+
 		allowed := limit
 		if slices.ContainsFunc(current, func(other report.Series) bool { return other.Period != s.Period }) {
 			allowed += periods[s.Period]
