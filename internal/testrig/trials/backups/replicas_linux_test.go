@@ -35,7 +35,7 @@ func TestReplicas(t *testing.T) {
 }
 
 func tryReplica(t *testing.T, jobs []replicaJob, logsUpdates bool) {
-	p := startPair(t, *replicaServer, logsUpdates)
+	p := startPair(t, *replicaServer, logsUpdates, true)
 	defer keepIfFailed(t, p.folder)
 
 	when := time.Now().AddDate(0, 0, -healthyNights-stoppedNights-1)

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"net"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
@@ -66,24 +68,30 @@ func replicationOptions(program string) []string {
 	return []string{"--log-error=error.log", "--innodb-log-file-size=8M"}
 }
 
-func startPair(t *testing.T, program string, logsUpdates bool) *pair {
+func startPair(t *testing.T, program string, logsUpdates, hasGTIDs bool) *pair {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	port := listener.Addr().(*net.TCPAddr).Port
 	require.NoError(t, listener.Close())
 
+	options := replicationOptions(program)
+	if !hasGTIDs {
+		options = lists.Where(options, func(option string) bool { return !strings.Contains(option, "gtid") })
+	}
+	options = slices.Clip(options)
+
 	p := &pair{t: t, folder: scratch(t)}
-	p.primary = startPlainServer(t, program, append(replicationOptions(program),
+	p.primary = startPlainServer(t, program, append(options,
 		"--skip-networking=0", "--bind-address=127.0.0.1", fmt.Sprint("--port=", port))...)
 	p.replica = startPlainServer(t, program,
-		append(replicationOptions(program), "--server-id=2", "--relay-log=db-relay-bin", fmt.Sprint("--log-slave-updates=", logsUpdates))...)
+		append(options, "--server-id=2", "--relay-log=db-relay-bin", fmt.Sprint("--log-slave-updates=", logsUpdates))...)
 	p.primary.run(t, "CREATE USER repl@localhost IDENTIFIED BY '"+replicationPassword+"'; GRANT REPLICATION SLAVE ON *.* TO repl@localhost;"+
 		"CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY, note VARCHAR(40))")
 
 	source := fmt.Sprintf("MASTER_HOST='127.0.0.1', MASTER_PORT=%d, MASTER_USER='repl', MASTER_PASSWORD='%s'", port, replicationPassword)
 	p.replica.run(t, prose.Either(p.replica.isMySQL(),
-		"CHANGE REPLICATION SOURCE TO "+strings.ReplaceAll(source, "MASTER", "SOURCE")+", SOURCE_AUTO_POSITION=1, GET_SOURCE_PUBLIC_KEY=1",
-		"CHANGE MASTER TO "+source+", MASTER_USE_GTID=slave_pos")+"; START REPLICA")
+		"CHANGE REPLICATION SOURCE TO "+strings.ReplaceAll(source, "MASTER", "SOURCE")+prose.If(hasGTIDs, ", SOURCE_AUTO_POSITION=1")+", GET_SOURCE_PUBLIC_KEY=1",
+		"CHANGE MASTER TO "+source+", MASTER_USE_GTID="+prose.Either(hasGTIDs, "slave_pos", "no"))+"; START REPLICA")
 	return p
 }
 
