@@ -107,6 +107,7 @@ func TestWriteOurWords(t *testing.T) {
 				own.add(string(text))
 				return err
 			case !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go"):
+			case filepath.Base(name) == "names_server.go": // its words are those of sites, such as "production"
 			case isDeciding:
 				addSource(t, name, own, reserved)
 			default:
