@@ -151,6 +151,12 @@ func describeService(service string) shell.Code {
 	return shell.Group(shell.Seq(template, arguments, mounts, inspect)).Between("describe() ", "")
 }
 
+// describeOld sets $old to that description. It may be empty only if the service has no container: nothing is compared then.
+func describeOld(service string) shell.Code {
+	hasNone := shell.Group(listsNothing(commandf("compose ps -aq %s", service)))
+	return shell.And(shell.Cmd("old=$(describe)"), shell.Or(shell.Cmd(`echo "$old" | grep -q ^image=`), hasNone))
+}
+
 // changeComposeFiles edits the project's files, and creates the container again without starting it. "compose create" would
 // also replace the containers that it depends on, which may serve.
 func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOption, rewrite []string) Action {
@@ -177,7 +183,7 @@ func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOptio
 			shell.Group(compose.With(`"$@"`)).Between("compose() ", ""),
 			describeService(c.Service),
 			require(hasAllVariables(shell.Cmd("compose")), "nothing was changed. "+exportVariables),
-			shell.Cmd("old=$(describe)"),
+			require(describeOld(c.Service), "nothing was changed: the container cannot be inspected"),
 			remember,
 			shell.Cmd("sed -i"+dated+record+" -E").With(rewrite...).With(Words(files)),
 			compose.With(Line("up --no-start --no-deps --pull never %s", c.Service)),

@@ -31,7 +31,7 @@ const mockCompose = `case $* in
 	*'up --no-start'*) cat compose.yaml shell >container ;;
 	*ps\ *) echo c1 ;;
 	*'json .Config'*) sed 's/.*/"&"/; s/ /","/g' container | paste -sd, - | sed 's/.*/{&}/' ;;
-	inspect*) [ -e describes ] && cat container ;;
+	inspect*) echo image=db; [ -e describes ] && cat container ;;
 	esac; true`
 
 type stack struct {

@@ -171,6 +171,10 @@ func containerGuards() []guardCase {
 			mocks: mocks{"docker": "case $1 in ps) echo c1 ;; *) either false true ;; esac"},
 		},
 		{
+			covers: "container_target:describeOld", mocks: mocks{"docker": "either image=db ''"},
+			code: `compose() { echo c1; }; xargs() { shift; "$@"; }; ` + shell.And(describeService("db"), describeOld("db")).Block(),
+		},
+		{
 			covers: "container_target:hasAllVariables", code: hasAllVariables(shell.Cmd("docker compose")).Block(),
 			mocks:    mocks{"docker": "either '' 'The X variable is not set' >&2"},
 			isAnswer: "docker/empty docker/unexpected", // config -q prints only warnings, of any kind

@@ -37,6 +37,7 @@ func (r *Recovery) id(sites, members []analyze.Site) string {
 
 // releasedWords has the sentences of steps that were reworded, each with its text in that notation.
 var releasedWords = strings.NewReplacer(
+	"SC1003,SC2016,SC2209", "SC2016,SC2209",
 	"SC1003,SC2016 # conditions and shown commands are quoted text", "SC2016 # conditions are for later",
 	"this even after a crash", "this even after a crash, to prevent an automatic restart",
 	"If a waiting server hangs, use systemctl kill -s KILL on its unit",

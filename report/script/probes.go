@@ -24,7 +24,7 @@ func probes(b *bytes.Buffer, sites []analyze.Site) {
 		}
 		numbers[*s.Probe] = append(numbers[*s.Probe], strconv.Itoa(i+1))
 	}
-	b.WriteString("\n# How the server of a node is observed.\n# shellcheck disable=SC2016,SC2209 # these are commands for later\nselect_probe() {\n" +
+	b.WriteString("\n# How the server of a node is observed.\n# shellcheck disable=SC1003,SC2016,SC2209 # these are commands for later\nselect_probe() {\n" +
 		"protocol='' units='' ask_running='' ask_sql='' ask_members='' ask_peers=''\n" +
 		"engine='' engine_volume='' ask_startable='' ask_joinable='' ask_log=''\ncase $1 in\n")
 	for _, p := range distinct {
