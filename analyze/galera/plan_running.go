@@ -138,6 +138,23 @@ func (g *group) startsRestoreQuorum(down []nodeAction) bool {
 	return g.quorumReturns() && len(down) > 0 && !slices.ContainsFunc(down, needsMore)
 }
 
+// orderOfJoins returns how the stopped nodes start next to the running ones.
+func (g *group) orderOfJoins(down []nodeAction, force bool) analyze.StartOrder {
+	// Before an SST, a step tests the quorum of a server that is only known to run.
+	base := g.up[0]
+	isQuorumTested := g.needsPrimaryCheck(base) && slices.ContainsFunc(down, func(a nodeAction) bool { return !a.Kept })
+
+	switch {
+	case len(down) < 2:
+		return analyze.InAnyOrder
+	case !force && !base.isPrimary() && !isQuorumTested: // a restored Primary Component needs all its members
+		return analyze.AllTogether
+	case base.startsAlone(): // two SSTs from a damaged donor would erase both nodes before either has failed
+		return analyze.OneAtATime
+	}
+	return analyze.InAnyOrder
+}
+
 // draftJoinSurvivors starts the stopped nodes next to the running ones. With force it first
 // makes the running ones a Primary Component.
 func draftJoinSurvivors(g *group, force bool) plan.Draft {
@@ -186,10 +203,12 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 			stops, edits = append(stops, stopBeforeJoin(g, m)), append(edits, changes...)
 		}
 		transfer := prose.Either(a.Kept, "it needs an IST", "it needs an SST"+g.volume(w))
-		order := analyze.InAnyOrder
-		if !force && !w.isPrimary() && len(down) > 1 { // a restored Primary Component needs all its members
-			order = analyze.AllTogether
+		order := g.orderOfJoins(down, force)
+		switch order {
+		case analyze.AllTogether:
 			transfer = "run the command on these nodes at the same time. It blocks until all of them are up"
+		case analyze.OneAtATime:
+			transfer += ". Wait until it is Synced before you start the next node"
 		}
 		starts = append(starts, do.Start{Order: order, Why: transfer}.On(m.host()))
 		if force || w.isPrimary() {
