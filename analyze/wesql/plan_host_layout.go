@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/internal/hosttest"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -61,7 +62,7 @@ const preparesNode = "prepare my.cnf and the directories of the new node"
 
 // prepareDirectory creates the directories and the option file of a new node without a unit. An option file that the operator has written stays.
 func prepareDirectory(h *recovery.Host, file string, options []string) recovery.Action {
-	isUnused := shell.Cmd(recovery.Line(`[ -z "$(ls -A %s 2>/dev/null | grep -vxF my.cnf)" ]`, h.Data))
+	isUnused := hosttest.HasOnly(recovery.Quote(h.Data), "my.cnf")
 	write := shell.Cmd(`printf '%s\n'`).With(lists.Map(options, recovery.Quote)...).With("> " + recovery.Quote(file))
 	return do.Run{
 		Makes: file, Edits: preparesNode,

@@ -10,12 +10,12 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/internal/hosttest"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -121,10 +121,9 @@ var placeholder = regexp.MustCompile(placeholderLine)
 
 // rejectPlaceholders stops a plan before a server reads an option file that still has a placeholder.
 func rejectPlaceholders(h *recovery.Host, file string) recovery.Action {
-	hasNone := shell.Cmd("! grep -E").With(recovery.Quote(placeholderLine), recovery.Quote(file))
 	return do.Run{
 		Decides: true, IsTest: true,
-		Code:    shell.And(shell.Cmd(recovery.Line("test -r %s", file)), hasNone),
+		Code:    hosttest.LacksLine(recovery.Quote(file), recovery.Quote(placeholderLine)),
 		Does:    "check that the option file has no placeholder",
 		Failure: "replace the values in capitals in " + file + ", then continue",
 	}.On(h)

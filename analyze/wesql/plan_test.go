@@ -379,7 +379,7 @@ func TestRebuild(t *testing.T) {
 	}
 	assert.True(t, slices.ContainsFunc(p.Warnings, func(w string) bool { return strings.Contains(w, "14 to 18") }))
 
-	check := regexp.MustCompile(`(?s)> /etc/my.cnf.*! grep -E '([^']*)' /etc/my.cnf.*force-change-meta`).FindStringSubmatch(commands(p.Commands))
+	check := regexp.MustCompile(`(?s)> /etc/my.cnf.*grep -cE '([^']*)' /etc/my.cnf.*force-change-meta`).FindStringSubmatch(commands(p.Commands))
 	require.NotNil(t, check, "the option file is checked between its installation and the start")
 	placeholders := regexp.MustCompile(`(?m)^\w+(=[A-Z_]{4,})$`).FindAllStringSubmatch(string(conf), -1)
 	require.NotEmpty(t, placeholders)
