@@ -119,7 +119,7 @@ func (a nodeAction) fate() analyze.Fate {
 		return analyze.FateUnused
 	case a.GetsNewVolume:
 		return analyze.FateEmptied
-	case !a.Unproven && !a.IsRenamed && (a.Lagging || a.Node.Empty && a.Cache == nil): // it asks for an SST as it is
+	case !a.needsOldFiles() && (a.Lagging || a.Node.Empty && a.Cache == nil): // it asks for an SST as it is
 		return analyze.FateResynced
 	case a.isResetInPlace():
 		return analyze.FateReset
@@ -127,12 +127,14 @@ func (a nodeAction) fate() analyze.Fate {
 	return analyze.FateEmptied
 }
 
+func (a nodeAction) needsOldFiles() bool { return a.Unproven || a.IsRenamed }
+
 // isResetInPlace reports whether the old files stay in a volume until the SST replaces them. On a host they move to
 // the directory that the SST spares: MariaDB's unit runs InnoDB's recovery first, and fails on damaged files
 // (MariaDB/server scripts/galera_recovery.sh). In a container they move there only if they may be needed again.
 func (a nodeAction) isResetInPlace() bool {
 	h := a.host()
-	return h.Mounted() && (h.Spared == "" || !h.IsPackaged() && !a.Unproven && !a.IsRenamed)
+	return h.Mounted() && (h.Spared == "" || !h.IsPackaged() && !a.needsOldFiles())
 }
 
 // withDonor returns problems as they are in a cluster that continues from base. An SST does not

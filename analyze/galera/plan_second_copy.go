@@ -38,7 +38,8 @@ func (g *group) withSecondCopy(base *model, actions []nodeAction, joinsLater fun
 	// Any of the others may have the only intact copy of a table that is known to be damaged.
 	actions = slices.Clone(actions)
 	for i, a := range actions {
-		actions[i].IsRenamed = base.hasKnownDamage() && a.hasOwnTables() && !a.Kept && joinsLater(a.model) && g.canRename(a)
+		losesTables := a.hasOwnTables() && !a.Kept
+		actions[i].IsRenamed = base.hasKnownDamage() && losesTables && joinsLater(a.model) && g.canRename(a)
 	}
 
 	staysUp := func(a nodeAction) bool { return a.Kept && slices.Contains(g.up, a.model) }
@@ -155,14 +156,14 @@ func withTableRead(actions []recovery.Action, base, m *model, second plan.Node) 
 	if second.Fate == analyze.FateEmptied {
 		read := m.host().ReadAllTables(
 			"do this once the node is Synced. Keep its old data until this succeeds: an SST copies damaged pages too",
-			"keep the old data of "+m.name())
+			"Keep the old data of "+m.name())
 		read.Later = actions[len(actions)-1].Later
 		return append(slices.Clip(actions), read)
 	}
 
 	read := base.host().ReadAllTables(
 		"the SST will overwrite "+m.name()+", which has the last other copy, and cannot keep it",
-		"do not start "+m.name()+", and keep its data")
+		"Do not start "+m.name()+", and keep its data")
 	read.Later = actions[start].Later
 	return slices.Insert(slices.Clone(actions), start, read)
 }

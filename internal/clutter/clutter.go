@@ -10,9 +10,6 @@ import (
 // LostAndFound is the directory of fsck. Its content is clutter, but its presence marks a mount point.
 const LostAndFound = "lost+found"
 
-// RenamedLostAndFound is its name after MariaDB has taken it for a database. It can have the old data that a recovery has kept.
-const RenamedLostAndFound = "lost@002bfound"
-
 var patterns = []string{
 	"._*", ".DS_Store", "__MACOSX", ".AppleDouble", ".Spotlight-V100", ".Trashes", ".fseventsd", ".TemporaryItems", // macOS
 	"Thumbs.db", "desktop.ini", "$RECYCLE.BIN", "System Volume Information", "*:Zone.Identifier", // Windows
@@ -25,7 +22,7 @@ func Patterns() []string { return slices.Clone(patterns) }
 // Is reports whether a slash-separated path is clutter, or is inside it.
 func Is(name string) bool {
 	for element := range strings.SplitSeq(name, "/") {
-		if element == RenamedLostAndFound || isLinkedLostAndFound(element) || slices.ContainsFunc(patterns, func(pattern string) bool { return matches(pattern, element) }) {
+		if isRenamedByServer(element) || isLinkedLostAndFound(element) || slices.ContainsFunc(patterns, func(pattern string) bool { return matches(pattern, element) }) {
 			return true
 		}
 	}
@@ -35,6 +32,11 @@ func Is(name string) bool {
 // isLinkedLostAndFound recognizes the hard-linked copy of lost+found that a recovery makes before an SST. Patterns omits it: no step may delete it.
 func isLinkedLostAndFound(name string) bool {
 	return strings.HasPrefix(name, "before-recovery-") && strings.HasSuffix(name, "-sst_in_progress")
+}
+
+// isRenamedByServer recognizes both of those folders after MariaDB has taken them for databases, and encoded their names.
+func isRenamedByServer(name string) bool {
+	return name == "lost@002bfound" || isLinkedLostAndFound(strings.ReplaceAll(name, "@002d", "-"))
 }
 
 // matches is path.Match for patterns with a star at one end at most. It runs for every file of an input.

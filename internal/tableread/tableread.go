@@ -1,12 +1,21 @@
 // Package tableread has the test that a running MariaDB or MySQL server can read all its rows. The typed steps and recover.sh share it.
 package tableread
 
+import "strings"
+
 // SQL prints a checksum for each table that has local files, or NULL if a row cannot be read (measured with MariaDB 11.8).
 // A table that cannot be opened has no engine. The system tables keep the list from being empty. CHAR(96) is the backtick.
-const SQL = `SET sql_mode = "", group_concat_max_len = 16777216, @q = CHAR(96) /*M!100102 , max_statement_time = 0 */; ` +
-	`SELECT CONCAT("CHECKSUM TABLE ", GROUP_CONCAT(@q, REPLACE(table_schema, @q, REPEAT(@q, 2)), @q, ".", ` +
-	`@q, REPLACE(table_name, @q, REPEAT(@q, 2)), @q), " EXTENDED") INTO @s FROM information_schema.tables ` +
-	`WHERE table_type RLIKE "BASE|VERSIONED" AND IFNULL(engine, "") IN ("InnoDB", "Aria", "MyISAM", ""); PREPARE s FROM @s; EXECUTE s`
+const SQL = `SET sql_mode = "", group_concat_max_len = 16777216, @q = CHAR(96)
+/*M!100102 , max_statement_time = 0 */;
+SELECT CONCAT("CHECKSUM TABLE ", GROUP_CONCAT(
+@q, REPLACE(table_schema, @q, REPEAT(@q, 2)), @q, ".",
+@q, REPLACE(table_name, @q, REPEAT(@q, 2)), @q), " EXTENDED") INTO @s
+FROM information_schema.tables WHERE table_type RLIKE "BASE|VERSIONED"
+AND IFNULL(engine, "") IN ("InnoDB", "Aria", "MyISAM", "");
+PREPARE s FROM @s; EXECUTE s`
+
+// Line returns SQL in one line.
+func Line() string { return strings.ReplaceAll(SQL, "\n", " ") }
 
 // Verdict is a command that reads the output of SQL. It succeeds only if there are tables, and each has a checksum.
-const Verdict = `awk '!/[.].*\t[0-9]+$/ { print "Not read:", $0; bad = 1 } END { exit bad || !NR }'`
+const Verdict = `awk '!/[.].*\t[0-9]+$/ { printf "Not read: "; print; bad = 1 } END { exit bad || !NR }'`

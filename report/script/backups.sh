@@ -108,10 +108,12 @@ kept_originals() {
 	done | sort -u
 }
 
-# find_original INODE PATH prints the present path of an original. After its start on Debian, MariaDB takes
-# lost+found for a database, and renames it (measured with 11.8).
+# find_original INODE PATH prints the present path of an original. After its start on Debian, MariaDB takes each
+# folder of its data directory for a database, and encodes the "+" and "-" in its name (measured with 11.8).
 find_original() {
-	for candidate in "$2" "$(say "$2" | sed 's,/lost+found/,/lost@002bfound/,')"; do
+	in_renamed_folder=$(say "$2" | sed 's,/lost+found/,/lost@002bfound/,')
+	renamed=${2%/*}/$(say "${2##*/}" | sed 's/-/@002d/g')
+	for candidate in "$2" "$in_renamed_folder" "$renamed"; do
 		if [ -e "$candidate" ] && [ "$(inode "$candidate")" = "$1" ]; then say "$candidate" && return; fi
 	done
 }

@@ -28,7 +28,7 @@ func (s *schedule) secondCopySettings() []setting {
 	return append(settings,
 		setting{"ist_copy", prose.If(second.AwaitsIST, "%s", number), "if it needs an SST after all, the tables of the base are read first"},
 		setting{"ist_copy_step", strconv.Itoa(start.Number), ""},
-		setting{"read_tables_sql", prose.If(second.AwaitsIST, "%s", tableread.SQL), ""},
+		setting{"read_tables_sql", prose.If(second.AwaitsIST, "%s", tableread.Line()), ""},
 		setting{"read_tables_verdict", prose.If(second.AwaitsIST, "%s", tableread.Verdict), ""},
 	)
 }

@@ -67,7 +67,8 @@ func (a *Attempt) findDonorErrors(clues []clue, kept int) {
 			isRequested = isRequested || a.lines[next].milestone == transferRequested
 		}
 		isOfHelper := transferHelper.MatchString(c.Text) || !hasLevel(c.Text)
-		if isRequested && c.index >= a.servedAt && c.level == Error && isOfHelper && !retriedPage.MatchString(c.Text) {
+		isError := c.level == Error && !retriedPage.MatchString(c.Text)
+		if isRequested && c.index >= a.servedAt && isError && isOfHelper {
 			a.DonorErrors, isRequested = append(a.DonorErrors, *c.redacted()), false
 		}
 	}
