@@ -73,7 +73,7 @@ func (r *joinProcedure) nextStaleNode(g *group) *member {
 // only the next analysis can name the files to set aside.
 func (r *joinProcedure) askToStopForReset(g *group, m *member) {
 	d, on := r.draft, m.Host.onHost()
-	d.ID, d.Kind = "stop-"+m.name(), analyze.Wait
+	d.ID, d.Kind, d.Manual = "stop-"+m.name(), analyze.Edit, true
 	d.Title = plan.Title{Lead: fmt.Sprintf("%s needs a reset, because its next start would replay a stale binlog. "+
 		"Move the clients away from it, stop searchd there, and collect again", m.name())}
 	d.Actions = []recovery.Action{do.Run{Text: analyze.Task("Stop searchd on this node only. The next analysis has the steps of its reset.")}.On(on)}

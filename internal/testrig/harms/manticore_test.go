@@ -103,3 +103,17 @@ func removeSSTRequests(t *testing.T, dir string) {
 }
 
 var sstRequest = regexp.MustCompile(`WARNING: Failed to prepare for incremental state transfer[^"\n]*`)
+
+// Without node2, only the stale binlogs of node3 have the last transactions. They are TIDs 58 to 98 of a, and 47 to 83 of b.
+func TestStaleBinlogIsExtractedBeforeItsNodeStops(t *testing.T) {
+	dir := fixtures.Unpack(t, "manticore-tables/only-complete-node-is-left-outside")
+	nodes := []string{filepath.Join(dir, "node1"), filepath.Join(dir, "node3")}
+	_, screen, _ := cli.Run(t, append([]string{"analyze", "--running", "node1", "--running", "node3", "--lost", "10.0.0.2:9312"}, nodes...)...)
+	assert.Regexp(t, `(?s)lastwrite extract .* --node node3 --not-in node1 .*node3: .*Stop searchd`, string(screen))
+
+	for _, selection := range []string{"--not-in=node1", "--salvage"} {
+		out := filepath.Join(t.TempDir(), "out")
+		_, summary, stderr := cli.Run(t, append([]string{"extract", "--running", "node3", "--node", "node3", selection, "--out", out}, nodes...)...)
+		assert.Regexp(t, `(?s)Table a, 41 transactions.*Table b, 37 transactions`, string(summary), stderr)
+	}
+}

@@ -18,7 +18,10 @@ import (
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
 )
 
-var walksGuide = flag.Bool("guide", false, "walk the cases of the manual's chapter on cluster recovery")
+var (
+	walksGuide = flag.Bool("guide", false, "walk the cases of the manual's chapter on cluster recovery")
+	guideCases = flag.String("cases", "1234567", "the numbers of those cases")
+)
 
 // A guideStep is one step of a procedure. demand judges the answer that precedes it.
 type guideStep struct {
@@ -120,6 +123,10 @@ func (w *walk) evenSplit() guideCase {
 }
 
 func (w *walk) walk(c guideCase) {
+	if !strings.Contains(*guideCases, c.name[:1]) {
+		return
+	}
+
 	w.notef("CASE %s, by the manual", c.name)
 	w.write(w.hosts...)
 	c.outage()
