@@ -1,6 +1,7 @@
 package choice_test
 
 import (
+	"encoding/binary"
 	"flag"
 	"fmt"
 	"io/fs"
@@ -20,6 +21,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
+	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
 var (
@@ -243,4 +245,23 @@ func TestLiveChangesCheckTheirServerFirst(t *testing.T) {
 		_, sql = newSite().run("dump --table shop.* --until MISTAKE --into copy")
 		assert.NotContains(t, sql, "@lastwrite_is_source")
 	})
+}
+
+func TestALogWithoutGTIDEventsIsRefused(t *testing.T) {
+	log := []byte("\xfebin")
+	add := func(kind binlog.Type, body string) {
+		const headerSize = 19
+		log = append(binary.LittleEndian.AppendUint32(log, 1400000000), byte(kind), 1, 0, 0, 0)
+		end := len(log) - 9 + headerSize + len(body)
+		log = binary.LittleEndian.AppendUint32(log, uint32(headerSize+len(body)))
+		log = append(append(binary.LittleEndian.AppendUint32(log, uint32(end)), 0, 0), body...)
+	}
+	add(binlog.FormatDescriptionType, "\x04\x005.5.62-log"+strings.Repeat("\x00", 44)+"\x13\x38\x0d"+strings.Repeat("\x00", 25))
+	add(binlog.QueryType, strings.Repeat("\x00", 14)+"DROP TABLE shop.orders")
+
+	s := &site{t: t, dir: t.TempDir()}
+	require.NoError(t, os.WriteFile(filepath.Join(s.dir, "bin.000001"), log, 0o600))
+	status, output := s.run("extract --list")
+	assert.Equal(t, 4, status)
+	assert.Contains(t, output, "5.5.62")
 }
