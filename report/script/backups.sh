@@ -111,11 +111,13 @@ kept_originals() {
 # find_original INODE PATH prints the present path of an original. After its start on Debian, MariaDB takes each
 # folder of its data directory for a database, and encodes the "+" and "-" in its name (measured with 11.8).
 find_original() {
-	in_renamed_folder=$(say "$2" | sed 's,/lost+found/,/lost@002bfound/,')
-	renamed=${2%/*}/$(say "${2##*/}" | sed 's/-/@002d/g')
-	for candidate in "$2" "$in_renamed_folder" "$renamed"; do
+	for candidate in "$2" "$(say "$2" | sed 's,/lost+found/,/lost@002bfound/,')"; do
 		if [ -e "$candidate" ] && [ "$(inode "$candidate")" = "$1" ]; then say "$candidate" && return; fi
 	done
+
+	# The server creates the new folder, so it has another inode. The random part of its name identifies it.
+	candidate=${2%/*}/$(say "${2##*/}" | sed 's/-/@002d/g')
+	case $2 in */before-recovery-??????-sst_in_progress) [ ! -d "$candidate" ] || say "$candidate" ;; esac
 }
 
 list_originals() {
