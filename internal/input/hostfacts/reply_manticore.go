@@ -93,8 +93,9 @@ func manticoreReply(values map[string]string) *nodestate.Reply {
 	reply := &nodestate.Reply{Values: values}
 	for name, value := range values {
 		cluster, isStatus := strings.CutSuffix(name, "_status")
+		isClusterState := slices.Contains([]string{"primary", "non-primary", "recovery-required"}, value)
 		switch {
-		case !isStatus, strings.HasSuffix(cluster, "_flow_control"): // a variable of the provider
+		case !isStatus, !isClusterState && values[cluster+"_node_state"] == "": // a variable of the provider, such as ist_receive_status
 			continue
 		case value == "primary" && values[cluster+"_node_state"] == "joining":
 			reply.State = nodestate.Receiving

@@ -18,7 +18,7 @@ import (
 
 func TestManticoreStateIsThatOfAllItsClusters(t *testing.T) {
 	for want, values := range map[nodestate.State]map[string]string{
-		nodestate.Serving:   {"cluster_a_status": "primary", "cluster_a_flow_control_status": "OFF"},
+		nodestate.Serving:   {"cluster_a_status": "primary", "cluster_a_flow_control_status": "OFF", "cluster_a_ist_receive_status": ""},
 		nodestate.NoQuorum:  {"cluster_a_status": "non-primary"},
 		nodestate.Receiving: {"cluster_a_status": "primary", "cluster_a_node_state": "joining"},
 		"":                  {"cluster_a_status": "primary", "cluster_b_status": "non-primary"},

@@ -120,6 +120,7 @@ func TestLaggingCaches(t *testing.T) {
 func TestStaleBinlog(t *testing.T) {
 	runTrials(t, func(tr *trial) {
 		tr.reinstall()
+		tr.insertOrders(3, tr.hosts...) // an SST from an empty table would leave the old documents in place
 		newest, behind := tr.divide(1)
 		tr.end(pick(tr.random, cleanStop, kill), behind[0])
 		tr.awaitSynced([]*host{behind[1], newest[0]})
