@@ -176,7 +176,13 @@ func dyingDonor(d *desk) {
 	require.NotZero(d, status)
 	d.asRoot("node2", "innochecksum /var/lib/mysql/shop/archive.ibd", 0)
 
-	d.machines, d.targets = d.machines[:2], "--ssh node1,node2"
-	d.plan("--lost node3")
-	d.must(0, "sh recover.sh --yes")
+	survivors := *d
+	survivors.machines, survivors.targets = d.machines[:2], "--ssh node1,node2"
+	survivors.plan("--lost node3")
+	survivors.must(0, "sh recover.sh --yes")
+
+	// An empty host takes its place, so all rows come from the second copy.
+	d.wake("node3")
+	d.everywhere("ip neighbour flush all")
+	d.asRoot("node3", "find /var/lib/mysql -mindepth 1 -delete && "+rejoin, 0)
 }
