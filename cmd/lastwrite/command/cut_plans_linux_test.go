@@ -158,7 +158,7 @@ mariadbd() { echo "Recovered position: $POSITION"; }
 `
 
 const filePrograms = "awk cat chmod cmp cp cut date find grep head ls mkdir mktemp mountpoint mv od paste readlink realpath rm rmdir sed " +
-	"sha256sum sort stat tail tr truncate wc"
+	"sha256sum sort stat tail tr truncate uniq wc"
 
 // cutHosts has a directory for each node that stands for the root of its host.
 type cutHosts struct {
