@@ -39,7 +39,10 @@ func (v vote) mayLag() bool { return v.Received && v.Member.mayHaveLostCacheEnd(
 
 // mayHaveLostCacheEnd reports whether the host may have lost power under its server. The cache is a mapped file that no commit syncs, so it
 // can then end long before the binlogs. Nodes that were idle together lose the same write sets (measured with 29.2.2).
-func (m *member) mayHaveLostCacheEnd() bool { return !m.clean() && !m.isUp() && m.Memory == nil }
+func (m *member) mayHaveLostCacheEnd() bool {
+	keptPower := m.Memory != nil || m.Host.hasNewerMemory()
+	return !m.clean() && !m.isUp() && !keptPower
+}
 
 // sum is the number of transactions in the member's replicated tables.
 func (m *member) sum() (sum int64, ok bool) {
