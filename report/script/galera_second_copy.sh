@@ -81,8 +81,13 @@ protect_ist_copy() {
 	[ "$1.$current" = "$ist_copy.$ist_copy_step" ] && is_in "$base" "$everyone" || return 0
 	if can_join_by_ist "$1" || has_joined "$1"; then return 0; fi
 
+	# A base that is down fails these queries too, and needs a new analysis.
+	require_assumptions "$everyone"
+	is_surveyed=no # the read can take hours
+
 	say "   $(called "$1") may get a full state transfer after all, and has the last other copy. Reading all tables of $(called "$base") first."
 	sums=$(ask_base "$read_tables_sql") && say "$sums" | eval "$read_tables_verdict" && return 0
+	require_assumptions "$everyone"
 	give_up "$(called "$1") was not started: not all tables of $(called "$base") were read. If one is damaged, run: lastwrite explain LWX023"
 }
 #[end]
