@@ -2,8 +2,11 @@ package analyze
 
 import (
 	"slices"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 // An OmittedBackup was provided, and is not among the analyzed nodes.
@@ -13,6 +16,10 @@ type OmittedBackup struct {
 	Position Position `json:"position"`             // its History is "" for a raft log
 	// IsRecent decides nothing. It is stored as true, so that an older release that reads the bundle keeps the condition too.
 	IsRecent bool `json:"is_recent"`
+
+	// Time is only shown. Unless IsTimeStated, it is taken from the name or the file of the backup.
+	Time         time.Time `json:"time,omitzero"`
+	IsTimeStated bool      `json:"is_time_stated,omitempty"`
 }
 
 // mayBeAheadOf is false only if the positions prove it. File times do not: a failed start or a copy renews them.
@@ -27,6 +34,21 @@ func (b OmittedBackup) mayBeAheadOf(n *Node) bool {
 	return b.Position.Index > n.Position.Index
 }
 
+// remedy gives the operator the times that are known. They prove nothing, because clocks and zones may differ.
+func (b OmittedBackup) remedy(base *Node) string {
+	backupTime := "the time that lastwrite verify shows for that backup"
+	if !b.Time.IsZero() {
+		backupTime = "the time of that backup (" + b.Time.UTC().Format(time.DateTime) + " UTC" + prose.If(!b.IsTimeStated, ", by its name or file") + ")"
+	}
+	text := "compare " + backupTime + " with the last write of " + base.Name
+
+	// After a failed start, Since is the time of that start.
+	if s := base.Status; s != nil && s.State == nodestate.Stopped && s.FailedStarts == 0 && s.Since != "" {
+		text += " (it stopped at " + s.Since + ", by its log)"
+	}
+	return text
+}
+
 // weighBackups qualifies the loss of each plan whose base is a backup, or may be older than an omitted backup.
 func (c *Cluster) weighBackups(omitted []OmittedBackup) {
 	for _, p := range c.plansAndFallbacks() {
@@ -38,7 +60,7 @@ func (c *Cluster) weighBackups(omitted []OmittedBackup) {
 			p.Basis = append(slices.Clip(p.Basis), LatestState.Of(base.Name).Unknown(base.BackupSet.Doubt()).InGeneral())
 		} else if at := slices.IndexFunc(omitted, func(b OmittedBackup) bool { return b.mayBeAheadOf(base) }); at >= 0 {
 			condition := "the backup " + omitted[at].Name + " has no newer data than " + base.Name
-			p.Basis = append(slices.Clip(p.Basis), LatestState.Of(base.Name).Assumed(condition).EndedBy("compare the time that lastwrite verify shows for that backup with the last write of "+base.Name))
+			p.Basis = append(slices.Clip(p.Basis), LatestState.Of(base.Name).Assumed(condition).EndedBy(omitted[at].remedy(base)))
 		}
 	}
 }
