@@ -22,7 +22,8 @@ func Patterns() []string { return slices.Clone(patterns) }
 // Is reports whether a slash-separated path is clutter, or is inside it.
 func Is(name string) bool {
 	for element := range strings.SplitSeq(name, "/") {
-		if isRenamedByServer(element) || isLinkedLostAndFound(element) || slices.ContainsFunc(patterns, func(pattern string) bool { return matches(pattern, element) }) {
+		isListed := slices.ContainsFunc(patterns, func(pattern string) bool { return matches(pattern, element) })
+		if isListed || isRenamedByServer(element) || isLinkedLostAndFound(element) {
 			return true
 		}
 	}

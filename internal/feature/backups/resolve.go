@@ -208,7 +208,8 @@ func (r *resolver) refuseBranches(c *candidate) *Refusal {
 		return nil
 	}
 
-	refusal := refuse(nil, "the logs of two servers continue %s with different transactions; pass only the logs of one, or name its last transaction", c.Backup.Name)
+	refusal := refuse(nil, "the logs of two servers continue %s with different transactions; pass only the logs of one, or name its last transaction",
+		c.Backup.Name)
 	for _, p := range lists.Where(branches, func(p *Point) bool { return p.Replay.Transactions > 0 }) {
 		l := p.Replay.Logs[0]
 		text := fmt.Sprintf("server_id %d in %s, up to %s", l.serverID, l.Directory(), Clock(p.Replay.Time))

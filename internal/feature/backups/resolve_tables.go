@@ -126,7 +126,8 @@ func (r *resolver) firstComplete(ctx context.Context, furthestFirst []*candidate
 	}
 	if first := furthestFirst[0]; chosen == nil {
 		text := r.describeLack(first, r.lackOf(ctx, first, furthestFirst))
-		return nil, refuse(furthestFirst, "no backup has all needed tables: %s%s", text, prose.If(r.Tables != nil, "; take each part by itself, with --table DATABASE.TABLE"))
+		remedy := prose.If(r.Tables != nil, "; take each part by itself, with --table DATABASE.TABLE")
+		return nil, refuse(furthestFirst, "no backup has all needed tables: %s%s", text, remedy)
 	}
 
 	for _, skipped := range furthestFirst[:slices.Index(furthestFirst, chosen)] {

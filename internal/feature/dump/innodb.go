@@ -99,7 +99,7 @@ func headerOf(c *tables.Catalog) Header {
 	case snapshot.Unrecovered != "":
 		h.Warnings = append(h.Warnings, "the pages were read as they are, so rows may be missing, repeated, outdated or uncommitted: "+snapshot.Unrecovered)
 	case c.IsUnverified:
-		h.Notes = append(h.Notes, "There is no redo log or undo log, so the pages were read as they are.",
+		h.Notes = append(h.Notes, "Without the system tablespace, no redo log or undo log can be applied, so the pages were read as they are.",
 			"The rows are exact only if the server had shut down cleanly or exported the table.")
 	case snapshot.AppliesRedo:
 		h.Notes = append(h.Notes, "The redo log was applied in memory.")

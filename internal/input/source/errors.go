@@ -109,7 +109,7 @@ func (e *NotArchiveError) Error() string {
 		return fmt.Sprintf("%s: the file is %s; %s", Printable(e.Path), what, e.Advice)
 	}
 	if what == "" {
-		what = "not a recognized archive or text file"
+		what = "not a recognized archive or backup"
 	}
 	return fmt.Sprintf("%s: the file is %s; pass a directory, or a .tar, .tar.gz, .tar.xz, .tar.zst or .zip of one", Printable(e.Path), what)
 }

@@ -77,10 +77,10 @@ func TestOpenRefusesWhatIsNoInput(t *testing.T) {
 
 func TestOpenRefusesFilesThatAreNoArchives(t *testing.T) {
 	for name, c := range map[string]struct{ data, text string }{
-		"grastate.dat": {"# GALERA saved state\n", "is not a recognized archive or text file"},
-		"short":        {"x", "is not a recognized archive or text file"},
-		"zeros":        {strings.Repeat("\x00", 8<<20), "is not a recognized archive or text file"},
-		"x.tar":        {strings.Repeat("no tar ", 1000), "is not a recognized archive or text file"},
+		"grastate.dat": {"# GALERA saved state\n", "is not a recognized archive or backup"},
+		"short":        {"x", "is not a recognized archive or backup"},
+		"zeros":        {strings.Repeat("\x00", 8<<20), "is not a recognized archive or backup"},
+		"x.tar":        {strings.Repeat("no tar ", 1000), "is not a recognized archive or backup"},
 		"x.7z":         {"7z\xbc\xaf\x27\x1c", "is a 7-Zip archive"},
 		"ticket.docx":  {"PK\x03\x04" + strings.Repeat("\x00", 26) + "[Content_Types].xml<?xml", "is an office document"},
 		"local.db":     {"SQLite format 3\x00...", "is a SQLite database"},
