@@ -2,6 +2,7 @@ package choice
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -36,8 +37,12 @@ func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Ch
 		HasBackups: len(f.Backups) > 0 || slices.ContainsFunc(list.Entries, isStream),
 	}
 	servers := f.Servers()
-	if newest := lists.First(f.NewestFirst(), func(b *backups.Backup) bool { return b.Kind == backups.Copy }); newest != nil && len(f.Logs)+len(servers) == 0 {
-		servers = append(servers, newest.Entry)
+	if copies := lists.Where(f.NewestFirst(), func(b *backups.Backup) bool { return b.Kind == backups.Copy }); len(copies) > 0 && len(f.Logs)+len(servers) == 0 {
+		chosen, err := c.resolveCopy(ctx, copies)
+		if err != nil {
+			return nil, err
+		}
+		servers = append(servers, chosen.Entry)
 		l.AreOfCopy = true
 	}
 	hasCache := slices.ContainsFunc(servers, func(e *inventory.Entry) bool { return backups.HasWriteSetCache(ctx, e) })
@@ -76,6 +81,34 @@ func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Ch
 		return c.finish(ctx)
 	}
 	return c.chooseNewest(ctx, func(chain []*backups.Backup) int { return chain[0].Argument })
+}
+
+// resolveCopy returns the copy of a data directory whose own logs are read. The runs of one job need no verification for that.
+func (c *chooser) resolveCopy(ctx context.Context, newestFirst []*backups.Backup) (*backups.Backup, error) {
+	if named := lists.First(newestFirst, c.isChosen); named != nil {
+		return named, nil
+	}
+
+	// Copies of Galera nodes are analyzed together, and --node selects among them.
+	ends := lists.Map(lists.Distinct(newestFirst, (*backups.Backup).RunPattern), func(job string) *backups.Backup {
+		return lists.First(newestFirst, func(b *backups.Backup) bool { return b.RunPattern() == job })
+	})
+	if len(ends) == 1 || len(backups.LogsOfServer(ctx, ends[0].Entry)) == 0 || backups.HasWriteSetCache(ctx, ends[0].Entry) {
+		return ends[0], nil
+	}
+
+	for _, b := range ends {
+		c.verifier.Verify(ctx, b)
+	}
+	c.folder.Group()
+	resolved := c.folder.Resolve(ctx, backups.Need{IgnoresLogs: true, Accepts: func(b *backups.Backup) bool { return slices.Contains(ends, b) }})
+	switch {
+	case resolved.Refusal != nil:
+		return nil, resolved.Refusal
+	case resolved.Point == nil:
+		return nil, fmt.Errorf("the paths have several copies of a data directory; pass one of %s", namesOf(ends))
+	}
+	return resolved.Point.Backup, nil
 }
 
 // chooseServer lets the analysis read a directory of MariaDB, whose foreign keys are in InnoDB's dictionary.
