@@ -8,13 +8,16 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/dump"
 	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
+	"github.com/lastwrite/lastwrite/internal/feature/replay"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
 )
 
 // isStaged reports whether the tables are built in a database of their own, and then renamed.
@@ -67,10 +70,10 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 	if warnings := source.Header.Warnings; len(warnings) > 0 {
 		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: %s\nto read what is there, leave out --until and --into", source.Header.Node, strings.Join(warnings, "\n"))}
 	}
-	replay := &backups.Replay{}
+	logs := &backups.Replay{}
 	backup := source.Backup()
 	if p := in.choice.Point; p != nil {
-		replay = &p.Replay
+		logs = &p.Replay
 		backup.Position = backups.Offset{Log: p.Backup.Position.File, Bytes: p.Backup.Position.Offset}
 		backup.IsComplete = backup.IsComplete && (!p.Backup.IsPhysical() || !p.Backup.Record.Partial)
 	}
@@ -78,7 +81,7 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 	progress.Start(0)
 	defer progress.Done()
 
-	plan, err := o.tracePlan(ctx, backup, replay, in.choice.Shortfall)
+	plan, err := o.tracePlan(ctx, backup, logs, in.choice.Shortfall)
 	if refusal, isRefusal := errors.AsType[*pointintime.Refusal](err); isRefusal && o.mistake != nil {
 		return nil, errors.New(prose.JoinFirst(refusal.Reasons, 3))
 	} else if isRefusal {
@@ -93,6 +96,9 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 	if p := cmp.Or(in.choice.Point, in.choice.Source); p != nil {
 		plan.Origin = p.Origin()
 	}
+	if o.Replace && !plan.Origin.IsKnown() {
+		plan.Origin = in.originOfDirectory(ctx)
+	}
 	if o.mistake != nil {
 		plan.Origin.Cluster = cmp.Or(plan.Origin.Cluster, o.mistake.Origin.Cluster)
 	}
@@ -102,16 +108,41 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 	return plan, nil
 }
 
-func (o *dumpOptions) tracePlan(ctx context.Context, backup *pointintime.Backup, replay *backups.Replay, shortfall string) (*pointintime.Plan, error) {
+// originOfDirectory identifies the cluster or the server whose data directory is dumped.
+func (in *dumpInput) originOfDirectory(ctx context.Context) replay.Origin {
+	if in.analysis == nil || in.choice.Dump != nil {
+		return replay.Origin{}
+	}
+
+	servers := lists.Where(in.choice.Servers, func(e *inventory.Entry) bool { return e.Argument == 0 })
+	if n := in.node; n != nil {
+		if s, ok := galera.SourcesOf(n); ok && !n.Standalone && !s.HistoryName().IsZero() {
+			return replay.Origin{Cluster: s.History.String(), IsMySQL: s.IsMySQL}
+		}
+		servers = lists.Where(in.choice.Servers, func(e *inventory.Entry) bool {
+			return e.In == in.analysis.inputs[n.Input] && (n.Dir == "." || strings.HasPrefix(e.DataDir()+"/", n.Dir+"/"))
+		})
+	}
+	if p := in.choice.Source; p != nil && p.Backup.Kind == backups.Copy {
+		servers = []*inventory.Entry{p.Backup.Entry}
+	}
+
+	if len(servers) != 1 {
+		return replay.Origin{}
+	}
+	return backups.OriginOfServer(ctx, servers[0])
+}
+
+func (o *dumpOptions) tracePlan(ctx context.Context, backup *pointintime.Backup, logs *backups.Replay, shortfall string) (*pointintime.Plan, error) {
 	if o.mistake == nil {
-		return pointintime.Trace(ctx, backup, replay, tables.NewSelection(o.Tables), shortfall)
+		return pointintime.Trace(ctx, backup, logs, tables.NewSelection(o.Tables), shortfall)
 	}
 
 	mistake := pointintime.Mistake{Starts: o.mistake.Starts}
 	if len(o.undone) > 0 {
 		mistake.Tables = tables.NewSelection(o.undone)
 	}
-	return pointintime.TraceUndo(ctx, backup, replay, mistake, shortfall)
+	return pointintime.TraceUndo(ctx, backup, logs, mistake, shortfall)
 }
 
 // leftOut says what the logs have for the tables after the point.

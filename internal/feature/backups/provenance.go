@@ -4,13 +4,20 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
+	"io/fs"
+	"path"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/replay"
+	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/parse/binlog"
+	"github.com/lastwrite/lastwrite/parse/wesql"
 )
 
 // Provenance returns the lines with which every command names its source.
@@ -93,6 +100,48 @@ func (p *Point) Origin() replay.Origin {
 		o.GTID = cmp.Or(o.GTID, b.Position.GTIDs)
 	}
 	return o
+}
+
+// OriginOfServer returns what a live server must have to be the one of a data directory, apart from a cluster UUID.
+func OriginOfServer(ctx context.Context, e *inventory.Entry) replay.Origin {
+	if uuid := serverUUID(ctx, e); uuid != "" {
+		return replay.Origin{IsMySQL: true, ServerUUID: uuid}
+	}
+
+	// A start on the copy adds a log that the live server lacks, so the mark is the last transaction.
+	// Relay logs have the positions of another server.
+	logs := lists.Where(LogsOfServer(ctx, e), func(l *Log) bool { return l.before != nil && !strings.Contains(l.series, "relay") })
+	slices.SortStableFunc(logs, func(a, b *Log) int { return cmp.Or(b.Created.Compare(a.Created), cmp.Compare(b.number, a.number)) })
+	for _, l := range logs {
+		var last transaction
+		_, _ = l.walkEvents(ctx, func(*binlog.Event) {}, func(x transaction) bool { // a transaction before any damage is a mark too
+			last = x
+			return true
+		})
+		if last.end > 0 {
+			return replay.Origin{ServerID: l.serverID, Log: l.Name, Start: last.start, End: last.end, GTID: last.gtidText()}
+		}
+	}
+	return replay.Origin{}
+}
+
+// serverUUID returns "" unless MySQL has written the directory. MariaDB keeps the auto.cnf of a directory that it has taken over.
+func serverUUID(ctx context.Context, e *inventory.Entry) string {
+	files, err := e.In.Files(ctx)
+	if err != nil {
+		return ""
+	}
+	if _, err := fs.Stat(files, path.Join(e.DataDir(), "aria_log_control")); err == nil {
+		return ""
+	}
+
+	file, err := files.Open(path.Join(e.DataDir(), "auto.cnf"))
+	if err != nil {
+		return ""
+	}
+	defer file.Close()
+	text, _ := io.ReadAll(io.LimitReader(file, wesql.MaxText)) // the summary says if no server is identified
+	return wesql.ParseAutoConf("auto.cnf", text).UUID
 }
 
 // ServerID returns that of the server that wrote the log.

@@ -29,8 +29,9 @@ type Tables struct {
 	// Shortfall says why Point is not the target, "" if it is.
 	Shortfall string
 
-	Source  *backups.Point // at the target, or else the backup itself; nil if the source is a node
-	IsNamed bool           // the user has asked for that very backup
+	Source  *backups.Point     // at the target, or else the backup itself; nil if the source is a node
+	IsNamed bool               // the user has asked for that very backup
+	Servers []*inventory.Entry // the data directories of MariaDB and MySQL that are no backups
 }
 
 // Choose is a Func.
@@ -51,6 +52,7 @@ func (t *Tables) Choose(ctx context.Context, list *inventory.List, r Request) (*
 		return isIntactChain(b)
 	})
 	f.Account(ctx)
+	t.Servers = f.Servers()
 
 	ofBase := func(chain []*backups.Backup) int { return chain[0].Argument }
 	ends := c.chainEnds(ofBase)

@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -242,4 +243,44 @@ func TestAbortedReplacementChangesNoRow(t *testing.T) {
 	}
 	assert.Equal(t, want, second.sql("SET wsrep_sync_wait = 15; SELECT COUNT(*) FROM shop.t WHERE price = 1 AND id > 1000"))
 	assert.Equal(t, first.sql("SET wsrep_sync_wait = 15; CHECKSUM TABLE shop.t"), second.sql("SET wsrep_sync_wait = 15; CHECKSUM TABLE shop.t"))
+}
+
+// TestRowsOfADirectoryReachOnlyItsCluster has a second cluster with the same rows, so only the check of the server can stop a load.
+func TestRowsOfADirectoryReachOnlyItsCluster(t *testing.T) {
+	t.Parallel()
+	const rows = "SELECT * FROM shop.t"
+	own, other := newServer(t, realserver.Options{}), newServer(t, realserver.Options{})
+	for _, s := range []*server{own, other} {
+		s.sql("CREATE TABLE shop.t (id INT PRIMARY KEY); INSERT INTO shop.t VALUES (1)")
+	}
+	kept := own.save("kept")
+	own.start()
+	own.sql("INSERT INTO shop.t VALUES (2)")
+	lost := own.save("lost")
+	own.start()
+
+	replacement, _ := run(t, 0, "dump", lost, "--table", "shop.t", "--replace")
+	out := t.TempDir()
+	require.NoError(t, os.WriteFile(out+"/replace.sql", []byte(replacement), 0o600))
+	for _, format := range []string{"sql", "script"} {
+		run(t, 0, "extract", "lost="+lost, "kept="+kept, "--node", "lost", "--not-in", "kept", "--format", format, "--out", filepath.Join(out, format))
+	}
+
+	for _, line := range []string{`"$@" <replace.sql`, `"$@" <sql/replay.sql`, `sh script/replay.sh "$@"`} {
+		load := func(s *server, options ...string) string {
+			s.sql("DELETE FROM shop.t WHERE id = 2")
+			cmd := exec.CommandContext(t.Context(), "sh", slices.Concat([]string{"-c", line, "sh"}, s.node.Client(), options)...)
+			cmd.Dir = out
+			screen, _ := cmd.CombinedOutput() // the rows decide
+			return string(screen)
+		}
+
+		assert.Contains(t, load(other), replay.AnyServer, line)
+		assert.Equal(t, "1\n", other.sql(rows+"; SHOW TABLES IN mysql LIKE 'lastwrite%'"), line)
+		load(other, "--force")
+		assert.Equal(t, "1\n", other.sql(rows), line)
+
+		screens := load(own) + load(other, "--init-command="+replay.AnyServer)
+		assert.Equal(t, "1\n2\n1\n2\n", own.sql(rows)+other.sql(rows), screens)
+	}
 }

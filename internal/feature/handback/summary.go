@@ -48,6 +48,7 @@ type Summary struct {
 	// Confirmation is the statement that must precede replay.sql, "" if all its old rows can be checked.
 	Confirmation string `json:"-"`
 
+	targetNote   string // about the check of the server
 	tables       map[string]*Table
 	sources      map[string]bool
 	since, until uint32
@@ -253,6 +254,9 @@ func (s *Summary) Paragraphs() (head, details []string) {
 	}
 	if s.ForkedAt > 0 && s.Replayable > 0 {
 		details = append(details, "No file shows what a transaction read. After the replay, check the rules that only the application enforces.")
+	}
+	if s.targetNote != "" {
+		details = append(details, s.targetNote)
 	}
 	return head, append(details, s.Notes...)
 }

@@ -101,7 +101,7 @@ func (u *undoer) noteSource(t *transaction) {
 
 	o := &s.InLogs.Origin
 	o.IsMySQL = !u.decoder.outputFormat().IsMariaDB()
-	if history := u.lost.node.History; !history.IsZero() && o.Cluster == "" {
+	if history := u.lost.node.HistoryName(); !history.IsZero() && o.Cluster == "" {
 		o.Cluster = history.String()
 		s.Source.Server = "cluster " + o.Cluster
 	}

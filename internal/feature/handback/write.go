@@ -122,6 +122,9 @@ func (x *Extraction) Write(ctx context.Context, dir string, f Format) (_ *Summar
 	if f != BinlogOnly && w.replayed.sql.NeedsConfirmation() {
 		w.summary.Confirmation = replay.ConfirmNoWrites
 	}
+	if f != BinlogOnly && w.summary.Replayable > 0 {
+		w.summary.targetNote = x.describeTarget()
+	}
 	w.summary.finish(x)
 	return w.summary, nil
 }
@@ -135,6 +138,7 @@ func (w *writer) newScript(name string, f Format, head []string, guard string) (
 			return nil, err
 		}
 		out.sql = replay.NewSQL(sql, events, head, guard)
+		out.sql.RequireOrigin(w.target())
 	}
 	if f == Script {
 		out.resumable = replay.NewResumable(out.sql, w.lost.node.History, w.first)
@@ -147,6 +151,24 @@ func (w *writer) newScript(name string, f Format, head []string, guard string) (
 		out.binlog = replay.NewBinlog(log, events)
 	}
 	return out, nil
+}
+
+// target returns the cluster that lacks the transactions. Only a kept node shows it: a plan keeps that node's UUID,
+// but a restored backup and a cluster under the zero UUID get a new one.
+func (x *Extraction) target() replay.Origin {
+	if x.kept == nil || x.kept.node.IsBackup || x.kept.node.IsUnnamed {
+		return replay.Origin{}
+	}
+	return replay.Origin{Cluster: x.kept.node.History.String(), IsMySQL: !x.decoder.outputFormat().IsMariaDB()}
+}
+
+func (x *Extraction) describeTarget() string {
+	target := x.target()
+	if !target.IsKnown() {
+		return "The replay does not check its server, because the files do not show which cluster UUID that will have."
+	}
+	return fmt.Sprintf("%s.sql runs only in the cluster %s. For a rehearsal, or if the recovery has changed that UUID, add --init-command='%s'.",
+		ReplayFiles, target.Cluster, replay.AnyServer)
 }
 
 // block withholds all further transactions.

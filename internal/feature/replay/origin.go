@@ -20,6 +20,8 @@ const (
 type Origin struct {
 	Cluster string // Galera's UUID
 	IsMySQL bool
+	// ServerUUID is that of a data directory of MySQL. It replaces the fields below.
+	ServerUUID string
 
 	ServerID uint32 // of the writer of Log
 	Log      string
@@ -29,7 +31,9 @@ type Origin struct {
 }
 
 // IsKnown reports whether anything can be checked.
-func (o Origin) IsKnown() bool { return o.Cluster != "" || o.Log != "" || o.IsMySQL && o.GTID != "" }
+func (o Origin) IsKnown() bool {
+	return o.Cluster != "" || o.ServerUUID != "" || o.Log != "" || o.IsMySQL && o.GTID != ""
+}
 
 // Describe returns the sentences about the check, for a summary.
 func (o Origin) Describe() string {
@@ -43,6 +47,8 @@ func (o Origin) mark() string {
 	switch {
 	case o.Cluster != "":
 		return "the cluster UUID " + o.Cluster
+	case o.ServerUUID != "":
+		return "the server UUID " + o.ServerUUID
 	case o.IsMySQL && o.GTID != "":
 		return "the GTIDs of the source"
 	}
@@ -67,8 +73,10 @@ func (o Origin) Checks() []string {
 		accept("TRUE", fmt.Sprintf("SELECT variable_value = %s FROM %s.global_status WHERE variable_name = 'wsrep_cluster_state_uuid'",
 			quoteText(o.Cluster), prose.Either(o.IsMySQL, "performance_schema", "information_schema")))
 	}
-	readsEvent := o.IsMySQL && o.GTID == "" && o.Cluster == ""
+	readsEvent := o.IsMySQL && o.GTID == "" && o.Cluster == "" && o.ServerUUID == ""
 	switch {
+	case o.ServerUUID != "": // a promoted replica has it among its GTIDs
+		accept("TRUE", "LOCATE("+quoteText(o.ServerUUID)+", CONCAT(@@server_uuid, ',', @@GLOBAL.gtid_executed)) > 0")
 	case readsEvent:
 		accept("@@log_bin", "TRUE"+prose.If(o.ServerID > 0, " AND @@server_id = %d", o.ServerID))
 	case o.IsMySQL && o.GTID != "":

@@ -35,6 +35,9 @@ progress() {
 		"Otherwise run it again:" "sh $here/replay.sh --retry CLIENT" "Replace CLIENT with the same client command as before."
 }
 
+# The lines before the first block check the server. A wrong one must not get the tables below.
+awk '/^-- [$][$] / { exit } { print }' "$here/replay.sql" | "$@" >/dev/null || fail "Nothing was replayed in this run. Remove the cause above, and run this again."
+
 setup="CREATE TABLE IF NOT EXISTS mysql.lastwrite_replay (id VARCHAR(64) NOT NULL PRIMARY KEY, seqno BIGINT NOT NULL, pending BIGINT NOT NULL) ENGINE = InnoDB;
 INSERT IGNORE INTO mysql.lastwrite_replay VALUES ('$id', $start, 0);"
 [ -z "$decision" ] || setup="$setup UPDATE mysql.lastwrite_replay SET $decision WHERE id = '$id';"

@@ -224,3 +224,38 @@ func (h pairHistory) checkTarget(s *plainServer) {
 		assert.Equal(t, [][]string{want, want}, [][]string{h.orders(h.spare), h.orders(s)})
 	}
 }
+
+// TestDirectoryTarget has two unrelated servers with the same ID and GTIDs, and nightly copies of their data directories.
+func TestDirectoryTarget(t *testing.T) {
+	if *replicaServer == "" {
+		t.Skip("a trial that runs only with -replicas: see docs/dev/trials-backups.md")
+	}
+
+	h, copies := pairHistory{pair: &pair{t: t}}, t.TempDir()
+	own, other := startPlainServer(t, *replicaServer), startPlainServer(t, *replicaServer)
+	for name, s := range map[string]*plainServer{"production": own, "staging": other} {
+		s.run(t, "CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY, note TEXT); INSERT INTO shop.orders VALUES (1, '"+name+"')")
+		s.stop(t)
+		for _, night := range []string{"2026-03-01", "2026-03-02"} {
+			require.NoError(t, os.CopyFS(filepath.Join(copies, name, night), os.DirFS(s.path("data"))))
+		}
+		s.start(t)
+	}
+	want, unchanged := h.orders(own), h.orders(other)
+	own.run(t, "DELETE FROM shop.orders")
+
+	_, sql, _ := cli.Run(t, "dump", filepath.Join(copies, "production", "2026-03-02"), "--table", "shop.orders", "--replace")
+	require.ErrorContains(t, h.load(other, sql), replay.AnyServer)
+	assert.Equal(t, unchanged, h.orders(other))
+
+	require.NoError(t, h.load(other, sql, "--init-command="+replay.AnyServer))
+	require.NoError(t, h.load(own, sql))
+	assert.Equal(t, [][]string{want, want}, [][]string{h.orders(own), h.orders(other)})
+
+	_, _, refusal := cli.Run(t, "extract", copies, "--list")
+	assert.Contains(t, refusal, "production/2026-03-02", "the logs of either server may be meant")
+	for _, name := range []string{"production/2026-03-02", "staging/2026-03-01"} {
+		_, list, _ := cli.Run(t, "extract", copies, "--list", "--node", name)
+		assert.Contains(t, string(list), name)
+	}
+}
