@@ -60,7 +60,7 @@ func (e *container) inServerImage(h *Host, code shell.Code) (setup, run shell.Co
 
 // onHostData calls as_server for a container, with the directory that the host sees.
 func onHostData(h *Host, container string, code shell.Code) shell.Code {
-	return shell.Via(Line("host_data=%s", h.Data), shell.Via("as_server "+container, inShell(code)))
+	return shell.Via(Line("host_data=%s", h.Data), shell.Via("as_server "+container, shell.InShell(code)))
 }
 
 // inServerImage: other containers share the volume.
@@ -78,5 +78,5 @@ func (onPacemaker) inServerImage(h *Host, code shell.Code) (setup, run shell.Cod
 	image := shell.Pipe(shell.Cmd("podman images --format '{{.Repository}}:{{.Tag}}'"), shell.Cmd("grep -m 1 mariadb:pcmklatest"))
 	container := shell.Cmd("podman run --rm -u 0 --network host --security-opt label=disable", Line("-v %s", h.Data+":"+imageDataDir),
 		"-v /"+tripleOSettings+`/etc/my.cnf.d:/etc/my.cnf.d:ro`, `--entrypoint env "$image"`)
-	return shell.Capture("image", image), shell.Via(container.Line(), inShell(code.With("--loose-skip-ssl")))
+	return shell.Capture("image", image), shell.Via(container.Line(), shell.InShell(code.With("--loose-skip-ssl")))
 }

@@ -343,7 +343,7 @@ func (e *container) engine() string { return e.program }
 // afterStop lets a command that runs in a volume fail while the server runs. Only the operator's shell can tell that.
 func (c command) afterStop(h *Host) command {
 	g := h.stoppedGuard(needsStop)
-	test := shell.Or(g.code, shell.Cmd(Line("! echo %s", "STOP: the server is running, or its state is unknown: check that its stop was done")))
+	test := shell.Or(g.code, shell.Say("! echo", "STOP: the server is running, or its state is unknown: check that its stop was done"))
 	c.code = shell.And(test, c.code)
 	if c.block != nil && c.block.Within != "" {
 		c.block.Within = test.Block() + " &&\n" + c.block.Within

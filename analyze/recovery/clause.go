@@ -3,7 +3,6 @@ package recovery
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/shell"
@@ -38,7 +37,13 @@ func firstMessage(all []clause) string {
 
 // untilFailure runs clauses until one fails, and prints its message. hasState says that they change the directory or a variable.
 func untilFailure(all []clause, hasState bool) shell.Code {
-	codeOf := func(c clause) shell.Code { return c.code }
+	// Equal messages share a statement, so even the structure of the code depends on their words.
+	return withMessages(all, hasState).SilentAs(shell.And(lists.Map(all, codeOf)...))
+}
+
+func codeOf(c clause) shell.Code { return c.code }
+
+func withMessages(all []clause, hasState bool) shell.Code {
 	if hasOneMessage(all) {
 		code := shell.And(lists.Map(all, codeOf)...)
 		if hasState {
@@ -67,11 +72,11 @@ func untilFailure(all []clause, hasState bool) shell.Code {
 func (c clause) die() shell.Code {
 	switch {
 	case cmp.Or(c.message, analyzeAgain) != analyzeAgain:
-		return printing("die", c.message)
+		return shell.Say("die", c.message)
 	case c.isTest:
 		return shell.Cmd("die")
 	}
-	return printing("die", "this step failed: "+analyzeAgain)
+	return shell.Say("die", "this step failed: "+analyzeAgain)
 }
 
 // orStop prints a message, if there is one, when code fails: tests print nothing themselves.
@@ -83,13 +88,6 @@ func orStop(code shell.Code, message string) shell.Code {
 }
 
 // fail prints a message, and fails.
-func fail(message string) shell.Code { return shell.Seq(printing("echo", message), shell.Cmd("false")) }
-
-// printing passes a message to a command. A long message is one word for each sentence.
-func printing(program, message string) shell.Code {
-	if line := program + " " + Quote(message); len(line) <= shell.Width {
-		return shell.Cmd(line)
-	}
-	sentences := lists.Map(strings.SplitAfter(message, ". "), func(s string) string { return Quote(strings.TrimSpace(s)) })
-	return shell.Cmd(program + " " + sentences[0]).With(sentences[1:]...)
+func fail(message string) shell.Code {
+	return shell.Seq(shell.Say("echo", message), shell.Cmd("false"))
 }

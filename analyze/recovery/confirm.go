@@ -107,7 +107,7 @@ func awaitMembers(status shell.Code, members int) shell.Code {
 	hasAll := shell.Cmd(Line(`[ "$(echo "$s" | awk '/_size/ { print $2 }')" -ge %d ] 2>/dev/null`, members))
 	attempt := shell.Seq(shell.And(status.Between("s=$(", " 2>&1)"), hasAll, shell.Cmd("break")), shell.Cmd("sleep 2"))
 	return shell.Seq(shell.Loop(shell.Cmd("for i in $(seq 150)"), attempt), shell.Cmd(`echo "$s"`),
-		shell.Cmd(`[ $i != 150 ] || ! echo 'timed out after 5 minutes: check the logs of the missing nodes'`))
+		shell.Say("[ $i != 150 ] || ! echo", "timed out after 5 minutes: check the logs of the missing nodes"))
 }
 
 // startedSites returns the sites that have a start command, how many servers start in

@@ -30,7 +30,7 @@ func (h *Host) statement(option, text string) shell.Code {
 	}
 
 	query := " " + option + ` "$0"`
-	return inShell(shell.Seq(
+	return shell.InShell(shell.Seq(
 		shell.Cmd(prose.If(h.Remote(), "MYSQL_PWD=$(cat)")),
 		shell.Cmd(`files="$MARIADB_ROOT_PASSWORD_FILE $MYSQL_ROOT_PASSWORD_FILE"`),
 		shell.Cmd(`p=${MARIADB_ROOT_PASSWORD-${MYSQL_ROOT_PASSWORD-$(cat $files /dev/null)}}`),

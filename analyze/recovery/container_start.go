@@ -16,7 +16,7 @@ import (
 const HealthCheckFile = ".my-healthcheck.cnf"
 
 // keepHealthCheck copies that file into "$new", if the directory that it replaces has one. old is a word of a shell.
-func (s *step) keepHealthCheck(old string) shell.Code {
+func (s *composer) keepHealthCheck(old string) shell.Code {
 	isData := path.Clean(s.Path) == path.Clean(s.Host.Data)
 	if !isData || !s.Host.Bare() || s.Host.product != "mariadb" || slices.Contains(s.keys(), HealthCheckFile) {
 		return shell.Code{}

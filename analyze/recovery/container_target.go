@@ -162,7 +162,7 @@ func describeOld(service string) shell.Code {
 func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOption, rewrite []string) Action {
 	c := h.Start.Compose
 	compose, files := h.compose()
-	require := func(test shell.Code, message string) shell.Code { return shell.Or(test, printing("refuse", message)) }
+	require := func(test shell.Code, message string) shell.Code { return shell.Or(test, shell.Say("refuse", message)) }
 
 	// The digest outlasts a failed attempt, so that the next one compares with the original container too.
 	record := ".lastwrite-" + notInNames.ReplaceAllString(c.Service, "-")

@@ -14,7 +14,7 @@ import (
 
 // resolved sets $d to the directory at a path, behind any symbolic link, and returns that word.
 // It also works while the link dangles.
-func (s *step) resolved(p string) string {
+func (s *composer) resolved(p string) string {
 	s.set("d", shell.Cmd(Line("readlink -f %s", path.Clean(p))))
 	return `"$d"`
 }
@@ -23,7 +23,7 @@ func (s *step) resolved(p string) string {
 func (a instruction) keepsName() bool { return (a.isRecreated || a.isReadLater) && !a.isMountPoint() }
 
 // moveAside sets a file or a directory aside. Of a mount point the content is moved instead.
-func (s *step) moveAside() {
+func (s *composer) moveAside() {
 	file := s.at(s.Path)
 	hasStagedCopy := s.Replacement != nil
 	if s.From != "" && s.isPasted && s.Host.seesFiles() && !s.awaitsCopy { // otherwise see needsReplacement
@@ -54,14 +54,14 @@ func (s *step) moveAside() {
 }
 
 // requireFreeName stops a pasted block if the name without a time is taken: nothing else tells a replacement from its original.
-func (s *step) requireFreeName(file string) {
+func (s *composer) requireFreeName(file string) {
 	if s.isPasted {
 		s.require(shell.Cmd("[ ! -e "+file+Aside+" ]"), "this step is done already. If *"+Aside+" is from an earlier recovery, rename it")
 	}
 }
 
 // renamedAside gives a file the name without a time, after requireFreeName.
-func (s *step) renamedAside(file string) shell.Code {
+func (s *composer) renamedAside(file string) shell.Code {
 	if s.isPasted {
 		return shell.Cmd("mv -T "+file, file+Aside)
 	}
@@ -100,7 +100,7 @@ func (h *Host) emptiedForSST(root string) shell.Code {
 		h.emptied(root, false),
 		deletableBySST(spared),
 		shell.AndFilled(shell.Cmd("links="+root+`/"${old##*.}-sst_in_progress"`), shell.Cmd("cp -al "+spared, `"$links"`)),
-		shell.Cmd("echo 'Old data (ls -A). An SST by mariabackup spares this name.'", `> "$links/README"`))
+		shell.Say("echo", "Old data (ls -A). An SST by mariabackup spares this name.").With(`> "$links/README"`))
 }
 
 // deletableBySST gives the directories that find selects to $owner: an SST fails on one that it cannot delete.
@@ -117,7 +117,7 @@ func (h *Host) findOriginals() string {
 // renew sets a directory aside and leaves an empty one, on the same disk.
 // A mount point cannot be renamed: its content moves to where a state transfer spares it. Without
 // such a place, only the file Also does, so that the transfer replaces the rest.
-func (s *step) renew() {
+func (s *composer) renew() {
 	if s.isMountPoint() {
 		s.do(s.Host.emptiedForSST(s.at(s.Path)))
 		return
@@ -130,14 +130,14 @@ func (s *step) renew() {
 		s.do(rename)
 		return
 	case s.Host.Spared == "":
-		warning := shell.Cmd("echo 'This is a mount point: the SST will replace its files.'", "'Take a snapshot before the start.'")
+		warning := shell.Say("echo", "This is a mount point: the SST will replace its files. Take a snapshot before the start.")
 		inPlace = shell.Seq(warning, shell.Or(s.test(IsMissing(s.Also)), setAside(s.at(s.Also))))
 	}
 	s.do(shell.If(shell.Cmd("mountpoint -q "+dir), inPlace, rename))
 }
 
 // putBack copies a file from what was set aside of its directory.
-func (s *step) putBack() {
+func (s *composer) putBack() {
 	h, dir, name := s.Host, path.Dir(s.Path), path.Base(s.Path)
 	if h.Mounted() && dir == h.Mount {
 		s.do(shell.Cmd(h.findOriginals(), Line("-name %s -exec cp -a -t %s {} +", name, dir)))
@@ -147,7 +147,7 @@ func (s *step) putBack() {
 }
 
 // carryOver copies the files named in Lines from the former content of a directory that renew has emptied.
-func (s *step) carryOver() {
+func (s *composer) carryOver() {
 	dir := s.resolved(s.Path)
 	original := shell.Cmd("old=" + dir + Aside)
 	if spared := s.Host.Spared; spared != "" {

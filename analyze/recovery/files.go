@@ -20,14 +20,14 @@ func onFiles(a instruction) []command {
 	if !a.changes() || a.Op == Empty && a.isMountPoint() { // that is empty once its content was set aside
 		return nil
 	}
-	return []command{worded(a, (*step).changeFiles)}
+	return []command{worded(a, (*composer).changeFiles)}
 }
 
 // isMountPoint reports whether Path is known to be the root of a volume.
 func (a Action) isMountPoint() bool { return a.Host.Mounted() && path.Clean(a.Path) == a.Host.Mount }
 
 // changeFiles adds the operation itself. It uses only options that BusyBox has too.
-func (s *step) changeFiles() {
+func (s *composer) changeFiles() {
 	p := path.Clean(s.Path)
 	file := s.at(p)
 	switch s.Op {
@@ -96,7 +96,7 @@ func (s *step) changeFiles() {
 }
 
 // sedScripts quotes commands of sed. People get one on each line.
-func (s *step) sedScripts(commands []string) []string {
+func (s *composer) sedScripts(commands []string) []string {
 	if s.isPasted {
 		return lists.Map(commands, Quote)
 	}
@@ -104,7 +104,7 @@ func (s *step) sedScripts(commands []string) []string {
 }
 
 // edit backs up the files, and changes them with quoted scripts of sed.
-func (s *step) edit(options string, scripts []string) {
+func (s *composer) edit(options string, scripts []string) {
 	s.backups = lists.Map(s.changedFiles(), s.at)
 	s.do(sedInPlace(options, scripts, s.backups...))
 }
@@ -117,7 +117,7 @@ func sedInPlace(options string, scripts []string, files ...string) shell.Code {
 }
 
 // editLists replaces lists of a JSON file. People get a long list in a variable, with one element on each line.
-func (s *step) editLists() {
+func (s *composer) editLists() {
 	if !s.isPasted {
 		s.edit("", s.sedScripts(analyze.Gather(s.Lists, List.edits)))
 		return

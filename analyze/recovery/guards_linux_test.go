@@ -190,8 +190,8 @@ func TestEveryGuardIsInTheTable(t *testing.T) {
 
 // withoutRow has the functions that look like guards, by the reason why no program can make them pass wrongly.
 var withoutRow = map[string]string{
-	"it is a means to write guards": `clause:untilFailure clause:orStop clause:fail guard:guarded pending:negated restore_check:demand
-		step:worded step:doOrStop step:require`,
+	"it is a means to write guards": `clause:withMessages clause:orStop clause:fail guard:guarded pending:negated restore_check:demand
+		composer:worded composer:doOrStop composer:require`,
 
 	"it places guards that have rows": `assumptions:afterStop container:start container:probe container_start:TestPodsJoin kolla:probe kolla:lines
 		container_target:changeComposeFiles container_target:requireComposeFiles kubernetes:newVolume kubernetes:probe restore_check:checkHost
@@ -210,7 +210,7 @@ var withoutRow = map[string]string{
 	"it explains early why a later command would fail or wait": `galera_fallback.sh:require_saved_view galera_hosts.sh:require_donor
 		hosts.sh:require_access pacemaker.sh:require_manager systemd.sh:require_unmasked systemd.sh:check_units work:joins work:leaveLoopIfExited`,
 
-	"it only skips a repetition, behind the guards of its step": "pending:pending step:unlessDone",
+	"it only skips a repetition, behind the guards of its step": "pending:pending composer:unlessDone",
 
 	"it is no guard": "check_split_brain:differentHistories cluster_succession:founding directory:emptied restore_xtrabackup:findKeyring work:lines",
 }

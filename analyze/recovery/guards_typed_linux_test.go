@@ -24,7 +24,9 @@ const (
 	transferAnswer = `echo State Recv-Q; either '' 'ESTAB users:(rsync,pid=7)'`
 )
 
-func testOf(guards ...Guard) string { return shell.And(lists.Map(guards, (&step{}).test)...).Block() }
+func testOf(guards ...Guard) string {
+	return shell.And(lists.Map(guards, (&composer{}).test)...).Block()
+}
 
 func unless(refusals ...refusal) string { return guarded(shell.Cmd("true"), refusals...).Block() }
 

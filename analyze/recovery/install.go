@@ -49,7 +49,7 @@ func anyName(names []string) (parts []string) {
 	return parts
 }
 
-func (s *step) withFileMode(word string) shell.Code {
+func (s *composer) withFileMode(word string) shell.Code {
 	return shell.Cmd(Line("chmod %o ", s.Host.fileMode()) + word)
 }
 
@@ -63,7 +63,7 @@ func ownedLike(model, options, file string) shell.Code {
 
 // owned gives Path, which the shell knows as word, to the user of the server. In a volume only numbers are
 // known: those of the directory that was there, or of the one around it.
-func (s *step) owned(word string) shell.Code {
+func (s *composer) owned(word string) shell.Code {
 	h, p := s.Host, path.Clean(s.Path)
 	like := func(file string) shell.Code { return ownedLike(file, "-R ", word) }
 	switch {

@@ -12,21 +12,21 @@ import (
 
 // pending returns a test that holds before the step and fails after it, so that a second paste changes
 // nothing. It is one of the guards where the step falsifies that. It is empty if there is no such test.
-func (s *step) pending() shell.Code {
+func (s *composer) pending() shell.Code {
 	if i := slices.IndexFunc(s.Guards, s.falsifies); i >= 0 {
 		return s.guards[i]
 	}
 	file := s.at(s.Path)
 	switch s.Op {
 	case SetAside, Rename:
-		if s.keepsName() && len(s.guards) > len(s.Guards) { // see step.moveAside
+		if s.keepsName() && len(s.guards) > len(s.Guards) { // see composer.moveAside
 			return s.guards[len(s.guards)-1]
 		}
 		if !s.isRewritten && s.List == "" && !s.isMountPoint() {
 			return s.test(Exists(""))
 		}
 	case PlaceTree:
-		if s.phase == switchToStaged && !s.isMountPoint() && len(s.guards) > len(s.Guards) { // see step.requireFreeName
+		if s.phase == switchToStaged && !s.isMountPoint() && len(s.guards) > len(s.Guards) { // see composer.requireFreeName
 			return s.guards[len(s.guards)-1]
 		}
 	case Place:
@@ -57,7 +57,7 @@ func (s *step) pending() shell.Code {
 	return shell.Code{}
 }
 
-func (s *step) pendingEdit() shell.Code {
+func (s *composer) pendingEdit() shell.Code {
 	if slices.ContainsFunc(s.Guards, func(g Guard) bool { return g.isLoose }) {
 		return shell.Code{}
 	}

@@ -32,7 +32,7 @@ func (h *Host) afterBootRefusal(op Op, lines []command) []command {
 	wait := shell.Loop(shell.Cmd("for i in $(seq 20)"), shell.Seq(
 		shell.Cmd("systemctl cat "+unit+" 2>&1 | grep -q '^Exec.*check-grastate' || break"),
 		shell.Cmd("mysql-systemd check-grastate && break"),
-		shell.Cmd("echo 'Waiting until the host has been up for five minutes.'"),
+		shell.Say("echo", "Waiting until the host has been up for five minutes."),
 		shell.Cmd("sleep 15")))
 	start := allOf(lines)
 	if op == Bootstrap {

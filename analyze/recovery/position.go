@@ -129,7 +129,7 @@ const (
 )
 
 // recoverPosition runs the server, tests its position, and only then changes grastate.dat.
-func (s *step) recoverPosition() {
+func (s *composer) recoverPosition() {
 	r := s.Position
 	server := s.Host.serverRecovery(r.Options)
 	if e, ok := s.Host.environment().(imageRunner); ok && s.Host.seesFiles() {
@@ -170,7 +170,7 @@ func (s *step) recoverPosition() {
 }
 
 // hasRecoveredState holds if grastate.dat has all that the step would write.
-func (s *step) hasRecoveredState() shell.Code {
+func (s *composer) hasRecoveredState() shell.Code {
 	tests := lists.Map(hasLines(s.Path, s.Lines), s.test)
 	if s.Position.Records {
 		tests = append(tests, shell.Cmd(`grep -qx "seqno: *$s"`, s.at(s.Path)))

@@ -86,7 +86,7 @@ func (h *Host) asServer(code shell.Code) shell.Code {
 	options := shell.Pipe(shell.Cmd(h.inspect("{{json .Args}}")), findStorageOptions())
 	inside := shell.And(shell.Cmd("DATA="+imageDataDir+` && chown mysql "$DATA"`), code)
 	return shell.And(h.defineInImage(" --env-file /dev/stdin"), shell.Capture("options", options),
-		shell.Pipe(shell.Cmd(h.inspect("{{range .Config.Env}}{{println .}}{{end}}")), inShell(inside).Between("in_image ", "").With("- $options")))
+		shell.Pipe(shell.Cmd(h.inspect("{{range .Config.Env}}{{println .}}{{end}}")), shell.InShell(inside).Between("in_image ", "").With("- $options")))
 }
 
 // serverArguments is the end of a command line of the server's program within asServer.

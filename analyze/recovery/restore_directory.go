@@ -19,7 +19,7 @@ func (r *restoreRun) requireDataDirectory(h restoreHost) []Guard {
 	}
 
 	first := shell.Or(ofUnit, shell.Cmd("option datadir"), shell.Cmd(`echo "$served" | grep .`), builtIn, commandf("echo %s", h.usualData))
-	isServed := shell.Or(shell.Cmd(`[ -z "$served" ]`), shell.Cmd(`[ "$DATA" -ef "$served" ]`), shell.Cmd(`! echo "$served is not $DATA"`))
+	isServed := shell.Or(shell.Cmd(`[ -z "$served" ]`), shell.Cmd(`[ "$DATA" -ef "$served" ]`), shell.SayWords("! echo", `"$served is not $DATA"`))
 	return []Guard{
 		h.requireServedDirectory(),
 		demand("the running server uses another directory than its options name. Correct datadir, or stop the server if the move is intended",

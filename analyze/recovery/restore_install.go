@@ -57,7 +57,7 @@ func (r *restoreRun) editing(a Action, h restoreHost, heading string) Action {
 }
 
 // requireStopped fails while a server runs.
-func (h restoreHost) requireStopped() shell.Code { return (&step{}).test(h.stoppedGuard("")) }
+func (h restoreHost) requireStopped() shell.Code { return (&composer{}).test(h.stoppedGuard("")) }
 
 // clearOutside completes the emptying. Old binary logs go too: they have the old GTID state.
 func (r *restoreRun) clearOutside(h restoreHost) Action {

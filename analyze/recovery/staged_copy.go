@@ -113,7 +113,7 @@ func (a instruction) fillsNewDirectory() bool {
 }
 
 // clone copies the directory of another host. On a new host there is no data that it could replace.
-func (s *step) clone() {
+func (s *composer) clone() {
 	source := Line("-- %s", cmp.Or(s.Source.Address, s.Source.Node)+":"+path.Clean(s.sourcePath)+"/")
 	rsync := func(to string) shell.Code { return shell.Cmd("rsync -as"+excluded(s.Lines), source, to+"/") }
 	if s.fillsNewDirectory() {
@@ -124,7 +124,7 @@ func (s *step) clone() {
 }
 
 // placeTree installs a repaired directory. fill writes its files into "$new".
-func (s *step) placeTree(fill func() shell.Code) {
+func (s *composer) placeTree(fill func() shell.Code) {
 	if s.isMountPoint() {
 		s.fillMountPoint(fill)
 		return
@@ -151,7 +151,7 @@ func (s *step) placeTree(fill func() shell.Code) {
 }
 
 // fillMountPoint stages the copy inside the mount point, and moves its content up once the old one is set aside.
-func (s *step) fillMountPoint(fill func() shell.Code) {
+func (s *composer) fillMountPoint(fill func() shell.Code) {
 	root := s.at(s.Path)
 	copied := root + "/" + staged
 	if s.phase != installStaged {
@@ -165,7 +165,7 @@ func (s *step) fillMountPoint(fill func() shell.Code) {
 }
 
 // copyTo makes a directory that appears complete or not at all. Until then its name begins with prefix.
-func (s *step) copyTo(prefix, target string, fill shell.Code) shell.Code {
+func (s *composer) copyTo(prefix, target string, fill shell.Code) shell.Code {
 	old := prose.Either(s.isMountPoint(), s.at(s.Path), prefix)
 	steps := []shell.Code{fill, s.keepHealthCheck(old)}
 	steps = append(steps, lists.Map(s.keys(), func(name string) shell.Code { return shell.Cmd("cp -a "+old+"/"+Quote(name), `"$new"`) })...)
@@ -179,7 +179,7 @@ func (s *step) copyTo(prefix, target string, fill shell.Code) shell.Code {
 
 // ownedAsReplacement gives "$new" to the user of the server. In a volume only numbers are known: those of the
 // directory that it replaces, or of the one around it.
-func (s *step) ownedAsReplacement(old string) shell.Code {
+func (s *composer) ownedAsReplacement(old string) shell.Code {
 	if owner := s.Host.Service.Owner; owner != "" && !s.Host.environment().numbered() {
 		return shell.Cmd(Line(`chown -R %s "$new"`, owner))
 	}
@@ -193,6 +193,6 @@ func (s *step) ownedAsReplacement(old string) shell.Code {
 }
 
 // requireStaged keeps a directory from being set aside without its replacement.
-func (s *step) requireStaged(copied string) {
+func (s *composer) requireStaged(copied string) {
 	s.require(shell.Cmd("[ -e "+copied+" ]"), needsCopy)
 }

@@ -81,7 +81,7 @@ func (a instruction) movesOriginal() bool {
 }
 
 // placeFile installs a repaired file. fill writes its content to a word of the shell.
-func (s *step) placeFile(fill func(to string) shell.Code) {
+func (s *composer) placeFile(fill func(to string) shell.Code) {
 	file, copied := s.at(s.Path), s.at(s.stagedPath())
 	if s.phase == switchToStaged || s.phase == installStaged {
 		s.requireStaged(copied)

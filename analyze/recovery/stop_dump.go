@@ -60,6 +60,6 @@ func (h *Host) afterSavingDump(a Action, stop shell.Code) shell.Code {
 	if a.Op == Disable && a.Later {
 		return shell.Seq(h.saveDump(), stop)
 	}
-	refuse := shell.Cmd("! echo 'STOP: db.bin was not copied. Check the path, the free space, and that you are root'")
+	refuse := shell.SayWords("! echo", "'STOP: db.bin was not copied. Check the path, the free space, and that you are root'")
 	return shell.And(shell.Or(h.saveDump(), refuse), stop)
 }

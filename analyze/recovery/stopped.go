@@ -14,7 +14,7 @@ func (h *Host) stoppedGuard(refusal string) Guard {
 	g := Guard{about: aboutServer, refusal: refusal}
 	switch {
 	case h.HasUnit() && h.Service.StopBootstrap != "": // no unit shows a server that the init script has bootstrapped
-		g.code = shell.And(h.isStopped(), (&step{}).test(h.unusedGuard()))
+		g.code = shell.And(h.isStopped(), (&composer{}).test(h.unusedGuard()))
 	case !h.isStopped().IsEmpty():
 		g.code = h.isStopped()
 	case h.users() != "": // another engine, such as a rootless one, would list no container either

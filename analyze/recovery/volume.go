@@ -31,16 +31,11 @@ func (s *session) inVolume(helper shell.Code, volume string) string {
 	return Line("in_volume %s", volume)
 }
 
-// inShell is a command that runs code in a shell of its own.
-func inShell(code shell.Code) shell.Code {
-	return shell.Layouts(Line("sh -c %s", code.Line()), Line("sh -c %s", shell.Hang(shell.Hang(code.Block()))))
-}
-
 // within runs a command in a volume. input, which may be empty, runs in the operator's shell and feeds it.
 func (c command) within(volume string, input shell.Code) command {
-	c.code = shell.Pipe(input, shell.Via(volume, inShell(c.code)))
+	c.code = shell.Pipe(input, shell.Via(volume, shell.InShell(c.code)))
 	if !c.shown.IsEmpty() {
-		c.shown = shell.Pipe(input, shell.Via(volume, inShell(c.shown)))
+		c.shown = shell.Pipe(input, shell.Via(volume, shell.InShell(c.shown)))
 	}
 	if c.block != nil {
 		c.block.Within = prose.If(!input.IsEmpty(), "%s |\n", input.Block()) + volume
@@ -55,19 +50,19 @@ func inVolume(a instruction, volume string) []command {
 	}
 	from := path.Join("OUT", a.From)
 	if a.Op == PlaceTree {
-		return []command{worded(a, (*step).unpackTree).within(volume, shell.Cmd(Line("tar -C %s -cf - .", from)))}
+		return []command{worded(a, (*composer).unpackTree).within(volume, shell.Cmd(Line("tar -C %s -cf - .", from)))}
 	}
 	pack := Line("tar -C %s -cf - ./%s", path.Dir(from), path.Base(from))
-	return []command{worded(a, (*step).unpack).within(volume, shell.Cmd(pack))}
+	return []command{worded(a, (*composer).unpack).within(volume, shell.Cmd(pack))}
 }
 
 // unpackTree installs the directory on standard input.
-func (s *step) unpackTree() {
+func (s *composer) unpackTree() {
 	s.placeTree(func() shell.Code { return shell.Cmd(`tar -C "$new" -xpf -`) })
 }
 
 // unpack installs the file on standard input.
-func (s *step) unpack() {
+func (s *composer) unpack() {
 	s.do(shell.Cmd("mkdir -p " + s.at(path.Dir(s.Path))))
 	s.placeFile(func(to string) shell.Code { return shell.Cmd(Line("tar -xOf - ./%s", path.Base(s.From)), "> "+to) })
 }
@@ -79,7 +74,7 @@ func piped(a instruction, from, to string) shell.Code {
 	data := Quote(path.Clean(a.Host.Data))
 	receive := shell.And(shell.Cmd("mkdir -p "+data), shell.Cmd("tar -C "+data+" -xpf -"))
 	if a.fillsNewDirectory() {
-		receive = worded(a, (*step).unpackTree).code
+		receive = worded(a, (*composer).unpackTree).code
 	}
-	return shell.Pipe(shell.Cmd("echo"), shell.Via(from, inShell(shell.And(shell.Cmd("read go"), pack))), shell.Via(to, inShell(receive)))
+	return shell.Pipe(shell.Cmd("echo"), shell.Via(from, shell.InShell(shell.And(shell.Cmd("read go"), pack))), shell.Via(to, shell.InShell(receive)))
 }

@@ -286,7 +286,7 @@ func (h *Host) joins(a Said, s *session) shell.Code {
 
 // leaveLoopIfExited ends the wait for a server that no longer runs. It is empty for a pod, which may not exist yet.
 func (h *Host) leaveLoopIfExited() shell.Code {
-	leave := shell.Cmd("{ s='STOP: the server has exited: read its log'; break; }")
+	leave := shell.Cmd("{ s='STOP: the server has exited: read its log'; break; }").SilentAs(shell.Cmd("break"))
 	switch {
 	case h.HasUnit():
 		return shell.Or(shell.Cmd(Line("systemctl is-active -q %s", h.Service.Unit)), leave)

@@ -1,10 +1,13 @@
 // Package shell composes POSIX shell code that has two layouts: one line for programs, and
-// one action on each line for people. It quotes nothing: its texts come from recovery.Line.
+// one action on each line for people. Its callers pass every value through Quote.
 package shell
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
 // Width is the length up to which a command stays on one line. With its indentation and
@@ -16,8 +19,13 @@ const FindServers = "PATH=$PATH:/usr/sbin:/usr/libexec"
 
 // Code is a command, or a list of commands. The zero Code is empty, and lists skip it.
 type Code struct {
-	line, block string
-	isLoose     bool // it has a ; or || at its top level, so it needs braces after &&
+	text
+
+	// Both are empty where they equal text.
+	named  text // with the calls of functions instead of their bodies
+	silent text // without messages
+
+	functions definitions // that named calls
 }
 
 // Line returns the code on one line.
@@ -53,132 +61,84 @@ func Filled(parts ...string) Code {
 
 // With appends parts to a command, as for Cmd.
 func (c Code) With(parts ...string) Code {
-	list := []Code{c}
-	for _, part := range parts {
-		list = append(list, Code{line: part, block: part})
-	}
-	return parted(list)
+	return c.change(func(t text) text {
+		list := []text{t}
+		for _, part := range parts {
+			list = append(list, oneLine(part))
+		}
+		return parted(list)
+	})
 }
 
-// Via passes a command to one that runs it, such as kubectl exec.
-func Via(prefix string, c Code) Code { return parted([]Code{Cmd(prefix), c}) }
+// Via passes a command to one that runs it, such as kubectl exec. That one knows no function of this shell.
+func Via(prefix string, c Code) Code { return combine(parted, Cmd(prefix), c.Inline()) }
 
-func parted(list []Code) Code {
-	list = present(list)
-	c := join(list, " ", " \\\n  ")
-	if len(c.line) <= Width {
-		c.block = c.line
-	}
-	return c
+// InShell runs code in a shell of its own.
+func InShell(c Code) Code {
+	return c.Inline().change(func(t text) text {
+		return text{line: "sh -c " + Quote(t.line), block: "sh -c " + Quote(Hang(Hang(Code{text: t}.Block())))}
+	})
 }
 
 // Layouts is code whose two layouts the caller has written. They must have the same effect.
-func Layouts(line, block string) Code { return Code{line: line, block: block} }
+func Layouts(line, block string) Code { return Code{text: text{line: line, block: block}} }
 
 // And runs commands until one fails.
-func And(list ...Code) Code {
-	list = present(list)
-	if len(list) == 1 {
-		return list[0]
-	}
-	for i := range list {
-		list[i] = list[i].Operand()
-	}
-	return join(list, " && ", " &&\n")
-}
+func And(list ...Code) Code { return combine(and, list...) }
 
 // Or runs commands until one succeeds. Only the first may be a list without a Group around it.
 func Or(list ...Code) Code {
-	c := chain(list, " ||", Width, indented)
-	c.isLoose = c.isLoose || len(present(list)) > 1
-	return c
+	return combine(func(list []text) text { return or(list, Width) }, list...)
 }
-
-// filledWidth is the length of a line that still fits in 100 columns with its indentation and the && after it.
-const filledWidth = 95
 
 // AndFilled is And with as many commands on a line as fit.
 func AndFilled(list ...Code) Code {
-	list = present(list)
-	for i := range list {
-		list[i] = list[i].Operand()
-	}
-	return chain(list, " &&", filledWidth, func(c Code) string { return "\n" + c.block })
+	return combine(func(list []text) text {
+		return chain(operands(list), " &&", filledWidth, func(t text) string { return "\n" + t.block })
+	}, list...)
 }
 
 // OrFilled is Or for a statement that is indented only once.
 func OrFilled(first, second Code) Code {
-	c := chain([]Code{first, second}, " ||", filledWidth+len(" &&"), indented)
-	c.isLoose = true
-	return c
+	return combine(func(list []text) text { return or(list, filledWidth+len(" &&")) }, first, second)
 }
 
 // Pipe connects commands.
-func Pipe(list ...Code) Code { return chain(list, " |", Width, indented) }
+func Pipe(list ...Code) Code {
+	return combine(func(list []text) text { return chain(list, " |", Width, indented) }, list...)
+}
 
 // Seq runs all commands, whatever their status.
-func Seq(list ...Code) Code {
-	c := join(present(list), "; ", "\n")
-	c.isLoose = true
-	return c
-}
+func Seq(list ...Code) Code { return combine(sequence, list...) }
 
 // Operand returns the code in a form that can follow &&.
-func (c Code) Operand() Code {
-	if c.isLoose {
-		return Group(c)
-	}
-	return c
-}
+func (c Code) Operand() Code { return c.change(operand) }
 
 // Group makes one command of a list.
-func Group(c Code) Code {
-	line := "{ " + c.line + "; }"
-	if len(line) <= Width {
-		return Cmd(line)
-	}
-	return Code{line: line, block: "{ " + Hang(c.block) + "\n}"}
-}
+func Group(c Code) Code { return c.change(group) }
 
 // Subshell runs a list without changing the directory or the variables of the operator's shell.
-func Subshell(c Code) Code {
-	return Code{line: "( " + c.line + " )", block: "( " + Hang(c.block) + "\n)"}
-}
+func Subshell(c Code) Code { return c.change(subshell) }
 
 // Compact is Subshell without a line for its end, if the last one has room.
-func Compact(c Code) Code {
-	sub := Subshell(c)
-	if lastLine := c.block[strings.LastIndexByte(c.block, '\n')+1:]; len(lastLine) <= filledWidth+1 {
-		sub.block = "( " + Hang(c.block) + " )"
-	}
-	return sub
-}
+func Compact(c Code) Code { return c.change(compact) }
 
 // Capture assigns the output of a command to a variable.
 func Capture(variable string, c Code) Code { return c.Between(variable+"=$(", ")") }
 
 // Between puts texts directly before and after the code.
 func (c Code) Between(before, after string) Code {
-	return Code{line: before + c.line + after, block: before + c.block + after}
+	return c.change(func(t text) text { return text{line: before + t.line + after, block: before + t.block + after} })
 }
 
 // If runs then or otherwise, which may be empty.
 func If(condition, then, otherwise Code) Code {
-	c := Code{line: "if " + condition.line + "; then " + then.line, block: "if " + Hang(condition.block) + "; then" + indented(then)}
-	if !otherwise.IsEmpty() {
-		c.line += "; else " + otherwise.line
-		c.block += "\nelse" + indented(otherwise)
-	}
-	return Code{line: c.line + "; fi", block: c.block + "\nfi"}
+	return combine(func(t []text) text { return conditional(t[0], t[1], t[2]) }, condition, then, otherwise)
 }
 
 // Loop repeats a body. head is "for f in a b", or begins with while or until.
 func Loop(head, body Code) Code {
-	do := "; do"
-	if head.line != head.block {
-		do = "\ndo"
-	}
-	return Code{line: head.line + "; do " + body.line + "; done", block: head.block + do + indented(body) + "\ndone"}
+	return combine(func(t []text) text { return loop(t[0], t[1]) }, head, body)
 }
 
 // A Branch is one alternative of a Case.
@@ -191,46 +151,31 @@ type Branch struct {
 func Case(word string, branches ...Branch) Code {
 	c := Cmd("case " + word + " in")
 	for _, b := range branches {
-		c.line += " " + b.Pattern + ") " + b.Code.line + ";;"
-		if len(b.Pattern+b.Code.line) <= Width && b.Code.line == b.Code.block {
-			c.block += "\n" + b.Pattern + ") " + b.Code.block + ";;"
-		} else {
-			c.block += "\n" + b.Pattern + ")" + indented(b.Code) + ";;"
-		}
+		c = combine(func(t []text) text { return withBranch(t[0], b.Pattern, t[1]) }, c, b.Code)
 	}
-	return Code{line: c.line + " esac", block: c.block + "\nesac"}
+	return c.change(func(t text) text { return text{line: t.line + " esac", block: t.block + "\nesac"} })
 }
 
-// Hang indents all lines of a block but the first.
-func Hang(block string) string { return strings.ReplaceAll(block, "\n", "\n  ") }
-
-func indented(c Code) string { return Hang("\n" + c.block) }
-
-func present(list []Code) []Code { return slices.DeleteFunc(slices.Clone(list), Code.IsEmpty) }
-
-// chain puts an operator between commands, and a line break after it where the next one does not fit.
-func chain(list []Code, operator string, width int, onNextLine func(Code) string) (c Code) {
-	for i, next := range present(list) {
-		if i == 0 {
-			c = next
-			continue
+// combine applies a layout to each form of some commands.
+func combine(layout func([]text) text, list ...Code) Code {
+	inForm := func(form func(Code) text) text {
+		if !slices.ContainsFunc(list, func(c Code) bool { return form(c) != text{} }) {
+			return text{}
 		}
-		c.line += operator + " " + next.line
-		lastLine := c.block[strings.LastIndexByte(c.block, '\n')+1:]
-		if len(lastLine+operator+next.block) < width {
-			c.block += operator + " " + next.block
-		} else {
-			c.block += operator + onNextLine(next)
-		}
+		return layout(lists.Map(list, func(c Code) text { return cmp.Or(form(c), c.text) }))
 	}
-	return c
-}
 
-func join(list []Code, inLine, inBlock string) Code {
-	var lines, blocks []string
+	combined := Code{
+		text:   layout(lists.Map(list, func(c Code) text { return c.text })),
+		named:  inForm(func(c Code) text { return c.named }),
+		silent: inForm(func(c Code) text { return c.silent }),
+	}
 	for _, c := range list {
-		lines = append(lines, c.line)
-		blocks = append(blocks, c.block)
+		combined.functions = combined.functions.with(c.Functions()...)
 	}
-	return Code{line: strings.Join(lines, inLine), block: strings.Join(blocks, inBlock)}
+	return combined
+}
+
+func (c Code) change(layout func(text) text) Code {
+	return combine(func(t []text) text { return layout(t[0]) }, c)
 }

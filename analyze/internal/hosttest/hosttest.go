@@ -23,7 +23,7 @@ func WhileStarting(unit string, code shell.Code) shell.Code {
 	return shell.Case("$(systemctl is-active "+unit+")",
 		shell.Branch{Pattern: "*activating", Code: code},
 		shell.Branch{Pattern: "inactive | failed"},
-		shell.Branch{Pattern: "*", Code: shell.Cmd("! echo STOP: analyze again")})
+		shell.Branch{Pattern: "*", Code: shell.SayWords("! echo", "STOP: analyze again")})
 }
 
 // LacksLine holds if no line of a file matches an extended regular expression, and prints those that do.

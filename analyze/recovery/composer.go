@@ -42,8 +42,8 @@ func withCode(c analyze.Command, code shell.Code) analyze.Command {
 	return c
 }
 
-// A step is an action in the shell: its place, guards, actions and checks.
-type step struct {
+// A composer collects the shell code of an instruction: its place, guards, actions and checks.
+type composer struct {
 	instruction
 	isPasted bool   // a person runs it, and no script that knows what is done already
 	dir      string // paths below it are relative; "" for none
@@ -56,10 +56,10 @@ type step struct {
 }
 
 // worded makes both forms of an action. do adds what the action does.
-func worded(a instruction, do func(*step)) command {
-	alone := &step{instruction: a, dir: a.Dir}
-	pasted := &step{instruction: a, dir: cmp.Or(a.Dir, a.workingDirectory()), isPasted: true}
-	for _, s := range []*step{alone, pasted} {
+func worded(a instruction, do func(*composer)) command {
+	alone := &composer{instruction: a, dir: a.Dir}
+	pasted := &composer{instruction: a, dir: cmp.Or(a.Dir, a.workingDirectory()), isPasted: true}
+	for _, s := range []*composer{alone, pasted} {
 		for _, g := range a.Guards {
 			s.require(s.test(g), cmp.Or(g.refusal, prose.If(a.testsAnalysis, analyzeAgain)))
 		}
@@ -80,7 +80,7 @@ func behindGuards(a instruction, code shell.Code) command {
 	if len(a.Guards)+len(a.Results) == 0 && a.Dir+a.Failure == "" || strings.HasPrefix(code.Line(), analyze.Task("")) {
 		return command{code: code}
 	}
-	c := worded(a, func(s *step) { s.do(code) })
+	c := worded(a, func(s *composer) { s.do(code) })
 	c.unguarded = code
 	return c
 }
@@ -124,7 +124,7 @@ func (a instruction) workingDirectory() string {
 }
 
 // at returns the word of the shell for a path.
-func (s *step) at(p string) string {
+func (s *composer) at(p string) string {
 	p = path.Clean(p)
 	below, isBelow := strings.CutPrefix(p, path.Clean(s.dir)+"/")
 	switch {
@@ -139,7 +139,7 @@ func (s *step) at(p string) string {
 }
 
 // repaired returns the word of the shell for From.
-func (s *step) repaired() string {
+func (s *composer) repaired() string {
 	if s.dir == "" {
 		return Quote(path.Join("OUT", s.From))
 	}
@@ -149,18 +149,18 @@ func (s *step) repaired() string {
 }
 
 // set assigns the output of a command to a variable, before all else.
-func (s *step) set(variable string, value shell.Code) {
+func (s *composer) set(variable string, value shell.Code) {
 	if assignment := shell.Capture(variable, value); !slices.Contains(s.variables, assignment) {
 		s.variables = append(s.variables, assignment)
 	}
 }
 
-func (s *step) do(actions ...shell.Code) {
+func (s *composer) do(actions ...shell.Code) {
 	s.actions = append(s.actions, slices.DeleteFunc(actions, shell.Code.IsEmpty)...)
 }
 
 // doOrStop adds an action whose failure prints a message of its own.
-func (s *step) doOrStop(message string, action shell.Code) {
+func (s *composer) doOrStop(message string, action shell.Code) {
 	if s.failures == nil {
 		s.failures = map[shell.Code]string{}
 	}
@@ -168,15 +168,17 @@ func (s *step) doOrStop(message string, action shell.Code) {
 	s.do(action)
 }
 
-func (s *step) failureOf(action shell.Code) string { return cmp.Or(s.failures[action], s.failure()) }
+func (s *composer) failureOf(action shell.Code) string {
+	return cmp.Or(s.failures[action], s.failure())
+}
 
 // require adds a test before the actions. refusal is "" for the usual message.
-func (s *step) require(test shell.Code, refusal string) {
+func (s *composer) require(test shell.Code, refusal string) {
 	s.guards = append(s.guards, test)
 	s.refusals = append(s.refusals, cmp.Or(refusal, s.Failure, analyzeAgain))
 }
 
-func (s *step) test(g Guard) shell.Code {
+func (s *composer) test(g Guard) shell.Code {
 	if !g.code.IsEmpty() {
 		return g.code
 	}
@@ -193,7 +195,7 @@ func (s *step) test(g Guard) shell.Code {
 }
 
 // failure returns what the step prints if one of its actions or checks fails.
-func (s *step) failure() string {
+func (s *composer) failure() string {
 	switch {
 	case s.Failure != "":
 		return s.Failure
@@ -210,7 +212,7 @@ func (s *step) failure() string {
 }
 
 // code returns the step as a command that stands alone.
-func (s *step) code() shell.Code {
+func (s *composer) code() shell.Code {
 	all := entryClauses(s.variables, shell.Cmd(prose.If(s.dir != "", "cd %s", Quote(s.dir))), s.refusals)
 	for i, test := range s.guards {
 		all = append(all, clause{code: test, message: s.refusals[i], isTest: true})
@@ -223,7 +225,7 @@ func (s *step) code() shell.Code {
 }
 
 // shown returns the commands without their guards, backups and checks.
-func (s *step) shown() shell.Code {
+func (s *composer) shown() shell.Code {
 	actions := s.actions
 	if s.essence != nil {
 		actions = s.essence
@@ -233,7 +235,7 @@ func (s *step) shown() shell.Code {
 }
 
 // assumed returns the guards whose failure needs a new analysis.
-func (s *step) assumed() shell.Code {
+func (s *composer) assumed() shell.Code {
 	var tests []shell.Code
 	for i, test := range s.guards {
 		if s.refusals[i] == analyzeAgain {
@@ -249,7 +251,7 @@ func (s *step) assumed() shell.Code {
 
 // unlessDone ends a command whose result is there already. Unlike a pasted block it then succeeds: the file may have
 // had its new content from the start.
-func (s *step) unlessDone() shell.Code {
+func (s *composer) unlessDone() shell.Code {
 	isRepeatable := slices.Contains([]Op{Edit, EditList, CutLine, Write, Append, Renew}, s.Op)
 	recordsSeqno := s.Op == Recover && s.Position.Records
 	if !s.isBound || slices.ContainsFunc(s.Guards, s.falsifies) || s.pending().IsEmpty() {
@@ -257,12 +259,12 @@ func (s *step) unlessDone() shell.Code {
 	}
 
 	if recordsSeqno { // this one fails: the file does not show that its seqno is the server's
-		return shell.Or(s.pending(), shell.Cmd("{ echo 'STOP: this step is done already'; exit 1; }"))
+		return shell.Or(s.pending(), shell.Group(shell.Seq(shell.Say("echo", "STOP: this step is done already"), shell.Cmd("exit 1"))))
 	}
 	if !isRepeatable {
 		return shell.Code{}
 	}
-	return shell.Or(s.pending(), shell.Cmd("{ echo 'Done already.'; exit 0; }"))
+	return shell.Or(s.pending(), shell.Group(shell.Seq(shell.Say("echo", "Done already."), shell.Cmd("exit 0"))))
 }
 
 // entryClauses returns the assignments and the change of directory with which a step begins. They fail like its first guard.
@@ -282,7 +284,7 @@ func entryClauses(variables []shell.Code, cd shell.Code, refusals []string) []cl
 const needsOutput = "the output of repair is not in this directory"
 
 // block returns the step as data.
-func (s *step) block() *analyze.Block {
+func (s *composer) block() *analyze.Block {
 	text := func(c shell.Code) string { return c.Operand().Block() }
 	isFileOperation := s.Op != Run && s.changes()
 	b := &analyze.Block{
