@@ -1,6 +1,10 @@
 package analyze
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/step"
+)
 
 // A Command is one command line for the operator.
 type Command struct {
@@ -42,7 +46,12 @@ type Command struct {
 	// Work is the same for a program that carries it out, nil where only a
 	// person can.
 	Work *Work `json:"-"`
+
+	stepLink `json:"-"`
 }
+
+// stepLink leads to the value from which a command was filled: see step.Of.
+type stepLink = step.Link
 
 // A StartOrder says how several servers have to be started.
 type StartOrder uint8

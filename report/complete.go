@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/secret/vocabulary"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // Complete returns a deep copy of a part of a report in which no slice and no
@@ -62,6 +63,9 @@ func (m mapper) value(v reflect.Value) reflect.Value {
 		}
 	case reflect.Struct:
 		m.fields(out)
+		if c, ok := out.Addr().Interface().(*analyze.Command); ok && step.Of(c).Kind != step.Unknown { // renderers print its texts too
+			step.Attach(c, m.value(reflect.ValueOf(step.Of(c))).Interface().(*step.Step))
+		}
 		if m.table != nil {
 			m.qualify(v, out)
 		}

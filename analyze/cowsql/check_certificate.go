@@ -16,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -43,7 +44,7 @@ func checkClusterCertificate(g *group, w *member) (found check.Problems) {
 			p.Evidence = append(p.Evidence, unloadable...)
 		}
 		task := fmt.Sprintf("Stop the service, and copy cluster.crt and cluster.key of %s into %s.", from.name(), path.Dir(m.live(h, c.File)))
-		fix := do.Run{Text: analyze.Task(task), Why: "the other members reject a different certificate" + recovery.StopAdvice(m.Node)}.On(h)
+		fix := do.Run{Text: analyze.Task(task), Why: "the other members reject a different certificate" + recovery.StopAdvice(m.Node)}.With(step.Edits).On(h)
 		found = append(found, p.FixedBy(fix).Titled(title))
 	}
 	return found
@@ -65,7 +66,7 @@ func checkCertificateExpiry(g *group, w *member) check.Problems {
 		Decides: true, IsTest: true, Text: recovery.Line("openssl x509 -noout -checkend 0 -in %s", from.live(h, c.File)),
 		Why: fmt.Sprintf("the analyzed cluster certificate is valid until %s. If the check fails, install a new cluster.crt and cluster.key "+
 			"on all members before you continue", end),
-	}.On(h)
+	}.With(step.Reads).On(h)
 	if c.Until.Before(g.lastActivity()) {
 		p := check.New("LWC086", from.name(), evidence, "The cluster certificate expired on %s, so the members reject each other after a start.", end)
 		p.Severity = analyze.Warning

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -69,5 +70,5 @@ func (m *member) quotedError() string {
 }
 
 func (m *member) manualFix(task string) recovery.Action {
-	return do.Run{Text: analyze.Task(task), Why: "fix the cause of the failure"}.On(m.host())
+	return do.Run{Text: analyze.Task(task), Why: "fix the cause of the failure"}.With(step.Edits).On(m.host())
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
@@ -28,7 +29,7 @@ func checkUnknownIdentity(g *group, _ *member) (found check.Problems) {
 				"Stop the service, and write this host's identity into %s. Choose by its address: %s. "+
 					"Or run lastwrite again with --id %s=ADDRESS to generate the file.",
 				m.live(h, file), g.whoElse(), m.name())
-			write := do.Run{Text: analyze.Task(task), Why: "its current ID is not a member of the cluster"}.On(h)
+			write := do.Run{Text: analyze.Task(task), Why: "its current ID is not a member of the cluster"}.With(step.Edits).On(h)
 			found = append(found, m.unreported(file).FixedBy(write).Titled(title))
 		}
 	}

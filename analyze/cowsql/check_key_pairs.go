@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
@@ -75,7 +76,7 @@ func (p lostPair) dir() string { return path.Dir(p.live(p.host(), p.Files[0])) }
 
 // run is a command on the host, because the daemon ends without the pair.
 func (p lostPair) run(text, why string) recovery.Action {
-	return do.Run{Text: text, Why: fmt.Sprintf("an empty %s stops the daemon; %s", path.Base(p.Files[0]), why)}.On(p.host())
+	return do.Run{Text: text, Why: fmt.Sprintf("an empty %s stops the daemon; %s", path.Base(p.Files[0]), why)}.With(step.Edits).On(p.host())
 }
 
 // renew makes a new pair, as canonical/microk8s does in

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
@@ -83,7 +84,7 @@ func (g *group) settingsActions(m *member) (out []recovery.Action) {
 	h := m.host()
 	file := m.live(h, m.settingsFile())
 	task := func(text, why string) recovery.Action {
-		return do.Run{Text: analyze.Task(text), Why: why}.On(h)
+		return do.Run{Text: analyze.Task(text), Why: why}.With(step.Edits).On(h)
 	}
 	donor := g.withSettings()
 	if m.settingsOf(g.reference.Servers) != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
@@ -80,7 +81,7 @@ func (m *member) standaloneRowProblem(w *member) check.Problem {
 	task := fmt.Sprintf(
 		"Write statements into %s that leave only this server's row in the nodes table, with the address %s.", m.globalPatch(), standaloneAddress)
 	fix := do.Run{Text: analyze.Task(task), Why: "only you know which row that is, and whether the other " +
-		"servers' instances are needed"}.On(m.host())
+		"servers' instances are needed"}.With(step.Edits).On(m.host())
 	return p.FixedBy(fix).Titled("Correct the nodes table of " + m.name())
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -47,7 +48,7 @@ func checkTrustStore(g *group, _ *member) (found check.Problems) {
 		}
 		task := fmt.Sprintf("Copy all files in the truststore directory of %s into %s.", source, m.live(h, m.trustStore()))
 		restore := do.Run{Text: analyze.Task(task),
-			Why: "restore the trust store. The daemon rejects members that are not in the trust store"}.On(h)
+			Why: "restore the trust store. The daemon rejects members that are not in the trust store"}.With(step.Edits).On(h)
 		found = append(found, p.FixedBy(restore).Titled(title))
 	}
 	return found

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -80,7 +81,7 @@ func (m *member) updateActions(all []update) (out []recovery.Action) {
 		if !u.gone {
 			h := recovery.NewHost(u.Name, m.Layout.Product, m.Node.Path, m.Node.Host, "")
 			out = append(out, do.Run{Text: updateCommand(m.Layout.Product, h.Kind),
-				Why: "update this member. The other members do not finish starting until all versions match"}.On(h))
+				Why: "update this member. The other members do not finish starting until all versions match"}.With(step.Edits).On(h))
 			continue
 		}
 		h := m.host()
@@ -89,7 +90,7 @@ func (m *member) updateActions(all []update) (out []recovery.Action) {
 			"UPDATE nodes SET schema = (SELECT max(schema) FROM nodes), api_extensions = (SELECT max(api_extensions) FROM nodes) WHERE name = %s;", u.Name)
 		code := shell.Cmd("echo", recovery.Quote(statement), recovery.Line(">> %s", file))
 		out = append(out, do.Run{Code: code, Why: u.Name +
-			" is permanently lost. Without this statement the daemons wait for its update"}.On(h))
+			" is permanently lost. Without this statement the daemons wait for its update"}.With(step.Edits).On(h))
 	}
 	return out
 }

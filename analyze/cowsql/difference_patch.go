@@ -4,6 +4,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // PatchCommands returns the commands with which the Incus or LXD of a node runs the statements of a file as
@@ -15,7 +16,7 @@ func (v View) PatchCommands(file string) (commands []analyze.Command, target str
 	h.Alone = true
 	return recovery.Commands([]recovery.Action{
 		do.Stop{}.On(h),
-		do.Run{Text: recovery.Line("cat %s >> %s", file, target)}.On(h),
+		do.Run{Text: recovery.Line("cat %s >> %s", file, target)}.With(step.Edits).On(h),
 		do.Start{}.On(h),
 	}), target
 }

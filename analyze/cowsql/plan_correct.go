@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -152,7 +153,7 @@ func (c correction) actions(m *member, h *recovery.Host) []recovery.Action {
 			from = c.From.name()
 		}
 		return []recovery.Action{do.Run{Why: "an unreadable record in the trust store stops the application",
-			Text: analyze.Task(fmt.Sprintf("Copy %s of %s to %s.", c.File, from, m.live(h, c.File)))}.On(h)}
+			Text: analyze.Task(fmt.Sprintf("Copy %s of %s to %s.", c.File, from, m.live(h, c.File)))}.With(step.Edits).On(h)}
 	}
 
 	file, lines := m.live(h, c.File), strings.Split(strings.TrimSuffix(c.Text, "\n"), "\n")

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/hosttest"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // putBack moves a renamed raft directory to where the server opens it. If the directory database of Incus or LXD was
@@ -118,7 +119,7 @@ func (m *member) requireData(start []recovery.Action) []recovery.Action {
 	test := do.Run{
 		Dir: m.live(h, m.Data), Code: m.dataTest(), Decides: true, IsTest: true,
 		Does: "check that the data is on this host", Why: assumption, Failure: "this host lacks the analyzed data",
-	}.On(h)
+	}.With(step.Reads).On(h)
 	if h.Service == (recovery.Service{}) || test.Code.IsEmpty() { // the operator starts it by hand
 		start[slices.IndexFunc(start, func(a recovery.Action) bool { return a.Op == recovery.Start })].Why = assumption
 		return start

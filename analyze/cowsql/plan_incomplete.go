@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
@@ -69,7 +70,7 @@ func askForLinkTargets(g *group) (plan.Draft, bool) {
 		h := m.host()
 		if dir := m.live(h, m.Data); dir != "" {
 			copies = append(copies, do.Run{Text: recovery.Line("tar -chf %s %s", m.name()+".tar", path.Dir(dir)),
-				Why: "run this while the server is stopped (-h follows symlinks)"}.On(h))
+				Why: "run this while the server is stopped (-h follows symlinks)"}.With(step.Saves).On(h))
 		}
 	}
 	where := lists.Map(linked, func(m *member) string {

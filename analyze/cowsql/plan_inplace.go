@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
@@ -190,7 +191,7 @@ func (m *member) operation(h *recovery.Host, e edit) do.Operation {
 		return do.Run{
 			Code: code, Dir: path.Dir(to), Path: file, Makes: to, Pending: []recovery.Guard{recovery.IsMissing(to)},
 			Why: "copy the intact part of the damaged segment to a new file",
-		}
+		}.With(step.Edits)
 	}
 
 	from := m.outputPath(m.path(e.file))

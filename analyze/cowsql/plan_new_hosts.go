@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -84,7 +85,7 @@ func (g *group) wordTarget(p *draft, targets []target) {
 		from := t.member.outputPath(t.member.Data)
 		task := fmt.Sprintf("Start your application on OUT/%s, at the address %s. For cowsql-demo, that is --dir OUT/ --db %[2]s.", from, t.server.Address)
 		task += prose.If(len(targets) > 1, " Start all new members within a few seconds.")
-		return do.Run{Needs: from, Text: analyze.Task(task)}.On(t.member.host())
+		return do.Run{Needs: from, Text: analyze.Task(task)}.With(step.Starts).On(t.member.host())
 	})
 	p.Never = append(p.Never, []analyze.Command{{Why: "run a server on one of the old directories: stop them all first"}}...)
 	for i, n := range p.Nodes {

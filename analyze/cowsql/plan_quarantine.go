@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
@@ -61,7 +62,7 @@ func askToCopyBeforeStop(p *draft) {
 		p.Title.Lead = "Its database is malformed, and db.bin is still intact"
 	}
 	p.Doubts = append(p.Doubts, "db.bin of "+m.name()+" has writes that are not in the log")
-	next := do.Run{Text: analyze.Task("With that copy in place, stop the daemon and its socket, and analyze again for the repair.")}.On(h)
+	next := do.Run{Text: analyze.Task("With that copy in place, stop the daemon and its socket, and analyze again for the repair.")}.With(step.Stops).On(h)
 	hasSameDump := func(s *model) bool {
 		return path.Base(s.Data) == path.Base(m.Data)+beforeStop && s.Database != nil && m.Database != nil && maps.Equal(s.Database.Dump, m.Database.Dump)
 	}
@@ -75,13 +76,13 @@ func askToCopyBeforeStop(p *draft) {
 	p.Title.Suffix = ". Copy before you stop: a shutdown overwrites db.bin"
 	p.Never = []analyze.Command{{Why: "stop or restart the daemon, or reboot the host, before the copy is complete"}}
 	p.Actions = []recovery.Action{do.Run{
-		IsHarmless: true, Why: "as root on " + prose.Name(m.name()) + ", while the daemon runs, copy its directory",
+		Why:     "as root on " + prose.Name(m.name()) + ", while the daemon runs, copy its directory",
 		Failure: "do not stop the daemon. Rename an earlier copy, or free some space",
 		Code: shell.And(
 			shell.Cmd(recovery.Line("mkdir -m 700 %s", dir+beforeStop)),
 			shell.Cmd(recovery.Line("cp -aT %s %s", dir+"/.", dir+beforeStop)),
 			shell.Cmd("sync")),
-	}.On(h), next}
+	}.With(step.Prepares | step.Saves).On(h), next}
 }
 
 // reportDroppedWhileServing withdraws "healthy" from a running sole voter that lacks the entries of a quarantined segment.

@@ -6,6 +6,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -44,6 +45,6 @@ func (g *group) removeFormerEntries(base *member) []recovery.Action {
 			a.Text = recovery.Line("%s -s %s db ", client, base.Node.Identity.Address) + remove
 			a.Why += ". With TLS, add -c CERTIFICATE -k KEY"
 		}
-		return a.On(h)
+		return a.With(step.Commits).On(h)
 	})
 }

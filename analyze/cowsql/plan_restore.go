@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/format/inventory"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -85,10 +86,10 @@ func (r restoredHost) preparations(keepsMembers bool) []recovery.Action {
 	from, onHost := r.replacedDirectory()
 	out := path.Join("OUT", from)
 	check := func(does, failure string, code shell.Code) recovery.Action {
-		return do.Run{Needs: from, Decides: true, IsTest: true, Does: does, Failure: failure, Code: code}.On(r.at)
+		return do.Run{Needs: from, Decides: true, IsTest: true, Does: does, Failure: failure, Code: code}.With(step.Reads).On(r.at)
 	}
 	change := func(does string, code shell.Code) recovery.Action {
-		return do.Run{Needs: from, IsHarmless: true, Does: does, Failure: "the restore could not be prepared", Code: code}.On(r.at)
+		return do.Run{Needs: from, Does: does, Failure: "the restore could not be prepared", Code: code}.With(step.Prepares).On(r.at)
 	}
 	exists := func(file string) shell.Code { return shell.Cmd(recovery.Line("test -s %s", file)) }
 	take := func(file string) shell.Code {
@@ -147,5 +148,5 @@ func (r restoredHost) confirmation(holds []analyze.ObjectCount) []recovery.Actio
 		Later: true, Decides: true, IsTest: true, Failure: "the daemon does not serve the backup",
 		Does: "check that the database has " + prose.Count(instances, "instance") + " and " + prose.Count(profiles, "profile"),
 		Code: shell.And(shell.Cmd(admin+" waitready --timeout=300"), has("instances", instances), has("profiles", profiles)),
-	}.On(r.at)}
+	}.With(step.Reads).On(r.at)}
 }

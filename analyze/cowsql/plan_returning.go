@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -28,7 +29,7 @@ func revokeCertificates(base *member, servers []cowsql.Server) []recovery.Action
 	revoke := do.Run{
 		Code: code, Later: true, Does: "revoke the certificates of the lost members",
 		Why: "keep their hosts off until this is done. Otherwise they can replace the recovered data with their own",
-	}.On(h)
+	}.With(step.Commits).On(h)
 	revoke.NeedsServer = true
 	return []recovery.Action{revoke}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -55,7 +56,7 @@ func checkBootstrapOptions(g *comparison, m *model) (found check.Problems) {
 			code = shell.And(code, shell.Cmd("systemctl daemon-reload"))
 		}
 		add(b.Span, b.Quote, text, do.Run{Code: code, Results: results,
-			Why: "remove the bootstrap setting from the service. It bootstraps at every start"}.On(m.host()))
+			Why: "remove the bootstrap setting from the service. It bootstraps at every start"}.With(step.Edits).On(m.host()))
 	}
 	if len(found) > 0 {
 		found[0].Lead = g.bootstrapLead(m, found[0].Evidence[0])
@@ -99,7 +100,7 @@ func (m *model) removePCBootstrap(at parse.Span) []recovery.Action {
 	code := shell.Cmd(recovery.Line("sed -i"+recovery.Aside+"-$(date +%%s) -E %s", `s/pc\.bootstrap *= *[[:alnum:]]+ *;?//`), recovery.Quote(file))
 	results := []recovery.Guard{recovery.LacksMatch(file, `^[^#]*pc\.bootstrap`)}
 	return []recovery.Action{do.Run{Makes: file, Code: code, Results: results, Why: "remove pc.bootstrap from " + path.Base(file) +
-		". It makes every start a bootstrap"}.On(h)}
+		". It makes every start a bootstrap"}.With(step.Edits).On(h)}
 }
 
 // listAllMembers writes the addresses of all members into an empty wsrep_cluster_address.

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // checkClusterName reports a node whose wsrep_cluster_name is not that of the other nodes
@@ -62,7 +63,7 @@ func checkWsrepOn(g *comparison, m *model) check.Problems {
 			fix[i] = do.Run{
 				Code: code, Makes: a.Path, Results: []recovery.Guard{recovery.HasText(a.Path, "wsrep_on=ON")},
 				Title: "set wsrep_on=ON", Why: "add wsrep_on=ON to the option file",
-			}.On(a.Host)
+			}.With(step.Edits).On(a.Host)
 		}
 	}
 	cause := fmt.Sprintf("Replication is off on %s: its option file has no wsrep_on=ON.", m.name())

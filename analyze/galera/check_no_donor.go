@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // noDonorProblem describes the traces of a request for a state transfer that no member has answered.
@@ -25,5 +26,5 @@ func noDonorProblem(g *comparison, m *model) check.Problem {
 	return p.FixedBy(do.Run{
 		Path: marker, Makes: marker, Code: shell.Cmd(recovery.Line("rm -f %s", marker)),
 		Results: []recovery.Guard{recovery.IsMissing(marker)}, Edits: "remove the empty SST marker", Why: "no transfer has begun",
-	}.On(h))
+	}.With(step.Edits).On(h))
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/format/serverstart"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
@@ -170,7 +171,7 @@ func (m *model) convertLineEnds(file string) []recovery.Action {
 	}
 	return []recovery.Action{do.Run{Decides: true, Text: "my_print_defaults mysqld",
 		Why: "the lines of " + path.Base(file) + " end in carriage returns alone, which hides its options. " +
-			"Convert them to line feeds until this prints the options. Then analyze again: they can change the steps"}.On(h)}
+			"Convert them to line feeds until this prints the options. Then analyze again: they can change the steps"}.With(step.Edits).On(h)}
 }
 
 // lookFor has a person change an option in a file that was not given.
@@ -178,7 +179,7 @@ func lookFor(h *recovery.Host, option, why string) recovery.Action {
 	name, _, _ := strings.Cut(option, " ")
 	pattern := strings.NewReplacer("-", "[-_]", "_", "[-_]").Replace(name)
 	return do.Run{Decides: true, Text: recovery.Line("grep -rnE %s /etc/my.cnf /etc/my.cnf.d /etc/mysql", pattern), Why: why +
-		". Continue when you have edited the file"}.On(h)
+		". Continue when you have edited the file"}.With(step.Edits).On(h)
 }
 
 // changeArgument has a person change an option that a unit or Pacemaker passes, and that no option file can override.
@@ -189,5 +190,5 @@ func changeArgument(h *recovery.Host, file, option string) recovery.Action {
 	if file == serverstart.CIB {
 		task = "In additional_parameters of Pacemaker's resource, " + change + "."
 	}
-	return do.Run{Text: analyze.Task(task), Why: "the server gets this option as an argument at every start"}.On(h)
+	return do.Run{Text: analyze.Task(task), Why: "the server gets this option as an argument at every start"}.With(step.Edits).On(h)
 }

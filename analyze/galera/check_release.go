@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -75,7 +76,7 @@ func (m *model) carriedOut(h *recovery.Host) []recovery.Action {
 	}
 	return []recovery.Action{do.Run{Code: shell.And(commands...), Title: "apply the redo log with " + maker + " " + was.Short(),
 		Why: "back up the data and apply the redo log with " + maker + " " + was.Short() +
-			". The newer release cannot read this redo log, and can start only after this step"}.On(h)}
+			". The newer release cannot read this redo log, and can start only after this step"}.With(step.Saves | step.Edits).On(h)}
 }
 
 // formats are the options without which a server does not find or open the files.

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // checkCrashedTables reports MyISAM and Aria tables that the server has marked as crashed.
@@ -26,7 +27,7 @@ func checkCrashedTables(g *comparison, m *model) check.Problems {
 		FixedBy(do.Run{
 			Title: "copy the crashed tables", Why: state,
 			Text: analyze.Task("Copy the files of each crashed table now. Once the server is up, run REPAIR TABLE on it."),
-		}.On(m.host()))}
+		}.With(step.Edits).On(m.host()))}
 }
 
 // checkDiscardedTables reports tables that wait for IMPORT TABLESPACE. An import needs the file on

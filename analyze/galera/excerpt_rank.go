@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -109,7 +110,7 @@ func draftExcerptBootstrap(best *remnant, nodes []*remnant) plan.Draft {
 			Text: analyze.Task("Copy the data directory to a safe place."),
 			Why: "this node is marked as the last member, so it may have writes of its own, " +
 				"and a state transfer overwrites them",
-		}.On(r.host()))
+		}.With(step.Saves).On(r.host()))
 	}
 
 	if !best.safe() {

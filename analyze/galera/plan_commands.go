@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -48,7 +49,7 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 	var out []recovery.Action
 	if a.Unproven && a.isResetInPlace() { // no directory of this volume survives an SST
 		out = append(out, do.Run{Why: "it may have the only copy of some writes, and the SST replaces all its files",
-			Text: analyze.Task("Take a snapshot or a copy of the volume of " + m.name() + m.dataSize() + ".")}.On(h))
+			Text: analyze.Task("Take a snapshot or a copy of the volume of " + m.name() + m.dataSize() + ".")}.With(step.Saves).On(h))
 	}
 	if a.isResetInPlace() && m.Has(m.Layout.StateFile("grastate.dat")) { // a state transfer deletes what lies in there, also what was set aside
 		out = append(out, do.SetAside{Path: m.on(h, m.Layout.StateFile("grastate.dat")), Leaves: isEmptied,
@@ -167,7 +168,7 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 		for _, a := range actions {
 			if a.Kept {
 				out = append(out, do.Run{Decides: true, IsCompared: true, Later: true, Code: a.schemaChecksum(),
-					Why: "before you allow writes, check that this schema checksum is the same on all nodes. If it is not, diff the dumps"}.On(a.host()))
+					Why: "before you allow writes, check that this schema checksum is the same on all nodes. If it is not, diff the dumps"}.With(step.Reads).On(a.host()))
 			}
 		}
 	}
@@ -251,7 +252,7 @@ func (g *group) forbidden(w *model) (earlyStarts, otherBootstraps []analyze.Comm
 	}
 	if g.canElectOlderNode(w) {
 		starts = append(starts, do.Run{Text: analyze.Task("start the nodes " +
-			"before the edits"), Why: "their data would differ from node to node"}.On(&recovery.Host{}))
+			"before the edits"), Why: "their data would differ from node to node"}.With(step.Starts).On(&recovery.Host{}))
 	}
 	return recovery.Commands(starts), recovery.Commands(bootstraps)
 }
@@ -260,7 +261,7 @@ func (g *group) forbidden(w *model) (earlyStarts, otherBootstraps []analyze.Comm
 func forbidBootstrap(m *model, why string) recovery.Action {
 	h := m.host()
 	if h.Bare() || h.Together() { // the command would not say what it does
-		return do.Run{Text: analyze.Task("bootstrap"), Why: why}.On(h)
+		return do.Run{Text: analyze.Task("bootstrap"), Why: why}.With(step.Starts).On(h)
 	}
 	return do.Bootstrap{Why: why}.On(h)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // askForExternalPaths asks for the directories without which nobody can tell who wrote
@@ -57,7 +58,7 @@ func askForRedoLog(g *group, list []*model) (plan.Draft, bool) {
 		Code: shell.Cmd("grep -rsE '^[[:space:]]*innodb[-_]log[-_]group[-_]home[-_]dir'", "/etc/my.cnf /etc/my.cnf.d /etc/mysql"),
 		Why: "find the redo log directory on each host. Add it and the option files to the copy, and analyze again. " +
 			"If there is no such setting and no ib_logfile0, -v shows the remaining options",
-	})
+	}.With(step.Reads))
 	return plan.Ask("give-the-rest", title, "the redo log was not provided", search...), true
 }
 
@@ -71,7 +72,7 @@ func fetchPath(m *model, x ondisk.Place) recovery.Action {
 	if archive.MatchString(m.Node.Path) {
 		line = analyze.Task(recovery.Line("Unpack %s, and copy %s of %s into it under the same path.", m.Node.Path, x.Path, m.name()))
 	}
-	return do.Run{Text: line, Why: fmt.Sprintf("copy %s from %s", x.Path, m.name())}.On(&recovery.Host{})
+	return do.Run{Text: line, Why: fmt.Sprintf("copy %s from %s", x.Path, m.name())}.With(step.Reads).On(&recovery.Host{})
 }
 
 // pathList names places, each once.
@@ -92,7 +93,7 @@ func mounted(kept []nodeAction) []recovery.Action {
 		if list := a.wanting(); len(list) > 0 && a.Kept && !a.host().Bare() { // the shell of a host does not see what a container does
 			out = append(out, do.Run{Decides: true, Code: shell.Cmd("ls -ld").With(lists.Map(paths(list), recovery.Quote)...),
 				Why: "part of the database is outside the data directory and was not analyzed. " +
-					"If this command reports an error, mount the missing disk before you continue"}.On(a.host()))
+					"If this command reports an error, mount the missing disk before you continue"}.With(step.Reads).On(a.host()))
 		}
 	}
 	return out

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -94,7 +95,7 @@ func prepareEmptyDir(m *model, h *recovery.Host) []recovery.Action {
 		Code: shell.Or(
 			shell.Cmd(recovery.Line("test -d %s", path.Join(h.Data, "mysql"))),
 			shell.Cmd(shell.FindServers+" mysqld --initialize --user=mysql --tmpdir=/tmp", recovery.Line("--datadir=%s", h.Data))),
-	}.On(h))
+	}.With(step.Edits).On(h))
 }
 
 // keyFiles are the names, as patterns, of the keys, certificates and option files in the data

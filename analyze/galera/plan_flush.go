@@ -3,6 +3,7 @@ package galera
 import (
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // flushJoiners writes what the nodes have received by SST to their disks. rsync does not, and a second
@@ -18,9 +19,9 @@ func flushJoiners(actions []nodeAction, later bool) (out []recovery.Action) {
 			line = recovery.Line("sync -f %s", h.Data) + " || sync"
 		}
 		out = append(out, do.Run{
-			Text: line, Later: later, IsHarmless: true, Does: "flush the received files to disk",
+			Text: line, Later: later, Does: "flush the received files to disk", Short: "flush to disk",
 			Why: "do this once the node is Synced. Until then, a power failure can destroy them",
-		}.On(h))
+		}.With(step.Prepares).On(h))
 	}
 	return out
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // askForPositions asks the servers for the positions that only they can read, because
@@ -47,7 +48,7 @@ func askForPositions(g *group) (plan.Draft, bool) {
 		return do.Run{
 			Code: shell.Pipe(m.host().RecoveryCommand(), shell.Cmd("grep 'Recovered position'")),
 			Why:  "run this with the service stopped. Then analyze again with --plan continue-from-NODE, where NODE has the highest seqno",
-		}.On(m.host())
+		}.With(step.Edits).On(m.host())
 	})
 	return plan.Ask("read-positions", title, "the positions are "+hidden, read...), true
 }

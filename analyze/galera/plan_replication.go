@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 func nonMemberFates(g *group) []plan.Node {
@@ -47,5 +48,5 @@ func saveReplicationSettings(m *model) []recovery.Action {
 		Code: shell.And(
 			shell.Cmd(recovery.Line("mkdir -p -m 700 %s", saved)),
 			shell.Cmd(slices.Concat([]string{"cp -p"}, lists.Map(files, recovery.Quote), []string{recovery.Quote(saved)})...)),
-	}.On(h)}
+	}.With(step.Edits).On(h)}
 }

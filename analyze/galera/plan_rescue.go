@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // A rescue starts a server on data that the ordinary one refuses. It runs on
@@ -60,7 +61,7 @@ func salvageActions(m *model) []recovery.Action {
 	const socket, lowest = "/tmp/salvage.sock", "if it does not start, increase innodb-force-recovery by one, up to 6"
 	h := m.host()
 	run := func(why string, code shell.Code) recovery.Action {
-		return do.Run{Code: code, Why: why}.On(h)
+		return do.Run{Code: code, Why: why}.With(step.Reads).On(h)
 	}
 	admin := "mysqladmin"
 	if m.dumper() == "mariadb-dump" {
@@ -81,7 +82,7 @@ func salvageActions(m *model) []recovery.Action {
 	var out []recovery.Action
 	if h.Remote() {
 		out = append(out, do.Run{Text: analyze.Task("Start a pod with this server's image and a snapshot of its volume mounted at " + h.Mount +
-			", and run the remaining commands in it.")}.On(h))
+			", and run the remaining commands in it.")}.With(step.Reads).On(h))
 	}
 	return append(out,
 		run("copy the entire data directory. Never work on the original", copies),

@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // backupSet returns how the backup is kept. Some sources know only a directory.
@@ -98,7 +99,7 @@ func draftRestore(g *group, base *model) (plan.Draft, bool) {
 func takeBackupFixes(d *plan.Draft, base *model, h *recovery.Host) (fixes []recovery.Action) {
 	for _, p := range base.parts(h)[1:] {
 		fixes = append(fixes, do.Run{Why: "this part of the backup is outside its data directory",
-			Text: analyze.Task("Copy the files in " + p.below + " of the backup to " + p.live + ", without grastate.dat, and give them to the server's user.")}.On(h))
+			Text: analyze.Task("Copy the files in " + p.below + " of the backup to " + p.live + ", without grastate.dat, and give them to the server's user.")}.With(step.Edits).On(h))
 	}
 	var own check.Problems
 	for i, p := range d.Problems {

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // The names of servers of which nothing was provided.
@@ -108,7 +109,7 @@ func (p restorePlace) preface(r recovery.Restore) []recovery.Action {
 	}
 	names := lists.Where([]string{prose.If(!p.isNamed(), firstVolume), prose.If(p.isGalera, otherVolume)}, func(name string) bool { return name != "" })
 	task := "Replace " + prose.Join(names) + " below with the volume of each node" + prose.If(!p.isNamed(), ", or add --onto VOLUME,...")
-	return []recovery.Action{do.Run{Text: analyze.Task(task)}.On(r.Host)}
+	return []recovery.Action{do.Run{Text: analyze.Task(task)}.With(step.Reads).On(r.Host)}
 }
 
 func (p restorePlace) advice() string {

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // withRollForward puts the plan that rolls forward before the others, unless the operator
@@ -147,7 +148,7 @@ func (r *rollForward) traps(actions []nodeAction) []analyze.Command {
 	}
 	early := analyze.Task("let applications write before the replay is complete")
 	return recovery.Commands(append(out,
-		do.Run{Text: early, Why: "they may conflict with it"}.On(&recovery.Host{})))
+		do.Run{Text: early, Why: "they may conflict with it"}.With(step.Commits).On(&recovery.Host{})))
 }
 
 func (r *rollForward) warnings() []string {

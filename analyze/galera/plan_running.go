@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -268,7 +269,7 @@ func (m *model) killHungStart() []recovery.Action {
 	return []recovery.Action{do.Run{
 		Code: hosttest.WhileStarting(recovery.Quote(unit), kill),
 		Why:  "kill the server on this node only: it hangs in startup and ignores a normal stop. Then wait until the others have dropped it",
-	}.On(h)}
+	}.With(step.Stops).On(h)}
 }
 
 // preparation is what a stopped node needs before it joins.

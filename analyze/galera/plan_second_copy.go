@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // An SST erases the joiner's files before it has read those of the donor. With a damaged page there, mariabackup then fails, and rsync
@@ -181,9 +182,9 @@ func withRepairOfDonor(actions []recovery.Action, d *plan.Draft, base *model, se
 
 	source := prose.Either(secondCopy == "", "a backup", "the files of "+secondCopy)
 	task := do.Run{
-		Does: "wait for the repair of " + base.name(), Later: actions[first].Later, IsHarmless: true,
+		Does: "wait for the repair of " + base.name(), Later: actions[first].Later,
 		Why:  "an SST from damaged tables fails, or copies the damage",
 		Text: analyze.Task("Reload the damaged tables on " + base.name() + " from " + source + ". For the commands, run: lastwrite explain LWX023"),
-	}.On(actions[first].Host)
+	}.With(step.Prepares).On(actions[first].Host)
 	return slices.Insert(slices.Clone(actions), first, task)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 const (
@@ -142,11 +143,11 @@ func spaceTest(m *model, needed uint64, advice string) recovery.Action {
 	h := m.host()
 	mib := needed >> 20
 	if h.Remote() || h.Bare() {
-		return do.Run{Text: analyze.Task(fmt.Sprintf("Make sure that its volume has %s free.", roundedSize(needed))), Why: advice}.On(h)
+		return do.Run{Text: analyze.Task(fmt.Sprintf("Make sure that its volume has %s free.", roundedSize(needed))), Why: advice}.With(step.Reads).On(h)
 	}
 	return do.Run{
 		Decides: true, IsTest: true, Why: fmt.Sprintf("check that %s are free. %s", roundedSize(needed), advice),
 		Code:    hosttest.HasFreeSpace(recovery.Quote(h.Data), mib),
 		Failure: "not enough free space",
-	}.On(h)
+	}.With(step.Reads).On(h)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // replaced is what a full state transfer from w replaces in tables that only the node
@@ -64,7 +65,7 @@ func askForTables(w *model) []recovery.Action {
 		why = "restore the table files that match the rest of the data first. Continue only if their size and time are right; " +
 			"otherwise an SST would spread the loss"
 	}
-	return []recovery.Action{do.Run{Code: shell.And(tests...), Failure: prose.If(len(tests) > 1, "a file is missing or empty"), Why: why}.On(h)}
+	return []recovery.Action{do.Run{Code: shell.And(tests...), Failure: prose.If(len(tests) > 1, "a file is missing or empty"), Why: why}.With(step.Reads).On(h)}
 }
 
 // offerChoice leaves the decision to a person where the newest node has lost

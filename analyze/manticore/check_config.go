@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // checkServerConf reports a manticore.conf with which searchd serves no table.
@@ -33,7 +34,7 @@ func checkServerConf(k *ranking, m *member) check.Problems {
 		task += "; the file of " + o.name() + " is valid"
 	}
 	why := "searchd reads " + path.Base(x.File) + " first, and would load no tables"
-	return check.Problems{p.FixedBy(do.Run{Text: analyze.Task(task), Why: why}.On(nil))}
+	return check.Problems{p.FixedBy(do.Run{Text: analyze.Task(task), Why: why}.With(step.Edits).On(nil))}
 }
 
 // checkRegistry reports a manticore.json that is missing, damaged or half saved, and

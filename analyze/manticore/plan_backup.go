@@ -4,6 +4,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // installBackup returns the task that puts a kept copy of a data directory in place, and nothing for a host's own files.
@@ -15,5 +16,5 @@ func (h *host) installBackup(on *recovery.Host) []recovery.Action {
 	if len(h.Parts) > 0 {
 		task += " Stop all other members; let them join later with empty data directories."
 	}
-	return []recovery.Action{do.Run{Text: analyze.Task(task), Why: "install the backup"}.On(on)}
+	return []recovery.Action{do.Run{Text: analyze.Task(task), Why: "install the backup"}.With(step.Saves | step.MayReplace).On(on)}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // running replaces each base by a running member with all its transactions. ok is false if a cluster has none:
@@ -53,7 +54,7 @@ func askToStop(g *group) (plan.Draft, bool) {
 		return plan.Draft{}, false
 	}
 	title := fmt.Sprintf("Move the clients away from %s, stop searchd there, and collect again", m.name())
-	stop := do.Run{Text: analyze.Task("Stop searchd on this node only.")}.On(m.Host.onHost())
+	stop := do.Run{Text: analyze.Task("Stop searchd on this node only.")}.With(step.Stops).On(m.Host.onHost())
 	if len(g.componentOf(m).members) == 2 { // systemd kills it, and its donor then accepts no joiner (measured with 29.2.2)
 		title = fmt.Sprintf("Schedule a downtime: the stop of %s can hang, and cost the other node its quorum. Then stop both, and collect again", m.name())
 		stop.Text = analyze.Task("In that downtime, stop searchd on this node, and then on the other one.")
@@ -212,7 +213,7 @@ func (r *joinProcedure) forcePrimary(g *group) (out []recovery.Action) {
 	for _, h := range lists.Where(r.running, func(h *host) bool { return h != base && g.memberOn(h) != nil }) {
 		out = append(out, r.checkNonPrimary(g, g.memberOn(h)))
 	}
-	force := do.Run{Text: analyze.Task("Set the option pc.bootstrap of the cluster to 1 with SET CLUSTER.")}.On(nil)
+	force := do.Run{Text: analyze.Task("Set the option pc.bootstrap of the cluster to 1 with SET CLUSTER.")}.With(step.Commits).On(nil)
 	if identifier.MatchString(g.name) {
 		force = do.Query{SQL: "SET CLUSTER " + g.name + recovery.SQL(" GLOBAL %s = 1", "pc.bootstrap"), Promotes: true}.On(nil)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // askForRegistry asks for manticore.json where no host has it whole any more, as after a
@@ -37,7 +38,7 @@ func askToRestore(m *member) plan.Draft {
 	tasks := m.Host.restoreTasks()
 	if isDamaged {
 		const task = "Check an earlier backup, or another copy of this one, with lastwrite verify --deep. Then analyze the newest one that passes."
-		tasks = []recovery.Action{do.Run{Text: analyze.Task(task)}.On(m.Host.onHost())}
+		tasks = []recovery.Action{do.Run{Text: analyze.Task(task)}.With(step.Reads).On(m.Host.onHost())}
 	}
 	d := plan.Ask("restore-backup", title, "a backup lacks the writes that followed it", tasks...)
 	d.Kind = analyze.Restore
@@ -56,7 +57,10 @@ func (h *host) restoreTasks() []recovery.Action {
 		tasks[2] = "If a member of its cluster still serves, start searchd: it gets the newer tables from there. " +
 			"Otherwise collect this host for the bootstrap, without which searchd rejects writes."
 	}
-	return lists.Map(tasks, func(task string) recovery.Action {
-		return do.Run{Text: analyze.Task(task)}.On(h.onHost())
-	})
+
+	var actions []recovery.Action
+	for i, effect := range []step.Effect{step.Stops | step.Saves, step.MayReplace, step.Starts} {
+		actions = append(actions, do.Run{Text: analyze.Task(tasks[i])}.With(effect).On(h.onHost()))
+	}
+	return actions
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // rebuildRegistry writes a manticore.json that lists the loadable tables (src/searchdconfig.cpp IndexDesc_t::Save).
@@ -85,9 +86,9 @@ func recreateCluster(g *group, base *member) []recovery.Action {
 		`"CREATE CLUSTER %s; ALTER CLUSTER %[1]s ADD %s"`, name, strings.Join(tables, ", "))
 	join := fmt.Sprintf("Stop searchd. Move all files out of its data and binlog directories, and keep them: they may include local tables. "+
 		`Start it, and run "JOIN CLUSTER %s %s"`, name, recovery.SQL("AT %s", address))
-	out := []recovery.Action{do.Run{Text: analyze.Task(create), Later: true}.On(base.Host.onHost())}
+	out := []recovery.Action{do.Run{Text: analyze.Task(create), Later: true}.With(step.Commits).On(base.Host.onHost())}
 	for _, m := range lists.Where(g.members, func(m *member) bool { return m != base }) {
-		out = append(out, do.Run{Text: analyze.Task(join), Later: true}.On(m.Host.onHost()))
+		out = append(out, do.Run{Text: analyze.Task(join), Later: true}.With(step.Commits).On(m.Host.onHost()))
 	}
 	return out
 }

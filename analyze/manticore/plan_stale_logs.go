@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // hasStaleWritesBeyond reports whether the stale binlogs of m have transactions that none of the others has in its tables.
@@ -76,7 +77,7 @@ func (r *joinProcedure) askToStopForReset(g *group, m *member) {
 	d.ID, d.Kind, d.Manual = "stop-"+m.name(), analyze.Edit, true
 	d.Title = plan.Title{Lead: fmt.Sprintf("%s needs a reset, because its next start would replay a stale binlog. "+
 		"Move the clients away from it, stop searchd there, and collect again", m.name())}
-	d.Actions = []recovery.Action{do.Run{Text: analyze.Task("Stop searchd on this node only. The next analysis has the steps of its reset.")}.On(on)}
+	d.Actions = []recovery.Action{do.Run{Text: analyze.Task("Stop searchd on this node only. The next analysis has the steps of its reset.")}.With(step.Stops).On(on)}
 
 	others := lists.Where(g.componentOf(m).members, func(o *member) bool { return o != m })
 	d.Never = []analyze.Command{

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -166,6 +167,6 @@ func standaloneDurability(m *member) analyze.Premise {
 func askToStopForRepair(missing string, hosts ...*host) plan.Draft {
 	where := prose.If(len(hosts) > 1, "each of ") + prose.Join(lists.Map(hosts, func(h *host) string { return h.Name }))
 	title := fmt.Sprintf("The server on %s runs without %s. Move the clients away, stop it, and collect again for the repair", where, missing)
-	stop := do.Run{Text: analyze.Task("Copy the binlog directory, then stop searchd.")}
+	stop := do.Run{Text: analyze.Task("Copy the binlog directory, then stop searchd.")}.With(step.Stops)
 	return plan.Ask("stop-"+hosts[0].Name, title, where+" is still running", do.OnEach(lists.Map(hosts, (*host).onHost), stop)...)
 }

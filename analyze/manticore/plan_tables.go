@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // repairTables rewrites the .meta of each table that has dead chunks or hidden transactions.
@@ -228,7 +229,7 @@ func askToKeepTablesInCluster(base *member) (plan.Draft, bool) {
 
 func draftKill(h *host, state, never string) plan.Draft {
 	title := fmt.Sprintf("The server on %s %s. Move the clients away, end it with SIGKILL, and collect again", h.Name, state)
-	kill := do.Run{Text: analyze.Task("Prevent an automatic restart, then end searchd with SIGKILL.")}.On(h.onHost())
+	kill := do.Run{Text: analyze.Task("Prevent an automatic restart, then end searchd with SIGKILL.")}.With(step.Stops).On(h.onHost())
 	d := plan.Ask("kill-"+h.Name, title, h.Name+" is still running", kill)
 	d.Never = []analyze.Command{{Why: never}}
 	return d
@@ -254,7 +255,7 @@ func askToAddTable(g *group) (plan.Draft, bool) {
 				"Add it to the cluster there, and collect again", name, founder.name(), holder.name())
 			task := fmt.Sprintf(`Copy the directory of table %s and the binlog on every node: this replaces the other copies. Then run "ALTER CLUSTER %s ADD %[1]s"`,
 				name, g.name)
-			add := do.Run{Text: analyze.Task(task)}.On(holder.Host.onHost())
+			add := do.Run{Text: analyze.Task(task)}.With(step.Commits).On(holder.Host.onHost())
 			return plan.Ask("add-"+holder.name(), title, "table "+name+" is not replicated", add), true
 		}
 	}

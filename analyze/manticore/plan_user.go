@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
@@ -53,7 +54,7 @@ func (g *group) restoreUser(base *member, on *recovery.Host) []recovery.Action {
 	const why = "set the replication user, which the bootstrap has cleared. Until then no node can join, and a restart of this one drops the cluster"
 	if !identifier.MatchString(g.name) {
 		task := analyze.Task("Set the user of the cluster with ALTER CLUSTER ... UPDATE user. Its name is in the old manticore.json.")
-		return []recovery.Action{do.Run{Text: task, Why: why}.On(on)}
+		return []recovery.Action{do.Run{Text: task, Why: why}.With(step.Commits).On(on)}
 	}
 	return []recovery.Action{do.Query{SQL: "ALTER CLUSTER " + g.name + recovery.SQL(" UPDATE user %s", user), Why: why}.On(on)}
 }

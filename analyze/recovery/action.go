@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // An Op is what an Action does.
@@ -122,9 +123,8 @@ type Action struct {
 	// Recovers marks an action that lets the server recover from its crash, which rewrites data files as a start does.
 	Recovers bool
 
-	stopsServing, comparesRows, readsTables bool // as in analyze.Work
+	stated // the parts of its step that do not follow from the other fields
 
-	endsReplay bool // Run: as in analyze.Work
 	usesHelper bool // Run: it calls in_volume
 	recreates  bool // Run: it replaces the container, and would stop its server
 
@@ -135,6 +135,28 @@ type Action struct {
 	isBound       bool    // it tests its node
 	testsAnalysis bool    // its guards on files are those of the analysis, which Failure does not explain
 	unguarded     *Action // Start, Bootstrap: the action before it got its guards
+}
+
+type stated = step.Link
+
+// runWith makes a Run of the action. Nothing else in this package does, so none lacks its effect.
+func (a Action) runWith(effect step.Effect) Action {
+	a.Op, a.IsHarmless = Run, effect.Has(step.Prepares)
+	return a.withEffect(effect)
+}
+
+func (a Action) withEffect(effect step.Effect) Action {
+	s := *step.Of(a.stated)
+	s.Effect = effect
+	step.Attach(&a, &s)
+	return a
+}
+
+func (a Action) withTraits(traits step.Traits) Action {
+	s := *step.Of(a.stated)
+	s.Traits = traits
+	step.Attach(&a, &s)
+	return a
 }
 
 // A List is a list of strings in a JSON file.

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // WhyKept words the reason for the backup of a directory that a transfer may overwrite.
@@ -92,11 +93,11 @@ func backupCommand(backups []backup, commands []analyze.Command, at int) analyze
 		how = "Take a snapshot: a copy of the files of a running server is not consistent."
 	}
 
-	return analyze.Command{
-		Node: strings.Join(lists.Map(backups, backup.name), ", "), Run: analyze.Task(how),
+	return withTask(analyze.Command{
+		Node: strings.Join(lists.Map(backups, backup.name), ", "),
 		Does: "back up the data directory" + totalSize(nodes...), Why: backupReason(backups),
 		Later: commands[at].Later, IsBackup: true,
-	}
+	}, step.Saves, how)
 }
 
 func (b backup) name() string { return b.node.Name }

@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // addCauseFixes makes the removal of each cause of a failed start a step of every plan that starts a server.
@@ -86,8 +87,9 @@ func causeFixStep(c *analyze.Cluster, f analyze.StartFailure, commands []analyze
 	isAdvice := f.CanRetry && !c.Units.Recovery.FailedStartHarms && !c.IsSingleServer()
 
 	fix := causeFix(f)
-	fix.Work = &analyze.Work{Sites: sites, IsAdvice: isAdvice}
-	return fix
+	fix.Work = &analyze.Work{Sites: sites}
+	step.Of(fix).Traits |= step.IsAdvice.If(isAdvice)
+	return withStep(fix, step.Of(fix))
 }
 
 // isCauseFix reports whether a command precedes the steps of its nodes and is a task, not a check.
@@ -95,7 +97,7 @@ func isCauseFix(c analyze.Command) bool { return c.Preliminary && !c.Check }
 
 func causeFix(f analyze.StartFailure) analyze.Command {
 	does := cmp.Or(f.Task, "fix the cause of the failure")
-	return analyze.Command{Node: strings.Join(f.Nodes, ", "), Run: analyze.Task(f.Fix), Does: does, Preliminary: true}
+	return withTask(analyze.Command{Node: strings.Join(f.Nodes, ", "), Does: does, Preliminary: true}, step.Edits, f.Fix)
 }
 
 // causeTask returns the sentence of the headline that asks for the first fix among commands, "" if they have none.

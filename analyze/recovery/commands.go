@@ -1,13 +1,13 @@
 package recovery
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // Commands words actions for the hosts that they are for, in order. Neighbours
@@ -16,134 +16,143 @@ func Commands(actions []Action) []analyze.Command { return commandsOf(joinPairs(
 
 func commandsOf(planned []Action, terminal session) []analyze.Command {
 	actions := newSchedule(withRequiredOutput(withoutBootstrapFiles(planned)))
+	terminal.running, terminal.all = map[string]pods{}, actions
 
 	out := gathering{last: map[string]int{}, has: map[place]bool{}}
-	first := 0 // of the commands made by the current run of equal operations
-	terminal.running, terminal.all = map[string]pods{}, actions
 	for i, a := range actions {
 		if i == 0 || !alike(a, actions[i-1]) {
-			first, terminal.alike, terminal.started = len(out.commands), actions[i:], nil
-			if n := slices.IndexFunc(terminal.alike, func(b instruction) bool { return !alike(a, b) }); n > 0 {
-				terminal.alike = terminal.alike[:n]
-			}
+			out.first = len(out.entries)
+			terminal.beginRun(actions[i:])
 		}
-		lines, remote := a.Host.lines(a, &terminal), a.Host.Remote()
-		if (a.Op == SetAside || a.phase != copyAndInstall) && a.From != "" && len(lines) > 0 {
-			lines[0] = lines[0].needsReplacement(a.From)
-		}
-		if last := len(lines) - 1; a.awaitsStop && last >= 0 {
-			lines[last] = lines[last].afterStop(a.Host)
-		}
+
+		terminal.define, terminal.consequences = shell.Code{}, step.Step{}
+		lines := a.commands(&terminal)
 		if !terminal.define.IsEmpty() {
-			if !out.also(0, terminal.define.Line(), a) {
-				var w *analyze.Work
-				if a.Host.volume() != nil { // a script has the function too
-					w = &analyze.Work{Sites: []analyze.Site{a.Host.site()}, Helps: true}
-				}
-				out.add(withCode(analyze.Command{Node: a.Host.Node,
-					Why: "paste this function into your shell once. Later commands use it to access the data volume", Remote: remote, Work: w}, terminal.define))
-				first = len(out.commands)
-			}
-			terminal.define = shell.Code{}
+			out.addDefinition(a.Host, terminal.define)
 		}
-		if len(lines) == 0 && (a.Op == Stop || a.Op == Disable) && len(out.commands) > first { // one command is enough; a script makes sure on every host
-			w := out.commands[len(out.commands)-1].Work
-			w.Sites = append(w.Sites, a.Host.site())
-		}
-		if len(lines) == 0 && a.Op == Start {
-			out.startedByManager(a.Host.Node)
-		}
-		if a.InTurn { // sharing an earlier command would move this host ahead of others
-			first = max(first, len(out.commands)-len(lines))
-		}
-		for _, line := range lines {
-			if !out.also(first, line.code.Line(), a) {
-				out.add(a.command(line))
-			}
-		}
+		out.addCommands(a, lines, terminal.consequences)
 	}
-	return out.joined()
+	return lists.Map(out.entries, entry.command)
 }
 
-// command describes one of the commands of an action.
-func (a instruction) command(line command) analyze.Command {
-	c := withCode(analyze.Command{
-		Node: a.Host.Node, Why: a.reason(), Within: a.Within != "", Does: a.does(), Later: a.Later, Order: a.Order,
-		Check: a.Op == Check || a.Op == Join || a.Decides, Remote: a.Host.Remote(), Changes: a.changes(), Work: a.work(),
-	}, line.code)
-	c.Block = cmp.Or(line.block, c.Block)
-	c.Work.Script, c.Work.Assumes = line.code.Block(), line.assumed.Line()
-	c.Work.Shown = prose.If(line.shown != line.code, "%s", line.shown.Block())
-	if a.startsServer() {
-		c.Work.Repeat = line.unguarded.Line()
+// commands words an instruction, with the tests that only the operator's own shell can make.
+func (a instruction) commands(terminal *session) []command {
+	lines := a.Host.lines(a, terminal)
+	if len(lines) == 0 {
+		return nil
 	}
-	return c
+
+	if (a.Op == SetAside || a.phase != copyAndInstall) && a.From != "" {
+		lines[0] = lines[0].needsReplacement(a.From)
+	}
+	if last := len(lines) - 1; a.awaitsStop {
+		lines[last] = lines[last].afterStop(a.Host)
+	}
+	return lines
 }
 
-// A gathering is the commands that were made so far. It finds those that a host can
-// share at once: there can be thousands of hosts.
+// A gathering is the steps that were made so far. It finds those that a host can share at once: there can be thousands of hosts.
 type gathering struct {
-	commands []analyze.Command
-	nodes    [][]string     // of each command
-	last     map[string]int // the last command of each line
-	has      map[place]bool
+	entries []entry
+	first   int            // of the entries that the current run of equal operations has made
+	last    map[string]int // the last entry of each line
+	has     map[place]bool
 }
 
-// A place is a command on a node.
+// An entry is a step with its hosts.
+type entry struct {
+	step   *step.Step
+	block  *analyze.Block
+	action Action // of its first host
+	nodes  []string
+	sites  []analyze.Site
+}
+
+// A place is an entry on a node.
 type place struct {
-	command int
-	node    string
+	entry int
+	node  string
 }
 
-func (g *gathering) add(c analyze.Command) {
-	at := len(g.commands)
-	g.commands, g.nodes = append(g.commands, c), append(g.nodes, []string{c.Node})
-	g.last[c.Run], g.has[place{at, c.Node}] = at, true
-}
+func (g *gathering) addCommands(a instruction, lines []command, consequences step.Step) {
+	if len(lines) == 0 {
+		g.addToManager(a.Action)
+	}
 
-// startedByManager records a node that starts as a consequence of the last start command.
-func (g *gathering) startedByManager(node string) {
-	for _, c := range slices.Backward(g.commands) {
-		if c.Work != nil && c.Work.Server >= analyze.Starts {
-			c.Work.AlsoStarts = append(c.Work.AlsoStarts, node)
-			return
-		}
+	// Sharing an earlier command would move this host ahead of others.
+	if a.InTurn {
+		g.first = max(g.first, len(g.entries)-len(lines))
+	}
+	for _, line := range lines {
+		g.add(entry{step: a.describe(line, consequences), block: line.block, action: a.Action}, g.first)
+		consequences = step.Step{} // they count from the first command on
 	}
 }
 
-// also makes a command one for the host of an action too, if its line is among those
-// from first on.
-func (g *gathering) also(first int, line string, a instruction) bool {
-	at, ok := g.last[line]
-	if !ok || at < first {
-		return false
+// addDefinition adds the function that later commands call, unless the shell has it.
+func (g *gathering) addDefinition(h *Host, function shell.Code) {
+	s := &step.Step{Kind: step.Define, Effect: step.Reads, Reason: "paste this function into your shell once. Later commands use it to access the data volume"}
+	setCode(s, function)
+
+	before := len(g.entries)
+	g.add(entry{step: s, action: Action{Host: h}}, 0)
+	if len(g.entries) > before {
+		g.first = len(g.entries)
 	}
-	h := a.Host
-	if g.has[place{at, h.Node}] { // once is enough
-		return true
+}
+
+// add appends an entry. If one from the index first on has the same line, that one gets the host instead.
+func (g *gathering) add(e entry, first int) {
+	h := e.action.Host
+	at, isKnown := g.last[e.step.Code.Line]
+	switch {
+	case !isKnown || at < first:
+		at = len(g.entries)
+		g.entries, g.last[e.step.Code.Line] = append(g.entries, e), at
+	case g.has[place{at, h.Node}]: // once is enough
+		return
+	default:
+		g.entries[at].step.Include(e.step)
 	}
+
+	shared := &g.entries[at]
+	shared.nodes, shared.sites = append(shared.nodes, h.Node), append(shared.sites, h.site())
 	g.has[place{at, h.Node}] = true
-	g.nodes[at] = append(g.nodes[at], h.Node)
-	if w := g.commands[at].Work; w != nil {
-		w.Sites = append(w.Sites, h.site())
-		for _, until := range a.work().Waits { // each pod is asked by its name
-			if !slices.Contains(w.Waits, until) {
-				w.Waits = append(w.Waits, until)
-			}
-		}
-	}
-	return true
 }
 
-// joined returns the commands with the names of all their nodes, and with what is to be
-// true on all of them.
-func (g *gathering) joined() []analyze.Command {
-	for i := range g.commands {
-		c := &g.commands[i]
-		c.Node = strings.Join(g.nodes[i], ", ")
-		if c.Work != nil {
-			c.Work.Until = strings.Join(c.Work.Waits, " && ")
-		}
+// addToManager notes a stop or a start that has no command, because that of another node has made a cluster manager do it.
+func (g *gathering) addToManager(a Action) {
+	if last := len(g.entries) - 1; (a.Op == Stop || a.Op == Disable) && last >= g.first { // a script makes sure on every host
+		g.entries[last].sites = append(g.entries[last].sites, a.Host.site())
 	}
-	return g.commands
+	if a.Op != Start {
+		return
+	}
+
+	for _, e := range slices.Backward(g.entries) {
+		if !e.action.startsServer() {
+			continue
+		}
+
+		reach := &e.step.Reach
+		reach.Starts = append(reach.Starts, a.Host.Node)
+		if a.Overwrites {
+			reach.Overwrites = append(reach.Overwrites, a.Host.Node)
+		}
+		return
+	}
+}
+
+func (e entry) command() analyze.Command {
+	a, h := e.action, e.action.Host
+	c := analyze.Command{Node: strings.Join(e.nodes, ", "), Within: a.Within != "", Later: a.Later, Order: a.Order, Remote: h.Remote(), Block: e.block}
+
+	// A script has the functions for pods, and no others.
+	if e.step.Kind != step.Define || h.volume() != nil {
+		c.Work = &analyze.Work{Sites: e.sites, Notes: h.notes(), Restore: a.restore}
+	}
+	if a.restore != nil {
+		c.Work.Confirms = a.restore.Confirms
+	}
+	return withStep(c, e.step)
 }

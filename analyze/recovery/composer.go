@@ -33,15 +33,6 @@ func allOf(commands []command) shell.Code {
 	return shell.And(lists.Map(commands, func(c command) shell.Code { return c.code })...)
 }
 
-// withCode returns c with code as its command line.
-func withCode(c analyze.Command, code shell.Code) analyze.Command {
-	c.Run, c.Block = code.Line(), nil
-	if code.Block() != c.Run {
-		c.Block = &analyze.Block{Actions: []string{code.Block()}}
-	}
-	return c
-}
-
 // A composer collects the shell code of an instruction: its place, guards, actions and checks.
 type composer struct {
 	instruction
@@ -77,7 +68,7 @@ func worded(a instruction, do func(*composer)) command {
 
 // behindGuards returns code that runs in the action's directory, between its guards and results.
 func behindGuards(a instruction, code shell.Code) command {
-	if len(a.Guards)+len(a.Results) == 0 && a.Dir+a.Failure == "" || strings.HasPrefix(code.Line(), analyze.Task("")) {
+	if len(a.Guards)+len(a.Results) == 0 && a.Dir+a.Failure == "" || isTask(code) {
 		return command{code: code}
 	}
 	c := worded(a, func(s *composer) { s.do(code) })

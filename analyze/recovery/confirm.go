@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // addConfirmations ends every plan that starts servers with a check of the result.
@@ -77,7 +78,7 @@ func withConfirmation(cluster *analyze.Cluster, commands []analyze.Command, base
 	default:
 		check.Why = "confirm that the daemon is ready. This command must succeed"
 	}
-	return append(slices.Clip(commands), withCode(check, code))
+	return append(slices.Clip(commands), withCode(check, step.Reads, code))
 }
 
 // countsFromZero reports whether a node is under the zero UUID, or in a new Manticore history. Seqno 0 does not mean that it is empty there.

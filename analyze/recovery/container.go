@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // A container is what environments have in common that run a container for each
@@ -134,7 +135,7 @@ func (e *container) commands(h *Host, a instruction, s *session) []command {
 	switch a.Op {
 	case Stop:
 		// The engine kills after 10 seconds, and a killed member can take the quorum with it.
-		return only(e.forEach(h, "stop"+prose.If(a.stopsServing && a.InTurn, " -t 900")))
+		return only(e.forEach(h, "stop"+prose.If(step.Of(a.stated).Traits.Has(step.StopsServing) && a.InTurn, " -t 900")))
 	case Disable:
 		return only(shell.And(e.forEach(h, "update --restart=no"), e.forEach(h, "stop")))
 	case Enable:

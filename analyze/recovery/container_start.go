@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // HealthCheckFile is where the official image of MariaDB keeps the password of its health check, in the data directory
@@ -60,7 +61,7 @@ func (h *Host) ChangeStart(change, why string) Action {
 		task = "In the Compose service " + h.Start.Compose.Service + ", " + change + ". Then run: " +
 			Line("docker compose up --no-start --no-deps %s", h.Start.Compose.Service)
 	}
-	return Action{Op: Run, Host: h, Text: analyze.Task(printable(task)), Does: "change how the server starts", Why: why}
+	return Action{Host: h, Text: analyze.Task(printable(task)), Does: "change how the server starts", Why: why}.runWith(step.Edits)
 }
 
 // changeStatefulSet edits the template of a set that has no pods.
@@ -80,11 +81,11 @@ func (h *Host) changeStatefulSet(own []nodestate.StartOption, edits []string) Ac
 		commands = append(commands, edit)
 	}
 	return Action{
-		Op: Run, Host: h, IsHarmless: true, Code: shell.And(append(commands, h.podsJoin())...),
+		Host: h, Code: shell.And(append(commands, h.podsJoin())...),
 		Does:    "in the stateful set, " + prose.Join(lists.Map(own, BootstrapRemedy)),
 		Why:     "afterwards, do the same in the manifest or in the values of the chart",
 		Failure: podsBootstrap,
-	}
+	}.runWith(step.Prepares)
 }
 
 // isJSON ends a pipe whose filters drop a definition of one line if it has a harmful setting. So the pipe also fails without a definition.
@@ -141,9 +142,9 @@ func (h *Host) TestPodsJoin() []Action {
 	if !h.Remote() || h.Managed() {
 		return nil
 	}
-	return []Action{{
-		Op: Run, Host: h, IsTest: true, Decides: true, Code: h.podsJoin(), Does: "check that no pod bootstraps at every start", Failure: podsBootstrap,
-	}}
+	return []Action{Action{
+		Host: h, IsTest: true, Decides: true, Code: h.podsJoin(), Does: "check that no pod bootstraps at every start", Failure: podsBootstrap,
+	}.runWith(step.Reads)}
 }
 
 // AwaitJoin returns the wait for a joiner whose start command returns at once, and that a person starts before the next one.

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // A BootstrapRemoval brings the definitions of a project to the target state: every member lists all members, and none bootstraps.
@@ -114,11 +115,11 @@ func (r BootstrapRemoval) InMountedFile(h *Host, address nodestate.StartOption) 
 	file := Quote("./" + path.Base(address.HostFile))
 	hasAddress := shell.Cmd(Line("grep -qE %s", `^[^#;]*`+regexp.QuoteMeta(r.address())), file)
 	return Action{
-		Op: Run, Host: h, Dir: path.Dir(address.HostFile), To: address.HostFile,
+		Host: h, Dir: path.Dir(address.HostFile), To: address.HostFile,
 		Code:  shell.And(shell.Or(hasAddress, shell.Cmd("sed -i"+dated+" -E", Quote(rewrite), file)), hasAddress),
 		Edits: "in " + path.Base(address.HostFile) + ", " + BootstrapRemedy(address), Why: why,
 		Failure: "this step failed. Set " + address.Name + " = " + r.address() + " in that file, and repeat this step",
-	}
+	}.runWith(step.Edits)
 }
 
 // compose returns the command of Compose for the project of the host's container. It runs in the project's directory.
@@ -177,7 +178,7 @@ func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOptio
 
 	change := prose.Join(lists.Map(own, BootstrapRemedy))
 	return Action{
-		Op: Run, Host: h, Dir: c.Dir, To: c.Files[0], recreates: true,
+		Host: h, Dir: c.Dir, To: c.Files[0], recreates: true,
 		Code: shell.And(
 			shell.Cmd(`refuse() { echo "STOP: $*"; exit 1; }`),
 			shell.Group(compose.With(`"$@"`)).Between("compose() ", ""),
@@ -197,7 +198,7 @@ func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOptio
 		Edits:   "in " + path.Base(c.Files[0]) + ", " + change,
 		Why:     "the command then creates the container again without starting it, and checks that nothing else in it has changed",
 		Failure: "this step failed. Fix the error above, and repeat this step",
-	}
+	}.runWith(step.Edits)
 }
 
 // WhileServing returns the edit of the Compose files for a member that serves. Its container stays as it is, and gets the target state
@@ -215,8 +216,8 @@ func (r BootstrapRemoval) WhileServing(h *Host) []Action {
 	c := h.Start.Compose
 	compose, files := h.compose()
 	bootstraps := shell.Cmd("grep -ciE", `-e '--wsrep.new.cluster'`, `-e "gcomm://['\"]?$"`, `-e '`+nodestate.BitnamiBootstrap+`: .?(yes|true|1)'`)
-	return []Action{{
-		Op: Run, Host: h, Dir: c.Dir, IsHarmless: true,
+	return []Action{Action{
+		Host: h, Dir: c.Dir,
 		Code: shell.And(
 			shell.Cmd("sed -i"+dated+" -E").With(rewrite...).With(Words(files)),
 			shell.Capture("config", compose.With(Line("config %s", c.Service))),
@@ -226,7 +227,7 @@ func (r BootstrapRemoval) WhileServing(h *Host) []Action {
 		Why: "this stops no server. The container keeps its old settings until you run " + Line("docker compose up -d --no-deps %s", c.Service) +
 			", which restarts that member: do so soon, while the others serve",
 		Failure: "this step failed. If no error is shown, the setting is in another file, such as .env. Change it there",
-	}}
+	}.runWith(step.Prepares)}
 }
 
 // requireComposeFiles lets a script find out before its first step that changeComposeFiles would fail.

@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // askWhetherServing returns the query that decides for each server which runs and was not asked. It is for a plan that has
@@ -44,7 +45,7 @@ func decidingQuery(n *analyze.Node) analyze.Command {
 	// A query also fails for a wrong login, so its failure alone is no reason for a stop.
 	query := analyze.Command{Node: n.Name, Check: true, Preliminary: true, Remote: h.Remote(), Does: "ask the server"}
 	query.Why = "a healthy member " + sign + ". If one does not, and its clients fail too, stop it, and analyze again" + StopAdvice(n)
-	return withCode(query, cmp.Or(code, shell.Cmd(analyze.Task("Send it a query, as its clients do."))))
+	return withCode(query, step.Reads, cmp.Or(code, shell.Cmd(analyze.Task("Send it a query, as its clients do."))))
 }
 
 // hostOf returns the host of a node that has no step.

@@ -3,6 +3,8 @@ package recovery
 import (
 	"fmt"
 	"path"
+
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // BadDefaults is what the programs of MariaDB and MySQL end with when they cannot read an
@@ -20,6 +22,6 @@ func ExplainDefaults(file, got, says string) string {
 // CorrectDefaults has a person correct such a file. my_print_defaults reads the same
 // files, ends in the same way, and starts nothing.
 func CorrectDefaults(h *Host, file, got string) Action {
-	return Action{Op: Run, Decides: true, Host: h, Text: "my_print_defaults mysqld",
-		Why: "correct " + path.Base(file) + " first: no server starts with " + got + ". Continue only if this prints no error"}
+	return Action{Decides: true, Host: h, Text: "my_print_defaults mysqld",
+		Why: "correct " + path.Base(file) + " first: no server starts with " + got + ". Continue only if this prints no error"}.runWith(step.Edits)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // A Trouble is a failure that the logs of some nodes show.
@@ -184,7 +185,7 @@ func askIfServing(h *Host, place string) []analyze.Command {
 	}
 
 	why := prose.If(place != "", "in the %s, ", place) + "check whether the server runs. If this shows a result, do not stop it"
-	return []analyze.Command{withCode(analyze.Command{Why: why}, query)}
+	return []analyze.Command{withCode(analyze.Command{Why: why}, step.Reads, query)}
 }
 
 // CollectLog returns the step that analyzes the complete log of a server on its host, if its unit is known.

@@ -198,7 +198,8 @@ func podGuards() []guardCase {
 	return []guardCase{
 		asked("retention:retainingClaims", pod.retainingClaims(shell.Cmd("true")), "either ' StatefulSet' 'Delete StatefulSet'"),
 		asked("container_start:podsJoin", pod.podsJoin(), `either '[{}]' '[{"args":["--wsrep-new-cluster"]}]'`),
-		asked("operator:pause", shell.Seq(shell.Cmd("seq() { echo 1; }"), mariadbOperator{}.pause(managed)), "either MariaDBSuspended MariaDBRecovering"),
+		asked("operator:pause", shell.Seq(shell.Cmd("seq() { echo 1; }"), mariadbOperator{}.pause(managed, beside)),
+			"either MariaDBSuspended MariaDBRecovering"),
 		asked("operator_bootstrap_file:isKnownToOperator", managed.isKnownToOperator(), "either MariaDBGaleraConfigured MariaDBReady"),
 		asked("operator_leftovers:settingWarning", managed.listLeftovers().Between(`[ -z "$(`, `)" ]`), "either MariaDB MariaDBdb-1"),
 		asked("survivors:stopBeside", allOf(pod.stopBeside(beside)), set("+2 +3", "1 1")),

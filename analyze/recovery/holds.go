@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // withReleases puts the release of each held node before the step that starts it. A node that is up
@@ -23,7 +24,7 @@ func withReleases(c *analyze.Cluster, commands []analyze.Command) []analyze.Comm
 			lines = append(lines, "systemctl daemon-reload")
 		}
 		code := shell.And(lists.Map(lines, func(line string) shell.Code { return shell.Cmd(line) })...)
-		release := withCode(analyze.Command{Node: n.Name, Does: "release the hold on the service"}, code)
+		release := withCode(analyze.Command{Node: n.Name, Does: "release the hold on the service"}, step.Edits, code)
 		starts := func(x analyze.Command) bool { return isStart(x) && x.On(n.Name) }
 		if at := slices.IndexFunc(commands, starts); at >= 0 {
 			release.Later = commands[at].Later

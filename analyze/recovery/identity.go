@@ -52,7 +52,7 @@ func bindToNodes(actions []Action, nodes *nodeStates) {
 	doers := map[string][]*nodeState{}
 	for _, a := range actions {
 		if a.isBound {
-			doers[a.effect()] = append(doers[a.effect()], nodes.byName[a.Host.Node])
+			doers[a.key()] = append(doers[a.key()], nodes.byName[a.Host.Node])
 		}
 	}
 	tests := map[string]nodeTest{}
@@ -60,10 +60,10 @@ func bindToNodes(actions []Action, nodes *nodeStates) {
 		identities := lists.Where(a.Guards, isIdentity)
 		actions[i].Guards = lists.Where(a.Guards, func(g Guard) bool { return !isIdentity(g) })
 		if a.isBound && !a.Host.Remote() { // a command for a pod names its volume
-			key := a.effect() + fmt.Sprint(lists.Map(identities, func(g Guard) string { return g.key + " " + g.file }))
+			key := a.key() + fmt.Sprint(lists.Map(identities, func(g Guard) string { return g.key + " " + g.file }))
 			test, isKnown := tests[key]
 			if !isKnown {
-				test = newNodeTest(identities, a.fileGuards(), doers[a.effect()], nodes.all)
+				test = newNodeTest(identities, a.fileGuards(), doers[a.key()], nodes.all)
 				tests[key] = test
 			}
 			actions[i].Guards = slices.Concat(test.guards, actions[i].Guards)
@@ -187,8 +187,8 @@ func (a Action) guardsWithPaths() []Guard {
 	})
 }
 
-// effect is equal for actions that do the same on their hosts.
-func (a Action) effect() string {
+// key is equal for actions that do the same on their hosts.
+func (a Action) key() string {
 	texts := []string{path.Clean(a.Path), a.To, a.From, a.Only, a.Also, a.Text, a.Code.Line()}
 	return fmt.Sprint(a.Op, texts, a.Lines, a.Lists, a.Size, a.Position, a.fileGuards())
 }

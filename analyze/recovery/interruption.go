@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/statetable"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // An interruption describes the servers that commands stop although they may be serving.
@@ -98,7 +99,8 @@ func (x *interruption) withCheck(commands []analyze.Command) []analyze.Command {
 
 	at := slices.IndexFunc(commands, interrupts(x.cluster))
 	names := lists.Map(sites, func(s analyze.Site) string { return s.Node })
-	ask := withCode(analyze.Command{Node: strings.Join(names, ", "), Check: true, Preliminary: true, Remote: commands[at].Remote}, sites[0].ServesCode)
+	ask := withCode(analyze.Command{Node: strings.Join(names, ", "), Check: true, Preliminary: true, Remote: commands[at].Remote},
+		step.Reads, sites[0].ServesCode)
 	ask.Why = prose.Verb(len(sites), "The server", "The servers") + " may still be running"
 	if task := ask.Task(); task != "" { // the outcomes follow the instruction that they refer to
 		ask.Run = analyze.Task(task + " " + x.outcomes() + ".")

@@ -7,10 +7,14 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // keepers is the command that sets how many controllers KubeBlocks has.
 const keepers = "kubectl -n kb-system scale deploy kubeblocks --replicas="
+
+// stoppedController may outlast a plan that keeps some pods from starting.
+var stoppedController = step.Leftover{Setting: "replicas=0", Owner: "the controller of KubeBlocks", Remedy: keepers + "1"}
 
 // inBlocks reports whether KubeBlocks has the pod, as it is with WeSQL. It makes
 // missing pods again, all at once, without a stateful set, and whoever is scaled
@@ -45,7 +49,8 @@ func (h *Host) blockLines(op Op, s *session) []command {
 	}
 	s.halted = slices.DeleteFunc(s.halted, func(pod string) bool { return slices.Contains(these, pod) })
 	if len(s.halted) == 0 {
-		return simple(keepers + "1")
+		s.removes(stoppedController)
+		return simple(stoppedController.Remedy)
 	}
 	files := lists.Map(these, func(pod string) string { return Line("-f %s", pod+".yaml") })
 	return only(shell.Cmd(h.kubectl() + " replace --force").With(files...))
@@ -53,6 +58,7 @@ func (h *Host) blockLines(op Op, s *session) []command {
 
 // halt keeps the definitions of pods and deletes them.
 func (h *Host) halt(pods []string, s *session) shell.Code {
+	s.leaves(stoppedController)
 	for _, pod := range pods {
 		if !slices.Contains(s.halted, pod) {
 			s.halted = append(s.halted, pod)

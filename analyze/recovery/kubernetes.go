@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // Kubernetes hosts are pods of stateful sets.
@@ -131,11 +132,33 @@ func (h *Host) scale(replicas int) shell.Code {
 }
 
 // runOnly lets the stateful set run these pods, and no others.
-func (h *Host) runOnly(these pods) []command {
+func (h *Host) runOnly(s *session, these pods) []command {
+	h.notePodRange(s, these)
 	if h.claim().ownSet() { // no step ever changes its first ordinal
 		return only(h.retainingClaims(h.scale(these.count)))
 	}
 	return only(h.retainingClaims(h.patch("sts", h.claim().set, podRange(these.from, these.count))))
+}
+
+// notePodRange states the consequences of a command that limits the host's stateful set to some pods.
+func (h *Host) notePodRange(s *session, kept pods) {
+	s.alsoStops(func(other *Host) bool {
+		isKept := kept.from <= other.Ordinal() && other.Ordinal() < kept.from+kept.count
+		return other.Kind.HasPods() && other.claim().set == h.claim().set && !isKept
+	})
+
+	if kept.from > 0 {
+		s.leaves(h.firstOrdinal(s))
+	} else if kept.count > 0 {
+		s.removes(h.firstOrdinal(s))
+	}
+}
+
+// firstOrdinal is the setting that leaves out the lower pods. Its removal has to raise the size too, or the higher ones would stop.
+func (h *Host) firstOrdinal(s *session) step.Leftover {
+	set := h.claim().set
+	size := slices.Max(append(h.ordinalsAmong(s.servers), h.Ordinal(), h.replicas(s.all)-1)) + 1
+	return step.Leftover{Setting: "spec.ordinals.start", Owner: set, Remedy: h.patch("sts", set, podRange(0, size)).Line()}
 }
 
 // podLines words an action for a pod whose volume a node directory is.
@@ -161,13 +184,15 @@ func (h *Host) podLines(a instruction, s *session) []command {
 		}
 
 		running[c.set] = pods{}
+		h.notePodRange(s, pods{})
+
 		// A set that starts its pods one by one does not stop them while two are not
 		// ready, as after a crash of all: measured with 1.34. So they are deleted once
 		// the set wants none. That waits until they are gone: a server that is still
 		// stopping writes its state files once more.
 		pause := h.scale(0)
 		if operator != nil {
-			pause = operator.pause(h)
+			pause = operator.pause(h, s)
 		}
 		return only(h.retainingClaims(shell.And(pause, h.gone(h.stoppedPods(s.alike)))))
 	case Bootstrap:
@@ -179,7 +204,7 @@ func (h *Host) podLines(a instruction, s *session) []command {
 		}
 
 		running[c.set] = pods{ordinal(c.pod), 1}
-		return h.runOnly(running[c.set])
+		return h.runOnly(s, running[c.set])
 	case Start:
 		if operator != nil {
 			return nil // it starts all pods
@@ -193,13 +218,13 @@ func (h *Host) podLines(a instruction, s *session) []command {
 		s.set = c.set
 		now := pods{0, max(stopped.from+stopped.count, h.replicas(s.alike))}
 		running[c.set] = now
-		s.started = h.runOnly(now)
+		s.started = h.runOnly(s, now)
 		return s.started
 	case Restart:
 		return simple(h.kubectl() + Line(" delete pod %s", c.pod))
 	case Settle:
 		if operator != nil {
-			return operator.settle(h)
+			return operator.settle(h, s)
 		}
 		return nil
 	case Enable:
@@ -242,7 +267,7 @@ func (onKubernetes) newVolume(h *Host) Action {
 		joins = orStop(h.podsJoin(), podsBootstrap)
 	}
 	return Action{
-		Op: Run, Host: h, Why: "the node starts with an empty volume and receives a full state transfer from a running member. The old volume is kept",
+		Host: h, Why: "the node starts with an empty volume and receives a full state transfer from a running member. The old volume is kept",
 		Code: shell.And(
 			joins,
 			shell.Via(k+" patch pv $("+k+Line(" get pvc %s -o jsonpath='{.spec.volumeName}') -p", volume),
@@ -250,7 +275,7 @@ func (onKubernetes) newVolume(h *Host) Action {
 			shell.Cmd(deleteConfig), // see bootstrapFile
 			shell.Cmd(k+Line(" delete pvc %s --wait=false", volume)),
 			shell.Cmd(k+Line(" delete pod %s", c.pod))),
-	}
+	}.runWith(step.Saves | step.Stops | step.MayReplace)
 }
 
 // gone deletes pods and waits until they are gone. A pod of a machine that is off

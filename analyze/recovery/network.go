@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 var (
@@ -22,11 +23,11 @@ const maxTestedPeers = 8
 
 // TestPeers returns the step that tests the connections from a Galera node to the peers that its log
 // names. ok is false if it names none.
-func TestPeers(log []byte) (step analyze.Command, ok bool) {
+func TestPeers(log []byte) (test analyze.Command, ok bool) {
 	const searched = 1 << 20
 	matches := peerList.FindAllSubmatch(log[max(0, len(log)-searched):], -1)
 	if len(matches) == 0 {
-		return step, false
+		return test, false
 	}
 	var peers []string
 	for address := range strings.SplitSeq(string(matches[len(matches)-1][1]), ",") {
@@ -39,7 +40,7 @@ func TestPeers(log []byte) (step analyze.Command, ok bool) {
 	return withCode(analyze.Command{
 		Why: `on the node that failed, test the connections to its peers. "Connection refused" means that the server there is down; ` +
 			"no output for a peer means a firewall or a wrong address",
-	}, shell.Loop(each, shell.Cmd(`timeout 3 bash -c ": </dev/tcp/$p" && echo "$p is open"`))), len(peers) > 0
+	}, step.Reads, shell.Loop(each, shell.Cmd(`timeout 3 bash -c ": </dev/tcp/$p" && echo "$p is open"`))), len(peers) > 0
 }
 
 // OpenTransferPorts returns the step for joiners whose logs end in a state transfer. Neither side logs a

@@ -2,20 +2,20 @@ package recovery
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // Numbered returns a copy of commands in which each has the number of its step. Nothing else assigns these numbers.
 func Numbered(commands []analyze.Command) []analyze.Command {
 	commands = slices.Clone(commands)
-	step := 0
+	number := 0
 	for i := range commands {
 		if i == 0 || !Joins(&commands[i], &commands[i-1]) {
-			step++
+			number++
 		}
-		commands[i].Step = step
+		commands[i].Step = number
 	}
 	return commands
 }
@@ -57,7 +57,7 @@ func isIrreversible(c analyze.Command) bool {
 		return false
 	}
 
-	verb, _, _ := strings.Cut(c.Work.Argument, " ")
-	changesBySQL := !canUndo(&c) && !slices.Contains([]string{"", "SHOW", "SELECT"}, verb)
-	return c.LetsServerWrite() || c.Work.Recovers || changesBySQL
+	// A command that another program has made has only its Work.
+	s := step.Of(c)
+	return s.Effect.Has(step.Irreversible) && s.Kind != step.Run || c.LetsServerWrite() || c.Work.Recovers
 }

@@ -24,10 +24,10 @@ type openStackOperator struct{}
 // openStackData is the data directory in the volume: internal/mariadb/volumes.go.
 const openStackData = "mysql"
 
-func (openStackOperator) title() string          { return "openstack-k8s-operators" }
-func (openStackOperator) container() string      { return "galera" }
-func (openStackOperator) recoversPosition() bool { return false } // it reports the seqno, and does not pass it to the server
-func (openStackOperator) settle(*Host) []command { return nil }
+func (openStackOperator) title() string                    { return "openstack-k8s-operators" }
+func (openStackOperator) container() string                { return "galera" }
+func (openStackOperator) recoversPosition() bool           { return false } // it reports the seqno, and does not pass it to the server
+func (openStackOperator) settle(*Host, *session) []command { return nil }
 
 // resize sets the number of pods in the control plane, which overwrites the Galera resource
 // (openstack-k8s-operators/openstack-operator pkg/openstack/galera.go), or in that resource
@@ -40,7 +40,7 @@ func (openStackOperator) resize(h *Host, replicas int) shell.Code {
 	return shell.If(hasPlane, shell.Via(h.kubectl()+` patch "$p" --type=merge -p`, inPlane.word()), h.patch("galera", name, size))
 }
 
-func (o openStackOperator) pause(h *Host) shell.Code {
+func (o openStackOperator) pause(h *Host, _ *session) shell.Code {
 	return shell.And(o.resize(h, 0), h.scaledToZero())
 }
 
@@ -65,11 +65,11 @@ func (openStackOperator) statement(_ *Host, option, text string) shell.Code {
 // "reboot" it bootstraps the pod that its config map names, and the others wait for that one.
 type openStackHelm struct{}
 
-func (openStackHelm) title() string            { return "OpenStack-Helm" }
-func (openStackHelm) container() string        { return "mariadb" }
-func (openStackHelm) recoversPosition() bool   { return true }
-func (openStackHelm) pause(h *Host) shell.Code { return h.scale(0) }
-func (openStackHelm) settle(*Host) []command   { return nil } // the pods that join end the state
+func (openStackHelm) title() string                        { return "OpenStack-Helm" }
+func (openStackHelm) container() string                    { return "mariadb" }
+func (openStackHelm) recoversPosition() bool               { return true }
+func (openStackHelm) pause(h *Host, _ *session) shell.Code { return h.scale(0) }
+func (openStackHelm) settle(*Host, *session) []command     { return nil } // the pods that join end the state
 
 func (openStackHelm) bootstrap(h *Host, _ *session) []command {
 	const prefix = "openstackhelm.openstack.org/"

@@ -17,11 +17,11 @@ type operator interface {
 	// recoversPosition reports whether a pod asks InnoDB for its seqno before the server starts.
 	recoversPosition() bool
 	// pause is a line that makes the stateful set want no pods, and keeps it so.
-	pause(h *Host) shell.Code
+	pause(h *Host, s *session) shell.Code
 	// bootstrap starts all pods so that the pod of h forms the cluster.
 	bootstrap(h *Host, s *session) []command
 	// settle reverts what pause and bootstrap left in the resources.
-	settle(h *Host) []command
+	settle(h *Host, s *session) []command
 	// statement runs SQL in the server's container. option is the client's option that takes it.
 	statement(h *Host, option, text string) shell.Code
 }
@@ -56,7 +56,9 @@ func (mariadbOperator) recoversPosition() bool { return false }
 // pause outlasts a recovery that is running. suspend does not end it: it scales the set up again, and bootstraps a pod of its
 // own choice (pkg/controller/galera/recovery.go, recoverGaleraState and restartPods). So the set is kept at zero until the status
 // says Suspended, which only the next reconciliation writes (internal/controller/mariadb_controller_status.go).
-func (mariadbOperator) pause(h *Host) shell.Code {
+func (o mariadbOperator) pause(h *Host, s *session) shell.Code {
+	s.leaves(o.suspension(h).leftover())
+
 	set := h.claim().set
 	reasons := shell.Cmd(h.kubectl()+Line(" get mariadb %s", set), "-o jsonpath='{.kind}{.status.conditions[*].reason}'")
 	attempt := shell.Seq(
@@ -68,13 +70,35 @@ func (mariadbOperator) pause(h *Host) shell.Code {
 		shell.Subshell(shell.Seq(shell.Loop(shell.Cmd("for i in $(seq 450)"), attempt), giveUp)))
 }
 
-func (mariadbOperator) bootstrap(h *Host, _ *session) []command {
+func (o mariadbOperator) bootstrap(h *Host, s *session) []command {
+	s.removes(o.suspension(h).leftover())
+	s.leaves(o.forcedPod(h).leftover())
+
 	c := h.claim()
 	return only(h.patch("mariadb", c.set, object{"suspend": false, "galera": object{"recovery": object{"enabled": true, "forceClusterBootstrapInPod": c.pod}}}))
 }
 
-func (mariadbOperator) settle(h *Host) []command {
-	return only(h.patch("mariadb", h.claim().set, object{"galera": object{"recovery": object{"forceClusterBootstrapInPod": nil}}}))
+func (o mariadbOperator) settle(h *Host, s *session) []command {
+	s.removes(o.forcedPod(h).leftover())
+	return only(o.forcedPod(h).remedy)
+}
+
+func (mariadbOperator) forcedPod(h *Host) operatorSetting {
+	set := h.claim().set
+	return operatorSetting{
+		resource: set, field: "spec.galera.recovery.forceClusterBootstrapInPod",
+		risk: forcedPodRisk, advice: "Remove it as soon as all pods serve, or if you give up this plan",
+		remedy: h.patch("mariadb", set, object{"galera": object{"recovery": object{"forceClusterBootstrapInPod": nil}}}),
+	}
+}
+
+func (mariadbOperator) suspension(h *Host) operatorSetting {
+	set := h.claim().set
+	return operatorSetting{
+		resource: set, field: "spec.suspend",
+		risk: "The operator starts no pod", advice: "If no script is to finish the recovery, let the operator choose a pod",
+		remedy: h.patch("mariadb", set, object{"suspend": false}),
+	}
 }
 
 func (mariadbOperator) statement(h *Host, option, text string) shell.Code {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // mariadb-operator writes bootstrapFile for the pod that it picks, and removes it once all pods are ready. After a recovery that
@@ -50,11 +51,11 @@ func (h *Host) removeBootstrapFiles() Action {
 		code = shell.And(h.isKnownToOperator(), code)
 	}
 	return Action{
-		Op: Run, Host: h, Code: code, IsHarmless: true, usesHelper: true,
+		Host: h, Code: code, usesHelper: true,
 		Does:    "remove " + bootstrapFile + " from the volumes of all pods",
 		Why:     "an unfinished recovery of the operator leaves it, and that pod would then overwrite the others",
 		Failure: "a pod may still bootstrap. Do not continue",
-	}
+	}.runWith(step.Prepares)
 }
 
 // isKnownToOperator fails if the resource was created anew. The operator then runs no recovery, and gives pod 0 a bootstrap file

@@ -104,23 +104,30 @@ func (e onPacemaker) lines(h *Host, a instruction, s *session) []command {
 	}
 	isAlone := h.Alone || len(s.survivors) > 0
 	here := Line(` -r %s -N "$(crm_node -n)"`, h.Object)
+	allow := shell.Cmd("crm_resource --clear" + here)
+	isInResource := func(other *Host) bool { return other.Kind == h.Kind }
+
 	switch a.Op {
 	case Stop, Disable:
 		if isAlone {
+			s.leaves(h.hold(allow))
 			return only(shell.And(shell.Cmd("crm_resource --ban"+here), shell.Cmd(managerSettled)))
 		}
+		s.alsoStops(isInResource)
 		return only(e.stop(h))
 	case Bootstrap:
 		return manager("pcs resource enable %[1]s && pcs resource cleanup %[1]s", "{ crm resource start %[1]s && crm resource cleanup %[1]s; }",
 			shell.Group(fail("If Pacemaker is off, run systemctl start pacemaker on all nodes. Then repeat this step.")))
 	case Start:
 		if isAlone {
-			return only(shell.And(shell.Cmd("crm_resource --clear"+here), shell.Cmd("crm_resource --cleanup"+here)))
+			s.removes(h.hold(allow))
+			return only(shell.And(allow, shell.Cmd("crm_resource --cleanup"+here)))
 		}
 		return nil // the manager does it
 	case Enable, Settle:
 		return nil
 	case Restart:
+		s.alsoStops(isInResource)
 		return manager("pcs resource restart %s", "crm resource restart %s", shell.Code{})
 	}
 	if slices.Contains([]Op{Query, Check}, a.Op) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // perconaOperator is percona/percona-xtradb-cluster-operator. Its pods start one after
@@ -31,7 +32,9 @@ func (o perconaOperator) field(h *Host, name string) shell.Code {
 
 // pause also switches autoRecovery off. It would signal the pod with the highest seqno as
 // soon as all wait, whatever their histories are: pkg/controller/pxc/full_crash_recovery.go.
-func (o perconaOperator) pause(h *Host) shell.Code {
+func (o perconaOperator) pause(h *Host, s *session) shell.Code {
+	s.leaves(o.paused(h).leftover(), o.manualRecovery(h).leftover())
+
 	remember := shell.Or(o.field(h, "spec.pxc.autoRecovery").Between("[ ", " = false ]"),
 		shell.Cmd(h.kubectl()+Line(" annotate --overwrite pxc %s %s", o.resource(h), autoRecoveryNote+"=yes")))
 	return shell.And(remember, h.patch("pxc", o.resource(h), object{"pause": true, "pxc": object{"autoRecovery": false}}), h.scaledToZero())
@@ -46,16 +49,33 @@ func (o perconaOperator) bootstrap(h *Host, s *session) []command {
 	}
 	out := only(patiently(shell.Cmd(h.inServer("exec")+" --", Line("sh -c %s", signal)), h.inServer("logs")))
 	if _, paused := s.running[h.claim().set]; paused {
-		return append(only(h.patch("pxc", o.resource(h), object{"pause": false})), out...)
+		s.removes(o.paused(h).leftover())
+		return append(only(o.paused(h).remedy), out...)
 	}
 	return out
 }
 
-// settle switches autoRecovery on again, if it was on.
-func (o perconaOperator) settle(h *Host) []command {
+func (o perconaOperator) settle(h *Host, s *session) []command {
+	s.removes(o.manualRecovery(h).leftover())
+	return only(o.manualRecovery(h).remedy)
+}
+
+// manualRecovery has a remedy that switches autoRecovery on again, if it was on.
+func (o perconaOperator) manualRecovery(h *Host) operatorSetting {
+	const field = "metadata.annotations." + autoRecoveryNote
 	patch := object{"metadata": object{"annotations": object{autoRecoveryNote: nil}}, "spec": object{"pxc": object{"autoRecovery": true}}}
-	return only(shell.Or(o.field(h, "metadata.annotations."+autoRecoveryNote).Between("[ -z ", " ]"),
-		shell.Via(h.kubectl()+Line(" patch pxc %s --type=merge -p", o.resource(h)), patch.word())))
+	return operatorSetting{
+		resource: o.resource(h), field: field, risk: "autoRecovery is off", advice: "Switch it on once all pods serve",
+		remedy: shell.Or(o.field(h, field).Between("[ -z ", " ]"), shell.Via(h.kubectl()+Line(" patch pxc %s --type=merge -p", o.resource(h)), patch.word())),
+	}
+}
+
+func (o perconaOperator) paused(h *Host) operatorSetting {
+	return operatorSetting{
+		resource: o.resource(h), field: "spec.pause",
+		risk: "The operator starts no pod", advice: "If no script is to finish the recovery, let it start them",
+		remedy: h.patch("pxc", o.resource(h), object{"pause": false}),
+	}
 }
 
 func (perconaOperator) statement(h *Host, option, text string) shell.Code {
@@ -93,9 +113,9 @@ func (h *Host) Hold(prepared, others []*Host) (hold, release []Action) {
 		}
 		hold = append(hold, Action{Op: Write, Host: &held, Path: path.Join(held.Data, holdFile), Why: why})
 		release = append(release, Action{
-			Op: Run, Host: &held, Later: true, Why: "release the pod. It restarts and joins the cluster",
+			Host: &held, Later: true, Why: "release the pod. It restarts and joins the cluster",
 			Text: held.inServer("exec") + " -- rm -f /var/lib/mysql/" + holdFile,
-		})
+		}.runWith(step.Starts))
 	}
 	return hold, release
 }

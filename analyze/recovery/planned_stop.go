@@ -4,11 +4,12 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // StopServing returns the stop of a Galera server that may commit until then. The plan must not depend on its analyzed files.
 func (h *Host) StopServing(why string) Action {
-	return Action{Op: Stop, Host: h, InTurn: true, Why: why, stopsServing: true}
+	return Action{Op: Stop, Host: h, InTurn: true, Why: why}.withTraits(step.StopsServing)
 }
 
 // stopsServing reports whether commands are meant for a cluster that is up.
@@ -24,5 +25,5 @@ const checksums = `SET sql_mode = "", group_concat_max_len = 16777216, @q = CHAR
 
 // CompareRows returns the check whose output a person compares between the members of a Galera cluster.
 func (h *Host) CompareRows(why string) Action {
-	return Action{Op: Query, Host: h, Text: checksums, Decides: true, IsHarmless: true, Does: "compare the rows", Why: why, comparesRows: true}
+	return Action{Op: Query, Host: h, Text: checksums, Decides: true, IsHarmless: true, Does: "compare the rows", Why: why}.withTraits(step.ComparesRows)
 }

@@ -200,11 +200,4 @@ func (a Action) recoveryResults() []Guard {
 	return tests
 }
 
-// recoveryHeading names what a Recover does.
-func (a Action) recoveryHeading() string {
-	heading := prose.Either(a.Position.Records, "recover the seqno into "+path.Base(a.Path), "let the server confirm its seqno")
-	if slices.ContainsFunc(a.Lines, func(line string) bool { return strings.HasSuffix(line, "safe_to_bootstrap: 1") }) {
-		return heading + ", and set safe_to_bootstrap: 1"
-	}
-	return heading
-}
+func allowsBootstrap(line string) bool { return strings.HasSuffix(line, "safe_to_bootstrap: 1") }

@@ -1,6 +1,11 @@
 package recovery
 
-import "github.com/lastwrite/lastwrite/analyze"
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+)
 
 // A Procedure is the actions of a plan, and what the analysis knows about their hosts.
 type Procedure struct {
@@ -27,5 +32,9 @@ func (p Procedure) Commands() []analyze.Command {
 	}
 
 	actions = GuardedStops(actions, p.Servers, identities)
-	return commandsOf(ContinuingUnfinished(actions), session{isProcedure: true, survivors: survivorsOf(actions, p.Servers)})
+	terminal := session{isProcedure: true, survivors: survivorsOf(actions, p.Servers)}
+	if slices.ContainsFunc(actions, func(a Action) bool { return a.Host.Together() }) {
+		terminal.servers = lists.Map(lists.Where(p.Servers, isClusterServer), hostOf)
+	}
+	return commandsOf(ContinuingUnfinished(actions), terminal)
 }

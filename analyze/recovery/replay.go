@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // replayScript is what extract writes with --format script, followed by the client.
@@ -37,9 +38,9 @@ func (h *Host) ReplayAction(transactions uint64) Action {
 		line = replayScript + e.client(h)
 	}
 	return Action{
-		Op: Run, Host: h, Text: line, From: ".", Later: true, Does: "replay " + prose.Count(transactions, "transaction"),
-		Why: "if it stops, run it again: it continues where it stopped", endsReplay: true,
-	}
+		Host: h, Text: line, From: ".", Later: true, Does: "replay " + prose.Count(transactions, "transaction"),
+		Why: "if it stops, run it again: it continues where it stopped",
+	}.runWith(step.Commits).withTraits(step.EndsReplay)
 }
 
 // The server of a roll-forward listens only on this socket, in its data directory. report/script/replay.sh has the name too.
@@ -75,12 +76,11 @@ func WithReplay(bootstrap, check Action, transactions uint64) []Action {
 	bootstrap.Does = "bootstrap the cluster, closed to clients"
 	bootstrap.Text = "--wsrep-new-cluster --skip-networking --skip-slave-start --event-scheduler=OFF --socket=" + h.privateSocket()
 	check.Host = &private
-	replay := private.ReplayAction(transactions)
-	replay.endsReplay = false
-	return []Action{bootstrap, check, replay, {
-		Op: Run, Host: h, Later: true, Does: "bootstrap the cluster again, open to clients", Why: "only after the replay is complete", endsReplay: true,
+	replay := private.ReplayAction(transactions).withTraits(0) // the next step ends it
+	return []Action{bootstrap, check, replay, Action{
+		Host: h, Later: true, Does: "bootstrap the cluster again, open to clients", Why: "only after the replay is complete",
 		Code: shell.And(shell.Cmd("systemctl unset-environment "+bootstrapOptions), shell.Cmd("systemctl stop "+h.Service.Unit), shell.Cmd(h.Service.Bootstrap)),
-	}}
+	}.runWith(step.Stops | step.Starts).withTraits(step.EndsReplay)}
 }
 
 // client is a command that passes SQL from standard input to the server's container.

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/frm"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // A Restore takes a backup of MariaDB or MySQL to running servers.
@@ -94,7 +95,7 @@ func (r *restoreRun) preparation() []Action {
 	if r.HasCommands() {
 		actions = lists.Map(r.hosts(), r.checkHost)
 	} else {
-		actions = []Action{r.step(r.first, "create a work directory", "", r.createWorkDirectory(r.first), markChecked)}
+		actions = []Action{r.step(r.first, step.Edits, "create a work directory", "", r.createWorkDirectory(r.first), markChecked)}
 	}
 	send := r.staging.Actions(r.Bytes)
 	send[len(send)-1].restore = r.work(r.first, r.staging.Marker())
@@ -158,30 +159,21 @@ func (r *restoreRun) work(h restoreHost, marker string) *analyze.RestoreWork {
 	return &analyze.RestoreWork{ID: r.staging.id, Directory: h.work, Marker: marker, LastMarker: r.lastMarker()}
 }
 
-// completeRestoreWork adapts the work of a step of a restore. A script reverts it by its markers, and keeps no copy of its files.
-func (a Action) completeRestoreWork(w *analyze.Work) {
-	if a.restore != nil {
-		w.Restore = a.restore
-		w.Confirms = a.restore.Confirms
-		w.Files = nil
-	}
-}
-
 // completesEmptying reports whether the action is pasted as one block with the rename of the data directory.
 func (a Action) completesEmptying() bool {
 	return a.restore != nil && a.restore.Marker == MarkerEmptied
 }
 
 // step is a block that ends at its first failure, and then prints stop.
-func (r *restoreRun) step(h restoreHost, does, stop string, code ...shell.Code) Action {
-	return Action{Op: Run, Host: h.Host, Does: does, Code: shell.And(code...), Failure: stop, restore: r.work(h, "")}
+func (r *restoreRun) step(h restoreHost, effect step.Effect, does, stop string, code ...shell.Code) Action {
+	return Action{Host: h.Host, Does: does, Code: shell.And(code...), Failure: stop, restore: r.work(h, "")}.runWith(effect)
 }
 
 // stage is a step in the work directory. It runs after the one that leaves the marker after, and only until it has succeeded once.
 func (r *restoreRun) stage(h restoreHost, after, done, stop string, code ...shell.Code) Action {
 	enter := shell.AndFilled(commandf("cd %s", h.work), commandf("[ -e %s ] && [ ! -e %s ]", after, done), shell.Cmd(prose.If(r.HasCommands(), ". ./paths")))
 	last := len(code) - 1
-	a := r.step(h, "", stop, enter, shell.And(code[:last]...), shell.AndFilled(code[last], commandf("touch %s", done)))
+	a := r.step(h, step.Edits, "", stop, enter, shell.And(code[:last]...), shell.AndFilled(code[last], commandf("touch %s", done)))
 	a.restore = r.work(h, done)
 	return a
 }
@@ -246,7 +238,8 @@ func (r *restoreRun) confirmStandalone() Action {
 }
 
 func (r *restoreRun) confirm(h restoreHost, proof string, tests ...shell.Code) Action {
-	a := r.step(h, "confirm the restored point", "this server does not serve the restored data, or not yet", append(tests, shell.Cmd("echo restored"))...)
+	a := r.step(h, step.Reads, "confirm the restored point", "this server does not serve the restored data, or not yet",
+		append(tests, shell.Cmd("echo restored"))...)
 	a.Why = proof + ". Then take a full backup into a new folder"
 	a.Decides = true
 	a.Later = true
@@ -280,31 +273,33 @@ func (r Restore) Names() []analyze.Name {
 	return slices.Concat(r.Set.Names, names.List)
 }
 
-func (r *restoreRun) task(text string) Action {
-	return Action{Op: Run, Host: r.Host, Text: analyze.Task(text)}
+func (r *restoreRun) task(effect step.Effect, text string) Action {
+	return Action{Host: r.Host, Text: analyze.Task(text)}.runWith(effect)
 }
 
 func (r *restoreRun) installByHand() Action {
 	if r.dump != "" {
-		return r.task("Keep the old volume, and let the server initialize an empty one.")
+		return r.task(step.Saves|step.MayReplace, "Keep the old volume, and let the server initialize an empty one.")
 	}
-	return r.task("Keep the old volume. Copy the content of " + r.staging.Dir + "/data into an empty one, owned by the server's user.")
+	return r.task(step.Saves|step.MayReplace,
+		"Keep the old volume. Copy the content of "+r.staging.Dir+"/data into an empty one, owned by the server's user.")
 }
 
 // finishByHand is for pods, snaps and containers that a deployment tool manages.
 func (r *restoreRun) finishByHand() []Action {
 	isCluster := !r.Host.Standalone
 	actions := []Action{
-		r.task("Stop the server." + prose.If(isCluster, " Stop all other nodes too, keep their old volumes, and give them empty ones.")),
+		r.task(step.Stops, "Stop the server."+prose.If(isCluster, " Stop all other nodes too, keep their old volumes, and give them empty ones.")),
 		r.installByHand(),
 	}
 	if r.hasSQL() {
-		actions = append(actions, r.task("Start the server with "+strings.Join(r.replayOptions(), " ")+". Pipe "+r.staging.Dir+"/replay.sql into "+
+		actions = append(actions, r.task(step.Commits, "Start the server with "+strings.Join(r.replayOptions(), " ")+
+			". Pipe "+r.staging.Dir+"/replay.sql into "+
 			r.Host.Service.Client+" "+r.replayClientOptions()+". Continue only if that ends with status 0, and stop the server."))
 	}
 	if !isCluster {
-		return append(actions, r.task("Start the server."))
+		return append(actions, r.task(step.Starts, "Start the server."))
 	}
-	return append(actions, r.task("Bootstrap this node. Without grastate.dat it gets a new cluster UUID. Start the other nodes one at a time, "+
+	return append(actions, r.task(step.Starts, "Bootstrap this node. Without grastate.dat it gets a new cluster UUID. Start the other nodes one at a time, "+
 		"and confirm that each has the same wsrep_local_state_uuid after its SST."))
 }

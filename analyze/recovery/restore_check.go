@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/frm"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // A separableFile is a kind of file that an option can put outside the data directory. A backup has them all in one directory.
@@ -57,10 +58,9 @@ func (r *restoreRun) checkHost(h restoreHost) Action {
 		guards = append(guards, r.requireNoOtherDatabase())
 	}
 
-	a := r.step(h, "check the host", "the work directory cannot be written", record, markChecked)
+	a := r.step(h, step.Prepares, "check the host", "the work directory cannot be written", record, markChecked)
 	a.Guards = guards
 	a.Why = prose.Either(r.Host.Standalone, "the old server keeps running", "the old servers keep running")
-	a.IsHarmless = true
 	return a
 }
 

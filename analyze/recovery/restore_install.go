@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // keyNames match the keys, certificates and logins that a data directory may have, and no file of a table.
@@ -42,7 +43,7 @@ func (r *restoreRun) empty(hosts []restoreHost) (actions []Action) {
 		return actions
 	}
 	for _, h := range hosts[1:] {
-		a := r.step(h, "", outOfOrder, commandf("cd %s", h.work), shell.Cmd("[ -e "+MarkerEmptied+" ] && . ./paths"),
+		a := r.step(h, step.Edits, "", outOfOrder, commandf("cd %s", h.work), shell.Cmd("[ -e "+MarkerEmptied+" ] && . ./paths"),
 			shell.Or(shell.Cmd(`[ -d "$DATA/mysql" ]`), shell.Subshell(r.initializeMySQL(h))))
 		a.Why = "the unit cannot do that once the directory has a file"
 		actions = append(actions, r.editing(a, h, "initialize the empty directory"))

@@ -4,6 +4,7 @@ import (
 	"regexp"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // Snap hosts run the server from a snap.
@@ -21,24 +22,33 @@ var snapHomes = []*regexp.Regexp{regexp.MustCompile(`(?:^|/)(?:var/)?snap/([^/]+
 
 func (onSnap) volumes() []*regexp.Regexp { return snapHomes }
 
-func (onSnap) lines(h *Host, a instruction, _ *session) []command { return h.snapLines(a) }
+func (onSnap) lines(h *Host, a instruction, s *session) []command { return h.snapLines(a, s) }
 
 // snapLines words an action for a server from a snap.
-func (h *Host) snapLines(a instruction) []command {
+func (h *Host) snapLines(a instruction, terminal *session) []command {
 	s := h.Service
+	enable := shell.Cmd("snap start --enable " + s.Snap)
+	terminal.consequences.Reach.Workloads = h.stoppedWorkloads(a.Op)
 
 	// "microk8s stop" would also kill all containers. Otherwise these options do what it and "microk8s start" do (canonical/microk8s
 	// microk8s-resources/wrappers). The containers outlive containerd, which has stop-mode: sigterm in snap/snapcraft.yaml.
 	isHeld := s.Snap == "microk8s"
 	switch a.Op {
 	case Stop:
+		if isHeld {
+			terminal.leaves(h.hold(enable))
+		}
 		return simple("snap stop " + prose.If(isHeld, "--disable ") + s.Snap)
 	case Disable:
 		return simple("snap stop --disable " + s.Snap)
 	case Enable:
-		return simple("snap start --enable " + s.Snap)
+		return only(enable)
 	case Bootstrap, Start:
-		return simple("snap start " + prose.If(isHeld, "--enable ") + s.Snap)
+		if isHeld {
+			terminal.removes(h.hold(enable))
+			return only(enable)
+		}
+		return simple("snap start " + s.Snap)
 	case Restart:
 		return simple("snap restart " + s.Snap)
 	case Settle:
@@ -47,12 +57,16 @@ func (h *Host) snapLines(a instruction) []command {
 	return h.onServer(a)
 }
 
-// stopWarning returns the sentence on what else an operation ends, "" if it stops only the database. The source is
-// canonical/lxd-pkg-snap snapcraft/commands/daemon.stop.
+// stoppedWorkloads names what an operation ends besides the database (canonical/lxd-pkg-snap snapcraft/commands/daemon.stop).
+func (h *Host) stoppedWorkloads(op Op) string {
+	return prose.If((op == Stop || op == Disable) && h.Kind.UsesSnaps() && h.Service.Snap == "lxd", "all its instances")
+}
+
+// stopWarning returns the sentence on the reach of a stop, "" if that is only the database.
 func (h *Host) stopWarning(op Op) string {
 	switch {
-	case (op == Stop || op == Disable) && h.Kind.UsesSnaps() && h.Service.Snap == "lxd":
-		return "If the daemon runs, this also shuts down all its instances"
+	case h.stoppedWorkloads(op) != "":
+		return "If the daemon runs, this also shuts down " + h.stoppedWorkloads(op)
 	case op == Stop && h.Service.Snap == "microk8s" && h.traits().hasSnaps:
 		return "The containers keep running. The snap stays disabled until its start step, even after a boot"
 	}

@@ -89,19 +89,6 @@ func (a instruction) keys() []string {
 	return a.Replacement.Keys
 }
 
-// installHeading is the heading of a PlaceTree or a Place.
-func (a instruction) installHeading() string {
-	name := fileName(a.Path)
-	heading := cmp.Or(a.Does, "install the repaired "+name)
-	switch a.phase {
-	case stageCopy:
-		return "prepare the new " + name + " next to the old data"
-	case switchToStaged:
-		return heading + ", and rename the old " + prose.Either(a.Op == Place, "one", path.Clean(a.Path))
-	}
-	return heading
-}
-
 // stagedPath is where the copy waits, if Path is no symbolic link.
 func (a Action) stagedPath() string {
 	return path.Clean(a.Path) + prose.If(a.isMountPoint(), "/") + staged

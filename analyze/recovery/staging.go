@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // A Staging brings backups into a work directory on a host, and unpacks them there. It never changes the originals.
@@ -143,17 +144,17 @@ func (s *Staging) needTool(program string) string {
 // Actions copy what was added into the work directory, which must exist. bytes is the size of the data. The last action is for this machine.
 func (s *Staging) Actions(bytes int64) (actions []Action) {
 	if s.hasPipe {
-		actions = append(actions, Action{Op: Run, Host: s.Host, Why: "lastwrite read the backup from a pipe, and has no copy",
-			Text: analyze.Task("write the same input to " + path.Join(s.Dir, pipedCopy))})
+		actions = append(actions, Action{Host: s.Host, Why: "lastwrite read the backup from a pipe, and has no copy",
+			Text: analyze.Task("write the same input to " + path.Join(s.Dir, pipedCopy))}.runWith(step.Reads))
 	}
 	return append(actions, Action{
-		Op: Run, Host: &Host{}, Does: "copy the backup (" + prose.Size(bytes) + " of data)", Failure: "the copy failed, or is not the next step",
+		Host: &Host{}, Does: "copy the backup (" + prose.Size(bytes) + " of data)", Failure: "the copy failed, or is not the next step",
 		Why: "if the server is on another machine, set DB_HOST=USER@HOST first. That user needs sudo without a password",
 		Code: shell.And(
 			shell.Cmd(`on() { ${DB_HOST:+ssh "$DB_HOST"} "$@"; } && sudo=$(on id -u | sed '/^0$/d; s/.*/sudo/')`),
 			shell.Cmd(`root() { on $sudo "$@"; }`),
 			s.send()),
-	})
+	}.runWith(step.Edits))
 }
 
 // send copies the originals with the function root, which runs a command on the host. A pipe would hide a failure of the sender.

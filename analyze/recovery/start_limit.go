@@ -6,6 +6,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // withLimitResets precedes the start of a unit that has been restarting, which systemd may refuse otherwise: StartLimitBurst in systemd.unit(5).
@@ -18,7 +20,8 @@ func withLimitResets(c *analyze.Cluster, commands []analyze.Command) []analyze.C
 		}
 		reset := Line("systemctl reset-failed -- %s", strings.TrimSuffix(unit.Name, ".service")+".*")
 		if at := slices.IndexFunc(commands, func(x analyze.Command) bool { return isStart(x) && x.On(n.Name) }); at >= 0 {
-			commands = slices.Insert(commands, at, analyze.Command{Node: n.Name, Run: reset, Does: "reset the start limit", Later: commands[at].Later})
+			command := analyze.Command{Node: n.Name, Does: "reset the start limit", Later: commands[at].Later}
+			commands = slices.Insert(commands, at, withCode(command, step.Prepares, shell.Cmd(reset)))
 		}
 	}
 	return commands

@@ -19,12 +19,14 @@ func survivorsOf(actions []Action, servers []*analyze.Node) (hosts []*Host) {
 	}
 
 	for _, n := range servers {
-		if n.Observed.IsUp() && !isStopped[n.Name] && n.Member != "no" && n.Product != "garbd" {
+		if n.Observed.IsUp() && !isStopped[n.Name] && isClusterServer(n) {
 			hosts = append(hosts, hostOf(n))
 		}
 	}
 	return lists.Where(hosts, (*Host).Together)
 }
+
+func isClusterServer(n *analyze.Node) bool { return n.Member != "no" && n.Product != "garbd" }
 
 // ordinalsAmong returns the sorted ordinals of those hosts that are pods of the same stateful set.
 func (h *Host) ordinalsAmong(hosts []*Host) []int {
@@ -52,6 +54,7 @@ func (h *Host) stopBeside(s *session) []command {
 	kept := h.ordinalsAmong(s.survivors)
 	first, last := kept[0], kept[len(kept)-1]
 	narrow := h.patch("sts", h.claim().set, podRange(first, last+1-first))
+	h.notePodRange(s, pods{first, last + 1 - first})
 
 	// A pod without a step would go too. It may serve, whether or not it was analyzed.
 	planned := h.ordinalsAmong(lists.Map(s.all, func(a instruction) *Host { return a.Host }))
@@ -79,6 +82,9 @@ func (h *Host) stopBeside(s *session) []command {
 // startBeside widens the stateful set to the pods of the step. It never narrows it, whatever has changed since the analysis.
 func (h *Host) startBeside(s *session) []command {
 	started := h.ordinalsAmong(lists.Map(s.alike, func(a instruction) *Host { return a.Host }))
+	if started[0] == 0 {
+		s.removes(h.firstOrdinal(s))
+	}
 	return only(shell.And(h.readPodRange(),
 		commandf("first=$((first < %[1]d ? first : %[1]d)) end=$((end > %[2]d ? end : %[2]d))", started[0], started[len(started)-1]+1),
 		shell.Cmd(h.kubectl()+Line(" patch sts %s --type=merge -p", h.claim().set),

@@ -25,7 +25,7 @@ func (onSystemd) locate(h *Host, _ string) { h.Data = cmp.Or(h.Service.Home, h.D
 
 func (onSystemd) lines(h *Host, a instruction, s *session) []command {
 	if h.Service.Unit == "" && h.Service.Snap != "" { // there is no package of it
-		return h.snapLines(a)
+		return h.snapLines(a, s)
 	}
 	if !s.isProcedure {
 		return h.unitLines(a)

@@ -5,17 +5,18 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/internal/tableread"
 )
 
 // ReadAllTables returns the test that a MariaDB or MySQL server can read all its rows. otherwise is what the operator does if it cannot.
 func (h *Host) ReadAllTables(why, otherwise string) Action {
 	return Action{
-		Op: Check, Host: h, Text: tableread.Line(), IsTest: true, readsTables: true,
+		Op: Check, Host: h, Text: tableread.Line(), IsTest: true,
 		Does:    "read all tables",
 		Why:     why + prose.If(h.Service.Client != "mariadb", ". A damaged page can make this server exit"),
 		Failure: "not all tables were read. " + otherwise + ". If a table is damaged, run: lastwrite explain LWX023",
-	}
+	}.withEffect(step.ReadsAllRows)
 }
 
 // tableRead returns the command of that test.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // SetLeftovers notes the directories that earlier recoveries have left on the host, nil for none. Call it once Data is set.
@@ -92,10 +93,10 @@ func (h *Host) resumption(guards []Guard, isEmptied bool) []Action {
 	if h.leftovers.IsHomeOccupied {
 		vacate = []Action{{Op: Rename, Path: home, To: home + Aside + "-unused", Guards: guards, Why: "a start has left files there, but no data"}}
 	} else if !isEmptied {
-		vacate = []Action{{
-			Op: Run, IsHarmless: true, Failure: "the server has made a new database there: " + analyzeAgain,
-			Does: "remove " + home + " if it is an empty directory", Text: Line("[ ! -e %s ] || rmdir %s", home, home),
-		}}
+		vacate = []Action{Action{
+			Failure: "the server has made a new database there: " + analyzeAgain,
+			Does:    "remove " + home + " if it is an empty directory", Text: Line("[ ! -e %s ] || rmdir %s", home, home),
+		}.runWith(step.Prepares)}
 	}
 	if isEmptied {
 		return slices.Concat(vacate, []Action{{Op: Empty, Path: home, Guards: guards, Why: "the node will need a full state transfer (SST). " +

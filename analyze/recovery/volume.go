@@ -8,23 +8,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
-// A session is the shell that a list of commands is typed into.
-type session struct {
-	running map[string]pods // of each stateful set
-	all     []instruction
-	alike   []instruction // the current one, for all its hosts
-	started []command     // the lines that did it for all of them
-	set     string        // whose pods these lines start; "" for all
-	halted  []string      // pods that KubeBlocks must not start
-	once    []string      // nodes whose server runs in a container for this start only
-	unnamed []string      // nodes whose container has a placeholder that was explained
-	define  shell.Code    // a function that the next command needs
-
-	survivors []*Host // see survivorsOf
-
-	isProcedure bool // the commands are steps, and not only quoted, as after NEVER
-}
-
 // inVolume returns the start of a command that runs where a volume is mounted. helper defines that function.
 func (s *session) inVolume(helper shell.Code, volume string) string {
 	s.define = helper

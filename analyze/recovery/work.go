@@ -2,16 +2,14 @@ package recovery
 
 import (
 	"cmp"
-	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // Said is what a server has to say to a question with one value, as SHOW
@@ -37,171 +35,6 @@ func (a Action) changes() bool {
 	return onFiles || a.Edits != ""
 }
 
-// does says what an action does in a few words, as a heading of its command.
-func (a instruction) does() string {
-	if a.Op == PlaceTree || a.Op == Place {
-		return a.installHeading()
-	}
-	if heading := cmp.Or(a.Does, a.Edits); heading != "" {
-		return heading
-	}
-	file := fileName(a.Path)
-	isPlainWord := !strings.ContainsAny(file, ".-_ 0123456789") // such as "join", "global" or "mysql"
-	if a.Op == SetAside && (a.Path == a.Host.Data || isPlainWord) {
-		file = path.Clean(a.Path)
-	}
-	if a.Op == Rename && path.Base(a.Path) == path.Base(a.To) {
-		return fmt.Sprintf("move %s to %s", file, path.Dir(a.To))
-	}
-	hasNoService := a.Host.IsPackaged() && a.Host.Service == Service{}
-	if hasNoService && (a.Op == Start || a.Op == Bootstrap) { // the task itself names the action
-		return ""
-	}
-	if a.Host.inBlocks() && (a.Op == Start || a.Op == Bootstrap) {
-		return "start the service in a new pod"
-	}
-	switch a.Op {
-	case Stop:
-		return "stop the service"
-	case Disable:
-		return "stop the service and prevent it from starting"
-	case Enable:
-		return "allow the service to start again"
-	case Bootstrap:
-		return cmp.Or(map[bool]string{true: "bootstrap the cluster"}[a.Host.Service.Bootstrap != ""], "start the service")
-	case Start:
-		return "start the service"
-	case Restart:
-		return "restart the service"
-	case SetAside:
-		return "rename " + file
-	case PutBack:
-		return "restore the key " + file
-	case Empty:
-		return "create an empty " + file
-	case Renew:
-		return "rename " + path.Clean(a.Path) + " and create an empty directory in its place"
-	case CarryOver:
-		return "copy keys and certificates into the new " + file
-	case Permit:
-		return "let the owner read and write all files in " + path.Clean(a.Path)
-	case Own:
-		return "make the server's user the owner of " + path.Clean(a.Path)
-	case Keep:
-		return "back up " + file
-	case Remove:
-		return "remove " + file
-	case Rename:
-		return fmt.Sprintf("rename %s to %s", file, path.Base(path.Clean(a.To)))
-	case CutLine, Edit, EditList, Configure:
-		return "edit " + file
-	case Recover:
-		return a.recoveryHeading()
-	case Cut:
-		return "truncate " + file
-	case Append:
-		return "add to " + file
-	case Write:
-		return "write " + file
-	case Clone:
-		return "copy the data of " + a.Source.Node + prose.If(a.phase == stageCopy, " next to the old data")
-	}
-	return ""
-}
-
-// fileName returns how a heading names a file.
-func fileName(file string) string {
-	name := path.Base(path.Clean(file))
-	return prose.If(segmentName.MatchString(name), "log segment ") + name
-}
-
-// work is an action for a program. A file that the shell does not see, and a
-// line that only a person understands, is none.
-func (a instruction) work() *analyze.Work {
-	h := a.Host
-	w := &analyze.Work{Sites: []analyze.Site{h.site()}, Moves: a.Op == SetAside || a.Op == Renew || a.Op == Rename, Notes: h.notes()}
-	w.InTurn = a.InTurn
-	w.Promotes = a.Promotes
-	w.ReplacesPod = h.inBlocks() && a.startsServer()
-	w.IsTest = a.IsTest
-	w.TestsSpace = a.TestsSpace
-	w.NeedsServer = a.NeedsServer
-	w.StopsServing, w.ComparesRows = a.stopsServing, a.comparesRows
-	w.ReadsTables = a.readsTables
-	w.Recovers = a.Recovers
-	w.IsCompared = a.IsCompared
-	w.IsHarmless = a.IsHarmless || a.IsTest || a.Op == Check
-	if a.preservesOriginal() {
-		w.Preserves = path.Clean(a.Path)
-	}
-	if a.Op != Own { // whose From is a file of the host
-		w.Takes = a.From
-	}
-	switch a.Op {
-	case Query, Start, Bootstrap:
-		w.Argument = a.Text
-	case Edit, Recover:
-		w.Sets = a.Lines
-	case Write:
-		w.Writes = a.Lines
-	}
-	switch a.Op {
-	case Stop, Disable:
-		w.Server = analyze.Stops
-		if a.Op == Disable && !h.Kind.UsesSnaps() && !h.Remote() { // a snap starts with that
-			w.Back = h.code(Action{Op: Enable}).Line()
-		}
-	case Bootstrap:
-		w.Server = analyze.Forms
-	case Start, Restart:
-		w.Server, w.Waits = analyze.Starts, h.says(h.Service.Joined)
-		if h.program().isGalera && a.Order == analyze.OneAtATime && h.HasUnit() && !h.Kind.HasContainers() {
-			w.AsksJoined = h.environment().ask(h, synced.Query).Line()
-		}
-	case Edit, EditList, CutLine, Configure, Write, Recover:
-		w.EditsText = true
-	case Check, Join:
-		w.Waits, w.Slow = h.says(a.Expect), a.Expect.Slow
-		w.Reaches = a.Expect.AtLeast
-	case PlaceTree, Place, Clone:
-		w.Reads = a.Op == Clone
-		w.Moves = a.phase == switchToStaged
-		switch {
-		case a.phase == stageCopy:
-			w.Files = []string{a.stagedPath()}
-		case a.movesOriginal():
-			// An undo looks for a moved file only beside its path, so it needs a copy. The script deletes a staged file that comes first.
-			w.Moves = false
-			w.Files = []string{path.Clean(a.Path), a.stagedPath(), path.Join(a.Replacement.KeepIn, path.Base(a.Path))}
-		case a.Op == Place && a.phase == switchToStaged: // in the order in which an undo puts them back
-			w.Files = []string{a.stagedPath(), path.Clean(a.Path)}
-		case a.Op == Place && a.phase == installStaged:
-			w.Files = []string{path.Clean(a.Path), a.stagedPath()}
-		}
-	case Rename:
-		w.Files = []string{path.Clean(a.Path), path.Clean(a.To)}
-	case Keep:
-		if a.Recursive { // the directory stays as it is, and no undo removes its dated copy
-			w.Files = []string{path.Clean(a.Path) + Aside}
-		} else if a.To != "" { // undo and cleanup look for the copy beside this path
-			w.Files = []string{path.Clean(a.To)}
-		}
-	case Run:
-		w.EndsReplay = a.endsReplay
-		if a.To != "" {
-			w.Files = []string{path.Clean(a.To)}
-		}
-	}
-	if a.changes() && len(w.Files) == 0 && !a.Recursive {
-		w.Files = []string{path.Clean(a.Path)}
-		if a.Also != "" {
-			w.Files = append(w.Files, path.Clean(a.Also))
-		}
-	}
-	a.completeRestoreWork(w)
-	return w
-}
-
 // says is a line that a shell finds true if the server gives an answer, none if it
 // cannot be asked.
 func (h *Host) says(a Said) []string {
@@ -221,7 +54,8 @@ func (h *Host) says(a Said) []string {
 
 // lines words an action for the host.
 func (h *Host) lines(a instruction, s *session) []command {
-	if a.readsTables {
+	s.noteHold(a)
+	if step.Of(a.stated).Effect.Has(step.ReadsAllRows) {
 		return h.tableRead(a)
 	}
 	if a.Op == Join {
@@ -329,5 +163,3 @@ func (h *Host) volume() *analyze.Volume {
 	}
 	return nil
 }
-
-var segmentName = regexp.MustCompile(`^(\d+|open)-\d+$`)

@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // The paths of a new data node in WeSQL's manual, "Rebuild a WeSQL Cluster Data Node". The others extend the name of the data directory.
@@ -31,10 +32,10 @@ func hasNoUnit(h *recovery.Host) bool { return h.Service.Start != "" }
 // withLogin prepares hosts without a unit. Their servers take the user and the environment of the shell. A script tests its own user instead.
 func withLogin(d plan.Draft) plan.Draft {
 	starts := lists.Where(d.Actions, func(a recovery.Action) bool {
-		isPrepared := slices.ContainsFunc(d.Actions, func(b recovery.Action) bool { return b.Host == a.Host && b.Edits == preparesNode })
+		isPrepared := slices.ContainsFunc(d.Actions, func(b recovery.Action) bool { return b.Host == a.Host && preparesDirectory(b) })
 		return hasNoUnit(a.Host) && !isPrepared && (a.Op == recovery.Start || a.Op == recovery.Bootstrap)
 	})
-	login := do.Run{Text: analyze.Task("Log in as the user that runs mysqld, and export any credentials of the object store.")}
+	login := do.Run{Text: analyze.Task("Log in as the user that runs mysqld, and export any credentials of the object store.")}.With(step.Reads)
 	logins := recovery.Commands(do.OnEach(lists.Map(starts, func(a recovery.Action) *recovery.Host { return a.Host }), login))
 	for i := range logins {
 		logins[i].Work.Helps = true
@@ -57,15 +58,17 @@ func (g *group) withGuideLayout(h *recovery.Host, name string) *recovery.Host {
 	return h
 }
 
-// preparesNode is the heading of the step that names the user of a new node itself.
-const preparesNode = "prepare my.cnf and the directories of the new node"
+// preparesDirectory reports whether an action is that of prepareDirectory, which names the user of a new node itself.
+func preparesDirectory(a recovery.Action) bool {
+	return a.Op == recovery.Run && path.Base(a.To) == "my.cnf"
+}
 
 // prepareDirectory creates the directories and the option file of a new node without a unit. An option file that the operator has written stays.
 func prepareDirectory(h *recovery.Host, file string, options []string) recovery.Action {
 	isUnused := hosttest.HasOnly(recovery.Quote(h.Data), "my.cnf")
 	write := shell.Cmd(`printf '%s\n'`).With(lists.Map(options, recovery.Quote)...).With("> " + recovery.Quote(file))
 	return do.Run{
-		Makes: file, Edits: preparesNode,
+		Makes: file, Edits: "prepare my.cnf and the directories of the new node",
 		Code: shell.And(
 			isUnused,
 			shell.Cmd(recovery.Line("mkdir -p -m 0700 %s", h.Data)),
@@ -73,7 +76,7 @@ func prepareDirectory(h *recovery.Host, file string, options []string) recovery.
 			shell.Or(shell.Cmd(recovery.Line("[ -e %s ]", file)), write)),
 		Why:     "do this as the user that runs mysqld, with any credentials of the object store exported. An existing my.cnf stays",
 		Failure: h.Data + " is not writable, or has files. Stop any server that uses it, and rename it",
-	}.On(h)
+	}.With(step.Edits).On(h)
 }
 
 // makeSideDirectories creates the directories for the socket, the PID file and the error log.
@@ -88,7 +91,7 @@ func backUpOptions(h *recovery.Host, file string) []recovery.Action {
 	}
 	kept := file + recovery.Aside
 	return []recovery.Action{do.Run{Makes: kept, Edits: "back up the option file, if there is one",
-		Text: recovery.Line("[ ! -e %[1]s ] || cp -p %[1]s %[2]s-$(date +%%s)", file, kept)}.On(h)}
+		Text: recovery.Line("[ ! -e %[1]s ] || cp -p %[1]s %[2]s-$(date +%%s)", file, kept)}.With(step.Edits).On(h)}
 }
 
 // initializesLogger reports whether an action fills the directory of a new logger. A data node is restored instead.
@@ -122,7 +125,7 @@ func (g *group) startNewLogger(h *recovery.Host, address string) []recovery.Acti
 	if slices.ContainsFunc(settings, placeholder.MatchString) {
 		out = append(out, rejectPlaceholders(h, file))
 	}
-	fill := do.Run{Code: initialize, Path: path.Join(h.Data, loggerDictionary), Does: "initialize an empty logger as a learner"}
+	fill := do.Run{Code: initialize, Path: path.Join(h.Data, loggerDictionary), Does: "initialize an empty logger as a learner"}.With(step.Edits)
 	return append(out, fill.On(h), do.Start{}.On(h))
 }
 

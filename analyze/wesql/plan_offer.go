@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // drafts returns the recovery plans: one that goes on from the newest log, or, where that
@@ -150,7 +151,7 @@ func askForMissingHalf(g *group) (p plan.Draft, ok bool) {
 	search := do.OnEach(hosts(g.servers()), do.Run{
 		Text: "grep -rsE '^[[:space:]]*(datadir|log[-_]bin)' /etc/my.cnf /etc/mysql", Why: "find the data directory and the log, then " +
 			"copy a directory that contains both",
-	})
+	}.With(step.Reads))
 	return plan.Ask("give-the-rest", title, "only the "+given+" of each node was provided", search...), true
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -39,7 +40,7 @@ func (g *group) configure(p *plan.Draft, address string) {
 }
 
 func writesOptions(a recovery.Action) bool {
-	return a.Edits == preparesNode || a.Op == recovery.Write && a.Path == packagedOptions
+	return preparesDirectory(a) || a.Op == recovery.Write && a.Path == packagedOptions
 }
 
 // An optionFile is the text of an option file, a line for each value that is
@@ -126,7 +127,7 @@ func rejectPlaceholders(h *recovery.Host, file string) recovery.Action {
 		Code:    hosttest.LacksLine(recovery.Quote(file), recovery.Quote(placeholderLine)),
 		Does:    "check that the option file has no placeholder",
 		Failure: "replace the values in capitals in " + file + ", then continue",
-	}.On(h)
+	}.With(step.Reads).On(h)
 }
 
 // credentials end an option file.

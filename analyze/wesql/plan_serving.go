@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // leaveMajorityRunning reduces a restart to the members that are down, if a majority runs and needs no change.
@@ -74,7 +75,7 @@ func (w *restart) reconnect(d *plan.Draft) {
 		return a.Op == recovery.Start && slices.Contains(names(running), a.Host.Node)
 	})
 	repair := do.Run{Does: "reconnect the node", Text: analyze.Task("Repair the network between this node and the Raft ports of the other members. " +
-		"If they are reachable and it still has no leader, restart it.")}
+		"If they are reachable and it still has no leader, restart it.")}.With(step.Edits)
 	d.Actions = append(do.OnEach(hosts(cutOff), repair), d.Actions...)
 
 	down := lists.Where(w.starting(), func(m *model) bool { return !m.Node.Running })

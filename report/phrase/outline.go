@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // An OutlineRow says in a few words what one step does, or several steps in a row that do the same on different nodes.
@@ -134,22 +135,22 @@ func (s *Step) outline() OutlineRow {
 		return row
 	}
 
-	var all, brief []string
+	var all []step.Heading
+	var brief []string
 	hasMainWork := len(lists.Where(s.Commands, onlyStages)) < len(s.Commands)
 	changes := lists.Where(s.Commands, func(c analyze.Command) bool { return changesFiles(c) && !onlyStages(c) })
 	for _, a := range s.Actions() {
-		for i, heading := range headingsOf(a.Commands) {
+		for i, text := range headingsOf(a.Commands) {
 			c := a.Commands[i]
-			heading = cmp.Or(heading, prose.Clause(strings.TrimSuffix(Lead(sentence(cmp.Or(c.Task(), c.Why))), ".")))
-			if heading == "" || hasMainWork && onlyStages(c) {
+			heading := outlineHeading(c, text)
+			if heading.Text == "" || hasMainWork && onlyStages(c) {
 				continue
 			}
-			heading = withStateKeys(withoutNumberedNames(inFewerWords(heading)), c.Work)
 			all = append(all, heading)
 			if len(changes) > 1 && changesFiles(c) {
-				heading = changeSummary(changes)
+				heading.Text = changeSummary(changes)
 			}
-			brief = append(brief, heading)
+			brief = append(brief, heading.Text)
 			if server(c) >= analyze.Starts {
 				row.order = c.Order
 				row.waits = Lead(c.Why)

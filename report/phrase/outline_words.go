@@ -1,90 +1,46 @@
 package phrase
 
 import (
+	"cmp"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-)
-
-// The names of Raft's files and of Manticore's shared memory mean nothing to the reader of an outline. The commands have them.
-var (
-	segmentInHeading  = regexp.MustCompile(`log segment \S+( to (\d+|open)-\d+)?`)
-	snapshotInHeading = regexp.MustCompile(`snapshot-\d+-\d+-\d+\S*`)
-	segmentFile       = regexp.MustCompile(`^(\d+|open)-\d+$`)
-	sharedMemoryFile  = regexp.MustCompile(`mcrpl_\w+`)
-)
-
-const sharedMemory = "the shared memory"
-
-// withoutNumberedNames replaces such names in a heading by their kinds.
-func withoutNumberedNames(heading string) string {
-	heading = segmentInHeading.ReplaceAllString(heading, "a log file")
-	heading = snapshotInHeading.ReplaceAllString(heading, "a snapshot file")
-	heading = sharedMemoryFile.ReplaceAllString(heading, sharedMemory)
-	return strings.Replace(heading, "the repaired a ", "a repaired ", 1)
-}
-
-// An outline says what is done, and leaves it to the steps to say how.
-var (
-	emptying = regexp.MustCompile(`^rename .* and create an empty directory in its place`)
-	details  = strings.NewReplacer("seqno into grastate.dat, and set safe_to_bootstrap: 1", "seqno", "seqno into grastate.dat", "seqno",
-		", and rename the old one", "", "flush the received files to disk", "flush to disk")
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 const stagedSuffix = ".recovery-staged"
 
 // onlyStages reports whether a command prepares a repaired file that a later one installs.
 func onlyStages(c analyze.Command) bool {
-	w := c.Work
-	return w != nil && w.Takes != "" && len(w.Files) == 1 && strings.HasSuffix(w.Files[0], stagedSuffix)
+	return step.Of(c).Kind == step.Stage && step.Of(c).Object.Takes != ""
 }
 
-func inFewerWords(heading string) string {
-	return details.Replace(emptying.ReplaceAllString(heading, "set the data aside"))
-}
-
-// withStateKeys says what an edit of grastate.dat sets. It omits positions, so that the edits of several nodes share a row.
-func withStateKeys(heading string, w *analyze.Work) string {
-	if heading != "edit grastate.dat" || w == nil || len(w.Sets) == 0 {
-		return heading
+// outlineHeading returns what an outline says about a command. text is its heading among the other commands of its block.
+func outlineHeading(c analyze.Command, text string) step.Heading {
+	if own := step.Of(c).Heading; text != "" && text == own.Text {
+		return step.Heading{Text: cmp.Or(own.Short, own.Text), Verb: own.Verb, File: own.File}
 	}
-
-	keys := lists.Map(w.Sets, func(line string) string {
-		key, value, _ := strings.Cut(line, ":")
-		if value = strings.TrimSpace(value); key == "safe_to_bootstrap" || value == "-1" {
-			return key + ": " + value
-		}
-		return "the " + key
-	})
-	return "set " + prose.Join(keys) + " in grastate.dat"
+	return step.Heading{Text: cmp.Or(text, prose.Clause(strings.TrimSuffix(Lead(sentence(cmp.Or(c.Task(), c.Why))), ".")))}
 }
 
 // joinHeadings joins the headings of a step. Neighbours that do the same to single files share their verb.
-func joinHeadings(headings []string) string {
-	type clause struct {
-		verb  string // "" if text is the entire heading
-		texts []string
-	}
-	var clauses []clause
-	for _, heading := range distinct(headings) {
-		next := clause{texts: []string{heading}}
-		for _, verb := range []string{"back up ", "edit ", "remove ", "rename ", "write "} {
-			if file, ok := strings.CutPrefix(heading, verb); ok && !strings.Contains(file, " ") {
-				next = clause{verb: verb, texts: []string{file}}
-			}
+func joinHeadings(headings []step.Heading) string {
+	headings = lists.Distinct(headings, func(h step.Heading) step.Heading { return h })
+
+	var clauses, files []string
+	for i, h := range headings {
+		if i > 0 && h.Verb != "" && h.Verb == headings[i-1].Verb {
+			files = append(files, h.File)
+			clauses[len(clauses)-1] = h.Verb + " " + prose.Join(files)
+		} else {
+			clauses, files = append(clauses, h.Text), []string{h.File}
 		}
-		if last := len(clauses) - 1; last >= 0 && next.verb != "" && clauses[last].verb == next.verb {
-			clauses[last].texts = append(clauses[last].texts, next.texts...)
-			continue
-		}
-		clauses = append(clauses, next)
 	}
-	return strings.Join(lists.Map(clauses, func(c clause) string { return c.verb + prose.Join(c.texts) }), "; ")
+	return strings.Join(clauses, "; ")
 }
 
 func changesFiles(c analyze.Command) bool { return c.Changes && server(c) == analyze.Untouched }
@@ -117,18 +73,10 @@ const dataDirectory = "the data directory"
 func fileLabel(file string, sites []analyze.Site) string {
 	file, _, _ = strings.Cut(file, analyze.Aside)
 	file = strings.TrimSuffix(file, stagedSuffix)
-	name := path.Base(file)
-	switch {
-	case slices.ContainsFunc(sites, func(s analyze.Site) bool { return s.Data == path.Clean(file) }):
+	if slices.ContainsFunc(sites, func(s analyze.Site) bool { return s.Data == path.Clean(file) }) {
 		return dataDirectory
-	case segmentFile.MatchString(name):
-		return "the log"
-	case snapshotInHeading.MatchString(name):
-		return "a snapshot"
-	case sharedMemoryFile.MatchString(name):
-		return sharedMemory
 	}
-	return name
+	return step.NameOf(file).PartOf
 }
 
 // withStartOrder says in a few words how several servers have to be started.

@@ -90,20 +90,21 @@ func (o Settle) On(h *recovery.Host) recovery.Action {
 
 // Query runs a statement on the server.
 type Query struct {
-	SQL      string // made with recovery.SQL
-	Else     string // the statement to run if the server refuses it
-	When     string // a script runs it only where this statement returns a row
-	Promotes bool   // it makes the server Primary or changes the members, which cannot be undone
-	Does     string
-	Later    bool
-	Why      string
+	SQL       string // made with recovery.SQL
+	Else      string // the statement to run if the server refuses it
+	When      string // a script runs it only where this statement returns a row
+	Promotes  bool   // it makes the server Primary or changes the members, which cannot be undone
+	OnlyReads bool
+	Does      string
+	Later     bool
+	Why       string
 }
 
 // On implements Operation.
 func (o Query) On(h *recovery.Host) recovery.Action {
 	return recovery.Action{
 		Op: recovery.Query, Host: h, Text: o.SQL, Else: o.Else, When: o.When, Promotes: o.Promotes, Does: o.Does,
-		Later: o.Later, Why: o.Why,
+		IsHarmless: o.OnlyReads, Later: o.Later, Why: o.Why,
 	}
 }
 

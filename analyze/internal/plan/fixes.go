@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
 
@@ -92,7 +93,7 @@ func manualFix(p check.Problem, host *recovery.Host) recovery.Action {
 	return do.Run{
 		Why:  "the node does not start with this error, and lastwrite cannot repair it",
 		Text: analyze.Task(fmt.Sprintf("Fix the error %s%s. %s", p.ID, file, escape.Text(p.Detail))),
-	}.On(host)
+	}.With(step.Edits).On(host)
 }
 
 // fixTitles returns what the title says about the fixes: the first that has a title, and the manual ones.

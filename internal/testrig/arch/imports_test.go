@@ -11,7 +11,9 @@ import (
 // layers lists the directories of each layer, the lowest first. A package imports its own layer or a lower one.
 // The nearest directory above a package counts.
 var layers = [][]string{
-	{"analyze/lists", "analyze/prose", "report/escape", "internal/audit", "internal/clutter", "internal/crash", "internal/shell", "internal/sieve", "internal/statetable", "internal/tableread", "internal/secret", "internal/helperpod", "internal/progress", "docs", "docs/messages/pages"},
+	{"analyze/lists", "analyze/prose", "report/escape", "internal/audit", "internal/clutter", "internal/crash",
+		"internal/shell", "internal/step", "internal/sieve", "internal/statetable", "internal/tableread", "internal/secret", "internal/helperpod", "internal/progress",
+		"docs", "docs/messages/pages"},
 	{"parse", "internal/format", "internal/secret/pseudonym"},
 	{"internal/feature/catalogue", "internal/feature/startlog", "internal/feature/nodestate", "docs/messages"},
 	{"analyze", "internal/audit/planaudit"},
