@@ -69,8 +69,8 @@ func scriptGuards(t *testing.T) []guardCase {
 
 	return []guardCase{
 		alone, unchanged,
-		row("remote.sh:require_assumptions", "remote", `: >survey-1; scratch=.; there() { ssh; }; called() { :; }; sed() { :; }
-			trap 'PATH=$UTILITIES rm -f surprises' EXIT; require_assumptions 1`, mocks{"ssh": `echo survey: down; [ -z "$HARM" ]`}),
+		row("survey.sh:require_assumptions", "survey fields", `: >survey-1; scratch=.; there() { ssh; }; called() { :; }; sed() { :; }
+			trap 'PATH=$UTILITIES rm -f surprises' EXIT; require_assumptions 1`, mocks{"ssh": `echo @field state down; [ -z "$HARM" ]`}),
 		row("galera_joiners.sh:require_space", "pods galera_joiners", "data=data needed_mib=5; stop_alone() { exit 1; }; overwritten() { :; }\n"+
 			"can_transfer_in_place() { false; }; require_space; startable", mocks{"df": spaceAnswer}), // as in ready_to_start
 		row("server.sh:observe systemd.sh:observe_units", "hosts systemd", "units=db"+isIdle, mocks{"systemctl": unitAnswer}),

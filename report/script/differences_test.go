@@ -60,7 +60,7 @@ limited() {
 	awk "BEGIN { for (i = $first; i < $first + 1000 && i <= $total; i++) print i (i == $odd ? \" other\" : \"\") }"
 }
 compare() {
-	for node in "$@"; do say "Content of $node: seqno $seqno:$(table_digest posts)"; seqno=$((seqno + writes)); done >contents
+	for node in "$@"; do say "$node $seqno $(table_digest posts)"; seqno=$((seqno + writes)); done >contents
 	(compare_contents contents)
 }
 total=1500 wrong=1200 seqno=7 writes=0

@@ -12,8 +12,9 @@ record() { say "$2" >"$1" || stop 1 "Cannot write to $state. Is the disk full?";
 
 # stop ends with a reason and a status.
 stop() {
-	say "" "STOPPED. $2"
+	if [ "$mode" = survey ]; then say "$2"; else say "" "STOPPED. $2"; fi # the caller of a survey has its own heading
 	if [ -d "$state" ]; then note "STOPPED. $2" 2>/dev/null; fi
+	[ "$stage" != pod ] || report_field stopped yes # kubectl has the same statuses #[pods]
 	exit "$1"
 }
 
@@ -127,6 +128,7 @@ read_options() {
 		--local) targets='' again="$again --local" ;;
 		# These, --stage and --password-stdin are how --ssh calls the script on a host. #[hosts]
 		--survey) mode=survey ;; #[hosts]
+		--identify) mode=identify ;; #[hosts]
 		--watched-donor) donor_is_watched=yes ;; #[galera_hosts]
 		--alone) alone=yes ;; #[galera_hosts]
 		--relay | --agreed) relay=$1 ;; #[hosts]
@@ -193,7 +195,7 @@ locate() {
 
 main() {
 	exec 3<&0
-	state='' reporter='' worker='' stage='' me=''
+	mode='' state='' reporter='' worker='' stage='' me=''
 	if [ "${1:-}" = --in-pod ]; then shift && pod_main "$@"; return; fi #[pods]
 	read_options "$@"
 	earlier='' queued='' count=0 shown=no launched='' next_kind='' command='' attempts=1 is_watching=no

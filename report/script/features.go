@@ -29,7 +29,7 @@ func (f features) satisfy(condition string) bool {
 func engineFeatures(system string, members []analyze.Site) features {
 	onHosts, isGalera := !inPods(members), system == "galera"
 	f := features{"pods": !onHosts, "wesql": system == "wesql", "raft_log": onHosts && system == "cowsql"}
-	for _, part := range []string{"hosts", "host_states", "host_starts", "local", "remote", "schedule"} {
+	for _, part := range []string{"hosts", "host_states", "host_starts", "local", "remote", "schedule", "survey"} {
 		f.add(part, onHosts)
 	}
 	for _, part := range []string{"galera", "galera_rows", "galera_second_copy", "protocol"} {

@@ -5,7 +5,7 @@
 # for each bucket. A bucket that all nodes return alike is equal. The others are read again, and are
 # divided while clients change them. No row and no key leaves a server, and nothing is written.
 
-# read_rows sets $differences, $unfinished, $open_differences and $rows_summary, the last line of a run.
+# read_rows sets $equal_tables, $differences, $unfinished, $open_differences and $rows_summary, the last line of a run.
 read_rows() {
 	rows=${scratch:-$state}/rows
 	rm -rf "$rows"
@@ -14,6 +14,7 @@ read_rows() {
 	recall_differences
 	(read_tables)
 	rows_summary=$(summarize_rows)
+	equal_tables=$(results_of equal)
 	differences=$(results_of differs)
 	unfinished=$(results_of 'late|large|unsettled|failed|silent|denied|moved|unmatched')
 	open_differences=$(remaining_differences)

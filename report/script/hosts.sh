@@ -16,10 +16,14 @@ enter_host() {
 	if is_restore && [ "$all_nodes" = 1 ]; then only=${only:-1}; fi #[galera_hosts]
 	identify
 	known_services=$(services) #[systemd]
+	if [ "$mode" = survey ]; then trap report_member EXIT; fi
 	enter_fallback #[galera]
 	require_login_user #[login]
 	if [ "$mode" = survey ]; then survey; fi
-	[ -n "$stage" ] || say "$title" "This host is $self${data:+: its data is in $data}."
+
+	host_line="This host is $self${data:+: its data is in $data}."
+	if [ "$mode" = identify ]; then finish "$host_line"; fi
+	[ -n "$stage" ] || say "$title" "$host_line"
 }
 
 # is_wanted tells whether the located node is the one of --node, or none was named.

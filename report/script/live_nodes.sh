@@ -29,13 +29,13 @@ require_equal_rows() {
 
 	require_assumptions "$everyone"
 	all_members=$everyone all_asked=$checksums checksums=yes
-	everyone=$(for number in $everyone; do if grep -q '^survey: serving' "$scratch/survey-$number"; then say "$number"; fi; done | paste -s -d ' ' -)
+	everyone=$(surveyed_with state serving)
 	read_rows
 	record_comparison
 	everyone=$all_members checksums=$all_asked
 	say "$rows_summary"
 
-	if [ -n "$differences$unfinished" ] || [ "${rows_summary%% *}" != Rows ]; then
+	if [ -n "$differences$unfinished" ] || [ -z "$equal_tables" ]; then
 		say "$differences" "This plan gives all nodes the rows of $(called "$base"), and keeps the old directories of the others." \
 			"To keep the rows of another node, plan again with --plan new-uuid-from-NODE."
 		require_yes "The rows are not known to be equal, and no server was stopped" "Continue with the rows of $(called "$base")?"

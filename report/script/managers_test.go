@@ -52,8 +52,8 @@ func TestOnlyTheZeroUUIDIsStoppedWhileItServes(t *testing.T) {
 
 func TestUnequalRowsNeedAnAnswerBeforeTheStop(t *testing.T) {
 	const mocks = `called() { :; }; as_root() { [ "${2%% *}" != test ]; }; require_assumptions() { :; }; record_comparison() { :; }
-require_yes() { exit 5; }; read_rows() { :; }; rows_summary='Rows compared'; `
-	for result, status := range map[string]int{":": 0, "differences=t": 5, "unfinished=t": 5, "rows_summary='No rows'": 5} {
+require_yes() { exit 5; }; read_rows() { :; }; equal_tables=t; `
+	for result, status := range map[string]int{":": 0, "differences=t": 5, "unfinished=t": 5, "equal_tables=": 5} {
 		assert.Equal(t, status, statusOf(t, "hosts", mocks+result+"; require_equal_rows"), result)
 	}
 }

@@ -43,12 +43,12 @@ END
 	case $reply in *uptime*) ;; *) seen=silent reason="its client prints no status: $reply" ;; esac
 }
 
-# table_digest prints the number of documents of a table, and a checksum of the sum of all IDs and of the
+# table_digest prints TABLE DOCUMENTS full|last CHECKSUM. "last" covers the sum of all IDs and the
 # last 1000 documents. Percolate tables and those with UUIDs may refuse the sum or the order.
 table_digest() {
 	documents=$(limited 600 "$ask_sql" "SELECT COUNT(*) FROM $1") || return
 	if has_differed "$1" && checksum=$(full_checksum "$1"); then
-		printf ' %s (%s documents, full checksum %s)' "$1" "${documents:-0}" "${checksum%% *}"
+		say "$1 ${documents:-0} full ${checksum%% *}"
 		return
 	fi
 
@@ -56,7 +56,7 @@ table_digest() {
 		limited 600 "$ask_sql" "SELECT SUM(id) FROM $1"
 		limited 600 "$ask_sql" "SELECT * FROM $1 ORDER BY id DESC LIMIT 1000"
 	} 2>/dev/null | cksum)
-	printf ' %s (%s documents, checksum %s)' "$1" "${documents:-0}" "${checksum%% *}"
+	say "$1 ${documents:-0} last ${checksum%% *}"
 }
 
 has_differed() { grep -qs "^$1 " "$state/rows-differ"; }
@@ -77,22 +77,33 @@ full_checksum() {
 	[ "$unread" -eq 0 ] && say "$sum"
 }
 
-# content_digest describes the replicated tables, and the seqno at which it read them.
+# content_digest prints NODE SEQNO and the digest for each replicated table, or only "NODE changing" if a client wrote meanwhile.
 content_digest() {
 	[ -n "${cluster_tables:-}" ] || return 0
-	read_at=$position${other_positions:++$other_positions} digests=''
-	for table in $(say "$cluster_tables" | tr , '\n' | LC_ALL=C sort); do
-		digests=$digests$(table_digest "$table") || return
-	done
+	read_at=$position${other_positions:++$other_positions}
+	digests=$(for table in $(say "$cluster_tables" | tr , '\n' | LC_ALL=C sort); do
+		printf '%s ' "$which" "$read_at"
+		table_digest "$table" || exit
+	done) || return
+
 	observe
-	if [ "$position${other_positions:++$other_positions}" = "$read_at" ]; then say "seqno $read_at:$digests"; else say 'changing'; fi
+	if [ "$position${other_positions:++$other_positions}" = "$read_at" ]; then say "$digests"; else say "$which changing"; fi
 }
 
 show_content() {
 	start_progress
 	content=$(content_digest) || stop 1 "NOT confirmed: the tables of $self could not be read. $content"
 	end_progress
-	[ -z "$content" ] || say "Content of $self: $content" | tee -a "$state/contents"
+	[ -n "$content" ] || return 0
+
+	if [ -n "$stage" ]; then report_field content "$content"; else say "$content" >>"$state/contents"; fi
+	say "Content of $self: $(say "$content" | describe_content)"
+}
+
+describe_content() {
+	awk '$2 == "changing" { print $2; next }
+		NR == 1 { printf "seqno %s:", $2 }
+		{ printf " %s (%s documents, %schecksum %s)", $3, $4, ($5 == "full" ? "full " : ""), $6 }'
 }
 
 # describe_bystanders adds the tables of the nodes that kept running: those that joined must equal them.
@@ -105,33 +116,31 @@ describe_bystanders() {
 	done
 }
 
-# compare_contents checks the "Content of" lines in a file: members only have to agree at equal seqnos.
+# compare_contents checks the lines of content_digest in a file: members only have to agree at equal seqnos.
 compare_contents() {
 	recall_differences
 	open_differences=$(remaining_differences "$1" | sort -u)
 	store_differences
 
-	versions=$(sed -n 's/^Content of [^ ]*: //p' "$1" | sort -u)
+	versions=$(awk '{ seqno[$1] = $2; tables[$1] = tables[$1] " " $3 " " $4 " " $5 " " $6 }
+		END { for (node in seqno) print seqno[node] ":" tables[node] }' "$1" | sort -u)
 	[ -z "$(say "$versions" | cut -d : -f 1 | sort | uniq -d)" ] ||
 		replan "NOT confirmed: members have different documents at the same seqno. See the lines above."
 	[ -z "$open_differences" ] || stop 1 "NOT confirmed: members had different documents in $(differing_tables | paste -s -d ' ' -).
 This run has not shown that they are equal now. Pause the clients, and run this script again for all nodes."
-	if [ "$versions" = changing ] || [ "$(say "$versions" | wc -l)" -gt 1 ]; then
+	if [ "${versions%%:*}" = changing ] || [ "$(say "$versions" | wc -l)" -gt 1 ]; then
 		say "" "The tables of the members were NOT compared, because clients are writing. To compare them, pause the clients and run this script again."
 	fi
 }
 
-# remaining_differences prints the differences in the "Content of" lines of a file, and the earlier ones that these do
+# remaining_differences prints the differences in such a file, and the earlier ones that these do
 # not refute. That takes one full checksum at one seqno from all members that were read then.
 remaining_differences() {
-	{ say "$open_differences" | sed -n 's/^./earlier &/p' && grep '^Content of [^ ]*: seqno ' "$1"; } | awk '
+	{ say "$open_differences" | sed -n 's/^./earlier &/p' && cat "$1"; } | awk '
 		$1 == "earlier" { earlier[$2 " " $3]; next }
-		{
-			node = substr($3, 1, length($3) - 1); members[node] = $5; readers[$5] = readers[$5] "," node
-			for (i = 6; i < NF; i++) if ($(i + 1) ~ /^[(]/) {
-				tables[$i]; digest[node, $i] = $(i + 1) $(i + 3) $(i + 4) ($(i + 3) == "full" ? $(i + 5) : "")
-			}
-		}
+		$2 == "changing" { next }
+		!($1 in members) { members[$1] = $2; readers[$2] = readers[$2] "," $1 }
+		{ tables[$3]; digest[$1, $3] = $4 " " $5 " " $6 }
 		END {
 			for (table in tables) for (a in members) for (b in members)
 				if (members[a] == members[b] && digest[a, table] != digest[b, table]) print table, substr(readers[members[a]], 2), table

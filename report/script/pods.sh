@@ -60,10 +60,11 @@ in_pod() {
 	sed '/^#repaired /,$d' "$0" |
 		eval "$within"' sh -c "cat >/tmp/recover.sh && sh /tmp/recover.sh --in-pod \"\$@\"" sh "$which" "$started" "$count" "$@"' >"$state/said"
 	status=$?
-	cat "$state/said"
+	without_fields "$state/said"
 	[ $status -ne 0 ] || return 0
-	cat "$state/said" >>"$state/log"
-	grep -q '^STOPPED' "$state/said" || stop 1 "The volume of $self could not be read through a helper pod. Fix the cause, then run this script again."
+	without_fields "$state/said" >>"$state/log"
+	[ -n "$(field_in "$state/said" stopped)" ] ||
+		stop 1 "The volume of $self could not be read through a helper pod. Fix the cause, then run this script again."
 	[ $status -ne 4 ] || replan "The volume of $self is not as the plan expects."
 	exit $status
 }

@@ -1,5 +1,5 @@
 
-# With ssh: reaching the hosts, and watching all members.
+# With ssh: reaching the hosts.
 
 # target tells where to reach a node. --ssh replaces a preset target.
 target() {
@@ -123,85 +123,6 @@ without_sudo() {
 	done
 }
 
-# survey reports this host's member to --ssh, and checks it.
-survey() {
-	check_members
-	check_ahead
-	if [ $alone = yes ] && [ "$protocol" = galera ]; then require_alone; fi #[galera_hosts]
-	exit 0
-}
-
-# survey_hosts NODES [OPTION] checks members in parallel. It records each failure in $scratch/surprises.
-survey_hosts() (
-	for number in $1; do
-		{
-			for retry in yes yes no; do # 255 is the status of ssh itself
-				there "$number" --survey --yes "${2:-}" >"$scratch/survey-$number" 2>&1
-				result=$?
-				[ "$result.$retry" = 255.yes ] || break
-				sleep 1
-			done
-			if [ "$result" -eq 0 ] && grep -q '^survey: ' "$scratch/survey-$number"; then exit; fi
-			case $result in
-			0) say "$(called "$number") has not reported its state. Does ssh run commands there?" ;;
-			255) say "$(called "$number") cannot be reached. If only the connection failed, run this script again." ;;
-			*) sed -e '/^survey: /d' -e '/^$/d' -e 's/^STOPPED. //' "$scratch/survey-$number" ;;
-			esac >>"$scratch/surprises"
-			[ "$result" -ne 9 ] || say "$number" >"$scratch/rejected" #[password]
-			is_in "$result" '0 1 9' || : >"$scratch/outdated"
-		} &
-	done
-	wait
-	[ ! -f "$scratch/surprises" ]
-)
-
-show_survey() {
-	ls "$scratch"/survey-* >/dev/null 2>&1 || return 0
-	say "" "The members are now:"
-	for number in $everyone; do
-		say "  $(called "$number"): $(sed -n 's/^survey: //p' "$scratch/survey-$number" | grep . || say unknown)"
-	done | sort
-	if grep -q '^survey: .*; held$' "$scratch"/survey-*; then hold_notice; fi
-}
-
-# give_up ends a run on all hosts, with the reason and the state that it leaves.
-give_up() {
-	[ ! -f "$scratch/outdated" ] || replan "$1"
-	[ ! -f "$scratch/needs-operator" ] || stop 5 "$1
-$(show_survey)
-
-This step needs your answer. Continue without --yes:  $again"
-	stop 1 "$1
-$(show_survey)
-
-Fix the cause, then run the same command again."
-}
-
-require_assumptions() {
-	until survey_hosts "$@"; do
-#[if password]
-		if [ -f "$scratch/rejected" ] && [ ! -f "$scratch/outdated" ] && ask_password "$(called "$(cat "$scratch/rejected")")"; then
-			rm -f "$scratch/rejected" "$scratch/surprises"
-			continue
-		fi
-#[end]
-		give_up "$(cat "$scratch/surprises")"
-	done
-}
-
-# watch_hosts checks members every 10 seconds while a step runs on others. A failure ends the heartbeat.
-watch_hosts() {
-	ticks=0
-	while tick && [ -f "$scratch/active" ] && kill -0 $$; do
-		ticks=$((ticks + 1))
-		[ $((ticks % 10)) -eq 0 ] || continue
-		: >"$scratch/watching"
-		start_other_managers "$1" #[pacemaker]
-		survey_hosts "$1" || rm -f "$scratch/active"
-		rm -f "$scratch/watching"
-	done
-}
-
 # open_connections prepares the directory in which the background jobs report.
 open_connections() {
 	scratch=$(mktemp -d /tmp/lastwrite.XXXXXX 2>/dev/null || mktemp -d) || stop 1 "Nothing was done: cannot create a temporary directory."
@@ -223,7 +144,7 @@ close_connections() {
 show_everywhere() {
 	say "$title"
 	for number in $everyone; do
-		if reply=$(there "$number" --dry-run 2>&1); then say "$reply" | grep '^This host is '; else say "$reply" && failed="$failed $(called "$number")"; fi
+		there "$number" --identify 2>&1 || failed="$failed $(called "$number")"
 	done
 	say "" "$approval"
 	for current in $(say "$all" | cut -d ' ' -f 1); do (select_step && show_step); done

@@ -39,13 +39,13 @@ run_everywhere() {
 	require_assumptions "$everyone"
 	current=end when=together
 	run_batch "$everyone" end "The result is not confirmed"
-	compare_contents "$scratch/output" #[manticore]
+	reported_by "$everyone" content >"$scratch/contents" #[manticore]
+	compare_contents "$scratch/contents" #[manticore]
 	[ $compares_rows = no ] || compare_rows #[galera]
 
 	say "" "All steps are done on all hosts."
 	remind_of_holds "$unwatched"
-	confirmed=$(grep -F "Serving on $(called "$base"): " "$scratch/output" || grep '^Serving on ' "$scratch/output" | tail -n 1)
-	show_incident "${confirmed#Serving on }"
+	show_incident "$(reported_by "$everyone $base" confirmed | tail -n 1)"
 	[ -z "$lost_warning" ] || say "" "$lost_warning"
 	[ -z "$unreached" ] || say "NOT done on $(called "$unreached"), which had no target. If such a host comes back, run this there first:" \
 		"sh $(word "${0##*/}") --node NAME"
@@ -97,14 +97,12 @@ step_everywhere() {
 	batch_steps='' batch_nodes=''
 
 	start_other_managers "$everyone" #[pacemaker]
-	[ "$(grep -s "^To compare in step $current: " "$scratch/output" | sort -u | wc -l)" -le 1 ] ||
+	[ "$(reported_by "$those" "digest-$current" | sort -u | wc -l)" -le 1 ] ||
 		require_yes "The hosts printed DIFFERENT lines in step $current" "The hosts printed DIFFERENT lines. Continue anyway?"
 }
 
 # require_survey checks all members, unless that has just been done.
 require_survey() { [ $is_surveyed = yes ] || require_assumptions "$everyone"; }
-
-are_all_down() { ! grep -h '^survey: ' "$scratch"/survey-* | grep -qv '^survey: down '; }
 
 # hold_everywhere keeps a server from restarting while the others are stopped.
 hold_everywhere() {
@@ -235,6 +233,7 @@ $transfer_advice}"
 # on_stage NODE STAGE [--agreed] runs steps on the host of a node, and puts its name before each line.
 on_stage() {
 	host=$(called "$1") extra=$3
+	: >"$scratch/fields-$1"
 	if [ $yes = no ]; then extra=${3:---relay}; fi
 	if [ "$2" = end ] && [ $checksums.$compares_rows = yes.no ]; then extra=--checksums; fi
 	{
@@ -251,7 +250,13 @@ on_stage() {
 		# The other hosts of such a step would wait for this one. An edit is never interrupted for that.
 		[ "$when" != together ] || is_in $result '0 6 7 9' || rm -f "$scratch/active"
 	} 2>&1 | while IFS= read -r line && [ -d "$scratch" ]; do
-		say "$line" >>"$scratch/output"
-		if [ -n "$line" ]; then say "   $host: $line"; fi
+		if is_field "$line"; then
+			say "$line" >>"$scratch/fields-$1"
+		elif [ -n "$line" ]; then
+			say "   $host: $line"
+		fi
 	done
 }
+
+# reported_by NODES FIELD prints a field of the last steps of these nodes.
+reported_by() { for number in $1; do field_in "$scratch/fields-$number" "$2"; done; }

@@ -12,7 +12,6 @@ check_member() {
 		sleep 2
 	done
 
-	if [ "$mode" = survey ]; then say "survey: $(describe_member)"; fi #[hosts]
 	case $reaction in
 	halt) halt_run ;;
 	refuse | recheck) refuse_plan ;;

@@ -76,7 +76,7 @@ end_progress() {
 # await waits until a condition is true: for a minute after a check, otherwise while there is progress.
 await() {
 	if [ "$is_compared" = yes ] && [ -n "$stage" ] && [ "$hosts" != "${hosts#* }" ] && [ "$(wc -l <"$run/output")" -eq 1 ]; then
-		say "To compare in step $at: $(cksum <"$run/output")"
+		report_field "digest-$at" "$(cksum <"$run/output")"
 		return 0
 	fi
 	[ "$how.$1" != asks. ] || require_yes "This output must be checked manually: $what" "Does the output match step $at?"
@@ -130,6 +130,7 @@ If a state transfer is still running, run this script again to keep waiting."
 	reason=$reason$(raft_position) #[raft_log]
 	[ -z "${cluster_tables:-}" ] || reason="$reason; $expected_cluster is at seqno $position" #[manticore]
 	say "" "Serving on $self: $reason."
+	[ -z "$stage" ] || report_field confirmed "$self: $reason."
 	note "serving on $self: $reason"
 	show_content #[manticore]
 }

@@ -1,0 +1,107 @@
+
+# With ssh: observing all members, and ending a run with their states.
+
+# survey checks this host's member for --ssh.
+survey() {
+	check_members
+	check_ahead
+	if [ $alone = yes ] && [ "$protocol" = galera ]; then require_alone; fi #[galera_hosts]
+	exit 0
+}
+
+# report_member ends every survey, also one that has refused the plan before it looked at the server.
+report_member() (
+	[ -n "${seen:-}" ] || observe
+	report_field state "$seen"
+	report_field description "$(describe_member)"
+	if is_held; then report_field held yes; fi
+)
+
+# surveyed NODE FIELD prints a field of the node's last survey.
+surveyed() { field_in "$scratch/survey-$1" "$2"; }
+
+# surveyed_with FIELD VALUE prints the nodes that have reported this value.
+surveyed_with() (
+	matching=''
+	for number in $everyone; do
+		[ "$(surveyed "$number" "$1")" != "$2" ] || matching="${matching:+$matching }$number"
+	done
+	say "$matching"
+)
+
+are_all_down() { [ -z "$(without "$everyone" "$(surveyed_with state down)")" ]; }
+
+# survey_hosts NODES [OPTION] checks members in parallel. It records each failure in $scratch/surprises.
+survey_hosts() (
+	for number in $1; do survey_host "$number" "${2:-}" & done
+	wait
+	[ ! -f "$scratch/surprises" ]
+)
+
+survey_host() {
+	for retry in yes yes no; do # 255 is the status of ssh itself
+		there "$1" --survey --yes "$2" >"$scratch/survey-$1" 2>&1
+		result=$?
+		[ "$result.$retry" = 255.yes ] || break
+		sleep 1
+	done
+
+	# A login that runs no commands can also end with status 0.
+	if [ "$result" -eq 0 ] && [ -n "$(surveyed "$1" state)" ]; then return 0; fi
+
+	case $result in
+	0) say "$(called "$1") has not reported its state. Does ssh run commands there?" ;;
+	255) say "$(called "$1") cannot be reached. If only the connection failed, run this script again." ;;
+	*) without_fields "$scratch/survey-$1" | sed '/^$/d' ;;
+	esac >>"$scratch/surprises"
+	[ "$result" -ne 9 ] || say "$1" >"$scratch/rejected" #[password]
+	is_in "$result" '0 1 9' || : >"$scratch/outdated"
+}
+
+require_assumptions() {
+	until survey_hosts "$@"; do
+#[if password]
+		if [ -f "$scratch/rejected" ] && [ ! -f "$scratch/outdated" ] && ask_password "$(called "$(cat "$scratch/rejected")")"; then
+			rm -f "$scratch/rejected" "$scratch/surprises"
+			continue
+		fi
+#[end]
+		give_up "$(cat "$scratch/surprises")"
+	done
+}
+
+# watch_hosts checks members every 10 seconds while a step runs on others. A failure ends the heartbeat.
+watch_hosts() {
+	ticks=0
+	while tick && [ -f "$scratch/active" ] && kill -0 $$; do
+		ticks=$((ticks + 1))
+		[ $((ticks % 10)) -eq 0 ] || continue
+		: >"$scratch/watching"
+		start_other_managers "$1" #[pacemaker]
+		survey_hosts "$1" || rm -f "$scratch/active"
+		rm -f "$scratch/watching"
+	done
+}
+
+show_survey() {
+	ls "$scratch"/survey-* >/dev/null 2>&1 || return 0
+	say "" "The members are now:"
+	for number in $everyone; do
+		say "  $(called "$number"): $(surveyed "$number" description | grep . || say unknown)"
+	done | sort
+
+	[ -z "$(surveyed_with held yes)" ] || hold_notice
+}
+
+# give_up ends a run on all hosts, with the reason and the state that it leaves.
+give_up() {
+	[ ! -f "$scratch/outdated" ] || replan "$1"
+	[ ! -f "$scratch/needs-operator" ] || stop 5 "$1
+$(show_survey)
+
+This step needs your answer. Continue without --yes:  $again"
+	stop 1 "$1
+$(show_survey)
+
+Fix the cause, then run the same command again."
+}
