@@ -72,3 +72,20 @@ contradict_plan() {
 		"It is missing transactions, or has another cluster UUID. Do not continue on the other hosts: a joining node would be overwritten." \
 		"Block application traffic."
 }
+
+# recovered_position prints the UUID:SEQNO that the server has reported in the current command.
+recovered_position() { sed -n 's/.*Recovered position:* *\([-0-9a-f]*:-*[0-9]*\).*/\1/p' "$run/output" | tail -n 1; }
+
+# recovery_failed FAILURE returns only if the crash recovery can be repeated once its cause is fixed.
+recovery_failed() {
+	recovered=$(recovered_position)
+
+	# A server that does not get that far concerns only its own node.
+	if [ -z "$recovered" ]; then
+		give_up_node "$1" #[hosts]
+		return 0
+	fi
+
+	# The server would find the same position again, and the whole plan depends on it.
+	[ "$recovered" = "$analyzed_position" ] || replan "$1. The server of $self is at $recovered, and the analysis has $analyzed_position."
+}

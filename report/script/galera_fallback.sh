@@ -44,7 +44,10 @@ enter_fallback() {
 
 leave_joint_start() {
 	observe
-	if [ "$seen" = serving ] || [ -f "$state/served-$me" ]; then replan "$self has been in a Primary Component, so the analysis is outdated."; fi
+	if [ "$seen" = serving ] || [ -f "$state/served-$me" ]; then
+		check_member # that ends the hold of a node that serves
+		replan "$self has been in a Primary Component, so the analysis is outdated."
+	fi
 
 	(umask 077 && mkdir -p "$state") || stop 1 "Nothing was done: cannot write to $keep."
 	lock
@@ -77,16 +80,43 @@ fall_back() {
 	candidate=$(choose_fallback "$1")
 	[ -n "$candidate" ] || return 0
 
-	rm -f "$scratch/outdated" "$scratch/surprises"
-	: >"$scratch/active"
-	"plan_from_$candidate"
-	say "" "$2" "The joint start cannot complete. A bootstrap of $(called "$candidate") loses no more:" "" "$approval" ""
+	resume_if_formed
+	say "" "$2" "The joint start cannot complete. A bootstrap of $(called "$candidate") loses no more:"
+	("plan_from_$candidate" && say "" "$approval" "")
 	if [ $yes = no ]; then
 		ask "[Enter] bootstrap $(called "$candidate")   [q] quit:"
-		agrees || stop 5 "The cluster stays down. To bootstrap later:  $again --bootstrap $(word "$(called "$candidate")")"
+		agrees || decline_fallback
+		resume_if_formed # the missing member may have returned while the prompt was open
 	fi
 
+	"plan_from_$candidate"
 	bootstrap=$candidate all=$(steps) is_surveyed=no
 	run_everywhere
 	exit
+}
+
+survey_anew() {
+	rm -f "$scratch/outdated" "$scratch/surprises"
+	: >"$scratch/active"
+	survey_hosts "$everyone"
+}
+
+# resume_if_formed returns only while no member serves. Otherwise the joint start has completed, and a bootstrap would fork it.
+resume_if_formed() {
+	survey_anew
+	rm -f "$scratch/outdated" "$scratch/surprises" # the failed member has refused the joint start
+	[ -n "$(surveyed_with state serving)" ] || return 0
+
+	require_assumptions "$everyone"
+	say "" "The joint start has completed after all, so no node is bootstrapped."
+	fallbacks='' is_surveyed=yes
+	run_everywhere
+	exit
+}
+
+decline_fallback() {
+	survey_anew
+	next_run="To bootstrap later:  $again --bootstrap $(word "$(called "$candidate")")"
+	[ -z "$(surveyed_with state serving)" ] || next_run='To continue, run the same command again.'
+	stop 5 "$(say "No node was bootstrapped." "$(show_survey)" "" "$next_run")"
 }

@@ -385,7 +385,7 @@ require_other_reading() {
 list_results() { results_of "$1" | awk -v separator="$2" 'NR <= 8 { all = all (NR > 1 ? separator : "") $0 } END { if (NR) print all (NR > 8 ? " and " NR - 8 " more" : "") }'; }
 
 summarize_rows() {
-	equal=$(list_results equal ', ') different=$(results_of differs | sed 's/\(.*\): .*/\1/' | paste -s -d , - | sed 's/,/, /g')
+	equal=$(list_results equal ', ') different=$(results_of marked | cut -d ' ' -f 3- | paste -s -d , - | sed 's/,/, /g')
 	if [ -n "$equal$different" ]; then
 		printf 'Rows compared on %s: %s.' "$(called "$(cat "$rows/readers")")" "${different:+DIFFERENT in $different${equal:+; }}${equal:+equal in $equal}"
 	else

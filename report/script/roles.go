@@ -19,6 +19,7 @@ const roleIntroduction = `
 # shellcheck disable=SC2016,SC2209 # these are texts and commands for later
 select_role() {
 allows_shutdown=no was_starting=no lacked_quorum=no restart_limit='' needed_mib=0 ist_seqno='' ask_transfer='' advice=''
+analyzed_position=''
 case $1 in
 `
 
@@ -60,11 +61,21 @@ func (r *Recovery) roleSettings(s *schedule, site analyze.Site) []setting {
 		{name: "was_starting", value: prose.If(wasStarting(role), "yes")},
 		{name: "lacked_quorum", value: prose.If(role.Observed.Running && role.Observed.State() != analyze.StateServing, "yes")},
 		{name: "restart_limit", value: r.restartLimit(s, site.Node)},
+		{name: "analyzed_position", value: prose.If(role.IsRecovered, "%s", r.analyzedPosition(site.Node))},
 		{name: "needed_mib", value: prose.If(r.neededBytes(site.Node) > 0, "%d", r.neededBytes(site.Node)>>20)},
 		{name: "ist_seqno", value: r.istSeqno(s, site.Node)},
 		{name: "ask_transfer", value: prose.If(hasUnit && role.IsStopped, "%s", role.NewTransferTest())},
 		{name: "advice", value: r.text(strings.Join(advice, " "))},
 	}
+}
+
+// analyzedPosition returns the position of a Galera node as its crash recovery prints it.
+func (r *Recovery) analyzedPosition(name string) string {
+	node := lists.First(r.Cluster.Nodes, func(n *analyze.Node) bool { return n.Name == name })
+	if node == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s:%d", node.Position.History, node.Position.Index)
 }
 
 func wasStarting(role recovery.Role) bool { return role.Observed.NeedsStop() && !role.Observed.IsUp() }

@@ -226,7 +226,9 @@ leave_out() {
 
 end_without_joiners() {
 	require_assumptions "$everyone"
-	give_up "Not in the cluster yet: $(called "$left_out"). See the errors above.${transfer_advice:+
+	missing=$(without "$left_out" "$(surveyed_with state serving)")
+	[ -n "$missing" ] || stop 1 "$(say "The steps of $(called "$left_out") are not all done." "$(show_survey)" "" "To finish them, run the same command again.")"
+	give_up "Not in the cluster yet: $(called "$missing"). See the errors above.${transfer_advice:+
 $transfer_advice}"
 }
 

@@ -207,8 +207,7 @@ edit_failed() {
 		replan "$1. The server had changed some before it stopped."
 	fi
 
-	# Any position, even a wrong one, concerns the whole plan. A server that prints none concerns only its host. #[galera_hosts]
-	if [ "$command_kind" = recovers ] && ! grep -q 'Recovered position' "$run/output"; then give_up_node "$1"; fi #[galera_hosts]
+	if [ "$command_kind" = recovers ]; then recovery_failed "$1"; fi #[galera]
 	stop 1 "$1. Fix the cause, then run this script again."
 }
 

@@ -14,6 +14,7 @@ report_member() (
 	[ -n "${seen:-}" ] || observe
 	report_field state "$seen"
 	report_field description "$(describe_member)"
+	if [ "$seen.$started.${reaction:-}" = serving.no.refuse ]; then report_field unplanned yes; fi
 	if is_held; then report_field held yes; fi
 )
 
@@ -90,6 +91,7 @@ show_survey() {
 		say "  $(called "$number"): $(surveyed "$number" description | grep . || say unknown)"
 	done | sort
 
+	if [ -n "$(surveyed_with unplanned yes)" ] && [ "$(surveyed "$base" state)" != serving ]; then warn_of_base ''; fi
 	[ -z "$(surveyed_with held yes)" ] || hold_notice
 }
 

@@ -101,7 +101,15 @@ describe_refusal() {
 foreign_start() {
 	say "The server of $self is up ($reason). This script did not start it, and does not stop it."
 	[ "$seen" = serving ] || return 0
-	is_in "$base" "0 $which $(nodes_at serve)" || say "NEVER start $(called "$base") now: joining may overwrite its data."
+
+	# One host cannot see the base. With --ssh, show_survey has that warning. #[hosts]
+	[ -n "$stage" ] || [ "$mode" = survey ] || [ "$base" = "$which" ] || warn_of_base ', if it is down' #[hosts]
+	(locate "$base" && observe && [ "$seen" = serving ]) || warn_of_base '' #[pods]
 	say "If the next plan stops $self too, move its clients away and stop it yourself before you collect." #[!galera]
 	advise_dump_copy #[incus]
+}
+
+# warn_of_base CONDITION is for a node that serves outside the plan.
+warn_of_base() {
+	is_in "$base" "0 $(nodes_at serve)" || say "NEVER start $(called "$base") now$1: joining may overwrite its data."
 }

@@ -154,9 +154,10 @@ func TestAFailedEditEndsByItsCause(t *testing.T) {
 	const edit = `run=. stage=2 assumed=true command_kind=''; : >output
 revert_edit() { :; }; failure_details() { :; }
 `
+	const recovers = "command_kind=recovers analyzed_position=a:1; echo >output WSREP: Recovered position: "
 	for setting, want := range map[string]int{
 		"true": 1, "assumed=false": 4, "command_kind=recovers assumed=false": 4,
-		"command_kind=recovers": 8, "command_kind=recovers; echo WSREP: Recovered position: a:1 >output": 1,
+		"command_kind=recovers": 8, recovers + "a:1": 1, recovers + "a:2": 4, recovers + "a:-1": 4, recovers + "b:1": 4,
 	} {
 		status, out := runEngine(t, onSystemd("galera"), edit+setting+"; edit_failed failed")
 		assert.Equal(t, want, status, "%s: %s", setting, out)

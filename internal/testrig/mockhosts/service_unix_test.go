@@ -130,7 +130,8 @@ func TestNoBootstrapAfterAJointStartThatServed(t *testing.T) {
 	t.Parallel()
 	withSite(t, "all-killed-under-load", jointStart, func(s sshSite) {
 		s.do(`echo 'until [ -e "$HOST/../node3/primary" ]; do (command -p sleep 0.2); done' >"$HOST/failure"`)
-		s.runBeside(4, "--yes")
+		assert.Contains(t, s.runBeside(4, "--yes"), "\n  node3: serving")
+		assert.False(t, s.host("node3").held())
 		assert.NotContains(t, s.calls(), "bootstrap")
 		assert.Equal(t, 3, strings.Count(s.calls(), "stop"))
 	})
