@@ -106,7 +106,7 @@ approve() {
 
 read_options() {
 	mode=go task='' yes=no stepwise=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes again="sh $(word "$0")"
-	space_check=yes donor_is_watched=no in_place='' bootstrap='' DISCARD='' #[galera_hosts]
+	space_check=yes donor_is_watched=no is_member=no in_place='' bootstrap='' DISCARD='' #[galera_hosts]
 	compare_seconds='' other_reading='' #[galera]
 	relay='' alone=no #[hosts]
 	while [ $# -gt 0 ]; do
@@ -130,6 +130,7 @@ read_options() {
 		--survey) mode=survey ;; #[hosts]
 		--identify) mode=identify ;; #[hosts]
 		--watched-donor) donor_is_watched=yes ;; #[galera_hosts]
+		--member) is_member=yes ;; #[galera_hosts]
 		--alone) alone=yes ;; #[galera_hosts]
 		--relay | --agreed) relay=$1 ;; #[hosts]
 		--password-stdin) IFS= read -r MYSQL_PWD && export MYSQL_PWD ;;

@@ -35,7 +35,7 @@ func engineFeatures(system string, members []analyze.Site) features {
 	for _, part := range []string{"galera", "galera_rows", "galera_second_copy", "protocol"} {
 		f.add(part, isGalera)
 	}
-	for _, part := range []string{"galera_hosts", "galera_joiners", "galera_fallback", "live_nodes", "replay", "restore"} {
+	for _, part := range []string{"galera_hosts", "galera_joiners", "galera_adoption", "galera_fallback", "live_nodes", "replay", "restore"} {
 		f.add(part, isGalera && onHosts)
 	}
 

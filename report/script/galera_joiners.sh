@@ -73,7 +73,7 @@ discard_partial_transfer() {
 
 # can_repeat_start needs a run that has watched the start: only that shows that the node has never served.
 can_repeat_start() {
-	[ $is_watching = yes ] && ! is_restore || return 1
+	[ $is_watching = yes ] && ! is_adopted && ! is_restore || return 1
 	[ -f "$state/before-transfer" ] || has_no_writes_of_its_own
 }
 

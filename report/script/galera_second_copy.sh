@@ -76,9 +76,21 @@ can_join_by_ist() (
 		END { exit !reaches }'
 )
 
-# protect_ist_copy NODE precedes a step. The writes of clients can turn the planned IST of the second copy into an SST.
-protect_ist_copy() {
-	[ "$1.$current" = "$ist_copy.$ist_copy_step" ] && is_in "$base" "$everyone" || return 0
+# may_erase_last_copy NODE tells whether an SST in the current step could overwrite the last other copy.
+may_erase_last_copy() {
+	# The writes of clients can turn the planned IST of the second copy into an SST.
+	[ "$1.$current" != "$unmoved_copy.$ist_copy_step" ] || return 0
+
+	# A second copy that was started outside this script may have had an SST already.
+	[ -n "$unmoved_copy" ] && is_in "$1" "$joiners" && [ "$current" -gt "$service_step" ] || return 1
+	require_survey
+	is_surveyed=yes
+	[ "$1" != "$unmoved_copy" ] && [ "$(surveyed "$unmoved_copy" adopted)" = yes ]
+}
+
+# protect_second_copy NODE precedes a step.
+protect_second_copy() {
+	[ $is_base_read = no ] && is_in "$base" "$everyone" && may_erase_last_copy "$1" || return 0
 	if can_join_by_ist "$1" || has_joined "$1"; then return 0; fi
 
 	# A base that is down fails these queries too, and needs a new analysis.
@@ -86,7 +98,7 @@ protect_ist_copy() {
 	is_surveyed=no # the read can take hours
 
 	say "   $(called "$1") may get a full state transfer after all, and has the last other copy. Reading all tables of $(called "$base") first."
-	sums=$(ask_base "$read_tables_sql") && say "$sums" | eval "$read_tables_verdict" && return 0
+	sums=$(ask_base "$read_tables_sql") && say "$sums" | eval "$read_tables_verdict" && is_base_read=yes && return 0
 	require_assumptions "$everyone"
 	give_up "$(called "$1") was not started: not all tables of $(called "$base") were read. If one is damaged, run: lastwrite explain LWX023"
 }

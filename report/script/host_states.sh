@@ -8,6 +8,7 @@ refine_state() {
 		if [ -n "$units$ask_running" ] && [ $unit_seen = down ]; then node_state=open; fi
 		if [ -n "$units" ] && [ -n "$ask_transfer" ] && eval "$ask_transfer" 2>/dev/null; then note_transfer; fi #[galera]
 		;;
+	started.serving) if is_adopted && [ "$node_stage.$size" = join.1 ]; then node_state=foreign; fi ;; # it was bootstrapped after all #[galera]
 	untouched.serving) # a start of the unit would add a second server
 		if [ "$node_stage.$unit_seen" = start.down ] && [ -n "$units" ]; then node_state=foreign; fi
 		;;

@@ -19,7 +19,7 @@ const roleIntroduction = `
 # shellcheck disable=SC2016,SC2209 # these are texts and commands for later
 select_role() {
 allows_shutdown=no was_starting=no lacked_quorum=no restart_limit='' needed_mib=0 ist_seqno='' ask_transfer='' advice=''
-analyzed_position=''
+analyzed_position='' start_command='' required_commands=''
 case $1 in
 `
 
@@ -37,7 +37,7 @@ func (r *Recovery) writeRoles(b *bytes.Buffer, s *schedule) {
 		}
 
 		fmt.Fprintf(b, "%d)\n\tfirst_stage=%s started_stage=%s\n", i+1, first, role.StartedStage(site.Node == r.Plan.Base))
-		for _, v := range r.roleSettings(s, site) {
+		for _, v := range append(r.roleSettings(s, site), s.adoptionSettings(site.Node)...) {
 			if v.value != "" {
 				fmt.Fprintf(b, "\t%s=%s\n", v.name, recovery.Quote(v.value))
 			}

@@ -20,6 +20,8 @@ type schedule struct {
 	roles   map[string]recovery.Role
 	steps   []phrase.Step
 
+	earlierCommands int // the notes of a fallback are numbered after those of the plan that it replaces
+
 	serviceStep int           // the first start, 0 if that is the start of a joiner
 	stops       []phrase.Step // the stops with which the plan begins
 

@@ -6,6 +6,7 @@
 #   8     a fault concerns only this node
 #   9     the server rejects the login
 #   10    the joint start cannot complete, although this node is fit for a bootstrap
+#   11    this joiner was started outside this script
 
 # everywhere does the steps of all hosts in their order, or another task on each of them.
 everywhere() {
@@ -31,7 +32,7 @@ everywhere() {
 }
 
 run_everywhere() {
-	left_out='' transfer_advice='' batch_steps='' batch_nodes=''
+	left_out='' transfer_advice='' batch_steps='' batch_nodes='' is_base_read=no
 	for current in $(say "$all" | cut -d ' ' -f 1); do step_everywhere; done
 	[ -z "$left_out" ] || end_without_joiners
 
@@ -146,7 +147,7 @@ stage_on() {
 
 	for turn in $1; do
 		if is_in "$turn" "$left_out"; then continue; fi
-		protect_ist_copy "$turn" #[galera]
+		protect_second_copy "$turn" #[galera]
 		require_survey
 		run_batch "$turn" "$2" "Step $current is not done"
 	done
@@ -180,8 +181,8 @@ ended_with() { cat "$scratch"/status-$1 2>/dev/null | sort -n | paste -s -d ' ' 
 
 # settle_batch takes the arguments of a batch that has not succeeded everywhere.
 settle_batch() {
-	unable=$(ended_with 8) asking=$(ended_with '[679]')
-	failed=$(without "$(ended_with '*')" "$asking $(ended_with 130)")
+	unable=$(ended_with 8) asking=$(ended_with '[679]') started_outside=$(ended_with 11)
+	failed=$(without "$(ended_with '*')" "$asking $started_outside $(ended_with 130)")
 	why="$3 on $(called "${failed:-$1}"). $(cat "$scratch/surprises" 2>/dev/null || say "See the errors above.")"
 	if [ -f "$scratch/surprises" ] || [ -n "$(without "$failed" "$unable $(ended_with 10)")" ]; then fail_batch; fi
 
@@ -194,6 +195,11 @@ settle_batch() {
 #[end]
 	if [ ! -f "$scratch/active" ] || [ -n "$(ended_with 10)$(ended_with 130)" ]; then fail_batch; fi
 	[ -z "$unable" ] || leave_out "$2"
+	if [ -n "$started_outside" ]; then
+		require_assumptions "$everyone"
+		run_batch "$started_outside $asking" "$2" "$3"
+		return
+	fi
 	[ -n "$asking" ] || return 0
 
 	[ -z "$(ended_with 6)" ] || agree_to_kill #[systemd]

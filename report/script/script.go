@@ -135,6 +135,7 @@ func (r *Recovery) writePlan(b *bytes.Buffer, members []analyze.Site, earlierCom
 	fmt.Fprintf(b, "record_head=%s\n", recovery.Quote(r.recordHead()))
 
 	s := r.newSchedule(members)
+	s.earlierCommands = earlierCommands
 	target(b, r.Plan, members)
 	writeSettings(b, "The kind of the plan.", r.planSettings(members))
 	r.writeRoles(b, s)

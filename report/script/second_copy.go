@@ -25,11 +25,12 @@ func (s *schedule) secondCopySettings() []setting {
 	}
 
 	start := s.firstStep(func(c analyze.Command) bool { return isStart(c) && isOn(c, second.Node) })
+	isUnmoved := second.IsSecondCopy && second.Fate != analyze.FateEmptied && s.isJoiner(second.Node) || second.AwaitsIST
 	return append(settings,
-		setting{"ist_copy", prose.If(second.AwaitsIST, "%s", number), "if it needs an SST after all, the tables of the base are read first"},
-		setting{"ist_copy_step", strconv.Itoa(start.Number), ""},
-		setting{"read_tables_sql", prose.If(second.AwaitsIST, "%s", tableread.Line()), ""},
-		setting{"read_tables_verdict", prose.If(second.AwaitsIST, "%s", tableread.Verdict), ""},
+		setting{"unmoved_copy", prose.If(isUnmoved, "%s", number), "an SST would overwrite this second copy"},
+		setting{"ist_copy_step", prose.If(second.AwaitsIST, "%d", start.Number), "its start, if it is planned to get an IST"},
+		setting{"read_tables_sql", prose.If(isUnmoved, "%s", tableread.Line()), ""},
+		setting{"read_tables_verdict", prose.If(isUnmoved, "%s", tableread.Verdict), ""},
 	)
 }
 

@@ -102,6 +102,7 @@ is_complete() {
 describe_member() {
 	changes=''
 	case $phase in stopped | started) changes="; $phase by this script" ;; esac
+	if is_adopted; then changes='; started outside this script'; fi #[galera_hosts]
 	if grep -qsw "$which" "$state/edited"; then changes="$changes; files edited, originals kept"; fi
 	if is_held; then changes="$changes; held"; fi #[hosts]
 	say "$seen ($(say "$reason" | head -n 1))$changes"

@@ -56,6 +56,16 @@ func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site, notation stepNot
 	b.WriteString("}\n")
 }
 
+// scriptedCommands returns the commands that a script runs, in the order in which it numbers their notes.
+func scriptedCommands(steps []phrase.Step) (commands []analyze.Command) {
+	for _, s := range steps {
+		if s.Commands[0].Work.Confirms == nil {
+			commands = append(commands, lists.Where(s.Commands, func(c analyze.Command) bool { return !c.Work.Helps })...)
+		}
+	}
+	return commands
+}
+
 // separateActions returns the actions of a step. A script asks before a start by itself, also if people paste it with an edit.
 func separateActions(s phrase.Step) []phrase.Action {
 	s.Commands = lists.Map(s.Commands, func(c analyze.Command) analyze.Command {

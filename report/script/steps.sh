@@ -83,6 +83,7 @@ run() {
 reconcile() {
 	if [ "$is_compared" = yes ] && [ -n "$stage" ]; then return 0; fi
 	if [ "$marked" = "$count" ]; then is_stage_pending; return; fi #[galera_hosts]
+	if is_adopted && [ "$count" -lt "$start_command" ]; then return 1; fi #[galera_hosts]
 	if is_latest_start; then reconcile_start "$@"; return; fi #[hosts]
 	if [ "$command_kind" = reads ] && [ "$me" = "$renamed_copy" ] && [ ! -f "$state/tables-read" ]; then return 0; fi # it was skipped #[galera]
 	[ ! -f "$run/done" ]
@@ -127,6 +128,7 @@ is_approved() {
 # perform runs a command, and checks that it had its effect.
 perform() {
 	check_members # the prompt may have been open for a long time
+	if is_adopted && ! reconcile "$@"; then return 0; fi #[galera_hosts]
 	unpack
 	mkdir -p "$run" || stop 1 "Cannot write to $state. Is the disk full?"
 	if [ "$command_kind" = space ]; then require_space; mark_done; return; fi #[galera_hosts]

@@ -13,6 +13,8 @@ survey() {
 report_member() (
 	[ -n "${seen:-}" ] || observe
 	report_field state "$seen"
+	report_field size "$size" #[galera]
+	if is_adopted; then report_field adopted yes; fi #[galera]
 	report_field description "$(describe_member)"
 	if [ "$seen.$started.${reaction:-}" = serving.no.refuse ]; then report_field unplanned yes; fi
 	if is_held; then report_field held yes; fi
@@ -36,6 +38,7 @@ are_all_down() { [ -z "$(without "$everyone" "$(surveyed_with state down)")" ]; 
 survey_hosts() (
 	for number in $1; do survey_host "$number" "${2:-}" & done
 	wait
+	refuse_early_joiners #[galera]
 	[ ! -f "$scratch/surprises" ]
 )
 
@@ -48,7 +51,7 @@ survey_host() {
 	done
 
 	# A login that runs no commands can also end with status 0.
-	if [ "$result" -eq 0 ] && [ -n "$(surveyed "$1" state)" ]; then return 0; fi
+	if is_in "$result" '0 11' && [ -n "$(surveyed "$1" state)" ]; then return 0; fi
 
 	case $result in
 	0) say "$(called "$1") has not reported its state. Does ssh run commands there?" ;;
@@ -60,7 +63,8 @@ survey_host() {
 }
 
 require_assumptions() {
-	until survey_hosts "$@"; do
+	until survey_hosts "$@"; do #[!galera]
+	until survey_hosts "$@" && adopt_joiners; do #[galera]
 #[if password]
 		if [ -f "$scratch/rejected" ] && [ ! -f "$scratch/outdated" ] && ask_password "$(called "$(cat "$scratch/rejected")")"; then
 			rm -f "$scratch/rejected" "$scratch/surprises"

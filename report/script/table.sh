@@ -12,6 +12,7 @@ check_member() {
 		sleep 2
 	done
 
+	if [ "$reaction" = refuse ] && adopt_joiner; then classify; fi #[galera_hosts]
 	case $reaction in
 	halt) halt_run ;;
 	refuse | recheck) refuse_plan ;;
@@ -101,6 +102,7 @@ describe_refusal() {
 foreign_start() {
 	say "The server of $self is up ($reason). This script did not start it, and does not stop it."
 	[ "$seen" = serving ] || return 0
+	[ -z "$state" ] || is_prepared || say "It was started before its files were prepared, so it may serve data that the plan discards." #[galera_hosts]
 
 	# One host cannot see the base. With --ssh, show_survey has that warning. #[hosts]
 	[ -n "$stage" ] || [ "$mode" = survey ] || [ "$base" = "$which" ] || warn_of_base ', if it is down' #[hosts]
