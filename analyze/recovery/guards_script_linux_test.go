@@ -25,7 +25,7 @@ var partMarker = regexp.MustCompile(`(?m)^#\[if ([\w !|]+)\]\n(?s:.*?)^#\[end\]\
 
 // scriptParts returns the code of recover.sh for some features, as package script selects it.
 func scriptParts(t *testing.T, features string) (code string) {
-	uses := strings.Fields("engine steps server files password protocol " + features)
+	uses := strings.Fields("engine other_runs steps server files password protocol " + features)
 	for _, part := range uses {
 		text, err := os.ReadFile(scriptDir + part + ".sh")
 		require.True(t, err == nil || part == "protocol", "%v", err)
@@ -67,8 +67,11 @@ func scriptGuards(t *testing.T) []guardCase {
 	unchanged := row("files.sh:unchanged", "", `data=data analyzed="$(read -r sum _ <sum; echo "$sum") f"; unchanged`, nil)
 	unchanged.files, unchanged.unneeded = "echo a | sha256sum >sum; either a b >data/f", "grep"
 
+	ownRestore := row("restore.sh:require_own_restore", "restore", "keep=. id=1; select_work() { work=.; }; require_own_restore", nil)
+	ownRestore.files = `mkdir -p 2/1; : >emptied; : >2/1/edited; [ "$HARM" ] || : >2/1/finished`
+
 	return []guardCase{
-		alone, unchanged,
+		alone, unchanged, ownRestore,
 		row("survey.sh:require_assumptions", "survey fields", `: >survey-1; scratch=.; there() { ssh; }; called() { :; }; sed() { :; }
 			trap 'PATH=$UTILITIES rm -f surprises' EXIT; require_assumptions 1`, mocks{"ssh": `echo @field state down; [ -z "$HARM" ]`}),
 		row("galera_joiners.sh:require_space", "pods galera_joiners", "data=data needed_mib=5; stop_alone() { exit 1; }; overwritten() { :; }\n"+

@@ -13,6 +13,7 @@ record() { say "$2" >"$1" || stop 1 "Cannot write to $state. Is the disk full?";
 # stop ends with a reason and a status.
 stop() {
 	if [ "$mode" = survey ]; then say "$2"; else say "" "STOPPED. $2"; fi # the caller of a survey has its own heading
+	show_other_run
 	if [ -d "$state" ]; then note "STOPPED. $2" 2>/dev/null; fi
 	[ "$stage" != pod ] || report_field stopped yes # kubectl has the same statuses #[pods]
 	exit "$1"
@@ -39,7 +40,7 @@ replan_lines() {
 	[ -z "$decisions" ] || say "This plan was made with $decisions. Repeat that only if the new analysis asks for it."
 }
 
-finish() { say "$@" && exit 0; }
+finish() { say "$@" && show_other_run && exit 0; }
 
 usage() {
 	say "sh $0              show the plan, ask, and run its steps" \
@@ -90,6 +91,7 @@ agrees() { case $answer in '' | [Yy] | [Yy][Ee][Ss]) true ;; *) false ;; esac }
 # approve shows what the plan does, and asks once for all its steps. A loss needs a typed answer.
 approve() {
 	say "" "$approval"
+	show_other_run
 	[ $yes = no ] || return 0
 
 	if [ $loses = yes ]; then
@@ -140,7 +142,7 @@ read_options() {
 			--after) given=$2 ;;
 			--node) only=$2 targets='' again="$again --node $(word "$2")" ;;
 			--stage) stage=$2 ;;
-			--keep) keep=$2 again="$again --keep $(word "$2")" ;;
+			--keep) keep=$2 keep_option=" --keep $(word "$2")" again="$again --keep $(word "$2")" ;;
 			--ssh) targets="$targets
 $2" again="$again --ssh $(word "$2")" ;;
 			esac
@@ -196,11 +198,12 @@ locate() {
 
 main() {
 	exec 3<&0
-	mode='' state='' reporter='' worker='' stage='' me=''
+	mode='' state='' reporter='' worker='' stage='' me='' other_run='' keep_option=''
 	if [ "${1:-}" = --in-pod ]; then shift && pod_main "$@"; return; fi #[pods]
 	read_options "$@"
 	earlier='' queued='' count=0 shown=no launched='' next_kind='' command='' attempts=1 is_watching=no
 	[ -z "$targets" ] || stop 3 "--ssh does not apply to pods: all steps run from here." #[pods]
+	notice_other_run #[pods]
 	reach #[pods]
 	enter_host #[hosts]
 	who=$self
@@ -236,4 +239,5 @@ main() {
 	go. | go.end) conclude ;;
 	status.) show_state ;;
 	esac
+	show_other_run
 }

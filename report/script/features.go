@@ -81,7 +81,7 @@ func listChanges(b *bytes.Buffer, uses features) {
 		{"login", "write its log, a record of the decision, backups and a copy of itself to ~/" + loginKeep + " (--keep)"},
 		{"login", "start servers as its own user, with the environment of that user, which must have any credentials of the object store"},
 		{"hosts !login", "write its log, a record of the decision, backups and a copy of itself to /var/lib/lastwrite (--keep)"},
-		{"pods", "write its log to ~/.local/state/lastwrite (--keep), and backups to .before-recovery in the volumes"},
+		{"pods", "write its log and a copy of itself to ~/.local/state/lastwrite (--keep), and backups to .before-recovery in the volumes"},
 		{"pods", "create and delete helper pods that mount the volumes"},
 		{"systemd stops", "hold each unit that it stops: with the drop-in zz-lastwrite-hold.conf, nothing else starts it, not even a boot"},
 		{"systemd|containers stops", "send SIGKILL to a server that hangs in startup"},

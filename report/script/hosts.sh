@@ -14,6 +14,7 @@ enter_host() {
 	[ "$keep" != .local/state/lastwrite ] || keep=$HOME/$keep #[login]
 	if [ "$mode" = release ]; then release_all; fi
 	if is_restore && [ "$all_nodes" = 1 ]; then only=${only:-1}; fi #[galera_hosts]
+	notice_other_run
 	identify
 	known_services=$(services) #[systemd]
 	if [ "$mode" = survey ]; then trap report_member EXIT; fi
@@ -48,6 +49,7 @@ check_members() {
 
 # check_ahead stops before the first change if a later step would fail. A joiner is tested when its turn comes, so that it keeps no other node down.
 check_ahead() {
+	if is_restore; then require_own_restore; fi #[galera]
 	[ "$phase" = untouched ] && [ "$first_stage" != lost ] || return 0
 	require_manager #[pacemaker]
 	if is_in "$first_stage" 'serve watch' || is_in "$me" "$joiners"; then return 0; fi

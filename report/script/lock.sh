@@ -68,6 +68,7 @@ begin_run() {
 	trap on_exit EXIT
 	trap interrupted INT TERM HUP PIPE
 	trap stalled ALRM
+	store_script
 	if [ -n "$stage" ]; then end_with_connection; fi #[hosts]
 }
 

@@ -21,7 +21,7 @@ var sources embed.FS
 
 var commonParts = []string{
 	"engine", "steps", "server", "table", "waits", "files", "backups", "own_backup", "repaired", "lock", "tasks", "record", "differences",
-	"fields",
+	"fields", "other_runs",
 }
 
 var (

@@ -24,6 +24,19 @@ check_old_server() {
 Name all of them in a new plan. Stop an arbitrator by hand, and start it after the restore."
 }
 
+# require_own_restore: all scripts for one backup share the markers, but only the one that has moved the old data can return it.
+require_own_restore() {
+	select_work "$me"
+	[ -e "$work/emptied" ] && [ ! -f "$state/edited" ] || return 0
+
+	for notes in "$keep"/*/*; do
+		case $notes in "$keep/$id"/* | *.undone-*) continue ;; esac
+		[ -f "$notes/edited" ] && [ ! -f "$notes/finished" ] || continue
+		stop 1 "Nothing was done: another script has started this restore on $self. Finish or undo it with that script.
+If its file is lost, move $notes out of $keep. The old data can then only be returned by hand."
+	done
+}
+
 # contradict_restore prints a line if a server that this script has started serves other data.
 contradict_restore() {
 	[ "$phase.$synced" = started.yes ] || return 0

@@ -68,3 +68,12 @@ func TestUndoOfARestoreKeepsWhatAServerHasUsed(t *testing.T) {
 		assert.Len(t, kept, copies, line)
 	}
 }
+
+func TestTheRestoreOfAnotherScriptIsNotTakenOver(t *testing.T) {
+	const begun = `keep=$PWD id=1; select_work() { work=.; }
+mkdir -p 2/1; : >2/1/edited; : >emptied; `
+	for change, want := range map[string]int{"true": 1, "rm emptied": 0, ": >edited": 0, ": >2/1/finished": 0, "mv 2/1 2/1.undone-5": 0} {
+		status, out := runEngine(t, onSystemd("galera"), begun+change+"; require_own_restore")
+		assert.Equal(t, want, status, "%s: %s", change, out)
+	}
+}

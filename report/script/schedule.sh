@@ -23,6 +23,7 @@ everywhere() {
 		say "$title"
 		require_assumptions "$everyone"
 		if is_restore; then show_survey; fi #[galera]
+		notice_surveyed_run
 		surveyed_at=$(date +%s)
 		approve
 		[ $(($(date +%s) - surveyed_at)) -gt 1 ] || is_surveyed=yes

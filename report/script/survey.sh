@@ -101,6 +101,7 @@ show_survey() {
 
 # give_up ends a run on all hosts, with the reason and the state that it leaves.
 give_up() {
+	notice_surveyed_run
 	[ ! -f "$scratch/outdated" ] || replan "$1"
 	[ ! -f "$scratch/needs-operator" ] || stop 5 "$1
 $(show_survey)

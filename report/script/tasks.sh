@@ -67,7 +67,7 @@ To accept the difference instead, delete $state/rows-differ."
 	files delete_originals
 	if is_restore; then remove_work_directory; fi #[galera_hosts]
 	rm -rf "$state/OUT"
-	[ -n "$only" ] || rm -f "$keep/recover-$id.sh" # other nodes of this host may still need it
+	[ "${only:+$0}" = "$keep/recover-$id.sh" ] || rm -f "$keep/recover-$id.sh" # --ssh may still need it for other nodes of this host
 	write_record #[hosts]
 	note "deleted the originals"
 	say "The log is kept: $state/log"
