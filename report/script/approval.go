@@ -85,7 +85,7 @@ func undoOf(s *phrase.Step, isFinal bool) string {
 		return "-"
 	case !slices.ContainsFunc(s.Commands, isRecorded): // undo passes over what changes no data and no service
 		return "no"
-	case isFinal, slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return c.Task() != "" }):
+	case isFinal, slices.ContainsFunc(s.Commands, isManual):
 		return "no"
 	case slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Recovers }): // only grastate.dat
 		return "part"
@@ -99,8 +99,8 @@ func effectOf(s *phrase.Step, commands []analyze.Command) string {
 	}
 	effects := lists.Map(commands, func(c analyze.Command) string {
 		effect := cmp.Or(c.Does, c.Task(), c.Work.Argument, c.Why, c.Run)
-		if sets := strings.Join(strings.Fields(strings.Join(c.Work.Sets, ", ")), " "); !strings.Contains(effect, sets) {
-			effect += " (" + sets + ")"
+		if len(c.Work.Sets) > 0 && !isRecovery(c) { // the heading of a crash recovery has them
+			effect += " (" + strings.Join(strings.Fields(strings.Join(c.Work.Sets, ", ")), " ") + ")"
 		}
 		if isAdvice(c) {
 			return "only if the start fails again: " + effect

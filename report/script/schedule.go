@@ -118,7 +118,7 @@ func (s *schedule) isParallel(step phrase.Step) bool {
 	isLocal := func(c analyze.Command) bool {
 		isOwnEdit := len(c.Work.Files) > 0 || c.Work.IsHarmless && !c.Check
 		isOwnCheck := c.Check && c.Work.Until != ""
-		return c.Work.Server == analyze.Untouched && c.Task() == "" && (isOwnEdit || isOwnCheck)
+		return c.Work.Server == analyze.Untouched && !isManual(c) && (isOwnEdit || isOwnCheck)
 	}
 	return order(&step, s.plan) == "" && s.plan.Restore == nil && (isFirstStop || every(step.Commands, isLocal))
 }

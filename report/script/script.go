@@ -102,7 +102,7 @@ func Write(w io.Writer, r *Recovery) error {
 	if uses["login"] { // enter_host completes it
 		keep = loginKeep
 	}
-	fmt.Fprintf(&b, "\nid=%s\nkeep=%s\ntitle=%s\n", r.id(sites, members), keep, recovery.Quote(r.title()))
+	fmt.Fprintf(&b, "\nid=%s\nkeep=%s\ntitle=%s\n", r.id(members), keep, recovery.Quote(r.title()))
 	fmt.Fprintf(&b, "preset_targets=%s\n", recovery.Quote(r.targets(members)))
 	writeSettings(&b, "What the script prints when it ends.", r.closingSettings())
 
@@ -141,7 +141,7 @@ func (r *Recovery) writePlan(b *bytes.Buffer, members []analyze.Site, earlierCom
 	r.writeRoles(b, s)
 	writeSettings(b, "The schedule, in numbers of steps and of nodes.", append(s.settings(), s.secondCopySettings()...))
 	r.restore(b, Sites(r.Plan))
-	r.steps(b, members, stepNotation{backups: r.backupRequests(), hasKinds: true, earlierCommands: earlierCommands})
+	r.steps(b, members, earlierCommands)
 }
 
 // selfCheck stops a script that was damaged on its way to the host. Its first two lines

@@ -14,25 +14,19 @@ import (
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
-// A stepNotation has the additions to the steps that are no part of a script's ID.
-type stepNotation struct {
-	backups         []backupRequest
-	hasKinds        bool
-	earlierCommands int
-}
-
 // steps writes the steps, with the same numbers and words as on the screen.
-func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site, notation stepNotation) {
+func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site, earlierCommands int) {
 	b.WriteString("\n# The steps: number, hosts and description.\n# shellcheck disable=SC1003,SC2016 # conditions and shown commands are quoted text\nsteps() {\n")
-	if notation.earlierCommands > 0 {
-		fmt.Fprintf(b, "count=%d\n", notation.earlierCommands)
+	if earlierCommands > 0 {
+		fmt.Fprintf(b, "count=%d\n", earlierCommands)
 	}
 
+	backups := r.backupRequests()
 	for i, s := range phrase.Sequence(r.Plan.Commands) {
 		if i > 0 {
 			b.WriteString("\n")
 		}
-		if backup, isDue := backupBefore(notation.backups, s.Number); isDue {
+		if backup, isDue := backupBefore(backups, s.Number); isDue {
 			fmt.Fprintf(b, "expect_backup %d %s %s\n\n", s.Number, nodeNumbers(backup.nodes, sites), recovery.Quote(r.text(backup.text)))
 		}
 		if !slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return !c.Work.Helps }) {
@@ -50,7 +44,7 @@ func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site, notation stepNot
 			if isItemized {
 				fmt.Fprintf(b, "action %s\n", recovery.Quote(r.text(a.Text)))
 			}
-			notation.writeCommands(b, a.Commands, s.Check)
+			writeCommands(b, a.Commands, s.Check)
 		}
 	}
 	b.WriteString("}\n")
@@ -87,7 +81,7 @@ func overview(s *phrase.Step, actions []phrase.Action) (heading string, isItemiz
 	return strings.Join(names, "; "), true
 }
 
-func (n stepNotation) writeCommands(b *bytes.Buffer, commands []analyze.Command, check bool) {
+func writeCommands(b *bytes.Buffer, commands []analyze.Command, check bool) {
 	for _, c := range commands {
 		if c.Work.Helps {
 			continue
@@ -98,9 +92,7 @@ func (n stepNotation) writeCommands(b *bytes.Buffer, commands []analyze.Command,
 		if c.Work.IsCompared {
 			b.WriteString("compared\n")
 		}
-		if n.hasKinds {
-			describeWork(b, c.Work)
-		}
+		describeWork(b, c.Work)
 		code := restoreCode(b, &c, cmp.Or(c.Work.Script, c.Run))
 		end := "END"
 		for slices.Contains(strings.Split(code, "\n"), end) {

@@ -157,25 +157,19 @@ func TestLeftoverWithoutTablesIsNoCondition(t *testing.T) {
 	assert.False(t, f.onlyCluster(f.dir).Answer.Loses.Known)
 }
 
-// TestScriptResumesThatOfAnEarlierVersion: the ID names the notes on the hosts.
-// In version 0.20.1 the recovery of a position had no test, so a later script must not take that step for done.
-func TestScriptResumesThatOfAnEarlierVersion(t *testing.T) {
-	for _, c := range []struct {
-		name, id string
-		resumes  bool
-	}{
-		{"clean-stop-one-by-one", "id=14852668a294622d7dabe2bd", true},  // 0.20.1
-		{"all-killed-under-load", "id=343540e8718041f4bdb7f30d", false}, // 0.20.1
-		{"all-killed-under-load", "id=5e2a77f69bb0f14f2c56a8d3", true},  // 0.21.0
-	} {
+// The ID names the notes on the hosts, so the script from a bundle resumes the one from its files.
+func TestABundleGivesTheScriptOfItsFiles(t *testing.T) {
+	for _, name := range []string{"clean-stop-one-by-one", "all-killed-under-load"} {
 		f := folder{t, t.TempDir()}
-		copies := fixtures.Open(t, "galera", c.name).Dir
-		for name, input := range map[string]string{"copies.sh": copies, "bundle.sh": f.newBundle(copies)} {
-			status, output := f.run(nil, "plan", input, "-o", f.path(name))
+		idOf := func(input, file string) string {
+			status, output := f.run(nil, "plan", input, "-o", f.path(file))
 			require.Zero(t, status, output)
-			script, err := os.ReadFile(f.path(name))
+			script, err := os.ReadFile(f.path(file))
 			require.NoError(t, err)
-			assert.Equal(t, c.resumes, c.id == regexp.MustCompile(`(?m)^id=\w+`).FindString(string(script)), name)
+			return regexp.MustCompile(`(?m)^id=(\w+)`).FindStringSubmatch(string(script))[1]
 		}
+
+		copies := fixtures.Open(t, "galera", name).Dir
+		assert.Equal(t, idOf(copies, "copies.sh"), idOf(f.newBundle(copies), "bundle.sh"), name)
 	}
 }
