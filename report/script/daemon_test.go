@@ -37,10 +37,22 @@ systemctl() { say "ActiveState=${active:-active}" NRestarts=5; }
 		"ask_sql=false":                   "isolated wait",
 		"ask_sql=false active=failed":     "isolated retry",
 		"ask_sql=false restarts_before=3": "isolated halt",
+
+		"ask_sql=false restarts_before=3 expected_members=3 ask_running='snap services microceph.daemon'": "isolated wait",
 	} {
 		_, out := runEngine(t, uses, node+daemon+afterItsStart)
 		assert.Equal(t, want, out, daemon)
 	}
+}
+
+func TestASnapThatStaysDisabledIsNamed(t *testing.T) {
+	uses := engineFeatures("cowsql", []analyze.Site{{Probe: &analyze.Probe{Running: "snap", Protocol: "snap_client"}}})
+	const node = "ask_running='snap services lxd'; snap() { say Service 'lxd.user-daemon disabled inactive' \"lxd.daemon $state_of active\"; }\n"
+
+	_, out := runEngine(t, uses, node+"state_of=disabled; note_disabled_snap")
+	assert.Contains(t, out, "snap start --enable lxd")
+	_, out = runEngine(t, uses, node+"state_of=enabled; note_disabled_snap")
+	assert.Empty(t, out)
 }
 
 func TestTheEndOfADaemonExplainsOnlyFilesWithoutEntries(t *testing.T) {

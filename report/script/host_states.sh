@@ -62,7 +62,7 @@ is_looping() {
 count_restarts() {
 	for unit in $(services); do unit_property "$unit" NRestarts; done #[systemd]
 	[ -z "$engine" ] || for container in $(containers); do "$engine" inspect -f '{{.RestartCount}}' "$container"; done #[containers]
-	snap_daemon_property NRestarts #[snap]
+	restarts_without_quorum || snap_daemon_property NRestarts #[snap]
 	return 0
 }
 

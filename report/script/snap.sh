@@ -38,3 +38,19 @@ snap_daemon_property() {
 }
 
 has_snap_daemon_failed() { [ "$(snap_daemon_property ActiveState)" = failed ]; }
+
+# restarts_without_quorum: a microcluster daemon exits after 30 seconds without a leader, so it restarts while it waits for
+# the other hosts (canonical/microcluster internal/db/db.go Open).
+restarts_without_quorum() { [ "$expected_members" -gt 1 ] && is_in "${ask_running##* }" 'microceph.daemon microovn.daemon microcloud.daemon'; }
+
+# note_disabled_snap warns of an earlier "snap stop --disable", which a plain start does not revert. The snap k8s has
+# services that must stay disabled (canonical/k8s-snap snap/snapcraft.yaml).
+note_disabled_snap() {
+	[ -n "$ask_running" ] || return 0
+	startup=$(limited 30 "LC_MESSAGES=C $ask_running" 2>/dev/null | awk 'NR > 1 { print $2 }' | sort -u)
+	[ "$startup" = disabled ] || return 0
+
+	services=${ask_running##* }
+	[ "$services" != k8s ] || services='k8s.SERVICE, for each service that another member has enabled'
+	say "NOTE: ${ask_running##* } is disabled, and will not start at the next boot. To change that:  snap start --enable $services"
+}

@@ -293,6 +293,7 @@ conclude() {
 	release_holds #[hosts]
 	restore_startup_unit #[systemd incus]
 	check_units #[systemd]
+	note_disabled_snap #[snap]
 	say "$launched" >"$state/launched"
 	[ -f "$state/finished" ] || date -u '+%Y-%m-%d %H:%M:%S UTC' >"$state/finished"
 	write_record #[hosts]
