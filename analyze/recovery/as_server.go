@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // The shell function as_server runs a command beside a stopped container or pod, with its image, mounts, variables and
@@ -54,29 +55,15 @@ func (e *container) asServer() shell.Code {
 		run)).Between("as_server() ", "")
 }
 
-func (e *container) inServerImage(h *Host, code shell.Code) (setup, run shell.Code) {
-	return e.asServer(), onHostData(h, `"`+e.containers(h, "-aq")+`"`, code)
+func (e *container) imageSetup() part {
+	return part{Statement: step.Statement{Code: e.asServer()}, defines: "as_server"}
+}
+
+func (e *container) inServerImage(h *Host, data string, code shell.Code) shell.Code {
+	return onHostData(data, `"`+e.containers(h, "-aq")+`"`, code)
 }
 
 // onHostData calls as_server for a container, with the directory that the host sees.
-func onHostData(h *Host, container string, code shell.Code) shell.Code {
-	return shell.Via(Line("host_data=%s", h.Data), shell.Via("as_server "+container, shell.InShell(code)))
-}
-
-// inServerImage: other containers share the volume.
-func (e onKolla) inServerImage(h *Host, code shell.Code) (setup, run shell.Code) {
-	return e.asServer(), onHostData(h, "mariadb", code)
-}
-
-// inServerImage: Pacemaker removes the container of a stopped bundle. It makes it from the image with the tag pcmklatest
-// (openstack/tripleo-heat-templates deployment/database/mysql-pacemaker-puppet.yaml).
-func (onPacemaker) inServerImage(h *Host, code shell.Code) (setup, run shell.Code) {
-	if h.Object != bundle {
-		return setup, code
-	}
-
-	image := shell.Pipe(shell.Cmd("podman images --format '{{.Repository}}:{{.Tag}}'"), shell.Cmd("grep -m 1 mariadb:pcmklatest"))
-	container := shell.Cmd("podman run --rm -u 0 --network host --security-opt label=disable", Line("-v %s", h.Data+":"+imageDataDir),
-		"-v /"+tripleOSettings+`/etc/my.cnf.d:/etc/my.cnf.d:ro`, `--entrypoint env "$image"`)
-	return shell.Capture("image", image), shell.Via(container.Line(), shell.InShell(code.With("--loose-skip-ssl")))
+func onHostData(data, container string, code shell.Code) shell.Code {
+	return shell.Via("host_data="+data, shell.Via("as_server "+container, shell.InShell(code)))
 }

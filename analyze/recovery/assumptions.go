@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/internal/statetable"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // The Guards of an action are its assumptions, in the order of their tests: the shell may write, this is the right node,
@@ -27,10 +28,10 @@ const (
 	aboutServer
 )
 
-// The messages of failed tests. For analyzeAgain see dieFunction.
+// The messages of failed tests.
 const (
-	analyzeAgain  = "analyze again"
-	needsRoot     = "no such directory, or not root (sudo -i)"
+	analyzeAgain  = step.AnalyzeAgain
+	needsRoot     = step.NeedsRoot
 	serverRuns    = "the server is running"
 	needsStop     = serverRuns + ": stop it"
 	needsLastStep = "do the earlier steps, or analyze again"
@@ -149,7 +150,7 @@ func (n *nodeState) bindStart(a Action) Action {
 	}
 	unguarded := a
 	a.unguarded = &unguarded
-	if at := slices.IndexFunc(guards, func(g Guard) bool { return g.refusal == notEmptied }); at >= 0 { // no other node passes that
+	if at := slices.IndexFunc(guards, func(g Guard) bool { return g.check == isEmptied }); at >= 0 { // no other node passes that
 		a.Guards = slices.Concat(a.Guards, guards[at:at+1])
 		return a
 	}
@@ -327,7 +328,7 @@ func (a instruction) accessGuard() Guard {
 	if a.isMountPoint() {
 		dir = a.Path
 	}
-	return Guard{about: aboutAccess, before: "[ -w ", file: dir, after: " ]", refusal: needsRoot}
+	return Guard{about: aboutAccess, check: canWrite, args: arguments{theFile}, file: dir, refusal: needsRoot}
 }
 
 // engine returns the program that runs the host's containers, "" if it has none.
@@ -342,8 +343,7 @@ func (e *container) engine() string { return e.program }
 
 // afterStop lets a command that runs in a volume fail while the server runs. Only the operator's shell can tell that.
 func (c command) afterStop(h *Host) command {
-	g := h.stoppedGuard(needsStop)
-	test := shell.Or(g.code, shell.Say("! echo", "STOP: the server is running, or its state is unknown: check that its stop was done"))
+	test := shell.Or(h.stoppedGuard("").test(), shell.Say("! echo", "STOP: the server is running, or its state is unknown: check that its stop was done"))
 	c.code = shell.And(test, c.code)
 	if c.block != nil && c.block.Within != "" {
 		c.block.Within = test.Block() + " &&\n" + c.block.Within

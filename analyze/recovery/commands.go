@@ -62,7 +62,6 @@ type gathering struct {
 // An entry is a step with its hosts.
 type entry struct {
 	step   *step.Step
-	block  *analyze.Block
 	action Action // of its first host
 	nodes  []string
 	sites  []analyze.Site
@@ -84,7 +83,7 @@ func (g *gathering) addCommands(a instruction, lines []command, consequences ste
 		g.first = max(g.first, len(g.entries)-len(lines))
 	}
 	for _, line := range lines {
-		g.add(entry{step: a.describe(line, consequences), block: line.block, action: a.Action}, g.first)
+		g.add(entry{step: a.describe(line, consequences), action: a.Action}, g.first)
 		consequences = step.Step{} // they count from the first command on
 	}
 }
@@ -145,7 +144,7 @@ func (g *gathering) addToManager(a Action) {
 
 func (e entry) command() analyze.Command {
 	a, h := e.action, e.action.Host
-	c := analyze.Command{Node: strings.Join(e.nodes, ", "), Within: a.Within != "", Later: a.Later, Order: a.Order, Remote: h.Remote(), Block: e.block}
+	c := analyze.Command{Node: strings.Join(e.nodes, ", "), Within: a.Within != "", Later: a.Later, Order: a.Order, Remote: h.Remote()}
 
 	// A script has the functions for pods, and no others.
 	if e.step.Kind != step.Define || h.volume() != nil {

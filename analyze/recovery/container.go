@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"io/fs"
 	"path"
 	"regexp"
@@ -94,6 +95,29 @@ func (e *container) users(volume string) string {
 	return e.program + Line(" ps --filter volume=%s --format '{{.Names}}'", volume)
 }
 
+func (e *container) stopped(h *Host) Guard {
+	if h.Object == "" {
+		return Guard{code: shell.Pipe(shell.Cmd(e.program+Line(" inspect -f '{{.State.Running}}' %s", containerName(h))), shell.Cmd("grep -qx false"))}
+	}
+	return Guard{check: noneRuns, args: arguments{e.program, h.volumeFilter()}}
+}
+
+// noneRuns takes an engine and a filter. The engine must be in use: another one, such as a rootless one, would list no container either.
+var noneRuns = &check{name: "none_runs", refusal: notStopped, body: func(w ...string) shell.Code {
+	isInUse := shell.Cmd(`[ -n "$(` + w[0] + ` ps -aq && ` + w[0] + ` images -q)" ]`)
+	return shell.And(listsNothing(shell.Cmd(w[0]+" ps --filter "+w[1]+" --format '{{.Names}}'")), isInUse)
+}}
+
+// volumeFilter returns the word of the shell that selects the containers of the host's volume.
+func (h *Host) volumeFilter() string { return cmp.Or(h.filterWord, Line("volume=%s", h.Object)) }
+
+// withVolumeFilter returns the host for the body of a function, which gets that word as an argument.
+func (h *Host) withVolumeFilter(word string) *Host {
+	inFunction := *h
+	inFunction.filterWord = word
+	return &inFunction
+}
+
 // namesItsVolume reports whether the commands for a container have the name of its node. On another host they find nothing.
 func (h *Host) namesItsVolume() bool { return h.users() != "" && strings.Contains(h.Object, h.Node) }
 
@@ -135,9 +159,9 @@ func (e *container) commands(h *Host, a instruction, s *session) []command {
 	switch a.Op {
 	case Stop:
 		// The engine kills after 10 seconds, and a killed member can take the quorum with it.
-		return only(e.forEach(h, "stop"+prose.If(step.Of(a.stated).Traits.Has(step.StopsServing) && a.InTurn, " -t 900")))
+		return only(e.stop(h, prose.If(step.Of(a.stated).Traits.Has(step.StopsServing) && a.InTurn, " -t 900")))
 	case Disable:
-		return only(shell.And(e.forEach(h, "update --restart=no"), e.forEach(h, "stop")))
+		return only(shell.And(e.forEach(h, "update --restart=no"), e.stop(h, "")))
 	case Enable:
 		return only(e.forEach(h, "update --restart=unless-stopped"))
 	case Bootstrap, Start:
@@ -145,9 +169,9 @@ func (e *container) commands(h *Host, a instruction, s *session) []command {
 			s.once = append(s.once, h.Node)
 			return only(e.startOnce(e.containers(h, "-aq"), once, a.Text))
 		}
-		return []command{{code: e.start(h, a.Op == Start), shown: shell.Cmd(run + "start " + e.containers(h, "-aq"))}}
+		return []command{{code: e.namedStart(h, a.Op == Start), shown: shell.Cmd(run + "start " + e.containers(h, "-aq"))}}
 	case Restart:
-		return only(shell.Seq(e.forEach(h, "stop"), e.start(h, false)))
+		return only(shell.Seq(e.stop(h, ""), e.start(h, false)))
 	case Settle:
 		return nil
 	case Query, Check:
@@ -177,21 +201,36 @@ func (e *container) forEach(h *Host, command string) shell.Code {
 	if h.Object == "" {
 		return shell.Cmd(e.program + " " + command + " " + e.containers(h, ""))
 	}
-	each := func(command string) shell.Code { // a pipe from ps would hide its failure
-		return shell.AndFilled(shell.Cmd("c="+e.containers(h, "-aq")), shell.Cmd(`echo "$c" | xargs -r `+e.program+" "+command))
-	}
-	if !strings.HasPrefix(command, "stop") || !anonymousVolume.MatchString(h.Object) {
-		return each(command)
+
+	// A pipe from ps would hide its failure.
+	return shell.And(shell.Cmd("c="+e.containers(h, "-aq")), shell.Cmd(`echo "$c" | xargs -r `+e.program+" "+command))
+}
+
+// stop stops the containers of the node, unless that would delete its volume.
+func (e *container) stop(h *Host, options string) shell.Code {
+	stop := e.forEach(h, "stop"+options)
+	if !anonymousVolume.MatchString(h.Object) {
+		return stop
 	}
 
 	isKept := shell.Cmd(e.program + " inspect -f '{{.HostConfig.AutoRemove}}' $c | uniq | paste -s - | grep -qx false")
-	return guarded(each(command), refusal{ // docker/cli docs/reference/commandline/container_run.md, "--rm"
+	return guarded(stop, refusal{ // docker/cli docs/reference/commandline/container_run.md, "--rm"
 		when:    shell.Seq(shell.Cmd("c="+e.containers(h, "-aq")), negated(isKept)),
 		message: "This container was run with --rm, or cannot be inspected. A stop could delete its anonymous volume. Copy the data to a named volume first.",
 	})
 }
 
 var anonymousVolume = regexp.MustCompile(`^[0-9a-f]{64}$`)
+
+// namedStart is start as the call of a function.
+func (e *container) namedStart(h *Host, joins bool) shell.Code {
+	if h.Object == "" {
+		return e.start(h, joins)
+	}
+
+	body := func(filter ...string) shell.Code { return e.start(h.withVolumeFilter(filter[0]), joins) }
+	return shell.Func{Name: prose.Either(joins && h.program().isGalera, "join_container", "start_container"), Body: body}.Call(h.volumeFilter())
+}
 
 // start starts the server's container, unless a guard refuses.
 func (e *container) start(h *Host, joins bool) shell.Code {
@@ -211,7 +250,7 @@ func (e *container) start(h *Host, joins bool) shell.Code {
 func (e *container) onlyContainer(h *Host) refusal {
 	return refusal{
 		when:    shell.Seq(shell.Cmd("c="+e.containers(h, "-aq")), shell.Cmd(`! [ "$(echo "$c" | wc -w)" -eq 1 ]`)),
-		show:    e.program + Line(" ps -a --filter volume=%s", h.Object),
+		show:    e.program + " ps -a --filter " + h.volumeFilter(),
 		message: "Exactly one container must use this volume. If there is none, create it without starting it (" + e.program + " compose create). If there are several, remove the others.",
 	}
 }
@@ -298,7 +337,7 @@ func (e *container) containers(h *Host, options string) string {
 	if h.Object == "" {
 		return Quote(containerName(h))
 	}
-	return "$(" + e.program + " ps " + options + Line(" --filter volume=%s)", h.Object)
+	return "$(" + e.program + " ps " + options + " --filter " + h.volumeFilter() + ")"
 }
 
 // answered words a line that asks a server which began to start a moment ago: a check

@@ -24,9 +24,14 @@ const pipePassword = `sh -c 'printenv MYSQL_PWD | "$@"' -`
 
 // statement runs SQL in a container. option is the one of the client that takes it.
 func (h *Host) statement(option, text string) shell.Code {
+	return h.clientFor(option, text).With(Quote(text))
+}
+
+// clientFor is statement without its last word, which is the SQL.
+func (h *Host) clientFor(option, text string) shell.Code {
 	client := h.Service.Client
 	if !h.logsInAsRoot() {
-		return shell.Cmd(client+" "+option, Quote(text))
+		return shell.Cmd(client + " " + option)
 	}
 
 	query := " " + option + ` "$0"`
@@ -36,7 +41,7 @@ func (h *Host) statement(option, text string) shell.Code {
 		shell.Cmd(`p=${MARIADB_ROOT_PASSWORD-${MYSQL_ROOT_PASSWORD-$(cat $files /dev/null)}}`),
 		shell.Cmd(`export MYSQL_PWD="${MYSQL_PWD:-$p}"`),
 		h.asHealthCheck(query, text),
-		shell.Cmd(client+" -uroot"+query))).With(Quote(text))
+		shell.Cmd(client+" -uroot"+query)))
 }
 
 // asHealthCheck asks for the status with the account of the image's health check if root is refused, so that a changed password

@@ -158,7 +158,14 @@ func (h *Host) AwaitJoin(later bool) []Action {
 
 // awaitAnswer runs a query as soon as the server of the node's container accepts connections. If it never does, it shows the log.
 func (e *container) awaitAnswer(h *Host, sql string) shell.Code {
-	query := shell.Via(e.exec(h)+"$c", h.statement("-e", sql)).Between("", " 2>&1")
+	body := func(w ...string) shell.Code {
+		return e.repeatQuery(h.withVolumeFilter(w[0]), h.clientFor("-e", sql).With(w[1]))
+	}
+	return shell.Func{Name: "ask_container", Body: body}.Call(h.volumeFilter(), Quote(sql))
+}
+
+func (e *container) repeatQuery(h *Host, statement shell.Code) shell.Code {
+	query := shell.Via(e.exec(h)+"$c", statement).Between("", " 2>&1")
 	attempt := shell.Seq(
 		shell.And(shell.Capture("s", query), shell.Cmd(`echo "$s"`), shell.Cmd("exit")),
 		shell.Cmd(`case $s in *'ERROR 2'*) sleep 2;; *) break;; esac`)) // the client cannot connect

@@ -20,7 +20,7 @@ func (a instruction) describe(line command, consequences step.Step) *step.Step {
 		s.Reach.Overwrites = []string{a.Host.Node}
 	}
 
-	s.Traits = a.traits()
+	s.Traits, s.Block = a.traits(), line.block
 	setCode(s, line.code)
 	s.Code.Assumes = line.assumed.Line()
 	s.Code.Shown = prose.If(line.shown.Block() != line.code.Block(), "%s", line.shown.Block())
@@ -33,11 +33,22 @@ func (a instruction) describe(line command, consequences step.Step) *step.Step {
 
 func setCode(s *step.Step, code shell.Code) {
 	s.Code.Line, s.Code.Script = code.Line(), code.Block()
+	if s.Block == nil && s.Code.Script != s.Code.Line {
+		s.Block = plainBlock(code)
+	}
+
 	if isTask(code) {
 		s.Traits |= step.Manual
 	} else {
 		s.Code.Identity = code.Silent()
 	}
+}
+
+// plainBlock is for code without guards. Nothing follows it, so it needs no braces.
+func plainBlock(code shell.Code) *step.Block {
+	clause := step.Statement{Code: code}.Clause()
+	clause.Code = code.Block()
+	return &step.Block{Actions: []step.Clause{clause}}
 }
 
 // isTask reports whether code has the released form of a task, which is a comment.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // A data directory may be a symbolic link to another disk, or a mount point. A copy shows
@@ -27,7 +28,7 @@ func (s *composer) moveAside() {
 	file := s.at(s.Path)
 	hasStagedCopy := s.Replacement != nil
 	if s.From != "" && s.isPasted && s.Host.seesFiles() && !s.awaitsCopy { // otherwise see needsReplacement
-		s.require(shell.Cmd("[ -e "+s.repaired()+" ]"), needsOutput)
+		s.require(Guard{code: testFile("-e", s.repaired())}, needsOutput)
 	}
 	if s.isRecreated && !s.isMountPoint() {
 		file = s.resolved(s.Path)
@@ -47,7 +48,7 @@ func (s *composer) moveAside() {
 	case s.List != "": // its paths begin in the data directory
 		data := path.Clean(s.Host.Data)
 		isThere := shell.Cmd("(cd " + s.at(data) + Line(` && test -e "$(tail -qn1 %s)")`, strings.TrimPrefix(path.Clean(s.List), data+"/")))
-		s.do(shell.Or(isThere, setAside(file)))
+		s.do(shell.Or(isThere, step.SetAside(file)))
 	default:
 		s.setsAside = []string{file}
 	}
@@ -56,7 +57,7 @@ func (s *composer) moveAside() {
 // requireFreeName stops a pasted block if the name without a time is taken: nothing else tells a replacement from its original.
 func (s *composer) requireFreeName(file string) {
 	if s.isPasted {
-		s.require(shell.Cmd("[ ! -e "+file+Aside+" ]"), "this step is done already. If *"+Aside+" is from an earlier recovery, rename it")
+		s.require(Guard{check: hasNoOriginal, args: arguments{file}}, hasNoOriginal.refusal)
 	}
 }
 
@@ -79,7 +80,7 @@ func rotated(file string) shell.Code {
 func (h *Host) emptied(root string, hasStagedCopy bool) shell.Code {
 	spared := root + prose.If(h.Spared != "", "/%s", Quote(h.Spared))
 	return shell.And(
-		shell.AndFilled(shell.Cmd(prose.If(h.Spared != "", "mkdir -p %s", spared)), shell.Cmd("old=$(mktemp -d "+spared+"/"+Aside+"-XXXXXX)")),
+		shell.And(shell.Cmd(prose.If(h.Spared != "", "mkdir -p %s", spared)), shell.Cmd("old=$(mktemp -d "+spared+"/"+Aside+"-XXXXXX)")),
 		ownedLike(root, "", `"$old"`),
 		shell.Cmd("find "+root+" -mindepth 1 -maxdepth 1 ! -name '"+Aside+"*'"+prose.If(h.Spared != "", " ! -name %s", Quote(h.Spared)),
 			prose.If(hasStagedCopy, "! -name %s ", staged)+prose.If(h.Spared != "", "! -name 'before-recovery-*' ")+`-exec mv -t "$old" {} +`))
@@ -99,7 +100,7 @@ func (h *Host) emptiedForSST(root string) shell.Code {
 	return shell.And(
 		h.emptied(root, false),
 		deletableBySST(spared),
-		shell.AndFilled(shell.Cmd("links="+root+`/"${old##*.}-sst_in_progress"`), shell.Cmd("cp -al "+spared, `"$links"`)),
+		shell.And(shell.Cmd("links="+root+`/"${old##*.}-sst_in_progress"`), shell.Cmd("cp -al "+spared, `"$links"`)),
 		shell.Say("echo", "Old data (ls -A). An SST by mariabackup spares this name.").With(`> "$links/README"`))
 }
 
@@ -123,7 +124,7 @@ func (s *composer) renew() {
 		return
 	}
 	dir := s.resolved(s.Path)
-	rename := shell.And(rotated(dir), shell.AndFilled(shell.Cmd("mkdir -m "+modeOf(dir+Aside), dir), s.owned(dir)))
+	rename := shell.And(rotated(dir), shell.And(shell.Cmd("mkdir -m "+modeOf(dir+Aside), dir), s.owned(dir)))
 	inPlace := s.Host.emptiedForSST(dir)
 	switch {
 	case s.Host.Spared == "" && s.Also == "":
@@ -131,9 +132,11 @@ func (s *composer) renew() {
 		return
 	case s.Host.Spared == "":
 		warning := shell.Say("echo", "This is a mount point: the SST will replace its files. Take a snapshot before the start.")
-		inPlace = shell.Seq(warning, shell.Or(s.test(IsMissing(s.Also)), setAside(s.at(s.Also))))
+		inPlace = shell.Seq(warning, shell.Or(s.test(IsMissing(s.Also)), step.SetAside(s.at(s.Also))))
 	}
-	s.do(shell.If(shell.Cmd("mountpoint -q "+dir), inPlace, rename))
+
+	renew := shell.If(shell.Cmd("mountpoint -q "+dir), inPlace, rename)
+	s.do(shell.Func{Name: "rename_and_recreate", Body: func(...string) shell.Code { return renew }}.Call())
 }
 
 // putBack copies a file from what was set aside of its directory.

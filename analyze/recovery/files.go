@@ -36,7 +36,7 @@ func (s *composer) changeFiles() {
 	case Place:
 		s.placeFile(func(to string) shell.Code { return shell.Cmd("cp -a "+s.repaired(), to) })
 	case PlaceTree:
-		s.placeTree(func() shell.Code { return shell.Cmd("cp -aT "+s.repaired(), `"$new"`) })
+		s.placeTree(func() shell.Code { return copyTree(s.repaired()) })
 	case PutBack:
 		s.putBack()
 	case Empty: // readlink fails if the parent is missing too
@@ -135,7 +135,7 @@ func (s *composer) editLists() {
 			}
 		}
 		scripts = append(scripts, lists.Map(l.edits(), word)...)
-		s.checks = append(s.checks, s.test(Guard{before: "grep -qF " + word(l.entry())}))
+		s.checks = append(s.checks, grep("-qF", word(l.entry()), s.at(s.Path)))
 	}
 	s.edit("", scripts)
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // A refusal is a condition under which a command must not run.
@@ -21,3 +22,8 @@ func guarded(code shell.Code, refusals ...refusal) shell.Code {
 	}
 	return code
 }
+
+// fail prints a message, and fails.
+func fail(message string) shell.Code { return shell.Fail(message) }
+
+func orStop(code shell.Code, message string) shell.Code { return step.OrStop(code, message) }

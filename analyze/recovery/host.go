@@ -46,9 +46,12 @@ type environment interface {
 	// of the copy below the root of its volume.
 	locate(h *Host, below string)
 
-	// lines words an action: how a server is stopped, started and asked, and how
-	// its files are changed.
+	// lines words an action: how a server is stopped, held, started and asked, and how its files are changed.
+	// It tells the session what else the commands stop, and which settings they leave or remove.
 	lines(h *Host, a instruction, s *session) []command
+
+	// stopped asks the manager of the server whether that is down. With the zero Guard, the open files tell.
+	stopped(h *Host) Guard
 
 	// ask words a line that prints what the server answers to a statement, and
 	// nothing else; "" where only a person can ask it.
@@ -141,6 +144,8 @@ type Host struct {
 	ImageSign string                    // a name in a copy that points to a container, if nothing says which kind
 
 	unitArguments *[]string // see SetServerArguments; a slice would make hosts incomparable
+
+	filterWord string // see withVolumeFilter
 
 	product   string
 	namespace string // of its pod, if the operator named it

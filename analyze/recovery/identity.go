@@ -11,7 +11,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // An identity is a Guard that says how a node can be told from the others. Guarded turns it into a test for the values
@@ -116,9 +115,10 @@ func identityIn(guards []Guard, key string) string {
 	return lists.First(guards, func(g Guard) bool { return isIdentity(g) && g.key == key }).value
 }
 
-// mayPass reports whether the guards on files may hold on the node. Those with a filter accept a range of states.
+// mayPass reports whether the guards on files may hold on the node.
 func (n *nodeState) mayPass(guards []Guard) bool {
-	return !n.hasStarted && !slices.ContainsFunc(guards, func(g Guard) bool { return g.filter.IsEmpty() && !slices.Contains(n.guards, g) })
+	mustFail := func(g Guard) bool { return (g.check == nil || !g.check.isRange) && !slices.Contains(n.guards, g) }
+	return !n.hasStarted && !slices.ContainsFunc(guards, mustFail)
 }
 
 // identityTest returns the test by one identity, and which values it refuses. Values match as prefixes.
@@ -149,30 +149,26 @@ func identityTest(identity Guard, own, others []*nodeState) (test Guard, refuses
 			isComplete = false
 		}
 	}
-	test = Guard{about: aboutNode, file: identity.file, onlyIf: "-e", refusal: notThisNode(own)}
+	test = Guard{about: aboutNode, file: identity.file, refusal: "this is not " + namesOf(own)}
+	test.check, test.args = lacksOtherIDs, arguments{Quote(namesOf(own)), Quote(pattern(foreign)), theFile}
 	refuses = func(value string) bool { return slices.Contains(foreign, value) }
 	switch {
 	case identity.isDigest:
-		test.before, test.onlyIf = Line("head -c %d ", analyze.FingerprintBytes), "-s"
-		test.filter = shell.Pipe(shell.Cmd("sha256sum"), shell.Cmd(Line("grep -vE %s", pattern(foreign))+" | "+isDigestOfData))
+		test.check = lacksOtherHashes
 	case !isComplete && identity.isStable && knowsOwn && len(pattern(ownValues)) <= maxPattern:
-		test.before = Line("grep -qE %s ", pattern(ownValues))
+		test.check, test.args = matchesIfPresent, arguments{"-qE", Quote(pattern(ownValues)), theFile}
 		refuses = func(value string) bool {
 			return value != "" && !slices.ContainsFunc(ownValues, func(v string) bool { return strings.HasPrefix(value, v) })
 		}
-	default:
-		test.before, test.after = Line("grep -cE %s ", pattern(foreign)), countIsZero
 	}
 	return test, refuses
 }
 
-// isDigestOfData passes the output of sha256sum, unless that has read nothing.
-const isDigestOfData = "grep -v ^e3b0c442 | grep -q ' -$'"
-
-func notThisNode(own []*nodeState) string {
+// namesOf completes "this is not".
+func namesOf(own []*nodeState) string {
 	const maxNames = 60
 	names := printable(strings.Join(lists.Map(own, func(n *nodeState) string { return n.name }), " or "))
-	return prose.Either(len(names) <= maxNames, "this is not "+names, "this step is for another host")
+	return prose.Either(len(names) <= maxNames, names, "a host of this step")
 }
 
 // fileGuards returns the guards on the state of files, each with its path.

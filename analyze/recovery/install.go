@@ -58,7 +58,7 @@ func modeOf(dir string) string { return `"$(stat -Lc %a ` + dir + `)"` }
 
 // ownedLike gives a file the user and group of a model. The assignment fails if stat does: chown would accept an empty owner.
 func ownedLike(model, options, file string) shell.Code {
-	return shell.AndFilled(shell.Cmd("owner=$(stat -Lc %u:%g "+model+")"), shell.Cmd("chown "+options+`"$owner"`, file))
+	return shell.And(shell.Cmd("owner=$(stat -Lc %u:%g "+model+")"), shell.Cmd("chown "+options+`"$owner"`, file))
 }
 
 // owned gives Path, which the shell knows as word, to the user of the server. In a volume only numbers are

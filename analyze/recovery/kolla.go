@@ -118,3 +118,8 @@ func (e onKolla) lines(h *Host, a instruction, s *session) []command {
 	}
 	return e.container.lines(h, a, s)
 }
+
+// inServerImage: other containers share the volume.
+func (onKolla) inServerImage(_ *Host, data string, code shell.Code) shell.Code {
+	return onHostData(data, "mariadb", code)
+}

@@ -25,6 +25,7 @@ func (machine) sealed() bool                           { return false }
 func (machine) serverPaths(*Host) bool                 { return true }
 func (machine) managed(*Host) bool                     { return false }
 func (machine) newVolume(*Host) Action                 { return Action{} }
+func (machine) stopped(*Host) Guard                    { return Guard{} }
 func (machine) numbered() bool                         { return false }
 
 func (machine) notes(h *Host) []string {

@@ -58,6 +58,5 @@ func isIrreversible(c analyze.Command) bool {
 	}
 
 	// A command that another program has made has only its Work.
-	s := step.Of(c)
-	return s.Effect.Has(step.Irreversible) && s.Kind != step.Run || c.LetsServerWrite() || c.Work.Recovers
+	return step.Of(c).Effect.Has(step.Irreversible) || c.LetsServerWrite() || c.Work.Recovers
 }

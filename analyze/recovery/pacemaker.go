@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // Pacemaker hosts run the server through the galera agent of a cluster manager
@@ -138,4 +139,17 @@ func (e onPacemaker) lines(h *Host, a instruction, s *session) []command {
 		return only(line)
 	}
 	return h.onServer(a)
+}
+
+// imageSetup: Pacemaker removes the container of a stopped bundle. It makes it from the image with the tag pcmklatest
+// (openstack/tripleo-heat-templates deployment/database/mysql-pacemaker-puppet.yaml).
+func (onPacemaker) imageSetup() part {
+	image := shell.Pipe(shell.Cmd("podman images --format '{{.Repository}}:{{.Tag}}'"), shell.Cmd("grep -m 1 mariadb:pcmklatest"))
+	return part{Statement: step.Statement{Code: shell.Capture("image", image)}}
+}
+
+func (onPacemaker) inServerImage(_ *Host, data string, code shell.Code) shell.Code {
+	container := shell.Cmd("podman run --rm -u 0 --network host --security-opt label=disable", "-v "+data+":"+imageDataDir,
+		"-v /"+tripleOSettings+`/etc/my.cnf.d:/etc/my.cnf.d:ro`, `--entrypoint env "$image"`)
+	return shell.Via(container.Line(), shell.InShell(code.With("--loose-skip-ssl")))
 }

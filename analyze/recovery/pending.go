@@ -8,26 +8,27 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // pending returns a test that holds before the step and fails after it, so that a second paste changes
 // nothing. It is one of the guards where the step falsifies that. It is empty if there is no such test.
 func (s *composer) pending() shell.Code {
 	if i := slices.IndexFunc(s.Guards, s.falsifies); i >= 0 {
-		return s.guards[i]
+		return s.guards[i].Code
 	}
 	file := s.at(s.Path)
 	switch s.Op {
 	case SetAside, Rename:
 		if s.keepsName() && len(s.guards) > len(s.Guards) { // see composer.moveAside
-			return s.guards[len(s.guards)-1]
+			return s.guards[len(s.guards)-1].Code
 		}
 		if !s.isRewritten && s.List == "" && !s.isMountPoint() {
 			return s.test(Exists(""))
 		}
 	case PlaceTree:
 		if s.phase == switchToStaged && !s.isMountPoint() && len(s.guards) > len(s.Guards) { // see composer.requireFreeName
-			return s.guards[len(s.guards)-1]
+			return s.guards[len(s.guards)-1].Code
 		}
 	case Place:
 		if s.Host.seesFiles() && s.phase <= stageCopy {
@@ -68,12 +69,8 @@ func (s *composer) pendingEdit() shell.Code {
 	return shell.Or(tests...)
 }
 
-func negated(test shell.Code) shell.Code {
-	if line, ok := strings.CutPrefix(test.Line(), "! "); ok {
-		return shell.Layouts(line, strings.TrimPrefix(test.Block(), "! "))
-	}
-	return test.Between("! ", "")
-}
+// negated takes a pipe that is not negated already.
+func negated(test shell.Code) shell.Code { return test.Between("! ", "") }
 
 // falsifies reports whether a guard is certain to fail after the action.
 func (a Action) falsifies(g Guard) bool {
@@ -93,4 +90,22 @@ func (a Action) falsifies(g Guard) bool {
 		return g.needsFile && strings.HasPrefix(file, p+"/")
 	}
 	return false
+}
+
+// unlessDone ends a command whose result is there already. Unlike a pasted block it then succeeds: the file may have
+// had its new content from the start.
+func (s *composer) unlessDone() shell.Code {
+	isRepeatable := slices.Contains([]Op{Edit, EditList, CutLine, Write, Append, Renew}, s.Op)
+	recordsSeqno := s.Op == Recover && s.Position.Records
+	if !s.isBound || slices.ContainsFunc(s.Guards, s.falsifies) || s.pending().IsEmpty() {
+		return shell.Code{}
+	}
+
+	if recordsSeqno { // this one fails: the file does not show that its seqno is the server's
+		return shell.Or(s.pending(), shell.Group(shell.Seq(shell.Say("echo", "STOP: "+step.IsDone), shell.Cmd("exit 1"))))
+	}
+	if !isRepeatable {
+		return shell.Code{}
+	}
+	return shell.Or(s.pending(), shell.Group(shell.Seq(shell.Say("echo", "Done already."), shell.Cmd("exit 0"))))
 }

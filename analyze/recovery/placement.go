@@ -50,10 +50,9 @@ func copyGuards(node, dir, from string, steps []analyze.Step, identities []Guard
 		pattern := identity.key + regexp.QuoteMeta(identity.value)
 		switch isWritten, _ := regexp.Match(pattern, step.Parts[0].Data); {
 		case identity.isDigest && isUnchanged:
-			g.before = Line("head -c %d ", analyze.FingerprintBytes)
-			g.filter = shell.Pipe(shell.Cmd("sha256sum"), shell.Cmd(Line("grep -q %s", "^"+identity.value)))
+			g.check, g.args = hasHash, arguments{Quote("^" + identity.value), theFile}
 		case identity.isStable && (isUnchanged || isWritten):
-			g.before = Line("grep -qE %s ", pattern)
+			g.check, g.args = matches, arguments{"-qE", Quote(pattern), theFile}
 		default:
 			continue
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // A PositionRecovery says what a Recover does with the position that a Galera server finds in its own files.
@@ -41,7 +42,7 @@ func (h *Host) CanRunRecovery() bool { return !h.Remote() || !h.RecoversPosition
 
 // HasSeqno holds while a grastate.dat has a seqno other than -1.
 func HasSeqno(file string) Guard {
-	return Guard{before: "grep -q '^seqno: *[0-9]' ", file: file, needsFile: true}
+	return Guard{check: matches, args: arguments{"-q", Quote("^seqno: *[0-9]"), theFile}, file: file, needsFile: true}
 }
 
 // RecoveryCommand runs the crash recovery of a packaged server, which prints its position and exits.
@@ -53,7 +54,7 @@ func (h *Host) RecoveryCommand() shell.Code {
 	if !h.IsPackaged() {
 		return RecoveryCommand()
 	}
-	return shell.Compact(h.serverRecovery(""))
+	return shell.Compact(h.serverRecovery("", Quote(h.recoveryDirectory())))
 }
 
 // serverRecovery needs a shell of its own, because it sets variables. It takes the options that have to come first.
@@ -67,7 +68,8 @@ func serverRecovery(variables string, options ...string) shell.Code {
 }
 
 // serverRecovery passes what the server of a host needs beside its option files. Of two values, the server takes the later one.
-func (h *Host) serverRecovery(own string) shell.Code {
+// dir is the word for recoveryDirectory.
+func (h *Host) serverRecovery(own, dir string) shell.Code {
 	var variables string
 	var options []string
 	if h.runsInImage() {
@@ -78,8 +80,8 @@ func (h *Host) serverRecovery(own string) shell.Code {
 	}
 
 	options = append(options, own)
-	if dir := h.recoveryDirectory(); dir != "" {
-		options = append(options, Line("--datadir=%s", dir))
+	if h.recoveryDirectory() != "" {
+		options = append(options, "--datadir="+dir)
 	}
 
 	switch {
@@ -131,20 +133,8 @@ const (
 // recoverPosition runs the server, tests its position, and only then changes grastate.dat.
 func (s *composer) recoverPosition() {
 	r := s.Position
-	server := s.Host.serverRecovery(r.Options)
-	if e, ok := s.Host.environment().(imageRunner); ok && s.Host.seesFiles() {
-		var setup shell.Code
-		setup, server = e.inServerImage(s.Host, server)
-		s.doOrStop(serverDidNotRun, setup)
-	}
-
-	// A position of another history counts as -1, which fits no plan.
-	show := "-e '/Recovered position|ERROR|not found/w /dev/stderr'"
-	seqno := "-e " + Quote(`s/.*Recovered position: `+literally.Replace(r.History)+`:([0-9]+).*/\1/p`)
-	other := "-e 's/.*Recovered position.*/-1/p'"
-	read := shell.Capture("s", shell.Pipe(server, shell.Filled("sed -nE", show, seqno, other)))
-	s.doOrStop(serverDidNotRun, shell.AndFilled(read, shell.Cmd(`[ -n "$s" ]`)))
-	s.doOrStop(positionDoesNotFit, r.test())
+	s.readSeqno()
+	s.requireSeqno()
 
 	scripts := s.sedScripts(editLines(s.Lines, ""))
 	if len(s.Lines) == 0 {
@@ -162,11 +152,72 @@ func (s *composer) recoverPosition() {
 	switch file := s.at(s.Path); {
 	case len(scripts) == 0:
 	case r.Repeats:
-		s.do(shell.Or(s.hasRecoveredState(), shell.Group(shell.And(backedUp(file), sedInPlace("", scripts, file)))))
+		s.do(shell.Or(s.hasRecoveredState(), shell.Group(shell.And(step.BackUp(file), sedInPlace("", scripts, file)))))
 	default:
 		s.backups = []string{file}
 		s.do(sedInPlace("", scripts, file))
 	}
+}
+
+// readSeqno sets $s to the seqno that the server recovers.
+func (s *composer) readSeqno() {
+	h, history := s.Host, literally.Replace(s.Position.History)
+	server := func(dir string) shell.Code { return h.serverRecovery(s.Position.Options, dir) }
+	dir := Quote(h.recoveryDirectory())
+
+	e, hasImage := h.environment().(imageRunner)
+	if !hasImage || !h.seesFiles() || h.environment().hasPrograms(h) {
+		f := shell.Func{Name: "wsrep_recover", Body: func(w ...string) shell.Code { return seqnoOf(server(w[0]), historyIn(w[1])) }}
+		s.callOrStop(serverDidNotRun, seqnoOf(server(dir), Quote(beforeHistory+history+afterHistory)), f, dir, Quote(history))
+		return
+	}
+
+	setup := e.imageSetup()
+	setup.Message = serverDidNotRun
+	s.actions = append(s.actions, setup)
+
+	f := shell.Func{Name: "wsrep_recover_in", Body: func(w ...string) shell.Code {
+		return seqnoOf(e.inServerImage(h.withVolumeFilter(w[1]), w[0], server(dir)), historyIn(w[2]))
+	}}
+	inline := seqnoOf(e.inServerImage(h, Quote(h.Data), server(dir)), Quote(beforeHistory+history+afterHistory))
+	s.callOrStop(serverDidNotRun, inline, f, Quote(h.Data), h.volumeFilter(), Quote(history))
+}
+
+// An imageRunner is an environment whose host sees the files of a server, but may have its programs only in an image.
+type imageRunner interface {
+	// imageSetup has to precede inServerImage.
+	imageSetup() part
+	// inServerImage runs code where the server would run. data is the word for the host's directory.
+	inServerImage(h *Host, data string, code shell.Code) shell.Code
+}
+
+// The command of sed that prints the seqno of one history.
+const beforeHistory, afterHistory = `s/.*Recovered position: `, `:([0-9]+).*/\1/p`
+
+func historyIn(parameter string) string {
+	return Quote(beforeHistory) + parameter + Quote(afterHistory)
+}
+
+// seqnoOf takes that command as a word. A position of another history counts as -1, which fits no plan.
+func seqnoOf(server shell.Code, printSeqno string) shell.Code {
+	sed := shell.Filled("sed -nE", "-e '/Recovered position|ERROR|not found/w /dev/stderr'", "-e "+printSeqno, "-e 's/.*Recovered position.*/-1/p'")
+	return shell.And(shell.Capture("s", shell.Pipe(server, sed)), shell.Cmd(`[ -n "$s" ]`))
+}
+
+var (
+	seqnoFrom    = shell.Func{Name: "seqno_from", Body: func(w ...string) shell.Code { return shell.Cmd(`[ "$s" -ge ` + w[0] + " ]") }}
+	seqnoBetween = shell.Func{Name: "seqno_between", Body: func(w ...string) shell.Code {
+		return shell.And(seqnoFrom.Body(w[0]), shell.Cmd(`[ "$s" -le `+w[1]+" ]"))
+	}}
+)
+
+// requireSeqno ends the step unless $s is within the limits.
+func (s *composer) requireSeqno() {
+	f, limits := seqnoFrom, []string{Line("%d", s.Position.AtLeast)}
+	if s.Position.HasCeiling {
+		f, limits = seqnoBetween, append(limits, Line("%d", s.Position.AtMost))
+	}
+	s.callOrStop(positionDoesNotFit, f.Body(limits...), f, limits...)
 }
 
 // hasRecoveredState holds if grastate.dat has all that the step would write.
@@ -176,19 +227,6 @@ func (s *composer) hasRecoveredState() shell.Code {
 		tests = append(tests, shell.Cmd(`grep -qx "seqno: *$s"`, s.at(s.Path)))
 	}
 	return shell.And(tests...)
-}
-
-// An imageRunner is an environment whose host sees the files of a server, but has its programs only in an image.
-type imageRunner interface {
-	// inServerImage returns a command that runs code where the server would run, and what has to precede it.
-	inServerImage(h *Host, code shell.Code) (setup, run shell.Code)
-}
-
-// test holds if $s is a seqno within the limits.
-func (r *PositionRecovery) test() shell.Code {
-	return shell.AndFilled(
-		shell.Cmd(Line(`[ "$s" -ge %d ]`, r.AtLeast)),
-		shell.Cmd(prose.If(r.HasCeiling, `[ "$s" -le %d ]`, r.AtMost)))
 }
 
 // recoveryResults hold after a Recover.

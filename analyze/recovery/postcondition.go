@@ -9,12 +9,12 @@ import (
 
 // LacksMatch holds while no line of a file matches an extended regular expression.
 func LacksMatch(file, pattern string) Guard {
-	return Guard{before: Line("grep -cE %s ", pattern), file: file, after: countIsZero}
+	return grepping(lacks, "-cE", pattern, file)
 }
 
 // hasLines hold while a file has each of the lines.
 func hasLines(file string, lines []string) []Guard {
-	return lists.Map(lines, func(line string) Guard { return Guard{before: Line("grep -qxFe %s ", line), file: file} })
+	return lists.Map(lines, func(line string) Guard { return grepping(matches, "-qxFe", line, file) })
 }
 
 // results returns the tests that an action has had its effect. sed, find and mv -n succeed without one.
@@ -23,12 +23,12 @@ func (a Action) results() (tests []Guard) {
 	case Edit:
 		tests = hasLines(a.Path, a.Lines)
 		if a.Only != "" {
-			tests = append(tests, Guard{before: Line("grep -q %s ", "^"+a.Only), file: cmp.Or(a.Also, a.Path)})
+			tests = append(tests, grepping(matches, "-q", "^"+a.Only, cmp.Or(a.Also, a.Path)))
 		}
 	case Recover:
 		tests = a.recoveryResults()
 	case EditList:
-		tests = lists.Map(a.Lists, func(l List) Guard { return Guard{before: Line("grep -qF %s ", l.entry())} })
+		tests = lists.Map(a.Lists, func(l List) Guard { return grepping(matches, "-qF", l.entry(), "") })
 	case Configure:
 		isSet := func(option string) bool { return strings.Contains(option, " = ") }
 		tests = hasLines(a.Path, lists.Where(a.Lines, isSet))
@@ -36,7 +36,7 @@ func (a Action) results() (tests []Guard) {
 			tests = append(tests, LacksMatch(a.Path, `^\s*(loose.)?(`+strings.Join(lists.Map(off, optionPattern), "|")+`)([^-_a-z]|$)`))
 		}
 	case CutLine:
-		tests = []Guard{{before: Line("grep -cw %s ", literalPattern.Replace(a.Text)), after: countIsZero}}
+		tests = []Guard{grepping(lacks, "-cw", literalPattern.Replace(a.Text), "")}
 	case Rename:
 		tests = []Guard{IsMissing(a.Path)}
 	case PutBack:

@@ -13,16 +13,15 @@ import (
 )
 
 // A Guard is an assumption of an action, with its test in the shell. Most say that a file is still as it was analyzed.
-// A test must need a positive answer from each of its programs: TestGuardsFailClosed breaks them in turn.
 // The file "" stands for the Path of the action.
 type Guard struct {
-	about               subject
-	before, file, after string
-	filter              shell.Code // judges the output; empty if the status tells
-	code                shell.Code // the entire test, if it is about no file
-	onlyIf              string     // an option of test, such as -e. A file for which that is false passes
-	unlessEmpty         string     // a directory without whose data the test passes, see ForAnyHost
-	refusal             string     // what a failure prints: the remedy, if that is not a new analysis
+	about       subject
+	check       *check
+	args        arguments
+	file        string
+	code        shell.Code // the entire test, in the place of a check
+	unlessEmpty string     // a directory without whose data the test passes, see ForAnyHost
+	refusal     string     // what a failure prints: the remedy, if that is not a new analysis
 
 	key, value string // the line that it demands, if it is one
 	needsFile  bool   // it fails without the file
@@ -37,48 +36,45 @@ type Guard struct {
 
 // HasValue holds while a file has the line "key: value".
 func HasValue(file, key, value string) Guard {
-	return Guard{before: Line("grep -qw %s ", key+`:\s*`+literalPattern.Replace(value)), file: file, key: key, value: value, needsFile: true}
+	pattern := key + `:\s*` + literalPattern.Replace(value)
+	return Guard{check: stillHas, args: arguments{Quote(pattern), theFile}, file: file, key: key, value: value, needsFile: true}
 }
 
 // HasNumber holds while a file has the line "key: N", with one of the numbers.
 func HasNumber(file, key string, numbers ...int64) Guard {
 	alternatives := lists.Map(numbers, func(n int64) string { return strconv.FormatInt(n, 10) })
-	return Guard{before: Line("grep -qwE %s ", key+`:\s*(`+strings.Join(alternatives, "|")+")"), file: file, needsFile: true, isLoose: true}
+	pattern := key + `:\s*(` + strings.Join(alternatives, "|") + ")"
+	return Guard{check: matches, args: arguments{"-qwE", Quote(pattern), theFile}, file: file, needsFile: true, isLoose: true}
 }
 
 // HasText holds while a file contains a text that starts and ends at word boundaries.
 func HasText(file, text string) Guard {
-	return Guard{before: Line("grep -qw %s ", literalPattern.Replace(text)), file: file, needsFile: true}
+	return Guard{check: stillHas, args: arguments{Quote(literalPattern.Replace(text)), theFile}, file: file, needsFile: true}
 }
 
 // LacksNumber holds while a file has no line "key: NUMBER".
 func LacksNumber(file, key string) Guard {
-	return Guard{before: Line("grep -cx %s ", key+": *-*[0-9][0-9]*"), file: file, after: countIsZero, onlyIf: "-e"}
+	return grepping(lacksIfPresent, "-cx", key+": *-*[0-9][0-9]*", file)
 }
-
-// countIsZero follows grep -c. A negated grep would also pass if it could not run, or read the file.
-const countIsZero = " | grep -qx 0"
 
 // HasSize holds while a file has a size.
 func HasSize(file string, size int64) Guard {
-	return Guard{before: `[ "$(stat -c %s `, file: file, after: Line(`)" = %d ]`, size), needsFile: true}
+	return Guard{check: hasSize, args: arguments{theFile, Line("%d", size)}, file: file, needsFile: true}
 }
 
 // IsMissing holds while a file does not exist.
-func IsMissing(file string) Guard { return Guard{before: "[ ! -e ", file: file, after: " ]"} }
+func IsMissing(file string) Guard {
+	return Guard{check: fileIs, args: arguments{"! -e", theFile}, file: file}
+}
 
 // IsEmptied is IsMissing for a file that a server creates when it starts on an emptied node.
 func IsEmptied(file string) Guard {
-	g := IsMissing(file)
-	g.refusal = notEmptied
-	return g
+	return Guard{check: isEmptied, args: arguments{theFile}, file: file, refusal: notEmptied}
 }
 
-// HasNoTermAfter holds while no metadata file of a Raft directory has a later term. The term is
-// the third of the four 64-bit numbers in each. The zeros give an answer for a directory without these files.
+// HasNoTermAfter holds while no metadata file of a Raft directory has a later term.
 func HasNoTermAfter(dir string, term uint64) Guard {
-	isHighest := shell.Cmd(Line(`awk '{ print $3 }' | sort -rn | { read -r term && [ "$term" -le %d ]; }`, term))
-	return Guard{before: "od -An -w32 -tu8 -N96 ", file: path.Join(dir, "metadata"), after: "? /dev/zero", filter: isHighest}
+	return Guard{check: termAtMost, args: arguments{theFile, Line("%d", term)}, file: path.Join(dir, "metadata")}
 }
 
 const closedSegment, openSegment = "[0-9]+-[0-9]+", "open-[0-9]+"
@@ -92,20 +88,21 @@ func HasSegments(dir string, files []string, inUse int) Guard {
 	}
 	pattern := closedSegment + prose.If(len(matching(openSegment)) == 0, "|"+openSegment)
 
-	closed := matching(closedSegment)
-	if len(closed) == 0 { // the directory itself is counted too, which shows that it was listed
-		isFew := shell.Cmd(Line(`{ read -r n && [ "$n" -ge 1 ] && [ "$n" -le %d ]; }`, inUse+1))
-		filter := shell.Pipe(shell.Cmd(Line("grep -cxE %s", `\.|`+pattern)), isFew)
-		return Guard{before: "ls -a ", file: dir, after: "/", filter: filter, onlyIf: "-e", isLocal: true}
+	closed, count := matching(closedSegment), strconv.Itoa(inUse+1)
+	if len(closed) == 0 {
+		return Guard{check: hasFewSegments, args: arguments{theFile, Quote(`\.|` + pattern), count}, file: dir, isLocal: true}
 	}
+	return Guard{check: logEndsAt, args: arguments{theFile, Quote(pattern), count, Quote(slices.Max(closed))}, file: dir, isLocal: true}
+}
 
-	isAnalyzed := shell.Pipe(shell.Cmd(Line("tail -n %d", inUse+1)), shell.Cmd(Line("grep -qx %s", slices.Max(closed))))
-	return Guard{before: "ls ", file: dir, after: "/", filter: shell.Pipe(shell.Cmd(Line("grep -xE %s", pattern)), isAnalyzed), isLocal: true}
+// grepping returns the guard of a check that takes the options of grep, a pattern and a file.
+func grepping(c *check, options, pattern, file string) Guard {
+	return Guard{check: c, args: arguments{options, Quote(pattern), theFile}, file: file}
 }
 
 // hasOption holds while an option file sets one of the options, given as for Configure.
 func hasOption(options []string) Guard {
-	return Guard{before: Line("grep -qE %s ", `^\s*(loose.)?(`+strings.Join(lists.Map(options, optionPattern), "|")+")")}
+	return grepping(matches, "-qE", `^\s*(loose.)?(`+strings.Join(lists.Map(options, optionPattern), "|")+")", "")
 }
 
 // literalPattern makes a basic regular expression that matches a text alone.
@@ -127,5 +124,5 @@ func (h *Host) seesFiles() bool { return !h.Remote() && (!h.Bare() || h.Mount ==
 
 // Exists holds while a file or directory is there.
 func Exists(file string) Guard {
-	return Guard{before: "[ -e ", file: file, after: " ]", needsFile: true}
+	return Guard{check: fileIs, args: arguments{"-e", theFile}, file: file, needsFile: true}
 }

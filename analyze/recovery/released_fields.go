@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/shell"
 	"github.com/lastwrite/lastwrite/internal/step"
 )
@@ -19,9 +20,7 @@ func withStep(c analyze.Command, s *step.Step) analyze.Command {
 	step.Attach(&c, s)
 	c.Run, c.Does, c.Why = s.Code.Line, s.Heading.Text, s.Reason
 	c.Check, c.Changes = s.Traits.Has(step.Decides), s.Traits.Has(step.ChangesNode)
-	if c.Block == nil && s.Code.Script != s.Code.Line {
-		c.Block = &analyze.Block{Actions: []string{s.Code.Script}}
-	}
+	c.Block = releasedBlock(s.Block)
 
 	if c.Work != nil {
 		fillWork(c.Work, s)
@@ -39,6 +38,26 @@ func withCode(c analyze.Command, effect step.Effect, code shell.Code) analyze.Co
 // withTask is withCode for what only a person can do.
 func withTask(c analyze.Command, effect step.Effect, task string) analyze.Command {
 	return withCode(c, effect, shell.Cmd(analyze.Task(task)))
+}
+
+func releasedBlock(b *step.Block) *analyze.Block {
+	if b == nil {
+		return nil
+	}
+
+	code := func(c step.Clause) string { return c.Code }
+	messages := func(clauses []step.Clause) []string {
+		if !b.HasOwnMessages(clauses) {
+			return nil
+		}
+		return lists.Map(clauses, func(c step.Clause) string { return c.Message })
+	}
+	return &analyze.Block{
+		Within: b.Within, Variables: lists.Map(b.Variables, code), Directory: b.Directory,
+		Guards: lists.Map(b.Guards, code), Refusals: messages(b.Guards), Pending: b.Pending,
+		Backups: b.Backups, SetsAside: b.SetsAside, Actions: lists.Map(b.Actions, code), Failures: messages(b.Actions),
+		Checks: lists.Map(b.Checks, code), Failure: b.Failure, Merges: b.Merges,
+	}
 }
 
 func fillWork(w *analyze.Work, s *step.Step) {

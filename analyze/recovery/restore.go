@@ -171,9 +171,9 @@ func (r *restoreRun) step(h restoreHost, effect step.Effect, does, stop string, 
 
 // stage is a step in the work directory. It runs after the one that leaves the marker after, and only until it has succeeded once.
 func (r *restoreRun) stage(h restoreHost, after, done, stop string, code ...shell.Code) Action {
-	enter := shell.AndFilled(commandf("cd %s", h.work), commandf("[ -e %s ] && [ ! -e %s ]", after, done), shell.Cmd(prose.If(r.HasCommands(), ". ./paths")))
+	enter := shell.And(commandf("cd %s", h.work), commandf("[ -e %s ] && [ ! -e %s ]", after, done), shell.Cmd(prose.If(r.HasCommands(), ". ./paths")))
 	last := len(code) - 1
-	a := r.step(h, step.Edits, "", stop, enter, shell.And(code[:last]...), shell.AndFilled(code[last], commandf("touch %s", done)))
+	a := r.step(h, step.Edits, "", stop, enter, shell.And(code[:last]...), shell.And(code[last], commandf("touch %s", done)))
 	a.restore = r.work(h, done)
 	return a
 }

@@ -29,7 +29,7 @@ var markChecked = shell.Cmd(strings.Join([]string{
 
 // createWorkDirectory lets the server's user pass: it follows the link to the data directory.
 func (r *restoreRun) createWorkDirectory(h restoreHost) shell.Code {
-	return shell.AndFilled(commandf("work=%s", h.work), shell.Cmd(`mkdir -p -m 711 "$work" && cd "$work"`))
+	return shell.And(commandf("work=%s", h.work), shell.Cmd(`mkdir -p -m 711 "$work" && cd "$work"`))
 }
 
 // demand is a guard with its own message.
@@ -48,7 +48,7 @@ func (r *restoreRun) checkHost(h restoreHost) Action {
 		guards = append(guards, demand("the volume does not exist", commandf(`DATA=%s && [ -d "$DATA" ]`, h.Data)))
 		record = recordData(`$(stat -Lc %u:%g "$DATA")`)
 	} else {
-		enter.code = shell.AndFilled(shell.Cmd(shell.FindServers), enter.code)
+		enter.code = shell.And(shell.Cmd(shell.FindServers), enter.code)
 		guards = append([]Guard{enter, r.requireRelease(server, shell.Cmd(server+" --version"))}, r.requireOptions(h)...)
 		record = recordPaths(h)
 	}

@@ -58,7 +58,7 @@ func (r *restoreRun) editing(a Action, h restoreHost, heading string) Action {
 }
 
 // requireStopped fails while a server runs.
-func (h restoreHost) requireStopped() shell.Code { return (&composer{}).test(h.stoppedGuard("")) }
+func (h restoreHost) requireStopped() shell.Code { return h.stoppedGuard("").test() }
 
 // clearOutside completes the emptying. Old binary logs go too: they have the old GTID state.
 func (r *restoreRun) clearOutside(h restoreHost) Action {
@@ -146,7 +146,7 @@ func (r *restoreRun) moveCopy() shell.Code {
 	}
 	if r.first.hasPrograms() {
 		puts := lists.Map(separableFiles, func(f separableFile) shell.Code { return shell.Cmd(`put "$` + f.variable + `" ` + f.names) })
-		code = append(code, shell.AndFilled(puts...))
+		code = append(code, shell.And(puts...))
 	}
 	if r.hasXtraBackupOptions() {
 		code = append(code, placeBinaryLog())
@@ -182,5 +182,5 @@ func (r *restoreRun) finish() shell.Code {
 		}
 	}
 	flushed := `"$DATA"` + prose.If(r.first.hasPrograms(), ` "$SYSTEM" "$UNDO" "$REDO" "$ARIA"`)
-	return shell.AndFilled(append(code, shell.Cmd(`chown -R "$OWNER" `+owned), shell.Cmd("sync -f "+flushed), shell.Cmd("rm "+unfinishedWord))...)
+	return shell.And(append(code, shell.Cmd(`chown -R "$OWNER" `+owned), shell.Cmd("sync -f "+flushed), shell.Cmd("rm "+unfinishedWord))...)
 }

@@ -57,7 +57,7 @@ func (r *restoreRun) prepareChain() shell.Code {
 		code = append(code, defineQuietly)
 	}
 	for i, b := range r.Set.Backups {
-		code = append(code, shell.AndFilled(r.prepareLink(i, b)...))
+		code = append(code, shell.And(r.prepareLink(i, b)...))
 	}
 	return shell.And(append(code, shell.Cmd("[ -d data/mysql ] && chmod -R u=rwX,go= data && rm -f data/g??state.dat data/galera.cache"))...)
 }

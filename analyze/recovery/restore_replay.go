@@ -55,7 +55,7 @@ func (r *restoreRun) replay() []Action {
 	if len(r.logs) > 0 {
 		does = append(does, "replay "+prose.Either(r.dump == "", prose.Count(r.Set.Transactions, "transaction"), "the logs"))
 	}
-	isReady := shell.AndFilled(shell.Cmd("[ -e "+DecodedSQL+" ]"), h.requireStopped())
+	isReady := shell.And(shell.Cmd("[ -e "+DecodedSQL+" ]"), h.requireStopped())
 	a := r.stage(h, MarkerInstalled, MarkerReplayed, startOver, isReady, h.asServer(r.runPrivateServer()), r.finish())
 	a.Why = "the server is closed to clients" + prose.If(r.startsNewCluster(), ". %s", prose.Sentence(newHistory)) +
 		prose.If(r.dump == "" && h.hasPrograms(), ". If the login fails, put the password from the time of the backup into ~/.my.cnf, and paste this again")

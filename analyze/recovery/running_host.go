@@ -6,7 +6,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // This file ties steps to their hosts while servers run. A stop changes the files by which stopped nodes are told apart,
@@ -37,12 +36,21 @@ func hostNameTest(own []*nodeState) (test Guard, refuses func(name string) bool)
 		return test, func(string) bool { return false }
 	}
 
-	patterns := lists.Map(slices.Compact(slices.Sorted(slices.Values(names))), func(name string) string {
+	hosts := lists.Map(slices.Compact(slices.Sorted(slices.Values(names))), func(name string) string {
 		// Always in quotes: only there does strict redaction hide a name that is also an ordinary word.
-		return "-e " + prose.Either(Quote(name) == name, "'"+name+"'", Quote(name))
+		return prose.Either(Quote(name) == name, "'"+name+"'", Quote(name))
 	})
-	isNamed := shell.Pipe(shell.Cmd("uname -n"), shell.Filled(append([]string{"grep -qxF"}, patterns...)...))
-	return Guard{about: aboutNode, code: isNamed, refusal: notThisNode(own)}, func(name string) bool { return name != "" && !slices.Contains(names, name) }
+
+	test = Guard{about: aboutNode, refusal: "this is not " + namesOf(own)}
+	switch node := Quote(namesOf(own)); len(hosts) {
+	case 1:
+		test.check, test.args = isHost, arguments{node, hosts[0]}
+	case 2:
+		test.check, test.args = isEitherHost, arguments{node, hosts[0], hosts[1]}
+	default:
+		test.code = isNamed(hosts)
+	}
+	return test, func(name string) bool { return name != "" && !slices.Contains(names, name) }
 }
 
 func serverNamed(nodes []*analyze.Node, name string) *analyze.Node {

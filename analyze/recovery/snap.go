@@ -24,6 +24,19 @@ func (onSnap) volumes() []*regexp.Regexp { return snapHomes }
 
 func (onSnap) lines(h *Host, a instruction, s *session) []command { return h.snapLines(a, s) }
 
+func (onSnap) stopped(h *Host) Guard {
+	if h.Service.Snap == "" {
+		return Guard{}
+	}
+	return Guard{check: isSnapStopped, args: arguments{h.Service.Snap}}
+}
+
+// snap translates the states by LC_MESSAGES or LANG, and ignores LC_ALL (canonical/snapd i18n/i18n.go, localeFromEnv).
+var isSnapStopped = &check{name: "is_snap_stopped", refusal: notStopped, body: func(snap ...string) shell.Code {
+	areAllInactive := shell.Cmd("awk 'NR > 1 { print $3 }' | uniq | paste -s - | grep -qx inactive")
+	return shell.Pipe(shell.Cmd("LC_MESSAGES=C snap services "+snap[0]), areAllInactive)
+}}
+
 // snapLines words an action for a server from a snap.
 func (h *Host) snapLines(a instruction, terminal *session) []command {
 	s := h.Service

@@ -5,7 +5,6 @@ import (
 	"path"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
@@ -153,15 +152,28 @@ func (s *composer) fillMountPoint(fill func() shell.Code) {
 
 // copyTo makes a directory that appears complete or not at all. Until then its name begins with prefix.
 func (s *composer) copyTo(prefix, target string, fill shell.Code) shell.Code {
-	old := prose.Either(s.isMountPoint(), s.at(s.Path), prefix)
-	steps := []shell.Code{fill, s.keepHealthCheck(old)}
-	steps = append(steps, lists.Map(s.keys(), func(name string) shell.Code { return shell.Cmd("cp -a "+old+"/"+Quote(name), `"$new"`) })...)
-	if !s.isMountPoint() && s.Op != Clone {
-		steps = slices.Insert(steps, 2, s.Host.sanitized(`find "$new"`), s.ownedAsReplacement(old))
+	prepare := s.prepareCopy(prefix, fill)
+	if s.Op == PlaceTree && s.Host.seesFiles() && !s.isMountPoint() { // prefix is a variable then
+		fromArgument := func(from ...string) shell.Code { return s.prepareCopy(prefix, copyTree(from[0])) }
+		prepare = prepare.CalledAs(shell.Func{Name: "stage_copy", Body: fromArgument}, s.repaired())
 	}
-	steps = append(steps, shell.AndFilled(shell.Cmd("sync"), shell.Cmd(`mv -T "$new" `+target)))
-	create := shell.AndFilled(shell.Cmd("new=$(mktemp -d "+prefix+".incoming-XXXXXX)"), shell.Cmd(`trap 'rm -rf "$new"' EXIT`))
-	return shell.And(create, shell.And(steps...))
+	return shell.And(prepare, shell.Cmd("sync"), shell.Cmd(`mv -T "$new" `+target))
+}
+
+func copyTree(from string) shell.Code { return shell.Cmd("cp -aT "+from, `"$new"`) }
+
+// prepareCopy makes the temporary directory "$new", with all that the server needs.
+func (s *composer) prepareCopy(prefix string, fill shell.Code) shell.Code {
+	old := prose.Either(s.isMountPoint(), s.at(s.Path), prefix)
+	steps := []shell.Code{shell.Cmd("new=$(mktemp -d " + prefix + ".incoming-XXXXXX)"), shell.Cmd(`trap 'rm -rf "$new"' EXIT`), fill, s.keepHealthCheck(old)}
+	if !s.isMountPoint() && s.Op != Clone {
+		steps = append(steps, s.Host.sanitized(`find "$new"`), s.ownedAsReplacement(old))
+	}
+
+	for _, name := range s.keys() {
+		steps = append(steps, shell.Cmd("cp -a "+old+"/"+Quote(name), `"$new"`))
+	}
+	return shell.And(steps...)
 }
 
 // ownedAsReplacement gives "$new" to the user of the server. In a volume only numbers are known: those of the
@@ -181,5 +193,5 @@ func (s *composer) ownedAsReplacement(old string) shell.Code {
 
 // requireStaged keeps a directory from being set aside without its replacement.
 func (s *composer) requireStaged(copied string) {
-	s.require(shell.Cmd("[ -e "+copied+" ]"), needsCopy)
+	s.require(Guard{code: testFile("-e", copied)}, needsCopy)
 }

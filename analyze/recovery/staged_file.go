@@ -96,6 +96,6 @@ func (s *composer) placeFile(fill func(to string) shell.Code) {
 	}
 	incoming := s.at(path.Join(path.Dir(s.Path), incomingFile)) // a partial copy must not pass for a complete one
 	s.do(shell.Or(fill(incoming), shell.Cmd("! rm -f "+incoming)),
-		shell.AndFilled(s.withFileMode(incoming), s.owned(incoming)),
-		shell.AndFilled(shell.Cmd("sync "+incoming), shell.Cmd("mv -T "+incoming, prose.Either(s.phase == stageCopy, copied, file))))
+		shell.And(s.withFileMode(incoming), s.owned(incoming)),
+		shell.And(shell.Cmd("sync "+incoming), shell.Cmd("mv -T "+incoming, prose.Either(s.phase == stageCopy, copied, file))))
 }

@@ -180,10 +180,10 @@ func (s *Staging) send() shell.Code {
 		}
 	}
 	if len(sql) > 0 {
-		sendSQL := shell.AndFilled(shell.Cmd(prose.If(s.mayGrow, "grows=yes")), shell.AndFilled(sql...))
+		sendSQL := shell.And(shell.Cmd(prose.If(s.mayGrow, "grows=yes")), shell.And(sql...))
 		code = append(code, shell.If(shell.Cmd(`root test ! -e "$work/`+keptSQL+`"`), sendSQL, shell.Code{}))
 	}
-	return shell.AndFilled(append(code, shell.Cmd(`root sync -f "$work" && root touch "$work/`+markerCopied+`"`))...)
+	return shell.And(append(code, shell.Cmd(`root sync -f "$work" && root touch "$work/`+markerCopied+`"`))...)
 }
 
 // Marker returns the name of the file in Dir that exists once all Actions have succeeded.

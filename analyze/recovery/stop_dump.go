@@ -43,16 +43,23 @@ func (h *Host) dumpWarning(op Op) string {
 // saveDump copies db.bin and its WAL, unless the daemon is known to be down. The name depends on the content, so a
 // repetition replaces no other state and needs no more space. The copy gets that name only when it is complete.
 func (h *Host) saveDump() shell.Code {
-	dir := cmp.Or(h.Live, path.Join(h.Data, "database/global"))
+	return h.saveDumpIn(Quote(h.dumpDirectory()), Quote(path.Dir(h.dumpDirectory())))
+}
 
+func (h *Host) dumpDirectory() string {
+	return path.Clean(cmp.Or(h.Live, path.Join(h.Data, "database/global")))
+}
+
+// saveDumpIn takes words of the shell.
+func (h *Host) saveDumpIn(dir, parent string) shell.Code {
 	// Without access to the parent, a missing directory proves nothing.
-	isMissing := shell.Cmd(Line("[ -x %s ] && [ ! -e %s ]", path.Dir(dir), path.Join(dir, "db.bin")))
+	isMissing := shell.Cmd("[ -x " + parent + " ] && [ ! -e " + dir + "/db.bin ]")
 	save := shell.And(
-		shell.Cmd(Line("cd %s", dir)),
+		shell.Cmd("cd "+dir),
 		shell.Cmd("c="+SavedDumpPrefix+"$(cat db.bin db.bin-wal 2>/dev/null | cksum | tr -cd 0-9)"),
 		shell.Cmd(`if [ -e "$c" ]; then exit; elif [ -e db.bin-wal ]; then cp -p db.bin-wal "$c-wal"; fi`),
 		shell.Cmd(`cp -p db.bin "$c.part" && sync "$c"?* && mv "$c.part" "$c" && sync .`))
-	return shell.Or(h.isStopped(), shell.Group(isMissing), shell.Compact(save))
+	return shell.Or(h.environment().stopped(h).test(), shell.Group(isMissing), shell.Compact(save))
 }
 
 // afterSavingDump lets a stop depend on the copy. A lost host that returns is stopped even without it, or it could split the cluster.
@@ -61,5 +68,6 @@ func (h *Host) afterSavingDump(a Action, stop shell.Code) shell.Code {
 		return shell.Seq(h.saveDump(), stop)
 	}
 	refuse := shell.SayWords("! echo", "'STOP: db.bin was not copied. Check the path, the free space, and that you are root'")
-	return shell.And(shell.Or(h.saveDump(), refuse), stop)
+	f := shell.Func{Name: "copy_db_bin", Body: func(dir ...string) shell.Code { return shell.Or(h.saveDumpIn(dir[0], `"${1%/*}"`), refuse) }}
+	return shell.And(shell.Or(h.saveDump(), refuse).CalledAs(f, Quote(h.dumpDirectory())), stop)
 }

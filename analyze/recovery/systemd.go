@@ -33,6 +33,41 @@ func (onSystemd) lines(h *Host, a instruction, s *session) []command {
 	return h.afterBootRefusal(a.Op, h.unitLines(a))
 }
 
+func (onSystemd) stopped(h *Host) Guard {
+	unit := h.Service.Unit
+	if unit == "" {
+		return onSnap{}.stopped(h)
+	}
+
+	g := Guard{check: isUnitStopped, args: arguments{unit}}
+	if strings.Contains(h.Service.Sockets, bootstrapUnit) {
+		g.check = areBothStopped
+	}
+
+	switch {
+	case h.Service.StopBootstrap != "": // no unit shows a server that the init script has bootstrapped
+		return Guard{code: shell.And(g.test(), h.unusedGuard().test())}
+	case Quote(unit) != unit: // a function would get only the first of several words
+		return Guard{code: g.test()}
+	}
+	return g
+}
+
+var (
+	// isUnitStopped fails for a unit that does not exist: it is inactive too, while the server may run under another one.
+	// is-active of old releases answers alike for an unloaded unit and a failed call (systemd src/systemctl/systemctl.c, check_one_unit).
+	isUnitStopped = &check{name: "is_stopped", refusal: notStopped, body: func(unit ...string) shell.Code {
+		return shell.Pipe(shell.Cmd("systemctl show -p ActiveState "+unit[0]+" -p LoadState"), shell.Cmd("paste -s - | grep -v not-found | "+isInactive))
+	}}
+
+	// A host without Percona's second unit shows it as inactive, which is right for this one.
+	areBothStopped = &check{name: "both_stopped", refusal: notStopped, body: func(unit ...string) shell.Code {
+		return shell.And(isUnitStopped.body(unit...), shell.Pipe(shell.Cmd("systemctl show -p ActiveState "+bootstrapUnit), shell.Cmd(isInactive)))
+	}}
+)
+
+const isInactive = "grep -qE '(^|State=)(inactive|failed)'"
+
 // unitLines words an action for a server of a Debian or RPM package.
 func (h *Host) unitLines(a instruction) []command {
 	s := h.Service

@@ -74,7 +74,7 @@ func (h *Host) lines(a instruction, s *session) []command {
 	if a.When != "" && len(lines) == 1 {
 		if ask := h.environment().ask(h, a.When); !ask.IsEmpty() {
 			code := shell.And(shell.Capture("rows", ask), shell.Or(shell.Cmd(`[ -z "$rows" ]`), lines[0].code))
-			return []command{{code: code, block: &analyze.Block{Actions: []string{lines[0].code.Block()}}}}
+			return []command{{code: code, block: plainBlock(lines[0].code)}}
 		}
 	}
 	if a.Unlock {
@@ -103,12 +103,24 @@ func (h *Host) joins(a Said, s *session) shell.Code {
 		return shell.Code{}
 	}
 
+	loop := h.joinLoop(a, ask, h.environment().ask(h, a.Cause), restart[0].code)
+
+	// The function splits the client's command at its spaces, which would leave quotes in the words.
+	if !h.IsPackaged() || a.Cause == "" || strings.ContainsAny(h.Service.Client, `'"`) {
+		return loop
+	}
+	return loop.CalledAs(shell.Func{Name: "await_join", Body: func(...string) shell.Code {
+		return h.joinLoop(a, shell.Cmd(`$1 -NBe "$2"`), shell.Cmd(`$1 -NBe "$3"`), restart[0].code)
+	}}, Quote(h.Service.Client), Quote(a.Query), Quote(a.Cause))
+}
+
+func (h *Host) joinLoop(a Said, ask, askCause, restart shell.Code) shell.Code {
 	// A server saves its configuration when it stops, without what a failed join has made it forget. So it is restarted only
 	// for a cause that is known to be harmless, and never when it does not know the cluster. Another cause ends the wait.
-	onClosed := restart[0].code
+	onClosed := restart
 	if a.Cause != "" {
 		curable := strings.Join(lists.Map(strings.Split(a.Curable, "|"), func(part string) string { return "*" + Quote(part) + "*" }), "|")
-		onClosed = shell.Seq(shell.Capture("e", h.environment().ask(h, a.Cause)), shell.Case(`"$e"`,
+		onClosed = shell.Seq(shell.Capture("e", askCause), shell.Case(`"$e"`,
 			shell.Branch{Pattern: curable, Code: onClosed}, shell.Branch{Pattern: "?*", Code: shell.Cmd(`echo "STOP: $e"; break`)}))
 	}
 

@@ -32,12 +32,6 @@ func (c Code) CalledAs(f Func, args ...string) Code {
 	return c
 }
 
-// Needing returns the code with a function that its Named form needs, and that the other forms define themselves.
-func (c Code) Needing(d Definition) Code {
-	c.functions = c.functions.with(d)
-	return c
-}
-
 // Named returns the code with the calls of its Functions.
 func (c Code) Named() Code { return Code{text: cmp.Or(c.named, c.text)} }
 

@@ -38,7 +38,7 @@ func and(list []text) text {
 	if list = present(list); len(list) == 1 {
 		return list[0]
 	}
-	return join(operands(list), " && ", " &&\n")
+	return join(lists.Map(list, operand), " && ", " &&\n")
 }
 
 func or(list []text, width int) text {
@@ -52,8 +52,6 @@ func sequence(list []text) text {
 	t.isLoose = true
 	return t
 }
-
-func operands(list []text) []text { return lists.Map(present(list), operand) }
 
 func operand(t text) text {
 	if t.isLoose {

@@ -20,6 +20,9 @@ func SayWords(program string, words ...string) Code {
 	return Cmd(program + " " + words[0]).With(words[1:]...).SilentAs(Cmd(program))
 }
 
+// Fail prints a message, and fails.
+func Fail(message string) Code { return Seq(Say("echo", message), Cmd("false")) }
+
 // SilentAs states what the code is without its messages.
 func (c Code) SilentAs(other Code) Code {
 	c.silent = cmp.Or(other.silent, other.text)

@@ -91,13 +91,6 @@ func Or(list ...Code) Code {
 	return combine(func(list []text) text { return or(list, Width) }, list...)
 }
 
-// AndFilled is And with as many commands on a line as fit.
-func AndFilled(list ...Code) Code {
-	return combine(func(list []text) text {
-		return chain(operands(list), " &&", filledWidth, func(t text) string { return "\n" + t.block })
-	}, list...)
-}
-
 // OrFilled is Or for a statement that is indented only once.
 func OrFilled(first, second Code) Code {
 	return combine(func(list []text) text { return or(list, filledWidth+len(" &&")) }, first, second)

@@ -13,7 +13,8 @@ type Step struct {
 	// Leaves are the temporary settings that it makes. Removes are those of earlier steps that it takes back.
 	Leaves, Removes []Leftover
 
-	Code Code
+	Block *Block // its guards and commands, for people; nil if Code.Line is simple enough
+	Code  Code
 
 	// No decision may depend on these words.
 	Heading Heading
