@@ -331,16 +331,6 @@ func (a instruction) accessGuard() Guard {
 	return Guard{about: aboutAccess, check: canWrite, args: arguments{theFile}, file: dir, refusal: needsRoot}
 }
 
-// engine returns the program that runs the host's containers, "" if it has none.
-func (h *Host) engine() string {
-	if e, ok := h.environment().(interface{ engine() string }); ok {
-		return e.engine()
-	}
-	return ""
-}
-
-func (e *container) engine() string { return e.program }
-
 // afterStop lets a command that runs in a volume fail while the server runs. Only the operator's shell can tell that.
 func (c command) afterStop(h *Host) command {
 	test := shell.Or(h.stoppedGuard("").test(), shell.Say("! echo", "STOP: the server is running, or its state is unknown: check that its stop was done"))

@@ -152,8 +152,8 @@ var (
 	shellFunction = regexp.MustCompile(`(?m)^(\w+)\(\) (?:[{(]\n(?s:.*?)^[})]\n|.*\n)`)
 
 	// makesGuard matches all means by which Go code refuses a step, and negated commands.
-	makesGuard = regexp.MustCompile(`\b(before|filter|when):|Guard\{.*\bcode:|\b(g|test)\.(before|code)\b[^=\n]* = |` +
-		`\b(demand|require|guarded|orStop|doOrStop|fail|negated)\(|STOP|IsTest(: +| = )true|["` + "`" + `]! `)
+	makesGuard = regexp.MustCompile(`\b(check|when):|Guard\{.*\bcode:|\b(g|test)\.(check|code)\b[^=\n]* = |` +
+		`\b(demand|require|guarded|orStop|doOrStop|callOrStop|grepping|fail|negated)\(|STOP|IsTest(: +| = )true|["` + "`" + `]! `)
 	// isShellGuard matches the names that recover.sh gives to its guards.
 	isShellGuard = regexp.MustCompile(`^(require_|observe|check_)`)
 )
@@ -190,8 +190,8 @@ func TestEveryGuardIsInTheTable(t *testing.T) {
 
 // withoutRow has the functions that look like guards, by the reason why no program can make them pass wrongly.
 var withoutRow = map[string]string{
-	"it is a means to write guards": `clause:withMessages clause:orStop clause:fail guard:guarded pending:negated restore_check:demand
-		composer:worded composer:doOrStop composer:require`,
+	"it is a means to write guards": `guard:orStop guard:fail guard:guarded pending:negated restore_check:demand
+		composer:worded composer:doOrStop composer:require composer:do composer:callOrStop precondition:grepping`,
 
 	"it places guards that have rows": `assumptions:afterStop container:start container:probe container_start:TestPodsJoin kolla:probe kolla:lines
 		container_target:changeComposeFiles container_target:requireComposeFiles kubernetes:newVolume kubernetes:probe restore_check:checkHost
@@ -199,18 +199,18 @@ var withoutRow = map[string]string{
 		containers.sh:require_startable hosts.sh:check_members hosts.sh:check_ahead pods.sh:check_members schedule.sh:require_survey`,
 
 	"the shell alone decides, by files, answers or the result of observe": `assumptions:accessGuard directory:moveAside directory:requireFreeName
-		precondition:IsMissing precondition:Exists staged_copy:requireStaged plan_restore:preparations
+		precondition:IsMissing precondition:IsEmptied precondition:Exists staged_copy:requireStaged plan_restore:preparations
 		galera_rows.sh:require_other_reading host_starts.sh:require_running live_nodes.sh:require_live_base pacemaker.sh:require_started_by_manager
 		restore.sh:check_old_server restore.sh:require_restore_stopped steps.sh:require_yes table.sh:check_member
 		galera_second_copy.sh:require_tables_read galera_joiners.sh:require_serving_donor`,
 
-	"only the success of its programs lets it pass": `check_certificate:checkCertificateExpiry container_start:awaitAnswer files:editLists
+	"only the success of its programs lets it pass": `check_certificate:checkCertificateExpiry container_start:repeatQuery
 		kubernetes:gone pacemaker:lines plan_restore:confirmation shell:patiently staged_file:placeFile staging:send live_nodes.sh:require_equal_rows`,
 
 	"it explains early why a later command would fail or wait": `galera_fallback.sh:require_saved_view galera_hosts.sh:require_donor
-		hosts.sh:require_access pacemaker.sh:require_manager systemd.sh:require_unmasked systemd.sh:check_units work:joins work:leaveLoopIfExited`,
+		hosts.sh:require_access pacemaker.sh:require_manager systemd.sh:require_unmasked systemd.sh:check_units work:joinLoop work:leaveLoopIfExited`,
 
-	"it only skips a repetition, behind the guards of its step": "pending:pending composer:unlessDone",
+	"it only skips a repetition, behind the guards of its step": "pending:pending pending:unlessDone",
 
 	"it is no guard": "check_split_brain:differentHistories cluster_succession:founding directory:emptied restore_xtrabackup:findKeyring work:lines",
 }

@@ -34,5 +34,5 @@ func (h restoreHost) requireServedDirectory() Guard {
 	judge := shell.Cmd(`case $served in /*) ;; 'ERROR 200'[23]*) served='' ;; *) ! echo "$served" ;; esac`)
 
 	return demand("the server cannot be asked for its data directory. Put its login into ~/.my.cnf, or stop it",
-		shell.Cmd("served=''"), shell.Or(h.isStopped(), shell.Group(shell.And(shell.Capture("served", ask), judge))))
+		shell.Cmd("served=''"), shell.Or(h.environment().stopped(h.Host).test(), shell.Group(shell.And(shell.Capture("served", ask), judge))))
 }

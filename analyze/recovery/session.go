@@ -56,7 +56,7 @@ func (s *session) removes(settings ...step.Leftover) {
 
 // hold returns the setting that keeps the host's server from starting, until a command releases it.
 func (h *Host) hold(release shell.Code) step.Leftover {
-	return step.Leftover{Setting: "hold", Owner: h.Node, Remedy: release.Line(), IsHold: true}
+	return step.Leftover{Setting: "a hold", Owner: h.Node, Remedy: release.Line(), IsHold: true}
 }
 
 // noteHold states the holds that all environments have in common. One without a command for Enable has none.

@@ -21,6 +21,9 @@ const (
 	OverwriteShown Rule = "overwrite-shown" // a recorded overwrite rules out a plain "Nothing is lost"
 	PositionTested Rule = "position-tested" // no step accepts a lower seqno from a server than its files have
 	StopsSafe      Rule = "stops-safe"      // no stop replaces the only db.bin, or forms a cluster by surprise
+	ReachNamed     Rule = "reach-named"     // no step ends a server or a workload that it does not name
+	SecondCopy     Rule = "second-copy"     // the data of a second node survives until the kept data has been read in full
+	NoneLeft       Rule = "none-left"       // a temporary setting has a remedy, and a step removes a dangerous one
 )
 
 // A Veto is a violation of a rule.
@@ -49,6 +52,11 @@ func Check(l *Ledger, p *Plan) []Veto {
 	a.checkMembersPresent()
 	a.checkOverwrites()
 	a.checkStopOrder()
+	for _, steps := range [][]Step{p.Steps, p.Installation} {
+		a.checkReach(steps)
+		a.checkSecondCopy(steps)
+		a.checkLeftovers(steps)
+	}
 	for _, n := range a.Nodes {
 		a.checkRecoveredPosition(n)
 		a.checkSetAside(n)

@@ -30,8 +30,9 @@ type Node struct {
 	HasLeft      bool `json:"left,omitempty"`     // it was stopped cleanly, which ends its membership in a Galera view
 	IsOutsider   bool `json:"outsider,omitempty"` // it has a database, and nothing ties it to any cluster
 	IsBackup     bool `json:"backup,omitempty"`
-	WasRecovered bool `json:"recovered,omitempty"` // a Manticore node has the backups that the steps of a plan leave
-	IsShared     bool `json:"shared,omitempty"`    // a Manticore host is in several clusters, and an effect on it may be for another one
+	LacksCopy    bool `json:"lacks_copy,omitempty"` // it has data, of which the operator has provided only a description
+	WasRecovered bool `json:"recovered,omitempty"`  // a Manticore node has the backups that the steps of a plan leave
+	IsShared     bool `json:"shared,omitempty"`     // a Manticore host is in several clusters, and an effect on it may be for another one
 	// RanAlone says that it has served without replication, and IsUnsafe that Galera has invalidated its state.
 	RanAlone bool `json:"ran_alone,omitempty"`
 	IsUnsafe bool `json:"unsafe,omitempty"`

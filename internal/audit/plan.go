@@ -9,6 +9,9 @@ type Plan struct {
 	Effects []Effect `json:"effects"`
 	// Stops are those before the first start, in their order.
 	Stops []StopStep `json:"stops,omitempty"`
+	// Steps are in their order. Installation has those that put repaired copies in place, if they differ.
+	Steps        []Step `json:"steps,omitempty"`
+	Installation []Step `json:"installation,omitempty"`
 
 	Losses []Loss `json:"losses"`
 	// Doubts are the nodes whose writes it says that it may give up. "" says that of all writes after the kept data.
@@ -53,6 +56,32 @@ type Effect struct {
 type StopStep struct {
 	Nodes   []string `json:"nodes"`
 	IsFinal bool     `json:"final,omitempty"` // the plan says that it cannot be undone
+}
+
+// A Step is what one command does. The lists have the names of nodes.
+type Step struct {
+	Number     int      `json:"step"` // 0 for a precondition
+	Stops      []string `json:"stops,omitempty"`
+	Reaches    []string `json:"reaches,omitempty"` // it ends these servers, whether or not it names them
+	Starts     []string `json:"starts,omitempty"`
+	Saves      []string `json:"saves,omitempty"`
+	Overwrites []string `json:"overwrites,omitempty"`
+	ReadsAll   []string `json:"reads_all,omitempty"` // it fails unless their servers can read all rows
+
+	EndsWorkloads  bool `json:"ends_workloads,omitempty"`
+	NamesWorkloads bool `json:"names_workloads,omitempty"`
+
+	Leaves  []Setting `json:"leaves,omitempty"`
+	Removes []Setting `json:"removes,omitempty"`
+}
+
+// A Setting is a temporary change of a host, or of a resource of its manager.
+type Setting struct {
+	Name        string `json:"name" redact:"keep"`
+	Owner       string `json:"owner"`
+	IsHold      bool   `json:"hold,omitempty"` // it keeps the server of Owner from starting
+	IsDangerous bool   `json:"dangerous,omitempty"`
+	HasRemedy   bool   `json:"remedy,omitempty"` // a recovery that ends early can name the command that removes it
 }
 
 // A Loss is data of one node that a plan lists as lost.

@@ -22,6 +22,7 @@ type Step struct {
 	Together bool // its nodes do it at the same time
 
 	isContinued bool            // a precondition has interrupted the step, and this is its rest
+	leftovers   string          // see leftoversOf
 	last        int             // the last number, if Condensed has merged steps
 	sheet       *recovery.Sheet // see Typed
 }
@@ -50,6 +51,7 @@ func Sequence(list []analyze.Command) []Step {
 	for i := range out {
 		out[i].isContinued = out[i].Number > 0 && out[i].Number == number
 		number = max(number, out[i].Number)
+		out[i].leftovers = leftoversOf(out[i:])
 		out[i].What = out[i].summary()
 	}
 	return out
@@ -110,6 +112,9 @@ func (s *Step) Actions() []Action {
 	}
 	if len(out) > 0 && out[0].Text == "" {
 		out[0].Text = prose.Either(s.Commands[0].Task() != "", "Do this by hand.", "Run this.")
+	}
+	if s.leftovers != "" {
+		out[len(out)-1].Text = strings.TrimSpace(out[len(out)-1].Text + " " + s.leftovers)
 	}
 	if s.isContinued {
 		out[0].Text = "Continue step " + s.Label() + ". " + out[0].Text

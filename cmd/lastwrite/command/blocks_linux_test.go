@@ -82,6 +82,7 @@ func assertNarrow(t *testing.T, commands []analyze.Command) {
 		for line := range strings.SplitSeq(recovery.Pasted(group...), "\n") {
 			line = temporaryInput.ReplaceAllString(line, "/srv")
 			assert.True(t, len(line) <= 100 || unbreakable.MatchString(line), line)
+			assert.NotRegexp(t, `die .*\|\| exit|^[( ] \w+_\w+ [^&]* && `, line, "each guard has a line of its own")
 		}
 	}
 }

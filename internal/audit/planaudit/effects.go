@@ -11,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/audit"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -72,7 +73,7 @@ func commandEffects(commands []analyze.Command) (effects []audit.Effect) {
 				effects = append(effects, audit.Effect{Node: site.Node, Kind: audit.Edit})
 			}
 			if w.Recovers {
-				effects = append(effects, audit.Effect{Node: site.Node, Kind: audit.RecoverPosition, Index: testedFloor(command.Run)})
+				effects = append(effects, audit.Effect{Node: site.Node, Kind: audit.RecoverPosition, Index: testedFloor(step.Of(command))})
 			}
 			if setsDataAside(&command) {
 				effects = append(effects, audit.Effect{Node: site.Node, Kind: audit.SetAside})
@@ -97,24 +98,26 @@ func commandEffects(commands []analyze.Command) (effects []audit.Effect) {
 	return effects
 }
 
-// floorTest matches the test in the shell, or in the words of a task.
-var floorTest = regexp.MustCompile(`(?:"\$s" -ge|seqno of at least) (\d+)`)
+var floorTest = regexp.MustCompile(`"\$s" -ge (\d+)`)
 
 // testedFloor returns the lowest seqno that a recovery accepts. It reads the command's text, because only that stops the step.
-func testedFloor(run string) (floor uint64) {
-	if match := floorTest.FindStringSubmatch(run); match != nil {
+func testedFloor(s *step.Step) (floor uint64) {
+	if s.Traits.Has(step.Manual) {
+		return s.Object.Position
+	}
+
+	if match := floorTest.FindStringSubmatch(s.Code.Identity); match != nil {
 		floor, _ = strconv.ParseUint(match[1], 10, 64) // one that overflows accepts nothing
 	}
 	return floor
 }
 
-// setsDataAside reports whether a command moves or copies more than the provider's state files, keeps a pod's volume, or asks for a snapshot.
+// setsDataAside reports whether a command moves or copies more than the provider's state files, or saves the data in another way.
 func setsDataAside(c *analyze.Command) bool {
 	isKept := func(file string) bool {
 		return c.Work.Moves && path.Ext(file) != ".dat" && path.Ext(file) != ".cache" || strings.HasSuffix(file, analyze.Aside)
 	}
-	retainsVolume := strings.Contains(c.Run, `"persistentVolumeReclaimPolicy":"Retain"`)
-	return slices.ContainsFunc(c.Work.Files, isKept) || retainsVolume || strings.Contains(c.Task(), "snapshot")
+	return slices.ContainsFunc(c.Work.Files, isKept) || step.Of(c).Effect.Has(step.Saves)
 }
 
 func stepEffects(s *analyze.Step) []audit.Effect {

@@ -64,6 +64,7 @@ func testimonyOf(n *analyze.Node, cluster string) (t audit.Testimony) {
 
 	t.Name = n.Name
 	t.IsRunning = n.Running || n.Observed.IsUp()
+	t.LacksCopy = (n.Bundled || n.IsExcerpt || n.LacksTables) && !n.HoldsNoData()
 	return t
 }
 
@@ -71,6 +72,11 @@ func isDenial(l analyze.Losses) bool { return l.Known && l.Entries == 0 }
 
 func describe(c *analyze.Cluster, p *analyze.Plan) audit.Plan {
 	out := audit.Plan{ID: p.ID, Base: p.Base, Effects: effectsOf(c, p), Stops: stopsOf(p), DoubtsMembers: c.Verdict.Provisional}
+	out.Steps = stepsOf(p.Followed())
+	if p.Placement != nil {
+		out.Installation = stepsOf(p.Installed())
+	}
+
 	for _, l := range p.Loses {
 		if l.Unreplicated { // it counts no write set
 			continue

@@ -26,7 +26,7 @@ func TestAuditStandsAlone(t *testing.T) {
 	}
 
 	assert.Positive(t, lines)
-	assert.LessOrEqual(t, lines, 1300)
+	assert.LessOrEqual(t, lines, 1400)
 }
 
 // TestAuditGetsNoConclusion: its inputs use no ranking, finding or sentence. TestRooms keeps the comparisons out of a testimony.

@@ -11,7 +11,7 @@ import (
 
 var (
 	// spoken are the fields of a report that have sentences for people.
-	spoken = []string{"Title", "Headline", "Why", "Reason", "Because", "Detail", "Does"}
+	spoken = []string{"Title", "Headline", "Why", "Reason", "Because", "Detail", "Does", "Edits"}
 	// looking are the functions by which code looks into a text.
 	looking = []string{"Contains", "ContainsAny", "HasPrefix", "HasSuffix", "Cut", "CutPrefix", "CutSuffix", "Index", "EqualFold", "Fields", "MatchString", "FindString", "FindStringSubmatch"}
 	// trimming are those that also serve to set a text: with ".", or line by line.

@@ -34,3 +34,14 @@ func TestPlansStateTheirOperations(t *testing.T) {
 		}
 	}
 }
+
+// TestEveryRunStatesItsEffect: the compiler demands that of the families. In package recovery, only runWith makes a Run.
+func TestEveryRunStatesItsEffect(t *testing.T) {
+	for _, p := range packagesIn(t, recoveryPackage) {
+		inspect(p, func(n ast.Node) {
+			if field, ok := n.(*ast.KeyValueExpr); ok && types.ExprString(field.Key) == "Op" && types.ExprString(field.Value) == "Run" {
+				t.Errorf("%s: a Run without an effect; use runWith", p.Fset.Position(n.Pos()))
+			}
+		})
+	}
+}

@@ -1,0 +1,51 @@
+package audit
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestRulesOfSteps(t *testing.T) {
+	base, b, c, both := []string{"a"}, []string{"b"}, []string{"c"}, []string{"b", "c"}
+	forced := []Setting{{Name: "forced", Owner: "db", IsDangerous: true, HasRemedy: true}}
+	hold := []Setting{{Name: "hold", Owner: "b", IsHold: true, HasRemedy: true}}
+
+	for name, test := range map[string]struct {
+		steps  []Step
+		broken Rule
+	}{
+		"a stop reaches a running server": {[]Step{{Stops: b, Reaches: base}}, ReachNamed},
+		"or one that the plan started":    {[]Step{{Starts: b}, {Starts: c, Reaches: b}}, ReachNamed},
+		"it names that server":            {[]Step{{Stops: base, Reaches: base}}, ""},
+		"it reaches a stopped one":        {[]Step{{Stops: b, Reaches: both}}, ""},
+		"workloads end":                   {[]Step{{EndsWorkloads: true}}, ReachNamed},
+		"as announced":                    {[]Step{{EndsWorkloads: true, NamesWorkloads: true}}, ""},
+
+		"all copies are overwritten": {[]Step{{Overwrites: b}, {Overwrites: c}}, SecondCopy},
+		"the read comes too late":    {[]Step{{Overwrites: both}, {ReadsAll: base}}, SecondCopy},
+		"so does the backup":         {[]Step{{Overwrites: both}, {Saves: c}}, SecondCopy},
+		"other data is read":         {[]Step{{ReadsAll: b}, {Overwrites: both}}, SecondCopy},
+		"one copy stays":             {[]Step{{Overwrites: b}}, ""},
+		"one is saved":               {[]Step{{Saves: c}, {Overwrites: both}}, ""},
+		"a receiver is read":         {[]Step{{Overwrites: b}, {ReadsAll: b}, {Overwrites: c}}, ""},
+
+		"a setting stays":           {[]Step{{Removes: forced}, {Leaves: forced}}, NoneLeft},
+		"it stays after a failure":  {[]Step{{Leaves: []Setting{{Name: "forced", Owner: "db"}}}, {Removes: forced}}, NoneLeft},
+		"it is removed":             {[]Step{{Leaves: forced}, {Removes: forced}}, ""},
+		"a held server starts":      {[]Step{{Leaves: hold}, {Starts: b}, {Removes: hold}}, NoneLeft},
+		"its start releases it":     {[]Step{{Leaves: hold}, {Starts: b, Removes: hold}}, ""},
+		"a lost host stays stopped": {[]Step{{Leaves: hold}, {Starts: c}}, ""},
+	} {
+		var ledger Ledger
+		for _, name := range []string{"a", "b", "c"} {
+			ledger.Nodes = append(ledger.Nodes, &Node{Name: name, IsRunning: name == "a", LacksCopy: true, Witnesses: []Witness{{Source: Engine, Index: 7}}})
+		}
+
+		var broken Rule
+		for _, v := range Check(&ledger, &Plan{Base: "a", Steps: test.steps}) {
+			broken += v.Rule
+		}
+		assert.Equal(t, test.broken, broken, name)
+	}
+}
