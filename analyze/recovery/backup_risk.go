@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -39,7 +40,7 @@ func (s assembly) riskOf(n *analyze.Node, changes []analyze.Command) risk {
 		return riskDamaged
 	case s.isInDoubt(analyze.FilesComplete, n.Name):
 		return riskDoubted
-	case s.secondCopy().Node == n.Name && s.secondCopy().NeedsBackup:
+	case s.secondCopy().Node == n.Name && s.secondCopy().NeedsBackup, s.isLastCopy(n):
 		return riskLastCopy
 	case fate == analyze.FateReset, fate == analyze.FateEmptied:
 		return riskReplaced
@@ -53,6 +54,19 @@ func (s assembly) riskOf(n *analyze.Node, changes []analyze.Command) risk {
 
 func (s assembly) secondCopy() analyze.NodeFate {
 	return lists.First(s.plan.Fates, func(f analyze.NodeFate) bool { return f.IsSecondCopy })
+}
+
+// isLastCopy is for a family that chooses no second copy itself. If transfers overwrite all other nodes in place, that is the most advanced.
+func (s assembly) isLastCopy(n *analyze.Node) bool {
+	base := nodeNamed(s.cluster, s.plan.Base)
+	if s.plan.FateOf(n.Name) != analyze.FateResynced || s.secondCopy().Node != "" || base == nil || s.plan.Restored {
+		return false
+	}
+
+	others := lists.Where(s.cluster.Nodes, func(o *analyze.Node) bool { return o == n || o != base && o.Member != "no" && !o.HoldsNoData() })
+	survives := func(o *analyze.Node) bool { return s.plan.FateOf(o.Name) != analyze.FateResynced || !lacksCopy(o) }
+	byPosition := func(a, b *analyze.Node) int { return cmp.Compare(a.Position.Index, b.Position.Index) }
+	return !slices.ContainsFunc(others, survives) && slices.MaxFunc(others, byPosition) == n
 }
 
 // lacksCopy reports whether a node has data of which the operator has provided no copy.

@@ -148,11 +148,11 @@ func (h *guardHost) calledPrograms() map[string]bool {
 }
 
 var (
-	goFunction    = regexp.MustCompile(`(?m)^func (?:\([^)]*\) )?(\w+)(?:.*\}\n|(?s:.*?)^\}\n)`)
+	goFunction    = regexp.MustCompile(`(?m)^func (?:\([^)]*\) )?(\w+)(?:.*\}(?: +//.*)?\n|(?s:.*?)^\}\n)`)
 	shellFunction = regexp.MustCompile(`(?m)^(\w+)\(\) (?:[{(]\n(?s:.*?)^[})]\n|.*\n)`)
 
 	// makesGuard matches all means by which Go code refuses a step, and negated commands.
-	makesGuard = regexp.MustCompile(`\b(check|when):|Guard\{.*\bcode:|\b(g|test)\.(check|code)\b[^=\n]* = |` +
+	makesGuard = regexp.MustCompile(`\bwhen:|Guard\{.*\b(check|code):|\b(g|test)\.(check|code)\b[^=\n]* = |` +
 		`\b(demand|require|guarded|orStop|doOrStop|callOrStop|grepping|fail|negated)\(|STOP|IsTest(: +| = )true|["` + "`" + `]! `)
 	// isShellGuard matches the names that recover.sh gives to its guards.
 	isShellGuard = regexp.MustCompile(`^(require_|observe|check_)`)
@@ -191,7 +191,8 @@ func TestEveryGuardIsInTheTable(t *testing.T) {
 // withoutRow has the functions that look like guards, by the reason why no program can make them pass wrongly.
 var withoutRow = map[string]string{
 	"it is a means to write guards": `guard:orStop guard:fail guard:guarded pending:negated restore_check:demand
-		composer:worded composer:doOrStop composer:require composer:do composer:callOrStop precondition:grepping`,
+		composer:worded composer:doOrStop composer:require composer:do composer:callOrStop precondition:grepping
+		checks:function composer:set composer_forms:code typed:storedBlock`,
 
 	"it places guards that have rows": `assumptions:afterStop container:start container:probe container_start:TestPodsJoin kolla:probe kolla:lines
 		container_target:changeComposeFiles container_target:requireComposeFiles kubernetes:newVolume kubernetes:probe restore_check:checkHost

@@ -106,15 +106,16 @@ func (e onPacemaker) lines(h *Host, a instruction, s *session) []command {
 	isAlone := h.Alone || len(s.survivors) > 0
 	here := Line(` -r %s -N "$(crm_node -n)"`, h.Object)
 	allow := shell.Cmd("crm_resource --clear" + here)
-	isInResource := func(other *Host) bool { return other.Kind == h.Kind }
+	stopAlone := shell.And(shell.Cmd("crm_resource --ban"+here), shell.Cmd(managerSettled))
+	startAlone := shell.And(allow, shell.Cmd("crm_resource --cleanup"+here))
 
 	switch a.Op {
 	case Stop, Disable:
 		if isAlone {
 			s.leaves(h.hold(allow))
-			return only(shell.And(shell.Cmd("crm_resource --ban"+here), shell.Cmd(managerSettled)))
+			return only(stopAlone)
 		}
-		s.alsoStops(isInResource)
+		s.alsoStops(func(other *Host) bool { return other.Kind == h.Kind })
 		return only(e.stop(h))
 	case Bootstrap:
 		return manager("pcs resource enable %[1]s && pcs resource cleanup %[1]s", "{ crm resource start %[1]s && crm resource cleanup %[1]s; }",
@@ -122,14 +123,13 @@ func (e onPacemaker) lines(h *Host, a instruction, s *session) []command {
 	case Start:
 		if isAlone {
 			s.removes(h.hold(allow))
-			return only(shell.And(allow, shell.Cmd("crm_resource --cleanup"+here)))
+			return only(startAlone)
 		}
 		return nil // the manager does it
 	case Enable, Settle:
 		return nil
-	case Restart:
-		s.alsoStops(isInResource)
-		return manager("pcs resource restart %s", "crm resource restart %s", shell.Code{})
+	case Restart: // a restart of the resource would stop all its servers
+		return only(shell.And(stopAlone, startAlone))
 	}
 	if slices.Contains([]Op{Query, Check}, a.Op) {
 		line := shell.Cmd(e.inBundle(h), h.Service.Client+" -e", Quote(a.Text))

@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // hostile are names that an archive can hold.
@@ -87,6 +88,7 @@ func TestNeighboursShareACommand(t *testing.T) {
 // typed leaves of commands what a person reads.
 func typed(list []analyze.Command) []analyze.Command {
 	for i := range list {
+		step.Attach(&list[i], nil)
 		list[i].Block = nil
 		list[i].Does, list[i].Work, list[i].Run = "", nil, withoutRetentionGuard(list[i].Run)
 	}

@@ -37,7 +37,7 @@ func (a *audit) checkSecondCopy(steps []Step) {
 
 	copies, isSaved := map[string]*Node{}, map[string]bool{}
 	for _, n := range a.Nodes {
-		if n != a.base && !n.IsOutsider && !n.IsUnsafe && (n.end().Index > 0 || n.hasTIDs()) {
+		if n != a.base && !n.IsOutsider && (n.LacksCopy || n.end().Index > 0 || n.hasTIDs()) {
 			copies[n.Name], isSaved[n.Name] = n, !n.LacksCopy
 		}
 	}
@@ -57,7 +57,7 @@ func (a *audit) checkSecondCopy(steps []Step) {
 			}
 
 			delete(copies, name)
-			if len(copies) == 0 {
+			if len(copies) == 0 && !n.IsUnsafe {
 				a.veto(SecondCopy, n, fmt.Sprintf("step %d overwrites %s, the last other copy, before %s has been read in full", s.Number, name, a.base.Name))
 			}
 		}
