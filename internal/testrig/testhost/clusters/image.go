@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"debug/elf"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -109,6 +110,12 @@ func writeTar(w io.Writer, files map[string]string) error {
 		if strings.HasSuffix(name, "/") {
 			header.Typeflag = tar.TypeDir
 			header.Mode = 0o775
+		}
+		if name == socketDirectory {
+			header.Mode = 0o1777
+		}
+		if strings.HasPrefix(content, elf.ELFMAG) {
+			header.Mode = 0o755
 		}
 		if err := archive.WriteHeader(header); err != nil {
 			return err

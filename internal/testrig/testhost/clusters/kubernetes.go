@@ -50,15 +50,21 @@ func (k kubernetes) provision(ctx context.Context, options []string) error {
 	if len(options) == 0 {
 		return errors.New("name the directory with kubectl, " + strings.Join(kubernetesServers, ", "))
 	}
+	return k.copyPrograms(ctx, options[0])
+}
+
+// copyPrograms adds the programs of Kubernetes in a directory to the root file system.
+func (k kubernetes) copyPrograms(ctx context.Context, dir string, optional ...string) error {
 	if err := k.Root.Ensure(ctx); err != nil {
 		return err
 	}
-	for _, program := range append([]string{"kubectl"}, kubernetesServers...) {
+
+	for _, program := range slices.Concat([]string{"kubectl"}, kubernetesServers, optional) {
 		target := filepath.Join(k.Root.Dir, "usr/local/bin", program)
 		if _, err := os.Stat(target); err == nil {
 			continue
 		}
-		source, err := filepath.EvalSymlinks(filepath.Join(options[0], program))
+		source, err := filepath.EvalSymlinks(filepath.Join(dir, program))
 		if err != nil {
 			return err
 		}
@@ -108,15 +114,9 @@ func (k kubernetes) install(ctx context.Context, policy string, isBitnami bool) 
 	if err := template.Must(template.New("database").Parse(databaseManifest)).Execute(&manifest, values); err != nil {
 		return err
 	}
-	files := map[string]string{"/etc/hosts": k.hostsFile(), "/root/database.yaml": manifest.String()}
-	for _, f := range txtar.Parse(kubernetesFiles).Files {
-		files[f.Name] = string(f.Data)
-	}
+
 	h := k.Host(1)
-	if err := h.WriteFiles(files); err != nil {
-		return err
-	}
-	if err := h.Run(ctx, "openssl genrsa -out /etc/kubernetes/accounts.key", "systemctl daemon-reload", "systemctl start containerd"); err != nil {
+	if err := h.WriteFiles(map[string]string{"/root/database.yaml": manifest.String()}); err != nil {
 		return err
 	}
 	for i, pod := range k.nodes() { // with the mode that the provisioner gives them
@@ -124,12 +124,26 @@ func (k kubernetes) install(ctx context.Context, policy string, isBitnami bool) 
 			return err
 		}
 	}
-	base := testhost.SharedRoot(k.Root.Suite, "base")
-	for _, i := range []image{
-		server,
-		{tag: "debian:stable-slim", root: base, config: map[string]any{"Cmd": []string{"bash"}}}, // the printed commands edit volumes with it
-		{tag: "pause:1", root: base, config: map[string]any{"Cmd": []string{"sleep", "infinity"}}},
-	} {
+	return k.configure(ctx, server)
+}
+
+// configure writes the configuration of Kubernetes, and loads images.
+func (k kubernetes) configure(ctx context.Context, images ...image) error {
+	files := map[string]string{"/etc/hosts": k.hostsFile()}
+	for _, f := range txtar.Parse(kubernetesFiles).Files {
+		files[f.Name] = string(f.Data)
+	}
+
+	h := k.Host(1)
+	if err := h.WriteFiles(files); err != nil {
+		return err
+	}
+	if err := h.Run(ctx, "openssl genrsa -out /etc/kubernetes/accounts.key", "systemctl daemon-reload", "systemctl start containerd"); err != nil {
+		return err
+	}
+
+	sandbox := image{tag: "pause:1", root: testhost.SharedRoot(k.Root.Suite, "base"), config: map[string]any{"Cmd": []string{"sleep", "infinity"}}}
+	for _, i := range append(images, sandbox) {
 		if err := i.loadInto(ctx, h, "ctr --namespace k8s.io images import -"); err != nil {
 			return err
 		}

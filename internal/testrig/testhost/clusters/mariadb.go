@@ -25,6 +25,9 @@ innodb_autoinc_lock_mode = 2
 binlog_format = ROW
 bind_address = 0.0.0.0
 `
+	ledgerSchema = `CREATE DATABASE real_load;
+		CREATE TABLE real_load.writes (id BIGINT PRIMARY KEY, successor BIGINT, payload TEXT)`
+
 	syncTimeout = 3 * time.Minute
 )
 
@@ -59,8 +62,7 @@ func (m mariadb) awaitSynced(ctx context.Context, limit time.Duration, nodes ...
 }
 
 func (m mariadb) createSchema(ctx context.Context) error {
-	_, err := m.query(ctx, m.product.nodes()[0], `CREATE DATABASE real_load;
-		CREATE TABLE real_load.writes (id BIGINT PRIMARY KEY, successor BIGINT, payload TEXT)`)
+	_, err := m.query(ctx, m.product.nodes()[0], ledgerSchema)
 	return err
 }
 

@@ -1,0 +1,2 @@
+// Package pods has the trial of Galera on real Kubernetes, with and without mariadb-operator: docs/dev/trials-kubernetes.md.
+package pods

@@ -1,0 +1,116 @@
+package pods
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// changes are those of a script under the operator, each as a pattern for the arguments of the kubectl that makes it.
+var changes = []struct{ name, pattern string }{
+	{"suspend", `*'"suspend"':*true*`},
+	{"old-files", `*-lastwrite*' rm -f '*1-bootstrap.cnf`},
+	{"joiner-seqno", `*storage-db-0-lastwrite*wsrep-recover*`},
+	{"base-seqno", `*wsrep-recover*'safe_to_bootstrap: 1'*`},
+	{"bootstrap-file", `*wsrep_new_cluster=ON*`},
+	{"bootstrap", `*'patch sts'*'"replicas":1'*`},
+	{"end-bootstrap", `*'exec db-'*1-bootstrap.cnf`},
+	{"join", `*'patch sts'*'"replicas":3'*`},
+	{"resume", `*'"op":"remove"'*`},
+}
+
+// interruptingKubectl acts like Ctrl-C after one change: it signals the script, and fails.
+const interruptingKubectl = `#!/bin/sh
+/usr/local/bin/kubectl "$@" || exit
+case "$*" in %s) kill -s TERM "$(cat %s/script.pid)"; exit 130 ;; esac
+`
+
+// interrupt runs a script up to a change, and returns its screen.
+func (c *cluster) interrupt(script, pattern string) string {
+	c.t.Helper()
+	require.NoError(c.t, c.Host.WriteFiles(map[string]string{c.dir() + "/interrupting/kubectl": fmt.Sprintf(interruptingKubectl, pattern, c.dir())}))
+
+	screen, status := c.enter("PATH=$PWD/interrupting:$PATH sh -c 'echo $$ >script.pid; exec " + script + "'")
+	require.Equal(c.t, 130, status, screen)
+	require.Contains(c.t, screen, "WARNING: spec.suspend is still set")
+	return screen
+}
+
+// takeOver causes an outage, and returns the script that recovers it instead of the operator.
+func (c *cluster) takeOver() string {
+	c.setRecovery(`"enabled":false`)
+	c.killWithStalePod("db-0")
+	return c.writeScript(c.analyze())
+}
+
+// surviveNextOutage leaves the former base behind, which any leftover would favour. Only the operator recovers.
+func (c *cluster) surviveNextOutage() {
+	c.t.Helper()
+	require.NoError(c.t, c.AwaitReady(c.t.Context(), 12*time.Minute))
+	c.requireNoLeftovers()
+	require.Zero(c.t, c.lostWrites())
+
+	c.killWithStalePod("db-1")
+	require.NotZero(c.t, <-c.timeService(12*time.Minute))
+	require.NoError(c.t, c.AwaitReady(c.t.Context(), 12*time.Minute))
+	require.Zero(c.t, c.lostWrites())
+}
+
+// TestInterruptions follows both offers in the last lines of an interrupted script.
+func TestInterruptions(t *testing.T) {
+	s := startSite(t)
+	t.Run("run-again", func(t *testing.T) {
+		t.Parallel()
+		c := s.newCluster(t, true)
+		uuid, script := c.uuid(), c.takeOver()
+		for _, change := range changes {
+			c.interrupt(script, change.pattern)
+			c.setRecovery(`"enabled":true`)
+		}
+
+		c.must(script)
+		assert.Equal(t, uuid, c.uuid())
+		c.surviveNextOutage()
+	})
+
+	for _, change := range changes {
+		t.Run("give-up-"+change.name, func(t *testing.T) {
+			t.Parallel()
+			c := s.newCluster(t, true)
+			_, warning, _ := strings.Cut(c.interrupt(c.takeOver(), change.pattern), "resume the operator:\n")
+			remedy, _, _ := strings.Cut(warning, "\n")
+
+			c.setRecovery(`"enabled":true`)
+			c.must(remedy)
+			c.surviveNextOutage()
+		})
+	}
+}
+
+// TestFailedStart lets the bootstrap fail after the provider has reset the seqno.
+func TestFailedStart(t *testing.T) {
+	s := startSite(t)
+	t.Run("wrong-names", func(t *testing.T) {
+		t.Parallel()
+		c := s.newCluster(t, false)
+		uuid := c.uuid()
+		c.killWithStalePod("db-0")
+		script := c.writeScript(c.analyze())
+		editOptions := func(edit string) { c.kubectl("get configmap db -o json | sed " + edit + " | kubectl replace -f -") }
+
+		editOptions("s/db-/absent-/g")
+		screen, status := c.enter(script)
+		require.Equal(t, 1, status, screen)
+		require.Contains(t, c.must("cat "+c.DataDir("db-1")+"/grastate.dat"), "seqno:   -1")
+
+		editOptions("s/absent-/db-/g")
+		c.must(script)
+		assert.Equal(t, uuid, c.uuid())
+		assert.Zero(t, c.lostWrites())
+		c.requireNoLeftovers()
+	})
+}

@@ -1,0 +1,175 @@
+package pods
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// An outage is caused on a new cluster.
+type outage struct {
+	name        string
+	hasOperator bool
+	cause       func(*cluster)
+	getsNewUUID bool
+}
+
+var outages = []outage{
+	{name: "P1-stale-first-pod", cause: func(c *cluster) {
+		c.kubectl(`patch service db -p '{"spec":{"publishNotReadyAddresses":true}}'`)
+		c.killWithStalePod("db-0")
+	}},
+	{name: "P2-zero-uuid", getsNewUUID: true, cause: func(c *cluster) {
+		c.kubectl(`patch service db -p '{"spec":{"publishNotReadyAddresses":true}}'`)
+		c.signal("KILL", c.Names...)
+		c.downSince = time.Now()
+		c.kubectl("wait pods --all --for=jsonpath='{.status.containerStatuses[0].restartCount}'=1 --timeout=3m")
+		require.NoError(c.t, c.AwaitReady(c.t.Context(), 3*time.Minute))
+	}},
+	{name: "P3-hidden-names", cause: func(c *cluster) {
+		c.kubectl(`patch sts db -p '{"spec":{"ordinals":{"start":1},"replicas":2}}'`)
+		c.kubectl("wait pod db-0 --for=delete --timeout=3m")
+		c.write("db-1")
+		c.kubectl("scale sts db --replicas=0")
+		c.kubectl("wait pod db-2 db-1 --for=delete --timeout=3m")
+		c.downSince = time.Now()
+		c.kubectl(`patch sts db -p '{"spec":{"ordinals":{"start":0},"replicas":3}}'`)
+		time.Sleep(20 * time.Second)
+	}},
+	{name: "O1-all-killed", hasOperator: true, cause: func(c *cluster) { c.killWithStalePod("db-0") }},
+	{name: "O2-disabled", hasOperator: true, cause: func(c *cluster) {
+		c.setRecovery(`"enabled":false`)
+		c.killWithStalePod("db-0")
+	}},
+	{name: "O3-empty-volume", hasOperator: true, cause: func(c *cluster) {
+		c.setRecovery(`"enabled":false`)
+		c.killWithStalePod("db-0", "find "+c.DataDir("db-0")+" -mindepth 1 -delete")
+	}},
+	{name: "O4-damaged-redo", hasOperator: true, cause: func(c *cluster) {
+		c.killWithStalePod("db-0", "dd if=/dev/urandom bs=4096 count=3 conv=notrunc of="+c.DataDir("db-0")+"/ib_logfile0")
+		c.kubectl("wait job db-0-recovery --for=create --timeout=5m")
+		time.Sleep(30 * time.Second)
+	}},
+
+	// The forced pod erases the others about a minute after the outage, so its warning has to come while the cluster is healthy.
+	{name: "O5-forced-pod", hasOperator: true, cause: func(c *cluster) {
+		c.setRecovery(`"forceClusterBootstrapInPod":"db-0"`)
+		if !c.isControl {
+			c.follow()
+		}
+		c.killWithStalePod("db-0")
+	}},
+	{name: "O6-forced-pod-race", hasOperator: true, cause: func(c *cluster) {
+		c.setRecovery(`"forceClusterBootstrapInPod":"db-0"`)
+		c.killWithStalePod("db-0")
+	}},
+}
+
+func (c *cluster) setRecovery(field string) {
+	c.kubectl(`patch mariadb db --type=merge -p '{"spec":{"galera":{"recovery":{` + field + `}}}}'`)
+}
+
+// killWithStalePod freezes a server while the others take writes, and then kills and replaces all pods. damage runs while all are frozen.
+func (c *cluster) killWithStalePod(stale string, damage ...string) {
+	c.t.Helper()
+	c.signal("STOP", stale)
+	c.write(map[bool]string{true: "db-2", false: "db-1"}[stale == "db-1"])
+
+	c.signal("STOP", c.Names...)
+	for _, line := range damage {
+		c.must(line)
+	}
+
+	// With their saved view, the two others would restore it by themselves. That is the outage P2.
+	c.must("rm -f " + c.DataDir("db-2") + "/gvwstate.dat")
+	c.kubectl("delete pods --force " + strings.Join(c.Names, " "))
+	c.signal("KILL", c.Names...)
+	c.downSince = time.Now()
+}
+
+// TestOutages follows the first answer to each outage.
+func TestOutages(t *testing.T) {
+	s := startSite(t)
+	for _, o := range outages {
+		t.Run(o.name, func(t *testing.T) {
+			t.Parallel()
+			c := s.newCluster(t, o.hasOperator)
+			uuid := c.uuid()
+			o.cause(c)
+
+			settings, served := c.settings(), c.timeService(20*time.Minute)
+			plan := c.follow()
+			t.Logf("%s: a pod served after %s, and all after %s; %d helper pods", plan, <-served, time.Since(c.downSince).Round(time.Second), c.helperPods())
+
+			assert.Zero(t, c.lostWrites(), "of %d", len(c.acknowledged()))
+			assert.Equal(t, o.getsNewUUID, uuid != c.uuid())
+			assert.Equal(t, settings, c.settings())
+			c.requireNoLeftovers()
+		})
+	}
+}
+
+// TestOperatorAlone is the control. It only reports, except that the operator has to be right where our answer is to wait.
+func TestOperatorAlone(t *testing.T) {
+	s := startSite(t)
+	for _, o := range outages[3:8] {
+		t.Run(o.name, func(t *testing.T) {
+			t.Parallel()
+			c := s.newCluster(t, true)
+			c.isControl = true
+			o.cause(c)
+
+			served, lost := <-c.timeService(7*time.Minute), -1
+			if served > 0 {
+				require.NoError(t, c.AwaitReady(t.Context(), 10*time.Minute))
+				lost = c.lostWrites()
+				t.Logf("a pod served after %s; %d of %d writes were lost", served, lost, len(c.acknowledged()))
+			} else {
+				t.Log("no pod served within 7 minutes")
+			}
+			assert.Equal(t, strings.HasPrefix(o.name, "O1"), lost == 0)
+		})
+	}
+}
+
+// timeService sends the time from the outage until a server's pod is Ready, or 0 after the limit.
+func (c *cluster) timeService(limit time.Duration) <-chan time.Duration {
+	const template = `{.metadata.name} {.status.conditions[?(@.type=="Ready")].status}{"\n"}`
+	watch := c.Kubectl("get pods --watch -o jsonpath='" + template + "'")
+
+	served := make(chan time.Duration, 1)
+	go func() {
+		defer close(served)
+		if c.Host.Run(c.t.Context(), fmt.Sprintf("grep -qx 'db-. True' <(exec timeout %.0f %s 2>&1) && kill $!", limit.Seconds(), watch)) == nil {
+			served <- time.Since(c.downSince).Round(time.Second)
+		}
+	}()
+	return served
+}
+
+// helperPods counts the pods that the steps have started.
+func (c *cluster) helperPods() int {
+	return strings.Count(c.kubectl("get events --field-selector reason=Scheduled -o jsonpath='{.items[*].involvedObject.name}'"), "-lastwrite")
+}
+
+// settings returns those that a recovery must leave as they were.
+func (c *cluster) settings() string {
+	if c.HasOperator {
+		return c.kubectl("get mariadb db -o jsonpath='{.spec.replicas} {.spec.galera.recovery.enabled}'")
+	}
+	return c.kubectl("get service db -o jsonpath={.spec}")
+}
+
+func (c *cluster) requireNoLeftovers() {
+	c.t.Helper()
+	require.NoError(c.t, c.AwaitReady(c.t.Context(), 5*time.Minute))
+	require.Equal(c.t, "db-0 db-1 db-2", c.kubectl("get pods -o jsonpath='{.items[*].metadata.name}'"))
+	require.Empty(c.t, c.must("find /volumes/"+c.Namespace+" -name 1-bootstrap.cnf"))
+	if c.HasOperator {
+		require.Contains(c.t, []string{"", "false"}, c.kubectl("get mariadb db -o jsonpath={.spec.suspend}{.spec.galera.recovery.forceClusterBootstrapInPod}"))
+	}
+}
