@@ -76,6 +76,7 @@ var survivorChecks = []check.Cluster[*group]{
 	checkUnusableAhead,
 	checkErased,
 	checkFailedTransfers,
+	checkOperatorSettings,
 	checkOtherClusters,
 }
 
@@ -102,6 +103,8 @@ var clusterChecks = []check.Cluster[*group]{
 	checkUncommitted,
 	checkFailedTransfers,
 	checkNameService,
+	checkOperatorSettings,
+	checkOperatorRecovery,
 	checkScenario,
 	checkOtherClusters,
 }

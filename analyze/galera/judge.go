@@ -144,7 +144,7 @@ func (g *group) cluster() analyze.Cluster {
 		return analyze.History{ID: h.ID, Nodes: names(h.Nodes), Ranking: g.ranking(h)}
 	})
 	c.Sides = g.sides()
-	c.Plans = g.subject().Build(lists.Map(withRollForward(g, g.drafts()), g.completeDraft)...)
+	c.Plans = g.subject().Build(lists.Map(g.withOperator(withRollForward(g, g.drafts())), g.completeDraft)...)
 	g.addPeers(&c)
 	for _, m := range g.nonMembers {
 		addNonMember(&c, m)

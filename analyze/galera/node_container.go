@@ -86,6 +86,9 @@ func (m *model) project() string {
 	return m.Node.Observed.Start.Project
 }
 
+// operator returns the state of the node's mariadb-operator, nil if none was read.
+func (m *model) operator() *nodestate.Operator { return m.Node.Observed.Start.OperatorState() }
+
 func areOfDifferentProjects(a, b *model) bool {
 	return a.project() != "" && b.project() != "" && a.project() != b.project()
 }

@@ -51,6 +51,9 @@ func draftBootstrapWith(g *group, base *model, actions []nodeAction) (plan.Draft
 
 	// The position of an unable joiner is tested only after the bootstrap, so the base has to show that the cluster has not run since.
 	actions = g.withRetests(base, actions, func(m *model) bool {
+		if m == base && m.host().Kind.HasPods() { // this step restores the seqno after a failed start
+			return true
+		}
 		return m.mayRewriteStateFiles() || m == base && m.needsRecovery() && slices.ContainsFunc(g.nodes, g.isUnable)
 	})
 	actions = g.withSecondCopy(base, actions, everyNode)

@@ -148,6 +148,7 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 			why += fmt.Sprintf(". A full state transfer (SST) goes to %s", prose.Join(full)) + g.volume(w)
 		}
 		out = append(out, do.OnEach(lists.Map(others, nodeAction.host), do.Start{Later: true, Why: why})...)
+		out = append(out, awaitManagedPods(others)...)
 		others = nil
 	}
 	for _, a := range others {

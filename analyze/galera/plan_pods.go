@@ -49,3 +49,15 @@ func (a nodeAction) rejoinPinned() []recovery.Action {
 	}
 	return []recovery.Action{do.Restart{Why: "Kubernetes creates the pod again, and the others keep running. It may need an SST"}.On(h)}
 }
+
+// awaitManagedPods waits for the pods that an operator starts. They have no start command that would wait, and its settings must stay until they serve.
+func awaitManagedPods(joiners []nodeAction) (checks []recovery.Action) {
+	for _, a := range joiners {
+		if h := a.host(); h.Kind.HasPods() && h.StartsAllAtOnce() {
+			synced := h.Service.Joined
+			synced.Slow = true
+			checks = append(checks, do.Check{Later: true, SQL: synced.Query, Expect: synced, Why: "repeat this until it prints Synced"}.On(h))
+		}
+	}
+	return checks
+}

@@ -20,6 +20,9 @@ func (m *model) mayRewriteStateFiles() bool {
 	if m.Node.Running { // its steps have no guards on these files
 		return false
 	}
+	if seen.Start != nil && m.host().Kind.HasPods() { // Kubernetes and operators start pods at any time
+		return true
+	}
 	return seen.NeedsStop() || !seen.Stopped && seen.State() == analyze.StateNoQuorum
 }
 
@@ -44,7 +47,7 @@ func (g *group) withRetests(base *model, actions []nodeAction, isSelected func(*
 // canRetest reports whether the server's recovery can take the place of the guards on the state files.
 func (a nodeAction) canRetest(base *model) bool {
 	h, state := a.host(), a.model.State
-	if h.Together() || h.Managed() || !h.CanRunRecovery() {
+	if h.Together() && !h.Kind.HasPods() || h.StartsAllAtOnce() || !h.CanRunRecovery() {
 		return false
 	}
 

@@ -248,6 +248,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 	}
 	if w.isPrimary() && !g.verdict.Provisional {
 		g.endBootstrapsOfServing(&p)
+		g.endOperatorSettings(&p)
 	}
 	return p
 }

@@ -176,7 +176,7 @@ func withRepairOfDonor(actions []recovery.Action, d *plan.Draft, base *model, se
 		return fate.IsReplaced() || fate == analyze.FateResynced
 	}
 	first := slices.IndexFunc(actions, func(a recovery.Action) bool { return a.Op == recovery.Start && needsSST(a) })
-	if !base.hasKnownDamage() || first < 0 || actions[first].Order == analyze.AllTogether || base.host().Managed() {
+	if !base.hasKnownDamage() || first < 0 || actions[first].Order == analyze.AllTogether || base.host().StartsAllAtOnce() {
 		return actions
 	}
 

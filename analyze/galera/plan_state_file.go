@@ -80,7 +80,7 @@ func (a nodeAction) stateEdits(isBase bool) []recovery.Action {
 
 	// Some operators set the flag of the base themselves.
 	have := a.model.State.SavedState
-	isSafe := isBase && (have.SafeToBootstrap || !h.Managed() || h.ElectsByFlag())
+	isSafe := isBase && (have.SafeToBootstrap || !h.StartsAllAtOnce() || h.ElectsByFlag())
 	return a.positionEdits(have, isSafe, a.unitRecoversPosition(), a.stateGuards(h))
 }
 

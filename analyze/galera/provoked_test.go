@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -39,6 +40,9 @@ func provocations(t *testing.T) []provocation {
 		{"LWG201", "n3", renewedWithSameData(t)},
 		{"LWG202", "", backfilledApart(t)},
 		{"LWG203", "", []maker{n("n1").with(rowsOf(7)).with(skipping("t/big.ibd")), n("n2").with(rowsOf(7)).with(skipping("t/big.ibd"))}},
+		{"LWG205", "", underOperator([]maker{n("n1")}, func(o *nodestate.Operator, _ int) { o.Forced = nodestate.ThisPod })},
+		{"LWG206", "", underOperator([]maker{n("n1")}, func(o *nodestate.Operator, _ int) { o.IsSuspended = true })},
+		{"LWG207", "", underOperator([]maker{n("n1")}, func(o *nodestate.Operator, _ int) { o.IsDisabled = true })},
 		{"LWG204", "n1", []maker{n("n1").with(resolvingNoName)}},
 		{"LWG187", "n1", []maker{n("n1").with(nodeNamed("n2")), n("n2").with(nodeNamed("n1"))}},
 		{"LWG181", "r", []maker{n("n1"), n("r").with(neverJoined).with(withSource)}},

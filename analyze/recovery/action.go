@@ -125,7 +125,7 @@ type Action struct {
 
 	stated // the parts of its step that do not follow from the other fields
 
-	usesHelper bool // Run: it calls in_volume
+	usesHelper bool // Run: it calls as_server
 	recreates  bool // Run: it replaces the container, and would stop its server
 
 	restore   *analyze.RestoreWork // Run: its part in the restore of a backup
@@ -181,7 +181,7 @@ func (a Action) reason() string {
 	if a.Within != "" {
 		return a.Within + ": " + a.Why
 	}
-	sentences := []string{a.Why, a.Host.stopWarning(a.Op), a.Host.dumpWarning(a.Op), a.Host.forcedPodWarning(a.Op)}
+	sentences := []string{a.Why, a.Host.stopWarning(a.Op), a.Host.dumpWarning(a.Op), a.Host.podWarning(a.Op)}
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), ". ")
 }
 

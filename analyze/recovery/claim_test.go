@@ -88,7 +88,7 @@ func TestDerivedStepsSaySo(t *testing.T) {
 		{"lxd", "var/lib/lxd", "", ""},
 		{"lxd", "n1", "", "the snap"},
 		{"mariadb", "n1", "kolla", "kolla-ansible"},
-		{"mariadb", pv + "_shop_storage-db-1", "", "mariadb-operator"},
+		{"mariadb", pv + "_shop_storage-db-1", "", ""},
 		{"percona-xtradb-cluster", "n1", "", "Percona XtraDB Cluster"},
 		{"percona-xtradb-cluster", pv + "_shop_datadir-db-pxc-1", "", "Percona's operator"},
 		{"wesql", pv + "_shop_data-db-mysql-1", "", "KubeBlocks"},
@@ -103,6 +103,12 @@ func TestDerivedStepsSaySo(t *testing.T) {
 		if test.from == "KubeBlocks" {
 			want = append(want, "To start a server under KubeBlocks, the commands delete and recreate pods. The volumes are kept.")
 		}
-		assert.Equal(t, want, c.Plans[0].Warnings, "%v", test)
+
+		warnings := c.Plans[0].Warnings
+		if h.Managed() && h.Kind.HasPods() {
+			assert.Contains(t, warnings[len(warnings)-1], "by itself")
+			want = append(want, warnings[len(warnings)-1])
+		}
+		assert.Equal(t, want, warnings, "%v", test)
 	}
 }

@@ -51,7 +51,7 @@ func TestFailedStartShowsTheLog(t *testing.T) {
 func TestStopOutlastsTheOperatorsRecovery(t *testing.T) {
 	stop := lines("mariadb", "storage-db-1", recovery.Action{Op: recovery.Stop})[0]
 	h := newMockHost(t, map[string]string{"kubectl": `[ "$1 $2" = 'get mariadb' ] || exec echo Retain
-		if [ $(grep -c 'get mariadb' calls) -lt 3 ]; then echo GaleraNotReady; else echo Suspended; fi`})
+		if [ $(grep -c 'get mariadb' calls) -lt 4 ]; then echo GaleraNotReady; else echo Suspended; fi`})
 	h.must(stop)
 	assert.Regexp(t, `(?s)suspend.*(get mariadb [^\n]*\nkubectl scale sts db --replicas=0\n.*){3}delete pod`, h.read("calls"))
 

@@ -118,6 +118,7 @@ func (a instruction) traits() step.Traits {
 		step.InTurn.If(a.InTurn) |
 		step.ReplacesPod.If(a.startsServer() && a.Host.inBlocks()) |
 		step.ChangesNode.If(a.changes()) |
+		step.IsUntested.If(a.Host.derivedFrom() != "") |
 		step.Moves.If(moves) |
 		step.CopiesNode.If(a.Op == Clone)
 }

@@ -19,8 +19,16 @@ var helperEntrypoint = shell.Seq(
 		shell.Cmd("[ -w "+volumeRoot+" ]"),
 		shell.Cmd("find "+volumeRoot+" -maxdepth 1 -writable | grep -q ."),
 		shell.Cmd(`{ echo "no write access. Run: export HELPER_USER=$(stat -c %g `+volumeRoot+`)"; exit 1; }`)),
-	shell.Cmd(`[ $(id -u) = 0 ] || ln -s /bin/true /tmp/chown`),
+	shell.Cmd(`[ $(id -u) = 0 ] || ln -sf /bin/true /tmp/chown`),
 	shell.Cmd(`PATH=/tmp:$PATH "$@"`))
+
+// idleEntrypoint ends a reused pod after two minutes without a command, so that a killed script leaves no volume attached.
+var idleEntrypoint = shell.Seq(
+	shell.Cmd("trap exit TERM"),
+	shell.Loop(shell.Cmd("while [ $((idle += 1)) -le 120 ]"), shell.Seq(
+		shell.Cmd("sleep 1"),
+		shell.Cmd("set -- /proc/[0-9]*"),
+		shell.Cmd("if rm /dev/shm/used 2>/dev/null || [ $# -gt 1 ]; then idle=0; fi"))))
 
 // In the definition of the pod, "@WORD@" stands for a word of the shell that yields JSON, and "%WORD%" for one that yields a string.
 var jsonWord, stringWord = regexp.MustCompile(`"@([^@]*)@"`), regexp.MustCompile(`%([^%]*)%`)
@@ -33,6 +41,8 @@ type podFunction struct {
 	host   *Host
 	server string // the path of the database's container in the template
 	fields []string
+
+	isReused bool // the function only creates the pod $2, which then waits for commands
 }
 
 func (h *Host) newPodFunction() *podFunction {
@@ -86,10 +96,16 @@ func (p *podFunction) code(name string, definition object, setup, entry shell.Co
 	read := shell.Cmd(p.getSet(), `-o jsonpath="{range .spec.template.spec}$fields{end}"`)
 	run := shell.Cmd(p.host.kubectl()+` run "$p" --image=inherited --restart=Never -iq --rm`,
 		`--pod-running-timeout=5m --override-type=strategic --overrides="$pod"`, `--command -- sh -c "$entry" - "$@"`)
+	arguments := shell.Seq(shell.Cmd("c=$1 p=$1-$(date +%s) u="), shell.Cmd("shift"))
+	if p.isReused {
+		name, arguments = "create_"+name, shell.Cmd("c=$1 p=$2 u=")
+		run = shell.Cmd(p.host.kubectl()+` run "$p" --image=inherited --restart=Never`,
+			`--override-type=strategic --overrides="$pod"`, `--command -- sh -c "$entry"`)
+		entry = idleEntrypoint.Between("entry='", "'")
+	}
 
 	return shell.Subshell(shell.Seq(
-		shell.Cmd("c=$1 p=$1-$(date +%s) u="),
-		shell.Cmd("shift"),
+		arguments,
 		shell.Capture("fields", shell.Cmd(`printf '{.%s}{"\\n"}'`).With(lists.Map(p.fields, Quote)...)),
 		shell.Or(shell.Capture("s", read), shell.Cmd("exit")),
 		shell.Cmd(`f() { printf '%s\n' "$s" | sed -n "$1p" | grep . || echo "$2"; }`),
@@ -100,24 +116,41 @@ func (p *podFunction) code(name string, definition object, setup, entry shell.Co
 		run)).Between(name+"() ", "")
 }
 
-// helper defines in_volume, whose pod has only the volume of a claim.
-func (h *Host) helper() shell.Code {
-	p := h.newPodFunction()
+// scriptHelpers defines the same functions for a script, whose in_helper keeps one pod for each volume.
+func (h *Host) scriptHelpers() shell.Code {
+	reused := func(name string, create func(*podFunction) shell.Code, entry shell.Code) shell.Code {
+		p := h.newPodFunction()
+		p.isReused = true
+		return shell.Seq(create(p), shell.Subshell(shell.Seq(entry, shell.Cmd("in_helper "+name+` "$entry" "$@"`))).Between(name+"() ", ""))
+	}
+
+	functions := shell.Seq(shell.Cmd("in_namespace() { "+h.kubectl()+` "$@"; }`),
+		reused("in_volume", (*podFunction).inVolume, helperEntrypoint.Between("entry='", "'")))
+	if h.program().isGalera && h.CanRunRecovery() {
+		return shell.Seq(functions, reused("as_server", (*podFunction).asServer, serverEntry))
+	}
+	return functions
+}
+
+func (h *Host) helper() shell.Code    { return h.newPodFunction().inVolume() }
+func (h *Host) serverPod() shell.Code { return h.newPodFunction().asServer() }
+
+// inVolume defines in_volume, whose pod has only the volume of a claim.
+func (p *podFunction) inVolume() shell.Code {
 	definition := p.definition()
 	return p.code("in_volume", definition, shell.Code{}, helperEntrypoint.Between("entry='", "'"))
 }
 
-// serverPod defines as_server, whose pod also has the volumes and variables of the server's container, and no other container.
+// asServer defines as_server, whose pod also has the volumes and variables of the server's container, and no other container.
 // mariadb-operator recovers positions with such a pod (pkg/builder/batch_builder.go, BuildGaleraRecoveryJob).
-func (h *Host) serverPod() shell.Code {
-	p := h.newPodFunction()
+func (p *podFunction) asServer() shell.Code {
 	definition := p.definition()
 	spec, _ := definition["spec"].(helperpod.Object)
 	containers, _ := spec["containers"].([]helperpod.Object)
 	container := containers[0]
 
 	// A claim can be in a pod only once, so its volume gets a second mount point.
-	template := h.claim().template
+	template := p.host.claim().template
 	elements := func(path string) string { return fmt.Sprintf("$(items %d)", p.field(path)) }
 	extended := func(path string, more object) string { return elements(path) + Quote(more.String()) }
 	spec["hostname"], spec["volumes"] = "%$h%", "@[$v]@"

@@ -36,6 +36,9 @@ func (onKubernetes) derivedFrom(h *Host) string {
 }
 
 func (onKubernetes) notes(h *Host) (notes []string) {
+	if note := h.selfRecoveryNote(); note != "" {
+		notes = append(notes, note)
+	}
 	if h.claim().namespace == "" {
 		notes = append(notes, "The namespace is not known, so kubectl uses that of your current context. To name it, add --namespace.")
 	}
@@ -194,6 +197,9 @@ func (h *Host) podLines(a instruction, s *session) []command {
 		if operator != nil {
 			pause = operator.pause(h, s)
 		}
+		if h.needsPeerName() && slices.ContainsFunc(s.all, func(a instruction) bool { return a.Op == Bootstrap }) {
+			pause = shell.And(h.testPodNames(), pause)
+		}
 		return only(h.retainingClaims(shell.And(pause, h.gone(h.stoppedPods(s.alike)))))
 	case Bootstrap:
 		if operator != nil {
@@ -204,12 +210,17 @@ func (h *Host) podLines(a instruction, s *session) []command {
 		}
 
 		running[c.set] = pods{ordinal(c.pod), 1}
+		if h.needsPeerName() {
+			h.notePodRange(s, running[c.set])
+			return only(h.retainingClaims(h.withPeerName(h.patch("sts", c.set, podRange(h.Ordinal(), 1)))))
+		}
 		return h.runOnly(s, running[c.set])
 	case Start:
-		if operator != nil {
+		_, isPaused := running[c.set]
+		if h.StartsAllAtOnce() || operator != nil && !isPaused && !h.isOperatorSuspended() {
 			return nil // it starts all pods
 		}
-		if _, isKnown := running[c.set]; hasSurvivors || !isKnown && !c.ownSet() { // without a stop, other pods may serve
+		if hasSurvivors || !isPaused && !c.ownSet() { // without a stop, other pods may serve
 			return h.startBeside(s)
 		}
 		if s.started != nil && s.set == c.set {
@@ -233,7 +244,7 @@ func (h *Host) podLines(a instruction, s *session) []command {
 		return only(answered(a, h.podStatement("-e", a.Text), h.inServer("logs")))
 	case Run:
 		if a.usesHelper {
-			s.define = h.helper()
+			s.define = h.serverPod()
 			return []command{behindGuards(a, a.Code)}
 		}
 		return only(a.ownCode())
@@ -261,7 +272,7 @@ func printable(text string) string {
 func (onKubernetes) newVolume(h *Host) Action {
 	c, k := h.claim(), h.kubectl()
 	volume := c.volume()
-	deleteConfig := prose.If(h.hasBootstrapFiles(), "%s", k+Line(" delete pvc %s --ignore-not-found --wait=false", configTemplate+"-"+c.pod))
+	deleteConfig := prose.If(h.hasMariadbOperator(), "%s", k+Line(" delete pvc %s --ignore-not-found --wait=false", configTemplate+"-"+c.pod))
 	var joins shell.Code
 	if h.program().isGalera && !h.Managed() { // on an empty volume nothing else prevents a bootstrap
 		joins = orStop(h.podsJoin(), podsBootstrap)
@@ -307,12 +318,8 @@ func (onKubernetes) volume(h *Host) *analyze.Volume {
 	if h.Mounted() {
 		kept = h.spared()
 	}
-	functions := h.helper()
-	if h.program().isGalera && h.CanRunRecovery() {
-		functions = shell.Seq(functions, h.serverPod())
-	}
 	return &analyze.Volume{
-		Helper: functions.Block(), Within: Line("in_volume %s", claim), Kept: path.Join(kept, Aside),
+		Helper: h.scriptHelpers().Block(), Within: Line("in_volume %s", claim), Kept: path.Join(kept, Aside),
 		Server: h.kubectl() + Line(" get pvc %s -o name | grep -q . && ", claim) +
 			h.kubectl() + Line(" get pod %s --ignore-not-found -o %s", pod, "jsonpath="+h.podState()),
 	}

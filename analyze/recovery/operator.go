@@ -4,13 +4,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/shell"
 )
 
 // An operator decides which pod of a Galera cluster bootstraps: a controller, or the
 // start script of a chart. Scaling the stateful set by hand does not work there.
 type operator interface {
-	// title names it in the note about where the steps come from.
+	// title names it in the note about where the steps come from. It is "" if they have run under the real one.
 	title() string
 	// container is the name of the server's container; the pods have others too.
 	container() string
@@ -18,7 +19,7 @@ type operator interface {
 	recoversPosition() bool
 	// pause is a line that makes the stateful set want no pods, and keeps it so.
 	pause(h *Host, s *session) shell.Code
-	// bootstrap starts all pods so that the pod of h forms the cluster.
+	// bootstrap lets the pod of h form the cluster: see StartsAllAtOnce.
 	bootstrap(h *Host, s *session) []command
 	// settle reverts what pause and bootstrap left in the resources.
 	settle(h *Host, s *session) []command
@@ -45,64 +46,24 @@ func (h *Host) operator() operator {
 	return nil
 }
 
-// mariadbOperator is mariadb-operator/mariadb-operator: docs/galera.md, "Galera cluster
-// recovery".
-type mariadbOperator struct{}
+// StartsAllAtOnce reports whether the manager that bootstraps the host's server also starts the others, so that no step can come between.
+func (h *Host) StartsAllAtOnce() bool { return h.Managed() && !h.hasMariadbOperator() }
 
-func (mariadbOperator) title() string          { return "mariadb-operator" }
-func (mariadbOperator) container() string      { return "mariadb" }
-func (mariadbOperator) recoversPosition() bool { return false }
-
-// pause outlasts a recovery that is running. suspend does not end it: it scales the set up again, and bootstraps a pod of its
-// own choice (pkg/controller/galera/recovery.go, recoverGaleraState and restartPods). So the set is kept at zero until the status
-// says Suspended, which only the next reconciliation writes (internal/controller/mariadb_controller_status.go).
-func (o mariadbOperator) pause(h *Host, s *session) shell.Code {
-	s.leaves(o.suspension(h).leftover())
-
-	set := h.claim().set
-	reasons := shell.Cmd(h.kubectl()+Line(" get mariadb %s", set), "-o jsonpath='{.kind}{.status.conditions[*].reason}'")
-	attempt := shell.Seq(
-		shell.Or(shell.And(shell.Capture("r", reasons), h.scale(0)), shell.Cmd("exit")),
-		shell.Cmd(`case $r in MariaDB|*Suspended*) exit;; esac`),
-		shell.Cmd("sleep 2"))
-	giveUp := fail("STOP: the operator is not suspended yet. Check that it runs, and repeat this step")
-	return shell.And(h.patch("mariadb", set, object{"suspend": true}),
-		shell.Subshell(shell.Seq(shell.Loop(shell.Cmd("for i in $(seq 450)"), attempt), giveUp)))
-}
-
-func (o mariadbOperator) bootstrap(h *Host, s *session) []command {
-	s.removes(o.suspension(h).leftover())
-	s.leaves(o.forcedPod(h).leftover())
-
-	c := h.claim()
-	return only(h.patch("mariadb", c.set, object{"suspend": false, "galera": object{"recovery": object{"enabled": true, "forceClusterBootstrapInPod": c.pod}}}))
-}
-
-func (o mariadbOperator) settle(h *Host, s *session) []command {
-	s.removes(o.forcedPod(h).leftover())
-	return only(o.forcedPod(h).remedy)
-}
-
-func (mariadbOperator) forcedPod(h *Host) operatorSetting {
-	set := h.claim().set
-	return operatorSetting{
-		resource: set, field: "spec.galera.recovery.forceClusterBootstrapInPod",
-		risk: forcedPodRisk, advice: "Remove it as soon as all pods serve, or if you give up this plan",
-		remedy: h.patch("mariadb", set, object{"galera": object{"recovery": object{"forceClusterBootstrapInPod": nil}}}),
+// selfRecoveryNote says how an operator whose state is unknown recovers the cluster without these steps, "" if there is none.
+func (h *Host) selfRecoveryNote() string {
+	const advice = " These steps abort that. "
+	switch h.operator().(type) {
+	case nil:
+		return ""
+	case mariadbOperator:
+		return prose.If(h.Start.OperatorState() == nil, "The operator usually recovers a stopped cluster by itself within minutes, unless that is disabled or stuck."+
+			advice+"Its state is unknown here; collect --kubernetes reads it if you may get the MariaDB resource.")
+	case perconaOperator:
+		return "With autoRecovery, the operator recovers a stopped cluster by itself from the highest seqno of any history." + advice +
+			"Use them if it is stuck, or if that pod is the wrong one."
 	}
-}
-
-func (mariadbOperator) suspension(h *Host) operatorSetting {
-	set := h.claim().set
-	return operatorSetting{
-		resource: set, field: "spec.suspend",
-		risk: "The operator starts no pod", advice: "If no script is to finish the recovery, let the operator choose a pod",
-		remedy: h.patch("mariadb", set, object{"suspend": false}),
-	}
-}
-
-func (mariadbOperator) statement(h *Host, option, text string) shell.Code {
-	return h.statement(option, text)
+	return "Once all pods run, they recover a stopped cluster by themselves from the highest seqno of any history." + advice +
+		"Use them if that is stuck, or if that pod is the wrong one."
 }
 
 // scaledToZero is a line that waits until a controller has scaled the stateful set to 0.

@@ -17,23 +17,40 @@ import (
 const (
 	bootstrapFile  = "1-bootstrap.cnf"
 	configTemplate = "galera"
+	bootstrapPath  = "/etc/mysql/mariadb.conf.d/" + bootstrapFile // in the server's container
 )
 
-func (h *Host) hasBootstrapFiles() bool {
-	_, ok := h.operator().(mariadbOperator)
-	return ok
-}
-
 // withoutBootstrapFiles adds the removal of these files to actions that stop all pods and then bootstrap one. It follows
-// the stop, or the plan's own edits of such a file, and so precedes the loss of any state file.
+// the stop, or the plan's own edits of such a file, and so precedes the loss of any state file. The base has one only while it is alone.
 func withoutBootstrapFiles(actions []Action) []Action {
-	bootstrap := slices.IndexFunc(actions, func(a Action) bool { return a.Op == Bootstrap && a.Host.hasBootstrapFiles() })
+	bootstrap := slices.IndexFunc(actions, func(a Action) bool { return a.Op == Bootstrap && a.Host.hasMariadbOperator() })
 	for i, a := range slices.Backward(actions[:max(0, bootstrap)]) {
 		if a.Op == Stop && a.Host.Remote() || path.Base(a.Path) == bootstrapFile {
-			return slices.Insert(slices.Clone(actions), i+1, actions[bootstrap].Host.removeBootstrapFiles())
+			base := actions[bootstrap].Host
+			served := bootstrap + 1
+			if served < len(actions) && actions[served].Op == Check {
+				served++
+			}
+			return slices.Concat(actions[:i+1], []Action{base.removeBootstrapFiles()}, actions[i+1:bootstrap],
+				[]Action{base.writeBootstrapFile()}, actions[bootstrap:served], []Action{base.endBootstrap()}, actions[served:])
 		}
 	}
 	return actions
+}
+
+// writeBootstrapFile writes the file as the operator's agent would, which can therefore remove it (pkg/agent/handler/galera/galera.go).
+func (h *Host) writeBootstrapFile() Action {
+	return Action{
+		Host: h, usesHelper: true, Does: "write " + bootstrapFile, Why: "with it, the pod bootstraps at its recovered seqno and keeps the cluster UUID",
+		Code: shell.Cmd(Line("as_server %s sh -c", h.claim().volume()), Quote(`printf "[galera]\nwsrep_new_cluster=ON\n" >`+bootstrapPath)),
+	}.runWith(step.Prepares)
+}
+
+func (h *Host) endBootstrap() Action {
+	return Action{
+		Host: h, Later: true, Does: "remove " + bootstrapFile, Why: "the pod must not bootstrap again",
+		Code: shell.Cmd(h.inServer("exec")+" --", "rm -f "+bootstrapPath),
+	}.runWith(step.Prepares)
 }
 
 // removeBootstrapFiles asks Kubernetes for the claims, so that it also reaches the pods that were not analyzed.
@@ -42,7 +59,11 @@ func (h *Host) removeBootstrapFiles() Action {
 	named := func(template string) shell.Code {
 		return shell.Pipe(shell.Cmd(`echo "$all"`), shell.Cmd(Line("grep -E %s", "/"+template+"-"+regexp.QuoteMeta(c.set)+"-[0-9]+$")))
 	}
-	remove := shell.Cmd(`in_volume "${c#*/}" rm -f`, path.Join(volumeRoot, bootstrapFile), path.Join(volumeRoot, configTemplate, bootstrapFile))
+
+	// Without the claim of its data, no helper can start. The operator writes all files of the other claim anew.
+	data := Quote(c.template) + `-"${c#*-}"`
+	remove := shell.If(shell.Cmd(`echo "$all" | grep -q /`+data+`'$'`),
+		shell.Cmd("as_server "+data, "rm -f "+bootstrapPath), shell.Cmd(h.kubectl()+` delete "$c"`))
 	code := shell.And(
 		shell.Capture("all", shell.Cmd(h.kubectl()+" get pvc -o name")),
 		shell.Or(shell.Capture("claims", named(configTemplate)), shell.Capture("claims", named(c.template))),
@@ -52,8 +73,9 @@ func (h *Host) removeBootstrapFiles() Action {
 	}
 	return Action{
 		Host: h, Code: code, usesHelper: true,
-		Does:    "remove " + bootstrapFile + " from the volumes of all pods",
-		Why:     "an unfinished recovery of the operator leaves it, and that pod would then overwrite the others",
+		Does: "remove " + bootstrapFile + " from the volumes of all pods",
+		Why: "an unfinished recovery of the operator leaves it, and that pod would then overwrite the others. " +
+			"A claim for options is deleted if its pod has no claim for data",
 		Failure: "a pod may still bootstrap. Do not continue",
 	}.runWith(step.Prepares)
 }
@@ -61,7 +83,7 @@ func (h *Host) removeBootstrapFiles() Action {
 // isKnownToOperator fails if the resource was created anew. The operator then runs no recovery, and gives pod 0 a bootstrap file
 // if it has no grastate.dat (internal/controller/statefulset_galera_controller.go; cmd/init/galera.go, configureGaleraBootstrap).
 func (h *Host) isKnownToOperator() shell.Code {
-	conditions := shell.Cmd(h.kubectl()+Line(" get mariadb %s", h.claim().set), "-o jsonpath='{.kind}{.status.conditions[*].type}'")
+	conditions := h.mariadbFields("{.kind}{.status.conditions[*].type}")
 	return shell.And(shell.Capture("status", conditions), shell.Case(`"$status"`,
 		shell.Branch{Pattern: "MariaDB|*GaleraConfigured*", Code: shell.Cmd("true")},
 		shell.Branch{Pattern: "*", Code: fail("The operator takes this for a new cluster, which starts from pod 0.")}))

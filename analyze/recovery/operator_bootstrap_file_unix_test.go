@@ -25,20 +25,22 @@ func TestNoPodKeepsABootstrapFile(t *testing.T) {
 		return slices.IndexFunc(commands, func(c analyze.Command) bool { return strings.Contains(c.Run, text) })
 	}
 	removal := index("1-bootstrap.cnf")
-	require.Greater(t, removal, max(index("--replicas=0"), index("in_volume()")))
+	require.Greater(t, removal, max(index("--replicas=0"), index("as_server()")))
 	require.Less(t, removal, index("grastate.dat"))
 
-	const known, files = "Ready GaleraConfigured", " rm -f /volume/1-bootstrap.cnf /volume/galera/1-bootstrap.cnf\n"
+	const known, files = "Ready GaleraConfigured", " rm -f /etc/mysql/mariadb.conf.d/1-bootstrap.cnf\n"
 	for name, test := range map[string]struct{ claims, conditions, helper, want string }{
-		"a second claim":     {"galera-db-0 galera-db-2 storage-db-0 galera-db-2-0", known, "echo", "galera-db-0" + files + "galera-db-2" + files},
+		"a second claim":     {"galera-db-0 galera-db-2 storage-db-0 storage-db-2 galera-db-2-0", known, "echo", "storage-db-0" + files + "storage-db-2" + files},
+		"no claim for data":  {"galera-db-1 storage-db-10", known, "echo", "persistentvolumeclaim/galera-db-1\n"},
 		"reuseStorageVolume": {"storage-db-0 galera-other-0", known, "echo", "storage-db-0" + files},
-		"a helper fails":     {"galera-db-0", known, "false", ""},
+		"a helper fails":     {"galera-db-0 storage-db-0", known, "false", ""},
 		"no claims":          {"data-other-0", known, "echo", ""},
 		"a new resource":     {"galera-db-0", "Ready", "echo", ""},
 	} {
 		h := newMockHost(t, map[string]string{
-			"kubectl":   `if [ $2 = pvc ]; then printf 'persistentvolumeclaim/%s\n' ` + test.claims + "; else echo " + test.conditions + "; fi",
-			"in_volume": test.helper + ` "$@" >>removed`,
+			"kubectl": `[ $1 != delete ] || echo $2 >>removed
+				if [ $2 = pvc ]; then printf 'persistentvolumeclaim/%s\n' ` + test.claims + "; else echo " + test.conditions + "; fi",
+			"as_server": test.helper + ` "$@" >>removed`,
 		})
 		out, ok := h.run(commands[removal].Run)
 		assert.Equal(t, test.want != "", ok, "%s: %s", name, out)

@@ -8,15 +8,17 @@ import (
 // The steps change an operator's resource for a while. A plan that ends early must not revert that by itself, because the operator
 // would then choose a pod of its own. So each setting is named with its remedy: in the typed steps, and at every exit of a script.
 
-const forcedPodRisk = "In the next outage the operator would bootstrap that pod even if it is stale, and erase newer writes"
-
-// forcedPodWarning returns the sentences on what a bootstrap leaves in the resource, "" if it leaves nothing.
-func (h *Host) forcedPodWarning(op Op) string {
-	if _, forces := h.operator().(mariadbOperator); !forces || op != Bootstrap {
-		return ""
+// podWarning returns the sentences on what an operation on pods does besides, "" if there is nothing.
+func (h *Host) podWarning(op Op) string {
+	switch {
+	case op == Stop && h.hasMariadbOperator() && !h.isOperatorSuspended():
+		return operatorPauseNote
+	case op == Settle && h.hasMariadbOperator():
+		return "This resumes the operator, and stops no server"
+	case op == Bootstrap && h.needsPeerName():
+		return placeholderNote
 	}
-	return "This enables the operator's recovery, and sets forceClusterBootstrapInPod. Even if you stop early, run the later step that removes that field. " +
-		forcedPodRisk
+	return ""
 }
 
 // An operatorSetting is a field of an operator's resource that the steps set for a while.
@@ -34,8 +36,12 @@ func (o operatorSetting) leftover() step.Leftover {
 func (h *Host) listLeftovers() shell.Code {
 	switch o := h.operator().(type) {
 	case mariadbOperator:
-		warn := h.settingWarning("mariadb", "MariaDB")
-		return shell.Seq(warn(o.forcedPod(h)), warn(o.suspension(h)))
+		return h.settingWarning("mariadb", "MariaDB")(o.suspension(h))
+	case nil:
+		first := h.kubectl() + Line(" get sts %s --request-timeout=20s -o jsonpath='{.spec.ordinals.start}'", h.claim().set)
+		warning := commandf(`printf '%%s\n' '' %s %s`, "WARNING: spec.ordinals.start is still set, so scaling would create the wrong pods.",
+			"Run this script again, or collect again and run the next one.")
+		return shell.Case("$("+first+")", shell.Branch{Pattern: "[1-9]*", Code: warning})
 	case perconaOperator:
 		warn := h.settingWarning("pxc", "PerconaXtraDBCluster")
 		return shell.Seq(warn(o.manualRecovery(h)), warn(o.paused(h)))

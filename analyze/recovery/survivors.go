@@ -41,7 +41,7 @@ func (h *Host) CanStopBeside(survivors []*Host) bool {
 	if !h.Kind.HasPods() || len(kept) == 0 {
 		return true
 	}
-	return !h.Managed() && (h.Ordinal() < kept[0] || h.Ordinal() > kept[len(kept)-1])
+	return (!h.Managed() || h.isOperatorSuspended()) && (h.Ordinal() < kept[0] || h.Ordinal() > kept[len(kept)-1])
 }
 
 // stopBeside narrows the stateful set to the pods that survive.

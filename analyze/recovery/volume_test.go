@@ -3,6 +3,7 @@ package recovery_test
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -36,15 +37,14 @@ func thenGone(kubectl, pods string) string { return "{ " + kubectl + " " + gone(
 func TestOperatorsAreToldWhichPodIsFirst(t *testing.T) {
 	got := lines("mariadb", "storage-mariadb-galera-1/storage",
 		recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.Bootstrap}, recovery.Action{Op: recovery.Start}, recovery.Action{Op: recovery.Settle})
-	assert.Equal(t, []string{
-		`kubectl patch mariadb mariadb-galera --type=merge -p '{"spec":{"galera":{"recovery":{"enabled":true,"forceClusterBootstrapInPod":"mariadb-galera-1"}},"suspend":false}}'`,
-		`kubectl patch mariadb mariadb-galera --type=merge -p '{"spec":{"galera":{"recovery":{"forceClusterBootstrapInPod":null}}}}'`,
-	}, got[3:]) // TestStopOutlastsTheOperatorsRecovery and TestNoPodKeepsABootstrapFile run the others
+	all := strings.Join(got, "\n")
+	assert.Regexp(t, `(?s)"suspend":true.*wsrep_new_cluster.*"start":1},"replicas":1.*rm -f \S+1-bootstrap.cnf.*"start":0.*"suspend":false`, all)
+	assert.NotRegexp(t, `"enabled"|InPod":"`, all)
 }
 
 func TestPodsOfAStatefulSet(t *testing.T) {
 	const volume = "mysql-data-shop-mariadb-galera-1-pvc-876725bc-84e3-45f0-81ac-b8cd74c2175f/data"
-	got := lines("mariadb", volume, recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.Remove, Path: "/volume/data/tc.log"},
+	got := lines("manticore", volume, recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.Remove, Path: "/volume/data/tc.log"},
 		recovery.Action{Op: recovery.Bootstrap}, recovery.Action{Op: recovery.Start})
 	assert.Equal(t, []string{
 		`kubectl -n mysql scale sts shop-mariadb-galera --replicas=0 && ` + thenGone("kubectl -n mysql", "shop-mariadb-galera-1"),
@@ -62,7 +62,7 @@ func TestPodsOfAStatefulSet(t *testing.T) {
 func TestPodsAreStoppedAndStartedTogether(t *testing.T) {
 	var hosts []*recovery.Host
 	for _, n := range []string{"2", "0", "1"} {
-		hosts = append(hosts, recovery.NewHost("n"+n, "mariadb", "data-db-"+n+"/data", "", ""))
+		hosts = append(hosts, recovery.NewHost("n"+n, "manticore", "data-db-"+n+"/data", "", ""))
 	}
 	assert.Equal(t, []analyze.Command{
 		{Node: "n2, n0, n1", Run: "kubectl scale sts db --replicas=0 && " + thenGone("kubectl", "db-0 db-1 db-2"), Remote: true},

@@ -26,11 +26,14 @@ type Pod struct {
 	FromPod, FromContainer func(field string) any
 }
 
+// VolumeName returns the name of the volume for an index of Mounts.
+func VolumeName(index int) string { return fmt.Sprintf("claim%d", index) }
+
 // Definition returns the object of the pod.
 func (p Pod) Definition() Object {
 	volumes, mounts := []Object{{"name": "tmp", "emptyDir": Object{}}}, []Object{{"name": "tmp", "mountPath": "/tmp"}}
 	for i, m := range p.Mounts {
-		name := fmt.Sprintf("claim%d", i)
+		name := VolumeName(i)
 		claim, mount := Object{"claimName": m.Claim}, Object{"name": name, "mountPath": m.Path}
 		if p.ReadOnly {
 			claim["readOnly"], mount["readOnly"] = true, true

@@ -79,6 +79,7 @@ const (
 	Moves                           // its files only get other names
 	CopiesNode                      // it reads the files of another host
 	EndsReplay                      // after it, clients can connect
+	IsUntested                      // it was derived from the source of its environment, and has not run there
 )
 
 // Has reports whether any of the traits is set.

@@ -94,6 +94,10 @@ approve() {
 	show_other_run
 	[ $yes = no ] || return 0
 
+	if [ "$is_untested" = yes ]; then
+		stepwise=yes
+		say "" "These steps are untested on the real system, so this script asks before each change. --yes runs them without questions."
+	fi
 	if [ $loses = yes ]; then
 		say ""
 		ask "This plan loses data, or may. Accept that, and run its steps? Type yes, or press Enter to stop here:"
@@ -211,7 +215,7 @@ main() {
 	undo | cleanup)
 		lock
 		trap unlock EXIT #[hosts]
-		trap 'unlock; warn_of_leftovers' EXIT #[pods]
+		trap 'unlock; leave_pods' EXIT #[pods]
 		"$mode"
 		return
 		;;

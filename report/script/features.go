@@ -28,7 +28,8 @@ func (f features) satisfy(condition string) bool {
 // Nothing else selects code, so all plans of a site have the same engine.
 func engineFeatures(system string, members []analyze.Site) features {
 	onHosts, isGalera := !inPods(members), system == "galera"
-	f := features{"pods": !onHosts, "wesql": system == "wesql", "raft_log": onHosts && system == "cowsql"}
+	f := features{"pods": !onHosts, "helper_pods": !onHosts, "galera_pods": !onHosts && isGalera,
+		"wesql": system == "wesql", "raft_log": onHosts && system == "cowsql"}
 	for _, part := range []string{"hosts", "host_states", "host_starts", "local", "remote", "schedule", "survey"} {
 		f.add(part, onHosts)
 	}
@@ -83,6 +84,7 @@ func listChanges(b *bytes.Buffer, uses features) {
 		{"hosts !login", "write its log, a record of the decision, backups and a copy of itself to /var/lib/lastwrite (--keep)"},
 		{"pods", "write its log and a copy of itself to ~/.local/state/lastwrite (--keep), and backups to .before-recovery in the volumes"},
 		{"pods", "create and delete helper pods that mount the volumes"},
+		{"galera_pods forms", "stop the first pod again if its start fails"},
 		{"systemd stops", "hold each unit that it stops: with the drop-in zz-lastwrite-hold.conf, nothing else starts it, not even a boot"},
 		{"systemd|containers stops", "send SIGKILL to a server that hangs in startup"},
 		{"systemd", "remove the holds and masks of this and earlier scripts on all members, and reload systemd"},

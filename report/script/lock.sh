@@ -92,6 +92,6 @@ on_exit() {
 	*) unlock ;;
 	esac
 	if [ $exit_status -ne 0 ] && [ -z "$stage" ] && is_held; then say "" "$(hold_notice)"; fi #[hosts]
-	warn_of_leftovers #[pods]
+	leave_pods #[pods]
 	exit $exit_status
 }

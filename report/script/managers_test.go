@@ -71,17 +71,17 @@ func TestTheComparisonReplacesOnlyItsOwnStep(t *testing.T) {
 	}
 }
 
-func TestEveryExitNamesTheForcedPod(t *testing.T) {
+func TestEveryExitNamesTheSuspension(t *testing.T) {
 	pod := recovery.NewHost("db-1", "mariadb", "storage-db-1", "", "")
 	site := recovery.Commands([]recovery.Action{{Op: recovery.Bootstrap, Host: pod}})[0].Work.Sites[0]
 	setup := "ask_leftovers=" + recovery.Quote(site.Probe.Leftovers) + `
-kubectl() { case $* in *force*) echo "MariaDB$forced" ;; *) echo MariaDBfalse ;; esac; }
+kubectl() { printf "MariaDB$suspend"; }
 keep=$PWD id=x; mkdir -p x/pods; reach; `
 
 	for _, end := range []string{"stop 4 refused", "begin_run; stop 1 failed", "begin_run; kill -TERM $$", "begin_run"} {
-		for forced, warns := range map[string]bool{"db-1": true, "": false} {
-			_, out := runEngine(t, engineFeatures("galera", []analyze.Site{site}), "exec 3</dev/null; forced="+forced+"\n"+setup+end)
-			assert.Equal(t, warns, strings.Contains(out, `"forceClusterBootstrapInPod":null`), "%s: %s", end, out)
+		for suspend, warns := range map[string]bool{"true": true, "false": false} {
+			_, out := runEngine(t, engineFeatures("galera", []analyze.Site{site}), "exec 3</dev/null; suspend="+suspend+"\n"+setup+end)
+			assert.Equal(t, warns, strings.Contains(out, `"suspend":false`), "%s: %s", end, out)
 		}
 	}
 }

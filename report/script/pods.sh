@@ -5,7 +5,9 @@
 # of a cluster that is down.
 reach() {
 	me=$all_nodes state=$keep/$id/pods
-	trap warn_of_leftovers EXIT
+	helpers=$keep/$id/helpers-$$
+	case $helpers in /*) ;; *) helpers=$PWD/$helpers ;; esac # commands run in another directory
+	trap leave_pods EXIT
 	for one in $me; do
 		locate "$one"
 		now=$(eval "$server") || stop 4 "Nothing was done: the volume of $self does not exist, or kubectl cannot reach it. Is this the right cluster? Check: kubectl config current-context"
@@ -18,8 +20,9 @@ reach() {
 	say "$title" "Running the steps of all pods: $self."
 }
 
-# warn_of_leftovers ends every run once a step may have changed the resource of an operator.
-warn_of_leftovers() {
+# leave_pods ends every run. Once a step may have changed a resource, it names the settings that are left.
+leave_pods() {
+	release_helpers || say "" "The helper pods could not be deleted. They end by themselves within two minutes."
 	[ "$mode" != show ] && ls -d "$state"* >/dev/null 2>&1 || return 0 # undo renames the notes
 	eval "${ask_leftovers:-}" 2>/dev/null
 }
@@ -45,10 +48,12 @@ refine_state() {
 	*.serving) ;;
 	form.* | join.*) if say "${listed:-}" | grep -qE ' ([3-9]|[0-9]{2,}):[A-Za-z]'; then node_state=looping; fi ;;
 	esac
+	if [ "$seen" != serving ] && has_base_exited; then node_state=looping; fi #[galera]
 }
 
 # files runs a function on the files of each node of the step, in a helper pod that gets this script.
 files() {
+	[ "$me" = "${me% *}" ] || start_helpers
 	for one in $me; do
 		locate "$one"
 		in_pod "$@"
@@ -56,7 +61,6 @@ files() {
 }
 
 in_pod() {
-	say "   waiting for a helper pod on the volume of $self (at most 5 min)"
 	sed '/^#repaired /,$d' "$0" |
 		eval "$within"' sh -c "cat >/tmp/recover.sh && sh /tmp/recover.sh --in-pod \"\$@\"" sh "$which" "$started" "$count" "$@"' >"$state/said"
 	status=$?
@@ -81,7 +85,7 @@ pod_main() {
 
 # remove_volume_notes deletes this script's notes in a volume, and leaves those of others.
 remove_volume_notes() {
-	rm -rf "$state"
+	rm -rf "$state" "$state.unconfirmed"
 	if is_empty_directory "$volume"; then rmdir "$volume"; fi
 }
 
@@ -113,6 +117,7 @@ ready_to_start() {
 		done
 	fi
 	me=$all
+	release_helpers || stop 1 "The helper pods could not be deleted, and still use the volumes. Fix the cause, then run this script again."
 }
 
 state_left() {

@@ -58,7 +58,7 @@ func (r *Recovery) roleSettings(s *schedule, site analyze.Site) []setting {
 
 	return []setting{
 		{name: "allows_shutdown", value: prose.If(allowsShutdown, "yes")},
-		{name: "was_starting", value: prose.If(wasStarting(role), "yes")},
+		{name: "was_starting", value: prose.If(s.wasStarting(site.Node), "yes")},
 		{name: "lacked_quorum", value: prose.If(role.Observed.Running && role.Observed.State() != analyze.StateServing, "yes")},
 		{name: "restart_limit", value: r.restartLimit(s, site.Node)},
 		{name: "analyzed_position", value: prose.If(role.IsRecovered, "%s", r.analyzedPosition(site.Node))},
@@ -78,7 +78,11 @@ func (r *Recovery) analyzedPosition(name string) string {
 	return fmt.Sprintf("%s:%d", node.Position.History, node.Position.Index)
 }
 
-func wasStarting(role recovery.Role) bool { return role.Observed.NeedsStop() && !role.Observed.IsUp() }
+// wasStarting includes all pods that collect has seen: Kubernetes and operators start them, and jobs on their volumes, at any time.
+func (s *schedule) wasStarting(node string) bool {
+	seen := s.roles[node].Observed
+	return (seen.NeedsStop() || inPods(s.members) && seen.Start != nil) && !seen.IsUp()
+}
 
 // restartLimit returns the condition under which the files of a node may have been changed by failed starts: a seqno, "any", or "" for never.
 func (r *Recovery) restartLimit(s *schedule, name string) string {
@@ -94,10 +98,12 @@ func (r *Recovery) restartLimit(s *schedule, name string) string {
 		return ""
 	case s.isConfirmedFirst(name):
 		return strconv.FormatUint(node.Position.Index, 10)
+	case inPods(s.members) && r.Plan.FateOf(name) == analyze.FateReset && !node.HoldsNoData() && node.Position.Bound == analyze.None:
+		return "any" // no server can open its data, so no start has committed anything
 	}
 
 	// Its data is set aside, whatever the start has done to it.
-	return prose.If(r.Plan.FateOf(name) == analyze.FateEmptied && (wasStarting(role) || r.isFallback), "any")
+	return prose.If(r.Plan.FateOf(name) == analyze.FateEmptied && (s.wasStarting(name) || r.isFallback), "any")
 }
 
 func (r *Recovery) neededBytes(node string) uint64 {

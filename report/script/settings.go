@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // A setting is a variable that the engine reads.
@@ -53,6 +54,8 @@ func (r *Recovery) planSettings(members []analyze.Site) []setting {
 	return []setting{
 		{"loses", yesNo(r.losesData()), ""},
 		{"forms", yesNo(r.has(isBootstrap)), ""},
+		{"starts_base_alone", yesNo(r.has(func(c analyze.Command) bool { return isBootstrap(c) && len(c.Work.AlsoStarts) == 0 })), ""},
+		{"is_untested", yesNo(r.has(func(c analyze.Command) bool { return step.Of(c).Traits.Has(step.IsUntested) })), "on the real system"},
 		{"recovers", yesNo(r.has(isRecovery)), ""},
 		{"replays", yesNo(r.Plan.Replay != nil), ""},
 		{"compares_rows", yesNo(speaksGalera(members)), ""},

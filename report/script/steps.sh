@@ -142,11 +142,13 @@ perform() {
 	starts | forms) before_start ;;
 	esac
 
+	note_for_rewind #[galera_pods]
 	record "$run/begun" ''
 	run_logged "$@"
 	if [ "$command_kind" = recovers ]; then files accept_server_writes; fi #[galera]
 	[ $status -eq 0 ] || command_failed "The command failed with status $status" $#
 	if [ "$command_kind" = recovers ]; then confirm_position; fi #[galera_hosts]
+	if [ "$command_kind" = recovers ]; then confirm_pod_position; fi #[galera_pods]
 	if [ "$command_kind" = reads ]; then record "$state/tables-read" ''; fi #[galera]
 
 	case $how in
@@ -251,6 +253,7 @@ after_stop() {
 	require_unused
 	settle_files #[galera_hosts]
 	accept_running_server #[hosts]
+	files accept_restarts #[galera_pods]
 	set_phase stopped
 	files unchanged # before any of them is edited
 	require_saved_view #[galera_hosts]

@@ -63,6 +63,7 @@ note_serving() {
 
 halt_run() {
 	if [ "$node_state" = looping ]; then
+		if has_base_exited; then rewind_base; fi #[galera_pods]
 		stop 1 "The server of $self keeps exiting. Fix the cause, delete its pod, then run this script again.$(failure_details)" #[pods]
 		give_up_node "The server of $self keeps exiting, and has been restarted $restarts times" #[hosts]
 	fi

@@ -13,6 +13,8 @@ type ContainerStart struct {
 	Compose   *Compose `json:"compose,omitempty"`
 	Unit      string   `json:"unit,omitempty"` // of systemd, if that creates and removes the container
 
+	Operator *Operator `json:"operator,omitempty"`
+
 	// Options are those that matter to a recovery, each with the value that the server gets.
 	Options []StartOption `json:"options,omitempty"`
 	// IsComplete says that the entrypoint is known and all option files were read, so an option that is not listed has its default.

@@ -171,7 +171,7 @@ func (h *helperPod) definition(name string, resources object) object {
 		"nodeSelector": spec.NodeSelector, "tolerations": spec.Tolerations,
 	}
 	ofContainer := object{"image": server.Image, "securityContext": server.SecurityContext, "resources": resources}
-	return h.set.mountOptionFiles(helperpod.Pod{
+	return h.mountOptionFiles(helperpod.Pod{
 		Name: name, ReadOnly: true, Command: []string{"sleep", strconv.Itoa(helperpod.Lifetime)},
 		Mounts: lists.Map(h.claims, func(claim string) helperpod.Mount {
 			return helperpod.Mount{Claim: claim, Path: "/" + h.mountPoint(claim)}

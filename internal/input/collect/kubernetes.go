@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -18,7 +19,8 @@ import (
 type object = map[string]any
 
 type metadata struct {
-	Name string `json:"name"`
+	Name            string  `json:"name"`
+	OwnerReferences []owner `json:"ownerReferences"`
 }
 
 type podSpec struct {
@@ -66,7 +68,8 @@ type containerPort struct {
 }
 
 type statefulSet struct {
-	Spec struct {
+	Metadata metadata `json:"metadata"`
+	Spec     struct {
 		Template struct {
 			Metadata struct {
 				Annotations map[string]string `json:"annotations"`
@@ -152,10 +155,12 @@ func KubernetesTargets(ctx context.Context, spec string) ([]Target, error) {
 			model = &pod.Spec
 		}
 	}
+
+	resource, now := readOperator(ctx, namespace, &set), time.Now()
 	return lists.Map(ordinals, func(ordinal int) Target {
 		pod := fmt.Sprintf("%s-%d", name, ordinal)
 		h := &helperPod{namespace: namespace, set: &set, claims: claims[ordinal], exclusive: exclusive[ordinal], member: pods[pod], model: model}
-		h.start = set.definition(name, ordinal)
+		h.resolveStart(name, ordinal, resource.stateOf(pod, list.Items, now))
 		req := request{Paths: lists.Map(h.claims, h.mountPoint), Host: set.hostKind(namespace)}
 		return Target{record: Record{Name: pod, Transport: Kubernetes, Address: spec}, request: req, connect: h.connect, inspect: h.inspect}
 	}), nil

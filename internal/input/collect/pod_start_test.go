@@ -19,12 +19,13 @@ func TestStartOfAPod(t *testing.T) {
 			"env": [{"name": "MARIADB_ROOT_PASSWORD", "value": "hunter2"}, {"name": "MARIADB_EXTRA_FLAGS", "valueFrom": {"secretKeyRef": {}}}],
 			"volumeMounts": [{"name": "data", "mountPath": "/var/lib/mysql"}, {"name": "sst", "mountPath": "/etc/mysql/mariadb.conf.d"},
 				{"name": "options", "mountPath": "/etc/mysql/conf.d/db.cnf", "subPath": "db.cnf"}]}]}}}}`), &set))
+	helper := &helperPod{set: &set, model: &set.Spec.Template.Spec}
+	helper.resolveStart("db", 1, nil)
 	assert.Equal(t, &containerstart.Definition{
 		Name: "mariadb", Project: "db", Ordinal: 1, Command: []string{"--wsrep-new-cluster"}, Env: map[string]string{}, HasImageCommand: true, IsPartial: true,
 		Mounts: []containerstart.Mount{{Destination: "/etc/mysql/mariadb.conf.d", IsUnread: true}, {Destination: "/etc/mysql/conf.d/db.cnf", ConfigMap: "db-options"}},
-	}, set.definition("db", 1))
+	}, helper.start)
 
-	helper := &helperPod{set: &set, model: &set.Spec.Template.Spec}
 	pod, err := json.Marshal(helper.definition("helper", nil))
 	require.NoError(t, err)
 	assert.Contains(t, string(pod), `"name":"db-options","optional":true`)

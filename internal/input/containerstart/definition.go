@@ -20,6 +20,8 @@ type Definition struct {
 	Unit    string             `json:"unit"`
 	Ordinal int                `json:"ordinal"` // of a pod
 
+	Operator *nodestate.Operator `json:"operator"`
+
 	Command []string          `json:"command"` // the entrypoint and its arguments
 	Env     map[string]string `json:"env"`     // see Variables
 	Mounts  []Mount           `json:"mounts"`

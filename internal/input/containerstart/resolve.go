@@ -48,9 +48,12 @@ func (r *resolver) resolve() *nodestate.ContainerStart {
 	if address := r.option(nodestate.ClusterAddress); hasGaps && address.Value == nodestate.EmptyAddress && address.Source == nodestate.FromFile {
 		r.unset(address.Name) // what was not read may override it
 	}
+	if r.Operator != nil { // it writes and removes that option itself
+		r.unset(nodestate.NewCluster)
+	}
 	upgrade := r.Env[autoUpgrade]
 	return &nodestate.ContainerStart{
-		Container: r.Name, Project: r.Project, Compose: r.Compose, Unit: r.Unit, Options: r.options,
+		Container: r.Name, Project: r.Project, Compose: r.Compose, Unit: r.Unit, Options: r.options, Operator: r.Operator,
 		IsComplete: r.isStandard && r.image != nil && !hasGaps,
 		Upgrades:   upgrade != "" && upgrade != "0" || r.IsPartial,
 	}

@@ -28,12 +28,16 @@ printf '%s\n' "${call%%"$newline"*}" >>"$CLUSTER/calls"
 start() {
 	[ -z "$STARTS" ] || exit 1
 	! grep -qs True "$CLUSTER/pods/$1" || return 0
+	[ ! -e "$CLUSTER/pods/data-$1-lastwrite" ] || { echo "a helper still has the volume of $1" >&2; exit 1; }
 	echo "$1 ${READY-True}" >"$CLUSTER/pods/$1"
+	[ -z "$READY" ] || sed -i 's/^seqno:.*/seqno:   -1/' "$CLUSTER/volumes/data-$1/grastate.dat"
 	dd if=/dev/urandom of="$CLUSTER/volumes/data-$1/ib_logfile0" bs=512 seek=8 count=1 conv=notrunc 2>/dev/null
 }
 case "$1 $2" in
 "get pvc") test -d "$CLUSTER/volumes/$3" && echo "$3" ;;
 "get sts") case $5 in *containers}) echo '[{}]' ;; *) echo "${WHEN_SCALED-Retain}" ;; esac ;;
+"get service") printf Nonetrue ;;
+"wait pod") test -e "$CLUSTER/pods/$3" ;;
 "get pod") test ! -e "$CLUSTER/pods/$3" || exec cat "$CLUSTER/pods/$3" ;;
 "delete pod") [ -n "$STAYS" ] || for pod; do rm -f "$CLUSTER/pods/$pod"; done ;;
 "scale sts") for i in $(seq 0 $((${4#*=} - 1))); do start "$3-$i"; done ;;
@@ -41,14 +45,15 @@ case "$1 $2" in
 	first=$(echo "$6" | sed 's/.*"start":\([0-9]*\).*/\1/') count=$(echo "$6" | sed 's/.*"replicas":\([0-9]*\).*/\1/')
 	for i in $(seq "$first" $((first + count - 1))); do start "$3-$i"; done
 	;;
-exec\ *)
+exec\ db-?)
 	grep -qs True "$CLUSTER/pods/$2" || exit 1
 	answer_as_primary "$@"
 	;;
-run\ *)
-	[ -z "$HELPERS" ] || exit 1
+run\ *) [ -z "$HELPERS" ] && [ -d "$CLUSTER/volumes/${2%-*}" ] && : >"$CLUSTER/pods/$2" ;;
+exec\ *-lastwrite)
+	[ -e "$CLUSTER/pods/$2" ] || exit 1
+	[ "$6" != touch ] || exit 0
 	volume=$CLUSTER/volumes/${2%-*}
-	[ -d "$volume" ] || exit 1
 	here() { sed "s,/volume,$volume,g; s,/tmp/recover.sh,$volume.sh,g"; }
 	while [ "$1" != -- ]; do shift; done
 	shift 5 # with the entrypoint
@@ -171,7 +176,7 @@ func (c *podCluster) changes() string {
 	require.NoError(c, err)
 	var out []string
 	for line := range strings.Lines(string(text)) {
-		if words := strings.Fields(line); words[0] != "get" && words[0] != "run" && words[0] != "exec" && words[0] != "logs" {
+		if words := strings.Fields(line); words[0] != "get" && !strings.Contains(line, "-lastwrite") && words[0] != "exec" && words[0] != "logs" {
 			out = append(out, strings.Join(words, " "))
 		}
 	}
@@ -208,6 +213,58 @@ func TestPodsComeBack(t *testing.T) {
 		assert.Contains(c, c.run(4, "undo"), "Nothing was restored")
 		assert.Empty(c, cmp.Diff(after, c.files()))
 	})
+}
+
+// TestPodsShareHelpers: each volume has one helper until the bootstrap, and none is left.
+func TestPodsShareHelpers(t *testing.T) {
+	t.Parallel()
+	script, volumes := podScript(t)
+	withPods(t, script, volumes, func(c *podCluster) {
+		c.untilStart()
+		calls, err := os.ReadFile(filepath.Join(c.dir, "calls"))
+		require.NoError(c, err)
+		assert.Equal(c, len(volumes), strings.Count(string(calls), "\nrun "))
+
+		c.run(0, "undo")
+		left, err := os.ReadDir(filepath.Join(c.dir, "pods"))
+		require.NoError(c, err)
+		assert.Empty(c, left)
+	})
+}
+
+// TestFailedPodStartKeepsTheSeqno: the next automatic start would have none, so the pod goes, and the next run recovers it again.
+func TestFailedPodStartKeepsTheSeqno(t *testing.T) {
+	t.Parallel()
+	script, volumes := podScript(t)
+	withPods(t, script, volumes, func(c *podCluster) {
+		c.env = []string{"READY=1:CrashLoopBackOff False"}
+		c.run(1, "--yes")
+		assert.NoFileExists(c, filepath.Join(c.dir, "pods/db-1"))
+
+		c.env = nil
+		c.run(0, "--yes")
+		state, err := os.ReadFile(filepath.Join(c.volume(1), "grastate.dat"))
+		require.NoError(c, err)
+		assert.Contains(c, string(state), "seqno:   681")
+	})
+}
+
+// TestRestartedPodsAreRetested: a pod that was seen starting may have changed its files, but not its seqno.
+func TestRestartedPodsAreRetested(t *testing.T) {
+	t.Parallel()
+	for limit, status := range map[string]int{"681": 0, "680": 4, "''": 4} {
+		script, volumes := podScript(t)
+		text, err := os.ReadFile(script)
+		require.NoError(t, err)
+		role := "\twas_starting=yes restart_limit=" + limit + "\n"
+		require.NoError(t, os.WriteFile(script, []byte(strings.ReplaceAll(string(text), "\trestart_limit=681\n", role)), 0o600))
+
+		withPods(t, script, volumes, func(c *podCluster) {
+			require.NoError(c, os.WriteFile(filepath.Join(c.volume(1), "aria_log_control"), []byte("of a later start"), 0o600))
+			c.run(status, "--yes")
+			assert.Equal(c, status == 0, strings.Contains(c.changes(), "patch sts"))
+		})
+	}
 }
 
 // untilStart runs the script up to the first start of a server, which fails.

@@ -1,0 +1,62 @@
+package galera
+
+import (
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/parse"
+)
+
+// checkOperatorSettings reports the temporary settings that are left in the resource of mariadb-operator.
+func checkOperatorSettings(g *group) (found check.Problems) {
+	o := g.operator()
+	if o == nil {
+		return nil
+	}
+
+	if o.Forced != "" {
+		pod := "a pod that was not analyzed"
+		if m := lists.First(g.nodes, func(m *model) bool { return m.operator().Forced == nodestate.ThisPod }); m != nil {
+			pod = m.name()
+		}
+		found = append(found, check.New("LWG205", "", g.resourceEvidence("spec.galera.recovery.forceClusterBootstrapInPod", pod),
+			"forceClusterBootstrapInPod names %s. In every outage the operator bootstraps that pod even if it is stale, which erases newer writes.", pod).
+			Harmless("the steps remove the field"))
+	}
+	if o.IsSuspended {
+		found = append(found, check.New("LWG206", "", g.resourceEvidence("spec.suspend", "true"),
+			"While spec.suspend is set, the operator neither recovers the cluster nor switches the primary service to another pod."))
+	}
+	return found
+}
+
+// checkOperatorRecovery says why a stopped cluster cannot be left to mariadb-operator.
+func checkOperatorRecovery(g *group) check.Problems {
+	if g.operator() == nil {
+		return nil
+	}
+
+	var text string
+	obstacle, wrong := g.operatorObstacle(), names(g.wrongCandidates())
+	switch {
+	case len(wrong) > 0 && operatorIdleness(g.operator()) == "" && (obstacle == "" || g.operator().Forced+g.operator().Chosen != ""):
+		text = "The operator may bootstrap " + strings.Join(wrong, " or ") + ", and erase writes of the " +
+			prose.Verb(len(g.nodes)-1, "other pod.", "other pods.")
+	case obstacle != "":
+		text = "The recovery cannot be left to the operator: " + obstacle + "."
+	default:
+		return nil
+	}
+
+	p := check.New("LWG207", "", g.resourceEvidence("status.galeraRecovery", "as collect read it"), "%s", text)
+	p.Lead = text
+	return check.Problems{p}
+}
+
+func (g *group) resourceEvidence(field, value string) []analyze.Evidence {
+	return g.nodes[0].at(parse.Span{File: "MariaDB resource", Field: field}, value)
+}

@@ -1,0 +1,85 @@
+package galera
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+)
+
+// withOperator puts the answer to wait in front of the plans if the operator recovers the cluster as well as they do: their
+// first step would abort its work.
+func (g *group) withOperator(plans []plan.Draft) []plan.Draft {
+	if len(plans) == 0 || plans[0].Kind == analyze.Wait || plans[0].Kind == analyze.Choose || g.options.Choose != "" || len(g.options.Lost) > 0 {
+		return plans
+	}
+
+	title := g.operatorProgress()
+	if title == "" {
+		return plans
+	}
+
+	wait := plan.Ask("wait-for-operator", title, "the operator has not finished yet")
+	wait.Preface = []analyze.Command{g.nodes[0].host().AwaitOperator()}
+	wait.Base, wait.Sought = plans[0].Base, true
+	wait.Title.Suffix = ". If it is not done within 10 minutes, collect again. To take over now, add --plan " + plans[0].ID
+	wait.Never = []analyze.Command{{Why: "delete pods, scale the set or force a bootstrap while the operator recovers"}}
+	return append([]plan.Draft{wait}, plans...)
+}
+
+// operatorProgress returns what the operator is about to do, "" unless that ends the outage without a loss.
+func (g *group) operatorProgress() string {
+	o := g.operator()
+	if o == nil || !g.verdict.Decided || g.verdict.Provisional || g.operatorObstacle() != "" {
+		return ""
+	}
+
+	// A forced bootstrap supplies no position, so the cluster gets a new UUID, and the field stays.
+	if o.Forced != "" {
+		return ""
+	}
+
+	if len(g.up) > 0 {
+		isChosen := func(m *model) bool { return m.isPrimary() && m.operator().Chosen == nodestate.ThisPod }
+		isJoining := slices.ContainsFunc(g.up, isChosen) && len(g.up) < len(g.nodes) && g.needsNoSteps(g.up[0])
+		return prose.If(isJoining, "Wait: the operator has brought the cluster up on %s, and is restarting the other pods", prose.Join(names(g.up)))
+	}
+
+	candidates := g.operatorCandidates()
+	needsSteps := slices.ContainsFunc(candidates, func(m *model) bool { return !g.needsNoSteps(m) })
+	if len(candidates) == 0 || len(g.wrongCandidates()) > 0 || needsSteps || len(g.failing) > 0 {
+		return ""
+	}
+	return "Wait: the operator recovers this cluster by itself. It will bootstrap " + strings.Join(names(candidates), " or ") + ", and no pod has later writes"
+}
+
+// needsNoSteps reports whether all nodes can join a base as they are, and no transfer overwrites files that a plan would keep.
+func (g *group) needsNoSteps(base *model) bool {
+	if base.hasKnownDamage() || base.hasLostData() || base.beginsHistory() {
+		return false
+	}
+
+	return !slices.ContainsFunc(nodeActions(g, base), func(a nodeAction) bool {
+		setup, data := a.fixes(a.model == base)
+		canJoin := a.Kept && !a.contradicted() || a.Lagging && !a.Unproven || a.Node.HoldsNoData()
+		return !a.isUp() && (!canJoin || len(setup)+len(data) > 0)
+	})
+}
+
+// endOperatorSettings completes the plan of a serving cluster whose resource still has the settings of a recovery.
+func (g *group) endOperatorSettings(d *plan.Draft) {
+	o, h := g.operator(), g.up[0].host()
+	switch {
+	case o == nil:
+	case o.IsSuspended:
+		d.Title.Suffix += ". The operator is suspended: resume it, unless that is intended"
+		d.Actions = append(d.Actions, do.Settle{Later: len(d.Actions) > 0}.On(h))
+	case o.Forced != "":
+		d.Title.Suffix += ". Remove forceClusterBootstrapInPod now, or the next outage may erase writes"
+		d.Actions = append(d.Actions, h.UnforcePod())
+	}
+}

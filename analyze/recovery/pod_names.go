@@ -1,0 +1,80 @@
+package recovery
+
+import (
+	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/shell"
+)
+
+// By default a headless service has names only for Ready pods. Galera aborts if no name of its cluster address resolves
+// (codership/galera gcomm/src/gmcast.cpp, GMCast::connect_precheck), and that start resets the seqno in grastate.dat.
+// publishNotReadyAddresses alone leaves a race: the name appears only after the container has started.
+// So a placeholder pod holds the name of another member until the first pod is Ready. The service stays as it is.
+
+const placeholderNote = "If the headless service lacks publishNotReadyAddresses, a temporary pod holds a name in it meanwhile. " +
+	"A failed start resets the seqno: repeat the stop and this node's steps before another"
+
+func (h *Host) needsPeerName() bool {
+	return h.Kind.HasPods() && h.program().isGalera && !h.Managed() && !h.claim().ownSet()
+}
+
+// ifNamesAreHidden runs code if the set's service is headless and hides the pods that are not Ready. Without such a service, the members have other names.
+func (h *Host) ifNamesAreHidden(code shell.Code) shell.Code {
+	name := shell.Cmd(h.kubectl()+Line(" get sts %s", h.claim().set), "-o jsonpath='{.spec.serviceName}'")
+	settings := shell.Cmd(h.kubectl()+` get service "${service:-none}" --ignore-not-found`, "-o jsonpath='{.spec.clusterIP}{.spec.publishNotReadyAddresses}'")
+	return shell.And(shell.Capture("service", name), shell.Capture("dns", settings), shell.Or(shell.Cmd(`[ "${dns%false}" != None ]`), shell.Group(code)))
+}
+
+func (h *Host) placeholderName() string { return h.claim().set + "-lastwrite-name" }
+
+// peerPod returns the first pod of the set other than the host's.
+func (h *Host) peerPod() string {
+	if h.Ordinal() == 0 {
+		return h.claim().numbered(1).pod
+	}
+	return h.claim().numbered(0).pod
+}
+
+// createPlaceholder fills a manifest from the stateful set. The pod ends by itself, so an interrupted step leaves nothing that gets traffic for long.
+func (h *Host) createPlaceholder() shell.Code {
+	server := h.newPodFunction().server
+	lines := []string{
+		"apiVersion: v1", "kind: Pod", "metadata:", " name: " + h.placeholderName(), " labels: {.spec.template.metadata.labels}",
+		"spec:", " hostname: " + h.peerPod(), " subdomain: {.spec.serviceName}",
+		" restartPolicy: Never", " activeDeadlineSeconds: 300", " terminationGracePeriodSeconds: 1",
+	}
+	for _, field := range []string{"securityContext", "serviceAccountName", "imagePullSecrets", "nodeSelector", "tolerations"} {
+		lines = append(lines, " "+field+": {.spec.template.spec."+field+"}")
+	}
+	lines = append(lines, " containers:", " - name: name", "   command: [sleep, 5m]")
+	for _, field := range []string{"image", "securityContext", "resources"} {
+		lines = append(lines, "   "+field+": {.spec.template.spec."+server+field+"}")
+	}
+
+	template := shell.Layouts(Quote(strings.Join(lines, `{"\n"}`)), Quote("\n"+strings.Join(lines, "\n")))
+	manifest := template.Between(h.kubectl()+Line(" get sts %s -o jsonpath=", h.claim().set), "")
+	return shell.Pipe(manifest, shell.Cmd(h.kubectl()+" create -f -"))
+}
+
+// testPodNames precedes the stop of all pods: the bootstrap has to read the service, and may have to create a pod.
+func (h *Host) testPodNames() shell.Code {
+	return h.ifNamesAreHidden(shell.Cmd(h.kubectl() + " auth can-i create pods >/dev/null"))
+}
+
+// withPeerName wraps the start of the first pod.
+func (h *Host) withPeerName(start shell.Code) shell.Code {
+	k, placeholder := h.kubectl(), h.placeholderName()
+	remove := shell.Cmd(k + Line(" delete pod %s --ignore-not-found", placeholder))
+
+	// The pod's own /etc/hosts lacks this short form, so the answer comes from DNS.
+	resolves := shell.Cmd(k+Line(" exec %s -c name -- timeout 90", placeholder),
+		`sh -c 'until getent hosts "$0"; do sleep 1; done'`, Quote(h.peerPod())+`."$service"`)
+	hold := shell.And(remove, h.createPlaceholder(), shell.Cmd(k+Line(" wait pod %s --for=condition=Ready --timeout=2m", placeholder)), resolves)
+
+	// It has the labels of a server, so it must be gone when clients return. Galera resolves the names once, at its start.
+	state := shell.Pipe(shell.Cmd(k+Line(" get pod %s --ignore-not-found", h.claim().pod),
+		"-o jsonpath='{.status.containerStatuses[*].ready}:{.status.containerStatuses[*].restartCount}'"), shell.Cmd("grep -qE '^(true ?)+:|[1-9]'"))
+	await := shell.Loop(shell.Cmd("for i in $(seq 60)"), shell.Seq(shell.Cmd("sleep 2"), shell.And(state, shell.Cmd("break"))))
+
+	return shell.And(h.ifNamesAreHidden(hold), start, shell.Or(shell.Cmd(`[ "${dns%false}" != None ]`), shell.Group(shell.Seq(await, remove))))
+}
