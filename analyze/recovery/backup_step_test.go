@@ -49,15 +49,16 @@ func TestBackupsAreInProportion(t *testing.T) {
 		change       func(*backupCase)
 		first, later string // the nodes that are backed up before and after the bootstrap
 	}{
-		"a crash":                 {change: func(*backupCase) {}},
-		"an SST to an ancestor":   {change: func(c *backupCase) { c.Fates[1].Fate = analyze.FateResynced }},
-		"an SST, an unknown loss": {change: func(c *backupCase) { c.Fates[1].Fate, c.Unproven = analyze.FateResynced, "why" }, later: "n2"},
-		"a loss":                  {change: (*backupCase).loseWrites, later: "n2"},
-		"a loss, with a copy":     {change: func(c *backupCase) { c.loseWrites(); c.joiner.Bundled = false }},
-		"an unproven history":     {change: func(c *backupCase) { c.Basis = analyze.Basis{analyze.InHistory.Of("n2").Assumed("if")} }, later: "n2"},
-		"other rows":              {change: func(c *backupCase) { c.joiner.Rows.MayDiverge = true }, later: "n2"},
-		"no fate":                 {change: func(c *backupCase) { c.Fates = c.Fates[:1] }, later: "n2"},
-		"a reset":                 {change: func(c *backupCase) { c.Fates[1].Fate = analyze.FateReset }, later: "n2"},
+		"a crash":                  {change: func(*backupCase) {}},
+		"an SST after a full read": {change: func(c *backupCase) { c.Fates[1].Fate, c.Fates[1].IsSecondCopy = analyze.FateResynced, true }},
+		"an SST to all others":     {change: func(c *backupCase) { c.Fates[1].Fate = analyze.FateResynced }, later: "n2"},
+		"an SST, an unknown loss":  {change: func(c *backupCase) { c.Fates[1].Fate, c.Unproven = analyze.FateResynced, "why" }, later: "n2"},
+		"a loss":                   {change: (*backupCase).loseWrites, later: "n2"},
+		"a loss, with a copy":      {change: func(c *backupCase) { c.loseWrites(); c.joiner.Bundled = false }},
+		"an unproven history":      {change: func(c *backupCase) { c.Basis = analyze.Basis{analyze.InHistory.Of("n2").Assumed("if")} }, later: "n2"},
+		"other rows":               {change: func(c *backupCase) { c.joiner.Rows.MayDiverge = true }, later: "n2"},
+		"no fate":                  {change: func(c *backupCase) { c.Fates = c.Fates[:1] }, later: "n2"},
+		"a reset":                  {change: func(c *backupCase) { c.Fates[1].Fate = analyze.FateReset }, later: "n2"},
 		"the last other copy": {change: func(c *backupCase) {
 			c.Fates[1].SecondCopy = analyze.SecondCopy{IsSecondCopy: true, NeedsBackup: true}
 		}, later: "n2"},

@@ -26,6 +26,9 @@ func commandsOf(planned []Action, terminal session) []analyze.Command {
 		}
 
 		terminal.define, terminal.consequences = shell.Code{}, step.Step{}
+		terminal.leaves(step.Of(a.stated).Leaves...)
+		terminal.removes(step.Of(a.stated).Removes...)
+
 		lines := a.commands(&terminal)
 		if !terminal.define.IsEmpty() {
 			out.addDefinition(a.Host, terminal.define)

@@ -30,6 +30,11 @@ func simple(line string) []command { return only(shell.Cmd(line)) }
 
 // allOf runs commands until one fails.
 func allOf(commands []command) shell.Code {
+	if len(commands) == 1 {
+		return commands[0].code
+	}
+
+	// If a later one called a function, the first would run even where that is missing.
 	return shell.And(lists.Map(commands, func(c command) shell.Code { return c.code })...).Inline()
 }
 

@@ -111,11 +111,17 @@ func (h *Host) Hold(prepared, others []*Host) (hold, release []Action) {
 		if i := slices.IndexFunc(others, isPod); i >= 0 {
 			held, why = *others[i], "this pod starts first. Without this file it could bootstrap from its own data and overwrite the others"
 		}
-		hold = append(hold, Action{Op: Write, Host: &held, Path: path.Join(held.Data, holdFile), Why: why})
-		release = append(release, Action{
+
+		file := step.Leftover{Setting: holdFile, Owner: c.pod, Remedy: held.inServer("exec") + " -- rm -f /var/lib/mysql/" + holdFile}
+		write := Action{Op: Write, Host: &held, Path: path.Join(held.Data, holdFile), Why: why}
+		step.Attach(&write, &step.Step{Leaves: []step.Leftover{file}})
+
+		remove := Action{
 			Host: &held, Later: true, Why: "release the pod. It restarts and joins the cluster",
-			Text: held.inServer("exec") + " -- rm -f /var/lib/mysql/" + holdFile,
-		}.runWith(step.Starts))
+			Text: file.Remedy,
+		}.runWith(step.Starts)
+		step.Of(remove).Removes = []step.Leftover{file}
+		hold, release = append(hold, write), append(release, remove)
 	}
 	return hold, release
 }

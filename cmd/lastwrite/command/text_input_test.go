@@ -74,7 +74,7 @@ func TestFolderOfLogs(t *testing.T) {
 	assert.Contains(t, stdout, "Only if these 2 are all nodes of the cluster, and no second cluster was", stderr)
 	assert.Contains(t, stdout, "db1  seqno 700  most advanced")
 	assert.Contains(t, stdout, "db2  seqno 650")
-	assert.Contains(t, stdout, `grep -qwE 'seqno:\s*(700|-1)' grastate.dat &&`)
+	assert.Contains(t, stdout, `grep -qwE 'seqno:\s*(700|-1)' grastate.dat || die`)
 }
 
 func TestExplainLog(t *testing.T) {

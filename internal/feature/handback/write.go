@@ -156,7 +156,7 @@ func (w *writer) newScript(name string, f Format, head []string, guard string) (
 // target returns the cluster that lacks the transactions. Only a kept node shows it: a plan keeps that node's UUID,
 // but a restored backup and a cluster under the zero UUID get a new one.
 func (x *Extraction) target() replay.Origin {
-	if x.kept == nil || x.kept.node.IsBackup || x.kept.node.IsUnnamed {
+	if x.kept == nil || x.kept.node.IsBackup || x.kept.node.HistoryName().IsZero() {
 		return replay.Origin{}
 	}
 	return replay.Origin{Cluster: x.kept.node.History.String(), IsMySQL: !x.decoder.outputFormat().IsMariaDB()}

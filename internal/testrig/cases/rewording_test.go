@@ -109,8 +109,8 @@ func buildReworded(t *testing.T) string {
 	require.NoError(t, os.WriteFile(filepath.Join(work, "overlay.json"), list, 0o600))
 
 	program := filepath.Join(work, "lastwrite")
-	cmd := exec.CommandContext(t.Context(), "go", "build", "-overlay", filepath.Join(work, "overlay.json"), "-o", program, "./cmd/lastwrite")
-	cmd.Dir = root
+	cmd := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s -w", "-overlay", filepath.Join(work, "overlay.json"), "-o", program, "./cmd/lastwrite")
+	cmd.Dir, cmd.Env = root, append(os.Environ(), "CGO_ENABLED=0")
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	return program
