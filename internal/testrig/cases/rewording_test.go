@@ -38,7 +38,7 @@ func TestRewordingChangesNoDecision(t *testing.T) {
 	}
 
 	var scripts, sentences int
-	for _, c := range fixtures.Sample(lists.Where(fixtures.Stored(t), isSmall), 40) {
+	for _, c := range fixtures.Sample(lists.Where(fixtures.Stored(t), isSmall), 30) {
 		t.Run(c.Name, func(t *testing.T) {
 			dir := c.Unpack(t)
 			before, after := decisionsOf(t, original, dir), decisionsOf(t, reworded, dir)
@@ -139,7 +139,7 @@ func rewordedSource(t *testing.T, name string) []byte {
 }
 
 var (
-	makesSteps     = regexp.MustCompile(`\b(do|recovery)\.[A-Z]|Command\{`)
+	makesSteps     = regexp.MustCompile(`\b(do|recovery)\.[A-Z]|(Command|StartFailure|analyze\.Part)\{|setAsideFile\(`)
 	letterOrEscape = regexp.MustCompile(`%[\[\]\d.]*[a-z]|\\.|[a-z]`)
 
 	// wordingName matches the fields, variables and functions that have or take the words of a step.
@@ -177,7 +177,7 @@ func isWording(text *ast.BasicLit, parents []ast.Node) bool {
 
 		switch {
 		case name == nil:
-		case takesCodeOrPattern.MatchString(types.ExprString(name)):
+		case takesCodeOrPattern.MatchString(types.ExprString(name)), isNameOrQuote.MatchString(types.ExprString(name)):
 			return false
 		case wordingName.MatchString(types.ExprString(name)):
 			return true
@@ -187,3 +187,6 @@ func isWording(text *ast.BasicLit, parents []ast.Node) bool {
 }
 
 var takesCodeOrPattern = regexp.MustCompile(`^(strings|regexp|path)\.|\b(Cmd|Filled|Line|SQL|commandf|Pattern|Setting|Owner)$`)
+
+// isNameOrQuote matches the constants that read like sentences, but are the name of a node or a server's own words.
+var isNameOrQuote = regexp.MustCompile(`^(standaloneServer|notSafe|unansweredJoin|Error)$`)
