@@ -212,7 +212,7 @@ func (h *Host) podLines(a instruction, s *session) []command {
 		running[c.set] = pods{ordinal(c.pod), 1}
 		if h.needsPeerName() {
 			h.notePodRange(s, running[c.set])
-			return only(h.retainingClaims(h.withPeerName(h.patch("sts", c.set, podRange(h.Ordinal(), 1)))))
+			return only(h.retainingClaims(h.withPeerName(s, h.patch("sts", c.set, podRange(h.Ordinal(), 1)))))
 		}
 		return h.runOnly(s, running[c.set])
 	case Start:

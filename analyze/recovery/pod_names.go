@@ -27,25 +27,37 @@ func (h *Host) ifNamesAreHidden(code shell.Code) shell.Code {
 
 func (h *Host) placeholderName() string { return h.claim().set + "-lastwrite-name" }
 
-// peerPod returns the first pod of the set other than the host's.
-func (h *Host) peerPod() string {
-	if h.Ordinal() == 0 {
-		return h.claim().numbered(1).pod
+// peer returns the pod whose name the placeholder takes: one that the plan starts later, if there is one.
+func (h *Host) peer(s *session) (c claim, isPlanned bool) {
+	for _, a := range s.all {
+		if a.Op == Start && a.Host.claim().set == h.claim().set && a.Host.Ordinal() != h.Ordinal() {
+			return a.Host.claim(), true
+		}
 	}
-	return h.claim().numbered(0).pod
+
+	if h.Ordinal() == 0 {
+		return h.claim().numbered(1), false
+	}
+	return h.claim().numbered(0), false
 }
 
 // createPlaceholder fills a manifest from the stateful set. The pod ends by itself, so an interrupted step leaves nothing that gets traffic for long.
-func (h *Host) createPlaceholder() shell.Code {
+func (h *Host) createPlaceholder(peer claim, hasClaim bool) shell.Code {
 	server := h.newPodFunction().server
 	lines := []string{
 		"apiVersion: v1", "kind: Pod", "metadata:", " name: " + h.placeholderName(), " labels: {.spec.template.metadata.labels}",
-		"spec:", " hostname: " + h.peerPod(), " subdomain: {.spec.serviceName}",
+		"spec:", " hostname: " + peer.pod, " subdomain: {.spec.serviceName}",
 		" restartPolicy: Never", " activeDeadlineSeconds: 300", " terminationGracePeriodSeconds: 1",
 	}
 	for _, field := range []string{"securityContext", "serviceAccountName", "imagePullSecrets", "nodeSelector", "tolerations"} {
 		lines = append(lines, " "+field+": {.spec.template.spec."+field+"}")
 	}
+
+	// The claim, which it does not mount, puts it on the peer's machine. On that of the first pod, an anti-affinity would keep that one out.
+	if hasClaim {
+		lines = append(lines, " volumes:", " - name: peer", "   persistentVolumeClaim:", "    claimName: "+peer.volume())
+	}
+
 	lines = append(lines, " containers:", " - name: name", "   command: [sleep, 5m]")
 	for _, field := range []string{"image", "securityContext", "resources"} {
 		lines = append(lines, "   "+field+": {.spec.template.spec."+server+field+"}")
@@ -62,14 +74,16 @@ func (h *Host) testPodNames() shell.Code {
 }
 
 // withPeerName wraps the start of the first pod.
-func (h *Host) withPeerName(start shell.Code) shell.Code {
+func (h *Host) withPeerName(s *session, start shell.Code) shell.Code {
+	peer, isPlanned := h.peer(s)
 	k, placeholder := h.kubectl(), h.placeholderName()
 	remove := shell.Cmd(k + Line(" delete pod %s --ignore-not-found", placeholder))
 
 	// The pod's own /etc/hosts lacks this short form, so the answer comes from DNS.
 	resolves := shell.Cmd(k+Line(" exec %s -c name -- timeout 90", placeholder),
-		`sh -c 'until getent hosts "$0"; do sleep 1; done'`, Quote(h.peerPod())+`."$service"`)
-	hold := shell.And(remove, h.createPlaceholder(), shell.Cmd(k+Line(" wait pod %s --for=condition=Ready --timeout=2m", placeholder)), resolves)
+		`sh -c 'until getent hosts "$0"; do sleep 1; done'`, Quote(peer.pod)+`."$service"`)
+	hold := shell.And(remove, h.createPlaceholder(peer, isPlanned),
+		shell.Cmd(k+Line(" wait pod %s --for=condition=Ready --timeout=2m", placeholder)), resolves)
 
 	// It has the labels of a server, so it must be gone when clients return. Galera resolves the names once, at its start.
 	state := shell.Pipe(shell.Cmd(k+Line(" get pod %s --ignore-not-found", h.claim().pod),

@@ -62,6 +62,7 @@ func scriptedCommands(steps []phrase.Step) (commands []analyze.Command) {
 
 // separateActions returns the actions of a step. A script asks before a start by itself, also if people paste it with an edit.
 func separateActions(s phrase.Step) []phrase.Action {
+	s.Commands = lists.Where(s.Commands, func(c analyze.Command) bool { return !c.Work.Helps }) // a script has these functions
 	s.Commands = lists.Map(s.Commands, func(c analyze.Command) analyze.Command {
 		if c.Work.Server >= analyze.Starts {
 			c.Block = nil
@@ -75,6 +76,9 @@ func separateActions(s phrase.Step) []phrase.Action {
 // only lists them, and isItemized is true: each is then explained in front of its commands.
 func overview(s *phrase.Step, actions []phrase.Action) (heading string, isItemized bool) {
 	names := lists.Map(actions, phrase.Action.Heading)
+	if len(actions) == 1 && s.Commands[0].Work.Helps {
+		return strings.TrimSuffix(actions[0].Text, "."), false
+	}
 	if len(names) < 2 || slices.Contains(names, "") {
 		return s.What, false
 	}

@@ -43,6 +43,9 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	if len(p.Commands) == 0 {
 		return &exit{ExitFindings, fmt.Errorf("no script was written: the plan has no commands (%s)", p.Title)}
 	}
+	if p.Kind == analyze.Wait && p.Sought && !a.incomplete && !slices.ContainsFunc(p.Commands, func(x analyze.Command) bool { return x.Work != nil }) {
+		return &exit{ExitFindings, fmt.Errorf("no script was written. %s\nsee the manual steps: %s", p.Title, p.See)}
+	}
 	if why := recovery.NoScriptFor(c, p); why != "" {
 		status := ExitFindings
 		if a.incomplete {

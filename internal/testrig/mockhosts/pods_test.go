@@ -210,6 +210,7 @@ func TestPodsComeBack(t *testing.T) {
 		after := c.files()
 		assert.Contains(c, c.run(1, "undo"), "still use")
 		require.NoError(c, os.RemoveAll(filepath.Join(c.dir, "pods")))
+		require.NoError(c, os.Mkdir(filepath.Join(c.dir, "pods"), 0o700))
 		assert.Contains(c, c.run(4, "undo"), "Nothing was restored")
 		assert.Empty(c, cmp.Diff(after, c.files()))
 	})

@@ -36,7 +36,7 @@ func (c *cluster) interrupt(script, pattern string) string {
 
 	screen, status := c.enter("PATH=$PWD/interrupting:$PATH sh -c 'echo $$ >script.pid; exec " + script + "'")
 	require.Equal(c.t, 130, status, screen)
-	require.Contains(c.t, screen, "WARNING: spec.suspend is still set")
+	require.Contains(c.t, screen, " is still set")
 	return screen
 }
 
@@ -113,4 +113,31 @@ func TestFailedStart(t *testing.T) {
 		assert.Zero(t, c.lostWrites())
 		c.requireNoLeftovers()
 	})
+}
+
+// TestNewAnalysis abandons a script while the base serves alone. The next plan must not stop that pod.
+func TestNewAnalysis(t *testing.T) {
+	s := startSite(t)
+	for name, hasOperator := range map[string]bool{"plain": false, "operator": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := s.newCluster(t, hasOperator)
+			if hasOperator {
+				c.setRecovery(`"enabled":false`)
+			}
+			c.killWithStalePod("db-0")
+			c.interrupt(c.writeScript(c.analyze()), `*'exec db-'*wsrep_last_committed*`)
+
+			base := c.kubectl("get pods -o name | grep -o 'db-.$'")
+			c.write(base)
+			c.must("sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' " + c.DataDir("db-0") + "/grastate.dat") // so that the plan stops and edits it
+			identity := "get pod " + base + " -o jsonpath='{.metadata.uid} {.status.containerStatuses[*].restartCount}'"
+			before := c.kubectl(identity)
+
+			t.Log(c.follow())
+			c.requireNoLeftovers()
+			assert.Equal(t, before, c.kubectl(identity))
+			assert.Zero(t, c.lostWrites())
+		})
+	}
 }
