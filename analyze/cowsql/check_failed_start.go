@@ -28,6 +28,12 @@ func checkFailedStart(g *group, w *member) (found check.Problems) {
 		if isExplained || !m.isStarted() || !m.isInPlace() {
 			continue
 		}
+
+		// A malformed database fails with any message about its rows, and has its own finding and plan.
+		if m.isMalformed() && !patchFailure.MatchString(last.Error) {
+			continue
+		}
+
 		hasRows := g.hasFinalRows(w) && !w.Kept
 		if hasRows {
 			if p, ok := m.unavailablePoolProblem(w); ok {

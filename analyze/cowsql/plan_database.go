@@ -160,11 +160,10 @@ func draftFromDump(g *group, w, m *member) (plan.Draft, error) {
 		}
 		return p, err
 	}
-	if m.Kept {
-		return draftWithoutData(g, "restore-dump", w, source)
-	}
 	main, wal, err := m.readDump()
-	if err != nil {
+	if err != nil && m.Kept {
+		return draftWithoutData(g, "restore-dump", w, source)
+	} else if err != nil {
 		return plan.Draft{}, err
 	}
 	return draftFromDatabase(g, "restore-dump", w, source, main, wal)
@@ -173,7 +172,7 @@ func draftFromDump(g *group, w, m *member) (plan.Draft, error) {
 // draftWithoutData is draftFromDatabase for a bundle. repair.New refuses such a plan.
 func draftWithoutData(g *group, id string, w *member, source string) (plan.Draft, error) {
 	p, err := draftFromSnapshot(g, id, w, source, analyze.Part{})
-	p.Warnings = append(p.Warnings, "A bundle has no rows: to write this plan, give lastwrite plan the directories themselves.")
+	p.Warnings = append(p.Warnings, "A bundle has no rows: to write this plan, collect with --data, or pass the directories themselves.")
 	return p, err
 }
 

@@ -49,10 +49,12 @@ func draftFromIntactState(g *group, w *member) (p plan.Draft, err error) {
 	index := w.Summary.Malformed.IntactAt
 	entry := "entry " + prose.Number(index)
 	source := "the log of " + prose.Either(w.isInPlace(), w.name(), w.sourceName()) + " as of " + entry
-	if w.Kept {
+
+	// The files of a bundle have content only if "collect --data" has fetched them.
+	if pages := w.onlyDatabaseAt(index); w.Kept && (pages == nil || pages.contentSum() != w.Summary.Malformed.IntactSum) {
 		p, err = draftWithoutData(g, id, w, source)
 	} else {
-		p, err = draftFromDatabase(g, id, w, source, w.onlyDatabaseAt(index), nil)
+		p, err = draftFromDatabase(g, id, w, source, pages, nil)
 	}
 	p.Doubts = append(p.Doubts, "the writes after "+entry+" are in no intact database")
 	return p, err

@@ -104,6 +104,12 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 			result, err = run(o.Deep)
 		}
 	}
+	if err == nil && a.canSupplyDatabase(result) {
+		if err := a.openFiles(ctx, env, "the plan", nil); err != nil {
+			return nil, err
+		}
+		result, err = run(o.Deep)
+	}
 	if err != nil {
 		return nil, &exit{ExitUsage, err}
 	}

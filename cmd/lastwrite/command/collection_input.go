@@ -68,6 +68,16 @@ func (a *analysis) openFiles(ctx context.Context, env Env, command string, steps
 	return nil
 }
 
+// canSupplyDatabase reports whether a plan needs the rows of a database, and the unopened archives of "collect --data" have them.
+func (a *analysis) canSupplyDatabase(result *analyze.Result) bool {
+	plans := analyze.Gather(result.Clusters, func(c analyze.Cluster) []analyze.Plan { return c.Plans })
+	isPlaceholder := func(p analyze.Part) bool { return p.Node == "" && p.Data == nil }
+	needsRows := slices.ContainsFunc(plans, func(p analyze.Plan) bool {
+		return p.EmbedsDatabase && slices.ContainsFunc(partsOf(p.Steps), isPlaceholder)
+	})
+	return needsRows && a.subject().BundleWithoutData(nil) == nil
+}
+
 func partsOf(steps []analyze.Step) []analyze.Part {
 	return analyze.Gather(steps, func(s analyze.Step) []analyze.Part { return s.Parts })
 }

@@ -101,7 +101,7 @@ func (in *Input) CollectedData() fs.FS {
 
 // OpenCollectedData opens the archive of "collect --data" of an input that is part of a collection.
 func (in *Input) OpenCollectedData(ctx context.Context, tempDir string) (err error) {
-	if origin := in.Origin(); origin != nil {
+	if origin := in.Origin(); origin != nil && in.data == nil {
 		in.data, err = source.Open(ctx, origin.DataFile(), source.Options{TempDir: tempDir})
 	}
 	return err
