@@ -178,6 +178,9 @@ type Node struct {
 	Model               any      `json:"-"` // what the System read; nobody else looks inside
 	Judged              any      `json:"-"` // the cluster as the System judged it, for its Compare; nobody else looks inside
 
+	// HasFixedLog says that its server runs without a quorum, and that the steps test where its Raft log ends.
+	HasFixedLog bool `json:"-"`
+
 	DespiteNewer Remainder `json:"-"` // it matters only if the node has NewerFormats
 
 	DataBytes int64 `json:"-"` // the size of the files of its data directory, 0 if unknown

@@ -92,6 +92,9 @@ func judge(members []*member, o analyze.Options) *group {
 		m.Problems = problemsWhileServing(&g.parting, m)
 	}
 	g.runClusterChecks()
+	for _, m := range members {
+		m.Node.HasFixedLog = g.hasFixedLog(m)
+	}
 	return g
 }
 

@@ -3,6 +3,7 @@ package cowsql
 import (
 	"io/fs"
 	"path"
+	"slices"
 	"strconv"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -52,7 +53,42 @@ func (m *member) identities(h *recovery.Host) (guards []recovery.Guard) {
 
 // unchanged holds until the member's server has run again.
 func (m *member) unchanged(h *recovery.Host) []recovery.Guard {
-	return append(m.termGuards(h), m.segmentGuards(h)...)
+	return slices.Concat(m.termGuards(h), m.segmentGuards(h), m.logEndGuards(h))
+}
+
+// hasFixedLog reports whether a running member can receive no entry while the absent voters stay away, and guards can test that.
+func (g *group) hasFixedLog(m *member) bool {
+	if !m.Node.Running || slices.ContainsFunc(g.members, (*member).serves) || len(g.serving) > 0 || g.reference == nil || m.home() != m.Data {
+		return false
+	}
+
+	present := lists.Where(g.reference.Servers, func(s cowsql.Server) bool { return isVoter(s) && g.owner(s) != nil && !g.declaredLost(s) })
+	lacksQuorum := len(present) <= g.reference.Voters()/2
+	used := m.usedOpenSegments()
+	endsCleanly := len(used) == 0 || len(used) == 1 && used[0].Segment.NonZero < 0
+	return lacksQuorum && endsCleanly && m.Log.Last > 0 && m.Log.Floating == ""
+}
+
+func (m *member) usedOpenSegments() []*file {
+	return lists.Where(m.Files, func(f *file) bool {
+		return f.Name.Kind == cowsql.KindOpen && f.Segment != nil && (f.Segment.Batches > 0 || f.Segment.NonZero >= 0)
+	})
+}
+
+// logEndGuards let a plan rest on files that were copied before the stop. The term is not enough: a member that was only
+// cut off receives entries again without an election.
+func (m *member) logEndGuards(h *recovery.Host) []recovery.Guard {
+	dir, last := m.live(h, m.Data), m.Log.Last
+	if dir == "" || !m.Node.HasFixedLog {
+		return nil
+	}
+
+	used := m.usedOpenSegments()
+	if len(used) == 0 {
+		return recovery.HasNoEntryAfter(dir, last, "", "", 0)
+	}
+	segment := used[0].Segment
+	return recovery.HasNoEntryAfter(dir, last, used[0].Name.File, cowsql.ClosedName(last+1-uint64(segment.Len()), last), segment.End)
 }
 
 // segmentGuards are for a single server, which leads without an election and so keeps its term. They are about the directory
@@ -81,7 +117,7 @@ func (m *member) segmentGuards(h *recovery.Host) []recovery.Guard {
 // written before an election, and a member stores the term before it accepts an entry.
 func (m *member) termGuards(h *recovery.Host) []recovery.Guard {
 	dir := m.live(h, m.Data)
-	if dir == "" || m.Node.Running || m.home() != m.Data {
+	if dir == "" || m.Node.Running && !m.Node.HasFixedLog || m.home() != m.Data {
 		return nil
 	}
 	var term uint64

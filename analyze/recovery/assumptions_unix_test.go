@@ -92,6 +92,31 @@ func TestASingleServerThatHasRunIsNotReplaced(t *testing.T) {
 	}
 }
 
+// The analyzed log has the entries 6 to 9 in the first 16 bytes of open-1.
+func TestTheEndOfALogSurvivesOnlyAStop(t *testing.T) {
+	const stop = "mv open-1 06-09 && rm open-2"
+	for event, isUnchanged := range map[string]bool{
+		"true":                                true,
+		"truncate -s 4096 open-1":             true,
+		"touch snapshot-1-9-77":               true,
+		stop:                                  true,
+		stop + " && truncate -s 4096 open-1":  true,
+		stop + " && printf format--x >open-1": false,
+		"printf x >>open-1":                   false,
+		"printf format--x >open-2":            false,
+		"mv open-1 06-10":                     false,
+		"rm open-* && touch snapshot-1-20-77": false,
+	} {
+		h := newMockHost(t, map[string]string{})
+		h.must("mkdir global && cd global && touch metadata1 01-05 && printf format--entries- >open-1 && truncate -s 4096 open-2 && " + event)
+		dir := filepath.Join(h.dir, "global")
+		aside := []recovery.Action{{Op: recovery.SetAside, Host: &recovery.Host{}, Path: dir}}
+		unchanged := func(*recovery.Host) []recovery.Guard { return recovery.HasNoEntryAfter(dir, 9, "open-1", "06-09", 16) }
+		out, ok := h.run(recovery.Commands(recovery.Guarded(aside, unchanged))[0].Run)
+		assert.Equal(t, isUnchanged, ok, "%s: %s", event, out)
+	}
+}
+
 // TestAStartTestsWhatTheEarlierStepsHaveLeft: a bootstrap needs its own node and its edit, and an emptied node its emptying.
 func TestAStartTestsWhatTheEarlierStepsHaveLeft(t *testing.T) {
 	h := newMockHost(t, map[string]string{"systemctl": "echo ActiveState=inactive", "galera_new_cluster": "touch started"})

@@ -123,6 +123,7 @@ func fileGuardCases() []guardCase {
 
 	copied := []analyze.Step{{Op: analyze.Copy, Node: "n", File: "f", Parts: []analyze.Part{{Node: "n"}}}}
 	ofCopy := copyGuards("n", "data", "n", copied, []Guard{{about: aboutNode, file: "data/f", value: digestOfB, isDigest: true}})
+	logEnd := HasNoEntryAfter("data", 2, "open-1", "1-2", 9)
 	results := func(a Action) []Guard { return Action{Path: "f", Guards: a.results()}.guardsWithPaths() }
 	return []guardCase{
 		onFile("precondition:HasValue", "'k: 1' 'k: 2'", HasValue("f", "k", "1")),
@@ -140,6 +141,8 @@ func fileGuardCases() []guardCase {
 		byDigest,
 		inDirectory("precondition:HasSegments", "1-2 3-4", HasSegments("data", []string{"1-2"}, 0)),
 		inDirectory("precondition:HasSegments", "db.bin 3-4", HasSegments("data", nil, 0)),
+		{covers: "raft_log_end:HasNoEntryAfter", code: testOf(logEnd[0]), files: "cd data && touch metadata1 $(either 1-2 1-3)"},
+		{covers: "raft_log_end:HasNoEntryAfter", code: testOf(logEnd[1]), files: "either 12345678 123456789 >data/open-1"},
 		inDirectory("placement:hasNoData", "ca.pem ibdata1", Guard{code: hasNoData("data")}),
 		{covers: "placement:copyGuards", code: testOf(ofCopy...), files: "mkdir -p OUT/n && either b a >OUT/n/f"},
 		{covers: "precondition:HasNoTermAfter", code: testOf(HasNoTermAfter("data", 10)), files: "{ head -c 16 /dev/zero; either '' z; } >data/metadata1"},

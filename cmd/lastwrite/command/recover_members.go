@@ -58,23 +58,10 @@ func (a *analysis) replan(r *script.Recovery, o *planOptions) script.Replan {
 	return out
 }
 
-// requireStoppedFirst refuses a script that its own stop would make outdated: a server that is up
-// rewrites its logs and state files when it shuts down, and the steps were computed from them.
-// Galera's steps allow for that, unless they install repaired files.
+// requireStoppedFirst refuses a script that its own stop would make outdated.
 func (a *analysis) requireStoppedFirst(c *analyze.Cluster, p *analyze.Plan) error {
-	needed := map[string]bool{}
-	if recovery.TakesCopies(p) && p.Replay == nil {
-		for _, part := range partsOf(p.Steps) {
-			needed[part.Node] = true
-		}
-	}
-	for _, command := range p.Commands {
-		for _, s := range command.Work.Sites {
-			editsInside := slices.ContainsFunc(command.Work.Files, func(file string) bool { return strings.HasPrefix(file, s.Data+"/") })
-			needed[s.Node] = needed[s.Node] || editsInside && c.System != "galera"
-		}
-	}
-	nodes, lines := a.stopLines(p, func(n *analyze.Node) bool { return needed[n.Name] })
+	outdated := lists.Map(a.subject().OutdatedByStop(c, p), nodeName)
+	nodes, lines := a.stopLines(p, func(n *analyze.Node) bool { return slices.Contains(outdated, n.Name) })
 	if len(nodes) == 0 {
 		return nil
 	}

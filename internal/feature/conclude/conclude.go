@@ -53,6 +53,8 @@ func Run(ctx context.Context, a *Analysis, r Request) error {
 		return err
 	}
 	k.eachCluster(k.forbidLostHosts)
+	k.eachCluster(k.offerNewPorts)
+	k.eachCluster(k.announceStopBeforeScript)
 	k.eachCluster(k.answer)
 	k.describeIncidents()
 	k.confirmRecoveries(ctx)
@@ -92,4 +94,5 @@ func (k *conclusion) answer(c *analyze.Cluster) {
 	k.askAboutLoneArchive(c)
 	k.withdrawOffers(c)
 	k.fetchBeforeSaving(c)
+	k.offerScriptWithoutMissing(c)
 }

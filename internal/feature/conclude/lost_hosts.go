@@ -7,11 +7,12 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
 // LostHostRule returns what must not happen if a member that was declared lost returns, "" if
 // there is none. Its server would start at the boot, and mix or replace the only copy of its last
-// writes. Plans of cowsql have a step for that instead.
+// writes.
 func (a *Analysis) LostHostRule(c *analyze.Cluster, lost []string) string {
 	lost = lists.Where(lost, func(name string) bool {
 		if len(c.Plans) > 0 && c.Plans[0].FateOf(name) != "" && c.Plans[0].FateOf(name) != analyze.FateUnused {
@@ -19,7 +20,10 @@ func (a *Analysis) LostHostRule(c *analyze.Cluster, lost []string) string {
 		}
 		return len(a.Result.Clusters) == 1 || slices.ContainsFunc(c.Peers, func(p analyze.Peer) bool { return slices.Contains(p, name) })
 	})
-	if len(lost) == 0 || c.System == "cowsql" {
+
+	// A Raft plan has its own step for them. After it, MicroK8s has no member list that would still name them.
+	isRecoveredMicroK8s := c.Product == hostlayout.MicroK8s && len(analyze.DeclaredLost(c.Nodes)) > 0
+	if len(lost) == 0 || c.System == "cowsql" && !isRecoveredMicroK8s {
 		return ""
 	}
 	return "let the server of a lost host start if it returns (" + prose.Join(lost) + "): its old data may conflict with the cluster. " +
