@@ -1,6 +1,7 @@
 package script
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -22,6 +23,16 @@ const (
 
 // losesData reports whether the plan gives up writes, or cannot tell.
 func (r *Recovery) losesData() bool { return len(r.Plan.Loses) > 0 || r.Plan.Unproven != "" }
+
+// writeApproval writes the approval as a comment, from which show_plan prints it. base is the number of a fallback's node, or "".
+// All its lines have a space after the "#", so no text from the evidence can end it.
+func (r *Recovery) writeApproval(b *bytes.Buffer, base string) {
+	b.WriteString(strings.TrimSpace("#--- plan "+base) + "\n")
+	for _, row := range r.approval() { // they are escaped already
+		b.WriteString(strings.TrimRight("# "+row, " ") + "\n")
+	}
+	b.WriteString("#---\n")
+}
 
 // approval returns the lines that the operator approves: the answer, and a row for each step in the order of execution.
 func (r *Recovery) approval() (lines []string) {

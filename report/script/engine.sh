@@ -88,9 +88,16 @@ asks_each() { [ "$stepwise.$yes" = yes.no ]; }
 # agrees tells whether the answer to a prompt that offers Enter means to go on.
 agrees() { case $answer in '' | [Yy] | [Yy][Ee][Ss]) true ;; *) false ;; esac }
 
+# show_plan prints the plan from the header of this file, or the one from the comment of the chosen bootstrap.
+show_plan() {
+	plan_text=$(sed -e "1,/^#--- plan${bootstrap:+ $bootstrap}\$/d" -e '/^#---$/,$d' -e 's/^# \{0,1\}//' "$0")
+	[ -n "$plan_text" ] || stop 3 "The plan cannot be read from the comments of $0. Restore the entire file, then run it again."
+	say "" "$plan_text"
+}
+
 # approve shows what the plan does, and asks once for all its steps. A loss needs a typed answer.
 approve() {
-	say "" "$approval"
+	show_plan
 	show_other_run
 	[ $yes = no ] || return 0
 
@@ -112,7 +119,8 @@ approve() {
 
 read_options() {
 	mode=go task='' yes=no stepwise=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes again="sh $(word "$0")"
-	space_check=yes donor_is_watched=no is_member=no in_place='' bootstrap='' DISCARD='' #[galera_hosts]
+	space_check=yes donor_is_watched=no is_member=no in_place='' DISCARD='' #[galera_hosts]
+	bootstrap=''
 	compare_seconds='' other_reading='' #[galera]
 	relay='' alone=no #[hosts]
 	while [ $# -gt 0 ]; do
@@ -235,7 +243,7 @@ main() {
 		begin_run
 		if is_restore; then resume_restore; fi #[galera_hosts]
 		;;
-	show) say "" "$approval" ;;
+	show) show_plan ;;
 	esac
 	recall_progress #[hosts]
 	steps

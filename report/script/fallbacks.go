@@ -1,10 +1,7 @@
 package script
 
 import (
-	"bytes"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -22,20 +19,9 @@ func (r *Recovery) fallbacks() []analyze.Plan {
 	})
 }
 
-// writeFallbacks writes a function for each, which replaces the steps and the settings of the plan. The nodes keep their numbers and notes.
-func (r *Recovery) writeFallbacks(b *bytes.Buffer, members []analyze.Site) {
-	var bases []string
-	for _, p := range r.fallbacks() {
-		fallback := *r
-		fallback.Plan, fallback.isFallback = &p, true
-		fallback.Incident = r.FallbackIncidents[p.Base]
-		base := nodeNumbers([]string{p.Base}, members)
-		bases = append(bases, base)
-
-		fmt.Fprintf(b, "\n# Only if the joint start fails: the bootstrap of %s.\n", r.text(p.Base))
-		fmt.Fprintf(b, "# shellcheck disable=SC2317,SC2329 # it is called by its number\nplan_from_%s() {\n", base)
-		fallback.writePlan(b, members, len(r.Plan.Commands))
-		b.WriteString("}\n")
-	}
-	fmt.Fprintf(b, "fallbacks='%s'\n", strings.Join(bases, " "))
+// asFallback returns the recovery of the same nodes by one of those plans.
+func (r *Recovery) asFallback(p *analyze.Plan) *Recovery {
+	fallback := *r
+	fallback.Plan, fallback.Incident, fallback.isFallback = p, r.FallbackIncidents[p.Base], true
+	return &fallback
 }

@@ -82,7 +82,7 @@ fall_back() {
 
 	resume_if_formed
 	say "" "$2" "The joint start cannot complete. A bootstrap of $(called "$candidate") loses no more:"
-	("plan_from_$candidate" && say "" "$approval" "")
+	(bootstrap=$candidate && show_plan && say "") || exit
 	if [ $yes = no ]; then
 		ask "[Enter] bootstrap $(called "$candidate")   [q] quit:"
 		agrees || decline_fallback

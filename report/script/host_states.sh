@@ -94,11 +94,11 @@ note_running_server() {
 	[ -z "$(changed_files)" ] || record "$state.unconfirmed" ''
 }
 
-# accept_running_server takes the files as the stop has left them. Scripts up to 0.21.0 have the note in $run.
+# accept_running_server takes the files as the stop has left them.
 accept_running_server() {
-	[ -f "$state/was-running" ] || [ -f "$run/was-running" ] || return 0
+	[ -f "$state/was-running" ] || return 0
 	accept_server_writes
-	rm -f "$state/was-running" "$run/was-running"
+	rm -f "$state/was-running"
 }
 
 describe_changes() {

@@ -95,7 +95,7 @@ func selectLines(part string, uses features) string {
 }
 
 // entryPoints are main, and the functions that the plan's tables call.
-var entryPoints = []string{"main", "node", "step", "action", "unasked", "compared", "kind", "assumes", "shows", "repeats", "expect_backup", "run", "root", "in_helper"}
+var entryPoints = []string{"main", "node", "step", "action", "unasked", "compared", "manual", "kind", "assumes", "shows", "repeats", "expect_backup", "run", "root", "in_helper"}
 
 // calledFunctions returns the functions that main and the plan's tables can reach. Any mention
 // outside a comment counts as a call, because functions are also passed by name.

@@ -44,16 +44,26 @@ func probes(b *bytes.Buffer, sites []analyze.Site) {
 	b.WriteString("*) ;;\nesac\n}\n")
 }
 
-// target writes the result that the script confirms.
-func target(b *bytes.Buffer, p *analyze.Plan, sites []analyze.Site) {
+// targetSettings returns the result that the script confirms.
+func targetSettings(p *analyze.Plan, sites []analyze.Site) []setting {
 	var expected analyze.Target
 	if i := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Work.Confirms != nil }); i >= 0 {
 		expected = *p.Commands[i].Work.Confirms
 	}
-	b.WriteString("\n# The expected result, and the node whose data is kept (0 if it has no steps).\n")
-	fmt.Fprintf(b, "expected_members=%d expected_history=%s expected_position=%d base=%s\n",
-		expected.Members, recovery.Quote(expected.History), expected.Position, nodeNumbers([]string{p.Base}, sites))
-	if slices.ContainsFunc(sites, func(s analyze.Site) bool { return s.Probe != nil && s.Probe.Protocol == analyze.ManticoreProtocol }) {
-		fmt.Fprintf(b, "expected_cluster=%s\n", recovery.Quote(expected.Cluster))
+
+	base := p.Base
+	if p.Restore != nil { // the node that receives the backup
+		base = p.Restore.Hosts[0]
 	}
+
+	settings := []setting{
+		{name: "expected_members", value: strconv.Itoa(expected.Members)},
+		{name: "expected_history", value: expected.History},
+		{name: "expected_position", value: fmt.Sprint(expected.Position)},
+		{"base", nodeNumbers([]string{base}, sites), "the node whose data is kept, 0 if it has no steps"},
+	}
+	if slices.ContainsFunc(sites, func(s analyze.Site) bool { return s.Probe != nil && s.Probe.Protocol == analyze.ManticoreProtocol }) {
+		settings = append(settings, setting{name: "expected_cluster", value: expected.Cluster})
+	}
+	return settings
 }

@@ -1,14 +1,12 @@
 package script
 
 import (
-	"bytes"
-	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/report/phrase"
 	"github.com/lastwrite/lastwrite/report/text"
 )
@@ -74,11 +72,13 @@ func (r *Recovery) followed() *analyze.Procedure {
 	return p
 }
 
-// noReturn writes what the script says at the point of no return.
-func (r *Recovery) noReturn(b *bytes.Buffer) {
+// noReturnSettings returns the point of no return, and what the script says there.
+func (r *Recovery) noReturnSettings() []setting {
 	p := r.followed()
-	notice := recovery.Quote(r.text(strings.TrimSpace(phrase.NoReturn + " " + p.WayOut)))
-	fmt.Fprintf(b, "# shellcheck disable=SC2016 # it is only printed\nno_return=%d no_return_notice=%s\n", p.NoReturn, notice)
+	return []setting{
+		{name: "no_return", value: strconv.Itoa(p.NoReturn)},
+		{name: "no_return_notice", value: r.text(strings.TrimSpace(phrase.NoReturn + " " + p.WayOut))},
+	}
 }
 
 // happened returns the lines that describe the outage, unless the headline does that.

@@ -146,7 +146,7 @@ show_everywhere() {
 	for number in $everyone; do
 		there "$number" --identify 2>&1 || failed="$failed $(called "$number")"
 	done
-	say "" "$approval"
+	show_plan
 	for current in $(say "$all" | cut -d ' ' -f 1); do (select_step && show_step); done
 	[ -z "$failed" ] || stop 1 "--dry-run failed on$failed. See the errors above."
 }

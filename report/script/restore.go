@@ -40,9 +40,8 @@ func (r *Recovery) restore(b *bytes.Buffer, sites []analyze.Site) {
 	if all.Confirms != nil && all.Confirms.Members == len(sites) {
 		members = fmt.Sprint(len(sites))
 	}
-	b.WriteString("\n# The restore: the node that receives the backup, and the start of the new cluster UUID.\n")
-	fmt.Fprintf(b, "base=%s restore_id=%s restore_members='%s' last_marker=%s marked=0\n",
-		nodeNumbers(r.Plan.Restore.Hosts[:1], sites), all.ID, members, all.LastMarker)
+	b.WriteString("\n# The restore: its ID is the start of the new cluster UUID.\n")
+	fmt.Fprintf(b, "restore_id=%s restore_members='%s' last_marker=%s marked=0\n", all.ID, members, all.LastMarker)
 	fmt.Fprintf(b, "backup_directory=%s first_directory=$PWD\n", recovery.Quote(cmp.Or(r.Directory, ".")))
 	b.WriteString("\n# leaves names the marker of the next command.\nleaves() { marker=$1 marked=$((count + 1)); }\n\nselect_work() {\ncase $1 in\n")
 	for i, dir := range directories {

@@ -20,6 +20,9 @@ type setting struct{ name, value, comment string }
 func writeSettings(b *bytes.Buffer, heading string, settings []setting) {
 	fmt.Fprintf(b, "\n# %s\n", heading)
 	for _, s := range settings {
+		if strings.ContainsAny(s.value, "$`") {
+			b.WriteString("# shellcheck disable=SC2016 # it is not expanded here\n")
+		}
 		fmt.Fprintf(b, "%s=%s%s\n", s.name, recovery.Quote(s.value), prose.If(s.comment != "", " # %s", s.comment))
 	}
 }

@@ -10,19 +10,28 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
-// steps writes the steps, with the same numbers and words as on the screen.
-func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site, earlierCommands int) {
-	b.WriteString("\n# The steps: number, hosts and description.\n# shellcheck disable=SC1003,SC2016 # conditions and shown commands are quoted text\nsteps() {\n")
-	if earlierCommands > 0 {
-		fmt.Fprintf(b, "count=%d\n", earlierCommands)
+const quotedCodeDirective = "# shellcheck disable=SC1003,SC2016 # conditions and shown commands are quoted text\n"
+
+// writeSteps writes the steps, with the same numbers and words as on the screen.
+func (r *Recovery) writeSteps(b *bytes.Buffer, plan *schedule, shared sharedCommands) {
+	sites := plan.members
+	var legend []string
+	for i, s := range sites {
+		legend = append(legend, fmt.Sprintf("%d is %s", i+1, r.text(s.Node)))
+	}
+
+	fmt.Fprintf(b, "\n# The steps: number, hosts and description. Host %s.\n%ssteps() {\n", strings.Join(legend, ", "), quotedCodeDirective)
+	if plan.earlierCommands > 0 {
+		fmt.Fprintf(b, "count=%d\n", plan.earlierCommands)
 	}
 
 	backups := r.backupRequests()
-	for i, s := range phrase.Sequence(r.Plan.Commands) {
+	for i, s := range plan.steps {
 		if i > 0 {
 			b.WriteString("\n")
 		}
@@ -34,7 +43,7 @@ func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site, earlierCommands 
 			continue
 		}
 		if s.Commands[0].Work.Confirms != nil {
-			fmt.Fprintf(b, "# Step %d is the confirmation. Every host ends with it: see the expected result above.\n", s.Number)
+			fmt.Fprintf(b, "# Step %d is the confirmation. Every host ends with it: see the expected result.\n", s.Number)
 			continue
 		}
 		actions := separateActions(s)
@@ -44,7 +53,9 @@ func (r *Recovery) steps(b *bytes.Buffer, sites []analyze.Site, earlierCommands 
 			if isItemized {
 				fmt.Fprintf(b, "action %s\n", recovery.Quote(r.text(a.Text)))
 			}
-			writeCommands(b, a.Commands, s.Check)
+			for _, c := range a.Commands {
+				b.WriteString(shared.call(notation(c, s.Check)))
+			}
 		}
 	}
 	b.WriteString("}\n")
@@ -85,25 +96,25 @@ func overview(s *phrase.Step, actions []phrase.Action) (heading string, isItemiz
 	return strings.Join(names, "; "), true
 }
 
-func writeCommands(b *bytes.Buffer, commands []analyze.Command, check bool) {
-	for _, c := range commands {
-		if c.Work.Helps {
-			continue
-		}
-		if c.Work.IsHarmless {
-			b.WriteString("unasked\n")
-		}
-		if c.Work.IsCompared {
-			b.WriteString("compared\n")
-		}
-		describeWork(b, c.Work)
-		code := restoreCode(b, &c, cmp.Or(c.Work.Script, c.Run))
-		end := "END"
-		for slices.Contains(strings.Split(code, "\n"), end) {
-			end += "_"
-		}
-		fmt.Fprintf(b, "run %s <<'%s'\n%s\n%s\n", how(&c, check), end, code, end)
+// notation returns the lines with which the engine runs a command, "" if only a typing person needs it.
+func notation(c analyze.Command, isCheck bool) string {
+	if c.Work.Helps {
+		return ""
 	}
+
+	var b bytes.Buffer
+	b.WriteString(prose.If(c.Work.IsHarmless, "unasked\n"))
+	b.WriteString(prose.If(c.Work.IsCompared, "compared\n"))
+	b.WriteString(prose.If(isManual(c), "manual\n"))
+	describeWork(&b, c.Work)
+
+	code := restoreCode(&b, &c, cmp.Or(c.Work.Script, c.Run))
+	end := "END"
+	for slices.Contains(strings.Split(code, "\n"), end) {
+		end += "_"
+	}
+	fmt.Fprintf(&b, "run %s <<'%s'\n%s\n%s\n", how(&c, isCheck), end, code, end)
+	return b.String()
 }
 
 // describeWork writes what the engine needs to know about the next command besides its code.

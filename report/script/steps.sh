@@ -20,6 +20,9 @@ unasked() { next_asks=no; }
 # compared marks the next command as a check whose one line of output must be the same on all hosts of its step.
 compared() { next_is_compared=yes; }
 
+# manual marks the next command as a task for the operator. Its code is a comment.
+manual() { next_is_manual=yes; }
+
 # kind recovers|advice|space|client|reads marks the next command: a crash recovery, the fix of an earlier failure,
 # the test of a joiner's disk, a change through a running server, or the read of all tables.
 kind() { next_kind=$1; }
@@ -40,6 +43,7 @@ run() {
 	display=${next_display:-} next_display=''
 	plain_start=${next_start:-} next_start='' #[hosts]
 	is_compared=${next_is_compared:-no} next_is_compared=no
+	is_manual=${next_is_manual:-no} next_is_manual=no
 	shift
 	case $how in starts | forms | asks | waits) serves=yes ;; esac #[hosts]
 	[ "$mine" = yes ] && [ "$mode" != order ] || return 0
@@ -109,12 +113,11 @@ is_approved() {
 	[ "$order$stage" != together ] || say "   This start blocks until $(called "$with") start too. Run this script there now, without waiting for this host."
 #[end]
 	[ "$command_kind" != space ] || return 0 # require_space takes its place #[galera_hosts]
-	case $command in \#*)
+	if [ "$is_manual" = yes ]; then
 		require_yes "This step is manual: ${command#\# }" "Do that now, in another terminal. Is it done?"
 		command="true $command"
 		return 0
-		;;
-	esac
+	fi
 	asks_each && [ "$asks" = yes ] || return 0
 	ask "   [Enter] run it   [s] skip it   [q] quit:"
 	if agrees; then return 0; fi

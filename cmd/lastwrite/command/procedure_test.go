@@ -149,7 +149,7 @@ func assertFiles(t *testing.T, a *analysis, c *analyze.Cluster) {
 		require.NoError(t, err)
 
 		head, _, _ := strings.Cut(string(script), "# From here on")
-		plans := strings.Split(head, "\nplan_from_")
+		plans := strings.Split(head, "\n#--- plan ")
 		require.Len(t, plans[1:], len(p.Procedure.Fallbacks))
 		warnings := p.Warnings
 		for i, fallback := range p.Procedure.Fallbacks {
@@ -157,7 +157,7 @@ func assertFiles(t *testing.T, a *analysis, c *analyze.Cluster) {
 			warnings = p.Procedure.Warnings // the fallbacks are the script's way out
 		}
 		assertRendered(t, plans[0], scriptHeading, p.Commands, warnings)
-		assert.Contains(t, head, fmt.Sprintf("\nno_return=%d ", p.Procedure.NoReturn))
+		assert.Contains(t, head, fmt.Sprintf("\nno_return=%d\n", p.Procedure.NoReturn))
 		labels := report.LabelsOf(a.document)
 		assertRendered(t, labels.In(screen.String()), scriptHeading, nil, lists.Map(append(phrase.Rules(p.Never), p.Warnings...), labels.In))
 	}

@@ -142,7 +142,7 @@ func commandsOf(script, host string) (count int) {
 				numbers, _, _ = strings.Cut(quoted, "'")
 			}
 			mine = slices.Contains(strings.Fields(numbers), node)
-		} else if mine && strings.HasPrefix(line, "run ") {
+		} else if mine && (strings.HasPrefix(line, "run ") || strings.HasPrefix(line, "shared_recovery_")) {
 			count++
 		}
 	}
