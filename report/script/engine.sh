@@ -142,7 +142,7 @@ read_options() {
 		--local) targets='' again="$again --local" ;;
 		# These, --stage and --password-stdin are how --ssh calls the script on a host. #[hosts]
 		--survey) mode=survey ;; #[hosts]
-		--identify) mode=identify ;; #[hosts]
+		--identify | --leftovers) mode=${1#--} ;; #[hosts]
 		--watched-donor) donor_is_watched=yes ;; #[galera_hosts]
 		--member) is_member=yes ;; #[galera_hosts]
 		--alone) alone=yes ;; #[galera_hosts]

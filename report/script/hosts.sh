@@ -21,6 +21,8 @@ enter_host() {
 	enter_fallback #[galera]
 	require_login_user #[login]
 	if [ "$mode" = survey ]; then survey; fi
+	if [ "$mode" = leftovers ]; then name_leftovers; exit 0; fi
+	if is_in "$mode$stage" 'go status'; then trap name_leftovers EXIT; fi
 
 	host_line="This host is $self${data:+: its data is in $data}."
 	if [ "$mode" = identify ]; then finish "$host_line"; fi

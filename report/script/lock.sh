@@ -92,6 +92,7 @@ on_exit() {
 	*) unlock ;;
 	esac
 	if [ $exit_status -ne 0 ] && [ -z "$stage" ] && is_held; then say "" "$(hold_notice)"; fi #[hosts]
+	[ -n "$stage" ] || name_leftovers #[hosts]
 	leave_pods #[pods]
 	exit $exit_status
 }

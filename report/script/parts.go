@@ -21,7 +21,7 @@ var sources embed.FS
 
 var commonParts = []string{
 	"engine", "steps", "server", "table", "waits", "files", "backups", "own_backup", "repaired", "lock", "tasks", "record", "differences",
-	"fields", "other_runs",
+	"fields", "other_runs", "leftovers",
 }
 
 var (
@@ -95,7 +95,9 @@ func selectLines(part string, uses features) string {
 }
 
 // entryPoints are main, and the functions that the plan's tables call.
-var entryPoints = []string{"main", "node", "step", "action", "unasked", "compared", "manual", "kind", "assumes", "shows", "repeats", "expect_backup", "run", "root", "in_helper"}
+var entryPoints = []string{
+	"main", "node", "step", "action", "unasked", "compared", "manual", "kind", "assumes", "shows", "repeats", "expect_backup", "run", "root", "leftover",
+}
 
 // calledFunctions returns the functions that main and the plan's tables can reach. Any mention
 // outside a comment counts as a call, because functions are also passed by name.

@@ -59,6 +59,7 @@ func (r *Recovery) writeSections(b *bytes.Buffer, s *schedule, inherited []setti
 	}
 
 	r.writeRoles(b, s)
+	r.writeLeftovers(b, s)
 	return written
 }
 
@@ -69,10 +70,11 @@ func (r *Recovery) sections(s *schedule) []section {
 		{name: "down_since", value: strconv.FormatInt(downSince, 10)},
 		{name: "record_head", value: r.recordHead()},
 	}
+	leftovers := []setting{{name: "has_leftovers", value: yesNo(len(r.leftoverRows(s)) > 0)}}
 
 	return []section{
 		{"The expected result.", targetSettings(r.Plan, s.members)},
-		{"The kind of the plan.", append(r.planSettings(s.members), r.noReturnSettings()...)},
+		{"The kind of the plan.", slices.Concat(r.planSettings(s.members), r.noReturnSettings(), leftovers)},
 		{"The schedule, in numbers of steps and of nodes.", append(s.settings(), s.secondCopySettings()...)},
 		{"For the ticket, and for the next analysis.", reports},
 	}

@@ -24,6 +24,7 @@ reach() {
 leave_pods() {
 	release_helpers || say "" "The helper pods could not be deleted. They end by themselves within two minutes."
 	[ "$mode" != show ] && ls -d "$state"* >/dev/null 2>&1 || return 0 # undo renames the notes
+	name_leftovers
 	eval "${ask_leftovers:-}" 2>/dev/null
 }
 

@@ -134,6 +134,7 @@ open_connections() {
 }
 
 close_connections() {
+	name_all_leftovers
 	for socket in "$scratch"/ssh-*; do
 		[ ! -S "$socket" ] || ssh -o "ControlPath=$socket" -O exit -- "$(target "$(called "${socket##*-}")")" 2>/dev/null
 	done

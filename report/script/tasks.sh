@@ -22,10 +22,11 @@ To finish the recovery, run this script again. To remove only its holds:  $again
 		run=$state/$number
 		if [ -s "$run/back" ]; then
 			say "$(cat "$run/back")"
-			sh "$run/back" 9<&- || say "That command failed. Run it manually."
+			if sh "$run/back" 9<&-; then touch "$run/reverted"; else say "That command failed. Run it manually."; fi
 		fi
 	done
 	release_holds #[hosts]
+	name_leftovers
 	note "undone"
 	unlock
 	mv "$state" "$state.undone-$(date +%s)"
@@ -89,7 +90,9 @@ release_all() {
 	for member in $all_nodes; do
 		state=$keep/$id/$member
 		locate "$member"
-		if is_wanted; then release_holds; fi
+		is_wanted || continue
+		release_holds
+		(me=$member && name_leftovers)
 	done
 	if stop_disables_snap; then finish "$(snap_notice)"; fi #[snap]
 	finish "The service can start again, also by itself at a boot. Nothing was started."
