@@ -19,14 +19,15 @@ func (s sshSite) pauseAfterBootstrap() {
 	s.program("df", hostPrograms()["df"])
 }
 
+// In that bootstrap, node3 has yet to run its crash recovery.
 func TestAJoinerThatHasJoinedIsDone(t *testing.T) {
 	t.Parallel()
-	withSite(t, "all-killed-under-load", "continue-from-node1", func(s sshSite) {
+	withSite(t, "all-killed-under-load", jointStart, func(s sshSite) {
 		status, out := s.converse(func(prompt string) {
 			if strings.Contains(prompt, "systemctl start") {
 				s.host("node3").do(joinsByHand)
 			}
-		})
+		}, "--bootstrap", "node1")
 
 		assert.Zero(t, status, out)
 		assert.Equal(t, strings.Repeat(stopped, 3)+"bootstrap\nstart\n", s.calls())

@@ -18,8 +18,8 @@ import (
 )
 
 // converse runs the script step by step.
-func (h *scriptHost) converse(atPrompt func(text string)) (status int, out string) {
-	cmd := exec.CommandContext(h.Context(), h.shell[0], slices.Concat(h.shell[1:], []string{h.script, "--step", "--keep", filepath.Join(h.dir, "keep")})...)
+func (h *scriptHost) converse(atPrompt func(text string), args ...string) (status int, out string) {
+	cmd := exec.CommandContext(h.Context(), h.shell[0], slices.Concat(h.shell[1:], []string{h.script, "--step", "--keep", filepath.Join(h.dir, "keep")}, args)...)
 	cmd.Env = h.environment()
 	return operator.Converse(h.T, cmd, atPrompt)
 }
