@@ -36,7 +36,9 @@ next_collection() {
 
 replan_lines() {
 	next=$(word "$(next_collection)")
-	say "" "Start no server by hand. Analyze again, and use the new script:" "$recollect --out $next" "lastwrite plan $next -o $next.sh" "sh $next.sh"
+	next_action='Analyze again, and use the new script:'
+	[ -z "${other_run:-}" ] || next_action='If you cannot finish the script that is named below, analyze again, and use the new script:'
+	say "" "Start no server by hand. $next_action" "$recollect --out $next" "lastwrite plan $next -o $next.sh" "sh $next.sh"
 	[ -z "$decisions" ] || say "This plan was made with $decisions. Repeat that only if the new analysis asks for it."
 }
 
