@@ -14,7 +14,7 @@ import (
 
 // The cases of TestScriptSurprises in which a host is in an unusual condition.
 
-var releasedPrograms = flag.String("released", "", "programs of released versions, separated by commas, whose scripts TestScriptSurprises undoes")
+var releasedPrograms = flag.String("released", "", "programs of released versions, separated by commas, whose scripts the trials undo or finish")
 
 const (
 	slowNetwork     = "tc qdisc replace dev eth0 root tbf rate 10mbit burst 64k latency 50ms"

@@ -106,14 +106,19 @@ func (s *surprised) dieInTurn(first, second, last string) {
 
 // runScript presses Enter at each prompt of a script, and calls disturb before the one with that number.
 func (s *surprised) runScript(command string, prompt int, disturb func()) (status int, out string) {
-	line := recovery.Line("runuser -l ops -c %s", "cd "+deskDir+"; "+command+" 2>&1")
-	cmd := exec.CommandContext(s.Context(), s.program[0], append(slices.Clone(s.program[1:]), "on", s.machines[0], line)...)
-	status, out = operator.Converse(s.T, cmd, func(string) {
+	return s.converse(command, func(string) {
 		if prompt--; prompt == 0 {
 			disturb()
 		}
 	})
-	s.Logf("$ %s\n%s(status %d)", command, out, status)
+}
+
+// converse presses Enter at each prompt of a script, after it has called atPrompt with the text since the last one.
+func (d *desk) converse(command string, atPrompt func(text string)) (status int, out string) {
+	line := recovery.Line("runuser -l ops -c %s", "cd "+deskDir+"; "+command+" 2>&1")
+	cmd := exec.CommandContext(d.Context(), d.program[0], append(slices.Clone(d.program[1:]), "on", d.machines[0], line)...)
+	status, out = operator.Converse(d.T, cmd, atPrompt)
+	d.Logf("$ %s\n%s(status %d)", command, out, status)
 	return status, out
 }
 
