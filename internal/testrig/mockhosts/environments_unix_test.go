@@ -73,7 +73,7 @@ func runners() map[string]runner {
 	kolla.files = map[string]string{"etc/kolla/mariadb/galera.cnf": "[mysqld]\ndatadir=/var/lib/mysql/\nwsrep_sst_auth=root:se:cret\n"}
 	snap := runner{system: "cowsql", name: "open-segment-truncated", data: "var/snap/microk8s/current/var/kubernetes/backend", writes: "metadata1", edits: "open-1", first: "n1",
 		programs: map[string]string{
-			"microk8s": `[ "$1" = kubectl ] && [ -z "$STAYS" ] && [ -e "$HOST/runs" ] || ! echo Unable to connect`,
+			"microk8s": microK8sProgram,
 			"snap":     unitProgram + `; echo Service; if [ -e "$HOST/runs" ]; then echo db on active; else echo db off inactive; fi`,
 		}}
 	return map[string]runner{
@@ -302,6 +302,17 @@ func TestEveryRunner(t *testing.T) {
 		})
 	}
 }
+
+// microK8sProgram has replies that were recorded from kubectl 1.34.3 behind the snap's wrappers: stopped, without a quorum, and serving.
+const microK8sProgram = `[ "$1" = kubectl ] || exit 1
+exec >&2
+if [ ! -e "$HOST/runs" ]; then
+	! echo 'The connection to the server 127.0.0.1:16443 was refused - did you specify the right host or port?'
+elif [ -n "$STAYS" ]; then
+	! echo 'Error from server (Timeout): the server was unable to return a response in the time allotted, but may still be processing the request (get nodes)'
+else
+	echo 'No resources found'
+fi`
 
 // An interrupted typed step has left its temporary file, and the first start of each daemon fails inside an active snap.
 func TestASnapServesDespiteALeftoverAndAnExit(t *testing.T) {

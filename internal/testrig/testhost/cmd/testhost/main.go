@@ -30,6 +30,7 @@ kinds:
   dead-containers SUITE docker|podman
   dead-kubernetes SUITE
   dead-manticore [--chart]
+  dead-microk8s
 
 verbs:
   up N [OPTION...]     create a cluster of N nodes
@@ -102,6 +103,8 @@ func selectCluster(args []string) (*clusters.Cluster, []string) {
 		return clusters.NewManticore(true).Cluster, args[2:]
 	case kind == "dead-manticore":
 		return clusters.NewManticore(false).Cluster, args[1:]
+	case kind == "dead-microk8s":
+		return clusters.NewMicroK8s().Cluster, args[1:]
 	case kind == "dead-galera":
 		return clusters.NewGalera(variant), args[2:]
 	case kind == "dead-pacemaker":
