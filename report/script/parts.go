@@ -96,7 +96,8 @@ func selectLines(part string, uses features) string {
 
 // entryPoints are main, and the functions that the plan's tables call.
 var entryPoints = []string{
-	"main", "node", "step", "action", "unasked", "compared", "manual", "kind", "assumes", "shows", "repeats", "expect_backup", "run", "root", "leftover",
+	"main", "node", "step", "action", "unasked", "compared", "manual", "kind", "assumes", "shows", "repeats", "expect_backup", "run",
+	"root", "leftover", "in_helper",
 }
 
 // calledFunctions returns the functions that main and the plan's tables can reach. Any mention
