@@ -161,7 +161,7 @@ func (h *Host) notePodRange(s *session, kept pods) {
 func (h *Host) firstOrdinal(s *session) step.Leftover {
 	set := h.claim().set
 	size := slices.Max(append(h.ordinalsAmong(s.servers), h.Ordinal(), h.replicas(s.all)-1)) + 1
-	return step.Leftover{Setting: "spec.ordinals.start", Owner: set, Remedy: h.patch("sts", set, podRange(0, size)).Line()}
+	return step.Leftover{Setting: "spec.ordinals.start", Owner: set, Remedy: h.patch("sts", set, podRange(0, size)).Line(), IsProbed: true}
 }
 
 // podLines words an action for a pod whose volume a node directory is.

@@ -40,17 +40,29 @@ func withoutBootstrapFiles(actions []Action) []Action {
 
 // writeBootstrapFile writes the file as the operator's agent would, which can therefore remove it (pkg/agent/handler/galera/galera.go).
 func (h *Host) writeBootstrapFile() Action {
-	return Action{
+	write := Action{
 		Host: h, usesHelper: true, Does: "write " + bootstrapFile, Why: "with it, the pod bootstraps at its recovered seqno and keeps the cluster UUID",
 		Code: shell.Cmd(Line("as_server %s sh -c", h.claim().volume()), Quote(`printf "[galera]\nwsrep_new_cluster=ON\n" >`+bootstrapPath)),
 	}.runWith(step.Prepares)
+	step.Of(write).Leaves = []step.Leftover{h.leftBootstrapFile()}
+	return write
+}
+
+// leftBootstrapFile exists only while the operator is suspended, and has the same remedy: the resumed operator removes it.
+func (h *Host) leftBootstrapFile() step.Leftover {
+	return step.Leftover{
+		Setting: bootstrapFile, Owner: h.claim().pod, Remedy: mariadbOperator{}.resume(h).Line(), IsProbed: true,
+		Risk: "Each start of the pod tries to bootstrap",
+	}
 }
 
 func (h *Host) endBootstrap() Action {
-	return Action{
+	remove := Action{
 		Host: h, Later: true, Does: "remove " + bootstrapFile, Why: "the pod must not bootstrap again",
 		Code: shell.Cmd(h.inServer("exec")+" --", "rm -f "+bootstrapPath),
 	}.runWith(step.Prepares)
+	step.Of(remove).Removes = []step.Leftover{h.leftBootstrapFile()}
+	return remove
 }
 
 // removeBootstrapFiles asks Kubernetes for the claims, so that it also reaches the pods that were not analyzed.
@@ -60,10 +72,12 @@ func (h *Host) removeBootstrapFiles() Action {
 		return shell.Pipe(shell.Cmd(`echo "$all"`), shell.Cmd(Line("grep -E %s", "/"+template+"-"+regexp.QuoteMeta(c.set)+"-[0-9]+$")))
 	}
 
-	// Without the claim of its data, no helper can start. The operator writes all files of the other claim anew.
+	// Without the claim of its data, no helper can start. Each start writes the files of the other claim again, so only that may be deleted.
 	data := Quote(c.template) + `-"${c#*-}"`
-	remove := shell.If(shell.Cmd(`echo "$all" | grep -q /`+data+`'$'`),
-		shell.Cmd("as_server "+data, "rm -f "+bootstrapPath), shell.Cmd(h.kubectl()+` delete "$c"`))
+	remove := shell.Case(`"$c $(printf '%s ' $all)"`,
+		shell.Branch{Pattern: "*/" + data + "' '*", Code: shell.Cmd("as_server "+data, "rm -f "+bootstrapPath)},
+		shell.Branch{Pattern: "persistentvolumeclaim/" + configTemplate + "-*", Code: shell.Cmd(h.kubectl() + ` delete "$c"`)},
+		shell.Branch{Pattern: "*", Code: shell.Cmd("false")})
 	code := shell.And(
 		shell.Capture("all", shell.Cmd(h.kubectl()+" get pvc -o name")),
 		shell.Or(shell.Capture("claims", named(configTemplate)), shell.Capture("claims", named(c.template))),
@@ -80,7 +94,7 @@ func (h *Host) removeBootstrapFiles() Action {
 	}.runWith(step.Prepares)
 }
 
-// isKnownToOperator fails if the resource was created anew. The operator then runs no recovery, and gives pod 0 a bootstrap file
+// isKnownToOperator fails if the resource was created again. The operator then runs no recovery, and gives pod 0 a bootstrap file
 // if it has no grastate.dat (internal/controller/statefulset_galera_controller.go; cmd/init/galera.go, configureGaleraBootstrap).
 func (h *Host) isKnownToOperator() shell.Code {
 	conditions := h.mariadbFields("{.kind}{.status.conditions[*].type}")

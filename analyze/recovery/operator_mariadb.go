@@ -91,12 +91,13 @@ func (o mariadbOperator) settle(h *Host, s *session) []command {
 func (o mariadbOperator) suspension(h *Host) operatorSetting {
 	return operatorSetting{
 		resource: h.claim().set, field: "spec.suspend", remedy: o.resume(h),
-		risk: "The operator recovers no outage", advice: "If no script is to finish the recovery, start all pods and resume the operator",
+		risk:   "The operator recovers no outage, and removes no " + bootstrapFile,
+		advice: "If no script is to finish the recovery, start all pods and resume the operator",
 	}
 }
 
 // resume is safe in every state. With the condition GaleraReady at False the operator would stop all pods, even if they serve. Without
-// it, the operator looks at the cluster anew, and removes all bootstrap files once the pods are ready (pkg/controller/galera/controller.go,
+// it, the operator looks at the cluster again, and removes all bootstrap files once the pods are ready (pkg/controller/galera/controller.go,
 // Reconcile). It never resets the first ordinal.
 func (mariadbOperator) resume(h *Host) shell.Code {
 	set := h.claim().set

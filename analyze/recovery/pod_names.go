@@ -90,5 +90,6 @@ func (h *Host) withPeerName(s *session, start shell.Code) shell.Code {
 		"-o jsonpath='{.status.containerStatuses[*].ready}:{.status.containerStatuses[*].restartCount}'"), shell.Cmd("grep -qE '^(true ?)+:|[1-9]'"))
 	await := shell.Loop(shell.Cmd("for i in $(seq 60)"), shell.Seq(shell.Cmd("sleep 2"), shell.And(state, shell.Cmd("break"))))
 
-	return shell.And(h.ifNamesAreHidden(hold), start, shell.Or(shell.Cmd(`[ "${dns%false}" != None ]`), shell.Group(shell.Seq(await, remove))))
+	return shell.And(h.ifNamesAreHidden(shell.Or(hold, shell.Group(shell.Seq(remove, shell.Cmd("false"))))), start,
+		shell.Or(shell.Cmd(`[ "${dns%false}" != None ]`), shell.Group(shell.Seq(await, remove))))
 }
