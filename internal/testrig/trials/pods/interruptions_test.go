@@ -64,8 +64,7 @@ func (c *cluster) surviveNextOutage() {
 func TestInterruptions(t *testing.T) {
 	s := startSite(t)
 	t.Run("run-again", func(t *testing.T) {
-		t.Parallel()
-		c := s.newCluster(t, true)
+		c := s.cluster(t, true)
 		uuid, script := c.uuid(), c.takeOver()
 		for _, change := range changes {
 			c.interrupt(script, change.pattern)
@@ -79,8 +78,7 @@ func TestInterruptions(t *testing.T) {
 
 	for _, change := range changes {
 		t.Run("give-up-"+change.name, func(t *testing.T) {
-			t.Parallel()
-			c := s.newCluster(t, true)
+			c := s.cluster(t, true)
 			_, warning, _ := strings.Cut(c.interrupt(c.takeOver(), change.pattern), "resume the operator:\n")
 			remedy, _, _ := strings.Cut(warning, "\n")
 
@@ -95,8 +93,7 @@ func TestInterruptions(t *testing.T) {
 func TestFailedStart(t *testing.T) {
 	s := startSite(t)
 	t.Run("wrong-names", func(t *testing.T) {
-		t.Parallel()
-		c := s.newCluster(t, false)
+		c := s.cluster(t, false)
 		uuid := c.uuid()
 		c.killWithStalePod("db-0")
 		script := c.writeScript(c.analyze())
@@ -120,8 +117,7 @@ func TestNewAnalysis(t *testing.T) {
 	s := startSite(t)
 	for name, hasOperator := range map[string]bool{"plain": false, "operator": true} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c := s.newCluster(t, hasOperator)
+			c := s.cluster(t, hasOperator)
 			if hasOperator {
 				c.setRecovery(`"enabled":false`)
 			}

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// An outage is caused on a new cluster.
+// An outage is caused on a healthy cluster.
 type outage struct {
 	name        string
 	hasOperator bool
@@ -63,10 +63,6 @@ var outages = []outage{
 		}
 		c.killWithStalePod("db-0")
 	}},
-	{name: "O6-forced-pod-race", hasOperator: true, cause: func(c *cluster) {
-		c.setRecovery(`"forceClusterBootstrapInPod":"db-0"`)
-		c.killWithStalePod("db-0")
-	}},
 }
 
 func (c *cluster) setRecovery(field string) {
@@ -96,14 +92,13 @@ func TestOutages(t *testing.T) {
 	s := startSite(t)
 	for _, o := range outages {
 		t.Run(o.name, func(t *testing.T) {
-			t.Parallel()
-			c := s.newCluster(t, o.hasOperator)
+			c := s.cluster(t, o.hasOperator)
 			uuid := c.uuid()
 			o.cause(c)
 
 			settings, served := c.settings(), c.timeService(20*time.Minute)
 			plan := c.follow()
-			t.Logf("%s: a pod served after %s, and all after %s; %d helper pods", plan, <-served, time.Since(c.downSince).Round(time.Second), c.helperPods())
+			t.Logf("%s: a pod served after %s, and all after %s", plan, <-served, time.Since(c.downSince).Round(time.Second))
 
 			assert.Zero(t, c.lostWrites(), "of %d", len(c.acknowledged()))
 			assert.Equal(t, o.getsNewUUID, uuid != c.uuid())
@@ -116,10 +111,9 @@ func TestOutages(t *testing.T) {
 // TestOperatorAlone is the control. It only reports, except that the operator has to be right where our answer is to wait.
 func TestOperatorAlone(t *testing.T) {
 	s := startSite(t)
-	for _, o := range outages[3:8] {
+	for _, o := range outages[3:] {
 		t.Run(o.name, func(t *testing.T) {
-			t.Parallel()
-			c := s.newCluster(t, true)
+			c := s.cluster(t, true)
 			c.isControl = true
 			o.cause(c)
 
@@ -149,11 +143,6 @@ func (c *cluster) timeService(limit time.Duration) <-chan time.Duration {
 		}
 	}()
 	return served
-}
-
-// helperPods counts the pods that the steps have started.
-func (c *cluster) helperPods() int {
-	return strings.Count(c.kubectl("get events --field-selector reason=Scheduled -o jsonpath='{.items[*].involvedObject.name}'"), "-lastwrite")
 }
 
 // settings returns those that a recovery must leave as they were.

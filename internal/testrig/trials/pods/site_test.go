@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"path"
 	"strconv"
 	"strings"
 	"testing"
@@ -21,7 +22,7 @@ var (
 	kubernetesDir = flag.String("kubernetes", "", "directory with the programs of Kubernetes, etcd and CoreDNS")
 	operatorDir   = flag.String("operator", "", "directory with mariadb-operator, crds.yaml, role.yaml and docker-entrypoint.sh")
 	program       = flag.String("program", "", "the lastwrite to test, instead of a new build")
-	keepsSite     = flag.Bool("keep", false, "leave Kubernetes, and the clusters of failed tests, running for the next run")
+	keepsSite     = flag.Bool("keep", false, "leave Kubernetes running for the next run")
 	typesSteps    = flag.Bool("typed", false, "type the steps instead of running the script")
 )
 
@@ -29,6 +30,7 @@ var (
 type site struct {
 	*clusters.KubernetesSite
 	program string
+	current *clusters.Pods // the one cluster that runs
 }
 
 func startSite(t *testing.T) *site {
@@ -37,15 +39,18 @@ func startSite(t *testing.T) *site {
 		t.Skip("this trial needs -kubernetes and -operator")
 	}
 
-	s := &site{clusters.NewKubernetesSite("trixie"), build.ProgramOr(t, *program)}
-	if !*keepsSite {
-		t.Cleanup(func() { require.NoError(t, s.Destroy()) })
-	}
+	s := &site{KubernetesSite: clusters.NewKubernetesSite("trixie"), program: build.ProgramOr(t, *program)}
+	t.Cleanup(func() {
+		s.removeCluster(t)
+		if !*keepsSite {
+			require.NoError(t, s.Destroy())
+		}
+	})
 	require.NoError(t, s.Start(t.Context(), *kubernetesDir, *operatorDir))
 	return s
 }
 
-// A cluster has a namespace, and a directory of that name on the host in which its administrator works.
+// A cluster is that of one test, whose administrator works in a directory on the host.
 type cluster struct {
 	*clusters.Pods
 	t           *testing.T
@@ -54,24 +59,43 @@ type cluster struct {
 	isControl   bool // lastwrite is not used
 }
 
-func (s *site) newCluster(t *testing.T, hasOperator bool) *cluster {
+func (s *site) removeCluster(t *testing.T) {
 	t.Helper()
-	_, name, _ := strings.Cut(strings.ToLower(t.Name()), "/")
-	c := &cluster{Pods: s.Pods(strings.ReplaceAll(name, "/", "-")+"-"+strconv.FormatInt(time.Now().Unix()%46656, 36), hasOperator), t: t}
+	if s.current != nil {
+		require.NoError(t, s.current.Remove(context.WithoutCancel(t.Context())))
+		s.current = nil
+	}
+}
+
+// cluster returns one with the default settings. It is that of the last test, with its past, if that has recovered one of this kind.
+func (s *site) cluster(t *testing.T, hasOperator bool) *cluster {
+	t.Helper()
+	if s.current == nil || s.current.HasOperator != hasOperator {
+		s.removeCluster(t)
+		s.current = s.Pods("shop"+strconv.FormatInt(time.Now().Unix(), 36), hasOperator)
+		require.NoError(t, s.current.Create(t.Context()))
+	}
+
+	c := &cluster{Pods: s.current, t: t}
 	t.Cleanup(func() {
-		if !t.Failed() || !*keepsSite {
-			require.NoError(t, c.Remove(context.WithoutCancel(t.Context())))
+		if t.Failed() || c.isControl {
+			s.removeCluster(t)
 		}
 	})
 
-	require.NoError(t, c.Create(t.Context()))
 	require.NoError(t, os.MkdirAll(c.Host.Path(c.dir()), 0o755))
 	require.NoError(t, testhost.Copy(t.Context(), s.program, c.Host.Path(c.dir()+"/lastwrite")))
+
+	if hasOperator {
+		c.setRecovery(`"enabled":true`)
+	} else {
+		c.kubectl(`patch service db -p '{"spec":{"publishNotReadyAddresses":false}}'`)
+	}
 	c.write("db-0")
 	return c
 }
 
-func (c *cluster) dir() string { return "/root/" + c.Namespace }
+func (c *cluster) dir() string { return "/root/" + path.Base(c.t.Name()) + "-" + c.Namespace }
 
 // enter runs a command line of the administrator, and appends the screen to the file transcript.
 func (c *cluster) enter(line string) (screen string, status int) {
@@ -106,8 +130,14 @@ func (c *cluster) write(pod string) {
 	c.t.Helper()
 	goal := len(c.acknowledged()) + 100
 	require.NoError(c.t, testhost.Retry(c.t.Context(), 2*time.Minute, func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, 4*time.Second)
+		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
+		go func() {
+			defer cancel()
+			for ids := []string{}; ctx.Err() == nil && len(ids) < goal; time.Sleep(100 * time.Millisecond) {
+				ids, _ = c.Ledger.Read() // the caller reports an error
+			}
+		}()
 
 		err := c.Write(ctx, pod)
 		if len(c.acknowledged()) < goal {
