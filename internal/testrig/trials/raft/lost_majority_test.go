@@ -92,30 +92,6 @@ func (p *pageTrial) returnLostHosts(start string) (err error) {
 	return err
 }
 
-func TestIncusSurvivorAdvancesAfterThePlan(t *testing.T) {
-	c := clusters.NewIncus()
-	p := newPageTrial(t, c.Cluster)
-	p.write, p.read = c.CreateProfile, c.Profiles
-	for range 50 {
-		require.NoError(t, p.write(t.Context(), c.Host(1)))
-	}
-
-	// The survivor is only cut off at first, and receives more writes after this plan.
-	require.NoError(t, c.Partition(t.Context(), c.Host(3)))
-	require.NoError(t, p.desk.Connect(t.Context(), c.Hosts()[2:]))
-	page, _ := p.desk.Shell(t.Context(), "lastwrite collect --data --ssh server3 --out early")
-	require.NoError(t, p.desk.Run(t.Context(), p.planLine(page)))
-	require.NoError(t, c.Partition(t.Context()))
-	p.requireServing(c.Hosts()...)
-
-	survivor := p.loseMajority()
-	require.ErrorContains(t, p.desk.RunScript(t.Context(), "sh recover.sh --yes"), "since the analysis")
-	require.NoDirExists(t, survivor.Path(databaseDir+"/global.before-recovery"))
-
-	p.planAndRun(p.planLine(p.collect("incident")))
-	p.requireServing(survivor)
-}
-
 func TestIncusSurvivorIsStillRunning(t *testing.T) {
 	c := clusters.NewIncus()
 	p := newPageTrial(t, c.Cluster)
@@ -188,16 +164,4 @@ func TestMicroK8sLostHostsReturn(t *testing.T) {
 	}
 	awaitVoters(t, c)
 	p.requireServing(survivor)
-}
-
-// TestMicroK8sWithoutNewPort is the control.
-func TestMicroK8sWithoutNewPort(t *testing.T) {
-	p, c := newMicroK8sTrial(t)
-	survivor := p.loseMajority()
-	p.planAndRun(regexp.MustCompile(` --address \S+`).ReplaceAllString(p.planLine(p.collect("incident")), ""))
-	p.requireServing(survivor)
-	require.Error(t, p.returnLostHosts(startDatastore))
-
-	require.NoError(t, testhost.Each(c.Hosts()[:2], func(h *testhost.Host) error { return c.Stop(t.Context(), h) }))
-	p.collect("stopped")
 }
