@@ -25,7 +25,7 @@ const (
 )
 
 func testOf(guards ...Guard) string {
-	return shell.And(lists.Map(guards, (&composer{}).test)...).Block()
+	return shell.And(lists.Map(guards, Guard.test)...).Block()
 }
 
 func unless(refusals ...refusal) string { return guarded(shell.Cmd("true"), refusals...).Block() }
@@ -42,7 +42,8 @@ func typedGuards() []guardCase {
 
 func serverGuards() []guardCase {
 	stopped := func(h *Host, programs mocks) guardCase {
-		return guardCase{covers: "stopped:stoppedGuard stopped:unusedGuard", code: testOf(h.stoppedGuard("")), mocks: programs}
+		const covers = "stopped:stoppedGuard stopped:unusedGuard systemd:stopped snap:stopped container:stopped stopped:stopped"
+		return guardCase{covers: covers, code: testOf(h.stoppedGuard("")), mocks: programs}
 	}
 	mariadb, percona := guardHostOf("mariadb", "db", ""), guardHostOf("percona-xtradb-cluster", "db", "")
 	percona.SetServerArguments([]string{"--datadir=/srv/db"})
@@ -74,7 +75,7 @@ func serverGuards() []guardCase {
 			unneeded: "systemctl",
 		},
 		{
-			covers: "position:recoverPosition", code: strings.ReplaceAll(mariadb.code(recovers).Block(), shell.FindServers, ":"),
+			covers: "position:readSeqno position:requireSeqno", code: strings.ReplaceAll(mariadb.code(recovers).Block(), shell.FindServers, ":"),
 			mocks: mocks{"mariadbd": "either 'Recovered position: aa:7' 'Recovered position: aa:6'"},
 		},
 		{
@@ -172,7 +173,7 @@ func containerGuards() []guardCase {
 		inspected("container_owner:requireOwnContainer", `'{"PODMAN_SYSTEMD_UNIT":"podman-compose@a"} removed=false' '{"PODMAN_SYSTEMD_UNIT":"db"} removed=false'`,
 			onDocker.requireOwnContainer()),
 		{
-			covers: "container:forEach", code: "xargs() { :; }\n" + onDocker.forEach(anonymous, "stop").Block(),
+			covers: "container:stop", code: "xargs() { :; }\n" + onDocker.stop(anonymous, "").Block(),
 			mocks: mocks{"docker": "case $1 in ps) echo c1 ;; *) either false true ;; esac"},
 		},
 		{
