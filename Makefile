@@ -101,6 +101,11 @@ trials-power-cuts:
 trials-containers:
 	go test -count=1 -timeout 6h -v ./internal/testrig/trials/life -compose 12 -pods 3 $(TRIALS)
 
+# Galera on Kubernetes, with and without mariadb-operator. Needs root and their programs: docs/dev/trials-kubernetes.md.
+.PHONY: trials-kubernetes
+trials-kubernetes:
+	go test -count=1 -timeout 6h -v ./internal/testrig/trials/pods -kubernetes '$(KUBERNETES_BIN)' -operator '$(MARIADB_OPERATOR)' $(TRIALS)
+
 # Snapshots of MariaDB's own test suites. Needs root and Debian's mariadb-test. For another draw:
 #   make trials-suites SUITES='-seed 7'
 trials-suites:

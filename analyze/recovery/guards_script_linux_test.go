@@ -72,6 +72,8 @@ func scriptGuards(t *testing.T) []guardCase {
 
 	return []guardCase{
 		alone, unchanged, ownRestore,
+		row("galera_pods.sh:require_analyzed_seqno", "galera_pods",
+			`: >"$state.unconfirmed"; rm() { :; }; restore_files() { :; }; restart_limit=7; require_analyzed_seqno "$(server)"`, mocks{"server": "either 7 8"}),
 		row("survey.sh:require_assumptions", "survey fields", `: >survey-1; scratch=.; there() { ssh; }; called() { :; }; sed() { :; }
 			trap 'PATH=$UTILITIES rm -f surprises' EXIT; require_assumptions 1`, mocks{"ssh": `echo @field state down; [ -z "$HARM" ]`}),
 		row("galera_joiners.sh:require_space", "pods galera_joiners", "data=data needed_mib=5; stop_alone() { exit 1; }; overwritten() { :; }\n"+

@@ -85,3 +85,12 @@ keep=$PWD id=x; mkdir -p x/pods; reach; `
 		}
 	}
 }
+
+func TestUntestedStepsAreAskedOneByOne(t *testing.T) {
+	const code = "show_plan() { :; }; show_other_run() { :; }; ask() { answer=''; }; stepwise=no loses=no; approve; asks_each"
+	for settings, asks := range map[string]bool{"is_untested=yes yes=no": true, "is_untested=yes yes=yes": false, "is_untested=no yes=no": false} {
+		status, out := runEngine(t, engineFeatures("galera", nil), settings+"; "+code)
+		assert.Equal(t, asks, status == 0, settings)
+		assert.Equal(t, asks, strings.Contains(out, "untested"), settings)
+	}
+}
