@@ -58,7 +58,8 @@ func (m *member) unchanged(h *recovery.Host) []recovery.Guard {
 
 // hasFixedLog reports whether a running member can receive no entry while the absent voters stay away, and guards can test that.
 func (g *group) hasFixedLog(m *member) bool {
-	if !m.Node.Running || slices.ContainsFunc(g.members, (*member).serves) || len(g.serving) > 0 || g.reference == nil || m.home() != m.Data {
+	hasQuorum := slices.ContainsFunc(g.members, (*member).serves) || len(g.serving) > 0
+	if !m.Node.Running || hasQuorum || g.reference == nil || m.home() != m.Data {
 		return false
 	}
 

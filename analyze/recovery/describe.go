@@ -106,7 +106,8 @@ func (a instruction) traits() step.Traits {
 	isCheck := a.Op == Check || a.Op == Join
 
 	// An undo looks for a moved file only beside its path, so one that moves elsewhere needs a copy.
-	moves := a.Op == SetAside || a.Op == Renew || a.Op == Rename || a.phase == switchToStaged && !a.movesOriginal()
+	switchesInPlace := a.phase == switchToStaged && !a.movesOriginal()
+	moves := a.Op == SetAside || a.Op == Renew || a.Op == Rename || switchesInPlace
 
 	return step.Of(a.stated).Traits |
 		step.Decides.If(isCheck || a.Decides) |

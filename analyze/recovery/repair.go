@@ -61,3 +61,21 @@ func WithOutputPath(run, out string) string {
 func ReadNotes(file string) analyze.Command {
 	return analyze.Command{Run: Line("less %s", file), Why: "read the commands for each host, in order"}
 }
+
+// ScriptWithout returns the commands that write recover.sh if members are lost.
+// fetch is the command that collects missing data files, if any. flags are quoted, and begin with a space.
+func (r Request) ScriptWithout(lost []string, fetch, flags string) []analyze.Command {
+	line := r.Line("plan")
+	for _, member := range lost {
+		line += Line(" --lost %s", member)
+	}
+	line += flags + " -o recover.sh"
+
+	if fetch == "" {
+		return []analyze.Command{{Run: line, Why: "in that case, this writes the script and states its loss"}}
+	}
+	return []analyze.Command{
+		{Run: fetch, Why: "in that case, a script needs the data files"},
+		{Run: line, Why: "then this writes the script and states its loss"},
+	}
+}

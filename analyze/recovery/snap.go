@@ -72,7 +72,8 @@ func (h *Host) snapLines(a instruction, terminal *session) []command {
 
 // stoppedWorkloads names what an operation ends besides the database (canonical/lxd-pkg-snap snapcraft/commands/daemon.stop).
 func (h *Host) stoppedWorkloads(op Op) string {
-	return prose.If((op == Stop || op == Disable) && h.traits().hasSnaps && !h.HasUnit() && h.Service.Snap == "lxd", "all its instances")
+	isSnapOfLXD := h.traits().hasSnaps && !h.HasUnit() && h.Service.Snap == "lxd"
+	return prose.If((op == Stop || op == Disable) && isSnapOfLXD, "all its instances")
 }
 
 // stopWarning returns the sentence on the reach of a stop, "" if that is only the database.

@@ -37,7 +37,8 @@ func (a *audit) checkSecondCopy(steps []Step) {
 
 	copies, isSaved := map[string]*Node{}, map[string]bool{}
 	for _, n := range a.Nodes {
-		if n != a.base && !n.IsOutsider && (n.LacksCopy || n.end().Index > 0 || n.hasTIDs()) {
+		hasData := n.LacksCopy || n.end().Index > 0 || n.hasTIDs()
+		if n != a.base && !n.IsOutsider && hasData {
 			copies[n.Name], isSaved[n.Name] = n, !n.LacksCopy
 		}
 	}

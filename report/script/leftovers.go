@@ -44,7 +44,10 @@ func (r *Recovery) leftoverRows(s *schedule) (rows []string) {
 // isHeldByEngine reports whether hold_notice names the hold: that of a unit or a container, or the stop of MicroK8s.
 func isHeldByEngine(site analyze.Site, c analyze.Command) bool {
 	p := site.Probe
-	return p != nil && (p.Units != "" || p.Engine != "" || p.Running != "" && step.Of(c).Kind == step.Stop)
+	if p == nil {
+		return false
+	}
+	return p.Units != "" || p.Engine != "" || p.Running != "" && step.Of(c).Kind == step.Stop
 }
 
 func leftoverWarning(l step.Leftover) string {

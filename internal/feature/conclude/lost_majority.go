@@ -21,7 +21,8 @@ func (k *conclusion) offerScriptWithoutMissing(c *analyze.Cluster) {
 	a, origins := &c.Answer, k.Origins()
 	isOneCollection := len(origins) > 0 && len(k.CommandLine.Paths) == 1 && !slices.ContainsFunc(k.Inputs, IsStrictBundle)
 	isOnlyCluster := len(k.Result.Clusters)+len(k.Others) == 1
-	if !isOneCollection || !isOnlyCluster || len(a.WaitsFor) == 0 || len(a.Then) != 1 || len(c.Plans) == 0 || !c.Verdict.Decided {
+	onlyLacksMembers := len(a.WaitsFor) > 0 && len(a.Then) == 1 && c.Verdict.Decided
+	if !isOneCollection || !isOnlyCluster || !onlyLacksMembers || len(c.Plans) == 0 {
 		return
 	}
 
@@ -30,20 +31,14 @@ func (k *conclusion) offerScriptWithoutMissing(c *analyze.Cluster) {
 		return
 	}
 
-	request, why := k.CommandLine, "in that case, this writes the script and states its loss"
+	request, fetch := k.CommandLine, ""
 	if k.BundleWithoutData(p.Steps) != nil {
-		a.Then = append(a.Then, analyze.Command{Run: origins[0].RecollectLine(p.Steps), Why: "in that case, a script needs the data files"})
-		request.Paths, why = []string{collect.DataDir(origins[0].Dir)}, "then this writes the script and states its loss"
+		request.Paths, fetch = []string{collect.DataDir(origins[0].Dir)}, origins[0].RecollectLine(p.Steps)
 	}
 
-	line, ports := request.Line("plan"), k.newPortFlags(c, p)
-	for _, member := range a.WaitsFor {
-		line += recovery.Line(" --lost %s", member)
-	}
-	a.Then = append(a.Then, analyze.Command{
-		Run: line + ports + " -o recover.sh",
-		Why: why + prose.If(ports != "", ". The new port keeps the lost hosts out if they return. "+portConditions),
-	})
+	ports := k.newPortFlags(c, p)
+	a.Then = append(a.Then, request.ScriptWithout(a.WaitsFor, fetch, ports)...)
+	a.Then[len(a.Then)-1].Why += prose.If(ports != "", ". The new port keeps the lost hosts out if they return. "+portConditions)
 }
 
 const portConditions = "It must be free, and the firewall must let present and future members reach it"

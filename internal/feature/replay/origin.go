@@ -32,7 +32,8 @@ type Origin struct {
 
 // IsKnown reports whether anything can be checked.
 func (o Origin) IsKnown() bool {
-	return o.Cluster != "" || o.ServerUUID != "" || o.Log != "" || o.IsMySQL && o.GTID != ""
+	hasUUIDInGTID := o.IsMySQL && o.GTID != ""
+	return o.Cluster != "" || o.ServerUUID != "" || o.Log != "" || hasUUIDInGTID
 }
 
 // Describe returns the sentences about the check, for a summary.
