@@ -47,11 +47,11 @@ type Command struct {
 	// person can.
 	Work *Work `json:"-"`
 
-	stepLink `json:"-"`
+	stepLink `json:"-"` //nolint:unused // step.Of reads it through a promoted method
 }
 
 // stepLink leads to the value from which a command was filled: see step.Of.
-type stepLink = step.Link
+type stepLink = step.Link //nolint:unused // see the field
 
 // A StartOrder says how several servers have to be started.
 type StartOrder uint8

@@ -202,7 +202,7 @@ func podGuards() []guardCase {
 	return []guardCase{
 		asked("retention:retainingClaims", pod.retainingClaims(shell.Cmd("true")), "either ' StatefulSet' 'Delete StatefulSet'"),
 		asked("container_start:podsJoin", pod.podsJoin(), `either '[{}]' '[{"args":["--wsrep-new-cluster"]}]'`),
-		asked("operator:pause", shell.Seq(shell.Cmd("seq() { echo 1; }"), mariadbOperator{}.pause(managed, beside)),
+		asked("operator_mariadb:pause", shell.Seq(shell.Cmd("seq() { echo 1; }"), mariadbOperator{}.pause(managed, beside)),
 			"either MariaDBSuspended MariaDBRecovering"),
 		asked("operator_bootstrap_file:isKnownToOperator", managed.isKnownToOperator(), "either MariaDBGaleraConfigured MariaDBReady"),
 		asked("operator_leftovers:settingWarning", managed.listLeftovers().Between(`[ -z "$(`, `)" ]`), "either MariaDB MariaDBdb-1"),
