@@ -117,6 +117,9 @@ func (g *group) wrongCandidates() []*model {
 		if best == nil || !g.verdict.Decided {
 			return true
 		}
-		return m != best && (m.UUID != best.UUID || !m.Condition.usable() || g.conflict(m, best) || !g.lead(best, m).IsZero())
+		if m == best {
+			return false
+		}
+		return m.UUID != best.UUID || !m.Condition.usable() || g.conflict(m, best) || !g.lead(best, m).IsZero()
 	})
 }

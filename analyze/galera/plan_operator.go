@@ -14,7 +14,8 @@ import (
 // withOperator puts the answer to wait in front of the plans if the operator recovers the cluster as well as they do: their
 // first step would abort its work.
 func (g *group) withOperator(plans []plan.Draft) []plan.Draft {
-	if len(plans) == 0 || plans[0].Kind == analyze.Wait || plans[0].Kind == analyze.Choose || g.options.Choose != "" || len(g.options.Lost) > 0 {
+	hasDecision := g.options.Choose != "" || len(g.options.Lost) > 0 // of which the operator knows nothing
+	if len(plans) == 0 || plans[0].Kind == analyze.Wait || plans[0].Kind == analyze.Choose || hasDecision {
 		return plans
 	}
 
@@ -66,7 +67,8 @@ func (g *group) needsNoSteps(base *model) bool {
 
 	return !slices.ContainsFunc(nodeActions(g, base), func(a nodeAction) bool {
 		setup, data := a.fixes(a.model == base)
-		canJoin := a.Kept && !a.contradicted() || a.Lagging && !a.Unproven || a.Node.HoldsNoData()
+		mayBeOverwritten := a.Lagging && !a.Unproven || a.Node.HoldsNoData()
+		canJoin := a.Kept && !a.contradicted() || mayBeOverwritten
 		return !a.isUp() && (!canJoin || len(setup)+len(data) > 0)
 	})
 }
