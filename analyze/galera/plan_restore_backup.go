@@ -99,7 +99,8 @@ func draftRestore(g *group, base *model) (plan.Draft, bool) {
 func takeBackupFixes(d *plan.Draft, base *model, h *recovery.Host) (fixes []recovery.Action) {
 	for _, p := range base.parts(h)[1:] {
 		fixes = append(fixes, do.Run{Why: "this part of the backup is outside its data directory",
-			Text: analyze.Task("Copy the files in " + p.below + " of the backup to " + p.live + ", without grastate.dat, and give them to the server's user.")}.With(step.Edits).On(h))
+			Text: analyze.Task("Copy the files in " + p.below + " of the backup to " + p.live + ", without grastate.dat, and give them to the server's user."),
+		}.With(step.Edits).On(h))
 	}
 	var own check.Problems
 	for i, p := range d.Problems {

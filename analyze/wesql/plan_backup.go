@@ -25,7 +25,8 @@ func (g *group) withBackupsInPlace(d plan.Draft) plan.Draft {
 	}
 	d.Preface = append(d.Preface, byHand(lists.Map(backups, func(m *model) recovery.Action {
 		return do.Run{Why: "stop all members first. One with newer data would undo the restore",
-			Text: analyze.Task("Rename the data directory, and put a copy of " + m.Node.Path + " in its place, owned by the server's user.")}.With(step.Saves | step.MayReplace).On(m.host())
+			Text: analyze.Task("Rename the data directory, and put a copy of " + m.Node.Path + " in its place, owned by the server's user."),
+		}.With(step.Saves | step.MayReplace).On(m.host())
 	}))...)
 	d.Title.Before = slices.Insert(d.Title.Before, 0, "restore "+prose.Join(names(backups)))
 	d.Doubts = append(d.Doubts, "the files do not show how much was written after the backup")

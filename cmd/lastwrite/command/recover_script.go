@@ -157,7 +157,8 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	case recovery.MayShareHost(script.Sites(p)):
 		where = "copy it to the host of the containers (to each, if there are several), and run it there as root"
 	}
-	fmt.Fprintf(env.Stdout, "\nwritten to %s; nothing has changed yet. Read its header, %s:\n  sh %s\n", escape.Text(o.Output), escape.Text(where), escape.Text(recovery.Quote(file)))
+	fmt.Fprintf(env.Stdout, "\nwritten to %s; nothing has changed yet. Read its header, %s:\n  sh %s\n",
+		escape.Text(o.Output), escape.Text(where), escape.Text(recovery.Quote(file)))
 	return a.status("never")
 }
 
