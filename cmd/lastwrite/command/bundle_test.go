@@ -115,6 +115,7 @@ func comparable(t *testing.T, d *report.Document) map[string]any {
 	for _, c := range out["clusters"].([]any) {
 		answer := c.(map[string]any)["answer"].(map[string]any)
 		delete(c.(map[string]any), "object_losses") // they are read from the rows
+		forgetAuditedBackups(c.(map[string]any))
 		delete(answer, "save")
 		delete(answer, "inspect")
 		choices, _ := answer["choices"].([]any)
@@ -144,6 +145,28 @@ func comparable(t *testing.T, d *report.Document) map[string]any {
 		}
 	}
 	return out
+}
+
+// forgetAuditedBackups removes from the audit of a cluster that a bundle is no copy, and the backups that are requested for that reason.
+func forgetAuditedBackups(cluster map[string]any) {
+	audit, ok := cluster["audit"].(map[string]any)
+	if !ok {
+		return
+	}
+	for _, n := range audit["ledger"].(map[string]any)["nodes"].([]any) {
+		delete(n.(map[string]any), "lacks_copy")
+	}
+
+	isRequest := func(s any) bool {
+		step := s.(map[string]any)
+		return len(step) == 2 && step["step"] == json.Number("0") && step["saves"] != nil
+	}
+	for _, p := range audit["plans"].([]any) {
+		for _, key := range []string{"steps", "installation"} {
+			steps, _ := p.(map[string]any)[key].([]any)
+			p.(map[string]any)[key] = append([]any{}, slices.DeleteFunc(steps, isRequest)...)
+		}
+	}
 }
 
 // unpacked returns all that is in a bundle.
