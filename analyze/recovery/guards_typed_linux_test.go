@@ -42,7 +42,7 @@ func typedGuards() []guardCase {
 
 func serverGuards() []guardCase {
 	stopped := func(h *Host, programs mocks) guardCase {
-		const covers = "stopped:stoppedGuard stopped:unusedGuard systemd:stopped snap:stopped container:stopped stopped:stopped"
+		const covers = "stopped:stoppedGuard stopped:unusedGuard systemd:stopped snap:stopped container:stopped kubernetes:stopped"
 		return guardCase{covers: covers, code: testOf(h.stoppedGuard("")), mocks: programs}
 	}
 	mariadb, percona := guardHostOf("mariadb", "db", ""), guardHostOf("percona-xtradb-cluster", "db", "")

@@ -69,6 +69,13 @@ func (onKubernetes) locate(h *Host, below string) {
 
 func (onKubernetes) lines(h *Host, a instruction, s *session) []command { return h.podLines(a, s) }
 
+// stopped also needs the claim, because another cluster or namespace would lack the pod too.
+func (onKubernetes) stopped(h *Host) Guard {
+	hasNoPod := listsNothing(shell.Cmd(h.kubectl()+Line(" get pod %s", h.claim().pod), "--ignore-not-found -o name"))
+	hasClaim := shell.Pipe(shell.Cmd(h.kubectl()+Line(" get pvc %s -o name", h.claim().volume())), shell.Cmd("grep -q ."))
+	return Guard{code: shell.And(hasNoPod, hasClaim)}
+}
+
 func (onKubernetes) bare(h *Host) bool {
 	return h.operator() == nil || !h.operator().recoversPosition()
 }

@@ -36,10 +36,3 @@ func (h *Host) unusedGuard() Guard {
 func listsNothing(query shell.Code) shell.Code {
 	return shell.And(shell.Capture("up", query), shell.Cmd(`[ -z "$up" ]`))
 }
-
-// stopped also needs the claim, because another cluster or namespace would lack the pod too.
-func (onKubernetes) stopped(h *Host) Guard {
-	hasNoPod := listsNothing(shell.Cmd(h.kubectl()+Line(" get pod %s", h.claim().pod), "--ignore-not-found -o name"))
-	hasClaim := shell.Pipe(shell.Cmd(h.kubectl()+Line(" get pvc %s -o name", h.claim().volume())), shell.Cmd("grep -q ."))
-	return Guard{code: shell.And(hasNoPod, hasClaim)}
-}

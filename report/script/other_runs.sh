@@ -17,7 +17,8 @@ list_runs() {
 		name=${notes#"$keep"/}
 		case $name in *[!0-9a-f]*/* | */*[!0-9a-z]*) continue ;; esac
 		is_same_server "$notes/record" || continue #[hosts]
-		[ "${name#*/}" = pods ] && ls "$notes"/*/begun >/dev/null 2>&1 || continue #[pods]
+		[ "${name#*/}" = pods ] || continue #[pods]
+		ls "$notes"/*/begun >/dev/null 2>&1 || continue #[pods]
 		read -r day time _ 2>/dev/null <"$notes/log" && say "$day $time ${name%/*} ${name#*/}"
 	done
 }
@@ -35,7 +36,8 @@ is_same_server() (
 # find_other_run prints that line for the latest run, and whether its script is stored, if it is unfinished and not of this script.
 find_other_run() {
 	list_runs | sort | tail -n 1 | while read -r day time other_id other_node; do
-		[ "$other_id" != "$id" ] && [ ! -f "$keep/$other_id/$other_node/finished" ] || continue
+		[ "$other_id" != "$id" ] || continue
+		[ ! -f "$keep/$other_id/$other_node/finished" ] || continue
 		is_stored=no
 		[ ! -f "$keep/recover-$other_id.sh" ] || is_stored=yes
 		say "$day $time $other_id $other_node $is_stored"
