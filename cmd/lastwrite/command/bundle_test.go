@@ -147,7 +147,8 @@ func comparable(t *testing.T, d *report.Document) map[string]any {
 	return out
 }
 
-// forgetAuditedBackups removes from the audit of a cluster that a bundle is no copy, and the backups that are requested for that reason.
+// forgetAuditedBackups removes from the audit of a cluster that a bundle is no copy, and with it the steps that only save data.
+// Those that are no request for a backup are compared as commands.
 func forgetAuditedBackups(cluster map[string]any) {
 	audit, ok := cluster["audit"].(map[string]any)
 	if !ok {
@@ -157,14 +158,14 @@ func forgetAuditedBackups(cluster map[string]any) {
 		delete(n.(map[string]any), "lacks_copy")
 	}
 
-	isRequest := func(s any) bool {
+	onlySaves := func(s any) bool {
 		step := s.(map[string]any)
-		return len(step) == 2 && step["step"] == json.Number("0") && step["saves"] != nil
+		return len(step) == 2 && step["saves"] != nil
 	}
 	for _, p := range audit["plans"].([]any) {
 		for _, key := range []string{"steps", "installation"} {
 			steps, _ := p.(map[string]any)[key].([]any)
-			p.(map[string]any)[key] = append([]any{}, slices.DeleteFunc(steps, isRequest)...)
+			p.(map[string]any)[key] = append([]any{}, slices.DeleteFunc(steps, onlySaves)...)
 		}
 	}
 }
