@@ -55,7 +55,7 @@ leave_joint_start() {
 		record "$state/was-running" '' && record "$state.unconfirmed" ''
 		rm -f "$state"/*/*.now
 	fi
-	rm -f "$state/started" "$state/phase-$me" "$state/latest" "$state/after" "$state/held"
+	rm -f "$state/started" "$state/phase-$me" "$state/latest" "$state/after" "$state/waited-before" "$state/held"
 	record "$state/fallback" "$bootstrap"
 	note "leaving the joint start for the bootstrap of $(called "$bootstrap")"
 	flush_notes

@@ -64,7 +64,12 @@ place_step() {
 	done
 	if [ "$mode" = order ]; then say "$at $order $hosts"; fi
 	if [ "$order$stage" = whenever ]; then reminders=$reminders$(step_on "$with") with=''; fi
-	[ -z "$stage" ] && [ "$at" -gt "$after" ] || return 0 # --ssh keeps the order itself
+	[ -z "$stage" ] || return 0 # --ssh keeps the order itself
+
+	# A host that has waited for its turn has a confirmation only for the hosts ahead of it. Those behind it may still run.
+	if [ -n "$ahead" ] && [ "$at.$at" = "$after.${waited_before:-}" ]; then queued=$(step_on "$with"); fi
+
+	[ "$at" -gt "$after" ] || return 0
 	[ -z "$ahead" ] || last=$at earlier=$earlier$(step_on "$ahead")
 	queued=$(step_on "$with")
 }
@@ -74,6 +79,7 @@ step_on() { [ -z "$1" ] || say "" "  step $at on $(called "$1"): $what"; }
 recall_progress() {
 	if [ "$given" -gt 0 ] && [ "$mode$stage" = go ]; then say "$given" >"$state/after"; fi
 	if [ "$given" -eq 0 ] && [ -f "$state/after" ]; then after=$(cat "$state/after"); fi
+	if [ -f "$state/waited-before" ]; then waited_before=$(cat "$state/waited-before"); fi
 }
 
 # await_other_hosts stops, or asks, if other hosts have to do something first.
@@ -85,6 +91,7 @@ await_other_hosts() {
 		return
 	fi
 	say "" "Before step $at, on the other hosts:$earlier"
+	say "$at" >"$state/waited-before"
 	answer=no
 	[ $yes = yes ] || ask "Run this script there. Are those steps complete? Type yes, or press Enter to stop here:"
 	if [ "$answer" != yes ]; then
