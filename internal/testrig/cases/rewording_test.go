@@ -145,7 +145,7 @@ var (
 	// wordingName matches the fields, variables and functions that have or take the words of a step.
 	wordingName = regexp.MustCompile(`(?i)\b(why|does|edits|short|reason|failure|refusal|message|task|fail|withSentence|About\w+|\w*heading|fileVerbs)$`)
 	// sentence matches words that reach a step by any other way, such as the argument of a helper.
-	sentence = regexp.MustCompile(`^"[^|$]*\b(the|this|an?|it|its|that|is|are|until|only|on|to) [a-zA-Z]`)
+	sentence = regexp.MustCompile(`^"[^|$]*\b(the|this|an?|it|its|that|is|are|until|only|on|to) [a-zA-Z]|^"initialize"$`)
 )
 
 func nextLetter(letter string) string {
