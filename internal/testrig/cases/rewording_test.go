@@ -156,6 +156,10 @@ func nextLetter(letter string) string {
 }
 
 func isWording(text *ast.BasicLit, parents []ast.Node) bool {
+	if strings.HasPrefix(text.Value[1:], "s/") { // the edits of sed are code
+		return false
+	}
+
 	for _, parent := range slices.Backward(parents) {
 		var name ast.Expr
 		switch p := parent.(type) {
