@@ -69,7 +69,8 @@ func TestRestoreHasAScript(t *testing.T) {
 		script, err := os.ReadFile(file)
 		require.NoError(t, err)
 		assert.Contains(t, string(script), want)
-		assert.Contains(t, string(script), "\nbase=1 restore_id=")
+		assert.Regexp(t, `\sbase=1\s`, string(script))
+		assert.Regexp(t, `\srestore_id=\w`, string(script))
 	}
 	for _, options := range [][]string{{"--onto", "ops@db1"}, {"--onto", "db1,db1"}, {"--host", "docker", "--onto", "a;b"}, {"--host", "docker"}} {
 		status, output := f.run(nil, append([]string{"plan", f.dir, "-o", filepath.Join(t.TempDir(), "recover.sh")}, options...)...)
