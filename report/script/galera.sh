@@ -81,10 +81,8 @@ recovery_failed() {
 	recovered=$(recovered_position)
 
 	# A server that does not get that far concerns only its own node.
-	if [ -z "$recovered" ]; then
-		give_up_node "$1" #[hosts]
-		return 0
-	fi
+	[ -n "$recovered" ] || give_up_node "$1" #[hosts]
+	[ -n "$recovered" ] || return 0
 
 	# The server would find the same position again, and the whole plan depends on it.
 	[ "$recovered" = "$analyzed_position" ] || replan "$1. The server of $self is at $recovered, and the analysis has $analyzed_position."

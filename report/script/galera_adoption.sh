@@ -39,7 +39,7 @@ adopt_joiner() {
 
 	(umask 077 && mkdir -p "$state/$start_command") || stop 1 "Cannot write to $state. Is the disk full?"
 	record "$state/started" "$me"
-	(count=$start_command && set_phase started) || exit
+	(record_start) || exit
 
 	# This note comes last, because it makes a run skip commands.
 	record "$state/adopted" ''
@@ -111,4 +111,10 @@ adopt_joiners() {
 end_without_adoption() {
 	[ -z "$(surveyed_with unplanned yes)" ] || : >"$scratch/outdated" # there may be two Primary Components
 	give_up "Started outside this script, and not seen in the cluster of $(called "$base"): $(called "$joining"). This script does not stop such a server."
+}
+
+# record_start notes the start command of the plan as the one that has started the server.
+record_start() {
+	count=$start_command
+	set_phase started
 }

@@ -19,6 +19,11 @@ name_leftovers() {
 	if [ "${has_leftovers:-no}" = yes ] && [ ! -f "$state/finished" ]; then leftovers; fi
 }
 
+name_leftovers_of() {
+	me=$1
+	name_leftovers
+}
+
 # name_all_leftovers asks the hosts, because --ssh can end between two surveys.
 name_all_leftovers() {
 	[ "$has_leftovers.$task" = yes. ] || return 0

@@ -24,14 +24,15 @@ list_runs() {
 }
 
 # is_same_server RECORD: a host can have the servers of several clusters.
-is_same_server() (
-	[ -f "$1" ] || exit 1
+is_same_server() { [ -f "$1" ] && (select_recorded_node "$1"); }
+
+select_recorded_node() {
 	for which in $all_nodes; do
 		nodes
-		if is_wanted && grep -qxF -e "data $data" "$1"; then exit 0; fi
+		if is_wanted && grep -qxF -e "data $data" "$1"; then return 0; fi
 	done
-	exit 1
-)
+	return 1
+}
 
 # find_other_run prints that line for the latest run, and whether its script is stored, if it is unfinished and not of this script.
 find_other_run() {

@@ -31,7 +31,8 @@ require_own_restore() {
 
 	for notes in "$keep"/*/*; do
 		case $notes in "$keep/$id"/* | *.undone-*) continue ;; esac
-		[ -f "$notes/edited" ] && [ ! -f "$notes/finished" ] || continue
+		[ -f "$notes/edited" ] || continue
+		[ ! -f "$notes/finished" ] || continue
 		stop 1 "Nothing was done: another script has started this restore on $self. Finish or undo it with that script.
 If its file is lost, move $notes out of $keep. The old data can then only be returned by hand."
 	done

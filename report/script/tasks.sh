@@ -92,7 +92,7 @@ release_all() {
 		locate "$member"
 		is_wanted || continue
 		release_holds
-		(me=$member && name_leftovers)
+		(name_leftovers_of "$member")
 	done
 	if stop_disables_snap; then finish "$(snap_notice)"; fi #[snap]
 	finish "The service can start again, also by itself at a boot. Nothing was started."
