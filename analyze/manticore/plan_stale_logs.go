@@ -77,7 +77,8 @@ func (r *joinProcedure) askToStopForReset(g *group, m *member) {
 	d.ID, d.Kind, d.Manual = "stop-"+m.name(), analyze.Edit, true
 	d.Title = plan.Title{Lead: fmt.Sprintf("%s needs a reset, because its next start would replay a stale binlog. "+
 		"Move the clients away from it, stop searchd there, and collect again", m.name())}
-	d.Actions = []recovery.Action{do.Run{Text: analyze.Task("Stop searchd on this node only. The next analysis has the steps of its reset.")}.With(step.Stops).On(on)}
+	task := analyze.Task("Stop searchd on this node only. The next analysis has the steps of its reset.")
+	d.Actions = []recovery.Action{do.Run{Text: task}.With(step.Stops).On(on)}
 
 	others := lists.Where(g.componentOf(m).members, func(o *member) bool { return o != m })
 	d.Never = []analyze.Command{
