@@ -1,6 +1,9 @@
 package analyze
 
-import "github.com/lastwrite/lastwrite/internal/shell"
+import (
+	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
+)
 
 // A Probe holds the command lines with which a recovery script observes a server.
 // A line is "" where the environment offers no way to find that out.
@@ -29,7 +32,11 @@ type Probe struct {
 
 	ContainerUnit string // the systemd unit that starts the container, if the host has it
 	Leftovers     string // prints the temporary settings of the steps that an operator still has, each with its remedy
+
+	serverNames //nolint:unused // step.SnapOf reads it through a promoted method
 }
+
+type serverNames = step.Server //nolint:unused // see the field
 
 // A Protocol says how a server is asked for its state in the cluster.
 type Protocol string

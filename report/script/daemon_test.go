@@ -27,7 +27,7 @@ systemctl() { case $3 in Id) echo Id=incus.service ;; ActiveState) echo activati
 }
 
 func TestASnapServesOnlyWithAnAnswer(t *testing.T) {
-	const node = `ask_running='snap services microk8s' protocol=snap_client
+	const node = `snap_name=microk8s ask_running='snap services microk8s' protocol=snap_client
 snap() { say Service 'db enabled active'; }
 systemctl() { say "ActiveState=${active:-active}" NRestarts=5; }
 `
@@ -38,7 +38,7 @@ systemctl() { say "ActiveState=${active:-active}" NRestarts=5; }
 		"ask_sql=false active=failed":     "isolated retry",
 		"ask_sql=false restarts_before=3": "isolated halt",
 
-		"ask_sql=false restarts_before=3 expected_members=3 ask_running='snap services microceph.daemon'": "isolated wait",
+		"ask_sql=false restarts_before=3 expected_members=3 snap_name=microceph.daemon": "isolated wait",
 	} {
 		_, out := runEngine(t, uses, node+daemon+afterItsStart)
 		assert.Equal(t, want, out, daemon)
@@ -47,7 +47,8 @@ systemctl() { say "ActiveState=${active:-active}" NRestarts=5; }
 
 func TestASnapThatStaysDisabledIsNamed(t *testing.T) {
 	uses := engineFeatures("cowsql", []analyze.Site{{Probe: &analyze.Probe{Running: "snap", Protocol: "snap_client"}}})
-	const node = "ask_running='snap services lxd'; snap() { say Service 'lxd.user-daemon disabled inactive' \"lxd.daemon $state_of active\"; }\n"
+	const node = "snap_name=lxd ask_running='snap services lxd'; " +
+		"snap() { say Service 'lxd.user-daemon disabled inactive' \"lxd.daemon $state_of active\"; }\n"
 
 	_, out := runEngine(t, uses, node+"state_of=disabled; note_disabled_snap")
 	assert.Contains(t, out, "snap start --enable lxd")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // probes writes the function that selects the commands which observe a node's server.
@@ -25,12 +26,12 @@ func probes(b *bytes.Buffer, sites []analyze.Site) {
 		numbers[*s.Probe] = append(numbers[*s.Probe], strconv.Itoa(i+1))
 	}
 	b.WriteString("\n# How the server of a node is observed.\n# shellcheck disable=SC1003,SC2016,SC2209 # these are commands for later\nselect_probe() {\n" +
-		"protocol='' units='' ask_running='' ask_sql='' ask_members='' ask_peers=''\n" +
+		"protocol='' units='' snap_name='' ask_running='' ask_sql='' ask_members='' ask_peers=''\n" +
 		"engine='' engine_volume='' ask_startable='' ask_joinable='' ask_log=''\ncase $1 in\n")
 	for _, p := range distinct {
 		b.WriteString(strings.Join(numbers[p], " | ") + ")\n")
 		for _, v := range [][2]string{
-			{"protocol", string(p.Protocol)}, {"units", p.Units}, {"ask_running", p.Running}, {"ask_sql", p.Query},
+			{"protocol", string(p.Protocol)}, {"units", p.Units}, {"snap_name", step.SnapOf(p)}, {"ask_running", p.Running}, {"ask_sql", p.Query},
 			{"ask_members", p.Members}, {"ask_peers", p.Peers}, {"ask_log", p.Log}, {"dump_copy", p.SaveDump},
 			{"engine", p.Engine}, {"engine_volume", p.Volume}, {"ask_startable", p.Startable}, {"ask_joinable", p.Joinable},
 			{"container_unit", p.ContainerUnit}, {"ask_leftovers", p.Leftovers},

@@ -12,7 +12,7 @@ observe_snap() {
 }
 
 # stop_disables_snap tells whether the stop step itself keeps the snap from starting.
-stop_disables_snap() { [ "${ask_running##* }" = microk8s ]; }
+stop_disables_snap() { [ "$snap_name" = microk8s ]; }
 
 snap_notice() {
 	if stop_disables_snap; then
@@ -24,11 +24,11 @@ snap_notice() {
 
 # snap_daemon prints the unit of the database's daemon. Other services keep the snap active when that one has failed.
 snap_daemon() {
-	case ${ask_running##* } in
+	case $snap_name in
 	microk8s) say snap.microk8s.daemon-k8s-dqlite ;;
 	k8s) say snap.k8s.k8s-dqlite ;;
 	lxd) say snap.lxd.daemon ;;
-	*) say "snap.${ask_running##* }" ;;
+	*) say "snap.$snap_name" ;;
 	esac
 }
 
@@ -41,7 +41,7 @@ has_snap_daemon_failed() { [ "$(snap_daemon_property ActiveState)" = failed ]; }
 
 # restarts_without_quorum: a microcluster daemon exits after 30 seconds without a leader, so it restarts while it waits for
 # the other hosts (canonical/microcluster internal/db/db.go Open).
-restarts_without_quorum() { [ "$expected_members" -gt 1 ] && is_in "${ask_running##* }" 'microceph.daemon microovn.daemon microcloud.daemon'; }
+restarts_without_quorum() { [ "$expected_members" -gt 1 ] && is_in "$snap_name" 'microceph.daemon microovn.daemon microcloud.daemon'; }
 
 # note_disabled_snap warns of an earlier "snap stop --disable", which a plain start does not revert. The snap k8s has
 # services that must stay disabled (canonical/k8s-snap snap/snapcraft.yaml).
@@ -50,7 +50,7 @@ note_disabled_snap() {
 	startup=$(limited 30 "LC_MESSAGES=C $ask_running" 2>/dev/null | awk 'NR > 1 { print $2 }' | sort -u)
 	[ "$startup" = disabled ] || return 0
 
-	services=${ask_running##* }
+	services=$snap_name
 	[ "$services" != k8s ] || services='k8s.SERVICE, for each service that another member has enabled'
-	say "NOTE: ${ask_running##* } is disabled, and will not start at the next boot. To change that:  snap start --enable $services"
+	say "NOTE: $snap_name is disabled, and will not start at the next boot. To change that:  snap start --enable $services"
 }
