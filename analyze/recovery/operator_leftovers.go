@@ -13,6 +13,8 @@ func (h *Host) podWarning(op Op) string {
 	switch {
 	case op == Stop && h.hasMariadbOperator() && !h.isOperatorSuspended():
 		return operatorPauseNote
+	case op == Settle && h.hasMariadbOperator() && h.isOperatorSuspended():
+		return "This stops no server. At the end of a recovery, it resumes the operator only if a step had suspended it"
 	case op == Settle && h.hasMariadbOperator():
 		return "This resumes the operator, and stops no server"
 	case op == Bootstrap && h.needsPeerName():

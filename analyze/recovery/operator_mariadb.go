@@ -44,6 +44,20 @@ func withoutForcedPod(spec object) object {
 	return spec
 }
 
+// suspensionMark is the annotation that tells the suspension by a step from that of a user. It outlasts an abandoned script.
+const suspensionMark = "lastwrite-resumes-operator"
+
+// setSuspended changes the field and its mark in one request.
+func (h *Host) setSuspended(isSuspended bool) shell.Code {
+	annotations := object{suspensionMark: nil}
+	if isSuspended {
+		annotations[suspensionMark] = "yes"
+	}
+
+	patch := object{"metadata": object{"annotations": annotations}, "spec": withoutForcedPod(object{"suspend": isSuspended})}
+	return shell.Via(h.kubectl()+Line(" patch mariadb %s --type=merge -p", h.claim().set), patch.word())
+}
+
 const operatorPauseNote = "This suspends the operator, and removes any forceClusterBootstrapInPod. If the operator is in a recovery, the step waits for " +
 	"its timeout, by default 5 minutes; deleting the operator's own pod ends that wait"
 
@@ -69,10 +83,15 @@ func (o mariadbOperator) pause(h *Host, s *session) shell.Code {
 	jobs := shell.Cmd(h.kubectl()+" delete job --ignore-not-found --cascade=foreground", Line("$(seq -f %s 0 $((n - 1)))", set+"-%g-recovery"))
 	forget := h.patchMariadbStatus("--type=merge", `'{"status":{"galeraRecovery":null}}'`)
 
+	suspend := h.setSuspended(true)
+	if h.isOperatorSuspended() { // whoever did that, the mark stays as it is
+		suspend = h.patch("mariadb", set, withoutForcedPod(object{"suspend": true}))
+	}
+
 	return shell.And(
 		forget.With("--dry-run=server >/dev/null"), // without this permission the operator could not be resumed
 		shell.Capture("n", h.mariadbFields("{.spec.replicas}")),
-		h.patch("mariadb", set, withoutForcedPod(object{"suspend": true})),
+		suspend,
 		shell.Subshell(shell.Seq(shell.Loop(shell.Cmd("for i in $(seq 450)"), attempt), giveUp)),
 		jobs, forget)
 }
@@ -85,7 +104,15 @@ func (mariadbOperator) bootstrap(h *Host, s *session) []command {
 
 func (o mariadbOperator) settle(h *Host, s *session) []command {
 	s.removes(o.suspension(h).leftover(), h.firstOrdinal(s))
-	return only(o.resume(h))
+
+	// On a serving cluster this is the only step, and the user takes it in order to resume.
+	if !h.isOperatorSuspended() || len(s.all) == 1 {
+		return only(o.resume(h))
+	}
+
+	// A user may have suspended the operator to protect manual changes, which it would revert.
+	mark := shell.Capture("mark", h.mariadbFields("{.metadata.annotations."+suspensionMark+"}"))
+	return only(shell.And(o.forgetOutage(h), mark, shell.If(shell.Cmd(`[ -n "$mark" ]`), h.setSuspended(false), h.UnforcePod().Code)))
 }
 
 func (o mariadbOperator) suspension(h *Host) operatorSetting {
@@ -96,10 +123,15 @@ func (o mariadbOperator) suspension(h *Host) operatorSetting {
 	}
 }
 
-// resume is safe in every state. With the condition GaleraReady at False the operator would stop all pods, even if they serve. Without
+// resume is safe in every state.
+func (o mariadbOperator) resume(h *Host) shell.Code {
+	return shell.And(o.forgetOutage(h), h.setSuspended(false))
+}
+
+// forgetOutage precedes the end of a suspension. With the condition GaleraReady at False the operator would stop all pods, even if they serve. Without
 // it, the operator looks at the cluster again, and removes all bootstrap files once the pods are ready (pkg/controller/galera/controller.go,
 // Reconcile). It never resets the first ordinal.
-func (mariadbOperator) resume(h *Host) shell.Code {
+func (mariadbOperator) forgetOutage(h *Host) shell.Code {
 	set := h.claim().set
 	allPods := shell.Cmd(h.kubectl()+Line(" patch sts %s --type=merge -p", set), `'{"spec":{"ordinals":{"start":0},"replicas":'$n'}}'`)
 
@@ -109,8 +141,7 @@ func (mariadbOperator) resume(h *Host) shell.Code {
 	return shell.And(
 		shell.Capture("n", h.mariadbFields("{.spec.replicas}")), allPods,
 		shell.Capture("types", h.mariadbFields("{.status.conditions[*].type}")), shell.Capture("at", index),
-		shell.Or(shell.Cmd(`[ -z "$at" ]`), remove),
-		h.patch("mariadb", set, withoutForcedPod(object{"suspend": false})))
+		shell.Or(shell.Cmd(`[ -z "$at" ]`), remove))
 }
 
 // AwaitOperator returns the check that ends when mariadb-operator has recovered the cluster. For the first 30 seconds of

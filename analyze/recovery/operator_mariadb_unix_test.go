@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 // The replies of these mocks were recorded from Kubernetes 1.34 with mariadb-operator 26.6.0.
@@ -34,17 +35,31 @@ func TestResumedOperatorForgetsTheOutage(t *testing.T) {
 	assert.NotContains(t, h.read("calls"), "suspend")
 }
 
-// TestFirstPodFindsAName: it starts only once a name resolves, and a service that publishes all pods needs no help.
+func TestRecoveryEndsOnlyItsOwnSuspension(t *testing.T) {
+	pod := recovery.NewHost("n", "mariadb", "storage-db-1", "", "")
+	pod.Start = &nodestate.ContainerStart{Operator: &nodestate.Operator{Replicas: 3, IsSuspended: true}}
+	commands := recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: pod}, {Op: recovery.Start, Host: pod}, {Op: recovery.Settle, Host: pod}})
+	assert.NotContains(t, commands[0].Run, "annotations")
+
+	for mark, isResumed := range map[string]bool{"yes": true, "''": false} {
+		h := newMockHost(t, map[string]string{"kubectl": "case $* in get*replicas*) printf 3 ;; get*annotations*) printf " + mark + " ;; esac"})
+		h.must(commands[len(commands)-1].Run)
+		assert.Equal(t, isResumed, strings.Contains(h.read("calls"), `"suspend":false`))
+		assert.Contains(t, h.read("calls"), `"forceClusterBootstrapInPod":null`)
+	}
+}
+
+// TestFirstPodFindsAName: it starts only once a name resolves, and a set without a headless service needs no help.
 func TestFirstPodFindsAName(t *testing.T) {
 	bootstrap := lines("mariadb", "data-db-1", recovery.Action{Op: recovery.Bootstrap})[0]
 	for name, test := range map[string]struct {
 		service, lookup string
 		holds, starts   bool
 	}{
-		"the defaults":      {"printf None", "true", true, true},
-		"DNS fails":         {"printf None", "false", true, false},
-		"all are published": {"printf Nonetrue", "false", false, true},
-		"it is forbidden":   {"false", "true", false, false},
+		"the defaults":    {"printf None", "true", true, true},
+		"DNS fails":       {"printf None", "false", true, false},
+		"no such service": {"true", "false", false, true},
+		"it is forbidden": {"false", "true", false, false},
 	} {
 		h := newMockHost(t, map[string]string{"kubectl": `case $* in
 			'get service'*) ` + test.service + ` ;;

@@ -11,18 +11,18 @@ import (
 // publishNotReadyAddresses alone leaves a race: the name appears only after the container has started.
 // So a placeholder pod holds the name of another member until the first pod is Ready. The service stays as it is.
 
-const placeholderNote = "If the headless service lacks publishNotReadyAddresses, a temporary pod holds a name in it meanwhile. " +
+const placeholderNote = "A temporary pod holds a name in the headless service meanwhile, with or without publishNotReadyAddresses. " +
 	"A failed start resets the seqno: repeat the stop and this node's steps before another"
 
 func (h *Host) needsPeerName() bool {
 	return h.Kind.HasPods() && h.program().isGalera && !h.Managed() && !h.claim().ownSet()
 }
 
-// ifNamesAreHidden runs code if the set's service is headless and hides the pods that are not Ready. Without such a service, the members have other names.
-func (h *Host) ifNamesAreHidden(code shell.Code) shell.Code {
+// ifServiceIsHeadless runs code if the set's service is headless. Without such a service, the members have other names.
+func (h *Host) ifServiceIsHeadless(code shell.Code) shell.Code {
 	name := shell.Cmd(h.kubectl()+Line(" get sts %s", h.claim().set), "-o jsonpath='{.spec.serviceName}'")
-	settings := shell.Cmd(h.kubectl()+` get service "${service:-none}" --ignore-not-found`, "-o jsonpath='{.spec.clusterIP}{.spec.publishNotReadyAddresses}'")
-	return shell.And(shell.Capture("service", name), shell.Capture("dns", settings), shell.Or(shell.Cmd(`[ "${dns%false}" != None ]`), shell.Group(code)))
+	settings := shell.Cmd(h.kubectl()+` get service "${service:-none}" --ignore-not-found`, "-o jsonpath='{.spec.clusterIP}'")
+	return shell.And(shell.Capture("service", name), shell.Capture("dns", settings), shell.Or(shell.Cmd(`[ "$dns" != None ]`), shell.Group(code)))
 }
 
 func (h *Host) placeholderName() string { return h.claim().set + "-lastwrite-name" }
@@ -70,7 +70,7 @@ func (h *Host) createPlaceholder(peer claim, hasClaim bool) shell.Code {
 
 // testPodNames precedes the stop of all pods: the bootstrap has to read the service, and may have to create a pod.
 func (h *Host) testPodNames() shell.Code {
-	return h.ifNamesAreHidden(shell.Cmd(h.kubectl() + " auth can-i create pods >/dev/null"))
+	return h.ifServiceIsHeadless(shell.Cmd(h.kubectl() + " auth can-i create pods >/dev/null"))
 }
 
 // withPeerName wraps the start of the first pod.
@@ -90,6 +90,6 @@ func (h *Host) withPeerName(s *session, start shell.Code) shell.Code {
 		"-o jsonpath='{.status.containerStatuses[*].ready}:{.status.containerStatuses[*].restartCount}'"), shell.Cmd("grep -qE '^(true ?)+:|[1-9]'"))
 	await := shell.Loop(shell.Cmd("for i in $(seq 60)"), shell.Seq(shell.Cmd("sleep 2"), shell.And(state, shell.Cmd("break"))))
 
-	return shell.And(h.ifNamesAreHidden(shell.Or(hold, shell.Group(shell.Seq(remove, shell.Cmd("false"))))), start,
-		shell.Or(shell.Cmd(`[ "${dns%false}" != None ]`), shell.Group(shell.Seq(await, remove))))
+	return shell.And(h.ifServiceIsHeadless(shell.Or(hold, shell.Group(shell.Seq(remove, shell.Cmd("false"))))), start,
+		shell.Or(shell.Cmd(`[ "$dns" != None ]`), shell.Group(shell.Seq(await, remove))))
 }
