@@ -405,6 +405,8 @@ type Plan struct {
 	Code string `json:"code,omitempty"`
 	// Fetch is the command line that collects the data files, if only their absence prevents a Script.
 	Fetch string `json:"-"`
+	// StopFirst is the command line of the script, if that only prints a stop and the collection that has to follow it.
+	StopFirst string `json:"-"`
 	// Routine is the part of Title that only lists the usual steps, "" if there is none. A page that shows the steps omits it.
 	Routine string `json:"-"`
 	// Export is the command line that writes the plan to PLAN.json.

@@ -27,7 +27,7 @@ func withholdCommands(c, original *analyze.Cluster, flags string) {
 		}
 		p.Code = PlanCode(original, &original.Plans[i])
 		p.See = "lastwrite analyze PATH..." + flags + " --plan " + p.Code
-		p.Script = ""
+		p.Script, p.StopFirst = "", ""
 		p.Fetch = ""
 		p.Repair = ""
 		p.Commands = withoutCode(p.Commands)

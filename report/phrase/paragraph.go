@@ -51,6 +51,9 @@ type Shortcut struct{ Text, Run string }
 // FetchForScript introduces Plan.Fetch.
 const FetchForScript = "For a script, fetch the data files, and plan from the new collection:"
 
+// StopForScript introduces Plan.StopFirst.
+const StopForScript = "For a script, you must first stop a server and analyze again. This prints how:"
+
 // Shortcuts returns the alternatives to the steps by hand.
 func Shortcuts(p *analyze.Plan) (all []Shortcut) {
 	if p.Code != "" {
@@ -58,6 +61,9 @@ func Shortcuts(p *analyze.Plan) (all []Shortcut) {
 	}
 	if p.Repair != "" {
 		all = append(all, Shortcut{"To write repaired copies, and leave the originals as they are:", p.Repair})
+	}
+	if p.StopFirst != "" {
+		return append(all, Shortcut{StopForScript, p.StopFirst})
 	}
 	if p.Script != "" {
 		all = append(all, Shortcut{"Run the steps below by hand, or generate a script that runs them:", p.Script})

@@ -277,6 +277,8 @@ func nextCommand(plan *analyze.Plan) phrase.Shortcut {
 	switch {
 	case plan.Code != "":
 		return phrase.Shortcuts(plan)[0]
+	case plan.StopFirst != "":
+		return phrase.Shortcut{Text: phrase.StopForScript, Run: plan.StopFirst}
 	case plan.Script != "":
 		return phrase.Shortcut{Text: "Write a script that checks each host, asks, and runs the steps:", Run: plan.Script}
 	case plan.Fetch != "":

@@ -27,7 +27,7 @@ import (
 
 // maxPacked is how much of repaired files a script can have, compressed: every
 // host gets all of it.
-const maxPacked = 16 << 20
+const maxPacked = 256 << 20
 
 // repaired carries a plan out, as repair does, and packs what the commands of each
 // node put in place.

@@ -90,12 +90,11 @@ func (a *analysis) stopLines(p *analyze.Plan, applies func(*analyze.Node) bool) 
 	return nodes, lines
 }
 
-// requireNotServing refuses a script that would end at its first check: it never stops a serving
-// node. Only an analysis after the stop covers that node's last writes.
+// requireNotServing refuses a script that would end at its first check.
 func (a *analysis) requireNotServing(env Env, c *analyze.Cluster, r *script.Recovery) error {
-	nodes, lines := a.stopLines(r.Plan, func(n *analyze.Node) bool { return n.Observed.State() == analyze.StateServing })
-	allowsForWrites := slices.ContainsFunc(r.Plan.Commands, func(x analyze.Command) bool { return x.Work.StopsServing })
-	if len(nodes) == 0 || allowsForWrites || c.System != "galera" && c.System != "cowsql" {
+	serving := lists.Map(a.subject().StoppedWhileServing(c, r.Plan), nodeName)
+	nodes, lines := a.stopLines(r.Plan, func(n *analyze.Node) bool { return slices.Contains(serving, n.Name) })
+	if len(nodes) == 0 {
 		return nil
 	}
 	if r.Replan.Source == "" {

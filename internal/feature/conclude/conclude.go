@@ -54,7 +54,6 @@ func Run(ctx context.Context, a *Analysis, r Request) error {
 	}
 	k.eachCluster(k.forbidLostHosts)
 	k.eachCluster(k.offerNewPorts)
-	k.eachCluster(k.announceStopBeforeScript)
 	k.eachCluster(k.answer)
 	k.describeIncidents()
 	k.confirmRecoveries(ctx)

@@ -117,6 +117,9 @@ func (k *conclusion) withdrawOffers(c *analyze.Cluster) {
 		if hasNeedlessCopies(c, p) {
 			p.Repair = ""
 		}
+		if p.Script != "" && k.needsStopBeforeScript(c, p) {
+			p.StopFirst = p.Script
+		}
 		if p.Script == "" || !recovery.TakesCopies(p) {
 			continue
 		}

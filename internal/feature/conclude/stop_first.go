@@ -6,7 +6,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -36,17 +35,24 @@ func (a *Analysis) OutdatedByStop(c *analyze.Cluster, p *analyze.Plan) []*analyz
 	})
 }
 
-// announceStopBeforeScript saves the operator of a Raft cluster a collection from which no script can be written.
-func (k *conclusion) announceStopBeforeScript(c *analyze.Cluster) {
-	if c.System != "cowsql" || !slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.IsUp() }) {
-		return
+// StoppedWhileServing returns the nodes at which a script would end, because it never stops a server that accepts writes.
+// Only an analysis after the stop covers their last writes.
+func (a *Analysis) StoppedWhileServing(c *analyze.Cluster, p *analyze.Plan) []*analyze.Node {
+	allowsForWrites := slices.ContainsFunc(p.Commands, func(x analyze.Command) bool { return x.Work != nil && x.Work.StopsServing })
+	if allowsForWrites || c.System != "galera" && c.System != "cowsql" {
+		return nil
 	}
 
-	for i := range c.Plans {
-		p := &c.Plans[i]
-		if names := lists.Map(k.OutdatedByStop(c, p), func(n *analyze.Node) string { return n.Name }); len(names) > 0 {
-			p.Warnings = append(slices.Clip(p.Warnings), "A script needs the files of "+prose.Join(names)+" as a shutdown leaves them. "+
-				"For a script, do the stop step first, and then collect with --data.")
+	return lists.Where(a.Nodes(), func(n *analyze.Node) bool {
+		stops := func(x analyze.Command) bool {
+			return x.Work != nil && x.Work.Server == analyze.Stops && slices.ContainsFunc(x.Work.Sites, func(s analyze.Site) bool { return s.Node == n.Name })
 		}
-	}
+		return n.Observed.IsUp() && n.Observed.State() == analyze.StateServing && slices.ContainsFunc(p.Commands, stops)
+	})
+}
+
+// needsStopBeforeScript reports whether no script can be written until the operator has stopped a server.
+func (a *Analysis) needsStopBeforeScript(c *analyze.Cluster, p *analyze.Plan) bool {
+	isAnyUp := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.IsUp() })
+	return isAnyUp && len(a.OutdatedByStop(c, p))+len(a.StoppedWhileServing(c, p)) > 0
 }
