@@ -46,6 +46,8 @@ type Observation struct {
 	PeerChangesSchema bool `json:"-"`
 	// PeerIsBusy says that a member to which it may relay queries was too busy to answer.
 	PeerIsBusy bool `json:"-"`
+	// IsFarBehind says that the server answers, and has yet to receive much of what its peers have.
+	IsFarBehind bool `json:"-"`
 
 	history          *startlog.History
 	stuck            string // see MarkStuck
@@ -224,6 +226,7 @@ func (o *Observation) Stored(withoutNames bool) Observation {
 	stored.stuck = ""
 	stored.PeerChangesSchema = false
 	stored.PeerIsBusy = false
+	stored.IsFarBehind = false
 	return stored
 }
 

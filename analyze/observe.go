@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
@@ -27,6 +28,9 @@ func (r *run) observe(f *found) (o Observation) {
 	} else {
 		o = observeSource(r.sources[f.source], f.system.Name(), f.candidate, traces, f.logs)
 	}
+	if o.answersWithoutOpenFiles() && !f.hasNoData() {
+		o.Running, o.Opened, o.Stopped = true, true, false
+	}
 	o.analyzeLog(f.system.Name())
 	if f.stored != nil && o.Log != nil {
 		o.Log.InferCorruptions(o.history)
@@ -36,6 +40,21 @@ func (r *run) observe(f *found) (o Observation) {
 	}
 	o.LooksRunning = traces.LooksRunning
 	return o
+}
+
+// raftDirectory matches the directories that the daemons open which can be queried, and no renamed copy of them.
+var raftDirectory = regexp.MustCompile(`/(?:database/global|kubernetes/backend|k8s-dqlite)$`)
+
+// answersWithoutOpenFiles reports whether a Raft daemon took a query although no process held its directory. It keeps only
+// its open segments open, and has none if it could not allocate one.
+func (o *Observation) answersWithoutOpenFiles() bool {
+	if !o.Stopped || o.Facts == nil || o.Facts.Reply == nil || o.Facts.Storage == nil {
+		return false
+	}
+
+	// The reply is that of the unit's process, which may run on another directory.
+	disk := o.Facts.Storage
+	return raftDirectory.MatchString(disk.Path) && disk.ServerPath == "" && o.Unused == nil
 }
 
 // assumeRunning applies the operator's word that the server runs. It outranks evidence that is older than the server's start.

@@ -95,6 +95,7 @@ func (c *Cluster) diagnoseStarts() {
 	c.reportReplacedHistories()
 	c.reportUnmountedVolumes()
 	c.reportDisagreements()
+	c.reportHealth()
 	c.reportUnknownFacts()
 	isUp := c.hasServerUp()
 	for _, n := range c.Nodes {

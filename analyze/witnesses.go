@@ -28,17 +28,15 @@ func (n *Node) WitnessPremise() Premise {
 	if said := e.Witnesses(); len(said) > 0 {
 		evidence = Quote(n.Name, parse.Span{File: ".", Field: "server"}, strings.Join(said, "; "))
 	}
-	switch why := e.Disagreement(); {
-	case e.State() == nodestate.Stalled:
-		return claim.Contradicted(n.Name+" cannot commit: "+e.CommitBlocker().Clause, evidence...)
-	case why != "":
-		return claim.Contradicted(n.Name+" serves, but "+why, evidence...)
-	case e.Facts.IsBusy():
-		return claim.Unknown(n.Name+" was too busy to answer a query", evidence...)
-	case !n.Observed.Serves():
-		return claim.Unknown("no query has shown that "+n.Name+" has a quorum", evidence...)
+
+	switch gaps := HealthEvidence(n)[0].CheckService(); {
+	case len(gaps) == 0:
+		return claim.Shown(n.Name+" serves ("+strings.Join(e.Witnesses(), "; ")+")", evidence)
+	case gaps[0].IsUnseen, !e.Running:
+		return claim.Unknown(gaps.String(), evidence...)
+	default:
+		return claim.Contradicted(gaps.String(), evidence...)
 	}
-	return claim.Shown(n.Name+" serves ("+strings.Join(e.Witnesses(), "; ")+")", evidence)
 }
 
 // ServesApart reports whether a Galera server answered that its Primary Component has no other member, while another of the nodes serves.
@@ -52,7 +50,8 @@ func (n *Node) ServesApart(nodes []*Node) bool {
 // reportDisagreements reports the servers that serve according to one witness, and not according to another.
 func (c *Cluster) reportDisagreements() {
 	for _, n := range c.Nodes {
-		if p := n.WitnessPremise(); p.Support == Contradicted && n.Observed.CommitBlocker() == nil { // the family reports that
+		if e := n.Observed.evidence(); e.Disagreement() != "" {
+			p := n.WitnessPremise()
 			c.addLead("LWX016", p.Text+".", "Collect again in a minute. If nothing has changed, read the journal of its unit.", p.Evidence)
 			c.Findings[len(c.Findings)-1].Impact.Harmless = "it concerns the server, not the data"
 		}

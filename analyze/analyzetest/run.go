@@ -15,6 +15,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 // Nodes are directories by the names of their nodes.
@@ -111,3 +112,6 @@ func NodeOf(t testing.TB, c analyze.Cluster, name string) *analyze.Node {
 	require.GreaterOrEqual(t, i, 0, "no node %s in cluster %s", name, c.Name)
 	return c.Nodes[i]
 }
+
+// EmptyDisk returns the file system of a host that has room to write.
+func EmptyDisk() *nodestate.Storage { return &nodestate.Storage{Bytes: 1 << 40, FreeBytes: 1 << 40} }

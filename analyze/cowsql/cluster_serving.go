@@ -74,6 +74,7 @@ func (g *group) decideForServing(up []*member) {
 		return
 	}
 	g.serving, g.torn = up, nil
+	g.markCatchingUp(base)
 	level := lists.Where(up, func(m *member) bool { return !m.lagsBehind(base) && (!m.isMalformed() || base.isMalformed()) })
 	g.verdict = analyze.Verdict{
 		Decided: true, Recommended: base.name(), MostRecent: names(level), MostRecentStartable: g.verdict.MostRecentStartable, Missing: []string{},

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
@@ -28,7 +29,9 @@ func (g *parting) markStuckMembers() {
 			seen.MarkStuck("its " + path.Base(blank[0]) + " is empty")
 		}
 
-		if !slices.Contains(serving, m) || !g.shouldReplicate(m) {
+		// A full disk explains why a log stands still, and no election would help.
+		hasFullDisk := len(analyze.HealthEvidence(m.Node)[0].CheckRoom().Failed()) > 0
+		if hasFullDisk || !slices.Contains(serving, m) || !g.shouldReplicate(m) {
 			continue
 		}
 		if ahead := lists.First(serving, m.standsStillBehind); ahead != nil {
@@ -51,9 +54,11 @@ func (m *member) hasJustStarted() bool {
 	return seen.Last != nil && seen.Facts != nil && seen.Facts.Time.Sub(seen.Last.Start) < catchUpTime
 }
 
-// catchingUp returns the serving members that lag, and have not run long enough to show whether they receive entries.
-func (g *group) catchingUp(base *member) []*member {
-	return lists.Where(g.serving, func(m *member) bool { return m.serves() && !m.isSpare() && m.hasJustStarted() && m.lagsBehind(base) })
+// markCatchingUp finds the serving members that lag, and have not run long enough to show whether they receive entries.
+func (g *group) markCatchingUp(base *member) {
+	for _, m := range g.serving {
+		m.Node.Observed.IsFarBehind = m.serves() && !m.isSpare() && m.hasJustStarted() && m.lagsBehind(base)
+	}
 }
 
 // standsStillBehind reports whether m lacks entries that a peer had before m was last looked at. A lower position

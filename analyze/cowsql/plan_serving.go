@@ -29,6 +29,9 @@ func servingDrafts(g *group) []plan.Draft {
 }
 
 func (g *group) servingLead() string {
+	if g.hasLeader() && len(g.members) == 1 && g.members[0].standsAlone() {
+		return "The server is up on " + g.members[0].name()
+	}
 	if g.hasLeader() {
 		return "The cluster is up on " + prose.Join(names(lists.Where(g.serving, (*member).mayServe)))
 	}
@@ -93,10 +96,6 @@ func draftRejoin(g *group, base *member) (plan.Draft, bool) {
 		p.Title.Suffix = ". The database of " + failing + " fails SQLite's check, perhaps only because it was read during writes. " +
 			"Collect or copy again. If that remains, see lastwrite explain LWC111"
 		p.Doubts = append(p.Doubts, "the database of "+failing+" may be malformed")
-	case len(g.catchingUp(base)) > 0:
-		behind := names(g.catchingUp(base))
-		p.Title.Suffix = ". " + prose.Join(behind) + prose.Verb(len(behind), " has just started, and is", " have just started, and are") +
-			" far behind. Collect again in a minute"
 	default:
 		p.SetIdleTitle(nodesOf(g.serving), g.called(g.absent))
 		if p.Kind == analyze.Fine && len(g.members) == 1 && g.members[0].standsAlone() {

@@ -8,13 +8,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 func answering(m *model) {
 	running(analyze.StateServing)(m)
-	m.Node.Observed.Facts = &nodestate.Facts{Reply: &nodestate.Reply{State: nodestate.Serving}}
+	m.Node.Observed.Facts = &nodestate.Facts{Storage: analyzetest.EmptyDisk(), Reply: &nodestate.Reply{State: nodestate.Serving}}
 }
 
 func TestOnlyAReplyMakesAClusterHealthy(t *testing.T) {

@@ -150,7 +150,7 @@ func collected(t *testing.T, hosts map[string]fstest.MapFS, booted time.Time, re
 		reply := &nodestate.Reply{Values: map[string]string{"cluster_posts_status": status, "cluster_posts_size": size}}
 		reply.State = map[string]nodestate.State{"primary": nodestate.Serving, "non-primary": nodestate.NoQuorum}[status]
 		nodes[i].Running = true
-		nodes[i].Observed = analyze.Observation{Running: true, Opened: true, Facts: &nodestate.Facts{Reply: reply, Booted: booted}}
+		nodes[i].Observed = analyze.Observation{Running: true, Opened: true, Facts: &nodestate.Facts{Storage: analyzetest.EmptyDisk(), Reply: reply, Booted: booted}}
 	}
 	clusters, err := manticore.System{}.Judge(t.Context(), nodes, analyze.Options{})
 	require.NoError(t, err)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
@@ -72,7 +73,9 @@ func (n *Node) in(c *analyze.Cluster) *analyze.Node {
 		return nil
 	}
 	now := c.Nodes[i]
-	if n.Identity.ID != "" && now.Identity.ID != "" && n.Identity.ID != now.Identity.ID {
+
+	// The ID of a Galera node is the UUID of its cluster, which a bootstrap can replace.
+	if c.System != "galera" && n.Identity.ID != "" && now.Identity.ID != "" && n.Identity.ID != now.Identity.ID {
 		return nil
 	}
 	return now
@@ -91,7 +94,24 @@ func (c *Cluster) compare(now *analyze.Cluster, all []analyze.Cluster, lost []st
 				"Add its data directory, or declare it lost with --lost.", n.Name, n.Position))
 		}
 	}
+	c.replacedHistories(now)
 	c.changedVerdict(now)
+}
+
+// replacedHistories reports the nodes that have left the history of the earlier base for another cluster UUID.
+func (c *Cluster) replacedHistories(now *analyze.Cluster) {
+	base := lists.First(c.Nodes, func(n Node) bool { return n.Name == c.Verdict.Recommended })
+	isUUID := func(history string) bool { return now.Units.Seqnos && strings.Trim(history, "0-") != "" }
+
+	for _, n := range c.Nodes {
+		old, x := n.Position.History, n.in(now)
+		if x == nil || !isUUID(old) || base.Name != "" && old != base.Position.History {
+			continue
+		}
+		if history := x.Position.History; isUUID(history) && history != old {
+			add(now, "LWX026", n.Name, fmt.Sprintf("It was at %s of cluster UUID %.8s, and now has the UUID %.8s.", n.Position, old, history))
+		}
+	}
 }
 
 // backwards finds a node that reaches less far than before in the same

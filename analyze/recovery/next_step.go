@@ -7,15 +7,23 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/health"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // stepsForErrors returns what to do about the errors of a running cluster whose plan has no step.
 func stepsForErrors(c *analyze.Cluster) (steps []analyze.Command) {
-	if c.Plans[0].Kind == analyze.Wait || len(c.StartFailures) > 0 || !slices.ContainsFunc(c.Nodes, isRunning) {
+	if c.Plans[0].Kind == analyze.Wait || !slices.ContainsFunc(c.Nodes, isRunning) {
 		return nil
 	}
 
-	errors := lists.Where(c.Findings, isError)
+	steps = lists.Map(lists.Where(c.Findings, isAboutHealth), func(f analyze.Finding) analyze.Command { return healthFix(nodeNamed(c, f.Node)) })
+	if len(c.StartFailures) > 0 {
+		return steps
+	}
+
+	errors := lists.Where(c.Findings, func(f analyze.Finding) bool { return isError(f) && !isAboutHealth(f) })
 	for _, id := range lists.Distinct(errors, func(f analyze.Finding) string { return f.ID }) {
 		if f := lists.First(errors, func(f analyze.Finding) bool { return f.ID == id }); f.Advice != "" {
 			steps = append(steps, analyze.Command{Node: f.Node, Run: analyze.Task(f.Advice)})
@@ -23,6 +31,16 @@ func stepsForErrors(c *analyze.Cluster) (steps []analyze.Command) {
 		steps = append(steps, analyze.Command{Run: Line("lastwrite explain %s", id), Why: "print the steps for error " + id + ", and follow them"})
 	}
 	return steps
+}
+
+func isAboutHealth(f analyze.Finding) bool { return f.ID == "LWX024" || f.ID == "LWX025" }
+
+// healthFix returns the task that lets a server take writes again.
+func healthFix(n *analyze.Node) analyze.Command {
+	gap := lists.First(analyze.HealthEvidence(n)[0].Check(), func(g health.Gap) bool { return g.Fix != "" })
+	restart := prose.If(gap.RestartIf != "", " If %s, restart only this server%s.", gap.RestartIf, StopAdvice(n))
+	does := prose.Either(gap.Condition == health.HasRoom, "free disk space", "bring the server back")
+	return withTask(analyze.Command{Node: n.Name, Does: does, Preliminary: true}, step.Edits, gap.Fix+restart)
 }
 
 func isError(f analyze.Finding) bool {

@@ -22,7 +22,7 @@ func judgeRunning(t *testing.T, dirs analyzetest.Nodes, reply *nodestate.Reply, 
 	nodes := plantest.Read(t, wesql.System{}, dirs, o).Nodes
 	for _, n := range nodes {
 		n.Running = true
-		n.Observed = analyze.Observation{Running: true, Opened: true, Facts: &nodestate.Facts{Reply: reply}}
+		n.Observed = analyze.Observation{Running: true, Opened: true, Facts: &nodestate.Facts{Storage: analyzetest.EmptyDisk(), Reply: reply}}
 	}
 
 	clusters, err := wesql.System{}.Judge(t.Context(), nodes, o)
@@ -73,7 +73,7 @@ func TestLoggedCorruptionIsNotHealthy(t *testing.T) {
 		nodes := plantest.Read(t, wesql.System{}, three(build(2, filled(2, 20))), analyze.Options{}).Nodes
 		for _, n := range nodes {
 			if n.Running = n.Name != "n2" || !isStopped; n.Running {
-				n.Observed = analyze.Observation{Running: true, Opened: true, Facts: &nodestate.Facts{Reply: ledBy("10.0.0.1:13306")}}
+				n.Observed = analyze.Observation{Running: true, Opened: true, Facts: &nodestate.Facts{Storage: analyzetest.EmptyDisk(), Reply: ledBy("10.0.0.1:13306")}}
 			}
 			if n.Name == "n2" && isCorrupt {
 				n.Observed.Log = &startlog.Excerpt{Corruptions: []startlog.Corruption{{File: "error.log"}}}

@@ -263,7 +263,7 @@ func TestALaterCollectionShowsWhichSideWasKept(t *testing.T) {
 		status, out, stderr := cli.Run(t, append([]string{"analyze", s.out, "--previous", outage, "--fail-on=never", "-o", format}, running...)...)
 		require.Equal(t, 0, status, stderr)
 		text := strings.Join(strings.Fields(string(out)), " ")
-		for _, part := range []string{"recorded no shutdown", "The recovery is confirmed", "history of " + kept, "291 transactions"} {
+		for _, part := range []string{"recorded no shutdown", "The data is back", "were not queried", "history of " + kept, "291 transactions"} {
 			assert.Contains(t, text, part, format)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -189,7 +190,7 @@ func TestHealthyNeedsEveryCondition(t *testing.T) {
 	} {
 		d := twoNodes(analyze.FateKept, Comparison{Relation: Contained})
 		n := &analyze.Node{Name: "n1", Observed: analyze.Observation{Running: true, Opened: true, Last: &analyze.LastRun{State: analyze.StateServing}}}
-		n.Observed.Facts = &nodestate.Facts{Reply: &nodestate.Reply{State: nodestate.Serving}}
+		n.Observed.Facts = &nodestate.Facts{Storage: analyzetest.EmptyDisk(), Reply: &nodestate.Reply{State: nodestate.Serving}}
 		var absent []string
 		change(&d, n, &absent)
 		d.SetIdleTitle([]*analyze.Node{n}, absent)

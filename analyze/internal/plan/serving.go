@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/health"
 )
 
 func nodeNames(nodes []*analyze.Node) string {
@@ -36,39 +37,59 @@ func AskToWait(base string, nodes []*analyze.Node) (Draft, bool) {
 
 // SetIdleTitle completes the draft for a serving cluster in which no analyzed node has to be started. absent are its other members.
 func (d *Draft) SetIdleTitle(up []*analyze.Node, absent []string) {
-	cutOff := lists.Where(up, func(n *analyze.Node) bool {
-		return n.Observed.State() == analyze.StateNoQuorum || n.Observed.IsStalled()
-	})
-	witnesses := analyze.Basis(lists.Map(up, (*analyze.Node).WitnessPremise))
-	d.Witnesses = witnesses
-	lost := analyze.DeclaredLost(up)
+	d.Witnesses = lists.Map(up, (*analyze.Node).WitnessPremise)
+	evidence := health.Cluster{Members: analyze.HealthEvidence(up...), Absent: absent, IsHistoryUnseen: !d.isOneHistory()}
+	if replaced := lists.Where(up, (*analyze.Node).HasLostHistory); len(replaced) > 0 {
+		evidence.BrokenHistory = []string{"an SST has replaced the history of " + nodeNames(replaced)}
+	}
+
+	gaps := evidence.Check()
+	errors := lists.Where(d.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error })
+	if len(gaps) == 0 && len(errors) == 0 {
+		d.Kind, d.Never = analyze.Fine, nil
+		d.Title = Title{Lead: "The cluster is healthy: it is up on " + nodeNames(up) + ". There is nothing to recover"}
+		return
+	}
 
 	// The steps for an error that no plan repairs may need a restart or a restore.
-	hasOwnSteps := slices.ContainsFunc(d.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error && p.Remedy == "" })
-	hasLoggedHarm := slices.ContainsFunc(up, func(n *analyze.Node) bool { return n.HasLostHistory() || n.HasLoggedCorruption() })
-	if hasOwnSteps || hasLoggedHarm {
+	hasOwnSteps := slices.ContainsFunc(errors, func(p check.Problem) bool { return p.Remedy == "" })
+	mayRestartServing := slices.ContainsFunc(gaps.In(health.HasRoom), func(g health.Gap) bool { return g.RestartIf != "" })
+	if hasOwnSteps || mayRestartServing || len(gaps.Failed().In(health.IsIntact, health.ContinuesHistory)) > 0 {
 		d.Never = []analyze.Command{{Why: "stop a server or force a new cluster, unless the steps for an error say so"}}
 	}
 
+	if advice := idleAdvice(gaps, up, len(errors) > 0); advice != "" {
+		d.Title.Suffix = ". " + advice
+	}
+}
+
+// idleAdvice words the most urgent reason why a serving cluster is not called healthy. It is "" if a finding leads the headline with that.
+func idleAdvice(gaps health.Gaps, up []*analyze.Node, hasErrors bool) string {
+	full, cutOff := gaps.Fixable().In(health.HasRoom), gaps.Fixable().In(health.Answers, health.HasQuorum)
+	absent, lost := gaps.In(health.IsPresent).Members(), analyze.DeclaredLost(up)
+	behind := gaps.In(health.KeepsUp)
+
 	switch {
+	case len(full) > 0:
+		return "Free disk space on " + prose.Join(full.Members()) + ", then collect again"
 	case len(cutOff) > 0:
-		d.Title.Suffix = ". Check the network to " + nodeNames(cutOff) + ", which " + prose.Verb(len(cutOff), "does", "do") + " not serve"
+		return cutOff.String() + ". Check the network" + prose.If(len(cutOff.In(health.Answers)) > 0, ", and whether the server hangs")
 	case len(absent) > 0 && len(lost) > 0:
-		d.Title.Suffix = ". The recovery declared " + prose.Join(lost) + " lost: do not start a server on " + prose.Verb(len(lost), "its", "their") + " old data" +
+		return "The recovery declared " + prose.Join(lost) + " lost: do not start a server on " + prose.Verb(len(lost), "its", "their") + " old data" +
 			prose.If(len(absent) > len(lost), ". Any other member that is down needs a normal start")
 	case len(absent) > 0:
-		d.Title.Suffix = ". The data of " + prose.Join(absent) + " was not analyzed. A member that is down needs a normal start"
-	case hasLoggedHarm, len(witnesses.Texts(analyze.Contradicted)) > 0: // a finding leads the headline
-	case slices.ContainsFunc(d.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error }):
-		d.Title.Suffix = ". Fix the errors below before the next restart"
-	case !witnesses.Holds():
-		d.Title.Suffix = ". If clients get answers, there is nothing to recover"
-	case !d.isOneHistory():
-		d.Title.Suffix = ". The files do not show that all nodes are in one history: compare them with lastwrite diff"
-	default:
-		d.Kind, d.Never = analyze.Fine, nil
-		d.Title = Title{Lead: "The cluster is healthy: it is up on " + nodeNames(up) + ". There is nothing to recover"}
+		return "The data of " + prose.Join(absent) + " was not analyzed. A member that is down needs a normal start"
+	case len(behind) > 0 && !hasErrors:
+		return behind.String() + ". Collect again in a minute"
+	case len(gaps.Failed()) > 0:
+		return ""
+	case hasErrors:
+		return "Fix the errors below before the next restart"
+	case len(gaps.OfMembers()) > 0:
+		names := lists.Map(up, func(n *analyze.Node) string { return n.Name })
+		return gaps.OfMembers().About(names...) + ". If clients can write, there is nothing to recover"
 	}
+	return prose.Sentence(gaps.String()) + ": compare them with lastwrite diff"
 }
 
 func (d *Draft) isOneHistory() bool {

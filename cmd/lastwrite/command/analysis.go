@@ -255,7 +255,7 @@ func (a *analysis) status(failOn string) error {
 		return &exit{ExitIncomplete, nil}
 	}
 	for _, c := range a.document.Clusters {
-		if r := cmp.Or(c.Incident, &analyze.Incident{}).Recovery; r != nil && !r.Confirmed && !r.PositionsOnly && failOn != "never" {
+		if cmp.Or(c.Incident, &analyze.Incident{}).Recovery.HasFailed() && failOn != "never" {
 			return &exit{ExitFindings, nil}
 		}
 		for _, f := range c.Findings {

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/previous"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/health"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
@@ -28,8 +29,8 @@ type confirmation struct {
 	compare Comparison
 }
 
-// Confirm checks that a cluster has recovered as the analysis of its outage planned: all nodes
-// serve, in one history, which contains the data that the plan keeps. It replaces the cluster's
+// Confirm checks that a cluster has recovered as the analysis of its outage planned: it is
+// healthy, and its history contains the data that the plan keeps. It replaces the cluster's
 // incident by that of the outage, and, on success, its answer.
 func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compare Comparison) {
 	k := &confirmation{before: before, now: c, compare: compare}
@@ -41,7 +42,7 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 	k.runs = runsAfter(c, x.Outages)
 	k.lost = slices.Concat(lost, analyze.Gather(k.runs, func(r nodestate.Record) []string { return r.Lost }))
 	planned := recovery.StoredLosses(before.Answer.Loses)
-	problems := k.serviceProblems()
+
 	plan, problem := k.followedPlan()
 	if plan != nil && k.wasDecidedLater() {
 		x.Decision = keptData(plan.Base, "")
@@ -53,20 +54,52 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 		problem = kept.problem
 	}
 	if problem != "" {
-		problems = append(problems, problem)
 		c.Answer.Loses = recovery.UnconfirmedLosses()
 	}
-	if len(problems) > 0 {
+
+	gaps := k.checkHealth(kept, problem)
+	if problems := append(gaps.Failed().Clauses(), k.otherProblems()...); len(problems) > 0 {
 		x.Loss = sentence(prose.Sentence(recovery.AcceptedLosses(k.runs)))
 		x.Recovery = &analyze.RecoveryCheck{Text: "The recovery is NOT confirmed: " + sentence(strings.Join(problems, "; "))}
+		k.withdrawHealthy(kept)
 	} else {
 		loses := recovery.Outcome{Planned: planned, Runs: k.runs, WasDecidedLater: k.wasDecidedLater(), WasCompared: kept.isProven()}.Losses()
 		x.Loss = sentence(prose.Sentence(loses.Text))
-		x.Recovery = &analyze.RecoveryCheck{Confirmed: kept.isProven(), PositionsOnly: !kept.isProven(), Text: k.success(kept) + k.duration(x.Outages)}
+		x.Recovery = &analyze.RecoveryCheck{
+			Confirmed: len(gaps) == 0, PositionsOnly: !kept.isProven(), Unseen: gaps.OfMembers().Clauses(),
+			Text: k.success(kept, gaps.OfMembers()) + k.duration(x.Outages),
+		}
 		c.Answer = analyze.Answer{Kind: analyze.Fine, Headline: x.Recovery.Text, Loses: loses}
-		c.Plans, c.Findings = nil, lists.Where(c.Findings, func(f analyze.Finding) bool { return f.ID != "LWX004" }) // the verdict has to change
+
+		// A recovery changes the verdict, and may change the UUID of a node.
+		c.Plans, c.Findings = nil, lists.Where(c.Findings, func(f analyze.Finding) bool { return f.ID != "LWX004" && f.ID != "LWX026" })
 	}
 	x.Summary, c.Incident = summary(c, &x), &x
+}
+
+// withdrawHealthy corrects an answer that was made without the earlier analysis, and found nothing to recover.
+func (k *confirmation) withdrawHealthy(kept keptHistory) {
+	c := k.now
+	if len(c.Plans) == 0 {
+		return
+	}
+
+	// An answer with a lead or a step has more to say than that.
+	p := &c.Plans[0]
+	running := lists.Where(k.servers, func(n *analyze.Node) bool { return n.Observed.IsUp() })
+	isIdle := p.Kind == analyze.Begin && len(p.Commands) == 0 && c.Answer.Headline == p.Title
+	isWrong := p.Kind == analyze.Fine || isIdle && kept.problem != ""
+	if !isWrong || len(running) == 0 {
+		return
+	}
+
+	title := prose.Verb(len(running), "A server is up on ", "Servers are up on ") + prose.Join(shortened(lists.Map(running, nameOf)))
+	if kept.problem != "" {
+		title += ". Check the data for the last writes before the outage, and keep all earlier copies and backups"
+	}
+
+	c.Answer.Kind, c.Answer.Headline = analyze.Begin, title
+	p.Kind, p.Title = analyze.Begin, title
 }
 
 // wasDecidedLater reports whether the earlier answer left the plan open: it asked for a side, or for members that a script then declared lost.
@@ -83,32 +116,44 @@ func (k *confirmation) wasServer(n previous.Node) bool {
 	return slices.ContainsFunc(k.before.Incident.Outages, func(o analyze.Outage) bool { return o.Node == n.Name })
 }
 
-// serviceProblems returns the reasons why the cluster is not complete and serving.
-func (k *confirmation) serviceProblems() (problems []string) {
-	add := func(names []string, one, many string) {
-		if len(names) > 0 {
-			problems = append(problems, prose.Join(shortened(names))+" "+prose.Verb(len(names), one, many))
-		}
+// checkHealth applies the rule for a healthy cluster. historyProblem says why the kept data was not found, "" if it was.
+func (k *confirmation) checkHealth(kept keptHistory, historyProblem string) health.Gaps {
+	evidence := health.Cluster{Members: analyze.HealthEvidence(k.servers...), Absent: k.absentMembers(), IsHistoryUnseen: !kept.isProven()}
+	if k.now.Unread == nil && (len(k.now.Histories) > 1 || k.now.Answer.Kind == analyze.Choose) {
+		evidence.BrokenHistory = []string{"the nodes are not in one history"}
 	}
-	missing := lists.Where(k.now.Verdict.Missing, func(name string) bool { return !slices.Contains(k.lost, name) })
+	if historyProblem != "" {
+		evidence.BrokenHistory = append(evidence.BrokenHistory, historyProblem)
+	}
+	return evidence.Check()
+}
+
+// absentMembers names the members, of now or of the outage, that were neither collected nor declared lost.
+func (k *confirmation) absentMembers() []string {
+	absent := lists.Where(k.now.Verdict.Missing, func(name string) bool { return !slices.Contains(k.lost, name) })
 	for _, n := range lists.Where(k.before.Nodes, k.wasServer) {
 		present := slices.ContainsFunc(k.now.Nodes, func(x *analyze.Node) bool { return x.Name == n.Name })
 		if !present && len(k.now.Verdict.Missing) == 0 && !slices.Contains(k.lost, n.Name) && !slices.Contains(k.lost, n.Identity.Address) {
-			missing = append(missing, n.Name)
+			absent = append(absent, n.Name)
 		}
 	}
-	add(missing, "was neither collected nor declared lost", "were neither collected nor declared lost")
-	add(lists.Map(lists.Where(k.servers, func(n *analyze.Node) bool { return !k.isServing(n) }), nameOf), "is not known to be serving",
-		"are not known to be serving")
-	add(lists.Map(lists.Where(k.servers, (*analyze.Node).HasLoggedCorruption), nameOf), "has logged corruption", "have logged corruption")
+	return absent
+}
+
+// otherProblems returns the signs of an unfinished recovery that the state of the servers does not show.
+func (k *confirmation) otherProblems() (problems []string) {
+	add := func(nodes []*analyze.Node, one, many string) {
+		if len(nodes) > 0 {
+			problems = append(problems, prose.Join(shortened(lists.Map(nodes, nameOf)))+" "+prose.Verb(len(nodes), one, many))
+		}
+	}
+
 	held := lists.Where(k.now.Nodes, func(n *analyze.Node) bool { return len(n.Observed.Holds()) > 0 })
-	add(lists.Map(held, nameOf), "is held or masked, and would not start at a boot", "are held or masked, and would not start at a boot")
-	add(lists.Map(lists.Where(k.servers, k.hasMalformedDatabase), nameOf), "has a malformed database", "have malformed databases")
-	switch {
-	case k.now.Unread != nil:
+	add(held, "is held or masked, and would not start at a boot", "are held or masked, and would not start at a boot")
+	add(lists.Where(k.servers, k.showsNoService), "is not known to be serving", "are not known to be serving")
+	add(lists.Where(k.servers, k.hasMalformedDatabase), "has a malformed database", "have malformed databases")
+	if k.now.Unread != nil {
 		problems = append(problems, "not every file was read")
-	case len(k.now.Histories) > 1 || k.now.Answer.Kind == analyze.Choose:
-		problems = append(problems, "the nodes are not in one history")
 	}
 	return problems
 }
@@ -120,13 +165,13 @@ func (k *confirmation) hasMalformedDatabase(n *analyze.Node) bool {
 
 func nameOf(n *analyze.Node) string { return n.Name }
 
-// isServing reports whether a server runs in a quorum. Incus and LXD do not log that: their
-// log has to have grown since the outage, which takes an elected leader.
-func (k *confirmation) isServing(n *analyze.Node) bool {
-	if state := n.Observed.State(); !n.Observed.MayServe() || state != "" {
-		return n.Observed.MayServe() && state == analyze.StateServing
+// showsNoService reports whether only a process speaks for a server: neither a reply, nor its log, nor a position
+// that has grown since the outage, which takes a quorum.
+func (k *confirmation) showsNoService(n *analyze.Node) bool {
+	if !n.Observed.MayServe() || n.Observed.State() != "" {
+		return false
 	}
-	return !slices.ContainsFunc(k.before.Nodes, func(old previous.Node) bool {
+	return slices.ContainsFunc(k.before.Nodes, func(old previous.Node) bool {
 		term, index := uint64(old.Position.Term), uint64(old.Position.Index)
 		return n.Position.Term < term || n.Position.Term == term && n.Position.Index <= index
 	})
@@ -145,10 +190,21 @@ func (k *confirmation) followedPlan() (plan *previous.Plan, problem string) {
 			}
 		}
 		return nil, "the earlier analysis asked for a decision, and nothing shows which side was kept (use a report made with --plan ID as --previous)"
-	case !hasPlanToFollow(kind) || len(plans) == 0:
+	case len(plans) == 0, !hasPlanToFollow(kind) && !k.waitedBesideBase():
 		return nil, "the earlier analysis has no plan to compare with"
 	}
 	return &plans[0], ""
+}
+
+// waitedBesideBase reports whether the earlier answer only waited for a transfer or an election, while the node with the data to keep ran.
+func (k *confirmation) waitedBesideBase() bool {
+	verdict := k.before.Verdict
+	if k.before.Answer.Kind != analyze.Wait || k.before.Incident == nil || !verdict.Decided || verdict.Provisional {
+		return false
+	}
+	return slices.ContainsFunc(k.before.Incident.Outages, func(o analyze.Outage) bool {
+		return o.Node == k.before.Plans[0].Base && o.Kind == analyze.OutageNone
+	})
 }
 
 // keptHistory is the result of looking for the data that a plan keeps.
@@ -179,7 +235,10 @@ func (k *confirmation) checkHistory(p *previous.Plan) keptHistory {
 		switch s := k.compare(p.Base, n.Name); {
 		case n.Position.Bound == analyze.None:
 			kept.problem = n.Name + " has no known position"
-		case hasUUID && n.Position.History != base.Position.History, !k.now.Units.Seqnos && s != nil && s.History == analyze.Foreign:
+		case hasUUID && n.Position.History != base.Position.History:
+			kept.problem = fmt.Sprintf("the history of %s (cluster UUID %.8s, %s) was replaced, and %s is in another history (%.8s)",
+				p.Base, base.Position.History, k.place(kept.index), n.Name, n.Position.History)
+		case !k.now.Units.Seqnos && s != nil && s.History == analyze.Foreign:
 			kept.problem = fmt.Sprintf("%s is in another history than %s was", n.Name, p.Base)
 		case s != nil && s.First > 0 && s.First <= kept.index && k.hasLostData(s):
 			kept.problem = fmt.Sprintf("%s differs from the earlier data of %s from %s on", n.Name, p.Base, k.place(s.First))
@@ -235,19 +294,28 @@ func (k *confirmation) requiredIndex(p *previous.Plan, base previous.Node) uint6
 
 func (k *confirmation) place(index uint64) string { return place(k.now, index) }
 
-func (k *confirmation) success(kept keptHistory) string {
+// success words a recovery that nothing contradicts. unseen are the facts about the servers that could not be checked.
+func (k *confirmation) success(kept keptHistory, unseen health.Gaps) string {
+	opening, verb, closing := "The recovery is confirmed", "serve", ""
+	if len(unseen) > 0 {
+		opening, verb = "The data is back, but the service was not fully checked", "run"
+		closing = " " + unseen.String() + ": check that clients can write."
+	}
+
 	lowest := slices.Min(lists.Map(k.servers, func(n *analyze.Node) uint64 { return n.Position.Index }))
 	state := fmt.Sprintf("%s %s in one history, at %s or later",
-		prose.Join(shortened(lists.Map(k.servers, nameOf))), prose.Verb(len(k.servers), "serves", "serve"), k.place(lowest))
+		prose.Join(shortened(lists.Map(k.servers, nameOf))), prose.Verb(len(k.servers), verb+"s", verb), k.place(lowest))
 	if kept.source != "" {
-		return fmt.Sprintf("The recovery is confirmed: %s. It continues from %s.", state, kept.source)
+		return fmt.Sprintf("%s: %s. It continues from %s.%s", opening, state, kept.source, closing)
 	}
 	if kept.isProven() {
-		return fmt.Sprintf("The recovery is confirmed: %s. It contains the history of %s up to %s.", state, kept.base, k.place(kept.index))
+		return fmt.Sprintf("%s: %s. It contains the history of %s up to %s.%s", opening, state, kept.base, k.place(kept.index), closing)
 	}
+
 	return fmt.Sprintf("The service is back, but its data was not compared: %s. %s was at %s; only the positions%s could be compared, "+
-		"and the steps can write those. To compare the data, copy a stopped node, and run: lastwrite diff%s OLD_COPY NEW_COPY.",
-		state, kept.base, k.place(kept.index), prose.If(kept.compared, " of %s", prose.Join(shortened(kept.unproven))), prose.If(k.now.System == "galera", " --tables"))
+		"and the steps can write those. To compare the data, copy a stopped node, and run: lastwrite diff%s OLD_COPY NEW_COPY.%s",
+		state, kept.base, k.place(kept.index), prose.If(kept.compared, " of %s", prose.Join(shortened(kept.unproven))),
+		prose.If(k.now.System == "galera", " --tables"), closing)
 }
 
 // duration returns a sentence on how long all nodes were down, "" if that is not known. The first

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/previous"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 	"github.com/lastwrite/lastwrite/internal/feature/startlog"
@@ -115,6 +116,11 @@ func outageReport(t *testing.T, kind analyze.AnswerKind) *previous.Cluster {
 	return &r.Clusters[0]
 }
 
+func answering() analyze.Observation {
+	facts := &nodestate.Facts{Reply: &nodestate.Reply{State: nodestate.Serving}, Storage: analyzetest.EmptyDisk()}
+	return analyze.Observation{Running: true, Opened: true, Facts: facts}
+}
+
 func TestConfirm(t *testing.T) {
 	// forkAt compares as if the cluster had left the history of db1 there, 0 for never.
 	forkAt := func(first uint64, history analyze.Relation, holds string) Comparison {
@@ -153,8 +159,8 @@ func TestConfirm(t *testing.T) {
 		"another view change": {analyze.Edit, forkAt(100, analyze.OneHistory, "view change"), nil, nil, true, "Nothing is lost."},
 		"behind":              {analyze.Edit, none, func(c *analyze.Cluster) { c.Nodes[1].Position.Index = 99 }, nil, false, "db2 is at seqno 99"},
 		"new history":         {analyze.Edit, none, func(c *analyze.Cluster) { c.Nodes[0].Position.History = "v" }, nil, false, "another history"},
-		"one is down":         {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes[2].Observed.Running = false }, nil, false, "db3 is not known to be serving"},
-		"no quorum":           {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes[2].Observed.Last.State = analyze.StateNoQuorum }, nil, false, "db3 is not"},
+		"one is down":         {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes[2].Observed.Running = false }, nil, false, "db3 is not known to be running"},
+		"no quorum":           {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes[2].Observed.Facts.Reply.State = nodestate.NoQuorum }, nil, false, "db3 has no quorum"},
 		"one is missing":      {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes = c.Nodes[:2] }, nil, false, "db3 was neither"},
 		"one is malformed":    {analyze.Edit, same, malformed, nil, false, "db2 has a malformed"},
 		"rebuilt":             {analyze.Repair, rebuilt, asRaft, nil, true, "continues from db.bin"},
@@ -166,12 +172,12 @@ func TestConfirm(t *testing.T) {
 		"no plan":             {analyze.Wait, same, nil, nil, false, "no plan"},
 		"uncommitted tail":    {analyze.Begin, forkAt(91, analyze.Forked, "entry"), asRaft, nil, true, "up to entry 90."},
 		"committed entry":     {analyze.Begin, forkAt(90, analyze.Forked, "entry"), asRaft, nil, false, "from entry 90 on"},
-		"no log, no progress": {analyze.Begin, same, func(c *analyze.Cluster) { c.Nodes[0].Observed.Last, c.Nodes[0].Position.Index = nil, 100 }, nil, false, "db1 is not"},
+		"no log, no progress": {analyze.Begin, same, func(c *analyze.Cluster) { c.Nodes[0].Observed.Facts, c.Nodes[0].Position.Index = nil, 100 }, nil, false, "db1 is not"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := &analyze.Cluster{Units: analyze.Units{Seqnos: true}, Plans: []analyze.Plan{{}}}
 			for _, node := range []string{"db1", "db2", "db3"} {
-				up := analyze.Observation{Running: true, Opened: true, Last: &analyze.LastRun{State: analyze.StateServing}}
+				up := answering()
 				c.Nodes = append(c.Nodes, &analyze.Node{Name: node, Observed: up, Position: analyze.Position{History: "u", Index: 120, Bound: analyze.Exact}})
 			}
 			if tt.change != nil {
@@ -192,7 +198,7 @@ func TestPositionsConfirmNothing(t *testing.T) {
 	for compared, isConfirmed := range map[string]bool{"": false, "db1 db3": false, "db1 db2": true} {
 		c := &analyze.Cluster{Units: analyze.Units{Seqnos: true}}
 		for _, node := range []string{"db1", "db2", "db3"} {
-			up := analyze.Observation{Running: true, Opened: true, Last: &analyze.LastRun{State: analyze.StateServing}}
+			up := answering()
 			c.Nodes = append(c.Nodes, &analyze.Node{Name: node, Observed: up, Position: analyze.Position{History: "u", Index: 120, Bound: analyze.Exact}})
 		}
 		Confirm(c, outageReport(t, analyze.Edit), nil, func(_, now string) *analyze.Section {

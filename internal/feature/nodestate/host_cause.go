@@ -13,6 +13,7 @@ import (
 // IDs of the catalogue's pages about operating system errors.
 const (
 	diskFull         = "disk-full"
+	inodesExhausted  = "inodes-exhausted"
 	readOnly         = "read-only-file-system"
 	permissionDenied = "permission-denied"
 	portInUse        = "port-in-use"
@@ -23,6 +24,9 @@ const (
 	testListeners    = "ss -ltnp"
 	testMounts       = "findmnt --verify"
 )
+
+// IsAboutSpace reports whether the cause is a lack of bytes or inodes. c may be nil.
+func (c *Cause) IsAboutSpace() bool { return c != nil && (c.ID == diskFull || c.ID == inodesExhausted) }
 
 func (e *Evidence) storage() *Storage { return cmp.Or(e.facts().Storage, &Storage{}) }
 
@@ -93,7 +97,7 @@ func (e *Evidence) storageFault() *Cause {
 		}
 	case s.Inodes > 0 && s.FreeInodes < minFreeInodes:
 		return &Cause{
-			ID: "inodes-exhausted", Node: e.Node, Test: "df -i", Clause: "the file system " + where + " has no free inodes",
+			ID: inodesExhausted, Node: e.Node, Test: "df -i", Clause: "the file system " + where + " has no free inodes",
 			Fix: "Delete unneeded files on " + where + ", but no files of the database.",
 		}
 	case s.Bytes > 0 && s.FreeBytes < minFreeBytes:

@@ -15,7 +15,7 @@ var layers = [][]string{
 		"internal/shell", "internal/step", "internal/sieve", "internal/statetable", "internal/tableread", "internal/secret", "internal/helperpod", "internal/progress",
 		"docs", "docs/messages/pages"},
 	{"parse", "internal/format", "internal/secret/pseudonym"},
-	{"internal/feature/catalogue", "internal/feature/startlog", "internal/feature/nodestate", "docs/messages"},
+	{"internal/feature/catalogue", "internal/feature/startlog", "internal/feature/nodestate", "internal/feature/health", "docs/messages"},
 	{"analyze", "internal/audit/planaudit"},
 	{"report", "internal/input"},
 	{"repair", "internal/feature"},
