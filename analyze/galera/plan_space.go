@@ -88,6 +88,12 @@ func requireSpace(g *group, d plan.Draft) plan.Draft {
 			continue
 		}
 
+		// Even the steps that set its data aside need some room. The volume may be too small for a second copy, so they ask for no more.
+		if m.lacksSpace(spareBytes) {
+			tests = append(tests, spaceTest(m, spareBytes, advice))
+			shortage = fmt.Sprintf("%s needs %s of free space at first, and %s for its SST", m.name(), roundedSize(spareBytes), roundedSize(needed))
+		}
+
 		test := spaceTest(m, needed, advice)
 		test.TestsSpace = true
 		if n.Fate == analyze.FateEmptied {
@@ -112,8 +118,9 @@ func (g *group) canServeWithout(n plan.Node, d *plan.Draft) bool {
 	m, base := g.node(n.Name), g.node(d.Base)
 	start := startOf(d.Actions, n.Name)
 
-	// Even the steps that prepare a joiner need some room.
-	if m.lacksSpace(spareBytes) || m.host().Together() || start < 0 || base == nil {
+	// On a full disk a test precedes the node's steps anyway. A second one helps only if there is an old directory to delete.
+	needsAllAtOnce := m.lacksSpace(spareBytes) && n.Fate != analyze.FateEmptied
+	if needsAllAtOnce || m.host().Together() || start < 0 || base == nil {
 		return false
 	}
 	if len(g.up) == 0 {

@@ -17,6 +17,9 @@ func (g *group) withTransferInPlace(test recovery.Action, n plan.Node, base *mod
 
 	command := m.deleteSetAside()
 	makesRoom := m.storage().FreeBytes+uint64(m.dataBytes()) >= n.NeededBytes
+	if m.lacksSpace(spareBytes) { // an earlier step has freed an unknown amount
+		makesRoom = m.storage().Bytes >= n.NeededBytes
+	}
 	if command == "" || !makesRoom {
 		return test
 	}

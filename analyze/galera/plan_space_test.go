@@ -48,3 +48,22 @@ func TestAJoinerWithoutRoomIsOfferedATransferInPlace(t *testing.T) {
 		}
 	}
 }
+
+// The volume is too small for two copies, so a test for a whole SST could never pass before the data is set aside.
+func TestAFullDiskFirstNeedsOnlyALittleRoom(t *testing.T) {
+	nodes := crashedTogether(t)
+	copy(nodes, servingTogether(t)[:2])
+	for _, n := range nodes {
+		n.Sizes[n.Layout.DataFile("ibdata1")] = 700 << 30
+	}
+	nodes[2].SST = "sst_in_progress"
+	nodes[2].with(freeSpace(0)).storage().MountPoint = "/var/lib/mysql"
+
+	commands := judged(t, analyze.Options{}, nodes...)[0].Plans[0].Commands
+	rename := slices.IndexFunc(commands, func(c analyze.Command) bool { return c.Work.Preserves == "/var/lib/mysql" })
+	test := slices.IndexFunc(commands, func(c analyze.Command) bool { return c.Work.TestsSpace })
+	require.Positive(t, rename)
+	require.Greater(t, test, rename)
+	assert.Contains(t, commands[0].Why, "16 MiB")
+	assert.Contains(t, commands[test].Run, "rm -rf")
+}
