@@ -84,7 +84,7 @@ func (g *parting) ignoredSegment(m *member, l leftover) (found check.Problems) {
 		worth += "all are also in the log, so the file is not needed."
 	case l.Conflict > 0:
 		worth += fmt.Sprintf(
-			"%d cannot be restored: from index %s on, the log continued with other entries. "+
+			"%d cannot be added to the present log: from index %s on, it continued with other entries. "+
 				"Keep the file; lastwrite inspect lists its entries.", l.Surplus, prose.Number(l.Conflict))
 	default:
 		worth += fmt.Sprintf("%d cannot be restored: the preceding entries are missing, or their indexes are unknown.", l.Surplus)

@@ -36,10 +36,32 @@ func (m *member) hasRenumberedTail(intact *member, r relation) bool {
 	if r.Tail >= 0 || len(r.Diffs) != 1 || !m.failsCheck() || intact.Summary.Integrity != integrityPassed {
 		return false
 	}
+	return m.hasEntriesOf(intact, span{r.Diffs[0].First, m.Log.End}, uint64(-r.Tail))
+}
 
-	for index := r.Diffs[0].First; index <= m.Log.End; index++ {
+// hasRenumberedRun reports whether a run of a malformed log is also in the log of base, under higher indexes up to end.
+// It is a renumbered tail after which the leader has sent further entries.
+func (m *member) hasRenumberedRun(base *member, run span, end uint64) bool {
+	if !m.failsCheck() {
+		return false
+	}
+
+	for shift := uint64(1); run.Last+shift <= min(end, base.Log.End); shift++ {
+		if _, _, ok := base.Log.at(run.First + shift); !ok { // the search ends at a gap, which may be of any length
+			return false
+		}
+		if m.hasEntriesOf(base, run, shift) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasEntriesOf reports whether each entry of a run equals the one that another log has at an index that is higher by shift.
+func (m *member) hasEntriesOf(other *member, run span, shift uint64) bool {
+	for index := run.First; index <= run.Last; index++ {
 		ours, _, isOurs := m.Log.at(index)
-		theirs, _, isTheirs := intact.Log.at(index + uint64(-r.Tail))
+		theirs, _, isTheirs := other.Log.at(index + shift)
 		if !isOurs || !isTheirs || !ours.same(theirs) {
 			return false
 		}

@@ -73,6 +73,15 @@ func TestRenumberedEntriesAreNoSplitBrain(t *testing.T) {
 
 	members["n1"] = node(1, 1, torn, later, []raftlog.Entry{writing("app", 3, make([]byte, 4096))})
 	assert.NotEmpty(t, judge(t, members).Plans[0].Loses, "n1 has a write of its own")
+
+	// The leader has filled the log of n1 up, so its last entries have the right indexes.
+	members["n1"] = node(1, 1, torn, later, later[1:])
+	c = judge(t, members)
+	assert.Equal(t, analyze.FateRebuilt, c.Plans[0].FateOf("n1"))
+	assert.Empty(t, c.Plans[0].Loses)
+
+	members["n1"] = node(1, 1, torn, later[:1], []raftlog.Entry{writing("app", 3, make([]byte, 4096))}, later[1:])
+	assert.NotEmpty(t, judge(t, members).Plans[0].Loses, "one of the entries before them is its own")
 }
 
 func postcondition(c analyze.Cluster) error {

@@ -144,6 +144,7 @@ func (g *group) lossesAgainst(m, w *member, dir *mending) (losses []analyze.Loss
 	for _, d := range r.Diffs {
 		switch {
 		case d.First >= from:
+		case m.hasRenumberedRun(w, d, dir.End):
 		case d.Last < r.To: // equal entries follow
 			losses = append(losses, g.lossOf(m, w, span{d.First, min(d.Last, from-1)})...)
 		default:
