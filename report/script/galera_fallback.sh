@@ -10,6 +10,38 @@ choose_fallback() {
 	done
 }
 
+# report_reach adds to the survey of a waiting member the addresses of its host, and those at which it reaches a Galera port.
+report_reach() {
+	[ "$started" = yes ] && [ "$seen" != serving ] && [ -n "$fallbacks" ] && [ -z "$bootstrap" ] || return 0
+	[ -z "$engine" ] || return 0 #[containers]
+	find_live_peers || return 0
+
+	for address in $(hostname -I 2>/dev/null); do report_field address "$address"; done
+	for peer in $live_peers; do
+		report_field reaches "$(getent ahosts "${peer%:*}" 2>/dev/null | awk '{ print $1 }' | sort -u)"
+	done
+}
+
+# is_reached NODE tells whether the last survey shows that another host reaches the port of this node.
+is_reached() (
+	for other in $(without "$everyone" "$1"); do
+		for address in $(surveyed "$1" address); do
+			if surveyed "$other" reaches | grep -qxF -e "$address"; then exit 0; fi
+		done
+	done
+	exit 1
+)
+
+# prefer_reachable NODES changes $candidate to the best other node that a peer reaches. No node could join one that is cut off.
+prefer_reachable() {
+	for reachable in $fallbacks; do
+		if is_in "$reachable" "$1" || ! is_reached "$reachable"; then continue; fi
+		[ "$reachable" = "$candidate" ] || say "" "No other member reaches the Galera port of $(called "$candidate")."
+		candidate=$reachable
+		return
+	done
+}
+
 # describe_fallback NODES tells the operator of a single host how to continue without these nodes.
 describe_fallback() {
 	candidate=$(choose_fallback "$1")
@@ -81,6 +113,7 @@ fall_back() {
 	[ -n "$candidate" ] || return 0
 
 	resume_if_formed
+	prefer_reachable "$1"
 	say "" "$2" "The joint start cannot complete. A bootstrap of $(called "$candidate") loses no more:"
 	(bootstrap=$candidate && show_plan && say "") || exit
 	if [ $yes = no ]; then

@@ -18,6 +18,7 @@ report_member() (
 	report_field description "$(describe_member)"
 	if [ "$seen.$started.${reaction:-}" = serving.no.refuse ]; then report_field unplanned yes; fi
 	if is_held; then report_field held yes; fi
+	report_reach #[galera]
 )
 
 # surveyed NODE FIELD prints a field of the node's last survey.

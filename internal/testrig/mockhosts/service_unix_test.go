@@ -111,6 +111,24 @@ func TestAFailedJointStartBecomesABootstrap(t *testing.T) {
 	})
 }
 
+func TestTheFallbackAvoidsANodeThatIsCutOff(t *testing.T) {
+	t.Parallel()
+	for cutOff, base := range map[string]string{"1": "node2", "2": "node1"} {
+		withSite(t, "all-killed-under-load", jointStart, func(s sshSite) {
+			s.do(`: >"$HOST/waits"; : >"$HOST/../node2/waits"
+echo 'until [ -e "$HOST/../node1/unit" ] && [ -e "$HOST/../node2/unit" ]; do (command -p sleep 0.2); done' >"$HOST/../node3/failure"`)
+			s.program("hostname", `echo "address${HOST##*node}"`)
+			s.program("getent", `echo "address${2#node} STREAM"`)
+
+			// The port probe is mocked: it opens no connection. A host always reaches itself.
+			s.program("bash", `[ -e "$HOST/../$3/unit" ] && { [ "$3" != node`+cutOff+` ] || [ "$3" = "${HOST##*/}" ]; }`)
+
+			s.answers = "\nq\n"
+			assert.Contains(t, s.runBeside(5), "--bootstrap "+base)
+		})
+	}
+}
+
 func TestAStopThatDeletesTheViewLeadsToABootstrap(t *testing.T) {
 	t.Parallel()
 	withSite(t, "all-killed-under-load", jointStart, func(s sshSite) {
