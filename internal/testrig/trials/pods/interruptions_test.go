@@ -55,7 +55,9 @@ func (c *cluster) surviveNextOutage() {
 	require.Zero(c.t, c.lostWrites())
 
 	c.killWithStalePod("db-1")
-	require.NotZero(c.t, <-c.timeService(12*time.Minute))
+	served := <-c.timeService(12 * time.Minute)
+	require.NotZero(c.t, served)
+	c.t.Logf("the operator alone had a pod serving after %s", served)
 	require.NoError(c.t, c.AwaitReady(c.t.Context(), 12*time.Minute))
 	require.Zero(c.t, c.lostWrites())
 }

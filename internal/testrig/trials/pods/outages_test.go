@@ -87,7 +87,7 @@ func (c *cluster) killWithStalePod(stale string, damage ...string) {
 	c.downSince = time.Now()
 }
 
-// TestOutages follows the first answer to each outage.
+// TestOutages follows the first answer to each outage. The control then leaves them to the operator.
 func TestOutages(t *testing.T) {
 	s := startSite(t)
 	for _, o := range outages {
@@ -95,39 +95,46 @@ func TestOutages(t *testing.T) {
 			c := s.cluster(t, o.hasOperator)
 			uuid := c.uuid()
 			o.cause(c)
-
-			settings, served := c.settings(), c.timeService(20*time.Minute)
-			plan := c.follow()
-			t.Logf("%s: a pod served after %s, and all after %s", plan, <-served, time.Since(c.downSince).Round(time.Second))
-
-			assert.Zero(t, c.lostWrites(), "of %d", len(c.acknowledged()))
-			assert.Equal(t, o.getsNewUUID, uuid != c.uuid())
-			assert.Equal(t, settings, c.settings())
-			c.requireNoLeftovers()
+			c.recoverFrom(o, uuid)
 		})
+	}
+
+	for _, o := range outages[3:] {
+		t.Run("alone-"+o.name, func(t *testing.T) { s.cluster(t, true).leaveToOperator(o) })
 	}
 }
 
-// TestOperatorAlone is the control. It only reports, except that the operator has to be right where our answer is to wait.
-func TestOperatorAlone(t *testing.T) {
-	s := startSite(t)
-	for _, o := range outages[3:] {
-		t.Run(o.name, func(t *testing.T) {
-			c := s.cluster(t, true)
-			c.isControl = true
-			o.cause(c)
+func (c *cluster) recoverFrom(o outage, uuid string) {
+	t, begun := c.t, time.Since(c.downSince).Round(time.Second)
+	settings, served := c.settings(), c.timeService(20*time.Minute)
+	plan := c.follow()
+	t.Logf("%s: begun after %s; a pod served after %s, and all after %s", plan, begun, <-served, time.Since(c.downSince).Round(time.Second))
 
-			served, lost := <-c.timeService(7*time.Minute), -1
-			if served > 0 {
-				require.NoError(t, c.AwaitReady(t.Context(), 10*time.Minute))
-				lost = c.lostWrites()
-				t.Logf("a pod served after %s; %d of %d writes were lost", served, lost, len(c.acknowledged()))
-			} else {
-				t.Log("no pod served within 7 minutes")
-			}
-			assert.Equal(t, strings.HasPrefix(o.name, "O1"), lost == 0)
-		})
+	assert.Zero(t, c.lostWrites(), "of %d", len(c.acknowledged()))
+	assert.Equal(t, o.getsNewUUID, uuid != c.uuid())
+	assert.Equal(t, settings, c.settings())
+	c.requireNoLeftovers()
+}
+
+// leaveToOperator expects the operator to be right exactly where our answer is to wait. If it is stuck, our steps take over.
+func (c *cluster) leaveToOperator(o outage) {
+	t, uuid, isAwaited := c.t, c.uuid(), strings.HasPrefix(o.name, "O1")
+	c.isControl = true
+	o.cause(c)
+
+	served := <-c.timeService(*patience)
+	if served == 0 {
+		t.Logf("no pod served within %s", time.Since(c.downSince).Round(time.Second))
+		assert.False(t, isAwaited)
+		c.recoverFrom(o, uuid)
+		return
 	}
+
+	require.NoError(t, c.AwaitReady(t.Context(), 10*time.Minute))
+	lost := c.lostWrites()
+	c.hasLostWrites = lost > 0
+	t.Logf("a pod served after %s; %d of %d writes were lost", served, lost, len(c.acknowledged()))
+	assert.Equal(t, isAwaited, lost == 0)
 }
 
 // timeService sends the time from the outage until a server's pod is Ready, or 0 after the limit.

@@ -24,6 +24,7 @@ var (
 	program       = flag.String("program", "", "the lastwrite to test, instead of a new build")
 	keepsSite     = flag.Bool("keep", false, "leave Kubernetes running for the next run")
 	typesSteps    = flag.Bool("typed", false, "type the steps instead of running the script")
+	patience      = flag.Duration("patience", 7*time.Minute, "how long the control leaves an outage to the operator")
 )
 
 // A site is the Kubernetes in which all clusters of a test run.
@@ -56,7 +57,9 @@ type cluster struct {
 	t           *testing.T
 	collections int
 	downSince   time.Time
-	isControl   bool // lastwrite is not used
+	isControl   bool // lastwrite gives no warning before the outage
+
+	hasLostWrites bool // so its ledger is of no use to the next test
 }
 
 func (s *site) removeCluster(t *testing.T) {
@@ -78,7 +81,7 @@ func (s *site) cluster(t *testing.T, hasOperator bool) *cluster {
 
 	c := &cluster{Pods: s.current, t: t}
 	t.Cleanup(func() {
-		if t.Failed() || c.isControl {
+		if t.Failed() || c.hasLostWrites {
 			s.removeCluster(t)
 		}
 	})
