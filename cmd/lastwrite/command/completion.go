@@ -144,7 +144,7 @@ func completeFromNodes(env Env, names func(*analyze.Result) []cobra.Completion) 
 		ctx, cancel := context.WithTimeout(cmd.Context(), completionTime)
 		defer cancel()
 		o := &inputOptions{Quiet: true, LiveOK: true, Texts: true}
-		o.Lost, _ = cmd.Flags().GetStringArray("lost") // the plans depend on these flags, which not every command has
+		o.Lost, _ = cmd.Flags().GetStringSlice("lost") // the plans depend on these flags, which not every command has
 		o.Running, _ = cmd.Flags().GetStringArray("running")
 		o.Cluster, _ = cmd.Flags().GetString("cluster")
 		o.rows = memberRows

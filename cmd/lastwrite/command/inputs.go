@@ -90,7 +90,7 @@ func (o *inputOptions) addFlags(f *pflag.FlagSet) {
 		", or any release of Manticore (default: detected from the files)")
 	f.StringVar(&o.Host, "host", "", "print commands for hosts of this `KIND`: "+strings.Join(recovery.Kinds(), ", ")+
 		" (default: detected from the paths)")
-	f.StringArrayVar(&o.Lost, "lost", nil, "the member with this `NAME` or address is permanently lost (repeatable)")
+	f.StringSliceVar(&o.Lost, "lost", nil, "these `MEMBERS` are permanently lost: names or addresses, separated by commas")
 	f.StringArrayVar(&o.Running, "running", nil, "the server of this `NODE` is up, although its copy looks crashed (repeatable)")
 	o.addBackupFlag(f)
 	f.BoolVar(&o.LiveOK, "live-ok", false, "read directories even if a server is running on them")

@@ -43,13 +43,12 @@ func (o *inputOptions) checkMembers(env Env, clusters []analyze.Cluster, incompl
 		if slices.Contains(all, x.name) {
 			continue
 		}
-		line := fmt.Sprintf("%s %s: no such member", x.flag, x.name)
-		if addresses := addressesOn(x.name, all); len(addresses) > 0 {
-			line = fmt.Sprintf("%s %s: add the port: %s", x.flag, x.name, listed(addresses))
-		} else if near := nearest(all, x.name); near != "" {
-			line += fmt.Sprintf(". Did you mean %s?", near)
+
+		candidates := all
+		if x.flag == "--lost" { // a plan would give up a survivor that is declared lost
+			candidates = withAliases(missing, clusters)
 		}
-		text = append(text, line)
+		text = append(text, fmt.Sprintf("%s %s: %s", x.flag, x.name, describeMismatch(x.name, candidates)))
 	}
 	if len(text) == 0 {
 		if unused := o.unusedFlags(clusters); len(unused) > 0 && o.printsSteps {
@@ -63,6 +62,30 @@ func (o *inputOptions) checkMembers(env Env, clusters []analyze.Cluster, incompl
 		return nil
 	}
 	return usage("%s\ncorrect the flag or omit it: it would have no effect", strings.Join(text, "\n"))
+}
+
+// describeMismatch says what is wrong with a name, and suggests only candidates.
+func describeMismatch(name string, candidates []string) string {
+	if addresses := addressesOn(name, candidates); len(addresses) > 0 {
+		return "add the port: " + listed(addresses)
+	}
+	if near := nearest(candidates, name); near != "" {
+		return fmt.Sprintf("no such member. Did you mean %s?", near)
+	}
+	return "no such member"
+}
+
+// withAliases returns the names of some members, and their other names that no further member has.
+func withAliases(members []string, clusters []analyze.Cluster) []string {
+	var aliases, taken []string
+	for _, p := range analyze.Gather(clusters, func(c analyze.Cluster) []analyze.Peer { return c.Peers }) {
+		if slices.ContainsFunc(p, func(name string) bool { return slices.Contains(members, name) }) {
+			aliases = append(aliases, p...)
+		} else {
+			taken = append(taken, p...)
+		}
+	}
+	return distinct(members, lists.Where(aliases, func(name string) bool { return !slices.Contains(taken, name) }))
 }
 
 // addPorts replaces each host in --lost that is no member's name with the address of the
