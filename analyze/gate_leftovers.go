@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
 // weighLeftovers names the recoveries that stopped halfway, and keeps the loss of each plan from ignoring a directory that one has left.
@@ -54,7 +55,7 @@ func leftoverPremises(n, base *Node) []Premise {
 		// In a log with terms, the discarded side of a fork can end before the kept one.
 		isOvertaken := isSameHistory && other.Position.Term == 0 && !(OmittedBackup{Position: other.Position}).mayBeAheadOf(base)
 		switch subject := other.Name + " on " + n.Name; {
-		case other.IsRedundant, isOvertaken:
+		case other.IsRedundant, isOvertaken, other.isFromEndedZeroUUID(n, base):
 		case n.HoldsNoData() && other.Position.Bound == None:
 			return []Premise{LatestState.Of(n.Name).Unknown(subject + " was not compared")}
 		case !base.Observed.IsUp() || isSameHistory && other.Position.Index > base.Position.Index:
@@ -62,4 +63,15 @@ func leftoverPremises(n, base *Node) []Premise {
 		}
 	}
 	return nil
+}
+
+// isFromEndedZeroUUID reports whether a Galera node has set the leftover aside in a recovery from the zero UUID, and has joined since.
+// That plan has stated its loss. Only a plan gives a history a UUID without a time.
+func (l Leftover) isFromEndedZeroUUID(n, base *Node) bool {
+	present, _ := galera.ParseUUID(base.Position.History)
+	_, isDated := present.Time()
+	wasNamedByPlan := !present.IsZero() && !isDated
+
+	hasJoined := n.Position.History == base.Position.History && n.Position.Index > 0 && !n.HoldsNoData()
+	return l.Position.History == galera.UUID{}.String() && wasNamedByPlan && hasJoined
 }

@@ -26,6 +26,8 @@ type erasure struct {
 	victim   *model
 	sign     string
 	evidence []analyze.Evidence
+
+	isOnlyBootstrap bool // a correct recovery leaves this sign too
 }
 
 // checkErased reports the nodes that an SST may have overwritten, if no gcache has their former write sets.
@@ -55,7 +57,28 @@ func checkErased(g *group) check.Problems {
 	p := check.New("LWG200", "", analyze.Gather(found, func(e erasure) []analyze.Evidence { return e.evidence }),
 		"%s. No analyzed node has what they held before. Look for it in a backup, a replica, or a directory that was set aside.",
 		strings.Join(clauses, "; "))
+
+	if g.isOrdinaryOperatorRecovery(found) {
+		p.Severity = analyze.Info
+		p.Detail += " Each recovery by mariadb-operator leaves these traces. It bootstraps the most advanced pod, unless another one is forced or marked as safe."
+		return check.Problems{p}
+	}
 	return check.Problems{p.LossUnknown("an SST may have erased newer data of " + victims(found)).Earlier()}
+}
+
+// isOrdinaryOperatorRecovery reports whether the only sign is a bootstrap that kept the cluster UUID, in a cluster that mariadb-operator recovers.
+// It compares the seqnos of all pods first (pkg/controller/galera/recovery_status.go bootstrapSource), and the others then need an SST.
+func (g *comparison) isOrdinaryOperatorRecovery(found []erasure) bool {
+	return !slices.ContainsFunc(found, func(e erasure) bool {
+		start := e.victim.Node.Observed.Start
+		if start == nil || start.Operator == nil || start.Operator.IsDisabled || start.Operator.Forced != "" {
+			return true
+		}
+
+		_, endsAtJoin := g.endsWhereItJoined(e.victim)
+		_, hasNewUUID := g.tablesBeforeHistory(e.victim)
+		return !e.isOnlyBootstrap || endsAtJoin || hasNewUUID
+	})
 }
 
 // hasRecentSST reports whether the node's log shows an SST into its present history, not long before its end.
@@ -105,7 +128,7 @@ func (g *comparison) abortBeforeSST(m *model) (erasure, bool) {
 		return erasure{}, false
 	}
 	sign := fmt.Sprintf(`aborted with "Reversing history" at %s, and then received an SST`, prose.Seqno(abort.Seqno))
-	return erasure{m, sign, append(m.at(abort.Span, abort.Quote), m.at(m.Log.LastSST.Span, m.Log.LastSST.Quote)...)}, true
+	return erasure{victim: m, sign: sign, evidence: append(m.at(abort.Span, abort.Quote), m.at(m.Log.LastSST.Span, m.Log.LastSST.Quote)...)}, true
 }
 
 func (g *comparison) viewBeforeSST(m *model) (erasure, bool) {
@@ -122,7 +145,7 @@ func (g *comparison) viewBeforeSST(m *model) (erasure, bool) {
 		return isOnItsBranch && own != nil && !sharesRun(own.Processes(), view.Processes())
 	}
 	sign := fmt.Sprintf("was in a view at %s that is not in the present history, and then received an SST", prose.Seqno(view.Seqno))
-	return erasure{m, sign, witnessedView{view, m}.evidence()}, slices.ContainsFunc(g.usable(), isElsewhere)
+	return erasure{victim: m, sign: sign, evidence: witnessedView{view, m}.evidence()}, slices.ContainsFunc(g.usable(), isElsewhere)
 }
 
 // historyBeforeSST finds a node that joined a new history without a position. With one, LWX012 reports it.
@@ -136,7 +159,7 @@ func (g *comparison) historyBeforeSST(m *model) (erasure, bool) {
 		return erasure{}, false
 	}
 	sign := fmt.Sprintf("had cluster UUID %s, and then received an SST from a cluster with a new one", view.UUID)
-	return erasure{m, sign, witnessedView{view, m}.evidence()}, true
+	return erasure{victim: m, sign: sign, evidence: witnessedView{view, m}.evidence()}, true
 }
 
 // tablesBeforeHistory is historyBeforeSST for a node whose log lacks that SST. A node that is bootstrapped without its position
@@ -156,7 +179,7 @@ func (g *comparison) tablesBeforeHistory(m *model) (erasure, bool) {
 	sign := fmt.Sprintf("may have been overwritten when the cluster got a new UUID at %s: a table is from an earlier cluster. "+
 		"The error logs of that time would show whether any node was ahead", created.Format(time.DateTime+" UTC"))
 	oldest := m.Tables.Oldest
-	return erasure{m, sign, m.whole(m.Layout.DataFile(oldest.File), "written "+oldest.Written.Format(time.DateTime+" UTC"))}, true
+	return erasure{victim: m, sign: sign, evidence: m.whole(m.Layout.DataFile(oldest.File), "written "+oldest.Written.Format(time.DateTime+" UTC"))}, true
 }
 
 // foundedHistoryOf reports whether the first view of a witness's history has only m.
@@ -190,7 +213,7 @@ func (g *comparison) sstAfterBootstrap(m *model) (erasure, bool) {
 			if m.Span.Floor.Exceeds(view.Seqno) && !hasJoinedByIST && !isLogged && o.isRecentSeqno(view.Seqno) {
 				sign := fmt.Sprintf("may have received an SST after a node was bootstrapped at %s that had not left the cluster last. "+
 					"The error logs of that time would show whether any node was ahead", prose.Seqno(view.Seqno))
-				return erasure{m, sign, witnessedView{view, o}.evidence()}, true
+				return erasure{victim: m, sign: sign, evidence: witnessedView{view, o}.evidence(), isOnlyBootstrap: true}, true
 			}
 		}
 	}
@@ -224,7 +247,7 @@ func (g *comparison) endsWhereItJoined(m *model) (erasure, bool) {
 		if isAtJoin && fork > 0 && fork <= end && len(g.relation(m, o).Tables) == 0 { // different rows rule an SST out
 			sign := fmt.Sprintf("may have received an SST at %s, although the gcache still shows another history. "+
 				"The error logs or diff --tables would show that", prose.Seqno(end))
-			return erasure{m, sign, witnessedView{view, o}.evidence()}, true
+			return erasure{victim: m, sign: sign, evidence: witnessedView{view, o}.evidence()}, true
 		}
 	}
 	return erasure{}, false

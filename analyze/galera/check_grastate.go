@@ -4,19 +4,21 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 // checkStateFiles compares grastate.dat and gvwstate.dat with InnoDB.
 func checkStateFiles(g *comparison, m *model) (found check.Problems) {
 	var damage []parse.Damage
-	if m.State != nil {
+	if m.State != nil && !lacksOnlyFinalNewline(m.State) {
 		damage = append(damage, m.State.Faults()...)
 	}
 	if m.View != nil {
@@ -191,4 +193,14 @@ func (m *model) uncleanEvidence() []analyze.Evidence {
 		return m.at(m.View.ViewIDField.Span, m.View.ViewIDField.Raw)
 	}
 	return m.whole(m.Layout.DataFile("ib_logfile0"), "not clean")
+}
+
+// lacksOnlyFinalNewline reports whether grastate.dat ends in "safe_to_bootstrap: 1" without a newline, as mariadb-operator writes it
+// (pkg/galera/recovery/recovery.go GaleraState.Marshal). Galera skips that line, but its default is the same.
+func lacksOnlyFinalNewline(s *galera.StateFile) bool {
+	isUnreadFlag := func(d parse.Damage) bool { return d.Kind == parse.Truncated && d.Got == `"safe_to_bootstrap: 1"` }
+	isMissingFlag := func(d parse.Damage) bool { return d.Field == "safe_to_bootstrap" && !s.SafeField.Present }
+
+	faults := s.Faults()
+	return len(faults) == 2 && slices.ContainsFunc(faults, isUnreadFlag) && slices.ContainsFunc(faults, isMissingFlag)
 }

@@ -1,6 +1,7 @@
 package galera
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -74,7 +75,7 @@ func (m *model) forgetLostBranch(o *overwrite) {
 	kept.Index = kept.Index.Without(func(e galera.Entry) bool { return first <= uint64(e.Seqno) && uint64(e.Seqno) <= last })
 	kept.Answers = lists.Where(kept.Answers, func(a galera.Answer) bool { return uint64(a.Seqno) < first })
 	m.Overwritten = o
-	m.WholeCache = m.Cache
+	m.WholeCache = cmp.Or(m.WholeCache, m.Cache)
 	m.Cache = &kept
 	m.Sightings = lists.Where(m.Sightings, func(s ondisk.Sighting) bool {
 		isCachedLater := s.Seqno > last && s.Source.File == kept.File

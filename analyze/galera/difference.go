@@ -77,7 +77,7 @@ func (m *model) side(other *model) analyze.Side {
 		s.Facts.Add("cache", fmt.Sprintf("%d-%d", c.Index.At(0).Seqno, c.Received()), "the gcache has %s", prose.Range("seqno", c.Index.At(0).Seqno, int64(c.Received())))
 	}
 	if m.View == nil {
-		s.Facts.Add("gvwstate", "", "no saved primary view (gvwstate.dat): it was shut down cleanly")
+		s.Facts.Add("gvwstate", "", "no saved primary view (gvwstate.dat)%s", prose.If(m.clean(), ": it was shut down cleanly"))
 		return s
 	}
 	members := lists.Map(m.View.Members, func(p galera.ViewMember) string { return m.processName(p.UUID, other) })

@@ -35,7 +35,7 @@ func (g *group) durabilityPremises(base *model) []analyze.Premise {
 	}
 	unconfigured := lists.Where(crashed, func(m *model) bool { return !m.hasOptions() })
 	switch {
-	case len(unconfigured) > 0 && slices.ContainsFunc(crashed, (*model).hasShortCache):
+	case len(unconfigured) > 0 && slices.ContainsFunc(crashed, (*model).showsPowerCut):
 		return append(premises, claim.Unsynced("innodb_flush_log_at_trx_commit was 1", "The files point to a power cut, and no option file was provided: "+
 			"unless innodb_flush_log_at_trx_commit was 1, about the last second of commits may be gone").EndedBy(provideOptions))
 	case len(unconfigured) > 0:
@@ -45,6 +45,17 @@ func (g *group) durabilityPremises(base *model) []analyze.Premise {
 		return append(premises, claim.Shown("the hosts that flush late have not booted since their servers crashed", evidence))
 	}
 	return append(premises, claim.Shown("the option files leave innodb_flush_log_at_trx_commit at 1", analyze.Gather(crashed, (*model).flushEvidence)))
+}
+
+// showsPowerCut reports whether a short cache has no other explanation. A container that restarts after any crash has no position, which
+// empties its cache. The end of that run removes gvwstate.dat.
+func (m *model) showsPowerCut() bool {
+	if !m.hasShortCache() {
+		return false
+	}
+
+	wasRestarted := m.Node.Observed.Start != nil && (m.View == nil || m.wasStartedAfterCrash())
+	return !wasRestarted || m.Cache.Index.Len() > 0
 }
 
 // runningDurabilityPremise is for a cluster that is up. If it has come back from a crash of all members, that crash

@@ -1,0 +1,27 @@
+package galera
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+)
+
+func TestOnlyAnUnforcedOperatorExplainsABootstrap(t *testing.T) {
+	for name, c := range map[string]struct {
+		operator                    *nodestate.Operator
+		isOnlyBootstrap, isOrdinary bool
+	}{
+		"its recovery":     {&nodestate.Operator{}, true, true},
+		"another sign":     {&nodestate.Operator{}, false, false},
+		"no operator":      {nil, true, false},
+		"without recovery": {&nodestate.Operator{IsDisabled: true}, true, false},
+		"a forced pod":     {&nodestate.Operator{Forced: nodestate.AnotherPod}, true, false},
+	} {
+		victim := node(t, "n2", 1, members("n1", "n2")).model
+		victim.Node.Observed.Start = &nodestate.ContainerStart{Operator: c.operator}
+		found := []erasure{{victim: victim, isOnlyBootstrap: c.isOnlyBootstrap}}
+		assert.Equal(t, c.isOrdinary, new(comparison).isOrdinaryOperatorRecovery(found), name)
+	}
+}
