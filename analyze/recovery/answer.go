@@ -262,8 +262,7 @@ func (r *rerun) askToChoose(a *draft, c *analyze.Cluster, ways []analyze.Plan) {
 	if i := slices.IndexFunc(ways, func(p analyze.Plan) bool { return p.Base != base && p.Base != "" }); i > 0 && base != "" {
 		questions := lists.Map(ways, func(p analyze.Plan) string { return p.AskFirst })
 		a.headline.action += " " + cmp.Or(append(questions, whichUsed(c.Parted))...)
-		a.Now = append(a.Now, analyze.Command{Run: compareSides(c, r.Request, base, ways[i].Base),
-			Why: "to compare " + base + " and " + ways[i].Base + ", run"})
+		a.Now = append(a.Now, compareSides(c, r.Request, base, ways[i].Base)...)
 	}
 	a.headline.action += costs
 	for _, p := range ways {

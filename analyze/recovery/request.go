@@ -11,6 +11,9 @@ type Request struct {
 	LiveOK     bool
 	Redact     string // "" for the default
 
+	// TableFetch is the command line that collects the same nodes with their tables into TableDir. It is set for a collection without them.
+	TableFetch, TableDir string
+
 	// Repairs returns the commands that write the repaired copies of a plan, and bring them to the hosts. It gets those
 	// for files that are at hand, and may be nil.
 	Repairs func(p *analyze.Plan, write, send analyze.Command) []analyze.Command

@@ -67,7 +67,7 @@ func offerTableDiffs(c *analyze.Cluster, p *analyze.Plan, given Request) (comman
 }
 
 // compareSides returns the diff of two nodes. It compares their rows where the write sets would not show how they differ.
-func compareSides(c *analyze.Cluster, given Request, a, b string) string {
+func compareSides(c *analyze.Cluster, given Request, a, b string) []analyze.Command {
 	nodes := Line(" --node %s --node %s", a, b)
 	pair := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Name == a || n.Name == b })
 	mayDiverge := slices.ContainsFunc(pair, func(n *analyze.Node) bool { return n.Rows.MayDiverge })
@@ -75,14 +75,21 @@ func compareSides(c *analyze.Cluster, given Request, a, b string) string {
 	isUnreadable := slices.ContainsFunc(pair, func(n *analyze.Node) bool { return n.Model == nil || n.Running || n.Rows.NeedServer })
 	isBundled := slices.ContainsFunc(pair, func(n *analyze.Node) bool { return n.Bundled })
 
+	why := "to compare " + a + " and " + b + ", run"
+	needsRows := !isUnreadable && (mayDiverge || hasOtherUUID)
 	switch {
-	case isUnreadable:
-	case isBundled && mayDiverge: // bundles have no rows, and their write sets may be identical
-		return stoppedInputs(c, given, pair...).Line("diff") + nodes + " --tables"
-	case !isBundled && (mayDiverge || hasOtherUUID):
-		return given.Line("diff") + nodes + " --tables"
+	case !needsRows:
+	case given.TableFetch != "":
+		return []analyze.Command{
+			{Run: given.TableFetch, Why: "to fetch the tables for a comparison, run"},
+			{Run: Line("lastwrite diff %s", given.TableDir) + nodes + " --tables", Why: why},
+		}
+	case !isBundled:
+		return []analyze.Command{{Run: given.Line("diff") + nodes + " --tables", Why: why}}
+	case mayDiverge: // bundles have no rows, and their write sets may be identical
+		return []analyze.Command{{Run: stoppedInputs(c, given, pair...).Line("diff") + nodes + " --tables", Why: why}}
 	}
-	return given.Line("diff") + nodes
+	return []analyze.Command{{Run: given.Line("diff") + nodes, Why: why}}
 }
 
 // stoppedInputs returns the paths of this run, or placeholders if they lack the table files of stopped servers.

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
@@ -281,4 +282,28 @@ func TestCollectedDataGivesAScriptThatRollsForward(t *testing.T) {
 	require.Equal(t, 0, status, stderr)
 	assert.Contains(t, s.read("recover.sh"), "replay.sh")
 	assert.Contains(t, s.read("recover.sh"), "\n#repaired ")
+}
+
+func TestAChoiceBetweenUUIDsLeadsToTheRows(t *testing.T) {
+	fixtures.FullTier(t)
+	s := newMockSite(t, "galera", "regenerated-uuid", onOwnHost)
+	s.collect("--path", "data", "--ssh", strings.Join(s.nodes, ","))
+
+	_, out, _ := cli.Run(t, "analyze", s.out, "-o", "json")
+	var report struct {
+		Clusters []struct{ Answer analyze.Answer }
+	}
+	require.NoError(t, json.Unmarshal(out, &report))
+	commands := report.Clusters[0].Answer.Now
+	fetch, compare := strings.Fields(commands[0].Run), strings.Fields(commands[1].Run)
+	require.Contains(t, fetch, "--all-data")
+	require.Contains(t, compare, "--tables")
+
+	_, _, refusal := cli.Run(t, append([]string{"diff", s.out}, compare[3:]...)...)
+	assert.Contains(t, refusal, commands[0].Run)
+
+	s.out = fetch[3]
+	s.collect(fetch[4:]...)
+	status, _, stderr := cli.Run(t, compare[1:]...)
+	assert.Equal(t, 1, status, stderr)
 }

@@ -52,6 +52,18 @@ func (a *analysis) collectionNotes() (notes []report.Note) {
 	return notes
 }
 
+// collectedArchives returns the data directories of some nodes as arguments, nil unless "collect --all-data" has copied each of them.
+func (a *analysis) collectedArchives(names []string) (args []string) {
+	for _, name := range names {
+		n := a.node(name)
+		if n == nil || n.Observed.Running || !a.inputs[n.Input].HasCollectedTables() { // the tables of a running server are of no one moment
+			return nil
+		}
+		args = append(args, argument{name, a.inputs[n.Input].Origin().DataFile()}.String())
+	}
+	return args
+}
+
 // openFiles makes the content of all inputs readable for a command that runs steps. It opens
 // the archives of "collect --data", and refuses other bundles.
 func (a *analysis) openFiles(ctx context.Context, env Env, command string, steps []analyze.Step) (err error) {

@@ -122,9 +122,18 @@ func diff(ctx context.Context, env Env, args []string, o *diffOptions) error {
 		return err
 	}
 	defer a.close()
+
+	if archives := a.collectedArchives(o.Nodes); archives != nil && (o.Rows || o.Tables) {
+		return diff(ctx, env, archives, o)
+	}
+
 	defer a.logProblems(env)
 	if o.Rows || o.Tables {
-		if err := a.wantFiles(prose.Either(o.Tables, "diff --tables", "diff --rows")); err != nil {
+		command := prose.Either(o.Tables, "diff --tables", "diff --rows")
+		if fetch, dir := a.subject().TableFetch(); fetch != "" {
+			return usage("the collection lacks the data files that %s needs; fetch them, and pass %s instead:\n%s", command, dir, fetch)
+		}
+		if err := a.wantFiles(command); err != nil {
 			return err
 		}
 	}

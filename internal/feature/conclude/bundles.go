@@ -21,11 +21,26 @@ func (k *conclusion) markBundledNodes() {
 // fetchBeforeSaving names the collection from which extract saves the discarded writes, if the
 // only input is a collection without data.
 func (k *conclusion) fetchBeforeSaving(c *analyze.Cluster) {
-	origins := k.Origins()
-	if len(origins) == 0 || slices.ContainsFunc(k.Inputs, func(in *inventory.Input) bool { return in.Origin() == nil || in.Origin().Dir != origins[0].Dir }) {
-		return
+	if origin := k.onlyCollection(); origin != nil && k.BundleWithoutData(nil) != nil {
+		recovery.SaveAfterFetch(c, origin.RecollectLine(nil), collect.DataDir(origin.Dir))
 	}
-	if k.BundleWithoutData(nil) != nil {
-		recovery.SaveAfterFetch(c, origins[0].RecollectLine(nil), collect.DataDir(origins[0].Dir))
+}
+
+// TableFetch returns the command line that collects all files into a directory, if the only input is a collection that lacks tables.
+func (a *Analysis) TableFetch() (line, dir string) {
+	origin := a.onlyCollection()
+	if origin == nil || !slices.ContainsFunc(a.Inputs, func(in *inventory.Input) bool { return !in.HasCollectedTables() }) {
+		return "", ""
 	}
+	return origin.Manifest.AllDataLine(origin.Dir), collect.DataDir(origin.Dir)
+}
+
+// onlyCollection returns nil unless all inputs are from one collection.
+func (a *Analysis) onlyCollection() *inventory.Collected {
+	origins := a.Origins()
+	isElsewhere := func(in *inventory.Input) bool { return in.Origin() == nil || in.Origin().Dir != origins[0].Dir }
+	if len(origins) == 0 || slices.ContainsFunc(a.Inputs, isElsewhere) {
+		return nil
+	}
+	return origins[0]
 }

@@ -89,6 +89,7 @@ func (k *conclusion) recognizeRepaired(c *analyze.Cluster) {
 func (k *conclusion) answer(c *analyze.Cluster) {
 	request := k.CommandLine
 	request.Repairs = k.repairCommands
+	request.TableFetch, request.TableDir = k.TableFetch()
 	c.Answer = recovery.AnswerRequest(c, request, len(k.Result.Clusters)+len(k.Others) > 1)
 	k.askAboutLoneArchive(c)
 	k.withdrawOffers(c)

@@ -135,8 +135,14 @@ func DataDir(dir string) string { return filepath.Clean(dir) + "-data" }
 // RecollectLine returns the command line that collects the same targets next to dir, with
 // the data that includes these files.
 func (m *Manifest) RecollectLine(dir string, files []string) string {
+	return m.recollectWith(dir, prose.Either(slices.ContainsFunc(files, isTableFile), "--all-data", "--data"))
+}
+
+// AllDataLine is RecollectLine for the entire data directories.
+func (m *Manifest) AllDataLine(dir string) string { return m.recollectWith(dir, "--all-data") }
+
+func (m *Manifest) recollectWith(dir, data string) string {
 	flags := m.flags(lists.Where(m.Targets, func(r Record) bool { return r.Error == "" }))
-	data := prose.Either(slices.ContainsFunc(files, isTableFile), "--all-data", "--data")
 	return recovery.Line("lastwrite collect --out %s ", DataDir(dir)) + strings.Join(append(flags, data), " ")
 }
 

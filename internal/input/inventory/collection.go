@@ -85,6 +85,11 @@ func (in *Input) IsBundleOnly() bool {
 	return in.Stored != nil && (in.Origin() == nil || !in.Origin().Node.Data)
 }
 
+// HasCollectedTables reports whether the input is part of a collection that has its entire data directory.
+func (in *Input) HasCollectedTables() bool {
+	return in.Origin() != nil && in.Origin().Node.Data && !in.Origin().Node.WithoutTables
+}
+
 // RecollectLine returns the command line that collects the same targets with the files that steps read.
 func (c *Collected) RecollectLine(steps []analyze.Step) string {
 	parts := analyze.Gather(steps, func(s analyze.Step) []analyze.Part { return s.Parts })
