@@ -30,10 +30,16 @@ func (k *conclusion) confirmRecoveries(ctx context.Context) {
 	if len(k.Origins()) == 0 && !slices.ContainsFunc(k.Nodes(), func(n *analyze.Node) bool { return n.Observed.Running }) {
 		return
 	}
+
+	var earlier []*analyze.Node
+	if k.Outage != nil {
+		earlier = k.Outage.Nodes()
+	}
+
 	compare := k.comparisonWith(ctx, k.Outage)
 	k.eachCluster(func(c *analyze.Cluster) {
 		if before := k.Previous.ClusterOf(c); before != nil {
-			incident.Confirm(c, before, k.Lost, compare)
+			incident.Confirm(c, before, k.Lost, func(a, b string) *analyze.Section { return compare(c.Name, a, b) }, earlier...)
 		}
 	})
 }
@@ -49,10 +55,15 @@ func (a *Analysis) lastWrites() func(*analyze.Node) time.Time {
 	return func(n *analyze.Node) time.Time { return times[n.Name] }
 }
 
+// A clusterComparer is the model of a node that can be in several clusters.
+type clusterComparer interface {
+	CompareIn(cluster string, other *analyze.Node) *analyze.Section
+}
+
 // comparisonWith reads the bundles of the outage together with those of now, because a family
 // compares only nodes of one run. outage may be nil.
-func (a *Analysis) comparisonWith(ctx context.Context, outage *Analysis) incident.Comparison {
-	none := func(string, string) *analyze.Section { return nil }
+func (a *Analysis) comparisonWith(ctx context.Context, outage *Analysis) func(cluster, before, now string) *analyze.Section {
+	none := func(string, string, string) *analyze.Section { return nil }
 	isDirectory := func(n analyze.ReadNode) bool { return a.Inputs[n.Node.Input].Stored == nil }
 	if outage == nil || slices.ContainsFunc(a.Result.Read, isDirectory) {
 		return none
@@ -69,12 +80,16 @@ func (a *Analysis) comparisonWith(ctx context.Context, outage *Analysis) inciden
 		}
 		return both.Node(joint.Read[offset+i].Node.Name)
 	}
-	return func(before, now string) *analyze.Section {
+	return func(cluster, before, now string) *analyze.Section {
 		x, y := find(outage.Result.Read, before, 0), find(a.Result.Read, now, len(outage.Result.Read))
 		hasData := func(n *analyze.Node) bool { return n != nil && n.Model != nil }
 		if !hasData(x) || !hasData(y) || x.System != y.System {
 			return nil
 		}
+		if model, ok := x.Model.(clusterComparer); ok {
+			return model.CompareIn(cluster, y)
+		}
+
 		family := lists.First(systems.All(), func(s analyze.System) bool { return s.Name() == x.System })
 		d, err := family.Compare(ctx, x, y, 1)
 		if err != nil || len(d.Sections) == 0 {

@@ -24,6 +24,7 @@ type confirmation struct {
 	before  *previous.Cluster
 	now     *analyze.Cluster
 	servers []*analyze.Node    // the nodes of now that hold data
+	earlier []*analyze.Node    // the nodes of the outage, if more than its report is at hand
 	runs    []nodestate.Record // of the scripts since the outage
 	lost    []string
 	compare Comparison
@@ -32,8 +33,8 @@ type confirmation struct {
 // Confirm checks that a cluster has recovered as the analysis of its outage planned: it is
 // healthy, and its history contains the data that the plan keeps. It replaces the cluster's
 // incident by that of the outage, and, on success, its answer.
-func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compare Comparison) {
-	k := &confirmation{before: before, now: c, compare: compare}
+func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compare Comparison, earlier ...*analyze.Node) {
+	k := &confirmation{before: before, now: c, compare: compare, earlier: earlier}
 	k.servers = lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Role != "arbitrator" && !n.Observed.IsAuxiliary })
 	x := analyze.Incident{Decision: "Plan: " + sentence(before.Answer.Headline)}
 	if before.Incident != nil {
@@ -216,6 +217,8 @@ type keptHistory struct {
 	problem  string
 	// unproven are the nodes that kept their own data, and of which only the position is known. The steps may have written that.
 	unproven []string
+
+	needsQuiet bool // the counters of the tables may prove it when no client writes
 }
 
 // isProven reports whether evidence that no step writes shows the kept history.
@@ -252,7 +255,7 @@ func (k *confirmation) checkHistory(p *previous.Plan) keptHistory {
 			kept.unproven = append(kept.unproven, n.Name)
 		}
 	}
-	return kept
+	return k.withTables(kept, base.Position.History)
 }
 
 // wasBehind reports whether a node had to receive entries to reach an index. It then has them in its cache, unless it was told
@@ -312,6 +315,10 @@ func (k *confirmation) success(kept keptHistory, unseen health.Gaps) string {
 		return fmt.Sprintf("%s: %s. It contains the history of %s up to %s.%s", opening, state, kept.base, k.place(kept.index), closing)
 	}
 
+	if kept.needsQuiet {
+		return fmt.Sprintf("The service is back, but its data was not compared: %s. Its transactions could not be counted back to the tables of %s. "+
+			"If clients are writing, pause them and collect again; otherwise look up the last writes before the outage.%s", state, kept.base, closing)
+	}
 	return fmt.Sprintf("The service is back, but its data was not compared: %s. %s was at %s; only the positions%s could be compared, "+
 		"and the steps can write those. To compare the data, copy a stopped node, and run: lastwrite diff%s OLD_COPY NEW_COPY.%s",
 		state, kept.base, k.place(kept.index), prose.If(kept.compared, " of %s", prose.Join(shortened(kept.unproven))),
