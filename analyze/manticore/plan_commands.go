@@ -76,7 +76,7 @@ func (r *procedure) fileChanges() (edits, placement []recovery.Action) {
 			for _, e := range d.edits[s.File] {
 				e.Host, e.Path = on, d.host.live(on, s.File)
 				switch {
-				case e.Op == recovery.EditList:
+				case path.Base(s.File) == "manticore.json":
 					c.lists = append(c.lists, e)
 				case e.Op == recovery.Cut || len(e.Lines) > 0: // else it is as good as it is
 					c.lines = append(c.lines, e)

@@ -212,6 +212,8 @@ func (d *directory) config() string {
 	if !whole {
 		d.edits[name] = []recovery.Action{do.EditList{Lists: lists, Why: "the command reduces the list of peers to " +
 			prose.Either(d.baseRuns, "a running node", "the node that will bootstrap")}.On(nil)}
+	} else if h.broken() {
+		d.edits[name] = d.rewriteRegistry(name)
 	}
 	d.add(analyze.Step{Op: analyze.Assemble, File: name, Because: because, Parts: editedParts(from, src.File, edits)})
 	return ""

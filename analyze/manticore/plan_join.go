@@ -239,7 +239,7 @@ func (r *joinProcedure) joins() (out []recovery.Action) {
 				why = "if this command prints " + statusClosed + " or nothing, collect again: a restart can erase the cluster from manticore.json. " +
 					"If it prints non-primary, " + why
 			}
-			out = append(out, do.Check{SQL: askStatus(g), Expect: primary(g), Why: why}.On(r.on(m.Host)))
+			out = append(out, do.Check{SQL: askStatus(g), Expect: primary(g), NeedsNetwork: true, Why: why}.On(r.on(m.Host)))
 		}
 	}
 	isShortened := func(g *group) bool {

@@ -20,15 +20,11 @@ import (
 // Unlike IMPORT TABLE, a start then replays their binlogs.
 func (d *directory) rebuildRegistry() {
 	h := d.host
-	type entry struct {
-		Type string `json:"type"`
-		Path string `json:"path"`
-	}
-	entries := map[string]entry{}
+	entries := map[string]tableEntry{}
 	for _, name := range h.tablesWhere(h.TableDirs, func(t *table) bool { return t.Refused == "" || t.hasChunks() }) {
-		entries[name] = entry{prose.Either(h.Tables[name].Meta.Percolate, "percolate", "rt"), name}
+		entries[name] = tableEntry{prose.Either(h.Tables[name].Meta.Percolate, "percolate", "rt"), name}
 	}
-	text, _ := json.Marshal(map[string]map[string]entry{"clusters": {}, "indexes": entries}) // strings always have a text
+	text, _ := json.Marshal(map[string]map[string]tableEntry{"clusters": {}, "indexes": entries}) // strings always have a text
 	d.add(analyze.Step{Op: analyze.Write, File: path.Join(h.Data, "manticore.json"), Because: "lists the table directories", Parts: []analyze.Part{{Data: text}}})
 	d.repairs = append(d.repairs, "rebuild manticore.json")
 	d.warnings = append(d.warnings, "Distributed tables were defined only in manticore.json. If there were any, create them again.")

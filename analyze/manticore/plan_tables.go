@@ -29,10 +29,15 @@ func (d *directory) repairTables() {
 			d.warnings = append(d.warnings, fmt.Sprintf("%s does not load its local table %s: %s. See lastwrite explain LWM017.", h.Name, name, t.Refused))
 			continue
 		}
-		isKept := !slices.Contains(discarded, name)
-		rewinds := t.Rewind != nil && isKept && !h.Node.Observed.Running
+
+		// An SST also replaces a table that the joiner could not load (src/replication/cluster_file_reserve.cpp ClusterFileReserve).
+		if slices.Contains(discarded, name) {
+			continue
+		}
+
+		rewinds := t.Rewind != nil && !h.Node.Observed.Running
 		if rewinds || t.canDropChunks() {
-			d.repairTable(name, rewinds, isKept)
+			d.repairTable(name, rewinds)
 		}
 	}
 }
@@ -45,7 +50,7 @@ func (d *directory) isRecovered(name string) bool {
 	})
 }
 
-func (d *directory) repairTable(name string, rewinds, isKept bool) {
+func (d *directory) repairTable(name string, rewinds bool) {
 	t := d.host.Tables[name]
 	meta := *t.Meta
 	var census *Census
@@ -66,19 +71,18 @@ func (d *directory) repairTable(name string, rewinds, isKept bool) {
 		edits = append(edits, edit{meta.ChunksAt.Offset, meta.ChunksAt.Length, string(list)})
 		reasons = append(reasons, "LWM017: "+t.Refused)
 		d.repairs = append(d.repairs, "drop the dead chunks")
-		if t.hasDeadRAM() && isKept { // else the reset does that
+		if t.hasDeadRAM() {
 			d.dropRAMChunk(t, "searchd does not load the table with it")
 		}
-		if isKept {
-			d.warnings = append(d.warnings, fmt.Sprintf("Documents of table %s that were replaced or deleted shortly before the crash may return in their old version.", name))
-		}
+		d.warnings = append(d.warnings,
+			fmt.Sprintf("Documents of table %s that were replaced or deleted shortly before the crash may return in their old version.", name))
 	}
 	// The replay adds its documents to the count, so that has to be the one of the chunks.
 	if rows, dead, ok := d.host.storedDocuments(t); ok && meta.DocumentsAt.Length > 0 {
 		meta.Documents = rows - dead
 		edits = append(edits, edit{meta.DocumentsAt.Offset, meta.DocumentsAt.Length, fmt.Sprint(meta.Documents)})
 	}
-	if census != nil && isKept {
+	if census != nil {
 		replayed := census.Recoverable - t.Census.Flushed // the stated loss is as of the last save
 		d.warnings = append(d.warnings, fmt.Sprintf("After the repair, table %s on %s has %s%s.", name, d.host.Name, prose.Count(census.Recoverable, "document"),
 			prose.If(t.canDropChunks() && replayed > 0, ", of which its binlog adds %s", prose.Number(replayed))))

@@ -80,6 +80,7 @@ const (
 	CopiesNode                      // it reads the files of another host
 	EndsReplay                      // after it, clients can connect
 	IsUntested                      // it was derived from the source of its environment, and has not run there
+	NeedsNetwork                    // the check passes only when the operator has reconnected its node
 )
 
 // Has reports whether any of the traits is set.

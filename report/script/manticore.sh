@@ -4,6 +4,7 @@
 # observe_server asks searchd. It keeps running without its clusters, and serves if any of them is primary.
 # The size is that of the cluster that the plan is for. The tables are also those of other clusters that are as large.
 observe_server() {
+	is_cut_off=no
 	query_status "SHOW STATUS LIKE 'cluster%'"
 	if [ $query_result -ne 0 ]; then
 		case $unit_seen.$reply in
@@ -20,6 +21,7 @@ observe_server() {
 		"cluster_${cluster:-}_status")
 			reason="${reason:+$reason; }cluster $cluster is $value"
 			if [ "$value" = primary ]; then seen=serving; else synced=no; fi
+			if [ "$value" = non-primary ]; then is_cut_off=yes; fi
 			;;
 		"cluster_${cluster:-}_node_state")
 			reason="$reason, $value"
@@ -41,6 +43,29 @@ END
 	reason='searchd is in no cluster'
 	query_status "SHOW STATUS LIKE 'uptime'"
 	case $reply in *uptime*) ;; *) seen=silent reason="its client prints no status: $reply" ;; esac
+}
+
+# end_cut_off NAMES ends a run that can continue when the network is repaired.
+end_cut_off() {
+	[ -z "$stage" ] || exit 12
+	if [ -d "$state" ]; then note "WAITING for the network to $1"; fi
+	say "" "WAITING. The steps so far are done, but the network still separates $1 from $(called "$base")."
+	state_left #[hosts]
+	say "" "Send clients only to nodes that are primary. NEVER run pc.bootstrap on another node: that would make two clusters." \
+		"Repair the network. The nodes then rejoin by themselves. To check them, and to finish:  $again"
+	exit 5
+}
+
+# may_lack_login tells whether the located server has users, and its client has no password. A stopped server cannot be asked.
+may_lack_login() {
+	[ "$seen" = down ] && [ -z "$server${MYSQL_PWD:-}" ] && [ -f "$data/auth.json" ] || return 1
+	! mysql --print-defaults 2>/dev/null | grep -q -e --password
+}
+
+# warn_of_logins NODES only warns, because auth.json remains when authentication is switched off.
+warn_of_logins() {
+	[ -z "$1" ] || say "" "NOTE: searchd probably requires a login, and its client has no password on $(called "$1")." \
+		"Put the user and the password of an administrator into the [client] section of root's ~/.my.cnf there, before you continue."
 }
 
 # table_digest prints TABLE DOCUMENTS full|last CHECKSUM. "last" covers the sum of all IDs and the

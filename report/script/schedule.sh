@@ -7,6 +7,7 @@
 #   9     the server rejects the login
 #   10    the joint start cannot complete, although this node is fit for a bootstrap
 #   11    this joiner was started outside this script
+#   12    the network separates this node from the base
 
 # everywhere does the steps of all hosts in their order, or another task on each of them.
 everywhere() {
@@ -24,6 +25,7 @@ everywhere() {
 		require_assumptions "$everyone"
 		if is_restore; then show_survey; fi #[galera]
 		notice_surveyed_run
+		warn_of_logins "$(surveyed_with login missing)" #[manticore]
 		surveyed_at=$(date +%s)
 		approve
 		[ $(($(date +%s) - surveyed_at)) -gt 1 ] || is_surveyed=yes
@@ -182,6 +184,12 @@ ended_with() { cat "$scratch"/status-$1 2>/dev/null | sort -n | paste -s -d ' ' 
 
 # settle_batch takes the arguments of a batch that has not succeeded everywhere.
 settle_batch() {
+#[if manticore]
+	if [ ! -f "$scratch/surprises" ] && [ "$(ended_with 12)" = "$(ended_with '*')" ]; then
+		require_assumptions "$everyone"
+		end_cut_off "$(called "$(surveyed_with cut-off yes | grep . || ended_with 12)")"
+	fi
+#[end]
 	unable=$(ended_with 8) asking=$(ended_with '[679]') started_outside=$(ended_with 11)
 	failed=$(without "$(ended_with '*')" "$asking $started_outside $(ended_with 130)")
 	why="$3 on $(called "${failed:-$1}"). $(cat "$scratch/surprises" 2>/dev/null || say "See the errors above.")"

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
@@ -106,6 +107,7 @@ func notation(c analyze.Command, isCheck bool) string {
 	b.WriteString(prose.If(c.Work.IsHarmless, "unasked\n"))
 	b.WriteString(prose.If(c.Work.IsCompared, "compared\n"))
 	b.WriteString(prose.If(isManual(c), "manual\n"))
+	b.WriteString(prose.If(step.Of(c).Traits.Has(step.NeedsNetwork), "kind network\n"))
 	describeWork(&b, c.Work)
 
 	code := restoreCode(&b, &c, cmp.Or(c.Work.Script, c.Run))

@@ -23,8 +23,8 @@ compared() { next_is_compared=yes; }
 # manual marks the next command as a task for the operator. Its code is a comment.
 manual() { next_is_manual=yes; }
 
-# kind recovers|advice|space|client|reads marks the next command: a crash recovery, the fix of an earlier failure,
-# the test of a joiner's disk, a change through a running server, or the read of all tables.
+# kind recovers|advice|space|client|reads|network marks the next command: a crash recovery, the fix of an earlier failure,
+# the test of a joiner's disk, a change through a running server, the read of all tables, or the check of a node that is cut off.
 kind() { next_kind=$1; }
 
 # assumes TEST repeats the guards of the next command that test the analyzed files. It tells why that command has failed.

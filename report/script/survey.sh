@@ -15,6 +15,8 @@ report_member() (
 	report_field state "$seen"
 	report_field size "$size" #[galera]
 	if is_adopted; then report_field adopted yes; fi #[galera]
+	report_field cut-off "${is_cut_off:-no}" #[manticore]
+	if may_lack_login; then report_field login missing; fi #[manticore]
 	report_field description "$(describe_member)"
 	if [ "$seen.$started.${reaction:-}" = serving.no.refuse ]; then report_field unplanned yes; fi
 	if is_held; then report_field held yes; fi

@@ -86,6 +86,7 @@ await() {
 	until limited 60 "$1" >/dev/null 2>"$run/why"; do
 		observe # it asks for a password that the server demands
 		[ $((waited - progressed)) -lt "$(patience)" ] || stalled
+		if [ "$command_kind.${is_cut_off:-}" = network.yes ] && [ $waited -ge 10 ]; then end_cut_off "$self"; fi #[manticore]
 		if [ "$how" = asks ] && [ $waited -ge 60 ]; then
 			replan "The check of step $at failed: $what.
 $reason $(cat "$run/why")

@@ -3,6 +3,7 @@ package do
 import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // Stop stops the server.
@@ -114,11 +115,17 @@ type Check struct {
 	Expect recovery.Said // the right answer, where a program can tell
 	Later  bool
 	Why    string
+
+	NeedsNetwork bool // the node is cut off until the operator repairs that
 }
 
 // On implements Operation.
 func (o Check) On(h *recovery.Host) recovery.Action {
-	return recovery.Action{Op: recovery.Check, Host: h, Text: o.SQL, Expect: o.Expect, Later: o.Later, Why: o.Why}
+	a := recovery.Action{Op: recovery.Check, Host: h, Text: o.SQL, Expect: o.Expect, Later: o.Later, Why: o.Why}
+	if o.NeedsNetwork {
+		step.Attach(&a, &step.Step{Traits: step.NeedsNetwork})
+	}
+	return a
 }
 
 // Join waits until the server has joined its cluster, and starts it again whenever it gives up.

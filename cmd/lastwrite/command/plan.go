@@ -137,6 +137,20 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	return a.status("never")
 }
 
+// isPlannedElsewhere reports whether a cluster has no commands, and another cluster of the same servers has. One searchd starts all its clusters.
+func isPlannedElsewhere(c *analyze.Cluster, all []analyze.Cluster) bool {
+	if !c.Verdict.Decided || c.Plans[0].Kind == analyze.Wait || len(c.Plans[0].Commands) > 0 {
+		return false
+	}
+
+	isShared := func(n *analyze.Node) bool {
+		return slices.ContainsFunc(c.Nodes, func(own *analyze.Node) bool { return own.Input == n.Input && own.Path == n.Path })
+	}
+	return slices.ContainsFunc(all, func(other analyze.Cluster) bool {
+		return other.System == c.System && len(other.Plans[0].Commands) > 0 && slices.ContainsFunc(other.Nodes, isShared)
+	})
+}
+
 // pick finds the plan that the options name.
 func (o *planOptions) pick(a *analysis) (*analyze.Cluster, *analyze.Plan, error) {
 	found := lists.Where(a.result.Clusters, func(c analyze.Cluster) bool { return len(c.Plans) > 0 })
@@ -144,6 +158,8 @@ func (o *planOptions) pick(a *analysis) (*analyze.Cluster, *analyze.Plan, error)
 	if others := slices.DeleteFunc(slices.Clone(found), isFineAlone); len(others) > 0 {
 		found = others
 	}
+	found = lists.Where(found, func(c analyze.Cluster) bool { return !isPlannedElsewhere(&c, found) })
+
 	unread := lists.First(a.result.Clusters, func(c analyze.Cluster) bool { return c.Unread != nil })
 	switch {
 	case unread.Unread != nil:

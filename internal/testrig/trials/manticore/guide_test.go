@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -20,7 +21,7 @@ import (
 
 var (
 	walksGuide = flag.Bool("guide", false, "walk the cases of the manual's chapter on cluster recovery")
-	guideCases = flag.String("cases", "1234567", "the numbers of those cases")
+	guideCases = flag.String("cases", "123456789", "the numbers of those cases; 8 and 9 are case 5 with a damaged joiner")
 )
 
 // A guideStep is one step of a procedure. demand judges the answer that precedes it.
@@ -47,7 +48,7 @@ type walk struct {
 }
 
 // TestGuide walks each case twice. First it follows the manual, and asks after every step. Then it follows the answer to the outage.
-// Both must end with every document on every node.
+// Both must end with every document on every node, and the second with a confirmed recovery.
 func TestGuide(t *testing.T) {
 	if !*walksGuide {
 		t.Skip("the guide is walked only with -guide")
@@ -91,6 +92,15 @@ func (w *walk) casesOfThree() []guideCase {
 		w.end(kill, a)
 		w.write(b, c)
 	}
+	damageA := func(command string) func() {
+		return func() {
+			w.query(a, "FLUSH RAMCHUNK writes")
+			w.write(a, b, c)
+			w.end(kill, a, b)
+			w.run(a, command)
+			w.awaitNonPrimary([]*host{c})
+		}
+	}
 
 	return []guideCase{
 		{"1: A is stopped", stopInTurn(a), []guideStep{w.start(a, a, b, c)}},
@@ -105,6 +115,8 @@ func (w *walk) casesOfThree() []guideCase {
 			crashA()
 			w.end(kill, b, c)
 		}, []guideStep{w.bootstrap(b, "manticore_new_cluster --force"), w.harmfulStart(a, b)}},
+		{"8: A also has an empty disk chunk", damageA("truncate --no-create --size 0 /var/lib/manticore/writes/writes.*.sp[ah]"), nil},
+		{"9: A also has an empty manticore.json", damageA("truncate --size 0 /var/lib/manticore/manticore.json"), nil},
 	}
 }
 
@@ -127,6 +139,13 @@ func (w *walk) walk(c guideCase) {
 		return
 	}
 
+	if len(c.steps) > 0 {
+		w.followManual(c)
+	}
+	w.followAnswer(c)
+}
+
+func (w *walk) followManual(c guideCase) {
 	w.notef("CASE %s, by the manual", c.name)
 	w.write(w.hosts...)
 	c.outage()
@@ -141,19 +160,48 @@ func (w *walk) walk(c guideCase) {
 		s.run()
 	}
 	w.checkEnd()
+}
 
+func (w *walk) followAnswer(c guideCase) {
 	w.notef("CASE %s, by the answer", c.name)
 	w.write(w.hosts...)
 	c.outage()
 	r := w.ask()
-	if len(w.hosts) == 4 { // the steps ask the operator to repair the network after the promotion
-		require.NoError(w, w.desk.TypeSteps(w.Context(), r.Answer.Now))
-		require.NoError(w, w.cluster.Partition(w.Context()))
-		require.NoError(w, w.desk.TypeSteps(w.Context(), r.Answer.Then))
+	if len(w.hosts) == 4 {
+		w.followAcrossSplit(r)
 	} else {
 		require.NoError(w, w.desk.Follow(w.Context(), r, true))
 	}
-	w.checkEnd()
+	w.assertConfirmed(w.checkEnd(), r)
+
+	w.write(w.hosts...)
+	w.assertConfirmed(w.ask(), r)
+}
+
+// followAcrossSplit runs the script before and after the repair of the network.
+func (w *walk) followAcrossSplit(r operator.Report) {
+	const script, waiting = "sh split.sh --yes", 5
+	require.NoError(w, w.desk.Run(w.Context(), "lastwrite plan "+r.Arguments+" -o split.sh"))
+	out, status := w.desk.Shell(w.Context(), script)
+	require.Equal(w, waiting, status, out)
+
+	w.write(w.hosts[:2]...)
+	require.False(w, w.compare(w.ask(), r).Confirmed)
+
+	require.NoError(w, w.cluster.Partition(w.Context()))
+	require.NoError(w, w.desk.RunScript(w.Context(), script))
+}
+
+func (w *walk) compare(now, outage operator.Report) *analyze.RecoveryCheck {
+	r, err := w.desk.Analyze(w.Context(), now.Arguments+" --previous "+outage.Arguments)
+	require.NoError(w, err)
+	w.notef("  %s", r.Incident.Recovery.Text)
+	return r.Incident.Recovery
+}
+
+func (w *walk) assertConfirmed(now, outage operator.Report) {
+	check := w.compare(now, outage)
+	assert.True(w, check.Confirmed, check.Text)
 }
 
 // write commits a document on the hosts that serve, if there are any.
@@ -183,7 +231,7 @@ func (w *walk) ask() operator.Report {
 	return r
 }
 
-func (w *walk) checkEnd() {
+func (w *walk) checkEnd() operator.Report {
 	w.awaitSynced(w.hosts)
 	for _, h := range w.hosts {
 		rows, err := w.cluster.Rows(w.Context(), h, "writes")
@@ -194,6 +242,7 @@ func (w *walk) checkEnd() {
 
 	r := w.ask()
 	require.Empty(w, oracle.Alarm(r.Answer, r.Findings))
+	return r
 }
 
 // hasCommand reports whether a step for a node, or for any with "", contains a text.

@@ -42,6 +42,7 @@ type Report struct {
 	Plans     []analyze.Plan
 	Findings  []analyze.Finding
 	Nodes     []Node
+	Incident  *analyze.Incident
 	Arguments string `json:"-"`
 }
 
