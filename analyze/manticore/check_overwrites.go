@@ -22,6 +22,9 @@ func checkOverwrites(g *group) (found check.Problems) {
 
 		// The problem belongs to the cluster, because the loss remains whatever a plan does with the node.
 		o := open[len(open)-1]
+		if doubted := lists.Where(open, func(o overwrite) bool { return g.outlastingFounder(m, o) == nil }); len(doubted) > 0 {
+			o = doubted[len(doubted)-1]
+		}
 		at := loggedTime(o.line)
 		p := check.New("LWM063", "", m.Host.at(o.line.Span, o.line.Text),
 			"An SST%s replaced the tables of %s%s with those of another history%s. "+
@@ -29,9 +32,14 @@ func checkOverwrites(g *group) (found check.Problems) {
 			prose.If(!at.IsZero(), " at %s", at.Format(time.DateTime)), m.name(), o.describeOldPosition(),
 			prose.If(o.newUUID != "", " (%.8s)", o.newUUID), m.name())
 
-		if m.isRecent(o) && !g.wasRecoveredFrom(m, o) {
+		switch founder := g.outlastingFounder(m, o); {
+		case founder != nil:
+			p.Severity = analyze.Info
+			p.Detail += fmt.Sprintf(" That history began on %s, which was shut down after %s. It had all transactions, unless the network had separated them.",
+				founder.name(), m.name())
+		case m.isRecent(o) && !g.wasRecoveredFrom(m, o):
 			p = p.LossUnknown("an SST may have overwritten newer tables of " + m.name()).Earlier()
-		} else {
+		default:
 			p.Severity = analyze.Info
 		}
 		found = append(found, p)

@@ -101,3 +101,70 @@ func TestOverwriteIsNoLossWhileAPeerHasTheOldTables(t *testing.T) {
 		assert.Equal(t, isReported, hasFinding(c, "LWM063"), seqno)
 	}
 }
+
+// A historyClock writes logs whose times count in seconds from the creation of a state UUID.
+type historyClock struct{ created time.Time }
+
+func clockOf(uuid string) historyClock {
+	id, _ := galera.ParseUUID(uuid)
+	created, _ := id.Time()
+	return historyClock{created.UTC()}
+}
+
+func (c historyClock) line(second int, text string) string {
+	return c.created.Add(time.Duration(second)*time.Second).Format("[Mon Jan _2 15:04:05.000 2006] [7] ") + text + "\n"
+}
+
+func (c historyClock) start(second int) string {
+	return c.line(second, "starting daemon version '29.2.2' ...")
+}
+
+func (c historyClock) run(from, to int) string {
+	return c.start(from) + c.line(to, "caught SIGTERM, shutting down") + c.line(to+1, "shutdown complete")
+}
+
+func TestAFounderThatStoppedLastHadAllTables(t *testing.T) {
+	clock := clockOf(uuidB)
+	for name, c := range map[string]struct {
+		founder   string
+		oldSeqno  int
+		isDoubted bool
+	}{
+		"it stopped last":            {clock.run(-900, -50), 10, false},
+		"it stopped first":           {clock.run(-900, -200), 10, true},
+		"they stopped together":      {clock.run(-900, -100), 10, true},
+		"it ran only afterwards":     {clock.run(-80, -50), 10, true},
+		"it crashed":                 {clock.start(-900), 10, true},
+		"its tables lack write sets": {clock.run(-900, -50), 36, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			joiner := clock.run(-900, -100) + clock.start(10) + clock.line(11, fmt.Sprintf("WARNING: moving position backwards: %d -> 0", c.oldSeqno))
+			got := one(t, three(restartedAs(1, uuidB, c.founder+clock.start(-1)), restartedAs(2, uuidB, joiner), restartedAs(3, uuidB, joiner)))
+			assertOverwriteDoubted(t, c.isDoubted, got)
+		})
+	}
+}
+
+func TestTheSSTAfterAResetIsNoOverwrite(t *testing.T) {
+	clock := clockOf(uuidB)
+	for secondsBefore, isDoubted := range map[int64]bool{20: false, 550: true, 5000: true} {
+		joiner := restartedAs(3, uuidB, clock.run(-900, -600)+clock.run(-500, -100)+clock.start(10))
+		joiner[fmt.Sprint(cacheFile, ".before-recovery-", clock.created.Unix()-secondsBefore)] = file("old")
+		assertOverwriteDoubted(t, isDoubted, one(t, three(restartedAs(1, uuidB, clock.start(-1)), restartedAs(2, uuidB, clock.start(5)), joiner)))
+	}
+}
+
+func TestShortCachesShowNoNewHistory(t *testing.T) {
+	clock := clockOf(cachedUUID)
+	withCache := realCache(t, "node2")
+	member := func(number int, log string) fstest.MapFS {
+		files := withCache(number, 80, cluster{seqno: -1})
+		files["var/log/manticore/searchd.log"] = file(log)
+		return files
+	}
+
+	for replay, isReported := range map[string]bool{"": false, clock.line(-4, "binlog: replaying log /var/lib/manticore/binlog/binlog.0000"): true} {
+		c := one(t, three(member(1, clock.start(-5)+replay), member(2, clock.start(-9)), member(3, clock.start(-9)+clock.start(60))))
+		assert.Equal(t, isReported, hasFinding(c, "LWM063"), replay)
+	}
+}

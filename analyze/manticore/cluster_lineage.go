@@ -144,15 +144,6 @@ func (r *roster) sinceAfterCrash(m *member, sum int64) (n int64, ok bool) {
 	return 0, m.added(c.Last) && c.holding(sum) == c.Last
 }
 
-// startsWithWrite reports whether the first write set of the member's history changed tables that were there.
-func (m *member) startsWithWrite() bool {
-	if m.Cache == nil || m.Cache.UUID != m.UUID {
-		return false
-	}
-	first, ok := m.Cache.Own.Find(1)
-	return ok && !first.TOI()
-}
-
 // added reports whether the member's history began without tables, whatever they
 // had counted before: its first write set is the ALTER CLUSTER that added one. A
 // plain start that begins a new history goes on with the transactions of tables

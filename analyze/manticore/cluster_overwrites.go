@@ -24,7 +24,10 @@ func (r *roster) unexplainedOverwrites(m *member) []overwrite {
 			return false
 		}
 
-		// A plan has compared the nodes before its bootstrap, and has stated its loss.
+		// A plan has compared the nodes before its reset or its bootstrap, and has stated its loss.
+		if m.wasResetFor(o) {
+			return false
+		}
 		return !slices.ContainsFunc(r.members, func(peer *member) bool { return peer.wasBootstrappedByPlan(o) || r.hasInherited(peer, o) })
 	})
 }
@@ -41,20 +44,52 @@ func (r *roster) hasInherited(m *member, o overwrite) bool {
 		return m.UUID == o.newUUID && seqno == 0 && !o.followsCrash
 	}
 
+	// A surplus proves nothing: the tables may have had transactions before they were replicated.
+	missing, isCounted := r.missingWriteSets(m, o)
+	return isCounted && missing == 0
+}
+
+// missingWriteSets returns how many write sets of its present and earlier histories the tables of m do not account for.
+// A write set advances one TID or cluster_epoch, which starts at 1, and both outlast a history (measured with 29.2.2).
+func (r *roster) missingWriteSets(m *member, o overwrite) (missing int64, ok bool) {
+	writeSets, hasSeqno := m.lastSeqno()
 	sum, hasSum := m.sum()
-	ends := r.earlierHistories(m.UUID)
-	if !hasSum || m.Entry == nil || m.Entry.Epoch == 0 || ends[o.oldUUID] < o.oldSeqno {
-		return false
+	if !hasSeqno || !hasSum || m.Entry == nil || m.Entry.Epoch == 0 {
+		return 0, false
 	}
 
-	// A write set advances one TID or cluster_epoch, which starts at 1, and both outlast a history (measured with 29.2.2).
-	// A surplus proves nothing: the tables may have had transactions before they were replicated.
-	writeSets := seqno
+	ends := r.earlierHistories(m.UUID)
 	for _, end := range ends {
 		writeSets += end
 	}
-	return sum+m.Entry.Epoch-1 == writeSets
+	return writeSets - (sum + m.Entry.Epoch - 1), ends[o.oldUUID] >= o.oldSeqno
 }
+
+// outlastingFounder returns the node that began the present history of m, if it had run beside m until m was shut down, and was
+// shut down after it. It then had all tables of m, unless the network separated them, which searchd does not log.
+func (r *roster) outlastingFounder(m *member, o overwrite) *member {
+	founders := lists.Where(r.inHistory(m.UUID), func(peer *member) bool { return !peer.isJoiner() })
+	if o.newUUID != m.UUID || o.oldSeqno == 0 || len(founders) != 1 {
+		return nil
+	}
+	founder := founders[0]
+
+	own, isOwnClean := m.runBeforeArrival()
+	last, isLastClean := founder.runBeforeArrival()
+	if !isOwnClean || !isLastClean || !last.started.Before(own.stopping) || last.stopping.Before(own.stopped) {
+		return nil
+	}
+
+	// Write sets that no table accounts for outweigh the clocks. But a table that has left the cluster took its TIDs with it.
+	missing, isCounted := r.missingWriteSets(founder, o)
+	if !isCounted || missing > m.cachedWithoutTID() && !founder.mayHaveReplacedTable() {
+		return nil
+	}
+	return founder
+}
+
+// mayHaveReplacedTable reports whether the cluster has had more ALTER CLUSTER statements than it takes to add its tables.
+func (m *member) mayHaveReplacedTable() bool { return m.Entry.Epoch-1 > int64(len(m.Entry.Tables)) }
 
 // earlierHistories returns the highest logged seqno of each history from which overwrites lead to uuid.
 func (r *roster) earlierHistories(uuid string) map[string]int64 {

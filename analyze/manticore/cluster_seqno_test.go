@@ -14,16 +14,25 @@ import (
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
-// The real gcache ends at seqno 53, which is TID 52.
-func TestCachesOfRebootedHostsOnlyConfirmASeqno(t *testing.T) {
-	cache, err := os.ReadFile(filepath.Join(fixtures.Unpack(t, "harms/manticore/two-serve-one-down"), "node1", cacheFile))
+const cachedUUID = "f581e4ea-0186-11f2-80f9-ab4cc0ebd8b5"
+
+// realCache returns a builder of members with the gcache of a real node. It ends at seqno 53, which is TID 52.
+func realCache(t *testing.T, name string) func(number, tid int, state cluster) fstest.MapFS {
+	cache, err := os.ReadFile(filepath.Join(fixtures.Unpack(t, "harms/manticore/two-serve-one-down"), name, cacheFile))
 	require.NoError(t, err)
-	member := func(number, tid, saved, inMemory int) fstest.MapFS {
-		files := node{number: number, tables: map[string]table{"writes": {tid: tid}}, clusters: []cluster{{
-			name: "posts", uuid: "f581e4ea-0186-11f2-80f9-ab4cc0ebd8b5", seqno: saved, tables: []string{"writes"}, memory: inMemory,
-		}}}.files()
+
+	return func(number, tid int, state cluster) fstest.MapFS {
+		state.name, state.uuid, state.tables = "posts", cachedUUID, []string{"writes"}
+		files := node{number: number, tables: map[string]table{"writes": {tid: tid}}, clusters: []cluster{state}}.files()
 		files[cacheFile] = &fstest.MapFile{Data: cache}
 		return files
+	}
+}
+
+func TestCachesOfRebootedHostsOnlyConfirmASeqno(t *testing.T) {
+	withCache := realCache(t, "node1")
+	member := func(number, tid, saved, inMemory int) fstest.MapFS {
+		return withCache(number, tid, cluster{seqno: saved, memory: inMemory})
 	}
 	rebooted := func(number, tid int) fstest.MapFS { return member(number, tid, -1, 0) }
 

@@ -27,7 +27,9 @@ var moments = []told{
 func (g *group) timeline() []analyze.Moment {
 	out := []analyze.Moment{}
 	for _, m := range g.members {
-		recent := lists.Where(g.unexplainedOverwrites(m), func(o overwrite) bool { return o.isLogged() && m.isRecent(o) })
+		recent := lists.Where(g.unexplainedOverwrites(m), func(o overwrite) bool {
+			return o.isLogged() && m.isRecent(o) && g.outlastingFounder(m, o) == nil
+		})
 		for _, l := range each(m.Host.files, func(f *File) *manticore.ServerLog { return f.Journal }) {
 			for _, x := range l.Lines {
 				kind := lists.First(moments, func(k told) bool { return strings.HasPrefix(x.Text, k.line) })

@@ -2,9 +2,11 @@ package manticore
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
 // A start that finds no running cluster can begin a new history on the tables that it has. Every other member then
@@ -59,6 +61,15 @@ func beganOnTables(history []*part) bool {
 	return hasSurplus
 }
 
+// startsWithWrite reports whether the first write set of the node's history changed tables that were there.
+func (p *part) startsWithWrite() bool {
+	if p.Cache == nil || p.Cache.UUID != p.uuid() {
+		return false
+	}
+	first, ok := p.Cache.Own.Find(1)
+	return ok && !first.TOI()
+}
+
 // findArrival returns nil unless the logs show the start that began the node's history, and the node's own.
 func (p *part) findArrival(all []*part) *arrival {
 	history := p.sameHistory(all)
@@ -67,7 +78,7 @@ func (p *part) findArrival(all []*part) *arrival {
 		return nil
 	}
 	founder, offset := findFounder(history, created)
-	if founder == nil {
+	if founder == nil || isOnlyShortOfCaches(history, all, created.Add(offset-founder.Host.utcOffset())) {
 		return nil
 	}
 
@@ -90,6 +101,24 @@ func (p *part) findArrival(all []*part) *arrival {
 		a.firstTry--
 	}
 	return a
+}
+
+// isOnlyShortOfCaches reports whether nothing but the ends of caches suggests that a history began on existing tables. A power cut
+// shortens those in any history. began is its creation by the clock of the logs, less the known offset of their host.
+func isOnlyShortOfCaches(history, all []*part, began time.Time) bool {
+	hasSurplus := func(p *part) bool { _, isExact := p.exact(false); return isExact && beganOnTables([]*part{p}) }
+	if slices.ContainsFunc(history, hasSurplus) || slices.ContainsFunc(history, (*part).startsWithWrite) {
+		return false
+	}
+
+	// A start begins a history after a crash, or beside a peer that has failed to join. Only the logs of all members rule both out.
+	members := lists.Where(all, func(p *part) bool { return p.Name == history[0].Name })
+	mayShowOutage := func(p *part) bool {
+		return p.Host.Journal == nil || len(p.Entry.Nodes) > len(members) || slices.ContainsFunc(p.Host.runs(), func(r serverRun) bool {
+			return r.start().Before(began.Add(p.Host.utcOffset())) && (r.followsCrash() || r.logged(p.isJoinFailure))
+		})
+	}
+	return len(members) == len(history) && !slices.ContainsFunc(members, mayShowOutage)
 }
 
 // findFounder returns the node with the last start before a history was created, and the offset of its log from UTC.
@@ -148,6 +177,21 @@ func (p *part) arrivalRuns() []serverRun {
 		return nil
 	}
 	return p.Host.runs()[p.arrival.firstTry : p.arrival.run+1]
+}
+
+// A cleanRun has the times of a run that ended with a shutdown, in UTC.
+type cleanRun struct{ started, stopping, stopped time.Time }
+
+// runBeforeArrival returns the node's last run in its earlier history. ok is false unless the log shows its shutdown.
+func (p *part) runBeforeArrival() (times cleanRun, ok bool) {
+	if p.arrival == nil || p.arrival.firstTry == 0 {
+		return times, false
+	}
+
+	run := p.Host.runs()[p.arrival.firstTry-1]
+	signal := lists.First(run, func(l manticore.LogLine) bool { return strings.HasPrefix(l.Text, "caught SIGTERM") })
+	inUTC := func(at time.Time) time.Time { return at.Add(-p.arrival.utcOffset) }
+	return cleanRun{inUTC(run.start()), inUTC(loggedTime(signal)), inUTC(run.lastTime())}, signal.Text != "" && run.wasShutDown()
 }
 
 // isJoiner reports whether the node is known to have received the tables of its present history from another one.

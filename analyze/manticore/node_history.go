@@ -202,16 +202,30 @@ func hasSameNodeList(a, b *part) bool {
 // readHistory derives what the part's cache says about the history of its tables.
 func (p *part) readHistory(commands *manticore.WriteSets) {
 	c := p.Cache
-	c.Own, c.WriteSets, c.WithoutTID = p.ownWriteSets(), commands, nil
-	for e := range c.Own.Range(1, math.MaxInt64) {
+	c.Own, c.WriteSets = p.ownWriteSets(), commands
+	c.WithoutTID = c.seqnosWithoutTID(c.Own)
+}
+
+// cachedWithoutTID counts the write sets of all histories in the cache that advanced no TID.
+func (p *part) cachedWithoutTID() int64 {
+	if p.Cache == nil {
+		return 0
+	}
+	return int64(len(p.Cache.seqnosWithoutTID(&p.Cache.Index)))
+}
+
+// seqnosWithoutTID returns the truncations and the failed certifications among some write sets of the cache.
+func (c *cache) seqnosWithoutTID(writeSets *galera.Index) (seqnos []int64) {
+	for e := range writeSets.Range(1, math.MaxInt64) {
 		isTruncation := false
-		if commands != nil {
-			_, isTruncation = slices.BinarySearch(commands.Truncations, e.Seqno)
+		if c.WriteSets != nil {
+			_, isTruncation = slices.BinarySearch(c.WriteSets.Truncations, e.Seqno)
 		}
 		if isTruncation || e.Skipped() {
-			c.WithoutTID = append(c.WithoutTID, e.Seqno)
+			seqnos = append(seqnos, e.Seqno)
 		}
 	}
+	return seqnos
 }
 
 // startedAfterCrash reports whether the last start found binlogs, which a clean stop deletes.

@@ -97,8 +97,9 @@ func (h *host) held(name string) int64 {
 
 // truncated reports whether the table looks as TRUNCATE leaves it: transactions
 // were counted, and neither documents nor a RAM chunk nor disk chunks are there.
+// A percolate table always looks so, because its queries are in its .meta.
 func (t *table) truncated() bool {
-	if t.Meta == nil || !t.Known {
+	if t.Meta == nil || !t.Known || t.Meta.Percolate {
 		return false
 	}
 	counted := t.Meta.TID > 0 && t.Meta.TID == t.Whole

@@ -219,12 +219,32 @@ func (p *part) wasBootstrappedByPlan(o overwrite) bool {
 // wasResetAfter reports whether a plan has reset this node after an overwrite, whose log has that offset from UTC.
 func (p *part) wasResetAfter(o overwrite, utcOffset time.Duration) bool {
 	created, _ := creationTime(o.newUUID)
+	return slices.ContainsFunc(p.resetTimes(), func(at time.Time) bool { return at.After(created) && at.Add(utcOffset).After(loggedTime(o.line)) })
+}
+
+// wasResetFor reports whether an overwrite is the SST that a plan has caused: the node has been in no cluster between a reset and it.
+func (p *part) wasResetFor(o overwrite) bool {
+	if p.arrival == nil || o.isLogged() { // a reset leaves no position to log
+		return false
+	}
+
+	start := loggedTime(o.line)
+	return slices.ContainsFunc(p.resetTimes(), func(at time.Time) bool {
+		reset := at.Add(p.arrival.utcOffset)
+		hasJoinedBetween := func(r serverRun) bool {
+			return r.start().After(reset) && r.start().Before(start) && !r.logged(p.isJoinFailure)
+		}
+		return !reset.After(start) && p.Host.runs()[0].start().Before(reset) && !slices.ContainsFunc(p.Host.runs(), hasJoinedBetween)
+	})
+}
+
+// resetTimes returns when plans have reset the node. They set its cache aside under a name with that time.
+func (p *part) resetTimes() (times []time.Time) {
 	for name := range p.Host.Sizes {
 		stamp, isCache := strings.CutPrefix(name, path.Join(p.Dir, "galera.cache")+analyze.Aside+"-")
-		seconds, err := strconv.ParseInt(stamp, 10, 64)
-		if at := time.Unix(seconds, 0); isCache && err == nil && at.After(created) && at.Add(utcOffset).After(loggedTime(o.line)) {
-			return true
+		if seconds, err := strconv.ParseInt(stamp, 10, 64); isCache && err == nil {
+			times = append(times, time.Unix(seconds, 0))
 		}
 	}
-	return false
+	return times
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 // observeServers corrects the forecasts of the hosts whose servers run: what counts there is what they serve.
@@ -15,6 +16,7 @@ func observeServers(hosts []*host) {
 	}
 
 	for _, h := range lists.Where(hosts, func(h *host) bool { return h.Node.Observed.Running }) {
+		h.completeReply()
 		h.markIfClosed()
 		for name, t := range h.Tables {
 			if r := t.Rewind; r != nil && (r.FirstAbsent == 0 || r.FirstAbsent > h.LastReplay[name].from) {
@@ -23,6 +25,19 @@ func observeServers(hosts []*host) {
 		}
 		h.replay()
 	}
+}
+
+// completeReply derives the state from the stored variables. Bundles of earlier releases can lack it.
+func (h *host) completeReply() {
+	seen := &h.Node.Observed
+	if seen.Facts == nil || seen.Facts.Reply == nil || seen.Facts.Reply.State != "" {
+		return
+	}
+
+	facts, reply := *seen.Facts, *seen.Facts.Reply // the originals belong to the input
+	reply.State = nodestate.ManticoreState(reply.Values)
+	facts.Reply = &reply
+	seen.Facts = &facts
 }
 
 // hasLostViewToNewHistory reports whether half of the node's last Primary Component has a younger state UUID by now. The node

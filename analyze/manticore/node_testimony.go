@@ -43,7 +43,10 @@ func (h *host) Testify(cluster string) (t audit.Testimony) {
 	}
 
 	t.History = p.State.UUID.String()
-	t.Overwrites = h.loggedOverwrites(t.History)
+	t.Overwrites = p.loggedOverwrites(t.History)
+	if run, isClean := p.runBeforeArrival(); isClean {
+		t.LeftAt = run.stopped.UnixMilli()
+	}
 
 	if p.Cache == nil || p.Cache.UUID != t.History {
 		return t
@@ -66,13 +69,14 @@ func (h *host) Testify(cluster string) (t audit.Testimony) {
 }
 
 // loggedOverwrites returns the recent state transfers that took the node to a lower position in its present history.
-func (h *host) loggedOverwrites(history string) (overwrites []audit.Overwrite) {
+func (p *part) loggedOverwrites(history string) (overwrites []audit.Overwrite) {
+	h := p.Host
 	for _, o := range h.overwrites() {
 		isOldAt := func(now time.Time) bool { return now.Sub(loggedTime(o.line)) >= audit.OverwriteNotice }
 		facts := h.Node.Observed.Facts
 		isOld := isOldAt(loggedTime(h.Journal.Lines[len(h.Journal.Lines)-1])) || facts != nil && isOldAt(facts.Time)
 		if o.oldSeqno > 0 && o.newUUID == history && !isOld {
-			overwrites = append(overwrites, audit.Overwrite{Source: audit.ServerLog, From: uint64(o.oldSeqno)})
+			overwrites = append(overwrites, audit.Overwrite{Source: audit.ServerLog, From: uint64(o.oldSeqno), WithoutTID: uint64(p.cachedWithoutTID())})
 		}
 	}
 	return overwrites

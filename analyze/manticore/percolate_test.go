@@ -1,6 +1,7 @@
 package manticore_test
 
 import (
+	"fmt"
 	"testing"
 	"testing/fstest"
 
@@ -23,4 +24,16 @@ func TestSettingsOfAPercolateTableAreChecked(t *testing.T) {
 			assert.NotEqual(t, "n1", c.Plans[0].Base)
 		}
 	}
+}
+
+func TestASavedPercolateTableIsNotTruncated(t *testing.T) {
+	savedAt := func(number, tid int) fstest.MapFS {
+		m := posts(number, 30, func(n *node) { n.clusters[0].memory, n.tables["t1"] = 0, table{tid: 30, flushed: tid} })
+		m[t1+".meta"] = file(fmt.Sprintf(`{"meta_version":9,"index_format_version":67,"schema":{},"pqs":[],"tid":%d}`, tid))
+		return m
+	}
+
+	c := one(t, three(savedAt(1, 30), savedAt(2, 0), savedAt(3, 0)))
+	assert.True(t, c.Verdict.Decided, c.Verdict.Reason)
+	assert.Len(t, c.Verdict.MostRecent, 3)
 }

@@ -193,7 +193,29 @@ func (g *group) durabilityPremise(base *member) analyze.Premise {
 	case isSaved:
 		return claim.Shown("the last members were shut down, or their tables reach the position in shared memory", base.positionEvidence())
 	}
+
+	if witness := g.witnessOfLastView(exposed, base); witness != nil {
+		return claim.Standing("no later view took writes without "+witness.name()+", whose host has kept its power", witness.positionEvidence()...)
+	}
 	return flushPremise(exposed)
+}
+
+// witnessOfLastView returns a member that shows that base has all commits of the exposed members, nil if there is none.
+// A write set is delivered only when each member of the view has it (galera gcs/src/gcs_gcomm.cpp gcomm_send: O_SAFE).
+func (g *group) witnessOfLastView(exposed []*member, base *member) *member {
+	return lists.First(g.inHistory(base.UUID), func(witness *member) bool {
+		// Its tables must have all that it received, and no power cut may have shortened its cache.
+		if !witness.hasOutlivedCrash() || !g.remembers(witness) || witness.Cache == nil || witness.Cache.lastOwn() != witness.Memory.Seqno {
+			return false
+		}
+
+		// A member with more transactions, or with another view, has gone on without the witness.
+		hasGoneOn := func(m *member) bool {
+			r := g.relate(witness, m)
+			return !sameView(witness.part, m.part) || !r.OK || r.Order < 0 || g.lost(m) > 0
+		}
+		return sameTIDs(witness, base) && !slices.ContainsFunc(exposed, hasGoneOn)
+	})
 }
 
 // beganAfterCrash reports whether the history of base has recently begun by itself, after a crash that may have cost

@@ -2,6 +2,7 @@ package manticore_test
 
 import (
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -51,4 +52,24 @@ func TestNoSeqnoIsWrittenWithoutBinlogs(t *testing.T) {
 		assert.NotRegexp(t, `seqno: +31`, c.Run)
 	}
 	assert.NotEqual(t, analyze.Begin, p.Kind)
+}
+
+func TestAHostThatKeptItsPowerVouchesForItsView(t *testing.T) {
+	member := realCache(t, "node1")
+	all := []int{1, 2, 3}
+	for name, c := range map[string]struct {
+		tid, inMemory int   // of the third node
+		view          []int // of the others
+		isDoubted     bool
+	}{
+		"it has all that it received": {52, 53, all, false},
+		"it has not applied all":      {50, 51, all, true},
+		"the others went on":          {52, 53, []int{2, 1}, true},
+		"it lost its power too":       {52, 0, all, true},
+	} {
+		rebooted := cluster{seqno: -1, members: c.view}
+		third := member(3, c.tid, cluster{seqno: -1, memory: c.inMemory, members: all})
+		got := one(t, three(member(1, 52, rebooted), member(2, 52, rebooted), third))
+		assert.Equal(t, c.isDoubted, slices.ContainsFunc(got.Plans[0].Basis, func(p analyze.Premise) bool { return p.Risk != "" }), name)
+	}
 }

@@ -252,6 +252,17 @@ func TestOverwriteShown(t *testing.T) {
 	}
 	assert.Empty(t, violated(logs("", "xxxx"), inherited(5)), "the base has one commit more than a node at 4")
 	assert.Equal(t, OverwriteShown, violated(logs("", "xxxx"), inherited(6)))
+
+	stopped := func(founderAt int64, epoch, withoutTID uint64) change {
+		return func(o *outage) {
+			o.a.LeftAt, o.a.Epoch, o.a.Tables = founderAt, epoch, []Table{{Table: "t", Commits: 4}}
+			o.b.LeftAt, o.b.Overwrites[0].WithoutTID = 100, withoutTID
+		}
+	}
+	assert.Empty(t, violated(from(9), stopped(101, 4, 0)), "a table was replaced")
+	assert.Empty(t, violated(from(9), stopped(101, 2, 4)), "a table was truncated")
+	assert.Equal(t, OverwriteShown, violated(from(9), stopped(101, 2, 3)))
+	assert.Equal(t, OverwriteShown, violated(from(9), stopped(99, 4, 4)))
 }
 
 // FuzzRuns compares the runs with the entries that they stand for.

@@ -46,6 +46,8 @@ type Node struct {
 	Unordered uint64 `json:"unordered,omitempty"`
 	// WithoutTID counts the writes in the Log of a Manticore node that raised no TID.
 	WithoutTID uint64 `json:"without_tid,omitempty"`
+	// LeftAt is when a Manticore node was shut down in its earlier history, in Unix milliseconds.
+	LeftAt int64 `json:"left_at,omitempty"`
 	// Former has the last positions that it logged in earlier histories, if it began its present one itself.
 	Former []Position `json:"former,omitempty"`
 
@@ -131,6 +133,8 @@ type Overwrite struct {
 	Source  Source `json:"source" redact:"keep"`
 	From    uint64 `json:"from"`
 	History string `json:"history,omitempty"` // of From, if a Galera node has left that
+	// WithoutTID counts the cached writes of a Manticore node, also from before it, that raised no TID.
+	WithoutTID uint64 `json:"without_tid,omitempty"`
 }
 
 func (l *Ledger) node(name string) *Node {

@@ -15,11 +15,20 @@ func (a *audit) checkOverwrites() {
 
 	for _, n := range a.Nodes {
 		for _, o := range n.Overwrites {
-			if !a.mayBringBack(n, o) && !a.wasCarriedOver(o.History, o.From, n.History) && a.mostTableCommits() < o.From {
+			if !a.mayBringBack(n, o) && !a.wasCarriedOver(o.History, o.From, n.History) && a.mostTableCommits() < o.From && !a.wasOutlasted(n, o) {
 				a.veto(OverwriteShown, n, fmt.Sprintf("%s was at %d when it was overwritten with older data, but the plan denies any loss", n.Name, o.From))
 			}
 		}
 	}
+}
+
+// wasOutlasted reports whether a Manticore node that kept its tables was shut down after n. That counts only if
+// truncations or a replaced table explain why their TIDs fall short of the overwritten position.
+func (a *audit) wasOutlasted(n *Node, o Overwrite) bool {
+	return n.LeftAt > 0 && slices.ContainsFunc(a.Nodes, func(peer *Node) bool {
+		isExplained := peer.Epoch > uint64(len(peer.Tables))+1 || peer.tableCommits()+o.WithoutTID >= o.From
+		return isExplained && peer.History == n.History && len(peer.Overwrites) == 0 && peer.LeftAt > n.LeftAt
+	})
 }
 
 // mayBringBack reports whether the base is on another branch than the overwritten node is now, and is as far as that node was.

@@ -87,26 +87,6 @@ func statusOverHTTP(ctx context.Context, address netip.AddrPort) (map[string]str
 	return values, nil
 }
 
-// manticoreReply leaves the state to the log unless all clusters of the server agree.
 func manticoreReply(values map[string]string) *nodestate.Reply {
-	states := map[nodestate.State]bool{}
-	reply := &nodestate.Reply{Values: values}
-	for name, value := range values {
-		cluster, isStatus := strings.CutSuffix(name, "_status")
-		isClusterState := slices.Contains([]string{"primary", "non-primary", "recovery-required"}, value)
-		switch {
-		case !isStatus, !isClusterState && values[cluster+"_node_state"] == "": // a variable of the provider, such as ist_receive_status
-			continue
-		case value == "primary" && values[cluster+"_node_state"] == "joining":
-			reply.State = nodestate.Receiving
-		default:
-			reply.State = map[string]nodestate.State{"primary": nodestate.Serving, "non-primary": nodestate.NoQuorum}[value]
-		}
-		states[reply.State] = true
-	}
-
-	if len(states) > 1 {
-		reply.State = ""
-	}
-	return reply
+	return &nodestate.Reply{State: nodestate.ManticoreState(values), Values: values}
 }
