@@ -120,3 +120,16 @@ func TestDivergedCopiesAreADecisionUnderAnyName(t *testing.T) {
 	assert.Equal(t, analyze.Choose, documentOf(t, diverged.path("monday"), diverged.path("friday")).Clusters[0].Answer.Kind)
 	assert.Len(t, documentOf(t, equal.path("monday"), equal.path("friday")).Clusters[0].Nodes, 1, "a series of backups")
 }
+
+func TestTheFoldersOfIncusArePartOfItsBackup(t *testing.T) {
+	fixtures.FullTier(t)
+	f := folder{t, t.TempDir()}
+	f.adopt(fixtures.Field(t, "cowsql", "incus-standalone-one-bit").Node(t, "server1").Path, "incus-2026-12-01")
+	mkdir(f, "incus-2026-12-01/images")
+	f.tarball("incus-2026-12-01")
+	f.remove("incus-2026-12-01")
+	f.write("notes/todo.txt", []byte("rotate"))
+
+	_, out, _ := raftRun(t, nil, "verify", "--backup", f.path("."))
+	assert.Contains(t, out, "not backups: notes.")
+}

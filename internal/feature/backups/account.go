@@ -6,6 +6,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/inventory"
@@ -126,10 +127,26 @@ func (f *Folder) Account(ctx context.Context) {
 	}
 	f.removeLeftovers()
 	f.removeReplacedArchives()
+
+	daemonFolders := f.daemonFolders()
 	f.Ignored = slices.DeleteFunc(f.Ignored, func(e *inventory.Entry) bool {
-		return len(f.Backups) > 0 && e.Defect == nil && checksumFile.MatchString(e.Path)
+		isOfDaemon := e.IsDir && daemonFolders[path.Dir(cleanPath(e))]
+		return len(f.Backups) > 0 && e.Defect == nil && (checksumFile.MatchString(e.Path) || isOfDaemon)
 	})
 	slices.SortStableFunc(f.Ignored, func(a, b *inventory.Entry) int { return cmp.Compare(a.Path, b.Path) })
+}
+
+// daemonFolders returns the copies of the directory of Incus or LXD that hold a backup. Their other subfolders are part of it.
+func (f *Folder) daemonFolders() map[string]bool {
+	folders := map[string]bool{}
+	for _, b := range f.Backups {
+		for _, d := range b.Entry.Directories {
+			if dir, ok := strings.CutSuffix(path.Join(cleanPath(b.Entry), d.Data), "/database/global"); ok {
+				folders[dir] = true
+			}
+		}
+	}
+	return folders
 }
 
 // isUnremarkable reports whether neither the content nor the name of an entry suggests a backup or a member.
