@@ -17,3 +17,9 @@ func (o *Observation) MayServe() bool { return o.Serves() || o.Service() == node
 // MarkStuck records that the node's files or its position show that a running server takes no part in its cluster,
 // and needs a restart. why follows "because". It outranks a reply, which a Raft member relays from its leader.
 func (o *Observation) MarkStuck(why string) { o.stuck = why }
+
+// JoinedWithoutPosition reports whether a Galera server began its present run without a state of its own, so that all its data is a donor's.
+func (o *Observation) JoinedWithoutPosition() bool {
+	last := o.history.Last()
+	return last.WasUp && last.Mentions("Local state: 00000000-0000-0000-0000-000000000000:-1")
+}

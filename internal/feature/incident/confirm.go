@@ -48,7 +48,10 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 	if plan != nil && k.wasDecidedLater() {
 		x.Decision = keptData(plan.Base, "")
 		planned = recovery.StoredPlanLosses(plan)
+	} else if plan != nil && before.Answer.Kind == analyze.Wait { // its loss was unknown only for the time of the wait
+		planned = recovery.StoredPlanLosses(plan)
 	}
+
 	var kept keptHistory
 	if plan != nil {
 		kept = k.checkHistory(plan)
@@ -156,7 +159,22 @@ func (k *confirmation) otherProblems() (problems []string) {
 	if k.now.Unread != nil {
 		problems = append(problems, "not every file was read")
 	}
+	if ids := k.errorsWithSteps(); len(ids) > 0 {
+		problems = append(problems, "the steps for "+prose.Join(ids)+" remain to be done")
+	}
 	return problems
+}
+
+// errorsWithSteps returns the errors of a cluster that serves on all nodes and still has steps to take, such as the removal
+// of a forced bootstrap. A confirmation would hide those steps.
+func (k *confirmation) errorsWithSteps() []string {
+	hasSteps := len(k.now.Plans) > 0 && len(k.now.Plans[0].Commands) > 0
+	if !hasSteps || slices.ContainsFunc(k.servers, func(n *analyze.Node) bool { return !n.Observed.Serves() }) {
+		return nil
+	}
+
+	errors := lists.Where(k.now.Findings, func(f analyze.Finding) bool { return severityOf(f) == analyze.Error })
+	return lists.Distinct(errors, func(f analyze.Finding) string { return f.ID })
 }
 
 // hasMalformedDatabase reports whether SQLite's check has found damage, which the server logs only once a query reads it.
@@ -191,21 +209,33 @@ func (k *confirmation) followedPlan() (plan *previous.Plan, problem string) {
 			}
 		}
 		return nil, "the earlier analysis asked for a decision, and nothing shows which side was kept (use a report made with --plan ID as --previous)"
-	case len(plans) == 0, !hasPlanToFollow(kind) && !k.waitedBesideBase():
+	case k.awaitedPlan() != nil:
+		return k.awaitedPlan(), ""
+	case !hasPlanToFollow(kind) || len(plans) == 0:
 		return nil, "the earlier analysis has no plan to compare with"
 	}
 	return &plans[0], ""
 }
 
-// waitedBesideBase reports whether the earlier answer only waited for a transfer or an election, while the node with the data to keep ran.
-func (k *confirmation) waitedBesideBase() bool {
-	verdict := k.before.Verdict
-	if k.before.Answer.Kind != analyze.Wait || k.before.Incident == nil || !verdict.Decided || verdict.Provisional {
-		return false
+// awaitedPlan returns the plan whose result an earlier answer has waited for, from an operator, a transfer or an election.
+// It is nil unless that answer already knew which data to keep.
+func (k *confirmation) awaitedPlan() *previous.Plan {
+	verdict, plans := k.before.Verdict, k.before.Plans
+	if k.before.Answer.Kind != analyze.Wait || len(plans) == 0 || !verdict.Decided || verdict.Provisional {
+		return nil
 	}
-	return slices.ContainsFunc(k.before.Incident.Outages, func(o analyze.Outage) bool {
-		return o.Node == k.before.Plans[0].Base && o.Kind == analyze.OutageNone
-	})
+
+	base := plans[0].Base
+	if at := slices.IndexFunc(plans, func(p previous.Plan) bool { return p.Base == base && len(p.Fates) > 0 }); at >= 0 {
+		return &plans[at]
+	}
+
+	// Beside a running base there was nothing to do but wait.
+	wasRunning := func(o analyze.Outage) bool { return o.Node == base && o.Kind == analyze.OutageNone }
+	if k.before.Incident != nil && slices.ContainsFunc(k.before.Incident.Outages, wasRunning) {
+		return &previous.Plan{Base: base}
+	}
+	return nil
 }
 
 // keptHistory is the result of looking for the data that a plan keeps.
@@ -251,6 +281,7 @@ func (k *confirmation) checkHistory(p *previous.Plan) keptHistory {
 			kept.compared, kept.source = true, s.RebuiltFrom
 		case s != nil && hasCompared(s, kept.index):
 			kept.compared = true
+		case hasUUID && n.Observed.JoinedWithoutPosition(): // an SST instead of the planned IST has left nothing of its own
 		case k.now.Units.Seqnos && slices.Contains(p.Fates, analyze.NodeFate{Node: n.Name, Fate: analyze.FateKept}) && k.wasBehind(n.Name, kept.index):
 			kept.unproven = append(kept.unproven, n.Name)
 		}
