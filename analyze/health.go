@@ -23,7 +23,7 @@ func HealthEvidence(nodes ...*Node) []health.Member {
 // reportHealth gives an error to each server that its host shows unable to take writes, unless a diagnosis has done so.
 func (c *Cluster) reportHealth() {
 	for _, n := range c.Nodes {
-		if n.Observed.Facts == nil || n.Status == nil || n.Member == "no" {
+		if n.Observed.Facts == nil || n.Status == nil || n.Member == "no" || n.Role == "arbitrator" {
 			continue
 		}
 
@@ -55,9 +55,9 @@ func (c *Cluster) reportFullDisk(n *Node, full health.Gaps) {
 
 func (c *Cluster) reportNoService(n *Node, gaps health.Gaps) {
 	// Missing members, or the errors that a plan repairs, explain more, and already give a status other than 0.
-	isRepaired := c.hasSteps() && slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.isError() && f.ID != "LWX025" })
-	isLeaderless := slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.Node == n.Name && f.ID == "LWC104" })
-	if c.Verdict.Provisional || isRepaired || isLeaderless || n.Status.Cause != nil {
+	isRepaired := c.hasSteps() && slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.isError() && !f.IsOfHealth })
+	hasRemedy := slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.Node == n.Name && f.isError() && f.Remedy != "" })
+	if c.Verdict.Provisional || isRepaired || hasRemedy || n.Status.Cause != nil {
 		return
 	}
 
@@ -71,6 +71,7 @@ func (c *Cluster) addServerError(id string, n *Node, evidence []Evidence, detail
 	var found Findings
 	found.Add(id, n.Name, evidence, "%s", detail)
 	found.Found[0].Impact.Harmless = "it concerns the server, not the data"
+	found.Found[0].IsOfHealth = true
 
 	c.Findings = append(c.Findings, found.Found...)
 	return &c.Findings[len(c.Findings)-1]

@@ -261,6 +261,8 @@ type Finding struct {
 
 	// OnlyBlocksStart says that the cause behind Remedy keeps the node from starting, and has no bearing on the plan.
 	OnlyBlocksStart bool `json:"-"`
+	// IsOfHealth says that it reports a condition of "healthy" that Node fails. That rule also has its fix.
+	IsOfHealth bool `json:"-"`
 }
 
 // A History is one line of writes that nodes share. Two histories in a

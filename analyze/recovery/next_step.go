@@ -33,7 +33,7 @@ func stepsForErrors(c *analyze.Cluster) (steps []analyze.Command) {
 	return steps
 }
 
-func isAboutHealth(f analyze.Finding) bool { return f.ID == "LWX024" || f.ID == "LWX025" }
+func isAboutHealth(f analyze.Finding) bool { return f.IsOfHealth }
 
 // healthFix returns the task that lets a server take writes again.
 func healthFix(n *analyze.Node) analyze.Command {

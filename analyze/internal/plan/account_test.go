@@ -184,6 +184,10 @@ func TestHealthyNeedsEveryCondition(t *testing.T) {
 		"absent member": func(_ *Draft, _ *analyze.Node, absent *[]string) { *absent = []string{"n3"} },
 		"error":         func(d *Draft, _ *analyze.Node, _ *[]string) { d.Problems = check.Problems{fault("n1")} },
 		"fork":          func(d *Draft, _ *analyze.Node, _ *[]string) { d.Nodes[1].Comparison.Relation = Forked },
+		"earlier loss": func(d *Draft, _ *analyze.Node, _ *[]string) {
+			d.Problems = check.Problems{fault("n1").LossUnknown("an SST may have erased data").Earlier()}
+			d.Problems[0].Severity = analyze.Warning
+		},
 		"doubted history": func(d *Draft, _ *analyze.Node, _ *[]string) {
 			d.Nodes[1].Comparison.Premises[0].Support = analyze.Assumed
 		},

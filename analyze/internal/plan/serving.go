@@ -42,6 +42,11 @@ func (d *Draft) SetIdleTitle(up []*analyze.Node, absent []string) {
 	if replaced := lists.Where(up, (*analyze.Node).HasLostHistory); len(replaced) > 0 {
 		evidence.BrokenHistory = []string{"an SST has replaced the history of " + nodeNames(replaced)}
 	}
+	for _, p := range d.Problems {
+		if p.Impact.IsEarlier && p.Impact.LossUnknown != "" {
+			evidence.EarlierLosses = append(evidence.EarlierLosses, p.Impact.LossUnknown)
+		}
+	}
 
 	gaps := evidence.Check()
 	errors := lists.Where(d.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error })
@@ -85,6 +90,8 @@ func idleAdvice(gaps health.Gaps, up []*analyze.Node, hasErrors bool) string {
 		return ""
 	case hasErrors:
 		return "Fix the errors below before the next restart"
+	case len(gaps.In(health.HasEarlierWrites)) > 0: // the loss statement has the reason
+		return "Check that the data has the last writes before the outage"
 	case len(gaps.OfMembers()) > 0:
 		names := lists.Map(up, func(n *analyze.Node) string { return n.Name })
 		return gaps.OfMembers().About(names...) + ". If clients can write, there is nothing to recover"

@@ -22,6 +22,7 @@ const (
 	HasRoom          Condition = "room"
 	IsIntact         Condition = "intact"
 	ContinuesHistory Condition = "history"
+	HasEarlierWrites Condition = "earlier writes"
 )
 
 // A Gap is a condition that fails, or that was not seen to hold.
@@ -47,6 +48,8 @@ type Cluster struct {
 
 	// BrokenHistory has a clause for each sign that the members do not continue one history, or the earlier one.
 	BrokenHistory []string
+	// EarlierLosses has a clause for each sign that the history may lack writes from before an outage.
+	EarlierLosses []string
 	// IsHistoryUnseen says that the comparison of the histories has no result.
 	IsHistoryUnseen bool
 }
@@ -64,6 +67,9 @@ func (c Cluster) Check() (gaps Gaps) {
 
 	for _, clause := range c.BrokenHistory {
 		gaps = append(gaps, Gap{Condition: ContinuesHistory, one: clause})
+	}
+	for _, clause := range c.EarlierLosses {
+		gaps = append(gaps, Gap{Condition: HasEarlierWrites, IsUnseen: true, one: clause})
 	}
 	if c.IsHistoryUnseen {
 		gaps = append(gaps, Gap{Condition: ContinuesHistory, IsUnseen: true, one: "the files do not show that all nodes are in one history"})
