@@ -103,8 +103,16 @@ func ancientCluster(e *analyze.Excerpt) analyze.Cluster {
 	why := "This directory belongs to LXD 3.14 or older, which stored its database in logs.db and snapshots. lastwrite does not read this format."
 	found.Add("LWC068", n.Name, e.Quote(path.Join(e.Listing.Path, "logs.db"), ""), "%s LXD 3.15 to 4.24 convert it from a dump that the old version "+
 		"writes at a clean shutdown. \"No database dump found\" means that it crashed before the upgrade.", why)
+
+	// Names of files show neither the installed release nor a failed upgrade.
+	found.Found[0].Title = "The database has the logs.db format of LXD 3.14 or older"
+	found.Found[0].Severity = analyze.Warning
+	request := askToUpgrade(n.Name)
+	request.Title.Lead = "LXD 3.0 to 3.14 write these files, so the listing shows no fault. Provide the daemon's complete log. " +
+		"Only if a newer LXD refuses to start on them, see lastwrite explain LWC068."
+
 	return analyze.Cluster{
-		System: "cowsql", Product: "lxd", Nodes: []*analyze.Node{n}, Verdict: analyze.Verdict{Reason: why}, Findings: found.Found, Plans: plan.Build(askToUpgrade(n.Name)),
+		System: "cowsql", Product: "lxd", Nodes: []*analyze.Node{n}, Verdict: analyze.Verdict{Reason: why}, Findings: found.Found, Plans: plan.Build(request),
 	}
 }
 

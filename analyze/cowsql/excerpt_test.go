@@ -105,6 +105,8 @@ func TestListingsCompared(t *testing.T) {
 func TestDirectoryOfOldLXD(t *testing.T) {
 	c := pasted(t, text{"", "# ls -l /var/lib/lxd/database/global\n-rw------- 1 root root 65536 Aug  7 02:05 logs.db\ndrwx------ 2 root root 4096 Aug  7 02:05 snapshots\n"})
 	assert.Contains(t, details(c), "LWC068 This directory belongs to LXD 3.14 or older")
+	assert.Equal(t, analyze.Warning, c.Findings[0].Severity, "that release may still be installed")
+	assert.NotContains(t, c.Plans[0].Title, ".bak")
 	assert.Equal(t, analyze.Unknown, c.Nodes[0].Start.Outcome)
 }
 

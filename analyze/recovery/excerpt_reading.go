@@ -230,6 +230,7 @@ func awaitsTransfer(e *analyze.Excerpt) bool {
 }
 
 // LogRequest returns the step that reads the complete log, unless the lines at hand explain how the logs end.
+// An error is explained only together with the start of its run: its cause may be in an earlier line.
 func (r *LogReading) LogRequest(h *Host) []analyze.Command {
 	isOpen := func(e *analyze.Excerpt) bool {
 		return e.Diagnosis().Run.State != messages.Stopped && !awaitsTransfer(e)
@@ -237,7 +238,7 @@ func (r *LogReading) LogRequest(h *Host) []analyze.Command {
 	isNeeded := !r.HasQuorumLoss() && slices.ContainsFunc(r.logs(), isOpen)
 	if len(r.Troubles) > 0 {
 		t := r.Troubles[0]
-		isNeeded = t.IsUnexplained() || t.Quote.Answer.IsSymptom() && t.Run.Start.IsZero()
+		isNeeded = t.IsUnexplained() || slices.ContainsFunc(r.excerptsOf(t), lacksStart)
 	}
 
 	request, environment := CollectLog(h), r.environment(h)
@@ -248,6 +249,15 @@ func (r *LogReading) LogRequest(h *Host) []analyze.Command {
 		return analyzeContainerLog(environment)
 	case r.mayBeMariaDB && len(request) > 0:
 		return analyzeJournal("-u 'mariadb*' -u 'mysql*'")
+	case len(request) == 0:
+		task := analyze.Task("Pass the server's complete log since its last start to lastwrite analyze.")
+		return []analyze.Command{{Run: task, Why: "to find an earlier cause"}}
 	}
 	return request
+}
+
+// lacksStart reports whether the log of a server begins after the start of its last run. A backup has no such start.
+func lacksStart(e *analyze.Excerpt) bool {
+	d := e.Diagnosis()
+	return !d.Run.IsBackup && d.Run.Start.IsZero() && !startlog.HasStart(e.Log)
 }

@@ -13,8 +13,13 @@ type analyzeOptions struct {
 	Previous string
 }
 
+// newAnalyzeOptions returns the options of analyze without any flag.
+func newAnalyzeOptions() *analyzeOptions {
+	return &analyzeOptions{inputOptions: inputOptions{Texts: true, Repaired: true, showsChoice: true, checksums: true, skipsPages: allTablespaces}}
+}
+
 func newAnalyze(env Env) *cobra.Command {
-	o := &analyzeOptions{inputOptions: inputOptions{Texts: true, Repaired: true, showsChoice: true, checksums: true}}
+	o := newAnalyzeOptions()
 	cmd := &cobra.Command{
 		Use:   "analyze [NAME=]PATH...",
 		Short: "Diagnose a failed cluster, and print the recovery steps",
@@ -56,7 +61,6 @@ confirm the recovery; 3: invalid command line or input; 4: incomplete analysis;
 				defer o.outage.close()
 			}
 			o.Digests = o.previous.HasDigests()
-			o.skipsPages = allTablespaces
 			o.redactFlag = o.Redact
 			o.isLastReading = !o.Custody // which hashes all files again
 			a, err := analyse(cmd.Context(), env, arguments(args), &o.inputOptions)

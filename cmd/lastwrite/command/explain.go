@@ -2,7 +2,6 @@ package command
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"regexp"
 	"slices"
@@ -24,7 +23,7 @@ func newExplain(env Env) *cobra.Command {
 		Short: "Explain a finding, a server message or an error log",
 		Long: `explain takes a line of a server's log, pasted unchanged, and reports its
 meaning, whether data is at risk, and the next step. For an entire log (a file,
-or - for standard input) it finds the cause of the last failure. With an ID it
+or - for standard input) it prints the same answer as analyze. With an ID it
 prints the page of that finding. Without arguments it lists all findings.
 
 Pages are formatted on a terminal, and printed as Markdown otherwise.`,
@@ -39,7 +38,10 @@ Pages are formatted on a terminal, and printed as Markdown otherwise.`,
 			if err := checkColor(o.Color); err != nil {
 				return err
 			}
-			text, err := explain(cmd.Context(), env, args, o.page(env))
+			if len(args) == 1 && isLog(env, args[0]) {
+				return explainLog(cmd.Context(), env, args[0], o.Color)
+			}
+			text, err := explain(env, args, o.page(env))
 			return cmp.Or(err, pagedText(env, text))
 		},
 	}
@@ -58,16 +60,9 @@ func (o *explainOptions) page(env Env) func(markdown string) string {
 }
 
 // explain returns what is printed for the arguments.
-func explain(ctx context.Context, env Env, args []string, page func(string) string) (string, error) {
+func explain(env Env, args []string, page func(string) string) (string, error) {
 	if len(args) == 0 {
 		return catalogTable(env, findings.IDs()), nil
-	}
-	if log, ok, err := openLog(ctx, env, args); err != nil {
-		return "", err
-	} else if ok {
-		defer log.Close()
-		markdown, err := explainLog(log)
-		return page(markdown), err
 	}
 	if !slices.ContainsFunc(args, anID.MatchString) {
 		message := strings.Join(args, " ")

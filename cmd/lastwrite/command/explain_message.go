@@ -8,7 +8,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/docs/findings"
 	"github.com/lastwrite/lastwrite/docs/messages"
-	"github.com/lastwrite/lastwrite/internal/feature/startlog"
 )
 
 // explainMessage returns the Markdown that answers a line of a log. ok is false
@@ -59,6 +58,9 @@ func answerPages(answers []*messages.Answer) string {
 func answerPage(a *messages.Answer) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s\n\n%s\n\n**Data:** %s\n\n**Next:** %s\n", a.Title, a.Meaning, a.Data, a.Next)
+	if a.Consequence && !a.Unknown {
+		b.WriteString("\nTo find the cause, pass the entire log: `lastwrite explain FILE`.\n")
+	}
 	if len(a.Findings) > 0 {
 		fmt.Fprintf(&b, "\nMore: `lastwrite explain %s`\n", strings.Join(a.Findings, " "))
 	}
@@ -92,12 +94,10 @@ func unknownLine(line string) (markdown string, ok bool) {
 		return "", false
 	}
 	return "# lastwrite does not recognize this line\n\n" + origin +
-		". No page explains it, so the state of your data is unknown.\n\n" + nextWithoutCause(""), true
+		". No page explains it, so the state of your data is unknown.\n\n" + nextWithoutCause, true
 }
 
 // nextWithoutCause asks for the evidence that would show a cause.
-func nextWithoutCause(environment startlog.Environment) string {
-	return "**Next:** Check whether the servers still run before you stop or start anything. Then pass the entire log since the last start: " +
-		"`lastwrite explain FILE`, or `" + environment.LogCommand() + " | lastwrite explain -`. Copies of the data directories show more than any log: " +
-		"`lastwrite analyze node1 node2 node3`.\n"
-}
+const nextWithoutCause = "**Next:** Check whether the servers still run before you stop or start anything. Then pass the entire log since the last start: " +
+	"`lastwrite explain FILE`, or `journalctl -b -u UNIT | lastwrite explain -`. Copies of the data directories show more than any log: " +
+	"`lastwrite analyze node1 node2 node3`.\n"

@@ -70,7 +70,7 @@ func inLog(ctx context.Context, in *inventory.Input, clusters []analyze.Cluster)
 	if showsLogs && (isOfLog || isShown(d.Quote, clusters)) {
 		return ""
 	}
-	return pageNote(d.Line, d.Quote.Answer)
+	return lastErrorOf(d)
 }
 
 func pageNote(line int64, page *messages.Answer) string {

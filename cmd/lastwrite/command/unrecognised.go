@@ -31,7 +31,7 @@ func unrecognised(in *inventory.Input) string {
 		return "this is an option file of WeSQL, which does not show the state of a node. Pass the data directories of the data node and of " +
 			"the loggers; if the data node is lost, add a copy of its object store (see lastwrite help wesql)"
 	case in.Kind() == source.File && knownMessage(in) != nil:
-		return fmt.Sprintf("this is one message without its log: %q. For its meaning, run lastwrite explain 'MESSAGE'", knownMessage(in).Title) + requestForLog(in)
+		return fmt.Sprintf("this is one message without its log: %q", knownMessage(in).Title) + requestForLog(in)
 	case in.Kind() == source.File:
 		return "this text contains no listing of a data directory and no state file" + promisingLine(in) + requestForLog(in)
 	case repaired.RebuildPlan(in.FS()) != nil:

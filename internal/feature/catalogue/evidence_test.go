@@ -119,6 +119,9 @@ func TestPagesAreComplete(t *testing.T) {
 		assert.Regexp(t, `^[a-z0-9]+(-[a-z0-9]+)*$`, page.ID, page.Title)
 		assert.Same(t, page, loadIndex().byID[pageKey{page.Family, page.ID}], "duplicate ID %s", page.ID)
 		assert.NotContains(t, []string{page.Meaning, page.Data, page.Next}, "", page.ID)
+		if !page.Unknown {
+			assert.NotRegexp(t, "lastwrite explain(`| [^L])", page.Next, "%s: an answer on a log has read the text already", page.ID)
+		}
 		assert.Equal(t, page.Cause == "", page.Fix == "", page.ID)
 		assert.Subset(t, products, page.products, page.ID)
 		assert.True(t, len(page.patterns) > 0 || ByID(page.ID).Family == "", "%s is unreachable", page.ID)

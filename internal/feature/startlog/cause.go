@@ -96,6 +96,11 @@ func (a *Attempt) rootCause(clues []clue) (found *clue, probable bool) {
 	found = a.firstClue(clues,
 		func(c clue) bool { return c.level == Warning && c.isCertainCause() && !a.WasUp },
 		isError)
+	if found != nil && found.Answer.Consequence && !a.WasUp {
+		if cause := a.firstClue(clues, clue.explainsFailedStart); cause != nil {
+			return cause, true
+		}
+	}
 	return found, found != nil && found.level == Warning
 }
 
@@ -139,6 +144,16 @@ func (a *Attempt) refutes(page *catalogue.Page) bool {
 }
 
 func (c clue) isCertainCause() bool { return c.Answer.Cause != "" && !c.Answer.Probable }
+
+// explainsFailedStart reports whether the line's page names why a start fails. The line need not call itself an error:
+// a server prints no level before it has opened its log. A server starts despite an error that persists.
+func (c clue) explainsFailedStart() bool {
+	page := c.Answer
+	if page == nil || page.Persists || isCalledNote([]byte(c.Text)) {
+		return false
+	}
+	return page.IsFault || c.isCertainCause()
+}
 
 func (c clue) redacted() *Quote {
 	c.Text = Redact(c.Text)

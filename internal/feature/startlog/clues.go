@@ -83,7 +83,7 @@ func (a *Attempt) findClues(cache *catalogue.Cache, routine map[string]bool) (cl
 		}
 		switch {
 		case page.Normal, isListing([]byte(line.Text)), c.level != Note && stackFrame.MatchString(line.Text), c.Answer == nil && !hasHeader.MatchString(line.Text):
-		case c.level == Note && page.Cause == "" && line.milestone != nonPrimaryView:
+		case c.level == Note && page.Cause == "" && line.milestone != nonPrimaryView && !c.explainsFailedStart():
 		case page.Stages == 0 && len(routine) > 0 && routine[messageShape(line.Text)]: // a good start may have skipped a stage
 		default:
 			clues = append(clues, c)

@@ -21,10 +21,6 @@ var (
 // isCalledNote is for any line: told is tested only in lines that have a word for an error.
 func isCalledNote(line []byte) bool { return !noteLines.Look(line).None() }
 
-// IsRoutineNote reports whether the event is a note in which neither the server nor its page sees a failure.
-func (e *Event) IsRoutineNote() bool {
-	return isPlainNote(e.Text) && e.Answer.IsSymptom() && !e.Answer.Consequence
-}
 
 // levelWith returns the level of a line that a page explains. Many messages have no level and no word for an error,
 // above all when people quote them. A server's own "Note" stands.

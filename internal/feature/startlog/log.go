@@ -216,3 +216,14 @@ func isListing(line []byte) bool {
 	}
 	return len(bytes.Trim(line[1:10], "rwxsStT-")) == 0
 }
+
+// HasStart reports whether a text has the first line of a start. Unlike Run.Start, it needs no time, and looks beyond the tail.
+func HasStart(text []byte) bool {
+	for line := range bytes.Lines(text) {
+		line = line[:min(len(line), maxEvent)]
+		if mayTurn.In(lines.Look(line)) && milestoneOf(line).isStart() {
+			return true
+		}
+	}
+	return false
+}
