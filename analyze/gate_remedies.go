@@ -1,16 +1,26 @@
 package analyze
 
-import "cmp"
+import (
+	"cmp"
+	"slices"
+)
 
 // LookUpLastWrites ends every doubt about a loss, where no file can.
-const LookUpLastWrites = "after the recovery, look up the application's last acknowledged writes"
+const LookUpLastWrites = "after the recovery, " + lookUpLastWritesNow
+
+// lookUpLastWritesNow takes its place in a plan that recovers nothing.
+const lookUpLastWritesNow = "look up the application's last acknowledged writes"
 
 // addRemedies gives each doubt and condition of a plan the way to end it, unless its author has named a better one.
 func (p *Plan) addRemedies() {
+	recovers := slices.ContainsFunc(p.Commands, func(c Command) bool { return !c.Check })
 	for i, x := range p.Basis {
 		isOpen := x.Support == Unsupported || x.Support == Assumed && !x.Standing
 		if isOpen && x.ID != WitnessesAgree && len(p.Fates) > 0 { // a plan without fates is itself the request
 			p.Basis[i].Remedy = cmp.Or(x.Remedy, usualRemedy(x, p.Base))
+		}
+		if p.Basis[i].Remedy == LookUpLastWrites && !recovers {
+			p.Basis[i].Remedy = lookUpLastWritesNow
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/audit"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/opening"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -409,7 +410,9 @@ type Plan struct {
 	Fetch string `json:"-"`
 	// StopFirst is the command line of the script, if that only prints a stop and the collection that has to follow it.
 	StopFirst string `json:"-"`
-	// Routine is the part of Title that only lists the usual steps, "" if there is none. A page that shows the steps omits it.
+	// Routine is empty.
+	//
+	// Deprecated: every page shows the entire Title.
 	Routine string `json:"-"`
 	// Export is the command line that writes the plan to PLAN.json.
 	Export string `json:"-"`
@@ -449,7 +452,11 @@ type Plan struct {
 
 	// NeedsOnlyMajority says that the plan only starts an intact Raft majority, so that a provisional verdict does not delay it.
 	NeedsOnlyMajority bool `json:"-"`
+
+	openingLink `json:"-"` //nolint:unused // opening.Of reads it through a promoted method
 }
+
+type openingLink = opening.Link //nolint:unused // see the field
 
 // SelectSalvage is the Loss.Select of entries that a node's files hold and that no start of it applies.
 const SelectSalvage = "--salvage"

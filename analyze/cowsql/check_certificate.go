@@ -64,6 +64,7 @@ func checkCertificateExpiry(g *group, w *member) check.Problems {
 	}
 	confirm := do.Run{
 		Decides: true, IsTest: true, Text: recovery.Line("openssl x509 -noout -checkend 0 -in %s", from.live(h, c.File)),
+		Does: "check that the cluster certificate has not expired",
 		Why: fmt.Sprintf("the analyzed cluster certificate is valid until %s. If the check fails, install a new cluster.crt and cluster.key "+
 			"on all members before you continue", end),
 	}.With(step.Reads).On(h)

@@ -35,11 +35,14 @@ func askForFreshCopy(w *member, losses []analyze.Loss) plan.Draft {
 		title = "No data can be loaded from this copy, because its log is damaged. Look for a backup. " +
 			"If there is none, lastwrite extract --salvage may recover rows"
 	}
+	missing := ""
 	if lost := w.Log.Lost; lost != "" {
-		title = "Part of the database's history is missing, and this copy is unusable without it. " + lookOrCopyAgain(lost)
+		missing = "Part of the database's history is missing, and this copy is unusable without it"
+		title = missing + ". " + lookOrCopyAgain(lost)
 	}
 	h := w.host()
 	p := plan.Ask("copy-again", title, "the copy is missing its data files", do.Stop{Why: whyStop}.On(h))
+	p.Title.MissingFile = missing
 	p.Kind, p.Losses = analyze.Restore, losses
 	p.Never = recovery.Commands([]recovery.Action{do.Start{Why: "with this copy it would serve an empty database"}.On(h)})
 	return p
@@ -52,9 +55,10 @@ func askForFirstSegment(g *group) (plan.Draft, bool) {
 	if len(g.members) > 1 || g.verdict.Provisional || w.Log.First <= 1 {
 		return plan.Draft{}, false
 	}
-	title := fmt.Sprintf("The beginning of the database's history is missing, and the rest is unusable without it. "+
-		"Look for the file %s or a snapshot in the original data directory. "+copyAgain, cowsql.ClosedName(1, w.Log.First-1))
+	const missing = "The beginning of the database's history is missing, and the rest is unusable without it"
+	title := fmt.Sprintf(missing+". Look for the file %s or a snapshot in the original data directory. "+copyAgain, cowsql.ClosedName(1, w.Log.First-1))
 	p := plan.Ask("copy-again", title, "the start of the log is missing from the copy", do.Stop{Why: whyStop}.On(w.host()))
+	p.Title.MissingFile = missing
 	p.Kind = analyze.Restore
 	return p, true
 }

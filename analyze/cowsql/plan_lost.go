@@ -26,7 +26,8 @@ func withMissingSegment(g *group, p plan.Draft) plan.Draft {
 	}
 	if file != "" {
 		p.Sought = true
-		p.Title.Lead = fmt.Sprintf("Part of the database's history is missing from the copy of %s. %s", plan.NodeLabel(w.name()), lookOrCopyAgain(file))
+		p.Title.MissingFile = "Part of the database's history is missing from the copy of " + plan.NodeLabel(w.name())
+		p.Title.Lead = p.Title.MissingFile + ". " + lookOrCopyAgain(file)
 		p.Title.Condition = "If the file is permanently lost"
 	}
 	return p

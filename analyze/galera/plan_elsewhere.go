@@ -92,6 +92,7 @@ func mounted(kept []nodeAction) []recovery.Action {
 	for _, a := range kept {
 		if list := a.wanting(); len(list) > 0 && a.Kept && !a.host().Bare() { // the shell of a host does not see what a container does
 			out = append(out, do.Run{Decides: true, Code: shell.Cmd("ls -ld").With(lists.Map(paths(list), recovery.Quote)...),
+				Does: "check that its other disks are mounted",
 				Why: "part of the database is outside the data directory and was not analyzed. " +
 					"If this command reports an error, mount the missing disk before you continue"}.With(step.Reads).On(a.host()))
 		}

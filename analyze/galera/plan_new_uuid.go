@@ -115,7 +115,7 @@ func draftNewUUID(g *group, base *model, serving []*model) plan.Draft {
 	d.Strategy = "new-uuid"
 	d.ID, d.Kind = newUUIDPrefix+base.name(), analyze.Edit
 	d.Title = plan.Title{
-		Lead: g.zeroUUIDLead(serving), IsRoutine: true,
+		Lead:   g.zeroUUIDLead(serving),
 		Before: []string{prose.If(len(serving) > 1, "compare the rows"), "stop all nodes (" + base.name() + " last)"},
 		After:  []string{"bootstrap " + base.name()},
 	}

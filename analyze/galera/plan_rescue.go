@@ -38,13 +38,17 @@ func draftSalvage(g *group, m *model) (plan.Draft, bool) {
 			"inconsistent."
 		lost = cmp.Or(lost, "the data files and the redo log do not belong together")
 	}
+
+	missing := ""
 	if absent := m.Engine.Absent; len(absent) > 0 {
-		title = fmt.Sprintf("The data directory of %s is missing %s. First look for %s or a backup. "+
-			"If you find neither, dump the readable data of %[1]s and load it into a new cluster",
-			m.name(), ondisk.FileList(absent), prose.Verb(len(absent), "that file", "those files"))
+		missing = fmt.Sprintf("The data directory of %s is missing %s", m.name(), ondisk.FileList(absent))
+		title = fmt.Sprintf("%s. First look for %s or a backup. If you find neither, dump the readable data of %s and load it into a new cluster",
+			missing, prose.Verb(len(absent), "that file", "those files"), m.name())
 	}
+
 	p := plan.Ask("salvage-"+m.name(), title, "only the dump will show how much is readable", salvageActions(m)...)
 	p.Strategy = "salvage"
+	p.Title.MissingFile = missing
 	p.Base, p.Kind, p.Sought, p.Problems = m.name(), analyze.Repair, true, g.problems
 	p.Nodes = lists.Map(g.all, func(o *model) plan.Node { return plan.Node{Name: o.name(), Fate: analyze.FateUnused} })
 	p.Warnings = append(p.Warnings,

@@ -34,8 +34,6 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 		Before: editClauses(edits, len(g.nodes)),
 		After:  []string{"start " + prose.Either(isAllEdited && !isAnyEmptied, "them", prose.Join(names(view.Nodes))) + " at the same time"},
 		Sequel: prose.If(len(joiners) > 0, ". Afterwards, start %s", prose.Join(lists.Map(joiners, nodeAction.name))),
-
-		IsRoutine: true,
 	}
 	if len(d.Never) > 0 { // they say it too
 		d.Title.Sequel += needsNoBootstrap

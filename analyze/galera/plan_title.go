@@ -32,10 +32,9 @@ func bootstrapTitle(g *group, base *model, actions []nodeAction, edits []recover
 		host := strings.TrimSuffix(base.name(), "/"+dir)
 		t.Before, t.After = []string{fmt.Sprintf("rename %s to %s on %s", dir, path.Base(base.host().Data), host)}, []string{"bootstrap " + host}
 	case index != "":
-		t.Lead = "The last binary log is missing on " + prose.Join(nodes)
+		t.MissingFile = "The last binary log is missing on " + prose.Join(nodes)
+		t.Lead = t.MissingFile
 		t.Before = []string{fmt.Sprintf("rename the list of binary logs (%s) on %s", index, prose.Join(nodes))}
-	default:
-		t.IsRoutine = true
 	}
 
 	lost := lists.Where(actions, func(a nodeAction) bool { return a.Idle && g.isLost(a.model) })

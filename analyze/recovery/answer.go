@@ -308,7 +308,7 @@ func (r *rerun) follow(a *draft, c *analyze.Cluster, p *analyze.Plan) {
 
 	newInterruption(c, p.Commands).qualify(&a.headline)
 	if a.headline.causes != "" {
-		a.headline.causeTask = causeTask(c, commands)
+		a.headline.causeTask = a.headline.askForFix(c, commands)
 	}
 }
 

@@ -100,8 +100,8 @@ func causeFix(f analyze.StartFailure) analyze.Command {
 	return withTask(analyze.Command{Node: strings.Join(f.Nodes, ", "), Does: does, Preliminary: true}, step.Edits, f.Fix)
 }
 
-// causeTask returns the sentence of the headline that asks for the first fix among commands, "" if they have none.
-func causeTask(c *analyze.Cluster, commands []analyze.Command) string {
+// askForFix returns the sentence of the headline that asks for the first fix among commands, "" if they have none.
+func (h *headline) askForFix(c *analyze.Cluster, commands []analyze.Command) string {
 	for _, fix := range lists.Where(commands, isCauseFix) {
 		at := slices.IndexFunc(c.StartFailures, func(f analyze.StartFailure) bool { return causeFix(f).Run == fix.Run })
 		if at < 0 { // a test of the connection
@@ -110,7 +110,7 @@ func causeTask(c *analyze.Cluster, commands []analyze.Command) string {
 
 		task := prose.Sentence(cmp.Or(c.StartFailures[at].Task, "fix this cause"))
 		if fix.Later {
-			return task + " once the cluster is up. "
+			return prose.If(!h.namesFixes, "%s once the cluster is up. ", task)
 		}
 		return task + prose.Either(isCauseFix(commands[0]), " before any other step. ", " before the next start. ")
 	}

@@ -40,8 +40,8 @@ func sitesOf(commands []analyze.Command) (sites []analyze.Site) {
 }
 
 // runningLead warns in the headline where the evidence points to a running server: it was
-// seen, its log ends without quorum, or another node has failed to join it since.
-func runningLead(c *analyze.Cluster) string {
+// seen, its log ends without quorum, or another node has failed to join it since. namesFixes is set if the text says how to fix that node.
+func runningLead(c *analyze.Cluster) (text string, namesFixes bool) {
 	nodes := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Observed.MayBeUp() })
 	named := func(is func(*analyze.Observation) bool) []string {
 		return lists.Map(lists.Where(nodes, func(n *analyze.Node) bool { return is(&n.Observed) }), func(n *analyze.Node) string { return n.Name })
@@ -52,16 +52,27 @@ func runningLead(c *analyze.Cluster) string {
 	failedToJoin := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.Last != nil && n.Observed.Last.Cause != nil })
 	switch {
 	case len(running) > 0 && len(named((*analyze.Observation).IsStalled)) == len(running):
-		return servers(running) + prose.Verb(len(running), " is", " are") + " running, but answered no query. If that persists, "
+		return servers(running) + prose.Verb(len(running), " is", " are") + " running, but answered no query. If that persists, ", false
 	case len(running) > 0:
 		return servers(running) + prose.Verb(len(running), " is", " are") + " running. Only if " +
-			prose.Either(c.IsSingleServer(), "it does not answer, ", "the cluster is down, ")
+			prose.Either(c.IsSingleServer(), "it does not answer, ", "the cluster is down, "), false
 	case len(withoutQuorum) > 0:
-		return servers(withoutQuorum) + " lost quorum and may still be running, so check that first. If all nodes are down, "
+		return servers(withoutQuorum) + " lost quorum and may still be running, so check that first. If all nodes are down, ", false
 	case len(serving) > 0 && failedToJoin:
-		return servers(serving) + " may still be running, so check that first. If all nodes are down, "
+		return servers(serving) + " may still be running, so check that first. " + adviceIfServing(c, serving) + "If all nodes are down, ", true
 	}
-	return ""
+	return "", false
+}
+
+// adviceIfServing says what to do if only some nodes have failed. The steps for a total outage would stop the others.
+func adviceIfServing(c *analyze.Cluster, serving []string) string {
+	advice := prose.Verb(len(serving), "If it serves, leave it running. ", "If they serve, leave them running. ")
+	for _, f := range c.StartFailures {
+		advice += "For " + prose.Join(f.Nodes) + ", " + prose.Clause(f.Fix) + " "
+	}
+
+	flags := lists.Map(serving, func(name string) string { return Line("--running %s", name) })
+	return advice + "Then analyze again with " + strings.Join(flags, " ") + ". "
 }
 
 func servers(nodes []string) string {

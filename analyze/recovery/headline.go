@@ -24,6 +24,8 @@ type headline struct {
 	ifNotRunning string // a condition: the servers that seem to run do not serve
 	ifNoOther    string // a condition: there is no better copy of the data
 	action       string
+
+	namesFixes bool // ifNotRunning says how to remove the causes
 }
 
 func (h *headline) text(c *analyze.Cluster) string {

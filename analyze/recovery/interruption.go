@@ -76,8 +76,9 @@ func (x *interruption) qualify(h *headline) {
 	stopped := len(lists.Where(running, x.stops))
 	sparesRunning := stopped < len(running) && (stopped == 0 || traits.SparesServing)
 	appliesWhileUp := x.isSplit || sparesRunning || x.opensOtherData
+	condition, namesFixes := runningLead(c)
 	if len(x.stopped) > 0 && !appliesWhileUp {
-		h.ifNotRunning = runningLead(c)
+		h.ifNotRunning, h.namesFixes = condition, namesFixes
 	}
 
 	if interrupted := lists.Where(x.serving, x.stops); traits.SparesServing && len(interrupted) > 0 {
@@ -85,7 +86,7 @@ func (x *interruption) qualify(h *headline) {
 	}
 
 	stopsCluster := traits.StopsAll && len(c.Nodes) > 1 && len(x.asked) > 0
-	if stopsCluster && runningLead(c) == "" && !x.isSplit {
+	if stopsCluster && condition == "" && !x.isSplit {
 		h.ifDown = "If the cluster is down, "
 	}
 }
@@ -101,11 +102,14 @@ func (x *interruption) withCheck(commands []analyze.Command) []analyze.Command {
 	names := lists.Map(sites, func(s analyze.Site) string { return s.Node })
 	ask := withCode(analyze.Command{Node: strings.Join(names, ", "), Check: true, Preliminary: true, Remote: commands[at].Remote},
 		step.Reads, sites[0].ServesCode)
+	rule, outcomes := x.outcomes()
+	step.Of(ask).Heading.Short = rule
+
 	ask.Why = prose.Verb(len(sites), "The server", "The servers") + " may still be running"
 	if task := ask.Task(); task != "" { // the outcomes follow the instruction that they refer to
-		ask.Run = analyze.Task(task + " " + x.outcomes() + ".")
+		ask.Run = analyze.Task(task + " " + outcomes + ".")
 	} else {
-		ask.Why += ". " + x.outcomes() + ". If access is denied or a program is not found, fix that and ask again"
+		ask.Why += ". " + outcomes + ". If access is denied or a program is not found, fix that and ask again"
 	}
 	if sites[len(sites)-1].Serves != sites[0].Serves {
 		ask.Why += fmt.Sprintf(". The command is for %s; adapt it for the others", names[0])
@@ -113,21 +117,27 @@ func (x *interruption) withCheck(commands []analyze.Command) []analyze.Command {
 	return slices.Insert(commands, at, ask)
 }
 
-// outcomes says what the result of the check means.
-func (x *interruption) outcomes() string {
+// outcomes says what the result of the check means: as a row of an outline, and beside its command.
+func (x *interruption) outcomes() (rule, text string) {
 	switch c := x.cluster; {
 	case c.Units.Recovery.SparesServing && !x.isSplit:
 		sparesIsolated := slices.ContainsFunc(x.asked, func(s analyze.Site) bool { return x.forbids(s, statetable.Isolated) })
 		result := prose.Either(sparesIsolated, "connects", "prints Primary")
-		return "If this command " + result + prose.If(len(x.asked) > 1, " on any of them") + ", do not continue: rerun lastwrite with --running NODE"
+		return "continue only if the server is " + prose.Either(sparesIsolated, "down", "not Primary") + "; otherwise, use --running",
+			"If this command " + result + prose.If(len(x.asked) > 1, " on any of them") + ", do not continue: rerun lastwrite with --running NODE"
 	case x.opensOtherData:
-		return "If this check succeeds, it serves the database that the next steps replace. Analyze again if clients have written to it since"
+		return "check whether the server is up; if clients have written since, analyze again",
+			"If this check succeeds, it serves the database that the next steps replace. Analyze again if clients have written to it since"
 	case len(c.Nodes) == 1 || len(c.Sources) > 0:
-		return "If this check succeeds, the server is up and needs no recovery: skip the remaining steps"
+		return "continue only if the server is down",
+			"If this check succeeds, the server is up and needs no recovery: skip the remaining steps"
 	case x.isSplit:
-		return "A node on which this check succeeds still accepts writes. Stop its clients, and analyze again if they have written since"
+		return "if the server is up, stop its clients; if they have written since, analyze again",
+			"A node on which this check succeeds still accepts writes. Stop its clients, and analyze again if they have written since"
 	case len(c.Plans) > 0 && c.Plans[0].KeepsMembership:
-		return "If this check succeeds, the cluster is up: run the following steps only on the nodes that are down. If it fails, run all steps"
+		return "if the cluster is up, run the steps only on the nodes that are down",
+			"If this check succeeds, the cluster is up: run the following steps only on the nodes that are down. If it fails, run all steps"
 	}
-	return "If this check succeeds, the cluster is up: do not continue. Rerun lastwrite with --running NODE for each node that runs"
+	return "continue only if the cluster is down; otherwise, use --running",
+		"If this check succeeds, the cluster is up: do not continue. Rerun lastwrite with --running NODE for each node that runs"
 }

@@ -2,26 +2,11 @@ package phrase
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
-
-// AdviceBesideSteps is Advice without the sentences that only list the steps. Their conditions stay.
-func AdviceBesideSteps(c *analyze.Cluster) string {
-	advice := Advice(&c.Answer)
-	if len(c.Plans) == 0 || c.Plans[0].Routine == "" {
-		return advice
-	}
-
-	routine := c.Plans[0].Routine + "."
-	if before, after, ok := strings.Cut(advice, routine); ok {
-		return strings.TrimSpace(before + strings.TrimSpace(after))
-	}
-	return strings.Replace(advice, prose.Clause(routine), "follow the steps below.", 1)
-}
 
 // WroteLast names the nodes that are ahead of all others in one history, "" unless their exact positions prove that.
 func WroteLast(c *analyze.Cluster) string {

@@ -66,9 +66,9 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 		s.Next = "do not start it yet"
 	case fate.IsReplaced():
 		s.Next = prose.If(len(n.Damage) > 0 && s.Data != damaged, damaged+", ") + "will be " + string(fate)
-		if fate == analyze.FateReset {
-			s.Next = "will get new tables"
-		}
+		s.Next += prose.If(c.Units.Seqnos && fate != analyze.FateRebuilt, " for an SST")
+	case fate == analyze.FateResynced:
+		s.Next = prose.If(n.Status.Trouble() != "", "%s, ", n.Status.Trouble()) + "will get an SST"
 	case isBase && n.Running, !isBase && n.Observed.IsUp():
 		s.Next = n.Status.RunningLabel()
 	case isBase && c.Units.Seqnos && bootstraps(&c.Answer, n.Name):
@@ -155,12 +155,14 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 		return "asynchronous replica, not a member"
 	case n.Holds != "":
 		return n.Holds
+	case n.Member == "no" && n.System == "galera" && HasPosition(n): // its host is a member, and has run on since
+		return "stale copy"
 	case n.Member == "no":
 		return prose.Either(n.Standalone, "belongs to no cluster", "not a member")
 	case n.Role == "arbitrator":
 		return "arbitrator, holds no data"
 	case n.Standalone:
-		return "has tables, but no cluster position"
+		return prose.Either(c.ShowsNoCluster, "has tables, and belongs to no cluster", "has tables, but no cluster position")
 	case n.Empty && n.Observed.HasUnfinishedTransfer():
 		return "empty after a failed state transfer"
 	case n.Empty:
@@ -224,11 +226,17 @@ func firstRank(c *analyze.Cluster, n *analyze.Node) string {
 	for _, o := range peers {
 		furthest = max(furthest, o.Position.Index)
 	}
+	isEqualBase := func(o *analyze.Node) bool {
+		return o.Name == c.Plans[0].Base && o.Position.Index == n.Position.Index && n.Position.Bound == analyze.Exact
+	}
+
 	switch {
 	case c.IsSingleServer():
 		return ""
 	case n.Observed.IsUp() && furthest > n.Position.Index: // running members are read at different moments
 		return prose.Number(furthest-n.Position.Index) + " lower when it was read"
+	case fateOf(c, n).IsReplaced() && slices.ContainsFunc(peers, isEqualBase): // "most advanced" would read as a loss
+		return "same position as " + c.Plans[0].Base
 	case c.Verdict.Provisional:
 		return "most advanced so far"
 	case hasHigherPosition(c, n):

@@ -32,7 +32,7 @@ func TestOutlineKeepsTheOrderOfStarts(t *testing.T) {
 	hosts := lists.Map([]string{"n1", "n2"}, func(name string) *recovery.Host { return recovery.NewHost(name, "mariadb", "", "", "") })
 	for order, want := range map[analyze.StartOrder]string{
 		analyze.AllTogether: "start the service, all together",
-		analyze.OneAtATime:  "start the service, one at a time",
+		analyze.OneAtATime:  "start the service, one at a time in this order",
 		analyze.InAnyOrder:  "start the service",
 	} {
 		rows := outlineOf(recovery.Each(hosts, recovery.Action{Op: recovery.Start, Order: order})...)
@@ -62,14 +62,22 @@ func TestInterruptedStepIsMarkedAsContinued(t *testing.T) {
 	assert.Contains(t, phrase.Outline(steps)[2].What, "continued")
 }
 
-func TestAdviceBesideStepsKeepsConditions(t *testing.T) {
-	for headline, want := range map[string]string{
-		"Bootstrap n1.":                        "",
-		"A disk is full. Bootstrap n1. Hurry.": "A disk is full. Hurry.",
-		"If all are down, bootstrap n1.":       "If all are down, follow the steps below.",
-		"Bootstrap n1, but not yet.":           "Bootstrap n1, but not yet.",
-	} {
-		c := &analyze.Cluster{Answer: analyze.Answer{Headline: headline}, Plans: []analyze.Plan{{Routine: "Bootstrap n1"}}}
-		assert.Equal(t, want, phrase.AdviceBesideSteps(c))
+func TestBriefOutlineKeepsABackupBeforeItsChange(t *testing.T) {
+	change := analyze.Command{Node: "n1", Run: "true", Does: "edit", Changes: true, Step: 1}
+	backup := analyze.Command{Node: "n1", Run: "true", Does: "back up", Step: 1}
+	rows := phrase.Outline(phrase.Sequence([]analyze.Command{change, backup, change, change}))
+	require.Len(t, rows, 1)
+	assert.Equal(t, "edit; back up; edit", rows[0].What)
+	assert.Equal(t, "edit; back up; make 2 changes to the files", rows[0].Brief)
+}
+
+func TestJointStartInSeveralRowsKeepsItsOrder(t *testing.T) {
+	start := func(node, does string) recovery.Action {
+		return recovery.Action{Op: recovery.Start, Host: recovery.NewHost(node, "mariadb", "", "", ""), Order: analyze.AllTogether, Does: does, Why: does}
 	}
+	rows := outlineOf(start("n1", "start this"), start("n2", "start that"))
+	require.Len(t, rows, 2)
+	assert.Contains(t, rows[0].What, "together")
+	assert.Contains(t, rows[1].What, "together")
+	assert.NotContains(t, outlineOf(start("n1", "start this"))[0].What, "together")
 }

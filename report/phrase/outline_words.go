@@ -21,15 +21,28 @@ func onlyStages(c analyze.Command) bool {
 
 // outlineHeading returns what an outline says about a command. text is its heading among the other commands of its block.
 func outlineHeading(c analyze.Command, text string) step.Heading {
-	if own := step.Of(c).Heading; text != "" && text == own.Text {
+	own := step.Of(c).Heading
+	switch workloads := step.Of(c).Reach.Workloads; {
+	case c.Work != nil && c.Work.Confirms != nil:
+		return step.Heading{Text: "check the result"}
+	case c.Preliminary && !c.Check && c.Step > 0 && c.Task() != "": // the fix for a failed start
+		return step.Heading{Text: firstClause(c.Task())}
+	case workloads != "":
+		return step.Heading{Text: text + ", which also stops " + workloads}
+	case text == own.Text && own.Short+own.Text != "": // they differ after a redaction, which the step does not get
 		return step.Heading{Text: cmp.Or(own.Short, own.Text), Verb: own.Verb, File: own.File}
 	}
-	return step.Heading{Text: cmp.Or(text, prose.Clause(strings.TrimSuffix(Lead(sentence(cmp.Or(c.Task(), c.Why))), ".")))}
+	return step.Heading{Text: cmp.Or(text, firstClause(cmp.Or(c.Task(), c.Why)))}
+}
+
+// firstClause returns the first sentence of a text, in the form of a heading.
+func firstClause(text string) string {
+	return prose.Clause(strings.TrimSuffix(Lead(sentence(text)), "."))
 }
 
 // joinHeadings joins the headings of a step. Neighbours that do the same to single files share their verb.
 func joinHeadings(headings []step.Heading) string {
-	headings = lists.Distinct(headings, func(h step.Heading) step.Heading { return h })
+	headings = slices.Compact(headings)
 
 	var clauses, files []string
 	for i, h := range headings {
@@ -41,6 +54,32 @@ func joinHeadings(headings []step.Heading) string {
 		}
 	}
 	return strings.Join(clauses, "; ")
+}
+
+// An outlinePart is one command of a row.
+type outlinePart struct {
+	command analyze.Command
+	heading step.Heading
+}
+
+// joinBriefly names neighbouring changes of files as one. It never joins them across another command: a backup has to stay in front of its change.
+func joinBriefly(parts []outlinePart) string {
+	var clauses []string
+	var changes []analyze.Command
+	for _, p := range parts {
+		if changesFiles(p.command) {
+			changes = append(changes, p.command)
+		} else {
+			changes = nil
+		}
+
+		if len(changes) > 1 {
+			clauses[len(clauses)-1] = changeSummary(changes)
+		} else {
+			clauses = append(clauses, p.heading.Text)
+		}
+	}
+	return strings.Join(slices.Compact(clauses), "; ")
 }
 
 func changesFiles(c analyze.Command) bool { return c.Changes && server(c) == analyze.Untouched }
@@ -79,16 +118,22 @@ func fileLabel(file string, sites []analyze.Site) string {
 	return step.NameOf(file).PartOf
 }
 
-// withStartOrder says in a few words how several servers have to be started.
-func (r OutlineRow) withStartOrder() OutlineRow {
-	order := ""
+// withOrder says in a few words how several servers have to be stopped and started. hasPartner means that a neighbouring row has the same sequence.
+func (r OutlineRow) withOrder(hasPartner bool) OutlineRow {
+	areSeveral := len(r.Nodes) > 1 || r.isGroup
+	r.IsOrdered = areSeveral && (r.inTurn || r.order == analyze.OneAtATime)
+
+	order := prose.If(r.IsOrdered, ", one at a time in this order")
 	switch {
-	case len(r.Nodes) < 2:
-	case r.order == analyze.OneAtATime:
-		order = ", one at a time"
-	case r.order == analyze.AllTogether:
+	case r.order != analyze.AllTogether:
+	case r.IsOrdered:
+		order += ", but start them all together"
+	case areSeveral:
 		order = ", all together"
+	case hasPartner:
+		order = ", together with the others"
 	}
+
 	r.What += order
 	r.Brief += order
 	return r

@@ -22,8 +22,8 @@ const (
 )
 
 // answer writes what happened, what to do, what is lost, and what never to do: the words that no
-// page leaves out. With room, it adds the way to end a doubt.
-func (p *page) answer(c *analyze.Cluster, hasRoom bool) {
+// page leaves out.
+func (p *page) answer(c *analyze.Cluster) {
 	a := &c.Answer
 	color := newsStyles[phrase.News(a)]
 	if a.Happened != "" {
@@ -35,16 +35,16 @@ func (p *page) answer(c *analyze.Cluster, hasRoom bool) {
 	if losses := phrase.Losses(a); losses != "" {
 		p.para(body, color, losses)
 	}
-	p.qualifications(c, hasRoom)
+	p.qualifications(c)
 	p.forbid(lists.Map(a.Never, func(never analyze.Command) string { return phrase.Forbidden(&never) }))
 }
 
 var newsStyles = map[phrase.Mood]style{phrase.Good: advice, phrase.Doubtful: yellow, phrase.Trap: alarm}
 
 // qualifications writes what follows the loss.
-func (p *page) qualifications(c *analyze.Cluster, hasRoom bool) {
+func (p *page) qualifications(c *analyze.Cluster) {
 	p.objectLosses(c)
-	if remedy := phrase.Remedy(c); remedy != "" && hasRoom {
+	if remedy := phrase.Remedy(c); remedy != "" {
 		p.para(body, plain, remedy)
 	}
 	p.restoreRows(c)
@@ -145,7 +145,7 @@ func (p *page) offers(list []analyze.Command, several bool) {
 }
 
 // nodes writes one line a node, many alike as one.
-func (p *page) nodes(c *analyze.Cluster, hasRoom bool) {
+func (p *page) nodes(c *analyze.Cluster) {
 	if phrase.IsRestorePage(c) {
 		return
 	}
@@ -155,10 +155,8 @@ func (p *page) nodes(c *analyze.Cluster, hasRoom bool) {
 		phrase.State
 	}
 	var rows []row
-	if showsSides(c) && hasRoom {
+	if showsSides(c) {
 		p.sides(c, sideTables)
-	} else if showsSides(c) {
-		p.sides(c, 0)
 	}
 	for _, n := range report.Ranked(c) {
 		if isShownAsSide(c, n) {

@@ -128,10 +128,7 @@ var severityStyles = map[analyze.Severity]style{analyze.Error: alarm, analyze.Wa
 // more says where the rest is: the page of a finding, "" for none, and those
 // that were left out.
 func (p *page) more(id string, left int) {
-	text := "Add -v for all details."
-	if left > 0 {
-		text = "Add -v for " + prose.Count(left, "more finding") + "."
-	}
+	text := p.lastLine(prose.Either(left > 0, prose.Count(left, "more finding"), "all details"), false)
 	if id != "" {
 		text += " For help, run: lastwrite explain " + id
 	}

@@ -11,14 +11,11 @@ import (
 // sideTables is how many tables of a side the first screen names.
 const sideTables = 3
 
-// sides writes the sides of a split brain, each with at most that many tables. With none, a side has one line.
+// sides writes the sides of a split brain, each with at most that many tables.
 func (p *page) sides(c *analyze.Cluster, tables int) {
 	for i := range c.Sides {
 		name := phrase.SideName(i)
 		p.entry(body, piece{bold, name}, len(name)+2, plain, phrase.Side(&c.Sides[i]))
-		if tables == 0 {
-			continue
-		}
 		if text := phrase.SideTables(&c.Sides[i], tables); text != "" {
 			p.para(body+len(name)+2, plain, "by table: "+text)
 		}

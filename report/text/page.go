@@ -38,7 +38,6 @@ type page struct {
 	width   int
 	color   bool
 	verbose bool
-	isDense bool   // sections follow each other without a blank line
 	rerun   string // as in Options
 	labels  report.Labels
 	never   []string // what the page forbids already
@@ -76,15 +75,8 @@ func (p *page) line(indent int, pieces ...piece) {
 	p.rows += max((cells+p.width-1)/p.width, 1)
 }
 
-// blank ends a section, unless the page is dense.
+// blank writes an empty line, if the page does not end with one.
 func (p *page) blank() {
-	if !p.isDense {
-		p.gap()
-	}
-}
-
-// gap writes an empty line, if the page does not end with one.
-func (p *page) gap() {
 	if n := p.buf.Len(); n > 0 && !bytes.HasSuffix(p.buf.Bytes(), []byte("\n\n")) {
 		p.buf.WriteByte('\n')
 		p.rows++

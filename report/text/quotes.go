@@ -11,36 +11,25 @@ import (
 
 // fromText writes the answer to logs and status output: the lines that matter, their meaning, and what to do next.
 // It has no table of nodes, because the parts of a text may be any servers.
-func (p *page) fromText(c *analyze.Cluster, title string, isSummary bool) {
+func (p *page) fromText(c *analyze.Cluster, title string) {
+	p.blank()
+	p.para(0, dim, title)
+	p.blank()
+	p.answer(c)
+
+	// The first quote explains most, so only the meanings of the others are shortened.
 	quotes := phrase.Quotes(c, p.verbose)
-	write := func(q *page, meaning func(string) string) {
-		q.para(0, dim, title)
-		q.gap()
-		q.answer(c, false)
-		q.gap()
-		q.quotes(quotes, meaning)
-		q.unquotedFindings(c)
-		q.gap()
-		q.way(c, phrase.AnswerNotices(c))
+	whole := len(quotes)
+	if !p.verbose {
+		whole = min(whole, 1)
 	}
-	fits := func(meaning func(string) string) bool {
-		return p.try(func(q *page) { write(q, meaning) }) <= screen-more
-	}
+	p.blank()
+	p.quotes(quotes[:whole], phrase.Whole)
+	p.quotes(quotes[whole:], phrase.Lead)
+	p.unquotedFindings(c)
 
 	p.blank()
-	if p.verbose || fits(phrase.Whole) {
-		write(p, phrase.Whole)
-	} else {
-		p.isDense = !fits(phrase.Lead)
-		if isSummary && p.try(func(q *page) { q.isDense = true; write(q, phrase.Lead) }) > screen-more {
-			p.shortestFromText(c, title)
-			p.isDense = false
-			return
-		}
-		write(p, phrase.Lead)
-		p.isDense = false
-	}
-
+	p.way(c, phrase.AnswerNotices(c))
 	if p.verbose {
 		p.timeline(c, len(c.Timeline))
 		p.findings(c)
@@ -48,7 +37,7 @@ func (p *page) fromText(c *analyze.Cluster, title string, isSummary bool) {
 	}
 
 	omitted := len(c.Quotes) - len(quotes)
-	p.gap()
+	p.blank()
 	p.para(0, dim, p.lastLine(prose.If(omitted > 0, "%s and ", prose.Count(omitted, "more quote"))+"all details", false))
 }
 
@@ -78,14 +67,4 @@ func (p *page) unquotedFindings(c *analyze.Cluster) {
 	for _, t := range phrase.Topics(lists.Where(c.Findings, isUnquoted)) {
 		p.title(&t, "")
 	}
-}
-
-// shortestFromText keeps the answer in view: it has no blank lines, and leaves the meanings of the quotes to -v.
-func (p *page) shortestFromText(c *analyze.Cluster, title string) {
-	p.para(0, dim, title)
-	p.answer(c, false)
-	p.quotes(phrase.Quotes(c, false), func(string) string { return "" })
-	p.unquotedFindings(c)
-	p.way(c, phrase.AnswerNotices(c))
-	p.para(0, dim, p.lastLine("what the quotes mean, and all details", false))
 }

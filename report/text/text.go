@@ -25,7 +25,7 @@ type Options struct {
 	Color   bool // use SGR sequences
 	Verbose bool // everything, not only what fits on a screen
 
-	// Summary gives each cluster one screen, with one line for each step instead of its commands. Verbose overrides it.
+	// Summary gives each cluster one page, with one line for each step instead of its commands. Verbose overrides it.
 	Summary bool
 	// Rerun is the command line to which the reader of a summary can add --steps and -v, "" for the one that was typed.
 	Rerun string
@@ -38,7 +38,7 @@ const (
 	body         = 2   // indent of what belongs to a cluster
 	inner        = 4   // indent of what belongs to a section
 
-	screen   = 23 // rows that an ordinary cluster may take: the prompt follows them
+	screen   = 23 // rows up to which a brief report adds the details of findings, and the timeline
 	more     = 2  // rows at the end that say where the rest is
 	maxNodes = 8  // from here on nodes in the same state share a line
 
@@ -56,7 +56,7 @@ func Render(w io.Writer, d *report.Document, o Options) error {
 		c := &d.Clusters[i]
 		title := phrase.Cluster(c, len(d.Clusters) > 1)
 		if c.FromText {
-			p.fromText(c, title, isSummary)
+			p.fromText(c, title)
 			continue
 		}
 		if !o.Verbose {
@@ -96,13 +96,13 @@ func (p *page) overview(clusters []analyze.Cluster) {
 // the timeline fill what remains of the screen.
 func (p *page) brief(c *analyze.Cluster) {
 	const end = screen - more
-	p.answer(c, true)
+	p.answer(c)
 	p.quotes(phrase.Quotes(c, false), phrase.Lead)
 	p.startEvidence(c)
 	p.titles(c, errorTopics(c))
 	p.blank()
 	if !p.sources(c) {
-		p.nodes(c, true)
+		p.nodes(c)
 	}
 	p.way(c, phrase.AnswerNotices(c))
 	lastRow := end
@@ -130,7 +130,7 @@ func (p *page) incident(c *analyze.Cluster) {
 
 // full writes all that the report has on a cluster.
 func (p *page) full(c *analyze.Cluster) {
-	p.answer(c, true)
+	p.answer(c)
 	p.quotes(phrase.Quotes(c, true), phrase.Whole)
 	p.startEvidence(c)
 	p.way(c, phrase.StepNotices(c))

@@ -6,7 +6,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/opening"
 )
 
 // Build makes the plans of drafts that only ask for something, or that concern a single server.
@@ -72,7 +74,7 @@ func (d *Draft) build(a *account) analyze.Plan {
 		return p
 	}
 	p.Title, p.Does, p.Start = d.Title.compose(a.fixTitles(), replaced)
-	p.Routine = d.Title.routine(a.fixTitles(), replaced)
+	opening.Set(&p, prose.If(d.Title.MissingFile != "", "%s.", d.Title.MissingFile))
 	p.Never = slices.Concat(d.Never, recovery.Commands(a.forbidden), d.forbidEarlyStarts(replaced, a.forbidden))
 	fixes := slices.Concat(a.fixes, a.manualFixes)
 	p.NeedsServer = slices.ContainsFunc(fixes, func(fix check.Problem) bool { return fix.NeedsServer })

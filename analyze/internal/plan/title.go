@@ -23,7 +23,7 @@ type Title struct {
 	Sequel    string   // further instructions, with their own punctuation
 	Suffix    string   // with its own punctuation
 
-	IsRoutine bool // the clauses and Sequel say no more than the steps and the NEVER lines
+	MissingFile string // the sentence of Lead that says which file is missing, without its period; it opens the page
 }
 
 // compose returns the title, and its two halves if something precedes the last clause.
@@ -57,17 +57,6 @@ func (t Title) compose(fixes []string, replaced []replacement) (title, preparati
 	}
 	start = ", then " + clauses[last] + t.Sequel + t.Suffix
 	return text + start, text, start
-}
-
-// routine returns analyze.Plan.Routine. A fix is news, and may share a sentence with the clauses.
-func (t Title) routine(fixes []string, replaced []replacement) string {
-	if !t.IsRoutine || len(fixes) > 0 {
-		return ""
-	}
-
-	t.Lead, t.Condition, t.Suffix = "", "", ""
-	text, _, _ := t.compose(nil, replaced)
-	return text
 }
 
 // A replacement is a group of nodes whose data is discarded in the same way.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
 	"github.com/lastwrite/lastwrite/docs/findings"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/report"
@@ -39,6 +40,7 @@ func memberFlags(c fixtures.StoredCase) []string {
 }
 
 // TestNoDeadEnd: a page with an error has steps, a choice or a request for named evidence, and none of its NEVER lines forbids them.
+// The same pass checks that the terminal's page has every precondition, order and loss.
 func TestNoDeadEnd(t *testing.T) {
 	fixtures.FullTier(t)
 	cases := fixtures.Stored(t, "corpus", "field", "solved", "unsolved")
@@ -49,9 +51,9 @@ func TestNoDeadEnd(t *testing.T) {
 		t.Run(stored.Name, func(t *testing.T) {
 			t.Parallel()
 			for _, flags := range memberFlags(stored) {
-				_, stdout, stderr := raftRun(t, nil, append([]string{"analyze", "-o", "json", archive}, strings.Fields(flags)...)...)
+				stdout := command.ReportWithCheckedPage(t, archive, strings.Fields(flags)...)
 				var d report.Document
-				require.NoError(t, json.Unmarshal([]byte(stdout), &d), stderr)
+				require.NoError(t, json.Unmarshal([]byte(stdout), &d))
 
 				for i := range d.Clusters {
 					c := &d.Clusters[i]

@@ -108,7 +108,7 @@ func TestExplainRotatedLog(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, b.Bytes(), 0o600))
 	stdout, stderr, status := explain(0, file)
 	assert.Equal(t, command.ExitOK, status, stderr)
-	assert.Contains(t, stdout, "# The bootstrap was refused")
+	assert.Contains(t, stdout, "The bootstrap was refused")
 }
 
 func TestExplainRefuses(t *testing.T) {

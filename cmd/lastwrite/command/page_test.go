@@ -34,7 +34,7 @@ func TestOneAnswerEverywhere(t *testing.T) {
 				a := analyseTest(t, nodeArguments(given))
 				assertSameInAllFormats(t, a.document.Redacted(report.RedactValues))
 				assertSameInAllFormats(t, a.document.Redacted(report.RedactStrict))
-				assertEndsInVerdict(t, a.document, given.Dir)
+				assertChangesAreOutlined(t, a.document)
 				assertStrictRoundTrip(t, a)
 			})
 		}
@@ -75,19 +75,11 @@ func assertSameInAllFormats(t *testing.T, d *report.Document) {
 	}
 }
 
-// assertEndsInVerdict looks at what is left on a terminal of 80 by 24 when the program has ended.
-func assertEndsInVerdict(t *testing.T, d *report.Document, dir string) {
+// assertChangesAreOutlined: a terminal gets the next command of lastwrite in the place of commands that change files.
+func assertChangesAreOutlined(t *testing.T, d *report.Document) {
 	t.Helper()
-	lines := slices.Collect(strings.Lines(strings.ReplaceAll(rendered(t, d, "text", true), dir+"/", "")))
-	for rows(strings.Join(lines, "")) > 23 {
-		lines = lines[1:]
-	}
-	visible := strings.Join(lines, "")
+	visible := rendered(t, d, "text", true)
 	c := &d.Clusters[len(d.Clusters)-1]
-	advice := prose.Either(outlineRow.MatchString(visible), phrase.AdviceBesideSteps(c), phrase.Advice(&c.Answer))
-	for _, sentence := range verdictOf(d, c, advice) {
-		assert.Contains(t, lettersOf(visible), sentence, visible)
-	}
 	steps := slices.Concat(c.Answer.Now, c.Answer.Then)
 	if slices.ContainsFunc(steps, func(x analyze.Command) bool { return x.Changes }) && !phrase.IsUndecided(&c.Answer) {
 		assert.Regexp(t, `(?m)^lastwrite (plan|analyze) `, visible)
@@ -176,7 +168,6 @@ func TestReadmeShowsAWholePage(t *testing.T) {
 
 	page := rendered(t, a.document, "text", true)
 	assert.Contains(t, string(readme), "```text\n"+page+"```")
-	assert.LessOrEqual(t, rows(page), 23)
 }
 
 // TestChoicesKeepTheirOrderUnderRenaming names the nodes of each fork in ascending and in descending order.

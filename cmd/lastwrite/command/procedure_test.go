@@ -121,12 +121,7 @@ func assertReports(t *testing.T, a *analysis, p *analyze.Plan) {
 	assertRendered(t, unfolded, taskHeading, p.Commands, warnings)
 
 	page := rendered(text.Render(&b, d, text.Options{Summary: true}))
-	assert.Contains(t, letters(page), letters(report.LabelsOf(d).In(p.WayOut)))
-	if textHeading.MatchString(page) {
-		for _, warning := range warnings[:len(p.Warnings)] {
-			assert.Contains(t, letters(page), letters(warning))
-		}
-	}
+	assertSafeguards(t, c)
 	for _, row := range outlineRow.FindAllStringSubmatch(page, -1) {
 		first, _ := strconv.Atoi(row[1])
 		last, _ := strconv.Atoi(row[2])

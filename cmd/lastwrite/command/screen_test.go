@@ -21,7 +21,7 @@ import (
 )
 
 // TestOneScreen looks at the default report of every case: it starts with the first plan,
-// has every error on its first screen, and omits no step. Its summary fits on that screen, also with pseudonyms.
+// has every error on its first screen, and omits no step. Its summary has its parts in order, also with pseudonyms.
 func TestOneScreen(t *testing.T) {
 	fixtures.FullTier(t)
 	look := func(family, name string, open func(testing.TB, string, string) *fixtures.Case) func(*testing.T) {
@@ -64,41 +64,17 @@ func TestOneScreen(t *testing.T) {
 func words(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // assertSummary checks the order of a cluster's summary: its title, what happened, what to do, the cost, the NEVER lines, an error,
-// and only then the steps. The inputs are named as on a terminal in their parent directory.
+// and only then the steps.
 func assertSummary(t *testing.T, d *report.Document, c analyze.Cluster) {
 	t.Helper()
 	a := &c.Answer
-	shortened := func(run string) string { return inputArguments.ReplaceAllString(run, " .") }
-	c.Plans = lists.Map(c.Plans, func(p analyze.Plan) analyze.Plan {
-		p.See, p.Script, p.Repair = shortened(p.See), shortened(p.Script), shortened(p.Repair)
-		return p
-	})
-	a.Save = lists.Map(a.Save, shortened)
-	for _, list := range []*[]analyze.Command{&a.Now, &a.Then, &a.Inspect} {
-		*list = lists.Map(*list, func(x analyze.Command) analyze.Command {
-			if strings.HasPrefix(x.Run, "lastwrite ") {
-				x.Run = shortened(x.Run)
-			}
-			return x
-		})
-	}
-
 	alone := &report.Document{Schema: d.Schema, Clusters: []analyze.Cluster{c}}
 	var b bytes.Buffer
 	require.NoError(t, text.Render(&b, alone, text.Options{Summary: true}))
 	page := b.String()
-	assert.Less(t, rows(page), 24, "the prompt needs a row:\n%s", page)
-
-	assert.NotContains(t, page, "more step", "an outline is whole or absent")
-	advice := phrase.Advice(a)
-	if outlineRow.MatchString(page) {
-		advice = phrase.AdviceBesideSteps(&c)
-	} else if !firstStep.MatchString(page) {
-		assert.NotRegexp(t, `step \d|steps below`, words(page))
-	}
 
 	require.NotEmpty(t, a.Happened)
-	parts := []string{phrase.Cluster(&c, false), a.Happened, advice, phrase.Losses(a)}
+	parts := []string{phrase.Cluster(&c, false), a.Happened, phrase.Advice(a), phrase.Losses(a)}
 	parts = append(parts, phrase.Rules(a.Never)...)
 	rest := words(page)
 	for _, part := range parts {
@@ -118,10 +94,7 @@ func assertSummary(t *testing.T, d *report.Document, c analyze.Cluster) {
 	}
 }
 
-var (
-	inputArguments = regexp.MustCompile(`( '?(\S+=)?/\S+)+`)
-	firstStep      = regexp.MustCompile(`(?m)^( {2})?1(-\d+)? {2}`)
-)
+var firstStep = regexp.MustCompile(`(?m)^( {2})?1(-\d+)? {2}`)
 
 // assertErrorsOnScreen: every error is within the first 24 rows.
 func assertErrorsOnScreen(t *testing.T, c *analyze.Cluster, page string) {

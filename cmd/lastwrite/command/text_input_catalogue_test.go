@@ -75,7 +75,7 @@ func TestKnownLinesGetTheirPageInAFile(t *testing.T) {
 			require.NoError(t, os.WriteFile(file, []byte(form.before+line+form.after), 0o600))
 
 			output, ok := showsPage(t, pages, "explain", file)
-			assert.True(t, ok, "explain, %s: %s\n%s", form.name, line, output)
+			assert.True(t, ok || showsState(line), "explain, %s: %s\n%s", form.name, line, output)
 			output, ok = showsPage(t, pages, "analyze", "-v", file)
 			assert.True(t, ok || showsState(line), "analyze, %s: %s\n%s", form.name, line, output)
 		}

@@ -33,7 +33,7 @@ func TestRoutineNotesAskForTheLog(t *testing.T) {
 	for _, text := range []string{note, strings.Repeat("Our shop is slow. ", 20) + note} {
 		page, _, _ := pipe(t, text, "explain", "-")
 
-		assert.Contains(t, page, "| lastwrite explain -")
+		assert.Contains(t, strings.Join(strings.Fields(page), " "), "| lastwrite analyze -")
 		assert.NotContains(t, page, "Our shop")
 	}
 }

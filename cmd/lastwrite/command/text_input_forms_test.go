@@ -77,7 +77,7 @@ func TestEveryFormOfALog(t *testing.T) {
 				require.Len(t, alone.Quotes, 1)
 				assert.Contains(t, alone.Quotes[0], strings.Fields(run.Cause.Text)[1], "the time of the line")
 				explained, _, _ := pipe(t, log, "explain", "-")
-				assert.Contains(t, explained, run.Cause.Clause)
+				assert.Contains(t, strings.Join(strings.Fields(explained), " "), run.Cause.Clause)
 			}
 		})
 	}

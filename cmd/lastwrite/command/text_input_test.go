@@ -84,17 +84,15 @@ func TestExplainLog(t *testing.T) {
 	for _, argument := range []string{"-", file, log} {
 		stdout, stderr, status := pipe(t, log, "explain", argument)
 		assert.Equal(t, command.ExitOK, status, stderr)
-		assert.Contains(t, stdout, "The line that explains most is line 1:")
-		assert.Contains(t, stdout, "# The redo log was written by another version")
-		assert.Contains(t, stdout, "- Mar 01 04:00:02, line 2: The start failed; the reason is above")
+		assert.Contains(t, stdout, "The redo log was written by another version")
 		assert.NotContains(t, stdout, "\x1b", "text from a log is hostile")
 	}
 	_, stderr, status := pipe(t, "hello\n", "explain", "-")
 	assert.Equal(t, command.ExitUsage, status)
-	assert.Contains(t, stderr, "no page explains any of the 1 lines")
+	assert.Contains(t, stderr, "no page explains any line")
 }
 
-// TestExplainPastedForms: explain reads messages that were run together, and passes state files on to analyze.
+// TestExplainPastedForms: explain prints the answer of analyze for any form of text.
 func TestExplainPastedForms(t *testing.T) {
 	const (
 		note     = "2026-03-01  4:00:01 0 [Note] WSREP: Prepared SST request: mariabackup"
@@ -102,16 +100,38 @@ func TestExplainPastedForms(t *testing.T) {
 		watchdog = "[Sun Aug 24 13:32:00.231 2025] [25] watchdog: main process 26 crashed via CRASH_EXIT (exit code 2), will be restarted\n"
 		routine  = "260301 04:00:01 mysqld_safe Logging to '/var/log/mysql/error.log'.\n"
 	)
-	for text, want := range map[string]string{
-		note + " " + failed + "\n": "line 2:\n\n```\n" + failed + "\n```",
-		"Time of the failure: 07:46:08 AM\n2026-03-01  4:00:01 0 [Note] WSREP: Start replication\n": "# This log shows no known error",
-		watchdog: "line 1:",
-		routine:  "# This log shows no known error",
-		"# GALERA saved state\nversion: 2.1\nseqno: -1\n": "lastwrite analyze FILE",
+	for _, text := range []string{
+		note + " " + failed + "\n",
+		"Time of the failure: 07:46:08 AM\n2026-03-01  4:00:01 0 [Note] WSREP: Start replication\n",
+		watchdog,
+		routine,
+		"# GALERA saved state\nversion: 2.1\nseqno: -1\n",
 	} {
-		stdout, stderr, status := pipe(t, text, "explain", "-")
+		explained, stderr, status := pipe(t, text, "explain", "-")
 		assert.Equal(t, command.ExitOK, status, stderr)
-		assert.Contains(t, stdout, want)
+
+		analyzed, _, _ := pipe(t, text, "analyze", "-")
+		answer, _, _ := strings.Cut(analyzed, "Add -v") // explain has no such flag
+		assert.NotEmpty(t, answer)
+		assert.Contains(t, explained, answer)
+		assert.NotContains(t, explained, "Add -v")
+	}
+}
+
+// TestLogWithoutItsStart has the lines of MariaDB 10.11.19 for an empty aria_log_control. The system tables are intact.
+func TestLogWithoutItsStart(t *testing.T) {
+	const (
+		at    = "2027-01-02 19:51:10 0 "
+		start = at + "[Note] Starting MariaDB 10.11.19-MariaDB source revision 5843d847 as process 19538\n"
+		cause = at + "[ERROR] mariadbd: Got error 'Size of control file is smaller than expected' when trying to use aria control file 'aria_log_control'\n"
+		end   = at + `[ERROR] Could not open mysql.plugin table: "Unknown storage engine 'Aria'". Some plugins may be not loaded` + "\n" +
+			at + "[ERROR] Failed to initialize plugins.\n" + at + "[ERROR] Aborting\n"
+	)
+	for text, asksForLog := range map[string]bool{start + cause + end: false, cause + end: true, end: true} {
+		stdout, _, _ := pipe(t, text, "analyze", "-")
+		assert.Equal(t, asksForLog, strings.Contains(stdout, "| lastwrite analyze -"), stdout)
+		assert.NotContains(t, stdout, "system tables are missing")
+		assert.NotContains(t, stdout, "lastwrite explain")
 	}
 }
 

@@ -3,7 +3,6 @@ package incident
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/opening"
 )
 
 // Open sets the sentence that every page starts with, and the reason for a departure from the vendor's guide.
@@ -46,12 +46,13 @@ func happened(c *analyze.Cluster) string {
 	return cmp.Or(divergence(c), missingFile(c), nodeAccounts(c), causeInHeadline(c), firstError(c), noAccount(c))
 }
 
-// statesMissingFile matches the sentence with which a plan begins that then says where to look for a file.
-var statesMissingFile = regexp.MustCompile(`^(The|Part of) .* is missing`)
-
+// missingFile returns the plan's own account of a missing file. It is "" if the headline puts something else first.
 func missingFile(c *analyze.Cluster) string {
-	first := firstSentence(c.Answer.Headline)
-	return prose.If(len(c.Plans) > 0 && strings.HasPrefix(c.Plans[0].Title, first) && statesMissingFile.MatchString(first), "%s", first)
+	if len(c.Plans) == 0 {
+		return ""
+	}
+	account := opening.Of(&c.Plans[0])
+	return prose.If(strings.HasPrefix(c.Answer.Headline, account), "%s", account)
 }
 
 // splitBrains are the errors that prove writes on two sides of one history.

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/opening"
 )
 
 func opened(c *analyze.Cluster) *analyze.Answer {
@@ -96,4 +97,16 @@ func TestOpeningIsCutFromTheHeadline(t *testing.T) {
 	Open(c)
 	assert.Equal(t, "db1 is down.", c.Answer.Happened)
 	assert.Equal(t, "db2 needs a start.", c.Answer.Remainder)
+}
+
+func TestOnlyTheFieldOfAPlanMakesItsTitleTheOpening(t *testing.T) {
+	const account, rest = "The file is missing.", "Look for it."
+	c := &analyze.Cluster{Answer: analyze.Answer{Headline: account + " " + rest}, Plans: []analyze.Plan{{Title: account + " " + rest}}}
+	Open(c)
+	assert.Equal(t, noAccount(c), c.Answer.Happened)
+
+	opening.Set(&c.Plans[0], account)
+	Open(c)
+	assert.Equal(t, account, c.Answer.Happened)
+	assert.Equal(t, rest, c.Answer.Remainder)
 }

@@ -34,6 +34,9 @@ func (l Line) level() Level {
 	return levelOf(lines.Look([]byte(l.Text)))
 }
 
+// failedRecovery is the message of galera_recovery that precedes the log of the server.
+const failedRecovery = "WSREP: Failed to start mysqld for wsrep recovery"
+
 // withoutWrapper returns the server's own first line, which galera_recovery appends to its report of a failure, and the error of a program that
 // Percona's server relays.
 func (l Line) withoutWrapper() Line {
@@ -42,7 +45,7 @@ func (l Line) withoutWrapper() Line {
 			l.Text = relayed[1]
 		}
 	}
-	before, inner, _ := strings.Cut(l.Text, "WSREP: Failed to start mysqld for wsrep recovery: '")
+	before, inner, _ := strings.Cut(l.Text, failedRecovery+": '")
 	if len(inner) > 1 {
 		l.Text, l.milestone = before+inner, noMilestone
 	}

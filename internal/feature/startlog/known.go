@@ -21,7 +21,6 @@ var (
 // isCalledNote is for any line: told is tested only in lines that have a word for an error.
 func isCalledNote(line []byte) bool { return !noteLines.Look(line).None() }
 
-
 // levelWith returns the level of a line that a page explains. Many messages have no level and no word for an error,
 // above all when people quote them. A server's own "Note" stands.
 func levelWith(page *catalogue.Page, line []byte) Level {

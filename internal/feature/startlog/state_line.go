@@ -1,5 +1,7 @@
 package startlog
 
+import "strings"
+
 // A StateLine is the line of a log after which a run neither changed its state nor got further.
 type StateLine struct {
 	Quote   // without a page
@@ -19,7 +21,8 @@ func (h *History) stateLine(run *Run) (found *StateLine) {
 			state, reached := replay.State, replay.Reached
 			replay.add(line)
 			if replay.State != state || replay.State == Starting && replay.Reached != reached {
-				found = &StateLine{Quote{Text: Redact(line.Text), Time: line.Time}, replay.State, replay.Reached}
+				text := strings.SplitAfter(line.Text, failedRecovery)[0] // the rest is the server's first line, and usually harmless
+				found = &StateLine{Quote{Text: Redact(text), Time: line.Time}, replay.State, replay.Reached}
 			}
 		}
 	}

@@ -12,7 +12,8 @@ import (
 // The nearest directory above a package counts.
 var layers = [][]string{
 	{"analyze/lists", "analyze/prose", "report/escape", "internal/audit", "internal/clutter", "internal/crash",
-		"internal/shell", "internal/step", "internal/sieve", "internal/statetable", "internal/tableread", "internal/secret", "internal/helperpod", "internal/progress",
+		"internal/opening", "internal/shell", "internal/step",
+		"internal/sieve", "internal/statetable", "internal/tableread", "internal/secret", "internal/helperpod", "internal/progress",
 		"docs", "docs/messages/pages"},
 	{"parse", "internal/format", "internal/secret/pseudonym"},
 	{"internal/feature/catalogue", "internal/feature/startlog", "internal/feature/nodestate", "internal/feature/health", "docs/messages"},

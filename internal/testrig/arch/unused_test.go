@@ -18,6 +18,7 @@ var measures = []string{
 	"analyze.Strategy",              // ties a plan to its case in the contract test
 	"handback.Collides",             // read by a template
 	"manticore.Meta",                // released
+	"startlog.Served",               // released as a field of messages.Log
 	"paste.Parse", "paste.Unpacked", // released, for programs that import them
 	// Released with the deprecated innodb.ReadForeignKeys.
 	"galera.ForeignKeys", "innodb.Child", "innodb.Parent", "innodb.Columns", "innodb.ParentColumns",
