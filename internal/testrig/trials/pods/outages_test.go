@@ -122,7 +122,12 @@ func (c *cluster) leaveToOperator(o outage) {
 	c.isControl = true
 	o.cause(c)
 
-	served := <-c.timeService(*patience)
+	limit := *patience
+	if isAwaited {
+		limit = 10 * time.Minute // as long as our answer tells the user to wait
+	}
+
+	served := <-c.timeService(limit)
 	if served == 0 {
 		t.Logf("no pod served within %s", time.Since(c.downSince).Round(time.Second))
 		assert.False(t, isAwaited)
