@@ -16,12 +16,21 @@ ask_password() {
 	[ -n "$MYSQL_PWD" ]
 }
 
+# allow_for_setup pauses if a refusal may pass, for two minutes in all. On a joiner's empty volume, the image first runs a
+# temporary server that has no accounts yet (MariaDB/mariadb-docker docker-entrypoint.sh, docker_mariadb_init).
+allow_for_setup() {
+	[ -n "$server" ] && [ "$protocol.$phase" = galera.started ] && [ "$which" != "$base" ] && [ "$refusals" -lt 60 ] || return 1
+	refusals=$((refusals + 1))
+	sleep 2
+}
+
 # query_status SQL sets $reply and $query_result.
 query_status() {
+	refusals=0
 	while
 		reply=$(limited 20 "$ask_sql" "$1" 2>&1)
 		query_result=$?
-		refuses_login "$reply" && ask_password "$self"
+		refuses_login "$reply" && { allow_for_setup || ask_password "$self"; }
 	do :; done
 	require_login "$reply"
 }

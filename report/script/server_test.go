@@ -46,3 +46,23 @@ func TestAJoinerUnderTheZeroUUIDKnowsItsMembers(t *testing.T) {
 status() { say 'wsrep_cluster_size 0' 'wsrep_cluster_status Primary' 'wsrep_local_state_comment Synced' 'wsrep_incoming_addresses a:0,b:0,c:0'; }`
 	assert.Equal(t, "serving 3", observation(t, node, "$seen $size"))
 }
+
+// The refusal was recorded from the temporary server of the official image.
+func TestOnlyAStartedJoinerMayRefuseTheLoginForAWhile(t *testing.T) {
+	const node = `server='echo db-0' protocol=galera ask_sql=status yes=yes slept=0
+sleep() { slept=$((slept + $1)); }
+refuses_login() { [ "$query_result" -ne 0 ]; }
+status() {
+	[ $slept -ge $setup ] || ! say "ERROR 1045 (28000): Access denied for user 'root'@'localhost' (using password: YES)" || return
+	say 'wsrep_cluster_size 3' 'wsrep_cluster_status Primary' 'wsrep_local_state_comment Synced'
+}
+`
+	for settings, want := range map[string]string{
+		"base=2 phase=started setup=6":   "serving 6",
+		"base=2 phase=started setup=999": "silent 120",
+		"base=1 phase=started setup=6":   "silent 0",
+		"base=2 phase=untouched setup=6": "silent 0",
+	} {
+		assert.Equal(t, want, observation(t, node+settings, "$seen $slept"), settings)
+	}
+}
