@@ -85,9 +85,14 @@ func (c *cluster) causeOfFailure(e *Evidence, a *startlog.Attempt) *Cause {
 	if a.Error == nil {
 		return cmp.Or(c.causeOfSilentPeers(e, a), unknown)
 	}
+
+	// loggedCause has rejected this line because no peer was up. Unless it is an error, it must not return as a title.
+	isRejected := a.Cause != nil && a.Reached == startlog.Connecting && !a.Error.IsError()
 	switch page := a.Error.Answer; {
 	case page.Stages == catalogue.Connecting && !c.hadPeersUp(e, a.Error.Time):
 		return noCluster(e).quoting(a.Error)
+	case isRejected:
+		return noCluster(e)
 	case page.ID == noPrimaryComponent && len(c.serving) > 0:
 		return c.causeOfWait(e, a).quoting(a.Error)
 	case !page.Unknown && !page.Consequence:
