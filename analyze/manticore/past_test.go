@@ -244,3 +244,12 @@ func TestASyncedMemberThatWasCollectedEarlierIsNotBehind(t *testing.T) {
 		assert.Equal(t, isLevel, strings.HasPrefix(clusters[0].Nodes[2].Lacks, "synced"), offset)
 	}
 }
+
+func TestAServerNeedsAQuorumInEachOfItsClusters(t *testing.T) {
+	for status, failures := range map[string]int{"primary": 0, "non-primary": 1, "recovery-required": 1} {
+		values := map[string]string{"cluster_posts_status": "primary", "cluster_users_status": status}
+		facts := &nodestate.Facts{Storage: analyzetest.EmptyDisk(), Reply: &nodestate.Reply{State: nodestate.ManticoreState(values), Values: values}}
+		n := &analyze.Node{Name: "n1", System: "manticore", Observed: analyze.Observation{Running: true, Opened: true, Facts: facts}}
+		assert.Len(t, analyze.HealthEvidence(n)[0].Check().Fixable(), failures, status)
+	}
+}

@@ -76,6 +76,11 @@ func (m *Member) CheckService() Gaps {
 		gaps := m.fails(HasQuorum, "has no quorum", "have no quorum")
 		gaps[0].Fix = "Restore the network between this node and the other members."
 		return gaps
+	case len(m.ClustersWithoutQuorum()) > 0:
+		where := " no quorum in cluster " + prose.Join(m.ClustersWithoutQuorum())
+		gaps := m.fails(HasQuorum, "has"+where, "have"+where)
+		gaps[0].Fix = "Follow the steps for that cluster."
+		return gaps
 	case m.IsStalled():
 		gaps := m.fails(Answers, "runs, but answers no query", "run, but answer no query")
 		gaps[0].Fix = "Restore any broken connection to the other members."

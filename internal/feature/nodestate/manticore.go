@@ -1,6 +1,7 @@
 package nodestate
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -26,4 +27,15 @@ func ManticoreState(values map[string]string) (state State) {
 		return ""
 	}
 	return state
+}
+
+// ClustersWithoutQuorum names the clusters in which searchd answers that it is not primary. It can serve others meanwhile.
+func (e *Evidence) ClustersWithoutQuorum() (names []string) {
+	for name, value := range cmp.Or(e.facts().Reply, &Reply{}).Values {
+		if parts := clusterVariable.FindStringSubmatch(name); parts != nil && (value == "non-primary" || value == "recovery-required") {
+			names = append(names, parts[1])
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
