@@ -125,7 +125,7 @@ func TestTheFoldersOfIncusArePartOfItsBackup(t *testing.T) {
 	fixtures.FullTier(t)
 	f := folder{t, t.TempDir()}
 	f.adopt(fixtures.Field(t, "cowsql", "incus-standalone-one-bit").Node(t, "server1").Path, "incus-2026-12-01")
-	mkdir(f, "incus-2026-12-01/images")
+	f.write("incus-2026-12-01/images/image", []byte("data"))
 	f.tarball("incus-2026-12-01")
 	f.remove("incus-2026-12-01")
 	f.write("notes/todo.txt", []byte("rotate"))
