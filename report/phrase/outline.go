@@ -21,8 +21,7 @@ type OutlineRow struct {
 	IsNoReturn  bool
 	IsOrdered   bool // the order of Nodes matters
 
-	isGroup  bool // even one name stands for several hosts, because the files do not tell them apart
-	sequence      // rows that differ in it stay apart
+	sequence // rows that differ in it stay apart
 }
 
 // A sequence says how the nodes of a row depend on each other.
@@ -130,9 +129,8 @@ func (s *Step) outline() OutlineRow {
 	}
 
 	for _, c := range s.Commands {
-		row.isGroup = row.isGroup || len(c.Nodes()) > 1
 		row.inTurn = row.inTurn || step.Of(c).Traits.Has(step.InTurn)
-		if server(c) >= analyze.Starts {
+		if server(c) >= analyze.Starts || c.Order != analyze.InAnyOrder { // a start that no script can run has no Work
 			row.starts, row.order, row.isLater = true, startOrder(c), c.Later
 		}
 	}

@@ -25,7 +25,7 @@ func outlineHeading(c analyze.Command, text string) step.Heading {
 	switch workloads := step.Of(c).Reach.Workloads; {
 	case c.Work != nil && c.Work.Confirms != nil:
 		return step.Heading{Text: "check the result"}
-	case c.Preliminary && !c.Check && c.Step > 0 && c.Task() != "": // the fix for a failed start
+	case isCauseFix(c):
 		return step.Heading{Text: firstClause(c.Task())}
 	case workloads != "":
 		return step.Heading{Text: text + ", which also stops " + workloads}
@@ -33,6 +33,11 @@ func outlineHeading(c analyze.Command, text string) step.Heading {
 		return step.Heading{Text: cmp.Or(own.Short, own.Text), Verb: own.Verb, File: own.File}
 	}
 	return step.Heading{Text: cmp.Or(text, firstClause(cmp.Or(c.Task(), c.Why)))}
+}
+
+// isCauseFix reports whether a command is the step that removes the cause of a failed start.
+func isCauseFix(c analyze.Command) bool {
+	return c.Preliminary && !c.Check && c.Step > 0 && c.Task() != ""
 }
 
 // firstClause returns the first sentence of a text, in the form of a heading.
@@ -120,7 +125,7 @@ func fileLabel(file string, sites []analyze.Site) string {
 
 // withOrder says in a few words how several servers have to be stopped and started. hasPartner means that a neighbouring row has the same sequence.
 func (r OutlineRow) withOrder(hasPartner bool) OutlineRow {
-	areSeveral := len(r.Nodes) > 1 || r.isGroup
+	areSeveral := len(r.Nodes) > 1
 	r.IsOrdered = areSeveral && (r.inTurn || r.order == analyze.OneAtATime)
 
 	order := prose.If(r.IsOrdered, ", one at a time in this order")

@@ -151,7 +151,7 @@ func (p checkedPage) assertOutline(rows []pageRow) {
 			continue
 		}
 
-		hosts := lists.Map(x.Nodes(), func(name string) string { return p.labels.In(cmp.Or(name, "here")) })
+		hosts := lists.Map(x.Hosts(), func(name string) string { return p.labels.In(cmp.Or(name, "here")) })
 		condition := conditionOf(x)
 		at := slices.IndexFunc(rows, func(r pageRow) bool {
 			hasHosts := r.hosts[0] == "all" || !slices.ContainsFunc(hosts, func(name string) bool { return !slices.Contains(r.hosts, name) })
