@@ -29,12 +29,17 @@ const interruptingKubectl = `#!/bin/sh
 case "$*" in %s) kill -s TERM "$(cat %s/script.pid)"; exit 130 ;; esac
 `
 
-// interrupt runs a script up to a change, and returns its screen.
-func (c *cluster) interrupt(script, pattern string) string {
+// runUntil runs a script up to a change.
+func (c *cluster) runUntil(script, pattern string) (screen string, status int) {
 	c.t.Helper()
 	require.NoError(c.t, c.Host.WriteFiles(map[string]string{c.dir() + "/interrupting/kubectl": fmt.Sprintf(interruptingKubectl, pattern, c.dir())}))
+	return c.enter("PATH=$PWD/interrupting:$PATH sh -c 'echo $$ >script.pid; exec " + script + "'")
+}
 
-	screen, status := c.enter("PATH=$PWD/interrupting:$PATH sh -c 'echo $$ >script.pid; exec " + script + "'")
+// interrupt returns the screen of a script that has reached a change.
+func (c *cluster) interrupt(script, pattern string) string {
+	c.t.Helper()
+	screen, status := c.runUntil(script, pattern)
 	require.Equal(c.t, 130, status, screen)
 	require.Contains(c.t, screen, " is still set")
 	return screen
@@ -71,6 +76,14 @@ func TestInterruptions(t *testing.T) {
 		for _, change := range changes {
 			c.interrupt(script, change.pattern)
 			c.setRecovery(`"enabled":true`)
+
+			// The script cannot tell the writes of an interrupted crash recovery from those of a server, so it asks for a new analysis.
+			if strings.HasSuffix(change.name, "-seqno") {
+				screen, status := c.runUntil(script, change.pattern)
+				require.Equal(t, 4, status, screen)
+				require.Contains(t, screen, "lastwrite collect --kubernetes")
+				script = c.writeScript(c.analyze())
+			}
 		}
 
 		c.must(script)
