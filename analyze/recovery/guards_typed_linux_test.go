@@ -204,6 +204,7 @@ func podGuards() []guardCase {
 		asked("container_start:podsJoin", pod.podsJoin(), `either '[{}]' '[{"args":["--wsrep-new-cluster"]}]'`),
 		asked("operator_mariadb:pause", shell.Seq(shell.Cmd("seq() { echo 1; }"), mariadbOperator{}.pause(managed, beside)),
 			"either MariaDBSuspended MariaDBRecovering"),
+		asked("operator_mariadb:awaitReadyMajority", shell.Seq(shell.Cmd("n=3; seq() { echo 1; }"), managed.awaitReadyMajority()), "either 2 1"),
 		asked("operator_bootstrap_file:isKnownToOperator", managed.isKnownToOperator(), "either MariaDBGaleraConfigured MariaDBReady"),
 		asked("operator_leftovers:settingWarning", managed.listLeftovers().Between(`[ -z "$(`, `)" ]`), "either MariaDB MariaDBdb-1"),
 		asked("survivors:stopBeside", allOf(pod.stopBeside(beside)), set("+2 +3", "1 1")),

@@ -119,11 +119,11 @@ func (o mariadbOperator) suspension(h *Host) operatorSetting {
 	return operatorSetting{
 		resource: h.claim().set, field: "spec.suspend", remedy: o.resume(h),
 		risk:   "The operator recovers no outage, and removes no " + bootstrapFile,
-		advice: "If no script is to finish the recovery, start all pods and resume the operator",
+		advice: "Finish the recovery with this script or a new one. If a pod already serves, you can instead start the others and resume the operator",
 	}
 }
 
-// resume is safe in every state.
+// resume fails unless the cluster comes up.
 func (o mariadbOperator) resume(h *Host) shell.Code {
 	return shell.And(o.forgetOutage(h), h.setSuspended(false))
 }
@@ -139,9 +139,19 @@ func (mariadbOperator) forgetOutage(h *Host) shell.Code {
 	remove := h.patchMariadbStatus("--type=json", `'[{"op":"test","path":"'$at'/type","value":"GaleraReady"},{"op":"remove","path":"'$at'"}]'`)
 
 	return shell.And(
-		shell.Capture("n", h.mariadbFields("{.spec.replicas}")), allPods,
+		shell.Capture("n", h.mariadbFields("{.spec.replicas}")), allPods, h.awaitReadyMajority(),
 		shell.Capture("types", h.mariadbFields("{.status.conditions[*].type}")), shell.Capture("at", index),
 		shell.Or(shell.Cmd(`[ -z "$at" ]`), remove))
+}
+
+// awaitReadyMajority keeps the operator suspended while transfers can leave no pod Ready. After 30 seconds of that it stops all pods
+// (internal/controller/statefulset_galera_controller.go), and the aborted joiners can then form a cluster on stale data (measured
+// with 26.6.0). In a majority of the $n pods, one is always no donor.
+func (h *Host) awaitReadyMajority() shell.Code {
+	ready := shell.Capture("ready", shell.Cmd(h.kubectl()+Line(" get sts %s", h.claim().set), "-o jsonpath='{.status.readyReplicas}'"))
+	attempt := shell.Seq(shell.And(ready, shell.Cmd(`[ "${ready:-0}" -gt $((n / 2)) ]`), shell.Cmd("exit")), shell.Cmd("sleep 2"))
+	giveUp := fail("STOP: most pods are not Ready, so the operator stays suspended. Repeat this after their transfers, or collect again")
+	return shell.Subshell(shell.Seq(shell.Loop(shell.Cmd("for i in $(seq 150)"), attempt), giveUp))
 }
 
 // AwaitOperator returns the check that ends when mariadb-operator has recovered the cluster. For the first 30 seconds of

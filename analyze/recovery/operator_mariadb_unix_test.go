@@ -19,7 +19,7 @@ func TestResumedOperatorForgetsTheOutage(t *testing.T) {
 	resume := lines("mariadb", "storage-db-1", recovery.Action{Op: recovery.Settle})[0]
 	mock := func(onStatus string) mockHost {
 		return newMockHost(t, map[string]string{"kubectl": `case $* in
-			get*replicas*) printf 3 ;;
+			get*eplicas*) printf 3 ;;
 			get*type*) printf 'Ready GaleraInitialized Updated GaleraReady GaleraConfigured' ;;
 			*subresource*) ` + onStatus + ` ;;
 			esac`})
@@ -35,6 +35,19 @@ func TestResumedOperatorForgetsTheOutage(t *testing.T) {
 	assert.NotContains(t, h.read("calls"), "suspend")
 }
 
+func TestOperatorStaysSuspendedUntilMostPodsAreReady(t *testing.T) {
+	resume := lines("mariadb", "storage-db-1", recovery.Action{Op: recovery.Settle})[0]
+	for reply, isResumed := range map[string]bool{"printf 2": true, "printf 1": false, "true": false, "false": false} {
+		h := newMockHost(t, map[string]string{
+			"kubectl": "case $* in get*readyReplicas*) " + reply + " ;; get*replicas*) printf 3 ;; esac", "seq": "echo 1 2", "sleep": "true",
+		})
+
+		_, ok := h.run(resume)
+		assert.Equal(t, isResumed, ok, reply)
+		assert.Equal(t, isResumed, strings.Contains(h.read("calls"), "patch mariadb"), reply)
+	}
+}
+
 func TestRecoveryEndsOnlyItsOwnSuspension(t *testing.T) {
 	pod := recovery.NewHost("n", "mariadb", "storage-db-1", "", "")
 	pod.Start = &nodestate.ContainerStart{Operator: &nodestate.Operator{Replicas: 3, IsSuspended: true}}
@@ -42,7 +55,7 @@ func TestRecoveryEndsOnlyItsOwnSuspension(t *testing.T) {
 	assert.NotContains(t, commands[0].Run, "annotations")
 
 	for mark, isResumed := range map[string]bool{"yes": true, "''": false} {
-		h := newMockHost(t, map[string]string{"kubectl": "case $* in get*replicas*) printf 3 ;; get*annotations*) printf " + mark + " ;; esac"})
+		h := newMockHost(t, map[string]string{"kubectl": "case $* in get*eplicas*) printf 3 ;; get*annotations*) printf " + mark + " ;; esac"})
 		h.must(commands[len(commands)-1].Run)
 		assert.Equal(t, isResumed, strings.Contains(h.read("calls"), `"suspend":false`))
 		assert.Contains(t, h.read("calls"), `"forceClusterBootstrapInPod":null`)

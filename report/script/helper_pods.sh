@@ -37,7 +37,7 @@ start_helper() {
 }
 
 # release_helpers frees the volumes, most of which attach to one machine only. It includes the helpers of a run that was killed.
-# shellcheck disable=SC2046 # names of pods have no spaces
+# shellcheck disable=SC2030,SC2046 # the located node stays; names of pods have no spaces
 release_helpers() {
 	[ -d "$helpers" ] || return 0
 	set -- $({ ls "$helpers" && for which in $all_nodes; do nodes && say "${within#* }-lastwrite"; done; } | sort -u)

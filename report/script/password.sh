@@ -18,6 +18,7 @@ ask_password() {
 
 # allow_for_setup pauses if a refusal may pass, for two minutes in all. On a joiner's empty volume, the image first runs a
 # temporary server that has no accounts yet (MariaDB/mariadb-docker docker-entrypoint.sh, docker_mariadb_init).
+# shellcheck disable=SC2031 # locate has set it
 allow_for_setup() {
 	[ -n "$server" ] && [ "$protocol.$phase" = galera.started ] && [ "$which" != "$base" ] && [ "$refusals" -lt 60 ] || return 1
 	refusals=$((refusals + 1))

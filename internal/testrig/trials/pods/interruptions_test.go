@@ -23,6 +23,9 @@ var changes = []struct{ name, pattern string }{
 	{"resume", `*'"op":"remove"'*`},
 }
 
+// firstWithBootstrap is the first change after which a start of all pods forms a cluster.
+const firstWithBootstrap = 4
+
 // interruptingKubectl acts like Ctrl-C after one change: it signals the script, and fails.
 const interruptingKubectl = `#!/bin/sh
 /usr/local/bin/kubectl "$@" || exit
@@ -91,7 +94,7 @@ func TestInterruptions(t *testing.T) {
 		c.surviveNextOutage()
 	})
 
-	for _, change := range changes {
+	for _, change := range changes[firstWithBootstrap:] {
 		t.Run("give-up-"+change.name, func(t *testing.T) {
 			c := s.cluster(t, true)
 			_, warning, _ := strings.Cut(c.interrupt(c.takeOver(), change.pattern), "resume the operator:\n")
