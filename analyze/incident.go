@@ -46,13 +46,13 @@ type RecoveryCheck struct {
 	Text      string `json:"text"`
 	// PositionsOnly says that nothing contradicts the recovery, but that only positions could be compared.
 	PositionsOnly bool `json:"positions_only,omitempty"`
-	// Unseen has a clause for each fact about the servers that could not be checked. It is set only if nothing contradicts the recovery.
-	Unseen []string `json:"unseen,omitempty"`
+	// Unseen says what could not be checked about the servers. It is set only if nothing contradicts the recovery.
+	Unseen string `json:"unseen,omitempty"`
 }
 
 // HasFailed reports whether the evidence contradicts the recovery. r may be nil.
 func (r *RecoveryCheck) HasFailed() bool {
-	return r != nil && !r.Confirmed && !r.PositionsOnly && len(r.Unseen) == 0
+	return r != nil && !r.Confirmed && !r.PositionsOnly && r.Unseen == ""
 }
 
 // A ServedRun is the end of the last run in which a server was up.

@@ -35,7 +35,9 @@ type collectedHost struct {
 func (h *collectedHost) Observe(string, string, []string) analyze.Host { return h.host }
 
 func collected(n int, files fstest.MapFS, reply *nodestate.Reply) *collectedHost {
-	facts := &nodestate.Facts{Storage: analyzetest.EmptyDisk(), Time: collectedAt, Reply: reply, Manager: &nodestate.Manager{Kind: nodestate.Systemd, State: nodestate.Active}}
+	facts := &nodestate.Facts{
+		Storage: analyzetest.EmptyDisk(), Time: collectedAt, Reply: reply, Manager: &nodestate.Manager{Kind: nodestate.Systemd, State: nodestate.Active},
+	}
 	source := analyzetest.Source{Node: fmt.Sprint("n", n), Dir: below("var/snap/microk8s/current/var/kubernetes/backend", files)}
 	return &collectedHost{source, analyze.Host{Running: true, Opened: true, Facts: facts}}
 }

@@ -51,7 +51,10 @@ func TestRebuildContinuesFromTheLeadersList(t *testing.T) {
 					values["voters"], values["learners"] = c.voters, c.learners
 				}
 				n.Running = true
-				n.Observed = analyze.Observation{Running: true, Opened: true, Facts: &nodestate.Facts{Storage: analyzetest.EmptyDisk(), Reply: &nodestate.Reply{State: nodestate.Serving, Values: values}}}
+				n.Observed = analyze.Observation{
+					Running: true, Opened: true,
+					Facts: &nodestate.Facts{Storage: analyzetest.EmptyDisk(), Reply: &nodestate.Reply{State: nodestate.Serving, Values: values}},
+				}
 			}
 
 			clusters, err := wesql.System{}.Judge(t.Context(), nodes, options)

@@ -73,7 +73,9 @@ func TestLoggedCorruptionIsNotHealthy(t *testing.T) {
 		nodes := plantest.Read(t, wesql.System{}, three(build(2, filled(2, 20))), analyze.Options{}).Nodes
 		for _, n := range nodes {
 			if n.Running = n.Name != "n2" || !isStopped; n.Running {
-				n.Observed = analyze.Observation{Running: true, Opened: true, Facts: &nodestate.Facts{Storage: analyzetest.EmptyDisk(), Reply: ledBy("10.0.0.1:13306")}}
+				n.Observed = analyze.Observation{
+					Running: true, Opened: true, Facts: &nodestate.Facts{Storage: analyzetest.EmptyDisk(), Reply: ledBy("10.0.0.1:13306")},
+				}
 			}
 			if n.Name == "n2" && isCorrupt {
 				n.Observed.Log = &startlog.Excerpt{Corruptions: []startlog.Corruption{{File: "error.log"}}}

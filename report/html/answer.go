@@ -19,7 +19,7 @@ func title(c *analyze.Cluster) string {
 	switch {
 	case c.Incident != nil && c.Incident.Recovery != nil && c.Incident.Recovery.PositionsOnly:
 		return "The service is back, but its data was not compared"
-	case c.Incident != nil && c.Incident.Recovery != nil && len(c.Incident.Recovery.Unseen) > 0:
+	case c.Incident != nil && c.Incident.Recovery != nil && c.Incident.Recovery.Unseen != "":
 		return "The data is back, but the service was not fully checked"
 	case c.Incident != nil && c.Incident.Recovery != nil:
 		return prose.Either(c.Incident.Recovery.Confirmed, "The recovery is confirmed", "The recovery is not confirmed")

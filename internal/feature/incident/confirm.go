@@ -70,7 +70,7 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 		loses := recovery.Outcome{Planned: planned, Runs: k.runs, WasDecidedLater: k.wasDecidedLater(), WasCompared: kept.isProven()}.Losses()
 		x.Loss = sentence(prose.Sentence(loses.Text))
 		x.Recovery = &analyze.RecoveryCheck{
-			Confirmed: len(gaps) == 0, PositionsOnly: !kept.isProven(), Unseen: gaps.OfMembers().Clauses(),
+			Confirmed: len(gaps) == 0, PositionsOnly: !kept.isProven(), Unseen: gaps.OfMembers().String(),
 			Text: k.success(kept, gaps.OfMembers()) + k.duration(x.Outages),
 		}
 		c.Answer = analyze.Answer{Kind: analyze.Fine, Headline: x.Recovery.Text, Loses: loses}

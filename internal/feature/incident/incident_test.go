@@ -160,19 +160,23 @@ func TestConfirm(t *testing.T) {
 		"behind":              {analyze.Edit, none, func(c *analyze.Cluster) { c.Nodes[1].Position.Index = 99 }, nil, false, "db2 is at seqno 99"},
 		"new history":         {analyze.Edit, none, func(c *analyze.Cluster) { c.Nodes[0].Position.History = "v" }, nil, false, "another history"},
 		"one is down":         {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes[2].Observed.Running = false }, nil, false, "db3 is not known to be running"},
-		"no quorum":           {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes[2].Observed.Facts.Reply.State = nodestate.NoQuorum }, nil, false, "db3 has no quorum"},
-		"one is missing":      {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes = c.Nodes[:2] }, nil, false, "db3 was neither"},
-		"one is malformed":    {analyze.Edit, same, malformed, nil, false, "db2 has a malformed"},
-		"rebuilt":             {analyze.Repair, rebuilt, asRaft, nil, true, "continues from db.bin"},
-		"one is held":         {analyze.Edit, same, hold, nil, false, "db1 is held"},
-		"one is corrupt":      {analyze.Edit, same, corrupt, nil, false, "db1 has logged"},
-		"one is lost":         {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes = c.Nodes[:2] }, []string{"db3"}, true, "db1 and db2 serve"},
-		"second side kept":    {analyze.Choose, forkAt(81, analyze.Forked, "transaction"), nil, nil, true, "Discarded on db1: 20 transactions."},
-		"side unknown":        {analyze.Choose, none, nil, nil, false, "which side"},
-		"no plan":             {analyze.Wait, same, nil, nil, false, "no plan"},
-		"uncommitted tail":    {analyze.Begin, forkAt(91, analyze.Forked, "entry"), asRaft, nil, true, "up to entry 90."},
-		"committed entry":     {analyze.Begin, forkAt(90, analyze.Forked, "entry"), asRaft, nil, false, "from entry 90 on"},
-		"no log, no progress": {analyze.Begin, same, func(c *analyze.Cluster) { c.Nodes[0].Observed.Facts, c.Nodes[0].Position.Index = nil, 100 }, nil, false, "db1 is not"},
+		"no quorum": {analyze.Edit, same, func(c *analyze.Cluster) {
+			c.Nodes[2].Observed.Facts.Reply.State = nodestate.NoQuorum
+		}, nil, false, "db3 has no quorum"},
+		"one is missing":   {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes = c.Nodes[:2] }, nil, false, "db3 was neither"},
+		"one is malformed": {analyze.Edit, same, malformed, nil, false, "db2 has a malformed"},
+		"rebuilt":          {analyze.Repair, rebuilt, asRaft, nil, true, "continues from db.bin"},
+		"one is held":      {analyze.Edit, same, hold, nil, false, "db1 is held"},
+		"one is corrupt":   {analyze.Edit, same, corrupt, nil, false, "db1 has logged"},
+		"one is lost":      {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes = c.Nodes[:2] }, []string{"db3"}, true, "db1 and db2 serve"},
+		"second side kept": {analyze.Choose, forkAt(81, analyze.Forked, "transaction"), nil, nil, true, "Discarded on db1: 20 transactions."},
+		"side unknown":     {analyze.Choose, none, nil, nil, false, "which side"},
+		"no plan":          {analyze.Wait, same, nil, nil, false, "no plan"},
+		"uncommitted tail": {analyze.Begin, forkAt(91, analyze.Forked, "entry"), asRaft, nil, true, "up to entry 90."},
+		"committed entry":  {analyze.Begin, forkAt(90, analyze.Forked, "entry"), asRaft, nil, false, "from entry 90 on"},
+		"no log, no progress": {analyze.Begin, same, func(c *analyze.Cluster) {
+			c.Nodes[0].Observed.Facts, c.Nodes[0].Position.Index = nil, 100
+		}, nil, false, "db1 is not"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := &analyze.Cluster{Units: analyze.Units{Seqnos: true}, Plans: []analyze.Plan{{}}}
