@@ -106,7 +106,9 @@ func TestCollectAddsAHostThatWasUnreachable(t *testing.T) {
 	_, out = s.collect(retry[4:]...)
 	assert.Contains(t, out, "Nothing is lost.")
 	_, report, _ := cli.Run(t, "analyze", s.out)
-	assert.Contains(t, out, string(report), "collect prints what analyze does")
+	body, _, _ := strings.Cut(string(report), "Add -v")
+	assert.Contains(t, out, body, "collect prints what analyze does")
+	assert.Contains(t, strings.Join(strings.Fields(out), " "), "lastwrite analyze "+s.out+" with -v", "details need no second collection")
 	assert.NotContains(t, string(report), "not collected")
 
 	status, out = s.collect(retry[4:]...)
