@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
@@ -49,4 +50,20 @@ func (g *group) lastTotalCrash() (restart time.Time) {
 		}
 	}
 	return restart
+}
+
+// hasKeptPowerSinceCrash reports whether a node's host has been up since before the last crash of all members. Its page cache has then
+// outlived the server, with every write that was not flushed yet.
+func (g *group) hasKeptPowerSinceCrash(m *model) bool {
+	// Only the journal is sure to have the clock of the boot time. A log that begins after the crash, as a volatile
+	// journal does after a power cut, proves nothing.
+	facts := m.Node.Observed.Facts
+	if facts == nil || facts.Booted.IsZero() || m.Log.File != analyze.JournalLog || g.lastTotalCrash().IsZero() {
+		return false
+	}
+
+	// A later kill must not hide a power cut of the same incident.
+	recent := lists.Where(m.downtimes(), func(d downtime) bool { return facts.Time.Sub(d.to) <= settledAfter })
+	mayHaveBooted := func(d downtime) bool { return !facts.Booted.Before(d.from) }
+	return len(recent) > 0 && !slices.ContainsFunc(recent, mayHaveBooted)
 }

@@ -24,7 +24,7 @@ func (g *group) durabilityPremises(base *model) []analyze.Premise {
 	if len(crashed) == 0 {
 		return []analyze.Premise{claim.Shown("the last nodes were shut down or backed up, which flushes all commits", base.stateEvidence())}
 	}
-	if late := lists.Where(crashed, (*model).mayHaveLostRedo); len(late) > 0 {
+	if late := lists.Where(crashed, func(m *model) bool { return m.mayHaveLostRedo(m.hasKeptPageCache()) }); len(late) > 0 {
 		return []analyze.Premise{lateFlushPremise(late)}
 	}
 	var premises []analyze.Premise
@@ -68,10 +68,12 @@ func (g *group) runningDurabilityPremise(base *model) analyze.Premise {
 	hasOutage := slices.ContainsFunc(g.nodes, func(m *model) bool { return !m.Node.Observed.Serves() })
 	mayHaveRestarted := hasRestarted || hasOutage && base.Node.Observed.Last == nil
 	if mayHaveRestarted && !g.isRestartSettled(base) {
-		if late := lists.Where(g.nodes, (*model).flushesLate); len(late) > 0 {
+		late := lists.Where(g.nodes, func(m *model) bool { return m.mayHaveLostRedo(g.hasKeptPowerSinceCrash(m)) })
+		if len(late) > 0 {
 			return afterRestart(lateFlushPremise(late))
 		}
-		if exposed := lists.Where(g.nodes, (*model).hasUnsyncedBinlog); len(exposed) > 0 {
+		exposed := lists.Where(g.nodes, func(m *model) bool { return m.hasUnsyncedBinlog() && !g.hasKeptPowerSinceCrash(m) })
+		if len(exposed) > 0 {
 			return afterRestart(binlogPremise(exposed, "the last commits may have been rolled back"))
 		}
 		if hasRestarted && !base.hasOptions() {
@@ -119,8 +121,8 @@ func afterRestart(p analyze.Premise) analyze.Premise {
 }
 
 // mayHaveLostRedo reports whether a crashed node may lack commits that it acknowledged. With the value 2, only a crash of the host loses them.
-func (m *model) mayHaveLostRedo() bool {
-	return m.flushesLate() && (m.Layout.Server.FlushLog.V == 0 || !m.hasKeptPageCache())
+func (m *model) mayHaveLostRedo(hasKeptPageCache bool) bool {
+	return m.flushesLate() && (m.Layout.Server.FlushLog.V == 0 || !hasKeptPageCache)
 }
 
 func (m *model) bootEvidence() []analyze.Evidence {
