@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/input/containerstart"
+	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
 )
 
 // This file finds the containers of the host on which the agent runs.
@@ -44,7 +45,10 @@ func ObserveContainer(ctx context.Context, dir string, h analyze.Host) analyze.H
 	if c == nil {
 		return h
 	}
+	return c.observeFromHost(dir, h)
+}
 
+func (c *Container) observeFromHost(dir string, h analyze.Host) analyze.Host {
 	c.HasImageZone = false // the agent has that of the host
 	ofHost := h.Facts
 	h = c.Observe(h)
@@ -54,6 +58,12 @@ func ObserveContainer(ctx context.Context, dir string, h analyze.Host) analyze.H
 			ofHost.Reply = c.Reply
 		}
 		h.Facts = ofHost
+	}
+
+	// A server is not called healthy while its free space is unknown.
+	if storage, err := hostfacts.StatStorage(dir); err == nil && h.Facts.Storage == nil {
+		storage.Owner, storage.Mode = "", "" // the host has other names for the container's users
+		h.Facts.Storage = storage
 	}
 
 	h.Facts.Transfer = c.SampleTransfer(os.DirFS(dir))
