@@ -87,7 +87,7 @@ func (c Claim) Assumed(condition string, evidence ...Evidence) Premise {
 	return c.with(Assumed, condition, evidence)
 }
 
-// AssumedOfSubject is Assumed for words that follow the subject, and also fit several subjects: "never took writes".
+// AssumedOfSubject is Assumed for words that follow the subject, and also fit several subjects: "accepted no writes".
 func (c Claim) AssumedOfSubject(predicate string, evidence ...Evidence) Premise {
 	p := c.Assumed(c.Subject+" "+predicate, evidence...)
 	p.isPredicate = true

@@ -186,7 +186,7 @@ func (g *group) sharedHistory(m, base *member) analyze.Premise {
 		text := fmt.Sprintf("%s and %s have the same configuration, so every leader had the committed entries of both", m.name(), base.name())
 		return claim.Shown(text, append(m.logEvidence(), base.logEvidence()...))
 	case m.mayHaveRunAlone():
-		condition := fmt.Sprintf("%s never took writes apart from %s (their logs do not overlap)", m.name(), base.name())
+		condition := fmt.Sprintf("%s accepted no writes while separated from %s (their logs do not overlap)", m.name(), base.name())
 		return claim.Assumed(condition, m.itself(position(m.Node.Position))...)
 	}
 	return claim.Standing(fmt.Sprintf("%s is an earlier state of the history of %s; their logs do not overlap", m.name(), base.name()))

@@ -186,7 +186,7 @@ func (g *comparison) sharedHistory(m, base *model) analyze.Premise {
 		text := fmt.Sprintf("%s continued the history that %s left while other members were running", higher.name(), lower.name())
 		return claim.Standing(text, lower.at(lower.State.SafeField.Span, "safe_to_bootstrap: 0")...)
 	}
-	return claim.AssumedOfSubject("never took writes apart from "+base.name()+" (no gcache or view links them)", m.positionEvidence()...).
+	return claim.AssumedOfSubject("accepted no writes while separated from "+base.name()+" (no gcache or view links them)", m.positionEvidence()...).
 		EndedBy("provide the error logs since " + m.name() + " left")
 }
 

@@ -45,7 +45,7 @@ func (r *remnant) durability() analyze.Premise {
 func (r *remnant) sharedHistory(base *remnant) analyze.Premise {
 	claim := analyze.InHistory.Of(r.Name)
 	if r.safe() {
-		return claim.AssumedOfSubject("never took writes apart from "+base.Name, r.stated()...)
+		return claim.AssumedOfSubject("accepted no writes while separated from "+base.Name, r.stated()...)
 	}
 	return claim.Standing(base.Name+" continued the history that "+r.Name+" left", r.stated()...)
 }

@@ -155,7 +155,7 @@ func (g *group) sharedHistory(m, base *model) analyze.Premise {
 		text := fmt.Sprintf("the logs of %s and %s were compared at %s", m.Name, base.Name, prose.Range("entry", r.First, r.Last))
 		return claim.Shown(text, append(m.positionEvidence(), base.positionEvidence()...))
 	case m.forced() || base.forced():
-		text := fmt.Sprintf("%s never took writes apart from %s (one was forced to lead, and their logs do not overlap)", m.Name, base.Name)
+		text := fmt.Sprintf("%s accepted no writes while separated from %s (one was forced to lead, and their logs do not overlap)", m.Name, base.Name)
 		return claim.Assumed(text, m.positionEvidence()...)
 	}
 	return claim.Standing(fmt.Sprintf("%s and %s are states of one history; their logs do not overlap, and neither was forced to lead", m.Name, base.Name))
