@@ -8,10 +8,15 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
+// settledAfter is how long after it the restart of a crashed cluster belongs to the present incident.
+const settledAfter = 24 * time.Hour
+
 // A downtime lies between a node's last sign of life as a member and its next start.
 type downtime struct {
 	from, to time.Time
 	isCrash  bool
+
+	isInJournal bool // the line of from, which then has the clock of the host
 }
 
 // downtimes returns those in the node's log, whatever runs have followed them.
@@ -19,13 +24,14 @@ func (m *model) downtimes() (found []downtime) {
 	var open *downtime
 	for _, moment := range m.Log.Moments {
 		at, err := time.Parse(time.RFC3339, moment.Time)
+		isInJournal := slices.ContainsFunc(moment.Evidence, func(e analyze.Evidence) bool { return e.File == analyze.JournalLog })
 		switch {
 		case err != nil:
 		case moment.Event == "view":
-			open = &downtime{from: at, isCrash: true}
+			open = &downtime{from: at, isCrash: true, isInJournal: isInJournal}
 		case open == nil:
 		case moment.Event == "stopped":
-			open.from, open.isCrash = at, false
+			open.from, open.isCrash, open.isInJournal = at, false, isInJournal
 		case moment.Event == "started":
 			open.to = at
 			found, open = append(found, *open), nil
@@ -55,15 +61,16 @@ func (g *group) lastTotalCrash() (restart time.Time) {
 // hasKeptPowerSinceCrash reports whether a node's host has been up since before the last crash of all members. Its page cache has then
 // outlived the server, with every write that was not flushed yet.
 func (g *group) hasKeptPowerSinceCrash(m *model) bool {
-	// Only the journal is sure to have the clock of the boot time. A log that begins after the crash, as a volatile
-	// journal does after a power cut, proves nothing.
+	// A log that begins after the crash, as a volatile journal does after a power cut, proves nothing.
 	facts := m.Node.Observed.Facts
-	if facts == nil || facts.Booted.IsZero() || m.Log.File != analyze.JournalLog || g.lastTotalCrash().IsZero() {
+	if facts == nil || facts.Booted.IsZero() || g.lastTotalCrash().IsZero() {
 		return false
 	}
 
 	// A later kill must not hide a power cut of the same incident.
 	recent := lists.Where(m.downtimes(), func(d downtime) bool { return facts.Time.Sub(d.to) <= settledAfter })
-	mayHaveBooted := func(d downtime) bool { return !facts.Booted.Before(d.from) }
+
+	// Another log may have another time zone than the boot time.
+	mayHaveBooted := func(d downtime) bool { return !d.isInJournal || !facts.Booted.Before(d.from) }
 	return len(recent) > 0 && !slices.ContainsFunc(recent, mayHaveBooted)
 }

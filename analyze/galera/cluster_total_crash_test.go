@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/parse"
 )
 
 func TestRecoveredClusterIsDoubtedOnlyAfterABoot(t *testing.T) {
@@ -36,7 +37,11 @@ func TestRecoveredClusterIsDoubtedOnlyAfterABoot(t *testing.T) {
 		nodes := crashedTogether(t)
 		for _, n := range nodes {
 			n.with(running(analyze.StateServing)).with(options(tt.options))
-			n.Log.File, n.Log.Moments, n.Log.Restored = tt.log, tt.moments, true
+			n.Log.Restored = true
+			for _, m := range tt.moments {
+				m.Evidence = []analyze.Evidence{{Span: parse.Span{File: tt.log}}}
+				n.Log.Moments = append(n.Log.Moments, m)
+			}
 			n.Node.Observed.Facts = &nodestate.Facts{Time: journalStart.Add(time.Hour), Booted: journalStart.Add(early)}
 		}
 		nodes[2].Node.Observed.Facts.Booted = journalStart.Add(tt.lastBoot)

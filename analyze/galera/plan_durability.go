@@ -83,9 +83,6 @@ func (g *group) runningDurabilityPremise(base *model) analyze.Premise {
 	return claim.Standing("no commit was lost before the running server on "+base.name()+" started", base.serverEvidence()...)
 }
 
-// settledAfter is how long after it the restart of a crashed cluster belongs to the present incident.
-const settledAfter = 24 * time.Hour
-
 // hasRecentTotalCrash also finds a crash that later restarts have removed from the last run of every node.
 func (g *group) hasRecentTotalCrash(base *model) bool {
 	seen := &base.Node.Observed
