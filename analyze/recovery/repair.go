@@ -4,6 +4,7 @@ import (
 	"regexp"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // Repair words the command that carries out the plan of a file: on the host of
@@ -32,6 +33,16 @@ func WritePlan(p *analyze.Plan) analyze.Command {
 // SendPlan asks for the plan to be on the hosts whose commands follow.
 func SendPlan() analyze.Command {
 	return analyze.Command{Run: analyze.Task("Copy PLAN.json to the hosts of the next steps.")}
+}
+
+// CopyRunning returns the step that copies the data of servers which keep running, for a repair on this machine.
+// fetch is the command line that collects it, or "" if the nodes were not collected.
+func CopyRunning(nodes []string, fetch string) analyze.Command {
+	if fetch != "" {
+		return analyze.Command{Run: fetch, Does: "collect again, with the data", Why: "the files of " + prose.Join(nodes) + " keep changing"}
+	}
+	return analyze.Command{Run: analyze.Task("The files of " + prose.Join(nodes) + " keep changing, so bundles are not enough to write OUT. " +
+		"Copy all data directories to this machine. Analyze them with --running for each node that serves, and continue with those steps.")}
 }
 
 // SendCopy is SendCopyTo for a host that has the name of its node.

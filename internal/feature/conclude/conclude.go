@@ -88,7 +88,9 @@ func (k *conclusion) recognizeRepaired(c *analyze.Cluster) {
 
 func (k *conclusion) answer(c *analyze.Cluster) {
 	request := k.CommandLine
-	request.Repairs = k.repairCommands
+	request.Repairs = func(p *analyze.Plan, write, send analyze.Command) []analyze.Command {
+		return k.repairCommands(c, p, write, send)
+	}
 	request.TableFetch, request.TableDir = k.TableFetch()
 	c.Answer = recovery.AnswerRequest(c, request, len(k.Result.Clusters)+len(k.Others) > 1)
 	k.askAboutLoneArchive(c)

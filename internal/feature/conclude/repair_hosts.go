@@ -135,9 +135,14 @@ func (k *conclusion) withdrawOffers(c *analyze.Cluster) {
 }
 
 // repairCommands is recovery.Request.Repairs. With only bundles, repair has nothing to work on here.
-func (k *conclusion) repairCommands(p *analyze.Plan, write, send analyze.Command) []analyze.Command {
+func (k *conclusion) repairCommands(c *analyze.Cluster, p *analyze.Plan, write, send analyze.Command) []analyze.Command {
 	if k.BundleWithoutData(p.Steps) == nil {
 		return []analyze.Command{write, send}
+	}
+
+	// repair refuses files that differ from those of its plan file, and a running server keeps changing them.
+	if sources := k.runningSources(c, p); len(sources) > 0 {
+		return k.repairFromNewCopies(c, p, sources, write, send)
 	}
 
 	export := []analyze.Command{recovery.WritePlan(p)}

@@ -211,9 +211,13 @@ func (d *Desk) TypeSteps(ctx context.Context, commands []analyze.Command) error 
 
 // TypeStep runs one printed command on hosts, and returns the output of each. A command without a node runs at the desk.
 func (d *Desk) TypeStep(ctx context.Context, c analyze.Command, hosts []*testhost.Host, isInTurn bool) ([]string, error) {
+	if c.Node == "" && strings.HasPrefix(c.Run, "lastwrite repair ") {
+		return nil, d.repairAndSend(ctx, c)
+	}
 	if c.Node == "" {
 		return nil, d.Run(ctx, c.Run)
 	}
+
 	together := max(len(hosts), 1)
 	if isInTurn || strings.Contains(c.Why, "one node after another") {
 		together = 1

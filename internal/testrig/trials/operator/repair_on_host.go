@@ -27,3 +27,12 @@ func (d *Desk) prepareRepair(ctx context.Context, h *testhost.Host, c analyze.Co
 	}
 	return nil
 }
+
+// repairAndSend runs "lastwrite repair" at the desk, and copies its output to each host, as the next step asks.
+func (d *Desk) repairAndSend(ctx context.Context, c analyze.Command) error {
+	script := []string{"rm -rf OUT", c.Run}
+	for _, h := range d.hosts {
+		script = append(script, "tar -cS OUT | ssh -- "+h.Name+" 'rm -rf OUT && tar -x'")
+	}
+	return d.Run(ctx, strings.Join(script, " && "))
+}

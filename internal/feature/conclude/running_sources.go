@@ -1,0 +1,47 @@
+package conclude
+
+import (
+	"path/filepath"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/input/collect"
+	"github.com/lastwrite/lastwrite/repair"
+)
+
+// runningSources returns the nodes whose files a plan reads while it leaves their servers running.
+func (a *Analysis) runningSources(c *analyze.Cluster, p *analyze.Plan) []string {
+	roles := recovery.RolesOf(c, p.Commands)
+	return lists.Where((&repair.File{Plan: *p}).Sources(), func(name string) bool {
+		n := a.Node(name)
+		return n != nil && n.Observed.IsUp() && !roles[name].IsStopped
+	})
+}
+
+// repairFromNewCopies returns the commands that copy the files of running sources once, and repair from that copy.
+func (k *conclusion) repairFromNewCopies(c *analyze.Cluster, p *analyze.Plan, sources []string, write, send analyze.Command) []analyze.Command {
+	origin := k.onlyCollection()
+	if origin == nil {
+		return []analyze.Command{recovery.CopyRunning(sources, "")}
+	}
+
+	// collect replaces no bundle, and the commands that save lost writes may have used the usual directory.
+	target := *origin
+	target.Dir = filepath.Clean(origin.Dir) + "-repair"
+	fetch := recovery.CopyRunning(sources, target.RecollectLine(p.Steps))
+
+	// The new analysis has to make the same plan, or none: the next steps install its result.
+	request := k.CommandLine
+	request.Paths = []string{collect.DataDir(target.Dir)}
+	write.Run = request.Line("repair")
+	if len(k.Result.Clusters)+len(k.Others) > 1 {
+		write.Run += recovery.Line(" --cluster %s", c.ID)
+	}
+	if !p.Chosen {
+		write.Run += recovery.Line(" --plan %s", p.ID)
+	}
+	write.Run += " --out OUT"
+
+	return []analyze.Command{fetch, write, send}
+}
