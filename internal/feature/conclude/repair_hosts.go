@@ -140,15 +140,15 @@ func (k *conclusion) repairCommands(c *analyze.Cluster, p *analyze.Plan, write, 
 		return []analyze.Command{write, send}
 	}
 
-	// repair refuses files that differ from those of its plan file, and a running server keeps changing them.
-	if sources := k.runningSources(c, p); len(sources) > 0 {
-		return k.repairFromNewCopies(c, p, sources, write, send)
-	}
-
 	export := []analyze.Command{recovery.WritePlan(p)}
 	repairs := k.Repairs(p, k.CommandLine, k.Directories(), "PLAN.json", "OUT")
 	if !k.onHosts(p) {
 		return slices.Concat(export, repairs, []analyze.Command{send})
+	}
+
+	// repair refuses files that differ from those of its plan file, and a running server keeps changing them.
+	if sources := k.runningSources(c, p); len(sources) > 0 {
+		return k.repairFromNewCopies(c, p, sources, write, send)
 	}
 
 	here := lists.Where(repairs, func(r analyze.Command) bool { return r.Node == "" })

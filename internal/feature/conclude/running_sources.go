@@ -2,6 +2,7 @@ package conclude
 
 import (
 	"path/filepath"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -10,10 +11,17 @@ import (
 	"github.com/lastwrite/lastwrite/repair"
 )
 
-// runningSources returns the nodes whose files a plan reads while it leaves their servers running.
+// runningSources returns the nodes whose files a plan installs elsewhere while it leaves their servers running.
 func (a *Analysis) runningSources(c *analyze.Cluster, p *analyze.Plan) []string {
+	// A plan file can also describe directories that no step installs.
+	targets := lists.Where(RepairedNodes(p), func(node string) bool {
+		return slices.ContainsFunc(p.Commands, func(x analyze.Command) bool { return takesFrom(&x, node) })
+	})
+	installed := *p
+	installed.Steps = lists.Where(p.Steps, func(s analyze.Step) bool { return slices.Contains(targets, s.Node) })
+
 	roles := recovery.RolesOf(c, p.Commands)
-	return lists.Where((&repair.File{Plan: *p}).Sources(), func(name string) bool {
+	return lists.Where((&repair.File{Plan: installed}).Sources(), func(name string) bool {
 		n := a.Node(name)
 		return n != nil && n.Observed.IsUp() && !roles[name].IsStopped
 	})
