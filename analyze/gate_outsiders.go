@@ -38,7 +38,8 @@ func relateOutsider(n, base *Node) Premise {
 	case n.Position.Bound == Exact && isAhead:
 		return claim.Shown("the position of "+n.Name+" is exact", statedPosition(n))
 	case n.Position.Bound == Exact, base.Observed.State() == StateServing && base.Running && !isAhead:
-		return claim.AssumedOfSubject("accepted no writes while separated from "+base.Name+" (no data files were provided to check that)", statedPosition(n)...).EndedBy(remedy)
+		assumption := "accepted no writes while separated from " + base.Name + " (no data files were provided to check that)"
+		return claim.AssumedOfSubject(assumption, statedPosition(n)...).EndedBy(remedy)
 	}
 	return claim.Unknown(n.Name+" may be ahead, and its data files were not provided", statedPosition(n)...).EndedBy(remedy)
 }

@@ -360,5 +360,6 @@ func (g *group) sharedHistory(m, base *member) analyze.Premise {
 	case m.zeroed():
 		return claim.Standing(m.name() + " has served no client since its state was marked as unsafe")
 	}
-	return claim.Assumed(fmt.Sprintf("%s accepted no writes while separated from %s (no gcache, binlog or view links them)", m.name(), base.name()), m.positionEvidence()...)
+	assumption := fmt.Sprintf("%s accepted no writes while separated from %s (no gcache, binlog or view links them)", m.name(), base.name())
+	return claim.Assumed(assumption, m.positionEvidence()...)
 }
