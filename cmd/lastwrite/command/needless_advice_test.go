@@ -35,3 +35,12 @@ func TestQuotedDaemonLogIsNotRequested(t *testing.T) {
 	assert.Contains(t, page, "incus.log")
 	assert.Contains(t, page, "add the daemon's older logs")
 }
+
+func TestPlanFileOffersNoRepairFromLiveFiles(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	page, stderr, status := run(0, "plan", "../../../fixtures/cases/cowsql/rebuild-from-a-running-member/nodes.tar.zst", "-o", f.path("plan.json"))
+	require.Equal(t, command.ExitOK, status, stderr)
+
+	assert.NotContains(t, page, "lastwrite repair")
+	assert.Regexp(t, `(?m)^  lastwrite analyze `, page)
+}

@@ -125,7 +125,12 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	}
 	printSubstitute(env, c, p, o.Choose)
 	from := a.subject().BundleWithoutData(p.Steps)
-	printPlan(env, c, p, o.Output, a.subject().Repairs(p, o.request(args), a.directories(), o.Output, "NEW"))
+	printPlan(env, c, p)
+	if sources := a.subject().ChangingSources(c, p); len(sources) > 0 {
+		printNeedOfNewCopy(env, p, o.Output, sources)
+	} else {
+		printRepairs(env, p, o.Output, a.subject().Repairs(p, o.request(args), a.directories(), o.Output, "NEW"))
+	}
 	if p.EmbedsDatabase {
 		printFolded(env, "", escape.Text(o.Output)+" contains the entire database, including any secrets. Do not attach it to tickets.")
 	}
@@ -218,13 +223,25 @@ func (a *analysis) identify(node, file string) (repair.Digest, error) {
 }
 
 // printPlan sums up what the plan does.
-func printPlan(env Env, c *analyze.Cluster, p *analyze.Plan, file string, repairs []analyze.Command) {
-	w := env.Stdout
+func printPlan(env Env, c *analyze.Cluster, p *analyze.Plan) {
 	printFolded(env, "", escape.Text(p.Title))
 	if len(p.StatedLosses()) == 0 {
 		printFolded(env, "", escape.Text(lossSentence(c, p)))
 	}
 	printCosts(env, p)
+}
+
+// printNeedOfNewCopy takes the place of commands that repair would refuse.
+func printNeedOfNewCopy(env Env, p *analyze.Plan, file string, sources []string) {
+	fmt.Fprintf(env.Stdout, "\nwritten to %s; nothing has changed yet.\n", escape.Text(file))
+	printFolded(env, "", escape.Text("The files of "+prose.Join(sources)+" keep changing, so repair cannot execute this file on the hosts. "+
+		"To see the steps that repair from a new copy:"))
+	fmt.Fprintf(env.Stdout, "  %s\n", escape.Text(p.See))
+}
+
+// printRepairs says how to execute a plan file.
+func printRepairs(env Env, p *analyze.Plan, file string, repairs []analyze.Command) {
+	w := env.Stdout
 	if len(p.Steps) == 0 {
 		fmt.Fprintf(w, "\nwritten to %s; it creates no directories. To see the steps for the hosts:\n  %s\n", escape.Text(file), escape.Text(p.See))
 		return

@@ -11,6 +11,14 @@ import (
 	"github.com/lastwrite/lastwrite/repair"
 )
 
+// ChangingSources returns the nodes whose files on the hosts will not match a plan file when repair reads them there.
+func (a *Analysis) ChangingSources(c *analyze.Cluster, p *analyze.Plan) []string {
+	if !a.onHosts(p) {
+		return nil
+	}
+	return a.runningSources(c, p)
+}
+
 // runningSources returns the nodes whose files a plan installs elsewhere while it leaves their servers running.
 func (a *Analysis) runningSources(c *analyze.Cluster, p *analyze.Plan) []string {
 	// A plan file can also describe directories that no step installs.
