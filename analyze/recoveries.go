@@ -87,8 +87,8 @@ func (run *scriptRun) add(n *Node, r nodestate.Record) {
 	}
 	if r.Finished.IsZero() {
 		run.isPending = true
-		run.isAbandoned = run.isAbandoned || n.Observed.inUTC(n.Observed.Facts.Time).Sub(r.Begun) > abandonedAfter
-	} else if isLeftUp && !n.Observed.hasServedSince(r.Finished) {
+		run.isAbandoned = run.isAbandoned || n.Observed.readAt().Sub(r.Begun) > abandonedAfter
+	} else if isLeftUp && !n.Observed.HasServedSince(r.Finished) {
 		run.isOutlived = true
 	}
 	if run.isPending {
@@ -103,10 +103,28 @@ func (o *Observation) inUTC(t time.Time) time.Time {
 	return t.Add(-time.Duration(o.Facts.UTCOffset) * time.Second)
 }
 
-// hasServedSince reports whether the server is up with a quorum, and its log shows no start after a moment.
-func (o *Observation) hasServedSince(moment time.Time) bool {
-	if !o.IsUp() || o.State() == StateNoQuorum {
+// readAt returns when the facts were read, in UTC.
+func (o *Observation) readAt() time.Time {
+	if times := o.Facts.EngineTimes; times != nil {
+		return times.Read
+	}
+	return o.inUTC(o.Facts.Time)
+}
+
+// HasServedSince reports whether the server is up with a quorum, and neither its engine nor its log shows a start after a moment in UTC.
+// It is false without the facts of the host.
+func (o *Observation) HasServedSince(moment time.Time) bool {
+	if o.Facts == nil || !o.IsUp() || o.State() == StateNoQuorum {
 		return false
+	}
+
+	if times := o.Facts.EngineTimes; times != nil && !times.Started.IsZero() {
+		if times.Started.After(moment) {
+			return false
+		}
+		if o.Facts.Time.IsZero() { // without its time zone, the log can be hours ahead of the record
+			return true
+		}
 	}
 	return o.Last == nil || !o.inUTC(o.Last.Start.Truncate(time.Second)).After(moment)
 }

@@ -113,3 +113,28 @@ func TestConfirmationStatesTheLossOfALaterScript(t *testing.T) {
 		})
 	}
 }
+
+func TestEngineDatesTheRecordsOfAContainer(t *testing.T) {
+	monthAgo := interrupted
+	monthAgo.Begun = at(0).AddDate(0, -1, 0)
+	const east, west = 9 * time.Hour, -5 * time.Hour
+
+	for name, tt := range map[string]struct {
+		record  nodestate.Record
+		started time.Time
+		zone    time.Duration // of the log
+		counts  bool
+	}{
+		"just finished":       {finished(), at(15), 0, true},
+		"its log is ahead":    {finished(), at(15), east, true},
+		"restarted":           {finished(), at(50), 0, false},
+		"restarted, and west": {finished(), at(50), west, false},
+		"interrupted":         {interrupted, at(15), 0, true},
+		"abandoned":           {monthAgo, at(15), 0, false},
+	} {
+		n := recorded("n1", tt.started.Add(tt.zone), tt.record)
+		n.Observed.Facts.Time = time.Time{}
+		n.Observed.Facts.EngineTimes = &nodestate.EngineTimes{Read: at(59), Started: tt.started}
+		assert.Equal(t, tt.counts, len(analyze.CurrentRecoveries([]*analyze.Node{n})) == 1, name)
+	}
+}

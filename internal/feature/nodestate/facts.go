@@ -24,6 +24,8 @@ type Facts struct {
 	Storage   *Storage  `json:"storage,omitempty"`
 	Version   string    `json:"version,omitempty"` // of the installed program, where the log has none
 
+	EngineTimes *EngineTimes `json:"engine_times,omitempty"`
+
 	HostName       string          `json:"host_name,omitempty"` // as uname -n prints it
 	Addresses      []string        `json:"addresses,omitempty"` // of the host
 	Routing        *Routing        `json:"routing,omitempty"`
@@ -36,6 +38,12 @@ type Facts struct {
 	Programs       []Program       `json:"programs,omitempty"`
 
 	Unknown []string `json:"unknown,omitempty"` // each fact that could not be read, with the reason
+}
+
+// EngineTimes date the Records of a container, whose log may have an unknown time zone. They are in UTC.
+type EngineTimes struct {
+	Read    time.Time `json:"read"`
+	Started time.Time `json:"started,omitzero"` // the last start of the container
 }
 
 // A Manager is the systemd unit, container or pod that runs a server.

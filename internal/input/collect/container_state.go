@@ -31,7 +31,8 @@ type Container struct {
 
 	Reply *nodestate.Reply `json:"reply"` // of its server, nil without one
 
-	Holds []nodestate.Hold `json:"holds"`
+	Holds      []nodestate.Hold `json:"holds"`
+	Recoveries Recoveries       `json:"recoveries"`
 	// HasImageZone says that nothing overrides the time zone of the image, which the agent has too.
 	HasImageZone bool `json:"has_image_zone"`
 
@@ -61,6 +62,7 @@ func (c *Container) Observe(h analyze.Host) analyze.Host {
 	if c.Reply != nil {
 		h.Facts.Reply, h.Facts.Unknown = c.Reply, []string{"processes and sockets of the server: they are in another container"}
 	}
+	c.Recoveries.addTo(h.Facts)
 	if c.HasImageZone {
 		h.Facts.Time, h.Facts.UTCOffset = hostfacts.WallClock(time.Now())
 	}

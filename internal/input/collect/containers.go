@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -22,6 +23,7 @@ type container struct {
 	State struct {
 		Running, Restarting, OOMKilled bool
 		Error                          string // a successful start clears it: moby/moby container/state.go, SetRunning
+		StartedAt                      string
 	}
 	HostConfig   struct{ Memory int64 }
 	RestartCount int
@@ -194,6 +196,10 @@ func (c container) observe(ctx context.Context, engine Transport, mounts []conta
 	}
 	if slices.ContainsFunc(c.Mounts, containerMount.IsKollaConfig) {
 		seen.Holds = append(hostfacts.Local().KollaHolds(), seen.Holds...)
+	}
+
+	if engine != Docker || strings.HasPrefix(dockerEndpoint(), "unix:") { // the records of a remote engine are on its own host
+		seen.Recoveries = c.readRecoveries(hostfacts.Local(), mounts, time.Now())
 	}
 
 	definition := inBackground(func() *containerstart.Definition { return c.definition(ctx, engine) })

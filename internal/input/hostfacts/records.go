@@ -7,6 +7,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
@@ -23,6 +24,20 @@ func (r *reader) readRecords() {
 			r.facts.Records = append(r.facts.Records, record)
 		}
 	}
+}
+
+// ContainerRecords returns what runs of recover.sh have left for the server of a container, and the records that could not be read.
+// dirs are the places of its data on this machine.
+func (m Machine) ContainerRecords(dirs []string) (records []nodestate.Record, unknown []string) {
+	for _, dir := range lists.Where(dirs, path.IsAbs) {
+		r := &reader{Machine: m, Server: Server{Dir: dir}}
+		r.readRecords()
+
+		// A record without a directory is that of an arbitrator.
+		records = append(records, lists.Where(r.facts.Records, func(record nodestate.Record) bool { return record.Data != "" })...)
+		unknown = r.facts.Unknown // the same for each directory
+	}
+	return records, unknown
 }
 
 // isOwn reports whether a record is about this server. A host can have several, as that of a MicroCloud does.
