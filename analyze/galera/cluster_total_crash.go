@@ -74,3 +74,40 @@ func (g *group) hasKeptPowerSinceCrash(m *model) bool {
 	mayHaveBooted := func(d downtime) bool { return !d.isInJournal || !facts.Booted.Before(d.from) }
 	return len(recent) > 0 && !slices.ContainsFunc(recent, mayHaveBooted)
 }
+
+// hasScriptEndedSinceCrash reports whether a recover.sh has finished after the last crash of all members. Restarts of single servers do not change that.
+func (g *group) hasScriptEndedSinceCrash() bool {
+	var finished time.Time
+	for _, run := range analyze.RecoveriesSince(nodesOf(g.nodes), time.Time{}) {
+		if run.Finished.After(finished) {
+			finished = run.Finished
+		}
+	}
+	if finished.IsZero() {
+		return false
+	}
+
+	// One server that has run ever since rules a later crash out.
+	if slices.ContainsFunc(g.nodes, func(m *model) bool {
+		seen := &m.Node.Observed
+		return seen.Last != nil && !seen.Last.Start.IsZero() && seen.HasServedSince(finished)
+	}) {
+		return true
+	}
+
+	// After a rolling restart, only the logs can. That of a node which is down does not show its last downtime.
+	restart := g.lastTotalCrash()
+	return !restart.IsZero() && !slices.ContainsFunc(g.nodes, func(m *model) bool {
+		offset, isKnown := m.logOffset()
+		return !m.isUp() || !isKnown || restart.Add(-offset).After(finished)
+	})
+}
+
+// logOffset returns how far the times of the node's log are ahead of UTC. A server can write its own file in UTC on a host of any zone.
+func (m *model) logOffset() (offset time.Duration, isKnown bool) {
+	seen := &m.Node.Observed
+	if seen.Facts == nil || seen.Facts.Time.IsZero() || seen.Last == nil {
+		return 0, false
+	}
+	return time.Duration(seen.Facts.UTCOffset) * time.Second, seen.Facts.UTCOffset == 0 || seen.Last.File == analyze.JournalLog
+}

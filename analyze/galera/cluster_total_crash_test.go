@@ -50,3 +50,108 @@ func TestRecoveredClusterIsDoubtedOnlyAfterABoot(t *testing.T) {
 		assert.Equal(t, tt.isDoubted, slices.Contains(weakPremises(plan), analyze.CommitsDurable), tt.name)
 	}
 }
+
+// withoutLog makes a server that replies, and whose log was not found.
+func withoutLog(state nodestate.State, values map[string]string) func(*model) {
+	return func(m *model) {
+		answering(m)
+		m.Node.Observed.Last = nil
+		m.Node.Observed.Facts.Reply = &nodestate.Reply{State: state, Values: values}
+	}
+}
+
+func TestSurvivorWithoutALogIsNotTakenForRestarted(t *testing.T) {
+	for _, tt := range []struct {
+		name      string
+		change    func(*model)
+		isDoubted bool
+	}{
+		{"the crashed members list its run", func(*model) {}, false},
+		{"it has started since", func(m *model) { m.View.MyUUID = process(t, 7); m.View.Members[0].UUID = m.View.MyUUID }, true},
+		{"it was bootstrapped", func(m *model) { m.View.Bootstrap = true }, true},
+		{"it does not reply", func(m *model) { m.Node.Observed.Facts.Reply = nil }, true},
+		{"it has no saved view", func(m *model) { m.View = nil }, true},
+	} {
+		nodes := crashedTogether(t)
+		for _, n := range nodes {
+			n.with(options("log_bin\n"))
+		}
+		nodes[0].with(withoutLog(nodestate.NoQuorum, nil)).with(tt.change)
+
+		plan := judged(t, analyze.Options{}, nodes...)[0].Plans[0]
+		assert.Equal(t, tt.isDoubted, slices.Contains(weakPremises(plan), analyze.CommitsDurable), tt.name)
+	}
+}
+
+func TestReplyStandsInForUnknownOptions(t *testing.T) {
+	const flush = "innodb_flush_log_at_trx_commit"
+	for _, tt := range []struct {
+		name, options string
+		replied       map[string]string
+		isDoubted     bool
+	}{
+		{"nothing is known", "", nil, true},
+		{"it flushes each commit", "", map[string]string{flush: "1"}, false},
+		{"it flushes late", "", map[string]string{flush: "2"}, true},
+		{"the value is no number", "", map[string]string{flush: "x"}, true},
+		{"it started with a late flush", flush + " = 2\n", map[string]string{flush: "1"}, true},
+		{"only this run flushes late", "port = 3306\n", map[string]string{flush: "2"}, false},
+	} {
+		nodes := crashedTogether(t)
+		for _, n := range nodes {
+			n.with(withoutLog(nodestate.Serving, tt.replied))
+			n.Log.Restored = true
+			if tt.options != "" {
+				n.with(options(tt.options))
+			}
+		}
+
+		plan := judged(t, analyze.Options{}, nodes...)[0].Plans[0]
+		assert.Equal(t, tt.isDoubted, slices.Contains(weakPremises(plan), analyze.CommitsDurable), tt.name)
+	}
+}
+
+func TestFinishedScriptSettlesOnlyTheCrashBeforeIt(t *testing.T) {
+	at := func(minutes time.Duration) time.Time { return journalStart.Add(minutes * time.Minute) }
+	moment := func(event string, minutes time.Duration) analyze.Moment {
+		return analyze.Moment{Event: event, Time: at(minutes).Format(time.RFC3339)}
+	}
+	restarted := func(minutes time.Duration) []analyze.Moment {
+		return []analyze.Moment{moment("stopped", minutes-1), moment("started", minutes), moment("view", minutes)}
+	}
+	crashedAgain := []analyze.Moment{moment("started", 50), moment("view", 51)}
+	rolling := [3][]analyze.Moment{restarted(30), restarted(40), restarted(50)}
+	script := nodestate.Record{Script: "a", System: "galera", Started: true, Begun: at(15), Finished: at(25)}
+
+	for _, tt := range []struct {
+		name      string
+		later     [3][]analyze.Moment // of each node, after the power cut and the script
+		change    func(*nodestate.Facts)
+		isDoubted bool
+	}{
+		{name: "nothing since"},
+		{name: "one restart", later: [3][]analyze.Moment{restarted(30)}},
+		{name: "a rolling restart", later: rolling},
+		{"another crash", [3][]analyze.Moment{crashedAgain, crashedAgain, crashedAgain}, nil, true},
+		{"no script", rolling, func(f *nodestate.Facts) { f.Records = nil }, true},
+		{"an unfinished script", rolling, func(f *nodestate.Facts) { f.Records[0].Finished = time.Time{} }, true},
+		{"a log of unknown zone", rolling, func(f *nodestate.Facts) { f.UTCOffset = 60 }, true},
+	} {
+		nodes := crashedTogether(t)
+		for i, n := range nodes {
+			n.with(answering).with(options("log_bin\n"))
+			n.Log.Moments = append([]analyze.Moment{moment("view", 10), moment("started", 20), moment("view", 21)}, tt.later[i]...)
+
+			seen := &n.Node.Observed
+			seen.Last.Start, _ = time.Parse(time.RFC3339, n.Log.Moments[len(n.Log.Moments)-2].Time)
+			seen.Facts.Time, seen.Facts.Booted, seen.Facts.Records = at(60), at(12), []nodestate.Record{script}
+			n.Node.System = "galera"
+			if tt.change != nil {
+				tt.change(seen.Facts)
+			}
+		}
+
+		plan := judged(t, analyze.Options{}, nodes...)[0].Plans[0]
+		assert.Equal(t, tt.isDoubted, slices.Contains(weakPremises(plan), analyze.CommitsDurable), tt.name)
+	}
+}

@@ -19,6 +19,7 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 	}
 	for _, m := range models {
 		m.applyContainerStart()
+		m.applyRepliedFlushSettings()
 		m.forgetEarlierHistory()
 	}
 	judgeAll(models)

@@ -5,8 +5,30 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
+
+// serverReply stands for the file of a setting that the running server has reported.
+const serverReply = "reply of the server"
+
+// applyRepliedFlushSettings takes the settings of a running server whose options are unknown.
+// Known options win: they show how the earlier runs started, and SET GLOBAL changes only this one.
+func (m *model) applyRepliedFlushSettings() {
+	facts := m.Node.Observed.Facts
+	if facts == nil || facts.Reply == nil || m.hasOptions() {
+		return
+	}
+
+	apply := func(option *optionfile.Value[int64], name string) {
+		if value, err := strconv.ParseInt(facts.Reply.Values[name], 10, 64); err == nil && !option.Set {
+			*option = optionfile.Value[int64]{Set: true, V: value, At: parse.Span{File: serverReply, Field: name}}
+		}
+	}
+	apply(&m.Layout.Server.FlushLog, "innodb_flush_log_at_trx_commit")
+	apply(&m.Layout.Server.SyncBinlog, "sync_binlog")
+}
 
 // flushesLate reports whether an option lets InnoDB confirm a commit before it is on the disk.
 func (m *model) flushesLate() bool {

@@ -64,9 +64,9 @@ func (g *group) runningDurabilityPremise(base *model) analyze.Premise {
 	claim := analyze.CommitsDurable.Of("")
 	hasRestarted := g.hasRestartedAfterCrash(base) || g.hasRecentTotalCrash(base)
 
-	// Only a log rules a restart out. While all nodes serve, the answer claims nothing about the past, so a setting alone is no alarm.
+	// Without a log, a restart may be unseen. While all nodes serve, the answer claims nothing about the past, so a setting alone is no alarm.
 	hasOutage := slices.ContainsFunc(g.nodes, func(m *model) bool { return !m.Node.Observed.Serves() })
-	mayHaveRestarted := hasRestarted || hasOutage && base.Node.Observed.Last == nil
+	mayHaveRestarted := hasRestarted || hasOutage && base.Node.Observed.Last == nil && !g.hasOutlivedMember(base)
 	if mayHaveRestarted && !g.isRestartSettled(base) {
 		late := lists.Where(g.nodes, func(m *model) bool { return m.mayHaveLostRedo(g.hasKeptPowerSinceCrash(m)) })
 		if len(late) > 0 {
@@ -81,6 +81,18 @@ func (g *group) runningDurabilityPremise(base *model) analyze.Premise {
 		}
 	}
 	return claim.Standing("no commit was lost before the running server on "+base.name()+" started", base.serverEvidence()...)
+}
+
+// hasOutlivedMember reports whether a member that is down was in a primary view with the present run of the base.
+// The start of the base then belongs to an earlier incident, as in isRestartSettled.
+func (g *group) hasOutlivedMember(base *model) bool {
+	// A server that still waits for its first primary view does not reply, and has the gvwstate.dat of its previous run.
+	facts := base.Node.Observed.Facts
+	if facts == nil || facts.Reply == nil || facts.Reply.State == "" || len(base.savedProcesses()) == 0 {
+		return false
+	}
+
+	return slices.ContainsFunc(g.nodes, func(m *model) bool { return !m.isUp() && slices.Contains(m.savedProcesses(), base.View.MyUUID) })
 }
 
 // hasRecentTotalCrash also finds a crash that later restarts have removed from the last run of every node.
@@ -107,9 +119,7 @@ func (g *group) isRestartSettled(base *model) bool {
 	return slices.ContainsFunc(g.nodes, func(m *model) bool {
 		last := m.Node.Observed.Last
 		return !m.isUp() && last != nil && last.Served != nil && last.Served.Time.After(seen.Last.Start)
-	}) || slices.ContainsFunc(analyze.CurrentRecoveries(nodesOf(g.nodes)), func(r nodestate.Record) bool {
-		return !r.Finished.IsZero() // its plan has stated the risk
-	})
+	}) || g.hasScriptEndedSinceCrash() // its plan has stated the risk
 }
 
 func afterRestart(p analyze.Premise) analyze.Premise {

@@ -26,6 +26,21 @@ func TestOnlyAReplyMakesAContainerServe(t *testing.T) {
 	}
 }
 
+func TestContainerReportsItsFlushSettings(t *testing.T) {
+	for variables, want := range map[string]map[string]string{
+		`printf 'innodb_flush_log_at_trx_commit\t2\nsync_binlog\t0\nother\t1\n'`: {"innodb_flush_log_at_trx_commit": "2", "sync_binlog": "0"},
+		`printf 'sync_binlog\tsecret\n'`:                                         {},
+		`exit 1`:                                                                 {},
+	} {
+		c := &Container{Running: true}
+		engine := `case "$*" in *VARIABLES*) ` + variables + ` ;; *) printf 'wsrep_cluster_status\tPrimary\n' ;; esac`
+		c.ask(t.Context(), []string{"/var/lib/mysql"}, "sh", "-c", engine)
+
+		want["wsrep_cluster_status"] = "Primary"
+		assert.Equal(t, &nodestate.Reply{State: nodestate.Serving, Values: want}, c.Reply, variables)
+	}
+}
+
 func TestTheSearchFindsBindMounts(t *testing.T) {
 	places := searchPlaces(fstest.MapFS{
 		"var/lib/docker/containers/1/config.v2.json": {Data: []byte(`{"MountPoints": {

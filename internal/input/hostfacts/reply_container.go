@@ -3,6 +3,7 @@ package hostfacts
 import (
 	"context"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
@@ -36,5 +37,26 @@ func AskThrough(ctx context.Context, product string, client func(options []strin
 			reply.Values["wsrep_sst_method"] = method
 		}
 	}
+	if reply.Values["wsrep_cluster_status"] != "" {
+		r.askFlushSettings(ctx, reply)
+	}
 	return reply
+}
+
+// flushSettings decide whether a crash can lose acknowledged commits.
+var flushSettings = []string{"innodb_flush_log_at_trx_commit", "sync_binlog"}
+
+// askFlushSettings adds those of a Galera server to its reply. Its option files may be inside its image, or be written by its entrypoint.
+func (r *reader) askFlushSettings(ctx context.Context, reply *nodestate.Reply) {
+	out, err := r.runStatement(ctx, "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('"+strings.Join(flushSettings, "', '")+"')", nil)
+	if err != nil { // the analysis then says that it has assumed them
+		return
+	}
+
+	values := parsePairs(string(out), "\t")
+	for _, name := range flushSettings {
+		if _, err := strconv.ParseUint(values[name], 10, 32); err == nil {
+			reply.Values[name] = values[name]
+		}
+	}
 }
