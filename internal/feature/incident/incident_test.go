@@ -30,6 +30,7 @@ func TestOutages(t *testing.T) {
 		text      string
 	}{
 		"up":                  {analyze.Observation{Running: true, Last: serving}, time.Time{}, analyze.OutageNone, "", "still ran"},
+		"an arbitrator runs":  {analyze.Observation{Running: true, IsAuxiliary: true}, at(7), analyze.OutageNone, "", "still ran"},
 		"killed, on its host": {analyze.Observation{Stopped: true, Last: serving}, at(7), analyze.OutageCrash, "crashed", "last write: 2026-03-01 21:07:00 UTC"},
 		"a copy may be live":  {analyze.Observation{Last: serving}, time.Time{}, analyze.OutageUnknown, "ended", "last log line: 2026-03-01 21:01:00"},
 		"no log":              {analyze.Observation{LooksRunning: true}, time.Time{}, analyze.OutageUnknown, "", "no record"},
@@ -82,6 +83,15 @@ func TestSummaryHasEachPartOnce(t *testing.T) {
 	Describe(c, []string{"db3"}, func(*analyze.Node) time.Time { return time.Time{} })
 	assert.Equal(t, "Incus cluster of db1 and db2: db1 and db2 left no record of the time of the outage. "+lead+
 		" Declared permanently lost: db3. Plan: Bootstrap db1. Loses 3 transactions.", c.Incident.Summary)
+}
+
+func TestUnrelatedServerHasNoOutage(t *testing.T) {
+	unrelated := &analyze.Node{Name: "wiki", Member: "no", Observed: analyze.Observation{Running: true, IsAuxiliary: true}}
+	c := &analyze.Cluster{Nodes: []*analyze.Node{{Name: "db1"}, unrelated}}
+	Describe(c, nil, func(*analyze.Node) time.Time { return at(7) })
+
+	require.Len(t, c.Incident.Outages, 1)
+	assert.Equal(t, "db1", c.Incident.Outages[0].Node)
 }
 
 // TestTimesAreUTC: one host's clock is an hour ahead. Its log line is older than the other's last write.

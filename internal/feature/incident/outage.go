@@ -54,7 +54,7 @@ func (o outage) isToldBy(m analyze.Moment) bool {
 func outageOf(n *analyze.Node, lastWrite time.Time, moments []analyze.Moment) (o outage) {
 	seen, clock := &n.Observed, clockOf(&n.Observed)
 	switch last := seen.Last; {
-	case seen.IsUp():
+	case seen.IsUp(), seen.IsAuxiliary && seen.Running: // an arbitrator runs, but is never up as a data node
 		o.Kind, o.Text = analyze.OutageNone, "still ran"+prose.If(seen.State() == analyze.StateNoQuorum, " without quorum")
 	case last != nil && !last.WasUp && !last.Start.IsZero():
 		o = outageBeforeStart(last, clock)

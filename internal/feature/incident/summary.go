@@ -38,7 +38,8 @@ func Describe(c *analyze.Cluster, lost []string, lastWrite func(*analyze.Node) t
 		moments[m.Node] = append(moments[m.Node], m)
 	}
 	for _, n := range c.Nodes {
-		if c.IsSourceOnly(n) {
+		isUnrelated := n.Observed.IsAuxiliary && n.Member == "no" // such as the database of another application on the host
+		if c.IsSourceOnly(n) || isUnrelated {
 			continue
 		}
 		if c.IsLoneRestore() {
