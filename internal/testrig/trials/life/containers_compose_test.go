@@ -170,6 +170,7 @@ func (r *run) runComposeOutage(t *testing.T, site *clusters.Compose, outage comp
 		bringBack("zero", false, "")
 	}
 	require.NotContains(t, servedUUIDs(ctx, site), zeroUUID)
+	o.requireConfirmed("outage")
 	if !outage.IsBitnami() && outage.SSTMethod == "rsync" { // mariabackup's script deletes the file
 		require.NoError(t, site.CheckHealth(ctx))
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -16,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
+	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
 )
 
 func newStackRun(t *testing.T, outages int) *run {
@@ -104,6 +106,28 @@ func (o stackOperator) awaitAnswer(dir string) analyze.Answer {
 			return a
 		}
 	}
+}
+
+// requireConfirmed fails unless a new collection raises no alarm, and confirms the recovery from the outage in dir.
+func (o stackOperator) requireConfirmed(dir string) {
+	o.collect("recovered")
+	text, err := o.host().Output(o.ctx, "lastwrite analyze recovered --previous "+dir+" -o json --fail-on=never")
+	require.NoError(o, err)
+
+	var report struct{ Clusters []recoveredCluster }
+	require.NoError(o, json.Unmarshal([]byte(text), &report))
+	require.NotEmpty(o, report.Clusters)
+	c := report.Clusters[0]
+	o.Log(c.Incident.Summary)
+
+	assert.Empty(o, oracle.Alarm(c.Answer, nil))
+	require.NotNil(o, c.Incident.Recovery)
+	assert.True(o, c.Incident.Recovery.Confirmed, c.Incident.Recovery.Text)
+}
+
+type recoveredCluster struct {
+	Answer   analyze.Answer
+	Incident analyze.Incident
 }
 
 // planAndRun recovers with recover.sh. before runs once the script exists.
