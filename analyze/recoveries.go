@@ -111,15 +111,15 @@ func (o *Observation) readAt() time.Time {
 	return o.inUTC(o.Facts.Time)
 }
 
-// HasServedSince reports whether the server is up with a quorum, and neither its engine nor its log shows a start after a moment in UTC.
-// It is false without the facts of the host.
+// HasServedSince reports whether the server is up with a quorum, and neither its engine, its uptime nor its log shows a start
+// after a moment in UTC. It is false without the facts of the host.
 func (o *Observation) HasServedSince(moment time.Time) bool {
 	if o.Facts == nil || !o.IsUp() || o.State() == StateNoQuorum {
 		return false
 	}
 
 	if times := o.Facts.EngineTimes; times != nil && !times.Started.IsZero() {
-		if times.Started.After(moment) {
+		if times.Started.After(moment) || o.Facts.ServerStarted().After(moment) {
 			return false
 		}
 		if o.Facts.Time.IsZero() { // without its time zone, the log can be hours ahead of the record

@@ -88,10 +88,7 @@ func (g *group) hasScriptEndedSinceCrash() bool {
 	}
 
 	// One server that has run ever since rules a later crash out.
-	if slices.ContainsFunc(g.nodes, func(m *model) bool {
-		seen := &m.Node.Observed
-		return seen.Last != nil && !seen.Last.Start.IsZero() && seen.HasServedSince(finished)
-	}) {
+	if slices.ContainsFunc(g.nodes, func(m *model) bool { return m.isStartDated() && m.Node.Observed.HasServedSince(finished) }) {
 		return true
 	}
 
@@ -101,6 +98,17 @@ func (g *group) hasScriptEndedSinceCrash() bool {
 		offset, isKnown := m.logOffset()
 		return !m.isUp() || !isKnown || restart.Add(-offset).After(finished)
 	})
+}
+
+// isStartDated reports whether the last start of the node's server can be compared with a record. The start of its container is not enough.
+func (m *model) isStartDated() bool {
+	seen := &m.Node.Observed
+	if seen.Facts == nil {
+		return false
+	}
+
+	isInLog := seen.Last != nil && !seen.Last.Start.IsZero() && !seen.Facts.Time.IsZero()
+	return isInLog || !seen.Facts.ServerStarted().IsZero()
 }
 
 // logOffset returns how far the times of the node's log are ahead of UTC. A server can write its own file in UTC on a host of any zone.

@@ -122,6 +122,13 @@ func TestFinishedScriptSettlesOnlyTheCrashBeforeIt(t *testing.T) {
 	crashedAgain := []analyze.Moment{moment("started", 50), moment("view", 51)}
 	rolling := [3][]analyze.Moment{restarted(30), restarted(40), restarted(50)}
 	script := nodestate.Record{Script: "a", System: "galera", Started: true, Begun: at(15), Finished: at(25)}
+	inContainer := func(uptime uint32) func(*nodestate.Facts) {
+		return func(f *nodestate.Facts) {
+			f.Time, f.Booted, f.Reply.Uptime = time.Time{}, time.Time{}, uptime
+			f.EngineTimes = &nodestate.EngineTimes{Read: at(60), Started: at(20)}
+		}
+	}
+	allCrashedAgain := [3][]analyze.Moment{crashedAgain, crashedAgain, crashedAgain}
 
 	for _, tt := range []struct {
 		name      string
@@ -132,7 +139,10 @@ func TestFinishedScriptSettlesOnlyTheCrashBeforeIt(t *testing.T) {
 		{name: "nothing since"},
 		{name: "one restart", later: [3][]analyze.Moment{restarted(30)}},
 		{name: "a rolling restart", later: rolling},
-		{"another crash", [3][]analyze.Moment{crashedAgain, crashedAgain, crashedAgain}, nil, true},
+		{"another crash", allCrashedAgain, nil, true},
+		{name: "nothing since, in containers", change: inContainer(40 * 60)},
+		{"another crash inside the containers", allCrashedAgain, inContainer(10 * 60), true},
+		{"the same without an uptime", allCrashedAgain, inContainer(0), true},
 		{"no script", rolling, func(f *nodestate.Facts) { f.Records = nil }, true},
 		{"an unfinished script", rolling, func(f *nodestate.Facts) { f.Records[0].Finished = time.Time{} }, true},
 		{"a log of unknown zone", rolling, func(f *nodestate.Facts) { f.UTCOffset = 60 }, true},

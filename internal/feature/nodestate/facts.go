@@ -46,6 +46,15 @@ type EngineTimes struct {
 	Started time.Time `json:"started,omitzero"` // the last start of the container
 }
 
+// ServerStarted returns when the server in a container with records started, in UTC, or the zero time if it has not said so.
+// A supervisor inside the container can restart the server without the engine's knowledge.
+func (f *Facts) ServerStarted() time.Time {
+	if f.EngineTimes == nil || f.Reply == nil || f.Reply.Uptime == 0 {
+		return time.Time{}
+	}
+	return f.EngineTimes.Read.Add(-time.Duration(f.Reply.Uptime) * time.Second)
+}
+
 // A Manager is the systemd unit, container or pod that runs a server.
 type Manager struct {
 	Kind     string `json:"kind" redact:"keep"` // Systemd or Container
@@ -112,6 +121,8 @@ type Reply struct {
 	Values  map[string]string `json:"values,omitempty"`
 	// ChangesSchema says that a Galera server with a backlog was executing a schema change, which waited for nothing.
 	ChangesSchema bool `json:"changes_schema,omitempty"`
+	// Uptime is the age in seconds of a Galera server in a container, 0 if it is unknown.
+	Uptime uint32 `json:"uptime,omitempty"`
 }
 
 // clusterVariable matches the status variables of Manticore, which have the name of a cluster in theirs.

@@ -41,6 +41,16 @@ func TestContainerReportsItsFlushSettings(t *testing.T) {
 	}
 }
 
+func TestContainerReportsItsUptime(t *testing.T) {
+	for status, want := range map[string]uint32{`printf 'Uptime\t90\n'`: 90, `printf 'Uptime\t-1\n'`: 0, `exit 1`: 0} {
+		c := &Container{Running: true}
+		engine := `case "$*" in *Uptime*) ` + status + ` ;; *) printf 'wsrep_cluster_status\tPrimary\n' ;; esac`
+		c.ask(t.Context(), []string{"/var/lib/mysql"}, "sh", "-c", engine)
+
+		assert.Equal(t, want, c.Reply.Uptime, status)
+	}
+}
+
 func TestTheSearchFindsBindMounts(t *testing.T) {
 	places := searchPlaces(fstest.MapFS{
 		"var/lib/docker/containers/1/config.v2.json": {Data: []byte(`{"MountPoints": {
