@@ -16,6 +16,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
+	"github.com/lastwrite/lastwrite/internal/testrig/postmortem"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 	"github.com/lastwrite/lastwrite/repair"
 )
@@ -126,6 +127,7 @@ func TestRepairedGaleraRuns(t *testing.T) {
 			require.NoError(t, r.Start(t.Context()))
 			death.die(t, r.Cluster)
 			r.keepOriginals(t)
+			defer r.recoverOriginalsIfFailed(t)
 			r.carryOut(t)
 			r.bootstrapOriginals(t)
 			r.start(t)
@@ -146,13 +148,27 @@ type galeraRepair struct {
 
 // keepOriginals copies what is about to be replaced.
 func (r *galeraRepair) keepOriginals(t *testing.T) {
-	dir := t.TempDir()
+	dir := postmortem.TempDir(t)
 	r.originals = map[string]string{}
 	for _, n := range r.Nodes {
 		copied := filepath.Join(dir, n.Name)
 		require.NoError(t, realserver.CopyDir(t.Context(), n.Dir, copied))
 		r.originals[n.Name] = copied
 		r.paths = append(r.paths, n.Name+"="+copied)
+	}
+}
+
+// recoverOriginalsIfFailed is the control of a failed start: it logs whether the server can recover the directories that no repair has touched.
+func (r *galeraRepair) recoverOriginalsIfFailed(t *testing.T) {
+	if !t.Failed() {
+		return
+	}
+
+	spare := r.NewSpare(t)
+	for _, n := range r.Nodes {
+		require.NoError(t, spare.Adopt(t.Context(), r.originals[n.Name]))
+		position, _, err := spare.RecoverCopy(t.Context())
+		t.Logf("control: the original of %s recovers to %s, error: %v", n.Name, position, err)
 	}
 }
 
@@ -179,6 +195,7 @@ func (r *galeraRepair) carryOut(t *testing.T) {
 	for _, n := range r.Nodes {
 		if data := r.data(t, n); data != "" {
 			written = append(written, n.Name+"="+data)
+			assert.Equal(t, innoDBDigests(t, r.originals[n.Name]), innoDBDigests(t, data), "the InnoDB files of %s", n.Name)
 		}
 	}
 	r.after = readGalera(t, written...)
@@ -187,6 +204,24 @@ func (r *galeraRepair) carryOut(t *testing.T) {
 		require.NoError(t, err)
 		assert.Equal(t, before[name], now, "%s changed", name)
 	}
+}
+
+// innoDBFile matches the tablespaces and the redo log, which a repair has to copy exactly.
+var innoDBFile = regexp.MustCompile(`\.ibd$|^(ibdata1|ib_logfile0|undo\d+)$`)
+
+// innoDBDigests returns the digests of those files, by their paths in a data directory.
+func innoDBDigests(t *testing.T, dir string) map[string]uint64 {
+	tree, err := cli.ReadTree(dir)
+	require.NoError(t, err)
+
+	digests := map[string]uint64{}
+	for path, leaf := range tree {
+		if innoDBFile.MatchString(filepath.Base(path)) {
+			digests[strings.TrimPrefix(path, dir)] = leaf.Digest
+		}
+	}
+	require.Contains(t, digests, "/ibdata1")
+	return digests
 }
 
 // data is the written data directory of a node, "" for one that has to start
