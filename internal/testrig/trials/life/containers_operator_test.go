@@ -111,22 +111,31 @@ func (o stackOperator) awaitAnswer(dir string) analyze.Answer {
 // requireConfirmed fails unless a new collection raises no alarm, and confirms the recovery from the outage in dir.
 func (o stackOperator) requireConfirmed(dir string) {
 	o.collect("recovered")
-	text, err := o.host().Output(o.ctx, "lastwrite analyze recovered --previous "+dir+" -o json --fail-on=never")
+	o.analyzeWithoutAlarm("recovered")
+
+	c := o.analyzeWithoutAlarm("recovered --previous " + dir)
+	o.Log(c.Incident.Summary)
+	require.NotNil(o, c.Incident.Recovery)
+	assert.True(o, c.Incident.Recovery.Confirmed, c.Incident.Recovery.Text)
+}
+
+// analyzeWithoutAlarm returns the first cluster of a report, and fails if its answer or a finding is alarming.
+func (o stackOperator) analyzeWithoutAlarm(arguments string) recoveredCluster {
+	text, err := o.host().Output(o.ctx, "lastwrite analyze "+arguments+" -o json --fail-on=never")
 	require.NoError(o, err)
 
 	var report struct{ Clusters []recoveredCluster }
 	require.NoError(o, json.Unmarshal([]byte(text), &report))
 	require.NotEmpty(o, report.Clusters)
-	c := report.Clusters[0]
-	o.Log(c.Incident.Summary)
 
-	assert.Empty(o, oracle.Alarm(c.Answer, nil))
-	require.NotNil(o, c.Incident.Recovery)
-	assert.True(o, c.Incident.Recovery.Confirmed, c.Incident.Recovery.Text)
+	c := report.Clusters[0]
+	assert.Empty(o, oracle.Alarm(c.Answer, c.Findings), arguments)
+	return c
 }
 
 type recoveredCluster struct {
 	Answer   analyze.Answer
+	Findings []analyze.Finding
 	Incident analyze.Incident
 }
 
