@@ -12,6 +12,8 @@ type Plan struct {
 	// Steps are in their order. Installation has those that put repaired copies in place, if they differ.
 	Steps        []Step `json:"steps,omitempty"`
 	Installation []Step `json:"installation,omitempty"`
+	// EndsInAnalysis says that it is no complete recovery: a new analysis continues from the state that it leaves.
+	EndsInAnalysis bool `json:"ends_in_analysis,omitempty"`
 
 	Losses []Loss `json:"losses"`
 	// Doubts are the nodes whose writes it says that it may give up. "" says that of all writes after the kept data.
@@ -82,6 +84,7 @@ type Setting struct {
 	IsHold      bool   `json:"hold,omitempty"` // it keeps the server of Owner from starting
 	IsDangerous bool   `json:"dangerous,omitempty"`
 	HasRemedy   bool   `json:"remedy,omitempty"` // a recovery that ends early can name the command that removes it
+	IsNamed     bool   `json:"named,omitempty"`  // the page names it beside the step that leaves it
 }
 
 // A Loss is data of one node that a plan lists as lost.

@@ -69,16 +69,23 @@ func (a *audit) checkSecondCopy(steps []Step) {
 func (a *audit) checkLeftovers(steps []Step) {
 	type key struct{ name, owner string }
 	isRemoved, startsWithIt := map[key]bool{}, map[string]bool{}
+	isHandedOver := a.plan.EndsInAnalysis
 
 	// Backwards, so that each setting meets what the later steps do about it.
 	for _, s := range slices.Backward(steps) {
+		// The next plan can take over a setting only if no server has started under it.
+		isHandedOver = isHandedOver && len(s.Starts) == 0
+
 		for _, left := range s.Leaves {
 			leaves := fmt.Sprintf("step %d leaves %s on %s", s.Number, left.Name, left.Owner)
+			staysDangerous := left.IsDangerous && !isRemoved[key{left.Name, left.Owner}]
 			switch {
 			case !left.HasRemedy:
 				a.veto(NoneLeft, &Node{}, leaves+", and nothing names its removal after a failure")
-			case left.IsDangerous && !isRemoved[key{left.Name, left.Owner}]:
+			case staysDangerous && !isHandedOver:
 				a.veto(NoneLeft, &Node{}, leaves+", and no step removes it")
+			case staysDangerous && !left.IsNamed:
+				a.veto(NoneLeft, &Node{}, leaves+" for the next analysis, but does not say so")
 			case left.IsHold && startsWithIt[left.Owner]:
 				a.veto(NoneLeft, &Node{Name: left.Owner}, leaves+", and no step releases it before the start")
 			}

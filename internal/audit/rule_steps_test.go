@@ -49,3 +49,24 @@ func TestRulesOfSteps(t *testing.T) {
 		assert.Equal(t, test.broken, broken, name)
 	}
 }
+
+func TestLeftoversForTheNextAnalysis(t *testing.T) {
+	named := []Setting{{Name: "suspend", Owner: "db", IsDangerous: true, HasRemedy: true, IsNamed: true}}
+	unnamed := []Setting{{Name: "suspend", Owner: "db", IsDangerous: true, HasRemedy: true}}
+	withoutRemedy := []Setting{{Name: "suspend", Owner: "db", IsDangerous: true, IsNamed: true}}
+	node := []string{"a"}
+
+	for name, test := range map[string]struct {
+		plan     Plan
+		isVetoed bool
+	}{
+		"the page names it":        {Plan{EndsInAnalysis: true, Steps: []Step{{Leaves: named}}}, false},
+		"the page does not":        {Plan{EndsInAnalysis: true, Steps: []Step{{Leaves: unnamed}}}, true},
+		"it has no remedy":         {Plan{EndsInAnalysis: true, Steps: []Step{{Leaves: withoutRemedy}}}, true},
+		"no analysis follows":      {Plan{Steps: []Step{{Leaves: named}}}, true},
+		"a server starts under it": {Plan{EndsInAnalysis: true, Steps: []Step{{Leaves: named}, {Starts: node}}}, true},
+		"its own step starts one":  {Plan{EndsInAnalysis: true, Steps: []Step{{Leaves: named, Starts: node}}}, true},
+	} {
+		assert.Equal(t, test.isVetoed, len(Check(&Ledger{}, &test.plan)) > 0, name)
+	}
+}

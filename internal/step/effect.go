@@ -60,6 +60,9 @@ func (l Leftover) Is(other Leftover) bool {
 	return l.Setting == other.Setting && l.Owner == other.Owner
 }
 
+// IsNamed reports whether the text of its step names it. That of a hold does not: the heading says that the server stays stopped.
+func (l Leftover) IsNamed() bool { return !l.IsHold }
+
 // Include adds the consequences that the same command has on behalf of another node.
 func (s *Step) Include(other *Step) {
 	s.Effect |= other.Effect & MayReplace

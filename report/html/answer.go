@@ -74,7 +74,12 @@ func offers(a *analyze.Answer) []analyze.Command {
 	if !phrase.IsUndecided(a) {
 		return nil
 	}
-	return lists.Where(slices.Concat(a.Now, a.Then), func(c analyze.Command) bool {
+
+	all := slices.Concat(a.Now, a.Then)
+	for i := range all {
+		all[i].Why = phrase.OfferReason(all, i)
+	}
+	return lists.Where(all, func(c analyze.Command) bool {
 		return !slices.ContainsFunc(a.Choices, func(choice analyze.Choice) bool { return choice.Run == c.Run })
 	})
 }

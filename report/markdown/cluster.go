@@ -154,7 +154,8 @@ func (p *page) steps(list []phrase.Step) {
 
 // offers writes commands that are alternatives, so without numbers.
 func (p *page) offers(list []analyze.Command) {
-	for _, c := range list {
+	for i, c := range list {
+		c.Why = phrase.OfferReason(list, i)
 		if head := prose.If(c.Node != "", "%s: ", c.Node) + prose.If(c.Why != "", "%s:", prose.Sentence(c.Why)); head != "" {
 			p.line(text(p.labels.In(head)))
 		}

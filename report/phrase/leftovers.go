@@ -6,15 +6,16 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/step"
 )
 
-// leftoversOf returns the sentences on the temporary settings of the first step. Each says how to remove one, so that an operator who
-// stops early knows. A hold needs none: it is what the heading says, and it protects a recovery that is unfinished.
+// leftoversOf returns the sentences on the temporary settings of the first step. Each says how one is removed, so that an operator who
+// stops early knows.
 func leftoversOf(steps []Step) string {
 	var sentences []string
 	for _, c := range steps[0].Commands {
-		for _, left := range lists.Where(step.Of(c).Leaves, func(l step.Leftover) bool { return !l.IsHold }) {
+		for _, left := range lists.Where(step.Of(c).Leaves, step.Leftover.IsNamed) {
 			removes := func(c analyze.Command) bool { return slices.ContainsFunc(step.Of(c).Removes, left.Is) }
 			at := slices.IndexFunc(steps, func(other Step) bool { return slices.ContainsFunc(other.Commands, removes) })
 
@@ -22,10 +23,29 @@ func leftoversOf(steps []Step) string {
 			switch {
 			case at > 0:
 				sentences = append(sentences, text+" until step "+steps[at].Label()+", even if you stop early.")
+			case at < 0 && left.Risk != "":
+				sentences = append(sentences, handover(left)+".")
 			case at < 0:
 				sentences = append(sentences, text+". Once all nodes may start, remove it with `"+left.Remedy+"`.")
 			}
 		}
 	}
 	return strings.Join(distinct(sentences), " ")
+}
+
+// OfferReason returns the reason of one command of an undecided answer, with the dangerous settings that no later command removes.
+func OfferReason(offers []analyze.Command, at int) string {
+	sentences := []string{offers[at].Why}
+	for _, left := range lists.Where(step.Of(offers[at]).Leaves, step.Leftover.IsNamed) {
+		removes := func(c analyze.Command) bool { return slices.ContainsFunc(step.Of(c).Removes, left.Is) }
+		if left.Risk != "" && !slices.ContainsFunc(offers[at+1:], removes) {
+			sentences = append(sentences, handover(left))
+		}
+	}
+	return strings.TrimPrefix(strings.Join(distinct(sentences), ". "), ". ")
+}
+
+// handover names a dangerous setting that no step removes. The audit accepts that only from a plan that ends in a new analysis.
+func handover(left step.Leftover) string {
+	return "This leaves " + left.Setting + " on " + left.Owner + " for the next analysis. Until it is removed, " + prose.Clause(left.Risk)
 }

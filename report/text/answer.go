@@ -125,7 +125,8 @@ func (p *page) shortcut(s phrase.Shortcut) {
 // and, of several hosts, where to type it.
 func (p *page) offers(list []analyze.Command, several bool) {
 	var last analyze.Command
-	for _, c := range list {
+	for i, c := range list {
+		c.Why = phrase.OfferReason(list, i)
 		p.blank()
 		var head []string
 		if several && c.Node != "" {

@@ -62,6 +62,7 @@ func assertSafeguards(t *testing.T, c analyze.Cluster) {
 	p := checkedPage{T: t, cluster: &c, text: b.String(), labels: report.LabelsOf(d)}
 
 	p.assertLosses()
+	p.assertLeftovers()
 	if rows := p.outline(); len(rows) > 0 {
 		p.assertOutline(rows)
 	} else {
@@ -91,6 +92,20 @@ func (p checkedPage) assertLosses() {
 
 	if len(c.Plans) > 0 && phrase.IsAnswered(c, &c.Plans[0]) {
 		p.assertHas(p.text, slices.Concat(c.Plans[0].Warnings, c.Plans[0].Procedure.Advice, a.Save)...)
+	}
+}
+
+// assertLeftovers: the page names each dangerous setting that outlasts the answer, with its risk. The audit relies on that.
+func (p checkedPage) assertLeftovers() {
+	var remaining []step.Leftover
+	for _, x := range slices.Concat(p.cluster.Answer.Now, p.cluster.Answer.Then) {
+		s := step.Of(x)
+		remaining = append(remaining, lists.Where(s.Leaves, func(l step.Leftover) bool { return l.Risk != "" })...)
+		remaining = slices.DeleteFunc(remaining, func(l step.Leftover) bool { return slices.ContainsFunc(s.Removes, l.Is) })
+	}
+
+	for _, l := range remaining {
+		p.assertHas(p.text, l.Setting+" on "+l.Owner, l.Risk)
 	}
 }
 

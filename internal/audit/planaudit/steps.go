@@ -57,6 +57,6 @@ func stepOf(c analyze.Command) audit.Step {
 
 func settingsOf(leftovers []step.Leftover) []audit.Setting {
 	return lists.Distinct(leftovers, func(l step.Leftover) audit.Setting {
-		return audit.Setting{Name: l.Setting, Owner: l.Owner, IsHold: l.IsHold, IsDangerous: l.Risk != "", HasRemedy: l.Remedy != ""}
+		return audit.Setting{Name: l.Setting, Owner: l.Owner, IsHold: l.IsHold, IsDangerous: l.Risk != "", HasRemedy: l.Remedy != "", IsNamed: l.IsNamed()}
 	})
 }
