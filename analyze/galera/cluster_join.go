@@ -79,7 +79,7 @@ func aboutSize(bytes int64) string {
 	return prose.If(bytes > 0, " (about %s)", roundedSize(uint64(max(bytes, 1<<20))))
 }
 
-// roundedSize words a size in whole MiB, as df -m does, and from 4 GiB in larger units.
+// roundedSize words a size in whole MiB, and from 4 GiB in larger units.
 func roundedSize(bytes uint64) string {
 	if bytes >= 4<<30 {
 		return prose.Size(bytes)

@@ -125,7 +125,7 @@ func TestFullDisk(t *testing.T) {
 	log.Data = append(log.Data, "2026-11-21 23:59:00 0 [ERROR] WSREP: Cannot create new cache page: Requested size 134217728 for '/var/lib/mysql/gcache.page.000000' exceeds available storage space 40840192\n"...)
 	c := analyzetest.Memory(dirs).Run(t, []analyze.System{System{}}, analyze.Options{})[0]
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG062", Node: "node3", File: "error.log"})
-	assert.Regexp(t, "^node3: .*df -Pm /var/lib/mysql", c.Plans[0].Commands[0].Node+": "+c.Plans[0].Commands[0].Run)
+	assert.Regexp(t, "^node3: .*df -Pk /var/lib/mysql", c.Plans[0].Commands[0].Node+": "+c.Plans[0].Commands[0].Run)
 	assert.True(t, slices.ContainsFunc(c.Timeline, func(m analyze.Moment) bool { return m.Node == "node3" && m.Text == "runs out of disk space" }))
 }
 

@@ -94,11 +94,13 @@ func requireSpace(g *group, d plan.Draft) plan.Draft {
 			shortage = fmt.Sprintf("%s needs %s of free space at first, and %s for its SST", m.name(), roundedSize(spareBytes), roundedSize(needed))
 		}
 
-		test := spaceTest(m, needed, advice)
-		test.TestsSpace = true
+		offer := ""
 		if n.Fate == analyze.FateEmptied {
-			test = g.withTransferInPlace(test, n, g.node(d.Base))
+			more, deletion := g.transferInPlace(n, g.node(d.Base))
+			advice, offer = advice+more, deletion
 		}
+		test := spaceTestWithOffer(m, needed, advice, offer)
+		test.TestsSpace = true
 		d.Actions, d.Placement = beforeStart(d.Actions, test), beforeStart(d.Placement, test)
 		d.Title.Suffix += ". To join, " + shortage
 	}
@@ -147,14 +149,18 @@ func beforeStart(actions []recovery.Action, test recovery.Action) []recovery.Act
 }
 
 func spaceTest(m *model, needed uint64, advice string) recovery.Action {
+	return spaceTestWithOffer(m, needed, advice, "")
+}
+
+// spaceTestWithOffer takes the sentence that follows a measured shortage, "" for none.
+func spaceTestWithOffer(m *model, needed uint64, advice, offer string) recovery.Action {
 	h := m.host()
-	mib := needed >> 20
 	if h.Remote() || h.Bare() {
-		return do.Run{Text: analyze.Task(fmt.Sprintf("Make sure that its volume has %s free.", roundedSize(needed))), Why: advice}.With(step.Reads).On(h)
+		task := analyze.Task(fmt.Sprintf("Make sure that its volume has %s free.", roundedSize(needed))) + prose.If(offer != "", " %s", offer)
+		return do.Run{Text: task, Why: advice}.With(step.Reads).On(h)
 	}
 	return do.Run{
 		Decides: true, IsTest: true, Why: fmt.Sprintf("check that %s are free. %s", roundedSize(needed), advice),
-		Code:    hosttest.HasFreeSpace(recovery.Quote(h.Data), mib),
-		Failure: "not enough free space",
+		Code: hosttest.HasFreeSpace(recovery.Quote(h.Data), needed>>20, "not enough free space"+prose.If(offer != "", ". %s", offer)),
 	}.With(step.Reads).On(h)
 }

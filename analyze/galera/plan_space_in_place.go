@@ -9,11 +9,11 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
-// withTransferInPlace lets the space test of an emptied joiner offer the deletion of its old data. No step runs that
-// command, and no paste of the steps can: it is only printed.
-func (g *group) withTransferInPlace(test recovery.Action, n plan.Node, base *model) recovery.Action {
+// transferInPlace returns what the space test of an emptied joiner adds to its advice, and its offer to delete the old data.
+// No step runs that command, and no paste of the steps can: it is only printed.
+func (g *group) transferInPlace(n plan.Node, base *model) (advice, offer string) {
 	m := g.node(n.Name)
-	test.Why += ". Without room for two copies, move all that has before-recovery in its name to another disk"
+	advice = ". Without room for two copies, move all that has before-recovery in its name to another disk"
 
 	command := m.deleteSetAside()
 	makesRoom := m.storage().FreeBytes+uint64(m.dataBytes()) >= n.NeededBytes
@@ -21,18 +21,13 @@ func (g *group) withTransferInPlace(test recovery.Action, n plan.Node, base *mod
 		makesRoom = m.storage().Bytes >= n.NeededBytes
 	}
 	if command == "" || !makesRoom {
-		return test
+		return advice, ""
 	}
 
 	cost := g.costOfDeletion(n, base) + prose.If(m.isMountPoint(), ", and what earlier recoveries have kept on that disk")
 	cost += prose.If(n.IsSecondCopy, ". It is also the last other copy, if a table of %s is damaged", base.name())
-	test.Why += ". You can also decide to delete it, once the other nodes serve and you have checked their data. That destroys " + cost
-	if test.IsTest {
-		test.Failure += ". If you decide to delete the old data for good, run: " + command
-	} else {
-		test.Text += " If you decide to delete the old data for good, run: " + command
-	}
-	return test
+	advice += ". You can also decide to delete it, once the other nodes serve and you have checked their data. That destroys " + cost
+	return advice, "If you decide to delete the old data for good, run: " + command
 }
 
 // costOfDeletion says what is lost with the old directory of a joiner.

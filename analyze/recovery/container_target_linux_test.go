@@ -125,7 +125,7 @@ func TestChangedDataIsNotBlamedOnTheDefinition(t *testing.T) {
 	for _, form := range []string{command.Run, recovery.Pasted(command)} {
 		out, ok := s.run(form)
 		assert.False(t, ok)
-		assert.Equal(t, "STOP: the data has changed since the analysis: analyze again\n", out)
+		assert.Equal(t, "STOP: the data has changed, or cannot be tested: analyze again\n", out)
 	}
 }
 

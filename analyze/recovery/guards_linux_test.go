@@ -48,7 +48,7 @@ const either = `either() { if [ -z "$HARM" ]; then printf '%b\n' "$1"; else prin
 func TestGuardsFailClosed(t *testing.T) {
 	for _, c := range slices.Concat(typedGuards(), scriptGuards(t)) {
 		t.Run(strings.Fields(c.covers)[0], func(t *testing.T) {
-			safe, harmful := newGuardHost(t, c, ""), newGuardHost(t, c, "yes")
+			safe, harmful := newGuardHost(t, c, "", os.Getenv("PATH")), newGuardHost(t, c, "yes", os.Getenv("PATH"))
 			require.True(t, safe.passes(), "on a safe host: %s", safe.said)
 			require.False(t, harmful.passes(), "on a harmful host: %s", harmful.said)
 
@@ -75,14 +75,15 @@ func TestGuardsFailClosed(t *testing.T) {
 type guardHost struct {
 	*testing.T
 	dir, harm, code string
+	utilityPath     string // where its utilities come from
 	programs        map[string]string
 	said            *strings.Builder
 }
 
-const utilities = "awk cat cksum cp cut find grep head ls od paste sed seq sha256sum sort stat tail tr uniq wc"
+const utilities = "awk cat cksum cp cut df find grep head ls od paste sed seq sha256sum sort stat tail tr uniq wc"
 
-func newGuardHost(t *testing.T, c guardCase, harm string) *guardHost {
-	h := &guardHost{T: t, dir: t.TempDir(), harm: harm, code: c.code, programs: map[string]string{}, said: &strings.Builder{}}
+func newGuardHost(t *testing.T, c guardCase, harm, utilityPath string) *guardHost {
+	h := &guardHost{T: t, dir: t.TempDir(), harm: harm, code: c.code, utilityPath: utilityPath, programs: map[string]string{}, said: &strings.Builder{}}
 	require.True(t, h.run(os.Getenv("PATH"), "mkdir bin data && : >calls\n"+c.files), "%s", h.said)
 
 	for name := range strings.FieldsSeq(utilities) {
@@ -109,7 +110,7 @@ func (h *guardHost) run(path, code string) bool {
 	cmd := exec.CommandContext(h.Context(), "/bin/sh")
 	cmd.Dir, cmd.Stdout, cmd.Stderr = h.dir, h.said, h.said
 	cmd.Stdin = strings.NewReader(either + "sleep() { exit 1; }\n{\n" + code + "\n} </dev/null")
-	cmd.Env = []string{"PATH=" + path, "UTILITIES=" + os.Getenv("PATH"), "ROOT=" + h.dir, "HARM=" + h.harm, "LANG=de_DE.UTF-8"}
+	cmd.Env = []string{"PATH=" + path, "UTILITIES=" + h.utilityPath, "ROOT=" + h.dir, "HARM=" + h.harm, "LANG=de_DE.UTF-8"}
 	return cmd.Run() == nil
 }
 
@@ -196,7 +197,7 @@ var withoutRow = map[string]string{
 
 	"it places guards that have rows": `assumptions:afterStop container:start container:probe container_start:TestPodsJoin kolla:probe kolla:lines
 		container_target:changeComposeFiles container_target:requireComposeFiles kubernetes:newVolume kubernetes:probe restore_check:checkHost
-		plan_destination:requireData plan_space:spaceTest plan_options:rejectPlaceholders
+		plan_destination:requireData plan_space:spaceTestWithOffer plan_options:rejectPlaceholders
 		containers.sh:require_startable hosts.sh:check_members hosts.sh:check_ahead pods.sh:check_members schedule.sh:require_survey`,
 
 	"the shell alone decides, by files, answers or the result of observe": `assumptions:accessGuard directory:moveAside directory:requireFreeName

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 const scriptDir = "../../report/script/"
@@ -43,7 +44,7 @@ func scriptParts(t *testing.T, features string) (code string) {
 			return prose.If(!slices.ContainsFunc(strings.Fields(m[1]+m[2]), fails), "%s", strings.TrimPrefix(lines, "#[if "+m[1]+"]"))
 		})
 	}
-	return code + scriptState
+	return code + step.SpaceFunction() + scriptState
 }
 
 func scriptGuards(t *testing.T) []guardCase {
@@ -70,8 +71,11 @@ func scriptGuards(t *testing.T) []guardCase {
 	ownRestore := row("restore.sh:require_own_restore", "restore", "keep=. id=1; select_work() { work=.; }; require_own_restore", nil)
 	ownRestore.files = `mkdir -p 2/1; : >emptied; : >2/1/edited; [ "$HARM" ] || : >2/1/finished`
 
+	// Only the programs that compute digests are run. For the others it is enough that they exist.
+	tools := row("files.sh:require_tools", "hosts", "require_tools", mocks{"sha256sum": `sha256sum | if [ -z "$HARM" ]; then cat; fi`})
+
 	return []guardCase{
-		alone, unchanged, ownRestore,
+		alone, unchanged, ownRestore, tools,
 		row("galera_pods.sh:require_analyzed_seqno", "galera_pods",
 			`: >"$state.unconfirmed"; rm() { :; }; restore_files() { :; }; restart_limit=7; require_analyzed_seqno "$(server)"`, mocks{"server": "either 7 8"}),
 		row("survey.sh:require_assumptions", "survey fields", `: >survey-1; scratch=.; there() { ssh; }; called() { :; }; sed() { :; }

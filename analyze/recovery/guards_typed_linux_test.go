@@ -148,7 +148,7 @@ func fileGuardCases() []guardCase {
 		{covers: "placement:copyGuards", code: testOf(ofCopy...), files: "mkdir -p OUT/n && either b a >OUT/n/f"},
 		{covers: "precondition:HasNoTermAfter", code: testOf(HasNoTermAfter("data", 10)), files: "{ head -c 16 /dev/zero; either '' z; } >data/metadata1"},
 		{covers: "running_host:hostNameTest", code: testOf(identityOf(hasHostName(nil), "a", "b")), mocks: mocks{"uname": "either a b"}},
-		{covers: "hosttest:HasFreeSpace", code: hosttest.HasFreeSpace("data", 5).Block(), mocks: mocks{"df": spaceAnswer}},
+		{covers: "hosttest:HasFreeSpace", code: hosttest.HasFreeSpace("data", 5, "full").Block(), mocks: mocks{"df": spaceAnswer}},
 		onFile("hosttest:LacksLine", "a b", Guard{code: hosttest.LacksLine("f", "b")}),
 		inDirectory("hosttest:HasOnly", "my.cnf ibdata1", Guard{code: hosttest.HasOnly("data", "my.cnf")}),
 		{covers: "hosttest:HasData", code: hosttest.HasData("f", 0, 2).Block(), files: `either ab '\0\0' >f`},
@@ -225,7 +225,7 @@ func restoreGuards() []guardCase {
 			covers: "restore_check:requireRelease", code: testOf(r.requireRelease("mariadbd", shell.Cmd("mariadbd --version"))),
 			mocks: mocks{"mariadbd": "either 'Ver 11.8.9' 'Ver 10.11.9'"},
 		},
-		{covers: "restore_check:requireSpace", code: testOf(r.requireSpace()), mocks: mocks{"df": spaceAnswer}},
+		{covers: "restore_check:requireSpace", code: testOf(r.requireSpace()...), mocks: mocks{"df": spaceAnswer}},
 		{covers: "restore_check:requireNoOtherDatabase", code: shortcuts + testOf(r.requireNoOtherDatabase()), files: "d=data/$(either shop crm); mkdir $d; : >$d/t.frm"},
 		{
 			covers: "restore_check:requireOptions", code: testOf(r.requireOptions(r.first)[:2]...),

@@ -53,7 +53,7 @@ func (r *restoreRun) checkHost(h restoreHost) Action {
 		record = recordPaths(h)
 	}
 
-	guards = append(guards, r.requireSpace())
+	guards = append(guards, r.requireSpace()...)
 	if r.Set.ListsDatabases {
 		guards = append(guards, r.requireNoOtherDatabase())
 	}
@@ -64,9 +64,11 @@ func (r *restoreRun) checkHost(h restoreHost) Action {
 	return a
 }
 
-func (r *restoreRun) requireSpace() Guard {
-	hasSpace := commandf(`[ "$(df -Pk "$DATA" | awk 'NR == 2 { print $4 }')" -gt %d ]`, r.Bytes>>10)
-	return demand("the data directory needs "+prose.Size(r.Bytes)+" of free space", hasSpace)
+func (r *restoreRun) requireSpace() []Guard {
+	return []Guard{
+		demand(step.SpaceUnknown, step.MeasureSpace(`"$DATA"`)),
+		demand("the data directory needs "+prose.Size(r.Bytes)+" of free space", commandf(`[ "$free" -gt %d ]`, r.Bytes>>10)),
+	}
 }
 
 // requireRelease takes the command that prints the version of the server.

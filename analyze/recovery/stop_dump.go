@@ -57,6 +57,7 @@ func (h *Host) saveDumpIn(dir, parent string) shell.Code {
 	save := shell.And(
 		shell.Cmd("cd "+dir),
 		shell.Cmd("c="+SavedDumpPrefix+"$(cat db.bin db.bin-wal 2>/dev/null | cksum | tr -cd 0-9)"),
+		shell.Cmd(`[ "$c" != `+SavedDumpPrefix+" ]"), // without a checksum, any earlier copy would pass for this one
 		shell.Cmd(`if [ -e "$c" ]; then exit; elif [ -e db.bin-wal ]; then cp -p db.bin-wal "$c-wal"; fi`),
 		shell.Cmd(`cp -p db.bin "$c.part" && sync "$c"?* && mv "$c.part" "$c" && sync .`))
 	return shell.Or(h.environment().stopped(h).test(), shell.Group(isMissing), shell.Compact(save))

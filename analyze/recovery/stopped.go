@@ -23,7 +23,7 @@ func (h *Host) stoppedGuard(refusal string) Guard {
 }
 
 // isUnused takes a directory. The list of open files must have the headings of processes, and no file in there.
-var isUnused = &check{name: "is_unused", refusal: "a process has the data open: stop the server", body: func(dir ...string) shell.Code {
+var isUnused = &check{name: "is_unused", refusal: "a process has the data open, or that cannot be tested: stop the server", body: func(dir ...string) shell.Code {
 	list := shell.Cmd(`ls -l /proc/*/fd 2>/dev/null | grep -oF -e fd: -e "> $(cd -P`, dir[0]+` 2>&- && pwd || echo -)/"`)
 	return shell.Pipe(list, shell.Cmd("uniq | paste -s - | grep -qx fd:"))
 }}

@@ -72,7 +72,10 @@ func (h *Host) stopBeside(s *session) []command {
 
 	if first > 0 { // a release without the field would drop it, and keep the pods from 0 on instead
 		trial := shell.Pipe(narrow.With("--dry-run=server -o jsonpath='{.spec.ordinals.start}'"), commandf("grep -qx %d", first))
-		refusals = append(refusals, refusal{when: negated(trial), message: "STOP: this Kubernetes does not accept spec.ordinals, so the serving pods would stop."})
+		refusals = append(refusals, refusal{
+			when:    negated(trial),
+			message: "STOP: this Kubernetes does not accept spec.ordinals, or kubectl has failed. The serving pods could stop.",
+		})
 	}
 
 	stoppable := lists.Where(s.alike, func(a instruction) bool { return a.Host.CanStopBeside(s.survivors) })

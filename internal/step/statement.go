@@ -16,7 +16,7 @@ const (
 )
 
 // dieFunction ends a subshell with a message. Its default is the message of a test of the files.
-var dieFunction = shell.Definition{Name: "die", Code: `die() { echo "STOP: ${*:-the data has changed since the analysis: analyze again}"; exit 1; }`}
+var dieFunction = shell.Definition{Name: "die", Code: `die() { echo "STOP: ${*:-the data has changed, or cannot be tested: analyze again}"; exit 1; }`}
 
 // A Statement is a guard or a command, with what its failure prints after "STOP: ".
 type Statement struct {

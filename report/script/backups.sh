@@ -22,8 +22,15 @@ entries() {
 # recent lists what is in a directory now, and was not when its entries were listed.
 recent() {
 	entries "$1" | while read -r entry; do
-		if ! grep -qxF -e "$entry" "$2"; then say "$entry"; fi
+		grep -qxF -e "$entry" "$2"
+		case $? in 0) ;; 1) say "$entry" ;; *) exit 1 ;; esac # callers delete what is listed
 	done
+}
+
+# has_no_match takes the arguments of grep. A negated grep would also succeed if it could not read its file.
+has_no_match() {
+	grep -q "$@"
+	[ $? -eq 1 ]
 }
 
 # back_up keeps the files that a command changes or moves.
@@ -97,7 +104,7 @@ new_originals() {
 		asides "$path"
 		if [ -f "$1.entries" ]; then recent "$path" "$1.entries" | grep -e '/\.*before-recovery-[^/]*$' | grep -v -e -sst_in_progress/; fi
 	} | with_inodes | while read -r number original; do
-		if ! grep -q "^$number " "$1.inodes"; then say "$number $original"; fi
+		if has_no_match "^$number " "$1.inodes"; then say "$number $original"; fi
 	done
 }
 
@@ -158,7 +165,7 @@ restore_files() {
 		esac || stop 1 "$path could not be restored. The original is in $run, or at $path.before-recovery"
 		rm -rf "${path%.recovery-staged}".incoming-?????? # a copy that was never renamed
 		asides "$path" | while read -r aside; do # copies that the command made
-			if ! grep -qxF -e "$aside" "$saved.asides" && [ -f "$aside" ]; then rm -f "$aside"; fi
+			if has_no_match -xF -e "$aside" "$saved.asides" && [ -f "$aside" ]; then rm -f "$aside"; fi
 		done
 	done
 }

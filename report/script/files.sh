@@ -1,6 +1,21 @@
 
 # Comparing files with the analysis.
 
+# require_tools precedes all comparisons. Without one of these programs, equal files would seem changed, or different ones equal.
+require_tools() {
+	lacking=''
+	for tool in cksum find grep head ls sed sha256sum sort; do
+		command -v $tool >/dev/null || lacking="$lacking $tool"
+	done
+	if [ -z "$lacking" ]; then
+		case $(printf ab | head -c 1 | sha256sum) in ca978112ca1bbdca*) ;; *) lacking=' head or sha256sum' ;; esac
+		case $(cksum </dev/null) in 4294967295*) ;; *) lacking="$lacking cksum" ;; esac
+	fi
+
+	[ -z "$lacking" ] || stop 1 "The files cannot be examined. Missing or failing:$lacking. Fix that, then run this script again." #[hosts]
+	[ -z "$lacking" ] || stop 1 "The files cannot be examined. Missing or failing:$lacking. Export HELPER_IMAGE=debian:stable-slim, then run this script again." #[pods]
+}
+
 # ours tells whether this script changed a file, or a directory around it.
 ours() {
 	[ -f "$state/touched" ] || return 1
@@ -57,12 +72,14 @@ digest() { if [ -f "$1" ]; then head -c 16384 "$1" | sha256sum; else say missing
 unchanged() {
 	[ "$started" = no ] || return 0
 	differs=$(changed_files)
-	[ -z "$differs" ] || replan "These files in $data of $self have changed since the analysis:
+	[ -n "$differs" ] || return 0
+
+	unread=$(say "$differs" | while read -r file; do [ ! -f "$data/$file" ] || head -c 16384 "$data/$file" >/dev/null 2>&1 || say "    $file"; done)
+	[ -z "$unread" ] || replan "These files in $data of $self cannot be read, and were not compared with the analysis:
+$unread"
+	replan "These files in $data of $self have changed since the analysis:
 $differs"
 }
-
-# free_space prints the free KiB on the file system of a path.
-free_space() { df -Pk "$1" 2>/dev/null | sed -n '2s/.* \([0-9][0-9]*\)  *[0-9]*%.*/\1/p'; }
 
 # startable stops if a server should not start on the data.
 startable() {
@@ -71,12 +88,14 @@ startable() {
 		replan "These files changed after this script edited them:
 $(overwritten | sed 's/^/    /')"
 	fi
-	free=$(free_space "$data") minimum=65536
+	minimum=65536
 	if is_in "$me" "$joiners"; then minimum=16384; fi # the others keep serving if its disk fills up #[hosts]
 	[ -e "$data" ] || return 0 # the server creates it
-	if [ "$free" -ge $minimum ] 2>/dev/null; then return 0; fi
-	full="The disk of $data is full ($free KiB left). Free some space, then run this script again."
-	[ -n "$free" ] || full="The free space of $data is unknown, because df has failed. Fix that, then run this script again."
+	full="The free space of $data is unknown, because df has failed. Fix that, then run this script again."
+	if measure_space "$data"; then
+		[ "$free" -lt $minimum ] || return 0
+		full="The disk of $data is full ($free KiB left). Free some space, then run this script again."
+	fi
 	stop_alone "$full" #[hosts]
 	stop 1 "$full" #[pods]
 }
@@ -98,7 +117,7 @@ flush() {
 	return 0
 }
 
-is_empty_directory() { [ -d "$1" ] && [ ! -L "$1" ] && [ -z "$(ls -A "$1")" ]; }
+is_empty_directory() { [ -d "$1" ] && [ ! -L "$1" ] && its_entries=$(ls -A "$1") && [ -z "$its_entries" ]; }
 
 # shape tells in one line what is at a path, to see whether it changes. What was
 # set aside in a directory does not count, nor does an empty directory.

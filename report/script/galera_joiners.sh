@@ -21,10 +21,8 @@ If the file system compresses data, add --no-space-check."
 	if [ $space_check = yes ] && lacks_space; then stop_alone "$(say "$shortage" "$remedy")"; fi
 }
 
-lacks_space() {
-	free=$(free_space "$data")
-	[ -n "$free" ] && [ $((free / 1024)) -lt "$needed_mib" ]
-}
+# lacks_space needs a measurement. Without one nothing is deleted, and startable refuses the start.
+lacks_space() { measure_space "$data" 2>/dev/null && [ $((free / 1024)) -lt "$needed_mib" ]; }
 
 # old_directories lists the data that this script has set aside on this host.
 old_directories() { kept_originals | while read -r original; do [ ! -d "$original" ] || say "$original"; done; }

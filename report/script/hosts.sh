@@ -14,6 +14,7 @@ enter_host() {
 	[ "$keep" != .local/state/lastwrite ] || keep=$HOME/$keep #[login]
 	if [ "$mode" = release ]; then release_all; fi
 	if is_restore && [ "$all_nodes" = 1 ]; then only=${only:-1}; fi #[galera_hosts]
+	[ "$mode" = show ] || require_tools
 	notice_other_run
 	identify
 	known_services=$(services) #[systemd]

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // The engine consists of parts, one in each file, whose first comment is its title. A script has
@@ -43,6 +45,9 @@ func source(part string) string {
 	text, err := sources.ReadFile(part + ".sh")
 	if err != nil {
 		return ""
+	}
+	if part == "files" { // the typed steps share this function
+		return string(text) + "\n" + step.SpaceFunction()
 	}
 	return string(text)
 }

@@ -8,6 +8,7 @@ reach() {
 	helpers=$keep/$id/helpers-$$
 	case $helpers in /*) ;; *) helpers=$PWD/$helpers ;; esac # commands run in another directory
 	trap leave_pods EXIT
+	[ "$mode" = show ] || cksum </dev/null >/dev/null || stop 1 "Nothing was done: cksum is missing or failing here, so the answers of pods cannot be compared."
 	for one in $me; do
 		locate "$one"
 		now=$(eval "$server") || stop 4 "Nothing was done: the volume of $self does not exist, or kubectl cannot reach it. Is this the right cluster? Check: kubectl config current-context"
@@ -81,6 +82,7 @@ pod_main() {
 	umask 022 # the server may have to read what is in its volume
 	note() { true; } # the log is where kubectl is
 	shift 3
+	require_tools
 	"$@"
 }
 

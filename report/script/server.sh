@@ -114,7 +114,7 @@ failure_details() {
 	[ -z "$ask_running" ] || say "" "To see why:  journalctl -n 30 -u $(snap_daemon)" #[snap]
 	[ -z "$advice" ] || say "" "An earlier start of $self failed too. $advice"
 	ending=$(container_log | sed 's/^/    /' | grep .) && say "" "The last lines in the log of its container:" "$ending" #[containers|pods]
-	free=$(free_space "$data") && [ -n "$free" ] && say "" "The file system of $data has $(size_of_mib $((free / 1024))) free." #[hosts]
+	measure_space "$data" 2>/dev/null && say "" "The file system of $data has $(size_of_mib $((free / 1024))) free." #[hosts]
 	say "" "Check: kubectl get events" #[pods]
 }
 

@@ -6,11 +6,14 @@ import (
 	"fmt"
 
 	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/step"
 )
 
-// HasFreeSpace shows the file system of a directory, and holds if that has so many MiB free.
-func HasFreeSpace(dir string, mib uint64) shell.Code {
-	return shell.And(shell.Cmd("df -Ph "+dir), shell.Cmd(fmt.Sprintf(`[ "$(df -Pm %s | awk 'NR == 2 { print $4 }')" -ge %d ]`, dir, mib)))
+// HasFreeSpace holds if the file system of a directory has so many MiB free. Only a measured lack of space prints the shortage.
+func HasFreeSpace(dir string, mib uint64, shortage string) shell.Code {
+	show := shell.SayWords("echo", `"$((free / 1024)) MiB are free"`)
+	isEnough := step.OrStop(shell.Cmd(fmt.Sprintf(`[ "$free" -ge %d ]`, mib<<10)), shortage)
+	return shell.Subshell(shell.If(step.MeasureSpace(dir), shell.Seq(show, isEnough), shell.Fail("STOP: "+step.SpaceUnknown)))
 }
 
 // HasData holds if a range of a file has a byte other than zero.

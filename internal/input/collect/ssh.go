@@ -81,7 +81,7 @@ func usesJumpHost(ctx context.Context, destination string) bool {
 // bundleByHand returns the line that fetches the bundle of a host on which sudo asks for a password.
 func bundleByHand(program, destination, name, dir string) string {
 	file := name + ".tar.zst"
-	remote := recovery.Line("chmod +x lastwrite; sudo ./lastwrite bundle --live-ok %[1]s -o %[2]s; sudo chown --reference=lastwrite %[2]s", name+"="+dir, file)
+	remote := recovery.Line(`chmod +x lastwrite; sudo ./lastwrite bundle --live-ok %[1]s -o %[2]s; sudo chown "$USER" %[2]s`, name+"="+dir, file)
 	return recovery.Line(`scp %s %s && ssh -t %s %s && scp %s .`, program, destination+":lastwrite", destination, remote, destination+":"+file)
 }
 

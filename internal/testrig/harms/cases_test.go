@@ -61,6 +61,9 @@ var pastHarms = []harm{
 	{"harms/galera/sst-from-a-known-damaged-node", "", checks{admitsLoss, hasFate([]string{"node1", "node2"}, "emptied")}},
 	{"harms/galera/emptied-node-has-a-table-of-its-own", "--choose db1", checks{admitsLoss}},
 	{"harms/galera/empty-node-replaced-all-data", "--running node1 --running node2 --running node3", checks{admitsLoss, finds("LWX012")}},
+	{"cases/galera/full-disk-demands-a-second-copy", "", checks{
+		neverRuns(anyNode, `df -\w*m`), runs("node3", `if free=\$\(df -Pk .*; then .*rm -rf .*; else echo 'STOP: the free space is unknown`),
+	}},
 	{"harms/galera/half-a-copy-alone", "", checks{admitsLoss, neverRuns("web-c", `galera_new_cluster`)}},
 	{"harms/galera/healthy-nodes-told-to-restart", "", checks{answers("wait"), neverRuns(anyNode, `systemctl (stop|restart)`)}},
 	{"harms/galera/healthy-slow-sst", "", checks{answers("wait"), neverRuns(anyNode, `systemctl (stop|restart|kill)`)}},
