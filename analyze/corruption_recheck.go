@@ -29,9 +29,10 @@ func uncured(fsys fs.FS, dataDir string, reports []startlog.Corruption) (remaini
 			r.DataFile = name
 			_, err := fs.Stat(fsys, path.Join(dataDir, name))
 			isGone = errors.Is(err, fs.ErrNotExist)
-			if isBad, isKnown := recheckPage(fsys, path.Join(dataDir, name), r.Page); isKnown {
-				isDamaged = isBad
-			}
+
+			state := recheckPage(fsys, path.Join(dataDir, name), r.Page)
+			isDamaged = state == pageBad || isDamaged && state != pageSound
+			r.IsRechecked = state == pageBad || state == pageBlank
 		}
 
 		if isDamaged && !isGone {
@@ -41,21 +42,56 @@ func uncured(fsys fs.FS, dataDir string, reports []startlog.Corruption) (remaini
 	return remaining
 }
 
-// recheckPage reads one page of a tablespace. isKnown is false if that decides nothing.
-func recheckPage(fsys fs.FS, name string, number *uint32) (isBad, isKnown bool) {
+// A pageState is what the file says about a page that a log has reported.
+type pageState uint8
+
+const (
+	pageUnknown pageState = iota
+	pageSound             // intact, or no longer in use
+	pageBad
+	pageBlank // in use, and all zeros: wiped, or not flushed yet
+)
+
+// recheckPage reads one page of a tablespace.
+func recheckPage(fsys fs.FS, name string, number *uint32) pageState {
 	space, ok := readSpace(fsys, name)
 	if !ok || number == nil {
-		return false, false
+		return pageUnknown
 	}
 
 	page, err := readRange(fsys, name, int64(*number)*int64(space.Physical), space.Physical)
-	if err != nil { // a rebuilt table may end before that page
-		return false, errors.Is(err, io.EOF) && *number >= space.Pages
+	switch {
+	case errors.Is(err, io.EOF) && *number >= space.Pages: // a rebuilt table may end before that page
+		return pageSound
+	case err != nil:
+		return pageUnknown
 	}
 
-	// A page of zeros is free or wiped, and MySQL's encryption hides the checksum.
-	v := space.Check(page, *number)
-	return !v.Good(), v.Kind != innodb.Zero && v.Kind != innodb.Encrypted
+	switch v := space.Check(page, *number); {
+	case v.Kind == innodb.Encrypted: // MySQL's encryption hides the checksum
+		return pageUnknown
+	case v.Kind != innodb.Zero && v.Good():
+		return pageSound
+	case v.Kind != innodb.Zero:
+		return pageBad
+	case space.Pages == 0: // nothing of a new file has been flushed
+		return pageUnknown
+	case isUnallocated(fsys, name, *number):
+		return pageSound
+	}
+	return pageBlank
+}
+
+func isUnallocated(fsys fs.FS, name string, number uint32) bool {
+	f, err := fsys.Open(name)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+
+	info, err := f.Stat()
+	at, ok := f.(io.ReaderAt)
+	return err == nil && ok && innodb.IsUnallocated(innodb.File{Name: name, At: at, Size: info.Size()}, number)
 }
 
 // tablespaceFiles returns the paths below a data directory by the IDs of their tablespaces.

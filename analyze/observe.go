@@ -35,6 +35,9 @@ func (r *run) observe(f *found) (o Observation) {
 	if f.stored != nil && o.Log != nil {
 		o.Log.InferCorruptions(o.history)
 	}
+	if o.Log != nil {
+		o.Log.DropCuredCorruptions(o.history)
+	}
 	if slices.Contains(r.options.Running, f.name) {
 		o.assumeRunning()
 	}

@@ -32,6 +32,9 @@ func TestLoggedCorruptionCountsUntilItIsCured(t *testing.T) {
 	damaged := slices.Clone(intact)
 	damaged[3*space.Physical+200] ^= 1
 
+	blank, unused := slices.Clone(intact), slices.Concat(intact, make([]byte, 200*space.Physical))
+	clear(blank[3*space.Physical:][:space.Physical])
+
 	const at = "2030-03-01  4:00:00 0 "
 	const start = at + "[Note] Starting MariaDB 10.11.19-MariaDB source revision 0 as process 7\n" + at + "[Note] WSREP: Synchronized with group\n"
 	ofFile := at + "[ERROR] InnoDB: File './" + tables[0] + "' is corrupted\n"
@@ -42,6 +45,9 @@ func TestLoggedCorruptionCountsUntilItIsCured(t *testing.T) {
 	const retry = "[00] 2030-03-01 04:00:00 Database page corruption detected at page 3, retrying...\n"
 	ofTransfer := strings.Repeat(retry, 9) + "[00] 2030-03-01 04:00:01 Error: failed to read page after 10 retries. File ./" + tables[0] + " seems to be corrupted.\n"
 
+	const backup = "[00] 2030-03-01 04:10:00 completed OK!\n"
+	unflushed := make([]byte, len(intact))
+
 	run := func(log string, table []byte, running []string) *analyze.Cluster {
 		victim["error.log"], victim[tables[0]] = &fstest.MapFile{Data: []byte(start + log)}, &fstest.MapFile{Data: table}
 		return &analyzetest.Memory(dirs).Run(t, systems.All(), analyze.Options{Running: running})[0]
@@ -51,18 +57,24 @@ func TestLoggedCorruptionCountsUntilItIsCured(t *testing.T) {
 		table     []byte
 		isCorrupt bool
 	}{
-		"a damaged page":                {ofPage, damaged, true},
-		"a restart is no cure":          {ofPage + start, damaged, true},
-		"MySQL names no file":           {ofSpace + start, damaged, true},
-		"long before the end":           {ofPage + strings.Repeat(at+"[Note] other\n", 30_000), damaged, true},
-		"no page is named":              {ofFile, intact, true},
-		"no page, and a restart":        {ofFile + start, intact, false},
-		"an SST or a restore":           {ofPage + ofSpace + start, intact, false},
-		"reloaded while the server ran": {ofPage, intact, false},
-		"a failed transfer":             {ofTransfer + start, damaged, true},
-		"a page that was being written": {strings.Repeat(retry, 4), intact, false},
-		"reloaded after the transfer":   {ofTransfer + strings.Repeat(at+"[Note] other\n", 30_000), intact, false},
-		"dropped":                       {strings.ReplaceAll(ofPage, ".ibd", "2.ibd"), intact, false},
+		"a damaged page":                 {ofPage, damaged, true},
+		"a restart is no cure":           {ofPage + start, damaged, true},
+		"MySQL names no file":            {ofSpace + start, damaged, true},
+		"long before the end":            {ofPage + strings.Repeat(at+"[Note] other\n", 30_000), damaged, true},
+		"no page is named":               {ofFile, intact, true},
+		"no page, and a restart":         {ofFile + start, intact, false},
+		"an SST or a restore":            {ofPage + ofSpace + start, intact, false},
+		"reloaded while the server ran":  {ofPage, intact, false},
+		"a failed transfer":              {ofTransfer + start, damaged, true},
+		"a page that was being written":  {strings.Repeat(retry, 4), intact, false},
+		"reloaded after the transfer":    {ofTransfer + strings.Repeat(at+"[Note] other\n", 30_000), intact, false},
+		"a wiped page":                   {ofPage + backup, blank, true},
+		"the reloaded table is smaller":  {strings.Replace(ofPage, "page 3", fmt.Sprint("page ", space.Pages+100), 1), unused, false},
+		"the new file is not flushed":    {ofPage, unflushed, true},
+		"a backup has read the new file": {ofPage + backup, unflushed, false},
+		"a backup before the report":     {backup + ofPage, unflushed, true},
+		"the file outranks a backup":     {ofPage + backup, damaged, true},
+		"dropped":                        {strings.ReplaceAll(ofPage, ".ibd", "2.ibd"), intact, false},
 	} {
 		c := run(tt.log, tt.table, names)
 		assert.Equal(t, tt.isCorrupt, slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWX023" }), name)

@@ -62,6 +62,29 @@ func BlankEnd(f File) (*BlankPage, error) {
 	return nil, nil
 }
 
+// IsUnallocated reports whether the file of a table says that a page is not in use. It is false if the descriptors cannot be read.
+func IsUnallocated(f File, number uint32) bool {
+	buffer := pageBuffers.Get().(*[MaxPageSize]byte)
+	defer pageBuffers.Put(buffer)
+
+	first, err := readFirstPageInto(f, buffer)
+	if err != nil || !first.ok || !first.verdict.Good() {
+		return false
+	}
+	if number >= binary.BigEndian.Uint32(first.bytes[offFSPLimit:]) {
+		return true
+	}
+
+	group, descriptors := number-number%uint32(first.Physical), buffer[:first.Physical]
+	if readFull(f, descriptors, int64(group)*int64(first.Physical)) != nil {
+		return false
+	}
+	if v := first.Check(descriptors, group); group > 0 && (!v.Good() || v.Encrypted || v.Header.Type != TypeXDES) {
+		return false
+	}
+	return !isPrepared(descriptors, first.Space, number) || isFree(descriptors, first.Space, number)
+}
+
 // isPrepared reports whether the descriptor of a page's extent says anything yet. The
 // first page can be newer than the one with the descriptors, and count more extents.
 func isPrepared(descriptors []byte, s Space, number uint32) bool {

@@ -20,6 +20,8 @@ type Corruption struct {
 	IsCurrent bool `json:"current,omitempty"`
 	// IsOfTransfer says that the report is from the backup program of a donor.
 	IsOfTransfer bool `json:"transfer,omitempty"`
+	// IsRechecked says that the page was read again, and was still not intact.
+	IsRechecked bool `json:"rechecked,omitempty"`
 }
 
 // corruptionReport matches the errors of InnoDB and SQLite (MariaDB/server storage/innobase/fil/fil0fil.cc fil_space_t::set_corrupted, and

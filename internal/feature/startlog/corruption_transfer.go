@@ -64,3 +64,14 @@ func (e *Excerpt) InferCorruptions(h *History) {
 	}
 	e.Corruptions = []Corruption{{File: last.File, Offset: last.Offset, Page: optionalNumber(page), IsCurrent: true, IsOfTransfer: true}}
 }
+
+// DropCuredCorruptions removes the reports of pages that a backup program has read since. It tests the checksum of every page,
+// so its success decides where the file could not, as just after a reload.
+func (e *Excerpt) DropCuredCorruptions(h *History) {
+	isCured := func(c Corruption) bool {
+		isLaterBackup := func(line Line) bool { return line.milestone == backupCompleted && line.File == c.File && line.Offset > c.Offset }
+		hasLaterBackup := func(a *Attempt) bool { return slices.ContainsFunc(a.lines, isLaterBackup) }
+		return c.Page != nil && !c.IsRechecked && slices.ContainsFunc(h.Attempts, hasLaterBackup)
+	}
+	e.Corruptions = slices.DeleteFunc(slices.Clone(e.Corruptions), isCured)
+}
