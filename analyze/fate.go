@@ -19,14 +19,16 @@ type NodeFate struct {
 	Fate Fate   `json:"fate" redact:"keep"`
 	// NeededBytes is the free space that a full copy to the node needs, 0 without one.
 	NeededBytes uint64 `json:"-"`
+	// IsUnchecked says that a Galera node keeps tables which are not known to be intact, and which an SST may copy.
+	IsUnchecked bool `json:"-"`
 
 	SecondCopy `json:"-"`
 }
 
-// SecondCopy marks the node whose files have to outlast the state transfers, until those of the base have been read in full.
+// SecondCopy marks the node whose files have to outlast the state transfers, until the donors are known to be intact.
 type SecondCopy struct {
 	IsSecondCopy bool
-	AwaitsIST    bool // it keeps them only if it joins before the cache of the base has moved on
+	AwaitsIST    bool // of any joiner: it keeps its files only if it starts before the cache of the base has moved on
 	NeedsBackup  bool // no step can keep them, or read the base first
 }
 

@@ -157,7 +157,13 @@ func (r *run) openReading(f *found) (Reading, error) {
 	}
 	candidate := f.candidate
 	candidate.Path = path.Join(r.sources[f.source].Path(), candidate.Dir)
-	return f.system.Open(f.name, dir, candidate, r.options.of(f.system))
+
+	// Only a directory in use can become a donor, so leftovers get none of the time.
+	options := r.options.of(f.system)
+	if slices.Contains(r.all, f) {
+		options.PageBudget = options.PageBudget.forNode(r.sources[f.source], f.candidate)
+	}
+	return f.system.Open(f.name, dir, candidate, options)
 }
 
 // chooseDirectory returns the directory that stands for a host, with its observed node. That is the original of the last recovery

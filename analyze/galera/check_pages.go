@@ -10,34 +10,15 @@ import (
 	"github.com/lastwrite/lastwrite/parse"
 )
 
-// checkPages reports the damaged pages that a deep run found.
+// checkPages reports the damage that a deep run, or collect on the host, has found in the files of tables.
 func checkPages(_ *comparison, m *model) (found check.Problems) {
-	var damaged, mended, displaced, ahead pageList
-	for i := range m.Pages {
-		t := &m.Pages[i]
-		broken := t.Damaged - min(t.Check.Mended+t.Displaced, t.Damaged)
-		switch {
-		case t.Unknown:
-			damaged.add(t.File+" (not a valid tablespace)", t.Damage)
-		case broken > 0:
-			damaged.add(fmt.Sprintf("%s (%d of %d pages%s)", t.File, broken, t.Pages, prose.If(t.Zeroed == t.Damaged, ", all zeros")), t.PageDamage(false))
-		case t.Damaged == 0 && len(t.Damage) > 0:
-			damaged.add(fmt.Sprintf("%s (%s)", t.File, whatElse(t.Damage[0])), t.Damage)
-		}
-		if t.Displaced > 0 {
-			displaced.add(fmt.Sprintf("%s (%s)", t.File, prose.Count(t.Displaced, "page")), t.PageDamage(true))
-		}
-		if t.Check.Mended > 0 {
-			mended.add(fmt.Sprintf("%s (%d)", t.File, t.Check.Mended), t.PageDamage(false))
-		}
-		if end := m.Engine.End; end > 0 && len(t.Newest) > 0 && t.Newest[0].LSN > end {
-			p := t.Newest[0]
-			ahead.add(fmt.Sprintf("%s (LSN %d)", t.File, p.LSN), []parse.Damage{{
-				Span: parse.Span{File: t.File, Offset: int64(p.Number-t.First) * int64(t.Space.Physical), Length: int64(t.Space.Physical), Field: fmt.Sprintf("page[%d].lsn", p.Number)},
-				Kind: parse.BadValue, Want: fmt.Sprintf("at most %d", end), Got: fmt.Sprint(p.LSN),
-			}})
-		}
+	byKind := map[ondisk.FaultKind]pageList{}
+	for _, fault := range m.PageFaults() {
+		byKind[fault.Kind] = byKind[fault.Kind].with(fault)
 	}
+	damaged, mended := byKind[ondisk.DamagedPages], byKind[ondisk.MendedPages]
+	displaced, ahead := byKind[ondisk.DisplacedPages], byKind[ondisk.PagesAhead]
+
 	damagedPages := "tables of " + m.name() + " have damaged pages"
 	if len(damaged.files) > 0 {
 		found = append(found, check.New("LWG049", m.name(), damageEvidence(m, damaged.evidence),
@@ -64,21 +45,15 @@ func checkPages(_ *comparison, m *model) (found check.Problems) {
 				"MariaDB rejects a table when it reads such a page.", m.Engine.End, ahead, why).
 			With(check.NeedsResync|check.Demoted|damagedTables).LossUnknown(damagedPages))
 	}
-	return append(found, damagedOtherFiles(m)...)
+	return append(found, damagedOtherFiles(m, byKind[ondisk.DamagedOther])...)
 }
 
 func checkLoggedCorruption(g *comparison, m *model) check.Problems {
 	return check.LoggedCorruption(m.Node, nodesOf(g.nodes))
 }
 
-// damagedOtherFiles reports what a deep run found in definitions and in the files of Aria and MyISAM.
-func damagedOtherFiles(m *model) check.Problems {
-	var damaged pageList
-	for i := range m.Pages {
-		if f := m.Pages[i].Other; f != nil {
-			damaged.add(fmt.Sprintf("%s (%s)", f.File, f.Summary), []parse.Damage{f.Damage})
-		}
-	}
+// damagedOtherFiles reports the faults in definitions and in the files of Aria and MyISAM.
+func damagedOtherFiles(m *model, damaged pageList) check.Problems {
 	if len(damaged.files) == 0 {
 		return nil
 	}
@@ -93,11 +68,12 @@ type pageList struct {
 	evidence []parse.Damage
 }
 
-func (l *pageList) add(file string, evidence []parse.Damage) {
-	l.files = append(l.files, file)
+func (l pageList) with(fault ondisk.PageFault) pageList {
+	l.files = append(l.files, fmt.Sprintf("%s (%s)", fault.File, fault.Summary))
 	if len(l.evidence) < ondisk.MaxNamed {
-		l.evidence = append(l.evidence, evidence[:min(len(evidence), 2)]...)
+		l.evidence = append(l.evidence, fault.Evidence...)
 	}
+	return l
 }
 
 // String names the first tablespaces and counts the rest.
@@ -106,11 +82,4 @@ func (l pageList) String() string {
 		return strings.Join(l.files, ", ")
 	}
 	return fmt.Sprintf("%s and %s", strings.Join(l.files[:ondisk.MaxNamed], ", "), prose.Count(len(l.files)-ondisk.MaxNamed, "other"))
-}
-
-func whatElse(d parse.Damage) string {
-	if d.Kind == parse.Truncated {
-		return fmt.Sprintf("truncated: %s of %s", d.Got, d.Want)
-	}
-	return fmt.Sprintf("%s instead of %s", d.Got, d.Want)
 }

@@ -140,18 +140,29 @@ func (m *model) replacedFile(name string) bool {
 	return slices.Contains(m.Engine.Older, name) || slices.Contains(m.Engine.Swapped, name) || slices.Contains(m.cutTables(), name)
 }
 
-// whole returns the nodes to prefer to best where all of these have lost data:
+// whole returns the nodes to prefer to best where all of these have lost data, or all have damaged tables:
 // the intact ones that lack none of their transactions.
 func (g *comparison) whole(best []*model) []*model {
-	if slices.ContainsFunc(best, func(m *model) bool { return !m.hasLostData() }) {
-		return slices.DeleteFunc(best, (*model).hasLostData)
+	best = g.without(best, (*model).hasLostData)
+	if !slices.ContainsFunc(best, (*model).hasDamagedTables) {
+		return best
+	}
+	return g.without(best, func(m *model) bool { return m.hasLostData() || m.hasDamagedTables() })
+}
+
+func (m *model) hasDamagedTables() bool { return m.Problems.Has(damagedTables) }
+
+// without returns the nodes that have all transactions of best, and lack a flaw. If there are none, it returns best.
+func (g *comparison) without(best []*model, isFlawed func(*model) bool) []*model {
+	if slices.ContainsFunc(best, func(m *model) bool { return !isFlawed(m) }) {
+		return slices.DeleteFunc(best, isFlawed)
 	}
 	top := best[0]
 	out := slices.DeleteFunc(g.usable(), func(m *model) bool {
 		if m.UUID != top.UUID || g.conflict(m, top) {
 			return true
 		}
-		if m.hasLostData() || !m.Span.Exact() || m.stuck() {
+		if isFlawed(m) || !m.Span.Exact() || m.stuck() {
 			return true
 		}
 		return g.reach[top].Floor.IsAbove(m.Span.Ceiling) && g.itemise(top, m.Span.Floor.FirstUnproven(), g.reach[top].Floor.LastProven()).MayHold()

@@ -92,7 +92,7 @@ func TestFormerDataDirectoryIsNotStarted(t *testing.T) {
 		n[1].Node.Observed.Facts = hostFacts("10.0.0.2", "/srv/mysql")
 		n[1].Node.Observed.Settings = &nodestate.Settings{Options: map[string]string{"datadir": "/srv/mysql/"}}
 		n[2].Node.Observed.Facts = hostFacts(address, "/var/lib/mysql")
-		assert.Contains(t, judged(t, analyze.Options{}, n...)[0].Plans[0].Fates, analyze.NodeFate{Node: "n3", Fate: want})
+		assert.Equal(t, want, judged(t, analyze.Options{}, n...)[0].Plans[0].FateOf("n3"))
 	}
 }
 

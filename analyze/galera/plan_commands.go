@@ -45,6 +45,9 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 	} else if a.IsRenamed {
 		why += ": it is your backup in case the donor is damaged. It stays on the disk" + m.dataSize()
 	}
+	if h.Spared == "" && !a.isPlainDirectory() { // see recovery.Renew
+		why += ". On a mount point no directory is kept, and the SST replaces all files: keep a copy on another disk"
+	}
 	isEmptied := []recovery.Guard{recovery.IsEmptied(m.on(h, m.Layout.StateFile("grastate.dat")))}
 	var out []recovery.Action
 	if a.Unproven && a.isResetInPlace() { // no directory of this volume survives an SST
@@ -156,7 +159,7 @@ func (g *group) starting(w *model, actions []nodeAction, release []recovery.Acti
 		if a.Kept && a.Join.Events > 0 {
 			why += ". Expect an IST" + prose.If(a.Span.Exact() && w.Span.Exact(), " of %s", prose.Count(a.Join.Events, "write set"))
 		} else if !a.Kept {
-			why += ". Expect a full state transfer" + g.volume(w)
+			why += ". Expect a full state transfer" + g.volume(w) + a.lastCopyNote()
 		}
 		if a.host().Sealed() && a.Node.Product == ondisk.Percona {
 			why += ". In Percona's image a container joins only with CLUSTER_JOIN: recreate it with that variable"

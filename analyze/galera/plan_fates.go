@@ -31,6 +31,7 @@ type nodeAction struct {
 
 	// See plan_second_copy.go.
 	Protection protection
+	JoinsLater bool // the others serve before it starts
 	IsRenamed  bool // its directory is set aside, although the base has all its writes
 }
 
@@ -144,6 +145,9 @@ func withDonor(problems check.Problems, base *model) check.Problems {
 		if !base.holds(p.Files) {
 			p.Effects &^= check.NeedsResync
 		}
+		if p.Has(damagedTables) && p.Node != base.name() && base.hasKnownDamage() { // it may have the only intact copy of another table
+			p.Effects &^= check.NeedsResync
+		}
 		if p.Has(alwaysBootstraps) && p.Node == base.name() && base.host().Managed() {
 			p.Fix = nil
 		}
@@ -171,7 +175,12 @@ func draftFates(g *group, base *model, actions []nodeAction) plan.Draft {
 	d := plan.Draft{Base: base.name(), Kind: analyze.Begin, Problems: withDonor(g.problems, base), SameSide: g.oneSide, Premises: g.premises(base)}
 	for _, a := range actions {
 		n := plan.Node{Name: a.name(), Fate: a.fate(), Repairs: check.NeedsStateFile | externalPaths | unreplicatedWrites}
-		n.SecondCopy = analyze.SecondCopy{IsSecondCopy: a.Protection != unprotected, AwaitsIST: a.Protection == byIST, NeedsBackup: a.Protection == byBackup}
+		n.SecondCopy = analyze.SecondCopy{IsSecondCopy: a.Protection != unprotected, NeedsBackup: a.Protection == byBackup}
+		n.IsUnchecked = a.Kept && base.Backup == nil && !a.isProvenIntact()
+		if a.model != base && !a.Idle && !g.staysUp(a) {
+			n.NeedsSST, n.CanAwaitDonors = !a.keepsFiles(), a.canAwaitDonors(base)
+			n.AwaitsIST = a.keepsFiles() && a.JoinsLater && a.startsAlone()
+		}
 		if len(base.Lost) > 0 { // putBackFirst
 			n.Repairs |= needsTables
 		}

@@ -209,7 +209,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 		case analyze.AllTogether:
 			transfer = "run the command on these nodes at the same time. It blocks until all of them are up"
 		case analyze.OneAtATime:
-			transfer += ". Wait until it is Synced before you start the next node"
+			transfer += ". Wait until it is Synced before you start the next node" + a.lastCopyNote()
 		}
 		starts = append(starts, do.Start{Order: order, Why: transfer}.On(m.host()))
 		if force || w.isPrimary() {
@@ -235,7 +235,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 		}
 		p.Actions = slices.Insert(p.Actions, 0, checkPrimary(w.host(), "Continue only if it prints Primary. If it prints non-Primary, "+otherwise))
 	}
-	p.Never = []analyze.Command{neverDisturb(g.up)}
+	p.Never = []analyze.Command{neverDisturb(g.indispensable())}
 	p.Title = g.survivorTitle(append(lists.Map(down, nodeAction.name), arbitrators...), force)
 	if g.verdict.Provisional {
 		p.Kind, p.Sought = analyze.Wait, true

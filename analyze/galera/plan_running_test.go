@@ -220,7 +220,9 @@ func TestChoosingAServingSideTouchesOnlyTheOther(t *testing.T) {
 			assert.NotEmpty(t, p.Loses)
 			assert.True(t, stopsNode(p, "n3"))
 			for _, command := range p.Commands {
-				assert.Equal(t, "n3", command.Node, command.Run)
+				if !command.Work.ReadsTables { // the test of its donors changes nothing
+					assert.Equal(t, "n3", command.Node, command.Run)
+				}
 			}
 		})
 	}

@@ -8,8 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/parse"
 )
 
 // copyEvents lists the steps that concern the second copy, in their order.
@@ -29,6 +31,15 @@ func copyEvents(p analyze.Plan) (events []string) {
 	return events
 }
 
+func checked(m *model)       { m.PageCheck = &ondisk.PageCheck{IsComplete: true} }
+func partlyChecked(m *model) { m.PageCheck = &ondisk.PageCheck{} }
+
+func damagedPage(m *model) {
+	fault := ondisk.PageFault{File: "shop/t.ibd", Kind: ondisk.DamagedPages, Summary: "1 of 9 pages"}
+	fault.Evidence = []parse.Damage{{Span: parse.Span{File: fault.File, Offset: 65536}, Kind: parse.BadValue}}
+	m.PageCheck = &ondisk.PageCheck{IsComplete: true, Faults: []ondisk.PageFault{fault}}
+}
+
 func TestASecondCopyOutlastsTheTransfers(t *testing.T) {
 	large := func(m *model) { m.Sizes[m.Layout.DataFile("ibdata1")] = 500 << 30 }
 	damaged := func(m *model) {
@@ -41,15 +52,31 @@ func TestASecondCopyOutlastsTheTransfers(t *testing.T) {
 	}{
 		"all need an SST": {
 			[]maker{killedAt(t, "n1", 30), farBehind(t, "n2"), farBehind(t, "n3")},
-			[]string{"start n1", "start n3", "rename n2", "start n2", "read n2"},
+			[]string{"start n1", "read n1", "start n3", "start n2"},
 		},
-		"one joins by IST": {
-			[]maker{killedAt(t, "n1", 30), farBehind(t, "n2"), killedAt(t, "n3", 20)},
+		"collect has checked the donor": {
+			[]maker{killedAt(t, "n1", 30).with(checked), farBehind(t, "n2"), farBehind(t, "n3")},
 			[]string{"start n1", "start n3", "start n2"},
+		},
+		"collect has checked a part": {
+			[]maker{killedAt(t, "n1", 30).with(partlyChecked), farBehind(t, "n2"), farBehind(t, "n3")},
+			[]string{"start n1", "read n1", "start n3", "start n2"},
+		},
+		"the only other node outlasts a dying donor": {
+			[]maker{killedAt(t, "n1", 30).with(checked), farBehind(t, "n2")},
+			[]string{"start n1", "rename n2", "start n2"},
+		},
+		"a joiner by IST can be the donor too": {
+			[]maker{killedAt(t, "n1", 30), farBehind(t, "n2"), killedAt(t, "n3", 20)},
+			[]string{"start n1", "start n3", "read n1, n3", "start n2"},
+		},
+		"no SST": {
+			[]maker{killedAt(t, "n1", 30), killedAt(t, "n2", 20), killedAt(t, "n3", 20)},
+			[]string{"start n1", "start n2, n3"},
 		},
 		"another history is no substitute": {
 			[]maker{killedAt(t, "n1", 30), farBehind(t, "n2"), foreignHistory(t, "n3")},
-			[]string{"rename n3", "start n1", "start n3", "rename n2", "start n2", "read n2"},
+			[]string{"rename n3", "start n1", "read n1", "start n3", "start n2"},
 		},
 		"no room": {
 			[]maker{killedAt(t, "n1", 30).with(large), farBehind(t, "n2").with(large).with(freeSpace(200 << 30))},
@@ -61,10 +88,39 @@ func TestASecondCopyOutlastsTheTransfers(t *testing.T) {
 		},
 		"a damaged donor": {
 			[]maker{killedAt(t, "n1", 30).with(damaged), farBehind(t, "n2"), farBehind(t, "n3")},
-			[]string{"start n1", "rename n3", "ask", "start n3", "rename n2", "start n2", "read n2"},
+			[]string{"start n1", "ask", "read n1", "rename n3", "start n3", "rename n2", "start n2"},
+		},
+		"a damaged base, and no SST": {
+			[]maker{killedAt(t, "n1", 30).with(damagedPage), killedAt(t, "n2", 20).with(checked)},
+			[]string{"start n1", "start n2", "ask", "read n1"},
+		},
+		"two damaged nodes keep their tables": {
+			[]maker{killedAt(t, "n1", 30).with(damagedPage), killedAt(t, "n2", 20).with(damagedPage)},
+			[]string{"start n1", "start n2", "ask", "read n1", "ask", "read n2"},
 		},
 	} {
 		assert.Equal(t, test.want, copyEvents(planFrom(t, "n1", "", test.nodes...)), name)
+	}
+}
+
+func TestDonorsAreReadAfterStartsThatNoStepCanPrecede(t *testing.T) {
+	for host, want := range map[string][]string{
+		"kubernetes": {"start data-db-1", "read data-db-1", "start data-db-2, data-db-0", "read data-db-2"},
+		"pacemaker":  {"start data-db-1", "read data-db-1, data-db-2"},
+	} {
+		p := planFrom(t, "data-db-1", host, killedAt(t, "data-db-1", 30), farBehind(t, "data-db-0"), killedAt(t, "data-db-2", 20))
+		assert.Equal(t, want, copyEvents(p), host)
+	}
+}
+
+func TestAnIntactNodeWithAllWritesIsTheBase(t *testing.T) {
+	for _, victim := range []int{0, 1} {
+		nodes := []maker{killedAt(t, "n1", 30).with(checked), killedAt(t, "n2", 30).with(checked)}
+		nodes[victim] = nodes[victim].with(damagedPage)
+
+		p := judged(t, analyze.Options{}, nodes...)[0].Plans[0]
+		assert.Equal(t, nodes[1-victim].name(), p.Base)
+		assert.True(t, p.FateOf(nodes[victim].name()).IsReplaced())
 	}
 }
 

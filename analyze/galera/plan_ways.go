@@ -173,5 +173,5 @@ func (g *group) heads() []*model {
 
 // completeDraft adds what all strategies need.
 func (g *group) completeDraft(d plan.Draft) plan.Draft {
-	return requireSpace(g, protectSecondCopy(g, protectReplicas(g, d)))
+	return requireSpace(g, checkDonors(g, protectReplicas(g, d)))
 }

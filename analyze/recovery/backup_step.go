@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -135,12 +134,6 @@ func (s assembly) precautions(nodes []*analyze.Node) (advice []string) {
 	hasOwnAdvice := func(x analyze.Command) bool { return x.Work != nil && x.Work.Recovers }
 	if slices.ContainsFunc(nodes, recovers) && !slices.ContainsFunc(s.plan.Commands, hasOwnAdvice) {
 		advice = append(advice, crashRecoveryAdvice)
-	}
-
-	// recover.sh asks the donor itself, if it runs on all hosts.
-	if n := lists.First(nodes, func(n *analyze.Node) bool { return n.Name == s.secondCopy().Node }); n != nil && s.secondCopy().AwaitsIST {
-		advice = append(advice, fmt.Sprintf("New writes can turn the IST of %s into an SST, which overwrites the last other copy. "+
-			"If wsrep_local_cached_downto on %s is above %d by then, back up %s before its start.", n.Name, s.plan.Base, n.Position.Index+1, n.Name))
 	}
 	return advice
 }

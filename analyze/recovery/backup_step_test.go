@@ -93,7 +93,4 @@ func TestPrecautionsAreOnlyAdvice(t *testing.T) {
 
 	c.base.Live, c.joiner.Live = false, false
 	assert.Empty(t, c.procedure().Advice)
-
-	c.Fates[1].SecondCopy = analyze.SecondCopy{IsSecondCopy: true, AwaitsIST: true}
-	assert.Contains(t, c.procedure().Advice[0], "wsrep_local_cached_downto on n1")
 }

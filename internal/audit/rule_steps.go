@@ -34,6 +34,9 @@ func (a *audit) checkSecondCopy(steps []Step) {
 	if a.base == nil || a.base.IsBackup { // a backup itself remains
 		return
 	}
+	if a.base.HasIntactPages {
+		return
+	}
 
 	copies, isSaved := map[string]*Node{}, map[string]bool{}
 	for _, n := range a.Nodes {

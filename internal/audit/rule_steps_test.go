@@ -50,6 +50,16 @@ func TestRulesOfSteps(t *testing.T) {
 	}
 }
 
+func TestABaseWithIntactPagesNeedsNoRead(t *testing.T) {
+	witnesses := []Witness{{Source: Engine, Index: 7}}
+	ledger := Ledger{Nodes: []*Node{{Name: "a", LacksCopy: true, Witnesses: witnesses}, {Name: "b", LacksCopy: true, Witnesses: witnesses}}}
+	plan := &Plan{Base: "a", Steps: []Step{{Overwrites: []string{"b"}}}}
+	assert.Len(t, Check(&ledger, plan), 1)
+
+	ledger.Nodes[0].HasIntactPages = true
+	assert.Empty(t, Check(&ledger, plan))
+}
+
 func TestLeftoversForTheNextAnalysis(t *testing.T) {
 	named := []Setting{{Name: "suspend", Owner: "db", IsDangerous: true, HasRemedy: true, IsNamed: true}}
 	unnamed := []Setting{{Name: "suspend", Owner: "db", IsDangerous: true, HasRemedy: true}}

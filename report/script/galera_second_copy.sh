@@ -1,5 +1,5 @@
 
-# Galera: keeping a second copy of the data until the kept one has been read in full.
+# Galera: testing the donors, and keeping a second copy of the data until then.
 
 # await_synced precedes the read of a node's tables. The start of a container or a pod returns before its transfer ends.
 await_synced() {
@@ -59,47 +59,41 @@ $recollect --out $(word "$(next_collection)")"
 
 has_joined() { [ "$(in_state_of "$1" "[ ! -f served-$1 ] || echo joined" </dev/null)" = joined ]; }
 
-# ask_base SQL runs statements on the server whose data is kept.
-ask_base() (
-	select_probe "$base"
+# ask_member NODE SQL runs statements on a server.
+ask_member() (
+	select_probe "$1"
 	# shellcheck disable=SC2016 # the host expands it
-	say "${MYSQL_PWD:-}" | as_root "$base" 'IFS= read -r password; [ -z "$password" ] || export MYSQL_PWD="$password"; '"sh -c $(word "$ask_sql") sh $(word "$1")"
+	say "${MYSQL_PWD:-}" | as_root "$1" 'IFS= read -r password; [ -z "$password" ] || export MYSQL_PWD="$password"; '"sh -c $(word "$ask_sql") sh $(word "$2")"
 )
 
 # can_join_by_ist NODE succeeds only if the gcache of the base still has the first write set that the node lacks.
 can_join_by_ist() (
 	select_role "$1"
 	[ -n "$ist_seqno" ] && is_in "$base" "$everyone" || exit 1
-	ask_base "SHOW STATUS LIKE 'wsrep%'" 2>/dev/null | awk -v has="$ist_seqno" '
+	ask_member "$base" "SHOW STATUS LIKE 'wsrep%'" 2>/dev/null | awk -v has="$ist_seqno" '
 		$1 == "wsrep_local_cached_downto" && $2 ~ /^[0-9]+$/ && $2 > 0 && $2 <= has + 1 { reaches = 1 }
 		$1 == "wsrep_last_committed" && $2 == has { reaches = 1 }
 		END { exit !reaches }'
 )
 
-# may_erase_last_copy NODE tells whether an SST in the current step could overwrite the last other copy.
-may_erase_last_copy() {
-	# The writes of clients can turn the planned IST of the second copy into an SST.
-	[ "$1.$current" != "$unmoved_copy.$ist_copy_step" ] || return 0
-
-	# A second copy that was started outside this script may have had an SST already.
-	[ -n "$unmoved_copy" ] && is_in "$1" "$joiners" && [ "$current" -gt "$service_step" ] || return 1
-	require_survey
-	is_surveyed=yes
-	[ "$1" != "$unmoved_copy" ] && [ "$(surveyed "$unmoved_copy" adopted)" = yes ]
-}
-
-# protect_second_copy NODE precedes a step.
-protect_second_copy() {
-	[ $is_base_read = no ] && is_in "$base" "$everyone" && may_erase_last_copy "$1" || return 0
+# test_donors NODE precedes a step. The writes of clients can turn a planned IST into an SST, which would copy a damaged page.
+test_donors() {
+	donors=$(without "$unchecked_donors" "$1 $read_donors")
+	[ -n "$donors" ] && is_in "$current" "$ist_steps" && is_in "$base" "$everyone" || return 0
 	if can_join_by_ist "$1" || has_joined "$1"; then return 0; fi
 
 	# A base that is down fails these queries too, and needs a new analysis.
 	require_assumptions "$everyone"
 	is_surveyed=no # the read can take hours
 
-	say "   $(called "$1") may get a full state transfer after all, and has the last other copy. Reading all tables of $(called "$base") first."
-	sums=$(ask_base "$read_tables_sql") && say "$sums" | eval "$read_tables_verdict" && is_base_read=yes && return 0
-	require_assumptions "$everyone"
-	give_up "$(called "$1") was not started: not all tables of $(called "$base") were read. If one is damaged, run: lastwrite explain LWX023"
+	for donor in $(surveyed_with state serving); do
+		is_in "$donor" "$donors" || continue
+		say "   $(called "$1") may get a full state transfer after all. Reading all tables of $(called "$donor") first."
+		if ! { sums=$(ask_member "$donor" "$read_tables_sql") && say "$sums" | eval "$read_tables_verdict"; }; then
+			require_assumptions "$everyone"
+			give_up "$(called "$1") was not started: not all tables of $(called "$donor") were read. If one is damaged, run: lastwrite explain LWX023"
+		fi
+		read_donors="$read_donors $donor"
+	done
 }
 #[end]

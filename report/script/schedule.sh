@@ -35,7 +35,7 @@ everywhere() {
 }
 
 run_everywhere() {
-	left_out='' transfer_advice='' batch_steps='' batch_nodes='' is_base_read=no
+	left_out='' transfer_advice='' batch_steps='' batch_nodes='' read_donors=''
 	for current in $(say "$all" | cut -d ' ' -f 1); do step_everywhere; done
 	[ -z "$left_out" ] || end_without_joiners
 
@@ -150,7 +150,7 @@ stage_on() {
 
 	for turn in $1; do
 		if is_in "$turn" "$left_out"; then continue; fi
-		protect_second_copy "$turn" #[galera]
+		test_donors "$turn" #[galera]
 		require_survey
 		run_batch "$turn" "$2" "Step $current is not done"
 	done

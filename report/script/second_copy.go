@@ -3,6 +3,7 @@ package script
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -24,14 +25,27 @@ func (s *schedule) secondCopySettings() []setting {
 		return settings
 	}
 
-	start := s.firstStep(func(c analyze.Command) bool { return isStart(c) && isOn(c, second.Node) })
-	isUnmoved := second.IsSecondCopy && second.Fate != analyze.FateEmptied && s.isJoiner(second.Node) || second.AwaitsIST
-	return append(settings,
-		setting{"unmoved_copy", prose.If(isUnmoved, "%s", number), "an SST would overwrite this second copy"},
-		setting{"ist_copy_step", prose.If(second.AwaitsIST, "%d", start.Number), "its start, if it is planned to get an IST"},
-		setting{"read_tables_sql", prose.If(isUnmoved, "%s", tableread.Line()), ""},
-		setting{"read_tables_verdict", prose.If(isUnmoved, "%s", tableread.Verdict), ""},
-	)
+	return append(settings, s.unplannedSSTSettings()...)
+}
+
+// unplannedSSTSettings names the donors to read if the writes of clients turn a planned IST into an SST.
+func (s *schedule) unplannedSSTSettings() []setting {
+	var starts []string
+	for _, f := range lists.Where(s.plan.Fates, func(f analyze.NodeFate) bool { return f.AwaitsIST }) {
+		start := s.firstStep(func(c analyze.Command) bool { return isStart(c) && isOn(c, f.Node) })
+		starts = append(starts, strconv.Itoa(start.Number))
+	}
+
+	unchecked := numbersWhere(s.members, func(site analyze.Site) bool {
+		return slices.ContainsFunc(s.plan.Fates, func(f analyze.NodeFate) bool { return f.Node == site.Node && f.IsUnchecked })
+	})
+	mayRead := len(starts) > 0 && unchecked != ""
+	return []setting{
+		{"ist_steps", strings.Join(starts, " "), "they start joiners that are planned to get an IST"},
+		{"unchecked_donors", unchecked, "their tables are read before an unplanned SST"},
+		{"read_tables_sql", prose.If(mayRead, "%s", tableread.Line()), ""},
+		{"read_tables_verdict", prose.If(mayRead, "%s", tableread.Verdict), ""},
+	}
 }
 
 // istSeqno returns the position from which a Galera joiner is planned to get an IST, "" for any other node.

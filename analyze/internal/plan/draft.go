@@ -49,6 +49,9 @@ type Node struct {
 
 	NeededBytes uint64 // as in analyze.NodeFate
 	analyze.SecondCopy
+	IsUnchecked    bool // as in analyze.NodeFate
+	NeedsSST       bool // it joins, and gets a full copy from a member that Galera chooses
+	CanAwaitDonors bool // a step can test those members before this node starts
 
 	// These say which problems end with the strategy's own steps. A repair lets the node start and
 	// proves nothing about its data, so the declared loss stays in the plan.

@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -25,7 +26,11 @@ type collectOptions struct {
 	SSH, Kubernetes, Docker, Podman []string
 	Paths, Programs                 []string
 	Data, AllData, Agent            bool
+	CheckPages                      time.Duration
 }
+
+// defaultPageCheck is what the check of tables may add to an outage. It covers a few GiB.
+const defaultPageCheck = 10 * time.Second
 
 // allContainers is the value of --docker and --podman without names.
 const allContainers = "all"
@@ -39,6 +44,9 @@ func newCollect(env Env) *cobra.Command {
 finds the data directories, creates a bundle of each, and removes its temporary
 files. It stops no server and changes no data. On a host it uses sudo if that
 needs no password. No other command uses the network.
+
+On a stopped Galera node, it also checks the pages of the tables for a limited
+time. A plan reads what remains before that node can send an SST.
 
 A target that fails does not stop the others; collect it later into the same
 DIR. analyze and plan accept DIR as their input.
@@ -60,6 +68,8 @@ Exit status: that of analyze, or 4 if a target was not collected.`,
 				return collect.Serve(cmd.Context(), env.Stdin, env.Stdout, env.Root, env.readOnHost)
 			case len(o.SSH)+len(o.Kubernetes)+len(o.Docker)+len(o.Podman) == 0:
 				return usage("name the targets with --ssh, --kubernetes, --docker or --podman\nusage: %s", cmd.UseLine())
+			case o.CheckPages < 0:
+				return usage("--check-pages needs a duration such as 10s or 5m, or 0")
 			case o.Out == "":
 				return usage("--out DIR is missing\nusage: %s", cmd.UseLine())
 			}
@@ -76,6 +86,7 @@ Exit status: that of analyze, or 4 if a target was not collected.`,
 	f.StringArrayVar(&o.Paths, "path", nil, "the data directory is this `DIR` on the hosts or in the containers (repeatable; default: search the usual places)")
 	f.BoolVar(&o.Data, "data", false, "also copy the files that a script with repaired files and extract need")
 	f.BoolVar(&o.AllData, "all-data", false, "also copy the entire data directories")
+	f.DurationVar(&o.CheckPages, "check-pages", defaultPageCheck, "check the tables of each stopped Galera node for at most this `TIME`; the plan reads the rest")
 	f.StringArrayVar(&o.Programs, "program", nil, "send this `FILE`, a lastwrite for Linux, to targets of its architecture "+
 		"(repeatable; default: this program; on macOS and Windows, lastwrite-linux-ARCH beside it)")
 	f.BoolVar(&o.Agent, "agent", false, "the part that runs on a target")
@@ -132,7 +143,7 @@ func runCollect(ctx context.Context, env Env, o *collectOptions) error {
 		fmt.Fprintln(env.Stderr, "lastwrite: still cleaning up on the targets; this takes at most a minute")
 	})
 	manifest, err := collect.Run(ctx, o.Out, targets, collect.Options{
-		Data: o.Data, AllData: o.AllData, Paths: o.Paths, Prompts: onTerminal, Meter: env.meter,
+		Data: o.Data, AllData: o.AllData, Paths: o.Paths, CheckPages: o.CheckPages, Prompts: onTerminal, Meter: env.meter,
 		Programs: slices.Concat(o.Programs, collect.InstalledPrograms(self)), Named: o.Programs,
 		Done:    func(r collect.Record) { printCollected(env.Stderr, r) },
 		Waiting: func(names []string) { fmt.Fprintf(env.Stderr, "waiting for %s\n", escape.Text(listed(names))) },
@@ -189,6 +200,9 @@ func (o *collectOptions) sharedFlags() (flags []string) {
 	for _, file := range o.Programs {
 		flags = append(flags, recovery.Line("--program %s", file))
 	}
+	if o.CheckPages != defaultPageCheck {
+		flags = append(flags, "--check-pages "+o.CheckPages.String())
+	}
 	if o.AllData {
 		flags = append(flags, "--all-data")
 	} else if o.Data {
@@ -206,9 +220,9 @@ func printCollected(w io.Writer, r collect.Record) {
 	}
 }
 
-// readOnHost is a collect.Reader. It does what "bundle --live-ok NAME=DIR" does.
-func (env Env) readOnHost(ctx context.Context, name, dir string, container *collect.Container) (*collect.Evidence, error) {
-	options := &inputOptions{LiveOK: true, Quiet: true, onHost: true, admitsMissingData: true, container: container, rows: bundledRows}
+// readOnHost is a collect.Reader. It does what "bundle --live-ok NAME=DIR" does, and checks pages.
+func (env Env) readOnHost(ctx context.Context, name, dir string, container *collect.Container, pages analyze.PageBudget) (*collect.Evidence, error) {
+	options := &inputOptions{LiveOK: true, Quiet: true, onHost: true, admitsMissingData: true, container: container, rows: bundledRows, pages: pages}
 	a, err := analyse(ctx, env, []argument{{name, dir}}, options)
 	if err != nil {
 		return nil, err

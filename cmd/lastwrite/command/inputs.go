@@ -75,6 +75,7 @@ type inputOptions struct {
 	checksums bool               // nor does it, but see inventory.OnlyChecksums
 	onHost    bool               // the input is a data directory that collect found
 	container *collect.Container // with onHost: of the server, nil on a host
+	pages     analyze.PageBudget // with onHost
 	previous  *previous.Report   // to compare with, nil for none
 	opened    []*inventory.Input // the inputs, if they are open already
 	outage    *analysis          // of the collection that previous was made from, nil for a JSON report

@@ -150,7 +150,7 @@ func TestLogsOfAHostAreNotThoseOfAnotherDirectory(t *testing.T) {
 				fixtures.CopyTo(t, filepath.Join(c.env.Root, "srv/mysql"), c.peers[0].path)
 			}
 
-			evidence, err := c.env.readOnHost(t.Context(), c.node, c.data, nil)
+			evidence, err := c.env.readOnHost(t.Context(), c.node, c.data, nil, analyze.PageBudget{})
 			require.NoError(t, err)
 			defer evidence.Close()
 

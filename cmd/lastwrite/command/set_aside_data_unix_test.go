@@ -48,7 +48,7 @@ func (c *setAsideCase) write(name, content string) {
 
 // answers analyzes the node from a copy of its machine, and as collect reads a directory of it.
 func (c *setAsideCase) answers(collected string) map[string]analyze.Cluster {
-	evidence, err := c.env.readOnHost(c.Context(), c.node, filepath.Join(c.env.Root, collected), nil)
+	evidence, err := c.env.readOnHost(c.Context(), c.node, filepath.Join(c.env.Root, collected), nil, analyze.PageBudget{})
 	require.NoError(c, err)
 	defer evidence.Close()
 	stored := filepath.Join(c.TempDir(), "node.tar.zst")

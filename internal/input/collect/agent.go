@@ -38,6 +38,9 @@ type request struct {
 	Data      bool       `json:"data"`
 	AllData   bool       `json:"all_data"`
 	Container *Container `json:"container"`
+
+	CheckPages time.Duration `json:"check_pages"` // as in Options
+
 	// RemoveProgram makes the agent delete its file before it reads anything. Then nothing
 	// is left, however the session ends.
 	RemoveProgram bool `json:"remove_program"`
@@ -54,7 +57,7 @@ type Evidence struct {
 }
 
 // A Reader reads a data directory as the node of that name. container is nil on a host.
-type Reader func(ctx context.Context, name, dir string, container *Container) (*Evidence, error)
+type Reader func(ctx context.Context, name, dir string, container *Container, pages analyze.PageBudget) (*Evidence, error)
 
 // Serve is the agent: it reads a request from in, and writes the evidence of this machine
 // to out. root is the root directory of the machine. It stops when in ends.
@@ -80,7 +83,7 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, root string, read R
 	if err != nil {
 		return err
 	}
-	a := &agent{request: req, root: root, read: read, out: tar.NewWriter(z)}
+	a := &agent{request: req, root: root, read: read, pages: analyze.NewPageBudget(req.CheckPages), out: tar.NewWriter(z)}
 	var failure []byte
 	if err = a.sendNodes(ctx); err != nil {
 		failure = []byte(err.Error())
@@ -101,9 +104,10 @@ func removeProgram() {
 
 type agent struct {
 	request
-	root string
-	read Reader
-	out  *tar.Writer
+	root  string
+	read  Reader
+	pages analyze.PageBudget // for all attempts and directories together
+	out   *tar.Writer
 }
 
 func (a *agent) sendNodes(ctx context.Context) error {
@@ -227,7 +231,7 @@ const (
 // counts in any case: its bundle names the files that changed.
 func (a *agent) readSettled(ctx context.Context, n Node) (*Evidence, error) {
 	for attempt := 1; ; attempt++ {
-		e, err := a.read(ctx, n.Name, n.Path, a.Container)
+		e, err := a.read(ctx, n.Name, n.Path, a.Container, a.pages)
 		if err != nil || !e.Unsettled || attempt == readAttempts {
 			return e, err
 		}

@@ -135,7 +135,7 @@ func TestAgentStopsWhenTheConnectionEnds(t *testing.T) {
 	in, connection := io.Pipe()
 	go func() { _, _ = io.WriteString(connection, `{"name": "db1"}`+"\n") }()
 	stopped := false
-	err := Serve(t.Context(), in, io.Discard, root, func(ctx context.Context, _, _ string, _ *Container) (*Evidence, error) {
+	err := Serve(t.Context(), in, io.Discard, root, func(ctx context.Context, _, _ string, _ *Container, _ analyze.PageBudget) (*Evidence, error) {
 		connection.Close()
 		select {
 		case <-ctx.Done():
@@ -152,7 +152,7 @@ func TestADirectoryIsReadAgainUntilItSettles(t *testing.T) {
 	for changing, want := range map[int]int{0: 1, 2: 3, 100: readAttempts} {
 		synctest.Test(t, func(t *testing.T) {
 			reads, closed := 0, 0
-			a := &agent{read: func(context.Context, string, string, *Container) (*Evidence, error) {
+			a := &agent{read: func(context.Context, string, string, *Container, analyze.PageBudget) (*Evidence, error) {
 				reads++
 				return &Evidence{Unsettled: reads <= changing, Close: func() { closed++ }}, nil
 			}}

@@ -28,6 +28,8 @@ type Options struct {
 	Named    []string // those of them that --program has named, for the manifest
 	Prompts  bool     // there is a terminal on which a client can ask for a password
 
+	CheckPages time.Duration // how long each target may check the tables of a stopped Galera node
+
 	Done    func(Record)         // called when a target is finished
 	Waiting func(names []string) // called regularly with the targets that are not
 	Meter   *progress.Meter      // paused while a client may ask for a password

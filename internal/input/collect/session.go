@@ -120,6 +120,7 @@ func (t *Target) runSession(ctx context.Context, dir string, o Options, prompts 
 	}
 	req := t.request
 	req.Name, req.Data, req.AllData, req.RemoveProgram = t.record.Name, o.Data, o.AllData, true
+	req.CheckPages = o.CheckPages
 	if t.inspect != nil {
 		req.Container = t.inspect(ctx)
 	}

@@ -81,6 +81,17 @@ func (o Options) onMachine(dir string) (root, below string, ok bool) {
 // IsServerDirectory reports whether the input is the data directory of a server of this machine.
 func (in *Input) IsServerDirectory() bool { return in.tree.HasHostParts() }
 
+// IsIdle reports whether the input is on this machine, and no server has opened the tables of a data directory in it.
+// The helper of a container does not see its processes, so a container that runs is never idle.
+func (in *Input) IsIdle(dir string) bool {
+	if container := in.options.Container; container != nil && container.Running && !container.Restarting {
+		return false
+	}
+
+	_, isOpened := in.tree.HeldByServer(dir)
+	return in.mayBeOnMachine() && !isOpened
+}
+
 // Observe implements analyze.ObservingSource. The logs of the machine belong to a directory
 // only if it is the server's own, and not a copy.
 func (in *Input) Observe(dir, product string, _ []string) (h analyze.Host) {

@@ -4,7 +4,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"sync"
 	"testing"
 
@@ -26,7 +25,7 @@ func TestSecondCopy(t *testing.T) {
 	}
 
 	situations := []situation{
-		{"sound", soundDonor}, {"damaged", damagedDonor}, {"mount point", secondCopyOnMountPoint},
+		{"sound", soundDonor}, {"damaged", damagedDonor}, {"unchecked", uncheckedDonor}, {"mount point", secondCopyOnMountPoint},
 		{"no room", secondCopyWithoutRoom}, {"lost IST", cacheMovesOn}, {"dying", dyingDonor},
 	}
 	for _, method := range []string{"mariabackup", "rsync"} {
@@ -58,7 +57,9 @@ func newArchiveSite(t *testing.T, method string) *desk {
 	require.NoError(t, os.WriteFile(options, []byte(text), 0o600))
 
 	d := newDesk(t, "dead-galera trixie", func(h hosts) { h.addSSH("mariadb-backup"); h.boot([]string{options}) }, 3)
-	d.must(0, "ssh node2 'sudo install /dev/stdin /usr/local/bin/lastwrite' </usr/local/bin/lastwrite")
+	for _, host := range d.machines[1:] {
+		d.must(0, "ssh "+host+" 'sudo install /dev/stdin /usr/local/bin/lastwrite' </usr/local/bin/lastwrite")
+	}
 	d.asRoot("node1", `mariadb -e 'CREATE DATABASE IF NOT EXISTS shop; USE shop; CREATE TABLE filler (id INT PRIMARY KEY, pad LONGTEXT);
 		CREATE TABLE archive (id INT PRIMARY KEY, note TEXT); INSERT INTO archive SELECT seq, MD5(seq) FROM seq_1_to_9000'`, 0)
 	d.run("load", "1")
@@ -76,52 +77,72 @@ func (d *desk) leaveBehind() {
 	d.asRoot("node3", "rm -f /var/lib/mysql/ib_buffer_pool", 0)
 }
 
-// reloadArchive does what the page LWX023 says, with a directory on node2.
-func (d *desk) reloadArchive(dir string) {
-	d.asRoot("node2", "lastwrite dump "+dir+" --table shop.archive --out /srv/rows", 0)
-	d.asRoot("node3", "mariadb -e 'SET foreign_key_checks = 0; DROP TABLE shop.archive'", 0)
-	d.must(0, `ssh node2 "sudo sh -c 'cat /srv/rows/*.sql'" | ssh node3 sudo mariadb`)
+var lostRange = regexp.MustCompile(`LOST in shop.archive: the rows after id=(\d+) and before id=(\d+)`)
+
+// reloadArchive does what the page LWX023 says, with the data directory of node2 as the older copy.
+func (d *desk) reloadArchive() {
+	gap := lostRange.FindStringSubmatch(d.asRoot("node3", "lastwrite dump --live-ok /var/lib/mysql --table shop.archive --out /srv/rows", 1))
+	require.NotNil(d, gap)
+	d.must(0, "ssh node2 sudo lastwrite dump /var/lib/mysql --table shop.archive --into old_rows | ssh node3 sudo mariadb")
+
+	d.asRoot("node3", `mariadb -e 'SET foreign_key_checks = 0; DROP TABLE shop.archive' && cat /srv/rows/*.sql | mariadb &&
+		mariadb -e 'SET foreign_key_checks = 0;
+		INSERT INTO shop.archive SELECT * FROM old_rows.archive WHERE id > `+gap[1]+` AND id < `+gap[2]+`;
+		FLUSH TABLES shop.archive FOR EXPORT; UNLOCK TABLES; DROP DATABASE old_rows'`, 0)
 }
 
 func soundDonor(d *desk) {
 	d.leaveBehind()
 	d.plan("")
-	d.must(0, "echo | sh recover.sh")
-	d.asRoot("node2", "innochecksum /var/lib/mysql.before-recovery/shop/archive.ibd", 0)
 
-	d.must(0, "sh recover.sh cleanup --yes")
+	assert.NotContains(d, d.must(0, "echo | sh recover.sh"), "read all tables")
 	d.asRoot("node2", "test ! -e /var/lib/mysql.before-recovery", 0)
 }
 
-var printedDump = regexp.MustCompile(`lastwrite dump (\S+) --table`)
-
+// damagedDonor has damage that collect finds.
 func damagedDonor(d *desk) {
 	d.leaveBehind()
 	d.asRoot("node3", damageArchive, 0)
 	d.plan("")
-	out := d.must(1, "sh recover.sh --yes")
-	d.must(1, "sh recover.sh cleanup --yes")
+	d.must(5, "sh recover.sh --yes")
+	d.asRoot("node2", "innochecksum /var/lib/mysql/shop/archive.ibd", 0)
 
-	// rsync has copied the damage, and the script names the kept directory. mariabackup has failed, and node2 is untouched.
-	intact := "/var/lib/mysql"
-	if match := printedDump.FindStringSubmatch(out); match != nil {
-		intact = match[1]
+	d.reloadArchive()
+	d.must(0, "yes yes | sh recover.sh")
+	d.asRoot("node2", "innochecksum /var/lib/mysql.before-recovery/shop/archive.ibd", 0)
+	d.must(0, "sh recover.sh cleanup --yes")
+}
+
+// uncheckedDonor has damage that only the read before the first SST finds.
+func uncheckedDonor(d *desk) {
+	d.leaveBehind()
+	d.asRoot("node3", damageArchive, 0)
+	d.targets += " --check-pages 0"
+	d.plan("")
+	d.must(1, "sh recover.sh --yes")
+	for _, host := range d.machines[:2] {
+		d.asRoot(host, "innochecksum /var/lib/mysql/shop/archive.ibd", 0)
 	}
-	d.asRoot("node2", "innochecksum "+intact+"/shop/archive.ibd", 0)
 
-	d.enter("lastwrite collect " + d.targets + " --out damaged >/dev/null")
-	page := strings.Join(strings.Fields(d.must(1, "lastwrite analyze damaged")), " ")
+	page := d.collectAndRead("damaged", "", 1)
 	assert.Contains(d, page, "LWX023")
 	assert.Contains(d, page, "shop/archive.ibd")
 	assert.NotContains(d, page, "Nothing is lost")
 
-	d.reloadArchive(intact)
+	d.reloadArchive()
 	d.must(0, "sh recover.sh --yes")
+	assert.NotContains(d, d.collectAndRead("reloaded", "", 0), "LWX023")
+}
+
+// leaveBehindRunningBase starts node3 again. Its buffer pool could hide damage, so the plan renames the second copy.
+func (d *desk) leaveBehindRunningBase() {
+	d.leaveBehind()
+	d.asRoot("node3", "galera_new_cluster", 0)
 }
 
 func secondCopyOnMountPoint(d *desk) {
 	const oldTables = "find /var/lib/mysql/ -mindepth 3 -name archive.ibd"
-	d.leaveBehind()
+	d.leaveBehindRunningBase()
 	unmount := d.mountDataDirectory("node2")
 	d.plan("")
 	d.must(0, "sh recover.sh --yes")
@@ -134,14 +155,14 @@ func secondCopyOnMountPoint(d *desk) {
 
 func secondCopyWithoutRoom(d *desk) {
 	d.leaveBehind()
-	d.asRoot("node3", damageArchive, 0)
+	d.asRoot("node3", damageArchive+" && galera_new_cluster", 0)
 	unmount := d.mountDataDirectory("node2")
 	d.asRoot("node2", `cd /var/lib/mysql && mount -o remount,size=$(($(du -sm . | cut -f 1) + 67))m .`, 0)
 	d.plan("")
 
 	d.must(1, "sh recover.sh --yes")
 	d.asRoot("node2", "innochecksum /var/lib/mysql/shop/archive.ibd", 0)
-	d.reloadArchive("/var/lib/mysql")
+	d.reloadArchive()
 	d.must(0, "sh recover.sh --yes")
 	unmount()
 }
@@ -157,7 +178,7 @@ func cacheMovesOn(d *desk) {
 
 	d.must(1, "sh recover.sh --yes")
 	d.asRoot("node2", "innochecksum /var/lib/mysql/shop/archive.ibd", 0)
-	d.reloadArchive("/var/lib/mysql")
+	d.reloadArchive()
 	d.must(0, "sh recover.sh --yes")
 }
 

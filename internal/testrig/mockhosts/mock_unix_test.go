@@ -95,6 +95,7 @@ case "$*" in
 	printf 'wsrep_last_committed\t%s\n' "${REACHES:-$position}"
 	printf 'wsrep_local_cached_downto\t%s\n' "${CACHED_FROM:-1}"
 	;;
+*"'wsrep_cluster_status'"*) printf 'wsrep_cluster_status\tPrimary\n' ;;
 *committed*) printf 'wsrep_last_committed\t%s\n' "${REACHES:-$(cat "$HOST/position")}" ;;
 *) printf 'wsrep_local_state_comment\tSynced\n' ;;
 esac`,

@@ -5,6 +5,7 @@ package mockhosts
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,15 +17,12 @@ import (
 const receivingStart = `[ "$1" != start ] || [ -e "$DATA/grastate.dat" ] || cp "$DIR/node3/grastate.dat" "$DATA"
 `
 
-// scriptWithTransfers is for a cluster that continues from node3, whose gcache no start recovers.
-func scriptWithTransfers(t *testing.T) (string, []scriptNode) {
-	return shareScript("with transfers", func() (string, []scriptNode) {
+// scriptWithTransfers is for a cluster that continues from node3, which has no gcache.
+func scriptWithTransfers(t *testing.T, flags ...string) (string, []scriptNode) {
+	return shareScript("with transfers"+strings.Join(flags, " "), func() (string, []scriptNode) {
 		paths, nodes := copiedHosts(t, openMeasured(t, "galera", "clean-stop-one-by-one"))
-		for i, host := range paths {
-			options := "[mysqld]\ndatadir=" + anyHost + "/" + nodes[i].Name + "\nwsrep_provider_options=gcache.recover=no\n"
-			require.NoError(t, os.WriteFile(filepath.Join(host, "etc/mysql/my.cnf"), []byte(options), 0o600))
-		}
-		return scriptText(t, append(paths, sshTargets()...)...), nodes
+		require.NoError(t, os.Remove(filepath.Join(paths[2], anyHost, "node3/galera.cache")))
+		return scriptText(t, slices.Concat(paths, sshTargets(), flags)...), nodes
 	})
 }
 
@@ -46,10 +44,29 @@ func TestAFailedTransferReplacesNoFurtherData(t *testing.T) {
 	})
 }
 
-func TestTheSecondCopyStaysUntilAllTablesAreRead(t *testing.T) {
+func TestAnUncheckedDonorIsReadBeforeTheFirstSST(t *testing.T) {
 	t.Parallel()
 	text, nodes := scriptWithTransfers(t)
 	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
+		one := withSSH(host("node1"))
+		one.program("systemctl", receivingStart+hostPrograms()["systemctl"])
+
+		host("node3").do(`echo NULL >"$HOST/checksum"`)
+		assert.Contains(t, one.runBeside(1, "--yes"), "Not read: shop.orders")
+		assert.Equal(t, strings.Repeat(stopped, 3)+"bootstrap\n", one.calls())
+
+		host("node3").do(`rm "$HOST/checksum"`)
+		one.runBeside(0, "--yes")
+		assert.Equal(t, 2, strings.Count(one.calls(), "start\n"))
+	})
+}
+
+// A base that kept running may pass its own read from memory.
+func TestTheSecondCopyStaysUntilAllTablesAreRead(t *testing.T) {
+	t.Parallel()
+	text, nodes := scriptWithTransfers(t, "--running", "node3")
+	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
+		host("node3").do("galera_new_cluster")
 		one := withSSH(host("node1"))
 		one.program("systemctl", receivingStart+hostPrograms()["systemctl"])
 		kept := func() []string {
@@ -57,7 +74,7 @@ func TestTheSecondCopyStaysUntilAllTablesAreRead(t *testing.T) {
 			return files
 		}
 
-		one.do(`for h in "$HOST"/../node?; do echo NULL >"$h/checksum"; done`)
+		one.do(`for h in "$HOST"/../node[12]; do echo NULL >"$h/checksum"; done`)
 		assert.Contains(t, one.runBeside(1, "--yes"), "Not read: shop.orders")
 		one.runBeside(1, "cleanup", "--yes")
 		require.Len(t, kept(), 1)

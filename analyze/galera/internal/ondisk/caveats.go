@@ -33,12 +33,17 @@ func (m *Directory) Caveats() (out []string) {
 		return out
 	}
 	add("files that no table uses were ignored", lists.Where(m.Tables.Unused, HoldsRows))
-	add("the rows of tables outside InnoDB were not checked", TablesOf(lists.Where(slices.Sorted(maps.Keys(m.DataSizes())), func(file string) bool {
-		return slices.Contains(RowFileExtensions, path.Ext(file)) && strings.Count(file, "/") == 1 && HoldsRows(file)
-	})))
+	add("the rows of tables outside InnoDB were not checked", TablesOf(m.rowFilesOutsideInnoDB()))
 	add("the redo log could not be read, so used pages that contain only zeros may be lost", m.undecidedBlank())
 	if !m.Engine.Listed {
 		out = append(out, "InnoDB's dictionary could not be read, so a missing table file may go unnoticed")
 	}
 	return out
+}
+
+// rowFilesOutsideInnoDB returns the data files of the applications' tables whose rows have no checksums that lastwrite tests.
+func (m *Directory) rowFilesOutsideInnoDB() []string {
+	return lists.Where(slices.Sorted(maps.Keys(m.DataSizes())), func(file string) bool {
+		return slices.Contains(RowFileExtensions, path.Ext(file)) && strings.Count(file, "/") == 1 && HoldsRows(file)
+	})
 }

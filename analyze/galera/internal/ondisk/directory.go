@@ -50,6 +50,8 @@ type Evidence struct {
 
 	Certificate *Certificate `json:"certificate,omitempty"`
 
+	PageCheck *PageCheck `json:"page_check,omitempty"` // nil unless collect has checked tables
+
 	// UpgradedTo is the version that mariadb-upgrade recorded, "" if there is none. Later releases may have run since.
 	UpgradedTo string `json:"upgraded_to,omitempty"`
 
@@ -78,6 +80,7 @@ type Directory struct {
 
 	Late LateReader // nil for a bundle and for an arbitrator
 
+	isDeep   bool                // Pages has every tablespace
 	listings map[string][]string // for FilesIn, once Tree is complete
 	links    linkTargets
 	reader   *Reader

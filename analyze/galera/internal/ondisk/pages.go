@@ -82,10 +82,18 @@ func (r *Reading) readCopies(name string) analyze.Take {
 	}
 }
 
-// ExcuseRemadePages counts the damaged pages that a start makes good, by whole copies in
-// the doublewrite area or because the redo log makes them again, and completes
-// the node.
+// ExcuseRemadePages judges the pages that a deep run has checked, and completes the node.
 func (m *Directory) ExcuseRemadePages() {
+	m.countMendedPages()
+	for i := range m.Pages {
+		m.Node.Checked = append(m.Node.Checked, m.Pages[i].Check)
+		m.Damage = append(m.Damage, m.unknownDamage(&m.Pages[i])...)
+	}
+}
+
+// countMendedPages counts the damaged pages that a start makes good, by whole copies in
+// the doublewrite area or because the redo log makes them again.
+func (m *Directory) countMendedPages() {
 	m.Pages = slices.DeleteFunc(m.Pages, func(t Tablespace) bool { return m.IsUnused(strings.TrimPrefix(t.File, m.Data+"/")) })
 	slices.SortFunc(m.Pages, func(a, b Tablespace) int { return cmp.Compare(a.File, b.File) })
 	torn := make([]innodb.Result, len(m.Pages), len(m.Pages)+1)
@@ -119,10 +127,7 @@ func (m *Directory) ExcuseRemadePages() {
 	}
 	torn = append(torn, innodb.Result{Copies: m.Copies})
 	for i, copied := range innodb.Mended(torn, m.Engine.Checkpoint, cmp.Or(m.Engine.End, math.MaxUint64))[:len(m.Pages)] {
-		t := &m.Pages[i]
-		t.Check.Mended += uint64(copied)
-		m.Node.Checked = append(m.Node.Checked, t.Check)
-		m.Damage = append(m.Damage, m.unknownDamage(t)...)
+		m.Pages[i].Check.Mended += uint64(copied)
 	}
 }
 

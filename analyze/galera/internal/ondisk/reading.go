@@ -65,6 +65,7 @@ func (r *Reading) Finish(ctx context.Context) (*analyze.Node, error) {
 	}
 
 	var errs []error
+	var pageCheck *limitedCheck
 	m := NewReader(&Directory{Data: r.candidate.Data, Pages: r.pages, Copies: r.copies, Evidence: Evidence{Layout: r.layout, Cache: r.cache, Arbitrator: r.candidate.Layout == LayoutArbitrator}}, r.dir)
 	tree, err := analyze.NewTree(ctx, r.dir)
 	maps.DeleteFunc(tree.Sizes, func(name string, _ int64) bool { return clutter.Is(name) })
@@ -90,6 +91,8 @@ func (r *Reading) Finish(ctx context.Context) (*analyze.Node, error) {
 		m.reads.skips = r.options.SkipsTable
 		if r.options.Deep {
 			m.reuseDeepCheck()
+		} else {
+			pageCheck = m.beginPageCheck(ctx, r.options.PageBudget)
 		}
 		engine, err := readEngine(ctx, m)
 		m.Engine = engine
@@ -103,6 +106,9 @@ func (r *Reading) Finish(ctx context.Context) (*analyze.Node, error) {
 	}
 	m.Node = r.node(m)
 	if !m.Arbitrator {
+		if pageCheck != nil {
+			pageCheck.finish(ctx)
+		}
 		m.ExcuseRemadePages()
 		if r.options.Deep || m.Backup != nil {
 			errs = append(errs, m.checkOtherFiles(ctx, r.options.Deep))

@@ -24,7 +24,6 @@ type tableReads struct {
 	tablespaces map[string]tablespaceRead // by path in the node
 
 	// A deep run has read every tablespace, and will check every definition.
-	isDeep           bool
 	soundTablespaces map[string]*innodb.Result // by path in the node
 	soundDefinitions map[string]bool           // by path in the data directory
 }
@@ -43,7 +42,7 @@ const spaceHeaderSize = 256
 
 // reuseDeepCheck lets the results of the page check stand for further reads of the same files.
 func (m *Reader) reuseDeepCheck() {
-	m.reads.isDeep = true
+	m.isDeep = true
 	m.reads.soundDefinitions = map[string]bool{}
 	m.reads.soundTablespaces = make(map[string]*innodb.Result, len(m.Pages))
 	for _, t := range m.Pages {
@@ -124,7 +123,7 @@ type partHead struct {
 
 func (m *Reader) readPartHead(file string) (h partHead) {
 	name := m.Layout.DataFile(file)
-	if !m.reads.isDeep || path.Ext(file) != ".frm" || !HoldsRows(file) {
+	if !m.isDeep || path.Ext(file) != ".frm" || !HoldsRows(file) {
 		h.bytes, h.err = readHead(m.FS, name, isam.HeadSize)
 		return h
 	}

@@ -1,0 +1,74 @@
+package deaths
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+const confirmedVerdict = "The recovery is confirmed"
+
+// TestDamagedBase recovers clusters whose newest node, node3, has a damaged page. node2 can join it by IST, and node1 needs an SST.
+// The damage must reach no other node, whether collect has had the time to find it or not.
+func TestDamagedBase(t *testing.T) {
+	if !*deaths {
+		t.Skip("clusters of real hosts die only with -deaths")
+	}
+
+	budgets := []struct {
+		name, flags string
+		status      int // of the first script
+	}{
+		{"within the budget", "", 5},
+		{"beyond the budget", " --check-pages 1ms", 1},
+	}
+	for _, method := range []string{"mariabackup", "rsync"} {
+		t.Run(method, func(parent *testing.T) {
+			site := newArchiveSite(parent, method)
+			for _, budget := range budgets {
+				require.True(parent, parent.Run(budget.name, func(t *testing.T) {
+					d := *site
+					d.T, d.targets = t, site.targets+budget.flags
+					defer d.logJournalsOnFailure()
+
+					d.recoverFromDamagedBase(budget.status)
+				}))
+			}
+		})
+	}
+}
+
+func (d *desk) recoverFromDamagedBase(firstStatus int) {
+	d.run("stop", "node1")
+	d.asRoot("node3", writePastCache, 0)
+	d.run("stop", "node2")
+
+	// Only node3 has this change, and it is in the table that gets the damage.
+	d.asRoot("node3", "mariadb -e 'UPDATE shop.archive SET note = MD5(note) WHERE id % 100 = 0'", 0)
+	want := d.run("on", "node3", sumOfArchive)
+	d.run("stop", "node3")
+	d.asRoot("node3", damageArchive+" && rm -f /var/lib/mysql/ib_buffer_pool", 0)
+
+	d.plan("")
+	d.enter("rm -rf first damaged after; cp -a incident first; lastwrite analyze first")
+	d.must(firstStatus, "sh recover.sh --yes")
+	d.asRoot("node1", "! pgrep -x mariadbd && innochecksum /var/lib/mysql*/shop/archive.ibd", 0)
+
+	// An operator who looks again before the repair is not reassured.
+	assert.NotContains(d, d.collectAndRead("damaged", " --previous first", 1), confirmedVerdict)
+
+	// Both screens lead to the stop of the damaged node.
+	d.run("stop", "node3")
+	d.plan("")
+	d.enter("lastwrite analyze incident")
+	d.must(0, "sh recover.sh --yes")
+
+	assert.Contains(d, d.collectAndRead("after", " --previous incident", 0), confirmedVerdict)
+	for _, host := range d.machines {
+		assert.Equal(d, want, d.run("on", host, sumOfArchive), host)
+	}
+	d.assertAllWrites()
+	d.must(0, "sh recover.sh cleanup --yes")
+	d.everywhere("rm -rf /var/lib/mysql.before-recovery*")
+}
