@@ -2,8 +2,10 @@ package analyze
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/health"
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -34,6 +36,29 @@ func (c *Cluster) reportHealth() {
 			c.reportNoService(n, gaps)
 		}
 	}
+	c.reportNoWriter()
+}
+
+// reportNoWriter adds the error of a cluster in which every member is read-only.
+func (c *Cluster) reportNoWriter() {
+	members := lists.Where(c.Nodes, func(n *Node) bool { return n.Member != "no" && n.Role != "arbitrator" && !n.Observed.IsAuxiliary })
+	gaps := health.Cluster{Members: HealthEvidence(members...), Absent: c.Verdict.Missing}.CheckWriter()
+	if len(gaps) == 0 {
+		return
+	}
+
+	// A member that is up, and was not collected, may be the writer.
+	size, _ := strconv.Atoi(members[0].Observed.Facts.Reply.Values["wsrep_cluster_size"]) // each has replied
+	if size > len(lists.Where(c.Nodes, func(n *Node) bool { return n.Observed.Running })) {
+		return
+	}
+
+	evidence := Gather(members, func(n *Node) []Evidence {
+		return Quote(n.Name, parse.Span{File: ".", Field: "server"}, "it refuses writes")
+	})
+	rejects := slices.ContainsFunc(members, func(n *Node) bool { return n.Observed.Facts.Reply.RejectsQueries })
+	c.addLead("LWX025", "Every member is read-only"+prose.If(rejects, ", or rejects queries")+".", gaps[0].Fix, evidence)
+	c.Findings[len(c.Findings)-1].Impact.Harmless = "it concerns the servers, not the data"
 }
 
 func (c *Cluster) reportFullDisk(n *Node, full health.Gaps) {
@@ -62,7 +87,10 @@ func (c *Cluster) reportNoService(n *Node, gaps health.Gaps) {
 	}
 
 	evidence := Quote(n.Name, parse.Span{File: ".", Field: "server"}, gaps.String())
-	c.addServerError("LWX025", n, evidence, gaps.About(n.Name)+".")
+	f := c.addServerError("LWX025", n, evidence, gaps.About(n.Name)+".")
+	if closed := gaps.In(health.TakesQueries); len(closed) > 0 { // its status does not show that
+		f.Lead = closed.String() + "."
+	}
 }
 
 func (c *Cluster) hasSteps() bool { return len(c.Plans) > 0 && len(c.Plans[0].Commands) > 0 }

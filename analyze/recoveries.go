@@ -128,3 +128,28 @@ func (o *Observation) HasServedSince(moment time.Time) bool {
 	}
 	return o.Last == nil || !o.inUTC(o.Last.Start.Truncate(time.Second)).After(moment)
 }
+
+// HasRunSince reports whether the server that an earlier collection saw running is shown not to have stopped since.
+func (o *Observation) HasRunSince(earlier *Observation) bool {
+	if o.Facts == nil || earlier.Facts == nil || !o.IsUp() || !earlier.IsUp() {
+		return false
+	}
+
+	if reply := o.Facts.Reply; reply != nil && reply.Uptime > 0 && !o.readAt().IsZero() && !earlier.readAt().IsZero() {
+		return time.Duration(reply.Uptime)*time.Second >= o.readAt().Sub(earlier.readAt()).Truncate(time.Second)
+	}
+
+	// A log without a start proves nothing: it may have been rotated since one.
+	if o.Last == nil || earlier.Last == nil || !o.history.Last().HasStartLine() {
+		return false
+	}
+	return o.Last.Start.Equal(earlier.Last.Start)
+}
+
+// HasReadTablesSince reports whether a script has let the node's server read all its tables since an earlier collection of it.
+func (n *Node) HasReadTablesSince(earlier *Node) bool {
+	if earlier.Observed.Facts == nil {
+		return false
+	}
+	return slices.ContainsFunc(n.records(), func(r nodestate.Record) bool { return r.HasReadTables && r.Finished.After(earlier.Observed.readAt()) })
+}

@@ -293,6 +293,7 @@ func (r *run) judge(ctx context.Context) error {
 		c.withoutUnread(unread)
 		c.diagnoseStarts()
 		c.reportCorruption()
+		c.reportDifferentRows()
 		c.demoteLaggards()
 		c.weighBackups(r.options.Omitted)
 		c.weighLeftovers()

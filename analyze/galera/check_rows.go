@@ -110,3 +110,7 @@ func checkUncomparedTables(g *group) check.Problems {
 		prose.If(len(skipped) > 0, "The rows of %s did not fit into the %d MiB that are read of each node. ", list(skipped), analyze.MaxComparedBytes>>20),
 		prose.If(len(unreadable) > 0, "The rows of %s could not be read exactly on every node. ", list(unreadable)))}
 }
+
+func checkRecordedDifference(g *comparison, m *model) check.Problems {
+	return check.DifferentRows(m.Node, nodesOf(g.nodes))
+}

@@ -48,6 +48,7 @@ var nodeChecks = []check.Node[*comparison, *model]{
 	checkHoles,
 	checkPages,
 	checkLoggedCorruption,
+	checkRecordedDifference,
 
 	checkBackup,
 	checkLostHistory,

@@ -33,6 +33,7 @@ var memberChecks = []check.Node[*ranking, *member]{
 	checkStateFile,
 	checkTableAccess,
 	checkLoggedCorruption,
+	checkRecordedDifference,
 	ifStopped(checkPosition),
 	ifStopped(checkStaleLog),
 	checkSupersededLogs,

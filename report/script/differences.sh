@@ -3,6 +3,7 @@
 #
 # Each host keeps the file rows-differ, and cleanup deletes nothing while it exists. It has a line for each table that
 # has differed: its identifier, the nodes that were read, and its name. An empty file stands for all tables and nodes.
+# The record, which the next analysis reads, also says when the table last differed, and which nodes agreed.
 
 # record_keepers prints the nodes whose state directories this run can reach.
 record_keepers() {
@@ -30,11 +31,16 @@ recall_differences() {
 		recalled="$recalled $member"
 		open_differences=$({ say "$open_differences" && say "$marks" | sed -n 's/^differs: //p'; } | grep . | sort -u)
 	done
+	earlier_differences=$open_differences #[hosts]
 }
+
+# describe_sides SIDES names groups of nodes, which slashes separate.
+describe_sides() { say "$1" | tr /, '\n ' | while read -r side; do called "$side"; done | paste -s -d / - | sed 's,/, against ,g'; }
 
 differing_tables() { say "$open_differences" | cut -d ' ' -f 1 | sort -u; }
 
-# store_differences writes $open_differences to all hosts. A file that was not read may have other lines, and keeps them.
+# store_differences FOUND writes $open_differences to all hosts. A file that was not read may have other lines, and keeps them.
+# FOUND has a line SIDES IDENTIFIER NAME for each table that this comparison has found different.
 store_differences() {
 	for member in $(record_keepers); do
 		if [ -n "$open_differences" ]; then
@@ -45,6 +51,20 @@ store_differences() {
 		elif is_in "$member" "$recalled"; then
 			in_state_of "$member" 'rm -f rows-differ' </dev/null
 		fi
+		[ -z "$open_differences$earlier_differences" ] || record_differences "$member" "$1" #[hosts]
 	done
 	return 0
 }
+#[if hosts]
+
+# record_differences NODE FOUND makes the record agree with rows-differ. The time is the host's, like that of its server's log.
+# shellcheck disable=SC2016 # the host expands these
+record_differences() {
+	merging='{ kind = $1; sub(/^[a-z]* /, "") } kind == "open" { is_open[$1] = 1 }'
+	merging=$merging' kind == "found" && NF { is_open[$2] = 0; found = found "differs " now " " $0 RS }'
+	merging=$merging' kind == "old" && ($1 != "differs" || is_open[$4]) { print } END { printf "%s", found }'
+	say "$2" | in_state_of "$1" '[ ! -s record ] || { { sed "s/^/open /" rows-differ 2>/dev/null; sed "s/^/found /"; sed "s/^/old /" record; } |'\
+' awk -v now="$(date -u +%Y-%m-%dT%H:%M:%SZ)" '"$(word "$merging")"' >record.new && { sync record.new; mv -f record.new record; }; }' ||
+		say "The record on $(called "$1") could NOT be updated. The next analysis will not know the result of this comparison."
+}
+#[end]

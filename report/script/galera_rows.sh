@@ -16,6 +16,7 @@ read_rows() {
 	rows_summary=$(summarize_rows)
 	equal_tables=$(results_of equal)
 	differences=$(results_of differs)
+	sides_found=$(results_of sides)
 	unfinished=$(results_of 'late|large|unsettled|failed|silent|denied|moved|unmatched')
 	open_differences=$(remaining_differences)
 	rm -rf "$rows"
@@ -248,6 +249,7 @@ table_is_equal() { result equal "$table_name" && result cleared "$table"; }
 table_differs() {
 	result differs "$table_name: $(describe_sides "$1")"
 	result marked "$table $(tr ' ' , <"$rows/readers") $table_name"
+	result sides "$(say "$1" | sed 's,^ ,,; s,/ ,/,g; y/ /,/') $table $table_name"
 }
 
 record_failure() {
@@ -330,8 +332,6 @@ END
 		restless=$((restless + 1))
 	fi
 }
-
-describe_sides() { say "$1" | tr / '\n' | while read -r side; do called "$side"; done | paste -s -d / - | sed 's,/, against ,g'; }
 
 #[if hosts]
 # digest_table reads $table on this host alone, and records a short name, a digest and the seqnos.
@@ -462,9 +462,15 @@ $rows_summary"
 
 # record_comparison logs the result on each host.
 record_comparison() {
+#[if hosts]
+	# A host without steps has no notes, but a comparison by hand may end there.
+	if [ -n "$sides_found" ] && is_by_hand && is_in "$me" "$(bystanders)" && [ ! -f "$state/record" ]; then
+		(umask 077 && locate "$me" && write_record)
+	fi
+#[end]
 	recording="line=$(word "$(date -u '+%Y-%m-%d %H:%M:%S')  $rows_summary"); [ ! -f log ] || printf '%s\\n' \"\$line\" >>log"
 	for member in $(record_keepers); do in_state_of "$member" "$recording" </dev/null; done
-	store_differences
+	store_differences "$sides_found"
 }
 
 advise_on_differences() {

@@ -145,17 +145,43 @@ describe_bystanders() {
 compare_contents() {
 	recall_differences
 	open_differences=$(remaining_differences "$1" | sort -u)
-	store_differences
+	sides_found=$(find_sides "$1")
+	store_differences "$sides_found"
 
 	versions=$(awk '{ seqno[$1] = $2; tables[$1] = tables[$1] " " $3 " " $4 " " $5 " " $6 }
 		END { for (node in seqno) print seqno[node] ":" tables[node] }' "$1" | sort -u)
 	[ -z "$(say "$versions" | cut -d : -f 1 | sort | uniq -d)" ] ||
-		replan "NOT confirmed: members have different documents at the same seqno. See the lines above."
+		replan "$(advise_on_differences)"
 	[ -z "$open_differences" ] || stop 1 "NOT confirmed: members had different documents in $(differing_tables | paste -s -d ' ' -).
 This run has not shown that they are equal now. Pause the clients, and run this script again for all nodes."
 	if [ "${versions%%:*}" = changing ] || [ "$(say "$versions" | wc -l)" -gt 1 ]; then
 		say "" "The tables of the members were NOT compared, because clients are writing. To compare them, pause the clients and run this script again."
 	fi
+}
+
+# find_sides prints SIDES TABLE TABLE for each table in such a file that differs between members at one seqno.
+find_sides() {
+	awk '$2 == "changing" { next }
+		!($1 in seqno) { seqno[$1] = $2; node[++nodes] = $1 }
+		{ tables[$3]; digest[$1, $3] = $4 " " $5 " " $6 }
+		END {
+			for (table in tables) for (n = 1; n <= nodes; n++) {
+				if ((table, n) in grouped) continue
+				side = ""
+				for (o = n; o <= nodes; o++) if (seqno[node[o]] == seqno[node[n]] && digest[node[o], table] == digest[node[n], table]) {
+					grouped[table, o]; side = side "," node[o]
+				}
+				sides[table " " seqno[node[n]]] = sides[table " " seqno[node[n]]] "/" substr(side, 2)
+			}
+			for (key in sides) if (index(substr(sides[key], 2), "/")) { split(key, part, " "); print substr(sides[key], 2), part[1], part[1] }
+		}' "$1" | sort
+}
+
+advise_on_differences() {
+	say "NOT confirmed: members have different documents at the same seqno:"
+	say "$sides_found" | while read -r sides table _; do say "  $table: $(describe_sides "$sides")"; done
+	say "Decide which side is right, and move the clients to it. Each node of the other side needs a reset, and then a full copy."
+	say "Stop searchd on those nodes now: the next plan resets them." #[hosts]
 }
 
 # remaining_differences prints the differences in such a file, and the earlier ones that these do

@@ -68,7 +68,7 @@ func (r *Recovery) sections(s *schedule) []section {
 	reports := []setting{
 		{name: "incident", value: summary},
 		{name: "down_since", value: strconv.FormatInt(downSince, 10)},
-		{name: "record_head", value: r.recordHead()},
+		{name: "record_head", value: r.recordHead(s.members)},
 	}
 	leftovers := []setting{{name: "has_leftovers", value: yesNo(len(r.leftoverRows(s)) > 0)}}
 

@@ -10,7 +10,7 @@ import (
 )
 
 // recordHead returns the lines of the record that the plan determines. The script adds its progress: see record.sh.
-func (r *Recovery) recordHead() string {
+func (r *Recovery) recordHead(members []analyze.Site) string {
 	lines := []string{nodestate.RecordSchema}
 	add := func(key, value string) { lines = append(lines, key+" "+r.text(value)) }
 	add("system", r.Cluster.System)
@@ -30,6 +30,16 @@ func (r *Recovery) recordHead() string {
 	}
 	if replay := r.Plan.Replay; replay != nil {
 		add("replay", fmt.Sprint(replay.Transactions))
+	}
+
+	var refilled []string
+	for i, s := range members {
+		if fate := r.Plan.FateOf(s.Node); fate == analyze.FateResynced || fate.IsReplaced() {
+			refilled = append(refilled, fmt.Sprint(i+1))
+		}
+	}
+	if len(refilled) > 0 {
+		lines = append(lines, "refills "+strings.Join(refilled, " "))
 	}
 	return strings.Join(lines, "\n")
 }

@@ -11,9 +11,11 @@ write_record() {
 
 describe_progress() {
 	read -r begun <"$state/record-begun"
-	say "$record_head" "script $id" "data $data" "begun $begun"
+	say "$record_head" "script $id" "node ${state##*/}" "data $data" "begun $begun"
 	[ ! -f "$state/started" ] || say "started yes"
 	if is_replay_pending; then say "replaying yes"; fi #[galera_hosts]
 	[ ! -f "$state/finished" ] || sed 's/ /T/; s/ UTC$/Z/; s/^/finished /' "$state/finished"
+	[ ! -f "$state/tables-read" ] || say "tables-read yes" #[galera_hosts]
+	[ ! -f "$state/rows-differ" ] || grep -s '^differs ' "$state/record" #[galera_hosts|manticore]
 	[ ! -f "$state/edited" ] || kept_originals | while read -r original; do [ ! -d "$original" ] || say "aside $original"; done
 }

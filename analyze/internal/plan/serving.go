@@ -39,6 +39,7 @@ func AskToWait(base string, nodes []*analyze.Node) (Draft, bool) {
 func (d *Draft) SetIdleTitle(up []*analyze.Node, absent []string) {
 	d.Witnesses = lists.Map(up, (*analyze.Node).WitnessPremise)
 	evidence := health.Cluster{Members: analyze.HealthEvidence(up...), Absent: absent, IsHistoryUnseen: !d.isOneHistory()}
+	evidence.HasDifferentRows = analyze.HaveDifferentRows(up)
 	if replaced := lists.Where(up, (*analyze.Node).HasLostHistory); len(replaced) > 0 {
 		evidence.BrokenHistory = []string{"an SST has replaced the history of " + nodeNames(replaced)}
 	}
@@ -59,7 +60,7 @@ func (d *Draft) SetIdleTitle(up []*analyze.Node, absent []string) {
 	// The steps for an error that no plan repairs may need a restart or a restore.
 	hasOwnSteps := slices.ContainsFunc(errors, func(p check.Problem) bool { return p.Remedy == "" })
 	mayRestartServing := slices.ContainsFunc(gaps.In(health.HasRoom), func(g health.Gap) bool { return g.RestartIf != "" })
-	if hasOwnSteps || mayRestartServing || len(gaps.Failed().In(health.IsIntact, health.ContinuesHistory)) > 0 {
+	if hasOwnSteps || mayRestartServing || len(gaps.Failed().In(health.IsIntact, health.HasSameRows, health.ContinuesHistory)) > 0 {
 		d.Never = []analyze.Command{{Why: "stop a server or force a new cluster, unless the steps for an error say so"}}
 	}
 
@@ -72,13 +73,19 @@ func (d *Draft) SetIdleTitle(up []*analyze.Node, absent []string) {
 func idleAdvice(gaps health.Gaps, up []*analyze.Node, hasErrors bool) string {
 	full, cutOff := gaps.Fixable().In(health.HasRoom), gaps.Fixable().In(health.Answers, health.HasQuorum)
 	absent, lost := gaps.In(health.IsPresent).Members(), analyze.DeclaredLost(up)
-	behind := gaps.In(health.KeepsUp)
+	behind, closed := gaps.In(health.KeepsUp), gaps.In(health.TakesQueries)
 
 	switch {
 	case len(full) > 0:
 		return "Free disk space on " + prose.Join(full.Members()) + ", then collect again"
 	case len(cutOff) > 0:
 		return cutOff.String() + ". Check the network" + prose.If(len(cutOff.In(health.Answers)) > 0, ", and whether the server hangs")
+	case len(gaps.In(health.HasSameRows)) > 0:
+		return "Decide which side has the right rows, and give the other side a full copy"
+	case len(closed) > 0:
+		return "Set wsrep_reject_queries to NONE on " + prose.Join(closed.Members())
+	case len(gaps.In(health.HasWriter)) > 0:
+		return "Turn read_only off on the member that is to take the writes"
 	case len(absent) > 0 && len(lost) > 0:
 		return "The recovery declared " + prose.Join(lost) + " lost: do not start a server on " + prose.Verb(len(lost), "its", "their") + " old data" +
 			prose.If(len(absent) > len(lost), ". Any other member that is down needs a normal start")

@@ -31,9 +31,9 @@ func (k *conclusion) confirmRecoveries(ctx context.Context) {
 		return
 	}
 
-	var earlier []*analyze.Node
+	var earlier []analyze.Cluster
 	if k.Outage != nil {
-		earlier = k.Outage.Nodes()
+		earlier = k.Outage.Result.Clusters
 	}
 
 	compare := k.comparisonWith(ctx, k.Outage)

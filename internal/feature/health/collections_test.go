@@ -51,6 +51,7 @@ func faults() []fault {
 		{"long queue", "galera", false, func(o *analyze.Observation) { o.Facts.Reply.Values["wsrep_local_recv_queue"] = "50000" }},
 		{"frozen", "galera", true, func(o *analyze.Observation) { o.Facts.Reply.Frozen = true }},
 		{"apart", "galera", true, func(o *analyze.Observation) { o.Facts.Reply.Values["wsrep_cluster_size"] = "1" }},
+		{"rejects queries", "galera", true, func(o *analyze.Observation) { o.Facts.Reply.RejectsQueries = true }},
 		{"receives tables", "manticore", false, func(o *analyze.Observation) { replaceReply(o, nodestate.Receiving, "synced", "joining") }},
 		{"leads without writes", "wesql", true, func(o *analyze.Observation) { o.Facts.Reply.Values["read_only_leader"] = "1" }},
 	}
@@ -108,8 +109,12 @@ type result struct {
 	Answer struct {
 		Kind     analyze.AnswerKind `json:"kind"`
 		Headline string             `json:"headline"`
+		Loses    analyze.Losses     `json:"loses"`
 	} `json:"answer"`
 	Incident analyze.Incident `json:"incident"`
+	Plans    []struct {
+		Fates []analyze.NodeFate `json:"fates"`
+	} `json:"plans"`
 }
 
 func analyzed(t *testing.T, args ...string) result {
@@ -162,6 +167,24 @@ func TestAClusterWithoutAnyQuorumHasStatus1(t *testing.T) {
 		dir, _ := rewritten(t, healthy, 99, loseQuorum)
 		assert.Equal(t, 1, analyzed(t, dir).Status)
 	})
+}
+
+func TestOneMemberHasToTakeWrites(t *testing.T) {
+	healthy := unpack(t, "galera/healthy-collection")
+	readOnly := func(o *analyze.Observation) { o.Facts.Reply.IsReadOnly = true }
+
+	besideWriter, _ := rewritten(t, healthy, 1, readOnly)
+	assert.Equal(t, analyze.Fine, analyzed(t, besideWriter).Answer.Kind)
+	assert.True(t, analyzed(t, besideWriter, "--previous", healthy).Incident.Recovery.Confirmed)
+
+	all, _ := rewritten(t, healthy, 99, readOnly)
+	assert.Equal(t, 1, analyzed(t, all).Status)
+	assert.True(t, analyzed(t, all, "--previous", healthy).Incident.Recovery.HasFailed())
+
+	// The member that was not collected may be the writer.
+	files, err := filepath.Glob(filepath.Join(all, "*"))
+	require.NoError(t, err)
+	assert.NotContains(t, analyzed(t, files[1:]...).Answer.Headline, "read_only")
 }
 
 func TestAnAbsentMemberIsNeitherHealthyNorConfirmed(t *testing.T) {

@@ -1,5 +1,6 @@
 // Package health has the one rule that decides, for all families, whether a cluster is "healthy" and a recovery is
-// "confirmed": every member answers, has a quorum, keeps up and has room to write, and the history continues.
+// "confirmed": every member answers, has a quorum, keeps up and has room to write, one of them takes writes, no rows
+// are known to differ, and the history continues.
 package health
 
 import (
@@ -19,6 +20,9 @@ const (
 	Answers          Condition = "answers"
 	HasQuorum        Condition = "quorum"
 	KeepsUp          Condition = "keeps up"
+	TakesQueries     Condition = "queries"
+	HasWriter        Condition = "writer"
+	HasSameRows      Condition = "same rows"
 	HasRoom          Condition = "room"
 	IsIntact         Condition = "intact"
 	ContinuesHistory Condition = "history"
@@ -46,6 +50,8 @@ type Cluster struct {
 	Members []Member
 	Absent  []string // members without any evidence
 
+	// HasDifferentRows says that a comparison has found a table different, and that nothing shows a repair.
+	HasDifferentRows bool
 	// BrokenHistory has a clause for each sign that the members do not continue one history, or the earlier one.
 	BrokenHistory []string
 	// EarlierLosses has a clause for each sign that the history may lack writes from before an outage.
@@ -65,6 +71,11 @@ func (c Cluster) Check() (gaps Gaps) {
 		gaps = append(gaps, c.Members[i].Check()...)
 	}
 
+	gaps = append(gaps, c.CheckWriter()...)
+	if c.HasDifferentRows {
+		gaps = append(gaps, Gap{Condition: HasSameRows, one: "the members have different data"})
+	}
+
 	for _, clause := range c.BrokenHistory {
 		gaps = append(gaps, Gap{Condition: ContinuesHistory, one: clause})
 	}
@@ -75,6 +86,31 @@ func (c Cluster) Check() (gaps Gaps) {
 		gaps = append(gaps, Gap{Condition: ContinuesHistory, IsUnseen: true, one: "the files do not show that all nodes are in one history"})
 	}
 	return gaps
+}
+
+// CheckWriter returns a gap if all members have answered that they refuse writes. Read-only members beside a writer are normal.
+func (c Cluster) CheckWriter() Gaps {
+	if len(c.Absent) > 0 { // one of them may be the writer
+		return nil
+	}
+
+	hasReadOnly := false
+	for _, m := range c.Members {
+		reply := m.reply()
+		if !reply.IsReadOnly && !reply.RejectsQueries {
+			return nil
+		}
+		hasReadOnly = hasReadOnly || reply.IsReadOnly && !reply.RejectsQueries
+	}
+	if !hasReadOnly { // each member has a gap of its own
+		return nil
+	}
+
+	return Gaps{{
+		Condition: HasWriter, one: "no member takes writes",
+		Fix: "Unless the cluster is meant to be read-only, run SET GLOBAL read_only = OFF on the member that clients write to. " +
+			"If a proxy or an operator chooses that member, let it do so. Check the option files for read_only and super_read_only too.",
+	}}
 }
 
 // Failed returns the gaps that the evidence shows.

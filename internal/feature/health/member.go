@@ -37,6 +37,9 @@ type Member struct {
 func (m *Member) Check() Gaps {
 	gaps := m.CheckService()
 	if len(gaps) == 0 {
+		gaps = m.checkAccess()
+	}
+	if len(gaps) == 0 {
 		gaps = m.checkProgress()
 	}
 
@@ -104,6 +107,20 @@ func (m *Member) blockedCommits() Gaps {
 
 	why := m.CommitBlocker().Clause
 	return m.fails(condition, "cannot commit: "+why, "cannot commit: on each, "+why)
+}
+
+func (m *Member) reply() *nodestate.Reply {
+	return cmp.Or(cmp.Or(m.Facts, &nodestate.Facts{}).Reply, &nodestate.Reply{})
+}
+
+func (m *Member) checkAccess() Gaps {
+	if !m.reply().RejectsQueries {
+		return nil
+	}
+
+	gaps := m.fails(TakesQueries, "rejects queries", "reject queries")
+	gaps[0].Fix = "Unless it is closed for maintenance, run SET GLOBAL wsrep_reject_queries = NONE there."
+	return gaps
 }
 
 // checkProgress is for a server that has answered. One that catches up needs time, and no fix.

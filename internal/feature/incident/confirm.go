@@ -28,13 +28,18 @@ type confirmation struct {
 	runs    []nodestate.Record // of the scripts since the outage
 	lost    []string
 	compare Comparison
+
+	earlierFindings []analyze.Finding // on the nodes of earlier
 }
 
 // Confirm checks that a cluster has recovered as the analysis of its outage planned: it is
 // healthy, and its history contains the data that the plan keeps. It replaces the cluster's
 // incident by that of the outage, and, on success, its answer.
-func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compare Comparison, earlier ...*analyze.Node) {
-	k := &confirmation{before: before, now: c, compare: compare, earlier: earlier}
+func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compare Comparison, earlier ...analyze.Cluster) {
+	k := &confirmation{before: before, now: c, compare: compare}
+	for _, e := range earlier {
+		k.earlier, k.earlierFindings = append(k.earlier, e.Nodes...), append(k.earlierFindings, e.Findings...)
+	}
 	k.servers = lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Role != "arbitrator" && !n.Observed.IsAuxiliary })
 	x := analyze.Incident{Decision: "Plan: " + sentence(before.Answer.Headline)}
 	if before.Incident != nil {
@@ -123,6 +128,7 @@ func (k *confirmation) wasServer(n previous.Node) bool {
 // checkHealth applies the rule for a healthy cluster. historyProblem says why the kept data was not found, "" if it was.
 func (k *confirmation) checkHealth(kept keptHistory, historyProblem string) health.Gaps {
 	evidence := health.Cluster{Members: analyze.HealthEvidence(k.servers...), Absent: k.absentMembers(), IsHistoryUnseen: !kept.isProven()}
+	evidence.HasDifferentRows = analyze.HaveDifferentRows(k.servers)
 	if k.now.Unread == nil && (len(k.now.Histories) > 1 || k.now.Answer.Kind == analyze.Choose) {
 		evidence.BrokenHistory = []string{"the nodes are not in one history"}
 	}
@@ -156,6 +162,7 @@ func (k *confirmation) otherProblems() (problems []string) {
 	add(held, "is held or masked, and would not start at a boot", "are held or masked, and would not start at a boot")
 	add(lists.Where(k.servers, k.showsNoService), "is not known to be serving", "are not known to be serving")
 	add(lists.Where(k.servers, k.hasMalformedDatabase), "has a malformed database", "have malformed databases")
+	problems = append(problems, k.damagedTables()...)
 	if k.now.Unread != nil {
 		problems = append(problems, "not every file was read")
 	}
@@ -286,7 +293,31 @@ func (k *confirmation) checkHistory(p *previous.Plan) keptHistory {
 			kept.unproven = append(kept.unproven, n.Name)
 		}
 	}
+
+	// A server that never stopped still has its data. Its position and its history were checked above.
+	if kept.problem == "" && hasUUID && k.hasKeptRunning(p.Base) {
+		kept.compared = true
+		if k.before.Answer.Kind == analyze.Begin { // no step has written the position of a joiner
+			kept.unproven = nil
+		}
+	}
 	return k.withTables(kept, base.Position.History)
+}
+
+// hasKeptRunning reports whether the base of a plan served during the earlier analysis, and has not stopped since.
+func (k *confirmation) hasKeptRunning(base string) bool {
+	// Both sides of a split brain may have kept running, so only a script's record says which one was kept.
+	isRecorded := len(k.runs) > 0 && k.runs[len(k.runs)-1].Base == base
+	if !k.before.Verdict.Decided && !isRecorded {
+		return false
+	}
+
+	earlier := k.earlierNode(base)
+	return earlier != nil && earlier.Observed.MayServe() && nodeNamed(k.now, base).Observed.HasRunSince(&earlier.Observed)
+}
+
+func (k *confirmation) earlierNode(name string) *analyze.Node {
+	return lists.First(k.earlier, func(n *analyze.Node) bool { return n.Name == name })
 }
 
 // wasBehind reports whether a node had to receive entries to reach an index. It then has them in its cache, unless it was told

@@ -45,7 +45,7 @@ func (k *confirmation) countTables(base *analyze.Node) (counts tableCounts, ok b
 
 // withTables completes what the entries show of a kept history by the counters of the tables. history is the UUID that its base had.
 func (k *confirmation) withTables(kept keptHistory, history string) keptHistory {
-	counts, ok := k.countTables(lists.First(k.earlier, func(n *analyze.Node) bool { return n.Name == kept.base }))
+	counts, ok := k.countTables(k.earlierNode(kept.base))
 	if !ok {
 		return kept
 	}

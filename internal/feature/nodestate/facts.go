@@ -121,8 +121,11 @@ type Reply struct {
 	Values  map[string]string `json:"values,omitempty"`
 	// ChangesSchema says that a Galera server with a backlog was executing a schema change, which waited for nothing.
 	ChangesSchema bool `json:"changes_schema,omitempty"`
-	// Uptime is the age in seconds of a Galera server in a container, 0 if it is unknown.
+	// Uptime is the age in seconds of a Galera server, 0 if it is unknown.
 	Uptime uint32 `json:"uptime,omitempty"`
+
+	RejectsQueries bool `json:"rejects_queries,omitempty"` // wsrep_reject_queries is set
+	IsReadOnly     bool `json:"is_read_only,omitempty"`    // read_only or super_read_only is set on a Galera server
 }
 
 // clusterVariable matches the status variables of Manticore, which have the name of a cluster in theirs.

@@ -3,6 +3,7 @@ package nodestate
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -30,7 +31,23 @@ type Record struct {
 	LossAmount string `json:"loss_amount,omitempty"`
 
 	IsReplayPending bool `json:"replay_pending,omitempty"` // this host's server was started for the replay, which has not ended
+
+	// Node is the script's number for the host's node, 0 in the records of earlier releases.
+	Node          int          `json:"node,omitempty"`
+	Refills       []int        `json:"refills,omitempty"`     // the nodes that the plan gives a full copy
+	HasReadTables bool         `json:"tables_read,omitempty"` // a server has read all tables in a step of this host
+	Differences   []Difference `json:"differences,omitempty"` // that no later comparison of this script has refuted
 }
+
+// A Difference is a table in which the script has found different rows.
+type Difference struct {
+	Found time.Time `json:"found"` // by the host's clock
+	Sides [][]int   `json:"sides"` // the groups of nodes that agree
+	Table string    `json:"table"`
+}
+
+// IsRefilled reports whether the script has finished, and has given the host's node a full copy.
+func (r *Record) IsRefilled() bool { return !r.Finished.IsZero() && slices.Contains(r.Refills, r.Node) }
 
 var blanks = strings.NewReplacer("\t", " ", "\u00a0", " ")
 
@@ -88,12 +105,57 @@ func (r *Record) set(key, value string) bool {
 		r.IsReplayPending = true
 	case "replay":
 		r.Replay, err = strconv.ParseUint(value, 10, 64)
+	case "node":
+		r.Node, err = strconv.Atoi(value)
+	case "refills":
+		r.Refills, err = parseNumbers(value, " ")
+	case "tables-read":
+		r.HasReadTables = true
+	case "differs":
+		var d Difference
+		d, err = parseDifference(value)
+		r.Differences = append(r.Differences, d)
 	case "begun":
 		r.Begun, err = parseUTC(value)
 	case "finished":
 		r.Finished, err = parseUTC(value)
 	}
 	return err == nil
+}
+
+// maxSides is more than a cluster has members.
+const maxSides = 64
+
+// parseDifference reads TIME SIDES IDENTIFIER NAME, with sides such as 1,3/2. Only the script needs the identifier.
+func parseDifference(value string) (Difference, error) {
+	fields := strings.SplitN(value, " ", 4)
+	if len(fields) < 4 || strings.Count(fields[1], "/") >= maxSides {
+		return Difference{}, errors.New("it is incomplete")
+	}
+
+	d := Difference{Table: fields[3]}
+	for side := range strings.SplitSeq(fields[1], "/") {
+		nodes, err := parseNumbers(side, ",")
+		if err != nil {
+			return Difference{}, err
+		}
+		d.Sides = append(d.Sides, nodes)
+	}
+
+	var err error
+	d.Found, err = parseUTC(fields[0])
+	return d, err
+}
+
+func parseNumbers(list, separator string) (numbers []int, err error) {
+	for field := range strings.SplitSeq(list, separator) {
+		number, err := strconv.Atoi(field)
+		if err != nil {
+			return nil, err
+		}
+		numbers = append(numbers, number)
+	}
+	return numbers, nil
 }
 
 func parseUTC(value string) (time.Time, error) { return time.Parse("2006-01-02T15:04:05Z", value) }

@@ -53,6 +53,11 @@ type Attempt struct {
 // HasFailed reports whether the attempt ended without having served, and not on request.
 func (a *Attempt) HasFailed() bool { return a.State == Failed && a.EndedBy != Operator }
 
+// HasStartLine reports whether the log has the beginning of the attempt, with its time.
+func (a *Attempt) HasStartLine() bool {
+	return (a.seen[processStarted] || a.seen[unitStarting]) && !a.Start.IsZero()
+}
+
 // Mentions reports whether a line of the attempt contains a text.
 func (a *Attempt) Mentions(text string) bool {
 	return slices.ContainsFunc(a.lines, func(l Line) bool { return strings.Contains(l.Text, text) })

@@ -1,12 +1,17 @@
 package startlog
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // An Excerpt holds the lines that a History rests on, without secrets and rows. Bundles store it, so that a later version can draw other conclusions.
 type Excerpt struct {
 	Lines       []Line       `json:"lines"`
 	Replacement *Replacement `json:"replacement,omitempty"` // the last, in any attempt
 	Corruptions []Corruption `json:"corruptions,omitempty"`
+	// Refilled is when a Galera node without a state of its own last asked for an SST that it then received, in any attempt.
+	Refilled time.Time `json:"refilled,omitzero"`
 }
 
 // Limits of an excerpt.
@@ -18,7 +23,7 @@ const (
 // Excerpt returns the milestones of the attempts, and the first and last warnings and errors of the starts that did not serve.
 // A serving server logs statements, so its other lines are kept only if they are quoted as a cause.
 func (h *History) Excerpt() *Excerpt {
-	e, routine := &Excerpt{Replacement: h.replacement, Corruptions: h.corruptions}, h.routineMessages()
+	e, routine := &Excerpt{Replacement: h.replacement, Corruptions: h.corruptions, Refilled: h.refilled}, h.routineMessages()
 	for i, a := range h.Attempts {
 		if i > 0 && i < len(h.Attempts)-maxExcerptAttempts {
 			continue

@@ -19,6 +19,7 @@ type History struct {
 
 	replacement *Replacement
 	corruptions []Corruption
+	refilled    time.Time
 }
 
 // diagnosedAttempts is how many of the last attempts get a cause.
@@ -35,6 +36,7 @@ func NewHistory(family string, lines []Line) *History {
 		from--
 	}
 	h := &History{Attempts: all[from:], Skipped: lastSkippedStart(lines), replacement: lastReplacement(all), corruptions: corruptionsOf(all)}
+	h.refilled = lastRefill(all)
 	cache, routine := &catalogue.Cache{Family: family}, h.routineMessages()
 	for _, a := range h.diagnosed() {
 		a.diagnose(cache, routine)

@@ -59,5 +59,11 @@ func (r *reader) readRecord(file string) (nodestate.Record, error) {
 	if err != nil {
 		return nodestate.Record{}, err
 	}
-	return nodestate.ParseRecord(string(text))
+
+	// An operator accepts a difference by deleting this file, as cleanup says.
+	record, err := nodestate.ParseRecord(string(text))
+	if _, absent := fs.Stat(r.Root, path.Join(path.Dir(file), "rows-differ")); errors.Is(absent, fs.ErrNotExist) {
+		record.Differences = nil
+	}
+	return record, err
 }

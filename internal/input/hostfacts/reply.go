@@ -56,6 +56,7 @@ func (r *reader) askOnce(ctx context.Context, limit time.Duration, unixSockets [
 		case socket == "":
 		case r.protocol == galeraSQL:
 			r.askGalera(context.WithoutCancel(ctx), limit, connection)
+			r.askServingGalera(context.WithoutCancel(ctx), limit, connection)
 		default:
 			r.query(ctx, wesqlReply, wesqlStatus, connection...)
 		}

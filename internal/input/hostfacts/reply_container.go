@@ -39,7 +39,10 @@ func AskThrough(ctx context.Context, product string, client func(options []strin
 	}
 	if reply.Values["wsrep_cluster_status"] != "" {
 		r.askFlushSettings(ctx, reply)
-		r.askUptime(ctx, reply)
+		r.askUptime(ctx, reply, nil)
+	}
+	if reply.Values["wsrep_cluster_status"] == "Primary" {
+		r.askAccess(ctx, reply, nil)
 	}
 	return reply
 }
@@ -59,17 +62,5 @@ func (r *reader) askFlushSettings(ctx context.Context, reply *nodestate.Reply) {
 		if _, err := strconv.ParseUint(values[name], 10, 32); err == nil {
 			reply.Values[name] = values[name]
 		}
-	}
-}
-
-// askUptime adds the age of the server to its reply (MariaDB/server sql/mysqld.cc show_starttime). Its log may have an unknown time zone.
-func (r *reader) askUptime(ctx context.Context, reply *nodestate.Reply) {
-	out, err := r.runStatement(ctx, "SHOW GLOBAL STATUS LIKE 'Uptime'", nil)
-	if err != nil { // the analysis then keeps its doubt about the last crash
-		return
-	}
-
-	if seconds, err := strconv.ParseUint(parsePairs(string(out), "\t")["Uptime"], 10, 32); err == nil {
-		reply.Uptime = uint32(seconds)
 	}
 }

@@ -42,7 +42,8 @@ func TestALossNeedsATypedYes(t *testing.T) {
 		require.NotEmpty(t, files)
 		content, err := os.ReadFile(files[0])
 		require.NoError(t, err)
-		assert.Regexp(t, `^lastwrite.record/1\nsystem galera\nplan \S+\nbase node1\nloss .+\nloss-kind data\nloss-amount .+\nscript \w+\ndata /.+\nbegun \S+Z\n$`, string(content))
+		assert.Regexp(t, `^lastwrite.record/1\nsystem galera\nplan \S+\nbase node1\nloss .+\nloss-kind data\nloss-amount .+\n`+
+			`refills [\d ]+\nscript \w+\nnode \d\ndata /.+\nbegun \S+Z\n$`, string(content))
 		_, err = nodestate.ParseRecord(string(content))
 		assert.NoError(t, err)
 	})

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 func lastLine(out string) string {
@@ -129,6 +130,22 @@ func TestRowsAreComparedByHand(t *testing.T) {
 	})
 }
 
+// recordsOf returns the records of the three hosts, in the order of their names.
+func recordsOf(h *scriptHost) (records []nodestate.Record) {
+	files, err := filepath.Glob(filepath.Join(h.dir, "keep/*/*/*/record"))
+	require.NoError(h, err)
+	require.Len(h, files, 3)
+
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		require.NoError(h, err)
+		record, err := nodestate.ParseRecord(string(text))
+		require.NoError(h, err)
+		records = append(records, record)
+	}
+	return records
+}
+
 // A recovery whose nodes differ fails, and keeps the originals until they are equal.
 func TestDifferentRowsFailTheRecovery(t *testing.T) {
 	t.Parallel()
@@ -139,8 +156,19 @@ func TestDifferentRowsFailTheRecovery(t *testing.T) {
 		assert.NotContains(t, one.runBeside(1, "--yes"), "All steps are done")
 		assert.Contains(t, one.runBeside(1, "cleanup", "--yes"), "the nodes had different rows")
 
+		// A repeated run writes each record anew.
+		one.runBeside(1, "--yes")
+		for _, r := range recordsOf(one) {
+			require.Len(t, r.Differences, 1)
+			assert.Equal(t, "shop.orders", r.Differences[0].Table)
+			assert.Contains(t, r.Differences[0].Sides, []int{recordsOf(one)[2].Node})
+		}
+
 		host("node3").setBuckets("")
 		one.runBeside(0, "compare")
+		for _, r := range recordsOf(one) {
+			assert.Empty(t, r.Differences)
+		}
 		one.runBeside(0, "cleanup", "--yes")
 	})
 }
