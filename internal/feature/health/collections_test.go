@@ -238,3 +238,26 @@ func TestTheRecoveryOfAnOperatorIsConfirmed(t *testing.T) {
 	after, _ = rewritten(t, after, 99, func(o *analyze.Observation) { o.Log = nil })
 	assert.True(t, analyzed(t, after, "--previous", before).Incident.Recovery.PositionsOnly)
 }
+
+// The collections are of MariaDB 11.8.9. node3 has joined by IST, and later writes have pushed the outage out of every gcache.
+func TestAJoinToAServerThatNeverStoppedIsConfirmed(t *testing.T) {
+	dir := fixtures.StoredCase{Archive: filepath.Join("testdata", "join.tar.zst")}.Unpack(t)
+	before, after := filepath.Join(dir, "before"), filepath.Join(dir, "after")
+	require.NoError(t, os.Remove(filepath.Join(after, "lastwrite-collection.json")))
+
+	for name, tt := range map[string]struct {
+		change      func(*analyze.Observation)
+		isConfirmed bool
+	}{
+		"as collected":     {func(*analyze.Observation) {}, true},
+		"only the uptime":  {func(o *analyze.Observation) { o.Log, o.Last = nil, nil }, true},
+		"only the log":     {func(o *analyze.Observation) { o.Facts.Reply.Uptime = 0 }, true},
+		"neither":          {func(o *analyze.Observation) { o.Log, o.Last, o.Facts.Reply.Uptime = nil, nil, 0 }, false},
+		"it was restarted": {func(o *analyze.Observation) { o.Facts.Reply.Uptime = 1 }, false},
+	} {
+		changed, _ := rewritten(t, after, 99, tt.change)
+		r := analyzed(t, changed, "--previous", before).Incident.Recovery
+		assert.Equal(t, tt.isConfirmed, r.Confirmed, name)
+		assert.Equal(t, !tt.isConfirmed, r.PositionsOnly, name)
+	}
+}
