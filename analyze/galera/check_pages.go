@@ -14,7 +14,8 @@ import (
 func checkPages(_ *comparison, m *model) (found check.Problems) {
 	byKind := map[ondisk.FaultKind]pageList{}
 	for _, fault := range m.PageFaults() {
-		byKind[fault.Kind] = byKind[fault.Kind].with(fault)
+		kind := fault.Kind.OrDamaged()
+		byKind[kind] = byKind[kind].with(fault)
 	}
 	damaged, mended := byKind[ondisk.DamagedPages], byKind[ondisk.MendedPages]
 	displaced, ahead := byKind[ondisk.DisplacedPages], byKind[ondisk.PagesAhead]

@@ -1,7 +1,6 @@
 package systems_test
 
 import (
-	"io/fs"
 	"maps"
 	"slices"
 	"testing"
@@ -77,17 +76,17 @@ func TestTheCheckOnAHostNeedsTimeAndAnIdleDirectory(t *testing.T) {
 		return damagedTables(clusters), fate.IsUnchecked
 	}
 
-	found, isUnchecked := run(time.Hour, always)
-	assert.Empty(t, found)
-	assert.False(t, isUnchecked)
-
-	tables, _ := fs.Glob(dir, "mysql/innodb_table_stats.ibd")
-	require.NotEmpty(t, tables)
-	damaged := slices.Clone(dir[tables[0]].Data)
+	const table = "mysql/innodb_table_stats.ibd"
+	damaged := slices.Clone(dir[table].Data)
 	space, _ := innodb.ReadSpace(damaged)
 	damaged[2*space.Physical+200] ^= 1
-	dir[tables[0]] = &fstest.MapFile{Data: damaged}
 
+	dir["old/"+table] = &fstest.MapFile{Data: damaged}
+	found, isUnchecked := run(time.Hour, always)
+	assert.Empty(t, found, "no server reads a copy inside its directory")
+	assert.False(t, isUnchecked)
+
+	dir[table] = &fstest.MapFile{Data: damaged}
 	found, _ = run(time.Hour, always)
 	assert.Equal(t, []string{name + " LWG049"}, found)
 

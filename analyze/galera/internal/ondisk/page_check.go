@@ -81,7 +81,7 @@ func (c *limitedCheck) readTablespaces(ctx context.Context) {
 	// The smallest come first, so that one large table does not hide all others.
 	names := lists.Where(slices.Sorted(maps.Keys(c.Sizes)), layout.holds)
 	slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(c.Sizes[a], c.Sizes[b]) })
-	names = slices.DeleteFunc(names, c.isInOldCopy)
+	names = slices.DeleteFunc(names, layout.isInnerCopy)
 	isSystem := func(name string) bool { return strings.HasPrefix(path.Base(name), "ibdata") && path.Ext(name) == "" }
 
 	// Without the doublewrite copies, a page that the crash has torn would pass for lost.
@@ -92,9 +92,19 @@ func (c *limitedCheck) readTablespaces(ctx context.Context) {
 	c.isPartial = !c.readAll(ctx, slices.DeleteFunc(names, isSystem))
 }
 
-// isInOldCopy reports whether a file belongs to the data that a recovery has set aside within a mount point.
-func (m *Directory) isInOldCopy(name string) bool {
-	return strings.Contains(path.Dir(strings.TrimPrefix(name, m.Data+"/")), strings.TrimPrefix(analyze.Aside, "."))
+// isInnerCopy reports whether a tablespace lies in the data directory, but not where the server looks for it.
+// Operators leave copies there, and so does a recovery on a mount point.
+func (l *Layout) isInnerCopy(name string) bool {
+	relative, isInside := strings.CutPrefix(name, l.Data+"/")
+	dir := path.Dir(name)
+
+	switch {
+	case !isInside && l.Data != ".", dir == l.System, dir == l.Undo, slices.Contains(l.Remote, name):
+		return false
+	case path.Ext(name) == ".ibd":
+		return strings.Count(relative, "/") > 1
+	}
+	return dir != l.Data
 }
 
 // readDoublewriteFiles reads those of MySQL. MariaDB has its copies in the system tablespace.

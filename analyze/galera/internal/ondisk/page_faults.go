@@ -2,6 +2,7 @@ package ondisk
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse"
@@ -18,6 +19,14 @@ const (
 	PagesAhead     FaultKind = "ahead"     // newer than the end of the redo log
 	DamagedOther   FaultKind = "other"     // a definition, or a file of Aria or MyISAM
 )
+
+// OrDamaged returns the kind, and DamagedPages for one that only a later version knows.
+func (k FaultKind) OrDamaged() FaultKind {
+	if slices.Contains([]FaultKind{MendedPages, DisplacedPages, PagesAhead, DamagedOther}, k) {
+		return k
+	}
+	return DamagedPages
+}
 
 // A PageFault is one result of checking the file of a table.
 type PageFault struct {
