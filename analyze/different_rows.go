@@ -75,9 +75,9 @@ func (c *Cluster) reportDifferentRows() {
 	f.Impact = Impact{LossUnknown: "the members have different " + rowsOf(c.Nodes[0]) + " in " + tablesOf(open), IsEarlier: true}
 	f.Advice = "Decide which side is right, and move the clients to it. Stop the servers of the other side, one after the other. " +
 		"Then collect again: that plan gives them a full copy."
-	if c.System == "galera" {
-		f.Advice += " If the rows are already repaired, run the same recover.sh with \"compare\" instead."
-	}
+
+	// A repair without a script may leave no trace: Manticore's own provider logs no request for an SST.
+	f.Advice += " If you have already repaired them, run the same recover.sh " + prose.Either(c.System == "galera", `with "compare"`, "again") + " instead."
 	c.Findings = append(c.Findings, f)
 }
 

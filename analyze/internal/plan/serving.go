@@ -81,7 +81,7 @@ func idleAdvice(gaps health.Gaps, up []*analyze.Node, hasErrors bool) string {
 	case len(cutOff) > 0:
 		return cutOff.String() + ". Check the network" + prose.If(len(cutOff.In(health.Answers)) > 0, ", and whether the server hangs")
 	case len(gaps.In(health.HasSameRows)) > 0:
-		return "Decide which side has the right rows, and give the other side a full copy"
+		return "Decide which side has the right data, and give the other side a full copy"
 	case len(closed) > 0:
 		return "Set wsrep_reject_queries to NONE on " + prose.Join(closed.Members())
 	case len(gaps.In(health.HasWriter)) > 0:
