@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
 
 // These are the steps of WeSQL's guide "Rebuild a WeSQL Cluster Data Node": find the leader, demote the lost node, prepare my.cnf,
@@ -64,10 +65,11 @@ func (g *group) removeLost(leaders []*recovery.Host, address string) (removal []
 	listed := g.listedAddress(address)
 	isListed = slices.Contains(g.addr, address) || slices.Contains(g.learners, address)
 	if slices.Contains(g.addr, address) {
-		removal = callOnLeader(leaders, "downgrade_follower", listed, hasRole(listed, "Follower"), "demote the lost node to a learner")
+		removal = callOnLeader(leaders, "downgrade_follower", listed, hasRole(leaders, listed, "Follower"), "demote the lost node to a learner")
 	}
 	if isListed && listed != g.addressNow(address) {
-		removal = append(removal, callOnLeader(leaders, "drop_learner", listed, hasRole(listed, "Learner"), "remove its old address from the cluster")...)
+		isLearner := hasRole(leaders, listed, "Learner")
+		removal = append(removal, callOnLeader(leaders, "drop_learner", listed, isLearner, "remove its old address from the cluster")...)
 		isListed = false
 	}
 	return removal, isListed
@@ -99,13 +101,44 @@ func (g *group) findLeader(asked *model) ([]*recovery.Host, recovery.Action) {
 
 // rejoin makes a voter of a data node that runs as a learner.
 func (g *group) rejoin(leaders []*recovery.Host, h *recovery.Host, address string, isListed bool) []recovery.Action {
-	return append(g.promote(leaders, h, address, isListed), g.confirmDataNode(h))
+	out := g.promote(leaders, h, address, isListed)
+	if len(g.loggersThatKeepTheLead()) > 0 && !g.hasVotingDataNode() {
+		out = append(out, callOnLeader(leaders, "change_leader", address, hasRole(leaders, address, "Follower"), "hand the leadership to the data node")...)
+	}
+	return append(out, g.confirmDataNode(h))
+}
+
+// loggersThatKeepTheLead returns the voters that serve no client, and yet do not hand over to a data node
+// (plugin/raft_replication/raft/consensus/algorithm/paxos.cc leaderTransferIfNecessary_).
+func (g *group) loggersThatKeepTheLead() []*model {
+	return lists.Where(g.servers(), func(m *model) bool {
+		isOn, isSet := optionfile.ParseBool(m.option(autoLeaderTransfer))
+		return isSet && !isOn && m.logger() && g.votes(m)
+	})
+}
+
+const autoLeaderTransfer = "raft_replication_auto_leader_transfer"
+
+// warnOfLeadingLoggers is for a plan that leaves the choice of the leader to an election.
+func (g *group) warnOfLeadingLoggers(d *plan.Draft) {
+	loggers := lists.Map(g.loggersThatKeepTheLead(), func(m *model) string { return m.Name })
+	dataNode := lists.First(g.servers(), func(m *model) bool { return g.votes(m) && !m.logger() && m.own() != "" })
+	if len(loggers) == 0 || dataNode == nil || !slices.ContainsFunc(d.Actions, func(a recovery.Action) bool { return a.Op == recovery.Start }) {
+		return
+	}
+	d.Warnings = append(d.Warnings, fmt.Sprintf("%s is off on %s. If a logger becomes the leader, no node serves clients until you run this there: %s.",
+		autoLeaderTransfer, prose.Join(loggers), call(nil, "change_leader", g.addressNow(dataNode.own()), "").Text))
+}
+
+func (g *group) hasVotingDataNode() bool {
+	return slices.ContainsFunc(g.servers(), func(m *model) bool { return m.serves() && g.votes(m) })
 }
 
 // promote gives a running learner its vote, once it has caught up.
 func (g *group) promote(leaders []*recovery.Host, h *recovery.Host, address string, isListed bool) (out []recovery.Action) {
 	if !isListed {
-		isUnlisted := globalMembers + recovery.SQL(" WHERE SERVER_ID > 0 HAVING SUM(IP_PORT = %s) = 0", address) // the sum of no rows is NULL
+		onlyOnLeader := prose.If(len(leaders) > 1, " WHERE SERVER_ID > 0") // the sum of no rows is NULL
+		isUnlisted := globalMembers + onlyOnLeader + recovery.SQL(" HAVING SUM(IP_PORT = %s) = 0", address)
 		out = callOnLeader(leaders, "add_learner", address, isUnlisted, "add the node as a learner")
 	}
 
@@ -117,7 +150,8 @@ func (g *group) promote(leaders []*recovery.Host, h *recovery.Host, address stri
 		Why: fmt.Sprintf("continue when the learner has caught up: it has a CURRENT_LEADER, and LAST_LOG_INDEX is at least %s", prose.Number(caughtUp.AtLeast)),
 	}.On(h))
 
-	return append(out, callOnLeader(leaders, "upgrade_learner", address, hasRole(address, "Learner"), "promote the learner to a follower. On error 6, retry")...)
+	isLearner := hasRole(leaders, address, "Learner")
+	return append(out, callOnLeader(leaders, "upgrade_learner", address, isLearner, "promote the learner to a follower. On error 6, retry")...)
 }
 
 // sharedEnd returns the last index that the log of each voter reaches, and so that of any leader.
@@ -130,7 +164,7 @@ func (g *group) sharedEnd() uint64 {
 }
 
 func (g *group) confirmDataNode(h *recovery.Host) recovery.Action {
-	if slices.ContainsFunc(g.servers(), func(m *model) bool { return m.serves() && g.votes(m) }) {
+	if g.hasVotingDataNode() {
 		return do.Check{SQL: leaderQuery, Why: "confirm that LAST_APPLY_INDEX reaches that of the leader"}.On(h)
 	}
 	confirm := serving(h)
@@ -139,16 +173,17 @@ func (g *group) confirmDataNode(h *recovery.Host) recovery.Action {
 }
 
 // globalMembers lists the members only on the leader. Any other node returns one row of zeros and empty texts
-// (plugin/raft_replication/i_s_consensus.cc fill_wesql_cluster_global).
+// (plugin/raft_replication/i_s_consensus.cc fill_wesql_cluster_global). If a plan has a call for only one host, that row must
+// satisfy its condition: the call then fails on a former leader, and is not skipped as done.
 const globalMembers = "SELECT 1 FROM information_schema.wesql_cluster_global"
 
-func hasRole(address, role string) string {
-	return globalMembers + recovery.SQL(" WHERE IP_PORT = %s AND ROLE = %s", address, role)
+func hasRole(leaders []*recovery.Host, address, role string) string {
+	return globalMembers + " WHERE " + prose.If(len(leaders) == 1, "SERVER_ID = 0 OR ") + recovery.SQL("IP_PORT = %s AND ROLE = %s", address, role)
 }
 
 // callOnLeader runs a procedure on that of the hosts which leads. A script does so where the statement in when returns a row.
 func callOnLeader(leaders []*recovery.Host, procedure, address, when, why string) []recovery.Action {
-	a := call(nil, procedure, address, prose.If(len(leaders) > 1, "only on the leader: ")+why)
+	a := call(nil, procedure, address, prose.Either(len(leaders) > 1, "only on the leader: "+why, why+". If this node no longer leads, collect again"))
 	a.When = when
 	a.Promotes = true
 	return recovery.Each(leaders, a)

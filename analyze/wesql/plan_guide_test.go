@@ -66,7 +66,7 @@ func TestRebuildContinuesFromTheLeadersList(t *testing.T) {
 				if match := procedureCall.FindStringSubmatch(command.Run); match != nil {
 					assert.Equal(t, "l3", command.Node)
 					assert.Equal(t, lost, match[2])
-					assert.Contains(t, command.Run, "wesql_cluster_global WHERE ", "a follower's empty row must not pass for a member list")
+					assert.Regexp(t, `_global (WHERE SERVER_ID = 0 OR|HAVING) `, command.Run, "a former leader's empty row must not skip the call")
 					calls = append(calls, match[1])
 				}
 			}
@@ -78,6 +78,24 @@ func TestRebuildContinuesFromTheLeadersList(t *testing.T) {
 				assert.Regexp(t, `SELECT CURRENT_LEADER .* = `+leader, p.Commands[0].Work.Until, "a leading logger never has the ROLE Leader")
 			}
 		})
+	}
+}
+
+func TestLoggersWithoutAutomaticTransfer(t *testing.T) {
+	for setting, needsCall := range map[string]bool{"OFF": true, "0": true, "ON": false} {
+		logger := func(n int) fstest.MapFS {
+			return build(n, filled(n, 18), "raft_replication_log_type_node=ON", "raft_replication_auto_leader_transfer="+setting)
+		}
+		const transfer = "change_leader"
+
+		rebuild := run(t, analyzetest.Nodes{"l2": logger(2), "l3": logger(3)}, analyze.Options{Lost: []string{"10.0.0.1:13306"}})[0].Plans[0]
+		before, afterPromotion, _ := strings.Cut(commands(rebuild.Commands), "upgrade_learner")
+		assert.NotContains(t, before, transfer)
+		assert.Equal(t, needsCall, strings.Contains(afterPromotion, transfer), setting)
+		assert.NotContains(t, commands(rebuild.Commands), "SERVER_ID = 0", "of several possible leaders, the others skip the call")
+
+		restart := run(t, analyzetest.Nodes{"n1": build(1, filled(1, 18)), "l2": logger(2), "l3": logger(3)}, analyze.Options{})[0].Plans[0]
+		assert.Equal(t, needsCall, strings.Contains(strings.Join(restart.Warnings, " "), transfer+"('10.0.0.1:13306')"), setting)
 	}
 }
 

@@ -77,7 +77,7 @@ func (g *group) begin(f *optionFile, h *recovery.Host) {
 	f.WriteString("[mysqld]\n")
 	g.hostOptions(f, h)
 	f.set("sync_binlog", "1")
-	for _, name := range []string{"sync_relay_log", "raft_replication_auto_leader_transfer"} {
+	for _, name := range []string{"sync_relay_log", autoLeaderTransfer} {
 		f.set(name, g.known(func(m *model) string { return m.option(name) }))
 	}
 	f.set(innodb.Folding, g.known((*model).tableNameCase))

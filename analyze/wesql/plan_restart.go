@@ -60,6 +60,7 @@ func draftRestart(g *group, base *model) (plan.Draft, bool) {
 	w.leaveMajorityRunning(&d)
 	w.reconnect(&d)
 	w.finishRebuild(&d)
+	g.warnOfLeadingLoggers(&d)
 	g.configure(&d, "IP:PORT")
 	return d, d.IsFeasible()
 }

@@ -167,7 +167,7 @@ func serve(socket, address string) error {
 
 var (
 	call     = regexp.MustCompile(`^CALL dbms_consensus\.(\w+)\('(.*)'\);?$`)
-	hasRole  = regexp.MustCompile(`_global WHERE IP_PORT = '(.*)' AND ROLE = '(.*)'$`)
+	hasRole  = regexp.MustCompile(`_global WHERE (?:SERVER_ID = 0 OR )?IP_PORT = '(.*)' AND ROLE = '(.*)'$`)
 	isAbsent = regexp.MustCompile(`_global (?:WHERE SERVER_ID > 0 )?HAVING SUM\(IP_PORT = '(.*)'\) = 0$`)
 	ofLocal  = regexp.MustCompile(`(?i)^SELECT (.*) FROM information_schema.wesql_cluster_local;?$`)
 )
@@ -185,6 +185,9 @@ func (s *state) execute(out io.Writer, own, statement string) error {
 	case hasRole.MatchString(statement):
 		if match := hasRole.FindStringSubmatch(statement); s.Roles[match[1]] == match[2] && match[1] != s.Leader {
 			row = "1\n"
+		}
+		if strings.Contains(statement, "SERVER_ID = 0") {
+			fromEmptyRow = "1\n"
 		}
 	case isAbsent.MatchString(statement):
 		if s.Roles[isAbsent.FindStringSubmatch(statement)[1]] == "" {
