@@ -237,6 +237,8 @@ func (r *Recovery) introduction(b *bytes.Buffer, sites []analyze.Site) {
 		line("Run this file once, on a machine with kubectl. It runs the steps of %s:", nodes)
 	case len(r.SSH) > 0:
 		line("Run this file once, on a machine that reaches all members with ssh. With --local it runs only the steps of its own host:")
+	case len(sites) > 0 && sites[0].RunsAsLogin:
+		line("Copy this file to %s, and run it there as the user that runs the server:", nodes)
 	default:
 		line("Copy this file to %s, and run it there as root:", nodes)
 	}
