@@ -21,6 +21,7 @@ enter_host() {
 	if [ "$mode" = survey ]; then trap report_member EXIT; fi
 	enter_fallback #[galera]
 	require_login_user #[login]
+	require_client #[manticore]
 	if [ "$mode" = survey ]; then survey; fi
 	if [ "$mode" = leftovers ]; then name_leftovers; exit 0; fi
 	if is_in "$mode$stage" 'go status'; then trap name_leftovers EXIT; fi

@@ -45,6 +45,13 @@ END
 	case $reply in *uptime*) ;; *) seen=silent reason="its client prints no status: $reply" ;; esac
 }
 
+# require_client stops before any change if the located node cannot be asked. The package of searchd has no client.
+require_client() {
+	is_in "$mode" 'go survey' && [ "${ask_sql%% *}" = mysql ] || return 0
+	command -v mysql >/dev/null || stop 1 "The program mysql is not installed on $self, and the steps need it to ask searchd.
+Install a MySQL client there (on Debian: default-mysql-client), then run this script again."
+}
+
 # end_cut_off NAMES ends a run that can continue when the network is repaired.
 end_cut_off() {
 	[ -z "$stage" ] || exit 12
