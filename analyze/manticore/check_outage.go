@@ -89,7 +89,8 @@ func checkLag(g *group) (found check.Problems) {
 	w := g.member(g.verdict.Recommended)
 	for _, m := range g.counted() {
 		r := g.relate(w, m)
-		if slices.Contains(g.maxima, m) || !r.OK || r.Order <= 0 || g.isInStep(m, w) {
+		isBehind := !slices.Contains(g.maxima, m) && r.OK && r.Order > 0
+		if !isBehind || g.isInStep(m, w) || m.isShort() { // a short member does not catch up
 			continue
 		}
 		by := ""

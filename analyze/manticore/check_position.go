@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
@@ -76,6 +77,19 @@ func checkPosition(g *ranking, m *member) (found check.Problems) {
 			prose.Number(sum), prose.Number(seqno-sum), prose.Join(g.seqnos.Voters), prose.Number(seqno), note))
 	}
 	return found
+}
+
+// checkSkips reports the tables of a member that has rejoined without some of its commits. Binlogs show that while it runs too.
+func checkSkips(_ *ranking, m *member) check.Problems {
+	tables := lists.Distinct(m.Skips, func(s skip) string { return s.Table })
+	return lists.Map(tables, func(table string) check.Problem {
+		s := lists.First(m.Skips, func(s skip) bool { return s.Table == table })
+		p := check.New("LWM019", m.name(), append(evidenceOf(m, s.Table), evidenceOf(s.Peer, s.Table)...),
+			"Table %s lacks %s that %s has. From TID %s on, its binlog has only later transactions of that node, under lower TIDs. "+
+				"No IST brings the missing ones back: let it rejoin by SST, and never bootstrap it.",
+			s.Table, prose.Count(s.Count, "transaction"), s.Peer.name(), prose.Number(s.At))
+		return p.With(incompleteTable | replacedByTransfer).Harmless("another node has every transaction in its binlog")
+	})
 }
 
 // checkCachedWriteSets reports write sets that only a cache has.

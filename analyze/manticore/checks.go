@@ -35,6 +35,7 @@ var memberChecks = []check.Node[*ranking, *member]{
 	checkLoggedCorruption,
 	checkRecordedDifference,
 	ifStopped(checkPosition),
+	checkSkips,
 	ifStopped(checkStaleLog),
 	checkSupersededLogs,
 	ifLogsAreRead(checkDocumentCounts),

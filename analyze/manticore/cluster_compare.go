@@ -43,6 +43,8 @@ func (c *comparison) relate(a, b *member) relation {
 		if r.OK && a.Counts && b.Counts && !isShown() {
 			r.Order, r.OK, r.MayHaveForked = 0, false, true
 		}
+	case a.isShort() != b.isShort() && runTogether(a.part, b.part): // whichever was read later
+		r = relation{OK: true, Order: rank.Int(b.isShort()) - rank.Int(a.isShort()), Why: r.Why}
 	case !r.OK && runTogether(a.part, b.part): // their tables were read at different times
 		r = relation{OK: true}
 	case r.OK && r.Order > 0 && a.outlastedCopyOf(b.part), r.OK && r.Order < 0 && b.outlastedCopyOf(a.part):
@@ -213,6 +215,9 @@ func compareLogs(a, b *host, name string) contents {
 
 // alone returns the first transaction of a table that m holds and o does not.
 func (r *roster) alone(m, o *member, name string) int64 {
+	if m.hasSkipped(name, o) {
+		return m.Host.held(name) + 1
+	}
 	if at, ok := forkAt(m.Host, o.Host, name); ok {
 		return int64(at)
 	}

@@ -36,7 +36,7 @@ func (c *comparison) forkOf(a, b *member) *fork {
 		f = &fork{"", uint64(seqno)}
 	}
 	for _, name := range union(a.Tables, b.Tables) {
-		if at, ok := forkAt(a.Host, b.Host, name); ok && !mayBeReplaced(a, b, name) {
+		if at, ok := forkAt(a.inFull(name).Host, b.inFull(name).Host, name); ok && !mayBeReplaced(a, b, name) {
 			f = &fork{name, at}
 			break
 		}

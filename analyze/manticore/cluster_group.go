@@ -60,6 +60,7 @@ type member struct {
 	UUID     string
 	Start    analyze.Start  // forecast of a plain start
 	Problems check.Problems // found by the node checks
+	Skips    []skip         // see findSkips
 	past     int            // members of one number have a past in common
 }
 

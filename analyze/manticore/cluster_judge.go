@@ -19,6 +19,7 @@ import (
 // compared parts the members whose contents differ.
 func (r *roster) compared() *comparison {
 	c := &comparison{roster: r, relations: map[[2]*member]relation{}, overlaps: map[[2]*part]overlap{}, forks: map[[2]*part]*fork{}}
+	c.findSkips()
 	c.branches = rank.Branches(r.counted(), func(a, b *member) bool { r := c.relate(a, b); return r.Foreign || r.Diverged })
 	return c
 }

@@ -89,7 +89,10 @@ func (g *group) isInStep(a, b *member) bool {
 // wasOnlyReadEarlier reports whether a member that ranks lower has answered that it is synced with the first one, and was collected before it.
 func (g *group) wasOnlyReadEarlier(m *member) bool {
 	best := g.member(g.verdict.Recommended)
-	if best == nil || slices.Contains(g.maxima, m) || m.replied("node_state") != "synced" || best.replied("status") != statusPrimary {
+	if best == nil || m.isShort() || slices.Contains(g.maxima, m) {
+		return false
+	}
+	if m.replied("node_state") != "synced" || best.replied("status") != statusPrimary {
 		return false
 	}
 

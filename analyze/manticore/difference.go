@@ -176,7 +176,7 @@ func (g *group) tellSeqno(m *member, facts *analyze.Facts, key string) {
 		add("does not count: %s", m.Why)
 	}
 	if proven && applied > seqno {
-		add("%s that it applied not in its tables", prose.Count(applied-seqno, "write set")+prose.Verb(applied-seqno, " is", " are"))
+		add("its tables lack %s that it applied", prose.Count(applied-seqno, "write set"))
 	}
 	value := ""
 	if proven {
@@ -201,6 +201,9 @@ func (g *group) compareTable(a, b *member, name string) analyze.Section {
 		return s
 	}
 	switch {
+	case logs.Rows && (a.hasSkipped(name, b) || b.hasSkipped(name, a)):
+		short := prose.Either(a.hasSkipped(name, b), a.name(), b.name())
+		s.Reason = fmt.Sprintf("%s has skipped transactions, and has the later ones under lower TIDs from %s on", short, prose.Number(logs.At))
 	case logs.Rows:
 		s.History, s.First = analyze.Forked, logs.At
 		s.Reason = fmt.Sprintf("all transactions differ from TID %s to %s, the last one that both "+

@@ -91,6 +91,10 @@ type joinProcedure struct {
 func draftJoin(g *group, bases begin, neighbours []*group, force bool) (plan.Draft, bool) {
 	r := joinProcedure{procedure: procedure{begin: bases, groups: neighbours}}
 	r.running = lists.Where(hostsOf(neighbours), func(h *host) bool { return bases.keepsRunning(h, neighbours) })
+	short := bases.nextShortNode(g, neighbours)
+	if short != nil { // no node joins before its stop, because it could be the donor
+		r.running = hostsOf(neighbours)
+	}
 	r.forced = lists.Where(neighbours, func(o *group) bool { return force || !o.componentOf(bases[o]).hasQuorum })
 	stopped := lists.Where(hostsOf(neighbours), func(h *host) bool { return !slices.Contains(r.running, h) })
 	dirs, refused := bases.write(stopped, neighbours, true)
@@ -113,8 +117,13 @@ func draftJoin(g *group, bases begin, neighbours []*group, force bool) (plan.Dra
 	kept := lists.Map(g.componentOf(bases[g]).members, func(m *member) *analyze.Node { return m.Host.Node })
 	d.Never = []analyze.Command{plan.NeverStop(kept, "start any node with --new-cluster")}
 	d.Warnings = append(d.Warnings, stopWarnings(g, dirs)...)
+	if short != nil {
+		d.Nodes[slices.IndexFunc(d.Nodes, func(n plan.Node) bool { return n.Name == short.name() })].Repairs |= incompleteTable // by its reset
+		r.askToStopForReset(g, short, "it has skipped transactions that "+short.Skips[0].Peer.name()+" has")
+		return d, d.IsFeasible() && !force
+	}
 	if m := r.nextStaleNode(g); m != nil {
-		r.askToStopForReset(g, m)
+		r.askToStopForReset(g, m, "its next start would replay a stale binlog")
 		return d, d.IsFeasible() && !force
 	}
 	if r.isIdle() {

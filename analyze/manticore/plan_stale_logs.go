@@ -11,7 +11,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/step"
 )
 
 // hasStaleWritesBeyond reports whether the stale binlogs of m have transactions that none of the others has in its tables.
@@ -70,15 +69,29 @@ func (r *joinProcedure) nextStaleNode(g *group) *member {
 	return lists.First(g.componentOf(r.begin[g]).members, func(m *member) bool { return len(m.Host.staleLogs(m.Tables)) > 0 })
 }
 
+// nextShortNode returns a serving member that has skipped transactions, nil if there is none or a cluster needs its host.
+func (b begin) nextShortNode(g *group, clusters []*group) *member {
+	if !g.verdict.Decided {
+		return nil
+	}
+
+	return lists.First(g.componentOf(b[g]).members, func(m *member) bool {
+		needsHost := func(o *group) bool {
+			c := o.componentOf(b[o])
+			return !c.hasQuorum || !slices.ContainsFunc(c.members, func(peer *member) bool { return peer.Host != m.Host && !peer.isShort() })
+		}
+		return m.isShort() && !slices.ContainsFunc(clusters, needsHost)
+	})
+}
+
 // askToStopForReset makes the draft the first half of a reset. The stop saves the tables and rewrites binlog.meta, so
 // only the next analysis can name the files to set aside.
-func (r *joinProcedure) askToStopForReset(g *group, m *member) {
+func (r *joinProcedure) askToStopForReset(g *group, m *member, reason string) {
 	d, on := r.draft, m.Host.onHost()
 	d.ID, d.Kind, d.Manual = "stop-"+m.name(), analyze.Edit, true
-	d.Title = plan.Title{Lead: fmt.Sprintf("%s needs a reset, because its next start would replay a stale binlog. "+
-		"Move the clients away from it, stop searchd there, and collect again", m.name())}
-	task := analyze.Task("Stop searchd on this node only. The next analysis has the steps of its reset.")
-	d.Actions = []recovery.Action{do.Run{Text: task}.With(step.Stops).On(on)}
+	d.Title = plan.Title{Lead: fmt.Sprintf("%s needs a reset, because %s. "+
+		"Move the clients away from it, stop searchd there, and collect again", m.name(), reason)}
+	d.Actions = []recovery.Action{do.Stop{Why: "do this on this node only. The next analysis has the steps of its reset"}.On(on)}
 
 	others := lists.Where(g.componentOf(m).members, func(o *member) bool { return o != m })
 	d.Never = []analyze.Command{
