@@ -166,7 +166,7 @@ trials-starts:
 # Manticore needs $MANTICORE.
 # For a few: make deaths DEATHS=/dead-incus
 deaths:
-	go test -count=1 -timeout 12h -v -run '^Test(Deaths|ScriptSituations|RowComparison|Verdicts|LowPositions|LoggedCorruption|FullDisk|SecondCopy|DamagedBase|BuiltInDataDirectory|ContainerOptionsAndSurvivor|ThreeCommands|RescueUnderWrites|CollectEqualsCopy|MovedDataDirectory|KubernetesSite|BindMountSite|DataRootSite|CollectTenHosts)$$$(DEATHS)' ./internal/testrig/deaths -deaths
+	go test -count=1 -timeout 12h -v -run '^Test(Deaths|ScriptSituations|RowComparison|Verdicts|LowPositions|LoggedCorruption|FullDisk|DroppedSegment|SecondCopy|DamagedBase|BuiltInDataDirectory|ContainerOptionsAndSurvivor|ThreeCommands|RescueUnderWrites|CollectEqualsCopy|MovedDataDirectory|KubernetesSite|BindMountSite|DataRootSite|CollectTenHosts)$$$(DEATHS)' ./internal/testrig/deaths -deaths
 
 # recover.sh is killed, or its host loses power, before and after each of its commands on
 # real hosts. Needs the same. For a few: make faults FAULTS=/Red_Hat_bootstrap/node1_

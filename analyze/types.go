@@ -179,8 +179,10 @@ type Node struct {
 	Model               any      `json:"-"` // what the System read; nobody else looks inside
 	Judged              any      `json:"-"` // the cluster as the System judged it, for its Compare; nobody else looks inside
 
-	// HasFixedLog says that its server runs without a quorum, and that the steps test where its Raft log ends.
+	// HasFixedLog says that its server runs without a quorum or writes only for clients, and that the steps test where its Raft log ends.
 	HasFixedLog bool `json:"-"`
+	// LacksStoredWrites says that its server runs without writes that its files still have.
+	LacksStoredWrites bool `json:"-"`
 
 	DespiteNewer Remainder `json:"-"` // it matters only if the node has NewerFormats
 

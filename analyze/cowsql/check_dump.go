@@ -85,13 +85,16 @@ func (g *group) newerDump(w *member) *newerDump {
 	return &newerDump{best, tablesAhead(dumped, kept), hasNotRunSince && !othersHaveMore && len(tablesAhead(kept, dumped)) == 0}
 }
 
-// rollbackLacksDump reports whether the state before the last start ends before db.bin, whose place in the log could not be proven.
+// rollbackLacksDump reports whether the state before the last start cannot be restored, or ends before a db.bin whose place in the log is not proven.
 func (g *group) rollbackLacksDump(w *member) bool {
 	if !w.isDumpAheadOfLog() {
 		return false
 	}
 	_, before, _ := g.rolledBackMember(w)
-	if before == nil || before.Best.Dump != nil || before.Best.Lost == 0 {
+	if before == nil {
+		return true
+	}
+	if before.Best.Dump != nil || before.Best.Lost == 0 {
 		return false
 	}
 	tables, damage, err := before.tables(before.Best.End, sequence)

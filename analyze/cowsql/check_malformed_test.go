@@ -66,7 +66,8 @@ func TestMalformedLog(t *testing.T) {
 	}
 
 	running := analyzetest.Nodes{"n": before}.Run(t, systems.All(), analyze.Options{Running: []string{"n"}})[0]
-	assert.Contains(t, running.Plans[0].Commands[0].Run, "before-stop")
+	assert.Equal(t, "global/db.bin", bestSource(running))
+	assert.Regexp(t, `(?s)cp -p db.bin .*systemctl stop`, allCommands(running.Plans[0]))
 	assert.NotEmpty(t, judge(t, map[string]fstest.MapFS{"n": overwritten}).Plans[0].Unproven)
 }
 

@@ -109,8 +109,14 @@ func (g *parting) examine(m *member) check.Problems {
 // directory are no errors by themselves: other releases tolerate them, or a snapshot has the entries of an ignored segment.
 func (m *member) escalateCausesOfFailingStart() {
 	fails := slices.Contains([]analyze.Outcome{analyze.Refuses, analyze.Crashes, analyze.Discards}, m.Node.Start.Outcome)
-	hasError := slices.ContainsFunc(m.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error })
-	if !fails || hasError || m.Node.Observed.Running {
+	if fails && !m.Node.Observed.Running {
+		m.escalateFaults()
+	}
+}
+
+// escalateFaults makes errors of the gravest faults of a raft directory, unless the member has an error.
+func (m *member) escalateFaults() {
+	if slices.ContainsFunc(m.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error }) {
 		return
 	}
 	isFault := func(p check.Problem) bool { return p.ID != "" && p.Has(needsRebuild) }
@@ -132,4 +138,5 @@ func (g *group) runClusterChecks() {
 	all := g.problemsWith(cmp.Or(g.newest(), g.refNode))
 	reported := lists.Where(all, func(p check.Problem) bool { return p.ID != "" })
 	g.reported = append(reported, checkCleanStop(g, reported)...)
+	g.leadWithStoredWrites()
 }

@@ -25,12 +25,20 @@ func (g *comparison) dumpOf(m *member, log *history) *dump {
 	case log.Floating != "", len(log.Stretches) == 0: // no entry has an index to compare with
 	case len(log.Holes) == 0 && m.Node.Position.Index > log.End: // the snapshot is newer than the log, and may be newer than the dump
 	case m.Kept:
-		if at := slices.IndexFunc(m.Summary.Dumps, isOfLog); at >= 0 && len(log.Overlaps) == 0 {
+		at := slices.IndexFunc(m.Summary.Dumps, isOfLog)
+		if at < 0 && m.IsBeforeStart && len(log.Holes) > 0 { // the entries after the hole date the dump, and both logs have them
+			at = slices.IndexFunc(m.Summary.Dumps, func(e DumpEvidence) bool { return e.LogEnd == log.End && e.Index > 0 })
+		}
+		if at >= 0 && len(log.Overlaps) == 0 {
 			m.Dump.DumpEvidence = m.Summary.Dumps[at]
 		}
 	case m.Dump.read(m.FS, m.path(m.dumpName())) == nil && !m.Dump.Missing:
 		m.dateDump(log)
 		m.Summary.Dumps = append(slices.DeleteFunc(m.Summary.Dumps, isOfLog), m.Dump.DumpEvidence)
+	}
+	if since := m.writtenOverDump(log); since > 0 {
+		m.Dump.Index = 0
+		m.Dump.Since = since
 	}
 	if m.Default.NoWAL && m.Dump.WALSize > 0 { // it cannot be a snapshot as it is; checkNewerDump reports it
 		m.Dump.Index = 0
@@ -68,6 +76,17 @@ func (m *member) dateDump(log *history) {
 	}
 }
 
+// writtenOverDump returns the index from which a later run has reused a part of the dropped segment that the dump stands in for, or 0.
+// To fill the rest of that hole with the dump would discard the writes of that run.
+func (m *member) writtenOverDump(log *history) uint64 {
+	dropped, isReused := m.lastReusedSegment()
+	isItsRest := func(x hole) bool { return dropped.First < x.First && x.First <= dropped.File.Name.Last }
+	if !isReused || m.Dump.Index < dropped.First || !slices.ContainsFunc(log.Holes, isItsRest) {
+		return 0
+	}
+	return dropped.First
+}
+
 // isDumpAheadOfLog reports whether db.bin has given out ids that the member's log has not.
 func (m *member) isDumpAheadOfLog() bool {
 	return m.Database != nil && m.Database.Log != nil && len(tablesAhead(m.Database.Dump, m.Database.Log)) > 0
@@ -77,17 +96,6 @@ func (m *member) isDumpAheadOfLog() bool {
 func (m *member) mayHaveDumpedSince(index uint64) bool {
 	hasLaterSnapshot := slices.ContainsFunc(m.pairs, func(s *snapshot) bool { return s.Index >= index })
 	return m.Dump != nil && m.Dump.IsInLog || hasLaterSnapshot && !m.isDumpAheadOfLog()
-}
-
-// hasDumpAtRisk reports whether a running single server has continued without writes that are in its db.bin. Its next shutdown overwrites that.
-func (g *register) hasDumpAtRisk() bool {
-	m := g.members[0]
-	runsOnThisLog := m.Node.Observed.Running && m.isInPlace() && m.Load.starts()
-	if !g.isSoleVoter() || !runsOnThisLog || len(m.Log.Holes) > 0 {
-		return false
-	}
-	d := g.dumpOf(m, m.Log)
-	return d.Since > 0 || d.Index > 0 || m.isDumpAheadOfLog() || m.isOnlyDumpIntact()
 }
 
 // hasOtherServers reports whether another directory is anything but a copy of the same single server.

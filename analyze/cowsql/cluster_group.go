@@ -26,6 +26,8 @@ type member struct {
 	IsRenumbered         bool // see hasRenumberedTail
 	AwaitsReadmission    bool // see isReadmitted
 
+	RunsShort bool // see runsWithoutStoredWrites
+
 	IsHalfJoined  bool    // Raft lists it, but its daemon does not start: see hasFailedToJoin
 	IsBeforeStart bool    // it stands for the directory as it was before a start that dropped entries
 	AsFound       *member // with IsBeforeStart: the directory as it is

@@ -11,8 +11,7 @@ import (
 // servingMembers returns the running members that a plan leaves alone: one of them serves, or only a query can tell whether they do.
 // It returns nil if the operator has to choose a history, or asks for a recovery.
 func (g *parting) servingMembers() []*member {
-	asksForRecovery := g.options.Choose != "" || len(g.options.Addresses)+len(g.options.Target) > 0
-	asksForRecovery = asksForRecovery && !g.hasDumpAtRisk() || g.options.Database != nil // a recovery would begin with the stop
+	asksForRecovery := g.options.Choose != "" || len(g.options.Addresses)+len(g.options.Target) > 0 || g.options.Database != nil
 	up := lists.Where(g.members, func(m *member) bool {
 		isPlausible := m.isInPlace() && (m.serves() || m.Load.starts() && len(m.Layout.Blank()) == 0) // a daemon in a restart loop runs for a moment
 		return m.Node.Observed.IsUp() && m.takesPart() && m.Wrong == "" && isPlausible

@@ -87,13 +87,19 @@ func judge(members []*member, o analyze.Options) *group {
 	}
 	g.verdict, g.torn = g.decide(g.candidates())
 	g.markStuckMembers()
-	g.decideForServing(g.servingMembers())
+	if g.runsWithoutStoredWrites() {
+		members[0].RunsShort = true
+		members[0].escalateFaults()
+	} else {
+		g.decideForServing(g.servingMembers())
+	}
 	for _, m := range slices.Concat(g.serving, g.stuckFollowers()) {
 		m.Problems = problemsWhileServing(&g.parting, m)
 	}
 	g.runClusterChecks()
 	for _, m := range members {
 		m.Node.HasFixedLog = g.hasFixedLog(m)
+		m.Node.LacksStoredWrites = m.RunsShort
 	}
 	return g
 }

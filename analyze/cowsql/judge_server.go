@@ -82,6 +82,7 @@ func judgeServer(own *model, backups []*model, o analyze.Options) analyze.Cluste
 	best := server.best
 	if !slices.Contains(backups, best.model) {
 		best.represent(node)
+		node.LacksStoredWrites = groups[0].members[0].RunsShort
 	}
 	c := best.group.cluster(server.drafts())
 	for _, s := range lists.Where(server.sources, func(s *source) bool { return s != best }) {

@@ -55,6 +55,11 @@ func (m *model) hasRestored(l leftover) bool {
 
 // firstDroppedIndex returns an index after the segment if it cost nothing, or if the log counts its entries as a gap.
 func (m *model) firstDroppedIndex(name cowsql.Name) (first uint64, isReused bool) {
+	// A repair has put db.bin in its place. The segments that reused its indexes may remain, but are not applied.
+	if slices.ContainsFunc(m.pairs, func(s *snapshot) bool { return s.isImported() && s.Index >= name.Last }) {
+		return name.Last + 1, false
+	}
+
 	for _, s := range m.Log.Stretches {
 		f := m.file(s.File)
 		isLoaded := f != nil && (f.Name.Kind == cowsql.KindClosed || f.Name.Kind == cowsql.KindOpen)

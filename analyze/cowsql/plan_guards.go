@@ -56,8 +56,15 @@ func (m *member) unchanged(h *recovery.Host) []recovery.Guard {
 	return slices.Concat(m.termGuards(h), m.segmentGuards(h), m.logEndGuards(h))
 }
 
-// hasFixedLog reports whether a running member can receive no entry while the absent voters stay away, and guards can test that.
+// hasFixedLog reports whether a running member can be expected to add no entry until its stop, and guards can test that.
+// It lacks a quorum while the absent voters stay away, or it is a standalone Incus or LXD, which has no heartbeats.
 func (g *group) hasFixedLog(m *member) bool {
+	used := m.usedOpenSegments()
+	endsCleanly := len(used) == 0 || len(used) == 1 && used[0].Segment.NonZero < 0
+	if m.RunsShort {
+		return m.isIncusOrLXD() && m.standsAlone() && endsCleanly && len(m.Load.SetAside) == 0
+	}
+
 	hasQuorum := slices.ContainsFunc(g.members, (*member).serves) || len(g.serving) > 0
 	if !m.Node.Running || hasQuorum || g.reference == nil || m.home() != m.Data {
 		return false
@@ -65,8 +72,6 @@ func (g *group) hasFixedLog(m *member) bool {
 
 	present := lists.Where(g.reference.Servers, func(s cowsql.Server) bool { return isVoter(s) && g.owner(s) != nil && !g.declaredLost(s) })
 	lacksQuorum := len(present) <= g.reference.Voters()/2
-	used := m.usedOpenSegments()
-	endsCleanly := len(used) == 0 || len(used) == 1 && used[0].Segment.NonZero < 0
 	return lacksQuorum && endsCleanly && m.Log.Last > 0 && m.Log.Floating == ""
 }
 
@@ -82,6 +87,9 @@ func (m *member) logEndGuards(h *recovery.Host) []recovery.Guard {
 	dir, last := m.live(h, m.Data), m.Log.Last
 	if dir == "" || !m.Node.HasFixedLog {
 		return nil
+	}
+	if m.RunsShort { // its log also counts the entries of quarantined files
+		last = m.Load.LastIndex
 	}
 
 	used := m.usedOpenSegments()

@@ -40,7 +40,7 @@ func (g *group) keep(p *draft, m *member, dir *mending) {
 	}
 	if m != p.base {
 		losses = append(losses, m.unreadableLoss(p.base.Best.End)...)
-	} else if dir.Gone > 0 {
+	} else if dir.Gone > 0 && !m.countsAsDropped(dir) {
 		losses = append(losses, analyze.Loss{
 			Node: m.name(), Entries: dir.Gone, From: dir.GoneAt.First, To: dir.GoneAt.Last, Text: lostAlready, Unextractable: true, IsEarlier: true,
 		})
@@ -61,6 +61,15 @@ func (m *member) droppedLosses() (losses []analyze.Loss) {
 		}
 	}
 	return losses
+}
+
+// countsAsDropped reports whether the only gap after a directory is the rest of a dropped segment, which droppedLosses has in full.
+func (m *member) countsAsDropped(dir *mending) bool {
+	gap := dir.GoneAt
+	isOnlyGap := dir.Gone == gap.Last-gap.First+1
+	return dir.Dump == nil && isOnlyGap && slices.ContainsFunc(m.droppedSegments(), func(d droppedSegment) bool {
+		return d.IsReused && d.Unreadable >= dir.Gone && d.First <= gap.First && gap.Last <= d.File.Name.Last
+	})
 }
 
 // withSalvage completes a loss of entries that no start of m applies. extract --salvage applies

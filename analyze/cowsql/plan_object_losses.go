@@ -97,7 +97,10 @@ func (server *singleServer) effectsOf(s *source, d *plan.Draft) objectEffects {
 	}
 	if dumped := s.dumpedObjects(); isAhead(dumped) || dumped != nil && s.hasBypassedDump() && !s.rollsBack(d) {
 		compareWith(dumped, true)
-		if len(tablesAhead(kept.LastIDs, dumped.LastIDs)) == 0 && !s.isMalformed() { // a malformed log can have new rows under old ids
+
+		// A malformed log can have new rows under old ids, and so can one that has continued without the dump.
+		mayHaveNewRows := s.isMalformed() || s.Dump != nil && s.Dump.Since > 0 && !s.idleSince(s.Dump.Since)
+		if len(tablesAhead(kept.LastIDs, dumped.LastIDs)) == 0 && !mayHaveNewRows {
 			effects.add(analyze.ObjectReturns, kept.NotIn(dumped))
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
@@ -69,19 +70,23 @@ func TestQuarantinedEntriesThatTheDumpHas(t *testing.T) {
 		c := judge(t, map[string]fstest.MapFS{"n": repaired})
 		assert.Empty(t, c.Plans[0].Loses)
 		analyzetest.AssertFindings(t, []analyze.Cluster{c})
+		analyzetest.AssertFindings(t, analyzetest.Nodes{"n": repaired}.Run(t, systems.All(), analyze.Options{Running: []string{"n"}}))
 	})
 	t.Run("running", func(t *testing.T) {
 		t.Parallel()
-		for _, choice := range []string{"", "n"} {
-			c := in.Run(t, systems.All(), analyze.Options{Running: []string{"n"}, Choose: choice})[0]
-			require.Len(t, c.Plans, 1)
-			p := c.Plans[0]
-			assert.Equal(t, analyze.Wait, p.Kind)
-			assert.NotEmpty(t, p.Never)
-			assert.Contains(t, p.Commands[0].Run, "global.before-stop")
-			assert.NotContains(t, allCommands(p), "systemctl stop")
-			assert.Equal(t, []string{"vpn"}, lists.First(c.ObjectLosses, func(l analyze.ObjectLoss) bool { return l.Kind == "instance" }).Names)
-		}
+		c := in.Run(t, systems.All(), analyze.Options{Running: []string{"n"}})[0]
+		cause := lists.First(c.Findings, func(f analyze.Finding) bool { return f.Severity == analyze.Error })
+		assert.Contains(t, cause.Lead, "global.before-stop")
+
+		back := c.Plans[0]
+		assert.Equal(t, "take-back", back.ID)
+		assert.Empty(t, back.StatedLosses())
+		assert.Regexp(t, `(?s)cp -p db.bin .*systemctl stop.* -le 3 .*mv -T`, allCommands(back), "it copies, stops, and tests where the log ends")
+		assert.Equal(t, in.Run(t, systems.All(), analyze.Options{})[0].Plans[0].Steps, back.Steps, "a copy gets the same directory")
+
+		stay := lists.First(c.Plans, func(p analyze.Plan) bool { return p.ID == "start" })
+		assert.Empty(t, stay.Commands)
+		assert.Equal(t, []string{"vpn"}, lists.First(c.ObjectLosses, func(l analyze.ObjectLoss) bool { return l.Kind == "instance" }).Names)
 	})
 	t.Run("copied, then stopped", func(t *testing.T) {
 		t.Parallel()
@@ -109,6 +114,20 @@ func TestQuarantineOfAnyApplication(t *testing.T) {
 
 	member := judge(t, map[string]fstest.MapFS{"n1": with(healthy(1), raftlog.ClosedName(2, 3)), "n2": healthy(2), "n3": healthy(3)})
 	assert.Empty(t, member.Plans[0].StatedLosses(), "the leader has sent the entries again")
+}
+
+func TestAnAnswerOfAShortServerCancelsNoStep(t *testing.T) {
+	files := node(1, 1, []raftlog.Entry{change(1, voters(1))}, transactions(1, 2, 4))
+	files[quarantinePrefix+raftlog.ClosedName(6, 8)] = file(segment(transactions(1, 6, 3)...).Encode())
+	c := analyzetest.Nodes{"n1": files}.Run(t, systems.All(), analyze.Options{Running: []string{"n1"}})[0]
+
+	answer := recovery.Answer(&c, nil, "", false)
+	assert.Contains(t, answer.Headline, "corrupt-*")
+	assert.NotContains(t, answer.Headline, "Only if")
+	assert.Contains(t, allCommands(c.Plans[0]), "mv -T")
+	for _, command := range answer.Now {
+		assert.NotContains(t, command.Why, "needs no recovery")
+	}
 }
 
 func TestDumpFillsAGapForDqlite(t *testing.T) {

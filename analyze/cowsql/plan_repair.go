@@ -136,6 +136,7 @@ func repairMember(g *group, p *draft, m *member) (f fix, dir *repairedDirectory,
 		f.Whole = !ok
 	}
 	f.Whole = f.Whole || m.isBackup()
+	f.Whole = f.Whole || m.RunsShort && f.needed() // its stop renames the files that edits would refer to
 	written := g.addDirectory(&p.Draft, m, dir, nil)
 	if g.referenceReconfiguration() != nil { // the daemon updates the addresses in its database from these
 		for _, patch := range m.Layout.Patches {

@@ -80,8 +80,6 @@ func draftRejoin(g *group, base *member) (plan.Draft, bool) {
 	p.Never = append([]analyze.Command{plan.NeverStop(nodesOf(g.serving), quorumRecovery)}, g.traps(p, nil)...)
 	p.Never = append(p.Never, g.forbidLeftOut()...)
 	switch leftOut := g.called(lists.Where(g.absent, g.isLeftOut)); {
-	case g.hasDumpAtRisk():
-		askToCopyBeforeStop(p)
 	case len(fixes) > 0:
 		addRejoinSteps(g, p, fixes)
 	case len(g.stuckFollowers()) > 0:
@@ -96,12 +94,15 @@ func draftRejoin(g *group, base *member) (plan.Draft, bool) {
 		p.Title.Suffix = ". The database of " + failing + " fails SQLite's check, perhaps only because it was read during writes. " +
 			"Collect or copy again. If that remains, see lastwrite explain LWC111"
 		p.Doubts = append(p.Doubts, "the database of "+failing+" may be malformed")
+	case g.isSoleVoter() && g.hasDroppedWrites(base): // no plan can restore them: see runsWithoutStoredWrites
+		p.Never = nil
+		p.Losses = append(p.Losses, g.earlierLosses(base)...)
+		p.Title = plan.Title{Lead: "The server is up. " + base.droppedSentence() + base.storageAdvice()}
 	default:
 		p.SetIdleTitle(nodesOf(g.serving), g.called(g.absent))
 		if p.Kind == analyze.Fine && len(g.members) == 1 && g.members[0].standsAlone() {
 			p.Title.Lead = "The server is healthy: it is up on " + up + ". There is nothing to recover"
 		}
-		g.reportDroppedWhileServing(p)
 	}
 	return p.complete()
 }

@@ -67,7 +67,7 @@ func (s *source) usesIntactState() bool {
 
 // hasBypassedDump reports whether the server has continued without writes that are in db.bin.
 func (s *source) hasBypassedDump() bool {
-	return s.Dump != nil && s.Dump.Since > 0 || s.group.hasDumpAtRisk()
+	return s.Dump != nil && s.Dump.Since > 0 || s.RunsShort && s.group.hasDumpAtRisk()
 }
 
 func (server *singleServer) note(s *source) string {

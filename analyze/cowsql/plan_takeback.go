@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
 
@@ -34,9 +35,21 @@ func draftRollback(g *group, w *member) (p plan.Draft, idle, ok bool) {
 		p.Title.After = []string{startAll(1)}
 		p.Warnings = append(p.Warnings, "Since then the daemon has written only its own state.")
 	} else {
-		p.Losses, p.SameSide = g.lossOf(w, w, span{since, w.Log.End}), nil // other entries under the same indexes
+		p.Losses, p.SameSide = g.lossOf(w, w, span{since, w.lastUnquarantined()}), nil // other entries under the same indexes
 	}
 	return p, idle, ok
+}
+
+// lastUnquarantined returns the end of the log without the quarantined files that may follow it. A rollback restores those.
+func (m *member) lastUnquarantined() uint64 {
+	end := m.Log.End
+	for _, s := range slices.Backward(m.Log.Stretches) {
+		if f := m.file(s.File); f == nil || f.Name.Kind != cowsql.KindCorrupt {
+			break
+		}
+		end = s.First - 1
+	}
+	return end
 }
 
 // idleSince reports whether the daemon of Incus or LXD wrote nothing from an index

@@ -112,6 +112,9 @@ func (g *group) drafts() []plan.Draft {
 		g.warnOfNames(&out[0])
 		g.warnOfProduct(&out[0])
 	}
+	if base != nil && base.RunsShort {
+		base.adaptToRunningServer(out)
+	}
 	if slices.ContainsFunc(g.members, func(m *member) bool { return m.Layout.Etcd }) {
 		for i := range out {
 			out[i].Title.Suffix += ". lastwrite did not check etcd, which holds the Kubernetes objects"

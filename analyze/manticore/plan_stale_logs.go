@@ -91,7 +91,7 @@ func (r *joinProcedure) askToStopForReset(g *group, m *member, reason string) {
 	d.ID, d.Kind, d.Manual = "stop-"+m.name(), analyze.Edit, true
 	d.Title = plan.Title{Lead: fmt.Sprintf("%s needs a reset, because %s. "+
 		"Move the clients away from it, stop searchd there, and collect again", m.name(), reason)}
-	d.Actions = []recovery.Action{do.Stop{Why: "do this on this node only. The next analysis has the steps of its reset"}.On(on)}
+	d.Actions = []recovery.Action{do.Stop{Why: "stop searchd on this node only. The next analysis has the steps of its reset"}.On(on)}
 
 	others := lists.Where(g.componentOf(m).members, func(o *member) bool { return o != m })
 	d.Never = []analyze.Command{

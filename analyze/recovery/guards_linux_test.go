@@ -201,7 +201,7 @@ var withoutRow = map[string]string{
 		containers.sh:require_startable hosts.sh:check_members hosts.sh:check_ahead pods.sh:check_members schedule.sh:require_survey`,
 
 	"the shell alone decides, by files, answers or the result of observe": `assumptions:accessGuard directory:moveAside directory:requireFreeName
-		precondition:IsMissing precondition:IsEmptied precondition:Exists staged_copy:requireStaged plan_restore:preparations
+		precondition:IsMissing precondition:IsEmptied precondition:Exists staged_copy:requireStaged plan_restore:preparations manticore.sh:require_client
 		galera_rows.sh:require_other_reading host_starts.sh:require_running live_nodes.sh:require_live_base pacemaker.sh:require_started_by_manager
 		restore.sh:check_old_server restore.sh:require_restore_stopped steps.sh:require_yes table.sh:check_member
 		galera_second_copy.sh:require_tables_read galera_joiners.sh:require_serving_donor`,

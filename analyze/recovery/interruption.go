@@ -44,6 +44,7 @@ func newInterruption(c *analyze.Cluster, commands []analyze.Command) *interrupti
 
 	otherData := []string{analyze.SourceUnused, analyze.SourceDiffers, analyze.SourceIncomplete, analyze.SourceMalformed}
 	x.opensOtherData = len(c.Sources) > 1 && slices.Contains(otherData, c.Sources[0].Note)
+	x.opensOtherData = x.opensOtherData || slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.LacksStoredWrites })
 
 	up := map[string]bool{}
 	for _, n := range c.Nodes {

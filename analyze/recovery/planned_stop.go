@@ -7,7 +7,8 @@ import (
 	"github.com/lastwrite/lastwrite/internal/step"
 )
 
-// StopServing returns the stop of a Galera server that may commit until then. The plan must not depend on its analyzed files.
+// StopServing returns the stop of a server that may commit until then. The plan must not depend on its analyzed files,
+// or its first edit must test that the log has not grown.
 func (h *Host) StopServing(why string) Action {
 	return Action{Op: Stop, Host: h, InTurn: true, Why: why}.withTraits(step.StopsServing)
 }

@@ -31,3 +31,23 @@ func TestRaftPosition(t *testing.T) {
 		assert.Equal(t, want, regexp.MustCompile(`\d+`).FindString(string(out)), files)
 	}
 }
+
+func TestWhatAPlannedStopRewrites(t *testing.T) {
+	const running = ": >open-2; "
+	for code, isExplained := range map[string]bool{
+		"holds_no_entries db.bin":                            true, // somebody else has stopped it
+		"holds_no_entries open-1":                            true,
+		"holds_no_entries metadata1":                         false,
+		"holds_no_entries 0000000000000001-0000000000000009": false,
+		"first_stage=stop-running; holds_no_entries open-1":  false,
+		running + "holds_no_entries db.bin":                  false, // it has been restarted
+		running + "phase=stopped; holds_no_entries open-1":   true,
+	} {
+		const settings = `data=. first_stage=stop-serving phase=untouched lacked_quorum=no
+is_in() { case " $2 " in *" $1 "*) ;; *) false ;; esac; }
+`
+		cmd := exec.CommandContext(t.Context(), "sh", "-c", settings+source("raft_log")+code)
+		cmd.Dir = t.TempDir()
+		assert.Equal(t, isExplained, cmd.Run() == nil, code)
+	}
+}

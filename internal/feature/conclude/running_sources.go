@@ -19,7 +19,7 @@ func (a *Analysis) ChangingSources(c *analyze.Cluster, p *analyze.Plan) []string
 	return a.runningSources(c, p)
 }
 
-// runningSources returns the nodes whose files a plan installs elsewhere while it leaves their servers running.
+// runningSources returns the nodes whose files a plan installs, and whose servers change them before repair reads them.
 func (a *Analysis) runningSources(c *analyze.Cluster, p *analyze.Plan) []string {
 	// A plan file can also describe directories that no step installs.
 	targets := lists.Where(RepairedNodes(p), func(node string) bool {
@@ -31,7 +31,12 @@ func (a *Analysis) runningSources(c *analyze.Cluster, p *analyze.Plan) []string 
 	roles := recovery.RolesOf(c, p.Commands)
 	return lists.Where((&repair.File{Plan: installed}).Sources(), func(name string) bool {
 		n := a.Node(name)
-		return n != nil && n.Observed.IsUp() && !roles[name].IsStopped
+		if n == nil || !n.Observed.IsUp() {
+			return false
+		}
+
+		isRewrittenByStop := n.HasFixedLog && roles[name].StopsServing // its shutdown overwrites db.bin
+		return !roles[name].IsStopped || isRewrittenByStop
 	})
 }
 

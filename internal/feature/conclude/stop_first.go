@@ -29,8 +29,8 @@ func (a *Analysis) OutdatedByStop(c *analyze.Cluster, p *analyze.Plan) []*analyz
 	// The plan for one database of a host can also repair its other one.
 	roles := recovery.RolesOf(c, p.Commands)
 	return lists.Where(a.Nodes(), func(n *analyze.Node) bool {
-		// A new membership replaces the entire directory, so only the entries matter, and not the names that a stop gives their files.
-		needsOnlyEntries := n.HasFixedLog && writesMembership(p)
+		// These plans replace the entire directory, so only the entries matter, and not the names that a stop gives their files.
+		needsOnlyEntries := n.HasFixedLog && (writesMembership(p) || roles[n.Name].StopsServing)
 		return needsFiles[n.Name] && roles[n.Name].IsStopped && n.Observed.IsUp() && !needsOnlyEntries
 	})
 }

@@ -41,6 +41,9 @@ var pastHarms = []harm{
 		keeps("server2"), hasScript, runs("server1", `mask`), neverRuns("server1", `systemctl start`), neverRuns("server3", `systemctl start`),
 	}},
 	{"harms/cowsql/running-members-read-a-moment-apart", "", checks{keepsServing("server1", "server2")}},
+	{"harms/cowsql/running-server-gives-up-recoverable-writes", "--plan take-back", checks{
+		countsLoss("take-back", 15), runsOnlyAfter(`systemctl stop`, `cp -p db.bin `), runs("server1", `-le 1112 `),
+	}},
 	{"harms/cowsql/standbys-never-asked-for", "--lost 10.52.7.31:19001 --lost 10.52.7.32:19001", checks{
 		waitsFor("10.52.7.34:19001", "10.52.7.35:19001"),
 	}},

@@ -180,6 +180,10 @@ func (c *Incus) awaitRecovery(ctx context.Context) string {
 		if len(started) == 0 {
 			return fmt.Errorf("%s runs on no host", c.serverUnit())
 		}
+		var cluster struct{ Enabled bool }
+		if err := c.Request(ctx, started[0], http.MethodGet, "/1.0/cluster", nil, &cluster); err != nil || !cluster.Enabled {
+			return err
+		}
 		if members, err = c.Members(ctx, started[0]); err != nil {
 			return err
 		}
