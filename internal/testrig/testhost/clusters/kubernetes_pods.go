@@ -20,6 +20,7 @@ type Pods struct {
 	Namespace   string
 	Names       []string
 	HasOperator bool
+	LacksTLS    bool // which the operator otherwise sets up
 	Ledger      Ledger
 	Host        *testhost.Host
 	sql         mariadb
@@ -64,7 +65,7 @@ func (p *Pods) Create(ctx context.Context) error {
 
 	var manifest strings.Builder
 	options := galeraOptions + "innodb_use_native_aio = OFF\nwsrep_cluster_address = gcomm://db-0.db,db-1.db,db-2.db\n"
-	values := map[string]any{"Namespace": p.Namespace, "HasOperator": p.HasOperator, "Claims": claims, "Options": options}
+	values := map[string]any{"Namespace": p.Namespace, "HasOperator": p.HasOperator, "LacksTLS": p.LacksTLS, "Claims": claims, "Options": options}
 	if err := template.Must(template.New("pods").Parse(podsManifest)).Execute(&manifest, values); err != nil {
 		return err
 	}

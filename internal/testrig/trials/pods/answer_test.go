@@ -8,6 +8,11 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+const (
+	outdated       = 4 // the status with which a script asks for a new analysis
+	maxCollections = 4
+)
+
 // An answer is the part of a cluster's report that an administrator acts on.
 type answer struct {
 	Answer struct {
@@ -49,7 +54,13 @@ func (c *cluster) follow() string {
 	c.t.Helper()
 	a := c.analyze()
 	if a.Plans[0].Script != "" && !*typesSteps {
-		require.Contains(c.t, c.must(c.writeScript(a)), "Reading the rows on db-")
+		screen, status := c.enter(c.writeScript(a))
+		if status == outdated && c.collections < maxCollections { // the pods can restore their view after the collection
+			return "an outdated script, then " + c.follow()
+		}
+
+		require.Zero(c.t, status, screen)
+		require.Contains(c.t, screen, "Reading the rows on db-")
 		return a.Plans[0].ID + " by script"
 	}
 

@@ -2,6 +2,7 @@ package pods
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +15,7 @@ import (
 type outage struct {
 	name        string
 	hasOperator bool
+	lacksTLS    bool
 	cause       func(*cluster)
 	getsNewUUID bool
 }
@@ -25,10 +27,7 @@ var outages = []outage{
 	}},
 	{name: "P2-zero-uuid", getsNewUUID: true, cause: func(c *cluster) {
 		c.kubectl(`patch service db -p '{"spec":{"publishNotReadyAddresses":true}}'`)
-		c.signal("KILL", c.Names...)
-		c.downSince = time.Now()
-		c.kubectl("wait pods --all --for=jsonpath='{.status.containerStatuses[0].restartCount}'=1 --timeout=3m")
-		require.NoError(c.t, c.AwaitReady(c.t.Context(), 3*time.Minute))
+		c.killAndAwaitView()
 	}},
 	{name: "P3-hidden-names", cause: func(c *cluster) {
 		c.kubectl(`patch sts db -p '{"spec":{"ordinals":{"start":1},"replicas":2}}'`)
@@ -63,6 +62,40 @@ var outages = []outage{
 		}
 		c.killWithStalePod("db-0")
 	}},
+
+	// With TLS, a restarted server often takes itself for another node with its UUID, and deletes its view. The operator then recovers.
+	{name: "O6-servers-killed", hasOperator: true, cause: func(c *cluster) {
+		c.killServers()
+		time.Sleep(15 * time.Second)
+	}},
+	{name: "O7-zero-uuid", hasOperator: true, lacksTLS: true, getsNewUUID: true, cause: (*cluster).killAndAwaitView},
+}
+
+// killAndAwaitView returns once the killed servers have restored their view.
+func (c *cluster) killAndAwaitView() {
+	c.t.Helper()
+	c.killServers()
+	c.kubectl("wait pods --for=condition=Ready --timeout=3m " + strings.Join(c.Names, " "))
+	require.NoError(c.t, c.AwaitReady(c.t.Context(), 3*time.Minute))
+}
+
+// killServers kills all servers at once, and waits until their containers have restarted.
+func (c *cluster) killServers() {
+	c.t.Helper()
+	const restarts = `{.status.containerStatuses[?(@.name=="mariadb")].restartCount}`
+	before := map[string]int{}
+	for _, pod := range c.Names {
+		count, err := strconv.Atoi(c.kubectl("get pod " + pod + " -o jsonpath='" + restarts + "'"))
+		require.NoError(c.t, err)
+		before[pod] = count
+	}
+
+	c.signal("KILL", c.Names...)
+	c.downSince = time.Now()
+
+	for pod, count := range before {
+		c.kubectl(fmt.Sprintf("wait pod %s --for=jsonpath='%s'=%d --timeout=3m", pod, restarts, count+1))
+	}
 }
 
 func (c *cluster) setRecovery(field string) {
@@ -80,8 +113,6 @@ func (c *cluster) killWithStalePod(stale string, damage ...string) {
 		c.must(line)
 	}
 
-	// With their saved view, the two others would restore it by themselves. That is the outage P2.
-	c.must("rm -f " + c.DataDir("db-2") + "/gvwstate.dat")
 	c.kubectl("delete pods --force " + strings.Join(c.Names, " "))
 	c.signal("KILL", c.Names...)
 	c.downSince = time.Now()
@@ -92,14 +123,14 @@ func TestOutages(t *testing.T) {
 	s := startSite(t)
 	for _, o := range outages {
 		t.Run(o.name, func(t *testing.T) {
-			c := s.cluster(t, o.hasOperator)
+			c := s.clusterFor(t, o)
 			uuid := c.uuid()
 			o.cause(c)
 			c.recoverFrom(o, uuid)
 		})
 	}
 
-	for _, o := range outages[3:] {
+	for _, o := range outages[3:8] { // O1 to O5
 		t.Run("alone-"+o.name, func(t *testing.T) { s.cluster(t, true).leaveToOperator(o) })
 	}
 }
@@ -111,7 +142,10 @@ func (c *cluster) recoverFrom(o outage, uuid string) {
 	t.Logf("%s: begun after %s; a pod served after %s, and all after %s", plan, begun, <-served, time.Since(c.downSince).Round(time.Second))
 
 	assert.Zero(t, c.lostWrites(), "of %d", len(c.acknowledged()))
-	assert.Equal(t, o.getsNewUUID, uuid != c.uuid())
+	hasEndedZeroUUID := strings.Contains(plan, "new-uuid") // any outage can lead there, if the pods restore their view in time
+	assert.True(t, hasEndedZeroUUID || !o.getsNewUUID, plan)
+	assert.Equal(t, hasEndedZeroUUID, uuid != c.uuid())
+	assert.NotContains(t, c.uuid(), "00000000-0000-")
 	assert.Equal(t, settings, c.settings())
 	c.requireNoLeftovers()
 }

@@ -73,9 +73,16 @@ func (s *site) removeCluster(t *testing.T) {
 // cluster returns one with the default settings. It is that of the last test, with its past, if that has recovered one of this kind.
 func (s *site) cluster(t *testing.T, hasOperator bool) *cluster {
 	t.Helper()
-	if s.current == nil || s.current.HasOperator != hasOperator {
+	return s.clusterFor(t, outage{hasOperator: hasOperator})
+}
+
+// clusterFor is cluster with the settings that an outage needs.
+func (s *site) clusterFor(t *testing.T, o outage) *cluster {
+	t.Helper()
+	if s.current == nil || s.current.HasOperator != o.hasOperator || s.current.LacksTLS != o.lacksTLS {
 		s.removeCluster(t)
-		s.current = s.Pods("shop"+strconv.FormatInt(time.Now().Unix(), 36), hasOperator)
+		s.current = s.Pods("shop"+strconv.FormatInt(time.Now().Unix(), 36), o.hasOperator)
+		s.current.LacksTLS = o.lacksTLS
 		require.NoError(t, s.current.Create(t.Context()))
 	}
 
@@ -89,7 +96,7 @@ func (s *site) cluster(t *testing.T, hasOperator bool) *cluster {
 	require.NoError(t, os.MkdirAll(c.Host.Path(c.dir()), 0o755))
 	require.NoError(t, testhost.Copy(t.Context(), s.program, c.Host.Path(c.dir()+"/lastwrite")))
 
-	if hasOperator {
+	if o.hasOperator {
 		c.setRecovery(`"enabled":true`)
 	} else {
 		c.kubectl(`patch service db -p '{"spec":{"publishNotReadyAddresses":false}}'`)
