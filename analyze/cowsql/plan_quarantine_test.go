@@ -116,6 +116,21 @@ func TestQuarantineOfAnyApplication(t *testing.T) {
 	assert.Empty(t, member.Plans[0].StatedLosses(), "the leader has sent the entries again")
 }
 
+func TestRestoredOpenSegmentIsNotLostAfterALaterSnapshot(t *testing.T) {
+	files := node(1, 1, []raftlog.Entry{change(1, voters(1))}, transactions(1, 2, 4), transactions(1, 6, 3), transactions(1, 9, 6))
+	files[quarantinePrefix+raftlog.ClosedName(2, 5)] = files[raftlog.ClosedName(2, 5)]
+	files[quarantinePrefix+"open-1"] = file(opened(transactions(1, 6, 3)...))
+	files["open-1"] = file(opened(transactions(1, 15, 1)...))
+	files["snapshot-1-11-1000"] = file(raftlog.SnapshotData{}.Encode())
+	files["snapshot-1-11-1000.meta"] = file(raftlog.SnapshotMeta{ConfigurationIndex: 1, Configuration: voters(1)}.Encode())
+
+	for _, running := range [][]string{nil, {"n1"}} {
+		c := analyzetest.Nodes{"n1": files}.Run(t, systems.All(), analyze.Options{Running: running})[0]
+		assert.Empty(t, c.Plans[0].StatedLosses())
+		assert.NotContains(t, c.Plans[0].Title, "dropped")
+	}
+}
+
 func TestAnAnswerOfAShortServerCancelsNoStep(t *testing.T) {
 	files := node(1, 1, []raftlog.Entry{change(1, voters(1))}, transactions(1, 2, 4))
 	files[quarantinePrefix+raftlog.ClosedName(6, 8)] = file(segment(transactions(1, 6, 3)...).Encode())

@@ -79,7 +79,7 @@ func (h *history) takeLeftovers(list []*file, newest *snapshot) {
 			h.named = max(h.named, f.Name.Last)
 		}
 	}
-	first := firstSetAside(list, replaced, h.lastClosed(), newest)
+	first := h.firstSetAside(list, replaced, newest)
 	for _, f := range open {
 		placed := &history{}
 		if first[f] > 0 {
@@ -97,8 +97,8 @@ const oneStart = 10e9
 // start set aside: after the closed segment that the same start set aside, or
 // after what was left of the log, and after the snapshot. It is not known after
 // damage, and means nothing where the log went on with other entries.
-func firstSetAside(list []*file, replaced map[*file]bool, lastClosed uint64, newest *snapshot) map[*file]uint64 {
-	out := map[*file]uint64{}
+func (h *history) firstSetAside(list []*file, replaced map[*file]bool, newest *snapshot) map[*file]uint64 {
+	out, lastClosed := map[*file]uint64{}, h.lastClosed()
 	for _, start := range starts(list) {
 		next := lastClosed + 1
 		for _, f := range start {
@@ -108,10 +108,12 @@ func firstSetAside(list []*file, replaced map[*file]bool, lastClosed uint64, new
 				}
 				continue
 			}
-			if newest != nil && next > 0 {
+
+			// The snapshot may be later than that start. It moves no entries that a repair has put back into the log.
+			seg := f.content()
+			if newest != nil && next > 0 && !h.agrees(wholeRun(0, f, &seg.Run), next) {
 				next = max(next, newest.Index+1)
 			}
-			seg := f.content()
 			if next > 0 && seg.Len() > 0 {
 				out[f] = next
 				next += uint64(seg.Len())
