@@ -48,7 +48,7 @@ func (d *desk) recoverFromDamagedBase(firstStatus int) {
 	d.asRoot("node3", "mariadb -e 'UPDATE shop.archive SET note = MD5(note) WHERE id % 100 = 0'", 0)
 	want := d.run("on", "node3", sumOfArchive)
 	d.run("stop", "node3")
-	d.asRoot("node3", damageArchive+" && rm -f /var/lib/mysql/ib_buffer_pool", 0)
+	d.asRoot("node3", damageArchive(12)+" && rm -f /var/lib/mysql/ib_buffer_pool", 0)
 
 	d.plan("")
 	d.enter("rm -rf first damaged after; cp -a incident first; lastwrite analyze first")

@@ -1,6 +1,7 @@
 package deaths
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,9 +14,13 @@ import (
 
 const (
 	sumOfArchive   = `mariadb -NBe 'SELECT COUNT(*), SUM(CRC32(note)) FROM shop.archive'`
-	damageArchive  = "printf damage | dd of=/var/lib/mysql/shop/archive.ibd bs=1 seek=200000 conv=notrunc"
 	writePastCache = `for i in $(seq 12); do mariadb -e "REPLACE INTO shop.filler VALUES (1, REPEAT(UUID(), 15000))"; done`
 )
+
+// damageArchive returns the command for a leaf page. Each situation has its own: damage in a page that an earlier one has logged is known at once.
+func damageArchive(page int) string {
+	return fmt.Sprintf("printf damage | dd of=/var/lib/mysql/shop/archive.ibd bs=1 seek=%d conv=notrunc", page<<14+3392)
+}
 
 // TestSecondCopy recovers clusters whose joiners both need an SST from node3. Whatever is wrong with that donor, all nodes end with
 // the rows of an idle table, as the servers counted them before the outage.
@@ -102,7 +107,7 @@ func soundDonor(d *desk) {
 // damagedDonor has damage that collect finds.
 func damagedDonor(d *desk) {
 	d.leaveBehind()
-	d.asRoot("node3", damageArchive, 0)
+	d.asRoot("node3", damageArchive(12), 0)
 	d.plan("")
 	d.must(5, "sh recover.sh --yes")
 	d.asRoot("node2", "innochecksum /var/lib/mysql/shop/archive.ibd", 0)
@@ -116,7 +121,7 @@ func damagedDonor(d *desk) {
 // uncheckedDonor has damage that only the read before the first SST finds.
 func uncheckedDonor(d *desk) {
 	d.leaveBehind()
-	d.asRoot("node3", damageArchive, 0)
+	d.asRoot("node3", damageArchive(14), 0)
 	d.targets += " --check-pages 0"
 	d.plan("")
 	d.must(1, "sh recover.sh --yes")
@@ -155,7 +160,7 @@ func secondCopyOnMountPoint(d *desk) {
 
 func secondCopyWithoutRoom(d *desk) {
 	d.leaveBehind()
-	d.asRoot("node3", damageArchive+" && galera_new_cluster", 0)
+	d.asRoot("node3", damageArchive(16)+" && galera_new_cluster", 0)
 	unmount := d.mountDataDirectory("node2")
 	d.asRoot("node2", `cd /var/lib/mysql && mount -o remount,size=$(($(du -sm . | cut -f 1) + 67))m .`, 0)
 	d.plan("")
@@ -172,7 +177,7 @@ func cacheMovesOn(d *desk) {
 	for _, host := range d.machines {
 		d.run("stop", host)
 	}
-	d.asRoot("node3", damageArchive+" && rm -f /var/lib/mysql/ib_buffer_pool && galera_new_cluster", 0)
+	d.asRoot("node3", damageArchive(18)+" && rm -f /var/lib/mysql/ib_buffer_pool && galera_new_cluster", 0)
 	d.plan("")
 	d.asRoot("node3", writePastCache, 0)
 
