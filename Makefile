@@ -184,7 +184,7 @@ test-wine:
 # Rewrites the recorded outputs. Read the difference before it is committed.
 update:
 	go test ./report/text ./cmd/lastwrite ./internal/testrig/arch ./internal/testrig/schema -update
-	go test ./internal/secret/vocabulary -update
+	go test ./internal/kit/secret/vocabulary -update
 	LASTWRITE_TEST_FULL=1 go test ./cmd/lastwrite -run '^TestDocuments$$' -update
 
 man: build

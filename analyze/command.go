@@ -3,7 +3,7 @@ package analyze
 import (
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // A Command is one command line for the operator.

@@ -7,7 +7,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/feature/health"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/health"
 	"github.com/lastwrite/lastwrite/parse"
 )
 

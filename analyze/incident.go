@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/docs/messages"
-	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 )
 
 // An Incident is the account of an outage for a ticket. Summary is the other fields as one paragraph.

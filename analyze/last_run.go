@@ -1,9 +1,9 @@
 package analyze
 
 import (
-	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
-	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 )
 
 // analyzeLog draws the conclusions from the stored lines, for a directory and for its bundle alike.

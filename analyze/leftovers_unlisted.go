@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/clutter"
+	"github.com/lastwrite/lastwrite/internal/kit/clutter"
 )
 
 // The search of an input does not find all leftovers. Those next to a server's own directory are outside of it, and

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
-	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 )
 
 // An Observation is what is known of a node's server, as opposed to its data. Bundles store it.

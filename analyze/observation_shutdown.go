@@ -1,6 +1,6 @@
 package analyze
 
-import "github.com/lastwrite/lastwrite/internal/feature/startlog"
+import "github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 
 // WasStoppedCleanly reports whether the log shows that the last run that served was shut down, and that all later starts failed.
 func (o *Observation) WasStoppedCleanly() bool {

@@ -8,10 +8,10 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
-	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/internal/format/loghistory"
-	"github.com/lastwrite/lastwrite/internal/secret"
+	"github.com/lastwrite/lastwrite/internal/kit/secret"
 )
 
 // JournalLog is the name of the systemd journal in Host.Logs.

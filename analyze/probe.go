@@ -1,8 +1,8 @@
 package analyze
 
 import (
-	"github.com/lastwrite/lastwrite/internal/shell"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // A Probe holds the command lines with which a recovery script observes a server.

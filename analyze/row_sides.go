@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
 // A sideSet has one bit for each side of a difference whose rows a node may have. It is empty for a node that was not compared.

@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/feature/startlog"
-	"github.com/lastwrite/lastwrite/internal/secret"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/internal/kit/secret"
 	"github.com/lastwrite/lastwrite/parse/plain"
 )
 

@@ -11,8 +11,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/audit"
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
-	"github.com/lastwrite/lastwrite/internal/opening"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/internal/kit/opening"
 	"github.com/lastwrite/lastwrite/parse"
 )
 

@@ -12,9 +12,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
-	"github.com/lastwrite/lastwrite/internal/secret/vocabulary"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/internal/kit/secret/vocabulary"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // Complete returns a deep copy of a part of a report in which no slice and no

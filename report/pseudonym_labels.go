@@ -7,7 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/secret/pseudonym"
+	"github.com/lastwrite/lastwrite/internal/format/pseudonym"
 )
 
 // labelStem begins the label of a pseudonym. It is not "node" or "db": the owner of the files would take those for real names.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/audit"
-	"github.com/lastwrite/lastwrite/internal/secret/pseudonym"
+	"github.com/lastwrite/lastwrite/internal/format/pseudonym"
 )
 
 // A Redaction says what a report is to be rid of.

@@ -9,7 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/format/inventory"
+	"github.com/lastwrite/lastwrite/internal/format/appobjects"
 	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
 
@@ -21,13 +21,13 @@ const maxInventoriedLog = 256 << 20
 
 // inventoryOf lists the objects in all databases of a state. It returns nil without rows, and a part of them with isComplete false.
 // examine, unless it is nil, sees each database that is read in memory, and may correct it.
-func (m *model) inventoryOf(r replay, examine func(image)) (objects *inventory.Inventory, isComplete bool) {
+func (m *model) inventoryOf(r replay, examine func(image)) (objects *appobjects.Inventory, isComplete bool) {
 	databases := m.databaseNames()
 	if m.Kept || len(databases) > maxInventoried || len(databases) == 0 {
 		return nil, false
 	}
 
-	objects = inventory.New()
+	objects = appobjects.New()
 	isComplete = true
 	for _, name := range databases {
 		pages, err := image(nil), errTooLarge
@@ -53,7 +53,7 @@ func (m *model) inventoryOf(r replay, examine func(image)) (objects *inventory.I
 	return objects, isComplete
 }
 
-func ifComplete(objects *inventory.Inventory, isComplete bool) *inventory.Inventory {
+func ifComplete(objects *appobjects.Inventory, isComplete bool) *appobjects.Inventory {
 	if !isComplete {
 		return nil
 	}
@@ -61,7 +61,7 @@ func ifComplete(objects *inventory.Inventory, isComplete bool) *inventory.Invent
 }
 
 // dumpedObjects returns the objects in db.bin, nil if it cannot be read.
-func (m *model) dumpedObjects() *inventory.Inventory {
+func (m *model) dumpedObjects() *appobjects.Inventory {
 	if !m.isIncusOrLXD() || m.file(m.dumpName()) == nil {
 		return nil
 	}
@@ -69,7 +69,7 @@ func (m *model) dumpedObjects() *inventory.Inventory {
 }
 
 // loggedObjects returns the objects as of the first gap in the log, nil if they cannot be read.
-func (m *model) loggedObjects() *inventory.Inventory {
+func (m *model) loggedObjects() *appobjects.Inventory {
 	r, ok := m.replayUpTo(atEnd)
 	if !ok {
 		return nil
@@ -78,7 +78,7 @@ func (m *model) loggedObjects() *inventory.Inventory {
 }
 
 // repairedObjects returns the objects in the best directory that the member's own files give, nil if they cannot be read.
-func (m *member) repairedObjects() *inventory.Inventory {
+func (m *member) repairedObjects() *appobjects.Inventory {
 	dir := m.Best
 	if dir == nil || len(dir.Donors) > 0 {
 		return nil
@@ -94,7 +94,7 @@ func (m *member) repairedObjects() *inventory.Inventory {
 }
 
 // salvagedObjects applies all readable entries, also those after gaps. Unless isConsistent, the result only proves that its objects existed.
-func (m *model) salvagedObjects() (objects *inventory.Inventory, isConsistent bool) {
+func (m *model) salvagedObjects() (objects *appobjects.Inventory, isConsistent bool) {
 	r, ok := m.replayUpTo(atEnd)
 	if !ok {
 		r = replay{m: m, first: 1}
@@ -114,16 +114,16 @@ func (m *model) salvagedObjects() (objects *inventory.Inventory, isConsistent bo
 }
 
 // countObjects returns the numbers by kind. Those of Incus and LXD always start with the instances.
-func (m *model) countObjects(objects *inventory.Inventory) []analyze.ObjectCount {
+func (m *model) countObjects(objects *appobjects.Inventory) []analyze.ObjectCount {
 	if objects == nil {
 		return nil
 	}
 	counts := objects.Counts()
 	if m.isIncusOrLXD() {
-		counts[inventory.Instance] += 0
-		delete(counts, inventory.RowKind)
+		counts[appobjects.Instance] += 0
+		delete(counts, appobjects.RowKind)
 	}
-	return lists.Map(slices.SortedFunc(maps.Keys(counts), inventory.CompareKinds), func(kind string) analyze.ObjectCount {
+	return lists.Map(slices.SortedFunc(maps.Keys(counts), appobjects.CompareKinds), func(kind string) analyze.ObjectCount {
 		return analyze.ObjectCount{Kind: kind, Count: counts[kind]}
 	})
 }

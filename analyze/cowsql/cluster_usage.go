@@ -3,7 +3,7 @@ package cowsql
 import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/format/inventory"
+	"github.com/lastwrite/lastwrite/internal/format/appobjects"
 )
 
 // minMeasuredSize is the size from which the report says what fills a Kubernetes datastore. A new cluster has a few MiB.
@@ -28,12 +28,12 @@ func (g *group) usage() *analyze.DatabaseUsage {
 		if int64(r.baseSize(name))+m.bytesBetween(r.first-1, r.last) < minMeasuredSize {
 			continue
 		}
-		measured, err := inventory.KubernetesUsage(r.writes(name))
+		measured, err := appobjects.KubernetesUsage(r.writes(name))
 		if err != nil || measured.Size < minMeasuredSize { // damage has findings of its own
 			continue
 		}
 
-		share := func(s inventory.Share) analyze.UsageShare {
+		share := func(s appobjects.Share) analyze.UsageShare {
 			return analyze.UsageShare{Kind: s.Kind, Name: s.Name, Rows: s.Rows, Bytes: s.Bytes}
 		}
 		usage := &analyze.DatabaseUsage{

@@ -6,7 +6,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/format/inventory"
+	"github.com/lastwrite/lastwrite/internal/format/appobjects"
 )
 
 // objectLosses says what the plans of a cluster cost in the application's objects. Bundles have no rows, and give none.
@@ -52,7 +52,7 @@ func lostSpan(losses []analyze.Loss, m *member) (lost span) {
 
 // addChanges adds what the entries between two states did, unless the kept state has the same result. A comparison with
 // the kept state alone would also count what the other side of a fork did. Unless isConsistent, after only proves that its objects existed.
-func (e objectEffects) addChanges(before, after, kept *inventory.Inventory, isConsistent bool) {
+func (e objectEffects) addChanges(before, after, kept *appobjects.Inventory, isConsistent bool) {
 	if before == nil || after == nil {
 		return
 	}
@@ -61,14 +61,14 @@ func (e objectEffects) addChanges(before, after, kept *inventory.Inventory, isCo
 		keptContent, isKept := kept.Objects[o]
 		switch {
 		case existed && (earlier == content || !isConsistent), isKept && (keptContent == content || !isConsistent):
-		case !isKept, !existed && o.Kind == inventory.RowKind: // each side has given that rowid to another row
+		case !isKept, !existed && o.Kind == appobjects.RowKind: // each side has given that rowid to another row
 			e[o] = analyze.ObjectDisappears
 		default:
 			e[o] = analyze.ObjectReverts
 		}
 	}
 	if isConsistent {
-		isKept := func(o inventory.Object) bool {
+		isKept := func(o appobjects.Object) bool {
 			_, ok := kept.Objects[o]
 			return ok
 		}
@@ -77,7 +77,7 @@ func (e objectEffects) addChanges(before, after, kept *inventory.Inventory, isCo
 }
 
 // objectStates keeps the states that several plans compare: each costs a pass over a log.
-type objectStates map[logPosition]*inventory.Inventory
+type objectStates map[logPosition]*appobjects.Inventory
 
 type logPosition struct {
 	member *member
@@ -85,7 +85,7 @@ type logPosition struct {
 }
 
 // at returns the objects of a member after an entry, nil if they cannot be read.
-func (states objectStates) at(m *member, index uint64) *inventory.Inventory {
+func (states objectStates) at(m *member, index uint64) *appobjects.Inventory {
 	position := logPosition{m, index}
 	if _, isKnown := states[position]; !isKnown {
 		states[position] = nil

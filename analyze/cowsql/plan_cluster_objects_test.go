@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/format/inventory"
+	"github.com/lastwrite/lastwrite/internal/format/appobjects"
 )
 
 func TestOnlyChangesOfTheDiscardedSideAreLost(t *testing.T) {
@@ -16,19 +16,19 @@ func TestOnlyChangesOfTheDiscardedSideAreLost(t *testing.T) {
 		before, after, kept uint64
 		want                analyze.ObjectEffect
 	}{
-		"created":                  {inventory.Instance, absent, 1, absent, analyze.ObjectDisappears},
-		"changed":                  {inventory.Instance, 1, 2, 1, analyze.ObjectReverts},
-		"deleted":                  {inventory.Instance, 1, absent, 1, analyze.ObjectReturns},
-		"changed by the kept side": {inventory.Instance, 1, 1, 2, ""},
-		"deleted by the kept side": {inventory.Instance, 1, 1, absent, ""},
-		"created by the kept side": {inventory.Instance, absent, absent, 1, ""},
-		"changed alike":            {inventory.Instance, 1, 2, 2, ""},
-		"deleted by both":          {inventory.Instance, 1, absent, absent, ""},
-		"one rowid for two rows":   {inventory.RowKind, absent, 1, 2, analyze.ObjectDisappears},
+		"created":                  {appobjects.Instance, absent, 1, absent, analyze.ObjectDisappears},
+		"changed":                  {appobjects.Instance, 1, 2, 1, analyze.ObjectReverts},
+		"deleted":                  {appobjects.Instance, 1, absent, 1, analyze.ObjectReturns},
+		"changed by the kept side": {appobjects.Instance, 1, 1, 2, ""},
+		"deleted by the kept side": {appobjects.Instance, 1, 1, absent, ""},
+		"created by the kept side": {appobjects.Instance, absent, absent, 1, ""},
+		"changed alike":            {appobjects.Instance, 1, 2, 2, ""},
+		"deleted by both":          {appobjects.Instance, 1, absent, absent, ""},
+		"one rowid for two rows":   {appobjects.RowKind, absent, 1, 2, analyze.ObjectDisappears},
 	} {
-		object := inventory.Object{Kind: tt.kind, Name: "a"}
-		state := func(content uint64) *inventory.Inventory {
-			objects := inventory.New()
+		object := appobjects.Object{Kind: tt.kind, Name: "a"}
+		state := func(content uint64) *appobjects.Inventory {
+			objects := appobjects.New()
 			if content != absent {
 				objects.Objects[object] = content
 			}

@@ -8,11 +8,11 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/format/inventory"
+	"github.com/lastwrite/lastwrite/internal/format/appobjects"
 )
 
 // keptObjects returns the objects that a plan from m keeps, nil if they cannot be read.
-func (g *group) keptObjects(m *member, d *plan.Draft) *inventory.Inventory {
+func (g *group) keptObjects(m *member, d *plan.Draft) *appobjects.Inventory {
 	switch {
 	case len(d.Nodes) == 0, g.options.Database != nil, g.torn != nil:
 		return nil
@@ -31,9 +31,9 @@ func (g *group) keptObjects(m *member, d *plan.Draft) *inventory.Inventory {
 }
 
 // objectEffects collects what a plan does to the objects that it does not keep as they were last.
-type objectEffects map[inventory.Object]analyze.ObjectEffect
+type objectEffects map[appobjects.Object]analyze.ObjectEffect
 
-func (e objectEffects) add(effect analyze.ObjectEffect, objects []inventory.Object) {
+func (e objectEffects) add(effect analyze.ObjectEffect, objects []appobjects.Object) {
 	for _, o := range objects {
 		e[o] = effect
 	}
@@ -71,7 +71,7 @@ func (server *singleServer) effectsOf(s *source, d *plan.Draft) objectEffects {
 		return nil
 	}
 	effects := objectEffects{}
-	compareWith := func(later *inventory.Inventory, isConsistent bool) {
+	compareWith := func(later *appobjects.Inventory, isConsistent bool) {
 		if later == nil {
 			return
 		}
@@ -80,7 +80,7 @@ func (server *singleServer) effectsOf(s *source, d *plan.Draft) objectEffects {
 			effects.add(analyze.ObjectReverts, later.ChangedIn(kept))
 		}
 	}
-	isAhead := func(other *inventory.Inventory) bool {
+	isAhead := func(other *appobjects.Inventory) bool {
 		return other != nil && len(tablesAhead(other.LastIDs, kept.LastIDs)) > 0
 	}
 
@@ -118,17 +118,17 @@ func (server *singleServer) effectsOf(s *source, d *plan.Draft) objectEffects {
 // grouped returns one loss for each effect and kind, the gravest first.
 func (e objectEffects) grouped(planID string) (losses []analyze.ObjectLoss) {
 	order := []analyze.ObjectEffect{analyze.ObjectDisappears, analyze.ObjectReverts, analyze.ObjectReturns}
-	byGroup := func(a, b inventory.Object) int {
-		return cmp.Or(slices.Index(order, e[a])-slices.Index(order, e[b]), inventory.CompareKinds(a.Kind, b.Kind), cmp.Compare(a.Table, b.Table))
+	byGroup := func(a, b appobjects.Object) int {
+		return cmp.Or(slices.Index(order, e[a])-slices.Index(order, e[b]), appobjects.CompareKinds(a.Kind, b.Kind), cmp.Compare(a.Table, b.Table))
 	}
-	objects := slices.SortedFunc(maps.Keys(e), func(a, b inventory.Object) int { return cmp.Or(byGroup(a, b), cmp.Compare(a.Name, b.Name)) })
+	objects := slices.SortedFunc(maps.Keys(e), func(a, b appobjects.Object) int { return cmp.Or(byGroup(a, b), cmp.Compare(a.Name, b.Name)) })
 	for i, o := range objects {
 		if i == 0 || byGroup(objects[i-1], o) != 0 {
 			losses = append(losses, analyze.ObjectLoss{Plan: planID, Effect: e[o], Kind: o.Kind, Table: o.Table})
 		}
 		loss := &losses[len(losses)-1]
 		loss.Count++
-		if o.Kind != inventory.RowKind {
+		if o.Kind != appobjects.RowKind {
 			loss.Names = append(loss.Names, o.Name)
 		}
 	}

@@ -12,9 +12,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/format/inventory"
-	"github.com/lastwrite/lastwrite/internal/shell"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/format/appobjects"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -142,8 +142,8 @@ func (r restoredHost) confirmation(holds []analyze.ObjectCount) []recovery.Actio
 	has := func(table string, rows int) shell.Code {
 		return shell.Pipe(shell.Cmd(admin+recovery.Line(" sql global %s", "SELECT count(*) FROM "+table)), shell.Cmd(recovery.Line("grep -w %d", rows)))
 	}
-	instances := countOf(holds, inventory.Instance)
-	profiles := countOf(holds, inventory.Profile)
+	instances := countOf(holds, appobjects.Instance)
+	profiles := countOf(holds, appobjects.Profile)
 	return []recovery.Action{do.Run{
 		Later: true, Decides: true, IsTest: true, Failure: "the daemon does not serve the backup",
 		Does: "check that the database has " + prose.Count(instances, "instance") + " and " + prose.Count(profiles, "profile"),

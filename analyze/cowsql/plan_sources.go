@@ -7,7 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/format/inventory"
+	"github.com/lastwrite/lastwrite/internal/format/appobjects"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
 
@@ -16,9 +16,9 @@ type source struct {
 	*member
 	group   *group
 	drafts  []plan.Draft
-	keptLog *history             // that the first draft continues
-	keptEnd uint64               // the last index of keptLog whose writes the first draft keeps
-	objects *inventory.Inventory // that the first draft keeps; nil if they were not read
+	keptLog *history              // that the first draft continues
+	keptEnd uint64                // the last index of keptLog whose writes the first draft keeps
+	objects *appobjects.Inventory // that the first draft keeps; nil if they were not read
 }
 
 // A singleServer has one destination, and the sources from which a plan can fill it.
@@ -248,7 +248,7 @@ func (s *source) weight() []int {
 	for _, c := range s.Summary.Holds {
 		total += c.Count
 	}
-	return []int{countOf(s.Summary.Holds, inventory.Instance), total}
+	return []int{countOf(s.Summary.Holds, appobjects.Instance), total}
 }
 
 // isRival reports whether the owner has to choose between a source and the best one.

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
 // This file finds the names by which the containers of a cluster reach each other. The addresses in views are

@@ -6,7 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
 // This file forecasts the recovery of mariadb-operator. It bootstraps the forced pod, else the first with safe_to_bootstrap, else the

@@ -6,7 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
 // A voteEvidence says why a node in the condition "inconsistent" has no valid saved position. The state files alone cannot tell.

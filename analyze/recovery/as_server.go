@@ -1,8 +1,8 @@
 package recovery
 
 import (
-	"github.com/lastwrite/lastwrite/internal/shell"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // The shell function as_server runs a command beside a stopped container or pod, with its image, mounts, variables and

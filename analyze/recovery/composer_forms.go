@@ -6,8 +6,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/shell"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // outVariable has the path of a node's directory in the output of repair.

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
 )
 
 // The client in a container or pod logs in as root: with the operator's MYSQL_PWD, or else with the password that the container's

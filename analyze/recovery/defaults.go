@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"path"
 
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // BadDefaults is what the programs of MariaDB and MySQL end with when they cannot read an

@@ -3,7 +3,7 @@ package recovery
 import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 )
 
 // hintEnvironment returns the environment that --host or a path has given the host.

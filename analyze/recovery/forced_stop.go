@@ -5,9 +5,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
-	"github.com/lastwrite/lastwrite/internal/shell"
-	"github.com/lastwrite/lastwrite/internal/statetable"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/statetable"
 )
 
 // StopStuck returns the stop of a server whose start has failed or hangs, and whose unit is still busy with it.

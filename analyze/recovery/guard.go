@@ -3,8 +3,8 @@ package recovery
 import (
 	"slices"
 
-	"github.com/lastwrite/lastwrite/internal/shell"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // A refusal is a condition under which a command must not run.

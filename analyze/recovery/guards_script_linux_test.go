@@ -10,10 +10,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
-const scriptDir = "../../report/script/"
+const scriptDir = "../../report/script/engine/"
 
 // scriptState is that of a script before its first step.
 const scriptState = `

@@ -13,7 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/internal/hosttest"
 	"github.com/lastwrite/lastwrite/fixtures"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // otherUtilities returns a directory with the programs of each other implementation. The machine's own stand in for those that it lacks.

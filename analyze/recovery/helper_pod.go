@@ -7,8 +7,8 @@ import (
 	"strconv"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/helperpod"
-	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/helperpod"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
 )
 
 // helperEntrypoint runs a command in the helper pod. A user other than root may not change

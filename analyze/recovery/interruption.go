@@ -8,8 +8,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/statetable"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/statetable"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // An interruption describes the servers that commands stop although they may be serving.

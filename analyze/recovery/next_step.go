@@ -8,8 +8,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/feature/health"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/health"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // stepsForErrors returns what to do about the errors of a running cluster whose plan has no step.

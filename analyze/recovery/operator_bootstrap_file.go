@@ -5,8 +5,8 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/internal/shell"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // mariadb-operator writes bootstrapFile for the pod that it picks, and removes it once all pods are ready. After a recovery that

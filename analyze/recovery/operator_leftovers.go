@@ -1,8 +1,8 @@
 package recovery
 
 import (
-	"github.com/lastwrite/lastwrite/internal/shell"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // The steps change an operator's resource for a while. A plan that ends early must not revert that by itself, because the operator

@@ -2,8 +2,8 @@ package recovery
 
 import (
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/shell"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // mariadbOperator is mariadb-operator/mariadb-operator. The steps suspend it, start the pods as in a plain stateful set, and

@@ -6,8 +6,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/serverstart"
-	"github.com/lastwrite/lastwrite/internal/shell"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // Pacemaker hosts run the server through the galera agent of a cluster manager

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/shell"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // perconaOperator is percona/percona-xtradb-cluster-operator. Its pods start one after

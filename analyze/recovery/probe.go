@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // clusterStatus selects wsrep_cluster_size, wsrep_cluster_state_uuid, wsrep_cluster_status

@@ -1,6 +1,6 @@
 package recovery
 
-import "github.com/lastwrite/lastwrite/internal/shell"
+import "github.com/lastwrite/lastwrite/internal/steps/shell"
 
 var (
 	// DIRECTORY INDEX. The names of closed segments and snapshots have their last index.

@@ -7,8 +7,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/shell"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // replayScript is what extract writes with --format script, followed by the client.
@@ -43,7 +43,7 @@ func (h *Host) ReplayAction(transactions uint64) Action {
 	}.runWith(step.Commits).withTraits(step.EndsReplay)
 }
 
-// The server of a roll-forward listens only on this socket, in its data directory. report/script/replay.sh has the name too.
+// The server of a roll-forward listens only on this socket, in its data directory. report/script/engine/replay.sh has the name too.
 const privateSocket = "lastwrite-replay.sock"
 
 // bootstrapOptions is the variable that galera_new_cluster sets, and that the unit passes to the server

@@ -4,7 +4,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
 )
 
 // withRequiredOutput makes each SetAside depend on the next file that its host takes from the output of repair before a start.

@@ -3,7 +3,7 @@ package recovery
 import (
 	"path"
 
-	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
 )
 
 // The host of a container has no programs of the database. A restore changes the files on the host, and runs the programs in the server's image.

@@ -1,6 +1,6 @@
 package recovery
 
-import "github.com/lastwrite/lastwrite/internal/shell"
+import "github.com/lastwrite/lastwrite/internal/steps/shell"
 
 // requireDataDirectory sets $DATA to the directory on which the server will start. A restore into any other one would
 // bring the old data back up. It needs the function option.

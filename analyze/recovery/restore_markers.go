@@ -6,7 +6,7 @@ import (
 )
 
 // Each step of a restore leaves a file in the work directory of its host. The next step requires it, a script
-// resumes by it, and an analysis recognizes an unfinished restore. report/script/restore.sh has these names too.
+// resumes by it, and an analysis recognizes an unfinished restore. report/script/engine/restore.sh has these names too.
 const (
 	markerChecked    = "checked"
 	markerCopied     = "copied"

@@ -2,7 +2,7 @@ package recovery
 
 import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
 )
 
 // replayClientOptions override option files: with force, the client would skip a failed statement and still succeed. MySQL's client

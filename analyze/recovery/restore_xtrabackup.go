@@ -1,6 +1,6 @@
 package recovery
 
-import "github.com/lastwrite/lastwrite/internal/shell"
+import "github.com/lastwrite/lastwrite/internal/steps/shell"
 
 // hasXtraBackupOptions reports whether the steps restore a backup of XtraBackup onto a host whose option files they can read.
 func (r *restoreRun) hasXtraBackupOptions() bool {

@@ -1,6 +1,6 @@
 package recovery
 
-import "github.com/lastwrite/lastwrite/internal/shell"
+import "github.com/lastwrite/lastwrite/internal/steps/shell"
 
 // retainingClaims guards code that changes the size or the ordinals of the host's stateful set.
 // It fails unless the claim retention policy can be read and keeps the claims: with whenScaled:

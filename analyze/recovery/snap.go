@@ -4,7 +4,7 @@ import (
 	"regexp"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
 )
 
 // Snap hosts run the server from a snap.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
 )
 
 // A directory is replaced in two steps. All that can fail, as on a full disk, happens while the copy is staged next to

@@ -3,7 +3,7 @@ package recovery
 import (
 	"cmp"
 
-	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
 )
 
 // A test of a stop passes only on a positive answer. A query that fails, prints nothing or is translated proves no stop.

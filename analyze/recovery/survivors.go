@@ -5,7 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
 )
 
 // A stateful set and a resource of Pacemaker have one switch for all their servers. Next to servers that a plan leaves running,

@@ -4,9 +4,9 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/shell"
-	"github.com/lastwrite/lastwrite/internal/step"
-	"github.com/lastwrite/lastwrite/internal/tableread"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/internal/steps/tableread"
 )
 
 // ReadAllTables returns the test that a MariaDB or MySQL server can read all its rows. otherwise is what the operator does if it cannot.

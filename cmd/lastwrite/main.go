@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
-	"github.com/lastwrite/lastwrite/internal/crash"
+	"github.com/lastwrite/lastwrite/internal/kit/crash"
 )
 
 func main() {

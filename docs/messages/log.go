@@ -4,7 +4,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 )
 
 // The results of reading a log.

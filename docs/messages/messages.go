@@ -2,7 +2,7 @@
 // The answers are the sections of the files in the directory pages.
 package messages
 
-import "github.com/lastwrite/lastwrite/internal/feature/catalogue"
+import "github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
 
 // An Answer explains some lines of a server.
 type Answer = catalogue.Page

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/lastwrite/lastwrite/internal/format/logline"
-	"github.com/lastwrite/lastwrite/internal/sieve"
+	"github.com/lastwrite/lastwrite/internal/kit/sieve"
 )
 
 // clean takes off what surrounds a line: colours, the end of the line, the marks

@@ -8,7 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/internal/format/logline"
-	redaction "github.com/lastwrite/lastwrite/internal/secret"
+	redaction "github.com/lastwrite/lastwrite/internal/kit/secret"
 	"github.com/lastwrite/lastwrite/parse"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/secret/vocabulary"
+	"github.com/lastwrite/lastwrite/internal/kit/secret/vocabulary"
 )
 
 // kept are the options whose values are kept. Everything else might hold a

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/format/logline"
-	"github.com/lastwrite/lastwrite/internal/sieve"
+	"github.com/lastwrite/lastwrite/internal/kit/sieve"
 	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
 

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/crash"
-	"github.com/lastwrite/lastwrite/internal/sieve"
+	"github.com/lastwrite/lastwrite/internal/kit/crash"
+	"github.com/lastwrite/lastwrite/internal/kit/sieve"
 	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
 

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/internal/sieve"
+	"github.com/lastwrite/lastwrite/internal/kit/sieve"
 	"github.com/lastwrite/lastwrite/parse/listing"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/lastwrite/lastwrite/internal/sieve"
+	"github.com/lastwrite/lastwrite/internal/kit/sieve"
 	"github.com/lastwrite/lastwrite/parse/listing"
 )
 

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/internal/sieve"
+	"github.com/lastwrite/lastwrite/internal/kit/sieve"
 )
 
 // signs holds what a line has that was changed on its way here: nearly no line of a

@@ -3,7 +3,7 @@ package paste
 import (
 	"regexp"
 
-	"github.com/lastwrite/lastwrite/internal/sieve"
+	"github.com/lastwrite/lastwrite/internal/kit/sieve"
 )
 
 // lines holds the rules that every line is asked for, all in one pass.

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"regexp"
 
-	"github.com/lastwrite/lastwrite/internal/secret"
+	"github.com/lastwrite/lastwrite/internal/kit/secret"
 )
 
 var (

@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/lastwrite/lastwrite/internal/format/logline"
-	"github.com/lastwrite/lastwrite/internal/sieve"
+	"github.com/lastwrite/lastwrite/internal/kit/sieve"
 )
 
 // lineBudget is how many lines of Galera and InnoDB are parsed before only lasting ones are.

@@ -3,7 +3,7 @@ package serverlog
 import (
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/secret"
+	"github.com/lastwrite/lastwrite/internal/kit/secret"
 )
 
 // innodbRules are messages of InnoDB, without "InnoDB: ", of any level.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/format/logline"
-	"github.com/lastwrite/lastwrite/internal/sieve"
+	"github.com/lastwrite/lastwrite/internal/kit/sieve"
 )
 
 // heads are in every line of Galera, of the code around it, and of InnoDB, also of

@@ -7,7 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // leftoversOf returns the sentences on the temporary settings of the first step. Each says how one is removed, so that an operator who

@@ -9,7 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/format/inventory"
+	"github.com/lastwrite/lastwrite/internal/format/appobjects"
 )
 
 // SourceTable returns the sources of a single server, and no rows unless it has several.
@@ -62,7 +62,7 @@ func ObjectLosses(c *analyze.Cluster, isFull bool) (sentences []string) {
 func mayMissStorageRecords(c *analyze.Cluster, losses []analyze.ObjectLoss) bool {
 	isUnknown := c.Answer.Kind == analyze.Restore || c.Answer.Kind != analyze.Wait && len(c.Plans) > 0 && c.Plans[0].Unproven != ""
 	return len(c.Sources) > 0 && isUnknown || slices.ContainsFunc(losses, func(l analyze.ObjectLoss) bool {
-		return l.Effect == analyze.ObjectDisappears && (l.Kind == inventory.Instance || l.Kind == inventory.Volume)
+		return l.Effect == analyze.ObjectDisappears && (l.Kind == appobjects.Instance || l.Kind == appobjects.Volume)
 	})
 }
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/step"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // The engine consists of parts, one in each file, whose first comment is its title. A script has
@@ -18,7 +18,7 @@ import (
 //   - the lines from "#[if CONDITION]" to "#[end]", likewise. Such blocks do not nest
 //   - each function that nothing calls any more
 //
-//go:embed *.sh
+//go:embed engine/*.sh
 var sources embed.FS
 
 var commonParts = []string{
@@ -42,7 +42,7 @@ const engineIntroduction = `# From here on the script has no names or values of 
 
 // source returns the text of a part, "" if there is no such part.
 func source(part string) string {
-	text, err := sources.ReadFile(part + ".sh")
+	text, err := sources.ReadFile("engine/" + part + ".sh")
 	if err != nil {
 		return ""
 	}

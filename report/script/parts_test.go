@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"maps"
 	"os/exec"
+	"path"
 	"regexp"
 	"runtime"
 	"slices"
@@ -18,10 +19,10 @@ import (
 )
 
 func allSources(t *testing.T) (text string) {
-	files, err := fs.Glob(sources, "*.sh")
+	files, err := fs.Glob(sources, "engine/*.sh")
 	require.NoError(t, err)
 	for _, file := range files {
-		text += source(strings.TrimSuffix(file, ".sh"))
+		text += source(strings.TrimSuffix(path.Base(file), ".sh"))
 	}
 	return text
 }

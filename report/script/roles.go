@@ -10,7 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/statetable"
+	"github.com/lastwrite/lastwrite/internal/steps/statetable"
 )
 
 const roleIntroduction = `

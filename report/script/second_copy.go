@@ -8,7 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/tableread"
+	"github.com/lastwrite/lastwrite/internal/steps/tableread"
 )
 
 // secondCopySettings names the node whose files outlast the state transfers of a Galera plan.

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
-	"github.com/lastwrite/lastwrite/internal/statetable"
+	"github.com/lastwrite/lastwrite/internal/steps/statetable"
 )
 
 const engineMocks = `

@@ -8,7 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/opening"
+	"github.com/lastwrite/lastwrite/internal/kit/opening"
 )
 
 // Build makes the plans of drafts that only ask for something, or that concern a single server.

@@ -9,7 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/feature/health"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/health"
 )
 
 func nodeNames(nodes []*analyze.Node) string {

@@ -15,7 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -23,9 +23,9 @@ import (
 type analysis struct {
 	args       []argument
 	options    *inputOptions
-	list       *inventory.List
+	list       *pathlist.List
 	choice     *choice.Choice
-	inputs     []*inventory.Input
+	inputs     []*pathlist.Input
 	described  []report.Input // in the same order
 	result     *analyze.Result
 	document   *report.Document
@@ -79,7 +79,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		return nil, err
 	}
 	run := func(deep bool) (*analyze.Result, error) {
-		return analyze.Run(ctx, lists.Map(a.inputs, (*inventory.Input).Source), systems.All(), analyze.Options{
+		return analyze.Run(ctx, lists.Map(a.inputs, (*pathlist.Input).Source), systems.All(), analyze.Options{
 			System: o.System, Server: o.Server, Lost: o.Lost, Running: o.Running, Deep: deep, Choose: o.Choose, Host: host,
 			Product: o.product, RanksOnly: o.rows == memberRows, SkipsUsage: o.skipsUsage || o.rows == noRows,
 			Names: o.names, Omitted: a.choice.Omitted, Target: target, SkipsTable: o.skipsTable, Onto: o.restoreTargets(),

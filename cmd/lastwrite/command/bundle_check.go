@@ -15,7 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -129,7 +129,7 @@ func analyseBundle(ctx context.Context, env Env, data []byte) (*analysis, error)
 	if err != nil || !ok {
 		return nil, cmp.Or(err, errors.New("it is not a bundle"))
 	}
-	inputs, err := inventory.BundleInputs(inventory.Path{}, b)
+	inputs, err := pathlist.BundleInputs(pathlist.Path{}, b)
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -49,11 +49,11 @@ const mutations = 60
 // judge analyses the nodes of a bundle.
 func judge(t *testing.T, b *bundle.Bundle, what string) {
 	t.Helper()
-	from := &inventory.Bundle{Bundle: b}
+	from := &pathlist.Bundle{Bundle: b}
 	var sources []analyze.Source
 	for i := range b.Manifest.Inputs {
-		in := inventory.FromTree(source.List(b.Manifest.Inputs[i].Path, nil, nil, bundle.ErrNotInBundle))
-		sources = append(sources, &inventory.StoredInput{Input: in, From: from, Number: i})
+		in := pathlist.FromTree(source.List(b.Manifest.Inputs[i].Path, nil, nil, bundle.ErrNotInBundle))
+		sources = append(sources, &pathlist.StoredInput{Input: in, From: from, Number: i})
 	}
 	start := time.Now()
 	_, err := analyze.Run(t.Context(), sources, systems.All(), analyze.Options{})

@@ -5,19 +5,19 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 )
 
 // pseudonymNotes warns of inputs that call the same hosts by different names.
 func (a *analysis) pseudonymNotes() []report.Note {
-	keyOf := func(in *inventory.Input) string {
+	keyOf := func(in *pathlist.Input) string {
 		if in.Stored == nil {
 			return ""
 		}
 		return in.Stored.From.Manifest.KeyID
 	}
-	strict := lists.First(a.inputs, func(in *inventory.Input) bool { return keyOf(in) != "" })
+	strict := lists.First(a.inputs, func(in *pathlist.Input) bool { return keyOf(in) != "" })
 	if len(lists.Distinct(a.inputs, keyOf)) < 2 {
 		return nil
 	}
@@ -26,8 +26,8 @@ func (a *analysis) pseudonymNotes() []report.Note {
 }
 
 // bundled returns the first bundle among the inputs, nil if there is none.
-func (a *analysis) bundled() *inventory.Bundle {
-	if in := lists.First(a.inputs, func(in *inventory.Input) bool { return in.Stored != nil }); in != nil {
+func (a *analysis) bundled() *pathlist.Bundle {
+	if in := lists.First(a.inputs, func(in *pathlist.Input) bool { return in.Stored != nil }); in != nil {
 		return in.Stored.From
 	}
 	return nil
@@ -42,7 +42,7 @@ func (a *analysis) wantFiles(command string) error {
 }
 
 // refuseBundle says that a command works on the files that a bundle has not.
-func refuseBundle(b *inventory.Bundle, command string) error {
+func refuseBundle(b *pathlist.Bundle, command string) error {
 	return usage("%s is a bundle, but %s needs the data files: pass the directories that it was created from: %s",
 		b.Path, command, recovery.Words(madeFrom(b)))
 }
@@ -52,11 +52,11 @@ func refuseBundle(b *inventory.Bundle, command string) error {
 func (a *analysis) directories() []string {
 	var out []string
 	for number, arg := range a.args {
-		stored := lists.Where(a.inputs, func(in *inventory.Input) bool { return in.Argument == number && in.Stored != nil })
+		stored := lists.Where(a.inputs, func(in *pathlist.Input) bool { return in.Argument == number && in.Stored != nil })
 		if len(stored) == 0 || stored[0].Outer != nil {
 			out = append(out, arg.String())
 		}
-		for _, in := range lists.Where(stored, func(in *inventory.Input) bool { return in.Stored.Number == 0 }) {
+		for _, in := range lists.Where(stored, func(in *pathlist.Input) bool { return in.Stored.Number == 0 }) {
 			out = append(out, madeFrom(in.Stored.From)...)
 		}
 	}
@@ -64,7 +64,7 @@ func (a *analysis) directories() []string {
 }
 
 // madeFrom are the paths that the bundle was made from, as arguments.
-func madeFrom(b *inventory.Bundle) []string {
+func madeFrom(b *pathlist.Bundle) []string {
 	if b.Origin != nil && b.Origin.Node.Data && !b.Origin.Node.WithoutTables {
 		return []string{argument{b.Origin.Node.Name, b.Origin.DataFile()}.String()}
 	}

@@ -8,14 +8,14 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 )
 
 // collectedHostKind returns the value for --host that collect found on all targets, "" if
 // there is none or an input was not collected.
 func (a *analysis) collectedHostKind() string {
-	if kinds := lists.Distinct(a.inputs, (*inventory.Input).CollectedHostKind); len(kinds) == 1 {
+	if kinds := lists.Distinct(a.inputs, (*pathlist.Input).CollectedHostKind); len(kinds) == 1 {
 		return kinds[0]
 	}
 	return ""
@@ -34,7 +34,7 @@ func (a *analysis) collectedSSHTargets() map[string]string {
 
 // failedTargets returns the names of the targets that collect could not read.
 func (a *analysis) failedTargets() []string {
-	return lists.Distinct(analyze.Gather(a.inputs, (*inventory.Input).FailedTargets), unchanged)
+	return lists.Distinct(analyze.Gather(a.inputs, (*pathlist.Input).FailedTargets), unchanged)
 }
 
 // collectionNotes names the targets that collect could not read.

@@ -19,7 +19,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/lastwrite/lastwrite/internal/input/source"
-	"github.com/lastwrite/lastwrite/internal/progress"
+	"github.com/lastwrite/lastwrite/internal/kit/progress"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
 

@@ -5,7 +5,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -17,13 +17,13 @@ func custody(env Env) *report.Custody {
 		c.Program += ", commit " + b.commit
 	}
 	if file, err := os.Executable(); err == nil {
-		c.ProgramSHA256 = inventory.FileDigest(file)
+		c.ProgramSHA256 = pathlist.FileDigest(file)
 	}
 	return c
 }
 
 // finishCustody reads all inputs once more and ends the chain.
-func finishCustody(ctx context.Context, env Env, c *report.Custody, inputs []*inventory.Input) error {
+func finishCustody(ctx context.Context, env Env, c *report.Custody, inputs []*pathlist.Input) error {
 	for _, in := range inputs {
 		if in.Stored != nil && in.Stored.Number > 0 {
 			continue // another path of the same bundle

@@ -21,7 +21,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/dump"
 	"github.com/lastwrite/lastwrite/internal/feature/rebuild"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -237,6 +237,6 @@ func (in *dumpInput) expectTables(ctx context.Context) {
 	}
 	selected := tables.NewSelection(in.options.Tables)
 	in.analysis.inputs[in.node.Input].Expect(ctx, source.UntilClosed, func(name string) bool {
-		return path.Ext(name) == ".ibd" && inventory.IsWithin(name, in.node.Dir) && selected.HasFile(name)
+		return path.Ext(name) == ".ibd" && pathlist.IsWithin(name, in.node.Dir) && selected.HasFile(name)
 	})
 }

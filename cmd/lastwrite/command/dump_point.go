@@ -17,7 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
 	"github.com/lastwrite/lastwrite/internal/feature/replay"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // isStaged reports whether the tables are built in a database of their own, and then renamed.
@@ -114,17 +114,17 @@ func (in *dumpInput) originOfDirectory(ctx context.Context) replay.Origin {
 		return replay.Origin{}
 	}
 
-	servers := lists.Where(in.choice.Servers, func(e *inventory.Entry) bool { return e.Argument == 0 })
+	servers := lists.Where(in.choice.Servers, func(e *pathlist.Entry) bool { return e.Argument == 0 })
 	if n := in.node; n != nil {
 		if s, ok := galera.SourcesOf(n); ok && !n.Standalone && !s.HistoryName().IsZero() {
 			return replay.Origin{Cluster: s.History.String(), IsMySQL: s.IsMySQL}
 		}
-		servers = lists.Where(in.choice.Servers, func(e *inventory.Entry) bool {
+		servers = lists.Where(in.choice.Servers, func(e *pathlist.Entry) bool {
 			return e.In == in.analysis.inputs[n.Input] && (n.Dir == "." || strings.HasPrefix(e.DataDir()+"/", n.Dir+"/"))
 		})
 	}
 	if p := in.choice.Source; p != nil && p.Backup.Kind == backups.Copy {
-		servers = []*inventory.Entry{p.Backup.Entry}
+		servers = []*pathlist.Entry{p.Backup.Entry}
 	}
 
 	if len(servers) != 1 {

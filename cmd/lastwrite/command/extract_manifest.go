@@ -13,7 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/database"
 	"github.com/lastwrite/lastwrite/internal/feature/rebuild"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -83,7 +83,7 @@ func newExtractManifest(ctx context.Context, n *raftNode, s *rebuild.State, dir 
 		if err != nil {
 			return nil, &exit{ExitUsage, err}
 		}
-		sum, err := inventory.Digest(f)
+		sum, err := pathlist.Digest(f)
 		if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
 			return nil, &exit{ExitUsage, err}
 		}

@@ -7,14 +7,14 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // A raftNode is a cowsql or dqlite node of the inputs.
 type raftNode struct {
 	*analyze.Node
 	view  cowsql.View
-	input *inventory.Input
+	input *pathlist.Input
 }
 
 func isRaftNode(n *analyze.Node) bool {

@@ -16,7 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/input/activity"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -42,9 +42,9 @@ func (o *inputOptions) addBackupFlag(f *pflag.FlagSet) {
 func allTablespaces(string) bool { return true }
 
 // listInputs lists the entries of the paths.
-func (o *inputOptions) listInputs(ctx context.Context, env Env, args []argument) (*inventory.List, error) {
+func (o *inputOptions) listInputs(ctx context.Context, env Env, args []argument) (*pathlist.List, error) {
 	if o.opened != nil {
-		return &inventory.List{Inputs: o.opened}, nil
+		return &pathlist.List{Inputs: o.opened}, nil
 	}
 	isUsed := map[string]bool{}
 	for _, arg := range args {
@@ -55,7 +55,7 @@ func (o *inputOptions) listInputs(ctx context.Context, env Env, args []argument)
 		}
 		isUsed[arg.name] = true
 	}
-	options := inventory.Options{
+	options := pathlist.Options{
 		Source: source.Options{
 			TempDir: env.TempDir, LiveOK: o.LiveOK, Processes: env.processes, Progress: env.meter.Phase("unpacking"), SkipPages: o.skipsPages,
 			Meter: env.meter,
@@ -68,16 +68,16 @@ func (o *inputOptions) listInputs(ctx context.Context, env Env, args []argument)
 		options.Source.SpareBytes = analyze.MaxComparedBytes
 	}
 	if o.Digests || o.Custody {
-		options.Digests = inventory.AllDigests
+		options.Digests = pathlist.AllDigests
 		options.Source.SkipPages = nil
 	} else if o.noDigests {
-		options.Digests = inventory.NoDigests
+		options.Digests = pathlist.NoDigests
 	} else if o.checksums {
-		options.Digests = inventory.OnlyChecksums
+		options.Digests = pathlist.OnlyChecksums
 	}
-	paths := lists.Map(args, func(a argument) inventory.Path { return inventory.Path{Name: a.name, Path: a.path} })
+	paths := lists.Map(args, func(a argument) pathlist.Path { return pathlist.Path{Name: a.name, Path: a.path} })
 	options.StandIns = o.substituteSetAsideData(env, paths)
-	return inventory.Open(ctx, paths, options)
+	return pathlist.Open(ctx, paths, options)
 }
 
 // openInputs lists the paths, and applies the command's choice.
@@ -125,7 +125,7 @@ func (a *analysis) openInputs(ctx context.Context, env Env, o *inputOptions) err
 }
 
 // requireUnchanged returns an error if an input changed while it was read.
-func requireUnchanged(ctx context.Context, in *inventory.Input) error {
+func requireUnchanged(ctx context.Context, in *pathlist.Input) error {
 	d, err := in.Check(ctx)
 	if err == nil && !d.Unchanged {
 		err = fmt.Errorf("%s changed while it was read: %s", d.Path, shortList(d.Changed))

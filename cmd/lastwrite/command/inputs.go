@@ -13,7 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // inputOptions are the flags of every command that reads nodes.
@@ -59,7 +59,7 @@ type inputOptions struct {
 	printsSteps bool // the flags about members are checked against the plans
 	showsChoice bool // Choose also selects the plan of the answer
 
-	admitsMissingData bool     // see inventory.Options
+	admitsMissingData bool     // see pathlist.Options
 	vacant            []string // server directories in which a first analysis has found files, but no data
 
 	skipsPages func(tablespace string) bool // see source.Options.SkipPages
@@ -72,12 +72,12 @@ type inputOptions struct {
 
 	product   string             // that --system named instead of its family
 	noDigests bool               // the command neither prints nor stores digests of the files that it analyzes
-	checksums bool               // nor does it, but see inventory.OnlyChecksums
+	checksums bool               // nor does it, but see pathlist.OnlyChecksums
 	onHost    bool               // the input is a data directory that collect found
 	container *collect.Container // with onHost: of the server, nil on a host
 	pages     analyze.PageBudget // with onHost
 	previous  *previous.Report   // to compare with, nil for none
-	opened    []*inventory.Input // the inputs, if they are open already
+	opened    []*pathlist.Input  // the inputs, if they are open already
 	outage    *analysis          // of the collection that previous was made from, nil for a JSON report
 
 	beforeReading func(activity string, bytes int64) // gets the size of each pass over an input

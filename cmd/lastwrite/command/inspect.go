@@ -16,7 +16,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/feature/inspect"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -78,7 +78,7 @@ func inspectPath(ctx context.Context, env Env, arg string, o *inspectOptions) er
 	if regular && inspect.Known(filepath.Base(arg)) {
 		return inspectOne(ctx, env, arg, o)
 	}
-	if stored, err := inventory.OpenBundle(ctx, inventory.Path{Path: arg}); err != nil {
+	if stored, err := pathlist.OpenBundle(ctx, pathlist.Path{Path: arg}); err != nil {
 		return err
 	} else if len(stored) > 0 {
 		return inspectBundle(ctx, env, stored, o)
@@ -106,7 +106,7 @@ func inspectPath(ctx context.Context, env Env, arg string, o *inspectOptions) er
 	if listErr != nil {
 		return listErr
 	}
-	if err := requireUnchanged(ctx, inventory.FromTree(tree)); err != nil {
+	if err := requireUnchanged(ctx, pathlist.FromTree(tree)); err != nil {
 		return err
 	}
 	switch {
@@ -153,7 +153,7 @@ func inspectOne(ctx context.Context, env Env, arg string, o *inspectOptions) err
 	if err != nil {
 		return err
 	}
-	if err := requireUnchanged(ctx, inventory.FromTree(tree)); err != nil {
+	if err := requireUnchanged(ctx, pathlist.FromTree(tree)); err != nil {
 		return err
 	}
 	if _, err := out.WriteTo(env.Stdout); err != nil {

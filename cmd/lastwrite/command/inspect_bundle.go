@@ -11,13 +11,13 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
 
 // inspectBundle shows what a bundle reveals about a site: its names and its quoted lines.
-func inspectBundle(ctx context.Context, env Env, inputs []*inventory.Input, o *inspectOptions) error {
+func inspectBundle(ctx context.Context, env Env, inputs []*pathlist.Input, o *inspectOptions) error {
 	from := inputs[0].Stored.From
 	if o.Hex {
 		return usage("--hex prints one file of a node, and %s is a bundle", from.Path)

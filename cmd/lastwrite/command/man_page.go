@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/lastwrite/lastwrite/internal/crash"
+	"github.com/lastwrite/lastwrite/internal/kit/crash"
 )
 
 // manPage returns the help of one command in man(7) format. It does not use cobra/doc, which

@@ -10,8 +10,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/manticore"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
 )
 
 // newHistoryUnderWrites returns bundles of searchd 29.2.2. node3 was stopped last, and has 62 transactions of

@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/internal/crash"
+	"github.com/lastwrite/lastwrite/internal/kit/crash"
 )
 
 const repositoryRoot = "../../.."

@@ -18,7 +18,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report/escape"
@@ -76,7 +76,7 @@ func (o *inputOptions) addPlanFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&o.Choose, "choose", "", "continue from this `NODE`, even if the report does not offer it")
 }
 
-func isMoreThanAText(in *inventory.Input) bool {
+func isMoreThanAText(in *pathlist.Input) bool {
 	return in.Kind() != source.File || in.BackupSet != nil
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
@@ -53,7 +53,7 @@ func (a *analysis) problems() []report.Note {
 // shownProblems applies --quiet, which keeps only the errors about an entire input or backup.
 func (a *analysis) shownProblems() []report.Note {
 	return phrase.Notes(lists.Where(a.problems(), func(n report.Note) bool {
-		isOfInput := slices.ContainsFunc(a.inputs, func(in *inventory.Input) bool { return in.Path() == n.Path })
+		isOfInput := slices.ContainsFunc(a.inputs, func(in *pathlist.Input) bool { return in.Path() == n.Path })
 		isOfBackup := slices.Contains(a.choice.BackupNotes, n)
 		isEssential := n.Severity == analyze.Error && (isOfInput || isOfBackup || len(a.result.Clusters) == 0)
 		return isEssential || !a.options.Quiet

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/lastwrite/lastwrite/internal/progress"
+	"github.com/lastwrite/lastwrite/internal/kit/progress"
 )
 
 // withMeter gives the command its progress line, if standard error is a terminal.

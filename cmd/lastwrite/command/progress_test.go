@@ -12,7 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/systems"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -29,7 +29,7 @@ func TestTextsShowProgress(t *testing.T) {
 	line := "2026-11-21 23:51:00 0 [Note] WSREP: Shifting SYNCED -> OPEN\n"
 	require.NoError(t, os.WriteFile(file, []byte(strings.Repeat(line, 1000)), 0o600))
 	shown := &count{}
-	list, err := inventory.Open(t.Context(), []inventory.Path{{Path: filepath.Dir(file)}}, inventory.Options{Progress: func(int) source.Progress { return shown }})
+	list, err := pathlist.Open(t.Context(), []pathlist.Path{{Path: filepath.Dir(file)}}, pathlist.Options{Progress: func(int) source.Progress { return shown }})
 	require.NoError(t, err)
 	defer list.Close()
 	_, err = analyze.Run(context.Background(), []analyze.Source{list.Inputs[0]}, systems.All(), analyze.Options{})

@@ -12,7 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // packedReplay extracts the transactions of a plan that rolls forward, and packs them for the host of its base.
@@ -20,7 +20,7 @@ func (a *analysis) packedReplay(ctx context.Context, env Env, p *analyze.Plan) (
 	refuse := func(format string, args ...any) error {
 		return &exit{ExitFindings, fmt.Errorf("no script was written: %s\nsee the steps to type: %s", fmt.Sprintf(format, args...), p.See)}
 	}
-	if in := lists.First(a.inputs, (*inventory.Input).IsBundleOnly); in != nil && in.Stored.From.Origin == nil {
+	if in := lists.First(a.inputs, (*pathlist.Input).IsBundleOnly); in != nil && in.Stored.From.Origin == nil {
 		return nil, refuse("it needs the transactions to replay, and %s is an evidence bundle without data", in.Stored.From.Path)
 	}
 	request, err := a.replayRequest(ctx, env, p)

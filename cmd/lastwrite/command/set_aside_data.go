@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/input/collect"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // plansRecovery reports whether a command plans a recovery, or gathers the evidence for one.
@@ -12,7 +12,7 @@ func (o *inputOptions) plansRecovery() bool { return o.printsSteps || o.admitsMi
 
 // substituteSetAsideData replaces each directory of a server of this machine that has no data by the one that a recovery
 // has set aside. It returns the new paths.
-func (o *inputOptions) substituteSetAsideData(env Env, paths []inventory.Path) (standIns []string) {
+func (o *inputOptions) substituteSetAsideData(env Env, paths []pathlist.Path) (standIns []string) {
 	for i, p := range paths {
 		original, hasFiles := collect.SetAsideData(env.Root, p.Path)
 		if o.plansRecovery() && original != "" && (!hasFiles || slices.Contains(o.vacant, p.Path)) {
@@ -43,4 +43,4 @@ func (a *analysis) optionsForVacantNodes(env Env, o *inputOptions) *inputOptions
 	return &again
 }
 
-func isStandardInput(arg argument) bool { return arg.path == inventory.StandardInput }
+func isStandardInput(arg argument) bool { return arg.path == pathlist.StandardInput }

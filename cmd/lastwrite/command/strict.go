@@ -6,7 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -27,7 +27,7 @@ func (a *analysis) analyseRedacted(ctx context.Context, env Env, args []argument
 	if err != nil {
 		return nil, err
 	}
-	twins, err := inventory.Redacted(a.inputs, b, r)
+	twins, err := pathlist.Redacted(a.inputs, b, r)
 	if err != nil {
 		return nil, err
 	}
@@ -37,7 +37,7 @@ func (a *analysis) analyseRedacted(ctx context.Context, env Env, args []argument
 	options.Database = ""
 	options.ClusterYAML = ""
 	options.opened = twins
-	options.choose = func(context.Context, *inventory.List, choice.Request) (*choice.Choice, error) {
+	options.choose = func(context.Context, *pathlist.List, choice.Request) (*choice.Choice, error) {
 		return &choice.Choice{Inputs: twins, Omitted: b.Manifest.Omitted}, nil
 	}
 	env.Stderr = io.Discard // the original analysis has complained

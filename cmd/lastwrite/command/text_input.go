@@ -12,7 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/docs/messages"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/parse/paste"
 	"github.com/lastwrite/lastwrite/parse/plain"
@@ -23,7 +23,7 @@ const maxTicket = 4 << 20
 
 // inLog returns the diagnosis of a text whose error the report does not show, as in a ticket about
 // several nodes; "" if it has no known error.
-func inLog(ctx context.Context, in *inventory.Input, clusters []analyze.Cluster) string {
+func inLog(ctx context.Context, in *pathlist.Input, clusters []analyze.Cluster) string {
 	if in.Stored != nil || in.Kind() != source.File {
 		return ""
 	}

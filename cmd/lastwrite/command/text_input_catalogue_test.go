@@ -12,7 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/fixtures"
-	"github.com/lastwrite/lastwrite/internal/feature/startlog"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 	"github.com/lastwrite/lastwrite/parse/paste"
 )
@@ -21,7 +21,7 @@ import (
 func knownLines(t *testing.T) (known []string) {
 	unmark := strings.NewReplacer("‹", "", "›", "")
 	for _, name := range []string{"observed.tsv", "rendered.tsv"} {
-		table, err := os.ReadFile(filepath.Join("../../../internal/feature/catalogue/testdata", name))
+		table, err := os.ReadFile(filepath.Join("../../../internal/diagnosis/catalogue/testdata", name))
 		require.NoError(t, err)
 		for row := range strings.Lines(string(table)) {
 			line := unmark.Replace(strings.Split(strings.TrimRight(row, "\r\n"), "\t")[3])

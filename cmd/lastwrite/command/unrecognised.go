@@ -9,10 +9,10 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/feature/catalogue"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
-	"github.com/lastwrite/lastwrite/internal/feature/startlog"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/parse/paste"
 	"github.com/lastwrite/lastwrite/parse/plain"
@@ -20,7 +20,7 @@ import (
 
 // unrecognised is what to do with an input in which no node directory was
 // recognised.
-func unrecognised(in *inventory.Input) string {
+func unrecognised(in *pathlist.Input) string {
 	const none = "no node directory was recognized; "
 	switch dir, foreign := foreignIn(in.FS()); {
 	case foreign.What != "":
@@ -44,7 +44,7 @@ func unrecognised(in *inventory.Input) string {
 }
 
 // requestForLog follows the refusal of a text.
-func requestForLog(in *inventory.Input) string {
+func requestForLog(in *pathlist.Input) string {
 	var sample []byte
 	if f, err := openOnlyFile(in); err == nil {
 		defer f.Close()
@@ -69,7 +69,7 @@ func foreignIn(fsys fs.FS) (dir string, found source.Foreign) {
 }
 
 // openOnlyFile opens an input that is a single file.
-func openOnlyFile(in *inventory.Input) (fs.File, error) {
+func openOnlyFile(in *pathlist.Input) (fs.File, error) {
 	entries, err := fs.ReadDir(in.FS(), ".")
 	if err != nil {
 		return nil, err
@@ -82,7 +82,7 @@ func openOnlyFile(in *inventory.Input) (fs.File, error) {
 
 // isBinaryFile reports whether more than a tenth of the start of a file is control characters.
 // The sample is long, because galera.cache starts with a text.
-func isBinaryFile(in *inventory.Input) bool {
+func isBinaryFile(in *pathlist.Input) bool {
 	f, err := openOnlyFile(in)
 	if err != nil {
 		return false
@@ -101,7 +101,7 @@ func isBinaryFile(in *inventory.Input) bool {
 // weSQLOption matches a setting that only WeSQL has.
 var weSQLOption = regexp.MustCompile(`(?m)^[ \t]*(loose[-_])?(raft[-_]replication|objectstore|repo[-_]objectstore)[-_][-\w]+[ \t]*=`)
 
-func isWeSQLOptionFile(in *inventory.Input) bool {
+func isWeSQLOptionFile(in *pathlist.Input) bool {
 	f, err := openOnlyFile(in)
 	if err != nil {
 		return false
@@ -113,7 +113,7 @@ func isWeSQLOptionFile(in *inventory.Input) bool {
 
 // promisingLine quotes the first line of a text that looks like a part of what was looked
 // for, "" if there is none.
-func promisingLine(in *inventory.Input) string {
+func promisingLine(in *pathlist.Input) string {
 	f, err := openOnlyFile(in)
 	if err != nil {
 		return ""
@@ -135,7 +135,7 @@ func promisingLine(in *inventory.Input) string {
 }
 
 // knownMessage returns the page of a text that is one message of a server, nil for other texts.
-func knownMessage(in *inventory.Input) *catalogue.Page {
+func knownMessage(in *pathlist.Input) *catalogue.Page {
 	const maxBytes = 4096
 	f, err := openOnlyFile(in)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/tablediff"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 	"github.com/lastwrite/lastwrite/report"
@@ -49,8 +49,8 @@ func newRowCheck(ctx context.Context, env Env, o *verifyOptions) *rowCheck {
 }
 
 // precedePageCheck compares the rows first. That verifies their pages, so the page check reads only the others.
-func (c *rowCheck) precedePageCheck(ctx context.Context, inputs []*inventory.Input, shallow func() (*analyze.Result, error)) {
-	isBundle := func(in *inventory.Input) bool { return in.Stored != nil }
+func (c *rowCheck) precedePageCheck(ctx context.Context, inputs []*pathlist.Input, shallow func() (*analyze.Result, error)) {
+	isBundle := func(in *pathlist.Input) bool { return in.Stored != nil }
 	if len(analyze.Gather(inputs, galeraDirectories)) < 2 || slices.ContainsFunc(inputs, isBundle) {
 		return
 	}
@@ -65,7 +65,7 @@ func (c *rowCheck) precedePageCheck(ctx context.Context, inputs []*inventory.Inp
 		if dirs := galeraDirectories(in); len(dirs) > 0 {
 			in.KeepMemos()
 			in.Expect(ctx, source.UntilSwept, func(name string) bool {
-				return innodb.IsTablespace(name) && slices.ContainsFunc(dirs, func(d analyze.ChosenDirectory) bool { return inventory.IsWithin(name, d.Dir) })
+				return innodb.IsTablespace(name) && slices.ContainsFunc(dirs, func(d analyze.ChosenDirectory) bool { return pathlist.IsWithin(name, d.Dir) })
 			})
 		}
 	}
@@ -77,7 +77,7 @@ func (c *rowCheck) precedePageCheck(ctx context.Context, inputs []*inventory.Inp
 	}
 }
 
-func galeraDirectories(in *inventory.Input) []analyze.ChosenDirectory {
+func galeraDirectories(in *pathlist.Input) []analyze.ChosenDirectory {
 	dirs, _ := in.Chosen() // the analysis reports the error
 	return lists.Where(dirs, func(d analyze.ChosenDirectory) bool { return d.System == "galera" && in.BackupSet == nil })
 }

@@ -9,13 +9,13 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
 // A census knows which paths hold something, and what the names of those paths look like.
 type census struct {
-	entries        map[string]*inventory.Entry // only if there is a link
+	entries        map[string]*pathlist.Entry // only if there is a link
 	occupied       map[string]bool
 	backupPatterns map[string]bool
 	memberPatterns map[string]bool
@@ -23,10 +23,10 @@ type census struct {
 	hasBareDumps   map[string]bool // the directories whose dumps have no suffix
 }
 
-func cleanPath(e *inventory.Entry) string { return path.Clean(filepath.ToSlash(e.Path)) }
+func cleanPath(e *pathlist.Entry) string { return path.Clean(filepath.ToSlash(e.Path)) }
 
 // occupy records an entry and its parents. patterns may be nil.
-func (c *census) occupy(e *inventory.Entry, patterns map[string]bool) {
+func (c *census) occupy(e *pathlist.Entry, patterns map[string]bool) {
 	for name := cleanPath(e); !c.occupied[name]; name = path.Dir(name) {
 		c.occupied[name] = true
 		if patterns != nil {
@@ -42,8 +42,8 @@ func (f *Folder) takeCensus() *census {
 	}
 	for _, b := range f.Backups {
 		c.occupy(b.Entry, c.backupPatterns)
-		c.backupStems[inventory.Stem(cleanPath(b.Entry))] = true
-		if b.Entry.Kind == inventory.Dump && !b.IsDir && path.Ext(b.Member) == "" {
+		c.backupStems[pathlist.Stem(cleanPath(b.Entry))] = true
+		if b.Entry.Kind == pathlist.Dump && !b.IsDir && path.Ext(b.Member) == "" {
 			c.hasBareDumps[path.Dir(cleanPath(b.Entry))] = true
 		}
 	}
@@ -54,13 +54,13 @@ func (f *Folder) takeCensus() *census {
 		c.occupy(l.Entry, nil)
 	}
 	for _, e := range f.List.Entries {
-		if e.Kind == inventory.BundleFile || e.Kind == inventory.DataDirectory || e.Kind == inventory.ToolBackup || e.Kind == inventory.Dump {
+		if e.Kind == pathlist.BundleFile || e.Kind == pathlist.DataDirectory || e.Kind == pathlist.ToolBackup || e.Kind == pathlist.Dump {
 			c.occupy(e, nil)
 		}
 	}
 
-	if slices.ContainsFunc(f.List.Entries, func(e *inventory.Entry) bool { return e.LinksTo != "" }) {
-		c.entries = map[string]*inventory.Entry{}
+	if slices.ContainsFunc(f.List.Entries, func(e *pathlist.Entry) bool { return e.LinksTo != "" }) {
+		c.entries = map[string]*pathlist.Entry{}
 		for _, e := range f.List.Entries {
 			c.entries[cleanPath(e)] = e
 		}
@@ -70,11 +70,11 @@ func (f *Folder) takeCensus() *census {
 
 // occupyAboveFailures records the directories around an entry that shows which job has failed, or that cannot be read.
 // They are then no failure of their own.
-func (c *census) occupyAboveFailures(entries []*inventory.Entry) {
+func (c *census) occupyAboveFailures(entries []*pathlist.Entry) {
 	for _, e := range entries {
 		name := cleanPath(e)
 		isLooseFile := !e.IsDir && e.LinksTo == "" && e.In != nil && e.In.Archive == nil
-		isFailedFile := isLooseFile && !isUnremarkable(e) && c.backupPatterns[pattern(inventory.Decrypted(name))]
+		isFailedFile := isLooseFile && !isUnremarkable(e) && c.backupPatterns[pattern(pathlist.Decrypted(name))]
 		isUnreadBackup := e.IsForeign && len(c.memberPatterns) == 0
 		if !isFailedFile && !isUnreadBackup || e.IsArgument() {
 			continue
@@ -129,11 +129,11 @@ func (f *Folder) Account(ctx context.Context) {
 	f.removeReplacedArchives()
 
 	daemonFolders := f.daemonFolders()
-	f.Ignored = slices.DeleteFunc(f.Ignored, func(e *inventory.Entry) bool {
+	f.Ignored = slices.DeleteFunc(f.Ignored, func(e *pathlist.Entry) bool {
 		isOfDaemon := e.IsDir && daemonFolders[path.Dir(cleanPath(e))]
 		return len(f.Backups) > 0 && e.Defect == nil && (checksumFile.MatchString(e.Path) || isOfDaemon)
 	})
-	slices.SortStableFunc(f.Ignored, func(a, b *inventory.Entry) int { return cmp.Compare(a.Path, b.Path) })
+	slices.SortStableFunc(f.Ignored, func(a, b *pathlist.Entry) int { return cmp.Compare(a.Path, b.Path) })
 }
 
 // daemonFolders returns the copies of the directory of Incus or LXD that hold a backup. Their other subfolders are part of it.
@@ -150,20 +150,20 @@ func (f *Folder) daemonFolders() map[string]bool {
 }
 
 // isUnremarkable reports whether neither the content nor the name of an entry suggests a backup or a member.
-func isUnremarkable(e *inventory.Entry) bool {
-	isPlain := e.Kind == inventory.Other && e.Signature == source.OtherContent && e.Defect == nil
+func isUnremarkable(e *pathlist.Entry) bool {
+	isPlain := e.Kind == pathlist.Other && e.Signature == source.OtherContent && e.Defect == nil
 	return isPlain && !e.HasStateFile && !e.HasBackupName()
 }
 
 // isSealedBackup reports whether an encrypted archive is a backup, and not the copy of a member or a key.
-func (f *Folder) isSealedBackup(e *inventory.Entry) bool {
+func (f *Folder) isSealedBackup(e *pathlist.Entry) bool {
 	if !isSealed(e) || f.Copies == AsMembers {
 		return false
 	}
-	return f.isOneOfRuns(e.Path) || f.Copies == AsBackups && (inventory.IsArchiveName(e.Path) || f.hasDatedName(e))
+	return f.isOneOfRuns(e.Path) || f.Copies == AsBackups && (pathlist.IsArchiveName(e.Path) || f.hasDatedName(e))
 }
 
-func (c *census) isMeantAsBackup(e *inventory.Entry) bool {
+func (c *census) isMeantAsBackup(e *pathlist.Entry) bool {
 	name := cleanPath(e)
 	if c.isCompanion(e) {
 		return false
@@ -173,24 +173,24 @@ func (c *census) isMeantAsBackup(e *inventory.Entry) bool {
 		return true
 	}
 	isStream := e.Signature == source.StreamContent || e.Signature == source.MixedStreamContent
-	isAmongBackups := len(c.backupPatterns) > 0 && !c.memberPatterns[pattern(inventory.Stem(name))]
-	isEmptyArchive := inventory.IsArchiveName(name) && e.Size <= inventory.MaxEmptySize && isAmongBackups
+	isAmongBackups := len(c.backupPatterns) > 0 && !c.memberPatterns[pattern(pathlist.Stem(name))]
+	isEmptyArchive := pathlist.IsArchiveName(name) && e.Size <= pathlist.MaxEmptySize && isAmongBackups
 	if !e.IsDir && (isStream || isEmptyArchive || e.HasBackupName()) {
 		return true
 	}
-	return len(c.backupPatterns) > 0 && c.backupPatterns[pattern(inventory.Decrypted(name))]
+	return len(c.backupPatterns) > 0 && c.backupPatterns[pattern(pathlist.Decrypted(name))]
 }
 
 // isCompanion recognizes the records of a stream, the encrypted form of a backup, and a link to another entry.
-func (c *census) isCompanion(e *inventory.Entry) bool {
+func (c *census) isCompanion(e *pathlist.Entry) bool {
 	name := cleanPath(e)
 	if e.LinksTo != "" {
 		return c.isLinkToListed(e)
 	}
-	return e.IsDir && c.backupStems[name] || c.occupied[inventory.Decrypted(name)]
+	return e.IsDir && c.backupStems[name] || c.occupied[pathlist.Decrypted(name)]
 }
 
-func (c *census) isMeantAsMember(e *inventory.Entry) bool {
+func (c *census) isMeantAsMember(e *pathlist.Entry) bool {
 	isWholePath := e.IsDir && e.IsArgument() // the analysis says what it holds
 	if len(c.occupied) == 0 || isWholePath || c.isCompanion(e) {
 		return false
@@ -201,14 +201,14 @@ func (c *census) isMeantAsMember(e *inventory.Entry) bool {
 // minSealedSize is less than the header of any dump needs, compressed and encrypted.
 const minSealedSize = 100
 
-func (f *Folder) failedBackup(e *inventory.Entry) *Backup {
+func (f *Folder) failedBackup(e *pathlist.Entry) *Backup {
 	b := &Backup{Entry: e, Kind: Missing, Time: f.timeOf(e), Fault: faultOf(e)}
 	if e.IsDir {
 		b.Time = cmp.Or(timeOfSnapshot(e), b.Time)
 	}
 
 	if isSealed(e) && e.Size < minSealedSize {
-		b.Fault = &inventory.Defect{Text: "it holds no backup: the encrypted file has only " + prose.Count(e.Size, "byte")}
+		b.Fault = &pathlist.Defect{Text: "it holds no backup: the encrypted file has only " + prose.Count(e.Size, "byte")}
 	} else if e.Signature == source.EncryptedContent {
 		b.Kind = Encrypted
 	} else if b.Fault.IsLimit {
@@ -218,7 +218,7 @@ func (f *Folder) failedBackup(e *inventory.Entry) *Backup {
 }
 
 // faultOf says why an entry holds no backup, or could not be read.
-func faultOf(e *inventory.Entry) *inventory.Defect {
+func faultOf(e *pathlist.Entry) *pathlist.Defect {
 	var reason string
 	switch {
 	case e.Defect != nil && (e.Defect.IsLimit || e.IsForeign):
@@ -229,7 +229,7 @@ func faultOf(e *inventory.Entry) *inventory.Defect {
 		reason = "the directory has no data files"
 	case e.Size == 0:
 		reason = "the file is empty"
-	case e.Size <= inventory.MaxEmptySize:
+	case e.Size <= pathlist.MaxEmptySize:
 		reason = "the file has only " + prose.Count(e.Size, "byte")
 	case e.Content != nil:
 		reason = "the archive (" + prose.Size(e.Size) + ") has no data directory" + e.Content.DescribeLink()
@@ -238,7 +238,7 @@ func faultOf(e *inventory.Entry) *inventory.Defect {
 	default:
 		reason = "the file (" + prose.Size(e.Size) + ") is no archive, stream or SQL dump"
 	}
-	return &inventory.Defect{Text: "it holds no backup: " + reason}
+	return &pathlist.Defect{Text: "it holds no backup: " + reason}
 }
 
 // adoptDamagedLogs takes the files for logs that are named like those of a known series, although they do not begin like one.
@@ -255,17 +255,17 @@ func (f *Folder) adoptDamagedLogs(ctx context.Context) {
 		return
 	}
 	for _, e := range f.List.Entries {
-		if e.Kind == inventory.Other && !e.IsDir && isKnown[SeriesOf(e.Path)] && !f.isExcluded(e) {
+		if e.Kind == pathlist.Other && !e.IsDir && isKnown[SeriesOf(e.Path)] && !f.isExcluded(e) {
 			f.addLog(ctx, e)
 		}
 	}
 }
 
 // isUnreadArchive reports whether an archive or a dump is damaged or beyond a limit, so that it may have held anything.
-func isUnreadArchive(e *inventory.Entry) bool {
+func isUnreadArchive(e *pathlist.Entry) bool {
 	if e.Content != nil {
 		return e.Content.Defect() != nil
 	}
-	isArchive := e.Signature == source.TarContent || inventory.IsArchiveName(e.Path)
-	return e.Defect != nil && (isArchive || e.Defect.IsLimit && inventory.IsDumpName(e.Path))
+	isArchive := e.Signature == source.TarContent || pathlist.IsArchiveName(e.Path)
+	return e.Defect != nil && (isArchive || e.Defect.IsLimit && pathlist.IsDumpName(e.Path))
 }

@@ -9,12 +9,12 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // archiveOf returns the archive of the run that wrote an entry, nil if it is in none. That is the outermost one that has
 // siblings of other dates, because an archive may hold a whole folder, and a run may pack each database by itself.
-func (f *Folder) archiveOf(e *inventory.Entry) (run *inventory.Entry) {
+func (f *Folder) archiveOf(e *pathlist.Entry) (run *pathlist.Entry) {
 	for ; e.In != nil && e.In.Archive != nil; e = e.In.Archive {
 		if run == nil || f.runs[withoutRun(cleanPath(e.In.Archive))].isRepeated {
 			run = e.In.Archive
@@ -24,13 +24,13 @@ func (f *Folder) archiveOf(e *inventory.Entry) (run *inventory.Entry) {
 }
 
 // archiveJob returns a key that the archives of one job share. It keeps the schedule, because a weekly run may hold more.
-func archiveJob(archive *inventory.Entry) string {
+func archiveJob(archive *pathlist.Entry) string {
 	return strings.Join(pathWords(cleanPath(archive)), " ")
 }
 
 // memberName returns the words in the name of a dump in an archive, "" for any other entry.
-func memberName(e *inventory.Entry) string {
-	if e.Kind != inventory.Dump || e.In.Archive == nil {
+func memberName(e *pathlist.Entry) string {
+	if e.Kind != pathlist.Dump || e.In.Archive == nil {
 		return ""
 	}
 	return strings.Join(pathWords(path.Base(e.Member)), " ")
@@ -60,7 +60,7 @@ func (f *Folder) chooseRunPaths() {
 // are elsewhere. It is then no failed dump, but a script of a site that has no known root.
 func (f *Folder) isPartOfApplication(b *Backup) bool {
 	run := f.archiveOf(b.Entry)
-	if run == nil || b.head.Program != "" || path.Ext(b.Member) != ".sql" || inventory.HasBackupWord(b.Member) {
+	if run == nil || b.head.Program != "" || path.Ext(b.Member) != ".sql" || pathlist.HasBackupWord(b.Member) {
 		return false
 	}
 	// Jobs put their dumps at the top of an archive, or into a directory for each database.
@@ -79,7 +79,7 @@ func (f *Folder) isPartOfApplication(b *Backup) bool {
 
 // A packedRun is an archive, and the backups in it.
 type packedRun struct {
-	archive *inventory.Entry
+	archive *pathlist.Entry
 	backups []*Backup
 }
 
@@ -90,7 +90,7 @@ func (r *packedRun) has(s *Series) bool {
 // findMissingMembers compares the newest archive of each job with the earlier ones that were read, and finds the dumps that it lacks.
 func (f *Folder) findMissingMembers() {
 	var newestFirst []*packedRun
-	byArchive := map[*inventory.Entry]*packedRun{}
+	byArchive := map[*pathlist.Entry]*packedRun{}
 	for _, b := range f.NewestFirst() {
 		archive := f.archiveOf(b.Entry)
 		if archive == nil {
@@ -129,15 +129,15 @@ func (f *Folder) compareRuns(newest, previous *packedRun) {
 }
 
 // onlyBackupIn opens an archive that was only listed. It returns its only physical backup or copy, or else a dump, or nil.
-func (f *Folder) onlyBackupIn(ctx context.Context, archive *Backup) *inventory.Entry {
+func (f *Folder) onlyBackupIn(ctx context.Context, archive *Backup) *pathlist.Entry {
 	if archive.unpacked == nil {
 		f.Release(nil, archive.In)
-		archive.unpacked = append([]*inventory.Entry{}, lists.Where(f.List.Expand(ctx, archive.Entry), func(e *inventory.Entry) bool {
-			return e.Kind == inventory.ToolBackup || e.Kind == inventory.DataDirectory || e.Kind == inventory.Dump
+		archive.unpacked = append([]*pathlist.Entry{}, lists.Where(f.List.Expand(ctx, archive.Entry), func(e *pathlist.Entry) bool {
+			return e.Kind == pathlist.ToolBackup || e.Kind == pathlist.DataDirectory || e.Kind == pathlist.Dump
 		})...)
 	}
 
-	switch found := lists.Where(archive.unpacked, func(e *inventory.Entry) bool { return e.Kind != inventory.Dump }); {
+	switch found := lists.Where(archive.unpacked, func(e *pathlist.Entry) bool { return e.Kind != pathlist.Dump }); {
 	case len(found) == 1:
 		return found[0]
 	case len(found) == 0 && len(archive.unpacked) > 0:

@@ -11,7 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -43,14 +43,14 @@ const (
 
 // A Backup is the result of one run of a backup tool.
 type Backup struct {
-	*inventory.Entry
+	*pathlist.Entry
 	Name       string
 	Kind       Kind
 	Time       time.Time               // when the run ended; if it states none, when its files were last changed
 	HasTime    bool                    // the backup states Time
 	Server     string                  // version of its source
 	Position   mariabackup.LogPosition // as it states it; after Place, in the logs that continue it
-	Fault      *inventory.Defect       // why its file cannot be read to the end, or holds no backup
+	Fault      *pathlist.Defect        // why its file cannot be read to the end, or holds no backup
 	StoredSize int64                   // of its file, or of the files in its directory; 0 if it was not measured
 	Parent     *Backup
 	Verdict    *Verdict // nil until it is verified
@@ -68,7 +68,7 @@ type Backup struct {
 	loggedTime time.Time // of a dump near a target time: when its logs reached its position; otherwise zero
 	progress   *progress // nil if it was not read
 
-	unpacked     []*inventory.Entry         // the backups in an archive that was only listed; nil until it is opened
+	unpacked     []*pathlist.Entry          // the backups in an archive that was only listed; nil until it is opened
 	runPath      string                     // see chooseRunPaths
 	job          string                     // by its path
 	listedTime   time.Time                  // of its run, before that was opened
@@ -101,7 +101,7 @@ func (b *Backup) IsGood() bool { return b.Verdict != nil && b.Verdict.Basis.Hold
 // IsSealed reports whether only the age and the size of the backup can be seen: it is encrypted, or an archive of 7-Zip.
 func (b *Backup) IsSealed() bool { return b.Fault != nil && b.Fault.IsLimit && isSealed(b.Entry) }
 
-func isSealed(e *inventory.Entry) bool {
+func isSealed(e *pathlist.Entry) bool {
 	is7z := e.Defect != nil && e.Defect.IsLimit && e.LinksTo == "" && path.Ext(e.Path) == ".7z"
 	return is7z || e.Signature == source.EncryptedContent
 }

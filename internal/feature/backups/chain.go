@@ -9,7 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // Chain returns the backups to restore, the full one first. It is nil if an increment has no base.
@@ -46,8 +46,8 @@ func (f *Folder) bases(b *Backup) []*Backup {
 }
 
 // WhyNoBase says which link of its chain an increment lacks.
-func (f *Folder) WhyNoBase(b *Backup) *inventory.Defect {
-	unread := lists.Where(f.List.Entries, func(e *inventory.Entry) bool { return e.Defect != nil && e.Defect.IsLimit && e.LinksTo == "" })
+func (f *Folder) WhyNoBase(b *Backup) *pathlist.Defect {
+	unread := lists.Where(f.List.Entries, func(e *pathlist.Entry) bool { return e.Defect != nil && e.Defect.IsLimit && e.LinksTo == "" })
 	for _, other := range f.Backups {
 		if other.Fault != nil && other.Fault.IsLimit {
 			unread = append(unread, other.Entry)
@@ -55,11 +55,11 @@ func (f *Folder) WhyNoBase(b *Backup) *inventory.Defect {
 	}
 	for _, e := range unread {
 		if jobOf(e) == b.job {
-			return &inventory.Defect{Text: "its chain may need " + f.RelativePath(e) + ", which could not be opened", IsLimit: true}
+			return &pathlist.Defect{Text: "its chain may need " + f.RelativePath(e) + ", which could not be opened", IsLimit: true}
 		}
 	}
 	if b.Parent != nil {
-		return &inventory.Defect{Text: "the chain of its base " + b.Parent.Name + " is broken"}
+		return &pathlist.Defect{Text: "the chain of its base " + b.Parent.Name + " is broken"}
 	}
 	all := f.Backups
 	text := fmt.Sprintf("its base is missing: no backup ends at LSN %d, where this increment starts", b.Record.FromLSN)
@@ -74,7 +74,7 @@ func (f *Folder) WhyNoBase(b *Backup) *inventory.Defect {
 	} else if len(all) == 1 {
 		text += ". Pass it together with the backups before it"
 	}
-	return &inventory.Defect{Text: text}
+	return &pathlist.Defect{Text: text}
 }
 
 // Link chooses the parent of an increment: the first base that isUsable accepts, or else the first. It opens other entries until there is one.
@@ -90,7 +90,7 @@ func (f *Folder) Link(ctx context.Context, b *Backup, isUsable func(*Backup) boo
 		if next == nil {
 			break
 		}
-		if next.Kind == inventory.Archive {
+		if next.Kind == pathlist.Archive {
 			f.Release(nil, next.In)
 		}
 		for _, it := range f.open(ctx, next) {
@@ -112,7 +112,7 @@ func (f *Folder) nextPossibleBase(b *Backup) (next *item) {
 	}
 	for _, items := range [][]*item{f.queue, f.skipped} {
 		for _, it := range slices.Backward(items) {
-			switch mayBePhysical := it.Kind == inventory.Archive || it.Kind == inventory.ToolBackup; {
+			switch mayBePhysical := it.Kind == pathlist.Archive || it.Kind == pathlist.ToolBackup; {
 			case it.isOpen || !mayBePhysical || len(bases) > 0 && it.Argument != b.Argument:
 			case it.job == b.job:
 				return it
@@ -146,7 +146,7 @@ func (f *Folder) Assemble(ctx context.Context, b *Backup) (_ *mariabackup.Assemb
 }
 
 // Open returns a backup as the only node of an input, as of its last increment. With an empty name, the analysis names it.
-func (f *Folder) Open(ctx context.Context, b *Backup, name string) (*inventory.Input, error) {
+func (f *Folder) Open(ctx context.Context, b *Backup, name string) (*pathlist.Input, error) {
 	assembly, err := f.Assemble(ctx, b)
 	if err != nil {
 		return nil, err

@@ -12,7 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // Changes are what the newest run of a series lacks of earlier ones.
@@ -141,8 +141,8 @@ func hasOtherDatabase(unread, newest *Backup) bool {
 func (f *Folder) loadCatalog(ctx context.Context, b *Backup) bool {
 	switch {
 	case b.catalog != nil:
-	case b.Entry.Kind == inventory.Archive:
-		if e := f.onlyBackupIn(ctx, b); e != nil && e.Kind != inventory.Dump {
+	case b.Entry.Kind == pathlist.Archive:
+		if e := f.onlyBackupIn(ctx, b); e != nil && e.Kind != pathlist.Dump {
 			b.catalog = listEntry(ctx, e)
 			f.loadProgress(ctx, b) // while the archive is open
 		}
@@ -155,7 +155,7 @@ func (f *Folder) loadCatalog(ctx context.Context, b *Backup) bool {
 // isComparable reports whether the tables of an earlier backup are known, or can be listed.
 func (f *Folder) isComparable(newest, earlier *Backup) bool {
 	// Copies with other names are of other members, which may lag behind.
-	isCopy := newest.Kind == Copy || earlier.Entry.Kind == inventory.DataDirectory
+	isCopy := newest.Kind == Copy || earlier.Entry.Kind == pathlist.DataDirectory
 	if isCopy && jobOf(newest.Entry) != jobOf(earlier.Entry) {
 		return false
 	}
@@ -170,10 +170,10 @@ func (f *Folder) isComparable(newest, earlier *Backup) bool {
 		return earlier.IsGood() && earlier.catalog != nil && !earlier.IsSchemaOnly()
 	case earlier.Fault != nil:
 		return false
-	case earlier.Entry.Kind == inventory.Archive: // unpacking it takes time, which only the nightly check spends
+	case earlier.Entry.Kind == pathlist.Archive: // unpacking it takes time, which only the nightly check spends
 		return f.Latest && newest.HasDataFiles()
 	}
-	return earlier.Entry.Kind != inventory.Dump && earlier.In.Archive == nil
+	return earlier.Entry.Kind != pathlist.Dump && earlier.In.Archive == nil
 }
 
 // findMissingDumps finds the databases that a job dumped into files of their own in an earlier run, and not in its newest.

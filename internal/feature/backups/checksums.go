@@ -21,7 +21,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/parse/plain"
 )
@@ -73,7 +73,7 @@ func (f *Folder) ChecksumFaults() (texts []string) {
 // CompareChecksum compares the file of a backup with a checksum file beside it. list is the name of that, "" if there is none.
 func (f *Folder) CompareChecksum(ctx context.Context, b *Backup) (list string, matches bool, err error) {
 	e := b.file()
-	if e.IsDir || e.Path == inventory.PipedName {
+	if e.IsDir || e.Path == pathlist.PipedName {
 		return "", false, nil
 	}
 	dir := os.DirFS(filepath.Dir(e.Path))
@@ -111,15 +111,15 @@ func readChecksums(dir fs.FS, isChecked bool) *checksumLists {
 	present := map[string]bool{}
 	newest := map[string]time.Time{} // by name without its date
 	for _, e := range lists.Where(listing, func(e fs.DirEntry) bool { return !checksumFile.MatchString(e.Name()) }) {
-		present[inventory.Stem(e.Name())] = true
+		present[pathlist.Stem(e.Name())] = true
 		if when := stampOf(e.Name()).time; when.After(newest[withoutRun(e.Name())]) {
 			newest[withoutRun(e.Name())] = when
 		}
 	}
 	isMissed := func(name string) bool {
-		isBackup := inventory.IsDumpName(name) || inventory.IsArchiveName(name)
+		isBackup := pathlist.IsDumpName(name) || pathlist.IsArchiveName(name)
 		isExpired := stampOf(name).time.Before(newest[withoutRun(name)])
-		return isChecked && isBackup && !present[inventory.Stem(name)] && !isExpired
+		return isChecked && isBackup && !present[pathlist.Stem(name)] && !isExpired
 	}
 	for _, e := range listing {
 		if !e.Type().IsRegular() || !checksumFile.MatchString(e.Name()) {
@@ -127,7 +127,7 @@ func readChecksums(dir fs.FS, isChecked bool) *checksumLists {
 		}
 		names, err := result.read(dir, e.Name())
 		fault := listFault{list: e.Name()}
-		if subject := checksumFile.ReplaceAllString(e.Name(), ""); inventory.Stem(subject) != subject {
+		if subject := checksumFile.ReplaceAllString(e.Name(), ""); pathlist.Stem(subject) != subject {
 			fault.subject = subject
 		}
 		switch missing := lists.Where(names, isMissed); {

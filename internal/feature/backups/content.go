@@ -15,7 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/format/mydumper"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // A catalog is what a backup holds.
@@ -34,7 +34,7 @@ func sortedTables(rows map[sqldump.TableName]int64) []sqldump.TableName {
 }
 
 // readHead returns what the first bytes of a dump, or the names of mydumper's files, state about its source.
-func readHead(ctx context.Context, e *inventory.Entry) (head sqldump.Head) {
+func readHead(ctx context.Context, e *pathlist.Entry) (head sqldump.Head) {
 	if e.IsDir {
 		if d, err := mydumper.Read(e.In.FS(), e.Member); err == nil && !isTabDirectory(e.In.FS(), e.Member) {
 			head.Database = lists.First(d.Databases, isApplicationDatabase)
@@ -77,7 +77,7 @@ func (b *Backup) databases() []string {
 }
 
 // listEntry returns the catalog of a physical backup or a data directory, nil if it is of another family or cannot be read.
-func listEntry(ctx context.Context, e *inventory.Entry) *catalog {
+func listEntry(ctx context.Context, e *pathlist.Entry) *catalog {
 	if e.System() != "galera" {
 		return nil
 	}
@@ -85,7 +85,7 @@ func listEntry(ctx context.Context, e *inventory.Entry) *catalog {
 }
 
 // listDataDirectory returns nil if the directory cannot be read.
-func listDataDirectory(ctx context.Context, e *inventory.Entry) *catalog {
+func listDataDirectory(ctx context.Context, e *pathlist.Entry) *catalog {
 	files, err := e.In.Files(ctx)
 	if err == nil {
 		files, err = fs.Sub(files, e.DataDir())

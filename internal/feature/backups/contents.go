@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -45,10 +45,10 @@ func (p *Point) MissesSeqno(t *Target) bool {
 // FindLogs opens the archives that may hold binary logs. Backup streams have none.
 func (f *Folder) FindLogs(ctx context.Context) {
 	f.queue = slices.DeleteFunc(f.queue, func(it *item) bool {
-		isStream := it.Kind == inventory.Archive && (it.Signature == source.StreamContent || it.IsDir)
+		isStream := it.Kind == pathlist.Archive && (it.Signature == source.StreamContent || it.IsDir)
 		return isStream && len(f.Logs) > 0
 	})
-	f.Walk(ctx, func(e *inventory.Entry, name string) bool { return e.IsArgument() || slices.Contains(f.Names, name) }, func(*Backup) bool { return true })
+	f.Walk(ctx, func(e *pathlist.Entry, name string) bool { return e.IsArgument() || slices.Contains(f.Names, name) }, func(*Backup) bool { return true })
 	f.adoptDamagedLogs(ctx)
 }
 
@@ -64,7 +64,7 @@ func (f *Folder) UnlistSkipped() {
 }
 
 // LogsOfServer returns the binary logs in a data directory, or in the copy of its host.
-func LogsOfServer(ctx context.Context, e *inventory.Entry) (logs []*Log) {
+func LogsOfServer(ctx context.Context, e *pathlist.Entry) (logs []*Log) {
 	const maxDepth = 3 // var/log/mysql
 	files, err := e.In.Files(ctx)
 	if err != nil {
@@ -78,7 +78,7 @@ func LogsOfServer(ctx context.Context, e *inventory.Entry) (logs []*Log) {
 		if err != nil || !file.Type().IsRegular() || SeriesOf(name) == "" {
 			return ctx.Err()
 		}
-		entry := &inventory.Entry{Kind: inventory.BinaryLog, Path: path.Join(e.Path, below), Argument: e.Argument, In: e.In, Member: name}
+		entry := &pathlist.Entry{Kind: pathlist.BinaryLog, Path: path.Join(e.Path, below), Argument: e.Argument, In: e.In, Member: name}
 		if info, err := file.Info(); err == nil {
 			entry.Size = info.Size()
 		}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // A Role says what the copies of data directories are.
@@ -42,7 +42,7 @@ func (f *Folder) recordRuns(name string) {
 	for name = path.Clean(filepath.ToSlash(name)); !f.isRecorded[name]; name = path.Dir(name) {
 		f.isRecorded[name] = true
 		key := withoutRun(name)
-		stem := inventory.Stem(name)
+		stem := pathlist.Stem(name)
 		known, ok := f.runs[key]
 		if !ok {
 			known.first = stem
@@ -65,9 +65,9 @@ func (f *Folder) isOneOfRuns(name string) bool {
 }
 
 // isBackupCopy decides whether a data directory is a backup or the current state of a server.
-func (f *Folder) isBackupCopy(ctx context.Context, e *inventory.Entry) bool {
+func (f *Folder) isBackupCopy(ctx context.Context, e *pathlist.Entry) bool {
 	given := f.List.Paths[e.Argument]
-	isNamedHost := given.Name != "" && inventory.Stem(given.Name) != inventory.Stem(filepath.Base(given.Path)) && outerPath(e) == path.Clean(given.Path)
+	isNamedHost := given.Name != "" && pathlist.Stem(given.Name) != pathlist.Stem(filepath.Base(given.Path)) && outerPath(e) == path.Clean(given.Path)
 	switch {
 	case strings.Contains(e.Path, analyze.Aside): // the analysis knows what an earlier recovery left
 		return false
@@ -83,11 +83,11 @@ func (f *Folder) isBackupCopy(ctx context.Context, e *inventory.Entry) bool {
 }
 
 // IsBesideMembers reports whether an archive lies beside unpacked nodes, and is not named like one more of them.
-func (f *Folder) IsBesideMembers(in *inventory.Input) bool {
+func (f *Folder) IsBesideMembers(in *pathlist.Input) bool {
 	for ; in.Outer != nil && in.Archive != nil; in = in.Outer {
-		unpacked := lists.Where(f.Members, func(m *inventory.Entry) bool { return m.In == in.Outer })
-		isPeer := func(m *inventory.Entry) bool { return inventory.IsPeer(in.Archive.Member, m.Member) }
-		isSame := func(m *inventory.Entry) bool { return inventory.IsWithin(m.Member, inventory.Stem(in.Archive.Member)) }
+		unpacked := lists.Where(f.Members, func(m *pathlist.Entry) bool { return m.In == in.Outer })
+		isPeer := func(m *pathlist.Entry) bool { return pathlist.IsPeer(in.Archive.Member, m.Member) }
+		isSame := func(m *pathlist.Entry) bool { return pathlist.IsWithin(m.Member, pathlist.Stem(in.Archive.Member)) }
 		if len(unpacked) > 0 && (!slices.ContainsFunc(unpacked, isPeer) || slices.ContainsFunc(unpacked, isSame)) {
 			return true
 		}
@@ -96,7 +96,7 @@ func (f *Folder) IsBesideMembers(in *inventory.Input) bool {
 }
 
 // timeOf returns when an entry that records no time was made: at the date in its name, or else at the last change of its files.
-func (f *Folder) timeOf(e *inventory.Entry) time.Time {
+func (f *Folder) timeOf(e *pathlist.Entry) time.Time {
 	changes := []time.Time{e.Modified}
 	if e.In != nil && e.In.Archive != nil {
 		changes = append(changes, e.In.Archive.Modified)

@@ -15,7 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/mydumper"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // isTabDirectory tells the two kinds of directories with dumps apart.
@@ -44,14 +44,14 @@ func (b *Backup) readDumpDirectory(ctx context.Context) error {
 
 // readFile passes the content of a file in the backup's directory to use, and names the file in an error.
 func (b *Backup) readFile(ctx context.Context, name string, use func(io.Reader) error) error {
-	err := read(ctx, &inventory.Entry{In: b.In, Member: path.Join(b.Member, name)}, func(content io.Reader, _ []string) error { return use(content) })
+	err := read(ctx, &pathlist.Entry{In: b.In, Member: path.Join(b.Member, name)}, func(content io.Reader, _ []string) error { return use(content) })
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	return nil
 }
 
-func (b *Backup) addFault(text string) { b.Fault = cmp.Or(b.Fault, &inventory.Defect{Text: text}) }
+func (b *Backup) addFault(text string) { b.Fault = cmp.Or(b.Fault, &pathlist.Defect{Text: text}) }
 
 // AddQuotedNames adds the databases and tables that the fault and the empty files of a directory name, so that they can be redacted.
 func (b *Backup) AddQuotedNames(names *analyze.Names) {

@@ -14,21 +14,21 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // A Folder sorts the entries of a list into backups, archived logs and the members of clusters.
 type Folder struct {
 	Options
-	List    *inventory.List
+	List    *pathlist.List
 	Backups []*Backup
 	Logs    []*Log
-	Members []*inventory.Entry // data directories that are the current state of their servers
+	Members []*pathlist.Entry // data directories that are the current state of their servers
 
 	// Account sets these.
-	Absent  []*Backup          // failed copies of members, and other archives that cannot be read
-	Running []*inventory.Entry // backups that are still being written
-	Ignored []*inventory.Entry // the outermost entries that are nothing of the above
+	Absent  []*Backup         // failed copies of members, and other archives that cannot be read
+	Running []*pathlist.Entry // backups that are still being written
+	Ignored []*pathlist.Entry // the outermost entries that are nothing of the above
 
 	// FindPoints sets these.
 	Series []*Series
@@ -40,8 +40,8 @@ type Folder struct {
 	histories  []*runHistory
 	lookahead  []*item   // increments that were opened in the search for a base, before their turn
 	linking    []*Backup // the increments whose bases are being sought or verified
-	excluded   []*inventory.Entry
-	pinned     []*inventory.Input
+	excluded   []*pathlist.Entry
+	pinned     []*pathlist.Input
 	runs       map[string]runs
 	isRecorded map[string]bool
 	names      map[string]bool
@@ -49,8 +49,8 @@ type Folder struct {
 	byToLSN    map[uint64][]*Backup
 	assemblies map[*Backup]*mariabackup.Assembly // valid while their inputs are open
 
-	serverArchives []*inventory.Entry          // see isArchiveOfServer
-	serverLogs     map[*inventory.Entry][]*Log // by member
+	serverArchives []*pathlist.Entry          // see isArchiveOfServer
+	serverLogs     map[*pathlist.Entry][]*Log // by member
 }
 
 // Options say what the user has stated about the entries.
@@ -72,7 +72,7 @@ type Options struct {
 
 // An item is an entry that may be or contain a backup, and costs time to open.
 type item struct {
-	*inventory.Entry
+	*pathlist.Entry
 	job     string
 	head    sqldump.Head // of a dump
 	group   string       // the runs of one job that can be ordered unopened; "" if there is no other
@@ -97,20 +97,20 @@ const (
 )
 
 // NewFolder returns the folder of a list. Nothing is opened before Walk.
-func NewFolder(ctx context.Context, list *inventory.List, o Options) *Folder {
+func NewFolder(ctx context.Context, list *pathlist.List, o Options) *Folder {
 	f := &Folder{
 		Options: o, List: list, runs: map[string]runs{}, isRecorded: map[string]bool{}, names: map[string]bool{},
 		checksums: map[string]*checksumLists{}, byToLSN: map[uint64][]*Backup{}, assemblies: map[*Backup]*mariabackup.Assembly{},
-		serverLogs: map[*inventory.Entry][]*Log{},
+		serverLogs: map[*pathlist.Entry][]*Log{},
 	}
 	f.admit(ctx, list.Entries, "")
 	return f
 }
 
 // admit sorts new entries, and queues those that have to be opened. group is that of the archive that they come from.
-func (f *Folder) admit(ctx context.Context, entries []*inventory.Entry, group string) (items []*item) {
+func (f *Folder) admit(ctx context.Context, entries []*pathlist.Entry, group string) (items []*item) {
 	for _, e := range entries {
-		if e.Kind != inventory.BinaryLog && (e.Kind != inventory.Other || e.IsDir || inventory.IsArchiveName(e.Path)) {
+		if e.Kind != pathlist.BinaryLog && (e.Kind != pathlist.Other || e.IsDir || pathlist.IsArchiveName(e.Path)) {
 			f.recordRuns(e.Path)
 		}
 	}
@@ -118,10 +118,10 @@ func (f *Folder) admit(ctx context.Context, entries []*inventory.Entry, group st
 		switch {
 		case f.isExcluded(e):
 			f.excluded = append(f.excluded, e)
-		case e.Kind == inventory.Other, f.System != "" && e.System() != "" && e.System() != f.System:
-		case e.Kind == inventory.BinaryLog:
+		case e.Kind == pathlist.Other, f.System != "" && e.System() != "" && e.System() != f.System:
+		case e.Kind == pathlist.BinaryLog:
 			f.addLog(ctx, e)
-		case e.Kind == inventory.DataDirectory && !f.isBackupCopy(ctx, e):
+		case e.Kind == pathlist.DataDirectory && !f.isBackupCopy(ctx, e):
 			f.addMember(e)
 		default:
 			items = append(items, f.newItem(ctx, e, group))
@@ -135,17 +135,17 @@ func (f *Folder) admit(ctx context.Context, entries []*inventory.Entry, group st
 	return items
 }
 
-func (f *Folder) newItem(ctx context.Context, e *inventory.Entry, group string) *item {
+func (f *Folder) newItem(ctx context.Context, e *pathlist.Entry, group string) *item {
 	it := &item{Entry: e, job: jobOf(e), group: group, date: f.timeOf(e), isPart: group != "", isDated: f.hasDatedName(e)}
 	it.run = it
 	it.schedule = scheduleOf(e)
-	if e.Kind == inventory.Dump {
+	if e.Kind == pathlist.Dump {
 		it.head = readHead(ctx, e)
 	}
 	return it
 }
 
-func (f *Folder) hasDatedName(e *inventory.Entry) bool {
+func (f *Folder) hasDatedName(e *pathlist.Entry) bool {
 	return !stampOf(relativeTo(f.List.Paths[e.Argument].Path, outerPath(e))).time.IsZero()
 }
 
@@ -181,10 +181,10 @@ func (f *Folder) groupItems(items []*item) {
 	}
 }
 
-func (f *Folder) isExcluded(e *inventory.Entry) bool {
+func (f *Folder) isExcluded(e *pathlist.Entry) bool {
 	return slices.ContainsFunc(f.Exclude, func(glob string) bool {
 		for name := f.RelativePath(e); name != path.Dir(name); name = path.Dir(name) {
-			for _, form := range []string{name, path.Base(name), inventory.Stem(name)} {
+			for _, form := range []string{name, path.Base(name), pathlist.Stem(name)} {
 				if ok, _ := path.Match(glob, form); ok { // the caller has checked the syntax
 					return true
 				}
@@ -195,14 +195,14 @@ func (f *Folder) isExcluded(e *inventory.Entry) bool {
 }
 
 // RelativePath returns the path of an entry below its path of the command line.
-func (f *Folder) RelativePath(e *inventory.Entry) string {
+func (f *Folder) RelativePath(e *pathlist.Entry) string {
 	return relativeTo(f.List.Paths[e.Argument].Path, filepath.ToSlash(e.Path))
 }
 
-func (f *Folder) addMember(e *inventory.Entry) {
+func (f *Folder) addMember(e *pathlist.Entry) {
 	if e.In.Outer != nil && len(f.pinned) >= maxMemberArchives {
 		text := fmt.Sprintf("more than %d archives have nodes; if they are backups, add --backup", maxMemberArchives)
-		f.add(&Backup{Entry: e, Kind: Unread, Time: f.timeOf(e), Fault: &inventory.Defect{Text: text, IsLimit: true}})
+		f.add(&Backup{Entry: e, Kind: Unread, Time: f.timeOf(e), Fault: &pathlist.Defect{Text: text, IsLimit: true}})
 		return
 	}
 	f.Members = append(f.Members, e)
@@ -211,7 +211,7 @@ func (f *Folder) addMember(e *inventory.Entry) {
 	}
 }
 
-func (f *Folder) addLog(ctx context.Context, e *inventory.Entry) {
+func (f *Folder) addLog(ctx context.Context, e *pathlist.Entry) {
 	if l := newLog(ctx, e); l != nil {
 		l.isArchived = true
 		f.Logs = append(f.Logs, l)
@@ -221,7 +221,7 @@ func (f *Folder) addLog(ctx context.Context, e *inventory.Entry) {
 // Walk opens the backups, the newest first, and shows each to visit. Once visit returns true, the earlier backups of the same job are
 // only listed, unless isWanted selects them. With Latest, that takes two runs of dumps, which are compared, and those before a drop in size.
 // Archives are released after their chain.
-func (f *Folder) Walk(ctx context.Context, isWanted func(e *inventory.Entry, name string) bool, visit func(*Backup) (isEnough bool)) {
+func (f *Folder) Walk(ctx context.Context, isWanted func(e *pathlist.Entry, name string) bool, visit func(*Backup) (isEnough bool)) {
 	settled := map[string]time.Time{}
 	newestGood := map[string]time.Time{}
 	lastRead := map[string]*item{}
@@ -242,7 +242,7 @@ func (f *Folder) Walk(ctx context.Context, isWanted func(e *inventory.Entry, nam
 			f.skipped = append(f.skipped, it)
 			continue
 		}
-		if it.Kind == inventory.Archive && !it.isOpen {
+		if it.Kind == pathlist.Archive && !it.isOpen {
 			f.Release(nil, it.In)
 		}
 		f.open(ctx, it)
@@ -270,7 +270,7 @@ func (f *Folder) Walk(ctx context.Context, isWanted func(e *inventory.Entry, nam
 
 // mayHaveMoreThan reports whether a dump has to be compared with the newest good one, which may be partial. That is nil unless it is the next run.
 func (it *item) mayHaveMoreThan(newest *item) bool {
-	if newest == nil || newest.backup.Summary == nil || it.Kind != inventory.Dump {
+	if newest == nil || newest.backup.Summary == nil || it.Kind != pathlist.Dump {
 		return false
 	}
 	return len(newest.backup.Summary.Omissions) > 0 || it.size > newest.size || pattern(it.Path) != pattern(newest.Path)
@@ -293,8 +293,8 @@ func (it *item) precedes(date time.Time) bool {
 }
 
 // Release closes the archives that are needed neither for members, nor for some backups and their chains, nor for other inputs.
-func (f *Folder) Release(needed []*Backup, others ...*inventory.Input) {
-	kept := slices.Concat(f.pinned, others, lists.Map(f.lookahead, func(it *item) *inventory.Input { return it.In }))
+func (f *Folder) Release(needed []*Backup, others ...*pathlist.Input) {
+	kept := slices.Concat(f.pinned, others, lists.Map(f.lookahead, func(it *item) *pathlist.Input { return it.In }))
 	for _, b := range slices.Concat(needed, f.linking) {
 		for ; b != nil; b = b.Parent {
 			kept = append(kept, b.In)
@@ -311,14 +311,14 @@ func (f *Folder) open(ctx context.Context, it *item) (physical []*item) {
 		return nil
 	}
 	it.isOpen = true
-	if it.Kind == inventory.Archive {
+	if it.Kind == pathlist.Archive {
 		for _, inner := range f.admit(ctx, f.List.Expand(ctx, it.Entry), it.group) {
 			if inner.isPart {
 				inner.date = it.date
 				inner.isDated = it.isDated
 				inner.run = it.run
 			}
-			if inner.Kind == inventory.ToolBackup {
+			if inner.Kind == pathlist.ToolBackup {
 				physical = append(physical, f.open(ctx, inner)...)
 			}
 		}
@@ -330,10 +330,10 @@ func (f *Folder) open(ctx context.Context, it *item) (physical []*item) {
 	b := &Backup{Entry: it.Entry, Time: f.timeOf(it.Entry), Fault: it.In.Defect(), head: it.head, listedTime: it.date}
 	switch {
 	case err != nil:
-		b.Kind, b.Fault = Unread, &inventory.Defect{Text: "its archive cannot be opened again: " + err.Error()}
-	case it.Kind == inventory.Dump:
+		b.Kind, b.Fault = Unread, &pathlist.Defect{Text: "its archive cannot be opened again: " + err.Error()}
+	case it.Kind == pathlist.Dump:
 		b.Kind = Dump
-	case it.Kind == inventory.DataDirectory:
+	case it.Kind == pathlist.DataDirectory:
 		b.Kind = Copy
 		b.HasTime = !b.Time.IsZero()
 		b.catalog = listEntry(ctx, b.Entry)
@@ -348,18 +348,18 @@ func (f *Folder) open(ctx context.Context, it *item) (physical []*item) {
 }
 
 // nameOf names an entry after its path: relative to its argument, and without suffixes.
-func (f *Folder) nameOf(e *inventory.Entry) string {
+func (f *Folder) nameOf(e *pathlist.Entry) string {
 	given := f.List.Paths[e.Argument]
 	if given.Name != "" && (e.IsArgument() || f.IsWholeArgument(e)) {
 		return given.Name
 	}
-	return path.Join(given.Name, inventory.Stem(relativeTo(given.Path, outerPath(e))))
+	return path.Join(given.Name, pathlist.Stem(relativeTo(given.Path, outerPath(e))))
 }
 
 // IsWholeArgument reports whether nothing else was recognized in the path of the command line that has an entry.
-func (f *Folder) IsWholeArgument(e *inventory.Entry) bool {
+func (f *Folder) IsWholeArgument(e *pathlist.Entry) bool {
 	for ; e != nil && e.In != nil; e = e.In.Archive {
-		if !e.IsAlone() || e.Kind == inventory.Other {
+		if !e.IsAlone() || e.Kind == pathlist.Other {
 			return false
 		}
 	}
@@ -369,7 +369,7 @@ func (f *Folder) IsWholeArgument(e *inventory.Entry) bool {
 func (f *Folder) add(b *Backup) {
 	where := outerPath(b.Entry)
 	names := []string{f.nameOf(b.Entry), relativeTo(f.List.Paths[b.Argument].Path, where), where}
-	stem := inventory.Stem(where)
+	stem := pathlist.Stem(where)
 	isDamagedTwin := stem != where && f.isRecorded[stem] && b.Fault != nil
 	if isDamagedTwin || f.IsOfServer(b) { // the directory beside it may have that name
 		names = names[1:]
@@ -407,7 +407,7 @@ func (f *Folder) NewestFirst() []*Backup {
 
 // Family returns the family of the first entry that has one, for the entries that hold nothing. Streams and dumps are Galera's.
 func (f *Folder) Family() string {
-	if e := lists.First(f.List.Entries, func(e *inventory.Entry) bool { return e.System() != "" }); e != nil {
+	if e := lists.First(f.List.Entries, func(e *pathlist.Entry) bool { return e.System() != "" }); e != nil {
 		return e.System()
 	}
 	return "galera"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -35,10 +35,10 @@ func FuzzFollow(f *testing.F) {
 		}
 		dir := t.TempDir()
 		require.NoError(t, os.CopyFS(dir, fstest.MapFS{"binlog.000002": {Data: first}, "binlog.000003": {Data: second}}))
-		list, err := inventory.Open(t.Context(), []inventory.Path{{Path: dir}}, inventory.Options{})
+		list, err := pathlist.Open(t.Context(), []pathlist.Path{{Path: dir}}, pathlist.Options{})
 		require.NoError(t, err)
 		defer list.Close()
-		logs := lists.Map(list.Entries[1:], func(e *inventory.Entry) *Log { return newLog(t.Context(), e) })
+		logs := lists.Map(list.Entries[1:], func(e *pathlist.Entry) *Log { return newLog(t.Context(), e) })
 		position := mariabackup.LogPosition{File: "binlog.000002", Offset: 2787, GTIDs: "0-1-29"}
 		replay := follow(t.Context(), &Backup{Entry: list.Entries[0], Position: position, Verdict: &Verdict{Seqno: 29, HasSeqno: true}}, logs, &target).accepted
 		if !target.IsSet() {

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // A jobRun is a backup, opened or not, whose job is sought.
 type jobRun struct {
-	entry *inventory.Entry
+	entry *pathlist.Entry
 	path  string // of the entry, or of its archive if that stands for it
 	time  time.Time
 	// content identifies the server, the databases and the kind, as the backup states them; "" if it states none.

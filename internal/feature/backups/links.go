@@ -3,18 +3,18 @@ package backups
 import (
 	"path"
 
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // targetOf follows a symbolic link through the listed entries. It returns the path at which that ends, "" if the link
 // leads out of the folder, to nothing, or in a circle.
-func (c *census) targetOf(link *inventory.Entry) string {
+func (c *census) targetOf(link *pathlist.Entry) string {
 	const maxLinks = 1000 // backup-manager adds one to the chain in each night without a change
 	for range maxLinks {
 		dir := path.Dir(cleanPath(link))
 
 		// An absolute link still names its neighbor after the folder was copied, or mounted elsewhere.
-		var next *inventory.Entry
+		var next *pathlist.Entry
 		for _, name := range []string{path.Join(dir, link.LinksTo), path.Clean(link.LinksTo), path.Join(dir, path.Base(link.LinksTo))} {
 			if e := c.entries[name]; e != nil && e.LinksTo == "" || e == nil && c.occupied[name] {
 				return name
@@ -33,7 +33,7 @@ func (c *census) targetOf(link *inventory.Entry) string {
 }
 
 // isLinkToListed reports whether a link counts as its target, which has a verdict or a note of its own.
-func (c *census) isLinkToListed(link *inventory.Entry) bool {
+func (c *census) isLinkToListed(link *pathlist.Entry) bool {
 	name := c.targetOf(link)
 	if name == "" || c.occupied[name] {
 		return name != ""

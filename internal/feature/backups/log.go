@@ -15,14 +15,14 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
 // A Log is an archived binary log.
 type Log struct {
-	*inventory.Entry
+	*pathlist.Entry
 	Name    string    // as the server called it
 	Created time.Time // zero if its first event is unreadable
 
@@ -58,7 +58,7 @@ func (s gtidState) isAt(gtids string) bool {
 var compressionSuffix = regexp.MustCompile(`\.(gz|zst|xz|bz2|lz4)$`)
 
 // newLog reads the first events of a log. It returns nil for a relay log, or one that is not named like a binary log.
-func newLog(ctx context.Context, e *inventory.Entry) *Log {
+func newLog(ctx context.Context, e *pathlist.Entry) *Log {
 	l := &Log{Entry: e, Name: serverName(e.Member)}
 	if l.series, l.number = binlog.SplitName(l.Name); l.number < 0 || strings.Contains(l.series, "relay") {
 		return nil

@@ -8,7 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/frm"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
@@ -59,7 +59,7 @@ func (p *Point) Databases(ctx context.Context) (names []string, ok bool) {
 }
 
 // DatabasesOfServer returns the databases of the application in a data directory, sorted.
-func DatabasesOfServer(ctx context.Context, e *inventory.Entry, withEmpty bool) (names []string, ok bool) {
+func DatabasesOfServer(ctx context.Context, e *pathlist.Entry, withEmpty bool) (names []string, ok bool) {
 	c := listDataDirectory(ctx, e)
 	if c == nil {
 		return nil, false

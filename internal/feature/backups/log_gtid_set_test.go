@@ -13,7 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
@@ -53,7 +53,7 @@ func mysqlLog(first, last uint64) (log []byte, starts map[uint64]int64) {
 func folderOf(t *testing.T, files fstest.MapFS) *Folder {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, files))
-	list, err := inventory.Open(t.Context(), []inventory.Path{{Path: dir}}, inventory.Options{})
+	list, err := pathlist.Open(t.Context(), []pathlist.Path{{Path: dir}}, pathlist.Options{})
 	require.NoError(t, err)
 	t.Cleanup(list.Close)
 	return NewFolder(t.Context(), list, Options{})

@@ -8,18 +8,18 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // Servers returns the members that MariaDB or MySQL has written. WeSQL's family reads the directories of plain MySQL too.
-func (f *Folder) Servers() []*inventory.Entry {
-	return lists.Where(f.Members, func(e *inventory.Entry) bool {
+func (f *Folder) Servers() []*pathlist.Entry {
+	return lists.Where(f.Members, func(e *pathlist.Entry) bool {
 		return e.System() == "galera" || e.System() == "wesql" && e.Directories[0].Product == "mysql"
 	})
 }
 
 // HasWriteSetCache reports whether a server is a Galera node. It also looks beside the data directory, where gcache.dir may have put the cache.
-func HasWriteSetCache(ctx context.Context, e *inventory.Entry) bool {
+func HasWriteSetCache(ctx context.Context, e *pathlist.Entry) bool {
 	files, err := e.In.Files(ctx)
 	if err != nil {
 		return false

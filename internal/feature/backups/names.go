@@ -12,7 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -108,7 +108,7 @@ func stampOf(name string) stamp {
 
 // withoutRun returns a path without suffixes, and with # in place of what a job changes from run to run.
 func withoutRun(name string) string {
-	masked, _ := cutDates(inventory.Stem(unfinishedSuffix.ReplaceAllString(name, "")))
+	masked, _ := cutDates(pathlist.Stem(unfinishedSuffix.ReplaceAllString(name, "")))
 	return rotation.ReplaceAllString(strings.ReplaceAll(masked, "_", "-"), "#")
 }
 
@@ -159,32 +159,32 @@ func jobWords(name string) []string {
 }
 
 // scheduleOf returns the words such as "weekly" in the path of an entry.
-func scheduleOf(e *inventory.Entry) string {
+func scheduleOf(e *pathlist.Entry) string {
 	return strings.Join(lists.Where(pathWords(outerPath(e)), scheduleWord.MatchString), " ")
 }
 
 func isDumpPath(name string) bool {
-	return inventory.IsDumpName(unfinishedSuffix.ReplaceAllString(name, ""))
+	return pathlist.IsDumpName(unfinishedSuffix.ReplaceAllString(name, ""))
 }
 
 // dumpSuffix tells the dumps of a job from its other backups.
-func dumpSuffix(e *inventory.Entry) string {
-	return prose.If(e.Kind == inventory.Dump && !e.IsDir || isDumpPath(e.Path), ".sql")
+func dumpSuffix(e *pathlist.Entry) string {
+	return prose.If(e.Kind == pathlist.Dump && !e.IsDir || isDumpPath(e.Path), ".sql")
 }
 
 // jobOf returns a key that the paths of one backup job share, as far as names show that.
-func jobOf(e *inventory.Entry) string { return jobAt(outerPath(e), e) }
+func jobOf(e *pathlist.Entry) string { return jobAt(outerPath(e), e) }
 
-func jobAt(where string, e *inventory.Entry) string {
+func jobAt(where string, e *pathlist.Entry) string {
 	return strings.Join(jobWords(where), " ") + dumpSuffix(e)
 }
 
 // undatedPath returns a key that only paths share which differ in nothing but a date.
-func undatedPath(e *inventory.Entry) string { return withoutRun(outerPath(e)) + dumpSuffix(e) }
+func undatedPath(e *pathlist.Entry) string { return withoutRun(outerPath(e)) + dumpSuffix(e) }
 
 // outerPath returns the path of an entry, or that of its archive if that holds nothing else.
-func outerPath(e *inventory.Entry) string {
-	if e.Kind != inventory.Other && e.IsAlone() && e.In.Kind() == source.Archive {
+func outerPath(e *pathlist.Entry) string {
+	if e.Kind != pathlist.Other && e.IsAlone() && e.In.Kind() == source.Archive {
 		return filepath.ToSlash(e.In.Path())
 	}
 	return filepath.ToSlash(e.Path)

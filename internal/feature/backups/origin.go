@@ -8,7 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // An origin is what a backup states about its place in the binary logs. A file position is valid only in the logs of one server,
@@ -109,7 +109,7 @@ func (b *Backup) readSources(ctx context.Context) {
 		return
 	}
 	chain := b.Chain()
-	if chain == nil || chain[0].In.Access() != inventory.InPlace { // it would be decompressed again
+	if chain == nil || chain[0].In.Access() != pathlist.InPlace { // it would be decompressed again
 		return
 	}
 	dir, err := chain[0].files(ctx)

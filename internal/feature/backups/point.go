@@ -11,7 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
@@ -181,9 +181,9 @@ func (b *Backup) IsSplitInArchive() bool {
 	return len(b.LaterParts) > 0 && b.In.Kind() == source.Archive
 }
 
-func locateFile(e *inventory.Entry, compressions []string) analyze.KeptFile {
+func locateFile(e *pathlist.Entry, compressions []string) analyze.KeptFile {
 	kept := e.In.Locate(e.Member)
-	kept.IsPiped = kept.IsPiped || e.Path == inventory.PipedName
+	kept.IsPiped = kept.IsPiped || e.Path == pathlist.PipedName
 	if len(e.LaterParts) > 0 && len(kept.Packings) == 0 {
 		for _, part := range e.LaterParts {
 			kept.Paths = append(kept.Paths, path.Join(path.Dir(kept.Paths[0]), path.Base(part)))

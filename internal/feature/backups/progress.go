@@ -12,7 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // A progress tells whether a server has received writes between two backups. It is no position for a replay.
@@ -69,17 +69,17 @@ func (f *Folder) loadProgress(ctx context.Context, b *Backup) *progress {
 	}
 
 	opened := &Backup{Entry: b.Entry, progress: &progress{}}
-	if b.Entry.Kind == inventory.Archive {
+	if b.Entry.Kind == pathlist.Archive {
 		opened.Entry = cmp.Or(f.onlyBackupIn(ctx, b), b.Entry)
 	}
 	switch opened.Entry.Kind {
-	case inventory.Dump:
+	case pathlist.Dump:
 		if opened.ReadDump(ctx); !opened.Summary.IsComplete {
 			opened.progress = &progress{}
 		}
-	case inventory.ToolBackup:
+	case pathlist.ToolBackup:
 		opened.readRecord(ctx)
-	case inventory.DataDirectory:
+	case pathlist.DataDirectory:
 		opened.progress = progressOfDirectory(ctx, opened.Entry)
 	}
 	b.progress = opened.progress
@@ -93,12 +93,12 @@ var (
 	relayInfo = regexp.MustCompile(`^(?:\d+\r?\n)?.*\n\d+\r?\n([\w.-]+\.\d+)\r?\n(\d{1,19})\r?\n`)
 )
 
-func progressOfDirectory(ctx context.Context, e *inventory.Entry) *progress {
+func progressOfDirectory(ctx context.Context, e *pathlist.Entry) *progress {
 	dir, err := e.In.Files(ctx)
 	if err == nil {
 		dir, err = fs.Sub(dir, e.DataDir())
 	}
-	if err != nil || e.In.Access() == inventory.ReadOnce {
+	if err != nil || e.In.Access() == pathlist.ReadOnce {
 		return &progress{}
 	}
 	return progressOfReplica(ctx, dir)

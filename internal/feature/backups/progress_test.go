@@ -6,13 +6,13 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 func TestUnreadablePositionOfAReplicaIsANote(t *testing.T) {
 	for otherFile, notes := range map[string]int{"db2-relay-bin.index": 1, "binlog.index": 0} {
 		dir := fstest.MapFS{"mysql.ibd": {Data: make([]byte, 64<<10)}, otherFile: {}}
-		newest := &Backup{Entry: &inventory.Entry{}, progress: progressOfReplica(t.Context(), dir)}
+		newest := &Backup{Entry: &pathlist.Entry{}, progress: progressOfReplica(t.Context(), dir)}
 		s := &Series{Point: &Point{Backup: newest}}
 
 		(&Folder{Series: []*Series{s}}).FindStandstills(t.Context())

@@ -15,7 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/replay"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 	"github.com/lastwrite/lastwrite/parse/wesql"
 )
@@ -103,7 +103,7 @@ func (p *Point) Origin() replay.Origin {
 }
 
 // OriginOfServer returns what a live server must have to be the one of a data directory, apart from a cluster UUID.
-func OriginOfServer(ctx context.Context, e *inventory.Entry) replay.Origin {
+func OriginOfServer(ctx context.Context, e *pathlist.Entry) replay.Origin {
 	if uuid := serverUUID(ctx, e); uuid != "" {
 		return replay.Origin{IsMySQL: true, ServerUUID: uuid}
 	}
@@ -126,7 +126,7 @@ func OriginOfServer(ctx context.Context, e *inventory.Entry) replay.Origin {
 }
 
 // serverUUID returns "" unless MySQL has written the directory. MariaDB keeps the auto.cnf of a directory that it has taken over.
-func serverUUID(ctx context.Context, e *inventory.Entry) string {
+func serverUUID(ctx context.Context, e *pathlist.Entry) string {
 	files, err := e.In.Files(ctx)
 	if err != nil {
 		return ""

@@ -13,7 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -30,7 +30,7 @@ func (b *Backup) readRecord(ctx context.Context) {
 	dir, err := b.files(ctx)
 	if err != nil {
 		b.Kind = Unread
-		b.Fault = &inventory.Defect{Text: err.Error(), IsLimit: true}
+		b.Fault = &pathlist.Defect{Text: err.Error(), IsLimit: true}
 		return
 	}
 	r := mariabackup.ReadRecord(dir)
@@ -42,7 +42,7 @@ func (b *Backup) readRecord(ctx context.Context) {
 	b.HasTime = !r.End.IsZero()
 	b.Time = cmp.Or(r.End, b.Time)
 	if unread := b.In.UnreadBelow(b.Member); unread != "" && b.Fault == nil {
-		b.Fault = &inventory.Defect{Text: unread, IsLimit: true}
+		b.Fault = &pathlist.Defect{Text: unread, IsLimit: true}
 	}
 	b.Kind = Full
 	if r.IsIncremental() {
@@ -61,7 +61,7 @@ func (b *Backup) ReadLogDefects(ctx context.Context) []mariabackup.Defect {
 }
 
 // read passes the decompressed content of a file to use.
-func read(ctx context.Context, e *inventory.Entry, use func(content io.Reader, compressions []string) error) error {
+func read(ctx context.Context, e *pathlist.Entry, use func(content io.Reader, compressions []string) error) error {
 	files, err := e.In.Files(ctx)
 	if err != nil {
 		return err
@@ -134,9 +134,9 @@ func (b *Backup) ReadDump(ctx context.Context) {
 	}
 	if _, isOfMachine := errors.AsType[*fs.PathError](err); isOfMachine || source.IsLimit(err) {
 		remedy := prose.Either(errors.Is(err, fs.ErrPermission), "run with sudo", "pass a readable, decompressed copy")
-		b.Fault = &inventory.Defect{Text: "the SQL dump cannot be read here (" + err.Error() + "); " + remedy, IsLimit: true}
+		b.Fault = &pathlist.Defect{Text: "the SQL dump cannot be read here (" + err.Error() + "); " + remedy, IsLimit: true}
 	} else if err != nil {
-		b.Fault = &inventory.Defect{Text: "the SQL dump is incomplete: the file is truncated or damaged (" + err.Error() + ")"}
+		b.Fault = &pathlist.Defect{Text: "the SQL dump is incomplete: the file is truncated or damaged (" + err.Error() + ")"}
 	}
 	b.AdoptSummary(b.Summary)
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // A Series is the backups of one server or cluster, or the dumps of the same databases of one.
@@ -259,7 +259,7 @@ func (f *Folder) nameSeries(all []*Series) {
 
 // label returns the words that the names of all runs share, or else the database of the dumps, or the folder.
 func (f *Folder) label(s *Series) string {
-	named := lists.Where(s.Backups, func(b *Backup) bool { return b.Entry.Kind != inventory.Archive && b.Kind != Missing })
+	named := lists.Where(s.Backups, func(b *Backup) bool { return b.Entry.Kind != pathlist.Archive && b.Kind != Missing })
 	if len(named) == 0 {
 		named = s.Backups
 	}

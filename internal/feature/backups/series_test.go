@@ -14,7 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // A testDump is a dump of one table with a row, which was made on a day of March 2026.
@@ -50,11 +50,11 @@ func walkDumps(t *testing.T, dumps []testDump) *Folder {
 		require.NoError(t, os.WriteFile(name, d.text(made), 0o600))
 		require.NoError(t, os.Chtimes(name, made, made))
 	}
-	list, err := inventory.Open(t.Context(), []inventory.Path{{Path: dir}}, inventory.Options{})
+	list, err := pathlist.Open(t.Context(), []pathlist.Path{{Path: dir}}, pathlist.Options{})
 	require.NoError(t, err)
 	t.Cleanup(list.Close)
 	f := NewFolder(t.Context(), list, Options{Latest: true})
-	f.Walk(t.Context(), func(*inventory.Entry, string) bool { return false }, func(b *Backup) bool {
+	f.Walk(t.Context(), func(*pathlist.Entry, string) bool { return false }, func(b *Backup) bool {
 		b.ReadDump(t.Context())
 		b.Verdict = &Verdict{Basis: analyze.Basis{analyze.DataPresent.Of("").Standing("it was read")}}
 		return true

@@ -10,12 +10,12 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/systems"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // isArchiveOfServer reports whether a data directory in an archive is a source of the only server that was provided as a
 // directory or a bundle. Names cannot tell that, so the two are analyzed: no member of a cluster becomes a source.
-func (f *Folder) isArchiveOfServer(ctx context.Context, e *inventory.Entry) bool {
+func (f *Folder) isArchiveOfServer(ctx context.Context, e *pathlist.Entry) bool {
 	if e.System() != "cowsql" || e.In.Archive == nil || !e.IsAlone() {
 		return false
 	}
@@ -41,9 +41,9 @@ func (f *Folder) isArchiveOfServer(ctx context.Context, e *inventory.Entry) bool
 }
 
 // onlyServer returns the input and the path of the only unpacked member or bundle, nil if there are none or several.
-func (f *Folder) onlyServer(ctx context.Context, system string) (*inventory.Input, string) {
-	unpacked := lists.Where(f.Members, func(m *inventory.Entry) bool { return m.System() == system && m.In.Archive == nil })
-	bundled := lists.Where(f.List.Inputs, func(in *inventory.Input) bool { return in.Stored != nil })
+func (f *Folder) onlyServer(ctx context.Context, system string) (*pathlist.Input, string) {
+	unpacked := lists.Where(f.Members, func(m *pathlist.Entry) bool { return m.System() == system && m.In.Archive == nil })
+	bundled := lists.Where(f.List.Inputs, func(in *pathlist.Input) bool { return in.Stored != nil })
 	switch {
 	case len(unpacked)+len(bundled) != 1:
 		return nil, ""
@@ -61,14 +61,14 @@ func (f *Folder) onlyServer(ctx context.Context, system string) (*inventory.Inpu
 
 // hasOnlyEmptyServer reports whether there is no member, and a path is the directory of a server that has lost its database.
 func (f *Folder) hasOnlyEmptyServer(product string) bool {
-	return len(f.Members) == 0 && slices.ContainsFunc(f.List.Inputs, func(in *inventory.Input) bool { return in.HasLostDatabase(product) })
+	return len(f.Members) == 0 && slices.ContainsFunc(f.List.Inputs, func(in *pathlist.Input) bool { return in.HasLostDatabase(product) })
 }
 
 // isNamedLikePeer reports whether two paths count hosts, as n2.tar and n1 do.
 func isNamedLikePeer(archive, server string) bool {
 	archive = path.Clean(filepath.ToSlash(archive))
 	server = path.Clean(filepath.ToSlash(server))
-	return inventory.IsPeer(archive, server) || inventory.IsPeer(path.Base(archive), path.Base(server))
+	return pathlist.IsPeer(archive, server) || pathlist.IsPeer(path.Base(archive), path.Base(server))
 }
 
 // IsOfServer reports whether the content of a backup shows that it is a source of the only server.

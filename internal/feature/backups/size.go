@@ -10,13 +10,13 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
 // file returns the entry of a backup, or that of its archive if that holds nothing else.
-func (b *Backup) file() *inventory.Entry {
-	if b.Entry.Kind != inventory.Other && b.IsAlone() && b.In.Archive != nil {
+func (b *Backup) file() *pathlist.Entry {
+	if b.Entry.Kind != pathlist.Other && b.IsAlone() && b.In.Archive != nil {
 		return b.In.Archive
 	}
 	return b.Entry
@@ -35,7 +35,7 @@ func (b *Backup) measure() {
 	}
 }
 
-func sizeOfLaterParts(e *inventory.Entry) (size int64) {
+func sizeOfLaterParts(e *pathlist.Entry) (size int64) {
 	if e.IsDir || e.In != nil && e.In.Archive != nil { // its path is not one of this machine
 		return 0
 	}
@@ -61,8 +61,8 @@ func sizeBelow(fsys fs.FS, dir string) (size int64) {
 }
 
 // unopenedSize returns the stored bytes of an entry, 0 for a directory that is no dump: it may have very many files.
-func unopenedSize(e *inventory.Entry) int64 {
-	if e.Kind == inventory.Dump && e.IsDir {
+func unopenedSize(e *pathlist.Entry) int64 {
+	if e.Kind == pathlist.Dump && e.IsDir {
 		return e.FilesSize
 	}
 	return e.Size + sizeOfLaterParts(e)
@@ -71,7 +71,7 @@ func unopenedSize(e *inventory.Entry) int64 {
 // formOf returns a key that backups share whose sizes can be compared: their place in a chain, and their compression.
 func formOf(b *Backup) string {
 	name := path.Base(b.file().Path)
-	return strings.Join(lists.Where(splitWords(name), chainWord.MatchString), " ") + strings.TrimPrefix(name, inventory.Stem(name))
+	return strings.Join(lists.Where(splitWords(name), chainWord.MatchString), " ") + strings.TrimPrefix(name, pathlist.Stem(name))
 }
 
 // compareSizes warns if the full backup or dump of the newest point has less than half the size of the one before.
@@ -88,7 +88,7 @@ func (f *Folder) compareSizes(s *Series) {
 	form := formOf(newest)
 	isPrevious := true
 	for _, b := range s.Backups[slices.Index(s.Backups, newest)+1:] {
-		mayBeIncrement := b.Kind == Unread && !b.IsSealed() && b.Entry.Kind != inventory.Dump && pattern(b.Name) != pattern(newest.Name)
+		mayBeIncrement := b.Kind == Unread && !b.IsSealed() && b.Entry.Kind != pathlist.Dump && pattern(b.Name) != pattern(newest.Name)
 		hasSize := b.IsSealed() || !b.hasFailed()
 		isAlike := formOf(b) == form && b.Kind != Incremental && !mayBeIncrement
 		if !hasSize || !isAlike || !f.isAfterBaseline(b) {

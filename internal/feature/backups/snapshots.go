@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 var (
@@ -23,7 +23,7 @@ func locationOf(name string) string {
 // timeOfSnapshot returns the latest modification below the directory of a snapshot, zero for another one or one without files.
 // A copy of the folder renews the times of directories more often than those of files, so only the newest snapshot counts its own:
 // all its files may be old, and its failure must not look like an earlier one.
-func timeOfSnapshot(e *inventory.Entry) (last time.Time) {
+func timeOfSnapshot(e *pathlist.Entry) (last time.Time) {
 	m := snapshotName.FindStringSubmatch(cleanPath(e))
 	if m == nil || e.In == nil || e.In.Archive != nil {
 		return last

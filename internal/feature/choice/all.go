@@ -10,7 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -18,17 +18,17 @@ import (
 var errNoBackups = errors.New("--until applies to backups, and the paths have none; for a copy of a data directory, add --backup")
 
 // All gives every backup a verdict, and chooses the members, which get theirs from the analysis.
-func All(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
+func All(ctx context.Context, list *pathlist.List, r Request) (*Choice, error) {
 	c := newChooser(ctx, list, r)
 	f := c.folder
 	c.verifyAll(ctx)
 	judged := slices.Concat(f.Members, entriesOf(f.Backups), entriesOf(f.Absent))
-	if err := c.rejectedPath(func(*inventory.Entry) bool { return len(judged) > 0 }); err != nil {
+	if err := c.rejectedPath(func(*pathlist.Entry) bool { return len(judged) > 0 }); err != nil {
 		return nil, err
 	}
-	isLeftover := func(e *inventory.Entry) bool { return e.IsDir && e.IsArgument() } // no other such path is ignored
+	isLeftover := func(e *pathlist.Entry) bool { return e.IsDir && e.IsArgument() } // no other such path is ignored
 	hasVerdict := holders(slices.Concat(judged, f.Running, lists.Where(f.Ignored, isLeftover)))
-	err := c.addMembers(ctx, func(in *inventory.Input) bool {
+	err := c.addMembers(ctx, func(in *pathlist.Input) bool {
 		isUnrelatedFile := len(judged) > 0 && in.Kind() == source.File
 		return !hasVerdict[rootOf(in)] && !isUnrelatedFile
 	})
@@ -39,10 +39,10 @@ func All(ctx context.Context, list *inventory.List, r Request) (*Choice, error) 
 	c.unused = nil
 	if len(f.Members) > 0 && len(f.Backups) == 0 { // else the folder lists them
 		ownFiles := []string{repaired.ManifestName, repaired.NotesName, repaired.PlanName}
-		others := lists.Where(f.Ignored, func(e *inventory.Entry) bool { return !slices.Contains(ownFiles, f.RelativePath(e)) })
+		others := lists.Where(f.Ignored, func(e *pathlist.Entry) bool { return !slices.Contains(ownFiles, f.RelativePath(e)) })
 		c.Ignored = lists.Map(others, f.RelativePath)
 		if len(f.List.Paths) > 1 { // copies of several hosts have the same names
-			c.Ignored = lists.Map(others, func(e *inventory.Entry) string { return e.Path })
+			c.Ignored = lists.Map(others, func(e *pathlist.Entry) string { return e.Path })
 		}
 	}
 	if f.Point != nil && f.Point.Backup.IsPhysical() && c.hasNodes() { // the nodes may roll it forward

@@ -10,12 +10,12 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 )
 
 // A Func is one way to choose: All, ForRecovery, ForBundle, Newest or NewestOfEachPath.
-type Func func(context.Context, *inventory.List, Request) (*Choice, error)
+type Func func(context.Context, *pathlist.List, Request) (*Choice, error)
 
 // A Request is what the user has asked for.
 type Request struct {
@@ -26,7 +26,7 @@ type Request struct {
 
 // A Choice is the sources of one analysis.
 type Choice struct {
-	Inputs  []*inventory.Input
+	Inputs  []*pathlist.Input
 	Omitted []analyze.OmittedBackup
 	// BackupNotes say which backups are nodes, and why others are not.
 	BackupNotes []report.Note
@@ -41,10 +41,10 @@ type Choice struct {
 	// BundledUntil is the --until with which a bundle was made.
 	BundledUntil string
 
-	unread []report.Note      // about what could not be listed
-	unused []*inventory.Entry // archives that gave nothing
+	unread []report.Note     // about what could not be listed
+	unused []*pathlist.Entry // archives that gave nothing
 	// explained are the inputs that need no note if the analysis finds no node in them.
-	explained map[*inventory.Input]bool
+	explained map[*pathlist.Input]bool
 }
 
 // A chooser builds a Choice.
@@ -58,14 +58,14 @@ type chooser struct {
 	hasStandaloneServer bool               // as its only member
 }
 
-func newChooser(ctx context.Context, list *inventory.List, r Request) *chooser {
+func newChooser(ctx context.Context, list *pathlist.List, r Request) *chooser {
 	f := backups.NewFolder(ctx, list, r.Options)
-	return &chooser{Choice: Choice{explained: map[*inventory.Input]bool{}}, Request: r, folder: f, verifier: verify.NewVerifier(f, r.Check)}
+	return &chooser{Choice: Choice{explained: map[*pathlist.Input]bool{}}, Request: r, folder: f, verifier: verify.NewVerifier(f, r.Check)}
 }
 
 // isNamed reports whether the request refers to an entry, or to something in it.
-func (c *chooser) isNamed(_ *inventory.Entry, name string) bool {
-	return slices.ContainsFunc(c.Names, func(wanted string) bool { return inventory.IsWithin(inventory.Stem(wanted), name) })
+func (c *chooser) isNamed(_ *pathlist.Entry, name string) bool {
+	return slices.ContainsFunc(c.Names, func(wanted string) bool { return pathlist.IsWithin(pathlist.Stem(wanted), name) })
 }
 
 // isUsable reports whether a verified backup can be the start of the restore.
@@ -81,9 +81,9 @@ func (c *chooser) note(severity analyze.Severity, where, format string, args ...
 }
 
 // rejectedPath returns the error of the first file of the command line that cannot be opened, and that isAccepted does not select.
-func (c *chooser) rejectedPath(isAccepted func(*inventory.Entry) bool) error {
+func (c *chooser) rejectedPath(isAccepted func(*pathlist.Entry) bool) error {
 	for _, e := range c.folder.List.Entries {
-		isDirectory := e.IsDir && e.Kind == inventory.Other
+		isDirectory := e.IsDir && e.Kind == pathlist.Other
 		isText := c.Texts && e.MayBeText()
 		isRejected := e.IsArgument() && e.Defect != nil && !isDirectory
 		if isRejected && !isText && !isAccepted(e) {
@@ -95,11 +95,11 @@ func (c *chooser) rejectedPath(isAccepted func(*inventory.Entry) bool) error {
 
 // hasNodes reports whether anything but backups is analyzed.
 func (c *chooser) hasNodes() bool {
-	return len(c.folder.Members) > 0 || slices.ContainsFunc(c.folder.List.Inputs, func(in *inventory.Input) bool { return in.Stored != nil })
+	return len(c.folder.Members) > 0 || slices.ContainsFunc(c.folder.List.Inputs, func(in *pathlist.Input) bool { return in.Stored != nil })
 }
 
 // addBackup makes the backup of a point a node. With an empty name, the analysis names it.
-func (c *chooser) addBackup(ctx context.Context, p *backups.Point, name string) (*inventory.Input, error) {
+func (c *chooser) addBackup(ctx context.Context, p *backups.Point, name string) (*pathlist.Input, error) {
 	in, err := c.folder.Open(ctx, p.Backup, name)
 	if err != nil {
 		return nil, err
@@ -114,14 +114,14 @@ func (c *chooser) addBackup(ctx context.Context, p *backups.Point, name string) 
 
 // finish orders the inputs as their paths were given.
 func (c *chooser) finish(ctx context.Context) (*Choice, error) {
-	slices.SortStableFunc(c.Inputs, func(a, b *inventory.Input) int {
+	slices.SortStableFunc(c.Inputs, func(a, b *pathlist.Input) int {
 		return cmp.Or(cmp.Compare(a.Argument, b.Argument), cmp.Compare(placeOf(a), placeOf(b)))
 	})
 	c.unread = append(c.unread, c.folder.List.Notes()...)
 	return &c.Choice, context.Cause(ctx)
 }
 
-func placeOf(in *inventory.Input) string {
+func placeOf(in *pathlist.Input) string {
 	switch {
 	case in.Outer == nil:
 		return ""
@@ -132,17 +132,17 @@ func placeOf(in *inventory.Input) string {
 }
 
 // Notes names what could not be read or recognized. describe says what an input without a node holds.
-func (c *Choice) Notes(result *analyze.Result, describe func(*inventory.Input) string) []report.Note {
+func (c *Choice) Notes(result *analyze.Result, describe func(*pathlist.Input) string) []report.Note {
 	notes := slices.Clone(c.unread)
 	for _, e := range c.unused {
-		notes = append(notes, report.Note{Severity: inventory.Severity(e.Path, result), Path: e.Path, Text: "not read: " + e.Defect.Text})
+		notes = append(notes, report.Note{Severity: pathlist.Severity(e.Path, result), Path: e.Path, Text: "not read: " + e.Defect.Text})
 	}
-	isEmpty := func(in *inventory.Input) bool {
+	isEmpty := func(in *pathlist.Input) bool {
 		dirs, _ := in.Chosen() // the analysis reports the error
 		hasNode := len(dirs) > 0 || in.Stored != nil || in.BackupSet != nil && in.BackupSet.Dump != nil
 		return !hasNode && slices.Contains(result.Empty, in.Path()) // the backups of a folder share its path
 	}
-	isContainer := map[*inventory.Input]bool{}
+	isContainer := map[*pathlist.Input]bool{}
 	for _, in := range c.Inputs {
 		notes = append(notes, in.Notes(len(result.Clusters) > 0)...)
 		for outer := in.Outer; outer != nil && !isEmpty(in); outer = outer.Outer {
@@ -155,7 +155,7 @@ func (c *Choice) Notes(result *analyze.Result, describe func(*inventory.Input) s
 		}
 		note := report.Note{Severity: analyze.Error, Path: in.Path(), Text: describe(in)}
 		if in.Outer != nil && in.BackupSet == nil {
-			note.Severity = inventory.Severity(in.Path(), result)
+			note.Severity = pathlist.Severity(in.Path(), result)
 		}
 		notes = append(notes, note)
 	}

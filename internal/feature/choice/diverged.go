@@ -8,7 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // maxComparedCopies bounds the dated copies that are compared with each other: each is read completely.
@@ -16,9 +16,9 @@ const maxComparedCopies = 8
 
 // newComparingChooser is newChooser, except that Raft directories are no series of backups if they have diverged, whatever their names are.
 // The newest of them would not have the writes of the others.
-func newComparingChooser(ctx context.Context, list *inventory.List, r Request) *chooser {
+func newComparingChooser(ctx context.Context, list *pathlist.List, r Request) *chooser {
 	c := newChooser(ctx, list, r)
-	copies := lists.Where(list.Entries, func(e *inventory.Entry) bool { return e.Kind == inventory.DataDirectory && e.System() == "cowsql" })
+	copies := lists.Where(list.Entries, func(e *pathlist.Entry) bool { return e.Kind == pathlist.DataDirectory && e.System() == "cowsql" })
 	areBackupsByName := r.Copies == backups.ByName && len(c.folder.Members) == 0 && !r.Target.IsSet() && len(r.Exclude) == 0
 	if !areBackupsByName || len(copies) < 2 || len(copies) > maxComparedCopies || !haveDiverged(ctx, copies) {
 		return c
@@ -27,7 +27,7 @@ func newComparingChooser(ctx context.Context, list *inventory.List, r Request) *
 	return newChooser(ctx, list, r)
 }
 
-func haveDiverged(ctx context.Context, copies []*inventory.Entry) bool {
+func haveDiverged(ctx context.Context, copies []*pathlist.Entry) bool {
 	var sources []analyze.Source
 	for _, e := range copies {
 		in, err := e.Isolate(ctx, "", nil)

@@ -20,7 +20,7 @@ import (
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -54,7 +54,7 @@ func (f testFolder) write(name string, made time.Time, content string) {
 }
 
 func (f testFolder) choose(choose Func, isLatest bool) *Choice {
-	list, err := inventory.Open(f.t.Context(), []inventory.Path{{Path: f.dir}}, inventory.Options{})
+	list, err := pathlist.Open(f.t.Context(), []pathlist.Path{{Path: f.dir}}, pathlist.Options{})
 	require.NoError(f.t, err)
 	f.t.Cleanup(list.Close)
 	c, err := choose(f.t.Context(), list, Request{Options: backups.Options{Latest: isLatest}})
@@ -340,7 +340,7 @@ func TestRecoveryTakesTheNewestGoodDumpAndNamesTheRest(t *testing.T) {
 	f.write("all-2026-03-02.sql.ab", night(2), dump(2)[100:])
 	f.write("all-2026-03-03.sql", night(3), dump(3)[:200])
 	c := f.choose(ForRecovery, false)
-	chosen := lists.Where(c.Inputs, func(in *inventory.Input) bool { return in.BackupSet != nil })
+	chosen := lists.Where(c.Inputs, func(in *pathlist.Input) bool { return in.BackupSet != nil })
 	require.Len(t, chosen, 1)
 	kept := chosen[0].BackupSet.Dump
 	assert.Equal(t, []string{"all-2026-03-02.sql.aa", "all-2026-03-02.sql.ab"}, lists.Map(kept.Paths, filepath.Base))

@@ -7,7 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -18,19 +18,19 @@ type Logs struct {
 	Backup     string // the one that the request names, "" if none; Found then has only the logs of its server
 	// ForUndo also chooses the data directory of the only server, which has the definitions of its tables.
 	ForUndo   bool
-	HasSeqnos bool             // the selection is in seqnos, which only the files of a Galera node have
-	HasPlaces bool             // it is in positions, which only logs have
-	From      backups.Offset   // the start of the selection, if that is a position
-	Server    *inventory.Entry // that directory, nil if there is none
-	AreOfCopy bool             // they are in a copy of a data directory that counts as a backup, whose logs no restore uses
-	AreOfNode bool             // a Galera node is among the servers
+	HasSeqnos bool            // the selection is in seqnos, which only the files of a Galera node have
+	HasPlaces bool            // it is in positions, which only logs have
+	From      backups.Offset  // the start of the selection, if that is a position
+	Server    *pathlist.Entry // that directory, nil if there is none
+	AreOfCopy bool            // they are in a copy of a data directory that counts as a backup, whose logs no restore uses
+	AreOfNode bool            // a Galera node is among the servers
 }
 
 // Choose is a Func. It chooses no input if it finds logs.
-func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
+func (l *Logs) Choose(ctx context.Context, list *pathlist.List, r Request) (*Choice, error) {
 	c := newComparingChooser(ctx, list, r)
 	f := c.folder
-	isStream := func(e *inventory.Entry) bool { return e.Signature == source.StreamContent }
+	isStream := func(e *pathlist.Entry) bool { return e.Signature == source.StreamContent }
 	f.FindLogs(ctx)
 	*l = Logs{
 		ForUndo: l.ForUndo, HasSeqnos: l.HasSeqnos, HasPlaces: l.HasPlaces, From: l.From,
@@ -45,7 +45,7 @@ func (l *Logs) Choose(ctx context.Context, list *inventory.List, r Request) (*Ch
 		servers = append(servers, chosen.Entry)
 		l.AreOfCopy = true
 	}
-	hasCache := slices.ContainsFunc(servers, func(e *inventory.Entry) bool { return backups.HasWriteSetCache(ctx, e) })
+	hasCache := slices.ContainsFunc(servers, func(e *pathlist.Entry) bool { return backups.HasWriteSetCache(ctx, e) })
 	l.AreOfNode = hasCache
 
 	// Beside backups the list is for --until, which needs places in the logs: they have no seqno for a schema change.
@@ -118,7 +118,7 @@ func (c *chooser) resolveCopy(ctx context.Context, newestFirst []*backups.Backup
 }
 
 // chooseServer lets the analysis read a directory of MariaDB, whose foreign keys are in InnoDB's dictionary.
-func (l *Logs) chooseServer(ctx context.Context, c *chooser, server *inventory.Entry) (*Choice, error) {
+func (l *Logs) chooseServer(ctx context.Context, c *chooser, server *pathlist.Entry) (*Choice, error) {
 	l.Server = server
 	if _, err := server.In.Files(ctx); err != nil {
 		return nil, err

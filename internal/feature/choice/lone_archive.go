@@ -6,7 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // loneArchive returns the path of the only member if that is an archive which is named or kept like a backup, and otherwise "".
@@ -28,7 +28,7 @@ func (c *chooser) loneArchive() string {
 // bundledLoneArchive is loneArchive for a bundle of such an archive. --backup does not settle it: the restore needs
 // the archive itself.
 func (c *chooser) bundledLoneArchive() string {
-	bundled := lists.First(c.Inputs, func(in *inventory.Input) bool { return in.Stored != nil })
+	bundled := lists.First(c.Inputs, func(in *pathlist.Input) bool { return in.Stored != nil })
 	if c.Copies == backups.AsMembers || bundled == nil {
 		return ""
 	}

@@ -15,14 +15,14 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
 )
 
 // holders returns the inputs that have one of the entries, or are one, or contain an archive that does.
-func holders(entries []*inventory.Entry) map[*inventory.Input]bool {
-	holds := map[*inventory.Input]bool{}
+func holders(entries []*pathlist.Entry) map[*pathlist.Input]bool {
+	holds := map[*pathlist.Input]bool{}
 	for _, e := range entries {
 		for in := cmp.Or(e.Content, e.In); in != nil; in = in.Outer {
 			holds[in] = true
@@ -31,11 +31,11 @@ func holders(entries []*inventory.Entry) map[*inventory.Input]bool {
 	return holds
 }
 
-func entriesOf(list []*backups.Backup) []*inventory.Entry {
-	return lists.Map(list, func(b *backups.Backup) *inventory.Entry { return b.Entry })
+func entriesOf(list []*backups.Backup) []*pathlist.Entry {
+	return lists.Map(list, func(b *backups.Backup) *pathlist.Entry { return b.Entry })
 }
 
-func rootOf(in *inventory.Input) *inventory.Input {
+func rootOf(in *pathlist.Input) *pathlist.Input {
 	for in.Outer != nil {
 		in = in.Outer
 	}
@@ -44,10 +44,10 @@ func rootOf(in *inventory.Input) *inventory.Input {
 
 // addMembers adds the bundles, the inputs with members, and those of the others that searchesTexts selects.
 // The analysis looks for logs and state files in these.
-func (c *chooser) addMembers(ctx context.Context, searchesTexts func(*inventory.Input) bool) error {
+func (c *chooser) addMembers(ctx context.Context, searchesTexts func(*pathlist.Input) bool) error {
 	f := c.folder
 	hasBackups := holders(entriesOf(f.Backups))
-	hasMembers := map[*inventory.Input]bool{}
+	hasMembers := map[*pathlist.Input]bool{}
 	for _, e := range f.Members {
 		name := ""
 		if hasBackups[e.In] && e.In.Name() != "" {
@@ -56,7 +56,7 @@ func (c *chooser) addMembers(ctx context.Context, searchesTexts func(*inventory.
 		e.In.Choose(e, name)
 		hasMembers[e.In] = true
 	}
-	hasLogs := holders(lists.Map(f.Logs, func(l *backups.Log) *inventory.Entry { return l.Entry }))
+	hasLogs := holders(lists.Map(f.Logs, func(l *backups.Log) *pathlist.Entry { return l.Entry }))
 	for _, in := range f.List.Inputs {
 		isArchived := hasBackups[in] || hasLogs[in] && len(f.Backups) > 0
 		if in.Stored == nil && !hasMembers[in] && !searchesTexts(in) {
@@ -77,11 +77,11 @@ func (c *chooser) addMembers(ctx context.Context, searchesTexts func(*inventory.
 }
 
 // outsideBackupFolders selects the inputs whose texts may be about members. Those beside backups are the logs of the backup job.
-func (c *chooser) outsideBackupFolders() func(*inventory.Input) bool {
+func (c *chooser) outsideBackupFolders() func(*pathlist.Input) bool {
 	f := c.folder
 	hasFiles := holders(entriesOf(lists.Where(f.Backups, (*backups.Backup).HasDataFiles)))
 	hasBackups := holders(entriesOf(f.Backups))
-	return func(in *inventory.Input) bool {
+	return func(in *pathlist.Input) bool {
 		isBackupFile := hasBackups[in] && (in.Kind() == source.File || in.Outer != nil)
 		return !hasFiles[rootOf(in)] && !isBackupFile && !f.IsBesideMembers(in)
 	}
@@ -89,7 +89,7 @@ func (c *chooser) outsideBackupFolders() func(*inventory.Input) bool {
 
 // passNamesInward gives the NAME= of a path to the only archive or bundle in it.
 func (c *chooser) passNamesInward() {
-	nested := map[int][]*inventory.Input{}
+	nested := map[int][]*pathlist.Input{}
 	for _, in := range c.folder.List.Inputs {
 		if in.Outer != nil {
 			nested[in.Argument] = append(nested[in.Argument], in)
@@ -108,7 +108,7 @@ func (c *chooser) noteUnopened() {
 		switch {
 		case e.Defect == nil || e.LinksTo != "" || e.IsArgument():
 		case e.IsRepository && len(c.folder.Backups) > 0: // the verification has a note
-		case e.Kind == inventory.Archive:
+		case e.Kind == pathlist.Archive:
 			c.unused = append(c.unused, e)
 		case e.IsDir && !slices.Contains(c.Inputs, e.In):
 			c.unread = append(c.unread, report.Note{Severity: analyze.Error, Path: e.Path, Text: e.Defect.Text})
@@ -117,7 +117,7 @@ func (c *chooser) noteUnopened() {
 }
 
 // isBundleOfBackups selects one input of each such bundle.
-func isBundleOfBackups(in *inventory.Input) bool {
+func isBundleOfBackups(in *pathlist.Input) bool {
 	return in.Stored != nil && in.Stored.Number == 0 && len(in.Stored.From.Manifest.Verification) > 0
 }
 
@@ -147,8 +147,8 @@ func (c *chooser) recallBundles() error {
 // omitUnusedServers leaves out freshly installed MariaDB servers on the hosts of another family, unless any other has data or a backup.
 func (c *chooser) omitUnusedServers(ctx context.Context) {
 	f := c.folder
-	isNeeded := func(e *inventory.Entry) bool {
-		isNeighbour := func(o *inventory.Entry) bool { return o.In == e.In && o.Member == e.Member && o.System() != e.System() }
+	isNeeded := func(e *pathlist.Entry) bool {
+		isNeighbour := func(o *pathlist.Entry) bool { return o.In == e.In && o.Member == e.Member && o.System() != e.System() }
 		if len(e.Directories) != 1 || !slices.ContainsFunc(f.Members, isNeighbour) {
 			return true
 		}
@@ -158,7 +158,7 @@ func (c *chooser) omitUnusedServers(ctx context.Context) {
 		}
 		return err != nil || !systems.IsUnused(files, e.Directories[0].Data)
 	}
-	isMariaDB := func(e *inventory.Entry) bool { return e.System() == "galera" }
+	isMariaDB := func(e *pathlist.Entry) bool { return e.System() == "galera" }
 	servers := lists.Where(f.Members, isMariaDB)
 	if slices.ContainsFunc(entriesOf(f.Backups), isMariaDB) || slices.ContainsFunc(servers, isNeeded) {
 		return

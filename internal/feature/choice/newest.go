@@ -8,24 +8,24 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // Newest chooses for commands that read data: the members, the backups that the request names, and the newest intact
 // chain of each job. Nothing is verified, and a damaged backup counts if there is no other, because rows can be read from it.
-func Newest(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
+func Newest(ctx context.Context, list *pathlist.List, r Request) (*Choice, error) {
 	return newComparingChooser(ctx, list, r).chooseNewest(ctx, func(chain []*backups.Backup) int { return chain[0].Argument })
 }
 
 // NewestOfEachPath is Newest for a comparison: a backup stays a node although another path has an increment of it.
-func NewestOfEachPath(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
+func NewestOfEachPath(ctx context.Context, list *pathlist.List, r Request) (*Choice, error) {
 	return newComparingChooser(ctx, list, r).chooseNewest(ctx, func(chain []*backups.Backup) int { return chain[len(chain)-1].Argument })
 }
 
 // chooseNewest takes one chain for each job and path. argumentOf says to which path a chain belongs.
 func (c *chooser) chooseNewest(ctx context.Context, argumentOf func(chain []*backups.Backup) int) (*Choice, error) {
 	f := c.folder
-	f.Walk(ctx, func(e *inventory.Entry, name string) bool { return e.IsArgument() || c.isNamed(e, name) }, func(b *backups.Backup) bool {
+	f.Walk(ctx, func(e *pathlist.Entry, name string) bool { return e.IsArgument() || c.isNamed(e, name) }, func(b *backups.Backup) bool {
 		c.link(ctx, b)
 		return isIntactChain(b)
 	})
@@ -37,7 +37,7 @@ func (c *chooser) chooseNewest(ctx context.Context, argumentOf func(chain []*bac
 func (c *chooser) openChains(ctx context.Context, ends []*backups.Backup, argumentOf func(chain []*backups.Backup) int) (*Choice, error) {
 	f := c.folder
 	hasFiles := slices.ContainsFunc(f.Backups, (*backups.Backup).HasDataFiles)
-	if err := c.rejectedPath(func(e *inventory.Entry) bool { return hasFiles && e.Kind == inventory.BinaryLog }); err != nil {
+	if err := c.rejectedPath(func(e *pathlist.Entry) bool { return hasFiles && e.Kind == pathlist.BinaryLog }); err != nil {
 		return nil, err
 	}
 	f.Release(ends)
@@ -84,7 +84,7 @@ func (c *chooser) chainEnds(argumentOf func(chain []*backups.Backup) int) (ends 
 	damaged := lists.Where(readable, func(b *backups.Backup) bool { return !isIntactChain(b) })
 	for _, b := range append(lists.Where(readable, isIntactChain), damaged...) {
 		k := key{b.Chain()[0].RunPattern(), argumentOf(b.Chain())}
-		isOlderCopy := b.Kind == backups.Copy && slices.ContainsFunc(c.membersOf(b.System()), func(m *inventory.Entry) bool { return m.Argument == b.Argument })
+		isOlderCopy := b.Kind == backups.Copy && slices.ContainsFunc(c.membersOf(b.System()), func(m *pathlist.Entry) bool { return m.Argument == b.Argument })
 		if slices.Contains(c.Names, b.Name) || !isTaken[k] && !isOlderCopy {
 			isTaken[k] = true
 			ends = append(ends, b)
@@ -93,8 +93,8 @@ func (c *chooser) chainEnds(argumentOf func(chain []*backups.Backup) int) (ends 
 	return ends
 }
 
-func (c *chooser) membersOf(system string) []*inventory.Entry {
-	return lists.Where(c.folder.Members, func(m *inventory.Entry) bool { return m.System() == system })
+func (c *chooser) membersOf(system string) []*pathlist.Entry {
+	return lists.Where(c.folder.Members, func(m *pathlist.Entry) bool { return m.System() == system })
 }
 
 // noteUnread names the backups that are newer than all chosen ones and cannot be read, and counts the others.

@@ -12,12 +12,12 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 )
 
 // ForRecovery chooses the members, and the backups of the newest restorable point. It verifies each job only back to that point.
-func ForRecovery(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
+func ForRecovery(ctx context.Context, list *pathlist.List, r Request) (*Choice, error) {
 	r.ForRows = true
 	c := newComparingChooser(ctx, list, r)
 	f := c.folder
@@ -46,7 +46,7 @@ func ForRecovery(ctx context.Context, list *inventory.List, r Request) (*Choice,
 }
 
 // ForBundle is ForRecovery with a verdict on every backup, so that the bundle also answers verify.
-func ForBundle(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
+func ForBundle(ctx context.Context, list *pathlist.List, r Request) (*Choice, error) {
 	c := newComparingChooser(ctx, list, r)
 	c.verifyAll(ctx)
 	return c.chooseForRecovery(ctx)
@@ -88,12 +88,12 @@ func (c *chooser) isRequested(b *backups.Backup) bool {
 func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 	f := c.folder
 	c.LoneArchive = c.loneArchive()
-	isBackup := map[*inventory.Entry]bool{}
+	isBackup := map[*pathlist.Entry]bool{}
 	for _, b := range f.Backups {
 		isBackup[b.Entry] = b.Size > 0 && !c.hasNodes() || b.Kind == backups.Dump || len(f.Backups) > 1
 	}
-	if err := c.rejectedPath(func(e *inventory.Entry) bool {
-		return isBackup[e] || e.Kind == inventory.BinaryLog && len(f.Backups) > 0
+	if err := c.rejectedPath(func(e *pathlist.Entry) bool {
+		return isBackup[e] || e.Kind == pathlist.BinaryLog && len(f.Backups) > 0
 	}); err != nil {
 		return nil, err
 	}
@@ -103,8 +103,8 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 	f.Release(chosen)
 	server := c.takeRestoredServer(ctx, points)
 	isOutsideBackups := c.outsideBackupFolders()
-	searchesTexts := func(in *inventory.Input) bool {
-		return isOutsideBackups(in) && (server == nil || !holders([]*inventory.Entry{server})[in])
+	searchesTexts := func(in *pathlist.Input) bool {
+		return isOutsideBackups(in) && (server == nil || !holders([]*pathlist.Entry{server})[in])
 	}
 	if err := cmp.Or(c.addMembers(ctx, searchesTexts), c.requireBackups()); err != nil {
 		return nil, err

@@ -13,7 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -51,7 +51,7 @@ func (r replicaFiles) folder(t *testing.T, server, patterns string, edits ...str
 }
 
 func (f testFolder) verifyWith(o backups.Options) *verify.Result {
-	list, err := inventory.Open(f.t.Context(), []inventory.Path{{Path: f.dir}}, inventory.Options{})
+	list, err := pathlist.Open(f.t.Context(), []pathlist.Path{{Path: f.dir}}, pathlist.Options{})
 	require.NoError(f.t, err)
 	defer list.Close()
 	c, err := All(f.t.Context(), list, Request{Options: o})

@@ -7,7 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // isOfStandaloneServer reports whether the only member is a MariaDB or MySQL without Galera's cache.
@@ -24,7 +24,7 @@ func (c *chooser) isAlternativeToServer(b *backups.Backup) bool {
 
 // takeRestoredServer removes the only member from the analysis if the user has asked for a restore, and returns it.
 // Its directory then only supplies binary logs and the names of its databases, so its server may be running.
-func (c *chooser) takeRestoredServer(ctx context.Context, points []*backups.Point) *inventory.Entry {
+func (c *chooser) takeRestoredServer(ctx context.Context, points []*backups.Point) *pathlist.Entry {
 	f := c.folder
 	if len(points) != 1 || len(f.Members) != 1 || len(f.Servers()) != 1 {
 		return nil
@@ -45,7 +45,7 @@ func (c *chooser) takeRestoredServer(ctx context.Context, points []*backups.Poin
 }
 
 // describeContent adds what the page of a restore says about the data at its point. server may be nil.
-func describeContent(ctx context.Context, p *backups.Point, server *inventory.Entry, set *analyze.BackupSet) {
+func describeContent(ctx context.Context, p *backups.Point, server *pathlist.Entry, set *analyze.BackupSet) {
 	if p.Backup.System() != "galera" {
 		return
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // Tables chooses the source of some tables. With a target that is a backup and its logs. Without one it is a node,
@@ -29,13 +29,13 @@ type Tables struct {
 	// Shortfall says why Point is not the target, "" if it is.
 	Shortfall string
 
-	Source  *backups.Point     // at the target, or else the backup itself; nil if the source is a node
-	IsNamed bool               // the user has asked for that very backup
-	Servers []*inventory.Entry // the data directories of MariaDB and MySQL that are no backups
+	Source  *backups.Point    // at the target, or else the backup itself; nil if the source is a node
+	IsNamed bool              // the user has asked for that very backup
+	Servers []*pathlist.Entry // the data directories of MariaDB and MySQL that are no backups
 }
 
 // Choose is a Func.
-func (t *Tables) Choose(ctx context.Context, list *inventory.List, r Request) (*Choice, error) {
+func (t *Tables) Choose(ctx context.Context, list *pathlist.List, r Request) (*Choice, error) {
 	r.ForRows = true
 	c := newComparingChooser(ctx, list, r)
 	if r.Target.IsSet() {
@@ -44,7 +44,7 @@ func (t *Tables) Choose(ctx context.Context, list *inventory.List, r Request) (*
 	defer c.noteUnappliedLogs()
 
 	f := c.folder
-	f.Walk(ctx, func(e *inventory.Entry, name string) bool { return e.IsArgument() || c.isNamed(e, name) }, func(b *backups.Backup) bool {
+	f.Walk(ctx, func(e *pathlist.Entry, name string) bool { return e.IsArgument() || c.isNamed(e, name) }, func(b *backups.Backup) bool {
 		if b.Kind == backups.Dump {
 			return c.hasNodes() || f.IsAlone(b) || c.verifier.Verify(ctx, b) && f.IsUsable(b)
 		}
@@ -56,7 +56,7 @@ func (t *Tables) Choose(ctx context.Context, list *inventory.List, r Request) (*
 
 	ofBase := func(chain []*backups.Backup) int { return chain[0].Argument }
 	ends := c.chainEnds(ofBase)
-	isTablespace := func(e *inventory.Entry) bool { return path.Ext(e.Path) == ".ibd" }
+	isTablespace := func(e *pathlist.Entry) bool { return path.Ext(e.Path) == ".ibd" }
 	hasTableFiles := c.hasNodes() || len(ends) == 0 && slices.ContainsFunc(f.List.Entries, isTablespace)
 	if hasTableFiles && !slices.ContainsFunc(f.Backups, c.isChosen) {
 		return c.openChains(ctx, ends, ofBase)
@@ -142,7 +142,7 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 	})
 	f.Account(ctx)
 	if err := c.requireBackups(); err != nil {
-		return nil, cmp.Or(c.rejectedPath(func(e *inventory.Entry) bool { return e.Kind == inventory.BinaryLog }), err)
+		return nil, cmp.Or(c.rejectedPath(func(e *pathlist.Entry) bool { return e.Kind == pathlist.BinaryLog }), err)
 	}
 	hasChoice := slices.ContainsFunc(f.Backups, c.isChosen)
 	if len(c.Names) > 0 && !hasChoice {

@@ -7,13 +7,13 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 )
 
 // An Analysis is the result of analyze.Run with its inputs. It tells which files are at hand, and so which commands can run here.
 type Analysis struct {
-	Inputs []*inventory.Input
+	Inputs []*pathlist.Input
 	Result *analyze.Result
 	Others []analyze.Cluster // that were not selected; a plan may need their files
 }
@@ -38,7 +38,7 @@ func (a *Analysis) Nodes() []*analyze.Node {
 }
 
 // Origins returns where the collected inputs come from.
-func (a *Analysis) Origins() (all []*inventory.Collected) {
+func (a *Analysis) Origins() (all []*pathlist.Collected) {
 	for _, in := range a.Inputs {
 		if origin := in.Origin(); origin != nil {
 			all = append(all, origin)
@@ -49,7 +49,7 @@ func (a *Analysis) Origins() (all []*inventory.Collected) {
 
 // BundleWithoutData returns a bundle whose files are not at hand, or not those that the
 // steps read. It returns nil if there is none.
-func (a *Analysis) BundleWithoutData(steps []analyze.Step) *inventory.Bundle {
+func (a *Analysis) BundleWithoutData(steps []analyze.Step) *pathlist.Bundle {
 	if !slices.ContainsFunc(a.Inputs, isStored) {
 		return nil
 	}
@@ -61,7 +61,7 @@ func (a *Analysis) BundleWithoutData(steps []analyze.Step) *inventory.Bundle {
 		return nil
 	}
 
-	if in := lists.First(a.Inputs, (*inventory.Input).IsBundleOnly); in != nil {
+	if in := lists.First(a.Inputs, (*pathlist.Input).IsBundleOnly); in != nil {
 		return in.Stored.From
 	}
 	for _, part := range parts {
@@ -74,10 +74,10 @@ func (a *Analysis) BundleWithoutData(steps []analyze.Step) *inventory.Bundle {
 	return nil
 }
 
-func isStored(in *inventory.Input) bool { return in.Stored != nil }
+func isStored(in *pathlist.Input) bool { return in.Stored != nil }
 
 // IsStrictBundle reports whether an input has pseudonyms instead of names.
-func IsStrictBundle(in *inventory.Input) bool {
+func IsStrictBundle(in *pathlist.Input) bool {
 	return in.Stored != nil && in.Stored.From.Manifest.Redaction == string(report.RedactStrict)
 }
 

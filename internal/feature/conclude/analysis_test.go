@@ -7,25 +7,25 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 )
 
 // bundled returns an input that is a bundle of its own.
-func bundled(redaction string) *inventory.Input {
+func bundled(redaction string) *pathlist.Input {
 	b := &bundle.Bundle{Manifest: bundle.Manifest{Redaction: redaction}}
-	return &inventory.Input{Stored: &inventory.StoredInput{From: &inventory.Bundle{Bundle: b}}}
+	return &pathlist.Input{Stored: &pathlist.StoredInput{From: &pathlist.Bundle{Bundle: b}}}
 }
 
 func TestStepsThatNeedTheFilesOfABundle(t *testing.T) {
 	reading := []analyze.Step{{Parts: []analyze.Part{{Node: "a", File: "metadata1"}}}}
 	generating := []analyze.Step{{Parts: []analyze.Part{{}}}}
-	lacksData := func(in *inventory.Input, steps []analyze.Step) bool {
-		a := &Analysis{Inputs: []*inventory.Input{in}, Result: &analyze.Result{}}
+	lacksData := func(in *pathlist.Input, steps []analyze.Step) bool {
+		a := &Analysis{Inputs: []*pathlist.Input{in}, Result: &analyze.Result{}}
 		return a.BundleWithoutData(steps) != nil
 	}
 
-	assert.False(t, lacksData(&inventory.Input{}, reading))
+	assert.False(t, lacksData(&pathlist.Input{}, reading))
 	assert.True(t, lacksData(bundled(""), reading))
 	assert.False(t, lacksData(bundled(""), generating))
 	assert.True(t, lacksData(bundled(string(report.RedactStrict)), generating), "they would write pseudonyms")

@@ -2,8 +2,8 @@ package conclude
 
 import (
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/audit/planaudit"
 	"github.com/lastwrite/lastwrite/internal/feature/incident"
+	"github.com/lastwrite/lastwrite/internal/feature/planaudit"
 )
 
 // audit checks the finished plans and the loss statement. A veto changes no operation, but the answer has to be worded again.

@@ -6,7 +6,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
 // markBundledNodes records that extract can read only the nodes whose files are at hand.
@@ -29,16 +29,16 @@ func (k *conclusion) fetchBeforeSaving(c *analyze.Cluster) {
 // TableFetch returns the command line that collects all files into a directory, if the only input is a collection that lacks tables.
 func (a *Analysis) TableFetch() (line, dir string) {
 	origin := a.onlyCollection()
-	if origin == nil || !slices.ContainsFunc(a.Inputs, func(in *inventory.Input) bool { return !in.HasCollectedTables() }) {
+	if origin == nil || !slices.ContainsFunc(a.Inputs, func(in *pathlist.Input) bool { return !in.HasCollectedTables() }) {
 		return "", ""
 	}
 	return origin.Manifest.AllDataLine(origin.Dir), collect.DataDir(origin.Dir)
 }
 
 // onlyCollection returns nil unless all inputs are from one collection.
-func (a *Analysis) onlyCollection() *inventory.Collected {
+func (a *Analysis) onlyCollection() *pathlist.Collected {
 	origins := a.Origins()
-	isElsewhere := func(in *inventory.Input) bool { return in.Origin() == nil || in.Origin().Dir != origins[0].Dir }
+	isElsewhere := func(in *pathlist.Input) bool { return in.Origin() == nil || in.Origin().Dir != origins[0].Dir }
 	if len(origins) == 0 || slices.ContainsFunc(a.Inputs, isElsewhere) {
 		return nil
 	}

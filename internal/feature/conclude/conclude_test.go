@@ -13,7 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -27,7 +27,7 @@ func analyzed(t *testing.T, nodes analyzetest.Nodes) *Analysis {
 	t.Helper()
 	a := &Analysis{Result: &analyze.Result{Clusters: nodes.Run(t, systems.All(), analyze.Options{})}}
 	for range nodes {
-		a.Inputs = append(a.Inputs, &inventory.Input{})
+		a.Inputs = append(a.Inputs, &pathlist.Input{})
 	}
 	return a
 }
@@ -130,7 +130,7 @@ func TestBundlesAreRepairedWhereTheirFilesAre(t *testing.T) {
 	assert.False(t, c.Nodes[0].Bundled)
 
 	ofCopies := analyzed(t, nodes)
-	ofCopies.Inputs = slices.Repeat([]*inventory.Input{bundled("")}, len(nodes))
+	ofCopies.Inputs = slices.Repeat([]*pathlist.Input{bundled("")}, len(nodes))
 	c = concluded(t, ofCopies, Request{})
 	assert.Empty(t, c.Plans[0].Script, "it would carry repaired files, which a bundle lacks")
 	assert.True(t, c.Nodes[0].Bundled)
@@ -138,7 +138,7 @@ func TestBundlesAreRepairedWhereTheirFilesAre(t *testing.T) {
 	assert.Contains(t, repairs(c)[0].Run, " originals ")
 
 	ofHosts := analyzed(t, nodes)
-	ofHosts.Inputs = lists.Map(ofHosts.Inputs, func(*inventory.Input) *inventory.Input { return bundled("") })
+	ofHosts.Inputs = lists.Map(ofHosts.Inputs, func(*pathlist.Input) *pathlist.Input { return bundled("") })
 	c = concluded(t, ofHosts, Request{})
 	require.NotEmpty(t, repairs(c))
 	for _, command := range repairs(c) {

@@ -10,7 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/repair"
 )
 
@@ -90,7 +90,7 @@ func (a *Analysis) onHosts(p *analyze.Plan) bool {
 	}
 
 	// Each host has sent a bundle of its own.
-	isOtherBundle := func(in *inventory.Input) bool { return in.Stored != nil && in.Stored.From != first }
+	isOtherBundle := func(in *pathlist.Input) bool { return in.Stored != nil && in.Stored.From != first }
 	if slices.ContainsFunc(a.Inputs, isOtherBundle) {
 		return true
 	}

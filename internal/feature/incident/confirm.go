@@ -11,8 +11,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/previous"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/feature/health"
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/health"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
 // A Comparison compares the history of a node during the outage with that of a node now. It

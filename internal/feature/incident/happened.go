@@ -10,7 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/opening"
+	"github.com/lastwrite/lastwrite/internal/kit/opening"
 )
 
 // Open sets the sentence that every page starts with, and the reason for a departure from the vendor's guide.

@@ -9,7 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/opening"
+	"github.com/lastwrite/lastwrite/internal/kit/opening"
 )
 
 func opened(c *analyze.Cluster) *analyze.Answer {

@@ -8,8 +8,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/lastwrite/lastwrite/internal/crash"
 	"github.com/lastwrite/lastwrite/internal/format/btree"
+	"github.com/lastwrite/lastwrite/internal/kit/crash"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -253,7 +253,7 @@ func (e *examination) examineUnrecognized(files fs.FS) error {
 	return errors.New("it is not a backup of MariaDB or of a Galera node; test it with a restore")
 }
 
-func (v *Verifier) examineNode(ctx context.Context, e *examination, c *analyze.Cluster, n *analyze.Node, in *inventory.Input) error {
+func (v *Verifier) examineNode(ctx context.Context, e *examination, c *analyze.Cluster, n *analyze.Node, in *pathlist.Input) error {
 	if e.Kind == backups.Incremental {
 		n.Checked = append(n.Checked, e.node.Checked...) // its .delta files
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/report"
@@ -28,11 +28,11 @@ type subject struct {
 	*analyze.Node
 	cluster analyze.Cluster
 	data    analyze.Premise
-	defect  *inventory.Defect
+	defect  *pathlist.Defect
 }
 
 func (s *subject) DataPremise() analyze.Premise { return s.data }
-func (s *subject) Defect() *inventory.Defect    { return s.defect }
+func (s *subject) Defect() *pathlist.Defect     { return s.defect }
 func (s *subject) DescribeLink() string         { return "" }
 func (s *subject) Clutter(string) []string      { return nil }
 
@@ -86,7 +86,7 @@ func TestVerdictOnADirectory(t *testing.T) {
 			"later writes are unknown": {editable, plan("n1", analyze.Edit, analyze.Loss{Unknown: true})},
 		},
 		unchecked: {
-			"a limit of the machine":           {func(s *subject) { s.defect = &inventory.Defect{IsLimit: true} }},
+			"a limit of the machine":           {func(s *subject) { s.defect = &pathlist.Defect{IsLimit: true} }},
 			"a refusal in an untested release": {refuses, lasting, release(14)},
 			"unread files":                     {refuses, unread},
 			"a newer release":                  {func(s *subject) { s.cluster.Findings = []analyze.Finding{{ID: tooNew, Node: "n1"}} }},
@@ -94,7 +94,7 @@ func TestVerdictOnADirectory(t *testing.T) {
 			"undecided data":                   {refuses, undecided},
 		},
 		bad: {
-			"a damaged archive":             {func(s *subject) { s.defect = &inventory.Defect{} }},
+			"a damaged archive":             {func(s *subject) { s.defect = &pathlist.Defect{} }},
 			"a refusal in a tested release": {refuses, lasting, release(11)},
 			"bad pages in an untested one":  {refuses, pages, damage, release(14)},
 			"a gap in an untested one":      {refuses, release(14), func(s *subject) { s.Gaps = true }},
@@ -133,7 +133,7 @@ func TestVerdictOnADump(t *testing.T) {
 		"complete":            {func(*backups.Backup) {}, good},
 		"mydumper":            {func(b *backups.Backup) { b.IsDir = true }, good},
 		"unfinished mydumper": {func(b *backups.Backup) { compact(b); b.IsDir = true }, bad},
-		"damaged archive":     {func(b *backups.Backup) { b.Fault = &inventory.Defect{} }, bad},
+		"damaged archive":     {func(b *backups.Backup) { b.Fault = &pathlist.Defect{} }, bad},
 		"UTF-16":              {func(b *backups.Backup) { b.Summary.IsUTF16 = true }, bad},
 		"an error line":       {func(b *backups.Backup) { b.Summary.Flaw.Kind = "is an error message" }, bad},
 		"no closing line":     {func(b *backups.Backup) { b.Summary.IsComplete = false }, bad},
@@ -143,7 +143,7 @@ func TestVerdictOnADump(t *testing.T) {
 		"compact and empty":   {compact, bad},
 		"compact":             {func(b *backups.Backup) { compact(b); b.Summary.Application.Tables = 1 }, unchecked},
 	} {
-		b := &backups.Backup{Entry: &inventory.Entry{Path: "a.sql"}, Summary: &sqldump.Summary{IsComplete: true}}
+		b := &backups.Backup{Entry: &pathlist.Entry{Path: "a.sql"}, Summary: &sqldump.Summary{IsComplete: true}}
 		b.Summary.Program = sqldump.Mysqldump
 		b.Summary.Application.Tables = 1
 		tt.change(b)
@@ -171,7 +171,7 @@ func TestCaveatsOfADump(t *testing.T) {
 		"latin1":     func(b *backups.Backup) { b.Summary.LossyCharset = "latin1" },
 		"no time":    func(b *backups.Backup) { b.HasTime = false },
 	} {
-		b := &backups.Backup{Entry: &inventory.Entry{}, HasTime: true, Summary: &sqldump.Summary{IsComplete: true}}
+		b := &backups.Backup{Entry: &pathlist.Entry{}, HasTime: true, Summary: &sqldump.Summary{IsComplete: true}}
 		b.Summary.Program = sqldump.Mysqldump
 		b.Summary.Application.Tables = 1
 		b.Summary.Application.Dumped = 1
@@ -201,18 +201,18 @@ func TestIncrementIsNoBetterThanItsBase(t *testing.T) {
 func TestRecordShowsOnlyWhatItProves(t *testing.T) {
 	for name, tt := range map[string]struct {
 		record              mariabackup.Record
-		fault               *inventory.Defect
+		fault               *pathlist.Defect
 		defects             []mariabackup.Defect
 		shown, contradicted int
 	}{
 		"prepared":     {record: mariabackup.Record{HasLSNs: true, Type: "log-applied"}, shown: 3},
 		"no LSNs":      {},
-		"cut archive":  {fault: &inventory.Defect{}, contradicted: 1},
+		"cut archive":  {fault: &pathlist.Defect{}, contradicted: 1},
 		"unfinished":   {record: mariabackup.Record{HasLSNs: true}, defects: []mariabackup.Defect{{Kind: mariabackup.Unfinished}}, contradicted: 1},
 		"inconsistent": {record: mariabackup.Record{HasLSNs: true}, defects: []mariabackup.Defect{{Kind: mariabackup.Inconsistent}}, shown: 1, contradicted: 1},
 	} {
 		tt.record.Checkpoints = "c"
-		e := &examination{Backup: &backups.Backup{Entry: &inventory.Entry{}, Record: &tt.record, Fault: tt.fault}}
+		e := &examination{Backup: &backups.Backup{Entry: &pathlist.Entry{}, Record: &tt.record, Fault: tt.fault}}
 		e.examineRecord(tt.defects, false)
 		assert.Len(t, analyze.Basis(e.premises).Texts(analyze.Shown), tt.shown, name)
 		assert.Len(t, analyze.Basis(e.premises).Texts(analyze.Contradicted), tt.contradicted, name)
@@ -224,8 +224,8 @@ func TestPartialBackupAndUnreadPages(t *testing.T) {
 		s := newSubject("n1")
 		s.cluster.Findings = findings
 		s.cluster.Plans = []analyze.Plan{{Base: "n1"}}
-		e := &examination{Backup: &backups.Backup{Entry: &inventory.Entry{}, Record: &mariabackup.Record{Partial: true}, Verdict: &backups.Verdict{}}}
-		require.NoError(t, new(Verifier).examineNode(t.Context(), e, &s.cluster, s.Node, inventory.FromTree(source.List("", nil, nil, nil))))
+		e := &examination{Backup: &backups.Backup{Entry: &pathlist.Entry{}, Record: &mariabackup.Record{Partial: true}, Verdict: &backups.Verdict{}}}
+		require.NoError(t, new(Verifier).examineNode(t.Context(), e, &s.cluster, s.Node, pathlist.FromTree(source.List("", nil, nil, nil))))
 		return e.conclude(directoryPremises...)
 	}
 	whole := examine()

@@ -11,7 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -106,8 +106,8 @@ func seriesNotes(f *backups.Folder) (notes []report.Note) {
 
 // otherProducts has a note for each other product whose dumps lie among the backups, and for each repository.
 func otherProducts(f *backups.Folder) (notes []report.Note) {
-	dumps := map[string][]*inventory.Entry{}
-	for _, e := range lists.Where(f.Ignored, func(e *inventory.Entry) bool { return e.OtherProduct != "" }) {
+	dumps := map[string][]*pathlist.Entry{}
+	for _, e := range lists.Where(f.Ignored, func(e *pathlist.Entry) bool { return e.OtherProduct != "" }) {
 		dumps[e.OtherProduct] = append(dumps[e.OtherProduct], e)
 	}
 
@@ -117,14 +117,14 @@ func otherProducts(f *backups.Folder) (notes []report.Note) {
 		notes = append(notes, report.Note{Severity: analyze.Info, Path: all[len(all)-1].Path, Text: text})
 	}
 
-	for _, e := range lists.Where(f.Ignored, func(e *inventory.Entry) bool { return e.IsRepository }) {
+	for _, e := range lists.Where(f.Ignored, func(e *pathlist.Entry) bool { return e.IsRepository }) {
 		notes = append(notes, report.Note{Severity: analyze.Info, Path: e.Path, Text: e.Defect.Text})
 	}
 	return notes
 }
 
 func describeFolder(f *backups.Folder) *report.Backups {
-	others := lists.Where(f.Ignored, func(e *inventory.Entry) bool { return !e.MayBeUnrelated() })
+	others := lists.Where(f.Ignored, func(e *pathlist.Entry) bool { return !e.MayBeUnrelated() })
 	d := &report.Backups{Ignored: lists.Map(others, f.RelativePath), Running: lists.Map(f.Running, f.RelativePath)}
 	d.Series = lists.Map(f.Series, func(s *backups.Series) report.Series { return describeSeries(f, s) })
 	d.Entries = lists.Map(f.NewestFirst(), describeBackup)

@@ -4,9 +4,9 @@ import (
 	"io"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/internal/clutter"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/internal/kit/clutter"
 )
 
 // A Mismatch is a file that differs from a manifest.

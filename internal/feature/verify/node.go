@@ -8,7 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
@@ -50,7 +50,7 @@ var directoryPremises = []analyze.PremiseID{fileIsReadable, serverStarts, analyz
 
 // An Origin is the input that a directory was read from.
 type Origin interface {
-	Defect() *inventory.Defect
+	Defect() *pathlist.Defect
 	DescribeLink() string
 	Clutter(dir string) []string
 }

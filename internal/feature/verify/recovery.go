@@ -14,7 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -23,9 +23,9 @@ func (e *examination) examineRecovery(ctx context.Context, n *analyze.Node) erro
 	isIncrement := e.Kind == backups.Incremental
 	switch access := e.In.Access(); {
 	case isIncrement:
-	case access == inventory.OneRun, e.Record.IsXtraBackup:
+	case access == pathlist.OneRun, e.Record.IsXtraBackup:
 		return nil
-	case access == inventory.ReadOnce:
+	case access == pathlist.ReadOnce:
 		e.node.Caveats = append(e.node.Caveats, "the redo log was not applied to the tables, because a pipe can be read only once")
 		return nil
 	}
@@ -38,7 +38,7 @@ func (e *examination) examineRecovery(ctx context.Context, n *analyze.Node) erro
 	if isIncrement {
 		e.examineIndexes(ctx, storage, files)
 	}
-	isPacked := func(b *backups.Backup) bool { return b.In.Access() != inventory.InPlace }
+	isPacked := func(b *backups.Backup) bool { return b.In.Access() != pathlist.InPlace }
 	if storage.AppliesRedo && (!isIncrement || !slices.ContainsFunc(e.Chain(), isPacked)) { // each increment would decompress its chain again
 		e.examineChangedPages(storage, files)
 	}

@@ -6,7 +6,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -48,7 +48,7 @@ func (a *assessment) leaveOpen(id analyze.PremiseID, reason string) {
 }
 
 // addDefect contradicts a premise, unless the defect is a limit of this program or machine.
-func (a *assessment) addDefect(id analyze.PremiseID, defect *inventory.Defect, file string) {
+func (a *assessment) addDefect(id analyze.PremiseID, defect *pathlist.Defect, file string) {
 	if defect.IsLimit {
 		a.leaveOpen(id, defect.Text)
 	} else {

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/input/inventory"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -40,7 +40,7 @@ type Result struct {
 func Clusters(tool report.Tool, clusters []analyze.Cluster, originOf func(*analyze.Node) Origin) *Result {
 	r := &Result{Schema: Schema, Tool: tool}
 	if originOf == nil {
-		originOf = func(n *analyze.Node) Origin { return inventory.FromTree(source.List(n.Path, nil, nil, nil)) }
+		originOf = func(n *analyze.Node) Origin { return pathlist.FromTree(source.List(n.Path, nil, nil, nil)) }
 	}
 	for i := range clusters {
 		for _, n := range clusters[i].Nodes {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/secret"
-	"github.com/lastwrite/lastwrite/internal/secret/vocabulary"
+	"github.com/lastwrite/lastwrite/internal/kit/secret"
+	"github.com/lastwrite/lastwrite/internal/kit/secret/vocabulary"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/lastwrite/lastwrite/internal/sieve"
+	"github.com/lastwrite/lastwrite/internal/kit/sieve"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
 

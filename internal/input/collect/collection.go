@@ -15,8 +15,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/crash"
-	"github.com/lastwrite/lastwrite/internal/progress"
+	"github.com/lastwrite/lastwrite/internal/kit/crash"
+	"github.com/lastwrite/lastwrite/internal/kit/progress"
 )
 
 // Options apply to all targets of a run.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/helperpod"
 	"github.com/lastwrite/lastwrite/internal/input/containerstart"
+	"github.com/lastwrite/lastwrite/internal/steps/helperpod"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
 // A mariadbResource has the fields that decide a recovery (mariadb-operator/mariadb-operator api/v1alpha1/mariadb_galera_types.go).

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
 // A Config is the part of a container's configuration that Docker's and Podman's clients print, and that Docker's daemon stores.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
 func (r *reader) isServer(p process) bool { return slices.Contains(r.programs, p.name) }

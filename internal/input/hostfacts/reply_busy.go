@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/crash"
-	"github.com/lastwrite/lastwrite/internal/feature/nodestate"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/internal/kit/crash"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/internal/clutter"
+	"github.com/lastwrite/lastwrite/internal/kit/clutter"
 )
 
 // Clutter returns the paths that were left out of the listings so far, sorted.

@@ -6,7 +6,7 @@ import (
 	"os"
 
 	"github.com/lastwrite/lastwrite/internal/format/filememo"
-	"github.com/lastwrite/lastwrite/internal/progress"
+	"github.com/lastwrite/lastwrite/internal/kit/progress"
 )
 
 // An extent is the content of one regular file: a whole file on disk, or a

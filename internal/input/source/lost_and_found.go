@@ -4,7 +4,7 @@ import (
 	"io/fs"
 	"path"
 
-	"github.com/lastwrite/lastwrite/internal/clutter"
+	"github.com/lastwrite/lastwrite/internal/kit/clutter"
 )
 
 // LostAndFound returns the content of lost+found in a directory, which the tree shows as empty. A recovery keeps the

@@ -21,7 +21,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/crash"
+	"github.com/lastwrite/lastwrite/internal/kit/crash"
 )
 
 // A Manifest lists the regular files of a tree as they were when they were

@@ -26,8 +26,8 @@ import (
 	"sync"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/clutter"
-	"github.com/lastwrite/lastwrite/internal/progress"
+	"github.com/lastwrite/lastwrite/internal/kit/clutter"
+	"github.com/lastwrite/lastwrite/internal/kit/progress"
 )
 
 // A Kind tells directories from archives.

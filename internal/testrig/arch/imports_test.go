@@ -8,33 +8,63 @@ import (
 	"testing"
 )
 
-// layers lists the directories of each layer, the lowest first. A package imports its own layer or a lower one.
-// The nearest directory above a package counts.
+// layers lists the folders of each layer, the lowest first. A package imports its own layer or a lower one.
 var layers = [][]string{
-	{"analyze/lists", "analyze/prose", "report/escape", "internal/audit", "internal/clutter", "internal/crash",
-		"internal/opening", "internal/shell", "internal/step",
-		"internal/sieve", "internal/statetable", "internal/tableread", "internal/secret", "internal/helperpod", "internal/progress",
-		"docs", "docs/messages/pages"},
-	{"parse", "internal/format", "internal/secret/pseudonym"},
-	{"internal/feature/catalogue", "internal/feature/startlog", "internal/feature/nodestate", "internal/feature/health", "docs/messages"},
-	{"analyze", "internal/audit/planaudit"},
+	{"internal/kit"},
+	{"internal/steps", "internal/audit"},
+	{"parse", "internal/format"},
+	{"internal/diagnosis", "docs"},
+	{"analyze"},
 	{"report", "internal/input"},
 	{"repair", "internal/feature"},
 	{"cmd", "fixtures", "internal/testrig"},
 }
 
 // layer returns the number of a package's layer, from 1, and 0 if it has none.
-func layer(dir string) (number int) {
-	nearest := ""
-	for i, dirs := range layers {
-		for _, d := range dirs {
-			if below(dir, d) && len(d) > len(nearest) {
-				nearest = d
-				number = i + 1
+func layer(dir string) int {
+	contains := func(folder string) bool { return below(dir, folder) }
+	return 1 + slices.IndexFunc(layers, func(folders []string) bool { return slices.ContainsFunc(folders, contains) })
+}
+
+// isLibrary reports whether a package of analyze or report imports, of this module, only others like it. Its import path
+// is released, so it cannot move to internal/kit. It brings no layer with it, so every layer may use it.
+func isLibrary(dir string) bool {
+	if !below(dir, "analyze") && !below(dir, "report") {
+		return false
+	}
+
+	all, _ := parseFiles() // files reports its error
+	for _, f := range all {
+		if f.dir() != dir || f.isTest() {
+			continue
+		}
+		for _, imported := range f.imports() {
+			if name, isOurs := strings.CutPrefix(imported, module+"/"); isOurs && !isLibrary(name) {
+				return false
 			}
 		}
 	}
-	return number
+	return true
+}
+
+// TestFoldersOfInternalAreLayers: no package lies loose beside them, and the table splits no folder.
+func TestFoldersOfInternalAreLayers(t *testing.T) {
+	entries, err := os.ReadDir(filepath.Join(root, "internal"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	folders := slices.Concat(layers...)
+	for _, e := range entries {
+		if !slices.Contains(folders, "internal/"+e.Name()) {
+			t.Errorf("internal/%s is no layer", e.Name())
+		}
+	}
+	for _, folder := range folders {
+		if strings.Contains(strings.TrimPrefix(folder, "internal/"), "/") {
+			t.Errorf("%s is only a part of a folder", folder)
+		}
+	}
 }
 
 // Above the formats, only the catalog reads the indexes and the dictionary of InnoDB.
@@ -84,22 +114,21 @@ var rules = []rule{
 		"github.com/dustin/go-humanize", "github.com/klauspost/compress", "github.com/mikelolasagasti/xz", "golang.org/x/sync", "golang.org/x/sys", "golang.org/x/term",
 		"golang.org/x/text", "modernc.org/sqlite",
 	}},
-	{dir: "internal/sieve", forbidden: outside},
-	{dir: "internal/secret", forbidden: outside},
+	{dir: "internal/kit/sieve", forbidden: outside},
+	{dir: "internal/kit/secret", forbidden: outside},
 	{dir: "internal/format/compression", forbidden: outside, theirs: []string{
 		"github.com/klauspost/compress", "github.com/mikelolasagasti/xz", "github.com/pierrec/lz4/v4",
 	}},
 	{dir: "internal/format/journal", theirs: []string{"github.com/pierrec/lz4/v4"}, forbidden: outside},
 	{dir: "internal/format/loghistory", forbidden: outside},
+	{dir: "internal/format/pseudonym", forbidden: outside},
 	{dir: "internal/format/logline", forbidden: outside},
 	{dir: "internal/format/sqltext", forbidden: outside},
 	{dir: "internal/input/source", theirs: []string{
 		"github.com/klauspost/compress", "github.com/mikelolasagasti/xz", "github.com/pierrec/lz4/v4", "golang.org/x/sync", "golang.org/x/sys", "golang.org/x/text",
 	}},
 	{dir: "internal/input/collect", theirs: []string{"github.com/klauspost/compress", "golang.org/x/sync"}},
-	{dir: "internal/feature/catalogue", forbidden: outside},
-	{dir: "internal/feature/startlog", forbidden: outside},
-	{dir: "internal/feature/nodestate", forbidden: outside},
+	{dir: "internal/diagnosis", forbidden: outside},
 	{dir: "internal/feature/verify", forbidden: outside},
 	{dir: "internal/feature/replay", forbidden: outside},
 	{dir: "internal/feature/repaired"},
@@ -163,7 +192,7 @@ func (r rule) problem(dir, imported string) string {
 		case allowed(independentOfProduct, dir) && !allowed(independentOfProduct, name):
 			return "a mistake in a parser must not hide in a fixture"
 		case allowed(testSupport, dir):
-		case layer(name) > layer(dir):
+		case layer(name) > layer(dir) && !isLibrary(name):
 			return "imports point down only"
 		case allowed(dictionaryReaders, name) && layer(dir) > layer(name) && dir != tableCatalog:
 			return "ask " + tableCatalog + " for tables"
@@ -218,7 +247,11 @@ func TestRules(t *testing.T) {
 		{"internal/input/source", module + "/cmd/lastwrite/command", false},
 		{"analyze/galera", module + "/internal/format/frm", true},
 		{"analyze/galera", module + "/internal/feature/tables", false},
-		{"analyze/prose", module + "/analyze", false},
+		{"internal/kit/progress", module + "/analyze/prose", true},
+		{"internal/kit/progress", module + "/analyze", false},
+		{"internal/kit/progress", module + "/parse", false},
+		{"internal/kit/progress", module + "/internal/steps/shell", false},
+		{"internal/diagnosis/health", module + "/internal/feature/incident", false},
 		{"internal/feature/tables", module + "/internal/format/btree", true},
 		{"internal/feature/handback", module + "/internal/format/sdi", false},
 	} {

@@ -13,8 +13,8 @@ import (
 	"sync/atomic"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/isam"
-	"github.com/lastwrite/lastwrite/internal/crash"
 	"github.com/lastwrite/lastwrite/internal/format/frm"
+	"github.com/lastwrite/lastwrite/internal/kit/crash"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 

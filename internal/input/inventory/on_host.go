@@ -1,4 +1,0 @@
-package inventory
-
-// IsOnHost reports whether the input is read where its server runs, so that it has all files of its directory.
-func (in *Input) IsOnHost() bool { return in.options.OnHost || in.IsServerDirectory() }

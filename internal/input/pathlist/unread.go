@@ -1,0 +1,68 @@
+package pathlist
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/input/source"
+)
+
+// UnreadFiles implements analyze.DiagnosingSource.
+func (in *Input) UnreadFiles() (files []analyze.UnreadFile) {
+	if in.partial != nil {
+		files = append(files, analyze.UnreadFile{Path: ".", Cause: "the archive is incomplete"})
+	}
+	for _, s := range in.tree.Strangers() {
+		if s.Unread && !source.IsLink(s.Reason) { // the families ask for the targets of links
+			files = append(files, unreadFile(s.Path, s.Reason))
+		}
+	}
+	return files
+}
+
+// UnreadFiles implements analyze.DiagnosingSource. A bundle has them among its notes.
+func (s *StoredInput) UnreadFiles() (files []analyze.UnreadFile) {
+	root := path.Clean(s.Path())
+	isDirectory := s.From.Manifest.Inputs[s.Number].Kind == string(source.Directory)
+	for _, n := range s.From.Manifest.Notes {
+		name, below := strings.CutPrefix(path.Clean(n.Path), root+"/")
+		wasListed := len(s.Manifest.Files) > 0 || isDirectory && !source.IsDenied(n.Text)
+		switch {
+		case n.Severity != analyze.Error || source.IsLink(n.Text):
+		case path.Clean(n.Path) == root && wasListed && len(s.Stored()) == 0: // it was read, and held no node
+		case path.Clean(n.Path) == root:
+			files = append(files, unreadFile(".", n.Text))
+		case below || root == ".":
+			files = append(files, unreadFile(name, n.Text))
+		}
+	}
+	// A parser's error is noted again for the directory of the node, or for the input.
+	return lists.Where(files, func(dir analyze.UnreadFile) bool {
+		return !dir.Denied || !slices.ContainsFunc(files, func(f analyze.UnreadFile) bool {
+			return f.Path != dir.Path && (dir.Path == "." || strings.HasPrefix(f.Path, dir.Path+"/"))
+		})
+	})
+}
+
+func unreadFile(name, reason string) analyze.UnreadFile {
+	f := analyze.UnreadFile{Path: name, Cause: reason, Denied: source.IsDenied(reason), Stray: source.IsStray(reason)}
+	if f.Denied {
+		f.Cause = "permission denied"
+	}
+	return f
+}
+
+// UnreadBelow returns a clause about the first file in a directory that could not be read so far, "" if there is none.
+func (in *Input) UnreadBelow(dir string) string {
+	for _, f := range in.UnreadFiles() {
+		if IsWithin(f.Path, dir) && !f.Stray {
+			return fmt.Sprintf("%s cannot be read (%s); %s", f.Path, f.Cause, prose.Either(f.Denied, "run with sudo", "check the disk, and try again"))
+		}
+	}
+	return ""
+}
