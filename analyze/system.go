@@ -37,7 +37,7 @@ type Options struct {
 	Running []string // nodes whose servers are up, although their copies do not show it
 	Deep    bool     // check what the position does not depend on: every page of every tablespace
 	Choose  string   // node that the operator wants to continue from
-	Host    string   // how the servers are run that commands are for, one of recovery.Kinds or recovery.InNamespace; "" = from evidence
+	Host    string   // how the servers are run that commands are for, as recovery.HostOptions writes it; "" = from evidence
 
 	// Product is the application that the operator named, such as "microk8s". It decides where the files fit several.
 	Product string

@@ -223,7 +223,8 @@ func (g *group) forbidLeftOut() []analyze.Command {
 
 // hostOf is where a server runs that was not given: on a host like the others.
 func (g *group) hostOf(s cowsql.Server) *recovery.Host {
-	return recovery.NewHost(g.called([]cowsql.Server{s})[0], g.members[0].Layout.Product, g.members[0].Node.Path, "", "")
+	like := g.members[0]
+	return recovery.NewHost(g.called([]cowsql.Server{s})[0], like.Layout.Product, like.Node.Path, like.Node.Host, "")
 }
 
 // shutOut keeps servers from starting with their old directories that are no

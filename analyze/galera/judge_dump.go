@@ -20,7 +20,7 @@ func (System) JudgeDump(set *analyze.BackupSet, o analyze.Options) analyze.Clust
 		Set: set, Host: recovery.NewHost(dump.Name, product, "", o.Host, ""), Release: ondisk.ReleaseOf(dump.Server), Bytes: dump.Size, Seqno: set.Seqno,
 		Point: fmt.Sprint(dump.Completed.Unix(), dump.Size),
 	}
-	place := restorePlace{product: product, kind: o.Host, isGalera: dump.IsGalera, onto: o.Onto}
+	place := restorePlace{product: product, options: o.Host, isGalera: dump.IsGalera, onto: o.Onto}
 	place.assign(&r)
 	d := plan.Draft{Base: dump.Name, Nodes: []plan.Node{{Name: dump.Name, Fate: analyze.FateKept}}}
 	completeRestoreDraft(&d, r, place, "the dump named "+dump.Name)

@@ -96,7 +96,7 @@ func areOfDifferentProjects(a, b *model) bool {
 // placeContainer completes a host with what the definition of its container shows.
 func (m *model) placeContainer(h *recovery.Host) {
 	h.SetStart(m.Node.Observed.Start)
-	if m.Node.Host == "" && m.Node.Observed.Facts == nil {
+	if recovery.ParseHostOptions(m.Node.Host).Kind == "" && m.Node.Observed.Facts == nil {
 		h.ImageSign = m.imageSign()
 	}
 }

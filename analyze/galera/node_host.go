@@ -13,19 +13,19 @@ import (
 )
 
 func (m *model) host() *recovery.Host {
-	kind := m.Node.Host
-	if strings.HasPrefix(m.RunBy, kind) { // none was named, or the files are more exact: kolla-podman
-		kind = m.RunBy
+	kind := recovery.ParseHostOptions(m.Node.Host).Kind
+	if strings.HasPrefix(m.RunBy, string(kind)) { // none was named, or the files are more exact: kolla-podman
+		kind = recovery.Kind(m.RunBy)
 	}
 	if start := m.Node.Observed.Start; kind == "" && start != nil && start.Volume != "" {
-		kind = string(recovery.Docker)
+		kind = recovery.Docker
 		if start.Unit != "" {
-			kind = string(recovery.Podman)
+			kind = recovery.Podman
 		}
 	}
-	h := recovery.NewHost(m.name(), m.Node.Product, m.Node.Path, kind, m.Node.Identity.Address)
+	h := recovery.NewHost(m.name(), m.Node.Product, m.Node.Path, recovery.WithKind(m.Node.Host, kind), m.Node.Identity.Address)
 	h.Object = cmp.Or(h.Object, m.Resource)
-	if path.IsAbs(m.Resource) && kind == m.RunBy {
+	if path.IsAbs(m.Resource) && string(kind) == m.RunBy {
 		h.SetBindMount(m.Resource)
 	}
 	m.placeContainer(h)

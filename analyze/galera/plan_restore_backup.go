@@ -71,8 +71,9 @@ func draftRestore(g *group, base *model) (plan.Draft, bool) {
 		}
 	}
 	hasGaleraTables := base.Has(base.Layout.DataFile("mysql/wsrep_cluster.frm")) // encryption can hide the position
+	options := recovery.WithKind(base.Node.Host, cmp.Or(recovery.ParseHostOptions(base.Node.Host).Kind, r.Host.Kind))
 	place := restorePlace{
-		product: base.Node.Product, kind: cmp.Or(base.Node.Host, string(r.Host.Kind)), onto: g.options.Onto, members: members, hasMissingMembers: len(g.missing) > 0,
+		product: base.Node.Product, options: options, onto: g.options.Onto, members: members, hasMissingMembers: len(g.missing) > 0,
 		isGalera: base.Condition.usable() || hasGaleraTables || len(members) > 0,
 	}
 	place.assign(&r)

@@ -32,17 +32,18 @@ const plainMySQL = "mysql"
 
 // A restorePlace is what is known of the servers that receive a backup.
 type restorePlace struct {
-	product, kind string
-	isGalera      bool
-	onto          []string         // as in analyze.Options
-	members       []*recovery.Host // the hosts that were provided
+	product  string
+	options  string // for recovery.NewHost
+	isGalera bool
+	onto     []string         // as in analyze.Options
+	members  []*recovery.Host // the hosts that were provided
 
 	hasMissingMembers bool
 }
 
 func (p restorePlace) isNamed() bool { return len(p.members)+len(p.onto) > 0 }
 
-func (p restorePlace) hasVolumes() bool { return recovery.FindsContainerByVolume(p.kind) }
+func (p restorePlace) hasVolumes() bool { return recovery.FindsContainerByVolume(p.options) }
 
 // needsOtherNodes reports whether one name has to stand for an unknown number of members.
 func (p restorePlace) needsOtherNodes() bool {
@@ -89,9 +90,9 @@ func (p restorePlace) usedTargets() []string {
 // newHost takes the programs from the backup, and all else from the kind of host.
 func (p restorePlace) newHost(source *recovery.Host, node, volume string) *recovery.Host {
 	product := prose.Either(!p.isGalera && ondisk.IsFromMySQL(p.product), plainMySQL, p.product)
-	h := recovery.NewHost(node, product, "", p.kind, "")
+	h := recovery.NewHost(node, product, "", p.options, "")
 	if p.hasVolumes() {
-		h = recovery.NewVolumeHost(node, product, p.kind, volume)
+		h = recovery.NewVolumeHost(node, product, p.options, volume)
 	}
 	if product == p.product {
 		h.Service = source.Service

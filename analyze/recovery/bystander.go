@@ -5,11 +5,7 @@ import "github.com/lastwrite/lastwrite/analyze"
 // SiteLike returns the site of a member that has no step in a plan, whose server is run like
 // that of another site. It fails if one script could not reach both.
 func SiteLike(n *analyze.Node, like analyze.Site) (analyze.Site, bool) {
-	kind := like.Kind
-	if like.Volume != nil && n.Host != "" { // with the namespace
-		kind = n.Host
-	}
-	h := NewHost(n.Name, n.Product, n.Path, kind, n.Identity.Address)
+	h := NewHost(n.Name, n.Product, n.Path, WithKind(n.Host, Kind(like.Kind)), n.Identity.Address)
 	if h.Object == "" && like.Users != "" {
 		h.SetBindMount(n.Path)
 	}

@@ -80,7 +80,7 @@ func (h *Host) claim() claim {
 			c.namespace = ""
 		}
 	}
-	c.namespace = cmp.Or(h.namespace, c.namespace)
+	c.namespace = cmp.Or(h.options.Namespace, c.namespace)
 	return c
 }
 

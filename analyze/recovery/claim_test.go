@@ -26,8 +26,8 @@ func TestClaimNames(t *testing.T) {
 		{"n", "mysql-db-cell1-galera-1/mysql", "", "kubectl exec cell1-galera-1 -c galera", "mysql-db-cell1-galera-1 rm -f /volume/mysql/x"},
 		{"n", pv + "_os_mysql-db-cell1-galera-1", "", "kubectl -n os exec cell1-galera-1 -c galera", "mysql-db-cell1-galera-1 rm -f /volume/mysql/x"},
 		{"shop_data-db-1", "/volume", "", "kubectl -n shop exec db-1 -i --", "data-db-1 rm -f /volume/x"},
-		{"data-db-1", "/volume", recovery.InNamespace("shop"), "kubectl -n shop exec db-1 -i --", "data-db-1 rm -f /volume/x"},
-		{"db-1", "copy", recovery.InNamespace("shop"), "kubectl -n shop exec db-1 -i --", "data-db-1 rm -f /volume/x"},
+		{"data-db-1", "/volume", "kubernetes/shop", "kubectl -n shop exec db-1 -i --", "data-db-1 rm -f /volume/x"},
+		{"db-1", "copy", "kubernetes/shop", "kubectl -n shop exec db-1 -i --", "data-db-1 rm -f /volume/x"},
 		{"storage-db-1", "copy", "kubernetes", "kubectl exec db-1 -c mariadb", "storage-db-1 rm -f /volume/x"},
 	} {
 		h := recovery.NewHost(test.node, "mariadb", test.dir, test.host, "")

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -40,6 +41,10 @@ func (d deployment) hosts() []*Host {
 	return lists.Map([]int{0, 1, 2}, func(n int) *Host { return NewHost(fmt.Sprint("n", n), d.product, fmt.Sprintf(d.dir, n), d.kind, "") })
 }
 
+func (d deployment) isGalera() bool {
+	return d.product == "mariadb" || d.product == "percona-xtradb-cluster"
+}
+
 func stepsIn(terminal session, actions ...[]Action) []*step.Step {
 	terminal.isProcedure = true
 	return lists.Map(commandsOf(slices.Concat(actions...), terminal), step.Of[analyze.Command])
@@ -52,6 +57,9 @@ func TestEnvironmentContract(t *testing.T) {
 			assertRecoveryLeavesNothing(t, d.hosts(), Stop)
 			assertRecoveryLeavesNothing(t, d.hosts(), Disable)
 			assertStopStatesItsReach(t, d.hosts())
+			if d.isGalera() {
+				assertBootstrapIsNoPlainStart(t, d.hosts())
+			}
 			assertFailsWithoutPrograms(t, d.hosts())
 		})
 	}
@@ -85,6 +93,22 @@ func assertRecoveryLeavesNothing(t *testing.T, hosts []*Host, stop Op) {
 
 	assert.True(t, effects.Has(step.Stops) && effects.Has(step.Starts))
 	assert.Empty(t, left)
+}
+
+// A plain start of Galera only looks for its cluster.
+func assertBootstrapIsNoPlainStart(t *testing.T, hosts []*Host) {
+	if hosts[0].Bare() && !hosts[0].Managed() { // the plan writes a saved view, from which a plain start forms the cluster
+		return
+	}
+	commands := func(op Op) []string {
+		steps := stepsIn(session{servers: hosts}, Each(hosts[:1], Action{Op: op}))
+		return lists.Map(steps, func(s *step.Step) string { return s.Code.Identity })
+	}
+
+	// A start may have guards around the same command.
+	start := strings.Join(commands(Start), "\n")
+	isPartOfStart := func(command string) bool { return strings.Contains(start, command) }
+	assert.NotEmpty(t, slices.DeleteFunc(commands(Bootstrap), isPartOfStart), "the bootstrap does no more than %s", start)
 }
 
 // These patterns are an independent reading of the commands, with which the statements of an environment have to agree.

@@ -169,7 +169,7 @@ func TestAutoRecoveryIsRestored(t *testing.T) {
 
 // TestHelperPod: the pod inherits what the stateful set has, and is valid without the rest.
 func TestHelperPod(t *testing.T) {
-	host := recovery.NewHost("n", "mariadb", "data-db-1", recovery.InNamespace("shop")+"/server", "")
+	host := recovery.NewHost("n", "mariadb", "data-db-1", "kubernetes/shop/server", "")
 	got := recovery.Commands([]recovery.Action{{Op: recovery.Remove, Host: host, Path: "/volume/tc.log"}, {Op: recovery.Query, Host: host, Text: "x"}})
 	assert.Contains(t, got[2].Run, "exec db-1 -c server ")
 	for environment, user := range map[string]string{"": `"runAsUser":1001`, "HELPER_USER=7\n": `"runAsUser":7`} {

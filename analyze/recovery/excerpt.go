@@ -8,10 +8,10 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
-// ExcerptHost returns the host that an excerpt is of. kind is Options.Host. A
+// ExcerptHost returns the host that an excerpt is of. options is Options.Host. A
 // listing names the live directory if it has a whole path.
-func ExcerptHost(e *analyze.Excerpt, product, kind string) *Host {
-	h := NewHost(e.Name, product, e.Path, kind, "")
+func ExcerptHost(e *analyze.Excerpt, product, options string) *Host {
+	h := NewHost(e.Name, product, e.Path, options, "")
 	if e.Listing != nil && path.IsAbs(e.Listing.Path) {
 		h.Data = e.Listing.Path
 	}

@@ -173,8 +173,8 @@ func (p *podFunction) asServer() shell.Code {
 
 // serverContainer returns the name of the database's container, "" for the pod's default.
 func (h *Host) serverContainer() string {
-	if o := h.operator(); o != nil && h.container == "" {
+	if o := h.operator(); o != nil && h.options.Container == "" {
 		return o.container()
 	}
-	return h.container
+	return h.options.Container
 }

@@ -147,9 +147,8 @@ type Host struct {
 
 	filterWord string // see withVolumeFilter
 
-	product   string
-	namespace string // of its pod, if the operator named it
-	container string // of the database in its pod, if collect found another one first
+	product string
+	options HostOptions
 
 	leftovers *analyze.Leftovers // see SetLeftovers
 

@@ -115,10 +115,6 @@ func (h *Host) podStatement(option, text string) shell.Code {
 	return shell.Via(pipePassword, shell.Via(h.inServer("exec")+" -i --", statement))
 }
 
-// InNamespace returns the value of analyze.Options.Host for pods in a namespace. "/CONTAINER" may
-// follow it, if the database is not in the first container of the pods.
-func InNamespace(namespace string) string { return string(Kubernetes) + "/" + namespace }
-
 // Ordinal is the number of the pod in its stateful set: a pod starts after those
 // with lower numbers, or together with them.
 func (h *Host) Ordinal() int { return ordinal(h.claim().pod) }

@@ -9,8 +9,8 @@ import (
 // The host of a container has no programs of the database. A restore changes the files on the host, and runs the programs in the server's image.
 
 // NewVolumeHost returns a host whose container has its data directory in a named volume, or in a directory of the host.
-func NewVolumeHost(node, product, kind, volume string) *Host {
-	h := NewHost(node, product, volume+"/_data", kind, "")
+func NewVolumeHost(node, product, options, volume string) *Host {
+	h := NewHost(node, product, volume+"/_data", options, "")
 	if named := volumeDirectory.FindStringSubmatch(path.Clean(volume)); named != nil { // the engine finds it only by its name
 		h.Object, h.Data, h.Mount = named[1], named[0], ""
 	} else if path.IsAbs(volume) {
@@ -20,7 +20,9 @@ func NewVolumeHost(node, product, kind, volume string) *Host {
 }
 
 // FindsContainerByVolume reports whether the hosts of a kind need the name of a volume.
-func FindsContainerByVolume(kind string) bool { return Kind(kind).environment().traits().startsByMount }
+func FindsContainerByVolume(options string) bool {
+	return ParseHostOptions(options).Kind.environment().traits().startsByMount
+}
 
 // imageEngine returns the program that runs the server's image, "" unless a known volume is the data directory of a container.
 func (h *Host) imageEngine() string {

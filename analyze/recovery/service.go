@@ -34,14 +34,12 @@ const unknownDir = "DATA_DIR"
 // packed matches paths within archives.
 var packed = regexp.MustCompile(`(?i)\.(tar|tgz|tzst|txz|tbz2?|zip)([._-][^/]*)?(/|$)`)
 
-// NewHost returns the host of a node. dir is the path under which the
-// directory was found, kind what --host says, "" for what the evidence says,
-// address is by which the other nodes know it.
+// NewHost returns the host of a node. dir is the path under which the directory was found, options is
+// analyze.Options.Host (see HostOptions), and address is by which the other nodes know it.
 // Whoever knows the live data directory better sets Data.
-func NewHost(node, product, dir, kind, address string) *Host {
-	kind, namespace, _ := strings.Cut(kind, "/") // see InNamespace
-	namespace, container, _ := strings.Cut(namespace, "/")
-	h := &Host{Node: node, Kind: Kind(kind), product: product, namespace: namespace, container: container}
+func NewHost(node, product, dir, options, address string) *Host {
+	h := &Host{Node: node, product: product, options: ParseHostOptions(options)}
+	h.Kind = h.options.Kind
 	h.Service = h.program().service
 	h.Data = h.program().data
 	found, object, below := volumeOf(dir)
@@ -63,7 +61,7 @@ func NewHost(node, product, dir, kind, address string) *Host {
 		h.Data = dir
 	}
 	switch {
-	case kind != "":
+	case h.Kind != "":
 		h.Kind = h.Kind.withEngine(found)
 	case object != "":
 		h.Kind = found

@@ -156,7 +156,7 @@ func (g *group) newHost(address string) *recovery.Host {
 		like := list[0].host()
 		sibling := like.Sibling(slices.Index(g.addr, address) + 1 - g.place0(list[0])) // pods are members in the order of their numbers
 		if like.Object != "" && sibling == "" {                                        // the volume of another container is not known
-			h = recovery.NewHost(address, "wesql", "", string(like.Kind), "")
+			h = recovery.NewHost(address, "wesql", "", recovery.WithKind(g.options.Host, like.Kind), "")
 		} else {
 			h = like
 		}

@@ -59,17 +59,17 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	if err := o.checkRestoreTargets(); err != nil {
 		return nil, err
 	}
-	host := o.Host
-	if o.Namespace != "" {
-		if host != "" && !recovery.Kind(host).HasPods() {
-			return nil, usage("--namespace is for pods, not for --host %s", host)
+	hosts := recovery.HostOptions{Kind: recovery.Kind(o.Host), Namespace: o.Namespace}
+	if hosts.Namespace != "" {
+		hosts.Kind = cmp.Or(hosts.Kind, recovery.Kubernetes)
+		if !hosts.Kind.HasPods() {
+			return nil, usage("--namespace is for pods, not for --host %s", o.Host)
 		}
-		host = recovery.InNamespace(o.Namespace)
 	}
 	if err := a.openInputs(ctx, env, o); err != nil {
 		return nil, err
 	}
-	host = cmp.Or(host, a.collectedHostKind())
+	host := hosts.Or(recovery.ParseHostOptions(a.collectedHostKind())).String()
 	database, err := readDatabaseFile(o.Database)
 	if err != nil {
 		return nil, err

@@ -213,7 +213,7 @@ func (s *statefulSet) hostKind(namespace string) string {
 	if len(s.Spec.Template.Spec.Containers) == 1 {
 		return string(Kubernetes)
 	}
-	return recovery.InNamespace(namespace) + "/" + s.server().Name
+	return recovery.HostOptions{Kind: recovery.Kubernetes, Namespace: namespace, Container: s.server().Name}.String()
 }
 
 // inspect returns the state of the database container in the member's own pod.

@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -105,3 +106,32 @@ func TestOnlyEnvironmentsCompareKinds(t *testing.T) {
 		t.Error("not even the comparisons in the environments were found")
 	}
 }
+
+// TestEveryHostGetsTheOptions: a literal or a bare kind in their place would drop --host and --namespace for that host.
+func TestEveryHostGetsTheOptions(t *testing.T) {
+	calls := 0
+	for _, f := range files(t) {
+		if f.isTest() || !below(f.dir(), "analyze") {
+			continue
+		}
+
+		ast.Inspect(f.syntax, func(n ast.Node) bool {
+			call, isCall := n.(*ast.CallExpr)
+			if !isCall || strings.TrimPrefix(types.ExprString(call.Fun), "recovery.") != "NewHost" {
+				return true
+			}
+			calls++
+
+			onlyReadsDefaults := types.ExprString(call.Args[0]) == `""`
+			if options := types.ExprString(call.Args[3]); !onlyReadsDefaults && !carriesHostOptions.MatchString(options) {
+				t.Errorf("%s: pass Node.Host or Options.Host, through WithKind for another kind, instead of %s", f.set.Position(n.Pos()), options)
+			}
+			return true
+		})
+	}
+	if calls == 0 {
+		t.Error("no call of NewHost was found")
+	}
+}
+
+var carriesHostOptions = regexp.MustCompile(`^(recovery\.)?WithKind\(|\.Host$|\boptions$`)
