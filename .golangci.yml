@@ -1,5 +1,7 @@
 # What is checked beside go vet: few linters, with nothing left to mend.
 version: "2"
+run:
+  build-tags: [trials]
 linters:
   default: standard # errcheck, govet, ineffassign, staticcheck, unused
   enable:

@@ -15,7 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/format/tabledef"
 )
 
-var update = flag.Bool("update", false, "rewrite testdata/statements.sql; verify it with make trials-dump")
+var update = flag.Bool("update", false, "rewrite testdata/statements.sql; verify it with make trials NAME=dump")
 
 // MariaDB 11.8 and MySQL 8.4 wrote the files from internal/testrig/trials/dump/testdata/types.sql.
 func file(t testing.TB, name string) []byte {

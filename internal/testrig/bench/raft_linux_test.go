@@ -1,7 +1,9 @@
+//go:build trials
+
 // Package bench measures whole commands on large directories, beside openssl,
 // the real raft library, and MariaDB with its tools in the same run:
 //
-//	go test ./internal/testrig/bench -run '^$' -bench . -benchtime 3x
+//	go test -tags trials ./internal/testrig/bench -run '^$' -bench . -benchtime 3x
 //
 // The size is 256 MiB; LASTWRITE_BENCH_MIB sets another one.
 package bench

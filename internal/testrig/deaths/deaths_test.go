@@ -1,3 +1,5 @@
+//go:build trials
+
 package deaths
 
 import (
@@ -164,7 +166,7 @@ func hostDeaths() map[string][]death {
 //
 // It takes minutes a death, and is run with -deaths, of which -run selects some:
 //
-//	go test ./internal/testrig/deaths -deaths -run 'TestDeaths/dead-incus$/killed_under'
+//	go test -tags trials ./internal/testrig/deaths -deaths -run 'TestDeaths/dead-incus$/killed_under'
 func TestDeaths(t *testing.T) {
 	if !*deaths {
 		t.Skip("clusters of real hosts die only with -deaths")

@@ -1,3 +1,5 @@
+//go:build trials
+
 package deaths
 
 import (
@@ -70,7 +72,7 @@ func faultSubjects() []faultSubject {
 //
 // A run takes a minute or more. Like TestDeaths it needs -deaths:
 //
-//	go test ./internal/testrig/deaths -deaths -run 'TestScriptFaults/Red_Hat_bootstrap/node1_6_power'
+//	go test -tags trials ./internal/testrig/deaths -deaths -run 'TestScriptFaults/Red_Hat_bootstrap/node1_6_power'
 func TestScriptFaults(t *testing.T) {
 	if !*deaths {
 		t.Skip("clusters of real hosts die only with -deaths")

@@ -1,3 +1,5 @@
+//go:build trials
+
 package backups
 
 // A program is a backup job of a Debian package. All use the account backup.

@@ -1,3 +1,5 @@
+//go:build trials
+
 package dump
 
 import (
@@ -69,7 +71,7 @@ func runDump(t *testing.T, dataDir string) (files []string, messages string) {
 
 func TestDump(t *testing.T) {
 	if *tableCount == 0 {
-		t.Skip("needs -tables: make trials-dump")
+		t.Skip("needs -tables: make trials NAME=dump")
 	}
 	dataDir := *keepDir
 	if dataDir == "" {

@@ -1,3 +1,5 @@
+//go:build trials
+
 package dump
 
 import (
@@ -60,7 +62,7 @@ func (s *shop) table(name string) map[string]string {
 // TestUntilLoads has the situations that are too rare for a draw.
 func TestUntilLoads(t *testing.T) {
 	if *pointCount == 0 {
-		t.Skip("needs -points: make trials-until")
+		t.Skip("needs -points: make trials NAME=until")
 	}
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	require.NoError(t, err)

@@ -1,3 +1,5 @@
+//go:build trials
+
 package dump
 
 import (
@@ -268,7 +270,7 @@ func (u *untilTrial) load(r *request) string {
 
 func TestUntil(t *testing.T) {
 	if *pointCount == 0 {
-		t.Skip("needs -points: make trials-until")
+		t.Skip("needs -points: make trials NAME=until")
 	}
 	u := newUntilTrial(t, "--server-id=1", "--character-set-server=utf8mb4")
 	defer u.close()

@@ -1,3 +1,5 @@
+//go:build trials
+
 package life
 
 import (
@@ -136,7 +138,7 @@ func (l *cutLife) reportFailure() {
 	}
 	l.tally("FAILED clusters")
 	l.saveLogs("final", l.auxiliary)
-	l.Logf("To repeat: make trials-power-cuts CUTS='-galera 0 -incus 0 -%s %d -outages %[2]d -seed %d -script %d -suite %s -only %q -boot %d -copies %d -mistakes=%t'",
+	l.Logf("To repeat: make trials NAME=power-cuts ARGS='-galera 0 -incus 0 -%s %d -outages %[2]d -seed %d -script %d -suite %s -only %q -boot %d -copies %d -mistakes=%t'",
 		l.familyName, l.outages, l.seed, *scriptShare, *suite, *only, *bootShare, *copyShare, *hasMistakes)
 }
 

@@ -1,3 +1,5 @@
+//go:build trials
+
 // Package life takes real clusters on test hosts through events and outages, and recovers them as an operator would.
 // The servers and the clients' ledger grade each recovery.
 //

@@ -1,3 +1,5 @@
+//go:build trials
+
 package life
 
 import (
@@ -142,14 +144,19 @@ func (g *galera) checkTransfer(a answer, h *host, began time.Time, hasRunningDon
 		return
 	}
 
-	miss := "galera: forecasts of an " + forecast + " that are FALSE"
-	if hasRunningDonor && g.site.has(busyClients) {
-		miss += ", with a running donor under writes"
-	}
-	g.count(miss)
 	g.record(log)
 	g.notef("FALSE FORECAST: %s: an %s for %s, which has joined by %s", a.route, forecast, h.Name, transfer)
 	g.keepEvidence()
+
+	// Clients can push write sets out of a cache after the collection, and bare copies do not show gcache.recover=no.
+	hasCacheMovedOn := hasRunningDonor && g.site.has(busyClients)
+	isOptionHidden := a.route == bareCopies && g.site.has(byOpenStackOperator)
+	if forecast == "IST" && (hasCacheMovedOn || isOptionHidden) {
+		g.count(unforeseeableForecast)
+		return
+	}
+
+	g.count("galera: forecasts of an " + forecast + " that are FALSE")
 	g.Cleanup(g.Fail)
 }
 

@@ -1,3 +1,5 @@
+//go:build trials
+
 package life
 
 import (
@@ -34,9 +36,6 @@ var (
 	suite       = flag.String("suite", "trixie", "the Debian release whose MariaDB runs")
 	program     = flag.String("program", "", "the statically linked lastwrite to test (default: build it)")
 )
-
-// plainShare is the percentage of answers that must be plain and right on each route.
-const plainShare = 90
 
 // families has the constructor of each family. The files of the families fill it.
 var families = map[string]func(*life) family{}
@@ -111,12 +110,9 @@ func TestLives(t *testing.T) {
 	}
 	r.running.Wait()
 
-	for _, name := range names {
-		for _, route := range routes {
-			plain := r.totals[gradeKey(name, route.name, oracle.Plain)]
-			assert.GreaterOrEqual(t, 100*plain, plainShare**lives**outages, "%s, %s: %d answers are plain and right", name, route.name, plain)
-		}
-	}
+	distances, err := checkShares(r.totals, names, *lives**outages)
+	t.Log("\n" + distances)
+	assert.NoError(t, err)
 }
 
 func gradeKey(family, route string, grade oracle.Grade) string {

@@ -1,3 +1,5 @@
+//go:build trials
+
 package life
 
 // A category is a set of outages that are counted together.

@@ -1,3 +1,5 @@
+//go:build trials
+
 package life
 
 import (
@@ -98,7 +100,10 @@ func TestRace(t *testing.T) {
 
 	results := book.read(t)
 	t.Logf("all results of this program in %s:\n%s", book.file(), resultTable(results))
-	assert.NoError(t, checkMedians(results))
+
+	distances, err := checkMedians(results)
+	t.Log("\n" + distances)
+	assert.NoError(t, err)
 }
 
 // runRoutes lets the routes take turns in going first.

@@ -1,3 +1,5 @@
+//go:build trials
+
 package life
 
 import (
@@ -19,8 +21,10 @@ type route struct {
 	gather func(l *life, dir string) string
 }
 
+const bareCopies = "bare copies"
+
 var routes = []route{
-	{"bare copies", (*life).copyBare},
+	{bareCopies, (*life).copyBare},
 	{"copies with logs", (*life).copyWithLogs},
 	{"collect", (*life).collect},
 }

@@ -1,3 +1,5 @@
+//go:build trials
+
 package loopback
 
 import (
@@ -33,7 +35,7 @@ func TestEarlierAttempts(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+uint64(*attemptClusters) && work.hasTime(); seed++ {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
 			tr := newTrial(t, server, seed, work, totals, drawLedgerConfiguration)
-			tr.repeat = fmt.Sprintf("make trials-attempts TRIALS='-seed %d -attempts 1 -outages %d'", seed, work.outages)
+			tr.repeat = fmt.Sprintf("make trials NAME=attempts ARGS='-seed %d -attempts 1 -outages %d'", seed, work.outages)
 			for round := 0; round < work.outages && work.hasTime(); round++ {
 				load := tr.startWorkload()
 				load.advance(5 + tr.random.IntN(25))

@@ -1,3 +1,5 @@
+//go:build trials
+
 package loopback
 
 import (
@@ -94,7 +96,7 @@ type trial struct {
 
 func newTrial(t *testing.T, server *realserver.Server, seed uint64, work size, totals tally, draw func(*rand.Rand, int, bool) configuration) *trial {
 	tr := &trial{T: t, version: server.Version, seed: seed, random: rand.New(rand.NewPCG(seed, 0)), work: work, totals: totals}
-	tr.repeat = fmt.Sprintf("make trials-galera TRIALS='-seed %d -trials 1 %s'", seed, work.flags())
+	tr.repeat = fmt.Sprintf("make trials NAME=galera ARGS='-seed %d -trials 1 %s'", seed, work.flags())
 	tr.configuration = draw(tr.random, work.maxNodes, server.CanBackUp())
 	tr.notef("%s", tr.configuration)
 	tr.cluster = server.NewCluster(t, tr.nodes, tr.options)

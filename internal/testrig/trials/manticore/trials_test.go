@@ -1,3 +1,5 @@
+//go:build trials
+
 package manticore
 
 import (
@@ -134,7 +136,7 @@ func (tr *trial) saveCase(seed uint64) {
 			require.NoError(tr, os.WriteFile(filepath.Join(saved, h.Name+".log"), log, 0o644))
 		}
 	}
-	tr.Logf("The case is in %s. To repeat: make trials-manticore TRIALS='-run %s -seed %d -trials 1 -outages %d -nodes %d -typed %d -only %q'",
+	tr.Logf("The case is in %s. To repeat: make trials NAME=manticore ARGS='-run %s -seed %d -trials 1 -outages %d -nodes %d -typed %d -only %q'",
 		saved, filepath.Dir(tr.Name()), seed, *rounds, *maxNodes, *typed, *only)
 }
 

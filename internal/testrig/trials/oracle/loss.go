@@ -1,3 +1,5 @@
+//go:build trials
+
 // Package oracle judges a recovery by the record of acknowledged writes. What a recovery may lose follows from what
 // the trial did to the cluster. The program's statement can only narrow that, never widen it.
 package oracle

@@ -1,3 +1,5 @@
+//go:build trials
+
 // Package raft holds the randomized Raft trials of docs/dev/trials.md. Incus daemons on test
 // hosts and the ledger of their acknowledged writes decide whether the program was right.
 //

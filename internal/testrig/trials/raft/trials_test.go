@@ -1,3 +1,5 @@
+//go:build trials
+
 package raft
 
 import (
@@ -163,6 +165,6 @@ func (tr *trial) violatef(dirs []string, format string, args ...any) {
 	}
 	text := fmt.Sprintf(format, args...)
 	require.NoError(tr, os.WriteFile(filepath.Join(saved, "story.txt"), []byte(strings.Join(append(tr.story, text, ""), "\n")), 0o644))
-	tr.Errorf("%s\nThe case is in %s. To repeat: make trials-raft TRIALS='-seed %d -trials 1 -outages %d -snapshots %d -damages %d -nodes %d'",
+	tr.Errorf("%s\nThe case is in %s. To repeat: make trials NAME=raft ARGS='-seed %d -trials 1 -outages %d -snapshots %d -damages %d -nodes %d'",
 		text, saved, tr.seed, *outages, *snapshots, *damages, *maxNodes)
 }

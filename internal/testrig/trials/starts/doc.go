@@ -1,3 +1,5 @@
+//go:build trials
+
 // Package starts holds the trials of failed starts: docs/dev/trials-starts.md. Each injects a known
 // cause into one member of a real cluster, so the true answer is known.
 //

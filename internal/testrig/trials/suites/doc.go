@@ -1,3 +1,5 @@
+//go:build trials
+
 // Package suites compares the analysis with a real server on the data directories that
 // MariaDB's own test suites produce: workloads that this project did not write.
 //

@@ -1,3 +1,5 @@
+//go:build trials
+
 package suites
 
 import (
@@ -31,7 +33,7 @@ func TestSuites(t *testing.T) {
 		return
 	}
 	if *count == 0 && *keep == "" {
-		t.Skip("run by `make trials-suites`")
+		t.Skip("run by `make trials NAME=suites`")
 	}
 	dir := *keep
 	if dir == "" {
