@@ -9,7 +9,7 @@ import (
 )
 
 func TestAHostThatHadItsTurnWaitsForThoseBehindIt(t *testing.T) {
-	const stopInTurn = `step_on() { printf %s "$1"; }
+	const stopInTurn = `step_on() { step_line=$1; }
 at=1 order=turns hosts='1 2 3' mode=go stage='' earlier='' queued=''
 `
 	for setting, want := range map[string]string{

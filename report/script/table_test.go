@@ -20,7 +20,7 @@ state=$PWD stage=1 mode=go which=1 me=1 base=1 phase=untouched yes=yes started=n
 first_stage=stop started_stage=join stepwise=no lacked_quorum=no forming_stop=0 unit_seen=down synced=yes size=1 expected_members=1
 limited() { eval "$2"; }
 sleep() { :; }
-called() { :; }
+nodes() { :; }
 failure_details() { :; }
 select_probe() { false; }
 `

@@ -1,5 +1,7 @@
 
 # Options, messages and the main program.
+#
+# Each $(...) starts a process. So a helper that runs often sets a variable, and has a twin that prints it for messages.
 
 say() { printf '%s\n' "$@"; }
 size_of_mib() { if [ "$1" -lt 10240 ]; then say "$1 MiB"; else say "$(($1 / 1024)).$(($1 % 1024 * 10 / 1024)) GiB" | sed 's/\.0 / /'; fi; }
@@ -70,12 +72,26 @@ usage() {
 	say "  --no-peer-check   do not probe the Galera port of the other nodes before a start" #[galera_hosts]
 }
 
-# word writes a text as one word of a shell.
-word() {
-	case $1 in
-	'' | *[!A-Za-z0-9_./:,@%+=-]*) say "'$(say "$1" | sed "s/'/'\\\\''/g")'" ;;
-	*) say "$1" ;;
-	esac
+# quote sets $quoted to a text as one word of a shell.
+quote() {
+	quoted=$1
+	case $1 in '' | *[!A-Za-z0-9_./:,@%+=-]*) ;; *) return 0 ;; esac
+
+	quoted=\' unquoted=$1
+	while [ "$unquoted" != "${unquoted#*\'}" ]; do
+		quoted=$quoted${unquoted%%\'*}"'\\''" unquoted=${unquoted#*\'}
+	done
+	quoted=$quoted$unquoted\'
+}
+
+word() { quote "$1"; say "$quoted"; }
+
+# read_note FILE sets $note_text to its lines, and to nothing if there is no such file.
+read_note() {
+	note_text=''
+	[ -f "$1" ] || return 0
+	while IFS= read -r note_line || [ -n "$note_line" ]; do note_text="${note_text:+$note_text
+}$note_line"; done <"$1"
 }
 
 # ask reads an answer from descriptor 3, the script's standard input. Without one, it is "q".
@@ -120,7 +136,8 @@ approve() {
 }
 
 read_options() {
-	mode=go task='' yes=no stepwise=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes again="sh $(word "$0")"
+	mode=go task='' yes=no stepwise=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes
+	quote "$0" && again="sh $quoted"
 	space_check=yes donor_is_watched=no is_member=no in_place='' DISCARD='' #[galera_hosts]
 	bootstrap=''
 	compare_seconds='' other_reading='' #[galera]
@@ -152,13 +169,14 @@ read_options() {
 		--password-stdin) IFS= read -r MYSQL_PWD && export MYSQL_PWD ;;
 		--after | --node | --stage | --ssh | --keep)
 			[ $# -gt 1 ] || stop 3 "$1 needs a value."
+			quote "$2"
 			case $1 in
 			--after) given=$2 ;;
-			--node) only=$2 targets='' again="$again --node $(word "$2")" ;;
+			--node) only=$2 targets='' again="$again --node $quoted" ;;
 			--stage) stage=$2 ;;
-			--keep) keep=$2 keep_option=" --keep $(word "$2")" again="$again --keep $(word "$2")" ;;
+			--keep) keep=$2 keep_option=" --keep $quoted" again="$again --keep $quoted" ;;
 			--ssh) targets="$targets
-$2" again="$again --ssh $(word "$2")" ;;
+$2" again="$again --ssh $quoted" ;;
 			esac
 			shift
 			;;
@@ -171,8 +189,13 @@ $2" again="$again --ssh $(word "$2")" ;;
 	case $given in '' | *[!0-9]*) stop 3 "--after needs a step number." ;; esac
 }
 
-# node takes a row of the table of nodes, if it is the one with the number $which.
+# node takes a row of the table of nodes, if it is the one with the number $which. For name_nodes, it takes only the name.
 node() {
+	if [ -n "${naming:-}" ]; then
+		[ "$1" != "$naming" ] || node_names=${node_names:+$node_names, }$2
+		return 0
+	fi
+
 	[ "$1" = "$which" ] || return 0
 	self=$2 data=$3 within=${4:-} volume=${5:-} server=${6:-} analyzed=''
 	while IFS= read -r analyzed_line; do analyzed="${analyzed:+$analyzed
@@ -182,12 +205,14 @@ node() {
 # is_in NUMBER LIST
 is_in() { case " $2 " in *" $1 "*) true ;; *) false ;; esac }
 
-# called prints the names of the nodes with these numbers.
-called() (
-	names=''
-	for which in $1; do nodes && names=${names:+$names, }$self; done
-	say "$names"
-)
+# name_nodes sets $node_names to the names of the nodes with these numbers.
+name_nodes() {
+	node_names=''
+	for naming in $1; do nodes; done
+	naming=''
+}
+
+called() { name_nodes "$1"; say "$node_names"; }
 
 # nodes_at STAGE prints the nodes that have this stage before their first step.
 nodes_at() {
@@ -207,7 +232,10 @@ locate() {
 	select_probe "$1"
 	select_role "$1"
 	if [ -s "$state/phase-$1" ]; then read -r phase <"$state/phase-$1"; fi
-	if [ -f "$state/started" ] && grep -qxF -e "$1" "$state/started"; then started=yes; fi
+	[ -f "$state/started" ] || return 0
+	while read -r started_node; do
+		if [ "$started_node" = "$1" ]; then started=yes; fi
+	done <"$state/started"
 }
 
 main() {

@@ -12,12 +12,18 @@ END
 
 is_field() { case $1 in '@field '*) true ;; *) false ;; esac }
 
-# field_in FILE NAME prints the values of a field, and nothing if it was not reported.
-field_in() {
-	[ -f "$1" ] || return 0
+# read_field FILE NAME sets $field_values to those of a field, one on each line. It fails if that was not reported.
+read_field() {
+	field_values='' field_gap=''
+	[ -f "$1" ] || return 1
 	while IFS= read -r field_line; do
-		case $field_line in "@field $2 "*) say "${field_line#"@field $2 "}" ;; esac
+		case $field_line in "@field $2 "*) ;; *) continue ;; esac
+		field_values=$field_values$field_gap${field_line#"@field $2 "} field_gap='
+'
 	done <"$1"
+	[ -n "$field_gap" ]
 }
+
+field_in() { ! read_field "$1" "$2" || say "$field_values"; }
 
 without_fields() { sed '/^@field /d' "$1"; }

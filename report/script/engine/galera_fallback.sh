@@ -66,7 +66,8 @@ recall_fallback() {
 
 # enter_fallback selects the steps of a bootstrap on this host, and closes the notes of the joint start.
 enter_fallback() {
-	recall_fallback "$(cat "$state/fallback" 2>/dev/null)"
+	read_note "$state/fallback"
+	recall_fallback "$note_text"
 	[ -n "$bootstrap" ] || return 0
 
 	if [ ! -f "$state/fallback" ] && is_in "$mode" 'go survey'; then leave_joint_start; fi

@@ -17,7 +17,7 @@ enter_host() {
 	[ "$mode" = show ] || require_tools
 	notice_other_run
 	identify
-	known_services=$(services) #[systemd]
+	find_services && known_services=$service_units #[systemd]
 	if [ "$mode" = survey ]; then trap report_member EXIT; fi
 	enter_fallback #[galera]
 	require_login_user #[login]

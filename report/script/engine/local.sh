@@ -16,7 +16,7 @@ identify() {
 	esac
 	me=$found state=$keep/$id/$found
 	locate "$me"
-	if [ "$(uname -n)" != "$self" ] && [ -z "$stage" ] && [ "$mode" != survey ] && is_in "$(uname -n)," "$(called "$all_nodes"),"; then
+	if [ -z "$stage" ] && [ "$mode" != survey ] && [ "$(uname -n)" != "$self" ] && is_in "$(uname -n)," "$(called "$all_nodes"),"; then
 		say "WARNING: this host is named $(uname -n), like another node, but it runs the steps of $self."
 	fi
 }
@@ -63,18 +63,23 @@ place_step() {
 		if [ "$one.$order" = "$me.turns" ]; then ahead=$with with=''; fi
 	done
 	if [ "$mode" = order ]; then say "$at $order $hosts"; fi
-	if [ "$order$stage" = whenever ]; then reminders=$reminders$(step_on "$with") with=''; fi
+	if [ "$order$stage" = whenever ]; then step_on "$with" && reminders=$reminders$step_line with=''; fi
 	[ -z "$stage" ] || return 0 # --ssh keeps the order itself
 
 	# A host that has waited for its turn has a confirmation only for the hosts ahead of it. Those behind it may still run.
-	if [ -n "$ahead" ] && [ "$at.$at" = "$after.${waited_before:-}" ]; then queued=$(step_on "$with"); fi
+	if [ -n "$ahead" ] && [ "$at.$at" = "$after.${waited_before:-}" ]; then step_on "$with" && queued=$step_line; fi
 
 	[ "$at" -gt "$after" ] || return 0
-	[ -z "$ahead" ] || last=$at earlier=$earlier$(step_on "$ahead")
-	queued=$(step_on "$with")
+	if [ -n "$ahead" ]; then step_on "$ahead" && last=$at earlier=$earlier$step_line; fi
+	step_on "$with" && queued=$step_line
 }
 
-step_on() { [ -z "$1" ] || say "" "  step $at on $(called "$1"): $what"; }
+# step_on NODES sets $step_line to a new line about the current step, and to nothing without nodes.
+step_on() {
+	name_nodes "$1"
+	step_line=${1:+"
+  step $at on $node_names: $what"}
+}
 
 recall_progress() {
 	if [ "$given" -gt 0 ] && [ "$mode$stage" = go ]; then say "$given" >"$state/after"; fi

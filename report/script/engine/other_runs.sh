@@ -96,7 +96,7 @@ describe_other_run() {
 
 # fetch_line NODE PATH FILE prints the command that copies a script from a host. It may contain data, so only its owner can read it.
 fetch_line() {
-	destination=$(target "$(called "$1")") reading="cat $2"
+	find_target "$1" && reading="cat $2"
 	[ "$(connect "$1" 'id -u' </dev/null 2>/dev/null)" = 0 ] || reading="sudo $reading" #[!login]
 	say "(umask 077; ssh $(word "$destination") $(word "$reading") >$3)"
 }

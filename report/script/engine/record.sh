@@ -5,7 +5,8 @@
 write_record() {
 	[ -s "$state/record-begun" ] || date -u '+%Y-%m-%dT%H:%M:%SZ' >"$state/record-begun"
 	record_text=$(describe_progress)
-	[ "$record_text" != "$(cat "$state/record" 2>/dev/null)" ] || return 0
+	read_note "$state/record"
+	[ "$record_text" != "$note_text" ] || return 0
 	say "$record_text" >"$state/record.new" && flush "$state/record.new" && mv "$state/record.new" "$state/record" && flush "$state/record"
 }
 

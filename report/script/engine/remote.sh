@@ -1,21 +1,26 @@
 
 # With ssh: reaching the hosts.
 
-# target tells where to reach a node. --ssh replaces a preset target.
-target() {
-	if [ "$one_host" = yes ]; then say localhost; return; fi #[containers]
-	say "$targets" | while read -r line; do
-		if [ "${line%%=*}" = "$1" ]; then say "${line#*=}"; fi
-	done | tail -n 1
+# find_target NODE sets $destination to where it is reached, and $node_names to its name. --ssh replaces a preset target.
+find_target() {
+	name_nodes "$1"
+	destination=''
+	if [ "$one_host" = yes ]; then destination=localhost && return; fi #[containers]
+	while read -r target_line; do
+		if [ "${target_line%%=*}" = "$node_names" ]; then destination=${target_line#*=}; fi
+	done <<END
+$targets
+END
 }
 
 # connect runs a command on the host of a node. All commands share one connection, so a
 # password is asked for once. A connection that is silent for 30 seconds ends.
 # shellcheck disable=SC2029 # all of it is known here
 connect() {
+	find_target "$1"
 	ssh -T -o ConnectTimeout=15 -o ServerAliveInterval=10 -o ServerAliveCountMax=3 -o LogLevel=ERROR \
 		-o ControlMaster=auto -o ControlPersist=1800 -o "ControlPath=$scratch/ssh-$1" ${no_remote_command:+-o RemoteCommand=none} \
-		${without_prompts:+-o BatchMode=yes} -- "$(target "$(called "$1")")" "$2"
+		${without_prompts:+-o BatchMode=yes} -- "$destination" "$2"
 }
 
 # as_root runs a command line as root on the host of a node, through any login shell.
@@ -23,7 +28,8 @@ connect() {
 # shellcheck disable=SC2016 # the host expands these
 as_root() {
 	if [ "$one_host" = yes ]; then sh -c "$2"; return; fi #[containers]
-	connect "$1" 'sh -c '\''[ "$(id -u)" = 0 ] || set -- sudo -n "$@"; exec "$@"'\'" sh sh -c $(word "$2")" #[!login]
+	quote "$2" #[!login]
+	connect "$1" 'sh -c '\''[ "$(id -u)" = 0 ] || set -- sudo -n "$@"; exec "$@"'\'" sh sh -c $quoted" #[!login]
 	connect "$1" "sh -lc $(word "cd && $2")" #[login]
 }
 
@@ -39,7 +45,8 @@ there() {
 	[ -z "$in_place" ] || options="$options --in-place $(word "$in_place")" #[galera]
 	[ -z "$bootstrap" ] || options="$options --bootstrap $(word "$(called "$bootstrap")")" #[galera]
 	[ $stepwise = no ] || options="$options --step"
-	(heartbeat &) | as_root "$remote_node" "exec sh $copy --keep $(word "$keep") --node $remote_node $options $*"
+	quote "$keep"
+	(heartbeat &) | as_root "$remote_node" "exec sh $copy --keep $quoted --node $remote_node $options $*"
 }
 
 heartbeat() {
@@ -75,8 +82,8 @@ relay_question() {
 find_targets() {
 	targeted='' unwatched=''
 	for number in $all_nodes; do
-		self=$(called "$number")
-		case $(target "$self") in
+		find_target "$number" && self=$node_names
+		case $destination in
 		-*) stop 3 "Nothing was done. The target of $self is not [USER@]HOST." ;;
 		?*) targeted="$targeted $number" ;;
 		*)
@@ -101,11 +108,11 @@ distribute() {
 
 	everyone='' failed=''
 	for number in $targeted; do
-		self=$(called "$number")
+		find_target "$number" && self=$node_names
 		grep -qsx copied "$scratch/sent-$number" || send_script "$number" # ssh may ask now, for one host at a time
 		case $?.$task in
 		0.*) everyone="$everyone $number" ;;
-		255.) replan "Nothing was done: $self cannot be reached as $(target "$self"). When it can, run this script again." ;;
+		255.) replan "Nothing was done: $self cannot be reached as $destination. When it can, run this script again." ;;
 		255.*) failed="$failed $self" ;;
 		*) stop 1 "Nothing was done: cannot write to $keep on $self as root.$(without_sudo)" ;; #[!login]
 		*) stop 1 "Nothing was done: cannot write to $keep in the home directory on $self." ;; #[login]
@@ -118,7 +125,7 @@ without_sudo() {
 	if [ "$one_host" = yes ]; then say " Run:  sudo $again"; return; fi #[containers]
 	say " If sudo needs a password there, run these lines, each in its own terminal:"
 	for number in $(say "$all" | cut -d ' ' -f 3- | tr ' ' '\n' | sort -un); do
-		destination=$(target "$(called "$number")")
+		find_target "$number"
 		[ -z "$destination" ] || say "scp $(word "$0") $(word "$destination:recover.sh") && ssh -t $(word "$destination") sudo sh recover.sh --node $number $task"
 	done
 }
@@ -136,7 +143,9 @@ open_connections() {
 close_connections() {
 	name_all_leftovers
 	for socket in "$scratch"/ssh-*; do
-		[ ! -S "$socket" ] || ssh -o "ControlPath=$socket" -O exit -- "$(target "$(called "${socket##*-}")")" 2>/dev/null
+		[ -S "$socket" ] || continue
+		find_target "${socket##*-}"
+		ssh -o "ControlPath=$socket" -O exit -- "$destination" 2>/dev/null
 	done
 	rm -rf "$scratch"
 }

@@ -56,24 +56,27 @@ run_everywhere() {
 	[ $compares_rows = no ] || say "" "$rows_summary" #[galera]
 }
 
-# without NODES OTHERS prints the nodes that are not among the others.
-without() {
+# subtract NODES OTHERS sets $remaining to the nodes that are not among the others.
+subtract() {
 	remaining=''
-	for number in $1; do is_in "$number" "$2" || remaining="${remaining:+$remaining }$number"; done
-	say "$remaining"
+	for minuend in $1; do is_in "$minuend" "$2" || remaining="${remaining:+$remaining }$minuend"; done
 }
 
+without() { subtract "$1" "$2"; say "$remaining"; }
+
 select_step() {
-	read -r _ when those <<END
-$(say "$all" | grep "^$current ")
+	while read -r listed_step when those; do
+		[ "$listed_step" != "$current" ] || return 0
+	done <<END
+$all
 END
 }
 
-show_step() { self=$(called "$those") me=${those%% *} mode=show stage=$current && steps; }
+show_step() { name_nodes "$those" && self=$node_names me=${those%% *} mode=show stage=$current && steps; }
 
 step_everywhere() {
 	select_step
-	those=$(without "$those" "$left_out")
+	subtract "$those" "$left_out" && those=$remaining
 	[ -n "$those" ] && ! is_in "$current" "$advice_steps" || return 0
 	if is_in "$current" "$comparison_steps"; then require_equal_rows; return; fi #[galera]
 	case $current in backup*) (show_step); await_backup; return ;; esac
@@ -82,8 +85,8 @@ step_everywhere() {
 	if [ -n "$left_out" ] && [ "$current" -gt "$first_join" ] && [ -n "$(without "$those" "$joiners")" ]; then end_without_joiners; fi
 
 	(step_asks=no; show_step; [ $step_asks = yes ]) && asks=yes || asks=no
-	absent=$(without "$those" "$everyone")
-	unreached=$unreached${absent:+ $absent} those=$(without "$those" "$absent")
+	subtract "$those" "$everyone" && absent=$remaining
+	subtract "$those" "$absent" && unreached=$unreached${absent:+ $absent} those=$remaining
 	[ -n "$those" ] || return 0
 	if asks_each && [ "$asks" = yes ]; then
 		ask "   [Enter] run it there   [q] quit:"
@@ -95,9 +98,11 @@ step_everywhere() {
 	[ "$current" != "$recovery_step" ] || recover_everywhere #[galera]
 	if is_in "$current" "$recovered_steps" && ! asks_each; then return 0; fi #[galera]
 
-	batch_steps=${batch_steps:+$batch_steps }$current batch_nodes="$(without "$batch_nodes" "$those") $those"
+	subtract "$batch_nodes" "$those"
+	batch_steps=${batch_steps:+$batch_steps }$current batch_nodes="$remaining $those"
 	if is_in "$current" "$merged_steps" && ! asks_each; then return 0; fi
-	stage_on "$(without "$batch_nodes" "$left_out")" "$batch_steps"
+	subtract "$batch_nodes" "$left_out"
+	stage_on "$remaining" "$batch_steps"
 	batch_steps='' batch_nodes=''
 
 	start_other_managers "$everyone" #[pacemaker]
@@ -249,7 +254,7 @@ $transfer_advice}"
 
 # on_stage NODE STAGE [--agreed] runs steps on the host of a node, and puts its name before each line.
 on_stage() {
-	host=$(called "$1") extra=$3
+	name_nodes "$1" && host=$node_names extra=$3
 	: >"$scratch/fields-$1"
 	if [ $yes = no ]; then extra=${3:---relay}; fi
 	if [ "$2" = end ] && [ $checksums.$compares_rows = yes.no ]; then extra=--checksums; fi

@@ -7,7 +7,7 @@
 # for a step "whenever": its hosts are lost.
 step() {
 	at=$1 hosts=$2 what=$3 order=${4:-each} shown=no instruction='' next_asks=yes
-	self=$(called "$hosts") me=$hosts mine=yes #[pods]
+	name_nodes "$hosts" && self=$node_names me=$hosts mine=yes #[pods]
 	place_step #[hosts]
 }
 
@@ -48,21 +48,27 @@ run() {
 	case $how in starts | forms | asks | waits) serves=yes ;; esac #[hosts]
 	[ "$mine" = yes ] && [ "$mode" != order ] || return 0
 	case $how in starts | forms) for one in $me; do is_in "$one" "$launched" || launched="$launched $one"; done ;; esac
-	run=$state/$count command=$(cat)
+	run=$state/$count
+	case $stage.$how.$command_kind in
+	.* | hold.stops.* | recover.*.recovers) ;;
+	*) is_in "$at" "$stage" || return 0 ;;
+	esac
+
+	command=$(cat)
 	if [ -z "$display" ] || [ "$task" = --dry-run ]; then display=$command; fi
 
 	if [ "$mode.$command_kind" = go.advice ]; then return 0; fi # failure_details prints it
 	case $stage.$how.$command_kind in
-	.*) ;;
 	hold.stops.*) hold_early "${1:-}"; exit 0 ;; #[hosts]
 	recover.*.recovers) recover_early "$@"; exit 0 ;; #[galera_hosts]
-	*) is_in "$at" "$stage" || return 0 ;;
+	*) ;;
 	esac
 
 	if [ "$how" = compares ]; then how=asks; fi #[galera_hosts]
 	[ "$asks" = no ] || step_asks=yes #[hosts]
 	if [ "$mode" = go ]; then
-		finished_at=$(cat "$run/done" 2>/dev/null)
+		read_note "$run/done"
+		finished_at=$note_text
 		if ! reconcile "$@"; then
 			# --ssh has printed the command. A crash recovery has just run, together with those of the other hosts.
 			if [ -n "$stage" ] && [ -n "$finished_at" ] && [ "$command_kind" != recovers ]; then say "Already $finished_at."; fi

@@ -30,7 +30,8 @@ surveyed() { field_in "$scratch/survey-$1" "$2"; }
 surveyed_with() (
 	matching=''
 	for number in $everyone; do
-		[ "$(surveyed "$number" "$1")" != "$2" ] || matching="${matching:+$matching }$number"
+		read_field "$scratch/survey-$number" "$1"
+		[ "$field_values" != "$2" ] || matching="${matching:+$matching }$number"
 	done
 	say "$matching"
 )

@@ -7,21 +7,28 @@ unit_dir=/etc/systemd/system
 hold_file=zz-lastwrite-hold.conf
 permit=/run/lastwrite/started-by-recover.sh
 
-# unit_property prints a property of a systemd unit.
-unit_property() {
+# read_property UNIT NAME sets $property to that of a systemd unit.
+read_property() {
 	property=$(systemctl show -p "$2" "$1" 2>/dev/null)
-	say "${property#*=}"
+	property=${property#*=}
 }
 
-# services prints the service units of the located node under their real names. Only the instances of a template come and go.
-services() {
+unit_property() { read_property "$1" "$2"; say "$property"; }
+
+# find_services sets $service_units to the located node's, under their real names. Only the instances of a template come and go.
+find_services() {
+	service_units=''
 	[ -n "$units" ] || return 0
-	if [ "$which" = "$me" ] && [ -n "${known_services:-}" ] && [ "$units" = "${units#*@}" ]; then say "$known_services" && return; fi
-	for service in $(eval "systemctl show -p Id $units" 2>/dev/null); do
-		service=${service#Id=}
-		case $service in *.service) [ "$(unit_property "$service" LoadState)" = not-found ] || say "$service" ;; esac
+	if [ "$which" = "$me" ] && [ -n "${known_services:-}" ] && [ "$units" = "${units#*@}" ]; then service_units=$known_services && return; fi
+
+	for unit_id in $(eval "systemctl show -p Id $units" 2>/dev/null); do
+		case $unit_id in *.service) ;; *) continue ;; esac
+		read_property "${unit_id#Id=}" LoadState
+		[ "$property" = not-found ] || service_units="$service_units ${unit_id#Id=}"
 	done
 }
+
+services() { find_services; for unit_id in $service_units; do say "$unit_id"; done; }
 
 # starting_units prints the units that can start the server: its own, or the one that starts its container.
 starting_units() {
@@ -36,16 +43,18 @@ observe_units() {
 		return 0
 	fi
 	seen=down reason="systemd has no unit $units"
-	for unit in $(services); do
-		active=$(unit_property "$unit" ActiveState)
-		case $active.$(unit_property "$unit" Job) in
+	find_services
+	for unit in $service_units; do
+		read_property "$unit" ActiveState && active=$property
+		read_property "$unit" Job
+		case $active.$property in
 		active.* | reloading.*) seen=running ;;
 		inactive. | failed. | inactive.0 | failed.0) [ "$seen" = down ] || continue ;;
 		inactive.* | failed.* | *activating.*) [ "$seen" != running ] || continue; seen=starting ;;
 		*) query_failed "systemctl show $unit" && break ;;
 		esac
 		reason="$unit is $active"
-		[ "$seen" = down ] || reason="$reason ($(unit_property "$unit" SubState))"
+		if [ "$seen" != down ]; then read_property "$unit" SubState && reason="$reason ($property)"; fi
 	done
 	unit_seen=$seen
 }

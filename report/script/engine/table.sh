@@ -24,7 +24,7 @@ check_member() {
 classify() {
 	find_stage
 	node_state=$seen contradiction=''
-	contradiction=$(contradict_plan) #[galera]
+	case $seen in serving | isolated) contradiction=$(contradict_plan) ;; esac #[galera]
 	if [ -n "$contradiction" ]; then node_state=foreign; else refine_state; fi
 	look_up
 #[if hosts]

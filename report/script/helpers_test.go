@@ -1,0 +1,52 @@
+package script
+
+import (
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
+)
+
+// TestFrequentHelpersStartNoProcess: each host calls them hundreds of times before the first write.
+func TestFrequentHelpersStartNoProcess(t *testing.T) {
+	pending := strings.Fields("quote name_nodes node locate read_note read_field subtract select_step place_step step_on find_target")
+
+	for _, m := range definition.FindAllStringSubmatch(allSources(t), -1) {
+		if at := slices.Index(pending, m[1]); at >= 0 {
+			pending = slices.Delete(pending, at, at+1)
+			assert.NotRegexp(t, `\$\([^(]|[^|] \| [a-z]|\b(cat|grep|sed)\b`, comment.ReplaceAllString(m[0], ""))
+		}
+	}
+	assert.Empty(t, pending)
+}
+
+func TestQuotedTextStaysText(t *testing.T) {
+	fixtures.Linux(t)
+	texts := []string{"plain", "", "a b", "'", "''", "it's 'here'", `$(false) "x" \ * \'`, "two\nlines\n"}
+	code := selectLines(source("engine"), features{}) + `for text; do quote "$text"; eval "printf '%s|' $quoted"; done`
+
+	for _, shell := range fixtures.Shells() {
+		words := strings.Fields(shell)
+		if shell != "sh" {
+			fixtures.Program(t, words[0])
+		}
+
+		out, err := exec.CommandContext(t.Context(), words[0], slices.Concat(words[1:], []string{"-c", code, "sh"}, texts)...).CombinedOutput()
+		require.NoError(t, err, "%s", out)
+		assert.Equal(t, strings.Join(texts, "|")+"|", string(out), shell)
+	}
+}
+
+func TestNamingNodesKeepsTheLocatedOne(t *testing.T) {
+	_, out := runEngine(t, onSystemd("galera"), `
+nodes() { node 1 db1 /a </dev/null; node 2 'db 2' /b </dev/null; }
+which=1; nodes; name_nodes '2 1'; say "$node_names; $self $data"
+which=2; nodes; say "$self $data"`)
+
+	assert.Equal(t, "db 2, db1; db1 /a\ndb 2 /b", out)
+}
