@@ -21,6 +21,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
@@ -174,6 +175,7 @@ func (r replacedFiles) Open(name string) (fs.File, error) {
 // TestNewerReleases: the release that wrote a file reads it. Whoever does not know its format may not call it
 // damaged, give up what it holds, let a node begin that is behind, write into it, or promise anything.
 func TestNewerReleases(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, r := range nextReleases {
 		t.Run(r.family+", "+r.of+", "+r.what, func(t *testing.T) {
 			t.Parallel()

@@ -112,12 +112,14 @@ func TestStepsUseAMovedDataDirectory(t *testing.T) {
 }
 
 func TestRepairOfAMovedDataDirectory(t *testing.T) {
+	fixtures.FullTier(t)
 	roots := movedHosts(t, "grastate-deleted", movingFiles["unit"])
 	status, _, errs := cli.Run(t, append([]string{"repair", "--out", filepath.Join(t.TempDir(), "out")}, roots...)...)
 	assert.Zero(t, status, errs)
 }
 
 func TestOldDataDirectoryInAHostCopy(t *testing.T) {
+	fixtures.FullTier(t)
 	roots := movedHosts(t, "clean-stop-one-by-one", movingFiles["unit"])
 	alone, commandsAlone := onlyClusterOf(t, roots...)
 	slices.SortFunc(alone.Nodes, func(a, b *analyze.Node) int { return cmp.Compare(a.Position.Index, b.Position.Index) })

@@ -102,6 +102,7 @@ func manticoreSite(s site) {
 // TestStrictRedactionHidesNames: no output of any format has the name of a
 // host, a cluster, a database or a table of the site in it.
 func TestStrictRedactionHidesNames(t *testing.T) {
+	fixtures.FullTier(t)
 	hosts := []string{"paris-db7", "lima-db8", "oslo_db9", "acme"}
 	tests := []struct {
 		family, name string

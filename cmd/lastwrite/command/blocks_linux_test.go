@@ -30,11 +30,7 @@ import (
 
 // pastedCases are those of the fast tier.
 var pastedCases = map[string][]string{
-	"cowsql":          {"closed-segment-checksum-middle", "incus-layout", "split-brain-two-recoveries"},
-	"galera":          {"all-killed-under-load", "grastate-deleted", "split-brain-isolated-pc-bootstrap"},
-	"manticore":       {"helm-chart-volumes", "split-brain-after-boot", "torn-log-tail"},
-	"wesql":           {"split-brain-forced-single"},
-	"wesql-synthetic": {"engine-damage"},
+	"cowsql": {"incus-layout"}, "galera": {"all-killed-under-load"}, "manticore": {"torn-log-tail"}, "wesql-synthetic": {"engine-damage"},
 }
 
 // TestBlocks checks the width of all steps of every case, and pastes them into shells: where they belong, and by mistake.

@@ -34,8 +34,12 @@ var cutCases = map[string][]string{
 // TestCutPlans lets each command of a plan fail, and cuts the plan before each. The plan of a new analysis must lead to the data of the whole plan.
 func TestCutPlans(t *testing.T) {
 	for _, family := range bundledFamilies {
-		for _, name := range fixtures.ByTier(cutCases[family], fixtures.Sample(fixtures.Cases(family), 7)) {
+		sample := fixtures.ByTier(nil, fixtures.Sample(fixtures.Cases(family), 7))
+		for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(cutCases[family], sample)))) {
 			t.Run(family+"/"+name, func(t *testing.T) {
+				if family != "galera" {
+					fixtures.FullTier(t)
+				}
 				t.Parallel()
 				cutPlan(t, fixtures.Open(t, family, name))
 			})
@@ -49,6 +53,7 @@ var installedCases = map[string]string{
 
 // TestCopiesOnNewHosts installs the repaired copies into empty directories, and refuses those of another node.
 func TestCopiesOnNewHosts(t *testing.T) {
+	fixtures.FullTier(t)
 	for family, name := range installedCases {
 		t.Run(family, func(t *testing.T) {
 			t.Parallel()

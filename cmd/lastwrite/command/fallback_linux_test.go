@@ -16,6 +16,7 @@ import (
 
 // TestFallbacksRunAfterAFailedJointStart runs the steps of each node on the state files that starts, stops and recoveries leave.
 func TestFallbacksRunAfterAFailedJointStart(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	sh := pasteShells(t)[0]
 	nodes := fixtures.Open(t, "galera", "all-killed-under-load").Nodes

@@ -40,6 +40,7 @@ func TestOrdinaryOutageAsksForNoBackup(t *testing.T) {
 }
 
 func TestBundleAsksForBackupsOfWhatIsAtRisk(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, test := range []struct {
 		family, name, plan string
 		want               []string
@@ -106,6 +107,7 @@ func TestBundleCarriesItsPoint(t *testing.T) {
 }
 
 func TestUntilAlwaysRestores(t *testing.T) {
+	fixtures.FullTier(t)
 	f := unpackFolder(t)
 	nodes := fixtures.Open(t, "galera", "clean-stop-one-by-one")
 	for _, members := range [][]string{{nodes.Nodes[0].Path}, {nodes.Dir}, {nodes.Dir, "--running", nodes.Nodes[0].Name}, {f.newBundle(nodes.Dir)}} {
@@ -159,6 +161,7 @@ func TestLeftoverWithoutTablesIsNoCondition(t *testing.T) {
 
 // The ID names the notes on the hosts, so the script from a bundle resumes the one from its files.
 func TestABundleGivesTheScriptOfItsFiles(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, name := range []string{"clean-stop-one-by-one", "all-killed-under-load"} {
 		f := folder{t, t.TempDir()}
 		idOf := func(input, file string) string {

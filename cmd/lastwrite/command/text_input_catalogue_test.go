@@ -101,6 +101,7 @@ func diagnose(text string) *messages.Diagnosis {
 
 // TestEveryKnownLineIsDiagnosed covers the whole catalogue in every tier, without the cost of the commands.
 func TestEveryKnownLineIsDiagnosed(t *testing.T) {
+	fixtures.FullTier(t)
 	for _, line := range knownLines(t) {
 		var page *messages.Answer
 		switch d := diagnose(line); {

@@ -104,6 +104,7 @@ func TestVerifyDoesNotCheckSphinx(t *testing.T) {
 }
 
 func TestCopiesInArchivesOutlastTheSearchForABase(t *testing.T) {
+	fixtures.FullTier(t)
 	f := folder{t, t.TempDir()}
 	f.adopt(unpackFolder(t).path("inc2"), "increment-2026-12-28")
 	copies := folder{t, "../../../fixtures/harms/cowsql/monday-and-friday"}.read("nodes.tar.zst")

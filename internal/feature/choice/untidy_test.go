@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 	"github.com/lastwrite/lastwrite/parse/binlog"
@@ -158,6 +159,7 @@ func (s *site) clutter(random *rand.Rand) (done []string) {
 }
 
 func TestUntidyFolders(t *testing.T) {
+	fixtures.FullTier(t)
 	// The commands of a group ask for the same point.
 	groups := [][]string{
 		{"dump --table shop.*"},

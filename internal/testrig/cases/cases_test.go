@@ -31,13 +31,13 @@ var (
 const countVariable = "LASTWRITE_TEST_COUNTS"
 
 // maxFastArchive selects the cases of the fast tier. All of them would take many minutes.
-const maxFastArchive = 16 << 10
+const maxFastArchive = 8 << 10
 
 func TestCases(t *testing.T) {
 	fixtures.Linux(t)
 	cases := selectCases(t)
 	require.NotEmpty(t, cases)
-	built := build.ProgramOr(t, *program)
+	built := build.LocalProgramOr(t, *program)
 
 	var own, external atomic.Int32
 	t.Cleanup(func() {

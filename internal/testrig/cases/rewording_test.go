@@ -34,7 +34,7 @@ func TestRewordingChangesNoDecision(t *testing.T) {
 
 	isSmall := func(c fixtures.StoredCase) bool {
 		info, err := os.Stat(c.Archive)
-		return err == nil && info.Size() <= 2*maxFastArchive
+		return err == nil && info.Size() <= 32<<10
 	}
 
 	var scripts, sentences int

@@ -30,6 +30,7 @@ type manticoreAnswer struct {
 
 // Most stored cases ran with Debian's provider. That of Manticore's makers does not log its request for an SST.
 func TestNoManticoreVerdictNeedsTheRequestForAnSST(t *testing.T) {
+	fixtures.FullTier(t)
 	var archives []string
 	for _, pattern := range []string{"manticore*/*/nodes.tar.zst", "harms/manticore/*/nodes.tar.zst"} {
 		found, err := fs.Glob(os.DirFS("../../../fixtures"), pattern)

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 const joinsByHand = `rm -rf "$HOST/systemd"; start`
@@ -21,6 +23,7 @@ func (s sshSite) pauseAfterBootstrap() {
 
 // In that bootstrap, node3 has yet to run its crash recovery.
 func TestAJoinerThatHasJoinedIsDone(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	withSite(t, "all-killed-under-load", jointStart, func(s sshSite) {
 		status, out := s.converse(func(prompt string) {
@@ -36,6 +39,7 @@ func TestAJoinerThatHasJoinedIsDone(t *testing.T) {
 }
 
 func TestAJoinerOutsideTheClusterIsNotAdopted(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	withSite(t, "all-killed-under-load", "continue-from-node1", func(s sshSite) {
 		s.pauseAfterBootstrap()
@@ -58,6 +62,7 @@ func TestAJoinerOutsideTheClusterIsNotAdopted(t *testing.T) {
 }
 
 func TestTheDonorIsReadAfterTheSecondCopyWasAdopted(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	withSite(t, "all-killed-under-load", "continue-from-node1", func(s sshSite) {
 		s.pauseAfterBootstrap()

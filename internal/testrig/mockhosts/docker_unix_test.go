@@ -42,6 +42,7 @@ esac
 // TestContainersComeBack runs the script on a machine that has all containers: for one
 // of them, which is undone before a start, then for all in one run.
 func TestContainersComeBack(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	fixtures.Linux(t)
 	from := t.TempDir()
@@ -56,7 +57,7 @@ func TestContainersComeBack(t *testing.T) {
 	truncateDataFiles(t, from)
 	text, err := os.ReadFile(args[2])
 	require.NoError(t, err)
-	for _, shell := range fixtures.Shells() {
+	for _, shell := range fixtures.ShellsFor(t) {
 		t.Run(shell, func(t *testing.T) {
 			t.Parallel()
 			words := strings.Fields(shell)

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 func TestAnotherPositionEndsWithANewAnalysis(t *testing.T) {
@@ -19,6 +21,7 @@ func TestAnotherPositionEndsWithANewAnalysis(t *testing.T) {
 }
 
 func TestOnlyABaseThatIsDownMustNotBeStarted(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	withSite(t, "all-killed-under-load", "continue-from-node1", func(s sshSite) {
 		s.host("node3").serveAt(949)
@@ -30,6 +33,7 @@ func TestOnlyABaseThatIsDownMustNotBeStarted(t *testing.T) {
 }
 
 func TestAJointStartThatCompletesDuringTheOfferIsFinished(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	withSite(t, "all-killed-under-load", jointStart, func(s sshSite) {
 		s.do(`: >"$HOST/../node2/waits"; : >"$HOST/../node3/waits"`)

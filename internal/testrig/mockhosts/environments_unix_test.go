@@ -316,6 +316,7 @@ fi`
 
 // An interrupted typed step has left its temporary file, and the first start of each daemon fails inside an active snap.
 func TestASnapServesDespiteALeftoverAndAnExit(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	fixtures.Linux(t)
 	r := runners()["snap"]

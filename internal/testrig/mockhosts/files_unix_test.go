@@ -26,7 +26,7 @@ func TestScriptCarriesRepairedFiles(t *testing.T) {
 	programs := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(programs, "sync"), []byte("#!/bin/sh\n"), 0o700))
 
-	for _, shell := range fixtures.Shells() {
+	for _, shell := range fixtures.ShellsFor(t) {
 		t.Run(shell, func(t *testing.T) {
 			words := strings.Fields(shell)
 			if _, err := exec.LookPath(words[0]); err != nil {

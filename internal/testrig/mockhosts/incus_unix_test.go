@@ -41,6 +41,7 @@ esac`,
 // TestIncusSurvivor brings back one member whose two peers are lost. They need no ssh
 // target, and the script reports success only once the database answers.
 func TestIncusSurvivor(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	fixtures.Linux(t)
 	dir := t.TempDir()

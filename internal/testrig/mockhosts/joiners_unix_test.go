@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // failingStart runs the server as far as its files, and then the commands in $HOST/failure.
@@ -21,6 +23,7 @@ fi
 
 // One connection fails, a reader follows a log, the operator types yes, and the last joiner's start fails until it is fixed.
 func TestAFailedJoinerKeepsNoOtherNodeHeld(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
 	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
@@ -44,6 +47,7 @@ func TestAFailedJoinerKeepsNoOtherNodeHeld(t *testing.T) {
 }
 
 func TestAJoinerWithUnseenDataIsNotStartedAgain(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	const losesUUID = `sed -i 's/^uuid:.*/uuid: 00000000-0000-0000-0000-000000000000/' "$DATA/grastate.dat"`

@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // program replaces a program of the mocked hosts.
@@ -25,6 +27,7 @@ func needsProc(t *testing.T) {
 // TestOrphanedCommandEndsFirst kills the script while a command goes on. That command writes
 // only when the next run sleeps, so a run that does not wait would restore the file too early.
 func TestOrphanedCommandEndsFirst(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	needsProc(t)
 	text, nodes := deadScript(t)

@@ -149,6 +149,7 @@ func TestHungUnit(t *testing.T) {
 
 // TestScriptAfterItsEnd: what the script does once it has finished.
 func TestScriptAfterItsEnd(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -200,7 +201,7 @@ func TestDamagedScript(t *testing.T) {
 // TestScriptNeedsRoot runs the script as a user who may not read the data directory.
 func TestScriptNeedsRoot(t *testing.T) {
 	t.Parallel()
-	shells := fixtures.Shells()
+	shells := fixtures.ShellsFor(t)
 	if os.Geteuid() == 0 {
 		fixtures.Program(t, "setpriv")
 		shells = fixtures.StrictShells()
@@ -229,7 +230,7 @@ func TestInterruptedAtEveryCommand(t *testing.T) {
 	for point := 1; point <= 18; point++ {
 		faults = append(faults, fmt.Sprintf("%d kill", point), fmt.Sprintf("%d power", point))
 	}
-	shells := fixtures.Shells() // they take turns
+	shells := fixtures.ShellsFor(t) // they take turns
 	for i, fault := range fixtures.ByTier([]string{"3 power", "11 power"}, fixtures.Sample(faults, 3)) {
 		t.Run(fault, func(t *testing.T) {
 			t.Parallel()

@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 const otherRunNotice = "Another recovery script is unfinished"
@@ -17,6 +19,7 @@ const otherRunNotice = "Another recovery script is unfinished"
 func (h *scriptHost) changeID() { h.do(`sed -i 's/^id=/id=0/' ` + h.script) }
 
 func TestAnUnfinishedRunIsResumedByThePrintedLines(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	withSite(t, "all-killed-under-load", "continue-from-node1", func(s sshSite) {
 		s.pauseAfterBootstrap()

@@ -79,7 +79,7 @@ type podCluster struct {
 // withPods calls test for every shell.
 func withPods(t *testing.T, script string, volumes []string, test func(c *podCluster)) {
 	fixtures.Linux(t)
-	for _, shell := range fixtures.Shells() {
+	for _, shell := range fixtures.ShellsFor(t) {
 		t.Run(shell, func(t *testing.T) {
 			words := strings.Fields(shell)
 			if _, err := exec.LookPath(words[0]); err != nil {
@@ -218,6 +218,7 @@ func TestPodsComeBack(t *testing.T) {
 
 // TestPodsShareHelpers: each volume has one helper until the bootstrap, and none is left.
 func TestPodsShareHelpers(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	script, volumes := podScript(t)
 	withPods(t, script, volumes, func(c *podCluster) {
@@ -235,6 +236,7 @@ func TestPodsShareHelpers(t *testing.T) {
 
 // TestFailedPodStartKeepsTheSeqno: the next automatic start would have none, so the pod goes, and the next run recovers it again.
 func TestFailedPodStartKeepsTheSeqno(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	script, volumes := podScript(t)
 	withPods(t, script, volumes, func(c *podCluster) {
@@ -252,6 +254,7 @@ func TestFailedPodStartKeepsTheSeqno(t *testing.T) {
 
 // TestRestartedPodsAreRetested: a pod that was seen starting may have changed its files, but not its seqno.
 func TestRestartedPodsAreRetested(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	for limit, status := range map[string]int{"681": 0, "680": 4, "''": 4} {
 		script, volumes := podScript(t)
@@ -293,6 +296,7 @@ func TestPodsAreUndone(t *testing.T) {
 // TestPodsKeepEarlierBackups: the volumes have the notes of an earlier recovery. The next script must
 // not take them for its own interrupted steps, and restore or delete their files.
 func TestPodsKeepEarlierBackups(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	script, volumes := podScript(t)
 	text, err := os.ReadFile(script)

@@ -34,6 +34,7 @@ func openMeasured(t *testing.T, family, name string) []fixtures.Node {
 
 // The analysis has all three nodes at seqno 949.
 func TestTheServerHasTheLastWord(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	const doesNotFit, didNotRun = "STOP: the position does not fit", "STOP: the server did not run"
 
@@ -67,6 +68,7 @@ func TestTheServerHasTheLastWord(t *testing.T) {
 }
 
 func TestPodsStartAfterTheirRecoveryHasRewrittenFiles(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	script, volumes := podScript(t)
 	withPods(t, script, volumes, func(c *podCluster) {

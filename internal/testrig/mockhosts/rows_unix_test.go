@@ -41,6 +41,7 @@ func withServingNodes(t *testing.T, shells []string, test func(one *scriptHost, 
 }
 
 func TestRowsAreCompared(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	const hotRowHidesAnother = `case $1 in *"% 4096, COUNT"*) bucket 7 2 "$reading" ;; *) bucket 7 1 "$reading"; bucket 4103 1 1 ;; esac`
 	for _, test := range []struct {
@@ -62,7 +63,7 @@ func TestRowsAreCompared(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
-			withServingNodes(t, fixtures.Shells(), func(one *scriptHost, host func(string) *scriptHost) {
+			withServingNodes(t, fixtures.ShellsFor(t), func(one *scriptHost, host func(string) *scriptHost) {
 				host("node2").setBuckets(test.onNode2)
 				if test.hasWrites {
 					one.env = append(one.env, "WRITES=yes")
@@ -89,7 +90,7 @@ func TestComparisonEndsInTime(t *testing.T) {
 
 func TestComparisonSkipsATableThatCannotBeReadInTime(t *testing.T) {
 	t.Parallel()
-	withServingNodes(t, fixtures.Shells(), func(one *scriptHost, host func(string) *scriptHost) {
+	withServingNodes(t, fixtures.ShellsFor(t), func(one *scriptHost, host func(string) *scriptHost) {
 		client := filepath.Join(one.dir, "bin", "mariadb")
 		mock, err := os.ReadFile(client)
 		require.NoError(t, err)
@@ -103,7 +104,7 @@ func TestComparisonSkipsATableThatCannotBeReadInTime(t *testing.T) {
 
 func TestComparisonNamesASilentNode(t *testing.T) {
 	t.Parallel()
-	withServingNodes(t, fixtures.Shells(), func(one *scriptHost, host func(string) *scriptHost) {
+	withServingNodes(t, fixtures.ShellsFor(t), func(one *scriptHost, host func(string) *scriptHost) {
 		host("node3").do("power_off")
 		assert.Regexp(t, `^Rows compared on node1, node2: .* node3 \(no answer`, lastLine(one.runBeside(1, "compare")))
 	})
@@ -111,7 +112,7 @@ func TestComparisonNamesASilentNode(t *testing.T) {
 
 func TestRowsAreComparedByHand(t *testing.T) {
 	t.Parallel()
-	withServingNodes(t, fixtures.Shells(), func(one *scriptHost, host func(string) *scriptHost) {
+	withServingNodes(t, fixtures.ShellsFor(t), func(one *scriptHost, host func(string) *scriptHost) {
 		out := one.run(0, "compare", "--node", "node1")
 		assert.Contains(t, lastLine(out), "No rows were compared.")
 		digests := regexp.MustCompile(`--with (1:681:\S+)`).FindStringSubmatch(out)[1]
@@ -175,6 +176,7 @@ func TestDifferentRowsFailTheRecovery(t *testing.T) {
 
 // A table outside the last write sets differs. Only a reading of all its rows on all nodes ends that.
 func TestDifferenceLastsUntilItsTableIsEqual(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	const orders = "73686F70.6F7264657273"
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)

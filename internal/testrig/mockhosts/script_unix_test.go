@@ -107,7 +107,7 @@ func fileHeads(t *testing.T, dir string) fstest.MapFS {
 
 // withScript calls test for every shell, with the hosts of a dead cluster.
 func withScript(t *testing.T, text string, nodes []scriptNode, test func(host func(name string) *scriptHost)) {
-	withShells(t, fixtures.Shells(), text, nodes, test)
+	withShells(t, fixtures.ShellsFor(t), text, nodes, test)
 }
 
 // watchInterval is the test with which a script surveys the other hosts every 10 seconds of a step.
@@ -383,6 +383,7 @@ func TestPositionDecides(t *testing.T) {
 // TestJoinersTakeTurns: a host that joins waits for those before it in the same step.
 // Hosts that start together wait for nobody, and say so.
 func TestJoinersTakeTurns(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := scriptOf(t, "all-killed-under-load", "--plan", "continue-from-node1")
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {

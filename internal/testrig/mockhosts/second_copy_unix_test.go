@@ -11,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // receivingStart gives an empty directory the state file of node3, as an SST would.
@@ -63,6 +65,7 @@ func TestAnUncheckedDonorIsReadBeforeTheFirstSST(t *testing.T) {
 
 // A base that kept running may pass its own read from memory.
 func TestTheSecondCopyStaysUntilAllTablesAreRead(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := scriptWithTransfers(t, "--running", "node3")
 	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
@@ -88,6 +91,7 @@ func TestTheSecondCopyStaysUntilAllTablesAreRead(t *testing.T) {
 }
 
 func TestTheDonorIsReadBeforeAnUnplannedSST(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
 	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {

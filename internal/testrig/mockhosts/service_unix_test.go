@@ -12,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // An sshSite is a mocked cluster, seen from the machine that reaches its hosts.
@@ -55,6 +57,7 @@ const allNodes, jointStart = "node1 node2 node3", "restore-primary-component"
 
 // A server restarts and writes, a unit that was down is starting, root has a password, and the donor is non-Primary for a moment.
 func TestOrdinaryTroubleNeedsOneRun(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	withSite(t, "all-killed-under-load", "continue-from-node1", func(s sshSite) {
 		s.host("node2").do(restarts)
@@ -76,6 +79,7 @@ fi
 
 // The step's own limits allow that seqno, as TestTheServerHasTheLastWord shows.
 func TestARestartingServerAtAnotherPositionEndsThePlan(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	withSite(t, "all-killed-under-load", jointStart, func(s sshSite) {
 		s.host("node2").do(restarts + `; sed -i 's/:949/:950/' "$DATA/measured-position"`)
@@ -96,6 +100,7 @@ func TestANodeThatReceivesATransferIsNotStopped(t *testing.T) {
 }
 
 func TestAFailedJointStartBecomesABootstrap(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	withSite(t, "all-killed-under-load", jointStart, func(s sshSite) {
 		s.do(`: >"$HOST/failure"; : >"$HOST/../node2/waits"; : >"$HOST/../node3/waits"`)
@@ -112,6 +117,7 @@ func TestAFailedJointStartBecomesABootstrap(t *testing.T) {
 }
 
 func TestTheFallbackAvoidsANodeThatIsCutOff(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	for cutOff, base := range map[string]string{"1": "node2", "2": "node1"} {
 		withSite(t, "all-killed-under-load", jointStart, func(s sshSite) {
@@ -130,6 +136,7 @@ echo 'until [ -e "$HOST/../node1/unit" ] && [ -e "$HOST/../node2/unit" ]; do (co
 }
 
 func TestAStopThatDeletesTheViewLeadsToABootstrap(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	withSite(t, "all-killed-under-load", jointStart, func(s sshSite) {
 		s.do(`echo activating >"$HOST/unit"`)
@@ -176,6 +183,7 @@ func TestATransferInPlaceNeedsItsOwnConsent(t *testing.T) {
 }
 
 func TestAFailedEditAfterAnAcceptedStopResumes(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	withSite(t, "all-killed-under-load", "continue-from-node1", func(s sshSite) {
 		s.do(restarts)
@@ -190,6 +198,7 @@ func TestAFailedEditAfterAnAcceptedStopResumes(t *testing.T) {
 
 // Each look at the joiner takes 20 minutes, and its transfer needs nine of them.
 func TestALongTransferIsAwaited(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	withSite(t, "node-voted-out-inconsistent", "continue-from-node1", func(s sshSite) {
 		date, err := exec.LookPath("date")
@@ -207,6 +216,7 @@ func TestALongTransferIsAwaited(t *testing.T) {
 }
 
 func TestAnOldCauseIsShownOnlyIfTheStartFails(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	directories := openMeasured(t, "galera", "grastate-deleted")
 	const failedStart = `2027-01-01 10:00:00 0 [Note] Starting MariaDB 10.11.14-MariaDB source revision 1 as process 7

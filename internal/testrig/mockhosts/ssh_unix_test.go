@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // ssh stands for the program: each target is named after the node whose directory
@@ -47,6 +49,7 @@ func sshTargets() []string {
 
 // TestScriptReachesAllHosts has one person look at all hosts from one place, begin, and go back.
 func TestScriptReachesAllHosts(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := deadScript(t)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -80,6 +83,7 @@ func TestScriptReachesAllHosts(t *testing.T) {
 // TestPresetTargets: a script that has the targets brings the cluster back with one line,
 // through sudo and with a password. After the next outage it refuses.
 func TestPresetTargets(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
 	withScript(t, text, nodes, func(host func(string) *scriptHost) {
@@ -107,6 +111,7 @@ func TestPresetTargets(t *testing.T) {
 
 // After a crash in a schema change, the script compares the schemas itself, unless a dump fails.
 func TestSchemasAreCompared(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	directories := openMeasured(t, "galera", "idle-power-loss-pc-recovery")
 	for _, n := range directories {

@@ -31,6 +31,7 @@ type surprise struct{ name, plan, prompt, node, change string }
 // TestSurpriseAtAPrompt changes a member while the script waits for the operator. No further
 // server is stopped or started then.
 func TestSurpriseAtAPrompt(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	assertStopsAt(t, []surprise{
 		{"a bootstrap before the stop", "restore-primary-component", "systemctl stop", "node3", byHand},
@@ -75,6 +76,7 @@ func assertStopsAt(t *testing.T, surprises []surprise) {
 // TestSurpriseDuringAWait: the donor loses power while the start of a joiner blocks. The run on
 // the joiner ends with the one that started it.
 func TestSurpriseDuringAWait(t *testing.T) {
+	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
 	require.Contains(t, text, watchInterval)
