@@ -31,7 +31,6 @@ type surprise struct{ name, plan, prompt, node, change string }
 // TestSurpriseAtAPrompt changes a member while the script waits for the operator. No further
 // server is stopped or started then.
 func TestSurpriseAtAPrompt(t *testing.T) {
-	fixtures.FullTier(t)
 	t.Parallel()
 	assertStopsAt(t, []surprise{
 		{"a bootstrap before the stop", "restore-primary-component", "systemctl stop", "node3", byHand},

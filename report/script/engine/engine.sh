@@ -73,6 +73,7 @@ usage() {
 }
 
 # quote sets $quoted to a text as one word of a shell.
+# shellcheck disable=SC2089 # another shell reads these quotes
 quote() {
 	quoted=$1
 	case $1 in '' | *[!A-Za-z0-9_./:,@%+=-]*) ;; *) return 0 ;; esac

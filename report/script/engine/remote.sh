@@ -135,6 +135,7 @@ open_connections() {
 	scratch=$(mktemp -d /tmp/lastwrite.XXXXXX 2>/dev/null || mktemp -d) || stop 1 "Nothing was done: cannot create a temporary directory."
 	: >"$scratch/active"
 	trap close_connections EXIT
+	# shellcheck disable=SC2090 # the quotes in $again are printed
 	trap 'stty echo <&3 2>/dev/null; say "" "Interrupted. A stop or start that was issued continues. To resume:  $again" "$(hold_notice)"; exit 130' INT TERM HUP
 	no_remote_command='' # OpenSSH before 7.6 rejects the option
 	if [ "$one_host" = no ] && ssh -o RemoteCommand=none -V >/dev/null 2>&1; then no_remote_command=yes; fi
