@@ -76,7 +76,7 @@ func (m *member) dateDump(log *history) {
 	}
 }
 
-// writtenOverDump returns the index from which a later run has reused a part of the dropped segment that the dump stands in for, or 0.
+// writtenOverDump returns the index from which a later run has reused a part of the dropped segment that the dump replaces, or 0.
 // To fill the rest of that hole with the dump would discard the writes of that run.
 func (m *member) writtenOverDump(log *history) uint64 {
 	dropped, isReused := m.lastReusedSegment()

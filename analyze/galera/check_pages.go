@@ -17,7 +17,7 @@ func checkPages(_ *comparison, m *model) (found check.Problems) {
 		kind := fault.Kind.OrDamaged()
 		byKind[kind] = byKind[kind].with(fault)
 	}
-	damaged, mended := byKind[ondisk.DamagedPages], byKind[ondisk.MendedPages]
+	damaged, mended := byKind[ondisk.DamagedPages], byKind[ondisk.RestorablePages]
 	displaced, ahead := byKind[ondisk.DisplacedPages], byKind[ondisk.PagesAhead]
 
 	damagedPages := "tables of " + m.name() + " have damaged pages"

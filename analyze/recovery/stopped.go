@@ -23,7 +23,7 @@ func (h *Host) stoppedGuard(refusal string) Guard {
 }
 
 // isUnused takes a directory. The list of open files must have the headings of processes, and no file in there.
-var isUnused = &check{name: "is_unused", refusal: "a process has the data open, or that cannot be tested: stop the server", body: func(dir ...string) shell.Code {
+var isUnused = &check{name: "is_unused", refusal: openDataRefusal, body: func(dir ...string) shell.Code {
 	list := shell.Cmd(`ls -l /proc/*/fd 2>/dev/null | grep -oF -e fd: -e "> $(cd -P`, dir[0]+` 2>&- && pwd || echo -)/"`)
 	return shell.Pipe(list, shell.Cmd("uniq | paste -s - | grep -qx fd:"))
 }}
@@ -36,3 +36,5 @@ func (h *Host) unusedGuard() Guard {
 func listsNothing(query shell.Code) shell.Code {
 	return shell.And(shell.Capture("up", query), shell.Cmd(`[ -z "$up" ]`))
 }
+
+const openDataRefusal = "a process has the data open, or that cannot be tested: stop the server"

@@ -18,7 +18,7 @@ import (
 
 // A PageCheck is what collect has found in the tables of a stopped node, within its time limit.
 type PageCheck struct {
-	// IsComplete says that every row lies in a page whose checksum was tested.
+	// IsComplete says that every row is in a page whose checksum was tested.
 	IsComplete bool        `json:"complete"`
 	Faults     []PageFault `json:"faults,omitempty"`
 }
@@ -92,7 +92,7 @@ func (c *limitedCheck) readTablespaces(ctx context.Context) {
 	c.isPartial = !c.readAll(ctx, slices.DeleteFunc(names, isSystem))
 }
 
-// isInnerCopy reports whether a tablespace lies in the data directory, but not where the server looks for it.
+// isInnerCopy reports whether a tablespace is in the data directory, but not where the server looks for it.
 // Operators leave copies there, and so does a recovery on a mount point.
 func (l *Layout) isInnerCopy(name string) bool {
 	relative, isInside := strings.CutPrefix(name, l.Data+"/")
@@ -183,7 +183,7 @@ func (c *limitedCheck) finish(ctx context.Context) {
 		err := c.checkOtherFiles(ctx, true)
 		isComplete = isComplete && err == nil
 	})
-	faults := lists.Where(c.PageFaults(), func(f PageFault) bool { return f.Kind != MendedPages })
+	faults := lists.Where(c.PageFaults(), func(f PageFault) bool { return f.Kind != RestorablePages })
 	c.Pages, c.Copies = nil, nil
 
 	switch {

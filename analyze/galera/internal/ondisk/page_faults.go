@@ -13,16 +13,16 @@ type FaultKind string
 
 // The kinds of faults. Bundles store these words.
 const (
-	DamagedPages   FaultKind = "damaged"   // no start restores them
-	MendedPages    FaultKind = "mended"    // torn, and the next start restores them
-	DisplacedPages FaultKind = "displaced" // valid, but at the wrong offsets
-	PagesAhead     FaultKind = "ahead"     // newer than the end of the redo log
-	DamagedOther   FaultKind = "other"     // a definition, or a file of Aria or MyISAM
+	DamagedPages    FaultKind = "damaged"   // no start restores them
+	RestorablePages FaultKind = "mended"    // torn, and the next start restores them
+	DisplacedPages  FaultKind = "displaced" // valid, but at the wrong offsets
+	PagesAhead      FaultKind = "ahead"     // newer than the end of the redo log
+	DamagedOther    FaultKind = "other"     // a definition, or a file of Aria or MyISAM
 )
 
 // OrDamaged returns the kind, and DamagedPages for one that only a later version knows.
 func (k FaultKind) OrDamaged() FaultKind {
-	if slices.Contains([]FaultKind{MendedPages, DisplacedPages, PagesAhead, DamagedOther}, k) {
+	if slices.Contains([]FaultKind{RestorablePages, DisplacedPages, PagesAhead, DamagedOther}, k) {
 		return k
 	}
 	return DamagedPages
@@ -75,7 +75,7 @@ func (t *Tablespace) faults(logEnd uint64) (faults []PageFault) {
 		add(DisplacedPages, prose.Count(t.Displaced, "page"), t.PageDamage(true))
 	}
 	if t.Check.Mended > 0 {
-		add(MendedPages, fmt.Sprint(t.Check.Mended), t.PageDamage(false))
+		add(RestorablePages, fmt.Sprint(t.Check.Mended), t.PageDamage(false))
 	}
 
 	if logEnd > 0 && len(t.Newest) > 0 && t.Newest[0].LSN > logEnd {
