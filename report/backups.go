@@ -39,14 +39,16 @@ type Series struct {
 	Reason    string        `json:"reason"`                         // why it is not good
 	Newest    *RestorePoint `json:"newest"`                         // nil if nothing can be restored
 	Size      int64         `json:"size"`                           // stored bytes of the backups that restore Newest, or of the encrypted file
-	Period    string        `json:"period,omitempty" redact:"keep"` // weekly, monthly or yearly, if all its paths say so
+	Period    string        `json:"period,omitempty" redact:"keep"` // weekly, monthly or yearly, if its paths or its rhythm say so
 	Database  string        `json:"database,omitempty"`             // of dumps that have only one
 	Warning   string        `json:"warning,omitempty"`
 	IsRetired bool          `json:"retired,omitempty"` // only in old bundles: its database was taken for dropped, and the warning fails no check
 	// Encrypted is the time of its newest file, if only the age and the size of that can be seen.
 	Encrypted time.Time `json:"encrypted,omitempty,omitzero"`
 
-	IsManual bool `json:"manual,omitempty"` // its backups were made by hand, so --max-age does not apply beside a job
+	// The limits on the age do not apply to these, because other series have their databases.
+	IsManual  bool   `json:"manual,omitempty"`    // its backups have no rhythm
+	Successor string `json:"successor,omitempty"` // a later job of the same server
 }
 
 // A RestorePoint is the newest state that can be restored, or the newest that is not after --until.

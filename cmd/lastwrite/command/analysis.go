@@ -246,7 +246,21 @@ func (a *analysis) answered(failOn string) error {
 	if slices.ContainsFunc(a.document.Clusters, isIncomplete) {
 		return &exit{ExitIncomplete, nil}
 	}
+
+	endsEarly := func(c analyze.Cluster) bool { return len(c.Plans) > 0 && shortfallOf(&c, &c.Plans[0]) != "" }
+	if !a.incomplete && failOn != "never" && slices.ContainsFunc(a.result.Clusters, endsEarly) {
+		return &exit{ExitFindings, nil}
+	}
 	return a.status(failOn)
+}
+
+// shortfallOf says why a plan restores less than its logs have, or than was asked for. It is "" for any other plan.
+func shortfallOf(c *analyze.Cluster, p *analyze.Plan) string {
+	base := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base })
+	if p.Restore == nil || base == nil || base.BackupSet == nil {
+		return ""
+	}
+	return base.BackupSet.Shortfall
 }
 
 // status is the exit status that the report asks for.

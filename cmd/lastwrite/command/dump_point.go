@@ -153,7 +153,7 @@ func (in *dumpInput) leftOut(ctx context.Context, plan *pointintime.Plan) ([]str
 	progress := in.env.meter.Phase("reading the later logs")
 	progress.Start(0)
 	defer progress.Done()
-	return plan.ReadLater(ctx, in.choice.Point.Remainder(ctx))
+	return plan.ReadLater(ctx, in.choice.Point.Remainder())
 }
 
 func (in *dumpInput) refuse(r *pointintime.Refusal, paths []string) error {
@@ -191,12 +191,7 @@ func (in *dumpInput) wholeRestore(paths []string) string {
 	if len(p.Replay.Logs) == 0 {
 		return text
 	}
-	logs := recovery.Words(lists.Map(p.Replay.Logs, func(l *backups.Log) string { return l.Path }))
-	format := "mysqlbinlog --start-position=%d --stop-position=%d %s | mysql --binary-mode"
-	if p.Backup.Summary != nil && strings.Contains(p.Backup.Summary.Server, "MariaDB") {
-		format = "mariadb-binlog --start-position=%d --stop-position=%d %s | mariadb --binary-mode"
-	}
-	return text + " and the other databases that the logs change, and replay the unpacked logs: " + fmt.Sprintf(format, p.Replay.Start, p.Replay.End.Offset, logs)
+	return text + " and the other databases that the logs change, and replay the unpacked logs: " + p.ReplayCommand()
 }
 
 func unmatchedTable(err error) error {

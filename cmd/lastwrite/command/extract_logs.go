@@ -23,17 +23,17 @@ func listLogs(ctx context.Context, p printer, logs *choice.Logs, from, to handba
 	}
 
 	// Servers name their logs alike, so a common list would not show whose position a line has.
-	servers := backups.ByServer(logs.Found)
+	servers := backups.Sequences(ctx, logs.Found)
 	var failure error
 	for i, own := range servers {
-		if last := own[len(own)-1]; len(servers) > 1 {
+		if last := own.Last(); len(servers) > 1 {
 			if i > 0 {
 				p.line("")
 			}
 			p.line("Server %d of %d: %s, in %s", i+1, len(servers), last.DescribeServer(), last.Directory())
 		}
 		ofServer := *logs
-		ofServer.Found = own
+		ofServer.Sequence, ofServer.Found = own, own.Files()
 		failure = cmp.Or(failure, listLogsOfServer(ctx, p, &ofServer, from, to, args, o))
 	}
 	return failure
@@ -44,7 +44,7 @@ func listLogsOfServer(ctx context.Context, p printer, logs *choice.Logs, from, t
 	if len(o.Tables) > 0 {
 		filter.Tables = tables.NewSelection(o.Tables)
 	}
-	l, err := pointintime.List(ctx, logs.Found, filter, func(line string) { p.line("%s", line) })
+	l, err := pointintime.List(ctx, logs.Sequence, filter, func(line string) { p.line("%s", line) })
 	if err != nil {
 		return &exit{ExitIncomplete, err}
 	}

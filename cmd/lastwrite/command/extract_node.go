@@ -1,6 +1,7 @@
 package command
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -53,6 +54,9 @@ func (a *analysis) nothing() error {
 	}
 
 	reason := "no node directory was recognized"
+	if v := a.choice.Verification; v != nil && v.Backups != nil && v.Backups.Newest != nil {
+		return &exit{ExitIncomplete, errors.New("these backups can be restored, but only into a running server, so there are no steps and no script")}
+	}
 	if len(a.choice.BackupNotes) > 0 { // the problems say why
 		reason += ", and no backup can be used"
 	}

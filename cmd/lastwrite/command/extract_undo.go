@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
-	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
 	"github.com/lastwrite/lastwrite/internal/feature/shapes"
 )
 
@@ -62,7 +62,7 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 	defer a.logProblems(env)
 
 	if len(logs.Found) > 0 && o.hasTimeOfDay() {
-		from, to, err = o.boundsOnLastDay(env, func() (time.Time, error) { return pointintime.NewestTime(ctx, logs.Found) })
+		from, to, err = o.boundsOnLastDay(env, func() (time.Time, error) { return backups.NewestTime(ctx, logs.Found), nil })
 	}
 	switch {
 	case err != nil:

@@ -14,7 +14,7 @@ func (a *analysis) undoFromLogs(ctx context.Context, env Env, logs *choice.Logs,
 	if logs.HasSeqnos {
 		return errSeqnoInLogs
 	}
-	r := handback.LogRequest{Logs: logs.Found, From: from, To: to}
+	r := handback.LogRequest{Logs: logs.Sequence, From: from, To: to}
 	var err error
 	if r.Server, err = a.definitionsOf(ctx, logs); err != nil {
 		return &exit{ExitIncomplete, err}

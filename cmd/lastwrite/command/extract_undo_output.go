@@ -72,6 +72,7 @@ func printUndo(p printer, s *handback.UndoSummary, o *extractOptions, dir string
 	printLines(p, s.SourceLines())
 	p.line("")
 	if s.Staged != nil {
+		printGaps(p, s)
 		printStagedUndo(p, s, file, limit)
 		load()
 		return
@@ -84,9 +85,7 @@ func printUndo(p printer, s *handback.UndoSummary, o *extractOptions, dir string
 		}
 		p.line("")
 	}
-	for _, g := range s.Gaps {
-		p.para(0, "GAP: %s: %s.", s.Range(g.First, g.Last), g.Reason)
-	}
+	printGaps(p, s)
 	for _, entry := range s.Irreversible {
 		p.para(0, "CANNOT BE UNDONE: %s: %s.", s.Places(entry.Seqnos), entry.Reason)
 	}
@@ -120,6 +119,15 @@ func printUndo(p printer, s *handback.UndoSummary, o *extractOptions, dir string
 	}
 }
 
+func printGaps(p printer, s *handback.UndoSummary) {
+	for _, g := range s.Gaps {
+		p.para(0, "GAP: %s: %s.", s.Range(g.First, g.Last), g.Reason)
+	}
+	if len(s.Gaps) > 0 && s.IsOfLogs() {
+		p.para(0, "Transactions of the selection may be in that gap, and are not reversed. Pass the complete logs, as in the data directory.")
+	}
+}
+
 func printShapes(p printer, s *handback.UndoSummary, o *extractOptions, limit int) {
 	for i, shape := range s.Shapes {
 		if i == limit && limit > 0 {
@@ -140,6 +148,7 @@ func printStagedUndo(p printer, s *handback.UndoSummary, file func(name string) 
 		"It withholds the rows whose live values show a later write. It prints them and its counts, and keeps both in the database %s. "+
 		"If it withholds any, it commits the rest, and ends with an error.",
 		prose.JoinFirst(s.Staged.Tables, shownLines), s.Staged.Backup, s.Staged.Results)
+	printCost(p, s.Staged)
 	if n := s.Staged.Conflicts; n > 0 {
 		p.para(0, "The row events show later changes that concern %s. Review %s.", prose.Count(n, "row"), file(handback.ConflictFiles+".txt"))
 	}
@@ -155,13 +164,25 @@ func printStagedUndo(p printer, s *handback.UndoSummary, file func(name string) 
 	p.line("Run this once, as an account with all privileges. Applications may keep writing.")
 }
 
+func printCost(p printer, staged *handback.StagedUndo) {
+	p.para(0, "Cost: the server inserts %s of the backup into staging tables, however few rows the mistake changed, and replays the logs on them. "+
+		"Its binary log gets all that, and so do its replicas and the other Galera nodes.", prose.Count(staged.Rows, "row"))
+	if staged.Spare != "" {
+		p.para(0, "To spare it that, load the output of this command on another server, and copy only the damaged rows back. "+
+			"You then have to check for later writes yourself:")
+		p.line("%s", staged.Spare)
+	}
+}
+
 // printLaterWrites prints at most limit shapes, all if it is 0.
 func printLaterWrites(p printer, later shapes.Later, limit int) {
 	p.line("")
-	p.para(0, "The load cannot see a write that set the same value as the mistake, or that missed a row because of it. The logs were read up to %s%s. %s",
-		later.ReadUpTo, prose.If(later.Damage != "", " (%s)", later.Damage),
-		prose.Either(len(later.Writes) > 0, "Check these later statements, which may have written the same rows:",
-			"No later update or delete of these tables was found."))
+	found := "No later update or delete of these tables was found" + prose.Either(later.Damage == "", ".", " up to there.")
+	if len(later.Writes) > 0 {
+		found = "Check these later statements, which may have written the same rows:"
+	}
+	p.para(0, "The load cannot see a write that set the same value as the mistake, or that missed a row because of it. The logs were read %s %s%s. %s",
+		prose.Either(later.Damage == "", "up to", "only up to"), later.ReadUpTo, prose.If(later.Damage != "", " (%s)", later.Damage), found)
 	for i, w := range later.Writes {
 		if i == limit && limit > 0 {
 			p.line("  %s has %s.", summaryFile, prose.Count(len(later.Writes)-i, "more shape"))

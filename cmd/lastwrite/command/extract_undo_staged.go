@@ -32,6 +32,9 @@ type undoStager struct {
 // stagedTemporary becomes undo.sql once it is complete.
 const stagedTemporary = "staged.tmp"
 
+// largeStage is the number of staged rows from which the load burdens a server for seconds, and adds tens of megabytes to its log.
+const largeStage = 100_000
+
 // errTriggers keeps the undo from row events where those have only conflicts.
 var errTriggers = errors.New("its row changes would fire triggers")
 
@@ -118,7 +121,13 @@ func (u *undoStager) explainRefusal(ctx context.Context, direct *handback.UndoSu
 	}
 
 	direct.Notes = append(direct.Notes, "This writes the tables as they were before. If they still exist, add --into DATABASE or --replace.")
-	direct.Advice = "lastwrite dump " + u.options.pathsWithBackup(u.logs, u.args) + cmp.Or(repeatFlag("--table", names), " --table DB.TABLE") +
+	direct.Advice = u.dumpCommand(direct, names)
+}
+
+// dumpCommand returns the command line that writes some tables as of just before the mistake.
+func (u *undoStager) dumpCommand(direct *handback.UndoSummary, tables []string) string {
+	named := prose.If(u.logs.Backup != "", "%s", recovery.Line(" --node %s", u.logs.Backup))
+	return "lastwrite dump " + u.options.pathsWithBackup(u.logs, u.args) + named + cmp.Or(repeatFlag("--table", tables), " --table DB.TABLE") +
 		recovery.Line(" --until %s", direct.InLogs.Starts[0].String())
 }
 
@@ -148,7 +157,7 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 	if at := plan.Origin; at.GTID != direct.InLogs.Origin.GTID || at.Start != direct.InLogs.Origin.Start {
 		return nil, errors.New("the logs that continue " + in.choice.Point.Backup.Name + " are not those of the selection")
 	}
-	later, err := plan.LaterWrites(ctx, in.choice.Point.Remainder(ctx))
+	later, err := plan.LaterWrites(ctx, in.choice.Point.Remainder())
 	if err != nil {
 		return nil, err
 	}
@@ -182,6 +191,13 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 		Backup: in.choice.Point.Backup.Path, Tables: lists.Map(plan.Tables(), pointintime.Name.String), Results: plan.Results(), Warnings: summary.Header.Warnings,
 		Later: later, Retry: summary.Retry,
 	}, notes)
+	for _, table := range summary.Tables {
+		staged.Staged.Rows += table.Rows
+	}
+	if staged.Staged.Rows >= largeStage {
+		staged.Staged.Spare = u.dumpCommand(direct, staged.Staged.Tables)
+	}
+
 	staged.Source, staged.InLogs.Origin = source.Header.Source, plan.Origin
 	return staged, nil
 }

@@ -112,6 +112,10 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 		}
 		return a.writeScript(ctx, env, c, p, o)
 	}
+	if shortfall := shortfallOf(c, p); shortfall != "" && !a.incomplete {
+		return &exit{ExitFindings, fmt.Errorf("no plan was written: %s", shortfall)}
+	}
+
 	f, err := repair.New("lastwrite "+Version(), *c, *p, a.identify)
 	if err != nil {
 		return &exit{ExitIncomplete, err}

@@ -37,6 +37,11 @@ func TestNoScriptEndsBeforeItsPoint(t *testing.T) {
 	assert.Equal(t, command.ExitFindings, status)
 	assert.Contains(t, output, "is missing")
 	assert.NoFileExists(t, script)
+	for _, args := range [][]string{{"analyze", f.dir}, {"plan", f.dir, "-o", script + ".json"}} {
+		status, _ := f.run(nil, args...)
+		assert.Equal(t, command.ExitFindings, status, args)
+	}
+	assert.NoFileExists(t, script+".json")
 
 	accepted := regexp.MustCompile(`use --until (\S+:\d+)`).FindStringSubmatch(output)
 	require.NotNil(t, accepted, output)

@@ -28,6 +28,7 @@ type verifyOptions struct {
 	Manifest       string
 	Write          string
 	MaxAge         string
+	MaxBackupAge   string
 	Baseline       string
 	Verbose        bool
 	NoRows         bool
@@ -68,9 +69,9 @@ A compressed archive is unpacked into $TMPDIR, which needs room for its
 system files and logs. A directory or a plain .tar is read in place.
 
 Exit status 0: everything can be restored with all its data; 1: something
-cannot, is missing, differs from the manifest, or fails --max-age or --until;
-3: invalid command line or input; 4: something was not checked, or there is no
-data directory; 130: interrupted.`,
+cannot, is missing, differs from the manifest, or fails a limit on its age or
+--until; 3: invalid command line or input; 4: something was not checked, or
+there is no data directory; 130: interrupted.`,
 		Example: `  lastwrite verify /backup/today/n1
   lastwrite verify --deep --latest --max-age 26h /backup > verify.log 2>&1 ||
     mail -s 'backup check failed' ops < verify.log
@@ -93,6 +94,7 @@ data directory; 130: interrupted.`,
 	o.addRedactFlag(cmd.Flags())
 	o.addUntilFlag(cmd.Flags())
 	cmd.Flags().StringVar(&o.MaxAge, "max-age", "", "fail if the newest restorable point of a series is older than this `DURATION`, such as 26h or 8d")
+	cmd.Flags().StringVar(&o.MaxBackupAge, "max-backup-age", "", "fail if the newest good backup of a series, without its logs, is older than this `DURATION`")
 	cmd.Flags().BoolVar(&o.Latest, "latest", false, "check each series only back to its newest good backup, or two dumps, and list the older ones")
 	cmd.Flags().StringVar(&o.Baseline, "baseline", "", "accept a loss: compare only with the runs since this `TIME` in UTC, such as 2026-03-14T02:00")
 	cmd.Flags().StringArrayVar(&o.Exclude, "exclude", nil, "ignore the entries whose name or path matches this `PATTERN` (repeatable)")
@@ -122,7 +124,11 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	if !slices.Contains([]string{"error", "warning", "never"}, o.FailOn) {
 		return usage("--fail-on %s: must be one of error, warning, never", o.FailOn)
 	}
-	maxAge, err := parseMaxAge(o.MaxAge)
+	maxAge, err := parseAge("--max-age", o.MaxAge)
+	if err != nil {
+		return err
+	}
+	maxBackupAge, err := parseAge("--max-backup-age", o.MaxBackupAge)
 	if err != nil {
 		return err
 	}
@@ -136,7 +142,7 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	}
 	o.choose = choice.All
 	o.maxAge = maxAge
-	if maxAge > 0 && len(args) == 1 && o.Copies == backups.ByName { // only a backup has an age; further paths may be the nodes
+	if max(maxAge, maxBackupAge) > 0 && len(args) == 1 && o.Copies == backups.ByName { // only a backup has an age; further paths may be the nodes
 		o.Copies = backups.AsBackups
 	}
 	o.Digests = o.Manifest != "" || o.Write != ""
@@ -175,6 +181,11 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	}
 	if maxAge > 0 {
 		v.RequireAge(maxAge, env.Now())
+	}
+	if maxBackupAge > 0 {
+		v.RequireBackupAge(maxBackupAge, env.Now())
+	} else if maxAge > 0 {
+		v.WarnOfOverdueJobs(maxAge, env.Now())
 	}
 	_, a.incomplete = a.inputNotes() // of the inputs that are left
 	v.Notes = append(v.Notes, a.problems()...)

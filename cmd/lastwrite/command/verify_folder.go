@@ -18,8 +18,8 @@ import (
 	"github.com/lastwrite/lastwrite/report/escape"
 )
 
-// parseMaxAge reads a duration such as 26h or 8d. It returns 0 for "".
-func parseMaxAge(text string) (time.Duration, error) {
+// parseAge reads a duration such as 26h or 8d. It returns 0 for "".
+func parseAge(flag, text string) (time.Duration, error) {
 	if text == "" {
 		return 0, nil
 	}
@@ -30,7 +30,7 @@ func parseMaxAge(text string) (time.Duration, error) {
 		age = time.Duration(days) * 24 * time.Hour
 	}
 	if err != nil || age <= 0 {
-		return 0, usage("--max-age %s: expected a duration such as 90m, 26h or 8d", text)
+		return 0, usage("%s %s: expected a duration such as 90m, 26h or 8d", flag, text)
 	}
 	return age, nil
 }

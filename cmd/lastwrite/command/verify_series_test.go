@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -90,6 +91,26 @@ func TestVerifyEveryNight(t *testing.T) {
 			assert.Contains(t, strings.Join(strings.Fields(output), " "), tt.has)
 		})
 	}
+}
+
+func TestTheBackupHasAnAgeOfItsOwn(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	f.writeDump("backup", "shop", 22, 5)
+	f.writeDump("backup", "shop", 23, 5)
+	for flags, want := range map[string]int{
+		"--max-age 30d":                                       0,
+		"--max-age 30d --fail-on warning":                     1,
+		"--max-age 30d --fail-on warning --max-backup-age 8d": 0,
+		"--max-backup-age 26h":                                1,
+		"--max-backup-age soon":                               3,
+	} {
+		status, output := f.run(nil, append(strings.Fields("verify "+flags), f.path("backup"))...)
+		assert.Equal(t, want, status, "%s: %s", flags, output)
+	}
+
+	f.run(nil, "verify", f.path("backup"), "-o", "prometheus="+f.path("metrics"))
+	made := time.Date(2026, 12, 23, 2, 0, 0, 0, time.Local).Unix()
+	assert.Contains(t, string(f.read("metrics")), fmt.Sprintf("lastwrite_backup_run_timestamp_seconds{series=\"shop.sql\"} %d\n", made))
 }
 
 func TestVerifyForMonitors(t *testing.T) {

@@ -25,7 +25,7 @@ func (f *Folder) archiveOf(e *pathlist.Entry) (run *pathlist.Entry) {
 
 // archiveJob returns a key that the archives of one job share. It keeps the schedule, because a weekly run may hold more.
 func archiveJob(archive *pathlist.Entry) string {
-	return strings.Join(pathWords(cleanPath(archive)), " ")
+	return strings.Join(pathWords(archive.Place), " ")
 }
 
 // memberName returns the words in the name of a dump in an archive, "" for any other entry.
@@ -40,7 +40,7 @@ func memberName(e *pathlist.Entry) string {
 // name, as its own may be random. It goes by both if another run has several, or if only that name shows its database.
 func (f *Folder) chooseRunPaths() {
 	for _, b := range f.Backups {
-		b.runPath = outerPath(b.Entry)
+		b.runPath = placeOf(b.Entry)
 	}
 
 	packed := lists.Where(f.Backups, func(b *Backup) bool { return b.Kind == Dump && b.In.Archive != nil })
@@ -49,7 +49,7 @@ func (f *Folder) chooseRunPaths() {
 		byName := groupBy(dumps, func(b *Backup) string { return memberName(b.Entry) })
 		for _, b := range dumps {
 			if hasSeveral || b.content() == "" && len(byName[memberName(b.Entry)]) > 1 {
-				b.runPath = cleanPath(b.Entry)
+				b.runPath = b.Place
 				b.job = jobAt(b.runPath, b.Entry)
 			}
 		}

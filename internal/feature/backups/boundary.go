@@ -14,7 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
-// DescribeBoundary adds the transactions on both sides of a point to its set. It counts those that are left out, up to the first missing log.
+// DescribeBoundary adds the transactions on both sides of a point to its set. It counts those that are left out, up to the first gap.
 func (p *Point) DescribeBoundary(ctx context.Context, set *analyze.BackupSet) {
 	p.describeBoundary(ctx, set, math.MaxUint64)
 	if set.LeftOutCount > 1 {
@@ -26,12 +26,14 @@ func (p *Point) DescribeBoundary(ctx context.Context, set *analyze.BackupSet) {
 func (p *Point) describeBoundary(ctx context.Context, set *analyze.BackupSet, limit uint64) {
 	set.Server, set.Backup, set.LogRange = p.describeServer(), p.describeBackup(), p.describeLogs()
 
-	end, logs := p.End(), p.Remainder(ctx).logs
+	end := p.End()
 	var names analyze.Names
-	for i, l := range logs {
-		if logs[0].Name != end.Log || i > 0 && !p.Reached || set.LeftOutCount == limit {
+	i := -1
+	for l, gap := range p.Remainder().logs(ctx) {
+		if i++; gap != nil || i == 0 && l.Name != end.Log {
 			break
 		}
+
 		var d digest
 		_, _ = l.walkEvents(ctx, func(e *binlog.Event) { // the walk to the point has reported what cannot be read
 			if set.LeftOut == "" && (i > 0 || e.Offset >= p.Replay.last.start) {
@@ -51,6 +53,10 @@ func (p *Point) describeBoundary(ctx context.Context, set *analyze.BackupSet, li
 			}
 			return set.LeftOutCount < limit
 		})
+
+		if !p.Reached || set.LeftOutCount == limit {
+			break
+		}
 	}
 	set.Names = names.List
 }

@@ -161,7 +161,7 @@ func (f *Folder) isComparable(newest, earlier *Backup) bool {
 	}
 
 	// Each dump by hand has the tables that its occasion needed.
-	if newest.Kind == Dump && newest.isManual() {
+	if newest.Kind == Dump && newest.Series.IsExtra() {
 		return false
 	}
 
@@ -189,13 +189,14 @@ func (f *Folder) findMissingDumps() {
 			last := s.Backups[0]
 			database := last.head.Database
 			isRarer := len(s.Backups) > 1 && last.Time.Sub(s.Backups[1].Time) > interval*3/2
-			mayBeByHand := database == "" && len(s.Backups) == 1 || s.IsManual()
+			mayBeByHand := database == "" && len(s.Backups) == 1 || s.IsExtra()
 			// A dump that was written much later than the others may be another server's, whose turn has not come yet.
 			isOfEarlierRun := slices.ContainsFunc(current[1:], func(run *Backup) bool {
 				offset := last.Time.Sub(run.Time)
 				return offset > -interval/2 && offset < min(minInterval, interval/2) && (run == current[1] || len(s.Backups) > 1)
 			})
-			if !isOfEarlierRun || isRarer || mayBeByHand || !f.isAfterBaseline(last) {
+			isCovered := mayBeByHand || s.Successor != nil
+			if !isOfEarlierRun || isRarer || isCovered || !f.isAfterBaseline(last) {
 				continue
 			}
 
@@ -219,9 +220,9 @@ func (f *Folder) jobOfDump(b *Backup) string {
 	case archive != nil && !b.IsAlone() && f.isOneOfRuns(archive.Path): // see findMissingMembers
 		return ""
 	case b.head.Database != "":
-		return b.head.Host + " " + strings.Join(wordsWithout(outerPath(b.Entry), b.head.Database), " ")
+		return b.head.Host + " " + strings.Join(wordsWithout(placeOf(b.Entry), b.head.Database), " ")
 	case b.head.Program != "" && !b.head.IsOfAll:
-		return "\x00" + withoutRun(path.Dir(outerPath(b.Entry)))
+		return "\x00" + withoutRun(path.Dir(placeOf(b.Entry)))
 	}
 	return ""
 }

@@ -79,6 +79,7 @@ func LogsOfServer(ctx context.Context, e *pathlist.Entry) (logs []*Log) {
 			return ctx.Err()
 		}
 		entry := &pathlist.Entry{Kind: pathlist.BinaryLog, Path: path.Join(e.Path, below), Argument: e.Argument, In: e.In, Member: name}
+		entry.Place = path.Join(e.Place, below)
 		if info, err := file.Info(); err == nil {
 			entry.Size = info.Size()
 		}
@@ -89,30 +90,7 @@ func LogsOfServer(ctx context.Context, e *pathlist.Entry) (logs []*Log) {
 	})
 	isBinaryLog := map[string]bool{} // Aria's logs have such names too
 	for _, l := range logs {
-		isBinaryLog[l.series] = isBinaryLog[l.series] || !l.Created.IsZero()
+		isBinaryLog[l.series] = isBinaryLog[l.series] || l.hasHeader
 	}
 	return slices.DeleteFunc(logs, func(l *Log) bool { return !isBinaryLog[l.series] })
 }
-
-// Directory returns the folder of a log, for people.
-func (l *Log) Directory() string { return path.Dir(cleanPath(l.Entry)) }
-
-// InOrderOfWriting sorts the logs of each directory by number, and the directories by age. Of several copies in one directory it keeps a plain
-// one, or else the largest.
-func InOrderOfWriting(logs []*Log) []*Log {
-	key := func(l *Log) string { return path.Join(l.Directory(), l.series) }
-	oldest := map[string]*Log{}
-	for _, l := range logs {
-		if first := oldest[key(l)]; first == nil || l.number < first.number {
-			oldest[key(l)] = l
-		}
-	}
-	logs = slices.SortedFunc(slices.Values(logs), func(a, b *Log) int {
-		return cmp.Or(oldest[key(a)].Created.Compare(oldest[key(b)].Created), cmp.Compare(key(a), key(b)), cmp.Compare(a.number, b.number),
-			len(a.compressions)-len(b.compressions), cmp.Compare(b.storedSize, a.storedSize), cmp.Compare(a.Path, b.Path))
-	})
-	return slices.CompactFunc(logs, func(a, b *Log) bool { return key(a) == key(b) && a.number == b.number && a.Created.Equal(b.Created) })
-}
-
-// Follows reports whether a log has the name of another, with a higher number.
-func (l *Log) Follows(other *Log) bool { return l.IsOfSeries(other) && l.number > other.number }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
 
@@ -103,7 +104,9 @@ func (f *Folder) timeOf(e *pathlist.Entry) time.Time {
 	}
 	named := stampOf(path.Base(outerPath(e)))
 	if f.isOneOfRuns(e.Path) {
-		named = stampOf(outerPath(e))
+		// The date of a run may begin above the folder, as in 2026/03/14. Any other date there says nothing about it.
+		namesRun := strings.Contains(withoutRun(placeOf(e)), "#")
+		named = stampOf(prose.Either(namesRun, placeOf(e), outerPath(e)))
 	}
 	if named.time.IsZero() {
 		return cmp.Or(changes...)

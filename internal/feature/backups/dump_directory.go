@@ -152,6 +152,14 @@ func (b *Backup) readMydumperFiles(ctx context.Context, d *mydumper.Dump) error 
 	if !s.IsComplete {
 		return nil
 	}
+
+	s.LogFile, s.LogOffset = d.Position.File, d.Position.Offset
+	if gtids := d.Position.GTIDs; strings.Contains(gtids, ":") {
+		s.GTIDSet = gtids
+	} else {
+		s.GTIDs = parseGTIDState(gtids).String()
+	}
+
 	found := map[sqldump.TableName]int64{}
 	isUncounted := map[sqldump.TableName]bool{}
 	for _, file := range d.Files {

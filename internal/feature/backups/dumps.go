@@ -47,7 +47,7 @@ func (f *Folder) rejectEmptyDumps() {
 			case !b.IsGood(), b.IsFiltered() && f.IsNamed(b):
 			case !b.lacksRows() && !b.IsFiltered():
 				withRows = b
-			case b.isManual() && len(withData) > 0: // it is no run of the job
+			case s.IsExtra(): // it is no run of a job
 			default:
 				b.reject(b.whyUseless(withRows, withData))
 			}

@@ -51,6 +51,8 @@ type Folder struct {
 
 	serverArchives []*pathlist.Entry          // see isArchiveOfServer
 	serverLogs     map[*pathlist.Entry][]*Log // by member
+	sequenced      []*Sequence                // see sequences
+	sequencedLogs  int                        // how many they have
 }
 
 // Options say what the user has stated about the entries.
@@ -153,7 +155,7 @@ func (f *Folder) hasDatedName(e *pathlist.Entry) bool {
 func (f *Folder) groupItems(items []*item) {
 	items = lists.Where(items, func(it *item) bool { return it.isDated || f.Latest })
 	all := lists.Map(items, func(it *item) *jobRun {
-		r := &jobRun{entry: it.Entry, path: outerPath(it.Entry), time: it.date, content: dumpContent(it.head), name: it.job}
+		r := &jobRun{entry: it.Entry, path: placeOf(it.Entry), time: it.date, content: dumpContent(it.head), name: it.job}
 		if r.content == "" { // then stats_daily may be another database than stats
 			r.name += it.schedule
 		}

@@ -43,7 +43,7 @@ func (f *Folder) assignJobs(all []*jobRun) {
 			r.job = r.name
 		}
 		if content != "" {
-			f.joinSingleNames(same)
+			joinSingleNames(same)
 		}
 		for _, r := range same {
 			r.job = content + "\x00" + r.job

@@ -1,70 +1,47 @@
 package backups
 
 import (
-	"path"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
 var (
-	// storageWord matches the words that say where a job keeps a run, or who started it.
-	storageWord = regexp.MustCompile(`^(archive[ds]?|old|previous|last|latest|current|manual)$`)
+	// storageWord matches the words that say where a job keeps a run.
+	storageWord = regexp.MustCompile(`^(archive[ds]?|old|previous|last|latest|current)$`)
 	// randomSuffix matches a word at the end of a name that may be random: it follows the date, or has the mixed case of mktemp.
 	randomSuffix = regexp.MustCompile(`#[-.]([[:alnum:]]+)(?:/|$)|[-.]([[:alnum:]]+[A-Z][[:alnum:]]*)(?:/|$)`)
 	// numberedServer matches the words whose numbers never count runs.
 	numberedServer = regexp.MustCompile(`^((db|web|app|` + serverWords + `)?\d+|\pL*33\d\d)$`)
-	// occasion matches the words of a dump that was made by hand.
-	occasion = regexp.MustCompile(`\b(before|pre ?(upgrade|update|migration|deploy))`)
 )
 
 // A namedRun is a run with a content, and the words of its path that may identify its job.
 type namedRun struct {
 	*jobRun
-	words   []string
-	folder  string // the words of its directory
-	isDated bool
+	words []string
 }
 
 func (r *namedRun) key() string { return strings.Join(r.words, " ") }
 
-func (f *Folder) nameRun(r *jobRun) *namedRun {
+func nameRun(r *jobRun) *namedRun {
 	level := snapshotLevel.FindStringSubmatch(r.path)
-	identifying := func(words []string) []string {
-		return lists.Where(words, func(word string) bool {
-			return !storageWord.MatchString(word) && (level == nil || word != level[1])
-		})
-	}
-	return &namedRun{
-		jobRun:  r,
-		words:   identifying(splitWords(strings.TrimSuffix(r.name, ".sql"))),
-		folder:  strings.Join(identifying(jobWords(path.Dir(r.path))), " "),
-		isDated: f.hasDatedName(r.entry),
-	}
+	words := lists.Where(splitWords(strings.TrimSuffix(r.name, ".sql")), func(word string) bool {
+		return !storageWord.MatchString(word) && (level == nil || word != level[1])
+	})
+	return &namedRun{jobRun: r, words: words}
 }
 
 // joinSingleNames sets the jobs of runs with the same content. Each name is a job. Only one that occurs once can join
-// another: it may have a random part or a counter, or be that of a dump by hand.
-func (f *Folder) joinSingleNames(oldestFirst []*jobRun) {
-	all := lists.Map(oldestFirst, f.nameRun)
+// another: it may have a random part or a counter.
+func joinSingleNames(oldestFirst []*jobRun) {
+	all := lists.Map(oldestFirst, nameRun)
 	for _, r := range all {
 		r.job = r.key()
 	}
 
 	for _, stemOf := range []func(*namedRun) string{(*namedRun).withoutSuffix, (*namedRun).withoutCounter} {
 		joinByStem(all, stemOf)
-	}
-
-	byJob := groupBy(all, func(r *namedRun) string { return r.job })
-	newestRuns := lists.Where(all, func(r *namedRun) bool { return r == byJob[r.job][len(byJob[r.job])-1] })
-	slices.Reverse(newestRuns)
-	for _, r := range lists.Where(newestRuns, func(r *namedRun) bool { return len(byJob[r.job]) == 1 }) {
-		job := lists.First(newestRuns, func(newest *namedRun) bool { return r.isExtraOf(newest, len(byJob[newest.job]) > 1) })
-		if job != nil {
-			r.job = job.job
-		}
 	}
 }
 
@@ -109,21 +86,4 @@ func (r *namedRun) withoutCounter() string {
 		}
 		return digits.ReplaceAllString(word, "#")
 	}), " ")
-}
-
-// isExtraOf reports whether a name that occurs once is an additional dump beside the job that has this newest run.
-func (r *namedRun) isExtraOf(newest *namedRun, isRepeated bool) bool {
-	// It joins only as the past, so it never renews the age of a job that has stopped.
-	if r.folder != newest.folder || newest.time.Sub(r.time) < oneNight {
-		return false
-	}
-
-	hasAllWords := !slices.ContainsFunc(newest.words, func(word string) bool { return !slices.Contains(r.words, word) })
-	switch {
-	case occasion.MatchString(r.key()):
-		return true
-	case r.isDated == newest.isDated: // the same form with other words is that of another server
-		return isRepeated && hasAllWords
-	}
-	return isRepeated && newest.isDated
 }

@@ -28,7 +28,7 @@ func (f *Folder) removeLeftovers() {
 			continue
 		}
 		when := f.timeOf(b.Entry)
-		for name := outerPath(b.Entry); name != path.Dir(name); name = path.Dir(name) {
+		for name := placeOf(b.Entry); name != path.Dir(name); name = path.Dir(name) {
 			if key := strings.Join(jobWords(name), " "); !when.Before(lastRuns[key]) {
 				lastRuns[key] = when
 			}
@@ -90,7 +90,7 @@ func isVacant(b *Backup, lastRuns map[string]time.Time) bool {
 	name := cleanPath(b.Entry)
 	ownName := prose.Either(b.IsArgument(), path.Base(name), b.Member)
 	date := stampOf(ownName).time
-	isPast := !date.IsZero() && date.Add(24*time.Hour).Compare(lastRuns[strings.Join(jobWords(name), " ")]) <= 0
+	isPast := !date.IsZero() && date.Add(24*time.Hour).Compare(lastRuns[strings.Join(jobWords(b.Place), " ")]) <= 0
 	isSlot := date.IsZero() && calendarName.MatchString(strings.ReplaceAll(ownName, "_", "-"))
 	return (isPast || isSlot) && hasNoFiles(b.In.FS(), b.Member)
 }
@@ -104,17 +104,24 @@ func hasNoFiles(fsys fs.FS, dir string) bool {
 	}) == nil
 }
 
-// IsSuperseded reports whether --latest only lists a failed backup, because a later run of its series is good or encrypted.
+// IsSuperseded reports whether --latest only lists a failed backup, because a later run of its series, or of the one beside which it
+// is an extra, is good or encrypted.
 func (f *Folder) IsSuperseded(b *Backup) bool {
 	if !f.Latest || !b.hasFailed() || b.Series == nil {
 		return false
 	}
-	later := b.Series.Sealed()
-	if later == nil && b.Series.Point == nil {
+
+	s := b.Series
+	if s.Point == nil && s.IsExtra() {
+		s = s.extraOf
+	}
+	later := s.Sealed()
+	if later == nil && s.Point == nil {
 		return false
 	} else if later == nil {
-		later = b.Series.Point.Backup
+		later = s.Point.Backup
 	}
+
 	failed := &item{date: f.timeOf(b.Entry), isDated: f.hasDatedName(b.Entry)}
 	if b.Kind == Missing {
 		failed.date = b.Time

@@ -16,7 +16,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
-	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
@@ -24,12 +23,17 @@ import (
 type Log struct {
 	*pathlist.Entry
 	Name    string    // as the server called it
-	Created time.Time // zero if its first event is unreadable
+	Created time.Time // of its first event that has a time; zero if there is none
 
 	series       string // the name without the number
 	number       int64
 	compressions []string
 	storedSize   int64
+	contentSize  int64            // of a compressed log, once it is known
+	endsEarly    bool             // its compressed stream is damaged
+	hasHeader    bool             // its first event is readable
+	startedAt    uint32           // the time in that event. It is 0 if an applier of Galera has rotated the log
+	isAfterStart bool             // a start of the server or a reset has begun it, and no rotation
 	before       gtidState        // nil unless it is a log of MariaDB
 	previous     gtidSet          // nil unless it is a log of MySQL
 	serverID     uint32           // of its writer
@@ -39,7 +43,10 @@ type Log struct {
 	lacksGroups  bool             // no GTID event starts its transactions, as before MySQL 5.7 and MariaDB 10.0
 	marks        []uint32         // the checksums of its first events, which tell servers apart that started a log in the same second
 	probes       map[int64]*probe // by offset
+	end          *ending          // nil until it was read to its end
 	isArchived   bool             // it is in no data directory
+
+	undatedDirectory string // see folder
 }
 
 // A gtidState has the last GTID of each replication domain.
@@ -69,9 +76,7 @@ func newLog(ctx context.Context, e *pathlist.Entry) *Log {
 		l.compressions = compressions
 		events := binlog.NewReader(content, l.Name, headSize, binlog.Options{})
 		if events.Next() {
-			l.Created = time.Unix(int64(events.Event.Time), 0).UTC()
-			l.serverID = events.Event.ServerID
-			l.version = versionOf(&events.Event)
+			l.readHeader(&events.Event)
 		}
 		if !events.Next() {
 			return nil
@@ -84,6 +89,7 @@ func newLog(ctx context.Context, e *pathlist.Entry) *Log {
 		}
 		l.findFirstTransaction(events)
 		for len(l.marks) < markedEvents && events.Next() {
+			l.noteTime(&events.Event)
 			l.marks = append(l.marks, crc32.ChecksumIEEE(events.Event.Body)^events.Event.Time)
 		}
 		return nil
@@ -91,11 +97,30 @@ func newLog(ctx context.Context, e *pathlist.Entry) *Log {
 	return l
 }
 
+// readHeader takes the format description. Its field "created" is set only at a start (MariaDB/server sql/log.cc
+// MYSQL_BIN_LOG::open, mysql/mysql-server sql/binlog.cc MYSQL_BIN_LOG::open_binlog: dont_set_created).
+func (l *Log) readHeader(e *binlog.Event) {
+	const createdAt, createdSize = 52, 4
+	l.hasHeader = true
+	l.startedAt = e.Time
+	l.serverID = e.ServerID
+	l.version = versionOf(e)
+	l.isAfterStart = len(e.Body) >= createdAt+createdSize && binary.LittleEndian.Uint32(e.Body[createdAt:]) != 0
+	l.noteTime(e)
+}
+
+func (l *Log) noteTime(e *binlog.Event) {
+	if l.Created.IsZero() && e.Time > 0 {
+		l.Created = time.Unix(int64(e.Time), 0).UTC()
+	}
+}
+
 // findFirstTransaction starts at the current event.
 func (l *Log) findFirstTransaction(events *binlog.Reader) {
 	var g grouper
 	for more := true; more && !l.lacksGroups; more = events.Next() {
 		e := &events.Event
+		l.noteTime(e)
 		g.add(e)
 		if g.isOpen {
 			l.firstAuthor, l.firstOffset = e.ServerID, e.Offset
@@ -166,18 +191,6 @@ type transaction struct {
 	database   databaseChange
 }
 
-// An ending says how the walk over a log ended.
-type ending struct {
-	offset      int64 // after the last good event
-	lastEvent   time.Time
-	isClosed    bool // by a rotation or a shutdown
-	isRotated   bool
-	isInUse     bool
-	isEncrypted bool
-	isTruncated bool
-	isDamaged   bool
-}
-
 // walk shows the complete transactions of a log to visit, until that returns false.
 func (l *Log) walk(ctx context.Context, visit func(transaction) bool) (ending, error) {
 	return l.walkEvents(ctx, func(*binlog.Event) {}, visit)
@@ -189,37 +202,58 @@ func (l *Log) walkEvents(ctx context.Context, see func(*binlog.Event), visit fun
 		return end, err
 	}
 
-	size := l.storedSize
-	if len(l.compressions) > 0 {
-		_ = read(ctx, l.Entry, func(content io.Reader, _ []string) (err error) { // what precedes an error is read
-			size, err = io.Copy(io.Discard, io.LimitReader(content, math.MaxUint32))
-			end.isDamaged = err != nil
-			return nil
-		})
-	}
+	size := l.size(ctx)
 	err = read(ctx, l.Entry, func(content io.Reader, _ []string) error {
 		events := binlog.NewReader(content, l.Name, size, binlog.Options{})
-		var g grouper
-		for events.Next() {
-			e := &events.Event
-			end.lastEvent = time.Unix(int64(e.Time), 0).UTC()
-			end.isRotated = e.Type == binlog.RotateType
-			end.isClosed = end.isRotated || e.Type == binlog.StopType
-			see(e)
-			if g.add(e) && !visit(g.current) {
-				break
-			}
+		t := l.newTracker()
+		t.end.isDamaged = l.endsEarly
+		isStopped := false
+		for !isStopped && events.Next() {
+			see(&events.Event)
+			isStopped = t.add(&events.Event) && !visit(t.current)
 		}
-		end.offset = events.Offset
-		end.isEncrypted = events.Encrypted
-		end.isInUse = events.Format != nil && events.Format.InUse
-		if d := events.Damage; d != nil && !end.isEncrypted {
-			end.isTruncated = d.Kind == parse.Truncated
-			end.isDamaged = end.isDamaged || !end.isTruncated
+
+		end = t.finish(events)
+		if !isStopped && events.Err() == nil {
+			whole := end
+			l.end = &whole
 		}
 		return events.Err()
 	})
 	return end, err
+}
+
+// size returns that of the content. A compressed log is read once for it.
+func (l *Log) size(ctx context.Context) int64 {
+	if len(l.compressions) == 0 {
+		return l.storedSize
+	}
+
+	if l.contentSize == 0 {
+		_ = read(ctx, l.Entry, func(content io.Reader, _ []string) (err error) { // what precedes an error is read
+			l.contentSize, err = io.Copy(io.Discard, io.LimitReader(content, math.MaxUint32))
+			l.endsEarly = err != nil
+			return nil
+		})
+	}
+	return l.contentSize
+}
+
+// IsOfSeries reports whether two logs differ in their numbers only.
+func (l *Log) IsOfSeries(other *Log) bool { return l.series == other.series }
+
+// Directory returns the folder of a log, for people.
+func (l *Log) Directory() string { return path.Dir(cleanPath(l.Entry)) }
+
+// folderWords returns the words of its directories that do not change from run to run.
+func (l *Log) folderWords() []string { return jobWords(path.Dir(l.Place)) }
+
+// isCopyOf reports whether two files are the same log, of which either may have only the beginning.
+func (l *Log) isCopyOf(other *Log) bool {
+	shared := min(len(l.marks), len(other.marks))
+	haveSameState := l.before == nil || other.before == nil || maps.Equal(l.before, other.before)
+	startsAlike := l.startedAt == other.startedAt && haveSameState && slices.Equal(l.marks[:shared], other.marks[:shared])
+	return l.Name == other.Name && l.serverID == other.serverID && startsAlike
 }
 
 // A grouper finds the ends of transactions (MariaDB/server sql/rpl_parallel.cc is_group_ending).

@@ -43,15 +43,13 @@ type LogError struct{ Text string }
 
 func (e *LogError) Error() string { return e.Text }
 
-// ReadEvents shows all events of a log to v. The end of a log that is still being written is no error.
-func (l *Log) ReadEvents(ctx context.Context, v EventVisitor) error {
-	return l.readEvents(ctx, 0, math.MaxInt64, v)
-}
+// wholeLog is an offset after the end of any log. The end of one that is still being written is then no error.
+const wholeLog = math.MaxInt64
 
 // ReadEvents shows the events of the replay to v.
 func (r *Replay) ReadEvents(ctx context.Context, v EventVisitor) error {
 	for i, l := range r.Logs {
-		var start, end int64 = 0, math.MaxInt64
+		var start, end int64 = 0, wholeLog
 		if i == 0 {
 			start = r.Start
 		}
@@ -77,7 +75,7 @@ func (l *Log) readEvents(ctx context.Context, start, end int64, v EventVisitor) 
 	return read(ctx, l.Entry, func(content io.Reader, _ []string) error {
 		var pieces []byte // of a large event
 		events := binlog.NewReader(content, l.Name, size, binlog.Options{Piece: 256 << 10, Each: func(b []byte) { pieces = append(pieces, b...) }})
-		var g grouper
+		g := l.newTracker()
 		var group EventGroup
 		for ; events.Offset < end && events.Next(); pieces = pieces[:0] {
 			e := &events.Event
@@ -98,6 +96,11 @@ func (l *Log) readEvents(ctx context.Context, start, end int64, v EventVisitor) 
 				group.End = Offset{l.Name, e.End()}
 				v.EndGroup(&group)
 			}
+		}
+
+		if start == 0 && end == wholeLog && events.Err() == nil { // this spares the test of continuity a second reading
+			whole := g.finish(events)
+			l.end = &whole
 		}
 		return cmp.Or(ctx.Err(), l.whyIncomplete(events, end))
 	})
@@ -140,7 +143,7 @@ func (l *Log) whyIncomplete(events *binlog.Reader, end int64) error {
 		return &LogError{l.Name + " is encrypted, so only a server with its key can read it"}
 	case events.Err() != nil:
 		return &LogError{fmt.Sprintf("%s cannot be read after byte %d (%s)", l.Name, events.Offset, events.Err())}
-	case events.Damage != nil && !isGrowing, end != math.MaxInt64:
+	case events.Damage != nil && !isGrowing, end != wholeLog:
 		return &LogError{fmt.Sprintf("%s is damaged or truncated at byte %d", l.Name, events.Offset)}
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -68,6 +69,14 @@ func parsePreviousGTIDs(body []byte) gtidSet {
 	return set
 }
 
+func (s gtidSet) clone() gtidSet {
+	cloned := maps.Clone(s)
+	for uuid, intervals := range cloned {
+		cloned[uuid] = slices.Clone(intervals)
+	}
+	return cloned
+}
+
 func (s gtidSet) add(uuid string, added interval) {
 	all := s[uuid]
 	from, _ := slices.BinarySearchFunc(all, added.first-1, func(i interval, n int64) int { return cmp.Compare(i.last, n) })
@@ -96,9 +105,7 @@ func (s gtidSet) includes(other gtidSet) bool {
 // endOf returns the offset before which the logs have the transactions of a set, and after which this log has none of them.
 func (l *Log) endOf(ctx context.Context, set gtidSet) (offset int64, ok bool) {
 	logged := gtidSet{}
-	for uuid, intervals := range l.previous {
-		logged[uuid] = slices.Clone(intervals)
-	}
+	maps.Copy(logged, l.previous.clone())
 
 	var next *transaction
 	isMixed := false

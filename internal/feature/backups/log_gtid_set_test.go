@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/parse/binlog"
@@ -117,14 +116,6 @@ func TestGTIDOfMySQLIsATarget(t *testing.T) {
 		assert.Equal(t, isReached, got.reached, text)
 		assert.Equal(t, isReached, got.accepted.End.Offset == starts[5], text)
 	}
-}
-
-func TestLogOfAServerReplacesOnlyAShorterCopy(t *testing.T) {
-	log := func(name string, size int64) *Log { return &Log{Name: name, storedSize: size} }
-	archived := []*Log{log("bin.000001", 500), log("bin.000002", 300)}
-	own := []*Log{log("bin.000001", 500), log("bin.000002", 400), log("bin.000003", 100)}
-	isOwn := lists.Map(withLogsOfServer(archived, own), func(l *Log) bool { return slices.Contains(own, l) })
-	assert.Equal(t, []bool{false, true, true}, isOwn)
 }
 
 func FuzzGTIDSets(f *testing.F) {

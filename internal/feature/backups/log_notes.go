@@ -9,7 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
-// UnusedLogs are the archived logs of a server that continue no newest point.
+// UnusedLogs are the archived logs of a run that continues no newest point.
 type UnusedLogs struct {
 	Directory string
 	Text      string // a clause that names them
@@ -23,49 +23,139 @@ func (f *Folder) findUnusedLogs(ctx context.Context) {
 	isUsed := map[*Log]bool{}
 	for _, s := range lists.Where(f.Series, func(s *Series) bool { return s.Point != nil }) {
 		points = append(points, s.Point)
-		for _, l := range s.Point.Backup.laterLogs(s.Point.logs) {
+		for _, l := range s.Point.run {
 			isUsed[l] = true
+		}
+		if g := s.Point.Gap; g != nil && g.restart != nil { // the gap names them
+			isUsed[g.restart[0]] = true
 		}
 	}
 
-	for _, w := range writersOf(f.allLogs(ctx)) {
-		archived := writer(lists.Where(w, func(l *Log) bool { return l.isArchived }))
-		if len(points) > 0 && len(archived) > 0 && !slices.ContainsFunc(w, func(l *Log) bool { return isUsed[l] }) {
-			f.addUnused(ctx, archived, points)
+	for _, s := range f.sequences(ctx) {
+		for i, r := range s.runs {
+			archived := logRun(lists.Where(r, func(l *Log) bool { return l.isArchived }))
+			if len(points) == 0 || len(archived) == 0 || slices.ContainsFunc(r, func(l *Log) bool { return isUsed[l] }) {
+				continue
+			}
+
+			if slices.ContainsFunc(slices.Concat(s.runs[i+1:]...), func(l *Log) bool { return isUsed[l] }) {
+				text := archived.describeUnused() + ": the logs have begun again since"
+				f.Unused = append(f.Unused, UnusedLogs{Directory: archived.last().Directory(), Text: text})
+			} else {
+				f.addUnused(ctx, archived, points)
+			}
 		}
 	}
 }
 
-func (f *Folder) addUnused(ctx context.Context, w writer, points []*Point) {
-	isSeveral := w[0].Name != w.last().Name
-	u := UnusedLogs{Directory: w.last().Directory()}
-	u.Text = w[0].Name + prose.If(isSeveral, " to %s", w.last().Name) + prose.If(w.serverID() > 0, " of server_id %d", w.serverID()) +
-		prose.Either(isSeveral, " are", " is") + " not used"
+// describe names the logs and their server.
+func (r logRun) describe() string {
+	return r[0].Name + prose.If(r.isSeveral(), " to %s", r.last().Name) + prose.If(r.serverID() > 0, " of server_id %d", r.serverID())
+}
 
-	end := w.end(ctx)
+func (r logRun) isSeveral() bool { return r[0].Name != r.last().Name }
+
+func (r logRun) describeUnused() string {
+	return r.describe() + prose.Either(r.isSeveral(), " are", " is") + " not used"
+}
+
+func (f *Folder) addUnused(ctx context.Context, r logRun, points []*Point) {
+	u := UnusedLogs{Directory: r.last().Directory(), Text: r.describeUnused()}
+	have := prose.Either(r.isSeveral(), "have", "has")
+	end := r.end(ctx)
+
+	exceeded := lists.First(points, func(p *Point) bool { return !p.Reached && end.reach.exceeds(p.reach()) })
+	doubted := lists.First(points, func(p *Point) bool { return p.Doubt() != "" && r.has(p.Backup.Position.File) })
 	isCovered := slices.ContainsFunc(points, func(p *Point) bool { return p.reach().covers(end.reach) })
-	p := lists.First(points, func(p *Point) bool { return !p.Reached && end.reach.exceeds(p.reach()) })
-	doubted := lists.First(points, func(p *Point) bool { return p.Doubt() != "" && w.has(p.Backup.Position.File) })
+	beginsLater := !r.isReplica() && !slices.ContainsFunc(points, func(p *Point) bool {
+		return p.Reached || p.Backup.Position.File == "" || !r[0].Created.After(p.Time()) || !end.time.After(p.Time())
+	})
+
+	var warned *Point
 	switch {
 	case doubted != nil:
 		u.Text += ": " + doubted.Doubt()
-	case isCovered:
-		u.Text += ": no GTID there is later than the restorable point"
-	case p == nil:
-		u.Text += ": no newest backup has a position there"
-	default:
-		u.Exceed = p
-		u.Text += fmt.Sprintf(", but %s later transactions than the point of %s%s; ", prose.Either(isSeveral, "have", "has"), p.Backup.Name,
+	case exceeded != nil:
+		u.Exceed = exceeded
+		u.Text += fmt.Sprintf(", but %s later transactions than the point of %s%s; ", have, exceeded.Backup.Name,
 			prose.If(end.gtid != "", ", up to GTID %s", end.gtid)) + "that backup has no position there, and may be of another server"
 
-		// Logs from before a reset have higher GTIDs too, and the logs of a second server are always a little ahead or behind.
-		u.IsWarning = end.time.After(p.Time()) && p.Replay.Transactions == 0 && p.Gap == nil && len(points) == 1
+		// The logs of a second server are always a little ahead or behind.
+		if end.time.After(exceeded.Time()) && exceeded.Replay.Transactions == 0 && exceeded.Gap == nil && len(points) == 1 {
+			warned = exceeded
+		}
+	case beginsLater:
+		// They begin after every point, as after a new name or server_id. That restarts the GTIDs, so those show nothing.
+		u.Text += fmt.Sprintf(", but %s transactions up to %s; no backup has a position there", have, Clock(end.time))
+		warned = points[0]
+	case isCovered:
+		u.Text += ": no GTID there is later than the restorable point"
+	default:
+		u.Text += ": no newest backup has a position there"
 	}
 
-	f.Unused = append(f.Unused, u)
-	if u.IsWarning {
-		p.Backup.Series.Changes.Warnings = append(p.Backup.Series.Changes.Warnings, u.Text)
+	if u.IsWarning = warned != nil; u.IsWarning {
+		changes := &warned.Backup.Series.Changes
+		changes.Warnings = append(changes.Warnings, u.Text)
 	}
+	f.Unused = append(f.Unused, u)
+}
+
+// Unapplied names logs with transactions after a point that may be its server's, "" if there are none. A restore of the point
+// would lose those.
+func (f *Folder) Unapplied(ctx context.Context, p *Point) string {
+	if p.Reached || p.Backup.System() != "galera" {
+		return ""
+	}
+
+	var own *Sequence
+	ownRun := 0
+	if len(p.run) > 0 {
+		own, ownRun = f.locate(ctx, p.run[0])
+	}
+
+	for _, s := range f.sequences(ctx) {
+		for i, r := range slices.Backward(s.runs) {
+			if len(r.written()) == 0 || s == own && i < ownRun {
+				continue
+			}
+
+			end := r.end(ctx)
+			isLater := end.time.After(p.Time())
+			if order, ok := compareOffsets(end.at, p.End()); s == own { // the time of a dump may be in another zone
+				isLater = i > ownRun || ok && order > 0
+			}
+			if isLater && (s == own || !f.isOfOtherServer(ctx, s, r, p)) {
+				return fmt.Sprintf("%s in %s %s later transactions, up to %s, and %s not continue %s", r.describe(), r.last().Directory(),
+					prose.Either(r.isSeveral(), "have", "has"), Clock(end.time), prose.Either(r.isSeveral(), "do", "does"), p.Backup.Name)
+			}
+		}
+	}
+	return ""
+}
+
+// isOfOtherServer reports whether the contents show that a run of some sequence has nothing to do with a point.
+func (f *Folder) isOfOtherServer(ctx context.Context, s *Sequence, r logRun, p *Point) bool {
+	b := p.Backup
+
+	// Two servers that replicate from each other need different IDs. The nodes of a Galera cluster do not.
+	if len(p.run) > 0 && p.run.serverID() == r.serverID() && !b.isOfGalera() {
+		if r[0].Created.Before(p.run.lastEvent(ctx)) {
+			return true
+		}
+	}
+
+	for _, other := range f.Series {
+		newest := lists.First(other.Backups, (*Backup).IsGood)
+		if other == b.Series || newest == nil || !areTwins(newest, b) && !newest.isOfOtherServer(b) {
+			continue
+		}
+		f.Place(ctx, newest)
+		if claimed, _ := f.locate(ctx, f.logAtPosition(ctx, newest)); claimed == s {
+			return true
+		}
+	}
+	return changesOnlyOthers(ctx, r.from(ctx, 0), b)
 }
 
 func (p *Point) reach() reach {

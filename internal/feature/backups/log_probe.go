@@ -2,6 +2,7 @@ package backups
 
 import (
 	"context"
+	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -53,12 +54,16 @@ func (l *Log) probe(ctx context.Context, offset int64) *probe {
 }
 
 // changesOnlyOthers reports whether logs change databases of an application, but none that a backup has.
-func changesOnlyOthers(ctx context.Context, logs []*Log, b *Backup) bool {
+func changesOnlyOthers(ctx context.Context, logs iter.Seq[*Log], b *Backup) bool {
 	own := b.databases()
 	hasOwn, hasOther := len(own) == 0, false
-	for i := 0; i < len(logs) && !hasOwn; i++ {
+	for l := range logs {
+		if hasOwn {
+			break
+		}
+
 		var d digest
-		_, _ = logs[i].walkEvents(ctx, d.add, func(transaction) bool { // the replay reports what cannot be read
+		_, _ = l.walkEvents(ctx, d.add, func(transaction) bool { // the replay reports what cannot be read
 			for _, c := range d.changes {
 				hasOwn = hasOwn || d.hasMore || slices.Contains(own, c.database) || slices.Contains(own, frm.FileName(c.database))
 				hasOther = hasOther || c.database != "" && isApplicationDatabase(c.database)

@@ -3,7 +3,6 @@ package backups
 import (
 	"context"
 	"io/fs"
-	"maps"
 	"path"
 	"slices"
 
@@ -50,27 +49,6 @@ func (f *Folder) allLogs(ctx context.Context) []*Log {
 	return slices.Concat(f.Logs, slices.Concat(f.logsOfServers(ctx)...))
 }
 
-// isCopyOf reports whether two files are the same log, of which either may have only the beginning.
-func (l *Log) isCopyOf(other *Log) bool {
-	shared := min(len(l.marks), len(other.marks))
-	startsAlike := l.Created.Equal(other.Created) && maps.Equal(l.before, other.before) && slices.Equal(l.marks[:shared], other.marks[:shared])
-	return l.Name == other.Name && l.serverID == other.serverID && startsAlike
-}
-
-// withLogsOfServer adds a server's logs to archived ones. Of two copies it keeps the archived one only if that is whole.
-func withLogsOfServer(archived, own []*Log) []*Log {
-	logs := slices.Clone(archived)
-	for _, l := range own {
-		isWhole := func(other *Log) bool {
-			return other.isCopyOf(l) && len(other.compressions) == 0 && other.storedSize >= l.storedSize
-		}
-		if !slices.ContainsFunc(archived, isWhole) {
-			logs = append(slices.DeleteFunc(logs, l.isCopyOf), l)
-		}
-	}
-	return logs
-}
-
 // findPoint returns the newest point of some backups. The logs in a data directory count only if they continue one of them:
 // the server may have purged its logs, or be another one, and neither is a fault of the backups.
 func (f *Folder) findPoint(ctx context.Context, newestFirst []*Backup, archived []*Log) *Point {
@@ -81,7 +59,7 @@ func (f *Folder) findPoint(ctx context.Context, newestFirst []*Backup, archived 
 
 	var further []*Point
 	for _, own := range f.logsOfServers(ctx) {
-		p := f.newestOf(ctx, newestFirst, withLogsOfServer(archived, own))
+		p := f.newestOf(ctx, newestFirst, slices.Concat(archived, own))
 		switch {
 		case p.Reached, p.Backup != base.Backup, p.Replay.Transactions > base.Replay.Transactions:
 			further = append(further, p)

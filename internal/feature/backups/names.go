@@ -32,7 +32,9 @@ var (
 	serverAfterClock = regexp.MustCompile(`(?i)^\d+db\d{0,2}$`)
 	// yearLast matches a date whose year and time would be taken for an isoDate, as in 14.03.2026_02.15.
 	yearLast = regexp.MustCompile(`(^|[^\d.])[0-3]\d[-._][0-3]\d[-._]20\d\d([-._]\d\d[-._:h]?\d\d([-._:m]?\d\d)?)?`)
-	unixTime = regexp.MustCompile(`(?:^|[-_./])(1[6-9]\d{8})(?:[-_./]|$)`)
+	// isoDateBeforeYear matches the reverse, as in 2026-03-14-2030.
+	isoDateBeforeYear = regexp.MustCompile(`20\d\d[-._][01]\d[-._][0-3]\d[-._]20\d\d`)
+	unixTime          = regexp.MustCompile(`(?:^|[-_./])(1[6-9]\d{8})(?:[-_./]|$)`)
 	// rotation matches the other ways in which jobs tell their runs apart.
 	rotation = regexp.MustCompile(`(?i)\b(\d\d?[-.]\d\d?[-.]20\d\d([-.]\d\d[-.:h]?\d\d([-.:m]?\d\d)?)?|` +
 		`(\d+-)*(` + calendarWords + `)(-\d+)*|(` + periodWords + `)[-.]?\d+)\b`)
@@ -59,7 +61,9 @@ type stamp struct {
 
 // cutDates returns a path with # in place of its dates, and the latest of them. A name has no zone, so it is that of this machine.
 func cutDates(name string) (masked string, latest stamp) {
-	name = yearLast.ReplaceAllString(name, "${1}#")
+	if !isoDateBeforeYear.MatchString(name) {
+		name = yearLast.ReplaceAllString(name, "${1}#")
+	}
 	for _, syntax := range []*regexp.Regexp{unixTime, isoDate} {
 		for at := syntax.FindStringSubmatchIndex(name); at != nil; at = syntax.FindStringSubmatchIndex(name) {
 			fields := syntax.FindStringSubmatch(name)[1:]
@@ -160,7 +164,7 @@ func jobWords(name string) []string {
 
 // scheduleOf returns the words such as "weekly" in the path of an entry.
 func scheduleOf(e *pathlist.Entry) string {
-	return strings.Join(lists.Where(pathWords(outerPath(e)), scheduleWord.MatchString), " ")
+	return strings.Join(lists.Where(pathWords(placeOf(e)), scheduleWord.MatchString), " ")
 }
 
 func isDumpPath(name string) bool {
@@ -173,14 +177,14 @@ func dumpSuffix(e *pathlist.Entry) string {
 }
 
 // jobOf returns a key that the paths of one backup job share, as far as names show that.
-func jobOf(e *pathlist.Entry) string { return jobAt(outerPath(e), e) }
+func jobOf(e *pathlist.Entry) string { return jobAt(placeOf(e), e) }
 
 func jobAt(where string, e *pathlist.Entry) string {
 	return strings.Join(jobWords(where), " ") + dumpSuffix(e)
 }
 
 // undatedPath returns a key that only paths share which differ in nothing but a date.
-func undatedPath(e *pathlist.Entry) string { return withoutRun(outerPath(e)) + dumpSuffix(e) }
+func undatedPath(e *pathlist.Entry) string { return withoutRun(placeOf(e)) + dumpSuffix(e) }
 
 // outerPath returns the path of an entry, or that of its archive if that holds nothing else.
 func outerPath(e *pathlist.Entry) string {
@@ -188,6 +192,14 @@ func outerPath(e *pathlist.Entry) string {
 		return filepath.ToSlash(e.In.Path())
 	}
 	return filepath.ToSlash(e.Path)
+}
+
+// placeOf is outerPath below the folder. All rules on names read this, so that the names above the folder change nothing.
+func placeOf(e *pathlist.Entry) string {
+	if e.Kind != pathlist.Other && e.IsAlone() && e.In.Kind() == source.Archive && e.In.Archive != nil {
+		return e.In.Archive.Place
+	}
+	return e.Place
 }
 
 // relativeTo returns a path below a directory relative to it, and the base name of the directory itself.

@@ -2,38 +2,24 @@ package backups
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
-var (
-	// toolWord matches the words of a path that say how a backup was made, or where such files are kept.
-	toolWord = regexp.MustCompile(`^((auto|xtra|my|mysql|maria|mariadb|db|sql)*(backups?|dumps?|dumper)?|all|(all)?(databases?|dbs)|tables?|data|schema|` +
-		`physical|logical|cold|hot|raw|copy|copies|bak|bkp|exports?|snapshots?|streams?|xb|xbstream|var|lib|srv|mnt|opt|home|root|tmp)$`)
-	// testServerWord matches the usual names of servers that are not in production.
-	testServerWord = regexp.MustCompile(`^(staging|stage|stg|test|testing|dev|development|qa|uat|preprod|sandbox|demo)\d*$`)
-	productionWord = regexp.MustCompile(`^(prod|production|live)\d*$`)
-	manualWord     = regexp.MustCompile(`\b(manual|ad ?hoc)\b`)
-)
-
-// A label is what the path of a backup says about its server.
+// A label is what the path of a backup has besides its run and its contents. No word has a meaning: it matters only whether
+// another path has it too.
 type label struct {
-	words    []string
-	isManual bool
-	isDated  bool
+	words   []string
+	folder  []string // those of its directories
+	isDated bool
 }
 
 func (b *Backup) label() *label {
 	if b.labelled != nil {
 		return b.labelled
 	}
-
-	where := outerPath(b.Entry)
-	name := strings.Join(wordsWithout(path.Base(path.Dir(where))+"/"+path.Base(where), b.head.Database), " ")
-	l := &label{isManual: manualWord.MatchString(name) || occasion.MatchString(name), isDated: strings.Contains(withoutRun(where), "#")}
 
 	contents := slices.Clone(b.databases())
 	const fewTables = 3
@@ -44,45 +30,42 @@ func (b *Backup) label() *label {
 	}
 	contents = splitWords(strings.Join(contents, " "))
 
-	inFolder := jobWords(path.Dir(where))
-	l.words = lists.Where(jobWords(where), func(word string) bool {
-		if testServerWord.MatchString(word) || productionWord.MatchString(word) || numberedServer.MatchString(word) {
-			return !slices.Contains(splitWords(b.head.Database), word)
-		}
-		isFreeText := l.isManual && !slices.Contains(inFolder, word)
-		isGeneric := toolWord.MatchString(word) || storageWord.MatchString(word) || chainWord.MatchString(word) || manualWord.MatchString(word)
-		return !isFreeText && !isGeneric && !slices.Contains(contents, word)
-	})
-	b.labelled = l
-	return l
+	identifying := func(name string) []string {
+		return lists.Where(jobWords(name), func(word string) bool {
+			return !storageWord.MatchString(word) && !chainWord.MatchString(word) && !slices.Contains(contents, word)
+		})
+	}
+	where := placeOf(b.Entry)
+	b.labelled = &label{words: identifying(where), folder: identifying(path.Dir(where)), isDated: strings.Contains(withoutRun(where), "#")}
+	return b.labelled
 }
 
-// isManual reports whether a backup is named like one that was made by hand.
-func (b *Backup) isManual() bool { return b.label().isManual }
-
-func (b *Backup) isOfTestServer() bool {
-	return slices.ContainsFunc(splitWords(b.Name), testServerWord.MatchString)
-}
-
-// wordsBeyond returns the words that may name the server of a backup, and that the path of another lacks.
-func (b *Backup) wordsBeyond(other *Backup) []string {
-	inPath := splitWords(other.Path)
-	return lists.Where(b.label().words, func(word string) bool {
-		return !slices.Contains(other.label().words, word) && !slices.Contains(inPath, word)
+// beyond returns those of some words that the path of a backup lacks.
+func beyond(words []string, b *Backup) []string {
+	inPath := splitWords(b.Place)
+	return lists.Where(words, func(word string) bool {
+		return !slices.Contains(b.label().words, word) && !slices.Contains(inPath, word)
 	})
 }
 
-// areNamedAlike reports whether no word in their paths suggests two servers.
-func areNamedAlike(a, b *Backup) bool {
-	return (len(a.wordsBeyond(b)) == 0 || b.isManual()) && (len(b.wordsBeyond(a)) == 0 || a.isManual())
-}
+func (b *Backup) hasOwnWord(other *Backup) bool { return len(beyond(b.label().words, other)) > 0 }
 
-// areTwins reports whether two backups are named like those of the same job on two servers, as db1/shop.sql and db2/shop.sql are.
-func areTwins(a, b *Backup) bool {
-	ofA, ofB := a.wordsBeyond(b), b.wordsBeyond(a)
-	if slices.ContainsFunc(slices.Concat(ofA, ofB), testServerWord.MatchString) {
+func (b *Backup) hasOwnFolder(other *Backup) bool { return len(beyond(b.label().folder, other)) > 0 }
+
+// areNamedApart reports whether two paths differ as those of one job on two servers do: db1/shop.sql and db2/shop.sql, or
+// east-DATE.sql and west-DATE.sql.
+func areNamedApart(a, b *Backup) bool {
+	if a.hasOwnFolder(b) && b.hasOwnFolder(a) {
 		return true
 	}
-	isSameForm := a.Entry.Kind == b.Entry.Kind && a.label().isDated == b.label().isDated && a.isManual() == b.isManual()
-	return isSameForm && len(ofA) > 0 && len(ofB) > 0
+	return a.label().isDated == b.label().isDated && a.hasOwnWord(b) && b.hasOwnWord(a)
+}
+
+// areNumberedApart reports whether two paths have the same word with different numbers.
+func areNumberedApart(a, b *Backup) bool {
+	stems := func(words []string) []string {
+		return lists.Map(lists.Where(words, digits.MatchString), func(word string) string { return digits.ReplaceAllString(word, "") })
+	}
+	ofB := stems(beyond(b.label().words, a))
+	return slices.ContainsFunc(stems(beyond(a.label().words, b)), func(stem string) bool { return slices.Contains(ofB, stem) })
 }

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
+	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
 // A placement says which logs may continue a backup, and from where.
@@ -17,6 +19,7 @@ type placement struct {
 	gap       *Gap          // the logs of its source resume only after the backup
 
 	start      *Log     // has the position; nil if none was found
+	run        logRun   // of start
 	isOwn      bool     // the position is the stated one
 	isUnproven bool     // every log has that offset, and no GTID confirms it
 	doubt      string   // why logs with that offset may be another server's, as a clause
@@ -34,13 +37,21 @@ func (f *Folder) Place(ctx context.Context, b *Backup) {
 	}
 
 	// The nodes of a cluster may give the same GTID to different transactions, and share a server_id.
-	best := placement{position: b.origin.position}
+	best := placement{position: b.origin.position, isForeign: map[*Log]bool{}}
 	if !b.isOfGalera() || b.origin.position.File == "" {
 		b.readSources(ctx)
 		best = f.furthest(ctx, b, f.placements(ctx, b, all), all)
 	}
 
-	ofTarget := lists.Where(all, f.Target.isIn)
+	for _, s := range f.sequences(ctx) {
+		for i, r := range s.runs {
+			if !s.mayHaveMade(ctx, b, i) {
+				best.exclude(r)
+			}
+		}
+	}
+
+	ofTarget := f.logsOfTarget(ctx)
 	best.missesTarget = len(ofTarget) > 0 && len(best.own(ofTarget)) == 0
 	best.amongLogs = len(all)
 	b.placement = best
@@ -60,7 +71,7 @@ func (f *Folder) placements(ctx context.Context, b *Backup, all []*Log) (found [
 	faulty := placement{position: b.origin.position, isForeign: map[*Log]bool{}}
 	hasStatedLog, dependsOnZone := false, false
 
-	for _, w := range writersOf(all) {
+	for _, w := range f.possibleRuns(ctx, b) {
 		p, ok := f.placeIn(ctx, b, w, all)
 		switch {
 		case ok && p.doubt != "" && !f.isChosen(b):
@@ -86,7 +97,7 @@ func (f *Folder) placements(ctx context.Context, b *Backup, all []*Log) (found [
 		faulty.gap = nil
 	}
 	if slices.ContainsFunc(found, func(p placement) bool { return p.isOwn }) {
-		return b.withoutAbandonedBranches(ctx, f.nearestOwn(b, found), all)
+		return b.withoutAbandonedBranches(ctx, f.nearestOwn(b, found))
 	}
 	if hasStatedLog || len(found) == 0 {
 		found = append(found, faulty)
@@ -95,7 +106,7 @@ func (f *Folder) placements(ctx context.Context, b *Backup, all []*Log) (found [
 }
 
 // placeIn finds a backup in the logs of one server. A stated position that is proven there decides, and no GTID moves it.
-func (f *Folder) placeIn(ctx context.Context, b *Backup, w writer, all []*Log) (placement, bool) {
+func (f *Folder) placeIn(ctx context.Context, b *Backup, w logRun, all []*Log) (placement, bool) {
 	own, isOwn := b.placeAsStated(ctx, w, all)
 	if isOwn && !own.isUnproven {
 		return own, true
@@ -109,25 +120,116 @@ func (f *Folder) placeIn(ctx context.Context, b *Backup, w writer, all []*Log) (
 	return own, isOwn
 }
 
-// newPlacement admits only the logs of one writer, and of the namesakes of start only its copies.
-func newPlacement(position mariabackup.LogPosition, start *Log, w writer, all []*Log) placement {
-	p := placement{position: position, start: start, isForeign: map[*Log]bool{}}
+// possibleRuns returns the runs of all servers during which a backup may have been made.
+func (f *Folder) possibleRuns(ctx context.Context, b *Backup) (runs []logRun) {
+	for _, s := range f.sequences(ctx) {
+		for i, r := range s.runs {
+			if s.mayHaveMade(ctx, b, i) {
+				runs = append(runs, r)
+			}
+		}
+	}
+	return runs
+}
+
+// mayHaveMade reports whether a backup may be from the time of a run. The runs of a server repeat their positions and GTIDs,
+// so only the time tells them apart. The first run has no beginning here, and the last no end.
+func (s *Sequence) mayHaveMade(ctx context.Context, b *Backup, run int) bool {
+	if !b.HasTime || len(s.runs) == 1 {
+		return true
+	}
+
+	// A dump states no time zone, but a file that has kept its time shows it.
+	var doubt time.Duration
+	if b.Summary != nil && b.file().Modified.Sub(b.Time).Abs() > zoneStep/2 {
+		doubt = MaxZoneError
+	}
+
+	isEarlier := run > 0 && b.Time.Add(doubt).Before(s.runs[run-1].lastEvent(ctx))
+	isLater := run+1 < len(s.runs) && b.Time.Add(-doubt-b.longestRun()).After(s.runs[run+1][0].Created)
+	return !isEarlier && !isLater
+}
+
+// newPlacement admits only the logs of one run.
+func newPlacement(position mariabackup.LogPosition, start *Log, w logRun, all []*Log) placement {
+	p := placement{position: position, start: start, run: w, isForeign: map[*Log]bool{}}
 	p.exclude(all)
 	for _, l := range w {
-		p.isForeign[l] = l.Name == start.Name && !l.isCopyOf(start)
+		p.isForeign[l] = false
 	}
 	return p
 }
 
+// runIn returns the run among some logs that has the position of a placed backup, or else later ones. It is nil if none has.
+func (b *Backup) runIn(ctx context.Context, logs []*Log) logRun {
+	series, number := binlog.SplitName(b.Position.File)
+	runs := lists.Where(runsOf(ctx, lists.Where(logs, func(l *Log) bool { return l.series == series })), func(r logRun) bool {
+		// No log after that of the position is older than the backup, unless it is from before a reset.
+		created := r.last().Created
+		isOutdated := b.HasTime && !created.IsZero() && created.Add(MaxZoneError+b.longestRun()).Before(b.Time)
+		return r.has(b.Position.File) || r.last().number > number && !isOutdated
+	})
+	if len(runs) == 0 {
+		return nil
+	}
+
+	// Place has left several only for a node of Galera, or if none fits.
+	if len(runs) > 1 {
+		runs = preferring(runs, func(r logRun) bool { return b.fits(ctx, r.named(ctx, b.Position.File)) })
+	}
+	nearness := func(r logRun) int {
+		return slices.Max(lists.Map(r, func(l *Log) int { return sharedDirectories(l.Place, placeOf(b.Entry)) }))
+	}
+	slices.Reverse(runs)
+	return slices.MaxFunc(runs, func(x, y logRun) int { return nearness(x) - nearness(y) })
+}
+
+func sharedDirectories(a, b string) (directories int) {
+	for i := 0; i < min(len(a), len(b)) && a[i] == b[i]; i++ {
+		if a[i] == '/' {
+			directories++
+		}
+	}
+	return directories
+}
+
+// fits reports whether a log, which may be nil, has the position of a placed backup.
+func (b *Backup) fits(ctx context.Context, l *Log) bool {
+	if l == nil {
+		return false
+	}
+	at := l.probe(ctx, b.Position.Offset)
+	hasGTIDs := b.Position.GTIDs == "" || at.state.isAt(b.Position.GTIDs)
+	return at.isBoundary && hasGTIDs && (parseGTIDSet(b.origin.set) == nil || b.placement.start != nil)
+}
+
 // logAtPosition returns the log that fits the position of a placed backup, nil if there is none.
 func (f *Folder) logAtPosition(ctx context.Context, b *Backup) *Log {
-	named := lists.Where(b.placement.own(f.allLogs(ctx)), func(l *Log) bool { return l.Name == b.Position.File })
-	set := parseGTIDSet(b.origin.set)
-	return lists.First(sortedCopies(named, b), func(l *Log) bool {
-		at := l.probe(ctx, b.Position.Offset)
-		hasGTIDs := b.Position.GTIDs == "" || at.state.isAt(b.Position.GTIDs)
-		return at.isBoundary && hasGTIDs && (set == nil || b.placement.start != nil)
-	})
+	if l := b.runIn(ctx, b.placement.own(f.allLogs(ctx))).named(ctx, b.Position.File); b.fits(ctx, l) {
+		return l
+	}
+	return nil
+}
+
+// logsOfTarget returns the copies of every log that a target position may mean. Servers name their logs alike, and so do
+// the runs of one.
+func (f *Folder) logsOfTarget(ctx context.Context) []*Log {
+	var runs []logRun
+	for _, s := range f.sequences(ctx) {
+		runs = append(runs, lists.Where(s.runs, func(r logRun) bool { return slices.ContainsFunc(r, f.Target.isIn) })...)
+	}
+
+	if len(runs) > 1 {
+		probe := func(r logRun) *probe { return r.furthest(ctx, f.Target.number).probe(ctx, f.Target.offset) }
+		runs = preferring(runs, func(r logRun) bool { return probe(r).isEvent })
+		runs = preferring(runs, func(r logRun) bool { return probe(r).isBoundary })
+	}
+
+	// By passing a data directory, the user has named its server, and its present logs.
+	if !slices.ContainsFunc(f.Backups, f.isChosen) {
+		runs = preferring(runs, logRun.isLive)
+	}
+	return lists.Where(slices.Concat(runs...), f.Target.isIn)
 }
 
 // isChosen reports whether a flag names the backup.
@@ -147,7 +249,7 @@ func (p placement) own(logs []*Log) []*Log {
 func (p placement) follow(ctx context.Context, b *Backup, all []*Log, target *Target) *follower {
 	placed := *b
 	placed.Position, placed.placement = p.position, p
-	return follow(ctx, &placed, p.own(all), target)
+	return follow(ctx, &placed, placed.runIn(ctx, p.own(all)), target)
 }
 
 // furthest chooses among the logs of several servers. If they reach equally far, it takes those of the stated position.
@@ -167,7 +269,7 @@ func (f *Folder) furthest(ctx context.Context, b *Backup, found []placement, all
 
 		// In the logs of the wrong server, the same name and offset may include the mistake that the user wants to leave out.
 		end := cmp.Or(walk.accepted.End, p.position)
-		ofTarget := writer(lists.Where(p.own(all), f.Target.isIn))
+		ofTarget := logRun(lists.Where(p.own(all), f.Target.isIn))
 		return []int{rank.Int(len(ofTarget) > 0), rank.Int(ofTarget.has(end.File) && end.Offset == f.Target.offset), isStated}
 	})
 	highest := slices.MaxFunc(scores, slices.Compare)
@@ -184,7 +286,7 @@ func (f *Folder) furthest(ctx context.Context, b *Backup, found []placement, all
 		mayBeReplica := areBothOwn && best.start.serverID != found[i].start.serverID && other.accepted.last.gtidText() != ""
 		isFork := (areBothOwn || !best.isOwn) && other.hasWritesBeyond(walks[at])
 		if isFork || areBothOwn && !mayBeReplica {
-			best.branches = []*Point{walks[at].point(nil), other.point(nil)}
+			best.branches = []*Point{walks[at].point(), other.point()}
 		}
 	}
 	return best
@@ -194,8 +296,8 @@ func (b *Backup) isStated(p mariabackup.LogPosition) bool {
 	return p.File == b.origin.position.File && p.Offset == b.origin.position.Offset
 }
 
-// mayBeOf reports whether the stated file position may be one in the logs of a writer. If so, a log that does not fit it is a fault.
-func (b *Backup) mayBeOf(ctx context.Context, w writer) bool {
+// mayBeOf reports whether the stated file position may be one in a run. If so, a log that does not fit it is a fault.
+func (b *Backup) mayBeOf(ctx context.Context, w logRun) bool {
 	o := b.origin
 	isSource := o.applied.hasServer(w.serverID())
 	switch {
@@ -225,7 +327,7 @@ func (b *Backup) gapIn(ctx context.Context, logs []*Log) *Gap {
 	at := slices.IndexFunc(logs, func(l *Log) bool { return reachOf(l.before, nil).exceeds(own) })
 
 	// If the log before that is whole, it has the GTID, and was rejected as that of an unrelated server.
-	if at < 0 || at > 0 && writer(logs[at-1:at]).end(ctx).reach.covers(own) {
+	if at < 0 || at > 0 && logRun(logs[:at]).end(ctx).reach.covers(own) {
 		return nil
 	}
 	next := logs[at]

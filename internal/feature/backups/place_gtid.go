@@ -13,8 +13,8 @@ import (
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
-// placeByGTID finds the position at which the logs of a writer have exactly the transactions of a backup.
-func (f *Folder) placeByGTID(ctx context.Context, b *Backup, w writer, all []*Log) (placement, bool) {
+// placeByGTID finds the position at which the logs of a run have exactly the transactions of a backup.
+func (f *Folder) placeByGTID(ctx context.Context, b *Backup, w logRun, all []*Log) (placement, bool) {
 	start, position := f.findGTIDs(ctx, b, w)
 	if start == nil {
 		return placement{}, false
@@ -54,7 +54,7 @@ func (b *Backup) mayHideOwnWrites(source uint32) bool {
 }
 
 // findGTIDs returns nil if no log has such a position.
-func (f *Folder) findGTIDs(ctx context.Context, b *Backup, w writer) (*Log, mariabackup.LogPosition) {
+func (f *Folder) findGTIDs(ctx context.Context, b *Backup, w logRun) (*Log, mariabackup.LogPosition) {
 	set := parseGTIDSet(b.origin.set)
 	logs := lists.Where(w, func(l *Log) bool { return set != nil && l.previous != nil && set.includes(l.previous) })
 	logs = append(logs, lists.Where(f.mayShareGTIDs(b, w), func(l *Log) bool { return l.before != nil && b.origin.state.includes(l.before) })...)
@@ -66,12 +66,16 @@ func (f *Folder) findGTIDs(ctx context.Context, b *Backup, w writer) (*Log, mari
 		return cmp.Or(isNamed(y)-isNamed(x), cmp.Compare(len(y.previous), len(x.previous)), y.Created.Compare(x.Created))
 	})
 
+	const maxTried = 16
+	logs = slices.CompactFunc(logs, (*Log).isCopyOf)
+
 	var tried *Log
-	for _, l := range logs[:min(len(logs), maxCopies)] {
-		if tried != nil && tried.Follows(l) && tried.Directory() == l.Directory() && isNamed(tried) == 0 {
+	for _, l := range logs[:min(len(logs), maxTried)] {
+		if tried != nil && tried.number > l.number && tried.folder() == l.folder() && isNamed(tried) == 0 {
 			continue
 		}
 		tried = l
+		l = w.furthest(ctx, l.number)
 
 		position := mariabackup.LogPosition{File: l.Name}
 		var ok bool
@@ -105,9 +109,9 @@ func (l *Log) preferStated(ctx context.Context, b *Backup, found mariabackup.Log
 	return found
 }
 
-// mayShareGTIDs returns the logs of a writer in which the GTIDs of a backup of MariaDB may be sought. Unrelated servers
+// mayShareGTIDs returns the logs of a run in which the GTIDs of a backup of MariaDB may be sought. Unrelated servers
 // all count 0-1-1, 0-1-2 and so on, so one of the two must be a replica, and the logs must not lie with another job.
-func (f *Folder) mayShareGTIDs(b *Backup, w writer) []*Log {
+func (f *Folder) mayShareGTIDs(b *Backup, w logRun) []*Log {
 	o := b.origin
 	mayBeOfGalera := !b.IsOfWholeServer() && len(o.applied) == 0 // only the system tables would show it
 	isReplicated := o.applied.hasServer(w.serverID()) || !o.state.hasServer(w.serverID()) && !mayBeOfGalera
@@ -118,7 +122,7 @@ func (f *Folder) mayShareGTIDs(b *Backup, w writer) []*Log {
 	isNear := map[string]bool{}
 	return lists.Where(w, func(l *Log) bool {
 		if _, isKnown := isNear[l.Directory()]; !isKnown {
-			words := jobWords(l.Directory())
+			words := l.folderWords()
 			isNear[l.Directory()] = !slices.ContainsFunc(f.Backups, func(other *Backup) bool { return other.sharedWords(words) > b.sharedWords(words) })
 		}
 		return isNear[l.Directory()]

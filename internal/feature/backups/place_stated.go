@@ -13,39 +13,39 @@ import (
 )
 
 // placeAsStated tests the file position that a backup states against the logs of one server.
-func (b *Backup) placeAsStated(ctx context.Context, w writer, all []*Log) (placement, bool) {
+func (b *Backup) placeAsStated(ctx context.Context, w logRun, all []*Log) (placement, bool) {
 	o := b.origin
 	if o.isOfSource || o.set != "" { // placeByGTID tests these
 		return placement{}, false
 	}
 
-	// If there is no other place, the replay makes the same test, and the log is read only once.
-	named := sortedCopies(lists.Where(w, func(l *Log) bool { return l.Name == o.position.File && !l.Created.IsZero() }), b)
-	hasOwnGTIDs := len(o.state) == 0 || len(o.state) == 1 && o.state.hasServer(w.serverID())
-	isOnlyPlace := len(w) == len(all) && len(named) == 1 && len(o.applied) == 0 && hasOwnGTIDs
-
-	for _, l := range named {
-		position, ok := o.position, true
-		if !isOnlyPlace {
-			position, ok = b.positionIn(ctx, l)
-		}
-		if !ok {
-			continue
-		}
-
-		p := newPlacement(position, l, w, all)
-		p.isOwn = true
-		isConfirmed := position.GTIDs != "" && position == o.position
-		p.isUnproven = !isConfirmed && position.Offset <= l.firstOffset
-
-		// Two quiet servers can be at the same GTID, too.
-		isSuspect := b.HasTime && l.Created.Sub(b.Time) > MaxZoneError && changesOnlyOthers(ctx, w.from(l), b)
-		if p.isUnproven || position != o.position || isSuspect {
-			p.doubt = b.whyNotOwn(ctx, l, w)
-		}
-		return p, true
+	l := w.named(ctx, o.position.File)
+	if l == nil || !l.hasHeader {
+		return placement{}, false
 	}
-	return placement{}, false
+
+	// If there is no other place, the replay makes the same test, and the log is read only once.
+	hasOwnGTIDs := len(o.state) == 0 || len(o.state) == 1 && o.state.hasServer(w.serverID())
+	isOnlyPlace := len(w) == len(all) && len(o.applied) == 0 && hasOwnGTIDs
+	position := o.position
+	if !isOnlyPlace {
+		var ok bool
+		if position, ok = b.positionIn(ctx, l); !ok {
+			return placement{}, false
+		}
+	}
+
+	p := newPlacement(position, l, w, all)
+	p.isOwn = true
+	isConfirmed := position.GTIDs != "" && position == o.position
+	p.isUnproven = !isConfirmed && position.Offset <= l.firstOffset
+
+	// Two quiet servers can be at the same GTID, too.
+	isSuspect := b.HasTime && l.Created.Sub(b.Time) > MaxZoneError && changesOnlyOthers(ctx, w.from(ctx, l.number), b)
+	if p.isUnproven || position != o.position || isSuspect {
+		p.doubt = b.whyNotOwn(ctx, l, w)
+	}
+	return p, true
 }
 
 // positionIn returns the stated position with the GTIDs that a log has there. ok is false if they contradict the backup.
@@ -74,18 +74,16 @@ func (b *Backup) positionIn(ctx context.Context, l *Log) (position mariabackup.L
 }
 
 // whyNotOwn looks for evidence against a log that only its name and an offset connect with a backup. It returns "" if there is none.
-func (b *Backup) whyNotOwn(ctx context.Context, l *Log, w writer) string {
+func (b *Backup) whyNotOwn(ctx context.Context, l *Log, w logRun) string {
 	release := releaseNumber.FindString(b.Server)
 	switch {
 	case release != "" && l.version != "" && release != l.version:
 		return fmt.Sprintf("%s is of release %s, and %s of %s", l.Name, l.version, b.Name, release)
 	case b.HasTime && !b.mayHaveRunDuring(l, w):
 		return l.Name + " was not open when " + b.Name + " was made"
-	case slices.ContainsFunc(jobWords(l.Directory()), func(word string) bool { return testServerWord.MatchString(word) && b.sharedWords([]string{word}) == 0 }):
-		return "the folder of " + l.Name + " is named after another server than " + b.Name
 	case b.predates(w):
 		return b.describeReset(w)
-	case changesOnlyOthers(ctx, w.from(l), b):
+	case changesOnlyOthers(ctx, w.from(ctx, l.number), b):
 		return "the logs from " + l.Name + " on change no database of " + b.Name
 	}
 	return ""
@@ -105,17 +103,18 @@ func (b *Backup) longestRun() time.Duration {
 }
 
 // mayHaveRunDuring reports whether a log was open during the run of a backup, in any time zone that the backup may mean.
-func (b *Backup) mayHaveRunDuring(l *Log, w writer) bool {
+func (b *Backup) mayHaveRunDuring(l *Log, w logRun) bool {
 	ended, zones := b.Time, time.Duration(0)
 	if b.Summary != nil {
 		_, offset := b.Time.Local().Zone()
 		ended, zones = b.Time.Add(time.Duration(offset)*time.Second), maxZoneOffset
 	}
 
-	next := lists.First(w, func(other *Log) bool { return other.Follows(l) && !other.Created.Before(l.Created) })
+	next := lists.First(w, func(other *Log) bool { return other.number > l.number && !other.Created.Before(l.Created) })
 	for shift := -zones; shift <= zones; shift += zoneStep {
 		end := ended.Add(shift)
-		if !end.Before(l.Created) && (next == nil || !end.Add(-b.longestRun()).After(next.Created)) {
+		hadBegun := l.startedAt == 0 || !end.Before(l.Created)
+		if hadBegun && (next == nil || !end.Add(-b.longestRun()).After(next.Created)) {
 			return true
 		}
 	}
@@ -123,11 +122,11 @@ func (b *Backup) mayHaveRunDuring(l *Log, w writer) bool {
 }
 
 // predates reports whether the very first log of a server is newer than a backup. After a reset, all positions and GTIDs recur.
-func (b *Backup) predates(w writer) bool {
+func (b *Backup) predates(w logRun) bool {
 	return b.HasTime && w[0].number == 1 && w[0].Created.After(b.Time)
 }
 
-func (b *Backup) describeReset(w writer) string {
+func (b *Backup) describeReset(w logRun) string {
 	return fmt.Sprintf("%s was started after %s was made, as by RESET MASTER", w[0].Name, b.Name) +
 		prose.If(b.Kind == Dump, " (otherwise set TZ to the time zone of the dump)")
 }
@@ -135,11 +134,13 @@ func (b *Backup) describeReset(w writer) string {
 // nearestOwn drops the servers whose logs have the stated position too, but lie further from the backup than others that have it.
 func (f *Folder) nearestOwn(b *Backup, found []placement) []placement {
 	nearness := func(p placement) int {
-		words := jobWords(p.start.Directory())
-		if slices.ContainsFunc(f.Backups, func(other *Backup) bool { return other.sharedWords(words) > b.sharedWords(words) }) {
-			return -1 // they lie with another job
-		}
-		return b.sharedWords(words)
+		return slices.Max(lists.Map(p.run.copiesOf(p.start.number), func(l *Log) int {
+			words := l.folderWords()
+			if slices.ContainsFunc(f.Backups, func(other *Backup) bool { return other.sharedWords(words) > b.sharedWords(words) }) {
+				return -1 // they are beside another job
+			}
+			return b.sharedWords(words)
+		}))
 	}
 	nearest := slices.Max(lists.Map(lists.Where(found, func(p placement) bool { return p.isOwn }), nearness))
 	return lists.Where(found, func(p placement) bool { return !p.isOwn || nearness(p) == nearest })
@@ -147,7 +148,7 @@ func (f *Folder) nearestOwn(b *Backup, found []placement) []placement {
 
 // withoutAbandonedBranches drops the logs of a former primary. They continue from the last replicated GTID, but the
 // backup has rows that its own server has written since, and their replay would overwrite those.
-func (b *Backup) withoutAbandonedBranches(ctx context.Context, found []placement, all []*Log) []placement {
+func (b *Backup) withoutAbandonedBranches(ctx context.Context, found []placement) []placement {
 	own := lists.First(found, func(p placement) bool { return p.isOwn })
 	return lists.Where(found, func(p placement) bool {
 		if p.isOwn || parseGTIDState(p.position.GTIDs).hasServer(own.start.serverID) {
@@ -156,7 +157,7 @@ func (b *Backup) withoutAbandonedBranches(ctx context.Context, found []placement
 
 		// The source of a running replica goes on after the replica's local statements.
 		at := own.start.probe(ctx, own.position.Offset)
-		hasEnded := !writer(sortedByNumber(p.own(all))).end(ctx).time.After(cmp.Or(at.last, own.start.Created))
+		hasEnded := !p.run.end(ctx).time.After(cmp.Or(at.last, own.start.Created))
 		return !at.hasWrites && (!at.state.hasServer(own.start.serverID) || !hasEnded)
 	})
 }

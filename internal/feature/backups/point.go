@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"path"
-	"slices"
 	"strconv"
 	"time"
 
@@ -23,7 +22,8 @@ type Point struct {
 	Gap     *Gap // ends the replay; nil if the logs or the target do
 	Reached bool // the user's target
 
-	logs     []*Log // all that were offered to the replay
+	run      logRun // has the position of the backup, or later ones; nil if none does
+	restart  *Gap   // at the end of the run, nil unless a later one has transactions
 	replayed reach
 }
 
@@ -47,15 +47,22 @@ func (f *Folder) newestOf(ctx context.Context, newestFirst []*Backup, all []*Log
 			continue
 		}
 
-		logs := b.placement.own(all)
-		p := &Point{Backup: b, Reached: order == 0, logs: logs}
+		p := &Point{Backup: b, Reached: order == 0, run: b.runIn(ctx, b.placement.own(all))}
 		if unfollowed[series] && !p.Reached {
 			delete(unfollowed, series)
 			delete(unfollowed, stated) // Place has compared them
-			p = follow(ctx, b, logs, target).point(logs)
+			p = follow(ctx, b, p.run, target).point()
+		}
+
+		if len(p.run) > 0 {
+			s, at := f.locate(ctx, p.run[0])
+			p.restart = s.restartAfter(ctx, at)
 		}
 		if !p.Reached && p.Replay.Transactions == 0 {
 			p.Gap = cmp.Or(p.Gap, b.placement.gap)
+		}
+		if !p.Reached {
+			p.Gap = cmp.Or(p.Gap, p.restart)
 		}
 		if best == nil || p.Time().After(best.Time()) {
 			best = p
@@ -64,8 +71,8 @@ func (f *Folder) newestOf(ctx context.Context, newestFirst []*Backup, all []*Log
 	return best
 }
 
-func (f *follower) point(logs []*Log) *Point {
-	return &Point{Backup: f.backup, Replay: f.accepted, Gap: f.gap, Reached: f.reached, logs: logs, replayed: f.replayed}
+func (f *follower) point() *Point {
+	return &Point{Backup: f.backup, Replay: f.accepted, Gap: f.gap, Reached: f.reached, run: f.run, replayed: f.replayed}
 }
 
 // Time returns when the database was in this state.
@@ -194,38 +201,3 @@ func locateFile(e *pathlist.Entry, compressions []string) analyze.KeptFile {
 	}
 	return kept
 }
-
-// A Stretch is a run of logs with consecutive numbers.
-type Stretch struct {
-	First, Last *Log
-	Count       int
-}
-
-// Stretches groups logs by name and number. It reads none of them.
-func Stretches(logs []*Log) (stretches []Stretch) {
-	logs = slices.SortedStableFunc(slices.Values(logs), func(a, b *Log) int {
-		return cmp.Or(cmp.Compare(a.series, b.series), cmp.Compare(a.number, b.number))
-	})
-	for _, l := range logs {
-		n := len(stretches)
-		switch {
-		case n == 0 || !l.IsOfSeries(stretches[n-1].Last) || l.number > stretches[n-1].Last.number+1:
-			stretches = append(stretches, Stretch{First: l, Last: l, Count: 1})
-		case l.number > stretches[n-1].Last.number:
-			stretches[n-1].Last = l
-			stretches[n-1].Count++
-		}
-	}
-	return stretches
-}
-
-// IsOfSeries reports whether two logs differ in their numbers only.
-func (l *Log) IsOfSeries(other *Log) bool { return l.series == other.series }
-
-// Has reports whether a log has the name of one in the stretch.
-func (s Stretch) Has(l *Log) bool {
-	return l.IsOfSeries(s.First) && s.First.number <= l.number && l.number <= s.Last.number
-}
-
-// MissingUntil returns the first of the logs between two of a series, and a clause that names them.
-func (l *Log) MissingUntil(next *Log) (first, text string) { return missingLogs(l.number+1, next) }

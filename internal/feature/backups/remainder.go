@@ -3,16 +3,16 @@ package backups
 import (
 	"cmp"
 	"context"
-	"math"
+	"iter"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
-// A Remainder is what the logs have after a point, up to the first one that is missing.
+// A Remainder is what the logs have after a point, up to their first gap.
 type Remainder struct {
-	logs  []*Log
-	start Offset
+	run     logRun
+	start   Offset
+	restart *Gap // at the end of the run
 }
 
 // End returns the position in the logs after the last transaction.
@@ -22,35 +22,54 @@ func (p *Point) End() Offset {
 }
 
 // Remainder returns the logs after the point.
-func (p *Point) Remainder(ctx context.Context) *Remainder {
-	r := &Remainder{start: p.End()}
-	if n := len(p.Replay.Logs); n > 0 { // the copy that is replayed
-		r.logs = append(r.logs, p.Replay.Logs[n-1])
-	}
-
-	series, number := binlog.SplitName(r.start.Log)
-	for _, l := range sortedCopies(lists.Where(p.logs, func(l *Log) bool { return l.series == series && l.number >= number }), p.Backup) {
-		if n := len(r.logs); n == 0 || l.number == r.logs[n-1].number+1 && !l.isFromBeforeReset(ctx, r.logs[n-1]) {
-			r.logs = append(r.logs, l)
-		}
-	}
-	return r
+func (p *Point) Remainder() *Remainder {
+	return &Remainder{run: p.run, start: p.End(), restart: p.restart}
 }
 
 // ContinuedTo returns the point that the same backup and logs reach at a later place.
 func (p *Point) ContinuedTo(ctx context.Context, end Offset) *Point {
 	target := targetAt(end)
-	return follow(ctx, p.Backup, p.logs, &target).point(p.logs)
+	continued := follow(ctx, p.Backup, p.run, &target).point()
+	continued.restart = p.restart
+	return continued
 }
 
-// ReadEvents shows the events to v.
+// logs yields each log, and at last the gap that ends them, if there is one.
+func (r *Remainder) logs(ctx context.Context) iter.Seq2[*Log, *Gap] {
+	return func(yield func(*Log, *Gap) bool) {
+		_, number := binlog.SplitName(r.start.Log)
+		var previous *Log
+		for l := range r.run.from(ctx, number) {
+			if previous != nil {
+				if g := previous.gapBefore(ctx, l); g != nil {
+					yield(nil, g)
+					return
+				}
+			}
+			if !yield(l, nil) {
+				return
+			}
+			previous = l
+		}
+
+		if r.restart != nil {
+			yield(nil, r.restart)
+		}
+	}
+}
+
+// ReadEvents shows the events to v. A gap is a LogError.
 func (r *Remainder) ReadEvents(ctx context.Context, v EventVisitor) error {
-	for _, l := range r.logs {
+	for l, gap := range r.logs(ctx) {
+		if gap != nil {
+			return &LogError{gap.Text}
+		}
+
 		var start int64
 		if l.Name == r.start.Log {
 			start = r.start.Bytes
 		}
-		if err := l.readEvents(ctx, start, math.MaxInt64, v); err != nil {
+		if err := l.readEvents(ctx, start, wholeLog, v); err != nil {
 			return err
 		}
 	}

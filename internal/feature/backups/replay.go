@@ -1,11 +1,9 @@
 package backups
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"time"
 
@@ -33,18 +31,11 @@ type Replay struct {
 	endsInOpenLog bool // its server may still be writing to the last log
 }
 
-// A Gap is the first place at which the logs cannot be followed.
-type Gap struct {
-	Log         string // the name of the missing or damaged log
-	Text        string // a clause
-	IsEncrypted bool   // nothing is damaged
-	Resumes     time.Time
-}
-
 // A follower walks from a backup through the logs.
 type follower struct {
 	target        *Target
 	backup        *Backup
+	run           logRun
 	seen          Replay // includes transactions that cannot be placed against the target yet
 	accepted      Replay
 	state         gtidState
@@ -72,148 +63,60 @@ func (f *follower) hasWritesBeyond(other *follower) bool {
 	return false
 }
 
-// follow reads the logs from the position of a backup, up to the target or the first gap.
-func follow(ctx context.Context, b *Backup, all []*Log, target *Target) *follower {
-	f := &follower{backup: b, set: parseGTIDSet(b.origin.set), replayed: reach{}, acceptedState: gtidState{}, written: map[author]uint64{}}
+// follow reads a run from the position of a backup, up to the target or the first gap.
+func follow(ctx context.Context, b *Backup, run logRun, target *Target) *follower {
+	f := &follower{backup: b, run: run, set: parseGTIDSet(b.origin.set), replayed: reach{}, acceptedState: gtidState{}, written: map[author]uint64{}}
 	f.target = target.of(b)
 	if b.Verdict.HasSeqno {
 		f.seen.Seqno = b.Verdict.Seqno
 	}
 	f.accepted = f.seen
+
 	_, number := binlog.SplitName(b.Position.File)
-	logs := sortedCopies(b.laterLogs(all), b)
 	var previous *Log
 	var end ending
-	for len(logs) > 0 && !f.reached && f.gap == nil {
-		copies := lists.Where(logs[:min(len(logs), maxCopies)], func(l *Log) bool { return l.number == logs[0].number })
-		logs = logs[len(copies):]
-		if previous != nil && copies[0].number == previous.number {
-			continue
-		}
-		l := lists.First(copies, func(l *Log) bool { return f.continuesWith(previous, end, l) })
-		if l == nil && previous != nil && !slices.ContainsFunc(copies, previous.mayPrecede) && copies[0].Created.Before(end.lastEvent) {
-			continue
-		}
-		if l == nil {
-			f.gap = f.gapBefore(previous, end, copies[0], number)
+	for l := range run.from(ctx, number) {
+		if f.gap = f.gapBefore(ctx, previous, l); f.gap != nil {
 			break
 		}
+
 		previous = l
 		end = f.walk(ctx, l, l.number == number)
 		if slices.Contains(f.accepted.Logs, l) {
 			f.accepted.endsInOpenLog = end.isInUse
 		}
+		if f.reached || f.gap != nil {
+			break
+		}
 	}
 	f.accepted.End.GTIDs = f.acceptedState.String()
+
 	isTruncated := previous != nil && end.isTruncated && !end.isInUse // mariadb-binlog --raw clears that flag, and writes whole events
 	if f.gap == nil && !f.reached && isTruncated {
 		f.gap = &Gap{Log: previous.Name, Text: fmt.Sprintf("%s is truncated at byte %d", previous.Name, end.offset)}
 	}
-	if f.gap == nil && !f.reached && previous != nil {
-		f.gap = resetAfter(ctx, previous, all)
+	if f.gap != nil && f.gap.Resumes.IsZero() && previous != nil {
+		if next := lists.First(run, func(l *Log) bool { return l.number > previous.number && l.hasHeader }); next != nil {
+			f.gap.Resumes = next.Created
+		}
 	}
-	if f.gap != nil && f.gap.Resumes.IsZero() && len(logs) > 0 {
-		f.gap.Resumes = logs[0].Created
-	}
+
 	f.reached = f.reached || f.gap == nil && !target.time.IsZero() && end.lastEvent.After(target.time)
 	return f
 }
 
-// resetAfter returns a gap if the folder of the last log has a newer series with lower numbers, and otherwise nil.
-func resetAfter(ctx context.Context, last *Log, all []*Log) *Gap {
-	logs := append(sortedByNumber(lists.Where(all, func(l *Log) bool { return last.Follows(l) && l.Directory() == last.Directory() })), last)
-	for i, l := range logs[:len(logs)-1] {
-		if !l.mayPrecede(last) && logs[i+1].isFromBeforeReset(ctx, l) {
-			return &Gap{Log: l.Name, Text: l.Name + " is newer than " + last.Name + ", so the logs were reset after the backup", Resumes: l.Created}
-		}
-	}
-	return nil
-}
-
-// isFromBeforeReset reports whether a log is older than one with a lower number. A clock that was set back does not count.
-func (l *Log) isFromBeforeReset(ctx context.Context, previous *Log) bool {
-	return !previous.mayPrecede(l) && !previous.probe(ctx, math.MaxInt64).end.isRotationTo(l)
-}
-
-// laterLogs returns the logs that are named like that of the position, or like one after it.
-func (b *Backup) laterLogs(all []*Log) []*Log {
-	series, number := binlog.SplitName(b.Position.File)
-	return lists.Where(all, func(l *Log) bool { return l.series == series && l.number >= number })
-}
-
-// sortedCopies orders logs by number. Of several copies, the nearest to the backup and the longest is first.
-func sortedCopies(logs []*Log, b *Backup) []*Log {
-	slices.SortStableFunc(logs, func(x, y *Log) int {
-		nearness := cmp.Compare(sharedPrefix(y.Path, b.Path), sharedPrefix(x.Path, b.Path))
-		return cmp.Or(cmp.Compare(x.number, y.number), nearness, cmp.Compare(y.storedSize, x.storedSize))
-	})
-	return logs
-}
-
-// maxCopies is how many logs of one name are tried.
-const maxCopies = 16
-
-func sharedPrefix(a, b string) (directories int) {
-	for i := 0; i < min(len(a), len(b)) && a[i] == b[i]; i++ {
-		if a[i] == '/' {
-			directories++
-		}
-	}
-	return directories
-}
-
-// continuesWith reports whether no transaction is missing before a log. A missing log without transactions is no gap.
-func (f *follower) continuesWith(previous *Log, end ending, l *Log) bool {
-	start := f.backup.Position
-	switch {
-	case previous == nil:
-		return l.Name == start.File || start.GTIDs != "" && l.before.isAt(start.GTIDs)
-	case end.isTruncated: // mariadb-binlog stops there
-		return false
-	case f.state != nil && l.before != nil:
-		return maps.Equal(f.state, l.before) && (end.isRotationTo(l) || previous.mayPrecede(l))
-	case l.number != previous.number+1:
-		return false
-	case end.isRotated: // without GTIDs, only the time tells the next log from another server's
-		return end.isRotationTo(l) || l.Directory() == previous.Directory() && previous.mayPrecede(l)
-	}
-	return (end.isClosed || end.isInUse) && previous.mayPrecede(l)
-}
-
-// isRotationTo reports whether a log was started when the one before it was closed.
-func (e ending) isRotationTo(next *Log) bool {
-	return e.isRotated && next.Created.Sub(e.lastEvent).Abs() <= 2*time.Second
-}
-
-// mayPrecede is false if the other log is older, despite its higher number. An archive keeps such logs after RESET MASTER.
-func (l *Log) mayPrecede(next *Log) bool {
-	return next.Created.IsZero() || !next.Created.Before(l.Created)
-}
-
-func (f *follower) gapBefore(previous *Log, end ending, next *Log, first int64) *Gap {
-	g := &Gap{Resumes: next.Created}
+// gapBefore returns nil if no transaction is missing before a log. previous is nil for the first one.
+func (f *follower) gapBefore(ctx context.Context, previous, l *Log) *Gap {
 	if previous != nil {
-		first = previous.number + 1
+		return previous.gapBefore(ctx, l)
 	}
-	g.Log, g.Text = missingLogs(first, next)
-	switch {
-	case previous != nil && (end.isTruncated || !end.isClosed && first == next.number):
-		g.Log = previous.Name
-		g.Text = fmt.Sprintf("%s ends early, at byte %d", previous.Name, end.offset)
-	case first == next.number && next.Created.IsZero():
-		g.Text = next.Name + " is damaged at its beginning"
-	case first == next.number:
-		g.Text = next.Name + " does not continue " + prose.If(next.before != nil, "the GTIDs of ") + "the log before it"
-	}
-	return g
-}
 
-func missingLogs(first int64, next *Log) (name, text string) {
-	name = fmt.Sprintf("%s.%06d", next.series, first)
-	if first+1 == next.number {
-		return name, name + " is missing"
+	start := f.backup.Position
+	if l.Name == start.File || start.GTIDs != "" && l.before.isAt(start.GTIDs) {
+		return nil
 	}
-	return name, fmt.Sprintf("%s to %06d are missing", name, next.number-1)
+	_, number := binlog.SplitName(start.File)
+	return gapFrom(number, l)
 }
 
 // walk adds the transactions of one log. In the backup's own log, those before its position only prove that it is the right log.

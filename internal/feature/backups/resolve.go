@@ -47,23 +47,36 @@ type Option struct {
 // A candidate is a point, and the evidence about its server.
 type candidate struct {
 	*Point
-	writer int // from 1: the server whose logs fit the position of the backup; 0 if none do
+	sequence *Sequence // has the position of the backup; nil if none has
+	runIndex int       // in that
 
 	followed    *Point       // with all logs, even if the need ignores them; nil until it is needed
 	definitions []definition // nil until they are read
 }
 
+// ownRun returns the run that has the position of the backup, nil if none has.
+func (c *candidate) ownRun() logRun {
+	if c.sequence == nil {
+		return nil
+	}
+	return c.sequence.runs[c.runIndex]
+}
+
+// sharesRunWith reports whether the positions of two candidates are known to be in the same logs.
+func (c *candidate) sharesRunWith(other *candidate) bool {
+	return c.sequence != nil && c.sequence == other.sequence && c.runIndex == other.runIndex
+}
+
 type resolver struct {
 	*Folder
 	Need
-	result  Resolution
-	writers []writer
+	result Resolution
 }
 
 // Resolve chooses the backup and the logs for every command, after FindPoints or Group. It takes the candidates of
 // each job, requires them to be of one server, and returns the furthest one that has all needed rows.
 func (f *Folder) Resolve(ctx context.Context, need Need) Resolution {
-	r := &resolver{Folder: f, Need: need, writers: writersOf(f.allLogs(ctx))}
+	r := &resolver{Folder: f, Need: need}
 	all := r.candidates(ctx)
 	if len(all) == 0 {
 		return r.result
@@ -92,9 +105,10 @@ func (r *resolver) choose(ctx context.Context, furthestFirst []*candidate) (*can
 	}
 
 	if !r.isChosen(chosen.Backup) {
+		r.warnOfAssumedServer(chosen, ofServer)
 		refusal = cmp.Or(r.refuseDoubtedLogs(chosen), r.refuseUnusableRival(chosen), r.refuseUnknownOrder(chosen, ofServer))
 	}
-	return chosen, cmp.Or(refusal, r.refuseBranches(chosen), r.refusePastEnd(ctx, chosen))
+	return chosen, cmp.Or(refusal, r.refuseBranches(chosen), r.refuseRecurringGTID(ctx, chosen), r.refusePastEnd(ctx, chosen))
 }
 
 // candidates returns the newest point of each job, and the earlier runs that may be better.
@@ -118,8 +132,7 @@ func (r *resolver) candidates(ctx context.Context) (all []*candidate) {
 	// This reads logs, which a single candidate does not need.
 	for i := 0; i < len(all) && len(all) > 1; i++ {
 		r.Place(ctx, all[i].Backup)
-		l := r.logAtPosition(ctx, all[i].Backup)
-		all[i].writer = 1 + slices.IndexFunc(r.writers, func(w writer) bool { return slices.Contains(w, l) })
+		all[i].sequence, all[i].runIndex = r.locate(ctx, r.logAtPosition(ctx, all[i].Backup))
 	}
 	return all
 }
@@ -157,21 +170,19 @@ func refuse(options []*candidate, format string, args ...any) *Refusal {
 
 // inLogOfTarget drops the candidates that reach a target position in another log of the same name.
 func (r *resolver) inLogOfTarget(ctx context.Context, all []*candidate) ([]*candidate, *Refusal) {
-	named := lists.Where(r.Logs, func(l *Log) bool { return r.Target.isIn(l) && !l.Created.IsZero() })
+	hasHeader := func(l *Log) bool { return l.hasHeader }
+	named := lists.Where(r.allLogs(ctx), func(l *Log) bool { return r.Target.isIn(l) && hasHeader(l) })
+	meant := lists.Where(r.logsOfTarget(ctx), hasHeader)
 	differsFromFirst := func(logs []*Log) *Log { return lists.First(logs, func(l *Log) bool { return !l.isCopyOf(logs[0]) }) }
-	if differsFromFirst(named) == nil || r.isChosen(all[0].Backup) {
+	if differsFromFirst(named) == nil || len(meant) == 0 || r.isChosen(all[0].Backup) {
 		return all, nil
 	}
 
-	meant := preferring(named, func(l *Log) bool { return l.probe(ctx, r.Target.offset).isEvent })
 	if other := differsFromFirst(meant); other != nil {
 		return nil, refuse(all, "%s and %s are different logs, so that position is ambiguous", meant[0].Path, other.Path)
 	}
 
-	isOther := func(l *Log) bool { return r.Target.isIn(l) && !l.isCopyOf(meant[0]) }
-	kept := lists.Where(all, func(c *candidate) bool {
-		return slices.ContainsFunc(c.logs, meant[0].isCopyOf) && !slices.ContainsFunc(c.Replay.Logs, isOther)
-	})
+	kept := lists.Where(all, func(c *candidate) bool { return slices.ContainsFunc(c.run, meant[0].isCopyOf) })
 	if len(kept) == 0 {
 		return nil, refuse(nil, "%s is a position in %s, which continues no good backup", r.Target.Text, meant[0].Path)
 	}
@@ -180,17 +191,39 @@ func (r *resolver) inLogOfTarget(ctx context.Context, all []*candidate) ([]*cand
 
 // refusePastEnd catches a mistyped offset, which would include the rest of its log.
 func (r *resolver) refusePastEnd(ctx context.Context, c *candidate) *Refusal {
-	copies := lists.Where(c.logs, r.Target.isIn)
-	if len(copies) == 0 || c.End() == (Offset{copies[0].Name, r.Target.offset}) {
+	if !slices.ContainsFunc(c.run, r.Target.isIn) {
+		return nil
+	}
+	l := c.run.furthest(ctx, r.Target.number)
+	if c.End() == (Offset{l.Name, r.Target.offset}) {
 		return nil
 	}
 
-	ends := lists.Map(copies, func(l *Log) ending { return l.probe(ctx, r.Target.offset).end })
-	end := slices.MaxFunc(ends, func(a, b ending) int { return cmp.Compare(a.offset, b.offset) })
+	end := l.probe(ctx, r.Target.offset).end
 	if end.offset >= r.Target.offset || !end.isClosed && !c.Reached { // the copy of an open log may only be too old
 		return nil
 	}
 	return refuse(nil, "%s is past the end of that log, at byte %d; extract --list shows the positions", r.Target.Text, end.offset)
+}
+
+// refuseRecurringGTID catches a GTID that another run of the server has too, because a reset starts them again.
+func (r *resolver) refuseRecurringGTID(ctx context.Context, c *candidate) *Refusal {
+	g := r.Target.gtid
+	if g == nil || len(c.run) == 0 || r.isChosen(c.Backup) {
+		return nil
+	}
+
+	s, own := r.locate(ctx, c.run[0])
+	for i, other := range s.runs {
+		// The latest run is the present, so it may be meant even if it has no log from that time.
+		isBefore := i < own && other[0].before[g.Domain].Sequence >= g.Sequence
+		isPast := i < own && s.runs[own].isLive()
+		if i != own && !isBefore && !isPast && other.end(ctx).reach[stream{domain: g.Domain}] >= g.Sequence {
+			return refuse([]*candidate{c}, "the GTIDs have begun again, so %s may be in the logs of %s too; use a time, or name the backup",
+				r.Target.Text, Clock(other[0].Created))
+		}
+	}
+	return nil
 }
 
 // refuseDoubtedLogs neither replays nor drops logs that have the position of the backup, but may be another server's.
@@ -232,9 +265,9 @@ func (r *resolver) refuseUnusableRival(c *candidate) *Refusal {
 			continue
 		}
 
-		isTwin := b.Series != c.Backup.Series && areTwins(b, c.Backup)
+		isTwin := b.Series != c.Backup.Series && !(&Point{Backup: b}).isOutdatedBeside(c.Point) && areTwins(b, c.Backup)
 		switch {
-		case isTwin && !b.isOfTestServer() && !slices.ContainsFunc(b.Series.Backups, r.Accepts):
+		case isTwin && !slices.ContainsFunc(b.Series.Backups, r.Accepts):
 			return refuse(only, "%s may be of another server than %s, which cannot be used: %s", c.Backup.Name, b.Name, b.whyUnusable())
 		case !isTwin && r.IgnoresLogs && b.Time.After(c.Backup.Time):
 			return refuse(only, "%s is newer than %s, but cannot be used: %s", b.Name, c.Backup.Name, b.whyUnusable())
@@ -250,7 +283,7 @@ func (b *Backup) whyUnusable() string {
 	case !b.IsGood():
 		return b.Verdict.Reason
 	case b.Kind == Dump && b.IsDir:
-		return "it has its own files for each table; load those with the program that wrote them"
+		return "it has its own files for each table; on a spare server, " + (&Point{Backup: b}).LoadOfDirectory()
 	case !b.IsOfWholeServer():
 		return "it is not of the whole server"
 	}

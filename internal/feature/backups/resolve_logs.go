@@ -1,7 +1,6 @@
 package backups
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,79 +9,91 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
-// LogsOf returns those of some logs that the server of a verified backup has written, or all if none continues it.
+// LogsOf returns those of some logs that the server of a verified backup has written since the run in which it was made, or all
+// if none continues it.
 func (f *Folder) LogsOf(ctx context.Context, b *Backup, logs []*Log) []*Log {
 	f.Place(ctx, b)
 	start := f.logAtPosition(ctx, b)
-	for _, w := range writersOf(logs) {
-		if start != nil && slices.ContainsFunc(w, start.isCopyOf) {
-			return w
+	if start == nil {
+		return logs
+	}
+
+	for _, s := range Sequences(ctx, logs) {
+		if at := slices.IndexFunc(s.runs, func(r logRun) bool { return slices.ContainsFunc(r, start.isCopyOf) }); at >= 0 {
+			return s.startingWith(at, 0).Files()
 		}
 	}
 	return logs
 }
 
-// OfOneServer returns the logs for an undo in their order, each in its longest copy. from is the start of its selection, or zero.
-func (f *Folder) OfOneServer(ctx context.Context, all []*Log, from Offset) ([]*Log, error) {
-	servers := writersOf(all)
+// ForUndo returns the sequence of the only server that a selection fits. from is the position at which that starts, or zero.
+func (f *Folder) ForUndo(ctx context.Context, logs []*Log, from Offset) (*Sequence, error) {
+	all := Sequences(ctx, logs)
 	if from.Log != "" {
-		servers = lists.Where(servers, func(w writer) bool { return w.has(from.Log) })
-	}
-	if len(servers) == 0 {
-		return nil, fmt.Errorf("the paths have no binary log %s", from.Log)
-	}
-
-	if len(servers) > 1 {
-		servers = preferring(servers, func(w writer) bool {
-			return slices.ContainsFunc(w, func(l *Log) bool { return l.Name == from.Log && l.probe(ctx, from.Bytes).isBoundary })
-		})
-	}
-	if len(servers) > 1 {
-		return nil, f.severalWriters(ctx, servers)
-	}
-
-	logs := slices.SortedStableFunc(slices.Values(servers[0]), func(x, y *Log) int { // a compressed copy may be of a log that was still growing
-		return cmp.Or(cmp.Compare(x.number, y.number), len(x.compressions)-len(y.compressions), cmp.Compare(y.storedSize, x.storedSize))
-	})
-	logs = slices.CompactFunc(logs, (*Log).isCopyOf)
-	for i := 1; i < len(logs); i++ {
-		// Nothing connects two folders across a gap, and a time would select in either.
-		previous, l := logs[i-1], logs[i]
-		isDetached := from.Log == "" && l.number > previous.number+1 && l.isArchived && withoutRun(l.Directory()) != withoutRun(previous.Directory())
-		if !l.Follows(previous) || isDetached {
-			return nil, fmt.Errorf("%s and %s are logs of different servers; pass only those of one", previous.Path, l.Path)
+		if all = startingAt(ctx, all, from, len(f.Names) > 0); len(all) == 0 {
+			return nil, fmt.Errorf("the paths have no binary log %s", from.Log)
 		}
 	}
-	return sinceReset(ctx, logs, from)
+	if len(all) > 1 {
+		return nil, f.severalSequences(ctx, all)
+	}
+
+	// Nothing connects two folders across a gap, and a time would select in either.
+	for _, r := range all[0].runs {
+		for i := 1; i < len(r) && from.Log == ""; i++ {
+			previous, l := r[i-1], r[i]
+			if l.number > previous.number+1 && l.isArchived && l.folder() != previous.folder() {
+				return nil, fmt.Errorf("%s and %s are logs of different servers; pass only those of one", previous.Path, l.Path)
+			}
+		}
+	}
+	return all[0], nil
 }
 
-// sinceReset drops the logs that an archive has kept from before RESET MASTER. They would pass for later writes.
-func sinceReset(ctx context.Context, logs []*Log, from Offset) ([]*Log, error) {
-	for i := 1; i < len(logs); i++ {
-		if !logs[i].isFromBeforeReset(ctx, logs[i-1]) {
-			continue
+// startingAt returns the rest of each sequence from every log that a position may mean. With isNamed, the logs begin with
+// the run of a backup that the user has named.
+func startingAt(ctx context.Context, all []*Sequence, from Offset, isNamed bool) (rests []*Sequence) {
+	for _, s := range all {
+		for i, r := range s.runs {
+			if l := r.named(ctx, from.Log); l != nil {
+				rests = append(rests, s.startingWith(i, l.number))
+			}
 		}
-		if writer(logs[i:]).has(from.Log) {
-			return nil, fmt.Errorf("%s is older than %s, so the logs were reset after it, and later writes may be in none of them", from.Log, logs[i-1].Name)
-		}
-		return logs[:i], nil
 	}
-	return logs, nil
+	if len(rests) <= 1 {
+		return rests
+	}
+
+	rests = preferring(rests, func(s *Sequence) bool { return s.runs[0].named(ctx, from.Log).probe(ctx, from.Bytes).isBoundary })
+	if isNamed && len(all) == 1 {
+		return rests[:1]
+	}
+
+	// By passing a data directory, the user has named its server, and its present logs.
+	return preferring(rests, func(s *Sequence) bool { return s.runs[0].isLive() })
 }
 
-// severalWriters offers each server by its newest backup.
-func (f *Folder) severalWriters(ctx context.Context, servers []writer) error {
-	refusal := refuse(nil, "%s and %s are logs of different servers; pass only those of one", servers[0].last().Path, servers[1].last().Path)
-	for _, w := range servers {
+// severalSequences offers each by its newest backup.
+func (f *Folder) severalSequences(ctx context.Context, all []*Sequence) error {
+	refusal := refuse(nil, "%s and %s are logs of different servers; pass only those of one", all[0].Last().Path, all[1].Last().Path)
+	if all[0].Last() == all[1].Last() {
+		refusal = refuse(nil, "%s and %s are different logs, so that position is ambiguous; select by time, or pass only the logs that you mean",
+			all[0].First().Path, all[1].First().Path)
+	}
+
+	for _, s := range all {
 		b := lists.First(f.NewestFirst(), func(b *Backup) bool {
 			if b.Kind == Dump && b.Summary == nil {
 				b.ReadDump(ctx)
 			}
-			p, ok := f.placeIn(ctx, b, w, nil)
-			return ok && p.isOwn && p.doubt == ""
+			return slices.ContainsFunc(s.runs, func(r logRun) bool {
+				p, ok := f.placeIn(ctx, b, r, nil)
+				return ok && p.isOwn && p.doubt == ""
+			})
 		})
-		if b != nil {
-			refusal.Options = append(refusal.Options, Option{Text: "the logs in " + w.last().Directory(), Backup: b.Name})
+		isOffered := func(o Option) bool { return o.Backup == b.Name }
+		if b != nil && !slices.ContainsFunc(refusal.Options, isOffered) {
+			refusal.Options = append(refusal.Options, Option{Text: "the logs in " + s.First().Directory(), Backup: b.Name})
 		}
 	}
 
@@ -90,9 +101,4 @@ func (f *Folder) severalWriters(ctx context.Context, servers []writer) error {
 		return errors.New(refusal.Reason)
 	}
 	return refusal
-}
-
-// ByServer sorts logs by the server that has written them.
-func ByServer(logs []*Log) [][]*Log {
-	return lists.Map(writersOf(logs), func(w writer) []*Log { return w })
 }

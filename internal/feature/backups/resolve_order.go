@@ -18,11 +18,14 @@ func compareOffsets(a, b Offset) (order int, ok bool) {
 	return cmp.Or(cmp.Compare(numberA, numberB), cmp.Compare(a.Bytes, b.Bytes)), numberA >= 0 && numberB >= 0 && seriesA == seriesB
 }
 
-// comparePositions orders the ends of two candidates. ok is false if they may be in different logs, as after a reset.
+// comparePositions orders the ends of two candidates. ok is false if they may be in the logs of different servers.
 func comparePositions(a, b *candidate) (order int, ok bool) {
 	order, ok = compareOffsets(a.End(), b.End())
-	if a.writer > 0 && b.writer > 0 {
-		return order, ok && a.writer == b.writer
+	if a.sequence != nil && a.sequence == b.sequence && a.runIndex != b.runIndex {
+		return a.runIndex - b.runIndex, true
+	}
+	if a.sequence != nil && b.sequence != nil {
+		return order, ok && a.sharesRunWith(b)
 	}
 	return order, ok && !a.Backup.contradicts(b.Backup) && !b.Backup.contradicts(a.Backup)
 }
@@ -44,7 +47,7 @@ func (c *candidate) isAsFarAs(other *candidate) bool {
 	order, ok := comparePositions(c, other)
 
 	// The position of a dump with --flush-logs is after the last transaction, in the next log.
-	hasAllLogs := c.writer > 0 && c.writer == other.writer && c.Replay.Transactions > 0 && c.Gap == nil
+	hasAllLogs := c.sharesRunWith(other) && c.Replay.Transactions > 0 && c.Gap == nil
 	isAhead := ok && order >= 0
 	return c.Reached || !other.Reached && (isAhead || hasAllLogs)
 }
@@ -56,7 +59,7 @@ func (f *Folder) hasOnlyFileTime(b *Backup) bool {
 // refuseUnknownOrder refuses an order that a copy of the folder, or another time zone, may have changed.
 func (r *resolver) refuseUnknownOrder(chosen *candidate, furthestFirst []*candidate) *Refusal {
 	for _, other := range furthestFirst[slices.Index(furthestFirst, chosen)+1:] {
-		isPartial := other.Backup.isManual() && len(r.neededOf(other.Backup.lackedTables(chosen.Backup))) > 0
+		isPartial := other.Backup.Series.IsExtra() && len(r.neededOf(other.Backup.lackedTables(chosen.Backup))) > 0
 		if _, ok := comparePositions(chosen, other); ok || chosen.Reached || isPartial {
 			continue
 		}

@@ -3,12 +3,9 @@ package backups
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 )
 
 // A kinship is what the files show about the servers of two backups. A primary and its replicas count as one.
@@ -23,16 +20,15 @@ const (
 // ofOneServer returns the candidates of the only server that fits the request, in their order.
 func (r *resolver) ofOneServer(furthestFirst []*candidate) ([]*candidate, *Refusal) {
 	fitting := furthestFirst
-	if r.Target.IsSet() {
-		// A time names no server, so one whose logs end too early may still be meant.
-		fitting = preferring(fitting, func(c *candidate) bool { return c.Reached || c.Replay.Transactions > 0 || c.Gap != nil && c.writer > 0 })
-		fitting = preferring(fitting, func(c *candidate) bool { return c.Reached || !r.Target.time.IsZero() })
+	if r.Target.IsSet() && r.Target.time.IsZero() { // a time names no server
+		fitting = preferring(fitting, func(c *candidate) bool {
+			return c.Reached || c.Replay.Transactions > 0 || c.Gap != nil && c.sequence != nil
+		})
+		fitting = preferring(fitting, func(c *candidate) bool { return c.Reached })
 	}
 
 	// By passing a data directory, the user has named its server.
-	fitting = preferring(fitting, func(c *candidate) bool {
-		return c.writer > 0 && slices.ContainsFunc(r.writers[c.writer-1], func(l *Log) bool { return !l.isArchived })
-	})
+	fitting = preferring(fitting, func(c *candidate) bool { return c.sequence != nil && c.sequence.lastRun().isLive() })
 
 	serverOf := r.groupByServer(furthestFirst)
 	options := lists.Map(lists.Distinct(fitting, func(c *candidate) int { return serverOf[c] }), func(server int) *candidate {
@@ -46,9 +42,9 @@ func (r *resolver) ofOneServer(furthestFirst []*candidate) ([]*candidate, *Refus
 
 // groupByServer numbers the servers. When in doubt, backups stay apart.
 func (r *resolver) groupByServer(all []*candidate) map[*candidate]int {
-	// The name of a dump by hand fits any job, so it must not connect two of them.
-	byHand := lists.Where(all, func(c *candidate) bool { return c.Backup.isManual() })
-	ofJobs := lists.Where(all, func(c *candidate) bool { return !c.Backup.isManual() })
+	// A dump by hand may fit any job, so it must not connect two of them.
+	byHand := lists.Where(all, func(c *candidate) bool { return c.Backup.Series.IsExtra() })
+	ofJobs := lists.Where(all, func(c *candidate) bool { return !c.Backup.Series.IsExtra() })
 
 	var servers [][]*candidate
 	serverOf := map[*candidate]int{}
@@ -68,20 +64,48 @@ func (r *resolver) groupByServer(all []*candidate) map[*candidate]int {
 
 // kinshipOf weighs the evidence, the strongest first. Names decide only where the contents do not.
 func (r *resolver) kinshipOf(a, b *candidate) kinship {
-	if a.Backup.Series == b.Backup.Series {
-		return sameServer
-	}
-	if known := cmp.Or(kinshipByUUID(a.Backup, b.Backup), r.kinshipByLogs(a, b)); known != unknownServers {
+	if known := provenKinship(a, b); known != unknownServers {
 		return known
 	}
 
 	switch {
+	case a.Backup.isOfOtherServer(b.Backup):
+		return differentServers
+	case a.isOutdatedBeside(b.Point), b.isOutdatedBeside(a.Point), a.Backup.isWithoutRows(), b.Backup.isWithoutRows():
+		return sameServer // that one is not chosen, so it needs no proof
 	case a.Backup.contradicts(b.Backup), b.Backup.contradicts(a.Backup), areTwins(a.Backup, b.Backup):
 		return differentServers
-	case areNamedAlike(a.Backup, b.Backup):
+	case a.Backup.resembles(b.Backup):
 		return sameServer
 	}
 	return unknownServers
+}
+
+func provenKinship(a, b *candidate) kinship {
+	if a.Backup.Series == b.Backup.Series {
+		return sameServer
+	}
+	return cmp.Or(kinshipByUUID(a.Backup, b.Backup), kinshipByLogs(a, b))
+}
+
+// isOutdatedBeside reports whether a point is of a dump by hand, or of a job that has been replaced, and too old to be another
+// server's last night.
+func (p *Point) isOutdatedBeside(other *Point) bool {
+	s := p.Backup.Series
+	isSpare := s.IsExtra() || s.isJob() && s.isContinuedBy(other.Backup.Series)
+	return isSpare && other.Backup.Time.Sub(p.Time()) > day+oneNight
+}
+
+// warnOfAssumedServer says if a backup in a folder of its own has won against one that nothing connects with it.
+func (r *resolver) warnOfAssumedServer(chosen *candidate, ofServer []*candidate) {
+	for _, other := range ofServer {
+		isRival := !other.Backup.Series.IsExtra() && !other.Backup.isWithoutRows() && chosen.Backup.hasOwnFolder(other.Backup)
+		if isRival && provenKinship(chosen, other) == unknownServers {
+			text := chosen.Backup.Name + " is taken for a backup of the same server as " + other.Backup.Name + ", but no position proves that"
+			r.result.Warnings = append(r.result.Warnings, text)
+			return
+		}
+	}
 }
 
 func kinshipByUUID(a, b *Backup) kinship {
@@ -109,24 +133,27 @@ func (b *Backup) cluster() string {
 	return b.Verdict.History
 }
 
-func (r *resolver) kinshipByLogs(a, b *candidate) kinship {
-	if a.writer == 0 {
+func kinshipByLogs(a, b *candidate) kinship {
+	if a.sequence == nil {
 		a, b = b, a
 	}
 	claimsLogs := func(c *candidate) bool { return c.Backup.isStated(c.Backup.Position) && !c.Backup.origin.isOfSource }
 
 	switch {
-	case a.writer == 0:
+	case a.sequence == nil:
 		return unknownServers
-	case b.writer == 0 && b.Doubt() == "" && r.writers[a.writer-1].encloses(b.Backup.Position):
+	case b.sequence == nil && b.Doubt() == "" && len(a.sequence.runs) == 1 && a.ownRun().encloses(b.Backup):
 		return differentServers
-	case b.writer == 0:
+	case b.sequence == nil:
 		return unknownServers
-	case a.writer != b.writer && a.replays(b.Point), a.writer != b.writer && b.replays(a.Point):
+	case a.sequence != b.sequence && (a.replays(b.Point) || b.replays(a.Point)):
 		return sameServer
-	case a.writer != b.writer:
+	case a.sequence != b.sequence:
 		return differentServers
-	case claimsLogs(a) && claimsLogs(b) && areTwins(a.Backup, b.Backup): // equal workloads give equal offsets
+	case !a.ownRun().last().IsOfSeries(b.ownRun().last()): // a second server with the same ID may have begun later
+		return unknownServers
+	case claimsLogs(a) && claimsLogs(b) && areTwins(a.Backup, b.Backup) && kinshipByRows(a.Backup, b.Backup) != sameServer:
+		// Equal workloads give equal offsets.
 		return differentServers
 	case a.Backup.placement.isUnproven || b.Backup.placement.isUnproven:
 		return unknownServers
@@ -134,9 +161,12 @@ func (r *resolver) kinshipByLogs(a, b *candidate) kinship {
 	return sameServer
 }
 
-// encloses reports whether the logs would have a position if it were theirs. The last one may have grown since it was copied.
-func (w writer) encloses(p mariabackup.LogPosition) bool {
-	return w.has(p.File) && (w.last().Name != p.File || p.Offset <= w.last().storedSize)
+// encloses reports whether the logs would have the position of a backup if they were its own. The last one may have grown since
+// it was copied, and an older backup may be from before a reset.
+func (r logRun) encloses(b *Backup) bool {
+	p := b.Position
+	isOlder := b.HasTime && b.Time.Add(MaxZoneError).Before(r[0].Created)
+	return r.has(p.File) && !isOlder && (r.last().Name != p.File || p.Offset <= r.last().storedSize)
 }
 
 // replays reports whether the logs of a replica end with the same transaction as those of another point.
@@ -144,27 +174,4 @@ func (p *Point) replays(other *Point) bool {
 	last, otherLast := p.Replay.last, other.Replay.last
 	isReplicated := last.hasGTID && last.gtid.Server != p.Replay.Logs[0].serverID
 	return isReplicated && last.gtid == otherLast.gtid && last.time.Equal(otherLast.time)
-}
-
-var localHost = regexp.MustCompile(`^(|localhost|127\.0\.0\.1|::1)(:3306)?$`)
-
-// contradicts reports whether a backup cannot be a later one of the same server than another.
-func (b *Backup) contradicts(other *Backup) bool {
-	if b.head.Host != other.head.Host && !localHost.MatchString(b.head.Host) && !localHost.MatchString(other.head.Host) {
-		return true
-	}
-	if b.Server != "" && other.Server != "" && strings.Contains(b.Server, "MariaDB") != strings.Contains(other.Server, "MariaDB") {
-		return true
-	}
-	if b.Position.File == "" || other.Position.File == "" {
-		return false
-	}
-
-	margin := b.longestRun()
-	if (b.Kind == Dump) != (other.Kind == Dump) { // only one of them has a zone
-		margin += maxZoneOffset
-	}
-	order, isComparable := compareOffsets(b.offset(), other.offset())
-	isLater := b.HasTime && other.HasTime && b.Time.Sub(other.Time) > margin
-	return !isComparable || isLater && order < 0
 }

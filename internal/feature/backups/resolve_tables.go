@@ -137,7 +137,7 @@ func (r *resolver) firstComplete(ctx context.Context, furthestFirst []*candidate
 		}
 
 		// If a job has left the table out, or it was dropped, the earlier backup would set all other tables back.
-		isExtra := skipped.Backup.isManual() || skipped.Backup.IsFiltered() || skipped.Backup.IsSchemaOnly()
+		isExtra := skipped.Backup.isPartOf(chosen.Backup) || skipped.Backup.isWithoutRows()
 		if !chosen.isAsFarAs(skipped) && !isExtra {
 			return nil, refuse([]*candidate{skipped, chosen}, "the newer backup %s", r.describeLack(skipped, l))
 		}
@@ -146,6 +146,12 @@ func (r *resolver) firstComplete(ctx context.Context, furthestFirst []*candidate
 
 	r.warnOfDroppedTables(ctx, chosen, furthestFirst)
 	return chosen, nil
+}
+
+// isPartOf reports whether a dump is one by hand of some of the tables that an earlier backup of another series has.
+func (b *Backup) isPartOf(earlier *Backup) bool {
+	isByHand := b.Kind == Dump && b.Series != earlier.Series && !b.Series.isJob()
+	return isByHand && (b.Series.IsExtra() || !haveSameForm(b, earlier))
 }
 
 // lackOf returns nil if no other candidate shows that one is incomplete.
@@ -173,7 +179,7 @@ func (b *Backup) supersedes(other *Backup) bool {
 	case !b.Time.After(other.Time):
 		return false
 	case b.Series != other.Series:
-		return len(runs) > 1 && !b.isManual() && other.isManual()
+		return len(runs) > 1 && !b.Series.IsExtra() && !other.Series.isJob()
 	}
 	return slices.Index(runs, other) > slices.Index(runs, b)+1 || !differenceOf(b, other).isLarge()
 }
@@ -207,15 +213,15 @@ func (r *resolver) isDefinedBetween(ctx context.Context, c, other *candidate, ta
 	}
 
 	order, _ := compareOffsets(other.Backup.offset(), c.Backup.offset())
-	if c.writer == 0 || c.writer != other.writer || order > 0 {
-		isEarlier := order > 0 && c.writer == other.writer || c.Backup.Time.Before(other.Backup.Time)
+	if !c.sharesRunWith(other) || order > 0 {
+		isEarlier := order > 0 && c.sharesRunWith(other) || c.Backup.Time.Before(other.Backup.Time)
 		return isEarlier && !r.IgnoresLogs && slices.ContainsFunc(c.readDefinitions(ctx, c.Point), concerns), false
 	}
 
 	if other.followed == nil {
 		other.followed = other.Point
 		if r.IgnoresLogs {
-			other.followed = follow(ctx, other.Backup, r.writers[other.writer-1], &Target{}).point(nil)
+			other.followed = follow(ctx, other.Backup, other.ownRun(), &Target{}).point()
 		}
 	}
 	isDefined = slices.ContainsFunc(other.readDefinitions(ctx, other.followed), func(d definition) bool {

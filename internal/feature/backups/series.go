@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -22,7 +23,13 @@ type Series struct {
 	Point   *Point    // nil if nothing can be restored
 	Changes Changes
 
-	logs []*Log // the archived ones that may continue it
+	// Successor is a later job of the same server that has its databases, nil if none is known.
+	Successor *Series
+
+	logs         []*Log        // the archived ones that may continue it
+	rhythm       time.Duration // 0 if it has none
+	extraOf      *Series       // see findExtras
+	hasFasterJob bool          // with its databases
 }
 
 // Sealed returns the newest backup of which only age and size can be seen, nil if there is none after the newest point.
@@ -88,7 +95,7 @@ func (f *Folder) groupSeries() (all []*Series) {
 func (f *Folder) jobsOf(newestFirst []*Backup) map[*Backup]string {
 	all := lists.Map(newestFirst, func(b *Backup) *jobRun {
 		r := &jobRun{entry: b.Entry, path: b.runPath, time: b.Time, content: b.content(), name: b.job}
-		if r.content == "" && b.Kind == Dump && b.In.Archive != nil && b.runPath == cleanPath(b.Entry) {
+		if r.content == "" && b.Kind == Dump && b.In.Archive != nil && b.runPath == b.Place {
 			r.content = "member\x00" + memberName(b.Entry) // with --skip-comments, only that names the database
 		}
 		return r
@@ -278,18 +285,24 @@ func (f *Folder) label(s *Series) string {
 	return cmp.Or(strings.Join(words, "-"), "backup") + suffix
 }
 
-// Period returns weekly, monthly or yearly if the names of all backups, or their folders, have that word, and otherwise "".
-func (f *Folder) Period(s *Series) string {
+// Period returns weekly, monthly or yearly for a series that is meant to be rarer than others, and otherwise "". Its rhythm shows
+// that beside a faster job with the same databases. For any other, all its paths have to say it.
+func (s *Series) Period() string {
+	switch {
+	case s.hasFasterJob && s.rhythm == 7*day:
+		return "weekly"
+	case s.hasFasterJob && s.rhythm == 31*day:
+		return "monthly"
+	}
 	return lists.First([]string{"weekly", "monthly", "yearly"}, func(period string) bool {
-		return !slices.ContainsFunc(s.Backups, func(b *Backup) bool {
-			return !slices.Contains(splitWords(path.Base(f.List.Paths[b.Argument].Path)+"/"+b.Name), period)
-		})
+		return !slices.ContainsFunc(s.Backups, func(b *Backup) bool { return !slices.Contains(splitWords(placeOf(b.Entry)), period) })
 	})
 }
 
 // Group sorts the backups into series, and rejects the dumps that their series shows to be useless.
 func (f *Folder) Group() {
 	f.Series = f.groupSeries()
+	f.findExtras()
 	f.rejectEmptyDumps()
 }
 
@@ -308,6 +321,7 @@ func (f *Folder) FindPoints(ctx context.Context, isCandidate func(*Backup) bool)
 		s.Point = f.findPoint(ctx, candidates, logs[s])
 	}
 	dropForeignGaps(logs)
+	f.findReplacedJobs(ctx)
 	f.findChanges(ctx)
 	f.findUnusedLogs(ctx)
 	f.Point = f.newestOfAnyServer()
@@ -324,11 +338,6 @@ func (f *Folder) newestOfAnyServer() (best *Point) {
 		}
 	}
 	return best
-}
-
-// IsManual reports whether a series consists of extra backups by hand, which nothing renews.
-func (s *Series) IsManual() bool {
-	return !slices.ContainsFunc(s.Backups, func(b *Backup) bool { return !b.isManual() })
 }
 
 // coverage ranks a backup: without rows of the application, of some databases, or of a whole server.

@@ -15,9 +15,9 @@ func (f *Folder) assignLogs() map[*Series][]*Log {
 	assigned := map[*Series][]*Log{}
 	owners := map[string][]*Series{}
 	for _, l := range f.Logs {
-		key := path.Join(path.Dir(cleanPath(l.Entry)), l.series)
+		key := path.Join(l.Directory(), l.series)
 		if _, isKnown := owners[key]; !isKnown {
-			owners[key] = f.nearestSeries(jobWords(path.Dir(key)), l.series)
+			owners[key] = f.nearestSeries(l.folderWords(), l.series)
 		}
 		for _, s := range owners[key] {
 			assigned[s] = append(assigned[s], l)
@@ -67,6 +67,11 @@ func dropForeignGaps(logs map[*Series][]*Log) {
 		if s.Point != nil && slices.ContainsFunc(own, func(l *Log) bool { return isFollowed[l] }) {
 			s.Point.Gap = nil
 		}
+
+		// The runs of a server may have different names.
+		if s.Point != nil && s.Point.Gap != nil && slices.ContainsFunc(s.Point.Gap.restart, func(l *Log) bool { return isFollowed[l] }) {
+			s.Point.Gap = nil
+		}
 	}
 }
 
@@ -80,7 +85,7 @@ func (f *Folder) withdrawContestedLogs(assigned map[*Series][]*Log) {
 	rivals := map[*Backup]*Backup{}
 	for _, b := range lists.Where(claimants, func(b *Backup) bool { return b.placement.isUnproven && !f.isChosen(b) }) {
 		rivals[b] = lists.First(claimants, func(other *Backup) bool {
-			return other.Series != b.Series && !b.placement.isForeign[other.placement.start] && areTwins(b, other)
+			return other.Series != b.Series && !b.placement.isForeign[other.placement.start] && mayBeRivals(b, other)
 		})
 	}
 
@@ -92,4 +97,9 @@ func (f *Folder) withdrawContestedLogs(assigned map[*Series][]*Log) {
 		p.exclude(slices.Collect(maps.Keys(p.isForeign)))
 		p.doubt = fmt.Sprintf("%s states an offset that every log has, and %s fits the same logs", b.Name, rival.Name)
 	}
+}
+
+// mayBeRivals excludes a dump of the same rows that was made at another time of day, which is one by hand.
+func mayBeRivals(a, b *Backup) bool {
+	return areTwins(a, b) && (shareHours(a, b) || kinshipByRows(a, b) != sameServer)
 }

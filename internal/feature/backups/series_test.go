@@ -101,7 +101,8 @@ func TestSeriesFollowTheContent(t *testing.T) {
 		},
 		"slots with a counter": {nightly("shopDAY.sql", local, "shop", 0, 1, 2, 3), map[string]int{"shop.sql": 3}},
 		"a dump by hand beside a file that is overwritten": {
-			[]testDump{{"shop-before-upgrade.sql", local, "shop", 1, 0}, {"shop.sql", local, "shop", 9, 0}}, map[string]int{"shop.sql": 2},
+			[]testDump{{"shop-before-upgrade.sql", local, "shop", 1, 0}, {"shop.sql", local, "shop", 9, 0}},
+			map[string]int{"shop-before-upgrade.sql": 1, "shop.sql": 1},
 		},
 		"a dump by hand after the job has stopped": {
 			append(nightly("shop-2026-03-DAY.sql", local, "shop", 0, 1, 2), testDump{"today.sql", local, "shop", 9, 0}),
@@ -173,7 +174,7 @@ func TestAStoppedJobIsNotThePastOfAnother(t *testing.T) {
 		{"all" + dated, "all" + dated, "shop", "wiki", 3, 2},
 		{"all.sql", "all" + dated, "shop", "wiki", 1, 2},
 
-		// These are one job.
+		// These are one job, or extras beside it.
 		{"all" + dated, "all" + dated, "shop", "crm,shop", 3, 1},
 		{"all" + dated, "all" + dated, "crm,shop", "shop", 3, 1},
 		{"archive/all" + dated, "current/all" + dated, "shop", "shop", 3, 1},
@@ -184,7 +185,7 @@ func TestAStoppedJobIsNotThePastOfAnother(t *testing.T) {
 		earlier := nightly(tt.earlier, "localhost", "all:"+tt.databases, 0, []int{1, 2, 3}[:tt.earlierRuns]...)
 		later := nightly(tt.later, "localhost", "all:"+tt.laterOnes, 0, 20, 21, 22, 23)
 		series := walkDumps(t, slices.Concat(earlier, later)).Series
-		assert.Len(t, series, tt.wantCount, "%+v", tt)
+		assert.Len(t, lists.Where(series, func(s *Series) bool { return !s.IsExtra() }), tt.wantCount, "%+v", tt)
 		for _, s := range series {
 			assert.NotNil(t, s.Point, "%+v", tt)
 		}

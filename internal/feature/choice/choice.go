@@ -107,7 +107,7 @@ func (c *chooser) addBackup(ctx context.Context, p *backups.Point, name string) 
 	in.BackupSet = p.BackupSet()
 	in.BackupSet.IsSelection = name != ""
 	in.BackupSet.HasTarget = c.isRequested(p.Backup)
-	in.BackupSet.Shortfall = restoreShortfall(p, &c.Target)
+	in.BackupSet.Shortfall = c.restoreShortfall(ctx, p)
 	c.Inputs = append(c.Inputs, in)
 	return in, nil
 }

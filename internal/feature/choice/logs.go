@@ -13,7 +13,8 @@ import (
 
 // Logs chooses the binary logs for a list of transactions. A Galera node's cache comes before its own logs.
 type Logs struct {
-	Found      []*backups.Log // nil if Newest has chosen nodes instead
+	Found      []*backups.Log    // nil if Newest has chosen nodes instead
+	Sequence   *backups.Sequence // for an undo: those of its server
 	HasBackups bool
 	Backup     string // the one that the request names, "" if none; Found then has only the logs of its server
 	// ForUndo also chooses the data directory of the only server, which has the definitions of its tables.
@@ -70,9 +71,10 @@ func (l *Logs) Choose(ctx context.Context, list *pathlist.List, r Request) (*Cho
 	}
 	if len(l.Found) > 0 && l.ForUndo {
 		var err error
-		if l.Found, err = f.OfOneServer(ctx, l.Found, l.From); err != nil {
+		if l.Sequence, err = f.ForUndo(ctx, l.Found, l.From); err != nil {
 			return nil, err
 		}
+		l.Found = l.Sequence.Files()
 	}
 	if len(l.Found) > 0 {
 		if l.ForUndo && len(servers) == 1 {

@@ -115,7 +115,7 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 			return nil, err
 		}
 		describeContent(ctx, p, server, in.BackupSet)
-		c.notePoint(p)
+		c.notePoint(ctx, p)
 		if s := p.Backup.Summary; s != nil && len(s.Omissions) > 0 {
 			c.note(analyze.Warning, p.Backup.Path, "this dump lacks some or all rows of %s, and so will the restored server", prose.Count(len(s.Omissions), "table"))
 		}
@@ -182,7 +182,7 @@ func isComparedWithServer(b *backups.Backup) bool {
 	return b.System() == "galera" || b.System() == "cowsql"
 }
 
-func (c *chooser) notePoint(p *backups.Point) {
+func (c *chooser) notePoint(ctx context.Context, p *backups.Point) {
 	b := p.Backup
 	where := c.folder.List.Paths[b.Argument].Path
 	if b.Kind == backups.Copy && c.Copies == backups.ByName {
@@ -205,9 +205,7 @@ func (c *chooser) notePoint(p *backups.Point) {
 		}
 		c.note(severity, where, "for all backups, run lastwrite verify; for an earlier point, use --until")
 	}
-	if p.Gap != nil {
-		c.note(analyze.Warning, where, "the binary logs cannot be followed further: %s", p.Gap.Text)
-	}
+	c.noteShortfall(ctx, p, where)
 	for _, caveat := range []string{p.Caveat(), p.Junction()} {
 		if caveat != "" {
 			c.note(analyze.Warning, where, "%s", caveat)
@@ -287,6 +285,9 @@ func whyOmitted(b *backups.Backup) string {
 		return "this SQL dump was made with --where, so it has only some rows"
 	case b.IsSplitInArchive():
 		return "the parts of this SQL dump are inside an archive; unpack it, and pass the result"
+	case b.Kind == backups.Dump && b.IsDir:
+		point = pointOf(b)
+		return fmt.Sprintf("this dump reaches %s, but needs a running server: %s", point, point.LoadOfDirectory())
 	case !b.IsOfWholeServer() && isContinuedByLogs(b):
 		r := b.Series.Point.Replay
 		return fmt.Sprintf("this is a complete SQL dump of %s, not a data directory. The binary logs have %s. To load both into a running server, "+
@@ -297,6 +298,14 @@ func whyOmitted(b *backups.Backup) string {
 	}
 	return fmt.Sprintf("this backup of %s is not used; to restore it, add %s", point, recovery.Line("--choose %s", b.Name)) +
 		prose.If(b.Kind == backups.Copy, ". If it is another member, add --backup=false")
+}
+
+// pointOf returns the point of a backup with the logs that are known to continue it.
+func pointOf(b *backups.Backup) *backups.Point {
+	if isContinuedByLogs(b) {
+		return b.Series.Point
+	}
+	return &backups.Point{Backup: b}
 }
 
 func isContinuedByLogs(b *backups.Backup) bool {

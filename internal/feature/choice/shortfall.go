@@ -1,23 +1,28 @@
 package choice
 
 import (
+	"context"
 	"fmt"
 
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 )
 
 // restoreShortfall says why a restore of p misses its target, and how to ask for p itself. It returns "" if the
 // target is reached. Without --until, the target is the end of the logs.
-func restoreShortfall(p *backups.Point, target *backups.Target) string {
+func (c *chooser) restoreShortfall(ctx context.Context, p *backups.Point) string {
 	var reason string
 	switch {
 	case p.Reached:
 		return ""
 	case p.Gap != nil:
 		reason = "because " + p.Gap.Text
-	case target.IsSet():
-		reason = "not at " + target.Text
+	case c.Target.IsSet():
+		reason = "not at " + c.Target.Text
+	case c.unapplied(ctx, p) != "":
+		reason = "but " + c.unapplied(ctx, p)
 	default:
 		return ""
 	}
@@ -28,7 +33,25 @@ func restoreShortfall(p *backups.Point, target *backups.Target) string {
 	}
 	selection := recovery.Line("--until %s", fmt.Sprintf("%s:%d", end.File, end.Offset))
 	if end.File == "" {
-		selection = recovery.Line("--choose %s instead of --until", p.Backup.Name)
+		selection = recovery.Line("--choose %s", p.Backup.Name) + prose.If(c.Target.IsSet(), " instead of --until")
 	}
 	return fmt.Sprintf("the restore would end at %s, %s\nto accept that point, use %s", p, reason, selection)
+}
+
+// unapplied names the later logs that the restore of the newest point leaves out, "" if there are none or the user has accepted that.
+func (c *chooser) unapplied(ctx context.Context, p *backups.Point) string {
+	isAccepted := c.Target.IsSet() || p.End().Log == "" && c.isChosen(p.Backup) // no --until can name the point of that backup
+	if isAccepted || p.Backup.Series == nil {
+		return ""
+	}
+	return c.folder.Unapplied(ctx, p)
+}
+
+// noteShortfall names the logs that are left out.
+func (c *chooser) noteShortfall(ctx context.Context, p *backups.Point, where string) {
+	if p.Gap != nil {
+		c.note(analyze.Warning, where, "the binary logs cannot be followed further: %s", p.Gap.Text)
+	} else if text := c.unapplied(ctx, p); text != "" {
+		c.note(analyze.Warning, where, "%s", text)
+	}
 }

@@ -44,17 +44,17 @@ func (t *Tables) Choose(ctx context.Context, list *pathlist.List, r Request) (*C
 	defer c.noteUnappliedLogs()
 
 	f := c.folder
-	f.Walk(ctx, func(e *pathlist.Entry, name string) bool { return e.IsArgument() || c.isNamed(e, name) }, func(b *backups.Backup) bool {
-		if b.Kind == backups.Dump {
-			return c.hasNodes() || f.IsAlone(b) || c.verifier.Verify(ctx, b) && f.IsUsable(b)
-		}
-		c.link(ctx, b)
-		return isIntactChain(b)
-	})
-	f.Account(ctx)
-	t.Servers = f.Servers()
-
 	ofBase := func(chain []*backups.Backup) int { return chain[0].Argument }
+
+	// The rows are then those of a node, and a backup only supplies those of damaged pages.
+	if c.hasNodes() && !slices.ContainsFunc(c.Names, func(name string) bool { return name != "" }) {
+		chosen, err := c.chooseNewest(ctx, ofBase)
+		t.Servers = f.Servers()
+		return chosen, err
+	}
+
+	c.verifyToSource(ctx)
+	t.Servers = f.Servers()
 	ends := c.chainEnds(ofBase)
 	isTablespace := func(e *pathlist.Entry) bool { return path.Ext(e.Path) == ".ibd" }
 	hasTableFiles := c.hasNodes() || len(ends) == 0 && slices.ContainsFunc(f.List.Entries, isTablespace)
@@ -68,7 +68,8 @@ func (t *Tables) Choose(ctx context.Context, list *pathlist.List, r Request) (*C
 		return nil, resolved.Refusal
 	case resolved.Point == nil:
 		if b := lists.First(f.NewestFirst(), func(b *backups.Backup) bool { return b.Kind == backups.Dump && b.IsDir }); b != nil && len(ends) == 0 {
-			t.Refusal = b.Path + " has its own files for each table; load those with the program that wrote them"
+			c.verifier.Verify(ctx, b)
+			t.Refusal = whyNoDirectory(b)
 			return &c.Choice, nil
 		}
 		return c.openChains(ctx, ends, ofBase)
@@ -99,11 +100,6 @@ func (t *Tables) resolveWithoutLogs(ctx context.Context, c *chooser, ends []*bac
 		isSource := slices.Contains(ends, b) && (!hasOwnChain || b.Chain()[0].Argument == 0 || c.isChosen(b))
 		return isSource || b.Kind == backups.Dump && !b.IsDir
 	})
-	if len(readable) > 1 || len(f.Backups) > 1 && len(ends) == 0 {
-		for _, b := range readable {
-			c.verifier.Verify(ctx, b)
-		}
-	}
 	f.Group()
 
 	// A good backup of other tables must not hide the only one that has these.
@@ -129,18 +125,37 @@ func (c *chooser) noteUnappliedLogs() {
 
 func (c *chooser) isChosen(b *backups.Backup) bool { return slices.Contains(c.Names, b.Name) }
 
-func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error) {
+// verifyToSource verifies each job back to the first backup that can supply rows.
+func (c *chooser) verifyToSource(ctx context.Context) {
 	f := c.folder
-	isReadable := func(b *backups.Backup) bool {
-		if b.Kind == backups.Dump {
-			return !b.IsDir
-		}
-		return b.IsGood() && (b.Kind != backups.Incremental || len(f.DefectsOf(ctx, b)) == 0) // else its base and more logs may do
+	isWanted := func(e *pathlist.Entry, name string) bool {
+		return e.IsArgument() && !c.Target.IsSet() || c.isNamed(e, name)
 	}
-	f.Walk(ctx, c.isNamed, func(b *backups.Backup) bool {
-		return c.verifier.Verify(ctx, b) && c.isUsable(ctx, b) && isReadable(b)
+	f.Walk(ctx, isWanted, func(b *backups.Backup) bool {
+		if f.IsAlone(b) && !c.Target.IsSet() { // there is nothing to choose, and a pipe can be read only once
+			c.link(ctx, b)
+			return true
+		}
+		return c.verifier.Verify(ctx, b) && c.isUsable(ctx, b) && c.isReadable(ctx, b)
 	})
 	f.Account(ctx)
+}
+
+func (c *chooser) isReadable(ctx context.Context, b *backups.Backup) bool {
+	if b.Kind == backups.Dump {
+		return !b.IsDir
+	}
+	return b.IsGood() && (b.Kind != backups.Incremental || len(c.folder.DefectsOf(ctx, b)) == 0) // else its base and more logs may do
+}
+
+func whyNoDirectory(b *backups.Backup) string {
+	return b.Path + " has its own files for each table, which dump does not read; on a spare server, " + pointOf(b).LoadOfDirectory()
+}
+
+func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error) {
+	f := c.folder
+	isReadable := func(b *backups.Backup) bool { return c.isReadable(ctx, b) }
+	c.verifyToSource(ctx)
 	if err := c.requireBackups(); err != nil {
 		return nil, cmp.Or(c.rejectedPath(func(e *pathlist.Entry) bool { return e.Kind == pathlist.BinaryLog }), err)
 	}
@@ -151,7 +166,9 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 
 	f.FindPoints(ctx, func(b *backups.Backup) bool {
 		isWanted := !hasChoice || c.isChosen(b)
-		return isWanted && isReadable(b) && (!b.IsGood() || c.isUsable(ctx, b))
+		isLastResort := b.IsOfMydumper() && !slices.ContainsFunc(f.Backups, isReadable) // the refusal then says how to reach the point
+		isCandidate := isWanted && (isReadable(b) || isLastResort)
+		return isCandidate && (!b.IsGood() || c.isUsable(ctx, b))
 	})
 	resolved := f.Resolve(ctx, backups.Need{Tables: t.Matches, Accepts: func(b *backups.Backup) bool { return b.IsGood() && !b.IsSchemaOnly() && isReadable(b) }})
 	switch {
@@ -193,6 +210,10 @@ func namesOf(list []*backups.Backup) string {
 }
 
 func (c *chooser) whyNoPoint() string {
+	if p := c.folder.Point; p != nil && p.Backup.IsOfMydumper() {
+		return whyNoDirectory(p.Backup)
+	}
+
 	const shown = 3
 	lines := []string{"no good backup is known to be from before " + c.Target.Text}
 	for _, b := range c.folder.NewestFirst() {
@@ -201,7 +222,7 @@ func (c *chooser) whyNoPoint() string {
 		case !b.IsGood(), b.IsSchemaOnly():
 			lines = append(lines, b.Path+": "+whyOmitted(b))
 		case b.Kind == backups.Dump && b.IsDir:
-			lines = append(lines, b.Path+": a dump with its own files for each table is not read")
+			lines = append(lines, whyNoDirectory(b))
 		case (&backups.Point{Backup: b}).Doubt() != "":
 			lines = append(lines, whyDoubted(&backups.Point{Backup: b}))
 		case b.Position.File == "":

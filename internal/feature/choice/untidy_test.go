@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -28,6 +29,7 @@ import (
 var (
 	untidySeed   = flag.Uint64("untidy-seed", 1, "seed of the folders that TestUntidyFolders draws")
 	untidyRounds = flag.Int("untidy-rounds", 8, "folders that TestUntidyFolders draws for each product")
+	untidyKeep   = flag.String("untidy-keep", "", "copy each drawn folder into this directory, to run other releases on it")
 )
 
 // A site has real files of two servers with default settings, of MariaDB 10.11.19 or of MySQL 8.4.2 without GTIDs. The first
@@ -83,6 +85,19 @@ func (s *site) add(from, to string) *site {
 	return s
 }
 
+// keep copies the folder with the times of its files, and notes the draw and the zone beside it.
+func (s *site) keep(round int, done []string) {
+	if *untidyKeep == "" {
+		return
+	}
+
+	kept := filepath.Join(*untidyKeep, s.t.Name(), fmt.Sprint(round))
+	require.NoError(s.t, os.MkdirAll(kept, 0o755))
+	require.NoError(s.t, exec.CommandContext(s.t.Context(), "cp", "-a", s.dir, kept).Run())
+	draw := strings.Join(append([]string{s.mistake, s.timeBefore, time.Now().Format("-07:00")}, done...), "\n")
+	require.NoError(s.t, os.WriteFile(kept+".txt", []byte(draw), 0o600))
+}
+
 func (s *site) run(command string) (status int, output string) {
 	args := strings.Fields(strings.NewReplacer("MISTAKE", s.mistake, "TIME", s.timeBefore).Replace(command))
 	if slices.Contains(args, "--undo") {
@@ -102,7 +117,10 @@ var (
 type answer struct{ backup, logs, lastIn, rows string }
 
 func (s *site) answer(command string) answer {
-	status, output := s.run(command)
+	return s.answerIn(s.run(command))
+}
+
+func (s *site) answerIn(status int, output string) answer {
 	require.NotEqual(s.t, 2, status, output)
 	if status > 2 || refusal.MatchString(output) {
 		return answer{}
@@ -158,16 +176,16 @@ func (s *site) clutter(random *rand.Rand) (done []string) {
 	return done
 }
 
+// The commands of a group ask for the same point.
+var groups = [][]string{
+	{"dump --table shop.*"},
+	{"verify", "verify --latest", "analyze"},
+	{"verify --until TIME", "analyze --until TIME", "dump --table shop.* --until TIME"},
+	{"verify --until MISTAKE", "analyze --until MISTAKE", "dump --table shop.* --until MISTAKE --replace", "extract --undo --from MISTAKE --to MISTAKE"},
+}
+
 func TestUntidyFolders(t *testing.T) {
 	fixtures.FullTier(t)
-	// The commands of a group ask for the same point.
-	groups := [][]string{
-		{"dump --table shop.*"},
-		{"verify", "verify --latest", "analyze"},
-		{"verify --until TIME", "analyze --until TIME", "dump --table shop.* --until TIME"},
-		{"verify --until MISTAKE", "analyze --until MISTAKE", "dump --table shop.* --until MISTAKE --replace", "extract --undo --from MISTAKE --to MISTAKE"},
-	}
-
 	forEachProduct(t, func(t *testing.T, newSite func() *site) {
 		want := map[string]answer{}
 		for _, group := range groups {
@@ -182,6 +200,7 @@ func TestUntidyFolders(t *testing.T) {
 		for round := range *untidyRounds {
 			s := newSite()
 			done := s.clutter(rand.New(rand.NewPCG(*untidySeed, uint64(round))))
+			s.keep(round, done)
 			for _, command := range slices.Concat(groups...) {
 				if got := s.answer(command); got == (answer{}) {
 					refused++

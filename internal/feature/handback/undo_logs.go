@@ -25,9 +25,9 @@ import (
 
 // A LogRequest selects transactions in the binary logs of one server.
 type LogRequest struct {
-	Logs     []*backups.Log // one copy of each, in order
-	Server   *node.Sources  // has the definitions of the tables; nil if no data directory was provided
-	From, To Bound          // positions or times
+	Logs     *backups.Sequence // with a position, it starts with that log
+	Server   *node.Sources     // has the definitions of the tables; nil if no data directory was provided
+	From, To Bound             // positions or times
 }
 
 // spoolFile is removed when the search is closed.
@@ -80,7 +80,7 @@ func OpenLogSearch(ctx context.Context, r LogRequest, c Criteria, dir string) (_
 		return nil, err
 	}
 
-	n := node.Sources{Name: r.Logs[0].Directory(), FS: embed.FS{}, Data: "."}
+	n := node.Sources{Name: r.Logs.First().Directory(), FS: embed.FS{}, Data: "."}
 	if r.Server != nil {
 		n = *r.Server
 	}
@@ -92,7 +92,7 @@ func OpenLogSearch(ctx context.Context, r LogRequest, c Criteria, dir string) (_
 	h := &history{node: &n, files: &x.files, decoder: x.decoder, spool: copied, progress: func(int64) {}}
 	x.lost = &side{history: h, own: newNodeTables(ctx, &n), changes: schemaLog{isOnlySide: true}}
 
-	if oldest := r.Logs[0]; !r.From.Time.IsZero() && oldest.Created.After(r.From.Time) {
+	if oldest := r.Logs.First(); !r.From.Time.IsZero() && oldest.Created.After(r.From.Time) {
 		x.note("The logs start only at %s.", backups.Clock(oldest.Created))
 	}
 	s.Extraction = x
@@ -105,29 +105,20 @@ type temporary struct{ *os.File }
 func (t temporary) Close() error { return errors.Join(t.File.Close(), os.Remove(t.Name())) }
 
 // fill copies the transactions from the first selected one to the end of the logs.
-func (s *spool) fill(ctx context.Context, logs []*backups.Log) error {
-	first := 0
-	for i, l := range logs {
-		if l.Name == s.from.Position.Log || !l.Created.IsZero() && l.Created.Before(s.from.Time) {
-			first = i
-		}
-	}
-
-	for i := first; i < len(logs); i++ {
-		l := logs[i]
-		if i > first && len(backups.Stretches(logs[i-1:i+1])) > 1 {
-			name, text := logs[i-1].MissingUntil(l)
-			s.addGap(backups.Offset{Log: name}, text)
-		}
-		s.log = l
-		err := l.ReadEvents(ctx, s)
-		if damage, isDamage := errors.AsType[*backups.LogError](err); isDamage {
-			s.addGap(backups.Offset{Log: l.Name}, damage.Text)
-		} else if err != nil {
-			return fmt.Errorf("%s: %w", l.Path, err)
-		}
+func (s *spool) fill(ctx context.Context, logs *backups.Sequence) error {
+	if err := logs.Since(s.from.Time).ReadEvents(ctx, s); err != nil {
+		return err
 	}
 	return s.buffer.Flush()
+}
+
+// BeginLog implements backups.SequenceVisitor.
+func (s *spool) BeginLog(l *backups.Log) { s.log = l }
+
+// Gap implements backups.SequenceVisitor.
+func (s *spool) Gap(g *backups.Gap, _ bool) {
+	s.current = spooled{} // the next run may have a transaction at the same position
+	s.addGap(backups.Offset{Log: g.Log}, g.Text)
 }
 
 func (s *spool) addGap(at backups.Offset, reason string) {

@@ -65,6 +65,8 @@ type StagedUndo struct {
 	Tables   []string `json:"tables"`
 	Results  string   `json:"results"` // the database in which the load records what it did
 	Warnings []string `json:"warnings"`
+	Rows     int64    `json:"staged_rows"` // of the backup, which the load inserts into its staging tables
+	Spare    string   `json:"-"`           // the command that writes the tables for a spare server; "" unless they are large
 
 	Later     shapes.Later `json:"later"`
 	Conflicts int64        `json:"conflicts"` // the rows for which the row events show a later change
@@ -77,6 +79,7 @@ func (s *UndoSummary) Stage(staged *StagedUndo, notes []string) *UndoSummary {
 	result := &UndoSummary{
 		Node: s.Node, First: s.First, Last: s.Last, Transactions: s.Transactions, Shapes: s.Shapes,
 		From: s.From, To: s.To, InLogs: s.InLogs,
+		Gaps:   s.Gaps, // the mistake may have gone on there
 		Staged: staged, Notes: notes, MySQL: s.MySQL, position: s.position,
 	}
 	result.listPositions()
@@ -171,7 +174,7 @@ func (s *UndoSummary) Places(seqnos []int64) string {
 // Complete reports whether the script reverses the entire selection.
 func (s *UndoSummary) Complete() bool {
 	if s.Staged != nil {
-		return len(s.Staged.Warnings) == 0
+		return len(s.Staged.Warnings)+len(s.Gaps) == 0
 	}
 	return s.Rows > 0 && len(s.Withheld)+len(s.Irreversible)+len(s.Gaps) == 0
 }

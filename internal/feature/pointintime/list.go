@@ -2,12 +2,8 @@ package pointintime
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"slices"
 	"time"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/shapes"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
@@ -32,70 +28,38 @@ type Listing struct {
 }
 
 // List prints the selected transactions and each gap. No line has a value of a row. The caller escapes them.
-func List(ctx context.Context, logs []*backups.Log, filter Filter, printLine func(string)) (*Listing, error) {
-	l := &lister{filter: filter, reader: shapes.NewReader(filter.Tables), listedUpTo: map[logIdentity]int64{}}
+func List(ctx context.Context, logs *backups.Sequence, filter Filter, printLine func(string)) (*Listing, error) {
+	l := &lister{filter: filter, reader: shapes.NewReader(filter.Tables)}
 	l.List = shapes.NewList(filter.Filter, filter.InOrder, printLine)
-	logs = backups.InOrderOfWriting(logs)
-	stretches := backups.Stretches(logs)
-	isAbsent := func(previous, next *backups.Log) bool { // another directory may have them
-		return !slices.ContainsFunc(stretches, func(s backups.Stretch) bool { return s.Has(previous) && s.Has(next) })
-	}
-	for i, log := range logs {
-		previous := logs[max(0, i-1)]
-		if i == 0 || log.Directory() != previous.Directory() {
-			l.Remark("In " + log.Directory() + ":")
-		}
-		isInRange := (filter.To.IsZero() || !previous.Created.After(filter.To)) && !log.Created.Before(filter.From)
-		if i > 0 && log.Follows(previous) && isAbsent(previous, log) && isInRange {
-			_, text := previous.MissingUntil(log)
-			l.gap(text)
-		}
-
-		l.log, l.remark = logIdentity{name: log.Name, created: log.Created.Unix()}, ""
-		l.reader.Take() // the last log may have ended inside a transaction
-		err := log.ReadEvents(ctx, l)
-		if damage, isDamage := errors.AsType[*backups.LogError](err); isDamage {
-			l.gap(damage.Text)
-		} else if err != nil {
-			return nil, fmt.Errorf("%s: %w", log.Path, err)
-		}
+	if err := logs.ReadEvents(ctx, l); err != nil {
+		return nil, err
 	}
 
 	l.Finish()
 	return &l.Listing, nil
 }
 
-// NewestTime returns the time of the last transaction, zero if there is none.
-func NewestTime(ctx context.Context, logs []*backups.Log) (time.Time, error) {
-	logs = slices.SortedStableFunc(slices.Values(backups.InOrderOfWriting(logs)), func(a, b *backups.Log) int { return a.Created.Compare(b.Created) })
-	for i, log := range slices.Backward(logs) {
-		copies := lists.Where(logs[:i+1], func(other *backups.Log) bool { return other.Created.Equal(log.Created) })
-		l, err := List(ctx, copies, Filter{To: time.Unix(0, 0)}, func(string) {})
-		if err != nil {
-			return time.Time{}, err
-		}
-		if !l.Last.IsZero() {
-			return l.Last, nil
-		}
-	}
-	return time.Time{}, nil
-}
-
-// A logIdentity is equal for the copies of a log, as in an archive and in the data directory.
-type logIdentity struct {
-	name    string
-	created int64
-	first   backups.EventGroup
-}
-
 type lister struct {
 	Listing
-	filter     Filter
-	reader     *shapes.Reader
-	maps       tableMaps
-	log        logIdentity
-	listedUpTo map[logIdentity]int64
-	remark     string // on the current transaction
+	filter    Filter
+	reader    *shapes.Reader
+	maps      tableMaps
+	log       *backups.Log
+	directory string // of the last heading
+	remark    string // on the current transaction
+}
+
+// BeginLog implements backups.SequenceVisitor.
+func (l *lister) BeginLog(log *backups.Log) {
+	l.log, l.remark = log, ""
+	l.reader.Take() // the last log may have ended inside a transaction
+}
+
+// Gap implements backups.SequenceVisitor. The time up to which damage reaches is not known.
+func (l *lister) Gap(g *backups.Gap, isDamage bool) {
+	if isDamage || g.Overlaps(l.filter.From, l.filter.To) {
+		l.gap(g.Text)
+	}
 }
 
 func (l *lister) gap(text string) {
@@ -160,17 +124,18 @@ func (l *lister) EndGroup(g *backups.EventGroup) {
 	}
 
 	t := &shapes.Transaction{
-		Bound: g.Start.String(), Label: "--until " + g.Start.String(), Source: backups.SeriesOf(l.log.name), Time: g.Time, Origin: g.GTID,
+		Bound: g.Start.String(), Label: "--until " + g.Start.String(), Source: backups.SeriesOf(l.log.Name), Time: g.Time, Origin: g.GTID,
 		Remark: l.remark, Statements: l.reader.Take(),
 	}
 	l.remark = ""
 
-	// A second copy of a log would count each transaction twice.
-	if l.log.first.End.Bytes == 0 {
-		l.log.first = *g
+	if !l.isInPeriod(g) || !l.filter.Has(t.Statements) {
+		return
 	}
-	if l.isInPeriod(g) && g.End.Bytes > l.listedUpTo[l.log] {
-		l.listedUpTo[l.log] = g.End.Bytes
-		l.Add(t)
+
+	if directory := l.log.Directory(); directory != l.directory {
+		l.directory = directory
+		l.Remark("In " + directory + ":")
 	}
+	l.Add(t)
 }

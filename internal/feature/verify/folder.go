@@ -63,7 +63,7 @@ func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Resul
 	r.Unmet = append(r.Unmet, f.ChecksumFaults()...)
 	if len(f.Backups) > 0 {
 		r.Notes = append(seriesNotes(f), otherProducts(f)...)
-		r.Backups = describeFolder(f)
+		r.Backups = describeFolder(ctx, f)
 		v.describeSource(ctx, r.Backups.Newest, chosen)
 		r.Backups.Names = v.names.List
 	} else if len(r.Nodes) == 0 {
@@ -123,21 +123,19 @@ func otherProducts(f *backups.Folder) (notes []report.Note) {
 	return notes
 }
 
-func describeFolder(f *backups.Folder) *report.Backups {
+func describeFolder(ctx context.Context, f *backups.Folder) *report.Backups {
 	others := lists.Where(f.Ignored, func(e *pathlist.Entry) bool { return !e.MayBeUnrelated() })
 	d := &report.Backups{Ignored: lists.Map(others, f.RelativePath), Running: lists.Map(f.Running, f.RelativePath)}
 	d.Series = lists.Map(f.Series, func(s *backups.Series) report.Series { return describeSeries(f, s) })
 	d.Entries = lists.Map(f.NewestFirst(), describeBackup)
-	stretches := backups.Stretches(f.Logs)
-	for i, s := range stretches {
+	for _, s := range f.Stretches(ctx) {
 		logs := report.LogRange{First: s.First.Name, Last: s.Last.Name, Count: s.Count, From: s.First.Created, To: s.Last.Created}
 		if p := f.Point; p != nil && p.Replay.Transactions > 0 && s.Has(p.Replay.Logs[len(p.Replay.Logs)-1]) && p.Replay.Time.After(logs.To) {
 			logs.To = p.Replay.Time
 		}
 		d.Logs = append(d.Logs, logs)
-		if i+1 < len(stretches) && s.Last.IsOfSeries(stretches[i+1].First) {
-			name, text := s.Last.MissingUntil(stretches[i+1].First)
-			d.Gaps = append(d.Gaps, report.LogGap{Log: name, Text: text, From: logs.To, To: stretches[i+1].First.Created})
+		if g := s.Gap; g != nil {
+			d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: g.Text, From: logs.To, To: g.Resumes})
 		}
 	}
 	d.Newest = describePoint(f.Point)

@@ -52,7 +52,7 @@ func (r *Result) WriteMetrics(w io.Writer, check Check) error {
 		fmt.Fprintf(&out, "lastwrite_%s%s %d\n", name, labels([2]string{"check", cmp.Or(check.Name, check.Paths)}), value)
 	}
 	ofCheck("verify_status", "Exit status of the check: 0 passed, 1 failed, 3 invalid input, 4 not checked.", int64(check.Status))
-	ofCheck("verify_warnings", "Series whose newest run has lost a table, rows or size.", int64(r.Warnings()))
+	ofCheck("verify_warnings", "Series whose newest run is overdue, or has lost a table, rows or size.", int64(r.Warnings()))
 	ofCheck("verify_timestamp_seconds", "Time of the check.", check.Time.Unix())
 	bySeries := func(name, help string, value func(report.Series) int64) {
 		if r.Backups == nil {
@@ -67,6 +67,10 @@ func (r *Result) WriteMetrics(w io.Writer, check Check) error {
 	bySeries("backup_timestamp_seconds", "Time of the newest restorable point or encrypted backup, 0 if there is none.", func(s report.Series) int64 {
 		newest, _ := newestTime(s)
 		return max(newest.Unix(), 0)
+	})
+	bySeries("backup_run_timestamp_seconds", "Time of the newest good or encrypted backup without its logs, 0 if there is none.", func(s report.Series) int64 {
+		made, _ := r.backupTime(s)
+		return max(made.Unix(), 0)
 	})
 	bySeries("backup_size_bytes", "Stored size of the backups that restore that point.", func(s report.Series) int64 { return s.Size })
 	_, err := io.WriteString(w, out.String())

@@ -66,6 +66,10 @@ func (r *Result) folderNotes() (texts []string) {
 		texts = append(texts, shortList(encrypted)+": only the age and size of encrypted backups can be checked without their key"+
 			prose.If(!r.AllowsEncrypted, "; --allow-encrypted accepts that"))
 	}
+	if extras := lists.Where(folder.Series, func(s report.Series) bool { return !r.isRenewed(s) && s.Newest != nil }); len(extras) > 0 {
+		texts = append(texts, shortList(lists.Map(extras, func(s report.Series) string { return s.Name }))+
+			": no limit on the age applies, because other backups have the same databases. Check another server's backups by themselves")
+	}
 	if len(folder.Running) > 0 {
 		texts = append(texts, "still being written: "+shortList(folder.Running))
 	}

@@ -34,6 +34,8 @@ type Result struct {
 
 	AllowsEncrypted bool `json:"-"` // see AllowEncrypted
 	FailsOnWarning  bool `json:"-"`
+
+	isTooOld map[string]bool // by series
 }
 
 // Clusters verifies every node of the clusters. originOf is nil if they were not read from a list of entries.

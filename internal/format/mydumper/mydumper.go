@@ -47,7 +47,8 @@ func Recognize(fsys fs.FS, dir string, entries []fs.DirEntry) bool {
 
 // A Dump is what the metadata and the names of the files say.
 type Dump struct {
-	Finished  time.Time                   // in UTC, from the local time of this machine; zero if the run did not finish
+	Finished  time.Time // in UTC, from the local time of this machine; zero if the run did not finish
+	Position  Position
 	Databases []string                    // sorted
 	Files     []File                      // with SQL
 	Rows      map[sqldump.TableName]int64 // as the metadata states them; older releases state none
@@ -106,10 +107,12 @@ func (d *Dump) readMetadata(fsys fs.FS, name string) error {
 	}
 	defer f.Close()
 	var table sqldump.TableName
+	var position positionReader
 	lines := bufio.NewScanner(f)
 	lines.Buffer(nil, maxLine)
 	for lines.Scan() {
 		line := lines.Text()
+		position.add(line)
 		if times := sqldump.MydumperForm.Endings[0].Times(lines.Bytes()); times != nil {
 			d.Finished = times[0]
 		} else if m := tableSection.FindStringSubmatch(line); m != nil {
@@ -120,6 +123,8 @@ func (d *Dump) readMetadata(fsys fs.FS, name string) error {
 			d.Rows[table], _ = strconv.ParseInt(m[1], 10, 64) // at most 18 digits
 		}
 	}
+
+	d.Position = position.result()
 	return lines.Err()
 }
 

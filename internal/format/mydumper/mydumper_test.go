@@ -37,9 +37,37 @@ func TestRead(t *testing.T) {
 	}
 }
 
+// The position of a replica's source follows that of the server.
+var positions = map[string]string{
+	"0.10": "SHOW MASTER STATUS:\n\tLog: bin.000007\n\tPos: 421\n\tGTID:SET\n\nSHOW SLAVE STATUS:\n\tHost: db1\n\tLog: bin.000009\n\tPos: 4\n\tGTID:\n",
+	"0.14": "[master]\n# Channel_Name = ''\nFile = bin.000007\nPosition = 421\nExecuted_Gtid_Set = SET\n\n[replication]\nExecuted_Gtid_Set = 0-9-9\n",
+	"1.0": "[source]\n# executed_gtid_set = \"SET\"\n# SOURCE_LOG_FILE = \"bin.000007\"\n# SOURCE_LOG_POS = 421\n\n" +
+		"[replication.east]\nSOURCE_LOG_FILE = \"bin.000009\"\nSOURCE_LOG_POS = 4\n",
+}
+
+func TestPosition(t *testing.T) {
+	positionIn := func(text string) Position {
+		d, err := Read(fstest.MapFS{"metadata": {Data: []byte(text)}}, ".")
+		require.NoError(t, err)
+		return d.Position
+	}
+
+	for release, text := range positions {
+		for _, gtids := range []string{"", "0-1-5,1-2-7", "aaaa:1-5,\nbbbb:1"} {
+			want := Position{File: "bin.000007", Offset: 421, GTIDs: strings.ReplaceAll(gtids, "\n", "")}
+			assert.Equal(t, want, positionIn(strings.Replace(text, "SET", gtids, 1)+metadata), release)
+		}
+	}
+	assert.Zero(t, positionIn("SHOW SLAVE STATUS:\n\tLog: bin.000009\n\tPos: 4\n"))
+	assert.Zero(t, positionIn("[source]\nSOURCE_LOG_FILE = \"bin.000007\"\n"))
+}
+
 func FuzzRead(f *testing.F) {
 	f.Add(metadata)
 	f.Add(metadata[:50])
+	for _, text := range positions {
+		f.Add(text)
+	}
 	f.Fuzz(func(t *testing.T, text string) {
 		d, err := Read(fstest.MapFS{"metadata": {Data: []byte(text)}}, ".")
 		require.NoError(t, err)

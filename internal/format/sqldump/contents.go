@@ -31,6 +31,7 @@ type table struct {
 	values       int    // in each row
 	rows         int64
 	firstRowLine int64
+	samples      []uint32
 
 	storesRows      bool // its engine has rows of its own, unlike MERGE or FEDERATED
 	isInnoDB        bool
@@ -264,9 +265,13 @@ func (p *parser) summarize() {
 	p.LacksRoutines = p.Program == Mysqldump && p.Server != "" && !p.hasRoutines && p.tables[TableName{"mysql", "proc"}] == nil
 	p.IsGalera = p.tables[TableName{"mysql", "wsrep_cluster"}] != nil
 	p.Rows = map[TableName]int64{}
+	p.Samples = map[TableName][]uint32{}
 	for name, t := range p.tables {
 		if !IsSystemDatabase(name.Database) {
 			p.Rows[name] = t.rows
+		}
+		if !IsSystemDatabase(name.Database) && len(t.samples) > 0 {
+			p.Samples[name] = t.samples
 		}
 		contents := &p.Application
 		if IsSystemDatabase(name.Database) {

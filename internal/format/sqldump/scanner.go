@@ -52,6 +52,9 @@ func (s *scanner) line() int64 {
 	return s.newlines + 1
 }
 
+// offset returns that of the next byte.
+func (s *scanner) offset() int64 { return s.size - int64(len(s.buffer)-s.at) }
+
 // lines returns the number of lines, once all are read.
 func (s *scanner) lines() int64 {
 	if s.lastByte == '\n' {

@@ -41,6 +41,8 @@ type Summary struct {
 	LoadsFiles    bool // it has LOAD DATA, so its rows are in other files
 
 	Rows map[TableName]int64 // of each table of the application
+	// Samples has the checksums of the first rows of those tables, to tell whether two dumps are of the same data.
+	Samples map[TableName][]uint32
 	// Omissions has the tables of the application whose rows the program was told to leave out.
 	Omissions map[TableName]Omission
 	Sequences []TableName

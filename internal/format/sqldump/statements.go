@@ -2,6 +2,7 @@ package sqldump
 
 import (
 	"bytes"
+	"hash/crc32"
 	"regexp"
 	"strings"
 )
@@ -179,7 +180,7 @@ func (p *parser) readInsert(line []byte) (isWhole bool) {
 		if t.hasAppliedGTIDs {
 			p.noteAppliedGTID(t)
 		}
-		values := readRow()
+		values := p.sampleRow(t, readRow)
 		if values == 0 || t.values != 0 && values != t.values {
 			return false
 		}
@@ -198,6 +199,21 @@ func (p *parser) readInsert(line []byte) (isWhole bool) {
 		return p.readStatement(nil)
 	}
 	return p.in.accept(p.delimiter)
+}
+
+// sampleRow calls readRow, and notes the checksum of the beginning of a table's first rows.
+func (p *parser) sampleRow(t *table, readRow func() int) (values int) {
+	const sampledRows, sampledBytes = 16, 256
+	if len(t.samples) == sampledRows {
+		return readRow()
+	}
+
+	var text [sampledBytes]byte
+	length := int64(copy(text[:], p.in.peek(sampledBytes)))
+	start := p.in.offset()
+	values = readRow()
+	t.samples = append(t.samples, crc32.ChecksumIEEE(text[:min(length, p.in.offset()-start)]))
+	return values
 }
 
 func (p *parser) skipFiller() {

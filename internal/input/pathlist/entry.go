@@ -33,6 +33,7 @@ const (
 type Entry struct {
 	Kind     Kind
 	Path     string // for people
+	Place    string // below the directory that all paths of the command line share, so that it does not depend on their spelling
 	Argument int    // number of the path on the command line
 	In       *Input // nil for an archive that is such a path
 	Member   string // its path in In, "." for all of it

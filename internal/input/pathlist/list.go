@@ -65,6 +65,7 @@ type List struct {
 	Inputs  []*Input
 
 	options  Options
+	places   []string // of Paths
 	unpacked []*Input // the open archives that can be opened again
 	expanded int
 }
@@ -78,7 +79,7 @@ const (
 // Open lists the paths. The error is for a path at which there is nothing to read.
 func Open(ctx context.Context, paths []Path, o Options) (*List, error) {
 	o.serverPlaces = sync.OnceValue(func() func(string) bool { return collect.ServerPlaces(os.DirFS(o.Root)) })
-	l := &List{Paths: paths, options: o}
+	l := &List{Paths: paths, options: o, places: placesOf(paths)}
 	isLaterPart := map[string]bool{}
 	for number, p := range paths {
 		if isLaterPart[p.Path] {
@@ -191,6 +192,7 @@ func (l *List) addStored(inputs []*Input, argument int, outer *Input) {
 }
 
 func (l *List) addEntry(e *Entry) *Entry {
+	e.Place = l.placeOf(e)
 	l.Entries = append(l.Entries, e)
 	if e.In != nil {
 		e.In.Entries = append(e.In.Entries, e)
