@@ -2,7 +2,6 @@ package backups
 
 import (
 	"context"
-	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
@@ -16,9 +15,10 @@ func (f *Folder) findExtras() {
 		s.rhythm = s.schedule().Rhythm()
 	}
 
+	index := f.indexCovers()
 	for _, s := range f.Series {
 		if !s.isJob() {
-			s.extraOf = f.coverOf(s, s.mayBeExtraOf)
+			s.extraOf = index.coverOf(s, s.mayBeExtraOf)
 		}
 	}
 }
@@ -43,17 +43,17 @@ func (s *Series) mayBeExtraOf(other *Backup) bool {
 
 // findReplacedJobs marks the jobs whose databases a later job of the same server has.
 func (f *Folder) findReplacedJobs(ctx context.Context) {
+	index := f.indexCovers()
 	for _, s := range lists.Where(f.Series, func(s *Series) bool { return s.isJob() && s.Point != nil }) {
 		own := s.Point.Backup
-		s.Successor = f.coverOf(s, func(other *Backup) bool {
+		s.Successor = index.coverOf(s, func(other *Backup) bool {
 			// Servers that are all called localhost have the same contents, so this needs evidence.
 			isLater := other.Time.After(own.Time) && len(other.lackedTables(own)) == 0
 			return isLater && (s.isContinuedBy(other.Series) || other.Series.isJob() && f.areOfOneServer(ctx, s.Point, other.Series.Point))
 		})
 
-		s.hasFasterJob = nil != f.coverOf(s, func(other *Backup) bool {
-			return other.Series.isJob() && other.Series.rhythm < s.rhythm
-		})
+		isFaster := func(other *Backup) bool { return other.Series.isJob() && other.Series.rhythm < s.rhythm }
+		s.hasFasterJob = index.coverOf(s, isFaster) != nil
 	}
 }
 
@@ -82,48 +82,55 @@ func (f *Folder) areOfOneServer(ctx context.Context, a, b *Point) bool {
 	return ofA != nil && ofA == ofB
 }
 
+// A coverIndex has the newest good backup with rows of each series, under each of its databases. All are also under "".
+type coverIndex map[string][]*Backup
+
+func (f *Folder) indexCovers() coverIndex {
+	index := coverIndex{}
+	for _, s := range f.Series {
+		if b := lists.First(s.Backups, func(b *Backup) bool { return b.IsGood() && b.catalog != nil && !b.isWithoutRows() }); b != nil {
+			for _, database := range append(b.databases(), "") {
+				index[database] = append(index[database], b)
+			}
+		}
+	}
+	return index
+}
+
 // coverOf returns one of the series that together have all databases of another, or nil. accepts gets the newest good backup of each.
-func (f *Folder) coverOf(s *Series, accepts func(*Backup) bool) *Series {
+func (index coverIndex) coverOf(s *Series, accepts func(*Backup) bool) (cover *Series) {
 	own := s.Backups[0]
 	if own.System() != "galera" {
 		return nil
 	}
 
-	var covers []*Backup
-	for _, other := range f.Series {
-		b := lists.First(other.Backups, func(b *Backup) bool { return b.IsGood() && b.catalog != nil && !b.isWithoutRows() })
-		if other == s || b == nil {
-			continue
-		}
-		if b.sharesContentWith(own) && !b.isOfOtherServer(own) && accepts(b) {
-			covers = append(covers, b)
-		}
+	databases := own.databases()
+	if len(databases) == 0 {
+		databases = []string{""}
 	}
 
-	for _, database := range own.databases() {
-		if !slices.ContainsFunc(covers, func(b *Backup) bool { return slices.Contains(b.databases(), database) }) {
+	for _, database := range databases {
+		b := lists.First(index[database], func(b *Backup) bool {
+			hasContent := database != "" || b.hasTablesOf(own)
+			return b.Series != s && hasContent && !b.isOfOtherServer(own) && accepts(b)
+		})
+		if b == nil {
 			return nil
 		}
+		cover = b.Series
 	}
-	if len(covers) == 0 {
-		return nil
-	}
-	return slices.MaxFunc(covers, Compare).Series
+	return cover
 }
 
-// sharesContentWith reports whether a backup has a database of another. If that one names none, its tables have to do.
-func (b *Backup) sharesContentWith(other *Backup) bool {
-	if names := other.databases(); len(names) > 0 {
-		own := b.databases()
-		return slices.ContainsFunc(names, func(name string) bool { return slices.Contains(own, name) })
-	}
-
+// hasTablesOf takes a dump that names no database of an application.
+func (b *Backup) hasTablesOf(other *Backup) bool {
 	if other.catalog == nil {
 		return false
 	}
 	if len(other.tables()) == 0 { // it has only the accounts
 		return b.IsOfWholeServer() && !other.head.IsOfAll
 	}
+
 	for name := range other.tables() {
 		if !b.HasTable(func(_, table string) bool { return table == name.Table }) {
 			return false

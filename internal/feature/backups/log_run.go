@@ -66,16 +66,25 @@ func (r logRun) furthest(ctx context.Context, number int64) *Log {
 		if reached.isClosed && reached.isIntact() {
 			break
 		}
-		if len(l.compressions) == 0 && l.storedSize <= reached.offset && reached.isIntact() {
+
+		isShorter := l.storedSize < reached.offset || l.storedSize == reached.offset && reached.isIntact() && !reached.isInUse
+		if len(l.compressions) == 0 && isShorter {
 			continue
 		}
-
-		end := l.ending(ctx)
-		if end.offset > reached.offset || end.offset == reached.offset && end.isIntact() && !reached.isIntact() {
+		if compareEndings(l.ending(ctx), reached) > 0 {
 			best = l
 		}
 	}
 	return best
+}
+
+// compareEndings orders two copies of a log. Of equally long ones, one that its server has recovered is known to be whole.
+func compareEndings(a, b *ending) int {
+	return cmp.Or(
+		cmp.Compare(a.offset, b.offset),
+		rank.Int(a.isIntact())-rank.Int(b.isIntact()),
+		rank.Int(b.isInUse)-rank.Int(a.isInUse),
+	)
 }
 
 // named returns the furthest copy of a log, nil if the run lacks it.

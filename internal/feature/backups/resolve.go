@@ -261,7 +261,11 @@ func (r *resolver) refuseUnusableRival(c *candidate) *Refusal {
 	for _, b := range r.NewestFirst() {
 		isPartial := b.IsFiltered() || b.lacksRows() && b.Summary.IsComplete
 		isOnlyListed := b.Verdict == nil && b.Fault == nil
-		if isOnlyListed || r.Accepts(b) || isPartial || !r.mayHaveNeededRows(b, c.Backup) {
+
+		// The reader of physical backups names such a one itself, with a failing status, and still gives the rows of the others.
+		isBrokenChain := b.IsPhysical() && b.Fault == nil && (b.Chain() == nil || len(b.Defects) > 0)
+		isReported := isOnlyListed || isBrokenChain && r.IgnoresLogs && c.Backup.HasDataFiles()
+		if isReported || r.Accepts(b) || isPartial || !r.mayHaveNeededRows(b, c.Backup) {
 			continue
 		}
 

@@ -90,6 +90,7 @@ func TestRunsAndCopies(t *testing.T) {
 		"2026-03-03/bin.000001": whole.file(),
 		"2026-03-04/bin.000001": damaged,
 		"2026-03-04/bin.000002": anonymousLog{begins: 1009, transactions: 1}.file(),
+		"2026-03-05/bin.000002": anonymousLog{begins: 1009, transactions: 1, isInUse: true}.file(),
 		"other/bin.000001":      anonymousLog{begins: 3, transactions: 5}.file(),
 	})
 

@@ -54,8 +54,9 @@ type chooser struct {
 	folder   *backups.Folder
 	verifier *verify.Verifier
 
-	restore             backups.Resolution // of a whole server
-	hasStandaloneServer bool               // as its only member
+	restore             backups.Resolution        // of a whole server
+	unapplied           map[*backups.Point]string // see findUnapplied
+	hasStandaloneServer bool                      // as its only member
 }
 
 func newChooser(ctx context.Context, list *pathlist.List, r Request) *chooser {
@@ -107,7 +108,7 @@ func (c *chooser) addBackup(ctx context.Context, p *backups.Point, name string) 
 	in.BackupSet = p.BackupSet()
 	in.BackupSet.IsSelection = name != ""
 	in.BackupSet.HasTarget = c.isRequested(p.Backup)
-	in.BackupSet.Shortfall = c.restoreShortfall(ctx, p)
+	in.BackupSet.Shortfall = c.restoreShortfall(p)
 	c.Inputs = append(c.Inputs, in)
 	return in, nil
 }

@@ -100,6 +100,7 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 	c.omitUnusedServers(ctx)
 	points := c.pointsToRestore()
 	chosen := lists.Map(points, func(p *backups.Point) *backups.Backup { return p.Backup })
+	c.findUnapplied(ctx, points) // while the server is still a member, because its logs count too
 	f.Release(chosen)
 	server := c.takeRestoredServer(ctx, points)
 	isOutsideBackups := c.outsideBackupFolders()
@@ -115,7 +116,7 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 			return nil, err
 		}
 		describeContent(ctx, p, server, in.BackupSet)
-		c.notePoint(ctx, p)
+		c.notePoint(p)
 		if s := p.Backup.Summary; s != nil && len(s.Omissions) > 0 {
 			c.note(analyze.Warning, p.Backup.Path, "this dump lacks some or all rows of %s, and so will the restored server", prose.Count(len(s.Omissions), "table"))
 		}
@@ -182,7 +183,7 @@ func isComparedWithServer(b *backups.Backup) bool {
 	return b.System() == "galera" || b.System() == "cowsql"
 }
 
-func (c *chooser) notePoint(ctx context.Context, p *backups.Point) {
+func (c *chooser) notePoint(p *backups.Point) {
 	b := p.Backup
 	where := c.folder.List.Paths[b.Argument].Path
 	if b.Kind == backups.Copy && c.Copies == backups.ByName {
@@ -205,7 +206,7 @@ func (c *chooser) notePoint(ctx context.Context, p *backups.Point) {
 		}
 		c.note(severity, where, "for all backups, run lastwrite verify; for an earlier point, use --until")
 	}
-	c.noteShortfall(ctx, p, where)
+	c.noteShortfall(p, where)
 	for _, caveat := range []string{p.Caveat(), p.Junction()} {
 		if caveat != "" {
 			c.note(analyze.Warning, where, "%s", caveat)

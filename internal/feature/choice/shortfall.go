@@ -12,7 +12,7 @@ import (
 
 // restoreShortfall says why a restore of p misses its target, and how to ask for p itself. It returns "" if the
 // target is reached. Without --until, the target is the end of the logs.
-func (c *chooser) restoreShortfall(ctx context.Context, p *backups.Point) string {
+func (c *chooser) restoreShortfall(p *backups.Point) string {
 	var reason string
 	switch {
 	case p.Reached:
@@ -21,8 +21,8 @@ func (c *chooser) restoreShortfall(ctx context.Context, p *backups.Point) string
 		reason = "because " + p.Gap.Text
 	case c.Target.IsSet():
 		reason = "not at " + c.Target.Text
-	case c.unapplied(ctx, p) != "":
-		reason = "but " + c.unapplied(ctx, p)
+	case c.unapplied[p] != "":
+		reason = "but " + c.unapplied[p]
 	default:
 		return ""
 	}
@@ -38,20 +38,22 @@ func (c *chooser) restoreShortfall(ctx context.Context, p *backups.Point) string
 	return fmt.Sprintf("the restore would end at %s, %s\nto accept that point, use %s", p, reason, selection)
 }
 
-// unapplied names the later logs that the restore of the newest point leaves out, "" if there are none or the user has accepted that.
-func (c *chooser) unapplied(ctx context.Context, p *backups.Point) string {
-	isAccepted := c.Target.IsSet() || p.End().Log == "" && c.isChosen(p.Backup) // no --until can name the point of that backup
-	if isAccepted || p.Backup.Series == nil {
-		return ""
+// findUnapplied notes the later logs that the restores of some points leave out, unless the user has accepted that.
+func (c *chooser) findUnapplied(ctx context.Context, points []*backups.Point) {
+	c.unapplied = map[*backups.Point]string{}
+	for _, p := range points {
+		isAccepted := c.Target.IsSet() || p.End().Log == "" && c.isChosen(p.Backup) // no --until can name the point of that backup
+		if !isAccepted && p.Gap == nil && p.Backup.Series != nil {
+			c.unapplied[p] = c.folder.Unapplied(ctx, p)
+		}
 	}
-	return c.folder.Unapplied(ctx, p)
 }
 
 // noteShortfall names the logs that are left out.
-func (c *chooser) noteShortfall(ctx context.Context, p *backups.Point, where string) {
+func (c *chooser) noteShortfall(p *backups.Point, where string) {
 	if p.Gap != nil {
 		c.note(analyze.Warning, where, "the binary logs cannot be followed further: %s", p.Gap.Text)
-	} else if text := c.unapplied(ctx, p); text != "" {
+	} else if text := c.unapplied[p]; text != "" {
 		c.note(analyze.Warning, where, "%s", text)
 	}
 }

@@ -235,6 +235,26 @@ func TestListAndUndoNameEveryGap(t *testing.T) {
 	})
 }
 
+func TestARestoreNamesLaterLogsThatItCannotUse(t *testing.T) {
+	forEachProduct(t, func(t *testing.T, newSite func() *site) {
+		s := newSite()
+		s.write("moved/bin.000001", s.logs("foreign-logs")[0].shifted(time.Hour))
+		status, output := s.run("analyze")
+		assert.Equal(t, 1, status)
+		assert.Contains(t, output, "moved")
+
+		_, refusal := s.run("plan -o " + filepath.Join(t.TempDir(), "recover.sh"))
+		accepted := regexp.MustCompile(`use (--until \S+)`).FindStringSubmatch(refusal)
+		require.NotNil(t, accepted, refusal)
+		status, output = s.run("analyze " + accepted[1])
+		assert.Zero(t, status, output)
+
+		// A server with the same ID that wrote at the same time is another one.
+		status, output = newSite().add("foreign-logs", "other").run("analyze --choose " + nightly)
+		assert.NotEqual(t, 1, status, output)
+	})
+}
+
 // An applier of Galera rotates a log without a time.
 func TestALogThatBeginsAtTheTimeZero(t *testing.T) {
 	forEachProduct(t, func(t *testing.T, newSite func() *site) {

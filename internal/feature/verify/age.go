@@ -42,8 +42,19 @@ func (r *Result) backupTime(s report.Series) (made time.Time, ok bool) {
 	if s.Newest == nil || !s.Encrypted.IsZero() {
 		return s.Encrypted, !s.Encrypted.IsZero()
 	}
-	b := lists.First(r.Backups.Entries, func(b report.Backup) bool { return b.Series == s.Name && b.Name == s.Newest.Backup })
+	b := lists.First(r.entriesOf(s.Name), func(b report.Backup) bool { return b.Name == s.Newest.Backup })
 	return b.Time, true
+}
+
+// entriesOf returns the backups of a series. A hosting server has thousands of series, so they are sorted only once.
+func (r *Result) entriesOf(series string) []report.Backup {
+	if r.entries == nil {
+		r.entries = map[string][]report.Backup{}
+		for _, b := range r.Backups.Entries {
+			r.entries[b.Series] = append(r.entries[b.Series], b)
+		}
+	}
+	return r.entries[series]
 }
 
 // isRenewed reports whether a series has to be recent. Otherwise others have its databases, and those have to be.
@@ -106,19 +117,18 @@ func (r *Result) WarnOfOverdueJobs(limit time.Duration, now time.Time) {
 		s := &r.Backups.Series[i]
 		made, ok := r.backupTime(*s)
 		isDated := ok && !made.IsZero()
-		if !isDated || !r.isRenewed(*s) || r.isTooOld[s.Name] || r.hasUncheckedSince(s, made) {
+		if !isDated || !r.isRenewed(*s) || r.isTooOld[s.Name] {
 			continue
 		}
 
-		runs := lists.Where(r.Backups.Entries, func(b report.Backup) bool { return b.Series == s.Name })
-		schedule := backups.NewSchedule(lists.Map(runs, func(b report.Backup) time.Time { return b.Time }))
+		schedule := backups.NewSchedule(lists.Map(r.entriesOf(s.Name), func(b report.Backup) time.Time { return b.Time }))
 		rhythm := schedule.Rhythm()
 
 		isOverdue := now.Sub(made) > max(limit, longestPause, periods[s.Period]+day)
 		if rhythm > 0 {
 			isOverdue = schedule.IsOverdue(made, now) && len(r.Backups.Running) == 0
 		}
-		if !isOverdue {
+		if !isOverdue || r.hasUncheckedSince(s, made) {
 			continue
 		}
 
@@ -131,8 +141,8 @@ func (r *Result) WarnOfOverdueJobs(limit time.Duration, now time.Time) {
 // hasUncheckedSince reports whether a recent backup of a series could not be checked, so that its age is unknown.
 func (r *Result) hasUncheckedSince(s *report.Series, since time.Time) bool {
 	unchecked := lists.Where(r.withVerdict(report.BackupUnchecked), func(n Node) bool { return !n.IsSealed })
-	return slices.ContainsFunc(r.Backups.Entries, func(b report.Backup) bool {
-		return b.Series == s.Name && b.Time.After(since) && slices.ContainsFunc(unchecked, func(n Node) bool { return n.Name == b.Name })
+	return slices.ContainsFunc(r.entriesOf(s.Name), func(b report.Backup) bool {
+		return b.Time.After(since) && slices.ContainsFunc(unchecked, func(n Node) bool { return n.Name == b.Name })
 	})
 }
 

@@ -35,7 +35,9 @@ type Result struct {
 	AllowsEncrypted bool `json:"-"` // see AllowEncrypted
 	FailsOnWarning  bool `json:"-"`
 
-	isTooOld map[string]bool // by series
+	// These are by series.
+	isTooOld map[string]bool
+	entries  map[string][]report.Backup
 }
 
 // Clusters verifies every node of the clusters. originOf is nil if they were not read from a list of entries.
