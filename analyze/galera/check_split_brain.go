@@ -85,6 +85,9 @@ func (g *group) differentHistories(uuids []galera.UUID) check.Problem {
 			}
 		}
 	}
+	if !slices.ContainsFunc(g.nodes, func(m *model) bool { return m.Origin != nil }) {
+		text += " No error log shows at which position of one history another began, so the writes of each cannot be counted."
+	}
 	return check.New("LWG014", "", evidence,
 		"The nodes have %d different cluster UUIDs. %s Seqnos of different UUIDs are not comparable; "+
 			"the smaller number may be the newer data. Whichever history you keep, the nodes of the other lose their own transactions in an SST.",

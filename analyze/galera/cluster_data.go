@@ -30,6 +30,12 @@ func (g *group) lacks(m *model) string {
 	if w != nil && g.missesWritesOf(m, w) {
 		return "missing the unreplicated writes of " + w.name()
 	}
+	if w != nil && w.succeeds(m) && m.succeeds(w) {
+		return "same writes as " + w.name()
+	}
+	if w != nil && w.succeeds(m) && m.Crossings[w].isBranch {
+		return "no writes since its bootstrap"
+	}
 	if w != nil && w.continues(m) {
 		return "left before " + w.name()
 	}

@@ -1,6 +1,8 @@
 package galera
 
 import (
+	"bytes"
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,7 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
-// continues reports whether the node runs, or ran, under a new or the zero UUID on data that includes all writes of a stopped node.
+// continues reports whether the node has all writes of a stopped node under another UUID. One of the two may be the zero UUID.
 func (m *model) continues(stopped *model) bool {
 	if m.succeeds(stopped) {
 		return true
@@ -56,7 +58,7 @@ func (m *model) hasReceivedAllOf(other *model) bool {
 // continuation returns the premise of continues.
 func (m *model) continuation(stopped *model) analyze.Premise {
 	if m.succeeds(stopped) {
-		return stopped.Succession.premise(stopped)
+		return m.commonWritesPremise(stopped)
 	}
 
 	claim := analyze.InHistory.Of(stopped.name())
@@ -68,14 +70,31 @@ func (m *model) continuation(stopped *model) analyze.Premise {
 	return claim.Standing(fmt.Sprintf("%s went on under the zero UUID after %s had left it", m.name(), stopped.name()), stopped.stateEvidence()...)
 }
 
-// withoutContinued returns the nodes that no other history continues. Each member of that history
-// has to: any of them may become the donor.
+// withoutContinued returns the nodes that no other history continues.
 func withoutContinued(nodes []*model) []*model {
 	return lists.Where(nodes, func(m *model) bool {
-		return !slices.ContainsFunc(nodes, func(head *model) bool {
-			return head.continues(m) && !slices.ContainsFunc(nodes, func(o *model) bool { return o.UUID == head.UUID && !o.continues(m) })
-		})
+		return !slices.ContainsFunc(nodes, func(head *model) bool { return head.replaces(m, nodes) })
 	})
+}
+
+// replaces reports whether the history of a node makes that of another one needless.
+func (m *model) replaces(other *model, nodes []*model) bool {
+	if !m.continues(other) || other.continues(m) && !m.hasYoungerUUID(other) {
+		return false
+	}
+
+	// Any member that is not shown to be behind may become the donor. Under the zero UUID no seqno shows that.
+	mayBeDonor := func(o *model) bool {
+		return o.UUID == m.UUID && (m.historyName().IsZero() || !m.Span.Floor.IsAbove(o.Span.Ceiling))
+	}
+	return !slices.ContainsFunc(nodes, func(o *model) bool { return mayBeDonor(o) && !o.continues(other) })
+}
+
+// hasYoungerUUID orders two histories with the same writes. The operator has bootstrapped the younger one last.
+func (m *model) hasYoungerUUID(other *model) bool {
+	began, _ := m.UUID.Time()
+	otherBegan, _ := other.UUID.Time()
+	return cmp.Or(began.Compare(otherBegan), bytes.Compare(m.UUID[:], other.UUID[:])) > 0
 }
 
 // equalsAllOthers reports whether the data of a node was compared with that of every other member, and is the same.

@@ -69,11 +69,11 @@ func readTables(models []*model, rows analyze.RowReader) {
 // clusters is how many were found.
 func (g roster) judge(clusters int) *group {
 	for _, m := range g.nodes {
-		m.Twin, m.Succession = nil, nil
+		m.Twin = nil
 	}
 	g.shareProduct()
 	g.shareSchemaChange()
-	g.findSuccessions()
+	g.findBranches()
 	c := g.compared()
 	if c.findOverwrites() {
 		c = g.compared()

@@ -1,7 +1,6 @@
 package galera
 
 import (
-	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
@@ -22,9 +21,13 @@ type model struct {
 	Concluded map[*model]conclusion // by peer
 	Problems  check.Problems        // of the node checks
 
-	Overwritten *overwrite  // nil unless an SST has replaced write sets of its own
-	Succession  *succession // nil unless a later history has all its writes of an earlier one
-	Twin        *model      // a node of another history with the same data, to which this one gives way
+	Overwritten *overwrite // nil unless an SST has replaced write sets of its own
+	Twin        *model     // a node of another history with the same data, to which this one gives way
+
+	// See cluster_branches.go.
+	Origin     *lineage            // of the founder of its history, nil if no log shows it
+	Crossings  map[*model]crossing // by the nodes of other UUIDs
+	Succession *model              // the founder of its history, if that had all that an SST has taken from this node
 
 	hasTriedDigests bool
 	rowSelection    rowSelection                 // from which Digests are read
@@ -35,12 +38,6 @@ type model struct {
 	// IsOfOtherProject says that the server's container belongs to another Compose project or stateful set than all members.
 	IsOfOtherProject bool
 	IsNamedByMember  bool // another node has its name in a view or in wsrep_cluster_address; set only for a node without a history
-}
-
-// A succession is the proof that a history began with all that one node had in an earlier one.
-type succession struct {
-	founder  *model
-	evidence []analyze.Evidence
 }
 
 // A condition says what a data directory is worth.

@@ -228,6 +228,7 @@ func (g *group) warnings(w *model, actions []nodeAction) []string {
 		add("%s %s not provided. A member that is ahead loses its extra writes with this plan, and aborts "+
 			"when it joins.", prose.Join(g.verdict.Missing), prose.Verb(len(g.verdict.Missing), "was", "were"))
 	}
+	out = append(out, g.unsavedWarnings(w)...)
 	out = append(out, g.environmentWarnings(w, actions)...)
 
 	_, bootstraps := g.forbidden(w)

@@ -237,6 +237,10 @@ func (g *group) forbidden(w *model) (earlyStarts, otherBootstraps []analyze.Comm
 			why = "the other nodes would receive its incomplete data by SST"
 		case m.Condition == inconsistent:
 			why = m.voteEvidence().clause() + ", and the other nodes would receive its data by SST"
+		case w.succeeds(m) && m.succeeds(w):
+			why = "it would form a second cluster beside that of " + w.name()
+		case w.succeeds(m):
+			why = "it may lack writes of " + w.name()
 		case m.UUID != w.UUID || g.conflict(m, w):
 			why = "its history differs from that of " + w.name()
 		case g.missesWritesOf(m, w):

@@ -47,8 +47,8 @@ func compareHistories(g *group, m, base *model) plan.Comparison {
 		return compareUnusable(g, m, base)
 	case base.continues(m):
 		return g.containedBecause(m, base, base.continuation(m))
-	case m.UUID != base.UUID: // no comparison extracts them: uncountedWrites saves what its cache holds
-		return uncountedFork(m, fmt.Sprintf("the writes in its own history %s that %s does not have", m.historyName(), base.name()))
+	case m.UUID != base.UUID:
+		return g.compareBranches(m, base)
 	case g.conflict(m, base) && g.sharedAfterFork(m, base) > 0 && r.AMay == 0 && !r.Open:
 		return g.containedBecause(m, base, g.sharedHistory(m, base)) // it only lacks write sets below its position
 	case g.conflict(m, base), r.Diverge > 0 && r.A.Data()+r.AMay > 0:
@@ -198,7 +198,7 @@ func (g *group) countOnce(nodes []plan.Node, base *model) {
 		m := g.node(n.Name)
 		loss := &n.Comparison.Losses[0]
 		t := m.withoutShared(g.itemise(m, loss.From, loss.To), holders...)
-		loss.Uncounted = loss.Entries - t.Data() - t.Unknown
+		loss.Uncounted = max(loss.Uncounted, loss.Entries-t.Data()-t.Unknown)
 		holders = append(holders, m)
 	}
 }

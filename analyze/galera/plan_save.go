@@ -14,6 +14,7 @@ func uncountedWrites(g *group, m, base *model) []analyze.Loss {
 		return nil
 	}
 	switch end := m.Cache.Received(); {
+	case m.UUID != base.UUID && isCountedAcross(m, base):
 	case m.UUID != base.UUID && slices.ContainsFunc(g.usable(), func(o *model) bool { return g.hasLongerCache(o, m) }):
 	case m.UUID != base.UUID && m.Cache.Tally(1, end).Data() > 0: // seqnos of two histories do not compare
 		return []analyze.Loss{{Node: m.name(), Select: "--from 1"}}

@@ -192,6 +192,8 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 		return ""
 	case best.Position.History == zeroUUID && n.Lacks != "": // its seqnos began again, on the same data
 		return n.Lacks
+	case c.Units.Seqnos && !best.Observed.IsUp() && n.Lacks != "": // the analysis has compared them across their UUIDs
+		return n.Lacks
 	case best.Position.History != n.Position.History && best.Position.History != "" && n.Position.History != "":
 		return prose.Either(n.Position.Term < best.Position.Term, "last entries are from an older term", "different history")
 	case n.Lacks != "":

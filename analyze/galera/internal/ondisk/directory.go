@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
 
 // evidenceSchema names the layout of Evidence. A change of any field below it
@@ -226,6 +227,7 @@ type ErrorLog struct {
 	LastSST      *LogLine       `json:",omitempty"`          // the position that it received then
 	AbortedAhead *LogLine       `json:",omitempty"`          // its last abort with "Reversing history"; Seqno is its own
 	BeforeZero   *LogLine       `json:",omitempty"`          // the last write set that it received before it entered the zero UUID
+	Founding     *Founding      `json:",omitempty"`          // the last history that it began
 	Option       *RefusedOption `json:",omitempty"`          // of which the last start died
 	Failures     []FailedTransfer
 	Moments      []analyze.Moment // without the node
@@ -238,6 +240,9 @@ type LogLine struct {
 	UUID  galera.UUID
 	Seqno int64
 }
+
+// IsRecovery reports whether the line has the position that a server found in its tables at a start.
+func (l *LogLine) IsRecovery() bool { return serverlog.Kind(l.Field) == serverlog.RecoveredPosition }
 
 // SavedPosition returns the position that grastate.dat states.
 func (m *Directory) SavedPosition() (u galera.UUID, seqno int64, ok bool) {

@@ -17,7 +17,7 @@ import (
 // the node was left (expelled, without a quorum, with a full disk) counts only if
 // the last run says it; names, positions and views count from every run.
 func NewErrorLog(log *serverlog.Log) ErrorLog {
-	j := ErrorLog{File: log.File, Coverage: coverageOf(log), BeforeZero: lastHistoryBeforeZero(log)}
+	j := ErrorLog{File: log.File, Coverage: coverageOf(log), BeforeZero: lastHistoryBeforeZero(log), Founding: lastFounding(log)}
 	run := lastRun(log)
 	for _, e := range log.Of(serverlog.Version, serverlog.Start) {
 		j.Version = cmp.Or(e.Text, j.Version)

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
 
 // logsView appends a view to the node's log. The lines of views are 100 bytes apart.
@@ -117,4 +118,58 @@ func TestRestartsDoNotEraseTheDoubtAfterACrashOfAllNodes(t *testing.T) {
 		isDoubt := func(p analyze.Premise) bool { return p.ID == analyze.CommitsDurable && !p.Holds() }
 		assert.Equal(t, hasDoubt, slices.ContainsFunc(basis, isDoubt), logs)
 	}
+}
+
+// founder began history B with what it had in history A, where it had recovered a seqno, and has made some writes since.
+func founder(t *testing.T, recovered int64, written int) maker {
+	m := node(t, "n1", 1, members("n1"), writes("b", written)).cache(historyB, 1, slices.Concat(members("n1"), writes("b", written))).
+		state(historyB, int64(1+written), true).logsView(historyA, 1, "n1", "n2").logsView(historyB, 1, "n1")
+	m.Engine.UUID = uuid(t, historyB)
+	m.Log.Bounds = []ondisk.LogLine{{
+		Span: parse.Span{File: "error.log", Offset: 50, Field: string(serverlog.RecoveredPosition)}, UUID: uuid(t, historyA), Seqno: recovered,
+	}}
+	return m
+}
+
+func TestTheWritesOfBothBranchesAreCounted(t *testing.T) {
+	for name, c := range map[string]struct {
+		recovered int64
+		written   int
+		winner    string
+		loses     map[string]uint64 // by base
+	}{
+		"the founder had everything":        {10, 3, "n1", map[string]uint64{"n1": 0}},
+		"a stale founder without writes":    {6, 0, "n2", map[string]uint64{"n2": 0}},
+		"an equal founder without writes":   {10, 0, "", nil},
+		"a stale founder with writes":       {6, 3, "", map[string]uint64{"n1": 4, "n2": 3}},
+		"a founder that was further, alone": {14, 0, "n1", map[string]uint64{"n1": 0}},
+	} {
+		n2 := node(t, "n2", 1, members("n1", "n2"), writes("a", 9)).logsView(historyA, 1, "n1", "n2")
+		cluster := judged(t, analyze.Options{}, founder(t, c.recovered, c.written), n2)[0]
+
+		assert.Equal(t, len(c.loses) < 2, cluster.Verdict.Decided, name)
+		if c.winner != "" {
+			assert.Equal(t, c.winner, cluster.Verdict.Recommended, name)
+		}
+		if cluster.Verdict.Decided {
+			assert.Empty(t, cluster.Plans[0].Loses, name)
+		}
+
+		for base, want := range c.loses {
+			p := lists.First(cluster.Plans, func(p analyze.Plan) bool { return p.Base == base })
+			var lost uint64
+			for _, l := range p.Loses {
+				lost += l.Entries - l.Uncounted
+			}
+			assert.Equal(t, want, lost, "%s, from %s", name, base)
+		}
+	}
+}
+
+func TestABranchWithoutItsLogIsNotCounted(t *testing.T) {
+	n1 := founder(t, 10, 0)
+	n1.Log = ondisk.ErrorLog{}
+
+	cluster := judged(t, analyze.Options{}, n1, node(t, "n2", 1, members("n1", "n2"), writes("a", 9)))[0]
+	assert.False(t, cluster.Verdict.Decided, "n1 may have been emptied or restored")
 }
