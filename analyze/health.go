@@ -64,13 +64,18 @@ func (c *Cluster) reportNoWriter() {
 func (c *Cluster) reportFullDisk(n *Node, full health.Gaps) {
 	// Galera's plans compute the space for each start themselves.
 	isInPlan := n.System == "galera" && !n.Observed.IsUp()
-	if isInPlan || n.Status.Cause.IsAboutSpace() {
+	isExpelled := n.Observed.history.WasVotedOut()
+	if isInPlan && !isExpelled || n.Status.Cause.IsAboutSpace() {
 		return
 	}
 
 	evidence := Quote(n.Name, parse.Span{File: ".", Field: "free space"}, full.String())
 	f := c.addServerError("LWX024", n, evidence, full.About(n.Name)+". Writes fail or wait as soon as a file has to grow.")
 	f.Lead = full.String() + "."
+	if isInPlan { // its log blames a missing table or row
+		f.Lead = full.String() + ", which may be why a write failed there and the others voted it out."
+		return
+	}
 
 	// A start does not help without room. A plan without steps gets the fix as its only one.
 	if c.hasSteps() {

@@ -33,6 +33,8 @@ type Probe struct {
 	ContainerUnit string // the systemd unit that starts the container, if the host has it
 	Leftovers     string // prints the temporary settings of the steps that an operator still has, each with its remedy
 
+	ResumeOperator string // starts all pods, and ends the suspension of their operator once most are Ready
+
 	serverNames //nolint:unused // step.SnapOf reads it through a promoted method
 }
 

@@ -40,6 +40,12 @@ func RecoveriesSince(nodes []*Node, moment time.Time) []nodestate.Record {
 	return lists.Map(lists.Where(scriptRuns(nodes), func(run *scriptRun) bool { return run.Begun.After(moment) }), (*scriptRun).record)
 }
 
+// SupersededScripts returns the IDs of the unfinished scripts that a plan for these nodes replaces. No later plan takes over a replay.
+func SupersededScripts(nodes []*Node) []string {
+	unfinished := lists.Where(Gather(nodes, (*Node).records), func(r nodestate.Record) bool { return r.Finished.IsZero() && r.Replay == 0 })
+	return lists.Distinct(unfinished, func(r nodestate.Record) string { return r.Script })
+}
+
 // DeclaredLost returns the members that the current recoveries have declared lost, and that are none of the nodes.
 func DeclaredLost(nodes []*Node) []string {
 	lost := Gather(CurrentRecoveries(nodes), func(r nodestate.Record) []string { return r.Lost })

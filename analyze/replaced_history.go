@@ -8,13 +8,12 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
-// replacementNotice is how long after it a replaced history counts as a loss of the present incident.
-const replacementNotice = 7 * 24 * time.Hour
+// replacementWords begin the loss statement about a replaced history.
+const replacementWords = "an SST may have erased writes"
 
 // A FormerHistory is what the evidence shows about the history that an SST has taken from a node.
 // It has no seqnos: those of two histories do not tell which has more data.
@@ -47,7 +46,7 @@ func (n *Node) formerHistory() FormerHistory {
 	return FormerHistory{}
 }
 
-// mayHaveLostWrites reports whether an SST has recently replaced writes of the node that its present history is not shown to have.
+// mayHaveLostWrites reports whether an SST has replaced writes of the node that its present history is not shown to have, and that is still open.
 func (n *Node) mayHaveLostWrites() bool {
 	r := n.replacement()
 	if r == nil || r.OldSeqno == 0 {
@@ -55,8 +54,11 @@ func (n *Node) mayHaveLostWrites() bool {
 	}
 
 	former := n.formerHistory()
-	now := cmp.Or(cmp.Or(n.Observed.Facts, &nodestate.Facts{}).Time, n.Observed.history.Last().End)
-	return former.ContinuedBy == "" && !former.HadNoWrites && now.Sub(r.Time) < replacementNotice
+	return former.ContinuedBy == "" && !former.HadNoWrites && n.replacementEvent().Settlement() == ""
+}
+
+func (n *Node) replacementEvent() PastEvent {
+	return PastEvent{Kind: PossibleLoss, Node: n, Logged: n.replacement().Time, Words: replacementWords}
 }
 
 // HasLostHistory reports whether a new history has recently replaced the node's data, and may lack it, as after the bootstrap of an empty node.
@@ -100,11 +102,12 @@ func replacedHistory(nodes []*Node, r *startlog.Replacement) Finding {
 	victims := lists.Where(nodes, (*Node).mayHaveLostWrites)
 	if len(victims) == 0 {
 		f.Severity = Info
+		f.Settle(nodes[0].replacementEvent())
 		return f
 	}
 
 	// A restore discards all writes since the backup, so only missing data can justify it.
-	f.Impact = Impact{LossUnknown: "an SST may have erased writes of " + names(victims), IsEarlier: true}
+	f.Impact = Impact{LossUnknown: replacementWords + " of " + names(victims), IsEarlier: true}
 	switch former := victims[0].formerHistory(); {
 	case former.IsYounger:
 		f.Severity = Warning

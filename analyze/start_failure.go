@@ -22,6 +22,8 @@ type StartFailure struct {
 
 	CanWait  bool // other nodes can recover without the fix: the cause suggests no data that the analysis has missed
 	CanRetry bool // the cause itself does not make another start dangerous
+
+	AvoidedBy string // the ID of a plan that needs no fix
 }
 
 // AssessServers sets the Status of the nodes of one cluster. hasOthers says that members without evidence may be up.
@@ -80,6 +82,9 @@ func (c *Cluster) diagnoseStarts() {
 		})
 	}
 	failed := lists.Where(c.Nodes, func(n *Node) bool { return n.Status != nil && n.Status.Cause != nil })
+	for _, n := range lists.Where(failed, c.wasDowngraded) {
+		c.explainDowngrade(n)
+	}
 	failed = lists.Where(failed, func(n *Node) bool { return !c.adoptsCauseOfCheck(n) })
 	for _, n := range lists.Where(failed, c.planRemovesCause) {
 		n.Status.Cause.Fix, n.Status.Cause.Finding = "", c.relatedError(n).ID
@@ -250,6 +255,7 @@ func (c *Cluster) reportFailure(nodes []*Node) {
 		}
 		c.StartFailures = append(c.StartFailures, StartFailure{
 			Nodes: hosts, Fix: fix, Task: task, CanWait: !causes[0].MayHideData(), CanRetry: !causes[0].EndangersData(),
+			AvoidedBy: prose.If(c.wasDowngraded(nodes[0]), planBeforeUpgrade),
 		})
 	}
 }

@@ -3,10 +3,14 @@ package cowsql
 import (
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // checkRolledBackVoters reports voters that are older than the crash left them, and
@@ -26,9 +30,30 @@ func checkRolledBackVoters(g *group, w *member) check.Problems {
 	if g.rolledBack(w) == "" && w.hasCurrentOpenSegment() { // heartbeats add entries every few seconds
 		p.Detail += " Copies of running members that were made one after another look the same. If the cluster runs, use lastwrite collect instead."
 	}
+	if serving := names(g.possibleMajority(w)); len(serving) > 0 {
+		flags := lists.Map(serving, func(name string) string { return recovery.Line("--running %s", name) })
+		p.Lead = fmt.Sprintf("%s may have been serving while they were copied, so check that first. If they serve, leave them running, "+
+			"and analyze again with %s. The rest applies only if all members are down.", prose.Join(serving), strings.Join(flags, " "))
+	}
 	start := do.Start{Within: "before the rebuild from " + w.name(), Why: "a node with stale data could win " +
 		"the election"}.On(nil)
 	return check.Problems{p.With(check.NeedsResync).On(names(o.Old)...).Forbids(start)}
+}
+
+// possibleMajority returns the voters whose copies look like those of a serving majority that were made one after another, nil if there is none.
+func (g *group) possibleMajority(w *member) []*member {
+	mayServe := func(m *member) bool {
+		isIntact := m.Node.Start.Outcome == analyze.Clean && m.hasCurrentOpenSegment()
+		wasSeen := m.Node.Observed.Stopped || m.Node.Observed.Running
+		votes := m.Server != nil && isVoter(*m.Server)
+		return isIntact && !wasSeen && votes && m.Log.EndTerm == w.Log.EndTerm
+	}
+
+	voters := lists.Where(g.members, mayServe)
+	if !mayServe(w) || g.rolledBack(w) != "" || len(voters) < 2 || len(voters) <= g.reference.Voters()/2 {
+		return nil
+	}
+	return voters
 }
 
 // rollbackCondition returns the condition under which w has all that a restored majority committed, "" if no

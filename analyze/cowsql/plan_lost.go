@@ -42,7 +42,7 @@ func (m *member) lostSegment() string {
 	first := m.Best.End + 1
 	next := lists.First(m.Log.Stretches, func(s stretch) bool { return s.First >= first })
 	there := slices.ContainsFunc(slices.Concat(m.Files, m.Moved), func(f *file) bool { return f.Name.First <= first && first <= f.Name.Last })
-	if next.First <= first || there {
+	if next.First <= first || there || m.isInTornOpenSegment(first) {
 		return ""
 	}
 	for _, x := range m.Log.Holes {
@@ -51,4 +51,10 @@ func (m *member) lostSegment() string {
 		}
 	}
 	return cowsql.ClosedName(first, next.First-1)
+}
+
+// isInTornOpenSegment reports whether the damage of an open segment has destroyed an entry. The name of that file has no indexes.
+func (m *member) isInTornOpenSegment(index uint64) bool {
+	damaged := lists.First(m.Log.Holes, func(x hole) bool { return x.First <= index && index <= x.Last }).File
+	return slices.ContainsFunc(m.open, func(f *file) bool { return f.Name.File == damaged })
 }

@@ -26,8 +26,9 @@ func (g *group) premises(base *member) []analyze.Premise {
 		analyze.CommitsDurable.Of("").Standing("a majority had synced each entry before it was acknowledged; no setting turns that off"),
 	}
 	if condition := g.rollbackCondition(base); condition != "" {
-		premises = append(premises, analyze.LatestState.Of("").Assumed(condition, base.logEvidence()...).
-			EndedBy("add the directories that the restore has replaced"))
+		remedy := prose.Either(g.possibleMajority(base) == nil, "add the directories that the restore has replaced",
+			"use lastwrite collect. If a backup or snapshot was restored, add the directories from before that")
+		premises = append(premises, analyze.LatestState.Of("").Assumed(condition, base.logEvidence()...).EndedBy(remedy))
 	}
 	return slices.Concat(premises, g.earlyEndPremises(), g.sourcePremises(base))
 }

@@ -18,8 +18,8 @@ import (
 // An SST to a position beyond the joiner's own empties its gcache (gcache/src/GCache_seqno.cpp seqno_reset). What it has erased then
 // shows only in the joiner's log, and in the views of the other nodes.
 
-// erasureNotice is how long an SST counts as a part of the present incident.
-const erasureNotice = 7 * 24 * time.Hour
+// erasureWords begin the loss statement about an erasure.
+const erasureWords = "an SST may have erased newer data"
 
 // An erasure is a sign that a node was ahead before an SST replaced its data.
 type erasure struct {
@@ -27,8 +27,17 @@ type erasure struct {
 	sign     string
 	evidence []analyze.Evidence
 
+	copied time.Time // when the victim logged its last SST
+	began  time.Time // in UTC: the start of the server that led to the sign
+
 	isOnlyBootstrap bool // a correct recovery leaves this sign too
 }
+
+func (e erasure) event() analyze.PastEvent {
+	return analyze.PastEvent{Kind: analyze.PossibleLoss, Node: e.victim.Node, Logged: e.copied, UTC: e.began, Words: erasureWords}
+}
+
+func (e erasure) isOpen() bool { return e.event().Settlement() == "" }
 
 // checkErased reports the nodes that an SST may have overwritten, if no gcache has their former write sets.
 func checkErased(g *group) check.Problems {
@@ -38,16 +47,23 @@ func checkErased(g *group) check.Problems {
 	}
 	var found []erasure
 	for _, m := range lists.Where(g.usable(), func(m *model) bool { return m.Overwritten == nil && m.Backup == nil }) {
+		var own []erasure
 		for _, sign := range signs {
 			if e, ok := sign(m); ok {
-				found = append(found, e)
-				break
+				own = append(own, e)
 			}
+		}
+		if len(own) > 0 { // one sign for a node is enough, but a settled one must not hide another
+			found = append(found, own[max(slices.IndexFunc(own, erasure.isOpen), 0)])
 		}
 	}
 	if len(found) == 0 {
 		return nil
 	}
+	if open := lists.Where(found, erasure.isOpen); len(open) > 0 {
+		found = open
+	}
+
 	victims := func(list []erasure) string {
 		return prose.Join(lists.Map(list, func(e erasure) string { return e.victim.name() }))
 	}
@@ -63,7 +79,10 @@ func checkErased(g *group) check.Problems {
 		p.Detail += " Each recovery by mariadb-operator leaves these traces. It bootstraps the most advanced pod, unless another one is forced or marked as safe."
 		return check.Problems{p}
 	}
-	return check.Problems{p.LossUnknown("an SST may have erased newer data of " + victims(found)).Earlier()}
+
+	p = p.LossUnknown(erasureWords + " of " + victims(found)).Earlier()
+	p.Settle(found[0].event())
+	return check.Problems{p}
 }
 
 // isOrdinaryOperatorRecovery reports whether the only sign is a bootstrap that kept the cluster UUID, in a cluster that mariadb-operator recovers.
@@ -81,14 +100,18 @@ func (g *comparison) isOrdinaryOperatorRecovery(found []erasure) bool {
 	})
 }
 
-// hasRecentSST reports whether the node's log shows an SST into its present history, not long before its end.
-func (m *model) hasRecentSST() bool {
-	return m.Log.LastSST != nil && m.Log.LastSST.UUID == m.UUID && m.isRecent(m.Log.Copied)
-}
+// hasLoggedSST reports whether the node's log shows an SST into its present history.
+func (m *model) hasLoggedSST() bool { return m.Log.LastSST != nil && m.Log.LastSST.UUID == m.UUID }
 
-func (m *model) isRecent(at time.Time) bool {
-	last := m.Node.Observed.Last
-	return at.IsZero() || last == nil || last.End.Sub(at) < erasureNotice
+// startAfter returns when the server started with which the node was next in a view, the zero time if its ID does not show that.
+// That was the start that ended a former state. The last SST may be a later one.
+func (m *model) startAfter(former *ondisk.Sighting) (started time.Time) {
+	next := lists.First(m.Log.Views, func(v ondisk.Sighting) bool { return m.Log.Precedes(former.Source, v.Source) })
+	own := lists.First(next.Members, m.is).UUID
+	if !slices.ContainsFunc(former.Processes(), own.SameProcess) {
+		started, _ = own.Time()
+	}
+	return started
 }
 
 // formerView returns the last view that the node logged before it met the servers that gave it its last SST, nil if there is none.
@@ -121,18 +144,19 @@ func (g *comparison) hasOtherBranchWithout(m *model, end uint64) bool {
 
 func (g *comparison) abortBeforeSST(m *model) (erasure, bool) {
 	abort := m.Log.AbortedAhead
-	if abort == nil || !m.hasRecentSST() || !m.Log.MayPrecede(abort.Span, m.Log.LastSST.Span) || g.hasOtherBranchWithout(m, uint64(abort.Seqno)) {
+	if abort == nil || !m.hasLoggedSST() || !m.Log.MayPrecede(abort.Span, m.Log.LastSST.Span) || g.hasOtherBranchWithout(m, uint64(abort.Seqno)) {
 		return erasure{}, false
 	}
 	if view := m.formerView(); view != nil && !m.Log.MayPrecede(view.Source, abort.Span) { // it has been a member since
 		return erasure{}, false
 	}
 	sign := fmt.Sprintf(`aborted with "Reversing history" at %s, and then received an SST`, prose.Seqno(abort.Seqno))
-	return erasure{victim: m, sign: sign, evidence: append(m.at(abort.Span, abort.Quote), m.at(m.Log.LastSST.Span, m.Log.LastSST.Quote)...)}, true
+	evidence := append(m.at(abort.Span, abort.Quote), m.at(m.Log.LastSST.Span, m.Log.LastSST.Quote)...)
+	return erasure{victim: m, sign: sign, evidence: evidence, copied: m.Log.Copied}, true
 }
 
 func (g *comparison) viewBeforeSST(m *model) (erasure, bool) {
-	if !m.hasRecentSST() || g.hasOtherBranchWithout(m, 0) {
+	if !m.hasLoggedSST() || g.hasOtherBranchWithout(m, 0) {
 		return erasure{}, false
 	}
 	view := m.formerView()
@@ -145,13 +169,13 @@ func (g *comparison) viewBeforeSST(m *model) (erasure, bool) {
 		return isOnItsBranch && own != nil && !sharesRun(own.Processes(), view.Processes())
 	}
 	sign := fmt.Sprintf("was in a view at %s that is not in the present history, and then received an SST", prose.Seqno(view.Seqno))
-	return erasure{victim: m, sign: sign, evidence: witnessedView{view, m}.evidence()}, slices.ContainsFunc(g.usable(), isElsewhere)
+	e := erasure{victim: m, sign: sign, evidence: witnessedView{view, m}.evidence(), copied: m.Log.Copied, began: m.startAfter(view)}
+	return e, slices.ContainsFunc(g.usable(), isElsewhere)
 }
 
 // historyBeforeSST finds a node that joined a new history without a position. With one, LWX012 reports it.
 func (g *comparison) historyBeforeSST(m *model) (erasure, bool) {
-	created, _ := m.UUID.Time()
-	if !m.hasRecentSST() || !m.isRecent(created) || m.Node.Replacement(m.UUID.String()) != nil || m.Succession != nil {
+	if !m.hasLoggedSST() || m.hasOldUUID() || m.Node.Replacement(m.UUID.String()) != nil || m.Succession != nil {
 		return erasure{}, false
 	}
 	view := m.formerView()
@@ -159,7 +183,12 @@ func (g *comparison) historyBeforeSST(m *model) (erasure, bool) {
 		return erasure{}, false
 	}
 	sign := fmt.Sprintf("had cluster UUID %s, and then received an SST from a cluster with a new one", view.UUID)
-	return erasure{victim: m, sign: sign, evidence: witnessedView{view, m}.evidence()}, true
+	return erasure{victim: m, sign: sign, evidence: witnessedView{view, m}.evidence(), copied: m.Log.Copied, began: m.startAfter(view)}, true
+}
+
+func (m *model) hasOldUUID() bool {
+	created, _ := m.UUID.Time()
+	return analyze.PastEvent{Node: m.Node, UTC: created}.IsLongAgo()
 }
 
 // tablesBeforeHistory is historyBeforeSST for a node whose log lacks that SST. A node that is bootstrapped without its position
@@ -172,14 +201,14 @@ func (g *comparison) tablesBeforeHistory(m *model) (erasure, bool) {
 	if !isDated || len(peers) < 2 || slices.ContainsFunc(peers, isYounger) {
 		return erasure{}, false
 	}
-	isLogged := m.Log.LastSST != nil && m.Log.LastSST.UUID == m.UUID
-	if isLogged || slices.ContainsFunc(peers, m.foundedHistoryOf) || slices.ContainsFunc(peers, (*model).hasLongHistory) {
+	if m.hasLoggedSST() || slices.ContainsFunc(peers, m.foundedHistoryOf) || slices.ContainsFunc(peers, (*model).hasLongHistory) {
 		return erasure{}, false
 	}
 	sign := fmt.Sprintf("may have been overwritten when the cluster got a new UUID at %s: a table is from an earlier cluster. "+
 		"The error logs of that time would show whether any node was ahead", created.Format(time.DateTime+" UTC"))
 	oldest := m.Tables.Oldest
-	return erasure{victim: m, sign: sign, evidence: m.whole(m.Layout.DataFile(oldest.File), "written "+oldest.Written.Format(time.DateTime+" UTC"))}, true
+	evidence := m.whole(m.Layout.DataFile(oldest.File), "written "+oldest.Written.Format(time.DateTime+" UTC"))
+	return erasure{victim: m, sign: sign, evidence: evidence, began: created}, true
 }
 
 // foundedHistoryOf reports whether the first view of a witness's history has only m.
@@ -188,16 +217,16 @@ func (m *model) foundedHistoryOf(witness *model) bool {
 	return len(views) > 0 && views[0].Seqno <= 1 && len(views[0].Members) == 1 && m.is(views[0].Members[0])
 }
 
-// hasLongHistory reports whether a write set or a start of a member lies more than erasureNotice after the cluster's UUID.
+// hasLongHistory reports whether a write set or a start of a member lies more than analyze.PossibleLossNotice after the cluster's UUID.
 func (m *model) hasLongHistory() bool {
 	created, _ := m.UUID.Time()
 	_, latest := m.writeTimesAfter(0)
 	isLateStart := func(process galera.UUID) bool {
 		started, _ := process.Time()
-		return started.Sub(created) >= erasureNotice
+		return started.Sub(created) >= analyze.PossibleLossNotice
 	}
 	processes := append(analyze.Gather(m.primaryViews(), (*ondisk.Sighting).Processes), m.savedProcesses()...)
-	return !m.isRecent(created) || time.Unix(latest, 0).Sub(created) >= erasureNotice || slices.ContainsFunc(processes, isLateStart)
+	return m.hasOldUUID() || time.Unix(latest, 0).Sub(created) >= analyze.PossibleLossNotice || slices.ContainsFunc(processes, isLateStart)
 }
 
 // sstAfterBootstrap is for a node whose logs do not cover a bootstrap. Another node was bootstrapped although this one was in its last view, and so
@@ -213,11 +242,23 @@ func (g *comparison) sstAfterBootstrap(m *model) (erasure, bool) {
 			if m.Span.Floor.Exceeds(view.Seqno) && !hasJoinedByIST && !isLogged && o.isRecentSeqno(view.Seqno) {
 				sign := fmt.Sprintf("may have received an SST after a node was bootstrapped at %s that had not left the cluster last. "+
 					"The error logs of that time would show whether any node was ahead", prose.Seqno(view.Seqno))
-				return erasure{victim: m, sign: sign, evidence: witnessedView{view, o}.evidence(), isOnlyBootstrap: true}, true
+				return erasure{victim: m, sign: sign, evidence: witnessedView{view, o}.evidence(), began: o.startOf(view), isOnlyBootstrap: true}, true
 			}
 		}
 	}
 	return erasure{}, false
+}
+
+// startOf returns when the server of a bootstrap started, the zero time if it has kept the ID of an earlier run.
+func (m *model) startOf(bootstrap *ondisk.Sighting) (started time.Time) {
+	processes := bootstrap.Processes()
+	hasThatRun := func(v *ondisk.Sighting) bool {
+		return v.Seqno < bootstrap.Seqno && slices.ContainsFunc(v.Processes(), processes[0].SameProcess)
+	}
+	if len(processes) == 1 && !slices.ContainsFunc(m.primaryViews(), hasThatRun) {
+		started, _ = processes[0].Time()
+	}
+	return started
 }
 
 // bootstrapsWithout returns the bootstraps of other nodes in a witness's history, if m may have been in the view before them.
@@ -253,10 +294,10 @@ func (g *comparison) endsWhereItJoined(m *model) (erasure, bool) {
 	return erasure{}, false
 }
 
-// isRecentSeqno reports whether the write sets after a seqno span less than erasureNotice.
+// isRecentSeqno reports whether the write sets after a seqno span less than analyze.PossibleLossNotice.
 func (m *model) isRecentSeqno(first uint64) bool {
 	since, until := m.writeTimesAfter(first)
-	return time.Duration(until-since)*time.Second < erasureNotice
+	return time.Duration(until-since)*time.Second < analyze.PossibleLossNotice
 }
 
 // writeTimesAfter returns the Unix times of the first and the last cached write set after a seqno, or zeros.

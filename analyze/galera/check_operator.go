@@ -43,6 +43,9 @@ func checkOperatorRecovery(g *group) check.Problems {
 	var text string
 	obstacle, wrong := g.operatorObstacle(), names(g.wrongCandidates())
 	switch {
+	case len(wrong) == 1 && operatorIdleness(g.operator()) == "" && g.operator().Forced == "" && g.operator().Chosen != "":
+		text = "The operator has chosen " + wrong[0] + " for its bootstrap, which may erase writes of the " +
+			prose.Verb(len(g.nodes)-1, "other pod.", "other pods.")
 	case len(wrong) > 0 && operatorIdleness(g.operator()) == "" && (obstacle == "" || g.operator().Forced+g.operator().Chosen != ""):
 		text = "The operator may bootstrap " + strings.Join(wrong, " or ") + ", and erase writes of the " +
 			prose.Verb(len(g.nodes)-1, "other pod.", "other pods.")

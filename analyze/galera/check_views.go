@@ -3,6 +3,7 @@ package galera
 import (
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
@@ -18,13 +19,13 @@ func checkQuorum(g *group) (found check.Problems) {
 		switch {
 		case marked && (g.wasRestored(v) || g.leftNobody(v)): // members that restore what they had saved leave the same mark
 		case marked:
-			found = append(found, check.New("LWG033", m.name(), m.at(v.BootstrapField.Span, "1"),
+			found = append(found, g.unlessReunited(m, check.New("LWG033", m.name(), m.at(v.BootstrapField.Span, "1"),
 				"According to gvwstate.dat, this Primary Component (%s) was forced with pc.bootstrap, or restored after a crash of all members. "+
 					"If the other members were running at that time, there are two clusters with different data; "+
-					"see the findings on diverged write sets.", prose.Count(len(v.Members), "member")))
+					"see the findings on diverged write sets.", prose.Count(len(v.Members), "member"))))
 		case logged != nil:
-			found = append(found, check.New("LWG033", m.name(), m.at(logged.Span, logged.Quote),
-				"According to the error log, a Primary Component was forced with pc.bootstrap."))
+			found = append(found, g.unlessReunited(m, check.New("LWG033", m.name(), m.at(logged.Span, logged.Quote),
+				"According to the error log, a Primary Component was forced with pc.bootstrap.")))
 		}
 		if s := m.Log.LostQuorum; s != nil && m.clean() && m.Condition != inconsistent && !m.Arbitrator {
 			found = append(found, check.New("LWG043", m.name(), m.at(s.Span, s.Quote),
@@ -33,6 +34,18 @@ func checkQuorum(g *group) (found check.Problems) {
 		}
 	}
 	return found
+}
+
+// unlessReunited settles a forced Primary Component if the node's log has a later view with all members. No second cluster remained then.
+func (g *group) unlessReunited(m *model, p check.Problem) check.Problem {
+	hasAll := func(v ondisk.Sighting) bool {
+		isAbsent := func(o *model) bool { return !slices.ContainsFunc(v.Members, o.is) }
+		return m.Log.Precedes(m.Log.Bootstrapped.Span, v.Source) && !slices.ContainsFunc(g.all, isAbsent)
+	}
+
+	isReunited := m.Log.Bootstrapped != nil && len(g.missing) == 0 && len(g.all) > 1 && slices.ContainsFunc(m.Log.Views, hasAll)
+	p.Settle(analyze.PastEvent{Kind: analyze.Trouble, Node: m.Node, EndedBy: prose.If(isReunited, "All members have joined it since.")})
+	return p
 }
 
 // wasRestored reports whether the error log or the journal of any member of a view shows that it formed by itself.

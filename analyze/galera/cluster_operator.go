@@ -123,3 +123,14 @@ func (g *group) wrongCandidates() []*model {
 		return m.UUID != best.UUID || !m.Condition.usable() || g.conflict(m, best) || !g.lead(best, m).IsZero()
 	})
 }
+
+// hasAllReplicas reports whether the nodes are the pods that the operator's resource asks for. Those above its size have left the cluster.
+func (g *group) hasAllReplicas() bool {
+	o := g.operator()
+	if o == nil || o.Replicas != len(g.nodes) {
+		return false
+	}
+
+	ordinals := lists.Distinct(g.nodes, func(m *model) int { return m.host().Ordinal() })
+	return len(ordinals) == o.Replicas && slices.Min(ordinals) == 0 && slices.Max(ordinals) == o.Replicas-1
+}

@@ -188,6 +188,9 @@ func loggedOverwrites(d *ondisk.Directory) (overwrites []audit.Overwrite) {
 	observed := &d.Node.Observed
 	isRecent := func(at time.Time) bool {
 		isOld := observed.Last == nil || observed.Last.End.Sub(at) >= audit.OverwriteNotice
+		if d.Node.MayHaveRecoveredSince(at) { // the plan of that script had to state it
+			return false
+		}
 		return !isOld && (observed.Facts == nil || observed.Facts.Time.Sub(at) < audit.OverwriteNotice)
 	}
 

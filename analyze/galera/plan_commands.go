@@ -237,7 +237,7 @@ func (g *group) forbidden(w *model) (earlyStarts, otherBootstraps []analyze.Comm
 			why = "the other nodes would receive its incomplete data by SST"
 		case m.Condition == inconsistent:
 			why = m.voteEvidence().clause() + ", and the other nodes would receive its data by SST"
-		case w.succeeds(m) && m.succeeds(w):
+		case w.succeeds(m) && m.succeeds(w), m.Twin == w:
 			why = "it would form a second cluster beside that of " + w.name()
 		case w.succeeds(m):
 			why = "it may lack writes of " + w.name()

@@ -56,7 +56,8 @@ func (g *group) operatorProgress() string {
 	if len(candidates) == 0 || len(g.wrongCandidates()) > 0 || needsSteps || len(g.failing) > 0 {
 		return ""
 	}
-	return "Wait: the operator recovers this cluster by itself. It will bootstrap " + strings.Join(names(candidates), " or ") + ", and no pod has later writes"
+	verb := prose.Either(o.Chosen == "", "will bootstrap ", "has chosen ")
+	return "Wait: the operator recovers this cluster by itself. It " + verb + strings.Join(names(candidates), " or ") + ", and no pod has later writes"
 }
 
 // needsNoSteps reports whether all nodes can join a base as they are, and no transfer overwrites files that a plan would keep.

@@ -49,6 +49,8 @@ func (g *group) membersPremises(base *model) []analyze.Premise {
 			analyze.Quote(g.holder(view), view.Source, "members: "+prose.Join(peerNames(view.Members)))))
 	case base.clean() && base.State != nil && base.State.SafeToBootstrap:
 		return append(premises, claim.Shown(base.name()+" left the cluster last", base.at(base.State.SafeField.Span, "safe_to_bootstrap: 1")))
+	case g.hasAllReplicas():
+		return append(premises, claim.Shown("each pod of the MariaDB resource was provided", g.resourceEvidence("spec.replicas", fmt.Sprint(len(g.nodes)))))
 	}
 	return append(premises, claim.Assumed(recovery.NoOthers).EndedBy("provide the other members, or an error log that names them"))
 }

@@ -88,7 +88,8 @@ func askToWait(g *group) (plan.Draft, bool) {
 	d.Never = append(d.Never, neverDisturb(g.up))
 	unmeasured := lists.Where(g.nodes, func(m *model) bool {
 		s := m.Node.Status
-		return s.IsInProgress() && s.Cause == nil && s.State == nodestate.Receiving && !s.Transfer.IsConnected()
+		isUnexplained := s.IsInProgress() && s.Cause == nil && s.UnrefutedCause() == nil
+		return isUnexplained && s.State == nodestate.Receiving && !s.Transfer.IsConnected()
 	})
 	if len(unmeasured) > 0 {
 		d.Preface = append(d.Preface, recovery.OpenTransferPorts(prose.Join(names(unmeasured))))
@@ -156,6 +157,11 @@ func (g *group) orderOfJoins(down []nodeAction, force bool) analyze.StartOrder {
 	return analyze.InAnyOrder
 }
 
+// waitsForMissing reports whether a server waits beside ones without a quorum, which only members that were not provided can restore.
+func (g *group) waitsForMissing(m *model) bool {
+	return m.isWaiting() && g.verdict.Provisional && g.up[0].Node.Observed.State() == analyze.StateNoQuorum
+}
+
 // draftJoinSurvivors starts the stopped nodes next to the running ones. With force it first
 // makes the running ones a Primary Component.
 func draftJoinSurvivors(g *group, force bool) plan.Draft {
@@ -203,6 +209,10 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 		if len(changes) > 0 || m.Node.Observed.NeedsStop() && !waitsForQuorum {
 			stops, edits = append(stops, stopBeforeJoin(g, m)), append(edits, changes...)
 		}
+		if g.waitsForMissing(m) && len(changes) == 0 { // its start would only hang
+			continue
+		}
+
 		transfer := prose.Either(a.Kept, "it needs an IST", "it needs an SST"+g.volume(w))
 		order := g.orderOfJoins(down, force)
 		switch order {
@@ -320,8 +330,14 @@ func (g *group) survivorTitle(down []string, force bool) plan.Title {
 	case force:
 		t.Before = []string{"make " + w.name() + " Primary with pc.bootstrap"}
 	case g.verdict.Provisional:
-		t.After = []string{"start " + prose.Join(slices.Concat(down, missing)) + " normally"}
+		waiting := names(lists.Where(g.nodes, g.waitsForMissing))
+		stopped := lists.Where(down, func(name string) bool { return !slices.Contains(waiting, name) })
+		t.After = []string{"start " + prose.Join(slices.Concat(stopped, missing)) + " normally"}
 		t.Suffix = fmt.Sprintf(". If %s permanently lost, analyze again with --lost NODE", prose.Verb(len(missing), missing[0]+" is", "they are"))
+		if len(waiting) > 0 {
+			t.Suffix = fmt.Sprintf(": only that or pc.bootstrap ends the wait of %s. If %s cannot start soon, make sure that no server runs there, "+
+				"and analyze again with --lost NODE", prose.Join(waiting), prose.Join(missing))
+		}
 	}
 	return t
 }

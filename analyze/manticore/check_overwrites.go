@@ -22,7 +22,7 @@ func checkOverwrites(g *group) (found check.Problems) {
 
 		// The problem belongs to the cluster, because the loss remains whatever a plan does with the node.
 		o := open[len(open)-1]
-		if doubted := lists.Where(open, func(o overwrite) bool { return g.outlastingFounder(m, o) == nil }); len(doubted) > 0 {
+		if doubted := lists.Where(open, func(o overwrite) bool { return g.overwriteEvent(m, o).Settlement() == "" }); len(doubted) > 0 {
 			o = doubted[len(doubted)-1]
 		}
 		at := loggedTime(o.line)
@@ -32,19 +32,25 @@ func checkOverwrites(g *group) (found check.Problems) {
 			prose.If(!at.IsZero(), " at %s", at.Format(time.DateTime)), m.name(), o.describeOldPosition(),
 			prose.If(o.newUUID != "", " (%.8s)", o.newUUID), m.name())
 
-		switch founder := g.outlastingFounder(m, o); {
-		case founder != nil:
-			p.Severity = analyze.Info
-			p.Detail += fmt.Sprintf(" That history began on %s, which was shut down after %s. It had all transactions, unless the network had separated them.",
-				founder.name(), m.name())
-		case m.isRecent(o) && !g.wasRecoveredFrom(m, o):
-			p = p.LossUnknown("an SST may have overwritten newer tables of " + m.name()).Earlier()
-		default:
-			p.Severity = analyze.Info
-		}
+		p = p.LossUnknown(overwriteWords + " of " + m.name()).Earlier()
+		p.Settle(g.overwriteEvent(m, o))
 		found = append(found, p)
 	}
 	return found
+}
+
+// overwriteWords begin the loss statement about an overwrite.
+const overwriteWords = "an SST may have overwritten newer tables"
+
+func (g *group) overwriteEvent(m *member, o overwrite) analyze.PastEvent {
+	e := analyze.PastEvent{Kind: analyze.PossibleLoss, Node: m.Host.Node, Logged: loggedTime(o.line), Words: overwriteWords}
+	if founder := g.outlastingFounder(m, o); founder != nil {
+		e.EndedBy = fmt.Sprintf("That history began on %s, which was shut down after %s. It had all transactions, unless the network had separated them.",
+			founder.name(), m.name())
+	} else if g.wasRecoveredFrom(m, o) {
+		e.EndedBy = "A plan has reset a node since, and has stated its loss."
+	}
+	return e
 }
 
 // accountsFor reports whether the plans keep or count what m had before an overwrite.

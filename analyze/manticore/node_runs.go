@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/audit"
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
@@ -58,12 +58,7 @@ func replayedTIDs(runs []serverRun) map[string]int64 {
 
 // isRecent reports whether a logged time was shortly before the collection, or before the end of the log.
 func (h *host) isRecent(at time.Time) bool {
-	lines := h.Journal.Lines
-	now := loggedTime(lines[len(lines)-1])
-	if facts := h.Node.Observed.Facts; facts != nil && facts.Time.After(now) {
-		now = facts.Time
-	}
-	return at.IsZero() || now.Sub(at) < audit.OverwriteNotice
+	return !analyze.PastEvent{Node: h.Node, Logged: at}.IsLongAgo()
 }
 
 // keptPowerBefore reports whether the host has not been rebooted since the start of the run before the given one.

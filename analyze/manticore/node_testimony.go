@@ -75,7 +75,7 @@ func (p *part) loggedOverwrites(history string) (overwrites []audit.Overwrite) {
 		isOldAt := func(now time.Time) bool { return now.Sub(loggedTime(o.line)) >= audit.OverwriteNotice }
 		facts := h.Node.Observed.Facts
 		isOld := isOldAt(loggedTime(h.Journal.Lines[len(h.Journal.Lines)-1])) || facts != nil && isOldAt(facts.Time)
-		if o.oldSeqno > 0 && o.newUUID == history && !isOld {
+		if o.oldSeqno > 0 && o.newUUID == history && !isOld && !h.Node.MayHaveRecoveredSince(loggedTime(o.line)) {
 			overwrites = append(overwrites, audit.Overwrite{Source: audit.ServerLog, From: uint64(o.oldSeqno), WithoutTID: uint64(p.cachedWithoutTID())})
 		}
 	}

@@ -27,7 +27,8 @@ func withCauseFixes(c *analyze.Cluster, p *analyze.Plan, commands []analyze.Comm
 
 	// An answer can be worded again.
 	missing := lists.Where(c.StartFailures, func(f analyze.StartFailure) bool {
-		return !slices.ContainsFunc(commands, func(x analyze.Command) bool { return x.Run == causeFix(f).Run })
+		isAvoided := f.AvoidedBy != "" && f.AvoidedBy == p.ID
+		return !isAvoided && !slices.ContainsFunc(commands, func(x analyze.Command) bool { return x.Run == causeFix(f).Run })
 	})
 
 	var first []analyze.Command
@@ -102,6 +103,11 @@ func isCauseFix(c analyze.Command) bool { return c.Preliminary && !c.Check }
 func causeFix(f analyze.StartFailure) analyze.Command {
 	does := cmp.Or(f.Task, "fix the cause of the failure")
 	return withTask(analyze.Command{Node: strings.Join(f.Nodes, ", "), Does: does, Preliminary: true}, step.Edits, f.Fix)
+}
+
+// FixUnlessDone returns the task for the cause of an earlier failure, which a start in progress may or may not have.
+func FixUnlessDone(node, fix string) analyze.Command {
+	return analyze.Command{Node: node, Why: "unless that was done since the last failure", Run: analyze.Task(fix)}
 }
 
 // askForFix returns the sentence of the headline that asks for the first fix among commands, "" if they have none.

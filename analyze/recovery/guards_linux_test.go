@@ -214,5 +214,5 @@ var withoutRow = map[string]string{
 
 	"it only skips a repetition, behind the guards of its step": "pending:pending pending:unlessDone",
 
-	"it is no guard": "check_split_brain:differentHistories cluster_succession:founding directory:emptied restore_xtrabackup:findKeyring work:lines",
+	"it is no guard": "check_split_brain:differentHistories directory:emptied restore_xtrabackup:findKeyring work:lines",
 }

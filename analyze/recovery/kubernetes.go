@@ -343,6 +343,9 @@ func (h *Host) podState() string {
 func (onKubernetes) probe(h *Host, p *analyze.Probe) {
 	p.Log = h.inServer("logs") + " --tail=15"
 	p.Leftovers = h.listLeftovers().Line()
+	if h.hasMariadbOperator() {
+		p.ResumeOperator = mariadbOperator{}.resume(h).Line()
+	}
 	if h.program().isGalera && !h.Managed() {
 		p.Startable = guarded(shell.Cmd("true"), requirePassword(h.podTemplate())).Line()
 	}

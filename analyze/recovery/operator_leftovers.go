@@ -17,6 +17,10 @@ func (h *Host) podWarning(op Op) string {
 		return "This stops no server. At the end of a recovery, it resumes the operator only if a step had suspended it"
 	case op == Settle && h.hasMariadbOperator():
 		return "This resumes the operator, and stops no server"
+	case op == Start && h.hasMariadbOperator():
+		// The service with the resource's name selects all pods (internal/controller/mariadb_controller.go, reconcileDefaultService).
+		set := h.claim().set
+		return "While the operator is suspended, the service " + set + "-primary may point to a pod that is down. The service " + set + " reaches the Ready pods"
 	case op == Bootstrap && h.needsPeerName():
 		return placeholderNote
 	}
@@ -28,6 +32,7 @@ type operatorSetting struct {
 	resource, field string
 	risk, advice    string
 	remedy          shell.Code
+	task            string // of recover.sh that runs the remedy, "" if that is short enough to print
 }
 
 func (o operatorSetting) leftover() step.Leftover {
@@ -55,7 +60,11 @@ func (h *Host) listLeftovers() shell.Code {
 func (h *Host) settingWarning(resourceType, kind string) func(operatorSetting) shell.Code {
 	return func(o operatorSetting) shell.Code {
 		query := h.kubectl() + Line(" get %s %s --request-timeout=20s -o jsonpath=%s", resourceType, o.resource, "{.kind}{."+o.field+"}")
-		warning := commandf(`printf '%%s\n' '' %s %s %s`, "WARNING: "+o.field+" is still set, or cannot be read.", o.risk+". "+o.advice+":", o.remedy.Line())
+		remedy := Quote(o.remedy.Line())
+		if o.task != "" {
+			remedy = `"${again:-sh recover.sh} ` + o.task + `"`
+		}
+		warning := commandf(`printf '%%s\n' '' %s %s`, "WARNING: "+o.field+" is still set, or cannot be read.", o.risk+". "+o.advice+":").With(remedy)
 		return shell.Case("$("+query+")", shell.Branch{Pattern: kind + " | " + kind + "false"}, shell.Branch{Pattern: "*", Code: warning})
 	}
 }

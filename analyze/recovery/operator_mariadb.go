@@ -117,7 +117,7 @@ func (o mariadbOperator) settle(h *Host, s *session) []command {
 
 func (o mariadbOperator) suspension(h *Host) operatorSetting {
 	return operatorSetting{
-		resource: h.claim().set, field: "spec.suspend", remedy: o.resume(h),
+		resource: h.claim().set, field: "spec.suspend", remedy: o.resume(h), task: "resume-operator",
 		risk:   "The operator recovers no outage, and removes no " + bootstrapFile,
 		advice: "Finish the recovery with this script or a new one. If a pod already serves, you can instead start the others and resume the operator",
 	}

@@ -21,7 +21,7 @@ const (
 	rowIndent  = 4 + 2 + hostsWidth + 2 + 4 + 2
 )
 
-// losesData reports whether the plan gives up writes, or cannot tell.
+// losesData reports whether the plan states a loss, its own or an earlier one, or cannot tell.
 func (r *Recovery) losesData() bool { return len(r.Plan.Loses) > 0 || r.Plan.Unproven != "" }
 
 // writeApproval writes the approval as a comment, from which show_plan prints it. base is the number of a fallback's node, or "".

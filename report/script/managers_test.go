@@ -81,8 +81,34 @@ keep=$PWD id=x; mkdir -p x/pods; reach; `
 	for _, end := range []string{"stop 4 refused", "begin_run; stop 1 failed", "begin_run; kill -TERM $$", "begin_run"} {
 		for suspend, warns := range map[string]bool{"true": true, "false": false} {
 			_, out := runEngine(t, engineFeatures("galera", []analyze.Site{site}), "exec 3</dev/null; suspend="+suspend+"\n"+setup+end)
-			assert.Equal(t, warns, strings.Contains(out, `"suspend":false`), "%s: %s", end, out)
+			assert.Equal(t, warns, strings.Contains(out, " resume-operator"), "%s: %s", end, out)
 		}
+	}
+}
+
+func TestTheOperatorIsResumedOnlyBesideAServingPod(t *testing.T) {
+	pod := recovery.NewHost("db-1", "mariadb", "storage-db-1", "", "")
+	site := recovery.Commands([]recovery.Action{{Op: recovery.Bootstrap, Host: pod}})[0].Work.Sites[0]
+	assert.Contains(t, site.Probe.ResumeOperator, `"suspend":false`)
+
+	const setup = `state=$PWD me=1; locate() { :; }; observe() { :; }; trap 'ls handed-over' EXIT; `
+	for settings, isResumed := range map[string]bool{
+		"seen=serving operator_resumption=true":  true,
+		"seen=serving operator_resumption=false": false,
+		"seen=starting operator_resumption=true": false,
+		"seen=serving operator_resumption=":      false,
+	} {
+		status, out := runEngine(t, engineFeatures("galera", []analyze.Site{site}), setup+settings+"; resume_operator")
+		assert.Equal(t, isResumed, status == 0, settings)
+		assert.Equal(t, isResumed, strings.HasSuffix(strings.TrimSpace(out), "\nhanded-over"), "%s: %s", settings, out)
+	}
+}
+
+func TestAScriptSupersedesTheRunsThatItsAnalysisKnew(t *testing.T) {
+	for known, isNamed := range map[string]bool{"": true, "ab": true, "cd ab12": false} {
+		code := "other_run='sh /keep/recover-ab12.sh' superseded='" + known + "'; forget_superseded_run; show_other_run"
+		_, out := runEngine(t, engineFeatures("galera", nil), code)
+		assert.Equal(t, isNamed, strings.Contains(out, "ab12"), known)
 	}
 }
 

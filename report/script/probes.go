@@ -34,7 +34,7 @@ func probes(b *bytes.Buffer, sites []analyze.Site) {
 			{"protocol", string(p.Protocol)}, {"units", p.Units}, {"snap_name", step.SnapOf(p)}, {"ask_running", p.Running}, {"ask_sql", p.Query},
 			{"ask_members", p.Members}, {"ask_peers", p.Peers}, {"ask_log", p.Log}, {"dump_copy", p.SaveDump},
 			{"engine", p.Engine}, {"engine_volume", p.Volume}, {"ask_startable", p.Startable}, {"ask_joinable", p.Joinable},
-			{"container_unit", p.ContainerUnit}, {"ask_leftovers", p.Leftovers},
+			{"container_unit", p.ContainerUnit}, {"ask_leftovers", p.Leftovers}, {"operator_resumption", p.ResumeOperator},
 		} {
 			if v[1] != "" {
 				fmt.Fprintf(b, "\t%s=%s\n", v[0], recovery.Quote(v[1]))

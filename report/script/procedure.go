@@ -39,7 +39,7 @@ func (r *Recovery) backupRequests() (requests []backupRequest) {
 func (r *Recovery) canAskTogether(first, second backupRequest) bool {
 	// A copy is consistent only after the stop of its server.
 	hasStopBetween := r.has(func(c analyze.Command) bool { return isStop(c) && first.before <= c.Step && c.Step < second.before })
-	return first.before == second.before || !r.losesData() && !hasStopBetween
+	return first.before == second.before || !r.Plan.DestroysData() && !hasStopBetween
 }
 
 func backupBefore(requests []backupRequest, step int) (request backupRequest, isDue bool) {

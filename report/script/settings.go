@@ -55,7 +55,7 @@ func (r *Recovery) limitsMembers() bool { return r.LostWarning != "" && r.has(is
 
 func (r *Recovery) planSettings(members []analyze.Site) []setting {
 	return []setting{
-		{"loses", yesNo(r.losesData()), ""},
+		{"loses", yesNo(r.Plan.DestroysData()), ""},
 		{"forms", yesNo(r.has(isBootstrap)), ""},
 		{"starts_base_alone", yesNo(r.has(func(c analyze.Command) bool { return isBootstrap(c) && len(c.Work.AlsoStarts) == 0 })), ""},
 		{"is_untested", yesNo(r.has(func(c analyze.Command) bool { return step.Of(c).Traits.Has(step.IsUntested) })), "on the real system"},
@@ -72,5 +72,6 @@ func (r *Recovery) closingSettings() []setting {
 		{name: "collection", value: cmp.Or(r.Replan.Directory, "incident")},
 		{name: "decisions", value: r.Replan.Decisions},
 		{name: "lost_warning", value: r.text(r.LostWarning)},
+		{name: "superseded", value: r.text(strings.Join(analyze.SupersededScripts(r.Cluster.Nodes), " "))},
 	}
 }

@@ -23,6 +23,7 @@ func AskToWait(base string, nodes []*analyze.Node) (Draft, bool) {
 	d := Ask("wait", "Wait until any state transfer has ended and the start of "+names+" is complete, then analyze again", "a start is still in progress")
 	d.Base, d.Sought = base, true
 	d.Never = []analyze.Command{{Why: "stop " + names + " while data arrives: the transfer would start again from the beginning"}}
+	d.addEarlierCauses(busy)
 	if stalled := lists.Where(busy, func(n *analyze.Node) bool { return n.Status.IsStalled() }); len(stalled) > 0 {
 		if len(stalled) == len(busy) {
 			d.Title.Lead, d.Never = "Find out whether "+names+" is busy or hangs", nil
@@ -33,6 +34,28 @@ func AskToWait(base string, nodes []*analyze.Node) (Draft, bool) {
 			". Then collect and analyze again.")}}
 	}
 	return d, len(busy) > 0
+}
+
+// addEarlierCauses keeps a draft from advising a wait that cannot end well.
+func (d *Draft) addEarlierCauses(busy []*analyze.Node) {
+	doubted := lists.Where(busy, func(n *analyze.Node) bool { return n.Status.UnrefutedCause() != nil })
+	for _, n := range doubted {
+		cause := n.Status.UnrefutedCause()
+		d.Preface = append(d.Preface, recovery.FixUnlessDone(cause.Node, cause.Fix))
+	}
+	if len(doubted) > 0 {
+		d.Title.Lead = "Fix that cause now, unless that was done: otherwise this start fails too. " + d.Title.Lead
+	}
+
+	doomed := lists.Where(busy, func(n *analyze.Node) bool { return n.Status.IsDoomed() })
+	others := lists.Where(busy, func(n *analyze.Node) bool { return !n.Status.IsDoomed() })
+	switch {
+	case len(doomed) == 0:
+	case len(others) == 0:
+		d.Title.Lead, d.Never = "Waiting does not help: this start will fail too. Stop the server on "+nodeNames(doomed)+", and start it again after the fix", nil
+	default: // a stop during another transfer could cost the quorum
+		d.Title.Suffix = ". The start of " + nodeNames(doomed) + " will fail, and only one after the fix can succeed"
+	}
 }
 
 // SetIdleTitle completes the draft for a serving cluster in which no analyzed node has to be started. absent are its other members.

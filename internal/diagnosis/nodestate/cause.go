@@ -231,7 +231,7 @@ func (c *cluster) peerCause(e *Evidence, a *startlog.Attempt) *Cause {
 func (c *cluster) donorError(e *Evidence, a *startlog.Attempt) string {
 	for _, peer := range c.serving {
 		for _, q := range slices.Concat([]startlog.Quote{peer.BackupError}, peer.Log.Last().DonorErrors) { // the script only passes the first on
-			if q.Text != "" && a.Reached >= startlog.Joined && e.isAbout(a, peer, &q) {
+			if q.Text != "" && a.Reached >= startlog.Joined && !a.WasUp && e.isAbout(a, peer, &q) {
 				return peer.Node + ": " + q.Message()
 			}
 		}

@@ -33,6 +33,8 @@ func (s *Status) Describe(nodes []string) string {
 		sentences = append(sentences, s.describeState(names))
 	}
 	switch {
+	case s.isDoomed:
+		sentences = append(sentences, "An earlier start of "+names+" failed"+s.describeCause(s.Cause), "That option is still set.")
 	case s.Cause != nil:
 		sentences = append(sentences, s.describeFailure(nodes)+s.describeCause(s.Cause))
 	case s.earlierCause != nil && s.FailedStarts > 1:

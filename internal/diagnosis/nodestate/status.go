@@ -38,6 +38,7 @@ type Status struct {
 	stuck         string        // as in Evidence
 	omitsLog      bool          // a check of the files has written Summary
 	earlierCause  *Cause        // of the failed start before one that an operator began
+	isDoomed      bool          // the start in progress has the cause of an earlier failure
 	inTransfer    bool          // the failed start had begun a state transfer
 	stalledFor    time.Duration // a start in progress has shown none for longer than usual
 }
@@ -93,7 +94,7 @@ func (c *cluster) explain(s *Status, e *Evidence) {
 	default:
 		s.Since, s.Cause = formatTime(last.Changed), cmp.Or(c.missingVolume(e, last), e.outOfMemory(last), c.loggedCause(e, last))
 	}
-	if failed := e.Log.FailedStarts(); failure != nil {
+	if failed := e.Log.FailedStarts(); failure != nil || s.isDoomed {
 		s.FailedStarts = len(failed)
 		if s.Cause != nil {
 			s.Since = formatTime(cmp.Or(failed[0].Start, failed[0].End))
@@ -151,6 +152,8 @@ func (c *cluster) explainStart(s *Status, e *Evidence) {
 	}
 	if s.Cause != nil {
 		s.State = Waiting
+	} else if s.Cause = e.remainingOption(); s.Cause != nil {
+		s.isDoomed = true
 	} else if failure := e.Log.Failure(); failure != nil {
 		s.earlierCause = c.causeOfFailure(e, failure)
 		if e.isRestarting() && !s.earlierCause.isAboutNetwork {
@@ -197,6 +200,23 @@ func (c *cluster) hadPeersUp(e *Evidence, at time.Time) bool {
 // IsInProgress reports whether the server should be left alone, because its start may complete without help.
 func (s *Status) IsInProgress() bool {
 	return s != nil && (s.State == Receiving || s.State == Starting || s.mayReceive)
+}
+
+// IsDoomed reports whether the start in progress is shown to fail like an earlier one.
+func (s *Status) IsDoomed() bool { return s.IsInProgress() && s.isDoomed }
+
+// UnrefutedCause returns the known cause of an earlier failure that the start in progress may repeat, nil if there is none.
+func (s *Status) UnrefutedCause() *Cause {
+	c := s.earlierCause
+	if c == nil || !c.isCertain() || c.Fix == "" {
+		return nil
+	}
+
+	// Data flows only after the donor has accepted the request, and through open ports.
+	if isFlowing := s.Transfer != nil && s.Transfer.BytesPerSecond > 0; isFlowing && c.isAboutNetwork {
+		return nil
+	}
+	return c
 }
 
 // FailsByItself reports whether the last start failed for a cause on its own host that an operator has to remove.

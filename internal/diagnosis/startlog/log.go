@@ -71,8 +71,10 @@ const (
 	maxTurns  = 16
 )
 
-// noteForm matches the lines that their server calls notes. rsync continues without a name.
-const noteForm = `\[Note\]|\[System\]|l(e?ve)?l=(info|dbug|debug)|\[INFO\]|\bDEBUG\b|\b(INFO|DBUG) *\[\d|name lookup failed for `
+// noteForm matches the lines that their server calls notes. rsync continues without a name. mariadb-backup names each file without a
+// level, and a table can be called anything.
+const noteForm = `\[Note\]|\[System\]|l(e?ve)?l=(info|dbug|debug)|\[INFO\]|\bDEBUG\b|\b(INFO|DBUG) *\[\d|name lookup failed for |` +
+	`:\d\d (Streaming|Copying|Moving|DDL tracking :) `
 
 // lines holds what every line of a log is asked for, all in one pass.
 var lines sieve.Set

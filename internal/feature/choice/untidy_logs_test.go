@@ -241,7 +241,7 @@ func TestARestoreNamesLaterLogsThatItCannotUse(t *testing.T) {
 		s.write("moved/bin.000001", s.logs("foreign-logs")[0].shifted(time.Hour))
 		status, output := s.run("analyze")
 		assert.Equal(t, 1, status)
-		assert.Contains(t, output, "moved")
+		assert.Contains(t, strings.Join(strings.Fields(output), ""), "/moved") // a long path is wrapped
 
 		_, refusal := s.run("plan -o " + filepath.Join(t.TempDir(), "recover.sh"))
 		accepted := regexp.MustCompile(`use (--until \S+)`).FindStringSubmatch(refusal)

@@ -44,13 +44,14 @@ replan_lines() {
 	[ -z "$decisions" ] || say "This plan was made with $decisions. Repeat that only if the new analysis asks for it."
 }
 
-finish() { say "$@" && show_other_run && exit 0; }
+finish() { say "$@" && forget_superseded_run && show_other_run && exit 0; }
 
 usage() {
 	say "sh $0              show the plan, ask, and run its steps" \
 		"sh $0 undo         restore the original files, unless a server has written since" \
 		"sh $0 cleanup      delete the backups of the originals, once the cluster is confirmed"
 	say "sh $0 compare      compare the rows of the nodes again" #[galera]
+	say "sh $0 resume-operator  start the other pods and resume mariadb-operator, without the remaining steps" #[galera_pods]
 	say "sh $0 release      remove the holds and masks of any recovery script, without finishing the steps" #[hosts]
 	say "" \
 		"  --dry-run         show the steps without running them" \
@@ -117,6 +118,7 @@ show_plan() {
 # approve shows what the plan does, and asks once for all its steps. A loss needs a typed answer.
 approve() {
 	show_plan
+	forget_superseded_run
 	show_other_run
 	[ $yes = no ] || return 0
 
@@ -147,6 +149,7 @@ read_options() {
 		case $1 in
 		undo | cleanup | release) mode=$1 task=$1 ;;
 		compare) mode=$1 task=$1 ;; #[galera]
+		resume-operator) mode=resume-operator task=$1 ;; #[galera_pods]
 		--dry-run) mode=show task=--dry-run ;;
 		--status) mode=status task=--status ;;
 		--yes) yes=yes ;;
@@ -258,6 +261,14 @@ main() {
 		"$mode"
 		return
 		;;
+#[if galera_pods]
+	resume-operator)
+		lock
+		trap 'unlock; leave_pods' EXIT
+		resume_operator
+		return
+		;;
+#[end]
 #[if galera]
 	compare)
 		require_other_reading #[hosts]
@@ -282,5 +293,6 @@ main() {
 	go. | go.end) conclude ;;
 	status.) show_state ;;
 	esac
+	forget_superseded_run
 	show_other_run
 }

@@ -59,3 +59,20 @@ rewind_base() {
 	rm -f "$state/started"
 	stop 1 "The start of $self has failed, and its pod is stopped. Fix the cause, then run this script again: it recovers the seqno once more.$details"
 }
+
+# resume_operator ends an interrupted recovery. Without a serving pod, the start of all pods could form a cluster on stale data.
+resume_operator() {
+	has_serving_pod=no
+	for one in $me; do
+		locate "$one"
+		observe
+		[ "$seen" != serving ] || has_serving_pod=yes
+	done
+	[ -n "${operator_resumption:-}" ] || stop 3 "Nothing was done: mariadb-operator does not manage these pods."
+	[ $has_serving_pod = yes ] || stop 1 "Nothing was done: no pod serves. Finish the recovery with this script or a new one."
+
+	say "" "Starting all pods. The operator is resumed once most of them are Ready, which takes as long as their transfers."
+	(eval "$operator_resumption") 9<&- || stop 1 "The operator is still suspended."
+	[ ! -d "$state" ] || record "$state/handed-over" ''
+	say "" "The operator is resumed. This script has not checked the pods: collect again to confirm the result."
+}

@@ -69,6 +69,7 @@ begin_run() {
 	trap interrupted INT TERM HUP PIPE
 	trap stalled ALRM
 	store_script
+	rm -f "$state/handed-over" #[pods]
 	if [ -n "$stage" ]; then end_with_connection; fi #[hosts]
 }
 

@@ -39,6 +39,7 @@ find_other_run() {
 	list_runs | sort | tail -n 1 | while read -r day time other_id other_node; do
 		[ "$other_id" != "$id" ] || continue
 		[ ! -f "$keep/$other_id/$other_node/finished" ] || continue
+		[ ! -f "$keep/$other_id/$other_node/handed-over" ] || continue #[pods]
 		is_stored=no
 		[ ! -f "$keep/recover-$other_id.sh" ] || is_stored=yes
 		say "$day $time $other_id $other_node $is_stored"
@@ -103,6 +104,16 @@ fetch_line() {
 
 # ssh_options repeats all targets, because the other script may have none preset.
 ssh_options() { say "$targets" | while read -r line; do [ -z "$line" ] || printf ' --ssh %s' "$(word "$line")"; done; }
+
+# forget_superseded_run is for a script that can run. If its analysis knew the other one, it continues where that has stopped.
+forget_superseded_run() {
+	[ -n "${superseded:-}" ] || return 0
+	while read -r known_id; do
+		case ${other_run:-} in *"recover-$known_id.sh"* | *"^id=$known_id'"*) other_run='' ;; esac
+	done <<END
+$(say "$superseded" | tr ' ' '\n')
+END
+}
 
 show_other_run() {
 	[ -z "${other_run:-}" ] || say "" "$other_run"

@@ -1,0 +1,157 @@
+package analyze
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+)
+
+// A check only states what has happened before the present outage. This file decides whether that is still open.
+// People who are alarmed at every outage learn to type yes.
+
+// PossibleLossNotice is how long the mere sign of a loss stays open if nothing settles it. Recoveries by hand leave no record.
+const PossibleLossNotice = 7 * 24 * time.Hour
+
+// A PastKind says what can settle an event.
+type PastKind uint8
+
+// The kinds.
+const (
+	// Trouble is a failed start or transfer, or a forced Primary Component. Only later evidence ends it, never time.
+	Trouble PastKind = iota
+	// PossibleLoss is a sign that writes were erased. That all members were Synced settles nothing: a stale bootstrap ends that way too.
+	PossibleLoss
+)
+
+// A PastEvent is something that has happened to one node.
+type PastEvent struct {
+	Kind PastKind
+	Node *Node
+
+	// The times of its parts. Either may be zero.
+	Logged time.Time // by the clock of the node's log
+	UTC    time.Time
+
+	EndedBy string // the later evidence that shows its end or explains it, as a sentence; "" if there is none
+	Words   string // with which the loss statement of a plan announces it
+}
+
+// Settlement returns why the event no longer concerns the operator, as a sentence. It is "" while the event is open.
+func (e PastEvent) Settlement() string {
+	switch {
+	case e.EndedBy != "" || e.Kind == Trouble:
+		return e.EndedBy
+	case e.isPartOfRecovery():
+		return "That was a step of recover.sh, whose plan had compared the nodes and stated its loss."
+	case e.wasAnnounced():
+		return "A recover.sh that announced it has finished since."
+	case e.IsLongAgo():
+		return "That was more than a week ago."
+	}
+	return ""
+}
+
+// IsLongAgo reports whether the node was observed PossibleLossNotice after the event, or later.
+func (e PastEvent) IsLongAgo() bool {
+	at := cmp.Or(e.Logged, e.UTC) // no time zone matters for a week
+	if at.IsZero() {
+		return false
+	}
+
+	seen := &e.Node.Observed
+	times := []time.Time{seen.history.Last().End}
+	if seen.Last != nil {
+		times = append(times, seen.Last.End)
+	}
+	if seen.Facts != nil {
+		times = append(times, seen.Facts.Time)
+	}
+	return slices.MaxFunc(times, time.Time.Compare).Sub(at) >= PossibleLossNotice
+}
+
+// isPartOfRecovery reports whether all known times of the event lie within finished scripts on the node's host.
+func (e PastEvent) isPartOfRecovery() bool {
+	isWithinRun := func(at time.Time) bool {
+		return slices.ContainsFunc(e.Node.finishedRecords(), func(r nodestate.Record) bool {
+			return !at.Before(r.Begun) && !at.Truncate(time.Second).After(r.Finished)
+		})
+	}
+
+	if !e.UTC.IsZero() && !isWithinRun(e.UTC) {
+		return false
+	}
+	if e.Logged.IsZero() {
+		return !e.UTC.IsZero()
+	}
+	return slices.ContainsFunc(e.Node.possibleUTC(e.Logged), isWithinRun)
+}
+
+// wasAnnounced reports whether the operator has accepted the loss, and has finished that recovery.
+func (e PastEvent) wasAnnounced() bool {
+	times := e.Node.possibleUTC(e.Logged)
+	if !e.UTC.IsZero() {
+		times = append(times, e.UTC)
+	}
+	if len(times) == 0 || e.Words == "" {
+		return false
+	}
+
+	// A script that began before the event has announced an older one.
+	latest := slices.MaxFunc(times, time.Time.Compare)
+	return slices.ContainsFunc(e.Node.finishedRecords(), func(r nodestate.Record) bool {
+		return r.Begun.After(latest) && strings.Contains(r.Loss, e.Words)
+	})
+}
+
+func (n *Node) finishedRecords() []nodestate.Record {
+	return lists.Where(n.records(), func(r nodestate.Record) bool { return !r.Finished.IsZero() })
+}
+
+// possibleUTC converts a time of the node's log. The journal has the host's zone, and a server can write its own file in either.
+func (n *Node) possibleUTC(logged time.Time) []time.Time {
+	seen := &n.Observed
+	switch {
+	case logged.IsZero() || seen.Facts == nil:
+		return nil
+	case seen.Last != nil && seen.Last.File == JournalLog:
+		return []time.Time{seen.inUTC(logged)}
+	}
+	return []time.Time{seen.inUTC(logged), logged}
+}
+
+// MayHaveRecoveredSince reports whether a script has finished on the node's host after a time of its log, in any zone that this can have.
+func (n *Node) MayHaveRecoveredSince(logged time.Time) bool {
+	return slices.ContainsFunc(n.finishedRecords(), func(r nodestate.Record) bool {
+		return slices.ContainsFunc(n.possibleUTC(logged), func(at time.Time) bool { return !at.Truncate(time.Second).After(r.Finished) })
+	})
+}
+
+// Settle turns the finding about an event into a note, unless the event is open.
+func (f *Finding) Settle(e PastEvent) {
+	if why := e.Settlement(); why != "" {
+		f.Severity, f.Impact, f.Lead = Info, Impact{}, ""
+		f.Detail += " " + why
+	}
+}
+
+// DestroysData reports whether the plan's own steps give up writes, or may. A loss before them counts only if they can destroy its last remains.
+func (p *Plan) DestroysData() bool {
+	own, past := p.Divided()
+	if len(own.Loses) > 0 || own.Unproven != "" {
+		return true
+	}
+	if past == nil || len(past.Loses) == 0 && past.Unproven == "" {
+		return false
+	}
+
+	canBeSaved := func(l Loss) bool { return !l.Unextractable }
+	isOverwritten := func(f NodeFate) bool { return f.Fate != FateKept && f.Fate != FateUnused }
+
+	// A donor can decide on a full transfer, which would copy the damage of its tables over another node.
+	isOfNode := func(x Premise) bool { return x.Subject != "" && !x.Holds() }
+	return slices.ContainsFunc(past.Loses, canBeSaved) || slices.ContainsFunc(p.Fates, isOverwritten) || slices.ContainsFunc(past.Basis, isOfNode)
+}
