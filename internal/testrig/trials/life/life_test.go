@@ -223,14 +223,19 @@ func (l *life) checkHealthy() {
 	r := l.analyze(arguments)
 	l.count(l.familyName + ": healthy collections")
 
-	// That site does discard its cache at every start.
-	findings := lists.Where(r.Findings, func(f analyze.Finding) bool { return f.ID != "LWG045" || !l.site.has(byOpenStackOperator) })
-	if alarm := oracle.Alarm(r.Answer, findings); alarm != "" {
+	if alarm := l.alarmOf(r); alarm != "" {
 		l.count(l.familyName + ": healthy collections with an ALARM")
 		l.notef("ALARM: %s", alarm)
 		l.keepEvidence()
 		l.Cleanup(l.Fail) // the life goes on
 	}
+}
+
+// alarmOf returns what is alarming in the report on a healthy cluster, or "".
+func (l *life) alarmOf(r operator.Report) string {
+	// That site does discard its cache at every start.
+	findings := lists.Where(r.Findings, func(f analyze.Finding) bool { return f.ID != "LWG045" || !l.site.has(byOpenStackOperator) })
+	return oracle.Alarm(r.Answer, findings)
 }
 
 // saveLogs puts the logs of hosts on the desk. They only explain a failure.

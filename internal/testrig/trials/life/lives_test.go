@@ -102,13 +102,21 @@ func TestLives(t *testing.T) {
 	for _, name := range names {
 		require.Contains(t, families, name)
 	}
+
+	live := r.liveOut
+	if *isLong {
+		live = r.liveLong
+	}
 	for i := range *lives {
 		seed := *firstSeed + uint64(i)
 		for _, name := range names {
-			r.start(func() { r.liveOut(t, name, seed, sites[seed%siteCount]) })
+			r.start(func() { live(t, name, seed, sites[seed%siteCount]) })
 		}
 	}
 	r.running.Wait()
+	if *isLong {
+		return
+	}
 
 	distances, err := checkShares(r.totals, names, *lives**outages)
 	t.Log("\n" + distances)
