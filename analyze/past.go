@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
@@ -15,6 +16,9 @@ import (
 
 // PossibleLossNotice is how long the mere sign of a loss stays open if nothing settles it. Recoveries by hand leave no record.
 const PossibleLossNotice = 7 * 24 * time.Hour
+
+// UnflushedLossNotice is the same for a crash under settings that may lose the last commits. The settings are the only sign of that.
+const UnflushedLossNotice = 24 * time.Hour
 
 // A PastKind says what can settle an event.
 type PastKind uint8
@@ -25,6 +29,8 @@ const (
 	Trouble PastKind = iota
 	// PossibleLoss is a sign that writes were erased. That all members were Synced settles nothing: a stale bootstrap ends that way too.
 	PossibleLoss
+	// UnflushedLoss is the restart after a crash of all members, which may have cost the last commits.
+	UnflushedLoss
 )
 
 // A PastEvent is something that has happened to one node.
@@ -50,14 +56,14 @@ func (e PastEvent) Settlement() string {
 	case e.wasAnnounced():
 		return "A recover.sh that announced it has finished since."
 	case e.IsLongAgo():
-		return "That was more than a week ago."
+		return "That was more than " + prose.Either(e.Kind == UnflushedLoss, "a day", "a week") + " ago."
 	}
 	return ""
 }
 
-// IsLongAgo reports whether the node was observed PossibleLossNotice after the event, or later.
+// IsLongAgo reports whether the node was observed after the notice for a loss of that kind had ended.
 func (e PastEvent) IsLongAgo() bool {
-	at := cmp.Or(e.Logged, e.UTC) // no time zone matters for a week
+	at := cmp.Or(e.Logged, e.UTC)
 	if at.IsZero() {
 		return false
 	}
@@ -70,7 +76,12 @@ func (e PastEvent) IsLongAgo() bool {
 	if seen.Facts != nil {
 		times = append(times, seen.Facts.Time)
 	}
-	return slices.MaxFunc(times, time.Time.Compare).Sub(at) >= PossibleLossNotice
+
+	age := slices.MaxFunc(times, time.Time.Compare).Sub(at)
+	if e.Kind == UnflushedLoss {
+		return age > UnflushedLossNotice
+	}
+	return age >= PossibleLossNotice
 }
 
 // isPartOfRecovery reports whether all known times of the event lie within finished scripts on the node's host.

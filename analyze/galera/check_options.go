@@ -108,9 +108,13 @@ func checkRefusedOptions(_ *comparison, m *model) (found check.Problems) {
 		if sets {
 			text = "The files are intact, so the option is wrong. It must be " + value + "."
 		}
+		fix := m.setOption(o.At, o.Option, "correct the option that made the last start fail")
+		if len(fix) == 1 && fix[0].Op == recovery.Configure {
+			fix[0].Why = "every start fails with the option " + name + " as it is"
+		}
 		found = append(found, m.optionProblem(o.At, o.Quote, fmt.Sprintf("Every start fails because of the option %s, with %q. %s", name, o.Error, text)).
 			Refuses(o.Error).
-			FixedBy(m.setOption(o.At, o.Option, "correct the option that made the last start fail")...))
+			FixedBy(fix...))
 	}
 	return found
 }
@@ -178,8 +182,10 @@ func (m *model) convertLineEnds(file string) []recovery.Action {
 func lookFor(h *recovery.Host, option, why string) recovery.Action {
 	name, _, _ := strings.Cut(option, " ")
 	pattern := strings.NewReplacer("-", "[-_]", "_", "[-_]").Replace(name)
-	return do.Run{Decides: true, Text: recovery.Line("grep -rnE %s /etc/my.cnf /etc/my.cnf.d /etc/mysql", pattern), Why: why +
-		". Continue when you have edited the file"}.With(step.Edits).On(h)
+
+	// No host has all of these paths, and the option may be gone already.
+	search := recovery.Line("grep -rnE %s /etc/my.cnf /etc/my.cnf.d /etc/mysql 2>/dev/null || true", pattern)
+	return do.Run{Decides: true, Text: search, Why: why + ". Continue when you have edited the file"}.With(step.Edits).On(h)
 }
 
 // changeArgument has a person change an option that a unit or Pacemaker passes, and that no option file can override.

@@ -8,8 +8,10 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
-// settledAfter is how long after it the restart of a crashed cluster belongs to the present incident.
-const settledAfter = 24 * time.Hour
+// isOldRestart reports whether a start in the node's log is too long ago for a warning about the crash before it.
+func (m *model) isOldRestart(at time.Time) bool {
+	return analyze.PastEvent{Kind: analyze.UnflushedLoss, Node: m.Node, Logged: at}.IsLongAgo()
+}
 
 // A downtime lies between a node's last sign of life as a member and its next start.
 type downtime struct {
@@ -68,7 +70,7 @@ func (g *group) hasKeptPowerSinceCrash(m *model) bool {
 	}
 
 	// A later kill must not hide a power cut of the same incident.
-	recent := lists.Where(m.downtimes(), func(d downtime) bool { return facts.Time.Sub(d.to) <= settledAfter })
+	recent := lists.Where(m.downtimes(), func(d downtime) bool { return !m.isOldRestart(d.to) })
 
 	// Another log may have another time zone than the boot time.
 	mayHaveBooted := func(d downtime) bool { return !d.isInJournal || !facts.Booted.Before(d.from) }

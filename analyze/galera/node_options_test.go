@@ -2,6 +2,7 @@ package galera
 
 import (
 	"io/fs"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -12,6 +13,26 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 )
+
+func TestARemovedOptionNeedsNoStep(t *testing.T) {
+	for options, hasStep := range map[string]bool{"[mysqld]\nmax_conections=5\n": true, "[mysqld]\nmax_connections=5\n": false} {
+		nodes, _ := analyzetest.Case(t, "galera", "all-killed-under-load")
+		root := fstest.MapFS{"etc/my.cnf": {Data: []byte(options)}}
+		require.NoError(t, fs.WalkDir(nodes["node1"], ".", func(name string, entry fs.DirEntry, err error) error {
+			if err == nil && !entry.IsDir() {
+				root["var/lib/mysql/"+name] = &fstest.MapFile{}
+				root["var/lib/mysql/"+name].Data, err = fs.ReadFile(nodes["node1"], name)
+			}
+			return err
+		}))
+		log := root["var/lib/mysql/error.log"]
+		log.Data = append(log.Data, "\n2026-12-24  3:23:37 0 [ERROR] /usr/sbin/mariadbd: unknown variable 'max_conections=5'\n"...)
+
+		c := judgedAs(t, analyzetest.Nodes{"node1": root}, analyze.Options{})
+		namesOption := func(command analyze.Command) bool { return strings.Contains(command.Run, "max[-_]conections") }
+		assert.Equal(t, hasStep, slices.ContainsFunc(c.Plans[0].Commands, namesOption), options)
+	}
+}
 
 // TestUnfitOptions: a node whose option file ends every start is whole. The plan
 // changes the option first; where its file was not given, a person looks for it.

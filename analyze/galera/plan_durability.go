@@ -9,7 +9,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
 const provideOptions = "provide the option files with each directory"
@@ -97,12 +96,8 @@ func (g *group) hasOutlivedMember(base *model) bool {
 
 // hasRecentTotalCrash also finds a crash that later restarts have removed from the last run of every node.
 func (g *group) hasRecentTotalCrash(base *model) bool {
-	seen := &base.Node.Observed
 	restart := g.lastTotalCrash()
-	if restart.IsZero() || seen.Last == nil {
-		return false
-	}
-	return cmp.Or(cmp.Or(seen.Facts, &nodestate.Facts{}).Time, seen.Last.End).Sub(restart) <= settledAfter
+	return !restart.IsZero() && base.Node.Observed.Last != nil && !base.isOldRestart(restart)
 }
 
 // isRestartSettled reports whether the start of the running base belongs to an earlier incident.
@@ -111,7 +106,7 @@ func (g *group) isRestartSettled(base *model) bool {
 	if seen.Last == nil || seen.Last.Start.IsZero() {
 		return false
 	}
-	if seen.Facts != nil && seen.Facts.Time.Sub(seen.Last.Start) > settledAfter {
+	if base.isOldRestart(seen.Last.Start) {
 		return true
 	}
 

@@ -73,3 +73,22 @@ func TestLeftoversOfAServingCluster(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyThePodsOfAllReplicasAreAllMembers(t *testing.T) {
+	for name, c := range map[string]struct {
+		replicas int
+		lastPod  string
+		hasAll   bool
+	}{
+		"all":                     {3, "storage-db-2", true},
+		"one is missing":          {4, "storage-db-2", false},
+		"a removed pod stands in": {3, "storage-db-3", false},
+		"a pod is given twice":    {3, "storage-db-1", false},
+	} {
+		nodes := underOperator(crashedTogether(t), func(o *nodestate.Operator, _ int) { o.Replicas = c.replicas })
+		nodes[2].Node.Path = c.lastPod
+		g := &group{}
+		g.nodes = []*model{nodes[0].model, nodes[1].model, nodes[2].model}
+		assert.Equal(t, c.hasAll, g.hasAllReplicas(), name)
+	}
+}

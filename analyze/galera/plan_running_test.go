@@ -260,3 +260,18 @@ func TestSurvivorIsAskedOnlyIfStartsMayNotRestoreItsQuorum(t *testing.T) {
 	assert.False(t, asks(func([]maker) {}))
 	assert.True(t, asks(func(n []maker) { n[2].with(withoutUndo) }))
 }
+
+func TestAWaitingServerIsNotStartedWithoutAQuorumInSight(t *testing.T) {
+	for _, isWaiting := range []bool{true, false} {
+		n := crashedTogether(t)
+		n[0].with(running(analyze.StateNoQuorum))
+		if isWaiting {
+			n[1].withJournal(logConnecting).Node.Observed.Running = true
+		}
+
+		p := judged(t, analyze.Options{}, n[:2]...)[0].Plans[0]
+		startsIt := func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Starts && c.On("n2") }
+		assert.Equal(t, !isWaiting, slices.ContainsFunc(p.Commands, startsIt))
+		assert.Contains(t, p.Title, "--lost")
+	}
+}

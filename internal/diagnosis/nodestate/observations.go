@@ -33,7 +33,7 @@ func (c *cluster) observations(e *Evidence, a *startlog.Attempt, cause *Cause) (
 	if q := c.firstNewError(e, a); q != nil {
 		found = append(found, Observation{Kind: "log", Node: e.Node, Text: q.Message()})
 	}
-	if donor, line, ok := strings.Cut(c.donorError(e, a), ": "); ok {
+	if donor, line, ok := strings.Cut(c.donorError(e, a), ": "); ok && cause.ID != invalidOption { // its abort breaks the donor's connection
 		found = append(found, Observation{Kind: "donor", Node: donor, Text: line})
 	}
 	for _, o := range found {

@@ -3,6 +3,7 @@ package ondisk
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -40,6 +41,8 @@ func (m *Reader) findRefusedOption() {
 	options := m.Layout.resolveStart(m.FS)
 	if s, ok := options.Settings.Last(r.Name); ok {
 		o.At = s.Span
+	} else if slices.ContainsFunc(m.Layout.Options, func(file string) bool { return strings.HasPrefix(file, "etc/") }) {
+		return // it has been removed from the host's files since. The diagnosis of the log still names it
 	}
 	m.Obstacles = append(m.Obstacles, o)
 }

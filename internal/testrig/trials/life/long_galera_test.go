@@ -26,7 +26,7 @@ func (g *galera) forcePrimaryApart() outageFacts {
 	require.NoError(g, g.awaitService(others))
 	g.load(others...)
 
-	g.exec(isolated[0], "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=YES'")
+	g.on(isolated[0], resetQuorum)
 	require.NoError(g, g.awaitService(isolated))
 	g.exec(isolated[0], "INSERT INTO shop.products (name, price) VALUES ('only on one side', 1)")
 

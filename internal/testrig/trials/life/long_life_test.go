@@ -107,9 +107,10 @@ func (l *life) recoverLong(facts outageFacts) {
 		a.Report = l.analyze(l.collect("after-the-fix"))
 	}
 	incident := a.Arguments
-	if facts.keeps != nil {
-		p := lists.First(a.Plans, func(p analyze.Plan) bool { return slices.Contains(names(facts.keeps), p.Base) })
-		a.Report = l.analyze(incident + " --plan " + p.ID)
+	if facts.keeps != nil { // a script never stops a server that accepts writes, so plan asks for this
+		l.stop(lists.Where(l.members, func(h *host) bool { return !slices.Contains(facts.keeps, h) })...)
+		incident = l.collect("incident-stopped")
+		a.Report = l.analyze(incident + " --choose " + facts.keeps[0].Name)
 	}
 	require.True(l, a.hasPlan(), a.Answer.Headline)
 
