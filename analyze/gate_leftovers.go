@@ -54,11 +54,12 @@ func leftoverPremises(n, base *Node) []Premise {
 		isSameHistory := other.Position.History == base.Position.History
 		// In a log with terms, the discarded side of a fork can end before the kept one.
 		isOvertaken := isSameHistory && other.Position.Term == 0 && !(OmittedBackup{Position: other.Position}).mayBeAheadOf(base)
+		isAhead := isSameHistory && other.Position.Index > base.Position.Index
 		switch subject := other.Name + " on " + n.Name; {
 		case other.IsRedundant, isOvertaken, other.isFromEndedZeroUUID(n, base):
 		case n.HoldsNoData() && other.Position.Bound == None:
 			return []Premise{LatestState.Of(n.Name).Unknown(subject + " was not compared")}
-		case !base.Observed.IsUp() || isSameHistory && other.Position.Index > base.Position.Index:
+		case isAhead, !base.Observed.IsUp() && !n.hasSettledLeftover(other):
 			return []Premise{LatestState.Of(n.Name).Assumed(subject + " has no writes that you still need")}
 		}
 	}

@@ -2,6 +2,7 @@ package analyze
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -139,6 +140,15 @@ func (n *Node) MayHaveRecoveredSince(logged time.Time) bool {
 	return slices.ContainsFunc(n.finishedRecords(), func(r nodestate.Record) bool {
 		return slices.ContainsFunc(n.possibleUTC(logged), func(at time.Time) bool { return !at.Truncate(time.Second).After(r.Finished) })
 	})
+}
+
+// hasSettledLeftover reports whether a finished script has set a directory aside, and so has stated what it has. A later
+// script appends a time to its name. After an unfinished one, it may have the only copy of writes.
+func (n *Node) hasSettledLeftover(l Leftover) bool {
+	hasName := func(dir string) bool { return strings.HasPrefix(l.Name, path.Base(dir)) }
+	makers := lists.Where(n.records(), func(r nodestate.Record) bool { return slices.ContainsFunc(r.Aside, hasName) })
+	isUnfinished := func(r nodestate.Record) bool { return r.Finished.IsZero() }
+	return len(makers) > 0 && !slices.ContainsFunc(makers, isUnfinished) && !n.HoldsNoData()
 }
 
 // Settle turns the finding about an event into a note, unless the event is open.

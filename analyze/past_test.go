@@ -104,3 +104,28 @@ func TestNoPlanSupersedesAReplay(t *testing.T) {
 	stopped, replaying := nodestate.Record{Script: "01", System: "galera"}, nodestate.Record{Script: "02", System: "galera", Replay: 3}
 	assert.Equal(t, []string{"01"}, SupersededScripts([]*Node{observedAfter(0, stopped, replaying, scriptFrom(0, ""))}))
 }
+
+func TestAFinishedScriptSettlesTheDirectoryThatItSetAside(t *testing.T) {
+	finished := scriptFrom(0, "")
+	finished.Aside = []string{"/var/lib/mysql.before-recovery"}
+	unfinished := finished
+	unfinished.Finished = time.Time{}
+
+	for name, c := range map[string]struct {
+		records  []nodestate.Record
+		leftover Leftover
+		isOpen   bool
+	}{
+		"no record":              {nil, Leftover{Name: "mysql.before-recovery"}, true},
+		"finished":               {[]nodestate.Record{finished}, Leftover{Name: "mysql.before-recovery"}, false},
+		"renamed by a later one": {[]nodestate.Record{finished}, Leftover{Name: "mysql.before-recovery-17"}, false},
+		"another directory":      {[]nodestate.Record{finished}, Leftover{Name: "mysql.old"}, true},
+		"one is unfinished":      {[]nodestate.Record{finished, unfinished}, Leftover{Name: "mysql.before-recovery"}, true},
+		"it is still ahead":      {[]nodestate.Record{finished}, Leftover{Name: "mysql.before-recovery", Position: Position{History: "a", Index: 9}}, true},
+	} {
+		n := observedAfter(time.Hour, c.records...)
+		n.Position = Position{History: "a", Index: 5, Bound: Exact}
+		n.Observed.Leftovers = &Leftovers{Others: []Leftover{c.leftover}}
+		assert.Equal(t, c.isOpen, len(leftoverPremises(n, n)) > 0, name)
+	}
+}

@@ -182,6 +182,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 	p.ID = "join-" + w.name()
 	p.Identities = g.guards()
 	var kills, promotion, stops, edits, starts []recovery.Action
+	var waiting []string
 	if force {
 		p.Strategy = "force-primary"
 		p.ID = "force-primary-" + w.name()
@@ -210,6 +211,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 			stops, edits = append(stops, stopBeforeJoin(g, m)), append(edits, changes...)
 		}
 		if g.waitsForMissing(m) && len(changes) == 0 { // its start would only hang
+			waiting = append(waiting, m.name())
 			continue
 		}
 
@@ -246,7 +248,7 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 		p.Actions = slices.Insert(p.Actions, 0, checkPrimary(w.host(), "Continue only if it prints Primary. If it prints non-Primary, "+otherwise))
 	}
 	p.Never = []analyze.Command{neverDisturb(g.indispensable())}
-	p.Title = g.survivorTitle(append(lists.Map(down, nodeAction.name), arbitrators...), force)
+	p.Title = g.survivorTitle(append(lists.Map(down, nodeAction.name), arbitrators...), waiting, force)
 	if g.verdict.Provisional {
 		p.Kind, p.Sought = analyze.Wait, true
 	} else if len(down)+len(arbitrators) == 0 && !force {
@@ -314,7 +316,7 @@ func checkPrimary(h *recovery.Host, why string) recovery.Action {
 	return do.Check{SQL: primary.Query, Expect: primary, Why: why}.On(h)
 }
 
-func (g *group) survivorTitle(down []string, force bool) plan.Title {
+func (g *group) survivorTitle(down, waiting []string, force bool) plan.Title {
 	w, up := g.up[0], prose.Join(names(g.up))
 	state := prose.Verb(len(g.up), "The server on ", "The servers on ") + up + prose.Verb(len(g.up), " is", " are") + " running"
 	switch w.Node.Observed.State() {
@@ -330,7 +332,6 @@ func (g *group) survivorTitle(down []string, force bool) plan.Title {
 	case force:
 		t.Before = []string{"make " + w.name() + " Primary with pc.bootstrap"}
 	case g.verdict.Provisional:
-		waiting := names(lists.Where(g.nodes, g.waitsForMissing))
 		stopped := lists.Where(down, func(name string) bool { return !slices.Contains(waiting, name) })
 		t.After = []string{"start " + prose.Join(slices.Concat(stopped, missing)) + " normally"}
 		t.Suffix = fmt.Sprintf(". If %s permanently lost, analyze again with --lost NODE", prose.Verb(len(missing), missing[0]+" is", "they are"))

@@ -266,7 +266,8 @@ func TestAWaitingServerIsNotStartedWithoutAQuorumInSight(t *testing.T) {
 		n := crashedTogether(t)
 		n[0].with(running(analyze.StateNoQuorum))
 		if isWaiting {
-			n[1].withJournal(logConnecting).Node.Observed.Running = true
+			n[1].Node.Observed.Facts = &nodestate.Facts{Manager: &nodestate.Manager{Kind: nodestate.Systemd, RecoversPosition: true}}
+			n[1].with(waiting)
 		}
 
 		p := judged(t, analyze.Options{}, n[:2]...)[0].Plans[0]
