@@ -52,7 +52,7 @@ func (d *Draft) addEarlierCauses(busy []*analyze.Node) {
 	switch {
 	case len(doomed) == 0:
 	case len(others) == 0:
-		d.Title.Lead, d.Never = "Waiting does not help: this start will fail too. Stop the server on "+nodeNames(doomed)+", and start it again after the fix", nil
+		d.Title.Lead, d.Never = "Waiting does not help: this start cannot succeed. Stop the server on "+nodeNames(doomed)+", and start it again after the fix", nil
 	default: // a stop during another transfer could cost the quorum
 		d.Title.Suffix = ". The start of " + nodeNames(doomed) + " will fail, and only one after the fix can succeed"
 	}

@@ -33,6 +33,8 @@ func (s *Status) Describe(nodes []string) string {
 		sentences = append(sentences, s.describeState(names))
 	}
 	switch {
+	case s.isDoomed && s.Cause.ID == portInUse:
+		sentences = append(sentences, "No data can arrive, because "+s.Cause.Clause+".")
 	case s.isDoomed:
 		sentences = append(sentences, "An earlier start of "+names+" failed"+s.describeCause(s.Cause), "That option is still set.")
 	case s.Cause != nil:

@@ -38,7 +38,7 @@ type Status struct {
 	stuck         string        // as in Evidence
 	omitsLog      bool          // a check of the files has written Summary
 	earlierCause  *Cause        // of the failed start before one that an operator began
-	isDoomed      bool          // the start in progress has the cause of an earlier failure
+	isDoomed      bool          // Cause will end the start in progress, or has made it hang
 	inTransfer    bool          // the failed start had begun a state transfer
 	stalledFor    time.Duration // a start in progress has shown none for longer than usual
 }
@@ -94,7 +94,7 @@ func (c *cluster) explain(s *Status, e *Evidence) {
 	default:
 		s.Since, s.Cause = formatTime(last.Changed), cmp.Or(c.missingVolume(e, last), e.outOfMemory(last), c.loggedCause(e, last))
 	}
-	if failed := e.Log.FailedStarts(); failure != nil || s.isDoomed {
+	if failed := e.Log.FailedStarts(); failure != nil || s.isDoomed && len(failed) > 0 {
 		s.FailedStarts = len(failed)
 		if s.Cause != nil {
 			s.Since = formatTime(cmp.Or(failed[0].Start, failed[0].End))
@@ -152,7 +152,7 @@ func (c *cluster) explainStart(s *Status, e *Evidence) {
 	}
 	if s.Cause != nil {
 		s.State = Waiting
-	} else if s.Cause = e.remainingOption(); s.Cause != nil {
+	} else if s.Cause = cmp.Or(e.remainingOption(), e.takenTransferPort()); s.Cause != nil {
 		s.isDoomed = true
 	} else if failure := e.Log.Failure(); failure != nil {
 		s.earlierCause = c.causeOfFailure(e, failure)
@@ -202,7 +202,7 @@ func (s *Status) IsInProgress() bool {
 	return s != nil && (s.State == Receiving || s.State == Starting || s.mayReceive)
 }
 
-// IsDoomed reports whether the start in progress is shown to fail like an earlier one.
+// IsDoomed reports whether the start in progress is shown to fail or to hang.
 func (s *Status) IsDoomed() bool { return s.IsInProgress() && s.isDoomed }
 
 // UnrefutedCause returns the known cause of an earlier failure that the start in progress may repeat, nil if there is none.

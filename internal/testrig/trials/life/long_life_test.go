@@ -128,7 +128,7 @@ func (l *life) gradeRelease(facts outageFacts) bool {
 	desk, err := operator.NewDesk(filepath.Join(l.desk.Dir, "release"), *release, l.record)
 	require.NoError(l, err)
 	require.NoError(l, desk.Connect(l.ctx, l.members))
-	require.NoError(l, desk.Run(l.ctx, "lastwrite collect --ssh "+strings.Join(names(l.members), ",")+" --out incident"))
+	desk.Shell(l.ctx, "lastwrite collect --ssh "+strings.Join(names(l.members), ",")+" --out incident") // its status is that of the answer
 
 	r, err := desk.Analyze(l.ctx, "incident")
 	flaw := fmt.Sprint(err)

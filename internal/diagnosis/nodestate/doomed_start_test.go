@@ -48,3 +48,26 @@ func TestFlowingDataRefutesOnlyACauseOfTheTransfer(t *testing.T) {
 		assert.Equal(t, isAboutNetwork, flowing.UnrefutedCause() == nil)
 	}
 }
+
+func TestAnSSTThatCouldNotListenIsNotAwaited(t *testing.T) {
+	const refused = "\nmariadbd[8]: 2026/03/01 04:00:09 socat[49] E bind(6, {AF=2 0.0.0.0:4444}, 16): Address already in use"
+	orphan := []Listener{{Port: 4444, PID: 12, Program: "socat"}}
+
+	for name, c := range map[string]struct {
+		log       string
+		listeners []Listener
+		bytes     int64
+		isDoomed  bool
+	}{
+		"another program has the port": {refused, orphan, 0, true},
+		"it may be the joiner's own":   {"", orphan, 0, false},
+		"that program is gone":         {refused, nil, 0, false},
+		"data has arrived":             {refused, orphan, 1, false},
+	} {
+		s := assessNextTo(servingPeer(), Evidence{
+			Running: true, Opened: true, Log: journal(joining + c.log),
+			Facts: &Facts{Manager: unit("activating", 0), Transfer: &Transfer{Connected: true, Bytes: c.bytes}, Listeners: c.listeners},
+		})
+		assert.Equal(t, c.isDoomed, s.IsDoomed(), name)
+	}
+}

@@ -16,6 +16,19 @@ const invalidOption = "option-invalid"
 // unknownOption matches the name in that page's first two lines.
 var unknownOption = regexp.MustCompile(`unknown (?:variable|option) '(?:--)?([\w-]+)`)
 
+// takenTransferPort returns the cause of a start whose SST could not listen, nil otherwise. The donor then sends its data to the
+// other program, often one of an earlier SST, and the joiner hangs with an open connection for its IST (measured with MariaDB 11.8).
+func (e *Evidence) takenTransferPort() *Cause {
+	const sstPort = 4444
+	facts := e.facts()
+	at := slices.IndexFunc(facts.Listeners, func(l Listener) bool { return l.Port == sstPort })
+	isFlowing := facts.Transfer != nil && facts.Transfer.Bytes+facts.Transfer.BytesPerSecond > 0
+	if at < 0 || isFlowing || !e.Log.Last().Mentions("Address already in use") {
+		return nil
+	}
+	return takenPort(e.Node, facts.Listeners[at])
+}
+
 // remainingOption returns the cause of an earlier failed start if the options that it names are still set, nil otherwise. A Galera
 // server rejects them only after its state transfer (measured with MariaDB 11.8), so later starts can fail or wait for other reasons first.
 func (e *Evidence) remainingOption() *Cause {
