@@ -113,6 +113,10 @@ func (l *life) recoverLong(facts outageFacts) {
 		a.Report = l.analyze(incident + " --choose " + facts.keeps[0].Name)
 	}
 	require.True(l, a.hasPlan(), a.Answer.Headline)
+	if a.CarriesFiles() { // plan asks for this too
+		l.desk.Shell(l.ctx, "lastwrite collect --data --ssh "+strings.Join(names(l.members), ",")+" --out incident-data")
+		a.Report = l.analyze(strings.Replace(a.Arguments, incident, "incident-data", 1))
+	}
 
 	l.countGrade("scripts", l.runScript(a, facts))
 	l.requireRecovered(facts, expected)
