@@ -14,10 +14,10 @@ import (
 )
 
 // The share of the answers on a route that are plain and right: the goal, and the lowest in docs/measurements.md.
-const goalOfPlainAnswers, recordedPlainAnswers = 0.9, 18.0 / 24
+const goalOfPlainAnswers, recordedPlainAnswers = 0.9, 19.0 / 24
 
 // recordedFalseForecasts is the share of the forecasts of an IST that were false.
-const recordedFalseForecasts = 8.0 / 35
+const recordedFalseForecasts = 8.0 / 39
 
 // Totals of the forecasts of an IST.
 const (

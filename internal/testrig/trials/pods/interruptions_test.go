@@ -99,11 +99,20 @@ func TestInterruptions(t *testing.T) {
 	for _, change := range changes[firstWithBootstrap:] {
 		t.Run("give-up-"+change.name, func(t *testing.T) {
 			c := s.cluster(t, true)
-			_, warning, _ := strings.Cut(c.interrupt(c.takeOver(), change.pattern), "resume the operator:\n")
+			script := c.takeOver()
+			_, warning, _ := strings.Cut(c.interrupt(script, change.pattern), "resume the operator:\n")
 			remedy, _, _ := strings.Cut(warning, "\n")
-
 			c.setRecovery(`"enabled":true`)
-			c.must(remedy)
+
+			if change.name == "bootstrap-file" { // no pod has been started
+				screen, status := c.enter(remedy)
+				require.Equal(t, 1, status, screen)
+				c.must(script)
+			} else {
+				c.must("kubectl wait --for=create pod/db-1 --timeout=5m && kubectl wait --for=condition=Ready pod/db-1 --timeout=5m")
+				c.must(remedy)
+				assert.Contains(t, c.must("find / -xdev -name handed-over"), "/pods/handed-over")
+			}
 			c.surviveNextOutage()
 		})
 	}
