@@ -109,7 +109,8 @@ func TestInterruptions(t *testing.T) {
 				require.Equal(t, 1, status, screen)
 				c.must(script)
 			} else {
-				c.must("kubectl wait --for=create pod/db-1 --timeout=5m && kubectl wait --for=condition=Ready pod/db-1 --timeout=5m")
+				isReady := c.Kubectl("get sts db -o jsonpath={.status.readyReplicas}") + " | grep -q '[1-9]'"
+				c.must("for i in $(seq 150); do " + isReady + " && break; sleep 2; done")
 				c.must(remedy)
 				assert.Contains(t, c.must("find / -xdev -name handed-over"), "/pods/handed-over")
 			}
