@@ -165,6 +165,19 @@ func (m *model) succeeds(other *model) bool {
 	return c.hasCommonWrites() && isCounted && writes == 0
 }
 
+// absentFromCommonHistory names the members that were with the base before its branch began, and were not provided.
+// The views of a branch do not have them. A base that is compared with no other UUID rests on its own views.
+func (g *roster) absentFromCommonHistory(base *model) []string {
+	hasOtherUUID := slices.ContainsFunc(g.nodes, func(m *model) bool { return m.UUID != base.UUID && base.succeeds(m) })
+	if base.Origin == nil || !hasOtherUUID {
+		return nil
+	}
+
+	return peerNames(lists.Where(base.Origin.lastView().Members, func(p ondisk.Peer) bool {
+		return !slices.ContainsFunc(g.all, func(m *model) bool { return m.is(p) })
+	}))
+}
+
 // commonWritesPremise is that of hasCommonWrites.
 func (m *model) commonWritesPremise(other *model) analyze.Premise {
 	c := other.Crossings[m]

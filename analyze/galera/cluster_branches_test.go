@@ -173,3 +173,17 @@ func TestABranchWithoutItsLogIsNotCounted(t *testing.T) {
 	cluster := judged(t, analyze.Options{}, n1, node(t, "n2", 1, members("n1", "n2"), writes("a", 9)))[0]
 	assert.False(t, cluster.Verdict.Decided, "n1 may have been emptied or restored")
 }
+
+func TestAMemberOfTheCommonHistoryThatWasNotProvidedMayBeAhead(t *testing.T) {
+	for _, isAbsent := range []bool{true, false} {
+		n1 := founder(t, 10, 3)
+		if isAbsent {
+			view := &n1.Log.Views[0]
+			view.Members = append(view.Members, ondisk.Peer{UUID: process(t, 2), Name: "n3", Address: ondisk.UnknownAddress})
+		}
+
+		n2 := node(t, "n2", 1, members("n1", "n2"), writes("a", 9)).logsView(historyA, 1, "n1", "n2")
+		cluster := judged(t, analyze.Options{}, n1, n2)[0]
+		assert.Equal(t, isAbsent, strings.Contains(cluster.Plans[0].Unproven, "n3"), cluster.Plans[0].Unproven)
+	}
+}

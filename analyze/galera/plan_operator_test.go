@@ -80,10 +80,10 @@ func TestOnlyThePodsOfAllReplicasAreAllMembers(t *testing.T) {
 		lastPod  string
 		hasAll   bool
 	}{
-		"all":                     {3, "storage-db-2", true},
-		"one is missing":          {4, "storage-db-2", false},
-		"a removed pod stands in": {3, "storage-db-3", false},
-		"a pod is given twice":    {3, "storage-db-1", false},
+		"all":                    {3, "storage-db-2", true},
+		"one is missing":         {4, "storage-db-2", false},
+		"a removed pod is given": {3, "storage-db-3", false},
+		"a pod is given twice":   {3, "storage-db-1", false},
 	} {
 		nodes := underOperator(crashedTogether(t), func(o *nodestate.Operator, _ int) { o.Replicas = c.replicas })
 		nodes[2].Node.Path = c.lastPod

@@ -40,6 +40,10 @@ func (g *group) membersPremises(base *model) []analyze.Premise {
 	case g.verdict.Provisional:
 		missing := g.verdict.Missing
 		return append(premises, claim.Unknown(prose.Join(missing)+prose.Verb(len(missing), " was", " were")+" not provided").InGeneral())
+	case len(g.absentFromCommonHistory(base)) > 0:
+		absent := g.absentFromCommonHistory(base)
+		why := prose.Join(absent) + " may have been ahead before the cluster UUIDs differed, and " + prose.Verb(len(absent), "was", "were") + " not provided"
+		return append(premises, claim.Unknown(why).EndedBy("provide all members"))
 	case len(g.missing) == 0 && len(g.notGiven()) > 0:
 		return append(premises, claim.Assumed("no member has later writes than the backup"))
 	case view != nil && g.hasPresumedArbitrator(view):

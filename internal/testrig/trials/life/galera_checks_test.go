@@ -127,7 +127,7 @@ func (g *galera) logSince(h *host, began time.Time) string {
 
 // transferIn returns "SST" if a joiner's log has one. "IST" includes a join that needed no write set.
 func transferIn(log string) string {
-	// In a container, the script's lines can go to a syslog that nobody runs. A server that asks from seqno 0 has no state.
+	// In a container, the script's lines can go to a syslog that does not exist. A server that asks from seqno 0 has no state.
 	if strings.Contains(log, " SST completed on joiner") || strings.Contains(log, "Prepared IST receiver for 0-") {
 		return "SST"
 	}
