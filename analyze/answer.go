@@ -29,7 +29,12 @@ type Answer struct {
 	Inspect  []Command `json:"inspect,omitempty"`
 	WaitsFor []string  `json:"waits_for"` // members that may be ahead and were not given
 
-	// Happened opens every page: what the evidence proves about the outage. Where only Headline tells that, it is its beginning.
+	// Block is the answer as people read it. The analysis leaves it nil: each format derives it from the redacted report.
+	Block *AnswerBlock `json:"block,omitempty"`
+	// Parts divide Headline for the Block.
+	Parts AnswerParts `json:"-"`
+
+	// Happened is what the evidence proves about the outage. Where only Headline tells that, it is its beginning.
 	Happened string `json:"happened,omitempty"`
 	// Remainder is the rest of a Headline that starts with Happened, so that a page does not repeat that.
 	Remainder string `json:"-"`

@@ -12,3 +12,15 @@ const (
 	EndingSavedPosition        // only a state file is known, and it has a seqno; an edit or a paused donor also leaves that
 	EndingClosedLog            // no Raft segment is open; a copy that omits them looks the same
 )
+
+// A RunEnd is what files, logs and host together show of the end of a server's last run.
+type RunEnd uint8
+
+// The ends. The zero value means that the evidence shows none, or contradicts itself.
+const (
+	EndedCleanly RunEnd = iota + 1
+	SeemsEndedCleanly
+	EndedInCrash
+	SeemsEndedInCrash
+	EndedOutside // its cluster
+)

@@ -26,8 +26,9 @@ func (c *Cluster) withoutExchangedNames() {
 		return
 	}
 	facts := lists.Map(exchanged, func(n *Node) string { return prose.Name(n.Name) + " has the files of " + n.Identity.Address })
-	title := "The copies are mixed up: " + prose.Join(facts) + ". Rename them, or provide them as NAME=DIRECTORY, and analyze again"
-	ask := request(&Plan{}, title, "the copies have each other's names")
+	state := "The copies are mixed up: " + prose.Join(facts)
+	title := state + ". Rename them, or provide them as NAME=DIRECTORY, and analyze again"
+	ask := request(&Plan{}, title, "the copies have each other's names").Stating(state)
 	ask.ID = "rename-copies"
 	ask.Never = []Command{{Why: "edit, start or bootstrap any node by the names in this report"}}
 	c.Plans = []Plan{ask}

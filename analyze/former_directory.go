@@ -150,7 +150,7 @@ func askWhichDirectory(p *Plan, n *Node, used string) Plan {
 	if p.Base == n.Name {
 		title += ". Among the analyzed directories, the recovery needs " + own
 	}
-	ask := request(p, title, "a start would not use the data of "+n.Name)
+	ask := request(p, title, "a start would not use the data of "+n.Name).Stating(title)
 	ask.Commands = []Command{{Node: n.Name, Run: Task(task), Does: "choose the data directory"}}
 	ask.Never = []Command{{Why: "bootstrap any node, or start the server of " + n.Name + ", before the new analysis"}}
 	if p.Kind == Choose {

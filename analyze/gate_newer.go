@@ -25,9 +25,9 @@ const (
 // NeedsNewer returns the plan for nodes with files of a release that this program
 // does not know: it changes nothing.
 func NeedsNewer(nodes []string) Plan {
-	title := fmt.Sprintf("This version of lastwrite is too old for the files of %s. "+
-		"Upgrade lastwrite, and change nothing on the nodes until then", prose.Join(nodes))
-	return Request("newer-lastwrite", title, "a newer release wrote these files")
+	state := "This version of lastwrite is too old for the files of " + prose.Join(nodes)
+	title := state + ". Upgrade lastwrite, and change nothing on the nodes until then"
+	return Request("newer-lastwrite", title, "a newer release wrote these files").Stating(state)
 }
 
 // NewerFormats returns the places whose format number is higher than this program knows.

@@ -39,10 +39,9 @@ func (r *run) withoutNestedCopies(c *Cluster) {
 	}
 
 	verb := prose.Verb(len(outer), " contains", " each contain")
-	title := prose.Join(outer) + verb + " a second data directory (" + prose.Join(inner) + "), " +
-		"as a repeated cp -r leaves it. Copy each node into a new, empty directory, and analyze again. " +
-		"If the inner one is on the server too, leave it out of the copy"
-	ask := request(&Plan{}, title, "the copies may be from an earlier outage")
+	state := prose.Join(outer) + verb + " a second data directory (" + prose.Join(inner) + "), as a repeated cp -r leaves it"
+	title := state + ". Copy each node into a new, empty directory, and analyze again. If the inner one is on the server too, leave it out of the copy"
+	ask := request(&Plan{}, title, "the copies may be from an earlier outage").Stating(state)
 	ask.ID = "copy-again"
 	ask.Never = []Command{{Why: "edit, start or bootstrap any node by the positions in this report"}}
 	c.Plans = []Plan{ask}

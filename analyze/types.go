@@ -152,6 +152,7 @@ type Node struct {
 	Rows       RowState    `json:"-"`
 	Release    Release     `json:"-"`
 	Ending     Ending      `json:"-"`
+	Ended      RunEnd      `json:"-"` // Run leaves it zero
 	Standalone bool        `json:"-"` // it has tables, but no position in any cluster
 	Bundled    bool        `json:"-"` // it was read from a bundle, not from its files
 	IsRecalled bool        `json:"-"` // the same, but it stays set if a collection has later copies of the files
@@ -437,6 +438,8 @@ type Plan struct {
 	Restore *RestoreSummary `json:"restore,omitempty"`
 	// Uncounted are further transactions to save: those of discarded nodes that Loses cannot count.
 	Uncounted []Loss `json:"-"`
+
+	Parts TitleParts `json:"-" report:"-"` // empty if all of Title belongs under Do
 
 	Proof    Proof  `json:"-"`
 	Does     string `json:"-"` // the part of Title that says what is done, if it then says who is started

@@ -151,7 +151,7 @@ func (m mapper) qualify(in, out reflect.Value) {
 // isRendered reports whether renderers may print the text of a field that JSON omits.
 func isRendered(t reflect.Type) bool {
 	isText := t.Kind() == reflect.String || t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.String
-	return isText || t == reflect.TypeFor[*analyze.Work]()
+	return isText || t == reflect.TypeFor[*analyze.Work]() || t == reflect.TypeFor[analyze.AnswerParts]()
 }
 
 // plain reports whether values of a type hold no text.

@@ -13,8 +13,8 @@ func askForProperNames(g *group) (plan.Draft, bool) {
 			facts = append(facts, "the copy "+prose.Name(m.name())+" has the files of "+g.properName(own))
 		}
 	}
-	title := prose.Sentence(prose.Join(facts)) + ". Give each copy the name of its member, with NAME=PATH, and analyze again"
-	d := plan.Ask("name-the-copies", title, "the copies do not match their names")
+	const title = "Give each copy the name of its member, with NAME=PATH, and analyze again"
+	d := plan.Ask("name-the-copies", title, "the copies do not match their names").Because(prose.Sentence(prose.Join(facts)))
 	d.Sought = true
 	return d, len(facts) > 0
 }

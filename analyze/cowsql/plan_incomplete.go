@@ -80,8 +80,9 @@ func askForLinkTargets(g *group) (plan.Draft, bool) {
 	where := lists.Map(linked, func(m *member) string {
 		return fmt.Sprintf("the data directory of %s is a symlink to %s", m.name(), m.Layout.Link)
 	})
-	title := fmt.Sprintf("%s, which was not copied. Copy %s again and follow symlinks", prose.Sentence(prose.Join(where)), prose.Join(names(linked)))
+	title := "Copy " + prose.Join(names(linked)) + " again and follow symlinks"
 	p := plan.Ask("follow-links", title, "a copy has a symlink instead of the database", copies...)
+	p.Title.Tell(prose.Sentence(prose.Join(where)) + ", which was not copied")
 	p.Sought = true
 	return p, true
 }
@@ -109,8 +110,9 @@ func draftOwnIdentities(g *group, p *draft, fixes []fix) (plan.Draft, bool) {
 	}
 	p.ID, p.Kind = "own-identities", analyze.Edit
 	p.Strategy = "own-identities"
+	state := "All nodes have the same " + name
 	p.Title = plan.Title{
-		Lead: "All nodes have the same " + name, Before: []string{"restore each host's own ID and address"}, After: []string{startAll(len(fixes))},
+		Lead: state, State: []string{state}, Before: []string{"restore each host's own ID and address"}, After: []string{startAll(len(fixes))},
 	}
 	p.Actions, p.Guards, p.Steps, p.Promise = slices.Concat(stop, write, start), m.unchanged, nil, nil
 	p.Manual = true                                                            // the directories are equal: no script knows on which host it runs

@@ -24,7 +24,9 @@ func (m *member) droppedSentence() string {
 }
 
 // tellDropped adds sentences on a dropped segment to a title. A repair with a loss follows "If there is no backup", so they come after it.
-func tellDropped(d *plan.Draft, sentences string) {
+func tellDropped(d *plan.Draft, state, advice string) {
+	sentences := state + advice
+	d.Title.State = append(d.Title.State, state)
 	if d.Kind == analyze.Begin || len(d.KnownLosses()) == 0 {
 		d.Title.Lead = sentences
 	} else {

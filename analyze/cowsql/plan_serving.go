@@ -24,8 +24,8 @@ func servingDrafts(g *group) []plan.Draft {
 	if d, ok := draftRejoin(g, g.member(g.verdict.Recommended)); ok {
 		return []plan.Draft{d}
 	}
-	title := g.servingLead() + ". Remove the broken members from it with your application, and add them again"
-	return []plan.Draft{plan.Ask("replace-members", title, "the members that are down cannot be repaired from these files")}
+	const title = "Remove the broken members from it with your application, and add them again"
+	return []plan.Draft{plan.Ask("replace-members", title, "the members that are down cannot be repaired from these files").Because(g.servingLead())}
 }
 
 func (g *group) servingLead() string {
@@ -77,6 +77,7 @@ func draftRejoin(g *group, base *member) (plan.Draft, bool) {
 	}
 	up := prose.Join(names(g.serving))
 	p.Title.Lead = g.servingLead()
+	p.Title.State = []string{p.Title.Lead}
 	p.Never = append([]analyze.Command{plan.NeverStop(nodesOf(g.serving), quorumRecovery)}, g.traps(p, nil)...)
 	p.Never = append(p.Never, g.forbidLeftOut()...)
 	switch leftOut := g.called(lists.Where(g.absent, g.isLeftOut)); {
@@ -97,11 +98,13 @@ func draftRejoin(g *group, base *member) (plan.Draft, bool) {
 	case g.isSoleVoter() && g.hasDroppedWrites(base): // no plan can restore them: see runsWithoutStoredWrites
 		p.Never = nil
 		p.Losses = append(p.Losses, g.earlierLosses(base)...)
-		p.Title = plan.Title{Lead: "The server is up. " + base.droppedSentence() + base.storageAdvice()}
+		state := "The server is up. " + base.droppedSentence()
+		p.Title = plan.Title{Lead: state + base.storageAdvice(), State: []string{state}}
 	default:
 		p.SetIdleTitle(nodesOf(g.serving), g.called(g.absent))
 		if p.Kind == analyze.Fine && len(g.members) == 1 && g.members[0].standsAlone() {
-			p.Title.Lead = "The server is healthy: it is up on " + up + ". There is nothing to recover"
+			p.Title = plan.Title{Lead: "There is nothing to recover"}
+			p.Title.Tell("The server is healthy: it is up on " + up)
 		}
 	}
 	return p.complete()

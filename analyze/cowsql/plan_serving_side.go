@@ -57,7 +57,8 @@ func draftServingSide(g *group, base *member) (plan.Draft, bool) {
 	}
 	up := prose.Join(names(side))
 	stopped := lists.Map(p.Actions, func(a recovery.Action) string { return a.Host.Node })
-	p.Title = plan.Title{Lead: "The cluster is up on " + up, After: []string{"stop " + prose.Join(stopped) + " permanently"}}
+	p.Title = plan.Title{After: []string{"stop " + prose.Join(stopped) + " permanently"}}
+	p.Title.Tell("The cluster is up on " + up)
 	p.Never = []analyze.Command{plan.NeverStop(nodesOf(side), quorumRecovery)}
 	command := removal(base.Layout.Product, "NAME")
 	p.Warnings = append(p.Warnings, fmt.Sprintf("%s can rejoin only with an empty directory. Remove such a member from the cluster first%s.",

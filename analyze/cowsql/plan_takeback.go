@@ -30,7 +30,7 @@ func draftRollback(g *group, w *member) (p plan.Draft, idle, ok bool) {
 	p.Strategy = "take-back"
 	p.ID, p.Title = "take-back", plan.Title{Before: []string{"roll " + plan.NodeLabel(w.name()) + " back to the state before its last start"}}
 	if idle = w.idleSince(since); idle {
-		tellDropped(&p, w.droppedSentence())
+		tellDropped(&p, w.droppedSentence(), "")
 		p.Title.Before = []string{fmt.Sprintf("restore the entries that %s had before its last start", plan.NodeLabel(w.name()))}
 		p.Title.After = []string{startAll(1)}
 		p.Warnings = append(p.Warnings, "Since then the daemon has written only its own state.")

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
 // draftSegmentChoices offers two plans for a member with two segments for the same indexes:
@@ -32,6 +34,14 @@ func draftKeepSegment(g *group, w *member, segment string) []plan.Draft {
 		return nil
 	}
 	p.ID, p.Title = "keep-"+segment, plan.Title{Before: []string{"keep the file named " + segment + " on " + plan.NodeLabel(w.name())}}
+	p.Title.Keeps = describeSegment(w, segment)
 	p.Strategy = "keep-segment"
 	return []plan.Draft{p}
+}
+
+// describeSegment says what tells a segment from another one with the same indexes: its content, and the age of its name.
+func describeSegment(w *member, segment string) string {
+	name := cowsql.ParseName(segment)
+	age := prose.Either(name.Short, "Its short name is that of an old library.", "Its name is that of a current library.")
+	return prose.If(!w.Kept, "%s. ", prose.Sentence(w.content(span{name.First, name.Last}))) + age
 }

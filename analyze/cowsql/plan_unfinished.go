@@ -25,7 +25,7 @@ func nameUnfinishedRecovery(d *plan.Draft, used *model, directories []*model) bo
 	default:
 		return false
 	}
-	d.Title.Lead = fmt.Sprintf("An earlier recovery of %s is unfinished: %s", prose.Name(used.Node.Name), trace) + prose.If(d.Title.Lead != "", ". %s", d.Title.Lead)
+	d.Title.Tell(fmt.Sprintf("An earlier recovery of %s is unfinished: %s", prose.Name(used.Node.Name), trace))
 	return true
 }
 

@@ -58,7 +58,7 @@ func (g *group) drafts() []plan.Draft {
 			if back, idle, ok := draftRollback(g, w); ok && len(out) == 1 {
 				out = w.chooseBack(out[0], back, idle)
 			} else if len(out) == 1 && out[0].Title.Lead == "" && len(w.droppedLosses()) > 0 && w.Best.Dump == nil {
-				tellDropped(&out[0], w.droppedSentence()+w.storageAdvice())
+				tellDropped(&out[0], w.droppedSentence(), w.storageAdvice())
 			}
 		}
 		add(draftNewMembership(g, g.member(g.verdict.Recommended)))
@@ -104,8 +104,7 @@ func (g *group) drafts() []plan.Draft {
 		}
 	}
 	if len(moved) > 0 && len(out) > 0 {
-		lead := "An earlier recovery has installed new addresses on " + prose.Join(names(moved)) + ". These steps continue it"
-		out[0].Title.Lead = lead + prose.If(out[0].Title.Lead != "", ". %s", out[0].Title.Lead)
+		out[0].Title.Tell("An earlier recovery has installed new addresses on " + prose.Join(names(moved)) + ". These steps continue it")
 	}
 	if len(out) > 0 {
 		out[0].AskFirst = g.askForSide()

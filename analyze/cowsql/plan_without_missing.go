@@ -29,7 +29,7 @@ func (g *group) offerStartWithoutMissing(p *draft) {
 	}
 	missing := prose.Join(g.called(g.missing))
 	p.NeedsOnlyMajority = true
-	p.Title.Lead = "A majority of the voters is intact, so " + missing + " can start later"
+	p.Title.Tell("A majority of the voters is intact, so " + missing + " can start later")
 	if len(g.startRest()) == 0 {
 		p.Title.After = []string{"start " + plan.NodeLabel(names(lists.Where(g.members, (*member).takesPart))...)}
 	}

@@ -61,6 +61,7 @@ func (r *remnant) isListed() bool {
 
 // withCause makes the fix the first step of a plan that starts servers.
 func withCause(p plan.Draft, logs *recovery.LogReading, remarks []string) plan.Draft {
+	state := append(slices.Clone(remarks), logs.Failure())
 	switch {
 	case len(logs.Troubles) == 0:
 	case logs.Troubles[0].IsCertain():
@@ -70,6 +71,7 @@ func withCause(p plan.Draft, logs *recovery.LogReading, remarks []string) plan.D
 		remarks = append(remarks, logs.Failure())
 	}
 
+	p.Title.State = append(p.Title.State, state...)
 	p.Title.Lead = strings.Join(append(remarks, p.Title.Lead), " ")
 	return p
 }
@@ -78,6 +80,7 @@ func withCause(p plan.Draft, logs *recovery.LogReading, remarks []string) plan.D
 func draftUnranked(objection string, nodes []*remnant, logs *recovery.LogReading, remarks []string) plan.Draft {
 	title := strings.TrimSpace(strings.Join(append(remarks, logs.Failure()), " ")) + " " + objection
 	d := plan.AskForFiles(strings.TrimSpace(title), lists.Map(nodes, (*remnant).host))
+	d.Title.State = append(slices.Clone(remarks), logs.Failure())
 
 	// A log or a seqno of -1 may be that of a running server, of whose directory no bundle can be made.
 	if slices.ContainsFunc(nodes, func(r *remnant) bool { return r.Log != nil || r.crashed() }) {

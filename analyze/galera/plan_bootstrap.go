@@ -251,8 +251,8 @@ func (g *group) warnings(w *model, actions []nodeAction) []string {
 			"The plan %s needs no comparison, because all other nodes start empty.", prose.Join(changed), w.name(), w.name(), resyncAllID(w))
 	default:
 		add("A schema change was running on %s, and the files do not show whether it took effect. "+
-			"Check the table (SHOW CREATE TABLE), and run the statement again if necessary. "+
-			"The others receive an SST from %s, so they will be identical.", prose.Join(changed), w.name())
+			"Check the table (SHOW CREATE TABLE), and run the statement again if necessary.%s", prose.Join(changed),
+			prose.If(len(actions) > 1, " The others receive an SST from %s, so they will be identical.", w.name()))
 	}
 	if w.Condition == stateLost && w.State != nil && !w.abortedAhead() {
 		add("It is unknown why grastate.dat of %s lost its cluster UUID. Compare its tables with another node's before you allow writes.", w.name())

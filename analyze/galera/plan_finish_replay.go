@@ -1,7 +1,6 @@
 package galera
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -19,9 +18,9 @@ func askToFinishReplay(g *group) (plan.Draft, bool) {
 		return plan.Draft{}, false
 	}
 	name := replaying[0].name()
-	title := fmt.Sprintf("The roll-forward of %s has not finished. Run the same recover.sh again, or the remaining steps of its plan: "+
-		"the replay continues where it stopped. Only if it cannot be completed, give up the rest with --choose %[1]s", name)
-	d := plan.Ask("finish-replay", title, "a replay on "+name+" has not finished")
+	title := "Run the same recover.sh again, or the remaining steps of its plan: the replay continues where it stopped. " +
+		"Only if it cannot be completed, give up the rest with --choose " + name
+	d := plan.Ask("finish-replay", title, "a replay on "+name+" has not finished").Because("The roll-forward of " + name + " has not finished")
 	d.Sought = true
 	d.Never = []analyze.Command{recovery.Never("start or empty another node, or let applications write, before the replay is complete")}
 	return d, true

@@ -35,9 +35,9 @@ func askToFinishRestore(g *group) (plan.Draft, bool) {
 		state = "the old data of " + prose.Join(names(touched)) + " is set aside, and the backup is not installed"
 		next = "continue with the installation on the first node"
 	}
-	title := "A restore is unfinished: " + state + ". Run the same recover.sh again. With typed steps, " + next +
+	title := "Run the same recover.sh again. With typed steps, " + next +
 		". To return to the old data instead, run recover.sh undo" + g.describeWayBack()
-	d := plan.Ask("finish-restore", title, "a restore is unfinished")
+	d := plan.Ask("finish-restore", title, "a restore is unfinished").Because("A restore is unfinished: " + state)
 	d.Sought = true
 	d.Never = []analyze.Command{recovery.Never("set safe_to_bootstrap, or start a node, before the restore is complete: it would serve partial data, or none")}
 	return d, true

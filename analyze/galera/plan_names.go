@@ -15,8 +15,8 @@ func askForRightNames(g *group) (plan.Draft, bool) {
 		_, name := m.self()
 		return m.name() + " is a copy of " + name
 	})
-	title := "The copies are mixed up: by wsrep_node_name, " + prose.Join(claims) + ". Rename them, or provide them as NAME=DIRECTORY, and analyze again"
-	d := plan.Ask("rename-copies", title, "the copies have each other's names")
+	d := plan.Ask("rename-copies", "Rename them, or provide them as NAME=DIRECTORY, and analyze again", "the copies have each other's names")
+	d.Title.Tell("The copies are mixed up: by wsrep_node_name, " + prose.Join(claims))
 	d.Sought = true
 	d.Never = []analyze.Command{recovery.Never("edit, start or bootstrap any node by the names in this report")}
 	return d, len(exchanged) > 0

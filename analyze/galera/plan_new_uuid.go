@@ -115,10 +115,10 @@ func draftNewUUID(g *group, base *model, serving []*model) plan.Draft {
 	d.Strategy = "new-uuid"
 	d.ID, d.Kind = newUUIDPrefix+base.name(), analyze.Edit
 	d.Title = plan.Title{
-		Lead:   g.zeroUUIDLead(serving),
 		Before: []string{prose.If(len(serving) > 1, "compare the rows"), "stop all nodes (" + base.name() + " last)"},
 		After:  []string{"bootstrap " + base.name()},
 	}
+	d.Title.Tell(g.zeroUUIDLead(serving))
 
 	others := lists.Where(actions, func(a nodeAction) bool { return a.model != base && !a.Idle })
 	stops := withDefinitionChanges(g.stopBaseLast(base, others), base, actions)
@@ -228,8 +228,9 @@ func askToStopAll(g *group, serving []*model) plan.Draft {
 		actions = append(actions, m.host().StopServing("keep the applications paused. Then collect and analyze again: that plan bootstraps one node"))
 	}
 
-	title := g.zeroUUIDLead(serving) + ". Pause the applications, compare the rows, stop all nodes, then analyze again"
+	const title = "Pause the applications, compare the rows, stop all nodes, then analyze again"
 	d := plan.Ask("new-uuid", title, "the nodes were not compared when they restored the Primary Component", actions...)
+	d.Title.Tell(g.zeroUUIDLead(serving))
 	d.Base, d.Sought = serving[0].name(), true
 	d.Never = []analyze.Command{neverBootstrapBeside()}
 	return d

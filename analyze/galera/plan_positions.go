@@ -29,8 +29,8 @@ func askForPositions(g *group) (plan.Draft, bool) {
 	hasNewerLog := slices.ContainsFunc(unread, func(m *model) bool { return m.Engine.HasNewerLog() })
 	hidden := prose.Either(hasNewerLog, "in a redo log of a newer format", "encrypted")
 	if up := lists.Where(list, (*model).isUp); len(up) > 0 && up[0].Node.Observed.State() == "" { // --wsrep-recover would need their stop
-		d := plan.Ask("read-positions", "The positions in these copies are "+hidden+". Run lastwrite collect, which asks the running servers",
-			"the positions are "+hidden)
+		d := plan.Ask("read-positions", "Run lastwrite collect, which asks the running servers", "the positions are "+hidden)
+		d.Title.Tell("The positions in these copies are " + hidden)
 		d.Never = append(d.Never, neverDisturb(up))
 		return d, true
 	}

@@ -23,8 +23,8 @@ func draftRejoin(g *group) (plan.Draft, bool) {
 		},
 	}
 	if len(g.nodes) > 1 && len(g.missing) == 0 && g.newestView() != nil {
-		d.Title.Lead = "No member of the last view can be a donor. Continue only if another data node serves. " +
-			"Otherwise run lastwrite collect: the logs may show that no transfer began"
+		d.Title.Lead = "Continue only if another data node serves. Otherwise run lastwrite collect: the logs may show that no transfer began"
+		d.Title.Tell("No member of the last view can be a donor")
 	}
 	var starts []recovery.Action
 	for _, m := range g.nodes {
@@ -42,7 +42,7 @@ func draftRejoin(g *group) (plan.Draft, bool) {
 		if renew := h.NewVolume(); renew.Host != nil { // without the others, which serve
 			n.Fate, d.Actions = analyze.FateEmptied, append(d.Actions, renew)
 		} else {
-			d.Actions = slices.Concat(d.Actions, []recovery.Action{do.Stop{Why: "do this on this node only"}.On(h)}, a.preparation())
+			d.Actions = slices.Concat(d.Actions, []recovery.Action{do.Stop{Why: "do this on no other node"}.On(h)}, a.preparation())
 			starts = append(starts, do.Start{Why: "another member must be running as the SST donor"}.On(h))
 			starts = append(starts, flushJoiners([]nodeAction{a}, false)...)
 		}

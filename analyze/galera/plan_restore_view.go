@@ -12,7 +12,7 @@ import (
 )
 
 // needsNoBootstrap says why the plan departs from the usual advice after a crash: see LWG031.
-const needsNoBootstrap = ". Do not bootstrap: a joint start restores the saved Primary Component"
+const needsNoBootstrap = "Do not bootstrap: a joint start restores the saved Primary Component"
 
 // draftRestoreView starts all members of the last view, which restore the Primary Component by themselves.
 func draftRestoreView(g *group) (plan.Draft, bool) {
@@ -36,9 +36,10 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 		Sequel: prose.If(len(joiners) > 0, ". Afterwards, start %s", prose.Join(lists.Map(joiners, nodeAction.name))),
 	}
 	if len(d.Never) > 0 { // they say it too
-		d.Title.Sequel += needsNoBootstrap
+		d.Title.Sequel += ". " + needsNoBootstrap
+		d.Title.Repeated = needsNoBootstrap
 	} else {
-		d.Title.Suffix = needsNoBootstrap
+		d.Title.Suffix = ". " + needsNoBootstrap
 	}
 
 	stops := append(g.stopping(others), g.stopArbitrators(g.arbitratorsOutside(view.Nodes))...)

@@ -126,9 +126,10 @@ func (r *rollForward) title(actions []nodeAction) plan.Title {
 	others := len(lists.Where(actions, func(a nodeAction) bool { return a.model != r.base && !a.Idle }))
 	isDamage := func(p check.Problem) bool { return p.Has(check.BlocksStart|check.NeedsResync) || p.Loss != nil }
 	finding := lists.First(r.damaged[0].Problems, isDamage).ID
+	state := fmt.Sprintf("%s %s ahead, but damaged%s", prose.Join(names(r.damaged)), prose.Verb(len(r.damaged), "is", "are"),
+		prose.If(finding != "", " (%s)", finding))
 	return plan.Title{
-		Lead: fmt.Sprintf("%s %s ahead, but damaged%s", prose.Join(names(r.damaged)), prose.Verb(len(r.damaged), "is", "are"),
-			prose.If(finding != "", " (%s)", finding)),
+		Lead: state, State: []string{state},
 		Before: []string{start, fmt.Sprintf("replay %s from the files of %s", prose.Count(r.Data(), "transaction"), r.source.name())},
 		After:  []string{"start the other " + prose.Verb(others, "node", "nodes")},
 	}

@@ -29,7 +29,7 @@ func (g *group) plansWithoutStop() []plan.Draft {
 		return joinDrafts(g, w)
 	}
 	if full := lists.Where(g.nodes, (*model).startsOnFullDisk); len(full) > 0 {
-		wait.Title.Lead = "The disk is full on " + prose.Join(names(full)) + ": free disk space there first. " + wait.Title.Lead
+		wait.Title.Require("The disk is full on " + prose.Join(names(full)) + ": free disk space there first")
 	}
 	if slices.ContainsFunc(g.nodes, (*model).isJoining) {
 		return []plan.Draft{wait}
@@ -103,7 +103,7 @@ func stopBeforeJoin(g *group, m *model) recovery.Action {
 	isStuck := func(m *model) bool {
 		return m.Node.Observed.NeedsStop() && !m.servesAlone() && m.Node.Observed.NodeState() != nodestate.Disconnected
 	}
-	stop := do.Stop{Why: "do this on this node only"}.On(m.host())
+	stop := do.Stop{Why: "do this on no other node"}.On(m.host())
 	if m.isUp() {
 		stop.Why = "move its clients to the other side first"
 	}
@@ -254,8 +254,8 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 	} else if len(down)+len(arbitrators) == 0 && !force {
 		p.SetIdleTitle(nodesOf(g.up), g.absentFromServing())
 		if busy := names(lists.Where(g.up, (*model).isChangingSchema)); len(busy) > 0 && p.Kind == analyze.Fine {
-			p.Title.Lead = "The cluster is up on " + prose.Join(names(g.up)) + ". Commits wait for a schema change on " + prose.Join(busy) +
-				": let it finish. There is nothing to recover"
+			p.Title = plan.Title{Lead: "Commits wait for a schema change on " + prose.Join(busy) + ": let it finish. There is nothing to recover"}
+			p.Title.Tell("The cluster is up on " + prose.Join(names(g.up)))
 		}
 	}
 	if w.isPrimary() && !g.verdict.Provisional {
@@ -327,7 +327,7 @@ func (g *group) survivorTitle(down, waiting []string, force bool) plan.Title {
 	case analyze.StateNoQuorum:
 		state += " without quorum"
 	}
-	t := plan.Title{Lead: state, After: []string{prose.If(len(down) > 0, "start %s", prose.Join(down))}}
+	t := plan.Title{Lead: state, State: []string{state}, After: []string{prose.If(len(down) > 0, "start %s", prose.Join(down))}}
 	switch missing := g.verdict.Missing; {
 	case force:
 		t.Before = []string{"make " + w.name() + " Primary with pc.bootstrap"}

@@ -106,7 +106,7 @@ func requireSpace(g *group, d plan.Draft) plan.Draft {
 	}
 
 	if len(shortages) > 0 {
-		d.Title.Lead = "Free disk space first: " + strings.Join(shortages, "; ") + prose.If(d.Title.Lead != "", ". %s", d.Title.Lead)
+		d.Title.Require("Free disk space first: " + strings.Join(shortages, "; "))
 	}
 	d.Actions = slices.Concat(tests, d.Actions)
 	if d.Placement != nil {

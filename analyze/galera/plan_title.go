@@ -41,7 +41,7 @@ func bootstrapTitle(g *group, base *model, actions []nodeAction, edits []recover
 	switch others := len(actions) - len(lost) - 1; {
 	case others == 0:
 	case g.wroteAlone(base) && !othersKept(base, actions):
-		t.Lead = base.name() + " " + base.Log.Unreplicated.Wrote() + " data without replication" + prose.If(t.Lead != "", ". %s", t.Lead)
+		t.Tell(base.name() + " " + base.Log.Unreplicated.Wrote() + " data without replication")
 		t.After = append(t.After, prose.Verb(others, "rejoin the other node", "rejoin the others")+" with a full state transfer")
 	default:
 		t.After = append(t.After, prose.Verb(others+len(g.arbitratorNodes()), "start the other node", "start the others"))

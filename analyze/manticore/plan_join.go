@@ -304,6 +304,7 @@ func (r *joinProcedure) title(g *group, force bool) (t plan.Title) {
 		verb := prose.Either(slices.ContainsFunc(cutOff, (*member).mayHaveFailedToJoin), "reconnect ", "repair the network to ")
 		t.After = append(t.After, verb+prose.Join(names(cutOff)))
 	}
+	t.State = []string{t.Lead}
 	switch left := lists.Where(g.members, func(m *member) bool { return m.Member != "no" && !slices.Contains(r.running, m.Host) }); {
 	case len(t.After) > 0:
 	case len(left) > 0:

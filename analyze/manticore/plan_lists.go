@@ -23,9 +23,8 @@ func askForRegistry(g *group) (plan.Draft, bool) {
 	if known || len(best) == 0 {
 		return plan.Draft{}, false
 	}
-	title := fmt.Sprintf("The tables exist, but no node has the manticore.json that lists them. "+
-		"Restore the file of %s from a backup, then run lastwrite again", prose.Join(best))
-	d := plan.Ask("put-back-lists", title, "no node has a manticore.json")
+	title := fmt.Sprintf("Restore the file of %s from a backup, then run lastwrite again", prose.Join(best))
+	d := plan.Ask("put-back-lists", title, "no node has a manticore.json").Because("The tables exist, but no node has the manticore.json that lists them")
 	d.Kind, d.Base = analyze.Restore, best[0]
 	return d, true
 }
@@ -33,14 +32,14 @@ func askForRegistry(g *group) (plan.Draft, bool) {
 // askToRestore is the plan for the output of manticore-backup, on which no server starts.
 func askToRestore(m *member) plan.Draft {
 	isDamaged := slices.ContainsFunc(m.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error })
-	title := "The directory " + m.name() + " was written by manticore-backup" +
-		prose.Either(isDamaged, ", and is damaged. Look for another backup", ". Restore it into an empty data directory with manticore-backup --restore")
+	state := "The directory " + m.name() + " was written by manticore-backup" + prose.If(isDamaged, ", and is damaged")
+	title := prose.Either(isDamaged, "Look for another backup", "Restore it into an empty data directory with manticore-backup --restore")
 	tasks := m.Host.restoreTasks()
 	if isDamaged {
 		const task = "Check an earlier backup, or another copy of this one, with lastwrite verify --deep. Then analyze the newest one that passes."
 		tasks = []recovery.Action{do.Run{Text: analyze.Task(task)}.With(step.Reads).On(m.Host.onHost())}
 	}
-	d := plan.Ask("restore-backup", title, "a backup lacks the writes that followed it", tasks...)
+	d := plan.Ask("restore-backup", title, "a backup lacks the writes that followed it", tasks...).Because(state)
 	d.Kind = analyze.Restore
 	return d
 }

@@ -59,6 +59,7 @@ func draftRebuild(g *group, base *member) (plan.Draft, bool) {
 	d.Warnings = dir.warnings
 	addStandaloneActions(&d, dir)
 	d.Title.Lead = "The tables exist, but no node has the manticore.json that defines the cluster"
+	d.Title.State = []string{d.Title.Lead}
 	d.Title.Suffix = ". Afterwards create the cluster again"
 	recreation := recreateCluster(g, base)
 	d.Actions = append(d.Actions, recreation...)
@@ -98,8 +99,8 @@ func askToRecreate(g *group) (plan.Draft, bool) {
 	}
 
 	base := g.member(g.verdict.Recommended)
-	title := "No node lists the cluster any more. If these are all its members, and no client has written since, create it again on " + base.name()
-	return plan.Ask("recreate", title, "no node lists the cluster", recreateCluster(g, base)...), true
+	title := "If these are all its members, and no client has written since, create it again on " + base.name()
+	return plan.Ask("recreate", title, "no node lists the cluster", recreateCluster(g, base)...).Because("No node lists the cluster any more"), true
 }
 
 func (g *group) canRebuildFrom(base *member) bool {

@@ -89,8 +89,8 @@ func (b begin) nextShortNode(g *group, clusters []*group) *member {
 func (r *joinProcedure) askToStopForReset(g *group, m *member, reason string) {
 	d, on := r.draft, m.Host.onHost()
 	d.ID, d.Kind, d.Manual = "stop-"+m.name(), analyze.Edit, true
-	d.Title = plan.Title{Lead: fmt.Sprintf("%s needs a reset, because %s. "+
-		"Move the clients away from it, stop searchd there, and collect again", m.name(), reason)}
+	d.Title = plan.Title{Lead: "Move the clients away from it, stop searchd there, and collect again"}
+	d.Title.Tell(fmt.Sprintf("%s needs a reset, because %s", m.name(), reason))
 	d.Actions = []recovery.Action{do.Stop{Why: "stop searchd on this node only. The next analysis has the steps of its reset"}.On(on)}
 
 	others := lists.Where(g.componentOf(m).members, func(o *member) bool { return o != m })

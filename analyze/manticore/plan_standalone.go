@@ -20,9 +20,9 @@ import (
 // that behind, and so does a failed join, after which a start would let the server take writes that are not replicated.
 func askWhetherDeleted(g *group) (plan.Draft, bool) {
 	withTables := lists.Where(g.members, func(m *member) bool { return m.Host.inNone() && len(m.Host.Tables) > 0 })
-	title := "The tables exist, but no manticore.json lists the cluster that wrote grastate.dat. If it has other members, analyze them too. " +
-		"If it was deleted, rename grastate.dat, gvwstate.dat and galera.cache, and analyze again"
+	const title = "If it has other members, analyze them too. If it was deleted, rename grastate.dat, gvwstate.dat and galera.cache, and analyze again"
 	d := plan.Ask("find-cluster", title, "no node lists the cluster")
+	d.Title.Tell("The tables exist, but no manticore.json lists the cluster that wrote grastate.dat")
 	d.Kind = analyze.Restore
 	return d, len(withTables) == len(g.members)
 }
@@ -52,14 +52,15 @@ func standaloneDraft(g *group) plan.Draft {
 	if h.Node.Observed.IsUp() {
 		d.ID = "start"
 		d.Title.Lead = "The server on " + h.Name + " is running, and belongs to no cluster"
+		d.Title.State = []string{d.Title.Lead}
 		return d
 	}
 	dir := &directory{host: h, groups: []*group{g}, rebuildsRegistry: h.broken() && !h.isUsable(h.Salvage)}
 	if why := dir.make(); why != "" {
-		return plan.Ask("fix-by-hand", "The tables of "+h.Name+" exist, but "+why+". Follow the advice below, then analyze again", why)
+		return plan.Ask("fix-by-hand", "Follow the advice below, then analyze again", why).Because("The tables of " + h.Name + " exist, but " + why)
 	}
 	if why := dir.unfit(); why != "" {
-		return plan.Ask("fix-by-hand", "The tables of "+h.Name+" exist, but "+why+". Rebuild them from their source or from a backup", why)
+		return plan.Ask("fix-by-hand", "Rebuild them from their source or from a backup", why).Because("The tables of " + h.Name + " exist, but " + why)
 	}
 	d.Restores = rewritten
 	d.Nodes[0].Losses = dir.short(&m)

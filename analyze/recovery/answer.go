@@ -29,6 +29,7 @@ func AnswerRequest(c *analyze.Cluster, given Request, several bool) analyze.Answ
 	a.headline.causes = lead(c)
 	decide(a, c, given, several)
 	a.Headline = a.headline.text(c)
+	a.Parts = a.headline.parts(c)
 	a.Loses = withAcceptedLosses(analyze.CurrentRecoveries(c.Nodes), a.Loses) // a recovery with a loss must never look lossless
 	return a.Answer
 }
@@ -41,10 +42,8 @@ func decide(a *draft, c *analyze.Cluster, given Request, several bool) {
 		return
 	}
 	if len(c.Plans) == 0 && !v.Provisional {
-		a.Kind, a.headline.action = analyze.Restore, "No node can be repaired. Restore from a backup."
-		if c.IsSingleServer() {
-			a.headline.action = "The database cannot be repaired from these files. Restore from a backup."
-		}
+		a.Kind = analyze.Restore
+		a.headline.say(prose.Either(c.IsSingleServer(), "The database cannot be repaired from these files.", "No node can be repaired."), "Restore from a backup.")
 		a.Loses = unstated("data loss is unknown: no node can be started")
 		if !slices.ContainsFunc(c.Nodes, hasData) {
 			answerWithoutPosition(a, c)
@@ -66,6 +65,8 @@ func decide(a *draft, c *analyze.Cluster, given Request, several bool) {
 		p = &c.Plans[0]
 	}
 	a.Kind, a.headline.action, a.Loses = cmp.Or(p.Kind, analyze.Repair), p.Title, LossesOf(c, p)
+	a.headline.title = p.Parts
+
 	waits := v.Provisional && !p.NeedsOnlyMajority
 	if waits {
 		a.Kind, a.WaitsFor = analyze.Wait, v.Missing
@@ -87,22 +88,22 @@ func decide(a *draft, c *analyze.Cluster, given Request, several bool) {
 func answerWithoutPosition(a *draft, c *analyze.Cluster) {
 	standalone := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Standalone })
 	if len(standalone) == 0 {
-		a.headline.action = "The input contains no data. Find the data directories, or restore from a backup."
+		a.headline.say("The input contains no data.", "Find the data directories, or restore from a backup.")
 		return
 	}
 
 	// A start without InnoDB's files may create a new, empty database, and one on a damaged redo log overwrites the rest of it.
 	if len(lists.Where(standalone, hasDamagedRows)) == len(standalone) {
-		a.headline.action = "Files of the database are missing or damaged. Find intact ones before any start, or restore from a backup."
+		a.headline.say("Files of the database are missing or damaged.", "Find intact ones before any start, or restore from a backup.")
 		a.Loses = unstated("data loss is unknown: files of the database are missing or damaged")
 		return
 	}
 
 	start := prose.Either(slices.ContainsFunc(c.Findings, isError), "fix the errors below before any start", "start it as usual")
-	a.headline.action = "The input has tables, but no cluster position. If it is a standalone server, " + start +
-		". Otherwise, find the data directories of the cluster."
+	a.headline.say("The input has tables, but no cluster position.",
+		"If it is a standalone server, "+start+". Otherwise, find the data directories of the cluster.")
 	if len(c.Nodes) == 1 && c.Nodes[0].Role == "replica" {
-		a.headline.action = "It is an asynchronous replica, so its source may have later writes. " + prose.Sentence(start) + ", and then check SHOW REPLICA STATUS."
+		a.headline.say("It is an asynchronous replica, so its source may have later writes.", prose.Sentence(start)+", and then check SHOW REPLICA STATUS.")
 	}
 	a.Loses = unstated("data loss is unknown: no node has a cluster position")
 }
@@ -125,7 +126,8 @@ func (r *rerun) finishPlans(c *analyze.Cluster) {
 
 // askToReadAll answers for a cluster with unread files. analysis is the command line of this run.
 func askToReadAll(a *draft, u *analyze.Unread, analysis string) {
-	a.Kind, a.headline.action = analyze.Wait, u.Summary
+	a.Kind = analyze.Wait
+	a.headline.say(u.Summary, "")
 	a.Loses = unstated("data loss is unknown: some files could not be read")
 	a.Never = append(a.Never, analyze.Command{Why: "start or bootstrap any node before every file has been read"})
 	switch {
@@ -209,7 +211,9 @@ func (r *rerun) askForMissing(a *draft, c *analyze.Cluster) {
 		a.headline.action = fmt.Sprintf("Do not start anything yet: %s not provided and may be ahead. The files do not show which of %s %s.",
 			prose.Verb(n, "one member was", prose.Count(n, "member")+" were"), prose.Join(c.Verdict.OneOf), prose.Verb(n, "it is", "they are"))
 	}
+	a.headline.title = analyze.TitleParts{}
 	if best != "" && len(c.Nodes) > 1 {
+		a.headline.title.State = []string{mostAdvancedSoFar(c)}
 		a.headline.action += " " + mostAdvancedSoFar(c)
 	}
 	if slices.ContainsFunc(missing, untypable) {
@@ -256,12 +260,14 @@ func untypable(name string) bool {
 func (r *rerun) askToChoose(a *draft, c *analyze.Cluster, ways []analyze.Plan) {
 	a.Kind = analyze.Choose
 	decision, costs := choices(c, ways)
+	a.headline.describeOptions(c, ways, costs)
 	a.headline.action = "Your decision: " + decision
 	a.Loses = unstated("each choice loses the writes that only the other side has")
 	base := ways[0].Base
 	if i := slices.IndexFunc(ways, func(p analyze.Plan) bool { return p.Base != base && p.Base != "" }); i > 0 && base != "" {
 		questions := lists.Map(ways, func(p analyze.Plan) string { return p.AskFirst })
-		a.headline.action += " " + cmp.Or(append(questions, whichUsed(c.Parted))...)
+		a.headline.question = cmp.Or(append(questions, whichUsed(c.Parted))...)
+		a.headline.action += " " + a.headline.question
 		a.Now = append(a.Now, compareSides(c, r.Request, base, ways[i].Base)...)
 	}
 	a.headline.action += costs
@@ -283,7 +289,9 @@ func (r *rerun) follow(a *draft, c *analyze.Cluster, p *analyze.Plan) {
 	isLossless := a.Loses.Known && a.Loses.Entries == 0 || looksStopped
 	if a.Kind == analyze.Begin && isLossless && healthy(c) && !slices.ContainsFunc(c.Nodes, isRunning) {
 		isUnchecked := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.IsDatabaseUnchecked })
-		a.Kind, a.headline.action = analyze.Fine, prose.Either(isUnchecked, "The log is intact. ", "The database is fine. ")+p.Title
+		state := prose.Either(isUnchecked, "The log is intact.", "The database is fine.")
+		a.Kind, a.headline.action = analyze.Fine, state+" "+p.Title
+		a.headline.title.State = slices.Concat([]string{state}, a.headline.title.State)
 	}
 	last := len(lists.Where(c.Nodes, hasData)) == 1 && p.Base != "" && !slices.ContainsFunc(c.Nodes, countsFromZero) // no other provided node has the data
 	loses := a.Loses.Entries > 0 || p.Unproven != ""
@@ -295,7 +303,7 @@ func (r *rerun) follow(a *draft, c *analyze.Cluster, p *analyze.Plan) {
 		} else if p.Restored {
 			other = "a member that still has its data"
 		}
-		a.headline.ifNoOther = "First look for " + other + ". If there is none, "
+		a.headline.otherCopy = other
 	}
 
 	commands := p.Procedure.Commands
@@ -307,7 +315,7 @@ func (r *rerun) follow(a *draft, c *analyze.Cluster, p *analyze.Plan) {
 	a.Then = append(a.Then, commands[later:]...)
 
 	newInterruption(c, p.Commands).qualify(&a.headline)
-	if a.headline.causes != "" {
+	if len(a.headline.causes) > 0 {
 		a.headline.causeTask = a.headline.askForFix(c, commands)
 	}
 }

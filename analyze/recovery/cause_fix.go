@@ -127,6 +127,9 @@ func (h *headline) askForFix(c *analyze.Cluster, commands []analyze.Command) str
 		if fix.Later {
 			return prose.If(!h.namesFixes, "%s once the cluster is up. ", task)
 		}
+		if c.StartFailures[at].Task == "" {
+			h.fix = fix
+		}
 		return task + prose.Either(isCauseFix(commands[0]), " before any other step. ", " before the next start. ")
 	}
 	return remark

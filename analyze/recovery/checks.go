@@ -123,10 +123,10 @@ var (
 	isEitherHost = &check{name: "is_either_host", namesNode: true, body: isHost.body}
 
 	// NODE PATTERN FILE, where the pattern matches the other nodes
-	lacksOtherIDs = &check{name: "lacks_other_ids", namesNode: true, body: func(w ...string) shell.Code {
+	lacksOtherIDs = &check{name: "is_node_by_id", namesNode: true, body: func(w ...string) shell.Code {
 		return lacksIfPresent.body("-cE", w[1], w[2])
 	}}
-	lacksOtherHashes = &check{name: "lacks_other_hashes", namesNode: true, body: func(w ...string) shell.Code {
+	lacksOtherHashes = &check{name: "is_node_by_hash", namesNode: true, body: func(w ...string) shell.Code {
 		const hasReadData = "grep -v ^e3b0c442 | grep -q ' -$'" // that is the digest of nothing
 		return onlyIf("-s", w[2], fingerprint(w[2], shell.Cmd("grep -vE "+w[1]+" | "+hasReadData)))
 	}}

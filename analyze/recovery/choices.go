@@ -3,6 +3,7 @@ package recovery
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -13,7 +14,7 @@ import (
 // choices words a decision: between nodes to continue from, or between plans for the same node. Each sentence of costs follows a space.
 func choices(c *analyze.Cluster, plans []analyze.Plan) (decision, costs string) {
 	if areOptions(plans) {
-		return options(c, plans), ""
+		return fmt.Sprintf("there are %d options.", len(plans)) + listOptions(c, plans), ""
 	}
 	var firsts []analyze.Plan // of each base
 	for _, p := range plans {
@@ -24,10 +25,7 @@ func choices(c *analyze.Cluster, plans []analyze.Plan) (decision, costs string) 
 	if len(firsts) < 2 {
 		return plans[0].Title + ".", ""
 	}
-	provided := plans[0].Provided // said once if it is the same for all
-	if slices.ContainsFunc(plans, func(p analyze.Plan) bool { return p.Provided != provided }) {
-		provided = ""
-	}
+	provided := sharedCondition(plans)
 	names := lists.Map(firsts, func(p analyze.Plan) string { return prose.Name(p.Base) })
 	last := len(names) - 1
 	decision = "continue from " + strings.Join(names[:last], ", from ") + " or from " + names[last] + "."
@@ -49,6 +47,42 @@ func choices(c *analyze.Cluster, plans []analyze.Plan) (decision, costs string) 
 	return decision, costs + assumption
 }
 
+// sharedCondition returns what the losses of all plans assume, "" if they differ in that. It is said once.
+func sharedCondition(plans []analyze.Plan) string {
+	provided := plans[0].Provided
+	differs := slices.ContainsFunc(plans, func(p analyze.Plan) bool { return p.Provided != provided })
+	return prose.If(!differs, "%s", provided)
+}
+
+// describeOptions gives the block a table in the place of the headline's sentences on each option.
+func (h *headline) describeOptions(c *analyze.Cluster, plans []analyze.Plan, costs string) {
+	h.title = analyze.TitleParts{}
+	h.ofOptions = []string{costs}
+	if areOptions(plans) {
+		h.ofOptions = []string{listOptions(c, plans)}
+	}
+
+	provided := sharedCondition(plans)
+	h.assumption = prose.If(provided != "", "These choices assume that %s.", provided)
+
+	for i, p := range plans {
+		loss := LossesOf(c, &p)
+		if provided != "" {
+			loss = counted(c, &p)
+		}
+
+		option := analyze.OptionPart{Name: p.Base, Keeps: p.Parts.Keeps, Loses: loss.Text}
+		hasSameBase := func(other analyze.Plan) bool { return other.ID != p.ID && other.Base == p.Base }
+		switch {
+		case areOptions(plans):
+			option.Name, option.Does = strconv.Itoa(i+1), p.Title
+		case p.Base == "" || slices.ContainsFunc(plans, hasSameBase):
+			option.Name, option.Does = p.ID, p.Title
+		}
+		h.options = append(h.options, option)
+	}
+}
+
 // isUncounted reports whether all that is known of a plan's loss is which other nodes have it.
 func isUncounted(c *analyze.Cluster, p *analyze.Plan) bool {
 	saysMore := func(l analyze.Loss) bool { return l.Entries > 0 || l.Brief != "" || l.Node == p.Base }
@@ -60,9 +94,8 @@ func areOptions(plans []analyze.Plan) bool {
 	return plans[0].Base != "" && !slices.ContainsFunc(plans, func(p analyze.Plan) bool { return p.Base != plans[0].Base })
 }
 
-// options lists the titles of plans, which can be paragraphs, each with its loss.
-func options(c *analyze.Cluster, plans []analyze.Plan) string {
-	text := fmt.Sprintf("there are %d options.", len(plans))
+// listOptions lists the titles of plans, which can be paragraphs, each after a space and with its loss.
+func listOptions(c *analyze.Cluster, plans []analyze.Plan) (text string) {
 	for i, p := range plans {
 		text += fmt.Sprintf(" Option %d: %s.", i+1, strings.TrimSuffix(p.Title, "."))
 		if hasKnownLoss(c, &p) {

@@ -11,12 +11,16 @@ import (
 )
 
 // lead returns the sentences that precede the headline: the causes of failed starts.
-func lead(c *analyze.Cluster) string {
+func lead(c *analyze.Cluster) []analyze.CausePart {
 	leading := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Lead != "" })
 	if awaitsScript(c) {
 		leading = lists.Where(leading, func(f analyze.Finding) bool { return !isAboutHold(c, f) })
 	}
-	return strings.Join(lists.Distinct(leading, func(f analyze.Finding) string { return f.Lead + " " }), "")
+
+	return lists.Map(lists.Distinct(leading, func(f analyze.Finding) string { return f.Lead }), func(text string) analyze.CausePart {
+		same := lists.Where(leading, func(f analyze.Finding) bool { return f.Lead == text })
+		return analyze.CausePart{Text: text, Findings: lists.Distinct(same, func(f analyze.Finding) string { return f.ID })}
+	})
 }
 
 func isStart(c analyze.Command) bool { return c.Work != nil && c.Work.Server >= analyze.Starts }
@@ -41,7 +45,7 @@ func sitesOf(commands []analyze.Command) (sites []analyze.Site) {
 
 // runningLead warns in the headline where the evidence points to a running server: it was
 // seen, its log ends without quorum, or another node has failed to join it since. namesFixes is set if the text says how to fix that node.
-func runningLead(c *analyze.Cluster) (text string, namesFixes bool) {
+func runningLead(c *analyze.Cluster) (text, condition string, namesFixes bool) {
 	nodes := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Observed.MayBeUp() })
 	named := func(is func(*analyze.Observation) bool) []string {
 		return lists.Map(lists.Where(nodes, func(n *analyze.Node) bool { return is(&n.Observed) }), func(n *analyze.Node) string { return n.Name })
@@ -52,16 +56,16 @@ func runningLead(c *analyze.Cluster) (text string, namesFixes bool) {
 	failedToJoin := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.Last != nil && n.Observed.Last.Cause != nil })
 	switch {
 	case len(running) > 0 && len(named((*analyze.Observation).IsStalled)) == len(running):
-		return servers(running) + prose.Verb(len(running), " is", " are") + " running, but answered no query. If that persists, ", false
+		return servers(running) + prose.Verb(len(running), " is", " are") + " running, but answered no query. ", "If that persists, ", false
 	case len(running) > 0:
-		return servers(running) + prose.Verb(len(running), " is", " are") + " running. Only if " +
-			prose.Either(c.IsSingleServer(), "it does not answer, ", "the cluster is down, "), false
+		return servers(running) + prose.Verb(len(running), " is", " are") + " running. ",
+			"Only if " + prose.Either(c.IsSingleServer(), "it does not answer, ", "the cluster is down, "), false
 	case len(withoutQuorum) > 0:
-		return servers(withoutQuorum) + " lost quorum and may still be running, so check that first. If all nodes are down, ", false
+		return servers(withoutQuorum) + " lost quorum and may still be running, so check that first. ", "If all nodes are down, ", false
 	case len(serving) > 0 && failedToJoin:
-		return servers(serving) + " may still be running, so check that first. " + adviceIfServing(c, serving) + "If all nodes are down, ", true
+		return servers(serving) + " may still be running, so check that first. " + adviceIfServing(c, serving), "If all nodes are down, ", true
 	}
-	return "", false
+	return "", "", false
 }
 
 // adviceIfServing says what to do if only some nodes have failed. The steps for a total outage would stop the others.
@@ -91,11 +95,12 @@ func offerRejoin(a *draft, c *analyze.Cluster) {
 	rejoin := analyze.Command{Why: "if " + condition + ", the cluster needs no recovery"}
 	rejoin.Run = analyze.Task("Start " + nodes + " normally, without a bootstrap.")
 	if len(c.StartFailures) == 0 {
-		a.headline.action += " First check whether " + condition + "."
+		a.headline.question = "First check whether " + condition + "."
+		a.headline.action += " " + a.headline.question
 		a.Then = append(a.Then, rejoin)
 		return
 	}
-	a.headline.action = fmt.Sprintf("The data of %s is intact. Do not bootstrap: %s may still be running.", nodes, prose.Join(missing))
+	a.headline.say("The data of "+nodes+" is intact.", "Do not bootstrap: "+prose.Join(missing)+" may still be running.")
 	fixes := lists.Map(c.StartFailures, func(f analyze.StartFailure) string { return f.Fix + " " })
 	rejoin.Run = analyze.Task(strings.Join(fixes, "") + "Then start " + nodes + " normally.")
 	a.Now[0].Why = "if the whole cluster is down, add the other data directories or bundles"

@@ -159,6 +159,7 @@ func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
 	}
 	if len(list) < len(c.Nodes) || slices.ContainsFunc(list, hasFiles) {
 		p.Title = strings.TrimSpace(logs.Failure() + " " + p.Title)
+		*p = p.Stating(logs.Failure())
 		p.Commands = slices.Concat(logs.Remedies(), p.Commands)
 		return
 	}
@@ -168,6 +169,7 @@ func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
 	logs.LimitToText(host)
 
 	p.Title, p.Commands = logs.Headline(), logs.Remedies()
+	*p = p.Stating(p.Title)
 	if request := logs.LogRequest(host); len(request) > 0 {
 		p.Commands = slices.Concat(p.Commands, askIfServing(host, logs.Place(host)), request)
 	}

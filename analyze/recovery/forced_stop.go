@@ -12,7 +12,7 @@ import (
 
 // StopStuck returns the stop of a server whose start has failed or hangs, and whose unit is still busy with it.
 func StopStuck(h *Host) Action {
-	return Action{Op: Stop, Host: h, Force: true, Why: "do this on this node only. A start that is stuck may ignore the stop, and is then killed"}
+	return Action{Op: Stop, Host: h, Force: true, Why: "do this on no other node. A start that is stuck may ignore the stop, and is then killed"}
 }
 
 // UnlessJoining makes the stop of a Galera unit fail if the server has joined, or receives a transfer, since it was observed.

@@ -77,9 +77,9 @@ func (x *interruption) qualify(h *headline) {
 	stopped := len(lists.Where(running, x.stops))
 	sparesRunning := stopped < len(running) && (stopped == 0 || traits.SparesServing)
 	appliesWhileUp := x.isSplit || sparesRunning || x.opensOtherData
-	condition, namesFixes := runningLead(c)
+	mayRun, condition, namesFixes := runningLead(c)
 	if len(x.stopped) > 0 && !appliesWhileUp {
-		h.ifNotRunning, h.namesFixes = condition, namesFixes
+		h.mayRun, h.ifNotRunning, h.namesFixes = mayRun, condition, namesFixes
 	}
 
 	if interrupted := lists.Where(x.serving, x.stops); traits.SparesServing && len(interrupted) > 0 {

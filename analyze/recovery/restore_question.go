@@ -24,9 +24,13 @@ func askWhetherBackup(a *analyze.Answer, archive, analysis, analysisOfArchive st
 		a.Then = append(a.Then, restore)
 		return
 	}
+
+	question := "Is " + printable(path.Base(archive)) + " a backup, or the last state of its server?"
+	const state = "The files do not show what was written after it."
 	*a = analyze.Answer{
 		Kind: analyze.Wait, WaitsFor: []string{}, Then: []analyze.Command{},
-		Headline: "Is " + printable(path.Base(archive)) + " a backup, or the last state of its server? The files do not show what was written after it.",
+		Headline: question + " " + state,
+		Parts:    analyze.AnswerParts{State: []string{question + " " + state}},
 		Loses:    unstated("data loss is unknown: the archive may be an earlier state"),
 		Now:      []analyze.Command{restore, {Run: analysis + " --backup=false", Why: "if the server has not run since the archive was made, run"}},
 		Never:    []analyze.Command{{Why: "unpack a backup and start it by hand: it would continue the old history from an earlier point"}},

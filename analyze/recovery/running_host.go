@@ -57,12 +57,13 @@ func serverNamed(nodes []*analyze.Node, name string) *analyze.Node {
 	return lists.First(nodes, func(n *analyze.Node) bool { return n.Name == name })
 }
 
-// WithHostNames completes the function that Guarded takes. The name is the last identity: it is tested where no file tells the nodes apart.
+// WithHostNames completes the function that Guarded takes. The name is the first identity, because a person can read its test.
+// Files decide where hosts share a name.
 func WithHostNames(unchanged func(*Host) []Guard, nodes []*analyze.Node) func(*Host) []Guard {
 	return func(h *Host) []Guard {
 		guards := unchanged(h)
 		if name := hasHostName(serverNamed(nodes, h.Node)); len(guards) > 0 && name.value != "" {
-			return append(slices.Clip(guards), name)
+			return slices.Concat([]Guard{name}, guards)
 		}
 		return guards
 	}

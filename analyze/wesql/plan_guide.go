@@ -213,7 +213,8 @@ func (w *restart) finishRebuild(d *plan.Draft) {
 	if !slices.ContainsFunc(g.servers(), func(o *model) bool { return !o.Node.Running }) && d.Kind != analyze.Repair {
 		d.Actions = nil
 		d.Kind = analyze.Begin
-		d.Title = plan.Title{Lead: "The data node " + m.Name + " is running, but has no vote, so no node serves clients"}
+		d.Title = plan.Title{}
+		d.Title.Tell("The data node " + m.Name + " is running, but has no vote, so no node serves clients")
 	}
 	leaders, find := g.findLeader(voters[0])
 	steps := append([]recovery.Action{find}, g.rejoin(leaders, m.host(), m.own(), slices.Contains(g.learners, m.own()))...)

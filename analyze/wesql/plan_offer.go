@@ -94,6 +94,7 @@ func askAboutAbsentMembers(g *group) plan.Draft {
 	flags := strings.Join(lists.Map(missing, func(address string) string { return recovery.Line("--lost %s", address) }), " ")
 
 	d := plan.Ask("find-members", title, "not every member was analyzed")
+	d.Title.State = []string{title}
 	d.Preface = []analyze.Command{{Run: analyze.Task("If a member still has its data directory, collect again with its host. " +
 		"To replace a lost member, analyze again with " + flags + ".")}}
 	d.Never = g.neverStop()

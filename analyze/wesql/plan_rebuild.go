@@ -43,7 +43,8 @@ func draftRebuild(g *group) (plan.Draft, bool) {
 	}
 	s := holder.Store
 	if s.SnapshotFault != "" {
-		p.Title.Lead = "In this copy of the object store, " + s.SnapshotFault + ". Look for an intact snapshot or a backup first"
+		p.Title.Lead = "Look for an intact snapshot or a backup first"
+		p.Title.Tell("In this copy of the object store, " + s.SnapshotFault)
 		p.Title.Condition = "If the bucket has an intact one"
 	}
 	if top != nil && top.log.Index > s.Listed {

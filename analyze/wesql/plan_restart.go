@@ -159,7 +159,7 @@ func (w *restart) title() (analyze.AnswerKind, plan.Title) {
 	var t plan.Title
 	switch borrower := lists.First(w.dirs, func(dir *directory) bool { return dir.lender != nil }); {
 	case borrower != nil:
-		t.Lead = borrower.lender.Name + " has the newest log, but its tables are unusable"
+		t.Tell(borrower.lender.Name + " has the newest log, but its tables are unusable")
 		t.Before = []string{fmt.Sprintf("copy the consensus log of %s to %s", borrower.lender.Name, w.base.Name)}
 		if !w.short() && !w.alone() {
 			start = []string{"start " + w.base.Name + " first"}

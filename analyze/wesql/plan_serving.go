@@ -35,6 +35,7 @@ func (w *restart) leaveMajorityRunning(d *plan.Draft) {
 	if leader := g.leader(); leader != nil {
 		d.Title.Lead += ". The leader is " + leader.Name
 	}
+	d.Title.State = []string{d.Title.Lead}
 	d.Title.Before[len(d.Title.Before)-1] = prose.If(len(down) > 0, "start %s", prose.Join(names(down)))
 	if slices.Contains(up, w.base) && slices.ContainsFunc(d.Actions, isClone) {
 		d.Title.Suffix = ". That stops " + w.base.Name + prose.If(len(lists.Where(w.starting(), g.votes)) <= g.need(), ", and the cluster with it,") +

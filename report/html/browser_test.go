@@ -279,7 +279,7 @@ func TestComfort(t *testing.T) {
 	})
 	t.Run("a link opens what it leads to", func(t *testing.T) {
 		page.t = t
-		page.eval(`document.querySelector(".ranking tr:last-child a").click()`)
+		page.eval(`location.hash = Array.from(document.querySelectorAll("details.card")).at(-1).id`)
 		assert.Equal(t, true, page.eval(`new Promise(done => setTimeout(() => done(Array.from(document.querySelectorAll("details.card")).at(-1).open), 50))`))
 	})
 	t.Run("paper", func(t *testing.T) {
@@ -288,7 +288,7 @@ func TestComfort(t *testing.T) {
 		page.show(file, width, "light")
 		page.call(page.session, "Emulation.setEmulatedMedia", map[string]any{"media": "print"})
 		assert.Equal(t, 0.0, page.eval(`Array.from(document.querySelectorAll("nav, .tools")).filter(e => e.checkVisibility()).length`))
-		assert.Less(t, page.eval(`document.querySelector("#c1-steps").getBoundingClientRect().bottom + scrollY`), float64(height), "the first page has the steps")
+		assert.Less(t, page.eval(`document.querySelector(".answer").getBoundingClientRect().bottom + scrollY`), float64(height), "the first page has the answer")
 		const content = `Array.from(document.querySelectorAll(".finding .point, .finding .evidence, .plan > p, .card > p"))`
 		assert.NotZero(t, page.eval(content+`.length`))
 		assert.Equal(t, 0.0, page.eval(content+`.filter(e => !e.checkVisibility()).length`), "findings and plans are unfolded")

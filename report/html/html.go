@@ -19,9 +19,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/report/internal/answer"
 	"github.com/lastwrite/lastwrite/report/phrase"
 	"github.com/lastwrite/lastwrite/report/picture"
 )
@@ -46,7 +46,7 @@ func Render(w io.Writer, d *report.Document) error {
 		return fmt.Errorf("the page's template: %w", err)
 	}
 	var b bytes.Buffer
-	if err := t.Execute(&b, d); err != nil {
+	if err := t.Execute(&b, answer.WithBlocks(d)); err != nil {
 		return fmt.Errorf("fill the page: %w", err)
 	}
 	_, err = w.Write(b.Bytes())
@@ -57,7 +57,9 @@ func Render(w io.Writer, d *report.Document) error {
 // in the report: the template passes each through show, full or lines.
 func words() template.FuncMap {
 	return template.FuncMap{
-		"startErrors": phrase.StartErrors, "shortcuts": phrase.Shortcuts, "pasted": recovery.Pasted,
+		"fields": answer.Fields, "clusterNotes": answer.Notes, "evidence": answer.Evidence, "restoreRows": answer.RestoreRows,
+		"identities": answer.Identities, "hasSteps": answer.HasSteps, "stepTable": answer.Steps, "typedSteps": answer.TypedSteps,
+		"otherWays": answer.Shortcuts, "offers": answer.LongOffers,
 
 		"policy": policy,
 		"style":  func() template.CSS { return template.CSS(style) },
@@ -70,18 +72,17 @@ func words() template.FuncMap {
 		"id":    func(prefix string, i int) string { return fmt.Sprintf("%s%d", prefix, i+1) },
 		"head":  head,
 
-		"objectLosses": phrase.ApplicationNotes, "restoreRows": phrase.AnswerRestoreRows, "sourceRows": sourceRows,
-		"cluster": phrase.Cluster, "advice": phrase.Advice, "losses": phrase.Losses, "news": phrase.News,
+		"cluster": phrase.Cluster, "objectLosses": phrase.AbridgedObjectLosses, "startEvidence": phrase.StartEvidence,
 		"quotes": phrase.Quotes, "origin": phrase.Origin,
-		"title": title, "cards": cards, "offers": offers, "sideClass": nodeSideClass, "saveFirst": func() string { return phrase.SaveBeforeSteps },
-		"notices": phrase.Notices, "answerNotices": phrase.StepNotices,
-		"walk": phrase.Sequence, "typed": phrase.Typed, "numberedSteps": numberedSteps, "instruction": phrase.Instruction,
-		"forbidden": phrase.Forbidden, "rules": phrase.Rules, "sentence": prose.Sentence, "names": phrase.Names,
-		"ranked": report.Ranked, "nodeTable": newNodeTable, "role": phrase.Role, "clock": phrase.Clock,
+		"sideClass": nodeSideClass, "saveFirst": func() string { return phrase.SaveBeforeSteps },
+		"notices": phrase.Notices, "shortcuts": phrase.Shortcuts,
+		"walk": phrase.Sequence, "typed": phrase.Typed,
+		"rules": phrase.Rules, "sentence": prose.Sentence, "names": phrase.Names,
+		"ranked": report.Ranked, "clock": phrase.Clock,
 		"showsNodes": phrase.ShowsNodes, "chart": chart, "axis": axis, "meaning": meaning, "characters": characters,
 		"tally": phrase.Tally, "topics": phrase.Topics, "severity": phrase.Severity, "place": phrase.Place,
 		"loss": phrase.Loss, "works": phrase.Steps, "steps": steps, "answered": phrase.IsAnswered,
-		"basis": phrase.Basis, "basisTitle": func() string { return phrase.BasisTitle }, "premise": phrase.Premise, "remedy": phrase.Remedy,
+		"basis": phrase.Basis, "basisTitle": func() string { return phrase.BasisTitle }, "premise": phrase.Premise,
 		"extracts": phrase.Extracts, "hasDigests": hasDigests,
 		"server": phrase.Server, "start": phrase.Start, "because": phrase.Because, "outcome": phrase.Outcome,
 		"changes": phrase.Changes, "others": phrase.Others, "facts": newFacts,

@@ -53,7 +53,7 @@ func TestWhatMattersIsThere(t *testing.T) {
 	} {
 		assert.Contains(t, out, want)
 	}
-	assert.Contains(t, render(t, example.Clean()), ">The database is fine. Start the nodes normally.</p>")
+	assert.Contains(t, render(t, example.Clean()), ">Start the nodes normally.</p>")
 	assert.Contains(t, render(t, example.Empty()), "No cluster found")
 }
 
@@ -125,12 +125,12 @@ func assertUniqueIDs(t *testing.T, out string) {
 
 func TestNoEmptyColumns(t *testing.T) {
 	d := example.Damaged()
-	assert.Contains(t, render(t, d), ">Address</th>")
+	assert.Contains(t, render(t, d), ">address</th>")
 	for _, n := range d.Clusters[0].Nodes {
 		n.Identity.Address, n.Role = "", "data"
 	}
 	for i := range d.Inputs {
 		d.Inputs[i].ManifestSHA256 = ""
 	}
-	assert.NotRegexp(t, `(>|data-label=")(Address|Role|SHA-256 of the manifest)(</th>|")`, render(t, d))
+	assert.NotRegexp(t, `(?i)(>|data-label=")(Address|Role|SHA-256 of the manifest)(</th>|")`, render(t, d))
 }

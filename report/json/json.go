@@ -11,7 +11,9 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
+	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/report/internal/answer"
 )
 
 // Render writes d, a report or another document, as indented JSON. Equal
@@ -19,6 +21,10 @@ import (
 // reader keeps to the last digit. Control characters and what else a terminal
 // must not see stand as \u escapes, so that the output can be looked at safely.
 func Render(w io.Writer, d any) error {
+	if r, isReport := d.(*report.Document); isReport && r != nil {
+		d = answer.WithBlocks(r)
+	}
+
 	var buf bytes.Buffer
 	enc := json.NewEncoder(&buf)
 	enc.SetEscapeHTML(false)

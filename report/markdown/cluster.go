@@ -2,12 +2,11 @@ package markdown
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/report/internal/answer"
 	"github.com/lastwrite/lastwrite/report/phrase"
 	"github.com/lastwrite/lastwrite/report/picture"
 )
@@ -20,50 +19,24 @@ const (
 
 func (p *page) cluster(c *analyze.Cluster, several bool) {
 	p.line("## " + text(phrase.Cluster(c, several)))
-	p.answer(c)
-	for _, q := range phrase.Quotes(c, true) {
-		p.item(0, strings.TrimSpace(text(p.labels.In(phrase.Origin(q)))+" "+code(q.Text)+" "+text(q.Meaning)))
+	p.answer(c.Answer.Block)
+	if c.Incident != nil {
+		p.line("### Incident summary")
+		p.line(p.short(c.Incident.Summary))
 	}
+
+	p.line("### Evidence")
+	p.evidenceOf(c)
+	p.stepsOf(c)
+	p.timeline(c)
 	if c.FromText {
-		p.offers(slices.Concat(c.Answer.Now, c.Answer.Then))
-		p.timeline(c)
 		p.foldedFindings(c)
 		return
 	}
-	for _, row := range phrase.StartEvidence(c, true) {
-		p.item(0, "**"+row.Label()+"** "+text(p.labels.In(row.Text)))
-	}
+
 	if phrase.ShowsNodes(c) {
-		p.ranking(c)
+		p.fold("Ranking", func() { p.ranking(c) })
 	}
-	for i := range c.Sides {
-		tables := phrase.SideTables(&c.Sides[i], phrase.ManyTables)
-		p.item(0, "**"+phrase.SideName(i)+"** "+text(p.labels.In(strings.TrimSuffix(phrase.Side(&c.Sides[i])+"; "+tables, "; "))))
-	}
-	if phrase.IsUndecided(&c.Answer) {
-		p.notices(phrase.StepNotices(c))
-		p.offers(slices.Concat(c.Answer.Now, c.Answer.Then))
-	} else if steps := phrase.AnswerSteps(&c.Answer); len(steps) > 0 {
-		p.line("### Steps")
-		p.notices(phrase.StepNotices(c))
-		p.offers(c.Answer.Inspect)
-		if len(c.Answer.Save) > 0 {
-			p.line(phrase.SaveBeforeSteps)
-			p.block("", "sh", c.Answer.Save)
-		}
-		if len(c.Plans) > 0 {
-			for _, shortcut := range phrase.Shortcuts(&c.Plans[0]) {
-				p.line(text(shortcut.Text))
-				p.command("", shortcut.Run)
-			}
-		}
-		p.steps(steps)
-	}
-	if c.Incident != nil {
-		p.line("### Incident summary")
-		p.line(text(p.labels.In(c.Incident.Summary)))
-	}
-	p.timeline(c)
 	if len(phrase.Basis(c)) > 0 {
 		p.fold(phrase.BasisTitle, func() { p.basis(c) })
 	}
@@ -91,29 +64,52 @@ func (p *page) basis(c *analyze.Cluster) {
 	}
 }
 
-// answer writes what happened, what to do, what is lost, and what never to do.
-func (p *page) answer(c *analyze.Cluster) {
-	a := &c.Answer
-	if a.Happened != "" {
-		p.line(text(p.labels.In(a.Happened)))
-	}
-	advice := prose.If(phrase.Advice(a) != "", "**%s** ", text(p.labels.In(phrase.Advice(a))))
-	p.line(advice + text(p.labels.In(strings.TrimSpace(phrase.Losses(a)+" "+phrase.Remedy(c)))))
-	for _, sentence := range phrase.ApplicationNotes(c, true) {
-		p.item(0, text(sentence))
-	}
-	for _, row := range phrase.AnswerRestoreRows(c) {
-		p.item(0, "**"+row.Kind+"** "+text(row.Text))
-	}
-	for _, caveat := range c.Caveats {
-		p.item(0, "**Note** "+text(p.labels.In(caveat.Text)))
+// evidenceOf writes what limits an answer, and what it rests on.
+func (p *page) evidenceOf(c *analyze.Cluster) {
+	for _, note := range answer.Notes(c, true) {
+		p.item(0, "**note** "+p.short(note))
 	}
 	if legend := p.labels.Legend(c); legend != "" {
-		p.item(0, "**Nodes** "+text(legend))
+		p.item(0, "**nodes** "+text(legend))
 	}
-	for _, never := range a.Never {
-		p.item(0, "**Never** "+text(p.labels.In(phrase.Forbidden(&never))))
+	for _, sentence := range phrase.AbridgedObjectLosses(c) {
+		p.item(0, "**lost** "+text(sentence))
 	}
+	for _, q := range phrase.Quotes(c, true) {
+		p.item(0, strings.TrimSpace(p.short(phrase.Origin(q))+" "+code(q.Text)+" "+text(q.Meaning)))
+	}
+	for _, row := range phrase.StartEvidence(c, true) {
+		p.item(0, "**"+row.Label()+"** "+p.short(row.Text))
+	}
+	for _, row := range answer.RestoreRows(c) {
+		p.item(0, "**"+row.Kind+"** "+text(row.Text))
+	}
+
+	for _, t := range answer.Evidence(c) {
+		p.grid(t)
+	}
+}
+
+// stepsOf writes the table of the steps, and folds their commands.
+func (p *page) stepsOf(c *analyze.Cluster) {
+	if !answer.HasSteps(c) {
+		return
+	}
+
+	p.line("### Steps")
+	p.grid(answer.Steps(c))
+	p.fold("Commands", func() {
+		for _, shortcut := range answer.Shortcuts(c) {
+			p.line(text(shortcut.Text))
+			p.command("", shortcut.Run)
+		}
+		p.steps(answer.TypedSteps(c))
+
+		for _, offer := range answer.LongOffers(c) {
+			p.line(p.short(offer.Text))
+			p.command("", offer.Run)
+		}
+	})
 }
 
 func (p *page) notices(texts []string) {
@@ -152,23 +148,10 @@ func (p *page) steps(list []phrase.Step) {
 	}
 }
 
-// offers writes commands that are alternatives, so without numbers.
-func (p *page) offers(list []analyze.Command) {
-	for i, c := range list {
-		c.Why = phrase.OfferReason(list, i)
-		if head := prose.If(c.Node != "", "%s: ", c.Node) + prose.If(c.Why != "", "%s:", prose.Sentence(c.Why)); head != "" {
-			p.line(text(p.labels.In(head)))
-		}
-		if task := c.Task(); task != "" {
-			p.line(text(p.labels.In(phrase.Instruction(task))))
-		} else if c.Run != "" {
-			p.command("", recovery.Pasted(c))
-		}
-	}
-}
-
 func (p *page) command(indent, run string) {
-	p.block(indent, "sh", strings.Split(strings.TrimRight(run, "\n"), "\n"))
+	if run != "" {
+		p.block(indent, "sh", strings.Split(strings.TrimRight(run, "\n"), "\n"))
+	}
 }
 
 func (p *page) timeline(c *analyze.Cluster) {
@@ -191,19 +174,7 @@ func (p *page) ranking(c *analyze.Cluster) {
 	if c.Verdict.Reason != "" {
 		p.line(text(p.labels.In(c.Verdict.Reason)))
 	}
-	p.escapedTable(phrase.Table(c, true))
-	if header, rows := phrase.SourceTable(c); len(rows) > 0 {
-		p.escapedTable(header, rows)
-	}
-}
-
-func (p *page) escapedTable(header []string, rows [][]string) {
-	for _, row := range rows {
-		for i := range row {
-			row[i] = cell(p.labels.In(row[i]))
-		}
-	}
-	p.table(header, rows)
+	p.grid(answer.Identities(c))
 }
 
 func (p *page) forecast(c *analyze.Cluster) {

@@ -1,5 +1,4 @@
-// Package markdown renders a report for a ticket: what the text renderer
-// shows, in the same order, with all details.
+// Package markdown renders a report for a ticket: the answer and the incident's summary, and folded below them all details.
 package markdown
 
 import (
@@ -15,23 +14,35 @@ import (
 	"github.com/olekukonko/tablewriter/renderer"
 	"github.com/olekukonko/tablewriter/tw"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/report/internal/answer"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // Render writes d.
 func Render(w io.Writer, d *report.Document) error {
 	p := &page{labels: report.LabelsOf(d)}
-	p.notes(phrase.Notes(d.Notes))
+	d = answer.WithBlocks(d)
+
+	notes := phrase.Notes(d.Notes)
+	if len(d.Clusters) == 0 {
+		p.notes(notes)
+	}
 	if d.Backups != nil && d.Backups.Summary != nil && len(d.Clusters) == 0 {
 		p.backups(d.Backups)
 	}
+
 	for i := range d.Clusters {
 		p.cluster(&d.Clusters[i], len(d.Clusters) > 1)
 	}
+	if len(d.Clusters) > 0 {
+		p.foldedNotes(notes)
+	}
+
 	p.inputs(d)
 	p.line(fmt.Sprintf("Created by %s. No input was changed.", text(phrase.Tool(d))))
 	_, err := w.Write(p.buf.Bytes())
@@ -122,6 +133,16 @@ func (p *page) table(header []string, rows [][]string) {
 		p.err = errors.Join(p.err, t.Append(row))
 	}
 	p.err = errors.Join(p.err, t.Render())
+}
+
+// foldedNotes hides all notes about files but the errors: an input that was not read may change the answer.
+func (p *page) foldedNotes(notes []report.Note) {
+	isError := func(n report.Note) bool { return n.Severity == analyze.Error }
+	p.notes(lists.Where(notes, isError))
+
+	if others := slices.DeleteFunc(notes, isError); len(others) > 0 {
+		p.fold("Notes about files", func() { p.notes(others) })
+	}
 }
 
 func (p *page) notes(notes []report.Note) {

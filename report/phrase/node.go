@@ -3,6 +3,7 @@ package phrase
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -32,8 +33,14 @@ const damaged = "damaged"
 type State struct {
 	Reach string // "seqno 711"
 	Data  string // "235 transactions behind"
-	Next  string // "bootstrap node"
-	Mood  Mood
+	// Next is Plan, Forecast or the state of the server, whichever comes first.
+	//
+	// Deprecated: a table has a column for each.
+	Next string
+	Mood Mood
+
+	Plan     string // what the answer does with it: "bootstrap node"
+	Forecast string // what a start would do without the answer: "cannot start until repaired"
 }
 
 // StateOf returns the line about n.
@@ -60,32 +67,37 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 	}
 	fate := fateOf(c, n)
 	startsFirst := leads(&c.Answer, n.Name) && !startsWithOthers(&c.Answer, n.Name)
-	// The last column names a role or a forecast. Instructions belong to the headline and the steps.
+
+	// Instructions belong to the block and the steps.
+	running := ""
 	switch outcome := n.Start.Outcome; {
 	case mustWait:
-		s.Next = "do not start it yet"
+		s.Plan = "do not start it yet"
 	case fate.IsReplaced():
-		s.Next = prose.If(len(n.Damage) > 0 && s.Data != damaged, damaged+", ") + "will be " + string(fate)
-		s.Next += prose.If(c.Units.Seqnos && fate != analyze.FateRebuilt, " for an SST")
+		s.Plan = prose.If(len(n.Damage) > 0 && s.Data != damaged, damaged+", ") + "will be " + string(fate)
+		s.Plan += prose.If(c.Units.Seqnos && fate != analyze.FateRebuilt, " for an SST")
 	case fate == analyze.FateResynced:
-		s.Next = prose.If(n.Status.Trouble() != "", "%s, ", n.Status.Trouble()) + "will get an SST"
+		s.Plan = "will get an SST"
 	case isBase && n.Running, !isBase && n.Observed.IsUp():
-		s.Next = n.Status.RunningLabel()
+		running = n.Status.RunningLabel()
 	case isBase && c.Units.Seqnos && bootstraps(&c.Answer, n.Name):
-		s.Next = "bootstrap node"
+		s.Plan = "bootstrap node"
 	case isBase && startsFirst && outcome == analyze.Clean && !c.Units.Bootstrap:
-		s.Next = "starts first"
+		s.Plan = "starts first"
 	case outcome == analyze.Clean:
 	case isBase && c.Units.Bootstrap: // a node that refuses a bootstrap may well join the others
 		isGivenUp := !slices.Contains([]analyze.AnswerKind{analyze.Wait, analyze.Edit, analyze.Begin}, c.Answer.Kind) && !leads(&c.Answer, n.Name)
-		s.Next = prose.If(outcome == analyze.Refuses && isGivenUp, "cannot be bootstrapped")
+		s.Forecast = prose.If(outcome == analyze.Refuses && isGivenUp, "cannot be bootstrapped")
 	case isBase || !n.Start.Joins && !c.Units.Seqnos:
-		s.Next = startProblem(&n.Start, c.Units.Entry, isRepair)
+		s.Forecast = startProblem(&n.Start, c.Units.Entry, isRepair)
 	}
-	if s.Next == "" && isRepair && !c.Units.Seqnos && isRepaired(&c.Answer, n.Name) { // else the headline would name a node that looks healthy
-		s.Next = "needs repair"
+
+	// Otherwise the answer would name a node that looks healthy.
+	if s.Plan+s.Forecast+running == "" && isRepair && !c.Units.Seqnos && isRepaired(&c.Answer, n.Name) {
+		s.Plan = "needs repair"
 	}
-	s.Next = cmp.Or(s.Next, n.Status.Trouble())
+
+	s.Next = cmp.Or(s.Plan, s.Forecast, running, n.Status.Trouble())
 	return s
 }
 
@@ -286,4 +298,12 @@ func Reach(c *analyze.Cluster, n *analyze.Node) string {
 		text += " or more"
 	}
 	return text
+}
+
+// Rank returns a rank, or "-" where there is none.
+func Rank(rank int) string {
+	if rank == 0 {
+		return "-"
+	}
+	return strconv.Itoa(rank)
 }

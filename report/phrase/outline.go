@@ -17,6 +17,8 @@ type OutlineRow struct {
 	Nodes       []string
 	What        string
 	Brief       string // What, with the changes of files as one
+	Fix         string // the whole task, if the row only removes the cause of a failed start
+	IsRepair    bool   // it writes repaired copies
 	IsCheck     bool
 	IsNoReturn  bool
 	IsOrdered   bool // the order of Nodes matters
@@ -103,7 +105,7 @@ func (r OutlineRow) isLike(next OutlineRow) bool {
 		return false
 	}
 
-	isSameWork := r.What == next.What && r.sequence == next.sequence
+	isSameWork := r.What == next.What && r.Fix == next.Fix && r.sequence == next.sequence
 	return isSameWork && (r.First == 0) == (next.First == 0) && !next.IsNoReturn
 }
 
@@ -124,8 +126,11 @@ func (s *Step) outline() OutlineRow {
 	row.Nodes = lists.Map(s.Nodes, func(node string) string { return cmp.Or(node, "here") })
 	if s.Commands[0].Repairs {
 		row.What = "write repaired copies, and bring them to the hosts"
-		row.Brief = row.What
+		row.Brief, row.IsRepair = row.What, true
 		return row
+	}
+	if first := &s.Commands[0]; len(s.Commands) == 1 && first.Preliminary && !first.Check {
+		row.Fix = first.Task()
 	}
 
 	for _, c := range s.Commands {

@@ -80,7 +80,7 @@ func TestStateOf(t *testing.T) {
 	c.Nodes[0].Start.Outcome = analyze.Refuses
 	c.Nodes[3].Position.Bound = analyze.AtLeast
 	for i, want := range []phrase.State{
-		{Reach: "term 1, entry 9", Data: "most advanced", Next: "cannot start until repaired", Mood: phrase.Good},
+		{Reach: "term 1, entry 9", Data: "most advanced", Next: "cannot start until repaired", Forecast: "cannot start until repaired", Mood: phrase.Good},
 		{Reach: "term 1, entry 9", Data: "most advanced", Mood: phrase.Plain},
 		{Reach: "term 1, entry 7", Data: "2 transactions behind", Mood: phrase.Trap},
 		{Reach: "term 1, entry 7 or more", Data: "exact position unknown", Mood: phrase.Trap},

@@ -25,3 +25,23 @@ func AnswerSteps(a *analyze.Answer) []Step {
 	}
 	return lists.Map(list, func(c analyze.Command) Step { return Sequence([]analyze.Command{c})[0] })
 }
+
+// NumberedSteps returns the commands of an answer as one sequence, for a page. It calls no plain start of intact nodes a point
+// of no return: nothing would have to be undone.
+func NumberedSteps(c *analyze.Cluster) []Step {
+	a := &c.Answer
+	commands := slices.Concat(a.Now, a.Then)
+
+	isIntact := !slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Start.Outcome != analyze.Clean })
+	isLossless := a.Kind == analyze.Fine || a.Kind == analyze.Begin && a.Loses.Upgraded().Kind == analyze.LosesNothing
+	bootstraps := c.Units.Seqnos && !c.IsSingleServer()
+	if isIntact && isLossless && !bootstraps {
+		commands = lists.Map(commands, undoable)
+	}
+	return Sequence(commands)
+}
+
+func undoable(c analyze.Command) analyze.Command {
+	c.NoReturn = false
+	return c
+}

@@ -59,6 +59,12 @@ func ObjectLosses(c *analyze.Cluster, isFull bool) (sentences []string) {
 	return sentences
 }
 
+// AbridgedObjectLosses returns in full the sentences of ObjectLosses that a short page cuts.
+func AbridgedObjectLosses(c *analyze.Cluster) []string {
+	short := ObjectLosses(c, false)
+	return lists.Where(ObjectLosses(c, true), func(sentence string) bool { return !slices.Contains(short, sentence) })
+}
+
 func mayMissStorageRecords(c *analyze.Cluster, losses []analyze.ObjectLoss) bool {
 	isUnknown := c.Answer.Kind == analyze.Restore || c.Answer.Kind != analyze.Wait && len(c.Plans) > 0 && c.Plans[0].Unproven != ""
 	return len(c.Sources) > 0 && isUnknown || slices.ContainsFunc(losses, func(l analyze.ObjectLoss) bool {

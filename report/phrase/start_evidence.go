@@ -15,7 +15,7 @@ type EvidenceRow struct{ Kind, Text string }
 const AsIs = "as is"
 
 // Label returns the word in front of a row.
-func (r EvidenceRow) Label() string { return prose.Either(r.Kind == AsIs, "now", r.Kind) }
+func (r EvidenceRow) Label() string { return prose.Either(r.Kind == AsIs, "forecast", r.Kind) }
 
 // StartEvidence returns the rows below the answer. Unless all are wanted, it omits minor ones, and lines that the headline quotes.
 // Nodes with the same evidence share a row.

@@ -10,10 +10,11 @@ import (
 
 // ApplicationNotes returns the sentences in the application's terms: what the answer costs, and what fills a large database.
 func ApplicationNotes(c *analyze.Cluster, isFull bool) []string {
-	return append(ObjectLosses(c, isFull), databaseUsage(c.Usage)...)
+	return append(ObjectLosses(c, isFull), DatabaseUsage(c.Usage)...)
 }
 
-func databaseUsage(u *analyze.DatabaseUsage) []string {
+// DatabaseUsage says what fills a large database.
+func DatabaseUsage(u *analyze.DatabaseUsage) []string {
 	if u == nil || len(u.Keys) == 0 {
 		return nil
 	}

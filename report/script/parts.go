@@ -23,7 +23,7 @@ var sources embed.FS
 
 var commonParts = []string{
 	"engine", "steps", "server", "table", "waits", "files", "backups", "own_backup", "repaired", "lock", "tasks", "record", "differences",
-	"fields", "other_runs", "leftovers",
+	"fields", "other_runs", "leftovers", "progress",
 }
 
 var (

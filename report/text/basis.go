@@ -16,7 +16,7 @@ func (p *page) basis(c *analyze.Cluster) {
 	for _, x := range premises {
 		label := piece{plain, x.Support.String()}
 		if !x.Holds() {
-			label.style = yellow
+			label.style = bold
 		}
 		p.entry(inner, label, labelCells, plain, phrase.Premise(x))
 		if places := phrase.PremisePlaces(x); places != "" {

@@ -6,69 +6,40 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 const severityCells = len("warning") + 2
 
-// errorTopics returns the errors, starting with those about the data that the plan keeps or loses.
-func errorTopics(c *analyze.Cluster) []phrase.Topic {
-	// A NEVER line that cites a finding has stated its risk, and a headline says more about a failed start than its title.
-	unstated := lists.Where(c.Findings, func(f analyze.Finding) bool {
-		isInHeadline := f.ID == "LWX007" && f.Lead != ""
-		return !isInHeadline && !slices.ContainsFunc(c.Answer.Never, func(never analyze.Command) bool { return never.Finding == f.ID })
-	})
-	errors := func(decisive bool) []analyze.Finding {
-		return lists.Where(unstated, func(f analyze.Finding) bool { return f.Severity == analyze.Error && f.Decisive == decisive })
-	}
-	return phrase.Topics(append(errors(true), errors(false)...))
-}
+// maxErrorDetails is how many occurrences of one error a brief report describes.
+const maxErrorDetails = 3
 
-// titles writes one line for each topic.
-func (p *page) titles(c *analyze.Cluster, topics []phrase.Topic) {
-	for _, t := range topics {
-		p.title(&t, phrase.Names(c, t.Nodes()))
-	}
-}
+// reasons writes the first sentence of each error and warning.
+// It returns the ID of the worst finding, and the number of notes, which it omits: they need no action.
+func (p *page) reasons(c *analyze.Cluster) (first string, notes int) {
+	p.blank()
 
-// reasons writes the details of the errors, whose titles are part of the answer, and then the warnings.
-// Beyond the row end, an error keeps its first sentence and a warning its title. It returns the ID
-// of the worst finding, and the number of notes, which it omits: they need no action.
-func (p *page) reasons(c *analyze.Cluster, end int) (first string, notes int) {
-	if len(c.Findings) > 0 {
-		p.blank()
-	}
-	for _, t := range phrase.Topics(c.Findings) {
-		if t.Severity == analyze.Info {
+	isQuoted := func(f analyze.Finding) bool { return f.IsOfLog && len(c.Quotes) > 0 }
+	for _, t := range phrase.Topics(slices.DeleteFunc(slices.Clone(c.Findings), isQuoted)) {
+		switch t.Severity {
+		case analyze.Info:
 			notes++
 			continue
-		}
-		write := func(q *page, detail func(string) string) { q.topic(&t, detail, false) }
-		if t.Severity == analyze.Error {
-			write = func(q *page, detail func(string) string) { q.errorDetails(&t, detail) }
-		}
-		switch {
-		case p.rows+p.try(func(q *page) { write(q, phrase.Whole) }) <= end:
-			write(p, phrase.Whole)
-		case t.Severity == analyze.Error || p.rows+p.try(func(q *page) { write(q, phrase.Lead) }) <= end:
-			write(p, phrase.Lead)
+		case analyze.Error:
+			p.errorDetails(&t)
 		default:
-			p.title(&t, phrase.Names(c, t.Nodes()))
+			p.topic(&t, phrase.Lead, false)
 		}
 		first = cmp.Or(first, t.ID)
 	}
 	return first, notes
 }
 
-// maxErrorDetails is how many occurrences of one error a brief report describes.
-const maxErrorDetails = 3
-
 // errorDetails writes the occurrences of an error, labelled with its ID.
-func (p *page) errorDetails(t *phrase.Topic, detail func(string) string) {
+func (p *page) errorDetails(t *phrase.Topic) {
 	for _, point := range t.Points[:min(len(t.Points), maxErrorDetails)] {
-		p.entry(body, piece{alarm, t.ID}, severityCells, plain, pointText(&point, detail))
+		p.entry(body, piece{bold, t.ID}, severityCells, plain, pointText(&point, phrase.Lead))
 	}
 	if rest := len(t.Points) - maxErrorDetails; rest > 0 {
 		p.para(body+severityCells, dim, "and "+prose.Count(rest, "more occurrence"))
@@ -93,19 +64,10 @@ func (p *page) findings(c *analyze.Cluster) {
 	}
 }
 
-// title writes what a finding is called, and where it was made.
-func (p *page) title(t *phrase.Topic, where string) {
-	text := t.Title
-	if where != "" {
-		text = where + ": " + text
-	}
-	p.entry(body, piece{severityStyles[t.Severity], phrase.Severity(t.Severity)}, severityCells, bold, text+" ("+t.ID+")")
-}
-
 // topic writes a finding with what detail takes of its text, and on demand what
 // that rests on.
 func (p *page) topic(t *phrase.Topic, detail func(string) string, evidence bool) {
-	p.title(t, "")
+	p.entry(body, piece{bold, phrase.Severity(t.Severity)}, severityCells, bold, t.Title+" ("+t.ID+")")
 	at := body + severityCells
 	for _, point := range t.Points {
 		p.para(at, plain, pointText(&point, detail))
@@ -122,8 +84,6 @@ func (p *page) topic(t *phrase.Topic, detail func(string) string, evidence bool)
 		}
 	}
 }
-
-var severityStyles = map[analyze.Severity]style{analyze.Error: alarm, analyze.Warning: yellow, analyze.Info: cyan}
 
 // more says where the rest is: the page of a finding, "" for none, and those
 // that were left out.

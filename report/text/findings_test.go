@@ -11,10 +11,10 @@ import (
 	"github.com/lastwrite/lastwrite/report/text"
 )
 
-func TestErrorsPrecedeTheNodesAndNoWarningIsHidden(t *testing.T) {
+func TestErrorsAreInTheBlockAndNoWarningIsHidden(t *testing.T) {
 	d := example.Damaged()
 	out := render(t, d, text.Options{})
-	answer := strings.Split(out[strings.Index(out, " analyzed\n"):], "\n\n")[1]
+	answer, _, _ := strings.Cut(out, "\n\n")
 	for _, f := range d.Clusters[0].Findings {
 		title := "(" + f.ID + ")"
 		if f.Severity != analyze.Info {

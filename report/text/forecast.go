@@ -39,7 +39,7 @@ func (p *page) forecast(c *analyze.Cluster) {
 		if server == "" && f.start.Server != "" {
 			text += " (" + f.start.Server + ")"
 		}
-		p.entry(inner, piece{bold, labels[i]}, column, outcomeStyles[f.start.Outcome], colon(text, f.start.Error))
+		p.entry(inner, piece{bold, labels[i]}, column, plain, colon(text, f.start.Error))
 		p.message(at+2, f.start.Error)
 		for _, line := range f.lines {
 			p.para(at, plain, line)

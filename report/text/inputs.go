@@ -25,7 +25,7 @@ func (p *page) notes(d *report.Document, severities ...analyze.Severity) {
 		if n.Path != "" {
 			text = n.Path + ": " + text
 		}
-		p.entry(0, piece{severityStyles[n.Severity], phrase.Severity(n.Severity)}, len("warning")+2, plain, text)
+		p.entry(0, piece{bold, phrase.Severity(n.Severity)}, severityCells, plain, text)
 	}
 }
 
@@ -39,11 +39,11 @@ func (p *page) inputs(d *report.Document) {
 		p.blank()
 		p.paths(d.Inputs)
 		if len(changed) == 0 && len(d.Inputs) > 0 {
-			p.line(0, piece{green, "input unchanged"})
+			p.line(0, piece{plain, "input unchanged"})
 		}
 	}
 	if len(changed) > 0 {
-		p.para(0, alarm, fmt.Sprintf("%s changed while %s read: %s",
+		p.para(0, bold, fmt.Sprintf("%s changed while %s read: %s",
 			prose.Count(len(changed), "file"), prose.Verb(len(changed), "it was", "they were"), prose.JoinFirst(changed, 20)))
 	}
 	p.custody(d.Custody)
@@ -84,9 +84,9 @@ func (p *page) custody(c *report.Custody) {
 		p.para(2, plain, text)
 	}
 	for _, in := range c.Inputs {
-		style := green
+		style := plain
 		if in.Before != in.After {
-			style = alarm
+			style = bold
 		}
 		p.para(2, style, in.Path+": "+phrase.Kept(in))
 		p.entry(4, piece{dim, "before"}, len("before")+2, dim, cmp.Or(in.Before, "-"))

@@ -20,10 +20,15 @@ const (
 	red    style = "31"
 	green  style = "32"
 	yellow style = "33"
-	cyan   style = "36"
-	alarm  style = "1;31"
-	advice style = "1;32"
 )
+
+// bold returns the style in bold type.
+func (s style) bold() style {
+	if s == plain {
+		return bold
+	}
+	return bold + ";" + s
+}
 
 // A piece is text in one style.
 type piece struct {
@@ -40,10 +45,8 @@ type page struct {
 	verbose bool
 	rerun   string // as in Options
 	labels  report.Labels
-	never   []string // what the page forbids already
-	rows    int      // of a terminal of this width
-	err     error    // of laying out tables
-
+	rows    int   // of a terminal of this width
+	err     error // of laying out tables
 }
 
 // short returns text with short names of nodes.

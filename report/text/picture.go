@@ -1,8 +1,6 @@
 package text
 
 import (
-	"strings"
-
 	"github.com/clipperhouse/displaywidth"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -38,7 +36,7 @@ func (p *page) picture(c *analyze.Cluster) {
 		if row.Cells == "" {
 			pieces = append(pieces, piece{dim, "empty"})
 		}
-		p.line(inner, append(pieces, cells(row.Cells)...)...)
+		p.line(inner, append(pieces, piece{plain, row.Cells})...)
 	}
 	var legend []string
 	for _, key := range chart.Legend {
@@ -77,16 +75,3 @@ func (p *page) legend(indent int, items []string) {
 	}
 	p.line(indent, piece{dim, line})
 }
-
-// cells colors a row, one piece a run of equal signs.
-func cells(row string) []piece {
-	var out []piece
-	for row != "" {
-		n := len(row) - len(strings.TrimLeft(row, row[:1]))
-		out = append(out, piece{signStyles[row[0]], row[:n]})
-		row = row[n:]
-	}
-	return out
-}
-
-var signStyles = map[byte]style{'x': red, '!': red, '_': yellow, '?': yellow, 'A': yellow, 'Y': cyan}

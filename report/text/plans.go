@@ -25,7 +25,7 @@ func (p *page) plan(plan *analyze.Plan) {
 	p.entry(inner, piece{bold, "*"}, 3, bold, fmt.Sprintf("%s (%s)", plan.Title, plan.ID))
 	at := inner + 3
 	for _, w := range plan.Warnings {
-		p.entry(at, piece{yellow, "warning"}, severityCells, plain, w)
+		p.entry(at, piece{bold, "warning"}, severityCells, plain, w)
 	}
 	label := piece{plain, "loses"}
 	if len(plan.Loses) == 0 {

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/phrase"
@@ -35,19 +33,3 @@ func Rank(w io.Writer, d *report.Document) error {
 	}
 	return out.Flush()
 }
-
-// ranking writes the table of a cluster's nodes.
-func (p *page) ranking(c *analyze.Cluster) {
-	header, cells := phrase.Table(c, p.width >= wide)
-	var rows [][]piece
-	for i, n := range report.Ranked(c) {
-		style := moodStyles[phrase.StateOf(c, n).Mood]
-		rows = append(rows, lists.Map(cells[i], func(text string) piece { return piece{style, p.short(text)} }))
-	}
-	p.table(body, header, rows, 0)
-}
-
-var (
-	moodStyles    = map[phrase.Mood]style{phrase.Good: advice, phrase.Trap: red}
-	outcomeStyles = map[analyze.Outcome]style{analyze.Discards: yellow, analyze.Unknown: yellow, analyze.Refuses: red, analyze.Crashes: red, analyze.Hangs: red}
-)

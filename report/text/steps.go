@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -15,6 +14,9 @@ import (
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
+
+// stepCells is the width of the number of a step, with its blanks.
+const stepCells = 3
 
 // Steps writes what is to be typed, after the loss and the warnings.
 func Steps(w io.Writer, d *report.Document, o Options) error {
@@ -28,14 +30,13 @@ func Steps(w io.Writer, d *report.Document, o Options) error {
 			p.blank()
 			p.para(0, dim, phrase.Cluster(c, true))
 		}
-		steps := slices.Concat(c.Answer.Now, c.Answer.Then)
 		p.beforeSteps(c)
 		p.labelLegend(c)
 		if len(c.Plans) > 0 && c.Plans[0].Code != "" && !phrase.IsUndecided(&c.Answer) {
 			p.shortcut(phrase.Shortcuts(&c.Plans[0])[0])
 		}
 		p.save(&c.Answer)
-		p.steps(phrase.Sequence(steps))
+		p.steps(phrase.NumberedSteps(c))
 	}
 	_, err := w.Write(append(bytes.Trim(p.buf.Bytes(), "\n"), '\n'))
 	return errors.Join(p.err, err)
@@ -54,14 +55,34 @@ func (p *page) beforeSteps(c *analyze.Cluster) {
 		p.hanging(bold, strings.TrimSpace(first))
 	}
 
-	p.objectLosses(c)
-	p.restoreRows(c)
+	for _, sentence := range phrase.ApplicationNotes(c, false) {
+		p.para(body, plain, sentence)
+	}
+	for _, row := range phrase.AnswerRestoreRows(c) {
+		p.entry(body, piece{bold, row.Kind}, rowLabelCells, plain, row.Text)
+	}
 	for _, caveat := range c.Caveats {
-		p.hanging(yellow, caveat.Text)
+		p.hanging(plain, caveat.Text)
 	}
 	for _, text := range phrase.StepNotices(c) {
-		p.hanging(yellow, text)
+		p.hanging(plain, text)
 	}
+}
+
+// save writes the commands that save what the answer discards, and those that show it.
+func (p *page) save(a *analyze.Answer) {
+	for _, command := range a.Inspect {
+		p.shortcut(phrase.Shortcut{Text: phrase.Invitation(command), Run: command.Run})
+	}
+	if len(a.Save) > 0 {
+		p.shortcut(phrase.Shortcut{Text: phrase.SaveBeforeSteps, Run: strings.Join(a.Save, "\n")})
+	}
+}
+
+func (p *page) shortcut(s phrase.Shortcut) {
+	p.blank()
+	p.para(0, bold, s.Text)
+	p.shell(s.Run)
 }
 
 // hanging indents all lines of a paragraph but the first: one that begins with a number would look like a step.

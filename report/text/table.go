@@ -31,7 +31,11 @@ func (p *page) table(indent int, header []string, rows [][]piece, keep int) {
 		}
 	}
 	p.squeeze(max(p.width, minTable)-indent, header, rows, keep)
+	p.columns(indent, header, rows)
+}
 
+// columns writes cells that are safe, each column as wide as its widest cell.
+func (p *page) columns(indent int, header []string, rows [][]piece) {
 	var buf bytes.Buffer
 	t := tablewriter.NewTable(&buf,
 		tablewriter.WithRenderer(renderer.NewBlueprint(tw.Rendition{

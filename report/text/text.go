@@ -1,5 +1,4 @@
-// Package text renders a report for a terminal: what happened, what to do, what it costs,
-// what to type and what never to do, and then why. It is plain ASCII but for
+// Package text renders a report for a terminal, a pipe or a file. It is plain ASCII but for
 // what names and quotes bring along, and it can be read without color.
 package text
 
@@ -9,13 +8,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/clipperhouse/displaywidth"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/report/internal/answer"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
@@ -27,6 +26,8 @@ type Options struct {
 
 	// Summary gives each cluster one page, with one line for each step instead of its commands. Verbose overrides it.
 	Summary bool
+	// AnswerLast ends the page of a cluster with its answer, because the end of the output stays on a screen. Summary implies it.
+	AnswerLast bool
 	// Rerun is the command line to which the reader of a summary can add --steps and -v, "" for the one that was typed.
 	Rerun string
 }
@@ -34,53 +35,78 @@ type Options struct {
 const (
 	defaultWidth = 80
 	minWidth     = 40
-	wide         = 110 // from here on there is room for more columns
-	body         = 2   // indent of what belongs to a cluster
-	inner        = 4   // indent of what belongs to a section
+	body         = 2 // indent of what belongs to a cluster
+	inner        = 4 // indent of what belongs to a section
 
-	screen   = 23 // rows up to which a brief report adds the details of findings, and the timeline
-	more     = 2  // rows at the end that say where the rest is
-	maxNodes = 8  // from here on nodes in the same state share a line
-
-	warningRows = 5 // a blank line, a title and a short detail
+	screen = 23 // rows of a small terminal, without that of the prompt
 )
 
 // Render writes d. Lines are at most o.Width cells wide, except for commands:
 // these are broken only where the shell joins the lines again.
 func Render(w io.Writer, d *report.Document, o Options) error {
 	p := &page{width: max(cmp.Or(o.Width, defaultWidth), minWidth), color: o.Color, verbose: o.Verbose, rerun: o.Rerun, labels: report.LabelsOf(d)}
-	p.notes(d, analyze.Error, analyze.Warning)
-	p.overview(d.Clusters)
+	d = answer.WithBlocks(d)
+
 	isSummary := o.Summary && !o.Verbose
-	for i := range d.Clusters {
-		c := &d.Clusters[i]
-		title := phrase.Cluster(c, len(d.Clusters) > 1)
-		if c.FromText {
-			p.fromText(c, title)
-			continue
-		}
-		if !o.Verbose {
-			c = withoutQuotedFindings(c)
-		}
-		if isSummary && (c.Incident == nil || c.Incident.Recovery == nil) { // --previous asks for the incident summary
-			p.summary(c, title)
-			continue
-		}
-		p.blank()
-		p.para(0, dim, title)
-		p.blank()
-		if o.Verbose {
-			p.full(c)
-		} else {
-			p.brief(c)
-		}
+	rest := p.brief
+	switch {
+	case o.Verbose:
+		rest = p.full
+	case isSummary:
+		rest = p.summary
 	}
-	if isSummary { // only the last screen is in view
-		p.overview(d.Clusters)
+
+	if isSummary || o.AnswerLast {
+		p.answersLast(d, rest)
+	} else {
+		p.answersFirst(d, rest)
 	}
-	p.inputs(d)
+
 	_, err := w.Write(append(bytes.TrimRight(p.buf.Bytes(), "\n"), '\n'))
 	return errors.Join(p.err, err)
+}
+
+// answersFirst writes a report that is read from its beginning. rest writes what follows the block of a cluster.
+func (p *page) answersFirst(d *report.Document, rest func(*analyze.Cluster)) {
+	if len(d.Clusters) == 0 {
+		p.notes(d, analyze.Error, analyze.Warning)
+	}
+	p.overview(d.Clusters)
+
+	for i := range d.Clusters {
+		c := &d.Clusters[i]
+		p.blank()
+		p.para(0, dim, phrase.Cluster(c, len(d.Clusters) > 1))
+		p.block(c.Answer.Block)
+		if i == 0 {
+			p.blank()
+			p.notes(d, analyze.Error, analyze.Warning)
+		}
+		rest(c)
+	}
+	p.inputs(d)
+}
+
+// answersLast writes a report of which only the end is in view. rest writes what precedes the block of a cluster.
+func (p *page) answersLast(d *report.Document, rest func(*analyze.Cluster)) {
+	p.notes(d, analyze.Error, analyze.Warning)
+	if len(d.Clusters) == 0 {
+		p.inputs(d)
+	}
+
+	for i := range d.Clusters {
+		c := &d.Clusters[i]
+		p.blank()
+		p.para(0, dim, phrase.Cluster(c, len(d.Clusters) > 1))
+		p.blank()
+		rest(c)
+		if i == len(d.Clusters)-1 {
+			p.inputs(d)
+			p.overview(d.Clusters)
+		}
+		p.blank()
+		p.lastBlock(c.Answer.Block)
+	}
 }
 
 // overview announces several clusters: the first may fill the screen.
@@ -89,80 +115,12 @@ func (p *page) overview(clusters []analyze.Cluster) {
 		return
 	}
 	p.blank()
-	p.para(0, yellow, fmt.Sprintf("The input contains %d clusters. Read the answer for each, or use --cluster.", len(clusters)))
-}
-
-// brief writes the answer, the errors, the nodes, all steps and the warnings. Details and
-// the timeline fill what remains of the screen.
-func (p *page) brief(c *analyze.Cluster) {
-	const end = screen - more
-	p.answer(c)
-	p.quotes(phrase.Quotes(c, false), phrase.Lead)
-	p.startEvidence(c)
-	p.titles(c, errorTopics(c))
-	p.blank()
-	if !p.sources(c) {
-		p.nodes(c)
-	}
-	p.way(c, phrase.AnswerNotices(c))
-	lastRow := end
-	if len(c.Sources) > 0 && c.Answer.Kind == analyze.Begin { // the check before the start must not displace the first warning
-		lastRow = max(end, p.rows+warningRows)
-	}
-	id, left := p.reasons(c, lastRow)
-	if free := end - p.rows - 2; free > 1 {
-		p.timeline(c, min(free, 5))
-	}
-	if c.Incident != nil && c.Incident.Recovery != nil { // the reader asked for it with --previous
-		p.incident(c)
-	}
-	p.blank()
-	p.more(id, left)
-}
-
-// incident writes the paragraph for the ticket.
-func (p *page) incident(c *analyze.Cluster) {
-	if c.Incident != nil {
-		p.section("Incident summary", "")
-		p.para(inner, plain, c.Incident.Summary)
-	}
-}
-
-// full writes all that the report has on a cluster.
-func (p *page) full(c *analyze.Cluster) {
-	p.answer(c)
-	p.quotes(phrase.Quotes(c, true), phrase.Whole)
-	p.startEvidence(c)
-	p.way(c, phrase.StepNotices(c))
-	if phrase.IsRestorePage(c) {
-		p.incident(c)
-		p.findings(c)
-		p.plans(c)
-		return
-	}
-	if c.Verdict.Reason != "" {
-		p.blank()
-		p.para(body, plain, c.Verdict.Reason)
-	}
-	p.basis(c)
-	p.blank()
-	p.ranking(c)
-	p.sources(c)
-	if len(c.Sides) > 0 {
-		p.blank()
-		p.sides(c, phrase.ManyTables)
-	}
-	p.incident(c)
-	p.timeline(c, len(c.Timeline))
-	p.forecast(c)
-	p.picture(c)
-	p.findings(c)
-	p.plans(c)
+	p.para(0, bold, fmt.Sprintf("The input contains %d clusters. Read the answer for each, or use --cluster.", len(clusters)))
 }
 
 // try returns how many rows something takes.
 func (p *page) try(write func(*page)) int {
-	q := &page{width: p.width, labels: p.labels, rerun: p.rerun, never: slices.Clone(p.never)}
+	q := &page{width: p.width, labels: p.labels, rerun: p.rerun}
 	write(q)
 	return q.rows
 }

@@ -126,19 +126,18 @@ func TestColorChangesNoText(t *testing.T) {
 	}
 }
 
-// TestOneScreen: a page that nobody asked to be longer fits on a screen, or
-// almost.
-func TestOneScreen(t *testing.T) {
-	for _, name := range examples() {
-		if name == "hostile" {
-			continue // its names alone fill a screen
-		}
-		d := example.All()[name]
-		d.Custody = nil // somebody asked for it
-		lines := strings.Count(render(t, d, text.Options{}), "\n")
-		assert.LessOrEqual(t, lines, 40, name)
+// TestTheAnswerIsWhereTheReaderLooks: at the end of a terminal's page, and at the beginning of any other.
+func TestTheAnswerIsWhereTheReaderLooks(t *testing.T) {
+	d := example.Damaged()
+	d.Custody = nil
+
+	_, piped, _ := strings.Cut(render(t, d, text.Options{}), "\n")
+	block, _, _ := strings.Cut(piped, "\n\n")
+	assert.Contains(t, block, "\n  Cause  ")
+
+	for _, o := range []text.Options{{Summary: true}, {AnswerLast: true}, {AnswerLast: true, Verbose: true}} {
+		assert.True(t, strings.HasSuffix(render(t, d, o), "\n\n"+block+"\n"), "%+v", o)
 	}
-	assert.LessOrEqual(t, strings.Count(render(t, example.Clean(), text.Options{}), "\n"), 14)
 }
 
 func FuzzRender(f *testing.F) {
@@ -203,11 +202,13 @@ func TestNarrowTerminal(t *testing.T) {
 	}
 }
 
-func TestNarrowTableDropsARemarkBeforeItCutsAWord(t *testing.T) {
+func TestNarrowTableLosesNoWord(t *testing.T) {
 	d := example.Clean()
 	c := &d.Clusters[0]
 	behind := c.Nodes[len(c.Nodes)-1]
 	c.Verdict.MostRecent = slices.DeleteFunc(c.Verdict.MostRecent, func(name string) bool { return name == behind.Name })
-	behind.Lacks = "2 entries (of which the first is a change of members) behind"
-	assert.Regexp(t, `\d +`+behind.Name+` .* 2 entries behind `, render(t, d, text.Options{Verbose: true}))
+	behind.Lacks = "2 entries (of which the first is a change of members, and the second one too) behind"
+
+	_, row, _ := strings.Cut(render(t, d, text.Options{Width: 60}), "\n"+behind.Name)
+	assert.Contains(t, strings.Join(strings.Fields(row), " "), behind.Lacks)
 }

@@ -25,6 +25,7 @@ type account struct {
 	premises     []analyze.Premise
 	lossWarnings []string
 	warnings     []string
+	referrals    []analyze.Referral
 	proof        analyze.Proof
 }
 
@@ -164,13 +165,23 @@ func (a *account) leave(p check.Problem, host *recovery.Host) outcome {
 		a.warn(p, p.Impact.Harmless)
 	case p.Impact.LossUnknown != "" && p.Node == "":
 		a.warn(p, p.Impact.LossUnknown+". Read that page before you start")
+		a.refer(p, "")
 	default:
-		a.warn(p, "no step of this plan handles it, so read that page before you start")
+		const reason = "no step of this plan handles it"
+		a.warn(p, reason+", so read that page before you start")
+		a.refer(p, reason)
 	}
 	if p.Impact.LossUnknown != "" {
 		return disclosed
 	}
 	return open
+}
+
+// refer marks the last warning as one that sends the reader to the page of its problem.
+func (a *account) refer(p check.Problem, reason string) {
+	if _, hasPage := catalog.Get(p.ID); hasPage {
+		a.referrals = append(a.referrals, analyze.Referral{Finding: p.ID, Warning: a.warnings[len(a.warnings)-1], Reason: reason})
+	}
 }
 
 func (a *account) warn(p check.Problem, advice string) {

@@ -76,6 +76,7 @@ func (d *Draft) build(a *account) analyze.Plan {
 		return p
 	}
 	p.Title, p.Does, p.Start = d.Title.compose(a.fixTitles(), replaced)
+	p.Parts = d.Title.parts(a.referrals)
 	opening.Set(&p, prose.If(d.Title.MissingFile != "", "%s.", d.Title.MissingFile))
 	p.Never = slices.Concat(d.Never, recovery.Commands(a.forbidden), d.forbidEarlyStarts(replaced, a.forbidden))
 	fixes := slices.Concat(a.fixes, a.manualFixes)

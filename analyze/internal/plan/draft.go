@@ -128,6 +128,12 @@ func Ask(id, title, doubt string, actions ...recovery.Action) Draft {
 	return Draft{ID: id, Kind: analyze.Wait, Title: Title{Lead: title}, Doubts: []string{doubt}, Actions: actions}
 }
 
+// Because returns the draft with sentences on what is the matter in front of its title.
+func (d Draft) Because(state string) Draft {
+	d.Title.Tell(state)
+	return d
+}
+
 // AskForFiles returns recovery.AskForFiles as a draft.
 func AskForFiles(title string, hosts []*recovery.Host) Draft {
 	p := recovery.AskForFiles(title, hosts)

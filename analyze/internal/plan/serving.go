@@ -76,7 +76,8 @@ func (d *Draft) SetIdleTitle(up []*analyze.Node, absent []string) {
 	errors := lists.Where(d.Problems, func(p check.Problem) bool { return p.Severity == analyze.Error })
 	if len(gaps) == 0 && len(errors) == 0 {
 		d.Kind, d.Never = analyze.Fine, nil
-		d.Title = Title{Lead: "The cluster is healthy: it is up on " + nodeNames(up) + ". There is nothing to recover"}
+		d.Title = Title{Lead: "There is nothing to recover"}
+		d.Title.Tell("The cluster is healthy: it is up on " + nodeNames(up))
 		return
 	}
 
@@ -89,7 +90,13 @@ func (d *Draft) SetIdleTitle(up []*analyze.Node, absent []string) {
 
 	if advice := idleAdvice(gaps, up, len(errors) > 0); advice != "" {
 		d.Title.Suffix = ". " + advice
+		d.Title.State = append(d.Title.State, gapsOf(gaps, up), gaps.Fixable().In(health.Answers, health.HasQuorum).String())
 	}
+}
+
+// gapsOf says what is not known of the members, as a sentence that follows their names.
+func gapsOf(gaps health.Gaps, up []*analyze.Node) string {
+	return gaps.OfMembers().About(lists.Map(up, func(n *analyze.Node) string { return n.Name })...)
 }
 
 // idleAdvice words the most urgent reason why a serving cluster is not called healthy. It is "" if a finding leads the headline with that.
@@ -123,8 +130,7 @@ func idleAdvice(gaps health.Gaps, up []*analyze.Node, hasErrors bool) string {
 	case len(gaps.In(health.HasEarlierWrites)) > 0: // the loss statement has the reason
 		return "Check that the data has the last writes before the outage"
 	case len(gaps.OfMembers()) > 0:
-		names := lists.Map(up, func(n *analyze.Node) string { return n.Name })
-		return gaps.OfMembers().About(names...) + ". If clients can write, there is nothing to recover"
+		return gapsOf(gaps, up) + ". If clients can write, there is nothing to recover"
 	}
 	return prose.Sentence(gaps.String()) + ": compare them with lastwrite diff"
 }

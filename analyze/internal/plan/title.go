@@ -23,7 +23,28 @@ type Title struct {
 	Sequel    string   // further instructions, with their own punctuation
 	Suffix    string   // with its own punctuation
 
-	MissingFile string // the sentence of Lead that says which file is missing, without its period; it opens the page
+	MissingFile string   // the sentence of Lead that says which file is missing, without its period
+	State       []string // the other sentences of Lead that give no instruction
+	First       []string // and those that are preconditions
+	Keeps       string   // see analyze.TitleParts
+	Repeated    string   // a sentence of Sequel that a forbidden command says too
+}
+
+// Tell puts sentences on what is the matter in front of a title.
+func (t *Title) Tell(state string) {
+	t.Lead = state + prose.If(t.Lead != "", ". %s", t.Lead)
+	t.State = slices.Concat([]string{state}, t.State)
+}
+
+// Require puts a precondition in front of a title.
+func (t *Title) Require(instruction string) {
+	t.Lead = instruction + prose.If(t.Lead != "", ". %s", t.Lead)
+	t.First = slices.Concat([]string{instruction}, t.First)
+}
+
+func (t Title) parts(referrals []analyze.Referral) analyze.TitleParts {
+	state := distinct(append(slices.Clone(t.State), t.MissingFile))
+	return analyze.TitleParts{State: state, First: t.First, Keeps: t.Keeps, Repeated: t.Repeated, Referrals: referrals}
 }
 
 // compose returns the title, and its two halves if something precedes the last clause.

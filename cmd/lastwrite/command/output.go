@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/html"
 	"github.com/lastwrite/lastwrite/report/json"
@@ -158,7 +159,12 @@ func (o *reportOptions) render(env Env, w io.Writer, format string, d *report.Do
 	}
 	width, isTerminal := env.Terminal(w)
 	options := text.Options{Width: min(width, 120), Color: colored(env, w, o.Color), Verbose: o.Verbose, Rerun: o.rerun}
-	options.Summary = isTerminal && !o.Verbose && !o.Steps && !o.readsStdin
+	// Standard input cannot be read again for the commands. An answer from text has them all in its block.
+	hasFiles := slices.ContainsFunc(d.Clusters, func(c analyze.Cluster) bool { return !c.FromText })
+	needsCommands := o.Steps || o.readsStdin && hasFiles
+	options.Summary = isTerminal && !o.Verbose && !needsCommands
+	options.AnswerLast = isTerminal && (o.NoPager || pagerOf(env) == "")
+
 	render := text.Render
 	if o.Steps {
 		render = text.Steps

@@ -61,6 +61,9 @@ func assertSafeguards(t *testing.T, c analyze.Cluster) {
 	require.NoError(t, text.Render(&b, d, text.Options{Summary: true, Width: 5000}))
 	p := checkedPage{T: t, cluster: &c, text: b.String(), labels: report.LabelsOf(d)}
 
+	assertSameBlock(t, d)
+	assertColors(t, d)
+	p.assertHeadline()
 	p.assertLosses()
 	p.assertLeftovers()
 	if rows := p.outline(); len(rows) > 0 {
@@ -80,9 +83,44 @@ func (p checkedPage) assertHas(part string, wanted ...string) {
 	}
 }
 
+var sentenceEnd = regexp.MustCompile(`[.?] `)
+
+// assertHeadline: the block has each sentence of the released headline, under whichever label.
+func (p checkedPage) assertHeadline() {
+	a := &p.cluster.Answer
+	for _, sentence := range sentenceEnd.Split(a.Headline, -1) {
+		switch {
+		case len(a.Choices) > 0 && regexp.MustCompile(`^(Choosing|This|Each choice) `).MatchString(sentence): // the table of the options has the losses
+			continue
+		case strings.HasPrefix(sentence, "Do not bootstrap: a joint start"):
+			assert.Regexp(p, `Do not bootstrap|Never Bootstrap any node`, words(p.text))
+			continue
+		case a.Kind == analyze.Fine && strings.Contains(sentence, " is healthy: it is up on "):
+			sentence = "is healthy"
+		}
+
+		// A label, a precondition or other words say the same.
+		for _, beginning := range []string{"If the cluster is down, ", "If there is none, ", "First "} {
+			before, after, _ := strings.Cut(strings.ToLower(sentence), strings.ToLower(beginning))
+			if after != "" {
+				p.assertHas(p.text, before)
+				sentence = sentence[len(sentence)-len(after):]
+			}
+		}
+		p.assertHas(p.text, sentence)
+	}
+
+	if strings.Contains(a.Headline, "If the cluster is down, ") {
+		assert.Regexp(p, `(continue only if the cluster is down|if the cluster is up)`, p.text)
+	}
+}
+
 func (p checkedPage) assertLosses() {
 	c, a := p.cluster, &p.cluster.Answer
-	p.assertHas(p.text, a.Headline, phrase.Losses(a), phrase.Remedy(c))
+	p.assertHas(p.text, phrase.Losses(a), strings.TrimPrefix(phrase.Remedy(c), "To settle it, follow the steps of "))
+	for _, choice := range a.Choices {
+		p.assertHas(p.text, strings.TrimSuffix(choice.Loses.Text, choice.Loses.Caveat), cmp.Or(a.Parts.Assumption, choice.Loses.Caveat))
+	}
 	for _, never := range a.Never {
 		p.assertHas(p.text, cmp.Or(never.Rule, never.Why))
 	}
@@ -91,7 +129,12 @@ func (p checkedPage) assertLosses() {
 	}
 
 	if len(c.Plans) > 0 && phrase.IsAnswered(c, &c.Plans[0]) {
-		p.assertHas(p.text, slices.Concat(c.Plans[0].Warnings, c.Plans[0].Procedure.Advice, a.Save)...)
+		for _, warning := range slices.Concat(c.Plans[0].Warnings, c.Plans[0].Procedure.Advice, a.Save) {
+			if r := lists.First(a.Parts.Referrals, func(r analyze.Referral) bool { return r.Warning == warning }); r.Finding != "" {
+				warning = "Read lastwrite explain " + r.Finding + r.Reason
+			}
+			p.assertHas(p.text, warning)
+		}
 	}
 }
 
@@ -112,7 +155,7 @@ func (p checkedPage) assertLeftovers() {
 // assertFates: the row of a node says that its data is replaced, and whether by an SST.
 func (p checkedPage) assertFates(plan *analyze.Plan) {
 	for _, n := range p.cluster.Nodes {
-		row := regexp.MustCompile(`(?m)^  ` + regexp.QuoteMeta(p.labels.In(n.Name)) + `(  |\n).*`).FindString(p.text)
+		row := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(p.labels.In(n.Name)) + `(  |\n).*`).FindString(p.text)
 		fate := plan.FateOf(n.Name)
 		if fate.IsReplaced() {
 			p.assertHas(row, string(fate))
@@ -132,39 +175,67 @@ func (p checkedPage) assertCommands() {
 	}
 }
 
-// A pageRow is a row of the outline. A precondition has the numbers 0.
+// A pageRow is a row of the table of the steps.
 type pageRow struct {
 	first, last int
 	hosts       []string
 	what        string
 }
 
-var wideOutlineRow = regexp.MustCompile(`(?m)^  (?:-|(\d+)(?:-(\d+))?)  +(\S.*?)\s\s+(.*)`)
+var wideOutlineRow = regexp.MustCompile(`(?m)^(\d+)(?:-(\d+))?  +(\S.*?)\s\s+(.*)`)
 
-// outline returns the rows of the last paragraph that has any. The row of a node that is called "1" looks alike.
 func (p checkedPage) outline() []pageRow {
-	paragraphs := lists.Where(strings.Split(p.text, "\n\n"), wideOutlineRow.MatchString)
-	if len(paragraphs) == 0 || phrase.IsUndecided(&p.cluster.Answer) {
-		return nil
-	}
+	_, table, _ := strings.Cut(p.text, "\nSTEP  ")
+	table, _, _ = strings.Cut(table, "\n\n")
 
-	return lists.Map(wideOutlineRow.FindAllStringSubmatch(paragraphs[len(paragraphs)-1], -1), func(m []string) pageRow {
+	return lists.Map(wideOutlineRow.FindAllStringSubmatch(table, -1), func(m []string) pageRow {
 		first, _ := strconv.Atoi(m[1])
 		last, _ := strconv.Atoi(m[2])
 		return pageRow{first, max(first, last), strings.Split(m[3], ", "), m[4]}
 	})
 }
 
-// assertOutline: each command has a row, in the order of the plan.
+var firstField = regexp.MustCompile(`(?ms)^  First .*?^  (Do|Never|Next) `)
+
+// assertPrecondition: a line under First has the condition, its hosts, and the step at which it is due.
+func (p checkedPage) assertPrecondition(x analyze.Command, isAfterStep bool) {
+	lines := strings.Split(firstField.FindString(p.text), "\n")
+	condition := conditionOf(x)
+	if x.Preliminary && !x.Check && x.Task() != "" {
+		condition = x.Task()
+	}
+
+	hosts := lists.Map(lists.Where(x.Hosts(), func(name string) bool { return name != "" && !x.Repairs }), p.labels.In)
+	assert.True(p, slices.ContainsFunc(lines, func(line string) bool {
+		hasHosts := strings.Contains(line, "n all nodes") || !slices.ContainsFunc(hosts, func(name string) bool { return !strings.Contains(line, name) })
+		hasTime := !isAfterStep || strings.Contains(line, " step ")
+		return hasHosts && hasTime && strings.Contains(letters(line), letters(p.labels.In(condition)))
+	}), "no precondition on %s (%s):\n%s", x.Node, condition, p.text)
+}
+
+// assertOutline: each step has a row, in the order of the plan, and each precondition a line.
 func (p checkedPage) assertOutline(rows []pageRow) {
 	if restore := p.cluster.Plans[0].Restore; restore != nil && len(restore.Hosts) > 1 {
 		p.assertHas(p.text, "an SST", "one at a time")
 	}
 
-	for _, x := range slices.Concat(p.cluster.Answer.Now, p.cluster.Answer.Then) {
+	// The mark of a plain start is dropped there.
+	commands := analyze.Gather(phrase.NumberedSteps(p.cluster), func(s phrase.Step) []analyze.Command { return s.Commands })
+	require.Len(p, commands, len(p.cluster.Answer.Now)+len(p.cluster.Answer.Then))
+
+	isAfterStep := false
+	for _, x := range commands {
 		if step.Of(x).Kind == step.Define {
 			continue
 		}
+		if x.Step == 0 {
+			p.assertPrecondition(x, isAfterStep)
+			if isAfterStep && len(rows) > 1 && strings.HasPrefix(rows[1].what, "continued") {
+				rows = rows[1:]
+			}
+			continue
+		}
+		isAfterStep = true
 
 		hosts := lists.Map(x.Hosts(), func(name string) string { return p.labels.In(cmp.Or(name, "here")) })
 		condition := conditionOf(x)

@@ -55,22 +55,17 @@ var notWords = regexp.MustCompile(`<[^>]*>|[^\pL\pN]+`)
 // lettersOf makes the texts of all formats comparable: it drops tags, quoting and the breaks of lines.
 func lettersOf(text string) string { return notWords.ReplaceAllString(html.UnescapeString(text), "") }
 
-// verdictOf returns the sentences that no output may omit.
-func verdictOf(d *report.Document, c *analyze.Cluster, advice string) []string {
-	all := []string{c.Answer.Happened, advice, phrase.Losses(&c.Answer)}
-	all = append(all, lists.Map(c.Caveats, func(x analyze.Caveat) string { return x.Text })...)
-	return lists.Map(all, func(sentence string) string { return lettersOf(report.LabelsOf(d).In(sentence)) })
-}
-
+// assertSameInAllFormats: no format folds the block or a caveat.
 func assertSameInAllFormats(t *testing.T, d *report.Document) {
 	t.Helper()
-	a := &d.Clusters[0].Answer
-	assert.Contains(t, lettersOf(a.Happened+phrase.Advice(a)), lettersOf(a.Headline))
+	first := *d
+	first.Clusters = d.Clusters[:1]
+	assertSameBlock(t, &first)
 
 	for _, format := range []string{"text", "markdown", "html"} {
 		beforeDetails, _, _ := strings.Cut(rendered(t, d, format, false), "<details")
-		for _, sentence := range verdictOf(d, &d.Clusters[0], phrase.Advice(a)) {
-			assert.Contains(t, lettersOf(beforeDetails), sentence, format)
+		for _, caveat := range d.Clusters[0].Caveats {
+			assert.Contains(t, lettersOf(beforeDetails), lettersOf(report.LabelsOf(d).In(caveat.Text)), format)
 		}
 	}
 }

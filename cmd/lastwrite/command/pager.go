@@ -14,8 +14,8 @@ import (
 // does not fit on it would scroll away with its first lines, which count most.
 func paged(env Env, write func(io.Writer) error) error {
 	out, ours := env.Stdout.(*stdout)
-	pager := cmp.Or(env.Getenv("PAGER"), "less")
-	if _, terminal := env.Terminal(env.Stdout); !ours || !terminal || pager == "cat" || env.Getenv("TERM") == "dumb" {
+	pager := pagerOf(env)
+	if _, terminal := env.Terminal(env.Stdout); !ours || !terminal || pager == "" {
 		return write(env.Stdout)
 	}
 	var text bytes.Buffer
@@ -55,4 +55,13 @@ func pagedHelp(env Env, help func(*cobra.Command, []string)) func(*cobra.Command
 			return nil
 		})
 	}
+}
+
+// pagerOf returns the command of the pager, "" if the environment wants none.
+func pagerOf(env Env) string {
+	pager := cmp.Or(env.Getenv("PAGER"), "less")
+	if pager == "cat" || env.Getenv("TERM") == "dumb" {
+		return ""
+	}
+	return pager
 }

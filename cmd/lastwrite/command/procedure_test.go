@@ -33,7 +33,8 @@ var (
 	htmlHeading   = regexp.MustCompile(`<li (?:value="(\d+)"|class="precondition")>`)
 	scriptHeading = regexp.MustCompile(`(?m)^(?:step|# Step) (\d+) `)
 	notesHeading  = regexp.MustCompile(`(?m)^# Step (\d+) on `)
-	outlineRow    = regexp.MustCompile(`(?m)^  (\d+)(?:-(\d+))? .*(?:\n {6,}.*)*`)
+	outlineRow    = regexp.MustCompile(`(?m)^(\d+)(?:-(\d+))? .*(?:\n {6,}.*)*`)
+	stepTable     = regexp.MustCompile(`(?m)^STEP  (.+\n)+`)
 	notALetter    = regexp.MustCompile(`[^a-z0-9]+`)
 )
 
@@ -111,14 +112,24 @@ func assertReports(t *testing.T, a *analysis, p *analyze.Plan) {
 		defer b.Reset()
 		return b.String()
 	}
-	assertRendered(t, rendered(text.Render(&b, d, text.Options{})), textHeading, p.Commands, warnings)
+
+	// The block has the few commands that need no steps, and refers to the page of an error in its own words.
+	numbered, notes := p.Commands, lists.Where(warnings, func(w string) bool {
+		return !slices.ContainsFunc(c.Answer.Parts.Referrals, func(r analyze.Referral) bool { return report.LabelsOf(d).In(r.Warning) == w })
+	})
+	piped := rendered(text.Render(&b, d, text.Options{}))
+	if !strings.Contains(piped, "\nSTEP  ") {
+		numbered = nil
+	}
+	assertRendered(t, stepTable.ReplaceAllString(piped, ""), textHeading, numbered, notes)
+	assertRendered(t, rendered(html.Render(&b, d)), htmlHeading, numbered, notes)
+	beforePlans, _, _ := strings.Cut(rendered(markdown.Render(&b, d)), "<summary>Plans")
+	assertRendered(t, beforePlans, taskHeading, numbered, notes)
+
 	steps := rendered(text.Steps(&b, d, text.Options{}))
 	assertRendered(t, steps, textHeading, p.Commands, warnings)
 	first := lists.Map(append(phrase.Rules(c.Answer.Never), phrase.Losses(&c.Answer)), report.LabelsOf(d).In)
 	assertRendered(t, textHeading.Split(steps, 2)[0], textHeading, nil, first)
-	assertRendered(t, rendered(html.Render(&b, d)), htmlHeading, p.Commands, warnings)
-	unfolded, _, _ := strings.Cut(rendered(markdown.Render(&b, d)), "<details>")
-	assertRendered(t, unfolded, taskHeading, p.Commands, warnings)
 
 	page := rendered(text.Render(&b, d, text.Options{Summary: true}))
 	assertSafeguards(t, c)

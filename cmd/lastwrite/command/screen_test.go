@@ -2,7 +2,6 @@ package command
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -63,8 +62,7 @@ func TestOneScreen(t *testing.T) {
 
 func words(text string) string { return strings.Join(strings.Fields(text), " ") }
 
-// assertSummary checks the order of a cluster's summary: its title, what happened, what to do, the cost, the NEVER lines, an error,
-// and only then the steps.
+// assertSummary checks that the block of a cluster names each error.
 func assertSummary(t *testing.T, d *report.Document, c analyze.Cluster) {
 	t.Helper()
 	a := &c.Answer
@@ -74,19 +72,14 @@ func assertSummary(t *testing.T, d *report.Document, c analyze.Cluster) {
 	page := b.String()
 
 	require.NotEmpty(t, a.Happened)
-	parts := []string{phrase.Cluster(&c, false), a.Happened, phrase.Advice(a), phrase.Losses(a)}
-	parts = append(parts, phrase.Rules(a.Never)...)
-	rest := words(page)
-	for _, part := range parts {
-		_, after, isInOrder := strings.Cut(rest, words(report.LabelsOf(alone).In(part)))
-		require.True(t, isInOrder, "%q is missing, or too early:\n%s", part, page)
-		rest = after
-	}
+	assertSameBlock(t, alone)
 
-	errors := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Severity == analyze.Error })
-	beforeSteps := firstStep.Split(page, 2)[0]
-	isShown := func(f analyze.Finding) bool { return strings.Contains(beforeSteps, "("+f.ID+")") }
-	assert.Equal(t, len(errors) > 0, slices.ContainsFunc(errors, isShown), "an error precedes the steps:\n%s", page)
+	block := page[strings.LastIndex(page, "\n\n"):]
+	for _, f := range c.Findings {
+		if isQuoted := f.IsOfLog && len(c.Quotes) > 0; f.Severity == analyze.Error && !isQuoted {
+			assert.Contains(t, block, f.ID, page)
+		}
+	}
 
 	if len(c.Sides) > 0 && len(a.Choices) > 0 {
 		first := lists.First(c.Plans, func(p analyze.Plan) bool { return p.ID == a.Choices[0].Plan })
@@ -94,14 +87,12 @@ func assertSummary(t *testing.T, d *report.Document, c analyze.Cluster) {
 	}
 }
 
-var firstStep = regexp.MustCompile(`(?m)^( {2})?1(-\d+)? {2}`)
-
 // assertErrorsOnScreen: every error is within the first 24 rows.
 func assertErrorsOnScreen(t *testing.T, c *analyze.Cluster, page string) {
 	t.Helper()
 	for _, f := range c.Findings {
 		if f.Severity == analyze.Error {
-			above, _, shown := strings.Cut(page, "("+f.ID+")")
+			above, _, shown := strings.Cut(page, f.ID)
 			assert.True(t, shown && rows(above) <= 24, "%s:\n%s", f.ID, page)
 		}
 	}
@@ -120,7 +111,7 @@ func rows(page string) int {
 // says why there is nothing to do yet.
 func assertAnswer(t *testing.T, c *analyze.Cluster, page string, labels report.Labels) {
 	t.Helper()
-	assert.Contains(t, words(page), words(labels.In(c.Answer.Headline)))
+	checkedPage{T: t, cluster: c, text: page, labels: labels}.assertHeadline()
 	typed := phrase.Typed(phrase.AnswerSteps(&c.Answer))
 	assert.Contains(t, page, typed.Definitions)
 	for _, step := range typed.Steps {

@@ -33,7 +33,7 @@ func analyzeFiles(t *testing.T, files map[string]string) (screen, nodes string) 
 			nodes += " " + n.Name
 		}
 	}
-	return strings.Join(strings.Fields(screen), " "), strings.TrimSpace(nodes)
+	return strings.Join(strings.Fields(strings.ReplaceAll(screen, dir, "ticket")), " "), strings.TrimSpace(nodes)
 }
 
 func TestLogsAlone(t *testing.T) {

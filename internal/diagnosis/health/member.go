@@ -93,6 +93,8 @@ func (m *Member) CheckService() Gaps {
 		return m.fails(Answers, "serves, but "+m.Disagreement(), "serve, but for each, "+m.Disagreement())
 	case m.Facts.IsBusy(), m.Facts.IsUnanswered():
 		return m.unseen(Answers, "was too busy to answer a query", "were too busy to answer a query")
+	case m.Service() != nodestate.Serves && m.Facts.WasLoginRefused():
+		return m.unseen(Answers, "was not queried, because the login was denied", "were not queried, because the login was denied")
 	case m.Service() != nodestate.Serves:
 		return m.unseen(Answers, "was not queried", "were not queried")
 	}

@@ -213,3 +213,11 @@ type Change struct {
 	Name string    `json:"name"`         // a path or a package
 	To   string    `json:"to,omitempty"` // the version of a package, or "removed"
 }
+
+// RefusedLogin matches the errors with which MariaDB, MySQL and Manticore deny a login.
+var RefusedLogin = regexp.MustCompile(`ERROR (1045|1698)`)
+
+// WasLoginRefused reports whether the server did not let the collection ask for its status.
+func (f *Facts) WasLoginRefused() bool {
+	return f != nil && slices.ContainsFunc(f.Unknown, RefusedLogin.MatchString)
+}

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+
+	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // hostObservations returns what the probes of the host have found, except for the fact that the cause states.
@@ -31,7 +33,8 @@ func (c *cluster) hostObservations(e *Evidence, cause *Cause) (found []Observati
 		add(fmt.Sprintf("%s listens on port %d", l.Program, l.Port), testListeners, cause.isCertain() || cause.ID == portInUse)
 	}
 	if children := e.facts().Children; len(children) > 0 {
-		add("the starting server runs "+strings.Join(children, ", "), "ps -ef --forest", cause.ID != "")
+		subject := prose.Verb(len(children), "a helper process of the start still runs: ", "helper processes of the start still run: ")
+		add(subject+strings.Join(children, ", "), "ps -ef --forest", cause.ID != "")
 	}
 	if point := e.storage().MissingMount; point != "" && cause.ID != volumeNotMounted {
 		add("/etc/fstab names "+point+", but nothing is mounted there", testMounts, (cause.isCertain() || e.HasData) && len(c.serving) > 0)

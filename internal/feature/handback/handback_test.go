@@ -225,10 +225,11 @@ func TestSides(t *testing.T) {
 	dir, bundle := fixtures.Open(t, "galera", "split-brain-isolated-pc-bootstrap").Dir, filepath.Join(t.TempDir(), "b.tar.zst")
 	lost := run(t, 1, dir, "--node", "node3", "--not-in", "node1")
 	busiest := lost.Tables[0]
-	want := fmt.Sprintf("  side A  node3: 884 transactions up to seqno 1504, 23:40:41 to 23:40:43\n          by table: %s (%d), ", busiest.Name, busiest.Transactions)
-	assert.Regexp(t, fmt.Sprintf(` %d of the 884 transactions can be replayed on side B\n`, lost.Replayable), lastwrite("analyze", dir))
+	words := func(page string) string { return strings.Join(strings.Fields(page), " ") }
+	want := fmt.Sprintf("side A node3: 884 transactions up to seqno 1504, 23:40:41 to 23:40:43. By table: %s (%d), ", busiest.Name, busiest.Transactions)
+	assert.Regexp(t, fmt.Sprintf(` %d of the 884 transactions can be replayed on side B`, lost.Replayable), words(lastwrite("analyze", dir)))
 	lastwrite("bundle", dir, "-o", bundle)
-	assert.Contains(t, lastwrite("analyze", bundle), want)
+	assert.Contains(t, words(lastwrite("analyze", bundle)), want)
 	strict := lastwrite("analyze", bundle, "--redact", "strict")
 	assert.Contains(t, strict, ": 884 transactions up to seqno 1504")
 	assert.NotRegexp(t, `\ba0\b`, strict)

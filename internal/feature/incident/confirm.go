@@ -102,12 +102,12 @@ func (k *confirmation) withdrawHealthy(kept keptHistory) {
 		return
 	}
 
-	title := prose.Verb(len(running), "A server is up on ", "Servers are up on ") + prose.Join(shortened(lists.Map(running, nameOf)))
-	if kept.problem != "" {
-		title += ". Check the data for the last writes before the outage, and keep all earlier copies and backups"
-	}
+	state := prose.Verb(len(running), "A server is up on ", "Servers are up on ") + prose.Join(shortened(lists.Map(running, nameOf)))
+	advice := prose.If(kept.problem != "", "Check the data for the last writes before the outage, and keep all earlier copies and backups")
+	title := state + prose.If(advice != "", ". %s", advice)
 
 	c.Answer.Kind, c.Answer.Headline = analyze.Begin, title
+	c.Answer.Parts = analyze.AnswerParts{State: []string{state + "."}, Do: advice}
 	p.Kind, p.Title = analyze.Begin, title
 }
 

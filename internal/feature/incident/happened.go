@@ -13,12 +13,18 @@ import (
 	"github.com/lastwrite/lastwrite/internal/kit/opening"
 )
 
-// Open sets the sentence that every page starts with, and the reason for a departure from the vendor's guide.
+// Open says what happened, and why the plan departs from the vendor's guide.
 // It follows Describe and Confirm.
 func Open(c *analyze.Cluster) {
 	a := &c.Answer
 	a.Happened = happened(c)
 	a.Reason = departure(c)
+	a.Parts.Causes = withAccount(c)
+	for _, n := range c.Nodes {
+		if ending, ok := endingOf(c, n); ok {
+			n.Ended = runEnds[ending]
+		}
+	}
 
 	// A program that reads only the headline must not see "healthy" after a recovery that lost data.
 	if c.Incident != nil && c.Incident.Recovery != nil && !strings.HasPrefix(a.Headline, a.Happened) {
@@ -43,7 +49,7 @@ func happened(c *analyze.Cluster) string {
 	case c.IsLoneRestore():
 		return "The analyzed data is a backup, not the last state of a server."
 	}
-	return cmp.Or(divergence(c), missingFile(c), nodeAccounts(c), causeInHeadline(c), firstError(c), noAccount(c))
+	return cmp.Or(divergence(c), missingFile(c), describeAccounts(c, nodeAccounts(c)), causeInHeadline(c), firstError(c), noAccount(c))
 }
 
 // missingFile returns the plan's own account of a missing file. It is "" if the headline puts something else first.
@@ -92,14 +98,17 @@ func sidesOf(c *analyze.Cluster) string {
 	return sides[0] + " against " + sides[1]
 }
 
-// nodeAccounts has a clause for each group of nodes with the same fault or the same end, faults first. It is "" if no node has either.
-func nodeAccounts(c *analyze.Cluster) string {
-	const mostClauses = 3
+// An account is the fault of a node, or the end of its last run.
+type account struct {
+	node string
+	predicate
+}
 
-	type account struct {
-		node string
-		predicate
-	}
+// mostClauses is how many different accounts one sentence has.
+const mostClauses = 3
+
+// nodeAccounts returns the accounts that explain an outage, faults first.
+func nodeAccounts(c *analyze.Cluster) []account {
 	var faults, endings []account
 	for _, n := range c.Nodes {
 		if p, ok := faultOf(c, n); ok {
@@ -123,8 +132,12 @@ func nodeAccounts(c *analyze.Cluster) string {
 	slices.SortStableFunc(endings, func(a, b account) int {
 		return cmp.Compare(slices.Index(endingOrder, a.predicate), slices.Index(endingOrder, b.predicate))
 	})
+	return slices.Concat(faults, endings)
+}
 
-	groups := groupBy(slices.Concat(faults, endings), func(a account) string { return a.one })
+// describeAccounts has a clause for each group of nodes with the same account. It is "" if there is none.
+func describeAccounts(c *analyze.Cluster, accounts []account) string {
+	groups := groupBy(accounts, func(a account) string { return a.one })
 	clauses := lists.Map(groups[:min(len(groups), mostClauses)], func(same []account) string {
 		return subject(c, lists.Map(same, func(a account) string { return a.node })) + " " + prose.Verb(len(same), same[0].one, same[0].many)
 	})
@@ -164,6 +177,12 @@ var (
 
 	endingOrder = []predicate{stoppedCleanly, savedPosition, closedLog, leftCluster, crashed, crashedOrCopied, savedNoPosition, isRunning}
 )
+
+var runEnds = map[predicate]analyze.RunEnd{
+	stoppedCleanly: analyze.EndedCleanly, savedPosition: analyze.SeemsEndedCleanly, closedLog: analyze.SeemsEndedCleanly,
+	crashed: analyze.EndedInCrash, crashedOrCopied: analyze.SeemsEndedInCrash, savedNoPosition: analyze.SeemsEndedInCrash,
+	leftCluster: analyze.EndedOutside,
+}
 
 // signsOfShutdown words the endings that point to a clean stop. Only the first proves one.
 var signsOfShutdown = map[analyze.Ending]predicate{

@@ -111,7 +111,7 @@ var plainValue = regexp.MustCompile(`^[\w ./:-]{0,64}$`)
 func (r *reader) runStatement(ctx context.Context, statement string, connection []string) ([]byte, error) {
 	args := slices.Concat([]string{"--batch", "--skip-column-names"}, connection, []string{"--execute=" + statement})
 	out, err := r.runClient(ctx, append([]string{"--no-defaults"}, args...))
-	if err == nil || !refusedLogin.MatchString(err.Error()) || r.Root == nil {
+	if err == nil || !nodestate.RefusedLogin.MatchString(err.Error()) || r.Root == nil {
 		return out, err
 	}
 
@@ -123,8 +123,6 @@ func (r *reader) runStatement(ctx context.Context, statement string, connection 
 	// The file may name another host, or a statement for each connection. The command line overrides both.
 	return r.runClient(ctx, append([]string{"--defaults-file=" + file, "--host=localhost", "--init-command=SET autocommit=1"}, args...))
 }
-
-var refusedLogin = regexp.MustCompile(`ERROR (1045|1698)`)
 
 func (r *reader) runClient(ctx context.Context, args []string) ([]byte, error) {
 	out, err := r.Run(ctx, append([]string{"mariadb"}, args...)...)

@@ -36,7 +36,7 @@ func (r *reader) askManticore(ctx context.Context, sockets []tcpSocket) {
 			r.record(manticoreReply(values))
 			return
 		}
-		if err == nil || !refusedLogin.MatchString(err.Error()) { // a refused login tells the operator what to provide
+		if err == nil || !nodestate.RefusedLogin.MatchString(err.Error()) { // a refused login tells the operator what to provide
 			err = httpErr
 		}
 	}

@@ -17,7 +17,7 @@ var measures = []string{
 	"messages.Texts", "messages.All",
 	"analyze.Strategy",              // ties a plan to its case in the contract test
 	"handback.Collides",             // read by a template
-	"manticore.Meta",                // released
+	"manticore.Meta", "phrase.Next", // released
 	"startlog.Served",               // released as a field of messages.Log
 	"paste.Parse", "paste.Unpacked", // released, for programs that import them
 	// Released with the deprecated innodb.ReadForeignKeys.

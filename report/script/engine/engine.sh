@@ -118,6 +118,7 @@ show_plan() {
 # approve shows what the plan does, and asks once for all its steps. A loss needs a typed answer.
 approve() {
 	show_plan
+	show_progress
 	forget_superseded_run
 	show_other_run
 	[ $yes = no ] || return 0

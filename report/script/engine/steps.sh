@@ -46,6 +46,7 @@ run() {
 	is_manual=${next_is_manual:-no} next_is_manual=no
 	shift
 	case $how in starts | forms | asks | waits) serves=yes ;; esac #[hosts]
+	if [ "$stage.$mine" = progress.yes ]; then note_progress; fi
 	[ "$mine" = yes ] && [ "$mode" != order ] || return 0
 	case $how in starts | forms) for one in $me; do is_in "$one" "$launched" || launched="$launched $one"; done ;; esac
 	run=$state/$count

@@ -20,6 +20,7 @@ report_member() (
 	report_field description "$(describe_member)"
 	if [ "$seen.$started.${reaction:-}" = serving.no.refuse ]; then report_field unplanned yes; fi
 	if is_held; then report_field held yes; fi
+	if [ -f "$state/log" ]; then report_field finished-step "$(finished_steps)"; fi
 	report_reach #[galera]
 )
 

@@ -1,0 +1,197 @@
+package answer
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/report/phrase"
+)
+
+// first returns all that has to be checked, read or saved before the steps.
+func first(c *analyze.Cluster) []analyze.BlockLine {
+	all := lines(parts(c).First...)
+	all = append(all, lines(preconditions(c)...)...)
+
+	for _, r := range lists.Distinct(referrals(c), func(r analyze.Referral) analyze.Referral { r.Warning = ""; return r }) {
+		all = append(all, lines("Read lastwrite explain "+r.Finding+prose.If(r.Reason != "", ": %s", r.Reason)+".")...)
+	}
+
+	if phrase.IsUndecided(&c.Answer) {
+		return all
+	}
+	for _, x := range c.Answer.Inspect {
+		all = append(all, analyze.BlockLine{Text: phrase.Invitation(x), Run: x.Run})
+	}
+	if len(c.Answer.Save) > 0 {
+		all = append(all, analyze.BlockLine{Text: phrase.SaveBeforeSteps, Run: strings.Join(c.Answer.Save, "\n")})
+	}
+	return all
+}
+
+// referrals are those of the plan that the answer follows.
+func referrals(c *analyze.Cluster) []analyze.Referral {
+	notices := phrase.StepNotices(c)
+	return lists.Where(c.Answer.Parts.Referrals, func(r analyze.Referral) bool { return slices.Contains(notices, r.Warning) })
+}
+
+// preconditions words the rows of the outline that have no number. One that is not due at the beginning names its step.
+func preconditions(c *analyze.Cluster) (texts []string) {
+	if !HasOutline(c) {
+		return nil
+	}
+
+	rows := phrase.Outline(phrase.NumberedSteps(c))
+	for i, r := range rows {
+		if isNumbered(r) || isInFirst(c, r.Fix) {
+			continue
+		}
+
+		when := lists.Where([]string{prose.If(r.IsRepair, "without the script"), dueTime(rows[:i], rows[i:])}, func(s string) bool { return s != "" })
+		switch where := hosts(c, r); where {
+		case "here":
+		case allHosts:
+			when = append(when, "on all nodes")
+		default:
+			when = append(when, "on "+where)
+		}
+
+		what := r.What
+		if r.Fix != "" {
+			what = prose.Clause(r.Fix)
+		}
+		texts = append(texts, phrase.Instruction(prose.If(len(when) > 0, "%s: ", strings.Join(when, ", "))+what))
+	}
+	return texts
+}
+
+func isNumbered(r phrase.OutlineRow) bool { return r.First > 0 }
+
+// dueTime says where a precondition lies between two lists of rows, "" if no step precedes it.
+func dueTime(before, after []phrase.OutlineRow) string {
+	earlier := lists.Where(before, isNumbered)
+	if len(earlier) == 0 {
+		return ""
+	}
+
+	switch done, next := earlier[len(earlier)-1].Last, lists.First(after, isNumbered).First; {
+	case next == 0:
+		return "after step " + strconv.Itoa(done)
+	case next <= done:
+		return "during step " + strconv.Itoa(next)
+	default:
+		return "before step " + strconv.Itoa(next)
+	}
+}
+
+// isInFirst reports whether the parts of the answer have a task already.
+func isInFirst(c *analyze.Cluster, task string) bool {
+	return task != "" && task == c.Answer.Parts.Fix
+}
+
+// do returns the plan in words, and the tasks that precede the first command.
+func do(c *analyze.Cluster) []analyze.BlockLine {
+	p := parts(c)
+	all := lines(paragraph(ended(p.Do), c.Answer.Reason))
+
+	for _, option := range p.Options {
+		if option.Does != "" {
+			all = append(all, lines("Option "+option.Name+": "+ended(option.Does))...)
+		}
+	}
+
+	tasks, _ := inlineCommands(c)
+	return append(all, tasks...)
+}
+
+// next returns what to type.
+func next(c *analyze.Cluster) []analyze.BlockLine {
+	if HasOutline(c) {
+		shortcut := NextCommand(&c.Plans[0])
+		return []analyze.BlockLine{{Text: shortcut.Text, Run: shortcut.Run}}
+	}
+	if HasSteps(c) {
+		return lines("Follow the steps on this page.")
+	}
+
+	_, typed := inlineCommands(c)
+	return typed
+}
+
+// NextCommand returns the shortest way to execute a plan.
+func NextCommand(plan *analyze.Plan) phrase.Shortcut {
+	switch {
+	case plan.Code != "":
+		return phrase.Shortcuts(plan)[0]
+	case plan.StopFirst != "":
+		return phrase.Shortcut{Text: phrase.StopForScript, Run: plan.StopFirst}
+	case plan.Script != "":
+		return phrase.Shortcut{Text: "Write a script that checks each host, asks, and runs the steps:", Run: plan.Script}
+	case plan.Fetch != "":
+		return phrase.Shortcut{Text: phrase.FetchForScript, Run: plan.Fetch}
+	}
+	return phrase.Shortcut{Text: "To print the commands, and type them yourself:", Run: plan.See}
+}
+
+// inlineCommands returns the commands of an answer that are few enough for its block: the tasks at their beginning, and the rest.
+func inlineCommands(c *analyze.Cluster) (tasks, rest []analyze.BlockLine) {
+	if HasSteps(c) {
+		return nil, nil
+	}
+
+	list := commands(&c.Answer)
+	for i, line := range offers(c) {
+		switch task := list[i].Task(); {
+		case isInFirst(c, task):
+		case task != "" && len(rest) == 0:
+			tasks = append(tasks, line)
+		default:
+			rest = append(rest, line)
+		}
+	}
+	return tasks, rest
+}
+
+// LongOffers returns the commands of an undecided answer that do not fit its block.
+func LongOffers(c *analyze.Cluster) []analyze.BlockLine {
+	if !phrase.IsUndecided(&c.Answer) || !HasSteps(c) {
+		return nil
+	}
+	return offers(c)
+}
+
+// offers returns each command of an answer by itself, after where to type it and what it is for.
+func offers(c *analyze.Cluster) []analyze.BlockLine {
+	list := commands(&c.Answer)
+	all := make([]analyze.BlockLine, len(list))
+	for i, x := range list {
+		x.Why = phrase.OfferReason(list, i)
+
+		var head []string
+		if len(c.Nodes) > 1 && x.Node != "" {
+			head = append(head, "on "+x.Node)
+		}
+
+		// The reason alone would be no instruction.
+		isAction := x.IsBackup || x.Work != nil && x.Work.Server != analyze.Untouched
+		isStep := !phrase.IsUndecided(&c.Answer) && x.Task() == ""
+		switch {
+		case (isAction || isStep) && x.Does != "":
+			head = append(head, x.Does+prose.If(x.Why != "", ". %s", prose.Sentence(x.Why)))
+		case x.Why != "":
+			head = append(head, x.Why)
+		}
+
+		introduction := prose.If(len(head) > 0, "%s:", prose.Sentence(strings.Join(head, ", ")))
+		if task := x.Task(); task != "" {
+			all[i] = analyze.BlockLine{Text: paragraph(introduction, phrase.Instruction(task))}
+			continue
+		}
+		all[i] = analyze.BlockLine{Text: prose.Either(introduction != "", introduction, "Run:"), Run: recovery.Pasted(x)}
+	}
+	return all
+}
