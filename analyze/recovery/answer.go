@@ -174,9 +174,10 @@ func (r *rerun) offerSteps(c *analyze.Cluster) {
 		}
 		plan := planFlag(c, i)
 		p.See = r.line("analyze") + plan + " --steps"
-		p.Export = r.line("plan") + plan + " -o PLAN.json"
+		p.Export = r.withoutRestore().Line("plan") + r.cluster + plan + " -o PLAN.json"
 		hasCopies := len(p.Steps) > 0 && !p.NeedsServer
-		if hasCopies && touched(p) == analyze.Edit && !c.Verdict.Provisional {
+		repairsFiles := touched(p) == analyze.Edit || touched(p) == analyze.Repair && p.Replay == nil && p.Restore == nil
+		if hasCopies && repairsFiles && !c.Verdict.Provisional {
 			p.Repair = r.line("repair") + plan + " --out repaired"
 		}
 		if (!c.Verdict.Provisional || p.NeedsOnlyMajority) && NoScriptFor(c, p) == "" {
@@ -217,7 +218,7 @@ func (r *rerun) askForMissing(a *draft, c *analyze.Cluster) {
 		a.headline.action += " " + mostAdvancedSoFar(c)
 	}
 	if slices.ContainsFunc(missing, untypable) {
-		a.Now = append(a.Now, analyze.Command{Run: r.Line("analyze") + " NAME=DIRECTORY", Why: "once you have the missing data " +
+		a.Now = append(a.Now, analyze.Command{Run: r.withPaths(r.Paths).Line("analyze") + " NAME=DIRECTORY", Why: "once you have the missing data " +
 			"directory or a bundle of it, run"})
 		return
 	}

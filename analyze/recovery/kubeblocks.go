@@ -10,11 +10,15 @@ import (
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
-// keepers is the command that sets how many controllers KubeBlocks has.
-const keepers = "kubectl -n kb-system scale deploy kubeblocks --replicas="
+// scaleControllers returns the command that sets how many controllers KubeBlocks has.
+func (h *Host) scaleControllers(replicas int) string {
+	return h.options.Kubectl() + Line(" -n kb-system scale deploy kubeblocks --replicas=%d", replicas)
+}
 
 // stoppedController may outlast a plan that keeps some pods from starting.
-var stoppedController = step.Leftover{Setting: "replicas=0", Owner: "the controller of KubeBlocks", Remedy: keepers + "1"}
+func (h *Host) stoppedController() step.Leftover {
+	return step.Leftover{Setting: "replicas=0", Owner: "the controller of KubeBlocks", Remedy: h.scaleControllers(1)}
+}
 
 // inBlocks reports whether KubeBlocks has the pod, as it is with WeSQL. It makes
 // missing pods again, all at once, without a stateful set, and whoever is scaled
@@ -49,8 +53,8 @@ func (h *Host) blockLines(op Op, s *session) []command {
 	}
 	s.halted = slices.DeleteFunc(s.halted, func(pod string) bool { return slices.Contains(these, pod) })
 	if len(s.halted) == 0 {
-		s.removes(stoppedController)
-		return simple(stoppedController.Remedy)
+		s.removes(h.stoppedController())
+		return simple(h.stoppedController().Remedy)
 	}
 	files := lists.Map(these, func(pod string) string { return Line("-f %s", pod+".yaml") })
 	return only(shell.Cmd(h.kubectl() + " replace --force").With(files...))
@@ -58,7 +62,7 @@ func (h *Host) blockLines(op Op, s *session) []command {
 
 // halt keeps the definitions of pods and deletes them.
 func (h *Host) halt(pods []string, s *session) shell.Code {
-	s.leaves(stoppedController)
+	s.leaves(h.stoppedController())
 	for _, pod := range pods {
 		if !slices.Contains(s.halted, pod) {
 			s.halted = append(s.halted, pod)
@@ -66,5 +70,5 @@ func (h *Host) halt(pods []string, s *session) shell.Code {
 	}
 	save := shell.Loop(shell.Cmd("for p in").With(lists.Map(pods, Quote)...),
 		shell.And(shell.Cmd(h.kubectl()+" get pod $p -o yaml > $p.new"), shell.Cmd("mv $p.new $p.yaml")))
-	return shell.And(shell.Cmd(keepers+"0"), shell.Seq(save, h.gone(pods)))
+	return shell.And(shell.Cmd(h.scaleControllers(0)), shell.Seq(save, h.gone(pods)))
 }

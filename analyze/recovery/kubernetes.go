@@ -122,9 +122,9 @@ func (h *Host) Ordinal() int { return ordinal(h.claim().pod) }
 // kubectl begins a command line in the namespace of the host.
 func (h *Host) kubectl() string {
 	if n := h.claim().namespace; n != "" {
-		return Line("kubectl -n %s", n)
+		return h.options.Kubectl() + Line(" -n %s", n)
 	}
-	return "kubectl"
+	return h.options.Kubectl()
 }
 
 // patch is a command that changes the specification of a resource.

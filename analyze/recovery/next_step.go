@@ -56,5 +56,5 @@ func askForBackup(c *analyze.Cluster) []analyze.Command {
 	if !slices.ContainsFunc(c.Findings, isError) {
 		return nil
 	}
-	return []analyze.Command{{Run: "lastwrite analyze BACKUP", Why: "for the steps of a restore, pass a backup, or the folder of your backups"}}
+	return []analyze.Command{{Run: "lastwrite restore BACKUP", Why: "for the steps of a restore, pass a backup, or the folder of your backups"}}
 }

@@ -69,7 +69,7 @@ func (o mariadbOperator) pause(h *Host, s *session) shell.Code {
 	set := h.claim().set
 
 	// An operator that does not run writes no status, and is in no recovery either.
-	operatorPods := shell.Cmd("kubectl get deployments -A -l app.kubernetes.io/name=mariadb-operator",
+	operatorPods := shell.Cmd(h.options.Kubectl()+" get deployments -A -l app.kubernetes.io/name=mariadb-operator",
 		"-o jsonpath='{.items[*].kind}{.items[*].status.availableReplicas}' 2>/dev/null")
 	attempt := shell.Seq(
 		shell.Or(shell.And(shell.Capture("r", h.mariadbFields("{.kind}{.status.conditions[*].reason}")), h.scale(0).With(">/dev/null")), shell.Cmd("exit")),

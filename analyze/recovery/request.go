@@ -1,6 +1,9 @@
 package recovery
 
-import "github.com/lastwrite/lastwrite/analyze"
+import (
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
 
 // A Request is the command line of an analysis. Suggested commands repeat it, so that they reach the same answer.
 // The flags are made with Line, each with a space before it.
@@ -10,6 +13,13 @@ type Request struct {
 	PlanFlags  string   // decide the plans; analyze, plan and repair take them
 	LiveOK     bool
 	Redact     string // "" for the default
+
+	// IsOfThisHost says that Paths were found on this machine. analyze and plan find them again without being told.
+	IsOfThisHost bool
+	NeedsSudo    bool
+
+	// IsRestore says that the command was restore, which does the work of both analyze and plan.
+	IsRestore bool
 
 	// TableFetch is the command line that collects the same nodes with their tables into TableDir. It is set for a collection without them.
 	TableFetch, TableDir string
@@ -21,13 +31,20 @@ type Request struct {
 
 // Line returns a command line for the same inputs, with the flags that the command takes.
 func (r Request) Line(command string) string {
-	line := "lastwrite " + command + " " + Words(r.Paths) + r.InputFlags
-	if command == "analyze" || command == "plan" || command == "repair" {
+	isPlanning := command == "analyze" || command == "plan"
+	findsPaths := r.IsOfThisHost && isPlanning
+
+	line := prose.If(r.NeedsSudo, "sudo ") + "lastwrite " + prose.Either(r.IsRestore && isPlanning, "restore", command)
+	if !findsPaths {
+		line += " " + Words(r.Paths)
+	}
+	line += r.InputFlags
+	if isPlanning || command == "repair" {
 		line += r.PlanFlags
 	}
 
 	// repair must keep refusing a directory in use: its copy would replace later writes.
-	if r.LiveOK && command != "repair" {
+	if r.LiveOK && command != "repair" && !findsPaths {
 		line += " --live-ok"
 	}
 
@@ -39,6 +56,12 @@ func (r Request) Line(command string) string {
 
 // withPaths returns the request for other inputs.
 func (r Request) withPaths(paths []string) Request {
-	r.Paths = paths
+	r.Paths, r.IsOfThisHost = paths, false
+	return r
+}
+
+// withoutRestore returns the request for what only analyze or plan can do.
+func (r Request) withoutRestore() Request {
+	r.IsRestore = false
 	return r
 }

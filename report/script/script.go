@@ -76,6 +76,8 @@ type Replan struct {
 	Source    string // the collection of this plan. Scripts from different ones do not share their notes
 	Directory string // the new collection gets this name and a number
 	Decisions string // the options of plan that the operator chose, for a shell
+
+	IsOfThisHost bool // the plan was made on its only host, where no collection is needed
 }
 
 // ContentNotice warns of a script that has repaired files in it.

@@ -70,6 +70,7 @@ func (r *Recovery) closingSettings() []setting {
 	return []setting{
 		{name: "recollect", value: cmp.Or(r.Replan.Collect, "lastwrite collect --ssh HOST,...")},
 		{name: "collection", value: cmp.Or(r.Replan.Directory, "incident")},
+		{name: "planned_here", value: yesNo(r.Replan.IsOfThisHost)},
 		{name: "decisions", value: r.Replan.Decisions},
 		{name: "lost_warning", value: r.text(r.LostWarning)},
 		{name: "superseded", value: r.text(strings.Join(analyze.SupersededScripts(r.Cluster.Nodes), " "))},

@@ -69,7 +69,11 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	if err := a.openInputs(ctx, env, o); err != nil {
 		return nil, err
 	}
-	host := hosts.Or(recovery.ParseHostOptions(a.collectedHostKind())).String()
+	hosts = hosts.Or(recovery.ParseHostOptions(a.collectedHostKind()))
+	if hosts.Context, err = a.kubeContext(); err != nil {
+		return nil, err
+	}
+	host := hosts.String()
 	database, err := readDatabaseFile(o.Database)
 	if err != nil {
 		return nil, err
@@ -124,6 +128,10 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		a.close()
 		return analyse(ctx, env, args, again)
 	}
+	if again := a.optionsForPlainCopies(); again != nil {
+		a.close()
+		return analyse(ctx, env, args, again)
+	}
 	if o.printsSteps {
 		if err := a.refuseRepeatedNodes(args); err != nil {
 			return nil, err
@@ -146,6 +154,9 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		}
 	}
 	if err := a.conclude(ctx, o); err != nil {
+		return nil, err
+	}
+	if err := a.requireRestore(); err != nil {
 		return nil, err
 	}
 	a.logVetoes(env)

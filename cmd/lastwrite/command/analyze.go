@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"context"
 
 	"github.com/spf13/cobra"
 )
@@ -21,11 +22,12 @@ func newAnalyzeOptions() *analyzeOptions {
 func newAnalyze(env Env) *cobra.Command {
 	o := newAnalyzeOptions()
 	cmd := &cobra.Command{
-		Use:   "analyze [NAME=]PATH...",
+		Use:   "analyze [[NAME=]PATH...]",
 		Short: "Diagnose a failed cluster, and print the recovery steps",
 		Long: `analyze finds the data directories in the paths, ranks the nodes of each
 cluster, predicts whether each node starts, and prints the findings and the
-recovery steps. It never changes its input.
+recovery steps. It never changes its input. Without a path it examines this
+host, also while a server runs; that usually needs sudo.
 
 PATH is a directory that collect wrote, a data directory, a bundle, an archive
 (.zip, .tar, .tar.gz, .tar.xz, .tar.zst, .tar.bz2, or its parts made by split),
@@ -37,43 +39,56 @@ Next: explain describes a finding, and plan writes a recovery plan or script.
 Exit status 0: no finding reaches --fail-on; 1: one does, or --previous does not
 confirm the recovery; 3: invalid command line or input; 4: incomplete analysis;
 130: interrupted. 0 does not mean that the cluster is up or needs no steps.`,
-		Example: `  lastwrite analyze incident              # written by lastwrite collect
+		Example: `  sudo lastwrite analyze                  # this host
+  lastwrite analyze incident              # written by lastwrite collect
   lastwrite analyze n1 n2 n3
   lastwrite analyze node1=/mnt/a node2=/mnt/b --lost node3
   ls -lR /var/lib/incus/database | lastwrite analyze -
   lastwrite analyze after --previous incident -o ticket.md
   lastwrite analyze ticket.tar.zst -o text -o report.json -o report.html`,
-		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := o.reportOptions.validate(args); err != nil {
-				return err
-			}
-			if o.FailOn != "error" && o.FailOn != "warning" && o.FailOn != "never" {
-				return usage("--fail-on %s: must be one of error, warning, never", o.FailOn)
-			}
-			if o.Choose != "" && o.Previous != "" {
-				return usage("--choose does not apply to --previous, which finds out by itself which side was kept")
-			}
-			if err := o.openPrevious(cmd.Context(), env); err != nil {
-				return err
-			}
-			if o.outage != nil {
-				defer o.outage.close()
-			}
-			o.Digests = o.previous.HasDigests()
-			o.redactFlag = o.Redact
-			o.isLastReading = !o.Custody // which hashes all files again
-			a, err := analyse(cmd.Context(), env, arguments(args), &o.inputOptions)
+			args, err := o.pathsOrThisHost(env, cmd, args)
 			if err != nil {
 				return err
 			}
-			defer a.close()
-			if err := o.writeReports(cmd.Context(), env, a, arguments(args), &o.inputOptions); err != nil {
-				return err
-			}
-			return cmp.Or(a.undecided, a.answered(o.FailOn))
+			return o.run(cmd.Context(), env, args)
 		},
 	}
+	o.addFlags(cmd)
+	return cmd
+}
+
+func (o *analyzeOptions) run(ctx context.Context, env Env, args []string) error {
+	if err := o.reportOptions.validate(args); err != nil {
+		return err
+	}
+	if o.FailOn != "error" && o.FailOn != "warning" && o.FailOn != "never" {
+		return usage("--fail-on %s: must be one of error, warning, never", o.FailOn)
+	}
+	if o.Choose != "" && o.Previous != "" {
+		return usage("--choose does not apply to --previous, which finds out by itself which side was kept")
+	}
+	if err := o.openPrevious(ctx, env); err != nil {
+		return err
+	}
+	if o.outage != nil {
+		defer o.outage.close()
+	}
+	o.Digests = o.previous.HasDigests()
+	o.redactFlag = o.Redact
+	o.isLastReading = !o.Custody // which hashes all files again
+	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
+	if err != nil {
+		return err
+	}
+	defer a.close()
+	if err := o.writeReports(ctx, env, a, arguments(args), &o.inputOptions); err != nil {
+		return err
+	}
+	return cmp.Or(a.undecided, a.answered(o.FailOn))
+}
+
+func (o *analyzeOptions) addFlags(cmd *cobra.Command) {
 	o.inputOptions.addFlags(cmd.Flags())
 	o.inputOptions.addMemberFlags(cmd.Flags())
 	o.reportOptions.addFlags(cmd.Flags())
@@ -83,5 +98,4 @@ confirm the recovery; 3: invalid command line or input; 4: incomplete analysis;
 	cmd.Flags().BoolVar(&o.Custody, "custody", false, "add a chain of custody: time, program, and input digests before and after (reads the input twice)")
 	cmd.Flags().StringVar(&o.FailOn, "fail-on", "error", "exit with status 1 for findings of this `SEVERITY` or worse: error, warning, never")
 	cmd.Flags().StringVar(&o.Choose, "choose", "", "continue from this `NODE`, even if the report does not offer it")
-	return cmd
 }

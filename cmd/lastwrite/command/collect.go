@@ -22,7 +22,7 @@ import (
 )
 
 type collectOptions struct {
-	Out                             string
+	Out, Context                    string
 	SSH, Kubernetes, Docker, Podman []string
 	Paths, Programs                 []string
 	Data, AllData, Agent            bool
@@ -67,7 +67,10 @@ Exit status: that of analyze, or 4 if a target was not collected.`,
 			case o.Agent && env.Stdin != nil:
 				return collect.Serve(cmd.Context(), env.Stdin, env.Stdout, env.Root, env.readOnHost)
 			case len(o.SSH)+len(o.Kubernetes)+len(o.Docker)+len(o.Podman) == 0:
-				return usage("name the targets with --ssh, --kubernetes, --docker or --podman\nusage: %s", cmd.UseLine())
+				return usage("name the targets with --ssh, --kubernetes, --docker or --podman\nusage: %s\n"+
+					"for this host alone, run: sudo lastwrite analyze", cmd.UseLine())
+			case o.Context != "" && len(o.Kubernetes) == 0:
+				return usage("--context applies only to --kubernetes")
 			case o.CheckPages < 0:
 				return usage("--check-pages needs a duration such as 10s or 5m, or 0")
 			case o.Out == "":
@@ -80,6 +83,7 @@ Exit status: that of analyze, or 4 if a target was not collected.`,
 	f.StringVar(&o.Out, "out", "", "write the collection to this new `DIR`, or add to an existing collection")
 	f.StringSliceVar(&o.SSH, "ssh", nil, "collect from these `HOSTS`: [NAME=][USER@]HOST, separated by commas")
 	f.StringSliceVar(&o.Kubernetes, "kubernetes", nil, "collect from the volumes of this `NAMESPACE/STATEFULSET` (repeatable)")
+	f.StringVar(&o.Context, "context", "", "use the kubectl context with this `NAME`, here and in the recovery script (default: the current one)")
 	f.StringSliceVar(&o.Docker, "docker", nil, "collect from Docker's database containers, or only from these `NAMES`")
 	f.StringSliceVar(&o.Podman, "podman", nil, "collect from Podman's database containers, or only from these `NAMES`")
 	f.Lookup("docker").NoOptDefVal, f.Lookup("podman").NoOptDefVal = allContainers, allContainers
@@ -104,7 +108,7 @@ func (o *collectOptions) targets(ctx context.Context) (targets []collect.Target,
 		targets = append(targets, t)
 	}
 	for _, spec := range o.Kubernetes {
-		pods, err := collect.KubernetesTargets(ctx, spec)
+		pods, err := collect.KubernetesTargets(ctx, spec, o.Context)
 		if err != nil {
 			return nil, err
 		}

@@ -21,6 +21,20 @@ func (a *analysis) collectedHostKind() string {
 	return ""
 }
 
+// kubeContext returns the kubectl context of the steps: that of the command line, or the one that collect was given.
+func (a *analysis) kubeContext() (string, error) {
+	if a.options.Context != "" {
+		return a.options.Context, nil
+	}
+
+	collected := lists.Where(a.inputs, func(in *pathlist.Input) bool { return in.Origin() != nil && in.Origin().Target.Context != "" })
+	contexts := lists.Distinct(collected, func(in *pathlist.Input) string { return in.Origin().Target.Context })
+	if len(contexts) > 1 && a.options.printsSteps { // all steps of a plan go to one Kubernetes cluster
+		return "", usage("the pods were collected from several kubectl contexts (%s): name that of the steps with --context", oneOf(contexts))
+	}
+	return firstWord(contexts), nil
+}
+
 // collectedSSHTargets returns by node the ssh destination through which collect reached it.
 func (a *analysis) collectedSSHTargets() map[string]string {
 	targets := map[string]string{}

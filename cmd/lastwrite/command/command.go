@@ -85,7 +85,7 @@ func usage(format string, args ...any) error {
 // directories take the time to remove what isn't finished.
 const patience = 2 * time.Second
 
-var writing = []string{"repair", "extract", "dump", "bundle", "collect"}
+var writing = []string{"repair", "extract", "undo", "dump", "bundle", "collect"}
 
 func firstWord(args []string) string {
 	if len(args) == 0 {
@@ -202,18 +202,21 @@ Supported databases:
                MicroCloud, MicroCeph, MicroOVN, Juju, k3s
     manticore  Manticore Search
     wesql      WeSQL`,
-		Example: `  lastwrite collect --ssh db1,db2,db3 --out incident   # prints the diagnosis
+		Example: `  # On the host itself
+  sudo lastwrite analyze              # prints the diagnosis
+  sudo lastwrite plan -o recover.sh
+  sudo sh recover.sh                  # after a backup of the data directories
+
+  # A cluster over ssh or in Kubernetes, or copies of its data directories
+  lastwrite collect --ssh db1,db2,db3 --out incident
+  lastwrite collect --kubernetes shop/galera --out incident
   lastwrite plan incident -o recover.sh
-  sh recover.sh                       # after a backup of the data directories
-  lastwrite n1 n2 n3                  # analyze copies of data directories
+  lastwrite analyze n1 n2 n3
+
+  # Backups and mistakes
   lastwrite verify --deep /backup/db1
-
-  # Restore a backup; add --until POINT to stop before a mistake.
-  lastwrite plan /backup --ssh db1,db2,db3 -o recover.sh
-
-  # Undo a statement: find it, then write the SQL that reverses it.
-  lastwrite extract /backup /var/lib/mysql --list --from 14:05Z
-  lastwrite extract /backup /var/lib/mysql --undo --from POS --to POS --out undo`,
+  lastwrite restore /backup --ssh db1,db2,db3 -o recover.sh
+  lastwrite undo /var/lib/mysql       # shows the likeliest mistakes`,
 		PersistentPreRun: env.startMeter,
 		SilenceErrors:    true,
 		SilenceUsage:     true,
@@ -234,7 +237,7 @@ Supported databases:
 	root.SetHelpCommand(newHelp(env))
 	jobs := []job{
 		{"Recover a cluster", []*cobra.Command{newCollect(env), newAnalyze(env), newPlan(env), newRepair(env)}},
-		{"Get lost data back", []*cobra.Command{newDiff(env), newExtract(env), newDump(env)}},
+		{"Get lost data back", []*cobra.Command{newRestore(env), newUndo(env), newTransactions(env), newDump(env), newExtract(env), newDiff(env)}},
 		{"Check a backup", []*cobra.Command{newVerify(env)}},
 		{"Investigate", []*cobra.Command{newBundle(env), newExplain(env), newInspect(env), newRank(env)}},
 	}

@@ -62,7 +62,7 @@ func complete(env Env, root *cobra.Command) {
 			register("output", completeFormat(list))
 		}
 		switch cmd.Name() {
-		case "analyze", "rank", "plan", "verify", "bundle", "diff", "extract", "dump":
+		case "analyze", "rank", "plan", "verify", "bundle", "diff", "extract", "dump", "restore", "undo", "transactions":
 			cmd.ValidArgsFunction = completePath
 		case "repair":
 			cmd.ValidArgsFunction = completeRepair

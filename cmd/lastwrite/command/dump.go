@@ -39,15 +39,15 @@ type dumpOptions struct {
 	Accounts    bool
 	Unrecovered bool
 
-	mistake *handback.LogSelection // what extract --undo stages; Tables then has the tables that its events name
+	mistake *handback.LogSelection // what undo stages; Tables then has the tables that its events name
 	undone  []string               // the patterns of that command
 }
 
 func newDump(env Env) *cobra.Command {
-	o := &dumpOptions{}
+	o := &dumpOptions{inputOptions: inputOptions{stopsAtBackup: true}}
 	cmd := &cobra.Command{
 		Use:   "dump [NAME=]PATH [OTHER_NODE...]",
-		Short: "Write the tables of a dead node or a backup as SQL",
+		Short: "Write tables as SQL, from a backup or a node that does not start",
 		Long: `dump writes CREATE TABLE and the rows of each table, without a server. The
 views, triggers, routines and events follow the rows.
 
@@ -56,11 +56,11 @@ MySQL 8, or of a cowsql or dqlite node. It can also be one .ibd file, or an SQL
 dump, from which --table takes tables or databases.
 
 With --until, PATH has backups and archived binary logs, and the tables are
-written as of that point; extract --list finds it. What cannot be reproduced
-exactly is refused (status 4), with the latest point that is exact. Loading
-stops at a table that exists. With --replace, it saves the present rows, and
-changes those that differ in one transaction; later writes are removed, which
-extract --undo would keep. With --into, the tables go into another database.
+written as of that point; lastwrite transactions finds it. What cannot be
+reproduced exactly is refused (status 4), with the latest point that is exact.
+Loading stops at a table that exists. With --replace, it saves the present rows,
+and changes those that differ in one transaction; later writes are removed,
+which undo would keep. With --into, the tables go into another database.
 
 The rows are those that the server would show after its recovery. For a crashed
 MariaDB node or an unprepared backup, dump applies the redo log in memory and
@@ -90,7 +90,8 @@ object was skipped, or if rows are lost or in doubt.`,
 	}
 	o.addFlags(cmd.Flags())
 	unlisted(cmd, "lost", "server", "host", "running")
-	cmd.Flags().StringVar(&o.Node, "node", "", "dump the node or backup with this `NAME`, if PATH contains several")
+	cmd.Flags().StringVar(&o.Node, "node", "", "dump the node with this `NAME`, if PATH contains several")
+	cmd.Flags().StringVar(&o.Node, "choose", "", "dump the backup with this `NAME` (default: the newest good one)")
 	cmd.Flags().StringArrayVar(&o.Tables, "table", nil, "dump only this `DB.TABLE`; * and ? are wildcards (repeatable)")
 	o.addUntilFlag(cmd.Flags())
 	cmd.Flags().StringVar(&o.Into, "into", "", "put the tables into this `DATABASE`, without triggers, beside the live ones")

@@ -178,12 +178,12 @@ func (in *dumpInput) refuse(r *pointintime.Refusal, paths []string) error {
 	return &exit{ExitIncomplete, errors.New(strings.Join(lines, "\n"))}
 }
 
-// wholeRestore says how a server reaches the point. plan restores whole servers only.
+// wholeRestore says how a server reaches the point. restore takes whole servers only.
 func (in *dumpInput) wholeRestore(paths []string) string {
 	p := in.choice.Point
 	const start = "to reach the point, copy the tables from a spare server on which you "
 	if p.Backup.IsOfWholeServer() {
-		plan := recovery.Request{Paths: paths, PlanFlags: recovery.Line(" --until %s", in.options.Until)}.Line("plan")
+		plan := recovery.Request{Paths: paths}.Line("restore") + recovery.Line(" --until %s", in.options.Until)
 		return start + "restore the whole backup: " + plan + " -o recover.sh"
 	}
 

@@ -34,6 +34,7 @@ type extractOptions struct {
 	Format          string // of the replay files
 
 	List, Undo bool
+	Suggests   bool // with List: print only the likeliest mistakes
 	InOrder    bool
 	Tables     []string
 	Shapes     []string
@@ -44,7 +45,7 @@ func newExtract(env Env) *cobra.Command {
 	o := &extractOptions{}
 	cmd := &cobra.Command{
 		Use:   "extract [NAME=]PATH... --out DIR",
-		Short: "Save the transactions that a recovery would lose, or undo some",
+		Short: "Save the transactions that a recovery would lose",
 		Long: `With --node A --not-in B, extract writes what A has committed and B lacks.
 
 Of Galera it reads write-set caches, binary logs and GRA files. DIR gets
@@ -55,18 +56,6 @@ and in conflicts.txt and .html, with both versions of each row. --from and --to
 take a seqno or a time, and also work without --not-in. A time needs a zone (Z,
 +01:00) unless this machine is in UTC. The exit status is 1 if a committed
 transaction is missing or withheld.
-
---list prints the transactions in the cache of a Galera node, or in binary logs:
-files, a backup folder, or the data directory of a standalone server. It marks
-DROP, TRUNCATE and large changes. A long list is grouped by the shape of the
-statements, rare and large ones first. A line of a binary log starts with the
---until that makes dump, analyze and plan stop just before it.
-
---undo writes undo.sql, which reverses the transactions from --from to --to, or
-those of them that have a --shape. Rows that show a conflict with a later
-write are withheld. Row events are reversed directly. With a backup among
-the paths, statements, TRUNCATE and cascades are too: the SQL then builds the
-tables as of just before and after. The server may be running.
 
 Of cowsql and dqlite it writes SQL for the rows that only A changed, of WeSQL
 the entries of the log as SQL, and of Manticore SQL for its lost documents.
@@ -80,24 +69,21 @@ missing extract refuses, and lists the indexes that are available. With
 For Manticore, --salvage writes the transactions that a node's files hold and
 that a start of it does not serve.
 
-Rows are written to DIR only, never to the terminal.`,
+Rows are written to DIR only, never to the terminal. For a table use dump, and
+to reverse a wrong statement, undo.`,
 		Example: `  lastwrite extract db1 db2 db3 --node db3 --not-in db1 --out lost
   lastwrite extract db3 --from '2026-03-01 21:14:00Z' --to 700 --out since
-  lastwrite extract /var/lib/mysql --list --table shop.orders --min-rows 100
-  lastwrite extract /backup --list --table shop.orders --from 14:05Z
-  lastwrite extract /backup --undo --from bin.000002:373 --to 13:06Z --out undo
-  lastwrite extract /var/lib/mysql --undo --from 443 --to 443 --out undo
   lastwrite extract n1 --out n1.databases
   lastwrite extract n1 --at 60 --out before-the-accident`,
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case o.InOrder && !o.List:
-				return usage("--in-order needs --list")
+				return usage("--in-order is a flag of transactions")
 			case o.List || o.Undo:
 				return searchTransactions(cmd.Context(), env, args, o)
 			case o.Tables != nil || o.Shapes != nil || o.MinRows != 0:
-				return usage("--table, --shape and --min-rows need --list or --undo")
+				return usage("--table, --shape and --min-rows are flags of transactions and undo\nto get a table, run: lastwrite dump PATH --table DB.TABLE")
 			case o.Out == "":
 				return usage("--out is missing\nusage: %s", cmd.UseLine())
 			}
@@ -113,19 +99,20 @@ Rows are written to DIR only, never to the terminal.`,
 	o.inputOptions.addFlags(cmd.Flags())
 	unlisted(cmd, "lost", "server", "host")
 	cmd.Flags().StringVar(&o.Out, "out", "", "write the files into this new `DIR`")
-	cmd.Flags().StringVar(&o.Node, "node", "", "use the node or backup with this `NAME`, if the paths contain several")
+	cmd.Flags().StringVar(&o.Node, "node", "", "use the node with this `NAME`, if the paths contain several")
 	cmd.Flags().StringVar(&o.NotIn, "not-in", "", "extract only the writes that the node with this `NAME` does not have")
-	cmd.Flags().StringVar(&o.From, "from", "", "MariaDB: start at this `SEQNO` or time, or undo from LOG:OFFSET")
-	cmd.Flags().StringVar(&o.To, "to", "", "MariaDB: end with this `SEQNO` or time, or undo up to LOG:OFFSET")
+	cmd.Flags().StringVar(&o.From, "from", "", "Galera: start at this `SEQNO` or time")
+	cmd.Flags().StringVar(&o.To, "to", "", "Galera: end with this `SEQNO` or time")
 	cmd.Flags().StringVar(&o.Format, "format", "", "Galera: write the replay as `KIND`: sql, binlog, or a resumable script (default: sql and binlog)")
-	cmd.Flags().BoolVar(&o.List, "list", false, "print the transactions in a Galera cache or in binary logs, and write no files")
-	cmd.Flags().BoolVar(&o.Undo, "undo", false, "write SQL that reverses the transactions")
-	cmd.Flags().StringArrayVar(&o.Tables, "table", nil, "list or undo only this `DB.TABLE`; * and ? are wildcards (repeatable)")
-	cmd.Flags().StringArrayVar(&o.Shapes, "shape", nil, "list or undo only transactions with a statement of this `ID` from the list (repeatable)")
-	cmd.Flags().BoolVar(&o.InOrder, "in-order", false, "list every transaction, oldest first, without grouping")
-	cmd.Flags().Int64Var(&o.MinRows, "min-rows", 0, "list or undo only transactions that change at least `N` rows")
 	cmd.Flags().Uint64Var(&o.At, "at", 0, "as of this log `INDEX` (default: the last one)")
 	cmd.Flags().BoolVar(&o.Salvage, "salvage", false, "continue despite missing entries, and mark the result unsafe")
+
+	// Earlier releases had no commands for transactions and undo.
+	cmd.Flags().BoolVar(&o.List, "list", false, "the same as lastwrite transactions")
+	cmd.Flags().BoolVar(&o.Undo, "undo", false, "the same as lastwrite undo")
+	o.addFilterFlags(cmd.Flags(), "use")
+	o.addInOrderFlag(cmd.Flags())
+	unlisted(cmd, "list", "undo", "table", "shape", "min-rows", "in-order")
 	return cmd
 }
 

@@ -2,26 +2,30 @@ package command
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"strconv"
 	"strings"
 	"time"
 
 	node "github.com/lastwrite/lastwrite/analyze/galera"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
+	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
-// parseSearchBound reads a seqno, a time, or the position at which a transaction starts. --to includes the whole of a day or a minute.
+// parseSearchBound reads a seqno, a time, a GTID, or the position at which a transaction starts. --to includes the whole of a day or a minute.
 func parseSearchBound(flag, text string, local *time.Location) (handback.Bound, error) {
 	if text == "" {
 		return handback.Bound{}, nil
 	}
 
 	m, err := backups.ParseMoment(text, local)
-	if errors.Is(err, backups.ErrNoMoment) || m.GTID != nil {
-		err = errNoBound
+	if errors.Is(err, backups.ErrNoMoment) {
+		err = errors.New("expected " + pointForms)
 	}
 	if err != nil {
 		return handback.Bound{}, usage("%s %s: %w", flag, text, err)
@@ -30,7 +34,42 @@ func parseSearchBound(flag, text string, local *time.Location) (handback.Bound, 
 	if flag == "--to" && m.Length > 0 {
 		m.Time = m.Time.Add(m.Length - time.Nanosecond)
 	}
-	return handback.Bound{Time: m.Time, Seqno: int64(m.Number), Position: m.Position}, nil
+	bound := handback.Bound{Time: m.Time, Seqno: int64(m.Number), Position: m.Position}
+	if m.GTID != nil || m.UUID != "" { // UUID:NUMBER is a seqno for Galera, and a GTID for MySQL
+		bound.GTID = strings.TrimSpace(text)
+	}
+	return bound, nil
+}
+
+// needsLogs reports whether only binary logs have such a bound.
+func needsLogs(b handback.Bound) bool { return b.Position.Log != "" || b.GTID != "" && b.Seqno == 0 }
+
+// locateGTID replaces a GTID by the position of its transaction.
+func locateGTID(ctx context.Context, logs *choice.Logs, flag string, b handback.Bound) (handback.Bound, error) {
+	if b.GTID == "" || b.Seqno > 0 && logs.HasSeqnos {
+		return b, nil
+	}
+
+	servers := []*backups.Sequence{logs.Sequence}
+	if logs.Sequence == nil {
+		servers = backups.Sequences(ctx, logs.Found)
+	}
+	var starts []backups.Offset
+	for _, own := range servers {
+		found, err := pointintime.Locate(ctx, own, b.GTID)
+		if err != nil {
+			return b, &exit{ExitIncomplete, err}
+		}
+		starts = append(starts, found...)
+	}
+
+	switch len(starts) {
+	case 0:
+		return b, usage("%s %s: no transaction in the binary logs has that GTID; lastwrite transactions lists them", flag, b.GTID)
+	case 1:
+		return handback.Bound{Position: starts[0]}, nil
+	}
+	return b, usage("%s %s: several transactions have that GTID; use one of %s", flag, b.GTID, oneOf(lists.Map(starts, backups.Offset.String)))
 }
 
 var errNoBound = errors.New("neither a seqno nor a time such as '2026-03-01 21:14:00Z'")
@@ -111,7 +150,7 @@ func requireZone(flag, text string, day time.Time) error {
 // parseBound is parseSearchBound for the files of a node, which have no positions.
 func parseBound(flag, text string) (handback.Bound, error) {
 	bound, err := parseSearchBound(flag, text, time.Local)
-	if bound.Position.Log != "" {
+	if _, syntax := backups.ParseMoment(text, time.Local); needsLogs(bound) || text != "" && errors.Is(syntax, backups.ErrNoMoment) {
 		return handback.Bound{}, usage("%s %s: %w", flag, text, errNoBound)
 	}
 	return bound, err

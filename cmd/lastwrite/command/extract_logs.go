@@ -18,8 +18,8 @@ import (
 
 // listLogs prints the transactions in binary logs, each with the value of --until that leaves it out.
 func listLogs(ctx context.Context, p printer, logs *choice.Logs, from, to handback.Bound, args []string, o *extractOptions) error {
-	if from.Seqno+to.Seqno > 0 || from.Position.Log+to.Position.Log != "" {
-		return usage("in a list of binary logs, --from and --to take a time such as 21:14Z or '2026-03-01 21:14:00+01:00'")
+	if from.Seqno+to.Seqno > 0 {
+		return errSeqnoInLogs
 	}
 
 	// Servers name their logs alike, so a common list would not show whose position a line has.
@@ -40,13 +40,18 @@ func listLogs(ctx context.Context, p printer, logs *choice.Logs, from, to handba
 }
 
 func listLogsOfServer(ctx context.Context, p printer, logs *choice.Logs, from, to handback.Bound, args []string, o *extractOptions) error {
-	filter := pointintime.Filter{Filter: o.criteria().Filter, From: from.Time, To: to.Time, InOrder: o.InOrder}
+	filter := pointintime.Filter{Filter: o.criteria().Filter, From: from.Time, To: to.Time, Start: from.Position, End: to.Position, InOrder: o.InOrder}
 	if len(o.Tables) > 0 {
 		filter.Tables = tables.NewSelection(o.Tables)
 	}
-	l, err := pointintime.List(ctx, logs.Sequence, filter, func(line string) { p.line("%s", line) })
+	l, err := pointintime.List(ctx, logs.Sequence, filter, o.listPrinter(p))
 	if err != nil {
 		return &exit{ExitIncomplete, err}
+	}
+
+	if o.Suggests && l.Matches > 0 {
+		named := prose.If(logs.Backup != "", "%s", recovery.Line(" --choose %s", logs.Backup))
+		printMistakes(p, l.List, mistakeInputs{recovery.Words(args) + o.inputFlags() + named, o.pathsWithBackup(logs, args) + named}, o)
 	}
 
 	p.line("")
@@ -55,7 +60,7 @@ func listLogsOfServer(ctx context.Context, p printer, logs *choice.Logs, from, t
 	}
 	if l.Matches == 0 {
 		p.line("No transaction matches.")
-	} else {
+	} else if !o.Suggests {
 		printGroupHint(p, l.List)
 		printRestoreCommands(p, logs, l, args, o)
 	}
@@ -97,10 +102,11 @@ func printRestoreCommands(p printer, logs *choice.Logs, list *pointintime.Listin
 	if list.HasWrites {
 		paths := prose.Either(list.HasStatements, input, recovery.Words(args)+o.inputFlags())
 		p.line("To reverse a wrong UPDATE, DELETE or TRUNCATE, and keep the later writes:")
-		p.line("lastwrite extract %s%s%s --undo --from LOG:OFFSET --to LOG:OFFSET --out undo", paths, table, repeatFlag("--shape", o.Shapes))
+		p.line("lastwrite undo %s%s%s %s --out undo", paths, table, repeatFlag("--shape", o.Shapes),
+			prose.Either(o.Shapes != nil, "--from LOG:OFFSET --to LOG:OFFSET", "--at LOG:OFFSET"))
 	}
 	p.line("The --until of a line stops just before its transaction; its time or GTID would")
 	p.line("include it. For a dropped table, or for everything:")
 	p.line("lastwrite dump %s%s --until LOG:OFFSET | %s", input, cmp.Or(table, " --table DB.TABLE"), prose.Either(list.IsMySQL, "mysql", "mariadb"))
-	p.line("lastwrite analyze %s --until LOG:OFFSET", input)
+	p.line("lastwrite restore %s --until LOG:OFFSET", input)
 }

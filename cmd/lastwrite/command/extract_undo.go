@@ -15,7 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/shapes"
 )
 
-// checkSearch checks the flags of --list and --undo.
+// checkSearch checks the flags of transactions and undo.
 func (o *extractOptions) checkSearch() error {
 	switch {
 	case o.List && (o.Undo || o.Out != ""):
@@ -23,12 +23,12 @@ func (o *extractOptions) checkSearch() error {
 	case o.NotIn+o.Format != "" || o.At > 0 || o.Salvage:
 		return usage("--list and --undo cannot be combined with --not-in, --format, --at or --salvage")
 	case o.Undo && (o.From == "" || o.To == "" || o.Out == ""):
-		return usage("--undo needs --from, --to and --out\nto find a transaction, use --list instead of --undo")
+		return usage("an undo needs --out, and either --at or both --from and --to\nto find the transaction, run: lastwrite undo PATH")
 	}
 
 	for _, id := range o.Shapes {
 		if !shapes.IsID(id) {
-			return usage("--shape %s: not an ID such as 3fa2c1d0; --list shows them", id)
+			return usage("--shape %s: not an ID such as 3fa2c1d0; lastwrite transactions shows them", id)
 		}
 	}
 	return nil
@@ -52,7 +52,9 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 	o.LiveOK, o.noDigests = true, true
 	o.rows = noRows
 	o.skipsPages = func(string) bool { return o.List }
-	logs := choice.Logs{ForUndo: o.Undo, HasSeqnos: from.Seqno+to.Seqno > 0, HasPlaces: from.Position.Log+to.Position.Log != "", From: from.Position}
+	logs := choice.Logs{ForUndo: o.Undo, HasSeqnos: from.Seqno+to.Seqno > 0, HasPlaces: needsLogs(from) || needsLogs(to), From: from.Position}
+	isPlainSeqno := func(b handback.Bound) bool { return b.Seqno > 0 && b.GTID == "" }
+	logs.MayBeGTIDs = !isPlainSeqno(from) && !isPlainSeqno(to)
 	o.choose = logs.Choose
 	a, err := analyseForSearch(ctx, env, args, o)
 	if err != nil {
@@ -64,6 +66,12 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 	if len(logs.Found) > 0 && o.hasTimeOfDay() {
 		from, to, err = o.boundsOnLastDay(env, func() (time.Time, error) { return backups.NewestTime(ctx, logs.Found), nil })
 	}
+	if err == nil && len(logs.Found) > 0 {
+		var errTo error
+		from, err = locateGTID(ctx, &logs, "--from", from)
+		to, errTo = locateGTID(ctx, &logs, "--to", to)
+		err = cmp.Or(err, errTo)
+	}
 	switch {
 	case err != nil:
 		return err
@@ -71,8 +79,8 @@ func searchTransactions(ctx context.Context, env Env, args []string, o *extractO
 		return a.undoFromLogs(ctx, env, &logs, from, to, args, o)
 	case len(logs.Found) > 0:
 		return listLogs(ctx, printer{env.Stdout}, &logs, from, to, args, o)
-	case from.Position.Log+to.Position.Log != "":
-		return usage("a position needs the binary logs: pass their files too. For the cache of a Galera node, --from and --to take seqnos")
+	case logs.HasPlaces:
+		return usage("a position or a GTID needs the binary logs: pass their files too. For the cache of a Galera node, --from and --to take seqnos")
 	}
 
 	request, err := a.searchRequest(o)
@@ -150,7 +158,7 @@ func (a *analysis) searchRequest(o *extractOptions) (r handback.Request, err err
 			return r, nil
 		}
 		if node.System != "galera" {
-			return r, usage("--list and --undo are for Galera and binary logs; %s", describeProduct(node))
+			return r, usage("transactions and undo are for Galera and binary logs; %s", describeProduct(node))
 		}
 	}
 	if (len(a.nodes()) > 1 || len(a.inputs) == 0) && err != nil {
@@ -168,8 +176,16 @@ func (a *analysis) searchRequest(o *extractOptions) (r handback.Request, err err
 	return r, cmp.Or(err, error(&exit{ExitIncomplete, errors.New("pass a data directory, or one directory with galera.cache and the table definitions")}))
 }
 
+// listPrinter returns what takes the lines of a list.
+func (o *extractOptions) listPrinter(p printer) func(string) {
+	if o.Suggests {
+		return func(string) {}
+	}
+	return func(line string) { p.line("%s", line) }
+}
+
 func listTransactions(ctx context.Context, p printer, s *handback.Search, args []string, o *extractOptions) error {
-	list, hasGaps, err := s.List(ctx, o.InOrder, func(line string) { p.line("%s", line) })
+	list, hasGaps, err := s.List(ctx, o.InOrder, o.listPrinter(p))
 	if err != nil {
 		return &exit{ExitIncomplete, err}
 	}
@@ -180,12 +196,15 @@ func listTransactions(ctx context.Context, p printer, s *handback.Search, args [
 	if o.Node != "" {
 		input += recovery.Line(" --node %s", o.Node)
 	}
-	if list.Matches == 0 {
+	switch {
+	case list.Matches == 0:
 		p.line("No transaction matches.")
-	} else {
+	case o.Suggests:
+		printMistakes(p, list, mistakeInputs{direct: input}, o)
+	default:
 		printGroupHint(p, list)
 		p.line("To write the SQL that reverses a transaction:")
-		p.line("lastwrite extract %s --undo --from SEQNO --to SEQNO --out undo", input)
+		p.line("lastwrite undo %s --at SEQNO --out undo", input)
 		p.line("For the --until of a restore, list the binary logs instead: pass their files or their folder.")
 	}
 	if hasGaps {

@@ -39,7 +39,8 @@ func (a *analysis) definitionsOf(ctx context.Context, logs *choice.Logs) (*galer
 	return &galera.Sources{Name: logs.Server.Path, FS: files, Data: logs.Server.DataDir()}, err
 }
 
-var errSeqnoInLogs = usage("in binary logs, --from and --to take the position at which a transaction starts (LOG:OFFSET), or a time; --list shows both")
+var errSeqnoInLogs = usage("binary logs have no seqnos: use the position at which a transaction starts (LOG:OFFSET), its GTID, or a time\n" +
+	"lastwrite transactions shows them")
 
 var errNoTransactions = errors.New("the paths have no galera.cache and no binary log\n" +
 	"pass the archived logs, or the directory of log_bin; on a server, SELECT @@log_bin_basename shows it")

@@ -110,7 +110,7 @@ func printUndo(p printer, s *handback.UndoSummary, o *extractOptions, dir string
 
 	p.para(0, "Row events do not show a later write that set the same value as the mistake, or that missed a row because of it. Repeat such writes afterwards.")
 	p.para(0, "%s", s.InLogs.Origin.Describe())
-	p.para(0, "To undo the changes of %s, run this once, on %s. After an error it has changed nothing in InnoDB tables: extract again.",
+	p.para(0, "To undo the changes of %s, run this once, on %s. After an error it has changed nothing in InnoDB tables: run lastwrite undo again.",
 		prose.Count(s.Rows, "row"), prose.Either(s.IsOfLogs(), "the server", "one running node"))
 	load()
 	if s.HasRowByRow {
@@ -139,7 +139,7 @@ func printShapes(p printer, s *handback.UndoSummary, o *extractOptions, limit in
 
 	if s.IsMixed() && o.Shapes == nil {
 		p.para(0, "WARNING: these transactions differ in their statements, so some may be good writes of other clients. This undo reverses them all. "+
-			"To narrow it, extract again with the --shape of the mistake.")
+			"To narrow it, run lastwrite undo again with the --shape of the mistake.")
 	}
 }
 

@@ -61,7 +61,7 @@ func (u *undoStager) replace(ctx context.Context, dir string, direct *handback.U
 	selection := repeatFlag("--table", o.Tables) + repeatFlag("--shape", o.Shapes) + prose.If(o.MinRows != 0, " --min-rows %d", o.MinRows)
 	if !u.hasBackup() {
 		direct.Notes = append(direct.Notes, "With a backup from before, an undo also reverses statements, TRUNCATE and cascades, and compares the live values:")
-		direct.Advice = "lastwrite extract " + o.pathsWithBackup(u.logs, u.args) + selection + recovery.Line(" --undo --from %s --to %s --out undo2", o.From, o.To)
+		direct.Advice = "lastwrite undo " + o.pathsWithBackup(u.logs, u.args) + selection + undoBounds(o.From, o.To) + " --out undo2"
 		return direct, nil
 	}
 
@@ -126,7 +126,7 @@ func (u *undoStager) explainRefusal(ctx context.Context, direct *handback.UndoSu
 
 // dumpCommand returns the command line that writes some tables as of just before the mistake.
 func (u *undoStager) dumpCommand(direct *handback.UndoSummary, tables []string) string {
-	named := prose.If(u.logs.Backup != "", "%s", recovery.Line(" --node %s", u.logs.Backup))
+	named := prose.If(u.logs.Backup != "", "%s", recovery.Line(" --choose %s", u.logs.Backup))
 	return "lastwrite dump " + u.options.pathsWithBackup(u.logs, u.args) + named + cmp.Or(repeatFlag("--table", tables), " --table DB.TABLE") +
 		recovery.Line(" --until %s", direct.InLogs.Starts[0].String())
 }

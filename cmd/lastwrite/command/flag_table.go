@@ -54,6 +54,7 @@ func (o *inputOptions) flagTable() []flagRule {
 		{name: "server", group: memberGroup, uses: inPlanHints | inReplan | inPrevious, value: &o.Server},
 		{name: "host", group: memberGroup, uses: inPlanHints | inPrevious, value: &o.Host},
 		{name: "namespace", group: memberGroup, uses: inPlanHints | inPrevious | inPlanFile, value: &o.Namespace, placeholder: "NAME"},
+		{name: "context", group: memberGroup, uses: inPlanHints | inPlanFile, value: &o.Context, placeholder: "NAME"},
 		{name: "database", group: planGroup, uses: inPlanHints | inReplan | inPlanFile, value: &o.Database, placeholder: "FILE"},
 		{name: "cluster-yaml", group: planGroup, uses: inPlanHints | inReplan | inPlanFile, value: &o.ClusterYAML, placeholder: "FILE"},
 		{name: "choose", group: planGroup, uses: inPlanHints | inPlanFile, value: &o.Choose},

@@ -48,9 +48,12 @@ guide for a family or a product. help manual lists the other pages.`,
 	}
 }
 
+// pagesByTopic are the pages of the manual for words that are not their names.
+var pagesByTopic = map[string]string{"kubernetes": "containers", "k8s": "containers", "pods": "containers", "docker": "containers", "podman": "containers"}
+
 // showTopic prints the page of the manual, or the guide of the family, that a word names.
 func showTopic(env Env, word string) error {
-	for _, name := range []string{word, word + "s", strings.TrimSuffix(word, "s")} {
+	for _, name := range []string{word, pagesByTopic[word], word + "s", strings.TrimSuffix(word, "s")} {
 		if slices.Contains(docs.Names(), name) {
 			return showManual(env, name)
 		}
@@ -68,6 +71,9 @@ func showTopic(env Env, word string) error {
 func showRecovery(env Env, args []string) error {
 	if len(args) > 1 {
 		return usage("choose one family: lastwrite help recovery %s", args[0])
+	}
+	if page := pagesByTopic[firstWord(args)]; page != "" {
+		return showManual(env, page)
 	}
 	family := familyOf(firstWord(args))
 	page, ok := recovery.Page(family)

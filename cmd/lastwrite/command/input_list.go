@@ -12,7 +12,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/input/activity"
@@ -20,9 +19,11 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
+// pointForms are the values that --until, --from, --to and undo --at share.
+const pointForms = "a time ('2026-03-14 09:30:00Z' or 09:30Z), a seqno, a GTID, LOG:OFFSET"
+
 func (o *inputOptions) addUntilFlag(f *pflag.FlagSet) {
-	f.StringVar(&o.Until, "until", "", "restore backups and archived binary logs only up to this `POINT`: a time ('2026-03-14 09:30:00Z'), "+
-		"a seqno, a GTID, or LOG:OFFSET")
+	f.StringVar(&o.Until, "until", "", "restore backups and archived binary logs only up to this `POINT`: "+pointForms+", or end")
 }
 
 func (o *inputOptions) addBackupFlag(f *pflag.FlagSet) {
@@ -82,9 +83,9 @@ func (o *inputOptions) listInputs(ctx context.Context, env Env, args []argument)
 
 // openInputs lists the paths, and applies the command's choice.
 func (a *analysis) openInputs(ctx context.Context, env Env, o *inputOptions) error {
-	target, err := backups.ParseTarget(o.Until, time.Local)
+	target, err := o.target(ctx, env, a.args)
 	if err != nil {
-		return usage("--until %s: %w", o.Until, err)
+		return err
 	}
 	request := choice.Request{
 		Options: backups.Options{
@@ -107,7 +108,7 @@ func (a *analysis) openInputs(ctx context.Context, env Env, o *inputOptions) err
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case isRefusal:
-		return listOptions(env, refusal, prose.Either(o.printsSteps, "--choose", "--node"))
+		return listOptions(env, refusal)
 	case source.IsDiskFull(err):
 		return &exit{ExitIncomplete, err}
 	case err != nil:
@@ -115,7 +116,7 @@ func (a *analysis) openInputs(ctx context.Context, env Env, o *inputOptions) err
 	}
 
 	if refusal := a.choice.Undecided; refusal != nil {
-		a.undecided = listOptions(env, refusal, "--choose")
+		a.undecided = listOptions(env, refusal)
 	}
 	a.inputs = a.choice.Inputs
 	for _, in := range a.inputs {

@@ -30,6 +30,7 @@ type inputOptions struct {
 	Plan       string // the only one that counts, "" for all
 	Host       string
 	Namespace  string            // of the pods
+	Context    string            // of kubectl
 	Members    map[string]string // which member the directory of a node is of
 	Addresses  map[string]string // new ones of members whose hosts moved
 	Database   string            // path of an SQLite file that is to become the database
@@ -54,6 +55,7 @@ type inputOptions struct {
 	names  []string    // of the nodes that other flags or a plan refer to
 
 	sshNodes   []string // of plan --ssh; they stand for Onto
+	sshFlags   string   // of restore, whose next commands need them too
 	redactFlag string   // --redact of the command, "" for the default
 
 	printsSteps bool // the flags about members are checked against the plans
@@ -67,13 +69,18 @@ type inputOptions struct {
 	rows       rowUse
 	skipsUsage bool // see analyze.Options.SkipsUsage
 
+	stopsAtBackup  bool // without --until, the command applies no binary log
 	skipsWriteSets bool // see analyze.Options.SkipsWriteSets
 	isLastReading  bool // the command reads little after the analysis, which can therefore have the progress bar
+
+	isOfThisHost bool // the paths were found on this machine
+	needsSudo    bool // with isOfThisHost: the command runs under sudo, and so must the next ones
+	isRestore    bool // the command is restore
 
 	product   string             // that --system named instead of its family
 	noDigests bool               // the command neither prints nor stores digests of the files that it analyzes
 	checksums bool               // nor does it, but see pathlist.OnlyChecksums
-	onHost    bool               // the input is a data directory that collect found
+	onHost    bool               // the input is a data directory that was found on its host
 	container *collect.Container // with onHost: of the server, nil on a host
 	pages     analyze.PageBudget // with onHost
 	previous  *previous.Report   // to compare with, nil for none
@@ -108,6 +115,7 @@ func (o *inputOptions) addMemberFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.Plan, "plan", "", "use the recovery plan with this `ID`, as listed by analyze -v (default: the first)")
 	f.StringVar(&o.Cluster, "cluster", "", "only the cluster with this `ID`, name or product, if there are several")
 	f.StringVar(&o.Namespace, "namespace", "", "the nodes are pods in the Kubernetes namespace `NAME` (default: detected from the paths)")
+	f.StringVar(&o.Context, "context", "", "the steps for pods use the kubectl context with this `NAME` (default: that of collect --context, or the current one)")
 	f.StringToStringVar(&o.Members, "id", nil, "assign a node's directory to a member, by ID, name or address: `NODE=MEMBER` (repeatable)")
 	f.StringToStringVar(&o.Addresses, "address", nil, "a member has moved to a new address, or to a new host with the same port: "+
 		"`MEMBER=HOST:PORT` (repeatable)")

@@ -76,21 +76,18 @@ func flagHint(cmd *cobra.Command, name string) string {
 var commandsByIntent = map[string]string{
 	"recover": "help recovery", "recovery": "help recovery", "bootstrap": "help recovery", "fix": "help recovery",
 	"status": "collect", "diagnose": "analyze", "check": "verify", "manual": "help manual",
+	"log": "transactions", "binlog": "transactions", "rollback": "undo", "flashback": "undo", "kubernetes": "help kubernetes",
 	"backup": "help backups", "backups": "help backups",
 }
 
 // tasksByIntent explains the tasks that people try as commands, and that are flags of others.
 var tasksByIntent = map[string]string{
-	"restore": "For the steps that restore a backup, run: lastwrite analyze BACKUP\n" +
-		"for a script: lastwrite plan BACKUP --ssh HOSTS -o recover.sh\nsee: lastwrite help restore-backup",
-	"undo": "To find the statement, run: lastwrite extract PATH --list\n" +
-		"to reverse it: lastwrite extract PATH --undo --from POINT --to POINT --out DIR\nsee: lastwrite help get-rows-back",
 	"list": "To list the backups in a folder, run: lastwrite verify PATH\n" +
-		"for tables: lastwrite dump PATH --list\nfor transactions: lastwrite extract PATH --list",
+		"for tables: lastwrite dump PATH --list\nfor transactions: lastwrite transactions PATH",
 }
 
 // hostNameHint follows the refusal of a flag that people take for the name of a host.
-const hostNameHint = "to name hosts, use collect --ssh or plan --ssh, and for the steps of a restore, --onto"
+const hostNameHint = "to name hosts, use --ssh of collect, plan or restore, and for the steps of a restore, --onto"
 
 // hintAtPipedInput names the command that reads a pipe. The pipe is not read here, because a caller may never close it.
 func hintAtPipedInput(env Env) {

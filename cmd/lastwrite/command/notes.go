@@ -22,22 +22,27 @@ import (
 	"github.com/lastwrite/lastwrite/report/text"
 )
 
-// writeNotes adds the notes, the plan and a manifest to a repaired directory.
+// writeNotes adds the script, the notes, the plan and a manifest to a repaired directory.
 // It is written in dir, and will be called out.
-func writeNotes(ctx context.Context, dir, out string, f *repair.File, a *analysis, hashing source.Progress) error {
+func writeNotes(ctx context.Context, dir, out string, f *repair.File, script *installer, a *analysis, hashing source.Progress) error {
 	var plan bytes.Buffer
 	if err := f.Write(&plan); err != nil {
 		return err
 	}
+	if script.recovery != nil {
+		if err := saveScript(filepath.Join(dir, repaired.ScriptName), script.recovery); err != nil {
+			return err
+		}
+	}
 	return errors.Join(
 		writeNewMode(filepath.Join(dir, repaired.PlanName), plan.Bytes(), 0o600), // it may hold a database
-		writeNew(filepath.Join(dir, repaired.NotesName), notesText(f, a, out)),
+		writeNew(filepath.Join(dir, repaired.NotesName), notesText(f, script, a, out)),
 		writeManifest(ctx, dir, hashing))
 }
 
 // notesText is what an operator reads with the directories in hand, which are
 // below out.
-func notesText(f *repair.File, a *analysis, out string) []byte {
+func notesText(f *repair.File, script *installer, a *analysis, out string) []byte {
 	var b bytes.Buffer
 	line := printer{&b}.line
 	line("%s", f.Plan.Title)
@@ -64,12 +69,21 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 		line("")
 	}
 
-	if a.hasStepsInPlace(&f.Plan) {
+	d := newDelivery(&f.Plan, out, a.isOnOwnHost(f))
+	script.note(line, a, d.out+"/"+repaired.ScriptName)
+	switch {
+	case script.recovery != nil:
+		line("WITHOUT THE SCRIPT, follow the rest of this file instead.")
+		line("")
+	case a.hasStepsInPlace(&f.Plan):
 		noteStepsInPlace(line, &f.Plan)
+	case f.Plan.Script != "":
+		line("FOR A SCRIPT that runs the steps, run this in the directory where the plan was created:")
+		line("  %s", f.Plan.Script)
+		line("")
 	}
 
-	d := newDelivery(&f.Plan, out, a.isOnOwnHost(f))
-	d.note(line)
+	d.note(line, a.hostOf)
 	if f.Plan.Placement != nil {
 		line("ON A NEW HOST, first install the server, restore the keys and option files, and empty its data directory.")
 		line("")
@@ -106,7 +120,6 @@ func notesText(f *repair.File, a *analysis, out string) []byte {
 
 // noteBlocks writes steps as reports do, with their instructions as comments.
 func noteBlocks(line func(string, ...any), label string, commands []analyze.Command, d *delivery) {
-	const width = 98
 	steps := phrase.Sequence(commands)
 	number := 0
 	for k, s := range steps {
@@ -120,9 +133,7 @@ func noteBlocks(line func(string, ...any), label string, commands []analyze.Comm
 			line("# %s the step itself:", prose.Either(next.Number > 0, "Before", "After"))
 		}
 		for _, paragraph := range s.Paragraphs() {
-			for _, row := range text.Wrap(escape.Text(paragraph.Text), width) {
-				line("# %s", row)
-			}
+			noteText(line, "# ", paragraph.Text)
 			for i, block := range paragraph.Commands {
 				if i > 0 {
 					line("# Then:")
@@ -132,6 +143,14 @@ func noteBlocks(line func(string, ...any), label string, commands []analyze.Comm
 				}
 			}
 		}
+	}
+}
+
+// noteText writes a paragraph, with a margin before each of its lines.
+func noteText(line func(string, ...any), margin, paragraph string) {
+	const width = 98
+	for _, row := range text.Wrap(escape.Text(paragraph), width) {
+		line("%s%s", margin, row)
 	}
 }
 

@@ -75,11 +75,11 @@ func (d *delivery) pathFor(commands []analyze.Command) string {
 }
 
 // note writes the commands that send the copies, and names those that stay here.
-func (d *delivery) note(line func(string, ...any)) {
+func (d *delivery) note(line func(string, ...any), hostOf func(node string) string) {
 	if len(d.transfers) > 0 {
 		line("FIRST send the copies that the steps install, as %s/NODE. If that disk is too small, make %[1]s a link.", hostOutput)
 		for _, t := range d.transfers {
-			line("  %s", recovery.SendCopyTo(t.host, d.out, t.node, hostOutput))
+			line("  %s", recovery.SendCopyTo(hostOf(t.host), d.out, t.node, hostOutput))
 		}
 		line("")
 	}
@@ -97,8 +97,27 @@ func (d *delivery) note(line func(string, ...any)) {
 
 // isOnOwnHost reports whether the copies of a plan are made from the directories of this machine's servers.
 func (a *analysis) isOnOwnHost(f *repair.File) bool {
-	return !slices.ContainsFunc(conclude.RepairedNodes(&f.Plan), func(name string) bool {
-		n := a.node(name)
-		return n == nil || n.Bundled || !n.Observed.Stopped && !n.Observed.Running
-	})
+	return !slices.ContainsFunc(conclude.RepairedNodes(&f.Plan), func(name string) bool { return !a.isOnThisHost(name) })
+}
+
+// isOnThisHost reports whether a node was read where its server runs. Only there is it known whether the server has stopped.
+func (a *analysis) isOnThisHost(node string) bool {
+	n := a.node(node)
+	return n != nil && !n.Bundled && (n.Observed.Stopped || n.Observed.Running)
+}
+
+// hostOf returns the ssh destination of a node, or a placeholder. The name of a directory or an archive proves no host.
+func (a *analysis) hostOf(node string) string {
+	if target := a.collectedSSHTargets()[node]; target != "" {
+		return target
+	}
+
+	isInFiles := func(n *analyze.Node) bool {
+		return slices.ContainsFunc(n.Names, func(name analyze.Name) bool { return name.Kind == analyze.HostName && name.Text == node })
+	}
+	isNamedByFiles := a.node(node) == nil || slices.ContainsFunc(a.nodes(), isInFiles) // a member that was not given has no directory to be named after
+	if isNamedByFiles || slices.Contains(a.options.sshNodes, node) {
+		return node
+	}
+	return "HOST-OF-" + node
 }

@@ -56,7 +56,7 @@ func notesOfStored(t *testing.T, a *analysis, p *analyze.Plan) string {
 	require.NoError(t, (&repair.File{Schema: repair.Schema, Plan: *p}).Write(&stored))
 	f, err := repair.Read(&stored)
 	require.NoError(t, err)
-	return string(notesText(f, a, "/srv/new"))
+	return string(notesText(f, &installer{}, a, "/srv/new"))
 }
 
 func TestNotesSendOnlyUsedCopies(t *testing.T) {
@@ -106,7 +106,7 @@ func TestNotesOfEarlierPlans(t *testing.T) {
 		f, err := repair.Read(bytes.NewReader(stored))
 		require.NoError(t, err)
 
-		assert.Equal(t, 3, assertSendsUsedCopies(t, string(notesText(f, a, "/srv/new"))), name)
+		assert.Equal(t, 3, assertSendsUsedCopies(t, string(notesText(f, &installer{}, a, "/srv/new"))), name)
 	}
 }
 

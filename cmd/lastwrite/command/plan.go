@@ -34,25 +34,28 @@ type planOptions struct {
 func newPlan(env Env) *cobra.Command {
 	o := &planOptions{}
 	cmd := &cobra.Command{
-		Use:   "plan [NAME=]PATH... -o recover.sh|PLAN.json",
-		Short: "Write a script or plan: recover a cluster, or restore a backup",
+		Use:   "plan [[NAME=]PATH...] -o recover.sh|PLAN.json",
+		Short: "Write the script that recovers a cluster, or a plan for repair",
 		Long: `plan analyzes the nodes and writes one of the recovery plans to a new file: the
 first, unless you choose another. The file lists every step and the digest of
 every input file that it uses; repair refuses to work on different files.
+Without a path, plan examines this host, as analyze does.
 
 If the file name ends with .sh, plan writes a shell script instead. Run it on
 each host: it identifies the node, executes that node's steps, verifies them,
 and stops at the first failed check. Its undo command reverts the changes. The
-hosts need nothing else. For a backup, the script restores it onto the hosts of
---ssh, the first of which receives it.
+hosts need nothing else.
 
 Next: review the file, then execute it with repair, or run the script.`,
-		Example: `  lastwrite plan n1 n2 n3 -o recover.sh
-  lastwrite plan /backup --ssh db1,db2,db3 -o recover.sh
+		Example: `  sudo lastwrite plan -o recover.sh
+  lastwrite plan n1 n2 n3 -o recover.sh
   lastwrite plan n1 n2 n3 -o PLAN.json
   lastwrite plan n1 n2 n3 --plan continue-from-n2 -o PLAN.json`,
-		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			args, err := o.pathsOrThisHost(env, cmd, args)
+			if err != nil {
+				return err
+			}
 			if o.Output == "" {
 				return usage("-o FILE is missing: add -o recover.sh for a script, or -o PLAN.json for repair\nusage: %s", cmd.UseLine())
 			}
@@ -64,8 +67,12 @@ Next: review the file, then execute it with repair, or run the script.`,
 	}
 	o.addPlanFlags(cmd)
 	cmd.Flags().StringVarP(&o.Output, "output", "o", "", "write the plan to this new `FILE`")
-	cmd.Flags().StringArrayVar(&o.SSH, "ssh", nil, "in a script, reach these `HOSTS` with ssh: [NODE=][USER@]HOST, separated by commas")
+	o.addSSHFlag(cmd)
 	return cmd
+}
+
+func (o *planOptions) addSSHFlag(cmd *cobra.Command) {
+	cmd.Flags().StringArrayVar(&o.SSH, "ssh", nil, "in the script, reach these `HOSTS` with ssh: [NODE=][USER@]HOST, separated by commas")
 }
 
 // addPlanFlags adds the flags of the commands that choose a plan.

@@ -176,7 +176,7 @@ func assertFiles(t *testing.T, a *analysis, c *analyze.Cluster) {
 	f, err = repair.Read(&stored)
 	require.NoError(t, err)
 
-	notes := string(notesText(f, a, "out"))
+	notes := string(notesText(f, &installer{}, a, "out"))
 	assertRendered(t, notes, notesHeading, p.Installed().Commands, append(phrase.Rules(f.Plan.Never), p.Warnings...))
 	assert.Equal(t, p.Placement != nil, strings.Contains(notes, "ANOTHER PROCEDURE"))
 }

@@ -47,6 +47,8 @@ func (a *analysis) replan(r *script.Recovery, o *planOptions) script.Replan {
 	case len(origins) > 0:
 		out.Collect, out.Source = origins[0].Manifest.CollectLine(), filepath.Base(origins[0].Dir)
 		out.Directory = replanSuffix.ReplaceAllString(out.Source, "")
+	case a.isForThisHost(r) && len(r.SSH) == 0:
+		out.IsOfThisHost = true
 	case len(r.SSH) > 0:
 		targets := lists.Map(slices.Sorted(maps.Keys(r.SSH)), func(node string) string { return node + "=" + r.SSH[node] })
 		out.Collect = recovery.Line("lastwrite collect --ssh %s", strings.Join(targets, ","))
@@ -65,12 +67,20 @@ func (a *analysis) requireStoppedFirst(c *analyze.Cluster, p *analyze.Plan) erro
 	if len(nodes) == 0 {
 		return nil
 	}
-	again := "then make new copies, and plan again"
+	again := a.planAgain(p)
 	if origins := a.subject().Origins(); len(origins) > 0 {
 		again = "then collect again, and plan from the new collection:\n" + origins[0].RecollectLine(p.Steps)
 	}
 	return &exit{ExitFindings, fmt.Errorf("no script was written: the plan needs the files of %s as a shutdown leaves them. Stop the server first, %s\n%s",
 		prose.Join(nodes), strings.Join(lines, "\n"), again)}
+}
+
+// planAgain says how to get a script once the servers have stopped, if the inputs are no collection.
+func (a *analysis) planAgain(p *analyze.Plan) string {
+	if a.options.isOfThisHost && p.Script != "" {
+		return "then plan again:\n" + p.Script
+	}
+	return "then make new copies, and plan again"
 }
 
 // stopLines returns a plan's commands that stop selected servers which are up, each after a line that says where to run it.
@@ -98,7 +108,7 @@ func (a *analysis) requireNotServing(env Env, c *analyze.Cluster, r *script.Reco
 		return nil
 	}
 	if r.Replan.Source == "" {
-		lines = append(lines, "then make new copies, and plan again")
+		lines = append(lines, a.planAgain(r.Plan))
 	} else {
 		next := r.Replan.Source + "-stopped"
 		lines = append(lines, "then analyze again:", r.Replan.Collect+recovery.Line(" --out %s", next),

@@ -15,55 +15,75 @@ import (
 	"unicode"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/incident"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
-	"github.com/lastwrite/lastwrite/report/phrase"
 	"github.com/lastwrite/lastwrite/report/script"
 )
 
 // wantsScript tells by the name of a file what plan is to write.
 func wantsScript(file string) bool { return path.Ext(file) == ".sh" }
 
-// writeScript writes a plan as one script for all hosts, or says why there is
-// none and what to do instead.
+// writeScript writes a plan as one script for all hosts, and says how to run it.
 func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster, p *analyze.Plan, o *planOptions) error {
+	r, err := a.scriptOf(ctx, env, c, p, o)
+	if err != nil {
+		return err
+	}
+	if err := saveScript(o.Output, r); err != nil {
+		return err
+	}
+
+	printScriptSummary(env, c, r)
+	where, run := a.scriptUse(r, o.Output)
+	fmt.Fprintf(env.Stdout, "\nwritten to %s; nothing has changed yet. Read its header, %s:\n  %s\n", escape.Text(o.Output), escape.Text(where), escape.Text(run))
+	return a.status("never")
+}
+
+func saveScript(file string, r *script.Recovery) error {
+	var b bytes.Buffer
+	if err := script.Write(&b, r); err != nil {
+		return err
+	}
+	return writeNewMode(file, b.Bytes(), 0o600)
+}
+
+// scriptOf gathers the content of a plan's script, or says why there is none and what to do instead.
+func (a *analysis) scriptOf(ctx context.Context, env Env, c *analyze.Cluster, p *analyze.Plan, o *planOptions) (*script.Recovery, error) {
 	if c.Verdict.Provisional && !p.NeedsOnlyMajority {
-		return &exit{ExitIncomplete, fmt.Errorf("no script was written: %s\nsee the options: %s", strings.Join(c.Verdict.Missing, ", ")+
+		return nil, &exit{ExitIncomplete, fmt.Errorf("no script was written: %s\nsee the options: %s", strings.Join(c.Verdict.Missing, ", ")+
 			" may be ahead, and was not provided", a.analyzeLine())}
 	}
 	if a.choice.LoneArchive != "" && len(c.Nodes) == 1 && c.Answer.Kind == analyze.Wait && len(p.Commands) > 0 {
-		return usage("no script was written: %s may be a backup\n"+
+		return nil, usage("no script was written: %s may be a backup\n"+
 			"to restore it, pass it with --backup; if its server has not run since, add --backup=false", a.choice.LoneArchive)
 	}
 	if len(p.Commands) == 0 {
-		return &exit{ExitFindings, fmt.Errorf("no script was written: the plan has no commands (%s)", p.Title)}
+		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: the plan has no commands (%s)", p.Title)}
 	}
 	if p.Kind == analyze.Wait && p.Sought && !a.incomplete && !slices.ContainsFunc(p.Commands, func(x analyze.Command) bool { return x.Work != nil }) {
-		return &exit{ExitFindings, fmt.Errorf("no script was written. %s\nsee the manual steps: %s", p.Title, p.See)}
+		return nil, &exit{ExitFindings, fmt.Errorf("no script was written. %s\nsee the manual steps: %s", p.Title, p.See)}
 	}
 	if why := recovery.NoScriptFor(c, p); why != "" {
 		status := ExitFindings
 		if a.incomplete {
 			status = ExitIncomplete
 		}
-		return &exit{status, fmt.Errorf("no script was written: %s\nsee the manual steps: %s", why, p.See)}
+		return nil, &exit{status, fmt.Errorf("no script was written: %s\nsee the manual steps: %s", why, p.See)}
 	}
 	if err := a.requireStoppedFirst(c, p); err != nil {
-		return err
+		return nil, err
 	}
 	known, err := a.tellHosts(p)
 	if err != nil {
-		return &exit{ExitIncomplete, err}
+		return nil, &exit{ExitIncomplete, err}
 	}
 	r := &script.Recovery{Tool: "lastwrite " + Version(), Cluster: &a.document.Clusters[0], Plan: p, Files: func(s analyze.Site) []script.File { return known[s.Node] }}
 	for _, s := range script.Sites(p) {
 		if n := a.node(s.Node); n != nil && !isRestoredBackup(p, s) && needsFiles(n, s) && len(known[s.Node]) == 0 {
-			return &exit{ExitFindings, fmt.Errorf("no script was written: the copy of %s has nothing that identifies its host\n"+
+			return nil, &exit{ExitFindings, fmt.Errorf("no script was written: the copy of %s has nothing that identifies its host\n"+
 				"see the manual steps: %s", s.Node, p.See)}
 		}
 	}
@@ -72,7 +92,7 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 		r.Labels = report.LabelsOf(a.document)
 	}
 	if r.SSH, err = a.sshTargets(o.SSH, p, inPods); err != nil {
-		return err
+		return nil, err
 	}
 	r.Bystanders, r.Incident = bystanders(c, p, o.Lost), incident.ForPlan(c, p, o.Lost)
 	r.FallbackIncidents = map[string]*analyze.Incident{}
@@ -84,82 +104,26 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	if p.Restore != nil { // it has a step for every host
 		r.Bystanders = nil
 		if r.Directory, err = os.Getwd(); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	r.Replan = a.replan(r, o)
 	if err := a.requireNotServing(env, c, r); err != nil {
-		return err
+		return nil, err
 	}
 	if rule := a.subject().LostHostRule(c, o.Lost); rule != "" {
 		r.LostWarning = "NEVER " + rule + "."
 	}
 	if p.Replay != nil {
 		if r.Repaired, err = a.packedReplay(ctx, env, p); err != nil {
-			return err
+			return nil, err
 		}
 	} else if recovery.TakesCopies(p) {
 		if r.Repaired, err = a.repaired(ctx, env, c, p, o); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	var b bytes.Buffer
-	if err := script.Write(&b, r); err != nil {
-		return err
-	}
-	if err := writeNewMode(o.Output, b.Bytes(), 0o600); err != nil {
-		return err
-	}
-	nodes := lists.Map(script.Sites(p), func(s analyze.Site) string { return s.Node })
-	printFolded(env, "", escape.Text(r.Labels.In(p.Title)))
-	for _, row := range phrase.RestoreRows(p) {
-		if row.Kind != phrase.OntoRow {
-			printFolded(env, fmt.Sprintf("  %-10s", row.Kind), escape.Text(row.Text))
-		}
-	}
-	losses := lists.Map(p.StatedLosses(), lossText)
-	if len(p.Loses) == 0 && p.Restore.Explains(p.Unproven) {
-		losses = []string{recovery.LossesOf(c, p).Amount}
-	}
-	if len(losses) == 0 {
-		printFolded(env, "", escape.Text(r.Labels.In(lossSentence(c, p))))
-	}
-	for _, text := range losses {
-		printFolded(env, "  loses  ", escape.Text(r.Labels.In(text)))
-	}
-	for _, rule := range phrase.Rules(p.Never) {
-		printFolded(env, "  NEVER  ", escape.Text(r.Labels.In(rule)))
-	}
-	for _, t := range planNotes(p.Followed()) {
-		printFolded(env, "  note   ", escape.Text(r.Labels.In(t)))
-	}
-	if r.LostWarning != "" {
-		printFolded(env, "  note   ", escape.Text(r.LostWarning))
-	}
-	if len(r.Repaired) > 0 {
-		printFolded(env, "  note   ", script.ContentNotice)
-	}
-	if len(p.Save) > 0 {
-		fmt.Fprintf(env.Stdout, "\nBefore the script, save the data that would be lost:\n  %s\n", strings.Join(lists.Map(p.Save, escape.Text), "\n  "))
-	}
-	where, file := "copy it to "+strings.Join(nodes, ", ")+", and run it on each as root", path.Base(o.Output)
-	switch {
-	case inPods:
-		where, file = "and run it once, on a machine with kubectl", o.Output
-	case len(r.SSH) == 0 && script.Sites(p)[0].RunsAsLogin:
-		where = "copy it to " + strings.Join(nodes, ", ") + ", and run it on each as the user that runs the server"
-	case len(r.SSH) > 0:
-		where, file = "and run it here; it reaches the hosts with ssh", o.Output
-	case p.Restore != nil && (len(nodes) == 1 || recovery.MayShareHost(script.Sites(p))):
-		where = "and run it as root on the database host, which needs the backup under the same path. For another host, plan with --ssh"
-	case p.Restore != nil:
-		where += ". " + prose.Sentence(p.Restore.Hosts[0]) + " needs the backup under the same path. To run all steps from here, plan with --ssh HOST,HOST,..."
-	case recovery.MayShareHost(script.Sites(p)):
-		where = "copy it to the host of the containers (to each, if there are several), and run it there as root"
-	}
-	fmt.Fprintf(env.Stdout, "\nwritten to %s; nothing has changed yet. Read its header, %s:\n  sh %s\n",
-		escape.Text(o.Output), escape.Text(where), escape.Text(recovery.Quote(file)))
-	return a.status("never")
+	return r, nil
 }
 
 // isRestoredBackup reports whether a site only has the name of the backup that it receives.

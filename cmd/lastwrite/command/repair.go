@@ -25,7 +25,7 @@ import (
 )
 
 type repairOptions struct {
-	inputOptions
+	planOptions
 	Out  string
 	Node string
 }
@@ -34,7 +34,7 @@ func newRepair(env Env) *cobra.Command {
 	o := &repairOptions{}
 	cmd := &cobra.Command{
 		Use:   "repair [PLAN.json] [NAME=]PATH... --out DIR",
-		Short: "Write repaired copies of the data directories",
+		Short: "Write repaired copies of data directories, and a script that installs them",
 		Long: `repair makes the recommended plan, says what it loses, and writes one repaired
 directory per node into a new directory. The inputs are never changed. After a
 split brain it asks for --plan or --choose. With a file from lastwrite plan, it
@@ -43,16 +43,18 @@ executes that plan on the inputs that it was created from.
 The result is analyzed like any other input; if it does not match the plan,
 nothing is kept and the command fails.
 
-DIR also gets restore-notes.txt (the steps for the hosts, and the keys to
-restore), MANIFEST.txt (hashdeep) and plan.json.
+DIR also gets recover.sh, which installs the repaired files on the hosts,
+restore-notes.txt (how to run it, the same steps to type, and the keys to
+restore), MANIFEST.txt (hashdeep) and plan.json. There is no script with --node
+or with a plan file.
 
 With --node, only that node's directory is written, typically on its own host.
 Pass the nodes that its files come from, which for most plans is only that node.
 Unchanged files are cloned if the file system supports it, and copied in the
 kernel otherwise.
 
-Next: follow restore-notes.txt. On the hosts, verify --manifest checks that all
-files have arrived.`,
+Next: follow restore-notes.txt. If you send the directories yourself, verify
+--manifest checks on the hosts that all files have arrived.`,
 		Example: `  lastwrite repair n1 n2 n3 --out repaired
   lastwrite repair PLAN.json n1 n2 n3 --out repaired
   lastwrite repair PLAN.json --node n2 /var/lib/mysql --out /var/lib/mysql.new
@@ -68,6 +70,9 @@ files have arrived.`,
 			if len(args) == 1 {
 				return usage("a path is missing after the plan file\nusage: %s", cmd.UseLine())
 			}
+			if len(o.SSH) > 0 {
+				return usage("--ssh applies only to recover.sh, which is not written from a plan file: omit %s", args[0])
+			}
 			isGiven := func(r flagRule) bool { return cmd.Flags().Changed(r.name) }
 			if flag := lists.First(o.flagRules(inPlanFile), isGiven).name; flag != "" {
 				return usage("--%s cannot change the plan in %s: omit one of them", flag, args[0])
@@ -76,6 +81,7 @@ files have arrived.`,
 		},
 	}
 	o.addPlanFlags(cmd)
+	o.addSSHFlag(cmd)
 	cmd.Flags().StringVar(&o.Out, "out", "", "write the directories below this new `DIR`")
 	cmd.Flags().StringVar(&o.Node, "node", "", "write only the directory of the node with this `NAME`")
 	return cmd
@@ -142,11 +148,11 @@ func repairByFile(ctx context.Context, env Env, planFile string, args []string, 
 		return &exit{ExitIncomplete, fmt.Errorf("no copies were written: the audit has vetoed the plan in %s, because %s (LWX021)\n"+
 			"create a new plan from all nodes with lastwrite plan", planFile, vetoes[0].Reason)}
 	}
-	return a.writeCopies(ctx, env, f, o, escape.Text(f.Plan.Title)+"\n")
+	return a.writeCopies(ctx, env, f, &installer{}, o, escape.Text(f.Plan.Title)+"\n")
 }
 
 // writeCopies executes a plan into --out. heading precedes the report of its success.
-func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, o *repairOptions, heading string) error {
+func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, script *installer, o *repairOptions, heading string) error {
 	in, err := a.nodeFiles()
 	if err != nil {
 		return err
@@ -162,7 +168,7 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, o *
 	var malformed error
 	err = repair.Execute(ctx, f, in, o.Out, count, func(dir string) (err error) {
 		p.Done()
-		if err := writeNotes(ctx, dir, o.Out, f, a, countedProgress{env.meter.Phase("hashing"), count}); err != nil {
+		if err := writeNotes(ctx, dir, o.Out, f, script, a, countedProgress{env.meter.Phase("hashing"), count}); err != nil {
 			return err
 		}
 		work.Done()
@@ -197,10 +203,7 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, o *
 	}
 
 	fmt.Fprintf(env.Stdout, "%s%s\n", heading, written)
-	if a.hasStepsInPlace(&f.Plan) {
-		printStepsInPlace(env, &f.Plan)
-	}
-	fmt.Fprintf(env.Stdout, "next: read %s\n", escape.Text(filepath.Join(o.Out, repaired.NotesName)))
+	a.printInstallation(env, &f.Plan, script, o.Out)
 
 	for _, in := range a.document.Inputs {
 		if !in.Unchanged {
@@ -209,6 +212,25 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, o *
 		}
 	}
 	return malformed
+}
+
+// printInstallation says how the copies get onto the hosts.
+func (a *analysis) printInstallation(env Env, p *analyze.Plan, script *installer, out string) {
+	notes := escape.Text(filepath.Join(out, repaired.NotesName))
+	if script.recovery == nil {
+		if a.hasStepsInPlace(p) {
+			printStepsInPlace(env, p)
+		}
+		fmt.Fprintf(env.Stdout, "next: read %s\n", notes)
+		return
+	}
+
+	fmt.Fprintf(env.Stdout, "to type the steps yourself, read %s\n\n", notes)
+	instruction, commands := script.instructions(a, filepath.Join(out, repaired.ScriptName))
+	printFolded(env, "", escape.Text("Next: "+instruction))
+	for _, command := range commands {
+		fmt.Fprintf(env.Stdout, "  %s\n", escape.Text(command))
+	}
 }
 
 func readPlan(name string) (*repair.File, error) {

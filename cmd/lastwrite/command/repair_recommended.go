@@ -18,6 +18,10 @@ func repairRecommended(ctx context.Context, env Env, args []string, o *repairOpt
 	if err := checkOutput(o.Out, args); err != nil {
 		return err
 	}
+	if len(o.SSH) > 0 && o.Node != "" {
+		return usage("--ssh applies only to recover.sh, which is not written with --node")
+	}
+	o.sshNodes = nodesOfSSH(o.SSH)
 	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
 	if err != nil {
 		return err
@@ -29,7 +33,7 @@ func repairRecommended(ctx context.Context, env Env, args []string, o *repairOpt
 		return &exit{ExitIncomplete, fmt.Errorf("no copies were written: repair needs whole data directories, and the input has only "+
 			"state files, listings or logs\nfor what they show, and the edits on the hosts: %s", a.analyzeLine())}
 	}
-	c, p, err := (&planOptions{inputOptions: o.inputOptions}).pick(a)
+	c, p, err := o.pick(a)
 	if err != nil {
 		return err
 	}
@@ -50,6 +54,11 @@ func repairRecommended(ctx context.Context, env Env, args []string, o *repairOpt
 	if f, err = o.part(f); err != nil {
 		return err
 	}
+	script, err := a.installerOf(ctx, env, c, p, o)
+	if err != nil {
+		return err
+	}
+
 	printSubstitute(env, c, p, o.Choose)
 	printFolded(env, "", escape.Text(p.Title))
 	printFolded(env, "", escape.Text(lossSentence(c, p)))
@@ -57,7 +66,7 @@ func repairRecommended(ctx context.Context, env Env, args []string, o *repairOpt
 	for _, run := range p.Save {
 		fmt.Fprintf(env.Stdout, "  save   %s\n", escape.Text(run))
 	}
-	return a.writeCopies(ctx, env, f, o, "\n")
+	return a.writeCopies(ctx, env, f, script, o, "\n")
 }
 
 // refuseToDecide fails where only a person may choose the plan: without a plan file, nobody has reviewed it.

@@ -67,7 +67,7 @@ func TestRepairRefusesOtherInputs(t *testing.T) {
 func TestRepairReportsAnInputThatChangedMeanwhile(t *testing.T) {
 	a := analyseTest(t, nodeArguments(fixtures.Open(t, "cowsql", "clean-stop")))
 	a.document.Inputs[0].Unchanged = false
-	err := a.writeCopies(t.Context(), testEnv(t), &repair.File{}, &repairOptions{Out: filepath.Join(t.TempDir(), "out")}, "")
+	err := a.writeCopies(t.Context(), testEnv(t), &repair.File{}, &installer{}, &repairOptions{Out: filepath.Join(t.TempDir(), "out")}, "")
 	assert.Equal(t, ExitIncomplete, complain(testEnv(t), err))
 }
 

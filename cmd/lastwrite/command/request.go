@@ -18,9 +18,13 @@ func (o *inputOptions) request(paths []string) recovery.Request {
 	return recovery.Request{
 		Paths:      paths,
 		InputFlags: o.inputFlags(),
-		PlanFlags:  flagText(o.givenFlags(inPlanHints)),
+		PlanFlags:  flagText(o.givenFlags(inPlanHints)) + o.sshFlags,
 		LiveOK:     o.LiveOK,
 		Redact:     o.redactFlag,
+
+		IsOfThisHost: o.isOfThisHost,
+		NeedsSudo:    o.needsSudo,
+		IsRestore:    o.isRestore,
 	}
 }
 

@@ -41,7 +41,7 @@ func (o *inputOptions) checkRestoreTargets() error {
 		case hasVolumes && !volumeTarget.MatchString(target):
 			return usage("--onto %q is not [NODE=]VOLUME; for a bind mount, give its absolute path", target)
 		case !hasVolumes && !hostTarget.MatchString(target):
-			return usage("--onto %q is not the name of a host; for a login, use plan --ssh USER@HOST, and for a volume, add --host docker", target)
+			return usage("--onto %q is not the name of a host; for a login, use --ssh USER@HOST, and for a volume, add --host docker", target)
 		}
 		node, _, _ := strings.Cut(target, "=")
 		if node = path.Base(node); isNamed[node] {

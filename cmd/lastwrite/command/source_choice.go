@@ -16,11 +16,11 @@ import (
 )
 
 // listOptions adds a command line for each source that the resolver could not choose from.
-func listOptions(env Env, r *backups.Refusal, backupFlag string) error {
+func listOptions(env Env, r *backups.Refusal) error {
 	const shown = 8
 	lines := []string{r.Reason}
 	for _, o := range r.Options[:min(len(r.Options), shown)] {
-		line := env.lineWith(backupFlag, o.Backup)
+		line := env.lineWith("--choose", o.Backup)
 		if o.Until != "" {
 			line = env.lineWith("--until", o.Until)
 		}
@@ -72,7 +72,7 @@ func (in *dumpInput) checkOmissions(source *dump.Source, names []pointintime.Nam
 		case changesLiveRows && omission == sqldump.AllRows:
 			return errors.New(text + "; pass a backup that has them")
 		case changesLiveRows && !in.choice.IsNamed:
-			return errors.New(text + "; to use it nevertheless, add " + recovery.Line("--node %s", b.Name))
+			return errors.New(text + "; to use it nevertheless, add " + recovery.Line("--choose %s", b.Name))
 		}
 		source.Header.Warnings = append(source.Header.Warnings, text)
 	}

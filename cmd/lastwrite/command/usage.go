@@ -25,6 +25,7 @@ Learn more:
   lastwrite help tutorial           a first tour, on the shipped examples
   lastwrite help recovery           the procedure, step by step
   lastwrite help recovery galera    the guide for a family or a product
+  lastwrite help kubernetes         pods, operators and containers
   lastwrite help restore-backup     also get-rows-back and verify-nightly
   lastwrite help manual             all pages, such as limits and scripting
 `
@@ -122,6 +123,11 @@ func unlisted(cmd *cobra.Command, names ...string) {
 	for _, name := range names {
 		cmd.Flags().Lookup(name).Hidden = true
 	}
+}
+
+// listOnly leaves all other flags of a command out of its help. They still work.
+func listOnly(cmd *cobra.Command, names ...string) {
+	cmd.Flags().VisitAll(func(f *pflag.Flag) { f.Hidden = !slices.Contains(names, f.Name) })
 }
 
 // acceptQuick takes --quick, which scripts of earlier releases give.

@@ -27,7 +27,7 @@ const (
 // transientTable matches the names of tables that applications empty as a matter of routine.
 var transientTable = regexp.MustCompile(`(?i)(^|_)(sessions?|queues?|tmp|temp)$|(^|_)cache(_|$)`)
 
-// A load of extract --undo or dump --replace leaves these, and the operator is told to drop them.
+// A load of undo or dump --replace leaves these, and the operator is told to drop them.
 var (
 	ownDatabase = regexp.MustCompile(`^lastwrite_[0-9a-f]{8}_`)
 	savedTable  = regexp.MustCompile(`_replaced_[0-9a-f]{8}$`)

@@ -17,6 +17,16 @@ func (f *Folder) Servers() []*pathlist.Entry {
 	})
 }
 
+// IsGaleraNode reports whether a data directory has the state file or the cache of Galera.
+func IsGaleraNode(ctx context.Context, e *pathlist.Entry) bool {
+	files, err := e.In.Files(ctx)
+	if err != nil {
+		return false
+	}
+	_, err = fs.Stat(files, path.Join(e.DataDir(), "grastate.dat"))
+	return err == nil || HasWriteSetCache(ctx, e)
+}
+
 // HasWriteSetCache reports whether a server is a Galera node. It also looks beside the data directory, where gcache.dir may have put the cache.
 func HasWriteSetCache(ctx context.Context, e *pathlist.Entry) bool {
 	files, err := e.In.Files(ctx)

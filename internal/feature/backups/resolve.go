@@ -203,7 +203,7 @@ func (r *resolver) refusePastEnd(ctx context.Context, c *candidate) *Refusal {
 	if end.offset >= r.Target.offset || !end.isClosed && !c.Reached { // the copy of an open log may only be too old
 		return nil
 	}
-	return refuse(nil, "%s is past the end of that log, at byte %d; extract --list shows the positions", r.Target.Text, end.offset)
+	return refuse(nil, "%s is past the end of that log, at byte %d; lastwrite transactions shows the positions", r.Target.Text, end.offset)
 }
 
 // refuseRecurringGTID catches a GTID that another run of the server has too, because a reset starts them again.

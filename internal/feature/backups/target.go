@@ -29,13 +29,18 @@ func ParseTarget(text string, local *time.Location) (Target, error) {
 	if !t.IsSet() {
 		return t, nil
 	}
+	if t.IsEnd() { // every transaction is earlier
+		t.time = time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
+		return t, nil
+	}
 	if day, _ := ParseMoment(text, time.UTC); day.Length > time.Minute { // the next call returns any error
 		return t, errors.New("add the time of day, as in '" + t.Text[:len(time.DateOnly)] + " 23:59:59Z'")
 	}
 
 	m, err := ParseMoment(text, local)
 	if errors.Is(err, ErrNoMoment) {
-		err = errors.New("expected a time ('2026-03-14 09:30:00Z'), a seqno, a GTID (0-1-4711 or UUID:4711) or a log position (mysql-bin.000042:1234)")
+		err = errors.New("expected a time ('2026-03-14 09:30:00Z'), a seqno, a GTID (0-1-4711 or UUID:4711), " +
+			"a log position (mysql-bin.000042:1234), or end")
 	}
 	if m.Position.Log != "" {
 		return targetAt(m.Position), err
@@ -64,6 +69,9 @@ func parseGTID(text string) (binlog.GTID, bool) {
 
 // IsSet reports whether the user chose a target.
 func (t *Target) IsSet() bool { return t.Text != "" }
+
+// IsEnd reports whether the target is the end of the logs. No Point counts as having reached it.
+func (t *Target) IsEnd() bool { return strings.EqualFold(t.Text, "end") }
 
 // IsPosition reports whether the target is a place in a log. Any other includes the transaction that it names.
 func (t *Target) IsPosition() bool { return t.series != "" }

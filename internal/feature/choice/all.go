@@ -38,7 +38,7 @@ func All(ctx context.Context, list *pathlist.List, r Request) (*Choice, error) {
 	c.BackupNotes = nil // the verdicts say more
 	c.unused = nil
 	if len(f.Members) > 0 && len(f.Backups) == 0 { // else the folder lists them
-		ownFiles := []string{repaired.ManifestName, repaired.NotesName, repaired.PlanName}
+		ownFiles := []string{repaired.ManifestName, repaired.NotesName, repaired.PlanName, repaired.ScriptName}
 		others := lists.Where(f.Ignored, func(e *pathlist.Entry) bool { return !slices.Contains(ownFiles, f.RelativePath(e)) })
 		c.Ignored = lists.Map(others, f.RelativePath)
 		if len(f.List.Paths) > 1 { // copies of several hosts have the same names

@@ -18,13 +18,14 @@ type Logs struct {
 	HasBackups bool
 	Backup     string // the one that the request names, "" if none; Found then has only the logs of its server
 	// ForUndo also chooses the data directory of the only server, which has the definitions of its tables.
-	ForUndo   bool
-	HasSeqnos bool            // the selection is in seqnos, which only the files of a Galera node have
-	HasPlaces bool            // it is in positions, which only logs have
-	From      backups.Offset  // the start of the selection, if that is a position
-	Server    *pathlist.Entry // that directory, nil if there is none
-	AreOfCopy bool            // they are in a copy of a data directory that counts as a backup, whose logs no restore uses
-	AreOfNode bool            // a Galera node is among the servers
+	ForUndo    bool
+	HasSeqnos  bool            // the selection is in seqnos, which only the files of a Galera node have
+	MayBeGTIDs bool            // each of these seqnos has a UUID, as MySQL's GTIDs do
+	HasPlaces  bool            // it is in positions, which only logs have
+	From       backups.Offset  // the start of the selection, if that is a position
+	Server     *pathlist.Entry // that directory, nil if there is none
+	AreOfCopy  bool            // they are in a copy of a data directory that counts as a backup, whose logs no restore uses
+	AreOfNode  bool            // a Galera node is among the servers
 }
 
 // Choose is a Func. It chooses no input if it finds logs.
@@ -34,7 +35,7 @@ func (l *Logs) Choose(ctx context.Context, list *pathlist.List, r Request) (*Cho
 	isStream := func(e *pathlist.Entry) bool { return e.Signature == source.StreamContent }
 	f.FindLogs(ctx)
 	*l = Logs{
-		ForUndo: l.ForUndo, HasSeqnos: l.HasSeqnos, HasPlaces: l.HasPlaces, From: l.From,
+		ForUndo: l.ForUndo, HasSeqnos: l.HasSeqnos, MayBeGTIDs: l.MayBeGTIDs, HasPlaces: l.HasPlaces, From: l.From,
 		HasBackups: len(f.Backups) > 0 || slices.ContainsFunc(list.Entries, isStream),
 	}
 	servers := f.Servers()
@@ -48,6 +49,9 @@ func (l *Logs) Choose(ctx context.Context, list *pathlist.List, r Request) (*Cho
 	}
 	hasCache := slices.ContainsFunc(servers, func(e *pathlist.Entry) bool { return backups.HasWriteSetCache(ctx, e) })
 	l.AreOfNode = hasCache
+	if l.MayBeGTIDs && !slices.ContainsFunc(servers, func(e *pathlist.Entry) bool { return backups.IsGaleraNode(ctx, e) }) {
+		l.HasSeqnos = false
+	}
 
 	// Beside backups the list is for --until, which needs places in the logs: they have no seqno for a schema change.
 	isForRestore := l.HasBackups && !l.ForUndo && !l.HasSeqnos && len(r.Names) == 0

@@ -161,7 +161,7 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 	}
 	hasChoice := slices.ContainsFunc(f.Backups, c.isChosen)
 	if len(c.Names) > 0 && !hasChoice {
-		return nil, fmt.Errorf("--node %s: the available backups are %s", c.Names[0], namesOf(f.NewestFirst()))
+		return nil, fmt.Errorf("no backup is named %s: the available backups are %s", c.Names[0], namesOf(f.NewestFirst()))
 	}
 
 	f.FindPoints(ctx, func(b *backups.Backup) bool {
@@ -180,10 +180,10 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 	}
 
 	t.adopt(c, resolved)
-	t.Point, t.Shortfall = resolved.Point, shortfall(resolved.Point, f)
+	t.Point, t.Shortfall = resolved.Point, shortfall(ctx, resolved.Point, f)
 	if t.Shortfall == "" && t.Through.Log != "" {
 		t.Point = t.Point.ContinuedTo(ctx, t.Through)
-		t.Shortfall = shortfall(t.Point, f)
+		t.Shortfall = shortfall(ctx, t.Point, f)
 	}
 
 	b := t.Point.Backup
@@ -233,7 +233,7 @@ func (c *chooser) whyNoPoint() string {
 }
 
 func whyDoubted(p *backups.Point) string {
-	return "the binary logs may be another server's: " + p.Doubt() + "; if they are its own, add " + recovery.Line("--node %s", p.Backup.Name)
+	return "the binary logs may be another server's: " + p.Doubt() + "; if they are its own, add " + recovery.Line("--choose %s", p.Backup.Name)
 }
 
 func whyNoPosition(b *backups.Backup) string {
@@ -246,12 +246,12 @@ func whyNoPosition(b *backups.Backup) string {
 	return "the backup states no position in the binary log; for a dump that takes --master-data=2"
 }
 
-func shortfall(p *backups.Point, f *backups.Folder) string {
+func shortfall(ctx context.Context, p *backups.Point, f *backups.Folder) string {
 	later := lists.First(f.Unused, func(u backups.UnusedLogs) bool { return u.Exceed == p })
 	switch {
 	case p.Reached && p.MissesSeqno(&f.Target):
 		return "no transaction in the binary logs has that seqno, and schema changes have none there; " +
-			"take a LOG:OFFSET from extract --list on these same paths"
+			"take a LOG:OFFSET from lastwrite transactions on these same paths"
 	case p.Reached:
 		return ""
 	case p.Gap != nil:
@@ -262,6 +262,8 @@ func shortfall(p *backups.Point, f *backups.Folder) string {
 		return later.Text
 	case p.Replay.Transactions == 0 && len(f.Unused) > 0:
 		return "no binary log continues " + p.Backup.Name + ", which ends in " + p.Backup.Position.File + "; " + f.Unused[0].Text
+	case f.Target.IsEnd():
+		return f.Unapplied(ctx, p)
 	case p.Replay.Transactions == 0:
 		return "no binary log has a transaction after " + p.Backup.Name + ", which ends in " + p.Backup.Position.File
 	}

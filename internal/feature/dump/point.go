@@ -138,7 +138,7 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 
 	add(j.Replaces, "%s", j.Plan.Origin.Describe())
 	add(j.Replaces, "The load saves the present rows in %s. It removes the rows that were inserted after the point, and prints how many; "+
-		"extract --undo keeps them.", join(result.Saved))
+		"lastwrite undo keeps them.", join(result.Saved))
 	add(j.Replaces && len(j.Plan.Children()) > 0, "It stops if a row of %s would lose its parent.", join(j.Plan.Children()))
 	if triggers := j.Plan.Triggers(); len(triggers) > 0 && (j.Replaces || j.Plan.IsUndo()) {
 		written := j.Plan.TriggersWriteTables()

@@ -27,6 +27,7 @@ type Bound struct {
 	Seqno    int64
 	Time     time.Time
 	Position backups.Offset
+	GTID     string // as it was typed, if it may be one. Whoever has the logs replaces it by Position
 }
 
 // A Request selects transactions.

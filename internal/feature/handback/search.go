@@ -136,7 +136,7 @@ func (s *Search) List(ctx context.Context, inOrder bool, printLine func(string))
 	var oldest *transaction
 	err = s.lost.walk(ctx, s.first, s.end(), func(r *record) error {
 		if r.kind == gap && !s.isInFlight(span{r.first, r.last}) {
-			list.Remark(fmt.Sprintf("GAP: %s: %s", prose.Range("seqno", r.first, r.last), r.reason))
+			list.Gap(fmt.Sprintf("%s: %s", prose.Range("seqno", r.first, r.last), r.reason))
 			hasGaps = true
 		}
 		t := r.transaction

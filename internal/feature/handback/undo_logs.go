@@ -184,7 +184,7 @@ func (s *spool) bounds() (from, to Bound, err error) {
 		}
 		i := slices.IndexFunc(s.entries, func(e spooled) bool { return e.start == b.Position })
 		if i < 0 {
-			return b, fmt.Errorf("%s %s is not the start of a transaction%s; --list shows the positions",
+			return b, fmt.Errorf("%s %s is not the start of a transaction%s; lastwrite transactions shows the positions",
 				flag, b.Position, prose.If(flag == "--to", " at or after --from"))
 		}
 		return Bound{Seqno: int64(i) + 1}, nil

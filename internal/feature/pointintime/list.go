@@ -14,9 +14,10 @@ import (
 // A Filter selects transactions.
 type Filter struct {
 	shapes.Filter
-	Tables   *tables.Selection // nil for all
-	From, To time.Time         // both are included; zero for no bound
-	InOrder  bool              // a long list is not grouped
+	Tables     *tables.Selection // nil for all
+	From, To   time.Time         // both are included; zero for no bound
+	Start, End backups.Offset    // those of the first and the last transaction, instead of times
+	InOrder    bool              // a long list is not grouped
 }
 
 // A Listing sums up what List has printed.
@@ -63,7 +64,7 @@ func (l *lister) Gap(g *backups.Gap, isDamage bool) {
 }
 
 func (l *lister) gap(text string) {
-	l.Remark("GAP: " + text)
+	l.List.Gap(text)
 	l.HasGaps = true
 }
 
@@ -71,7 +72,18 @@ func (l *lister) gap(text string) {
 func (l *lister) Describe(f rowlog.Format) { l.IsMySQL = !f.IsMariaDB() }
 
 func (l *lister) isInPeriod(g *backups.EventGroup) bool {
-	return !g.Time.Before(l.filter.From) && (l.filter.To.IsZero() || !g.Time.After(l.filter.To))
+	f := &l.filter
+	if f.Start.Log != "" && !isAtOrBefore(f.Start, g.Start) || f.End.Log != "" && !isAtOrBefore(g.Start, f.End) {
+		return false
+	}
+	return !g.Time.Before(f.From) && (f.To.IsZero() || !g.Time.After(f.To))
+}
+
+// isAtOrBefore orders two places. Logs of different series have no order.
+func isAtOrBefore(a, b backups.Offset) bool {
+	series, number := binlog.SplitName(a.Log)
+	otherSeries, otherNumber := binlog.SplitName(b.Log)
+	return series == otherSeries && (number < otherNumber || number == otherNumber && a.Bytes <= b.Bytes)
 }
 
 // Event implements backups.EventVisitor.

@@ -53,7 +53,7 @@ func (s *schema) existing(kind string, name Name) (found []*object) {
 	return found
 }
 
-const changedInLogs = "it was created or changed after the backup; extract --list shows the statement"
+const changedInLogs = "it was created or changed after the backup; lastwrite transactions shows the statement"
 
 func (s *schema) changeObjects(l *logged) {
 	p := l.parsed

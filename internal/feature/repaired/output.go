@@ -16,6 +16,7 @@ const (
 	ManifestName = "MANIFEST.txt"
 	NotesName    = "restore-notes.txt"
 	PlanName     = "plan.json"
+	ScriptName   = "recover.sh" // only for a plan that has a script
 )
 
 // maxPlanSize limits the bytes read from a plan file that the operator did not name.
@@ -31,7 +32,7 @@ func RebuildPlan(tree fs.FS) *repair.File {
 	return f
 }
 
-// isRepairOutput reports whether a directory has all three files that repair writes. A plan file
+// isRepairOutput reports whether a directory has the three files that repair always writes. A plan file
 // alone proves nothing: operators save one next to the directories that it is going to repair.
 func isRepairOutput(dir fs.FS) bool {
 	for _, name := range []string{PlanName, ManifestName, NotesName} {

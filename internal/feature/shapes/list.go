@@ -64,6 +64,7 @@ type List struct {
 
 	lines   []string // while the list is short
 	remarks []string // the lines that are no transactions
+	gaps    []string
 	groups  []*group
 	byKey   map[groupKey]*group
 }
@@ -80,7 +81,8 @@ type group struct {
 	isLarge     bool // each of them is
 	count       int
 	first, last *Transaction
-	lines       []string // of the first few
+	lines       []string  // of the first few
+	mistakes    []Mistake // the same, for Mistakes
 }
 
 // NewList returns a list that groups its transactions by shape, unless they are few, or inOrder or a shape is set.
@@ -107,9 +109,8 @@ func (l *List) Add(t *Transaction) {
 
 	selected := lists.Where(t.Statements, func(s *Statement) bool { return s.IsSelected })
 	for _, s := range selected {
-		isDestructive := s.isQuery && (s.mark == ddl.Truncates || !ddl.IsSchemaChange(string(s.text)))
-		l.HasStatements = l.HasStatements || isDestructive
-		l.HasWrites = l.HasWrites || isDestructive || s.selected[rowlog.Update]+s.selected[rowlog.Delete] > 0
+		l.HasStatements = l.HasStatements || s.writesWithoutRows()
+		l.HasWrites = l.HasWrites || s.writesWithoutRows() || s.overwritesRows()
 	}
 
 	if l.isInOrder {
@@ -122,6 +123,15 @@ func (l *List) Add(t *Transaction) {
 	for _, s := range selected {
 		l.addToGroup(t, s)
 	}
+}
+
+// writesWithoutRows reports whether a statement may change rows that the log does not have.
+func (s *Statement) writesWithoutRows() bool {
+	return s.isQuery && (s.mark == ddl.Truncates || !ddl.IsSchemaChange(string(s.text)))
+}
+
+func (s *Statement) overwritesRows() bool {
+	return s.selected[rowlog.Update]+s.selected[rowlog.Delete] > 0
 }
 
 // summary returns the statement that is most likely a mistake, with the rows of the entire transaction.
@@ -182,8 +192,18 @@ func (l *List) addToGroup(t *Transaction, s *Statement) {
 	g.selected.add(s.selected)
 	if g.count <= mostRare {
 		g.lines = append(g.lines, t.line(s))
+		g.mistakes = append(g.mistakes, s.mistake(columns(clock(t.Time), s.describe(), t.Remark, s.arrow()), t, t))
 	}
 }
+
+// Gap adds a line about transactions that are missing.
+func (l *List) Gap(text string) {
+	l.gaps = append(l.gaps, "GAP: "+text)
+	l.Remark("GAP: " + text)
+}
+
+// Gaps returns the lines of Gap.
+func (l *List) Gaps() []string { return l.gaps }
 
 // Finish prints what the list has held back.
 func (l *List) Finish() {
@@ -194,10 +214,7 @@ func (l *List) Finish() {
 	}
 	l.printLines(l.remarks)
 
-	slices.SortStableFunc(l.groups, func(a, b *group) int {
-		return cmp.Or(compareBools(b.mark != "" || b.isLarge, a.mark != "" || a.isLarge), cmp.Compare(a.count, b.count),
-			cmp.Compare(b.selected.total(), a.selected.total()), b.last.Time.Compare(a.last.Time))
-	})
+	l.sortGroups()
 	l.printLine(fmt.Sprintf("%s by the shape of their statements, rare and large ones first:", prose.Count(l.Matches, "transaction")))
 	for _, g := range l.groups {
 		if g.count <= mostRare {
@@ -205,11 +222,27 @@ func (l *List) Finish() {
 			continue
 		}
 
-		// The application may use the same shape for a few rows.
-		minRows := prose.If(g.isLarge, " --min-rows %d", ddl.LargeChange)
-		flags := fmt.Sprintf("--shape %s%s --from %s --to %s", g.ID, minRows, g.first.Bound, g.last.Bound)
-		l.printLine(columns(flags, fmt.Sprintf("%d times, %s", g.count, period(g.first.Time, g.last.Time)), g.describe(), g.arrow()))
+		l.printLine(columns(fmt.Sprintf("%s --from %s --to %s", g.selection(), g.first.Bound, g.last.Bound), g.summary()))
 	}
+}
+
+// sortGroups puts marked and large changes first, and then rare ones.
+func (l *List) sortGroups() {
+	slices.SortStableFunc(l.groups, func(a, b *group) int {
+		return cmp.Or(compareBools(b.standsOut(), a.standsOut()), cmp.Compare(a.count, b.count),
+			cmp.Compare(b.selected.total(), a.selected.total()), b.last.Time.Compare(a.last.Time))
+	})
+}
+
+func (g *group) standsOut() bool { return g.mark != "" || g.isLarge }
+
+// selection returns the flags that select the transactions of a group. The application may use the same shape for a few rows.
+func (g *group) selection() string {
+	return "--shape " + g.ID + prose.If(g.isLarge, " --min-rows %d", ddl.LargeChange)
+}
+
+func (g *group) summary() string {
+	return columns(fmt.Sprintf("%d times, %s", g.count, period(g.first.Time, g.last.Time)), g.describe(), g.arrow())
 }
 
 func (l *List) printLines(lines []string) {

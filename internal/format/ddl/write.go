@@ -113,8 +113,11 @@ func Mentions(text, database string) (names []Name) {
 // LargeChange is the number of rows from which a delete or an update is marked.
 const LargeChange = 100
 
-// Truncates is the mark of a statement that empties a table or a partition.
-const Truncates = "TRUNCATE"
+// The marks of schema changes that destroy data.
+const (
+	Truncates = "TRUNCATE" // empties a table or a partition
+	Drops     = "DROP"     // removes a database, a table, a partition or a column
+)
 
 // Mark returns the label of a statement that destroys data, and otherwise "".
 func Mark(statement []byte, updated, deleted int64) string {
@@ -149,7 +152,7 @@ func destruction(text string) string {
 	case s == nil || s.IsTemporary || !slices.Contains([]string{"TABLE", "DATABASE", "SEQUENCE"}, s.Kind):
 		return ""
 	case s.Verb == "DROP" || s.Replaces:
-		return "DROP"
+		return Drops
 	case s.Verb == "TRUNCATE":
 		return Truncates
 	case s.Verb != "ALTER":
@@ -160,7 +163,7 @@ func destruction(text string) string {
 		case clause.Accept("TRUNCATE"):
 			return Truncates
 		case clause.Accept("DROP") && (clause.StartsWithAny("PARTITION") || isColumn(*clause)):
-			return "DROP"
+			return Drops
 		}
 	}
 	return ""

@@ -108,26 +108,46 @@ type agent struct {
 	read  Reader
 	pages analyze.PageBudget // for all attempts and directories together
 	out   *tar.Writer
+
+	isLocal bool // it only searches, for a command on the same machine
 }
 
 func (a *agent) sendNodes(ctx context.Context) error {
-	dirs, err := a.findDataDirs()
+	nodes, err := a.findNodes()
 	if err != nil {
 		return err
 	}
 
-	former := lists.Map(formerPlaces(os.DirFS(a.root)), func(p Place) string { return filepath.Join(a.root, p.Dir) })
-	inUse := lists.Where(dirs, func(dir string) bool { return !slices.Contains(former, dir) })
-	for _, dir := range dirs {
-		n := Node{Name: a.Name, Path: dir}
-		if len(dirs) > 1 && !slices.Equal(inUse, []string{dir}) {
-			n.Name += "-" + label(dir, dirs)
-		}
+	for _, n := range nodes {
 		if err := a.sendNode(ctx, n); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// FindNodes searches the machine below root as the agent does. The nodes have only a name, made from that of the host, and a path.
+// A directory that this user cannot read gives an *fs.PathError for fs.ErrPermission.
+func FindNodes(root, host string) ([]Node, error) {
+	return (&agent{request: request{Name: host}, root: root, isLocal: true}).findNodes()
+}
+
+// findNodes names the data directories.
+func (a *agent) findNodes() ([]Node, error) {
+	dirs, err := a.findDataDirs()
+	if err != nil {
+		return nil, err
+	}
+
+	former := lists.Map(formerPlaces(os.DirFS(a.root)), func(p Place) string { return filepath.Join(a.root, p.Dir) })
+	inUse := lists.Where(dirs, func(dir string) bool { return !slices.Contains(former, dir) })
+	return lists.Map(dirs, func(dir string) Node {
+		n := Node{Name: a.Name, Path: dir}
+		if len(dirs) > 1 && !slices.Equal(inUse, []string{dir}) {
+			n.Name += "-" + label(dir, dirs)
+		}
+		return n
+	}), nil
 }
 
 // findDataDirs returns the directories that hold a node. It fails if one cannot be listed:
@@ -199,6 +219,9 @@ func (a *agent) findArbitrator(dirs []string) string {
 
 // accessDenied names the way to read a directory that this user cannot.
 func (a *agent) accessDenied(dir string) error {
+	if a.isLocal {
+		return &fs.PathError{Op: "read", Path: dir, Err: fs.ErrPermission}
+	}
 	if a.Destination == "" {
 		return fmt.Errorf("user %d cannot read %s (permission denied). If the platform assigns the server's user, collect while one of its pods exists",
 			os.Getuid(), dir)

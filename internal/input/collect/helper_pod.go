@@ -30,7 +30,7 @@ const (
 // A helperPod mounts the claims of one member read-only. The member's own container may
 // be restarting, so no command can run in it.
 type helperPod struct {
-	namespace string
+	scope
 	set       *statefulSet
 	claims    []string
 	exclusive bool         // a claim is ReadWriteOncePod
@@ -57,7 +57,7 @@ func (h *helperPod) connect(ctx context.Context, _ bool) (argv []string, release
 	if err := h.awaitStart(ctx, name); err != nil {
 		return nil, release, fmt.Errorf("the helper pod did not start: %w", err)
 	}
-	return kubectl(h.namespace, "exec", "--stdin", name, "--container="+name, "--", "sh", "-c", bootstrapScript()), release, nil
+	return h.kubectl("exec", "--stdin", name, "--container="+name, "--", "sh", "-c", bootstrapScript()), release, nil
 }
 
 // checkMountable fails if a helper pod would wait in vain for the member's volume.
@@ -67,10 +67,10 @@ func (h *helperPod) checkMountable(ctx context.Context) error {
 		return nil
 	}
 	var node listedObject
-	isKnown := queryClient(ctx, &node, kubectl(h.namespace, "get", "node", machine, "--output=json")...) == nil // not every user may read nodes
+	isKnown := queryClient(ctx, &node, h.kubectl("get", "node", machine, "--output=json")...) == nil // not every user may read nodes
 	if ready := node.condition("Ready"); isKnown && ready.Status != "True" {
 		return fmt.Errorf("its machine %s is not ready. Start it; only if it is permanently off, free the volume with: %s",
-			machine, recovery.Line("kubectl -n %s delete pod %s --force", h.namespace, pod))
+			machine, h.typed()+recovery.Line(" delete pod %s --force", pod))
 	}
 	if h.exclusive {
 		return errors.New("its volume is ReadWriteOncePod, and its pod exists. " + h.stopAdvice())
@@ -93,7 +93,7 @@ func (h *helperPod) create(ctx context.Context, name string) (first error) {
 		if err != nil {
 			return err
 		}
-		if _, err = runClient(ctx, definition, kubectl(h.namespace, "create", "--filename=-")...); err == nil || !strings.Contains(err.Error(), "forbidden") {
+		if _, err = runClient(ctx, definition, h.kubectl("create", "--filename=-")...); err == nil || !strings.Contains(err.Error(), "forbidden") {
 			return err
 		}
 		if first == nil {
@@ -109,11 +109,11 @@ func (h *helperPod) create(ctx context.Context, name string) (first error) {
 // awaitStart waits until the pod runs, or until its status shows that it will not.
 func (h *helperPod) awaitStart(ctx context.Context, name string) (err error) {
 	for check := 1; check <= startChecks && ctx.Err() == nil; check++ {
-		if _, err = runClient(ctx, nil, kubectl(h.namespace, "wait", "--for=condition=Ready", "pod/"+name, "--timeout=10s")...); err == nil {
+		if _, err = runClient(ctx, nil, h.kubectl("wait", "--for=condition=Ready", "pod/"+name, "--timeout=10s")...); err == nil {
 			return nil
 		}
 		var pod listedObject
-		if err := queryClient(ctx, &pod, kubectl(h.namespace, "get", "pod", name, "--output=json")...); err != nil {
+		if err := queryClient(ctx, &pod, h.kubectl("get", "pod", name, "--output=json")...); err != nil {
 			return err
 		}
 		if scheduled := pod.condition("PodScheduled"); scheduled.Status == "False" && check >= scheduleChecks {
@@ -123,7 +123,7 @@ func (h *helperPod) awaitStart(ctx context.Context, name string) (err error) {
 			return err
 		}
 	}
-	return fmt.Errorf("%w; see kubectl -n %s get events", errors.Join(err, ctx.Err()), h.namespace)
+	return fmt.Errorf("%w; see %s get events", errors.Join(err, ctx.Err()), h.typed())
 }
 
 // startFailure returns why a pod cannot start, nil while it still may.
@@ -146,12 +146,12 @@ func (h *helperPod) remove(ctx context.Context, name string) (err error) {
 	defer cancel()
 	option := "--timeout=30s"
 	for range deleteAttempts {
-		if _, err = runClient(ctx, nil, kubectl(h.namespace, "delete", "pod", name, "--ignore-not-found", option)...); err == nil {
+		if _, err = runClient(ctx, nil, h.kubectl("delete", "pod", name, "--ignore-not-found", option)...); err == nil {
 			return nil
 		}
 		option = "--force"
 	}
-	return fmt.Errorf("the helper pod %w (%w). Before the database starts, run: kubectl -n %s delete pod %s --force", errLeftBehind, err, h.namespace, name)
+	return fmt.Errorf("the helper pod %w (%w). Before the database starts, run: %s delete pod %s --force", errLeftBehind, err, h.typed(), name)
 }
 
 func (h *helperPod) definition(name string, resources object) object {

@@ -115,20 +115,22 @@ var validStatefulSet = regexp.MustCompile(`^([a-z0-9][a-z0-9-]*)/([a-z0-9][a-z0-
 
 // KubernetesTargets returns a target for each pod of NAMESPACE/STATEFULSET that has a volume
 // claim, whether the pod exists or the set is scaled down.
-func KubernetesTargets(ctx context.Context, spec string) ([]Target, error) {
+// An empty kubeContext stands for kubectl's current one.
+func KubernetesTargets(ctx context.Context, spec, kubeContext string) ([]Target, error) {
 	parts := validStatefulSet.FindStringSubmatch(spec)
 	if parts == nil {
-		return nil, fmt.Errorf("--kubernetes %q is not NAMESPACE/STATEFULSET", spec)
+		return nil, fmt.Errorf("--kubernetes %q is not NAMESPACE/STATEFULSET%s", spec, listSets(ctx, kubeContext, spec))
 	}
 	namespace, name := parts[1], parts[2]
+	in := scope{kubeContext, namespace}
 	var set statefulSet
-	if err := queryClient(ctx, &set, kubectl(namespace, "get", "statefulset", name, "--output=json")...); err != nil {
-		return nil, err
+	if err := queryClient(ctx, &set, in.kubectl("get", "statefulset", name, "--output=json")...); err != nil {
+		return nil, fmt.Errorf("%w%s", err, listSets(ctx, kubeContext, spec))
 	}
 	var list struct {
 		Items []listedObject `json:"items"`
 	}
-	if err := queryClient(ctx, &list, kubectl(namespace, "get", "persistentvolumeclaims,pods", "--output=json")...); err != nil {
+	if err := queryClient(ctx, &list, in.kubectl("get", "persistentvolumeclaims,pods", "--output=json")...); err != nil {
 		return nil, err
 	}
 	claims, pods := map[int][]string{}, map[string]listedObject{} // by ordinal; by name
@@ -156,18 +158,14 @@ func KubernetesTargets(ctx context.Context, spec string) ([]Target, error) {
 		}
 	}
 
-	resource, now := readOperator(ctx, namespace, &set), time.Now()
+	resource, now := readOperator(ctx, in, &set), time.Now()
 	return lists.Map(ordinals, func(ordinal int) Target {
 		pod := fmt.Sprintf("%s-%d", name, ordinal)
-		h := &helperPod{namespace: namespace, set: &set, claims: claims[ordinal], exclusive: exclusive[ordinal], member: pods[pod], model: model}
+		h := &helperPod{scope: in, set: &set, claims: claims[ordinal], exclusive: exclusive[ordinal], member: pods[pod], model: model}
 		h.resolveStart(name, ordinal, resource.stateOf(pod, list.Items, now))
 		req := request{Paths: lists.Map(h.claims, h.mountPoint), Host: set.hostKind(namespace)}
-		return Target{record: Record{Name: pod, Transport: Kubernetes, Address: spec}, request: req, connect: h.connect, inspect: h.inspect}
+		return Target{record: Record{Name: pod, Transport: Kubernetes, Address: spec, Context: kubeContext}, request: req, connect: h.connect, inspect: h.inspect}
 	}), nil
-}
-
-func kubectl(namespace string, args ...string) []string {
-	return append([]string{"kubectl", "--namespace=" + namespace}, args...)
 }
 
 // serverContainers are names that operators and charts give to the database's container. See
@@ -229,14 +227,14 @@ func (h *helperPod) inspect(ctx context.Context) *Container {
 		if waiting := status.State.Waiting; waiting.Message != "" && !c.Restarting { // such as a missing image or Secret
 			c.Error = waiting.Reason + ": " + waiting.Message
 		}
-		logs := kubectl(h.namespace, "logs", "--tail="+logLines, "--container="+name, "pod/"+h.member.Metadata.Name)
+		logs := h.kubectl("logs", "--tail="+logLines, "--container="+name, "pod/"+h.member.Metadata.Name)
 		if c.Running && c.Restarts > 0 { // the run before has the cause
 			c.Log = readLog(ctx, append(slices.Clone(logs), "--previous")...)
 		}
 		c.Log = append(c.Log, readLog(ctx, logs...)...)
 
 		mountPoints := lists.Map(h.set.server().VolumeMounts, func(m podMount) string { return m.MountPath })
-		c.ask(ctx, mountPoints, kubectl(h.namespace, "exec", "--container="+name, "pod/"+h.member.Metadata.Name, "--")...)
+		c.ask(ctx, mountPoints, h.kubectl("exec", "--container="+name, "pod/"+h.member.Metadata.Name, "--")...)
 	}
 	return c
 }

@@ -60,6 +60,8 @@ type Record struct {
 	Address   string    `json:"address"`         // [USER@]HOST, NAMESPACE/STATEFULSET or the container
 	Error     string    `json:"error,omitempty"` // why nothing was collected
 	Nodes     []Node    `json:"nodes"`
+
+	Context string `json:"context,omitempty"` // the value of --context
 }
 
 // A Node is one data directory of a target.
@@ -171,7 +173,11 @@ func (r Record) flag() string {
 	if r.Transport == SSH && r.Name != shortName(r.Address) {
 		value = r.Name + "=" + r.Address
 	}
-	return recovery.Line("--%s=%s", string(r.Transport), value)
+	flag := recovery.Line("--%s=%s", string(r.Transport), value)
+	if r.Context != "" {
+		flag += recovery.Line(" --context=%s", r.Context)
+	}
+	return flag
 }
 
 // Open reads the manifest of a collection. It returns nil if dir is not one.

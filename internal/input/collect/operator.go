@@ -48,28 +48,29 @@ type owner struct{ Kind, Name string }
 
 // readOperator returns the resource that owns a stateful set. It is nil if there is none, and if the user may not
 // read it: the analysis then says that the state of the operator is unknown.
-func readOperator(ctx context.Context, namespace string, set *statefulSet) *mariadbResource {
+func readOperator(ctx context.Context, in scope, set *statefulSet) *mariadbResource {
 	name := lists.First(set.Metadata.OwnerReferences, func(o owner) bool { return o.Kind == "MariaDB" }).Name
-	if !validStatefulSet.MatchString(namespace + "/" + name) {
+	if !validStatefulSet.MatchString(in.namespace + "/" + name) {
 		return nil
 	}
 
 	var r mariadbResource
-	if err := queryClient(ctx, &r, kubectl(namespace, "get", "mariadb", name, "--output=json")...); err != nil || !r.Spec.Galera.Enabled {
+	if err := queryClient(ctx, &r, in.kubectl("get", "mariadb", name, "--output=json")...); err != nil || !r.Spec.Galera.Enabled {
 		return nil
 	}
-	r.isOperatorDown = isOperatorDown(ctx)
+	r.isOperatorDown = isOperatorDown(ctx, in.context)
 	return &r
 }
 
 // isOperatorDown finds the deployment by the label of its chart. It may have another label, or be hidden from the user, so absence proves nothing.
-func isOperatorDown(ctx context.Context) bool {
+func isOperatorDown(ctx context.Context, kubeContext string) bool {
 	type deployment struct {
 		Status struct{ AvailableReplicas int }
 	}
 	var list struct{ Items []deployment }
 
-	err := queryClient(ctx, &list, "kubectl", "get", "deployments", "--all-namespaces", "--selector=app.kubernetes.io/name=mariadb-operator", "--output=json")
+	query := scope{context: kubeContext}.kubectl("get", "deployments", "--all-namespaces", "--selector=app.kubernetes.io/name=mariadb-operator", "--output=json")
+	err := queryClient(ctx, &list, query...)
 	return err == nil && len(list.Items) > 0 && !slices.ContainsFunc(list.Items, func(d deployment) bool { return d.Status.AvailableReplicas > 0 })
 }
 

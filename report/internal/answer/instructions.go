@@ -112,7 +112,11 @@ func do(c *analyze.Cluster) []analyze.BlockLine {
 func next(c *analyze.Cluster) []analyze.BlockLine {
 	if HasOutline(c) {
 		shortcut := NextCommand(&c.Plans[0])
-		return []analyze.BlockLine{{Text: shortcut.Text, Run: shortcut.Run}}
+		all := []analyze.BlockLine{{Text: shortcut.Text, Run: shortcut.Run}}
+		if offersCopies(c) {
+			all = append(all, analyze.BlockLine{Text: "Or write that script together with repaired copies:", Run: c.Plans[0].Repair})
+		}
+		return all
 	}
 	if HasSteps(c) {
 		return lines("Follow the steps on this page.")
@@ -120,6 +124,17 @@ func next(c *analyze.Cluster) []analyze.BlockLine {
 
 	_, typed := inlineCommands(c)
 	return typed
+}
+
+// offersCopies reports whether the input consists of copies whose files the first plan repairs.
+func offersCopies(c *analyze.Cluster) bool {
+	plan := &c.Plans[0]
+	if plan.Repair == "" || NextCommand(plan).Run != plan.Script {
+		return false
+	}
+
+	isOnHost := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.Stopped })
+	return !isOnHost && c.System != "galera" // a bootstrap only edits one line
 }
 
 // NextCommand returns the shortest way to execute a plan.

@@ -40,7 +40,12 @@ replan_lines() {
 	next=$(word "$(next_collection)")
 	next_action='Analyze again, and use the new script:'
 	[ -z "${other_run:-}" ] || next_action='If you cannot finish the script that is named below, analyze again, and use the new script:'
-	say "" "Start no server by hand. $next_action" "$recollect --out $next" "lastwrite plan $next -o $next.sh" "sh $next.sh"
+	say "" "Start no server by hand. $next_action"
+	if [ "$planned_here" = yes ]; then
+		say "${sudo}lastwrite plan -o $next.sh" "${sudo}sh $next.sh"
+	else
+		say "$recollect --out $next" "lastwrite plan $next -o $next.sh" "sh $next.sh"
+	fi
 	[ -z "$decisions" ] || say "This plan was made with $decisions. Repeat that only if the new analysis asks for it."
 }
 
@@ -141,7 +146,9 @@ approve() {
 
 read_options() {
 	mode=go task='' yes=no stepwise=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes
-	quote "$0" && again="sh $quoted"
+	sudo=''
+	[ "$planned_here" = no ] || sudo=${SUDO_USER:+sudo }
+	quote "$0" && again="${sudo}sh $quoted"
 	space_check=yes donor_is_watched=no is_member=no in_place='' DISCARD='' #[galera_hosts]
 	bootstrap=''
 	compare_seconds='' other_reading='' #[galera]

@@ -1,0 +1,88 @@
+package command
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/report/phrase"
+	"github.com/lastwrite/lastwrite/report/script"
+)
+
+// printScriptSummary says what a script does and loses.
+func printScriptSummary(env Env, c *analyze.Cluster, r *script.Recovery) {
+	p := r.Plan
+	printFolded(env, "", escape.Text(r.Labels.In(p.Title)))
+	for _, row := range phrase.RestoreRows(p) {
+		if row.Kind != phrase.OntoRow {
+			printFolded(env, fmt.Sprintf("  %-10s", row.Kind), escape.Text(row.Text))
+		}
+	}
+	losses := lists.Map(p.StatedLosses(), lossText)
+	if len(p.Loses) == 0 && p.Restore.Explains(p.Unproven) {
+		losses = []string{recovery.LossesOf(c, p).Amount}
+	}
+	if len(losses) == 0 {
+		printFolded(env, "", escape.Text(r.Labels.In(lossSentence(c, p))))
+	}
+	for _, text := range losses {
+		printFolded(env, "  loses  ", escape.Text(r.Labels.In(text)))
+	}
+	for _, rule := range phrase.Rules(p.Never) {
+		printFolded(env, "  NEVER  ", escape.Text(r.Labels.In(rule)))
+	}
+	for _, t := range planNotes(p.Followed()) {
+		printFolded(env, "  note   ", escape.Text(r.Labels.In(t)))
+	}
+	if r.LostWarning != "" {
+		printFolded(env, "  note   ", escape.Text(r.LostWarning))
+	}
+	if len(r.Repaired) > 0 {
+		printFolded(env, "  note   ", script.ContentNotice)
+	}
+	if len(p.Save) > 0 {
+		fmt.Fprintf(env.Stdout, "\nBefore the script, save the data that would be lost:\n  %s\n", strings.Join(lists.Map(p.Save, escape.Text), "\n  "))
+	}
+}
+
+// scriptUse says where a script runs, and returns the command line for there.
+func (a *analysis) scriptUse(r *script.Recovery, file string) (where, run string) {
+	sites := script.Sites(r.Plan)
+	nodes := scriptNodes(r)
+	inPlace, copied := recovery.Line("sh %s", file), recovery.Line("sh %s", path.Base(file))
+	onEach := "copy it to " + strings.Join(nodes, ", ") + ", and run it on each as "
+
+	switch {
+	case sites[0].Volume != nil:
+		return "and run it once, on a machine with kubectl", inPlace
+	case len(r.SSH) > 0:
+		return "and run it here; it reaches the hosts with ssh", prose.If(a.options.needsSudo, "sudo ") + inPlace
+	case a.isForThisHost(r):
+		return "and run it here", prose.If(a.options.needsSudo, "sudo ") + inPlace
+	case sites[0].RunsAsLogin:
+		return onEach + "the user that runs the server", copied
+	case r.Plan.Restore != nil && (len(nodes) == 1 || recovery.MayShareHost(sites)):
+		return "and run it as root on the database host, which needs the backup under the same path. For another host, add --ssh", copied
+	case r.Plan.Restore != nil:
+		return onEach + "root. " + prose.Sentence(r.Plan.Restore.Hosts[0]) +
+			" needs the backup under the same path. To run all steps from here, add --ssh HOST,HOST,...", copied
+	case recovery.MayShareHost(sites):
+		return "copy it to the host of the containers (to each, if there are several), and run it there as root", copied
+	}
+	return onEach + "root", copied
+}
+
+func scriptNodes(r *script.Recovery) []string {
+	return lists.Map(script.Sites(r.Plan), func(s analyze.Site) string { return s.Node })
+}
+
+// isForThisHost reports whether all steps of a script are for directories that were found on this machine.
+func (a *analysis) isForThisHost(r *script.Recovery) bool {
+	return a.options.isOfThisHost && !slices.ContainsFunc(scriptNodes(r), func(name string) bool { return a.node(name) == nil })
+}

@@ -1,0 +1,90 @@
+package command
+
+import (
+	"context"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/repaired"
+	"github.com/lastwrite/lastwrite/report/script"
+)
+
+// An installer is the recover.sh that repair writes beside its copies.
+type installer struct {
+	recovery *script.Recovery // nil if there is none
+	whyNone  string           // "" if none was asked for
+}
+
+// installerOf prepares the script of a plan. The copies are of use without one, so most refusals only become a remark in the notes.
+func (a *analysis) installerOf(ctx context.Context, env Env, c *analyze.Cluster, p *analyze.Plan, o *repairOptions) (*installer, error) {
+	if o.Node != "" {
+		return &installer{}, nil
+	}
+
+	env.Stdout = io.Discard // a refusal prints advice that is meant for plan
+	r, err := a.scriptOf(ctx, env, c, p, &o.planOptions)
+	switch {
+	case err == nil:
+		return &installer{recovery: r}, nil
+	case ctx.Err() != nil, len(o.SSH) > 0:
+		return nil, err
+	}
+	reason, _, _ := strings.Cut(err.Error(), "\n")
+	return &installer{whyNone: reason}, nil
+}
+
+// instructions say what the script in a file does, and return the commands that use it.
+func (i *installer) instructions(a *analysis, file string) (text string, commands []string) {
+	r := i.recovery
+	text = repaired.ScriptName + prose.Either(len(r.Repaired) > 0 || r.Plan.Restore != nil,
+		" checks each host, asks, installs the repaired files, and starts the servers. ",
+		" checks each host, asks, makes the same repair in place, and starts the servers. ")
+
+	sites, nodes := script.Sites(r.Plan), scriptNodes(r)
+	needsCopying := len(r.SSH) == 0 && sites[0].Volume == nil && r.Plan.Restore == nil
+	if !needsCopying {
+		where, run := a.scriptUse(r, file)
+		return text + "Read its header, " + where + ":", []string{run}
+	}
+
+	sudo := prose.If(!sites[0].RunsAsLogin, "sudo ")
+	if !slices.ContainsFunc(nodes, func(name string) bool { return !a.isOnThisHost(name) }) {
+		return text + "Run it here:", []string{sudo + recovery.Line("sh %s", file)}
+	}
+
+	text += prose.Verb(len(nodes), "With the host of "+nodes[0]+" as HOST:",
+		"With the host of each of "+prose.Join(nodes)+" as HOST, each in a terminal of its own:")
+	return text, []string{recovery.Line("scp %s HOST:", localPath(file)), "ssh -t HOST " + sudo + "sh " + repaired.ScriptName}
+}
+
+// localPath keeps scp from taking the beginning of a path for a host or an option.
+func localPath(file string) string {
+	beginning, _, _ := strings.Cut(file, "/")
+	return prose.If(strings.Contains(beginning, ":") || strings.HasPrefix(file, "-"), "./") + file
+}
+
+// note writes the beginning of the notes.
+func (i *installer) note(line func(string, ...any), a *analysis, file string) {
+	if i.whyNone != "" {
+		line("THERE IS NO %s (%s).", repaired.ScriptName, i.whyNone)
+		line("")
+	}
+	if i.recovery == nil {
+		return
+	}
+
+	text, commands := i.instructions(a, file)
+	line("TO RECOVER, use the script.")
+	noteText(line, "  ", text)
+	for _, command := range commands {
+		line("    %s", command)
+	}
+	if len(i.recovery.Repaired) > 0 {
+		noteText(line, "  ", script.ContentNotice)
+	}
+	line("")
+}

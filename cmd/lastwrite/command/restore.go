@@ -1,0 +1,105 @@
+package command
+
+import (
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
+)
+
+func newRestore(env Env) *cobra.Command {
+	preview, script := newAnalyzeOptions(), &planOptions{}
+	preview.isRestore = true
+	cmd := &cobra.Command{
+		Use:   "restore BACKUP... [-o recover.sh]",
+		Short: "Restore a server or cluster from a backup, also to a point in time",
+		Long: `restore chooses the newest good backup in the paths, and the archived binary
+logs that continue it. It shows the point that they reach, what is lost, and the
+steps. It changes nothing itself.
+
+With -o recover.sh it writes a script that runs these steps: on the hosts of
+--ssh, the first of which receives the backup, or where you run it.
+
+To stop just before a mistake, take --until from lastwrite transactions. For
+single tables use dump, and to reverse one statement and keep the rest, undo.
+
+The exit status is 1 if the logs do not reach the point.`,
+		Example: `  lastwrite restore /backup
+  lastwrite restore /backup --ssh db1,db2,db3 -o recover.sh
+  lastwrite restore /backup --until '2026-03-14 09:30:00Z' -o recover.sh`,
+		Args: atLeast(1, "a backup"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if !slices.ContainsFunc(preview.Outputs, wantsScript) {
+				if len(preview.Onto) == 0 && len(script.SSH) > 0 {
+					preview.sshNodes, preview.sshFlags = nodesOfSSH(script.SSH), repeatFlag("--ssh", script.SSH)
+				}
+				return preview.run(cmd.Context(), env, args)
+			}
+			if len(preview.Outputs) > 1 {
+				return usage("a script must be the only -o")
+			}
+
+			script.inputOptions, script.Output = preview.inputOptions, preview.Outputs[0]
+			script.Repaired, script.showsChoice, script.checksums = false, false, false // as in plan
+			return runPlan(cmd.Context(), env, args, script)
+		},
+	}
+	preview.addFlags(cmd)
+	script.addSSHFlag(cmd)
+
+	// The page suggests further command lines with any flag of analyze.
+	listOnly(cmd, "until", "choose", "ssh", "onto", "host", "output", "steps", "verbose")
+	cmd.Flags().Lookup("choose").Usage = "restore the backup with this `NAME` (default: the one that reaches furthest)"
+	cmd.Flags().Lookup("output").Usage = "write the script to this new `FILE`, which ends with .sh; or the page as .txt, .md, .html or .json"
+	return cmd
+}
+
+func isBackupNode(n *analyze.Node) bool { return n.BackupSet != nil }
+
+// optionsForPlainCopies returns the options for a second analysis if restore was given only copies of data directories
+// whose names do not show that they are backups. Otherwise it returns nil.
+func (a *analysis) optionsForPlainCopies() *inputOptions {
+	isPiped := slices.ContainsFunc(a.args, func(arg argument) bool { return arg.path == "-" })
+	if !a.options.isRestore || a.options.Copies != backups.ByName || isPiped {
+		return nil
+	}
+
+	nodes := a.nodes()
+	isPlainCopy := func(n *analyze.Node) bool { return !isBackupNode(n) && !n.Bundled && !a.isOnThisHost(n.Name) }
+	if len(nodes) == 0 || len(lists.Where(nodes, isPlainCopy)) < len(nodes) {
+		return nil
+	}
+
+	again := *a.options
+	again.Copies = backups.AsBackups
+	return &again
+}
+
+// requireRestore keeps restore from answering with a plan that continues from a member.
+func (a *analysis) requireRestore() error {
+	if !a.options.isRestore || a.options.Plan != "" {
+		return nil
+	}
+
+	for _, c := range a.result.Clusters {
+		if len(c.Plans) == 0 {
+			continue
+		}
+		base := a.node(c.Plans[0].Base)
+		if base == nil || isBackupNode(base) || a.node(a.options.Choose) != nil && isBackupNode(a.node(a.options.Choose)) {
+			continue
+		}
+
+		request := a.request()
+		request.IsRestore = false
+		names := lists.Map(lists.Where(c.Nodes, isBackupNode), nodeName)
+		return usage("%s is the data directory of a server, not a backup\nto recover from it, run: %s%s", base.Name, request.Line("analyze"),
+			prose.If(len(names) > 0, "\nto restore the backup nevertheless, add %s", recovery.Line("--choose %s", firstWord(names))))
+	}
+	return nil
+}
