@@ -190,7 +190,8 @@ func excerptsOf(ctx context.Context, src Source, input int, logs *longLogs) (out
 		out = append(out, found...)
 		return err
 	})
-	for _, e := range out {
+	for _, e := range out { // a folder precedes its subfolders
+		e.moveLogsBeside(byDir)
 		out = append(out, e.takeLogs()...)
 	}
 	return placeClusterStates(out, byDir), err

@@ -44,9 +44,30 @@ func logsBeside(node loghistory.Node) (files []loghistory.File) {
 	return files
 }
 
+// moveLogsBeside gives the logs of a folder to its subfolders with state files, if they are called after them.
+func (e *Excerpt) moveLogsBeside(byDir map[string]*Excerpt) {
+	if len(e.logs) == 0 || e.State != nil {
+		return
+	}
+
+	e.logs = slices.DeleteFunc(e.logs, func(l logFile) bool {
+		names := []string{l.stem}
+		if match := nodeLog.FindStringSubmatch(l.stem + ".log"); match != nil {
+			names = append(names, match[1])
+		}
+		for _, name := range names {
+			if owner := byDir[path.Join(e.dir, name)]; owner != nil && owner.State != nil {
+				owner.logs = append(owner.logs, l)
+				return true
+			}
+		}
+		return false
+	})
+}
+
 // attachLogInputs gives the inputs that have only logs of provided directories to those nodes.
 func (r *run) attachLogInputs() {
-	directories := lists.Where(r.all, func(f *found) bool { return f.stored == nil && f.excerpt == nil })
+	directories := lists.Where(r.all, func(f *found) bool { return f.stored == nil && (f.excerpt == nil || f.excerpt.State != nil) })
 	if len(directories) == 0 {
 		return
 	}
@@ -62,6 +83,14 @@ func (r *run) attachLogInputs() {
 		isOneLog := len(lists.Distinct(files, func(e fs.DirEntry) string { return loghistory.Stem(e.Name()) })) == 1
 		owners := lists.Map(files, func(e fs.DirEntry) *found { return r.ownerOfLog(e, directories, content, isOneLog) })
 		if len(owners) == 0 || slices.Contains(owners, nil) { // the others may be of a node without a directory
+			continue
+		}
+
+		if owner := owners[0].excerpt; owner != nil && isOneLog && len(content) == 1 {
+			owner.Log, owner.diagnosis = slices.Concat(owner.Log, content[0].excerpt.Log), nil
+			owners = nil
+		}
+		if slices.ContainsFunc(owners, func(f *found) bool { return f.excerpt != nil }) { // it takes only the text of one log
 			continue
 		}
 

@@ -78,22 +78,35 @@ func withCause(p plan.Draft, logs *recovery.LogReading, remarks []string) plan.D
 
 // draftUnranked is the answer for state files and listings that cannot be ranked.
 func draftUnranked(objection string, nodes []*remnant, logs *recovery.LogReading, remarks []string) plan.Draft {
+	remarks = slices.Concat(remarks, describeBareSeqnos(nodes))
 	title := strings.TrimSpace(strings.Join(append(remarks, logs.Failure()), " ")) + " " + objection
 	d := plan.AskForFiles(strings.TrimSpace(title), lists.Map(nodes, (*remnant).host))
 	d.Title.State = append(slices.Clone(remarks), logs.Failure())
 
-	// A log or a seqno of -1 may be that of a running server, of whose directory no bundle can be made.
+	host := nodes[0].host()
+	if _, isGuess := nodes[0].shownProduct(); isGuess {
+		host.Service.Client = "mysql"
+	}
+	d.Preface = []analyze.Command{logs.CollectRequest(host)}
+
+	// A log or a seqno of -1 may be that of a running server.
 	if slices.ContainsFunc(nodes, func(r *remnant) bool { return r.Log != nil || r.crashed() }) {
-		host := nodes[0].host()
-		if _, isGuess := nodes[0].shownProduct(); isGuess {
-			host.Service.Client = "mysql"
-		}
 		d.Preface = append(logs.Remedies(), checkEveryStatus(host, logs.Place(host)), logs.CollectRequest(host))
 		d.Never = append(d.Never, recovery.NeverDisturbPrimary())
 	}
 
 	d.Preface = append(d.Preface, offerPositionRecovery(nodes)...)
 	return d
+}
+
+// describeBareSeqnos returns a sentence with the seqnos that were pasted without their UUIDs, if no node has more.
+func describeBareSeqnos(nodes []*remnant) []string {
+	if slices.ContainsFunc(nodes, func(r *remnant) bool { return !r.partial() }) {
+		return nil
+	}
+
+	seqnos := lists.Map(nodes, func(r *remnant) string { return prose.Number(r.state.Seqno) + " for " + r.Name })
+	return []string{"The text has seqno " + prose.JoinFirst(seqnos, 9) + ", but no cluster UUID."}
 }
 
 func (r *remnant) hasExactPosition() bool { return r.ended && r.seqno >= 0 }
@@ -191,7 +204,7 @@ func unreadRemnants(c *analyze.Cluster, known, unknown []*remnant) (title string
 	}
 	if !slices.ContainsFunc(unknown, func(r *remnant) bool { return !r.partial() }) {
 		c.Verdict.Reason = "Only part of grastate.dat was pasted."
-		return "Do not bootstrap yet: a seqno is meaningless without its uuid. Send the complete files."
+		return "Do not bootstrap yet: seqnos compare only within one cluster UUID."
 	}
 	c.Verdict.Reason = fmt.Sprintf("The inputs do not show the position of %s.", prose.Join(names))
 	if len(known) > 0 {

@@ -120,7 +120,7 @@ func (p restorePlace) advice() string {
 	case p.hasVolumes():
 		return "no volumes named. Add --onto " + prose.Either(p.isGalera, "VOLUME,...", "VOLUME")
 	case p.isGalera:
-		return "the hosts on which you run the script. To reach them from here, plan with --ssh db1,db2,db3; for containers, with --host docker"
+		return "the hosts on which you run the script. To reach them from here, write it with --ssh db1,db2,db3; for containers, with --host docker"
 	}
 	return "the host on which you run the script. For another one, plan with --ssh HOST; for a container, with --host docker"
 }

@@ -1,9 +1,6 @@
 package recovery
 
-import (
-	"net/url"
-	"strings"
-)
+import "strings"
 
 // HostOptions are what the operator, or collect, says about all hosts of a run. They reach NewHost by one way: as the text of
 // analyze.Options.Host, which each node has as Node.Host. Collections and bundles store that text, so a new field goes at its end.
@@ -19,13 +16,14 @@ func ParseHostOptions(text string) HostOptions {
 	kind, rest, _ := strings.Cut(text, "/")
 	namespace, rest, _ := strings.Cut(rest, "/")
 	container, rest, _ := strings.Cut(rest, "/")
-	escaped, _, _ := strings.Cut(rest, "/")
-	context, _ := url.PathUnescape(escaped) // String has escaped it
+	context, _, _ := strings.Cut(rest, "/")
+	context = strings.NewReplacer("%2F", "/", "%25", "%").Replace(context)
 	return HostOptions{Kind: Kind(kind), Namespace: namespace, Container: container, Context: context}
 }
 
 func (o HostOptions) String() string {
-	return strings.TrimRight(strings.Join([]string{string(o.Kind), o.Namespace, o.Container, url.PathEscape(o.Context)}, "/"), "/")
+	context := strings.NewReplacer("/", "%2F", "%", "%25").Replace(o.Context) // only this name may have a slash
+	return strings.TrimRight(strings.Join([]string{string(o.Kind), o.Namespace, o.Container, context}, "/"), "/")
 }
 
 // Kubectl begins a command line for the Kubernetes cluster of the hosts.

@@ -22,7 +22,9 @@ var examplesWithHosts = []string{
 	"lastwrite collect --ssh db1,db2,ops@db3 --out incident",
 	"lastwrite collect --kubernetes shop/galera --out incident",
 	"lastwrite collect --docker --out incident",
-	"sh recover.sh",
+	"sudo lastwrite analyze", // see TestThisHost
+	"sudo lastwrite plan -o recover.sh",
+	"sudo sh recover.sh",
 }
 
 // exampleInputs are the folders below fixtures that the setups use, by the name of their shell variable.
@@ -57,7 +59,6 @@ const (
 	withCollection = `link "$COLLECTION/incident" incident`
 	withBackups    = `tar -xf "$FIXTURES/sample/backup-folder.tar.zst"`
 	withRowLog     = `link "$ROW_LOG/binlogs" backup; link "$ROW_LOG/binlogs" var/lib/mysql`
-	withDump       = `mkdir -p backup var/lib/mysql; cp "$DUMP"/backup/*.sql backup; cp "$DUMP"/backup/db-bin.* var/lib/mysql`
 	withTicket     = withRaftNodes + `; lastwrite bundle n1 n2 n3 -o ticket.tar.zst`
 	withPlan       = withRaftNodes + `; lastwrite plan n1 n2 n3 -o PLAN.json`
 )
@@ -70,7 +71,6 @@ type exampleRun struct {
 }
 
 var exampleRuns = map[string]exampleRun{
-	"lastwrite n1 n2 n3":                                       {withRaftNodes, 0, "3 nodes"},
 	"lastwrite analyze n1 n2 n3":                               {withRaftNodes, 0, "3 nodes"},
 	"lastwrite analyze incident":                               {withCollection, 1, "3 nodes"},
 	"lastwrite analyze node1=/mnt/a node2=/mnt/b --lost node3": {`link "$GALERA/node1" mnt/a; link "$GALERA/node2" mnt/b`, 0, "2 nodes"},
@@ -82,7 +82,7 @@ var exampleRuns = map[string]exampleRun{
 
 	"lastwrite plan incident -o recover.sh":                        {withCollection, 0, "sh recover.sh"},
 	"lastwrite plan n1 n2 n3 -o recover.sh":                        {`nodes "$GALERA/node" n`, 0, "sh recover.sh"},
-	"lastwrite plan /backup --ssh db1,db2,db3 -o recover.sh":       {withBackups, 0, "sh recover.sh"},
+	"lastwrite restore /backup --ssh db1,db2,db3 -o recover.sh":    {withBackups, 0, "sh recover.sh"},
 	"lastwrite plan n1 n2 n3 -o PLAN.json":                         {withRaftNodes, 0, "PLAN.json"},
 	"lastwrite plan n1 n2 n3 --plan continue-from-n2 -o PLAN.json": {withRaftSplit, 0, "PLAN.json"},
 
@@ -98,16 +98,19 @@ var exampleRuns = map[string]exampleRun{
 	"lastwrite diff old=/backup/n1 new=/srv/n1 --rows --limit 5": {`link "$RAFT_SPLIT/n3" backup/n1; link "$RAFT_SPLIT/n1" srv/n1`, 1, "kv"},
 	"lastwrite diff node1 objectstore":                           {`link "$WESQL/logger1" node1; link "$WESQL/objectstore" objectstore`, 1, "objectstore"},
 
-	"lastwrite extract db1 db2 db3 --node db3 --not-in db1 --out lost":               {withSplitBrain, 1, "replay.sql"},
-	"lastwrite extract db3 --from '2026-03-01 21:14:00Z' --to 700 --out since":       {withSplitBrain, 0, "replay.sql"},
-	"lastwrite extract /var/lib/mysql --list --table shop.orders --min-rows 100":     {withRowLog, 0, "200 updated"},
-	"lastwrite extract /backup --list --table shop.orders --from 14:05Z":             {withRowLog, 0, "1 updated"},
-	"lastwrite extract /backup --undo --from bin.000002:373 --to 13:06Z --out undo":  {withRowLog, 0, "200 rows"},
-	"lastwrite extract /var/lib/mysql --undo --from 443 --to 443 --out undo":         {`link "$GALERA/node3" var/lib/mysql`, 0, "undo.sql"},
-	"lastwrite extract /backup /var/lib/mysql --list --from 14:05Z":                  {withDump, 0, "UPDATE ALL"},
-	"lastwrite extract /backup /var/lib/mysql --undo --from POS --to POS --out undo": {withDump + "; POS=db-bin.000001:730", 0, "undo.sql"},
-	"lastwrite extract n1 --out n1.databases":                                        {withRaftNodes, 0, "n1.databases"},
-	"lastwrite extract n1 --at 60 --out before-the-accident":                         {withRaftNodes, 0, "60"},
+	"lastwrite extract db1 db2 db3 --node db3 --not-in db1 --out lost":         {withSplitBrain, 1, "replay.sql"},
+	"lastwrite extract db3 --from '2026-03-01 21:14:00Z' --to 700 --out since": {withSplitBrain, 0, "replay.sql"},
+	"lastwrite extract n1 --out n1.databases":                                  {withRaftNodes, 0, "n1.databases"},
+	"lastwrite extract n1 --at 60 --out before-the-accident":                   {withRaftNodes, 0, "60"},
+
+	"lastwrite restore /backup":                                         {withBackups, 0, "lastwrite restore ./backup -o recover.sh"},
+	"lastwrite restore /backup --until binlog.000002:536 -o recover.sh": {withBackups, 0, "sh recover.sh"},
+
+	"lastwrite transactions /var/lib/mysql --table shop.orders --min-rows 100": {withRowLog, 0, "200 updated"},
+	"lastwrite transactions /backup --from 14:05Z --in-order":                  {withRowLog, 0, "1 updated"},
+	"lastwrite undo /var/lib/mysql":                                            {withRowLog, 0, "--at bin.000002:373"},
+	"lastwrite undo /backup --from bin.000002:373 --to 13:06Z --out undo":      {withRowLog, 0, "200 rows"},
+	"lastwrite undo /var/lib/mysql --at 443 --out undo":                        {`link "$GALERA/node3" var/lib/mysql`, 0, "undo.sql"},
 
 	"lastwrite dump db1 --list":                                   {withGalera, 0, "t.a0"},
 	"lastwrite dump backup.tar.zst --table shop.orders | mariadb": {`cp "$FIXTURES/sample/backup-folder.tar.zst" backup.tar.zst`, 0, "-- End of the dump."},
@@ -164,7 +167,7 @@ func TestEveryHelpExampleIsListed(t *testing.T) {
 func examplesOf(cmd *cobra.Command) (examples []string) {
 	for line := range strings.Lines(strings.ReplaceAll(cmd.Example, "\n    ", " ")) {
 		line, _, _ = strings.Cut(line, " # ")
-		if line = strings.TrimSpace(line); line != "" {
+		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
 			examples = append(examples, line)
 		}
 	}
@@ -174,7 +177,7 @@ func examplesOf(cmd *cobra.Command) (examples []string) {
 	return examples
 }
 
-// TestHelpExamples runs each example as it is printed, except that absolute paths start in the test's directory, and that the setup defines POS.
+// TestHelpExamples runs each example as it is printed, except that absolute paths start in the test's directory.
 func TestHelpExamples(t *testing.T) {
 	fixtures.Program(t, "zstd")
 	fixtures.Linux(t)
@@ -185,7 +188,7 @@ func TestHelpExamples(t *testing.T) {
 		t.Setenv(variable, fixtures.Unpack(t, folder))
 	}
 
-	local := strings.NewReplacer(" /", " ./", "=/", "=./", " POS", " $POS")
+	local := strings.NewReplacer(" /", " ./", "=/", "=./")
 	for _, line := range slices.Sorted(maps.Keys(exampleRuns)) {
 		t.Run(line, func(t *testing.T) {
 			want, dir := exampleRuns[line], t.TempDir()

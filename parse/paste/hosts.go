@@ -8,10 +8,14 @@ import (
 )
 
 var (
-	// prefix is what pdsh and ansible ("db1: "), compose ("db-1  | "), grep
-	// ("db1/grastate.dat:") and stern ("db-1 mariadb ") print before each line. Others
-	// write a name before the time of a log.
-	prefix = hosts.Rule(`^(?:([\w.-]+)(?:: | +\| )|(/?[\w.-]+/[\w./-]*|[\w.-]+[._-]grastate(?:\.dat)?):(?:\d+:)?|(?:\[pod/)?([\w.-]+-\d+)(?: ›)?[ /][\w-]+\]? )(.*)|^([A-Za-z][\w.-]*)[ \t]+(\d{4}-\d\d-\d\d[ T].*)`)
+	// prefix is what pdsh and ansible ("db1: "), compose ("db-1  | "), Swarm ("db.1.TASK@host | "), grep ("db1/grastate.dat:", "db1.log:"),
+	// stern ("db-1 mariadb ") and other viewers of pods ("db-1/mariadb: ") print before each line. Others write a name before the time of a log.
+	prefix = hosts.Rule(`^(?:([\w.-]+(?:\.\w+\.\w+@[\w.-]+)?)(?:: | +\| )|(/?[\w.-]+/[\w./-]*|[\w.-]+[._-]grastate(?:\.dat)?|[\w.-]+\.(?:log|err|txt)):(?:\d+:)?|` +
+		`(?:\[pod/)?([\w.-]+-\d+)(?: ›)?[ /][\w-]+\]? )(.*)|^([A-Za-z][\w.-]*)[ \t]+(\d{4}-\d\d-\d\d[ T].*)`)
+	// swarmTask matches SERVICE.SLOT.TASK@HOST (docker/cli cli/command/service/logs.go taskFormatter.format).
+	swarmTask = regexp.MustCompile(`^(.+)\.(\w+)\.\w+@(.+)$`)
+	// savedLog matches the name of a log. Its group is empty unless the name tells the node.
+	savedLog = regexp.MustCompile(`(?i)^(.*?)(?:[-_.]?(?:error|mariadbd?|mysqld?|galera|searchd|wsrep_recovery))*\.(?:log|err|txt)$`)
 	// telling is how a state file, a listing or a log goes on after the prefix.
 	telling = regexp.MustCompile(`^(# GALERA|_?WSREP|--wsrep|uuid: |seqno: |my_uuid: |total \d|[-d][rwx-]{9}|\d{4}-\d\d-\d\d[ T])`)
 	// announced is what stern says of the containers that it follows.
@@ -25,12 +29,28 @@ func prefixOf(line []byte) (host string, rest []byte, ok bool) {
 	if m == nil {
 		return "", nil, false
 	}
+	if savedLog.MatchString(m[1]) { // the blank after grep's colon is the indentation of the line
+		m[1], m[2], m[4] = "", m[1], " "+m[4]
+	}
+
 	host = m[1] + m[3] + m[5]
+	task, log := swarmTask.FindStringSubmatch(host), savedLog.FindStringSubmatch(path.Base(m[2]))
 	switch {
+	case task != nil && task[2] == "0": // a global service has one task on each host
+		host = task[3]
+	case task != nil: // each restart is a new task, and a slot that moves gets another volume
+		host = task[1] + "." + task[2] + "-" + task[3]
+	case log != nil && log[1] != "" && !strings.Contains(m[2], "grastate"):
+		host = log[1]
+	case log != nil && !strings.Contains(m[2], "/") && !strings.Contains(m[2], "grastate"): // several logs of one node
+		return "", nil, false
 	case strings.HasPrefix(m[2], "/") || strings.Contains(path.Base(m[2]), "grastate"):
 		host = nodeOf(m[2])
 	case m[2] != "":
 		host, _, _ = strings.Cut(m[2], "/")
+		if path.Ext(m[2]) == "" { // a container and no file: grep adds no blank
+			m[4] = strings.TrimPrefix(m[4], " ")
+		}
 	}
 	return host, []byte(m[4] + m[6]), true
 }

@@ -336,7 +336,7 @@ func (p *parser) known(line []byte) bool {
 }
 
 // usual are directories on the way to a state file that don't tell nodes apart.
-var usual = regexp.MustCompile(`^(?:|\.|\.\.|var|lib|mysql|mariadb|data|_data|bitnami|backups?|home|root|tmp|mnt|srv|opt|docker|volumes|mount|data)$`)
+var usual = regexp.MustCompile(`^(?:|\.|\.\.|var|lib|log|mysql|mariadb|data|_data|bitnami|backups?|home|root|tmp|mnt|srv|opt|docker|volumes|mount|data)$`)
 
 // ownName is what the name of a state file has beside that of a node.
 var ownName = regexp.MustCompile(`[-_.]*(?:grastate|gvwstate)[-_.]*(?:dat)?$|^(?:grastate|gvwstate)(?:\.dat)?[-_.]*|\.dat$`)

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
+	composer "github.com/lastwrite/lastwrite/report/internal/answer"
 	"github.com/lastwrite/lastwrite/report/internal/example"
 	"github.com/lastwrite/lastwrite/report/markdown"
 	"github.com/lastwrite/lastwrite/report/phrase"
@@ -35,9 +36,7 @@ func TestAnswerComesFirst(t *testing.T) {
 		}
 		answer, details, _ := strings.Cut(out, "<details>")
 		a := &d.Clusters[0].Answer
-		for sentence := range strings.SplitSeq(phrase.Headline(a), ". ") {
-			assert.Contains(t, strings.ToLower(answer), strings.ToLower(escape.Markdown(strings.TrimPrefix(sentence, "First "))), name)
-		}
+		assert.Contains(t, answer, escape.Markdown(composer.WithBlocks(d).Clusters[0].Answer.Block.Headline), name)
 		assert.Regexp(t, `^## .*\n\n\*\*`, answer, name)
 		for _, c := range append(a.Now, a.Then...) {
 			assert.Contains(t, out, c.Run, name)

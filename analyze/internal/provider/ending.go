@@ -15,7 +15,7 @@ func Ending(s *galera.StateFile, hasView bool) analyze.Ending {
 	switch {
 	case hasView && !HasPosition(s):
 		return analyze.EndingUnclean
-	case LacksSeqno(s):
+	case LacksSeqno(s) && s.SeqnoField.Present: // an empty or zeroed file says nothing
 		return analyze.EndingNoPosition
 	case HasPosition(s) && !hasView:
 		return analyze.EndingSavedPosition

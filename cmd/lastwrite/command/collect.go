@@ -39,7 +39,7 @@ func newCollect(env Env) *cobra.Command {
 	o := &collectOptions{}
 	cmd := &cobra.Command{
 		Use:   "collect --ssh HOST,... --out DIR",
-		Short: "Fetch the evidence from hosts, pods or containers, and analyze it",
+		Short: "Fetch evidence from hosts, pods or containers, and analyze it",
 		Long: `collect runs your own ssh, kubectl, docker or podman to reach each target. It
 finds the data directories, creates a bundle of each, and removes its temporary
 files. It stops no server and changes no data. On a host it uses sudo if that

@@ -100,6 +100,7 @@ to reverse a wrong statement, undo.`,
 	unlisted(cmd, "lost", "server", "host")
 	cmd.Flags().StringVar(&o.Out, "out", "", "write the files into this new `DIR`")
 	cmd.Flags().StringVar(&o.Node, "node", "", "use the node with this `NAME`, if the paths contain several")
+	cmd.Flags().StringVar(&o.Node, "choose", "", "use the backup with this `NAME`")
 	cmd.Flags().StringVar(&o.NotIn, "not-in", "", "extract only the writes that the node with this `NAME` does not have")
 	cmd.Flags().StringVar(&o.From, "from", "", "Galera: start at this `SEQNO` or time")
 	cmd.Flags().StringVar(&o.To, "to", "", "Galera: end with this `SEQNO` or time")

@@ -40,7 +40,7 @@ func TestUndoFromAFolderOfLogs(t *testing.T) {
 	assert.Equal(t, 1, status, "without the definitions, a delete may cascade:\n%s", output)
 	assert.Contains(t, output, positions[1])
 	assert.NotContains(t, output, "seqno")
-	assert.Contains(t, output, "lastwrite extract BACKUP ")
+	assert.Contains(t, output, "lastwrite undo BACKUP ")
 	assert.FileExists(t, filepath.Join(dir, "withheld.sql"))
 	assert.NoFileExists(t, filepath.Join(dir, "events.tmp"))
 

@@ -84,9 +84,9 @@ func TestReleasedTopicsStillOpen(t *testing.T) {
 		"incident": "--previous", "inputs": "--backup", "install": "CGO_ENABLED", "json": "lastwrite.report/1", "limits": "Supported", "logs": "journal",
 		"one-server": "db.bin", "performance": "--no-progress", "recover-script": "--dry-run", "report": "forecast", "restore": "--discard",
 		"scripting": "130", "unfinished": "recovery-staged", "upgrading": "360590ea", "verdicts": "members-present",
-		"commands": "Guarantees", "diff": "--rows", "environments": "Pacemaker", "get-rows-back": "--undo", "live-tables": "withheld", "measurements": "race",
+		"commands": "Guarantees", "diff": "--rows", "environments": "Pacemaker", "get-rows-back": "lastwrite undo", "live-tables": "withheld", "measurements": "race",
 		"point-in-time": "--until", "repair": "MANIFEST.txt", "restore-backup": "recover.sh", "send-ticket": "--redact", "sources": "backup",
-		"steps": "is_stopped", "tutorial": "fixtures/", "undo": "--undo", "verify-nightly": "--max-age",
+		"steps": "is_stopped", "tutorial": "fixtures/", "undo": "--shape", "verify-nightly": "--max-age",
 	} {
 		assert.Contains(t, docs.Names(), topic)
 		page, _, status := run(0, "help", "manual", topic)
@@ -155,7 +155,7 @@ func TestHelpFits(t *testing.T) {
 		}
 		assert.NotRegexp(t, `(?m)^ +(-., )?--[a-z-]+ (string|int|uint)`, stdout, "a flag of %s says nothing about its value", c.Name())
 		if strings.Contains(c.Use, " ") {
-			assert.Contains(t, stdout, "\nExamples:\n  lastwrite ", c.Name())
+			assert.Regexp(t, "\nExamples:\n  (sudo )?lastwrite ", stdout, c.Name())
 			assert.Less(t, strings.Index(stdout, "\nExamples:\n"), strings.Index(stdout, "\nFlags:\n"), c.Name())
 		}
 	}
@@ -204,7 +204,7 @@ func TestCommandLinesInPages(t *testing.T) {
 	assert.Greater(t, seen, 15)
 	assert.Error(t, parses("lastwrite analyse n1", true))
 	assert.Error(t, parses("lastwrite plan n1 --no-such-flag", false))
-	assert.Error(t, parses("lastwrite plan -o PLAN.json", true))
+	assert.Error(t, parses("lastwrite repair --out OUT", true))
 }
 
 // parses reports whether a command line is one that the program takes. What is

@@ -87,7 +87,7 @@ var tasksByIntent = map[string]string{
 }
 
 // hostNameHint follows the refusal of a flag that people take for the name of a host.
-const hostNameHint = "to name hosts, use --ssh of collect, plan or restore, and for the steps of a restore, --onto"
+const hostNameHint = "to name hosts, use collect --ssh, plan --ssh or restore --ssh, and for the steps of a restore, --onto"
 
 // hintAtPipedInput names the command that reads a pipe. The pipe is not read here, because a caller may never close it.
 func hintAtPipedInput(env Env) {

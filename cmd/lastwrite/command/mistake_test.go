@@ -15,11 +15,11 @@ import (
 
 func TestHelpTakesPagesAndProducts(t *testing.T) {
 	for guess, meant := range map[string]string{
-		"restore": "manual restore", "restores": "manual restore", "backups": "manual backups", "backup": "manual backups",
+		"kubernetes": "manual containers", "recovery kubernetes": "manual containers", "restores": "manual restore", "backups": "manual backups", "backup": "manual backups",
 		"mariadb": "recovery galera", "cowsql": "recovery cowsql", "bootstrap": "recovery",
 	} {
 		want, _, _ := run(0, strings.Fields("help "+meant)...)
-		got, stderr, status := run(0, "help", guess)
+		got, stderr, status := run(0, strings.Fields("help "+guess)...)
 		assert.Equal(t, command.ExitOK, status, stderr)
 		assert.Equal(t, want, got, guess)
 	}
@@ -30,9 +30,8 @@ func TestHelpTakesPagesAndProducts(t *testing.T) {
 func TestAGuessGetsTheNextCommand(t *testing.T) {
 	const collect = "lastwrite collect --ssh root@db1 --path /var/lib/mysql --out incident"
 	for line, want := range map[string]string{
-		"restore":                            "lastwrite analyze BACKUP",
-		"restore backup --until 1300":        "lastwrite analyze BACKUP",
-		"undo":                               "lastwrite extract PATH --undo",
+		"rollback":                           "lastwrite undo",
+		"extract . --table shop.orders":      "lastwrite dump PATH --table",
 		"list backup":                        "lastwrite dump PATH --list",
 		"repair n1 --dry-run":                "lastwrite analyze PATH... -v",
 		"dump . shop orders":                 "lastwrite dump . --table shop.orders",

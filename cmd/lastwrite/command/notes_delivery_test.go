@@ -32,7 +32,7 @@ func assertSendsUsedCopies(t *testing.T, notes string) int {
 
 	sent := map[copyTransfer]bool{}
 	for _, m := range sendLine.FindAllStringSubmatch(head, -1) {
-		sent[copyTransfer{m[1], strings.Trim(m[2], "'")}] = true
+		sent[copyTransfer{m[1], strings.TrimPrefix(strings.Trim(m[2], "'"), "HOST-OF-")}] = true
 	}
 
 	used := map[copyTransfer]bool{}

@@ -203,14 +203,30 @@ func (o *planOptions) pick(a *analysis) (*analyze.Cluster, *analyze.Plan, error)
 		case o.Choose != "" && i != conclude.PlanFrom(c.Plans, o.Choose):
 			continue
 		case o.Plan+o.Choose == "" && !c.Verdict.Decided && !c.IsLoneRestore() && p.Replay == nil: // a roll-forward keeps what each choice would lose
-			offered := lists.Map(c.Plans, func(p analyze.Plan) string { return p.ID })
-			return nil, nil, usage("the files do not show which node to continue from: %s\nselect a plan with --plan: %s", c.Verdict.Reason, oneOf(offered))
+			return nil, nil, a.undecidedPlan(c)
 		case p.IsVetoed() && !p.Chosen:
 			return nil, nil, &exit{ExitIncomplete, fmt.Errorf("nothing was written: %s\nto use it all the same, add --plan %s", p.Unproven, p.ID)}
 		}
 		return c, p, nil
 	}
 	return nil, nil, a.noPlanFrom(o.Choose, ids)
+}
+
+// undecidedPlan refuses to choose among the plans of a cluster. It offers only those that recover something.
+func (a *analysis) undecidedPlan(c *analyze.Cluster) error {
+	reason := "the files do not show which node to continue from: " + c.Verdict.Reason
+	offered := lists.Where(c.Plans, func(p analyze.Plan) bool { return p.Kind != analyze.Wait || p.Script != "" || len(p.Steps) > 0 })
+	if len(offered) > 0 {
+		return usage("%s\nselect a plan with --plan: %s", reason, oneOf(lists.Map(offered, func(p analyze.Plan) string { return p.ID })))
+	}
+
+	lines := []string{reason}
+	for _, command := range c.Plans[0].Commands {
+		if command.Task() == "" && command.Why != "" {
+			lines = append(lines, prose.If(command.Node != "", "on %s, ", command.Node)+command.Why+":", command.Run)
+		}
+	}
+	return usage("%s\nfor the whole answer: %s", strings.Join(lines, "\n"), a.analyzeLine())
 }
 
 // noPlanFrom refuses --choose, with the gravest finding about that node as the reason.

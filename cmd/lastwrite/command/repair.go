@@ -34,7 +34,7 @@ func newRepair(env Env) *cobra.Command {
 	o := &repairOptions{}
 	cmd := &cobra.Command{
 		Use:   "repair [PLAN.json] [NAME=]PATH... --out DIR",
-		Short: "Write repaired copies of data directories, and a script that installs them",
+		Short: "Write repaired copies, and the script that installs them",
 		Long: `repair makes the recommended plan, says what it loses, and writes one repaired
 directory per node into a new directory. The inputs are never changed. After a
 split brain it asks for --plan or --choose. With a file from lastwrite plan, it

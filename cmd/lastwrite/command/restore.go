@@ -17,7 +17,7 @@ func newRestore(env Env) *cobra.Command {
 	preview.isRestore = true
 	cmd := &cobra.Command{
 		Use:   "restore BACKUP... [-o recover.sh]",
-		Short: "Restore a server or cluster from a backup, also to a point in time",
+		Short: "Restore a server or cluster from a backup, also to a past time",
 		Long: `restore chooses the newest good backup in the paths, and the archived binary
 logs that continue it. It shows the point that they reach, what is lost, and the
 steps. It changes nothing itself.
@@ -31,7 +31,7 @@ single tables use dump, and to reverse one statement and keep the rest, undo.
 The exit status is 1 if the logs do not reach the point.`,
 		Example: `  lastwrite restore /backup
   lastwrite restore /backup --ssh db1,db2,db3 -o recover.sh
-  lastwrite restore /backup --until '2026-03-14 09:30:00Z' -o recover.sh`,
+  lastwrite restore /backup --until binlog.000002:536 -o recover.sh`,
 		Args: atLeast(1, "a backup"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !slices.ContainsFunc(preview.Outputs, wantsScript) {

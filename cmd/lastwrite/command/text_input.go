@@ -60,9 +60,9 @@ func inLog(ctx context.Context, in *pathlist.Input, clusters []analyze.Cluster) 
 		return ""
 	}
 
-	// The report has the status of each server. The page's advice would claim more than the row shows.
+	// The report has the status or the seqno of each server. The page's advice would claim more than the row shows.
 	parts := paste.Parse([]byte(d.Quote.Text))
-	if len(clusters) > 0 && slices.ContainsFunc(parts, func(n *paste.Node) bool { return n.Status != nil }) {
+	if len(clusters) > 0 && slices.ContainsFunc(parts, func(n *paste.Node) bool { return n.Status != nil || n.State != nil }) {
 		return ""
 	}
 

@@ -9,10 +9,10 @@ func newTransactions(env Env) *cobra.Command {
 	o := &extractOptions{List: true}
 	cmd := &cobra.Command{
 		Use:   "transactions [NAME=]PATH...",
-		Short: "List the transactions in binary logs or a Galera cache: what ran when",
-		Long: `transactions lists those in the cache of a Galera node, or in binary logs: files,
-a backup folder, or the data directory of a standalone server. The server may be
-running. It prints no values of rows.
+		Short: "List what ran when, from binary logs or a Galera cache",
+		Long: `transactions lists those in the cache of a Galera node, or in binary logs:
+files, a backup folder, or the data directory of a standalone server. The server
+may be running. It prints no values of rows.
 
 It marks DROP, TRUNCATE and large changes. A long list is grouped by the shape
 of the statements, rare and large ones first. A line of a binary log starts with

@@ -13,7 +13,7 @@ func newUndo(env Env) *cobra.Command {
 	var at string
 	cmd := &cobra.Command{
 		Use:   "undo [NAME=]PATH... [--at POINT --out DIR]",
-		Short: "Reverse a wrong UPDATE, DELETE or TRUNCATE, and keep later writes",
+		Short: "Reverse a wrong UPDATE, DELETE or TRUNCATE; keep later writes",
 		Long: `Without a point, undo shows the likeliest mistakes, each with its command.
 lastwrite transactions lists all.
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"path"
 	"regexp"
 	"strings"
 
@@ -22,16 +23,18 @@ import (
 // recognised.
 func unrecognised(in *pathlist.Input) string {
 	const none = "no node directory was recognized; "
+	file := onlyFile(in.FS())
+	this := prose.Either(in.Kind() == source.File, "this", source.Printable(file)) // a folder gets the answer of the file in it
 	switch dir, foreign := foreignIn(in.FS()); {
 	case foreign.What != "":
 		return prose.Either(dir == ".", "this", source.Printable(dir)) + " is " + foreign.What + "; " + foreign.Advice
-	case in.Kind() == source.File && isBinaryFile(in):
-		return "this is a single binary file: pass the entire data directory, or decode the file with lastwrite inspect"
-	case in.Kind() == source.File && isWeSQLOptionFile(in):
-		return "this is an option file of WeSQL, which does not show the state of a node. Pass the data directories of the data node and of " +
+	case file != "" && isBinaryFile(in):
+		return this + " is a single binary file: pass the entire data directory, or decode the file with lastwrite inspect"
+	case file != "" && isWeSQLOptionFile(in):
+		return this + " is an option file of WeSQL, which does not show the state of a node. Pass the data directories of the data node and of " +
 			"the loggers; if the data node is lost, add a copy of its object store (see lastwrite help wesql)"
-	case in.Kind() == source.File && knownMessage(in) != nil:
-		return fmt.Sprintf("this is one message without its log: %q", knownMessage(in).Title) + requestForLog(in)
+	case file != "" && knownMessage(in) != nil:
+		return fmt.Sprintf("%s is one message without its log: %q", this, knownMessage(in).Title) + requestForLog(in)
 	case in.Kind() == source.File:
 		return "this text contains no listing of a data directory and no state file" + promisingLine(in) + requestForLog(in)
 	case repaired.RebuildPlan(in.FS()) != nil:
@@ -68,16 +71,31 @@ func foreignIn(fsys fs.FS) (dir string, found source.Foreign) {
 	return dir, found
 }
 
-// openOnlyFile opens an input that is a single file.
-func openOnlyFile(in *pathlist.Input) (fs.File, error) {
-	entries, err := fs.ReadDir(in.FS(), ".")
-	if err != nil {
-		return nil, err
+// onlyFile returns the path of a tree's file, "" unless it has exactly one, and nothing beside that and its folders.
+func onlyFile(fsys fs.FS) string {
+	const maxDepth = 8
+	dir := "."
+	for range maxDepth {
+		entries, _ := fs.ReadDir(fsys, dir) // the analysis has reported the error
+		if len(entries) != 1 {
+			return ""
+		}
+
+		dir = path.Join(dir, entries[0].Name())
+		if !entries[0].IsDir() {
+			return prose.Either(entries[0].Type().IsRegular(), dir, "")
+		}
 	}
-	if len(entries) != 1 {
+	return ""
+}
+
+// openOnlyFile opens the file of an input that has only one.
+func openOnlyFile(in *pathlist.Input) (fs.File, error) {
+	file := onlyFile(in.FS())
+	if file == "" {
 		return nil, fs.ErrNotExist
 	}
-	return in.FS().Open(entries[0].Name())
+	return in.FS().Open(file)
 }
 
 // isBinaryFile reports whether more than a tenth of the start of a file is control characters.

@@ -22,7 +22,9 @@ func (o *verifyOptions) writeResult(env Env, a *analysis, v *verify.Result, args
 	}
 	o.redactFlag = o.Redact
 	return o.writeRedacted(env, strict, func(w io.Writer, format string, r *report.Redactor) error {
-		request := verifyRequest{Until: o.Until, Paths: args, Steps: o.request(args).Line("analyze"), Status: status}
+		steps := o.request(args)
+		steps.IsRestore = true
+		request := verifyRequest{Until: o.Until, Paths: args, Steps: steps.Line("analyze"), Status: status}
 		return o.render(env, w, format, r.Output(v).(*verify.Result), r.Output(request).(verifyRequest))
 	})
 }

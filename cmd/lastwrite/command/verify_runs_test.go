@@ -151,7 +151,7 @@ func TestFilesBesideTheDumps(t *testing.T) {
 		assert.Contains(t, strings.Join(strings.Fields(output), " "), tt.has, tt.name)
 
 		_, output = f.run(nil, "verify", "--redact", "strict", f.dir)
-		assert.NotRegexp(t, "wiki|crm", regexp.MustCompile(`anon[a-z]{7}`).ReplaceAllString(output, ""), "outside the random pseudonyms")
+		assert.NotRegexp(t, "wiki|crm", regexp.MustCompile(`anon[a-zA-Z]{7}`).ReplaceAllString(output, ""), "outside the random pseudonyms")
 	}
 
 	f := folder{t, t.TempDir()}

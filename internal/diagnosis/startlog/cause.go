@@ -21,6 +21,10 @@ func (a *Attempt) endingCause(clues []clue) (found *clue, probable bool) {
 		}
 		return a.rootCause(clues)
 	}
+	if late := a.causeAfterScript(line, clues); late != nil {
+		return late, false
+	}
+
 	// A time limit only ends a start that was stuck, and an ordinary kill of a serving server prevents no start.
 	const usualSearch = 25 * time.Second
 	found, probable = a.rootCause(slices.DeleteFunc(slices.Clone(clues), func(c clue) bool { return c.index >= a.intervention }))
@@ -40,6 +44,31 @@ func (a *Attempt) endingCause(clues []clue) (found *clue, probable bool) {
 		page.Next = "Find the cause in the unit's journal, and remove it."
 	}
 	return &clue{Quote: Quote{Text: line.Text, File: line.File, Offset: line.Offset, Time: line.Time, Answer: page}}, false
+}
+
+// causeAfterScript returns the error of a server that the log has only after the failure of its start script, or nil.
+// A script may report first and print the server's log then, and people paste that log below the unit's status.
+func (a *Attempt) causeAfterScript(ending Line, clues []clue) *clue {
+	if ending.milestone != unitCommandFailed || a.seen[stopRequested] {
+		return nil
+	}
+
+	found, probable := a.rootCause(slices.DeleteFunc(slices.Clone(clues), func(c clue) bool { return c.index <= a.intervention || c.milestone.isOfUnit() }))
+	if found == nil || probable || found.Answer.Consequence || found.Answer.Unknown {
+		return nil
+	}
+
+	// systemd ends a server that has got further, and what that logs afterwards is a consequence.
+	wasLoggedBefore := !found.Time.IsZero() && !found.Time.After(ending.Time)
+	if a.Reached > Launched && !wasLoggedBefore {
+		return nil
+	}
+
+	earlier, _ := a.rootCause(slices.DeleteFunc(slices.Clone(clues), func(c clue) bool { return c.index >= a.intervention }))
+	if earlier != nil && earlier.isCertainCause() {
+		return nil
+	}
+	return found
 }
 
 // isSymptom reports whether systemd only reacted to a fault: a command failed with an error of its own, or a daemon that usually starts at once hung.

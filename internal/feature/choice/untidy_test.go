@@ -229,8 +229,8 @@ func TestEachOfferedCommandLineWorks(t *testing.T) {
 
 		const undo = "extract --undo --from TIME --to 2027-01-03"
 		_, output := s.run(undo)
-		assert.Contains(t, output, "--node db2/all-2027-01-02")
-		assert.Equal(t, nightly, s.answer(undo+" --node "+nightly).backup)
+		assert.Contains(t, output, "--choose db2/all-2027-01-02")
+		assert.Equal(t, nightly, s.answer(undo+" --choose "+nightly).backup)
 	})
 }
 

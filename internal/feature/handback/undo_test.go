@@ -55,7 +55,7 @@ func TestUndoFromCacheAndDefinitions(t *testing.T) {
 	list := extract(t, 0, node, "--list", "--in-order", "--from", fmt.Sprint(all.First), "--table", table.Name)
 	assert.Equal(t, table.Transactions, int64(strings.Count(list, " UTC  ")))
 	assert.NotContains(t, list, "'", "values stay out of the terminal")
-	assert.Contains(t, extract(t, 0, dir, "--list", "--node", "node2", "--table", table.Name), " --node node2 --undo ")
+	assert.Contains(t, extract(t, 0, dir, "--list", "--node", "node2", "--table", table.Name), " --node node2 --at ")
 
 	// A line of the grouped list selects its transactions.
 	group := regexp.MustCompile(`--shape (\w+) --from (\d+) --to (\d+)  (\d+) times`).FindStringSubmatch(extract(t, 0, node, "--list", "--table", table.Name))

@@ -1,0 +1,50 @@
+package command
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
+)
+
+// damagedIncus returns the directory of a single server with a damaged segment.
+func damagedIncus(t *testing.T) string {
+	t.Helper()
+	nodes, err := filepath.Glob(filepath.Join(fixtures.Unpack(t, "field/cowsql/incus-standalone-one-bit"), "*", "database"))
+	require.NoError(t, err)
+	require.Len(t, nodes, 1)
+	return filepath.Dir(nodes[0])
+}
+
+func TestRepairWritesTheScriptOfPlan(t *testing.T) {
+	node := damagedIncus(t)
+	t.Chdir(t.TempDir())
+	fixtures.CopyTo(t, "server", node)
+
+	page, _ := typeLine(t, testEnv(t), "analyze server")
+	lines := suggestedLines(page, "repair")
+	require.NotEmpty(t, lines, page)
+	screen, status := typeLine(t, testEnv(t), lines[0])
+	require.Equal(t, ExitOK, status, screen)
+	assert.Contains(t, screen, "recover.sh HOST:")
+
+	screen, status = typeLine(t, testEnv(t), "plan server -o recover.sh")
+	require.Equal(t, ExitOK, status, screen)
+	planned, err := os.ReadFile("recover.sh")
+	require.NoError(t, err)
+	written, err := os.ReadFile("repaired/recover.sh")
+	require.NoError(t, err)
+	assert.Equal(t, string(planned), string(written))
+
+	notes, err := os.ReadFile("repaired/restore-notes.txt")
+	require.NoError(t, err)
+	assert.Regexp(t, `(?s)sudo sh recover\.sh.*# Step 1 on`, string(notes))
+	assert.NotContains(t, string(notes), "ssh -- server", "the name of a directory is no host")
+
+	screen, status = typeLine(t, testEnv(t), "verify repaired --manifest repaired/MANIFEST.txt")
+	assert.Equal(t, ExitOK, status, screen)
+}
