@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
@@ -44,21 +45,29 @@ func (i *installer) instructions(a *analysis, file string) (text string, command
 		" checks each host, asks, installs the repaired files, and starts the servers. ",
 		" checks each host, asks, makes the same repair in place, and starts the servers. ")
 
-	sites, nodes := script.Sites(r.Plan), scriptNodes(r)
-	needsCopying := len(r.SSH) == 0 && sites[0].Volume == nil && r.Plan.Restore == nil
-	if !needsCopying {
+	sites := script.Sites(r.Plan)
+	isOnPlainHosts := sites[0].Volume == nil && !recovery.MayShareHost(sites)
+	if len(r.SSH) > 0 || r.Plan.Restore != nil || !isOnPlainHosts {
 		where, run := a.scriptUse(r, file)
 		return text + "Read its header, " + where + ":", []string{run}
 	}
 
+	// The steps of a lost member wait for its return.
+	nodes := lists.Where(scriptNodes(r), func(name string) bool { return len(r.Lost) == 0 || a.node(name) != nil && !slices.Contains(r.Lost, name) })
 	sudo := prose.If(!sites[0].RunsAsLogin, "sudo ")
-	if !slices.ContainsFunc(nodes, func(name string) bool { return !a.isOnThisHost(name) }) {
+	switch {
+	case len(nodes) == 1 && a.isOnThisHost(nodes[0]):
 		return text + "Run it here:", []string{sudo + recovery.Line("sh %s", file)}
+	case len(nodes) == 1:
+		return text + "With the host of " + nodes[0] + " as HOST:",
+			[]string{recovery.Line("scp %s HOST:", localPath(file)), "ssh -t HOST " + sudo + "sh " + repaired.ScriptName}
 	}
 
-	text += prose.Verb(len(nodes), "With the host of "+nodes[0]+" as HOST:",
-		"With the host of each of "+prose.Join(nodes)+" as HOST, each in a terminal of its own:")
-	return text, []string{recovery.Line("scp %s HOST:", localPath(file)), "ssh -t HOST " + sudo + "sh " + repaired.ScriptName}
+	run := recovery.Line("sh %s", file)
+	for _, node := range slices.Sorted(slices.Values(nodes)) {
+		run += recovery.Line(" --ssh %s", node+"="+a.hostOf(node))
+	}
+	return text + "Run it here, with the [USER@]HOST of each node. Without ssh, copy it to each host, and run it there:", []string{run}
 }
 
 // localPath keeps scp from taking the beginning of a path for a host or an option.

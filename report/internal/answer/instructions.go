@@ -47,7 +47,8 @@ func preconditions(c *analyze.Cluster) (texts []string) {
 
 	rows := phrase.Outline(phrase.NumberedSteps(c))
 	for i, r := range rows {
-		if isNumbered(r) || isInFirst(c, r.Fix) {
+		isDoneByScript := r.IsRepair && c.Plans[0].Script != "" // the typed steps have it
+		if isNumbered(r) || isInFirst(c, r.Fix) || isDoneByScript {
 			continue
 		}
 

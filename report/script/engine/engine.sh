@@ -146,8 +146,7 @@ approve() {
 
 read_options() {
 	mode=go task='' yes=no stepwise=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes
-	sudo=''
-	[ "$planned_here" = no ] || sudo=${SUDO_USER:+sudo }
+	sudo=${SUDO_USER:+sudo }
 	quote "$0" && again="${sudo}sh $quoted"
 	space_check=yes donor_is_watched=no is_member=no in_place='' DISCARD='' #[galera_hosts]
 	bootstrap=''

@@ -46,7 +46,8 @@ there() {
 	[ -z "$bootstrap" ] || options="$options --bootstrap $(word "$(called "$bootstrap")")" #[galera]
 	[ $stepwise = no ] || options="$options --step"
 	quote "$keep"
-	(heartbeat &) | as_root "$remote_node" "exec sh $copy --keep $quoted --node $remote_node $options $*"
+	# Its messages are for this machine, so they must not ask for the sudo of that host.
+	(heartbeat &) | as_root "$remote_node" "unset SUDO_USER; exec sh $copy --keep $quoted --node $remote_node $options $*"
 }
 
 heartbeat() {

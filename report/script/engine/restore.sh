@@ -54,7 +54,7 @@ name_restore_hosts() {
 	[ -n "$only" ] || stop 3 "Nothing was done. Say which node this host is:$(for member in $all_nodes; do
 		say "" && printf '  %s --node %s    # %s' "$again" "$member" "$(called "$member")"
 	done)
-To run all steps from here instead, write the script with:  lastwrite plan ... --ssh HOST,HOST,..."
+To run all steps from here instead, write the script with:  lastwrite restore ... --ssh HOST,HOST,..."
 }
 
 # root runs a command of copy_backup on the first node.

@@ -61,7 +61,7 @@ func (p *pageTrial) asOps(h *testhost.Host, line string) (string, error) {
 
 // TestOwnHost takes each command from the screen before it.
 func TestOwnHost(t *testing.T) {
-	for name, afterDamage := range map[string]string{"daemon is down": "true", "daemon runs": startAndWait + " || true"} {
+	for name, afterDamage := range map[string]string{"before a start": "true", "after a start": "systemctl start --no-block incus.service; sleep 5"} {
 		t.Run(name, func(t *testing.T) {
 			p, c := newRouteTrial(t, 1)
 			h := c.Host(1)
@@ -93,7 +93,7 @@ const (
 	copyWithSCP = `mkdir %[2]s && scp -qr %[1]s/database %[2]s/`
 )
 
-// repairFromCopies copies hosts, repairs the copies, and runs the script of repair on each host at once.
+// repairFromCopies copies hosts, repairs the copies, and runs the script as repair says.
 func (p *pageTrial) repairFromCopies(hosts []*testhost.Host, copyLine, flags string) {
 	for _, h := range hosts {
 		require.NoError(p, p.desk.Run(p.Context(), fmt.Sprintf(copyLine, h.Path("/var/lib/incus"), h.Name)))
@@ -101,15 +101,17 @@ func (p *pageTrial) repairFromCopies(hosts []*testhost.Host, copyLine, flags str
 	screen, status := p.desk.Shell(p.Context(), "lastwrite repair server* --out repaired "+flags)
 	require.Zero(p, status, screen)
 
-	_, run, _ := strings.Cut(regexp.MustCompile(`ssh -t HOST .*`).FindString(screen), "HOST ")
-	require.NotEmpty(p, run, screen)
-	require.NoError(p, testhost.Each(hosts, func(h *testhost.Host) error {
-		if err := testhost.Copy(p.Context(), filepath.Join(p.desk.Dir, "repaired/recover.sh"), h.Path("/home/ops/recover.sh")); err != nil {
-			return err
-		}
-		_, err := p.asOps(h, run+" --yes")
-		return err
-	}))
+	if len(hosts) == 1 {
+		_, run, _ := strings.Cut(regexp.MustCompile(`ssh -t HOST .*`).FindString(screen), "HOST ")
+		require.NoError(p, testhost.Copy(p.Context(), filepath.Join(p.desk.Dir, "repaired/recover.sh"), hosts[0].Path("/home/ops/recover.sh")))
+		_, err := p.asOps(hosts[0], run+" --yes")
+		require.NoError(p, err)
+	} else {
+		run := regexp.MustCompile(`sh repaired/recover\.sh .*`).FindString(screen)
+		p.desk.User = "ops"
+		require.NoError(p, p.desk.Connect(p.Context(), hosts))
+		require.NoError(p, p.desk.RunScript(p.Context(), strings.ReplaceAll(run, "HOST-OF-", "")+" --yes"))
+	}
 	p.requireServing(hosts...)
 }
 
@@ -117,7 +119,7 @@ func TestCopiesGoBack(t *testing.T) {
 	t.Run("past the last snapshot", func(t *testing.T) {
 		p, c := newRouteTrial(t, 3)
 		p.onAll(stopUnits)
-		require.NoError(t, c.Host(2).Run(t.Context(), "cd "+databaseDir+"/global && rm $(ls 0*-0* | head -n 1)"))
+		require.NoError(t, c.Host(2).Run(t.Context(), "cd "+databaseDir+"/global && rm $(ls 0*-0* | sed -n 2p)"))
 		p.repairFromCopies(c.Hosts(), copyWithTar, "")
 	})
 
