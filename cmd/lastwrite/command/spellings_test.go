@@ -177,3 +177,16 @@ func TestHelpHasNoEarlierSpelling(t *testing.T) {
 		assert.NotRegexp(t, `extract .*--list`, screen)
 	}
 }
+
+func TestScriptKeepsTheContext(t *testing.T) {
+	enterCase(t, "cases/galera/service-hides-unready-pods")
+	screen, status := typeLine(t, testEnv(t), "plan incident --context eks/prod -o recover.sh")
+	require.Equal(t, ExitOK, status, screen)
+
+	script := takeOutput(t, "recover.sh")["recover.sh"]
+	assert.Contains(t, script, "kubectl --context=eks/prod -n shop ")
+	assert.NotContains(t, script, "kubectl -n ")
+
+	ticket, _ := typeLine(t, testEnv(t), "analyze incident --context eks/prod --redact strict -o json")
+	assert.NotContains(t, ticket, "eks/prod")
+}

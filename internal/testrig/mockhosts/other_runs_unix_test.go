@@ -34,6 +34,27 @@ func TestAnUnfinishedRunIsResumedByThePrintedLines(t *testing.T) {
 	})
 }
 
+func TestAResumedRunListsTheFinishedSteps(t *testing.T) {
+	t.Parallel()
+	const notice = "resumes an earlier one"
+	t.Run("one host", func(t *testing.T) {
+		text, nodes := deadScript(t)
+		withScript(t, text, nodes, func(host func(string) *scriptHost) {
+			three := host("node3")
+			assert.NotContains(t, three.run(5, "--yes", "--after", "1"), notice)
+			assert.Regexp(t, notice+`.*\n  done: steps? 1\b`, three.run(5, "--yes", "--after", "1"))
+		})
+	})
+	t.Run("ssh", func(t *testing.T) {
+		fixtures.FullTier(t)
+		withSite(t, "all-killed-under-load", "continue-from-node1", func(s sshSite) {
+			s.pauseAfterBootstrap()
+			assert.Regexp(t, notice+`.*\n(  done on .*\n)*  done on node1: steps 1, `, s.runBeside(0, "--yes"))
+			s.assertServing(allNodes)
+		})
+	})
+}
+
 func TestASingleHostNamesTheUnfinishedScript(t *testing.T) {
 	t.Parallel()
 	text, nodes := deadScript(t)

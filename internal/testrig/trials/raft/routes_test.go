@@ -118,9 +118,16 @@ func (p *pageTrial) repairFromCopies(hosts []*testhost.Host, copyLine, flags str
 func TestCopiesGoBack(t *testing.T) {
 	t.Run("past the last snapshot", func(t *testing.T) {
 		p, c := newRouteTrial(t, 3)
+		require.NoError(t, c.LengthenLog(t.Context(), c.Host(1), 1100)) // past the first snapshot
 		p.onAll(stopUnits)
-		require.NoError(t, c.Host(2).Run(t.Context(), "cd "+databaseDir+"/global && rm $(ls 0*-0* | sed -n 2p)"))
+		p.onAll(startAndWait)
+		p.requireServing(c.Hosts()...)
+		p.onAll(stopUnits)
+
+		require.NoError(t, c.Host(2).Run(t.Context(), "cd "+databaseDir+"/global && rm $(ls 0*-0* | sed '$d')"))
 		p.repairFromCopies(c.Hosts(), copyWithTar, "")
+		page, _ := p.desk.Shell(t.Context(), "lastwrite analyze server*")
+		assert.Contains(t, page, "LWC011")
 	})
 
 	t.Run("lost majority", func(t *testing.T) {
