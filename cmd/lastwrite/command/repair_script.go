@@ -53,7 +53,9 @@ func (i *installer) instructions(a *analysis, file string) (text string, command
 	}
 
 	// The steps of a lost member wait for its return.
-	nodes := lists.Where(scriptNodes(r), func(name string) bool { return len(r.Lost) == 0 || a.node(name) != nil && !slices.Contains(r.Lost, name) })
+	nodes := lists.Where(scriptNodes(r), func(name string) bool {
+		return len(r.Lost) == 0 || a.node(name) != nil && !slices.Contains(r.Lost, name)
+	})
 	sudo := prose.If(!sites[0].RunsAsLogin, "sudo ")
 	switch {
 	case len(nodes) == 1 && a.isOnThisHost(nodes[0]):

@@ -28,6 +28,8 @@ func unrecognised(in *pathlist.Input) string {
 	switch dir, foreign := foreignIn(in.FS()); {
 	case foreign.What != "":
 		return prose.Either(dir == ".", "this", source.Printable(dir)) + " is " + foreign.What + "; " + foreign.Advice
+	case file != "" && binaryLogName.MatchString(file) && isBinaryFile(in):
+		return this + " is named like a binary log, which is no node: to see what it contains, run lastwrite transactions"
 	case file != "" && isBinaryFile(in):
 		return this + " is a single binary file: pass the entire data directory, or decode the file with lastwrite inspect"
 	case file != "" && isWeSQLOptionFile(in):
@@ -115,6 +117,8 @@ func isBinaryFile(in *pathlist.Input) bool {
 	}
 	return controls > len(sample)/10
 }
+
+var binaryLogName = regexp.MustCompile(`\.\d{6}$`)
 
 // weSQLOption matches a setting that only WeSQL has.
 var weSQLOption = regexp.MustCompile(`(?m)^[ \t]*(loose[-_])?(raft[-_]replication|objectstore|repo[-_]objectstore)[-_][-\w]+[ \t]*=`)

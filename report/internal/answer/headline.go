@@ -141,8 +141,17 @@ func restoredPoint(c *analyze.Cluster) string {
 // startsUnchanged reports whether the plan is a normal start of a Raft cluster, which no node has to lead.
 func startsUnchanged(c *analyze.Cluster) bool {
 	isPlain := c.Answer.Kind == analyze.Fine || c.Answer.Kind == analyze.Begin
-	return isPlain && c.System == "cowsql" && len(c.Answer.Never) == 0
+	if !isPlain || c.System != "cowsql" || hasError(c) {
+		return false
+	}
+
+	all := commands(&c.Answer)
+	hasTasks := slices.ContainsFunc(all, func(x analyze.Command) bool { return x.Task() != "" })
+	hasOrder := len(lists.Where(all, startsServer)) > 1
+	return !hasTasks && !hasOrder && len(c.Answer.Parts.First)+len(c.Answer.Never) == 0
 }
+
+func startsServer(x analyze.Command) bool { return x.Work != nil && x.Work.Server >= analyze.Starts }
 
 // runningHeadline is for servers that run and are not known to be healthy, so it is never green.
 func runningHeadline(c *analyze.Cluster, running []string, cost string, tone analyze.Tone) (string, analyze.Tone) {
@@ -222,7 +231,7 @@ func names(c *analyze.Cluster, is func(*analyze.Node) bool) []string {
 
 // startedNodes returns the nodes whose servers the answer starts.
 func startedNodes(a *analyze.Answer) []string {
-	starts := lists.Where(commands(a), func(x analyze.Command) bool { return x.Work != nil && x.Work.Server >= analyze.Starts })
+	starts := lists.Where(commands(a), startsServer)
 	nodes := analyze.Gather(starts, func(x analyze.Command) []string { return x.Hosts() })
 	slices.SortFunc(nodes, strings.Compare)
 	return slices.Compact(nodes)
