@@ -19,7 +19,7 @@ const (
 	dim    style = "2"
 	red    style = "31"
 	green  style = "32"
-	yellow style = "33"
+	yellow style = "38;5;136" // the basic yellow cannot be read on white
 )
 
 // bold returns the style in bold type.

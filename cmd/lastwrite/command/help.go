@@ -109,6 +109,7 @@ func completeHelp(cmd *cobra.Command, args []string, _ string) ([]cobra.Completi
 		}
 		out = append(out, cobra.CompletionWithDesc(recoveryTopic, "A step-by-step guide from the outage to a running cluster"),
 			cobra.CompletionWithDesc(manualTopic, "The pages of the manual"))
+		out = append(out, "tutorial", "kubernetes", "restore-backup", "get-rows-back", "verify-nightly")
 	case len(args) == 1 && args[0] == recoveryTopic:
 		out = familyCompletions()
 	case len(args) == 1 && args[0] == manualTopic:

@@ -31,6 +31,10 @@ func flagMistake(cmd *cobra.Command, err error) error {
 		if hint := flagHint(cmd, unknown.GetSpecifiedName()); hint != "" {
 			return usage("%w. %s\nsee: %s --help", err, hint, cmd.CommandPath())
 		}
+	case errors.As(err, &unknown) && !cmd.HasParent() && strings.EqualFold(unknown.GetSpecifiedShortnames(), "v"):
+		return usage("%w. Did you mean --version?", err)
+	case errors.As(err, &unknown) && slices.Contains(outputFormats[cmd.Name()], unknown.GetSpecifiedShortnames()):
+		return usage("%w. Did you mean -o %s?", err, unknown.GetSpecifiedShortnames())
 	case errors.As(err, &value):
 		wanted := "invalid value"
 		switch value.GetFlag().Value.Type() {

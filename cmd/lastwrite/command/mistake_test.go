@@ -30,6 +30,8 @@ func TestHelpTakesPagesAndProducts(t *testing.T) {
 func TestAGuessGetsTheNextCommand(t *testing.T) {
 	const collect = "lastwrite collect --ssh root@db1 --path /var/lib/mysql --out incident"
 	for line, want := range map[string]string{
+		"-V":                                 "--version",
+		"analyze . -json":                    "-o json",
 		"rollback":                           "lastwrite undo",
 		"extract . --table shop.orders":      "lastwrite dump PATH --table",
 		"list backup":                        "lastwrite dump PATH --list",

@@ -109,7 +109,7 @@ func assertLossIsOnLastScreen(t *testing.T, b *analyze.AnswerBlock, page string)
 	}
 }
 
-var coloredText = regexp.MustCompile("\x1b\\[(?:1;)?3(\\d)m([^\x1b]*)")
+var coloredText = regexp.MustCompile("\x1b\\[(?:1;)?(3[\\d;]+)m")
 
 // assertColors: a failed node is not green and does not "start", and no green headline stands above a failure or a loss.
 func assertColors(t *testing.T, d *report.Document) {
@@ -119,7 +119,7 @@ func assertColors(t *testing.T, d *report.Document) {
 	var out bytes.Buffer
 	require.NoError(t, text.Render(&out, d, text.Options{Summary: true, Color: true, Width: 5000}))
 	for _, m := range coloredText.FindAllStringSubmatch(out.String(), -1) {
-		assert.Contains(t, "123", m[1], "only red, green and yellow")
+		assert.Contains(t, []string{"31", "32", "38;5;136"}, m[1], "only red, green and yellow")
 	}
 
 	if c.Answer.Loses.Entries > 0 {
