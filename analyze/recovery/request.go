@@ -19,7 +19,8 @@ type Request struct {
 	NeedsSudo    bool
 
 	// IsRestore says that the command was restore, which does the work of both analyze and plan.
-	IsRestore bool
+	IsRestore    bool
+	RestoreFlags string // only restore takes them
 
 	// TableFetch is the command line that collects the same nodes with their tables into TableDir. It is set for a collection without them.
 	TableFetch, TableDir string
@@ -41,6 +42,9 @@ func (r Request) Line(command string) string {
 	line += r.InputFlags
 	if isPlanning || command == "repair" {
 		line += r.PlanFlags
+	}
+	if r.IsRestore && isPlanning {
+		line += r.RestoreFlags
 	}
 
 	// repair must keep refusing a directory in use: its copy would replace later writes.

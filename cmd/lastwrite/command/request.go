@@ -18,13 +18,14 @@ func (o *inputOptions) request(paths []string) recovery.Request {
 	return recovery.Request{
 		Paths:      paths,
 		InputFlags: o.inputFlags(),
-		PlanFlags:  flagText(o.givenFlags(inPlanHints)) + o.sshFlags,
+		PlanFlags:  flagText(o.givenFlags(inPlanHints)),
 		LiveOK:     o.LiveOK,
 		Redact:     o.redactFlag,
 
 		IsOfThisHost: o.isOfThisHost,
 		NeedsSudo:    o.needsSudo,
 		IsRestore:    o.isRestore,
+		RestoreFlags: o.sshFlags,
 	}
 }
 

@@ -35,9 +35,7 @@ The exit status is 1 if the logs do not reach the point.`,
 		Args: atLeast(1, "a backup"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !slices.ContainsFunc(preview.Outputs, wantsScript) {
-				if len(preview.Onto) == 0 && len(script.SSH) > 0 {
-					preview.sshNodes, preview.sshFlags = nodesOfSSH(script.SSH), repeatFlag("--ssh", script.SSH)
-				}
+				preview.sshNodes, preview.sshFlags = nodesOfSSH(script.SSH), repeatFlag("--ssh", script.SSH)
 				return preview.run(cmd.Context(), env, args)
 			}
 			if len(preview.Outputs) > 1 {
@@ -69,6 +67,10 @@ func (a *analysis) optionsForPlainCopies() *inputOptions {
 		return nil
 	}
 
+	if len(a.choice.Backups) > 0 { // a data directory beside them is that of the server
+		return nil
+	}
+
 	nodes := a.nodes()
 	isPlainCopy := func(n *analyze.Node) bool { return !isBackupNode(n) && !n.Bundled && !a.isOnThisHost(n.Name) }
 	if len(nodes) == 0 || len(lists.Where(nodes, isPlainCopy)) < len(nodes) {
@@ -86,20 +88,20 @@ func (a *analysis) requireRestore() error {
 		return nil
 	}
 
+	isBackup := func(name string) bool { return a.node(name) != nil && isBackupNode(a.node(name)) }
 	for _, c := range a.result.Clusters {
-		if len(c.Plans) == 0 {
-			continue
-		}
-		base := a.node(c.Plans[0].Base)
-		if base == nil || isBackupNode(base) || a.node(a.options.Choose) != nil && isBackupNode(a.node(a.options.Choose)) {
+		servers := lists.Where(c.Nodes, func(n *analyze.Node) bool { return !isBackupNode(n) })
+		restoresBackup := isBackup(a.options.Choose) || len(c.Plans) > 0 && isBackup(c.Plans[0].Base)
+		if len(servers) == 0 || restoresBackup {
 			continue
 		}
 
 		request := a.request()
 		request.IsRestore = false
-		names := lists.Map(lists.Where(c.Nodes, isBackupNode), nodeName)
-		return usage("%s is the data directory of a server, not a backup\nto recover from it, run: %s%s", base.Name, request.Line("analyze"),
-			prose.If(len(names) > 0, "\nto restore the backup nevertheless, add %s", recovery.Line("--choose %s", firstWord(names))))
+		names := slices.Concat(lists.Map(lists.Where(c.Nodes, isBackupNode), nodeName), a.choice.Backups)
+		return usage("%s is the data directory of a server, and may be newer than any backup\nto recover from it, run: %s%s",
+			servers[0].Name, request.Line("analyze"),
+			prose.If(len(names) > 0, "\nto restore a backup nevertheless, add %s, or --until with a point", recovery.Line("--choose %s", firstWord(names))))
 	}
 	return nil
 }

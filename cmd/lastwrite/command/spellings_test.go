@@ -190,3 +190,25 @@ func TestScriptKeepsTheContext(t *testing.T) {
 	ticket, _ := typeLine(t, testEnv(t), "analyze incident --context eks/prod --redact strict -o json")
 	assert.NotContains(t, ticket, "eks/prod")
 }
+
+func TestRestoreTakesNoServerForABackup(t *testing.T) {
+	enterCase(t, "cases/backups/old-logs-hide-the-live-ones-after-a-reset")
+	for _, flags := range []string{"", " --until end"} {
+		screen, status := typeLine(t, testEnv(t), "restore backup mysql -o out.sh"+flags)
+		assert.Equal(t, ExitUsage, status, screen)
+		assert.Contains(t, screen, "--choose 2026-12-17/all")
+		assert.NoFileExists(t, "out.sh")
+	}
+
+	screen, status := typeLine(t, testEnv(t), "restore backup mysql --choose 2026-12-17/all -o out.sh")
+	assert.Equal(t, ExitOK, status, screen)
+}
+
+func TestRestoreKeepsItsHosts(t *testing.T) {
+	enterCase(t, "cases/backups/backup-and-binary-logs")
+	screen, _ := typeLine(t, testEnv(t), "restore backup --ssh db1,db2")
+	assert.Contains(t, suggestedLines(screen, "restore")[0], "--ssh db1,db2 -o recover.sh")
+
+	document, _ := typeLine(t, testEnv(t), "restore backup --ssh db1,db2 -o json")
+	assert.NotRegexp(t, `lastwrite (plan|repair|analyze) [^"]*--ssh`, document)
+}

@@ -40,6 +40,8 @@ type Choice struct {
 	LoneArchive string
 	// BundledUntil is the --until with which a bundle was made.
 	BundledUntil string
+	// Backups are the names of all that ForRecovery has seen, the newest first, whether it has read them or not.
+	Backups []string
 
 	unread []report.Note     // about what could not be listed
 	unused []*pathlist.Entry // archives that gave nothing

@@ -30,6 +30,7 @@ func ForRecovery(ctx context.Context, list *pathlist.List, r Request) (*Choice, 
 		return needsNoVerdict || c.verifier.Verify(ctx, b) && c.isUsable(ctx, b)
 	})
 	f.Account(ctx)
+	c.Backups = lists.Map(f.NewestFirst(), func(b *backups.Backup) string { return b.Name })
 	if len(f.Backups) > 0 && !c.isSelfExplanatory(f.Backups[0]) {
 		if first := f.Backups[0]; first.HasDataFiles() { // it seemed to be the only one
 			c.verifier.Verify(ctx, first)
