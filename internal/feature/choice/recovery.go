@@ -296,7 +296,8 @@ func whyOmitted(b *backups.Backup) string {
 			"use the output of lastwrite dump with the same paths and %s", point, prose.Count(r.Transactions, "later transaction"),
 			recovery.Line("--until %s", fmt.Sprintf("%s:%d", r.End.File, r.End.Offset)))
 	case !b.IsOfWholeServer():
-		return fmt.Sprintf("this is a complete SQL dump of %s, not a data directory. Load it into a running server with its client", point)
+		return fmt.Sprintf("this is a complete SQL dump of %s, not a data directory. Load it into a running server with its client, "+
+			"or check all backups with lastwrite verify", point)
 	}
 	return fmt.Sprintf("this backup of %s is not used; to restore it, add %s", point, recovery.Line("--choose %s", b.Name)) +
 		prose.If(b.Kind == backups.Copy, ". If it is another member, add --backup=false")
