@@ -97,7 +97,7 @@ func TestCollectAddsAHostThatWasUnreachable(t *testing.T) {
 	status, out := s.collect("--path", "data", "--ssh", s.nodes[0]+","+s.nodes[1]+",ops@"+last)
 	assert.Equal(t, 4, status, out)
 	assert.Contains(t, out, last+": FAILED: ssh: connect to host ops@"+last)
-	assert.Contains(t, out, "A majority of the voters is intact")
+	assert.Contains(t, strings.Join(strings.Fields(out), " "), "A majority of the voters is intact")
 	assert.NotContains(t, out, "Nothing is lost.")
 	retry := strings.Fields(out[strings.LastIndex(out, "lastwrite collect --out "):])
 	assert.Equal(t, []string{"--ssh=ops@" + last, "--path", "data"}, retry[4:])

@@ -186,6 +186,7 @@ func clusters(ts *testscript.TestScript, neg bool, args []string) {
 		for _, plan := range c["plans"].([]any) { // commands that name the inputs
 			delete(plan.(map[string]any), "see")
 			delete(plan.(map[string]any), "script")
+			delete(plan.(map[string]any), "repair")
 		}
 	}
 	out, err := json.MarshalIndent(report.Clusters, "", "  ")

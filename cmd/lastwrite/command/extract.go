@@ -9,6 +9,7 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/dustin/go-humanize"
@@ -43,6 +44,7 @@ type extractOptions struct {
 
 func newExtract(env Env) *cobra.Command {
 	o := &extractOptions{}
+	var minRows string // programs test for an unlisted flag with any value and --help
 	cmd := &cobra.Command{
 		Use:   "extract [NAME=]PATH... --out DIR",
 		Short: "Save the transactions that a recovery would lose",
@@ -77,7 +79,10 @@ to reverse a wrong statement, undo.`,
   lastwrite extract n1 --at 60 --out before-the-accident`,
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			switch {
+			var err error
+			switch o.MinRows, err = strconv.ParseInt(minRows, 0, 64); {
+			case err != nil:
+				return usage("--min-rows %s: not an integer", minRows)
 			case o.InOrder && !o.List:
 				return usage("--in-order is a flag of transactions")
 			case o.List || o.Undo:
@@ -111,7 +116,9 @@ to reverse a wrong statement, undo.`,
 	// Earlier releases had no commands for transactions and undo.
 	cmd.Flags().BoolVar(&o.List, "list", false, "the same as lastwrite transactions")
 	cmd.Flags().BoolVar(&o.Undo, "undo", false, "the same as lastwrite undo")
-	o.addFilterFlags(cmd.Flags(), "use")
+	cmd.Flags().StringArrayVar(&o.Tables, "table", nil, "as in transactions and undo")
+	cmd.Flags().StringArrayVar(&o.Shapes, "shape", nil, "as in transactions and undo")
+	cmd.Flags().StringVar(&minRows, "min-rows", "0", "as in transactions and undo")
 	o.addInOrderFlag(cmd.Flags())
 	unlisted(cmd, "list", "undo", "table", "shape", "min-rows", "in-order")
 	return cmd

@@ -201,6 +201,9 @@ var firstField = regexp.MustCompile(`(?ms)^  First .*?^  (Do|Never|Next) `)
 func (p checkedPage) assertPrecondition(x analyze.Command, isAfterStep bool) {
 	lines := strings.Split(firstField.FindString(p.text), "\n")
 	condition := conditionOf(x)
+	if condition == "" && x.Node == "" && p.cluster.Plans[0].Script != "" { // the script writes and sends the copies itself
+		return
+	}
 	if x.Preliminary && !x.Check && x.Task() != "" {
 		condition = x.Task()
 	}

@@ -19,7 +19,7 @@ func TestScreenIsConsistent(t *testing.T) {
 		"a start that only cowsql survives is conditional": {"cowsql", "snapshot-meta-damaged",
 			"If your application uses dqlite, analyze again with --server dqlite. If it uses cowsql, start all 3 nodes", ""},
 		"a healthy cluster of an unknown library starts unconditionally": {"cowsql", "kill9-under-load", "Start all 3 nodes as they are.", "--server"},
-		"a repaired node does not look healthy":                          {"cowsql", "metadata-damaged", "n1 term 3, entry 188 most advanced needs repair", ""},
+		"a repaired node does not look healthy":                          {"cowsql", "metadata-damaged", "n1 term 3, entry 188 most advanced crashed? needs repair", ""},
 		"an interrupted joiner cannot be ahead":                          {"galera", "joiner-killed-during-sst", "node3 - incomplete data", "position unknown"},
 		"a node behind the fork has no side":                             {"galera", "split-brain-two-bootstraps-same-uuid", "node2 seqno 602 on neither side", ""},
 		"a salvaged node is not bootstrapped":                            {"galera", "damaged-redo-and-undo-files", "cannot be bootstrapped", "bootstrap node"},
@@ -33,7 +33,7 @@ func TestScreenIsConsistent(t *testing.T) {
 			t.Parallel()
 			a := analyseTest(t, []argument{{path: fixtures.Open(t, tt.family, tt.fixture).Dir}})
 			var b bytes.Buffer
-			require.NoError(t, text.Render(&b, a.document, text.Options{}))
+			require.NoError(t, text.Render(&b, a.document, text.Options{Width: 200}))
 			screen := strings.Join(strings.Fields(b.String()), " ")
 			assert.Contains(t, screen, tt.has)
 			if tt.lacks != "" {

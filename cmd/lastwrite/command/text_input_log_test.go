@@ -61,22 +61,22 @@ func TestLogsAlone(t *testing.T) {
 		has, lacks string // expressions
 	}{
 		{"clean stops", map[string]string{"a.log": stoppedLog("node1"), "b.log": stoppedLog("node2"), "c.log": stoppedLog("node3")},
-			"node1 node2 node3", `node1.* seqno 672 .* node2.* seqno 673 .* node3.* seqno 674 .* lastwrite collect`,
+			"node1 node2 node3", `lastwrite collect .* node1.* seqno 672 .* node2.* seqno 673 .* node3.* seqno 674 `,
 			`most advanced|Nothing is lost|galera_new_cluster`},
 		{"the last to leave is missing", map[string]string{"a.log": stoppedLog("node1"), "b.log": stoppedLog("node2")},
-			"node1 node2", "node2.* seqno 673 .* lastwrite collect", "galera_new_cluster|most advanced"},
+			"node1 node2", "lastwrite collect .* node2.* seqno 673 ", "galera_new_cluster|most advanced"},
 		{"the most advanced does not start", map[string]string{"a.log": stoppedLog("node2"), "b.log": stoppedLog("node3") +
 			"2026-11-22  4:00:00 0 [Note] Starting MariaDB 10.11.19-MariaDB source revision 1 as process 1\n" +
 			"2026-11-22  4:00:02 0 [ERROR] InnoDB: Invalid log header checksum\n2026-11-22  4:00:02 0 [ERROR] Aborting\n"},
 			"node2 node3", "node3, a start failed", "galera_new_cluster"},
 		{"one cannot join", map[string]string{"a.log": log("port-4567-member"), "b.log": log("port-4567-joiner")},
-			"db1 db3", "db3, a start failed, probably because .* 4567.* NEVER bootstrap .* Keep every Primary node running.* db1.* was up", "galera_new_cluster|systemctl stop"},
+			"db1 db3", "db3, a start failed, probably because .* 4567.* Never Bootstrap .* Keep every Primary node running.* db1.* was up", "galera_new_cluster|systemctl stop"},
 		{"an IST hangs", map[string]string{"b.log": log("port-4568-hanging")}, "ticket", "has not completed .* ports 4568", "galera_new_cluster|systemctl"},
 		{"port 4444 is blocked", map[string]string{"a.log": log("port-4444-donor"), "b.log": log("port-4444-joiner")},
 			"node1 node2", "node1, a node could not join because .* port 4444", "galera_new_cluster"},
 		{"no peer was reached", map[string]string{"b.log": log("cluster-name-joiner")}, "ticket", `for p in \S+/4567 .*/dev/tcp`, "galera_new_cluster|size of at least"},
 		{"an unknown error ends the start", map[string]string{"t.txt": "2026-03-02 08:00:01 0 [ERROR] out of sprockets\n2026-03-02 08:00:01 0 [ERROR] Aborting\n"},
-			"ticket", `^From text only .*"out of sprockets".*SELECT 1.* journalctl -b -u 'mariadb`, "galera_new_cluster|systemctl start"},
+			"ticket", `^From text only .*SELECT 1.* journalctl -b -u 'mariadb.*"out of sprockets"`, "galera_new_cluster|systemctl start"},
 		{"no page knows any line", map[string]string{"t.txt": "# lxd --debug\nmount failed: password=x1y2z3 is wrong\n"},
 			"ticket", `^LXD, .* "mount failed.* lxd sql global.* journalctl .* lastwrite collect`, "x1y2z3"},
 		{"the start has not completed", map[string]string{"t.txt": "[Sun Aug 24 13:32:00.231 2025] [25] starting daemon version '7.0.1' ...\n"},

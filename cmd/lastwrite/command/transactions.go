@@ -40,10 +40,6 @@ func (o *extractOptions) addSearchFlags(cmd *cobra.Command, verb string) {
 	f.StringVar(&o.To, "to", "", "end with the transaction at this `POINT`")
 	f.StringVar(&o.Node, "node", "", "read the Galera node with this `NAME`, if the paths contain several")
 	f.StringVar(&o.Node, "choose", "", "use the backup with this `NAME`, and the logs of its server")
-	o.addFilterFlags(f, verb)
-}
-
-func (o *extractOptions) addFilterFlags(f *pflag.FlagSet, verb string) {
 	f.StringArrayVar(&o.Tables, "table", nil, verb+" only the changes of this `DB.TABLE`; * and ? are wildcards (repeatable)")
 	f.StringArrayVar(&o.Shapes, "shape", nil, verb+" only transactions with a statement of this `ID` from the list (repeatable)")
 	f.Int64Var(&o.MinRows, "min-rows", 0, verb+" only transactions that change at least `N` rows")

@@ -2,11 +2,12 @@
 # What an earlier run of this script has done.
 
 # finished_steps prints the numbers of the steps that are complete on this host.
-finished_steps() (
+# It changes the state of the run, so call it only in a subshell.
+finished_steps() {
 	mode=order stage=progress count=0 earlier='' queued='' own_steps='' open_steps=''
 	steps >/dev/null
 	for own_step in $own_steps; do is_in "$own_step" "$open_steps" || say "$own_step"; done
-)
+}
 
 # note_progress counts the current command for finished_steps. Advice is never run.
 note_progress() {
