@@ -76,6 +76,8 @@ type Referral struct {
 	Finding string `redact:"keep"`
 	Warning string // as the plan has it
 	Reason  string // "" if the loss statement gives it
+
+	IsPrecondition bool // the warning itself has the task
 }
 
 // TitleParts say which parts of a plan's Title belong under another label than Do. One that the Title does not have literally is ignored.

@@ -26,7 +26,7 @@ func checkBootstrapOptions(g *comparison, m *model) (found check.Problems) {
 		}
 		found = append(found, check.New("LWG044", m.name(), m.at(at, quote), "%s", text).
 			With(alwaysBootstraps|check.OutsideData).FixedBy(fix...).
-			Warns("%s bootstraps a new cluster at every start (LWG044). Before the first step, list all nodes in its wsrep_cluster_address and remove "+
+			Requires("%s bootstraps a new cluster at every start (LWG044). Before the first step, list all nodes in its wsrep_cluster_address and remove "+
 				"the bootstrap option.", m.name()))
 	}
 	s := m.Layout.Server

@@ -27,7 +27,7 @@ func checkContainerBootstrap(g *comparison, m *model) check.Problems {
 	p := check.New("LWG044", m.name(), evidence, "With %s, every start of the container bootstraps a new cluster, also an automatic one. "+
 		"The other nodes may then receive its data by SST.", settings).
 		With(alwaysBootstraps|inDefinition|check.OutsideData).
-		Warns("%s bootstraps a new cluster at every start (LWG044). Before its container starts again, %s.", m.name(), remedy)
+		Requires("%s bootstraps a new cluster at every start (LWG044). Before its container starts again, %s.", m.name(), remedy)
 	if len(g.nodes) == 1 { // it has no peer to join
 		return check.Problems{p}
 	}

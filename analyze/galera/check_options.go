@@ -55,7 +55,7 @@ func checkOptionFiles(_ *comparison, m *model) (found check.Problems) {
 func checkRecoveryOptions(_ *comparison, m *model) (found check.Problems) {
 	add := func(at parse.Span, quote, text string, fix []recovery.Action) {
 		found = append(found, m.optionProblem(at, quote, text).FixedBy(fix...).
-			Warns("The option file of %s has settings that interfere with the recovery (LWG045). Remove them before the first step.", m.name()))
+			Requires("The option file of %s has settings that interfere with the recovery (LWG045). Remove them before the first step.", m.name()))
 	}
 	s := m.Layout.Server
 	if o := s.WsrepStartPosition; o.Set {

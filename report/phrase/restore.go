@@ -43,7 +43,7 @@ func databaseRow(r *analyze.RestoreSummary) EvidenceRow {
 		return EvidenceRow{"removes", prose.Verb(len(r.Removes), "the database ", "the databases ") + prose.JoinFirst(r.Removes, most) +
 			"; the restore stops until you confirm that"}
 	case len(r.Databases) > 0:
-		return EvidenceRow{"removes", "any database besides " + prose.JoinFirst(r.Databases, most) + "; the restore stops if there is one"}
+		return EvidenceRow{"removes", "any database besides " + prose.JoinFirst(r.Databases, most) + ", but only after you allow that"}
 	}
 	return EvidenceRow{}
 }

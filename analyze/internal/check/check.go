@@ -58,6 +58,8 @@ type Problem struct {
 	Reason      string           // why a plan does not use the node's data: the finding ID and a clause
 	Warning     string           // for the plan, if it keeps the node and has no Fix to apply
 	Files       []string         // with NeedsResync: the copy helps only if the donor has these
+
+	IsPrecondition bool // of Warning; see Requires
 }
 
 // New returns a problem without effects, with the severity of its page. node is
@@ -115,6 +117,12 @@ func (p Problem) Because(format string, args ...any) Problem {
 func (p Problem) Warns(format string, args ...any) Problem {
 	p.Warning = fmt.Sprintf(format, args...)
 	return p
+}
+
+// Requires is Warns for a warning with a task that is due before the steps.
+func (p Problem) Requires(format string, args ...any) Problem {
+	p.IsPrecondition = true
+	return p.Warns(format, args...)
 }
 
 // Loses declares the data that a plan gives up if it continues from the node.

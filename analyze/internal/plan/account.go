@@ -151,6 +151,10 @@ func (a *account) contradicts(c cluster, n *Node, p check.Problem) bool {
 // leave tells the operator about a problem that no step repairs. host is nil if its node is not started.
 func (a *account) leave(p check.Problem, host *recovery.Host) outcome {
 	a.warnings = append(a.warnings, p.Warning)
+	if p.IsPrecondition {
+		a.referrals = append(a.referrals, analyze.Referral{Finding: p.ID, Warning: p.Warning, IsPrecondition: true})
+	}
+
 	switch {
 	case p.Loss != nil, p.Warning != "" && p.Has(check.NeedsFix):
 		return disclosed

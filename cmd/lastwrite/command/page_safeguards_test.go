@@ -130,7 +130,7 @@ func (p checkedPage) assertLosses() {
 
 	if len(c.Plans) > 0 && phrase.IsAnswered(c, &c.Plans[0]) {
 		for _, warning := range slices.Concat(c.Plans[0].Warnings, c.Plans[0].Procedure.Advice, a.Save) {
-			if r := lists.First(a.Parts.Referrals, func(r analyze.Referral) bool { return r.Warning == warning }); r.Finding != "" {
+			if r := lists.First(a.Parts.Referrals, func(r analyze.Referral) bool { return r.Warning == warning }); r.Finding != "" && !r.IsPrecondition {
 				warning = "Read lastwrite explain " + r.Finding + r.Reason
 			}
 			p.assertHas(p.text, warning)

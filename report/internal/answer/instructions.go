@@ -16,10 +16,7 @@ import (
 func first(c *analyze.Cluster) []analyze.BlockLine {
 	all := lines(parts(c).First...)
 	all = append(all, lines(preconditions(c)...)...)
-
-	for _, r := range lists.Distinct(referrals(c), func(r analyze.Referral) analyze.Referral { r.Warning = ""; return r }) {
-		all = append(all, lines("Read lastwrite explain "+r.Finding+prose.If(r.Reason != "", ": %s", r.Reason)+".")...)
-	}
+	all = append(all, lines(lists.Distinct(referrals(c), referralText)...)...)
 
 	if phrase.IsUndecided(&c.Answer) {
 		return all
@@ -31,6 +28,13 @@ func first(c *analyze.Cluster) []analyze.BlockLine {
 		all = append(all, analyze.BlockLine{Text: phrase.SaveBeforeSteps, Run: strings.Join(c.Answer.Save, "\n")})
 	}
 	return all
+}
+
+func referralText(r analyze.Referral) string {
+	if r.IsPrecondition {
+		return r.Warning
+	}
+	return "Read lastwrite explain " + r.Finding + prose.If(r.Reason != "", ": %s", r.Reason) + "."
 }
 
 // referrals are those of the plan that the answer follows.
