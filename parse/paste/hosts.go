@@ -10,7 +10,8 @@ import (
 var (
 	// prefix is what pdsh and ansible ("db1: "), compose ("db-1  | "), Swarm ("db.1.TASK@host | "), grep ("db1/grastate.dat:", "db1.log:"),
 	// stern ("db-1 mariadb ") and other viewers of pods ("db-1/mariadb: ") print before each line. Others write a name before the time of a log.
-	prefix = hosts.Rule(`^(?:([\w.-]+(?:\.\w+\.\w+@[\w.-]+)?)(?:: | +\| )|(/?[\w.-]+/[\w./-]*|[\w.-]+[._-]grastate(?:\.dat)?|[\w.-]+\.(?:log|err|txt)):(?:\d+:)?|` +
+	prefix = hosts.Rule(`^(?:([\w.-]+(?:\.\w+\.\w+@[\w.-]+)?)(?:: | +\| )|` +
+		`(/?[\w.-]+/[\w./-]*|[\w.-]+[._-]grastate(?:\.dat)?|[\w.-]+\.(?:log|err|txt)):(?:\d+:)?|` +
 		`(?:\[pod/)?([\w.-]+-\d+)(?: ›)?[ /][\w-]+\]? )(.*)|^([A-Za-z][\w.-]*)[ \t]+(\d{4}-\d\d-\d\d[ T].*)`)
 	// swarmTask matches SERVICE.SLOT.TASK@HOST (docker/cli cli/command/service/logs.go taskFormatter.format).
 	swarmTask = regexp.MustCompile(`^(.+)\.(\w+)\.\w+@(.+)$`)

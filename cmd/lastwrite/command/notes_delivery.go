@@ -115,7 +115,7 @@ func (a *analysis) hostOf(node string) string {
 	isInFiles := func(n *analyze.Node) bool {
 		return slices.ContainsFunc(n.Names, func(name analyze.Name) bool { return name.Kind == analyze.HostName && name.Text == node })
 	}
-	isNamedByFiles := a.node(node) == nil || slices.ContainsFunc(a.nodes(), isInFiles) // a member that was not given has no directory to be named after
+	isNamedByFiles := a.node(node) == nil || slices.ContainsFunc(a.nodes(), isInFiles) // a member that was not provided has no directory to be named after
 	if isNamedByFiles || slices.Contains(a.options.sshNodes, node) {
 		return node
 	}

@@ -100,7 +100,7 @@ func assertSameBlock(t *testing.T, d *report.Document) {
 	assertLossIsOnLastScreen(t, b, terminal)
 }
 
-// assertLossIsOnLastScreen: at 80x24, nobody sees the next command without the loss.
+// assertLossIsOnLastScreen: at 80x24, the loss is visible whenever the next command is.
 func assertLossIsOnLastScreen(t *testing.T, b *analyze.AnswerBlock, page string) {
 	t.Helper()
 	const rowsAbovePrompt = 23
