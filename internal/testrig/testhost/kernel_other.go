@@ -11,6 +11,7 @@ import (
 var errNeedsLinux = errors.New("test hosts need Linux")
 
 func lockFile(string) (*os.File, error)               { return nil, errNeedsLinux }
+func openTap(int, string) (*os.File, error)           { return nil, errNeedsLinux }
 func startSwitch(pidFile) error                       { return errNeedsLinux }
 func (h *Host) startInit(context.Context) error       { return errNeedsLinux }
 func (h *Host) removeCgroup() error                   { return errNeedsLinux }

@@ -301,7 +301,7 @@ func (l *life) enter(h *host, command string) (string, error) {
 	l.countCommands(1)
 	l.record(h.Name + "# " + command)
 
-	out, err := h.Output(ctx, command)
+	out, err := l.desk.Enter(ctx, h, command)
 	if err != nil {
 		l.record(lastLines(err.Error(), 8))
 	} else {

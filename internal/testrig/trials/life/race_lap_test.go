@@ -36,6 +36,7 @@ type lap struct {
 	transcript io.Writer
 	commands   int
 	writes     []float64 // when each member has acknowledged its first write, in order
+	marks      []mark
 }
 
 func (p *lap) locked(do func()) {
@@ -60,6 +61,9 @@ func (p *lap) transcribe(text string) {
 	p.locked(func() {
 		for line := range strings.SplitSeq(text, "\n") {
 			fmt.Fprintf(p.transcript, "%s %6.1f  %s\n", time.Now().Format(time.TimeOnly), p.seconds(), line)
+			if phase := phaseBegunBy(line); phase != "" {
+				p.marks = append(p.marks, mark{phase, p.seconds()})
+			}
 		}
 	})
 }
@@ -81,7 +85,10 @@ func (c *race) timeRoute(route string, follow func() error) routeResult {
 	require.NoError(c, err)
 	defer transcript.Close()
 	c.clearDesk()
-	require.NoError(c, c.desk.Connect(c.ctx, c.members))
+	defer c.connectOverSSH(*hasSlowLink)()
+	if *isInstalled {
+		c.installProgram()
+	}
 
 	// Clients of a side that still serves would change the loss while the routes are compared.
 	holdsClients := c.outage.category == hard && len(c.servingMembers()) > 0
@@ -100,6 +107,9 @@ func (c *race) timeRoute(route string, follow func() error) routeResult {
 	result.IsFinished, result.Commands = failure == nil, c.lap.commands
 	if times := c.lap.writes; len(times) > 0 {
 		result.FirstWrite = times[0]
+		if route == lastwriteRoute {
+			result.Phases = phaseSeconds(c.lap.marks, result.FirstWrite)
+		}
 		if len(times) == len(c.members) {
 			result.AllMembers = slices.Max(times)
 		}

@@ -36,7 +36,7 @@ func (c *race) followReadme(known inventory, announced *analyze.Losses) error {
 
 	for round := 2; round < 12; round++ {
 		c.countCommands(1)
-		c.desk.Shell(c.ctx, collect) // its status is that of the answer
+		c.desk.ShellOnTerminal(c.ctx, collect, "y") // its status is that of the answer
 		r, err := c.readAnswer(dir, known)
 		if err != nil {
 			return err

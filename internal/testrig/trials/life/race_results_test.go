@@ -33,6 +33,7 @@ const (
 type routeResult struct {
 	IsFinished                  bool
 	FirstWrite, AllMembers, End float64
+	Phases                      map[string]float64 // the seconds of each, until the first write
 	Commands                    int
 	Acknowledged                int
 	Lost                        int // on the serving member that lacks the most
@@ -63,7 +64,7 @@ type resultBook struct{ dir, program string }
 func openResults(t *testing.T, program string) resultBook {
 	content, err := os.ReadFile(program)
 	require.NoError(t, err)
-	b := resultBook{cmp.Or(*keep, filepath.Join(os.TempDir(), "lastwrite-race")), fmt.Sprintf("%.6x", sha256.Sum256(content))}
+	b := resultBook{cmp.Or(*keep, filepath.Join(os.TempDir(), "lastwrite-race")), fmt.Sprintf("%.6x", sha256.Sum256(content)) + prose.If(raceSetting() != "", ", %s", raceSetting())}
 	require.NoError(t, os.MkdirAll(b.dir, 0o755))
 	return b
 }

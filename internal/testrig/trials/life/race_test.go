@@ -88,6 +88,7 @@ func TestRace(t *testing.T) {
 		t.Run(outage.fullName(), func(t *testing.T) {
 			require.NoError(t, r.ctx.Err())
 			l := newLife(t, r, outage.family, *firstSeed, outage.site)
+			l.needSSH()
 			c := &race{life: l, racer: l.family.(racer), outage: outage, number: uint64(i), out: book.newDir(t, outage.name)}
 
 			result := c.runRoutes(c.snapshotIn(snapshots))
@@ -100,6 +101,7 @@ func TestRace(t *testing.T) {
 
 	results := book.read(t)
 	t.Logf("all results of this program in %s:\n%s", book.file(), resultTable(results))
+	t.Log("\n" + phaseTable(results))
 
 	distances, err := checkMedians(results)
 	t.Log("\n" + distances)

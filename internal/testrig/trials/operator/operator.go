@@ -34,6 +34,8 @@ type Desk struct {
 	User   string            // as whom ssh logs in; "" for root
 	hosts  []*testhost.Host
 	seat   *testhost.Host // where its commands run; nil for this machine
+
+	terminals string // the directory of the operator's open connections; "" unless ssh is OpenSSH
 }
 
 // A Report is the part of a cluster's JSON report that trials judge, with the arguments that gave it.
@@ -72,7 +74,8 @@ func NewDesk(dir, program string, record func(text string)) (*Desk, error) {
 // It only runs command lines.
 func DeskOn(h *testhost.Host, record func(text string)) *Desk { return &Desk{Record: record, seat: h} }
 
-func (d *Desk) binDir() string { return filepath.Join(d.Dir, ".bin") }
+func (d *Desk) binDir() string  { return filepath.Join(d.Dir, ".bin") }
+func (d *Desk) sshPath() string { return filepath.Join(d.binDir(), "ssh") }
 
 // Connect lets ssh and typed steps reach these hosts. It has to be repeated after a boot.
 func (d *Desk) Connect(ctx context.Context, hosts []*testhost.Host) error {
@@ -86,7 +89,7 @@ func (d *Desk) Connect(ctx context.Context, hosts []*testhost.Host) error {
 		args := h.Command(ctx, login).Args
 		script += fmt.Sprintf("%s) exec env -i %s HOME=/root '%s' \"$3\" ;;\n", h.Name, testhost.SearchPath, strings.Join(args, "' '"))
 	}
-	return os.WriteFile(filepath.Join(d.binDir(), "ssh"), []byte(script+"esac\nexit 255\n"), 0o755)
+	return os.WriteFile(d.sshPath(), []byte(script+"esac\nexit 255\n"), 0o755)
 }
 
 // Shell runs a command line, and returns its output and exit status.
@@ -249,7 +252,7 @@ func (d *Desk) typeCommand(ctx context.Context, h *testhost.Host, c analyze.Comm
 		}
 	}
 	attempt := func(ctx context.Context) (err error) {
-		out, err = h.Output(ctx, c.Run)
+		out, err = d.Enter(ctx, h, c.Run)
 		d.Record(h.Name + "# " + c.Run + "\n" + out)
 		return err
 	}
