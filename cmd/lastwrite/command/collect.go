@@ -48,6 +48,10 @@ needs no password. No other command uses the network.
 On a stopped Galera node, it also checks the pages of the tables for a limited
 time. A plan reads what remains before that node can send an SST.
 
+The program is sent to each host, unless the same file is installed there and
+only root can write it. Rows stay on the hosts. If a repair of a Raft cluster
+needs them, collect asks on a terminal whether to fetch them.
+
 A target that fails does not stop the others; collect it later into the same
 DIR. analyze and plan accept DIR as their input.
 
@@ -146,7 +150,10 @@ func runCollect(ctx context.Context, env Env, o *collectOptions) error {
 	release := collect.HoldSignals(func() {
 		fmt.Fprintln(env.Stderr, "lastwrite: still cleaning up on the targets; this takes at most a minute")
 	})
+	offer := &dataOffer{env: env, dir: o.Out}
+	defer offer.close()
 	manifest, err := collect.Run(ctx, o.Out, targets, collect.Options{
+		WantsData: offer.question(ctx), Fetched: offer.printFetched,
 		Data: o.Data, AllData: o.AllData, Paths: o.Paths, CheckPages: o.CheckPages, Prompts: onTerminal, Meter: env.meter,
 		Programs: slices.Concat(o.Programs, collect.InstalledPrograms(self)), Named: o.Programs,
 		Done:    func(r collect.Record) { printCollected(env.Stderr, r) },
@@ -160,11 +167,10 @@ func runCollect(ctx context.Context, env Env, o *collectOptions) error {
 		return &exit{ExitIncomplete, errors.New("no node was collected, and nothing was written")}
 	}
 	fmt.Fprintf(env.Stderr, "%s has %s\n\n", escape.Text(o.Out), prose.Count(len(manifest.Nodes()), "node"))
-	a, err := analyse(ctx, env, []argument{{path: o.Out}}, &inputOptions{Repaired: true})
+	a, err := offer.analysis(ctx)
 	if err != nil {
 		return err
 	}
-	defer a.close()
 	hidden := lists.Where(manifest.Nodes(), func(n collect.Node) bool {
 		return n.Running && a.node(n.Name) != nil && !a.node(n.Name).Observed.Running
 	})

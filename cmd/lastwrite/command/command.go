@@ -43,9 +43,10 @@ type Env struct {
 	Root     string           // of the machine, whose servers may have parts outside of their data directories; "" for none
 	Now      func() time.Time // for --custody and verify; nil means time.Now
 
-	args      []string        // of the command line
-	meter     *progress.Meter // nil without a terminal
-	processes *source.ProcessScan
+	args        []string        // of the command line
+	meter       *progress.Meter // nil without a terminal
+	hasKeyboard bool            // Stdin is a terminal
+	processes   *source.ProcessScan
 }
 
 // System returns the environment of the process.

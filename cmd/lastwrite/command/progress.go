@@ -13,6 +13,9 @@ import (
 
 // withMeter gives the command its progress line, if standard error is a terminal.
 func (env Env) withMeter() Env {
+	in, readsFile := env.Stdin.(*os.File)
+	env.hasKeyboard = readsFile && env.isTerminal(in)
+
 	file, isFile := env.Stderr.(*os.File)
 	if !isFile || !env.isTerminal(file) || env.Getenv("TERM") == "dumb" {
 		return env
@@ -22,8 +25,8 @@ func (env Env) withMeter() Env {
 		return cmp.Or(width, 80)
 	})
 	env.Stderr = meteredFile{env.meter.Writer(file, true), file}
-	if in, isFile := env.Stdin.(*os.File); isFile {
-		env.Stdin = env.meter.Reader(in, env.isTerminal(in))
+	if readsFile {
+		env.Stdin = env.meter.Reader(in, env.hasKeyboard)
 	}
 	return env
 }

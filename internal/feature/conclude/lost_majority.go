@@ -16,6 +16,28 @@ import (
 // writesMembership reports whether a plan gives Raft members new directories with a new configuration.
 func writesMembership(p *analyze.Plan) bool { return p.Proof.Strategy == "new-membership" }
 
+// MayRepairRaftFiles reports whether the script for a collected cluster needs its Raft files: at once, or after the operator
+// has confirmed the lost members or the new addresses that the answer asks about.
+func MayRepairRaftFiles(c analyze.Cluster) bool {
+	if c.System != "cowsql" || len(c.Plans) == 0 {
+		return false
+	}
+
+	offered := c.Plans[:1]
+	if c.Answer.Kind == analyze.Choose {
+		offered = c.Plans
+	}
+
+	// A stop would outdate the files.
+	needsFiles := slices.ContainsFunc(offered, func(p analyze.Plan) bool { return p.Fetch != "" && p.StopFirst == "" })
+	lacksMajority := len(c.Answer.WaitsFor) > 0 && writesMembership(&c.Plans[0])
+	hasNewAddress := slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == foreignAddress })
+	return needsFiles || lacksMajority || hasNewAddress
+}
+
+// foreignAddress is the finding about a host that does not have its member's address.
+const foreignAddress = "LWC103"
+
 // offerScriptWithoutMissing completes the request for missing Raft members, so that their loss needs no further analysis.
 func (k *conclusion) offerScriptWithoutMissing(c *analyze.Cluster) {
 	a, origins := &c.Answer, k.Origins()

@@ -2,7 +2,6 @@ package collect
 
 import (
 	"archive/tar"
-	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
@@ -44,6 +43,8 @@ type request struct {
 	// RemoveProgram makes the agent delete its file before it reads anything. Then nothing
 	// is left, however the session ends.
 	RemoveProgram bool `json:"remove_program"`
+	// KeepsOpen makes the agent wait for another request after its answer.
+	KeepsOpen bool `json:"keeps_open"`
 }
 
 // Evidence is the result of reading one data directory on its host.
@@ -65,33 +66,64 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, root string, read R
 	if _, err := fmt.Fprintln(out, agentGreeting); err != nil {
 		return err
 	}
-	input := bufio.NewReader(in)
+	input := json.NewDecoder(in)
 	var req request
-	if err := json.NewDecoder(input).Decode(&req); err != nil {
+	if err := input.Decode(&req); err != nil {
 		return err
 	}
 	if req.RemoveProgram {
 		removeProgram()
 	}
+
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	requests := make(chan request, 1)
 	go func() {
-		_, _ = io.Copy(io.Discard, input)
-		cancel()
+		defer cancel()
+		var second request
+		if input.Decode(&second) == nil {
+			requests <- second
+		}
+		_, _ = io.Copy(io.Discard, in)
 	}()
+
 	z, err := zstd.NewWriter(out, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1))
 	if err != nil {
 		return err
 	}
-	a := &agent{request: req, root: root, read: read, pages: analyze.NewPageBudget(req.CheckPages), out: tar.NewWriter(z)}
+	a := &agent{request: req, root: root, read: read, out: tar.NewWriter(z)}
+	if err := a.answer(ctx); err != nil {
+		return err
+	}
+
+	if req.KeepsOpen {
+		if err := errors.Join(a.out.Flush(), z.Flush()); err != nil {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case a.request = <-requests:
+		}
+		if err := a.answer(ctx); err != nil {
+			return err
+		}
+	}
+	return errors.Join(a.out.Close(), z.Close())
+}
+
+// answer sends the nodes of the current request, and the end entry.
+func (a *agent) answer(ctx context.Context) error {
+	a.pages = analyze.NewPageBudget(a.CheckPages)
 	var failure []byte
-	if err = a.sendNodes(ctx); err != nil {
+	err := a.sendNodes(ctx)
+	if err != nil {
 		failure = []byte(err.Error())
 	}
 	if endErr := a.send(endEntry, failure); endErr != nil { // in the middle of a file: standard error has the reason
 		return errors.Join(endErr, err)
 	}
-	return errors.Join(a.out.Close(), z.Close())
+	return nil
 }
 
 // removeProgram deletes this program and the temporary directory that holds only it. After a

@@ -14,7 +14,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -88,17 +87,14 @@ func TestAContainerCanRunWithoutItsServer(t *testing.T) {
 	assert.False(t, idle.Running || idle.Stopped)
 }
 
-// answer returns what an agent sends: entries as pairs of name and content.
+// answer returns what an agent sends, uncompressed: entries as pairs of name and content.
 func answer(t testing.TB, entries ...string) []byte {
 	var b bytes.Buffer
-	z, err := zstd.NewWriter(&b)
-	require.NoError(t, err)
-	a := &agent{out: tar.NewWriter(z)}
+	a := &agent{out: tar.NewWriter(&b)}
 	for i := 0; i < len(entries); i += 2 {
 		require.NoError(t, a.send(entries[i], []byte(entries[i+1])))
 	}
 	require.NoError(t, a.out.Close())
-	require.NoError(t, z.Close())
 	return b.Bytes()
 }
 
@@ -109,7 +105,7 @@ func TestBadAnswersAreRefused(t *testing.T) {
 		"ended early":           {nodeEntry, `{"name": "n"}`, bundleEntry, ""},
 		"the agent's error":     {nodeEntry, `{"name": "n"}`, bundleEntry, "", endEntry, "the agent's error"},
 	} {
-		_, err := new(Target).receive(bytes.NewReader(answer(t, entries...)), t.TempDir(), true)
+		_, err := new(Target).receive(tar.NewReader(bytes.NewReader(answer(t, entries...))), t.TempDir(), true)
 		assert.ErrorContains(t, err, want)
 	}
 }

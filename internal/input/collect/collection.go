@@ -34,7 +34,13 @@ type Options struct {
 	Waiting func(names []string) // called regularly with the targets that are not
 	Meter   *progress.Meter      // paused while a client may ask for a password
 
-	login *sync.Mutex // held during a login that may ask for a password
+	// WantsData is called once the bundles are written, if the connections to all their hosts are still open.
+	// If it returns true, the collection also gets the files, as with Data.
+	WantsData func() bool
+	Fetched   func(Record) // called when the files of a target have arrived, or have not
+
+	login    *sync.Mutex // held during a login that may ask for a password
+	programs *programSet
 }
 
 // A Target is a host, pod or container to collect from.
@@ -43,6 +49,8 @@ type Target struct {
 	request request
 
 	isPatient bool // ssh gets the long timeout
+	upload    *upload
+	open      *session // whose agent waits for a second request
 
 	// inspect returns the state of the target's container, nil on a host.
 	inspect func(ctx context.Context) *Container
@@ -58,8 +66,8 @@ const (
 )
 
 // Run collects from the targets into dir, which is new or an earlier collection. A target
-// that fails is recorded and does not stop the others. If ctx ends, or no node was
-// collected, nothing is written.
+// that fails is recorded and does not stop the others. If no node was collected, or ctx
+// ends before all have answered, nothing is written.
 func Run(ctx context.Context, dir string, targets []Target, o Options) (*Manifest, error) {
 	manifest, targets, err := prepare(dir, targets)
 	if err != nil {
@@ -74,6 +82,10 @@ func Run(ctx context.Context, dir string, targets []Target, o Options) (*Manifes
 		return nil, err
 	}
 	defer os.RemoveAll(staging)
+	o.programs = &programSet{names: o.Programs}
+	defer o.programs.close()
+	defer endOpenSessions(ctx, targets)
+
 	records := collectAll(ctx, staging, targets, o)
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
@@ -90,7 +102,10 @@ func Run(ctx context.Context, dir string, targets []Target, o Options) (*Manifes
 	if err := checkNames(manifest.Nodes()); err != nil {
 		return nil, err
 	}
-	return manifest, publish(dir, staging, manifest, records)
+	if err := publish(dir, staging, manifest, records); err != nil {
+		return nil, err
+	}
+	return manifest, offerData(ctx, dir, staging, manifest, targets, o)
 }
 
 // prepare returns the manifest that the targets are added to, and the targets that it does
@@ -133,6 +148,11 @@ func collectAll(ctx context.Context, staging string, targets []Target, o Options
 	var mu sync.Mutex
 	o.login = new(sync.Mutex)
 	pending := lists.Map(targets, func(t Target) string { return t.record.Name })
+	uploads := map[string]*upload{}
+	for i, name := range pending {
+		targets[i].upload = &upload{phase: o.Meter.Phase("sending the program to " + name)}
+		uploads[name] = targets[i].upload
+	}
 	run := func(i int, prompts bool) {
 		r := targets[i].record
 		nodes, err := targets[i].collect(ctx, filepath.Join(staging, r.Name), o, prompts)
@@ -170,7 +190,7 @@ func collectAll(ctx context.Context, staging string, targets []Target, o Options
 			waiting = false
 		case <-tick.C:
 			mu.Lock()
-			o.Waiting(slices.Clone(pending))
+			o.Waiting(lists.Map(pending, func(name string) string { return uploads[name].describe(name) }))
 			mu.Unlock()
 		}
 	}

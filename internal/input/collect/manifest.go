@@ -3,8 +3,8 @@
 // that connection, and receives one bundle for each data directory. It opens no
 // connection itself.
 //
-// A Target is one connection (ssh.go, kubernetes.go, containers.go). session.go is the
-// local side of the protocol and agent.go the remote side. collection.go writes the result.
+// A Target is one connection (ssh.go, kubernetes.go, containers.go). session.go is the local side
+// of the protocol, with upload.go and reply.go, and agent.go the remote side. collection.go writes the result.
 package collect
 
 import (
