@@ -68,6 +68,13 @@ func (a *Application) HasDamagedLocalDB() bool {
 	return slices.ContainsFunc(a.Damage, func(d parse.Damage) bool { return d.Field == integrityField })
 }
 
+// ReadLocalDB reads one local.db without the rest of its application. What is unreadable or damaged stays empty.
+func ReadLocalDB(root fs.FS, name string) *LocalDB {
+	r := &reader{fsys: root, app: &Application{}}
+	r.localDB(name)
+	return r.app.LocalDB
+}
+
 func (r *reader) localDB(p string) {
 	l := &LocalDB{File: p}
 	r.app.LocalDB = l
