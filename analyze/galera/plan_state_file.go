@@ -129,6 +129,10 @@ func (a nodeAction) recoveryEdits(lines []string, records bool, guards []recover
 		Records: records, KeepsSaved: a.Node.Running && provider.LacksSeqno(a.model.State), Options: a.binlogOption(),
 		Repeats: a.IsRetested,
 	}
+	onlyTests := !records && len(lines) == 0 && !a.IsRetested
+	isExact := a.Span.Exact() && a.Limits.atLeast == a.Span.Last()
+	r.IsRepeatedByStart = onlyTests && isExact && !a.Node.Running && a.unitRecoversPosition()
+
 	if a.Node.Running && a.Backup == nil { // the stop may have changed the file
 		guards = nil
 	}

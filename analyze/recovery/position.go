@@ -27,6 +27,8 @@ type PositionRecovery struct {
 	KeepsSaved bool
 	// Repeats says that the step also runs if grastate.dat has its result already, which a stop or an earlier attempt may have left.
 	Repeats bool
+	// IsRepeatedByStart says that the step only tests a position which the files give exactly, and which the unit recovers too.
+	IsRepeatedByStart bool
 
 	Options string // for the server, made with Line
 }

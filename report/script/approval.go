@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/report/phrase"
 	"github.com/lastwrite/lastwrite/report/text"
 )
@@ -56,7 +57,7 @@ func (r *Recovery) approval() (lines []string) {
 		paragraph("Note: " + notice)
 	}
 	if r.mayKill() {
-		paragraph("Note: A server that hangs in its start is killed.")
+		paragraph("Note: A server that hangs in its start" + prose.If(r.speaksIncus(), ", or has no quorum,") + " is killed.")
 	}
 	for _, run := range r.Plan.Save {
 		lines = append(lines, "  Before this script, save what would be lost: "+r.text(run))
@@ -87,6 +88,10 @@ func (r *Recovery) mayKill() bool {
 		probe := c.Work.Sites[0].Probe
 		return isStop(c) && probe != nil && probe.Units+probe.Engine != ""
 	})
+}
+
+func (r *Recovery) speaksIncus() bool {
+	return slices.ContainsFunc(Sites(r.Plan), func(s analyze.Site) bool { return s.Probe != nil && s.Probe.Protocol == analyze.IncusProtocol })
 }
 
 func letsServerWrite(c analyze.Command) bool { return c.LetsServerWrite() }

@@ -66,6 +66,7 @@ func TestRowComparison(t *testing.T) {
 		{"a joiner lacks an insert", missInsert},
 		{"by hand", compareByHand},
 		{"steady writes", compareUnderWrites},
+		{"many small tables", compareManyTables},
 		{"a large table", compareLargeTable},
 		{"a difference lasts", keepDifference},
 	} {
@@ -148,6 +149,30 @@ func compareUnderWrites(d *desk) {
 
 	defer d.changeOnlyOn("node1")()
 	assert.Contains(d, d.must(1, compare), "\n  shop.orders: node1 against node2, node3\n")
+}
+
+// compareManyTables has to finish within the usual time limit, and to find the one table that differs.
+func compareManyTables(d *desk) {
+	d.must(0, "sh recover.sh compare") // it ends the difference of the previous part
+
+	const count = 300
+	schema := "CREATE DATABASE many; USE many;"
+	for i := range count {
+		schema += fmt.Sprintf("CREATE TABLE t%d (id INT PRIMARY KEY, note TEXT) SELECT seq AS id, MD5(seq + %[1]d) AS note FROM seq_1_to_200;", i)
+	}
+	d.sql("node1", schema)
+	defer d.sql("node1", "DROP DATABASE many")
+
+	const compare = "sh recover.sh compare --checksums --compare-seconds 60"
+	began := time.Now()
+	summary := lastLine(d.must(0, compare))
+	d.Logf("%d small tables and the others took %s", count, time.Since(began).Round(100*time.Millisecond))
+	assert.Regexp(d, ` and 29\d more\. NOT compared: shop.ledger \(sequences, or not InnoDB\)\.$`, summary)
+
+	d.sql("node3", "SET wsrep_on = 0; UPDATE many.t177 SET note = 'other' WHERE id = 5")
+	assert.Contains(d, d.must(1, compare), ":\n  many.t177: node1, node2 against node3\n\n")
+	d.sql("node3", "SET wsrep_on = 0; UPDATE many.t177 SET note = MD5(5 + 177) WHERE id = 5")
+	d.must(0, compare)
 }
 
 // compareLargeTable uses a table that takes longer to read than the script may: its rows are many, and wide for a digest.

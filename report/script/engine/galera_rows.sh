@@ -38,7 +38,7 @@ $rows_summary"
 	say "" "To compare the rows again, with more time:  $again compare --compare-seconds 3600"
 }
 
-# read_tables compares one table after another until the time is up.
+# read_tables compares the small tables together, and then one table after another until the time is up.
 read_tables() {
 	exec 9<&- # it changes nothing, so the next run need not wait for it
 	seconds=${compare_seconds:-60}
@@ -59,6 +59,8 @@ read_tables() {
 	[ $all_tables = yes ] || result skipped "tables that the last write sets did not change"
 	say "" "Reading the rows on $(called "$readers"), for at most $seconds s. Clients can continue."
 
+	cp "$rows/tables" "$rows/remaining"
+	is_by_hand || compare_small_tables
 	while read -r _ bytes table is_innodb table_name; do
 		if [ "$is_innodb" = no ]; then # a read would lock MyISAM and Aria tables against writers
 			result engine "$table_name"
@@ -69,7 +71,7 @@ read_tables() {
 		else
 			compare_table
 		fi
-	done <"$rows/tables"
+	done <"$rows/remaining"
 	if is_by_hand; then match_reading; fi #[hosts]
 }
 
@@ -189,31 +191,6 @@ $limit sh -c "$ask" sh "$statements" </dev/null; kill $!'
 		sh -c "$reader"
 	}
 }
-
-# read_buckets BUCKETS CONDITION reads the digests of $table. In CONDITION, KEY stands for the hash of a row's key.
-#
-# The server composes the query, so names need no quoting here. Without a primary key, the row is the key.
-# Generated columns follow from the others, and the text of a FLOAT has only six digits. MySQL 9.6 has no MD5().
-# shellcheck disable=SC2016 # the backticks are SQL
-read_buckets() {
-	[ "$bytes" -lt 100000000 ] || [ "$(date +%s)" -ge $deadline ] || say "   reading $table_name ($(table_size))"
-	database="_utf8 X'${table%.*}'" relation="_utf8 X'${table#*.}'"
-	is_table="table_schema = $database AND table_name = $relation AND $identifier = '$table'"
-	column_hash="CONCAT('IFNULL(CRC32(', $(quoted_name column_name), IF(data_type = 'float', ' + 0e0', ''), '), -1)')"
-
-	ask_readers "SET @engine = (SELECT engine FROM information_schema.tables WHERE $is_table);
-SELECT GROUP_CONCAT($column_hash ORDER BY ordinal_position), GROUP_CONCAT(IF(column_key = 'PRI', $column_hash, NULL) ORDER BY ordinal_position)
-INTO @columns, @key FROM information_schema.columns WHERE $is_table AND extra NOT RLIKE 'VIRTUAL|STORED|PERSISTENT|ROW ';
-SET @key = CONCAT('CRC32(CONCAT_WS(''/'', ', IFNULL(@key, @columns), '))');
-SELECT 'rows', 'definition', 0, SHA2(CONCAT_WS('/', @engine, @columns, @key), 256);
-SET @read = IF(@engine = 'InnoDB', CONCAT('SELECT SQL_NO_CACHE ''rows'' AS lastwrite$$, ', @key, ' % $1, COUNT(*), ',
-'SUM(CAST(CONV(LEFT(SHA2(CONCAT_WS(''/'', ', @columns, '), 256), 15), 16, 10) AS UNSIGNED)) FROM ', $(quoted_name "$database"), '.', $(quoted_name "$relation"),
-' WHERE ', REPLACE('$2', 'KEY', @key), ' GROUP BY 2'), 'DO 0');
-PREPARE s FROM @read; EXECUTE s"
-}
-
-# quoted_name prints the SQL that quotes the value of an expression as an identifier.
-quoted_name() { say "CONCAT('\`', REPLACE($1, '\`', '\`\`'), '\`')"; }
 
 # compare_table reads $table until each bucket was equal once, or one is known to differ.
 compare_table() {

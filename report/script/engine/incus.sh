@@ -50,3 +50,18 @@ advise_dump_copy() { say "A stop overwrites db.bin. Copy it first:" "${dump_copy
 has_daemon_exited() {
 	[ -n "$units" ] && [ "$(unit_property "${units%% *}" SubState).$(unit_property "${units%% *}" MainPID)" = start-post.0 ]
 }
+#[if systemd]
+
+# has_no_quorum needs both the analysis and the last observation: one slow answer proves nothing.
+has_no_quorum() { [ "$lacked_quorum.$seen" = yes.isolated ] && ! never_ready "$hung"; }
+
+# kill_isolated_daemon follows save_dump. Such a daemon commits nothing, and its shutdown would only wait for a leader.
+kill_isolated_daemon() {
+	[ "$relay" = --agreed ] || say "   $hung has no quorum, and its stop would wait for one." "$(kill_line "$hung")"
+	confirm_kill
+	has_no_quorum || return 0
+
+	systemctl stop --no-block "$hung"
+	kill_unit "$hung"
+}
+#[end]

@@ -19,7 +19,7 @@ END
 connect() {
 	find_target "$1"
 	ssh -T -o ConnectTimeout=15 -o ServerAliveInterval=10 -o ServerAliveCountMax=3 -o LogLevel=ERROR \
-		-o ControlMaster=auto -o ControlPersist=1800 -o "ControlPath=$scratch/ssh-$1" ${no_remote_command:+-o RemoteCommand=none} \
+		-o Compression=yes -o ControlMaster=auto -o ControlPersist=1800 -o "ControlPath=$scratch/ssh-$1" ${no_remote_command:+-o RemoteCommand=none} \
 		${without_prompts:+-o BatchMode=yes} -- "$destination" "$2"
 }
 
@@ -36,6 +36,12 @@ as_root() {
 # there runs this script on the host of a node. Standard input carries the password, which
 # no process list shows there, and then the heartbeat.
 there() {
+	compose_call "$@"
+	(heartbeat &) | as_root "$1" "$call"
+}
+
+# compose_call NODE ARGUMENT... sets $call to the command line that runs this script on the host of a node.
+compose_call() {
 	remote_node=$1 options=${MYSQL_PWD+--password-stdin}
 	shift
 	[ $peer_check = yes ] || options="$options --no-peer-check"
@@ -45,9 +51,10 @@ there() {
 	[ -z "$in_place" ] || options="$options --in-place $(word "$in_place")" #[galera]
 	[ -z "$bootstrap" ] || options="$options --bootstrap $(word "$(called "$bootstrap")")" #[galera]
 	[ $stepwise = no ] || options="$options --step"
-	quote "$keep"
+
 	# Its messages are for this machine, so they must not ask for the sudo of that host.
-	(heartbeat &) | as_root "$remote_node" "unset SUDO_USER; exec sh $copy --keep $quoted --node $remote_node $options $*"
+	quote "$keep"
+	call="unset SUDO_USER; exec sh $copy --keep $quoted --node $remote_node $options $*"
 }
 
 heartbeat() {
@@ -96,21 +103,32 @@ find_targets() {
 	done
 }
 
-# send_script NODE copies this script to a host, and reads which bootstrap an earlier run has begun there.
+# send_script NODE [CALL] copies this script to a host, and reads which bootstrap an earlier run has begun there. Then it makes the call.
 send_script() {
 	as_root "$1" "umask 077; mkdir -p $(word "$keep") && cat >$copy.new$1 && mv $copy.new$1 $copy &&\
- { sed 's/^/fallback: /' $(word "$keep/$id/$1/fallback") 2>/dev/null; echo copied; }" <"$0" >"$scratch/sent-$1"
+ { sed 's/^/fallback: /' $(word "$keep/$id/$1/fallback") 2>/dev/null; echo copied; ${2:-true}; }" <"$0" >"$scratch/sent-$1"
+}
+
+# send_and_survey NODE saves the first survey a call of its own, if it finds nothing to report.
+# A password would have to share the standard input with the script.
+send_and_survey() {
+	if [ -n "$task${MYSQL_PWD+set}" ]; then send_script "$1"; return; fi
+
+	compose_call "$1" --survey --yes
+	send_script "$1" "$call" && read_field "$scratch/sent-$1" state && cp "$scratch/sent-$1" "$scratch/early-$1"
 }
 
 # distribute copies this script to the hosts, and sets $everyone to their numbers.
 distribute() {
 	find_targets
-	(without_prompts=yes && for number in $targeted; do send_script "$number" 2>/dev/null & done; wait)
+	(without_prompts=yes everyone=$targeted && for number in $targeted; do send_and_survey "$number" 2>/dev/null & done; wait)
 
 	everyone='' failed=''
 	for number in $targeted; do
 		find_target "$number" && self=$node_names
-		grep -qsx copied "$scratch/sent-$number" || send_script "$number" # ssh may ask now, for one host at a time
+
+		# ssh may ask now, for one host at a time. That can take long, so the other hosts are surveyed again.
+		grep -qsx copied "$scratch/sent-$number" || { rm -f "$scratch"/early-*; send_script "$number"; }
 		case $?.$task in
 		0.*) everyone="$everyone $number" ;;
 		255.) replan "Nothing was done: $self cannot be reached as $destination. When it can, run this script again." ;;
@@ -120,6 +138,7 @@ distribute() {
 		esac
 		recall_fallback "$(sed -n 's/^fallback: \([0-9]*\)$/\1/p' "$scratch/sent-$number")" #[galera]
 	done
+	[ -z "$bootstrap" ] || rm -f "$scratch"/early-* # they may have surveyed for another plan
 }
 
 without_sudo() {

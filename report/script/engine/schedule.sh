@@ -139,16 +139,22 @@ recover_everywhere() {
 	when=$step_when
 }
 
+#[if galera]
+# survey_joint_start NODE also lets that node look for servers outside the plan, unless a member is known to run.
+survey_joint_start() {
+	[ -z "$(nodes_at serve)" ] || return 0
+	are_all_down || require_survey
+	if are_all_down; then require_assumptions "$everyone" "$1"; fi
+	is_surveyed=yes
+}
+
+#[end]
 # stage_on NODES STEPS does steps on some nodes, at once or in turn.
 stage_on() {
 	[ "$current" != "$service_step" ] || [ -z "$stop_steps" ] || is_surveyed=no
 	if [ "$when" = together ] || is_in "$current" "$parallel_steps"; then
+		[ "$when" != together ] || survey_joint_start "${1##* }" #[galera]
 		require_survey
-#[if galera]
-		if [ "$when" = together ] && are_all_down && [ -z "$(nodes_at serve)" ]; then
-			require_assumptions "${1##* }" --alone
-		fi
-#[end]
 		run_batch "$1" "$2" "Step $current is not done"
 		return
 	fi

@@ -182,6 +182,7 @@ kill_line() {
 # SIGTERM, and systemctl stop would wait for it as long as TimeoutStopSec allows.
 stop_hung_units() {
 	for hung in $(services); do
+		if has_no_quorum; then kill_isolated_daemon; continue; fi #[incus]
 		never_ready "$hung" || continue
 		if [ "$relay" != --agreed ]; then
 			systemctl stop --no-block "$hung"
@@ -190,11 +191,19 @@ stop_hung_units() {
 			say "   $hung has not finished starting. A server that waits for a quorum ignores a stop." "$(kill_line "$hung")"
 		fi
 
-		if [ $stepwise = yes ] && [ -n "$relay" ]; then relay_question 6 ''; elif asks_each; then agree_to_kill; fi
-		[ $stepwise = no ] || check_members # the prompt may have been open for a long time
-		note "\$ $(kill_line "$hung")"
-		eval "$(kill_line "$hung")"
+		confirm_kill
+		kill_unit "$hung"
 	done
+}
+
+confirm_kill() {
+	if [ $stepwise = yes ] && [ -n "$relay" ]; then relay_question 6 ''; elif asks_each; then agree_to_kill; fi
+	[ $stepwise = no ] || check_members # the prompt may have been open for a long time
+}
+
+kill_unit() {
+	note "\$ $(kill_line "$1")"
+	eval "$(kill_line "$1")"
 }
 
 agree_to_kill() {
