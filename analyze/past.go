@@ -32,6 +32,8 @@ const (
 	PossibleLoss
 	// UnflushedLoss is the restart after a crash of all members, which may have cost the last commits.
 	UnflushedLoss
+	// ProvenLoss is one whose remains are in the node's files, so that every later plan states it. No time settles it.
+	ProvenLoss
 )
 
 // A PastEvent is something that has happened to one node.
@@ -44,7 +46,7 @@ type PastEvent struct {
 	UTC    time.Time
 
 	EndedBy string // the later evidence that shows its end or explains it, as a sentence; "" if there is none
-	Words   string // with which the loss statement of a plan announces it
+	Words   string // with which the loss statement of a plan announces it; a ProvenLoss needs none
 }
 
 // Settlement returns why the event no longer concerns the operator, as a sentence. It is "" while the event is open.
@@ -52,10 +54,12 @@ func (e PastEvent) Settlement() string {
 	switch {
 	case e.EndedBy != "" || e.Kind == Trouble:
 		return e.EndedBy
-	case e.isPartOfRecovery():
-		return "That was a step of recover.sh, whose plan had compared the nodes and stated its loss."
 	case e.wasAnnounced():
 		return "A recover.sh that announced it has finished since."
+	case e.Kind == ProvenLoss:
+		return ""
+	case e.isPartOfRecovery():
+		return "That was a step of recover.sh, whose plan had compared the nodes and stated its loss."
 	case e.IsLongAgo():
 		return "That was more than " + prose.Either(e.Kind == UnflushedLoss, "a day", "a week") + " ago."
 	}
@@ -108,14 +112,14 @@ func (e PastEvent) wasAnnounced() bool {
 	if !e.UTC.IsZero() {
 		times = append(times, e.UTC)
 	}
-	if len(times) == 0 || e.Words == "" {
+	if len(times) == 0 || e.Words == "" && e.Kind != ProvenLoss {
 		return false
 	}
 
 	// A script that began before the event has announced an older one.
 	latest := slices.MaxFunc(times, time.Time.Compare)
 	return slices.ContainsFunc(e.Node.finishedRecords(), func(r nodestate.Record) bool {
-		return r.Begun.After(latest) && strings.Contains(r.Loss, e.Words)
+		return r.Begun.After(latest) && r.Loss != "" && strings.Contains(r.Loss, e.Words)
 	})
 }
 

@@ -34,6 +34,8 @@ type model struct {
 	digests     *PageDigests // see pageDigests
 	digestedLog *history     // that digests are of
 
+	acceptedLosses []analyze.Finding // see settleQuarantines
+
 	Siblings    []*model // other states of the database on the same host
 	Destination string   // of a sibling: the directory that the server opens
 }
