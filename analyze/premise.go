@@ -54,6 +54,8 @@ type Premise struct {
 	Risk string `json:"risk,omitempty"`
 	// Remedy is the way to end a doubt or a condition, as an imperative clause. The gate adds the usual one where it is missing.
 	Remedy string `json:"remedy,omitempty"`
+	// Advice is what a reader does for the Remedy, where that only names a page or an input. It is an imperative clause too.
+	Advice string `json:"-"`
 	// IsEarlier says that it is about data that was gone before any step: no plan discards that, or brings it back.
 	IsEarlier bool `json:"earlier,omitempty"`
 

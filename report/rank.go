@@ -68,7 +68,18 @@ func Ranked(c *analyze.Cluster) []*analyze.Node {
 	nodes := slices.Clone(c.Nodes)
 	after := func(n *analyze.Node) int { return rank.Int(n.Name != c.Verdict.Recommended) } // it comes first of its equals
 	slices.SortStableFunc(nodes, func(a, b *analyze.Node) int {
-		return cmp.Or(cmp.Compare(cmp.Or(place[a.Name], next), cmp.Or(place[b.Name], next)), cmp.Compare(after(a), after(b)))
+		return cmp.Or(cmp.Compare(cmp.Or(place[a.Name], next), cmp.Or(place[b.Name], next)), cmp.Compare(after(a), after(b)), byStatedSeqno(a, b))
 	})
 	return nodes
+}
+
+// byStatedSeqno orders the nodes that only state files describe, the highest first. That is no ranking.
+func byStatedSeqno(a, b *analyze.Node) int {
+	stated := func(n *analyze.Node) uint64 {
+		if !n.IsExcerpt {
+			return 0
+		}
+		return n.Position.Index
+	}
+	return cmp.Compare(stated(b), stated(a))
 }

@@ -40,6 +40,15 @@ func checkRolledBackVoters(g *group, w *member) check.Problems {
 	return check.Problems{p.With(check.NeedsResync).On(names(o.Old)...).Forbids(start)}
 }
 
+// unseenMajority names the members that may still serve, if the plan would rebuild one of them.
+func (g *group) unseenMajority() []string {
+	w := g.member(g.verdict.Recommended)
+	if w == nil || w.Best == nil || g.outvoted(w) == nil {
+		return nil
+	}
+	return names(g.possibleMajority(w))
+}
+
 // possibleMajority returns the voters whose copies look like those of a serving majority that were made one after another, nil if there is none.
 func (g *group) possibleMajority(w *member) []*member {
 	mayServe := func(m *member) bool {

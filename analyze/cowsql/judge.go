@@ -16,6 +16,7 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 	for _, n := range nodes {
 		m := n.Model.(*model)
 		m.shareHost()
+		m.settleQuarantines(n)
 		if err := m.fillGapsFromSiblings(); err != nil {
 			return nil, err
 		}
@@ -117,6 +118,7 @@ func (g *group) cluster(drafts []plan.Draft) analyze.Cluster {
 			m.Node.Caveats = append(m.Node.Caveats, reason)
 		}
 		c.Nodes = append(c.Nodes, m.Node)
+		c.Findings = append(c.Findings, m.acceptedLosses...)
 		m.draw()
 	}
 	g.drawForks()
@@ -124,6 +126,7 @@ func (g *group) cluster(drafts []plan.Draft) analyze.Cluster {
 	slices.Sort(products)
 	c.Product = strings.Join(products, ", ")
 	c.Histories = g.histories()
+	c.MayServe = g.unseenMajority()
 	c.Plans = g.subject().Build(drafts...)
 	g.addPeers(&c)
 	c.Timeline = g.timeline()

@@ -70,7 +70,8 @@ func (g *group) wordFixes(p *draft, fixes []fix) {
 			p.Placement = g.placement(p, names)
 		}
 		if slices.ContainsFunc(g.members, (*member).startsOnlyIfCowsql) {
-			p.Title.Lead, p.Title.Condition = "If your application uses dqlite, analyze again with --server dqlite", "If it uses cowsql"
+			p.Title.Lead, p.Title.Condition = "If your application uses dqlite (ldd or its go.mod tells), analyze again with --server dqlite", "If it uses cowsql"
+			p.Title.Tell("The files have a fault that stops dqlite, but not cowsql")
 		}
 		return
 	case len(whole) == 0:

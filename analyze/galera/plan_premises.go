@@ -56,7 +56,10 @@ func (g *group) membersPremises(base *model) []analyze.Premise {
 	case g.hasAllReplicas():
 		return append(premises, claim.Shown("each pod of the MariaDB resource was provided", g.resourceEvidence("spec.replicas", fmt.Sprint(len(g.nodes)))))
 	}
-	return append(premises, claim.Assumed(recovery.NoOthers).EndedBy("provide the other members, or an error log that names them"))
+
+	noOthers := claim.Assumed(recovery.NoOthers).EndedBy("provide the other members, or an error log that names them")
+	noOthers.Advice = "add the servers' error logs, which name all members, or the directory of any other member"
+	return append(premises, noOthers)
 }
 
 // whyOutdated explains why the directories of members end before what their peers saw of them.

@@ -119,7 +119,7 @@ func (h *headline) askForFix(c *analyze.Cluster, commands []analyze.Command) str
 			continue
 		}
 		if bootstrapProvidesName(c, c.StartFailures[at], commands) { // another cause may still need its fix first
-			remark = "That is usual while no pod is Ready, so fix DNS only if the bootstrap step fails. "
+			remark = "Fix DNS only if the bootstrap step fails: the names of pods resolve again once one is Ready. "
 			continue
 		}
 

@@ -58,7 +58,7 @@ func (h *Host) selfRecoveryNote() string {
 	case mariadbOperator:
 		return prose.If(h.Start.OperatorState() == nil,
 			"The operator usually recovers a stopped cluster by itself within minutes, unless that is disabled or stuck."+
-				advice+"Its state is unknown here; collect --kubernetes reads it if you may get the MariaDB resource.")
+				advice+"Use them if the pods stay down. Its state is unknown here; collect --kubernetes reads it if you may get the MariaDB resource.")
 	case perconaOperator:
 		return "With autoRecovery, the operator recovers a stopped cluster by itself from the highest seqno of any history." + advice +
 			"Use them if it is stuck, or if that pod is the wrong one."

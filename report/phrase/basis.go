@@ -1,6 +1,7 @@
 package phrase
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -34,7 +35,9 @@ func Remedy(c *analyze.Cluster) string {
 	if remedy == "" || News(&c.Answer) != Doubtful {
 		return ""
 	}
-	return "To settle it, " + remedy + "."
+
+	premise := lists.First(Basis(c), func(p analyze.Premise) bool { return p.Remedy == remedy })
+	return "To settle it, " + cmp.Or(premise.Advice, remedy) + "."
 }
 
 // PremisePlaces names the files that a premise rests on, each once.

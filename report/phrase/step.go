@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // A Step is what is done on some hosts before anything is done on others. Every
@@ -69,6 +70,8 @@ func place(c analyze.Command) string {
 	switch {
 	case c.Remote && c.Node != "":
 		return c.Node + " (with kubectl)"
+	case step.Of(c).Traits.Has(step.OnEveryNode):
+		return "all servers"
 	case c.Node == "":
 		return "this machine"
 	}

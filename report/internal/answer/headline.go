@@ -58,15 +58,27 @@ func waitHeadline(c *analyze.Cluster) (string, analyze.Tone) {
 	failed := names(c, hasFailed)
 	joining := names(c, func(n *analyze.Node) bool { return n.Status.IsInProgress() })
 
+	running := names(c, isUp)
+
 	switch {
+	case len(failed) > 0 && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Status.IsDoomed() }):
+		return naming(c, failed, " cannot start until the cause is fixed."), analyze.ToneFailed
 	case len(failed) > 0:
 		return naming(c, failed, " failed, and there is no plan yet."), analyze.ToneFailed
+	case len(c.Answer.WaitsFor) > 0 && len(startedNodes(&c.Answer)) > 0:
+		return "Look for the data of the missing members before you start the rest.", analyze.ToneDoubt
 	case len(c.Answer.WaitsFor) > 0:
 		return "Not all members were analyzed, so there is no plan yet.", analyze.ToneDoubt
 	case len(joining) > 0:
 		hasFailedBefore := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Status.IsInProgress() && n.Status.FollowsFailure() })
 		rest := prose.Either(hasFailedBefore, " starting again, after a failure.", " still starting.")
 		return naming(c, joining, prose.Verb(len(joining), " is", " are")+rest), analyze.ToneDoubt
+	case len(running) == len(c.Nodes) && hasError(c):
+		return runningHeadline(c, running, "", analyze.ToneFailed)
+	case HasSteps(c):
+		return "A plan needs more evidence, which the steps on this page get.", analyze.ToneDoubt
+	case hasError(c) && !slices.ContainsFunc(c.Nodes, hasDataFiles):
+		return "The input shows a fault, but a plan needs the data files.", analyze.ToneFailed
 	}
 	return "There is no safe plan yet.", analyze.ToneDoubt
 }
@@ -85,6 +97,8 @@ func planHeadline(c *analyze.Cluster) (string, analyze.Tone) {
 		return "No server can start on these files, but their readable data can be saved.", analyze.ToneFailed
 	case len(c.Plans) > 0 && c.Plans[0].Base != "" && !slices.ContainsFunc(c.Nodes, hasDataFiles):
 		return naming(c, []string{c.Plans[0].Base}, " has the highest position, but no data files were checked."), analyze.ToneDoubt
+	case len(c.MayServe) > 0:
+		return "Check whether the cluster still serves, before you repair it.", tone
 	case len(running) > 0 && len(started) == 0:
 		return runningHeadline(c, running, cost, tone)
 	case len(failed) > 0 && cost == "" && len(started) > len(failed):

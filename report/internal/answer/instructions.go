@@ -101,6 +101,9 @@ func isInFirst(c *analyze.Cluster, task string) bool {
 // do returns the plan in words, and the tasks that precede the first command.
 func do(c *analyze.Cluster) []analyze.BlockLine {
 	p := parts(c)
+	if len(c.MayServe) > 0 && !phrase.IsUndecided(&c.Answer) {
+		p.Do = "If all members are down: " + prose.Clause(p.Do)
+	}
 	all := lines(paragraph(ended(p.Do), c.Answer.Reason))
 
 	for _, option := range p.Options {
@@ -121,7 +124,7 @@ func next(c *analyze.Cluster) []analyze.BlockLine {
 		if offersCopies(c) {
 			all = append(all, analyze.BlockLine{Text: "Or write that script together with repaired copies:", Run: c.Plans[0].Repair})
 		}
-		return all
+		return withServingPlan(c, all)
 	}
 	if HasSteps(c) {
 		return lines("Follow the steps on this page.")
@@ -129,6 +132,18 @@ func next(c *analyze.Cluster) []analyze.BlockLine {
 
 	_, typed := inlineCommands(c)
 	return typed
+}
+
+// withServingPlan puts the plan for a majority that may still serve before the commands for one that is down.
+func withServingPlan(c *analyze.Cluster, ifDown []analyze.BlockLine) []analyze.BlockLine {
+	if len(c.MayServe) == 0 {
+		return ifDown
+	}
+
+	flags := lists.Map(c.MayServe, func(name string) string { return recovery.Line(" --running %s", name) })
+	serving := analyze.BlockLine{Text: "If " + prose.Join(c.MayServe) + " serve, use this plan:", Run: c.Plans[0].See + strings.Join(flags, "")}
+	ifDown[0].Text = "Only if all members are down: " + prose.Clause(ifDown[0].Text)
+	return append([]analyze.BlockLine{serving}, ifDown...)
 }
 
 // offersCopies reports whether the input consists of copies whose files the first plan repairs.
