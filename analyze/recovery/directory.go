@@ -100,6 +100,7 @@ func (h *Host) emptiedForSST(root string) shell.Code {
 	return shell.And(
 		h.emptied(root, false),
 		deletableBySST(spared),
+		readableByDonor(),
 		shell.And(shell.Cmd("links="+root+`/"${old##*.}-sst_in_progress"`), shell.Cmd("cp -al "+spared, `"$links"`)),
 		shell.Say("echo", "Old data (ls -A). An SST by mariabackup spares this name.").With(`> "$links/README"`))
 }
@@ -108,6 +109,13 @@ func (h *Host) emptiedForSST(root string) shell.Code {
 // A helper pod without root cannot do that, and has made its directories as the server's user.
 func deletableBySST(selection string) shell.Code {
 	return shell.Or(shell.Cmd("find "+selection+" -type d", `-exec chown -f "$owner" {} +`), shell.Cmd("true"))
+}
+
+// readableByDonor gives root's files among the old ones to $owner. Debian's first start renames lost+found, after which an
+// SST by rsync from this node reads it, and fails on a file such as mariadb_upgrade_info (measured with 11.8).
+// A file with a second name may be outside of the directory too, and keeps its owner.
+func readableByDonor() shell.Code {
+	return shell.Or(shell.Cmd(`find "$old" -type f -user 0 -links 1`, `-exec chown -f "$owner" {} +`), shell.Cmd("true"))
 }
 
 // findOriginals is the start of a command that finds what emptied has moved.
