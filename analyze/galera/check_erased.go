@@ -12,7 +12,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
 
 // An SST to a position beyond the joiner's own empties its gcache (gcache/src/GCache_seqno.cpp seqno_reset). What it has erased then
@@ -105,13 +107,39 @@ func (m *model) hasLoggedSST() bool { return m.Log.LastSST != nil && m.Log.LastS
 
 // startAfter returns when the server started with which the node was next in a view, the zero time if its ID does not show that.
 // That was the start that ended a former state. The last SST may be a later one.
-func (m *model) startAfter(former *ondisk.Sighting) (started time.Time) {
+func (g *comparison) startAfter(m *model, former *ondisk.Sighting) (started time.Time) {
 	next := lists.First(m.Log.Views, func(v ondisk.Sighting) bool { return m.Log.Precedes(former.Source, v.Source) })
+	if join := g.unloggedJoin(m, former, next.Source); join != nil {
+		next = *join
+	}
+
 	own := lists.First(next.Members, m.is).UUID
 	if !slices.ContainsFunc(former.Processes(), own.SameProcess) {
 		started, _ = own.Time()
 	}
 	return started
+}
+
+// unloggedJoin returns a peer's record of the view in which a node got an SST between a view and a later line, nil if there is none.
+// The node itself does not log that view.
+func (g *comparison) unloggedJoin(m *model, former *ondisk.Sighting, before parse.Span) *ondisk.Sighting {
+	sst := lists.First(m.Log.Bounds, func(l ondisk.LogLine) bool {
+		return l.Field == string(serverlog.SSTInstalled) && m.Log.Precedes(former.Source, l.Span) && m.Log.Precedes(l.Span, before)
+	})
+	formerStart, isDated := lists.First(former.Members, m.is).UUID.Time()
+	if sst.Field == "" || !isDated {
+		return nil
+	}
+
+	for _, peer := range g.usable() {
+		for i, view := range peer.Log.Views {
+			started, _ := lists.First(view.Members, m.is).UUID.Time()
+			if view.UUID == sst.UUID && int64(view.Seqno) <= sst.Seqno && started.After(formerStart) {
+				return &peer.Log.Views[i]
+			}
+		}
+	}
+	return nil
 }
 
 // formerView returns the last view that the node logged before it met the servers that gave it its last SST, nil if there is none.
@@ -169,7 +197,7 @@ func (g *comparison) viewBeforeSST(m *model) (erasure, bool) {
 		return isOnItsBranch && own != nil && !sharesRun(own.Processes(), view.Processes())
 	}
 	sign := fmt.Sprintf("was in a view at %s that is not in the present history, and then received an SST", prose.Seqno(view.Seqno))
-	e := erasure{victim: m, sign: sign, evidence: witnessedView{view, m}.evidence(), copied: m.Log.Copied, began: m.startAfter(view)}
+	e := erasure{victim: m, sign: sign, evidence: witnessedView{view, m}.evidence(), copied: m.Log.Copied, began: g.startAfter(m, view)}
 	return e, slices.ContainsFunc(g.usable(), isElsewhere)
 }
 
@@ -183,7 +211,7 @@ func (g *comparison) historyBeforeSST(m *model) (erasure, bool) {
 		return erasure{}, false
 	}
 	sign := fmt.Sprintf("had cluster UUID %s, and then received an SST from a cluster with a new one", view.UUID)
-	return erasure{victim: m, sign: sign, evidence: witnessedView{view, m}.evidence(), copied: m.Log.Copied, began: m.startAfter(view)}, true
+	return erasure{victim: m, sign: sign, evidence: witnessedView{view, m}.evidence(), copied: m.Log.Copied, began: g.startAfter(m, view)}, true
 }
 
 func (m *model) hasOldUUID() bool {

@@ -1,6 +1,7 @@
 package galera
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -17,7 +18,7 @@ import (
 func (g *roster) findBranches() {
 	origins := map[galera.UUID]*lineage{}
 	for _, m := range g.nodes {
-		if l := m.formerLineage(); l != nil {
+		if l := cmp.Or(g.lineageFromSST(m), m.formerLineage()); l != nil {
 			origins[m.UUID] = l
 		}
 	}
@@ -36,6 +37,36 @@ func (g *roster) findBranches() {
 			m.Succession = m.Origin.node
 		}
 	}
+}
+
+// lineageFromSST returns the way to the present history of a node that began it after an SST, and before any other view.
+// A node does not log the view in which it joins by SST, so that is taken from a peer. The result is nil for other nodes.
+func (g *roster) lineageFromSST(m *model) *lineage {
+	log, sst := &m.Log, m.Log.LastSST
+	at := m.foundingView()
+	if at < 0 || sst == nil || !log.Precedes(sst.Span, log.Views[at].Source) {
+		return nil
+	}
+	first := &log.Views[at]
+	if at > 0 && !log.Precedes(log.Views[at-1].Source, sst.Span) {
+		return nil
+	}
+
+	// After such an abort it was in a view whose other members lack its writes.
+	if log.AbortedAhead != nil && !log.Precedes(log.AbortedAhead.Span, sst.Span) {
+		return nil
+	}
+
+	// The ID proves that the directory is still that of the view: a server keeps it only through gvwstate.dat.
+	isJoin := func(v ondisk.Sighting) bool {
+		return v.UUID == sst.UUID && int64(v.Seqno) <= sst.Seqno && slices.ContainsFunc(v.Processes(), first.Members[0].UUID.SameProcess)
+	}
+	for _, peer := range g.nodes {
+		if i := slices.IndexFunc(peer.Log.Views, isJoin); i >= 0 && !sst.UUID.IsZero() {
+			return &lineage{node: m, history: sst.UUID, views: peer.Log.Views[i : i+1], end: sst.Seqno, evidence: m.at(sst.Span, sst.Quote)}
+		}
+	}
+	return nil
 }
 
 // lineageIn returns the way of a node's data through a history, nil if the files do not show it.

@@ -166,6 +166,32 @@ func TestTheWritesOfBothBranchesAreCounted(t *testing.T) {
 	}
 }
 
+func TestAFounderThatHadJoinedBySSTIsComparedByItsPeersView(t *testing.T) {
+	for name, c := range map[string]struct {
+		change    func(n1, n2 maker)
+		isDecided bool
+	}{
+		"the peer went on without it": {func(_, _ maker) {}, true},
+		"no SST has ended":            {func(n1, _ maker) { n1.Log.LastSST = nil }, false},
+		"it has another ID":           {func(n1, _ maker) { n1.Log.Views[0].Members[0].UUID = process(t, 7) }, false},
+		"no peer has logged the view": {func(_, n2 maker) { n2.Log.Views = n2.Log.Views[1:] }, false},
+		"it has aborted as ahead": {func(n1, _ maker) {
+			n1.Log.AbortedAhead = &ondisk.LogLine{Span: parse.Span{File: "error.log", Offset: 70}}
+		}, false},
+	} {
+		n1 := inNewHistory(t, "n1").logsView(historyB, 1, "n1")
+		n1.Log.Views[0].Source.Offset, n1.Log.Views[0].Members[0].UUID = 100, process(t, 1)
+		n1.Log.LastSST = &ondisk.LogLine{Span: parse.Span{File: "error.log", Offset: 50}, UUID: uuid(t, historyA), Seqno: 1}
+
+		n2 := node(t, "n2", 1, members("n2", "n1"), writes("a", 9), members("n2")).logsView(historyA, 1, "n2", "n1").logsView(historyA, 11, "n2")
+		c.change(n1, n2)
+
+		verdict := judged(t, analyze.Options{}, n1, n2)[0].Verdict
+		assert.Equal(t, c.isDecided, verdict.Decided, name)
+		assert.Equal(t, c.isDecided, verdict.Recommended == "n2", name)
+	}
+}
+
 func TestABranchWithoutItsLogIsNotCounted(t *testing.T) {
 	n1 := founder(t, 10, 0)
 	n1.Log = ondisk.ErrorLog{}

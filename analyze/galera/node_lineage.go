@@ -70,18 +70,27 @@ func (m *model) presentLineage() *lineage {
 	}
 }
 
-// formerLineage returns the way to the present history, nil unless the log shows that this node began it with the data of its last view.
-func (m *model) formerLineage() *lineage {
-	views := m.Log.Views
-	at := slices.IndexFunc(views, func(v ondisk.Sighting) bool { return v.UUID == m.UUID })
-	if at <= 0 || m.UUID.IsZero() || !m.Condition.usable() {
-		return nil
+// foundingView returns the index of the logged view with which the node has begun its history alone, -1 if there is none.
+func (m *model) foundingView() int {
+	at := slices.IndexFunc(m.Log.Views, func(v ondisk.Sighting) bool { return v.UUID == m.UUID })
+	if at < 0 || m.UUID.IsZero() || !m.Condition.usable() {
+		return -1
 	}
 
-	first, last := &views[at], &views[at-1]
+	first := &m.Log.Views[at]
 	if first.Seqno != 1 || len(first.Members) != 1 || !m.is(first.Members[0]) {
+		return -1
+	}
+	return at
+}
+
+// formerLineage returns the way to the present history, nil unless the log shows that this node began it with the data of its last view.
+func (m *model) formerLineage() *lineage {
+	views, at := m.Log.Views, m.foundingView()
+	if at <= 0 {
 		return nil
 	}
+	first, last := &views[at], &views[at-1]
 
 	// The log outlives a directory that was emptied, or restored from a backup.
 	recovered := m.lastBoundBetween(last, first)
