@@ -59,6 +59,7 @@ type Section struct {
 	Different uint64    `json:"different"`
 	Unknown   uint64    `json:"unknown"`          // that cannot be compared
 	First     uint64    `json:"first_difference"` // 0 if there is none
+	Last      uint64    `json:"-"`                // the last difference of Raft logs
 
 	// RebuiltAt is the index at which a repair gave B the data of A in place of its entries, 0 if none did. RebuiltFrom names that data.
 	RebuiltAt   uint64 `json:"-"`

@@ -41,7 +41,7 @@ func (System) Compare(ctx context.Context, x, y *analyze.Node, limit int) (*anal
 	s.Equal = both.Equal
 	fork := uint64(0) // first index after which nothing is equal
 	if n := len(diffs); n > 0 {
-		s.First = diffs[0].First
+		s.First, s.Last = diffs[0].First, diffs[n-1].Last
 		if (s.Equal > 0 || rebuilt != nil) && diffs[n-1].Last == both.To {
 			fork = diffs[n-1].First
 		}

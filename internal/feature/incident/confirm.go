@@ -280,7 +280,7 @@ func (k *confirmation) checkHistory(p *previous.Plan) keptHistory {
 				p.Base, base.Position.History, k.place(kept.index), n.Name, n.Position.History)
 		case !k.now.Units.Seqnos && s != nil && s.History == analyze.Foreign:
 			kept.problem = fmt.Sprintf("%s is in another history than %s was", n.Name, p.Base)
-		case s != nil && s.First > 0 && s.First <= kept.index && k.hasLostData(s):
+		case s != nil && k.lacksKeptData(n.Name, s, kept.index):
 			kept.problem = fmt.Sprintf("%s differs from the earlier data of %s from %s on", n.Name, p.Base, k.place(s.First))
 		case n.Position.Index < kept.index:
 			kept.problem = fmt.Sprintf("%s is at %s, and %s was at %s", n.Name, k.place(n.Position.Index), p.Base, k.place(kept.index))
@@ -302,6 +302,27 @@ func (k *confirmation) checkHistory(p *previous.Plan) keptHistory {
 		}
 	}
 	return k.withTables(kept, base.Position.History)
+}
+
+// lacksKeptData reports whether a node differs from the earlier base in data up to an index.
+func (k *confirmation) lacksKeptData(name string, fromBase *analyze.Section, index uint64) bool {
+	isInKeptPart := fromBase.First > 0 && fromBase.First <= index
+	return isInKeptPart && k.hasLostData(fromBase) && !k.wasSettled(name, fromBase)
+}
+
+// wasSettled reports whether a Raft log differs from the base only where it did during the outage, whose analysis found the
+// databases identical. Such entries remain after a recovery command on logs of different lengths.
+func (k *confirmation) wasSettled(name string, fromBase *analyze.Section) bool {
+	wasFound := func(id string) bool {
+		return slices.ContainsFunc(k.earlierFindings, func(f analyze.Finding) bool { return f.ID == id })
+	}
+	if fromBase.History != analyze.Diverged || !wasFound("LWC102") || wasFound("LWC041") {
+		return false
+	}
+
+	// The node's own earlier log has to reach beyond the differences, and be unchanged: otherwise they are new.
+	own := k.compare(name, name)
+	return own != nil && own.First == 0 && hasCompared(own, fromBase.First) && hasCompared(own, fromBase.Last)
 }
 
 // hasKeptRunning reports whether the base of a plan served during the earlier analysis, and has not stopped since.

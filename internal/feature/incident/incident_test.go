@@ -208,6 +208,43 @@ func TestConfirm(t *testing.T) {
 }
 
 // TestPositionsConfirmNothing: db2 was to catch up on its own data, and db3 by a full transfer, which leaves nothing to compare.
+func TestSettledDifferenceOfRaftLogsIsConfirmed(t *testing.T) {
+	for name, tt := range map[string]struct {
+		findings       []string
+		lastDifference uint64
+		ownDifference  uint64
+		confirmed      bool
+	}{
+		"settled during the outage":    {[]string{"LWC102"}, 41, 0, true},
+		"not compared then":            {nil, 41, 0, false},
+		"one pair differed then":       {[]string{"LWC102", "LWC041"}, 41, 0, false},
+		"another one after that log":   {[]string{"LWC102"}, 95, 0, false},
+		"its own entries have changed": {[]string{"LWC102"}, 41, 40, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := &analyze.Cluster{Plans: []analyze.Plan{{}}}
+			for _, node := range []string{"db1", "db2", "db3"} {
+				c.Nodes = append(c.Nodes, &analyze.Node{Name: node, Observed: answering(), Position: analyze.Position{Index: 120, Bound: analyze.Exact}})
+			}
+			var earlier analyze.Cluster
+			for _, id := range tt.findings {
+				earlier.Findings = append(earlier.Findings, analyze.Finding{ID: id})
+			}
+
+			Confirm(c, outageReport(t, analyze.Edit), nil, func(before, now string) *analyze.Section {
+				s := &analyze.Section{History: analyze.OneHistory, Common: &analyze.Interval{First: 1, Last: 100}, Equal: 80}
+				if before == "db3" {
+					s.Common.Last, s.First = 90, tt.ownDifference
+				} else if now == "db3" {
+					s.History, s.First, s.Last = analyze.Diverged, 40, tt.lastDifference
+				}
+				return s
+			}, earlier)
+			assert.Equal(t, tt.confirmed, c.Incident.Recovery.Confirmed, c.Incident.Recovery.Text)
+		})
+	}
+}
+
 func TestPositionsConfirmNothing(t *testing.T) {
 	for compared, isConfirmed := range map[string]bool{"": false, "db1 db3": false, "db1 db2": true} {
 		c := &analyze.Cluster{Units: analyze.Units{Seqnos: true}}
