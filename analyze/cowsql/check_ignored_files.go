@@ -2,6 +2,7 @@ package cowsql
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
@@ -41,6 +42,25 @@ func checkIgnoredFiles(g *parting, m *member) (found check.Problems) {
 		}
 	}
 	return found
+}
+
+// settleQuarantines takes the quarantined segments out of the analysis whose loss the operator has accepted. The files stay for ever.
+func (m *model) settleQuarantines(n *analyze.Node) {
+	for _, l := range m.quarantinedByOnlyVoter() {
+		stamp := setAsideAt(l.File)
+		event := analyze.PastEvent{Kind: analyze.ProvenLoss, Node: n, UTC: time.Unix(0, stamp).UTC()}
+		if stamp <= 0 || event.Settlement() == "" {
+			continue
+		}
+
+		var found analyze.Findings
+		found.Add("LWC027", n.Name, (&member{model: m}).whole(l.File.Name.File, prose.Count(l.Entries, "readable entry")),
+			"An earlier start quarantined %s because of damage, and the server no longer reads it.", l.File.Name.Of)
+		found.Found[0].Settle(event)
+
+		m.acceptedLosses = append(m.acceptedLosses, found.Found...)
+		m.Log.Leftovers = lists.Where(m.Log.Leftovers, func(other leftover) bool { return other.File != l.File })
+	}
 }
 
 // ignoredSegment says where a segment lies that the loader passes over, and

@@ -2,11 +2,8 @@ package cowsql
 
 import (
 	"slices"
-	"time"
 
-	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
@@ -44,25 +41,6 @@ func (m *model) quarantinedByOnlyVoter() []leftover {
 		return nil
 	}
 	return quarantined
-}
-
-// settleQuarantines takes the quarantined segments out of the analysis whose loss the operator has accepted. The files stay for ever.
-func (m *model) settleQuarantines(n *analyze.Node) {
-	for _, l := range m.quarantinedByOnlyVoter() {
-		stamp := setAsideAt(l.File)
-		event := analyze.PastEvent{Kind: analyze.ProvenLoss, Node: n, UTC: time.Unix(0, stamp).UTC()}
-		if stamp <= 0 || event.Settlement() == "" {
-			continue
-		}
-
-		var found analyze.Findings
-		found.Add("LWC027", n.Name, (&member{model: m}).whole(l.File.Name.File, prose.Count(l.Entries, "readable entry")),
-			"An earlier start quarantined %s because of damage, and the server no longer reads it.", l.File.Name.Of)
-		found.Found[0].Settle(event)
-
-		m.acceptedLosses = append(m.acceptedLosses, found.Found...)
-		m.Log.Leftovers = lists.Where(m.Log.Leftovers, func(other leftover) bool { return other.File != l.File })
-	}
 }
 
 // hasRestored reports whether a repair has put the readable start of a quarantined segment, or an intact copy of it, into the log.
