@@ -139,7 +139,7 @@ var rules = []rule{
 	{dir: "internal/feature/tablediff", theirs: []string{"github.com/twmb/murmur3"}},
 	{dir: "internal/testrig/realserver", theirs: []string{"github.com/go-sql-driver/mysql"}},
 	{dir: "internal/testrig/testhost", theirs: []string{"golang.org/x/sys", "golang.org/x/tools/txtar"}},
-	{dir: "internal/testrig/trials/operator", theirs: []string{"github.com/stretchr/testify"}},
+	{dir: "internal/testrig/trials/operator", theirs: []string{"github.com/creack/pty", "github.com/stretchr/testify"}},
 	{dir: "internal/testrig/schema", theirs: []string{"github.com/santhosh-tekuri/jsonschema/v6"}},
 
 	{dir: "docs", forbidden: outside},

@@ -15,8 +15,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 )
 
-// The goal: the median time to the first write exceeds the guide's by at most this factor, or by these seconds.
-const goalFactor, goalSeconds = 1.2, 5
+// The goal: the median time to the first write exceeds the guide's by at most these seconds.
+const goalSeconds = 3
 
 // recordedLag is how many seconds after the guide's the median first write has come: see docs/measurements.md.
 var recordedLag = map[string]float64{"galera": 7.6, "incus": 6.7}
@@ -64,7 +64,7 @@ func checkMedians(results []raceResult) (distances string, failures error) {
 		}
 
 		ours, guides := medians(rows, firstWrite)
-		goal := max(goalFactor*guides, guides+goalSeconds)
+		goal := guides + goalSeconds
 		limit := max(goal, guides+clearlyLater*recordedLag[family])
 		distances += fmt.Sprintf("%s: first write after %.1f s; the guide %.1f s, the goal %.1f s (%+.1f s), the limit %.1f s\n",
 			family, ours, guides, goal, ours-goal, limit)
@@ -117,14 +117,16 @@ func TestCriterionOfTheMedians(t *testing.T) {
 		return err
 	}
 
-	assert.NoError(t, check(all(15, 10)))
-	assert.NoError(t, check(all(119, 100)))
-	assert.Error(t, check(all(22, 10)))
-	assert.Error(t, check(all(121, 100)))
-	assert.Error(t, check(all(never, 50)))
-	assert.NoError(t, check(all(121, 100)[:1]), "a partial run")
+	lags := slices.Sorted(maps.Values(recordedLag))
+	tooLate := max(goalSeconds, clearlyLater*lags[len(lags)-1]) + 0.1
 
-	distances, err := checkMedians(all(17.5, 10))
-	assert.NoError(t, err, "as recorded")
+	assert.NoError(t, check(all(10+goalSeconds, 10)))
+	assert.NoError(t, check(all(10+lags[0], 10)), "as recorded")
+	assert.Error(t, check(all(10+tooLate, 10)))
+	assert.Error(t, check(all(100+tooLate, 100)))
+	assert.Error(t, check(all(never, 50)))
+	assert.NoError(t, check(all(100+tooLate, 100)[:1]), "a partial run")
+
+	distances, _ := checkMedians(all(15.5, 10))
 	assert.Contains(t, distances, "(+2.5 s)")
 }

@@ -20,9 +20,9 @@ import (
 // SSHPackages are what hosts need for ConnectOverSSH.
 var SSHPackages = []string{"openssh-server", "sudo"}
 
-// addAccount creates the user ops, who has sudo, and starts sshd. sudo resolves the name of its host.
+// addAccount creates the user ops, who has sudo and logs in with $key, and starts sshd. sudo resolves the name of its host.
 const addAccount = `{ id ops || useradd -m -s /bin/bash -p '*' ops; } >/dev/null 2>&1 && install -d -o ops -m 700 ~ops/.ssh &&
-	echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops && echo %s >~ops/.ssh/authorized_keys &&
+	echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops && echo "$key" >~ops/.ssh/authorized_keys &&
 	{ grep -qw "$(uname -n)" /etc/hosts || echo "127.0.1.1 $(uname -n)" >>/etc/hosts; } &&
 	systemctl start systemd-user-sessions ssh`
 
@@ -77,7 +77,7 @@ func (d *Desk) addAccounts(ctx context.Context) (config string, address netip.Ad
 	options := fmt.Sprintf("User ops\nIdentityFile %s\nIdentitiesOnly yes\nUserKnownHostsFile %s\nStrictHostKeyChecking yes\n", key, knownHosts)
 	keys := ""
 	for _, h := range d.hosts {
-		if err := h.Run(ctx, recovery.Line(addAccount, strings.TrimSpace(string(public)))); err != nil {
+		if err := h.Run(ctx, "key="+recovery.Quote(strings.TrimSpace(string(public)))+"; "+addAccount); err != nil {
 			return "", address, err
 		}
 
