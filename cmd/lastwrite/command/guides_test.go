@@ -19,6 +19,7 @@ var analysisTranscript = regexp.MustCompile("(?s)```text\n\\$ lastwrite (analyze
 func TestGuidesShowWhatATerminalPrints(t *testing.T) {
 	stored := fixtures.Stored(t)
 	for guide, example := range map[string]string{
+		"containers":    "galera/operator-recovers-by-itself",
 		"lost-majority": "cowsql/microk8s-survivor-still-runs",
 		"one-node-down": "galera/restart-on-a-full-disk",
 	} {
@@ -29,18 +30,32 @@ func TestGuidesShowWhatATerminalPrints(t *testing.T) {
 			require.GreaterOrEqual(t, i, 0, example)
 			t.Chdir(stored[i].Unpack(t))
 
-			var screen bytes.Buffer
-			env := testEnv(t)
-			env.Stdout = &screen
-			env.Terminal = func(w io.Writer) (int, bool) { return 80, w == &screen }
-			status := Main(append(strings.Fields(transcript[1]), "--color=never", "--no-pager"), env)
-			require.Contains(t, []int{ExitOK, ExitFindings, ExitIncomplete}, status)
-
-			rest := screen.String()
-			for part := range strings.SplitSeq(transcript[2], "[...]\n") {
-				require.Contains(t, rest, part)
-				_, rest, _ = strings.Cut(rest, part)
-			}
+			assertTerminalShows(t, transcript[1], transcript[2])
 		})
+	}
+}
+
+func TestReadmeShowsWhatATerminalPrints(t *testing.T) {
+	example := regexp.MustCompile("(?s)go run ./cmd/lastwrite (analyze [^\n]*)\n.*?```text\n(.*?)```").FindStringSubmatch(readPage(t, "README.md"))
+	require.NotNil(t, example)
+
+	t.Chdir("../../..")
+	assertTerminalShows(t, example[1], example[2])
+}
+
+// assertTerminalShows runs a command on a terminal of 80 columns. In the excerpt, "[...]" stands for omitted lines.
+func assertTerminalShows(t *testing.T, arguments, excerpt string) {
+	t.Helper()
+	var screen bytes.Buffer
+	env := testEnv(t)
+	env.Stdout = &screen
+	env.Terminal = func(w io.Writer) (int, bool) { return 80, w == &screen }
+	status := Main(append(strings.Fields(arguments), "--color=never", "--no-pager"), env)
+	require.Contains(t, []int{ExitOK, ExitFindings, ExitIncomplete}, status)
+
+	rest := screen.String()
+	for part := range strings.SplitSeq(excerpt, "[...]\n") {
+		require.Contains(t, rest, part)
+		_, rest, _ = strings.Cut(rest, part)
 	}
 }

@@ -83,7 +83,7 @@ func TestReleasedTopicsStillOpen(t *testing.T) {
 		"backups": "--max-age", "bundle": "--redact", "diagnosis": "no_quorum", "dump": "--unrecovered", "extract": "replay.sql", "hosts": "--kubernetes",
 		"incident": "--previous", "inputs": "--backup", "install": "CGO_ENABLED", "json": "lastwrite.report/1", "limits": "Supported", "logs": "journal",
 		"one-server": "db.bin", "performance": "--no-progress", "recover-script": "--dry-run", "report": "forecast", "restore": "--discard",
-		"scripting": "130", "unfinished": "recovery-staged", "upgrading": "360590ea", "verdicts": "members-present",
+		"scripting": "130", "unfinished": "recovery-staged", "upgrading": "After every upgrade", "verdicts": "members-present",
 		"commands": "Guarantees", "diff": "--rows", "environments": "Pacemaker", "get-rows-back": "lastwrite undo", "live-tables": "withheld", "measurements": "race",
 		"point-in-time": "--until", "repair": "MANIFEST.txt", "restore-backup": "recover.sh", "send-ticket": "--redact", "sources": "backup",
 		"steps": "is_stopped", "tutorial": "fixtures/", "undo": "--shape", "verify-nightly": "--max-age",

@@ -88,7 +88,7 @@ func assertStaysCautious(t *testing.T, c *fixtures.Case, random *rand.Rand) {
 
 func showsLossOrFork(a analyze.Answer) bool { return a.Kind == analyze.Choose || a.Loses.Entries > 0 }
 
-// isRaftLogLeftOut reports the case of docs/limits.md that no file can reveal: the whole log of one side of a fork is absent.
+// isRaftLogLeftOut reports the case of docs/recovery/cowsql.md that no file can reveal: the whole log of one side of a fork is absent.
 func isRaftLogLeftOut(before analyze.Cluster, d *report.Document) bool {
 	withEntries := func(c analyze.Cluster) (count int) {
 		for _, n := range c.Nodes {

@@ -148,23 +148,6 @@ func TestCodeOfAStrictReportSelectsThePlanUntilANodeChanges(t *testing.T) {
 	assert.Contains(t, output, "does not fit these inputs")
 }
 
-func TestReadmeShowsAWholePage(t *testing.T) {
-	readme, err := os.ReadFile("../../../README.md")
-	require.NoError(t, err)
-
-	const example = "m118-killed-one-by-one-binlog-gtid"
-	assert.Contains(t, string(readme), "analyze fixtures/field/galera/"+example+"/nodes.tar.zst\n")
-
-	t.Chdir(fixtures.Field(t, "galera", example).Dir)
-	a, err := analyse(t.Context(), testEnv(t), arguments([]string{"node1", "node2", "node3"}), &inputOptions{})
-	require.NoError(t, err)
-	defer a.close()
-	assert.Equal(t, []string{"node3"}, a.result.Clusters[0].Verdict.MostRecent, "the example shows who wrote last")
-
-	page := rendered(t, a.document, "text", true)
-	assert.Contains(t, string(readme), "```text\n"+page+"```")
-}
-
 // TestChoicesKeepTheirOrderUnderRenaming names the nodes of each fork in ascending and in descending order.
 func TestChoicesKeepTheirOrderUnderRenaming(t *testing.T) {
 	fixtures.FullTier(t)

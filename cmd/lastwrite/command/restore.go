@@ -53,7 +53,7 @@ The exit status is 1 if the logs do not reach the point.`,
 	// The page suggests further command lines with any flag of analyze.
 	listOnly(cmd, "until", "choose", "ssh", "onto", "host", "output", "steps", "verbose")
 	cmd.Flags().Lookup("choose").Usage = "restore the backup with this `NAME` (default: the one that reaches furthest)"
-	cmd.Flags().Lookup("output").Usage = "write the script to this new `FILE`, which ends with .sh; or the page as .txt, .md, .html or .json"
+	cmd.Flags().Lookup("output").Usage = "write the script to this new `FILE`, which ends with .sh; or the report as .txt, .md, .html or .json"
 	return cmd
 }
 

@@ -21,7 +21,7 @@ func TestBuildReportsItsCommit(t *testing.T) {
 // listedVersions returns the numbers in the table of versions, which must be newest first and have the commit of each earlier one.
 func listedVersions(t *testing.T) (versions []string) {
 	var previous []int
-	for i, row := range regexp.MustCompile(`(?m)^\| (\d+\.\d+\.\d+) \| (\w+) \|$`).FindAllStringSubmatch(readPage(t, "docs/upgrading.md"), -1) {
+	for i, row := range regexp.MustCompile(`(?m)^\| (\d+\.\d+\.\d+) \| (\w+) \|$`).FindAllStringSubmatch(readPage(t, "docs/dev/versions.md"), -1) {
 		parts := make([]int, 3)
 		_, err := fmt.Sscanf(row[1], "%d.%d.%d", &parts[0], &parts[1], &parts[2])
 		require.NoError(t, err)
@@ -38,12 +38,12 @@ func listedVersions(t *testing.T) (versions []string) {
 func TestTheManualAndThePackagesHaveTheVersion(t *testing.T) {
 	versions := listedVersions(t)
 	require.NotEmpty(t, versions)
-	assert.Equal(t, Version(), versions[0], "the first row of the table in docs/upgrading.md")
+	assert.Equal(t, Version(), versions[0], "the first row of the table in docs/dev/versions.md")
 	assert.Equal(t, "\n## "+Version()+"\n", regexp.MustCompile(`\n## .*\n`).FindString(readPage(t, "CHANGELOG.md")), "the first section of the changelog")
 	assert.Contains(t, readPage(t, "Makefile"), "$(shell cat cmd/lastwrite/command/VERSION)")
 	assert.Contains(t, readPage(t, ".goreleaser.yaml"), `version_template: "{{ .Env.VERSION }}"`)
 
-	for _, name := range []string{"README.md", "CHANGELOG.md", "docs/upgrading.md", "docs/dev/formats.md"} {
+	for _, name := range []string{"README.md", "CHANGELOG.md", "docs/upgrading.md", "docs/dev/versions.md", "docs/dev/formats.md"} {
 		for _, cited := range regexp.MustCompile(`[ (](0\.[1-9]\d*\.\d+)`).FindAllStringSubmatch(readPage(t, name), -1) {
 			assert.Contains(t, versions, cited[1], name)
 		}

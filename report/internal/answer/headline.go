@@ -76,7 +76,7 @@ func waitHeadline(c *analyze.Cluster) (string, analyze.Tone) {
 	case len(running) == len(c.Nodes) && hasError(c):
 		return runningHeadline(c, running, "", analyze.ToneFailed)
 	case HasSteps(c):
-		return "A plan needs more evidence, which the steps on this page get.", analyze.ToneDoubt
+		return "A plan needs more evidence first.", analyze.ToneDoubt
 	case hasError(c) && !slices.ContainsFunc(c.Nodes, hasDataFiles):
 		return "The input shows a fault, but a plan needs the data files.", analyze.ToneFailed
 	}

@@ -127,7 +127,7 @@ func next(c *analyze.Cluster) []analyze.BlockLine {
 		return withServingPlan(c, all)
 	}
 	if HasSteps(c) {
-		return lines("Follow the steps on this page.")
+		return lines("Follow the steps of this report.")
 	}
 
 	_, typed := inlineCommands(c)

@@ -124,7 +124,7 @@ func damageFile(t *testing.T, r *rand.Rand, file, older string, kinds ...string)
 	return d
 }
 
-// invisible are the kinds of damage that no byte of a backup reveals. docs/limits.md lists them for users.
+// invisible are the kinds of damage that no byte of a backup reveals. docs/verify.md lists them for users.
 var invisible = []struct {
 	reason string
 	match  *regexp.Regexp

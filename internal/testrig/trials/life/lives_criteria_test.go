@@ -13,7 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
 )
 
-// The share of the answers on a route that are plain and right: the goal, and the lowest in docs/measurements.md.
+// The share of the answers on a route that are plain and right: the goal, and the lowest that a run has had.
 const goalOfPlainAnswers, recordedPlainAnswers = 0.9, 19.0 / 24
 
 // recordedFalseForecasts is the share of the forecasts of an IST that were false.

@@ -28,7 +28,7 @@ var targets = []string{
 }
 
 // knownGap names the limit of the analysis that explains a miss, "" if there is none.
-// docs/limits.md describes each.
+// The guides in docs/recovery describe each.
 func (tr *trial) knownGap(class string, crashed, isUnflushed bool) string {
 	lostDefinition := slices.Contains([]string{"delete .frm", "delete app", "delete d@*"}, class)
 	if lostDefinition && crashed && tr.options.Settings["innodb_file_per_table"] == "OFF" {

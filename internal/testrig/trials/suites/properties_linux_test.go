@@ -162,7 +162,7 @@ func (c comparison) hasExternalFiles(name string) bool {
 }
 
 // checkDamaged holds the second property: if the server does not start or complains about a
-// table, verify rejects the directory, or docs/limits.md lists the miss.
+// table, verify rejects the directory, or docs/recovery/galera.md lists the miss.
 func (c comparison) checkDamaged(name string, clusters []analyze.Cluster, verdict verify.Node) {
 	truth := c.Nodes[name]
 	c.totals["damaged directories"]++
