@@ -53,7 +53,7 @@ compare_small_tables() {
 
 	: >"$rows/equal"
 	for batch in "$rows"/batch-*; do
-		[ -f "$batch" ] && [ "$(wc -l <"$batch")" -gt 1 ] || continue
+		if [ ! -f "$batch" ] || [ "$(wc -l <"$batch")" -le 1 ]; then continue; fi
 		ask_readers "$(define_reading 1 TRUE); $(cut -d ' ' -f 3 "$batch" | reading_statements)" $((seconds / 2 + 1)) || break
 		equal_in_batch "$batch" >>"$rows/equal"
 	done

@@ -144,7 +144,7 @@ recover_everywhere() {
 survey_joint_start() {
 	[ -z "$(nodes_at serve)" ] || return 0
 	are_all_down || require_survey
-	if are_all_down; then require_assumptions "$everyone" "$1"; fi
+	if are_all_down; then require_assumptions "$everyone" --alone "$1"; fi
 	is_surveyed=yes
 }
 

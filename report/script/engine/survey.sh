@@ -39,21 +39,23 @@ surveyed_with() (
 
 are_all_down() { [ -z "$(without "$everyone" "$(surveyed_with state down)")" ]; }
 
-# survey_hosts NODES [NODE] checks members in parallel, and on NODE also that no other one runs. It records each failure in $scratch/surprises.
+# survey_hosts NODES [OPTION [NODE]] checks members in parallel. With NODE, only that one gets the option. It records each failure in $scratch/surprises.
 survey_hosts() (
-	for number in $1; do survey_host "$number" "${2:-}" & done
+	for number in $1; do
+		extra=${2:-}
+		[ "${3:-$number}" = "$number" ] || extra=''
+		survey_host "$number" "$extra" &
+	done
 	wait
 	refuse_early_joiners #[galera]
 	[ ! -f "$scratch/surprises" ]
 )
 
 survey_host() {
-	if [ -f "$scratch/early-$1" ]; then mv "$scratch/early-$1" "$scratch/survey-$1"; return; fi
+	if [ -f "$scratch/early-$1" ] && mv "$scratch/early-$1" "$scratch/survey-$1" && [ -z "$2" ]; then return; fi
 
-	extra=''
-	[ "$1" != "$2" ] || extra=--alone
 	for retry in yes yes no; do # 255 is the status of ssh itself
-		there "$1" --survey --yes "$extra" >"$scratch/survey-$1" 2>&1
+		there "$1" --survey --yes "$2" >"$scratch/survey-$1" 2>&1
 		result=$?
 		[ "$result.$retry" = 255.yes ] || break
 		sleep 1
