@@ -17,7 +17,7 @@ func TestScreenIsConsistent(t *testing.T) {
 	fixtures.FullTier(t)
 	for name, tt := range map[string]struct{ family, fixture, has, lacks string }{
 		"a start that only cowsql survives is conditional": {"cowsql", "snapshot-meta-damaged",
-			"If your application uses dqlite, analyze again with --server dqlite. If it uses cowsql, start all 3 nodes", ""},
+			"If your application uses dqlite (ldd or its go.mod tells), analyze again with --server dqlite. If it uses cowsql, start all 3 nodes", ""},
 		"a healthy cluster of an unknown library starts unconditionally": {"cowsql", "kill9-under-load", "Start all 3 nodes as they are.", "--server"},
 		"a repaired node does not look healthy":                          {"cowsql", "metadata-damaged", "n1 term 3, entry 188 most advanced crashed? needs repair", ""},
 		"an interrupted joiner cannot be ahead":                          {"galera", "joiner-killed-during-sst", "node3 - incomplete data", "position unknown"},

@@ -56,11 +56,12 @@ func lossTone(c *analyze.Cluster) analyze.Tone {
 	return analyze.ToneDoubt
 }
 
-// remedy says how to end the doubt of a loss statement, unless First sends the reader to the same page.
+// remedy says how to end the doubt of a loss statement, unless that only names a page to which First sends the reader too.
 func remedy(c *analyze.Cluster) string {
 	text := phrase.Remedy(c)
 	isReferred := slices.ContainsFunc(referrals(c), func(r analyze.Referral) bool { return strings.HasSuffix(text, r.Finding+".") })
-	return prose.If(!isReferred, "%s", text)
+	hasOwnAdvice := !strings.Contains(text, phrase.Basis(c).Remedy())
+	return prose.If(!isReferred || hasOwnAdvice, "%s", text)
 }
 
 func isLossRow(row phrase.EvidenceRow) bool {
