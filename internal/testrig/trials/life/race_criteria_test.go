@@ -19,7 +19,7 @@ import (
 const goalSeconds = 3
 
 // recordedLag is how many seconds after the guide's the median first write has come: see docs/measurements.md.
-var recordedLag = map[string]float64{"galera": 7.6, "incus": 6.7}
+var recordedLag = map[string]float64{"galera": 4.2, "incus": -4.7}
 
 // clearlyLater times the recorded lag is a regression.
 const clearlyLater = 1.5
