@@ -64,7 +64,8 @@ type resultBook struct{ dir, program string }
 func openResults(t *testing.T, program string) resultBook {
 	content, err := os.ReadFile(program)
 	require.NoError(t, err)
-	b := resultBook{cmp.Or(*keep, filepath.Join(os.TempDir(), "lastwrite-race")), fmt.Sprintf("%.6x", sha256.Sum256(content)) + prose.If(raceSetting() != "", ", %s", raceSetting())}
+	dir := cmp.Or(*keep, filepath.Join(os.TempDir(), "lastwrite-race"))
+	b := resultBook{dir, fmt.Sprintf("%.6x", sha256.Sum256(content)) + prose.If(raceSetting() != "", ", %s", raceSetting())}
 	require.NoError(t, os.MkdirAll(b.dir, 0o755))
 	return b
 }
