@@ -46,7 +46,7 @@ type PastEvent struct {
 	UTC    time.Time
 
 	EndedBy string // the later evidence that shows its end or explains it, as a sentence; "" if there is none
-	Words   string // with which the loss statement of a plan announces it; a ProvenLoss needs none
+	Words   string // with which the loss statement of a plan announces it; a ProvenLoss that is only counted there has none
 }
 
 // Settlement returns why the event no longer concerns the operator, as a sentence. It is "" while the event is open.
@@ -54,6 +54,8 @@ func (e PastEvent) Settlement() string {
 	switch {
 	case e.EndedBy != "" || e.Kind == Trouble:
 		return e.EndedBy
+	case e.wasAnnounced() && e.Words == "": // the record has the loss statement, which names no file
+		return "A recover.sh has finished since, and the loss that its plan stated was accepted."
 	case e.wasAnnounced():
 		return "A recover.sh that announced it has finished since."
 	case e.Kind == ProvenLoss:

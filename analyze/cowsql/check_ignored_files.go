@@ -2,7 +2,6 @@ package cowsql
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
@@ -17,6 +16,11 @@ func checkIgnoredFiles(g *parting, m *member) (found check.Problems) {
 	tmp := analyze.Gather(temporary, func(f *file) []analyze.Evidence { return m.whole(f.Name.File, "") })
 	for _, l := range m.Log.Leftovers {
 		found = append(found, g.ignoredSegment(m, l)...)
+	}
+	for _, l := range m.acceptedQuarantines {
+		p := check.New("LWC027", m.name(), m.whole(l.File.Name.File, prose.Count(l.Entries, "readable entry")), "%s", l.quarantineSentence())
+		p.Settle(l.quarantineEvent(m.Node))
+		found = append(found, p.With(check.OutsideData))
 	}
 	for _, f := range m.closed {
 		if n := f.content(); f.Begins > 0 && f.promised() == uint64(n.Len()) {
@@ -44,25 +48,6 @@ func checkIgnoredFiles(g *parting, m *member) (found check.Problems) {
 	return found
 }
 
-// settleQuarantines takes the quarantined segments out of the analysis whose loss the operator has accepted. The files stay for ever.
-func (m *model) settleQuarantines(n *analyze.Node) {
-	for _, l := range m.quarantinedByOnlyVoter() {
-		stamp := setAsideAt(l.File)
-		event := analyze.PastEvent{Kind: analyze.ProvenLoss, Node: n, UTC: time.Unix(0, stamp).UTC()}
-		if stamp <= 0 || event.Settlement() == "" {
-			continue
-		}
-
-		var found analyze.Findings
-		found.Add("LWC027", n.Name, (&member{model: m}).whole(l.File.Name.File, prose.Count(l.Entries, "readable entry")),
-			"An earlier start quarantined %s because of damage, and the server no longer reads it.", l.File.Name.Of)
-		found.Found[0].Settle(event)
-
-		m.acceptedLosses = append(m.acceptedLosses, found.Found...)
-		m.Log.Leftovers = lists.Where(m.Log.Leftovers, func(other leftover) bool { return other.File != l.File })
-	}
-}
-
 // ignoredSegment says where a segment lies that the loader passes over, and
 // what it is worth.
 func (g *parting) ignoredSegment(m *member, l leftover) (found check.Problems) {
@@ -74,7 +59,7 @@ func (g *parting) ignoredSegment(m *member, l leftover) (found check.Problems) {
 	}
 	switch l.File.Name.Kind {
 	case cowsql.KindCorrupt:
-		id, where = "LWC027", "An earlier start quarantined "+l.File.Name.Of+" because of damage, and the server no longer reads it."
+		id, where = "LWC027", l.quarantineSentence()
 	case cowsql.KindIgnored:
 		where = "An index in the name has more than 16 digits, so the server ignores the file."
 	default: // the first screen shows only this sentence

@@ -16,7 +16,7 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 	for _, n := range nodes {
 		m := n.Model.(*model)
 		m.shareHost()
-		m.settleQuarantines(n)
+		m.forgetAcceptedQuarantines(n)
 		if err := m.fillGapsFromSiblings(); err != nil {
 			return nil, err
 		}
@@ -118,7 +118,6 @@ func (g *group) cluster(drafts []plan.Draft) analyze.Cluster {
 			m.Node.Caveats = append(m.Node.Caveats, reason)
 		}
 		c.Nodes = append(c.Nodes, m.Node)
-		c.Findings = append(c.Findings, m.acceptedLosses...)
 		m.draw()
 	}
 	g.drawForks()

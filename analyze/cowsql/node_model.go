@@ -34,7 +34,7 @@ type model struct {
 	digests     *PageDigests // see pageDigests
 	digestedLog *history     // that digests are of
 
-	acceptedLosses []analyze.Finding // see settleQuarantines
+	acceptedQuarantines []leftover // not among those of Log
 
 	Siblings    []*model // other states of the database on the same host
 	Destination string   // of a sibling: the directory that the server opens

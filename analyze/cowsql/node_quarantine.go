@@ -2,7 +2,9 @@ package cowsql
 
 import (
 	"slices"
+	"time"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
@@ -41,6 +43,26 @@ func (m *model) quarantinedByOnlyVoter() []leftover {
 		return nil
 	}
 	return quarantined
+}
+
+// quarantineEvent has the time in the name of a quarantined segment, if that has one.
+func (l leftover) quarantineEvent(n *analyze.Node) analyze.PastEvent {
+	event := analyze.PastEvent{Kind: analyze.ProvenLoss, Node: n}
+	if stamp := setAsideAt(l.File); stamp > 0 {
+		event.UTC = time.Unix(0, stamp).UTC()
+	}
+	return event
+}
+
+func (l leftover) quarantineSentence() string {
+	return "An earlier start quarantined " + l.File.Name.Of + " because of damage, and the server no longer reads it."
+}
+
+// forgetAcceptedQuarantines removes from the log's leftovers the segments whose loss the operator has accepted. The files stay for ever.
+func (m *model) forgetAcceptedQuarantines(n *analyze.Node) {
+	accepted := lists.Where(m.quarantinedByOnlyVoter(), func(l leftover) bool { return l.quarantineEvent(n).Settlement() != "" })
+	m.acceptedQuarantines = append(m.acceptedQuarantines, accepted...)
+	m.Log.Leftovers = lists.Where(m.Log.Leftovers, func(l leftover) bool { return !slices.Contains(accepted, l) })
 }
 
 // hasRestored reports whether a repair has put the readable start of a quarantined segment, or an intact copy of it, into the log.
