@@ -22,6 +22,7 @@ type Impact struct {
 // Doubt returns the premise that LossUnknown leaves open for a plan that keeps the data of a node.
 func (f Finding) Doubt(node string) Premise {
 	p := FilesComplete.Of(node).Unknown(f.Impact.LossUnknown, f.Evidence...).EndedBy("follow the steps of lastwrite explain " + f.ID)
+	p.Finding = f.ID
 	if action, isKnown := settlingActions[f.ID]; isKnown {
 		p.Advice = action + "; see lastwrite explain " + f.ID
 	}

@@ -56,6 +56,8 @@ type Premise struct {
 	Remedy string `json:"remedy,omitempty"`
 	// Advice is what a reader does for the Remedy, where that only names a page or an input. It is an imperative clause too.
 	Advice string `json:"-"`
+	// Finding is the ID of the page that the Remedy names, "" if it names none.
+	Finding string `json:"-"`
 	// IsEarlier says that it is about data that was gone before any step: no plan discards that, or brings it back.
 	IsEarlier bool `json:"earlier,omitempty"`
 

@@ -31,13 +31,17 @@ func Premise(p analyze.Premise) string {
 
 // Remedy returns the sentence on how to end the doubt or the condition of an answer, "" if it has none or the headline is about that.
 func Remedy(c *analyze.Cluster) string {
+	premise := RemediedPremise(c)
+	return prose.If(premise.Remedy != "", "To settle it, %s.", cmp.Or(premise.Advice, premise.Remedy))
+}
+
+// RemediedPremise returns the premise that Remedy is about, the zero one if there is none.
+func RemediedPremise(c *analyze.Cluster) analyze.Premise {
 	remedy := Basis(c).Remedy()
 	if remedy == "" || News(&c.Answer) != Doubtful {
-		return ""
+		return analyze.Premise{}
 	}
-
-	premise := lists.First(Basis(c), func(p analyze.Premise) bool { return p.Remedy == remedy })
-	return "To settle it, " + cmp.Or(premise.Advice, remedy) + "."
+	return lists.First(Basis(c), func(p analyze.Premise) bool { return p.Remedy == remedy })
 }
 
 // PremisePlaces names the files that a premise rests on, each once.

@@ -101,7 +101,9 @@ func (a *account) apply(c cluster, n *Node, p check.Problem) outcome {
 			return resolved
 		}
 		doubt := cmp.Or(p.Impact.LossUnknown, n.Name+" may have been ahead")
-		a.premises = append(a.premises, analyze.InHistory.Of(n.Name).Unknown(doubt, p.Evidence...).EndedBy(p.Doubt(n.Name).Remedy))
+		premise := analyze.InHistory.Of(n.Name).Unknown(doubt, p.Evidence...).EndedBy(p.Doubt(n.Name).Remedy)
+		premise.Finding = p.ID
+		a.premises = append(a.premises, premise)
 		return disclosed
 	}
 	catchesUp := n.Name != c.Base && (isRestored || p.Impact.Harmless != "")

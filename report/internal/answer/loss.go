@@ -2,7 +2,6 @@ package answer
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -58,10 +57,9 @@ func lossTone(c *analyze.Cluster) analyze.Tone {
 
 // remedy says how to end the doubt of a loss statement, unless that only names a page to which First sends the reader too.
 func remedy(c *analyze.Cluster) string {
-	text := phrase.Remedy(c)
-	isReferred := slices.ContainsFunc(referrals(c), func(r analyze.Referral) bool { return strings.HasSuffix(text, r.Finding+".") })
-	hasOwnAdvice := !strings.Contains(text, phrase.Basis(c).Remedy())
-	return prose.If(!isReferred || hasOwnAdvice, "%s", text)
+	premise := phrase.RemediedPremise(c)
+	isReferred := slices.ContainsFunc(referrals(c), func(r analyze.Referral) bool { return r.Finding == premise.Finding })
+	return prose.If(!isReferred || premise.Advice != "", "%s", phrase.Remedy(c))
 }
 
 func isLossRow(row phrase.EvidenceRow) bool {
