@@ -11,6 +11,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
+// overwriteWords are in each loss statement about an overwritten node.
+const overwriteWords = "an SST has "
+
 // checkOverwritten reports a node whose cache has write sets of a branch that an SST has erased from its tables.
 func checkOverwritten(g *comparison, m *model) check.Problems {
 	if m.Overwritten == nil {
@@ -27,6 +30,16 @@ func checkOverwritten(g *comparison, m *model) check.Problems {
 		p.Severity = analyze.Warning
 		return check.Problems{p.With(check.OutsideData)}
 	}
+
+	event := analyze.PastEvent{Kind: analyze.ProvenLoss, Node: m.Node, Logged: m.Log.Copied, Words: overwriteWords}
+	if event.Settlement() != "" {
+		p.Settle(event)
+		if m.isOutsideCluster() { // the plan still has to empty it
+			p.Severity = analyze.Warning
+		}
+		return check.Problems{p.With(check.OutsideData)}
+	}
+
 	victims := lists.Where(g.nodes, func(o *model) bool { return o.Overwritten != nil && o.Overwritten.Cached.First == cached.First })
 	longest := slices.MaxFunc(victims, func(a, b *model) int { return cmp.Compare(a.Overwritten.Cached.Last, b.Overwritten.Cached.Last) })
 	end := slices.Max(lists.Map(victims, (*model).formerEnd))
@@ -40,11 +53,11 @@ func checkOverwritten(g *comparison, m *model) check.Problems {
 	p.Lead = fmt.Sprintf("An SST has overwritten %s, and erased %s. The gcache of %s still has %s; look for the rest in a backup or a replica.",
 		prose.Join(names(victims)), extent, longest.name(), prose.Count(saved.Data(), "transaction"))
 	if saved.Data() == 0 {
-		return check.Problems{p.With(check.OutsideData).LossUnknown("an SST has erased the newer data of " + prose.Join(names(victims))).Earlier()}
+		return check.Problems{p.With(check.OutsideData).LossUnknown(overwriteWords + "erased the newer data of " + prose.Join(names(victims))).Earlier()}
 	}
 	loss := analyze.Loss{
 		Node: longest.name(), Entries: saved.Last - saved.First + 1, From: saved.First, To: saved.Last, Uncounted: saved.Views + saved.Skipped, IsMinimum: true,
-		Text:   fmt.Sprintf("%s that an SST has already erased, of which %s can be saved", amount, prose.Number(saved.Data())),
+		Text:   fmt.Sprintf("%s that %salready erased, of which %s can be saved", amount, overwriteWords, prose.Number(saved.Data())),
 		Select: seqnoFlags(saved.First, saved.Last),
 	}
 	loss.Brief = loss.Text

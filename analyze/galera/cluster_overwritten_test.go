@@ -3,6 +3,7 @@ package galera
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -10,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
 // overwrittenBySST returns a node that was bootstrapped at seqno 11, and one that had 20 more transactions until an SST at seqno 15.
@@ -72,5 +74,31 @@ func TestSideThatEndsWhereItJoinedHasAnUnknownLoss(t *testing.T) {
 	assert.False(t, c.Verdict.Decided, "without a log the SST is not proven")
 	for _, p := range c.Plans {
 		assert.Contains(t, p.Unproven, "n2", p.ID)
+	}
+}
+
+func TestOnlyAScriptThatAnnouncedItSettlesAnOverwrite(t *testing.T) {
+	copied := time.Date(2027, time.January, 4, 12, 0, 0, 0, time.UTC)
+	before, after := copied.Add(-time.Hour), copied.Add(time.Hour)
+	announced := judged(t, analyze.Options{}, overwrittenBySST(t)...)[0].Plans[0].Loses[0].Brief
+
+	for name, test := range map[string]struct {
+		record    nodestate.Record
+		isSettled bool
+	}{
+		"a year passes":           {},
+		"it was accepted":         {nodestate.Record{Begun: after, Finished: after, Loss: announced}, true},
+		"it is unfinished":        {nodestate.Record{Begun: after, Loss: announced}, false},
+		"it stated another loss":  {nodestate.Record{Begun: after, Finished: after, Loss: "loses 2 transactions"}, false},
+		"it began before the SST": {nodestate.Record{Begun: before, Finished: after, Loss: announced}, false},
+	} {
+		nodes := overwrittenBySST(t)
+		test.record.System, test.record.Script = "galera", "1"
+		nodes[1].Node.System, nodes[1].Log.Copied = "galera", copied
+		nodes[1].Node.Observed.Facts = &nodestate.Facts{Time: copied.AddDate(1, 0, 0), Records: []nodestate.Record{test.record}}
+		p := judged(t, analyze.Options{}, nodes...)[0].Plans[0]
+
+		assert.Equal(t, test.isSettled, len(p.Loses) == 0, name)
+		assert.Equal(t, analyze.FateEmptied, p.FateOf("n2"), "%s: its gcache could still answer an IST", name)
 	}
 }
