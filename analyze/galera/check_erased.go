@@ -121,7 +121,6 @@ func (g *comparison) startAfter(m *model, former *ondisk.Sighting) (started time
 }
 
 // unloggedJoin returns a peer's record of the view in which a node got an SST between a view and a later line, nil if there is none.
-// The node itself does not log that view.
 func (g *comparison) unloggedJoin(m *model, former *ondisk.Sighting, before parse.Span) *ondisk.Sighting {
 	sst := lists.First(m.Log.Bounds, func(l ondisk.LogLine) bool {
 		return l.Field == string(serverlog.SSTInstalled) && m.Log.Precedes(former.Source, l.Span) && m.Log.Precedes(l.Span, before)
@@ -131,15 +130,10 @@ func (g *comparison) unloggedJoin(m *model, former *ondisk.Sighting, before pars
 		return nil
 	}
 
-	for _, peer := range g.usable() {
-		for i, view := range peer.Log.Views {
-			started, _ := lists.First(view.Members, m.is).UUID.Time()
-			if view.UUID == sst.UUID && int64(view.Seqno) <= sst.Seqno && started.After(formerStart) {
-				return &peer.Log.Views[i]
-			}
-		}
-	}
-	return nil
+	return g.viewOfJoin(&sst, func(v ondisk.Sighting) bool {
+		started, _ := lists.First(v.Members, m.is).UUID.Time()
+		return started.After(formerStart)
+	})
 }
 
 // formerView returns the last view that the node logged before it met the servers that gave it its last SST, nil if there is none.

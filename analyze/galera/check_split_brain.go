@@ -85,7 +85,11 @@ func (g *group) differentHistories(uuids []galera.UUID) check.Problem {
 			}
 		}
 	}
-	if !slices.ContainsFunc(g.nodes, func(m *model) bool { return m.Origin != nil }) {
+	switch {
+	case slices.ContainsFunc(g.nodes, func(m *model) bool { return m.Origin != nil && !m.unnamed() }):
+	case slices.ContainsFunc(g.usable(), func(m *model) bool { return m.historyName().IsZero() }):
+		text += " The zero UUID begins at an unknown position, and counts from 0 after each crash, so the writes of each cannot be counted."
+	default:
 		text += " No error log shows at which position of one history another began, so the writes of each cannot be counted."
 	}
 	return check.New("LWG014", "", evidence,

@@ -18,13 +18,13 @@ import (
 func (g *roster) findBranches() {
 	origins := map[galera.UUID]*lineage{}
 	for _, m := range g.nodes {
-		if l := cmp.Or(g.lineageFromSST(m), m.formerLineage()); l != nil {
+		if l := cmp.Or(g.lineageFromSST(m), g.withViewOfJoin(m.formerLineage())); l != nil {
 			origins[m.UUID] = l
 		}
 	}
 
 	for _, m := range g.nodes {
-		m.Origin = origins[m.UUID]
+		m.Origin = cmp.Or(g.withViewOfJoin(m.lineageToZeroUUID()), origins[m.UUID])
 	}
 
 	for _, m := range g.nodes {
@@ -40,7 +40,7 @@ func (g *roster) findBranches() {
 }
 
 // lineageFromSST returns the way to the present history of a node that began it after an SST, and before any other view.
-// A node does not log the view in which it joins by SST, so that is taken from a peer. The result is nil for other nodes.
+// The result is nil for other nodes.
 func (g *roster) lineageFromSST(m *model) *lineage {
 	log, sst := &m.Log, m.Log.LastSST
 	at := m.foundingView()
@@ -58,15 +58,46 @@ func (g *roster) lineageFromSST(m *model) *lineage {
 	}
 
 	// The ID proves that the directory is still that of the view: a server keeps it only through gvwstate.dat.
-	isJoin := func(v ondisk.Sighting) bool {
-		return v.UUID == sst.UUID && int64(v.Seqno) <= sst.Seqno && slices.ContainsFunc(v.Processes(), first.Members[0].UUID.SameProcess)
+	join := g.viewOfJoin(sst, hasProcess(first.Members[0].UUID))
+	if join == nil || sst.UUID.IsZero() {
+		return nil
 	}
+	return &lineage{node: m, history: sst.UUID, views: []ondisk.Sighting{*join}, end: sst.Seqno, evidence: m.at(sst.Span, sst.Quote)}
+}
+
+// withViewOfJoin adds to the logged views of a lineage, which may be nil, the one in which its node got its last SST.
+func (g *roster) withViewOfJoin(l *lineage) *lineage {
+	if l == nil || l.node.Log.LastSST == nil {
+		return l
+	}
+
+	m, sst := l.node, l.node.Log.LastSST
+	next := slices.IndexFunc(l.views, func(v ondisk.Sighting) bool { return m.Log.Precedes(sst.Span, v.Source) })
+	if next < 0 || l.views[next].UUID != sst.UUID || int64(l.views[next].Seqno) <= sst.Seqno {
+		return l
+	}
+
+	if join := g.viewOfJoin(sst, hasProcess(lists.First(l.views[next].Members, m.is).UUID)); join != nil {
+		view := *join
+		view.Source = sst.Span // the evidence of a lineage is in the files of its node
+		l.views = slices.Concat(l.views[:next], []ondisk.Sighting{view}, l.views[next:])
+	}
+	return l
+}
+
+// viewOfJoin returns a peer's record of the view in which a node got an SST, nil if no log has it. The joiner itself does not log that view.
+func (g *roster) viewOfJoin(sst *ondisk.LogLine, hasJoiner func(ondisk.Sighting) bool) *ondisk.Sighting {
+	isJoin := func(v ondisk.Sighting) bool { return v.UUID == sst.UUID && int64(v.Seqno) <= sst.Seqno && hasJoiner(v) }
 	for _, peer := range g.nodes {
-		if i := slices.IndexFunc(peer.Log.Views, isJoin); i >= 0 && !sst.UUID.IsZero() {
-			return &lineage{node: m, history: sst.UUID, views: peer.Log.Views[i : i+1], end: sst.Seqno, evidence: m.at(sst.Span, sst.Quote)}
+		if at := slices.IndexFunc(peer.Log.Views, isJoin); at >= 0 {
+			return &peer.Log.Views[at]
 		}
 	}
 	return nil
+}
+
+func hasProcess(id galera.UUID) func(ondisk.Sighting) bool {
+	return func(v ondisk.Sighting) bool { return slices.ContainsFunc(v.Processes(), id.SameProcess) }
 }
 
 // lineageIn returns the way of a node's data through a history, nil if the files do not show it.
@@ -86,7 +117,7 @@ func (g *roster) cross(m, base *model) crossing {
 		d, isAtRest := m.presentDeparture()
 		return g.compareLineages(m.presentLineage(), ofBase, m, d, isAtRest)
 	}
-	if m.Origin == nil {
+	if m.Origin == nil || m.unnamed() { // the zero UUID counts from 0 after each crash, so its seqnos do not count its writes
 		return crossing{}
 	}
 

@@ -213,3 +213,21 @@ func TestAMemberOfTheCommonHistoryThatWasNotProvidedMayBeAhead(t *testing.T) {
 		assert.Equal(t, isAbsent, strings.Contains(cluster.Plans[0].Unproven, "n3"), cluster.Plans[0].Unproven)
 	}
 }
+
+func TestAPeerHasTheViewInWhichTheFounderJoined(t *testing.T) {
+	for name, test := range map[string]struct {
+		joinedAt  int64
+		isDecided bool
+	}{
+		"n2 has logged that view": {1, true},
+		"no log has it":           {0, false},
+	} {
+		// n1 got its data by SST beside n2, and went on without it at seqno 11.
+		n1 := survivor(t)
+		n1.Log.Views = n1.Log.Views[1:]
+		n1.Log.LastSST = &ondisk.LogLine{Span: parse.Span{File: "error.log", Offset: 50}, UUID: uuid(t, historyA), Seqno: test.joinedAt}
+		n2 := node(t, "n2", 1, members("n1", "n2"), writes("w", 9)).logsView(historyA, 1, "n1", "n2")
+
+		assert.Equal(t, test.isDecided, judged(t, analyze.Options{}, n1, n2)[0].Verdict.Decided, name)
+	}
+}

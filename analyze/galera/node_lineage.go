@@ -113,6 +113,31 @@ func (m *model) formerLineage() *lineage {
 	return l
 }
 
+// lineageToZeroUUID returns the way of a node that has restored its view under the zero UUID, nil unless its log shows that.
+// Such a server has not recovered its position, so only its views show how far it came. The lineage holds for this node alone:
+// members that restore a view exchange no data.
+func (m *model) lineageToZeroUUID() *lineage {
+	before := m.Log.BeforeZero // nil after an SST
+	if before == nil || !m.Condition.usable() || m.Engine == nil || !m.unnamed() {
+		return nil
+	}
+
+	views, at := m.Log.Views, len(m.Log.Views)
+	for at > 0 && views[at-1].UUID.IsZero() {
+		at--
+	}
+	if at == 0 || at == len(views) || views[at-1].UUID != before.UUID {
+		return nil
+	}
+
+	// The log outlives a directory. A server keeps its ID only through gvwstate.dat.
+	own := lists.First(views[at].Members, m.is).UUID
+	if !slices.ContainsFunc(views[at-1].Processes(), own.SameProcess) {
+		return nil
+	}
+	return &lineage{node: m, history: before.UUID, views: views[:at], end: -1}
+}
+
 // lastBoundBetween returns the last position that the node logged between two views of different histories, nil if there is none.
 func (m *model) lastBoundBetween(last, first *ondisk.Sighting) *ondisk.LogLine {
 	log := &m.Log

@@ -31,10 +31,10 @@ func (m *model) restoredWithoutHistory() bool {
 }
 
 // stoppedUnnamed reports whether a node has tables of applications, and was stopped under
-// the zero UUID. No saved view links it to other nodes then.
+// the zero UUID. No saved view links it to other nodes then. That holds until its next bootstrap, also once a plan has edited grastate.dat.
 func (m *model) stoppedUnnamed() bool {
 	e := m.Engine
-	withoutHistory := e.Exact && e.UUID.IsZero() && m.State != nil && m.State.UUID.IsZero()
+	withoutHistory := e.Exact && e.UUID.IsZero() && m.State != nil && (m.State.UUID.IsZero() || isHistoryKey(m.State.UUID))
 	served := e.Seqno >= 0 || e.Clean && m.Log.Unfinished == nil
 	return withoutHistory && served && m.View == nil && m.hasUserTables()
 }
@@ -54,6 +54,9 @@ func (m *model) historyKey() (u galera.UUID) {
 	u[6], u[8] = u[6]&0x0f|0x80, u[8]&0x3f|0x80 // version 8 of RFC 9562, which has no timestamp
 	return u
 }
+
+// isHistoryKey reports whether a plan has made a UUID. Servers make those of version 1 (galerautils/src/gu_uuid.c gu_uuid_generate).
+func isHistoryKey(u galera.UUID) bool { return u[6]>>4 == 8 }
 
 // historyName returns the UUID of the node's history as its files have it.
 func (m *model) historyName() galera.UUID {

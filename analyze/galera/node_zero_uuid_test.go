@@ -2,6 +2,7 @@ package galera
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 
@@ -131,4 +132,48 @@ func TestExtractionsNameTheZeroUUID(t *testing.T) {
 	key := cameBack(t)[0].historyKey()
 	assert.Equal(t, galera.UUID{}, (&Sources{History: key, IsUnnamed: true}).HistoryName())
 	assert.Equal(t, key, (&Sources{History: key}).HistoryName())
+}
+
+func TestTheZeroUUIDIsABranchOfTheLoggedViews(t *testing.T) {
+	newID := func(n1, _ maker) { n1.Log.Views[2].Members[0].UUID = process(t, 7) }
+	for name, test := range map[string]struct {
+		change    func(n1, n2 maker)
+		isDecided bool
+	}{
+		"n1 went on without n2":  {func(_, _ maker) {}, true},
+		"both crashed together":  {func(n1, _ maker) { n1.Log.Views = slices.Delete(n1.Log.Views, 1, 2) }, false},
+		"n2 went on alone":       {func(_, n2 maker) { n2.logsView(historyA, 5, "n2") }, false},
+		"n1 has received an SST": {func(n1, _ maker) { n1.Log.BeforeZero = nil }, false},
+		"n1 has another ID":      {newID, false},
+	} {
+		// A clean stop has deleted the saved view of n1, and n2 was killed at seqno 10.
+		n1 := underZeroUUID(t, "n1", 4).state(zero, -1, true).with(logsZeroAfter(t, historyA, 30)).
+			logsView(historyA, 1, "n1", "n2").logsView(historyA, 11, "n1").logsView(zero, 0, "n1")
+		n2 := node(t, "n2", 1, members("n1", "n2"), writes("w", 9)).in(2, 1, 2)
+		n2.Sightings = nil
+		test.change(n1, n2)
+		n2.Sightings = append(n2.Sightings, n2.Log.Views...)
+		c := judged(t, analyze.Options{}, n1, n2)[0]
+
+		require.Equal(t, test.isDecided, c.Verdict.Decided, name)
+		if test.isDecided {
+			assert.Equal(t, "n1", c.Plans[0].Base, name)
+			assert.Empty(t, c.Plans[0].Loses, name)
+		}
+	}
+}
+
+func TestAnEditOfTheStateFileLeavesTheBaseUsable(t *testing.T) {
+	for name, isFromPlan := range map[string]bool{"the UUID of a plan": true, "that of a server": false} {
+		nodes := shutDown(t, "n2", map[string]int64{"n1": 2, "n2": 4, "n3": 3})
+		written := uuid(t, historyA)
+		if isFromPlan {
+			written = nodes[1].historyKey()
+		}
+		nodes[1].State.UUID, nodes[1].State.Seqno = written, 4
+		c := judged(t, analyze.Options{}, nodes...)[0]
+
+		isBase := func(p analyze.Plan) bool { return p.Base == "n2" }
+		assert.Equal(t, isFromPlan, slices.ContainsFunc(c.Plans, isBase), name)
+	}
 }
