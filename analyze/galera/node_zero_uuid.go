@@ -31,10 +31,12 @@ func (m *model) restoredWithoutHistory() bool {
 }
 
 // stoppedUnnamed reports whether a node has tables of applications, and was stopped under
-// the zero UUID. No saved view links it to other nodes then. That holds until its next bootstrap, also once a plan has edited grastate.dat.
+// the zero UUID. No saved view links it to other nodes then.
 func (m *model) stoppedUnnamed() bool {
 	e := m.Engine
-	withoutHistory := e.Exact && e.UUID.IsZero() && m.State != nil && (m.State.UUID.IsZero() || isHistoryKey(m.State.UUID))
+	// A plan writes the history key into grastate.dat, but only the bootstrap brings it to InnoDB.
+	isUnnamed := m.State != nil && (m.State.UUID.IsZero() || isHistoryKey(m.State.UUID))
+	withoutHistory := e.Exact && e.UUID.IsZero() && isUnnamed
 	served := e.Seqno >= 0 || e.Clean && m.Log.Unfinished == nil
 	return withoutHistory && served && m.View == nil && m.hasUserTables()
 }
