@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
@@ -29,8 +30,9 @@ func CheckPostconditions(f *repair.File, clusters []analyze.Cluster) (warnings [
 			errs = append(errs, fmt.Errorf("%s must join other nodes, but its start forecast is %s: %s", subject, n.Start.Outcome, n.Start.Error))
 		case p.Error == "" && n.Start.Outcome != analyze.Clean && f.Early && p.Kept(n.Position):
 			warnings = append(warnings, fmt.Sprintf("%s is at the expected position, but its server %s: %s", p.Node, n.Start.Outcome, n.Start.Error))
-		case p.Error == "" && n.Start.Outcome != analyze.Clean:
-			errs = append(errs, fmt.Errorf("%s %s instead of starting: %s", subject, n.Start.Outcome, n.Start.Error))
+		case p.Error == "" && n.Start.Outcome != analyze.Clean && !discardsAsPlanned(&f.Plan, n):
+			reason := prose.If(n.Start.Error != "", ": %s", n.Start.Error)
+			errs = append(errs, fmt.Errorf("%s %s instead of starting%s", subject, n.Start.Outcome, reason))
 		case !p.Kept(n.Position):
 			errs = append(errs, fmt.Errorf("%s is at %s, but the "+
 				"plan expects %s", subject, prose.Place(n.Position.Term, n.Position.Index), prose.Place(p.Term, p.Index)))
@@ -55,6 +57,19 @@ func checkDatabases(clusters []analyze.Cluster) error {
 		return nil
 	}
 	return fmt.Errorf("%w in the result for %s\nsee: lastwrite explain LWC111", ErrMalformed, prose.Join(malformed))
+}
+
+// discardsAsPlanned reports whether a node starts without transactions whose loss the plan has announced.
+func discardsAsPlanned(p *analyze.Plan, n *analyze.Node) bool {
+	// A repair truncates a Raft log itself, so nothing may be left to discard. It never edits a redo log.
+	if n.System != "galera" {
+		return false
+	}
+	if n.Start.Outcome != analyze.Discards {
+		return false
+	}
+
+	return slices.ContainsFunc(p.Loses, func(loss analyze.Loss) bool { return loss.Node == n.Name })
 }
 
 // refusesToBootstrap reports whether a start fails only because the node has to join

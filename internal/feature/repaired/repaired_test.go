@@ -59,6 +59,32 @@ func TestCheckPostconditions(t *testing.T) {
 	}
 }
 
+func TestStartThatDiscards(t *testing.T) {
+	for _, tt := range []struct {
+		name, system, loser string
+		index               uint64
+		err                 string
+	}{
+		{name: "announced", system: "galera", loser: "n1", index: 7},
+		{name: "only another node's loss is announced", system: "galera", loser: "n2", index: 7, err: "discards instead of starting"},
+		{name: "below the planned position", system: "galera", loser: "n1", index: 6, err: "the result is at"},
+		{name: "Raft log", system: "cowsql", loser: "n1", index: 7, err: "discards instead of starting"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			plan := analyze.Plan{Promise: []analyze.Promise{{Node: "n1", Index: 7}}, Loses: []analyze.Loss{{Node: tt.loser}}}
+			node := &analyze.Node{Name: "n1", System: tt.system, Start: analyze.Start{Outcome: analyze.Discards}, Position: analyze.Position{Index: tt.index}}
+
+			_, err := repaired.CheckPostconditions(&repair.File{Plan: plan}, []analyze.Cluster{{Nodes: []*analyze.Node{node}}})
+
+			if tt.err == "" {
+				assert.NoError(t, err)
+			} else {
+				assert.ErrorContains(t, err, tt.err)
+			}
+		})
+	}
+}
+
 // writeOutput returns a directory as repair writes it, without the files named in omit.
 func writeOutput(t *testing.T, p analyze.Plan, omit ...string) string {
 	t.Helper()
