@@ -206,7 +206,7 @@ Supported databases:
 		Example: `  # On the host itself
   sudo lastwrite analyze              # prints the diagnosis
   sudo lastwrite plan -o recover.sh
-  sudo sh recover.sh                  # after a backup of the data directories
+  sudo sh recover.sh                  # checks the host, asks, and recovers
 
   # A cluster over ssh or in Kubernetes, or copies of its data directories
   lastwrite collect --ssh db1,db2,db3 --out incident

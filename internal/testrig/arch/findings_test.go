@@ -179,7 +179,7 @@ The program includes the same pages: ` + "`lastwrite explain LWC011`" + `.
 
 These apply to all pages:
 
-- Work on copies. Never start an original directory as a test: a start renames, truncates and deletes files.
+- Experiment only on copies. Never start an original directory as a test: a start renames, truncates and deletes files.
 - ` + "`n1 n2 n3`" + ` stands for a collection, or for the directories or archives of all nodes, including damaged ones.
 - "The report's steps" are the numbered commands that ` + "`lastwrite analyze`" + ` prints. ` + "`--lost`" + ` declares a member
   permanently lost, and ` + "`--plan`" + ` selects a plan that the report offers. See [the recovery guide](../recovery/README.md).
