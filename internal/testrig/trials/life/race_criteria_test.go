@@ -18,7 +18,7 @@ import (
 // The goal: the median time to the first write exceeds the guide's by at most these seconds.
 const goalSeconds = 3
 
-// recordedLag is how many seconds after the guide's the median first write has come: see docs/measurements.md.
+// recordedLag is how many seconds after the guide's the median first write comes in a good run. A slower run is no reason to raise it.
 var recordedLag = map[string]float64{"galera": 4.2, "incus": -4.7}
 
 // clearlyLater times the recorded lag is a regression.
