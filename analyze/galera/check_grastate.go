@@ -26,7 +26,7 @@ func checkStateFiles(g *comparison, m *model) (found check.Problems) {
 	}
 	if len(damage) > 0 {
 		found = append(found, check.New("LWG013", m.name(), damageEvidence(m, damage),
-			"The file is malformed, and Galera may read it differently than it looks: %s.", leadingDamage(damage)))
+			"The file is malformed, and Galera may read it differently than it looks: %s.", damage[0]))
 	}
 	if m.Condition == fresh || m.Condition == incomplete {
 		return found
@@ -203,16 +203,4 @@ func lacksOnlyFinalNewline(s *galera.StateFile) bool {
 
 	faults := s.Faults()
 	return len(faults) == 2 && slices.ContainsFunc(faults, isUnreadFlag) && slices.ContainsFunc(faults, isMissingFlag)
-}
-
-// leadingDamage returns the damage that explains the first file of a list that is not empty.
-// A line can be missing because other damage hides it, so bytes that are there come first.
-func leadingDamage(damage []parse.Damage) parse.Damage {
-	for _, d := range damage {
-		isMissingLine := d.Length == 0 && d.Field != ""
-		if d.File == damage[0].File && !isMissingLine {
-			return d
-		}
-	}
-	return damage[0]
 }

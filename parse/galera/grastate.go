@@ -98,16 +98,18 @@ func ParseState(file string, buf []byte, size int64) *StateFile {
 		}
 		s.readLine(l)
 	}
-	if size > 0 && !s.UUIDField.Present {
-		s.damage(parse.BadText, 0, 0, "uuid", "a line uuid:", "none")
+	parse.SortDamage(s.Damage)
+
+	// Other damage can hide a line, so missing lines come after their possible causes.
+	if size > 0 && !s.SafeField.Present && !s.CertIndexField.Present { // Galera 3.19 put the one in place of the other
+		s.damage(parse.BadText, 0, 0, "safe_to_bootstrap", "a line safe_to_bootstrap:", "none")
 	}
 	if size > 0 && !s.SeqnoField.Present {
 		s.damage(parse.BadText, 0, 0, "seqno", "a line seqno:", "none")
 	}
-	if size > 0 && !s.SafeField.Present && !s.CertIndexField.Present { // Galera 3.19 put the one in place of the other
-		s.damage(parse.BadText, 0, 0, "safe_to_bootstrap", "a line safe_to_bootstrap:", "none")
+	if size > 0 && !s.UUIDField.Present {
+		s.damage(parse.BadText, 0, 0, "uuid", "a line uuid:", "none")
 	}
-	parse.SortDamage(s.Damage)
 	return s
 }
 
