@@ -247,10 +247,6 @@ type source struct {
 	offset   int64
 	progress Progress        // nil without a progress line
 	meter    *progress.Meter // the same
-	// read and nonzero tell tar whether it came to the mark of its end: the
-	// number of bytes since mark, and whether one of the last was not zero.
-	read    int64
-	nonzero bool
 }
 
 func (s *source) Read(p []byte) (int, error) {
@@ -263,22 +259,18 @@ func (s *source) Read(p []byte) (int, error) {
 	}
 	s.meter.Read(int64(n), nil)
 	s.offset += int64(n)
-	s.read += int64(n)
-	if n > 0 {
-		s.nonzero = len(bytes.TrimRight(p[max(0, n-tarBlock):n], "\x00")) > 0
-	}
 	return n, err
 }
 
-func (s *source) mark() { s.read, s.nonzero = 0, false }
-
-// A seekingSource lets archive/tar skip what it is not asked for.
-type seekingSource struct{ *source }
-
-func (s seekingSource) Seek(offset int64, whence int) (int64, error) {
-	now, err := s.seeker.Seek(offset, whence)
-	if err == nil {
-		s.offset = now
+// skip discards n bytes, and reads only the last of them if it can seek.
+func (s *source) skip(n int64) error {
+	if s.seeker != nil && n > 1 {
+		now, err := s.seeker.Seek(n-1, io.SeekCurrent)
+		if err != nil {
+			return err
+		}
+		s.offset, n = now, 1
 	}
-	return now, err
+	_, err := io.CopyN(io.Discard, s, n)
+	return err
 }

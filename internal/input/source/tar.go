@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"strings"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
@@ -19,33 +18,32 @@ import (
 	"github.com/lastwrite/lastwrite/internal/format/qpress"
 )
 
-const tarBlock = 512
-
 // readTar reads a tar archive from s. Members are served in place if the
 // archive is whole, a plain tar file; otherwise they are unpacked.
 func (a *archive) readTar(ctx context.Context, s *source, whole *extent) error {
 	a.form.Container = Tar
-	var in io.Reader = s
-	if s.seeker != nil {
-		in = seekingSource{s}
-	}
-	r := tar.NewReader(in)
 	for {
-		s.mark()
-		h, err := r.Next()
+		m, err := readTarMember(s)
 		switch {
-		case err == io.EOF:
-			if s.read < tarBlock || s.nonzero {
-				return a.incomplete("", errEndMark)
-			}
-			return a.finishTar(s)
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		case err != nil && (h == nil || !errors.Is(err, tar.ErrInsecurePath)): // we judge names
+		case err == io.EOF:
+			return a.finishTar(s)
+		case err != nil:
 			return a.incomplete("", err)
 		}
-		if err := a.addTar(s, r, h, whole); err != nil {
+
+		start := s.offset
+		if err := a.addTar(s, m, whole); err != nil {
 			return err
+		}
+		if err := s.skip(m.stored - (s.offset - start)); err != nil {
+			return a.incomplete("", unexpectedEOF(err))
+		}
+		if _, err := io.CopyN(io.Discard, s, tarPadding(m.stored)); err == io.EOF {
+			return a.incomplete("", errEndMark)
+		} else if err != nil {
+			return a.incomplete("", err)
 		}
 	}
 }
@@ -78,7 +76,7 @@ func (a *archive) finishTar(s *source) error {
 }
 
 // addTar puts one member into the index.
-func (a *archive) addTar(s *source, r *tar.Reader, h *tar.Header, whole *extent) error {
+func (a *archive) addTar(s *source, h *tarMember, whole *extent) error {
 	switch h.Typeflag {
 	case tar.TypeXGlobalHeader, 'V': // defaults; the label of a volume
 		return nil
@@ -97,13 +95,7 @@ func (a *archive) addTar(s *source, r *tar.Reader, h *tar.Header, whole *extent)
 			return nil
 		}
 		n := &node{member: member{mode: mode, modified: h.ModTime, uid: h.Uid, gid: h.Gid}}
-		if whole != nil && !sparseTar(h) {
-			n.content = *whole
-			n.content.base, n.content.size, n.content.closes = whole.base+s.offset, h.Size, false
-			if h.Size > whole.size-s.offset {
-				return a.incomplete(name, io.ErrUnexpectedEOF)
-			}
-		} else if n.content, err = a.tarContent(name, s, r, h, whole); err != nil {
+		if n.content, err = a.tarContent(name, s, h, whole); err != nil {
 			return a.spoolError(name, err)
 		}
 		a.add(name, n)
@@ -123,14 +115,22 @@ func (a *archive) addTar(s *source, r *tar.Reader, h *tar.Header, whole *extent)
 	return nil
 }
 
-// tarContent unpacks a member, unless it is a sparse one that can be served in place.
-func (a *archive) tarContent(name string, s *source, r *tar.Reader, h *tar.Header, whole *extent) (extent, error) {
-	if whole != nil {
-		if x, ok := sparseInPlace(h, headersBefore(s, whole), whole, s.offset); ok {
-			return x, nil
-		}
+// tarContent serves a member in place if the archive is whole, and unpacks it otherwise.
+func (a *archive) tarContent(name string, s *source, m *tarMember, whole *extent) (extent, error) {
+	switch {
+	case whole == nil && m.isSparse:
+		return a.unpack(name, io.NewSectionReader(m.sparseContent(inOrder{s}, 0), 0, m.Size), m.Size)
+	case whole == nil:
+		return a.unpack(name, io.LimitReader(s, m.stored), m.stored)
+	case m.stored > whole.size-s.offset:
+		return extent{}, errSource{io.ErrUnexpectedEOF}
+	case m.isSparse:
+		return extent{parts: m.sparseContent(whole, s.offset), size: m.Size}, nil
 	}
-	return a.unpack(name, r, h.Size)
+
+	content := *whole
+	content.base, content.size, content.closes = whole.base+s.offset, m.stored, false
+	return content, nil
 }
 
 // addStranger puts in a member that can be listed but not opened.
@@ -141,20 +141,6 @@ func (a *archive) addStranger(name string, mode fs.FileMode, target string) {
 	a.add(name, &node{member: member{mode: mode}, target: target})
 	_, reason := describeMode(mode)
 	a.report(Stranger{Path: name, Reason: reason})
-}
-
-// sparseTar reports whether the member's bytes are not simply those that
-// follow its header.
-func sparseTar(h *tar.Header) bool {
-	if h.Typeflag == tar.TypeGNUSparse {
-		return true
-	}
-	for key := range h.PAXRecords {
-		if strings.HasPrefix(key, "GNU.sparse.") {
-			return true
-		}
-	}
-	return false
 }
 
 // spoolError tells a damaged archive from a failure to unpack it.

@@ -4,112 +4,164 @@ import (
 	"archive/tar"
 	"bytes"
 	"io"
-	"slices"
-	"strconv"
 	"strings"
 )
 
-// archive/tar fills the holes of a sparse member with zeros and keeps their map to itself, so the map is read again here.
-// The formats are those of its readOldGNUSparseMap and readGNUSparseMap1x0.
+// Fields of GNU's own sparse format (GNU tar src/tar.h oldgnu_header and sparse_header).
 const (
-	sparseNumber     = 12  // bytes of an offset or a length in a GNU header
-	sparseInHeader   = 386 // where the first four pairs are
-	sparseExtended   = 482 // the flag that a block with more pairs follows
-	sparseInBlock    = 504 // bytes of pairs in such a block, before its own flag
-	maxSparseHeaders = 2 << 20
+	sparseInHeader = 386 // where the first four pieces are
+	sparseExtended = 482 // the flag that a block with more pieces follows
+	sparseInBlock  = 504 // bytes of pieces in such a block, before its own flag
 )
 
-// sparseInPlace returns the content of a sparse member of a plain archive. headers are the blocks that precede its
-// data, which begins at start. ok is false for a map that is not understood: the member is unpacked then.
-func sparseInPlace(h *tar.Header, headers []byte, whole *extent, start int64) (x extent, ok bool) {
-	stored, pairs := sparseMap(h, headers)
-	if len(pairs) == 0 || len(pairs)%2 != 0 || stored > whole.size-start {
-		return extent{}, false
-	}
+// maxSparsePieces bounds the memory for one member. With a hole in each page, it is a table of 256 GiB.
+const maxSparsePieces = 1 << 24
 
-	content := new(scattered)
-	var end, used int64
-	for pair := range slices.Chunk(pairs, 2) {
-		offset, length := pair[0], pair[1]
-		if offset < end || length < 0 || length > h.Size-offset {
-			return extent{}, false
-		}
-		content.put(segment{offset: end, length: offset - end, from: noData{}})
-		content.put(segment{offset: offset, length: length, from: whole, base: start + used})
-		end, used = offset+length, used+length
-	}
-	content.put(segment{offset: end, length: h.Size - end, from: noData{}})
+var errManyHoles = limitError("a sparse member has more than 16 million holes")
 
-	// The map has to account for exactly the bytes that the archive has for the member.
-	return extent{parts: content, size: h.Size}, used == stored
+// A sparsePiece is a range of a sparse file that the archive stores.
+type sparsePiece struct{ offset, length int64 }
+
+// emptySparseMap returns the block that ends the sparse map of a member for archive/tar, if it looks for one.
+func emptySparseMap(memberType byte) []byte {
+	block := make([]byte, tarBlock)
+	if memberType != tar.TypeGNUSparse {
+		copy(block, "0\n")
+	}
+	return block
 }
 
-// sparseMap returns the bytes of data that a member has in the archive, and their offsets and lengths in the file. An invalid number is -1.
-func sparseMap(h *tar.Header, headers []byte) (stored int64, pairs []int64) {
-	const offSize = 124
-	at := len(headers) - tarBlock
-	for at >= 0 && !isTarHeader(headers[at:][:tarBlock]) {
-		at -= tarBlock
-	}
-	if at < 0 {
-		return 0, nil
-	}
-	header, rest := headers[at:][:tarBlock], headers[at+tarBlock:]
-	stored = tarNumber(header[offSize:][:sparseNumber])
-
-	if h.Typeflag == tar.TypeGNUSparse {
-		pairs = appendSparseNumbers(nil, header[sparseInHeader:sparseExtended])
-		for block := range slices.Chunk(rest, tarBlock) {
-			pairs = appendSparseNumbers(pairs, block[:sparseInBlock])
-		}
-		return stored, pairs
-	}
-
-	// PAX 1.0 has lines before the data: the number of pairs, and then the pairs.
-	if size := h.PAXRecords["size"]; size != "" {
-		stored = parseNumber(size, 10)
-	}
-	for line := range strings.FieldsSeq(string(bytes.TrimRight(rest, "\x00"))) {
-		pairs = append(pairs, parseNumber(line, 10))
-	}
-	if len(pairs) == 0 || pairs[0] != int64(len(pairs)/2) {
-		return 0, nil
-	}
-	return stored - int64(len(rest)), pairs[1:]
-}
-
-func appendSparseNumbers(numbers []int64, fields []byte) []int64 {
-	for ; len(fields) > 0 && fields[0] != 0; fields = fields[sparseNumber:] {
-		numbers = append(numbers, tarNumber(fields[:sparseNumber]))
-	}
-	return numbers
-}
-
-// tarNumber decodes an octal field, or the binary one that GNU tar writes from 8 GiB on.
-func tarNumber(field []byte) (n int64) {
-	digits, isBinary := bytes.CutPrefix(field, []byte{0x80, 0, 0, 0, 0})
-	if !isBinary {
-		return parseNumber(string(bytes.Trim(field, " \x00")), 8)
-	}
-	for _, b := range digits {
-		n = n<<8 | int64(b)
-	}
-	return n
-}
-
-func parseNumber(text string, base int) int64 {
-	n, err := strconv.ParseInt(text, base, 64)
-	if err != nil {
-		return -1
-	}
-	return n
-}
-
-// headersBefore returns the whole blocks that archive/tar has read for the current member, nil if they cannot be read again.
-func headersBefore(s *source, whole io.ReaderAt) []byte {
-	headers := make([]byte, min(s.read, maxSparseHeaders)/tarBlock*tarBlock)
-	if n, _ := whole.ReadAt(headers, s.offset-int64(len(headers))); n < len(headers) {
+// readSparseMap reads the pieces of a member in any of GNU tar's formats (its manual, "Sparse Formats").
+func (m *tarMember) readSparseMap(r io.Reader, header []byte) (err error) {
+	m.isSparse = true
+	switch {
+	case m.Typeflag == tar.TypeGNUSparse:
+		err = m.readGNUMap(r, header)
+	case m.PAXRecords["GNU.sparse.major"] == "1" && m.PAXRecords["GNU.sparse.minor"] == "0":
+		err = m.readPAXMap(r)
+	case m.PAXRecords["GNU.sparse.map"] != "": // archive/tar gives version 0.0 this record of 0.1
+		err = m.addNumbers(strings.Split(m.PAXRecords["GNU.sparse.map"], ","))
+	default:
+		m.isSparse = false
 		return nil
 	}
-	return headers
+	if err != nil {
+		return unexpectedEOF(err)
+	}
+
+	// Any other sum would take the bytes of a neighbor for those of this member.
+	unaccounted := m.stored
+	for _, p := range m.pieces {
+		unaccounted -= p.length
+	}
+	if unaccounted != 0 {
+		return tar.ErrHeader
+	}
+	return nil
+}
+
+// readGNUMap reads the pieces in the header, and in the blocks between it and the data.
+func (m *tarMember) readGNUMap(r io.Reader, header []byte) error {
+	fields, hasMore := header[sparseInHeader:sparseExtended], header[sparseExtended] != 0
+	for {
+		for ; len(fields) > 0 && fields[0] != 0; fields = fields[2*tarNumberSize:] {
+			if err := m.addPiece(tarNumber(fields), tarNumber(fields[tarNumberSize:])); err != nil {
+				return err
+			}
+		}
+		if !hasMore {
+			return nil
+		}
+
+		block, err := readTarBlock(r)
+		if err != nil {
+			return err
+		}
+		fields, hasMore = block[:sparseInBlock], block[sparseInBlock] != 0
+	}
+}
+
+// readPAXMap reads the lines at the start of the data: the number of pieces, and then the offset and the length of each.
+func (m *tarMember) readPAXMap(r io.Reader) error {
+	var rest []byte
+	count, err := m.readMapLine(r, &rest)
+	for ; err == nil && count > 0; count-- {
+		var offset, length int64
+		if offset, err = m.readMapLine(r, &rest); err != nil {
+			break
+		}
+		if length, err = m.readMapLine(r, &rest); err != nil {
+			break
+		}
+		err = m.addPiece(offset, length)
+	}
+	return err
+}
+
+// readMapLine returns the next number of a PAX map. rest is the unused part of the blocks read so far.
+func (m *tarMember) readMapLine(r io.Reader, rest *[]byte) (int64, error) {
+	for bytes.IndexByte(*rest, '\n') < 0 {
+		if len(*rest) >= tarBlock || m.stored < tarBlock {
+			return 0, tar.ErrHeader
+		}
+		block, err := readTarBlock(r)
+		if err != nil {
+			return 0, err
+		}
+		*rest = append(*rest, block...)
+		m.stored -= tarBlock
+	}
+
+	line, after, _ := bytes.Cut(*rest, []byte("\n"))
+	*rest = after
+	if n := parseNumber(string(line), 10); n >= 0 {
+		return n, nil
+	}
+	return 0, tar.ErrHeader
+}
+
+func (m *tarMember) addNumbers(numbers []string) error {
+	for ; len(numbers) >= 2; numbers = numbers[2:] {
+		if err := m.addPiece(parseNumber(numbers[0], 10), parseNumber(numbers[1], 10)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (m *tarMember) addPiece(offset, length int64) error {
+	var end int64
+	if n := len(m.pieces); n > 0 {
+		end = m.pieces[n-1].offset + m.pieces[n-1].length
+	}
+
+	switch {
+	case offset < end || offset > m.Size || length < 0 || length > m.Size-offset:
+		return tar.ErrHeader
+	case len(m.pieces) == maxSparsePieces:
+		return errManyHoles
+	}
+	m.pieces = append(m.pieces, sparsePiece{offset, length})
+	return nil
+}
+
+// sparseContent returns a sparse member with its holes. Its pieces are stored one after the other, from base on.
+func (m *tarMember) sparseContent(from io.ReaderAt, base int64) *scattered {
+	content := &scattered{segments: make([]segment, 0, 2*len(m.pieces)+1)}
+	var end int64
+	for _, p := range m.pieces {
+		content.put(segment{offset: end, length: p.offset - end, from: noData{}})
+		content.put(segment{offset: p.offset, length: p.length, from: from, base: base})
+		end, base = p.offset+p.length, base+p.length
+	}
+	content.put(segment{offset: end, length: m.Size - end, from: noData{}})
+	return content
+}
+
+// inOrder serves a stream to a caller that reads each byte once, in order.
+type inOrder struct{ stream io.Reader }
+
+func (s inOrder) ReadAt(p []byte, _ int64) (int, error) {
+	n, err := io.ReadFull(s.stream, p)
+	return n, unexpectedEOF(err)
 }
