@@ -115,6 +115,27 @@ func (r *run) reportUnreadLogs(f *found) {
 	}
 }
 
+// doWithoutLogs keeps an unreadable log from withdrawing the plans. It counts as a missing one: the judges ask what
+// the history covers, and claim nothing about its gaps.
+func (r *run) doWithoutLogs(f *found) {
+	src, ok := r.sources[f.source].(TolerantSource)
+	if !ok || f.logs == nil {
+		return
+	}
+
+	for _, name := range f.logs.Names() {
+		src.DoWithout(path.Join(f.candidate.Dir, name))
+	}
+
+	// The pass over the input reads more logs than the history has, such as a pipe that the server writes to.
+	isLog, node := f.logMatcher(), Node{Dir: f.candidate.Dir}
+	for _, file := range src.UnreadFiles() {
+		if isLog != nil && node.contains(file) && isLog(path.Base(file.Path)) {
+			src.DoWithout(file.Path)
+		}
+	}
+}
+
 // logMatcher returns what recognizes the current logs from which a node's family takes evidence, nil if it takes none.
 func (f *found) logMatcher() func(name string) bool {
 	reading, isLogged := f.reading.(loggedReading)

@@ -239,6 +239,7 @@ func (r *run) read(ctx context.Context) error {
 		if n != nil {
 			f, n = r.chooseDirectory(ctx, f, n)
 			r.reportUnreadLogs(f)
+			r.doWithoutLogs(f)
 			where := path.Join(r.sources[f.source].Path(), f.candidate.Dir)
 			n.Input, n.Path, n.Dir, n.Host = f.source, where, f.candidate.Dir, r.options.Host
 			n.Bundled = f.stored != nil

@@ -29,6 +29,12 @@ type DiagnosingSource interface {
 	UnreadFiles() []UnreadFile
 }
 
+// A TolerantSource can be told that a file is not needed, and then does not list it as unread.
+type TolerantSource interface {
+	DiagnosingSource
+	DoWithout(name string)
+}
+
 // Unread describes why a cluster has neither a verdict nor a plan.
 type Unread struct {
 	Summary string // "Cannot read 3 files of n1 (permission denied)."

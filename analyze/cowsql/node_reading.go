@@ -56,7 +56,7 @@ func (r *reading) Take(name string) analyze.Take {
 	if n.Of != "" {
 		kind = cowsql.ParseName(n.Of).Kind
 	}
-	if kind == cowsql.KindOther && dir == r.candidate.Data { // its content may tell that it is a segment
+	if kind == cowsql.KindOther && dir == r.candidate.Data && r.isRegularFile(name) { // its content may tell that it is a segment
 		n.Kind, kind = cowsql.KindMoved, cowsql.KindIgnored
 	}
 	isSegment := kind == cowsql.KindClosed || kind == cowsql.KindOpen
@@ -86,6 +86,11 @@ func (r *reading) Take(name string) analyze.Take {
 		r.mu.Unlock()
 		return err
 	}
+}
+
+func (r *reading) isRegularFile(name string) bool {
+	info, err := fs.Stat(r.dir, name)
+	return err != nil || info.Mode().IsRegular() // reading it reports the error
 }
 
 // nameOf parses the path of a file as seen from the raft directory.

@@ -86,3 +86,30 @@ func TestUnreadableLostAndFoundIsIgnored(t *testing.T) {
 	_, out := unprivileged(t, withUnreadable(t, "cowsql", "kill9-under-load", "n1/lost+found"), "analyze", "nodes")
 	assert.Contains(t, out, "Nothing is lost.")
 }
+
+func TestUnneededFilesWithholdNoPlan(t *testing.T) {
+	for _, file := range []string{"notes.txt", "error.log.1", "error.log", "import.fifo", "mysqld.err"} {
+		t.Run(file, func(t *testing.T) {
+			t.Parallel()
+			dir := withUnreadable(t, "galera", "all-killed-under-load", "node1/lost+found")
+			name := filepath.Join(dir, "nodes", "node1", file)
+			if file == "import.fifo" || file == "mysqld.err" {
+				require.NoError(t, syscall.Mkfifo(name, 0o666))
+			} else {
+				require.NoError(t, errors.Join(os.WriteFile(name, []byte("text\n"), 0), os.Chmod(name, 0)))
+			}
+
+			for _, command := range [][]string{
+				{"bundle", "nodes", "-o", "bundle.tar.zst"}, {"plan", "nodes", "-o", "a.sh"}, {"plan", "bundle.tar.zst", "-o", "b.sh"}, {"verify", "nodes"},
+			} {
+				status, out := unprivileged(t, dir, command...)
+				assert.Equal(t, 0, status, "%s: %s", command, out)
+			}
+			_, out := unprivileged(t, dir, "analyze", "-v", "nodes")
+			assert.Regexp(t, "node1 seqno 949 most advanced", out)
+			if file != "notes.txt" { // which no reader opens
+				assert.Contains(t, out, "node1/"+file+":")
+			}
+		})
+	}
+}

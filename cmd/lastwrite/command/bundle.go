@@ -212,7 +212,7 @@ func (a *analysis) bundle(redaction string, r *report.Redactor) (*bundle.Bundle,
 // that a bundle is still good for everything but a script.
 func (a *analysis) keepHeads(files []bundle.File, n *analyze.ReadNode) {
 	dir := path.Join(n.Candidate.Dir, n.Candidate.Data)
-	heads, err := headsOf(a.inputs[n.Node.Input].FS(), dir)
+	heads, err := headsOfInput(a.inputs[n.Node.Input], dir)
 	if err != nil {
 		return
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/incident"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/script"
@@ -211,7 +212,7 @@ func (a *analysis) filesOf(s analyze.Site) ([]script.File, error) {
 	in := a.inputs[n.Input]
 	dir := path.Join(n.Dir, s.Below)
 	if in.Stored == nil {
-		return headsOf(in.FS(), dir)
+		return headsOfInput(in, dir)
 	}
 	var out []script.File
 	for _, f := range in.Stored.From.Manifest.Inputs[in.Stored.Number].Files {
@@ -224,6 +225,18 @@ func (a *analysis) filesOf(s analyze.Site) ([]script.File, error) {
 		}
 	}
 	return out, nil
+}
+
+// headsOfInput is headsOf after the analysis. A file that only this fails to read was not needed.
+func headsOfInput(in *pathlist.Input, dir string) ([]script.File, error) {
+	needed := in.Unread()
+	files, err := headsOf(in.FS(), dir)
+	for _, name := range in.Unread() {
+		if !slices.Contains(needed, name) {
+			in.DoWithout(name)
+		}
+	}
+	return files, err
 }
 
 // headsOf reads the beginnings of the files that were written last in a directory.
@@ -246,19 +259,28 @@ func headsOf(tree fs.FS, dir string) ([]script.File, error) {
 	slices.SortFunc(infos, func(a, b fs.FileInfo) int { return strings.Compare(a.Name(), b.Name()) })
 	var out []script.File
 	for _, info := range infos {
-		f, err := tree.Open(path.Join(dir, info.Name()))
-		if err != nil {
-			return nil, err
+		// A file that the answer needs has withdrawn the plan by now. Without any other, the rest still identifies the directory.
+		sum, failure := digestOfHead(tree, path.Join(dir, info.Name()))
+		if err = failure; err == nil {
+			out = append(out, script.File{Name: info.Name(), SHA256: sum})
 		}
-		sum := sha256.New()
-		_, err = io.Copy(sum, io.LimitReader(f, script.HeadBytes))
-		f.Close()
-		if err != nil {
-			return nil, err
-		}
-		out = append(out, script.File{Name: info.Name(), SHA256: fmt.Sprintf("%x", sum.Sum(nil))})
+	}
+	if len(out) == 0 {
+		return nil, err
 	}
 	return out, nil
+}
+
+func digestOfHead(tree fs.FS, name string) (string, error) {
+	f, err := tree.Open(name)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+
+	sum := sha256.New()
+	_, err = io.Copy(sum, io.LimitReader(f, script.HeadBytes))
+	return fmt.Sprintf("%x", sum.Sum(nil)), err
 }
 
 // tells reports whether a file belongs to the data: logs grow without a server

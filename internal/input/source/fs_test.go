@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"testing"
 	"testing/fstest"
@@ -118,7 +117,7 @@ func TestLinksAndSpecialFilesAreStrangers(t *testing.T) {
 	fsys := tree.FS()
 	require.Empty(t, tree.Strangers(), "nobody looked yet")
 	for name := range want {
-		if name == "inside" {
+		if name == "inside" || name == "n2/fifo" {
 			continue
 		}
 		_, err := fsys.Open(name)
@@ -126,7 +125,7 @@ func TestLinksAndSpecialFilesAreStrangers(t *testing.T) {
 	}
 	_, err := fs.ReadDir(fsys, ".")
 	require.NoError(t, err)
-	require.Len(t, tree.Strangers(), 3, "those of the root")
+	require.Len(t, tree.Strangers(), 4, "those of the root, and the pipe that was asked for")
 	target, err := fs.ReadLink(fsys, "inside")
 	require.NoError(t, err)
 	require.Equal(t, "n1", target)
@@ -136,7 +135,7 @@ func TestLinksAndSpecialFilesAreStrangers(t *testing.T) {
 	require.Len(t, m.Files, len(sample()), "no link is followed: %v", names(m))
 	require.Equal(t, want, strangers(tree))
 	for _, s := range tree.Strangers() {
-		require.Equal(t, strings.HasPrefix(s.Reason, "FIFO"), s.Unread, "%s: only a pipe may stand where a file belongs", s.Path)
+		require.Equal(t, s.Path == "n1/open-2", s.Unread, "%s: only a pipe that a reader asks for stands where a file belongs", s.Path)
 	}
 }
 

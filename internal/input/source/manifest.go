@@ -33,6 +33,7 @@ type Manifest struct {
 	hashed  bool                  // the digests are set
 	partial bool                  // Files are some of the tree, others may be there
 	skip    func(dir string) bool // the directories that were not entered, nil for none
+	pipes   []string              // the named pipes among the other entries
 }
 
 // A ManifestFile describes one regular file.
@@ -102,6 +103,9 @@ func (t *Tree) snapshot(ctx context.Context, skip func(dir string) bool) (*Manif
 			}
 		case !it.mode.IsDir():
 			t.reportEntry(it.name, it.mode)
+			if it.mode&fs.ModeNamedPipe != 0 {
+				m.pipes = append(m.pipes, it.name)
+			}
 		}
 	})
 	if err != nil {

@@ -15,14 +15,11 @@
 package source
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -75,9 +72,8 @@ type faults struct {
 type Stranger struct {
 	Path   string // slash separated, relative to the root of the tree
 	Reason string // why, as a phrase without a full stop
-	// Unread says that a file or directory was there and that what it holds, or
-	// a part of it, was not seen. It is false for links, FIFOs, devices and
-	// sockets, which hold nothing.
+	// Unread says that a reader needed a file or directory, and has not seen all of
+	// it. It is false for links, devices and sockets, which hold nothing.
 	Unread bool
 }
 
@@ -92,6 +88,7 @@ type Tree struct {
 
 	mu        sync.Mutex
 	strangers map[string]Stranger
+	optional  map[string]bool // see DoWithout
 	clutter   map[string]bool
 	listings  map[string][]fs.DirEntry
 	described map[string]fs.FileInfo  // regular files, as the latest snapshot saw them
@@ -189,6 +186,7 @@ func newTree(path string, o Options) *Tree {
 	return &Tree{
 		path: path, options: o,
 		strangers: make(map[string]Stranger),
+		optional:  make(map[string]bool),
 		clutter:   make(map[string]bool),
 		listings:  make(map[string][]fs.DirEntry),
 		forecasts: make(map[string]forecast),
@@ -208,35 +206,6 @@ func (t *Tree) Close() error {
 	var err error
 	t.closing.Do(func() { err = t.store.close() })
 	return err
-}
-
-// Strangers returns what was met so far and is not served, sorted by path. A
-// listing meets the links, FIFOs, devices and sockets of its directory, an
-// attempt to open a file meets that it is not readable; after Sweep or
-// Snapshot the list is complete.
-func (t *Tree) Strangers() []Stranger {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return slices.SortedFunc(maps.Values(t.strangers), func(a, b Stranger) int {
-		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Reason, b.Reason))
-	})
-}
-
-func (t *Tree) report(s Stranger) {
-	if s.Unread && t.store != nil && t.inInstanceStorage(s.Path) {
-		s.Unread = false // no verdict depends on it
-	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.strangers[s.Path+"\x00"+s.Reason] = s
-}
-
-// reportEntry reports an entry that is neither file nor directory. Servers make
-// sockets and links, overlay file systems devices for what was deleted; a pipe
-// is where a file belongs.
-func (t *Tree) reportEntry(name string, mode fs.FileMode) {
-	problem, text := describeMode(mode)
-	t.report(Stranger{Path: name, Reason: text, Unread: problem == FIFO})
 }
 
 // listing returns the entries of a directory; it is read once, so that a run
@@ -290,10 +259,16 @@ func (t *Tree) unlisted(name string, err error) string {
 }
 
 // openFile opens a regular file and reports why if it cannot.
-func (t *Tree) openFile(name string) (*extent, error) {
+func (t *Tree) openFile(name string) (*extent, error) { return t.openFor(name, true) }
+
+// openFor is openFile for a caller that may only want the file's digest.
+func (t *Tree) openFor(name string, isNeeded bool) (*extent, error) {
 	x, err := t.store.open(name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, errNotRegular) {
-		t.report(Stranger{Path: name, Reason: "file that cannot be opened: " + reason(err), Unread: true})
+		t.report(Stranger{Path: name, Reason: "file that cannot be opened: " + reason(err), Unread: isNeeded})
+	}
+	if errors.Is(err, errNotRegular) && isNeeded {
+		t.reportNeededPipe(name)
 	}
 	if err == nil {
 		x.memo = t.memoOf(name, x)

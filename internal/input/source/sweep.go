@@ -87,6 +87,11 @@ func (t *Tree) sweep(ctx context.Context, skip func(dir string) bool, take func(
 		}
 		consider(&m.Files[i], c)
 	}
+	for _, name := range m.pipes {
+		if take != nil && take(name) != nil {
+			t.reportNeededPipe(name)
+		}
+	}
 	if m.Archive != nil {
 		consider(m.Archive, nil)
 	}
@@ -160,11 +165,12 @@ func (t *Tree) work(p *pass, j job, archive bool) error {
 		return err
 	}
 	defer t.forecastOf(f.Path).work.Done()
-	x, err := t.openFile(f.Path)
+	isNeeded := j.consume != nil
+	x, err := t.openFor(f.Path, isNeeded)
 	if err != nil {
 		f.Unreadable = reason(err)
 		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, errNotRegular) {
-			t.report(Stranger{Path: f.Path, Reason: "file that vanished while the tree was read", Unread: true})
+			t.report(Stranger{Path: f.Path, Reason: "file that vanished while the tree was read", Unread: isNeeded})
 		}
 		return nil
 	}
@@ -183,7 +189,7 @@ func (t *Tree) work(p *pass, j job, archive bool) error {
 		return err
 	}
 	if f.Unreadable != "" {
-		t.report(Stranger{Path: f.Path, Reason: fmt.Sprintf("file that cannot be read from byte %d on: %s", p.offset, f.Unreadable), Unread: true})
+		t.report(Stranger{Path: f.Path, Reason: fmt.Sprintf("file that cannot be read from byte %d on: %s", p.offset, f.Unreadable), Unread: isNeeded})
 	}
 	return nil
 }
