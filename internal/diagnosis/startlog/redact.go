@@ -25,7 +25,10 @@ type concealer struct {
 }
 
 func (c *concealer) conceal(line string) string {
-	switch {
+	switch head, _, isWarning := strings.Cut(line, "[Warning] "); {
+	case isWarning && secret.AnnouncesApplicationText(c.message):
+		c.message, c.inStatement = "", true
+		return head + "[Warning] " + secret.Placeholder
 	case hasLevel(line):
 		c.message = line
 		c.inStatement = false

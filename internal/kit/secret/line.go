@@ -33,10 +33,10 @@ var (
 	smallValue = regexp.MustCompile(`(?i)^(?:\d{0,3}[kmg]?|on|off|true|false)$`)
 )
 
-// RedactLine returns a line of a log without secrets, statements and row values, whatever the language of the message.
+// RedactLine returns a line of a log without secrets, statements, row values and applications' messages, whatever the language of the message.
 // It keeps the rest, also of a message that nobody knows.
 func RedactLine(line string) string {
-	line = redactRefusedOption(line)
+	line = redactRefusedOption(redactApplicationText(line))
 	line = flagValue.ReplaceAllStringFunc(line, func(flag string) string {
 		match := flagValue.FindStringSubmatch(flag)
 		if isHarmlessOption(match[2], match[3]) {
@@ -51,9 +51,9 @@ func RedactLine(line string) string {
 	return redactQuotedValues(line)
 }
 
-// QuotesData reports whether a line quotes a statement or a row, which may go on in the next line.
+// QuotesData reports whether a line quotes a statement, a row or an application's message, which may go on in the next line.
 func QuotesData(line string) bool {
-	return rowData.MatchString(line) || literal.MatchString(line) || redactQuotedValues(line) != line
+	return raisedText.MatchString(line) || rowData.MatchString(line) || literal.MatchString(line) || redactQuotedValues(line) != line
 }
 
 func isSecretOption(name string) bool {
