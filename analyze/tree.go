@@ -14,7 +14,6 @@ import (
 // A Tree lists what lies below the root of a node.
 type Tree struct {
 	Sizes map[string]int64 // of the regular files, by path
-	Modes map[string]fs.FileMode
 	Dirs  map[string]bool
 
 	Special map[string]bool // symbolic links, and other entries that are neither files nor directories
@@ -23,7 +22,7 @@ type Tree struct {
 // NewTree lists a node. What cannot be read is left out: the pass over the
 // input reports it.
 func NewTree(ctx context.Context, fsys fs.FS) (Tree, error) {
-	t := Tree{Sizes: map[string]int64{}, Modes: map[string]fs.FileMode{}, Dirs: map[string]bool{}, Special: map[string]bool{}}
+	t := Tree{Sizes: map[string]int64{}, Dirs: map[string]bool{}, Special: map[string]bool{}}
 	return t, fs.WalkDir(fsys, ".", func(name string, e fs.DirEntry, err error) error {
 		switch {
 		case ctx.Err() != nil:
@@ -35,7 +34,7 @@ func NewTree(ctx context.Context, fsys fs.FS) (Tree, error) {
 			t.Dirs[name] = true
 		case e.Type().IsRegular():
 			if info, err := e.Info(); err == nil {
-				t.Sizes[name], t.Modes[name] = info.Size(), info.Mode()
+				t.Sizes[name] = info.Size()
 			}
 		default:
 			t.Special[name] = true

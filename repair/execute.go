@@ -21,6 +21,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/internal/kit/private"
 )
 
 // Inputs gives access to the nodes that a plan names: the files of a node,
@@ -53,6 +54,7 @@ func NewDir(out string, fill func(dir string) error) (err error) {
 	if err := fill(dir); err != nil {
 		return err
 	}
+	private.HandOverTree(dir)
 	if err := syncTree(dir); err != nil {
 		return err
 	}
@@ -120,11 +122,9 @@ func (w *writer) step(ctx context.Context, s analyze.Step) error {
 	default:
 		return fmt.Errorf("unknown operation %q", s.Op)
 	}
-	mode := fs.FileMode(s.Mode) & 0o660 // a mode from the input may be that of a USB stick
-	if mode == 0 {
-		mode = 0o600
-	}
-	return w.create(name, mode, func(f *os.File) error {
+
+	// The steps that install a copy give its files the modes that their server needs.
+	return w.create(name, func(f *os.File) error {
 		for _, p := range s.Parts {
 			if err := w.part(ctx, f, p); err != nil {
 				return err
@@ -135,7 +135,7 @@ func (w *writer) step(ctx context.Context, s analyze.Step) error {
 }
 
 // create writes a new file and syncs it.
-func (w *writer) create(name string, mode fs.FileMode, fill func(*os.File) error) error {
+func (w *writer) create(name string, fill func(*os.File) error) error {
 	if dir := filepath.Dir(name); dir != "." {
 		if err := w.root.MkdirAll(dir, 0o700); err != nil && strings.Contains(dir, ":") {
 			return fmt.Errorf("%w\nFAT, exFAT and Windows shares allow no colon in a name: write to another disk", err)
@@ -143,7 +143,7 @@ func (w *writer) create(name string, mode fs.FileMode, fill func(*os.File) error
 			return err
 		}
 	}
-	f, err := w.root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
+	f, err := w.root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, private.FileMode)
 	if err != nil {
 		return err
 	}
@@ -205,7 +205,7 @@ func (w *writer) sql(ctx context.Context, name string, statements []string) (err
 // archive packs files that earlier steps made into a tar.gz. Times are zero,
 // so that the same plan gives the same bytes.
 func (w *writer) archive(name string, members []analyze.Member) error {
-	return w.create(name, 0o600, func(f *os.File) error {
+	return w.create(name, func(f *os.File) error {
 		z := gzip.NewWriter(f)
 		t := tar.NewWriter(z)
 		for _, m := range members {

@@ -47,7 +47,7 @@ func only(t *testing.T, dir string, names ...string) {
 func TestExecuteMakesFiles(t *testing.T) {
 	whole := analyze.Part{Node: "n1", File: "dir/a", Length: -1}
 	f := file(
-		analyze.Step{Op: analyze.Copy, Node: "n1", File: "x/copy", Mode: 0o640, Parts: []analyze.Part{whole}},
+		analyze.Step{Op: analyze.Copy, Node: "n1", File: "x/copy", Parts: []analyze.Part{whole}},
 		analyze.Step{Op: analyze.Cut, Node: "n1", File: "x/cut", Parts: []analyze.Part{{Node: "n1", File: "dir/a", Length: 4}}},
 		analyze.Step{Op: analyze.Assemble, Node: "n2", File: "parts", Parts: []analyze.Part{{Data: []byte("<")}, {Node: "n1", File: "dir/a", Offset: 7, Length: 2}, {Data: []byte(">")}}},
 		analyze.Step{Op: analyze.LeaveOut, Node: "n2", File: "other"},
@@ -71,7 +71,7 @@ func TestExecuteMakesFiles(t *testing.T) {
 	}
 	info, err := os.Stat(filepath.Join(out, "n1/x/copy"))
 	require.NoError(t, err)
-	require.Equal(t, os.FileMode(0o640), info.Mode().Perm())
+	require.Equal(t, os.FileMode(0o600), info.Mode().Perm())
 	info, err = os.Stat(filepath.Join(out, "n1/x/cut"))
 	require.NoError(t, err)
 	require.Equal(t, os.FileMode(0o600), info.Mode().Perm())

@@ -16,7 +16,7 @@ import (
 // is, a new grastate.dat, and nothing that belongs to a process of the past.
 func directorySteps(m *model, state galera.SavedState, because string) []analyze.Step {
 	steps := []analyze.Step{{
-		Op: analyze.Write, Node: m.name(), File: m.Layout.StateFile("grastate.dat"), Because: because, Mode: 0o660, Parts: []analyze.Part{{Data: state.Encode()}},
+		Op: analyze.Write, Node: m.name(), File: m.Layout.StateFile("grastate.dat"), Because: because, Parts: []analyze.Part{{Data: state.Encode()}},
 	}}
 	steps = slices.Grow(steps, len(m.Sizes))
 	duplicates := m.removableDuplicates()
@@ -46,7 +46,7 @@ func directorySteps(m *model, state galera.SavedState, because string) []analyze
 		}
 		if !slices.ContainsFunc(steps, inside) {
 			steps = append(steps, analyze.Step{
-				Op: analyze.Write, Node: m.name(), File: m.Layout.DataFile(dir + "/.keep"), Mode: 0o660, Because: "the server does not start without this directory",
+				Op: analyze.Write, Node: m.name(), File: m.Layout.DataFile(dir + "/.keep"), Because: "the server does not start without this directory",
 				Parts: []analyze.Part{{Data: []byte("The server needs this directory. This file may be deleted.\n")}},
 			})
 		}
@@ -60,7 +60,7 @@ func directorySteps(m *model, state galera.SavedState, because string) []analyze
 
 func copyStep(m *model, name string) analyze.Step {
 	whole := analyze.Part{Node: m.name(), File: m.GivenPath(name), Length: -1}
-	return analyze.Step{Op: analyze.Copy, Node: m.name(), File: m.putBack(m.completedName(name)), Mode: 0o660, Parts: []analyze.Part{whole}}
+	return analyze.Step{Op: analyze.Copy, Node: m.name(), File: m.putBack(m.completedName(name)), Parts: []analyze.Part{whole}}
 }
 
 // belongs reports whether a file is a part of the node's database.

@@ -199,18 +199,18 @@ func (e *engine) repairs(after *smartengine.Engine) []repairedFile {
 	}
 	if x.Current != nil && x.Current.NoNewline {
 		const name = string(smartengine.CurrentFile)
-		out = append(out, repairedFile{name, analyze.Assemble, "this adds the missing line feed (LWW058)", 0, []analyze.Part{piece(name, 0, -1),
+		out = append(out, repairedFile{name, analyze.Assemble, "this adds the missing line feed (LWW058)", []analyze.Part{piece(name, 0, -1),
 			{Data: []byte("\n")}}, []string{x.Current.Text()}})
 	}
 	for _, n := range after.Filled {
 		out = append(out, repairedFile{fmt.Sprintf("%d.manifest", n), analyze.Write,
-			"this recreates the missing empty manifest (LWW041)", 0o640, []analyze.Part{},
+			"this recreates the missing empty manifest (LWW041)", []analyze.Part{},
 			[]string{}})
 	}
 	for _, f := range x.DataFiles {
 		if f.Mendable() {
 			good, header := f.Copies[f.Good-1].Offset, f.Copies[1].Offset
-			out = append(out, repairedFile{f.File, analyze.Assemble, "this replaces the damaged header with the intact one (LWW043)", 0, []analyze.Part{
+			out = append(out, repairedFile{f.File, analyze.Assemble, "this replaces the damaged header with the intact one (LWW043)", []analyze.Part{
 				piece(f.File, good, header), piece(f.File, good, header), piece(f.File, 2*header, -1),
 			}, nil})
 		}

@@ -194,7 +194,6 @@ type repairedFile struct {
 	Name    string         `json:"name"` // in the directory of the engine
 	Op      analyze.StepOp `json:"op"`
 	Because string         `json:"because"`
-	Mode    uint32         `json:"mode"`  // 0: that of the file it replaces
 	Parts   []analyze.Part `json:"parts"` // those of the node have self as theirs
 	Lines   []string       `json:"lines"` // its text, where that is short; null where only the parts have it
 }

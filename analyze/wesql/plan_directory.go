@@ -137,9 +137,6 @@ func (d *directory) forked() bool {
 
 func (d *directory) add(s analyze.Step) {
 	s.Node = d.model.Name
-	if s.Mode == 0 {
-		s.Mode = uint32(d.model.Modes[s.File].Perm())
-	}
 	d.done[s.File] = true
 	d.steps = append(d.steps, s)
 }
@@ -277,7 +274,7 @@ func (d *directory) logFile(l *link) string {
 	if c := m.log.Cut; c != nil && c.File == l.Path {
 		end = c.From
 		d.add(analyze.Step{Op: analyze.Assemble, File: l.Path + ".tail.saved", Because: "LWW001: the truncated bytes, saved " +
-			"for inspection", Mode: 0o600, Parts: []analyze.Part{d.piece(l.Path, c.From, c.To-c.From)}})
+			"for inspection", Parts: []analyze.Part{d.piece(l.Path, c.From, c.To-c.From)}})
 	}
 	if l.Log.Behind > 0 {
 		return "LWW003: intact entries follow the damage in " + path.Base(l.Path)
@@ -345,7 +342,7 @@ func (d *directory) index(keep []*link) string {
 	case slices.ContainsFunc(m.Index.Entries, func(e entry) bool { return m.elsewhere(e.Path) }):
 		id, why = "LWW011", "the new index has relative paths"
 	}
-	d.add(analyze.Step{Op: analyze.Write, File: m.IndexPath, Because: id + ": " + why, Mode: 0o640, Parts: []analyze.Part{{Data: b.Bytes()}}})
+	d.add(analyze.Step{Op: analyze.Write, File: m.IndexPath, Because: id + ": " + why, Parts: []analyze.Part{{Data: b.Bytes()}}})
 	d.rewrite(m.IndexPath, strings.Split(strings.TrimSuffix(b.String(), "\n"), "\n"), why)
 	return ""
 }
@@ -356,7 +353,7 @@ func (d *directory) engine() {
 		return
 	}
 	for _, f := range e.allRepairs(d.model.Name) {
-		d.add(analyze.Step{Op: f.Op, File: path.Join(e.Dir, f.Name), Because: f.Because, Mode: f.Mode, Parts: f.Parts})
+		d.add(analyze.Step{Op: f.Op, File: path.Join(e.Dir, f.Name), Because: f.Because, Parts: f.Parts})
 		if f.Lines == nil {
 			d.install(path.Join(e.Dir, f.Name), f.Because)
 		} else {

@@ -62,13 +62,13 @@ func (d *directory) borrow() {
 		}
 		d.lent = append(d.lent, &to)
 		lines = append(lines, m.linePrefix()+path.Base(l.Path))
-		d.add(analyze.Step{Op: analyze.Assemble, File: to.Path, Because: why, Mode: 0o640, Parts: parts})
+		d.add(analyze.Step{Op: analyze.Assemble, File: to.Path, Because: why, Parts: parts})
 		lent = append(lent, to.Path)
 	}
 	d.exchangeLog(own, lent, why)
 
 	d.list = []byte(strings.Join(lines, "\n") + "\n")
-	d.add(analyze.Step{Op: analyze.Write, File: m.IndexPath, Because: why, Mode: 0o640, Parts: []analyze.Part{{Data: d.list}}})
+	d.add(analyze.Step{Op: analyze.Write, File: m.IndexPath, Because: why, Parts: []analyze.Part{{Data: d.list}}})
 	d.rewrite(m.IndexPath, lines, "the index must list these files")
 }
 

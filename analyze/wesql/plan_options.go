@@ -30,7 +30,7 @@ const (
 func (g *group) configure(p *plan.Draft, address string) {
 	add := func(dir, because, text string) {
 		parts := []analyze.Part{{Data: []byte(text)}}
-		p.Steps = append(p.Steps, analyze.Step{Op: analyze.Write, Node: dir, File: "my.cnf", Because: because, Mode: 0o600, Parts: parts})
+		p.Steps = append(p.Steps, analyze.Step{Op: analyze.Write, Node: dir, File: "my.cnf", Because: because, Parts: parts})
 	}
 	if i := slices.IndexFunc(p.Actions, initializesLogger); i >= 0 {
 		add(newLogger, "a node that stores the log but no tables", g.loggerOptions(p.Actions[i].Host))

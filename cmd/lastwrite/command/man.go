@@ -35,7 +35,7 @@ necessary. Existing pages are not overwritten.`,
 
 // writePages writes the pages of cmd and of all commands below it.
 func writePages(cmd *cobra.Command, dir string) error {
-	err := writeNew(filepath.Join(dir, manName(cmd)+".1"), manPage(cmd))
+	err := writeNewMode(filepath.Join(dir, manName(cmd)+".1"), manPage(cmd), publicMode)
 	for _, c := range cmd.Commands() {
 		if err == nil && c.IsAvailableCommand() {
 			err = writePages(c, dir)

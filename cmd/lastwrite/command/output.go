@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/kit/private"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/html"
 	"github.com/lastwrite/lastwrite/report/json"
@@ -93,8 +94,8 @@ func (o *outputs) write(env Env, render func(w io.Writer, format string) error) 
 			return err
 		}
 		write := writeNew
-		if out.replacesMetrics() {
-			write = replaceFile
+		if out.format == metricsFormat {
+			write = out.writeMetrics
 		}
 		if err := write(out.file, b.Bytes()); err != nil {
 			return err
@@ -175,9 +176,14 @@ func (o *reportOptions) render(env Env, w io.Writer, format string, d *report.Do
 	return render(w, d, options)
 }
 
-// writeNew creates a file with content, whole or not at all: it is written
+// publicMode is for the files that other users' programs read: metrics and manual pages.
+const publicMode = 0o666
+
+// writeNew creates a private file with content, whole or not at all: it is written
 // beside its place first.
-func writeNew(name string, content []byte) error { return writeNewMode(name, content, 0o666) }
+func writeNew(name string, content []byte) error {
+	return writeNewMode(name, content, private.FileMode)
+}
 
 // writeNewMode is writeNew for a file with other permissions.
 func writeNewMode(name string, content []byte, mode fs.FileMode) error {
@@ -196,6 +202,9 @@ func writeNewWith(name string, mode fs.FileMode, write func(io.Writer) error) er
 	f, err := os.OpenFile(aside, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	if err != nil {
 		return &exit{ExitUsage, err}
+	}
+	if mode == private.FileMode {
+		private.HandOver(f)
 	}
 	err = errors.Join(write(f), f.Sync(), f.Close())
 	defer os.Remove(aside)

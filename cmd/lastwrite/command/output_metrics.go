@@ -54,10 +54,14 @@ func (o *verifyOptions) writeFailedMetrics(env Env, args []string, cause error) 
 	}
 }
 
-// replaceFile replaces a file atomically.
-func replaceFile(name string, content []byte) error {
+// writeMetrics writes a file that a monitor can read. It replaces earlier metrics atomically.
+func (o output) writeMetrics(name string, content []byte) error {
+	if !o.replacesMetrics() {
+		return writeNewMode(name, content, publicMode)
+	}
+
 	next := fmt.Sprintf("%s.%d.new", name, os.Getpid())
-	if err := writeNew(next, content); err != nil {
+	if err := writeNewMode(next, content, publicMode); err != nil {
 		return err
 	}
 	if err := os.Rename(next, name); err != nil {

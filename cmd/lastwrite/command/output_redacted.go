@@ -68,7 +68,7 @@ const keySuffix = ".private-names.txt"
 // on without names.
 func writeKey(env Env, file string, r *report.Redactor) error {
 	head := "# The real names for the pseudonyms in " + filepath.Base(file) + ". Keep this file private: do not attach it to a ticket.\n"
-	if err := writeNewMode(file+keySuffix, []byte(head+r.Key()), 0o600); err != nil {
+	if err := writeNew(file+keySuffix, []byte(head+r.Key())); err != nil {
 		return err
 	}
 	fmt.Fprintf(env.Stderr, "lastwrite: %s has the real names; keep it private, and share only the other file\n", escape.Text(file+keySuffix))

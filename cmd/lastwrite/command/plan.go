@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"path"
 	"slices"
 	"strings"
@@ -20,6 +19,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/internal/kit/private"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/phrase"
@@ -127,11 +127,7 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 	if err != nil {
 		return &exit{ExitIncomplete, err}
 	}
-	mode := fs.FileMode(0o666)
-	if p.EmbedsDatabase {
-		mode = 0o600
-	}
-	if err := writeNewWith(o.Output, mode, f.Write); err != nil {
+	if err := writeNewWith(o.Output, private.FileMode, f.Write); err != nil {
 		return err
 	}
 	printSubstitute(env, c, p, o.Choose)

@@ -48,7 +48,7 @@ func saveScript(file string, r *script.Recovery) error {
 	if err := script.Write(&b, r); err != nil {
 		return err
 	}
-	return writeNewMode(file, b.Bytes(), 0o600)
+	return writeNew(file, b.Bytes())
 }
 
 // scriptOf gathers the content of a plan's script, or says why there is none and what to do instead.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/kit/crash"
+	"github.com/lastwrite/lastwrite/internal/kit/private"
 	"github.com/lastwrite/lastwrite/internal/kit/progress"
 )
 
@@ -105,7 +106,9 @@ func Run(ctx context.Context, dir string, targets []Target, o Options) (*Manifes
 	if err := publish(dir, staging, manifest, records); err != nil {
 		return nil, err
 	}
-	return manifest, offerData(ctx, dir, staging, manifest, targets, o)
+	err = offerData(ctx, dir, staging, manifest, targets, o)
+	private.HandOverTree(dir)
+	return manifest, err
 }
 
 // prepare returns the manifest that the targets are added to, and the targets that it does
