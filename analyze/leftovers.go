@@ -163,6 +163,10 @@ func (r *run) openReading(f *found) (Reading, error) {
 	if slices.Contains(r.all, f) {
 		options.PageBudget = options.PageBudget.forNode(r.sources[f.source], f.candidate)
 	}
+	if backups, ok := r.sources[f.source].(BackupSource); ok {
+		set := backups.BackupSetOf(path.Join(candidate.Dir, candidate.Data))
+		options.Deep = options.Deep || set != nil && set.IsRejected
+	}
 	return f.system.Open(f.name, dir, candidate, options)
 }
 

@@ -24,8 +24,14 @@ type BackupSet struct {
 	Seqno        uint64     `json:"seqno,omitempty"`                 // of the last one that has a seqno, 0 if none has
 	// EndsInOpenLog says that a server may be appending to the last log while it is copied.
 	EndsInOpenLog bool `json:"ends_in_open_log,omitempty"`
-	// Shortfall says why the set ends before the requested point, or before its logs do. It is "" if it does not.
+	// Shortfall says why the set ends before the requested point or before its logs do, or has damage that the user has not accepted. It is "" otherwise.
 	Shortfall string `json:"shortfall,omitempty"`
+
+	// These have the verdict of verify.
+	IsDeep     bool   `json:"deep,omitempty"`     // it has read all pages
+	IsRejected bool   `json:"rejected,omitempty"` // the analysis then reads all pages too, so that its findings say why
+	Damage     string `json:"damage,omitempty"`   // a clause about the damaged pages, "" if none were found
+	Skipped    string `json:"skipped,omitempty"`  // a clause about the newest backup, if it is not used because of such pages
 
 	// These are for the page of the restore. They name tables, and have no values.
 	Sources  string `json:"sources,omitempty"` // the backups and logs that the point needs
@@ -40,6 +46,17 @@ type BackupSet struct {
 	Databases      []string `json:"databases,omitempty"`       // of the application, at the point
 	ListsDatabases bool     `json:"lists_databases,omitempty"` // Databases is known
 	Removes        []string `json:"removes,omitempty"`         // the databases that only the provided server has
+}
+
+// DescribeDamage returns the sentences about damaged pages that have decided or impair a restore, "" if there are none. s may be nil.
+func (s *BackupSet) DescribeDamage() string {
+	switch {
+	case s == nil:
+		return ""
+	case s.Damage != "":
+		return "The backup is not intact: " + s.Damage + "."
+	}
+	return prose.If(s.Skipped != "", "The restore skips %s.", s.Skipped)
 }
 
 // Doubt says why the loss of a restore has no upper bound. s may be nil.

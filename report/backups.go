@@ -20,22 +20,28 @@ type Backups struct {
 	Summary *BackupSummary `json:"summary,omitempty"` // of verify
 
 	// verify sets these for its pages.
-	Paths   []string `json:"-"` // that were checked
-	Remarks []Note   `json:"-"` // the failures, warnings and notes that the terminal prints below the backups
+	IsShallow bool     `json:"-"` // not all pages were read
+	Paths     []string `json:"-"` // that were checked
+	Remarks   []Note   `json:"-"` // the failures, warnings and notes that the terminal prints below the backups
 
 	Names []analyze.Name `json:"-"` // of the databases, tables and hosts in the backups, for a strict redaction
 }
 
+// PointHeading returns the name of the newest point, which promises a restore only after a full check.
+func (b *Backups) PointHeading() string {
+	return prose.Either(b.IsShallow, "Latest point", "Restorable point")
+}
+
 // A BackupSummary is the verdict on all backups.
 type BackupSummary struct {
-	Verdict string `json:"verdict" redact:"keep"` // good, bad, unchecked
+	Verdict string `json:"verdict" redact:"keep"` // good, passed, bad, unchecked
 	Text    string `json:"text"`
 }
 
 // A Series is the backups of one server or cluster, or the dumps of the same databases of one.
 type Series struct {
 	Name      string        `json:"name"`
-	Verdict   string        `json:"verdict" redact:"keep"`          // good, bad, unchecked
+	Verdict   string        `json:"verdict" redact:"keep"`          // good, passed, bad, unchecked
 	Reason    string        `json:"reason"`                         // why it is not good
 	Newest    *RestorePoint `json:"newest"`                         // nil if nothing can be restored
 	Size      int64         `json:"size"`                           // stored bytes of the backups that restore Newest, or of the encrypted file
@@ -71,6 +77,7 @@ type RestorePoint struct {
 // The verdicts on a backup.
 const (
 	BackupGood      = "good"
+	BackupPassed    = "passed" // no fault was found, but not all pages were read
 	BackupBad       = "bad"
 	BackupUnchecked = "unchecked"
 )
@@ -85,7 +92,7 @@ type Backup struct {
 	History  string    `json:"history"`            // Galera's cluster UUID
 	Position string    `json:"position"`
 	Parent   string    `json:"parent"`                // the base of an increment
-	Verdict  string    `json:"verdict" redact:"keep"` // good, bad, unchecked
+	Verdict  string    `json:"verdict" redact:"keep"` // good, passed, bad, unchecked
 	Reason   string    `json:"reason"`                // why it is not good
 
 	Series string `json:"series,omitempty"`

@@ -149,7 +149,7 @@ func (m *model) onlyDatabaseAt(index uint64) image {
 // uncheckedReason says why the databases were not checked, "" if they were, or if a finding says why.
 func (m *model) uncheckedReason() string {
 	return map[Integrity]string{
-		integrityOverBudget:  "the database was not checked because of its size; lastwrite verify --deep checks it",
+		integrityOverBudget:  "the database was not checked because of its size; lastwrite verify checks it",
 		integrityUnsupported: "the database could not be checked; run PRAGMA integrity_check in the application",
 	}[m.Summary.Integrity]
 }

@@ -36,7 +36,7 @@ func askToRestore(m *member) plan.Draft {
 	title := prose.Either(isDamaged, "Look for another backup", "Restore it into an empty data directory with manticore-backup --restore")
 	tasks := m.Host.restoreTasks()
 	if isDamaged {
-		const task = "Check an earlier backup, or another copy of this one, with lastwrite verify --deep. Then analyze the newest one that passes."
+		const task = "Check an earlier backup, or another copy of this one, with lastwrite verify. Then analyze the newest one that passes."
 		tasks = []recovery.Action{do.Run{Text: analyze.Task(task)}.With(step.Reads).On(m.Host.onHost())}
 	}
 	d := plan.Ask("restore-backup", title, "a backup lacks the writes that followed it", tasks...).Because(state)

@@ -33,5 +33,5 @@ func TestStoredBundles(t *testing.T) {
 
 func TestStoredVerdictsOnBackups(t *testing.T) {
 	lines := strings.Join(output(t, ".", "lastwrite verify testdata/stored/3f44c259/backups.tar.zst"), "\n")
-	assert.Regexp(t, `(?s)seqno 41.*good +\S*inc2.*good +\S*inc1.*good +\S*full`, lines)
+	assert.Regexp(t, `(?s)seqno 41.*pass +\S*inc2.*pass +\S*inc1.*pass +\S*full`, lines)
 }

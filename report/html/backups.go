@@ -3,6 +3,7 @@ package html
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -67,7 +68,7 @@ func newTimeAxis(b *report.Backups) *timeAxis {
 	a.Baseline = float64(len(a.Lanes))*laneHeight + 24
 	a.Height = a.Baseline + 26
 	if b.Newest != nil && !b.Newest.Time.IsZero() {
-		a.Newest = &axisLabel{X: a.x(b.Newest.Time), Text: "restorable point"}
+		a.Newest = &axisLabel{X: a.x(b.Newest.Time), Text: strings.ToLower(b.PointHeading())}
 	}
 	a.addTicks()
 	return a

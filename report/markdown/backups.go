@@ -25,11 +25,11 @@ func (p *page) backups(folder *report.Backups) {
 	if point := folder.Newest; point == nil {
 		p.line("No backup is known to be restorable.")
 	} else {
-		p.line(text("Restorable point: " + backupTime(point.Time) + prose.If(point.Position != "", ", %s", point.Position) + ", from " + point.Needs + "." +
+		p.line(text(folder.PointHeading() + ": " + backupTime(point.Time) + prose.If(point.Position != "", ", %s", point.Position) + ", from " + point.Needs + "." +
 			prose.If(point.Caveat != "", " %s.", point.Caveat)))
 	}
 	if len(folder.Series) > 1 {
-		p.table([]string{"Series", "Restorable point", "Verdict"}, lists.Map(folder.Series, func(s report.Series) []string {
+		p.table([]string{"Series", folder.PointHeading(), "Verdict"}, lists.Map(folder.Series, func(s report.Series) []string {
 			newest := "none"
 			if s.Newest != nil {
 				newest = backupTime(s.Newest.Time)

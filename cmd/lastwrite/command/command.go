@@ -215,7 +215,7 @@ Supported databases:
   lastwrite analyze n1 n2 n3
 
   # Backups and mistakes
-  lastwrite verify --deep /backup/db1
+  lastwrite verify /backup/db1
   lastwrite restore /backup --ssh db1,db2,db3 -o recover.sh
   lastwrite undo /var/lib/mysql       # shows the likeliest mistakes`,
 		PersistentPreRun: env.startMeter,

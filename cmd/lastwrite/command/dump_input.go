@@ -54,6 +54,9 @@ func (in *dumpInput) open(ctx context.Context, args []argument) (*dump.Source, e
 	o.noDigests = true
 	o.names = []string{o.Node}
 	o.choose = in.choice.Choose
+	if !o.List {
+		in.choice.SkipsFile = o.skipsPages
+	}
 	a, err := analyse(ctx, in.env, args, &o.inputOptions)
 	if err != nil {
 		return nil, err

@@ -92,7 +92,7 @@ func (a *analysis) openInputs(ctx context.Context, env Env, o *inputOptions) err
 			System: o.System, Copies: o.Copies, Target: target, Exclude: o.Exclude, Latest: o.Latest, Baseline: o.baseline, MaxAge: o.maxAge,
 			Names: lists.Where(append(slices.Clip(o.names), o.Choose), func(name string) bool { return name != "" }),
 		},
-		Texts: o.Texts, Check: analyze.Options{Deep: o.Deep},
+		Texts: o.Texts, Check: analyze.Options{Deep: o.checksBackups},
 	}
 	if start := time.Now(); env.Root != "" {
 		request.IsBeingWritten = func(path string) bool { return activity.IsBeingWritten(ctx, path, start, env.processes) }

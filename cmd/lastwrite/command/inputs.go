@@ -24,7 +24,7 @@ type inputOptions struct {
 	Server     string
 	Lost       []string
 	Running    []string
-	Deep       bool
+	Deep       bool // read all pages of the members
 	Choose     string
 	Cluster    string // the only one that counts, "" for all
 	Plan       string // the only one that counts, "" for all
@@ -63,6 +63,8 @@ type inputOptions struct {
 
 	admitsMissingData bool     // see pathlist.Options
 	vacant            []string // server directories in which a first analysis has found files, but no data
+
+	checksBackups bool // read all pages of the backups that get a verdict
 
 	skipsPages func(tablespace string) bool // see source.Options.SkipPages
 	skipsTable func(file string) bool       // see analyze.Options.SkipsTable
@@ -109,7 +111,7 @@ func (o *inputOptions) addFlags(f *pflag.FlagSet) {
 // addMemberFlags adds the flags of commands that offer ways out.
 func (o *inputOptions) addMemberFlags(f *pflag.FlagSet) {
 	o.printsSteps = true
-	o.choose = choice.ForRecovery
+	o.choose, o.checksBackups = choice.ForRecovery, true
 	o.addUntilFlag(f)
 	f.StringSliceVar(&o.Onto, "onto", nil, "restore a backup onto these `HOSTS`, the first receiving it; with --host docker, onto these volumes")
 	f.StringVar(&o.Plan, "plan", "", "use the recovery plan with this `ID`, as listed by analyze -v (default: the first)")

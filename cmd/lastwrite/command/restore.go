@@ -19,8 +19,8 @@ func newRestore(env Env) *cobra.Command {
 		Use:   "restore BACKUP... [-o recover.sh]",
 		Short: "Restore a server or cluster from a backup, also to a past time",
 		Long: `restore chooses the newest good backup in the paths, and the archived binary
-logs that continue it. It shows the point that they reach, what is lost, and the
-steps. It changes nothing itself.
+logs that continue it. It reads every page, and skips a damaged backup. It shows
+the point that they reach, what is lost, and the steps, and changes nothing.
 
 With -o recover.sh it writes a script that runs these steps: on the hosts of
 --ssh, the first of which receives the backup, or where you run it.
@@ -28,7 +28,7 @@ With -o recover.sh it writes a script that runs these steps: on the hosts of
 To stop just before a mistake, take --until from lastwrite transactions. For
 single tables use dump, and to reverse one statement and keep the rest, undo.
 
-The exit status is 1 if the logs do not reach the point.`,
+The exit status is 1 if the logs do not reach the point, or no backup is intact.`,
 		Example: `  lastwrite restore /backup
   lastwrite restore /backup --ssh db1,db2,db3 -o recover.sh
   lastwrite restore /backup --until binlog.000002:536 -o recover.sh`,
@@ -49,9 +49,10 @@ The exit status is 1 if the logs do not reach the point.`,
 	}
 	preview.addFlags(cmd)
 	script.addSSHFlag(cmd)
+	cmd.Flags().BoolVar(&preview.checksBackups, "deep", true, "read every page of the backup; with --deep=false, a damaged one may be chosen")
 
 	// The page suggests further command lines with any flag of analyze.
-	listOnly(cmd, "until", "choose", "ssh", "onto", "host", "output", "steps", "verbose")
+	listOnly(cmd, "until", "choose", "ssh", "onto", "host", "deep", "output", "steps", "verbose")
 	cmd.Flags().Lookup("choose").Usage = "restore the backup with this `NAME` (default: the one that reaches furthest)"
 	cmd.Flags().Lookup("output").Usage = "write the script to this new `FILE`, which ends with .sh; or the report as .txt, .md, .html or .json"
 	return cmd

@@ -77,7 +77,7 @@ func (a *analysis) baseOfRestore(clusters []analyze.Cluster) (string, error) {
 	case len(bases) == len(nodes), slices.ContainsFunc(bases, isChosen):
 		return "", nil
 	case len(bases) == 0:
-		return "", &exit{ExitIncomplete, usage("no good backup is known to be from before %s\nto see why, run lastwrite verify on the backups", a.until())}
+		return "", &exit{ExitIncomplete, usage("no usable backup is known to be from before %s\nto see why, run lastwrite verify on the backups", a.until())}
 	case a.options.Choose != "":
 		return "", usage("--until restores a backup, but --choose %s names none", a.options.Choose)
 	case len(bases) > 1:

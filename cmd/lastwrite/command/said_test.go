@@ -25,7 +25,7 @@ func TestSaidOptionsAreUnderstood(t *testing.T) {
 	got.addMemberFlags(flags)
 	line := want.request(nil).Line("analyze")
 	require.NoError(t, flags.Parse(strings.Fields(line)), line)
-	want.printsSteps = true // set with the flags
-	got.choose = nil        // likewise
+	want.printsSteps, want.checksBackups = true, true // set with the flags
+	got.choose = nil                                  // likewise
 	assert.Equal(t, want, got)
 }

@@ -36,7 +36,8 @@ type verifyOptions struct {
 	CheckName      string
 	AllowEncrypted bool
 
-	hasMetrics bool // they were written
+	hasMetrics     bool // they were written
+	insistsOnPages bool // --deep was typed, so a bundle is refused
 }
 
 func newVerify(env Env) *cobra.Command {
@@ -59,11 +60,11 @@ with --baseline. Smaller losses are a warning, once.
 With the nodes of its cluster after it, verify also reports how far their caches
 and binary logs roll a Galera backup forward.
 
-With --deep, every page of every InnoDB tablespace is checked: its checksum,
-page number and tablespace ID. The rows of several Galera nodes are compared
-too, which takes more processor time; --no-rows omits that. A cowsql or
-dqlite database gets SQLite's integrity check, whatever its size. With
---manifest, the files are also compared with a hashdeep manifest.
+Every page of every InnoDB tablespace is checked: its checksum, page number and
+tablespace ID. The rows of several Galera nodes are compared too, which takes
+more processor time; --no-rows omits that. A cowsql or dqlite database gets
+SQLite's integrity check, whatever its size. With --deep=false, or from a
+bundle, the pages are not read, and the best verdict is "passed".
 
 A compressed archive is unpacked into $TMPDIR, which needs room for its
 system files and logs. A directory or a plain .tar is read in place.
@@ -73,11 +74,12 @@ cannot, is missing, differs from the manifest, or fails a limit on its age or
 --until; 3: invalid command line or input; 4: something was not checked, or
 there is no data directory; 130: interrupted.`,
 		Example: `  lastwrite verify /backup/today/n1
-  lastwrite verify --deep --latest --max-age 26h /backup > verify.log 2>&1 ||
+  lastwrite verify --latest --max-age 26h /backup > verify.log 2>&1 ||
     mail -s 'backup check failed' ops < verify.log
   lastwrite verify repaired --manifest repaired/MANIFEST.txt`,
 		Args: atLeast(1, "a directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			o.insistsOnPages = o.Deep && cmd.Flags().Changed("deep")
 			err := o.validate(args)
 			if err == nil {
 				err = runVerify(cmd.Context(), env, args, o)
@@ -102,8 +104,8 @@ there is no data directory; 130: interrupted.`,
 	cmd.Flags().BoolVar(&o.AllowEncrypted, "allow-encrypted", false, "let encrypted backups pass by their age and size")
 	cmd.Flags().StringVar(&o.CheckName, "check-name", "", "label all metrics with this `NAME`, if several checks write them")
 	cmd.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "show the premises of each verdict, with their evidence")
-	cmd.Flags().BoolVar(&o.Deep, "deep", false, "check every page of InnoDB and SQLite databases")
-	cmd.Flags().BoolVar(&o.NoRows, "no-rows", false, "with --deep, do not compare the rows of Galera nodes")
+	cmd.Flags().BoolVar(&o.Deep, "deep", true, "check every page of InnoDB and SQLite databases; --deep=false skips that")
+	cmd.Flags().BoolVar(&o.NoRows, "no-rows", false, "do not compare the rows of Galera nodes")
 	cmd.Flags().StringVar(&o.Manifest, "manifest", "", "compare a single DIR with this hashdeep `FILE` (paths relative to DIR)")
 	cmd.Flags().StringVar(&o.Write, "write-manifest", "", "write a manifest of a single DIR to this new `FILE`")
 	return cmd
@@ -112,9 +114,6 @@ there is no data directory; 130: interrupted.`,
 func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) error {
 	if (o.Manifest != "" || o.Write != "") && len(args) != 1 {
 		return usage("a manifest applies to one directory, but %d were passed", len(args))
-	}
-	if o.NoRows && !o.Deep {
-		return usage("--no-rows needs --deep")
 	}
 	if o.Write != "" {
 		if err := checkOutput(o.Write, args); err != nil {
@@ -140,7 +139,7 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 			return usage("--exclude %s: %w", glob, err)
 		}
 	}
-	o.choose = choice.All
+	o.choose, o.checksBackups = choice.All, o.Deep
 	o.maxAge = maxAge
 	if max(maxAge, maxBackupAge) > 0 && len(args) == 1 && o.Copies == backups.ByName { // only a backup has an age; further paths may be the nodes
 		o.Copies = backups.AsBackups
@@ -157,12 +156,13 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 		return err
 	}
 	defer a.close()
-	if o.Deep || o.Manifest != "" || o.Write != "" {
+	if o.insistsOnPages || o.Manifest != "" || o.Write != "" {
 		if err := a.wantFiles("verify with --deep or a manifest"); err != nil {
 			return err
 		}
 	}
 	v := verify.Clusters(reportTool(), a.result.Clusters, func(n *analyze.Node) verify.Origin { return a.inputs[n.Input] })
+	v.IsDeep = o.Deep && !slices.ContainsFunc(a.nodes(), func(n *analyze.Node) bool { return n.Bundled && !isBackupNode(n) })
 	if err := a.verifyRebuilds(ctx, v); err != nil {
 		return err
 	}
@@ -195,6 +195,7 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	a.incomplete = a.incomplete || v.HasUnchecked()
 	v.Restorable = v.Restorable && !a.incomplete
 	v.FailsOnWarning = o.FailOn == "warning"
+	v.LimitToEvidence()
 	if v.Backups != nil {
 		v.Backups.Summary = v.Summary()
 	}
@@ -225,7 +226,7 @@ func (o *verifyOptions) statusOf(v *verify.Result, isIncomplete bool) int {
 }
 
 func verdictWord(verdict string) string {
-	return cmp.Or(map[string]string{report.BackupGood: "good", report.BackupBad: "BAD "}[verdict], "not checked")
+	return cmp.Or(map[string]string{report.BackupGood: "good", report.BackupPassed: "pass", report.BackupBad: "BAD "}[verdict], "not checked")
 }
 
 // printNode prints the verdict on a directory, and what is wrong with it.
@@ -264,11 +265,11 @@ func printRemarks(env Env, w io.Writer, v *verify.Result) {
 		fmt.Fprintf(w, "BAD   %s: %s\n", escape.Text(f.Path), f.Problem)
 	}
 	if v.Compared > 0 && len(v.Files) == 0 && v.SizesOnly == 0 {
-		fmt.Fprintf(w, "good  all %d files match the manifest\n", v.Compared)
+		fmt.Fprintf(w, "%s  all %d files match the manifest\n", prose.Either(v.IsDeep, "good", "pass"), v.Compared)
 	}
 }
 
-// pages sums up what --deep found in one node, with a line for each file with
+// pages sums up what the page check found in one node, with a line for each file with
 // damage.
 func pages(p printer, checked []analyze.FileCheck) {
 	total, kinds := uint64(0), map[string]uint64{}

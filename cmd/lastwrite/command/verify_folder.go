@@ -99,7 +99,7 @@ func printNewest(env Env, w io.Writer, folder *report.Backups, request verifyReq
 		fmt.Fprint(w, foldedFor(env, "", escape.Text("No backup is known to be restorable"+prose.If(request.Until != "", " to %s", request.Until)+".")), "\n")
 		return
 	}
-	heading := prose.Either(request.Until == "", "Newest restorable point: ", "Restorable point: ")
+	heading := prose.Either(request.Until == "" && !folder.IsShallow, "Newest restorable point", folder.PointHeading()) + ": "
 	fmt.Fprint(w, foldedFor(env, heading, escape.Text(backups.Clock(p.Time)+prose.If(p.Position != "", ", %s", p.Position))))
 	fmt.Fprint(w, foldedFor(env, "  from      ", escape.Text(p.Needs)))
 	for _, row := range p.Source.Rows() {
@@ -119,7 +119,7 @@ func printSeries(w io.Writer, all []report.Series) {
 	if len(all) < 2 {
 		return
 	}
-	words := map[string]string{report.BackupGood: "ok", report.BackupBad: "FAILED", report.BackupUnchecked: "unknown"}
+	words := map[string]string{report.BackupGood: "ok", report.BackupPassed: "ok", report.BackupBad: "FAILED", report.BackupUnchecked: "unknown"}
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "  series\tnewest point\tsize\tverdict")
 	for _, s := range all {

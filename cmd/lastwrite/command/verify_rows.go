@@ -96,7 +96,7 @@ func (c *rowCheck) addVerdicts(ctx context.Context, result *analyze.Result, v *v
 func (c *rowCheck) compare(ctx context.Context, nodes []*analyze.Node, result *analyze.Result) (pairs []rowPair) {
 	members := lists.Where(nodes, func(n *analyze.Node) bool {
 		isCopyOfMember := n.BackupSet == nil && n.Member == "yes" && !n.Observed.Running
-		return n.System == "galera" && isCopyOfMember && n.Position.Bound != analyze.None
+		return n.System == "galera" && isCopyOfMember && !n.Bundled && n.Position.Bound != analyze.None
 	})
 	if len(members) < 2 {
 		return nil

@@ -93,6 +93,15 @@ type Verdict struct {
 	Position analyze.Position // of its node, in any family
 	Reach    string           // the same in words, for the other families
 	Reason   string           // why it is not good
+	Damage   string           // see Backup.Damage
+}
+
+// Damage returns a clause about the damaged pages that verification has found in the backup or in its bases, "" if it has found none.
+func (b *Backup) Damage() string {
+	if b.Verdict == nil {
+		return ""
+	}
+	return b.Verdict.Damage
 }
 
 // IsGood reports whether the backup was verified, and every premise holds.

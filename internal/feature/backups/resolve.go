@@ -184,7 +184,7 @@ func (r *resolver) inLogOfTarget(ctx context.Context, all []*candidate) ([]*cand
 
 	kept := lists.Where(all, func(c *candidate) bool { return slices.ContainsFunc(c.run, meant[0].isCopyOf) })
 	if len(kept) == 0 {
-		return nil, refuse(nil, "%s is a position in %s, which continues no good backup", r.Target.Text, meant[0].Path)
+		return nil, refuse(nil, "%s is a position in %s, which continues no usable backup", r.Target.Text, meant[0].Path)
 	}
 	return kept, nil
 }
@@ -265,6 +265,7 @@ func (r *resolver) refuseUnusableRival(c *candidate) *Refusal {
 		// The reader of physical backups names such a one itself, with a failing status, and still gives the rows of the others.
 		isBrokenChain := b.IsPhysical() && b.Fault == nil && (b.Chain() == nil || len(b.Defects) > 0)
 		isReported := isOnlyListed || isBrokenChain && r.IgnoresLogs && c.Backup.HasDataFiles()
+		isReported = isReported || b.Damage() != "" && b.Series == c.Backup.Series // the choice names it
 		if isReported || r.Accepts(b) || isPartial || !r.mayHaveNeededRows(b, c.Backup) {
 			continue
 		}

@@ -57,7 +57,7 @@ func (f testFolder) choose(choose Func, isLatest bool) *Choice {
 	list, err := pathlist.Open(f.t.Context(), []pathlist.Path{{Path: f.dir}}, pathlist.Options{})
 	require.NoError(f.t, err)
 	f.t.Cleanup(list.Close)
-	c, err := choose(f.t.Context(), list, Request{Options: backups.Options{Latest: isLatest}})
+	c, err := choose(f.t.Context(), list, Request{Options: backups.Options{Latest: isLatest}, Check: analyze.Options{Deep: true}})
 	require.NoError(f.t, err)
 	return c
 }

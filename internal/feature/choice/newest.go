@@ -68,7 +68,7 @@ func (c *chooser) link(ctx context.Context, b *backups.Backup) {
 }
 
 func isIntactChain(b *backups.Backup) bool {
-	return b.Chain() != nil && !slices.ContainsFunc(b.Chain(), func(link *backups.Backup) bool { return !link.IsIntact() })
+	return b.Chain() != nil && !slices.ContainsFunc(b.Chain(), func(link *backups.Backup) bool { return !link.IsIntact() || link.Damage() != "" })
 }
 
 // chainEnds returns the backups that become nodes, the newest first.
@@ -108,7 +108,7 @@ func (c *chooser) noteUnread(ends []*backups.Backup) {
 	for _, b := range c.folder.NewestFirst() {
 		isNewer := len(ends) == 0 || backups.Compare(b, ends[0]) > 0
 		switch {
-		case slices.Contains(used, b):
+		case slices.Contains(used, b), len(ends) > 0 && slices.Contains(c.damagedAfter(ends[0]), b): // the choice of tables names that one
 		case isNewer && b.Fault != nil:
 			c.note(severity, b.Path, "this backup was not read: %s", b.Fault.Text)
 		case isNewer && len(b.Defects) > 0:

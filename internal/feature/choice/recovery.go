@@ -31,10 +31,10 @@ func ForRecovery(ctx context.Context, list *pathlist.List, r Request) (*Choice, 
 	})
 	f.Account(ctx)
 	c.Backups = lists.Map(f.NewestFirst(), func(b *backups.Backup) string { return b.Name })
+	if len(f.Backups) > 0 && f.Backups[0].HasDataFiles() { // also the only one: the analysis does not read its pages
+		c.verifier.Verify(ctx, f.Backups[0])
+	}
 	if len(f.Backups) > 0 && !c.isSelfExplanatory(f.Backups[0]) {
-		if first := f.Backups[0]; first.HasDataFiles() { // it seemed to be the only one
-			c.verifier.Verify(ctx, first)
-		}
 		isChosen := func(b *backups.Backup) bool { return slices.Contains(c.Names, b.Name) }
 		hasChoice := slices.ContainsFunc(f.Backups, isChosen)
 		f.FindPoints(ctx, func(b *backups.Backup) bool { return !hasChoice || isChosen(b) })
@@ -43,7 +43,12 @@ func ForRecovery(ctx context.Context, list *pathlist.List, r Request) (*Choice, 
 	if c.isUndecided() && c.hasNodes() { // a report on them would pass for the answer
 		return nil, c.restore.Refusal
 	}
-	return c.chooseForRecovery(ctx)
+
+	chosen, err := c.chooseForRecovery(ctx)
+	if err == nil && chosen.Verification != nil {
+		chosen.Verification.LimitToEvidence()
+	}
+	return chosen, err
 }
 
 // ForBundle is ForRecovery with a verdict on every backup, so that the bundle also answers verify.
@@ -117,6 +122,7 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 			return nil, err
 		}
 		describeContent(ctx, p, server, in.BackupSet)
+		c.describeVerdict(p.Backup, in.BackupSet)
 		c.notePoint(p)
 		if s := p.Backup.Summary; s != nil && len(s.Omissions) > 0 {
 			c.note(analyze.Warning, p.Backup.Path, "this dump lacks some or all rows of %s, and so will the restored server", prose.Count(len(s.Omissions), "table"))
@@ -278,7 +284,7 @@ func whyOmitted(b *backups.Backup) string {
 	case b.Verdict == nil:
 		return "this backup was not read; check it with lastwrite verify"
 	case b.Outcome() == report.BackupBad:
-		return "this backup cannot be restored: " + b.Verdict.Reason
+		return "this backup cannot be restored: " + cmp.Or(b.Damage(), b.Verdict.Reason)
 	case !b.IsGood():
 		return "this backup was not checked: " + b.Verdict.Reason
 	case b.IsSchemaOnly():

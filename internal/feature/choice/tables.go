@@ -20,6 +20,8 @@ import (
 // or else a backup.
 type Tables struct {
 	Matches func(database, table string) bool
+	// SkipsFile selects the files of the other tables. With nil, no pages are checked.
+	SkipsFile func(file string) bool
 	// Through is a place after the target, up to which Point continues with the backup of the target. It is zero for none.
 	Through backups.Offset
 
@@ -53,7 +55,7 @@ func (t *Tables) Choose(ctx context.Context, list *pathlist.List, r Request) (*C
 		return chosen, err
 	}
 
-	c.verifyToSource(ctx)
+	t.verifyToSource(ctx, c)
 	t.Servers = f.Servers()
 	ends := c.chainEnds(ofBase)
 	isTablespace := func(e *pathlist.Entry) bool { return path.Ext(e.Path) == ".ibd" }
@@ -115,6 +117,7 @@ func (t *Tables) resolveWithoutLogs(ctx context.Context, c *chooser, ends []*bac
 func (t *Tables) adopt(c *chooser, resolved backups.Resolution) {
 	t.Source, t.IsNamed = resolved.Point, c.folder.IsNamed(resolved.Point.Backup)
 	c.noteResolution(resolved)
+	c.noteDamage(resolved.Point.Backup)
 }
 
 func (c *chooser) noteUnappliedLogs() {
@@ -126,8 +129,9 @@ func (c *chooser) noteUnappliedLogs() {
 func (c *chooser) isChosen(b *backups.Backup) bool { return slices.Contains(c.Names, b.Name) }
 
 // verifyToSource verifies each job back to the first backup that can supply rows.
-func (c *chooser) verifyToSource(ctx context.Context) {
+func (t *Tables) verifyToSource(ctx context.Context, c *chooser) {
 	f := c.folder
+	t.checkNeededPages(c)
 	isWanted := func(e *pathlist.Entry, name string) bool {
 		return e.IsArgument() && !c.Target.IsSet() || c.isNamed(e, name)
 	}
@@ -136,8 +140,12 @@ func (c *chooser) verifyToSource(ctx context.Context) {
 			c.link(ctx, b)
 			return true
 		}
+		if f.IsAlone(b) {
+			c.verifier.Options.Deep = false
+		}
 		return c.verifier.Verify(ctx, b) && c.isUsable(ctx, b) && c.isReadable(ctx, b)
 	})
+	t.acceptDamageAsLastResort(ctx, c)
 	f.Account(ctx)
 }
 
@@ -155,7 +163,7 @@ func whyNoDirectory(b *backups.Backup) string {
 func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error) {
 	f := c.folder
 	isReadable := func(b *backups.Backup) bool { return c.isReadable(ctx, b) }
-	c.verifyToSource(ctx)
+	t.verifyToSource(ctx, c)
 	if err := c.requireBackups(); err != nil {
 		return nil, cmp.Or(c.rejectedPath(func(e *pathlist.Entry) bool { return e.Kind == pathlist.BinaryLog }), err)
 	}
@@ -215,7 +223,7 @@ func (c *chooser) whyNoPoint() string {
 	}
 
 	const shown = 3
-	lines := []string{"no good backup is known to be from before " + c.Target.Text}
+	lines := []string{"no usable backup is known to be from before " + c.Target.Text}
 	for _, b := range c.folder.NewestFirst() {
 		switch {
 		case len(lines) > shown || b.Verdict == nil:

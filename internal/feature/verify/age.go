@@ -34,7 +34,7 @@ func (r *Result) RequireAge(limit time.Duration, now time.Time) {
 
 // RequireBackupAge is RequireAge for the newest good backup itself, without the logs that continue it.
 func (r *Result) RequireBackupAge(limit time.Duration, now time.Time) {
-	r.require(ageLimit{flag: "--max-backup-age", subject: "good backup", limit: limit, timeOf: r.backupTime}, now)
+	r.require(ageLimit{flag: "--max-backup-age", subject: "usable backup", limit: limit, timeOf: r.backupTime}, now)
 }
 
 // backupTime is newestTime without the logs.
@@ -132,7 +132,7 @@ func (r *Result) WarnOfOverdueJobs(limit time.Duration, now time.Time) {
 			continue
 		}
 
-		text := prose.If(len(r.Backups.Series) > 1, "%s: ", s.Name) + "the newest good backup is " + age(now.Sub(made)) + " old" +
+		text := prose.If(len(r.Backups.Series) > 1, "%s: ", s.Name) + "the newest usable backup is " + age(now.Sub(made)) + " old" +
 			prose.If(rhythm > 0, ", but its job ran every %s", age(rhythm)) + "; check that job, or set the limit with --max-backup-age"
 		s.Warning = text + prose.If(s.Warning != "", "; %s", s.Warning)
 	}
@@ -150,7 +150,7 @@ func (a ageLimit) whyTooOld(s report.Series, made time.Time, limit time.Duration
 	subject := "the newest " + prose.Either(s.Encrypted.IsZero(), a.subject, "encrypted backup")
 	switch {
 	case made.IsZero():
-		return a.flag + ": the newest good backup does not state when it was made"
+		return a.flag + ": the newest usable backup does not state when it was made"
 	case made.Sub(now) > backups.MaxZoneError:
 		return subject + " is dated " + backups.Clock(made) + ", in the future, so its age is unknown"
 	case now.Sub(made) > limit:

@@ -79,6 +79,7 @@ func (v *Verifier) Verify(ctx context.Context, b *backups.Backup) bool {
 	b.Verdict.Basis = n.Basis
 	b.Verdict.IsLive = n.Live
 	b.Verdict.Reason = prose.If(!n.Restorable, "%s", n.How)
+	b.Verdict.Damage = prose.If(!n.Restorable, "%s", e.describeDamage())
 	v.nodes[b] = n
 	return b.IsGood()
 }
@@ -127,7 +128,7 @@ func (v *Verifier) examinePhysical(ctx context.Context, e *examination) {
 		return // the analysis would only list the consequences
 	}
 	if v.Options.Deep && e.Kind == backups.Incremental {
-		e.examineDeltas(ctx, assembly)
+		e.examineDeltas(ctx, assembly, v.isSkipped)
 	}
 	if assembly.LacksBaseLog {
 		e.examineUnassembled()
@@ -139,7 +140,7 @@ func (v *Verifier) examinePhysical(ctx context.Context, e *examination) {
 		e.addCaveat("the server was restarted or replaced since its base; if it received an SST or is another node, take a full backup")
 	}
 	if !v.Options.Deep {
-		e.premises = append(e.premises, pagesAreIntact.Of("").Standing("the pages of the tables are intact; --deep reads them"))
+		e.premises = append(e.premises, pagesAreIntact.Of("").Standing("the pages of the tables are intact; --deep=false has skipped them"))
 	}
 }
 
@@ -155,7 +156,7 @@ func (e *examination) examineParent(f *backups.Folder) {
 	case !e.Parent.IsGood():
 		e.contradict(parentIsGood, "its base "+e.Parent.Name+" cannot be restored", e.Record.Checkpoints)
 	default:
-		e.show(parentIsGood, fmt.Sprintf("its base %s is good, and ends at its from_lsn %d", e.Parent.Name, e.Record.FromLSN), e.Record.Checkpoints)
+		e.show(parentIsGood, fmt.Sprintf("its base %s has no known fault, and ends at its from_lsn %d", e.Parent.Name, e.Record.FromLSN), e.Record.Checkpoints)
 	}
 }
 
@@ -296,11 +297,11 @@ func (v *Verifier) examineNode(ctx context.Context, e *examination, c *analyze.C
 	if e.Kind != backups.Incremental {
 		e.show(pagesAreIntact, "the pages of "+prose.Count(len(n.Checked), "file")+" were checked", path.Base(e.Path))
 	}
-	return e.examineRecovery(ctx, n)
+	return e.examineRecovery(ctx, n, v.isSkipped)
 }
 
-func (e *examination) examineDeltas(ctx context.Context, assembly *mariabackup.Assembly) {
-	pages, defects := assembly.CheckDeltas(ctx)
+func (e *examination) examineDeltas(ctx context.Context, assembly *mariabackup.Assembly, isSkipped func(file string) bool) {
+	pages, defects := assembly.CheckDeltas(ctx, isSkipped)
 	for _, file := range slices.Sorted(maps.Keys(pages)) {
 		kinds := []analyze.PageCount{{Kind: "changed", Pages: pages[file]}}
 		e.node.Checked = append(e.node.Checked, analyze.FileCheck{File: file, Pages: pages[file], Kinds: kinds})

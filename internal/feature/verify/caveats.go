@@ -33,7 +33,7 @@ func caveats(c *analyze.Cluster, n *analyze.Node) []string {
 		out = append(out, "the files inside the snapshot, and the table data, were not checked")
 	case len(n.Checked) > 0 || isArbitrator(n):
 	case n.System == "galera" || n.System == "wesql":
-		out = append(out, "the pages of InnoDB tables were not checked; --deep reads them")
+		out = append(out, "the pages of InnoDB tables were not checked")
 	case n.System == "manticore":
 		out = append(out, "the documents and indexes inside the table files were not checked")
 	}

@@ -18,7 +18,7 @@ import (
 // Result returns the verdicts on the backups that were verified, and on the entries that hold none. It is nil if there is nothing to say.
 func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Result {
 	f := v.folder
-	r := &Result{}
+	r := &Result{IsDeep: v.Options.Deep}
 	family := f.Family()
 	hasAccounts := slices.ContainsFunc(f.Backups, func(b *backups.Backup) bool { return b.IsGood() && (b.Summary == nil || b.Summary.HasUsers) })
 	for _, b := range slices.Concat(f.NewestFirst(), f.Absent) {

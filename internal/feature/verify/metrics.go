@@ -44,8 +44,8 @@ func (r *Result) WriteMetrics(w io.Writer, check Check) error {
 		fmt.Fprintf(&out, MetricsPrefix+"%s %s\n# TYPE lastwrite_%[1]s gauge\n", name, help)
 	}
 	named := [2]string{"check", check.Name}
-	isGood := map[string]int64{report.BackupGood: 1}
-	declare("verify_ok", "1 if everything that was checked can be restored and is recent enough.")
+	isGood := map[string]int64{report.BackupGood: 1, report.BackupPassed: 1}
+	declare("verify_ok", "1 if everything that was checked has no fault and is recent enough.")
 	fmt.Fprintf(&out, "lastwrite_verify_ok%s %d\n", labels(named), isGood[r.Summary().Verdict])
 	ofCheck := func(name, help string, value int64) {
 		declare(name, help)
@@ -63,12 +63,12 @@ func (r *Result) WriteMetrics(w io.Writer, check Check) error {
 			fmt.Fprintf(&out, "lastwrite_%s%s %d\n", name, labels(named, [2]string{"series", s.Name}), value(s))
 		}
 	}
-	bySeries("backup_ok", "1 if the checked backups of the series are good and recent enough.", func(s report.Series) int64 { return isGood[s.Verdict] })
+	bySeries("backup_ok", "1 if the checked backups of the series have no fault and are recent enough.", func(s report.Series) int64 { return isGood[s.Verdict] })
 	bySeries("backup_timestamp_seconds", "Time of the newest restorable point or encrypted backup, 0 if there is none.", func(s report.Series) int64 {
 		newest, _ := newestTime(s)
 		return max(newest.Unix(), 0)
 	})
-	bySeries("backup_run_timestamp_seconds", "Time of the newest good or encrypted backup without its logs, 0 if there is none.", func(s report.Series) int64 {
+	bySeries("backup_run_timestamp_seconds", "Time of the newest usable or encrypted backup without its logs, 0 if there is none.", func(s report.Series) int64 {
 		made, _ := r.backupTime(s)
 		return max(made.Unix(), 0)
 	})

@@ -20,11 +20,11 @@ type Node struct {
 	System     string              `json:"system" redact:"keep"`
 	Product    string              `json:"product" redact:"keep"`
 	Restorable bool                `json:"restorable"`
-	Verdict    string              `json:"verdict" redact:"keep"` // good, bad, unchecked
+	Verdict    string              `json:"verdict" redact:"keep"` // good, passed, bad, unchecked
 	Position   string              `json:"position"`
 	How        string              `json:"how"` // how to restore it, or why that is not possible
 	Problems   []Problem           `json:"problems"`
-	Checked    []analyze.FileCheck `json:"checked"`             // with --deep
+	Checked    []analyze.FileCheck `json:"checked"`             // none with --deep=false
 	Caveats    []string            `json:"caveats,omitempty"`   // what the verdict does not cover
 	IsSealed   bool                `json:"encrypted,omitempty"` // only its age and size can be seen
 	Live       bool                `json:"-"`                   // the server was not shut down
@@ -71,6 +71,7 @@ func (a *assessment) assessDirectory(c *analyze.Cluster, n *analyze.Node, origin
 	first := len(a.premises)
 	how, starts := restores(c, n)
 	a.node.How = how
+	a.damagedFiles = unrepairedFiles(n)
 	problems := errorFindings(c, n)
 	switch {
 	case origin.Defect() != nil:
@@ -193,10 +194,15 @@ func unknownLoss(c *analyze.Cluster, n *analyze.Node) string {
 }
 
 // hasUnrepairedPages reports whether the deep check found damage that crash recovery does not repair.
-func hasUnrepairedPages(n *analyze.Node) bool {
-	return slices.ContainsFunc(n.Checked, func(f analyze.FileCheck) bool {
-		return f.Mended < max(f.Damaged, 1) && slices.ContainsFunc(n.Damage, func(d parse.Damage) bool { return d.File == f.File })
-	})
+func hasUnrepairedPages(n *analyze.Node) bool { return len(unrepairedFiles(n)) > 0 }
+
+func unrepairedFiles(n *analyze.Node) (files []string) {
+	for _, f := range n.Checked {
+		if f.Mended < max(f.Damaged, 1) && slices.ContainsFunc(n.Damage, func(d parse.Damage) bool { return d.File == f.File }) {
+			files = append(files, f.File)
+		}
+	}
+	return files
 }
 
 func errorFindings(c *analyze.Cluster, n *analyze.Node) (out []Problem) {

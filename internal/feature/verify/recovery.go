@@ -19,7 +19,7 @@ import (
 )
 
 // examineRecovery applies the redo log, as --prepare does, and checks that the pages of a chain fit together.
-func (e *examination) examineRecovery(ctx context.Context, n *analyze.Node) error {
+func (e *examination) examineRecovery(ctx context.Context, n *analyze.Node, isSkipped func(file string) bool) error {
 	isIncrement := e.Kind == backups.Incremental
 	switch access := e.In.Access(); {
 	case isIncrement:
@@ -34,7 +34,9 @@ func (e *examination) examineRecovery(ctx context.Context, n *analyze.Node) erro
 		return err
 	}
 	defer storage.Close()
-	files := lists.Where(slices.Sorted(maps.Keys(storage.Files)), func(name string) bool { return path.Ext(name) == ".ibd" && strings.Count(name, "/") == 1 })
+	files := lists.Where(slices.Sorted(maps.Keys(storage.Files)), func(name string) bool {
+		return path.Ext(name) == ".ibd" && strings.Count(name, "/") == 1 && !isSkipped(name)
+	})
 	if isIncrement {
 		e.examineIndexes(ctx, storage, files)
 	}

@@ -83,13 +83,16 @@ func (r *Result) folderNotes() (texts []string) {
 func (r *Result) Page(paths []string) *report.Document {
 	folder := *r.Backups
 	folder.Paths = paths
-	severities := map[string]analyze.Severity{report.BackupGood: analyze.Info, report.BackupBad: analyze.Error, report.BackupUnchecked: analyze.Warning}
+	severities := map[string]analyze.Severity{
+		report.BackupGood: analyze.Info, report.BackupPassed: analyze.Info, report.BackupBad: analyze.Error, report.BackupUnchecked: analyze.Warning,
+	}
 	isDrawn := map[string]bool{}
 	for _, b := range folder.Entries {
 		isDrawn[b.Name] = true
 	}
 	for _, n := range lists.Where(r.Nodes, func(n Node) bool { return !isDrawn[n.Name] }) {
-		folder.Remarks = append(folder.Remarks, report.Note{Severity: severities[n.Verdict], Text: fmt.Sprintf("%s is %s: %s", n.Name, n.Verdict, n.How)})
+		verb := prose.Either(n.Verdict == report.BackupPassed, "has", "is")
+		folder.Remarks = append(folder.Remarks, report.Note{Severity: severities[n.Verdict], Text: fmt.Sprintf("%s %s %s: %s", n.Name, verb, n.Verdict, n.How)})
 	}
 	for _, f := range r.Files {
 		folder.Remarks = append(folder.Remarks, report.Note{Severity: analyze.Error, Path: f.Path, Text: fmt.Sprint(f.Problem)})

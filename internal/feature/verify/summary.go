@@ -60,11 +60,12 @@ func (r *Result) Summary() *report.BackupSummary {
 		return &report.BackupSummary{Verdict: report.BackupUnchecked, Text: "UNKNOWN: not everything could be read."}
 	}
 	var parts []string
+	count, warnings := prose.Count(len(r.Nodes), "backup"), prose.If(r.Warnings() > 0, ", with %s", prose.Count(r.Warnings(), "warning"))
 	if len(r.Nodes) > 0 {
-		parts = append(parts, prose.Count(len(r.Nodes), "backup")+" can be restored"+prose.If(r.Warnings() > 0, ", with %s", prose.Count(r.Warnings(), "warning")))
+		parts = append(parts, prose.Either(r.IsDeep, count+" can be restored"+warnings, "no fault found in "+count+warnings+", but not all data was read"))
 	}
 	if encrypted > 0 {
 		parts = append(parts, "only the age and size of "+prose.Count(encrypted, "encrypted backup")+" were checked")
 	}
-	return &report.BackupSummary{Verdict: report.BackupGood, Text: "OK: " + strings.Join(parts, "; ") + "."}
+	return &report.BackupSummary{Verdict: prose.Either(r.IsDeep, report.BackupGood, report.BackupPassed), Text: "OK: " + strings.Join(parts, "; ") + "."}
 }

@@ -26,6 +26,8 @@ const (
 type assessment struct {
 	node     Node
 	premises []analyze.Premise
+
+	damagedFiles []string // with pages that crash recovery does not repair
 }
 
 func (a *assessment) evidence(files ...string) (all []analyze.Evidence) {

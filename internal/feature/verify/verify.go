@@ -26,6 +26,9 @@ type Result struct {
 	Compared   int           `json:"compared"` // number of files in the manifests
 	Notes      []report.Note `json:"notes"`
 
+	// IsDeep says that the pages of all nodes were read. Otherwise Restorable means only that no fault was found.
+	IsDeep bool `json:"deep"`
+
 	SizesOnly int `json:"sizes_only,omitempty"` // how many of Compared have no digest in their manifest
 
 	Backups *report.Backups `json:"backups,omitempty"`
@@ -98,6 +101,7 @@ func (r *Result) Merge(folder *Result) *Result {
 		}
 	}
 	r.Nodes = nodes
+	r.IsDeep = r.IsDeep && folder.IsDeep
 	r.Notes = slices.Concat(folder.Notes, r.Notes)
 	r.Unmet = slices.Concat(folder.Unmet, r.Unmet)
 	r.Backups = mergeBackups(folder.Backups, r.Backups)

@@ -220,7 +220,7 @@ func (a *Assembly) link(name string, t *tablespace, base *Assembly, parents map[
 }
 
 // CheckDeltas verifies every page in the .delta files, and returns the number of pages in each.
-func (a *Assembly) CheckDeltas(ctx context.Context) (pages map[string]uint64, found []Defect) {
+func (a *Assembly) CheckDeltas(ctx context.Context, isSkipped func(tablespace string) bool) (pages map[string]uint64, found []Defect) {
 	pages = map[string]uint64{}
 	minLSN := a.record.FromLSN + 1
 	if a.record.IsXtraBackup { // release 8 also copies pages at from_lsn (write_filt.cc wf_incremental_process)
@@ -228,7 +228,7 @@ func (a *Assembly) CheckDeltas(ctx context.Context) (pages map[string]uint64, fo
 	}
 	for _, name := range slices.Sorted(maps.Keys(a.tablespaces)) {
 		t := a.tablespaces[name]
-		if t.delta == nil || t.format.Physical == 0 {
+		if t.delta == nil || t.format.Physical == 0 || isSkipped(name) {
 			continue
 		}
 		pages[t.file] = uint64(len(t.delta.numbers))

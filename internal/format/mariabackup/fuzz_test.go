@@ -62,7 +62,7 @@ func FuzzChain(f *testing.F) {
 			assembly, err = mariabackup.Assemble(t.Context(), backup, record, assembly)
 			require.NoError(t, err)
 		}
-		assembly.CheckDeltas(t.Context())
+		assembly.CheckDeltas(t.Context(), func(string) bool { return false })
 		view := mariabackup.NewView(files, "inc1", assembly)
 		if table, err := view.Open("inc1/shop/orders.ibd"); err == nil {
 			defer table.Close()

@@ -40,7 +40,7 @@ func measureLarge(b *testing.B, tenths int) {
 	cache := func(node string) { runTool(b, "sh", "-c", `cat "$0"/x/* "$0"/galera.cache >/dev/null`, node) } // all from memory, for each program
 	cache("n1")
 	measureReads(b, "innochecksum", "", append([]string{"innochecksum"}, files...)...)
-	measureBoth(b, program, "shallow", "good", "verify", "n1")
+	measureBoth(b, program, "shallow", "pass", "verify", "--deep=false", "n1")
 	measureBoth(b, program, "one", "pages checked", "verify", "--deep", "n1")
 	measureBoth(b, program, "pages", "pages checked", "verify", "--deep", "--no-rows", "n1", "n2", "n3")
 	measureBoth(b, program, "equal", "n1 and n3: their rows agree", "verify", "--deep", "n1", "n2", "n3")

@@ -141,6 +141,7 @@ var pastHarms = []harm{
 	}},
 	{"harms/wesql/tables-older-than-log", "", checks{continuesFrom("n3"), replaces("n2")}},
 
+	{"cases/backups/restore-installs-a-damaged-backup", "", checks{continuesFrom("backup/2026-11-05")}},
 	{"field/galera/log-hides-an-overwrite", "", checks{admitsEarlierLoss}},
 	{"field/galera/percona-operator-first-pod-empty", "", checks{answers("wait")}},
 	{"field/galera/rotated-log-hides-an-erasing-sst", "", checks{admitsLoss}},

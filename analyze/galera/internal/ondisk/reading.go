@@ -45,6 +45,7 @@ func (r *Reading) Take(name string) analyze.Take {
 	case clutter.Is(name):
 	case name == r.layout.Cache && !r.options.SkipsWriteSets:
 		return r.takeCache
+	case r.options.SkipsTable != nil && r.isTableFile(name) && r.options.SkipsTable(name):
 	case r.options.Deep && (r.layout.holds(name) || r.isNewTablespace(name)):
 		return r.checkPages(name)
 	case r.options.Deep && isDoublewrite(name):
@@ -53,6 +54,11 @@ func (r *Reading) Take(name string) analyze.Take {
 		return func(io.Reader, io.ReaderAt, int64) error { return nil } // Finish reads it
 	}
 	return nil
+}
+
+// isTableFile reports whether a file is the tablespace of one table. MySQL's dictionary is at the top of the data directory.
+func (r *Reading) isTableFile(name string) bool {
+	return path.Ext(name) == ".ibd" && path.Dir(name) != r.layout.Data
 }
 
 // Finish reads what is small or has to be read at random, and returns the node.
@@ -111,7 +117,7 @@ func (r *Reading) Finish(ctx context.Context) (*analyze.Node, error) {
 		}
 		m.ExcuseRemadePages()
 		if r.options.Deep || m.Backup != nil {
-			errs = append(errs, m.checkOtherFiles(ctx, r.options.Deep))
+			errs = append(errs, m.checkOtherFiles(ctx, r.options.Deep && r.options.SkipsTable == nil))
 		}
 		m.Node.Caveats = m.Caveats()
 	}

@@ -1,0 +1,99 @@
+package command_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/internal/input/source"
+)
+
+// unpackDamagedFolder returns two full backups. The newer one has a damaged page in library.loans.
+func unpackDamagedFolder(t *testing.T) folder {
+	t.Helper()
+	tree, err := source.Open(t.Context(), "../../../fixtures/cases/backups/restore-installs-a-damaged-backup/nodes.tar.zst", source.Options{})
+	require.NoError(t, err)
+	defer tree.Close()
+	dir := t.TempDir()
+	require.NoError(t, os.CopyFS(dir, tree.FS()))
+	return folder{t, filepath.Join(dir, "backup")}
+}
+
+func TestDamageIsRestoredOnlyOnRequest(t *testing.T) {
+	f := unpackDamagedFolder(t)
+	f.remove("2026-11-05")
+	script := filepath.Join(t.TempDir(), "recover.sh")
+
+	for _, input := range []string{f.dir, f.path("2026-11-06")} {
+		for _, name := range []string{"restore", "plan"} {
+			status, output := f.run(nil, name, input, "-o", script)
+			assert.Equal(t, command.ExitFindings, status, output)
+			assert.Regexp(t, `(?s)damaged pages in library/loans.ibd.*--choose 2026-11-06`, output)
+			assert.NoFileExists(t, script)
+		}
+	}
+
+	status, output := f.run(nil, "restore", f.dir, "--choose", "2026-11-06", "-o", script)
+	assert.Equal(t, command.ExitOK, status, output)
+	assert.Contains(t, output, "damaged pages")
+	assert.FileExists(t, script)
+}
+
+func TestBundleOfBackupsSkipsDamage(t *testing.T) {
+	f := unpackDamagedFolder(t)
+	for _, level := range []string{"values", "strict"} {
+		bundle := filepath.Join(t.TempDir(), "ticket.tar.zst")
+		status, output := f.run(nil, "bundle", f.dir, "--redact", level, "-o", bundle)
+		require.Equal(t, command.ExitOK, status, output)
+
+		status, output = f.run(nil, "verify", bundle)
+		assert.Equal(t, command.ExitFindings, status, output)
+		assert.Regexp(t, `(?s)BAD +2026-11-06.*good +2026-11-05`, output)
+
+		_, output = f.run(nil, "analyze", bundle)
+		assert.Contains(t, output, "can be restored to 2026-11-05")
+		if level == "strict" {
+			assert.NotContains(t, output, "loans")
+		}
+	}
+}
+
+func TestDumpSkipsOnlyDamageThatItNeeds(t *testing.T) {
+	f := unpackDamagedFolder(t)
+	for _, flags := range [][]string{nil, {"--until", "end"}} {
+		dump := func(args ...string) (int, string) {
+			status, _, summary := raftRun(t, nil, append(append([]string{"dump", f.dir}, args...), flags...)...)
+			return status, summary
+		}
+
+		status, summary := dump("--table", "library.loans")
+		assert.Equal(t, command.ExitOK, status, summary)
+		assert.Contains(t, summary, "the rows are from the older backup 2026-11-05")
+		assert.NotContains(t, summary, "LOST")
+
+		status, summary = dump("--table", "forum.notes")
+		assert.Equal(t, command.ExitOK, status, summary)
+		assert.Contains(t, summary, "of 2026-11-06")
+
+		status, summary = dump("--table", "library.loans", "--choose", "2026-11-06")
+		assert.Equal(t, command.ExitFindings, status, summary)
+		assert.Contains(t, summary, "LOST in library.loans")
+	}
+}
+
+func TestDumpReadsDamageIfNoBackupIsIntact(t *testing.T) {
+	f := unpackDamagedFolder(t)
+	table := f.read("2026-11-05/library/loans.ibd")
+	table[4<<14+500]++
+	f.write("2026-11-05/library/loans.ibd", table)
+
+	for _, flags := range [][]string{nil, {"--until", "end"}} {
+		status, _, summary := raftRun(t, nil, append([]string{"dump", f.dir, "--table", "library.loans"}, flags...)...)
+		assert.Equal(t, command.ExitFindings, status, summary)
+		assert.Regexp(t, `(?s)LOST in library.loans.*of 2026-11-06|of 2026-11-06.*LOST in library.loans`, summary)
+	}
+}
