@@ -144,10 +144,11 @@ func (r *Redactor) Trust(d *Document) {
 }
 
 // Value returns a deep copy of evidence as it may be passed on. Every string is redacted, unless its field has the tag redact:"keep".
+// With pseudonyms, a field with the tag redact:"digest" is hashed again with their key.
 func (r *Redactor) Value(v any) any {
 	m := mapper{text: r.Text, redacts: true, nils: true}
 	if r.pseudonyms != nil {
-		m.table = r.pseudonyms.TableOf
+		m.table, m.digest = r.pseudonyms.TableOf, r.pseudonyms.Digest
 	}
 	return m.value(reflect.ValueOf(v)).Interface()
 }

@@ -314,8 +314,8 @@ func (r *reading) fileEvidence(text func(string) string) map[string]*FileEvidenc
 			x.Snapshot = &s
 		}
 		for _, run := range x.runs() {
+			run.ReplaceSpecials(renamed(run.Specials, text))
 			x.Base64 = append(x.Base64, run.Pack())
-			run.Specials = renamed(run.Specials, text)
 		}
 		files[name] = x
 	}

@@ -1,9 +1,11 @@
 package cowsql
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"math"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -35,6 +37,22 @@ func (r *Run) Pack() []byte {
 		before = m.pos
 	}
 	return out
+}
+
+// ReplaceSpecials gives the same entries other payloads. A changed one gets its own checksum, because the old one would confirm a guess of its addresses.
+// Copies of the run stay as they are.
+func (r *Run) ReplaceSpecials(list []Special) {
+	isShared := true
+	for i, s := range list {
+		if bytes.Equal(s.Payload, r.Specials[i].Payload) {
+			continue
+		}
+		if isShared {
+			r.crcs, isShared = slices.Clone(r.crcs), false
+		}
+		r.crcs[s.Pos] = CRC(0, s.Payload)
+	}
+	r.Specials = list
 }
 
 // Unpack sets what Pack returned. The exported fields must be those of the

@@ -35,7 +35,7 @@ const (
 // snapshot are only in the file name.
 type SnapshotMeta struct {
 	Format             uint64        `json:"format"`
-	CRC                uint64        `json:"crc"`
+	CRC                uint64        `json:"crc" redact:"digest"`
 	ConfigurationIndex uint64        `json:"configuration_index"` // log index at which the configuration was committed
 	Length             uint64        `json:"length"`              // of the encoded configuration
 	Configuration      Configuration `json:"configuration"`

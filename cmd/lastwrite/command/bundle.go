@@ -46,11 +46,11 @@ in bundle". bundle analyzes its result. If the most recent node, the loss or the
 errors differ from those of the directories, every answer from it says so.
 
 With --redact strict, only numbers, UUIDs, checksums and the words of the
-servers stay; every other word and address gets a pseudonym, the same on every
-host. Whoever guesses a name can confirm it, unless you set the variable
-LASTWRITE_PSEUDONYM_KEY to one secret on all hosts. FILE.private-names.txt has
-the real names: do not share it. No plan can be made from a strict bundle.
-PATH may also be a collection, or a bundle that is to be made strict.`,
+servers stay; every other word and address gets a pseudonym from a private key.
+FILE.private-names.txt has the real names: do not share it. No plan can be made
+from a strict bundle. PATH may also be a collection, or the ordinary bundles of
+several hosts. Strict bundles that are made separately fit together only if the
+variable LASTWRITE_PSEUDONYM_KEY has the same secret for each.`,
 		Example: `  lastwrite bundle n1 n2 n3 -o ticket.tar.zst
   lastwrite inspect ticket.tar.zst
   lastwrite analyze ticket.tar.zst
@@ -98,7 +98,7 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 	if err := outsideInputs(o.Output, args); err != nil {
 		return err
 	}
-	o.choose = choice.ForBundle
+	o.choose, o.checksBackups = choice.ForBundle, true
 	o.rows = bundledRows
 	o.skipsPages = allTablespaces
 	if o.Redact != string(report.RedactValues) { // the default of a report too
@@ -120,8 +120,7 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 	if len(a.result.Read) == 0 && a.document.Backups == nil && !slices.ContainsFunc(a.result.Excerpts, (*analyze.Excerpt).HasOnlyNames) {
 		return a.refuseEmptyBundle(o.Output)
 	}
-	key := []byte(env.Getenv(keyVariable))
-	made, err := a.bestBundle(ctx, env, report.Redaction(o.Redact), key)
+	made, err := a.bestBundle(ctx, env, report.Redaction(o.Redact))
 	if err != nil {
 		return &exit{ExitUsage, fmt.Errorf("%s was not written: %w", o.Output, err)}
 	}
@@ -131,7 +130,7 @@ func runBundle(ctx context.Context, env Env, args []string, o *bundleOptions) er
 	m := made.manifest
 	fmt.Fprintf(env.Stdout, "%s: %s, %s\n", escape.Text(o.Output), prose.Count(len(m.Nodes)+len(m.Excerpts), "node"), prose.Size(len(made.data)))
 	if folder := a.document.Backups; folder != nil {
-		fmt.Fprintf(env.Stdout, "  with the verdicts on %s, without --deep\n", prose.Count(len(folder.Entries), "backup"))
+		fmt.Fprintf(env.Stdout, "  with the verdicts on %s\n", prose.Count(len(folder.Entries), "backup"))
 	}
 	for _, text := range m.Missing {
 		fmt.Fprintf(env.Stdout, "  omitted to limit the size: %s\n", escape.Text(text))

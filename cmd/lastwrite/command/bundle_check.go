@@ -19,9 +19,6 @@ import (
 	"github.com/lastwrite/lastwrite/report"
 )
 
-// keyVariable names the secret from which the pseudonyms of strict bundles are derived.
-const keyVariable = "LASTWRITE_PSEUDONYM_KEY"
-
 // refuseEmptyBundle explains why inputs without a data directory give no bundle.
 func (a *analysis) refuseEmptyBundle(output string) error {
 	if len(a.result.Excerpts) == 0 {

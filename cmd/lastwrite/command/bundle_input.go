@@ -9,7 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/report"
 )
 
-// pseudonymNotes warns of inputs that call the same hosts by different names.
+// pseudonymNotes reports inputs that call the same hosts by different names.
 func (a *analysis) pseudonymNotes() []report.Note {
 	keyOf := func(in *pathlist.Input) string {
 		if in.Stored == nil {
@@ -21,8 +21,11 @@ func (a *analysis) pseudonymNotes() []report.Note {
 	if len(lists.Distinct(a.inputs, keyOf)) < 2 {
 		return nil
 	}
-	return []report.Note{{Severity: analyze.Warning, Path: strict.Stored.From.Path, Text: "its pseudonyms do not match the names in the other inputs, " +
-		"so members may seem to be missing. Create all bundles with --redact strict and the same " + keyVariable}}
+
+	// The members then cannot be matched, so the answer is incomplete.
+	return []report.Note{{Severity: analyze.Error, Path: strict.Stored.From.Path, Text: "its pseudonyms do not match the names in the other inputs, " +
+		"so members may seem to be missing. To combine hosts, make an ordinary bundle on each, and then run: " +
+		"lastwrite bundle BUNDLE... --redact strict -o ticket.tar.zst. Or set " + keyVariable + " to the same secret for each strict bundle"}}
 }
 
 // bundled returns the first bundle among the inputs, nil if there is none.

@@ -11,11 +11,15 @@ import (
 )
 
 // bestBundle returns a bundle that was checked against the inputs. key is for the pseudonyms.
-func (a *analysis) bestBundle(ctx context.Context, env Env, level report.Redaction, key []byte) (*checkedBundle, error) {
-	if level == report.RedactStrict {
-		return a.strictBundle(ctx, env, key)
+func (a *analysis) bestBundle(ctx context.Context, env Env, level report.Redaction) (*checkedBundle, error) {
+	if level != report.RedactStrict {
+		return a.completeBundle(ctx, env, level)
 	}
-	return a.completeBundle(ctx, env, level)
+	key, err := a.pseudonymKey(env)
+	if err != nil {
+		return nil, err
+	}
+	return a.strictBundle(ctx, env, key)
 }
 
 // strictBundle also hides the names that are words which the analysis looks for, except those whose pseudonym changes its result.

@@ -1,5 +1,5 @@
 // Package pseudonym replaces every token of a text that is not known to be safe. A pseudonym depends only on the token and on a key,
-// so hosts that redact their evidence separately arrive at the same names.
+// so hosts that share the key arrive at the same names.
 package pseudonym
 
 import (
@@ -40,6 +40,9 @@ func NewTable(key []byte) *Table {
 
 // KeyID is the same for tables with the same key.
 func (t *Table) KeyID() string { return hex.EncodeToString(t.digest("key", "")[:4]) }
+
+// Digest replaces a digest of content with names in it, which would confirm a guess of them. Equal digests stay equal.
+func (t *Table) Digest(of string) []byte { return t.digest("digest", of) }
 
 // Names returns the real name for each pseudonym that was given out.
 func (t *Table) Names() map[string]string { return maps.Clone(t.real) }

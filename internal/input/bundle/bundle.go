@@ -81,8 +81,8 @@ type Input struct {
 	Name           string   `json:"name"` // NAME= as given
 	Path           string   `json:"path"`
 	Kind           string   `json:"kind"`
-	ManifestSHA256 string   `json:"manifest_sha256" redact:"keep"` // as in the report
-	Changed        []string `json:"changed"`                       // files that changed while they were read
+	ManifestSHA256 string   `json:"manifest_sha256" redact:"digest"` // as in the report
+	Changed        []string `json:"changed"`                         // files that changed while they were read
 	Files          []File   `json:"files"`
 	Directories    []string `json:"directories"` // those without a file below them
 
@@ -95,8 +95,8 @@ type File struct {
 	Size       int64     `json:"size"`
 	Mode       uint32    `json:"mode"` // permission bits
 	Modified   time.Time `json:"modified"`
-	SHA256     string    `json:"sha256" redact:"keep"`
-	Head       string    `json:"head_sha256,omitempty" redact:"keep"` // the digest of its beginning, by which a script knows the directory
+	SHA256     string    `json:"sha256" redact:"digest"`
+	Head       string    `json:"head_sha256,omitempty" redact:"digest"` // the digest of its beginning, by which a script knows the directory
 	Unreadable string    `json:"unreadable,omitempty"`
 }
 
