@@ -1,32 +1,11 @@
 package command
 
 import (
-	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
-	"github.com/lastwrite/lastwrite/report"
 )
-
-// pseudonymNotes reports inputs that call the same hosts by different names.
-func (a *analysis) pseudonymNotes() []report.Note {
-	keyOf := func(in *pathlist.Input) string {
-		if in.Stored == nil {
-			return ""
-		}
-		return in.Stored.From.Manifest.KeyID
-	}
-	strict := lists.First(a.inputs, func(in *pathlist.Input) bool { return keyOf(in) != "" })
-	if len(lists.Distinct(a.inputs, keyOf)) < 2 {
-		return nil
-	}
-
-	// The members then cannot be matched, so the answer is incomplete.
-	return []report.Note{{Severity: analyze.Error, Path: strict.Stored.From.Path, Text: "its pseudonyms do not match the names in the other inputs, " +
-		"so members may seem to be missing. To combine hosts, make an ordinary bundle on each, and then run: " +
-		"lastwrite bundle BUNDLE... --redact strict -o ticket.tar.zst. Or set " + keyVariable + " to the same secret for each strict bundle"}}
-}
 
 // bundled returns the first bundle among the inputs, nil if there is none.
 func (a *analysis) bundled() *pathlist.Bundle {

@@ -3,7 +3,10 @@ package command
 import (
 	"crypto/sha256"
 	"fmt"
+	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -37,4 +40,28 @@ func (a *analysis) pseudonymKey(env Env) ([]byte, error) {
 		fmt.Fprintln(key, name.Text)
 	}
 	return key.Sum(nil), nil
+}
+
+// requireOneKey refuses inputs that call the same hosts and tables by different names. One cluster would look like several, or like a split brain.
+func (a *analysis) requireOneKey() error {
+	inputs := a.inputs
+	if outage := a.options.outage; outage != nil {
+		inputs = slices.Concat(inputs, outage.inputs)
+	}
+	if len(lists.Distinct(inputs, keyIDOf)) < 2 {
+		return nil
+	}
+
+	strict := lists.First(inputs, func(in *pathlist.Input) bool { return keyIDOf(in) != "" })
+	return usage("%s is a strict bundle with a key of its own, so its pseudonyms match no name in the other inputs\n"+
+		"to combine hosts, make an ordinary bundle on each, and then run: lastwrite bundle BUNDLE... --redact strict -o ticket.tar.zst\n"+
+		"or make all strict bundles again, with the same secret in %s", strict.Stored.From.Path, keyVariable)
+}
+
+// keyIDOf returns "" for an input with real names.
+func keyIDOf(in *pathlist.Input) string {
+	if in.Stored == nil {
+		return ""
+	}
+	return in.Stored.From.Manifest.KeyID
 }

@@ -11,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -113,12 +112,15 @@ func TestSeparateStrictBundlesSayHowToCombine(t *testing.T) {
 		require.Equal(t, command.ExitOK, status, stderr)
 	}
 
-	status, stdout, _ := raftRun(t, nil, append([]string{"analyze"}, strict...)...)
-	assert.Equal(t, command.ExitIncomplete, status)
-	assert.Contains(t, strings.Join(strings.Fields(stdout), " "), "lastwrite bundle BUNDLE... --redact strict")
+	for _, args := range [][]string{strict, {strict[0], "--previous", strict[1]}} {
+		status, stdout, stderr := raftRun(t, nil, append([]string{"analyze"}, args...)...)
+		assert.Equal(t, command.ExitUsage, status)
+		assert.Empty(t, stdout)
+		assert.Contains(t, stderr, "lastwrite bundle BUNDLE... --redact strict")
+	}
 
 	combined, _ := strictBundleOf(t, ordinary...)
-	status, stdout, _ = raftRun(t, nil, "analyze", combined)
+	status, stdout, _ := raftRun(t, nil, "analyze", combined)
 	assert.Equal(t, command.ExitOK, status, stdout)
 	assert.Contains(t, stdout, "3 nodes analyzed")
 }

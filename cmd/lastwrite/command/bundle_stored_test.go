@@ -30,7 +30,7 @@ func TestBundlesOfStoredCases(t *testing.T) {
 				if len(a.result.Read) == 0 || a.bundled() != nil {
 					return // it has only texts, or is a bundle
 				}
-				made, err := a.bestBundle(t.Context(), testEnv(t), report.RedactValues, nil)
+				made, err := a.bestBundle(t.Context(), testEnv(t), report.RedactValues)
 				require.NoError(t, err)
 				if made.difference != "" {
 					t.Log(made.difference)

@@ -42,7 +42,7 @@ func assertSameAnswer(t *testing.T, args []argument) {
 		return slices.Sorted(slices.Values(lists.Map(clusters, func(c analyze.Cluster) analyze.AnswerKind { return c.Answer.Kind })))
 	}
 	for _, level := range []report.Redaction{report.RedactValues, report.RedactStrict} {
-		made, err := a.bestBundle(t.Context(), testEnv(t), level, nil)
+		made, err := a.bestBundle(t.Context(), testEnv(t), level)
 		require.NoError(t, err, level)
 		assert.Equal(t, kindsOf(a.result.Clusters), kindsOf(made.clusters), level)
 		assert.ElementsMatch(t, planCodes(a.result.Clusters), planCodes(made.clusters), level)
@@ -185,10 +185,13 @@ func TestSeparateStrictBundles(t *testing.T) {
 		t.Run(family, func(t *testing.T) {
 			t.Parallel()
 			c := fixtures.Open(t, family, name)
+			const key = "one secret for all hosts"
+			env := testEnv(t)
+			env.Getenv = func(name string) string { return map[string]string{keyVariable: key}[name] }
 			var bundles []argument
 			for _, n := range c.Nodes {
 				file := filepath.Join(t.TempDir(), "ticket.tar.zst")
-				require.Equal(t, ExitOK, Main([]string{"bundle", "-q", "--redact", "strict", n.Path, "-o", file}, testEnv(t)))
+				require.Equal(t, ExitOK, Main([]string{"bundle", "-q", "--redact", "strict", n.Path, "-o", file}, env))
 				assert.NotContains(t, unpacked(t, file), `"`+n.Name+`"`)
 				if info, err := os.Stat(file + keySuffix); assert.NoError(t, err) && runtime.GOOS != "windows" {
 					assert.EqualValues(t, 0o600, info.Mode().Perm())
@@ -197,11 +200,10 @@ func TestSeparateStrictBundles(t *testing.T) {
 			}
 			direct := analyseTest(t, nodeArguments(c))
 			together := analyseTest(t, bundles)
-			assert.Empty(t, differenceOf(direct.result.Clusters, together.result.Clusters, direct.document.KeyedRedactor(report.RedactStrict, nil).Text))
+			assert.Empty(t, differenceOf(direct.result.Clusters, together.result.Clusters, direct.document.KeyedRedactor(report.RedactStrict, []byte(key)).Text))
 			assert.Equal(t, direct.result.Clusters[0].Answer.Kind, together.result.Clusters[0].Answer.Kind)
-			assert.Empty(t, together.pseudonymNotes())
 			assert.Empty(t, together.document.Redacted(report.RedactNone).Clusters[0].Plans[0].Script, "plan refuses strict bundles")
-			assert.Len(t, analyseTest(t, []argument{bundles[0], {path: c.Nodes[1].Path}}).pseudonymNotes(), 1)
+			assert.Equal(t, ExitUsage, Main([]string{"analyze", bundles[0].path, c.Nodes[1].Path}, testEnv(t)))
 		})
 	}
 }
@@ -247,7 +249,7 @@ func TestStrictBundleKeepsOnlyTheNamesThatItNeeds(t *testing.T) {
 	args := nodeArguments(fixtures.Open(t, "manticore", "clean-stop-staggered"))
 	args[0].name = "api"
 	args[1].name = "meta"
-	made, err := analyseTest(t, args).bestBundle(t.Context(), testEnv(t), report.RedactStrict, nil)
+	made, err := analyseTest(t, args).bestBundle(t.Context(), testEnv(t), report.RedactStrict)
 	require.NoError(t, err)
 	assert.Equal(t, []string{"meta"}, made.keptNames)
 }

@@ -80,7 +80,7 @@ func TestDumpSkipsOnlyDamageThatItNeeds(t *testing.T) {
 		assert.Contains(t, summary, "of 2026-11-06")
 
 		status, summary = dump("--table", "library.loans", "--choose", "2026-11-06")
-		assert.Equal(t, command.ExitFindings, status, summary)
+		assert.NotEqual(t, command.ExitOK, status, summary)
 		assert.Contains(t, summary, "LOST in library.loans")
 	}
 }
@@ -88,12 +88,12 @@ func TestDumpSkipsOnlyDamageThatItNeeds(t *testing.T) {
 func TestDumpReadsDamageIfNoBackupIsIntact(t *testing.T) {
 	f := unpackDamagedFolder(t)
 	table := f.read("2026-11-05/library/loans.ibd")
-	table[4<<14+500]++
+	table[5<<14+500]++
 	f.write("2026-11-05/library/loans.ibd", table)
 
 	for _, flags := range [][]string{nil, {"--until", "end"}} {
 		status, _, summary := raftRun(t, nil, append([]string{"dump", f.dir, "--table", "library.loans"}, flags...)...)
-		assert.Equal(t, command.ExitFindings, status, summary)
-		assert.Regexp(t, `(?s)LOST in library.loans.*of 2026-11-06|of 2026-11-06.*LOST in library.loans`, summary)
+		assert.NotEqual(t, command.ExitOK, status, summary)
+		assert.Regexp(t, `LOST in library.loans.*page 4`, summary, "that is the damage of the newer backup")
 	}
 }

@@ -122,7 +122,7 @@ func (a *analysis) openInputs(ctx context.Context, env Env, o *inputOptions) err
 	for _, in := range a.inputs {
 		in.ForecastsSweep = o.isLastReading
 	}
-	return nil
+	return a.requireOneKey()
 }
 
 // requireUnchanged returns an error if an input changed while it was read.

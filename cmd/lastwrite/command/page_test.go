@@ -85,7 +85,7 @@ func assertChangesAreOutlined(t *testing.T, d *report.Document) {
 // assertStrictRoundTrip: each plan of the report on a strict bundle has a code that fits the same plan of the real files, and no command.
 func assertStrictRoundTrip(t *testing.T, a *analysis) {
 	t.Helper()
-	made, err := a.bestBundle(t.Context(), testEnv(t), report.RedactStrict, nil)
+	made, err := a.bestBundle(t.Context(), testEnv(t), report.RedactStrict)
 	require.NoError(t, err)
 	d := report.New(reportTool(), nil, made.clusters, nil, emptyCatalog{})
 	d.HasPseudonyms = true

@@ -38,7 +38,7 @@ func (a *analysis) inputNotes() (notes []report.Note, incomplete bool) {
 		notes = append(notes, report.Note{Severity: analyze.Warning, Path: p, Text: setAside})
 	}
 
-	notes = slices.Concat(notes, a.collectionNotes(), a.pseudonymNotes(), a.memberListNotes())
+	notes = slices.Concat(notes, a.collectionNotes(), a.memberListNotes())
 	return notes, slices.ContainsFunc(notes, func(n report.Note) bool { return n.Severity == analyze.Error })
 }
 
