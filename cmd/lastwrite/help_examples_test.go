@@ -120,7 +120,7 @@ var exampleRuns = map[string]exampleRun{
 	"lastwrite dump /backup --table shop.orders --until binlog.000002:536 | mariadb": {withBackups, 0, "-- End of the dump."},
 	"lastwrite dump all.sql.gz --table 'shop.*' --into shop_copy | mariadb":          {`gzip <"$DUMP/backup/shop.sql" >all.sql.gz`, 0, "shop_copy"},
 
-	"lastwrite verify /backup/db1":                        {withBackups + "; mv backup/full backup/db1", 0, "good"},
+	"lastwrite verify /backup/db1":                               {withBackups + "; mv backup/full backup/db1", 0, "good"},
 	"lastwrite verify /backup/today/n1":                          {`link "$RAFT" backup/today`, 0, "good"},
 	"lastwrite verify repaired --manifest repaired/MANIFEST.txt": {withRaftNodes + "; lastwrite repair n1 n2 n3 --out repaired", 0, "good"},
 	"lastwrite verify --latest --max-age 26h /backup > verify.log 2>&1 || mail -s 'backup check failed' ops < verify.log": {
