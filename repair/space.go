@@ -11,6 +11,16 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
+// A SpaceError says that the file system cannot take the repaired copies. Only the caller knows how to choose another one.
+type SpaceError struct {
+	Needed, Free int64
+	Dir          string
+}
+
+func (e *SpaceError) Error() string {
+	return fmt.Sprintf("the repaired copies need %s, but only %s is free in %s", prose.Size(e.Needed), prose.Size(e.Free), e.Dir)
+}
+
 // checkSpace fails before the first copy if the file system cannot take all of them.
 func (w *writer) checkSpace(steps []analyze.Step, free uint64) (err error) {
 	probe, err := os.CreateTemp(w.dir, "probe-")
@@ -23,8 +33,7 @@ func (w *writer) checkSpace(steps []analyze.Step, free uint64) (err error) {
 		needed += w.sizeOf(p, probe)
 	}
 	if uint64(needed) > free {
-		return fmt.Errorf("the repaired copies need %s, but only %s is free in %s; choose another disk for --out, or write one node with --node",
-			prose.Size(needed), prose.Size(int64(free)), filepath.Dir(w.dir))
+		return &SpaceError{Needed: needed, Free: int64(free), Dir: filepath.Dir(w.dir)}
 	}
 	return nil
 }

@@ -30,8 +30,11 @@ type analysis struct {
 	result     *analyze.Result
 	document   *report.Document
 	incomplete bool
-	undecided  error             // lists the backups of which a restore needs one, nil if there is no such choice
-	others     []analyze.Cluster // that were not chosen; a way out may need their files
+	undecided  error // lists the backups of which a restore needs one, nil if there is no such choice
+
+	packsOwnOutput bool // the command writes the repaired files anyway, and adds them to its script itself
+
+	others []analyze.Cluster // that were not chosen; a way out may need their files
 }
 
 // analyse opens the paths, runs all families and builds the report. Whoever

@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -30,7 +31,7 @@ import (
 const maxPacked = 256 << 20
 
 // repaired carries a plan out, as repair does, and packs what the commands of each
-// node put in place.
+// node put in place. repair itself packs its own output later, and needs no second copy.
 func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p *analyze.Plan, o *planOptions) (map[string][]byte, error) {
 	plan := *p
 	plan.Steps = a.subject().ScriptSteps(p)
@@ -41,6 +42,9 @@ func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p 
 	} else if from != nil {
 		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s is a bundle without data\n"+
 			"run plan on the data directories instead (for a lone survivor, on its host), or see the manual steps: %s", from.Path, p.See)}
+	}
+	if a.packsOwnOutput {
+		return nil, nil
 	}
 	if err := a.openFiles(ctx, env, "plan", plan.Steps); err != nil {
 		return nil, err
@@ -55,7 +59,7 @@ func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p 
 	}
 	temp, err := os.MkdirTemp(env.TempDir, "lastwrite-")
 	if err != nil {
-		return nil, err
+		return nil, withSpaceAdvice(err, adviceOnTempDir)
 	}
 	defer os.RemoveAll(temp)
 	out := filepath.Join(temp, "OUT")
@@ -64,8 +68,23 @@ func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p 
 		return err
 	})
 	if err != nil {
-		return nil, &exit{ExitUsage, fmt.Errorf("%w\nnothing was kept", err)}
+		return nil, &exit{ExitUsage, fmt.Errorf("%w\nnothing was kept", withSpaceAdvice(err, adviceOnTempDir))}
 	}
+	return packRepaired(ctx, out, p)
+}
+
+const adviceOnTempDir = "the files for the script are prepared there: set TMPDIR to a larger file system"
+
+// withSpaceAdvice adds what to do to an error about a full disk, and returns any other error as it is.
+func withSpaceAdvice(err error, advice string) error {
+	if _, isShort := errors.AsType[*repair.SpaceError](err); isShort || errors.Is(err, syscall.ENOSPC) {
+		return fmt.Errorf("%w; %s", err, advice)
+	}
+	return err
+}
+
+// packRepaired packs what the commands of each node take from the output of a repair.
+func packRepaired(ctx context.Context, out string, p *analyze.Plan) (map[string][]byte, error) {
 	written, err := source.Open(ctx, out, source.Options{LiveOK: true})
 	if err != nil {
 		return nil, err

@@ -34,12 +34,12 @@ func (a *analysis) packedReplay(ctx context.Context, env Env, p *analyze.Plan) (
 	defer x.Close()
 	temp, err := os.MkdirTemp(env.TempDir, "lastwrite-")
 	if err != nil {
-		return nil, err
+		return nil, withSpaceAdvice(err, adviceOnTempDir)
 	}
 	defer os.RemoveAll(temp)
 	s, err := x.Write(ctx, temp, handback.Script)
 	if err != nil {
-		return nil, err
+		return nil, withSpaceAdvice(err, adviceOnTempDir)
 	}
 	if !s.Complete() {
 		_, details := s.Paragraphs()

@@ -46,7 +46,8 @@ nothing is kept and the command fails.
 DIR also gets recover.sh, which installs the repaired files on the hosts,
 restore-notes.txt (how to run it, the same steps to type, and the keys to
 restore), MANIFEST.txt (hashdeep) and plan.json. There is no script with --node
-or with a plan file.
+or with a plan file. If the script cannot be written otherwise, the copies are
+kept, and the exit status is 1.
 
 With --node, only that node's directory is written, typically on its own host.
 Pass the nodes that its files come from, which for most plans is only that node.
@@ -168,6 +169,9 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, scr
 	var malformed error
 	err = repair.Execute(ctx, f, in, o.Out, count, func(dir string) (err error) {
 		p.Done()
+		if err := script.addFiles(ctx, dir); err != nil {
+			return err
+		}
 		if err := writeNotes(ctx, dir, o.Out, f, script, a, countedProgress{env.meter.Phase("hashing"), count}); err != nil {
 			return err
 		}
@@ -180,6 +184,7 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, scr
 	})
 	p.Done()
 	if err != nil {
+		err = withSpaceAdvice(err, "choose another disk for --out, or write one node with --node")
 		return &exit{ExitUsage, fmt.Errorf("%w\nnothing was kept", err)}
 	}
 	result := "every node matches the plan"
@@ -211,7 +216,7 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, scr
 				"lastwrite plan", in.Path, shortList(in.Changed))}
 		}
 	}
-	return malformed
+	return cmp.Or(malformed, script.failure(o.Out))
 }
 
 // printInstallation says how the copies get onto the hosts.

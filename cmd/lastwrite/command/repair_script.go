@@ -2,7 +2,10 @@ package command
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -17,25 +20,57 @@ import (
 // An installer is the recover.sh that repair writes beside its copies.
 type installer struct {
 	recovery *script.Recovery // nil if there is none
-	whyNone  string           // "" if none was asked for
+	refusal  *exit            // why there is none; nil if none was asked for
 }
 
-// installerOf prepares the script of a plan. The copies are of use without one, so most refusals only become a remark in the notes.
+// installerOf prepares the script of a plan, without its repaired files. The copies are of use without a script, so a refusal
+// ends the command only after they are written.
 func (a *analysis) installerOf(ctx context.Context, env Env, c *analyze.Cluster, p *analyze.Plan, o *repairOptions) (*installer, error) {
 	if o.Node != "" {
 		return &installer{}, nil
 	}
 
 	env.Stdout = io.Discard // a refusal prints advice that is meant for plan
+	a.packsOwnOutput = true
 	r, err := a.scriptOf(ctx, env, c, p, &o.planOptions)
-	switch {
-	case err == nil:
+	if err == nil {
 		return &installer{recovery: r}, nil
-	case ctx.Err() != nil, len(o.SSH) > 0:
+	}
+
+	refusal, isRefused := errors.AsType[*exit](err)
+	if !isRefused || ctx.Err() != nil || len(o.SSH) > 0 {
 		return nil, err
 	}
-	reason, _, _ := strings.Cut(err.Error(), "\n")
-	return &installer{whyNone: reason}, nil
+	return &installer{refusal: refusal}, nil
+}
+
+// addFiles gives the script the repaired files in a directory. If they are too large for it, there is no script.
+func (i *installer) addFiles(ctx context.Context, dir string) (err error) {
+	r := i.recovery
+	if r == nil || r.Plan.Replay != nil || !recovery.TakesCopies(r.Plan) {
+		return nil
+	}
+
+	r.Repaired, err = packRepaired(ctx, dir, r.Plan)
+	if refusal, isRefused := errors.AsType[*exit](err); isRefused {
+		i.recovery, i.refusal = nil, refusal
+		return nil
+	}
+	return err
+}
+
+// reason returns the first line of the refusal. The others are advice for plan.
+func (i *installer) reason() string {
+	line, _, _ := strings.Cut(i.refusal.Error(), "\n")
+	return line
+}
+
+// failure returns the error with which repair ends if it has written its copies, but not their script.
+func (i *installer) failure(out string) error {
+	if i.refusal == nil {
+		return nil
+	}
+	return &exit{ExitFindings, fmt.Errorf("%s\nthe copies are complete; install them with the steps in %s", i.reason(), filepath.Join(out, repaired.NotesName))}
 }
 
 // instructions say what the script in a file does, and return the commands that use it.
@@ -80,8 +115,8 @@ func localPath(file string) string {
 
 // note writes the beginning of the notes.
 func (i *installer) note(line func(string, ...any), a *analysis, file string) {
-	if i.whyNone != "" {
-		line("THERE IS NO %s (%s).", repaired.ScriptName, i.whyNone)
+	if i.refusal != nil {
+		line("THERE IS NO %s (%s).", repaired.ScriptName, i.reason())
 		line("")
 	}
 	if i.recovery == nil {

@@ -1,14 +1,17 @@
 package command
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/repair"
 )
 
 // damagedIncus returns the directory of a single server with a damaged segment.
@@ -47,4 +50,26 @@ func TestRepairWritesTheScriptOfPlan(t *testing.T) {
 
 	screen, status = typeLine(t, testEnv(t), "verify repaired --manifest repaired/MANIFEST.txt")
 	assert.Equal(t, ExitOK, status, screen)
+}
+
+func TestOnlyPlanNeedsATemporaryDirectory(t *testing.T) {
+	node := damagedIncus(t)
+	t.Chdir(t.TempDir())
+	fixtures.CopyTo(t, "server", node)
+	env := testEnv(t)
+	env.TempDir = "missing"
+
+	screen, status := typeLine(t, env, "repair server --out repaired")
+	assert.Equal(t, ExitOK, status, screen)
+	assert.FileExists(t, "repaired/recover.sh")
+
+	screen, status = typeLine(t, env, "plan server -o recover.sh")
+	assert.NotEqual(t, ExitOK, status, screen)
+}
+
+func TestAFullDiskGetsTheAdviceOfItsCommand(t *testing.T) {
+	for _, err := range []error{&repair.SpaceError{Needed: 2, Free: 1, Dir: "/tmp"}, &fs.PathError{Op: "write", Path: "/tmp/a", Err: syscall.ENOSPC}} {
+		assert.ErrorContains(t, withSpaceAdvice(err, adviceOnTempDir), "TMPDIR")
+	}
+	assert.Equal(t, fs.ErrPermission, withSpaceAdvice(fs.ErrPermission, adviceOnTempDir))
 }
