@@ -23,6 +23,9 @@ type StartFailure struct {
 	CanWait  bool // other nodes can recover without the fix: the cause suggests no data that the analysis has missed
 	CanRetry bool // the cause itself does not make another start dangerous
 
+	// BlocksJoiners says that a node which starts without the fix serves, and keeps the cause until its next start. No other node can join it.
+	BlocksJoiners bool
+
 	AvoidedBy string // the ID of a plan that needs no fix
 }
 
@@ -78,7 +81,7 @@ func (c *Cluster) diagnoseStarts() {
 		same := lists.Where(manual, func(f Finding) bool { return f.Remedy == fix })
 		c.StartFailures = append(c.StartFailures, StartFailure{
 			Nodes: lists.Map(same, func(f Finding) string { return f.Node }), Fix: fix,
-			CanWait: same[0].OnlyBlocksStart, CanRetry: same[0].OnlyBlocksStart,
+			CanWait: same[0].OnlyBlocksStart, CanRetry: same[0].OnlyBlocksStart, BlocksJoiners: same[0].BlocksJoiners,
 		})
 	}
 	failed := lists.Where(c.Nodes, func(n *Node) bool { return n.Status != nil && n.Status.Cause != nil })
@@ -253,11 +256,28 @@ func (c *Cluster) reportFailure(nodes []*Node) {
 		if causes[0].ID == "disk-full" && nodes[0].Observed.Facts == nil {
 			task = "free disk space or inodes (df -h, df -i)"
 		}
-		c.StartFailures = append(c.StartFailures, StartFailure{
+		failure := StartFailure{
 			Nodes: hosts, Fix: fix, Task: task, CanWait: !causes[0].MayHideData(), CanRetry: !causes[0].EndangersData(),
 			AvoidedBy: prose.If(c.wasDowngraded(nodes[0]), planBeforeUpgrade),
-		})
+		}
+		c.StartFailures = append(c.StartFailures, c.withPeersOf(failure, causes[0]))
 	}
+}
+
+// ReloadCertificates follows a fix beside running nodes (codership/galera galerautils/src/gu_asio.cpp, ssl_param_set).
+const ReloadCertificates = " Then let each running node load its files, without a restart: SET GLOBAL wsrep_provider_options='socket.ssl_reload=1'"
+
+// withPeersOf extends a failure to the members that may have its cause too, although they have not logged it.
+func (c *Cluster) withPeersOf(f StartFailure, cause *nodestate.Cause) StartFailure {
+	switch {
+	case c.System != "galera" || !cause.IsSharedWithPeers():
+	case c.hasServerUp():
+		f.Fix += prose.If(cause.IsAboutCertificate(), ReloadCertificates)
+	default:
+		members := lists.Where(c.Nodes, func(n *Node) bool { return n.Member != "no" && n.BackupSet == nil || slices.Contains(f.Nodes, n.Name) })
+		f.Nodes, f.BlocksJoiners = lists.Map(members, func(n *Node) string { return n.Name }), true
+	}
+	return f
 }
 
 // failsBesideRunningServers reports whether a failed start must give another exit status than a healthy cluster has.

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // checkCertificate reports a replication certificate that had expired by the time of the
@@ -17,19 +19,21 @@ func checkCertificate(g *comparison, m *model) check.Problems {
 	day := c.Until.Format(time.DateOnly)
 	p := check.New("LWG093", m.name(), m.whole(c.File, "valid until "+c.Until.Format(time.RFC3339)),
 		"The certificate %s expired on %s. A bootstrap succeeds, but no node can join.", c.File, day).With(check.OutsideData)
-	if len(g.nodes) == 1 || g.logsShowCause() { // then the quoted line leads the answer
+	if len(g.nodes) == 1 || g.logsShowExpiry() { // then the quoted line leads the answer
 		return check.Problems{p}
 	}
 	p.Remedy = "Renew the TLS certificate for replication, and its CA if that has expired too."
-	p.OnlyBlocksStart = true
+	p.Remedy += prose.If(slices.ContainsFunc(g.nodes, (*model).isUp), analyze.ReloadCertificates)
+	p.OnlyBlocksStart, p.BlocksJoiners = true, true
 	p.Lead = "The TLS certificate for replication expired on " + day + "."
 	return check.Problems{p}
 }
 
-func (g *comparison) logsShowCause() bool {
+// logsShowExpiry reports whether a failed start has logged the same fault. Any other cause leaves the certificate to be renewed.
+func (g *comparison) logsShowExpiry() bool {
 	return slices.ContainsFunc(g.nodes, func(m *model) bool {
 		last := m.Node.Observed.Last
-		return last != nil && last.Cause != nil && !last.Cause.Probable
+		return last != nil && last.Cause != nil && last.Cause.ID == "certificate-expired"
 	})
 }
 
