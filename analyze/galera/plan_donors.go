@@ -43,7 +43,7 @@ type donorChecks struct {
 // checkDonors adds the reads of unchecked donors, the repair of damaged ones, and the last test of the second copy.
 func checkDonors(g *group, d plan.Draft) plan.Draft {
 	c := &donorChecks{group: g, base: g.node(d.Base), nodes: d.Nodes}
-	if c.base == nil || c.base.Backup != nil {
+	if c.base == nil || d.Restore != nil { // a restore reads its own tables
 		return d
 	}
 
@@ -121,9 +121,11 @@ func (c *donorChecks) addTo(actions []recovery.Action) (out []recovery.Action) {
 		out = append(out, batch...)
 	}
 
-	// An IST copies no pages, so without an SST only the damage that collect has found needs a step.
+	// An IST copies no pages, so without an SST only a backup and the damage that collect has found need a step.
 	members, later := c.keptMembers(actions), actions[len(actions)-1].Later
-	remaining := lists.Where(untested(members), func(m *model) bool { return hasUntestedDonor || m.hasDamagedTables() && !m.isUp() })
+	remaining := lists.Where(untested(members), func(m *model) bool {
+		return hasUntestedDonor || m.Backup != nil || m.hasDamagedTables() && !m.isUp()
+	})
 	out = append(out, c.test(remaining, members, "", later)...)
 
 	// A server that kept running may answer from its buffer pool, and hide the damage on its disk that an SST copies.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/internal/steps/tableread"
 )
 
 const scriptDir = "../../report/script/engine/"
@@ -74,8 +75,20 @@ func scriptGuards(t *testing.T) []guardCase {
 	// Only the programs that compute digests are run. For the others it is enough that they exist.
 	tools := row("files.sh:require_tools", "hosts", "require_tools", mocks{"sha256sum": `sha256sum | if [ -z "$HARM" ]; then cat; fi`})
 
+	const isReadable = `either 'a.t\t7' 'a.t\tNULL'`
+	readsTables := "called() { :; }; select_probe() { :; }; sh() { client; }; ask_sql=client read_tables_verdict=" + Quote(tableread.Verdict)
+	newData := row("galera_unreadable.sh:require_new_data_readable", "galera_unreadable",
+		readsTables+"; replaced_nodes=1 seen=serving; require_new_data_readable", mocks{"client": isReadable})
+	marked := row("galera_unreadable.sh:require_readable_rows", "galera_unreadable differences",
+		readsTables+"; rm() { :; }; : >unreadable-1; require_readable_rows", mocks{"client": isReadable})
+	newData.isAnswer = "awk/empty awk/unexpected" // its status is the verdict
+	marked.isAnswer = newData.isAnswer
+
+	unmarked := row("galera_unreadable.sh:require_no_unreadable_table", "galera_unreadable", "called() { :; }; require_no_unreadable_table", nil)
+	unmarked.files = `[ -z "$HARM" ] || : >unreadable-2`
+
 	return []guardCase{
-		alone, unchanged, ownRestore, tools,
+		alone, unchanged, ownRestore, tools, newData, marked, unmarked,
 		row("galera_pods.sh:require_analyzed_seqno", "galera_pods",
 			`: >"$state.unconfirmed"; rm() { :; }; restore_files() { :; }; restart_limit=7; require_analyzed_seqno "$(server)"`, mocks{"server": "either 7 8"}),
 		row("survey.sh:require_assumptions", "survey fields", `: >survey-1; scratch=.; there() { ssh; }; called() { :; }; sed() { :; }

@@ -195,8 +195,11 @@ func (r *restoreRun) stop() []Action {
 
 func (r *restoreRun) start() []Action {
 	first := Action{Op: Start, Host: r.first.Host, Guards: []Guard{Exists(r.first.marker(r.lastMarker()))}, Failure: outOfOrder}
-	if r.Host.Standalone {
-		return []Action{first, r.confirmStandalone()}
+	switch {
+	case r.Host.Standalone && r.Host.Bare(): // only the confirmation waits for its server
+		return append([]Action{first, r.confirmStandalone()}, r.readRestoredTables()...)
+	case r.Host.Standalone:
+		return slices.Concat([]Action{first}, r.readRestoredTables(), []Action{r.confirmStandalone()})
 	}
 	first.Op = Bootstrap
 	first.Does = "bootstrap"
@@ -205,11 +208,25 @@ func (r *restoreRun) start() []Action {
 	if r.Host.Bare() { // its start does not wait
 		actions = append(actions, Action{Op: Check, Host: r.first.Host, Later: true, Text: synced.Query, Expect: synced, Why: "check that it prints Synced"})
 	}
+	actions = append(actions, r.readRestoredTables()...)
 	for _, h := range r.joiners {
 		actions = append(actions, Action{Op: Start, Host: h.Host, Later: true, Why: "one node at a time: each receives an SST. Start any arbitrator last"})
 	}
 	actions = append(actions, Action{Op: Settle, Host: r.first.Host, Later: true, Why: "once the others are Synced, return to the normal start configuration"})
 	return append(actions, lists.Map(r.hosts(), r.confirmMember)...)
+}
+
+// readRestoredTables returns the test of a physical backup's pages: the server starts without reading them, and an SST would spread their damage.
+// The tables of an SQL dump have just been written by the server itself.
+func (r *restoreRun) readRestoredTables() []Action {
+	if r.Set.Dump != nil {
+		return nil
+	}
+
+	otherwise := prose.Either(len(r.joiners) > 0, "Start no other node, and keep all old data", "Keep the old data") + ". An older backup may be intact"
+	read := r.first.ReadAllTables("a start reads few of the restored pages", otherwise)
+	read.Later = true
+	return []Action{read}
 }
 
 var memberStatus = SQL("SHOW STATUS LIKE %s", "wsrep%_sta%")

@@ -33,7 +33,7 @@ program id 'echo 0'
 program chown true
 program sync true
 program sleep 'exec /bin/sleep 0.02'
-program mariadb "echo $PWD/live"
+program mariadb "case \$* in *CHECKSUM*) printf 'shop.t\t7\n' ;; *) echo $PWD/live ;; esac"
 program systemctl "[ \$1 != stop ] || touch $PWD/stopped; [ \$1 != show ] || echo ActiveState=inactive"
 `
 

@@ -54,7 +54,10 @@ compare_small_tables() {
 	: >"$rows/equal"
 	for batch in "$rows"/batch-*; do
 		if [ ! -f "$batch" ] || [ "$(wc -l <"$batch")" -le 1 ]; then continue; fi
-		ask_readers "$(define_reading 1 TRUE); $(cut -d ' ' -f 3 "$batch" | reading_statements)" $((seconds / 2 + 1)) || break
+		ask_readers "$(define_reading 1 TRUE); $(cut -d ' ' -f 3 "$batch" | reading_statements)" $((seconds / 2 + 1)) || {
+			note_corruption # the time may be up before that table is read alone
+			break
+		}
 		equal_in_batch "$batch" >>"$rows/equal"
 	done
 

@@ -5,7 +5,7 @@
 # for each bucket. A bucket that all nodes return alike is equal. The others are read again, and are
 # divided while clients change them. No row and no key leaves a server, and nothing is written.
 
-# read_rows sets $equal_tables, $differences, $unfinished, $open_differences and $rows_summary, the last line of a run.
+# read_rows sets $equal_tables, $differences, $corruptions, $unfinished, $open_differences and $rows_summary, the last line of a run.
 read_rows() {
 	rows=${scratch:-$state}/rows
 	rm -rf "$rows"
@@ -17,15 +17,17 @@ read_rows() {
 	equal_tables=$(results_of equal)
 	differences=$(results_of differs)
 	sides_found=$(results_of sides)
-	unfinished=$(results_of 'late|large|unsettled|failed|silent|denied|moved|unmatched')
+	corruptions=$(results_of corrupt | sort -u)
+	unfinished=$(results_of 'late|large|unsettled|unreadable|failed|silent|denied|moved|unmatched')
 	open_differences=$(remaining_differences)
 	rm -rf "$rows"
 }
 
-# compare_rows stops if the nodes differ.
+# compare_rows stops if the nodes differ, or if one cannot read a table.
 compare_rows() {
 	read_rows
 	record_comparison
+	require_readable_rows
 	[ -z "$differences" ] || stop 1 "$(advise_on_differences)"
 	[ -z "$open_differences" ] || report_open_differences
 	[ -n "$unfinished" ] || return 0
@@ -64,6 +66,8 @@ read_tables() {
 	while read -r _ bytes table is_innodb table_name; do
 		if [ "$is_innodb" = no ]; then # a read would lock MyISAM and Aria tables against writers
 			result engine "$table_name"
+		elif [ "$is_innodb" = unknown ]; then
+			open_table
 		elif is_too_large; then
 			result large "$table_name of $(table_size)"
 		elif is_by_hand; then #[hosts]
@@ -121,7 +125,8 @@ list_tables() {
 	condition=$is_last
 	[ $all_tables = no ] || condition=TRUE
 	ask_readers "SELECT 'table', NOT $is_last, IFNULL(data_length, 0), $identifier,
-IF(engine = 'InnoDB' AND table_type <> 'SEQUENCE', 'yes', 'no'), CONCAT(table_schema, '.', table_name) FROM information_schema.tables
+IF(engine = 'InnoDB' AND table_type <> 'SEQUENCE', 'yes', IF(engine IS NULL, 'unknown', 'no')),
+CONCAT(table_schema, '.', table_name) FROM information_schema.tables
 WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') AND $condition
 AND table_type NOT IN ('VIEW', 'TEMPORARY')" $((seconds / 2 + 1))
 
@@ -200,7 +205,7 @@ compare_table() {
 		readings=$((readings + 1))
 		if ! read_buckets $buckets "$wanted"; then
 			failures=$((failures + 1))
-			if [ $failures -lt 3 ] && [ "$(date +%s)" -lt $deadline ]; then tick && continue; fi # it may have given way
+			if [ $failures -lt 3 ] && [ "$(date +%s)" -lt $deadline ] && ! note_corruption; then tick && continue; fi # it may have given way
 			record_failure
 			return
 		fi
@@ -230,7 +235,9 @@ table_differs() {
 }
 
 record_failure() {
-	if [ "$(date +%s)" -lt $deadline ]; then # the rest of a message can quote a value
+	if note_corruption; then
+		result unreadable "$table_name"
+	elif [ "$(date +%s)" -lt $deadline ]; then # the rest of a message can quote a value
 		result failed "$table_name$(sed -n 's/^ERROR \([0-9]*\) .*/ with error \1/p' "$rows"/reply-* | sed q)"
 	elif [ "${open:-0}" -gt 0 ]; then
 		result unsettled "$table_name"
@@ -379,6 +386,7 @@ moved unequal, but read at other seqnos: pause the applications, and run compare
 unmatched read on one host only
 late time limit
 large too large for the time limit
+unreadable UNREADABLE
 failed the query failed, or gave way to a client
 busy rows that clients kept changing
 engine sequences, or not InnoDB

@@ -4,6 +4,7 @@
 # await_synced precedes the read of a node's tables. The start of a container or a pod returns before its transfer ends.
 await_synced() {
 	locate "${me%% *}"
+	[ -n "$protocol" ] || return 0 # a server without Galera
 	start_waiting
 	while observe && [ "$seen.$synced" != serving.yes ] && [ "$seen" != unknown ]; do
 		[ $((waited - progressed)) -lt 3600 ] || stalled
@@ -59,13 +60,6 @@ $recollect --out $(word "$(next_collection)")"
 
 has_joined() { [ "$(in_state_of "$1" "[ ! -f served-$1 ] || echo joined" </dev/null)" = joined ]; }
 
-# ask_member NODE SQL runs statements on a server.
-ask_member() (
-	select_probe "$1"
-	# shellcheck disable=SC2016 # the host expands it
-	say "${MYSQL_PWD:-}" | as_root "$1" 'IFS= read -r password; [ -z "$password" ] || export MYSQL_PWD="$password"; '"sh -c $(word "$ask_sql") sh $(word "$2")"
-)
-
 # can_join_by_ist NODE succeeds only if the gcache of the base still has the first write set that the node lacks.
 can_join_by_ist() (
 	select_role "$1"
@@ -88,8 +82,8 @@ test_donors() {
 
 	for donor in $(surveyed_with state serving); do
 		is_in "$donor" "$donors" || continue
-		say "   $(called "$1") may get a full state transfer after all. Reading all tables of $(called "$donor") first."
-		if ! { sums=$(ask_member "$donor" "$read_tables_sql") && say "$sums" | eval "$read_tables_verdict"; }; then
+		say "   $(called "$1") may get a full state transfer after all, so its donor is tested first."
+		if ! read_all_tables "$donor"; then
 			require_assumptions "$everyone"
 			give_up "$(called "$1") was not started: not all tables of $(called "$donor") were read. If one is damaged, run: lastwrite explain LWX023"
 		fi

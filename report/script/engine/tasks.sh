@@ -40,6 +40,7 @@ To finish the recovery, run this script again. To remove only its holds:  $again
 # cleanup deletes the originals and copies that the steps kept. The log stays.
 cleanup() {
 	require_tables_read #[galera]
+	require_no_unreadable_table #[galera]
 	[ -f "$state/finished" ] || stop 1 "Nothing was deleted: the steps of $self are not finished."
 #[if galera]
 	[ ! -f "$state/rows-differ" ] || stop 1 "Nothing was deleted: the nodes had different rows. When that is repaired, run this script with \"compare\".
@@ -56,6 +57,7 @@ To accept the difference instead, delete $state/rows-differ."
 		observe
 		is_complete || [ "$seen" = unknown ] || stop 1 "Nothing was deleted: the cluster is not complete on $self ($reason)."
 		[ -z "$(contradict_plan)" ] || replan "$(contradict_plan)" #[galera]
+		[ -f "$state/cleaned" ] || require_new_data_readable #[galera]
 	done
 	me=$(sort -u "$state/edited" 2>/dev/null | paste -s -d ' ' -) #[pods]
 	say "" "The originals of $who, which may hold the only copy of discarded transactions:"
