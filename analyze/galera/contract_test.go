@@ -39,6 +39,7 @@ func TestEffectContract(t *testing.T) {
 			"rejoin":         of(node(t, "n1", 1, log).state(zero, -1, false).with(func(m *model) { m.SST = "sst_in_progress" })),
 			"join-survivors": withFirst(running(analyze.StateServing)),
 			"new-uuid":       of(joiningBy(t, "mariabackup")...),
+			"standalone":     of(serverWithBadCoordinatorLog(t)),
 			"force-primary":  withFirst(running(analyze.StateNoQuorum)),
 		},
 	})

@@ -110,6 +110,8 @@ func (g roster) judge(clusters int) *group {
 				m.Problems = m.Problems.With(check.OutsideData)
 			}
 		}
+	} else if out.isRepairableServer() {
+		out.verdict = decideForServer(c.all[0])
 	} else {
 		out.verdict = c.decide(missing)
 	}

@@ -27,6 +27,9 @@ func (g *group) drafts() []plan.Draft {
 	if p, ok := draftLoneRestore(g); ok {
 		return []plan.Draft{p}
 	}
+	if p, ok := draftStandalone(g); ok {
+		return []plan.Draft{p}
+	}
 	var out []plan.Draft
 	add := func(p plan.Draft, ok bool) {
 		if ok && !slices.ContainsFunc(out, func(q plan.Draft) bool { return samePlan(p, q) }) {

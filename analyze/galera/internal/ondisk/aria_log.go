@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/isam"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 const ariaControl = "aria_log_control"
@@ -44,10 +45,15 @@ func (m *Reader) missingAriaLog(clean bool) string {
 	if needed == "" || clean || m.Backup != nil || m.Has(m.Layout.DataFile(needed)) {
 		return ""
 	}
+	return prose.Either(m.HasAriaTables(), needed, "")
+}
+
+// HasAriaTables reports whether an application has a table of the Aria engine.
+func (m *Directory) HasAriaTables() bool {
 	for file := range m.DataFiles() {
 		if path.Ext(file) == ".MAI" && strings.Count(file, "/") == 1 && HoldsRows(file) {
-			return needed
+			return true
 		}
 	}
-	return ""
+	return false
 }
