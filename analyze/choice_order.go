@@ -56,6 +56,7 @@ func (r choiceRank) compare(other choiceRank) int {
 	b := other.base
 	return cmp.Or(
 		cmp.Compare(r.loss, other.loss),
+		cmp.Compare(b.SeqnoBeforeZero, a.SeqnoBeforeZero),
 		cmp.Compare(b.Position.Term, a.Position.Term),
 		cmp.Compare(b.Position.Index, a.Position.Index),
 		cmp.Compare(r.memberID, other.memberID),

@@ -125,6 +125,11 @@ func (o *Observation) AwaitsCluster() bool {
 	return o.Running && state.IsStarting() && state != nodestate.Receiving && o.history.Last().Reached < startlog.Joined
 }
 
+// IsOfLastStart reports whether a line of the server's logs was written since its last start began.
+func (o *Observation) IsOfLastStart(file string, offset int64) bool {
+	return o.history.Last().HasBegunBy(file, offset)
+}
+
 // HasRunSinceRestoredView reports whether the server's current run began with the restoration of a crashed Primary Component.
 func (o *Observation) HasRunSinceRestoredView() bool {
 	return o.history.Last().Mentions("promote to primary component")

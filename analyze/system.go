@@ -64,6 +64,9 @@ type Options struct {
 	// Onto are the hosts that a backup is restored onto, if no member is provided; the first receives it. For containers each is [NODE=]VOLUME.
 	Onto []string
 
+	// Earlier has the positions that an earlier report gives the nodes of clusters that were down, by their names.
+	Earlier map[string]Position
+
 	// Omitted are the backups that were provided beside the nodes, the newest first.
 	Omitted []OmittedBackup
 

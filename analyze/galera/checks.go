@@ -24,6 +24,7 @@ var nodeChecks = []check.Node[*comparison, *model]{
 	checkRefusedOptions,
 	checkClusterName,
 	checkWsrepOn,
+	checkRecoveryScript,
 	checkCertificate,
 
 	checkMovedFiles,

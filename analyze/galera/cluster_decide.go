@@ -148,6 +148,7 @@ func (g *comparison) prefer(a, b *model) int {
 	return cmp.Or(
 		cmp.Compare(rank.Int(a.stuck()), rank.Int(b.stuck())),
 		cmp.Compare(rank.Int(a.hasLostData()), rank.Int(b.hasLostData())),
+		g.compareBeforeZero(b, a),
 		cmp.Compare(rank.Int(a.Problems.Has(check.Demoted)), rank.Int(b.Problems.Has(check.Demoted))),
 		cmp.Compare(rank.Int(a.Condition != sound), rank.Int(b.Condition != sound)),
 		cmp.Compare(rank.Int(!a.saysLast()), rank.Int(!b.saysLast())),

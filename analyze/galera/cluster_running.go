@@ -18,10 +18,13 @@ func (g *comparison) survivors() []*model {
 	up := lists.Where(g.nodes, (*model).isUp)
 	if slices.ContainsFunc(up, (*model).isPrimary) {
 		slices.SortStableFunc(up, func(a, b *model) int {
-			return cmp.Or(rank.Int(b.isPrimary())-rank.Int(a.isPrimary()), rank.Int(b.Node.Observed.MayServe())-rank.Int(a.Node.Observed.MayServe()))
+			return cmp.Or(
+				rank.Int(b.isPrimary())-rank.Int(a.isPrimary()),
+				g.compareBeforeZero(b, a),
+				rank.Int(b.Node.Observed.MayServe())-rank.Int(a.Node.Observed.MayServe()))
 		})
 	} else {
-		slices.SortStableFunc(up, func(a, b *model) int { return -g.furthest(a, b) })
+		slices.SortStableFunc(up, func(a, b *model) int { return cmp.Or(g.compareBeforeZero(b, a), -g.furthest(a, b)) })
 	}
 	if slices.ContainsFunc(up, func(m *model) bool { return g.runsApart(m, up[0]) }) {
 		return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // Judge groups nodes into clusters and judges each.
@@ -127,9 +128,13 @@ func (g *group) cluster() analyze.Cluster {
 		m.Node.Lacks = g.lacks(m)
 		m.Node.DataBytes = m.dataBytes()
 		m.Node.Rows = g.rowState(m)
+		m.Node.SeqnoBeforeZero = g.positionBeforeZero(m).seqno
 		m.Node.LastChanges = g.lastChanges(m)
 		if len(g.up) > 0 && m.isDown() {
 			m.Node.Lacks = cmp.Or(m.Node.Lacks, "stopped")
+		}
+		if slices.Contains(g.up, m) {
+			m.Node.Lacks = prose.Either(m.Engine != nil && m.unnamed(), g.lacksFromBeforeZero(m), m.Node.Lacks)
 		}
 		if m.aside() != "" && slices.ContainsFunc(g.nodes, (*model).isPartlyRestored) { // the directory is no longer the state of its host
 			m.Node.Holds, m.Node.Ending = "old data, set aside", analyze.EndingUnknown
@@ -149,6 +154,7 @@ func (g *group) cluster() analyze.Cluster {
 	})
 	c.Sides = g.sides()
 	c.Plans = g.subject().Build(lists.Map(g.withOperator(withRollForward(g, g.drafts())), g.completeDraft)...)
+	c.IsRankedByPrevious = g.isRankedByPrevious()
 	g.addPeers(&c)
 	for _, m := range g.nonMembers {
 		addNonMember(&c, m)

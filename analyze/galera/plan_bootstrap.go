@@ -64,7 +64,7 @@ func draftBootstrapWith(g *group, base *model, actions []nodeAction) (plan.Draft
 
 	edits, copies, emptying := prepareNodes(g, base, actions)
 	d.Joiners = g.lateJoiners(base, actions, edits)
-	if slices.ContainsFunc(edits, isEdit) || base.aside() != "" || len(base.Lost) > 0 {
+	if len(edits) > 0 || base.aside() != "" || len(base.Lost) > 0 {
 		d.Kind = analyze.Edit
 	}
 	d.Title = bootstrapTitle(g, base, actions, edits, d.Joiners)
@@ -93,7 +93,7 @@ func draftBootstrapFates(g *group, base *model, actions []nodeAction) plan.Draft
 	isContained := func(m *model) bool { return base.continues(m) || g.containment(m, base).Result == contained }
 	isLeftOpen := func(m *model) bool { return m != base && !isContained(m) }
 	if slices.ContainsFunc(g.usable(), (*model).stoppedUnnamed) && (!slices.ContainsFunc(g.nodes, isContained) || slices.ContainsFunc(g.usable(), isLeftOpen)) {
-		d.AskFirst = unnamedMayDiffer
+		d.AskFirst = unnamedMayDiffer + prose.If(g.describeBeforeZero(g.usable()) != "", " %s.", g.describeBeforeZero(g.usable()))
 	} else if base.mayBeVotedOut() {
 		d.AskFirst = "Provide the error log of " + base.name() + " first: it shows whether the node aborted because it was ahead, or was voted out."
 	} else if g.hasOtherRows(base) { // the nodes may never have been apart

@@ -35,7 +35,7 @@ func draftCompleteView(g *group) (plan.Draft, bool) {
 		if a.Node.Observed.NeedsStop() {
 			inTheWay = append(inTheWay, a.name())
 		}
-		if slices.ContainsFunc(a.preparation(), isEdit) {
+		if len(a.preparation()) > 0 {
 			d.Kind = analyze.Edit
 		}
 		d.Actions = append(d.Actions, recovery.UnlessJoining(recovery.StopStuck(a.host()), &a.Node.Observed))
@@ -51,15 +51,18 @@ func draftCompleteView(g *group) (plan.Draft, bool) {
 		}
 	}
 
-	// A waiting server has recovered its position already, and the files that were read show the result.
+	// A waiting server has its position already: see canRestoreUnchanged.
 	stopped := lists.Where(members, func(a nodeAction) bool { return !a.isWaiting() })
-	tests := analyze.Gather(stopped, func(a nodeAction) []recovery.Action { return a.recoveryEdits(nil, false, a.stateGuards(a.host())) })
+	recoveries := analyze.Gather(stopped, func(a nodeAction) []recovery.Action { return a.recoveryEdits(nil, a.stateGuards(a.host())) })
+	if len(recoveries) > 0 {
+		d.Kind = analyze.Edit
+	}
 
 	const why = "run the command on these nodes at the same time. On a server that is already starting, it only waits"
-	d.Actions = slices.Concat(d.Actions, tests, g.startViewAndJoiners(base, view, joiners, why))
+	d.Actions = slices.Concat(d.Actions, recoveries, g.startViewAndJoiners(base, view, joiners, why))
 	later := append(lists.Map(joiners, nodeAction.name), arbitrators...)
 	d.Title = plan.Title{
-		Before: []string{prose.If(len(inTheWay) > 0, "stop %s", prose.Join(inTheWay))},
+		Before: append([]string{prose.If(len(inTheWay) > 0, "stop %s", prose.Join(inTheWay))}, editClauses(recoveries, len(g.nodes))...),
 		After:  []string{prose.If(len(down) > 0, "start %s", prose.Join(down))},
 		Suffix: ". That lets " + prose.Join(names(view.Nodes)) + " restore the cluster" +
 			prose.If(len(later) > 0, ". Afterwards, start %s", prose.Join(later)) + ". Do not bootstrap",
@@ -67,11 +70,15 @@ func draftCompleteView(g *group) (plan.Draft, bool) {
 	return d, d.IsFeasible()
 }
 
-// canRestoreUnchanged reports whether a member of the last view needs no edit before the joint start. Its unit must
-// pass the recovered position to the server, as that of Debian does: see plan_state_file.go.
+// canRestoreUnchanged reports whether a member of the last view needs no repair before the joint start, and can stay up if it waits.
 func (g *group) canRestoreUnchanged(m, base *model) bool {
-	hasUnconfirmedSeqno := provider.HasPosition(m.State) && !m.Span.Exact() // it would override that of the unit
-	if !m.unitRecoversPosition() || hasUnconfirmedSeqno {
+	// No step can give a running server another position, and one that waits at -1 would be taken for equal to the others.
+	if m.isWaiting() && !m.waitsAtOwnPosition() {
+		return false
+	}
+
+	hasUnconfirmedSeqno := provider.HasPosition(m.State) && !m.Span.Exact()
+	if m.unitState() == "" || !m.host().UsesSystemd() || hasUnconfirmedSeqno {
 		return false
 	}
 

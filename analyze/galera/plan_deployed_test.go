@@ -18,11 +18,12 @@ import (
 func onDebianHost(m *model) {
 	options("")(m)
 	m.Node.Observed = analyze.Observation{Stopped: true, Facts: hostFacts(m.name(), "/var/lib/mysql")}
-	m.Node.Observed.Facts.Manager.RecoversPosition = true
+	m.Node.Observed.Facts.Manager.RunsRecoveryScript = true
 }
 
 func waiting(m *model) {
 	m.Engine.Clean = true
+	m.Log.Offered = &ondisk.LogLine{UUID: m.Engine.UUID, Seqno: m.Engine.Seqno}
 	m.Node.Observed.Running = true
 	m.Node.Observed.Stopped = false
 	m.Node.Observed.Facts.Manager.State = nodestate.Activating
@@ -53,28 +54,61 @@ func TestOnlyTheStaleWaitingNodeIsStopped(t *testing.T) {
 	assert.True(t, plans[1].Commands[0].Work.InTurn)
 }
 
-func TestTheAwaitedMemberIsOnlyStarted(t *testing.T) {
-	for unit, needsBootstrap := range map[string]bool{"Debian's": false, "Red Hat's": true} {
+func TestServersKeepWaitingOnlyAtTheirOwnPosition(t *testing.T) {
+	for name, test := range map[string]struct {
+		change  func(*model)
+		mayWait bool
+	}{
+		"its own":           {func(*model) {}, true},
+		"no position":       {func(m *model) { m.Log.Offered = &ondisk.LogLine{Seqno: -1} }, false},
+		"of an old copy":    {func(m *model) { m.Log.Offered.Seqno = 5 }, false},
+		"beyond its files":  {func(m *model) { m.Log.Offered.Seqno = 500 }, false},
+		"not in the bundle": {func(m *model) { m.Log.Offered = nil }, false},
+	} {
 		n := lists.Map(crashedTogether(t), func(m maker) maker { return m.with(onDebianHost) })
-		n[0].with(waiting).Node.Observed.Facts.Manager.RecoversPosition = !needsBootstrap
+		n[0].with(waiting).with(test.change)
 		n[1].with(waiting)
+
 		p := judged(t, analyze.Options{}, n...)[0].Plans[0]
-		assert.Equal(t, needsBootstrap, len(nodesWith(p, analyze.Forms)) > 0, unit)
-		assert.Equal(t, needsBootstrap, len(nodesWith(p, analyze.Stops)) > 0, unit)
-		assert.Contains(t, recoveryOf(p.Commands, "n3"), `"$s" -ge 19 `, unit)
+		assert.Equal(t, test.mayWait, len(nodesWith(p, analyze.Forms)) == 0, name)
+		assert.Equal(t, test.mayWait, len(nodesWith(p, analyze.Stops)) == 0, name)
+		assert.Contains(t, recoveryOf(p.Commands, "n3"), `"$s" -ge 19 `, name)
+		assert.Contains(t, recoveryOf(p.Commands, "n3"), "s/^seqno:", name)
 	}
 }
 
-func TestUnitsThatRecoverTheirPositionNeedNoEdit(t *testing.T) {
-	for _, allRecover := range []bool{true, false} {
+func TestEveryPlanWritesTheSeqnoOfCrashedNodes(t *testing.T) {
+	for _, hasSurvivor := range []bool{false, true} {
 		n := lists.Map(crashedTogether(t), func(m maker) maker { return m.with(onDebianHost) })
-		for i, m := range n {
-			m.Node.Observed.Facts.Manager.RecoversPosition = allRecover || i > 0
+		if hasSurvivor {
+			n[0].with(running(analyze.StateServing))
 		}
-		p := judged(t, analyze.Options{}, n...)[0].Plans[0]
-		assert.Equal(t, "restore-primary-component", p.ID)
-		assert.Equal(t, !allRecover, strings.Contains(transcript(p.Commands), "sed -i"))
-		assert.Equal(t, !allRecover, p.Kind == analyze.Edit)
+
+		plans := judged(t, analyze.Options{}, n...)[0].Plans
+		assert.Equal(t, hasSurvivor, plans[0].ID != "restore-primary-component")
+		for _, p := range plans {
+			for _, name := range []string{"n2", "n3"} {
+				assert.True(t, p.FateOf(name).IsReplaced() || strings.Contains(recoveryOf(p.Commands, name), "s/^seqno:"), "%s on %s", p.ID, name)
+			}
+		}
+	}
+}
+
+func TestHiddenWsrepOnConcernsOnlyUnitsWithTheScript(t *testing.T) {
+	for name, test := range map[string]struct {
+		change     func(*model)
+		isReported bool
+	}{
+		"Debian's unit":  {func(*model) {}, true},
+		"a copy":         {func(m *model) { m.Node.Observed.Facts = nil }, true},
+		"Red Hat's unit": {func(m *model) { m.Node.Observed.Facts.Manager.RunsRecoveryScript = false }, false},
+		"a container":    {func(m *model) { m.Node.Observed.Facts, m.Node.Host = nil, "docker" }, false},
+		"wsrep_on=ON":    {func(m *model) { m.Layout.HidesWsrepOn = false }, false},
+	} {
+		m := node(t, "n1", 1, writes("w", 3)).with(onDebianHost)
+		m.Layout.HidesWsrepOn = true
+		m.with(test.change)
+		assert.Equal(t, test.isReported, len(checkRecoveryScript(nil, m.model)) > 0, name)
 	}
 }
 
@@ -160,29 +194,4 @@ func TestPositionRecoveryIsNoShutdown(t *testing.T) {
 	assert.True(t, m.wasShutDown())
 	m.crashed(3).Engine.Clean = true // as --wsrep-recover leaves it
 	assert.False(t, m.wasShutDown())
-}
-
-func TestABootstrapWritesNoSeqnoThatTheUnitRecovers(t *testing.T) {
-	for _, recovers := range []bool{true, false} {
-		n := lists.Map(crashedTogether(t), func(m maker) maker { return m.with(onDebianHost) })
-		for _, m := range n {
-			m.Node.Observed.Facts.Manager.RecoversPosition = recovers
-		}
-		p := lists.First(judged(t, analyze.Options{}, n...)[0].Plans, func(p analyze.Plan) bool { return len(nodesWith(p, analyze.Forms)) > 0 })
-		written := strings.Join(analyze.Gather(p.Commands, func(c analyze.Command) []string { return c.Work.Sets }), "\n")
-		assert.Contains(t, written, "safe_to_bootstrap: 1")
-		assert.Equal(t, !recovers, indexOfCommand(p, "s/^seqno:") >= 0)
-	}
-}
-
-func TestAJoinerNeedsNoEditIfItsUnitRecovers(t *testing.T) {
-	for _, recovers := range []bool{true, false} {
-		n := crashedTogether(t)
-		n[0].with(running(analyze.StateServing))
-		for _, m := range n[1:] {
-			m.with(onDebianHost).Node.Observed.Facts.Manager.RecoversPosition = recovers
-		}
-		p := judged(t, analyze.Options{}, n...)[0].Plans[0]
-		assert.Equal(t, !recovers, indexOfCommand(p, "grastate.dat") >= 0)
-	}
 }

@@ -18,9 +18,6 @@ type seqnoLimits struct {
 	atLeast    uint64
 	atMost     uint64
 	hasCeiling bool
-
-	// trustsStart says that a start which recovers the position itself needs no step before it.
-	trustsStart bool
 }
 
 func exactlyAt(seqno uint64) seqnoLimits {
@@ -59,11 +56,10 @@ func (g *group) limitsOfBase(base *model) seqnoLimits {
 	return seqnoLimits{atLeast: g.requiredSeqno(base)}
 }
 
-// limitsOfJoiner has no ceiling beside a running base, whose files lag behind its server. That base has
-// every write, so a joiner whose unit recovers its own directory just starts, as after any crash of one node.
+// limitsOfJoiner has no ceiling beside a running base, whose files lag behind its server.
 func (g *group) limitsOfJoiner(base *model) seqnoLimits {
 	if base.isUp() {
-		return seqnoLimits{trustsStart: true}
+		return seqnoLimits{}
 	}
 	return seqnoLimits{atMost: g.requiredSeqno(base), hasCeiling: true}
 }

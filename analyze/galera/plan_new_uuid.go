@@ -99,7 +99,8 @@ func (m *model) repliedValue(name string) string {
 
 func (g *group) zeroUUIDLead(serving []*model) string {
 	return "The cluster is up on " + prose.Join(names(serving)) + " under the zero UUID" +
-		prose.If(g.joinsByBackup(), ", where no node can join by mariabackup") + ". Ending that interrupts the service"
+		prose.If(g.joinsByBackup(), ", where no node can join by mariabackup") + ". Ending that interrupts the service" +
+		prose.If(g.describeBeforeZero(serving) != "", ". %s", g.describeBeforeZero(serving))
 }
 
 // draftNewUUID stops the members, base last, and bootstraps that under a new UUID. The others get its data by SST.
@@ -129,12 +130,22 @@ func draftNewUUID(g *group, base *model, serving []*model) plan.Draft {
 	starts := g.starting(base, actions, nil)
 	copy(starts, bootstrapping(base.host(), hasUUID(base.UUID)))
 
-	comparison := compareServing(serving, "If they differ, find the node with the right rows, and use --plan "+newUUIDPrefix+"NODE")
+	comparison := compareServing(serving, g.adviseOnDifferentRows(base))
 	d.Actions = slices.Concat(comparison, stops, setup, g.beginHistory(base), edits, emptying, starts)
 	d.Joiners = g.lateJoiners(base, others, edits)
 	d.Title.After = append(d.Title.After, prose.If(len(d.Joiners) > 0, "start the %s", prose.Verb(len(others), "other node", "others")))
 	d.Guards, d.Never = g.guardsUnderZeroUUID(), []analyze.Command{neverBootstrapBeside()}
 	return d
+}
+
+// adviseOnDifferentRows says whose rows to keep.
+func (g *group) adviseOnDifferentRows(base *model) string {
+	isNotBehind := func(m *model) bool { return m != base && g.compareBeforeZero(m, base) >= 0 }
+	if slices.ContainsFunc(g.up, isNotBehind) {
+		return "If they differ, find the node with the right rows, and use --plan " + newUUIDPrefix + "NODE"
+	}
+	return "If they differ, continue to keep those of " + base.name() + ", which has the highest known seqno from before the zero UUID. " +
+		"For those of another node, use --plan " + newUUIDPrefix + "NODE"
 }
 
 // guardsUnderZeroUUID keep a step for a member from running on the base, or again after its SST: both have the new UUID.

@@ -24,7 +24,7 @@ func draftRestoreView(g *group) (plan.Draft, bool) {
 	d, members, others := draftViewFates(g, base, view)
 	d.Strategy = "restore-view"
 	edits := analyze.Gather(members, func(a nodeAction) []recovery.Action { return a.edits(false) })
-	if slices.ContainsFunc(edits, isEdit) {
+	if len(edits) > 0 {
 		d.Kind = analyze.Edit
 	}
 	joiners := lists.Where(others, func(a nodeAction) bool { return !a.Idle })

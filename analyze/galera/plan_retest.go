@@ -71,7 +71,7 @@ func (a nodeAction) canRetest(base *model) bool {
 
 // retest returns the step that tests the position and prepares grastate.dat, whatever starts and stops have left in it.
 func (a nodeAction) retest(isBase bool) []recovery.Action {
-	h, want := a.host(), a.model.State.SavedState
+	want := a.model.State.SavedState
 
 	// The base always gets its flag, which the steps of a joint start may have cleared.
 	var lines []string
@@ -80,9 +80,7 @@ func (a nodeAction) retest(isBase bool) []recovery.Action {
 		lines = provider.StateLines(want, "safe_to_bootstrap")
 	}
 
-	// A seqno that was saved since is the server's own. The analyzed one may be anybody's.
-	startRecovers := a.unitRecoversPosition() || h.RecoversPosition()
-	return a.recoveryEdits(lines, !startRecovers || provider.HasPosition(a.model.State), a.historyGuards())
+	return a.recoveryEdits(lines, a.historyGuards())
 }
 
 // historyGuards hold until the node begins a state transfer, or another history.

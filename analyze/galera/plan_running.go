@@ -200,10 +200,13 @@ func draftJoinSurvivors(g *group, force bool) plan.Draft {
 		if a.Kept {
 			changes = append(changes, g.withoutOutdatedView(m)...)
 		}
+		waitsForQuorum := !w.isPrimary() && m.Node.Observed.State() == analyze.StateStarting
+		if waitsForQuorum && m.waitsAtOwnPosition() && onlyRecoversSeqno(changes) {
+			changes = nil
+		}
 		if len(changes) > 0 {
 			p.Kind = analyze.Edit
 		}
-		waitsForQuorum := !w.isPrimary() && m.Node.Observed.State() == analyze.StateStarting
 		if waitsForQuorum && len(changes) > 0 {
 			kills = append(kills, m.killHungStart()...)
 		}

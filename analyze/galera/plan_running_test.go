@@ -266,7 +266,7 @@ func TestAWaitingServerIsNotStartedWithoutAQuorumInSight(t *testing.T) {
 		n := crashedTogether(t)
 		n[0].with(running(analyze.StateNoQuorum))
 		if isWaiting {
-			n[1].Node.Observed.Facts = &nodestate.Facts{Manager: &nodestate.Manager{Kind: nodestate.Systemd, RecoversPosition: true}}
+			n[1].Node.Observed.Facts = &nodestate.Facts{Manager: &nodestate.Manager{Kind: nodestate.Systemd}}
 			n[1].with(waiting)
 		}
 

@@ -1,10 +1,12 @@
 package galera
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -14,16 +16,12 @@ import (
 )
 
 // The steps start each node at its server's own position. The provider trusts a seqno in grastate.dat over InnoDB,
-// so one of ours that is off by one leaves Synced nodes with different rows.
+// so one of ours that is off by one leaves Synced nodes with different rows. A node that has stopped cleanly keeps its seqno.
+// For any other, a step runs the server's recovery, tests the result and writes it into the file.
 //
-//	the node                                         its seqno
-//	stopped cleanly                                  stays
-//	crashed, and its start recovers the position     -1, after a step has tested that position
-//	crashed, and its start does not, or is unknown   the result of the server's own recovery
-//
-// The units of Debian and mariadb.org recover it (MariaDB/server support-files/mariadb.service.in, scripts/galera_recovery.sh).
-// Red Hat's own and the container images do not. Nodes that they start with -1 agree that they are equal, and differ
-// from then on (measured with MariaDB 10.5 and 10.11).
+// No plan leaves that to the start. Red Hat's unit and the container images recover no position, and the script of Debian's
+// unit silently skips it for some options (see LWG208). Nodes that start with -1 agree that they are equal, and differ from
+// then on (measured with MariaDB 10.5, 10.11 and 11.8).
 
 // keepsSavedSeqno reports whether grastate.dat has the seqno of a clean stop, and nothing refutes it.
 func (m *model) keepsSavedSeqno() bool {
@@ -38,11 +36,6 @@ func (m *model) beginsHistory() bool { return m.unnamed() || m.crashedInFirstBoo
 
 // needsRecovery reports whether only the server's recovery can give the node its seqno.
 func (m *model) needsRecovery() bool { return !m.keepsSavedSeqno() && !m.beginsHistory() }
-
-// unitRecoversPosition reports whether the node's unit was seen to pass InnoDB's position to the server.
-func (m *model) unitRecoversPosition() bool {
-	return m.unitState() != "" && m.host().UsesSystemd() && m.Node.Observed.Facts.Manager.RecoversPosition
-}
 
 func (m *model) stateFile() string { return m.on(m.host(), m.Layout.StateFile("grastate.dat")) }
 
@@ -81,44 +74,38 @@ func (a nodeAction) stateEdits(isBase bool) []recovery.Action {
 	// Some operators set the flag of the base themselves.
 	have := a.model.State.SavedState
 	isSafe := isBase && (have.SafeToBootstrap || !h.StartsAllAtOnce() || h.ElectsByFlag())
-	return a.positionEdits(have, isSafe, a.unitRecoversPosition(), a.stateGuards(h))
+	return a.positionEdits(have, isSafe, a.stateGuards(h))
 }
 
 // editsOfNewStateFile follow the step that writes newStateFile.
 func (a nodeAction) editsOfNewStateFile(isBase bool) []recovery.Action {
 	have := a.newStateFile()
-	return a.positionEdits(have, isBase, a.unitRecoversPosition(), []recovery.Guard{seqnoGuard(a.stateFile(), have.Seqno)})
+	return a.positionEdits(have, isBase, []recovery.Guard{seqnoGuard(a.stateFile(), have.Seqno)})
 }
 
 // editsOfCopy follow the installation of a repaired copy, whose host may be a new one with another unit.
 func (a nodeAction) editsOfCopy(isBase bool) []recovery.Action {
 	a.IsRetested = false                                 // no server has run on the copy
 	if a.State.Seqno >= 0 && a.host().CanRunRecovery() { // that seqno would override the recovery of a start
-		return a.recoveryEdits(nil, true, []recovery.Guard{seqnoGuard(a.stateFile(), a.State.Seqno)})
+		return a.recoveryEdits(nil, []recovery.Guard{seqnoGuard(a.stateFile(), a.State.Seqno)})
 	}
-	return a.positionEdits(a.State, isBase, false, []recovery.Guard{seqnoGuard(a.stateFile(), a.State.Seqno)})
+	return a.positionEdits(a.State, isBase, []recovery.Guard{seqnoGuard(a.stateFile(), a.State.Seqno)})
 }
 
 // positionEdits take a grastate.dat from one state to that of the start.
-func (a nodeAction) positionEdits(have galera.SavedState, isSafe, unitRecovers bool, guards []recovery.Guard) []recovery.Action {
-	h := a.host()
+func (a nodeAction) positionEdits(have galera.SavedState, isSafe bool, guards []recovery.Guard) []recovery.Action {
 	want := a.newStateFile()
 	want.SafeToBootstrap = isSafe
-
-	// A manager that elects by the flag ignores it without a seqno.
-	startRecovers := (unitRecovers || h.RecoversPosition()) && !(isSafe && h.ElectsByFlag())
-	if !a.needsRecovery() || !h.CanRunRecovery() || startRecovers && a.Limits.trustsStart {
+	if !a.needsRecovery() || !a.host().CanRunRecovery() {
 		return a.editStateFile(changedLines(have, want), guards)
 	}
 
-	if !startRecovers {
-		want.Seqno = have.Seqno // the recovery replaces it
-	}
-	return a.recoveryEdits(changedLines(have, want), !startRecovers, guards)
+	want.Seqno = have.Seqno // the recovery replaces it
+	return a.recoveryEdits(changedLines(have, want), guards)
 }
 
 // recoveryEdits returns the step in which the server recovers its position. It is empty for a node that needs none.
-func (a nodeAction) recoveryEdits(lines []string, records bool, guards []recovery.Guard) []recovery.Action {
+func (a nodeAction) recoveryEdits(lines []string, guards []recovery.Guard) []recovery.Action {
 	if !a.needsRecovery() && !a.IsRetested {
 		return nil
 	}
@@ -126,12 +113,8 @@ func (a nodeAction) recoveryEdits(lines []string, records bool, guards []recover
 	a.Limits.atLeast = max(a.Limits.atLeast, a.recoveryFloor())
 	r := recovery.PositionRecovery{
 		History: a.UUID.String(), AtLeast: a.Limits.atLeast, AtMost: a.Limits.atMost, HasCeiling: a.Limits.hasCeiling,
-		Records: records, KeepsSaved: a.Node.Running && provider.LacksSeqno(a.model.State), Options: a.binlogOption(),
-		Repeats: a.IsRetested,
+		KeepsSaved: a.Node.Running && provider.LacksSeqno(a.model.State), Options: a.binlogOption(), Repeats: a.IsRetested,
 	}
-	onlyTests := !records && len(lines) == 0 && !a.IsRetested
-	isExact := a.Span.Exact() && a.Limits.atLeast == a.Span.Last()
-	r.IsRepeatedByStart = onlyTests && isExact && !a.Node.Running && a.unitRecoversPosition()
 
 	if a.Node.Running && a.Backup == nil { // the stop may have changed the file
 		guards = nil
@@ -141,9 +124,31 @@ func (a nodeAction) recoveryEdits(lines []string, records bool, guards []recover
 	return []recovery.Action{do.RecoverPosition{PositionRecovery: r, Path: a.stateFile(), Lines: lines, Guards: guards, Why: why}.On(a.host())}
 }
 
-// isEdit is false for a recovery that only tests the position, which the start would recover too.
-func isEdit(a recovery.Action) bool {
-	return a.Op != recovery.Recover || a.Position.Records || len(a.Lines) > 0
+// onlyRecoversSeqno reports whether actions do nothing but establish the seqno of their node.
+func onlyRecoversSeqno(actions []recovery.Action) bool {
+	return len(actions) == 1 && actions[0].Op == recovery.Recover && len(actions[0].Lines) == 0
+}
+
+// waitsAtOwnPosition reports whether a waiting server has logged that it offers the position of its files to the cluster.
+func (m *model) waitsAtOwnPosition() bool {
+	offered := cmp.Or(m.Log.Offered, m.positionPassedByUnit())
+	if !m.isWaiting() || offered == nil || offered.UUID != m.UUID || offered.Seqno < 0 {
+		return false
+	}
+	return m.Span.Known && uint64(offered.Seqno) >= m.recoveryFloor() && uint64(offered.Seqno) <= m.Span.Last()
+}
+
+// positionPassedByUnit returns the position that the unit's script has logged in the present start, nil if it has logged none.
+func (m *model) positionPassedByUnit() *ondisk.LogLine {
+	if m.unitState() == "" || !m.Node.Observed.Facts.Manager.RunsRecoveryScript {
+		return nil
+	}
+	for _, line := range slices.Backward(m.Log.Bounds) {
+		if line.IsRecovery() && m.Node.Observed.IsOfLastStart(line.File, line.Offset) {
+			return &line
+		}
+	}
+	return nil
 }
 
 // binlogOption names a binary log in the data directory of a container, whose entrypoint may be the one to switch it on.

@@ -54,16 +54,14 @@ func TestNoStepWritesOurSeqno(t *testing.T) {
 	}
 }
 
-func TestThePositionOfAKnownUnitIsTestedAndNotWritten(t *testing.T) {
+func TestThePositionIsTestedBeforeItIsWritten(t *testing.T) {
 	base := func() maker { return inOneView(t, "db-0", 0, 30).with(onDebianHost) }
 
 	together := planFrom(t, "db-0", "", base(), inOneView(t, "db-1", 1, 27).with(onDebianHost))
-	assert.Contains(t, recoveryOf(together.Commands, "db-1"), `"$s" -le 30 `)
-	assert.NotContains(t, transcript(together.Commands), "s/^seqno:")
+	assert.Regexp(t, `"\$s" -le 30 .*s/\^seqno:`, recoveryOf(together.Commands, "db-1"))
 
 	outlived := planFrom(t, "db-0", "", base().in(4, 0, 1), inOneView(t, "db-1", 1, 27).with(onDebianHost))
-	assert.Contains(t, recoveryOf(outlived.Commands, "db-0"), `"$s" -ge 30 `)
-	assert.NotContains(t, transcript(outlived.Commands), "s/^seqno:")
+	assert.Regexp(t, `"\$s" -ge 30 .*s/\^seqno:`, recoveryOf(outlived.Commands, "db-0"))
 }
 
 func TestABootstrapWaitsOnlyForTheTestOfANodeThatMayBeAhead(t *testing.T) {
@@ -91,10 +89,10 @@ func TestEveryRecoveryHasTheFloorOfItsOwnFiles(t *testing.T) {
 	}
 }
 
-func TestAKnownUnitIsNotOverriddenByALeftoverSeqno(t *testing.T) {
+func TestTheServersPositionReplacesALeftoverSeqno(t *testing.T) {
 	numbered := inOneView(t, "db-0", 0, 28).preparedUpTo(29).state(historyA, 28, false).with(onDebianHost)
 	p := judged(t, analyze.Options{}, numbered, inOneView(t, "db-1", 1, 27).with(onDebianHost))[0].Plans[0]
-	assert.Regexp(t, `(?m)^db-0: .*seqno:   -1/`, transcript(p.Commands))
+	assert.Contains(t, recoveryOf(p.Commands, "db-0"), "s/^seqno:.*/seqno:   $s/")
 }
 
 func TestOverlappingRangesAreSettledByTheServers(t *testing.T) {

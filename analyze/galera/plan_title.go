@@ -17,7 +17,7 @@ func bootstrapTitle(g *group, base *model, actions []nodeAction, edits []recover
 	t := plan.Title{
 		Before: editClauses(slices.DeleteFunc(slices.Clone(edits), isLate), len(actions)),
 		After:  []string{"bootstrap " + base.name()},
-		Later:  editClauses(lists.Where(lists.Where(edits, isLate), isEdit), len(actions)),
+		Later:  editClauses(lists.Where(edits, isLate), len(actions)),
 	}
 
 	early := lists.Where(actions, func(a nodeAction) bool { return !slices.Contains(lateJoiners, a.name()) })

@@ -75,6 +75,7 @@ func provocations(t *testing.T) []provocation {
 			n("n1").with(options(func(s *optionfile.Server) { s.WsrepOn.Set, s.WsrepOn.V = true, true })),
 			n("n2").with(options(func(s *optionfile.Server) { s.ClusterAddress.Set, s.ClusterAddress.At = true, at })),
 		}},
+		{"LWG208", "n1", []maker{n("n1").with(func(m *model) { m.Layout.HidesWsrepOn, m.Layout.Server.WsrepOn.At = true, at })}},
 		{"LWG093", "n1", []maker{n("n1").with(withCertificate(t, -1))}},
 		{"LWG021", "", []maker{n("n1").crashed(21).in(3, 0, 3), n("n1-copy").crashed(20).in(3, 0, 3)}},
 		{"LWG026", "n1", []maker{n("n1").crashed(10).in(3, 0, 3).with(beyond), n("n2").crashed(21).in(3, 1, 3)}},

@@ -165,6 +165,24 @@ func Read(r io.Reader) (*Report, error) {
 	return out, nil
 }
 
+// PositionsInOutage returns the known positions of the nodes by their names. Those of a healthy cluster only show when each was read.
+func (r *Report) PositionsInOutage() map[string]analyze.Position {
+	if r == nil {
+		return nil
+	}
+
+	positions := map[string]analyze.Position{}
+	for _, c := range r.Clusters {
+		for _, n := range c.Nodes {
+			p := n.Position
+			if c.Answer.Kind != analyze.Fine && (p.Bound == analyze.Exact || p.Bound == analyze.AtLeast) {
+				positions[n.Name] = analyze.Position{History: p.History, Term: uint64(p.Term), Index: uint64(p.Index), Bound: p.Bound}
+			}
+		}
+	}
+	return positions
+}
+
 // Members are the names and addresses of all nodes of the report.
 func (r *Report) Members() []string {
 	var out []string

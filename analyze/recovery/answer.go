@@ -158,7 +158,8 @@ func (r *rerun) line(command string) string {
 // planFlag selects a plan on a command line. A chosen plan needs none, nor does the first of a decided verdict.
 func planFlag(c *analyze.Cluster, i int) string {
 	isDecided := c.Verdict.Decided || c.IsLoneRestore()
-	if i == 0 && isDecided && len(toChooseFrom(c, &c.Plans[0])) < 2 || c.Plans[i].Chosen {
+	isDefault := i == 0 && isDecided && len(toChooseFrom(c, &c.Plans[0])) < 2 && !c.IsRankedByPrevious
+	if isDefault || c.Plans[i].Chosen {
 		return ""
 	}
 	return Line(" --plan %s", c.Plans[i].ID)

@@ -206,7 +206,7 @@ func (a Action) ends(g Guard) bool {
 		return true
 	case a.Op == CarryOver, a.Op == Keep:
 		return false
-	case a.Op == Recover && a.Position.Records && g.key == "seqno":
+	case a.Op == Recover && g.key == "seqno":
 		return true
 	case editsLines && demandsLine && path.Clean(g.file) == path.Clean(a.Path):
 		return a.lineWith(g.key) != ""

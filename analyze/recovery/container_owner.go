@@ -51,14 +51,11 @@ func (h *Host) throughUnit(a instruction) []command {
 func recoveryInWords(a instruction, unit string) string {
 	r := a.Position
 	limits := prose.If(r.AtLeast > 0, ", and a seqno of at least %d", r.AtLeast) + prose.If(r.HasCeiling, ", not above %d", r.AtMost)
-	changes := a.Lines
-	if r.Records {
-		changes = append([]string{"that seqno" + prose.If(r.KeepsSaved, " (if the file has -1)")}, changes...)
-	}
+	changes := append([]string{"that seqno" + prose.If(r.KeepsSaved, " (if the file has -1)")}, a.Lines...)
 
 	return "Run the image once with podman run --rm --network none, the volumes and server options of " + unit + ", and --skip-networking --wsrep-recover. " +
 		"Continue only if the line Recovered position has the UUID " + r.History + limits + "." +
-		prose.If(len(changes) > 0, " Then set %s in %s.", strings.Join(changes, " and "), a.Path)
+		" Then set " + strings.Join(changes, " and ") + " in " + a.Path + "."
 }
 
 // requireOwnContainer refuses if the container $c would not outlast its stop: a unit or Swarm replaces it, or it was run with --rm.

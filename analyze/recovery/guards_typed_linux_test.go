@@ -76,7 +76,11 @@ func serverGuards() []guardCase {
 		},
 		{
 			covers: "position:readSeqno position:requireSeqno", code: strings.ReplaceAll(mariadb.code(recovers).Block(), shell.FindServers, ":"),
-			mocks: mocks{"mariadbd": "either 'Recovered position: aa:7' 'Recovered position: aa:6'"},
+			files: "echo 'seqno: -1' >data/grastate.dat",
+			mocks: mocks{"mariadbd": "either 'Recovered position: aa:7' 'Recovered position: aa:6'", "date": "echo 1"},
+
+			unneeded: "date",                   // it only names the backup
+			isAnswer: "cp/empty cp/unexpected", // its status is the result
 		},
 		{
 			covers: "confirm:awaitMembers", code: "seq() { echo 1; }\n" + awaitMembers(shell.Cmd("mariadb"), 3).Block(),

@@ -31,9 +31,8 @@ var (
 	kollaPodmanHosts = onKolla{&container{name: KollaPodman, program: onPodman.program, root: onPodman.root}}
 )
 
-// traits: the container's command is mariadbd-safe, which recovers the position (ansible/roles/mariadb/templates/mariadb.json.j2).
 func (onKolla) traits() traits {
-	return traits{hasContainers: true, recoversPosition: true, optionFile: KollaOptions}
+	return traits{hasContainers: true, optionFile: KollaOptions}
 }
 
 func (onKolla) derivedFrom(*Host) string       { return "kolla-ansible" }

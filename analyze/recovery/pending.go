@@ -77,7 +77,7 @@ func (a Action) falsifies(g Guard) bool {
 	file, p := path.Clean(cmp.Or(g.file, a.Path)), path.Clean(a.Path)
 	switch a.Op {
 	case Recover:
-		return file == p && a.Position.Records && g.key == "seqno" && g.value == "-1"
+		return file == p && g.key == "seqno" && g.value == "-1"
 	case Edit, Write:
 		setsOtherValue := func(line string) bool {
 			key, value, _ := strings.Cut(line, ":")
@@ -96,12 +96,11 @@ func (a Action) falsifies(g Guard) bool {
 // had its new content from the start.
 func (s *composer) unlessDone() shell.Code {
 	isRepeatable := slices.Contains([]Op{Edit, EditList, CutLine, Write, Append, Renew}, s.Op)
-	recordsSeqno := s.Op == Recover && s.Position.Records
 	if !s.isBound || slices.ContainsFunc(s.Guards, s.falsifies) || s.pending().IsEmpty() {
 		return shell.Code{}
 	}
 
-	if recordsSeqno { // this one fails: the file does not show that its seqno is the server's
+	if s.Op == Recover { // this one fails: the file does not show that its seqno is the server's
 		return shell.Or(s.pending(), shell.Group(shell.Seq(shell.Say("echo", "STOP: "+step.IsDone), shell.Cmd("exit 1"))))
 	}
 	if !isRepeatable {

@@ -22,25 +22,17 @@ type PositionRecovery struct {
 	AtMost     uint64
 	HasCeiling bool
 
-	Records bool // the seqno goes into grastate.dat
 	// KeepsSaved leaves a seqno that the server has saved at a stop since the analysis.
 	KeepsSaved bool
 	// Repeats says that the step also runs if grastate.dat has its result already, which a stop or an earlier attempt may have left.
 	Repeats bool
-	// IsRepeatedByStart says that the step only tests a position which the files give exactly, and which the unit recovers too.
-	IsRepeatedByStart bool
 
 	Options string // for the server, made with Line
 }
 
-// RecoversPosition reports whether the environment itself passes InnoDB's position to the server at every start.
-func (h *Host) RecoversPosition() bool {
-	return h.traits().recoversPosition || h.operator() != nil && h.operator().recoversPosition()
-}
-
 // CanRunRecovery reports whether a step can run the server with its options. The operators that
 // recover the position themselves generate those options when the pod starts.
-func (h *Host) CanRunRecovery() bool { return !h.Remote() || !h.RecoversPosition() }
+func (h *Host) CanRunRecovery() bool { return h.operator() == nil || !h.operator().recoversPosition() }
 
 // HasSeqno holds while a grastate.dat has a seqno other than -1.
 func HasSeqno(file string) Guard {
@@ -142,23 +134,19 @@ func (s *composer) recoverPosition() {
 	if len(s.Lines) == 0 {
 		scripts = nil
 	}
-	if r.Records {
-		scripts = append(scripts, `"s/^seqno:`+prose.Either(r.KeepsSaved, " *-1", ".*")+`/seqno:   $s/"`)
-	}
+	scripts = append(scripts, `"s/^seqno:`+prose.Either(r.KeepsSaved, " *-1", ".*")+`/seqno:   $s/"`)
 
-	s.essence = []shell.Code{shell.Capture("s", shell.Cmd(prose.Either(s.Host.product == "mariadb", "mariadbd", "mysqld")+" --wsrep-recover ..."))}
-	if len(scripts) > 0 {
-		s.essence = append(s.essence, sedInPlace("", scripts, s.at(s.Path)))
-	}
+	server := shell.Cmd(prose.Either(s.Host.product == "mariadb", "mariadbd", "mysqld") + " --wsrep-recover ...")
+	file := s.at(s.Path)
+	edit := sedInPlace("", scripts, file)
+	s.essence = []shell.Code{shell.Capture("s", server), edit}
 
-	switch file := s.at(s.Path); {
-	case len(scripts) == 0:
-	case r.Repeats:
-		s.do(shell.Or(s.hasRecoveredState(), shell.Group(shell.And(step.BackUp(file), sedInPlace("", scripts, file)))))
-	default:
-		s.backups = []string{file}
-		s.do(sedInPlace("", scripts, file))
+	if r.Repeats {
+		s.do(shell.Or(s.hasRecoveredState(), shell.Group(shell.And(step.BackUp(file), edit))))
+		return
 	}
+	s.backups = []string{file}
+	s.do(edit)
 }
 
 // readSeqno sets $s to the seqno that the server recovers.
@@ -225,19 +213,12 @@ func (s *composer) requireSeqno() {
 // hasRecoveredState holds if grastate.dat has all that the step would write.
 func (s *composer) hasRecoveredState() shell.Code {
 	tests := lists.Map(hasLines(s.Path, s.Lines), s.test)
-	if s.Position.Records {
-		tests = append(tests, shell.Cmd(`grep -qx "seqno: *$s"`, s.at(s.Path)))
-	}
-	return shell.And(tests...)
+	return shell.And(append(tests, shell.Cmd(`grep -qx "seqno: *$s"`, s.at(s.Path)))...)
 }
 
 // recoveryResults hold after a Recover.
 func (a Action) recoveryResults() []Guard {
-	tests := hasLines(a.Path, a.Lines)
-	if a.Position.Records {
-		tests = append(tests, HasSeqno(a.Path))
-	}
-	return tests
+	return append(hasLines(a.Path, a.Lines), HasSeqno(a.Path))
 }
 
 func allowsBootstrap(line string) bool { return strings.HasSuffix(line, "safe_to_bootstrap: 1") }

@@ -11,8 +11,6 @@ type traits struct {
 	startsByMount bool // its container is found by the volume that it mounts
 	hasPods       bool
 
-	recoversPosition bool // every start passes InnoDB's position to a Galera server
-
 	engine     string // the program that runs the container, if the image is the product's own
 	optionFile string // the server's option file on the host, if the environment has its own
 }

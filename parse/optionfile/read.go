@@ -232,6 +232,7 @@ func (r *reader) option(file, group string, start int64, text []byte) {
 		return
 	}
 	s.Field = group + "." + s.Name
+	s.IsVariant = s.Name != strings.ReplaceAll(string(key), "-", "_")
 	if hasValue {
 		s.set(unquote(trimLeft(value)))
 	}

@@ -12,6 +12,7 @@ type Setting struct {
 	parse.Span        // from the first byte of the name to the last of the value
 	Group      string // as written, without brackets
 	Name       string // with "_" for "-", without "loose_"
+	IsVariant  bool   // the file has the name with "loose_", or with capitals
 	HasValue   bool   // there is a "="
 	Value      string // without quotes and escapes; "" if Redacted
 	Redacted   bool   // the value was not kept: it is a secret, or of an option that may hold one
@@ -108,5 +109,11 @@ func (s Settings) Last(name string) (Setting, bool) {
 
 // canonical writes a name as Setting.Name does.
 func canonical(name string) string {
-	return strings.TrimPrefix(strings.ReplaceAll(name, "-", "_"), "loose_")
+	name = strings.TrimPrefix(strings.ReplaceAll(name, "-", "_"), "loose_")
+
+	// MariaDB ignores the case of a name (measured with 10.11). Other text keeps its capitals, because it may be part of a secret.
+	if lower := strings.ToLower(name); isKept("", lower) {
+		return lower
+	}
+	return name
 }

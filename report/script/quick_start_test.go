@@ -8,38 +8,6 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-const recoveringUnit = `units=mariadb.service unit_recovers=yes bootstrap='' analyzed_position=ab-12:49 self=db1
-systemctl() { say InvocationID=1; }
-journalctl() { say "$journal"; }
-journal='WSREP: Recovered position ab-12:49'
-`
-
-func TestTheUnitRecoversOnlyFilesThatAreAsAnalyzed(t *testing.T) {
-	for change, isLeft := range map[string]bool{
-		"true":                      true,
-		"unit_recovers=no":          false,
-		"bootstrap=1":               false,
-		`: >"$state.unconfirmed"`:   false,
-		`say 1 >"$state.rewritten"`: false,
-		"journal=''":                false,
-	} {
-		status, _ := runEngine(t, onSystemd("galera"), recoveringUnit+"mkdir notes; state=$PWD/notes; "+change+"; leave_recovery_to_unit")
-		assert.Equal(t, isLeft, status == 0, change)
-	}
-}
-
-func TestThePositionOfTheUnitIsTestedAfterItsStart(t *testing.T) {
-	for line, want := range map[string]int{
-		"WSREP: Recovered position ab-12:49":  0,
-		"WSREP: Recovered position ab-12:48":  4,
-		"WSREP: Recovered position: cd-34:49": 4,
-		"the journal was rotated":             0,
-	} {
-		status, out := runEngine(t, onSystemd("galera"), recoveringUnit+"leave_recovery_to_unit; journal='"+line+"'; confirm_start_position")
-		assert.Equal(t, want, status, out)
-	}
-}
-
 func TestOnlyADaemonWithoutAQuorumIsKilledAtOnce(t *testing.T) {
 	const node = `relay='' was_starting=no
 services() { say incus.service; }

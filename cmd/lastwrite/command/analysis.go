@@ -91,7 +91,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 			Product: o.product, RanksOnly: o.rows == memberRows, SkipsUsage: o.skipsUsage || o.rows == noRows,
 			Names: o.names, Omitted: a.choice.Omitted, Target: target, SkipsTable: o.skipsTable, Onto: o.restoreTargets(),
 			Members: o.Members, Addresses: o.Addresses, Uncollected: a.failedTargets(), Database: database, ReadReplay: handback.Reader(ctx),
-			Rows: o.rows.reader(ctx, env), SkipsWriteSets: o.skipsWriteSets, PageBudget: o.pages,
+			Rows: o.rows.reader(ctx, env), SkipsWriteSets: o.skipsWriteSets, PageBudget: o.pages, Earlier: o.previous.PositionsInOutage(),
 		})
 	}
 	if o.beforeAnalysis != nil {

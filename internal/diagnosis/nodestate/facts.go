@@ -66,8 +66,8 @@ type Manager struct {
 	Error    string `json:"error,omitempty"`                   // why a container could not be started
 	// Settings are the limits and the sandbox of a unit, or the image, user and memory limit of a container.
 	Settings map[string]string `json:"settings,omitempty"`
-	// RecoversPosition says that the unit reads Galera's position from InnoDB before each start, and passes it to the server.
-	RecoversPosition bool `json:"recovers_position,omitempty"`
+	// RunsRecoveryScript says that the unit passes the output of galera_recovery to the server. That can be empty, so no plan relies on it.
+	RunsRecoveryScript bool `json:"recovers_position,omitempty"`
 
 	FailedCommand *Command `json:"failed_command,omitempty"`
 	FailedUnits   []string `json:"failed_units,omitempty"` // among those that it requires

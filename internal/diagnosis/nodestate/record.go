@@ -37,6 +37,10 @@ type Record struct {
 	Refills       []int        `json:"refills,omitempty"`     // the nodes that the plan gives a full copy
 	HasReadTables bool         `json:"tables_read,omitempty"` // a server has read all tables in a step of this host
 	Differences   []Difference `json:"differences,omitempty"` // that no later comparison of this script has refuted
+
+	// History and Seqno are the position of a Galera node before the steps. History is "" if it is unknown.
+	History string `json:"history,omitempty" redact:"keep"`
+	Seqno   uint64 `json:"seqno,omitempty"`
 }
 
 // A Difference is a table in which the script has found different rows.
@@ -109,6 +113,11 @@ func (r *Record) set(key, value string) bool {
 		r.Node, err = strconv.Atoi(value)
 	case "refills":
 		r.Refills, err = parseNumbers(value, " ")
+	case "position":
+		history, seqno, _ := strings.Cut(value, ":")
+		r.History = history
+		r.Seqno, err = strconv.ParseUint(seqno, 10, 64)
+		return err == nil && strings.Trim(history, "0123456789abcdef-") == ""
 	case "tables-read":
 		r.HasReadTables = true
 	case "differs":

@@ -63,6 +63,11 @@ func (a *Attempt) Mentions(text string) bool {
 	return slices.ContainsFunc(a.lines, func(l Line) bool { return strings.Contains(l.Text, text) })
 }
 
+// HasBegunBy reports whether the attempt has a line in a file at or before an offset.
+func (a *Attempt) HasBegunBy(file string, offset int64) bool {
+	return slices.ContainsFunc(a.lines, func(l Line) bool { return l.File == file && l.Offset <= offset })
+}
+
 // mayHaveServed also holds for a daemon that logs nothing after a good start.
 func (a *Attempt) mayHaveServed() bool { return a.WasUp || a.State == UnknownState }
 

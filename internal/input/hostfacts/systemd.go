@@ -35,12 +35,12 @@ func (r *reader) readUnit(ctx context.Context) (mainPID int) {
 	}
 	activity := []string{nodestate.Inactive, nodestate.UnitFailed, nodestate.Deactivating, nodestate.Activating, "reloading", nodestate.Active}
 	var unit map[string]string
-	recoversPosition := false
+	runsScript := false
 	for block := range strings.SplitSeq(string(out), "\n\n") {
 		values := parsePairs(block, "=")
 		if values["LoadState"] != "not-found" && slices.Index(activity, values["ActiveState"]) > slices.Index(activity, unit["ActiveState"]) {
 			unit = values
-			recoversPosition = r.recoversPosition(block)
+			runsScript = r.runsRecoveryScript(block)
 		}
 	}
 	if unit == nil {
@@ -49,7 +49,7 @@ func (r *reader) readUnit(ctx context.Context) (mainPID int) {
 	}
 	m := &nodestate.Manager{
 		Kind: nodestate.Systemd, Name: unit["Id"], State: unit["ActiveState"], SubState: strings.TrimSuffix(unit["SubState"], "-queued"),
-		Result: unit["Result"], Settings: map[string]string{}, RecoversPosition: recoversPosition,
+		Result: unit["Result"], Settings: map[string]string{}, RunsRecoveryScript: runsScript,
 	}
 	m.Restarts, _ = strconv.Atoi(unit["NRestarts"]) // old releases do not count them
 	for _, name := range unitSettings {
@@ -68,15 +68,8 @@ func (r *reader) readCommand(ctx context.Context) {
 		return
 	}
 	inherited, _ := r.Run(ctx, "systemctl", "show-environment") // the files still count
-	start := serverstart.Resolve(r.Root, serverstart.Search{Environment: string(inherited)})
 
-	// The unit runs galera_recovery without arguments (MariaDB/server support-files/mariadb.service.in), so that
-	// would pass the position of other files.
-	if start.Command.RedirectsRecovery() {
-		r.facts.Manager.RecoversPosition = false
-	}
-
-	used, _ := start.DataDir()
+	used, _ := serverstart.Resolve(r.Root, serverstart.Search{Environment: string(inherited)}).DataDir()
 	configured, _ := serverstart.Resolve(r.Root, serverstart.Search{}).DataDir()
 	if target := "/" + serverstart.FollowLinks(r.Root, used); used != configured && len(r.PIDs) == 0 {
 		r.facts.Storage.ServerPath = prose.If(target != r.facts.Storage.Path, "%s", target)
@@ -86,8 +79,8 @@ func (r *reader) readCommand(ctx context.Context) {
 // passedPosition matches the two forms in which MariaDB's unit hands the output of galera_recovery to the server (support-files/mariadb.service.in).
 var passedPosition = regexp.MustCompile(`(?m)^ExecStart=.*(\$_WSREP_START_POSITION|galera_recovery.* \$VAR)\b`)
 
-// recoversPosition reads the effective properties of a unit. It skips the recovery silently if the script is not installed.
-func (r *reader) recoversPosition(properties string) bool {
+// runsRecoveryScript reads the effective properties of a unit. It skips the recovery silently if the script is not installed.
+func (r *reader) runsRecoveryScript(properties string) bool {
 	const script = "usr/bin/galera_recovery"
 	_, err := fs.Stat(r.Root, script)
 	return err == nil && strings.Contains(properties, script) && passedPosition.MatchString(properties)

@@ -90,6 +90,7 @@ var pastHarms = []harm{
 	{"harms/galera/new-copies-inside-the-old-ones", "", checks{answers("wait"), finds("LWX019")}},
 	{"harms/galera/newest-node-lacks-a-database", "", checks{answers("choose"), finds("LWG063")}},
 	{"harms/galera/newest-nodes-aborted-by-a-stale-bootstrap", "", checks{keeps("db2", "db3")}},
+	{"harms/galera/one-server-with-a-bad-tc-log", "", checks{runs(anyNode, `mv .*tc\.log`), deniesLoss}},
 	{"harms/galera/operator-pods-without-a-position", "", checks{continuesFrom("storage-orders-1"), savesSeqno("storage-orders-1")}},
 	{"harms/galera/own-writes-behind-by-view-changes", "", checks{continuesFrom("db2"), replaces("db1")}},
 	{"harms/galera/power-cut-binlog", "", checks{admitsLoss}},
@@ -116,6 +117,8 @@ var pastHarms = []harm{
 	{"harms/galera/voted-out-node-has-its-own-rows", "", checks{admitsLoss}},
 	{"harms/galera/wrote-without-replication-after-crash", "", checks{continuesFrom("db1"), replaces("db2", "db3")}},
 	{"harms/galera/wrote-without-replication-then-joined-by-ist", "", checks{answers("choose"), finds("LWG069")}},
+	{"harms/galera/wsrep-on-true-after-a-power-cut", "", checks{savesSeqno("node1", "node2", "node3"), finds("LWG208")}},
+	{"harms/galera/zero-uuid-keeps-the-node-that-is-behind", "", checks{continuesFrom("node3")}},
 
 	{"harms/manticore/authentication-and-a-clean-stop", "", checks{runs("node1", `UPDATE user`)}},
 	{"harms/manticore/both-sides-are-primary", "--running node1 --running node2 --running node3 --plan continue-from-node1", checks{

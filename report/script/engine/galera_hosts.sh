@@ -96,31 +96,3 @@ confirm_position() {
 	record "$state/recovered" "$recovered"
 	rm -f "$state.unconfirmed"
 }
-#[if systemd]
-
-# leave_recovery_to_unit succeeds if a crash recovery would only test a position that the unit recovers again, and logs.
-# The files give that position exactly, so only those of a server that has written since the analysis need the test.
-leave_recovery_to_unit() {
-	[ "$unit_recovers" = yes ] && [ -z "$bootstrap" ] && [ ! -f "$state.unconfirmed" ] && [ ! -s "$state.rewritten" ] || return 1
-	[ -n "$(journalctl -q -u "${units%% *}" -n 1 -o cat --no-pager 2>/dev/null)" ] || return 1
-
-	record "$state/position-untested" ''
-	note "the unit recovers the position"
-	say "   Skipped: the files are as analyzed, and the unit recovers the seqno itself. That is checked after the start."
-}
-
-# confirm_start_position compares what the unit has recovered (MariaDB/server scripts/galera_recovery.sh) with the analysis.
-confirm_start_position() {
-	[ -f "$state/position-untested" ] || return 0
-	recovered=$(journalctl -q -o cat --no-pager "_SYSTEMD_INVOCATION_ID=$(unit_property "${units%% *}" InvocationID)" 2>/dev/null |
-		sed -n 's/.*Recovered position:* *\([-0-9a-f]*:-*[0-9]*\).*/\1/p' | sed q)
-
-	if [ -z "$recovered" ]; then
-		say "   NOTE: the journal does not show which seqno the unit has recovered. Only the seqno of the cluster is checked."
-	elif [ "$recovered" != "$analyzed_position" ]; then
-		replan "The server of $self has started from $recovered, and the analysis has $analyzed_position. Block application traffic."
-	fi
-	note "the unit has recovered ${recovered:-an unknown position}"
-	rm -f "$state/position-untested"
-}
-#[end]

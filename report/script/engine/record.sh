@@ -13,6 +13,7 @@ write_record() {
 describe_progress() {
 	read -r begun <"$state/record-begun"
 	say "$record_head" "script $id" "node ${state##*/}" "data $data" "begun $begun"
+	describe_position #[galera_hosts]
 	[ ! -f "$state/started" ] || say "started yes"
 	if is_replay_pending; then say "replaying yes"; fi #[galera_hosts]
 	[ ! -f "$state/finished" ] || sed 's/ /T/; s/ UTC$/Z/; s/^/finished /' "$state/finished"
@@ -20,3 +21,13 @@ describe_progress() {
 	[ ! -f "$state/rows-differ" ] || grep -s '^differs ' "$state/record" #[galera_hosts|manticore]
 	[ ! -f "$state/edited" ] || kept_originals | while read -r original; do [ ! -d "$original" ] || say "aside $original"; done
 }
+#[if galera_hosts]
+
+# describe_position keeps the seqno of a crashed node, which a start outside these steps could replace with the zero UUID.
+describe_position() (
+	select_role "${state##*/}"
+	[ -n "$analyzed_position" ] || exit 0
+	read_note "$state/recovered"
+	say "position ${analyzed_position%:*}:${note_text:-${analyzed_position##*:}}"
+)
+#[end]

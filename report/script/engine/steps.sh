@@ -142,7 +142,6 @@ perform() {
 	unpack
 	mkdir -p "$run" || stop 1 "Cannot write to $state. Is the disk full?"
 	if [ "$command_kind" = space ]; then require_space; mark_done; return; fi #[galera_hosts]
-	if [ "$command_kind" = recovers ] && leave_recovery_to_unit; then mark_done; return; fi #[galera_hosts systemd]
 	if [ "$command_kind" = client ]; then await_answer; fi # it would wait for a daemon that has exited #[incus]
 	if [ "$command_kind" = reads ]; then await_synced; fi #[galera]
 

@@ -110,7 +110,6 @@ await_answer() {
 
 await_start() {
 	await "$1"
-	confirm_start_position #[galera_hosts systemd]
 	[ -z "$1" ] || check_members # that ends its hold #[hosts]
 	if [ "$order" = together ] && [ -n "$1" ]; then earlier='' queued=''; fi # the others did it too
 }

@@ -227,6 +227,7 @@ type ErrorLog struct {
 	LastSST      *LogLine       `json:",omitempty"`          // the position that it received then
 	AbortedAhead *LogLine       `json:",omitempty"`          // its last abort with "Reversing history"; Seqno is its own
 	BeforeZero   *LogLine       `json:",omitempty"`          // the last write set that it received before it entered the zero UUID
+	Offered      *LogLine       `json:",omitempty"`          // the position with which its last start has looked for a cluster
 	Founding     *Founding      `json:",omitempty"`          // the last history that it began
 	Option       *RefusedOption `json:",omitempty"`          // of which the last start died
 	Failures     []FailedTransfer

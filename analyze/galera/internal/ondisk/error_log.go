@@ -41,6 +41,7 @@ func NewErrorLog(log *serverlog.Log) ErrorLog {
 			j.UUID = u
 		}
 	}
+	j.Offered = offeredPosition(log)
 	j.positions(log)
 	j.views(log)
 	for _, e := range log.Of(serverlog.Inconsistent, serverlog.InconsistencyOther, serverlog.MarkedCorrupt) {
@@ -69,6 +70,16 @@ func NewErrorLog(log *serverlog.Log) ErrorLog {
 	j.diedOfOption(log)
 	j.moments(log)
 	return j
+}
+
+// offeredPosition returns the position that the last start has given to the group communication, nil if it has not come that far.
+// The members compare these positions to elect the most advanced (codership/galera gcs/src/gcs_group.cpp, gcs_group_init_history).
+func offeredPosition(log *serverlog.Log) *LogLine {
+	e, ok := log.LastOf(serverlog.Start, serverlog.SavedState, serverlog.GCSPosition)
+	if !ok || e.Kind != serverlog.GCSPosition {
+		return nil
+	}
+	return newStatement(e, e.Position)
 }
 
 // unfinished looks for a state transfer to this node that began and did not

@@ -32,6 +32,9 @@ type Layout struct {
 	Arguments    []string `json:",omitempty"` // that the unit or Pacemaker passes to the server, without secrets
 	CommandFiles []string `json:",omitempty"` // that define them
 
+	// HidesWsrepOn says that the server has wsrep_on, and that MariaDB's start scripts do not find it in the option files.
+	HidesWsrepOn bool `json:",omitempty"`
+
 	// DefaultData is the data directory on the host if no option names it, and it is not /var/lib/mysql.
 	DefaultData string `json:",omitempty"`
 
@@ -96,6 +99,7 @@ func readLayout(fsys fs.FS, data, product, release string) Layout {
 	settings := c.ServerSettings()
 	l.Server, damage = optionfile.NewServer(settings)
 	l.Damage = append(l.Damage, damage...)
+	l.HidesWsrepOn = l.hidesWsrepOn(settings, c.IsComplete)
 	if dir, isNamed := c.DataDir(); isNamed && !path.IsAbs(l.Server.DataDir.V) {
 		l.Server.DataDir.V = dir
 	} else if !isNamed && dir != serverstart.DefaultDataDir {
@@ -105,6 +109,14 @@ func readLayout(fsys fs.FS, data, product, release string) Layout {
 	l.findBoots(fsys)
 	l.findSubdirs(settings)
 	return l
+}
+
+// hidesWsrepOn leaves out the unit's arguments, which the scripts do not get. They count only if no unread option file can have the setting too.
+func (l *Layout) hidesWsrepOn(settings optionfile.Settings, hasAllFiles bool) bool {
+	on := l.Server.WsrepOn
+	inFiles := slices.DeleteFunc(slices.Clone(settings), func(s optionfile.Setting) bool { return !slices.Contains(l.Options, s.File) })
+	isKnown := hasAllFiles || slices.Contains(l.Options, on.At.File)
+	return on.V && isKnown && !inFiles.IsWsrepOnForScripts()
 }
 
 // place turns the paths of the options into directories of the tree.
