@@ -3,6 +3,7 @@
 package deaths
 
 import (
+	"flag"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -13,6 +14,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/testrig/build"
 )
+
+var testedProgram = flag.String("program", "", "test this `file`, which must be named lastwrite, instead of a new build")
 
 // hostsProgram builds internal/testrig/testhost's program, and returns the command that operates a kind of cluster.
 // The command's directory also has server-root and redhat-unit.conf. It also builds lastwrite, and puts it first in PATH.
@@ -26,7 +29,7 @@ func hostsProgram(t *testing.T, kind string) []string {
 	}
 	program[0] = filepath.Join(dir, program[0])
 	build.TestHost(t, program[0])
-	t.Setenv("PATH", filepath.Dir(build.Program(t))+":"+os.Getenv("PATH"))
+	t.Setenv("PATH", filepath.Dir(build.ProgramOr(t, *testedProgram))+":"+os.Getenv("PATH"))
 	require.NoError(t, os.Symlink(program[0], filepath.Join(dir, "server-root")))
 	unit, err := filepath.Abs("testdata/redhat-unit.conf")
 	require.NoError(t, err)
