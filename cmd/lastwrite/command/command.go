@@ -135,9 +135,8 @@ func Main(args []string, env Env) int {
 	err := root.ExecuteContext(ctx)
 	closed, failed := out.status()
 	switch {
-	case err != nil && interrupted.Err() != nil:
-		fmt.Fprintln(env.Stderr, "lastwrite: interrupted; nothing was left behind")
-		return ExitInterrupted
+	case err != nil && interrupted.Err() != nil && !isOnlyStatus(err):
+		return complain(env, interruption(err))
 	case err != nil && closed && errors.Is(err, context.Canceled):
 		return ExitOK
 	case failed != nil: // commands need not look

@@ -3,12 +3,8 @@ package command
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -18,8 +14,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
 	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
-	"github.com/lastwrite/lastwrite/repair"
-	"github.com/lastwrite/lastwrite/report/escape"
 )
 
 // shownLosses is how many lost key ranges of a table the terminal shows.
@@ -73,7 +67,9 @@ prints the steps that copy their files. The databases mysql and sys are dumped
 only if --table names them.
 
 The summary goes to standard error. The exit status is 1 if a table or another
-object was skipped, or if rows are lost or in doubt.`,
+object was skipped, or if rows are lost or in doubt. The SQL then ends with an
+error in the client, unless that has run SET @lastwrite_allow_partial = 1. SQL
+whose writing was interrupted always fails.`,
 		Example: `  lastwrite dump db1 --list
   lastwrite dump backup.tar.zst --table shop.orders | mariadb
   lastwrite dump /backup --table shop.orders --until binlog.000002:536 | mariadb
@@ -82,10 +78,14 @@ object was skipped, or if rows are lost or in doubt.`,
   lastwrite dump shop/orders.ibd --format jsonl`,
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := cmp.Or(tableMistake(args), o.check(args), o.checkStaged()); err != nil {
-				return err
+			err := cmp.Or(tableMistake(args), o.check(args), o.checkStaged())
+			if err == nil {
+				err = dumpTables(cmd.Context(), env, args, o)
 			}
-			return dumpTables(cmd.Context(), env, args, o)
+			if err != nil {
+				o.failEmptyPipe(env.Stdout)
+			}
+			return err
 		},
 	}
 	o.addFlags(cmd.Flags())
@@ -215,57 +215,6 @@ func (in *dumpInput) prepare(ctx context.Context, args, others []string) (*dump.
 	}
 	plan, err := in.trace(ctx, source, args)
 	return source, plan, err
-}
-
-func (in *dumpInput) write(ctx context.Context, source *dump.Source, plan *pointintime.Plan) (isComplete bool, err error) {
-	o := in.options
-	job := dump.Job{Source: source, Format: dump.Format(o.Format)}
-	job.Progress = func(table string) dump.Progress { return in.env.meter.Phase(escape.Text(table)) }
-	in.expectTables(ctx)
-	writeStream := job.WriteStream
-	writeFiles := job.WriteFiles
-	if plan != nil {
-		staged := dump.Staged{Job: job, Plan: plan, Destination: o.destination()}
-		if staged.LeftOut, err = in.leftOut(ctx, plan); err != nil {
-			return false, err
-		}
-		writeStream = staged.WriteStream
-		writeFiles = staged.WriteFiles
-	}
-	var summary *dump.Summary
-	if o.Out == "" {
-		summary, err = writeStream(ctx, in.env.Stdout)
-		if hasLostItsReader(in.env.Stdout) {
-			return false, &exit{ExitIncomplete, errors.New("the reader of standard output ended early, so the dump is incomplete")}
-		}
-	} else {
-		err = repair.NewDir(o.Out, func(dir string) (err error) {
-			if summary, err = writeFiles(ctx, dir); err != nil {
-				return fmt.Errorf("%s was not written: %w", o.Out, err)
-			}
-			var text strings.Builder
-			printLines(printer{&text}, summary.Lines(0))
-			return writeNew(filepath.Join(dir, summaryFile), []byte(text.String()))
-		})
-	}
-	if _, isInexact := errors.AsType[*dump.InexactError](err); isInexact {
-		return false, &exit{ExitIncomplete, fmt.Errorf("%w\nthe SQL restores no table; to read what is there, leave out --until and --into", err)}
-	} else if err != nil {
-		return false, err
-	}
-	if !o.Quiet || !summary.IsComplete() || summary.Header.IsUnverified {
-		printLines(printer{in.env.Stderr}, summary.Lines(shownLosses))
-	}
-	return summary.IsComplete(), in.unchanged(ctx)
-}
-
-func hasLostItsReader(w io.Writer) bool {
-	out, isFile := w.(*stdout)
-	if !isFile {
-		return false
-	}
-	closed, _ := out.status()
-	return closed
 }
 
 func printLines(p printer, lines []string) {

@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
 	"github.com/lastwrite/lastwrite/internal/feature/rebuild"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/json"
@@ -29,7 +31,7 @@ func (o *extractOptions) selectsTransactions() bool { return o.NotIn+o.From+o.To
 
 func (o *extractOptions) checkFormat() error {
 	switch {
-	case !slices.Contains(handback.Formats, handback.Format(o.Format)):
+	case o.Format != "" && !slices.Contains(handback.Formats, handback.Format(o.Format)):
 		return usage("--format %s: not one of sql, binlog, script", o.Format)
 	case o.Format != "" && !o.selectsTransactions():
 		return usage("--format needs --not-in, --from or --to")
@@ -78,7 +80,7 @@ func (a *analysis) extractTransactions(ctx context.Context, env Env, o *extractO
 	}
 	defer x.Close()
 	var s *handback.Summary
-	format := handback.Format(o.Format)
+	format := cmp.Or(handback.Format(o.Format), handback.SQLOnly)
 	err = a.writeExtracted(ctx, o.Out, func(dir string) (err error) {
 		if s, err = x.Write(ctx, dir, format); err != nil {
 			return err
@@ -200,31 +202,43 @@ func printTransactions(p printer, s *handback.Summary, format handback.Format, d
 		p.line("There is nothing to replay.")
 		return
 	}
-	if format == handback.Both || format == handback.SQLOnly {
+	printReplay(p, s, format, file)
+}
+
+// printReplay prints how to load a replay.
+func printReplay(p printer, s *handback.Summary, format handback.Format, file func(name string) string) {
+	switch format {
+	case handback.SQLOnly:
 		p.para(0, "%s.sql checks every old row. If it stops, extract again with --from and the seqno at which it stopped.", handback.ReplayFiles)
+	case handback.BinlogOnly:
+		p.para(0, "%s.binlog checks neither its server nor the old rows, so it overwrites newer values.", handback.ReplayFiles)
+	}
+	if !s.Complete() && format != handback.BinlogOnly {
+		printPartialLoad(p, "replay")
 	}
 	if s.NotIn == "" {
 		p.para(0, "A replay repeats these changes. To reverse them, extract with --undo.")
 	}
-
-	// Only the check of the old rows protects the writes since the copy. Minimal row images allow none.
-	allowsWrites := s.IsKeptRunning && s.Confirmation == "" && (format == handback.Both || format == handback.SQLOnly)
-	if s.IsKeptRunning && (format == handback.Both || format == handback.BinlogOnly) {
+	if s.IsKeptRunning && format == handback.BinlogOnly {
 		p.para(0, "%s.binlog would overwrite what %s has written since its copy.", handback.ReplayFiles, s.NotIn)
 	}
-	if allowsWrites {
-		format = handback.SQLOnly
-	}
-	p.para(0, "To replay %s%s, run %s %s:", prose.Count(s.Replayable, "transaction"), prose.If(s.NotIn != "", " on %s", s.NotIn),
-		prose.Either(format == handback.Both, "one of these commands once,", "this"), prose.Either(allowsWrites, "once", "before applications write"))
+
+	// Only the check of the old rows protects the writes since the copy. Minimal row images allow none.
+	allowsWrites := s.IsKeptRunning && s.Confirmation == "" && format == handback.SQLOnly
+	p.para(0, "To replay %s%s, run this %s:", prose.Count(s.Replayable, "transaction"), prose.If(s.NotIn != "", " on %s", s.NotIn),
+		prose.Either(allowsWrites, "once", prose.If(format != handback.Script, "once, ")+"before applications write"))
 	client, decoder := prose.Either(s.MySQL, "mysql --comments", "mariadb"), prose.Either(s.MySQL, "mysqlbinlog --skip-gtids", "mariadb-binlog")
-	if format == handback.Script {
+	switch format {
+	case handback.Script:
 		p.line("sh %s %s", file(handback.ReplayFiles+".sh"), client)
-	}
-	if format == handback.Both || format == handback.SQLOnly {
+	case handback.SQLOnly:
 		p.line("%s < %s", client, file(handback.ReplayFiles+".sql"))
-	}
-	if format == handback.Both || format == handback.BinlogOnly {
+	case handback.BinlogOnly:
 		p.line("%s %s | %s --binary-mode", decoder, file(handback.ReplayFiles+".binlog"), client)
 	}
+}
+
+func printPartialLoad(p printer, what string) {
+	p.para(0, "The %s is incomplete, so the client commits it and then ends with an error. To accept that, give the client this option:", what)
+	p.line("  %s", sqlout.MySQL.PartialOption())
 }

@@ -110,8 +110,11 @@ func printUndo(p printer, s *handback.UndoSummary, o *extractOptions, dir string
 
 	p.para(0, "Row events do not show a later write that set the same value as the mistake, or that missed a row because of it. Repeat such writes afterwards.")
 	p.para(0, "%s", s.InLogs.Origin.Describe())
-	p.para(0, "To undo the changes of %s, run this once, on %s. After an error it has changed nothing in InnoDB tables: run lastwrite undo again.",
-		prose.Count(s.Rows, "row"), prose.Either(s.IsOfLogs(), "the server", "one running node"))
+	if !s.Complete() {
+		printPartialLoad(p, "undo")
+	}
+	p.para(0, "To undo the changes of %s, run this once, on %s. After %s error it has changed nothing in InnoDB tables: run lastwrite undo again.",
+		prose.Count(s.Rows, "row"), prose.Either(s.IsOfLogs(), "the server", "one running node"), prose.Either(s.Complete(), "an", "any other"))
 	load()
 	if s.HasRowByRow {
 		p.para(0, "If applications keep it from committing, run this instead. It commits each row by itself, and prints and skips those that have changed since.")

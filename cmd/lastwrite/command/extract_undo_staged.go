@@ -18,7 +18,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
 	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
-	"github.com/lastwrite/lastwrite/report/escape"
 )
 
 // An undoStager writes an undo from a backup and the binary logs since then.
@@ -86,7 +85,7 @@ func (u *undoStager) replace(ctx context.Context, dir string, direct *handback.U
 			err = errors.Join(err, os.Remove(filepath.Join(dir, e.Name())))
 		}
 	}
-	err = errors.Join(err, os.WriteFile(filepath.Join(dir, handback.RetryFile), []byte(staged.Staged.Retry), 0o600))
+	err = errors.Join(err, staged.Staged.WriteRetry(dir))
 	if staged.Staged.Conflicts > 0 {
 		err = errors.Join(err, os.WriteFile(filepath.Join(dir, handback.ConflictFiles+".txt"), []byte(direct.StagedConflicts()), 0o600))
 	}
@@ -174,9 +173,10 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 	if err != nil {
 		return nil, err
 	}
-	job := dump.Job{Source: source, Format: dump.SQL, Progress: func(table string) dump.Progress { return u.env.meter.Phase(escape.Text(table)) }}
+	job := in.newJob(source)
+	job.HasUnreadFiles = func() bool { return false } // an undo accepts partial input, and reports its gaps
 	summary, err := dump.Staged{Job: job, Plan: plan, Purpose: direct.Title()}.WriteStream(ctx, f)
-	if err := cmp.Or(err, f.Sync(), f.Close(), in.unchanged(ctx)); err != nil {
+	if err := cmp.Or(err, f.Sync(), f.Close()); err != nil {
 		return nil, err
 	}
 

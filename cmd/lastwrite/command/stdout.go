@@ -15,6 +15,7 @@ type stdout struct {
 	gone   func()    // called once, when nobody reads any more
 
 	mu     sync.Mutex
+	isUsed bool
 	closed bool
 	failed error // the first that was no closed pipe
 }
@@ -22,6 +23,7 @@ type stdout struct {
 func (s *stdout) Write(p []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.isUsed = s.isUsed || len(p) > 0
 	if s.closed {
 		return len(p), nil
 	}
@@ -38,8 +40,21 @@ func (s *stdout) Write(p []byte) (int, error) {
 	return n, err
 }
 
+// Seek, WriteAt and Stat implement sqlout.File.
+func (s *stdout) Seek(offset int64, whence int) (int64, error) { return s.file.Seek(offset, whence) }
+
+func (s *stdout) WriteAt(p []byte, offset int64) (int, error) { return s.file.WriteAt(p, offset) }
+
+func (s *stdout) Stat() (os.FileInfo, error) { return s.file.Stat() }
+
 // Fd is what the width of a terminal is asked of.
 func (s *stdout) Fd() uintptr { return s.file.Fd() }
+
+func (s *stdout) hasBegun() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.isUsed
+}
 
 // status returns whether the reader has gone away, and the error that a
 // command may have passed over.

@@ -2,11 +2,9 @@
 package dump
 
 import (
-	"bufio"
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -17,11 +15,11 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
-	"github.com/lastwrite/lastwrite/internal/feature/replay"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 	"github.com/lastwrite/lastwrite/internal/format/frm"
-	"github.com/lastwrite/lastwrite/report/escape"
 )
 
 // A Format is the syntax of a dump, and the extension of its files.
@@ -38,6 +36,7 @@ type Source struct {
 	Header Header
 	Tables []Entry
 
+	dialect            sqlout.Dialect
 	prologue, epilogue string // of each SQL file
 	objects            []object
 	copies, repairs    []string // commands for the tables of other engines
@@ -116,14 +115,19 @@ type Job struct {
 	*Source
 	Format   Format
 	Progress func(table string) Progress
+
+	// CheckInput is called after the last row. An error says that the rows may be wrong, as after a change of their files.
+	CheckInput func(context.Context) error
+	// HasUnreadFiles is called then too.
+	HasUnreadFiles func() bool
 }
 
 // WriteStream writes all tables to w.
 func (j Job) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) {
 	out := j.begin(w)
-	summary, err := j.each(ctx, func(_ Entry, write func(*output) error) error { return write(out) })
+	summary, err := j.each(ctx, func(_ Entry, _ *Outcome, write func(*output) error) error { return write(out) })
 	if err != nil {
-		return nil, err
+		return nil, out.abort(err)
 	}
 	out.objects(j.settleObjects(summary))
 	for _, outcome := range summary.Objects {
@@ -139,34 +143,50 @@ func (j Job) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) {
 	if summary.Steps != nil {
 		out.record("steps", summary.Steps, summary.Steps...)
 	}
-	return summary, j.end(out)
+	return summary, j.end(out, summary)
 }
 
 // WriteFiles writes one file for each table into dir, which loads by itself, and one for all other objects.
+// That one is finished last, and fails if the dump lacks anything. So a load of all files fails then too.
 func (j Job) WriteFiles(ctx context.Context, dir string) (*Summary, error) {
-	into := func(name string, write func(*output) error) error {
-		f, err := j.create(dir, name)
-		if err != nil {
-			return err
-		}
-		out := j.begin(f)
-		return cmp.Or(write(out), j.end(out), f.Sync(), f.Close())
+	lastFile, err := j.create(dir, objectsFile)
+	if err != nil {
+		return nil, err
 	}
-	summary, err := j.each(ctx, func(e Entry, write func(*output) error) error {
-		return into(strings.TrimPrefix(frm.FileName(e.Database)+"."+frm.FileName(e.Table), "."), write)
+	defer lastFile.Close()
+	last := j.begin(lastFile)
+	if err := last.Flush(); err != nil {
+		return nil, err
+	}
+
+	summary, err := j.each(ctx, func(e Entry, outcome *Outcome, write func(*output) error) error {
+		return j.writeFile(dir, e, outcome, write)
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	objects := j.settleObjects(summary)
-	if len(objects) == 0 {
-		return summary, nil
+	if len(objects) == 0 && (j.Format != SQL || summary.missing() == "") {
+		return summary, cmp.Or(lastFile.Close(), os.Remove(lastFile.Name()))
 	}
 	summary.Header.Notes = append(slices.Clone(j.Header.Notes), fmt.Sprintf("Load %s.%s last: it has everything but the tables.", objectsFile, j.Format))
-	return summary, into(objectsFile, func(out *output) error {
-		out.objects(objects)
-		return nil
-	})
+	last.objects(objects)
+	return summary, cmp.Or(j.end(last, summary), lastFile.Sync(), lastFile.Close())
+}
+
+func (j Job) writeFile(dir string, e Entry, outcome *Outcome, write func(*output) error) error {
+	f, err := j.create(dir, strings.TrimPrefix(frm.FileName(e.Database)+"."+frm.FileName(e.Table), "."))
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+
+	out := j.begin(f)
+	if err := write(out); err != nil {
+		return err
+	}
+	return cmp.Or(j.end(out, &Summary{Header: j.Header, Tables: []Outcome{*outcome}}), f.Sync(), f.Close())
 }
 
 // create adds a digest to a name that is too long, or that differs from another only in case where the file system ignores that.
@@ -183,15 +203,16 @@ func (j Job) create(dir, name string) (*os.File, error) {
 	return open(fmt.Sprintf("%.*s-%.4x", maxName, name, sha256.Sum256([]byte(name))))
 }
 
-func (j Job) each(ctx context.Context, into func(Entry, func(*output) error) error) (*Summary, error) {
-	summary := &Summary{Header: j.Header, Steps: j.steps()}
+func (j Job) each(ctx context.Context, into func(Entry, *Outcome, func(*output) error) error) (*Summary, error) {
+	summary := j.newSummary()
+	summary.Steps = j.steps()
 	for _, e := range j.Tables {
 		outcome := Outcome{Table: e.Name(), Skipped: e.rowsLeftOut}
 		var err error
 		if t, reason := e.open(ctx); reason != nil {
 			outcome.Skipped = reason.Error()
 		} else {
-			err = into(e, func(out *output) error { return j.writeTable(ctx, out, t, &outcome) })
+			err = into(e, &outcome, func(out *output) error { return j.writeTable(ctx, out, t, &outcome) })
 			t.Close()
 		}
 		if err = cmp.Or(ctx.Err(), err); err != nil {
@@ -199,7 +220,14 @@ func (j Job) each(ctx context.Context, into func(Entry, func(*output) error) err
 		}
 		summary.Tables = append(summary.Tables, outcome)
 	}
-	return summary, nil
+
+	summary.InputError = j.CheckInput(ctx)
+	summary.hasUnreadFiles = j.HasUnreadFiles()
+	return summary, ctx.Err()
+}
+
+func (j Job) newSummary() *Summary {
+	return &Summary{Header: j.Header, partialOption: prose.If(j.Format == SQL, "%s", j.dialect.PartialOption())}
 }
 
 func (j Job) writeTable(ctx context.Context, out *output, t table, outcome *Outcome) error {
@@ -212,6 +240,7 @@ func (j Job) writeTable(ctx context.Context, out *output, t table, outcome *Outc
 		return err
 	}
 	outcome.isCreated = true
+	out.table, out.lastTable = "", outcome.Table
 	if outcome.Skipped != "" {
 		return nil
 	}
@@ -224,7 +253,7 @@ func (j Job) writeTable(ctx context.Context, out *output, t table, outcome *Outc
 }
 
 func (j Job) begin(w io.Writer) *output {
-	out := &output{Writer: bufio.NewWriterSize(w, 64<<10), format: j.Format}
+	out := newOutput(w, j.Format, j.dialect)
 	header := struct {
 		Schema string `json:"schema"`
 		Header
@@ -235,82 +264,14 @@ func (j Job) begin(w io.Writer) *output {
 	return out
 }
 
-func (j Job) end(out *output) error {
+// end finishes a file. The client's status is all that a script sees of a pipe, so the SQL fails if the summary has an omission.
+func (j Job) end(out *output, summary *Summary) error {
 	out.sql("%s", j.epilogue)
-	out.record("end", true, "End of the dump.")
-	return out.Flush()
-}
-
-// An output keeps its first error until it is flushed.
-type output struct {
-	*bufio.Writer
-	format Format
-	table  string // that is being written
-
-	// These are set while a table is written for a later point, into a database that is selected already.
-	relocate  func(statement string) string
-	omitsRows bool
-}
-
-// use selects the database of a table, unless the table is built elsewhere.
-func (o *output) use(statements string) {
-	if o.relocate == nil {
-		o.sql("\n%s", statements)
+	if missing := summary.missing(); missing == "" {
+		out.record("end", true, "End of the dump.")
+	} else {
+		out.record("end", true, "The dump is incomplete. To accept that, give the client "+j.dialect.PartialOption()+".")
+		out.sql("%s", j.dialect.FailAsPartial(missing))
 	}
-}
-
-// countError follows a statement that builds a table for a later point. That table is only published if none has failed.
-func (o *output) countError() {
-	if o.relocate != nil {
-		o.sql("%s", replay.CountError)
-	}
-}
-
-func (o *output) relocated(statement string) string {
-	if o.relocate == nil {
-		return statement
-	}
-	return o.relocate(statement)
-}
-
-func (o *output) writeChunk(chunk []byte) error {
-	_, err := o.Write(chunk)
-	return err
-}
-
-// sql writes text that only the SQL format has.
-func (o *output) sql(format string, args ...any) {
-	if o.format == SQL {
-		fmt.Fprintf(o, format, args...)
-	}
-}
-
-// record writes a JSON line with one key, or SQL comments.
-func (o *output) record(key string, value any, comments ...string) {
-	if o.format == JSONL {
-		fmt.Fprintf(o, "%s\n", toJSON(map[string]any{key: value}))
-	}
-	for _, line := range comments {
-		o.sql("-- %s\n", escape.Text(line))
-	}
-}
-
-func (o *output) definition(create string) {
-	o.record("definition", map[string]string{"table": o.table, "sql": create})
-	o.sql("%s;\n", o.relocated(create))
-	o.countError()
-}
-
-// jsonPrefixes returns the start of a row's line, and the text before the value of each column. "}}" ends the line.
-func (o *output) jsonPrefixes(key string, columns []string) (start string, prefixes []string) {
-	separator := ""
-	for _, name := range columns {
-		prefixes, separator = append(prefixes, fmt.Sprintf("%s%s:", separator, toJSON(name))), ","
-	}
-	return fmt.Sprintf(`{"table":%s,%s:{`, toJSON(o.table), toJSON(key)), prefixes
-}
-
-func toJSON(value any) []byte {
-	text, _ := json.Marshal(value) // strings and finite numbers always encode
-	return text
+	return out.finish()
 }

@@ -161,8 +161,9 @@ func (t *innodbTable) writeRows(ctx context.Context, out *output, progress func(
 		text, err := row.AppendSQL(append(text, "-- conflict: "...), columns)
 		return append(text, '\n'), err
 	}
+	writeConflicts := func(chunk []byte) error { return out.comments(chunk, "") }
 	if out.format == JSONL {
-		conflict = t.jsonEncoder(out, "conflict")
+		conflict, writeConflicts = t.jsonEncoder(out, "conflict"), out.writeChunk
 		result, err = t.scan(ctx, false, t.jsonEncoder(out, "row"), out.writeChunk, progress)
 	} else {
 		result, err = t.writeSQL(ctx, out, columns, progress)
@@ -175,7 +176,7 @@ func (t *innodbTable) writeRows(ctx context.Context, out *output, progress func(
 	}
 	result.Conflicts = int64(len(t.superseded))
 	result.Rows -= result.Conflicts
-	_, err = t.scan(ctx, true, conflict, out.writeChunk, func(int64) {})
+	_, err = t.scan(ctx, true, conflict, writeConflicts, func(int64) {})
 	return result, err
 }
 

@@ -36,9 +36,14 @@ type ObjectOutcome struct {
 	Warning string `json:"warning,omitempty"`
 }
 
+func (o ObjectOutcome) isInexact() bool { return o.Skipped+o.Warning != "" }
+
+func (o ObjectOutcome) title() string {
+	return strings.TrimSpace(o.Kind + prose.Either(o.Name == "", "s", " "+o.Name))
+}
+
 func (o ObjectOutcome) lines() []string {
-	name := strings.TrimSpace(o.Kind + prose.Either(o.Name == "", "s", " "+o.Name))
-	switch {
+	switch name := o.title(); {
 	case o.Skipped != "":
 		return []string{"skipped " + name + ": " + o.Skipped}
 	case o.Warning != "":

@@ -80,18 +80,20 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 		entries[pointintime.Name{Database: e.Database, Object: e.Table}] = e
 	}
 	out := j.begin(w)
-	summary := &Summary{Header: j.Header}
+	summary := j.newSummary()
 	summary.Header.Notes = nil
 	load := func(origin pointintime.Name, part pointintime.Part, relocate func(string) string) error {
 		out.relocate = relocate
 		out.omitsRows = part != pointintime.Contents
 		return j.load(ctx, out, entries[origin], part, summary)
 	}
-	counts, err := j.Plan.Write(ctx, out.Writer, j.Destination, load)
+	counts, err := j.Plan.Write(ctx, out.Writer, j.Destination, pointintime.Source{Load: load, Check: j.CheckInput})
 	if err != nil {
-		return nil, cmp.Or(out.Flush(), err)
+		_ = out.script.Abort("the dump is incomplete") // a failed write leaves the output failing too
+		return nil, &UnfinishedError{err, "the output is incomplete: its load fails, and restores no table"}
 	}
 	summary.Retry = counts.Retry
+	summary.hasUnreadFiles = j.HasUnreadFiles()
 	out.objects(j.laterObjects(summary))
 	out.sql("%s", pointintime.EndOfLoad)
 	var rows int64
@@ -109,7 +111,7 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	if encoded := counts.LongestEvent/3*4 + 1<<16; encoded >= defaultPacketLimit {
 		summary.Header.Notes = append(summary.Header.Notes, fmt.Sprintf("To load it, client and server need a max_allowed_packet of %dM.", encoded>>20+2))
 	}
-	return summary, j.end(out)
+	return summary, j.end(out, summary)
 }
 
 // notes says what a load does besides restoring the tables, and what it does not.

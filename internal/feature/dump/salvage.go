@@ -9,6 +9,9 @@ import (
 // statementBytes is the size after which a statement with partial rows ends.
 const statementBytes = 1 << 20
 
+// unverifiedMarker starts the lines that the operator can turn into statements.
+const unverifiedMarker = "-- unverified: "
+
 // salvage writes the partial and the unverified rows. They follow the exact ones, so that none of those loses a unique key to them.
 func (t *innodbTable) salvage(ctx context.Context, out *output, columns []tables.Column, result *tables.Result) error {
 	if out.format == JSONL {
@@ -16,7 +19,13 @@ func (t *innodbTable) salvage(ctx context.Context, out *output, columns []tables
 			Run(ctx, t.Table, result)
 	}
 	insert := t.insertStatement(columns, true)
-	var tuples []byte
+	var tuples, unverified []byte
+	flushUnverified := func() {
+		_ = out.comments(unverified, unverifiedMarker) // finish reports it
+		unverified = unverified[:0]
+	}
+	defer flushUnverified()
+
 	flush := func() {
 		if len(tuples) > 0 {
 			out.sql("-- In these rows, NULL or an empty value stands for a lost one.\n%s%s;\nSHOW WARNINGS;\n", insert, tuples[len(","):])
@@ -35,10 +44,17 @@ func (t *innodbTable) salvage(ctx context.Context, out *output, columns []tables
 			}
 			return err
 		},
-		Unverified: out.rowWriter(func(text []byte, row *tables.Row) ([]byte, error) { // a literal has no line break
-			text, err := row.AppendSQL(append(text, "-- unverified: "+insert+" "...), columns)
-			return append(text, ";\n"...), err
-		}),
+		Unverified: func(row *tables.Row) error { // a literal has no line break
+			longer, err := row.AppendSQL(append(unverified, unverifiedMarker+insert+" "...), columns)
+			if err == nil {
+				unverified = append(longer, ";\n"...)
+			}
+			if len(unverified) >= statementBytes {
+				flush()
+				flushUnverified()
+			}
+			return err
+		},
 	}.Run(ctx, t.Table, result)
 }
 

@@ -13,12 +13,13 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/database"
 	"github.com/lastwrite/lastwrite/internal/feature/rebuild"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 )
 
 // FromSQLite returns the selected tables of the databases that were rebuilt in dir, and a function that closes them.
 func FromSQLite(ctx context.Context, node string, state *rebuild.State, dir string, selection *tables.Selection) (_ *Source, closeAll func()) {
-	s := &Source{prologue: "PRAGMA foreign_keys = OFF;\nBEGIN;\n", epilogue: "COMMIT;\n"}
+	s := &Source{dialect: sqlout.SQLite, prologue: "PRAGMA foreign_keys = OFF;\nBEGIN;\n", epilogue: "COMMIT;\n"}
 	s.Header = Header{Node: node, Index: state.Index, Title: node + " at index " + prose.Number(state.Index), Warnings: state.Unsafe}
 	s.Header.Notes = []string{"The rows are those after the node's last log entry, which the cluster may not have committed.",
 		"Only the replicated databases are included, not a member's own, such as local.db of Incus."}

@@ -20,7 +20,11 @@ type Summary struct {
 	Objects []ObjectOutcome
 	Steps   []string // that follow the load
 
-	verdict string // replaces the usual first sentence
+	InputError error // of Job.CheckInput
+
+	hasUnreadFiles bool
+	partialOption  string // of the client; "" unless the format is SQL
+	verdict        string // replaces the usual first sentence
 }
 
 // An Outcome says how much of a table was dumped.
@@ -41,8 +45,24 @@ type Outcome struct {
 
 // IsComplete reports whether the dump has exactly the committed rows of all selected tables, and all selected objects.
 func (s *Summary) IsComplete() bool {
-	isMissing := func(o ObjectOutcome) bool { return o.Skipped+o.Warning != "" }
-	return len(s.Header.Warnings) == 0 && !slices.ContainsFunc(s.Tables, Outcome.isInexact) && !slices.ContainsFunc(s.Objects, isMissing)
+	return len(s.Header.Warnings) == 0 && !slices.ContainsFunc(s.Tables, Outcome.isInexact) && !slices.ContainsFunc(s.Objects, ObjectOutcome.isInexact)
+}
+
+// missing says briefly why the load is incomplete, "" if it is not. A server prints only 200 characters of it.
+func (s *Summary) missing() string {
+	names := lists.Map(lists.Where(s.Tables, Outcome.isInexact), func(o Outcome) string { return o.Table })
+	names = append(names, lists.Map(lists.Where(s.Objects, ObjectOutcome.isInexact), ObjectOutcome.title)...)
+	switch {
+	case s.InputError != nil:
+		return "its source changed while it was read"
+	case len(s.Header.Warnings) > 0:
+		return "any row may be wrong; see the warning at its start"
+	case len(names) > 0:
+		return "see the summary on " + prose.JoinFirst(names, 1)
+	case s.hasUnreadFiles:
+		return "files of its source could not be read"
+	}
+	return ""
 }
 
 func (o Outcome) isInexact() bool {
@@ -81,6 +101,9 @@ func (s *Summary) Lines(maxLosses int) []string {
 	lines = append(lines, s.Steps...)
 	if written := s.objectCounts(false); written != "" {
 		lines = append(lines, "Also dumped: "+written+".")
+	}
+	if s.partialOption != "" && s.missing() != "" {
+		lines = append(lines, "The SQL is incomplete, so the client loads it and then ends with an error. To accept that, give it "+s.partialOption+".")
 	}
 	verdict := fmt.Sprintf("Dumped %s in %s of %s.", prose.Count(rows, "row"), prose.Count(len(s.Tables)-skipped, "table"), s.Header.Title)
 	verdict = cmp.Or(s.verdict, verdict)

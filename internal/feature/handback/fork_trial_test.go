@@ -94,7 +94,7 @@ func (s *splitBrain) run() (discarded, replayed int) {
 	kept, lost := s.runSide("kept"), s.runSide("lost")
 	extract(s.T, 1, s.path("lost"), s.path("kept"), "--node", "lost", "--not-in", "kept", "--out", s.path("out"))
 	var merged map[string]bool
-	for form, script := range s.forms("out") {
+	for form, script := range s.forms("out", "lost", "kept") {
 		s.start("kept")
 		s.sql(script)
 		rows := s.rows()

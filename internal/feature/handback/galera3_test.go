@@ -34,19 +34,19 @@ func galera3Node(t *testing.T, name string) *node.Sources {
 func TestGalera3(t *testing.T) {
 	t.Parallel()
 	lost, kept := galera3Node(t, "new"), galera3Node(t, "fork")
-	s, dir := write(t, handback.Request{Node: lost, From: handback.Bound{Seqno: 15}}, handback.Both)
+	s, dir := write(t, handback.Request{Node: lost, From: handback.Bound{Seqno: 15}}, handback.SQLOnly)
 	assert.True(t, s.Complete())
 	assert.Equal(t, []int64{18, 3, 1}, []int64{s.Transactions, s.SchemaChanges, s.Discarded})
 	sql := read(t, dir, "replay.sql")
 	assert.NotContains(t, sql, "-- seqno 16,")
 	assert.Contains(t, sql, "`watched` is changed by a row event: plain SQL would fire its triggers")
 
-	s, dir = write(t, handback.Request{Node: lost, NotIn: kept}, handback.Both)
+	s, dir = write(t, handback.Request{Node: lost, NotIn: kept}, handback.SQLOnly)
 	assert.Contains(t, read(t, dir, "replay.sql"), "\nINSERT INTO `shop`.`parts` (`id`, `n`) VALUES\n  (1, 1),\n  (2, 2);\n")
 	require.Len(t, s.Withheld, 1)
 	// The trigger of that row writes to a table whose definition is missing, so two more are withheld.
 	assert.Equal(t, []int64{15, 18, 24}, []int64{s.ForkedAt, s.Replayable, s.Withheld[0].First}, "%v", s.Conflicts)
 
-	s, _ = write(t, handback.Request{Node: kept, From: handback.Bound{Seqno: 1}, To: handback.Bound{Seqno: 2}}, handback.Both)
+	s, _ = write(t, handback.Request{Node: kept, From: handback.Bound{Seqno: 1}, To: handback.Bound{Seqno: 2}}, handback.SQLOnly)
 	assert.True(t, s.MySQL)
 }

@@ -92,7 +92,13 @@ func TestNodeThatIsBehind(t *testing.T) {
 	assert.Equal(t, int64(256), all.Replayable)
 	assert.Contains(t, read(t, all.dir, "replay.sql"), "INSERT INTO `t`.`a1` (`id`, `n`, `v`) VALUES")
 	assert.NotContains(t, read(t, all.dir, "replay.sql"), "BINLOG")
-	assert.Equal(t, read(t, all.dir, "replay.binlog"), read(t, run(t, 0, args...).dir, "replay.binlog"))
+	assert.NoFileExists(t, filepath.Join(all.dir, "replay.binlog"), "it overwrites without a check")
+	binlog := func() string {
+		out := filepath.Join(t.TempDir(), "out")
+		assert.Contains(t, extract(t, 0, append(args, "--format=binlog", "--out", out)...), "overwrites newer")
+		return read(t, out, "replay.binlog")
+	}
+	assert.Equal(t, binlog(), binlog())
 	assert.Zero(t, run(t, 0, dir, "--node", "node1", "--not-in", "node2").Replayable)
 
 	middle := all.First + 100

@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	family "github.com/lastwrite/lastwrite/analyze/manticore"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 )
 
 // A searchScript is a file of SQL for searchd.
@@ -43,9 +44,9 @@ func WriteDocuments(ctx context.Context, dir string, x, y *analyze.Node) (_ *Lis
 		return nil, errors.New("the nodes are not Manticore hosts")
 	}
 	w := &documentWriter{outputs: outputs{dir: dir}, listing: &Listing{Node: x.Name, Complete: true}}
-	defer func() { err = errors.Join(err, w.close()) }()
+	defer func() { err = w.close(err) }()
 	w.replay.name, w.withheld.name = ReplayFiles+".sql", WithheldFiles+".sql"
-	if w.replay.out, err = w.create(w.replay.name); err != nil {
+	if w.replay.out, err = w.createSQL(w.replay.name, sqlout.MySQL); err != nil {
 		return nil, err
 	}
 	lines, err := w.create(documentsFile)
@@ -229,7 +230,7 @@ func (w *documentWriter) appendTo(s *searchScript, position string, statements [
 		return nil
 	}
 	if s.out == nil {
-		if s.out, err = w.create(s.name); err != nil {
+		if s.out, err = w.createSQL(s.name, sqlout.MySQL); err != nil {
 			return err
 		}
 	}

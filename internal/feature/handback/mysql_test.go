@@ -121,9 +121,12 @@ func TestReplayOnMySQL(t *testing.T) {
 	afterCrash := read(t, s.extract(source, handback.SQLOnly), "replay.sql")
 	assert.NotContains(t, afterCrash, "\nINSERT INTO")
 	source.IsClean = true
-	out := map[handback.Format]string{handback.Both: s.extract(source, handback.Both), handback.Script: s.extract(source, handback.Script)}
+	out := map[handback.Format]string{}
+	for _, format := range handback.Formats {
+		out[format] = s.extract(source, format)
+	}
 	s.start("--gtid-mode=ON", "--enforce-gtid-consistency")
-	sql := read(t, out[handback.Both], "replay.sql")
+	sql := read(t, out[handback.SQLOnly], "replay.sql")
 	for _, text := range []string{
 		"`kinds` (`id`, `u8`, `i3`,", "(1, 18446744073709551615, -8388608, 1.5e0, -2.25e0, -12345678901234567890.0000000001, 4097, 2155, '9999-12-31', " +
 			"'-01:02:03.0405', '2024-02-29 23:59:59.999999', '2024-01-01 00:00:00.25', 'grüße', X'615c62006327', X'e9', X'01000000', X'fefe",
@@ -136,7 +139,7 @@ func TestReplayOnMySQL(t *testing.T) {
 		"replay.sql":               func() { s.sql(sql) },
 		"replay.sql after a crash": func() { s.sql(afterCrash) },
 		"replay.binlog": func() {
-			s.sql(s.run("", "mysqlbinlog", "--skip-gtids", "--verify-binlog-checksum", filepath.Join(out[handback.Both], "replay.binlog")))
+			s.sql(s.run("", "mysqlbinlog", "--skip-gtids", "--verify-binlog-checksum", filepath.Join(out[handback.BinlogOnly], "replay.binlog")))
 		},
 		"replay.sh": func() {
 			args := append([]string{filepath.Join(out[handback.Script], "replay.sh")}, s.command("mysql", s.socket(), "-uroot").Args...)

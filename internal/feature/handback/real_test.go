@@ -14,8 +14,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/replay"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
+	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 	"github.com/lastwrite/lastwrite/internal/testrig/postmortem"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
@@ -64,12 +67,19 @@ func (s *stage) state() string {
 	return state + s.sql("SELECT * FROM information_schema.schema_privileges ORDER BY 1, 3, 4")
 }
 
-// forms returns the two ways to replay the files in a directory, as input of the client.
-func (s *stage) forms(out string) map[string]string {
+// forms returns the two ways to replay what a saved node has and another lacks, as input of the client. The directory out has the SQL.
+// The operator accepts that it lacks the withheld transactions.
+func (s *stage) forms(out, lost, kept string, flags ...string) map[string]string {
+	log := s.path(out + "-binlog")
+	status, _, stderr := cli.Run(s.T, append([]string{"extract", s.path(lost), s.path(kept), "--node", lost, "--not-in", kept, "--format=binlog", "--out", log}, flags...)...)
+	require.Contains(s, []int{0, 1}, status, stderr)
+	assert.NoFileExists(s, s.path(out, "replay.binlog"))
+
 	decoder := fixtures.Program(s, "mariadb-binlog")
-	events, err := exec.CommandContext(s.Context(), decoder, "--no-defaults", "--verify-binlog-checksum", s.path(out, "replay.binlog")).Output()
+	events, err := exec.CommandContext(s.Context(), decoder, "--no-defaults", "--verify-binlog-checksum", filepath.Join(log, "replay.binlog")).Output()
 	require.NoError(s, err)
-	return map[string]string{"replay.sql": read(s, s.path(out, "replay.sql")), "replay.binlog": string(events)}
+	sql := prose.If(status == 1, "%s;\n", sqlout.AllowPartial) + read(s, s.path(out, "replay.sql"))
+	return map[string]string{"replay.sql": sql, "replay.binlog": string(events)}
 }
 
 // TestReplayGivesEqualTables: on the older node either file gives the tables of the newer one.
@@ -88,7 +98,7 @@ func TestReplayGivesEqualTables(t *testing.T) {
 	extract(t, 0, s.path("new"), s.path("old"), "--node", "new", "--not-in", "old", "--out", s.path("out"))
 	assert.Contains(t, read(t, s.path("out", "summary.txt")), "--init-command")
 
-	for name, script := range s.forms("out") {
+	for name, script := range s.forms("out", "new", "old") {
 		s.start("old")
 		s.sql(replay.ConfirmNoWrites + ";\n" + script)
 		assert.Equal(t, want, s.state(), name)
@@ -209,7 +219,7 @@ func TestSplitBrainIsMerged(t *testing.T) {
 	assert.Regexp(t, "It depends on the withheld seqno \\d+.\n.*'lost-child'", report)
 
 	var states []string
-	for name, script := range s.forms("out") {
+	for name, script := range s.forms("out", "lost", "kept") {
 		s.start("kept")
 		s.sql(script)
 		merged := strings.Fields(s.sql(marks))

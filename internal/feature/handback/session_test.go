@@ -22,7 +22,7 @@ func TestReplayInAnotherSession(t *testing.T) {
 	s.save("new")
 	out := extract(t, 0, s.path("new"), s.path("old"), "--node", "new", "--not-in", "old", "--out", s.path("out"))
 	assert.Equal(t, 7, strings.Count(read(t, s.path("out", "replay.sql")), "seems to have failed"), out)
-	for form, script := range s.forms("out") {
+	for form, script := range s.forms("out", "new", "old") {
 		s.start("old")
 		s.sql("SET sql_mode = 'ORACLE,EMPTY_STRING_IS_NULL,NO_BACKSLASH_ESCAPES,PAD_CHAR_TO_FULL_LENGTH';\n" + script)
 		assert.Equal(t, want, s.state()+s.sql(objects), form)

@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/database"
 	"github.com/lastwrite/lastwrite/internal/feature/rebuild"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 )
 
 const (
@@ -81,7 +82,7 @@ func WriteRows(ctx context.Context, dir string, x, y *analyze.Node) (_ *Listing,
 		if err != nil {
 			return nil, err
 		}
-		if err := writeScripts(dir, filepath.Base(lost[name])+".sql", changes, l); err != nil {
+		if err := writeScripts(dir, filepath.Base(lost[name])+".sql", changes, end < x.Position.Index, l); err != nil {
 			return nil, err
 		}
 		if changes.IsIncus && changes.Rows > 0 {
@@ -110,18 +111,22 @@ func salvageDatabases(ctx context.Context, dir string, v cowsql.View, l *Listing
 // patchFile has the statements for Incus and LXD, which supply the transaction.
 const patchFile = "patch.global.sql"
 
-// writeScripts leaves no file for a database without changes.
-func writeScripts(dir, name string, changes *database.Changes, l *Listing) (err error) {
+// writeScripts leaves no file for a database without changes. hasGap says that later entries of the log are missing in them.
+func writeScripts(dir, name string, changes *database.Changes, hasGap bool, l *Listing) (err error) {
 	if changes.Rows+len(changes.Withheld)+len(changes.Noise) == 0 {
 		return nil
 	}
 	out := outputs{dir: dir}
-	defer func() { err = errors.Join(err, out.close()) }()
-	w, err := out.create(name)
+	defer func() { err = out.close(err) }()
+	w, err := out.createSQL(name, sqlout.SQLite)
 	if err != nil {
 		return err
 	}
 	changes.WriteScript(w)
+	isPartial := hasGap || len(changes.Withheld) > 0
+	if isPartial {
+		w.WriteString(sqlout.SQLite.FailAsPartial("summary.txt lists the changes that are withheld or missing"))
+	}
 	l.Complete = l.Complete && len(changes.Withheld) == 0
 	l.add("%s: %s%s.%s", name, prose.Count(changes.Rows, "changed row"),
 		prose.If(len(changes.Withheld) > 0, ", and %s withheld as comments", prose.Count(len(changes.Withheld), "change")),
@@ -132,9 +137,12 @@ func writeScripts(dir, name string, changes *database.Changes, l *Listing) (err 
 	switch {
 	case changes.Rows == 0:
 	case changes.IsIncus:
-		if w, err = out.create(patchFile); err == nil {
+		if w, err = out.createSQL(patchFile, sqlout.SQLite); err == nil {
 			w.WriteString(strings.Join(changes.Statements, "\n") + "\n")
 		}
+	case isPartial:
+		l.add("Review it, and run it with sqlite3 -bail. It commits, and then ends with an error because it is incomplete. To accept that, add %s.",
+			sqlout.SQLite.PartialOption())
 	default:
 		l.add("Review it, and run it with a client that stops at the first error.")
 	}

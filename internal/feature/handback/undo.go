@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/independence"
 	"github.com/lastwrite/lastwrite/internal/feature/replay"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -76,7 +77,7 @@ func (s *Search) undoPass(ctx context.Context, dir string, parents *keptParents)
 	u.parents, u.isKept = parents, map[*tableMap]bool{}
 	u.stamped.isStamped = map[stamp]bool{}
 	defer func() {
-		err = errors.Join(err, u.outputs.close())
+		err = u.outputs.close(err)
 		if parents.isSplit {
 			for _, f := range u.outputs.files {
 				err = errors.Join(err, os.Remove(f.Name()))
@@ -131,11 +132,25 @@ func (s *Search) undoPass(ctx context.Context, dir string, parents *keptParents)
 		u.rowByRow.EndRowByRow()
 		u.summary.HasRowByRow = true
 	}
+	u.endIfPartial()
 	return u.summary, errors.Join(err, checkNotOverwritten(s.lost, inRange))
 }
 
+// endIfPartial makes the scripts fail after their commit, unless they reverse the entire selection.
+func (u *undoer) endIfPartial() {
+	if u.summary.Complete() {
+		return
+	}
+
+	const missing = "summary.txt lists the changes that are not undone"
+	u.sql.EndPartial(missing)
+	if u.summary.HasRowByRow {
+		u.rowByRow.EndPartial(missing)
+	}
+}
+
 func (u *undoer) newSQL(name string, head []string, guard string) (*replay.SQL, error) {
-	w, err := u.create(name)
+	w, err := u.createSQL(name, sqlout.MySQL)
 	if err != nil {
 		return nil, err
 	}

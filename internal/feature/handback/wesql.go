@@ -42,10 +42,10 @@ func WriteTail(ctx context.Context, dir string, x, y *analyze.Node) (_ *Listing,
 	defer e.Close()
 	e.decoder.mysql = true
 	w := &tailWriter{writer: writer{Extraction: e, outputs: outputs{dir: dir}, summary: e.newSummary()}, opened: map[string]*file{}}
-	defer func() { err = errors.Join(err, w.outputs.close()) }()
+	defer func() { err = w.outputs.close(err) }()
 	w.listing = &Listing{Node: x.Name, NotIn: y.Name, Complete: true}
 	head := []string{"Transactions that " + x.Name + " has and " + y.Name + " lacks. They were not checked for conflicts."}
-	if w.out, err = w.newScript(WithheldFiles, Both, head, reviewGuard); err != nil {
+	if w.out, err = w.newScript(WithheldFiles, sqlAndBinlog, head, reviewGuard); err != nil {
 		return nil, err
 	}
 	// The first pass finds the schema changes, after which a definition is not that of earlier rows.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/feature/replay"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
 	"github.com/lastwrite/lastwrite/internal/format/sqltext"
 	"github.com/lastwrite/lastwrite/internal/format/tabledef"
@@ -27,7 +28,7 @@ type withheldTables struct {
 }
 
 func (o *outputs) newWithheldTables() (*withheldTables, error) {
-	w, err := o.create(WithheldRowsFile)
+	w, err := o.createSQL(WithheldRowsFile, sqlout.MySQL)
 	if err != nil {
 		return nil, err
 	}

@@ -64,7 +64,7 @@ func TestStoredWorkloads(t *testing.T) {
 				args := []string{"extract", s.path("lost"), s.path("kept"), "--node", "lost", "--not-in", "kept", "--out", s.path(out)}
 				status, _, stderr := cli.Run(t, append(args, selection...)...)
 				require.Contains(t, []int{0, 1}, status, stderr)
-				for form, script := range s.forms(out) {
+				for form, script := range s.forms(out, "lost", "kept", selection...) {
 					scripts[form] = append(scripts[form], script)
 				}
 			}

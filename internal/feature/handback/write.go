@@ -1,17 +1,14 @@
 package handback
 
 import (
-	"bufio"
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/replay"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
@@ -26,43 +23,20 @@ const (
 // reviewGuard is the error with which a script of withheld transactions fails.
 const reviewGuard = "lastwrite: review this file and delete this line"
 
-// outputs creates files that only their owner can read, and closes them together.
-type outputs struct {
-	dir     string
-	files   []*os.File
-	buffers []*bufio.Writer
-}
-
-func (o *outputs) create(name string) (*bufio.Writer, error) {
-	f, err := os.OpenFile(filepath.Join(o.dir, name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
-		return nil, err
-	}
-	w := bufio.NewWriterSize(f, windowSize)
-	o.files, o.buffers = append(o.files, f), append(o.buffers, w)
-	return w, nil
-}
-
-func (o *outputs) close() (err error) {
-	for i, f := range o.files {
-		err = errors.Join(err, o.buffers[i].Flush(), f.Close())
-	}
-	return err
-}
-
 // A Format selects the replay files.
 type Format string
 
 // The formats.
 const (
-	Both       Format = ""       // replay.sql and replay.binlog
 	SQLOnly    Format = "sql"    // replay.sql
-	BinlogOnly Format = "binlog" // replay.binlog
+	BinlogOnly Format = "binlog" // replay.binlog, which overwrites rows without a check
 	Script     Format = "script" // replay.sh, and a replay.sql that records its progress
+
+	sqlAndBinlog Format = "" // for withheld transactions, some of which SQL cannot express
 )
 
 // Formats are the values of Format.
-var Formats = []Format{Both, SQLOnly, BinlogOnly, Script}
+var Formats = []Format{SQLOnly, BinlogOnly, Script}
 
 // A script is the forms of one list of transactions. Those that are not wanted are nil.
 type script struct {
@@ -86,7 +60,7 @@ type writer struct {
 // Write writes the files into the directory dir.
 func (x *Extraction) Write(ctx context.Context, dir string, f Format) (_ *Summary, err error) {
 	w := &writer{Extraction: x, outputs: outputs{dir: dir}, summary: x.newSummary(), failures: x.findFailures()}
-	defer func() { err = errors.Join(err, w.outputs.close()) }()
+	defer func() { err = w.outputs.close(err) }()
 	if x.unsafe != "" {
 		w.block(Unverified, x.unsafe)
 	}
@@ -104,7 +78,10 @@ func (x *Extraction) Write(ctx context.Context, dir string, f Format) (_ *Summar
 	}
 	w.advanceSequences(ctx)
 	w.withheldRows.finish()
-	if f != BinlogOnly && (w.withheld != nil || len(w.summary.Gaps) > 0) {
+	missing := prose.If(!w.summary.Complete(), "summary.txt lists the transactions that are withheld or missing")
+	if f == SQLOnly && missing != "" {
+		w.replayed.sql.EndPartial(missing)
+	} else if f != BinlogOnly && (w.withheld != nil || missing != "") {
 		w.replayed.sql.Heading("This file is not all: summary.txt lists what is withheld or missing.")
 	}
 	if f == Script {
@@ -112,7 +89,7 @@ func (x *Extraction) Write(ctx context.Context, dir string, f Format) (_ *Summar
 		if err != nil {
 			return nil, err
 		}
-		w.replayed.resumable.Finish(shell)
+		w.replayed.resumable.Finish(shell, missing)
 	}
 	if x.fork != nil && len(x.fork.conflicts) > 0 {
 		if err := x.writeConflicts(ctx, &w.outputs); err != nil {
@@ -133,7 +110,7 @@ func (w *writer) newScript(name string, f Format, head []string, guard string) (
 	out, events := &script{}, w.decoder.outputFormat()
 	w.summary.MySQL = !events.IsMariaDB()
 	if f != BinlogOnly {
-		sql, err := w.create(name + ".sql")
+		sql, err := w.createSQL(name+".sql", sqlout.MySQL)
 		if err != nil {
 			return nil, err
 		}
@@ -143,7 +120,7 @@ func (w *writer) newScript(name string, f Format, head []string, guard string) (
 	if f == Script {
 		out.resumable = replay.NewResumable(out.sql, w.lost.node.History, w.first)
 	}
-	if f == Both || f == BinlogOnly {
+	if f == sqlAndBinlog || f == BinlogOnly {
 		log, err := w.create(name + ".binlog")
 		if err != nil {
 			return nil, err
@@ -195,7 +172,7 @@ func (w *writer) record(r *record) error {
 	if why != nil {
 		if w.withheld == nil {
 			head := []string{"Transactions that are not safe to replay. Each block says why. Copy those that you have reviewed."}
-			if w.withheld, err = w.newScript(WithheldFiles, Both, head, reviewGuard); err != nil {
+			if w.withheld, err = w.newScript(WithheldFiles, sqlAndBinlog, head, reviewGuard); err != nil {
 				return err
 			}
 			if w.withheldRows, err = w.newWithheldTables(); err != nil {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/replay"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
 )
 
@@ -28,7 +29,8 @@ const EndOfLoad = "SET @statement = IF(" + replay.HasNoErrors + ", 'DO 0', 'SET 
 	failIfWithheld
 
 // failIfWithheld keeps a script from taking a partial result for a complete one. It comes last, because the client stops at it.
-const failIfWithheld = "SET SESSION sql_mode = IF(IFNULL(@lastwrite_fail_if_withheld, 1) AND @lastwrite_withheld,\n" +
+// The second variable is the earlier name of the switch.
+const failIfWithheld = "SET SESSION sql_mode = IF(@lastwrite_withheld AND NOT (" + sqlout.IsPartialAllowed + ") AND IFNULL(@lastwrite_fail_if_withheld, 1),\n" +
 	"  CONCAT('lastwrite: the load has committed; rows withheld: ', @lastwrite_withheld), @@SESSION.sql_mode);\n"
 
 // refuseExisting stops the load before it does anything.

@@ -75,7 +75,7 @@ func (s *stage) savedName(t *table) Name {
 }
 
 // merge stages the tables, and changes the rows of the live ones.
-func (s *stage) merge(ctx context.Context, load Loader) error {
+func (s *stage) merge(ctx context.Context, from Source) error {
 	s.built = parentsFirst(s.tables)
 	if s.Replaces {
 		s.counts.Saved = lists.Map(s.built, s.savedName)
@@ -87,7 +87,7 @@ func (s *stage) merge(ctx context.Context, load Loader) error {
 	s.startMerge()
 	s.installProcedures()
 
-	err := s.build(ctx, load)
+	err := s.build(ctx, from)
 	if err == nil && s.IsUndo() {
 		s.keepDifference()
 		s.counts.Retry = s.retryScript()

@@ -29,6 +29,13 @@ const (
 // A Loader writes a part of a table in the backup, for the current database. It passes each definition through relocate.
 type Loader func(origin Name, part Part, relocate func(statement string) string) error
 
+// A Source supplies the tables of the backup.
+type Source struct {
+	Load Loader
+	// Check is called when all files are read. After an error, no table of the server changes.
+	Check func(context.Context) error
+}
+
 // A Destination says where the tables go. The zero value is their own names, which must be free. It does not apply to an undo.
 type Destination struct {
 	Into     string // the database for all tables, "" for their own
@@ -69,8 +76,9 @@ type stage struct {
 const startOfLoad = "SET default_storage_engine = InnoDB, sql_safe_updates = 0, sql_select_limit = DEFAULT, autocommit = 1, @lastwrite_withheld = 0;\n" +
 	replay.StartCountingErrors
 
-// Write writes the SQL, for a session with tabledef.Session. The caller ends it with EndOfLoad. After an error, the SQL removes what it has built, and fails.
-func (p *Plan) Write(ctx context.Context, w *bufio.Writer, to Destination, load Loader) (*Result, error) {
+// Write writes the SQL, for a session with tabledef.Session. The caller ends it with EndOfLoad. After an error, the SQL removes what it has built,
+// and the caller makes it fail.
+func (p *Plan) Write(ctx context.Context, w *bufio.Writer, to Destination, from Source) (*Result, error) {
 	s := &stage{Plan: p, Destination: to, w: w, digest: p.digest(to), counts: &Result{}}
 	s.prefix = prefixOf(s.digest)
 	w.WriteString(startOfLoad)
@@ -79,8 +87,7 @@ func (p *Plan) Write(ctx context.Context, w *bufio.Writer, to Destination, load 
 	if to.Replaces || p.IsUndo() {
 		write = s.merge
 	}
-	if err := write(ctx, load); err != nil {
-		w.WriteString("SET SESSION sql_mode = 'lastwrite: the dump is incomplete';\n")
+	if err := write(ctx, from); err != nil {
 		return nil, err
 	}
 	return s.counts, nil
@@ -97,7 +104,7 @@ func (p *Plan) digest(to Destination) string {
 func prefixOf(digest string) string { return "lastwrite_" + digest + "_" }
 
 // create builds tables that do not exist, and gives them their names.
-func (s *stage) create(ctx context.Context, load Loader) error {
+func (s *stage) create(ctx context.Context, from Source) error {
 	for _, t := range s.tables {
 		s.refuseExisting(s.target(t.name()), "dump again with --replace or with --into NEW_DATABASE")
 	}
@@ -113,7 +120,7 @@ func (s *stage) create(ctx context.Context, load Loader) error {
 			continue
 		}
 
-		err := s.build(ctx, load)
+		err := s.build(ctx, from)
 		if err == nil {
 			s.publish()
 		}
@@ -175,7 +182,7 @@ func (s *stage) nameOf(d *database) string { return fmt.Sprint(s.prefix, d.numbe
 
 func (s *stage) staged(l location) string { return quoted(Name{s.nameOf(l.database), l.table}) }
 
-func (s *stage) build(ctx context.Context, load Loader) error {
+func (s *stage) build(ctx context.Context, from Source) error {
 	s.needed, s.needs = needsOf(s.built)
 	s.byName = map[Name]location{}
 	s.databases, s.absent = nil, nil
@@ -209,12 +216,15 @@ func (s *stage) build(ctx context.Context, load Loader) error {
 			if part != Constraints || len(t.origin.Statements) > 1 {
 				s.run("\nUSE %s", s.nameOf(t.first.database))
 			}
-			if err := load(t.origin.Name, part, func(text string) string { return s.relocate(t, text) }); err != nil {
+			if err := from.Load(t.origin.Name, part, func(text string) string { return s.relocate(t, text) }); err != nil {
 				return err
 			}
 		}
 	}
-	return s.replayChanges(ctx)
+	if err := s.replayChanges(ctx); err != nil {
+		return err
+	}
+	return from.Check(ctx)
 }
 
 // locationsOf returns the names that a table has while it is staged.

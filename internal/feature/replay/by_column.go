@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
 	"github.com/lastwrite/lastwrite/internal/format/sqltext"
 )
@@ -237,7 +238,8 @@ func (s *SQL) ReverseAlone(r *ColumnReversal) {
 // EndRowByRow makes the script fail at its end if it has skipped a row.
 func (s *SQL) EndRowByRow() {
 	s.w.WriteString(rearmAfterFailure)
-	s.w.WriteString("\nSET SESSION sql_mode = IF(@skipped = 0, @@SESSION.sql_mode, CONCAT('lastwrite: restored all rows but the ', @skipped, ' listed above'));\n")
+	s.w.WriteString("\nSET SESSION sql_mode = IF(@skipped = 0 OR " + sqlout.IsPartialAllowed + ", @@SESSION.sql_mode,\n" +
+		"  CONCAT('lastwrite: restored all rows but the ', @skipped, ' listed above'));\n")
 }
 
 func quoteText(text string) string {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -68,9 +69,13 @@ func (r *Resumable) advance(assignments string, pending int64) {
 		assignments, r.id, r.previous, pending, expectOneRow)
 }
 
-// Finish ends the SQL, and writes the shell script.
-func (r *Resumable) Finish(shell *bufio.Writer) {
+// Finish ends the SQL, and writes the shell script. Unless missing is "", that fails at its end like EndPartial.
+func (r *Resumable) Finish(shell *bufio.Writer, missing string) {
 	r.sql.w.WriteString("\n" + blockMark + "end\n")
-	values := fmt.Sprintf("id=%s start=%d last=%d", r.id, r.start, r.previous)
-	shell.WriteString(strings.Replace(resumeScript, "id='' start=0 last=0", values, 1))
+	check := ""
+	if missing != "" { // it has no character that the shell expands
+		check = strings.TrimSpace(sqlout.MySQL.FailAsPartial(missing))
+	}
+	values := fmt.Sprintf(`id=%s start=%d last=%d partial="%s"`, r.id, r.start, r.previous, check)
+	shell.WriteString(strings.Replace(resumeScript, "id='' start=0 last=0 partial=''", values, 1))
 }

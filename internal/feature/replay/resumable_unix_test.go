@@ -34,7 +34,7 @@ func resumableFiles(t *testing.T) (sql, shell string) {
 			s.changeRows(fmt.Sprint("change_", seqno), 1)
 			r.End(seqno)
 		}
-		r.Finish(w)
+		r.Finish(w, "")
 	})
 
 	require.NoError(t, w.Flush())

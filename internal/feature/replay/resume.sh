@@ -6,7 +6,7 @@
 #   sh replay.sh [--skip | --retry] CLIENT [OPTION...]
 #
 # CLIENT is a command that reads SQL from standard input, such as mariadb.
-id='' start=0 last=0
+id='' start=0 last=0 partial=''
 unfinished=mysql.lastwrite_replay_unfinished # its file shows an analysis that transactions are missing
 
 fail() {
@@ -50,4 +50,9 @@ if [ "$seqno" != "$last" ]; then
 	[ "$seqno" = "$last" ] || fail "The replay stopped after seqno $seqno of $last. Keep the applications away, remove the cause above, and run this again."
 fi
 echo "FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS; DROP TABLE IF EXISTS $unfinished;" | "$@" || fail "The end of the replay could not be recorded. Run this again."
+if [ -n "$partial" ]; then
+	echo "The replay has reached seqno $last of the old history. It lacks the transactions that summary.txt lists."
+	echo "$partial" | "$@"
+	exit
+fi
 echo "The replay is complete, up to seqno $last of the old history."

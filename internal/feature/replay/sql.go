@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -83,6 +84,12 @@ func newSQL(w *bufio.Writer, f rowlog.Format, head []string, guard, unit string)
 // fail writes one line, which a reviewer can delete.
 func (s *SQL) fail(message string) {
 	s.w.WriteString("SET @before_commit = 'ROLLBACK'; SET SESSION sql_mode = '" + message + "';\n")
+}
+
+// EndPartial ends a script that lacks something. It fails there, after its last commit, unless the operator has accepted that.
+func (s *SQL) EndPartial(missing string) {
+	s.Heading("This file is incomplete. To accept that, give the client " + sqlout.MySQL.PartialOption() + ".")
+	s.w.WriteString(sqlout.MySQL.FailAsPartial(missing))
 }
 
 // NotRendered stands for a transaction that is only in the binary log. The script fails there.

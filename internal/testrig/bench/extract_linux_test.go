@@ -64,9 +64,8 @@ func BenchmarkExtract(b *testing.B) {
 	extract := func(name, dir, format string) {
 		measure(name, out, program, "extract", dir, "--from", "1", "--format="+format, "--out", out)
 	}
-	extract("tenth", filledCache(b, max(size/10, 1)), "")
+	extract("tenth", filledCache(b, max(size/10, 1)), "sql")
 	dir, decoded := filledCache(b, size), filepath.Join(out, "decoded")
-	extract("both", dir, "")
 	extract("sql", dir, "sql")
 	extract("binlog", dir, "binlog")
 	read := []string{decoder, "--no-defaults", "--result-file=" + decoded, filepath.Join(out, "replay.binlog")}

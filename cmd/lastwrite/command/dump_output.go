@@ -1,0 +1,103 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/feature/dump"
+	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
+	"github.com/lastwrite/lastwrite/repair"
+	"github.com/lastwrite/lastwrite/report/escape"
+)
+
+// A dumpWriter is a dump.Job or a dump.Staged.
+type dumpWriter interface {
+	WriteStream(ctx context.Context, w io.Writer) (*dump.Summary, error)
+	WriteFiles(ctx context.Context, dir string) (*dump.Summary, error)
+}
+
+func (in *dumpInput) newJob(source *dump.Source) dump.Job {
+	job := dump.Job{Source: source, Format: dump.Format(in.options.Format), CheckInput: in.unchanged, HasUnreadFiles: in.isIncomplete}
+	job.Progress = func(table string) dump.Progress { return in.env.meter.Phase(escape.Text(table)) }
+	return job
+}
+
+func (in *dumpInput) write(ctx context.Context, source *dump.Source, plan *pointintime.Plan) (isComplete bool, err error) {
+	o := in.options
+	job := in.newJob(source)
+	in.expectTables(ctx)
+	var w dumpWriter = job
+	if plan != nil {
+		staged := dump.Staged{Job: job, Plan: plan, Destination: o.destination()}
+		if staged.LeftOut, err = in.leftOut(ctx, plan); err != nil {
+			return false, err
+		}
+		w = staged
+	}
+
+	var summary *dump.Summary
+	if o.Out == "" {
+		summary, err = in.writeStream(ctx, w)
+	} else {
+		summary, err = writeDumpFiles(ctx, w, o.Out)
+	}
+	if _, isInexact := errors.AsType[*dump.InexactError](err); isInexact {
+		return false, &exit{ExitIncomplete, fmt.Errorf("%w\nto read what is there, leave out --until and --into", err)}
+	} else if err != nil {
+		return false, err
+	}
+
+	if !o.Quiet || !summary.IsComplete() || summary.Header.IsUnverified {
+		printLines(printer{in.env.Stderr}, summary.Lines(shownLosses))
+	}
+	return summary.IsComplete(), summary.InputError
+}
+
+func (in *dumpInput) writeStream(ctx context.Context, w dumpWriter) (*dump.Summary, error) {
+	summary, err := w.WriteStream(ctx, in.env.Stdout)
+	if hasLostItsReader(in.env.Stdout) {
+		return nil, &exit{ExitIncomplete, errors.New("the reader of standard output ended early, so the dump is incomplete")}
+	}
+	if unfinished, ok := errors.AsType[*dump.UnfinishedError](err); ok {
+		return nil, &leftBehind{err, unfinished.Remains}
+	}
+	return summary, err
+}
+
+func writeDumpFiles(ctx context.Context, w dumpWriter, out string) (summary *dump.Summary, err error) {
+	err = repair.NewDir(out, func(dir string) (err error) {
+		if summary, err = w.WriteFiles(ctx, dir); err != nil {
+			return fmt.Errorf("%s was not written: %w", out, err)
+		}
+		var text strings.Builder
+		printLines(printer{&text}, summary.Lines(0))
+		return writeNew(filepath.Join(dir, summaryFile), []byte(text.String()))
+	})
+	return summary, err
+}
+
+// failEmptyPipe follows an error of dump. A client takes an empty input for success, and its status is that of the pipeline.
+func (o *dumpOptions) failEmptyPipe(w io.Writer) {
+	out, isFile := w.(*stdout)
+	if !isFile || o.List || o.Out != "" || o.Format != string(dump.SQL) || out.hasBegun() {
+		return
+	}
+	if info, err := out.Stat(); err == nil && info.Mode()&(fs.ModeNamedPipe|fs.ModeSocket) != 0 {
+		fmt.Fprint(out, sqlout.NoOutput)
+	}
+}
+
+func hasLostItsReader(w io.Writer) bool {
+	out, isFile := w.(*stdout)
+	if !isFile {
+		return false
+	}
+	closed, _ := out.status()
+	return closed
+}
