@@ -266,7 +266,7 @@ func (j Job) begin(w io.Writer) *output {
 
 // end finishes a file. The client's status is all that a script sees of a pipe, so the SQL fails if the summary has an omission.
 func (j Job) end(out *output, summary *Summary) error {
-	out.sql("%s", j.epilogue)
+	out.sql("%s%s", j.epilogue, prose.If(out.hasZoneChecks, "%s", failIfZoneUnknown))
 	if missing := summary.missing(); missing == "" {
 		out.record("end", true, "End of the dump.")
 	} else {

@@ -62,6 +62,7 @@ func describeEntry(e *tables.Entry) func() *pointintime.BackupTable {
 		t.Statements = []string{create}
 		t.IsSequence = d.IsSequence
 		t.Fits = d.Fits
+		t.HasZoneColumns = !d.RecomputesExactly()
 		t.Fault = prose.If(d.Engine != "InnoDB", "its engine is %s, whose rows are not read", d.Engine)
 		return t
 	}
@@ -129,6 +130,12 @@ func (t *innodbTable) write(ctx context.Context, out *output, progress func(int6
 	result, err := t.writeRows(ctx, out, progress)
 	if err != nil {
 		return nil, err
+	}
+	if z := newZoneCheck(out, pointintime.Name{Database: t.Database, Object: t.Entry.Table}, t.Definition); z != nil {
+		if err := z.compareWithStored(ctx, t); err != nil {
+			return nil, err
+		}
+		result.Notes = append(result.Notes, z.note(true))
 	}
 	if out.sql("%s", after); out.format == SQL {
 		result.Notes = append(result.Notes, t.Definition.Warnings()...)

@@ -21,7 +21,8 @@ type output struct {
 	script  *sqlout.Writer // nil unless the format is SQL
 
 	table, lastTable string // that is being written, and the one before it
-	commented        int    // the bytes of comments since the last statement
+	hasZoneChecks    bool
+	commented        int // the bytes of comments since the last statement
 
 	// These are set while a table is written for a later point, into a database that is selected already.
 	relocate  func(statement string) string

@@ -131,8 +131,8 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 		"The result is exact unless a trigger, view or routine there writes to these tables.", prose.JoinFirst(j.Plan.Foreign, shown))
 	add(result.StopsFilteredReplicas != "", "A replica that filters by database stops at this load, because %s. "+
 		"If there is one, load this on each server with --init-command='SET sql_log_bin = 0'.", result.StopsFilteredReplicas)
-	add(result.InSystemZone > 0, "The logs do not name the system time zone that %s used. If the server that loads this has another one, "+
-		"add --init-command=\"SET %s = 'ZONE'\" with a name or an offset such as +02:00.", prose.Count(result.InSystemZone, "statement"), replay.TimeZoneVariable)
+	add(result.InSystemZone > 0, "The logs do not name the system time zone that %s used. So the load stops%s until you add %s, with a name or an offset such as +02:00.",
+		prose.Count(result.InSystemZone, "statement"), prose.If(j.Plan.Origin.IsKnown(), " on another server than the source,"), replay.TimeZoneOption)
 	rounded := j.Plan.Rounded()
 	add(len(rounded) > 0, "An SQL dump rounds the FLOAT values of %s to six digits. Restored values may be rounded, and a replayed statement that tests one "+
 		"may match other rows.%s A physical backup is exact.", join(rounded), prose.If(j.Replaces || j.Plan.IsUndo(), " A live value within that rounding stays."))

@@ -112,6 +112,8 @@ func (s *Source) addDumpedTable(f *sqlFile, t *sqldump.Table, continuesInLogs bo
 		described := &pointintime.BackupTable{Name: pointintime.Name{Database: t.Database, Object: t.Table}, Statements: []string{t.Create.Text}}
 		described.IsSequence = strings.HasPrefix(t.Create.Text, "CREATE SEQUENCE")
 		described.HasRoundedFloats = ddl.Keywords(t.Create.Text)["FLOAT"]
+		generating := f.generatingDefinition(t)
+		described.HasZoneColumns = generating != nil && !generating.RecomputesExactly()
 		for _, c := range t.Constraints {
 			described.Statements = append(described.Statements, c.Text)
 		}
@@ -224,6 +226,14 @@ func (t dumpedTable) write(_ context.Context, out *output, progress func(int64))
 	if t.IsRewritten {
 		result.Doubts = []string{"another statement than INSERT changes it in the dump, and is left out"}
 	}
+	if err != nil {
+		return nil, err
+	}
+
 	out.sql("%s", tabledef.Session)
-	return result, err
+	if z := newZoneCheck(out, pointintime.Name{Database: t.Database, Object: t.Table.Table}, t.file.generatingDefinition(t.Table)); z != nil {
+		z.requireZone()
+		result.Notes = []string{z.note(false)}
+	}
+	return result, nil
 }

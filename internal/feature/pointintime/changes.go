@@ -77,7 +77,6 @@ func (s *stage) replayChanges(ctx context.Context) error {
 	err := s.replay.ReadEvents(ctx, w)
 	w.removeObjects()
 	w.interrupt()
-	s.counts.InSystemZone += w.sql.InSystemZone()
 	if w.sql.EndStaged(); err == nil && w.event != s.schema.event {
 		return &backups.LogError{Text: "a binary log changed while it was read"}
 	}
@@ -152,6 +151,10 @@ func (w *changeWriter) addToBatch(e *rowlog.Event, g *backups.EventGroup) {
 func (w *changeWriter) writeRows(e *rowlog.Event, m *tableMap, updatesKey bool) {
 	rows, _ := rowlog.ParseRows(e) // Trace has parsed it
 	home := w.locations[w.current[m.name()]].database
+	if t := w.current[m.name()]; t.hasZoneColumns() && !w.schema.format.IsMariaDB() { // see replay.SQL.rowEvent
+		w.run("SET time_zone = %s", t.zone())
+		defer w.run("SET time_zone = '+00:00'")
+	}
 	w.sql.StagedRows(new(m.InDatabase(&m.event, w.nameOf(home))), e, updatesKey || rows.Operation == rowlog.Delete)
 	w.touched[w.current[m.name()]].addRows(m, &rows, &w.maps.change)
 	w.counts.Rows += max(1, rows.Count(m.TableMap, &w.maps.change))

@@ -82,6 +82,7 @@ func (s *stage) merge(ctx context.Context, from Source) error {
 	}
 
 	s.refuseOtherServer()
+	s.refuseOtherZone()
 	s.refuseUnmergeable()
 	s.refuseEarlierLoad()
 	s.startMerge()
@@ -226,6 +227,7 @@ func (s *stage) applyDifference() {
 	for _, t := range s.built {
 		s.call("check_columns(%s, %t)", s.stagedArguments(t), s.Replaces)
 	}
+	s.refuseUnknownZone()
 	if s.Replaces {
 		s.saveAndCompare()
 	}
@@ -254,6 +256,7 @@ func (s *stage) saveAndCompare() {
 		s.executeIf(isGoingOn, "CREATE TABLE %s LIKE %s", saved, quoted(t.name()))
 		s.copyRows(t.name(), s.savedName(t), isGoingOn)
 		s.executeIf(isGoingOn, "CALL %s.add_table(%s, %s, %s)", s.work(), s.stagedArguments(t), literal(quoted(s.stagedName(t))), literal(saved))
+		s.addZoneSteps(t)
 		s.executeIf(isGoingOn, "CALL %s.perform(%d, 'compare')", s.work(), s.numberOf(t))
 	}
 }

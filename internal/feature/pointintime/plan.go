@@ -52,8 +52,10 @@ type BackupTable struct {
 	IsSequence bool
 	// HasRoundedFloats means that it has a FLOAT column, and is in an SQL dump.
 	HasRoundedFloats bool
-	Fault            string                      // why its rows cannot be read exactly, as a clause; "" if they can
-	Fits             func(*rowlog.TableMap) bool // nil if the types of its columns are not known
+	// HasZoneColumns means that a stored generated column may depend on the time zone.
+	HasZoneColumns bool
+	Fault          string                      // why its rows cannot be read exactly, as a clause; "" if they can
+	Fits           func(*rowlog.TableMap) bool // nil if the types of its columns are not known
 }
 
 // An Object is a view, a trigger, a routine or an event.

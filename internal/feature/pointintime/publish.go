@@ -37,6 +37,9 @@ const unusedCollation = "UTF8MB4_SINHALA_CI"
 // whyNotCopied returns a clause if the tables have to be renamed out of the stage, and otherwise "".
 func (s *stage) whyNotCopied() string {
 	for _, t := range s.built {
+		if t.hasZoneColumns() { // a copy would compute them again
+			return t.name().String() + " has a generated column that may depend on the time zone"
+		}
 		for _, word := range t.features {
 			isNamedAnew := word == "CHECK" && !s.schema.format.IsMariaDB() // MySQL gives the constraints of a copy other names
 			isHiddenIndex := (word == "INVISIBLE" || word == "IGNORED") && slices.Contains(t.features, "FULLTEXT")
@@ -49,7 +52,7 @@ func (s *stage) whyNotCopied() string {
 }
 
 // noteDefinition records what a statement that defines or changes a table means for later ones.
-func (t *table) noteDefinition(text string) {
+func (t *table) noteDefinition(text string, isLogged bool) {
 	words := ddl.Keywords(text)
 	for _, word := range slices.Concat(uncopiedWords, []string{"CHECK", "FULLTEXT", "INVISIBLE", "IGNORED"}) {
 		if words[word] {
@@ -57,6 +60,8 @@ func (t *table) noteDefinition(text string) {
 		}
 	}
 	t.hasDefaultEngine = t.hasDefaultEngine && !words["ENGINE"]
+	t.mentionsTimestamps = t.mentionsTimestamps || words["TIMESTAMP"] || words["FROM_UNIXTIME"] || words["UNIX_TIMESTAMP"]
+	t.hasLoggedGeneration = t.hasLoggedGeneration || isLogged && (words["STORED"] || words["PERSISTENT"])
 	t.counter = cmp.Or(ddl.CounterColumn(text), t.counter)
 	t.hasVolatileDefault = t.hasVolatileDefault || ddl.HasVolatileDefault(text)
 }

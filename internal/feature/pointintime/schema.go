@@ -97,6 +97,7 @@ type table struct {
 	assigned assignedColumns // by the mistake of an undo
 
 	hasDefaultEngine, hasVolatileDefault, hasUnknownTriggers bool
+	hasLoggedGeneration, mentionsTimestamps                  bool // see hasZoneColumns
 
 	isSelected, isSequence bool
 	isMissing              bool // neither the backup nor the logs define it
@@ -116,6 +117,8 @@ type change struct {
 	parsed       *ddl.Statement
 	places       []reference // one for each place of parsed
 	from, to     location    // from is zero if it creates the table
+
+	isInSystemZone bool
 }
 
 // A reference is what a name meant when its statement ran.
@@ -147,7 +150,7 @@ func newSchema(backup *Backup, selection *tables.Selection) *schema {
 	for _, stored := range backup.Tables {
 		t := s.original[stored.Name]
 		for i, text := range stored.Statements {
-			t.noteDefinition(text)
+			t.noteDefinition(text, false)
 			if s.addKeys(t, ddl.Parse(text, stored.Name.Database)); i == 0 {
 				t.columns = ddl.Columns(text)
 			}

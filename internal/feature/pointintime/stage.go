@@ -74,7 +74,7 @@ type stage struct {
 }
 
 const startOfLoad = "SET default_storage_engine = InnoDB, sql_safe_updates = 0, sql_select_limit = DEFAULT, autocommit = 1, @lastwrite_withheld = 0;\n" +
-	replay.StartCountingErrors
+	"SET " + UnknownZone + " = NULL;\n" + replay.StartCountingErrors
 
 // Write writes the SQL, for a session with tabledef.Session. The caller ends it with EndOfLoad. After an error, the SQL removes what it has built,
 // and the caller makes it fail.
@@ -108,6 +108,7 @@ func (s *stage) create(ctx context.Context, from Source) error {
 	for _, t := range s.tables {
 		s.refuseExisting(s.target(t.name()), "dump again with --replace or with --into NEW_DATABASE")
 	}
+	s.refuseOtherZone()
 	s.refuseRemains(nil)
 	if s.Into == "" { // see publish.go
 		s.logRows()

@@ -251,6 +251,7 @@ func (s *schema) create(l *logged) {
 		s.depend(t, template, false, func() string { return "it copied the definition of " + template.name().String() })
 		t.counter, t.features = template.counter, slices.Clone(template.features)
 		t.hasDefaultEngine, t.hasVolatileDefault = template.hasDefaultEngine, template.hasVolatileDefault
+		t.hasLoggedGeneration, t.mentionsTimestamps = template.hasZoneColumns(), template.mentionsTimestamps
 		t.columns = template.columns
 		t.isSequence = template.isSequence
 	case p.Kind == "TABLE" && !t.database.hasCollation && ddl.Collation(l.text) == "":
@@ -318,11 +319,14 @@ func (s *schema) addChange(l *logged, t *table, from location) {
 	}
 	t.changes = append(t.changes, c)
 	s.addKeys(t, l.parsed)
-	t.noteDefinition(l.text)
+	t.noteDefinition(l.text, true)
 }
 
 func (s *schema) newChange(l *logged, from, to location) *change {
 	s.count++
 	l.parsed.Mentions = nil // they take the most memory
-	return &change{event: s.event, group: s.groups, order: s.count, statement: l.Statement, parsed: l.parsed, from: from, to: to}
+	return &change{
+		event: s.event, group: s.groups, order: s.count, statement: l.Statement, parsed: l.parsed, from: from, to: to,
+		isInSystemZone: l.session.TimeZone == replay.SystemZone,
+	}
 }

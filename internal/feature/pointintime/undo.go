@@ -237,6 +237,7 @@ func (w *changeWriter) startRun() {
 	if r.number == 1 {
 		for _, t := range w.built {
 			w.call("add_table(%s, NULL, %s)", w.stagedArguments(t), literal(quoted(w.stagedName(t))))
+			w.addZoneSteps(t)
 			w.recordKeys(t)
 		}
 	}

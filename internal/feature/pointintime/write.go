@@ -16,6 +16,7 @@ import (
 type occurrence struct {
 	event, group int
 	*effect
+	isInSystemZone bool
 }
 
 // numberSeries matches the tables of MariaDB's Sequence engine, which exist in every database.
@@ -78,7 +79,7 @@ func (s *schema) followWrites(l *logged) *effect {
 		}
 	}
 	if flaw == "" {
-		s.occurrences = append(s.occurrences, occurrence{s.event, s.groups, e})
+		s.occurrences = append(s.occurrences, occurrence{s.event, s.groups, e, l.session.TimeZone == replay.SystemZone})
 	}
 	return e
 }
@@ -139,7 +140,7 @@ func (s *schema) updateKeys(c cascadeStart) {
 	e := &effect{cascades: []cascadeStart{c}, checkedFor: s.reach(c)}
 	if len(e.checkedFor) > 0 {
 		e.parents = s.parentsOf(append([]*table{c.parent}, e.checkedFor...))
-		s.occurrences = append(s.occurrences, occurrence{s.event, s.groups, e})
+		s.occurrences = append(s.occurrences, occurrence{s.event, s.groups, e, false})
 	}
 	s.cascadeFrom(e)
 }

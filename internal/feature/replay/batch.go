@@ -140,7 +140,7 @@ func (b *Batch) writeEvents(oldRows [][]rowlog.Value) {
 	}
 
 	s.requireOldRows(b.table, oldRows...)
-	s.rowEvent(b.tableMap, events...)
+	s.rowEvent(b.table, b.tableMap, events...)
 }
 
 // changeRows writes a statement that has to change a number of rows.

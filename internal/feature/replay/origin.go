@@ -61,9 +61,19 @@ func (o Origin) Checks() []string {
 	if !o.IsKnown() {
 		return nil
 	}
+	return o.checks("@lastwrite_any_server <=> 1", "this server lacks "+o.mark()+"; if it is the right one then first "+AnyServer)
+}
 
+// ZoneChecks is Checks for statements that need the time zone of the source's system. With that zone, any server passes.
+func (o Origin) ZoneChecks() []string {
+	return append(o.checks(TimeZoneVariable+" IS NOT NULL", "this server may have another system time zone than the source; first "+SetTimeZone),
+		"SET time_zone = IFNULL("+TimeZoneVariable+", '+00:00')", "SET time_zone = '+00:00'") // it fails for an unknown name
+}
+
+// checks fails for a reason, unless the server is the source or an SQL condition exempts it.
+func (o Origin) checks(isExempt, reason string) []string {
 	// Each product skips the versioned comments of the other, and so fails the check.
-	checks := []string{"SET @lastwrite_is_source = @lastwrite_any_server <=> 1"}
+	checks := []string{"SET @lastwrite_is_source = " + isExempt}
 	accept := func(applies, condition string) {
 		statement := quoteText("SET @lastwrite_is_source = (" + condition + ") IS TRUE")
 		isProduct := prose.Either(o.IsMySQL, "FALSE /*!50706 OR TRUE */", "FALSE /*M! OR TRUE */")
@@ -74,7 +84,7 @@ func (o Origin) Checks() []string {
 		accept("TRUE", fmt.Sprintf("SELECT variable_value = %s FROM %s.global_status WHERE variable_name = 'wsrep_cluster_state_uuid'",
 			quoteText(o.Cluster), prose.Either(o.IsMySQL, "performance_schema", "information_schema")))
 	}
-	readsEvent := o.IsMySQL && o.GTID == "" && o.Cluster == "" && o.ServerUUID == ""
+	readsEvent := o.IsMySQL && o.Log != "" && o.GTID == "" && o.Cluster == "" && o.ServerUUID == ""
 	switch {
 	case o.ServerUUID != "": // a promoted replica has it among its GTIDs
 		accept("TRUE", "LOCATE("+quoteText(o.ServerUUID)+", CONCAT(@@server_uuid, ',', @@GLOBAL.gtid_executed)) > 0")
@@ -87,10 +97,10 @@ func (o Origin) Checks() []string {
 	}
 
 	// The server prints an invalid setting up to its first comma.
-	message := "lastwrite: nothing was changed: this server lacks " + o.mark() + "; if it is the right one then first " + AnyServer
+	message := "lastwrite: nothing was changed: " + reason
 	checks = append(checks, "SET SESSION sql_mode = IF(@lastwrite_is_source, @@SESSION.sql_mode, "+quoteText(strings.ReplaceAll(message, ",", " "))+")")
 	if readsEvent {
-		checks = append(checks, o.eventChecks()...)
+		checks = append(checks, o.eventChecks(isExempt, reason)...)
 	}
 	return checks
 }
@@ -118,12 +128,12 @@ func (o Origin) mariaDBCondition() string {
 
 // eventChecks is for MySQL without GTIDs, where no function reads a log. SHOW fails if the log is missing, or no event starts
 // at the offset (measured with MySQL 8.4). Its error cannot have our text, so that is printed first.
-func (o Origin) eventChecks() []string {
-	hint := "lastwrite: an error of SHOW BINLOG EVENTS means that this server lacks " + o.mark() + "; if it is the right one then first " + AnyServer
+func (o Origin) eventChecks(isExempt, reason string) []string {
+	hint := "lastwrite: an error of SHOW BINLOG EVENTS means that " + reason
 	name := "'" + strings.NewReplacer(`\`, `\\`, "'", "''").Replace(o.Log) + "'" // SHOW takes no other form of literal
 	show := fmt.Sprintf("SHOW BINLOG EVENTS IN %s FROM %d LIMIT 1", name, cmp.Or(o.Start, o.End))
-	return append([]string{"SELECT " + quoteText(hint) + " AS note FROM DUAL WHERE NOT @lastwrite_any_server <=> 1"},
-		prepared("IF(@lastwrite_any_server <=> 1, 'DO 0', "+quoteText(show)+")")...)
+	return append([]string{"SELECT " + quoteText(hint) + " AS note FROM DUAL WHERE NOT (" + isExempt + ")"},
+		prepared("IF("+isExempt+", 'DO 0', "+quoteText(show)+")")...)
 }
 
 // RequireOrigin stops the script on another server. If the client continues, all transactions are rolled back.

@@ -43,8 +43,7 @@ type SQL struct {
 	time      uint32 // the timestamp of the session, 0 for the clock
 	lookedUp  *Table // whose column names the session has
 
-	writes       writeSession // see StagedWrite
-	inSystemZone int64
+	writes writeSession // see StagedWrite
 
 	isResumable       bool
 	isStaged          bool // see NewStagedSQL
@@ -196,7 +195,7 @@ func (s *SQL) Rows(t *Table, tableMap, e *rowlog.Event) (count int64, inexact st
 		s.plainRows(t, rows.Flags)
 	case err != nil || rows.Operation == rowlog.Insert:
 		s.commentRows()
-		s.rowEvent(tableMap, e)
+		s.rowEvent(t, tableMap, e)
 	default:
 		s.commentRows()
 		s.checkedRowEvents(t, tableMap, e, &rows)
@@ -266,7 +265,7 @@ func (s *SQL) checkedRowEvents(t *Table, tableMap, e *rowlog.Event, rows *rowlog
 	_ = rows.Each(t.Map, &s.change, func() { // the caller has decoded them
 		s.requireOldRow(t, s.change.Before)
 		single := rows.Single(e, &s.change)
-		s.rowEvent(tableMap, &single)
+		s.rowEvent(t, tableMap, &single)
 	})
 }
 
@@ -280,9 +279,15 @@ func (s *SQL) commentRows() {
 	}
 }
 
-// rowEvent writes rows events of one table as a BINLOG statement.
-func (s *SQL) rowEvent(tableMap *rowlog.Event, events ...*rowlog.Event) {
+// rowEvent writes rows events of one table as a BINLOG statement. MariaDB takes stored generated columns from the events,
+// and MySQL computes them again in the zone of the session (measured with 10.11 and 8.4).
+func (s *SQL) rowEvent(t *Table, tableMap *rowlog.Event, events ...*rowlog.Event) {
 	s.describe()
+	if !s.format.IsMariaDB() && (t.hasZoneColumns || !t.hasNames) {
+		s.w.WriteString("SET SESSION time_zone = " + LikeliestZone + ";\n" + noteError)
+		defer s.leaveZone(t, events)
+	}
+
 	statement := []*rowlog.Event{tableMap}
 	for i, e := range events {
 		statement = append(statement, inStatement(*e, i == len(events)-1))

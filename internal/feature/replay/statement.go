@@ -96,8 +96,17 @@ func (s *SQL) Statement(st *rowlog.Statement) {
 // TimeZoneVariable is the user variable with the zone that a staged statement takes for SYSTEM.
 const TimeZoneVariable = "@lastwrite_time_zone"
 
-// InSystemZone returns how many statements so far depend on TimeZoneVariable.
-func (s *SQL) InSystemZone() int64 { return s.inSystemZone }
+// What the operator types to set it.
+const (
+	SetTimeZone    = "SET " + TimeZoneVariable + " = ZONE"
+	TimeZoneOption = `--init-command="SET ` + TimeZoneVariable + ` = 'ZONE'"`
+)
+
+// LikeliestZone is the SQL for the zone of the sessions that wrote a table.
+const LikeliestZone = "IFNULL(" + TimeZoneVariable + ", @@GLOBAL.time_zone)"
+
+// SystemZone is the name that a server logs for the time zone of its system.
+const SystemZone = "SYSTEM"
 
 // keyRequirement takes the place of a logged 0, which the strict mode of Percona XtraDB Cluster 8.4.11 rejects
 // (percona/percona-xtradb-cluster pull request 2353). Only a table without a key needs it.
@@ -111,8 +120,7 @@ func (s *SQL) settings(session *rowlog.Session) []rowlog.Setting {
 	}
 
 	add := func(name, value string) { out = append(out, rowlog.Setting{Name: name, Value: value}) }
-	if session.TimeZone == "SYSTEM" && s.isStaged { // no event has the name of that zone, and a stage may be on another server
-		s.inSystemZone++
+	if session.TimeZone == SystemZone && s.isStaged { // no event has the name of that zone, and a stage may be on another server
 		add("time_zone", "IFNULL("+TimeZoneVariable+", 'SYSTEM')")
 	} else if session.TimeZone != "" {
 		add("time_zone", string(sqltext.AppendString(nil, []byte(session.TimeZone), sqltext.ASCIIOnly)))

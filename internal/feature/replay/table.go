@@ -24,6 +24,7 @@ type Table struct {
 	hasNames              bool // the names of the columns are known, and all names can be quoted
 	hasChecks, isSequence bool
 	hasTriggers           bool
+	hasZoneColumns        bool // a stored generated column may depend on the time zone
 	hasPrimaryKey         bool // key is that index, and no other unique one
 	allowsColumns         bool // an update can be reversed by column
 }
@@ -82,7 +83,8 @@ func NewTable(m *rowlog.TableMap, d *tabledef.Table, reason string) *Table {
 		fallBack(d.Special)
 		t.hasTriggers = reason == HasTriggers || m.HasTriggers
 		isOrdinary := t.inexact == "" || t.inexact == HasTriggers || t.inexact == tabledef.HasGeneratedColumns
-		isSpecial := d.IsVersioned || d.IsSequence || !d.RecomputesExactly()
+		t.hasZoneColumns = !d.RecomputesExactly()
+		isSpecial := d.IsVersioned || d.IsSequence || t.hasZoneColumns
 		t.allowsColumns = t.hasNames && t.key != nil && isOrdinary && !isSpecial
 	}
 	return t

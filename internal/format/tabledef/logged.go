@@ -114,11 +114,6 @@ func (t *Table) ColumnIndex(name string) int {
 	return slices.IndexFunc(t.Logged, func(c Column) bool { return strings.EqualFold(c.Name, name) })
 }
 
-// RecomputesExactly reports whether an UPDATE in UTC gives stored generated columns the values that another session would.
-func (t *Table) RecomputesExactly() bool {
-	return !slices.ContainsFunc(t.Logged, func(c Column) bool { return c.IsData && !c.IsInserted && t.dependsOnTimeZone(&c) })
-}
-
 // PlainColumns defines the visible columns by their types alone, each after a comma. It is "" if that is not possible.
 func (t *Table) PlainColumns() (sql string) {
 	if t.Unsupported != nil {

@@ -98,7 +98,7 @@ func (s *Schema) Table(database, name string, isMySQL bool) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	return fromBody(&Table{Database: found[0].database, Name: name, IsMySQL: isMySQL}, body)
+	return fromBody(&Table{Database: found[0].database, Name: name, IsMySQL: isMySQL}, body, false)
 }
 
 // merged applies the clauses with which phpMyAdmin adds keys, constraints and AUTO_INCREMENT to an empty table.

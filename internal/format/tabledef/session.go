@@ -68,17 +68,8 @@ func (t *Table) Warnings() (warnings []string) {
 		if c.IsAutoIncrement && c.IsNullable {
 			warnings = append(warnings, fmt.Sprintf("loading replaces NULL by a new number in the AUTO_INCREMENT column %q", c.Name))
 		}
-		if c.IsData && !c.IsInserted && t.dependsOnTimeZone(&c) {
-			warnings = append(warnings, fmt.Sprintf("loading computes the generated column %q again, in UTC", c.Name))
-		}
 	}
 	return warnings
-}
-
-func (t *Table) dependsOnTimeZone(generated *Column) bool {
-	expression := generated.field.Generation
-	return generated.isTimestamp() || strings.Contains(expression, "from_unixtime(") || strings.Contains(expression, "unix_timestamp(") ||
-		slices.ContainsFunc(t.Columns, func(c Column) bool { return c.isTimestamp() && strings.Contains(expression, QuoteName(c.Name)) })
 }
 
 // QuoteName quotes a name. CreateStatement refuses a table with a name that a client could misread.

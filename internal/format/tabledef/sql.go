@@ -19,13 +19,17 @@ type sqlParser struct {
 	positions map[string]int // of the fields, by their name in lower case
 	undecided []int          // the fields that may be NOT NULL without saying so
 	isMySQL   bool
+	isOutline bool // see Outline
 	err       error
 }
 
 // fromBody reads what follows the name in CREATE TABLE.
-func fromBody(t *Table, s *ddl.Phrase) (*Table, error) {
+func fromBody(t *Table, s *ddl.Phrase, isOutline bool) (*Table, error) {
 	t.givenSQL = s.SQL()
-	p := sqlParser{Definition: frm.Definition{Engine: innoDB}, positions: map[string]int{}, isMySQL: t.IsMySQL}
+	p := sqlParser{Definition: frm.Definition{Engine: innoDB}, positions: map[string]int{}, isMySQL: t.IsMySQL, isOutline: isOutline}
+	if isOutline {
+		p.Collation, _ = charset.Find("latin1")
+	}
 	items := s.Group()
 	p.readTableOptions(s)
 	for item := range items.Split(",") {
@@ -34,7 +38,7 @@ func fromBody(t *Table, s *ddl.Phrase) (*Table, error) {
 		}
 	}
 	for _, i := range p.undecided {
-		if p.Fields[i].IsNullable {
+		if p.Fields[i].IsNullable && !isOutline {
 			p.fail(fmt.Errorf("add NULL or NOT NULL to column %q", p.Fields[i].Name))
 		}
 	}
@@ -55,7 +59,11 @@ func fromBody(t *Table, s *ddl.Phrase) (*Table, error) {
 	return t, nil
 }
 
-func (p *sqlParser) fail(err error) { p.err = cmp.Or(p.err, err) }
+func (p *sqlParser) fail(err error) {
+	if !p.isOutline || err != errNeedsFRM {
+		p.err = cmp.Or(p.err, err)
+	}
+}
 
 var errNeedsFRM = errors.New("a table with system versioning or WITHOUT OVERLAPS needs its .frm file")
 

@@ -102,6 +102,9 @@ func (p *sqlParser) readAttributes(s *ddl.Phrase, f *frm.Field) (key frm.IndexKi
 		case s.Accept("AS"):
 			f.Generation = s.Group().SQL()
 			f.IsVirtual = !s.Accept("STORED") && !s.Accept("PERSISTENT")
+		case s.Accept("ON", "UPDATE"):
+			f.UpdatesToNow = f.Type == rowlog.Timestamp || f.Type == rowlog.DateTime // else it is the action of a foreign key
+			s.Skip()
 		case s.Accept("WITH", "SYSTEM"):
 			p.fail(errNeedsFRM)
 		case slices.ContainsFunc(typeModifiers, func(word string) bool { return s.Accept(word) }):

@@ -128,6 +128,7 @@ BEGIN
       DO SLEEP(RAND() / 5);
     END;
     SET is_conflict = FALSE, has_new_groups = FALSE, tries = tries + 1;
+    SET time_zone = '+00:00'; -- a conflict may have ended the steps of add_zone_steps
     SET @lastwrite_held = (SELECT COUNT(*) FROM held_groups);
 
     START TRANSACTION;
