@@ -70,10 +70,8 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 	if warnings := source.Header.Warnings; len(warnings) > 0 {
 		return nil, &exit{ExitIncomplete, fmt.Errorf("%s: %s\nto read what is there, leave out --until and --into", source.Header.Node, strings.Join(warnings, "\n"))}
 	}
-	logs := &backups.Replay{}
 	backup := source.Backup()
 	if p := in.choice.Point; p != nil {
-		logs = &p.Replay
 		backup.Position = backups.Offset{Log: p.Backup.Position.File, Bytes: p.Backup.Position.Offset}
 		backup.IsComplete = backup.IsComplete && (!p.Backup.IsPhysical() || !p.Backup.Record.Partial)
 	}
@@ -81,7 +79,7 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 	progress.Start(0)
 	defer progress.Done()
 
-	plan, err := o.tracePlan(ctx, backup, logs, in.choice.Shortfall)
+	plan, err := o.tracePlan(ctx, backup, in.choice.Point, in.choice.Shortfall)
 	if refusal, isRefusal := errors.AsType[*pointintime.Refusal](err); isRefusal && o.mistake != nil {
 		return nil, errors.New(prose.JoinFirst(refusal.Reasons, 3))
 	} else if isRefusal {
@@ -133,16 +131,21 @@ func (in *dumpInput) originOfDirectory(ctx context.Context) replay.Origin {
 	return backups.OriginOfServer(ctx, servers[0])
 }
 
-func (o *dumpOptions) tracePlan(ctx context.Context, backup *pointintime.Backup, logs *backups.Replay, shortfall string) (*pointintime.Plan, error) {
-	if o.mistake == nil {
-		return pointintime.Trace(ctx, backup, logs, tables.NewSelection(o.Tables), shortfall)
+func (o *dumpOptions) tracePlan(ctx context.Context, backup *pointintime.Backup, point *backups.Point, shortfall string) (*pointintime.Plan, error) {
+	switch {
+	case point == nil && o.mistake != nil:
+		return nil, &pointintime.Refusal{Reasons: []string{cmp.Or(shortfall, "no logs continue "+backup.Name)}}
+	case point == nil:
+		return pointintime.Trace(ctx, backup, &backups.Replay{}, tables.NewSelection(o.Tables), shortfall)
+	case o.mistake == nil:
+		return pointintime.Trace(ctx, backup, &point.Replay, tables.NewSelection(o.Tables), shortfall)
 	}
 
 	mistake := pointintime.Mistake{Starts: o.mistake.Starts}
 	if len(o.undone) > 0 {
 		mistake.Tables = tables.NewSelection(o.undone)
 	}
-	return pointintime.TraceUndo(ctx, backup, logs, mistake, shortfall)
+	return pointintime.TraceUndo(ctx, backup, point, mistake, shortfall)
 }
 
 // leftOut says what the logs have for the tables after the point.
@@ -153,7 +156,11 @@ func (in *dumpInput) leftOut(ctx context.Context, plan *pointintime.Plan) ([]str
 	progress := in.env.meter.Phase("reading the later logs")
 	progress.Start(0)
 	defer progress.Done()
-	return plan.ReadLater(ctx, in.choice.Point.Remainder())
+	sentences, err := plan.ReadLater(ctx, in.choice.Point.Remainder())
+	if refusal, isRefusal := errors.AsType[*pointintime.Refusal](err); isRefusal {
+		return nil, in.refuse(refusal, nil)
+	}
+	return sentences, err
 }
 
 func (in *dumpInput) refuse(r *pointintime.Refusal, paths []string) error {

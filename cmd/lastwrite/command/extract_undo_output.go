@@ -110,11 +110,11 @@ func printUndo(p printer, s *handback.UndoSummary, o *extractOptions, dir string
 
 	p.para(0, "Row events do not show a later write that set the same value as the mistake, or that missed a row because of it. Repeat such writes afterwards.")
 	p.para(0, "%s", s.InLogs.Origin.Describe())
-	if !s.Complete() {
+	if s.EndsWithError() {
 		printPartialLoad(p, "undo")
 	}
 	p.para(0, "To undo the changes of %s, run this once, on %s. After %s error it has changed nothing in InnoDB tables: run lastwrite undo again.",
-		prose.Count(s.Rows, "row"), prose.Either(s.IsOfLogs(), "the server", "one running node"), prose.Either(s.Complete(), "an", "any other"))
+		prose.Count(s.Rows, "row"), prose.Either(s.IsOfLogs(), "the server", "one running node"), prose.Either(s.EndsWithError(), "any other", "an"))
 	load()
 	if s.HasRowByRow {
 		p.para(0, "If applications keep it from committing, run this instead. It commits each row by itself, and prints and skips those that have changed since.")
@@ -148,10 +148,13 @@ func printShapes(p printer, s *handback.UndoSummary, o *extractOptions, limit in
 
 func printStagedUndo(p printer, s *handback.UndoSummary, file func(name string) string, limit int) {
 	p.para(0, "The SQL builds %s from %s, as of just before and just after the selection, and reverses the difference in one transaction. "+
-		"It withholds the rows whose live values show a later write. It prints them and its counts, and keeps both in the database %s. "+
+		"It withholds the rows of which the logs or the live values show a later write. It prints them and its counts, and keeps both in the database %s. "+
 		"If it withholds any, it commits the rest, and ends with an error.",
 		prose.JoinFirst(s.Staged.Tables, shownLines), s.Staged.Backup, s.Staged.Results)
 	printCost(p, s.Staged)
+	if n := s.Staged.Rewritten; n > 0 {
+		p.para(0, "WITHHELD: at least %s that later transactions have written again.", prose.Count(n, "row"))
+	}
 	if n := s.Staged.Conflicts; n > 0 {
 		p.para(0, "The row events show later changes that concern %s. Review %s.", prose.Count(n, "row"), file(handback.ConflictFiles+".txt"))
 	}
@@ -163,6 +166,9 @@ func printStagedUndo(p printer, s *handback.UndoSummary, file func(name string) 
 		p.para(0, "WARNING: %s.", warning)
 	}
 	p.para(0, "%s", s.InLogs.Origin.Describe())
+	if s.EndsWithError() {
+		printPartialLoad(p, "undo")
+	}
 	p.para(0, "On Galera, if the load ends with ERROR 1213, continue with %s.", file(handback.RetryFile))
 	p.line("Run this once, as an account with all privileges. Applications may keep writing.")
 }
@@ -184,7 +190,7 @@ func printLaterWrites(p printer, later shapes.Later, limit int) {
 	if len(later.Writes) > 0 {
 		found = "Check these later statements, which may have written the same rows:"
 	}
-	p.para(0, "The load cannot see a write that set the same value as the mistake, or that missed a row because of it. The logs were read %s %s%s. %s",
+	p.para(0, "The load cannot see a write that copied a wrong value, or that missed a row because of the mistake. The logs were read %s %s%s. %s",
 		prose.Either(later.Damage == "", "up to", "only up to"), later.ReadUpTo, prose.If(later.Damage != "", " (%s)", later.Damage), found)
 	for i, w := range later.Writes {
 		if i == limit && limit > 0 {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
@@ -105,6 +106,7 @@ func (u *undoStager) explainRefusal(ctx context.Context, direct *handback.UndoSu
 	}
 
 	names := lists.Map(direct.InLogs.Tables, func(p ddl.Place) string { return p.Database + "." + p.Object })
+	names = append(names, lists.Map(direct.InLogs.Databases, func(name string) string { return name + ".*" })...)
 	if u.options.Tables != nil {
 		names = u.options.Tables
 	}
@@ -156,10 +158,7 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 	if at := plan.Origin; at.GTID != direct.InLogs.Origin.GTID || at.Start != direct.InLogs.Origin.Start {
 		return nil, errors.New("the logs that continue " + in.choice.Point.Backup.Name + " are not those of the selection")
 	}
-	later, err := plan.LaterWrites(ctx, in.choice.Point.Remainder())
-	if err != nil {
-		return nil, err
-	}
+	later := plan.Later
 
 	// Without the keys, row events do not show whether a later write has taken a value, or has cascaded. Their script would stop there.
 	if !u.isNeeded(direct) && !plan.SetsNull() && len(later.Writes) == 0 && !later.HasInserts {
@@ -175,7 +174,7 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 	}
 	job := in.newJob(source)
 	job.HasUnreadFiles = func() bool { return false } // an undo accepts partial input, and reports its gaps
-	summary, err := dump.Staged{Job: job, Plan: plan, Purpose: direct.Title()}.WriteStream(ctx, f)
+	summary, err := dump.Staged{Job: job, Plan: plan, Purpose: direct.Title(), HasGaps: len(direct.Gaps) > 0}.WriteStream(ctx, f)
 	if err := cmp.Or(err, f.Sync(), f.Close()); err != nil {
 		return nil, err
 	}
@@ -188,8 +187,9 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 		notes = append(notes, "Without the backup, a smaller script reverses "+prose.Count(direct.Rows, "row")+" from row events alone.")
 	}
 	staged := direct.Stage(&handback.StagedUndo{
-		Backup: in.choice.Point.Backup.Path, Tables: lists.Map(plan.Tables(), pointintime.Name.String), Results: plan.Results(), Warnings: summary.Header.Warnings,
-		Later: later, Retry: summary.Retry,
+		Backup: in.choice.Point.Backup.Path, Tables: lists.Map(plan.Tables(), pointintime.Name.String), Results: plan.Results(),
+		Warnings: slices.Concat(summary.Header.Warnings, plan.Unfollowed()),
+		Later:    later, Rewritten: plan.Rewritten(), Retry: summary.Retry,
 	}, notes)
 	for _, table := range summary.Tables {
 		staged.Staged.Rows += table.Rows

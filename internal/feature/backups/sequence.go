@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
 // A Sequence is the binary logs of one server. Every command gets its logs from here: in the order of their writing, each in the
@@ -82,16 +83,38 @@ func (s *Sequence) startingWith(run int, number int64) *Sequence {
 	return &Sequence{runs: append([]logRun{first}, s.runs[run+1:]...)}
 }
 
-// Since leaves out the logs that ended before a time.
-func (s *Sequence) Since(start time.Time) *Sequence {
-	for i, r := range slices.Backward(s.runs) {
-		for _, l := range slices.Backward(r) {
-			if !l.Created.IsZero() && l.Created.Before(start) {
+// Since leaves out the first logs, as long as all their events are before a time. It has to read them: the header of the next log has
+// the start of the statement that rotated it (measured with MariaDB 10.11 and MySQL 8.4), and such a statement can outlast several logs.
+// It keeps the last log that was begun before the time, so that a gap after it is reported.
+func (s *Sequence) Since(ctx context.Context, start time.Time) *Sequence {
+	lastRun, lastNumber := s.lastBegunBefore(start)
+	for i, r := range s.runs[:lastRun+1] {
+		for l := range r.from(ctx, 0) {
+			if i == lastRun && l.number >= lastNumber || l.hasEventSince(ctx, start) {
 				return s.startingWith(i, l.number)
 			}
 		}
 	}
 	return s
+}
+
+// lastBegunBefore returns the first log if there is no such one.
+func (s *Sequence) lastBegunBefore(start time.Time) (run int, number int64) {
+	for i, r := range slices.Backward(s.runs) {
+		for _, l := range slices.Backward(r) {
+			if !l.Created.IsZero() && l.Created.Before(start) {
+				return i, l.number
+			}
+		}
+	}
+	return 0, s.First().number
+}
+
+// hasEventSince considers the readable part of a log.
+func (l *Log) hasEventSince(ctx context.Context, start time.Time) (has bool) {
+	see := func(e *binlog.Event) { has = has || int64(e.Time) >= start.Unix() }
+	_, _ = l.walkEvents(ctx, see, func(transaction) bool { return !has })
+	return has
 }
 
 // A SequenceVisitor reads the events of a sequence.

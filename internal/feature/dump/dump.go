@@ -39,7 +39,6 @@ type Source struct {
 	dialect            sqlout.Dialect
 	prologue, epilogue string // of each SQL file
 	objects            []object
-	copies, repairs    []string // commands for the tables of other engines
 
 	sandbox         string                       // the first line of each SQL file
 	collationOf     func(database string) string // as clauses, "" if it is not known
@@ -66,10 +65,11 @@ type Header struct {
 type Entry struct {
 	Database, Table string
 
-	open        func(context.Context) (table, error) // the error is why it is skipped
-	rowsLeftOut string                               // why only its definition is written
-	describe    func() *pointintime.BackupTable      // nil for SQLite
-	constraints []definition                         // follow all tables
+	open         func(context.Context) (table, error) // the error is why it is skipped
+	rowsLeftOut  string                               // why only its definition is written
+	copy, repair string                               // the commands that bring those rows
+	describe     func() *pointintime.BackupTable      // nil for SQLite
+	constraints  []definition                         // follow all tables
 }
 
 // A definition is a statement, and the function that returns the SQL which runs one like it under its settings.
@@ -205,7 +205,7 @@ func (j Job) create(dir, name string) (*os.File, error) {
 
 func (j Job) each(ctx context.Context, into func(Entry, *Outcome, func(*output) error) error) (*Summary, error) {
 	summary := j.newSummary()
-	summary.Steps = j.steps()
+	summary.Steps = steps(j.Tables)
 	for _, e := range j.Tables {
 		outcome := Outcome{Table: e.Name(), Skipped: e.rowsLeftOut}
 		var err error

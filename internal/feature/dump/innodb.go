@@ -62,6 +62,7 @@ func describeEntry(e *tables.Entry) func() *pointintime.BackupTable {
 		t.Statements = []string{create}
 		t.IsSequence = d.IsSequence
 		t.Fits = d.Fits
+		t.HasOtherEngine = d.Engine != "InnoDB"
 		t.HasZoneColumns = !d.RecomputesExactly()
 		t.Fault = prose.If(d.Engine != "InnoDB", "its engine is %s, whose rows are not read", d.Engine)
 		return t

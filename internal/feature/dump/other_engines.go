@@ -3,8 +3,10 @@ package dump
 import (
 	"context"
 	"path"
+	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
@@ -13,8 +15,8 @@ import (
 
 // An emptyTable is created without rows, so that views and triggers can refer to it.
 type emptyTable struct {
-	use, create string
-	notes       []string
+	use, settings, create string
+	notes                 []string
 }
 
 func (emptyTable) size() Size { return Size{} }
@@ -23,6 +25,7 @@ func (emptyTable) Close() {}
 
 func (t emptyTable) write(_ context.Context, out *output, _ func(int64)) (*tables.Result, error) {
 	out.use(t.use)
+	out.sql("%s", t.settings)
 	out.definition(t.create)
 	return &tables.Result{Notes: t.notes}, nil
 }
@@ -39,7 +42,7 @@ func (s *Source) addOtherEngine(c *tables.Catalog, e *tables.Entry) (isAdded boo
 		return false
 	}
 	before, after := d.SessionSettings()
-	t := emptyTable{use: useDatabase(c, e.Database) + before, create: create + prose.If(after != "", ";\n%s", strings.TrimSuffix(after, ";\n"))}
+	t := emptyTable{use: useDatabase(c, e.Database), settings: before, create: create + prose.If(after != "", ";\n%s", strings.TrimSuffix(after, ";\n"))}
 	entry := Entry{Database: e.Database, Table: e.Table, describe: describeEntry(e)}
 	if files == nil {
 		t.notes = []string{"its engine is MEMORY, which keeps no rows in files"}
@@ -50,8 +53,8 @@ func (s *Source) addOtherEngine(c *tables.Catalog, e *tables.Entry) (isAdded boo
 		}
 		// The files exist after the load, and cp keeps their owner.
 		name := tabledef.QuoteName(e.Database) + "." + tabledef.QuoteName(e.Table)
-		s.copies = append(s.copies, recovery.Words(append([]string{"cp"}, files...))+` "$datadir"/`+recovery.Words([]string{path.Dir(files[0])}))
-		s.repairs = append(s.repairs, "mariadb -e "+recovery.Words([]string{"REPAIR LOCAL TABLE " + name}))
+		entry.copy = recovery.Words(append([]string{"cp"}, files...)) + ` "$datadir"/` + recovery.Words([]string{path.Dir(files[0])})
+		entry.repair = "mariadb -e " + recovery.Words([]string{"REPAIR LOCAL TABLE " + name})
 	}
 	entry.open = func(context.Context) (table, error) { return t, nil }
 	s.Tables = append(s.Tables, entry)
@@ -59,13 +62,14 @@ func (s *Source) addOtherEngine(c *tables.Catalog, e *tables.Entry) (isAdded boo
 }
 
 // steps returns the commands that bring the rows of other engines to the new server, after a sentence.
-func (s *Source) steps() []string {
-	if len(s.copies) == 0 {
+func steps(entries []Entry) []string {
+	copied := lists.Where(entries, func(e Entry) bool { return e.copy != "" })
+	if len(copied) == 0 {
 		return nil
 	}
-	steps := []string{
+	start := []string{
 		"After the load, and before applications connect, run this as root on each", "node, in a copy of the old data directory:",
 		`datadir=$(mariadb -NBe 'SELECT @@datadir')`, `mariadb -e 'FLUSH LOCAL TABLES'`,
 	}
-	return append(append(steps, s.copies...), s.repairs...)
+	return slices.Concat(start, lists.Map(copied, func(e Entry) string { return e.copy }), lists.Map(copied, func(e Entry) string { return e.repair }))
 }

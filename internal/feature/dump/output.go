@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/replay"
 	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
+	"github.com/lastwrite/lastwrite/internal/format/tabledef"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
 
@@ -27,6 +28,8 @@ type output struct {
 	// These are set while a table is written for a later point, into a database that is selected already.
 	relocate  func(statement string) string
 	omitsRows bool
+
+	into string // the database for all tables, which exists; "" for their own
 }
 
 func newOutput(w io.Writer, f Format, d sqlout.Dialect) *output {
@@ -84,6 +87,9 @@ func (o *output) abort(cause error) error {
 
 // use selects the database of a table, unless the table is built elsewhere.
 func (o *output) use(statements string) {
+	if o.into != "" {
+		statements = "USE " + tabledef.QuoteName(o.into) + ";\n"
+	}
 	if o.relocate == nil {
 		o.sql("\n%s", statements)
 	}

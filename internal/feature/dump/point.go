@@ -46,6 +46,7 @@ type Staged struct {
 	pointintime.Destination
 	LeftOut []string // sentences about the logs after the point
 	Purpose string   // the title of an undo
+	HasGaps bool     // the logs lack a part of its selection
 }
 
 // An InexactError says that rows of the backup have turned out to be lost or in doubt.
@@ -92,15 +93,19 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 		_ = out.script.Abort("the dump is incomplete") // a failed write leaves the output failing too
 		return nil, &UnfinishedError{err, "the output is incomplete: its load fails, and restores no table"}
 	}
+	if err := j.writeUnreplayed(ctx, out, entries, summary); err != nil {
+		return nil, out.abort(err)
+	}
 	summary.Retry = counts.Retry
-	summary.hasUnreadFiles = j.HasUnreadFiles()
+	summary.hasUnreadFiles, summary.hasGaps = j.HasUnreadFiles(), j.HasGaps
 	out.objects(j.laterObjects(summary))
 	out.sql("%s", pointintime.EndOfLoad)
 	var rows int64
 	for _, o := range summary.Tables {
 		rows += o.Rows
 	}
-	names := prose.JoinFirst(lists.Map(j.Plan.Tables(), func(n pointintime.Name) string { return strings.TrimPrefix(n.String(), ".") }), 3)
+	all := append(j.Plan.Tables(), lists.Map(j.Plan.Unreplayed(), func(t pointintime.UnreplayedTable) pointintime.Name { return t.Name })...)
+	names := prose.JoinFirst(lists.Map(all, func(n pointintime.Name) string { return strings.TrimPrefix(n.String(), ".") }), 3)
 	summary.verdict = fmt.Sprintf("Dumped %s%s: %s of %s.", names, prose.If(j.Into != "", " for the database %s", j.Into), prose.Count(rows, "row"), base)
 	if j.Plan.Point.Log != "" {
 		changes := prose.Count(counts.Rows, "row change") + prose.If(counts.Statements > 0, ", %s", prose.Count(counts.Statements, "statement")) +
@@ -112,6 +117,38 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 		summary.Header.Notes = append(summary.Header.Notes, fmt.Sprintf("To load it, client and server need a max_allowed_packet of %dM.", encoded>>20+2))
 	}
 	return summary, j.end(out, summary)
+}
+
+// writeUnreplayed writes the tables of other engines as a dump without a point does.
+func (j Staged) writeUnreplayed(ctx context.Context, out *output, entries map[pointintime.Name]Entry, summary *Summary) error {
+	unreplayed := j.Plan.Unreplayed()
+	if len(unreplayed) == 0 {
+		return nil
+	}
+
+	out.relocate, out.omitsRows, out.into = nil, false, j.Into
+	plain, source := j.Job, *j.Source
+	source.Tables = lists.Map(unreplayed, func(t pointintime.UnreplayedTable) Entry { return entries[t.Name] })
+	plain.Source = &source
+	written, err := plain.each(ctx, func(_ Entry, _ *Outcome, write func(*output) error) error { return write(out) })
+	if err != nil {
+		return err
+	}
+
+	for i, o := range written.Tables {
+		if unreplayed[i].IsWritten {
+			o.Warnings = append(o.Warnings, "the logs have changes of it that are not replayed, because it is no table of InnoDB; it is as the backup has it")
+		}
+		if o.isCreated && o.Skipped != "" && j.Into != "" { // the steps would overwrite the files of the live table
+			o.Skipped = "it is no table of InnoDB, so it is created empty"
+		}
+		summary.Tables = append(summary.Tables, o)
+	}
+	if j.Into == "" {
+		summary.Steps = written.Steps
+	}
+	summary.InputError = written.InputError
+	return nil
 }
 
 // notes says what a load does besides restoring the tables, and what it does not.

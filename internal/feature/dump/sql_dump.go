@@ -122,6 +122,7 @@ func (s *Source) addDumpedTable(f *sqlFile, t *sqldump.Table, continuesInLogs bo
 		case t.Database == "":
 			described.Fault = "the dump names no database, so its changes cannot be found in the logs"
 		case engine != "":
+			described.HasOtherEngine = true
 			described.Fault = "its engine is " + engine + ", so its rows in the dump need not be those of the dump's position"
 		case ddl.NewPhrase(t.Create.Text).Has("WITH", "SYSTEM", "VERSIONING"):
 			described.Fault = "it is system-versioned, and a dump need not have its history"

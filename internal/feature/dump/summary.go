@@ -22,9 +22,9 @@ type Summary struct {
 
 	InputError error // of Job.CheckInput
 
-	hasUnreadFiles bool
-	partialOption  string // of the client; "" unless the format is SQL
-	verdict        string // replaces the usual first sentence
+	hasUnreadFiles, hasGaps bool
+	partialOption           string // of the client; "" unless the format is SQL
+	verdict                 string // replaces the usual first sentence
 }
 
 // An Outcome says how much of a table was dumped.
@@ -59,6 +59,8 @@ func (s *Summary) missing() string {
 		return "any row may be wrong; see the warning at its start"
 	case len(names) > 0:
 		return "see the summary on " + prose.JoinFirst(names, 1)
+	case s.hasGaps:
+		return "the logs have a gap in the selection"
 	case s.hasUnreadFiles:
 		return "files of its source could not be read"
 	}

@@ -47,10 +47,12 @@ type undoer struct {
 	related        map[ddl.Name]bool  // the selected tables, and those that foreign keys connect with them
 	cascaded       map[ddl.Name]int64 // tables of which a reversed transaction lost rows to a cascade
 	mayCascade     bool               // from a related table
-	unknownParents []ddl.Name         // tables with deleted rows, whose foreign keys are not known
+	changedParents []*changedParent
+	hasIdleTables  bool // a selected statement has mapped a table without changing it
 	lastGap        int64
 	shown          []withheldRow
 	repetition     repetitionGuard
+	reusedKeys     reusedKeyGuard
 	stamped        stampedRows
 	parents        *keptParents
 	isKept         map[*tableMap]bool // staying has claims of it
@@ -88,7 +90,7 @@ func (s *Search) undoPass(ctx context.Context, dir string, parents *keptParents)
 	}()
 	u.summary = &UndoSummary{Node: s.lost.node.Name, counts: s.newSummary(), totals: totals{}}
 	if s.lost.spool != nil {
-		u.images, u.isRequired = rowImages{}, map[ddl.Name]bool{}
+		u.images, u.reusedKeys, u.isRequired = rowImages{}, reusedKeyGuard{}, map[ddl.Name]bool{}
 		u.summary.position = s.lost.spool.position
 	}
 	s.lost.changes.any = slices.DeleteFunc(s.lost.changes.any, s.isInFlight)
@@ -121,6 +123,7 @@ func (s *Search) undoPass(ctx context.Context, dir string, parents *keptParents)
 		}
 	}
 	u.requireNoCascades()
+	u.reusedKeys.write(u.sql)
 	u.repetition.write(u.sql)
 	if u.sql.Commit(); u.withheld != nil {
 		u.withheld.Commit()
@@ -138,7 +141,7 @@ func (s *Search) undoPass(ctx context.Context, dir string, parents *keptParents)
 
 // endIfPartial makes the scripts fail after their commit, unless they reverse the entire selection.
 func (u *undoer) endIfPartial() {
-	if u.summary.Complete() {
+	if !u.summary.isPartialForClient() {
 		return
 	}
 
@@ -227,6 +230,7 @@ func (u *undoer) stay(row independence.Row, seqno int64) {
 	if u.images != nil && row.Definition == nil {
 		u.images.add(row.Name, row.Before, seqno)
 		u.images.add(row.Name, row.After, seqno)
+		u.reusedKeys.addLater(row)
 	}
 }
 

@@ -74,16 +74,21 @@ func countDistinct(hashes []uint64) int {
 	return len(slices.Compact(hashes))
 }
 
+// asksServer reports whether the script checks the live foreign keys. Only InnoDB's current dictionary shows all children of a table.
+func (u *undoer) asksServer() bool {
+	return u.summary.IsOfLogs() && !u.catalog.isCurrent
+}
+
 func (r *reversal) noteCascades(original independence.Row) {
+	if len(original.Before) > 0 && r.asksServer() {
+		r.noteParent(original)
+	}
 	if len(original.Before) == 0 || r.targets.isEmpty() {
 		return
 	}
 	r.hasDeletes = r.hasDeletes || len(original.After) == 0
 	r.summary.hasUnknownCascades = r.summary.hasUnknownCascades || !original.HasAllForeignKeys
-	if !original.HasAllForeignKeys && len(original.After) == 0 && !slices.Contains(r.unknownParents, original.Name) {
-		r.summary.mayLackChildren = true
-		r.unknownParents = append(r.unknownParents, original.Name)
-	}
+	r.summary.mayLackChildren = r.summary.mayLackChildren || !original.HasAllForeignKeys && len(original.After) == 0
 	original.Cascades(func(child ddl.Name, isReversible bool) {
 		r.explained[child] = true
 		if !isReversible {
@@ -102,15 +107,7 @@ func (r *reversal) reportCascades() {
 		r.summary.cannotUndo(r.t.seqno, "a foreign key cascade may have deleted or changed rows of "+name.String()+", and those are not logged")
 		r.cascaded[name] = r.t.seqno
 	}
-}
-
-// requireNoCascades asks the server for the foreign keys that binary logs do not show. It precedes the only COMMIT.
-// A write set shows its cascades itself.
-func (u *undoer) requireNoCascades() {
-	if !u.summary.IsOfLogs() {
-		return
-	}
-	for _, parent := range u.unknownParents {
-		u.sql.RequireNoCascade(parent, u.unknownParents)
+	for _, name := range slices.SortedFunc(maps.Keys(r.likelyTables), compareNames) {
+		r.summary.mayNotUndo(r.t.seqno, "the logs show that a foreign key cascade may have deleted or changed rows of "+name.String()+", and those are not logged")
 	}
 }

@@ -44,6 +44,7 @@ type spool struct {
 	log     *backups.Log // that is being read
 	entries []spooled
 	current spooled
+	keys    loggedKeys
 }
 
 // A spooled is a transaction in the spool, or a gap.
@@ -71,7 +72,7 @@ func OpenLogSearch(ctx context.Context, r LogRequest, c Criteria, dir string) (_
 		return nil, err
 	}
 	x.files.opened = append(x.files.opened, temporary{f})
-	copied := &spool{from: r.From, to: r.To, buffer: bufio.NewWriter(f), file: &file{label: spoolFile, r: f}}
+	copied := &spool{keys: loggedKeys{}, from: r.From, to: r.To, buffer: bufio.NewWriter(f), file: &file{label: spoolFile, r: f}}
 	if err := copied.fill(ctx, r.Logs); err != nil {
 		return nil, err
 	}
@@ -106,7 +107,7 @@ func (t temporary) Close() error { return errors.Join(t.File.Close(), os.Remove(
 
 // fill copies the transactions from the first selected one to the end of the logs.
 func (s *spool) fill(ctx context.Context, logs *backups.Sequence) error {
-	if err := logs.Since(s.from.Time).ReadEvents(ctx, s); err != nil {
+	if err := logs.Since(ctx, s.from.Time).ReadEvents(ctx, s); err != nil {
 		return err
 	}
 	return s.buffer.Flush()
@@ -142,6 +143,9 @@ func (s *spool) hasBegun(g *backups.EventGroup) bool {
 // Event implements backups.EventVisitor.
 func (s *spool) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	const randType, userVariableType, incidentType = 13, 14, 26
+	if !s.hasBegun(g) && e.Type == binlog.QueryType {
+		s.keys.add(e)
+	}
 	if !s.hasBegun(g) || s.out == nil {
 		return nil
 	}

@@ -36,6 +36,10 @@ type reversal struct {
 	explained  map[ddl.Name]bool // whose keys its events or known foreign keys account for
 	isStarted  map[*replay.SQL]bool
 
+	locked       map[ddl.Name][]ddl.Name // see lockedChildren
+	likelyTables map[ddl.Name]bool       // children that only the logs show
+	isReported   map[ddl.Name]bool       // their parents
+
 	batch     *replay.Batch // of undo.sql
 	statement []byte        // the last one that it quotes
 }
@@ -75,6 +79,13 @@ func (u *undoer) reverse(t *transaction) error {
 	if r.targets, err = u.cascadeTargets(t); err != nil {
 		return err
 	}
+	r.likelyTables, r.isReported = map[ddl.Name]bool{}, map[ddl.Name]bool{}
+	if u.asksServer() && u.decoder.outputFormat().IsMariaDB() {
+		if r.locked, err = u.lockedChildren(t); err != nil {
+			return err
+		}
+	}
+
 	for _, at := range slices.Backward(events) {
 		if err := r.reverseEvent(at); err != nil {
 			return err
@@ -165,6 +176,9 @@ func (r *reversal) reverseEvent(at rowsEvent) error {
 	}
 	r.write(r.withheld, at, &rows, withheld)
 	r.write(r.sql, at, &rows, reversed)
+	if table.Definition == nil && rows.Operation == rowlog.Delete {
+		r.reusedKeys.addRestored(m.folded, reversed)
+	}
 	r.repetition.add(rendered, rows.Operation, reversed)
 	r.writeRowByRow(reversed)
 	r.summary.counts.countRows(m, r.t.seqno, rowlog.Delete-rows.Operation, int64(len(reversed)), "")

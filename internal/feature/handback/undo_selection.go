@@ -25,7 +25,9 @@ type LogSelection struct {
 	Starts []backups.Offset // of each transaction, in order
 	End    backups.Offset   // of the last one
 	Tables []ddl.Place      // that their events name
-	Origin replay.Origin    // also of a selection in a cache
+	// Databases are those that they drop.
+	Databases []string
+	Origin    replay.Origin // also of a selection in a cache
 }
 
 // findRange finds the selected transactions, their shapes and their tables.
@@ -76,6 +78,9 @@ func (u *undoer) addToSelection(t *transaction, statements []*shapes.Statement, 
 		}
 		u.shapes[statement.ID].Transactions++
 		s.noteTables(statement.Tables...)
+		if statement.DroppedDatabase != "" {
+			s.InLogs.Databases = append(s.InLogs.Databases, statement.DroppedDatabase)
+		}
 	}
 
 	for _, m := range maps {

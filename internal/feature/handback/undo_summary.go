@@ -49,6 +49,7 @@ type UndoSummary struct {
 	counts  *Summary
 	totals  totals
 	reasons map[string]int // indexes of Irreversible
+	doubts  int            // those of them that the script settles with the server
 
 	conflicts       int64    // the withheld rows that a later row event opposes
 	conflictEntries []string // of those that the report shows
@@ -70,6 +71,7 @@ type StagedUndo struct {
 
 	Later     shapes.Later `json:"later"`
 	Conflicts int64        `json:"conflicts"` // the rows for which the row events show a later change
+	Rewritten int64        `json:"rewritten"` // the rows whose undone columns a later row event has written; the load withholds them
 	Retry     string       `json:"-"`         // the content of RetryFile
 }
 
@@ -89,7 +91,7 @@ func (s *UndoSummary) Stage(staged *StagedUndo, notes []string) *UndoSummary {
 // StagedConflicts returns the conflict report for a staged undo of the same transactions.
 func (s *UndoSummary) StagedConflicts() string {
 	return fmt.Sprintf("The row events show later changes that concern %s; this file has %d.\n"+
-		"The load withholds such a row only if its live values conflict. Check the others.\n%s",
+		"The load withholds those whose undo would overwrite such a change, or would break a key.\n%s",
 		prose.Count(s.conflicts, "row"), len(s.conflictEntries), strings.Join(s.conflictEntries, ""))
 }
 
@@ -108,6 +110,27 @@ func (s *UndoSummary) cannotUndo(seqno int64, reason string) {
 	}
 	entry := &s.Irreversible[s.reasons[reason]]
 	entry.Seqnos = append(entry.Seqnos, seqno)
+}
+
+// mayNotUndo is cannotUndo for a reason that the script checks: it stops if that applies.
+func (s *UndoSummary) mayNotUndo(seqno int64, reason string) {
+	if _, isKnown := s.reasons[reason]; !isKnown {
+		s.doubts++
+	}
+	s.cannotUndo(seqno, reason)
+}
+
+// isPartialForClient reports whether a script that has passed its checks still lacks something.
+func (s *UndoSummary) isPartialForClient() bool {
+	return s.Rows == 0 || len(s.Withheld)+len(s.Gaps) > 0 || len(s.Irreversible) > s.doubts
+}
+
+// EndsWithError reports whether the load is known to commit, and then to fail.
+func (s *UndoSummary) EndsWithError() bool {
+	if s.Staged != nil {
+		return !s.Complete()
+	}
+	return s.isPartialForClient()
 }
 
 func (s *UndoSummary) finish(x *Extraction) {
@@ -129,7 +152,9 @@ func (s *UndoSummary) finish(x *Extraction) {
 			"The server's data directory has the definitions.")
 	}
 	if s.hasUnknownCascades {
-		s.Notes = append(s.Notes, "The files do not show all foreign keys. Check whether a cascade changed other rows: those are not logged.")
+		s.Notes = append(s.Notes, "The files do not show all foreign keys. "+
+			prose.Either(s.IsOfLogs(), "The script asks the server, and stops without a change if a cascade may have reached other rows: those are not logged.",
+				"Check whether a cascade changed other rows: those are not logged."))
 	}
 	if slices.ContainsFunc(s.Withheld, func(t Total) bool { return t.Cause == unknownDefinition }) {
 		s.Notes = append(s.Notes, "An undo needs the definition of each table: its .frm file, or with MySQL 8 its .ibd file, in the directory of its database.")
@@ -174,7 +199,7 @@ func (s *UndoSummary) Places(seqnos []int64) string {
 // Complete reports whether the script reverses the entire selection.
 func (s *UndoSummary) Complete() bool {
 	if s.Staged != nil {
-		return len(s.Staged.Warnings)+len(s.Gaps) == 0
+		return len(s.Staged.Warnings)+len(s.Gaps) == 0 && s.Staged.Rewritten == 0
 	}
 	return s.Rows > 0 && len(s.Withheld)+len(s.Irreversible)+len(s.Gaps) == 0
 }

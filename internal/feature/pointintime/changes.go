@@ -40,6 +40,8 @@ type changeWriter struct {
 	pendingRuns []*run
 	touched     map[*table]*touchedKeys
 
+	triggerSettings string // the last of describeToTriggers
+
 	event, group int
 	batched      int
 }
@@ -124,6 +126,7 @@ func (w *changeWriter) Event(e *rowlog.Event, g *backups.EventGroup) error {
 		w.writeRows(e, m, w.hasRows(current.checkedFor...))
 		w.addToBatch(e, g)
 	case w.hasRows(current.written...):
+		w.describeToTriggers(&current, w.IsUndo() && w.schema.mistake.isSelected[g.Start])
 		w.writeStatement(e, &current)
 		w.addToBatch(e, g)
 	case e.Type == binlog.QueryType && w.schema.savepoints[g.Start]:

@@ -17,6 +17,8 @@ type effect struct {
 	cascades      []cascadeStart
 	assigned      []string // the columns that any part of it may update
 
+	inserts, updates, deletes bool // any part of it
+
 	// checkedFor are the tables that are only exact if foreign keys are checked. The checks read parents.
 	checkedFor, parents []*table
 
@@ -79,6 +81,7 @@ func (s *schema) effectOf(text, database string, a *ddl.Access) *effect {
 			}
 		}
 	case !a.Selects: // it is not understood; a query only writes through its functions
+		f.inserts, f.updates, f.deletes = true, true, true
 		f.writeAny(w.Tables, &ddl.Access{Inserts: true, Updates: true, Deletes: true}, nil)
 	}
 	f.refer(a, database)
@@ -111,6 +114,7 @@ func (f *effectFinder) useDatabase(name string) *database {
 func (f *effectFinder) refer(a *ddl.Access, database string) {
 	s := f.schema
 	f.assigned = append(f.assigned, a.Assigned...)
+	f.inserts, f.updates, f.deletes = f.inserts || a.Inserts, f.updates || a.Updates, f.deletes || a.Deletes
 	f.ignoresErrors = f.ignoresErrors || a.IgnoresErrors
 	f.setsValues = f.setsValues || a.Inserts || a.Updates
 	if a.Unrepeatable != "" {

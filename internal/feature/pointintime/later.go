@@ -30,14 +30,15 @@ type laterReader struct {
 	changes  map[*table]*laterChanges // of the selected tables
 	cascades [][2]*table              // parent and child, of which one is selected
 	end      time.Time
+	before   map[backups.Offset]bool // the parts of a DROP DATABASE that precede the point
 }
 
 // ReadLater reads the logs after the point, and returns sentences that say what the tables lack of them.
 // The tables then continue their AUTO_INCREMENT after the numbers in these logs.
 func (p *Plan) ReadLater(ctx context.Context, later *backups.Remainder) (sentences []string, _ error) {
 	r := &laterReader{schema: p.schema, changes: map[*table]*laterChanges{}}
-	r.context = rowlog.Context{}
-	for _, t := range p.tables {
+	r.context, r.before = rowlog.Context{}, p.schema.drops.starts()
+	for _, t := range slices.Concat(p.tables, p.unreplayed) {
 		r.changes[t] = &laterChanges{}
 	}
 	err := later.ReadEvents(ctx, r)
@@ -50,6 +51,10 @@ func (p *Plan) ReadLater(ctx context.Context, later *backups.Remainder) (sentenc
 		if text := r.changes[t].String(); text != "" {
 			sentences = append(sentences, "Left out of "+t.name().String()+", after the point: "+text+".")
 		}
+	}
+	for _, t := range p.unreplayed { // the backup may have read it after the point
+		c := r.changes[t]
+		t.isWritten = t.isWritten || c.statements > 0 || c.rows != [3]int64{}
 	}
 	for _, pair := range r.cascades {
 		format := "A later change of %s may have cascaded into %s, which is not restored; to get those rows back, add it to --table."
@@ -91,12 +96,15 @@ func (r *laterReader) Describe(f rowlog.Format) {
 func (r *laterReader) EndGroup(g *backups.EventGroup) { r.end = g.Time }
 
 // Event implements backups.EventVisitor.
-func (r *laterReader) Event(e *rowlog.Event, _ *backups.EventGroup) error {
+func (r *laterReader) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	m, _ := r.maps.follow(e)
 	switch {
 	case m != nil:
 		r.addRows(e, m)
 	case e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType:
+		if err := r.refuseWithinDrop(r.drops.add(e, g.Start), g); err != nil {
+			return err
+		}
 		if st, err := rowlog.ParseStatement(e); err == nil && !st.IsBoundary() {
 			r.addStatement(&st)
 		}

@@ -16,37 +16,47 @@ import (
 	"github.com/lastwrite/lastwrite/parse/binlog"
 )
 
-// The load of an undo compares values. It cannot see a later write that has left the value of the mistake, that has copied it, or that
+// The load of an undo withholds the rows that later writes concern. It cannot see a write that has copied a value of the mistake, or that
 // has missed a row because of it. Only the operator can judge those, so the summary names the statements.
 
 // A laterWriteFinder reads the transactions after the first one of a mistake. It knows the tables as they were after the last one.
 type laterWriteFinder struct {
 	*Plan
-	shapes.Later
-	maps   tableMaps
-	reader *shapes.Reader // gets only the events that are to be named
-	byID   map[string]*shapes.LaterWrite
+	shapes.Later // shadows that of the plan
+	maps         tableMaps
+	reader       *shapes.Reader // gets only the events that are to be named
+	byID         map[string]*shapes.LaterWrite
 
 	hasBegun bool
+
+	// These are for the logs that the stage does not replay.
+	group       int // 0 before them
+	context     rowlog.Context
+	needsReplay bool           // the current group has a statement whose rows are to be found
+	replayTo    backups.Offset // the end of the last such group before isRedefined
+	isRedefined bool           // a table of the mistake has lost a column or its name
 }
 
-// LaterWrites returns the statements that are not undone, and may have written rows of the mistake. It precedes Write, which needs their times.
-func (p *Plan) LaterWrites(ctx context.Context, remainder *backups.Remainder) (shapes.Later, error) {
+// readLaterWrites fills Later, and adds the writes that the stage does not replay to the rewrites of the tables.
+// It returns up to where a replay would find the rows of their statements, zero if there are none.
+func (p *Plan) readLaterWrites(ctx context.Context, remainder *backups.Remainder) (backups.Offset, error) {
 	f := &laterWriteFinder{Plan: p, reader: shapes.NewReader(nil), byID: map[string]*shapes.LaterWrite{}}
 	f.ReadUpTo = p.Point.String()
-	if len(p.schema.mistake.Starts) > 1 { // others may lie between them
+	isContinued := p.schema.groups > p.schema.mistake.endGroup+1 // the plan that it continues has named the statements
+	if len(p.schema.mistake.Starts) > 1 && !isContinued {        // others may lie between them
 		if err := p.replay.ReadEvents(ctx, f); err != nil {
-			return shapes.Later{}, err
+			return backups.Offset{}, err
 		}
 	}
 
-	f.hasBegun = true
+	f.hasBegun, f.group = true, p.schema.groups
 	err := remainder.ReadEvents(ctx, f)
 	if damage, isDamage := errors.AsType[*backups.LogError](err); isDamage {
 		f.Damage, err = damage.Text, nil
 	}
 	slices.SortStableFunc(f.Writes, func(a, b *shapes.LaterWrite) int { return cmp.Compare(a.Transactions, b.Transactions) })
-	return f.Later, err
+	p.Later = f.Later
+	return f.replayTo, err
 }
 
 // Describe implements backups.EventVisitor.
@@ -62,17 +72,58 @@ func (f *laterWriteFinder) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	case !ok, e.Type == binlog.PayloadType, e.Type == incidentType:
 		f.reader.AddUnread("changes that cannot be read")
 	case m != nil:
+		f.recordRows(e, m, g)
 		if f.rowsMayWrite(e, m) {
 			f.reader.Add(e, m.TableMap)
 			f.noteSecond(e)
 		}
 	case e.Annotation() != nil:
 		f.reader.Add(e, nil)
-	case (e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType) && f.statementMayWrite(e):
-		f.reader.Add(e, nil)
-		f.noteSecond(e)
+	case e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType:
+		if f.statementMayWrite(e, g) {
+			f.reader.Add(e, nil)
+			f.noteSecond(e)
+		}
+		f.context = rowlog.Context{}
+	default:
+		f.context.Add(e)
 	}
 	return nil
+}
+
+func (f *laterWriteFinder) recordRows(e *rowlog.Event, m *tableMap, g *backups.EventGroup) {
+	if rows, err := rowlog.ParseRows(e); err == nil && f.group > 0 {
+		f.schema.noteLaterRows(f.schema.findOrAbsent(m.name()), m, &rows, &f.maps.change, place{f.group, g.Start})
+	}
+}
+
+func (f *laterWriteFinder) recordStatement(e *effect, g *backups.EventGroup) {
+	for _, t := range e.written {
+		if f.group == 0 || !slices.Contains(f.tables, t) {
+			continue
+		}
+		if written := t.hiddenWrite(e, f.context.HasInsertID); written != 0 {
+			t.rewrites.noteUnfollowed(written, place{f.group, g.Start})
+			f.needsReplay = f.needsReplay || t.rewrites.identity != nil
+		}
+	}
+}
+
+// recordSchemaChange follows the columns, which later row events have in other positions.
+func (f *laterWriteFinder) recordSchemaChange(w ddl.Write, text string) {
+	st := w.Schema
+	for _, t := range f.tables {
+		isOfDatabase := st.Kind == "DATABASE" && st.Targets[0] == ddl.NewName(t.database.name, "")
+		isSubject := len(st.Places) > 0 && st.Places[0].Name() == t.name().folded()
+		isRenamed := slices.ContainsFunc(st.Places, func(p ddl.Place) bool { return p.Role == ddl.Renamed }) || st.Verb == "RENAME"
+		switch {
+		case f.group == 0, st.IsTemporary, !isOfDatabase && (st.Kind != "TABLE" || !slices.Contains(w.Tables, t.name().folded())):
+		case st.Verb == "DROP", st.Replaces && (isSubject || isOfDatabase), isRenamed:
+			f.isRedefined = true
+		case st.Verb == "ALTER" && isSubject && !t.rewrites.followAlter(text):
+			f.isRedefined = true
+		}
+	}
 }
 
 // noteSecond is for a write that may have given a column with ON UPDATE the same value as the mistake.
@@ -94,6 +145,13 @@ func (p *Plan) sharedSeconds() string {
 // EndGroup implements backups.EventVisitor.
 func (f *laterWriteFinder) EndGroup(g *backups.EventGroup) {
 	f.ReadUpTo = g.End.String()
+	if f.needsReplay && !f.isRedefined {
+		f.replayTo = g.End
+	}
+	if f.needsReplay = false; f.group > 0 {
+		f.group++
+	}
+
 	for _, s := range f.reader.Take() {
 		w := f.byID[s.ID]
 		if w == nil {
@@ -124,18 +182,20 @@ func (f *laterWriteFinder) noteInsert(written ...*table) {
 	f.HasInserts = f.HasInserts || shareTable(written, f.tables)
 }
 
-func (f *laterWriteFinder) statementMayWrite(event *rowlog.Event) bool {
+func (f *laterWriteFinder) statementMayWrite(event *rowlog.Event, g *backups.EventGroup) bool {
 	st, err := rowlog.ParseStatement(event)
 	if err != nil || st.IsBoundary() {
 		return false
 	}
 	text := string(st.Text)
 	if w := ddl.Classify(text, st.Database); w.Schema != nil {
+		f.recordSchemaChange(w, text)
 		return !w.Schema.IsMaintenance() && slices.ContainsFunc(f.tables, func(t *table) bool { return slices.Contains(w.Tables, t.name().folded()) })
 	}
 
 	a := ddl.ParseAccess(text, st.Database)
 	e := f.schema.effectOf(text, st.Database, a)
+	f.recordStatement(e, g)
 	settlesDuplicates := a.Updates || a.Deletes || a.IgnoresErrors
 	isPlainInsert := a.Inserts && !a.Selects && !settlesDuplicates && len(e.objects) == 0
 	if isPlainInsert {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/shapes"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
@@ -30,7 +31,7 @@ type Listing struct {
 
 // List prints the selected transactions and each gap. No line has a value of a row. The caller escapes them.
 func List(ctx context.Context, logs *backups.Sequence, filter Filter, printLine func(string)) (*Listing, error) {
-	l := &lister{filter: filter, reader: shapes.NewReader(filter.Tables)}
+	l := &lister{drops: dropTracker{}, filter: filter, reader: shapes.NewReader(filter.Tables)}
 	l.List = shapes.NewList(filter.Filter, filter.InOrder, printLine)
 	if err := logs.ReadEvents(ctx, l); err != nil {
 		return nil, err
@@ -41,6 +42,9 @@ func List(ctx context.Context, logs *backups.Sequence, filter Filter, printLine 
 }
 
 type lister struct {
+	drops dropTracker
+	parts []droppedTable // of the current group
+
 	Listing
 	filter    Filter
 	reader    *shapes.Reader
@@ -97,6 +101,7 @@ func (l *lister) Event(e *rowlog.Event, g *backups.EventGroup) error {
 		l.reader.HasTable(m.TableMap) // it shows that a later DROP DATABASE concerns the table
 	case e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType:
 		l.noteOutcome(e, isInPeriod)
+		l.parts = append(l.parts, l.drops.add(e, g.Start)...)
 		l.reader.Add(e, nil)
 	case !isInPeriod:
 	case e.Type == incidentType:
@@ -139,7 +144,11 @@ func (l *lister) EndGroup(g *backups.EventGroup) {
 		Bound: g.Start.String(), Label: "--until " + g.Start.String(), Source: backups.SeriesOf(l.log.Name), Time: g.Time, Origin: g.GTID,
 		Remark: l.remark, Statements: l.reader.Take(),
 	}
-	l.remark = ""
+	if len(l.parts) > 0 { // a restore has to stop before the first
+		t.Parts = lists.Map(l.parts, func(p droppedTable) string { return p.start.String() })
+		t.Bound, t.Label = t.Parts[0], "--until "+t.Parts[0]
+	}
+	l.remark, l.parts = "", nil
 
 	if !l.isInPeriod(g) || !l.filter.Has(t.Statements) {
 		return

@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/replay"
+	"github.com/lastwrite/lastwrite/internal/feature/shapes"
 	"github.com/lastwrite/lastwrite/internal/feature/tables"
 	"github.com/lastwrite/lastwrite/internal/format/ddl"
 	"github.com/lastwrite/lastwrite/internal/format/rowlog"
@@ -52,6 +53,8 @@ type BackupTable struct {
 	IsSequence bool
 	// HasRoundedFloats means that it has a FLOAT column, and is in an SQL dump.
 	HasRoundedFloats bool
+	// HasOtherEngine means that its Fault is only that it is no table of InnoDB.
+	HasOtherEngine bool
 	// HasZoneColumns means that a stored generated column may depend on the time zone.
 	HasZoneColumns bool
 	Fault          string                      // why its rows cannot be read exactly, as a clause; "" if they can
@@ -80,11 +83,14 @@ type Plan struct {
 	Foreign []string
 	// Origin is the server whose live tables an undo or a replacement may change. The caller sets it.
 	Origin replay.Origin
+	// Later has the statements that an undo leaves, and that may have written rows of the mistake.
+	Later shapes.Later
 
-	tables []*table
-	runs   []*run // nil unless it is an undo
-	replay *backups.Replay
-	schema *schema
+	tables     []*table
+	unreplayed []*table // see Unreplayed
+	runs       []*run   // nil unless it is an undo
+	replay     *backups.Replay
+	schema     *schema
 }
 
 // A Refusal says why the selected tables cannot be reproduced exactly.
@@ -121,7 +127,8 @@ func Trace(ctx context.Context, backup *Backup, replay *backups.Replay, selectio
 	}
 
 	slices.SortStableFunc(s.selected, func(a, b *table) int { return cmp.Compare(a.number, b.number) })
-	plan := t.plan(slices.Clone(s.selected), replay)
+	plan := t.plan(replayed(s.selected), replay)
+	plan.unreplayed = lists.Where(s.selected, func(t *table) bool { return !slices.Contains(plan.tables, t) })
 	plan.Objects = s.selectedObjects()
 	return plan, nil
 }
@@ -147,6 +154,29 @@ func (t *tracer) plan(built []*table, replay *backups.Replay) *Plan {
 
 // Tables returns the names of the tables at the point.
 func (p *Plan) Tables() []Name { return lists.Map(p.tables, func(t *table) Name { return t.name() }) }
+
+// replayed leaves out the tables of other engines that the backup has under their definition at the point, unless no other is selected.
+// One of them would otherwise keep an entire database from being restored.
+func replayed(selected []*table) []*table {
+	rest := lists.Where(selected, func(t *table) bool { return t.origin == nil || !t.origin.HasOtherEngine || len(t.changes) > 0 })
+	if len(rest) == 0 {
+		return slices.Clone(selected)
+	}
+	return rest
+}
+
+// An UnreplayedTable is selected, and has another engine than InnoDB. The caller writes it as the backup has it, after the others.
+type UnreplayedTable struct {
+	Name      Name
+	IsWritten bool // else the logs have no change of it, and those rows are the ones at the point
+}
+
+// Unreplayed follows ReadLater.
+func (p *Plan) Unreplayed() []UnreplayedTable {
+	return lists.Map(p.unreplayed, func(t *table) UnreplayedTable {
+		return UnreplayedTable{t.name(), t.isWritten || p.schema.allBrokenAt > 0}
+	})
+}
 
 // Origins returns the names in the backup of the tables that are read from it.
 func (p *Plan) Origins() (names []Name) {
@@ -186,7 +216,7 @@ func (s *schema) whyInexact() (reasons []string) {
 			reasons = append(reasons, gone.text)
 		}
 	}
-	for _, t := range s.selected {
+	for _, t := range replayed(s.selected) {
 		if why := whyNotReplayable([]*table{t}); why != "" {
 			reasons = append(reasons, fmt.Sprintf("%s: %s", t.name(), why))
 		}

@@ -27,6 +27,7 @@ type schema struct {
 	temporary   map[ddl.Name]bool // the names that temporary tables have had
 	effects     map[string]*effect
 	occurrences []occurrence
+	drops       dropTracker
 	foreign     []string // the databases outside of the backup in which statements ran
 
 	mistake *mistakeTracer // nil unless transactions are undone
@@ -94,12 +95,16 @@ type table struct {
 	laterCounter uint64   // the number after those in the logs after the point
 	features     []string // the keywords in its definitions that decide how it is copied
 
+	template *table // that CREATE TABLE ... LIKE has copied
+
 	assigned assignedColumns // by the mistake of an undo
+	rewrites *rewrites       // nil until that mistake writes the table
 
 	hasDefaultEngine, hasVolatileDefault, hasUnknownTriggers bool
 	hasLoggedGeneration, mentionsTimestamps                  bool // see hasZoneColumns
 
 	isSelected, isSequence bool
+	isWritten              bool // the logs may have changed its rows
 	isMissing              bool // neither the backup nor the logs define it
 }
 
@@ -131,7 +136,7 @@ func newSchema(backup *Backup, selection *tables.Selection) *schema {
 	s := &schema{
 		backup: backup, selection: selection, version: 1, groups: 1, isChanged: true, databases: map[string]*database{}, tables: map[ddl.Name][]*table{},
 		original: map[Name]*table{}, children: map[ddl.Name][]*foreignKey{}, named: map[ddl.Name][]*object{},
-		absent: map[Name]*table{}, temporary: map[ddl.Name]bool{}, effects: map[string]*effect{},
+		absent: map[Name]*table{}, temporary: map[ddl.Name]bool{}, effects: map[string]*effect{}, drops: dropTracker{},
 		uncommitted: map[backups.Offset]bool{}, savepoints: map[backups.Offset]bool{},
 	}
 	for _, stored := range backup.Tables {

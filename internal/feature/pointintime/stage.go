@@ -105,7 +105,7 @@ func prefixOf(digest string) string { return "lastwrite_" + digest + "_" }
 
 // create builds tables that do not exist, and gives them their names.
 func (s *stage) create(ctx context.Context, from Source) error {
-	for _, t := range s.tables {
+	for _, t := range slices.Concat(s.tables, s.unreplayed) {
 		s.refuseExisting(s.target(t.name()), "dump again with --replace or with --into NEW_DATABASE")
 	}
 	s.refuseOtherZone()
@@ -148,8 +148,12 @@ func (s *stage) dropDatabases() {
 func (p *Plan) Check(to Destination) error {
 	into := to.Into
 	byName := map[string]Name{}
+	if to.Replaces && len(p.unreplayed) > 0 {
+		return fmt.Errorf("%s is no table of InnoDB, which --replace needs; leave it out, or make a copy with --into", p.unreplayed[0].name())
+	}
+
 	needed, _ := needsOf(p.tables)
-	for _, t := range needed {
+	for _, t := range slices.Concat(needed, p.unreplayed) {
 		if to.Replaces && t.isSelected && (t.isSequence || slices.Contains(t.features, "NEXTVAL")) {
 			return fmt.Errorf("%s is or uses a sequence, which --replace does not support; make a copy with --into", t.name())
 		}

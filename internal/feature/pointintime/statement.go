@@ -252,7 +252,7 @@ func (s *schema) create(l *logged) {
 		t.counter, t.features = template.counter, slices.Clone(template.features)
 		t.hasDefaultEngine, t.hasVolatileDefault = template.hasDefaultEngine, template.hasVolatileDefault
 		t.hasLoggedGeneration, t.mentionsTimestamps = template.hasZoneColumns(), template.mentionsTimestamps
-		t.columns = template.columns
+		t.columns, t.template = template.columns, template
 		t.isSequence = template.isSequence
 	case p.Kind == "TABLE" && !t.database.hasCollation && ddl.Collation(l.text) == "":
 		s.breakDefinition(t, "the backup does not state the collation of its database, which it took")

@@ -79,8 +79,8 @@ func (t *tracer) Describe(f rowlog.Format) {
 func (t *tracer) EndGroup(g *backups.EventGroup) {
 	t.end = g.End
 	t.endTime = g.Time
-	t.noteIfExact()
 	t.endGroupOfMistake(g)
+	t.noteIfExact()
 	t.groups++
 	t.ofDefaultEngine = nil
 	t.context = rowlog.Context{}
@@ -88,7 +88,7 @@ func (t *tracer) EndGroup(g *backups.EventGroup) {
 
 func (t *tracer) noteIfExact() {
 	if t.isChanged {
-		t.isExact = t.unmatched() == nil && (!t.hasFaults || whyNotReplayable(t.selected) == "")
+		t.isExact = (t.mistake != nil || t.unmatched() == nil) && (!t.hasFaults || whyNotReplayable(replayed(t.selected)) == "")
 		t.isChanged = false
 	}
 	if t.isExact {
@@ -122,6 +122,7 @@ func (t *tracer) Event(e *rowlog.Event, g *backups.EventGroup) error {
 		t.hasOtherServers = t.hasOtherServers || e.ServerID != t.serverID
 		t.rows(e, m)
 	case e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType:
+		t.drops.add(e, g.Start)
 		t.query(e)
 		t.context = rowlog.Context{}
 	case t.context.Add(e):
@@ -153,6 +154,11 @@ func (t *tracer) rows(e *rowlog.Event, m *tableMap) {
 	t.noteChangedRows(changed)
 	t.noteWritten(changed, nil)
 	t.noteUpdatedColumns(changed, m, &rows)
+	if mistake, isSelected := t.inMistake(); isSelected {
+		t.noteMistakeRows(changed, m, &rows, &t.maps.change)
+	} else if mistake != nil {
+		t.noteLaterRows(changed, m, &rows, &t.maps.change, t.here())
+	}
 	if m.HasTriggers && !changed.hasUnknownTriggers && len(changed.triggers) == 0 { // as after mariadb-dump --skip-triggers
 		changed.hasUnknownTriggers = true
 		t.version++

@@ -3,6 +3,7 @@ package pointintime
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -37,6 +38,7 @@ type mistakeTracer struct {
 	isSelected map[backups.Offset]bool
 	hasBegun   bool
 	found      int
+	endGroup   int // of the last selected transaction, 0 before its end
 	setsNull   bool
 
 	seconds       map[uint32]bool // those of the selected events
@@ -56,8 +58,45 @@ type writingGroup struct {
 	written    []*table
 }
 
-// TraceUndo reads logs that end with the last transaction of a mistake. Unless reading fails, the error is a *Refusal.
-func TraceUndo(ctx context.Context, backup *Backup, replay *backups.Replay, mistake Mistake, shortfall string) (*Plan, error) {
+// TraceUndo reads the logs of a point that ends with the last transaction of a mistake, and those after it.
+// Unless reading fails, the error is a *Refusal.
+func TraceUndo(ctx context.Context, backup *Backup, point *backups.Point, mistake Mistake, shortfall string) (*Plan, error) {
+	plan, err := traceMistake(ctx, backup, &point.Replay, mistake, shortfall)
+	if err != nil {
+		return nil, err
+	}
+	end, err := plan.readLaterWrites(ctx, point.Remainder())
+	if err != nil || end.Log == "" {
+		return plan, err
+	}
+	return plan.continuedTo(ctx, point, end)
+}
+
+// continuedTo returns a plan that also replays the later statements up to end, or as far as that is exact. Otherwise it returns p.
+func (p *Plan) continuedTo(ctx context.Context, point *backups.Point, end backups.Offset) (*Plan, error) {
+	later := point.ContinuedTo(ctx, end)
+	continued, err := traceMistake(ctx, p.schema.backup, &later.Replay, p.schema.mistake.Mistake, "")
+	if refusal, isRefusal := errors.AsType[*Refusal](err); isRefusal {
+		if latest := refusal.Latest; latest.Log != "" && latest != p.Point && latest != end {
+			return p.continuedTo(ctx, point, latest)
+		}
+		return p, nil
+	} else if err != nil {
+		return nil, err
+	}
+	if !slices.Equal(continued.Tables(), p.Tables()) {
+		return p, nil
+	}
+
+	if _, err := continued.readLaterWrites(ctx, later.Remainder()); err != nil {
+		return nil, err
+	}
+	continued.Point, continued.Time, continued.Later = p.Point, p.Time, p.Later
+	continued.schema.mistake.sharedSeconds = p.schema.mistake.sharedSeconds
+	return continued, nil
+}
+
+func traceMistake(ctx context.Context, backup *Backup, replay *backups.Replay, mistake Mistake, shortfall string) (*Plan, error) {
 	s := newUndoSchema(backup, mistake)
 	t, shortfall, err := s.trace(ctx, replay, shortfall)
 	if err != nil {
@@ -69,7 +108,7 @@ func TraceUndo(ctx context.Context, backup *Backup, replay *backups.Replay, mist
 
 	targets, runs, reasons := s.findRuns()
 	if len(reasons) > 0 {
-		return nil, &Refusal{Reasons: reasons}
+		return nil, &Refusal{Reasons: reasons, Latest: t.latest}
 	}
 	plan := t.plan(targets, replay)
 	plan.runs = runs
@@ -115,9 +154,13 @@ func (m *mistakeTracer) has(t *table) bool {
 
 // noteWritten records that the current group may change rows of a table. origin is the table from which a cascade has come, or nil.
 func (s *schema) noteWritten(t, origin *table) {
+	t.isWritten = true
 	m, isSelected := s.inMistake()
 	if m != nil && origin != nil {
 		m.cascaded[s.groups] = appendNew(m.cascaded[s.groups], t)
+	}
+	if isSelected && origin != nil {
+		s.noteMistakeIn(t).isLogged = false
 	}
 	if m == nil || t.isSequence || slices.Contains(m.written, t) { // the numbers of a sequence stay used
 		return
@@ -125,12 +168,15 @@ func (s *schema) noteWritten(t, origin *table) {
 	if !isSelected || m.has(t) || m.has(origin) {
 		m.written = append(m.written, t)
 	}
+	if isSelected {
+		s.noteMistakeIn(t)
+	}
 }
 
 // noteRedefined records that a table cannot be compared across the current group.
 func (s *schema) noteRedefined(t *table, how string) {
 	m, isSelected := s.inMistake()
-	if m == nil {
+	if m == nil || m.endGroup > 0 { // the difference is complete by then
 		return
 	}
 
@@ -148,6 +194,11 @@ func (s *schema) noteAltered(t *table, l *logged, columns []string) {
 	}
 
 	s.noteWritten(t, nil)
+	if isSelected {
+		s.noteMistakeIn(t).isLogged = false
+	} else if t.rewrites != nil {
+		t.rewrites.current = t.columns
+	}
 	isTruncated := ddl.Mark([]byte(l.text), 0, 0) == ddl.Truncates
 	if !isTruncated && (isSelected || !l.parsed.KeepsRows || !slices.Equal(columns, t.columns)) {
 		s.noteRedefined(t, "was altered")
@@ -174,12 +225,21 @@ func (s *schema) endGroupOfMistake(g *backups.EventGroup) {
 		m.groups = append(m.groups, writingGroup{s.groups, g.Start, isSelected, m.written})
 	}
 	m.written = nil
+
+	// From here on, the tracer notes the last group up to which the tables of the mistake can be replayed.
+	if isSelected && m.found == len(m.isSelected) {
+		m.endGroup, s.isChanged = s.groups, true
+		s.selected, _, _ = s.findRuns()
+		for _, t := range s.selected {
+			t.isSelected = true
+		}
+	}
 }
 
 // findRuns returns the tables that the mistake has written, and its runs; or why it cannot be staged.
 func (s *schema) findRuns() (targets []*table, runs []*run, reasons []string) {
 	m := s.mistake
-	reasons = m.reasons
+	reasons = slices.Clone(m.reasons)
 	var current *run
 	var writtenByOthers []*table // since the start of the current run
 	for _, g := range m.groups {
@@ -238,6 +298,7 @@ func (w *changeWriter) startRun() {
 		for _, t := range w.built {
 			w.call("add_table(%s, NULL, %s)", w.stagedArguments(t), literal(quoted(w.stagedName(t))))
 			w.addZoneSteps(t)
+			w.recordRewrites(t)
 			w.recordKeys(t)
 		}
 	}
@@ -258,6 +319,9 @@ func (w *changeWriter) endRun() {
 	w.run("SET @lastwrite_run = %d", r.number)
 	for _, t := range r.tables {
 		w.compareWithCopy(t, r)
+	}
+	if len(w.pendingRuns) == 0 {
+		w.keepShapes()
 	}
 }
 

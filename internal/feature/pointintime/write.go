@@ -68,6 +68,7 @@ func (s *schema) followWrites(l *logged) *effect {
 	for _, t := range e.written {
 		s.noteWritten(t, nil)
 		s.noteAssigned(t, e.assigned, true)
+		s.noteStatement(t, e)
 		if flaw != "" && t.fault == nil {
 			s.breakRows(t, "it may have been changed by "+withoutRows+" that "+flaw)
 		}

@@ -5,9 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/format/ddl"
 )
 
 // The statements with which the operator overrides a check of the target.
@@ -141,24 +139,4 @@ func (s *SQL) RequireOrigin(o Origin) {
 	for _, check := range o.Checks() {
 		s.w.WriteString(check + ";\n" + noteError)
 	}
-}
-
-// UncoveredChild returns a query for the message about a live table that loses rows or references when a row of parent is
-// deleted, and that is not among the covered ones. Its value is NULL if there is none.
-func UncoveredChild(parent ddl.Name, covered []ddl.Name) string {
-	folded := func(database, table string) string {
-		return fmt.Sprintf("CAST(LOWER(CONCAT(%s, '.', %s)) AS BINARY)", database, table)
-	}
-	names := append(lists.Map(covered, func(n ddl.Name) string { return quoteText(n.String()) }), "''")
-	return fmt.Sprintf("(SELECT CONCAT('deletes cascade into ', CONVERT(MIN(CONCAT(constraint_schema, '.', table_name)) USING utf8mb4),\n"+
-		"  '; use a backup with that table or first %s')\n"+
-		"  FROM information_schema.referential_constraints WHERE delete_rule IN ('CASCADE', 'SET NULL') AND NOT @lastwrite_ignore_children <=> 1\n"+
-		"  AND %s = %s\n  AND %s NOT IN (%s))", IgnoreChildren,
-		folded("unique_constraint_schema", "referenced_table_name"), quoteText(parent.String()), folded("constraint_schema", "table_name"), strings.Join(names, ", "))
-}
-
-// RequireNoCascade stops the script if the deletes that it reverses may have cascaded into a table that it does not restore.
-func (s *SQL) RequireNoCascade(parent ddl.Name, covered []ddl.Name) {
-	s.w.WriteString("SET @child = " + UncoveredChild(parent, covered) + ";\n" + noteError)
-	s.w.WriteString("SET SESSION sql_mode = IF(@child IS NULL, @@SESSION.sql_mode, CONCAT('lastwrite: nothing was changed: ', @child));\n" + noteError)
 }

@@ -23,6 +23,8 @@ type Transaction struct {
 	Remark string // follows the statement
 
 	Statements []*Statement
+	// Parts has the bounds of the earlier transactions that its DROP DATABASE has logged. Bound is then the first of them.
+	Parts []string
 }
 
 // A Filter selects transactions, beyond their tables and times.
@@ -67,6 +69,7 @@ type List struct {
 	gaps    []string
 	groups  []*group
 	byKey   map[groupKey]*group
+	isPart  map[string]bool // by bound
 }
 
 // A groupKey keeps a large change apart from the usual ones of its shape.
@@ -87,7 +90,7 @@ type group struct {
 
 // NewList returns a list that groups its transactions by shape, unless they are few, or inOrder or a shape is set.
 func NewList(filter Filter, inOrder bool, printLine func(string)) *List {
-	return &List{filter: filter, isInOrder: inOrder || filter.IDs != nil, printLine: printLine, byKey: map[groupKey]*group{}}
+	return &List{filter: filter, isInOrder: inOrder || filter.IDs != nil, printLine: printLine, byKey: map[groupKey]*group{}, isPart: map[string]bool{}}
 }
 
 // Remark adds a line that is no transaction.
@@ -106,6 +109,9 @@ func (l *List) Add(t *Transaction) {
 		return
 	}
 	l.Matches++
+	for _, bound := range t.Parts {
+		l.isPart[bound] = true
+	}
 
 	selected := lists.Where(t.Statements, func(s *Statement) bool { return s.IsSelected })
 	for _, s := range selected {

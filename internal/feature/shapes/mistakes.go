@@ -17,6 +17,8 @@ type Mistake struct {
 	IsStatement bool     // the log lacks the earlier rows
 	IsDrop      bool     // the table or the column is gone
 	Tables      []string // with IsDrop: as patterns, if they are known
+
+	isOfDatabase bool
 }
 
 // Mistakes returns the marked and the large changes, and then the rare ones that overwrite rows. The list must not be in order.
@@ -38,6 +40,8 @@ func (l *List) Mistakes() (found []Mistake) {
 		}
 	}
 
+	found = slices.DeleteFunc(found, func(m Mistake) bool { return l.isPart[m.First] && !m.isOfDatabase })
+
 	// The statements of one transaction are taken back together.
 	seen := map[[3]string]bool{}
 	return slices.DeleteFunc(found, func(m Mistake) bool {
@@ -58,6 +62,9 @@ func (s *Statement) mistake(text string, first, last *Transaction) Mistake {
 	m := Mistake{Text: text, First: first.Bound, Last: last.Bound, IsStatement: s.isQuery, IsDrop: s.mark == ddl.Drops}
 	if m.IsDrop {
 		m.Tables = lists.Map(s.Tables, func(p ddl.Place) string { return p.Database + "." + cmp.Or(p.Object, "*") })
+	}
+	if m.IsDrop && s.DroppedDatabase != "" {
+		m.Tables, m.isOfDatabase = []string{s.DroppedDatabase + ".*"}, true
 	}
 	return m
 }

@@ -70,6 +70,8 @@ type Statement struct {
 	IsSelected bool        // it may change a selected table
 	Tables     []ddl.Place // the known targets of a statement without row events
 
+	DroppedDatabase string
+
 	text     []byte // the start of the first one; nil if only its rows are logged
 	effect   string // what stands for a text that is not logged
 	database string // the default of a statement without row events
@@ -248,6 +250,8 @@ func (r *Reader) addQuery(e *rowlog.Event) {
 		s.Tables = []ddl.Place{w.Target}
 	} else if w.Schema != nil && w.Schema.Kind == "TABLE" {
 		s.Tables = lists.Where(w.Schema.Places, func(p ddl.Place) bool { return p.Role == ddl.Subject })
+	} else if st := w.Schema; st != nil && st.Kind == "DATABASE" && (st.Verb == "DROP" || st.Replaces) && len(st.Places) > 0 {
+		s.DroppedDatabase = st.Places[0].Database
 	}
 
 	var isCertain bool
