@@ -140,7 +140,7 @@ func Main(args []string, env Env) int {
 	case err != nil && closed && errors.Is(err, context.Canceled):
 		return ExitOK
 	case failed != nil: // commands need not look
-		err = usage("standard output: %w", failed)
+		err = withRemainsOf(err, usage("standard output: %w", failed))
 	}
 	return complain(env, inputMistake(err))
 }

@@ -78,11 +78,11 @@ whose writing was interrupted always fails.`,
   lastwrite dump shop/orders.ibd --format jsonl`,
 		Args: atLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			err := cmp.Or(tableMistake(args), o.check(args), o.checkStaged())
-			if err == nil {
-				err = dumpTables(cmd.Context(), env, args, o)
+			if err := cmp.Or(tableMistake(args), o.check(args), o.checkStaged()); err != nil {
+				return err
 			}
-			if err != nil {
+			err := dumpTables(cmd.Context(), env, args, o)
+			if err != nil && cmd.Context().Err() != nil {
 				o.failEmptyPipe(env.Stdout)
 			}
 			return err

@@ -61,10 +61,12 @@ func (in *dumpInput) write(ctx context.Context, source *dump.Source, plan *point
 
 func (in *dumpInput) writeStream(ctx context.Context, w dumpWriter) (*dump.Summary, error) {
 	summary, err := w.WriteStream(ctx, in.env.Stdout)
-	if hasLostItsReader(in.env.Stdout) {
-		return nil, &exit{ExitIncomplete, errors.New("the reader of standard output ended early, so the dump is incomplete")}
-	}
-	if unfinished, ok := errors.AsType[*dump.UnfinishedError](err); ok {
+	unfinished, isUnfinished := errors.AsType[*dump.UnfinishedError](err)
+	switch {
+	case hasLostItsReader(in.env.Stdout): // Ctrl-C ends the client too
+		ended := &exit{ExitIncomplete, errors.New("the reader of standard output ended early, so the dump is incomplete")}
+		return nil, &leftBehind{ended, "the reader has only a part of the output; a server keeps what it has loaded of that"}
+	case isUnfinished:
 		return nil, &leftBehind{err, unfinished.Remains}
 	}
 	return summary, err
@@ -82,10 +84,11 @@ func writeDumpFiles(ctx context.Context, w dumpWriter, out string) (summary *dum
 	return summary, err
 }
 
-// failEmptyPipe follows an error of dump. A client takes an empty input for success, and its status is that of the pipeline.
+// failEmptyPipe follows an interruption. A client takes an empty input for success, and its status is that of the pipeline.
 func (o *dumpOptions) failEmptyPipe(w io.Writer) {
 	out, isFile := w.(*stdout)
-	if !isFile || o.List || o.Out != "" || o.Format != string(dump.SQL) || out.hasBegun() {
+	printsSQL := !o.List && o.Out == "" && o.Format == string(dump.SQL)
+	if !isFile || !printsSQL || out.hasBegun() {
 		return
 	}
 	if info, err := out.Stat(); err == nil && info.Mode()&(fs.ModeNamedPipe|fs.ModeSocket) != 0 {

@@ -153,7 +153,7 @@ func printStagedUndo(p printer, s *handback.UndoSummary, file func(name string) 
 		prose.JoinFirst(s.Staged.Tables, shownLines), s.Staged.Backup, s.Staged.Results)
 	printCost(p, s.Staged)
 	if n := s.Staged.Rewritten; n > 0 {
-		p.para(0, "WITHHELD: at least %s that later transactions have written again.", prose.Count(n, "row"))
+		p.para(0, "WITHHELD: at least %s, which the row events show to be written again.", prose.Count(n, "row"))
 	}
 	if n := s.Staged.Conflicts; n > 0 {
 		p.para(0, "The row events show later changes that concern %s. Review %s.", prose.Count(n, "row"), file(handback.ConflictFiles+".txt"))
@@ -191,7 +191,7 @@ func printLaterWrites(p printer, later shapes.Later, limit int) {
 		found = "Check these later statements, which may have written the same rows:"
 	}
 	p.para(0, "The load cannot see a write that copied a wrong value, or that missed a row because of the mistake. The logs were read %s %s%s. %s",
-		prose.Either(later.Damage == "", "up to", "only up to"), later.ReadUpTo, prose.If(later.Damage != "", " (%s)", later.Damage), found)
+		prose.Either(later.Damage == "", "up to", "without a gap only up to"), later.ReadUpTo, prose.If(later.Damage != "", " (%s)", later.Damage), found)
 	for i, w := range later.Writes {
 		if i == limit && limit > 0 {
 			p.line("  %s has %s.", summaryFile, prose.Count(len(later.Writes)-i, "more shape"))

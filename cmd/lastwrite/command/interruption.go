@@ -12,6 +12,14 @@ func (e *leftBehind) Error() string { return e.err.Error() + "\n" + e.remains }
 
 func (e *leftBehind) Unwrap() error { return e.err }
 
+// withRemainsOf returns an error that takes the place of an earlier one, and still says what is partial.
+func withRemainsOf(earlier, err error) error {
+	if partial, ok := errors.AsType[*leftBehind](earlier); ok {
+		return &leftBehind{err, partial.remains}
+	}
+	return err
+}
+
 // isOnlyStatus reports whether a command has finished its work, and has only a status to add.
 func isOnlyStatus(err error) bool {
 	e, ok := errors.AsType[*exit](err)

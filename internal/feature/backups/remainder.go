@@ -3,6 +3,7 @@ package backups
 import (
 	"cmp"
 	"context"
+	"errors"
 	"iter"
 
 	"github.com/lastwrite/lastwrite/parse/binlog"
@@ -34,15 +35,14 @@ func (p *Point) ContinuedTo(ctx context.Context, end Offset) *Point {
 	return continued
 }
 
-// logs yields each log, and at last the gap that ends them, if there is one.
+// logs yields each log and each gap.
 func (r *Remainder) logs(ctx context.Context) iter.Seq2[*Log, *Gap] {
 	return func(yield func(*Log, *Gap) bool) {
 		_, number := binlog.SplitName(r.start.Log)
 		var previous *Log
 		for l := range r.run.from(ctx, number) {
 			if previous != nil {
-				if g := previous.gapBefore(ctx, l); g != nil {
-					yield(nil, g)
+				if g := previous.gapBefore(ctx, l); g != nil && !yield(nil, g) {
 					return
 				}
 			}
@@ -65,13 +65,35 @@ func (r *Remainder) ReadEvents(ctx context.Context, v EventVisitor) error {
 			return &LogError{gap.Text}
 		}
 
-		var start int64
-		if l.Name == r.start.Log {
-			start = r.start.Bytes
-		}
-		if err := l.readEvents(ctx, start, wholeLog, v); err != nil {
+		if err := r.read(ctx, l, v); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// ReadPastGaps is ReadEvents, but passes each gap to note, and continues with the next log.
+func (r *Remainder) ReadPastGaps(ctx context.Context, v EventVisitor, note func(*LogError)) error {
+	for l, gap := range r.logs(ctx) {
+		if gap != nil {
+			note(&LogError{gap.Text})
+			continue
+		}
+
+		err := r.read(ctx, l, v)
+		if damage, isDamage := errors.AsType[*LogError](err); isDamage {
+			note(damage)
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *Remainder) read(ctx context.Context, l *Log, v EventVisitor) error {
+	var start int64
+	if l.Name == r.start.Log {
+		start = r.start.Bytes
+	}
+	return l.readEvents(ctx, start, wholeLog, v)
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
@@ -56,7 +57,8 @@ func TestWholeApplication(t *testing.T) {
 	_, summary = run(t, 1, "dump", node, "--accounts", "--out", out)
 	fresh := &server{t, realserver.Available(t).NewCluster(t, 1, realserver.Options{}).Nodes[0]}
 	fresh.start()
-	assert.Empty(t, fresh.shell(out, "cat *.sql | mariadb"))
+	assert.Regexp(t, `(?s)but is incomplete.*status 1`, fresh.shell(out, `mariadb 2>&1 < shop.tags.sql || echo "status $?"; mariadb -e 'DROP DATABASE shop'`))
+	assert.Empty(t, fresh.shell(out, "cat *.sql | mariadb "+sqlout.MySQL.PartialOption()))
 	fresh.shell(node, strings.Join(regexp.MustCompile(`(?m)^(datadir=|mariadb |cp ).*`).FindAllString(summary, -1), "\n"))
 	assert.Equal(t, want, fresh.application())
 

@@ -117,7 +117,11 @@ func (s *server) compareWithRecovered(dump, summary string, status int) {
 		time.Sleep(200 * time.Millisecond)
 	}
 	recovered := s.state()
-	s.load(dump)
+	if status == 0 {
+		s.load(dump)
+	} else {
+		s.loadPartial(dump)
+	}
 	loaded := s.state()
 	for _, match := range refused {
 		s.Log("REFUSED:", match[0])

@@ -166,6 +166,7 @@ func (j Job) WriteFiles(ctx context.Context, dir string) (*Summary, error) {
 		return nil, err
 	}
 
+	summary.isSplit = true
 	objects := j.settleObjects(summary)
 	if len(objects) == 0 && (j.Format != SQL || summary.missing() == "") {
 		return summary, cmp.Or(lastFile.Close(), os.Remove(lastFile.Name()))

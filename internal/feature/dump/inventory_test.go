@@ -118,7 +118,7 @@ func TestPagesOfDifferentMoments(t *testing.T) {
 	assert.Contains(t, sql, "\n-- conflict: (250,250,")
 	assert.Contains(t, summary, "same unique key as 1 row")
 	s.start()
-	s.load(sql)
+	s.loadPartial(sql)
 	assert.Equal(t, "498\n500\n1\n", s.sql("USE shop; SELECT COUNT(*) FROM a; SELECT id FROM a WHERE u = 250; SELECT id FROM z"))
 }
 

@@ -189,11 +189,11 @@ CREATE TABLE flipped (id INT PRIMARY KEY) SELECT seq id FROM seq_1_to_5`)
 	out, summary := run(t, 1, "dump", "node="+node, "peer="+peer)
 	assert.Equal(t, 4, strings.Count(summary, "has the whole row"), summary)
 	s.start()
-	s.load(out)
+	s.loadPartial(out)
 	const counts = "SELECT (SELECT COUNT(*) FROM shop.docs WHERE note IS NULL AND doc = ''), (SELECT id FROM shop.uniq), (SELECT id FROM shop.shapes), " +
 		"(SELECT COUNT(*) FROM shop.flipped)"
 	assert.Equal(t, []string{"3", "2", "2", "0"}, strings.Fields(s.sql(counts)))
-	s.load(strings.ReplaceAll(out, "\n-- unverified: ", "\n"))
+	s.loadPartial(strings.ReplaceAll(out, "\n-- unverified: ", "\n"))
 	assert.Equal(t, []string{"3", "2", "2", "5"}, strings.Fields(s.sql(counts)))
 }
 

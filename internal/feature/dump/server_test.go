@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
@@ -65,11 +66,28 @@ func (s *server) save(name string) string {
 
 // load replaces the database with a dump, through the ordinary client.
 func (s *server) load(dump string) {
+	out, err := s.tryLoad(dump)
+	require.NoError(s, err, "%.2000s", out)
+}
+
+// loadPartial loads a dump that has to fail at its end, unless the operator accepts that.
+func (s *server) loadPartial(dump string) {
+	out, err := s.tryLoad(dump)
+	require.Error(s, err)
+	require.Contains(s, out, "the load has reached its end but is incomplete")
+	require.NotContains(s, dump, "End of the dump")
+
+	loaded := s.state()
+	s.load(sqlout.AllowPartial + ";\n" + dump)
+	require.Equal(s, loaded, s.state())
+}
+
+func (s *server) tryLoad(dump string) (string, error) {
 	args := s.node.Client()
 	client := exec.CommandContext(s.Context(), args[0], args[1:]...)
 	client.Stdin = strings.NewReader("DROP DATABASE shop;\n" + dump)
 	out, err := client.CombinedOutput()
-	require.NoError(s, err, "%.2000s", out)
+	return string(out), err
 }
 
 var words = regexp.MustCompile(`\w+`)

@@ -23,6 +23,7 @@ type Summary struct {
 	InputError error // of Job.CheckInput
 
 	hasUnreadFiles, hasGaps bool
+	isSplit                 bool   // each table has its own file
 	partialOption           string // of the client; "" unless the format is SQL
 	verdict                 string // replaces the usual first sentence
 }
@@ -105,7 +106,8 @@ func (s *Summary) Lines(maxLosses int) []string {
 		lines = append(lines, "Also dumped: "+written+".")
 	}
 	if s.partialOption != "" && s.missing() != "" {
-		lines = append(lines, "The SQL is incomplete, so the client loads it and then ends with an error. To accept that, give it "+s.partialOption+".")
+		ending := prose.Either(s.isSplit, "so the client stops with an error after the first file that lacks something", "so the client loads it and then ends with an error")
+		lines = append(lines, "The SQL is incomplete, "+ending+". To accept that, give it "+s.partialOption+".")
 	}
 	verdict := fmt.Sprintf("Dumped %s in %s of %s.", prose.Count(rows, "row"), prose.Count(len(s.Tables)-skipped, "table"), s.Header.Title)
 	verdict = cmp.Or(s.verdict, verdict)

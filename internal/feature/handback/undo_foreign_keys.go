@@ -27,7 +27,8 @@ func (k loggedKeys) add(e *rowlog.Event) {
 		return
 	}
 
-	if p.Verb == "DROP" || p.Verb == "RENAME" || p.Replaces || ddl.NewPhrase(text).Has("DROP", "FOREIGN") || ddl.NewPhrase(text).Has("DROP", "CONSTRAINT") {
+	dropsKey := ddl.NewPhrase(text).Has("DROP", "FOREIGN") || ddl.NewPhrase(text).Has("DROP", "CONSTRAINT")
+	if p.Verb == "DROP" || p.Verb == "RENAME" || p.Replaces || dropsKey {
 		for _, name := range p.Targets {
 			delete(k, name)
 			if p.Kind == "DATABASE" {

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
@@ -152,6 +153,8 @@ INSERT INTO p VALUES (1, 'a'), (2, 'b'), (3, 'c'); INSERT INTO c (id, p) VALUES 
 		s.sql(use + c.newer)
 		if _, err := s.node.SQL(t.Context(), r.script); c.newer != "" {
 			assert.ErrorContains(t, err, fmt.Sprintf("stopped at seqno %d", last))
+		} else if c.withheld+c.irreversible > 0 {
+			assert.ErrorContains(t, err, partialLoad, "%+v", c)
 		} else {
 			assert.NoError(t, err, "%+v", c)
 		}
@@ -167,6 +170,8 @@ INSERT INTO p VALUES (1, 'a'), (2, 'b'), (3, 'c'); INSERT INTO c (id, p) VALUES 
 	s.sql(undo(t, 0, s.node.Dir, first, s.seqno()).script)
 	assert.Equal(t, want, checksums(s.state()))
 }
+
+const partialLoad = "the load has reached its end but is incomplete"
 
 // TestUndoUnderLoad: clients of three nodes write to the table during the mistake, the search and the undo.
 func TestUndoUnderLoad(t *testing.T) {
@@ -213,7 +218,7 @@ func TestUndoUnderLoad(t *testing.T) {
 	r := undo(t, 1, s.node.Dir, found[1], found[1])
 	assert.Equal(t, int64(1), r.WithheldRows)
 	assert.Contains(t, read(t, r.dir, "conflicts.txt"), "'written again'")
-	s.sql(r.script)
+	s.sql(sqlout.AllowPartial + ";\n" + r.script)
 	awaitWrites()
 	stop()
 	require.NoError(t, clients.Wait())

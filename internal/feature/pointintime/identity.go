@@ -112,8 +112,11 @@ func (id *rowIdentity) positions(columns []string, m *tableMap) (all []int) {
 func (id *rowIdentity) automatic(columns []string, m *tableMap) (names []string) {
 	for i, name := range columns {
 		at := slices.IndexFunc(id.definition.Columns, func(c tabledef.Column) bool { return strings.EqualFold(c.Name, name) })
-		isTime := m.Columns[i].Type == rowlog.Timestamp || m.Columns[i].Type == rowlog.DateTime
-		if at < 0 && isTime || at >= 0 && (id.definition.Columns[at].UpdatesToNow || id.definition.Columns[at].IsGenerated) {
+		isAutomatic := m.Columns[i].Type == rowlog.Timestamp || m.Columns[i].Type == rowlog.DateTime // for a column that was added since
+		if at >= 0 {
+			isAutomatic = id.definition.Columns[at].UpdatesToNow || id.definition.Columns[at].IsGenerated
+		}
+		if isAutomatic {
 			names = append(names, name)
 		}
 	}

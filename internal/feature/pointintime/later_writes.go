@@ -3,7 +3,6 @@ package pointintime
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -50,10 +49,7 @@ func (p *Plan) readLaterWrites(ctx context.Context, remainder *backups.Remainder
 	}
 
 	f.hasBegun, f.group = true, p.schema.groups
-	err := remainder.ReadEvents(ctx, f)
-	if damage, isDamage := errors.AsType[*backups.LogError](err); isDamage {
-		f.Damage, err = damage.Text, nil
-	}
+	err := remainder.ReadPastGaps(ctx, f, func(gap *backups.LogError) { f.Damage = cmp.Or(f.Damage, gap.Text) })
 	slices.SortStableFunc(f.Writes, func(a, b *shapes.LaterWrite) int { return cmp.Compare(a.Transactions, b.Transactions) })
 	p.Later = f.Later
 	return f.replayTo, err
@@ -144,8 +140,10 @@ func (p *Plan) sharedSeconds() string {
 
 // EndGroup implements backups.EventVisitor.
 func (f *laterWriteFinder) EndGroup(g *backups.EventGroup) {
-	f.ReadUpTo = g.End.String()
-	if f.needsReplay && !f.isRedefined {
+	if f.Damage == "" {
+		f.ReadUpTo = g.End.String()
+	}
+	if f.needsReplay && !f.isRedefined && f.Damage == "" { // no replay crosses a gap
 		f.replayTo = g.End
 	}
 	if f.needsReplay = false; f.group > 0 {

@@ -192,11 +192,12 @@ func (s *schema) noteLaterRows(t *table, m *tableMap, rows *rowlog.Rows, c *rowl
 			return
 		}
 		digest, ok := r.digest(image, positions)
-		isConflict := ok && positions != nil && r.changed[digest]&written != 0
+		isIdentified := ok && positions != nil
+		isConflict := isIdentified && r.changed[digest]&written != 0
 		if isConflict {
 			r.conflicts[digest] = true
 		}
-		if !isConflict && (!needsKeys || isComplete && ok && positions != nil) {
+		if !isConflict && (!needsKeys || isComplete && isIdentified) {
 			return
 		}
 
@@ -260,7 +261,8 @@ func (t *table) hiddenWrite(e *effect, hasNewNumbers bool) (written columnSet) {
 	}
 
 	// A key can only be deleted unnoticed if it is also inserted, in either order.
-	hasNewKeys := hasNewNumbers && t == e.written[0] && r.identity != nil && r.identity.isKey && slices.Contains(r.identity.names, strings.ToLower(t.counter))
+	isNumberedKey := r.identity != nil && r.identity.isKey && slices.Contains(r.identity.names, strings.ToLower(t.counter))
+	hasNewKeys := hasNewNumbers && t == e.written[0] && isNumberedKey
 	inserts := e.inserts && !hasNewKeys
 	r.hasInserts = r.hasInserts || inserts
 	r.hasDeleteStatements = r.hasDeleteStatements || e.deletes

@@ -82,7 +82,8 @@ func (o Origin) checks(isExempt, reason string) []string {
 		accept("TRUE", fmt.Sprintf("SELECT variable_value = %s FROM %s.global_status WHERE variable_name = 'wsrep_cluster_state_uuid'",
 			quoteText(o.Cluster), prose.Either(o.IsMySQL, "performance_schema", "information_schema")))
 	}
-	readsEvent := o.IsMySQL && o.Log != "" && o.GTID == "" && o.Cluster == "" && o.ServerUUID == ""
+	hasOnlyPosition := o.Log != "" && o.GTID == "" && o.Cluster == "" && o.ServerUUID == ""
+	readsEvent := o.IsMySQL && hasOnlyPosition
 	switch {
 	case o.ServerUUID != "": // a promoted replica has it among its GTIDs
 		accept("TRUE", "LOCATE("+quoteText(o.ServerUUID)+", CONCAT(@@server_uuid, ',', @@GLOBAL.gtid_executed)) > 0")

@@ -250,8 +250,8 @@ func (r *Reader) addQuery(e *rowlog.Event) {
 		s.Tables = []ddl.Place{w.Target}
 	} else if w.Schema != nil && w.Schema.Kind == "TABLE" {
 		s.Tables = lists.Where(w.Schema.Places, func(p ddl.Place) bool { return p.Role == ddl.Subject })
-	} else if st := w.Schema; st != nil && st.Kind == "DATABASE" && (st.Verb == "DROP" || st.Replaces) && len(st.Places) > 0 {
-		s.DroppedDatabase = st.Places[0].Database
+	} else if w.Schema != nil && dropsDatabase(w.Schema) {
+		s.DroppedDatabase = w.Schema.Places[0].Database
 	}
 
 	var isCertain bool
@@ -263,6 +263,10 @@ func (r *Reader) addQuery(e *rowlog.Event) {
 		s.selected[rowlog.Insert] = int64(ddl.ParseAccess(text, st.Database).Rows)
 	}
 	r.merge(s, st.Text)
+}
+
+func dropsDatabase(st *ddl.Statement) bool {
+	return st.Kind == "DATABASE" && (st.Verb == "DROP" || st.Replaces) && len(st.Places) > 0
 }
 
 // namesTable reports whether a statement may change a selected table. isCertain is false for the drop of a database that

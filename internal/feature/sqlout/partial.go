@@ -14,7 +14,7 @@ const AllowPartial = "SET " + allowVariable + " = 1"
 const IsPartialAllowed = allowVariable + " <=> 1"
 
 // NoOutput stands for SQL that could not begin. It is a syntax error in each dialect.
-const NoOutput = "'lastwrite has failed, and has written no SQL';\n"
+const NoOutput = "'lastwrite was interrupted, and has written no SQL';\n"
 
 // PartialOption returns the option of the client that accepts a partial load.
 func (d Dialect) PartialOption() string {

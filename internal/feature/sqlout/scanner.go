@@ -60,8 +60,8 @@ func (s *scanner) lastFailure(text []byte, end int) (length int) {
 }
 
 func (s *scanner) skipPlain(text []byte, end int) {
-	i := s.offset
-	for i < end && !isSyntax[text[i]] {
+	i, isEnclosed := s.offset, s.depth > 0
+	for i < end && (!isSyntax[text[i]] || isEnclosed && text[i] == ',') {
 		i++
 	}
 	s.offset = i
@@ -71,6 +71,16 @@ func (s *scanner) skipPlain(text []byte, end int) {
 func (s *scanner) skipEnclosed(text []byte, end int) {
 	hasEscapes := s.dialect == MySQL && (s.closer == '\'' || s.closer == '"')
 	i := s.offset
+	if n := bytes.IndexByte(text[i:end], s.closer); s.closer != endOfComment { // most strings have no escape
+		if n < 0 {
+			n = end - i
+		}
+		if !hasEscapes || bytes.IndexByte(text[i:i+n], '\\') < 0 {
+			s.offset += n
+			return
+		}
+	}
+
 	for ; i < end; i++ {
 		if c := text[i]; c == '\\' && hasEscapes {
 			i++
@@ -132,7 +142,8 @@ func (s *scanner) step(text []byte) (fails bool) {
 // startComment leaves out /*!, whose content both servers read. Only MariaDB reads that of /*M!.
 func (s *scanner) startComment(text []byte) bool {
 	isMySQL := s.dialect == MySQL
-	hasDashes := bytes.HasPrefix(text, []byte("--")) && (!isMySQL || !s.isInStatement || len(text) == 2 || text[2] <= ' ')
+	needsSpace := isMySQL && s.isInStatement
+	hasDashes := bytes.HasPrefix(text, []byte("--")) && (!needsSpace || len(text) == 2 || text[2] <= ' ')
 	switch {
 	case hasDashes, text[0] == '#' && isMySQL:
 		s.closer = endOfLine

@@ -21,7 +21,7 @@ const (
 	SQLite
 )
 
-const bufferSize = 256 << 10
+const bufferSize = 64 << 10
 
 // A Writer buffers SQL, and keeps its first error. Its owner ends it with Finish or Abort.
 type Writer struct {
@@ -41,7 +41,7 @@ type target interface {
 
 // New starts SQL in w, which is treated as a stream unless it is a regular file that can be overwritten.
 func New(w io.Writer, d Dialect) *Writer {
-	var t target = &stream{w: w, scanner: newScanner(d)}
+	var t target = newStream(w, d)
 	if f, start, ok := asFile(w); ok {
 		t = &file{w: f, start: start}
 	}

@@ -47,6 +47,7 @@ func (c *Column) reads(other *Column) bool {
 
 func (t *Table) dependsOnTimeZone(c *Column, dependent []*Column) bool {
 	words := ddl.Keywords(c.field.Generation)
-	return c.isTimestamp() || words["FROM_UNIXTIME"] || words["UNIX_TIMESTAMP"] || slices.ContainsFunc(dependent, c.reads) ||
-		slices.ContainsFunc(t.Columns, func(other Column) bool { return other.isTimestamp() && c.reads(&other) })
+	convertsTime := c.isTimestamp() || words["FROM_UNIXTIME"] || words["UNIX_TIMESTAMP"]
+	readsTimestamp := slices.ContainsFunc(t.Columns, func(other Column) bool { return other.isTimestamp() && c.reads(&other) })
+	return convertsTime || readsTimestamp || slices.ContainsFunc(dependent, c.reads)
 }

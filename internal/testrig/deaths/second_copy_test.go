@@ -92,7 +92,8 @@ func (d *desk) reloadArchive() {
 	require.NotNil(d, gap)
 	d.must(0, "ssh node2 sudo lastwrite dump /var/lib/mysql --table shop.archive --into old_rows | ssh node3 sudo mariadb")
 
-	d.asRoot("node3", `mariadb -e 'SET foreign_key_checks = 0; DROP TABLE shop.archive' && cat /srv/rows/*.sql | mariadb &&
+	d.asRoot("node3", `mariadb -e 'SET foreign_key_checks = 0; DROP TABLE shop.archive' &&
+		cat /srv/rows/*.sql | mariadb --init-command='SET @lastwrite_allow_partial = 1' &&
 		mariadb -e 'SET foreign_key_checks = 0;
 		INSERT INTO shop.archive SELECT * FROM old_rows.archive WHERE id > `+gap[1]+` AND id < `+gap[2]+`;
 		FLUSH TABLES shop.archive FOR EXPORT; UNLOCK TABLES; DROP DATABASE old_rows'`, 0)

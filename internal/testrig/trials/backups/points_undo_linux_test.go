@@ -150,7 +150,11 @@ func (r *undoRound) undoAndCompare(table, input string) {
 		r.undoAndCompare(table, "files")
 		return
 	}
-	require.NoError(t, err, output)
+	if status == 0 {
+		require.NoError(t, err, output)
+	} else {
+		require.Contains(t, output, "the load has reached its end but is incomplete")
+	}
 
 	require.Equal(t, r.rows(r.control, "id, note", table), r.rows(r.live, "id, note", table), "a later write is lost, or a row is missing:\n%s", page)
 	require.Equal(t, r.rows(r.control, "id", "audit"), r.rows(r.live, "id", "audit"), "a trigger has fired")

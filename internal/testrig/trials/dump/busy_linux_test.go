@@ -64,7 +64,7 @@ func newBusyTrial(t *testing.T) *busyTrial {
 	cluster := realserver.Available(t).NewCluster(t, 3, realserver.Options{Binlog: true, Settings: settings, Life: 2 * time.Hour})
 	require.NoError(t, cluster.Start(t.Context()))
 	u := &busyTrial{dataDir: cluster.Nodes[0].Dir, sockets: lists.Map(cluster.Nodes, func(n *realserver.Node) string { return filepath.Join(n.Home, "s") })}
-	u.liveTrial = &liveTrial{&untilTrial{T: t, dir: postmortem.TempDir(t), program: build.ProgramOr(t, *program), source: &server{socket: u.sockets[0]}}}
+	u.liveTrial = &liveTrial{untilTrial: &untilTrial{T: t, dir: postmortem.TempDir(t), program: build.ProgramOr(t, *program), source: &server{socket: u.sockets[0]}}}
 	return u
 }
 
@@ -219,7 +219,7 @@ func (u *busyTrial) repair(database string, mistake blogMistake, begun time.Time
 	if _, isExit := err.(*exec.ExitError); !isExit {
 		require.NoError(u, err)
 	}
-	return screens + printed, err == nil, outcomes
+	return screens + printed, err == nil || strings.Contains(printed, partialLoad), outcomes
 }
 
 var withheldTable = regexp.MustCompile(`(?m)^\w+\.(\w+)(?:\t\d+){4}\t(\S+)$`)

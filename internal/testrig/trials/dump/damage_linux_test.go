@@ -268,10 +268,11 @@ func TestDamagedFiles(t *testing.T) {
 			require.NoError(t, os.WriteFile(work+"/dump.sql", script, 0o600))
 			target.pairs(t, "DROP DATABASE IF EXISTS shop")
 			_, rejection := target.load(t, []string{work + "/dump.sql"})
-			assert.Empty(t, rejection, description)
 			if status == 0 {
+				assert.Empty(t, rejection, description)
 				assert.Equal(t, want, target.shopState(t), "%s: %s", description, summary)
 			} else {
+				assert.Contains(t, rejection, partialLoad, description)
 				file, _, _ := strings.Cut(description, " ")
 				for i, checksum := range target.checksums(t) {
 					assert.True(t, checksum == want[i] || mayDiffer(checksum[0], file, summary), "%s: %s: %s", description, checksum[0], summary)

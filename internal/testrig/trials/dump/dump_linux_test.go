@@ -93,7 +93,7 @@ func TestDump(t *testing.T) {
 			outcome, _, _ = strings.Cut("refused: "+reason, "\n")
 		case strings.Contains(rejections[name], "Unknown system variable 'system_versioning_insert_history'") && strings.Contains(messages, name):
 			outcome = "system-versioned: this server cannot load it, as the program warns"
-		case !exists || rejections[name] != "":
+		case !exists || rejections[name] != "" && !(strings.Contains(rejections[name], partialLoad) && strings.Contains(messages, "WARNING on "+name+":")):
 			t.Errorf("%s is not loaded: %s", name, rejections[name])
 		default:
 			outcome = s.compare(t, name, want[name], loaded)

@@ -212,9 +212,12 @@ func TestWithheldRowsFailTheLoad(t *testing.T) {
 	for _, c := range []struct {
 		later, setting string
 		fails          bool
-	}{{"", "NULL", false}, {conflict, "NULL", true}, {conflict, "1", true}, {conflict, "0", false}} {
+	}{
+		{"", "fail_if_withheld = NULL", false}, {conflict, "fail_if_withheld = NULL", true}, {conflict, "fail_if_withheld = 1", true},
+		{conflict, "fail_if_withheld = 0", false}, {conflict, "allow_partial = 1", false}, {conflict, "allow_partial = 0", true},
+	} {
 		sql := u.prepare(liveCase{tables: audited, mistake: []string{"UPDATE t SET n = 0"}, later: c.later})
-		output, err := u.plainClient(sql, "--init-command=SET @lastwrite_fail_if_withheld = "+c.setting)
+		output, err := u.plainClient(sql, "--init-command=SET @lastwrite_"+c.setting)
 		assert.Equal(t, c.fails, err != nil, output)
 		assert.Equal(t, u.rows("control"), u.rows("live"))
 		assert.Len(t, u.ownObjects(), 1, "only the results stay")

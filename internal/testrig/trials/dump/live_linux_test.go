@@ -17,6 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/internal/testrig/postmortem"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
@@ -26,6 +28,7 @@ type liveCase struct {
 	name, tables string
 	mistake      []string // those that start with "good " are writes of other clients
 	later        string
+	laterFormat  string   // ROW unless it is set
 	remains      string   // what the control runs besides, for the rows that are withheld
 	format       string   // STATEMENT unless it is set
 	flags        []string // --shape alone takes that of the most transactions
@@ -151,13 +154,14 @@ func liveCases() []liveCase {
 // A liveTrial has one server, on which mistakes are made and reversed.
 type liveTrial struct {
 	*untilTrial
+	isPartial bool // the last undo has ended with status 1
 }
 
 func newLiveTrial(t *testing.T) *liveTrial {
 	if *mySQLDir == "" {
 		realserver.Available(t)
 	}
-	u := &liveTrial{newUntilTrial(t, "--server-id=1", "--log-bin-trust-function-creators=1", "--character-set-server=utf8mb4",
+	u := &liveTrial{untilTrial: newUntilTrial(t, "--server-id=1", "--log-bin-trust-function-creators=1", "--character-set-server=utf8mb4",
 		"--loose-binlog-rows-query-log-events", // MySQL has no statement texts without it
 		"--lock-wait-timeout=120")}             // a lock that a failed test leaves must not block the others
 	t.Cleanup(func() { _ = u.source.db.Close() })
@@ -240,7 +244,8 @@ func (u *liveTrial) undo(from, to string, flags ...string) (sql, screen string) 
 	u.Helper()
 	require.NoError(u, os.RemoveAll(filepath.Join(u.dir, "undo")))
 	screen, messages, status := u.lastwrite(append([]string{"extract", "backup", "--undo", "--from", from, "--to", to, "--out", "undo"}, flags...)...)
-	require.Zero(u, status, screen+messages)
+	u.isPartial = strings.Contains(screen, "The undo is incomplete")
+	require.Equal(u, rank.Int(u.isPartial), status, screen+messages)
 	text, err := os.ReadFile(filepath.Join(u.dir, "undo", "undo.sql"))
 	require.NoError(u, err)
 	return string(text), screen
@@ -284,7 +289,7 @@ func (u *liveTrial) prepare(c liveCase) string {
 		}
 	}
 	u.sql("SET sql_log_bin = 0; USE control; " + cmp.Or(c.remains, "DO 0") + ";\n" + c.later)
-	u.write("ROW", c.later)
+	u.write(cmp.Or(c.laterFormat, "ROW"), c.later)
 	u.archive()
 
 	if c.replaces {
@@ -300,7 +305,7 @@ func (u *liveTrial) prepare(c liveCase) string {
 		c.flags = append(c.flags, firstShape.FindStringSubmatch(screen)[1])
 	}
 	sql, screen := u.undo(from, to, c.flags...)
-	assert.NotContains(u, screen, "WARNING")
+	assert.Equal(u, strings.Contains(c.says, "WARNING"), strings.Contains(screen, "WARNING"), screen)
 	assert.Regexp(u, c.says, screen)
 	return sql
 }
@@ -308,7 +313,7 @@ func (u *liveTrial) prepare(c liveCase) string {
 func TestChangesOfLiveTables(t *testing.T) {
 	t.Parallel()
 	shared := newLiveTrial(t)
-	for _, c := range liveCases() {
+	for _, c := range append(liveCases(), laterWriteCases()...) {
 		t.Run(c.name, func(t *testing.T) {
 			u := shared.in(t)
 			sql := u.prepare(c)
@@ -325,6 +330,7 @@ func TestChangesOfLiveTables(t *testing.T) {
 
 			require.NoError(t, err, "%.3000s", output)
 			assert.Regexp(t, c.prints, output)
+			assert.True(t, !u.isPartial || withheldError.MatchString(output), "status 1, and nothing is withheld")
 			assert.Equal(t, u.rows("control"), u.rows("live"))
 			for table, contents := range u.source.contents(t, "live", savedCopy.MatchString) {
 				assert.Equal(t, before[savedCopy.ReplaceAllString(table, "")], rowsOf(contents))
@@ -337,7 +343,7 @@ func (u *liveTrial) in(t *testing.T) *liveTrial {
 	copied := *u.untilTrial
 	copied.T = t
 	t.Cleanup(func() { postmortem.KeepIfFailed(t, u.dir) }) // the next case replaces the backup
-	return &liveTrial{&copied}
+	return &liveTrial{untilTrial: &copied}
 }
 
 // Each type goes through the procedures, as an insert and as an update, with a key and without one.
@@ -399,4 +405,20 @@ func TestStatementsInTheSystemTimeZone(t *testing.T) {
 	sql, summary, _ := u.lastwrite("dump", "backup", "--until", point, "--table", "live.t", "--into", "copy")
 	assert.Contains(t, summary, "SET @lastwrite_time_zone")
 	assert.Equal(t, "1970-01-02 09:00:00\n", u.sql("SET @lastwrite_time_zone = '+09:00';\n"+sql+"SELECT at FROM copy.t"))
+	assert.Equal(t, u.sql("SET time_zone = 'SYSTEM'; SELECT FROM_UNIXTIME(86400)"), lastLine(u.sql("DROP DATABASE copy;\n"+sql+"SELECT at FROM copy.t")),
+		"the source needs no zone")
+
+	// Without its logs, the server is another one.
+	u.sql("DROP DATABASE copy; " + prose.Either(*mySQLDir == "", "RESET MASTER", "RESET BINARY LOGS AND GTIDS TO 900"))
+	for setting, refusal := range map[string]string{"NULL": "may have another system time zone", "'Nowhere/City'": "Unknown or incorrect time zone"} {
+		output, err := u.plainClient(sql, "--init-command=SET @lastwrite_time_zone = "+setting)
+		assert.Error(t, err)
+		assert.Contains(t, output, refusal)
+		assert.Empty(t, u.ownObjects())
+	}
+	assert.Equal(t, "1970-01-02 09:00:00\n", u.sql("SET @lastwrite_time_zone = '+09:00';\n"+sql+"SELECT at FROM copy.t"))
+}
+
+func lastLine(text string) string {
+	return text[strings.LastIndex(strings.TrimSuffix(text, "\n"), "\n")+1:]
 }

@@ -17,7 +17,7 @@ func (s *server) application(t *testing.T) string {
 	return string(out)
 }
 
-// TestMySQLApplication: after the dump, a new server has what the old one had. Without a table, its dump still loads.
+// TestMySQLApplication: after the dump, a new server has what the old one had. Without a table, its dump still loads, and then fails.
 func TestMySQLApplication(t *testing.T) {
 	if *mySQLDir == "" {
 		t.Skip("needs -mysql: see docs/dev/trials-dump.md")
@@ -39,8 +39,9 @@ func TestMySQLApplication(t *testing.T) {
 	require.Empty(t, rejection)
 	assert.Equal(t, want, target.application(t))
 	target.pairs(t, "DROP DATABASE shop")
-	_, rejection = target.load(t, rest)
-	assert.Empty(t, rejection)
+	loaded, rejection := target.load(t, rest)
+	assert.Equal(t, len(rest)-1, loaded)
+	assert.Contains(t, rejection, partialLoad)
 }
 
 // Another variable imitates the strict mode of Percona XtraDB Cluster.

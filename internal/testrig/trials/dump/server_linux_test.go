@@ -113,6 +113,9 @@ func (s *server) load(t *testing.T, paths []string) (loaded int, message string)
 	return strings.Count(output.String(), "file is loaded\n"), message
 }
 
+// partialLoad is in the error with which a load ends that has all the rows of an incomplete dump.
+const partialLoad = "the load has reached its end but is incomplete"
+
 // pairs returns the rows of a query with two columns.
 func (s *server) pairs(t *testing.T, query string, args ...any) (pairs [][2]string) {
 	t.Helper()

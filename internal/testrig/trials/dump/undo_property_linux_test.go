@@ -198,6 +198,7 @@ func (d *undoDraw) check(format string, isPhysical bool) string {
 	// A later insert stays, even if control has rejected it.
 	wrong := slices.DeleteFunc(after.differences(control), func(tag string) bool { return len(tag) == 3 && control[tag] == "" })
 	listed := d.listed(output)
+	assert.True(d, !d.isPartial || len(listed) > 0, "status 1, and nothing is withheld")
 	assert.Subset(d, slices.Concat([]string{}, listed, d.writtenByNamed(later)), wrong, "live %v, control %v", after, control)
 	switch {
 	case len(wrong) == 0:
