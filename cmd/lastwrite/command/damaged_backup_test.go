@@ -97,3 +97,19 @@ func TestDumpReadsDamageIfNoBackupIsIntact(t *testing.T) {
 		assert.Regexp(t, `LOST in library.loans.*page 4`, summary, "that is the damage of the newer backup")
 	}
 }
+
+func TestUndoNamesTheDamagedBackupThatItSkips(t *testing.T) {
+	f := unpackFolder(t)
+	f.remove("inc1")
+	f.remove("inc2")
+	require.NoError(t, os.Rename(f.path("full"), f.path("2026-12-27")))
+	require.NoError(t, os.CopyFS(f.path("2026-12-28"), os.DirFS(f.path("2026-12-27"))))
+	table := f.read("2026-12-28/shop/orders.ibd")
+	table[4<<14+500]++
+	f.write("2026-12-28/shop/orders.ibd", table)
+
+	status, output := f.run(nil, "undo", f.dir, "--at", "0-1-30", "-o", filepath.Join(t.TempDir(), "undo"))
+	assert.Equal(t, command.ExitOK, status, output)
+	assert.Contains(t, output, "backup    2026-12-27")
+	assert.Contains(t, output, "The newer backup 2026-12-28 was not used")
+}

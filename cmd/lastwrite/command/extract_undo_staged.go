@@ -180,6 +180,9 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 	}
 
 	notes := summary.Header.Notes
+	for _, b := range in.choice.Damaged {
+		notes = append(notes, "The newer backup "+b.Name+" was not used, because "+b.Damage()+".")
+	}
 	if plan.Runs() > 1 {
 		notes = append(notes, fmt.Sprintf("Other writes of the same tables divide the selection into %d parts. The load reverses the last one first.", plan.Runs()))
 	}

@@ -67,8 +67,9 @@ func (c *chooser) damagedAfter(used *backups.Backup) []*backups.Backup {
 }
 
 // noteDamage names the backups that the choice of tables has skipped.
-func (c *chooser) noteDamage(used *backups.Backup) {
-	for _, b := range c.damagedAfter(used) {
+func (t *Tables) noteDamage(c *chooser, used *backups.Backup) {
+	t.Damaged = c.damagedAfter(used)
+	for _, b := range t.Damaged {
 		c.note(analyze.Warning, b.Path, "the rows are from the older backup %s, because this one cannot be used: %s. To read it nevertheless, add %s",
 			used.Name, b.Damage(), recovery.Line("--choose %s", b.Name))
 	}

@@ -33,6 +33,7 @@ type Tables struct {
 
 	Source  *backups.Point    // at the target, or else the backup itself; nil if the source is a node
 	IsNamed bool              // the user has asked for that very backup
+	Damaged []*backups.Backup // the newer backups that were skipped for a damaged page in one of the tables
 	Servers []*pathlist.Entry // the data directories of MariaDB and MySQL that are no backups
 }
 
@@ -117,7 +118,7 @@ func (t *Tables) resolveWithoutLogs(ctx context.Context, c *chooser, ends []*bac
 func (t *Tables) adopt(c *chooser, resolved backups.Resolution) {
 	t.Source, t.IsNamed = resolved.Point, c.folder.IsNamed(resolved.Point.Backup)
 	c.noteResolution(resolved)
-	c.noteDamage(resolved.Point.Backup)
+	t.noteDamage(c, resolved.Point.Backup)
 }
 
 func (c *chooser) noteUnappliedLogs() {
