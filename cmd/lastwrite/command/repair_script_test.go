@@ -67,6 +67,21 @@ func TestOnlyPlanNeedsATemporaryDirectory(t *testing.T) {
 	assert.NotEqual(t, ExitOK, status, screen)
 }
 
+func TestRepairWithoutAScriptFails(t *testing.T) {
+	fixtures.Linux(t)
+	nodes := fixtures.Open(t, "galera", "clean-stop-one-by-one").Nodes
+	node := nodes[len(nodes)-1]
+	t.Chdir(t.TempDir())
+	fixtures.CopyTo(t, "db", node.Path)
+	require.NoError(t, os.Chmod("db/ibdata1", 0o400)) // a script could not undo the chmod -R that repairs this
+
+	screen, status := typeLine(t, testEnv(t), "repair db --out repaired")
+	assert.Equal(t, ExitFindings, status, screen)
+	assert.Contains(t, screen, "no script was written")
+	assert.NoFileExists(t, "repaired/recover.sh")
+	assert.FileExists(t, "repaired/db/ibdata1")
+}
+
 func TestAFullDiskGetsTheAdviceOfItsCommand(t *testing.T) {
 	for _, err := range []error{&repair.SpaceError{Needed: 2, Free: 1, Dir: "/tmp"}, &fs.PathError{Op: "write", Path: "/tmp/a", Err: syscall.ENOSPC}} {
 		assert.ErrorContains(t, withSpaceAdvice(err, adviceOnTempDir), "TMPDIR")
