@@ -36,25 +36,22 @@ func TestLowPositions(t *testing.T) {
 		}
 
 		d.dieUnderLoad(0)
-		d.plan("--plan restore-primary-component")
-		d.recoverWithMisledServers()
+		d.recoverWithMisledServers("restore-primary-component")
 
 		d.under(6*time.Second, func() { d.run("kill", "node2", "node3"); time.Sleep(time.Second); d.run("kill") })
 		d.wake(d.machines...)
-		d.plan("")
-		d.must(0, `lastwrite plan incident -o bootstrap.sh --plan $(lastwrite analyze -o json incident | grep -om 1 'continue-from-node.')`)
-		d.must(0, "mv bootstrap.sh recover.sh")
-		d.recoverWithMisledServers()
+		d.recoverWithMisledServers("$(lastwrite analyze -o json incident | grep -o 'continue-from-node.' | sed q)")
 	}
 }
 
-// recoverWithMisledServers runs the script until it succeeds, and after each stop corrects the host that has caused it.
-func (d *desk) recoverWithMisledServers() {
+// recoverWithMisledServers runs a plan until it succeeds. After each refusal it corrects the hosts that have caused it, and analyzes again.
+func (d *desk) recoverWithMisledServers(plan string) {
 	const wrapper = "/usr/local/sbin/mariadbd"
+	d.plan("--plan " + plan)
 	d.everywhere(recovery.Line("printf %%s %s >%s && chmod 755 %s", misledServer, wrapper, wrapper))
 
 	for misled := slices.Clone(d.machines); len(misled) > 0; {
-		assert.Contains(d, d.must(1, "sh recover.sh --yes"), "STOP: the position does not fit")
+		assert.Contains(d, d.must(4, "sh recover.sh --yes"), "STOP: the position does not fit")
 
 		before := len(misled)
 		misled = slices.DeleteFunc(misled, func(host string) bool {
@@ -63,6 +60,7 @@ func (d *desk) recoverWithMisledServers() {
 			return status == 0
 		})
 		require.Less(d, len(misled), before)
+		d.plan("--plan " + plan)
 	}
 
 	d.must(0, "sh recover.sh --yes")
