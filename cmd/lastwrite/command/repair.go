@@ -45,9 +45,9 @@ nothing is kept and the command fails.
 
 DIR also gets recover.sh, which installs the repaired files on the hosts,
 restore-notes.txt (how to run it, the same steps to type, and the keys to
-restore), MANIFEST.txt (hashdeep) and plan.json. There is no script with --node
-or with a plan file. If the script cannot be written otherwise, the copies are
-kept, and the exit status is 1.
+restore), MANIFEST.txt (hashdeep) and plan.json. There is no script with --node,
+with a plan file, or for a plan with only manual steps. If it cannot be
+written for another reason, the copies are kept, and the exit status is 1.
 
 With --node, only that node's directory is written, typically on its own host.
 Pass the nodes that its files come from, which for most plans is only that node.
@@ -223,6 +223,9 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, scr
 func (a *analysis) printInstallation(env Env, p *analyze.Plan, script *installer, out string) {
 	notes := escape.Text(filepath.Join(out, repaired.NotesName))
 	if script.recovery == nil {
+		if script.refusal != nil && !script.isPromised {
+			printFolded(env, "", escape.Text(script.reason()))
+		}
 		if a.hasStepsInPlace(p) {
 			printStepsInPlace(env, p)
 		}

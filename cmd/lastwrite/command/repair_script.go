@@ -19,8 +19,9 @@ import (
 
 // An installer is the recover.sh that repair writes beside its copies.
 type installer struct {
-	recovery *script.Recovery // nil if there is none
-	refusal  *exit            // why there is none; nil if none was asked for
+	recovery   *script.Recovery // nil if there is none
+	refusal    *exit            // why there is none; nil if none was asked for
+	isPromised bool             // the analysis offers a script for the plan. Other plans have only steps to type, wherever they are written
 }
 
 // installerOf prepares the script of a plan, without its repaired files. The copies are of use without a script, so a refusal
@@ -34,14 +35,14 @@ func (a *analysis) installerOf(ctx context.Context, env Env, c *analyze.Cluster,
 	a.packsOwnOutput = true
 	r, err := a.scriptOf(ctx, env, c, p, &o.planOptions)
 	if err == nil {
-		return &installer{recovery: r}, nil
+		return &installer{recovery: r, isPromised: true}, nil
 	}
 
 	refusal, isRefused := errors.AsType[*exit](err)
 	if !isRefused || ctx.Err() != nil || len(o.SSH) > 0 {
 		return nil, err
 	}
-	return &installer{refusal: refusal}, nil
+	return &installer{refusal: refusal, isPromised: p.Script != ""}, nil
 }
 
 // addFiles gives the script the repaired files in a directory. If they are too large for it, there is no script.
@@ -67,7 +68,7 @@ func (i *installer) reason() string {
 
 // failure returns the error with which repair ends if it has written its copies, but not their script.
 func (i *installer) failure(out string) error {
-	if i.refusal == nil {
+	if i.refusal == nil || !i.isPromised {
 		return nil
 	}
 	return &exit{ExitFindings, fmt.Errorf("%s\nthe copies are complete; install them with the steps in %s", i.reason(), filepath.Join(out, repaired.NotesName))}

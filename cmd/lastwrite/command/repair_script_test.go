@@ -67,7 +67,22 @@ func TestOnlyPlanNeedsATemporaryDirectory(t *testing.T) {
 	assert.NotEqual(t, ExitOK, status, screen)
 }
 
-func TestRepairWithoutAScriptFails(t *testing.T) {
+func TestRepairWithoutItsScriptFails(t *testing.T) {
+	nodes := fixtures.Open(t, "galera", "split-brain-isolated-pc-bootstrap").Nodes
+	t.Chdir(t.TempDir())
+	for _, n := range nodes {
+		fixtures.CopyTo(t, n.Name, n.Path)
+	}
+
+	// The plan stops servers that serve, which no script does by itself.
+	screen, status := typeLine(t, testEnv(t), "repair node1 node2 node3 --running node3 --choose node1 --out repaired")
+	assert.Equal(t, ExitFindings, status, screen)
+	assert.Contains(t, screen, "no script was written")
+	assert.NoFileExists(t, "repaired/recover.sh")
+	assert.FileExists(t, "repaired/node1/ibdata1")
+}
+
+func TestRepairSaysThatAPlanHasNoScript(t *testing.T) {
 	fixtures.Linux(t)
 	nodes := fixtures.Open(t, "galera", "clean-stop-one-by-one").Nodes
 	node := nodes[len(nodes)-1]
@@ -76,7 +91,7 @@ func TestRepairWithoutAScriptFails(t *testing.T) {
 	require.NoError(t, os.Chmod("db/ibdata1", 0o400)) // a script could not undo the chmod -R that repairs this
 
 	screen, status := typeLine(t, testEnv(t), "repair db --out repaired")
-	assert.Equal(t, ExitFindings, status, screen)
+	assert.Equal(t, ExitOK, status, screen)
 	assert.Contains(t, screen, "no script was written")
 	assert.NoFileExists(t, "repaired/recover.sh")
 	assert.FileExists(t, "repaired/db/ibdata1")
