@@ -65,5 +65,5 @@ func TestWholeApplication(t *testing.T) {
 	require.NoError(t, os.Remove(filepath.Join(node, "shop", "orders.ibd")))
 	damaged, summary := run(t, 1, "dump", node)
 	assert.Contains(t, summary, "skipped trigger shop.stamp")
-	fresh.load(damaged)
+	fresh.loadPartial(damaged)
 }

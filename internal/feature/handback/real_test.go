@@ -241,6 +241,22 @@ func TestSplitBrainIsMerged(t *testing.T) {
 	assert.Equal(t, "1\n", s.sql("SELECT COUNT(DISTINCT lastwrite_seqno) >= 10 AND MIN(lastwrite_reason) > '' FROM lastwrite_withheld.shop__customers"))
 	_, err := s.node.SQL(t.Context(), read(t, s.path("out", "withheld.sql")))
 	assert.ErrorContains(t, err, "review this file")
+
+	// Unless the operator accepts it, each form commits the same and then fails.
+	s.start("kept")
+	_, err = s.node.SQL(t.Context(), read(t, s.path("out", "replay.sql")))
+	assert.ErrorContains(t, err, partialLoad)
+	assert.Equal(t, states[0], s.state())
+
+	extract(t, 1, s.path("lost"), s.path("kept"), "--node", "lost", "--not-in", "kept", "--format=script", "--out", s.path("script"))
+	s.start("kept")
+	args := append([]string{s.path("script", "replay.sh")}, s.node.Client()...)
+	said, err := exec.CommandContext(t.Context(), "sh", args...).CombinedOutput()
+	assert.Error(t, err)
+	assert.Contains(t, string(said), partialLoad)
+	assert.Equal(t, states[0], s.state())
+	said, err = exec.CommandContext(t.Context(), "sh", append(args, "--init-command="+sqlout.AllowPartial)...).CombinedOutput()
+	assert.NoError(t, err, "%s", said)
 }
 
 // TestBinaryLogFillsTheCache: the oldest transactions are in the binary log alone.

@@ -24,7 +24,7 @@ var procedures embed.FS
 const (
 	targetsTable = `targets (number INT PRIMARY KEY, live_database VARCHAR(64), live_table VARCHAR(64), label TEXT, live TEXT,
   column_names MEDIUMTEXT, key_names TEXT, key_n_l TEXT, counter BIGINT UNSIGNED,
-  assigned MEDIUMTEXT, may_move_rows BOOL, group_of_row MEDIUMTEXT, has_rounded_floats BOOL, has_long_float MEDIUMTEXT, has_later_rows BOOL)`
+  assigned MEDIUMTEXT, may_move_rows BOOL, group_of_row MEDIUMTEXT, has_rounded_floats BOOL, has_long_float MEDIUMTEXT)`
 	summaryTable = `summary (number INT PRIMARY KEY, table_name TEXT, inserted BIGINT, updated BIGINT, deleted BIGINT, withheld BIGINT, withheld_rows_in TEXT)`
 )
 

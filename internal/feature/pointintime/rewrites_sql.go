@@ -38,14 +38,17 @@ func (w *changeWriter) recordRewrites(t *table) {
 	}
 }
 
+// createLaterTable makes no temporary table: MySQL cannot open one for two triggers of a statement, and a retry needs it too.
+// But only a temporary one can be created from a query where GTIDs are enforced.
 func (w *changeWriter) createLaterTable(t *table) {
 	r := t.rewrites
 	names := strings.Join(r.identity.quoted(""), ", ")
-	w.run("DROP TEMPORARY TABLE IF EXISTS %s", w.laterTable(t))
+	shape := w.work() + ".later_shape"
+	w.run("DROP TEMPORARY TABLE IF EXISTS %s", shape)
 	w.run("CREATE TEMPORARY TABLE %s (lastwrite_number BIGINT UNSIGNED DEFAULT 0 PRIMARY KEY, lastwrite_run INT DEFAULT 0,\n"+
 		"  lastwrite_columns BIGINT UNSIGNED DEFAULT 0, KEY (%s)) ENGINE = InnoDB SELECT %s FROM %s LIMIT 0",
-		w.laterTable(t), r.identity.index(), names, quoted(w.stagedName(t)))
-	w.run("UPDATE %s.targets SET has_later_rows = TRUE WHERE number = %d", w.work(), w.numberOf(t))
+		shape, r.identity.index(), names, quoted(w.stagedName(t)))
+	w.run("CREATE TABLE %s LIKE %s", w.laterTable(t), shape)
 
 	insert := fmt.Sprintf("INSERT IGNORE INTO %s (lastwrite_number, lastwrite_run, lastwrite_columns, %s)", w.laterTable(t), names)
 	var values []byte

@@ -24,6 +24,7 @@ type touchedKeys struct {
 	values     []byte // of row events, each in parentheses after a comma
 	isPartial  bool   // other rows may have changed too
 	lastRun    *run
+	triggers   []string
 }
 
 // exactKeyTypes have values that mean the same in every session, and that a dump does not round.
@@ -131,6 +132,7 @@ func (w *changeWriter) recordKeys(t *table) {
 		before, after := k.names("OLD."), k.names("NEW.")
 		for _, trigger := range []struct{ event, keys string }{{"INSERT", after}, {"UPDATE", before + ", " + after}, {"DELETE", before}} {
 			name := fmt.Sprint(w.nameOf(t.database), ".", w.prefix, trigger.event, w.numberOf(t))
+			k.triggers = append(k.triggers, name)
 			w.run("CREATE TRIGGER %s AFTER %s ON %s FOR EACH ROW\n  %s%s", name, trigger.event, quoted(w.stagedName(t)), w.insertTouched(t), trigger.keys)
 		}
 	})
@@ -163,7 +165,21 @@ func (w *changeWriter) updateCopy(t *table) {
 
 func (w *changeWriter) compareWithCopy(t *table, r *run) {
 	w.perform(t, "compare")
-	if k := w.touched[t]; k != nil && k.lastRun == r && !k.isPartial {
+	k := w.touched[t]
+	if k == nil || k.lastRun != r {
+		return
+	}
+	if !k.isPartial {
 		w.call("check_copy(%d)", w.numberOf(t))
+	}
+
+	// The stage may go on to replay later statements, whose rows are no part of the difference.
+	delete(w.touched, t)
+	if len(k.triggers) > 0 && t.rewrites.hasStatements {
+		w.withoutLogging(func() {
+			for _, name := range k.triggers {
+				w.run("DROP TRIGGER %s", name)
+			}
+		})
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// On Galera the load copies its temporary tables, so that retry.sql withholds the same rows.
+// retry.sql runs in another session, and has to withhold the same rows.
 func TestARetryOnGaleraKeepsLaterWrites(t *testing.T) {
 	t.Parallel()
 	c := newCutTrial(t)

@@ -22,9 +22,6 @@ BEGIN
   WHILE target IS NOT NULL DO
     CALL copy_table(CONCAT('old_', target), is_restored);
     CALL copy_table(CONCAT('new_', target), is_restored);
-    IF (SELECT has_later_rows FROM targets WHERE number = target) THEN
-      CALL copy_table(CONCAT('later_', target), is_restored);
-    END IF;
     IF (SELECT key_names IS NULL FROM targets WHERE number = target) THEN
       CALL copy_table(CONCAT('counts_', target), is_restored);
       CALL copy_table(CONCAT('live_counts_', target), is_restored);

@@ -60,6 +60,12 @@ func laterWriteCases() (all []liveCase) {
 			later: "UPDATE t SET note = 'due' WHERE id = 2; UPDATE t SET paid = 1 WHERE note = 'due'; UPDATE t SET note = 'b' WHERE id = 2"},
 		{name: "the same value by a trigger", mistake: payAll, laterFormat: "STATEMENT", later: "INSERT INTO u VALUES (3)", prints: one,
 			tables: orders + "CREATE TRIGGER pays AFTER INSERT ON u FOR EACH ROW UPDATE t SET paid = 1 WHERE id = NEW.id"},
+		{name: "a trigger that updates and deletes", mistake: payAll, laterFormat: "STATEMENT", later: "INSERT INTO u VALUES (3)", prints: one,
+			tables: orders + "CREATE TRIGGER pays AFTER INSERT ON u FOR EACH ROW UPDATE t SET paid = 1 WHERE id = NEW.id;" +
+				"CREATE TRIGGER tidies AFTER INSERT ON u FOR EACH ROW DELETE FROM t WHERE id = 99"},
+		{name: "REPLACE after the parts of a mistake", tables: orders, format: "STATEMENT", laterFormat: "STATEMENT", flags: []string{"--shape"}, prints: `live.t\t0\t1\t0\t1`,
+			mistake: []string{"UPDATE t SET paid = 1 WHERE id = 1", "good UPDATE t SET note = 'x'", "UPDATE t SET paid = 1 WHERE id = 2"},
+			later:   "REPLACE INTO t VALUES (2, 1, 'x')"},
 		{name: "a statement that cannot be replayed", tables: orders, mistake: payAll, laterFormat: "STATEMENT", remains: "UPDATE t SET paid = 1",
 			later: "UPDATE t SET paid = 1 WHERE id > 1 LIMIT 1", says: "WARNING: the rows of live.t", prints: `a later write may concern it(?s:.*)live.t\t0\t0\t0\t3`},
 		{name: "another column after that", tables: orders, mistake: payAll, laterFormat: "STATEMENT", prints: one,
@@ -253,6 +259,22 @@ func TestGeneratedColumnsKeepTheirTimeZone(t *testing.T) {
 		u.open(days)
 		sql, _, _ := u.undoFromLogs(u.write("ROW", "DELETE FROM t"))
 		u.sql(sql)
+		assert.Equal(t, u.rows("control"), u.rows("live"))
+	})
+
+	// MariaDB takes the values from the events, and MySQL computes them again.
+	t.Run("row events of another zone", func(t *testing.T) {
+		u := shared.in(t)
+		u.open("SET time_zone = '+00:00'; " + strings.ReplaceAll(days, "02-01 01:00", "01-31 23:00"))
+		u.flush()
+		sql := u.undoRowEvents("SET time_zone = '+00:00'; DELETE FROM t", true)
+		output, err := u.plainClient(sql)
+		if *mySQLDir != "" {
+			require.Contains(t, output, "needs the time zone of its writer")
+			assert.Equal(t, "0\n", u.sql("SELECT COUNT(*) FROM live.t"))
+			output, err = u.plainClient(sql, "--init-command=SET @lastwrite_time_zone = '+00:00'")
+		}
+		require.NoError(t, err, output)
 		assert.Equal(t, u.rows("control"), u.rows("live"))
 	})
 
