@@ -65,5 +65,8 @@ func TestWholeApplication(t *testing.T) {
 	require.NoError(t, os.Remove(filepath.Join(node, "shop", "orders.ibd")))
 	damaged, summary := run(t, 1, "dump", node)
 	assert.Contains(t, summary, "skipped trigger shop.stamp")
-	fresh.loadPartial(damaged)
+	printed, err := fresh.tryLoad(damaged)
+	assert.Error(t, err)
+	assert.Contains(t, printed, "the load has reached its end but is incomplete")
+	fresh.load(sqlout.AllowPartial + ";\n" + damaged)
 }

@@ -129,7 +129,7 @@ func (r *undoRound) undoAndCompare(table, input string) {
 	}
 	status, list := lastwrite(slices.Concat([]string{"extract", "--list", "--table", r.live + "." + table}, paths)...)
 	require.Zero(t, status, list)
-	require.Contains(t, list, "--undo")
+	require.Contains(t, list, "lastwrite undo ")
 	position := listedMistake.FindStringSubmatch(list)[1]
 
 	out := filepath.Join(t.TempDir(), "undo")
