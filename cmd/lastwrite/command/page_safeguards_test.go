@@ -31,7 +31,7 @@ func ReportWithCheckedPage(t *testing.T, path string, flags ...string) string {
 	set := pflag.NewFlagSet("analyze", pflag.ContinueOnError)
 	o.inputOptions.addFlags(set)
 	require.NoError(t, set.Parse(flags))
-	o.isLastReading = true
+	o.isLastReading, o.checksBackups = true, true
 
 	env := testEnv(t)
 	env.processes = new(source.ProcessScan)
