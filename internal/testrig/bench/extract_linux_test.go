@@ -42,9 +42,8 @@ func filledCache(b *testing.B, size int) string {
 	return n.Dir
 }
 
-// BenchmarkExtract writes a full cache as a binary log, as SQL, and as both. It has
-// mariadb-binlog read that log, without and with decoding its rows. "tenth" writes both
-// of a cache of a tenth of the size.
+// BenchmarkExtract writes a full cache as a binary log and as SQL. It has mariadb-binlog read that log,
+// without and with decoding its rows. "tenth" writes the SQL of a cache of a tenth of the size.
 func BenchmarkExtract(b *testing.B) {
 	fixtures.Program(b, "/usr/bin/time")
 	decoder, size, out := fixtures.Program(b, "mariadb-binlog"), int(mebibytes()), filepath.Join(b.TempDir(), "out")
