@@ -44,7 +44,7 @@ trials: ## run trials on real servers: NAME=race ARGS='-seed 7'; ROOT=DIR for an
 vulnerabilities: ## look for known faults in the modules
 	govulncheck ./...
 
-release-check: ## run what CI leaves out, or some stages: ARGS='api fuzz'
+release-check: ## run what CI leaves out, or some stages: ARGS='packages fuzz'
 	.ci/release $(ARGS)
 
 fuzz: ## run each fuzz target for FUZZTIME
