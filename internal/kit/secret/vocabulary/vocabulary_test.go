@@ -61,8 +61,25 @@ func (s wordSet) write(t *testing.T, file string) {
 	require.NoError(t, os.WriteFile(file, []byte(strings.Join(slices.Sorted(maps.Keys(s)), "\n")+"\n"), 0o644))
 }
 
+// readCauseIDs returns the IDs of the message catalogue. The analysis assigns them and never finds them in evidence,
+// so reserving their words would only reveal the tables and paths with such names.
+func readCauseIDs(t *testing.T) wordSet {
+	pages, err := filepath.Glob(filepath.Join(root, "docs/messages/pages/*.md"))
+	require.NoError(t, err)
+
+	ids := wordSet{}
+	for _, page := range pages {
+		text, err := os.ReadFile(page)
+		require.NoError(t, err)
+		for _, line := range regexp.MustCompile(`(?m)^ID: (\w+-[\w-]+)$`).FindAllSubmatch(text, -1) {
+			ids[string(line[1])] = true
+		}
+	}
+	return ids
+}
+
 // addSource adds the string literals of a Go file. Those without a space, and patterns, can be compared with evidence.
-func addSource(t *testing.T, name string, own, reserved wordSet) {
+func addSource(t *testing.T, name string, causeIDs, own, reserved wordSet) {
 	t.Helper()
 	file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
 	require.NoError(t, err)
@@ -77,7 +94,7 @@ func addSource(t *testing.T, name string, own, reserved wordSet) {
 			if text, err := strconv.Unquote(n.Value); err == nil && n.Kind == token.STRING {
 				text = escape.ReplaceAllString(text, "|")
 				own.add(text)
-				if !tags[n] && (!strings.Contains(text, " ") || strings.HasPrefix(n.Value, "`") && strings.ContainsAny(text, "|^")) {
+				if !tags[n] && !causeIDs[text] && (!strings.Contains(text, " ") || strings.HasPrefix(n.Value, "`") && strings.ContainsAny(text, "|^")) {
 					reserved.add(text)
 				}
 			}
@@ -91,7 +108,7 @@ func TestWriteOurWords(t *testing.T) {
 	if !*update {
 		t.Skip("-update is not set")
 	}
-	own := wordSet{}
+	own, causeIDs := wordSet{}, readCauseIDs(t)
 	reserved := wordSet{}
 	reserved.add("a b c d e f g h i j k l m n o p q r s t u v w x y z") // commands of sed, flags
 	for _, tree := range speaking {
@@ -112,9 +129,9 @@ func TestWriteOurWords(t *testing.T) {
 			case !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go"):
 			case filepath.Base(name) == "names_server.go": // its words are those of sites, such as "production"
 			case isDeciding:
-				addSource(t, name, own, reserved)
+				addSource(t, name, causeIDs, own, reserved)
 			default:
-				addSource(t, name, own, wordSet{})
+				addSource(t, name, causeIDs, own, wordSet{})
 			}
 			return nil
 		}))
