@@ -19,6 +19,7 @@ import (
 	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/listing"
 	"github.com/lastwrite/lastwrite/parse/paste"
@@ -231,7 +232,7 @@ func (e *Excerpt) read(ctx context.Context, fsys fs.FS, name string, text *bufio
 		return nil, err
 	}
 	defer f.Close()
-	text.Reset(plain.NewReader(reader{ctx, f, progress}))
+	text.Reset(plain.NewReader(progressReader{interrupt.Reader(ctx, f), progress}))
 	for _, own := range []struct {
 		name string
 		into *[]byte
@@ -316,17 +317,13 @@ type watched interface {
 	Reading() (add func(bytes int64), done func())
 }
 
-// A reader ends when the run does, and tells how far it is.
-type reader struct {
-	ctx context.Context
+// A progressReader reports how much it has read.
+type progressReader struct {
 	io.Reader
 	progress func(bytes int64)
 }
 
-func (r reader) Read(b []byte) (int, error) {
-	if err := context.Cause(r.ctx); err != nil {
-		return 0, err
-	}
+func (r progressReader) Read(b []byte) (int, error) {
 	n, err := r.Reader.Read(b)
 	r.progress(int64(n))
 	return n, err

@@ -11,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/loghistory"
+	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
 )
 
 // A loggedReading says where its server logs. It is asked before Finish.
@@ -79,7 +80,7 @@ func (r *run) findLogs(ctx context.Context, f *found, places loghistory.Places) 
 
 	history := loghistory.Find(node, places)
 	history.Logs = slices.Concat(history.Logs, others)
-	history.Watch = func(in io.Reader) io.Reader { return reader{ctx, in, func(int64) {}} }
+	history.Watch = func(in io.Reader) io.Reader { return interrupt.Reader(ctx, in) }
 	return history
 }
 

@@ -3,13 +3,13 @@ package wesql
 import (
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
 	"github.com/lastwrite/lastwrite/parse/wesql"
 )
 
@@ -62,7 +62,7 @@ func (m *model) entries(ctx context.Context, wanted []analyze.Interval, f func(e
 			return err
 		}
 		defer in.Close()
-		_, err = wesql.ReadLog(patient{ctx, in}, nil, name, m.Sizes[name], wesql.Options{Offset: offset, Visit: func(e *wesql.Entry) {
+		_, err = wesql.ReadLog(interrupt.Reader(ctx, in), nil, name, m.Sizes[name], wesql.Options{Offset: offset, Visit: func(e *wesql.Entry) {
 			if e.Complete && !e.Behind {
 				f(e, name, e.Offset-offset)
 			}
@@ -88,20 +88,6 @@ func (m *model) entries(ctx context.Context, wanted []analyze.Interval, f func(e
 		}
 	}
 	return nil
-}
-
-// patient reads until the context ends.
-type patient struct {
-	ctx context.Context
-	in  io.Reader
-}
-
-// Read implements io.Reader.
-func (p patient) Read(b []byte) (int, error) {
-	if err := p.ctx.Err(); err != nil {
-		return 0, err
-	}
-	return p.in.Read(b)
 }
 
 // A kind says in a few words what an entry is.

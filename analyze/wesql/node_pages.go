@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -45,11 +46,11 @@ func (m *model) scanFile(ctx context.Context, name string) error {
 	defer in.Close()
 	s := &m.pages
 	if path.Ext(name) == ".dblwr" {
-		copies, err := innodb.ReadCopies(patient{ctx, in}, name)
+		copies, err := innodb.ReadCopies(interrupt.Reader(ctx, in), name)
 		s.copies = append(s.copies, copies...)
 		return err
 	}
-	file, err := innodb.Verify(patient{ctx, in}, in, m.Sizes[name], name)
+	file, err := innodb.Verify(interrupt.Reader(ctx, in), in, m.Sizes[name], name)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 	"github.com/lastwrite/lastwrite/parse/smartengine"
 )
@@ -96,7 +97,7 @@ func (m *model) snapshotArchiveFault(ctx context.Context, name string, needed []
 		return "", err
 	}
 	defer file.Close()
-	files, err := listArchive(patient{ctx, file}, path.Ext(name) == ".gz")
+	files, err := listArchive(interrupt.Reader(ctx, file), path.Ext(name) == ".gz")
 	if _, isUnreadable := errors.AsType[*fs.PathError](err); isUnreadable || ctx.Err() != nil {
 		return "", err
 	}
@@ -136,7 +137,7 @@ func (m *model) snapshotPagesFault(ctx context.Context, dir string, deep bool) (
 		if err != nil {
 			return "", err
 		}
-		result, err := innodb.Verify(patient{ctx, in}, in, m.Sizes[name], name)
+		result, err := innodb.Verify(interrupt.Reader(ctx, in), in, m.Sizes[name], name)
 		if err = errors.Join(err, in.Close()); err != nil {
 			return "", err
 		}

@@ -22,19 +22,6 @@ type result struct {
 	err error
 }
 
-// A cancellable reader of a file, which never waits long, ends with its context.
-type cancellable struct {
-	ctx context.Context
-	io.Reader
-}
-
-func (r cancellable) Read(p []byte) (int, error) {
-	if err := context.Cause(r.ctx); err != nil {
-		return 0, err
-	}
-	return r.Reader.Read(p)
-}
-
 func newInterruptible(ctx context.Context, from io.Reader) *interruptible {
 	return &interruptible{ctx: ctx, from: from, reads: make(chan result, 1)}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
 	"github.com/lastwrite/lastwrite/parse/paste"
 	"github.com/lastwrite/lastwrite/parse/plain"
 )
@@ -47,7 +48,7 @@ func inLog(ctx context.Context, in *pathlist.Input, clusters []analyze.Cluster) 
 		return ""
 	}
 	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(plain.NewReader(cancellable{ctx, f}), maxTicket))
+	text, err := io.ReadAll(io.LimitReader(plain.NewReader(interrupt.Reader(ctx, f)), maxTicket))
 	if err != nil || len(text) == maxTicket {
 		return ""
 	}

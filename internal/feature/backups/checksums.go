@@ -23,6 +23,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
 	"github.com/lastwrite/lastwrite/parse/plain"
 )
 
@@ -99,7 +100,7 @@ func (f *Folder) CompareChecksum(ctx context.Context, b *Backup) (list string, m
 	}
 	defer content.Close()
 	sum := hashByDigits[len(stated.digest)]()
-	_, err = io.Copy(sum, cancellable{ctx, content})
+	_, err = io.Copy(sum, interrupt.Reader(ctx, content))
 	return stated.file, strings.EqualFold(hex.EncodeToString(sum.Sum(nil)), stated.digest), err
 }
 

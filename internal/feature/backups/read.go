@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
 )
 
 func (b *Backup) files(ctx context.Context) (fs.FS, error) {
@@ -76,7 +77,7 @@ func read(ctx context.Context, e *pathlist.Entry, use func(content io.Reader, co
 	}
 	joined := &splitFile{current: f, later: e.LaterParts, open: open}
 	defer joined.close()
-	content, compressions, err := source.Decompress(cancellable{ctx, joined})
+	content, compressions, err := source.Decompress(interrupt.Reader(ctx, joined))
 	if err != nil {
 		return err
 	}
@@ -106,18 +107,6 @@ func (s *splitFile) Read(p []byte) (int, error) {
 }
 
 func (s *splitFile) close() { s.current.Close() }
-
-type cancellable struct {
-	ctx context.Context
-	io.Reader
-}
-
-func (c cancellable) Read(p []byte) (int, error) {
-	if err := c.ctx.Err(); err != nil {
-		return 0, err
-	}
-	return c.Reader.Read(p)
-}
 
 // ReadDump reads an SQL dump to its end.
 func (b *Backup) ReadDump(ctx context.Context) {
