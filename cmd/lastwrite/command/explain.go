@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/agnivade/levenshtein"
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/analyze/catalog"
@@ -110,28 +111,8 @@ func completeIDs(given []string) []string {
 // nearestIDs returns the three IDs that are least different.
 func nearestIDs(id string) []string {
 	ids := findings.IDs()
-	slices.SortStableFunc(ids, func(a, b string) int { return cmp.Compare(distance(a, id), distance(b, id)) })
+	slices.SortStableFunc(ids, func(a, b string) int {
+		return cmp.Compare(levenshtein.ComputeDistance(a, id), levenshtein.ComputeDistance(b, id))
+	})
 	return ids[:min(3, len(ids))]
-}
-
-// distance is the number of characters to insert, delete or replace to make
-// one word of the other (Levenshtein).
-func distance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			replace := diagonal
-			if a[i] != b[j] {
-				replace++
-			}
-			diagonal = row[j+1]
-			row[j+1] = min(replace, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
 }

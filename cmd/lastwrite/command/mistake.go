@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/agnivade/levenshtein"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -179,8 +180,10 @@ func nearest(names []string, word string) string {
 	if len(names) == 0 {
 		return ""
 	}
-	name := slices.MinFunc(names, func(a, b string) int { return cmp.Compare(distance(a, word), distance(b, word)) })
-	if distance(name, word) > most || len(word) <= most {
+	name := slices.MinFunc(names, func(a, b string) int {
+		return cmp.Compare(levenshtein.ComputeDistance(a, word), levenshtein.ComputeDistance(b, word))
+	})
+	if levenshtein.ComputeDistance(name, word) > most || len(word) <= most {
 		return ""
 	}
 	return name

@@ -144,7 +144,9 @@ var rules = []rule{
 
 	{dir: "docs", forbidden: outside},
 	{dir: "fixtures", theirs: []string{"github.com/klauspost/compress/zstd", "github.com/pierrec/lz4/v4", "modernc.org/sqlite"}},
-	{dir: "cmd", theirs: []string{"github.com/dustin/go-humanize", "github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/term"}},
+	{dir: "cmd", theirs: []string{
+		"github.com/agnivade/levenshtein", "github.com/dustin/go-humanize", "github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/term",
+	}},
 }
 
 // independentOfProduct must not share a mistake with the parsers that they test.
