@@ -80,11 +80,6 @@ func strictCompletion(root *cobra.Command) {
 		return
 	}
 	shells := lists.Map(cmd.Commands(), (*cobra.Command).Name)
-	for _, shell := range cmd.Commands() {
-		if shell.Name() == "bash" {
-			completeInBash(shell)
-		}
-	}
 	cmd.Args = nil
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) == 0 {

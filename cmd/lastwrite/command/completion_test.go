@@ -3,14 +3,10 @@ package command_test
 import (
 	"io/fs"
 	"os"
-	"os/exec"
-	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
 	"github.com/lastwrite/lastwrite/fixtures"
@@ -133,39 +129,4 @@ func listing(t *testing.T, dir string) []string {
 		return err
 	}))
 	return out
-}
-
-// TestCompletionInABareBash asks a bash without the package bash-completion, as
-// macOS, containers and rescue systems have it.
-func TestCompletionInABareBash(t *testing.T) {
-	bash := fixtures.Program(t, "bash")
-	script, _, status := run(0, "completion", "bash")
-	require.Equal(t, command.ExitOK, status)
-	dir := t.TempDir()
-	for _, name := range []string{"n1.tar.gz", "notes.txt"} {
-		require.NoError(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))
-	}
-	require.NoError(t, os.Mkdir(filepath.Join(dir, "n2"), 0o700))
-	tests := []struct{ words, answer, want string }{
-		{"lastwrite analyze n", "tar\ntar.gz\n:8\n", "n1.tar.gz n2"},
-		{"lastwrite analyze --system=ga", "galera\n:4\n", "galera"},
-		{"lastwrite analyze n1 = ./n", ":0\n", ""}, // a name and its path: the shell offers files
-	}
-	for _, tt := range tests {
-		t.Run(tt.words, func(t *testing.T) {
-			// The words as bash splits them, with the cursor in the last one.
-			words := strings.ReplaceAll(tt.words, "=", " = ")
-			cmd := exec.Command(bash, "--norc", "--noprofile", "-c", script+`
-lastwrite() { printf '%s' "$ANSWER"; }
-COMP_WORDS=(`+words+`) COMP_CWORD=$((${#COMP_WORDS[@]} - 1)) COMP_TYPE=9 COLUMNS=80 COMP_WORDBREAKS='=: '
-__start_lastwrite 2>/dev/null
-printf '%s\n' "${COMPREPLY[@]}"`)
-			cmd.Dir, cmd.Env = dir, append(os.Environ(), "ANSWER="+tt.answer)
-			out, err := cmd.CombinedOutput()
-			require.NoError(t, err, string(out))
-			offered := strings.Fields(string(out))
-			slices.Sort(offered)
-			assert.Equal(t, tt.want, strings.Join(offered, " "))
-		})
-	}
 }
