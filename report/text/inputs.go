@@ -70,7 +70,7 @@ func (p *page) paths(inputs []report.Input) {
 			{plain, prose.Size(max(in.Bytes, 0))}, {dim, sum},
 		})
 	}
-	p.table(0, []string{"input", "kind", "files", "size", "sha256 of the manifest"}, rows, 4)
+	p.table(0, []string{"input", "kind", "files", "size", "sha256 of the manifest"}, rows)
 }
 
 // custody writes when and with what the inputs were read.

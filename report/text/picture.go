@@ -57,7 +57,7 @@ func (p *page) stretches(c *analyze.Cluster) {
 		}
 	}
 	p.blank()
-	p.table(inner, []string{"node", "kind", "first", "last", "source"}, rows, 0)
+	p.table(inner, []string{"node", "kind", "first", "last", "source"}, rows)
 }
 
 // legend writes items in lines, and never breaks one.

@@ -13,29 +13,42 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/report/internal/answer"
 )
 
 const (
-	gutter    = 2  // blanks between columns
-	narrowest = 4  // a column is not squeezed below this
-	minTable  = 60 // nor a table: cells that nobody can read help less than a line that is broken
+	gutter      = 2  // blanks between columns
+	narrowest   = 4  // a column is not squeezed below this
+	minTable    = 60 // nor a table: cells that nobody can read help less than a line that is broken
+	longestWord = 30 // the width beyond which a word does not keep its column wide
+	shortCell   = 8  // the width up to which a cell counts as one word, such as a size with its unit
 )
 
-// table writes a table without rules. Columns are as wide as their widest
-// cell; if the page is too narrow the widest column gives way, the last ones,
-// keep in number, after all others.
-func (p *page) table(indent int, header []string, rows [][]piece, keep int) {
+// grid writes a table of the answer.
+func (p *page) grid(indent int, t answer.Table) {
+	if len(t.Rows) == 0 {
+		return
+	}
+
+	rows := lists.Map(t.Rows, func(row []answer.Cell) []piece {
+		return lists.Map(row, func(c answer.Cell) piece { return piece{toneStyles[c.Tone], p.short(c.Text)} })
+	})
+	p.table(indent, lists.Map(t.Header, strings.ToUpper), rows)
+
+	if t.Footnote != "" {
+		p.para(indent, plain, t.Footnote)
+	}
+}
+
+// table writes a table without rules. A cell that is too wide continues in the next line.
+func (p *page) table(indent int, header []string, rows [][]piece) {
 	for _, row := range rows {
 		for i := range row {
 			row[i].text = escape.Text(row[i].text)
 		}
 	}
-	p.squeeze(max(p.width, minTable)-indent, header, rows, keep)
-	p.columns(indent, header, rows)
-}
+	widths := columnWidths(max(p.width, minTable)-indent, header, rows)
 
-// columns writes cells that are safe, each column as wide as its widest cell.
-func (p *page) columns(indent int, header []string, rows [][]piece) {
 	var buf bytes.Buffer
 	t := tablewriter.NewTable(&buf,
 		tablewriter.WithRenderer(renderer.NewBlueprint(tw.Rendition{
@@ -53,13 +66,18 @@ func (p *page) columns(indent int, header []string, rows [][]piece) {
 		tablewriter.WithHeaderAutoWrap(tw.WrapNone),
 		tablewriter.WithRowAutoWrap(tw.WrapNone),
 		tablewriter.WithTrimSpace(tw.Off),
-		tablewriter.WithPadding(tw.Padding{Right: strings.Repeat(" ", gutter), Overwrite: true}),
+		tablewriter.WithPadding(tw.Padding{Right: blanks(gutter), Overwrite: true}),
 	)
 	t.Header(lists.Map(header, func(h string) string { return p.paint(dim, h) }))
 	for _, row := range rows {
-		p.err = errors.Join(p.err, t.Append(lists.Map(row, func(cell piece) string { return p.paint(cell.style, cell.text) })))
+		cells := make([]string, len(row))
+		for i, cell := range row {
+			cells[i] = p.cellLines(cell, widths[i])
+		}
+		p.err = errors.Join(p.err, t.Append(cells))
 	}
 	p.err = errors.Join(p.err, t.Render())
+
 	for line := range strings.Lines(buf.String()) {
 		p.buf.WriteString(blanks(indent) + trimEnd(line) + "\n")
 		p.rows++
@@ -80,38 +98,41 @@ func trimEnd(line string) string {
 	})
 }
 
-// parenthesis matches a remark of several words in a cell, which is dropped before a word is cut.
-var parenthesis = regexp.MustCompile(` \([^()]* [^()]*\)`)
+// cellLines wraps a cell. Each line gets the style anew, because other columns come between them.
+func (p *page) cellLines(cell piece, width int) string {
+	lines := fill(cell.text, width)
+	for i, line := range lines {
+		lines[i] = p.paint(cell.style, line)
+	}
+	return strings.Join(lines, "\n")
+}
 
-// squeeze shortens cells until the columns fit into width.
-func (p *page) squeeze(width int, header []string, rows [][]piece, keep int) {
-	widths, floors := make([]int, len(header)), make([]int, len(header))
+// columnWidths narrows the widest column until all fit. It breaks a word only if nothing else helps.
+// The limit of tablewriter would give all columns the same share: as much to a seqno as to a sentence.
+func columnWidths(width int, header []string, rows [][]piece) []int {
+	widths, wordWidths, headerWidths := make([]int, len(header)), make([]int, len(header)), make([]int, len(header))
 	total := -gutter
 	for i, h := range header {
-		floors[i] = max(displaywidth.String(h), narrowest)
-		widths[i] = displaywidth.String(h)
+		widths[i], wordWidths[i] = displaywidth.String(h), displaywidth.String(h)
+		headerWidths[i] = max(widths[i], narrowest)
 		for _, row := range rows {
-			widths[i] = max(widths[i], displaywidth.String(row[i].text))
+			cell := displaywidth.String(row[i].text)
+			widths[i] = max(widths[i], min(cell, width))
+			wordWidths[i] = max(wordWidths[i], min(cell, shortCell))
+			for word := range strings.FieldsSeq(row[i].text) {
+				wordWidths[i] = max(wordWidths[i], min(displaywidth.String(word), longestWord))
+			}
 		}
 		total += widths[i] + gutter
 	}
-	for ; total > width; total-- {
-		i := widestAbove(widths[:len(widths)-keep], floors)
-		if i < 0 {
-			i = widestAbove(widths, floors)
-		}
-		if i < 0 {
-			break
-		}
-		widths[i]--
-	}
-	for _, row := range rows {
-		for i := range row {
-			if displaywidth.String(row[i].text) > widths[i] {
-				row[i].text = shorten(parenthesis.ReplaceAllString(row[i].text, ""), widths[i])
-			}
+
+	for _, floors := range [][]int{wordWidths, headerWidths} {
+		for i := widestAbove(widths, floors); i >= 0 && total > width; i = widestAbove(widths, floors) {
+			widths[i]--
+			total--
 		}
 	}
+	return widths
 }
 
 // widestAbove returns the widest of the columns that are wider than their
