@@ -116,63 +116,6 @@ func pad(s string, width int) string {
 	return s + blanks(width-displaywidth.String(s))
 }
 
-// Wrap breaks s, which must be safe, into lines of at most width cells: at
-// blanks, and inside a word only where the word is wider than a line. It
-// returns at least one line.
-func Wrap(s string, width int) []string {
-	width = max(width, 20)
-	lines := fill(s, width)
-	for narrower := width - 1; narrower > width*2/3 && trails(lines, width); narrower-- {
-		other := fill(s, narrower)
-		if len(other) != len(lines) {
-			break
-		}
-		lines = other
-	}
-	return lines
-}
-
-// trails reports whether the last line holds a word or two only.
-func trails(lines []string, width int) bool {
-	return len(lines) > 1 && displaywidth.String(lines[len(lines)-1]) < width/5
-}
-
-// longest is how many lines a word may take.
-const longest = 3
-
-// fill puts as much into every line as fits. Blanks inside a line are kept.
-func fill(s string, width int) []string {
-	var lines []string
-	line, used, gap := "", 0, 0
-	for _, word := range strings.Split(strings.TrimRight(s, " "), " ") {
-		w := displaywidth.String(word)
-		if w > longest*width { // nobody's name
-			word = shorten(word, longest*width)
-			w = displaywidth.String(word)
-		}
-		switch {
-		case used > 0 && w == 0:
-			gap++
-			continue
-		case used > 0 && used+gap+w > width:
-			lines = append(lines, line)
-			line, used = "", 0
-		case used > 0:
-			line += blanks(gap)
-			used += gap
-		}
-		if w > width { // and so it is at the beginning of a line
-			parts := chop(word, width)
-			last := len(parts) - 1
-			lines = append(lines, parts[:last]...)
-			word = parts[last]
-			w = displaywidth.String(word)
-		}
-		line, used, gap = line+word, used+w, 1
-	}
-	return append(lines, line)
-}
-
 // chop cuts a word into parts of at most width cells.
 func chop(word string, width int) []string {
 	var parts []string

@@ -2,8 +2,11 @@ package command
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/lastwrite/lastwrite/report/text"
 )
 
 const (
@@ -32,11 +35,18 @@ func folded(width int, begin, text string) string {
 	if indent > width/2 {
 		indent = width / 8
 	}
-	p := &pageText{width: width}
-	var words []span
-	for word := range strings.FieldsSeq(text) {
-		words = append(words, span{text: word})
+	return wrapHanging(width, begin, indent, strings.Fields(text))
+}
+
+// wrapHanging wraps words to a width. The first line starts with prefix, and the others with indent blanks.
+func wrapHanging(width int, prefix string, indent int, words []string) string {
+	if len(words) == 0 {
+		return prefix + "\n"
 	}
-	p.paragraph(begin, strings.Repeat(" ", indent), words)
-	return p.text.String()
+
+	// The part of the prefix beyond the indentation takes room from the first line.
+	cells := []rune(prefix)
+	margin := min(indent, len(cells))
+	words = slices.Concat([]string{string(cells[margin:]) + words[0]}, words[1:])
+	return string(cells[:margin]) + strings.Join(text.WrapWords(words, width-indent), "\n"+strings.Repeat(" ", indent)) + "\n"
 }
