@@ -2,11 +2,17 @@ package command
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"text/tabwriter"
 	"unicode/utf8"
+
+	"github.com/yuin/goldmark/ast"
+	"github.com/yuin/goldmark/extension"
+	extensionast "github.com/yuin/goldmark/extension/ast"
+	"github.com/yuin/goldmark/parser"
+	"github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/util"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
@@ -15,19 +21,31 @@ import (
 // terminal: headings, paragraphs, lists, code blocks and tables. Markup inside
 // a line is reduced to code, emphasis and links.
 func renderPage(markdown string, width int, color bool) string {
-	p := &pageText{width: max(width, 40), color: color}
-	lines := strings.Split(strings.TrimRight(markdown, "\n"), "\n")
-	for i := 0; i < len(lines); {
-		i += p.block(lines[i:])
-	}
+	p := &pageText{source: []byte(markdown), width: max(width, 40), color: color}
+	p.blocks(newPageParser().Parse(text.NewReader(p.source)), "")
 	return p.text.String()
+}
+
+// newPageParser returns a parser of Markdown with tables. Pages have no HTML, so a placeholder such as <name> stays text.
+func newPageParser() parser.Parser {
+	return parser.NewParser(
+		parser.WithBlockParsers(slices.DeleteFunc(parser.DefaultBlockParsers(), isHTMLParser)...),
+		parser.WithInlineParsers(slices.DeleteFunc(parser.DefaultInlineParsers(), isHTMLParser)...),
+		parser.WithParagraphTransformers(util.Prioritized(extension.NewTableParagraphTransformer(), 0)),
+		parser.WithASTTransformers(util.Prioritized(extension.NewTableASTTransformer(), 0)), // for a pipe in a command
+	)
+}
+
+func isHTMLParser(p util.PrioritizedValue) bool {
+	return p.Value == parser.NewHTMLBlockParser() || p.Value == parser.NewRawHTMLParser() || p.Value == parser.NewAutoLinkParser()
 }
 
 // A pageText is a page while it is rendered.
 type pageText struct {
-	text  strings.Builder
-	width int
-	color bool
+	source []byte
+	text   strings.Builder
+	width  int
+	color  bool
 }
 
 // The SGR parameters that pages use.
@@ -42,83 +60,68 @@ const blockIndent = "    "
 // pageWidth is the width of pages where no terminal tells another.
 const pageWidth = 80
 
-// block renders what begins with the first line and returns how many lines
-// that were.
-func (p *pageText) block(lines []string) int {
-	line := lines[0]
-	switch {
-	case strings.TrimSpace(line) == "":
-		p.blank()
-		return 1
-	case isFence(line):
-		return p.code(lines)
-	case strings.HasPrefix(line, "#"):
-		p.line("", strings.TrimSpace(strings.TrimLeft(line, "#")), prose.Either(strings.HasPrefix(line, "# "), sgrTitle, sgrBold))
-		return 1
-	case strings.HasPrefix(line, "|"):
-		n := countWhile(lines, func(l string) bool { return strings.HasPrefix(l, "|") })
-		p.table(lines[:n])
-		return n
-	case listMarker(line) != "":
-		n := 1 + countWhile(lines[1:], func(l string) bool { return strings.HasPrefix(l, " ") && !isFence(l) })
-		marker := listMarker(line)
-		p.paragraph(marker, strings.Repeat(" ", len(marker)), p.spans(strings.TrimPrefix(joined(lines[:n]), strings.TrimSpace(marker))))
-		return n
-	}
-	n := countWhile(lines, func(l string) bool {
-		other := listMarker(l) != "" || isFence(l) || strings.HasPrefix(l, "#") || strings.HasPrefix(l, "|")
-		return strings.TrimSpace(l) != "" && !other
-	})
-	indent := line[:len(line)-len(strings.TrimLeft(line, " "))] // of the item that goes on after a code block
-	p.paragraph(indent, indent, p.spans(joined(lines[:n])))
-	return n
-}
+// blocks writes the children of a node. prefix precedes the first, and the others are indented as far.
+func (p *pageText) blocks(parent ast.Node, prefix string) {
+	for n := parent.FirstChild(); n != nil; n = n.NextSibling() {
+		_, isTable := n.(*extensionast.Table)
+		if n.PreviousSibling() != nil && (n.HasBlankPreviousLines() || isTable) {
+			p.text.WriteByte('\n')
+		}
 
-func countWhile(lines []string, is func(string) bool) int {
-	if i := slices.IndexFunc(lines, func(l string) bool { return !is(l) }); i >= 0 {
-		return i
-	}
-	return len(lines)
-}
-
-func joined(lines []string) string {
-	return strings.Join(strings.Fields(strings.Join(lines, " ")), " ")
-}
-
-// listMarker returns "- " or "1. " if a line is an item of a list.
-func listMarker(line string) string {
-	return regexp.MustCompile(`^(-|\*|[0-9]+\.) `).FindString(line)
-}
-
-// blank writes one empty line between blocks.
-func (p *pageText) blank() {
-	if s := p.text.String(); s != "" && !strings.HasSuffix(s, "\n\n") {
-		p.text.WriteByte('\n')
+		switch n := n.(type) {
+		case *ast.Heading:
+			p.line("", p.inline(n, ""), prose.Either(n.Level == 1, sgrTitle, sgrBold))
+		case *ast.FencedCodeBlock:
+			p.code(n, string(n.Language(p.source)) == "text")
+		case *ast.CodeBlock:
+			p.code(n, false)
+		case *extensionast.Table:
+			p.table(n)
+		case *ast.ListItem:
+			p.blocks(n, prefix+listMarker(n))
+		case *ast.List, *ast.Blockquote:
+			p.blocks(n, prefix)
+		default:
+			p.paragraph(prefix, p.inline(n, ""))
+		}
+		prefix = strings.Repeat(" ", len(prefix))
 	}
 }
 
-// isFence tells whether a line begins or ends a code block, which may belong to
-// an item of a list and be indented like it.
-func isFence(line string) bool { return strings.HasPrefix(strings.TrimLeft(line, " "), "```") }
+// listMarker returns the "- " or "1. " before an item of a list.
+func listMarker(item ast.Node) string {
+	list, ok := item.Parent().(*ast.List)
+	if !ok || !list.IsOrdered() {
+		return "- "
+	}
 
-// code writes a fenced block as it is: commands and messages are not wrapped.
-func (p *pageText) code(lines []string) int {
-	n := countWhile(lines[1:], func(l string) bool { return !isFence(l) })
-	indent := lines[0][:strings.Index(lines[0], "`")]
+	number := list.Start
+	for n := item.PreviousSibling(); n != nil; n = n.PreviousSibling() {
+		number++
+	}
+	return fmt.Sprintf("%d. ", number)
+}
+
+// code writes a block as it is: commands and messages are not wrapped.
+func (p *pageText) code(block ast.Node, isTranscript bool) {
+	lines := strings.Split(strings.TrimSuffix(string(block.Lines().Value(p.source)), "\n"), "\n")
 
 	// A transcript can fill the terminal by itself, and would wrap if it were indented.
-	margin, widest := blockIndent, 0
-	for _, l := range lines[1 : 1+n] {
-		widest = max(widest, utf8.RuneCountInString(l))
-	}
-	if lines[0] == "```text" && widest <= p.width && widest+len(margin) > p.width {
+	margin, widest := blockIndent, widestLine(lines)
+	if isTranscript && widest <= p.width && widest+len(margin) > p.width {
 		margin = ""
 	}
 
-	for _, l := range lines[1 : 1+n] {
-		p.line(margin, strings.TrimPrefix(l, indent), sgrCode)
+	for _, line := range lines {
+		p.line(margin, line, sgrCode)
 	}
-	return min(n+2, len(lines))
+}
+
+func widestLine(lines []string) (widest int) {
+	for _, line := range lines {
+		widest = max(widest, utf8.RuneCountInString(line))
+	}
+	return widest
 }
 
 // line writes a line in one style, however wide.
@@ -133,88 +136,61 @@ func (p *pageText) paint(s, style string) string {
 	return "\x1b[" + style + "m" + s + "\x1b[0m"
 }
 
-// A span is a word of a paragraph, or a part of one, in one style.
-type span struct {
-	text, style string
-	glued       bool // no blank in front
+func (p *pageText) paragraph(prefix, text string) {
+	p.text.WriteString(wrapHanging(p.width, prefix, len(prefix), strings.Fields(text)))
 }
 
-// spans takes the markup out of a paragraph. Code keeps its backquotes where
-// color cannot mark it.
-func (p *pageText) spans(text string) []span {
-	text = regexp.MustCompile(`\[([^\]]*)\]\(([^)]*)\)`).ReplaceAllString(text, "$1 ($2)")
-	var out []span
-	open := false // the text so far does not end with a blank
-	add := func(s, style string) {
-		for i, word := range strings.Fields(s) {
-			out = append(out, span{word, style, i == 0 && open && !strings.HasPrefix(s, " ")})
-		}
-		if s != "" {
-			open = !strings.HasSuffix(s, " ")
-		}
-	}
-	at := 0
-	for _, m := range regexp.MustCompile("`[^`]+`|\\*\\*[^*]+\\*\\*").FindAllStringIndex(text, -1) {
-		add(text[at:m[0]], "")
-		marked := text[m[0]:m[1]]
-		switch {
-		case strings.HasPrefix(marked, "*"):
-			add(strings.Trim(marked, "*"), sgrBold)
-		case p.color:
-			add(strings.Trim(marked, "`"), sgrCode)
+// inline returns the text of a node's children. Code keeps its backquotes where color cannot mark it.
+func (p *pageText) inline(parent ast.Node, style string) (out string) {
+	for n := parent.FirstChild(); n != nil; n = n.NextSibling() {
+		switch n := n.(type) {
+		case *ast.Text:
+			out += p.paintWords(p.literal(n), style)
+		case *ast.CodeSpan:
+			quote := prose.Either(p.color, "", "`")
+			out += quote + p.inline(n, sgrCode) + quote
+		case *ast.Link:
+			out += p.inline(n, style) + " (" + string(n.Destination) + ")"
+		case *ast.Emphasis:
+			out += p.inline(n, sgrBold)
 		default:
-			add(marked, "")
+			out += p.inline(n, style)
 		}
-		at = m[1]
 	}
-	add(text[at:], "")
 	return out
 }
 
-// paragraph writes words in lines of the page's width; first is in front of
-// the first line and rest in front of the others.
-func (p *pageText) paragraph(first, rest string, list []span) {
-	indent, used := first, 0
-	var line strings.Builder
-	flush := func() {
-		p.text.WriteString(indent + line.String() + "\n")
-		line.Reset()
-		indent, used = rest, 0
+// literal returns a text without the escapes of Markdown, and with a blank for the end of its line.
+func (p *pageText) literal(n *ast.Text) string {
+	value := n.Value(p.source)
+	if !n.IsRaw() {
+		value = util.UnescapePunctuations(value)
 	}
-	for i := 0; i < len(list); {
-		n, width := 1, utf8.RuneCountInString(list[i].text)
-		for i+n < len(list) && list[i+n].glued { // what has no blank in between stays together
-			width += utf8.RuneCountInString(list[i+n].text)
-			n++
-		}
-		if used > 0 && utf8.RuneCountInString(indent)+used+1+width > p.width {
-			flush()
-		}
-		if used > 0 {
-			line.WriteByte(' ')
-			used++
-		}
-		for _, s := range list[i : i+n] {
-			line.WriteString(p.paint(s.text, s.style))
-		}
-		used += width
-		i += n
+	return strings.ReplaceAll(string(value), "\n", " ") + prose.Either(n.SoftLineBreak() || n.HardLineBreak(), " ", "")
+}
+
+// paintWords gives each word its own style, because a line may end after any of them.
+func (p *pageText) paintWords(text, style string) string {
+	words := strings.Split(text, " ")
+	for i, word := range words {
+		words[i] = p.paint(word, style)
 	}
-	flush()
+	return strings.Join(words, " ")
 }
 
 // table writes a table in columns if they fit the page, and otherwise as one record per row.
-func (p *pageText) table(lines []string) {
-	rows := tableRows(lines)
+func (p *pageText) table(table ast.Node) {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	for _, cells := range rows {
-		fmt.Fprintln(w, strings.Join(cells, "\t"))
+	unstyled := &pageText{source: p.source} // tabwriter would count the escape sequences
+	for row := table.FirstChild(); row != nil; row = row.NextSibling() {
+		fmt.Fprintln(w, strings.Join(unstyled.cells(row), "\t"))
 	}
 	w.Flush() //nolint:errcheck // into a string
+
 	aligned := strings.Split(strings.TrimSuffix(b.String(), "\n"), "\n")
-	if slices.ContainsFunc(aligned, func(line string) bool { return utf8.RuneCountInString(line) > p.width }) {
-		p.records(rows[0], rows[1:])
+	if widestLine(aligned) > p.width {
+		p.records(table.FirstChild())
 		return
 	}
 	for i, line := range aligned {
@@ -223,33 +199,23 @@ func (p *pageText) table(lines []string) {
 }
 
 // records writes the first cell of each row, and below it the others with the titles of their columns.
-func (p *pageText) records(header []string, rows [][]string) {
-	for _, cells := range rows {
-		p.paragraph("- ", "  ", p.spans(cells[0]))
-		for i := 1; i < min(len(cells), len(header)); i++ {
-			if cells[i] != "" {
-				p.paragraph(blockIndent, blockIndent+"  ", p.spans(header[i]+": "+cells[i]))
+func (p *pageText) records(header ast.Node) {
+	titles := p.cells(header)
+	for row := header.NextSibling(); row != nil; row = row.NextSibling() {
+		for i, cell := range p.cells(row) {
+			if i == 0 {
+				p.paragraph("- ", cell)
+			} else if cell != "" {
+				words := strings.Fields(titles[i] + ": " + cell)
+				p.text.WriteString(wrapHanging(p.width, blockIndent, len(blockIndent)+2, words))
 			}
 		}
 	}
 }
 
-// tableCell matches a cell with the bar before it.
-var tableCell = regexp.MustCompile(`\|((?:\\.|[^|\\])+)`)
-
-// tableRows splits a Markdown table into cells, without the row of dashes.
-func tableRows(lines []string) (rows [][]string) {
-	for _, line := range lines {
-		if strings.Trim(line, "|-: ") == "" {
-			continue
-		}
-		var cells []string
-		for _, m := range tableCell.FindAllStringSubmatch(strings.TrimSpace(line), -1) {
-			cells = append(cells, strings.ReplaceAll(strings.TrimSpace(m[1]), `\|`, "|"))
-		}
-		if len(cells) > 0 {
-			rows = append(rows, cells)
-		}
+func (p *pageText) cells(row ast.Node) (cells []string) {
+	for cell := row.FirstChild(); cell != nil; cell = cell.NextSibling() {
+		cells = append(cells, p.inline(cell, ""))
 	}
-	return rows
+	return cells
 }

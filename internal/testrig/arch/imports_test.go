@@ -145,7 +145,8 @@ var rules = []rule{
 	{dir: "docs", forbidden: outside},
 	{dir: "fixtures", theirs: []string{"github.com/klauspost/compress/zstd", "github.com/pierrec/lz4/v4", "modernc.org/sqlite"}},
 	{dir: "cmd", theirs: []string{
-		"github.com/agnivade/levenshtein", "github.com/dustin/go-humanize", "github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/term",
+		"github.com/agnivade/levenshtein", "github.com/dustin/go-humanize", "github.com/spf13/cobra", "github.com/spf13/pflag", "github.com/yuin/goldmark",
+		"golang.org/x/term",
 	}},
 }
 
