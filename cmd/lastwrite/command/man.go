@@ -20,7 +20,10 @@ necessary. Existing pages are not overwritten.`,
 		Args: exactly(0, "no argument"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if dir == "" {
-				_, err := env.Stdout.Write(manPage(cmd.Root()))
+				page, err := manPage(cmd.Root())
+				if err == nil {
+					_, err = env.Stdout.Write(page)
+				}
 				return err
 			}
 			if err := os.MkdirAll(dir, 0o777); err != nil {
@@ -35,7 +38,10 @@ necessary. Existing pages are not overwritten.`,
 
 // writePages writes the pages of cmd and of all commands below it.
 func writePages(cmd *cobra.Command, dir string) error {
-	err := writeNewMode(filepath.Join(dir, manName(cmd)+".1"), manPage(cmd), publicMode)
+	page, err := manPage(cmd)
+	if err == nil {
+		err = writeNewMode(filepath.Join(dir, manName(cmd)+".1"), page, publicMode)
+	}
 	for _, c := range cmd.Commands() {
 		if err == nil && c.IsAvailableCommand() {
 			err = writePages(c, dir)

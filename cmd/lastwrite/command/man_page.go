@@ -2,80 +2,86 @@ package command
 
 import (
 	"cmp"
-	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/cobra/doc"
 	"github.com/spf13/pflag"
 
 	"github.com/lastwrite/lastwrite/internal/kit/crash"
 )
 
-// manPage returns the help of one command in man(7) format. It does not use cobra/doc, which
-// reads the plain help text as Markdown, and omits the arguments of flags.
-func manPage(cmd *cobra.Command) []byte {
+// manPage returns the help of one command in man(7) format.
+func manPage(cmd *cobra.Command) ([]byte, error) {
 	cmd.InitDefaultHelpFlag()
 
-	page := manHeader(cmd)
-	page += ".SH NAME\n" + roffLine(manName(cmd)+" - "+cmd.Short)
-	page += ".SH SYNOPSIS\n" + manVerbatim(synopsis(cmd))
-	page += ".SH DESCRIPTION\n" + manParagraphs(cmp.Or(cmd.Long, cmd.Short))
-	page += optionsSection(cmd)
-	if cmd.HasExample() {
-		page += ".SH EXAMPLES\n" + manVerbatim(cmd.Example)
-	}
+	// cobra/doc would omit the arguments and the groups of flags. So it gets a copy without flags, whose description lists them.
+	page := *cmd
+	page.ResetFlags()
+	page.InitDefaultHelpFlag()
+	page.Flags().Lookup("help").Hidden = true
+	page.Use = manUse(cmd)
+	page.Long = helpAsMarkdown(cmp.Or(cmd.Long, cmd.Short)) + optionsSection(cmd)
 	if !cmd.HasParent() {
-		page += commandsSection(cmd) + exitStatusSection()
+		page.Long += commandsSection(cmd) + exitStatusSection()
 	}
-	return []byte(page + seeAlsoSection(cmd))
+	page.DisableAutoGenTag, page.DisableFlagsInUseLine = true, true
+
+	// The date is that of the commit, so that equal sources give equal pages.
+	build := thisBuild()
+	date := build.time.UTC()
+	var roff strings.Builder
+	err := doc.GenMan(&page, &doc.GenManHeader{Date: &date, Source: "lastwrite " + build.version, Manual: "lastwrite"}, &roff)
+	return []byte(unhyphenated + roffCorrections.Replace(roff.String()) + manualReference), err
 }
 
 func manName(cmd *cobra.Command) string { return strings.ReplaceAll(cmd.CommandPath(), " ", "-") }
 
-// manHeader dates a page by the commit, so that equal sources give equal pages.
-func manHeader(cmd *cobra.Command) string {
-	b, date := thisBuild(), ""
-	if !b.time.IsZero() {
-		date = b.time.UTC().Format("Jan 2006")
-	}
-	title := fmt.Sprintf(".TH %q \"1\" %q %q \"lastwrite\"\n", strings.ToUpper(manName(cmd)), date, "lastwrite "+b.version)
-
-	// Hyphenation would split flags and file names. At each paragraph, groff resets it to HY, and the alignment to AD.
-	return ".nr HY 0\n.ds AD l\n" + title + ".nh\n.ad l\n"
+// manUse returns the forms of a command line as Markdown, without the parent's path, which cobra adds.
+func manUse(cmd *cobra.Command) string {
+	forms := strings.TrimPrefix(strings.TrimSpace(synopsis(cmd)), strings.TrimSuffix(cmd.CommandPath(), cmd.Name()))
+	return strings.ReplaceAll(escapeMarkdown(forms), "\n  ", "**\n\n**")
 }
 
-// manParagraphs converts help text. An indented paragraph is a table or a command, and keeps its layout.
-func manParagraphs(text string) (roff string) {
+const (
+	// unhyphenated keeps flags and file names in one piece. At each paragraph, groff resets hyphenation to HY, and the alignment to AD.
+	unhyphenated    = ".nr HY 0\n.ds AD l\n"
+	manualReference = ".PP\nFor the guides and the reference, run \\fBlastwrite help manual\\fP.\n"
+)
+
+var roffCorrections = strings.NewReplacer(
+	// Commands can only be pasted if roff does not replace these characters with typographic ones.
+	`\\`, `\e`, `\-`, `\-`, "-", `\-`, "'", `\(aq`, "`", `\(ga`, "~", `\(ti`, "^", `\(ha`,
+	// Examples start at the left edge, because they have up to 80 columns.
+	".EX\n", ".in 0\n.EX\n", ".EE\n", ".EE\n.in\n",
+	".SH NAME\n", ".nh\n.ad l\n.SH NAME\n", // older versions of groff know neither HY nor AD
+	`"Jan 0001"`, `""`, // a build without a commit has no date
+)
+
+var markup = regexp.MustCompile("[\\\\`*_<\\[]")
+
+func escapeMarkdown(text string) string { return markup.ReplaceAllString(text, `\$0`) }
+
+// helpAsMarkdown converts help text. An indented paragraph is a table or a command, and keeps its layout.
+func helpAsMarkdown(text string) (markdown string) {
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(text), "\n\n") {
-		heading, isHeading := strings.CutPrefix(paragraph, "#### ") // in cobra's help for completion
-		switch {
-		case isHeading:
-			roff += ".SS " + roffLine(heading)
-		case strings.HasPrefix(paragraph, " "), strings.HasPrefix(paragraph, "\t"):
-			roff += ".PP\n" + manVerbatim(paragraph)
-		default:
-			roff += ".PP\n" + roffLine(paragraph)
+		if strings.HasPrefix(paragraph, " ") || strings.HasPrefix(paragraph, "\t") {
+			markdown += "```\n" + paragraph + "\n```\n\n"
+		} else {
+			markdown += escapeMarkdown(strings.ReplaceAll(paragraph, "\n", " ")) + "\n\n"
 		}
 	}
-	return roff
-}
-
-// manVerbatim keeps lines as they are. They start at the left edge of the page, because they have their own indentation, and up to 80 columns.
-func manVerbatim(text string) string {
-	roff := ".in 0\n.nf\n"
-	for line := range strings.Lines(text) {
-		roff += roffLine(strings.TrimSuffix(line, "\n"))
-	}
-	return roff + ".fi\n.in\n"
+	return markdown
 }
 
 func optionsSection(cmd *cobra.Command) string {
-	section := ".SH OPTIONS\n"
+	section := "# OPTIONS\n\n"
 	for group, flags := range flagsByGroup(cmd) {
 		if group != ownGroup {
-			section += ".SS " + roffLine(string(group))
+			section += "### " + string(group) + "\n\n"
 		}
 		flags.VisitAll(func(f *pflag.Flag) { section += manOption(f) })
 	}
@@ -95,7 +101,7 @@ func manOption(f *pflag.Flag) string {
 }
 
 func commandsSection(root *cobra.Command) string {
-	section := ".SH COMMANDS\n"
+	section := "# COMMANDS\n\n"
 	for _, c := range root.Commands() {
 		if c.IsAvailableCommand() || c.Name() == "help" {
 			section += manItem(c.Use, c.Short)
@@ -105,7 +111,7 @@ func commandsSection(root *cobra.Command) string {
 }
 
 func exitStatusSection() string {
-	return ".SH EXIT STATUS\n" +
+	return "# EXIT STATUS\n\n" +
 		manItem(strconv.Itoa(ExitOK), "The command completed. For analyze and collect: no finding reaches --fail-on. The cluster may still be down.") +
 		manItem(strconv.Itoa(ExitFindings), "There are findings at or above --fail-on, a backup cannot be restored (verify), or the nodes differ (diff).") +
 		manItem(strconv.Itoa(crash.Status), "An internal error. Do not use the output.") +
@@ -114,31 +120,7 @@ func exitStatusSection() string {
 		manItem(strconv.Itoa(ExitInterrupted), "Interrupted. Nothing is left behind.")
 }
 
-func seeAlsoSection(cmd *cobra.Command) string {
-	var pages []string
-	if cmd.HasParent() {
-		pages = append(pages, manName(cmd.Parent())+"(1)")
-	}
-	for _, c := range cmd.Commands() {
-		if c.IsAvailableCommand() {
-			pages = append(pages, manName(c)+"(1)")
-		}
-	}
-	return ".SH SEE ALSO\n" + roffLine(strings.Join(pages, ", ")) + ".PP\nFor the guides and the reference, run \\fBlastwrite help manual\\fP.\n"
-}
-
-// manItem returns a tagged paragraph.
+// manItem returns an item of a definition list.
 func manItem(tag, text string) string {
-	return ".TP\n\\fB" + roffEscapes.Replace(tag) + "\\fP\n" + roffLine(text)
-}
-
-// roffEscapes keeps the characters that roff would replace with typographic ones, so that commands can be pasted.
-var roffEscapes = strings.NewReplacer(`\`, `\e`, "-", `\-`, "'", `\(aq`, "`", `\(ga`, "~", `\(ti`, "^", `\(ha`, "\n", " ")
-
-// roffLine returns text as one input line that roff does not take for a request.
-func roffLine(text string) string {
-	if strings.HasPrefix(text, ".") {
-		return `\&` + roffEscapes.Replace(text) + "\n"
-	}
-	return roffEscapes.Replace(text) + "\n"
+	return "**" + escapeMarkdown(tag) + "**\n: " + escapeMarkdown(strings.ReplaceAll(text, "\n", " ")) + "\n\n"
 }
