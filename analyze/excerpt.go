@@ -44,9 +44,10 @@ type Excerpt struct {
 	Log     []byte             // lines of logs
 	Status  map[string]string  // what a running server says of its cluster, nil if it was not given
 
-	logs []logFile // of the directory
-	sent string    // the name of the file that State is from
-	stem string    // what the name of the only file tells, "" if it holds several nodes
+	logs    []logFile // of the directory
+	refused []Problem // its texts in a form that is not read, by their paths within the input
+	sent    string    // the name of the file that State is from
+	stem    string    // what the name of the only file tells, "" if it holds several nodes
 
 	dir             string // within the input
 	textFiles       int    // files of the directory that were read as texts
@@ -245,6 +246,9 @@ func (e *Excerpt) read(ctx context.Context, fsys fs.FS, name string, text *bufio
 			continue
 		}
 		content, err := io.ReadAll(io.LimitReader(text, maxState)) // a power loss may have left zeros
+		if e.refuses(name, content) {
+			return nil, err
+		}
 		content = withLastLineEnded(append([]byte{}, plain.Fold(content)...))
 		if *own.into != nil { // a browser saved the files of several nodes in one folder
 			return e.beside(base, content), err
@@ -257,8 +261,11 @@ func (e *Excerpt) read(ctx context.Context, fsys fs.FS, name string, text *bufio
 	if e.isDataDirectory && !textName.MatchString(path.Base(name)) || !plain.IsText(text) {
 		return nil, context.Cause(ctx)
 	}
-	e.textFiles++
 	head, _ := text.Peek(text.Size()) // an error comes again with the first read
+	if e.refuses(name, head) {
+		return nil, context.Cause(ctx)
+	}
+	e.textFiles++
 	isShort := len(head) < text.Size()
 	if isShort {
 		e.shortText = bytes.Clone(head)
@@ -275,6 +282,24 @@ func (e *Excerpt) read(ctx context.Context, fsys fs.FS, name string, text *bufio
 		}
 	}
 	return e.pasted(nodes, path.Base(name)), err
+}
+
+// nodeWords match a text or a file name that may be about a node.
+var nodeWords = regexp.MustCompile(`seqno|WSREP|wsrep_|grastate|gvwstate|metadata[12]`)
+
+// refuses reports whether a text would be misread, and records it as unread if it may be about a node.
+func (e *Excerpt) refuses(name string, start []byte) bool {
+	err := plain.Refusal(start)
+	if err == nil {
+		return false
+	}
+
+	// The copy of a host has mails and odd texts of other programs. Those must not withdraw the verdict.
+	wasSent := e.dir == "." || path.Dir(e.dir) == "." && textName.MatchString(name) || path.Ext(name) == ".eml"
+	if wasSent || nodeWords.MatchString(name) || nodeWords.Match(plain.WithoutZeros(start)) {
+		e.refused = append(e.refused, Problem{name, err})
+	}
+	return true
 }
 
 // lastStateLine matches the lines with which a state file ends. Each of them is complete: unlike a seqno, no further digit can be missing.
@@ -421,6 +446,12 @@ func (r *run) recognised(ctx context.Context, number int) (out []*found, err err
 	logs := newLongLogs(src.FS())
 	list, err := excerptsOf(ctx, src, number, logs)
 	r.result.UnreadLogs = append(r.result.UnreadLogs, logs.failures(src.Path())...)
+	for _, e := range list {
+		for _, text := range e.refused {
+			isWholeInput := len(list) == 1 && len(e.Listing.Files) == 1
+			r.failed(number, prose.Either(isWholeInput, ".", text.Path), text.Err)
+		}
+	}
 
 	for n, e := range append(list, wholeText(list)...) {
 		if n >= len(list) && len(out) > 0 {

@@ -164,7 +164,7 @@ func (r *run) find(ctx context.Context) error {
 		if err != nil {
 			r.problem(src.Path(), err)
 		}
-		if len(excerpts) == 0 {
+		if len(excerpts) == 0 && len(r.failures[i]) == 0 { // else the failure is the cause
 			r.result.Empty = append(r.result.Empty, src.Path())
 		}
 		r.all = append(r.all, excerpts...)

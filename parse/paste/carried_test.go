@@ -36,11 +36,9 @@ func TestNamesOfNodes(t *testing.T) {
 		"a prompt without a user":  both("%s:~# cat /var/lib/mysql/grastate.dat\n%s"),
 		"copies on one host":       both("root@backup:/srv# cat %s/grastate.dat\n%s"),
 		"copies with a name":       both("==> %s-grastate.dat <==\n%s"),
-		"addresses made to links":  both("root@%s<mailto:root@db>:~# cat /var/lib/mysql/grastate.dat\n%s"),
 		"grep with line numbers":   lined("/backup/%s/mysql/grastate.dat:1:"),
 		"pods with the time":       strings.ReplaceAll(lined("[pod/%s-0/mariadb] 2026-12-24T13:22:05.123456789Z "), "-0/", "/"),
 		"Jira":                     both("h3. %s\n{code:title=x}\n%s{code}\n"),
-		"a page":                   both("<h3>%s</h3><pre><code>%s</code></pre>\n"),
 		"a mail":                   both("From: Bob\nSubject: %s\n\n%s"),
 		"a numbered list":          both("1. %s\n   ```\n%s   ```\n"),
 		"pssh":                     both("[1] 13:22:05 [SUCCESS] %s\n%s"),
@@ -143,7 +141,6 @@ func TestLinesThatWereCut(t *testing.T) {
 		"a table":             strings.ReplaceAll(list, " ", " | "),
 		"tabs":                strings.ReplaceAll(list, " ", "\t"),
 		"dashes of an editor": strings.ReplaceAll(list, "---", "—"),
-		"numbers to call":     strings.ReplaceAll(list, "0000000000041736-0000000000041984", "<tel:41736|0000000000041736-0000000000041984>"),
 		"a pager":             strings.ReplaceAll(list, "735\n", "735\n--More--(50%)\n"),
 	} {
 		nodes := paste.Parse([]byte(text))

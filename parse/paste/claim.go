@@ -3,7 +3,6 @@ package paste
 import (
 	"bytes"
 	"cmp"
-	"math"
 	"regexp"
 	"strconv"
 	"strings"
@@ -11,9 +10,7 @@ import (
 
 var (
 	// claimed is a position that a sentence tells: of a node, or of something else.
-	claimed = lines.Rule(`(?i)[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}:[1-9]|\bseqno\b.*\b[1-9]|\b[1-9]\d*\W{1,3}seqno\b|^The attachment "`)
-	// attachedArchive is what is said of an archive in a saved mail: it may be of a node.
-	attachedArchive = regexp.MustCompile(`^The attachment ".*\.(?:zip|tar|tgz|gz|tzst|zst|bz2|xz|7z|rar)"`)
+	claimed = lines.Rule(`(?i)[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}:[1-9]|\bseqno\b.*\b[1-9]|\b[1-9]\d*\W{1,3}seqno\b`)
 	// told is that position: after a UUID, or within a few words of "seqno" in its sentence.
 	told = regexp.MustCompile(`(?i)[0-9a-f]{12}:([1-9]\d{0,18})\b|` +
 		`\bseqno(?:[\s,:="'(]+[a-z][\w.-]*){0,4}[\s,:="'(]+([1-9]\d{0,18})\b|` +
@@ -30,10 +27,6 @@ type claim struct {
 
 // claims notes a sentence that tells a position.
 func (p *parser) claims(line string) {
-	if attachedArchive.MatchString(line) {
-		p.claimed = append(p.claimed, claim{line, math.MaxUint64})
-		return
-	}
 	highest := uint64(0)
 	for _, m := range told.FindAllStringSubmatch(line, -1) {
 		if n, err := strconv.ParseUint(cmp.Or(m[1:]...), 10, 64); err == nil {

@@ -14,18 +14,16 @@ import (
 func TestClaims(t *testing.T) {
 	files := "db1:\n" + fmt.Sprintf(state, 672) + "\ndb2:\n" + fmt.Sprintf(state, 673) + "\n"
 	for line, want := range map[string]int{
-		"db3 lief länger, dort steht " + group + ":681":                       3,
-		"On db3 somebody wrote down seqno 681 before the outage":              3,
-		`The attachment "db3.tar.gz" is not text: save it, and pass its path`: 3,
-		`The attachment "logo.png" is not text: save it, and pass its path`:   2,
-		"the seqno of db3 is 681":                                             3,
-		"db3: 681 (seqno)":                                                    3,
-		"What does seqno mean? We have 2048 MB of memory":                     2,
-		"seqno 672 and 673, since the update in 2024":                         2,
-		"db2 has the highest seqno, 673":                                      2,
-		"Yesterday all had " + group + ":500":                                 2,
-		"The cluster is " + group + " with 3 nodes":                           2,
-		"All files were copied at 13:22:05 on 24.12.2026":                     2,
+		"db3 lief länger, dort steht " + group + ":681":          3,
+		"On db3 somebody wrote down seqno 681 before the outage": 3,
+		"the seqno of db3 is 681":                                3,
+		"db3: 681 (seqno)":                                       3,
+		"What does seqno mean? We have 2048 MB of memory":        2,
+		"seqno 672 and 673, since the update in 2024":            2,
+		"db2 has the highest seqno, 673":                         2,
+		"Yesterday all had " + group + ":500":                    2,
+		"The cluster is " + group + " with 3 nodes":              2,
+		"All files were copied at 13:22:05 on 24.12.2026":        2,
 	} {
 		assert.Len(t, paste.Parse([]byte(files+line+"\n")), want, line)
 	}

@@ -45,8 +45,6 @@ func Parse(text []byte) []*Node {
 }
 
 var (
-	// entity is what a page shows as a blank, a quote or an angle bracket.
-	entity = regexp.MustCompile(`&(?:nbsp|gt|lt|quot|amp|#\d+|#x[0-9a-f]+);`)
 	// stamp is the time that containers are logged with, before the line's own.
 	stamp = regexp.MustCompile(`^\d{4}-\d\d-\d\dT[\d:]{8}\.\d{7,9}(?:Z|[+-]\d\d:\d\d) (?:std(?:out|err) [FP] )?`)
 	// recovery is what MariaDB's operator tells about a position that it recovered.

@@ -13,7 +13,7 @@ import (
 // promising has what a line has that is about the state of a node.
 var (
 	promising sieve.Set
-	_         = promising.Rule(`(?i)\bseqno\b|\bgrastate\b|\bwsrep_\w+|\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b|\b\d{16}-\d{16}\b|\bsnapshot-\d+-\d+-\d+\b|^the attachment "`)
+	_         = promising.Rule(`(?i)\bseqno\b|\bgrastate\b|\bwsrep_\w+|\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b|\b\d{16}-\d{16}\b|\bsnapshot-\d+-\d+-\d+\b`)
 )
 
 // Promising returns the first line of a text that should tell something of a node, and

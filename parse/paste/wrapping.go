@@ -2,9 +2,6 @@ package paste
 
 import (
 	"bytes"
-	"html"
-	"io"
-	"mime/quotedprintable"
 	"regexp"
 	"slices"
 	"strings"
@@ -45,39 +42,16 @@ var (
 	traced  = beginnings.Rule(traceForm)
 	// bare is how a name alone begins. A number before it may be its size.
 	bare = regexp.MustCompile(`^[ \t]*(?:\d{16}-\d{16}|metadata[12]|open-\d+|snapshot-\d+-\d+-\d+|\.?/\S+)`)
-	// tag is what a page or a mail in HTML has around lines; the first kind ends one.
-	tag    = regexp.MustCompile(`(?i)<(?:br|/p|/div|/li|/tr|/pre|/h[1-6]|/summary)\b[^<>]*>[ \t]*\r?\n?`)
-	cell   = regexp.MustCompile(`(?i)</t[dh]>`)
-	lesser = regexp.MustCompile(`(?i)</?(?:p|div|li|ul|ol|tr|td|th|table|thead|tbody|pre|code|span|font|b|i|em|strong|a|h[1-6]|details|summary|blockquote)(?: [^<>]*)?>`)
-	// link is what Outlook and Slack make of addresses and long numbers.
-	link = regexp.MustCompile(`<(?:tel|https?|mailto):[^<>|\s]*(?:\|([^<>\n]*))?>`)
-	// paragraph ends a line of Rich Text, and control is the rest of what isn't text there.
-	paragraph = regexp.MustCompile(`\\(?:par|line)\b ?\r?\n?`)
-	control   = regexp.MustCompile(`\{\\fonttbl.*?\}\}?|\\[a-z]+-?\d* ?|\\\*|[{}]`)
-	// coded is in the head of a mail whose source was saved.
-	coded = []byte("Content-Transfer-Encoding: quoted-printable")
+	// lineBreak is how a page ends a line.
+	lineBreak = regexp.MustCompile(`(?i)<br ?/?>[ \t]*\r?\n?`)
 )
 
-// unfolded returns a text without what carried it: entities and tags of pages,
+// unfolded returns a text without what carried it: colours, the line breaks of pages,
 // and characters of word processors.
 func unfolded(text []byte) []byte {
-	text = plain.WithoutZeros(text)
-	if bytes.IndexByte(text, '&') >= 0 && entity.Match(text) {
-		text = []byte(html.UnescapeString(string(text)))
-	}
-	text = logline.WithoutColours(text)
-	if bytes.Contains(text, coded) {
-		if decoded, err := io.ReadAll(quotedprintable.NewReader(bytes.NewReader(text))); err == nil {
-			text = decoded
-		}
-	}
-	if bytes.HasPrefix(text, []byte(`{\rtf`)) {
-		text = control.ReplaceAll(paragraph.ReplaceAll(text, []byte("\n")), nil)
-	}
-	text = plain.Fold(text)
+	text = plain.Fold(logline.WithoutColours(plain.WithoutZeros(text)))
 	if bytes.IndexByte(text, '<') >= 0 {
-		text = link.ReplaceAll(text, []byte("$1"))
-		text = lesser.ReplaceAll(cell.ReplaceAll(tag.ReplaceAll(text, []byte("\n")), []byte("\t")), nil)
+		text = lineBreak.ReplaceAll(text, []byte("\n"))
 	}
 	return text
 }

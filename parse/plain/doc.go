@@ -1,4 +1,4 @@
-// Package plain reads texts that went through Windows, mail programs, browsers,
+// Package plain reads texts that went through Windows, browsers,
 // word processors and scanners, and gives back what a server or a shell printed.
 //
 // It changes only what such programs change without asking: the encoding, blanks,

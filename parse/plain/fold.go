@@ -1,36 +1,21 @@
 package plain
 
 import (
+	"bytes"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/width"
 )
 
 // Fold returns a text with the characters that a terminal would have shown: plain
-// blanks, dashes and quotes. A byte that is no UTF-8 is taken as Windows has it.
+// blanks, dashes and quotes. A byte that is no UTF-8 becomes U+FFFD, so that it cannot join two numbers.
 func Fold(text []byte) []byte {
 	if ascii(text) {
 		return text
 	}
-	out := make([]byte, 0, len(text))
-	for len(text) > 0 {
-		if text[0] < utf8.RuneSelf {
-			out, text = append(out, text[0]), text[1:]
-			continue
-		}
-		r, n := utf8.DecodeRune(text)
-		if r == utf8.RuneError && n == 1 {
-			r = charmap.Windows1252.DecodeByte(text[0])
-		}
-		text = text[n:]
-		if r = fold(r); r >= 0 {
-			out = utf8.AppendRune(out, r)
-		}
-	}
-	return out
+	return bytes.Map(fold, text)
 }
 
 func ascii(text []byte) bool {

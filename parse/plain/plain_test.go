@@ -47,18 +47,51 @@ func TestNewReader(t *testing.T) {
 	for name, given := range map[string]string{
 		"as it is": text, "a mark before UTF-8": "\xef\xbb\xbf" + text, "compressed": packed(t, text), "compressed UTF-16": packed(t, "\xff\xfe"+wide(text)),
 		"UTF-16 with a mark": "\xff\xfe" + wide(text), "the other order": swapped("\xff\xfe" + wide(text)),
-		"UTF-16 without a mark": wide(text), "the other order without a mark": swapped(wide(text)),
 	} {
 		got, err := io.ReadAll(plain.NewReader(strings.NewReader(given)))
 		require.NoError(t, err, name)
 		assert.Equal(t, text, string(got), name)
 	}
-	got, err := io.ReadAll(plain.NewReader(strings.NewReader("\xff\xfe" + wide(text+"Störfall 事故\r\n") + "# seqno:   237\r\n"))) // added by cmd.exe
-	require.NoError(t, err)
-	assert.Equal(t, text+"Störfall 事故\r\n# seqno:   237\r\n", string(got))
 	for _, other := range []string{"", "a", "\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00", "\x1f\x8bno gzip"} {
 		_, err := io.ReadAll(plain.NewReader(strings.NewReader(other)))
 		require.NoError(t, err, "%q", other)
+	}
+}
+
+func TestRefusal(t *testing.T) {
+	const (
+		text     = "# GALERA saved state\nseqno:   238\n"
+		position = "WSREP: Recovered position: 63162fcd-e604-11f1-b617-1e0bf65a9bc5:"
+		mail     = "Subject: db3,\n at last\nMIME-Version: 1.0\n\nc2Vxbm86IDIzOAo=\n"
+	)
+	refusal := func(given string) error {
+		decoded, err := io.ReadAll(plain.NewReader(strings.NewReader(given)))
+		require.NoError(t, err)
+		return plain.Refusal(decoded)
+	}
+
+	for given, cause := range map[string]string{
+		strings.ReplaceAll(text, "\n", "\r"):     "carriage returns",
+		wide(text):                               "byte order mark",
+		swapped(wide(text)):                      "byte order mark",
+		"\xff\xfe" + wide(text) + text:           "another encoding",
+		"\xff\xfe" + wide(text) + " " + text:     "another encoding",
+		"\xff\xfe" + wide(text) + position:       "another encoding",
+		"\xff\xfe" + wide(text) + " " + position: "another encoding",
+		mail:                                     "saved mail",
+		`{\rtf1 ` + text:                         "Rich Text",
+		"<div>" + text:                           "HTML",
+		position + "1\xa0238\n":                  "no number",
+		position + "<tel:238|238>\n":             "no number",
+	} {
+		assert.ErrorContains(t, refusal(given), cause, "%q", given)
+	}
+
+	for _, given := range []string{
+		"", text, "# St\xf6rfall\n" + text, "\xff\xfe" + wide("事故\r\n"+text), "10%\r100%\ndone\n", position + "238<br>\n",
+		"Subject: db3\n\n" + text, "2026-03-01 4:00:01 2 [ERROR] Query: INSERT INTO mails VALUES ('\n" + mail,
+	} {
+		assert.NoError(t, refusal(given), "%q", given)
 	}
 }
 
@@ -81,7 +114,7 @@ func TestIsText(t *testing.T) {
 func TestFold(t *testing.T) {
 	for given, want := range map[string]string{
 		"seqno:\u00a0\u202f–1":       "seqno:  -1",
-		"seqno:\x96 1\xa0":           "seqno:- 1 ", // as Windows has them
+		"seqno:\x96 1\xa0":           "seqno:\ufffd 1\ufffd", // Windows-1252
 		"‘metadata1’ “x”":            "'metadata1' \"x\"",
 		"ｓｅｑｎｏ：２３８":                  "seqno:238",
 		"\ufeff2\u200b3\u00ad8":      "238",
@@ -99,5 +132,6 @@ func FuzzFold(f *testing.F) {
 		assert.Equal(t, string(folded), string(plain.Fold(folded)))
 		got, _ := io.ReadAll(plain.NewReader(bytes.NewReader(text)))
 		assert.LessOrEqual(t, len(got), max(1<<20, 1100*len(text)))
+		_ = plain.Refusal(got) // it must not panic
 	})
 }

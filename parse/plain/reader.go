@@ -7,64 +7,24 @@ import (
 	"strings"
 
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"github.com/lastwrite/lastwrite/internal/format/compression"
-	"github.com/lastwrite/lastwrite/internal/format/logline"
 )
 
-// looked is how much of the beginning tells an encoding.
-const looked = 64
-
-// NewReader returns the text of r, which logrotate may have compressed and a mail may
-// carry, as Decoded does. Lines that end in carriage returns alone get line feeds.
+// NewReader returns the text of r, which logrotate may have compressed, as Decoded does.
 func NewReader(r io.Reader) io.Reader {
 	in := bufio.NewReader(r)
 	if unpacked, err := compression.Remove(in); err == nil {
-		return unmailed(logline.WithLineFeeds(Decoded(unpacked)))
+		return Decoded(unpacked)
 	}
-	return unmailed(logline.WithLineFeeds(Decoded(in)))
+	return Decoded(in)
 }
 
-// Decoded returns a text in UTF-8 without a mark at its beginning. PowerShell 5
-// writes UTF-16 with ">", and Notepad the mark.
+// Decoded returns a text without its byte order mark, and in UTF-8 if the mark is that of UTF-16. PowerShell 5
+// writes UTF-16 with ">", and Notepad the mark. Without a mark, all bytes pass unchanged.
 func Decoded(r io.Reader) io.Reader {
-	in := bufio.NewReader(r)
-	head, _ := in.Peek(looked) // an error comes again with the first read
-	if bytes.HasPrefix(head, []byte("\xef\xbb\xbf")) {
-		_, _ = in.Discard(3) // it was peeked at
-		return in
-	}
-	if order, ok := wide(head); ok {
-		return &mixed{in: bufio.NewReader(unicode.UTF16(order, unicode.UseBOM).NewDecoder().Reader(in))}
-	}
-	return in
-}
-
-// wide reports whether a text is UTF-16, and the order of its bytes: there is a
-// mark, or every second byte is zero.
-func wide(head []byte) (order unicode.Endianness, ok bool) {
-	switch {
-	case bytes.HasPrefix(head, []byte("\xff\xfe")):
-		return unicode.LittleEndian, true
-	case bytes.HasPrefix(head, []byte("\xfe\xff")):
-		return unicode.BigEndian, true
-	case len(head) < 8:
-		return unicode.LittleEndian, false
-	}
-	var zeros [2]int // at even and at odd places
-	for i, c := range head {
-		if c == 0 {
-			zeros[i%2]++
-		}
-	}
-	half := len(head) / 2
-	switch {
-	case zeros[0] == 0 && zeros[1] == half:
-		return unicode.LittleEndian, true
-	case zeros[1] == 0 && zeros[0] >= half:
-		return unicode.BigEndian, true
-	}
-	return unicode.LittleEndian, false
+	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
 }
 
 // IsText reports whether a person can read what comes next, and passes over zeros

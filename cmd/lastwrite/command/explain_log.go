@@ -35,6 +35,10 @@ func explainLog(ctx context.Context, env Env, arg, color string) error {
 	}
 	defer a.close()
 
+	if problems := a.result.Problems; len(a.result.Clusters) == 0 && len(problems) > 0 {
+		return usage("%s: %w", problems[0].Path, problems[0].Err)
+	}
+
 	isRecognized := func(in *pathlist.Input) bool { return hasLineOfServer(in) || inLog(ctx, in, nil) != "" }
 	if len(a.result.Clusters) == 0 && !slices.ContainsFunc(a.inputs, isRecognized) {
 		return usage("no page explains any line of this text; pass the log of a database server since its last start")

@@ -49,7 +49,7 @@ func inLog(ctx context.Context, in *pathlist.Input, clusters []analyze.Cluster) 
 	}
 	defer f.Close()
 	text, err := io.ReadAll(io.LimitReader(plain.NewReader(interrupt.Reader(ctx, f)), maxTicket))
-	if err != nil || len(text) == maxTicket {
+	if err != nil || len(text) == maxTicket || plain.Refusal(text) != nil {
 		return ""
 	}
 	log, _ := messages.ReadLog(bytes.NewReader(text)) // memory can be read

@@ -128,7 +128,6 @@ func TestKnownLinesAmongOthers(t *testing.T) {
 	for _, tt := range []struct{ name, text, line string }{
 		{"a start does not cure it", "precaching table 'a'\n" + notServed + "accepting connections\n", notServed},
 		{"it outranks a consequence", notUp + "\nThe log has:\n\n" + damaged + "\n" + listing, damaged},
-		{"with carriage returns", strings.ReplaceAll("precaching table 'a'\n"+notServed+"accepting connections\n", "\n", "\r"), notServed},
 	} {
 		file := filepath.Join(t.TempDir(), "ticket.txt")
 		require.NoError(t, os.WriteFile(file, []byte(tt.text), 0o600))
@@ -149,7 +148,21 @@ func TestLineEndsOfAStateFile(t *testing.T) {
 
 	want := screen(state)
 	assert.Equal(t, want, screen(strings.TrimSuffix(state, "\n")))
-	assert.Equal(t, want, screen(strings.ReplaceAll(state, "\n", "\r")))
+	assert.Contains(t, screen(strings.ReplaceAll(state, "\n", "\r")), "carriage returns")
 	assert.Equal(t, want, screen(strings.ReplaceAll(strings.TrimSuffix(state, "\n"), "\n", "\r\n")))
 	assert.Contains(t, screen(state[:strings.Index(state, "72")+1]), "ambiguous", "a seqno may have lost a digit")
+}
+
+// TestRefusedTextLeavesNoWinner: the text may be that of the most advanced node. Mails in the copy of a host are not.
+func TestRefusedTextLeavesNoWinner(t *testing.T) {
+	const (
+		state = "# GALERA saved state\nversion: 2.1\nuuid:    4c1d7e52-6db5-11ef-9815-0b05174f1a20\nseqno:   72\nsafe_to_bootstrap: 1\n"
+		mail  = "MIME-Version: 1.0\nContent-Transfer-Encoding: base64\n\nc2Vxbm86IDIzOAo=\n"
+	)
+	for name, isRefused := range map[string]bool{"db2.txt": true, "case/db2/sent.eml": true, "db2/grastate.dat": true, "var/mail/root": false} {
+		screen, _ := analyzeFiles(t, map[string]string{"db1/grastate.dat": state, name: mail})
+		screen = strings.Join(strings.Fields(screen), " ")
+		assert.Equal(t, isRefused, strings.Contains(screen, "it is a saved mail"), screen)
+		assert.Equal(t, isRefused, strings.Contains(screen, "there is no plan yet"), screen)
+	}
 }

@@ -58,7 +58,7 @@ var blanks = strings.NewReplacer("\t", " ", "\u00a0", " ")
 // ParseRecord reads a record. It ignores keys that it does not know.
 func ParseRecord(text string) (Record, error) {
 	var r Record
-	lines := strings.FieldsFunc(strings.TrimPrefix(text, "\ufeff"), func(c rune) bool { return c == '\n' || c == '\r' })
+	lines := strings.FieldsFunc(text, func(c rune) bool { return c == '\n' || c == '\r' })
 	if len(lines) == 0 || strings.TrimSpace(lines[0]) != RecordSchema {
 		return r, errors.New("its first line is not " + RecordSchema + ": it is damaged, or a newer release wrote it")
 	}

@@ -16,7 +16,7 @@ func TestRecordAsEditorsSaveIt(t *testing.T) {
 	require.NoError(t, err)
 	assert.True(t, want.IsReplayPending)
 	for _, text := range []string{
-		"\ufeff" + pendingRecord, strings.TrimSpace(pendingRecord), pendingRecord + "later key\n",
+		strings.TrimSpace(pendingRecord), pendingRecord + "later key\n",
 		strings.ReplaceAll(pendingRecord, "\n", " \r\n\r\n"), strings.ReplaceAll(pendingRecord, " ", "\t"), strings.ReplaceAll(pendingRecord, " ", "\u00a0"),
 	} {
 		got, err := ParseRecord(text)

@@ -152,7 +152,13 @@ func Decode(r io.Reader) (io.Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	return logline.AsWritten(plain.Decoded(text)), nil
+
+	decoded := bufio.NewReaderSize(plain.Decoded(text), sampleSize)
+	head, _ := decoded.Peek(sampleSize) // the decoder repeats an error
+	if err := plain.Refusal(head); err != nil {
+		return nil, err
+	}
+	return logline.AsWritten(decoded), nil
 }
 
 // plainFile returns a file that can be read at random, if Decode does not change its beginning.
@@ -170,7 +176,7 @@ func plainFile(f io.Reader) (at io.ReaderAt, size int64, ok bool) {
 	}
 
 	head, err := io.ReadAll(io.NewSectionReader(file, 0, sampleSize))
-	if err != nil || compression.Of(head) != "" {
+	if err != nil || compression.Of(head) != "" || plain.Refusal(head) != nil {
 		return nil, 0, false
 	}
 	decoded, err := io.ReadAll(logline.AsWritten(plain.Decoded(bytes.NewReader(head))))

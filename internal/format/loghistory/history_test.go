@@ -106,7 +106,7 @@ func texts(h *History) string {
 func TestReadDecodesAndEndsALogAtDamage(t *testing.T) {
 	encoder, err := zstd.NewWriter(nil)
 	require.NoError(t, err)
-	cut := gzipped(t, "b\n")
+	cut := gzipped(t, "bb\n")
 	h := Find(Node{Dir: ".", FS: fstest.MapFS{
 		"error.log.4.zst": {Data: encoder.EncodeAll([]byte("a\n"), nil)},
 		"error.log.3.gz":  {Data: cut[:len(cut)-4]},
@@ -115,7 +115,7 @@ func TestReadDecodesAndEndsALogAtDamage(t *testing.T) {
 		"error.log":       {Data: []byte(`{"log":"e\n","stream":"stderr"}` + "\n")},
 	}}, errorLog)
 
-	assert.Equal(t, "|a\nb\n|c\nd\ne\n", texts(h))
+	assert.Equal(t, "|a\nbb\n|c\nd\ne\n", texts(h))
 	require.Len(t, h.Failures, 1)
 	assert.Equal(t, "error.log.3.gz", h.Failures[0].Name)
 }

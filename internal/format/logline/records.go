@@ -10,10 +10,10 @@ import (
 	"strings"
 )
 
-// AsWritten returns a log as its server wrote it: with line feeds, the oldest line first, and without the records of Docker, the journal or a log collector.
+// AsWritten returns a log as its server wrote it: the oldest line first, and without the records of Docker, the journal or a log collector.
 // Any other text passes unchanged.
 func AsWritten(r io.Reader) io.Reader {
-	in := bufio.NewReaderSize(oldestFirst(WithLineFeeds(r)), orderSample)
+	in := bufio.NewReaderSize(oldestFirst(r), orderSample)
 	head, err := in.Peek(len(exportStart))
 	if err != nil {
 		return io.MultiReader(bytes.NewReader(head), failingReader{err})

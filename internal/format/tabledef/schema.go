@@ -33,7 +33,7 @@ var (
 
 // ParseSchema reads the output of mariadb-dump, mysqldump, phpMyAdmin or SHOW CREATE TABLE.
 func ParseSchema(script string) *Schema {
-	script = batchRow.ReplaceAllStringFunc(strings.TrimPrefix(script, "\ufeff"), batchEscapes.Replace)
+	script = batchRow.ReplaceAllStringFunc(script, batchEscapes.Replace)
 	script = decoration.ReplaceAllString(frame.ReplaceAllString(script, ";$2"), ";")
 	if ansiQuotes.MatchString(script) {
 		script = ddl.WithBackticks(script)

@@ -96,7 +96,7 @@ func TestView(t *testing.T) {
 }
 
 func TestFromSQL(t *testing.T) {
-	table, err := fromSQL([]byte("\ufeff/*M!999999\\- enable the sandbox mode */\r\nDROP TABLE t;\r\n" +
+	table, err := fromSQL([]byte("/*M!999999\\- enable the sandbox mode */\r\nDROP TABLE t;\r\n" +
 		"CREATE TABLE shop.t (\r\na datetime /* mariadb-5.3 */, b char(3), PRIMARY KEY (b(2))) CHARSET=ucs2; DROP TABLE t;"))
 	require.NoError(t, err)
 	statement, err := table.CreateStatement()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/parse/plain"
 )
 
 const maxRecordSize = 1 << 20
@@ -55,7 +56,7 @@ func (r *reader) readRecord(file string) (nodestate.Record, error) {
 		return nodestate.Record{}, err
 	}
 	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, maxRecordSize))
+	text, err := io.ReadAll(plain.Decoded(io.LimitReader(f, maxRecordSize)))
 	if err != nil {
 		return nodestate.Record{}, err
 	}
