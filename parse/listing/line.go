@@ -3,7 +3,6 @@ package listing
 import (
 	"math"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -13,21 +12,16 @@ import (
 	"github.com/lastwrite/lastwrite/internal/kit/sieve"
 )
 
-// clean takes off what surrounds a line: colours, the end of the line, the marks
-// of a quotation, and the branches of tree.
+// clean takes off what surrounds a line: colours, the end of the line, and the marks
+// of a quotation.
 func clean(s string) string {
 	s = logline.WithoutColours(s)
 	if !ascii(s) {
 		s = strings.ToValidUTF8(strings.ReplaceAll(s, "\u00a0", " "), "\uFFFD")
 	}
-	s = strings.TrimRightFunc(s, unicode.IsSpace)
-	for s != "" && (s[0] >= utf8.RuneSelf || strings.IndexByte(" |`-\t>", s[0]) >= 0) {
-		s = strings.TrimPrefix(strings.TrimLeft(s, "│├└─ |`\t"), "-- ")
-		quoted, ok := strings.CutPrefix(s, "> ")
-		if !ok {
-			return s
-		}
-		s = quoted
+	s = strings.TrimSpace(s)
+	for strings.HasPrefix(s, "> ") {
+		s = strings.TrimSpace(s[len("> "):])
 	}
 	return s
 }
@@ -44,29 +38,13 @@ func ascii(s string) bool {
 // forms holds the rules for whole lines, all of which look at their beginning first.
 var forms sieve.Set
 
-// dated is a line of dir, PowerShell, 7z l and the clients of object stores: the
-// time comes before the size.
-var dated = forms.Rule(`^(?:[-darhsl]{5,6} +|\[)?(?:\d{1,4}[-/.]\d\d?[-/.]\d{2,4} +\d\d?:\d\d(?::\d\d(?:\.\d+)?)?|1\d{9}(?:\.\d+)?)(?: [AP]M)?(?: [A-Z]{3,4}\])? +(?:[.DRHSAI]{5} +)?(<DIR>|\d{1,3}(?: \d{3})+|[\d.,]+(?: ?[KMGT]?i?B(?:ytes)?)?) +(?:\d+ +)?(?:[A-Z]{6,} +)?(\S+)$`)
-
-// Dated reports whether a line that begins like one of a log lists a file.
-func Dated(line string) bool { return dated.In(forms.Look([]byte(line))) }
-
 // files returns the files that a line lists.
-func files(s string, has sieve.Found) []File {
-	if m := dated.Groups(has); m != nil {
-		return []File{{Name: m[2], Size: parseSize(strings.TrimSuffix(strings.ReplaceAll(m[1], " ", ""), "ytes")), IsDir: m[1] == "<DIR>"}}
-	}
-	if m := attributes.Groups(has); m != nil {
-		return described(m[1], m[2])
-	}
+func files(s string) []File {
 	if f, ok := long(s); ok {
 		return []File{f}
 	}
 	if hasPermissions(s) {
 		return nil // cut, or damaged
-	}
-	if m := itemized.Groups(has); m != nil {
-		return []File{{Name: m[1], Size: -1}}
 	}
 	fields := strings.Fields(s)
 	if len(fields) == 2 {
@@ -74,32 +52,7 @@ func files(s string, has sieve.Found) []File {
 			return []File{f}
 		}
 	}
-	if f, ok := cell(s); ok {
-		return []File{f}
-	}
 	return row(s, fields)
-}
-
-// itemized is what rsync -i prints of a file.
-var itemized = forms.Rule(`^[<>ch.]?[fdL][.+?cstpoguax]{9} +(\S+)$`)
-
-// chatter is what rsync says around the names.
-var chatter = forms.Rule(`^(?:sent [\d.,]+[KMG]? bytes|total size is [\d.,]+|(?:sending|receiving) (?:incremental )?file list|created directory )`)
-
-// attributes are what tree prints before a name on request: "[ 32]  metadata1".
-var attributes = forms.Rule(`^\[ *([-bcdlps\d][^\]]*)\] +(\S+)$`)
-
-// described reads a name after the attributes of tree.
-func described(attributes, name string) []File {
-	if f, ok := long(attributes + " " + name); ok {
-		return []File{f}
-	}
-	words := strings.Fields(attributes)
-	size := parseSize(words[len(words)-1])
-	if !nameLike(name) || size < 0 && !hasPermissions(attributes+" "+name) {
-		return nil
-	}
-	return []File{{Name: name, Size: size, IsDir: attributes[0] == 'd'}}
 }
 
 // permitted splits a line of ls -l, tar tv and, after two numbers, find -ls, into the
@@ -124,7 +77,7 @@ func permitted(s string) (kind byte, rest string, ok bool) {
 		s = after
 	}
 	const form = "-rwxrwxrwx"
-	if len(s) <= len(form) || strings.IndexByte("-.bcdlps", s[0]) < 0 { // the point is eza's
+	if len(s) <= len(form) || strings.IndexByte("-bcdlps", s[0]) < 0 {
 		return 0, "", false
 	}
 	for i := 1; i < len(form); i++ {
@@ -142,9 +95,12 @@ func permitted(s string) (kind byte, rest string, ok bool) {
 
 func ofNumber(c byte) bool { return isDigit(c) || c == ',' || c == '.' }
 
+// rowStart matches permissions, even if a word processor has joined their dashes or a table has replaced the blank after them.
+var rowStart = regexp.MustCompile(`^[-.bcdlps](?:r[-rwxsStT]{1,8}|[-rwxsStT]{9})[.+@]?[\s|]+\w`)
+
 func hasPermissions(s string) bool {
 	_, _, ok := permitted(s)
-	return ok
+	return ok || rowStart.MatchString(s)
 }
 
 // mostWords is how many words of a line are looked at.
@@ -167,7 +123,7 @@ func long(s string) (File, bool) {
 		if !ok || first < 1 || !permissions && first != 1 {
 			continue
 		}
-		size := parseSize(w[sizeBefore(w, first, kind)])
+		size := parseSize(w[first-1])
 		if size < 0 {
 			continue
 		}
@@ -179,9 +135,6 @@ func long(s string) (File, bool) {
 			return File{}, false // cut before the name
 		}
 		name := strings.TrimSpace(rest[ends[last]:])
-		if kind == '.' {
-			name = ornament.ReplaceAllString(name, "")
-		}
 		if kind == 'l' {
 			name, _, _ = strings.Cut(name, " -> ")
 		}
@@ -193,24 +146,6 @@ func long(s string) (File, bool) {
 	}
 	return File{}, false
 }
-
-// ornament is what eza puts before a name: the state in Git, and a picture.
-var ornament = regexp.MustCompile(`^(?:[-NMDRTUCI]{2} +)?(?:\p{Co} *)?`)
-
-// sizeBefore returns which word is the size, before a date that begins with the word
-// first. borg and find name the day of the week, and eza the owner.
-func sizeBefore(w []string, first int, kind byte) int {
-	at := first - 1
-	switch day := strings.TrimSuffix(w[at], ","); {
-	case at > 0 && (day != w[at] || slices.Contains(weekdays, day)):
-		return at - 1
-	case kind == '.':
-		return 0
-	}
-	return at
-}
-
-var weekdays = []string{"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"}
 
 // split finds the words of a line and where each ends, and returns how many there are.
 func split(s string, words *[mostWords]string, ends *[mostWords]int) (n int) {
@@ -237,12 +172,9 @@ func split(s string, words *[mostWords]string, ends *[mostWords]int) (n int) {
 }
 
 // dateBefore reports whether a date ends with the word i, and where it begins:
-// "2026-03-01 04:05", "Mar 1 04:05", "1. März 2025", "3月 1 04:05", "24.12.26".
+// "2026-03-01 04:05", "Mar 1 04:05", "1. März 2025", "3月 1 04:05", "24.12.2026 04:05".
 func dateBefore(w []string, i int) (first int, ok bool) {
-	if nameNext := i+2 == len(w); nameNext && (isDate(w[i]) || isEpoch(w[i])) {
-		return i, true
-	}
-	if isClock(w[i]) && isDate(w[i-1]) {
+	if isClock(w[i]) && date.MatchString(w[i-1]) {
 		return i - 1, true
 	}
 	if !isClock(w[i]) && !isYear(w[i]) {
@@ -257,11 +189,8 @@ func dateBefore(w []string, i int) (first int, ok bool) {
 	return i - 2, isDay(w[i-1]) && isMonth(w[i-2]) || isDay(w[i-2]) && isMonth(w[i-1])
 }
 
-// isEpoch reports whether a word is a time in seconds since 1970.
-func isEpoch(s string) bool {
-	seconds, _, _ := strings.Cut(s, ".")
-	return len(seconds) == 10 && seconds[0] == '1' && isNumber(seconds)
-}
+// date is one with numbers alone, in any order.
+var date = regexp.MustCompile(`^(?:\d{4}[-./]\d\d?[-./]\d\d?|\d\d?[-./]\d\d?[-./](?:\d{4}|\d\d))$`)
 
 func isClock(s string) bool {
 	colon := strings.IndexByte(s, ':')
@@ -312,7 +241,7 @@ func isMonth(s string) bool {
 		return false
 	}
 	for _, c := range r {
-		if !unicode.IsLetter(c) && !unicode.IsMark(c) {
+		if !unicode.IsLetter(c) && !unicode.IsMark(c) && c != utf8.RuneError { // a letter of another encoding
 			return false
 		}
 	}

@@ -1,5 +1,5 @@
 // Package listing reads what people paste when they can't send files: the text
-// that ls, find, stat, tar, tree or unzip printed of a directory, with prompts,
+// that ls, find, du, tar or unzip printed of a directory, with prompts,
 // headings and sentences between it.
 //
 // It knows nothing about databases. What is no listing leaves single odd names
@@ -8,7 +8,6 @@ package listing
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -56,12 +55,7 @@ type Reader struct{ p parser }
 
 // Add takes the next line.
 func (r *Reader) Add(line string) {
-	line = line[:min(len(line), maxLine)]
-	r.p.branch = ""
-	if strings.Contains(line, "|-- ") || strings.Contains(line, "`-- ") || !ascii(line) {
-		r.p.branch = branch.FindString(line)
-	}
-	r.p.line(clean(line))
+	r.p.line(clean(line[:min(len(line), maxLine)]))
 }
 
 // Directories returns the directories in the order in which they appeared.
@@ -108,12 +102,8 @@ type parser struct {
 	host, dir string          // from the last prompt or heading
 	node      int             // how often the same was listed again, where no host is named
 	lines     map[string]bool // commands and headings since then
-	stat      place           // of the file whose stat block is being read
 	last      *Directory      // that a line added to, since that
 	next      bool            // another list begins
-	branch    string          // what tree drew before the name
-	above     []File          // the directories that tree is in, by their depth
-	margin    int             // of the tree
 }
 
 // omission is how people say that they left lines out.
@@ -123,25 +113,21 @@ var omission = forms.Rule(`(?i)^\W*(\.\.\.|…|-+ ?(more|snip|cut)|<?snip|((outp
 func (p *parser) line(s string) {
 	has := forms.Look([]byte(s))
 	switch {
-	case s == "" || strings.HasPrefix(s, "```") || chatter.In(has):
+	case s == "" || strings.HasPrefix(s, "```"):
 	case p.prompt(s), p.heading(s):
 		if p.last != nil {
 			p.last.Ended = true
 			p.last.rest()
 		}
-		p.last, p.next, p.above = nil, false, nil
+		p.last, p.next = nil, false
 	case announcement(s):
 		p.next = p.last != nil
-	case p.statLine(s):
 	case omission.In(has):
 		if p.last != nil {
 			p.last.Omits = true
 		}
 	default:
-		list := files(s, has)
-		if p.branch != "" && len(list) == 1 {
-			list[0].Name = p.pathOf(list[0])
-		}
+		list := files(s)
 		if list == nil && hasPermissions(s) {
 			p.unread(s)
 		}
@@ -170,25 +156,6 @@ func (d *Directory) Refuse(line string) {
 	if d.Unread++; d.Unread == 1 {
 		d.UnreadLine = strings.Clone(line)
 	}
-}
-
-// branch is what tree draws, with or without a graphical terminal.
-var branch = regexp.MustCompile("^.*?(?:[├└]─*|[|`]--) ")
-
-// pathOf returns the path of a file that tree lists: each level stands four
-// columns further to the right.
-func (p *parser) pathOf(f File) string {
-	column := len([]rune(p.branch))
-	if len(p.above) == 0 {
-		p.margin = column
-	}
-	depth := min(max(0, column-p.margin)/4, len(p.above))
-	p.above = append(p.above[:depth], f)
-	var names []string
-	for _, a := range p.above {
-		names = append(names, strings.TrimSuffix(a.Name, "/"))
-	}
-	return strings.Join(names, "/")
 }
 
 // columns notes a line with n names. Where ls writes columns, only the last one
@@ -282,7 +249,7 @@ func (p *parser) prompt(s string) bool {
 		p.host = host
 	}
 	p.began(command)
-	p.dir, p.stat = "", place{}
+	p.dir = ""
 	words := strings.Fields(command)
 	for i, w := range words {
 		if !slices.Contains(commands, path.Base(w)) {
@@ -334,7 +301,7 @@ func (p *parser) heading(s string) bool {
 	if !ok || name == "" || strings.Contains(name, " ") && !strings.HasPrefix(name, "/") {
 		return false
 	}
-	p.dir, p.stat = path.Clean(strings.Trim(name, `'"`)), place{}
+	p.dir = path.Clean(strings.Trim(name, `'"`))
 	p.began(p.dir + ":")
 	return true
 }

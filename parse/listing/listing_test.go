@@ -51,24 +51,18 @@ func TestParse(t *testing.T) {
 		{"busybox", "-rw-r--r--    1 root     root            32 Jan  1 00:00 metadata1", ": metadata1=32"},
 		{"French", "-rw-r--r-- 1 root root 32 févr. 26 18:19 metadata1", ": metadata1=32"},
 		{"day first", "-rw-r--r-- 1 root root 32 26. März 18:19 metadata1", ": metadata1=32"},
+		{"a month in Windows-1252", "-rw-r--r-- 1 root root 32 26. M\xe4r 18:19 metadata1", ": metadata1=32"},
 		{"Russian", "итого 4\n-rw-r--r-- 1 root root 32 мая 26 18:19 metadata1", ": metadata1=32"},
 		{"Chinese", "总用量 4\n-rw-r--r-- 1 root root 32 12月  4 17:18 metadata1", ": metadata1=32"},
 		{"BSD", "-rw-r--r--  1 root  wheel  32 Mar  1 04:05:06 2026 metadata1", ": metadata1=32"},
 		{"ls -R", "./global:\ntotal 4\n-rw------- 1 root root 32 Apr 25 13:18 metadata1\n\n./images:\na.img", ":global metadata1=32\n:images a.img"},
 		{"find", "./global/metadata1\n./global/open-1\n./local.db", ":global metadata1 open-1\n: local.db global/"},
 		{"find -ls", "   131072      8 -rw-------   1 root     root           32 Nov  7 15:23 ./global/metadata1", ":global metadata1=32"},
-		{"stat", "  File: /data/grastate.dat\n  Size: 0         \tBlocks: 0          IO Block: 4096   regular empty file\nDevice: 801h/2049d\tInode: 1\nAccess: (0660/-rw-rw----)\nAccess: 2026-03-01 04:05\nModify: 2026-03-01 04:05", ":/data grastate.dat=0"},
 		{"stat -c", "grastate.dat 113\nibdata1 12582912", ": grastate.dat=113 ibdata1=12582912"},
 		{"du", "8192\t./open-1\n0\t./ib_logfile0", ": open-1 ib_logfile0=0"},
 		{"tar tv", "-rw------- root/root      32 2026-03-01 04:05 global/metadata1\ndrwx------ root/root       0 2026-03-01 04:05 global/", ":global metadata1=32\n: global/"},
 		{"unzip -l", "---------  ---------- -----   ----\n       32  2026-03-01 04:05   global/metadata1\n", ":global metadata1=32"},
-		{"tree", ".\n├── global\n│   ├── metadata1\n└── local.db\n", ": global local.db\n:global metadata1"},
-		{"tree without a graphical terminal", ".\n|-- global\n|   `-- metadata1\n`-- local.db", ": global local.db\n:global metadata1"},
-		{"tree -s", "├── [         32]  metadata1\n└── [          0]  open-1", ": metadata1=32 open-1=0"},
-		{"tree -h", "|-- [8.0M]  open-1\n`-- [  32]  metadata1", ": open-1=8388608 metadata1=32"},
-		{"tree -p", "├── [drwx------]  global\n└── [-rw-------]  metadata1", ": global/ metadata1"},
-		{"tree -pugsD", "├── [drwx------ root     root            4096 Mar  1 04:05]  global\n└── [-rw------- root     root              32 Mar  1 04:05]  metadata1", ": global/ metadata1=32"},
-		{"a log", "[2026-03-01 04:05] WARNING\n[61] refused", ": refused=61"},
+		{"a log", "[2026-03-01 04:05] WARNING\n[61] refused", ""},
 		{"prompt", "root@db1:~# ls /var/lib/mysql\ngrastate.dat  mysql\nroot@db1:~# ", "db1:/var/lib/mysql grastate.dat mysql"},
 		{"two hosts", "root@db1:~# ls /data\ngrastate.dat\n[root@db2 ~]# ls /data\ngrastate.dat", "db1:/data grastate.dat\ndb2:/data grastate.dat"},
 		{"root's prompt alone", "# ls -lR /data\n/data:\ntotal 0\ngrastate.dat", ":/data grastate.dat"},
@@ -134,4 +128,11 @@ func TestAnotherNode(t *testing.T) {
 	const one, two = "# ls -l /data\ntotal 8\n-rw------- 1 root root 32 Apr 25 13:18 open-1\n", "# ls -l /data\ntotal 8\n-rw------- 1 root root 32 Apr 25 13:18 open-9\n"
 	assert.Len(t, listing.Parse([]byte(one+"\nThe other one:\n"+two)), 2)
 	assert.Len(t, listing.Parse([]byte("root@db1:~"+one+"root@db1:~"+two)), 1)
+}
+
+// TestUnreadRows: a row in another form must not pass for a missing file.
+func TestUnreadRows(t *testing.T) {
+	for _, row := range []string{"-rw------- | 1 | root | 32 | metadata2", ".rw------- 32 root 25 Apr 13:18 (metadata2)", "-rw------- 1 root root 32 1798148156 metadata2"} {
+		assert.Equal(t, 1, listing.Parse([]byte("-rw------- 1 root root 32 Apr 25 13:18 metadata1\n" + row))[0].Unread, row)
+	}
 }

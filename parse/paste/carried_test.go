@@ -29,38 +29,27 @@ func TestNamesOfNodes(t *testing.T) {
 		return out
 	}
 	for name, text := range map[string]string{
-		"cmd.exe":                  both("C:\\Users\\bob>ssh root@%s cat /var/lib/mysql/grastate.dat\n%s"),
-		"PowerShell":               both("PS C:\\Users\\bob> ssh %s cat /var/lib/mysql/grastate.dat\n%s"),
-		"zsh":                      both("➜  ~ ssh %s cat /var/lib/mysql/grastate.dat\n%s"),
-		"OpenShift":                both("[bob@bastion ~]$ oc rsh %s cat /var/lib/mysql/grastate.dat\n%s"),
-		"a prompt without a user":  both("%s:~# cat /var/lib/mysql/grastate.dat\n%s"),
-		"copies on one host":       both("root@backup:/srv# cat %s/grastate.dat\n%s"),
-		"copies with a name":       both("==> %s-grastate.dat <==\n%s"),
-		"grep with line numbers":   lined("/backup/%s/mysql/grastate.dat:1:"),
-		"pods with the time":       strings.ReplaceAll(lined("[pod/%s-0/mariadb] 2026-12-24T13:22:05.123456789Z "), "-0/", "/"),
-		"Jira":                     both("h3. %s\n{code:title=x}\n%s{code}\n"),
-		"a mail":                   both("From: Bob\nSubject: %s\n\n%s"),
-		"a numbered list":          both("1. %s\n   ```\n%s   ```\n"),
-		"pssh":                     both("[1] 13:22:05 [SUCCESS] %s\n%s"),
-		"small screens":            strings.ReplaceAll(both("root@%s:~# cat grastate.dat\n%s"), "\n", "    │\n"),
-		"large first letters":      strings.ReplaceAll(strings.ReplaceAll(both("%s\n%s"), "uuid", "Uuid"), "seqno", "Seqno"),
-		"zeros of a power loss":    strings.ReplaceAll(both("%s\n%s"), "state\n", "state\x00\n"),
-		"a table":                  fmt.Sprintf("| node | seqno | uuid |\n|---|---|---|\n| db1 | 672 | %[1]s |\n| db2 | 673 | %[1]s |\n", group),
-		"a spreadsheet":            fmt.Sprintf("host;uuid;seqno;safe_to_bootstrap\ndb1;%[1]s;672;0\ndb2;%[1]s;673;1\n", group),
-		"directories of prompts":   both("root@backup:/srv/%s# cat grastate.dat\n%s"),
-		"a greeting":               both("$ ssh %[1]s\nLast login: Thu Dec 24 13:00:00 2026 from 10.0.0.9\nbob@%[1]s:~$ sudo cat /var/lib/mysql/grastate.dat\n%[2]s"),
-		"a word that differs":      both("Auf %s steht das:\n\n%s"),
-		"hostname":                 both("# hostname\n%s\n# cat /var/lib/mysql/grastate.dat\n%s"),
-		"sentences of three kinds": fmt.Sprintf("Bei uns steht alles. Auf db1 steht:\n%s\nund auf db2:\n%s", one, two),
-		"a name and its address":   both("%s (192.0.2.7):\n%s"),
-		"grep -H":                  lined("%s.grastate.dat:"),
-		"columns":                  fmt.Sprintf("NODE   SEQNO   UUID\ndb1   672    %[1]s\ndb2   673    %[1]s\n", group),
-		"columns of SQL":           fmt.Sprintf("hostname  wsrep_last_committed  wsrep_cluster_state_uuid\ndb1   672    %[1]s\ndb2   673    %[1]s\n", group),
-		"a box":                    fmt.Sprintf("│ node │ uuid │ seqno │\n├──┼──┼──┤\n│ db1 │ %[1]s │ 672 │\n│ db2 │ %[1]s │ 673 │\n", group),
-		"objects":                  fmt.Sprintf("{\"node\":\"db1\",\"uuid\":\"%[1]s\",\"seqno\":672}\n{\"node\":\"db2\",\"uuid\":\"%[1]s\",\"seqno\":673}\n", group),
-		"keys":                     fmt.Sprintf("node=db1 uuid=%[1]s seqno=672\nnode=db2 uuid=%[1]s seqno=673\n", group),
-		"a chat":                   fmt.Sprintf("[24.12.26, 03:10:12] Bob: db1 says seqno 672, uuid %[1]s\n[24.12.26, 03:11:40] Bob: db2 says seqno 673, uuid %[1]s\n", group),
-		"a line for each":          fmt.Sprintf("db1: uuid %[1]s, seqno 672, safe_to_bootstrap 0\ndb2: uuid %[1]s, seqno 673\n", group),
+		"cmd.exe":                 both("C:\\Users\\bob>ssh root@%s cat /var/lib/mysql/grastate.dat\n%s"),
+		"PowerShell":              both("PS C:\\Users\\bob> ssh %s cat /var/lib/mysql/grastate.dat\n%s"),
+		"zsh":                     both("➜  ~ ssh %s cat /var/lib/mysql/grastate.dat\n%s"),
+		"OpenShift":               both("[bob@bastion ~]$ oc rsh %s cat /var/lib/mysql/grastate.dat\n%s"),
+		"a prompt without a user": both("%s:~# cat /var/lib/mysql/grastate.dat\n%s"),
+		"copies on one host":      both("root@backup:/srv# cat %s/grastate.dat\n%s"),
+		"copies with a name":      both("==> %s-grastate.dat <==\n%s"),
+		"grep with line numbers":  lined("/backup/%s/mysql/grastate.dat:1:"),
+		"pods with the time":      strings.ReplaceAll(lined("[pod/%s-0/mariadb] 2026-12-24T13:22:05.123456789Z "), "-0/", "/"),
+		"Jira":                    both("h3. %s\n{code:title=x}\n%s{code}\n"),
+		"a mail":                  both("From: Bob\nSubject: %s\n\n%s"),
+		"a numbered list":         both("1. %s\n   ```\n%s   ```\n"),
+		"pssh":                    both("[1] 13:22:05 [SUCCESS] %s\n%s"),
+		"small screens":           strings.ReplaceAll(both("root@%s:~# cat grastate.dat\n%s"), "\n", "    │\n"),
+		"large first letters":     strings.ReplaceAll(strings.ReplaceAll(both("%s\n%s"), "uuid", "Uuid"), "seqno", "Seqno"),
+		"zeros of a power loss":   strings.ReplaceAll(both("%s\n%s"), "state\n", "state\x00\n"),
+		"directories of prompts":  both("root@backup:/srv/%s# cat grastate.dat\n%s"),
+		"a greeting":              both("$ ssh %[1]s\nLast login: Thu Dec 24 13:00:00 2026 from 10.0.0.9\nbob@%[1]s:~$ sudo cat /var/lib/mysql/grastate.dat\n%[2]s"),
+		"hostname":                both("# hostname\n%s\n# cat /var/lib/mysql/grastate.dat\n%s"),
+		"a name and its address":  both("%s (192.0.2.7):\n%s"),
+		"grep -H":                 lined("%s.grastate.dat:"),
 	} {
 		if name == "pods with the time" { // their names end with a number
 			text = strings.ReplaceAll(strings.ReplaceAll(text, "pod/db1", "pod/db-1"), "pod/db2", "pod/db-2")
@@ -99,7 +88,6 @@ func TestLogsOfSeveralHosts(t *testing.T) {
 // TestPositionsAlone: what is left of a log or of an answer when only the numbers matter.
 func TestPositionsAlone(t *testing.T) {
 	for name, text := range map[string]string{
-		"with names":    "hera\n%[1]s:7\nzeus\n%[1]s:8\n",
 		"kubectl":       `{"recovered":{"hera":{"seqno":7,"uuid":"%[1]s"},"zeus":{"seqno":8,"uuid":"%[1]s"}}}`,
 		"after prompts": "root@hera:~# grep -o '[0-9a-f-]*:[0-9]*$' x\n%[1]s:7\nroot@zeus:~# !!\n%[1]s:8\n",
 	} {
@@ -136,12 +124,9 @@ func TestLinesThatWereCut(t *testing.T) {
 
 	list := "total 8\n-rw------- 1 root root  8.0M Feb 21 07:12 0000000000040961-0000000000041735\n-rw------- 1 root root  2.6M Feb 23 10:12 0000000000041736-0000000000041984\n"
 	for name, text := range map[string]string{
-		"before the name":     strings.ReplaceAll(list, "2 0", "2\n0"),
-		"in the name":         strings.ReplaceAll(list, "-000000000004", "-000000000\n004"),
-		"a table":             strings.ReplaceAll(list, " ", " | "),
-		"tabs":                strings.ReplaceAll(list, " ", "\t"),
-		"dashes of an editor": strings.ReplaceAll(list, "---", "—"),
-		"a pager":             strings.ReplaceAll(list, "735\n", "735\n--More--(50%)\n"),
+		"before the name": strings.ReplaceAll(list, "2 0", "2\n0"),
+		"in the name":     strings.ReplaceAll(list, "-000000000004", "-000000000\n004"),
+		"a pager":         strings.ReplaceAll(list, "735\n", "735\n--More--(50%)\n"),
 	} {
 		nodes := paste.Parse([]byte(text))
 		if assert.Len(t, nodes, 1, name) && assert.Len(t, nodes[0].Directories, 1, name) {

@@ -2,6 +2,7 @@ package paste_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -38,4 +39,28 @@ func TestStartPosition(t *testing.T) {
 		assert.Equal(t, "db2", nodes[1].Name)
 		assert.Equal(t, "WSREP: Recovered position: "+group+":673\n", string(nodes[1].Log))
 	}
+}
+
+// TestRowsAreNotParsed: a row gives no position, and its node may be the newest, whatever its numbers are.
+func TestRowsAreNotParsed(t *testing.T) {
+	for _, form := range []string{
+		"| node | uuid | safe_to_bootstrap | seqno |\n|---|---|---|---|\n| db3 | %s | 0 | 681 |",
+		"host,seqno,uuid\ndb3,-1,%s",
+		"hostname  wsrep_last_committed  wsrep_cluster_state_uuid\ndb3  681  %s",
+		`{"node":"db3","uuid":"%s","seqno":681}`,
+		"db3 uuid: %s seqno: 681",
+		"# GALERA saved state version: 2.1 uuid: %s seqno: -1 safe_to_bootstrap: 0",
+	} {
+		text := fmt.Sprintf(form, group)
+		row := text[strings.LastIndexByte(text, '\n')+1:]
+		if nodes := paste.Parse([]byte(text + "\n")); assert.NotEmpty(t, nodes, form) {
+			assert.Equal(t, "seqno: "+row+"\n", string(nodes[len(nodes)-1].State))
+		}
+	}
+
+	status := fmt.Sprintf(`{"recovered":{"db-0":{"seqno":7,"uuid":"%[1]s"}},"state":{"db-0":{"safeToBootstrap":false,"seqno":-1,"uuid":"%[1]s"}}}`, group)
+	assert.Equal(t, "db-0: log=1", show(paste.Parse([]byte(status))))
+
+	prose := "The uuid and the seqno are below.\nWe use MariaDB.\nThe cluster is " + group + " with 3 nodes\n"
+	assert.Len(t, paste.Parse([]byte(prose+fmt.Sprintf(state, 672))), 1)
 }

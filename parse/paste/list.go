@@ -10,7 +10,7 @@ import (
 // listed reports whether a line is as ls -l prints it, with a name. Most lines of large
 // lists are.
 func listed(line []byte) bool {
-	if !permitted(line) || len(line) < 12 || line[10] == '\t' || line[11] == '|' {
+	if !permitted(line) {
 		return false
 	}
 	line = bytes.TrimRight(line, "\r\n")
@@ -23,25 +23,6 @@ func listed(line []byte) bool {
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
-// shortened are permissions in which a word processor made one dash of several.
-var shortened = regexp.MustCompile(`^([-dlscbp])[rwxsStT-]{1,8}( +\d+ +\S+ +\S+ +\d)`)
-
-// tabbed is the first line of ls -l with a tab in it.
-var tabbed = regexp.MustCompile(`^[^\s\d/._-]+\t\d[\d.,]*[KMGT]?\s*$`)
-
-// spaced gives the lines of ls -l their blanks back, where a table or tabs are in their
-// place, and their permissions.
-func spaced(block []byte) []byte {
-	var out []byte
-	for line := range bytes.Lines(block) {
-		if permitted(line) || tabbed.Match(line) {
-			line = bytes.ReplaceAll(bytes.ReplaceAll(line, []byte("|"), []byte(" ")), []byte("\t"), []byte(" "))
-		}
-		out = append(out, shortened.ReplaceAll(line, []byte("${1}rw-------$2"))...)
-	}
-	return out
-}
-
 var (
 	// nameless is a line of ls -l whose name is in the next one, and part what may
 	// be a part of a name.
@@ -51,6 +32,7 @@ var (
 )
 
 // longLines puts the lines of ls -l together again that a terminal or a mail program cut.
+// The first part of a name would pass for a damaged segment.
 func longLines(block []byte) []byte {
 	lines := bytes.Split(block, []byte("\n"))
 	joined := func(i int) []byte { return slices.Concat(lines[i], bytes.TrimSpace(lines[i+1])) }

@@ -41,10 +41,6 @@ func (p *parser) toLog(line []byte) {
 		p.next()
 	}
 	p.told = false
-	n := p.node()
-	if n.Log == nil && position {
-		n.above, p.above = p.above, ""
-	}
 	p.appendToLog(line)
 }
 

@@ -27,7 +27,7 @@ var (
 	// fragments match what people paste, but an entrypoint may print too.
 	fragments = []*sieve.Rule{
 		heading, yamlKey, host, subject, sentence, asking, stateFile, stateLine, typedLine, viewLine, missing, recovered, position, claimed,
-		statusRow, statusFrame, total, fileName,
+		tableKeys, statusRow, statusFrame, total, fileName,
 	}
 )
 
@@ -58,7 +58,7 @@ func (p *parser) add(line []byte) {
 		text := trimLine(line)
 		has := lines.Look(text)
 		isTrace = traceLine.In(has) || p.isTraced && plusLine.In(has)
-		isMessage = (logLine.In(has) || daemonLine.In(has)) && !isSeparator(text, has) && !listing.Dated(string(text))
+		isMessage = (logLine.In(has) || daemonLine.In(has)) && !isSeparator(text, has)
 	}
 	switch {
 	case isTrace: // the command is no evidence, and may have a password
@@ -105,7 +105,7 @@ func (p *parser) closeGap(logContinues bool) {
 		default:
 			p.appendToLog(text)
 			if !isOutput && !logBlock.In(has) && !preambleLine.In(has) { // or a remark about what follows
-				p.told, p.above, p.inLog = true, string(text), false
+				p.told, p.inLog = true, false
 			}
 		}
 	}

@@ -32,7 +32,6 @@ type Node struct {
 	earlier string         // the one before
 	dir     string         // what the path in it tells about the node
 	printed []printing     // by earlier commands
-	above   string         // the line before its state file or position
 
 	isFromSentence bool // the last line of State ends a sentence
 }
@@ -55,9 +54,6 @@ var (
 		"Safe To Bootstrap:  false", "safe_to_bootstrap: 0", "safeToBootstrap: false", "safe_to_bootstrap: 0")
 	// flag is the line of a state file that people edit.
 	flag = regexp.MustCompile(`safe_to_bootstrap:.*\n?`)
-	// flat is a state file that lost its line ends, key a key in it.
-	flat = regexp.MustCompile(`.*# GALERA saved state +version: .*`)
-	key  = regexp.MustCompile(` +((?:version|uuid|seqno|cert_index|safe_to_bootstrap): |# GALERA)`)
 	// jsonKey is a line of a document with objects in it.
 	jsonKey = regexp.MustCompile(`(?m)^([ \t]*)"([\w.-]+)": *"?([^"\n]*?)"?,?[ \t\r]*$`)
 	// jsonLine is a string of a document that ansible printed.
@@ -100,7 +96,6 @@ func (n *Node) tells() bool {
 func (p *parser) finish() (out []*Node) {
 	p.closeGap(false)
 	p.nameLoop()
-	p.nameAbove()
 	for _, n := range p.nodes {
 		n.settle()
 		out = append(out, n.others()...)
@@ -142,7 +137,6 @@ type parser struct {
 	now    *Node
 	head   string // a heading that may name the next node
 	sure   bool   // it isn't the path that ls prints before a list
-	above  string // the last line of text
 	path   string // of a state file, as it was named last
 	again  bool   // another command was typed on a node whose state file was printed
 	told   bool   // a sentence follows the last line of a log
@@ -150,6 +144,7 @@ type parser struct {
 
 	gap      gap
 	isTraced bool    // the text has the output of "set -x"
+	hasTable bool    // the last lines were of a table of positions
 	claimed  []claim // sentences that tell a position
 
 	isMessage func(line []byte) bool // see ParseWith; may be nil
@@ -207,9 +202,6 @@ func (p *parser) line(whole []byte, s string, has sieve.Found) bool {
 		if p.head != "" || n.Name == "" && n.logHas(recoveredPosition) && !n.logHas([]byte(m[1])) {
 			p.next()
 		}
-		if p.now.Log == nil {
-			p.now.above, p.above = p.above, ""
-		}
 		p.now.Log = append(p.now.Log, "WSREP: Recovered position: "+m[1]+"\n"...)
 		return true
 	}
@@ -221,13 +213,16 @@ func (p *parser) line(whole []byte, s string, has sieve.Found) bool {
 		p.now = p.named(m[1])
 		return true
 	}
-	if logLine.In(has) && !listing.Dated(s) {
+	if logLine.In(has) {
 		p.toLog(whole)
 		p.inLog = true
 		return true
 	}
 	if daemonLine.In(has) || p.isMessage != nil && !isFragment(has) && p.isMessage([]byte(s)) {
 		p.toLog(whole)
+	}
+	if p.refuseRow(s, has) {
+		return true
 	}
 	if m := stateLine.Groups(has); m != nil && p.stateAtEnd(s, m[1]) {
 		return true
@@ -289,9 +284,6 @@ func (p *parser) line(whole []byte, s string, has sieve.Found) bool {
 		p.next()
 	default:
 		p.head = ""
-	}
-	if !framed(s) && strings.ContainsFunc(s, unicode.IsLetter) {
-		p.above = s
 	}
 	return false
 }
@@ -384,9 +376,6 @@ func (p *parser) state(text string) {
 	isFirstLine := text[0] == '#' && len(n.State) > 0
 	if isRepeated || isFirstLine || p.head != "" {
 		p.next()
-	}
-	if len(p.now.State) == 0 {
-		p.now.above, p.above = p.above, ""
 	}
 	p.now.State, p.now.Path = append(p.now.State, text+"\n"...), p.path
 }

@@ -38,17 +38,8 @@ var (
 	compact  = regexp.MustCompile(`"([\w.-]+)":\{"seqno":(-?\d+),"uuid":"([0-9a-f-]{36})"\}`)
 )
 
-// objects are between two of a document in one line.
-var objects = regexp.MustCompile(`\}, ?\{`)
-
-// sizeKey is in a document about files.
-var sizeKey = regexp.MustCompile(`"(?i:size|length|bytes)": ?"?\d`)
-
 var restorations = []restoration{
 	{signs.Rule(`(?m)` + stamp.String()), unstamped},
-	{signs.Rule(`\}, ?\{"(?i:name|path|key)": ?"`), func(block []byte) []byte { // of files
-		return objects.ReplaceAll(block, []byte("}\n{"))
-	}},
 	{signs.Rule(`"seqno":`), func(block []byte) []byte { // kubectl -o json
 		return jsonKey.ReplaceAll(block, []byte("$1$2: $3"))
 	}},
@@ -58,12 +49,7 @@ var restorations = []restoration{
 	{signs.Rule(`  [sS]eqno: `), func(block []byte) []byte {
 		return recovery.ReplaceAll(block, []byte("$1 $3:$2\n"))
 	}},
-	{signs.Rule(`# GALERA saved state `), func(block []byte) []byte {
-		return flat.ReplaceAllFunc(block, func(line []byte) []byte { return key.ReplaceAll(line, []byte("\n$1")) })
-	}},
-	{signs.Rule(`(?i)\buuid\b.*\bseqno\b|\bseqno\b.*\buuid\b|wsrep_last_committed.*_uuid|_uuid.*wsrep_last_committed`), asFiles},
 	{signs.Rule(`(?m)^(?:[0-9a-f-]{0,35}:-?\d+|[0-9a-f-]{36}:-?\d+|\d{1,9})$`), rejoined},
-	{signs.Rule(`(?m)^[-dlscbp][rwxsStT-]{9}[.+@]?(?:\t| *\|)|^[-dlscbp][rwxsStT-]{1,8} +\d+ +\S+ +\S+ +\d`), spaced},
 	{signs.Rule(`(?m)^[-dlscbp][rwxsStT-]{9}.* \d\d:\d\d$|^[ \t]*(?:\d{0,16}-)?\d{1,16}(?:\.meta)?$`), longLines},
 	{signs.Rule(`Variable_name: wsrep_`), func(block []byte) []byte { // with \G
 		return vertical.ReplaceAll(block, []byte("$1: $2\n"))
@@ -75,9 +61,6 @@ var restorations = []restoration{
 		return bytes.ReplaceAll(block, []byte(`\_`), []byte("_"))
 	}},
 	{signs.Rule(`  "|(?m)^"`), func(block []byte) []byte {
-		if sizeKey.Match(block) {
-			return block
-		}
 		return jsonLine.ReplaceAllFunc(block, func(line []byte) []byte {
 			return bytes.ReplaceAll(jsonLine.FindSubmatch(line)[1], []byte(`\n`), []byte("\n"))
 		})
