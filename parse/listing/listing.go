@@ -83,12 +83,6 @@ func (p *parser) addParents() {
 	}
 }
 
-// A place is where a file is in the result; the zero value is nowhere.
-type place struct {
-	in *Directory
-	at int
-}
-
 // A key tells directories apart.
 type key struct {
 	host, path string
@@ -131,15 +125,15 @@ func (p *parser) line(s string) {
 		if list == nil && hasPermissions(s) {
 			p.unread(s)
 		}
-		var at place
+		var in *Directory
 		for _, f := range list {
-			at = p.add(f)
+			in = p.add(f)
 		}
-		if at.in != nil {
-			p.last = at.in
+		if in != nil {
+			p.last = in
 		}
-		if at.in != nil && !strings.Contains(s, ", ") {
-			at.in.columns(len(list))
+		if in != nil && !strings.Contains(s, ", ") {
+			in.columns(len(list))
 		}
 	}
 }
@@ -170,8 +164,8 @@ func (d *Directory) columns(n int) {
 	d.Cut = n < d.widest-1
 }
 
-// add puts a file into the directory that its path or the context names.
-func (p *parser) add(f File) place {
+// add puts a file into the directory that its path or the context names, and returns that; nil for "." and "..".
+func (p *parser) add(f File) *Directory {
 	where := p.dir
 	f.Name = strings.TrimPrefix(f.Name, "./")
 	if strings.HasSuffix(f.Name, "/") {
@@ -184,7 +178,7 @@ func (p *parser) add(f File) place {
 		where, f.Name = path.Join(where, path.Dir(f.Name)), path.Base(f.Name)
 	}
 	if f.Name == "" || f.Name == "." || f.Name == ".." {
-		return place{}
+		return nil
 	}
 	d := p.directory(where)
 	if i, ok := d.names()[f.Name]; ok { // listed twice: the one that tells more counts
@@ -192,12 +186,12 @@ func (p *parser) add(f File) place {
 		if d.Files[i].Size < 0 {
 			d.Files[i] = f
 		}
-		return place{d, i}
+		return d
 	}
 	f.Name = strings.Clone(f.Name) // and not the whole line
 	d.byName[f.Name] = len(d.Files)
 	d.Files = append(d.Files, f)
-	return place{d, len(d.Files) - 1}
+	return d
 }
 
 // rest frees what only helps to add files. A directory that went on after that once is
