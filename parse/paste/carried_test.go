@@ -104,6 +104,10 @@ func TestPositionsAlone(t *testing.T) {
 	assert.Equal(t, map[string]string{"wsrep_last_committed": "7"}, nodes[0].Status)
 }
 
+func TestDocumentAboutFilesIsNoListing(t *testing.T) {
+	assert.Empty(t, paste.Parse([]byte("{\n  \"path\": \"gvwstate.dat\",\n  \"size\": 219\n}\n")))
+}
+
 func TestPromising(t *testing.T) {
 	number, line := paste.Promising(strings.NewReader("Hello,\n| seqno | 237 | 238 |\n"))
 	assert.Equal(t, 2, number)

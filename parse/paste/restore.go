@@ -38,6 +38,9 @@ var (
 	compact  = regexp.MustCompile(`"([\w.-]+)":\{"seqno":(-?\d+),"uuid":"([0-9a-f-]{36})"\}`)
 )
 
+// sizeKey is in a document about files. Its strings would pass for an incomplete listing.
+var sizeKey = regexp.MustCompile(`"(?i:size|length|bytes)": ?"?\d`)
+
 var restorations = []restoration{
 	{signs.Rule(`(?m)` + stamp.String()), unstamped},
 	{signs.Rule(`"seqno":`), func(block []byte) []byte { // kubectl -o json
@@ -61,6 +64,9 @@ var restorations = []restoration{
 		return bytes.ReplaceAll(block, []byte(`\_`), []byte("_"))
 	}},
 	{signs.Rule(`  "|(?m)^"`), func(block []byte) []byte {
+		if sizeKey.Match(block) {
+			return block
+		}
 		return jsonLine.ReplaceAllFunc(block, func(line []byte) []byte {
 			return bytes.ReplaceAll(jsonLine.FindSubmatch(line)[1], []byte(`\n`), []byte("\n"))
 		})
