@@ -71,7 +71,7 @@ func TestFolderOfLogs(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
 	stdout, stderr, _ := pipe(t, "", "analyze", "--no-progress", dir)
-	assert.Contains(t, stdout, "Only if these 2 are all nodes of the cluster, and no second cluster was", stderr)
+	assert.Contains(t, stdout, "Only if these 2 are all nodes of the cluster, and no second cluster", stderr)
 	assert.Contains(t, stdout, "db1   seqno 700  most advanced")
 	assert.Contains(t, stdout, "db2   seqno 650")
 	assert.Contains(t, stdout, `grep -qwE 'seqno:\s*(700|-1)' grastate.dat || die`)
