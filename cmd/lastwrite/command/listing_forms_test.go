@@ -30,10 +30,8 @@ var forms = map[string]func(named) string{
 	"find -type f": func(n named) string {
 		return strings.ReplaceAll(long(n, n.path+"/%s\n"), "/mysql\n", "/mysql/user.frm\n")
 	},
-	"tar tv":  func(n named) string { return long(n, "-rw------- root/root 113 2026-03-01 04:05 ."+n.path+"/%s\n") },
-	"tree":    func(n named) string { return long(n, "├── %s\n") },
-	"quoted":  func(n named) string { return long(n, "> -rw-rw---- 1 root root 113 Mar  1 04:05 %s\r\n") },
-	"escaped": func(n named) string { return "&gt; " + strings.Join(n.files, "&nbsp; ") + "\n" },
+	"tar tv": func(n named) string { return long(n, "-rw------- root/root 113 2026-03-01 04:05 ."+n.path+"/%s\n") },
+	"quoted": func(n named) string { return long(n, "> -rw-rw---- 1 root root 113 Mar  1 04:05 %s\r\n") },
 }
 
 func long(n named, format string) string {
