@@ -43,15 +43,24 @@ type Command struct {
 	Repairs bool `json:"-"`
 	// Order says how a start relates to those of the other nodes.
 	Order StartOrder `json:"-"`
-	// Work is the same for a program that carries it out, nil where only a
-	// person can.
+	// Spec says what it does. It is zero in a stored plan.
+	Spec step.Step `json:"-"`
+	// Work says where a script runs it, nil where only a person can.
 	Work *Work `json:"-"`
-
-	stepLink `json:"-"` //nolint:unused // step.Of reads it through a promoted method
 }
 
-// stepLink leads to the value from which a command was filled: see step.Of.
-type stepLink = step.Link //nolint:unused // see the field
+// Server returns what the command does with the servers of its nodes.
+func (c *Command) Server() ServerWork {
+	switch c.Spec.Kind {
+	case step.Stop, step.Hold:
+		return Stops
+	case step.Start, step.Restart:
+		return Starts
+	case step.Bootstrap:
+		return Forms
+	}
+	return Untouched
+}
 
 // A StartOrder says how several servers have to be started.
 type StartOrder uint8

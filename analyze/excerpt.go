@@ -16,7 +16,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
@@ -57,7 +56,7 @@ type Excerpt struct {
 	isWholeText     bool   // Log is a text in which nothing else was recognised
 	isAdopted       bool   // it is a log of a node whose directory was provided
 	isDataDirectory bool   // or it is below one: its files have rows and records, and only its logs are texts
-	diagnosis       *messages.Diagnosis
+	diagnosis       *startlog.Diagnosis
 	system          string           // the family that recognised it
 	facts           *nodestate.Facts // what the copy of a host shows
 }

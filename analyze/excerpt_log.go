@@ -7,15 +7,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/internal/format/logline"
 )
 
 // Diagnosis returns what the excerpt's log shows about the server's last start.
-func (e *Excerpt) Diagnosis() *messages.Diagnosis {
+func (e *Excerpt) Diagnosis() *startlog.Diagnosis {
 	if e.diagnosis == nil {
-		log, _ := messages.ReadLog(bytes.NewReader(e.Log)) // memory can be read
+		log, _ := startlog.ReadLog(bytes.NewReader(e.Log)) // memory can be read
 		e.diagnosis = log.Diagnose()
 		if e.isWholeText && e.diagnosis.Quote == nil && e.diagnosis.Past == nil {
 			e.diagnosis = log.QuoteLastError()
@@ -40,7 +39,7 @@ func (e *Excerpt) HasLogOf(family string) bool {
 	}
 	d := e.Diagnosis()
 	hasKnownLine := d.Quote != nil || d.Remark != nil && e.isWholeText
-	return d.Family == family && (hasKnownLine || d.Run.State != messages.UnknownState)
+	return d.Family == family && (hasKnownLine || d.Run.State != startlog.UnknownState)
 }
 
 // IsBackupLog reports whether the excerpt is only the log of a donor's backup, and no node.

@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // An Impact is the meaning of a finding for a plan that keeps the data of its
@@ -53,15 +54,6 @@ type Proof struct {
 
 // A FindingRef names the findings of one ID on one node, "" for the cluster.
 type FindingRef struct{ ID, Node string }
-
-// Handle records that the plan repairs or discloses findings.
-//
-// Deprecated: Run derives the proof of every plan.
-func (p *Proof) Handle(node string, ids ...string) {
-	for _, id := range ids {
-		p.Handled = append(p.Handled, FindingRef{id, node})
-	}
-}
 
 // gate completes the basis of every plan with what only the whole run knows, and sums it up in Plan.Unproven and
 // Plan.Provided. All commands and outputs derive the loss statement from these. A cluster with unread files has no plan by now.
@@ -134,7 +126,7 @@ func (c *Cluster) unknownLosses(p *Plan) (premises []Premise) {
 func (c *Cluster) stoppedWhileUp(p *Plan) (nodes []string) {
 	for _, n := range c.Nodes {
 		stops := func(x Command) bool {
-			return x.Work != nil && x.Work.Server == Stops && !x.Work.StopsServing && x.On(n.Name)
+			return x.Work != nil && x.Server() == Stops && !x.Spec.Traits.Has(step.StopsServing) && x.On(n.Name)
 		}
 		if n.Observed.IsUp() && n.Observed.State() != StateNoQuorum && slices.ContainsFunc(p.Commands, stops) {
 			nodes = append(nodes, n.Name)

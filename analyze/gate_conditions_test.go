@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // A statement is the kind of loss that a plan states after the gate.
@@ -106,7 +108,7 @@ func TestOnlyAServingBaseVouchesForALowerBound(t *testing.T) {
 
 func TestGateWeighsStops(t *testing.T) {
 	up := Observation{Running: true, Opened: true}
-	stop := Command{Node: "n1", Work: &Work{Server: Stops}}
+	stop := Command{Node: "n1", Spec: step.Step{Kind: step.Stop}, Work: &Work{}}
 	for name, tt := range map[string]struct {
 		seen    Observation
 		command Command
@@ -131,7 +133,7 @@ func TestGateKeepsTheReasonOfARequest(t *testing.T) {
 			*p = Request("ask", "Ask", "why")
 			p.Base = base
 			c.Nodes = append(c.Nodes, &Node{Name: "n2", isOutsider: true})
-			c.weighBackups([]OmittedBackup{{IsRecent: true}})
+			c.weighBackups([]OmittedBackup{{}})
 		})
 		assert.Equal(t, "why", p.Unproven)
 		assert.Len(t, p.Basis, 1)
@@ -140,7 +142,7 @@ func TestGateKeepsTheReasonOfARequest(t *testing.T) {
 		p.Base = "elsewhere"
 		p.Unproven = "outdated"
 		c.Nodes = append(c.Nodes, &Node{Name: "n2"}, &Node{Name: "n3", isOutsider: true})
-		c.weighBackups([]OmittedBackup{{IsRecent: true}})
+		c.weighBackups([]OmittedBackup{{}})
 	})
 	assert.Contains(t, p.Unproven, "n2", "a plan with fates needs its proof")
 }
@@ -157,11 +159,11 @@ func TestOmittedBackupMayBeAhead(t *testing.T) {
 	} {
 		assert.Equal(t, want, backup.mayBeAheadOf(node), "%+v", backup)
 	}
-	assert.True(t, OmittedBackup{Position: exactAt(0), IsRecent: true}.mayBeAheadOf(&Node{Position: Position{Bound: None}}))
+	assert.True(t, OmittedBackup{Position: exactAt(0)}.mayBeAheadOf(&Node{Position: Position{Bound: None}}))
 
 	_, got := gated(func(c *Cluster, _ *Plan) {
 		c.Nodes[0].Observed = Observation{Running: true, Opened: true}
-		c.weighBackups([]OmittedBackup{{IsRecent: true}})
+		c.weighBackups([]OmittedBackup{{}})
 	})
 	assert.Equal(t, losesNothing, got, "the base serves")
 	_, got = gated(func(c *Cluster, p *Plan) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -167,7 +168,7 @@ func (p *Plan) editsNewerFileOf(n *Node) bool {
 		if x.Work == nil {
 			return x.Repairs
 		}
-		isSetAside := x.Work.Moves && p.FateOf(n.Name).IsReplaced()
-		return x.Work.Takes != "" || x.On(n.Name) && !isSetAside && slices.ContainsFunc(x.Work.Files, isNewer)
+		isSetAside := x.Spec.Traits.Has(step.Moves) && p.FateOf(n.Name).IsReplaced()
+		return x.Spec.Object.Takes != "" || x.On(n.Name) && !isSetAside && slices.ContainsFunc(x.Spec.Object.Files, isNewer)
 	})
 }

@@ -14,8 +14,6 @@ type OmittedBackup struct {
 	Name     string   `json:"name"`
 	System   string   `json:"system" redact:"keep"` // "" if it was not read
 	Position Position `json:"position"`             // its History is "" for a raft log
-	// IsRecent decides nothing. It is stored as true, so that an older release that reads the bundle keeps the condition too.
-	IsRecent bool `json:"is_recent"`
 
 	// Time is only shown. Unless IsTimeStated, it is taken from the name or the file of the backup.
 	Time         time.Time `json:"time,omitzero"`

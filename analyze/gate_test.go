@@ -4,10 +4,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 func TestGateQualifiesTheLoss(t *testing.T) {
-	stop := Command{Node: "n1", Work: &Work{Server: Stops}}
+	stop := Command{Node: "n1", Spec: step.Step{Kind: step.Stop}, Work: &Work{}}
 	for name, tt := range map[string]struct {
 		change                   func(*Cluster, *Plan)
 		isUnknown, isConditional bool
@@ -31,7 +33,7 @@ func TestGateQualifiesTheLoss(t *testing.T) {
 			c.weighBackups([]OmittedBackup{{Position: Position{Index: 8, Bound: Exact}}})
 		}},
 		"omitted backup is equal": {change: func(c *Cluster, _ *Plan) {
-			c.weighBackups([]OmittedBackup{{Position: Position{Index: 7, Bound: Exact}, IsRecent: true}})
+			c.weighBackups([]OmittedBackup{{Position: Position{Index: 7, Bound: Exact}}})
 		}},
 	} {
 		c := &Cluster{

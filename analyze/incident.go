@@ -3,7 +3,6 @@ package analyze
 import (
 	"time"
 
-	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 )
 
@@ -61,9 +60,9 @@ type ServedRun struct {
 	Time   time.Time  `json:"time"`   // of its last change of state
 }
 
-var runEndings = map[messages.State]OutageKind{
-	messages.Running: OutageUnknown, messages.NonPrimary: OutageUnknown,
-	messages.Stopping: OutageShutdown, messages.Stopped: OutageShutdown, messages.Crashed: OutageCrash, messages.Disconnected: OutageLeft,
+var runEndings = map[startlog.State]OutageKind{
+	startlog.Running: OutageUnknown, startlog.NonPrimary: OutageUnknown,
+	startlog.Stopping: OutageShutdown, startlog.Stopped: OutageShutdown, startlog.Crashed: OutageCrash, startlog.Disconnected: OutageLeft,
 }
 
 // servedRun returns nil if the log has no such run, or no time for it.

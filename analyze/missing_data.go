@@ -97,7 +97,7 @@ func (c *Cluster) rebuildsIn(dir string) bool {
 	p := &c.Plans[0]
 	isNewMember := func(s Site) bool { return s.Data == dir && p.FateOf(s.Node) == "" }
 	return slices.ContainsFunc(p.Commands, func(x Command) bool {
-		return x.Work != nil && x.Work.Server == Starts && slices.ContainsFunc(x.Work.Sites, isNewMember)
+		return x.Work != nil && x.Server() == Starts && slices.ContainsFunc(x.Work.Sites, isNewMember)
 	})
 }
 

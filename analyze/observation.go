@@ -244,10 +244,6 @@ func (o *Observation) MayBeUp() bool {
 
 // Traces are the signs of its server that a family finds for a node.
 type Traces struct {
-	// Logs and HostLogs are for the Systems of other programs, which cannot say where to search for logs.
-	Logs     []string // of the server, below the node's directory
-	HostLogs []string // passed to ObservingSource.Observe
-
 	BackupLogs   []string // of the program that sends a state transfer
 	OptionFiles  []string // that were read, below the node's directory; their secrets are removed from the logs
 	Distinctive  []string // files that usually differ between the members; the first with content gets the fingerprint
@@ -277,8 +273,8 @@ type Host struct {
 // An ObservingSource is an input on this machine.
 type ObservingSource interface {
 	Source
-	// Observe looks for the server of a data directory. logs are Traces.HostLogs.
-	Observe(dir, product string, logs []string) Host
+	// Observe looks for the server of a data directory.
+	Observe(dir, product string) Host
 }
 
 // RanAfterReading reports whether the server logged something after the moment at which another host was read.

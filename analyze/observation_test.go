@@ -17,7 +17,7 @@ type observedHost struct {
 
 func (observedHost) FS() fs.FS { return fstest.MapFS{} }
 
-func (s observedHost) Observe(string, string, []string) Host { return s.host }
+func (s observedHost) Observe(string, string) Host { return s.host }
 
 // TestOldLogBesideAStartingProcess: a killed server's log ends as if it were serving.
 func TestOldLogBesideAStartingProcess(t *testing.T) {

@@ -89,10 +89,9 @@ func observeSource(src Source, family string, c Candidate, traces Traces, logs *
 		o.Backup = laterRun(o.Backup, failedBackup(history))
 		backupReports = append(backupReports, history.BackupCorruptions()...)
 	}
-	logs.Logs = append(logs.Logs, named(traces.Logs...).Logs...)
 
 	if s, ok := src.(ObservingSource); ok {
-		host := s.Observe(path.Join(c.Dir, c.Data), c.Product, traces.HostLogs)
+		host := s.Observe(path.Join(c.Dir, c.Data), c.Product)
 		o.Running, o.Opened, o.Stopped, o.Preparing, o.Facts = host.Running, host.Opened && !host.Starting, host.Stopped, host.Starting, host.Facts
 		o.HostPath = host.Path
 		o.Start = host.Start

@@ -1,5 +1,7 @@
 package analyze
 
+import "github.com/lastwrite/lastwrite/internal/steps/step"
+
 // A Procedure is how a plan is executed. It is built once, and every output only renders it.
 type Procedure struct {
 	// Warnings are to be read before the first step.
@@ -31,7 +33,7 @@ type Procedure struct {
 
 // LetsServerWrite reports whether the command starts a server, or makes one Primary.
 func (c *Command) LetsServerWrite() bool {
-	return c.Work != nil && (c.Work.Server >= Starts || c.Work.Promotes)
+	return c.Work != nil && (c.Server() >= Starts || c.Spec.Effect.Has(step.Promotes))
 }
 
 // Hosts returns the nodes that the command is for. Unlike Nodes, it is also right for names that contain a comma.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 )
 
 // adoptSeparateLogs takes the last start from a log that attachLogInputs could not place: its node is in a bundle, or
@@ -69,7 +69,7 @@ func (c *Cluster) reportsFailureIn(log string) bool {
 // failedStartLead returns the sentence about a failed start that ends the log, "" if there is none.
 func (e *Excerpt) failedStartLead() string {
 	run := e.Diagnosis().Run
-	if run.State != messages.Failed || run.Error == nil {
+	if run.State != startlog.Failed || run.Error == nil {
 		return ""
 	}
 	return fmt.Sprintf("%s (%s: \"%s\").", strings.TrimSuffix(run.Summary(), "."), path.Base(e.Path), run.Error.Message())

@@ -13,18 +13,6 @@ import (
 	"github.com/lastwrite/lastwrite/docs"
 )
 
-func TestSectionsEndAtTheNextHeading(t *testing.T) {
-	verdicts, ok := docs.Page("verdicts")
-	require.True(t, ok)
-	assert.Contains(t, verdicts, "`members-present`")
-	assert.NotContains(t, verdicts, "--previous")
-
-	incident, ok := docs.Page("incident")
-	require.True(t, ok)
-	assert.Contains(t, incident, "--previous")
-	assert.NotContains(t, incident, "\n## ")
-}
-
 func TestNamesAreSortedAndUnique(t *testing.T) {
 	names := docs.Names()
 	assert.True(t, slices.IsSorted(names))

@@ -56,7 +56,7 @@ func withholdCommands(c, original *analyze.Cluster, flags string) {
 }
 
 func changesHost(c analyze.Command) bool {
-	return c.Changes || c.Repairs || c.Work != nil && c.Work.Server != analyze.Untouched
+	return c.Changes || c.Repairs || c.Work != nil && c.Server() != analyze.Untouched
 }
 
 // withoutCode returns a copy of commands that only says what each does, and why.

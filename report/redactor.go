@@ -19,7 +19,7 @@ import (
 type Redactor struct {
 	secrets    bool
 	pseudonyms *pseudonym.Table // nil unless strict
-	names      *[]analyze.Name  // likewise; a pointer keeps the type comparable, as released
+	names      []analyze.Name   // likewise
 }
 
 // Redactor returns the Redactor for d, with its PrivateKey.
@@ -44,8 +44,8 @@ func (d *Document) PrivateKey() []byte {
 func (d *Document) KeyedRedactor(r Redaction, key []byte) *Redactor {
 	out := &Redactor{secrets: r != RedactNone}
 	if r == RedactStrict {
-		out.names = new(d.SiteNames())
-		out.pseudonyms = newPseudonyms(*out.names, key)
+		out.names = d.SiteNames()
+		out.pseudonyms = newPseudonyms(out.names, key)
 		for _, in := range d.Inputs {
 			out.pseudonyms.AddPath(in.Path)
 		}
@@ -177,7 +177,7 @@ func (r *Redactor) Key() string {
 		return ""
 	}
 	var lines []string
-	for _, name := range *r.names { // a name can have several tokens
+	for _, name := range r.names { // a name can have several tokens
 		if hidden := r.Text(name.Text); hidden != name.Text {
 			lines = append(lines, fmt.Sprintf("%s\t%s\n", hidden, validText(name.Text)))
 		}

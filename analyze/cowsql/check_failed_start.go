@@ -9,7 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -72,7 +72,7 @@ func (m *member) failedStartProblem(id, format string, args ...any) check.Proble
 // quotedError returns that line and its log in parentheses.
 func (m *member) quotedError() string {
 	last := m.Node.Observed.Last
-	return fmt.Sprintf("(%s: \"%s\")", path.Base(last.File), (&messages.Quote{Text: last.Error}).Message())
+	return fmt.Sprintf("(%s: \"%s\")", path.Base(last.File), (&startlog.Quote{Text: last.Error}).Message())
 }
 
 func (m *member) manualFix(task string) recovery.Action {

@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
@@ -86,7 +87,7 @@ func TestDumpOfTheLastStopFillsHoles(t *testing.T) {
 			p := found[0].Plans[0]
 			if f := files[dir+last]; x.dumped == 1342 && len(f.Data) < len(whole[dir+last].Data) {
 				removesOlder := func(c analyze.Command) bool {
-					return strings.Contains(c.Run, before) || c.Work.Moves && slices.Contains(c.Work.Files, "/var/lib/incus/database/global")
+					return strings.Contains(c.Run, before) || c.Spec.Traits.Has(step.Moves) && slices.Contains(c.Spec.Object.Files, "/var/lib/incus/database/global")
 				}
 				assert.True(t, slices.ContainsFunc(p.Commands, removesOlder), "segments that end before the new snapshot misnumber the next open segment")
 			}

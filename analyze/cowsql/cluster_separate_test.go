@@ -140,7 +140,7 @@ func TestChoosingAServingSideStopsOnlyTheOther(t *testing.T) {
 	stopped := map[string]string{}
 	for _, p := range clusters[0].Plans {
 		require.Len(t, p.Commands, 1, p.ID)
-		assert.Equal(t, analyze.Stops, p.Commands[0].Work.Server)
+		assert.Equal(t, analyze.Stops, p.Commands[0].Server())
 		assert.NotEmpty(t, p.Loses)
 		stopped[p.Base] = p.Commands[0].Node
 	}

@@ -32,7 +32,7 @@ type collectedHost struct {
 	host analyze.Host
 }
 
-func (h *collectedHost) Observe(string, string, []string) analyze.Host { return h.host }
+func (h *collectedHost) Observe(string, string) analyze.Host { return h.host }
 
 func collected(n int, files fstest.MapFS, reply *nodestate.Reply) *collectedHost {
 	facts := &nodestate.Facts{
@@ -173,7 +173,7 @@ func TestAHungSingleDaemonIsRestarted(t *testing.T) {
 		files := node(1, 1, []raftlog.Entry{change(1, voters(1))}, transactions(1, 2, 4))
 		files["cluster.yaml"] = file(fmt.Appendf(nil, "- Address: %s\n  ID: %d\n  Role: 0\n", address(1), id(1)))
 		c := judgeHosts(t, analyze.Options{}, collected(1, files, reply))
-		isStop := func(x analyze.Command) bool { return x.Work != nil && x.Work.Server == analyze.Stops }
+		isStop := func(x analyze.Command) bool { return x.Work != nil && x.Server() == analyze.Stops }
 		assert.Equal(t, reply == unanswered, slices.ContainsFunc(c.Plans[0].Commands, isStop))
 		assert.Empty(t, c.StartFailures, "no manual step precedes it")
 	}

@@ -140,7 +140,7 @@ func TestUnrepairedStartErrorBecomesATask(t *testing.T) {
 			assert.Contains(t, plans[0].Title, "Fix "+tt.id+" on "+tt.node+" by hand, then start")
 			for i, p := range plans {
 				task := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.On(tt.node) && strings.Contains(c.Task(), tt.id) })
-				start := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Starts })
+				start := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Server() == analyze.Starts })
 				assert.Equal(t, i == 0 || !tt.isRebuilt, task >= 0, p.Title)
 				assert.True(t, start < 0 || task < start, p.Title)
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 func argument(name, value string) nodestate.StartOption {
@@ -77,7 +78,7 @@ func TestStatefulSetLosesItsBootstrap(t *testing.T) {
 	assert.Equal(t, indexOfCommand(seen, "--replicas=0")+1, indexOfCommand(seen, "set env sts/db"))
 	assert.Empty(t, recovery.NoScript(&seen))
 	unseen := plan(nil)
-	assert.True(t, unseen.Commands[0].Work.IsTest)
+	assert.True(t, unseen.Commands[0].Spec.Traits.Has(step.IsTest))
 	assert.Contains(t, unseen.Commands[0].Run, nodestate.BitnamiBootstrap)
 }
 

@@ -239,7 +239,7 @@ func assertPlan(t *testing.T, nodes analyzetest.Nodes, p analyze.Plan) {
 		} else {
 			assert.Equal(t, "ist", facts.JoinsBy[p.Base], n.Name)
 		}
-		startsTogether := func(c analyze.Command) bool { return c.On(n.Name) && !c.Later && c.Work.Server == analyze.Starts }
+		startsTogether := func(c analyze.Command) bool { return c.On(n.Name) && !c.Later && c.Server() == analyze.Starts }
 		assert.Equal(t, slices.ContainsFunc(p.Commands, startsTogether), facts.Gvwstate != nil, "%s keeps its view only for a joint start", n.Name)
 	}
 	assert.Equal(t, 1, able, "one node may be bootstrapped")

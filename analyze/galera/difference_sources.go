@@ -44,10 +44,6 @@ type Sources struct {
 	Processes map[galera.UUID]string // wsrep_node_name of the members that it saw in this history
 	ErrorLogs []string
 
-	// ForeignKeys reads the dictionary as innodb.ReadForeignKeys does. It is nil if there is none.
-	//
-	// Deprecated: use OpenStorage.
-	ForeignKeys func(context.Context) (keys []innodb.ForeignKey, isCurrent bool, err error)
 	// OpenInnoDB opens those of InnoDB's files that can be opened. It is nil if there is none.
 	OpenInnoDB func() (files innodb.Files, release func())
 	// OpenStorage recovers InnoDB in memory. It is nil if there is none.
@@ -74,7 +70,7 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 		IsUnnamed: m.historyName() != m.UUID, IsRunning: n.Running || n.Observed.IsUp(), IsRecalled: n.IsRecalled,
 		IsBackup: m.Backup != nil, IsVotedOut: m.Condition == inconsistent, IsMySQL: ondisk.IsFromMySQL(n.Product),
 		Binlogs: files.BinlogFiles(), Failed: map[int64]string{}, Processes: map[galera.UUID]string{},
-		ErrorLogs: m.Layout.Logs, Forks: m.Forks, ForeignKeys: m.readForeignKeys, OpenInnoDB: files.OpenInnoDB,
+		ErrorLogs: m.Layout.Logs, Forks: m.Forks, OpenInnoDB: files.OpenInnoDB,
 	}
 	s.OpenStorage = func(ctx context.Context) (*Storage, error) { return m.openStorage(ctx, nil) }
 	if cache := cmp.Or(m.WholeCache, m.Cache); cache != nil {
@@ -115,13 +111,4 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 		}
 	}
 	return s, true
-}
-
-// readForeignKeys serves Sources.ForeignKeys.
-//
-// Deprecated: as that field is.
-func (m *model) readForeignKeys(ctx context.Context) (keys []innodb.ForeignKey, isCurrent bool, err error) {
-	files, release := ondisk.ReaderOf(m.Directory).OpenInnoDB()
-	defer release()
-	return innodb.ReadForeignKeys(ctx, files)
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -89,7 +89,7 @@ func (r *remnant) isQuotedBeside(all []*analyze.Excerpt) bool {
 	}
 
 	concernsData := len(r.Found) > 0 || r.mayBeDamaged() || r.hasUnsharedWrites()
-	if concernsData || r.Diagnosis().Run.State != messages.Failed {
+	if concernsData || r.Diagnosis().Run.State != startlog.Failed {
 		return false
 	}
 	return slices.ContainsFunc(all, func(e *analyze.Excerpt) bool { return e.Pasted && e.State != nil && e.Path == r.Path })

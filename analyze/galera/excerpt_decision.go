@@ -11,7 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -67,7 +67,7 @@ func withCause(p plan.Draft, logs *recovery.LogReading, remarks []string) plan.D
 	case logs.Troubles[0].IsCertain():
 		remarks = append(remarks, logs.Failure(), "Fix this cause before any other step.")
 		p.Preface = slices.Insert(p.Preface, 0, logs.Troubles[0].Remedy())
-	case logs.Troubles[0].Run.State == messages.Failed:
+	case logs.Troubles[0].Run.State == startlog.Failed:
 		remarks = append(remarks, logs.Failure())
 	}
 
@@ -246,7 +246,7 @@ func logObjection(c *analyze.Cluster, nodes []*remnant, best *remnant) string {
 // mayBeDamaged reports whether the last start failed with an error that is not known to lie outside of the data.
 func (r *remnant) mayBeDamaged() bool {
 	run := r.Diagnosis().Run
-	if run.State != messages.Failed || run.Error == nil || run.Cause != nil {
+	if run.State != startlog.Failed || run.Error == nil || run.Cause != nil {
 		return false
 	}
 	page := run.Error.Answer

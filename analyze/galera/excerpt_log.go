@@ -12,7 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
@@ -206,7 +206,7 @@ func (r *remnant) lastView() *serverlog.Event {
 
 // endsAsPrimary reports whether the log ends in a Primary Component with a known UUID.
 func (r *remnant) endsAsPrimary() bool {
-	return !r.history.primary.IsZero() && !r.ended && r.Diagnosis().Run.State == messages.Running
+	return !r.history.primary.IsZero() && !r.ended && r.Diagnosis().Run.State == startlog.Running
 }
 
 // absentMembers returns the members of the node's last primary view of which there is no evidence.

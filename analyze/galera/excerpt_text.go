@@ -45,7 +45,7 @@ func checkEveryStatus(host *recovery.Host, place string) analyze.Command {
 	query := recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status")
 	check := recovery.Commands([]recovery.Action{do.Query{SQL: query, OnlyReads: true}.On(host)})[0]
 	check.Node, check.Why = "", prose.Either(place == "", "on every node", "in every "+place)+", check whether the server is running and Primary"
-	step.Of(check).Traits |= step.OnEveryNode
+	check.Spec.Traits |= step.OnEveryNode
 	return check
 }
 

@@ -51,7 +51,7 @@ func TestStorageWithNewerRedoLog(t *testing.T) {
 	} {
 		files := nodes.Load(t)["node1"]
 		change(files)
-		s, err := OpenDataDirectory(t.Context(), files, ".")
+		s, err := KeyFiles(nil).OpenDataDirectory(t.Context(), files, ".")
 		require.NoError(t, err)
 		assert.NotEmpty(t, s.Unrecovered, name)
 		assert.Equal(t, name != "missing", s.NewerFormat, name)

@@ -49,7 +49,7 @@ func TestJoinersWithoutADonorKeepTheirData(t *testing.T) {
 	p := planOf(func(m maker) maker { return askedInVain(t, m) })
 	assert.Equal(t, "n1", p.Base)
 	assert.True(t, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
-		return c.On("n1") && slices.Contains(c.Work.Files, "/var/lib/mysql/sst_in_progress")
+		return c.On("n1") && slices.Contains(c.Spec.Object.Files, "/var/lib/mysql/sst_in_progress")
 	}))
 	assert.Empty(t, planOf(func(m maker) maker { return askedInVain(t, m, "WSREP: Shifting PRIMARY -> JOINER (TO: 9999)") }).Base)
 	assert.Empty(t, planOf(func(m maker) maker { return askedInVain(t, m).with(func(m *model) { m.Engine.Seqno = 9999 }) }).Base, "the log is cut short")

@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // TestObstacles holds forecasts against what MariaDB 10.11 did with copies of a
@@ -141,7 +142,7 @@ func TestLostTables(t *testing.T) {
 	assert.Equal(t, "Edit grastate.dat on node2, empty node3, bootstrap node2, then start the others", c.Plans[0].Title)
 	assert.Empty(t, c.Plans[0].Loses)
 	assert.True(t, slices.ContainsFunc(c.Plans[0].Commands, func(x analyze.Command) bool {
-		return x.Node == "node3" && x.Work.Moves && slices.Contains(x.Work.Files, "/var/lib/mysql")
+		return x.Node == "node3" && x.Spec.Traits.Has(step.Moves) && slices.Contains(x.Spec.Object.Files, "/var/lib/mysql")
 	}))
 
 	delete(dirs["node3"], "t/a1.frm") // the dictionary would not list it if it had been dropped

@@ -35,7 +35,7 @@ type journalSource struct {
 	journal []byte
 }
 
-func (s journalSource) Observe(string, string, []string) analyze.Host {
+func (s journalSource) Observe(string, string) analyze.Host {
 	return analyze.Host{Stopped: true, Logs: map[string][]byte{analyze.JournalLog: s.journal}}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 func onDebianHost(m *model) {
@@ -31,7 +32,7 @@ func waiting(m *model) {
 
 // nodesWith returns the nodes of the commands that do something to a server, in order.
 func nodesWith(p analyze.Plan, work analyze.ServerWork) []string {
-	commands := lists.Where(p.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == work })
+	commands := lists.Where(p.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Server() == work })
 	return analyze.Gather(commands, func(c analyze.Command) []string { return c.Nodes() })
 }
 
@@ -51,7 +52,7 @@ func TestOnlyTheStaleWaitingNodeIsStopped(t *testing.T) {
 	assert.Equal(t, []string{"n1"}, nodesWith(plans[0], analyze.Stops))
 	assert.Empty(t, nodesWith(plans[0], analyze.Forms))
 	assert.Equal(t, []string{"n2", "n1", "n3"}, nodesWith(plans[1], analyze.Stops), "without n1, the others would form a cluster")
-	assert.True(t, plans[1].Commands[0].Work.InTurn)
+	assert.True(t, plans[1].Commands[0].Spec.Traits.Has(step.InTurn))
 }
 
 func TestServersKeepWaitingOnlyAtTheirOwnPosition(t *testing.T) {
@@ -161,7 +162,7 @@ func TestTheSpaceOfAJoinerIsTestedAfterTheOthersServe(t *testing.T) {
 		p := judged(t, analyze.Options{}, n...)[0].Plans[0]
 		assert.Contains(t, p.Fates, analyze.NodeFate{Node: "n3", Fate: analyze.FateEmptied, NeededBytes: 124 << 20})
 
-		at := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Work.IsTest && c.On("n3") })
+		at := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Spec.Traits.Has(step.IsTest) && c.On("n3") })
 		if assert.Equal(t, isShort, at >= 0) && isShort {
 			assert.Equal(t, []string{"n3"}, nodesWith(analyze.Plan{Commands: p.Commands[at:]}, analyze.Starts))
 			assert.Empty(t, nodesWith(analyze.Plan{Commands: p.Commands[at:]}, analyze.Forms))
@@ -174,7 +175,9 @@ func TestReplicationSettingsAreSavedBeforeAJoin(t *testing.T) {
 	n := crashedTogether(t)
 	n[2].with(withSource)
 	for _, p := range judged(t, analyze.Options{}, n...)[0].Plans {
-		saves := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return slices.Contains(c.Work.Files, "/var/lib/mysql.replication") })
+		saves := slices.IndexFunc(p.Commands, func(c analyze.Command) bool {
+			return slices.Contains(c.Spec.Object.Files, "/var/lib/mysql.replication")
+		})
 		require.GreaterOrEqual(t, saves, 0, p.ID)
 		assert.Contains(t, nodesWith(analyze.Plan{Commands: p.Commands[saves:]}, analyze.Starts), "n3")
 	}

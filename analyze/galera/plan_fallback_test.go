@@ -11,15 +11,16 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 const jointStart = "restore-primary-component"
 
-func starts(w *analyze.Work) bool   { return w.Server >= analyze.Starts }
-func recovers(w *analyze.Work) bool { return w.Recovers }
+func starts(c *analyze.Command) bool   { return c.Server() >= analyze.Starts }
+func recovers(c *analyze.Command) bool { return c.Spec.Effect.Has(step.Recovers) }
 
-func indexOfWork(p analyze.Plan, node string, is func(*analyze.Work) bool) int {
-	return slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.On(node) && c.Work != nil && is(c.Work) })
+func indexOfWork(p analyze.Plan, node string, is func(*analyze.Command) bool) int {
+	return slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.On(node) && c.Work != nil && is(&c) })
 }
 
 func answered(t *testing.T, o analyze.Options, nodes ...maker) analyze.Cluster {
@@ -36,7 +37,7 @@ func basesOf(plans []analyze.Plan) []string {
 func assertOnlyStoppedFirst(t *testing.T, p analyze.Plan, node string) {
 	t.Helper()
 	for _, c := range lists.Where(p.Commands, func(c analyze.Command) bool { return c.On(node) }) {
-		assert.True(t, c.Later || c.Work.Server == analyze.Stops, "%s: %s", node, c.Does)
+		assert.True(t, c.Later || c.Server() == analyze.Stops, "%s: %s", node, c.Does)
 	}
 }
 
@@ -52,7 +53,7 @@ func TestFallbacksOfAJointStart(t *testing.T) {
 				assert.Empty(t, recovery.NoScript(&p))
 				assert.Positive(t, p.Procedure.NoReturn)
 				assert.NotNil(t, p.Commands[len(p.Commands)-1].Work.Confirms)
-				assert.True(t, p.Commands[0].Work.InTurn)
+				assert.True(t, p.Commands[0].Spec.Traits.Has(step.InTurn))
 				assert.Equal(t, p.Base, nodesWith(p, analyze.Stops)[0], "the stop of n1 would let the others form the cluster")
 				assert.Len(t, nodesWith(p, analyze.Stops), 3)
 
@@ -145,7 +146,7 @@ func TestPlaceOfACauseFix(t *testing.T) {
 				fixes := lists.Where(p.Commands, func(x analyze.Command) bool { return x.Preliminary })
 				require.Len(t, fixes, 1)
 				assert.Equal(t, tt.isLater, fixes[0].Later)
-				assert.Equal(t, tt.isAdvice, fixes[0].Work.IsAdvice)
+				assert.Equal(t, tt.isAdvice, fixes[0].Spec.Traits.Has(step.IsAdvice))
 				if tt.isLater {
 					assert.Equal(t, indexOfWork(p, "n1", recovers)-1, indexOfCommand(p, tt.failure.Fix))
 				}

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // joiningBy is cameBack with the SST method of n3.
@@ -37,19 +38,19 @@ func TestTheSSTMethodDecidesWhetherTheZeroUUIDEndsFirst(t *testing.T) {
 
 func TestTheBaseOfANewUUIDLeavesLast(t *testing.T) {
 	p := judged(t, analyze.Options{}, joiningBy(t, "mariabackup")...)[0].Plans[0]
-	isStop := func(c analyze.Command) bool { return c.Work.Server == analyze.Stops }
+	isStop := func(c analyze.Command) bool { return c.Server() == analyze.Stops }
 
 	assert.Equal(t, []string{"n3", "n2", "n1"}, lists.Map(lists.Where(p.Commands, isStop), func(c analyze.Command) string { return c.Node }))
 	beforeStops := p.Commands[:slices.IndexFunc(p.Commands, isStop)]
 	for _, node := range []string{"n1", "n2"} {
-		assert.True(t, slices.ContainsFunc(beforeStops, func(c analyze.Command) bool { return c.Work.ComparesRows && c.On(node) }), node)
+		assert.True(t, slices.ContainsFunc(beforeStops, func(c analyze.Command) bool { return c.Spec.Traits.Has(step.ComparesRows) && c.On(node) }), node)
 	}
 	assert.Equal(t, analyze.FateEmptied, p.FateOf("n2"), "its old directory is kept")
 
 	edit := lists.First(p.Commands, func(c analyze.Command) bool { return c.Changes })
 	require.Equal(t, "n1", edit.Node)
 	assert.Contains(t, edit.Run, `safe_to_bootstrap:\s*1`)
-	assert.NotContains(t, edit.Work.Sets, "safe_to_bootstrap: 1", "only the server may say that it was the last")
+	assert.NotContains(t, edit.Spec.Object.Sets, "safe_to_bootstrap: 1", "only the server may say that it was the last")
 }
 
 func TestNoNewUUIDWithoutAllMembers(t *testing.T) {
@@ -79,7 +80,7 @@ func TestUnitsStopAndStartTheirContainers(t *testing.T) {
 	assert.Contains(t, recovery.NoScriptFor(&c, &c.Plans[0]), "Quadlet")
 	for _, command := range c.Plans[0].Commands {
 		assert.NotRegexp(t, "podman (stop|start|commit)", command.Run)
-		if command.Work.Server != analyze.Untouched {
+		if command.Server() != analyze.Untouched {
 			assert.Contains(t, command.Run, command.Node+".service")
 		}
 	}

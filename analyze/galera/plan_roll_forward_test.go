@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 func withoutTable(m *model) { m.Engine.Listed, m.Engine.Gone = true, []string{"t/a.ibd"} }
@@ -63,10 +64,10 @@ func TestRollForward(t *testing.T) {
 			assert.Equal(t, []string{"n1"}, p.Proof.Kept)
 			replay := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return strings.HasPrefix(c.Run, "sh OUT/replay.sh mariadb -S ") })
 			require.Positive(t, replay)
-			assert.Equal(t, analyze.Forms, p.Commands[replay-2].Work.Server)
+			assert.Equal(t, analyze.Forms, p.Commands[replay-2].Server())
 			assert.Contains(t, p.Commands[replay-2].Run, "--skip-networking")
 			assert.NotContains(t, p.Commands[replay-2].Work.Sites[0].Probe.Status, " -S ", "the final check runs after the restart")
-			assert.Equal(t, replay+1, slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Work.EndsReplay }))
+			assert.Equal(t, replay+1, slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Spec.Traits.Has(step.EndsReplay) }))
 			assert.Equal(t, replay+2, slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Changes && c.On("n2") }))
 		})
 	}
@@ -86,7 +87,7 @@ func TestRollForwardUnderAManager(t *testing.T) {
 func TestRollForwardEmptiesAllOthers(t *testing.T) {
 	common := slices.Concat(members("n1", "n2", "n3"), writes("w", 20))
 	c := judged(t, analyze.Options{}, node(t, "n1", 1, common), node(t, "n2", 1, common, rowChanges(3)).with(withoutTable), node(t, "n3", 1, common[:10]))[0]
-	emptying := lists.Where(c.Plans[0].Commands, func(c analyze.Command) bool { return c.Work.Moves })
+	emptying := lists.Where(c.Plans[0].Commands, func(c analyze.Command) bool { return c.Spec.Traits.Has(step.Moves) })
 	assert.Equal(t, []string{"n2", "n3"}, lists.Map(emptying, func(c analyze.Command) string { return c.Node }))
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
@@ -25,7 +26,7 @@ func running(state analyze.RunState) func(*model) {
 }
 
 func stopsNode(p analyze.Plan, name string) bool {
-	return slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Stops && c.On(name) })
+	return slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Server() == analyze.Stops && c.On(name) })
 }
 
 func TestPlansWithRunningServers(t *testing.T) {
@@ -102,7 +103,7 @@ func TestOptionsAreFixedOnAnEmptiedNode(t *testing.T) {
 	nodes[2].with(withoutUndo)
 	p := judged(t, analyze.Options{}, nodes...)[0].Plans[0]
 	assert.True(t, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
-		return c.On("n3") && c.Work != nil && slices.Contains(c.Work.Files, "/etc/my.cnf")
+		return c.On("n3") && c.Work != nil && slices.Contains(c.Spec.Object.Files, "/etc/my.cnf")
 	}))
 }
 
@@ -125,7 +126,7 @@ func TestHeldNodeIsReleasedBeforeItsStart(t *testing.T) {
 	})
 	steps := recovery.Answer(&judged(t, analyze.Options{}, n...)[0], nil, "", false).Now
 	assert.Contains(t, steps[len(steps)-2].Run, "mariadb.service.d/zz-lastwrite-hold.conf")
-	assert.Equal(t, analyze.Starts, steps[len(steps)-1].Work.Server)
+	assert.Equal(t, analyze.Starts, steps[len(steps)-1].Server())
 }
 
 func TestVoteNeedsEvidence(t *testing.T) {
@@ -220,7 +221,7 @@ func TestChoosingAServingSideTouchesOnlyTheOther(t *testing.T) {
 			assert.NotEmpty(t, p.Loses)
 			assert.True(t, stopsNode(p, "n3"))
 			for _, command := range p.Commands {
-				if !command.Work.ReadsTables { // the test of its donors changes nothing
+				if !command.Spec.Effect.Has(step.ReadsAllRows) { // the test of its donors changes nothing
 					assert.Equal(t, "n3", command.Node, command.Run)
 				}
 			}
@@ -271,7 +272,7 @@ func TestAWaitingServerIsNotStartedWithoutAQuorumInSight(t *testing.T) {
 		}
 
 		p := judged(t, analyze.Options{}, n[:2]...)[0].Plans[0]
-		startsIt := func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Starts && c.On("n2") }
+		startsIt := func(c analyze.Command) bool { return c.Work != nil && c.Server() == analyze.Starts && c.On("n2") }
 		assert.Equal(t, !isWaiting, slices.ContainsFunc(p.Commands, startsIt))
 		assert.Contains(t, p.Title, "--lost")
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
@@ -18,11 +19,11 @@ import (
 func copyEvents(p analyze.Plan) (events []string) {
 	for _, c := range lists.Where(p.Commands, func(c analyze.Command) bool { return c.Work != nil }) {
 		switch {
-		case c.Work.ReadsTables:
+		case c.Spec.Effect.Has(step.ReadsAllRows):
 			events = append(events, "read "+c.Node)
-		case c.Work.Preserves == "/var/lib/mysql":
+		case c.Spec.Object.Preserves == "/var/lib/mysql":
 			events = append(events, "rename "+c.Node)
-		case c.Work.Server >= analyze.Starts:
+		case c.Server() >= analyze.Starts:
 			events = append(events, "start "+c.Node)
 		case c.Task() != "":
 			events = append(events, "ask")
@@ -128,7 +129,7 @@ func TestJoinersOfAServingNodeStartInTurn(t *testing.T) {
 	nodes := crashedTogether(t)
 	nodes[0] = servingTogether(t)[0]
 
-	starts := lists.Where(judged(t, analyze.Options{}, nodes...)[0].Plans[0].Commands, func(c analyze.Command) bool { return c.Work.Server == analyze.Starts })
+	starts := lists.Where(judged(t, analyze.Options{}, nodes...)[0].Plans[0].Commands, func(c analyze.Command) bool { return c.Server() == analyze.Starts })
 	require.NotEmpty(t, starts)
 	for _, start := range starts {
 		assert.Equal(t, analyze.OneAtATime, start.Order)

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 func TestAJoinerWithoutRoomIsOfferedATransferInPlace(t *testing.T) {
@@ -35,10 +36,10 @@ func TestAJoinerWithoutRoomIsOfferedATransferInPlace(t *testing.T) {
 		nodes[2].with(freeSpace(200 << 30)).storage().MountPoint = test.mountPoint
 
 		commands := judged(t, analyze.Options{}, nodes...)[0].Plans[0].Commands
-		at := slices.IndexFunc(commands, func(c analyze.Command) bool { return c.Work.TestsSpace })
+		at := slices.IndexFunc(commands, func(c analyze.Command) bool { return c.Spec.Traits.Has(step.TestsSpace) })
 		require.Positive(t, at, name)
 		assert.Contains(t, commands[at].Why, "500 GiB", name)
-		assert.True(t, slices.ContainsFunc(commands[:at], func(c analyze.Command) bool { return c.Work.Preserves == "/var/lib/mysql" }), name)
+		assert.True(t, slices.ContainsFunc(commands[:at], func(c analyze.Command) bool { return c.Spec.Object.Preserves == "/var/lib/mysql" }), name)
 
 		if test.want == "" {
 			assert.NotContains(t, commands[at].Run, "rm -rf", name)
@@ -60,8 +61,8 @@ func TestAFullDiskFirstNeedsOnlyALittleRoom(t *testing.T) {
 	nodes[2].with(freeSpace(0)).storage().MountPoint = "/var/lib/mysql"
 
 	commands := judged(t, analyze.Options{}, nodes...)[0].Plans[0].Commands
-	rename := slices.IndexFunc(commands, func(c analyze.Command) bool { return c.Work.Preserves == "/var/lib/mysql" })
-	test := slices.IndexFunc(commands, func(c analyze.Command) bool { return c.Work.TestsSpace })
+	rename := slices.IndexFunc(commands, func(c analyze.Command) bool { return c.Spec.Object.Preserves == "/var/lib/mysql" })
+	test := slices.IndexFunc(commands, func(c analyze.Command) bool { return c.Spec.Traits.Has(step.TestsSpace) })
 	require.Positive(t, rename)
 	require.Greater(t, test, rename)
 	assert.Contains(t, commands[0].Why, "16 MiB")

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -29,7 +30,7 @@ func (m maker) preparedUpTo(last int64) maker {
 
 // recoveryOf returns the command in which the server of a node recovers its position, "" if there is none.
 func recoveryOf(commands []analyze.Command, node string) string {
-	return lists.First(commands, func(c analyze.Command) bool { return c.On(node) && c.Work != nil && c.Work.Recovers }).Run
+	return lists.First(commands, func(c analyze.Command) bool { return c.On(node) && c.Work != nil && c.Spec.Effect.Has(step.Recovers) }).Run
 }
 
 // copiedSeqno returns the seqno in the grastate.dat of a repaired copy.
@@ -67,7 +68,7 @@ func TestThePositionIsTestedBeforeItIsWritten(t *testing.T) {
 func TestABootstrapWaitsOnlyForTheTestOfANodeThatMayBeAhead(t *testing.T) {
 	p := planFrom(t, "n2", "", staleFirst(t)...)
 	for name, isLater := range map[string]bool{"n1": true, "n2": false, "n3": false} {
-		test := lists.First(p.Commands, func(c analyze.Command) bool { return c.On(name) && c.Work.Recovers })
+		test := lists.First(p.Commands, func(c analyze.Command) bool { return c.On(name) && c.Spec.Effect.Has(step.Recovers) })
 		assert.NotEmpty(t, test.Run, name)
 		assert.Equal(t, isLater, test.Later, name)
 	}

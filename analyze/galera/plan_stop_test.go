@@ -10,10 +10,11 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 func isFormingStop(c analyze.Command) bool {
-	return c.LetsServerWrite() && c.Work.Server == analyze.Stops
+	return c.LetsServerWrite() && c.Server() == analyze.Stops
 }
 
 func TestStopOrderInEveryEnvironment(t *testing.T) {
@@ -34,14 +35,14 @@ func TestStopOrderInEveryEnvironment(t *testing.T) {
 
 			plans := judged(t, analyze.Options{Host: name}, nodes...)[0].Plans
 			p := plans[len(plans)-1]
-			stop := lists.First(p.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Stops })
+			stop := lists.First(p.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Server() == analyze.Stops })
 			assert.False(t, slices.ContainsFunc(p.Commands, isFormingStop), name)
 			if kind.HasAgent() || kind.HasPods() {
-				assert.False(t, stop.Work.InTurn, name)
+				assert.False(t, stop.Spec.Traits.Has(step.InTurn), name)
 				continue
 			}
 			assert.Equal(t, []string{"n2", "n1", "n3"}, nodesWith(p, analyze.Stops), name)
-			assert.True(t, stop.Work.InTurn, name)
+			assert.True(t, stop.Spec.Traits.Has(step.InTurn), name)
 		}
 	}
 }

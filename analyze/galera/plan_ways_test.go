@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -56,7 +57,7 @@ func TestNoSecondCluster(t *testing.T) {
 			plan := clusters[0].Plans[0]
 			assert.Regexp(t, "^Edit .* on node2, recover the seqno on all 3 nodes, bootstrap node1, then start the others$", plan.Title)
 			change := slices.IndexFunc(plan.Commands, func(c analyze.Command) bool { return c.Node == "node2" && strings.Contains(c.Run, test.change) })
-			start := slices.IndexFunc(plan.Commands, func(c analyze.Command) bool { return c.Work.Server == analyze.Forms })
+			start := slices.IndexFunc(plan.Commands, func(c analyze.Command) bool { return c.Server() == analyze.Forms })
 			assert.Greater(t, change, 0, "%v", plan.Commands)
 			assert.Less(t, change, start, "%v", plan.Commands)
 			require.Len(t, plan.Never, 1)
@@ -84,7 +85,7 @@ func TestSmallestChange(t *testing.T) {
 	assert.Equal(t, "Recover the seqno on all 3 nodes, then start them at the same time. Do not bootstrap: a joint start restores the saved Primary Component", plans[0].Title)
 	for _, n := range []string{"node1", "node2", "node3"} {
 		assert.True(t, slices.ContainsFunc(plans[0].Commands, func(c analyze.Command) bool {
-			return slices.Contains(strings.Split(c.Node, ", "), n) && c.Work.Recovers
+			return slices.Contains(strings.Split(c.Node, ", "), n) && c.Spec.Effect.Has(step.Recovers)
 		}), n)
 	}
 	p := plans[1]

@@ -30,7 +30,7 @@ func TestScenarios(t *testing.T) {
 			assert.Equal(t, c.plan, plans[0].ID)
 			assert.Empty(t, plans[0].Loses)
 			if c.running != "" {
-				disturbs := func(x analyze.Command) bool { return x.On(c.running) && x.Work.Server != analyze.Untouched }
+				disturbs := func(x analyze.Command) bool { return x.On(c.running) && x.Server() != analyze.Untouched }
 				assert.False(t, slices.ContainsFunc(plans[0].Commands, disturbs))
 			}
 		})

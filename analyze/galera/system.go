@@ -29,9 +29,6 @@ func (System) Units() analyze.Units {
 // Servers returns nil: the files tell the release.
 func (System) Servers() []string { return nil }
 
-// Evidence is what is in the files of one directory, and all that a bundle holds of it.
-type Evidence = ondisk.Evidence
-
 // Find returns the data directories of servers and arbitrators. What cannot be
 // listed is left out here and reported by whoever reads it; the error is for the
 // root.

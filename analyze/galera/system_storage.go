@@ -58,13 +58,6 @@ func (k KeyFiles) OpenStorage(ctx context.Context, n *analyze.Node) (*Storage, e
 }
 
 // OpenDataDirectory is OpenStorage for a directory that shows no sign of Galera.
-//
-// Deprecated: use KeyFiles.OpenDataDirectory.
-func OpenDataDirectory(ctx context.Context, fsys fs.FS, data string) (*Storage, error) {
-	return KeyFiles(nil).OpenDataDirectory(ctx, fsys, data)
-}
-
-// OpenDataDirectory is OpenStorage for a directory that shows no sign of Galera.
 func (k KeyFiles) OpenDataDirectory(ctx context.Context, fsys fs.FS, data string) (*Storage, error) {
 	d, err := ondisk.ListDirectory(ctx, fsys, data)
 	if err != nil {

@@ -59,7 +59,7 @@ func (g *group) branch(m *member) (b Branch, ok bool) {
 		return b, false
 	}
 	for _, name := range m.Tables {
-		c.Tables = append(c.Tables, LostTable{name, c.Metas[name], 1, uint64(max(h.held(name), 0))})
+		c.Tables = append(c.Tables, LostTable{name, 1, uint64(max(h.held(name), 0))})
 	}
 
 	// The files of a running server are read at different times, so a second member has to show the same difference.

@@ -46,7 +46,6 @@ type LostCluster struct {
 // A LostTable is a range of TIDs of one table.
 type LostTable struct {
 	Name        string
-	Meta        string // the file with its schema
 	First, Last uint64
 }
 
@@ -116,7 +115,7 @@ func (s seat) lostTo(other *member) LostCluster {
 	c.Overwritten, c.OtherHistory = s.g.staleWrites(m, other), m.Host.loggedTables(true)
 	for _, name := range m.Tables {
 		if t := m.Host.Tables[name]; t != nil && t.counted() && s.firstLacking(other, name) <= t.Whole {
-			c.Tables = append(c.Tables, LostTable{name, t.Meta.File, uint64(s.firstLacking(other, name)), uint64(t.Whole)})
+			c.Tables = append(c.Tables, LostTable{name, uint64(s.firstLacking(other, name)), uint64(t.Whole)})
 		}
 	}
 	c.HasRival = !s.g.relate(m, other).OK || s.g.relate(m, other).MayHaveForked

@@ -32,7 +32,7 @@ func (g *group) staleWrites(m, kept *member) *Overwritten {
 		// A TID that the new history has used again is lost too. A replay that starts too early still ends with the right values.
 		first, last := uint64(g.sharedTID(m, name))+1, logs[len(logs)-1].Last
 		if first <= last {
-			before.Tables = append(before.Tables, LostTable{name, before.Metas[name], max(first, logs[0].First), last})
+			before.Tables = append(before.Tables, LostTable{name, max(first, logs[0].First), last})
 			before.OpenStart = before.OpenStart || logs[0].First > first
 		}
 	}
@@ -58,7 +58,7 @@ func (g *group) writesSinceBootstrap(m *member) LostCluster {
 	c := LostCluster{Name: g.name, Metas: h.metaFiles(), OtherHistory: h.loggedTables(true)}
 	for _, name := range m.Tables {
 		if shared := g.sharedTID(m, name); h.held(name) > shared {
-			c.Tables = append(c.Tables, LostTable{name, c.Metas[name], uint64(shared) + 1, uint64(h.held(name))})
+			c.Tables = append(c.Tables, LostTable{name, uint64(shared) + 1, uint64(h.held(name))})
 		}
 	}
 

@@ -150,7 +150,7 @@ func TestConfiguredDirectoriesStayKnown(t *testing.T) {
 			assert.Equal(t, []string{"n1", "n2", "n3"}, promised(p))
 			assert.Empty(t, p.Loses)
 			elsewhere := slices.ContainsFunc(p.Placement, func(c analyze.Command) bool {
-				return strings.Contains(c.Run, " OUT/n1/srv/logs ") && slices.Contains(c.Work.Files, "/srv/logs")
+				return strings.Contains(c.Run, " OUT/n1/srv/logs ") && slices.Contains(c.Spec.Object.Files, "/srv/logs")
 			})
 			assert.Equal(t, name == "beside it", elsewhere)
 			after, _ := kept(t, p, in)

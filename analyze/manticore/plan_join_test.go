@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // inView is a node whose last Primary Component had these members.
@@ -21,7 +22,7 @@ func inView(number, tid int, members ...int) fstest.MapFS {
 
 // nodesWith returns the nodes on which a plan does something to the server.
 func nodesWith(p analyze.Plan, work analyze.ServerWork) string {
-	commands := lists.Where(p.Commands, func(c analyze.Command) bool { return c.Work.Server == work })
+	commands := lists.Where(p.Commands, func(c analyze.Command) bool { return c.Server() == work })
 	return strings.Join(lists.Map(commands, func(c analyze.Command) string { return c.Node }), ", ")
 }
 
@@ -50,7 +51,7 @@ func TestRunningNodesAreLeftAlone(t *testing.T) {
 			assert.Equal(t, c.starts, nodesWith(p, analyze.Starts))
 			assert.Empty(t, p.Loses)
 			assert.Equal(t, c.plan != "wait", recovery.NoScriptFor(&cluster, &p) == "")
-			promotes := slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.Work.Promotes })
+			promotes := slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.Spec.Effect.Has(step.Promotes) })
 			assert.Equal(t, strings.HasPrefix(c.plan, "force"), promotes)
 		})
 	}

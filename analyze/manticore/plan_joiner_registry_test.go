@@ -11,7 +11,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 func TestTheRegistryOfAJoinerIsWrittenOnItsHost(t *testing.T) {
@@ -33,7 +32,7 @@ func TestTheRegistryOfAJoinerIsWrittenOnItsHost(t *testing.T) {
 		p := one(t, in).Plans[0]
 		require.Equal(t, c.needsData, recovery.TakesCopies(&p), name)
 		if !c.needsData {
-			written := analyze.Gather(p.Commands, func(x analyze.Command) []string { return step.Of(x).Object.Writes })
+			written := analyze.Gather(p.Commands, func(x analyze.Command) []string { return x.Spec.Object.Writes })
 			require.Len(t, written, 1)
 			assert.JSONEq(t, string(analyzetest.CarryOut(t, p, analyzetest.Memory(in))["n3"][registry].Data), written[0])
 		}

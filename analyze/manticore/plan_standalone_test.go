@@ -82,7 +82,7 @@ func TestAReformattedNodeListIsInstalled(t *testing.T) {
 	commands := one(t, hosts).Plans[0].Commands
 	for node, isInstalled := range map[string]bool{"n1": true, "n3": false} {
 		assert.Equal(t, isInstalled, slices.ContainsFunc(commands, func(c analyze.Command) bool {
-			return c.On(node) && strings.HasSuffix(c.Work.Takes, "manticore.json")
+			return c.On(node) && strings.HasSuffix(c.Spec.Object.Takes, "manticore.json")
 		}), node)
 	}
 }

@@ -165,10 +165,10 @@ func TestNodesThatJoinAreAsked(t *testing.T) {
 	for i, node := range []string{"n2", "n3"} {
 		started, asked := commands[2*i], commands[2*i+1]
 		assert.Equal(t, node, started.Node)
-		assert.Equal(t, analyze.Starts, started.Work.Server)
+		assert.Equal(t, analyze.Starts, started.Server())
 		assert.Equal(t, node, asked.Node)
 		assert.True(t, asked.Check)
-		assert.Contains(t, asked.Work.Until, `" = primary ]`, "a script can tell")
+		assert.Contains(t, asked.Spec.Code.Until(), `" = primary ]`, "a script can tell")
 		for said, restarts := range map[string]int{"primary": 0, "recovery-required": 1, "": 0, "disconnected": 0, "non-primary": 0} {
 			assert.Equal(t, restarts, restartsWhen(t, asked.Run, said, "cluster 'posts', failed to fetch donor user from any node"), "%q", said)
 		}

@@ -38,8 +38,8 @@ func assertSetsUser(t *testing.T, p analyze.Plan, user string) {
 	assert.Equal(t, "n1", p.Commands[set].Node)
 	assert.Contains(t, p.Commands[set].Run, "-P9306 --loose-skip-ssl ")
 	assert.Contains(t, p.Commands[set].Run, "ALTER CLUSTER posts UPDATE user '"+user+"'")
-	assert.Greater(t, set, slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Work.Server == analyze.Forms }))
-	assert.Less(t, set, slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Work.Server == analyze.Starts }))
+	assert.Greater(t, set, slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Server() == analyze.Forms }))
+	assert.Less(t, set, slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Server() == analyze.Starts }))
 }
 
 func TestABootstrapRestoresTheReplicationUser(t *testing.T) {

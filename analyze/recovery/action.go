@@ -123,7 +123,8 @@ type Action struct {
 	// Recovers marks an action that lets the server recover from its crash, which rewrites data files as a start does.
 	Recovers bool
 
-	stated // the parts of its step that do not follow from the other fields
+	// Stated has the parts of its step that do not follow from the other fields.
+	Stated step.Step
 
 	usesHelper bool // Run: it calls as_server
 	recreates  bool // Run: it replaces the container, and would stop its server
@@ -137,8 +138,6 @@ type Action struct {
 	unguarded     *Action // Start, Bootstrap: the action before it got its guards
 }
 
-type stated = step.Link
-
 // runWith makes a Run of the action. Nothing else in this package does, so none lacks its effect.
 func (a Action) runWith(effect step.Effect) Action {
 	a.Op, a.IsHarmless = Run, effect.Has(step.Prepares)
@@ -146,16 +145,12 @@ func (a Action) runWith(effect step.Effect) Action {
 }
 
 func (a Action) withEffect(effect step.Effect) Action {
-	s := *step.Of(a.stated)
-	s.Effect = effect
-	step.Attach(&a, &s)
+	a.Stated.Effect = effect
 	return a
 }
 
 func (a Action) withTraits(traits step.Traits) Action {
-	s := *step.Of(a.stated)
-	s.Traits = traits
-	step.Attach(&a, &s)
+	a.Stated.Traits = traits
 	return a
 }
 

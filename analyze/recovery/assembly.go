@@ -113,16 +113,6 @@ func (s assembly) withPreconditions(commands []analyze.Command) []analyze.Comman
 	return withConnectionTests(c, commands)
 }
 
-// ByHand completes the commands of a plan as an answer does. prechecks ask whether the cluster is down at all.
-//
-// Deprecated: Answer gives each plan its analyze.Procedure.
-func ByHand(c *analyze.Cluster, commands []analyze.Command) (prechecks, steps []analyze.Command) {
-	if len(commands) == 0 {
-		return nil, commands
-	}
-	return Prechecks(assembly{cluster: c}.withPreconditions(commands))
-}
-
 // Prechecks separates the commands that ask whether the cluster is down at all from the others.
 func Prechecks(commands []analyze.Command) (prechecks, steps []analyze.Command) {
 	isPrecheck := func(x analyze.Command) bool { return x.Preliminary && x.Check && x.Work == nil }

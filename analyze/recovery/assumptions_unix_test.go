@@ -143,7 +143,7 @@ func TestAStartTestsWhatTheEarlierStepsHaveLeft(t *testing.T) {
 		{start, "true", ""},
 		{start, "echo 'seqno: -1' >state", "not emptied"},
 	} {
-		for _, form := range []string{test.command.Run, recovery.Pasted(test.command), test.command.Work.Script} {
+		for _, form := range []string{test.command.Run, recovery.Pasted(test.command), test.command.Spec.Code.Script} {
 			h.must("rm -f state view; " + test.files)
 			out, ok := h.run(form)
 			assert.Equal(t, test.refusal == "", ok, "%s: %s", test.files, out)

@@ -83,9 +83,9 @@ func isPreserved(n *analyze.Node, changes []analyze.Command) bool {
 		}
 
 		isInside := func(site analyze.Site) bool {
-			return site.Node == n.Name && strings.HasPrefix(site.Data+"/", x.Work.Preserves+"/")
+			return site.Node == n.Name && strings.HasPrefix(site.Data+"/", x.Spec.Object.Preserves+"/")
 		}
-		if x.Work != nil && x.Work.Preserves != "" && slices.ContainsFunc(x.Work.Sites, isInside) {
+		if x.Work != nil && x.Spec.Object.Preserves != "" && slices.ContainsFunc(x.Work.Sites, isInside) {
 			return true
 		}
 	}
@@ -146,7 +146,7 @@ func (s assembly) isDamaged(n *analyze.Node, changes []analyze.Command) bool {
 
 	// Damage without an error is the torn write that any crash leaves. A missing file is an error without damage.
 	isError := func(f analyze.Finding) bool { return f.Node == n.Name && f.Severity == analyze.Error }
-	repairsFile := func(x analyze.Command) bool { return x.Changes && (x.Work == nil || !x.Work.EditsText) }
+	repairsFile := func(x analyze.Command) bool { return x.Changes && (x.Work == nil || !x.Spec.EditsText()) }
 	return slices.ContainsFunc(s.cluster.Findings, isError) && (len(n.Damage) > 0 || slices.ContainsFunc(changes, repairsFile))
 }
 
@@ -157,7 +157,7 @@ func (s assembly) isRewritten(n *analyze.Node, changes []analyze.Command) bool {
 	}
 
 	// Options and statements force the members of a Raft group, or truncate its log.
-	isForced := func(x analyze.Command) bool { return isIrreversible(x) && x.Work.Argument != "" }
+	isForced := func(x analyze.Command) bool { return isIrreversible(x) && x.Spec.Object.Argument != "" }
 	if !s.cluster.Units.Seqnos && slices.ContainsFunc(changes, isForced) {
 		return true
 	}

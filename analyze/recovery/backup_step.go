@@ -56,7 +56,7 @@ func affectedNodes(x analyze.Command) []string {
 	if x.Work == nil {
 		return x.Hosts()
 	}
-	return slices.Concat(x.Hosts(), x.Work.AlsoStarts)
+	return slices.Concat(x.Hosts(), x.Spec.Reach.Starts)
 }
 
 // backupIndex returns the command that the backup of a node precedes. That is the first change of the plan, which follows
@@ -131,7 +131,7 @@ func (s assembly) precautions(nodes []*analyze.Node) (advice []string) {
 	recovers := func(n *analyze.Node) bool {
 		return (n.Live || n.Ending == analyze.EndingUnclean) && !n.Observed.IsUp() && s.plan.FateOf(n.Name) == analyze.FateKept
 	}
-	hasOwnAdvice := func(x analyze.Command) bool { return x.Work != nil && x.Work.Recovers }
+	hasOwnAdvice := func(x analyze.Command) bool { return x.Work != nil && x.Spec.Effect.Has(step.Recovers) }
 	if slices.ContainsFunc(nodes, recovers) && !slices.ContainsFunc(s.plan.Commands, hasOwnAdvice) {
 		advice = append(advice, crashRecoveryAdvice)
 	}

@@ -30,6 +30,6 @@ func TestACauseThatBlocksJoinersIsFixedBeforeTheBootstrap(t *testing.T) {
 		steps := withCauseFixes(c, &analyze.Plan{}, commands)
 		at := slices.IndexFunc(steps, isCauseFix)
 		assert.Equal(t, test.isFirst, at == 0, name)
-		assert.Equal(t, test.isAsked, !step.Of(steps[at]).Traits.Has(step.IsAdvice), name)
+		assert.Equal(t, test.isAsked, !steps[at].Spec.Traits.Has(step.IsAdvice), name)
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 // Commands words actions for the hosts that they are for, in order. Neighbours
 // that come to the same line are one command for several nodes.
-func Commands(actions []Action) []analyze.Command { return commandsOf(joinPairs(actions), session{}) }
+func Commands(actions []Action) []analyze.Command { return commandsOf(actions, session{}) }
 
 func commandsOf(planned []Action, terminal session) []analyze.Command {
 	actions := newSchedule(withRequiredOutput(withoutBootstrapFiles(planned)))
@@ -26,8 +26,8 @@ func commandsOf(planned []Action, terminal session) []analyze.Command {
 		}
 
 		terminal.define, terminal.consequences = shell.Code{}, step.Step{}
-		terminal.leaves(step.Of(a.stated).Leaves...)
-		terminal.removes(step.Of(a.stated).Removes...)
+		terminal.leaves(a.Stated.Leaves...)
+		terminal.removes(a.Stated.Removes...)
 
 		lines := a.commands(&terminal)
 		if !terminal.define.IsEmpty() {

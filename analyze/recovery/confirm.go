@@ -91,7 +91,7 @@ func isZeroUUID(history string) bool {
 }
 
 func joinsUnderZeroUUID(commands []analyze.Command, base analyze.Position) bool {
-	forms := func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Forms }
+	forms := func(c analyze.Command) bool { return c.Work != nil && c.Server() == analyze.Forms }
 	return isZeroUUID(base.History) && !slices.ContainsFunc(commands, forms)
 }
 
@@ -116,7 +116,7 @@ func awaitMembers(status shell.Code, members int) shell.Code {
 func startedSites(commands []analyze.Command) (sites []analyze.Site, members int, remote bool) {
 	started := map[string]bool{}
 	for _, c := range commands {
-		if c.Work == nil || c.Work.Server < analyze.Starts {
+		if c.Work == nil || c.Server() < analyze.Starts {
 			continue
 		}
 		remote = c.Remote
@@ -126,7 +126,7 @@ func startedSites(commands []analyze.Command) (sites []analyze.Site, members int
 			}
 			started[s.Node] = true
 		}
-		for _, node := range c.Work.AlsoStarts {
+		for _, node := range c.Spec.Reach.Starts {
 			started[node] = true
 		}
 	}
@@ -145,10 +145,10 @@ func expectedPosition(commands []analyze.Command, base analyze.Position) uint64 
 		if c.Work == nil {
 			continue
 		}
-		if bootstrapped && c.Work.Reaches > 0 {
-			return c.Work.Reaches
+		if bootstrapped && c.Spec.DemandedPosition() > 0 {
+			return c.Spec.DemandedPosition()
 		}
-		bootstrapped = bootstrapped || c.Work.Server == analyze.Forms
+		bootstrapped = bootstrapped || c.Server() == analyze.Forms
 	}
 	if bootstrapped || base.Bound != analyze.Exact && base.Bound != analyze.AtLeast {
 		return 0

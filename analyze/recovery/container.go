@@ -159,7 +159,7 @@ func (e *container) commands(h *Host, a instruction, s *session) []command {
 	switch a.Op {
 	case Stop:
 		// The engine kills after 10 seconds, and a killed member can take the quorum with it.
-		return only(e.stop(h, prose.If(step.Of(a.stated).Traits.Has(step.StopsServing) && a.InTurn, " -t 900")))
+		return only(e.stop(h, prose.If(a.Stated.Traits.Has(step.StopsServing) && a.InTurn, " -t 900")))
 	case Disable:
 		return only(shell.And(e.forEach(h, "update --restart=no"), e.stop(h, "")))
 	case Enable:

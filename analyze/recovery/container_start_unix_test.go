@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
@@ -73,6 +74,6 @@ func TestStopOfMicroK8sKeepsItsContainers(t *testing.T) {
 
 func TestInstalledDirectoryKeepsTheHealthCheck(t *testing.T) {
 	h := recovery.NewHost("db1", "mariadb", dockerVolume, "", "")
-	commands := recovery.Commands([]recovery.Action{{Op: recovery.SetAside, Host: h, Path: h.Data}, {Op: recovery.PlaceTree, Host: h, Path: h.Data, From: "db1"}})
+	commands := recovery.Commands(do.Replace(do.Directory{Host: h, Path: h.Data, From: "db1"}))
 	assert.Contains(t, commands[0].Run, `cp -a "$d"/`+recovery.HealthCheckFile+` "$new"`)
 }

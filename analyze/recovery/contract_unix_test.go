@@ -47,7 +47,7 @@ func (d deployment) isGalera() bool {
 
 func stepsIn(terminal session, actions ...[]Action) []*step.Step {
 	terminal.isProcedure = true
-	return lists.Map(commandsOf(slices.Concat(actions...), terminal), step.Of[analyze.Command])
+	return lists.Map(commandsOf(slices.Concat(actions...), terminal), func(c analyze.Command) *step.Step { return &c.Spec })
 }
 
 // TestEnvironmentContract has what plans and the audit expect of every environment.

@@ -23,9 +23,9 @@ func lead(c *analyze.Cluster) []analyze.CausePart {
 	})
 }
 
-func isStart(c analyze.Command) bool { return c.Work != nil && c.Work.Server >= analyze.Starts }
+func isStart(c analyze.Command) bool { return c.Work != nil && c.Server() >= analyze.Starts }
 
-func isStop(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Stops }
+func isStop(c analyze.Command) bool { return c.Work != nil && c.Server() == analyze.Stops }
 
 // sitesOf returns the site of each node that has one of the commands.
 func sitesOf(commands []analyze.Command) (sites []analyze.Site) {

@@ -199,7 +199,7 @@ func TestDirectoriesStayOnTheirDisk(t *testing.T) {
 		"mount point": {renew, "exit 0", "disk/db/lost+found/.before-recovery-*"},
 		"hard links":  {renew, "exit 0", "disk/db/before-recovery-*-sst_in_progress/.before-recovery-*"},
 		"emptied":     {[]recovery.Action{{Op: recovery.SetAside}, {Op: recovery.Empty}, key}, "exit 1", "disk/db.before-recovery"},
-		"replaced":    {[]recovery.Action{{Op: recovery.SetAside}, {Op: recovery.PlaceTree, From: "n1"}, key}, "exit 1", "disk/db.before-recovery"},
+		"replaced":    {[]recovery.Action{{Op: recovery.Replace, From: "n1", Replacement: &recovery.Replacement{From: "n1", Keys: []string{"ca.pem"}}}}, "exit 1", "disk/db.before-recovery"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newMockHost(t, map[string]string{"chown": "", "sync": "", "mountpoint": test.mountpoint})

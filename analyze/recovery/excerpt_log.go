@@ -8,14 +8,14 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // A Trouble is a failure that the logs of some nodes show.
 type Trouble struct {
 	Nodes []string
-	*messages.Diagnosis
+	*startlog.Diagnosis
 }
 
 // Troubles returns the failures in the logs of excerpts, those that explain most first. Nodes
@@ -39,7 +39,7 @@ func Troubles(list []*analyze.Excerpt) (out []Trouble) {
 }
 
 // IsOwn reports whether the nodes themselves are down, as opposed to logging an error while they run.
-func (t Trouble) IsOwn() bool { return t.Quote == t.Run.Error && t.Run.State != messages.NonPrimary }
+func (t Trouble) IsOwn() bool { return t.Quote == t.Run.Error && t.Run.State != startlog.NonPrimary }
 
 // IsCertain reports whether the log leaves no doubt about the root cause.
 func (t Trouble) IsCertain() bool { return t.Cause != nil && !t.Cause.Probable }
@@ -55,7 +55,7 @@ func (t Trouble) rank() int {
 }
 
 // isQuorumLoss reports whether the line only shows that a running server had no quorum.
-func (t Trouble) isQuorumLoss() bool { return t.Run.State == messages.NonPrimary && t.Cause == nil }
+func (t Trouble) isQuorumLoss() bool { return t.Run.State == startlog.NonPrimary && t.Cause == nil }
 
 // outcome returns what the lines show of the run, or "" if they show only the error itself.
 func (t Trouble) outcome() string {
@@ -68,13 +68,13 @@ func (t Trouble) outcome() string {
 		return ""
 	case t.Run.IsBackup:
 		return "a backup failed"
-	case state == messages.Failed && !t.Run.Start.IsZero():
+	case state == startlog.Failed && !t.Run.Start.IsZero():
 		return "a start failed"
-	case state == messages.Failed, state == messages.Crashed: // without its first lines, a crash looks like a failed start
+	case state == startlog.Failed, state == startlog.Crashed: // without its first lines, a crash looks like a failed start
 		return "a server failed"
-	case state == messages.Disconnected:
+	case state == startlog.Disconnected:
 		return "a server left its cluster"
-	case state == messages.Starting:
+	case state == startlog.Starting:
 		return "a start did not complete"
 	}
 	return ""
@@ -208,22 +208,6 @@ func analyzeJournal(units string) []analyze.Command {
 		Run: "journalctl -b " + units + " | lastwrite analyze -",
 		Why: "analyze the complete log. If the server writes a log file, provide that instead",
 	}}
-}
-
-// CollectEveryNode returns the command that collects what text does not show. Unlike a bundle
-// of a directory, it also works while the servers run.
-//
-// Deprecated: use LogReading.CollectRequest.
-func CollectEveryNode(h *Host) analyze.Command { return collectFrom(h.hintEnvironment()) }
-
-// BundleEveryNode returns the command that collects the evidence of a stopped server.
-//
-// Deprecated: use LogReading.CollectRequest.
-func BundleEveryNode(h *Host) analyze.Command {
-	return analyze.Command{
-		Run: Line("lastwrite bundle %s -o NODE.tar.zst", h.Data),
-		Why: "if no server is running, collect a diagnostic bundle on every node and analyze them together",
-	}
 }
 
 // AwaitQuorum returns the way back to a Primary Component that promotes no node.

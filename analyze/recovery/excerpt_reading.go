@@ -10,7 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 )
 
@@ -58,11 +58,11 @@ func ReadLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) *LogReadin
 
 // wasSurvived reports whether the server continued after an error that does not persist.
 func (t Trouble) wasSurvived() bool {
-	hasState := t.Run.State != messages.UnknownState && t.Run.State != messages.NonPrimary
+	hasState := t.Run.State != startlog.UnknownState && t.Run.State != startlog.NonPrimary
 	return !t.IsOwn() && t.Cause == nil && hasState && !t.Quote.Answer.Persists
 }
 
-func meaningOf(page *messages.Answer) string {
+func meaningOf(page *catalogue.Page) string {
 	first, _, _ := strings.Cut(page.Meaning, "\n\n")
 	return plainText(first)
 }
@@ -125,7 +125,7 @@ func (r *LogReading) logs() []*analyze.Excerpt {
 func (r *LogReading) Headline(remarks ...string) string {
 	said := strings.TrimSpace(r.Failure() + " " + strings.Join(remarks, " "))
 
-	isStarting := func(e *analyze.Excerpt) bool { return e.Diagnosis().Run.State == messages.Starting }
+	isStarting := func(e *analyze.Excerpt) bool { return e.Diagnosis().Run.State == startlog.Starting }
 	if said == "" && slices.ContainsFunc(r.logs(), isStarting) {
 		said = "A start has not completed where the text ends, and no line shows a known cause."
 	}
@@ -166,7 +166,7 @@ func (r *LogReading) LimitToText(h *Host) {
 // quoteEnd quotes the line that shows the last state of a log, an error that a later line superseded, and without errors a line that a page explains.
 func (r *LogReading) quoteEnd(e *analyze.Excerpt) {
 	d := e.Diagnosis()
-	if past := d.Past; past != nil && past.Level == messages.Error {
+	if past := d.Past; past != nil && past.Level == startlog.Error {
 		meaning := past.Answer.Title + ". A later line shows another start, or a success."
 		r.Quote(e, past.Text, past.Time, meaning, false)
 	}
@@ -233,7 +233,7 @@ func awaitsTransfer(e *analyze.Excerpt) bool {
 // An error is explained only together with the start of its run: its cause may be in an earlier line.
 func (r *LogReading) LogRequest(h *Host) []analyze.Command {
 	isOpen := func(e *analyze.Excerpt) bool {
-		return e.Diagnosis().Run.State != messages.Stopped && !awaitsTransfer(e)
+		return e.Diagnosis().Run.State != startlog.Stopped && !awaitsTransfer(e)
 	}
 	isNeeded := !r.HasQuorumLoss() && slices.ContainsFunc(r.logs(), isOpen)
 	if len(r.Troubles) > 0 {

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // noteGuessedPaths tells each procedure which of its data directories are only the defaults of their packages.
@@ -23,7 +24,7 @@ func noteGuessedPaths(c *analyze.Cluster) {
 func guessNotice(c *analyze.Cluster, commands []analyze.Command) string {
 	var dirs, nodes []string
 	for _, command := range commands {
-		if w := command.Work; w == nil || len(w.Files) == 0 && !w.Recovers && w.Server == analyze.Untouched {
+		if w := command.Work; w == nil || len(command.Spec.Object.Files) == 0 && !command.Spec.Effect.Has(step.Recovers) && command.Server() == analyze.Untouched {
 			continue
 		}
 		for _, site := range command.Work.Sites {

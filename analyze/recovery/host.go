@@ -173,11 +173,6 @@ type Service struct {
 	StopBootstrap string
 	// Start and Stop are the commands of a server without a unit. The options of one start are appended to Start.
 	Start, Stop string
-
-	// Tool has no effect.
-	//
-	// Deprecated: snapd stops and starts every snap.
-	Tool string
 }
 
 // Bare reports whether the server is started without the script that asks the

@@ -48,10 +48,3 @@ func WithKind(options string, kind Kind) string {
 	o.Kind = kind
 	return o.String()
 }
-
-// InNamespace returns the value of analyze.Options.Host for pods in a namespace.
-//
-// Deprecated: use HostOptions.
-func InNamespace(namespace string) string {
-	return HostOptions{Kind: Kubernetes, Namespace: namespace}.String()
-}

@@ -104,7 +104,7 @@ func (x *interruption) withCheck(commands []analyze.Command) []analyze.Command {
 	ask := withCode(analyze.Command{Node: strings.Join(names, ", "), Check: true, Preliminary: true, Remote: commands[at].Remote},
 		step.Reads, sites[0].ServesCode)
 	rule, outcomes := x.outcomes()
-	step.Of(ask).Heading.Short = rule
+	ask.Spec.Heading.Short = rule
 
 	ask.Why = prose.Verb(len(sites), "The server", "The servers") + " may still be running"
 	if task := ask.Task(); task != "" { // the outcomes follow the instruction that they refer to

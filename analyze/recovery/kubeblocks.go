@@ -36,7 +36,7 @@ func (h *Host) inBlocks() bool {
 // interrupts returns the test for a command that ends a server that was not seen running. Under KubeBlocks a start does, since it deletes pods.
 func interrupts(c *analyze.Cluster) func(analyze.Command) bool {
 	return func(command analyze.Command) bool {
-		return isStop(command) || command.Work != nil && command.Work.ReplacesPod && !slices.ContainsFunc(c.Nodes, isRunning)
+		return isStop(command) || command.Work != nil && command.Spec.Traits.Has(step.ReplacesPod) && !slices.ContainsFunc(c.Nodes, isRunning)
 	}
 }
 

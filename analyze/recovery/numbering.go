@@ -33,7 +33,7 @@ func serverWork(c *analyze.Command) analyze.ServerWork {
 	if c.Work == nil {
 		return analyze.Untouched
 	}
-	return c.Work.Server
+	return c.Server()
 }
 
 // adoptPreconditions makes a precondition part of a step that it would otherwise interrupt, if both are for the same host.
@@ -56,7 +56,5 @@ func isIrreversible(c analyze.Command) bool {
 	if c.Work == nil {
 		return false
 	}
-
-	// A command that another program has made has only its Work.
-	return step.Of(c).Effect.Has(step.Irreversible) || c.LetsServerWrite() || c.Work.Recovers
+	return c.Spec.Effect.Has(step.Irreversible) || c.LetsServerWrite()
 }

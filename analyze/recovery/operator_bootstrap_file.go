@@ -44,7 +44,7 @@ func (h *Host) writeBootstrapFile() Action {
 		Host: h, usesHelper: true, Does: "write " + bootstrapFile, Why: "with it, the pod bootstraps at its recovered seqno and keeps the cluster UUID",
 		Code: shell.Cmd(Line("as_server %s sh -c", h.claim().volume()), Quote(`printf "[galera]\nwsrep_new_cluster=ON\n" >`+bootstrapPath)),
 	}.runWith(step.Prepares)
-	step.Of(write).Leaves = []step.Leftover{h.leftBootstrapFile()}
+	write.Stated.Leaves = []step.Leftover{h.leftBootstrapFile()}
 	return write
 }
 
@@ -61,7 +61,7 @@ func (h *Host) endBootstrap() Action {
 		Host: h, Later: true, Does: "remove " + bootstrapFile, Why: "the pod must not bootstrap again",
 		Code: shell.Cmd(h.inServer("exec")+" --", "rm -f "+bootstrapPath),
 	}.runWith(step.Prepares)
-	step.Of(remove).Removes = []step.Leftover{h.leftBootstrapFile()}
+	remove.Stated.Removes = []step.Leftover{h.leftBootstrapFile()}
 	return remove
 }
 

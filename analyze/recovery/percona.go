@@ -114,13 +114,13 @@ func (h *Host) Hold(prepared, others []*Host) (hold, release []Action) {
 
 		file := step.Leftover{Setting: holdFile, Owner: c.pod, Remedy: held.inServer("exec") + " -- rm -f /var/lib/mysql/" + holdFile}
 		write := Action{Op: Write, Host: &held, Path: path.Join(held.Data, holdFile), Why: why}
-		step.Attach(&write, &step.Step{Leaves: []step.Leftover{file}})
+		write.Stated = step.Step{Leaves: []step.Leftover{file}}
 
 		remove := Action{
 			Host: &held, Later: true, Why: "release the pod. It restarts and joins the cluster",
 			Text: file.Remedy,
 		}.runWith(step.Starts)
-		step.Of(remove).Removes = []step.Leftover{file}
+		remove.Stated.Removes = []step.Leftover{file}
 		hold, release = append(hold, write), append(release, remove)
 	}
 	return hold, release

@@ -3,7 +3,6 @@ package recovery
 import (
 	"regexp"
 	"strings"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/serverstart"
@@ -12,11 +11,6 @@ import (
 
 // bootstrapUnit runs the server of the Percona node that has formed the cluster, in the place of mysql.service.
 const bootstrapUnit = "mysql@bootstrap"
-
-// SetUptime has no effect.
-//
-// Deprecated: the steps wait for Percona's unit whatever the uptime was.
-func (h *Host) SetUptime(time.Duration) {}
 
 // afterBootRefusal makes a start wait until the unit's own check passes, if it has one. The start reports a refusal that remains.
 //

@@ -15,7 +15,7 @@ func (h *Host) StopServing(why string) Action {
 
 // stopsServing reports whether commands are meant for a cluster that is up.
 func stopsServing(commands []analyze.Command) bool {
-	return slices.ContainsFunc(commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.StopsServing })
+	return slices.ContainsFunc(commands, func(c analyze.Command) bool { return c.Work != nil && c.Spec.Traits.Has(step.StopsServing) })
 }
 
 // checksums runs CHECKSUM TABLE on all tables of applications. CHAR(96) is the backtick.

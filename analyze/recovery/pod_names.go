@@ -24,7 +24,7 @@ func (h *Host) needsPeerName() bool {
 
 // bootstrapProvidesName reports whether starts failed on the name of a member's pod, and the commands have a placeholder that makes one resolve.
 func bootstrapProvidesName(c *analyze.Cluster, f analyze.StartFailure, commands []analyze.Command) bool {
-	if !slices.ContainsFunc(commands, func(x analyze.Command) bool { return step.Of(x).Traits.Has(step.ProvidesName) }) {
+	if !slices.ContainsFunc(commands, func(x analyze.Command) bool { return x.Spec.Traits.Has(step.ProvidesName) }) {
 		return false
 	}
 

@@ -20,7 +20,7 @@ type Guard struct {
 	args        arguments
 	file        string
 	code        shell.Code // the entire test, in the place of a check
-	unlessEmpty string     // a directory without whose data the test passes, see ForAnyHost
+	unlessEmpty string     // a directory without whose data the test passes, see forAnyHost
 	refusal     string     // what a failure prints: the remedy, if that is not a new analysis
 
 	key, value string // the line that it demands, if it is one

@@ -88,7 +88,7 @@ func TestNeighboursShareACommand(t *testing.T) {
 // typed leaves of commands what a person reads.
 func typed(list []analyze.Command) []analyze.Command {
 	for i := range list {
-		step.Attach(&list[i], nil)
+		list[i].Spec = step.Step{}
 		list[i].Block = nil
 		list[i].Does, list[i].Work, list[i].Run = "", nil, withoutRetentionGuard(list[i].Run)
 	}
@@ -158,7 +158,7 @@ func TestAnswerIsTheFirstPlan(t *testing.T) {
 func TestRepairIsAskedForOnce(t *testing.T) {
 	p := analyze.Plan{Title: "Install n1", Commands: []analyze.Command{{Run: "less /srv/OUT/restore-notes.txt"}}}
 	assert.Equal(t, recovery.Numbered(p.Commands), recovery.Answer(cluster(p), []string{"OUT"}, "", false).Now)
-	p.Steps, p.Commands = []analyze.Step{{Op: analyze.Copy, Node: "n1"}}, []analyze.Command{{Run: "cp -a OUT/n1 /srv/n1", Work: &analyze.Work{Takes: "n1"}}}
+	p.Steps, p.Commands = []analyze.Step{{Op: analyze.Copy, Node: "n1"}}, []analyze.Command{{Run: "cp -a OUT/n1 /srv/n1", Spec: step.Step{Object: step.Object{Takes: "n1"}}, Work: &analyze.Work{}}}
 	assert.Len(t, recovery.Answer(cluster(p), []string{"n1"}, "", false).Now, 3)
 
 	p.ID = "continue-from-n1"
@@ -344,7 +344,7 @@ func TestMadeFileIsTakenBack(t *testing.T) {
 	const to = "/var/lib/incus/database/global/0000000000000001-0000000000000197"
 	line := recovery.Action{Op: recovery.Run, Host: h, Path: "/var/lib/incus/database/global/moved-away", To: to, Text: "head -c 100 moved-away > " + to}
 	p := &analyze.Plan{Commands: recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: h}, line, {Op: recovery.Start, Host: h}})}
-	assert.Equal(t, []string{to}, p.Commands[1].Work.Files)
+	assert.Equal(t, []string{to}, p.Commands[1].Spec.Object.Files)
 	assert.Empty(t, recovery.NoScript(p))
 	line.To = ""
 	p.Commands = recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: h}, line, {Op: recovery.Start, Host: h}})

@@ -45,11 +45,6 @@ func CopyRunning(nodes []string, fetch string) analyze.Command {
 		"Copy all data directories to this machine. Analyze them with --running for each node that serves, and continue with those steps.")}
 }
 
-// SendCopy is SendCopyTo for a host that has the name of its node.
-//
-// Deprecated: use SendCopyTo.
-func SendCopy(out, node, target string) string { return SendCopyTo(node, out, node, target) }
-
 // hostWithPort matches HOST:PORT and [ADDRESS]:PORT.
 var hostWithPort = regexp.MustCompile(`^(?:([^:]+)|\[(.+)\]):\d+$`)
 

@@ -21,13 +21,6 @@ func (h *Host) CanReplay() bool {
 	return !startsWithOthers && !h.Remote() && h.program().isGalera
 }
 
-// Replay returns the command of ReplayAction.
-//
-// Deprecated: use ReplayAction.
-func (h *Host) Replay(transactions uint64) analyze.Command {
-	return Commands([]Action{h.ReplayAction(transactions)})[0]
-}
-
 // ReplayAction applies the extracted transactions on a host for which CanReplay holds.
 func (h *Host) ReplayAction(transactions uint64) Action {
 	line := replayScript + h.Service.Client

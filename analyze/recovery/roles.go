@@ -5,6 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/steps/statetable"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // A Role is what a procedure does with a node, and what the analysis saw of its server. It selects the node's rows of the state table.
@@ -40,11 +41,11 @@ func RolesOf(c *analyze.Cluster, commands []analyze.Command) map[string]Role {
 			r.system = c.System
 			r.IsStopped = r.IsStopped || isStop(command)
 			r.IsStarted = r.IsStarted || isStart(command)
-			r.IsEdited = r.IsEdited || len(w.Files) > 0
-			r.IsRecovered = r.IsRecovered || w.Recovers
-			r.IsBootstrapped = r.IsBootstrapped || w.Server == analyze.Forms
+			r.IsEdited = r.IsEdited || len(command.Spec.Object.Files) > 0
+			r.IsRecovered = r.IsRecovered || command.Spec.Effect.Has(step.Recovers)
+			r.IsBootstrapped = r.IsBootstrapped || command.Server() == analyze.Forms
 			r.StartsTogether = r.StartsTogether || isStart(command) && !command.Later && len(w.Sites) > 1
-			r.StopsServing = r.StopsServing || w.StopsServing
+			r.StopsServing = r.StopsServing || command.Spec.Traits.Has(step.StopsServing)
 			r.IsLost = (r.IsLost || !hasSteps[s.Node]) && command.Later && isStop(command)
 			roles[s.Node], hasSteps[s.Node] = r, true
 		}

@@ -53,7 +53,7 @@ func TestAStopOnAnotherHostDoesNothing(t *testing.T) {
 
 			for _, host := range []string{"db1", "db10"} {
 				setup := fmt.Sprintf("echo %[1]s >name; echo my_uuid: %[1]s-x >view; : >calls; ", host)
-				for _, form := range []string{command.Work.Script, recovery.Pasted(command)} {
+				for _, form := range []string{command.Spec.Code.Script, recovery.Pasted(command)} {
 					out, ok := h.run(setup + form)
 					assert.Equal(t, host == "db10", ok, "%v on %s: %s", server, host, out)
 					assert.Equal(t, host == "db10", strings.Contains(h.read("calls"), "stop"), "%v on %s", server, host)

@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // NoScript says why a plan cannot be one script for all hosts, "" if it can. Until
@@ -30,16 +31,16 @@ func NoScript(p *analyze.Plan) string {
 		if why := noCommonScript(first, w.Sites); why != "" {
 			return why
 		}
-		if w.Helps { // it only defines a function, and the script defines the same one
+		if c.Work.Helps { // it only defines a function, and the script defines the same one
 			continue
 		}
-		started = started || w.Promotes || w.Server == analyze.Starts || w.Server == analyze.Forms
+		started = started || c.Spec.Effect.Has(step.Promotes) || c.Server() == analyze.Starts || c.Server() == analyze.Forms
 		byHand := c.Task() != ""
 		allByHand = allByHand && byHand
 		if !started && !byHand && !canUndo(c) {
 			return "a script could not undo this command: " + c.Run
 		}
-		names := append([]string{c.Node}, w.Files...)
+		names := append([]string{c.Node}, c.Spec.Object.Files...)
 		if byHand {
 			names = append(names, c.Run) // the script prints it
 		}
@@ -57,8 +58,8 @@ func NoScript(p *analyze.Plan) string {
 // command stopped, and puts back the files that the command changed. A check has
 // changed nothing.
 func canUndo(c *analyze.Command) bool {
-	changesNothing := c.Check || c.Work.IsHarmless
-	return c.Work.Server != analyze.Untouched || len(c.Work.Files) > 0 || changesNothing || c.Work.Restore != nil
+	changesNothing := c.Check || c.Spec.IsHarmless()
+	return c.Server() != analyze.Untouched || len(c.Spec.Object.Files) > 0 || changesNothing || c.Work.Restore != nil
 }
 
 // hasControl reports whether a text has control characters.
@@ -86,5 +87,5 @@ func noCommonScript(first *analyze.Site, sites []analyze.Site) string {
 
 // TakesCopies reports whether the commands of a plan use what repair writes.
 func TakesCopies(p *analyze.Plan) bool {
-	return slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Takes != "" })
+	return slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Spec.Object.Takes != "" })
 }

@@ -36,7 +36,7 @@ func NoScriptFor(c *analyze.Cluster, p *analyze.Plan) string {
 	}
 
 	for _, command := range p.Commands {
-		if command.Work == nil || command.Work.Server != analyze.Stops {
+		if command.Work == nil || command.Server() != analyze.Stops {
 			continue
 		}
 		for _, site := range command.Work.Sites {

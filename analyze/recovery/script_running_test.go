@@ -7,12 +7,13 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 func TestScriptStopsRunningServerOnlyIfItCanAsk(t *testing.T) {
 	reason := func(running bool, protocol analyze.Protocol) string {
 		site := analyze.Site{Node: "n1", Probe: &analyze.Probe{Units: "server", Protocol: protocol}}
-		stop := analyze.Command{Node: "n1", Run: "systemctl stop server", Work: &analyze.Work{Sites: []analyze.Site{site}, Server: analyze.Stops}}
+		stop := analyze.Command{Node: "n1", Run: "systemctl stop server", Spec: step.Step{Kind: step.Stop}, Work: &analyze.Work{Sites: []analyze.Site{site}}}
 		c := &analyze.Cluster{Nodes: []*analyze.Node{{Name: "n1", Observed: analyze.Observation{Running: running}}}}
 		return NoScriptFor(c, &analyze.Plan{Commands: []analyze.Command{stop}})
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
@@ -37,13 +38,13 @@ func TestFilesAndClonesAreCopiedBeforeAnyRename(t *testing.T) {
 		h.must("mkdir -p host/db host/clone OUT/n1 && echo new | tee OUT/n1/a OUT/n1/b && cd host && echo old | tee db/a db/a-wal db/b clone/log")
 		host := recovery.NewHost("n1", "wesql", "n1", "", "")
 		host.Data = filepath.Join(h.dir, "host/clone")
-		on := func(op recovery.Op, file, from string) recovery.Action {
-			return recovery.Action{Op: op, Host: host, Source: host, Path: filepath.Join(h.dir, "host", file), From: from}
+		in := func(file string) string { return filepath.Join(h.dir, "host", file) }
+		files := []recovery.Action{
+			do.SetAside{Path: in("db/a-wal")}.On(host),
+			do.ReplaceFile{Path: in("db/a"), From: "n1/a"}.On(host), do.ReplaceFile{Path: in("db/b"), From: "n1/b"}.On(host),
 		}
-		lines := typed(slices.Concat(recovery.Commands([]recovery.Action{
-			on(recovery.SetAside, "db/a-wal", ""), on(recovery.SetAside, "db/a", ""), on(recovery.Place, "db/a", "n1/a"),
-			on(recovery.SetAside, "db/b", ""), on(recovery.Place, "db/b", "n1/b"),
-		}), recovery.Commands([]recovery.Action{on(recovery.SetAside, "clone", ""), on(recovery.Clone, "clone", "")})))
+		clone := do.Replace(do.Directory{Host: host, Path: in("clone"), Clone: do.Clone{Source: host, SourcePath: in("clone")}})
+		lines := typed(slices.Concat(recovery.Commands(files), recovery.Commands(clone)))
 		content := func(filter string) []string {
 			out, _ := h.run("cd host && grep -r --exclude=calls . . | " + filter + " | LC_ALL=C sort")
 			return strings.Fields(out)
@@ -82,11 +83,9 @@ func TestAFailedCopyChangesNothing(t *testing.T) {
 					host.Mount = host.Data
 				}
 				log := filepath.Join(h.dir, "host/log")
-				lines := typed(recovery.Commands([]recovery.Action{
-					{Op: recovery.SetAside, Host: host, Path: host.Data}, {Op: recovery.SetAside, Host: host, Path: log},
-					{Op: recovery.PlaceTree, Host: host, Path: host.Data, From: "n1/data"}, {Op: recovery.PlaceTree, Host: host, Path: log, From: "n1/log"},
-					{Op: recovery.PutBack, Host: host, Path: host.Data + "/ca.key"},
-				}))
+				lines := typed(recovery.Commands(do.Replace(
+					do.Directory{Host: host, Path: host.Data, From: "n1/data", Keys: []string{"ca.key"}}, do.Directory{Host: host, Path: log, From: "n1/log"},
+				)))
 				files := func(filter string) []string {
 					out, _ := h.run("cd host && find . -mindepth 2 " + filter + " | LC_ALL=C sort")
 					return strings.Fields(out)
@@ -112,15 +111,15 @@ func TestAFailedCopyChangesNothing(t *testing.T) {
 
 // A node that would lead alone loses its directory before the others start, and gets the new one afterwards.
 func TestAnEarlyRenameStaysEarly(t *testing.T) {
-	got := lines("wesql", "n1", recovery.Action{Op: recovery.SetAside, Path: "/db"}, recovery.Action{Op: recovery.Start},
-		recovery.Action{Op: recovery.PlaceTree, Path: "/db", From: "n1"})
+	first, second := do.ReplaceInParts(do.Directory{Path: "/db", From: "n1"})
+	got := lines("wesql", "n1", first[0], recovery.Action{Op: recovery.Start}, second[0])
 	assert.Regexp(t, `^.*cp -aT .*\n.*mv -T "\$d" .*\nsystemctl start mysqld\n.*mv -T "\$d".recovery-staged "\$d" .*$`, strings.Join(got, "\n"))
 }
 
 // TestTheGroupKeepsItsAccess: in Bitnami's image the directory belongs to root, and the server has only its group.
 func TestTheGroupKeepsItsAccess(t *testing.T) {
 	for name, ops := range map[string][]recovery.Op{
-		"renewed": {recovery.Renew}, "emptied": {recovery.SetAside, recovery.Empty}, "replaced": {recovery.SetAside, recovery.PlaceTree},
+		"renewed": {recovery.Renew}, "emptied": {recovery.SetAside, recovery.Empty}, "replaced": nil,
 	} {
 		h := newMockHost(t, map[string]string{"chown": "", "sync": "", "mountpoint": "exit 1"})
 		if _, gnu := h.run("cp --version | grep GNU"); !gnu || name == "replaced" && os.Getuid() != 0 {
@@ -132,6 +131,9 @@ func TestTheGroupKeepsItsAccess(t *testing.T) {
 		actions := lists.Map(ops, func(op recovery.Op) recovery.Action {
 			return recovery.Action{Op: op, Host: host, Path: host.Data, From: "n1"}
 		})
+		if name == "replaced" {
+			actions = do.Replace(do.Directory{Host: host, Path: host.Data, From: "n1"})
+		}
 		for _, c := range recovery.Commands(actions) {
 			h.must(c.Run)
 		}

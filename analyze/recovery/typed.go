@@ -50,8 +50,8 @@ func blockOf(c analyze.Command) *step.Block {
 	switch {
 	case c.Block == nil:
 		return nil
-	case step.Of(c).Block != nil:
-		return step.Of(c).Block
+	case c.Spec.Block != nil:
+		return c.Spec.Block
 	}
 	return storedBlock(c.Block)
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 func TestTheWayOutNamesTheRestartOfAnExitedDaemon(t *testing.T) {
@@ -15,7 +16,7 @@ func TestTheWayOutNamesTheRestartOfAnExitedDaemon(t *testing.T) {
 		{Protocol: analyze.IncusProtocol}:                                      false, // a snap
 		{Protocol: analyze.GaleraProtocol, Units: "mariadb"}:                   false,
 	} {
-		start := analyze.Command{Work: &analyze.Work{Server: analyze.Starts, Sites: []analyze.Site{{Node: "n1", Probe: probe}}}}
+		start := analyze.Command{Spec: step.Step{Kind: step.Start}, Work: &analyze.Work{Sites: []analyze.Site{{Node: "n1", Probe: probe}}}}
 		advice := usualWayOut(&analyze.Cluster{}, []analyze.Command{start})
 		assert.Equal(t, isNamed, strings.Contains(advice, "systemctl restart --no-block"), probe.Units)
 		assert.NotContains(t, advice, "incus.socket", "its stop shuts down the instances")

@@ -55,7 +55,7 @@ func (h *Host) says(a Said) []string {
 // lines words an action for the host.
 func (h *Host) lines(a instruction, s *session) []command {
 	s.noteHold(a)
-	if step.Of(a.stated).Effect.Has(step.ReadsAllRows) {
+	if a.Stated.Effect.Has(step.ReadsAllRows) {
 		return h.tableRead(a)
 	}
 	if a.Op == Join {

@@ -76,7 +76,7 @@ func TestCauseComesFirst(t *testing.T) {
 			assert.Regexp(t, "^The (last start|SST) .* (because|Observed:) .*"+tt.cause, a.Headline)
 
 			steps := slices.DeleteFunc(slices.Concat(a.Now, a.Then), func(c analyze.Command) bool { return !c.On("node3") })
-			first := slices.IndexFunc(steps, func(c analyze.Command) bool { return !c.Check && (c.Work == nil || c.Work.Server != analyze.Stops) })
+			first := slices.IndexFunc(steps, func(c analyze.Command) bool { return !c.Check && (c.Work == nil || c.Server() != analyze.Stops) })
 			assert.NotEmpty(t, steps[first].Task(), "on its node, only checks and stops precede the removal of the cause")
 		})
 	}
@@ -104,7 +104,7 @@ func TestNoStopWithoutAsking(t *testing.T) {
 			for _, running := range [][]string{nil, all} {
 				c := nodes.Run(t, systems.All(), analyze.Options{Running: running})[0]
 				a := recovery.Answer(&c, nil, "", false)
-				stop := slices.IndexFunc(a.Now, func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Stops })
+				stop := slices.IndexFunc(a.Now, func(c analyze.Command) bool { return c.Work != nil && c.Server() == analyze.Stops })
 				if stop >= 0 && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.MayBeUp() }) {
 					require.Positive(t, stop)
 					assert.Contains(t, a.Now[stop-1].Why, "may still be running")

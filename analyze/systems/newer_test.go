@@ -2,7 +2,6 @@ package systems_test
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/binary"
 	"hash/crc32"
 	"io/fs"
@@ -191,7 +190,7 @@ func TestNewerReleases(t *testing.T) {
 			assert.Zero(t, a.Loses.Entries, a.Headline)
 			assert.True(t, slices.ContainsFunc(written, func(name string) bool { return strings.Contains(c.Plans[0].Unproven, name) }), c.Plans[0].Unproven)
 			for _, x := range append(a.Now, a.Then...) {
-				for _, file := range cmp.Or(x.Work, &analyze.Work{}).Files {
+				for _, file := range x.Spec.Object.Files {
 					assert.NotContains(t, written, path.Base(file), x.Run)
 				}
 			}

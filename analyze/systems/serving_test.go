@@ -58,6 +58,6 @@ func TestRunningWeSQLMajorityIsNotStarted(t *testing.T) {
 	commands := nodes.Run(t, systems.All(), analyze.Options{Running: intact})[0].Plans[0].Commands
 	require.NotEmpty(t, commands)
 	for _, c := range commands {
-		assert.False(t, c.Work != nil && c.Work.Server != analyze.Untouched && slices.ContainsFunc(intact, c.On), c.Run)
+		assert.False(t, c.Work != nil && c.Server() != analyze.Untouched && slices.ContainsFunc(intact, c.On), c.Run)
 	}
 }

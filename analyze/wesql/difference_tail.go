@@ -22,8 +22,6 @@ type Tail struct {
 	Parts []TailPart
 	// OpenStart says that the histories may have diverged before the first range.
 	OpenStart bool
-
-	m *model
 }
 
 // A TailPart is a range of entries in the log of the node itself, or of a peer with the same history.
@@ -43,7 +41,7 @@ func TailOf(x, y *analyze.Node) (*Tail, error) {
 	if !isNode || !isOther || !judged || x.Judged != y.Judged {
 		return nil, fmt.Errorf("%s and %s have no consensus log in common", x.Name, y.Name)
 	}
-	t := &Tail{FS: a.FS, Data: a.Data, m: a}
+	t := &Tail{FS: a.FS, Data: a.Data}
 	for _, only := range lacks(a, b, g.fork(a, b)) {
 		if only.Why != "purged" {
 			t.Ranges = append(t.Ranges, only.Interval)
@@ -98,13 +96,6 @@ func (g *group) firstLacking(a, b *model) (first uint64, isOpen bool) {
 		first, isOpen = f.Index, startsDifferent && (isOpen || f.Index < first)
 	}
 	return first, isOpen
-}
-
-// Each visits all complete entries of the node's own files that hold a part of the tail.
-//
-// Deprecated: use Parts, which include the entries that the node has purged.
-func (t *Tail) Each(ctx context.Context, visit func(e *wesql.Entry, file string, offset int64, checksums bool)) error {
-	return t.m.eachEntry(ctx, t.Ranges, visit)
 }
 
 // Each visits all complete entries of the files that hold the part. The events of an entry start at offset in file.

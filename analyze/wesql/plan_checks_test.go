@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 func TestReplacingAMemberNamesTheStopOfItsSource(t *testing.T) {
@@ -20,7 +21,7 @@ func TestReplacingAMemberNamesTheStopOfItsSource(t *testing.T) {
 	assert.Contains(t, p.Title, "stops node1, and the cluster")
 	var changed []string
 	for _, c := range p.Commands {
-		if c.Work != nil && c.Work.Server >= analyze.Stops {
+		if c.Work != nil && c.Server() >= analyze.Stops {
 			changed = append(changed, c.Node)
 		}
 	}
@@ -34,7 +35,7 @@ func TestProgramWaitsForTheLeader(t *testing.T) {
 	commands := run(t, nodes, analyze.Options{})[0].Plans[0].Commands
 	i := slices.IndexFunc(commands, func(c analyze.Command) bool { return c.Check })
 	require.GreaterOrEqual(t, i, 0)
-	assert.Contains(t, commands[i].Work.Until, "SERVER_READY_FOR_RW")
-	assert.Contains(t, commands[i].Work.Until, `" = Yes ]`)
-	assert.True(t, commands[i].Work.Slow)
+	assert.Contains(t, commands[i].Spec.Code.Until(), "SERVER_READY_FOR_RW")
+	assert.Contains(t, commands[i].Spec.Code.Until(), `" = Yes ]`)
+	assert.True(t, commands[i].Spec.Traits.Has(step.IsSlow))
 }

@@ -75,7 +75,7 @@ func TestRebuildContinuesFromTheLeadersList(t *testing.T) {
 			assert.False(t, recovery.TakesCopies(&p))
 			if c.calls != "" {
 				assert.Empty(t, recovery.NoScriptFor(&clusters[0], &p))
-				assert.Regexp(t, `SELECT CURRENT_LEADER .* = `+leader, p.Commands[0].Work.Until, "a leading logger never has the ROLE Leader")
+				assert.Regexp(t, `SELECT CURRENT_LEADER .* = `+leader, p.Commands[0].Spec.Code.Until(), "a leading logger never has the ROLE Leader")
 			}
 		})
 	}

@@ -54,7 +54,7 @@ func TestMembersWithoutALeaderAreNotStartedAgain(t *testing.T) {
 	dirs := analyzetest.Nodes{"n1": build(1, filled(1, 18)), "l2": loggerDir(2), "l3": loggerDir(3)}
 	p := judgeRunning(t, dirs, &nodestate.Reply{State: nodestate.NoQuorum}, analyze.Options{}).Plans[0]
 	assert.NotEmpty(t, p.Commands[0].Task())
-	assert.False(t, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.Work.Server == analyze.Starts }))
+	assert.False(t, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.Server() == analyze.Starts }))
 	assert.Empty(t, p.Never)
 }
 

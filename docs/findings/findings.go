@@ -9,23 +9,16 @@ import (
 	"strings"
 )
 
-// Pages of findings that are no longer reported are in the directory former:
-// stored reports have their IDs.
-//
-//go:embed *.md former/*.md
+//go:embed *.md
 var pages embed.FS
 
 // Page returns the page of a finding, Markdown with the sections that Sections
-// names, or fewer where only earlier versions report it. ok is false if there is
-// none.
+// names. ok is false if there is none.
 func Page(id string) (page string, ok bool) {
 	if !isID(id) {
 		return "", false
 	}
 	data, err := pages.ReadFile(id + ".md")
-	if err != nil {
-		data, err = pages.ReadFile("former/" + id + ".md")
-	}
 	return string(data), err == nil
 }
 

@@ -20,10 +20,6 @@ func TestPage(t *testing.T) {
 		assert.False(t, ok, id)
 	}
 	for _, id := range []string{"LWG038", "LWM009", "LWM025", "LWM040", "LWM045", "LWW016", "LWW033", "LWW044"} {
-		page, ok := findings.Page(id)
-		assert.True(t, ok, "%s was in reports", id)
-		assert.True(t, strings.HasPrefix(page, "# "+id+" "), id)
-		assert.NotEmpty(t, findings.Section(page, "What to do"), id)
 		assert.NotContains(t, findings.IDs(), id, "numbers are never used again: take the one after the last")
 	}
 	assert.Contains(t, findings.IDs(), "LWC076")

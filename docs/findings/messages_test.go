@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/docs/findings"
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
 )
 
 // elsewhere writes a message as another site would find it in its log: with
@@ -46,7 +46,7 @@ func TestEveryMessageIsFound(t *testing.T) {
 		assert.NotEmpty(t, m.IDs, m.Text)
 		seen[m.IDs[0][:3]] = true
 		for _, pasted := range []string{elsewhere(m.Quote), strings.ToUpper(m.Quote)} {
-			if len(messages.Find(pasted)) > 0 {
+			if len(catalogue.Find(pasted)) > 0 {
 				continue
 			}
 			got := findings.Search(pasted)

@@ -90,14 +90,6 @@ func dictionaryStorage(f File) (*storage, error) {
 	return &storage{system: t, spaces: map[uint32]*spaceFiles{t.ID: t}, pageSize: t.Logical, copies: map[pageID][]pageCopy{}}, nil
 }
 
-// ReadTables is DictionaryTables without a look at copies and damage.
-//
-// Deprecated: use DictionaryTables.
-func ReadTables(f File) ([]Table, error) {
-	tables, _, err := DictionaryTables(f, nil)
-	return tables, err
-}
-
 // missingFile says what MySQL 8 prints when the file of a tablespace is gone that
 // the log changes (storage/innobase/fil/fil0fil.cc fil_check_missing_tablespaces).
 // The log names files only where it makes or renames them; the dictionary has the

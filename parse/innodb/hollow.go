@@ -90,12 +90,3 @@ func IsUnallocated(f File, number uint32) bool {
 func isPrepared(descriptors []byte, s Space, number uint32) bool {
 	return binary.BigEndian.Uint32(descriptors[descriptorAt(s, number)+xdesState:]) != 0
 }
-
-// EndsInZeros reports whether the last page in use of a table's file is blank, and was
-// taken before the checkpoint of the redo log.
-//
-// Deprecated: after a crash the log may free that page. Use BlankEnd with Options.Made.
-func EndsInZeros(f File, checkpoint uint64) (bool, error) {
-	page, err := BlankEnd(f)
-	return page != nil && page.InUseAt <= checkpoint, err
-}

@@ -57,8 +57,6 @@ func WriteSetTable(data []byte) string {
 }
 
 // A Commit is the content of a transaction that writes or deletes documents.
-//
-// Deprecated: see ParseCommit.
 type Commit struct {
 	Rows   [][]byte   // the attributes of fixed size of each document; the ID is in the first 8 bytes
 	Stored [][][]byte // the stored fields of each document; nil if the table has none
@@ -68,8 +66,6 @@ type Commit struct {
 // ParseCommit decodes a payload (measured with version 16: the vectors of a RAM segment, its
 // document store, and the kill list). ok is false unless it is a commit of exactly that
 // shape; one with columnar attributes has another.
-//
-// Deprecated: it omits attributes of variable size, and extract no longer uses it.
 func ParseCommit(payload []byte) (_ *Commit, ok bool) {
 	c, out := parse.NewCursor("", "", 0, payload), &Commit{}
 	vector := func(size int64) []byte { return c.Bytes("vector", int64(min(varint(c, "count"), 1<<40))*size) }

@@ -6,7 +6,6 @@ import (
 	"io"
 
 	"github.com/lastwrite/lastwrite/internal/format/logline"
-	"github.com/lastwrite/lastwrite/parse/plain"
 )
 
 // blockSize is how much of a text is taken apart at a time. A text of this length
@@ -77,11 +76,6 @@ func fill(r io.Reader, b []byte) (n int, err error) {
 	}
 	return n, err
 }
-
-// Unpacked reads a text that logrotate may have compressed.
-//
-// Deprecated: use plain.NewReader, which also decodes it.
-func Unpacked(r io.Reader) io.Reader { return plain.NewReader(r) }
 
 // A text is taken apart block by block.
 type text struct {

@@ -11,12 +11,6 @@ import (
 // SaveBeforeSteps introduces the commands of Answer.Save.
 const SaveBeforeSteps = "Before the steps, run this here to save the data that would be lost:"
 
-// SaveFirst is another wording of SaveBeforeSteps. It stays for the programs that use it.
-const SaveFirst = "First save what would be lost, on the machine with the copies:"
-
-// ManyTables is how many tables of a side a full report names.
-const ManyTables = 20
-
 // SideName returns the label of a side by its index: side A.
 func SideName(i int) string {
 	if i < 26 {

@@ -15,8 +15,8 @@ import (
 func leftoversOf(steps []Step) string {
 	var sentences []string
 	for _, c := range steps[0].Commands {
-		for _, left := range lists.Where(step.Of(c).Leaves, step.Leftover.IsNamed) {
-			removes := func(c analyze.Command) bool { return slices.ContainsFunc(step.Of(c).Removes, left.Is) }
+		for _, left := range lists.Where(c.Spec.Leaves, step.Leftover.IsNamed) {
+			removes := func(c analyze.Command) bool { return slices.ContainsFunc(c.Spec.Removes, left.Is) }
 			at := slices.IndexFunc(steps, func(other Step) bool { return slices.ContainsFunc(other.Commands, removes) })
 
 			text := "This leaves " + left.Setting + " on " + left.Owner
@@ -36,8 +36,8 @@ func leftoversOf(steps []Step) string {
 // OfferReason returns the reason of one command of an undecided answer, with the dangerous settings that no later command removes.
 func OfferReason(offers []analyze.Command, at int) string {
 	sentences := []string{offers[at].Why}
-	for _, left := range lists.Where(step.Of(offers[at]).Leaves, step.Leftover.IsNamed) {
-		removes := func(c analyze.Command) bool { return slices.ContainsFunc(step.Of(c).Removes, left.Is) }
+	for _, left := range lists.Where(offers[at].Spec.Leaves, step.Leftover.IsNamed) {
+		removes := func(c analyze.Command) bool { return slices.ContainsFunc(c.Spec.Removes, left.Is) }
 		if left.Risk != "" && !slices.ContainsFunc(offers[at+1:], removes) {
 			sentences = append(sentences, handover(left))
 		}

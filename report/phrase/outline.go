@@ -19,7 +19,6 @@ type OutlineRow struct {
 	Brief       string // What, with the changes of files as one
 	Fix         string // the whole task, if the row only removes the cause of a failed start
 	IsRepair    bool   // it writes repaired copies
-	IsCheck     bool
 	IsNoReturn  bool
 	IsOrdered   bool // the order of Nodes matters
 
@@ -88,13 +87,13 @@ func Outline(steps []Step) (rows []OutlineRow) {
 }
 
 func onlyPreparesShell(c analyze.Command) bool {
-	return step.Of(c).Kind == step.Define || c.Work != nil && c.Work.Helps
+	return c.Spec.Kind == step.Define || c.Work != nil && c.Work.Helps
 }
 
 // checksStartOf reports whether a step only asks the servers that the previous one has started. Any other check is a
 // precondition of what follows, and keeps its own row.
 func (s *Step) checksStartOf(previous *Step) bool {
-	isOther := func(c analyze.Command) bool { return step.Of(c).Kind != step.Check && step.Of(c).Kind != step.Join }
+	isOther := func(c analyze.Command) bool { return c.Spec.Kind != step.Check && c.Spec.Kind != step.Join }
 	starts := slices.ContainsFunc(previous.Commands, func(c analyze.Command) bool { return c.LetsServerWrite() })
 	return starts && !slices.ContainsFunc(s.Commands, isOther) && slices.Equal(s.Nodes, previous.Nodes)
 }
@@ -122,7 +121,7 @@ func distinct(texts []string) []string {
 }
 
 func (s *Step) outline() OutlineRow {
-	row := OutlineRow{First: s.Number, Last: s.Number, IsCheck: s.Check, IsNoReturn: slices.ContainsFunc(s.Commands, isNoReturn)}
+	row := OutlineRow{First: s.Number, Last: s.Number, IsNoReturn: slices.ContainsFunc(s.Commands, isNoReturn)}
 	row.Nodes = lists.Map(s.Nodes, func(node string) string { return cmp.Or(node, "here") })
 	if s.Commands[0].Repairs {
 		row.What = "write repaired copies, and bring them to the hosts"
@@ -134,7 +133,7 @@ func (s *Step) outline() OutlineRow {
 	}
 
 	for _, c := range s.Commands {
-		row.inTurn = row.inTurn || step.Of(c).Traits.Has(step.InTurn)
+		row.inTurn = row.inTurn || c.Spec.Traits.Has(step.InTurn)
 		if server(c) >= analyze.Starts || c.Order != analyze.InAnyOrder { // a start that no script can run has no Work
 			row.starts, row.order, row.isLater = true, startOrder(c), c.Later
 		}

@@ -41,15 +41,6 @@ func TestOutlineKeepsTheOrderOfStarts(t *testing.T) {
 	}
 }
 
-func TestOutlineWithoutChecksSkipsNoNumber(t *testing.T) {
-	rows := phrase.WithoutChecks(phrase.Outline(phrase.Sequence([]analyze.Command{
-		{Node: "n1", Run: "true", Check: true, Preliminary: true},
-		{Node: "n2", Run: "true", Does: "stop the service"},
-	})))
-	require.Len(t, rows, 1)
-	assert.Equal(t, "1-2", rows[0].Number())
-}
-
 func TestInterruptedStepIsMarkedAsContinued(t *testing.T) {
 	steps := phrase.Sequence([]analyze.Command{
 		{Node: "n1", Run: "true", Does: "stop the service", Step: 1},

@@ -16,17 +16,17 @@ const stagedSuffix = ".recovery-staged"
 
 // onlyStages reports whether a command prepares a repaired file that a later one installs.
 func onlyStages(c analyze.Command) bool {
-	return step.Of(c).Kind == step.Stage && step.Of(c).Object.Takes != ""
+	return c.Spec.Kind == step.Stage && c.Spec.Object.Takes != ""
 }
 
 // outlineHeading returns what an outline says about a command. text is its heading among the other commands of its block.
 func outlineHeading(c analyze.Command, text string) step.Heading {
-	own := step.Of(c).Heading
-	switch workloads := step.Of(c).Reach.Workloads; {
+	own := c.Spec.Heading
+	switch workloads := c.Spec.Reach.Workloads; {
 	case c.Work != nil && c.Work.Confirms != nil:
 		return step.Heading{Text: "check the result"}
 	case isCauseFix(c):
-		return step.Heading{Text: prose.If(step.Of(c).Traits.Has(step.IsFallback), "only if the bootstrap fails: ") + firstClause(c.Task())}
+		return step.Heading{Text: prose.If(c.Spec.Traits.Has(step.IsFallback), "only if the bootstrap fails: ") + firstClause(c.Task())}
 	case workloads != "":
 		return step.Heading{Text: text + ", which also stops " + workloads}
 	case text == own.Text && own.Short+own.Text != "": // they differ after a redaction, which the step does not get
@@ -94,7 +94,7 @@ func changeSummary(changes []analyze.Command) string {
 	const mostNames = 3
 	var names []string
 	for _, c := range lists.Where(changes, func(c analyze.Command) bool { return c.Work != nil }) {
-		for _, file := range c.Work.Files {
+		for _, file := range c.Spec.Object.Files {
 			names = append(names, fileLabel(file, c.Work.Sites))
 		}
 	}

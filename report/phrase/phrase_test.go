@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
@@ -34,34 +35,22 @@ func TestAnswer(t *testing.T) {
 	assert.Equal(t, "2026-01-02 03:04:05", phrase.Clock("2026-01-02T03:04:05Z"))
 }
 
-// TestGroups: programs that were written for the first release go on as they are.
-func TestGroups(t *testing.T) {
-	var got []string
-	for _, g := range phrase.Groups([]analyze.Command{
-		{Node: "n1", Run: "stop", Why: "first"}, {Node: "n1", Run: "edit", Why: "first"},
-		{Node: "n2", Run: "start"}, {Run: "lastwrite plan"}, {Node: "n3", Run: "kubectl", Remote: true},
-	}) {
-		got = append(got, fmt.Sprintf("%d %s", len(g), phrase.Where(g)))
-	}
-	assert.Equal(t, []string{"2 on n1: first", "1 on n2", "1 here", "1 on n3"}, got)
-}
-
 // TestSteps: no server starts before all of them are stopped, and whoever has to
 // look at an answer does nothing else in that step.
 func TestSteps(t *testing.T) {
-	do := func(server analyze.ServerWork, does, why string, nodes ...string) analyze.Command {
-		w := &analyze.Work{Server: server}
+	do := func(kind step.Kind, does, why string, nodes ...string) analyze.Command {
+		w := &analyze.Work{}
 		for _, n := range nodes {
 			w.Sites = append(w.Sites, analyze.Site{Node: n})
 		}
-		return analyze.Command{Node: strings.Join(nodes, ", "), Run: does, Does: does, Why: why, Work: w}
+		return analyze.Command{Node: strings.Join(nodes, ", "), Run: does, Does: does, Why: why, Spec: step.Step{Kind: kind}, Work: w}
 	}
-	check := do(analyze.Untouched, "", "go on if it says 7", "n1")
+	check := do(step.Run, "", "go on if it says 7", "n1")
 	check.Check = true
 	var got []string
 	for _, s := range phrase.Sequence([]analyze.Command{
-		do(analyze.Stops, "stop it", "", "n1", "n2"), do(analyze.Starts, "start it", "", "n1", "n2"),
-		do(analyze.Untouched, "edit a", "", "n1"), do(analyze.Forms, "bootstrap", "once", "n1"), check,
+		do(step.Stop, "stop it", "", "n1", "n2"), do(step.Start, "start it", "", "n1", "n2"),
+		do(step.Run, "edit a", "", "n1"), do(step.Bootstrap, "bootstrap", "once", "n1"), check,
 		{Run: "lastwrite plan", Why: "here"},
 	}) {
 		got = append(got, fmt.Sprintf("%d %s: %s (%d) %t %t", s.Number, s.Where, s.What, len(s.Commands), s.Check, s.Together))
@@ -80,7 +69,7 @@ func TestStateOf(t *testing.T) {
 	c.Nodes[0].Start.Outcome = analyze.Refuses
 	c.Nodes[3].Position.Bound = analyze.AtLeast
 	for i, want := range []phrase.State{
-		{Reach: "term 1, entry 9", Data: "most advanced", Next: "cannot start until repaired", Forecast: "cannot start until repaired", Mood: phrase.Good},
+		{Reach: "term 1, entry 9", Data: "most advanced", Forecast: "cannot start until repaired", Mood: phrase.Good},
 		{Reach: "term 1, entry 9", Data: "most advanced", Mood: phrase.Plain},
 		{Reach: "term 1, entry 7", Data: "2 transactions behind", Mood: phrase.Trap},
 		{Reach: "term 1, entry 7 or more", Data: "exact position unknown", Mood: phrase.Trap},
@@ -140,12 +129,12 @@ func TestRepairedNodesAreLabelled(t *testing.T) {
 		n.Start.Outcome = analyze.Clean
 	}
 	c.Answer = analyze.Answer{Kind: analyze.Repair, Now: []analyze.Command{
-		{Node: "n2", Run: "stop", Work: &analyze.Work{Server: analyze.Stops, Sites: []analyze.Site{{Node: "n2"}}}},
+		{Node: "n2", Run: "stop", Spec: step.Step{Kind: step.Stop}, Work: &analyze.Work{Sites: []analyze.Site{{Node: "n2"}}}},
 		{Node: "n2", Run: "mv", Changes: true},
 		{Node: "n3", Run: "cp", Changes: true}, // a backup, without a stop
 	}}
 	for i, want := range []string{"", "needs repair", ""} {
-		assert.Equal(t, want, phrase.StateOf(c, c.Nodes[i]).Next, c.Nodes[i].Name)
+		assert.Equal(t, want, phrase.StateOf(c, c.Nodes[i]).Plan, c.Nodes[i].Name)
 	}
 }
 

@@ -62,7 +62,7 @@ func server(c analyze.Command) analyze.ServerWork {
 	if c.Work == nil {
 		return analyze.Untouched
 	}
-	return c.Work.Server
+	return c.Server()
 }
 
 // place names where a command is to be run.
@@ -70,7 +70,7 @@ func place(c analyze.Command) string {
 	switch {
 	case c.Remote && c.Node != "":
 		return c.Node + " (with kubectl)"
-	case step.Of(c).Traits.Has(step.OnEveryNode):
+	case c.Spec.Traits.Has(step.OnEveryNode):
 		return "all servers"
 	case c.Node == "":
 		return "this machine"

@@ -39,8 +39,8 @@ func (s *Step) Block(group ...analyze.Command) string {
 	}
 
 	text := s.sheet.Block(group...)
-	if last := group[len(group)-1]; last.Later && last.Work != nil && last.Work.AsksJoined != "" {
-		text += " &&\n" + last.Work.AsksJoined
+	if last := group[len(group)-1]; last.Later && last.Work != nil && last.Spec.Code.AsksJoined != "" {
+		text += " &&\n" + last.Spec.Code.AsksJoined
 	}
 	return text
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // adoptionSettings returns what galera_adoption.sh needs to accept a joiner that the script has not started.
@@ -42,7 +43,7 @@ func (s *schedule) canAdopt(node string) bool {
 	}
 
 	// In these plans, the base serves before it has its final data.
-	stopsServing := slices.ContainsFunc(s.plan.Commands, func(c analyze.Command) bool { return c.Work.StopsServing })
+	stopsServing := slices.ContainsFunc(s.plan.Commands, func(c analyze.Command) bool { return c.Spec.Traits.Has(step.StopsServing) })
 	if stopsServing || s.plan.Replay != nil {
 		return false
 	}
@@ -55,10 +56,10 @@ func (s *schedule) canAdopt(node string) bool {
 
 	// Another start would not have had the options of the planned one.
 	starts := lists.Where(s.plan.Commands, func(c analyze.Command) bool { return isStart(c) && isOn(c, node) })
-	return len(starts) == 1 && starts[0].Work.Argument == ""
+	return len(starts) == 1 && starts[0].Spec.Object.Argument == ""
 }
 
 // onlyServesStart reports whether a command is needless once its node has joined.
 func onlyServesStart(c analyze.Command) bool {
-	return isStop(c) || isRecovery(c) || isAdvice(c) || c.Work.TestsSpace
+	return isStop(c) || isRecovery(c) || isAdvice(c) || c.Spec.Traits.Has(step.TestsSpace)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/report/phrase"
 	"github.com/lastwrite/lastwrite/report/text"
 )
@@ -98,7 +99,9 @@ func letsServerWrite(c analyze.Command) bool { return c.LetsServerWrite() }
 
 // undoOf says whether undo reverts a step. It reverts nothing once a server has written.
 func undoOf(s *phrase.Step, isFinal bool) string {
-	isRecorded := func(c analyze.Command) bool { return c.Work == nil || !c.Work.IsHarmless || len(c.Work.Files) > 0 }
+	isRecorded := func(c analyze.Command) bool {
+		return c.Work == nil || !c.Spec.IsHarmless() || len(c.Spec.Object.Files) > 0
+	}
 	switch {
 	case s.Check:
 		return "-"
@@ -106,7 +109,7 @@ func undoOf(s *phrase.Step, isFinal bool) string {
 		return "no"
 	case isFinal, slices.ContainsFunc(s.Commands, isManual):
 		return "no"
-	case slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Recovers }): // only grastate.dat
+	case slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Spec.Effect.Has(step.Recovers) }): // only grastate.dat
 		return "part"
 	}
 	return "yes"
@@ -117,9 +120,9 @@ func effectOf(s *phrase.Step, commands []analyze.Command) string {
 		return "check; changes nothing"
 	}
 	effects := lists.Map(commands, func(c analyze.Command) string {
-		effect := cmp.Or(c.Does, c.Task(), c.Work.Argument, c.Why, c.Run)
-		if len(c.Work.Sets) > 0 && !isRecovery(c) { // the heading of a crash recovery has them
-			effect += " (" + strings.Join(strings.Fields(strings.Join(c.Work.Sets, ", ")), " ") + ")"
+		effect := cmp.Or(c.Does, c.Task(), c.Spec.Object.Argument, c.Why, c.Run)
+		if len(c.Spec.Object.Sets) > 0 && !isRecovery(c) { // the heading of a crash recovery has them
+			effect += " (" + strings.Join(strings.Fields(strings.Join(c.Spec.Object.Sets, ", ")), " ") + ")"
 		}
 		if isAdvice(c) {
 			return "only if the start fails again: " + effect

@@ -32,25 +32,11 @@ func identifyPlan(digest io.Writer, p *analyze.Plan) {
 
 	for _, c := range p.Commands {
 		w := c.Work
-		fmt.Fprintf(digest, "command %d %q %q %q %q %q\n", c.Step, c.Hosts(), silentCode(c), w.Files, w.Waits, w.Back)
+		fmt.Fprintf(digest, "command %d %q %q %q %q %q\n", c.Step, c.Hosts(), c.Spec.Code.Identity, c.Spec.Object.Files, c.Spec.Code.Waits, c.Spec.Code.Undo)
 		if w.Confirms != nil {
 			fmt.Fprintf(digest, "result %d %q %d\n", w.Confirms.Members, w.Confirms.History, w.Confirms.Position)
 		}
 	}
 }
 
-// silentCode returns the code of a command without its messages, "" for a task.
-func silentCode(c analyze.Command) string {
-	if s := step.Of(c); s.Kind != step.Unknown || isManual(c) {
-		return s.Code.Identity
-	}
-	return c.Run // another program has made the command
-}
-
-// isManual also knows the released form of a task, which is all that the commands of other programs have.
-func isManual(c analyze.Command) bool {
-	if s := step.Of(c); s.Kind != step.Unknown {
-		return s.Traits.Has(step.Manual)
-	}
-	return c.Task() != ""
-}
+func isManual(c analyze.Command) bool { return c.Spec.Traits.Has(step.Manual) }

@@ -20,7 +20,7 @@ func idAfter(change func(*identified)) string {
 	commands := make([]analyze.Command, 2)
 	for i, s := range []step.Step{{Kind: step.EditText, Code: step.Code{Identity: "edit || die"}}, {Kind: step.Run, Traits: step.Manual}} {
 		commands[i] = analyze.Command{Step: i + 1, Work: &analyze.Work{Sites: []analyze.Site{{Node: "a", Data: "/data"}}}}
-		step.Attach(&commands[i], &s)
+		commands[i].Spec = s
 	}
 
 	x := &identified{edit: &commands[0], task: &commands[1], files: []File{{"ibdata1", "00"}}}
@@ -37,7 +37,7 @@ func TestNoSentenceChangesTheID(t *testing.T) {
 
 	assert.Equal(t, stored, idAfter(func(x *identified) {
 		const text = "another sentence"
-		x.edit.Does, x.edit.Why, x.edit.Run, x.edit.Work.Script = text, text, "edit || die "+text, "edit || die "+text
+		x.edit.Does, x.edit.Why, x.edit.Run, x.edit.Spec.Code.Script = text, text, "edit || die "+text, "edit || die "+text
 		x.task.Run, x.Plan.Title, x.LostWarning, x.Tool = analyze.Task(text), text, text, text
 	}))
 }
@@ -48,7 +48,7 @@ func TestNodesEvidenceAndCommandsChangeTheID(t *testing.T) {
 		"directory":  func(x *identified) { x.edit.Work.Sites[0].Data = "/other" },
 		"file":       func(x *identified) { x.files[0].SHA256 = "01" },
 		"collection": func(x *identified) { x.Replan.Source = "incident-2" },
-		"command":    func(x *identified) { step.Of(*x.edit).Code.Identity = "edit" },
+		"command":    func(x *identified) { x.edit.Spec.Code.Identity = "edit" },
 		"order":      func(x *identified) { *x.edit, *x.task = *x.task, *x.edit },
 		"result":     func(x *identified) { x.task.Work.Confirms = &analyze.Target{Position: 7} },
 	} {

@@ -17,7 +17,7 @@ import (
 func (r *Recovery) leftoverRows(s *schedule) (rows []string) {
 	commands := scriptedCommands(s.steps)
 	for i, c := range commands {
-		for _, l := range lists.Distinct(step.Of(c).Leaves, func(l step.Leftover) step.Leftover { return l }) {
+		for _, l := range lists.Distinct(c.Spec.Leaves, func(l step.Leftover) step.Leftover { return l }) {
 			owner := lists.First(c.Work.Sites, func(site analyze.Site) bool { return site.Node == l.Owner })
 			if l.IsProbed || l.IsHold && isHeldByEngine(owner, c) {
 				continue
@@ -30,7 +30,7 @@ func (r *Recovery) leftoverRows(s *schedule) (rows []string) {
 			}
 
 			number, removal := s.earlierCommands+i+1, 0
-			removes := func(later analyze.Command) bool { return slices.ContainsFunc(step.Of(later).Removes, l.Is) }
+			removes := func(later analyze.Command) bool { return slices.ContainsFunc(later.Spec.Removes, l.Is) }
 			if distance := slices.IndexFunc(commands[i+1:], removes); distance >= 0 {
 				removal = number + 1 + distance
 			}
@@ -47,7 +47,7 @@ func isHeldByEngine(site analyze.Site, c analyze.Command) bool {
 	if p == nil {
 		return false
 	}
-	return p.Units != "" || p.Engine != "" || p.Running != "" && step.Of(c).Kind == step.Stop
+	return p.Units != "" || p.Engine != "" || p.Running != "" && c.Spec.Kind == step.Stop
 }
 
 func leftoverWarning(l step.Leftover) string {

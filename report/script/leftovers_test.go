@@ -18,8 +18,7 @@ func TestALeftoverIsNamedUntilItsRemoval(t *testing.T) {
 	sites := []analyze.Site{{Node: "a"}}
 	r := Recovery{Cluster: &analyze.Cluster{}, Plan: &analyze.Plan{}}
 	for i, s := range []step.Step{{Leaves: ban}, {Leaves: ban}, {Removes: ban}} {
-		c := analyze.Command{Step: i + 1, Node: "a", Work: &analyze.Work{Sites: sites}}
-		step.Attach(&c, &s)
+		c := analyze.Command{Step: i + 1, Node: "a", Spec: s, Work: &analyze.Work{Sites: sites}}
 		r.Plan.Commands = append(r.Plan.Commands, c)
 	}
 

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 func allSources(t *testing.T) (text string) {
@@ -95,12 +96,12 @@ func TestHeaderAnnouncesTheChangesOfItsPlan(t *testing.T) {
 		return b.String()
 	}
 
-	for announcement, work := range map[string]*analyze.Work{
-		"SIGKILL": {Server: analyze.Stops}, "hold each unit": {Server: analyze.Stops}, "delete the backups": {Files: []string{"f"}},
+	for announcement, spec := range map[string]step.Step{
+		"SIGKILL": {Kind: step.Stop}, "hold each unit": {Kind: step.Stop}, "delete the backups": {Object: step.Object{Files: []string{"f"}}},
 	} {
 		r.Plan.Commands = nil
 		assert.NotContains(t, header(), announcement)
-		r.Plan.Commands = []analyze.Command{{Work: work}}
+		r.Plan.Commands = []analyze.Command{{Spec: spec, Work: &analyze.Work{}}}
 		assert.Contains(t, header(), announcement)
 	}
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // probes writes the function that selects the commands which observe a node's server.
@@ -31,7 +30,7 @@ func probes(b *bytes.Buffer, sites []analyze.Site) {
 	for _, p := range distinct {
 		b.WriteString(strings.Join(numbers[p], " | ") + ")\n")
 		for _, v := range [][2]string{
-			{"protocol", string(p.Protocol)}, {"units", p.Units}, {"snap_name", step.SnapOf(p)}, {"ask_running", p.Running}, {"ask_sql", p.Query},
+			{"protocol", string(p.Protocol)}, {"units", p.Units}, {"snap_name", p.Snap}, {"ask_running", p.Running}, {"ask_sql", p.Query},
 			{"ask_members", p.Members}, {"ask_peers", p.Peers}, {"ask_log", p.Log}, {"dump_copy", p.SaveDump},
 			{"engine", p.Engine}, {"engine_volume", p.Volume}, {"ask_startable", p.Startable}, {"ask_joinable", p.Joinable},
 			{"container_unit", p.ContainerUnit}, {"ask_leftovers", p.Leftovers}, {"operator_resumption", p.ResumeOperator},

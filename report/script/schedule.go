@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/steps/statetable"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
@@ -69,7 +70,7 @@ func (s *schedule) findFirstStops() {
 		return
 	}
 
-	isPlainStop := func(c analyze.Command) bool { return isStop(c) && !c.Later && !c.Work.Promotes }
+	isPlainStop := func(c analyze.Command) bool { return isStop(c) && !c.Later && !c.Spec.Effect.Has(step.Promotes) }
 	for _, step := range s.steps[max(0, s.firstStep(isStop).Number-1):] {
 		if !every(step.Commands, isPlainStop) {
 			break
@@ -88,15 +89,15 @@ func (s *schedule) findRecoveries() {
 	s.recoveryStep = first.Number
 	isConsecutive := true
 	hasChange := map[string]bool{}
-	for _, step := range s.steps[first.Number-1:] {
-		for _, c := range lists.Where(step.Commands, func(c analyze.Command) bool { return !isAdvice(c) && !c.Work.TestsSpace }) {
+	for _, numbered := range s.steps[first.Number-1:] {
+		for _, c := range lists.Where(numbered.Commands, func(c analyze.Command) bool { return !isAdvice(c) && !c.Spec.Traits.Has(step.TestsSpace) }) {
 			unchanged := lists.Where(c.Hosts(), func(node string) bool { return !hasChange[node] })
 			isConsecutive = isConsecutive && isRecovery(c) && len(unchanged) == len(c.Hosts())
 
 			switch {
 			case isConsecutive:
-				s.early, s.recoveryStep = append(s.early, unchanged...), step.Number
-			case isRecovery(c) && step.Number > s.serviceStep:
+				s.early, s.recoveryStep = append(s.early, unchanged...), numbered.Number
+			case isRecovery(c) && numbered.Number > s.serviceStep:
 				s.late = append(s.late, unchanged...)
 			}
 			for _, node := range c.Hosts() {
@@ -116,9 +117,9 @@ func (s *schedule) isConfirmedFirst(node string) bool {
 func (s *schedule) isParallel(step phrase.Step) bool {
 	isFirstStop := slices.ContainsFunc(s.stops, func(stop phrase.Step) bool { return stop.Number == step.Number })
 	isLocal := func(c analyze.Command) bool {
-		isOwnEdit := len(c.Work.Files) > 0 || c.Work.IsHarmless && !c.Check
-		isOwnCheck := c.Check && c.Work.Until != ""
-		return c.Work.Server == analyze.Untouched && !isManual(c) && (isOwnEdit || isOwnCheck)
+		isOwnEdit := len(c.Spec.Object.Files) > 0 || c.Spec.IsHarmless() && !c.Check
+		isOwnCheck := c.Check && c.Spec.Code.Until() != ""
+		return c.Server() == analyze.Untouched && !isManual(c) && (isOwnEdit || isOwnCheck)
 	}
 	return order(&step, s.plan) == "" && s.plan.Restore == nil && (isFirstStop || every(step.Commands, isLocal))
 }
@@ -151,8 +152,8 @@ func (s *schedule) settings() []setting {
 	isRecovered := func(step phrase.Step) bool {
 		return len(s.early) > 0 && step.Number <= s.recoveryStep && every(step.Commands, isRecovery)
 	}
-	comparesRows := func(step phrase.Step) bool {
-		return slices.ContainsFunc(step.Commands, func(c analyze.Command) bool { return c.Work.ComparesRows })
+	comparesRows := func(numbered phrase.Step) bool {
+		return slices.ContainsFunc(numbered.Commands, func(c analyze.Command) bool { return c.Spec.Traits.Has(step.ComparesRows) })
 	}
 	isJointMember := func(site analyze.Site) bool {
 		return s.system == "galera" && s.serviceStep > 0 && s.roles[site.Node].StartsTogether
@@ -169,7 +170,7 @@ func (s *schedule) settings() []setting {
 		{"early_recoveries", nodes(s.early), ""},
 		{"late_recoveries", nodes(s.late), ""},
 		{"comparison_steps", steps(lists.Where(s.steps, comparesRows)), ""},
-		{"forming_stop", first(func(c analyze.Command) bool { return isStop(c) && c.Work.Promotes }), ""},
+		{"forming_stop", first(func(c analyze.Command) bool { return isStop(c) && c.Spec.Effect.Has(step.Promotes) }), ""},
 		{"service_step", strconv.Itoa(s.serviceStep), "after it, a failed joiner stops no other node"},
 		{"first_join", first(func(c analyze.Command) bool { return isStart(c) && every(c.Hosts(), s.isJoiner) }), ""},
 		{"joiners", numbersWhere(s.members, func(site analyze.Site) bool { return s.isJoiner(site.Node) }), ""},

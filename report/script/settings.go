@@ -40,11 +40,11 @@ func numbersWhere(members []analyze.Site, has func(analyze.Site) bool) string {
 	return strings.Join(numbers, " ")
 }
 
-func isStop(c analyze.Command) bool      { return c.Work.Server == analyze.Stops }
-func isStart(c analyze.Command) bool     { return c.Work.Server >= analyze.Starts }
-func isBootstrap(c analyze.Command) bool { return c.Work.Server == analyze.Forms }
-func isRecovery(c analyze.Command) bool  { return c.Work.Recovers }
-func isAdvice(c analyze.Command) bool    { return c.Work.IsAdvice }
+func isStop(c analyze.Command) bool      { return c.Server() == analyze.Stops }
+func isStart(c analyze.Command) bool     { return c.Server() >= analyze.Starts }
+func isBootstrap(c analyze.Command) bool { return c.Server() == analyze.Forms }
+func isRecovery(c analyze.Command) bool  { return c.Spec.Effect.Has(step.Recovers) }
+func isAdvice(c analyze.Command) bool    { return c.Spec.Traits.Has(step.IsAdvice) }
 
 func (r *Recovery) has(is func(analyze.Command) bool) bool {
 	return slices.ContainsFunc(r.Plan.Commands, is)
@@ -57,8 +57,8 @@ func (r *Recovery) planSettings(members []analyze.Site) []setting {
 	return []setting{
 		{"loses", yesNo(r.Plan.DestroysData()), ""},
 		{"forms", yesNo(r.has(isBootstrap)), ""},
-		{"starts_base_alone", yesNo(r.has(func(c analyze.Command) bool { return isBootstrap(c) && len(c.Work.AlsoStarts) == 0 })), ""},
-		{"is_untested", yesNo(r.has(func(c analyze.Command) bool { return step.Of(c).Traits.Has(step.IsUntested) })), "on the real system"},
+		{"starts_base_alone", yesNo(r.has(func(c analyze.Command) bool { return isBootstrap(c) && len(c.Spec.Reach.Starts) == 0 })), ""},
+		{"is_untested", yesNo(r.has(func(c analyze.Command) bool { return c.Spec.Traits.Has(step.IsUntested) })), "on the real system"},
 		{"recovers", yesNo(r.has(isRecovery)), ""},
 		{"replays", yesNo(r.Plan.Replay != nil), ""},
 		{"compares_rows", yesNo(speaksGalera(members)), ""},

@@ -76,7 +76,7 @@ func scriptedCommands(steps []phrase.Step) (commands []analyze.Command) {
 func separateActions(s phrase.Step) []phrase.Action {
 	s.Commands = lists.Where(s.Commands, func(c analyze.Command) bool { return !c.Work.Helps }) // a script has these functions
 	s.Commands = lists.Map(s.Commands, func(c analyze.Command) analyze.Command {
-		if c.Work.Server >= analyze.Starts {
+		if c.Server() >= analyze.Starts {
 			c.Block = nil
 		}
 		return c
@@ -104,13 +104,13 @@ func notation(c analyze.Command, isCheck bool) string {
 	}
 
 	var b bytes.Buffer
-	b.WriteString(prose.If(c.Work.IsHarmless, "unasked\n"))
-	b.WriteString(prose.If(c.Work.IsCompared, "compared\n"))
+	b.WriteString(prose.If(c.Spec.IsHarmless(), "unasked\n"))
+	b.WriteString(prose.If(c.Spec.Traits.Has(step.IsCompared), "compared\n"))
 	b.WriteString(prose.If(isManual(c), "manual\n"))
-	b.WriteString(prose.If(step.Of(c).Traits.Has(step.NeedsNetwork), "kind network\n"))
-	describeWork(&b, c.Work)
+	b.WriteString(prose.If(c.Spec.Traits.Has(step.NeedsNetwork), "kind network\n"))
+	describeWork(&b, &c)
 
-	code := restoreCode(&b, &c, cmp.Or(c.Work.Script, c.Run))
+	code := restoreCode(&b, &c, cmp.Or(c.Spec.Code.Script, c.Run))
 	end := "END"
 	for slices.Contains(strings.Split(code, "\n"), end) {
 		end += "_"
@@ -120,33 +120,35 @@ func notation(c analyze.Command, isCheck bool) string {
 }
 
 // describeWork writes what the engine needs to know about the next command besides its code.
-func describeWork(b *bytes.Buffer, w *analyze.Work) {
-	if kind := kindOf(w); kind != "" {
+func describeWork(b *bytes.Buffer, c *analyze.Command) {
+	if kind := kindOf(&c.Spec); kind != "" {
 		fmt.Fprintf(b, "kind %s\n", kind)
 	}
-	if w.Assumes != "" && len(w.Files) > 0 {
-		fmt.Fprintf(b, "assumes %s\n", recovery.Quote(w.Assumes))
+
+	code := &c.Spec.Code
+	if code.Assumes != "" && len(c.Spec.Object.Files) > 0 {
+		fmt.Fprintf(b, "assumes %s\n", recovery.Quote(code.Assumes))
 	}
-	if w.Shown != "" && w.Restore == nil {
-		fmt.Fprintf(b, "shows %s\n", recovery.Quote(w.Shown))
+	if code.Shown != "" && c.Work.Restore == nil {
+		fmt.Fprintf(b, "shows %s\n", recovery.Quote(code.Shown))
 	}
-	if w.Repeat != "" {
-		fmt.Fprintf(b, "repeats %s\n", recovery.Quote(w.Repeat))
+	if code.Repeat != "" {
+		fmt.Fprintf(b, "repeats %s\n", recovery.Quote(code.Repeat))
 	}
 }
 
 // kindOf names the commands that the engine treats in a way of its own, "" for the others.
-func kindOf(w *analyze.Work) string {
+func kindOf(s *step.Step) string {
 	switch {
-	case w.Recovers:
+	case s.Effect.Has(step.Recovers):
 		return "recovers"
-	case w.IsAdvice:
+	case s.Traits.Has(step.IsAdvice):
 		return "advice"
-	case w.TestsSpace:
+	case s.Traits.Has(step.TestsSpace):
 		return "space"
-	case w.ReadsTables:
+	case s.Effect.Has(step.ReadsAllRows):
 		return "reads"
-	case w.NeedsServer:
+	case s.Traits.Has(step.NeedsServer):
 		return "client"
 	}
 	return ""
@@ -162,7 +164,7 @@ func nodeNumbers(names []string, sites []analyze.Site) string {
 // isForLostMembers reports whether a step only keeps hosts from starting that the plan
 // does not use otherwise. They may never be reachable again.
 func isForLostMembers(s *phrase.Step, p *analyze.Plan) bool {
-	isLaterStop := func(c analyze.Command) bool { return c.Later && c.Work.Server == analyze.Stops }
+	isLaterStop := func(c analyze.Command) bool { return c.Later && c.Server() == analyze.Stops }
 	return isLaterStop(s.Commands[0]) && !slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
 		return !isLaterStop(c) && slices.ContainsFunc(s.Nodes, c.On)
 	})
@@ -178,13 +180,13 @@ func order(s *phrase.Step, p *analyze.Plan) string {
 		return " sends"
 	case isForLostMembers(s, p):
 		return " whenever"
-	case c.Work.InTurn:
+	case c.Spec.Traits.Has(step.InTurn):
 		return " turns"
 	case s.Together:
 		return " together"
-	case len(s.Nodes) > 1 && (c.Later || c.Order == analyze.OneAtATime) && c.Work.Server >= analyze.Starts: // each joins those that serve
+	case len(s.Nodes) > 1 && (c.Later || c.Order == analyze.OneAtATime) && c.Server() >= analyze.Starts: // each joins those that serve
 		return " turns"
-	case slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return c.Work.Reads }):
+	case slices.ContainsFunc(s.Commands, func(c analyze.Command) bool { return c.Spec.Traits.Has(step.CopiesNode) }):
 		return " after"
 	}
 	return ""
@@ -192,7 +194,6 @@ func order(s *phrase.Step, p *analyze.Plan) string {
 
 // how tells what the script has to look after: the word is one of its own.
 func how(c *analyze.Command, check bool) string {
-	w := c.Work
 	with := func(word string, values ...string) string {
 		if len(values) == 0 || values[0] == "" {
 			return word
@@ -200,24 +201,24 @@ func how(c *analyze.Command, check bool) string {
 		return word + " " + recovery.Words(values)
 	}
 	switch {
-	case w.Server == analyze.Stops:
-		return with("stops", w.Back)
-	case w.Server == analyze.Starts:
-		return with("starts", w.Until)
-	case w.Server == analyze.Forms:
-		return with("forms", w.Until)
-	case w.ComparesRows:
+	case c.Server() == analyze.Stops:
+		return with("stops", c.Spec.Code.Undo)
+	case c.Server() == analyze.Starts:
+		return with("starts", c.Spec.Code.Until())
+	case c.Server() == analyze.Forms:
+		return with("forms", c.Spec.Code.Until())
+	case c.Spec.Traits.Has(step.ComparesRows):
 		return "compares"
-	case w.IsTest:
+	case c.Spec.Traits.Has(step.IsTest):
 		return "asks true"
-	case check && w.Slow && w.Until != "":
-		return with("waits", w.Until)
+	case check && c.Spec.Traits.Has(step.IsSlow) && c.Spec.Code.Until() != "":
+		return with("waits", c.Spec.Code.Until())
 	case check:
-		return with("asks", w.Until)
-	case w.EndsReplay:
+		return with("asks", c.Spec.Code.Until())
+	case c.Spec.Traits.Has(step.EndsReplay):
 		return "ends_replay"
-	case w.Moves:
-		return with("moves", w.Files...)
+	case c.Spec.Traits.Has(step.Moves):
+		return with("moves", c.Spec.Object.Files...)
 	}
-	return with("edits", w.Files...)
+	return with("edits", c.Spec.Object.Files...)
 }

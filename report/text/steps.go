@@ -124,7 +124,7 @@ func (p *page) steps(list []phrase.Step) {
 }
 
 func isManualStart(c *analyze.Command) bool {
-	return c.Does == "" && c.Task() != "" && c.Work != nil && c.Work.Server >= analyze.Starts
+	return c.Does == "" && c.Task() != "" && c.Work != nil && c.Server() >= analyze.Starts
 }
 
 // heading writes the number of a step, its hosts, and its first instruction.

@@ -47,6 +47,6 @@ func (o statedRun) On(h *recovery.Host) recovery.Action {
 		IsTest: o.IsTest, IsCompared: o.IsCompared, IsHarmless: o.effect.Has(step.Prepares), Edits: o.Edits,
 		Does: o.Does, Title: o.Title, Later: o.Later, Why: o.Why,
 	}
-	step.Attach(&a, &step.Step{Effect: o.effect, Heading: step.Heading{Short: o.Short}})
+	a.Stated = step.Step{Effect: o.effect, Heading: step.Heading{Short: o.Short}}
 	return a
 }

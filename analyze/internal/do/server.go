@@ -123,7 +123,7 @@ type Check struct {
 func (o Check) On(h *recovery.Host) recovery.Action {
 	a := recovery.Action{Op: recovery.Check, Host: h, Text: o.SQL, Expect: o.Expect, Later: o.Later, Why: o.Why}
 	if o.NeedsNetwork {
-		step.Attach(&a, &step.Step{Traits: step.NeedsNetwork})
+		a.Stated = step.Step{Traits: step.NeedsNetwork}
 	}
 	return a
 }

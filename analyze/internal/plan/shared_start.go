@@ -56,7 +56,7 @@ func joinCommands(a, b []analyze.Command, hosts map[string]string) []analyze.Com
 					out[i].Node += ", " + name
 				}
 			}
-		case c.Work != nil && c.Work.Server == analyze.Stops:
+		case c.Work != nil && c.Server() == analyze.Stops:
 			out, end = slices.Insert(out, 0, c), end+1
 		default:
 			out, end = slices.Insert(out, end, c), end+1

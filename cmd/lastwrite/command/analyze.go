@@ -92,7 +92,6 @@ func (o *analyzeOptions) addFlags(cmd *cobra.Command) {
 	o.inputOptions.addFlags(cmd.Flags())
 	o.inputOptions.addMemberFlags(cmd.Flags())
 	o.reportOptions.addFlags(cmd.Flags())
-	acceptQuick(cmd)
 	cmd.Flags().StringVar(&o.Previous, "previous", "",
 		"confirm a recovery against the outage in `PATH`: a collection, a bundle, a folder of them, or a JSON report")
 	cmd.Flags().BoolVar(&o.Custody, "custody", false, "add a chain of custody: time, program, and input digests before and after (reads the input twice)")

@@ -24,6 +24,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/kit/clutter"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
@@ -155,20 +156,20 @@ func pastePlan(t *testing.T, a *analysis, p *analyze.Plan, shells []pasteShell) 
 }
 
 func needsServer(c analyze.Command) bool {
-	return c.Work != nil && (c.Work.Reads || c.Work.Server >= analyze.Starts)
+	return c.Work != nil && (c.Spec.Traits.Has(step.CopiesNode) || c.Server() >= analyze.Starts)
 }
 
 // isPasted reports whether a command changes files without a server, or is a start that has tests.
 func isPasted(c analyze.Command) bool {
-	if c.Work == nil || c.Block == nil || c.Work.Reads {
+	if c.Work == nil || c.Block == nil || c.Spec.Traits.Has(step.CopiesNode) {
 		return false
 	}
-	return c.Block.Merges || len(c.Block.Guards) > 0 && (len(c.Work.Files) > 0 || needsServer(c))
+	return c.Block.Merges || len(c.Block.Guards) > 0 && (len(c.Spec.Object.Files) > 0 || needsServer(c))
 }
 
 // onlyAdds reports whether commands make copies or directories, and leave all data as it is.
 func onlyAdds(group []analyze.Command) bool {
-	return len(group[0].Block.Guards) == 0 && !slices.ContainsFunc(group, func(c analyze.Command) bool { return c.Work.Moves || c.Work.EditsText })
+	return len(group[0].Block.Guards) == 0 && !slices.ContainsFunc(group, func(c analyze.Command) bool { return c.Spec.Traits.Has(step.Moves) || c.Spec.EditsText() })
 }
 
 func onlyBacksUp(group []analyze.Command) bool {
@@ -190,7 +191,7 @@ func (h *pasteHost) assertRefusesMistakes(p *analyze.Plan, group []analyze.Comma
 	for name, other := range hosts {
 		doesTheSame := slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.On(name) && c.Run == first.Run })
 		fate := p.FateOf(name)
-		isOverwrittenToo := first.Work.Server == analyze.Starts && (fate == analyze.FateResynced || fate.IsReplaced())
+		isOverwrittenToo := first.Server() == analyze.Starts && (fate == analyze.FateResynced || fate.IsReplaced())
 		if !doesTheSame && !isOverwrittenToo && !first.Remote && !slices.Equal(h.analyzed, other.analyzed) { // a command for a pod names its volume
 			other.assertUnchangedBy(strings.ReplaceAll(text, h.node.Path, other.node.Path), p.ID+": the step of "+h.node.Name+" on "+name)
 		}
@@ -218,7 +219,7 @@ func (h *pasteHost) assertRunsOnce(p *analyze.Plan, group []analyze.Command) {
 		h.whileRunning(func() { h.assertUnchangedBy(recovery.Pasted(group...), p.ID+": started again") })
 	default:
 		again := recovery.Pasted(group...)
-		if group[0].Work.EditsText {
+		if group[0].Spec.EditsText() {
 			again += "\n" + group[0].Run
 		}
 		h.assertUnchangedBy(again, p.ID+": a second time") // a removal succeeds again
@@ -370,7 +371,7 @@ func TestInstalledCopyHasSafeModesAndNoClutter(t *testing.T) {
 				touch shop/t.frm shop/._t.frm .DS_Store .Trashes/x; chmod -R 777 .`, h.data)
 			setup.Dir = h.work
 			require.NoError(t, setup.Run())
-			actions := []recovery.Action{{Op: recovery.SetAside, Host: host, Path: host.Data}, {Op: recovery.PlaceTree, Host: host, Path: host.Data, From: "n1"}}
+			actions := []recovery.Action{{Op: recovery.Replace, Host: host, Path: host.Data, From: "n1", Replacement: &recovery.Replacement{From: "n1"}}}
 			for _, group := range pastedGroups(lists.Where(recovery.Commands(actions), func(c analyze.Command) bool { return c.Changes })) {
 				out, err := h.paste(group)
 				require.NoError(t, err, out)

@@ -197,7 +197,7 @@ func analyseHosts(t *testing.T, args []argument) *analysis {
 }
 
 func changesFiles(c analyze.Command) bool {
-	return c.Work != nil && (c.Changes || len(c.Work.Files) > 0)
+	return c.Work != nil && (c.Changes || len(c.Spec.Object.Files) > 0)
 }
 
 // newCutHosts moves the files of a case to the paths that its plan names. It returns nil if the plan changes no file.
@@ -325,7 +325,7 @@ func (h *cutHosts) plan(earlier *cutRecovery, installsCopies bool) *cutRecovery 
 	}
 	for _, group := range pastedGroups(r.Commands) {
 		first := group[0]
-		isPreparation := first.Work != nil && first.Work.IsHarmless && !first.Check && strings.Contains(first.Run, "rmdir ")
+		isPreparation := first.Work != nil && first.Spec.IsHarmless() && !first.Check && strings.Contains(first.Run, "rmdir ")
 		for _, node := range lists.Where(h.nodes, first.On) {
 			if changesFiles(first) || isPreparation {
 				r.steps = append(r.steps, cutStep{node, recovery.Pasted(group...)})
@@ -384,7 +384,7 @@ func (h *cutHosts) continueTo(whole *cutHosts, original *cutRecovery, story stri
 	if h.state(false) == whole.state(false) {
 		return
 	}
-	bootstraps := slices.ContainsFunc(next.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Forms })
+	bootstraps := slices.ContainsFunc(next.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Server() == analyze.Forms })
 	want := whole.outcome(bootstraps)
 	got := h.outcome(bootstraps)
 	assert.Equal(h, want.history, got.history, "after %s", story)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/parse/plain"
 )
@@ -58,5 +58,5 @@ func hasLineOfServer(in *pathlist.Input) bool {
 	defer f.Close()
 
 	sample, _ := io.ReadAll(io.LimitReader(plain.NewReader(f), 64<<10)) // the part before an error is enough
-	return slices.ContainsFunc(strings.Split(string(sample), "\n"), func(line string) bool { return messages.Family(line) != "" })
+	return slices.ContainsFunc(strings.Split(string(sample), "\n"), func(line string) bool { return catalogue.Family(line) != "" })
 }

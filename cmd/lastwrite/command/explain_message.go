@@ -7,13 +7,13 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/docs/findings"
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
 )
 
 // explainMessage returns the Markdown that answers a line of a log. ok is false
 // if nothing here knows it.
 func explainMessage(line string) (markdown string, ok bool) {
-	found := messages.Find(line)
+	found := catalogue.Find(line)
 	if len(found) > 0 && !found[0].Unknown {
 		return answerPages(found), true
 	}
@@ -34,7 +34,7 @@ func searchFindings(line string) []string {
 	if len(strings.Fields(line)) < lineWords { // a search term
 		return findings.Search(line)
 	}
-	prefix := map[string]string{"galera": "LWG", "cowsql": "LWC", "manticore": "LWM", "wesql": "LWW"}[messages.Family(line)]
+	prefix := map[string]string{"galera": "LWG", "cowsql": "LWC", "manticore": "LWM", "wesql": "LWW"}[catalogue.Family(line)]
 	return slices.DeleteFunc(findings.Search(line), func(id string) bool {
 		return !strings.HasPrefix(id, prefix) && !strings.HasPrefix(id, "LWX")
 	})
@@ -42,12 +42,12 @@ func searchFindings(line string) []string {
 
 // answerPages are answers as Markdown. Where there are several, each says whose
 // message it explains.
-func answerPages(answers []*messages.Answer) string {
+func answerPages(answers []*catalogue.Page) string {
 	var pages []string
 	for _, a := range answers {
 		page := answerPage(a)
 		if len(answers) > 1 {
-			page = "In a log of " + messages.Program(a.Family) + ":\n\n" + page
+			page = "In a log of " + catalogue.Program(a.Family) + ":\n\n" + page
 		}
 		pages = append(pages, page)
 	}
@@ -55,7 +55,7 @@ func answerPages(answers []*messages.Answer) string {
 }
 
 // answerPage is an answer as Markdown.
-func answerPage(a *messages.Answer) string {
+func answerPage(a *catalogue.Page) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s\n\n%s\n\n**Data:** %s\n\n**Next:** %s\n", a.Title, a.Meaning, a.Data, a.Next)
 	if a.Consequence && !a.Unknown {
@@ -88,7 +88,7 @@ const lineWords = 4
 // too short to be a line.
 func unknownLine(line string) (markdown string, ok bool) {
 	origin := "It does not identify its program either"
-	if program := messages.Program(messages.Family(line)); program != "" {
+	if program := catalogue.Program(catalogue.Family(line)); program != "" {
 		origin = "It comes from " + program
 	} else if len(strings.Fields(line)) < lineWords {
 		return "", false

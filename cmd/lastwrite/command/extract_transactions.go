@@ -217,7 +217,7 @@ func printReplay(p printer, s *handback.Summary, format handback.Format, file fu
 		printPartialLoad(p, "replay")
 	}
 	if s.NotIn == "" {
-		p.para(0, "A replay repeats these changes. To reverse them, extract with --undo.")
+		p.para(0, "A replay repeats these changes. To reverse them, use lastwrite undo.")
 	}
 	if s.IsKeptRunning && format == handback.BinlogOnly {
 		p.para(0, "%s.binlog would overwrite what %s has written since its copy.", handback.ReplayFiles, s.NotIn)

@@ -17,12 +17,7 @@ import (
 
 // checkSearch checks the flags of transactions and undo.
 func (o *extractOptions) checkSearch() error {
-	switch {
-	case o.List && (o.Undo || o.Out != ""):
-		return usage("--list writes no files and cannot be combined with --undo or --out")
-	case o.NotIn+o.Format != "" || o.At > 0 || o.Salvage:
-		return usage("--list and --undo cannot be combined with --not-in, --format, --at or --salvage")
-	case o.Undo && (o.From == "" || o.To == "" || o.Out == ""):
+	if o.Undo && (o.From == "" || o.To == "" || o.Out == "") {
 		return usage("an undo needs --out, and either --at or both --from and --to\nto find the transaction, run: lastwrite undo PATH")
 	}
 

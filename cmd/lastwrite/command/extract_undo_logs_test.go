@@ -14,13 +14,13 @@ import (
 // TestUndoFromLogs of the backup trial runs such scripts.
 func TestUndoFromAFolderOfLogs(t *testing.T) {
 	f := unpackFolder(t)
-	_, list := f.run(nil, "extract", f.dir, "--list")
+	_, list := f.run(nil, "transactions", f.dir)
 	positions := regexp.MustCompile(`(?m)^--until (binlog.000002:\d+) .* inserted`).FindStringSubmatch(list)
 	require.NotNil(t, positions, list)
 	input := f.dir
 	undo := func(from string) (status int, output, dir string) {
 		dir = filepath.Join(t.TempDir(), "undo")
-		status, output = f.run(nil, "extract", input, "--undo", "--from", from, "--to", from, "--out", dir)
+		status, output = f.run(nil, "undo", input, "--from", from, "--to", from, "--out", dir)
 		return status, output, dir
 	}
 
@@ -61,7 +61,7 @@ func TestAListWithoutLogsDoesNotAccuseTheIncrements(t *testing.T) {
 	f := unpackFolder(t)
 	require.NoError(t, os.RemoveAll(f.path("binlogs")))
 
-	status, output := f.run(nil, "extract", f.dir, "--list")
+	status, output := f.run(nil, "transactions", f.dir)
 	assert.Equal(t, 4, status, output)
 	assert.Contains(t, output, "no binary log")
 	assert.NotContains(t, output, "was not read")

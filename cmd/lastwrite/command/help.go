@@ -49,7 +49,10 @@ guide for a family or a product. help manual lists the other pages.`,
 }
 
 // pagesByTopic are the pages of the manual for words that are not their names.
-var pagesByTopic = map[string]string{"kubernetes": "containers", "k8s": "containers", "pods": "containers", "docker": "containers", "podman": "containers"}
+var pagesByTopic = map[string]string{
+	"kubernetes": "containers", "k8s": "containers", "pods": "containers", "docker": "containers", "podman": "containers",
+	"backup": "verify", "backups": "verify",
+}
 
 // showTopic prints the page of the manual, or the guide of the family, that a word names.
 func showTopic(env Env, word string) error {
@@ -72,7 +75,7 @@ func showRecovery(env Env, args []string) error {
 	if len(args) > 1 {
 		return usage("choose one family: lastwrite help recovery %s", args[0])
 	}
-	if page := pagesByTopic[firstWord(args)]; page != "" {
+	if page := pagesByTopic[firstWord(args)]; page == "containers" {
 		return showManual(env, page)
 	}
 	family := familyOf(firstWord(args))

@@ -120,7 +120,7 @@ func TestUntilAlwaysRestores(t *testing.T) {
 		assert.NotContains(t, output, "Nothing is lost")
 	}
 
-	_, list := f.run(nil, "extract", f.dir, nodes.Nodes[0].Path, "--list")
+	_, list := f.run(nil, "transactions", f.dir, nodes.Nodes[0].Path)
 	assert.Regexp(t, `(?m)^--until \S+:\d+ `, list)
 }
 

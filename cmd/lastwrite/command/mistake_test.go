@@ -15,7 +15,7 @@ import (
 
 func TestHelpTakesPagesAndProducts(t *testing.T) {
 	for guess, meant := range map[string]string{
-		"kubernetes": "manual containers", "recovery kubernetes": "manual containers", "restores": "manual restore", "backups": "manual backups", "backup": "manual backups",
+		"kubernetes": "manual containers", "recovery kubernetes": "manual containers", "reports": "manual report", "backups": "manual verify", "backup": "manual verify",
 		"mariadb": "recovery galera", "cowsql": "recovery cowsql", "bootstrap": "recovery",
 	} {
 		want, _, _ := run(0, strings.Fields("help "+meant)...)
@@ -33,7 +33,7 @@ func TestAGuessGetsTheNextCommand(t *testing.T) {
 		"-V":                                 "--version",
 		"analyze . -json":                    "-o json",
 		"rollback":                           "lastwrite undo",
-		"extract . --table shop.orders":      "lastwrite dump PATH --table",
+		"extract . --table shop.orders":      "It is a flag of diff, dump, transactions and undo",
 		"list backup":                        "lastwrite dump PATH --list",
 		"repair n1 --dry-run":                "lastwrite analyze PATH... -v",
 		"dump . shop orders":                 "lastwrite dump . --table shop.orders",

@@ -87,7 +87,7 @@ func assertNamesUnusedCopies(t *testing.T, notes string, p *analyze.Plan) {
 	t.Helper()
 	isTaken := map[string]bool{}
 	for _, c := range lists.Where(p.Installed().Commands, func(c analyze.Command) bool { return c.Work != nil }) {
-		node, _, _ := strings.Cut(c.Work.Takes, "/")
+		node, _, _ := strings.Cut(c.Spec.Object.Takes, "/")
 		isTaken[node] = true
 	}
 

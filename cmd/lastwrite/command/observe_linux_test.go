@@ -47,7 +47,7 @@ func TestBundlesRecordTheServer(t *testing.T) {
 	answer := func(first argument) analyze.Answer {
 		return analyseTest(t, append([]argument{first}, stopped...)).result.Clusters[0].Answer
 	}
-	stops := func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Stops && c.On("node1") }
+	stops := func(c analyze.Command) bool { return c.Work != nil && c.Server() == analyze.Stops && c.On("node1") }
 
 	up := answer(bundleOnHost(t, "node1", serving, true))
 	assert.Contains(t, up.Headline, "The cluster is up on node1. Start node2 and node3")

@@ -142,7 +142,7 @@ func (p checkedPage) assertLosses() {
 func (p checkedPage) assertLeftovers() {
 	var remaining []step.Leftover
 	for _, x := range slices.Concat(p.cluster.Answer.Now, p.cluster.Answer.Then) {
-		s := step.Of(x)
+		s := &x.Spec
 		remaining = append(remaining, lists.Where(s.Leaves, func(l step.Leftover) bool { return l.Risk != "" })...)
 		remaining = slices.DeleteFunc(remaining, func(l step.Leftover) bool { return slices.ContainsFunc(s.Removes, l.Is) })
 	}
@@ -161,7 +161,7 @@ func (p checkedPage) assertFates(plan *analyze.Plan) {
 			p.assertHas(row, string(fate))
 		}
 
-		isOverwritten := slices.ContainsFunc(plan.Commands, func(x analyze.Command) bool { return slices.Contains(step.Of(x).Reach.Overwrites, n.Name) })
+		isOverwritten := slices.ContainsFunc(plan.Commands, func(x analyze.Command) bool { return slices.Contains(x.Spec.Reach.Overwrites, n.Name) })
 		if fate == analyze.FateResynced || isOverwritten && p.cluster.Units.Seqnos {
 			p.assertHas(row, "an SST")
 		}
@@ -228,7 +228,7 @@ func (p checkedPage) assertOutline(rows []pageRow) {
 
 	isAfterStep := false
 	for _, x := range commands {
-		if step.Of(x).Kind == step.Define {
+		if x.Spec.Kind == step.Define {
 			continue
 		}
 		if x.Step == 0 {
@@ -249,14 +249,14 @@ func (p checkedPage) assertOutline(rows []pageRow) {
 		require.GreaterOrEqual(p, at, 0, "no row for step %d on %s (%s):\n%s", x.Step, x.Node, condition, p.text)
 
 		rows = rows[at:]
-		p.assertHas(rows[0].what, step.Of(x).Reach.Workloads, prose.If(x.NoReturn, "no undo"))
+		p.assertHas(rows[0].what, x.Spec.Reach.Workloads, prose.If(x.NoReturn, "no undo"))
 		p.assertOrder(x, hosts, rows[0])
 	}
 }
 
 // conditionOf returns the words that the row of a precondition must have, "" for other commands.
 func conditionOf(x analyze.Command) string {
-	s := step.Of(x)
+	s := &x.Spec
 	isResult := s.Kind == step.Check || s.Kind == step.Join || x.Work != nil && x.Work.Confirms != nil
 	if isResult || !x.Check && !x.Preliminary && !x.IsBackup {
 		return ""
@@ -272,11 +272,11 @@ func (p checkedPage) assertOrder(x analyze.Command, hosts []string, row pageRow)
 		return
 	}
 
-	starts := step.Of(x).Effect.Has(step.Starts)
+	starts := x.Spec.Effect.Has(step.Starts)
 	if starts && x.Order == analyze.AllTogether {
 		p.assertHas(row.what, "all together")
 	}
-	if step.Of(x).Traits.Has(step.InTurn) || starts && x.Order == analyze.OneAtATime {
+	if x.Spec.Traits.Has(step.InTurn) || starts && x.Order == analyze.OneAtATime {
 		p.assertHas(row.what, "in this order")
 		assert.Equal(p, hosts, lists.Where(row.hosts, func(name string) bool { return slices.Contains(hosts, name) }), p.text)
 	}

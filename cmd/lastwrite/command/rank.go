@@ -47,7 +47,6 @@ Next: analyze shows the reasons. The exit status is 0 regardless of findings, or
 		},
 	}
 	o.inputOptions.addFlags(cmd.Flags())
-	acceptQuick(cmd)
 	return cmd
 }
 

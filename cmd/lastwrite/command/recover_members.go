@@ -86,7 +86,7 @@ func (a *analysis) planAgain(p *analyze.Plan) string {
 // stopLines returns a plan's commands that stop selected servers which are up, each after a line that says where to run it.
 func (a *analysis) stopLines(p *analyze.Plan, applies func(*analyze.Node) bool) (nodes, lines []string) {
 	for _, command := range p.Commands {
-		if command.Work.Server != analyze.Stops {
+		if command.Server() != analyze.Stops {
 			continue
 		}
 		up := lists.Where(command.Work.Sites, func(s analyze.Site) bool {

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/report/script"
 )
 
@@ -18,7 +19,7 @@ func TestNoScriptStopsAPrimaryNode(t *testing.T) {
 	c := analyze.Cluster{System: "galera", Nodes: []*analyze.Node{
 		{Name: "n1"}, {Name: "n2", Observed: analyze.Observation{Running: true, Opened: true, Last: last}},
 	}}
-	stop := analyze.Command{Run: "systemctl stop db", Work: &analyze.Work{Server: analyze.Stops, Sites: []analyze.Site{{Node: "n1"}, {Node: "n2"}}}}
+	stop := analyze.Command{Run: "systemctl stop db", Spec: step.Step{Kind: step.Stop}, Work: &analyze.Work{Sites: []analyze.Site{{Node: "n1"}, {Node: "n2"}}}}
 	r := &script.Recovery{
 		Plan:   &analyze.Plan{Commands: []analyze.Command{stop}},
 		Replan: script.Replan{Collect: "lastwrite collect --ssh n1,n2", Source: "i", Decisions: "--choose n1"},

@@ -97,7 +97,7 @@ func TestEveryCommandPrintsTheProblemsOfItsInputs(t *testing.T) {
 	for _, line := range []string{
 		"analyze", "analyze --steps", "rank", "verify", "plan -o OUT/plan.json", "plan -o OUT/recover.sh",
 		"repair --out OUT/repaired", "bundle -o OUT/bundle.tar.zst", "diff --node server1 --node server2",
-		"extract --node server1 --out OUT/rows", "extract --list --node server1", "dump --node server1 --list",
+		"extract --node server1 --out OUT/rows", "transactions --node server1", "dump --node server1 --list",
 		"dump --node unknown", "diff --node server1 --node unknown",
 	} {
 		args := strings.Fields(strings.ReplaceAll(line, "OUT", f.dir))

@@ -61,13 +61,12 @@ func TestSpellingsWriteTheSameFiles(t *testing.T) {
 		lines          []string
 	}{
 		"undo from rows": {"undo-by-local-time", "out", []string{
-			"extract binlogs --undo --from bin.000002:373 --to bin.000002:373 --out out",
 			"undo binlogs --from bin.000002:373 --to bin.000002:373 --out out",
 			"undo binlogs --at bin.000002:373 --out out",
 			"undo binlogs --at 0-1-6 --out out",
 		}},
 		"undo from a backup": {"table-from-logs-in-the-default-format", "out", []string{
-			"extract backup --undo --from db-bin.000001:730 --to db-bin.000001:730 --out out",
+			"undo backup --from db-bin.000001:730 --to db-bin.000001:730 --out out",
 			"undo backup --at db-bin.000001:730 --out out",
 		}},
 		"restore to a point": {"backup-and-binary-logs", "out.sh", []string{
@@ -85,13 +84,13 @@ func TestSpellingsWriteTheSameFiles(t *testing.T) {
 			enterCase(t, "cases/backups/"+c.folder)
 			screen, status := typeLine(t, testEnv(t), c.lines[0])
 			require.Less(t, status, ExitUsage, screen)
-			released := takeOutput(t, c.output)
-			require.NotEmpty(t, released)
+			first := takeOutput(t, c.output)
+			require.NotEmpty(t, first)
 
 			for _, line := range c.lines[1:] {
 				screen, got := typeLine(t, testEnv(t), line)
 				require.Equal(t, status, got, screen)
-				assert.Equal(t, released, takeOutput(t, c.output), line)
+				assert.Equal(t, first, takeOutput(t, c.output), line)
 			}
 		})
 	}
@@ -99,13 +98,13 @@ func TestSpellingsWriteTheSameFiles(t *testing.T) {
 
 func TestTransactionsTakeEveryPoint(t *testing.T) {
 	enterCase(t, "cases/backups/undo-by-local-time")
-	released, _ := typeLine(t, testEnv(t), "extract binlogs --list --from 14:05Z")
-	require.Equal(t, 2, strings.Count(released, "--until bin."))
+	first, _ := typeLine(t, testEnv(t), "transactions binlogs --from 14:05Z")
+	require.Equal(t, 2, strings.Count(first, "--until bin."))
 
 	for _, from := range []string{"14:05Z", "0-1-7", "bin.000002:5626"} {
 		screen, status := typeLine(t, testEnv(t), "transactions binlogs --from "+from)
 		assert.Equal(t, ExitOK, status)
-		assert.Contains(t, released, strings.TrimPrefix(screen, "--from 14:05Z is"), from)
+		assert.Contains(t, first, strings.TrimPrefix(screen, "--from 14:05Z is"), from)
 	}
 
 	screen, status := typeLine(t, testEnv(t), "transactions binlogs --from 0-1-99")
@@ -162,20 +161,12 @@ func TestRestoreOnlyRestores(t *testing.T) {
 	fixtures.CopyTo(t, "copy", node)
 
 	restored, _ := typeLine(t, testEnv(t), "restore copy --steps")
-	released, _ := typeLine(t, testEnv(t), "analyze copy --backup --steps")
-	assert.Equal(t, strings.ReplaceAll(released, "lastwrite plan ", "lastwrite restore "), restored, "a lone copy is the backup")
+	first, _ := typeLine(t, testEnv(t), "analyze copy --backup --steps")
+	assert.Equal(t, strings.ReplaceAll(first, "lastwrite plan ", "lastwrite restore "), restored, "a lone copy is the backup")
 
 	screen, status := typeLine(t, testEnv(t), "restore copy --backup=false -o out.sh")
 	assert.Equal(t, ExitUsage, status, screen)
 	assert.NoFileExists(t, "out.sh")
-}
-
-func TestHelpHasNoEarlierSpelling(t *testing.T) {
-	for _, command := range []string{"", "extract", "dump", "plan", "undo", "transactions", "restore"} {
-		screen, _ := typeLine(t, testEnv(t), command+" --help")
-		assert.NotContains(t, screen, "--undo")
-		assert.NotRegexp(t, `extract .*--list`, screen)
-	}
 }
 
 func TestScriptKeepsTheContext(t *testing.T) {

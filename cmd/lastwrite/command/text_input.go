@@ -11,7 +11,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
@@ -52,7 +53,7 @@ func inLog(ctx context.Context, in *pathlist.Input, clusters []analyze.Cluster) 
 	if err != nil || len(text) == maxTicket || plain.Refusal(text) != nil {
 		return ""
 	}
-	log, _ := messages.ReadLog(bytes.NewReader(text)) // memory can be read
+	log, _ := startlog.ReadLog(bytes.NewReader(text)) // memory can be read
 	d := log.Diagnose()
 	if d.Quote == nil && len(clusters) == 0 {
 		return lastErrorOf(log.QuoteLastError())
@@ -74,17 +75,17 @@ func inLog(ctx context.Context, in *pathlist.Input, clusters []analyze.Cluster) 
 	return lastErrorOf(d)
 }
 
-func pageNote(line int64, page *messages.Answer) string {
+func pageNote(line int64, page *catalogue.Page) string {
 	return fmt.Sprintf("line %d: %s. %s", line, page.Title, strings.ReplaceAll(page.Next, "`", ""))
 }
 
-func isShown(q *messages.Quote, clusters []analyze.Cluster) bool {
+func isShown(q *startlog.Quote, clusters []analyze.Cluster) bool {
 	hasLine := func(shown analyze.QuotedLine) bool { return shown.Text == q.Message() }
 	return slices.ContainsFunc(clusters, func(c analyze.Cluster) bool { return slices.ContainsFunc(c.Quotes, hasLine) })
 }
 
 // lastErrorOf quotes the last error of a text that names no known server, or else a line that a page explains; "" if it has neither.
-func lastErrorOf(d *messages.Diagnosis) string {
+func lastErrorOf(d *startlog.Diagnosis) string {
 	switch {
 	case d.Remark != nil:
 		return pageNote(d.Remark.Line, d.Remark.Answer)

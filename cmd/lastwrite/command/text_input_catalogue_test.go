@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 	"github.com/lastwrite/lastwrite/parse/paste"
@@ -25,7 +25,7 @@ func knownLines(t *testing.T) (known []string) {
 		require.NoError(t, err)
 		for row := range strings.Lines(string(table)) {
 			line := unmark.Replace(strings.Split(strings.TrimRight(row, "\r\n"), "\t")[3])
-			if pages := messages.Find(line); len(pages) > 0 && !pages[0].Unknown {
+			if pages := catalogue.Find(line); len(pages) > 0 && !pages[0].Unknown {
 				known = append(known, line)
 			}
 		}
@@ -34,14 +34,14 @@ func knownLines(t *testing.T) (known []string) {
 }
 
 // showsPage reports whether the output of a command has the title, the cause or the meaning of one of the pages.
-func showsPage(t *testing.T, pages []*messages.Answer, args ...string) (output string, ok bool) {
+func showsPage(t *testing.T, pages []*catalogue.Page, args ...string) (output string, ok bool) {
 	fold := func(text string) string {
 		return strings.ToLower(strings.Join(strings.Fields(strings.ReplaceAll(text, "`", "")), ""))
 	}
 	_, stdout, stderr := cli.Run(t, args...)
 	output = string(stdout) + stderr
 
-	return output, slices.ContainsFunc(pages, func(page *messages.Answer) bool {
+	return output, slices.ContainsFunc(pages, func(page *catalogue.Page) bool {
 		meaning, _, _ := strings.Cut(page.Meaning, "\n\n")
 		return slices.ContainsFunc([]string{page.Title, page.Cause, meaning}, func(part string) bool {
 			return part != "" && strings.Contains(fold(output), fold(part))
@@ -67,7 +67,7 @@ func TestKnownLinesGetTheirPageInAFile(t *testing.T) {
 
 	file := filepath.Join(t.TempDir(), "ticket.txt")
 	for _, line := range fixtures.Sample(knownLines(t), 20) {
-		pages := messages.Find(line)
+		pages := catalogue.Find(line)
 		for _, form := range forms {
 			if form.family != "" && (form.family != pages[0].Family || !startlog.ReportsFailure([]byte(line))) {
 				continue
@@ -90,12 +90,12 @@ func showsState(line string) bool {
 	return isRow || d.Quote == nil && d.StateLine != nil || isEndedBySystemd(d)
 }
 
-func isEndedBySystemd(d *messages.Diagnosis) bool {
-	return d.Quote != nil && d.Run.State == messages.Failed && strings.Contains(d.Quote.Text, ".service: ")
+func isEndedBySystemd(d *startlog.Diagnosis) bool {
+	return d.Quote != nil && d.Run.State == startlog.Failed && strings.Contains(d.Quote.Text, ".service: ")
 }
 
-func diagnose(text string) *messages.Diagnosis {
-	log, _ := messages.ReadLog(strings.NewReader(text)) // memory can be read
+func diagnose(text string) *startlog.Diagnosis {
+	log, _ := startlog.ReadLog(strings.NewReader(text)) // memory can be read
 	return log.Diagnose()
 }
 
@@ -103,7 +103,7 @@ func diagnose(text string) *messages.Diagnosis {
 func TestEveryKnownLineIsDiagnosed(t *testing.T) {
 	fixtures.FullTier(t)
 	for _, line := range knownLines(t) {
-		var page *messages.Answer
+		var page *catalogue.Page
 		switch d := diagnose(line); {
 		case isEndedBySystemd(d):
 			continue
@@ -113,8 +113,8 @@ func TestEveryKnownLineIsDiagnosed(t *testing.T) {
 			page = d.Remark.Answer
 		}
 
-		isSame := func(known *messages.Answer) bool { return page != nil && known.ID == page.ID }
-		assert.True(t, slices.ContainsFunc(messages.Find(line), isSame), "%s: %+v", line, page)
+		isSame := func(known *catalogue.Page) bool { return page != nil && known.ID == page.ID }
+		assert.True(t, slices.ContainsFunc(catalogue.Find(line), isSame), "%s: %+v", line, page)
 	}
 }
 
@@ -132,7 +132,7 @@ func TestKnownLinesAmongOthers(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "ticket.txt")
 		require.NoError(t, os.WriteFile(file, []byte(tt.text), 0o600))
 		for _, command := range []string{"explain", "analyze"} {
-			output, ok := showsPage(t, messages.Find(tt.line), command, file)
+			output, ok := showsPage(t, catalogue.Find(tt.line), command, file)
 			assert.True(t, ok, "%s, %s:\n%s", tt.name, command, output)
 			assert.NotContains(t, output, "--worker", tt.name)
 		}

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 )
 
 const ticketProse = "Hello,\n\nour MariaDB cluster fails since the update to version: 10.6.12\nWe tried a restart, and it failed with an error too.\n" +
@@ -71,7 +71,7 @@ func TestEveryFormOfALog(t *testing.T) {
 			assert.Equal(t, alone, analyzeText(t, dir, ""), "in a directory")
 			assert.Equal(t, alone, analyzeText(t, "-", ticketProse+log+"\nWhat fails here? Please help.\n"), "in a ticket")
 
-			run, err := messages.LastRun(strings.NewReader(log), int64(len(log)))
+			run, err := startlog.ReadLastRun(strings.NewReader(log), int64(len(log)))
 			require.NoError(t, err)
 			if run.Cause != nil {
 				require.Len(t, alone.Quotes, 1)

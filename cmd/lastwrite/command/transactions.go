@@ -1,9 +1,6 @@
 package command
 
-import (
-	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
-)
+import "github.com/spf13/cobra"
 
 func newTransactions(env Env) *cobra.Command {
 	o := &extractOptions{List: true}
@@ -26,7 +23,7 @@ is 1 if the list has a gap.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return searchTransactions(cmd.Context(), env, args, o) },
 	}
 	o.addSearchFlags(cmd, "list")
-	o.addInOrderFlag(cmd.Flags())
+	cmd.Flags().BoolVar(&o.InOrder, "in-order", false, "list every transaction, oldest first, without grouping")
 	return cmd
 }
 
@@ -43,8 +40,4 @@ func (o *extractOptions) addSearchFlags(cmd *cobra.Command, verb string) {
 	f.StringArrayVar(&o.Tables, "table", nil, verb+" only the changes of this `DB.TABLE`; * and ? are wildcards (repeatable)")
 	f.StringArrayVar(&o.Shapes, "shape", nil, verb+" only transactions with a statement of this `ID` from the list (repeatable)")
 	f.Int64Var(&o.MinRows, "min-rows", 0, verb+" only transactions that change at least `N` rows")
-}
-
-func (o *extractOptions) addInOrderFlag(f *pflag.FlagSet) {
-	f.BoolVar(&o.InOrder, "in-order", false, "list every transaction, oldest first, without grouping")
 }

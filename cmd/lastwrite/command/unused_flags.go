@@ -73,6 +73,8 @@ func mentionsAddress(p *analyze.Plan, address string) bool {
 		address += ":"
 	}
 	inPart := func(part analyze.Part) bool { return bytes.Contains(part.Data, []byte(address)) }
-	return slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.Work != nil && strings.Contains(c.Work.Argument, address) }) ||
+	return slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
+		return c.Work != nil && strings.Contains(c.Spec.Object.Argument, address)
+	}) ||
 		slices.ContainsFunc(p.Steps, func(s analyze.Step) bool { return slices.ContainsFunc(s.Parts, inPart) })
 }

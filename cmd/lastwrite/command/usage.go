@@ -129,9 +129,3 @@ func unlisted(cmd *cobra.Command, names ...string) {
 func listOnly(cmd *cobra.Command, names ...string) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { f.Hidden = !slices.Contains(names, f.Name) })
 }
-
-// acceptQuick takes --quick, which scripts of earlier releases give.
-func acceptQuick(cmd *cobra.Command) {
-	cmd.Flags().Bool("quick", false, "has no effect")
-	unlisted(cmd, "quick")
-}

@@ -153,3 +153,18 @@ func (o origin) adapt(page *Page) *Page {
 
 // Family returns the family of the program that printed a line, or "" if the line does not show it.
 func Family(line string) string { return originOf("", line, normalize(line)).family }
+
+// Program names the programs of a family; "" for "".
+func Program(family string) string {
+	switch family {
+	case "galera":
+		return "MariaDB, MySQL or the Galera library"
+	case "manticore":
+		return "Manticore Search"
+	case "wesql":
+		return "WeSQL"
+	case "cowsql":
+		return "cowsql or dqlite, or a program that uses them"
+	}
+	return ""
+}

@@ -138,6 +138,15 @@ func Read(r io.ReaderAt, size int64) (*History, error) {
 	return NewHistory("", lines), nil
 }
 
+// ReadLastRun returns how the last start in a log went. It reads from the end.
+func ReadLastRun(r io.ReaderAt, size int64) (*Run, error) {
+	history, err := Read(r, size)
+	if err != nil {
+		return nil, err
+	}
+	return history.LastRun(), nil
+}
+
 // familyOfLines returns the family that the last lines name. Manticore and WeSQL print
 // lines of Galera and MySQL too.
 func familyOfLines(lines []Line) string {

@@ -45,30 +45,22 @@ func levelOf(has sieve.Found) Level {
 	return Error
 }
 
-// Harmless reports whether a line calls nothing an error and tells of no loss.
-func Harmless(line string) bool {
-	return levelOf(lines.Look([]byte(line))) == Note && !grave.MatchString(line)
-}
-
 // A Log is what a log of any server says.
 type Log struct {
 	Lines  int64
 	Events []Event // the last ones
 	Cause  *Event  // what most likely ended the server, nil if no line explains it
-	Served bool    // it ends while the server was up
 	Run    *Run    // since the last start
 
 	stateLine *StateLine // of Run
 
-	tail  []byte    // the end of the log
-	last  time.Time // that a line had
-	turns []Line    // the last lines that began, completed or ended a start, also before the tail
+	tail []byte    // the end of the log
+	last time.Time // that a line had
 }
 
 const (
 	maxEvent  = 1000 // bytes of a line that are looked at
 	maxEvents = 2000 // that are kept
-	maxTurns  = 16
 )
 
 // noteForm matches the lines that their server calls notes. rsync continues without a name. mariadb-backup names each file without a
@@ -103,9 +95,6 @@ func ReadLog(r io.Reader) (*Log, error) {
 	history, _ := Read(bytes.NewReader(l.tail), int64(len(l.tail))) // memory can be read
 	l.Run = history.LastRun()
 	l.stateLine = history.stateLine(l.Run)
-	if attempts := splitAttempts(l.Run.Family, l.turns); len(attempts) > 0 {
-		l.Served = attempts[len(attempts)-1].State == Running
-	}
 	return l, err
 }
 
@@ -119,8 +108,6 @@ func (l *Log) follow(next *part) {
 		l.add(e)
 	}
 	l.Lines += next.Lines
-	l.turns = append(l.turns, next.turns...)
-	l.turns = l.turns[max(0, len(l.turns)-maxTurns):]
 	if !next.last.IsZero() {
 		l.last = next.last
 	}
@@ -136,9 +123,6 @@ func (p *part) line(line []byte, isTail bool) {
 	turn := noMilestone
 	if mayTurn.In(has) {
 		turn = milestoneOf(line)
-	}
-	if turn != noMilestone && !turn.isOfUnit() {
-		p.turns = append(p.turns, Line{milestone: turn})
 	}
 
 	level := levelOf(has)

@@ -322,7 +322,7 @@ func isContinuedByLogs(b *backups.Backup) bool {
 }
 
 func omit(b *backups.Backup) analyze.OmittedBackup {
-	omitted := analyze.OmittedBackup{Name: b.Name, System: b.System(), IsRecent: true, Time: b.Time.UTC(), IsTimeStated: b.HasTime}
+	omitted := analyze.OmittedBackup{Name: b.Name, System: b.System(), Time: b.Time.UTC(), IsTimeStated: b.HasTime}
 	if b.Verdict != nil {
 		omitted.Position = b.Verdict.Position
 	}

@@ -223,13 +223,13 @@ func TestListAndUndoNameEveryGap(t *testing.T) {
 		} {
 			s := newSite()
 			change(s)
-			for _, command := range []string{"extract --list", "extract --list" + untilLater, "extract --undo" + untilLater} {
+			for _, command := range []string{"transactions", "transactions" + untilLater, "undo" + untilLater} {
 				status, output := s.run(command)
 				assert.Equal(t, 1, status, "%s: %s", command, output)
 				assert.Regexp(t, "GAP: .*"+cause, strings.Join(strings.Fields(output), " "), command)
 			}
 
-			status, output := s.run("extract --list --to 2027-01-01T00:00Z")
+			status, output := s.run("transactions --to 2027-01-01T00:00Z")
 			assert.Zero(t, status, "the gap is after the period: %s", output)
 		}
 	})
@@ -292,7 +292,7 @@ func TestAnUndoStatesItsCost(t *testing.T) {
 			require.NotNil(t, insert)
 			s.write(nightly+".sql", slices.Concat(dump[:insert[2]], bytes.Repeat(dump[insert[2]:insert[3]], rows), dump[insert[2]:]))
 
-			_, output := s.run("extract --undo --from MISTAKE --to MISTAKE")
+			_, output := s.run("undo --from MISTAKE --to MISTAKE")
 			assert.Regexp(t, `inserts [\d,]+ rows .* replicas`, strings.Join(strings.Fields(output), " "))
 			assert.Equal(t, isLarge, strings.Contains(output, "--until "+s.mistake), output)
 		}

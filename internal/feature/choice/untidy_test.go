@@ -100,7 +100,7 @@ func (s *site) keep(round int, done []string) {
 
 func (s *site) run(command string) (status int, output string) {
 	args := strings.Fields(strings.NewReplacer("MISTAKE", s.mistake, "TIME", s.timeBefore).Replace(command))
-	if slices.Contains(args, "--undo") {
+	if args[0] == "undo" {
 		args = append(args, "--out", filepath.Join(s.t.TempDir(), "undo"))
 	}
 	status, stdout, stderr := cli.Run(s.t, append(args, s.dir)...)
@@ -181,7 +181,7 @@ var groups = [][]string{
 	{"dump --table shop.*"},
 	{"verify", "verify --latest", "analyze"},
 	{"verify --until TIME", "analyze --until TIME", "dump --table shop.* --until TIME"},
-	{"verify --until MISTAKE", "analyze --until MISTAKE", "dump --table shop.* --until MISTAKE --replace", "extract --undo --from MISTAKE --to MISTAKE"},
+	{"verify --until MISTAKE", "analyze --until MISTAKE", "dump --table shop.* --until MISTAKE --replace", "undo --from MISTAKE --to MISTAKE"},
 }
 
 func TestUntidyFolders(t *testing.T) {
@@ -227,7 +227,7 @@ func TestEachOfferedCommandLineWorks(t *testing.T) {
 			}
 		}
 
-		const undo = "extract --undo --from TIME --to 2027-01-03"
+		const undo = "undo --from TIME --to 2027-01-03"
 		_, output := s.run(undo)
 		assert.Contains(t, output, "--choose db2/all-2027-01-02")
 		assert.Equal(t, nightly, s.answer(undo+" --choose "+nightly).backup)
@@ -246,9 +246,9 @@ func TestPartialDumpsAndWrongPoints(t *testing.T) {
 			"dump --table orders --replace":                           4,
 			"dump --table shop.orders --until MISTAKE0":               4,
 			"analyze --until MISTAKE0":                                4,
-			"extract --list --from 2027-01-02T12:00":                  3,
-			"extract --undo --from 12:00 --to 13:00":                  3,
-			"extract --list --from 12:00+01:00":                       0,
+			"transactions --from 2027-01-02T12:00":                    3,
+			"undo --from 12:00 --to 13:00":                            3,
+			"transactions --from 12:00+01:00":                         0,
 		} {
 			status, output := s.run(command)
 			assert.Equal(t, want, status, "%s: %s", command, output[max(0, len(output)-600):])
@@ -282,7 +282,7 @@ func TestALogWithoutGTIDEventsIsRefused(t *testing.T) {
 
 	s := &site{t: t, dir: t.TempDir()}
 	require.NoError(t, os.WriteFile(filepath.Join(s.dir, "bin.000001"), log, 0o600))
-	status, output := s.run("extract --list")
+	status, output := s.run("transactions")
 	assert.Equal(t, 4, status)
 	assert.Contains(t, output, "5.5.62")
 }

@@ -105,11 +105,11 @@ func (a *Analysis) ScriptSteps(p *analyze.Plan) []analyze.Step {
 func InstalledPaths(p *analyze.Plan) map[string][]string {
 	out := map[string][]string{}
 	for _, c := range p.Commands {
-		if c.Work == nil || c.Work.Takes == "" {
+		if c.Work == nil || c.Spec.Object.Takes == "" {
 			continue
 		}
 		node := c.Work.Sites[0].Node
-		if name := path.Clean(c.Work.Takes); !slices.Contains(out[node], name) {
+		if name := path.Clean(c.Spec.Object.Takes); !slices.Contains(out[node], name) {
 			out[node] = append(out[node], name)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/audit"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // denyingLosses returns the analysis of a split brain by a judge that takes one side to contain the other.
@@ -53,16 +54,21 @@ func TestAVetoWithholdsTheDefaultSteps(t *testing.T) {
 }
 
 func TestTheAuditReadsTheCommands(t *testing.T) {
-	for name, tamper := range map[string]func(w *analyze.Work, other string){
-		"another node is bootstrapped": func(w *analyze.Work, other string) { w.Sites[0].Node = other },
-		"the base is set aside":        func(w *analyze.Work, _ string) { w.Files, w.Moves = []string{w.Sites[0].Data}, true },
-		"its seqno is lowered":         func(w *analyze.Work, _ string) { w.Files, w.Sets = []string{"/grastate.dat"}, []string{"seqno: 1"} },
+	for name, tamper := range map[string]func(c *analyze.Command, other string){
+		"another node is bootstrapped": func(c *analyze.Command, other string) { c.Work.Sites[0].Node = other },
+		"the base is set aside": func(c *analyze.Command, _ string) {
+			c.Spec.Object.Files = []string{c.Work.Sites[0].Data}
+			c.Spec.Traits |= step.Moves
+		},
+		"its seqno is lowered": func(c *analyze.Command, _ string) {
+			c.Spec.Object.Files, c.Spec.Object.Sets = []string{"/grastate.dat"}, []string{"seqno: 1"}
+		},
 	} {
 		a := analyzed(t, caseNodes(t, "galera", stopped))
 		p := &a.Result.Clusters[0].Plans[0]
 		other := p.Fates[slices.IndexFunc(p.Fates, func(f analyze.NodeFate) bool { return f.Node != p.Base })]
-		bootstrap := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Work.Server == analyze.Forms })
-		tamper(p.Commands[bootstrap].Work, other.Node)
+		bootstrap := slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Work != nil && c.Server() == analyze.Forms })
+		tamper(&p.Commands[bootstrap], other.Node)
 		p.Placement = nil
 
 		vetoes := concluded(t, a, Request{}).Audit.Plans[0].Vetoes
@@ -85,7 +91,7 @@ func TestAVetoRemovesAFallback(t *testing.T) {
 	a := analyzed(t, caseNodes(t, "galera", "all-killed-under-load"))
 	fallbacks := a.Result.Clusters[0].Plans[0].Procedure.Fallbacks
 	require.Len(t, fallbacks, 2)
-	bootstrap := slices.IndexFunc(fallbacks[0].Commands, func(c analyze.Command) bool { return c.Work.Server == analyze.Forms })
+	bootstrap := slices.IndexFunc(fallbacks[0].Commands, func(c analyze.Command) bool { return c.Server() == analyze.Forms })
 	fallbacks[0].Commands[bootstrap].Work.Sites[0].Node = fallbacks[1].Base
 
 	joint := concluded(t, a, Request{}).Plans[0]

@@ -79,7 +79,7 @@ func RepairedNodes(p *analyze.Plan) []string {
 
 // takesFrom reports whether a command puts in place what repair wrote for a node.
 func takesFrom(c *analyze.Command, node string) bool {
-	return c.Work != nil && strings.HasPrefix(c.Work.Takes+"/", node+"/")
+	return c.Work != nil && strings.HasPrefix(c.Spec.Object.Takes+"/", node+"/")
 }
 
 // onHosts reports whether the directories that a plan reads are on the nodes' own hosts.

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 func TestOnlyInstalledFilesNeedANewCopy(t *testing.T) {
@@ -23,7 +24,7 @@ func TestOnlyInstalledFilesNeedANewCopy(t *testing.T) {
 		"from its own files":         {[]analyze.Step{copyTo("n2", "n2")}, nil},
 		"beside an uninstalled copy": {[]analyze.Step{copyTo("n1", "n1"), copyTo("n2", "n2")}, nil},
 	} {
-		install := analyze.Command{Node: "n2", Work: &analyze.Work{Takes: "n2/file"}}
+		install := analyze.Command{Node: "n2", Spec: step.Step{Object: step.Object{Takes: "n2/file"}}, Work: &analyze.Work{}}
 		plan := &analyze.Plan{Steps: test.steps, Commands: []analyze.Command{install}}
 		result := &analyze.Result{Clusters: []analyze.Cluster{{Nodes: []*analyze.Node{serving, damaged}}}}
 		assert.ElementsMatch(t, test.want, (&Analysis{Result: result}).runningSources(&result.Clusters[0], plan), name)

@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // OutdatedByStop returns the nodes for which a script's own stop would make it outdated: a server that is up rewrites its
@@ -21,7 +22,7 @@ func (a *Analysis) OutdatedByStop(c *analyze.Cluster, p *analyze.Plan) []*analyz
 	}
 	for _, command := range lists.Where(p.Commands, func(x analyze.Command) bool { return x.Work != nil }) {
 		for _, s := range command.Work.Sites {
-			editsInside := slices.ContainsFunc(command.Work.Files, func(file string) bool { return strings.HasPrefix(file, s.Data+"/") })
+			editsInside := slices.ContainsFunc(command.Spec.Object.Files, func(file string) bool { return strings.HasPrefix(file, s.Data+"/") })
 			needsFiles[s.Node] = needsFiles[s.Node] || editsInside && c.System != "galera"
 		}
 	}
@@ -38,14 +39,14 @@ func (a *Analysis) OutdatedByStop(c *analyze.Cluster, p *analyze.Plan) []*analyz
 // StoppedWhileServing returns the nodes at which a script would end, because it never stops a server that accepts writes.
 // Only an analysis after the stop covers their last writes.
 func (a *Analysis) StoppedWhileServing(c *analyze.Cluster, p *analyze.Plan) []*analyze.Node {
-	allowsForWrites := slices.ContainsFunc(p.Commands, func(x analyze.Command) bool { return x.Work != nil && x.Work.StopsServing })
+	allowsForWrites := slices.ContainsFunc(p.Commands, func(x analyze.Command) bool { return x.Work != nil && x.Spec.Traits.Has(step.StopsServing) })
 	if allowsForWrites || c.System != "galera" && c.System != "cowsql" {
 		return nil
 	}
 
 	return lists.Where(a.Nodes(), func(n *analyze.Node) bool {
 		stops := func(x analyze.Command) bool {
-			return x.Work != nil && x.Work.Server == analyze.Stops && slices.ContainsFunc(x.Work.Sites, func(s analyze.Site) bool { return s.Node == n.Name })
+			return x.Work != nil && x.Server() == analyze.Stops && slices.ContainsFunc(x.Work.Sites, func(s analyze.Site) bool { return s.Node == n.Name })
 		}
 		return n.Observed.IsUp() && n.Observed.State() == analyze.StateServing && slices.ContainsFunc(p.Commands, stops)
 	})

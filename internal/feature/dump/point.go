@@ -183,7 +183,7 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 		written := j.Plan.TriggersWriteTables()
 		add(true, "The load stops if it would fire the %s %s. %s", prose.Verb(len(triggers), "trigger", "triggers"), prose.JoinFirst(triggers, shown),
 			prose.Either(written == "", "To allow that, add --init-command='"+pointintime.FireTriggers+"'.",
-				"That would change "+written+" twice. To allow it, leave that table out with --table; or see lastwrite help live-tables."))
+				"That would change "+written+" twice. To allow it, leave that table out with --table; or see lastwrite help manual undo."))
 	}
 	return notes
 }

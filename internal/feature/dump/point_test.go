@@ -34,22 +34,22 @@ func pointBefore(t *testing.T, list, text string) string {
 
 func TestListOfArchivedLogs(t *testing.T) {
 	t.Parallel()
-	list, _ := run(t, 0, "extract", shop, "--list")
+	list, _ := run(t, 0, "transactions", shop)
 	assert.Equal(t, 8, strings.Count(list, " UTC  "))
 	assert.Equal(t, []string{"<== LARGE DELETE", "<== UPDATE ALL", "<== TRUNCATE", "<== DROP"}, regexp.MustCompile(`<== .*`).FindAllString(list, -1))
 	assert.NotContains(t, list, "secret")
-	list, _ = run(t, 0, "extract", shop+"/bin.000003", shop+"/bin.000004", "--list", "--table", "shop.orders", "--to", "2026-03-01 11:00")
+	list, _ = run(t, 0, "transactions", shop+"/bin.000003", shop+"/bin.000004", "--table", "shop.orders", "--to", "2026-03-01 11:00")
 	assert.Equal(t, 1, strings.Count(list, " UTC  "))
 	assert.Equal(t, "bin.000003:1257", pointBefore(t, list, "shop.orders: 3 updated"))
-	list, _ = run(t, 1, "extract", shop+"/bin.000002", shop+"/bin.000004", "--list")
+	list, _ = run(t, 1, "transactions", shop+"/bin.000002", shop+"/bin.000004")
 	assert.Contains(t, list, "GAP: bin.000003 is missing")
-	_, refusal := run(t, 4, "extract", "../../../fixtures/sample/raw-backup.tar.zst", "--list")
+	_, refusal := run(t, 4, "transactions", "../../../fixtures/sample/raw-backup.tar.zst")
 	assert.Contains(t, refusal, "no binary log")
 }
 
 func TestUntilStopsBeforeTheListedTransaction(t *testing.T) {
 	t.Parallel()
-	list, _ := run(t, 0, "extract", shop, "--list")
+	list, _ := run(t, 0, "transactions", shop)
 	sql, summary := run(t, 0, "dump", shop, "--table", "shop.audit", "--until", pointBefore(t, list, "LARGE DELETE"))
 	assert.Contains(t, summary, "151 row changes and 0 schema changes")
 	assert.NotRegexp(t, "(?m)^DROP TABLE|orders", sql)

@@ -14,9 +14,9 @@ import (
 // The tests in internal/testrig/trials/dump load this SQL. These need no server.
 
 func stagedUndo(t *testing.T) string {
-	list, _ := run(t, 0, "extract", shop, "--list")
+	list, _ := run(t, 0, "transactions", shop)
 	at, out := pointBefore(t, list, "DELETE FROM customers"), filepath.Join(t.TempDir(), "undo")
-	run(t, 0, "extract", shop, "--undo", "--from", at, "--to", at, "--out", out)
+	run(t, 0, "undo", shop, "--from", at, "--to", at, "--out", out)
 
 	sql, err := os.ReadFile(filepath.Join(out, "undo.sql"))
 	require.NoError(t, err)
@@ -61,9 +61,9 @@ func TestAStagedUndoComparesAroundTheMistake(t *testing.T) {
 
 func TestAnUndoOfADropNamesTheDump(t *testing.T) {
 	t.Parallel()
-	list, _ := run(t, 0, "extract", shop, "--list")
+	list, _ := run(t, 0, "transactions", shop)
 	at := pointBefore(t, list, "<== DROP")
-	screen, _ := run(t, 1, "extract", shop, "--undo", "--from", at, "--to", at, "--out", filepath.Join(t.TempDir(), "undo"))
+	screen, _ := run(t, 1, "undo", shop, "--from", at, "--to", at, "--out", filepath.Join(t.TempDir(), "undo"))
 
 	advice := regexp.MustCompile(`(?m)^lastwrite (dump .*)`).FindStringSubmatch(screen)
 	require.NotNil(t, advice, screen)

@@ -29,10 +29,15 @@ func read(t testing.TB, name ...string) string {
 // extract runs the command and returns what it printed.
 func extract(t *testing.T, status int, args ...string) string {
 	t.Helper()
+	return runCommand(t, status, "extract", args...)
+}
+
+func runCommand(t *testing.T, status int, name string, args ...string) string {
+	t.Helper()
 	var out bytes.Buffer
 	env := command.System()
 	env.Stdout, env.Stderr, env.Root = &out, &out, ""
-	require.Equal(t, status, command.Main(append([]string{"extract"}, args...), env), out.String())
+	require.Equal(t, status, command.Main(append([]string{name}, args...), env), out.String())
 	return out.String()
 }
 
@@ -95,7 +100,7 @@ func TestNodeThatIsBehind(t *testing.T) {
 	assert.NoFileExists(t, filepath.Join(all.dir, "replay.binlog"), "it overwrites without a check")
 	binlog := func() string {
 		out := filepath.Join(t.TempDir(), "out")
-		assert.Contains(t, extract(t, 0, append(args, "--format=binlog", "--out", out)...), "overwrites newer")
+		assert.Regexp(t, `overwrites\s+newer`, extract(t, 0, append(args, "--format=binlog", "--out", out)...))
 		return read(t, out, "replay.binlog")
 	}
 	assert.Equal(t, binlog(), binlog())

@@ -51,8 +51,8 @@ func TestSidesOfDescent(t *testing.T) {
 		files, _ := family.LostOf(n, other)
 		c := &files.Clusters[0]
 		c.Suffix.First, c.Tables, c.OpenStart = first, nil, true
-		for name, meta := range c.Metas {
-			c.Tables = append(c.Tables, family.LostTable{Name: name, Meta: meta, First: 1, Last: tids[name]})
+		for name := range c.Metas {
+			c.Tables = append(c.Tables, family.LostTable{Name: name, First: 1, Last: tids[name]})
 		}
 		return family.Branch{Node: n, Files: files, IsSettled: !n.Running}
 	}

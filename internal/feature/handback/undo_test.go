@@ -30,7 +30,7 @@ type undoResult struct {
 func undo(t *testing.T, status int, node string, from, to any, more ...string) *undoResult {
 	t.Helper()
 	r := &undoResult{dir: filepath.Join(t.TempDir(), "out")}
-	extract(t, status, append(more, node, "--undo", "--from", fmt.Sprint(from), "--to", fmt.Sprint(to), "--out", r.dir)...)
+	runCommand(t, status, "undo", append(more, node, "--from", fmt.Sprint(from), "--to", fmt.Sprint(to), "--out", r.dir)...)
 	require.NoError(t, json.Unmarshal([]byte(read(t, r.dir, "MANIFEST.json")), &r.UndoSummary))
 	r.script = read(t, r.dir, "undo.sql")
 	return r
@@ -53,15 +53,15 @@ func TestUndoFromCacheAndDefinitions(t *testing.T) {
 	dir, args := behind(t)
 	all, node := run(t, 0, args...), cacheAndDefinitions(t, filepath.Join(dir, "node2"), "t")
 	table := all.Tables[0]
-	list := extract(t, 0, node, "--list", "--in-order", "--from", fmt.Sprint(all.First), "--table", table.Name)
+	list := runCommand(t, 0, "transactions", node, "--in-order", "--from", fmt.Sprint(all.First), "--table", table.Name)
 	assert.Equal(t, table.Transactions, int64(strings.Count(list, " UTC  ")))
 	assert.NotContains(t, list, "'", "values stay out of the terminal")
-	assert.Contains(t, extract(t, 0, dir, "--list", "--node", "node2", "--table", table.Name), " --node node2 --at ")
+	assert.Contains(t, runCommand(t, 0, "transactions", dir, "--node", "node2", "--table", table.Name), " --node node2 --at ")
 
 	// A line of the grouped list selects its transactions.
-	group := regexp.MustCompile(`--shape (\w+) --from (\d+) --to (\d+)  (\d+) times`).FindStringSubmatch(extract(t, 0, node, "--list", "--table", table.Name))
+	group := regexp.MustCompile(`--shape (\w+) --from (\d+) --to (\d+)  (\d+) times`).FindStringSubmatch(runCommand(t, 0, "transactions", node, "--table", table.Name))
 	require.NotNil(t, group)
-	ofShape := extract(t, 0, node, "--list", "--table", table.Name, "--shape", group[1], "--from", group[2], "--to", group[3])
+	ofShape := runCommand(t, 0, "transactions", node, "--table", table.Name, "--shape", group[1], "--from", group[2], "--to", group[3])
 	assert.Equal(t, group[4], fmt.Sprint(strings.Count(ofShape, " UTC  ")))
 
 	r := undo(t, 0, node, all.First, all.Last, "--table", table.Name)
@@ -69,12 +69,13 @@ func TestUndoFromCacheAndDefinitions(t *testing.T) {
 	assert.Equal(t, []int64{table.Inserted, table.Updated, table.Deleted}, []int64{r.Tables[0].Deleted, r.Tables[0].Updated, r.Tables[0].Inserted})
 	assert.Equal(t, 1, strings.Count(r.script, "\nCOMMIT;"))
 	assert.Equal(t, r.Rows, undo(t, 0, node, all.First, all.Last, "--table", "`t`."+strings.TrimPrefix(table.Name, "t.")+"*").Rows)
-	extract(t, 3, node, "--undo", "--from", "1", "--to", fmt.Sprint(all.Last), "--out", r.dir+"2", "--table", table.Name+",t.absent")
+	runCommand(t, 3, "undo", node, "--from", "1", "--to", fmt.Sprint(all.Last), "--out", r.dir+"2", "--table", table.Name+",t.absent")
 
 	require.NoError(t, os.RemoveAll(filepath.Join(node, "t")))
 	assert.Equal(t, r.Rows, undo(t, 1, node, all.First, all.Last, "--table", table.Name).WithheldRows)
-	for _, flags := range []string{"--undo --from 5", "--list --table absent", "--list --from 9 --to 5", "--table t.a1 --from 5"} {
-		extract(t, 3, append(strings.Fields(flags), node)...)
+	for _, line := range []string{"undo --from 5 --out unused", "transactions --table absent", "transactions --from 9 --to 5", "extract --table t.a1 --from 5"} {
+		words := strings.Fields(line)
+		runCommand(t, 3, words[0], append(words[1:], node)...)
 	}
 }
 
@@ -211,7 +212,7 @@ func TestUndoUnderLoad(t *testing.T) {
 	s.node = cluster.Nodes[1]
 	awaitWrites()
 
-	list := extract(t, 0, s.node.Dir, "--list", "--table", "shop.orders", "--min-rows", "100")
+	list := runCommand(t, 0, "transactions", s.node.Dir, "--table", "shop.orders", "--min-rows", "100")
 	const change = `  shop.orders: \d+ deleted  DELETE FROM shop.orders  <== LARGE DELETE\n`
 	found := regexp.MustCompile(`seqno (\d+) .* ` + cluster.Nodes[0].Name + change).FindStringSubmatch(list)
 	require.NotNil(t, found, list)

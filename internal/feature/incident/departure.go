@@ -57,7 +57,7 @@ func keepsSeqno(c *analyze.Cluster, n *analyze.Node) bool {
 	p := &c.Plans[0]
 	isSeqno := func(line string) bool { return strings.HasPrefix(line, "seqno:") && !strings.HasSuffix(line, "-1") }
 	return p.Base == n.Name && slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
-		return c.On(n.Name) && c.Work != nil && slices.ContainsFunc(c.Work.Sets, isSeqno)
+		return c.On(n.Name) && c.Work != nil && slices.ContainsFunc(c.Spec.Object.Sets, isSeqno)
 	})
 }
 
@@ -65,7 +65,7 @@ func editsOthers(c *analyze.Cluster, _ *analyze.Node) bool {
 	p := &c.Plans[0]
 	isRegistry := func(file string) bool { return strings.HasSuffix(file, "manticore.json") }
 	return slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
-		return !c.On(p.Base) && c.Work != nil && slices.ContainsFunc(c.Work.Files, isRegistry)
+		return !c.On(p.Base) && c.Work != nil && slices.ContainsFunc(c.Spec.Object.Files, isRegistry)
 	})
 }
 

@@ -9,7 +9,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/kit/opening"
 )
 
 func opened(c *analyze.Cluster) *analyze.Answer {
@@ -105,7 +104,7 @@ func TestOnlyTheFieldOfAPlanMakesItsTitleTheOpening(t *testing.T) {
 	Open(c)
 	assert.Equal(t, noAccount(c), c.Answer.Happened)
 
-	opening.Set(&c.Plans[0], account)
+	c.Plans[0].Account = account
 	Open(c)
 	assert.Equal(t, account, c.Answer.Happened)
 	assert.Equal(t, rest, c.Answer.Remainder)

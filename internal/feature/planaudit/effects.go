@@ -66,26 +66,26 @@ func commandEffects(commands []analyze.Command) (effects []audit.Effect) {
 			continue
 		}
 		for _, site := range w.Sites {
-			if kind, ok := serverKinds[w.Server]; ok {
+			if kind, ok := serverKinds[command.Server()]; ok {
 				effects = append(effects, audit.Effect{Node: site.Node, Kind: kind})
 			}
 			if command.Changes {
 				effects = append(effects, audit.Effect{Node: site.Node, Kind: audit.Edit})
 			}
-			if w.Recovers {
-				effects = append(effects, audit.Effect{Node: site.Node, Kind: audit.RecoverPosition, Index: testedFloor(step.Of(command))})
+			if command.Spec.Effect.Has(step.Recovers) {
+				effects = append(effects, audit.Effect{Node: site.Node, Kind: audit.RecoverPosition, Index: testedFloor(&command.Spec)})
 			}
 			if setsDataAside(&command) {
 				effects = append(effects, audit.Effect{Node: site.Node, Kind: audit.SetAside})
 			}
-			if len(w.Files) > 0 {
-				effects = append(effects, stateEffects(site.Node, w.Files[0], []byte(strings.Join(slices.Concat(w.Sets, w.Writes), "\n")+"\n"))...)
+			if len(command.Spec.Object.Files) > 0 {
+				effects = append(effects, stateEffects(site.Node, command.Spec.Object.Files[0], []byte(strings.Join(slices.Concat(command.Spec.Object.Sets, command.Spec.Object.Writes), "\n")+"\n"))...)
 			}
 
 			// A directory that is set aside stays empty, unless a later command installs or renames one.
-			installs := w.Takes != "" || w.Restore != nil
-			if installs || slices.Contains(w.Files, site.Data) {
-				isEmptied[site.Node] = w.Moves && len(w.Files) == 1 && !installs
+			installs := command.Spec.Object.Takes != "" || w.Restore != nil
+			if installs || slices.Contains(command.Spec.Object.Files, site.Data) {
+				isEmptied[site.Node] = command.Spec.Traits.Has(step.Moves) && len(command.Spec.Object.Files) == 1 && !installs
 			}
 		}
 	}
@@ -115,9 +115,9 @@ func testedFloor(s *step.Step) (floor uint64) {
 // setsDataAside reports whether a command moves or copies more than the provider's state files, or saves the data in another way.
 func setsDataAside(c *analyze.Command) bool {
 	isKept := func(file string) bool {
-		return c.Work.Moves && path.Ext(file) != ".dat" && path.Ext(file) != ".cache" || strings.HasSuffix(file, analyze.Aside)
+		return c.Spec.Traits.Has(step.Moves) && path.Ext(file) != ".dat" && path.Ext(file) != ".cache" || strings.HasSuffix(file, analyze.Aside)
 	}
-	return slices.ContainsFunc(c.Work.Files, isKept) || step.Of(c).Effect.Has(step.Saves)
+	return slices.ContainsFunc(c.Spec.Object.Files, isKept) || c.Spec.Effect.Has(step.Saves)
 }
 
 func stepEffects(s *analyze.Step) []audit.Effect {

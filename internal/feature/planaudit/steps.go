@@ -34,7 +34,7 @@ func stepsOf(p *analyze.Procedure) (steps []audit.Step) {
 }
 
 func stepOf(c analyze.Command) audit.Step {
-	s := step.Of(c)
+	s := &c.Spec
 	nodesWith := func(effect step.Effect) []string {
 		if !s.Effect.Has(effect) {
 			return nil

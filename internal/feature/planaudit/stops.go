@@ -8,19 +8,20 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/audit"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
 // stopsOf returns the stops before the first start, in their order.
 func stopsOf(p *analyze.Plan) (stops []audit.StopStep) {
 	procedure := p.Followed()
 	for _, c := range procedure.Commands {
-		if c.Work == nil || c.Work.Server == analyze.Untouched {
+		if c.Work == nil || c.Server() == analyze.Untouched {
 			continue
 		}
 
 		// A cluster manager stops all servers with one command, in an order that no plan chooses.
 		hasManager := c.Remote || slices.ContainsFunc(c.Work.Sites, func(s analyze.Site) bool { return recovery.Kind(s.Kind).HasAgent() })
-		if c.Work.Server != analyze.Stops || hasManager {
+		if c.Server() != analyze.Stops || hasManager {
 			return stops
 		}
 
@@ -28,7 +29,7 @@ func stopsOf(p *analyze.Plan) (stops []audit.StopStep) {
 		if len(p.Procedure.Commands) == 0 { // the steps have no numbers yet
 			isFinal = c.LetsServerWrite()
 		}
-		if !c.Work.InTurn {
+		if !c.Spec.Traits.Has(step.InTurn) {
 			stops = append(stops, audit.StopStep{Nodes: c.Hosts(), IsFinal: isFinal})
 			continue
 		}

@@ -13,9 +13,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/format/sdi"
 )
 
-// ErrView means that a .frm file defines a view.
-var ErrView = frm.ErrView
-
 const innoDB = "InnoDB"
 
 // A Table is a table of MariaDB or MySQL 8.

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/internal/format/frm"
 	"github.com/lastwrite/lastwrite/internal/format/sqltext"
 	"github.com/lastwrite/lastwrite/internal/format/tabledef"
 )
@@ -92,7 +93,7 @@ func TestDefinitionCannotAddStatements(t *testing.T) {
 
 func TestView(t *testing.T) {
 	_, err := tabledef.FromFRM([]byte("TYPE=VIEW\nquery=select 1"))
-	assert.ErrorIs(t, err, tabledef.ErrView)
+	assert.ErrorIs(t, err, frm.ErrView)
 }
 
 func TestFromSQL(t *testing.T) {

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/internal/format/logline"
@@ -52,7 +51,7 @@ const (
 // Observe adds the container to what the agent sees of the server. A container can run without
 // its server, so a reply or the log has to show one.
 func (c *Container) Observe(h analyze.Host) analyze.Host {
-	if run, err := messages.LastRun(bytes.NewReader(c.Log), int64(len(c.Log))); err == nil && run.State != messages.UnknownState {
+	if run, err := startlog.ReadLastRun(bytes.NewReader(c.Log), int64(len(c.Log))); err == nil && run.State != startlog.UnknownState {
 		h.Running = h.Running || c.Running && !c.Restarting
 	}
 	h.Running = h.Running || c.Reply != nil

@@ -94,7 +94,7 @@ func (in *Input) IsIdle(dir string) bool {
 
 // Observe implements analyze.ObservingSource. The logs of the machine belong to a directory
 // only if it is the server's own, and not a copy.
-func (in *Input) Observe(dir, product string, _ []string) (h analyze.Host) {
+func (in *Input) Observe(dir, product string) (h analyze.Host) {
 	if !in.mayBeOnMachine() {
 		return h
 	}

@@ -14,23 +14,15 @@ import (
 // measures are what tests of other packages look at, and nothing else does.
 var measures = []string{
 	"findings.Sections", "findings.Quote", // whether the pages are complete
-	"messages.Texts", "messages.All",
-	"analyze.Strategy",              // ties a plan to its case in the contract test
-	"handback.Collides",             // read by a template
-	"manticore.Meta", "phrase.Next", // released
-	"startlog.Served",               // released as a field of messages.Log
-	"paste.Parse", "paste.Unpacked", // released, for programs that import them
-	// Released with the deprecated innodb.ReadForeignKeys.
-	"galera.ForeignKeys", "innodb.Child", "innodb.Parent", "innodb.Columns", "innodb.ParentColumns",
-	"innodb.DeleteCascades", "innodb.DeleteSetsNull", "innodb.UpdateCascades", "innodb.UpdateSetsNull",
+	"analyze.Strategy",  // ties a plan to its case in the contract test
+	"handback.Collides", // read by a template
 	// What the forecast of a load comes to, beside what the real library loaded.
 	"cowsql.Loading", "cowsql.WalkLoaded", "cowsql.Outcome", "cowsql.Error", "cowsql.Changes", "cowsql.Term", "cowsql.VotedFor",
 	"cowsql.StartIndex", "cowsql.LastIndex", "cowsql.LastTerm",
 }
 
 // TestNothingIsUnused: a function that only tests reach is waste, and a parsed
-// field that nothing reads is a missed finding or waste. What is deprecated is
-// there for programs that import it.
+// field that nothing reads is a missed finding or waste.
 func TestNothingIsUnused(t *testing.T) {
 	all := productPackages(t)
 	// What packages errors and io look for by itself.
@@ -145,7 +137,7 @@ func declared(f *ast.File) (out []declaration) {
 	ast.Inspect(f, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.FuncDecl:
-			if n.Name.Name != "main" && n.Name.Name != "_" && !strings.Contains(n.Doc.Text(), "\nDeprecated: ") {
+			if n.Name.Name != "main" && n.Name.Name != "_" {
 				out = append(out, declaration{n.Name, n.Recv != nil})
 			}
 		case *ast.StructType:

@@ -54,7 +54,7 @@ func BenchmarkArchive(b *testing.B) {
 	program := build.Program(b)
 	for _, command := range []struct{ name, arguments string }{
 		{"plan", "plan -o out.json"}, {"script", "plan -o out.sh"}, {"bundle", "bundle -o out.tar.zst"},
-		{"rank", "rank"}, {"tables", "dump --list"}, {"transactions", "extract --list"},
+		{"rank", "rank"}, {"tables", "dump --list"}, {"transactions", "transactions"},
 	} {
 		script := `cd "$3" && rm -f out.* && exec "$1" ` + command.arguments + ` "$2"`
 		measureSpace(b, command.name, otherFiles, script, program, archive, b.TempDir())

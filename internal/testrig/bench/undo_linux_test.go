@@ -93,7 +93,7 @@ func BenchmarkUndo(b *testing.B) {
 				timed(b, 0, "mariadb-backup", "--no-defaults", "--backup", "--user=root", socket, "--datadir="+node.Dir, "--target-dir="+backup+"/full")
 				selection := makeMistakes(sql, c.format, c.mistakes)
 				if len(c.mistakes) > 1 {
-					screen, _ := timed(b, 0, append([]string{program, "extract", backup, node.Dir, "--out", out + "-all"}, selection...)...)
+					screen, _ := timed(b, 0, append([]string{program, "undo", backup, node.Dir, "--out", out + "-all"}, selection...)...)
 					selection = append(selection, "--shape", shapeOfMistake.FindStringSubmatch(screen)[1])
 				}
 				inputs := []string{backup, node.Dir}
@@ -104,7 +104,7 @@ func BenchmarkUndo(b *testing.B) {
 				start := processorTime(b, syscall.RUSAGE_CHILDREN) + serverTime(b, node)
 				b.StartTimer()
 
-				_, peak = timed(b, 0, slices.Concat([]string{c.program, "extract", "--out", out}, inputs, selection)...)
+				_, peak = timed(b, 0, slices.Concat([]string{c.program, "undo", "--out", out}, inputs, selection)...)
 				timed(b, 0, append([]string{"bash", "-c", `"${@:2}" < "$1/undo.sql"`, "bash", out}, client...)...)
 				used += processorTime(b, syscall.RUSAGE_CHILDREN) + serverTime(b, node) - start
 				b.StopTimer()
@@ -131,5 +131,5 @@ func makeMistakes(sql func(format string, args ...any) string, format string, mi
 		position := strings.Fields(sql("SHOW MASTER STATUS; SET binlog_format = %s; %s", format, mistake))
 		starts = append(starts, position[0]+":"+position[1])
 	}
-	return []string{"--undo", "--from", starts[0], "--to", starts[len(starts)-1]}
+	return []string{"--from", starts[0], "--to", starts[len(starts)-1]}
 }

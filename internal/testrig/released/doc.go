@@ -1,3 +1,3 @@
-// Package released tests that the commands, flags, JSON keys and finding IDs of all releases remain. It also opens the
+// Package released tests what a release promises: the program has the names that the user docs show, and opens the
 // stored files of the formats that have no such test beside their code. It has only tests.
 package released

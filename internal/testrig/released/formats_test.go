@@ -40,20 +40,21 @@ func TestOutputsKeepTheirKeys(t *testing.T) {
 			require.NoError(t, json.Unmarshal(readFile(t, "testdata/outputs/"+name), &stored))
 			require.NoError(t, json.Unmarshal(jsonOf(t, args), &present))
 			assert.Equal(t, stored["schema"], present["schema"])
-			assertAllRemain(t, keysOf(stored, ""), keysOf(present, ""))
+			assert.Subset(t, keysOf(present, ""), keysOf(stored, ""))
 		})
 	}
 }
 
 func jsonOf(t *testing.T, args []string) []byte {
 	out := filepath.Join(t.TempDir(), "out")
-	if args[0] == "extract" {
+	writesDirectory := args[0] == "extract" || args[0] == "undo"
+	if writesDirectory {
 		args = append(args, "--out", out)
 	}
 
 	status, stdout, stderr := cli.Run(t, args...)
 	require.Contains(t, []int{0, 1}, status, stderr)
-	if args[0] == "extract" {
+	if writesDirectory {
 		return readFile(t, filepath.Join(out, "MANIFEST.json"))
 	}
 	return stdout

@@ -64,7 +64,7 @@ func Fields(b *analyze.AnswerBlock) []Field {
 	return lists.Where(fields, func(f Field) bool { return len(f.Lines) > 0 })
 }
 
-// parts returns the parts of an answer's headline. An answer that another program has built has none.
+// parts returns the parts of an answer's headline, and derives them if it has none.
 func parts(c *analyze.Cluster) analyze.AnswerParts {
 	p := c.Answer.Parts
 	if len(p.Causes)+len(p.State)+len(p.First) > 0 || p.Do != "" {

@@ -212,7 +212,7 @@ func offers(c *analyze.Cluster) []analyze.BlockLine {
 		}
 
 		// The reason alone would be no instruction.
-		isAction := x.IsBackup || x.Work != nil && x.Work.Server != analyze.Untouched
+		isAction := x.IsBackup || x.Work != nil && x.Server() != analyze.Untouched
 		isStep := !phrase.IsUndecided(&c.Answer) && x.Task() == ""
 		switch {
 		case (isAction || isStep) && x.Does != "":

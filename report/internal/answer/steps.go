@@ -34,7 +34,7 @@ func HasOutline(c *analyze.Cluster) bool {
 
 // needsCare reports whether a command stops a server or changes files, so that it must be read with its guards.
 func needsCare(x analyze.Command) bool {
-	return x.Changes || x.Repairs || x.Block != nil || step.Of(x).Effect.Has(step.Stops)
+	return x.Changes || x.Repairs || x.Block != nil || x.Spec.Effect.Has(step.Stops)
 }
 
 // HasSteps reports whether the commands stand beside the block, and not in it.

@@ -41,9 +41,10 @@ func (r result) isBase() bool { return r.plan.Base == r.node && r.isKept() }
 func (r result) startOf(node string) int {
 	return slices.IndexFunc(r.plan.Commands, func(c analyze.Command) bool {
 		if c.Work == nil { // a manual plan ends with its start
-			return c.On(node) && c == r.plan.Commands[len(r.plan.Commands)-1]
+			last := &r.plan.Commands[len(r.plan.Commands)-1]
+			return c.On(node) && c.Node == last.Node && c.Run == last.Run
 		}
-		return c.On(node) && c.Work.Server >= analyze.Starts
+		return c.On(node) && c.Server() >= analyze.Starts
 	})
 }
 

@@ -25,7 +25,7 @@ BEGIN
     CALL refuse(CONCAT('a column of ', shown, ' was dropped or renamed later; add it or rename it and load again'));
   END IF;
 
-  CALL refuse((SELECT CONCAT('the column ', MIN(name), ' of ', shown, ' was added later and would lose its values; extract --undo keeps it')
+  CALL refuse((SELECT CONCAT('the column ', MIN(name), ' of ', shown, ' was added later and would lose its values; lastwrite undo keeps it')
     FROM definitions WHERE is_replaced AND staged_kind IS NULL));
   CALL refuse((SELECT CONCAT('the column ', MIN(name), ' of ', shown, ' has another type now; take the rows from a copy (dump --into)')
     FROM definitions WHERE staged_kind <> live_kind OR refuses_null));
@@ -68,7 +68,7 @@ BEGIN
   SELECT live_database, live_table, label INTO in_database, in_table, shown FROM targets WHERE number = target;
 
   -- In MariaDB 12, event_manipulation can list several events (MariaDB/server sql/sql_show.cc store_trigger).
-  CALL refuse((SELECT CONCAT('the trigger ', MIN(trigger_name), ' of ', shown, ' would fire; see Triggers in: lastwrite help live-tables')
+  CALL refuse((SELECT CONCAT('the trigger ', MIN(trigger_name), ' of ', shown, ' would fire; see Triggers in: lastwrite help manual undo')
     FROM information_schema.triggers WHERE event_object_schema = in_database AND event_object_table = in_table
     AND EXISTS (SELECT 1 FROM tasks WHERE number = target AND LOCATE(CAST(UPPER(phase) AS BINARY), CAST(event_manipulation AS BINARY)) > 0)
     AND LOCATE('@lastwrite_is_loading', action_statement) = 0));

@@ -90,7 +90,7 @@ BEGIN
       ' WHERE lastwrite_cause = @lastwrite_rejected OR lastwrite_cause LIKE ''% refers to it'''));
     IF @lastwrite_found > 0 THEN
       CALL print_withheld(target);
-      CALL refuse((SELECT CONCAT(@lastwrite_found, ' of the rows of ', label, ' cannot be replaced: ', @lastwrite_cause, '; extract --undo withholds such rows')
+      CALL refuse((SELECT CONCAT(@lastwrite_found, ' of the rows of ', label, ' cannot be replaced: ', @lastwrite_cause, '; lastwrite undo withholds such rows')
         FROM targets WHERE number = target));
     END IF;
     SET target = (SELECT MIN(number) FROM results.summary WHERE withheld > 0 AND number > target);

@@ -212,7 +212,7 @@ func (h pairHistory) checkTarget(s *plainServer) {
 		h.spare.run(t, mistake)
 
 		out := filepath.Join(t.TempDir(), "undo")
-		cli.Run(t, "extract", backup, h.archiveLogs(s, "logs/last"), "--undo", "--from", at, "--to", at, "--out", out)
+		cli.Run(t, "undo", backup, h.archiveLogs(s, "logs/last"), "--from", at, "--to", at, "--out", out)
 		sql, err := os.ReadFile(filepath.Join(out, "undo.sql"))
 		require.NoError(t, err)
 
@@ -254,10 +254,10 @@ func TestDirectoryTarget(t *testing.T) {
 	require.NoError(t, h.load(own, sql))
 	assert.Equal(t, [][]string{want, want}, [][]string{h.orders(own), h.orders(other)})
 
-	_, _, refusal := cli.Run(t, "extract", copies, "--list")
+	_, _, refusal := cli.Run(t, "transactions", copies)
 	assert.Contains(t, refusal, "production/2026-03-02", "the logs of either server may be meant")
 	for _, name := range []string{"production/2026-03-02", "staging/2026-03-01"} {
-		_, list, _ := cli.Run(t, "extract", copies, "--list", "--node", name)
+		_, list, _ := cli.Run(t, "transactions", copies, "--node", name)
 		assert.Contains(t, string(list), name)
 	}
 }

@@ -127,13 +127,13 @@ func (r *undoRound) undoAndCompare(table, input string) {
 		paths = []string{t.TempDir()}
 		mustShell(t, `cp "$1"/bin.*[0-9] "$2" && gzip -1 "$2"/*`, r.path("data"), paths[0])
 	}
-	status, list := lastwrite(slices.Concat([]string{"extract", "--list", "--table", r.live + "." + table}, paths)...)
+	status, list := lastwrite(slices.Concat([]string{"transactions", "--table", r.live + "." + table}, paths)...)
 	require.Zero(t, status, list)
 	require.Contains(t, list, "lastwrite undo ")
 	position := listedMistake.FindStringSubmatch(list)[1]
 
 	out := filepath.Join(t.TempDir(), "undo")
-	status, page := lastwrite(slices.Concat([]string{"extract", "--undo", "--from", position, "--to", position, "--out", out}, paths)...)
+	status, page := lastwrite(slices.Concat([]string{"undo", "--from", position, "--to", position, "--out", out}, paths)...)
 	require.LessOrEqual(t, status, 1, page)
 	var summary struct {
 		Withheld int `json:"withheld_rows"`

@@ -210,7 +210,7 @@ func (l *lifetime) run() {
 	l.enter(0, "verify", "backup", "--latest", "--max-age", "26h", "--max-backup-age", "26h", "--fail-on", "warning")
 
 	undo := filepath.Join(t.TempDir(), "undo")
-	l.enter(0, "extract", "backup", "var/lib/mysql", "--undo", "--from", updated, "--to", updated, "--out", undo)
+	l.enter(0, "undo", "backup", "var/lib/mysql", "--from", updated, "--to", updated, "--out", undo)
 	require.NoError(t, testhost.Copy(t.Context(), undo, l.host.Path("/undo")))
 	mustRun(t, l.host, l.either("mariadb", "mysql")+" < /undo/undo.sql")
 	l.assertRows()

@@ -185,8 +185,8 @@ var (
 
 // repair runs the three commands of the guide.
 func (u *busyTrial) repair(database string, mistake blogMistake, begun time.Time) (screens string, isLoaded bool, outcomes []string) {
-	common := []string{"extract", "backup", u.dataDir, "--table", database + "." + mistake.table}
-	list, messages, _ := u.lastwrite(append(common, "--list", "--from", begun.Format(time.TimeOnly))...)
+	common := []string{"backup", u.dataDir, "--table", database + "." + mistake.table}
+	list, messages, _ := u.lastwrite(slices.Concat([]string{"transactions", "--from", begun.Format(time.TimeOnly)}, common)...)
 	screens = list + messages
 	lines := lists.Where(strings.Split(list, "\n"), func(line string) bool { return groupFlags.MatchString(line) || listedAt.MatchString(line) })
 	at := slices.IndexFunc(lines, regexp.MustCompile(mistake.line).MatchString)
@@ -204,9 +204,9 @@ func (u *busyTrial) repair(database string, mistake blogMistake, begun time.Time
 		selection = strings.Fields(groupFlags.FindStringSubmatch(lines[at])[1])
 	}
 	if mistake.task == "delete_accounts" { // Django deletes the children itself
-		common = common[:3]
+		common = common[:2]
 	}
-	summary, messages, status := u.lastwrite(slices.Concat(common, selection, []string{"--undo", "--out", "undo"})...)
+	summary, messages, status := u.lastwrite(slices.Concat([]string{"undo", "--out", "undo"}, common, selection)...)
 	screens += summary + messages
 	if status > 1 || !strings.Contains(summary, " < undo/undo.sql") {
 		return screens, false, append(outcomes, "refused")

@@ -240,12 +240,12 @@ func TestAdviceNamesCommandsThatRun(t *testing.T) {
 		start := u.write("STATEMENT", c.mistake)
 		u.archive()
 
-		screen, messages, _ := u.lastwrite("extract", "backup", "--undo", "--from", start, "--to", start, "--out", "undo")
+		screen, messages, _ := u.lastwrite("undo", "backup", "--from", start, "--to", start, "--out", "undo")
 		_, _, status := u.lastwrite("dump", "backup", "--table", "live.t", "--until", start)
 		assert.Equal(t, c.isAdvised, status == 0, c)
 		assert.Equal(t, c.isAdvised, strings.Contains(screen, "lastwrite dump "), screen+messages)
 	}
 
-	list, _, _ := u.lastwrite("extract", "backup", "--list")
+	list, _, _ := u.lastwrite("transactions", "backup")
 	assert.Equal(t, *mySQLDir != "", strings.Contains(list, "| mysql\n"), list)
 }

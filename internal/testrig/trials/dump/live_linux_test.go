@@ -239,11 +239,11 @@ func (u *liveTrial) archive() {
 	u.shell(`cp "source/$1" backup`, log)
 }
 
-// undo returns the SQL and the screen of extract --undo.
+// undo returns the SQL and the screen of undo.
 func (u *liveTrial) undo(from, to string, flags ...string) (sql, screen string) {
 	u.Helper()
 	require.NoError(u, os.RemoveAll(filepath.Join(u.dir, "undo")))
-	screen, messages, status := u.lastwrite(append([]string{"extract", "backup", "--undo", "--from", from, "--to", to, "--out", "undo"}, flags...)...)
+	screen, messages, status := u.lastwrite(append([]string{"undo", "backup", "--from", from, "--to", to, "--out", "undo"}, flags...)...)
 	u.isPartial = strings.Contains(screen, "The undo is incomplete")
 	require.Equal(u, rank.Int(u.isPartial), status, screen+messages)
 	text, err := os.ReadFile(filepath.Join(u.dir, "undo", "undo.sql"))

@@ -27,7 +27,7 @@ func (u *liveTrial) undoRowEvents(mistake string, hasDefinitions bool) string {
 
 func (u *liveTrial) undoFrom(input, start string) string {
 	u.shell("rm -rf undo")
-	screen, messages, status := u.lastwrite("extract", input, "--undo", "--from", start, "--to", start, "--out", "undo")
+	screen, messages, status := u.lastwrite("undo", input, "--from", start, "--to", start, "--out", "undo")
 	require.Zero(u, status, screen+messages)
 	return u.undoFile("undo.sql")
 }

@@ -99,7 +99,7 @@ func (u *untilTrial) work() {
 			}
 			var gtid string
 			r.at, gtid = u.position()
-			if r.until = r.oneOf(fmt.Sprint(r.at.file, ":", r.at.offset), gtid, ""); r.until == "" { // extract --list has to find it
+			if r.until = r.oneOf(fmt.Sprint(r.at.file, ":", r.at.offset), gtid, ""); r.until == "" { // transactions has to find it
 				u.run(r.history, []string{"SET foreign_key_checks = 0", "DROP TABLE t", "SET foreign_key_checks = 1"})
 			}
 		}
@@ -134,7 +134,7 @@ var latestPoint = regexp.MustCompile(`latest exact point is --until (bin\.\d+):(
 
 // dumpAll adds a request for the point that each refusal offers.
 func (u *untilTrial) dumpAll() {
-	list := u.shell(`"$1" extract chain --list --table t --min-rows 1000`, u.program)
+	list := u.shell(`"$1" transactions chain --table t --min-rows 1000`, u.program)
 	for _, r := range slices.Clone(u.requests) {
 		if r.until == "" {
 			m := regexp.MustCompile(`--until (\S+) .* in ` + r.database + "  DROP TABLE `t`.*<== DROP").FindStringSubmatch(list)

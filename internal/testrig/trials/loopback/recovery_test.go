@@ -3,7 +3,6 @@
 package loopback
 
 import (
-	"cmp"
 	"os"
 	"path/filepath"
 	"slices"
@@ -93,21 +92,21 @@ func (tr *trial) carryOut(plan analyze.Plan) error {
 	for _, c := range plan.Commands {
 		nodes := lists.Where(tr.cluster.Nodes, func(n *realserver.Node) bool { return c.On(n.Name) })
 		var err error
-		switch work := cmp.Or(c.Work, &analyze.Work{}); {
-		case plan.Replay != nil && work.Takes == ".":
+		switch {
+		case plan.Replay != nil && c.Spec.Object.Takes == ".":
 			err = replay(nodes[0])
 		case c.Changes:
 			for i := 0; i < len(nodes) && err == nil; i++ {
 				paths := strings.NewReplacer("/var/lib/mysql", nodes[i].Dir, " /var/lib ", " "+filepath.Dir(nodes[i].Dir)+" ")
 				err = nodes[i].Shell(tr.Context(), hostFunctions+paths.Replace(c.Run))
 			}
-		case work.Server == analyze.Forms:
+		case c.Server() == analyze.Forms:
 			err = tr.startAsUnit(nodes, "--wsrep-new-cluster")
-		case work.Server == analyze.Starts && c.Later: // joiners start one at a time
+		case c.Server() == analyze.Starts && c.Later: // joiners start one at a time
 			for i := 0; i < len(nodes) && err == nil; i++ {
 				err = tr.startAsUnit(nodes[i : i+1])
 			}
-		case work.Server == analyze.Starts:
+		case c.Server() == analyze.Starts:
 			err = tr.startAsUnit(nodes)
 		}
 		if err != nil {

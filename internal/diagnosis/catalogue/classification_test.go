@@ -1,4 +1,4 @@
-package messages_test
+package catalogue_test
 
 import (
 	"strings"
@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
 )
 
 // TestClassification: lines that resemble those of another section get their own answer, and
@@ -129,7 +129,7 @@ func TestClassification(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.line, func(t *testing.T) {
-			found := messages.Find(tt.line)
+			found := catalogue.Find(tt.line)
 			if tt.title == "" {
 				assert.Empty(t, found)
 				return

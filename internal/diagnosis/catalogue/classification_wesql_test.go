@@ -1,4 +1,4 @@
-package messages_test
+package catalogue_test
 
 import (
 	"testing"
@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
 )
 
 // TestWeSQLClassification: a word that both errors and notes contain does not decide the answer.
@@ -56,7 +56,7 @@ func TestWeSQLClassification(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.line, func(t *testing.T) {
-			found := messages.Find(tt.line)
+			found := catalogue.Find(tt.line)
 			if tt.matches {
 				require.Len(t, found, 1)
 			}

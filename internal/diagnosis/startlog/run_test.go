@@ -1,4 +1,4 @@
-package messages_test
+package startlog_test
 
 import (
 	"bytes"
@@ -10,18 +10,19 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/docs/messages"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 )
 
-func lastRun(t *testing.T, log string) *messages.Run {
+func lastRun(t *testing.T, log string) *startlog.Run {
 	t.Helper()
-	run, err := messages.LastRun(strings.NewReader(log), int64(len(log)))
+	run, err := startlog.ReadLastRun(strings.NewReader(log), int64(len(log)))
 	require.NoError(t, err)
 	return run
 }
 
-func clause(c *messages.Cause) string {
+func clause(c *startlog.Cause) string {
 	if c == nil {
 		return "none"
 	}
@@ -34,24 +35,24 @@ func clause(c *messages.Cause) string {
 func TestLastRunOfRealLogs(t *testing.T) {
 	tests := []struct {
 		log         string
-		state       messages.State
+		state       startlog.State
 		cause, peer string // expressions
 	}{
-		{"expired-certificate", messages.Failed, "^the TLS certificate .* expired", "none"},
-		{"dns", messages.Failed, "^DNS does not resolve", "none"},
-		{"port-4567-joiner", messages.Failed, "^probably .* port 4567", "none"},
-		{"port-4567-member", messages.Running, "none", "none"},
-		{"port-4568-hanging", messages.Starting, "none", "none"},
-		{"port-4568-donor", messages.Stopping, "none", "IST port 4568"},
-		{"incus-pool-patch", messages.Failed, "^a storage pool", "none"},
-		{"loopback-joiner", messages.Failed, "^the joiner .* loopback", "none"},
-		{"cluster-name-joiner", messages.Failed, "none", "none"},
-		{"cluster-name-member", messages.Stopped, "none", "wsrep_cluster_name differs"},
-		{"sst-password-joiner", messages.Failed, "none", "none"},
-		{"sst-password-donor", messages.Stopped, "none", "password of wsrep_sst_auth"},
-		{"backup-stray-directory", messages.Failed, "cannot read a subdirectory", "none"},
-		{"backup-completed", messages.Stopped, "none", "none"},
-		{"no-quorum", messages.NonPrimary, "none", "none"},
+		{"expired-certificate", startlog.Failed, "^the TLS certificate .* expired", "none"},
+		{"dns", startlog.Failed, "^DNS does not resolve", "none"},
+		{"port-4567-joiner", startlog.Failed, "^probably .* port 4567", "none"},
+		{"port-4567-member", startlog.Running, "none", "none"},
+		{"port-4568-hanging", startlog.Starting, "none", "none"},
+		{"port-4568-donor", startlog.Stopping, "none", "IST port 4568"},
+		{"incus-pool-patch", startlog.Failed, "^a storage pool", "none"},
+		{"loopback-joiner", startlog.Failed, "^the joiner .* loopback", "none"},
+		{"cluster-name-joiner", startlog.Failed, "none", "none"},
+		{"cluster-name-member", startlog.Stopped, "none", "wsrep_cluster_name differs"},
+		{"sst-password-joiner", startlog.Failed, "none", "none"},
+		{"sst-password-donor", startlog.Stopped, "none", "password of wsrep_sst_auth"},
+		{"backup-stray-directory", startlog.Failed, "cannot read a subdirectory", "none"},
+		{"backup-completed", startlog.Stopped, "none", "none"},
+		{"no-quorum", startlog.NonPrimary, "none", "none"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.log, func(t *testing.T) {
@@ -73,7 +74,7 @@ func TestLastRunOfRealLogs(t *testing.T) {
 func TestSELinuxDenials(t *testing.T) {
 	const record = `type=AVC msg=audit(1.1:4): avc:  denied  { %s } for  pid=3 comm=%q %s scontext=system_u:system_r:mysqld_t:s0 tclass=tcp_socket`
 	isBlamed := func(line string) bool {
-		found := messages.Find(line)
+		found := catalogue.Find(line)
 		return len(found) > 0 && strings.Contains(found[0].Title, "SELinux")
 	}
 	assert.True(t, isBlamed(fmt.Sprintf(record, "name_connect", "socat", "dest=4444")))
@@ -99,27 +100,27 @@ func TestLastRun(t *testing.T) {
 	}
 	tests := []struct {
 		name, log string
-		state     messages.State
+		state     startlog.State
 		cause     string
 	}{
-		{"a later good start supersedes", connecting + unresolved + timeout + connecting + unresolved + synced, messages.Running, "none"},
-		{"a restart that has only begun does not", connecting + unresolved + timeout + started, messages.Failed, "^probably DNS"},
-		{"a position query does not", connecting + unresolved + timeout + recovery, messages.Failed, "^probably DNS"},
-		{"a stale name does not explain damage", connecting + unresolved + redo + aborting, messages.Failed, "none"},
-		{"nor a timeout among peers", connecting + unresolved + established("10.0.0.2") + timeout, messages.Failed, "none"},
-		{"loopback among hosts", connecting + established("10.0.0.2") + loopback + noState, messages.Failed, "loopback"},
-		{"loopback on one host", connecting + established("127.0.0.1") + loopback + noState, messages.Failed, "none"},
-		{"open for clients, but not synced", connecting + primary + ready, messages.Starting, "none"},
-		{"an ordinary crash", connecting + synced + at + "[ERROR] mysqld got signal 11 ;\n", messages.Crashed, "none"},
+		{"a later good start supersedes", connecting + unresolved + timeout + connecting + unresolved + synced, startlog.Running, "none"},
+		{"a restart that has only begun does not", connecting + unresolved + timeout + started, startlog.Failed, "^probably DNS"},
+		{"a position query does not", connecting + unresolved + timeout + recovery, startlog.Failed, "^probably DNS"},
+		{"a stale name does not explain damage", connecting + unresolved + redo + aborting, startlog.Failed, "none"},
+		{"nor a timeout among peers", connecting + unresolved + established("10.0.0.2") + timeout, startlog.Failed, "none"},
+		{"loopback among hosts", connecting + established("10.0.0.2") + loopback + noState, startlog.Failed, "loopback"},
+		{"loopback on one host", connecting + established("127.0.0.1") + loopback + noState, startlog.Failed, "none"},
+		{"open for clients, but not synced", connecting + primary + ready, startlog.Starting, "none"},
+		{"an ordinary crash", connecting + synced + at + "[ERROR] mysqld got signal 11 ;\n", startlog.Crashed, "none"},
 		{"a harmless error before the cause", started + at + "[ERROR] Incorrect definition of table mysql.event\n" +
-			at + "[ERROR] Can't start server: Bind on TCP/IP port. Got error: 98: Address already in use\n" + aborting, messages.Failed, "^its port"},
-		{"an unknown option", started + at + "[ERROR] mariadbd: unknown variable 'wsrep_sst_metod=rsync'\n" + aborting, messages.Failed, "option is unknown"},
-		{"a rotated log", client + at + "[ERROR] mariadbd: Disk is full writing './x'\n", messages.UnknownState, "none"},
-		{"Incus", incus, messages.Failed, "holds the daemon's port"},
-		{"Incus, started again", incus + "Mar 01 04:01:00 h systemd[1]: Started incus.service - Incus.\n", messages.Running, "none"},
-		{"MicroK8s", "Jun 03 08:15:21 h microk8s.daemon-k8s-dqlite[5]: Error: unknown flag: --gone\n", messages.Failed, "flag"},
-		{"Manticore", "[Sun Aug 24 13:32:00.231 2025] [25] FATAL: bind() failed on 10.0.0.1: Address already in use\n", messages.Failed, "holds its port"},
-		{"empty", "", messages.UnknownState, "none"},
+			at + "[ERROR] Can't start server: Bind on TCP/IP port. Got error: 98: Address already in use\n" + aborting, startlog.Failed, "^its port"},
+		{"an unknown option", started + at + "[ERROR] mariadbd: unknown variable 'wsrep_sst_metod=rsync'\n" + aborting, startlog.Failed, "option is unknown"},
+		{"a rotated log", client + at + "[ERROR] mariadbd: Disk is full writing './x'\n", startlog.UnknownState, "none"},
+		{"Incus", incus, startlog.Failed, "holds the daemon's port"},
+		{"Incus, started again", incus + "Mar 01 04:01:00 h systemd[1]: Started incus.service - Incus.\n", startlog.Running, "none"},
+		{"MicroK8s", "Jun 03 08:15:21 h microk8s.daemon-k8s-dqlite[5]: Error: unknown flag: --gone\n", startlog.Failed, "flag"},
+		{"Manticore", "[Sun Aug 24 13:32:00.231 2025] [25] FATAL: bind() failed on 10.0.0.1: Address already in use\n", startlog.Failed, "holds its port"},
+		{"empty", "", startlog.UnknownState, "none"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -150,12 +151,12 @@ func TestLastRunReadsFromTheEnd(t *testing.T) {
 	noise := bytes.Repeat([]byte(client), 20_000)
 	log := append(bytes.Clone(noise), fixtures.Log(t, "dns")...)
 	in := &countingReader{ReaderAt: bytes.NewReader(log)}
-	run, err := messages.LastRun(in, int64(len(log)))
+	run, err := startlog.ReadLastRun(in, int64(len(log)))
 	require.NoError(t, err)
 	assert.NotNil(t, run.Cause)
 	assert.Less(t, in.bytes, len(log)/3)
 
-	assert.Equal(t, messages.NonPrimary, lastRun(t, string(fixtures.Log(t, "no-quorum"))+string(noise)).State, "milestones before the tail count")
+	assert.Equal(t, startlog.NonPrimary, lastRun(t, string(fixtures.Log(t, "no-quorum"))+string(noise)).State, "milestones before the tail count")
 }
 
 func FuzzLastRun(f *testing.F) {

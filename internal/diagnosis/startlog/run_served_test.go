@@ -1,4 +1,4 @@
-package messages
+package startlog
 
 import (
 	"strings"
@@ -16,13 +16,14 @@ func TestLastServedRunSkipsFailedStarts(t *testing.T) {
 		"2026-03-01 21:29:59+00:00 [Note] [Entrypoint]: a line of the next start\n"
 	failed := strings.Repeat("2026-03-01 21:30:00"+start+"2026-03-01 21:30:31 0 [ERROR] Aborting\n", 3)
 
-	run, changed, err := LastServedRun(strings.NewReader(served+failed), int64(len(served+failed)))
+	history, err := Read(strings.NewReader(served+failed), int64(len(served+failed)))
 	require.NoError(t, err)
+	run := history.Served()
 	require.NotNil(t, run)
 	assert.Equal(t, Running, run.State)
-	assert.Equal(t, "20:00:05", changed.Format(time.TimeOnly))
+	assert.Equal(t, "20:00:05", run.Changed.Format(time.TimeOnly))
 
-	run, _, err = LastServedRun(strings.NewReader(failed), int64(len(failed)))
+	history, err = Read(strings.NewReader(failed), int64(len(failed)))
 	require.NoError(t, err)
-	assert.Nil(t, run)
+	assert.Nil(t, history.Served())
 }

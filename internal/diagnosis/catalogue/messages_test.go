@@ -1,4 +1,4 @@
-package messages_test
+package catalogue_test
 
 import (
 	"regexp"
@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
 )
 
 // TestFind: lines as people paste them.
@@ -60,7 +60,7 @@ func TestFind(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			found := messages.Find(tt.line)
+			found := catalogue.Find(tt.line)
 			if tt.want == "" {
 				assert.Empty(t, found)
 				return
@@ -80,24 +80,24 @@ func TestFamilies(t *testing.T) {
 		"[ERROR] [MY-025038] [Repl] Could not open log file.":         "wesql",
 		"[ERROR] [MY-000000] [WSREP] wsrep::connect(gcomm://) failed": "galera",
 	} {
-		found := messages.Find(line)
+		found := catalogue.Find(line)
 		if assert.Len(t, found, 1, line) {
 			assert.Equal(t, family, found[0].Family, line)
 		}
 	}
-	assert.Len(t, messages.Find("Could not open log file."), 2, "nothing tells whose it is")
-	assert.Empty(t, messages.Find("mariadbd: compaction failed"), "a message of another program")
+	assert.Len(t, catalogue.Find("Could not open log file."), 2, "nothing tells whose it is")
+	assert.Empty(t, catalogue.Find("mariadbd: compaction failed"), "a message of another program")
 }
 
 // TestSharedLibrary: an answer of MariaDB's pages says how it holds in a program
 // that shares only a library with it.
 func TestSharedLibrary(t *testing.T) {
 	const line = "Local state seqno is undefined"
-	found := messages.Find("[Tue Mar  3 04:05:06.123 2026] [812] WARNING: " + line)
+	found := catalogue.Find("[Tue Mar  3 04:05:06.123 2026] [812] WARNING: " + line)
 	require.Len(t, found, 1)
 	assert.Contains(t, found[0].Meaning, "`searchd`")
 	assert.Empty(t, found[0].Findings, "they are about MariaDB")
-	found = messages.Find("[Warning] WSREP: " + line)
+	found = catalogue.Find("[Warning] WSREP: " + line)
 	require.Len(t, found, 1)
 	assert.NotContains(t, found[0].Meaning, "searchd")
 	assert.NotEmpty(t, found[0].Findings)
@@ -110,7 +110,7 @@ func TestBootstrapAdvice(t *testing.T) {
 		`--cluster-reset|cluster recover-from-quorum-loss|\b[Bb]ootstrap (?:that one|the (?:most|node|component)|from it|an(?:other)? (?:one|intact))|Start the cluster from`)
 	asks := regexp.MustCompile(`another node still runs|no other node runs|[Ii]f all (?:nodes )?are down`)
 	advising := 0
-	for _, a := range messages.All() {
+	for _, a := range catalogue.All() {
 		if at := forces.FindStringIndex(a.Next); at != nil {
 			advising++
 			assert.Regexp(t, asks, a.Next[:at[0]], a.Title)

@@ -1,4 +1,4 @@
-package messages_test
+package startlog_test
 
 import (
 	"errors"
@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 )
 
 const (
@@ -29,22 +29,20 @@ func TestReadLog(t *testing.T) {
 		name, log string
 		cause     string // beginning of the title
 		line      int64
-		served    bool
 	}{
-		{"the cause is before its consequences", started + redo + plugin + aborting, "The redo log was written by another version", 2, false},
-		{"only the last start counts", started + redo + aborting + started + plugin + aborting, "InnoDB does not start", 5, false},
-		{"killed while it served", started + ready + client, "", 0, true},
-		{"stopped cleanly", started + ready + stopped, "", 0, false},
-		{"an error long before the last one", started + ready + strings.Replace(redo, "4:00:02", "4:20:00", 1) + strings.Replace(aborting, "4:00:02", "4:50:00", 1), "The start failed", 4, true},
-		{"of the journal", "Mar 01 04:00:02 host incusd[9]: time=\"2026-03-01T04:00:02Z\" level=error msg=\"Failed to start the daemon\" err=\"raft_start(): io: closed segment 1-2 is past last snapshot snapshot-1-1-1\"\n", "Entries are missing", 1, false},
-		{"long lines and no end", strings.Repeat("x", 200_000) + "\n" + strings.TrimSuffix(redo, "\n"), "The redo log was written", 2, false},
-		{"empty", "", "", 0, false},
+		{"the cause is before its consequences", started + redo + plugin + aborting, "The redo log was written by another version", 2},
+		{"only the last start counts", started + redo + aborting + started + plugin + aborting, "InnoDB does not start", 5},
+		{"killed while it served", started + ready + client, "", 0},
+		{"stopped cleanly", started + ready + stopped, "", 0},
+		{"an error long before the last one", started + ready + strings.Replace(redo, "4:00:02", "4:20:00", 1) + strings.Replace(aborting, "4:00:02", "4:50:00", 1), "The start failed", 4},
+		{"of the journal", "Mar 01 04:00:02 host incusd[9]: time=\"2026-03-01T04:00:02Z\" level=error msg=\"Failed to start the daemon\" err=\"raft_start(): io: closed segment 1-2 is past last snapshot snapshot-1-1-1\"\n", "Entries are missing", 1},
+		{"long lines and no end", strings.Repeat("x", 200_000) + "\n" + strings.TrimSuffix(redo, "\n"), "The redo log was written", 2},
+		{"empty", "", "", 0},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			log, err := messages.ReadLog(strings.NewReader(tt.log))
+			log, err := startlog.ReadLog(strings.NewReader(tt.log))
 			require.NoError(t, err)
-			assert.Equal(t, tt.served, log.Served)
 			if tt.cause == "" {
 				assert.Nil(t, log.Cause)
 				return
@@ -60,7 +58,7 @@ func TestReadLog(t *testing.T) {
 func TestLargeLog(t *testing.T) {
 	const refused, refusals = "2026-03-01  4:30:00 9 [Warning] Access denied for user 'x'@'10.0.0.1' (using password: YES)\n", 50_000
 	undated := strings.TrimPrefix(redo, "2026-03-01  4:00:02 0 ")
-	log, err := messages.ReadLog(strings.NewReader(started + ready + strings.Repeat(refused, refusals) + undated))
+	log, err := startlog.ReadLog(strings.NewReader(started + ready + strings.Repeat(refused, refusals) + undated))
 	require.NoError(t, err)
 	assert.EqualValues(t, refusals+3, log.Lines)
 	require.Len(t, log.Events, 4)
@@ -73,18 +71,8 @@ func TestLargeLog(t *testing.T) {
 // TestUnreadableLog: what was read until an error counts.
 func TestUnreadableLog(t *testing.T) {
 	broken := errors.New("broken")
-	log, err := messages.ReadLog(io.MultiReader(strings.NewReader(started+redo), iotest.ErrReader(broken)))
+	log, err := startlog.ReadLog(io.MultiReader(strings.NewReader(started+redo), iotest.ErrReader(broken)))
 	assert.ErrorIs(t, err, broken)
 	require.NotNil(t, log.Cause)
 	assert.EqualValues(t, 2, log.Cause.Line)
-}
-
-func TestHarmless(t *testing.T) {
-	for line, want := range map[string]bool{
-		"[Sun Aug 24 13:31:23.343 2025] [2571110] Using local time zone '/etc/localtime'": true,
-		"discarding segment 0000000000000281-0000000000000300":                            false,
-		"[ERROR] the moon is full": false,
-	} {
-		assert.Equal(t, want, messages.Harmless(line), line)
-	}
 }

@@ -1,4 +1,4 @@
-package messages_test
+package catalogue_test
 
 import (
 	"testing"
@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/docs/messages"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
 )
 
 // TestCowsqlClassification: a line gets the answer of a section only if the section is about it.
@@ -102,7 +102,7 @@ func TestCowsqlClassification(t *testing.T) {
 	for title, lines := range tests {
 		for _, line := range lines {
 			t.Run(line, func(t *testing.T) {
-				found := messages.Find(line)
+				found := catalogue.Find(line)
 				if title == none {
 					assert.Empty(t, found)
 					return
@@ -125,7 +125,7 @@ func TestCowsqlAdvice(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.line, func(t *testing.T) {
-			found := messages.Find(tt.line)
+			found := catalogue.Find(tt.line)
 			require.Len(t, found, 1)
 			assert.Contains(t, found[0].Next, tt.says)
 			assert.NotContains(t, found[0].Next, tt.omits)
