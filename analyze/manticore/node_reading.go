@@ -243,19 +243,3 @@ func (r *reading) Missing() []string {
 	}
 	return out
 }
-
-// Recall implements analyze.Reading: it restores what Evidence stored in a bundle.
-func (r *reading) Recall(data []byte) error {
-	var k Evidence
-	if err := analyze.DecodeOldEvidence(data, evidenceSchema, rearrange, &k); err != nil {
-		return err
-	}
-	for _, name := range slices.Sorted(maps.Keys(k.Files)) {
-		if f := k.Files[name]; f == nil || *f == (File{}) {
-			return fmt.Errorf("%s: its evidence is missing", name)
-		}
-	}
-	r.files = k.Files
-	r.isRecalled = true
-	return nil
-}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
 // observeServers corrects the forecasts of the hosts whose servers run: what counts there is what they serve.
@@ -25,19 +24,6 @@ func observeServers(hosts []*host) {
 		}
 		h.replay()
 	}
-}
-
-// completeReply derives the state from the stored variables. Bundles of earlier releases can lack it.
-func (h *host) completeReply() {
-	seen := &h.Node.Observed
-	if seen.Facts == nil || seen.Facts.Reply == nil || seen.Facts.Reply.State != "" {
-		return
-	}
-
-	facts, reply := *seen.Facts, *seen.Facts.Reply // the originals belong to the input
-	reply.State = nodestate.ManticoreState(reply.Values)
-	facts.Reply = &reply
-	seen.Facts = &facts
 }
 
 // hasLostViewToNewHistory reports whether half of the node's last Primary Component has a younger state UUID by now. The node

@@ -109,24 +109,6 @@ func areWrittenTogether(chunkTime, metaTime string) bool {
 	return chunkErr != nil || metaErr != nil || meta.Sub(chunk) < 5*time.Second
 }
 
-// storedCensus returns the Census of a table. Bundles of earlier releases can have a Rewind without any contradicted
-// document on a member, which may have received the table. That is only a doubt.
-func (h *host) storedCensus(name string) *Census {
-	stored := h.files.at(h.Tables[name].Base + ".meta").Census
-	if stored == nil || stored.Rewind == nil || stored.Rewind.Documents > 0 {
-		return stored
-	}
-	origin := h.logOrigin(name)
-	if origin.isOwn() && origin.mayFollowMerge {
-		return stored
-	}
-
-	census := *stored
-	census.Rewind = nil
-	census.IsUncertain = origin.isOwn() || origin.mayFollowMerge
-	return &census
-}
-
 // uncountedRewind is for a table without a Census, such as one with columnar attributes.
 func (h *host) uncountedRewind(name string) *Rewind {
 	t := h.Tables[name]

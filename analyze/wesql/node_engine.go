@@ -201,24 +201,6 @@ type repairedFile struct {
 // self stands for the node itself in the parts of a repairedFile.
 const self = "self"
 
-// allRepairs are those of an engine for a node. In old bundles a mended engine
-// can have more.
-func (e *engine) allRepairs(node string) []repairedFile {
-	var out []repairedFile
-	for ; e.Mended != nil; e = e.Mended {
-		for _, f := range e.Repairs {
-			f.Parts = slices.Clone(f.Parts)
-			for i := range f.Parts {
-				if f.Parts[i].Node == self {
-					f.Parts[i].Node = node
-				}
-			}
-			out = append(out, f)
-		}
-	}
-	return out
-}
-
 // mended is the engine as a plan writes it: itself if there is nothing to mend.
 func (e *engine) mended() *engine {
 	for e.Mended != nil {

@@ -380,31 +380,3 @@ func (r *reading) Missing() []string {
 	}
 	return nil
 }
-
-// Recall implements analyze.Reading: it restores what Evidence stored in a bundle.
-func (r *reading) Recall(data []byte) error {
-	var k Evidence
-	if err := analyze.DecodeOldEvidence(data, evidenceSchema, rearrange, &k); err != nil {
-		return err
-	}
-	m := r.m
-	m.Taken, m.Logs, m.stored = k.Taken, k.Logs, k.Heads
-	if m.stored == nil {
-		m.stored = map[string][]byte{} // nil would mean that the files can be read
-	}
-	if k.Index != nil {
-		m.HasIndex, m.IndexRaw, m.Index = true, []byte(*k.Index), binlog.ParseIndex(k.IndexPath, []byte(*k.Index))
-	}
-	if k.Auto != nil {
-		m.HasAuto, m.Auto = true, *k.Auto
-	}
-	m.settings = nil
-	for _, o := range k.Options {
-		m.settings = append(m.settings, optionfile.Setting{Span: o.At, Name: o.Name, HasValue: o.HasValue, Value: o.Value})
-	}
-	m.Conf, _ = optionfile.NewServer(m.settings)
-	if m.Layout == layoutStore && m.Store == nil {
-		return errors.New("the evidence of the object store is missing")
-	}
-	return nil
-}

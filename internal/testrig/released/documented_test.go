@@ -28,7 +28,7 @@ var (
 	keyTable    = regexp.MustCompile(`(?m)^\| key \|.*\n(?:\|.*\n)+`)
 	keyColumn   = regexp.MustCompile("(?m)^\\| (`[^|]*) \\|")
 	keyName     = regexp.MustCompile("[`.]([a-z][a-z0-9_]*)(?:\\[\\])?")
-	jsonTag     = regexp.MustCompile(`json:"([a-z0-9_]+)`)
+	jsonTag     = regexp.MustCompile(`(?:json:|\.record\(|jsonEncoder\(out, )"([a-z0-9_]+)`) // dump names its records without types
 )
 
 func readFile(t *testing.T, name string) []byte {

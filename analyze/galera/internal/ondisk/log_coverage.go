@@ -60,13 +60,6 @@ func (c *Coverage) join(later *Coverage) *Coverage {
 	return &Coverage{Files: slices.Concat(c.Files, later.Files), Stretches: slices.Concat(c.Stretches, later.Stretches)}
 }
 
-// assumeCoverage completes the evidence of a bundle that does not record what its log covers.
-func (j *ErrorLog) assumeCoverage() {
-	if j.Coverage == nil && j.File != "" {
-		j.Coverage = &Coverage{IsAssumed: true}
-	}
-}
-
 // Covers reports whether the logs begin before the node reached a seqno, and go on until it or its group had.
 func (j *ErrorLog) Covers(history galera.UUID, seqno uint64) bool {
 	return j.Spans(history, int64(seqno)-1, int64(seqno))

@@ -105,22 +105,6 @@ func (m *Directory) isFormerBinlog(index binlog.Index, isInUse bool, last innodb
 	return !isInUse || path.IsAbs(last.File) && !m.Layout.Inside(last.File) && !isListed
 }
 
-// reopenPrepared corrects the evidence of bundles before 0.17.0, which resolved prepared transactions as if
-// a binary log that was not provided did not exist.
-func (m *Directory) reopenPrepared() {
-	e := m.Engine
-	wasResolved := e != nil && e.Exact && len(e.Prepared) > 0
-	if !wasResolved || m.BinlogIndex() != "" || m.startsWithoutBinlog(innodb.LogPosition{}) {
-		return
-	}
-
-	e.Exact, e.Seqno, e.Printed, e.Holes = false, e.Settled, "", nil
-	e.Doubts = append(e.Doubts, Doubt{string(innodb.PreparedUnknown), e.Prepared[0].At})
-	for i := range e.Prepared {
-		e.Prepared[i].Committed = false
-	}
-}
-
 // count tells which prepared transactions an encrypted binary log commits:
 // those that it has in the same order after the last commit in InnoDB.
 func (r *resolver) count(index binlog.Index, checksum binlog.Checksum, last innodb.LogPosition, p []innodb.Prepared) (committed []bool, known bool) {

@@ -278,36 +278,3 @@ func (r *Reading) Missing() []string {
 	}
 	return nil
 }
-
-// Recall implements analyze.Reading: it restores what Evidence stored in a bundle.
-func (r *Reading) Recall(data []byte) error {
-	m := NewReader(&Directory{}, r.dir)
-	if err := analyze.DecodeOldEvidence(data, evidenceSchema, nil, &m.Evidence); err != nil {
-		return err
-	}
-	if m.Engine == nil && !m.Arbitrator {
-		return errors.New("the InnoDB evidence is missing")
-	}
-	if m.Cache != nil && m.Cache.Index == nil {
-		return errors.New("the write sets of the gcache are missing")
-	}
-	m.Log.assumeCoverage()
-	r.model = m
-	return nil
-}
-
-// recalled completes a node that comes from a bundle.
-func (r *Reading) recalled(ctx context.Context) (_ *analyze.Node, err error) {
-	m := r.model
-	m.Data = r.candidate.Data
-	m.Tree, err = analyze.NewTree(ctx, m.FS)
-	maps.DeleteFunc(m.Sizes, func(name string, _ int64) bool { return clutter.Is(name) })
-	err = errors.Join(err, m.follow(ctx))
-	m.listings = m.listFiles()
-	m.readHints()
-	m.MergeViews()
-	m.reopenPrepared()
-	m.Node = r.node(m)
-	m.Node.Caveats = m.Caveats()
-	return m.Node, err
-}

@@ -1,6 +1,30 @@
 package manticore
 
-import "encoding/base64"
+import (
+	"encoding/base64"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+)
+
+// Recall implements analyze.Reading: it restores what Evidence stored in a bundle.
+func (r *reading) Recall(data []byte) error {
+	var k Evidence
+	if err := analyze.DecodeOldEvidence(data, evidenceSchema, rearrange, &k); err != nil {
+		return err
+	}
+	for _, name := range slices.Sorted(maps.Keys(k.Files)) {
+		if f := k.Files[name]; f == nil || *f == (File{}) {
+			return fmt.Errorf("%s: its evidence is missing", name)
+		}
+	}
+	r.files = k.Files
+	r.isRecalled = true
+	return nil
+}
 
 // rearrange brings evidence of the first bundles into today's order: it had a list
 // of files for each kind.
@@ -51,4 +75,35 @@ func widenDigests(log any) {
 		}
 		table["Digests"] = map[string]any{"step": digests["Step"], "base64": wide}
 	}
+}
+
+// completeReply derives the state from the stored variables. Bundles of earlier releases can lack it.
+func (h *host) completeReply() {
+	seen := &h.Node.Observed
+	if seen.Facts == nil || seen.Facts.Reply == nil || seen.Facts.Reply.State != "" {
+		return
+	}
+
+	facts, reply := *seen.Facts, *seen.Facts.Reply // the originals belong to the input
+	reply.State = nodestate.ManticoreState(reply.Values)
+	facts.Reply = &reply
+	seen.Facts = &facts
+}
+
+// storedCensus returns the Census of a table. Bundles of earlier releases can have a Rewind without any contradicted
+// document on a member, which may have received the table. That is only a doubt.
+func (h *host) storedCensus(name string) *Census {
+	stored := h.files.at(h.Tables[name].Base + ".meta").Census
+	if stored == nil || stored.Rewind == nil || stored.Rewind.Documents > 0 {
+		return stored
+	}
+	origin := h.logOrigin(name)
+	if origin.isOwn() && origin.mayFollowMerge {
+		return stored
+	}
+
+	census := *stored
+	census.Rewind = nil
+	census.IsUncertain = origin.isOwn() || origin.mayFollowMerge
+	return &census
 }
