@@ -9,6 +9,12 @@ type ChosenDirectory struct {
 	Candidate
 }
 
+// A NamedSource knows what its directory is called, also if it was given as "." or "..".
+type NamedSource interface {
+	Source
+	Base() string
+}
+
 // A ChoosingSource knows its node directories, so Run does not search it for more.
 type ChoosingSource interface {
 	// Chosen returns the directories, and the error of the search for them.

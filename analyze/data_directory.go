@@ -20,17 +20,17 @@ var stateFiles = []string{
 	"cluster.yaml", "info.yaml",
 }
 
-// A hostSource can tell whether it is read on the host or in the container of its server.
-type hostSource interface{ IsOnHost() bool }
+// A HostSource can tell whether it is read on the host or in the container of its server.
+type HostSource interface{ IsOnHost() bool }
 
 // dataDirectories returns the candidates of a family that are more than an excerpt.
 func dataDirectories(sys System, src Source, candidates []Candidate) []Candidate {
 	// A server's own directory is never an excerpt.
-	if host, ok := src.(hostSource); ok && host.IsOnHost() {
+	if host, ok := src.(HostSource); ok && host.IsOnHost() {
 		return candidates
 	}
 
-	finder, hasArbitrators := sys.(arbitratorFinder)
+	finder, hasArbitrators := sys.(ArbitratorFinder)
 	isArbitrator := func(c Candidate) bool { return hasArbitrators && c.Product == finder.Arbitrator().Product }
 	kept := lists.Where(candidates, func(c Candidate) bool { return isArbitrator(c) || !isExcerpt(src.FS(), c) })
 
@@ -88,8 +88,8 @@ func hasFileNamed(fsys fs.FS, name string) (found bool) {
 	return found
 }
 
-// A nameReader is a family for which the names of files are evidence.
-type nameReader interface {
+// A NameReader is a family for which the names of files are evidence.
+type NameReader interface {
 	// HasOnlyNames reports whether a directory has the names of its data files, and none of their content.
 	HasOnlyNames(Listing) bool
 }
@@ -103,7 +103,7 @@ func (e *Excerpt) HasOnlyNames() bool {
 
 // readAsListing makes an excerpt of a directory that has only names.
 func (f *found) readAsListing(src Source) {
-	family, ok := f.system.(nameReader)
+	family, ok := f.system.(NameReader)
 	if !ok || f.excerpt != nil || f.stored != nil {
 		return
 	}

@@ -133,8 +133,14 @@ type ReadNode struct {
 	Node      *Node
 }
 
+// A RepeatedReading goes back to some of its files after the first pass.
+type RepeatedReading interface {
+	Reading
+	HasLostFiles() bool
+}
+
 // HasLostFiles reports whether files that a reading goes back to have been renamed or removed since it began. Its evidence may then be incomplete.
 func (n ReadNode) HasLostFiles() bool {
-	r, rereads := n.Reading.(interface{ HasLostFiles() bool })
+	r, rereads := n.Reading.(RepeatedReading)
 	return rereads && r.HasLostFiles()
 }

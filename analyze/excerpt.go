@@ -151,7 +151,7 @@ func excerptsOf(ctx context.Context, src Source, input int, logs *longLogs) (out
 		return nil, fmt.Errorf("it has no node directory, and more than %s to search for logs; pass the logs themselves", prose.Count(maxTextFiles, "file"))
 	}
 	progress := func(int64) {}
-	if w, ok := src.(watched); ok {
+	if w, ok := src.(WatchedSource); ok {
 		add, done := w.Reading()
 		defer done()
 		progress = add
@@ -335,9 +335,9 @@ var resent = regexp.MustCompile(`(?i)^(?:copy of|kopie von|copie de) |(?: ?\(\d+
 // sentAs returns the name that a file had before it was sent.
 func sentAs(name string) string { return resent.ReplaceAllString(name, "$1") }
 
-// A watched source shows how much of its texts has been read: a log may have
+// A WatchedSource shows how much of its texts has been read: a log may have
 // gigabytes.
-type watched interface {
+type WatchedSource interface {
 	Reading() (add func(bytes int64), done func())
 }
 

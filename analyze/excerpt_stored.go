@@ -79,14 +79,14 @@ func (e *Excerpt) usedLines() (used []string) {
 	return used
 }
 
-// An excerptSource is a StoredSource that may have excerpts.
-type excerptSource interface {
+// An ExcerptSource is a StoredSource that may have excerpts.
+type ExcerptSource interface {
 	StoredExcerpts() []StoredExcerpt
 }
 
 // storedExcerpts returns the excerpts of a stored source that the systems know.
 func storedExcerpts(src Source, number int, systems []System, o Options) (out []*found) {
-	stored, ok := src.(excerptSource)
+	stored, ok := src.(ExcerptSource)
 	if !ok {
 		return nil
 	}

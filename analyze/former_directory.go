@@ -77,7 +77,7 @@ func (n *Node) isOutrunBy(next *Node) bool {
 		return false
 	}
 
-	if model, ok := n.Model.(interface{ HasNeverReplicated() bool }); ok && model.HasNeverReplicated() {
+	if model, ok := n.Model.(ReplicationWitness); ok && model.HasNeverReplicated() {
 		return true
 	}
 	return old.History == current.History && old.Bound == Exact && old.Index < current.Index

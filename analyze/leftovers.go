@@ -68,27 +68,27 @@ func (l *Leftovers) HasData() bool { return l != nil && l.Suffix != "" }
 
 // HoldsNoData reports whether a node has at most the files that a start on an empty directory makes.
 func (n *Node) HoldsNoData() bool {
-	model, ok := n.Model.(interface{ HoldsNoData() bool })
+	model, ok := n.Model.(EmptinessWitness)
 	return n.Empty || ok && model.HoldsNoData()
 }
 
 // holdsNoTables is HoldsNoData, or that only state files and caches are left.
 func (n *Node) holdsNoTables() bool {
-	model, ok := n.Model.(interface{ HoldsNoTables() bool })
+	model, ok := n.Model.(EmptinessWitness)
 	return n.HoldsNoData() || ok && model.HoldsNoTables()
 }
 
 // hasWritesOf reports whether the node's family has compared it with a leftover, and found that to be an ancestor.
 func (n *Node) hasWritesOf(leftover *Node) bool {
-	model, ok := n.Model.(interface{ HasWritesOf(leftover *Node) bool })
+	model, ok := n.Model.(LeftoverComparer)
 	return ok && model.HasWritesOf(leftover)
 }
 
-// A leftoverReader is a System that weighs the leftovers next to some of its directories itself.
-type leftoverReader interface{ ReadsLeftovers(Candidate) bool }
+// A LeftoverReader is a System that weighs the leftovers next to some of its directories itself.
+type LeftoverReader interface{ ReadsLeftovers(Candidate) bool }
 
 func (f *found) readsLeftovers() bool {
-	family, ok := f.system.(leftoverReader)
+	family, ok := f.system.(LeftoverReader)
 	return ok && family.ReadsLeftovers(f.candidate)
 }
 

@@ -14,8 +14,8 @@ import (
 // The search of an input does not find all leftovers. Those next to a server's own directory are outside of it, and
 // those in a mounted volume are inside a data directory. They are read here, by the readers of their family.
 
-// A surroundedSource can show the places of leftovers that its FS does not.
-type surroundedSource interface {
+// A SurroundedSource can show the places of leftovers that its FS does not.
+type SurroundedSource interface {
 	// Parent returns the parent of a server's directory on its host, nil if it cannot be opened.
 	Parent(ctx context.Context, dir string) fs.FS
 	// LostAndFound returns the content of lost+found in a directory.
@@ -57,7 +57,7 @@ func (r *run) unlistedLeftovers(ctx context.Context, f *found, beside []Leftover
 	}
 
 	var parent fs.FS
-	if host, ok := src.(surroundedSource); ok {
+	if host, ok := src.(SurroundedSource); ok {
 		lost := host.LostAndFound(data)
 		for _, dir := range LeftoversIn(lost, ".", "") {
 			all = append(all, unlistedLeftover{path.Join(own, clutter.LostAndFound, dir), lost, dir})

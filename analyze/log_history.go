@@ -14,14 +14,14 @@ import (
 	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
 )
 
-// A loggedReading says where its server logs. It is asked before Finish.
-type loggedReading interface{ LogPlaces() loghistory.Places }
+// A LoggedReading says where its server logs. It is asked before Finish.
+type LoggedReading interface{ LogPlaces() loghistory.Places }
 
-// A logReader is a loggedReading whose evidence includes what the logs say about earlier runs.
-type logReader interface{ ReadLogs(*loghistory.History) }
+// A LogReader is a LoggedReading whose evidence includes what the logs say about earlier runs.
+type LogReader interface{ ReadLogs(*loghistory.History) }
 
-// A hostLogSource has logs that are no text files of the input.
-type hostLogSource interface {
+// A HostLogSource has logs that are no text files of the input.
+type HostLogSource interface {
 	// HostLogs returns the journal and the container's log of the server of a data directory. machine is as in
 	// loghistory.Node.
 	HostLogs(ctx context.Context, dir, product string, copied CopiedHost) (machine fs.FS, logs []loghistory.Log)
@@ -67,7 +67,7 @@ func (r *run) findLogs(ctx context.Context, f *found, places loghistory.Places) 
 	node.Others = slices.Concat(f.logInputs, logsBeside(node))
 
 	var others []loghistory.Log
-	if host, ok := src.(hostLogSource); ok {
+	if host, ok := src.(HostLogSource); ok {
 		node.Machine, others = host.HostLogs(ctx, path.Join(f.candidate.Dir, f.candidate.Data), f.candidate.Product, copied)
 	}
 	for _, log := range others {
@@ -92,12 +92,12 @@ func (r *run) readLogs(ctx context.Context, f *found) {
 	}
 
 	var places loghistory.Places
-	if reading, ok := f.reading.(loggedReading); ok {
+	if reading, ok := f.reading.(LoggedReading); ok {
 		places = reading.LogPlaces()
 	}
 	f.logs = r.findLogs(ctx, f, places)
 
-	if reading, ok := f.reading.(logReader); ok {
+	if reading, ok := f.reading.(LogReader); ok {
 		reading.ReadLogs(f.logs)
 	}
 }
@@ -139,8 +139,8 @@ func (r *run) doWithoutLogs(f *found) {
 
 // logMatcher returns what recognizes the current logs from which a node's family takes evidence, nil if it takes none.
 func (f *found) logMatcher() func(name string) bool {
-	reading, isLogged := f.reading.(loggedReading)
-	if _, readsLogs := f.reading.(logReader); !isLogged || !readsLogs {
+	reading, isLogged := f.reading.(LoggedReading)
+	if _, readsLogs := f.reading.(LogReader); !isLogged || !readsLogs {
 		return nil
 	}
 	return reading.LogPlaces().IsLog

@@ -17,8 +17,8 @@ type Configurable interface {
 	ConfiguredDirectory(machine fs.FS) (dir, product string)
 }
 
-// A dataLessSource stands for a data directory of this machine that holds no database: it is empty, not mounted or behind a dangling link.
-type dataLessSource interface {
+// A DataLessSource stands for a data directory of this machine that holds no database: it is empty, not mounted or behind a dangling link.
+type DataLessSource interface {
 	MissingData() (family, product string)
 }
 

@@ -51,7 +51,7 @@ func nameAll(all []*found, sources []Source, inUse []string) {
 			p = path.Join(p, first)
 		}
 		if base := path.Base(p); base == "." || base == ".." { // what the directory itself is called
-			if named, ok := sources[f.source].(interface{ Base() string }); ok {
+			if named, ok := sources[f.source].(NamedSource); ok {
 				p = named.Base()
 			}
 		}

@@ -16,14 +16,14 @@ type PageBudget struct {
 // NewPageBudget returns a budget for runs that follow each other.
 func NewPageBudget(limit time.Duration) PageBudget { return PageBudget{left: &limit} }
 
-// An idleSource is an input that knows whether a server may write to the tables of a data directory.
-type idleSource interface {
+// An IdleSource is an input that knows whether a server may write to the tables of a data directory.
+type IdleSource interface {
 	IsIdle(dir string) bool
 }
 
 // forNode returns the budget for one data directory. It allows no check where a server could write unnoticed.
 func (b PageBudget) forNode(src Source, c Candidate) PageBudget {
-	source, ok := src.(idleSource)
+	source, ok := src.(IdleSource)
 	if !ok || b.left == nil {
 		return PageBudget{}
 	}

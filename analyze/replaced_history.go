@@ -24,11 +24,6 @@ type FormerHistory struct {
 	IsYounger    bool // it began after the present one, so the node has joined an established cluster
 }
 
-// A HistoryWitness is a Node.Model that can tell what became of its former history.
-type HistoryWitness interface {
-	FormerHistory() FormerHistory
-}
-
 // Replacement returns the SST that gave a node a history instead of another, or nil.
 func (n *Node) Replacement(history string) *startlog.Replacement {
 	if log := n.Observed.Log; log != nil && log.Replacement != nil && log.Replacement.NewUUID == history {

@@ -30,8 +30,8 @@ type Source interface {
 	Unread() []string
 }
 
-// A forecaster is a Source that learns what its Sweep will take before any source is swept, to show the progress over all of them.
-type forecaster interface {
+// A Forecaster is a Source that learns what its Sweep will take before any source is swept, to show the progress over all of them.
+type Forecaster interface {
 	Forecast(ctx context.Context, take func(name string) Take)
 }
 
@@ -211,7 +211,7 @@ func (r *run) read(ctx context.Context) error {
 		return err
 	}
 	for i, src := range r.sources {
-		if f, ok := src.(forecaster); ok && !isStored(src) {
+		if f, ok := src.(Forecaster); ok && !isStored(src) {
 			f.Forecast(ctx, takeFor(slices.Concat(leftovers, r.all), i))
 		}
 	}

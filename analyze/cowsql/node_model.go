@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/audit"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -39,6 +40,12 @@ type model struct {
 	Siblings    []*model // other states of the database on the same host
 	Destination string   // of a sibling: the directory that the server opens
 }
+
+var (
+	_ analyze.DataWitness      = (*model)(nil)
+	_ analyze.LeftoverComparer = (*model)(nil)
+	_ audit.Directory          = (*model)(nil)
+)
 
 func newModel(d *directory, l *layout, dir string, o analyze.Options) *model {
 	m := &model{directory: d, Layout: l}

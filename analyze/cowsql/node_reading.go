@@ -43,6 +43,12 @@ type reading struct {
 	model          *model       // once it is finished
 }
 
+var (
+	_ analyze.LoggedReading   = (*reading)(nil)
+	_ analyze.RepeatedReading = (*reading)(nil)
+	_ analyze.TracedReading   = (*reading)(nil)
+)
+
 // Take returns the consumer of a file of the raft directory, and of segments
 // that somebody moved to another place of the host.
 func (r *reading) Take(name string) analyze.Take {

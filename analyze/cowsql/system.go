@@ -22,6 +22,11 @@ import (
 // System is the cowsql and dqlite family.
 type System struct{}
 
+var (
+	_ analyze.LeftoverReader = System{}
+	_ analyze.NameReader     = System{}
+)
+
 // Name returns "cowsql".
 func (System) Name() string { return "cowsql" }
 

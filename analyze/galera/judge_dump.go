@@ -10,8 +10,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
-var _ analyze.DumpRestorer = System{}
-
 // JudgeDump implements analyze.DumpRestorer, for dumps of MariaDB, MySQL and their Galera clusters.
 func (System) JudgeDump(set *analyze.BackupSet, o analyze.Options) analyze.Cluster {
 	dump := set.Dump

@@ -1,9 +1,12 @@
 package galera
 
 import (
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/audit"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -39,6 +42,16 @@ type model struct {
 	IsOfOtherProject bool
 	IsNamedByMember  bool // another node has its name in a view or in wsrep_cluster_address; set only for a node without a history
 }
+
+var (
+	_ analyze.ConfiguredModel    = (*model)(nil)
+	_ analyze.DataWitness        = (*model)(nil)
+	_ analyze.EmptinessWitness   = (*model)(nil)
+	_ analyze.HistoryWitness     = (*model)(nil)
+	_ analyze.ReplicationWitness = (*model)(nil)
+	_ audit.Directory            = (*model)(nil)
+	_ recovery.HostedModel       = (*model)(nil)
+)
 
 // A condition says what a data directory is worth.
 type condition uint8

@@ -18,6 +18,14 @@ import (
 // System is the Galera family.
 type System struct{}
 
+var (
+	_ analyze.ArbitratorFinder = System{}
+	_ analyze.Configurable     = System{}
+	_ analyze.DumpRestorer     = System{}
+	_ analyze.EmptyFinder      = System{}
+	_ analyze.Scattered        = System{}
+)
+
 // Name returns "galera".
 func (System) Name() string { return "galera" }
 

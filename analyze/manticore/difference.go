@@ -24,6 +24,14 @@ type judged struct {
 	in []seat
 }
 
+var (
+	_ analyze.ClusterComparer  = (*judged)(nil)
+	_ analyze.ConfiguredModel  = (*judged)(nil)
+	_ analyze.DataWitness      = (*judged)(nil)
+	_ analyze.LeftoverComparer = (*judged)(nil)
+	_ analyze.TableCounter     = (*judged)(nil)
+)
+
 // Compare compares every replication cluster that both hosts are in: write sets
 // by seqno, and the transactions of each table by TID.
 func (System) Compare(_ context.Context, x, y *analyze.Node, _ int) (*analyze.Difference, error) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/audit"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
@@ -63,6 +64,8 @@ type host struct {
 
 	SkippedAtStart int64 // logged transactions that the last start did not replay
 }
+
+var _ audit.Directory = (*host)(nil)
 
 // A table is the forecast for one real-time or percolate table.
 type table struct {

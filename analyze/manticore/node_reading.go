@@ -30,6 +30,12 @@ type reading struct {
 	isRecalled  bool // from a bundle, which has no content of files
 }
 
+var (
+	_ analyze.LogReader     = (*reading)(nil)
+	_ analyze.LoggedReading = (*reading)(nil)
+	_ analyze.TracedReading = (*reading)(nil)
+)
+
 func below(name, dir string) bool { return dir == "." || strings.HasPrefix(name, dir+"/") }
 
 // Take returns the consumer of a file. Which paths count is known only when

@@ -27,6 +27,11 @@ import (
 // System is the Manticore family.
 type System struct{}
 
+var (
+	_ analyze.Configurable = System{}
+	_ analyze.Scattered    = System{}
+)
+
 // Name returns "manticore".
 func (System) Name() string { return "manticore" }
 

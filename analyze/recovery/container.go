@@ -27,6 +27,13 @@ type container struct {
 	note         string // for the operator, "" for none
 }
 
+var (
+	_ clientProvider  = (*container)(nil)
+	_ containerEngine = (*container)(nil)
+	_ imageRunner     = (*container)(nil)
+	_ prober          = (*container)(nil)
+)
+
 func (e *container) kind() Kind                { return e.name }
 func (e *container) volumes() []*regexp.Regexp { return e.copies }
 
@@ -320,7 +327,7 @@ func (e *container) beside() shell.Code {
 // the directories of the host's server: it can read them and not write to them. It
 // is "" where servers run in no container that this machine has.
 func (h *Host) ReadOnly(script string) string {
-	e, ok := h.environment().(interface{ readOnly(*Host, string) string })
+	e, ok := h.environment().(containerEngine)
 	if !ok {
 		return ""
 	}

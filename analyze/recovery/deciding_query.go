@@ -48,9 +48,12 @@ func decidingQuery(n *analyze.Node) analyze.Command {
 	return withCode(query, step.Reads, cmp.Or(code, shell.Cmd(analyze.Task("Send it a query, as its clients do."))))
 }
 
+// A HostedModel is the Model of a node that knows more about its host than the node does.
+type HostedModel interface{ RecoveryHost() *Host }
+
 // hostOf returns the host of a node that has no step.
 func hostOf(n *analyze.Node) *Host {
-	if model, ok := n.Model.(interface{ RecoveryHost() *Host }); ok {
+	if model, ok := n.Model.(HostedModel); ok {
 		return model.RecoveryHost()
 	}
 

@@ -62,7 +62,7 @@ func guessedDirectory(n *analyze.Node, site analyze.Site) string {
 		return ""
 	}
 
-	model, hasOptions := n.Model.(interface{ NamesDataDirectory() bool })
+	model, hasOptions := n.Model.(analyze.ConfiguredModel)
 	isConfigured := hasOptions && model.NamesDataDirectory()
 	isSeenOnHost := n.Observed.Facts != nil || n.Observed.Stopped
 	copied := analyze.OriginalPath(path.Join("/", strings.ReplaceAll(n.Path, `\`, "/"), site.Below))

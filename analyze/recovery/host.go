@@ -81,6 +81,20 @@ type environment interface {
 	numbered() bool
 }
 
+// Some environments can do more.
+type (
+	containerEngine interface {
+		readOnly(h *Host, script string) string
+		users(volume string) string
+	}
+	replayer       interface{ replay(h *Host) string }
+	clientProvider interface{ client(h *Host) string }
+	volumeProvider interface{ volume(h *Host) *analyze.Volume }
+	prober         interface {
+		probe(h *Host, p *analyze.Probe)
+	}
+)
+
 func (h *Host) environment() environment { return h.Kind.environment() }
 
 func (k Kind) environment() environment {

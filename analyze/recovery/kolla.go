@@ -27,6 +27,12 @@ const kollaUnit = "kolla-mariadb-container"
 type onKolla struct{ *container }
 
 var (
+	_ imageRunner = onKolla{}
+	_ prober      = onKolla{}
+	_ replayer    = onKolla{}
+)
+
+var (
 	kollaHosts       = onKolla{&container{name: Kolla, program: onDocker.program, root: onDocker.root}}
 	kollaPodmanHosts = onKolla{&container{name: KollaPodman, program: onPodman.program, root: onPodman.root}}
 )

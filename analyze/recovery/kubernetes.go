@@ -22,6 +22,11 @@ const Kubernetes Kind = "kubernetes"
 
 type onKubernetes struct{}
 
+var (
+	_ prober         = onKubernetes{}
+	_ volumeProvider = onKubernetes{}
+)
+
 func (onKubernetes) kind() Kind { return Kubernetes }
 
 func (onKubernetes) traits() traits                 { return traits{hasPods: true} }

@@ -20,6 +20,8 @@ const Pacemaker Kind = "pacemaker"
 
 type onPacemaker struct{ machine }
 
+var _ imageRunner = onPacemaker{}
+
 func (onPacemaker) kind() Kind     { return Pacemaker }
 func (onPacemaker) together() bool { return true }
 func (onPacemaker) numbered() bool { return true } // the host doesn't know the container's user

@@ -25,9 +25,9 @@ func (h *Host) CanReplay() bool {
 func (h *Host) ReplayAction(transactions uint64) Action {
 	line := replayScript + h.Service.Client
 	switch e := h.environment().(type) {
-	case interface{ replay(*Host) string }:
+	case replayer:
 		line = e.replay(h)
-	case interface{ client(*Host) string }:
+	case clientProvider:
 		line = replayScript + e.client(h)
 	}
 	return Action{

@@ -162,7 +162,7 @@ func (h *Host) site() analyze.Site {
 // users is a line that names the containers which use the data, "" for a host
 // that has none or whose volume is not known.
 func (h *Host) users() string {
-	if e, ok := h.environment().(interface{ users(volume string) string }); ok && h.Object != "" {
+	if e, ok := h.environment().(containerEngine); ok && h.Object != "" {
 		return e.users(h.Object)
 	}
 	return ""
@@ -170,7 +170,7 @@ func (h *Host) users() string {
 
 // volume tells how a program reaches the data, nil where that is on the host itself.
 func (h *Host) volume() *analyze.Volume {
-	if e, ok := h.environment().(interface{ volume(*Host) *analyze.Volume }); ok {
+	if e, ok := h.environment().(volumeProvider); ok {
 		return e.volume(h)
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/internal/audit"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
@@ -59,6 +60,12 @@ type model struct {
 	where  string            // directory within the input
 	stored map[string][]byte // of a bundle, whose files have no content: the first bytes of some; nil for others
 }
+
+var (
+	_ analyze.ConfiguredModel = (*model)(nil)
+	_ analyze.DataWitness     = (*model)(nil)
+	_ audit.Directory         = (*model)(nil)
+)
 
 // A link is one file of the log.
 type link struct {

@@ -33,6 +33,12 @@ type reading struct {
 	diagnose func(*engine) // records the faults of an engine whose files were read
 }
 
+var (
+	_ analyze.LogReader     = (*reading)(nil)
+	_ analyze.LoggedReading = (*reading)(nil)
+	_ analyze.TracedReading = (*reading)(nil)
+)
+
 // used are the options that a judgement rests on.
 var used = []string{
 	"datadir", "log_bin", "log_bin_index", "innodb_data_file_path", "innodb_log_group_home_dir", "innodb_undo_directory",

@@ -25,6 +25,8 @@ import (
 // System is the WeSQL family.
 type System struct{}
 
+var _ analyze.Configurable = System{}
+
 // Name returns "wesql".
 func (System) Name() string { return "wesql" }
 

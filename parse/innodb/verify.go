@@ -103,7 +103,7 @@ func Verify(in io.Reader, at io.ReaderAt, size int64, file string) (Result, erro
 	defer pageBuffers.Put(descriptors)
 	v.extents = descriptors[:0]
 
-	skipping, maySkip := at.(skippable)
+	skipping, maySkip := at.(Skippable)
 	if maySkip || !v.settleFromBuffer(in, size) {
 		if err := v.settle(at, size); err != nil {
 			return v.result, err

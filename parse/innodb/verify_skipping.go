@@ -8,8 +8,8 @@ import (
 	"github.com/lastwrite/lastwrite/internal/format/filememo"
 )
 
-// A skippable file need not be read from its first byte to its last, as one that is hashed does.
-type skippable interface {
+// A Skippable file need not be read from its first byte to its last, as one that is hashed does.
+type Skippable interface {
 	io.ReaderAt
 	// Hole reports whether an offset is in a hole, and where that hole or that data ends.
 	Hole(offset int64) (isHole bool, until int64)
@@ -21,7 +21,7 @@ const runBytes = 128 << 10
 var runBuffers = sync.Pool{New: func() any { return new([runBytes]byte) }}
 
 // checkSkipping checks a file whose format is settled. It reads neither holes nor the pages of the file's tally.
-func (v *verifier) checkSkipping(file skippable, size int64) error {
+func (v *verifier) checkSkipping(file Skippable, size int64) error {
 	r := &v.result
 	checked := filememo.Of[tally](file).take()
 	if checked.pages != nil {
@@ -86,7 +86,7 @@ func (v *verifier) checkZeros(count int64, page []byte) {
 
 // holeAt returns the length of the hole at an offset, 0 if there is none or the file does not tell.
 func holeAt(at io.ReaderAt, offset int64) int64 {
-	if file, ok := at.(skippable); ok {
+	if file, ok := at.(Skippable); ok {
 		if isHole, until := file.Hole(offset); isHole {
 			return until - offset
 		}

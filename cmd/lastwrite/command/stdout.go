@@ -4,6 +4,8 @@ import (
 	"io"
 	"os"
 	"sync"
+
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 )
 
 // A stdout is standard output as commands see it. When its reader has gone
@@ -19,6 +21,8 @@ type stdout struct {
 	closed bool
 	failed error // the first that was no closed pipe
 }
+
+var _ sqlout.File = (*stdout)(nil)
 
 func (s *stdout) Write(p []byte) (int, error) {
 	s.mu.Lock()

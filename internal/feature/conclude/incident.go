@@ -55,11 +55,6 @@ func (a *Analysis) lastWrites() func(*analyze.Node) time.Time {
 	return func(n *analyze.Node) time.Time { return times[n.Name] }
 }
 
-// A clusterComparer is the model of a node that can be in several clusters.
-type clusterComparer interface {
-	CompareIn(cluster string, other *analyze.Node) *analyze.Section
-}
-
 // comparisonWith reads the bundles of the outage together with those of now, because a family
 // compares only nodes of one run. outage may be nil.
 func (a *Analysis) comparisonWith(ctx context.Context, outage *Analysis) func(cluster, before, now string) *analyze.Section {
@@ -86,7 +81,7 @@ func (a *Analysis) comparisonWith(ctx context.Context, outage *Analysis) func(cl
 		if !hasData(x) || !hasData(y) || x.System != y.System {
 			return nil
 		}
-		if model, ok := x.Model.(clusterComparer); ok {
+		if model, ok := x.Model.(analyze.ClusterComparer); ok {
 			return model.CompareIn(cluster, y)
 		}
 

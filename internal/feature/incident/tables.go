@@ -10,13 +10,6 @@ import (
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
-// A tableCounter is the model of a node whose tables count their transactions, as those of Manticore do.
-type tableCounter interface {
-	// TransactionsSince returns how many transactions the tables have gained, less than 0 if one lacks any.
-	// isExplained says that the node's position has advanced by exactly these.
-	TransactionsSince(cluster string, earlier *analyze.Node) (count int64, isExplained bool)
-}
-
 // tableCounts compares the tables of all servers with those that a node had during the outage.
 type tableCounts struct {
 	lacking, unexplained []string
@@ -26,7 +19,7 @@ type tableCounts struct {
 func (k *confirmation) countTables(base *analyze.Node) (counts tableCounts, ok bool) {
 	counts.isUnchanged = true
 	for _, n := range k.servers {
-		counter, canCount := n.Model.(tableCounter)
+		counter, canCount := n.Model.(analyze.TableCounter)
 		if !canCount || base == nil {
 			return counts, false
 		}

@@ -32,6 +32,12 @@ type StoredInput struct {
 	Number int
 }
 
+var (
+	_ analyze.DiagnosingSource = (*StoredInput)(nil)
+	_ analyze.ExcerptSource    = (*StoredInput)(nil)
+	_ analyze.StoredSource     = (*StoredInput)(nil)
+)
+
 // OpenBundle opens a path that is a bundle. The inputs are nil for every other.
 func OpenBundle(ctx context.Context, p Path) ([]*Input, error) {
 	b, ok, err := bundle.Open(ctx, p.Path)

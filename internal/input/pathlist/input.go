@@ -58,6 +58,23 @@ type Input struct {
 	redacted    *StoredInput      // its evidence under pseudonyms, which is analyzed in its place
 }
 
+var (
+	_ analyze.BackupSource     = (*Input)(nil)
+	_ analyze.ChoosingSource   = (*Input)(nil)
+	_ analyze.DataLessSource   = (*Input)(nil)
+	_ analyze.DiagnosingSource = (*Input)(nil)
+	_ analyze.Forecaster       = (*Input)(nil)
+	_ analyze.HostLogSource    = (*Input)(nil)
+	_ analyze.HostSource       = (*Input)(nil)
+	_ analyze.IdleSource       = (*Input)(nil)
+	_ analyze.NamedSource      = (*Input)(nil)
+	_ analyze.ObservingSource  = (*Input)(nil)
+	_ analyze.ServerDirectory  = (*Input)(nil)
+	_ analyze.SurroundedSource = (*Input)(nil)
+	_ analyze.TolerantSource   = (*Input)(nil)
+	_ analyze.WatchedSource    = (*Input)(nil)
+)
+
 // Name implements analyze.Source.
 func (in *Input) Name() string { return in.name }
 

@@ -28,8 +28,6 @@ func (in *Input) UnreadFiles() (files []analyze.UnreadFile) {
 // DoWithout implements analyze.TolerantSource.
 func (in *Input) DoWithout(name string) { in.tree.DoWithout(name) }
 
-var _ analyze.TolerantSource = (*Input)(nil)
-
 // UnreadFiles implements analyze.DiagnosingSource. A bundle has them among its notes.
 func (s *StoredInput) UnreadFiles() (files []analyze.UnreadFile) {
 	root := path.Clean(s.Path())

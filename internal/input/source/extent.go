@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/format/filememo"
 	"github.com/lastwrite/lastwrite/internal/kit/progress"
+	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 // An extent is the content of one regular file: a whole file on disk, or a
@@ -27,6 +28,11 @@ type extent struct {
 	meter    *progress.Meter
 	forecast forecast
 }
+
+var (
+	_ filememo.Keeper = (*extent)(nil)
+	_ innodb.Checked  = (*extent)(nil)
+)
 
 // ReadAt implements io.ReaderAt.
 func (x *extent) ReadAt(p []byte, off int64) (int, error) {

@@ -8,6 +8,9 @@ import (
 	"path"
 	"slices"
 	"time"
+
+	"github.com/lastwrite/lastwrite/internal/format/filememo"
+	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 // FS returns the tree for reading. Regular files opened through it implement
@@ -96,6 +99,12 @@ type file struct {
 	extent *extent
 	info   fs.FileInfo
 }
+
+var (
+	_ filememo.Keeper   = (*file)(nil)
+	_ innodb.Checked    = (*file)(nil)
+	_ innodb.Prefetcher = (*file)(nil)
+)
 
 func (f *file) Stat() (fs.FileInfo, error) { return f.info, nil }
 func (f *file) Close() error               { return f.extent.close() }

@@ -9,6 +9,8 @@ import (
 	"io"
 	"io/fs"
 	"sync/atomic"
+
+	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 const passBuffer = 512 << 10
@@ -132,6 +134,8 @@ func (f randomFile) ReadAt(b []byte, offset int64) (int, error) {
 
 // A skippableFile lets innodb.Verify leave parts of it unread.
 type skippableFile struct{ randomFile }
+
+var _ innodb.Skippable = (*skippableFile)(nil)
 
 // Hole reports whether an offset is in a hole, and where that hole or that data ends.
 func (f skippableFile) Hole(offset int64) (isHole bool, until int64) { return f.hole(offset) }

@@ -38,6 +38,12 @@ type Reading struct {
 	model  *Reader           // what Finish made, or what comes from a bundle
 }
 
+var (
+	_ analyze.LogReader     = (*Reading)(nil)
+	_ analyze.LoggedReading = (*Reading)(nil)
+	_ analyze.TracedReading = (*Reading)(nil)
+)
+
 // Take returns the consumer of the cache, and in a deep run of
 // tablespaces, whose pages are to be checked.
 func (r *Reading) Take(name string) analyze.Take {
