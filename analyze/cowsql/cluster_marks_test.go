@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/fixtures"
@@ -30,15 +31,15 @@ func TestMarks(t *testing.T) {
 	}
 	result, err := analyze.Run(t.Context(), sources, []analyze.System{System{}}, analyze.Options{})
 	require.NoError(t, err)
-	cards := lists.Map(result.Read, func(n analyze.ReadNode) *card { return newCard(n.Node) })
+	cards := lists.Map(result.Read, func(n analyze.ReadNode) *state.Card { return state.NewCard(n.Node) })
 	require.Greater(t, len(cards), 30)
 
-	names := func(groups [][]*card) [][]string {
-		return lists.Map(groups, func(of []*card) []string {
-			return lists.Map(of, func(c *card) string { return c.Node.Name })
+	names := func(groups [][]*state.Card) [][]string {
+		return lists.Map(groups, func(of []*state.Card) []string {
+			return lists.Map(of, func(c *state.Card) string { return c.Node.Name })
 		})
 	}
-	assert.Equal(t, names(rank.Group(cards, related)), names(rank.GroupMarked(cards, (*card).has, (*card).seeks, related)))
+	assert.Equal(t, names(rank.Group(cards, state.Related)), names(rank.GroupMarked(cards, (*state.Card).Has, (*state.Card).Seeks, state.Related)))
 }
 
 // TestTooManyCopies: who gives more directories of one cluster than can be compared is

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
@@ -53,7 +54,7 @@ func assertMembersAfter(t *testing.T, in map[string]fstest.MapFS, c raftlog.Conf
 	assert.Equal(t, "start", after.Plans[0].ID)
 	for _, n := range after.Nodes {
 		assert.Equal(t, "yes", n.Member)
-		members := fmt.Sprintf("%+v", n.Facts.(*cowsql.Facts).Configuration)
+		members := fmt.Sprintf("%+v", n.Facts.(*state.Facts).Configuration)
 		for _, s := range c.Servers {
 			assert.Contains(t, members, s.Address, n.Name)
 		}

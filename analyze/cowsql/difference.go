@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
@@ -19,23 +21,23 @@ const shownPages = 12
 // Compare compares the logs of two nodes entry by entry. The databases are not
 // looked at.
 func (System) Compare(ctx context.Context, x, y *analyze.Node, limit int) (*analyze.Difference, error) {
-	a, b := x.Model.(*model), y.Model.(*model)
+	a, b := x.Model.(*state.Model), y.Model.(*state.Model)
 	s := analyze.Section{Title: "Logs", Noun: "entry"}
-	d := &analyze.Difference{A: a.side(), B: b.side()}
+	d := &analyze.Difference{A: side(a), B: side(b)}
 	rebuilt := findRebuild(a, b)
 	if rebuilt != nil {
 		s.RebuiltAt, s.RebuiltFrom = rebuilt.index, rebuilt.source
 	}
 	rebuilt = cmp.Or(rebuilt, findRebuild(b, a))
-	if x.Judged != y.Judged && rebuilt == nil && !a.isEarlierStateOf(b) && !b.isEarlierStateOf(a) {
+	if x.Judged != y.Judged && rebuilt == nil && !isEarlierStateOf(a, b) && !isEarlierStateOf(b, a) {
 		s.History, s.Reason = analyze.Foreign, fmt.Sprintf("%s and %s belong to different clusters", x.Name, y.Name)
 		d.Sections = append(d.Sections, s)
 		return d, nil
 	}
-	both := relation{From: max(a.Log.First, b.Log.First), To: min(a.Log.Last, b.Log.Last)}
-	if both.From > 0 && both.overlap() {
+	both := state.Relation{From: max(a.Log.First, b.Log.First), To: min(a.Log.Last, b.Log.Last)}
+	if both.From > 0 && both.Overlap() {
 		s.Common = &analyze.Interval{First: both.From, Last: both.To}
-		both.compare(a.Log, b.Log)
+		both.Compare(a.Log, b.Log)
 	}
 	diffs := both.Diffs
 	s.Equal = both.Equal
@@ -76,8 +78,8 @@ func (System) Compare(ctx context.Context, x, y *analyze.Node, limit int) (*anal
 		}
 		for index := r.First; index <= r.Last && (limit == 0 || len(s.Differences) < limit); index++ {
 			p := analyze.Pair{At: index}
-			_, errA := a.entries(ctx, index, index, func(s string) { p.A = s })
-			_, errB := b.entries(ctx, index, index, func(s string) { p.B = s })
+			_, errA := entries(a, ctx, index, index, func(s string) { p.A = s })
+			_, errB := entries(b, ctx, index, index, func(s string) { p.B = s })
 			if err := cmp.Or(errA, errB); err != nil {
 				return nil, err
 			}
@@ -85,10 +87,10 @@ func (System) Compare(ctx context.Context, x, y *analyze.Node, limit int) (*anal
 		}
 	}
 	var err error
-	if s.OnlyA, err = a.only(ctx, b, fork); err != nil {
+	if s.OnlyA, err = only(a, ctx, b, fork); err != nil {
 		return nil, err
 	}
-	if s.OnlyB, err = b.only(ctx, a, fork); err != nil {
+	if s.OnlyB, err = only(b, ctx, a, fork); err != nil {
 		return nil, err
 	}
 	counts := func(o analyze.Only) bool { return o.Why != "compacted" }
@@ -97,7 +99,7 @@ func (System) Compare(ctx context.Context, x, y *analyze.Node, limit int) (*anal
 	return d, nil
 }
 
-func (m *model) side() analyze.Side {
+func side(m *state.Model) analyze.Side {
 	s := analyze.Side{Name: m.Node.Name, Path: m.Node.Path}
 	if m.Log.Last == 0 {
 		s.Facts.Add("log", "", "no log entries")
@@ -109,9 +111,9 @@ func (m *model) side() analyze.Side {
 
 // end is the highest index that the node speaks of: a snapshot stands for all
 // entries up to its own.
-func (m *model) end() uint64 {
+func end(m *state.Model) uint64 {
 	end := m.Log.Last
-	for _, s := range m.pairs {
+	for _, s := range m.Pairs {
 		end = max(end, s.Index)
 	}
 	return end
@@ -119,15 +121,15 @@ func (m *model) end() uint64 {
 
 // only describes the entries that m has and other has not. From fork on, if
 // that is not 0, all entries are a side's own.
-func (m *model) only(ctx context.Context, other *model, fork uint64) (out []analyze.Only, err error) {
+func only(m *state.Model, ctx context.Context, other *state.Model, fork uint64) (out []analyze.Only, err error) {
 	type part struct {
 		why, text   string
 		first, last uint64
 	}
 	var parts []part
-	last := other.end()
+	last := end(other)
 	first := cmp.Or(other.Log.First, last+1)
-	for _, s := range analyze.Without(m.Log.spans(), other.Log.spans()) {
+	for _, s := range analyze.Without(spans(m.Log), spans(other.Log)) {
 		if fork > 0 {
 			s.Last = min(s.Last, fork-1)
 		}
@@ -146,7 +148,7 @@ func (m *model) only(ctx context.Context, other *model, fork uint64) (out []anal
 		o := analyze.Only{Interval: analyze.Interval{First: p.first, Last: p.last}, Why: p.why}
 		o.Text = fmt.Sprintf("only %s has %s ("+p.text+")", m.Node.Name, prose.Range("entry", p.first, p.last), other.Node.Name)
 		if p.why != "compacted" {
-			c, err := m.entries(ctx, p.first, p.last, func(string) {})
+			c, err := entries(m, ctx, p.first, p.last, func(string) {})
 			if err != nil {
 				return nil, err
 			}
@@ -158,12 +160,12 @@ func (m *model) only(ctx context.Context, other *model, fork uint64) (out []anal
 }
 
 // spans returns the runs of indexes at which the log has entries.
-func (h *history) spans() (out []analyze.Interval) {
+func spans(h *ondisk.History) (out []analyze.Interval) {
 	for _, s := range h.Stretches {
 		if n := len(out); n > 0 && out[n-1].Last+1 == s.First {
-			out[n-1].Last = s.last()
+			out[n-1].Last = s.Last()
 		} else {
-			out = append(out, analyze.Interval{First: s.First, Last: s.last()})
+			out = append(out, analyze.Interval{First: s.First, Last: s.Last()})
 		}
 	}
 	return out
@@ -177,11 +179,11 @@ type content struct {
 
 // entries reads the entries from first to last again, counts them, and tells
 // each in one line.
-func (m *model) entries(ctx context.Context, first, last uint64, tell func(text string)) (*content, error) {
+func entries(m *state.Model, ctx context.Context, first, last uint64, tell func(text string)) (*content, error) {
 	c := &content{transactions: map[string]uint64{}}
-	v := View{m}
+	v := state.View{M: m}
 	artificial := v.Artificial()
-	return c, v.Walk(first, last, func(e EntryView) error {
+	return c, v.Walk(first, last, func(e state.EntryView) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -194,7 +196,7 @@ func (m *model) entries(ctx context.Context, first, last uint64, tell func(text 
 		case m.Kept:
 			c.unread++
 		default:
-			body, damage, err := v.command(e)
+			body, damage, err := v.Command(e)
 			if err != nil {
 				return err
 			}

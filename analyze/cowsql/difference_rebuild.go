@@ -3,6 +3,9 @@ package cowsql
 import (
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/cowsql/checks"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
@@ -14,20 +17,20 @@ type rebuild struct {
 }
 
 // findRebuild returns how later was made of earlier, nil if nothing proves that it was.
-func findRebuild(earlier, later *model) *rebuild {
-	for _, s := range slices.Backward(later.pairs) {
-		if !s.isImported() {
+func findRebuild(earlier, later *state.Model) *rebuild {
+	for _, s := range slices.Backward(later.Pairs) {
+		if !s.IsImported() {
 			continue
 		}
-		if !s.readable() || len(s.Data.Snapshot.Databases) != 1 || earlier.file(s.Data.Name.File) != nil {
+		if !s.Readable() || len(s.Data.Snapshot.Databases) != 1 || earlier.File(s.Data.Name.File) != nil {
 			return nil
 		}
 
-		sum := contentSum(s.Data.Snapshot.Databases[0].PageCRC)
+		sum := state.ContentSum(s.Data.Snapshot.Databases[0].PageCRC)
 		found := earlier.Summary.Malformed
 		needsIntactState := found != nil && (!found.IsDumpIntact || found.IsDumpOlder)
 		switch {
-		case earlier.needsDumpWith(sum), earlier.hasDatedDump(s) && earlier.isEarlierStateOf(later):
+		case needsDumpWith(earlier, sum), hasDatedDump(earlier, s) && isEarlierStateOf(earlier, later):
 			return &rebuild{later.Node.Name, s.Index, "the earlier db.bin"}
 		case needsIntactState && sum != 0 && sum == found.IntactSum:
 			return &rebuild{later.Node.Name, s.Index, "the earlier database as of entry " + prose.Number(found.IntactAt)}
@@ -39,36 +42,36 @@ func findRebuild(earlier, later *model) *rebuild {
 
 // needsDumpWith reports whether the db.bin of the node or of a peer has a contentSum, and is better than the node's log.
 // Any other db.bin is an old state, and restoring it loses writes.
-func (m *model) needsDumpWith(sum uint64) bool {
-	g, ok := m.Node.Judged.(*group)
+func needsDumpWith(m *state.Model, sum uint64) bool {
+	g, ok := m.Node.Judged.(*state.Group)
 	if !ok || sum == 0 || m.Database == nil {
 		return false
 	}
-	return slices.ContainsFunc(g.members, func(o *member) bool {
+	return slices.ContainsFunc(g.Members, func(o *state.Member) bool {
 		if o.Database == nil || o.Database.DumpSum != sum {
 			return false
 		}
-		isDated := slices.ContainsFunc(o.Summary.Dumps, func(d DumpEvidence) bool { return d.Index > 0 })
+		isDated := slices.ContainsFunc(o.Summary.Dumps, func(d state.DumpEvidence) bool { return d.Index > 0 })
 		if found := o.Summary.Malformed; found != nil && m.Summary.Malformed != nil && !isDated {
 			return found.IsDumpIntact && !found.IsDumpOlder
 		}
-		return o.model == m && isDated || o.hasDumpAheadOf(m.Database.Log)
+		return o.Model == m && isDated || checks.HasDumpAheadOf(o, m.Database.Log)
 	})
 }
 
 // hasDatedDump is for bundles that lack the digest of db.bin: it was proven to be of the snapshot's index, and has its sizes.
-func (m *model) hasDatedDump(s *snapshot) bool {
+func hasDatedDump(m *state.Model, s *ondisk.Snapshot) bool {
 	imported := s.Data.Snapshot.Databases[0]
-	return m.Database != nil && m.Database.DumpSum == 0 && slices.ContainsFunc(m.Summary.Dumps, func(d DumpEvidence) bool {
+	return m.Database != nil && m.Database.DumpSum == 0 && slices.ContainsFunc(m.Summary.Dumps, func(d state.DumpEvidence) bool {
 		return d.Index == s.Index && uint64(d.Size) == imported.MainSize && uint64(d.WALSize) == imported.WALSize
 	})
 }
 
 // isEarlierStateOf reports whether a single server has the database that m created, all its ids, and only later indexes.
-func (m *model) isEarlierStateOf(later *model) bool {
-	isSameDatabase := m.Summary.Origin != 0 && m.Summary.Origin == later.Summary.Origin && !m.Layout.isOtherHost(later.Layout)
+func isEarlierStateOf(m *state.Model, later *state.Model) bool {
+	isSameDatabase := m.Summary.Origin != 0 && m.Summary.Origin == later.Summary.Origin && !m.Layout.IsOtherHost(later.Layout)
 	if !isSameDatabase || m.Database == nil || later.Database == nil || later.Log.First <= m.Log.Last {
 		return false
 	}
-	return len(tablesAhead(m.Database.Log, later.Database.Log))+len(tablesAhead(m.Database.Dump, later.Database.Log)) == 0
+	return len(state.TablesAhead(m.Database.Log, later.Database.Log))+len(state.TablesAhead(m.Database.Dump, later.Database.Log)) == 0
 }

@@ -10,6 +10,9 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/plans"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -107,7 +110,7 @@ func ancientCluster(e *analyze.Excerpt) analyze.Cluster {
 	// Names of files show neither the installed release nor a failed upgrade.
 	found.Found[0].Title = "The database has the logs.db format of LXD 3.14 or older"
 	found.Found[0].Severity = analyze.Warning
-	request := askToUpgrade(n.Name)
+	request := plans.AskToUpgrade(n.Name)
 	request.Title.Lead = "LXD 3.0 to 3.14 write these files, so the listing shows no fault. Provide the daemon's complete log. " +
 		"Only if a newer LXD refuses to start on them, see lastwrite explain LWC068."
 
@@ -118,20 +121,20 @@ func ancientCluster(e *analyze.Excerpt) analyze.Cluster {
 
 func listedNode(e *analyze.Excerpt, product string) *analyze.Node {
 	n := e.Node("cowsql", product)
-	n.Start.Why, n.Facts = "only file names were provided", newFacts()
+	n.Start.Why, n.Facts = "only file names were provided", state.NewFacts()
 	return n
 }
 
 // A listed is a raft directory of which only the names are known.
 type listed struct {
 	*analyze.Excerpt
-	*directory
+	*ondisk.Directory
 	node    *analyze.Node
-	load    *load
+	load    *ondisk.Load
 	sorted  bool // the names are in order: what is between two of them is not there
 	whole   bool // nothing suggests that names were left out
 	cut     bool // the text ends before the snapshots do
-	holes   []hole
+	holes   []ondisk.Hole
 	first   uint64 // index of the closed segments, 0 without any
 	last    uint64
 	advised string   // what the log and the names advise together
@@ -140,7 +143,7 @@ type listed struct {
 }
 
 func newListed(e *analyze.Excerpt, o analyze.Options) *listed {
-	l := &listed{Excerpt: e, directory: &directory{}, node: listedNode(e, productListed(e.Listing))}
+	l := &listed{Excerpt: e, Directory: &ondisk.Directory{}, node: listedNode(e, productListed(e.Listing))}
 	names := l.readNames()
 	omits := e.Incomplete() != ""
 	l.sorted = !omits && slices.IsSortedFunc(names, func(a, b pasted.File) int { return cmp.Compare(a.Name, b.Name) })
@@ -152,21 +155,21 @@ func newListed(e *analyze.Excerpt, o analyze.Options) *listed {
 		l.Files = append(l.Files, namedFile(f))
 		l.whole = l.whole || l.Files[len(l.Files)-1].Name.Kind == cowsql.KindMetadata // every node has one
 	}
-	slices.SortFunc(l.Files, func(a, b *file) int { return cmp.Compare(a.Name.File, b.Name.File) })
-	l.index()
+	slices.SortFunc(l.Files, func(a, b *ondisk.File) int { return cmp.Compare(a.Name.File, b.Name.File) })
+	l.Index()
 	l.findHoles()
 	l.whole = l.whole && !l.endsInColumn() && !omits
 	l.cut = l.Pasted && !e.Listing.Ended && l.endsEarly()
-	im, ok := implementation(o.Server)
+	im, ok := ondisk.ImplementationNamed(o.Server)
 	if !ok {
-		im, _ = implementation("dqlite")
+		im, _ = ondisk.ImplementationNamed("dqlite")
 		if l.node.Product == "incus" {
-			im, _ = implementation("cowsql")
+			im, _ = ondisk.ImplementationNamed("cowsql")
 		}
 	}
-	l.load = simulate(l.directory, im, 0)
-	if other, _ := implementation("cowsql"); !ok && !l.load.starts() && l.node.Product == unnamed {
-		l.load = simulate(l.directory, other, 0) // the milder of the two
+	l.load = ondisk.Simulate(l.Directory, im, 0)
+	if other, _ := ondisk.ImplementationNamed("cowsql"); !ok && !l.load.Starts() && l.node.Product == unnamed {
+		l.load = ondisk.Simulate(l.Directory, other, 0) // the milder of the two
 	}
 	l.describe()
 	l.judge()
@@ -201,7 +204,7 @@ func (l *listed) readNames() []pasted.File {
 // endsInColumn reports whether a hole may only be what was cut off below a
 // column of names: the next segment begins another column.
 func (l *listed) endsInColumn() bool {
-	return l.Listing.Cut && !l.sorted && slices.ContainsFunc(l.holes, func(h hole) bool {
+	return l.Listing.Cut && !l.sorted && slices.ContainsFunc(l.holes, func(h ondisk.Hole) bool {
 		return slices.ContainsFunc(l.Listing.Files, func(f pasted.File) bool {
 			n := cowsql.ParseName(f.Name)
 			return f.Top && n.Kind == cowsql.KindClosed && n.First == h.Last+1
@@ -211,8 +214,8 @@ func (l *listed) endsInColumn() bool {
 
 // namedFile is a file as the loader finds it if nothing is wrong with its
 // content. Only what has no content tells something of its own.
-func namedFile(f pasted.File) *file {
-	out := &file{Name: cowsql.ParseName(f.Name), Size: f.Size}
+func namedFile(f pasted.File) *ondisk.File {
+	out := &ondisk.File{Name: cowsql.ParseName(f.Name), Size: f.Size}
 	switch out.Name.Kind {
 	case cowsql.KindMetadata:
 		if f.Size < 0 {
@@ -251,10 +254,10 @@ const unnamed = "cowsql or dqlite"
 // snapshot.
 func (l *listed) findHoles() {
 	next := uint64(0)
-	if n := len(l.pairs); n > 0 {
-		next = l.pairs[n-1].Index + 1
+	if n := len(l.Pairs); n > 0 {
+		next = l.Pairs[n-1].Index + 1
 	}
-	for _, f := range l.closed {
+	for _, f := range l.Closed {
 		if f.Name.Last < f.Name.First {
 			l.hollow = append(l.hollow, f.Name.File)
 			continue
@@ -262,7 +265,7 @@ func (l *listed) findHoles() {
 		l.first = cmp.Or(l.first, f.Name.First)
 		next = cmp.Or(next, f.Name.First)
 		if f.Name.First > next {
-			l.holes = append(l.holes, hole{First: next, Last: f.Name.First - 1})
+			l.holes = append(l.holes, ondisk.Hole{First: next, Last: f.Name.First - 1})
 		}
 		next = max(next, f.Name.Last+1)
 		l.last = max(l.last, f.Name.Last)
@@ -274,13 +277,13 @@ func (l *listed) findHoles() {
 func (l *listed) endsEarly() bool {
 	n := l.Files[len(l.Files)-1].Name
 	isInSnapshot := strings.HasPrefix(n.File, "snapshot-") && n.Kind != cowsql.KindSnapshotMeta // the name itself may be truncated
-	isPastSnapshots := len(l.pairs) > 0 || l.sorted && n.File > "snapshot-"
+	isPastSnapshots := len(l.Pairs) > 0 || l.sorted && n.File > "snapshot-"
 	return isInSnapshot || !isPastSnapshots && l.first > 1
 }
 
 // showsOpenSegments reports whether the listing continues past the place of their names.
 func (l *listed) showsOpenSegments() bool {
-	return !l.Pasted || l.Listing.Ended || len(l.pairs) > 0
+	return !l.Pasted || l.Listing.Ended || len(l.Pairs) > 0
 }
 
 // proven reports whether what isn't listed isn't there.
@@ -288,23 +291,23 @@ func (l *listed) proven() bool { return l.whole || l.sorted }
 
 // describe fills what the report says about the node.
 func (l *listed) describe() {
-	f := l.node.Facts.(*Facts)
+	f := l.node.Facts.(*state.Facts)
 	p := analyze.Position{Index: l.last, Bound: analyze.AtLeast}
-	var newest *snapshot
-	if n := len(l.pairs); n > 0 {
-		newest = l.pairs[n-1]
+	var newest *ondisk.Snapshot
+	if n := len(l.Pairs); n > 0 {
+		newest = l.Pairs[n-1]
 		p.Term, p.Index = newest.Term, max(p.Index, newest.Index)
 	}
 	if p.Index == 0 {
 		p.Bound = analyze.None
 	}
 	l.node.Position = p
-	m := &model{directory: l.directory, Log: &history{}}
-	f.addSegments(m)
-	f.addSnapshots(m, newest)
-	f.addNames(m)
+	m := &state.Model{Directory: l.Directory, Log: &ondisk.History{}}
+	f.AddSegments(m)
+	f.AddSnapshots(m, newest)
+	f.AddNames(m)
 	f.FirstIndex, f.LastIndex, f.LastTerm = l.first, p.Index, p.Term
-	l.node.Picture = lists.Map(l.closed, func(x *file) analyze.Stretch {
+	l.node.Picture = lists.Map(l.Closed, func(x *ondisk.File) analyze.Stretch {
 		return analyze.Stretch{Mark: analyze.MarkStored, First: x.Name.First, Last: max(x.Name.First, x.Name.Last), Label: x.Name.File}
 	})
 	for _, h := range l.holes {
@@ -312,8 +315,8 @@ func (l *listed) describe() {
 			l.node.Picture = append(l.node.Picture, analyze.Stretch{Mark: analyze.MarkGap, First: h.First, Last: h.Last, Label: "not listed"})
 		}
 	}
-	if l.whole && !l.cut && !l.load.starts() {
-		l.node.Start = analyze.Start{Outcome: l.load.Outcome, Server: l.load.Implementation.describe(), Why: "based on the file names", Error: l.load.err()}
+	if l.whole && !l.cut && !l.load.Starts() {
+		l.node.Start = analyze.Start{Outcome: l.load.Outcome, Server: l.load.Implementation.Describe(), Why: "based on the file names", Error: l.load.Err()}
 	}
 }
 
@@ -338,17 +341,17 @@ func (l *listed) judge() {
 			id = "LWC011"
 		}
 		if refuses {
-			words = fmt.Sprintf(" The server does not start: %q.", l.load.err())
+			words = fmt.Sprintf(" The server does not start: %q.", l.load.Err())
 		}
 		l.add(id, cowsql.ClosedName(h.First, h.Last), "not listed", "%s %s missing (%s): no listed segment contains %s, and the log continues after the "+
 			"gap.%s Another node or a backup may have the missing %s. Do not delete the segment after the gap.",
 			prose.Sentence(prose.Range("index", h.First, h.Last)), prose.Verb(n, "is", "are"), prose.Count(n, "entry"), prose.Verb(n, "it", "them"), words,
 			prose.Verb(n, "entry", "entries"))
 	}
-	for i, f := range l.closed {
-		if i > 0 && f.Name.First <= l.closed[i-1].Name.Last && f.Name.Last >= f.Name.First {
+	for i, f := range l.Closed {
+		if i > 0 && f.Name.First <= l.Closed[i-1].Name.Last && f.Name.Last >= f.Name.First {
 			l.add("LWC016", f.Name.File, "", "%s and %s cover the same indexes. Do not choose one by size or date: "+
-				"their contents must be compared.", l.closed[i-1].Name.File, f.Name.File)
+				"their contents must be compared.", l.Closed[i-1].Name.File, f.Name.File)
 		}
 	}
 	for _, name := range l.hollow {
@@ -367,13 +370,13 @@ func (l *listed) snapshots() {
 	var size int64
 	for i, f := range l.Files {
 		n := f.Name
-		if n.Kind != cowsql.KindSnapshotData || l.file(n.File+".meta") != nil {
+		if n.Kind != cowsql.KindSnapshotData || l.File(n.File+".meta") != nil {
 			continue
 		}
 		switch {
-		case !l.proven() && len(l.pairs) == 0, l.Listing.Cut && !l.sorted, l.cut && i >= len(l.Files)-2:
+		case !l.proven() && len(l.Pairs) == 0, l.Listing.Cut && !l.sorted, l.cut && i >= len(l.Files)-2:
 			// its .meta may be where the text was cut, or be the last name, truncated
-		case len(l.pairs) > 0 && n.Index < l.pairs[len(l.pairs)-1].Index:
+		case len(l.Pairs) > 0 && n.Index < l.Pairs[len(l.Pairs)-1].Index:
 			left, size = append(left, n.File), size+max(f.Size, 0)
 		default:
 			l.add("LWC030", n.File, n.File+".meta is not listed", "The latest snapshot has no .meta file, so the next start deletes it. "+
@@ -424,16 +427,16 @@ func (l *listed) summary() string {
 	if l.first > 0 {
 		say("The closed segments cover indexes %s to %s.", prose.Number(l.first), prose.Number(l.last))
 	}
-	if n := len(l.pairs); n > 0 {
-		say("The latest complete snapshot ends at index %s.", prose.Number(l.pairs[n-1].Index))
+	if n := len(l.Pairs); n > 0 {
+		say("The latest complete snapshot ends at index %s.", prose.Number(l.Pairs[n-1].Index))
 	}
 	switch {
-	case len(l.open) > 0:
-		names := lists.Map(l.open, func(f *file) string { return f.Name.File })
+	case len(l.Open) > 0:
+		names := lists.Map(l.Open, func(f *ondisk.File) string { return f.Name.File })
 		say("%s (%s): the server was running, or had been killed, when the listing was made. "+
 			"The names do not show "+
-			"which entries %s.", prose.Count(len(l.open), "open segment"), prose.Join(names), prose.Verb(len(names), "it contains", "they contain"))
-	case l.whole && l.showsOpenSegments() && len(l.closed) > 0 && len(l.holes) == 0:
+			"which entries %s.", prose.Count(len(l.Open), "open segment"), prose.Join(names), prose.Verb(len(names), "it contains", "they contain"))
+	case l.whole && l.showsOpenSegments() && len(l.Closed) > 0 && len(l.holes) == 0:
 		say("There is no open segment, so the node was stopped cleanly.")
 	}
 	if l.cut {

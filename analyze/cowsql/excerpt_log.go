@@ -6,6 +6,7 @@ import (
 	"regexp"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -26,7 +27,7 @@ func judgeWithLogs(nodes []*listed, logs []*analyze.Excerpt, o analyze.Options) 
 	}
 	for _, e := range logs {
 		n := e.Node("cowsql", c.Product)
-		n.Facts, n.Host = newFacts(), o.Host
+		n.Facts, n.Host = state.NewFacts(), o.Host
 		c.Nodes = append(c.Nodes, n)
 	}
 	unexplained := lists.Where(nodes, func(l *listed) bool { return l.advised == "" })
@@ -57,16 +58,16 @@ func (l *listed) judgeLoggedDamage() {
 	}
 	line := l.Diagnosis().Quote.Text
 	m := rejectedSegment.FindStringSubmatch(line)
-	if m == nil || l.file(m[1]) == nil {
+	if m == nil || l.File(m[1]) == nil {
 		return
 	}
-	name := l.file(m[1]).Name
+	name := l.File(m[1]).Name
 	l.node.Start = analyze.Start{Outcome: analyze.Refuses, Why: "its log shows the failed start", Error: line}
 	consequence := fmt.Sprintf("No listed snapshot covers %s: look for these entries on another node, and do not delete the segment.",
 		prose.Range("index", name.First, name.Last))
-	if n := len(l.pairs); n > 0 && l.pairs[n-1].Index >= name.Last {
+	if n := len(l.Pairs); n > 0 && l.Pairs[n-1].Index >= name.Last {
 		consequence = fmt.Sprintf("Back up the directory. If the snapshot at index %s is intact, "+
-			"move this segment and all older segments out of the data directory: the snapshot replaces them.", prose.Number(l.pairs[n-1].Index))
+			"move this segment and all older segments out of the data directory: the snapshot replaces them.", prose.Number(l.Pairs[n-1].Index))
 	}
 	l.advised = fmt.Sprintf("The last start of %s failed because segment %s is damaged. %s", prose.Name(l.Name), name.File, consequence)
 	l.add("LWC110", name.File, line, "\"%s\"", line)

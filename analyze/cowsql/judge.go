@@ -7,6 +7,9 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/checks"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/plans"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
@@ -14,17 +17,17 @@ import (
 // Judge groups nodes into clusters and judges each.
 func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Options) ([]analyze.Cluster, error) {
 	for _, n := range nodes {
-		m := n.Model.(*model)
-		m.shareHost()
-		m.forgetAcceptedQuarantines(n)
-		if err := m.fillGapsFromSiblings(); err != nil {
+		m := n.Model.(*state.Model)
+		m.ShareHost()
+		m.ForgetAcceptedQuarantines(n)
+		if err := m.FillGapsFromSiblings(); err != nil {
 			return nil, err
 		}
-		for _, directory := range m.withSiblings() {
-			if err := directory.crossCheck(ctx); err != nil {
+		for _, directory := range m.WithSiblings() {
+			if err := directory.CrossCheck(ctx); err != nil {
 				return nil, err
 			}
-			if err := directory.checkIntegrity(ctx, o.Deep); err != nil {
+			if err := directory.CheckIntegrity(ctx, o.Deep); err != nil {
 				return nil, err
 			}
 		}
@@ -32,103 +35,103 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 	}
 	nodes, backups := splitBackups(nodes)
 	var out []analyze.Cluster
-	for _, members := range clusters(nodes) {
-		if err := analyze.Comparable(lists.Map(members, func(m *member) *analyze.Node { return m.Node })); err != nil {
+	for _, members := range state.Clusters(nodes) {
+		if err := analyze.Comparable(lists.Map(members, func(m *state.Member) *analyze.Node { return m.Node })); err != nil {
 			return nil, err
 		}
 		switch first := members[0]; {
-		case len(members) > 1 || !first.isSingleServer():
+		case len(members) > 1 || !isSingleServer(first.Model):
 			out = append(out, judgeCluster(members, o))
-		case first.isBackup():
-			out = append(out, judgeServer(first.model, nil, o))
+		case first.IsBackup():
+			out = append(out, judgeServer(first.Model, nil, o))
 		default:
-			out = append(out, judgeServer(first.model, backups, o))
+			out = append(out, judgeServer(first.Model, backups, o))
 		}
 	}
 	slices.SortStableFunc(out, func(a, b analyze.Cluster) int {
 		return cmp.Or(-cmp.Compare(len(a.Nodes), len(b.Nodes)), cmp.Compare(a.Nodes[0].Name, b.Nodes[0].Name))
 	})
-	checkForeignClusters(out)
-	planJoinsAgain(out)
-	joinStarts(out)
+	checks.CheckForeignClusters(out)
+	plans.PlanJoinsAgain(out)
+	plans.JoinStarts(out)
 	return out, nil
 }
 
-func judgeCluster(members []*member, o analyze.Options) analyze.Cluster {
+func judgeCluster(members []*state.Member, o analyze.Options) analyze.Cluster {
 	g := judge(members, o)
-	drafts := g.drafts()
+	drafts := plans.Drafts(g)
 	for _, m := range members {
-		if len(drafts) > 0 && nameUnfinishedRecovery(&drafts[0], m.model, m.withSiblings()) {
+		if len(drafts) > 0 && plans.NameUnfinishedRecovery(&drafts[0], m.Model, m.WithSiblings()) {
 			break
 		}
 	}
 	for i := range drafts {
-		doubtOriginals(&drafts[i], members)
+		plans.DoubtOriginals(&drafts[i], members)
 	}
-	c := g.cluster(drafts)
-	c.ObjectLosses = g.objectLosses(c.Plans)
-	admitUnlistedObjects(c.Plans, g.newest())
-	c.Usage = g.usage()
+	c := cluster(g, drafts)
+	c.ObjectLosses = plans.ObjectLosses(g, c.Plans)
+	plans.AdmitUnlistedObjects(c.Plans, g.Newest())
+	c.Usage = g.Usage()
 	for _, m := range members {
-		c.Findings = append(c.Findings, lists.Map(m.Siblings, func(s *model) analyze.Finding { return unusedSibling(s, "") })...)
+		c.Findings = append(c.Findings, lists.Map(m.Siblings, func(s *state.Model) analyze.Finding { return checks.UnusedSibling(s, "") })...)
 	}
 	analyze.SortFindings(c.Findings)
 	return c
 }
 
 // judge takes the members of a cluster through its stages.
-func judge(members []*member, o analyze.Options) *group {
-	shareOverload(members)
-	g := &group{parting: compared(members, o).registered().parted()}
+func judge(members []*state.Member, o analyze.Options) *state.Group {
+	state.ShareOverload(members)
+	g := &state.Group{Parting: state.Compared(members, o).Registered().Parted()}
 	for _, m := range members {
-		m.Problems = g.examine(m)
+		m.Problems = checks.Examine(&g.Parting, m)
 		m.Node.Start = m.Problems.Forecast(m.Node.Start)
-		m.escalateCausesOfFailingStart()
+		checks.EscalateCausesOfFailingStart(m)
 		m.Node.Judged = g
 	}
-	g.verdict, g.torn = g.decide(g.candidates())
-	g.markStuckMembers()
-	if g.runsWithoutStoredWrites() {
+	g.Verdict, g.Torn = g.Decide(g.Candidates())
+	g.MarkStuckMembers()
+	if g.RunsWithoutStoredWrites() {
 		members[0].RunsShort = true
-		members[0].escalateFaults()
+		checks.EscalateFaults(members[0])
 	} else {
-		g.decideForServing(g.servingMembers())
+		g.DecideForServing(g.ServingMembers())
 	}
-	for _, m := range slices.Concat(g.serving, g.stuckFollowers()) {
-		m.Problems = problemsWhileServing(&g.parting, m)
+	for _, m := range slices.Concat(g.Serving, g.StuckFollowers()) {
+		m.Problems = checks.ProblemsWhileServing(&g.Parting, m)
 	}
-	g.runClusterChecks()
+	checks.RunClusterChecks(g)
 	for _, m := range members {
-		m.Node.HasFixedLog = g.hasFixedLog(m)
+		m.Node.HasFixedLog = plans.HasFixedLog(g, m)
 		m.Node.LacksStoredWrites = m.RunsShort
 	}
 	return g
 }
 
 // cluster makes the cluster of the report.
-func (g *group) cluster(drafts []plan.Draft) analyze.Cluster {
-	c := analyze.Cluster{System: "cowsql", Verdict: g.verdict, Findings: g.reported.Findings()}
-	withoutSettings := g.withoutSettings()
-	for _, m := range g.members {
-		m.Node.Gaps = m.isMissingLogFiles(!g.startsWithoutMetadata(m)) || m.Layout.LocalDB == nil && slices.Contains(withoutSettings, m)
-		m.Node.Ending = g.ending(m)
-		m.Node.Caveats = append(m.Node.Caveats, g.restoreCaveats(m)...)
-		if reason := m.uncheckedReason(); reason != "" {
+func cluster(g *state.Group, drafts []plan.Draft) analyze.Cluster {
+	c := analyze.Cluster{System: "cowsql", Verdict: g.Verdict, Findings: g.Reported.Findings()}
+	withoutSettings := checks.WithoutSettings(g)
+	for _, m := range g.Members {
+		m.Node.Gaps = checks.IsMissingLogFiles(m, !g.StartsWithoutMetadata(m)) || m.Layout.LocalDB == nil && slices.Contains(withoutSettings, m)
+		m.Node.Ending = ending(g, m)
+		m.Node.Caveats = append(m.Node.Caveats, g.RestoreCaveats(m)...)
+		if reason := m.UncheckedReason(); reason != "" {
 			m.Node.IsDatabaseUnchecked = true
 			m.Node.Caveats = append(m.Node.Caveats, reason)
 		}
 		c.Nodes = append(c.Nodes, m.Node)
-		m.draw()
+		m.Draw()
 	}
-	g.drawForks()
+	g.DrawForks()
 	products := lists.Distinct(c.Nodes, func(n *analyze.Node) string { return n.Product })
 	slices.Sort(products)
 	c.Product = strings.Join(products, ", ")
-	c.Histories = g.histories()
-	c.MayServe = g.unseenMajority()
-	c.Plans = g.subject().Build(drafts...)
-	g.addPeers(&c)
-	c.Timeline = g.timeline()
+	c.Histories = g.Histories()
+	c.MayServe = checks.UnseenMajority(g)
+	c.Plans = plans.Subject(g).Build(drafts...)
+	g.AddPeers(&c)
+	c.Timeline = g.Timeline()
 	analyze.SortFindings(c.Findings)
 	return c
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
@@ -13,21 +14,21 @@ func CheckElection(c *analyze.Cluster) error {
 	var astray []string
 	voters := 0
 	for _, n := range c.Nodes {
-		m, ok := n.Model.(*model)
+		m, ok := n.Model.(*state.Model)
 		if !ok || n.Position.Index == 0 {
 			continue
 		}
-		_, config := m.configuration()
-		id, own := m.Layout.identity()
+		_, config := m.Configuration()
+		id, own := m.Layout.Identity()
 		if config == nil || id == 0 {
 			continue
 		}
 		voters = max(voters, config.Voters())
 
 		// A sole voter elects itself at any address.
-		s, isListed := serverOf(config, id)
-		isElsewhere := isVoter(s) && config.Voters() > 1 && own.Address != "" && own.Address != s.Address
-		if !isListed && !m.forgotSettings() || isListed && isElsewhere {
+		s, isListed := state.ServerOf(config, id)
+		isElsewhere := state.IsVoter(s) && config.Voters() > 1 && own.Address != "" && own.Address != s.Address
+		if !isListed && !m.ForgotSettings() || isListed && isElsewhere {
 			astray = append(astray, n.Name)
 		}
 	}

@@ -1,14 +1,18 @@
 package cowsql
 
-import "github.com/lastwrite/lastwrite/analyze"
+import (
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/checks"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
+)
 
 // ending returns how the last run of a member ended. A shutdown closes or removes every open segment. So do a reconfiguration,
 // a failed start and a person who deletes them: their absence counts only if several members agree, and have no fault.
-func (g *group) ending(m *member) analyze.Ending {
+func ending(g *state.Group, m *state.Member) analyze.Ending {
 	switch {
-	case len(m.open) > 0:
+	case len(m.Open) > 0:
 		return analyze.EndingUnclean
-	case len(g.members) > 1 && g.reported.Has(closedLogs):
+	case len(g.Members) > 1 && g.Reported.Has(checks.ClosedLogs):
 		return analyze.EndingClosedLog
 	}
 	return analyze.EndingUnknown

@@ -4,6 +4,9 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/checks"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/plans"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -11,38 +14,40 @@ import (
 )
 
 // isSingleServer reports whether a directory belongs to a server without other members.
-func (m *model) isSingleServer() bool {
-	_, c := m.configuration()
+func isSingleServer(m *state.Model) bool {
+	_, c := m.Configuration()
 	isKnown := c != nil || m.Layout.LocalDB != nil || len(m.Siblings) > 0
-	return isKnown && !m.hasPeers() && !m.Layout.Stale && m.Layout.Link == ""
+	return isKnown && !m.HasPeers() && !m.Layout.Stale && m.Layout.Link == ""
 }
 
 // adoptRenamedLog lets a cluster member continue from its renamed directory, if the one in its place has no data of the cluster.
 func adoptRenamedLog(n *analyze.Node) {
-	m := n.Model.(*model)
-	hasClusterLog := func(s *model) bool {
-		_, c := s.configuration()
+	m := n.Model.(*state.Model)
+	hasClusterLog := func(s *state.Model) bool {
+		_, c := s.Configuration()
 		return c != nil && len(c.Servers) > 1
 	}
-	hasOwnData := m.hasWrites() && (hasClusterLog(m) || !m.hasPeers())
+	hasOwnData := m.HasWrites() && (hasClusterLog(m) || !m.HasPeers())
 	if hasOwnData || n.Observed.Serves() {
 		return
 	}
-	renamed := lists.Where(m.Siblings, func(s *model) bool { return hasClusterLog(s) && !s.isOldCopy() && !s.isLeftover(hostlayout.Staged) })
-	if best := rank.Top(renamed, func(a, b *model) int { return (&member{model: a}).compare(&member{model: b}) }); best != nil {
-		best.represent(n)
+	renamed := lists.Where(m.Siblings, func(s *state.Model) bool {
+		return hasClusterLog(s) && !s.IsOldCopy() && !s.IsLeftover(hostlayout.Staged)
+	})
+	if best := rank.Top(renamed, func(a, b *state.Model) int { return (&state.Member{Model: a}).Compare(&state.Member{Model: b}) }); best != nil {
+		best.Represent(n)
 	}
 }
 
 // splitBackups takes the backups out of the nodes that are sources for the only server that was copied from its host.
-func splitBackups(nodes []*analyze.Node) (rest []*analyze.Node, backups []*model) {
+func splitBackups(nodes []*analyze.Node) (rest []*analyze.Node, backups []*state.Model) {
 	live := lists.Where(nodes, func(n *analyze.Node) bool { return n.BackupSet == nil })
-	hasCluster := slices.ContainsFunc(nodes, func(n *analyze.Node) bool { return !n.Model.(*model).isSingleServer() })
+	hasCluster := slices.ContainsFunc(nodes, func(n *analyze.Node) bool { return !isSingleServer(n.Model.(*state.Model)) })
 	if len(live) != 1 || hasCluster {
 		return nodes, nil
 	}
 	for _, n := range nodes {
-		if m := n.Model.(*model); m.isBackup() && m.mayBeBackupOf(live[0].Model.(*model)) {
+		if m := n.Model.(*state.Model); m.IsBackup() && mayBeBackupOf(m, live[0].Model.(*state.Model)) {
 			backups = append(backups, m)
 		} else {
 			rest = append(rest, n)
@@ -52,16 +57,16 @@ func splitBackups(nodes []*analyze.Node) (rest []*analyze.Node, backups []*model
 }
 
 // mayBeBackupOf reports whether a server has the history of the backup, or none of its own.
-func (m *model) mayBeBackupOf(server *model) bool {
+func mayBeBackupOf(m *state.Model, server *state.Model) bool {
 	if m.Layout.Product != server.Layout.Product {
 		return false
 	}
-	saved, _ := m.salvagedObjects()
-	return slices.ContainsFunc(server.withSiblings(), func(s *model) bool {
-		if !s.hasWrites() || related(newCard(m.Node), newCard(s.Node)) {
+	saved, _ := m.SalvagedObjects()
+	return slices.ContainsFunc(server.WithSiblings(), func(s *state.Model) bool {
+		if !s.HasWrites() || state.Related(state.NewCard(m.Node), state.NewCard(s.Node)) {
 			return true
 		}
-		current, _ := s.salvagedObjects()
+		current, _ := s.SalvagedObjects()
 		if saved == nil || current == nil {
 			return false
 		}
@@ -70,33 +75,33 @@ func (m *model) mayBeBackupOf(server *model) bool {
 }
 
 // judgeServer analyzes each source of a single server, and reports on the best one.
-func judgeServer(own *model, backups []*model, o analyze.Options) analyze.Cluster {
+func judgeServer(own *state.Model, backups []*state.Model, o analyze.Options) analyze.Cluster {
 	node := own.Node
-	groups := lists.Map(slices.Concat(own.withSiblings(), backups), func(m *model) *group { return judge([]*member{{model: m}}, o) })
+	groups := lists.Map(slices.Concat(own.WithSiblings(), backups), func(m *state.Model) *state.Group { return judge([]*state.Member{{Model: m}}, o) })
 	for _, g := range groups {
-		if !own.isBackup() {
-			g.destination = groups[0].members[0]
+		if !own.IsBackup() {
+			g.Destination = groups[0].Members[0]
 		}
 	}
-	server := newSingleServer(groups)
-	best := server.best
-	if !slices.Contains(backups, best.model) {
-		best.represent(node)
-		node.LacksStoredWrites = groups[0].members[0].RunsShort
+	server := plans.NewSingleServer(groups)
+	best := server.Best
+	if !slices.Contains(backups, best.Model) {
+		best.Represent(node)
+		node.LacksStoredWrites = groups[0].Members[0].RunsShort
 	}
-	c := best.group.cluster(server.drafts())
-	for _, s := range lists.Where(server.sources, func(s *source) bool { return s != best }) {
-		if s.Node == node || slices.Contains(backups, s.model) {
-			other := s.group.cluster(nil)
+	c := cluster(best.Group, server.Drafts())
+	for _, s := range lists.Where(server.Sources, func(s *plans.Source) bool { return s != best }) {
+		if s.Node == node || slices.Contains(backups, s.Model) {
+			other := cluster(s.Group, nil)
 			c.Nodes = append(c.Nodes, s.Node)
 			c.Findings = append(c.Findings, lists.Where(other.Findings, func(f analyze.Finding) bool { return f.Node != "" })...)
 		}
-		c.Findings = append(c.Findings, unusedSibling(s.model, prose.If(!best.supersedes(s), "%s", s.planID())))
+		c.Findings = append(c.Findings, checks.UnusedSibling(s.Model, prose.If(!best.Supersedes(s), "%s", s.PlanID())))
 	}
 	analyze.SortFindings(c.Findings)
-	c.Sources = server.table()
-	c.ObjectLosses = server.objectLosses(c.Plans)
-	admitUnlistedObjects(c.Plans, best.member)
-	c.Usage = best.group.usage()
+	c.Sources = server.Table()
+	c.ObjectLosses = server.ObjectLosses(c.Plans)
+	plans.AdmitUnlistedObjects(c.Plans, best.Member)
+	c.Usage = best.Group.Usage()
 	return c
 }

@@ -15,7 +15,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
@@ -184,9 +184,9 @@ func TestTargetMembership(t *testing.T) {
 	assert.NotEmpty(t, c.Plans[0].Unproven, "two voters were not provided")
 	made := judge(t, analyzetest.CarryOut(t, c.Plans[0], in))
 	require.Len(t, made.Nodes, 2)
-	want := []cowsql.ServerFacts{{ID: "1", Address: "127.0.0.1:9101", Role: "voter"}, {ID: "2", Address: "127.0.0.1:9102", Role: "standby"}}
+	want := []state.ServerFacts{{ID: "1", Address: "127.0.0.1:9101", Role: "voter"}, {ID: "2", Address: "127.0.0.1:9102", Role: "standby"}}
 	for _, n := range made.Nodes {
-		assert.Equal(t, want, n.Facts.(*cowsql.Facts).Configuration.Servers)
+		assert.Equal(t, want, n.Facts.(*state.Facts).Configuration.Servers)
 		assert.Equal(t, n.Name, n.Identity.Address)
 	}
 }

@@ -15,6 +15,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -71,14 +73,14 @@ func product(f hostlayout.Found) string {
 
 // Servers returns the names of the implementations.
 func (System) Servers() []string {
-	return lists.Map(implementations, func(i Implementation) string { return i.Name })
+	return lists.Map(ondisk.Implementations, func(i ondisk.Implementation) string { return i.Name })
 }
 
 // Open begins to read a node.
 func (System) Open(name string, dir fs.FS, c analyze.Candidate, o analyze.Options) (analyze.Reading, error) {
-	r := &reading{name: name, dir: dir, candidate: c, options: o, files: map[string]*file{}}
+	r := &state.Reading{Name: name, Dir: dir, Candidate: c, Options: o, Files: map[string]*ondisk.File{}}
 	for line := range strings.Lines(c.Siblings) {
-		r.addSibling(strings.TrimSuffix(line, "\n"))
+		r.AddSibling(strings.TrimSuffix(line, "\n"))
 	}
 	return r, nil
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
@@ -111,7 +111,7 @@ func assertStart(t *testing.T, n *analyze.Node, truth fixtures.NodeTruth) {
 		assert.Equal(t, truth.StartError, n.Start.Error, n.Name)
 		return
 	}
-	facts := n.Facts.(*cowsql.Facts)
+	facts := n.Facts.(*state.Facts)
 	assert.Equal(t, truth.LastIndex, facts.LastIndex, n.Name)
 	assert.Equal(t, truth.LastTerm, facts.LastTerm, n.Name)
 	assert.Equal(t, truth.StartIndex, facts.FirstIndex, n.Name)
@@ -186,7 +186,7 @@ func assertLoad(t *testing.T, n *analyze.Node, truth *fixtures.LoadTruth) {
 	case !truth.Loads && n.Start.Outcome == analyze.Refuses:
 		assert.Equal(t, truth.Error, n.Start.Error, n.Name)
 	case truth.Loads && starts(n.Start.Outcome):
-		facts := n.Facts.(*cowsql.Facts)
+		facts := n.Facts.(*state.Facts)
 		assert.Equal(t, truth.LastIndex, facts.LastIndex, n.Name)
 		assert.Equal(t, truth.LastTerm, facts.LastTerm, n.Name)
 	}

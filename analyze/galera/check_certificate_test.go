@@ -16,18 +16,19 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // withCertificate configures a certificate that ends some days after the node's last write.
-func withCertificate(t *testing.T, days int) func(*model) {
+func withCertificate(t *testing.T, days int) func(*state.Model) {
 	written := time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC)
 	public, private, err := ed25519.GenerateKey(nil)
 	require.NoError(t, err)
 	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: written.AddDate(0, 0, days)}
 	der, err := x509.CreateCertificate(nil, template, template, public, private)
 	require.NoError(t, err)
-	return func(m *model) {
+	return func(m *state.Model) {
 		files := fstest.MapFS{
 			"etc/mysql/node.pem": {Data: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})},
 		}

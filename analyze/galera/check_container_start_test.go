@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
@@ -24,12 +25,12 @@ var (
 )
 
 // inProject runs a node as a Compose service. An earlier option counts more.
-func inProject(project string, options ...nodestate.StartOption) func(*model) {
-	return func(m *model) {
-		m.Node.Path = "/var/lib/docker/volumes/" + project + "_" + m.name() + "/_data"
+func inProject(project string, options ...nodestate.StartOption) func(*state.Model) {
+	return func(m *state.Model) {
+		m.Node.Path = "/var/lib/docker/volumes/" + project + "_" + m.Name() + "/_data"
 		m.Node.Observed.Start = &nodestate.ContainerStart{
-			Container: m.name(), Project: project, IsComplete: true, Options: options,
-			Compose: &nodestate.Compose{Service: m.name(), Dir: "/srv", Files: []string{"/srv/compose.yaml"}},
+			Container: m.Name(), Project: project, IsComplete: true, Options: options,
+			Compose: &nodestate.Compose{Service: m.Name(), Dir: "/srv", Files: []string{"/srv/compose.yaml"}},
 		}
 	}
 }
@@ -53,7 +54,7 @@ func TestBootstrapSettingGoesFirst(t *testing.T) {
 			nodes := composeCluster(t)
 			nodes[i].with(inProject("shop", append(slices.Clone(joinerOptions), option)...))
 			c := judged(t, analyze.Options{}, nodes...)[0]
-			assert.Contains(t, findingIDs(c, nodes[i].name()), "LWG044")
+			assert.Contains(t, findingIDs(c, nodes[i].Name()), "LWG044")
 			p := c.Plans[0]
 			assert.Contains(t, p.Title, option.Setting())
 			assert.Empty(t, recovery.NoScript(&p))
@@ -115,7 +116,7 @@ func TestServersOfOtherProjectsAreLeftAlone(t *testing.T) {
 		"a new node of another cluster":   node(t, "x", 1, history).with(neverJoined).with(inProject("test", otherCluster...)),
 	} {
 		c := judged(t, analyze.Options{}, append(composeCluster(t), other)...)[0]
-		assert.Equal(t, roleStandalone, other.Node.Role, name)
+		assert.Equal(t, state.RoleStandalone, other.Node.Role, name)
 		assert.Equal(t, -1, indexOfCommand(c.Plans[0], "test_x"), name)
 	}
 }
@@ -124,17 +125,17 @@ func TestTwoProjectsWithOneClusterName(t *testing.T) {
 	a := node(t, "a", 1, writes("w", 5)).with(inProject("shop", argument("wsrep_cluster_name", "galera")))
 	b := node(t, "b", 1, writes("w", 5)).with(inProject("test", argument("wsrep_cluster_name", "galera")))
 	for _, m := range []maker{a, b} {
-		m.with(neverJoined).applyContainerStart()
+		m.with(neverJoined).ApplyContainerStart()
 	}
-	assert.False(t, linked(a.model, b.model))
+	assert.False(t, state.Linked(a.Model, b.Model))
 	b.Node.Observed.Start.Project = "shop"
-	assert.True(t, linked(a.model, b.model))
+	assert.True(t, state.Linked(a.Model, b.Model))
 }
 
 func TestCopiesOfContainersPointToHost(t *testing.T) {
-	for sign, change := range map[string]func(*model){
-		recovery.HealthCheckFile: func(m *model) { m.Sizes[recovery.HealthCheckFile] = 100 },
-		"docker/":                func(m *model) { m.Node.Path = "srv/docker/" + m.name() },
+	for sign, change := range map[string]func(*state.Model){
+		recovery.HealthCheckFile: func(m *state.Model) { m.Sizes[recovery.HealthCheckFile] = 100 },
+		"docker/":                func(m *state.Model) { m.Node.Path = "srv/docker/" + m.Name() },
 	} {
 		nodes := crashedTogether(t)
 		nodes[0].with(change)
@@ -161,14 +162,14 @@ func TestEveryMemberListsAllMembers(t *testing.T) {
 	} {
 		nodes := crashedTogether(t)
 		for _, n := range nodes {
-			n.with(inProject("shop", joinerOptions[0], argument(nodestate.ClusterAddress, address), argument("wsrep_node_address", "alias-"+n.name())))
+			n.with(inProject("shop", joinerOptions[0], argument(nodestate.ClusterAddress, address), argument("wsrep_node_address", "alias-"+n.Name())))
 		}
 		c := judged(t, analyze.Options{}, nodes...)[0]
 		p := c.Plans[0]
 
 		assert.Equal(t, want != "", slices.Contains(findingIDs(c, "n3"), "LWG188"), address)
 		for _, n := range nodes {
-			at := indexOfCommand(p, "--pull never "+n.name())
+			at := indexOfCommand(p, "--pull never "+n.Name())
 			if assert.Equal(t, want != "", at >= 0, address) && want != "" {
 				assert.Contains(t, p.Commands[at].Run, "#"+want+`\2#`)
 				assert.Less(t, at, indexOfCommand(p, "docker start"))

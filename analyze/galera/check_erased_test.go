@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/checks"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
@@ -19,9 +21,9 @@ func TestOnlyAnUnforcedOperatorExplainsABootstrap(t *testing.T) {
 		"without recovery": {&nodestate.Operator{IsDisabled: true}, true, false},
 		"a forced pod":     {&nodestate.Operator{Forced: nodestate.AnotherPod}, true, false},
 	} {
-		victim := node(t, "n2", 1, members("n1", "n2")).model
+		victim := node(t, "n2", 1, members("n1", "n2")).Model
 		victim.Node.Observed.Start = &nodestate.ContainerStart{Operator: c.operator}
-		found := []erasure{{victim: victim, isOnlyBootstrap: c.isOnlyBootstrap}}
-		assert.Equal(t, c.isOrdinary, new(comparison).isOrdinaryOperatorRecovery(found), name)
+		found := []checks.Erasure{{Victim: victim, IsOnlyBootstrap: c.isOnlyBootstrap}}
+		assert.Equal(t, c.isOrdinary, checks.IsOrdinaryOperatorRecovery(new(state.Comparison), found), name)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/checks"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -18,10 +19,10 @@ func TestDamagedStateFileNamesWhatHidesALine(t *testing.T) {
 		"seqno: -1\n":                            "a line safe_to_bootstrap:",
 	} {
 		text := []byte(head + tail)
-		m := node(t, "n1", 1, members("n1"), writes("w", 2)).model
+		m := node(t, "n1", 1, members("n1"), writes("w", 2)).Model
 		m.State = galera.ParseState("grastate.dat", text, int64(len(text)))
 
-		found := checkStateFiles(nil, m)
+		found := checks.CheckStateFiles(nil, m)
 
 		require.NotEmpty(t, found, tail)
 		assert.Equal(t, "LWG013", found[0].ID, tail)

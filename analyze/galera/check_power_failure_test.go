@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse"
@@ -23,15 +24,15 @@ import (
 
 func powerFailureProvocations(n func(name string) maker) []provocation {
 	return []provocation{
-		{"LWG160", "n1", []maker{n("n1").with(func(m *model) {
+		{"LWG160", "n1", []maker{n("n1").with(func(m *state.Model) {
 			m.Obstacles = []ondisk.Obstacle{{Error: "refused", At: parse.Span{File: "t/a.ibd"}, Conflict: true, Unrenamed: true}}
 		})}},
 		{"LWG161", "n1", []maker{n("n1").with(withDroppedTable)}},
-		{"LWG162", "n1", []maker{n("n1").crashed(21).with(func(m *model) { m.Tables.Zeroed = []string{"t/a.frm", "t/b.frm", "t/c.frm"} })}},
+		{"LWG162", "n1", []maker{n("n1").crashed(21).with(func(m *state.Model) { m.Tables.Zeroed = []string{"t/a.frm", "t/b.frm", "t/c.frm"} })}},
 	}
 }
 
-func withDroppedTable(m *model) {
+func withDroppedTable(m *state.Model) {
 	m.Tables.Stale = []ondisk.StaleTable{{Change: ondisk.TableDropped, File: "t/b.frm", SetAside: []string{"t/b.frm"}}}
 }
 
@@ -80,7 +81,7 @@ func TestPowerCutInSchemaChange(t *testing.T) {
 
 	c := alone("unrenamed")
 	assert.ElementsMatch(t, []string{"LWG008", "LWG160"}, errorsOf(c), "the redo log shows the schema change without a gcache")
-	assert.Equal(t, measured.Nodes["unrenamed"].Error, c.Nodes[0].Model.(*model).refusal())
+	assert.Equal(t, measured.Nodes["unrenamed"].Error, c.Nodes[0].Model.(*state.Model).Refusal())
 	assert.True(t, c.Nodes[0].Gaps)
 	assert.NotContains(t, repairedFiles(c.Plans[0]), "app/t011_28r.ibd")
 	assert.Contains(t, repairedFiles(c.Plans[0]), "app/t011_28r.frm")
@@ -90,9 +91,9 @@ func TestRebuiltTableGetsItsTablespace(t *testing.T) {
 	common := slices.Concat(members("n1", "n2"), writes("w", 20))
 	for _, isInPlace := range []bool{true, false} {
 		stale := func() maker {
-			return node(t, "n1", 1, common).with(func(m *model) {
+			return node(t, "n1", 1, common).with(func(m *state.Model) {
 				m.Tables.Stale = []ondisk.StaleTable{ondisk.RebuiltTable(innodb.Unreplaced{Name: "t/b", Temporary: "t/#sql-alter-1", InPlace: isInPlace})}
-				assert.True(t, m.isOfStaleTable(m.Layout.DataFile("t/#sql-alter-1.ibd")), "it is no leftover to drop")
+				assert.True(t, m.IsOfStaleTable(m.Layout.DataFile("t/#sql-alter-1.ibd")), "it is no leftover to drop")
 			})
 		}
 		assert.Equal(t, "n2", judged(t, analyze.Options{}, stale(), node(t, "n2", 1, common))[0].Plans[0].Base)

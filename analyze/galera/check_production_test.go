@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse/ddllog"
@@ -28,7 +29,7 @@ func keptNodes(p analyze.Plan) []string { return p.Proof.Kept }
 
 func TestUndoTruncation(t *testing.T) {
 	history := slices.Concat(members("n1", "n2"), writes("w", 20))
-	erased := func(m *model) { m.Engine.UndoErased, m.Engine.Seqno = true, 20 }
+	erased := func(m *state.Model) { m.Engine.UndoErased, m.Engine.Seqno = true, 20 }
 	peer := func() maker { return node(t, "n2", 1, history) }
 
 	t.Run("clean stop", func(t *testing.T) {
@@ -116,7 +117,7 @@ func TestAuxiliaryTablespaces(t *testing.T) {
 }
 
 func TestTruncatedWsrepTablespace(t *testing.T) {
-	m := node(t, "n1", 1, writes("w", 3)).with(func(m *model) { m.Engine.Cut = []string{"mysql/wsrep_cluster.ibd"} })
+	m := node(t, "n1", 1, writes("w", 3)).with(func(m *state.Model) { m.Engine.Cut = []string{"mysql/wsrep_cluster.ibd"} })
 	c := judged(t, analyze.Options{}, m)[0]
 	assert.Contains(t, findingIDs(c, "n1"), "LWG078")
 	assert.Equal(t, analyze.Refuses, c.Nodes[0].Start.Outcome)
@@ -137,7 +138,7 @@ func TestInterruptedSchemaChangeExplainsFiles(t *testing.T) {
 
 func TestStoppedUnderTheZeroUUID(t *testing.T) {
 	unnamed := func(name string, seqno int64) maker {
-		return node(t, name, 1, writes("w", 1)).state(zero, -1, false).with(func(m *model) { m.Cache, m.Engine.UUID, m.Engine.Seqno = nil, galera.UUID{}, seqno })
+		return node(t, name, 1, writes("w", 1)).state(zero, -1, false).with(func(m *state.Model) { m.Cache, m.Engine.UUID, m.Engine.Seqno = nil, galera.UUID{}, seqno })
 	}
 	c := judged(t, analyze.Options{}, unnamed("n1", 0), unnamed("n2", 7))[0]
 	assert.False(t, c.Verdict.Decided)
@@ -147,13 +148,13 @@ func TestStoppedUnderTheZeroUUID(t *testing.T) {
 		assert.Contains(t, p.Unproven, "may differ")
 	}
 
-	c = judged(t, analyze.Options{}, unnamed("n1", 0).with(func(m *model) { delete(m.Sizes, "t/a.ibd") }))[0]
+	c = judged(t, analyze.Options{}, unnamed("n1", 0).with(func(m *state.Model) { delete(m.Sizes, "t/a.ibd") }))[0]
 	assert.Contains(t, findingIDs(c, "n1"), "LWG006", "without tables it is empty")
 }
 
 func TestEncryptedPositions(t *testing.T) {
 	history := slices.Concat(members("n1", "n2"), writes("w", 20))
-	encrypted := func(m *model) { m.Engine.Doubts = []ondisk.Doubt{{Text: string(innodb.LogEncrypted)}} }
+	encrypted := func(m *state.Model) { m.Engine.Doubts = []ondisk.Doubt{{Text: string(innodb.LogEncrypted)}} }
 
 	t.Run("no lower bound", func(t *testing.T) {
 		c := judged(t, analyze.Options{}, node(t, "n1", 1, history).within(-1).with(encrypted), node(t, "n2", 1, history[:10]))[0]

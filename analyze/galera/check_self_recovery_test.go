@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -17,10 +18,10 @@ import (
 // restartedWithTableOn is a cluster that has restored its view after a crash. Only some nodes define one table.
 func restartedWithTableOn(t *testing.T, names ...string) []maker {
 	return lists.Map(servingTogether(t), func(m maker) maker {
-		return m.with(func(m *model) {
+		return m.with(func(m *state.Model) {
 			m.Log.Restored = true
 			m.Sizes[m.Layout.DataFile("mysql/db.frm")] = 1000
-			if slices.Contains(names, m.name()) {
+			if slices.Contains(names, m.Name()) {
 				m.Sizes[m.Layout.DataFile("shop/orders.frm")] = 1000
 			}
 		})
@@ -44,7 +45,7 @@ func TestRunningNodesAreComparedOnlyAfterACrash(t *testing.T) {
 
 func TestCopiesOfARunningClusterProveNothingAboutPastLosses(t *testing.T) {
 	nodes := lists.Map(crashedTogether(t), func(m maker) maker {
-		return m.with(running("")).with(func(m *model) { m.Node.Running = true })
+		return m.with(running("")).with(func(m *state.Model) { m.Node.Running = true })
 	})
 	c := judged(t, analyze.Options{}, nodes...)[0]
 	assert.Empty(t, c.Plans[0].Commands)
@@ -54,7 +55,7 @@ func TestCopiesOfARunningClusterProveNothingAboutPastLosses(t *testing.T) {
 func TestRunningUnderTheZeroUUID(t *testing.T) {
 	for _, isRestored := range []bool{true, false} { // a schema change also zeroes grastate.dat
 		nodes := lists.Map(servingTogether(t), func(m maker) maker {
-			return m.state(zero, -1, false).with(func(m *model) {
+			return m.state(zero, -1, false).with(func(m *state.Model) {
 				m.Engine.Exact = false
 				m.Engine.Doubts = []ondisk.Doubt{{Text: string(innodb.LogEncrypted)}}
 				m.View.Bootstrap = true

@@ -7,19 +7,20 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
-func freeSpace(bytes uint64) func(*model) {
-	return func(m *model) {
+func freeSpace(bytes uint64) func(*state.Model) {
+	return func(m *state.Model) {
 		m.Node.Observed.Facts = &nodestate.Facts{Storage: &nodestate.Storage{Path: "/var/lib/mysql", Bytes: 1 << 40, FreeBytes: bytes}}
 	}
 }
 
-func replying(isFrozen bool, values map[string]string) func(*model) {
-	return func(m *model) {
+func replying(isFrozen bool, values map[string]string) func(*state.Model) {
+	return func(m *state.Model) {
 		reply := &nodestate.Reply{State: nodestate.Serving, Frozen: isFrozen, Values: map[string]string{"wsrep_cluster_status": "Primary"}}
 		maps.Copy(reply.Values, values)
 		m.Node.Observed.Facts.Reply = reply
@@ -34,7 +35,7 @@ func servingTogether(t *testing.T) []maker {
 
 func TestHealthyMeansThatAllCanCommit(t *testing.T) {
 	requested := map[string]string{"wsrep_flow_control_requested": "true"}
-	changingSchema := func(m *model) {
+	changingSchema := func(m *state.Model) {
 		replying(true, requested)(m)
 		m.Node.Observed.Facts.Reply.ChangesSchema = true
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 )
 
 func reports(c analyze.Cluster, id string) bool {
@@ -16,7 +17,7 @@ func reports(c analyze.Cluster, id string) bool {
 
 func TestUnusableAhead(t *testing.T) {
 	common := slices.Concat(members("n1", "n2"), writes("w", 20))
-	withoutSystemTablespace := func(m *model) { m.Engine = &ondisk.Engine{Seqno: -1, Missing: true} }
+	withoutSystemTablespace := func(m *state.Model) { m.Engine = &ondisk.Engine{Seqno: -1, Missing: true} }
 	for name, tt := range map[string]struct {
 		node  maker
 		ahead bool
@@ -29,7 +30,7 @@ func TestUnusableAhead(t *testing.T) {
 		"ahead by a view":       {node(t, "n2", 1, common, members("n2")).with(withoutSystemTablespace), false},
 		"evicted for one write": {node(t, "n2", 1, common, writes("x", 1)).state(zero, -1, false).with(votedOut), false},
 		"evicted and far ahead": {node(t, "n2", 1, common, writes("x", 9)).state(zero, -1, false).with(votedOut), true},
-		"a joiner":              {node(t, "n2", 1, common, writes("x", 9)).with(func(m *model) { m.SST = "sst_in_progress" }), false},
+		"a joiner":              {node(t, "n2", 1, common, writes("x", 9)).with(func(m *state.Model) { m.SST = "sst_in_progress" }), false},
 	} {
 		c := judged(t, analyze.Options{}, node(t, "n1", 1, common), tt.node)[0]
 		assert.Equal(t, tt.ahead, reports(c, "LWG090"), name)

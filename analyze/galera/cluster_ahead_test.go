@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -25,7 +26,7 @@ func abortedByStaleBootstrap(t *testing.T, own int, hasLog bool) (stale, aborted
 	return stale, aborted
 }
 
-func votedOut(m *model) { m.Log.Inconsistent = &ondisk.LogLine{Seqno: m.Engine.Seqno} }
+func votedOut(m *state.Model) { m.Log.Inconsistent = &ondisk.LogLine{Seqno: m.Engine.Seqno} }
 
 func TestNodeThatAbortedAheadIsACandidate(t *testing.T) {
 	for name, tt := range map[string]struct {

@@ -17,7 +17,7 @@ func TestEarlierPositionsChooseTheBaseOfANewUUID(t *testing.T) {
 	earlier := map[string]analyze.Position{"n1": {History: historyA, Index: 50}, "n2": {History: historyA, Index: 58}}
 	withRecords := func(n []maker, finished time.Time) {
 		for _, m := range n {
-			record := nodestate.Record{System: "galera", History: historyA, Seqno: earlier[m.name()].Index, Finished: finished}
+			record := nodestate.Record{System: "galera", History: historyA, Seqno: earlier[m.Name()].Index, Finished: finished}
 			m.Node.Observed.Facts = &nodestate.Facts{Records: []nodestate.Record{record}}
 		}
 	}

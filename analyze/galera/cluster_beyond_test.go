@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
@@ -34,7 +35,7 @@ func TestOlderDataPutBack(t *testing.T) {
 	common := append(members("n1", "n2"), writes("w", 20)...)
 	restored := func(answers ...galera.Answer) analyze.Cluster {
 		older := func(name string, i int) maker {
-			return node(t, name, 1, common).crashed(5).in(2, i, 2).with(func(m *model) { m.Cache.Answers = answers })
+			return node(t, name, 1, common).crashed(5).in(2, i, 2).with(func(m *state.Model) { m.Cache.Answers = answers })
 		}
 		return judged(t, analyze.Options{}, older("n1", 0), older("n2", 1))[0]
 	}
@@ -49,27 +50,27 @@ func TestOlderDataPutBack(t *testing.T) {
 // TestToldNobody: a node tells its clients after its own commit, which is on the disk
 // by then unless its options say otherwise.
 func TestToldNobody(t *testing.T) {
-	g := func(flush optionfile.Value[int64]) *comparison {
-		m := node(t, "n1", 1, writes("w", 5)).crashed(3).in(3, 0, 3).with(func(m *model) { m.Layout.Server.FlushLog = flush })
+	g := func(flush optionfile.Value[int64]) *state.Comparison {
+		m := node(t, "n1", 1, writes("w", 5)).crashed(3).in(3, 0, 3).with(func(m *state.Model) { m.Layout.Server.FlushLog = flush })
 		judged(t, analyze.Options{}, m)
-		return &comparison{roster: roster{nodes: []*model{m.model}}}
+		return &state.Comparison{Roster: state.Roster{Nodes: []*state.Model{m.Model}}}
 	}
 	sender := process(t, 0)
-	assert.True(t, g(optionfile.Value[int64]{}).toldNobody(sender, 4, &ondisk.Cache{}))
-	assert.True(t, g(optionfile.Value[int64]{Set: true, V: 1}).toldNobody(sender, 4, &ondisk.Cache{}))
-	assert.False(t, g(optionfile.Value[int64]{Set: true, V: 2}).toldNobody(sender, 4, &ondisk.Cache{}))
-	assert.False(t, g(optionfile.Value[int64]{}).toldNobody(process(t, 1), 4, &ondisk.Cache{}))
+	assert.True(t, g(optionfile.Value[int64]{}).ToldNobody(sender, 4, &ondisk.Cache{}))
+	assert.True(t, g(optionfile.Value[int64]{Set: true, V: 1}).ToldNobody(sender, 4, &ondisk.Cache{}))
+	assert.False(t, g(optionfile.Value[int64]{Set: true, V: 2}).ToldNobody(sender, 4, &ondisk.Cache{}))
+	assert.False(t, g(optionfile.Value[int64]{}).ToldNobody(process(t, 1), 4, &ondisk.Cache{}))
 
 	restored := g(optionfile.Value[int64]{})
-	assert.False(t, restored.toldNobody(sender, 50, &ondisk.Cache{}), "the copy is from long before the write set")
-	assert.False(t, restored.toldNobody(sender, 6, &ondisk.Cache{Answers: []galera.Answer{{Source: sender, Seqno: 4}}}), "its server committed more")
+	assert.False(t, restored.ToldNobody(sender, 50, &ondisk.Cache{}), "the copy is from long before the write set")
+	assert.False(t, restored.ToldNobody(sender, 6, &ondisk.Cache{Answers: []galera.Answer{{Source: sender, Seqno: 4}}}), "its server committed more")
 }
 
 // TestRestoredMember: a member may have committed a write set that no peer has stored yet.
 func TestRestoredMember(t *testing.T) {
 	history := append(members("n1", "n2"), writes("w", 20)...)
 	unproven := func(answered int64) string {
-		newest := node(t, "n1", 1, history).crashed(21).in(2, 0, 2).with(func(m *model) {
+		newest := node(t, "n1", 1, history).crashed(21).in(2, 0, 2).with(func(m *state.Model) {
 			m.Cache.Answers = []galera.Answer{{Source: process(t, 1), Seqno: answered}}
 		})
 		return judged(t, analyze.Options{}, newest, node(t, "n2", 1, history[:10]).crashed(10).in(2, 1, 2))[0].Plans[0].Unproven
@@ -81,7 +82,7 @@ func TestRestoredMember(t *testing.T) {
 // TestRestoredMemberWithInexactPosition: the upper bound is enough to show that a copy is outdated.
 func TestRestoredMemberWithInexactPosition(t *testing.T) {
 	history := append(members("n1", "n2"), writes("w", 20)...)
-	newest := node(t, "n1", 1, history).crashed(21).in(2, 0, 2).with(func(m *model) {
+	newest := node(t, "n1", 1, history).crashed(21).in(2, 0, 2).with(func(m *state.Model) {
 		m.Cache.Answers = []galera.Answer{{Source: process(t, 1), Seqno: 15}}
 	})
 	plan := judged(t, analyze.Options{}, newest, node(t, "n2", 1, history[:10]).within(8).in(2, 1, 2))[0].Plans[0]
@@ -92,7 +93,7 @@ func TestRestoredMemberWithInexactPosition(t *testing.T) {
 func TestMemberOutlivesItsCopy(t *testing.T) {
 	history := append(members("n1", "n2"), writes("w", 20)...)
 	unproven := func(leftPrimary bool) string {
-		stopped := node(t, "n1", 1, history).with(func(m *model) { m.Log.LeftPrimary = leftPrimary })
+		stopped := node(t, "n1", 1, history).with(func(m *state.Model) { m.Log.LeftPrimary = leftPrimary })
 		return judged(t, analyze.Options{}, stopped, node(t, "n2", 1, history[:10]).crashed(10).in(2, 1, 2))[0].Plans[0].Unproven
 	}
 	assert.Empty(t, unproven(false), "n2 crashed, and n1 lost quorum")

@@ -23,7 +23,7 @@ func (m maker) logsView(history string, seqno uint64, names ...string) maker {
 	for i, name := range names {
 		view.Members = append(view.Members, ondisk.Peer{UUID: process(m.t, i), Name: name, Address: ondisk.UnknownAddress})
 	}
-	m.Log.Name, m.Log.Views = m.name(), append(m.Log.Views, view)
+	m.Log.Name, m.Log.Views = m.Name(), append(m.Log.Views, view)
 	return m
 }
 

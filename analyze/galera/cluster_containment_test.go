@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -19,16 +20,16 @@ import (
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
-func skipping(table string) func(*model) {
-	return func(m *model) {
+func skipping(table string) func(*state.Model) {
+	return func(m *state.Model) {
 		withFile(table, analyze.MaxComparedBytes+1)(m)
 		m.Digests.Skipped = append(m.Digests.Skipped, table)
 		m.Digests.IsComplete = false
 	}
 }
 
-func filledWith(value uint64) func(*model) {
-	return func(m *model) {
+func filledWith(value uint64) func(*state.Model) {
+	return func(m *state.Model) {
 		rowsOf(value)(m)
 		m.Digests.Backfills = map[string]analyze.Backfill{"t/a.ibd": {Rest: 1, Columns: map[string]uint64{"seen": value, "same": 1}}}
 	}
@@ -47,25 +48,25 @@ func backfilledApart(t *testing.T) []maker {
 
 func TestADifferenceOverrulesEveryReason(t *testing.T) {
 	reason := analyze.InHistory.Of("n1").Standing("a strategy says so")
-	result := func(m, base maker, reasons ...analyze.Premise) containmentResult {
-		models := []*model{m.model, base.model}
-		judgeAll(models)
-		return newRoster(comparing, models).judge(1).containment(m.model, base.model, reasons...).Result
+	result := func(m, base maker, reasons ...analyze.Premise) state.ContainmentResult {
+		models := []*state.Model{m.Model, base.Model}
+		state.JudgeAll(models)
+		return judge(state.NewRoster(comparing, models), 1).Containment(m.Model, base.Model, reasons...).Result
 	}
 	common := slices.Concat(members("n1", "n2"), writes("common", 10))
 	n := func(name string, own int) maker { return node(t, name, 1, common, writes(name, own)) }
 
-	assert.Equal(t, notCompared, result(n("n1", 0), n("n2", 3)))
-	assert.Equal(t, contained, result(n("n1", 0), n("n2", 3), reason))
-	assert.Equal(t, contained, result(n("n1", 2).with(rowsOf(7)), n("n2", 3).with(rowsOf(7))))
+	assert.Equal(t, state.NotCompared, result(n("n1", 0), n("n2", 3)))
+	assert.Equal(t, state.Contained, result(n("n1", 0), n("n2", 3), reason))
+	assert.Equal(t, state.Contained, result(n("n1", 2).with(rowsOf(7)), n("n2", 3).with(rowsOf(7))))
 
-	assert.Equal(t, different, result(n("n1", 2), n("n2", 3), reason), "write sets")
-	assert.Equal(t, different, result(n("n1", 0).with(rowsOf(7)), n("n2", 0).with(rowsOf(8)), reason), "rows")
-	assert.Equal(t, different, result(n("n1", 0).with(withFile("t/own.ibd", 65536)), n("n2", 3), reason), "a table")
+	assert.Equal(t, state.Different, result(n("n1", 2), n("n2", 3), reason), "write sets")
+	assert.Equal(t, state.Different, result(n("n1", 0).with(rowsOf(7)), n("n2", 0).with(rowsOf(8)), reason), "rows")
+	assert.Equal(t, state.Different, result(n("n1", 0).with(withFile("t/own.ibd", 65536)), n("n2", 3), reason), "a table")
 
 	large := skipping("t/big.ibd")
-	assert.Equal(t, different, result(n("n1", 0).with(rowsOf(7)).with(large), n("n2", 0).with(rowsOf(7)), reason), "a large table")
-	assert.Equal(t, different, result(n("n1", 2).with(rowsOf(7)).with(large), n("n2", 3).with(rowsOf(7)).with(large), reason), "an unread table")
+	assert.Equal(t, state.Different, result(n("n1", 0).with(rowsOf(7)).with(large), n("n2", 0).with(rowsOf(7)), reason), "a large table")
+	assert.Equal(t, state.Different, result(n("n1", 2).with(rowsOf(7)).with(large), n("n2", 3).with(rowsOf(7)).with(large), reason), "an unread table")
 }
 
 func TestOnlyContainmentDeclaresAnAncestor(t *testing.T) {
@@ -99,11 +100,11 @@ func TestAnAddedColumnIsNoSplitBrain(t *testing.T) {
 }
 
 func TestOtherDifferencesBesideAnAddedColumnAreADecision(t *testing.T) {
-	for name, change := range map[string]func(*model){
-		"an older bundle":            func(m *model) { m.Digests.Backfills = nil },
-		"the bundle of a tiny table": (*model).dropGuessableDigests,
+	for name, change := range map[string]func(*state.Model){
+		"an older bundle":            func(m *state.Model) { m.Digests.Backfills = nil },
+		"the bundle of a tiny table": (*state.Model).DropGuessableDigests,
 		"a table of its own":         skipping("t/big.ibd"),
-		"other keys or values": func(m *model) {
+		"other keys or values": func(m *state.Model) {
 			m.Digests.Backfills["t/a.ibd"] = analyze.Backfill{Rest: 2, Columns: map[string]uint64{"seen": 2, "same": 2}}
 		},
 	} {
@@ -123,7 +124,7 @@ func TestWholeSecondsMayDifferOnlyIfTheyWereFilledSo(t *testing.T) {
 	isDecided := func(other *analyze.ZonedBackfill) bool {
 		nodes := backfilledApart(t)
 		for i, zoned := range []*analyze.ZonedBackfill{{Rest: 1, Filled: 1, Columns: seen(1)}, other} {
-			nodes[1+i].with(func(m *model) {
+			nodes[1+i].with(func(m *state.Model) {
 				m.Digests.Backfills["t/a.ibd"] = analyze.Backfill{Rest: uint64(i), Columns: seen(uint64(i)), Zoned: zoned}
 			})
 		}
@@ -157,13 +158,13 @@ func TestADamagedNodeIsNoTwin(t *testing.T) {
 		"unknown loss": problem.LossUnknown("a page is damaged"),
 		"needs an SST": problem.With(check.NeedsResync),
 	} {
-		models := lists.Map(renewedWithSameData(t), func(m maker) *model { return m.model })
-		judgeAll(models)
-		c := newRoster(comparing, models).compared()
+		models := lists.Map(renewedWithSameData(t), func(m maker) *state.Model { return m.Model })
+		state.JudgeAll(models)
+		c := state.NewRoster(comparing, models).Compared()
 		models[0].Problems = check.Problems{damage}
 		models[1].Problems = check.Problems{damage}
 
-		c.findTwins()
+		c.FindTwins()
 		assert.Nil(t, models[2].Twin, name)
 	}
 }

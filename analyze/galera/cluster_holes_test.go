@@ -8,12 +8,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
 // lacking makes InnoDB lose what is prepared after settled, all but the last.
-func lacking(settled int64, holes ...uint64) func(*model) {
-	return func(m *model) {
+func lacking(settled int64, holes ...uint64) func(*state.Model) {
+	return func(m *state.Model) {
 		e := m.Engine
 		e.Settled, e.Holes = settled, holes
 		e.Prepared = []innodb.Prepared{{Position: innodb.Position{UUID: e.UUID, Seqno: e.Seqno}, Committed: true}}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -101,8 +102,8 @@ func TestVerdict(t *testing.T) {
 		{
 			"two primary components without each other, and nothing to compare",
 			[]maker{
-				node(t, "n1", 50, members("n1"), writes("w", 3)).crashed(53).with(func(m *model) { m.View = view(t, 0, 0) }),
-				node(t, "n2", 100, members("n1", "n2"), writes("w", 3)).crashed(103).with(func(m *model) { m.View = view(t, 1, 1) }),
+				node(t, "n1", 50, members("n1"), writes("w", 3)).crashed(53).with(func(m *state.Model) { m.View = view(t, 0, 0) }),
+				node(t, "n2", 100, members("n1", "n2"), writes("w", 3)).crashed(103).with(func(m *state.Model) { m.View = view(t, 1, 1) }),
 			},
 			nil, "", nil, "separate Primary Components",
 		},
@@ -152,12 +153,12 @@ func TestVerdict(t *testing.T) {
 
 const zero = "00000000-0000-0000-0000-000000000000"
 
-func beyond(m *model) {
+func beyond(m *state.Model) {
 	m.Engine.Exact, m.Engine.Beyond = false, &innodb.Beyond{First: 1000, Last: 5000, Mtrs: 40, Seqno: 21}
 	m.Engine.Doubts = []ondisk.Doubt{{Text: string(innodb.LogDamaged)}}
 }
 
-func refused(m *model) { m.Engine.Refusal = "InnoDB: Invalid log header checksum" }
+func refused(m *state.Model) { m.Engine.Refusal = "InnoDB: Invalid log header checksum" }
 
 // view is a saved view that has the members first to last.
 func view(t *testing.T, first, last int) *galera.ViewFile {
@@ -186,7 +187,7 @@ func TestArbitratorsAreNotMissing(t *testing.T) {
 
 func TestHistoriesOfDifferentUUIDsAreNeverCompared(t *testing.T) {
 	old := node(t, "n1", 1, members("n1", "n2"), writes("w", 90))
-	young := node(t, "n2", 1, members("n1", "n2")).with(func(m *model) {
+	young := node(t, "n2", 1, members("n1", "n2")).with(func(m *state.Model) {
 		m.Engine.UUID, m.Engine.Seqno, m.Engine.Printed = uuid(t, historyB), 12, historyB+":12"
 		m.Log.Histories = []galera.UUID{uuid(t, historyA), uuid(t, historyB)}
 	}).cache(historyB, 1, slices.Concat(members("n2"), writes("x", 11))).state(historyB, 12, true)
@@ -199,8 +200,8 @@ func TestHistoriesOfDifferentUUIDsAreNeverCompared(t *testing.T) {
 // TestUnrelatedDirectories: nodes that nothing in their files links are of one cluster if
 // they were given side by side. Two clusters lie in a folder each, or have two names.
 func TestUnrelatedDirectories(t *testing.T) {
-	called := func(name string) func(*model) {
-		return func(m *model) { m.Log.ClusterName = name }
+	called := func(name string) func(*state.Model) {
+		return func(m *state.Model) { m.Log.ClusterName = name }
 	}
 	tests := []struct {
 		name        string
@@ -218,7 +219,7 @@ func TestUnrelatedDirectories(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			other := node(t, tt.other, 1, writes("w", 9)).with(func(m *model) {
+			other := node(t, tt.other, 1, writes("w", 9)).with(func(m *state.Model) {
 				m.Engine.UUID = uuid(t, historyB)
 			}).with(called(tt.otherName)).cache(historyB, 1, writes("x", 11)).state(historyB, 9, true)
 			clusters := judged(t, analyze.Options{},
@@ -242,22 +243,22 @@ func TestJoins(t *testing.T) {
 		node maker
 		want string
 	}{
-		{"the cache reaches back", node(t, "n2", 5, writes("w", 3)), ist},
-		{"just so", node(t, "n2", 1, writes("v", 4)), ist},
-		{"it does not", node(t, "n2", 1, writes("v", 3)), sst},
-		{"equal", node(t, "n2", 5, writes("w", 20)), ist},
-		{"ahead", node(t, "n2", 5, writes("w", 21)), sst},
-		{"killed, position passed on", node(t, "n2", 5, writes("w", 9)).crashed(10), ist},
-		{"no group UUID", node(t, "n2", 5, writes("w", 9)).crashed(10).state(zero, -1, false), sst},
-		{"no file", node(t, "n2", 5, writes("w", 9)).with(func(m *model) { m.State = nil }), sst},
-		{"an invented number", node(t, "n2", 5, writes("w", 9)).state(historyA, 99999, true), sst},
-		{"position unknown", node(t, "n2", 5, writes("w", 9)).within(-1), sst},
+		{"the cache reaches back", node(t, "n2", 5, writes("w", 3)), state.IST},
+		{"just so", node(t, "n2", 1, writes("v", 4)), state.IST},
+		{"it does not", node(t, "n2", 1, writes("v", 3)), state.SST},
+		{"equal", node(t, "n2", 5, writes("w", 20)), state.IST},
+		{"ahead", node(t, "n2", 5, writes("w", 21)), state.SST},
+		{"killed, position passed on", node(t, "n2", 5, writes("w", 9)).crashed(10), state.IST},
+		{"no group UUID", node(t, "n2", 5, writes("w", 9)).crashed(10).state(zero, -1, false), state.SST},
+		{"no file", node(t, "n2", 5, writes("w", 9)).with(func(m *state.Model) { m.State = nil }), state.SST},
+		{"an invented number", node(t, "n2", 5, writes("w", 9)).state(historyA, 99999, true), state.SST},
+		{"position unknown", node(t, "n2", 5, writes("w", 9)).within(-1), state.SST},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			donor.judge()
-			test.node.judge()
-			assert.Equal(t, test.want, test.node.joinAsIs(donor.model).How)
+			donor.Judge()
+			test.node.Judge()
+			assert.Equal(t, test.want, test.node.JoinAsIs(donor.Model).How)
 		})
 	}
 }
@@ -272,14 +273,14 @@ func TestStart(t *testing.T) {
 		new     bool // the bootstrap makes a new group UUID
 	}{
 		{"the last to leave", node(t, "n", 1, common).state(historyA, 20, true), analyze.Clean, "", false},
-		{"not the last", node(t, "n", 1, common), analyze.Refuses, notSafe, false},
+		{"not the last", node(t, "n", 1, common), analyze.Refuses, state.NotSafe, false},
 		{"no flag counts as safe", node(t, "n", 1, common).with(noFlag), analyze.Clean, "", false},
 		{"killed and alone", node(t, "n", 1, common).crashed(20).state(historyA, -1, true), analyze.Clean, "", false},
-		{"no file", node(t, "n", 1, common).with(func(m *model) { m.State = nil }), analyze.Clean, "", true},
+		{"no file", node(t, "n", 1, common).with(func(m *state.Model) { m.State = nil }), analyze.Clean, "", true},
 		{"no group UUID", node(t, "n", 1, common).state(zero, -1, true), analyze.Clean, "", true},
 		{"InnoDB refuses", node(t, "n", 1, common).state(historyA, 20, true).with(refused), analyze.Refuses, "InnoDB: Invalid log header checksum", false},
-		{"the provider refuses before InnoDB does", node(t, "n", 1, common).with(refused), analyze.Refuses, notSafe, false},
-		{"no system tables", node(t, "n", 1, common).state(historyA, 20, true).with(func(m *model) { m.Dirs = map[string]bool{} }), analyze.Refuses, noPrivileges, false},
+		{"the provider refuses before InnoDB does", node(t, "n", 1, common).with(refused), analyze.Refuses, state.NotSafe, false},
+		{"no system tables", node(t, "n", 1, common).state(historyA, 20, true).with(func(m *state.Model) { m.Dirs = map[string]bool{} }), analyze.Refuses, state.NoPrivileges, false},
 		{"damage in the redo log", node(t, "n", 1, common).crashed(10).state(historyA, -1, true).with(beyond), analyze.Discards, "", false},
 	}
 	for _, test := range tests {
@@ -287,12 +288,12 @@ func TestStart(t *testing.T) {
 			s := judged(t, analyze.Options{}, test.node)[0].Nodes[0].Start
 			assert.Equal(t, test.outcome, s.Outcome)
 			assert.Equal(t, test.error, s.Error)
-			assert.Equal(t, test.new, test.node.newHistory())
+			assert.Equal(t, test.new, test.node.NewHistory())
 		})
 	}
 }
 
-func noFlag(m *model) {
+func noFlag(m *state.Model) {
 	text := "# GALERA saved state\nversion: 2.1\nuuid:    " + historyA + "\nseqno:   20\n"
 	m.State = galera.ParseState("grastate.dat", []byte(text), int64(len(text)))
 }
@@ -302,42 +303,42 @@ func TestConditions(t *testing.T) {
 	tests := []struct {
 		name string
 		node maker
-		want condition
+		want state.Condition
 	}{
-		{"clean", node(t, "n", 1, common), sound},
-		{"crashed", node(t, "n", 1, common).crashed(20).in(3, 0, 3), sound},
-		{"a transfer was running", node(t, "n", 1, common).with(func(m *model) { m.SST = "sst_in_progress" }), incomplete},
-		{"killed in a schema change", node(t, "n", 1, common, schema("alter")).crashed(20).in(3, 0, 3).state(zero, -1, false), schemaChange},
-		{"temporary tables of a schema change", node(t, "n", 1, common).crashed(20).in(3, 0, 3).state(zero, -1, false).with(alter), schemaChange},
-		{"no group UUID, nobody knows why", node(t, "n", 1, common).crashed(20).in(3, 0, 3).state(zero, -1, false), stateLost},
-		{"left the group with the zero UUID", node(t, "n", 1, common).state(zero, -1, false), inconsistent},
-		{"a failed write set where the data ends", node(t, "n", 1, common).crashed(20).in(3, 0, 3).state(zero, -1, false).with(func(m *model) {
+		{"clean", node(t, "n", 1, common), state.Sound},
+		{"crashed", node(t, "n", 1, common).crashed(20).in(3, 0, 3), state.Sound},
+		{"a transfer was running", node(t, "n", 1, common).with(func(m *state.Model) { m.SST = "sst_in_progress" }), state.Incomplete},
+		{"killed in a schema change", node(t, "n", 1, common, schema("alter")).crashed(20).in(3, 0, 3).state(zero, -1, false), state.SchemaChange},
+		{"temporary tables of a schema change", node(t, "n", 1, common).crashed(20).in(3, 0, 3).state(zero, -1, false).with(alter), state.SchemaChange},
+		{"no group UUID, nobody knows why", node(t, "n", 1, common).crashed(20).in(3, 0, 3).state(zero, -1, false), state.StateLost},
+		{"left the group with the zero UUID", node(t, "n", 1, common).state(zero, -1, false), state.Inconsistent},
+		{"a failed write set where the data ends", node(t, "n", 1, common).crashed(20).in(3, 0, 3).state(zero, -1, false).with(func(m *state.Model) {
 			m.Failed = []ondisk.FailedWriteSet{{File: "GRA_2_20_v2.log", Seqno: 20}}
-		}), inconsistent},
-		{"an old failed write set proves nothing", node(t, "n", 1, common, schema("alter")).crashed(20).in(3, 0, 3).state(zero, -1, false).with(func(m *model) {
+		}), state.Inconsistent},
+		{"an old failed write set proves nothing", node(t, "n", 1, common, schema("alter")).crashed(20).in(3, 0, 3).state(zero, -1, false).with(func(m *state.Model) {
 			m.Failed = []ondisk.FailedWriteSet{{File: "GRA_2_7_v2.log", Seqno: 7}}
-		}), schemaChange},
-		{"the error log says so", node(t, "n", 1, common).crashed(20).in(3, 0, 3).state(zero, -1, false).with(func(m *model) {
+		}), state.SchemaChange},
+		{"the error log says so", node(t, "n", 1, common).crashed(20).in(3, 0, 3).state(zero, -1, false).with(func(m *state.Model) {
 			m.Log.Inconsistent = &ondisk.LogLine{Seqno: 20}
-		}), inconsistent},
-		{"no grastate.dat", node(t, "n", 1, common).with(func(m *model) { m.State = nil }), stateLost},
-		{"an empty grastate.dat", node(t, "n", 1, common).with(func(m *model) { m.State = galera.ParseState("grastate.dat", nil, 0) }), stateLost},
-		{"never joined", node(t, "n", 1, common).with(empty), fresh},
-		{"in a view without data", node(t, "n", 1, common).with(empty).in(3, 0, 2), incomplete},
-		{"no ibdata1", node(t, "n", 1, common).with(empty).state(historyA, 20, false).with(func(m *model) { m.Engine.Missing = true }), incomplete},
-		{"damage in the redo log", node(t, "n", 1, common).crashed(10).with(beyond), backwards},
+		}), state.Inconsistent},
+		{"no grastate.dat", node(t, "n", 1, common).with(func(m *state.Model) { m.State = nil }), state.StateLost},
+		{"an empty grastate.dat", node(t, "n", 1, common).with(func(m *state.Model) { m.State = galera.ParseState("grastate.dat", nil, 0) }), state.StateLost},
+		{"never joined", node(t, "n", 1, common).with(empty), state.Fresh},
+		{"in a view without data", node(t, "n", 1, common).with(empty).in(3, 0, 2), state.Incomplete},
+		{"no ibdata1", node(t, "n", 1, common).with(empty).state(historyA, 20, false).with(func(m *state.Model) { m.Engine.Missing = true }), state.Incomplete},
+		{"damage in the redo log", node(t, "n", 1, common).crashed(10).with(beyond), state.Backwards},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			test.node.judge()
+			test.node.Judge()
 			assert.Equal(t, test.want, test.node.Condition, test.node.Why)
 		})
 	}
 }
 
-func alter(m *model) { m.Sizes["t/#sql-alter-6f-12.ibd"] = 1 << 20 }
+func alter(m *state.Model) { m.Sizes["t/#sql-alter-6f-12.ibd"] = 1 << 20 }
 
-func empty(m *model) {
+func empty(m *state.Model) {
 	m.Engine, m.State, m.Cache, m.Sightings = &ondisk.Engine{Seqno: -1, Printed: zero + ":-1", Exact: true, Clean: true}, nil, nil, nil
 }
 

@@ -7,9 +7,10 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 )
 
-func nodeNamed(name string) func(*model) { return options("wsrep_node_name = " + name + "\n") }
+func nodeNamed(name string) func(*state.Model) { return options("wsrep_node_name = " + name + "\n") }
 
 func TestExchangedCopiesGetNoSteps(t *testing.T) {
 	for own, isExchanged := range map[[3]string]bool{

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
@@ -15,7 +16,7 @@ func TestNodeWithRedoGapAsBase(t *testing.T) {
 	common := slices.Concat(members("n1", "n2"), writes("w", 5)) // the caches end early, so nothing can be replayed
 	crashed := func(name string, seqno int64) maker { return node(t, name, 1, common).crashed(seqno) }
 	withGap := func(name string, seqno int64, scan *ondisk.GapScan) maker {
-		return crashed(name, seqno).with(beyond).with(func(m *model) { m.Engine.GapScan = scan })
+		return crashed(name, seqno).with(beyond).with(func(m *state.Model) { m.Engine.GapScan = scan })
 	}
 	newer := &ondisk.GapScan{Newer: []string{"t/a.ibd"}}
 	for name, tt := range map[string]struct {
@@ -37,7 +38,7 @@ func TestNodeWithRedoGapAsBase(t *testing.T) {
 			assert.Equal(t, tt.bases[0], bases[0], name)
 		}
 		for _, p := range c.Plans {
-			if slices.ContainsFunc(tt.nodes, func(m maker) bool { return m.name() == p.Base && m.WithGap != nil }) {
+			if slices.ContainsFunc(tt.nodes, func(m maker) bool { return m.Name() == p.Base && m.WithGap != nil }) {
 				assert.NotEmpty(t, p.Loses, name)
 			}
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse"
@@ -124,7 +125,7 @@ func TestNewUUIDOnOlderTablesMakesTheLossUnknown(t *testing.T) {
 
 func TestSSTAfterAForcedBootstrapMakesTheLossUnknown(t *testing.T) {
 	joined := slices.Concat(members("n1", "n2"), writes("together", 5))
-	doubt := func(lastView []action, joinsByIST bool, logs ...func(*model)) string {
+	doubt := func(lastView []action, joinsByIST bool, logs ...func(*state.Model)) string {
 		history := slices.Concat(members("n1", "n2"), writes("common", 10), lastView, members("n1"), writes("later", 6), joined)
 		bootstrapped := node(t, "n1", 1, history).with(nodeNamed("n1"))
 		bootstrapped.Sightings[2].Members[0].UUID = uuid(t, historyB) // a new process
@@ -181,8 +182,8 @@ func TestLogsShowASilentISTThatTheCachesHaveLost(t *testing.T) {
 }
 
 // logged gives a node an error log without events, which covers its history between two seqnos. With -1 it has none.
-func logged(first, last int64) func(*model) {
-	return func(m *model) {
+func logged(first, last int64) func(*state.Model) {
+	return func(m *state.Model) {
 		if first >= 0 {
 			m.Log.File = "error.log"
 			m.Log.Coverage = &ondisk.Coverage{Stretches: []ondisk.Stretch{{UUID: m.Engine.UUID, First: first, Last: last}}}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -17,8 +18,8 @@ import (
 // comparing are the options of a command that compares rows. The nodes of these tests have their digests already, as in a bundle.
 var comparing = analyze.Options{Rows: analyze.RowReader{Digests: func(*analyze.Node) *analyze.RowDigests { return nil }}}
 
-func rowsOf(sum uint64) func(*model) {
-	return func(m *model) {
+func rowsOf(sum uint64) func(*state.Model) {
+	return func(m *state.Model) {
 		m.Digests = &analyze.RowDigests{Tables: map[string]analyze.TableDigest{"t/a.ibd": {Columns: 1, Rows: 5, Sum: sum}}, Definitions: 1, IsComplete: true}
 	}
 }
@@ -30,13 +31,13 @@ func stoppedInTurn(t *testing.T) []maker {
 }
 
 func TestRowsAtOnePosition(t *testing.T) {
-	judge := func(changes ...func(*model)) analyze.Cluster {
+	judge := func(changes ...func(*state.Model)) analyze.Cluster {
 		nodes := stoppedInTurn(t)
 		if len(changes) > 0 {
-			rowsOf(7)(nodes[0].model)
+			rowsOf(7)(nodes[0].Model)
 		}
 		for _, change := range changes {
-			change(nodes[1].model)
+			change(nodes[1].Model)
 		}
 		return judged(t, comparing, nodes...)[0]
 	}
@@ -60,19 +61,19 @@ func TestRowsAtOnePosition(t *testing.T) {
 		assert.Len(t, p.Proof.Kept, 1, "no node joins by IST")
 	}
 
-	for description, change := range map[string]func(*model){
-		"other columns":            func(m *model) { m.Digests.Tables["t/a.ibd"] = analyze.TableDigest{Columns: 2, Rows: 5, Sum: 7} },
-		"only on n2, with 40 rows": func(m *model) { m.Digests.Tables["t/own.ibd"] = analyze.TableDigest{Columns: 1, Rows: 40} },
+	for description, change := range map[string]func(*state.Model){
+		"other columns":            func(m *state.Model) { m.Digests.Tables["t/a.ibd"] = analyze.TableDigest{Columns: 2, Rows: 5, Sum: 7} },
+		"only on n2, with 40 rows": func(m *state.Model) { m.Digests.Tables["t/own.ibd"] = analyze.TableDigest{Columns: 1, Rows: 40} },
 	} {
 		c := judge(rowsOf(7), change)
 		assert.False(t, c.Verdict.Decided, description)
 		assert.Contains(t, fmt.Sprint(c.Findings), description)
 	}
 
-	unreadTable := judge(rowsOf(7), func(m *model) { m.Digests = &analyze.RowDigests{} })
+	unreadTable := judge(rowsOf(7), func(m *state.Model) { m.Digests = &analyze.RowDigests{} })
 	assert.True(t, unreadTable.Verdict.Decided, "a table that was not read is not missing")
 
-	partial := judge(rowsOf(7), func(m *model) { m.Digests.IsComplete = false })
+	partial := judge(rowsOf(7), func(m *state.Model) { m.Digests.IsComplete = false })
 	assert.NotContains(t, partial.Nodes[0].Lacks, "same data")
 }
 
@@ -93,10 +94,10 @@ func renewedWithSameData(t *testing.T) []maker {
 }
 
 func TestEqualDataEndsTheChoiceBetweenTwoUUIDs(t *testing.T) {
-	judge := func(o analyze.Options, changes ...func(*model)) analyze.Cluster {
+	judge := func(o analyze.Options, changes ...func(*state.Model)) analyze.Cluster {
 		nodes := renewedWithSameData(t)
 		for _, change := range changes {
-			change(nodes[2].model)
+			change(nodes[2].Model)
 		}
 		return judged(t, o, nodes...)[0]
 	}
@@ -114,20 +115,20 @@ func TestEqualDataEndsTheChoiceBetweenTwoUUIDs(t *testing.T) {
 	assert.Equal(t, "n3", c.Plans[0].Base)
 	assert.Empty(t, c.Plans[0].Loses)
 
-	for name, change := range map[string]func(*model){
+	for name, change := range map[string]func(*state.Model){
 		"other rows":          rowsOf(8),
-		"other accounts":      func(m *model) { m.Digests.Definitions = 2 },
-		"an unread table":     func(m *model) { m.Digests.IsComplete = false },
-		"no digests":          func(m *model) { m.Digests = nil },
-		"unknown definitions": func(m *model) { m.Digests.Definitions = 0 },
+		"other accounts":      func(m *state.Model) { m.Digests.Definitions = 2 },
+		"an unread table":     func(m *state.Model) { m.Digests.IsComplete = false },
+		"no digests":          func(m *state.Model) { m.Digests = nil },
+		"unknown definitions": func(m *state.Model) { m.Digests.Definitions = 0 },
 	} {
 		assert.False(t, judge(comparing, change).Verdict.Decided, name)
 	}
 	assert.False(t, judge(analyze.Options{}).Verdict.Decided, "a command that compares no rows")
 }
 
-func withFile(name string, size int64) func(*model) {
-	return func(m *model) { m.Sizes[m.Layout.DataFile(name)] = size }
+func withFile(name string, size int64) func(*state.Model) {
+	return func(m *state.Model) { m.Sizes[m.Layout.DataFile(name)] = size }
 }
 
 // bootstrappedApart returns two nodes that were each bootstrapped from one state. The second has committed later write sets.
@@ -139,14 +140,14 @@ func bootstrappedApart(t *testing.T, later int) (first, second maker) {
 }
 
 func TestUnreadTablesDoNotOverruleTheCaches(t *testing.T) {
-	judge := func(change func(*model)) analyze.Cluster {
+	judge := func(change func(*state.Model)) analyze.Cluster {
 		common := slices.Concat(members("n1", "n2"), writes("common", 10))
 		one := node(t, "n1", 1, common, members("n1"), writes("one", 4)).state(historyA, 16, true).with(nodeNamed("n1")).with(rowsOf(7))
 		two := node(t, "n2", 1, common, members("n2"), writes("two", 5)).state(historyA, 17, true).with(nodeNamed("n2")).with(rowsOf(7))
 		return judged(t, comparing, one.with(change), two)[0]
 	}
 
-	assert.True(t, judge(func(*model) {}).Verdict.Decided, "all tables were read, and are equal")
+	assert.True(t, judge(func(*state.Model) {}).Verdict.Decided, "all tables were read, and are equal")
 	assert.False(t, judge(withFile("t/ledger.MYD", 700)).Verdict.Decided)
 }
 
@@ -210,9 +211,9 @@ func TestLongNamesAreCountedAndNotCompared(t *testing.T) {
 	pod := func(number string, isConfigured bool) maker {
 		m := wrapped(t, prefix+number, 90, 40, "db0", "db1", "db2")
 		for i := range m.Recorded.Members {
-			m.Recorded.Members[i].Name = prefix[:maxViewName]
+			m.Recorded.Members[i].Name = prefix[:state.MaxViewName]
 		}
-		m.Log.Name = prefix[:maxViewName]
+		m.Log.Name = prefix[:state.MaxViewName]
 		if isConfigured {
 			m.Layout.Server.NodeName.V = prefix + number
 		}
@@ -239,14 +240,14 @@ func TestRecordedView(t *testing.T) {
 	cluster := analyze.Row{"cluster_uuid": historyA, "view_seqno": "40"}
 	member := analyze.Row{"cluster_uuid": historyA, "node_uuid": historyB, "node_name": "db1", "node_incoming_address": "AUTO"}
 
-	view := recordedView(cluster, []analyze.Row{member}, "file")
+	view := state.RecordedView(cluster, []analyze.Row{member}, "file")
 	require.NotNil(t, view)
 	assert.EqualValues(t, 40, view.Seqno)
 	assert.Equal(t, []ondisk.Peer{{UUID: uuid(t, historyB), Name: "db1", Address: "AUTO"}}, view.Members)
 
-	assert.Nil(t, recordedView(cluster, nil, "file"))
-	assert.Nil(t, recordedView(analyze.Row{"cluster_uuid": historyA, "view_seqno": "-1"}, []analyze.Row{member}, "file"))
-	assert.Nil(t, recordedView(analyze.Row{"cluster_uuid": historyB, "view_seqno": "40"}, []analyze.Row{member}, "file"))
+	assert.Nil(t, state.RecordedView(cluster, nil, "file"))
+	assert.Nil(t, state.RecordedView(analyze.Row{"cluster_uuid": historyA, "view_seqno": "-1"}, []analyze.Row{member}, "file"))
+	assert.Nil(t, state.RecordedView(analyze.Row{"cluster_uuid": historyB, "view_seqno": "40"}, []analyze.Row{member}, "file"))
 }
 
 func TestAnEarlierLossIsStatedApart(t *testing.T) {

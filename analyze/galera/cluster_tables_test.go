@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
@@ -41,8 +42,8 @@ func TestDatabaseGoneUnderMySQL(t *testing.T) {
 }
 
 // encryptedWith hides a node's dictionary and position, and gives it tables in the system tablespace.
-func encryptedWith(definitions ...string) func(*model) {
-	return func(m *model) {
+func encryptedWith(definitions ...string) func(*state.Model) {
+	return func(m *state.Model) {
 		m.Engine.Doubts = []ondisk.Doubt{{Text: string(innodb.PageEncrypted)}}
 		for _, name := range definitions {
 			m.Sizes[name] = 1000
@@ -54,7 +55,7 @@ func encryptedWith(definitions ...string) func(*model) {
 func TestDefinitionGoneAtAnExactPosition(t *testing.T) {
 	history := slices.Concat(members("n1", "n2"), writes("w", 10))
 	incomplete := node(t, "n1", 1, history).crashed(11).in(2, 0, 2)
-	c := judged(t, analyze.Options{}, incomplete, node(t, "n2", 1, history).crashed(11).in(2, 1, 2).with(func(m *model) { m.Sizes["t/b.frm"] = 900 }))[0]
+	c := judged(t, analyze.Options{}, incomplete, node(t, "n2", 1, history).crashed(11).in(2, 1, 2).with(func(m *state.Model) { m.Sizes["t/b.frm"] = 900 }))[0]
 	assert.Equal(t, []string{"t/b.frm"}, incomplete.Lost)
 	assert.Equal(t, "n2", c.Verdict.Recommended)
 }
@@ -82,7 +83,7 @@ func TestDefinitionGoneUnderEncryption(t *testing.T) {
 
 func TestEmptyTablespaceUnderEncryptionLeavesTheStartUnknown(t *testing.T) {
 	for size, want := range map[int64]analyze.Outcome{0: analyze.Unknown, 1 << 20: analyze.Clean} {
-		n := node(t, "n1", 1, members("n1"), writes("w", 5)).crashed(6).state(historyA, -1, true).with(func(m *model) { m.Sizes["t/a.ibd"] = size })
+		n := node(t, "n1", 1, members("n1"), writes("w", 5)).crashed(6).state(historyA, -1, true).with(func(m *state.Model) { m.Sizes["t/a.ibd"] = size })
 		assert.Equal(t, want, judged(t, analyze.Options{}, n)[0].Nodes[0].Start.Outcome, "%d bytes", size)
 	}
 }
@@ -90,7 +91,7 @@ func TestEmptyTablespaceUnderEncryptionLeavesTheStartUnknown(t *testing.T) {
 // An IST fails on a table without its definition, so a node that may have lost one gets an SST.
 func TestJoinerWithUnexplainedDefinitionIsResynced(t *testing.T) {
 	common := slices.Concat(members("n1", "n2"), writes("w", 10))
-	ahead := node(t, "n1", 1, common, members("n1"), schema("ALTER TABLE shop.o FORCE")).with(func(m *model) { m.Sizes["t/b.frm"] = 900 })
+	ahead := node(t, "n1", 1, common, members("n1"), schema("ALTER TABLE shop.o FORCE")).with(func(m *state.Model) { m.Sizes["t/b.frm"] = 900 })
 	plan := judged(t, analyze.Options{}, ahead, node(t, "n2", 1, common))[0].Plans[0]
 	assert.Equal(t, []string{"n1"}, plan.Proof.Kept)
 	assert.Empty(t, plan.Unproven)
@@ -101,10 +102,10 @@ func TestEmptyFileOfAnInterruptedSchemaChangeIsNoLoss(t *testing.T) {
 	const file = "t/FTS_000000000000001c_BEING_DELETED_CACHE.ibd"
 	history := slices.Concat(members("n1", "n2"), writes("w", 10), schema("ALTER TABLE t.a FORCE"))
 	interrupted := func(name string, i int, size int64) maker {
-		return node(t, name, 1, history).crashed(11).in(2, i, 2).state(zero, -1, false).with(func(m *model) { m.Sizes[file] = size })
+		return node(t, name, 1, history).crashed(11).in(2, i, 2).state(zero, -1, false).with(func(m *state.Model) { m.Sizes[file] = size })
 	}
 	creating := interrupted("n1", 0, 0)
 	judged(t, analyze.Options{}, creating, interrupted("n2", 1, 1<<16))
-	require.True(t, creating.Condition.usable())
+	require.True(t, creating.Condition.Usable())
 	assert.Empty(t, creating.Lost)
 }

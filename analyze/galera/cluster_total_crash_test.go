@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -52,25 +53,25 @@ func TestRecoveredClusterIsDoubtedOnlyAfterABoot(t *testing.T) {
 }
 
 // withoutLog makes a server that replies, and whose log was not found.
-func withoutLog(state nodestate.State, values map[string]string) func(*model) {
-	return func(m *model) {
+func withoutLog(observed nodestate.State, values map[string]string) func(*state.Model) {
+	return func(m *state.Model) {
 		answering(m)
 		m.Node.Observed.Last = nil
-		m.Node.Observed.Facts.Reply = &nodestate.Reply{State: state, Values: values}
+		m.Node.Observed.Facts.Reply = &nodestate.Reply{State: observed, Values: values}
 	}
 }
 
 func TestSurvivorWithoutALogIsNotTakenForRestarted(t *testing.T) {
 	for _, tt := range []struct {
 		name      string
-		change    func(*model)
+		change    func(*state.Model)
 		isDoubted bool
 	}{
-		{"the crashed members list its run", func(*model) {}, false},
-		{"it has started since", func(m *model) { m.View.MyUUID = process(t, 7); m.View.Members[0].UUID = m.View.MyUUID }, true},
-		{"it was bootstrapped", func(m *model) { m.View.Bootstrap = true }, true},
-		{"it does not reply", func(m *model) { m.Node.Observed.Facts.Reply = nil }, true},
-		{"it has no saved view", func(m *model) { m.View = nil }, true},
+		{"the crashed members list its run", func(*state.Model) {}, false},
+		{"it has started since", func(m *state.Model) { m.View.MyUUID = process(t, 7); m.View.Members[0].UUID = m.View.MyUUID }, true},
+		{"it was bootstrapped", func(m *state.Model) { m.View.Bootstrap = true }, true},
+		{"it does not reply", func(m *state.Model) { m.Node.Observed.Facts.Reply = nil }, true},
+		{"it has no saved view", func(m *state.Model) { m.View = nil }, true},
 	} {
 		nodes := crashedTogether(t)
 		for _, n := range nodes {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 )
 
 // TestServedWithoutReplication: the positions are equal, and still one node has
@@ -18,7 +19,7 @@ import (
 func TestServedWithoutReplication(t *testing.T) {
 	crash, at := time.Date(2026, 12, 23, 20, 0, 0, 0, time.UTC), time.Date(2026, 12, 23, 20, 50, 0, 0, time.UTC)
 	n := func(name string, i int, seqno int64, change func(*ondisk.ErrorLog)) maker {
-		return node(t, name, 1, writes("a", 20)).crashed(seqno).in(3, i, 3).with(func(m *model) { m.Log.Since = crash; change(&m.Log) })
+		return node(t, name, 1, writes("a", 20)).crashed(seqno).in(3, i, 3).with(func(m *state.Model) { m.Log.Since = crash; change(&m.Log) })
 	}
 	quiet := func(*ondisk.ErrorLog) {}
 	alone := func(j *ondisk.ErrorLog) { j.Unreplicated = &ondisk.Unreplicated{Time: at, Used: 170} }
@@ -37,7 +38,7 @@ func TestServedWithoutReplication(t *testing.T) {
 			"crashed later": {nodes: []maker{n("n1", 0, 15, alone), n("n2", 1, 20, quiet), n("n3", 2, 20, quiet)}, loses: "its writes without " +
 			"replication (up to 85 transactions), which no other node has"},
 		"behind by view changes": {nodes: []maker{
-			n("n1", 0, 20, alone), node(t, "n2", 1, writes("a", 20), members("n2")).with(func(m *model) { m.Log.Since = crash }),
+			n("n1", 0, 20, alone), node(t, "n2", 1, writes("a", 20), members("n2")).with(func(m *state.Model) { m.Log.Since = crash }),
 		}, recent: []string{"n1"}},
 		"two of them": {nodes: []maker{n("n1", 0, 20, alone), n("n2", 1, 20, alone), n("n3", 2, 20, quiet)}, loses: "its writes without " +
 			"replication (up to 85 transactions), which no other node has"},
@@ -78,7 +79,7 @@ func TestServedWithoutReplication(t *testing.T) {
 // TestSwitchedOff: without an error log of that time nobody knows whether the node served like
 // this, so nothing is promised, and the option is changed first.
 func TestSwitchedOff(t *testing.T) {
-	off := func(m *model) { m.Layout.Server.WsrepOn.Set = true }
+	off := func(m *state.Model) { m.Layout.Server.WsrepOn.Set = true }
 	const never = -1
 	for _, loggedSince := range []int64{never, 5, 25} {
 		c := judged(t, analyze.Options{},

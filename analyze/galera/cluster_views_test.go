@@ -7,11 +7,12 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 )
 
 func TestSeparateViews(t *testing.T) {
 	common := slices.Concat(members("n1", "n2"), writes("w", 20))
-	withoutCache := func(m *model) { m.Cache, m.Sightings = nil, nil }
+	withoutCache := func(m *state.Model) { m.Cache, m.Sightings = nil, nil }
 	alone := func(count int) maker { return node(t, "n1", 1, common, members("n1"), writes("a", count)) }
 	diverged := func(count int) maker {
 		return node(t, "n2", 1, common, members("n2"), writes("b", count)).with(withoutCache)

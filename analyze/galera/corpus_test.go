@@ -15,6 +15,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -140,7 +141,7 @@ func assertTransfers(t *testing.T, c analyze.Cluster, tr *truth) {
 	t.Helper()
 	for _, r := range tr.Restart {
 		for joiner, j := range r.Joiners {
-			facts := nodeOf(t, c, joiner).Facts.(*Facts)
+			facts := nodeOf(t, c, joiner).Facts.(*state.Facts)
 			assert.Equal(t, strings.ToLower(j.Transfer), facts.JoinsBy[r.Bootstrapped], "%s joins %s", joiner, r.Bootstrapped)
 		}
 	}
@@ -155,7 +156,7 @@ func nodeOf(t *testing.T, c analyze.Cluster, name string) *analyze.Node {
 
 func assertNode(t *testing.T, n *analyze.Node, tr nodeTruth) {
 	t.Helper()
-	facts := n.Facts.(*Facts)
+	facts := n.Facts.(*state.Facts)
 	if tr.Recover != nil && tr.Recover.RC == 0 && tr.Recover.Position != nil {
 		want, _, _ := strings.Cut(*tr.Recover.Position, ",")
 		got, _, _ := strings.Cut(facts.RecoveredPosition, ",")
@@ -232,7 +233,7 @@ func assertPlan(t *testing.T, nodes analyzetest.Nodes, p analyze.Plan) {
 		assert.True(t, promise.Kept(n.Position), "%s: %+v", n.Name, n.Position)
 		assert.Equal(t, promise.Error, n.Start.Error, n.Name)
 		assert.Empty(t, n.Start.Others, n.Name)
-		facts := n.Facts.(*Facts)
+		facts := n.Facts.(*state.Facts)
 		if promise.Error == "" {
 			able++
 			assert.Equal(t, p.Base, n.Name)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -18,30 +19,30 @@ import (
 // Compare compares histories, positions and the write-set caches of two nodes,
 // and says how each would join the other.
 func (System) Compare(_ context.Context, x, y *analyze.Node, limit int) (*analyze.Difference, error) {
-	a, b := x.Model.(*model), y.Model.(*model)
-	for _, m := range []*model{a, b} {
+	a, b := x.Model.(*state.Model), y.Model.(*state.Model)
+	for _, m := range []*state.Model{a, b} {
 		if m.Arbitrator {
 			return nil, fmt.Errorf("%s is an arbitrator: it has no data to compare", m.Node.Name)
 		}
 	}
 	s := analyze.Section{Title: "Write-set caches", Noun: "seqno"}
-	r := compare(a, b)
+	r := state.Compare(a, b)
 	if !r.Overlap {
-		r.Diverge = a.Forks[b.name()]
+		r.Diverge = a.Forks[b.Name()]
 	}
 	switch {
 	case a.UUID.IsZero() || b.UUID.IsZero():
 		s.History, s.Reason = analyze.Foreign, "a node without a state UUID belongs to no history"
 	case a.UUID != b.UUID:
 		s.History, s.Reason = analyze.Foreign, "their state UUIDs differ"
-	case !r.Overlap && a.Forks[b.name()] > 0:
+	case !r.Overlap && a.Forks[b.Name()] > 0:
 		s.History = analyze.Undecided
 		s.Reason = fmt.Sprintf("they were in separate views from %s on, and their gcaches have no seqno in common", prose.Seqno(r.Diverge))
 	case !r.Overlap:
 		s.History, s.Reason = analyze.Apart, "they have the same state UUID, but their gcaches have no seqno in common: a split brain cannot be ruled out"
-	case r.fork():
+	case r.Fork():
 		s.History, s.Reason = analyze.Forked, "each committed different write sets"
-	case r.mayFork():
+	case r.MayFork():
 		s.History, s.Reason = analyze.Undecided, "they received different write sets, but it is not proven that both committed them"
 	case r.Diverge > 0:
 		s.History, s.Reason = analyze.OneHistory, fmt.Sprintf("they received different write sets from %s on, and one of them committed no data of its own", prose.Seqno(r.Diverge))
@@ -55,32 +56,32 @@ func (System) Compare(_ context.Context, x, y *analyze.Node, limit int) (*analyz
 		s.Differences = differentWriteSets(a, b, r, limit)
 	}
 	if s.History != analyze.Foreign {
-		s.OnlyA, s.OnlyB = a.only(b, r.Diverge), b.only(a, r.Diverge)
+		s.OnlyA, s.OnlyB = only(a, b, r.Diverge), only(b, a, r.Diverge)
 		sameEnd := a.Span.Exact() && b.Span.Exact() && a.Span.Ceiling == b.Span.Ceiling
 		sameContent := s.First == 0 && len(s.OnlyA)+len(s.OnlyB) == 0
 		s.Identical = s.History == analyze.OneHistory && sameEnd && sameContent
 	}
 	adoptConclusion(&s, a.Concluded[b])
-	d := &analyze.Difference{A: a.side(b), B: b.side(a), Sections: []analyze.Section{s}}
-	how := []string{a.describeJoin(b, &d.Facts, "a_joins_b"), b.describeJoin(a, &d.Facts, "b_joins_a")}
-	if (s.History == analyze.Forked || s.History == analyze.Undecided) && slices.Contains(how, ist) {
+	d := &analyze.Difference{A: side(a, b), B: side(b, a), Sections: []analyze.Section{s}}
+	how := []string{describeJoin(a, b, &d.Facts, "a_joins_b"), describeJoin(b, a, &d.Facts, "b_joins_a")}
+	if (s.History == analyze.Forked || s.History == analyze.Undecided) && slices.Contains(how, state.IST) {
 		d.Facts.Add("silent_ist", true, "Galera compares only seqnos: such an IST succeeds, and the two nodes keep different rows.")
 	}
 	return d, nil
 }
 
 // side is what the files say of one node; other may know names that m does not.
-func (m *model) side(other *model) analyze.Side {
+func side(m *state.Model, other *state.Model) analyze.Side {
 	s := analyze.Side{Name: m.Node.Name, Path: m.Node.Path}
-	s.Facts.Add("position", m.Node.Position.Bound, "%s", m.describePosition())
+	s.Facts.Add("position", m.Node.Position.Bound, "%s", describePosition(m))
 	if c := m.Cache; c != nil && c.UUID == m.UUID && c.Index.Len() > 0 {
 		s.Facts.Add("cache", fmt.Sprintf("%d-%d", c.Index.At(0).Seqno, c.Received()), "the gcache has %s", prose.Range("seqno", c.Index.At(0).Seqno, int64(c.Received())))
 	}
 	if m.View == nil {
-		s.Facts.Add("gvwstate", "", "no saved primary view (gvwstate.dat)%s", prose.If(m.clean(), ": it was shut down cleanly"))
+		s.Facts.Add("gvwstate", "", "no saved primary view (gvwstate.dat)%s", prose.If(m.Clean(), ": it was shut down cleanly"))
 		return s
 	}
-	members := lists.Map(m.View.Members, func(p galera.ViewMember) string { return m.processName(p.UUID, other) })
+	members := lists.Map(m.View.Members, func(p galera.ViewMember) string { return processName(m, p.UUID, other) })
 	text := fmt.Sprintf("saved primary view %d: %s", m.View.Seq, prose.Join(members))
 	if m.View.Bootstrap {
 		text += ", forced Primary with pc.bootstrap"
@@ -89,26 +90,26 @@ func (m *model) side(other *model) analyze.Side {
 	return s
 }
 
-func (m *model) describePosition() string {
+func describePosition(m *state.Model) string {
 	s := m.Span
 	switch {
 	case s.Exact():
-		return fmt.Sprintf("%s:%d", m.historyName(), s.Last())
+		return fmt.Sprintf("%s:%d", m.HistoryName(), s.Last())
 	case s.Known && s.Ceiling.IsProven():
-		return fmt.Sprintf("%s, %s", m.historyName(), s.between())
+		return fmt.Sprintf("%s, %s", m.HistoryName(), s.Between())
 	case s.Known:
-		return fmt.Sprintf("%s, %s", m.historyName(), s.Floor)
+		return fmt.Sprintf("%s, %s", m.HistoryName(), s.Floor)
 	}
 	return "no position"
 }
 
 // processName is the name of a process as either node knows it, or its UUID.
-func (m *model) processName(u galera.UUID, other *model) string {
-	for _, x := range []*model{m, other} {
-		if own, name := x.self(); !own.IsZero() && own.SameProcess(u) && name != "" {
+func processName(m *state.Model, u galera.UUID, other *state.Model) string {
+	for _, x := range []*state.Model{m, other} {
+		if own, name := x.Self(); !own.IsZero() && own.SameProcess(u) && name != "" {
 			return name
 		}
-		if name := x.named(u); name != "" {
+		if name := x.Named(u); name != "" {
 			return name
 		}
 	}
@@ -117,31 +118,31 @@ func (m *model) processName(u galera.UUID, other *model) string {
 
 // differentWriteSets describes the first write sets with different content, all
 // if limit is 0; of a fork only the first, as nothing after it is the same.
-func differentWriteSets(a, b *model, r relation, limit int) (out []analyze.Pair) {
-	if r.fork() || r.mayFork() {
+func differentWriteSets(a, b *state.Model, r state.Relation, limit int) (out []analyze.Pair) {
+	if r.Fork() || r.MayFork() {
 		limit = 1
 	}
 	for seqno := r.Diverge; seqno > 0 && seqno <= r.To && (limit == 0 || len(out) < limit); seqno++ {
 		e, inA := a.Cache.At(seqno)
 		f, inB := b.Cache.At(seqno)
 		if inA && inB && e.Differs(f) {
-			out = append(out, analyze.Pair{At: seqno, A: a.describeWriteSet(e, b), B: b.describeWriteSet(f, a)})
+			out = append(out, analyze.Pair{At: seqno, A: describeWriteSet(a, e, b), B: describeWriteSet(b, f, a)})
 		}
 	}
 	return out
 }
 
-func (m *model) describeWriteSet(e galera.Entry, other *model) string {
-	out := fmt.Sprintf("%s, %s, digest %016x", kindOf(e), prose.Size(e.Size), e.Digest)
+func describeWriteSet(m *state.Model, e galera.Entry, other *state.Model) string {
+	out := fmt.Sprintf("%s, %s, digest %016x", state.KindOf(e), prose.Size(e.Size), e.Digest)
 	if u, ok := m.Cache.Index.Source(e); ok {
-		out += ", written on " + m.processName(u, other)
+		out += ", written on " + processName(m, u, other)
 	}
 	return out
 }
 
 // only itemises what m has and other does not. After a difference nothing that
 // the other has is the same.
-func (m *model) only(other *model, difference uint64) (out []analyze.Only) {
+func only(m *state.Model, other *state.Model, difference uint64) (out []analyze.Only) {
 	add := func(why, text string, first, last uint64) {
 		if first > last {
 			return
@@ -153,7 +154,7 @@ func (m *model) only(other *model, difference uint64) (out []analyze.Only) {
 				analyze.Count{Noun: "view change", N: t.Views, IsOverhead: true},
 				analyze.Count{Noun: "skipped write set", N: t.Skipped}, analyze.Count{Noun: "uncached seqno", N: t.Unknown},
 				analyze.Count{Noun: "byte", N: t.Bytes, IsOverhead: true}),
-			More: m.sources(first, last, other),
+			More: sources(m, first, last, other),
 		})
 	}
 	committed := func(first, last uint64) { add("committed", "only %[1]s committed %[2]s", first, last) }
@@ -163,7 +164,7 @@ func (m *model) only(other *model, difference uint64) (out []analyze.Only) {
 	received := func(first, last uint64) {
 		add("received", "only %[1]s received %[2]s, but did not commit it", first, last)
 	}
-	held := func(m *model) uint64 {
+	held := func(m *state.Model) uint64 {
 		if m.Cache == nil || m.Cache.UUID != m.UUID {
 			return 0
 		}
@@ -194,14 +195,14 @@ func (m *model) only(other *model, difference uint64) (out []analyze.Only) {
 }
 
 // sources says which nodes wrote a run of the cache, the busiest first.
-func (m *model) sources(first, last uint64, other *model) []string {
+func sources(m *state.Model, first, last uint64, other *state.Model) []string {
 	if m.Cache == nil || last > ondisk.MaxSeqno {
 		return nil
 	}
 	counts := map[string]int{}
 	for e := range m.Cache.Index.Range(int64(first), int64(last)) {
 		if u, ok := m.Cache.Index.Source(e); ok {
-			counts[m.processName(u, other)]++
+			counts[processName(m, u, other)]++
 		}
 	}
 	names := slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], strings.Compare(a, b)) })
@@ -210,20 +211,20 @@ func (m *model) sources(first, last uint64, other *model) []string {
 
 // describeJoin says how m would join donor, with the directories as they are
 // and its recovered position passed on, and returns ist, sst or none.
-func (m *model) describeJoin(donor *model, facts *analyze.Facts, key string) string {
+func describeJoin(m *state.Model, donor *state.Model, facts *analyze.Facts, key string) string {
 	joiner, to := m.Node.Name, donor.Node.Name
-	if !donor.Condition.usable() || !donor.Span.Known {
+	if !donor.Condition.Usable() || !donor.Span.Known {
 		facts.Add(key, "none", "%s cannot join %s, which is not a complete database with a position.", joiner, to)
 		return "none"
 	}
-	switch j := m.joinAsIs(donor); {
-	case j.How == ist:
-		facts.Add(key, ist, "%s would join %s by IST: %s, %s.", joiner, to, prose.Count(j.Events, "write set"), prose.Size(j.Bytes))
-		return ist
+	switch j := m.JoinAsIs(donor); {
+	case j.How == state.IST:
+		facts.Add(key, state.IST, "%s would join %s by IST: %s, %s.", joiner, to, prose.Count(j.Events, "write set"), prose.Size(j.Bytes))
+		return state.IST
 	case j.Ahead > 0:
-		facts.Add(key, sst, "%s would join %s by SST, a full copy: it is ahead of the donor by %s.", joiner, to, prose.Count(j.Ahead, "seqno"))
+		facts.Add(key, state.SST, "%s would join %s by SST, a full copy: it is ahead of the donor by %s.", joiner, to, prose.Count(j.Ahead, "seqno"))
 	default:
-		facts.Add(key, sst, "%s would join %s by SST, a full copy: %s.", joiner, to, j.Why)
+		facts.Add(key, state.SST, "%s would join %s by SST, a full copy: %s.", joiner, to, j.Why)
 	}
-	return sst
+	return state.SST
 }

@@ -4,12 +4,13 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // adoptConclusion corrects the verdict of the gcaches by what the analysis has found in views, logs and rows.
-func adoptConclusion(s *analyze.Section, concluded conclusion) {
+func adoptConclusion(s *analyze.Section, concluded state.Conclusion) {
 	if s.History != analyze.OneHistory && s.History != analyze.Apart {
 		return
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -60,19 +61,19 @@ func (s *Sources) HistoryName() galera.UUID {
 
 // SourcesOf returns the sources of a database node of this family.
 func SourcesOf(n *analyze.Node) (*Sources, bool) {
-	m, ok := n.Model.(*model)
+	m, ok := n.Model.(*state.Model)
 	if !ok || m.Arbitrator {
 		return nil, false
 	}
 	files := ondisk.ReaderOf(m.Directory)
 	s := &Sources{
 		Name: n.Name, FS: files.FS, Data: m.Data, History: m.UUID, HasPosition: m.Span.Known, Index: &galera.Index{},
-		IsUnnamed: m.historyName() != m.UUID, IsRunning: n.Running || n.Observed.IsUp(), IsRecalled: n.IsRecalled,
-		IsBackup: m.Backup != nil, IsVotedOut: m.Condition == inconsistent, IsMySQL: ondisk.IsFromMySQL(n.Product),
+		IsUnnamed: m.HistoryName() != m.UUID, IsRunning: n.Running || n.Observed.IsUp(), IsRecalled: n.IsRecalled,
+		IsBackup: m.Backup != nil, IsVotedOut: m.Condition == state.Inconsistent, IsMySQL: ondisk.IsFromMySQL(n.Product),
 		Binlogs: files.BinlogFiles(), Failed: map[int64]string{}, Processes: map[galera.UUID]string{},
 		ErrorLogs: m.Layout.Logs, Forks: m.Forks, OpenInnoDB: files.OpenInnoDB,
 	}
-	s.OpenStorage = func(ctx context.Context) (*Storage, error) { return m.openStorage(ctx, nil) }
+	s.OpenStorage = func(ctx context.Context) (*Storage, error) { return openStorage(m, ctx, nil) }
 	if cache := cmp.Or(m.WholeCache, m.Cache); cache != nil {
 		if s.Cache = cache.File; s.History.IsZero() {
 			s.History = cache.UUID
@@ -92,7 +93,7 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 	if m.Engine != nil {
 		s.Holes, s.IsClean = m.Engine.Holes, m.Engine.Clean
 	}
-	if !m.Condition.usable() {
+	if !m.Condition.Usable() {
 		s.Defect = m.Why
 	}
 	for _, name := range m.FilesIn(path.Dir(m.Layout.Cache)) {

@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/checks"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -72,7 +74,7 @@ func (System) JudgeExcerpts(list []*analyze.Excerpt, o analyze.Options) (out []a
 	clusters := separated(nodes)
 	for _, of := range clusters {
 		if first := of[0]; len(clusters) > 1 {
-			first.Add("LWG047", "", first.Quote(cmp.Or(first.from, "grastate.dat"), first.uuid.String()), unlinked, prose.Join(lists.Map(of, func(r *remnant) string { return r.Name })))
+			first.Add("LWG047", "", first.Quote(cmp.Or(first.from, "grastate.dat"), first.uuid.String()), checks.Unlinked, prose.Join(lists.Map(of, func(r *remnant) string { return r.Name })))
 		}
 		out = append(out, judgeRemnants(of, loose))
 	}
@@ -112,7 +114,7 @@ func judgeRemnants(nodes []*remnant, loose []*analyze.Excerpt) analyze.Cluster {
 		c.Findings = append(c.Findings, r.Found...)
 		moments = append(moments, r.moments(nodes)...)
 	}
-	c.Timeline = merged(moments)
+	c.Timeline = state.Merged(moments)
 
 	excerpts := append(lists.Map(nodes, func(r *remnant) *analyze.Excerpt { return r.Excerpt }), loose...)
 	logs := recovery.ReadLogs(&c, "LWG110", excerpts)
@@ -128,7 +130,7 @@ func remnantNames(nodes []*remnant) string {
 // better where the node ended.
 func newRemnant(e *analyze.Excerpt) *remnant {
 	r := &remnant{Excerpt: e, seqno: -1, node: e.Node("galera", "mariadb")}
-	f := &Facts{JoinsBy: map[string]string{}, Condition: "no data files", Views: []ViewFacts{}}
+	f := &state.Facts{JoinsBy: map[string]string{}, Condition: "no data files", Views: []state.ViewFacts{}}
 	r.node.Facts = f
 	r.readLog()
 	if e.State != nil {
@@ -136,7 +138,7 @@ func newRemnant(e *analyze.Excerpt) *remnant {
 	}
 	if e.View != nil {
 		r.view = galera.ParseView("gvwstate.dat", e.View, int64(len(e.View)))
-		f.Gvwstate = newGvwstateFacts(r.view, func(galera.UUID) string { return "" })
+		f.Gvwstate = state.NewGvwstateFacts(r.view, func(galera.UUID) string { return "" })
 	}
 	if e.State != nil || e.Has("grastate.dat") { // an arbitrator has a view, too
 		r.node.Ending = provider.Ending(r.state, r.view != nil || e.Has("gvwstate.dat"))
@@ -183,10 +185,10 @@ func (r *remnant) partial() bool {
 	return r.Pasted && r.wholeState() && r.state.Seqno >= 0 && !r.state.UUIDField.Present
 }
 
-func (r *remnant) readState(f *Facts) {
+func (r *remnant) readState(f *state.Facts) {
 	s := galera.ParseState("grastate.dat", r.State, int64(len(r.State)))
 	r.state = s
-	f.Grastate = &GrastateFacts{s.Version, s.UUID.String(), s.Seqno, s.SafeToBootstrap}
+	f.Grastate = &state.GrastateFacts{Version: s.Version, UUID: s.UUID.String(), Seqno: s.Seqno, SafeToBootstrap: s.SafeToBootstrap}
 	r.torn = s.Unclear("uuid", "seqno")
 	f.CleanShutdown = s.Seqno >= 0 && r.torn == ""
 	switch {
@@ -203,7 +205,7 @@ func (r *remnant) readState(f *Facts) {
 		r.uuid, r.seqno, r.from, r.ended = s.UUID, s.Seqno, "grastate.dat", true
 	}
 	if !s.SafeToBootstrap {
-		r.node.Start = analyze.Start{Outcome: analyze.Refuses, Why: "safe_to_bootstrap is 0", Error: notSafe, Joins: true}
+		r.node.Start = analyze.Start{Outcome: analyze.Refuses, Why: "safe_to_bootstrap is 0", Error: state.NotSafe, Joins: true}
 	}
 }
 

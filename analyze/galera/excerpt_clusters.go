@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 )
 
@@ -11,12 +12,12 @@ import (
 // those that have a history or the name of a cluster in common. Nodes that name no
 // history go to the first cluster.
 func separated(nodes []*remnant) [][]*remnant {
-	collection := len(nodes) > mostTogether // side by side says nothing then
+	collection := len(nodes) > state.MostTogether // side by side says nothing then
 	folderOf := func(r *remnant) string {
-		if collection && folder(r.Name) == "" {
+		if collection && state.Folder(r.Name) == "" {
 			return "node " + r.Name
 		}
-		return "folder " + folder(r.Name)
+		return "folder " + state.Folder(r.Name)
 	}
 	known := map[string]bool{} // folders in which a node names its history
 	for _, r := range nodes {

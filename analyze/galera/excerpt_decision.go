@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/checks"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -250,5 +251,5 @@ func (r *remnant) mayBeDamaged() bool {
 		return false
 	}
 	page := run.Error.Answer
-	return !page.HasStage("connect") && !page.HasStage("transfer") && !isRefusedBootstrap(run.Error.Text)
+	return !page.HasStage("connect") && !page.HasStage("transfer") && !checks.IsRefusedBootstrap(run.Error.Text)
 }

@@ -3,6 +3,7 @@ package galera
 import (
 	"path"
 
+	"github.com/lastwrite/lastwrite/analyze/galera/plans"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -19,7 +20,7 @@ func (r *remnant) setBootstrapFlag(value, why string) recovery.Action {
 		edit.Guards = []recovery.Guard{recovery.HasNumber("", "seqno", r.seqno, -1)}
 	}
 	if r.view != nil && r.view.Complete && !r.runs() {
-		edit.Guards = append(edit.Guards, viewGuard(r.view, path.Join(h.Data, "gvwstate.dat")))
+		edit.Guards = append(edit.Guards, plans.ViewGuard(r.view, path.Join(h.Data, "gvwstate.dat")))
 	}
 	return edit
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
@@ -220,7 +221,7 @@ func (r *remnant) absentMembers(nodes []*remnant) []string {
 		return !isArbitrator && !slices.ContainsFunc(nodes, func(o *remnant) bool { return o.log.Name == name || o.Name == name })
 	})
 	unidentified := lists.Where(nodes, func(o *remnant) bool {
-		if slices.ContainsFunc(absent, func(name string) bool { return isPrefixOf(name, o.log.Name) }) {
+		if slices.ContainsFunc(absent, func(name string) bool { return state.IsPrefixOf(name, o.log.Name) }) {
 			return true
 		}
 		return o.log.Name == "" && !slices.ContainsFunc(view.Members, func(m serverlog.Member) bool { return m.Name == o.Name })

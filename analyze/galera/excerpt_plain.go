@@ -5,6 +5,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/plans"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -27,7 +29,7 @@ func judgePlainRemnants(nodes []*remnant) analyze.Cluster {
 		detail := "No data files were provided, and nothing shows that the server is a member of a cluster."
 		c.Findings = append(c.Findings, analyze.Finding{ID: "LWG060", Node: r.Name, Detail: detail})
 	}
-	c.Timeline = merged(moments)
+	c.Timeline = state.Merged(moments)
 
 	const title = "File names do not show whether the data is intact. Analyze the data directory."
 	c.Plans = plan.Build(plan.AskForFiles(title, lists.Map(nodes, (*remnant).host)))
@@ -40,14 +42,14 @@ func setPlainProducts(c *analyze.Cluster, nodes []*remnant) {
 	for _, r := range nodes {
 		product, _ := r.shownProduct()
 		if ondisk.IsFromMySQL(product) {
-			product = plainMySQL
+			product = plans.PlainMySQL
 		}
 		r.node.Product = product
 		shown = cmp.Or(shown, product)
 	}
 
 	c.Product = cmp.Or(shown, ondisk.MariaDB)
-	c.ShownProduct = map[string]string{ondisk.MariaDB: "MariaDB", plainMySQL: "MySQL", "": "MariaDB or MySQL"}[shown]
+	c.ShownProduct = map[string]string{ondisk.MariaDB: "MariaDB", plans.PlainMySQL: "MySQL", "": "MariaDB or MySQL"}[shown]
 	for _, r := range nodes {
 		r.node.Product = cmp.Or(r.node.Product, c.Product)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/plans"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
@@ -104,7 +105,7 @@ func draftExcerptBootstrap(best *remnant, nodes []*remnant) plan.Draft {
 
 	others := lists.Where(nodes, func(r *remnant) bool { return r != best })
 	marked := lists.Where(others, (*remnant).safe)
-	p.Actions = stopEverywhere(lists.Map(nodes, (*remnant).host))
+	p.Actions = plans.StopEverywhere(lists.Map(nodes, (*remnant).host))
 	for _, r := range marked {
 		p.Actions = append(p.Actions, do.Run{
 			Text: analyze.Task("Copy the data directory to a safe place."),
@@ -124,12 +125,12 @@ func draftExcerptBootstrap(best *remnant, nodes []*remnant) plan.Draft {
 		p.Kind = analyze.Edit
 	}
 
-	p.Actions = slices.Concat(p.Actions, bootstrapping(best.host(), committed(uint64(best.seqno))))
+	p.Actions = slices.Concat(p.Actions, plans.Bootstrapping(best.host(), plans.Committed(uint64(best.seqno))))
 	for _, r := range others {
 		p.Actions = append(p.Actions, do.Start{Later: true,
 			Why: "start one node at a time, and wait until wsrep_local_state_comment is Synced"}.On(r.host()))
 	}
-	p.Actions = append(p.Actions, do.Settle{Later: true, Why: settled}.On(best.host()))
+	p.Actions = append(p.Actions, do.Settle{Later: true, Why: plans.Settled}.On(best.host()))
 
 	return p
 }

@@ -7,43 +7,47 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/checks"
+	"github.com/lastwrite/lastwrite/analyze/galera/plans"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // Judge groups nodes into clusters and judges each.
 func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Options) ([]analyze.Cluster, error) {
-	var models []*model
+	var models []*state.Model
 	for _, n := range nodes {
-		models = append(models, n.Model.(*model))
+		models = append(models, n.Model.(*state.Model))
 	}
 	for _, m := range models {
-		m.applyContainerStart()
-		m.applyRepliedFlushSettings()
-		m.forgetEarlierHistory()
+		m.ApplyContainerStart()
+		m.ApplyRepliedFlushSettings()
+		m.ForgetEarlierHistory()
 	}
-	judgeAll(models)
-	markVotedOutServers(models)
+	state.JudgeAll(models)
+	state.MarkVotedOutServers(models)
 	readTables(models, o.Rows)
-	markOtherProjects(models)
+	state.MarkOtherProjects(models)
 	var clusters []analyze.Cluster
-	found := rosters(models, o)
+	found := state.Rosters(models, o)
 	for _, g := range found {
-		if err := cmp.Or(ctx.Err(), analyze.Comparable(lists.Map(g.all, func(m *model) *analyze.Node { return m.Node }))); err != nil {
+		if err := cmp.Or(ctx.Err(), analyze.Comparable(lists.Map(g.All, func(m *state.Model) *analyze.Node { return m.Node }))); err != nil {
 			return nil, err
 		}
-		judged := g.judge(len(found))
-		if judged.readNamesOfMissing() {
-			judged = g.judge(len(found))
+		judged := judge(g, len(found))
+		if judged.ReadNamesOfMissing() {
+			judged = judge(g, len(found))
 		}
-		if changed, err := judged.admitRedoGap(ctx); err != nil {
+		if changed, err := judged.AdmitRedoGap(ctx); err != nil {
 			return nil, err
 		} else if changed {
-			judged = g.judge(len(found))
+			judged = judge(g, len(found))
 		}
-		c := judged.cluster()
-		judged.namePlainServers(&c)
+		c := cluster(judged)
+		namePlainServers(judged, &c)
 		clusters = append(clusters, c)
 	}
 	slices.SortStableFunc(clusters, func(a, b analyze.Cluster) int {
@@ -54,125 +58,125 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 
 // readTables reads what the tables of each node say by themselves. A command that compares no rows is spared a second pass over the
 // redo log of a crashed node: its gvwstate.dat has the members, though not their names.
-func readTables(models []*model, rows analyze.RowReader) {
+func readTables(models []*state.Model, rows analyze.RowReader) {
 	for _, m := range models {
 		if rows.Digests != nil || m.View == nil {
-			m.readRecordedView(rows)
+			m.ReadRecordedView(rows)
 		}
 		if rows.IsForBundle {
-			m.readDigests(rows, lists.Where(models, func(o *model) bool { return o.UUID == m.UUID }))
-			m.dropGuessableDigests()
+			m.ReadDigests(rows, lists.Where(models, func(o *state.Model) bool { return o.UUID == m.UUID }))
+			m.DropGuessableDigests()
 		}
 	}
 }
 
 // judge takes a cluster through its stages: compare the nodes, check each, decide.
 // clusters is how many were found.
-func (g roster) judge(clusters int) *group {
-	for _, m := range g.nodes {
+func judge(g state.Roster, clusters int) *state.Group {
+	for _, m := range g.Nodes {
 		m.Twin = nil
 	}
-	g.shareProduct()
-	g.shareSchemaChange()
-	g.findBranches()
-	c := g.compared()
-	if c.findOverwrites() {
-		c = g.compared()
+	g.ShareProduct()
+	g.ShareSchemaChange()
+	g.FindBranches()
+	c := g.Compared()
+	if c.FindOverwrites() {
+		c = g.Compared()
 	}
-	if c.reinstateCandidates() {
-		c = g.compared()
+	if c.ReinstateCandidates() {
+		c = g.Compared()
 	}
-	for _, m := range c.nodes {
-		m.Problems = check.RunNode(nodeChecks, &c, m)
-		if m.isUp() || m.servesAlone() { // the files of a running server are not of one point in time
-			m.Problems = m.Problems.With(check.OutsideData | runningServer)
+	for _, m := range c.Nodes {
+		m.Problems = check.RunNode(checks.NodeChecks, &c, m)
+		if m.IsUp() || m.ServesAlone() { // the files of a running server are not of one point in time
+			m.Problems = m.Problems.With(check.OutsideData | state.RunningServer)
 		}
 	}
-	c.findTwins()
-	for _, m := range c.nodes {
-		m.Problems = append(m.Problems, checkTwin(m)...)
+	c.FindTwins()
+	for _, m := range c.Nodes {
+		m.Problems = append(m.Problems, checks.CheckTwin(m)...)
 	}
-	for _, m := range c.all {
-		m.Node.Start = m.start()
-		m.Node.DespiteNewer = m.despiteNewer()
-		m.Node.Rejoins = comesBack(m)
+	for _, m := range c.All {
+		m.Node.Start = m.Start()
+		m.Node.DespiteNewer = m.DespiteNewer()
+		m.Node.Rejoins = state.ComesBack(m)
 	}
-	c.failing = analyze.FailingServers(nodesOf(c.nodes))
-	missing := c.notGiven()
-	if len(c.nodes) == 1 && c.nodes[0].Node.BackupSet != nil { // a restore replaces the data of all members
+	c.Failing = analyze.FailingServers(state.NodesOf(c.Nodes))
+	missing := c.NotGiven()
+	if len(c.Nodes) == 1 && c.Nodes[0].Node.BackupSet != nil { // a restore replaces the data of all members
 		missing = nil
 	}
-	out := &group{comparison: c, clusters: clusters, histories: c.formHistories(), missing: missing, up: c.continuingSurvivors()}
-	if len(out.up) > 0 {
-		out.verdict = decideForSurvivors(out.up, missing)
-		analyze.AssessServers(nodesOf(c.nodes), false)
-		for _, m := range c.nodes {
-			if m.isJoining() && out.up[0].Node.Observed.State() != analyze.StateNoQuorum { // its files are being replaced
+	out := &state.Group{Comparison: c, Clusters: clusters, Histories: c.FormHistories(), Missing: missing, Up: c.ContinuingSurvivors()}
+	if len(out.Up) > 0 {
+		out.Verdict = state.DecideForSurvivors(out.Up, missing)
+		analyze.AssessServers(state.NodesOf(c.Nodes), false)
+		for _, m := range c.Nodes {
+			if m.IsJoining() && out.Up[0].Node.Observed.State() != analyze.StateNoQuorum { // its files are being replaced
 				m.Problems = m.Problems.With(check.OutsideData)
 			}
 		}
-	} else if out.isRepairableServer() {
-		out.verdict = decideForServer(c.all[0])
+	} else if plans.IsRepairableServer(out) {
+		out.Verdict = plans.DecideForServer(c.All[0])
 	} else {
-		out.verdict = c.decide(missing)
+		out.Verdict = c.Decide(missing)
 	}
-	out.rollForward = out.findRollForward()
+	out.RollForward = out.FindRollForward()
 	return out
 }
 
 // cluster runs the cluster checks and the plans, and makes the cluster of the report.
-func (g *group) cluster() analyze.Cluster {
-	for _, m := range g.all {
-		m.Node.Facts = g.facts(m)
-		m.Node.Member = g.member(m)
-		m.Node.Lacks = g.lacks(m)
-		m.Node.DataBytes = m.dataBytes()
-		m.Node.Rows = g.rowState(m)
-		m.Node.SeqnoBeforeZero = g.positionBeforeZero(m).seqno
-		m.Node.LastChanges = g.lastChanges(m)
-		if len(g.up) > 0 && m.isDown() {
+func cluster(g *state.Group) analyze.Cluster {
+	for _, m := range g.All {
+		m.Node.Facts = g.Facts(m)
+		m.Node.Member = g.Member(m)
+		m.Node.Lacks = g.Lacks(m)
+		m.Node.DataBytes = m.DataBytes()
+		m.Node.Rows = rowState(g, m)
+		m.Node.SeqnoBeforeZero = g.PositionBeforeZero(m).Seqno
+		m.Node.LastChanges = lastChanges(g, m)
+		if len(g.Up) > 0 && m.IsDown() {
 			m.Node.Lacks = cmp.Or(m.Node.Lacks, "stopped")
 		}
-		if slices.Contains(g.up, m) {
-			m.Node.Lacks = prose.Either(m.Engine != nil && m.unnamed(), g.lacksFromBeforeZero(m), m.Node.Lacks)
+		if slices.Contains(g.Up, m) {
+			m.Node.Lacks = prose.Either(m.Engine != nil && m.Unnamed(), g.LacksFromBeforeZero(m), m.Node.Lacks)
 		}
-		if m.aside() != "" && slices.ContainsFunc(g.nodes, (*model).isPartlyRestored) { // the directory is no longer the state of its host
+		if m.Aside() != "" && slices.ContainsFunc(g.Nodes, (*state.Model).IsPartlyRestored) { // the directory is no longer the state of its host
 			m.Node.Holds, m.Node.Ending = "old data, set aside", analyze.EndingUnknown
 		}
-		m.draw(g)
+		m.Draw(g)
 	}
-	checks := clusterChecks
-	if len(g.up) > 0 {
-		checks = survivorChecks
+	applicable := checks.ClusterChecks
+	if len(g.Up) > 0 {
+		applicable = checks.SurvivorChecks
 	}
-	g.problems = append(analyze.Gather(g.nodes, func(m *model) []check.Problem { return m.Problems }), check.RunCluster(checks, g)...)
-	products := slices.Sorted(slices.Values(lists.Distinct(g.nodes, func(m *model) string { return m.Node.Product })))
-	c := analyze.Cluster{System: "galera", Name: g.name(), Product: cmp.Or(strings.Join(products, ", "), "garbd"), Verdict: g.verdict, Findings: g.problems.Findings(), Timeline: g.timeline(), Parted: g.parted()}
-	c.Nodes = lists.Map(g.all, func(m *model) *analyze.Node { return m.Node })
-	c.Histories = lists.Map(g.histories, func(h history) analyze.History {
-		return analyze.History{ID: h.ID, Nodes: names(h.Nodes), Ranking: g.ranking(h)}
+	g.Problems = append(analyze.Gather(g.Nodes, func(m *state.Model) []check.Problem { return m.Problems }), check.RunCluster(applicable, g)...)
+	products := slices.Sorted(slices.Values(lists.Distinct(g.Nodes, func(m *state.Model) string { return m.Node.Product })))
+	c := analyze.Cluster{System: "galera", Name: g.Name(), Product: cmp.Or(strings.Join(products, ", "), "garbd"), Verdict: g.Verdict, Findings: g.Problems.Findings(), Timeline: g.Timeline(), Parted: g.Parted()}
+	c.Nodes = lists.Map(g.All, func(m *state.Model) *analyze.Node { return m.Node })
+	c.Histories = lists.Map(g.Histories, func(h state.History) analyze.History {
+		return analyze.History{ID: h.ID, Nodes: state.Names(h.Nodes), Ranking: g.Ranking(h)}
 	})
-	c.Sides = g.sides()
-	c.Plans = g.subject().Build(lists.Map(g.withOperator(withRollForward(g, g.drafts())), g.completeDraft)...)
-	c.IsRankedByPrevious = g.isRankedByPrevious()
-	g.addPeers(&c)
-	for _, m := range g.nonMembers {
+	c.Sides = g.Sides()
+	c.Plans = plans.Subject(g).Build(lists.Map(plans.WithOperator(g, plans.WithRollForward(g, plans.Drafts(g))), func(d plan.Draft) plan.Draft { return plans.CompleteDraft(g, d) })...)
+	c.IsRankedByPrevious = g.IsRankedByPrevious()
+	g.AddPeers(&c)
+	for _, m := range g.NonMembers {
 		addNonMember(&c, m)
 	}
 	return c
 }
 
 // addNonMember lists a server that is outside the cluster, with the errors that its files have on their own.
-func addNonMember(c *analyze.Cluster, m *model) {
-	newRoster(analyze.Options{}, []*model{m}).judge(1).cluster()
+func addNonMember(c *analyze.Cluster, m *state.Model) {
+	cluster(judge(state.NewRoster(analyze.Options{}, []*state.Model{m}), 1))
 	damage := lists.Where(m.Problems, func(p check.Problem) bool {
-		return p.Severity == analyze.Error && !p.Has(runningServer|check.OutsideData|check.NeedsStateFile|unreplicatedWrites)
+		return p.Severity == analyze.Error && !p.Has(state.RunningServer|check.OutsideData|check.NeedsStateFile|state.UnreplicatedWrites)
 	})
-	if !m.isWriterAlive() { // the files of a running server are not of one point in time
+	if !m.IsWriterAlive() { // the files of a running server are not of one point in time
 		c.Findings = append(c.Findings, check.Problems(damage).Findings()...)
 	}
 	n := m.Node
-	n.Role = m.role()
+	n.Role = m.Role()
 	n.Member = "no"
 	n.Position = analyze.Position{Bound: analyze.None} // a seqno that came with a copy does not advance
 	n.Picture = nil

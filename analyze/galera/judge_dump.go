@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/plans"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
@@ -18,10 +19,10 @@ func (System) JudgeDump(set *analyze.BackupSet, o analyze.Options) analyze.Clust
 		Set: set, Host: recovery.NewHost(dump.Name, product, "", o.Host, ""), Release: ondisk.ReleaseOf(dump.Server), Bytes: dump.Size, Seqno: set.Seqno,
 		Point: fmt.Sprint(dump.Completed.Unix(), dump.Size),
 	}
-	place := restorePlace{product: product, options: o.Host, isGalera: dump.IsGalera, onto: o.Onto}
-	place.assign(&r)
+	place := plans.RestorePlace{Product: product, Options: o.Host, IsGalera: dump.IsGalera, Onto: o.Onto}
+	place.Assign(&r)
 	d := plan.Draft{Base: dump.Name, Nodes: []plan.Node{{Name: dump.Name, Fate: analyze.FateKept}}}
-	completeRestoreDraft(&d, r, place, "the dump named "+dump.Name)
+	plans.CompleteRestoreDraft(&d, r, place, "the dump named "+dump.Name)
 	node := &analyze.Node{
 		Name: dump.Name, Path: dump.Path, System: "galera", Product: product, Member: "unknown", Host: o.Host, BackupSet: set, Standalone: !dump.IsGalera,
 		Position: analyze.Position{Bound: analyze.None}, Names: r.Names(),
@@ -40,7 +41,7 @@ func productOfDump(dump *analyze.KeptDump) string {
 	case release == [2]int{} || release[0] >= 10 && release[0] <= 13 || strings.Contains(strings.ToLower(dump.Server), "mariadb"):
 		return ondisk.MariaDB
 	case !dump.IsGalera:
-		return plainMySQL
+		return plans.PlainMySQL
 	}
 	return ondisk.ProductOf(ondisk.Percona, dump.Server)
 }

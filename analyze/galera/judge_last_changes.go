@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 )
 
 // The distances from the end of a node within which a write set counts as one of the last.
@@ -15,13 +16,13 @@ const (
 )
 
 // lastChanges returns the changes in the cache of m around the end of every node: a joiner's IST starts in the cache of its donor.
-func (g *group) lastChanges(m *model) (changes analyze.LastChanges) {
+func lastChanges(g *state.Group, m *state.Model) (changes analyze.LastChanges) {
 	if m.Cache == nil || m.Cache.Activity == nil {
 		return changes
 	}
 
 	ends := []uint64{m.Cache.Received()}
-	for _, o := range g.nodes {
+	for _, o := range g.Nodes {
 		if o.Span.Known && o.UUID == m.Cache.UUID {
 			ends = append(ends, o.Span.Floor.LastProven(), o.Span.Last())
 		}
@@ -30,7 +31,7 @@ func (g *group) lastChanges(m *model) (changes analyze.LastChanges) {
 		return m.Cache.Tally(end-min(end, lastSchemaChanges), end+lastSchemaChanges).Schema > 0
 	})
 
-	latest := m.changedTables(func(seqno uint64) bool {
+	latest := m.ChangedTables(func(seqno uint64) bool {
 		return slices.ContainsFunc(ends, func(end uint64) bool { return max(seqno, end)-min(seqno, end) <= lastRowChanges })
 	})
 	changes.Tables = slices.SortedFunc(maps.Keys(latest), func(a, b analyze.Table) int {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/fixtures/redolog"
 )
 
@@ -25,7 +26,7 @@ func TestArchivedLog(t *testing.T) {
 	c := judgedAs(t, nodes, analyze.Options{})
 	for _, n := range c.Nodes {
 		assert.Equal(t, analyze.AtLeast, n.Position.Bound, n.Name)
-		assert.Equal(t, notSafe, n.Start.Error, "InnoDB opens it")
+		assert.Equal(t, state.NotSafe, n.Start.Error, "InnoDB opens it")
 	}
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG027", Node: "node1", Says: "does not read. Nothing is damaged"})
 	assert.NotEmpty(t, c.Plans)

@@ -12,6 +12,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/plans"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -123,13 +125,13 @@ func TestLinkedDatabase(t *testing.T) {
 // TestSalvage: a rescue copies every part, and names each copy to the server, also
 // where no option file was given: the host may have one.
 func TestSalvage(t *testing.T) {
-	m := &model{Directory: &ondisk.Directory{Node: &analyze.Node{Name: "n1", Product: "mariadb", Path: "n1"}, Data: "var/lib/mysql"}}
+	m := &state.Model{Directory: &ondisk.Directory{Node: &analyze.Node{Name: "n1", Product: "mariadb", Path: "n1"}, Data: "var/lib/mysql"}}
 	m.Layout.Data = m.Data
 	m.Layout.Places = []ondisk.Place{
 		{Holds: ondisk.RedoLog, Path: "/srv/fast"}, {Holds: ondisk.UndoLogs, Path: "/srv/fast"}, {Holds: ondisk.BinaryLogs, Path: "/srv/logs"},
 		{Holds: ondisk.OneDatabase, Path: "/disk2/shop", Link: "shop"}, {Holds: ondisk.OneTable, Path: "/disk3/shop/old.ibd", Link: "shop/old.isl"},
 	}
-	list := salvageActions(m)
+	list := plans.SalvageActions(m)
 	require.Len(t, list, 3)
 	assert.Equal(t, "cp -aLT /var/lib/mysql /var/lib/mysql.salvage && cp -aLT /srv/fast /srv/fast.salvage && cp -aLT /disk3/shop /disk3/shop.salvage", list[0].Code.Line())
 	for _, part := range []string{
@@ -140,7 +142,7 @@ func TestSalvage(t *testing.T) {
 	}
 
 	m.Node.Host = "docker"
-	list = salvageActions(m)
+	list = plans.SalvageActions(m)
 	require.Len(t, list, 1)
 	assert.Contains(t, list[0].Code.Line(), `--volumes-from "$c:ro"`)
 }

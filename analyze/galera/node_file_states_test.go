@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -106,7 +107,7 @@ func TestLeftoverIsNoSignOfAnSST(t *testing.T) {
 		dir["grastate.dat"].Data = []byte("version: 2.1\nuuid: " + galera.UUID{}.String() + "\nseqno: -1\n")
 		dir[file] = &fstest.MapFile{Data: dir["mysql/gtid_slave_pos.ibd"].Data[:32<<10]}
 		c := analyzetest.Nodes{"node1": dir}.Run(t, []analyze.System{System{}}, analyze.Options{})[0]
-		assert.Equal(t, isSign, c.Nodes[0].Model.(*model).Condition == incomplete, file)
+		assert.Equal(t, isSign, c.Nodes[0].Model.(*state.Model).Condition == state.Incomplete, file)
 	}
 }
 
@@ -123,7 +124,7 @@ func TestDiscardedTablespace(t *testing.T) {
 func TestCreateSelectDoesNotAdvanceThePosition(t *testing.T) {
 	history := append(members("n1"), writes("w", 7)...)
 	isCalledOlderCopy := func(createSelects ...int64) bool {
-		m := node(t, "n1", 1, history).crashed(5).in(1, 0, 1).with(func(m *model) {
+		m := node(t, "n1", 1, history).crashed(5).in(1, 0, 1).with(func(m *state.Model) {
 			m.Cache.Answers, m.Cache.CreateSelects = []galera.Answer{{Source: process(t, 0), Seqno: 7}}, createSelects
 		})
 		return slices.ContainsFunc(judged(t, analyze.Options{}, m)[0].Findings, func(f analyze.Finding) bool { return f.ID == "LWG020" })
@@ -134,15 +135,15 @@ func TestCreateSelectDoesNotAdvanceThePosition(t *testing.T) {
 }
 
 func TestCrashInFirstBootstrapIsNoSST(t *testing.T) {
-	for size, want := range map[int]condition{1: sound, 2: incomplete} {
-		m := node(t, "n1", 1, members("n1")).crashed(1).in(1, 0, size).with(func(m *model) { m.Engine.UUID, m.Engine.Seqno = galera.UUID{}, -1 })
-		assert.Equal(t, want, judged(t, analyze.Options{}, m)[0].Nodes[0].Model.(*model).Condition)
+	for size, want := range map[int]state.Condition{1: state.Sound, 2: state.Incomplete} {
+		m := node(t, "n1", 1, members("n1")).crashed(1).in(1, 0, size).with(func(m *state.Model) { m.Engine.UUID, m.Engine.Seqno = galera.UUID{}, -1 })
+		assert.Equal(t, want, judged(t, analyze.Options{}, m)[0].Nodes[0].Model.(*state.Model).Condition)
 	}
 }
 
 func TestStandaloneServerIsNotEmpty(t *testing.T) {
 	history := append(members("n1", "n2"), writes("w", 3)...)
-	standalone := node(t, "n2", 1, history).with(func(m *model) {
+	standalone := node(t, "n2", 1, history).with(func(m *state.Model) {
 		m.State, m.Cache, m.Engine.UUID, m.Engine.Seqno = nil, nil, galera.UUID{}, -1
 	})
 	c := judged(t, analyze.Options{}, node(t, "n1", 1, history), standalone)[0]

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -25,7 +26,7 @@ func TestFolding(t *testing.T) {
 		files["my.cnf"] = &fstest.MapFile{Data: []byte("[mysqld]\nwsrep_cluster_address = gcomm://a,b\n" + options)}
 		cluster := analysed(t, map[string]fstest.MapFS{"n1": files}, analyze.Options{})
 		if says == "" {
-			assert.Empty(t, cluster.Nodes[0].Model.(*model).Obstacles, options)
+			assert.Empty(t, cluster.Nodes[0].Model.(*state.Model).Obstacles, options)
 			continue
 		}
 		analyzetest.AssertFound(t, []analyze.Cluster{cluster}, analyzetest.Want{ID: "LWG045", Node: "n1", File: "my.cnf", Says: says})

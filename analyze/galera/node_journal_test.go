@@ -10,14 +10,15 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 )
 
 // TestFailedTransfer: the donor's log says why, the joiner's only that.
 func TestFailedTransfer(t *testing.T) {
 	const failed = "2026-12-17 15:43:04 0 [Warning] WSREP: 0.0 (n1): State transfer to 2.0 (n3) failed: No message of desired type\n"
-	log := func(text string) func(*model) {
-		return func(m *model) {
+	log := func(text string) func(*state.Model) {
+		return func(m *state.Model) {
 			var history loghistory.History
 			history.Set(loghistory.InMemory("error.log", []byte(text)), false)
 			m.Log = ondisk.ReadErrorLogs(&history)

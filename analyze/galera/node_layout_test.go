@@ -11,12 +11,13 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // configured gives a node the option files of a host.
-func configured(files map[string]*fstest.MapFile) func(*model) {
-	return func(m *model) { m.Layout = ondisk.ReadLayout(fstest.MapFS(files), ".", m.Node.Product) }
+func configured(files map[string]*fstest.MapFile) func(*state.Model) {
+	return func(m *state.Model) { m.Layout = ondisk.ReadLayout(fstest.MapFS(files), ".", m.Node.Product) }
 }
 
 func TestOptionFilesThatEndAStart(t *testing.T) {

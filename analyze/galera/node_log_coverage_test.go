@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 )
 
 func TestALoggedViewHoldsOnlyAsFarAsTheLogReaches(t *testing.T) {
@@ -13,8 +14,8 @@ func TestALoggedViewHoldsOnlyAsFarAsTheLogReaches(t *testing.T) {
 		m := node(t, "n1", 10, members("n1", "n2"), writes("w", 20)).with(logged(first, last))
 		m.Log.Views = m.Sightings
 		m.Cache = nil
-		judgeAll([]*model{m.model})
-		return m.viewAt(30)
+		state.JudgeAll([]*state.Model{m.Model})
+		return m.ViewAt(30)
 	}
 
 	assert.NotNil(t, viewAtEnd(10, 30))

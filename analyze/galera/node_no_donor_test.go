@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
@@ -52,7 +53,7 @@ func TestJoinersWithoutADonorKeepTheirData(t *testing.T) {
 		return c.On("n1") && slices.Contains(c.Spec.Object.Files, "/var/lib/mysql/sst_in_progress")
 	}))
 	assert.Empty(t, planOf(func(m maker) maker { return askedInVain(t, m, "WSREP: Shifting PRIMARY -> JOINER (TO: 9999)") }).Base)
-	assert.Empty(t, planOf(func(m maker) maker { return askedInVain(t, m).with(func(m *model) { m.Engine.Seqno = 9999 }) }).Base, "the log is cut short")
+	assert.Empty(t, planOf(func(m maker) maker { return askedInVain(t, m).with(func(m *state.Model) { m.Engine.Seqno = 9999 }) }).Base, "the log is cut short")
 }
 
 // An arbitrator can be behind a node. That node aborts, and asks with the zero UUID at its next start.

@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
@@ -47,7 +48,7 @@ func TestObstacles(t *testing.T) {
 		{"mysql/global_priv.MAD", "", analyze.Clean, ""},
 		{"ib_buffer_pool", "xx", analyze.Clean, ""},
 	} {
-		n := node(t, "n1", 1, members("n1"), writes("w", 20)).state(historyA, 21, true).with(func(m *model) {
+		n := node(t, "n1", 1, members("n1"), writes("w", 20)).state(historyA, 21, true).with(func(m *state.Model) {
 			files := fstest.MapFS{tt.file: {Data: []byte(tt.content)}}
 			m.Sizes[tt.file] = int64(len(tt.content))
 			ondisk.NewReader(m.Directory, files).FindObstacles()

@@ -15,7 +15,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/checks"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -158,11 +160,11 @@ func TestBlankHeader(t *testing.T) {
 	for created, damaged := range map[uint32]bool{5: false, 6: true} { // the tablespace that the redo log creates
 		r, err := innodb.Verify(bytes.NewReader(file), bytes.NewReader(file), int64(len(file)), table)
 		require.NoError(t, err)
-		m := &model{Directory: &ondisk.Directory{Pages: []ondisk.Tablespace{ondisk.NewTablespace(r)}, Node: &analyze.Node{}}}
+		m := &state.Model{Directory: &ondisk.Directory{Pages: []ondisk.Tablespace{ondisk.NewTablespace(r)}, Node: &analyze.Node{}}}
 		made, tell := m.WatchRemadePages()
 		tell(created, 0)
 		m.Engine = &ondisk.Engine{Made: made}
 		m.ExcuseRemadePages()
-		assert.Equal(t, damaged, len(checkPages(nil, m)) > 0, "tablespace %d", created)
+		assert.Equal(t, damaged, len(checks.CheckPages(nil, m)) > 0, "tablespace %d", created)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -22,13 +23,13 @@ func TestWhoseMySQL(t *testing.T) {
 
 	told, silent := node(t, "node1", 1, writes("a", 3)), node(t, "node2", 1, writes("a", 2))
 	told.Node.Product, silent.Node.Product = ondisk.ProductOf(ondisk.Percona, "8.0.36"), ondisk.Percona
-	g := &roster{all: []*model{told.model, silent.model}}
-	g.shareProduct()
+	g := &state.Roster{All: []*state.Model{told.Model, silent.Model}}
+	g.ShareProduct()
 	assert.Equal(t, ondisk.Codership, silent.Node.Product, "a node without a log is what the others are")
 
 	commands := func() (out []string) {
 		for _, op := range []recovery.Op{recovery.Stop, recovery.Bootstrap, recovery.Start} {
-			out = append(out, recovery.Commands([]recovery.Action{{Op: op, Host: told.host()}})[0].Run)
+			out = append(out, recovery.Commands([]recovery.Action{{Op: op, Host: told.Host()}})[0].Run)
 		}
 		return out
 	}

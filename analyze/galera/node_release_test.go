@@ -8,7 +8,10 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/checks"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/plans"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -34,11 +37,11 @@ func TestOutdated(t *testing.T) {
 		{"", "10.11.19-MariaDB", crash, ""},
 		{"MariaDB 10.4.34", "", crash, ""},
 	} {
-		m := &model{Directory: &ondisk.Directory{Evidence: ondisk.Evidence{Engine: &ondisk.Engine{Version: x.wrote, Clean: x.end != crash, Pending: x.end == idle}, Log: ondisk.ErrorLog{Version: x.starts}}}}
+		m := &state.Model{Directory: &ondisk.Directory{Evidence: ondisk.Evidence{Engine: &ondisk.Engine{Version: x.wrote, Clean: x.end != crash, Pending: x.end == idle}, Log: ondisk.ErrorLog{Version: x.starts}}}}
 		if x.want == "" {
-			assert.Empty(t, m.outdated(), "%v", x)
+			assert.Empty(t, m.Outdated(), "%v", x)
 		} else {
-			assert.Contains(t, m.outdated(), x.want, "%v", x)
+			assert.Contains(t, m.Outdated(), x.want, "%v", x)
 		}
 	}
 }
@@ -46,13 +49,13 @@ func TestOutdated(t *testing.T) {
 // TestCarriedOut: the old release gets every directory of InnoDB, and is called by
 // the name that it has.
 func TestCarriedOut(t *testing.T) {
-	m := &model{Directory: &ondisk.Directory{Evidence: ondisk.Evidence{Engine: &ondisk.Engine{Version: "MariaDB 10.4.34"}, Log: ondisk.ErrorLog{Version: "10.6.23-MariaDB"}}}}
+	m := &state.Model{Directory: &ondisk.Directory{Evidence: ondisk.Evidence{Engine: &ondisk.Engine{Version: "MariaDB 10.4.34"}, Log: ondisk.ErrorLog{Version: "10.6.23-MariaDB"}}}}
 	m.Layout.Server.LogGroupHomeDir.V, m.Layout.Server.UndoDirectory.V = "/srv/redo", "./undo"
 	m.Layout.Server.LogGroupHomeDir.Set = true
 	m.Layout.OptionPlaces(fstest.MapFS{})
 	m.Layout.Server.PageSize.V, m.Layout.Server.PageSize.Set = 4096, true
 	h := recovery.NewHost("n1", "mariadb", "/backup/n1/var/lib/mysql", "", "")
-	list := m.carriedOut(h)
+	list := checks.CarriedOut(m, h)
 	if assert.Len(t, list, 1) {
 		line := list[0].Code.Line()
 		assert.Contains(t, line, " -v /srv/redo:/srv/redo ")
@@ -61,7 +64,7 @@ func TestCarriedOut(t *testing.T) {
 		assert.True(t, strings.HasSuffix(line, " /srv/redo"), "its owner is set too")
 	}
 	m.Log.Version = "10.4.34-MariaDB"
-	assert.Empty(t, m.carriedOut(h))
+	assert.Empty(t, checks.CarriedOut(m, h))
 }
 
 // TestOldNames: commands use programs that the release has.
@@ -72,18 +75,18 @@ func TestOldNames(t *testing.T) {
 		"11.8.9-MariaDB":    {"mariadb", "mariadb-dump"},
 		"not a version yet": {"mariadb", "mariadb-dump"},
 	} {
-		m := &model{Directory: &ondisk.Directory{Node: &analyze.Node{Name: "n1", Product: "mariadb"}, Evidence: ondisk.Evidence{Engine: &ondisk.Engine{}, Log: ondisk.ErrorLog{Version: version}}, Data: "."}}
-		assert.Equal(t, want, [2]string{m.host().Service.Client, m.dumper()}, version)
+		m := &state.Model{Directory: &ondisk.Directory{Node: &analyze.Node{Name: "n1", Product: "mariadb"}, Evidence: ondisk.Evidence{Engine: &ondisk.Engine{}, Log: ondisk.ErrorLog{Version: version}}, Data: "."}}
+		assert.Equal(t, want, [2]string{m.Host().Service.Client, plans.Dumper(m)}, version)
 	}
 }
 
 // TestLabels: with SELinux a new directory gets the label of its place.
 func TestLabels(t *testing.T) {
-	m := &model{Directory: &ondisk.Directory{Node: &analyze.Node{Name: "n1", Product: "mariadb"}, Evidence: ondisk.Evidence{Engine: &ondisk.Engine{}, Labels: true}, Data: "."}}
-	renew := recovery.Action{Op: recovery.Renew, Host: m.host(), Path: "/var/lib/mysql"}
+	m := &state.Model{Directory: &ondisk.Directory{Node: &analyze.Node{Name: "n1", Product: "mariadb"}, Evidence: ondisk.Evidence{Engine: &ondisk.Engine{}, Labels: true}, Data: "."}}
+	renew := recovery.Action{Op: recovery.Renew, Host: m.Host(), Path: "/var/lib/mysql"}
 	assert.Contains(t, recovery.Commands([]recovery.Action{renew})[0].Run, ` && restorecon -R "$d"`)
 	m.Labels = false
-	renew.Host = m.host()
+	renew.Host = m.Host()
 	assert.NotContains(t, recovery.Commands([]recovery.Action{renew})[0].Run, "restorecon")
 }
 

@@ -10,30 +10,31 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
 
-func withSource(m *model) { m.Sizes["master.info"] = 130 }
+func withSource(m *state.Model) { m.Sizes["master.info"] = 130 }
 
-func withoutGaleraFiles(m *model) {
+func withoutGaleraFiles(m *state.Model) {
 	m.State = nil
 	m.Cache = nil
 	m.Sightings = nil
 }
 
-func neverJoined(m *model) {
+func neverJoined(m *state.Model) {
 	withoutGaleraFiles(m)
 	m.Engine = &ondisk.Engine{Seqno: -1, Exact: true, Listed: true}
 }
 
 func TestReplicaIsLeftAlone(t *testing.T) {
-	for name, origin := range map[string]func(*model){"loaded from a dump": neverJoined, "copied from a member": withoutGaleraFiles} {
+	for name, origin := range map[string]func(*state.Model){"loaded from a dump": neverJoined, "copied from a member": withoutGaleraFiles} {
 		for flush, mayHaveMore := range map[string]bool{"1": false, "2": true} {
 			nodes := crashedTogether(t)
 			nodes[0].with(options("innodb_flush_log_at_trx_commit = " + flush + "\n"))
 			replica := node(t, "r", 1, writes("common", 5)).with(origin).with(withSource).with(running(analyze.StateServing))
 			c := judged(t, analyze.Options{}, append(nodes, replica)...)[0]
-			assert.Equal(t, roleReplica, replica.Node.Role, name)
+			assert.Equal(t, state.RoleReplica, replica.Node.Role, name)
 			assert.Subset(t, findingIDs(c, "r"), []string{"LWG181", "LWG182"}, name)
 			require.NotEmpty(t, c.Plans)
 			for _, p := range c.Plans {
@@ -47,11 +48,11 @@ func TestReplicaIsLeftAlone(t *testing.T) {
 }
 
 func TestStandaloneServerLacksTableFiles(t *testing.T) {
-	for name, remove := range map[string]func(*model){
-		"tablespace": func(m *model) { m.Engine.Gone = []string{"t/b.ibd"} },
-		"definition": func(m *model) { m.Tables.Definitions = []string{"t/a.frm"} },
-		"MyISAM":     func(m *model) { m.Tables.Parts = []string{"t/c.MYD"} },
-		"the only database": func(m *model) {
+	for name, remove := range map[string]func(*state.Model){
+		"tablespace": func(m *state.Model) { m.Engine.Gone = []string{"t/b.ibd"} },
+		"definition": func(m *state.Model) { m.Tables.Definitions = []string{"t/a.frm"} },
+		"MyISAM":     func(m *state.Model) { m.Tables.Parts = []string{"t/c.MYD"} },
+		"the only database": func(m *state.Model) {
 			delete(m.Sizes, "t/a.ibd")
 			m.Engine.Gone = []string{"t/a.ibd"}
 		},
@@ -78,12 +79,12 @@ func TestGrowingRedoLogOfANonMemberIsNoDamage(t *testing.T) {
 }
 
 func TestOnlyAShownMemberIsStoppedOrEmptied(t *testing.T) {
-	withoutTables := func(m *model) { delete(m.Sizes, "t/a.ibd") }
+	withoutTables := func(m *state.Model) { delete(m.Sizes, "t/a.ibd") }
 	for name, cluster := range map[string]func(*testing.T) []maker{"serving": servingTogether, "down": crashedTogether} {
-		for _, content := range []func(*model){func(*model) {}, withoutTables} {
+		for _, content := range []func(*state.Model){func(*state.Model) {}, withoutTables} {
 			other := node(t, "wiki", 1, writes("w", 1)).with(neverJoined).with(content).with(running(analyze.StateServing))
 			c := judged(t, analyze.Options{}, append(cluster(t), other)...)[0]
-			assert.Equal(t, roleStandalone, other.Node.Role, name)
+			assert.Equal(t, state.RoleStandalone, other.Node.Role, name)
 			require.NotEmpty(t, c.Plans, name)
 			for _, p := range c.Plans {
 				assert.Equal(t, analyze.FateUnused, p.FateOf("wiki"), name)
@@ -105,7 +106,7 @@ func TestReinstalledMemberIsRecognized(t *testing.T) {
 }
 
 func TestUnusedInstallationJoinsOnlyOnAHost(t *testing.T) {
-	for kind, role := range map[string]string{"": roleMember, "docker": roleStandalone} {
+	for kind, role := range map[string]string{"": state.RoleMember, "docker": state.RoleStandalone} {
 		blank := node(t, "new", 1, writes("w", 1)).with(empty)
 		delete(blank.Sizes, "t/a.ibd")
 		blank.Node.Host = kind

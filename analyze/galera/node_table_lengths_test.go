@@ -13,9 +13,9 @@ import (
 func TestCrashedCopyWithoutRedoLogIsIncomplete(t *testing.T) {
 	m := node(t, "n1", 1, writes("w", 9)).crashed(9)
 	m.Engine.Clean = false
-	assert.False(t, m.gaps())
+	assert.False(t, m.Gaps())
 	m.Engine.Doubts = []ondisk.Doubt{{Text: string(innodb.LogMissing)}}
-	assert.True(t, m.gaps())
+	assert.True(t, m.Gaps())
 }
 
 func TestNodeWithEmptiedRedoLogIsNotKept(t *testing.T) {

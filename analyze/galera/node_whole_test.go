@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 )
 
 func analysed(t *testing.T, dirs map[string]fstest.MapFS, o analyze.Options) analyze.Cluster {
@@ -66,7 +67,7 @@ func TestLostDefinition(t *testing.T) {
 	for _, files := range dirs {
 		delete(files, "t/a0.frm") // a leftover everywhere
 	}
-	assert.Empty(t, nodeOf(t, analysed(t, dirs, analyze.Options{}), "node3").Model.(*model).Lost)
+	assert.Empty(t, nodeOf(t, analysed(t, dirs, analyze.Options{}), "node3").Model.(*state.Model).Lost)
 }
 
 // TestRenamedInSchemaChange: a server that was killed while it put a table in the
@@ -121,7 +122,7 @@ func TestHalfCopy(t *testing.T) {
 	dirs := nodes.Load(t)
 	dirs["node3"]["grastate.dat"] = &fstest.MapFile{}
 	delete(dirs["node3"], "gvwstate.dat")
-	assert.NotContains(t, analyzetest.NodeOf(t, analysed(t, dirs, analyze.Options{}), "node3").Facts.(*Facts).Condition, "incomplete", "a lost state file alone")
+	assert.NotContains(t, analyzetest.NodeOf(t, analysed(t, dirs, analyze.Options{}), "node3").Facts.(*state.Facts).Condition, "incomplete", "a lost state file alone")
 
 	alone := analysed(t, map[string]fstest.MapFS{"node3": dirs["node3"]}, analyze.Options{})
 	assert.Contains(t, alone.Plans[0].Unproven, "may be an incomplete copy")

@@ -11,13 +11,14 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/serverlog"
 )
 
 // underZeroUUID is a node that has committed some write sets under the zero UUID.
 func underZeroUUID(t *testing.T, name string, seqno int64) maker {
-	return node(t, name, 1, members("n1", "n2", "n3")).state(zero, -1, false).with(func(m *model) {
+	return node(t, name, 1, members("n1", "n2", "n3")).state(zero, -1, false).with(func(m *state.Model) {
 		m.Cache = &ondisk.Cache{File: "galera.cache", Index: new(galera.Index)}
 		m.Engine.UUID, m.Engine.Seqno = galera.UUID{}, seqno
 	})
@@ -33,8 +34,8 @@ func cameBack(t *testing.T) []maker {
 	return nodes
 }
 
-func logsZeroAfter(t *testing.T, history string, seqno int64) func(*model) {
-	return func(m *model) { m.Log.BeforeZero = &ondisk.LogLine{UUID: uuid(t, history), Seqno: seqno} }
+func logsZeroAfter(t *testing.T, history string, seqno int64) func(*state.Model) {
+	return func(m *state.Model) { m.Log.BeforeZero = &ondisk.LogLine{UUID: uuid(t, history), Seqno: seqno} }
 }
 
 func TestAClusterUnderTheZeroUUIDContinuesItsHistory(t *testing.T) {
@@ -107,7 +108,7 @@ func TestKeysOfHistoriesAreNotReported(t *testing.T) {
 		text, err := json.Marshal(c)
 		require.NoError(t, err)
 
-		require.True(t, nodes[0].unnamed())
+		require.True(t, nodes[0].Unnamed())
 		assert.NotContains(t, string(text), nodes[0].UUID.String()[:8])
 		assert.Equal(t, zero, nodes[0].Node.Position.History)
 	}
@@ -129,7 +130,7 @@ func TestThePositionBeforeTheZeroUUID(t *testing.T) {
 }
 
 func TestExtractionsNameTheZeroUUID(t *testing.T) {
-	key := cameBack(t)[0].historyKey()
+	key := cameBack(t)[0].HistoryKey()
 	assert.Equal(t, galera.UUID{}, (&Sources{History: key, IsUnnamed: true}).HistoryName())
 	assert.Equal(t, key, (&Sources{History: key}).HistoryName())
 }
@@ -168,7 +169,7 @@ func TestAnEditOfTheStateFileLeavesTheBaseUsable(t *testing.T) {
 		nodes := shutDown(t, "n2", map[string]int64{"n1": 2, "n2": 4, "n3": 3})
 		written := uuid(t, historyA)
 		if isFromPlan {
-			written = nodes[1].historyKey()
+			written = nodes[1].HistoryKey()
 		}
 		nodes[1].State.UUID, nodes[1].State.Seqno = written, 4
 		c := judged(t, analyze.Options{}, nodes...)[0]

@@ -41,7 +41,7 @@ func (s journalSource) Observe(string, string) analyze.Host {
 
 // withJournal gives a stopped node a journal whose lines are a second apart.
 func (m maker) withJournal(lines string) maker {
-	source := journalSource{Source: analyzetest.Source{Node: m.name(), Dir: fstest.MapFS{"grastate.dat": {}, "ibdata1": {}}}}
+	source := journalSource{Source: analyzetest.Source{Node: m.Name(), Dir: fstest.MapFS{"grastate.dat": {}, "ibdata1": {}}}}
 	for i, line := range slices.Collect(strings.Lines(lines)) {
 		source.journal = append(source.journal, journalStart.Add(time.Duration(i)*time.Second).Format(time.RFC3339)+" host "+line...)
 	}

@@ -9,20 +9,22 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/checks"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
-func onDebianHost(m *model) {
+func onDebianHost(m *state.Model) {
 	options("")(m)
-	m.Node.Observed = analyze.Observation{Stopped: true, Facts: hostFacts(m.name(), "/var/lib/mysql")}
+	m.Node.Observed = analyze.Observation{Stopped: true, Facts: hostFacts(m.Name(), "/var/lib/mysql")}
 	m.Node.Observed.Facts.Manager.RunsRecoveryScript = true
 }
 
-func waiting(m *model) {
+func waiting(m *state.Model) {
 	m.Engine.Clean = true
 	m.Log.Offered = &ondisk.LogLine{UUID: m.Engine.UUID, Seqno: m.Engine.Seqno}
 	m.Node.Observed.Running = true
@@ -57,14 +59,14 @@ func TestOnlyTheStaleWaitingNodeIsStopped(t *testing.T) {
 
 func TestServersKeepWaitingOnlyAtTheirOwnPosition(t *testing.T) {
 	for name, test := range map[string]struct {
-		change  func(*model)
+		change  func(*state.Model)
 		mayWait bool
 	}{
-		"its own":           {func(*model) {}, true},
-		"no position":       {func(m *model) { m.Log.Offered = &ondisk.LogLine{Seqno: -1} }, false},
-		"of an old copy":    {func(m *model) { m.Log.Offered.Seqno = 5 }, false},
-		"beyond its files":  {func(m *model) { m.Log.Offered.Seqno = 500 }, false},
-		"not in the bundle": {func(m *model) { m.Log.Offered = nil }, false},
+		"its own":           {func(*state.Model) {}, true},
+		"no position":       {func(m *state.Model) { m.Log.Offered = &ondisk.LogLine{Seqno: -1} }, false},
+		"of an old copy":    {func(m *state.Model) { m.Log.Offered.Seqno = 5 }, false},
+		"beyond its files":  {func(m *state.Model) { m.Log.Offered.Seqno = 500 }, false},
+		"not in the bundle": {func(m *state.Model) { m.Log.Offered = nil }, false},
 	} {
 		n := lists.Map(crashedTogether(t), func(m maker) maker { return m.with(onDebianHost) })
 		n[0].with(waiting).with(test.change)
@@ -97,24 +99,24 @@ func TestEveryPlanWritesTheSeqnoOfCrashedNodes(t *testing.T) {
 
 func TestHiddenWsrepOnConcernsOnlyUnitsWithTheScript(t *testing.T) {
 	for name, test := range map[string]struct {
-		change     func(*model)
+		change     func(*state.Model)
 		isReported bool
 	}{
-		"Debian's unit":  {func(*model) {}, true},
-		"a copy":         {func(m *model) { m.Node.Observed.Facts = nil }, true},
-		"Red Hat's unit": {func(m *model) { m.Node.Observed.Facts.Manager.RunsRecoveryScript = false }, false},
-		"a container":    {func(m *model) { m.Node.Observed.Facts, m.Node.Host = nil, "docker" }, false},
-		"wsrep_on=ON":    {func(m *model) { m.Layout.HidesWsrepOn = false }, false},
+		"Debian's unit":  {func(*state.Model) {}, true},
+		"a copy":         {func(m *state.Model) { m.Node.Observed.Facts = nil }, true},
+		"Red Hat's unit": {func(m *state.Model) { m.Node.Observed.Facts.Manager.RunsRecoveryScript = false }, false},
+		"a container":    {func(m *state.Model) { m.Node.Observed.Facts, m.Node.Host = nil, "docker" }, false},
+		"wsrep_on=ON":    {func(m *state.Model) { m.Layout.HidesWsrepOn = false }, false},
 	} {
 		m := node(t, "n1", 1, writes("w", 3)).with(onDebianHost)
 		m.Layout.HidesWsrepOn = true
 		m.with(test.change)
-		assert.Equal(t, test.isReported, len(checkRecoveryScript(nil, m.model)) > 0, name)
+		assert.Equal(t, test.isReported, len(checks.CheckRecoveryScript(nil, m.Model)) > 0, name)
 	}
 }
 
 func collectedArbitrator(t *testing.T, unitState string) maker {
-	m := &model{Directory: &ondisk.Directory{Node: &analyze.Node{Name: "arb", Product: "garbd", System: "galera", Role: roleArbitrator}, Data: ".", Evidence: ondisk.Evidence{Arbitrator: true}}}
+	m := &state.Model{Directory: &ondisk.Directory{Node: &analyze.Node{Name: "arb", Product: "garbd", System: "galera", Role: state.RoleArbitrator}, Data: ".", Evidence: ondisk.Evidence{Arbitrator: true}}}
 	m.Node.Model = m
 	m.Node.Observed.Facts = hostFacts("10.0.0.3", "")
 	m.Node.Observed.Facts.Manager.State = unitState
@@ -194,7 +196,7 @@ func TestOnlyIntactMembersRestoreTheViewUnchanged(t *testing.T) {
 
 func TestPositionRecoveryIsNoShutdown(t *testing.T) {
 	m := node(t, "n1", 1, writes("w", 3))
-	assert.True(t, m.wasShutDown())
+	assert.True(t, m.WasShutDown())
 	m.crashed(3).Engine.Clean = true // as --wsrep-recover leaves it
-	assert.False(t, m.wasShutDown())
+	assert.False(t, m.WasShutDown())
 }

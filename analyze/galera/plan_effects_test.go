@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -22,7 +23,7 @@ func crashedTogether(t *testing.T) []maker {
 	}
 }
 
-func withoutUndo(m *model) { m.Sizes["mysql.ibd"], m.Sizes["undo_001"] = 1<<20, 1<<20 }
+func withoutUndo(m *state.Model) { m.Sizes["mysql.ibd"], m.Sizes["undo_001"] = 1<<20, 1<<20 }
 
 func planIDs(c analyze.Cluster) []string {
 	return lists.Map(c.Plans, func(p analyze.Plan) string { return p.ID })
@@ -31,15 +32,17 @@ func planIDs(c analyze.Cluster) []string {
 func TestFaultyMemberDoesNotRestoreItsView(t *testing.T) {
 	const restore = "restore-primary-component"
 	require.Contains(t, planIDs(judged(t, analyze.Options{}, crashedTogether(t)...)[0]), restore)
-	for name, fault := range map[string]func(*model){
+	for name, fault := range map[string]func(*state.Model){
 		"undo tablespace is missing": withoutUndo,
-		"option file is refused":     func(m *model) { m.Layout.Refused = &parse.Damage{Span: parse.Span{File: "etc/my.cnf"}, Got: "[mysqld"} },
-		"system database is missing": func(m *model) { delete(m.Dirs, "mysql") },
+		"option file is refused": func(m *state.Model) {
+			m.Layout.Refused = &parse.Damage{Span: parse.Span{File: "etc/my.cnf"}, Got: "[mysqld"}
+		},
+		"system database is missing": func(m *state.Model) { delete(m.Dirs, "mysql") },
 	} {
 		for faulty := range 2 {
 			nodes := crashedTogether(t)
 			nodes[faulty].with(fault)
-			assert.NotContains(t, planIDs(judged(t, analyze.Options{}, nodes...)[0]), restore, "%s on %s", name, nodes[faulty].name())
+			assert.NotContains(t, planIDs(judged(t, analyze.Options{}, nodes...)[0]), restore, "%s on %s", name, nodes[faulty].Name())
 		}
 	}
 }

@@ -13,6 +13,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/plans"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
@@ -30,19 +32,19 @@ func farBehind(t *testing.T, name string) maker { return node(t, name, 1, writes
 
 // foreignHistory makes a node whose directory a plan empties.
 func foreignHistory(t *testing.T, name string) maker {
-	return farBehind(t, name).cache(historyB, 1, writes("x", 3)).state(historyB, 3, true).with(func(m *model) { m.Engine.UUID = uuid(t, historyB) })
+	return farBehind(t, name).cache(historyB, 1, writes("x", 3)).state(historyB, 3, true).with(func(m *state.Model) { m.Engine.UUID = uuid(t, historyB) })
 }
 
 // planFrom returns the plan that bootstraps a node.
 func planFrom(t *testing.T, base, host string, nodes ...maker) analyze.Plan {
 	t.Helper()
 	for _, n := range nodes {
-		n.Node.Host, n.Node.Path = host, n.name()
-		if n.name() == base { // its log shows that the others were members
-			peers := lists.Map(nodes, func(o maker) ondisk.Peer { return ondisk.Peer{Name: o.name(), Address: ondisk.UnknownAddress} })
+		n.Node.Host, n.Node.Path = host, n.Name()
+		if n.Name() == base { // its log shows that the others were members
+			peers := lists.Map(nodes, func(o maker) ondisk.Peer { return ondisk.Peer{Name: o.Name(), Address: ondisk.UnknownAddress} })
 			n.Sightings = []ondisk.Sighting{{ViewChange: ondisk.ViewChange{Primary: true, Members: peers}, UUID: n.Engine.UUID, Seqno: 1, Source: parse.Span{File: "error.log"}}}
 			for _, o := range nodes {
-				o.Layout.Server.NodeName.V = o.name()
+				o.Layout.Server.NodeName.V = o.Name()
 			}
 		}
 	}
@@ -60,11 +62,11 @@ func transcript(commands []analyze.Command) string {
 	return strings.Join(lists.Map(commands, func(c analyze.Command) string { return c.Node + ": " + c.Run }), "\n")
 }
 
-func options(text string) func(*model) {
+func options(text string) func(*state.Model) {
 	return configured(map[string]*fstest.MapFile{"etc/mysql/my.cnf": {Data: []byte("[mysqld]\n" + text), Mode: 0o644}})
 }
 
-func asPercona(m *model) { m.Node.Product, m.Sizes["mysql.ibd"] = ondisk.Percona, 1<<20 }
+func asPercona(m *state.Model) { m.Node.Product, m.Sizes["mysql.ibd"] = ondisk.Percona, 1<<20 }
 
 // TestFlagIsClearedOnOtherNodes holds in every environment, for IST and SST, in place and with copies.
 func TestFlagIsClearedOnOtherNodes(t *testing.T) {
@@ -127,7 +129,7 @@ func TestOpenStackOperatorGetsTheFlag(t *testing.T) {
 // TestEmptiedDirectoryIsFurnished: keys, directories that options name, and corrected options.
 func TestEmptiedDirectoryIsFurnished(t *testing.T) {
 	const settings = "wsrep_cluster_name = shop\ntmpdir = '/tmp:/var/lib/mysql/#tmp'\nlog_error = logs/error.log\nsocket = /run/mysqld/mysqld.sock\n"
-	emptied := foreignHistory(t, "n2").with(options(settings + "wsrep_cluster_address = gcomm://\n")).with(func(m *model) {
+	emptied := foreignHistory(t, "n2").with(options(settings + "wsrep_cluster_address = gcomm://\n")).with(func(m *state.Model) {
 		m.Sizes["ca.pem"], m.Sizes["tls/node.key"], m.Sizes["keyfile.enc"], m.Sizes["auto.cnf"] = 1, 1, 1, 1
 	})
 	p := planFrom(t, "n1", "", killedAt(t, "n1", 30).with(options(settings+"wsrep_cluster_address = gcomm://n1,n2\n")), emptied)
@@ -154,7 +156,7 @@ func TestPercona5Bootstrap(t *testing.T) {
 		"etc/my.cnf":       "systemctl start mysql@bootstrap.service",
 		"none":             "if [ -x /etc/init.d/mysql ]; then /etc/init.d/mysql bootstrap-pxc; else systemctl start mysql@bootstrap.service; fi",
 	} {
-		n := killedAt(t, "n1", 30).with(func(m *model) { m.Node.Product, m.Sizes["mysql/user.frm"] = ondisk.Percona, 1 })
+		n := killedAt(t, "n1", 30).with(func(m *state.Model) { m.Node.Product, m.Sizes["mysql/user.frm"] = ondisk.Percona, 1 })
 		n.with(configured(map[string]*fstest.MapFile{file: {Data: []byte("[mysqld]\n"), Mode: 0o644}}))
 		assert.Contains(t, transcript(planFrom(t, "n1", "", n).Commands), " && "+want+" || die ")
 	}
@@ -198,7 +200,7 @@ func TestFailedKollaRecovery(t *testing.T) {
 		places := ondisk.NewReading("n1", host, found[0], analyze.Options{}).LogPlaces()
 		assert.Len(t, loghistory.Find(loghistory.Node{FS: host, Dir: "."}, places).Logs, 1)
 
-		other := killedAt(t, "n2", 20).with(func(m *model) { m.Layout.Server, m.Layout.Options, m.RunBy = l.Server, l.Options, string(kind) })
+		other := killedAt(t, "n2", 20).with(func(m *state.Model) { m.Layout.Server, m.Layout.Options, m.RunBy = l.Server, l.Options, string(kind) })
 		p := planFrom(t, "n1", "kolla", killedAt(t, "n1", 30), other)
 		assert.Regexp(t, `(?m)^n2: .*pc\\\.bootstrap.* /etc/kolla/mariadb/galera.cnf\b`, transcript(p.Commands))
 		assert.Contains(t, transcript(p.Commands), "/"+data+"/grastate.dat")
@@ -207,7 +209,7 @@ func TestFailedKollaRecovery(t *testing.T) {
 }
 
 func TestPacemakerAdviceNamesTheAwaitedMember(t *testing.T) {
-	collected := func(m *model) {
+	collected := func(m *state.Model) {
 		m.Node.Observed.Facts = &nodestate.Facts{}
 		m.Node.Observed.Settings = &nodestate.Settings{Options: map[string]string{"wsrep_cluster_address": "gcomm://n1,n2,db9"}}
 	}
@@ -225,7 +227,7 @@ func TestPacemakerIsAPartOfTheHost(t *testing.T) {
 		}
 		assert.Equal(t, want, System{}.Parts(host, "var/lib/mysql"))
 	}
-	assert.False(t, killedAt(t, "n1", 30).belongs(cib), "it may hold passwords, and no copy has it")
+	assert.False(t, plans.Belongs(killedAt(t, "n1", 30).Model, cib), "it may hold passwords, and no copy has it")
 }
 
 // TestOptionFilesBehindAlternatives: Debian's my.cnf is a link that leads out of a copy of etc/mysql.

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
@@ -42,7 +43,7 @@ func assertOnlyStoppedFirst(t *testing.T, p analyze.Plan, node string) {
 }
 
 func TestFallbacksOfAJointStart(t *testing.T) {
-	for name, state := range map[string]func(*model){"down": func(*model) {}, "waiting": waiting} {
+	for name, state := range map[string]func(*state.Model){"down": func(*state.Model) {}, "waiting": waiting} {
 		t.Run(name, func(t *testing.T) {
 			joint := answered(t, analyze.Options{}, lists.Map(staleFirst(t), func(m maker) maker { return m.with(state) })...).Plans[0]
 			require.Equal(t, jointStart, joint.ID)
@@ -84,15 +85,15 @@ func TestMemberThatMayBeAheadRulesOutFallbacks(t *testing.T) {
 	}
 }
 
-func failingUnit(m *model) {
+func failingUnit(m *state.Model) {
 	unit := m.Node.Observed.Facts.Manager
 	unit.State, unit.Result = nodestate.UnitFailed, "exit-code"
 }
 
-func fullDisk(m *model) { m.Node.Observed.Facts.Storage = &nodestate.Storage{Bytes: 1 << 30} }
+func fullDisk(m *state.Model) { m.Node.Observed.Facts.Storage = &nodestate.Storage{Bytes: 1 << 30} }
 
 func TestUnableMemberKeepsNoOtherDown(t *testing.T) {
-	for name, fault := range map[string]func(*model){"its unit fails": failingUnit, "its disk is full": fullDisk} {
+	for name, fault := range map[string]func(*state.Model){"its unit fails": failingUnit, "its disk is full": fullDisk} {
 		t.Run(name, func(t *testing.T) {
 			nodes := staleFirst(t)
 			nodes[1].with(fault)
@@ -165,7 +166,7 @@ func TestJoinerThatCouldBootstrapIsEditedFirst(t *testing.T) {
 }
 
 func TestRestartingServerIsTestedByItsPosition(t *testing.T) {
-	restarting := func(m *model) { m.Node.Observed.Facts.Manager.State = nodestate.Activating }
+	restarting := func(m *state.Model) { m.Node.Observed.Facts.Manager.State = nodestate.Activating }
 	history := slices.Concat(members("n1", "n2"), writes("w", 9))
 
 	for name, nodes := range map[string][]maker{

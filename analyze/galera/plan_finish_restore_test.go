@@ -9,12 +9,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 )
 
 // withMarkers gives a node the work directory of a restore.
-func withMarkers(id string, markers ...string) func(*model) {
-	return func(m *model) {
+func withMarkers(id string, markers ...string) func(*state.Model) {
+	return func(m *state.Model) {
 		work := "var/lib/mysql.restore-" + id
 		m.Dirs[work] = true
 		for _, marker := range markers {
@@ -28,7 +29,7 @@ func TestUnfinishedRestoreIsContinued(t *testing.T) {
 	log := slices.Concat(members("n1", "n2"), writes("w", 20))
 	n := func(name string) maker { return node(t, name, 1, log) }
 	emptied := func(name string) maker {
-		return n(name).with(empty).with(withMarkers(id, "emptied")).with(func(m *model) { m.State, m.Dirs["mysql"] = nil, false })
+		return n(name).with(empty).with(withMarkers(id, "emptied")).with(func(m *state.Model) { m.State, m.Dirs["mysql"] = nil, false })
 	}
 	installed := func(markers ...string) maker {
 		return n("n1").state(zero, -1, false).with(withMarkers(id, append(markers, "emptied", "installed")...))
@@ -40,7 +41,7 @@ func TestUnfinishedRestoreIsContinued(t *testing.T) {
 		{"emptied", "the backup is not installed", []maker{emptied("n1"), emptied("n2")}},
 		{"installed", "n1 has the backup", []maker{installed("replay.sql"), emptied("n2")}},
 		{"in the replay", "the replay on n1 stopped", []maker{installed("started.sql"), emptied("n2")}},
-		{"a copy of the data directory alone", "n1 has the backup", []maker{n("n1").with(func(m *model) { m.Sizes["lastwrite-restore-unfinished"] = 0 })}},
+		{"a copy of the data directory alone", "n1 has the backup", []maker{n("n1").with(func(m *state.Model) { m.Sizes["lastwrite-restore-unfinished"] = 0 })}},
 		{"before the bootstrap", "the bootstrap of n1", []maker{n("n1").with(withMarkers(historyA[:8], "emptied", "installed")), emptied("n2")}},
 		{"a later outage", "", []maker{n("n1").with(withMarkers(historyA[:8], "emptied", "installed")), n("n2").with(withMarkers(historyA[:8], "emptied"))}},
 		{"undone by hand", "", []maker{n("n1").with(withMarkers(id, "emptied", "installed", "started.sql")), n("n2").with(withMarkers(id, "emptied"))}},

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
@@ -73,7 +74,7 @@ func TestPodsUnderTheZeroUUIDAreAnalyzedAfterTheirStop(t *testing.T) {
 func TestUnitsStopAndStartTheirContainers(t *testing.T) {
 	nodes := crashedTogether(t)
 	for _, m := range nodes {
-		m.Node.Observed.Start = &nodestate.ContainerStart{Unit: m.name() + ".service", Volume: "/srv/" + m.name(), DataDir: "/srv/" + m.name()}
+		m.Node.Observed.Start = &nodestate.ContainerStart{Unit: m.Name() + ".service", Volume: "/srv/" + m.Name(), DataDir: "/srv/" + m.Name()}
 	}
 	c := judged(t, analyze.Options{}, nodes...)[0]
 
@@ -86,7 +87,7 @@ func TestUnitsStopAndStartTheirContainers(t *testing.T) {
 	}
 }
 
-func resolvingNoName(m *model) {
+func resolvingNoName(m *state.Model) {
 	m.Node.Observed.Log = &startlog.Excerpt{Lines: []startlog.Line{{Text: "[ERROR] WSREP: 131: No address to connect (FATAL)", Begins: true}}}
 	m.Node.Observed.Last = &analyze.LastRun{File: "error.log", Cause: &analyze.Cause{ID: "name-unresolved", Quote: "Failed to resolve"}}
 }

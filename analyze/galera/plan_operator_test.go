@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
@@ -87,8 +88,8 @@ func TestOnlyThePodsOfAllReplicasAreAllMembers(t *testing.T) {
 	} {
 		nodes := underOperator(crashedTogether(t), func(o *nodestate.Operator, _ int) { o.Replicas = c.replicas })
 		nodes[2].Node.Path = c.lastPod
-		g := &group{}
-		g.nodes = []*model{nodes[0].model, nodes[1].model, nodes[2].model}
-		assert.Equal(t, c.hasAll, g.hasAllReplicas(), name)
+		g := &state.Group{}
+		g.Nodes = []*state.Model{nodes[0].Model, nodes[1].Model, nodes[2].Model}
+		assert.Equal(t, c.hasAll, g.HasAllReplicas(), name)
 	}
 }

@@ -8,10 +8,11 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 )
 
 func TestAPodBetweenServingPodsIsNotStopped(t *testing.T) {
-	for fate, change := range map[analyze.Fate]func(*model){analyze.FateKept: func(*model) {}, analyze.FateEmptied: withoutUndo} {
+	for fate, change := range map[analyze.Fate]func(*state.Model){analyze.FateKept: func(*state.Model) {}, analyze.FateEmptied: withoutUndo} {
 		n := crashedTogether(t)
 		for i, m := range n {
 			m.Node.Path = fmt.Sprint("data-db-", i)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -16,9 +17,9 @@ import (
 func TestAnEncryptedNodeWithoutATableIsNotAskedForItsPosition(t *testing.T) {
 	history := slices.Concat(members("n1", "n2"), writes("w", 20))
 	encrypted := func(name string) maker {
-		return node(t, name, 1, history).within(-1).with(func(m *model) { m.Engine.Doubts = []ondisk.Doubt{{Text: string(innodb.LogEncrypted)}} })
+		return node(t, name, 1, history).within(-1).with(func(m *state.Model) { m.Engine.Doubts = []ondisk.Doubt{{Text: string(innodb.LogEncrypted)}} })
 	}
-	withoutTable := func(m *model) { m.Engine.Gone = []string{"t/b.ibd"} }
+	withoutTable := func(m *state.Model) { m.Engine.Gone = []string{"t/b.ibd"} }
 
 	ask := judged(t, analyze.Options{}, encrypted("n1").with(withoutTable), encrypted("n2"))[0].Plans[0]
 	require.Equal(t, "read-positions", ask.ID)

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
@@ -21,13 +22,13 @@ func weakPremises(p analyze.Plan) []analyze.PremiseID {
 	return lists.Distinct(weak, func(x analyze.Premise) analyze.PremiseID { return x.ID })
 }
 
-func servingAlone(m *model) {
+func servingAlone(m *state.Model) {
 	m.Node.Observed = analyze.Observation{Running: true, Opened: true, Facts: &nodestate.Facts{Reply: &nodestate.Reply{Alone: true}}}
 }
 
 func TestFlushSettingsQualifyTheVerdict(t *testing.T) {
 	history := slices.Concat(members("n1", "n2"), writes("w", 20))
-	prepared := func(m *model) { m.Engine.Prepared = []innodb.Prepared{{Position: innodb.Position{Seqno: 22}}} }
+	prepared := func(m *state.Model) { m.Engine.Prepared = []innodb.Prepared{{Position: innodb.Position{Seqno: 22}}} }
 	for _, tt := range []struct {
 		options               string
 		hasPrepared, isUnsafe bool
@@ -63,7 +64,7 @@ func TestShortCacheIsNoUpperBound(t *testing.T) {
 		node(t, "n1", 1, history[:5]).within(3).in(3, 0, 1).with(encryptedWith()),
 		node(t, "n2", 1, history))[0]
 	assert.False(t, c.Verdict.Decided)
-	assert.Nil(t, c.Nodes[0].Facts.(*Facts).UpperBound)
+	assert.Nil(t, c.Nodes[0].Facts.(*state.Facts).UpperBound)
 }
 
 func TestUnlinkedNodeIsSetAside(t *testing.T) {
@@ -89,7 +90,7 @@ func TestOnlyTheDiscardedSideLosesItsClients(t *testing.T) {
 	shared := slices.Concat(members("n1", "n2"), writes("w", 9))
 	side := func(name string) maker {
 		return node(t, name, 1, shared, members(name), writes(name, 5)).crashed(16).
-			with(running(analyze.StateServing)).with(func(m *model) { m.Node.Running = true })
+			with(running(analyze.StateServing)).with(func(m *state.Model) { m.Node.Running = true })
 	}
 	c := judged(t, analyze.Options{}, side("n1"), side("n2"))[0]
 	c.Plans = c.Plans[:1] // as --plan does
@@ -108,7 +109,7 @@ func TestARecoveredPositionIsNoShutdown(t *testing.T) {
 	history := slices.Concat(members("n1", "n2"), writes("w", 20))
 	recovered := func(name string, i int) maker {
 		return node(t, name, 1, history).crashed(21).in(2, i, 2).with(options("innodb_flush_log_at_trx_commit = 2\n")).
-			with(func(m *model) { m.Engine.Clean = true })
+			with(func(m *state.Model) { m.Engine.Clean = true })
 	}
 	p := judged(t, analyze.Options{}, recovered("n1", 0), recovered("n2", 1))[0].Plans[0]
 	assert.Contains(t, weakPremises(p), analyze.CommitsDurable)
@@ -116,8 +117,8 @@ func TestARecoveredPositionIsNoShutdown(t *testing.T) {
 
 func TestAHalfAppliedSchemaChangeNeedsAnSST(t *testing.T) {
 	history := slices.Concat(members("n1", "n2"), writes("w", 20))
-	definition := func(size int64) func(*model) {
-		return func(m *model) { m.Sizes["t/a.frm"] = size }
+	definition := func(size int64) func(*state.Model) {
+		return func(m *state.Model) { m.Sizes["t/a.frm"] = size }
 	}
 	for size, want := range map[int64]analyze.Fate{952: analyze.FateKept, 925: analyze.FateEmptied} {
 		c := judged(t, analyze.Options{},

@@ -10,13 +10,15 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/plans"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 func TestRestoreEmptiesEveryMember(t *testing.T) {
 	log := slices.Concat(members("n1", "n2"), writes("w", 20))
-	old := node(t, "night", 1, log).with(func(m *model) { m.Backup = &ondisk.Backup{Prepared: true} })
+	old := node(t, "night", 1, log).with(func(m *state.Model) { m.Backup = &ondisk.Backup{Prepared: true} })
 	nodes := []*analyze.Node{old.Node, node(t, "n1", 1, log).Node, node(t, "n2", 1, log, writes("a", 2)).Node}
 	clusters, err := System{}.Judge(t.Context(), nodes, analyze.Options{Choose: "night"})
 	require.NoError(t, err)
@@ -38,7 +40,7 @@ func TestDumpIsRestoredAsItsServerRan(t *testing.T) {
 		dump := &analyze.KeptDump{KeptFile: analyze.KeptFile{Paths: []string{"all.sql"}}, Name: "all", IsGalera: isGalera}
 		p := System{}.JudgeDump(&analyze.BackupSet{Dump: dump}, analyze.Options{}).Plans[0]
 		assert.NotEmpty(t, p.Unproven)
-		assert.Equal(t, isGalera, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.On(otherNodes) }))
+		assert.Equal(t, isGalera, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.On(plans.OtherNodes) }))
 	}
 }
 

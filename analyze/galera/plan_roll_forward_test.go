@@ -10,12 +10,13 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
-func withoutTable(m *model) { m.Engine.Listed, m.Engine.Gone = true, []string{"t/a.ibd"} }
+func withoutTable(m *state.Model) { m.Engine.Listed, m.Engine.Gone = true, []string{"t/a.ibd"} }
 
 // rowChanges returns n write sets that each are one rows event with the end of its statement.
 func rowChanges(n int) []action {
@@ -27,7 +28,7 @@ func TestRollForward(t *testing.T) {
 	common := slices.Concat(members("n1", "n2"), writes("w", 20))
 	ahead := func(events ...[]action) maker { return node(t, "n2", 1, common, slices.Concat(events...)) }
 	behind := func(events ...[]action) maker { return node(t, "n1", 1, common, slices.Concat(events...)) }
-	withoutSystemTablespace := func(m *model) { m.Engine = &ondisk.Engine{Seqno: -1, Missing: true} }
+	withoutSystemTablespace := func(m *state.Model) { m.Engine = &ondisk.Engine{Seqno: -1, Missing: true} }
 	const none, proven = "no plan", ""
 	for name, tt := range map[string]struct {
 		base, top maker
@@ -76,11 +77,11 @@ func TestRollForward(t *testing.T) {
 // TestRollForwardUnderAManager: the plan of the intact node says why there is none, and what to do.
 func TestRollForwardUnderAManager(t *testing.T) {
 	common := slices.Concat(members("n1", "n2"), writes("w", 20))
-	underPacemaker := func(m *model) { m.Node.Host = "pacemaker" }
+	underPacemaker := func(m *state.Model) { m.Node.Host = "pacemaker" }
 	c := judged(t, analyze.Options{}, node(t, "n1", 1, common).with(underPacemaker), node(t, "n2", 1, common, rowChanges(3)).with(withoutTable))[0]
 	assert.Empty(t, lists.Where(c.Plans, func(p analyze.Plan) bool { return p.Replay != nil }))
 	p := lists.First(c.Plans, func(p analyze.Plan) bool { return p.Base == "n1" })
-	assert.Regexp(t, noReplayPlan+".* restores 3 transactions", p.Warnings)
+	assert.Regexp(t, state.NoReplayPlan+".* restores 3 transactions", p.Warnings)
 }
 
 // TestRollForwardEmptiesAllOthers: also a node that could join by IST in any other plan.
@@ -94,11 +95,11 @@ func TestRollForwardEmptiesAllOthers(t *testing.T) {
 // TestUnfinishedReplayIsNoSplitBrain: the replayed transactions differ from their originals, whether the server is up or not.
 func TestUnfinishedReplayIsNoSplitBrain(t *testing.T) {
 	common := slices.Concat(members("n1", "n2"), writes("w", 20))
-	withMarker := func(m *model) { m.Sizes["mysql/"+replayMarker+".ibd"] = 1 << 16 }
-	withRecord := func(m *model) {
+	withMarker := func(m *state.Model) { m.Sizes["mysql/"+state.ReplayMarker+".ibd"] = 1 << 16 }
+	withRecord := func(m *state.Model) {
 		m.Node.Observed.Facts = &nodestate.Facts{Records: []nodestate.Record{{Script: "a", System: m.Node.System, Started: true, IsReplayPending: true}}}
 	}
-	for name, changes := range map[string][]func(*model){
+	for name, changes := range map[string][]func(*state.Model){
 		"down": {withMarker}, "up": {running(analyze.StateServing), withMarker}, "only recorded": {running(analyze.StateServing), withRecord},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -113,7 +114,7 @@ func TestUnfinishedReplayIsNoSplitBrain(t *testing.T) {
 			p := judge(analyze.Options{Choose: "n1"}).Plans[0]
 			assert.True(t, stopsNode(p, "n1"), "it may be closed to clients")
 			assert.NotEmpty(t, p.StatedLosses())
-			assert.Equal(t, name != "only recorded", slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return strings.Contains(c.Run, replayMarker) }))
+			assert.Equal(t, name != "only recorded", slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return strings.Contains(c.Run, state.ReplayMarker) }))
 		})
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
@@ -19,9 +20,9 @@ import (
 	"github.com/lastwrite/lastwrite/parse/optionfile"
 )
 
-func running(state analyze.RunState) func(*model) {
-	return func(m *model) {
-		m.Node.Observed = analyze.Observation{Running: true, Opened: state != analyze.StateStarting, Last: &analyze.LastRun{State: state}}
+func running(observed analyze.RunState) func(*state.Model) {
+	return func(m *state.Model) {
+		m.Node.Observed = analyze.Observation{Running: true, Opened: observed != analyze.StateStarting, Last: &analyze.LastRun{State: observed}}
 	}
 }
 
@@ -80,7 +81,7 @@ func TestHungJoinerIsKilledBeforePrimaryIsForced(t *testing.T) {
 }
 
 func TestEmptiedJoinerAlone(t *testing.T) {
-	joiner := crashedTogether(t)[2].state(zero, -1, true).with(func(m *model) {
+	joiner := crashedTogether(t)[2].state(zero, -1, true).with(func(m *state.Model) {
 		m.Engine, m.View, m.Dirs = &ondisk.Engine{Seqno: -1, Missing: true}, nil, map[string]bool{}
 	})
 	c := judged(t, analyze.Options{}, joiner)[0]
@@ -88,8 +89,8 @@ func TestEmptiedJoinerAlone(t *testing.T) {
 	assert.Equal(t, "LWG005", c.Findings[0].ID)
 }
 
-func clusterNamed(name string) func(*model) {
-	return func(m *model) {
+func clusterNamed(name string) func(*state.Model) {
+	return func(m *state.Model) {
 		m.Layout.Options = []string{"etc/my.cnf"}
 		m.Layout.Server.ClusterName = optionfile.Value[string]{V: name, Set: true, At: parse.Span{File: "etc/my.cnf"}}
 	}
@@ -121,7 +122,7 @@ func TestHeldNodeIsReleasedBeforeItsStart(t *testing.T) {
 	n := crashedTogether(t)
 	n[0].with(running(analyze.StateServing))
 	n[1].with(running(analyze.StateServing))
-	n[2].with(func(m *model) {
+	n[2].with(func(m *state.Model) {
 		m.Node.Observed = analyze.Observation{Stopped: true, Facts: &nodestate.Facts{Holds: []nodestate.Hold{{Unit: "mariadb.service"}}}}
 	})
 	steps := recovery.Answer(&judged(t, analyze.Options{}, n...)[0], nil, "", false).Now
@@ -131,14 +132,14 @@ func TestHeldNodeIsReleasedBeforeItsStart(t *testing.T) {
 
 func TestVoteNeedsEvidence(t *testing.T) {
 	m := crashedTogether(t)[0].state(zero, -1, false)
-	assert.Equal(t, votePossible, m.voteEvidence())
+	assert.Equal(t, state.VotePossible, m.VoteEvidence())
 	m.Node.Observed.Last = &analyze.LastRun{Served: &analyze.ServedRun{Ending: analyze.OutageShutdown}}
-	assert.Equal(t, voteRefuted, m.voteEvidence())
+	assert.Equal(t, state.VoteRefuted, m.VoteEvidence())
 	m.Log.Inconsistent = &ondisk.LogLine{}
-	assert.Equal(t, voteProven, m.voteEvidence())
+	assert.Equal(t, state.VoteProven, m.VoteEvidence())
 }
 
-func restarting(m *model) {
+func restarting(m *state.Model) {
 	unit := &nodestate.Manager{Kind: nodestate.Systemd, State: nodestate.Activating, SubState: nodestate.AutoRestart}
 	m.Node.Observed = analyze.Observation{Stopped: true, Facts: &nodestate.Facts{Manager: unit}}
 }
@@ -158,7 +159,7 @@ func TestStopSparesAJoinThatBeganLater(t *testing.T) {
 		{"STATE=activating PORT=4568", nil, false},
 		{"STATE=activating PORT=4568", &nodestate.Transfer{}, true}, // it still waits for its SST
 	} {
-		for _, second := range []func(*model){running(analyze.StateServing), restarting} { // with and without a kill
+		for _, second := range []func(*state.Model){running(analyze.StateServing), restarting} { // with and without a kill
 			n := crashedTogether(t)
 			n[0].with(running(analyze.StateServing))
 			n[2].with(second)
@@ -212,7 +213,7 @@ func TestChoosingAServingSideTouchesOnlyTheOther(t *testing.T) {
 	common := slices.Concat(members("n1", "n2", "n3"), writes("common", 20))
 	majority := slices.Concat(members("n1", "n2"), writes("a", 4))
 	serving := running(analyze.StateServing)
-	for name, other := range map[string]func(*model){"Primary": serving, "non-Primary": running(analyze.StateNoQuorum), "down": func(*model) {}} {
+	for name, other := range map[string]func(*state.Model){"Primary": serving, "non-Primary": running(analyze.StateNoQuorum), "down": func(*state.Model) {}} {
 		t.Run(name, func(t *testing.T) {
 			c := judged(t, analyze.Options{Choose: "n1"}, node(t, "n1", 1, common, majority).crashed(26).with(serving),
 				node(t, "n2", 1, common, majority).crashed(26).with(serving), node(t, "n3", 1, common, members("n3"), writes("b", 2)).crashed(24).with(other))[0]

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
@@ -32,18 +33,18 @@ func copyEvents(p analyze.Plan) (events []string) {
 	return events
 }
 
-func checked(m *model)       { m.PageCheck = &ondisk.PageCheck{IsComplete: true} }
-func partlyChecked(m *model) { m.PageCheck = &ondisk.PageCheck{} }
+func checked(m *state.Model)       { m.PageCheck = &ondisk.PageCheck{IsComplete: true} }
+func partlyChecked(m *state.Model) { m.PageCheck = &ondisk.PageCheck{} }
 
-func damagedPage(m *model) {
+func damagedPage(m *state.Model) {
 	fault := ondisk.PageFault{File: "shop/t.ibd", Kind: ondisk.DamagedPages, Summary: "1 of 9 pages"}
 	fault.Evidence = []parse.Damage{{Span: parse.Span{File: fault.File, Offset: 65536}, Kind: parse.BadValue}}
 	m.PageCheck = &ondisk.PageCheck{IsComplete: true, Faults: []ondisk.PageFault{fault}}
 }
 
 func TestASecondCopyOutlastsTheTransfers(t *testing.T) {
-	large := func(m *model) { m.Sizes[m.Layout.DataFile("ibdata1")] = 500 << 30 }
-	damaged := func(m *model) {
+	large := func(m *state.Model) { m.Sizes[m.Layout.DataFile("ibdata1")] = 500 << 30 }
+	damaged := func(m *state.Model) {
 		m.Node.Observed.Log = &startlog.Excerpt{Corruptions: []startlog.Corruption{{File: "journal", DataFile: "shop/t.ibd"}}}
 	}
 
@@ -120,8 +121,8 @@ func TestAnIntactNodeWithAllWritesIsTheBase(t *testing.T) {
 		nodes[victim] = nodes[victim].with(damagedPage)
 
 		p := judged(t, analyze.Options{}, nodes...)[0].Plans[0]
-		assert.Equal(t, nodes[1-victim].name(), p.Base)
-		assert.True(t, p.FateOf(nodes[victim].name()).IsReplaced())
+		assert.Equal(t, nodes[1-victim].Name(), p.Base)
+		assert.True(t, p.FateOf(nodes[victim].Name()).IsReplaced())
 	}
 }
 

@@ -9,17 +9,18 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
-func answering(m *model) {
+func answering(m *state.Model) {
 	running(analyze.StateServing)(m)
 	m.Node.Observed.Facts = &nodestate.Facts{Storage: analyzetest.EmptyDisk(), Reply: &nodestate.Reply{State: nodestate.Serving}}
 }
 
 func TestOnlyAReplyMakesAClusterHealthy(t *testing.T) {
-	answerWith := func(server func(*model)) analyze.Answer {
+	answerWith := func(server func(*state.Model)) analyze.Answer {
 		n := crashedTogether(t)
 		for _, m := range n {
 			m.with(server)
@@ -44,8 +45,8 @@ func TestRunningDonorKeepsItsCache(t *testing.T) {
 	judged(t, analyze.Options{}, n...)
 	donor := n[0]
 	beyond := donor.Cache.Last + 5
-	assert.Equal(t, beyond+1, donor.serves(beyond), "a start drops a cache that ends too early")
-	assert.Equal(t, donor.Cache.First, donor.with(answering).serves(beyond))
+	assert.Equal(t, beyond+1, donor.Serves(beyond), "a start drops a cache that ends too early")
+	assert.Equal(t, donor.Cache.First, donor.with(answering).Serves(beyond))
 }
 
 func TestStartedDonorWithoutCacheRecoverySendsAnSST(t *testing.T) {
@@ -53,12 +54,12 @@ func TestStartedDonorWithoutCacheRecoverySendsAnSST(t *testing.T) {
 	judged(t, analyze.Options{}, n...)
 	donor, joiner := n[0], n[1]
 	last := donor.Span.Floor.LastProven()
-	assert.Equal(t, ist, joiner.joinAt(donor.model, last-1).How)
+	assert.Equal(t, state.IST, joiner.JoinAt(donor.Model, last-1).How)
 
 	donor.Layout.Server.Provider.GCacheRecover.Set = true
-	assert.Equal(t, sst, joiner.joinAt(donor.model, last-1).How)
-	assert.Equal(t, ist, joiner.joinAt(donor.model, last).How, "it needs no write set")
-	assert.Equal(t, ist, joiner.joinAt(donor.with(answering).model, last-1).How)
+	assert.Equal(t, state.SST, joiner.JoinAt(donor.Model, last-1).How)
+	assert.Equal(t, state.IST, joiner.JoinAt(donor.Model, last).How, "it needs no write set")
+	assert.Equal(t, state.IST, joiner.JoinAt(donor.with(answering).Model, last-1).How)
 }
 
 func TestVotedOutServerIsRestarted(t *testing.T) {

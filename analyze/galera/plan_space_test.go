@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/plans"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
@@ -33,7 +34,7 @@ func TestAJoinerWithoutRoomIsOfferedATransferInPlace(t *testing.T) {
 			nodes[i].Sizes[nodes[i].Layout.DataFile("ibdata1")] = bytes
 		}
 		nodes[2].SST = "sst_in_progress"
-		nodes[2].with(freeSpace(200 << 30)).storage().MountPoint = test.mountPoint
+		plans.Storage(nodes[2].with(freeSpace(200 << 30)).Model).MountPoint = test.mountPoint
 
 		commands := judged(t, analyze.Options{}, nodes...)[0].Plans[0].Commands
 		at := slices.IndexFunc(commands, func(c analyze.Command) bool { return c.Spec.Traits.Has(step.TestsSpace) })
@@ -58,7 +59,7 @@ func TestAFullDiskFirstNeedsOnlyALittleRoom(t *testing.T) {
 		n.Sizes[n.Layout.DataFile("ibdata1")] = 700 << 30
 	}
 	nodes[2].SST = "sst_in_progress"
-	nodes[2].with(freeSpace(0)).storage().MountPoint = "/var/lib/mysql"
+	plans.Storage(nodes[2].with(freeSpace(0)).Model).MountPoint = "/var/lib/mysql"
 
 	commands := judged(t, analyze.Options{}, nodes...)[0].Plans[0].Commands
 	rename := slices.IndexFunc(commands, func(c analyze.Command) bool { return c.Spec.Object.Preserves == "/var/lib/mysql" })

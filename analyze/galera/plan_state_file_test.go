@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
@@ -129,7 +130,7 @@ func TestAChosenBaseThatMayBeBehindHasADoubt(t *testing.T) {
 func TestACleanStopKeepsItsSeqno(t *testing.T) {
 	history := slices.Concat(members("n1", "n2"), writes("w", 9), members("n1"), writes("nextval", 5))
 	stopped := func(innoDB int64) maker {
-		return node(t, "n1", 1, history).state(historyA, 16, true).with(func(m *model) { m.Engine.Seqno = innoDB })
+		return node(t, "n1", 1, history).state(historyA, 16, true).with(func(m *state.Model) { m.Engine.Seqno = innoDB })
 	}
 	peer := func() maker { return node(t, "n2", 1, history[:10]) }
 
@@ -142,11 +143,11 @@ func TestACleanStopKeepsItsSeqno(t *testing.T) {
 		assert.Empty(t, c.Plans[0].Loses)
 	})
 	t.Run("a joiner cannot take an IST", func(t *testing.T) {
-		c := judged(t, analyze.Options{}, stopped(11), peer().with(func(m *model) { m.Engine.Seqno = 8 }))[0]
+		c := judged(t, analyze.Options{}, stopped(11), peer().with(func(m *state.Model) { m.Engine.Seqno = 8 }))[0]
 		assert.Equal(t, []string{"n1"}, keptNodes(c.Plans[0]))
 	})
 	t.Run("InnoDB alone does not change it", func(t *testing.T) {
-		c := judged(t, analyze.Options{}, stopped(11).with(func(m *model) { m.Cache = nil }), peer())[0]
+		c := judged(t, analyze.Options{}, stopped(11).with(func(m *state.Model) { m.Cache = nil }), peer())[0]
 		assert.Equal(t, analyze.AtLeast, nodeOf(t, c, "n1").Position.Bound)
 		assert.NotContains(t, transcript(c.Plans[0].Commands), "s/^seqno:")
 		assert.EqualValues(t, 16, copiedSeqno(c.Plans[0], "n1"))
@@ -154,7 +155,7 @@ func TestACleanStopKeepsItsSeqno(t *testing.T) {
 
 	for witness, m := range map[string]maker{
 		"the gcache ends earlier":   stopped(16).state(historyA, 17, true),
-		"the gcache was not closed": stopped(11).with(func(m *model) { m.Cache.IsOpen = true }),
+		"the gcache was not closed": stopped(11).with(func(m *state.Model) { m.Cache.IsOpen = true }),
 		"InnoDB lacks a view":       stopped(10),
 	} {
 		t.Run(witness, func(t *testing.T) {
@@ -167,7 +168,7 @@ func TestACleanStopKeepsItsSeqno(t *testing.T) {
 
 func TestNoISTDependsOnARecoveryOutOfOrder(t *testing.T) {
 	shared := func(name string, member int, seqno int64) maker {
-		return inOneView(t, name, member, seqno).with(func(m *model) {
+		return inOneView(t, name, member, seqno).with(func(m *state.Model) {
 			m.Engine.Settled = seqno - 2
 			for _, s := range []int64{seqno - 1, seqno} {
 				m.Engine.Prepared = append(m.Engine.Prepared, innodb.Prepared{Position: innodb.Position{Seqno: s}, Committed: true, SharesSegment: true})

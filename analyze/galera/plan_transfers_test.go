@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 )
 
 // TestSchemaChangePlans: nodes that were killed in a schema change may differ
@@ -62,7 +63,7 @@ func TestSchemaChangePlans(t *testing.T) {
 // of its old life, wherever options put it.
 func TestTransfersBeginWithNothing(t *testing.T) {
 	common := slices.Concat(members("n1", "n2", "n3"), writes("w", 20))
-	lost := node(t, "n3", 1, common).crashed(9).state(zero, -1, false).with(func(m *model) {
+	lost := node(t, "n3", 1, common).crashed(9).state(zero, -1, false).with(func(m *state.Model) {
 		m.Data, m.Layout.Data, m.Layout.States = "var/lib/mysql", "var/lib/mysql", "var/lib/mysql"
 		m.Layout.System, m.Layout.Redo, m.Layout.Undo, m.Layout.Binlog = "var/lib/mysql", "var/lib/mysql", "var/lib/mysql", "var/lib/mysql"
 		m.Layout.Cache = "srv/gcache/galera.cache"

@@ -14,6 +14,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/plans"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
@@ -132,7 +134,7 @@ func TestRestoredWithoutPositions(t *testing.T) {
 	var list []maker
 	for i, seqno := range []int64{1709, 1709, 1708} {
 		list = append(list, node(t, fmt.Sprintf("n%d", i+1), 1, members("n1", "n2", "n3")).crashed(seqno).in(8, i, 3).state(zero, -1, false).
-			with(func(m *model) { m.Engine.UUID, m.Cache = galera.UUID{}, nil }))
+			with(func(m *state.Model) { m.Engine.UUID, m.Cache = galera.UUID{}, nil }))
 	}
 	plans := judged(t, analyze.Options{}, list...)[0].Plans
 	require.Len(t, plans, 1)
@@ -141,7 +143,7 @@ func TestRestoredWithoutPositions(t *testing.T) {
 }
 
 func TestCheckAfterBootstrapSaysWhenToStop(t *testing.T) {
-	check := func(expected recovery.Said) string { return bootstrapping(&recovery.Host{}, expected)[1].Why }
+	check := func(expected recovery.Said) string { return plans.Bootstrapping(&recovery.Host{}, expected)[1].Why }
 	assert.Equal(t, "check that it prints Primary. If it does not, do not continue", check(recovery.Said{Value: "Primary"}))
 	assert.Equal(t, "continue only if wsrep_last_committed is 7 or more", check(recovery.Said{AtLeast: 7}))
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/fixtures/gcachering"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -55,14 +56,14 @@ func members(names ...string) []action { return []action{{view: names}} }
 // A maker makes the model of one node.
 type maker struct {
 	t *testing.T
-	*model
+	*state.Model
 }
 
 // node makes a node that was shut down at the end of events, the first of
 // which has seqno first.
 func node(t *testing.T, name string, first int64, events ...[]action) maker {
 	t.Helper()
-	m := &model{Directory: &ondisk.Directory{
+	m := &state.Model{Directory: &ondisk.Directory{
 		Node: &analyze.Node{Name: name, Product: "mariadb", System: "galera", Role: "data"}, Data: ".",
 		Evidence: ondisk.Evidence{Layout: ondisk.Layout{Data: ".", States: ".", Cache: "galera.cache", System: ".", Redo: ".", Undo: ".", Binlog: "."}},
 		Tree:     analyze.Tree{Sizes: map[string]int64{}, Dirs: map[string]bool{".": true, "mysql": true}},
@@ -145,8 +146,8 @@ func process(t *testing.T, i int) galera.UUID {
 }
 
 // with changes the model.
-func (m maker) with(change func(*model)) maker {
-	change(m.model)
+func (m maker) with(change func(*state.Model)) maker {
+	change(m.Model)
 	return m
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 )
 
 // System is the Galera family.
@@ -70,11 +71,16 @@ type modelReading struct{ *ondisk.Reading }
 // Finish implements analyze.Reading.
 func (r modelReading) Finish(ctx context.Context) (*analyze.Node, error) {
 	n, err := r.Reading.Finish(ctx)
-	m := &model{Directory: r.Directory()}
+	m := &state.Model{Directory: r.Directory()}
 	n.Model = m
-	n.Role = roleMember
+	n.Role = state.RoleMember
 	if m.Arbitrator {
-		n.Role = roleArbitrator
+		n.Role = state.RoleArbitrator
 	}
 	return n, err
+}
+
+// Arbitrator returns the candidate for a host of garbd.
+func (System) Arbitrator() analyze.Candidate {
+	return analyze.Candidate{Dir: ".", Data: ".", Product: "garbd", Layout: ondisk.LayoutArbitrator}
 }

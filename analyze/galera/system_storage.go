@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/parse/ddllog"
@@ -30,7 +31,7 @@ type Storage struct {
 	PositionDoubt string
 
 	release func()
-	node    *model
+	node    *state.Model
 }
 
 // KeyFiles are the contents of files of file_key_management that are not encrypted themselves.
@@ -44,17 +45,17 @@ func OpenStorage(ctx context.Context, n *analyze.Node) (*Storage, error) {
 
 // OpenStorage is like the function, with more keys than the input has.
 func (k KeyFiles) OpenStorage(ctx context.Context, n *analyze.Node) (*Storage, error) {
-	m, ok := n.Model.(*model)
+	m, ok := n.Model.(*state.Model)
 	if !ok || m.Arbitrator {
 		return nil, nil
 	}
 
 	// Without a system tablespace or Galera, the directory is only a collection of table files.
-	if m.Engine.Missing && !m.showsGalera() && m.isStandalone() {
+	if m.Engine.Missing && !showsGalera(m) && m.IsStandalone() {
 		return nil, nil
 	}
 
-	return m.openStorage(ctx, k)
+	return openStorage(m, ctx, k)
 }
 
 // OpenDataDirectory is OpenStorage for a directory that shows no sign of Galera.
@@ -63,20 +64,20 @@ func (k KeyFiles) OpenDataDirectory(ctx context.Context, fsys fs.FS, data string
 	if err != nil {
 		return nil, err
 	}
-	m := &model{Directory: d}
-	return m.openStorage(ctx, k)
+	m := &state.Model{Directory: d}
+	return openStorage(m, ctx, k)
 }
 
 // Close closes the files.
 func (s *Storage) Close() { s.release() }
 
 // IsInBudget reports whether the analysis compares the rows of a table, which has the usual name of its tablespace.
-func (s *Storage) IsInBudget(table string) bool { return s.node.rowSelection.has(table) }
+func (s *Storage) IsInBudget(table string) bool { return s.node.RowSelection.Has(table) }
 
 // PrefetchBudget announces that the tables within the budget will be read.
 func (s *Storage) PrefetchBudget() {
 	for name, file := range s.Files {
-		if table, ok := tableOfTablespace(name); ok && s.IsInBudget(table) {
+		if table, ok := state.TableOfTablespace(name); ok && s.IsInBudget(table) {
 			ondisk.ReaderOf(s.node.Directory).Prefetch(file)
 		}
 	}
@@ -84,10 +85,10 @@ func (s *Storage) PrefetchBudget() {
 
 // WasAdded reports whether a gcache of the cluster has the ALTER TABLE that added a column.
 func (s *Storage) WasAdded(database, table, column string) bool {
-	return s.node.rowSelection.wasAdded(database, table, column)
+	return s.node.RowSelection.WasAdded(database, table, column)
 }
 
-func (m *model) openStorage(ctx context.Context, given KeyFiles) (*Storage, error) {
+func openStorage(m *state.Model, ctx context.Context, given KeyFiles) (*Storage, error) {
 	files := ondisk.ReaderOf(m.Directory)
 	opened, err := files.OpenSnapshot(ctx, given)
 	if err != nil {
@@ -97,16 +98,16 @@ func (m *model) openStorage(ctx context.Context, given KeyFiles) (*Storage, erro
 		Snapshot: opened.Snapshot, FS: files.FS, IsMySQL: opened.IsMySQL,
 		Changing: m.Tables.Changing, IsChanging: m.IsChanging, release: opened.Close, node: m,
 	}
-	s.Files, s.Absent = m.linkedFiles()
+	s.Files, s.Absent = m.LinkedFiles()
 	if m.Engine != nil {
 		s.Stale = slices.Clone(m.Engine.Older)
-		m.qualifyStorage(s)
+		qualifyStorage(m, s)
 	}
 	return s, nil
 }
 
 // qualifyStorage adds what only the files beside InnoDB show.
-func (m *model) qualifyStorage(s *Storage) {
+func qualifyStorage(m *state.Model, s *Storage) {
 	if m.Backup != nil {
 		for _, d := range m.Backup.Defects {
 			if d.Kind == mariabackup.Inconsistent {
@@ -114,14 +115,14 @@ func (m *model) qualifyStorage(s *Storage) {
 			}
 		}
 	}
-	if m.Condition == incomplete {
+	if m.Condition == state.Incomplete {
 		s.Doubts = append(s.Doubts, "tables may be missing or from different nodes: "+prose.Clause(m.Why))
 	}
 	switch e := m.Engine; {
 	case s.Unrecovered != "":
 	case len(e.Holes) > 0:
 		s.PositionDoubt = "its recovery rolls back " + prose.Places("seqno", e.Holes)
-	case !m.positionMayLag():
+	case !m.PositionMayLag():
 	case m.Span.Exact():
 		s.Position.Seqno = int64(m.Span.Floor.LastProven())
 	default:

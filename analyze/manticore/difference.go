@@ -8,19 +8,21 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/manticore/state"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 )
 
 // A seat is the place of a host in one cluster.
 type seat struct {
-	g *group
-	m *member
+	g *state.Group
+	m *state.Member
 }
 
 // A judged host is what Compare gets of a node: the host, and its seats in the
 // clusters that Judge put it into.
 type judged struct {
-	*host
+	*ondisk.Host
 	in []seat
 }
 
@@ -36,10 +38,10 @@ var (
 // by seqno, and the transactions of each table by TID.
 func (System) Compare(_ context.Context, x, y *analyze.Node, _ int) (*analyze.Difference, error) {
 	a, b := x.Model.(*judged), y.Model.(*judged)
-	d := &analyze.Difference{A: a.side(x), B: b.side(y)}
+	d := &analyze.Difference{A: side(a.Host, x), B: side(b.Host, y)}
 	lone := func(s seat, other *judged) {
-		out := analyze.Section{Title: s.g.title(s.m.UUID), Noun: "seqno", History: analyze.Foreign, Reason: "only " + s.m.name() + " is in it"}
-		if s.g.name != "" && slices.ContainsFunc(other.in, func(o seat) bool { return o.g.name == s.g.name }) {
+		out := analyze.Section{Title: title(s.g, s.m.UUID), Noun: "seqno", History: analyze.Foreign, Reason: "only " + s.m.NodeName() + " is in it"}
+		if s.g.Name != "" && slices.ContainsFunc(other.in, func(o seat) bool { return o.g.Name == s.g.Name }) {
 			out.Reason += "; " + other.Name + " is in another cluster with the same name, with different nodes and a different state UUID"
 		}
 		d.Sections = append(d.Sections, out)
@@ -51,10 +53,10 @@ func (System) Compare(_ context.Context, x, y *analyze.Node, _ int) (*analyze.Di
 			continue
 		}
 		other := b.in[i].m
-		d.Sections = append(d.Sections, s.g.section(s.m, other))
-		if !s.g.relate(s.m, other).Foreign {
-			for _, name := range union(s.m.Tables, other.Tables) {
-				d.Sections = append(d.Sections, s.g.compareTable(s.m, other, name))
+		d.Sections = append(d.Sections, section(s.g, s.m, other))
+		if !s.g.Relate(s.m, other).Foreign {
+			for _, name := range state.Union(s.m.Tables, other.Tables) {
+				d.Sections = append(d.Sections, compareTable(s.g, s.m, other, name))
 			}
 		}
 	}
@@ -66,25 +68,25 @@ func (System) Compare(_ context.Context, x, y *analyze.Node, _ int) (*analyze.Di
 	return d, nil
 }
 
-func (h *host) side(n *analyze.Node) analyze.Side {
+func side(h *ondisk.Host, n *analyze.Node) analyze.Side {
 	s := analyze.Side{Name: n.Name, Path: n.Path}
 	s.Facts.Add("server", h.Server, "%s", h.Server)
 	return s
 }
 
-func (g *group) title(uuid string) string {
-	return strings.TrimRight(fmt.Sprintf("Cluster %s %s", cmp.Or(g.name, "without a name,"), uuid), " ,")
+func title(g *state.Group, uuid string) string {
+	return strings.TrimRight(fmt.Sprintf("Cluster %s %s", cmp.Or(g.Name, "without a name,"), uuid), " ,")
 }
 
 // section compares what two members say of their cluster.
-func (g *group) section(a, b *member) analyze.Section {
-	s := analyze.Section{Title: g.title(a.UUID), Noun: "seqno"}
-	r := g.relate(a, b)
+func section(g *state.Group, a, b *state.Member) analyze.Section {
+	s := analyze.Section{Title: title(g, a.UUID), Noun: "seqno"}
+	r := g.Relate(a, b)
 	ahead := "neither"
 	s.History = analyze.OneHistory
 	switch {
 	case r.Foreign:
-		s.History, s.Reason = analyze.Foreign, fmt.Sprintf("the state UUID of %s is %s", b.name(), cmp.Or(b.UUID, "missing"))
+		s.History, s.Reason = analyze.Foreign, fmt.Sprintf("the state UUID of %s is %s", b.NodeName(), cmp.Or(b.UUID, "missing"))
 		return s
 	case r.Fork != nil && r.Fork.Table != "":
 		s.History, s.Reason = analyze.Forked, fmt.Sprintf("they have different transactions from TID %s "+
@@ -94,16 +96,16 @@ func (g *group) section(a, b *member) analyze.Section {
 	case r.Diverged:
 		s.History, s.Reason = analyze.Forked, "each has transactions that the other does not"
 	case r.MayHaveForked:
-		s.History, s.Reason = analyze.Undecided, g.whyUndecided(a, b)
+		s.History, s.Reason = analyze.Undecided, g.WhyUndecided(a, b)
 	case !r.OK && r.Truncate != "":
 		s.History, s.Reason = analyze.Undecided, fmt.Sprintf("the TIDs are equal, but table %s was truncated on one of them, and it is unknown "+
 			"which is newer", r.Truncate)
 	case !r.OK:
 		s.History, s.Reason = analyze.Undecided, "a table has no usable TID, and at least one seqno is not exact"
 	case r.Order > 0:
-		ahead, s.Reason = "a", fmt.Sprintf("%s has all transactions of %s, and more", a.name(), b.name())
+		ahead, s.Reason = "a", fmt.Sprintf("%s has all transactions of %s, and more", a.NodeName(), b.NodeName())
 	case r.Order < 0:
-		ahead, s.Reason = "b", fmt.Sprintf("%s has all transactions of %s, and more", b.name(), a.name())
+		ahead, s.Reason = "b", fmt.Sprintf("%s has all transactions of %s, and more", b.NodeName(), a.NodeName())
 	default:
 		s.Reason = "both are at the same position"
 	}
@@ -111,8 +113,8 @@ func (g *group) section(a, b *member) analyze.Section {
 		ahead = ""
 	}
 	s.Facts.Add("ahead", ahead, "")
-	g.tellSeqno(a, &s.Facts, "seqno_a")
-	g.tellSeqno(b, &s.Facts, "seqno_b")
+	tellSeqno(g, a, &s.Facts, "seqno_a")
+	tellSeqno(g, b, &s.Facts, "seqno_b")
 	if x, y := a.Cache, b.Cache; x != nil && y != nil && x.UUID == y.UUID && min(x.Last, y.Last) > 0 {
 		first, last := max(x.First, y.First), min(x.Last, y.Last)
 		if first <= last {
@@ -123,25 +125,25 @@ func (g *group) section(a, b *member) analyze.Section {
 		if at, ok := x.Own.FirstDifference(y.Own); ok {
 			s.First = uint64(at)
 		}
-		s.OnlyA, s.OnlyB = a.received(y.Last), b.received(x.Last)
+		s.OnlyA, s.OnlyB = received(a, y.Last), received(b, x.Last)
 	}
 	s.Identical = ahead == "neither" && s.First == 0 && len(s.OnlyA)+len(s.OnlyB) == 0
 	return s
 }
 
 // received is what the write-set cache holds after a seqno.
-func (m *member) received(after int64) []analyze.Only {
+func received(m *state.Member, after int64) []analyze.Only {
 	if m.Cache.Last <= after {
 		return nil
 	}
 	only := analyze.Interval{First: uint64(after + 1), Last: uint64(m.Cache.Last)}
-	return []analyze.Only{{Interval: only, Why: "received", Text: fmt.Sprintf("only %s received %s", m.name(), prose.Range("seqno", only.First, only.Last))}}
+	return []analyze.Only{{Interval: only, Why: "received", Text: fmt.Sprintf("only %s received %s", m.NodeName(), prose.Range("seqno", only.First, only.Last))}}
 }
 
 // tellSeqno says what the files of a member tell about its seqno, the best
 // source first.
-func (g *group) tellSeqno(m *member, facts *analyze.Facts, key string) {
-	seqno, proven, _ := g.seqno(m)
+func tellSeqno(g *state.Group, m *state.Member, facts *analyze.Facts, key string) {
+	seqno, proven, _ := g.Seqno(m)
 	var parts []string
 	add := func(format string, args ...any) { parts = append(parts, fmt.Sprintf(format, args...)) }
 	switch m.Member {
@@ -190,91 +192,91 @@ func (g *group) tellSeqno(m *member, facts *analyze.Facts, key string) {
 	if proven {
 		value = fmt.Sprint(seqno)
 	}
-	facts.Add(key, value, "%s: %s", m.name(), strings.Join(parts, ", "))
+	facts.Add(key, value, "%s: %s", m.NodeName(), strings.Join(parts, ", "))
 }
 
 // compareTable compares the transactions of one table. What comes before the
 // binary logs is in the files of the table, and only counted.
-func (g *group) compareTable(a, b *member, name string) analyze.Section {
+func compareTable(g *state.Group, a, b *state.Member, name string) analyze.Section {
 	s := analyze.Section{Title: "Table " + name, Noun: "TID", History: analyze.OneHistory}
-	logs := compareLogs(a.Host, b.Host, name)
+	logs := state.CompareLogs(a.Host, b.Host, name)
 	if s.Equal, s.Different = logs.Equal, logs.Different; logs.Last > 0 {
 		s.Common = &analyze.Interval{First: logs.First, Last: logs.Last}
 	}
-	alike := a.tellTable(name, &s.Facts, "tid_a")
-	alike = b.tellTable(name, &s.Facts, "tid_b") && alike
+	alike := tellTable(a, name, &s.Facts, "tid_a")
+	alike = tellTable(b, name, &s.Facts, "tid_b") && alike
 	x, y := a.Host.Tables[name], b.Host.Tables[name]
-	if x == nil || y == nil || !x.counted() || !y.counted() {
+	if x == nil || y == nil || !counted(x) || !counted(y) {
 		s.History, s.Reason = analyze.Undecided, "the TIDs are not comparable"
 		return s
 	}
 	switch {
-	case logs.Rows && (a.hasSkipped(name, b) || b.hasSkipped(name, a)):
-		short := prose.Either(a.hasSkipped(name, b), a.name(), b.name())
+	case logs.Rows && (a.HasSkipped(name, b) || b.HasSkipped(name, a)):
+		short := prose.Either(a.HasSkipped(name, b), a.NodeName(), b.NodeName())
 		s.Reason = fmt.Sprintf("%s has skipped transactions, and has the later ones under lower TIDs from %s on", short, prose.Number(logs.At))
 	case logs.Rows:
 		s.History, s.First = analyze.Forked, logs.At
 		s.Reason = fmt.Sprintf("all transactions differ from TID %s to %s, the last one that both "+
 			"binlogs have", prose.Number(logs.At), prose.Number(logs.Last))
-	case g.tableHistory(a, b, name) != analyze.OneHistory:
-		s.History = g.tableHistory(a, b, name)
+	case tableHistory(g, a, b, name) != analyze.OneHistory:
+		s.History = tableHistory(g, a, b, name)
 		s.Reason = prose.Either(s.History == analyze.Forked, "both wrote", "both may have written") + " to it on their own, so its TIDs are not comparable"
 		return s
 	case x.Whole == y.Whole:
 		s.Reason = fmt.Sprintf("TID %s on both", prose.Number(x.Whole))
 	default:
-		s.Reason = fmt.Sprintf("TID %s on %s, TID %s on %s", prose.Number(x.Whole), a.name(), prose.Number(y.Whole), b.name())
+		s.Reason = fmt.Sprintf("TID %s on %s, TID %s on %s", prose.Number(x.Whole), a.NodeName(), prose.Number(y.Whole), b.NodeName())
 	}
-	s.OnlyA, s.OnlyB = a.Host.logged(name, g.alone(a, b, name), x.Whole), b.Host.logged(name, g.alone(b, a, name), y.Whole)
+	s.OnlyA, s.OnlyB = logged(a.Host, name, g.Alone(a, b, name), x.Whole), logged(b.Host, name, g.Alone(b, a, name), y.Whole)
 	sameTIDs := x.Whole == y.Whole && x.Start == y.Start
 	s.Identical = alike && !logs.Rows && s.Different == 0 && sameTIDs
 	return s
 }
 
 // tableHistory says whether a fork of the cluster affects a table whose binlogs do not show one.
-func (g *group) tableHistory(a, b *member, name string) analyze.Relation {
-	r := g.relate(a, b)
+func tableHistory(g *state.Group, a, b *state.Member, name string) analyze.Relation {
+	r := g.Relate(a, b)
 	mayBeForked := r.Fork != nil || r.MayHaveForked || r.Diverged && a.UUID != b.UUID
 	if !mayBeForked || a.Member == "no" || b.Member == "no" {
 		return analyze.OneHistory
 	}
-	x, knownA := g.suffix(a, b)
-	y, knownB := g.suffix(b, a)
+	x, knownA := g.Suffix(a, b)
+	y, knownB := g.Suffix(b, a)
 	switch {
-	case knownA && a.leftAlone(name, x), knownB && b.leftAlone(name, y):
+	case knownA && a.LeftAlone(name, x), knownB && b.LeftAlone(name, y):
 		return analyze.OneHistory
-	case knownA && knownB && a.wrote(name, x) && b.wrote(name, y):
+	case knownA && knownB && a.Wrote(name, x) && b.Wrote(name, y):
 		return analyze.Forked
 	}
 	return analyze.Undecided
 }
 
-func (t *table) counted() bool { return t.Meta != nil && t.Known }
+func counted(t *ondisk.Table) bool { return t.Meta != nil && t.Known }
 
 // tellTable says what is special about the member's copy of a table, and reports
 // whether nothing is.
-func (m *member) tellTable(name string, facts *analyze.Facts, key string) bool {
+func tellTable(m *state.Member, name string, facts *analyze.Facts, key string) bool {
 	before := len(*facts)
 	t := m.Host.Tables[name]
 	switch {
 	case t == nil:
-		facts.Add(key, "", "%s does not have it", m.name())
+		facts.Add(key, "", "%s does not have it", m.NodeName())
 		return false
 	case m.Member != "no" && !slices.Contains(m.Tables, name):
-		facts.Add(key, "", "%s does not replicate it in this cluster", m.name())
+		facts.Add(key, "", "%s does not replicate it in this cluster", m.NodeName())
 	case t.Refused != "":
-		facts.Add(key, "", "%s does not load it: %s", m.name(), t.Refused)
-	case !t.counted():
-		facts.Add(key, "", "%s has no usable TID for it", m.name())
+		facts.Add(key, "", "%s does not load it: %s", m.NodeName(), t.Refused)
+	case !counted(t):
+		facts.Add(key, "", "%s has no usable TID for it", m.NodeName())
 	}
-	if t.counted() && t.Start < t.Whole {
-		facts.Add(key, t.Start, "a start of %s drops %s", m.name(), prose.Range("TID", max(t.Start, 0)+1, t.Whole))
+	if counted(t) && t.Start < t.Whole {
+		facts.Add(key, t.Start, "a start of %s drops %s", m.NodeName(), prose.Range("TID", max(t.Start, 0)+1, t.Whole))
 	}
 	for _, l := range m.Host.Logs {
 		for _, x := range l.Behind {
 			if !l.Missing && x.Name == name && x.Transactions > 0 && int64(x.Last) > t.Whole {
 				facts.Add(key, x.Last, "%s also has %s after the damage, which "+
-					"searchd never reads", m.name(), prose.Range("TID", max(x.First, uint64(max(t.Whole, 0))+1), x.Last))
+					"searchd never reads", m.NodeName(), prose.Range("TID", max(x.First, uint64(max(t.Whole, 0))+1), x.Last))
 			}
 		}
 	}
@@ -283,7 +285,7 @@ func (m *member) tellTable(name string, facts *analyze.Facts, key string) bool {
 
 // logged looks in the logs for the transactions of a table from one TID to
 // another, nil if these are none.
-func (h *host) logged(name string, first, last int64) []analyze.Only {
+func logged(h *ondisk.Host, name string, first, last int64) []analyze.Only {
 	if first = max(first, 1); first > last {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/manticore/state"
 )
 
 // A Descent is two histories, of which Child began on an earlier state of the tables of Parent. Their seqnos
@@ -24,46 +25,46 @@ type Branch struct {
 }
 
 // descent returns nil unless the members are parent and child, and a cache has the child's history from its start.
-func (g *group) descent(lost, kept *member) *Descent {
+func descent(g *state.Group, lost, kept *state.Member) *Descent {
 	parent, child := lost, kept
-	if g.isParentOf(kept, lost) {
+	if g.IsParentOf(kept, lost) {
 		parent, child = kept, lost
 	}
-	if !g.isParentOf(parent, child) {
+	if !g.IsParentOf(parent, child) {
 		return nil
 	}
 
 	// The cache of a joiner starts after its SST. Any member that it replicates with shows the kept side as well.
-	if child == kept && !child.startsWithWrite() {
-		child = lists.First(g.counted(), func(o *member) bool { return o.startsWithWrite() && g.isInStep(o, kept) })
+	if child == kept && !child.StartsWithWrite() {
+		child = lists.First(g.Counted(), func(o *state.Member) bool { return o.StartsWithWrite() && g.IsInStep(o, kept) })
 	}
 	if child == nil {
 		return nil
 	}
 
-	older, hasOlder := g.branch(parent)
-	younger, hasYounger := g.branch(child)
+	older, hasOlder := branch(g, parent)
+	younger, hasYounger := branch(g, child)
 	if !hasOlder || !hasYounger || younger.Files.Clusters[0].Suffix.First != 1 {
 		return nil
 	}
 	return &Descent{Parent: older, Child: younger, IsParentLost: parent == lost}
 }
 
-func (g *group) branch(m *member) (b Branch, ok bool) {
+func branch(g *state.Group, m *state.Member) (b Branch, ok bool) {
 	h := m.Host
-	c := LostCluster{Name: g.name, Metas: h.metaFiles()}
+	c := LostCluster{Name: g.Name, Metas: metaFiles(h)}
 	c.widenToCache(m)
 
 	// TIDs prove no content in a table that lacks documents.
-	if _, hasTIDs := m.sum(); !hasTIDs || c.Suffix == nil || m.lacksLog() || m.lacksDocuments() {
+	if _, hasTIDs := m.Sum(); !hasTIDs || c.Suffix == nil || m.LacksLog() || m.LacksDocuments() {
 		return b, false
 	}
 	for _, name := range m.Tables {
-		c.Tables = append(c.Tables, LostTable{name, 1, uint64(max(h.held(name), 0))})
+		c.Tables = append(c.Tables, LostTable{name, 1, uint64(max(h.Held(name), 0))})
 	}
 
 	// The files of a running server are read at different times, so a second member has to show the same difference.
-	proof := g.proveSeqnos(g.counted(), []*member{m})
-	isConfirmed := m.isUp() && proof.OK && slices.Contains(proof.Voters, m.name())
-	return Branch{h.Node, &Lost{FS: h.FS, Logs: h.lostLogs(), Clusters: []LostCluster{c}}, m.clean() || isConfirmed}, true
+	proof := g.ProveSeqnos(g.Counted(), []*state.Member{m})
+	isConfirmed := m.IsUp() && proof.OK && slices.Contains(proof.Voters, m.NodeName())
+	return Branch{h.Node, &Lost{FS: h.FS, Logs: lostLogs(h), Clusters: []LostCluster{c}}, m.Clean() || isConfirmed}, true
 }

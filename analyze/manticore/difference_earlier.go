@@ -5,6 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/manticore/state"
 )
 
 // After a recovery, the cache of a joiner lacks what it got by a state transfer, and the steps can write any seqno.
@@ -16,7 +17,7 @@ func seatOf(model any, cluster string) seat {
 	if !ok {
 		return seat{}
 	}
-	return lists.First(j.in, func(s seat) bool { return s.g.name == cluster })
+	return lists.First(j.in, func(s seat) bool { return s.g.Name == cluster })
 }
 
 // CompareIn is Compare for the write sets of one cluster. It returns nil unless both nodes were judged in it.
@@ -25,7 +26,7 @@ func (j *judged) CompareIn(cluster string, other *analyze.Node) *analyze.Section
 	if a.m == nil || a.g != b.g {
 		return nil
 	}
-	return new(a.g.section(a.m, b.m))
+	return new(section(a.g, a.m, b.m))
 }
 
 // TransactionsSince counts how many transactions the tables have more than those of a node of an earlier analysis. The count is
@@ -37,8 +38,8 @@ func (j *judged) TransactionsSince(cluster string, earlier *analyze.Node) (count
 	}
 
 	for _, name := range now.m.Tables {
-		added := now.m.Host.held(name) - then.m.Host.held(name)
-		documents, earlierDocuments := now.m.intactDocuments(name), then.m.intactDocuments(name)
+		added := now.m.Host.Held(name) - then.m.Host.Held(name)
+		documents, earlierDocuments := now.m.IntactDocuments(name), then.m.IntactDocuments(name)
 		hasOtherDocuments := documents != nil && earlierDocuments != nil && *documents != *earlierDocuments
 		switch {
 		case added < 0:
@@ -49,25 +50,25 @@ func (j *judged) TransactionsSince(cluster string, earlier *analyze.Node) (count
 		count += added
 	}
 
-	end, start := now.g.position(now.m), then.g.position(then.m)
+	end, start := now.g.Position(now.m), then.g.Position(then.m)
 	if now.m.UUID != then.m.UUID { // a new history counts from 0
 		start = analyze.Position{Bound: analyze.Exact}
 	}
 	first, last := int64(start.Index), int64(end.Index)
-	withoutTID := now.g.withoutTID(now.m, last) - now.g.withoutTID(now.m, first)
-	return count, start.Bound == analyze.Exact && end.Bound == analyze.Exact && count+withoutTID == last-first && !now.m.lacksDocuments()
+	withoutTID := now.g.WithoutTID(now.m, last) - now.g.WithoutTID(now.m, first)
+	return count, start.Bound == analyze.Exact && end.Bound == analyze.Exact && count+withoutTID == last-first && !now.m.LacksDocuments()
 }
 
 // haveComparableTables reports whether the files show all TIDs of two members, and no ALTER CLUSTER has replaced a table between them.
-func haveComparableTables(a, b *member) bool {
-	isCounted := func(m *member) bool {
+func haveComparableTables(a, b *state.Member) bool {
+	isCounted := func(m *state.Member) bool {
 		if m == nil || m.Entry == nil {
 			return false
 		}
-		_, hasSum := m.sum()
-		return hasSum && !m.lacksLog()
+		_, hasSum := m.Sum()
+		return hasSum && !m.LacksLog()
 	}
 
-	sorted := func(m *member) []string { return slices.Sorted(slices.Values(m.Tables)) }
+	sorted := func(m *state.Member) []string { return slices.Sorted(slices.Values(m.Tables)) }
 	return isCounted(a) && isCounted(b) && a.Entry.Epoch == b.Entry.Epoch && slices.Equal(sorted(a), sorted(b))
 }

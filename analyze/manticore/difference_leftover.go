@@ -6,6 +6,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/manticore/plans"
+	"github.com/lastwrite/lastwrite/analyze/manticore/state"
 )
 
 // HasWritesOf reports whether a directory that a recovery has left next to this one is an earlier state of it. It demands of
@@ -18,27 +21,27 @@ func (j *judged) HasWritesOf(leftover *analyze.Node) bool {
 
 	var replicated []string
 	for _, old := range other.in {
-		own := lists.First(j.in, func(s seat) bool { return s.g.name == old.g.name }).m
-		if own == nil || own.lacksDocuments() || !isAncestor(old.m.part, own.part) {
+		own := lists.First(j.in, func(s seat) bool { return s.g.Name == old.g.Name }).m
+		if own == nil || own.LacksDocuments() || !isAncestor(old.m.Part, own.Part) {
 			return false
 		}
 		replicated = append(replicated, old.m.Tables...)
 	}
 
 	// A recovery keeps the local tables, so their TIDs go on.
-	return !slices.ContainsFunc(other.tableNames(), func(name string) bool {
-		isKept := j.Tables[name] != nil && other.Tables[name].Known && other.Tables[name].Refused == "" && j.held(name) >= other.held(name)
+	return !slices.ContainsFunc(other.TableNames(), func(name string) bool {
+		isKept := j.Tables[name] != nil && other.Tables[name].Known && other.Tables[name].Refused == "" && j.Held(name) >= other.Held(name)
 		return !isKept && !slices.Contains(replicated, name)
 	})
 }
 
-func isAncestor(old, present *part) bool {
-	pair := &roster{name: present.Name, members: members([]*part{old, present}, "")}
-	g := &group{ranking: pair.compared().ranked()}
-	m, base := pair.members[0], pair.members[1]
+func isAncestor(old, present *ondisk.Part) bool {
+	pair := &state.Roster{Name: present.Name, Members: state.Members([]*ondisk.Part{old, present}, "")}
+	g := &state.Group{Ranking: pair.Compared().Ranked()}
+	m, base := pair.Members[0], pair.Members[1]
 	if !m.Counts || !base.Counts {
 		return false
 	}
-	comparison := compareWithBase(g, m, base)
+	comparison := plans.CompareWithBase(g, m, base)
 	return comparison.Relation == plan.Contained && comparison.IsProven()
 }

@@ -5,6 +5,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/manticore/state"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
@@ -73,7 +75,7 @@ func LostOf(x, y *analyze.Node) (*Lost, bool) {
 	if !ok {
 		return nil, false
 	}
-	out := &Lost{FS: a.FS, Logs: a.lostLogs()}
+	out := &Lost{FS: a.FS, Logs: lostLogs(a.Host)}
 	for _, s := range a.in {
 		c := s.lostTo(lists.First(b.in, func(o seat) bool { return o.g == s.g }).m)
 		out.Clusters, out.Tables = append(out.Clusters, c), append(out.Tables, c.Tables...)
@@ -84,7 +86,7 @@ func LostOf(x, y *analyze.Node) (*Lost, bool) {
 	return out, true
 }
 
-func (h *host) lostLogs() (logs []LostLog) {
+func lostLogs(h *ondisk.Host) (logs []LostLog) {
 	for _, l := range h.Logs {
 		if !l.Missing && l.Log != nil && !l.HasEarlierLife { // its TIDs are ambiguous
 			logs = append(logs, LostLog{l.Path, l.Log})
@@ -93,7 +95,7 @@ func (h *host) lostLogs() (logs []LostLog) {
 	return logs
 }
 
-func (h *host) metaFiles() map[string]string {
+func metaFiles(h *ondisk.Host) map[string]string {
 	files := map[string]string{}
 	for name, t := range h.Tables {
 		if t.Meta != nil {
@@ -104,62 +106,62 @@ func (h *host) metaFiles() map[string]string {
 }
 
 // lostTo returns what s has and other lacks. other is nil for a host that is not in the cluster.
-func (s seat) lostTo(other *member) LostCluster {
-	m, c := s.m, LostCluster{Name: s.g.name, Metas: s.m.Host.metaFiles()}
-	if only, ok := s.g.surviving(); ok && only.member == m {
-		c.Unapplied = &LostWriteSets{m.Cache.File, &m.Cache.Index, only.first, only.last}
+func (s seat) lostTo(other *state.Member) LostCluster {
+	m, c := s.m, LostCluster{Name: s.g.Name, Metas: metaFiles(s.m.Host)}
+	if only, ok := s.g.Surviving(); ok && only.Member == m {
+		c.Unapplied = &LostWriteSets{m.Cache.File, &m.Cache.Index, only.First, only.Last}
 	}
 	if other == nil {
 		return c
 	}
-	c.Overwritten, c.OtherHistory = s.g.staleWrites(m, other), m.Host.loggedTables(true)
+	c.Overwritten, c.OtherHistory = staleWrites(s.g, m, other), loggedTables(m.Host, true)
 	for _, name := range m.Tables {
-		if t := m.Host.Tables[name]; t != nil && t.counted() && s.firstLacking(other, name) <= t.Whole {
+		if t := m.Host.Tables[name]; t != nil && counted(t) && s.firstLacking(other, name) <= t.Whole {
 			c.Tables = append(c.Tables, LostTable{name, uint64(s.firstLacking(other, name)), uint64(t.Whole)})
 		}
 	}
-	c.HasRival = !s.g.relate(m, other).OK || s.g.relate(m, other).MayHaveForked
-	c.OpenStart = m.Member != "no" && !s.g.isForkLocated(m, other)
-	servesAll := other.Start.Discards == nil && len(other.Host.unserved(m.Tables)) == 0
-	if own, ok := s.g.suffix(m, other); ok && (servesAll || s.g.relate(m, other).Diverged) {
-		c.Suffix = &LostWriteSets{Index: &galera.Index{}, First: own.first, Last: own.last}
+	c.HasRival = !s.g.Relate(m, other).OK || s.g.Relate(m, other).MayHaveForked
+	c.OpenStart = m.Member != "no" && !s.g.IsForkLocated(m, other)
+	servesAll := other.Start.Discards == nil && len(other.Host.Unserved(m.Tables)) == 0
+	if own, ok := s.g.Suffix(m, other); ok && (servesAll || s.g.Relate(m, other).Diverged) {
+		c.Suffix = &LostWriteSets{Index: &galera.Index{}, First: own.First, Last: own.Last}
 		if m.Cache != nil {
 			c.Suffix.Path, c.Suffix.Index = m.Cache.File, m.Cache.Own
 		}
-		if c.Unapplied != nil && c.Unapplied.First > own.first {
-			c.Suffix.Last = min(own.last, c.Unapplied.First-1)
+		if c.Unapplied != nil && c.Unapplied.First > own.First {
+			c.Suffix.Last = min(own.Last, c.Unapplied.First-1)
 		}
-		if m.mayHaveLostCacheEnd() && m.UUID == other.UUID { // the TIDs show how far the history goes on behind it
-			c.Suffix.Last += max(0, s.g.leadInTIDs(m, other)-m.applied(own.first, own.last))
+		if m.MayHaveLostCacheEnd() && m.UUID == other.UUID { // the TIDs show how far the history goes on behind it
+			c.Suffix.Last += max(0, leadInTIDs(s.g, m, other)-m.Applied(own.First, own.Last))
 		}
 	}
-	if m.UUID != other.UUID && (c.OpenStart || s.g.relate(m, other).Foreign) {
+	if m.UUID != other.UUID && (c.OpenStart || s.g.Relate(m, other).Foreign) {
 		c.widenToCache(m)
 	}
 	if c.HasRival && c.Unapplied == nil {
-		c.Descent = s.g.descent(m, other)
+		c.Descent = descent(s.g, m, other)
 	}
 	return c
 }
 
 // leadInTIDs counts the transactions that the tables of m have and those of another member of its history lack.
-func (g *group) leadInTIDs(m, other *member) (count int64) {
+func leadInTIDs(g *state.Group, m, other *state.Member) (count int64) {
 	for _, name := range m.Tables {
-		count += max(0, m.Host.held(name)-g.alone(m, other, name)+1)
+		count += max(0, m.Host.Held(name)-g.Alone(m, other, name)+1)
 	}
 	return count
 }
 
 // widenToCache selects all write sets since the member's last ALTER CLUSTER. The seqnos of two state UUIDs do
 // not show where the histories parted, and a replay that starts too early still ends with the member's values.
-func (c *LostCluster) widenToCache(m *member) {
-	last, known := m.lastSeqno()
+func (c *LostCluster) widenToCache(m *state.Member) {
+	last, known := m.LastSeqno()
 	if !known || m.Cache == nil || m.Cache.UUID != m.UUID || c.Unapplied != nil {
 		return
 	}
 	cached := last
-	if m.isUp() { // its position may have been read after its cache
-		cached = min(last, m.Cache.lastOwn())
+	if m.IsUp() { // its position may have been read after its cache
+		cached = min(last, m.Cache.LastOwn())
 	}
 
 	first := last + 1
@@ -172,15 +174,15 @@ func (c *LostCluster) widenToCache(m *member) {
 }
 
 // firstLacking returns the first TID of a table of s that other, which may be the same member, does not serve after a start.
-func (s seat) firstLacking(other *member, name string) int64 {
+func (s seat) firstLacking(other *state.Member, name string) int64 {
 	t := other.Host.Tables[name]
 	switch {
-	case t == nil, !t.counted(), t.Refused != "":
+	case t == nil, !counted(t), t.Refused != "":
 		return 1
 	case other == s.m:
 		return t.Start + 1
-	case s.g.relate(s.m, other).Foreign: // the TIDs do not compare
+	case s.g.Relate(s.m, other).Foreign: // the TIDs do not compare
 		return 1
 	}
-	return max(1, min(s.g.alone(s.m, other, name), t.Start+1))
+	return max(1, min(s.g.Alone(s.m, other, name), t.Start+1))
 }

@@ -4,6 +4,9 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/manticore/plans"
+	"github.com/lastwrite/lastwrite/analyze/manticore/state"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -16,53 +19,53 @@ type Overwritten struct {
 }
 
 // staleWrites returns what the stale binlogs of m have and kept lacks, nil if that is nothing. kept may be m itself.
-func (g *group) staleWrites(m, kept *member) *Overwritten {
-	if !m.hasStaleWritesBeyond(kept) {
+func staleWrites(g *state.Group, m, kept *state.Member) *Overwritten {
+	if !plans.HasStaleWritesBeyond(m, kept) {
 		return nil
 	}
 
 	h := m.Host
-	before := LostCluster{Name: g.name, Metas: h.metaFiles(), OtherHistory: h.loggedTables(false)}
+	before := LostCluster{Name: g.Name, Metas: metaFiles(h), OtherHistory: loggedTables(h, false)}
 	for _, name := range m.Tables {
-		logs := h.supersededLogs(name)
+		logs := h.SupersededLogs(name)
 		if len(logs) == 0 {
 			continue
 		}
 
 		// A TID that the new history has used again is lost too. A replay that starts too early still ends with the right values.
-		first, last := uint64(g.sharedTID(m, name))+1, logs[len(logs)-1].Last
+		first, last := uint64(sharedTID(g, m, name))+1, logs[len(logs)-1].Last
 		if first <= last {
 			before.Tables = append(before.Tables, LostTable{name, max(first, logs[0].First), last})
 			before.OpenStart = before.OpenStart || logs[0].First > first
 		}
 	}
 
-	since := g.writesSinceBootstrap(kept)
-	since.OpenStart = kept.UUID != m.UUID || !g.relate(m, kept).OK // a third history may have changed any document
-	return &Overwritten{Before: h.branchOf(before), Since: kept.Host.branchOf(since), IsInStep: g.isInStep(m, kept)}
+	since := writesSinceBootstrap(g, kept)
+	since.OpenStart = kept.UUID != m.UUID || !g.Relate(m, kept).OK // a third history may have changed any document
+	return &Overwritten{Before: branchOf(h, before), Since: branchOf(kept.Host, since), IsInStep: g.IsInStep(m, kept)}
 }
 
 // sharedTID returns a TID up to which a table is the same in the history of m and in the one before it.
-func (g *group) sharedTID(m *member, name string) int64 {
-	parts := lists.Map(g.members, func(o *member) *part { return o.part })
-	tid := m.inheritedTID(name, parts)
-	if t := m.Host.Tables[name]; t != nil && t.Meta != nil && len(m.Host.supersededLogs(name)) > 0 {
+func sharedTID(g *state.Group, m *state.Member, name string) int64 {
+	parts := lists.Map(g.Members, func(o *state.Member) *ondisk.Part { return o.Part })
+	tid := m.InheritedTID(name, parts)
+	if t := m.Host.Tables[name]; t != nil && t.Meta != nil && len(m.Host.SupersededLogs(name)) > 0 {
 		tid = min(tid, t.Meta.TID)
 	}
 	return max(tid, 0)
 }
 
 // writesSinceBootstrap returns all transactions of the history of m.
-func (g *group) writesSinceBootstrap(m *member) LostCluster {
+func writesSinceBootstrap(g *state.Group, m *state.Member) LostCluster {
 	h := m.Host
-	c := LostCluster{Name: g.name, Metas: h.metaFiles(), OtherHistory: h.loggedTables(true)}
+	c := LostCluster{Name: g.Name, Metas: metaFiles(h), OtherHistory: loggedTables(h, true)}
 	for _, name := range m.Tables {
-		if shared := g.sharedTID(m, name); h.held(name) > shared {
-			c.Tables = append(c.Tables, LostTable{name, uint64(shared) + 1, uint64(h.held(name))})
+		if shared := sharedTID(g, m, name); h.Held(name) > shared {
+			c.Tables = append(c.Tables, LostTable{name, uint64(shared) + 1, uint64(h.Held(name))})
 		}
 	}
 
-	if last, isKnown := m.lastSeqno(); isKnown && !m.mayHaveLostCacheEnd() {
+	if last, isKnown := m.LastSeqno(); isKnown && !m.MayHaveLostCacheEnd() {
 		c.Suffix = &LostWriteSets{Index: &galera.Index{}, First: 1, Last: last}
 		if m.Cache != nil {
 			c.Suffix.Path, c.Suffix.Index = m.Cache.File, m.Cache.Own
@@ -71,17 +74,17 @@ func (g *group) writesSinceBootstrap(m *member) LostCluster {
 	return c
 }
 
-func (h *host) branchOf(c LostCluster) Branch {
-	return Branch{Node: h.Node, Files: &Lost{FS: h.FS, Logs: h.lostLogs(), Clusters: []LostCluster{c}}}
+func branchOf(h *ondisk.Host, c LostCluster) Branch {
+	return Branch{Node: h.Node, Files: &Lost{FS: h.FS, Logs: lostLogs(h), Clusters: []LostCluster{c}}}
 }
 
 // loggedTables returns, by the path of a binlog, the tables whose records there are superseded, or those whose records are not.
-func (h *host) loggedTables(areSuperseded bool) map[string][]string {
+func loggedTables(h *ondisk.Host, areSuperseded bool) map[string][]string {
 	tables := map[string][]string{}
-	for _, name := range h.tableNames() {
+	for _, name := range h.TableNames() {
 		for _, l := range h.Tables[name].Logs {
-			if l.file.Superseded[name] == areSuperseded && !slices.Contains(tables[l.file.Path], name) {
-				tables[l.file.Path] = append(tables[l.file.Path], name)
+			if l.File.Superseded[name] == areSuperseded && !slices.Contains(tables[l.File.Path], name) {
+				tables[l.File.Path] = append(tables[l.File.Path], name)
 			}
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/manticore"
+	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 )
 
 // TestLogIsWhereItsFilesAre: the makers' chart keeps the transaction log in
@@ -39,7 +39,7 @@ func TestLogThatIsInUse(t *testing.T) {
 		now := movedLog(posts(1, 25, nil), "")
 		maps.Copy(now, fstest.MapFS{data + "/" + stale + "/binlog.meta": {Data: []byte("SPLI\x0f\x00\x00\x00\x04\x00")}})
 		c := one(t, map[string]fstest.MapFS{"n1": now})
-		facts := c.Nodes[0].Facts.(*manticore.Facts)
+		facts := c.Nodes[0].Facts.(*ondisk.Facts)
 		assert.Equal(t, data, facts.Binlog.Path)
 		assert.EqualValues(t, 25, facts.Tables[0].TID)
 	}

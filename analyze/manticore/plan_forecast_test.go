@@ -13,7 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/manticore"
+	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 )
 
 const (
@@ -154,7 +154,7 @@ func TestConfiguredDirectoriesStayKnown(t *testing.T) {
 			})
 			assert.Equal(t, name == "beside it", elsewhere)
 			after, _ := kept(t, p, in)
-			assert.EqualValues(t, 30, after["n1"].Facts.(*manticore.Facts).Tables[0].TID)
+			assert.EqualValues(t, 30, after["n1"].Facts.(*ondisk.Facts).Tables[0].TID)
 		})
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/manticore"
+	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -27,8 +27,8 @@ func realTables(t *testing.T, name string) map[string]fstest.MapFS {
 	return nodes.Load(t)
 }
 
-func firstTable(t *testing.T, c analyze.Cluster, node string) manticore.TableFacts {
-	return analyzetest.NodeOf(t, c, node).Facts.(*manticore.Facts).Tables[0]
+func firstTable(t *testing.T, c analyze.Cluster, node string) ondisk.TableFacts {
+	return analyzetest.NodeOf(t, c, node).Facts.(*ondisk.Facts).Tables[0]
 }
 
 func withoutServerLogs(hosts map[string]fstest.MapFS) map[string]fstest.MapFS {

@@ -16,7 +16,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/manticore"
+	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -74,7 +74,7 @@ func TestPlansKeepTheirPromise(t *testing.T) {
 			require.Equal(t, slices.Sorted(maps.Keys(in)), slices.Sorted(maps.Keys(repaired)))
 			assert.Contains(t, after.Verdict.MostRecent, p.Base, after.Verdict.Reason)
 			for _, n := range after.Nodes {
-				facts := n.Facts.(*manticore.Facts)
+				facts := n.Facts.(*ondisk.Facts)
 				assert.Equal(t, analyze.Clean, n.Start.Outcome, "%s: %s", n.Name, n.Start.Error)
 				require.NotNil(t, facts.Grastate, n.Name)
 				assert.Equal(t, n.Name == p.Base, facts.Grastate.SafeToBootstrap == 1, n.Name)

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/manticore"
+	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -93,7 +94,7 @@ func wrote(from int, who string) func(*node) {
 // sources do not agree.
 func TestSeqnos(t *testing.T) {
 	proven := func(c analyze.Cluster, name string) any {
-		if p := analyzetest.NodeOf(t, c, name).Facts.(*manticore.Facts).Proven; p != nil {
+		if p := analyzetest.NodeOf(t, c, name).Facts.(*ondisk.Facts).Proven; p != nil {
 			return *p
 		}
 		return nil

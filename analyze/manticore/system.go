@@ -21,6 +21,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
@@ -45,12 +46,12 @@ func (System) Find(fsys fs.FS) ([]analyze.Candidate, error) {
 	out := []analyze.Candidate{}
 	configured := map[string]bool{} // the directories of servers in plain mode
 	err := analyze.Directories(fsys, func(name string, l analyze.Listing) bool {
-		if dir := backupConfigDir(fsys, name, l); dir != "" {
-			out = append(out, analyze.Candidate{Dir: name, Data: dir, Product: "manticore", Layout: layoutBackup})
+		if dir := ondisk.BackupConfigDir(fsys, name, l); dir != "" {
+			out = append(out, analyze.Candidate{Dir: name, Data: dir, Product: "manticore", Layout: ondisk.LayoutBackup})
 			return false
 		}
 		if l.Dir("etc") {
-			if dir := plainDataDir(readConf(fsys, path.Join(name, packagedConf))); dir != "" {
+			if dir := ondisk.PlainDataDir(readConf(fsys, path.Join(name, ondisk.PackagedConf))); dir != "" {
 				configured[path.Join(name, dir)] = true
 			}
 		}
@@ -58,7 +59,7 @@ func (System) Find(fsys fs.FS) ([]analyze.Candidate, error) {
 		switch {
 		case l.File("manticore.json"):
 		case configured[name], isPlainDir(fsys, name, l):
-			layout = layoutPlain
+			layout = ondisk.LayoutPlain
 		case !isDataDir(fsys, name, l):
 			return true
 		}
@@ -160,17 +161,17 @@ func (s System) Parts(machine fs.FS, data string) []string {
 	if path.Clean(dir) != "/"+strings.TrimSuffix(data, analyze.Aside) {
 		return nil // a copy, or the directory of another server
 	}
-	parts := []string{packagedConf, "dev/shm/" + manticore.SharedMemoryName(dir)}
+	parts := []string{ondisk.PackagedConf, "dev/shm/" + manticore.SharedMemoryName(dir)}
 	return slices.DeleteFunc(parts, func(name string) bool { return !hasFile(machine, name) })
 }
 
 // ConfiguredDirectory implements analyze.Configurable.
 func (System) ConfiguredDirectory(machine fs.FS) (dir, product string) {
-	conf := readConf(machine, packagedConf)
+	conf := readConf(machine, ondisk.PackagedConf)
 	if conf == nil {
 		return "", ""
 	}
-	return cmp.Or(conf.DataDir.Value, plainDataDir(conf)), "manticore"
+	return cmp.Or(conf.DataDir.Value, ondisk.PlainDataDir(conf)), "manticore"
 }
 
 // Servers returns the releases of searchd since which a start is another.
@@ -180,5 +181,5 @@ func (System) Servers() []string {
 
 // Open begins to read a host.
 func (System) Open(name string, dir fs.FS, c analyze.Candidate, o analyze.Options) (analyze.Reading, error) {
-	return &reading{name: name, dir: dir, candidate: c, options: o, files: Files{}}, nil
+	return &ondisk.Reading{Name: name, Dir: dir, Candidate: c, Options: o, Files: ondisk.Files{}}, nil
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/manticore"
+	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -76,7 +76,7 @@ func assertNode(t *testing.T, cluster string, n *analyze.Node, want truth) {
 	if !measured {
 		return
 	}
-	facts := n.Facts.(*manticore.Facts)
+	facts := n.Facts.(*ondisk.Facts)
 	assert.Equal(t, truth.Starts, n.Start.Outcome == analyze.Clean, "%s: %s", n.Name, n.Start.Outcome)
 	for _, x := range facts.Tables {
 		if w, ok := truth.Tables[x.Name]; ok {

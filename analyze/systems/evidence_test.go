@@ -14,7 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/manticore"
+	manticoreondisk "github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 )
 
@@ -65,7 +65,7 @@ func TestStoredEvidence(t *testing.T) {
 			r = open()
 			require.NoError(t, r.Recall(data))
 			got := judged(r)
-			if facts, ok := want.Facts.(*manticore.Facts); ok { // the stored evidence has no census of the documents
+			if facts, ok := want.Facts.(*manticoreondisk.Facts); ok { // the stored evidence has no census of the documents
 				facts.Tables[0].AfterStart = nil
 				facts.Tables[0].AfterRepair = nil
 			}

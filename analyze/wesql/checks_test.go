@@ -12,7 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/catalog"
-	"github.com/lastwrite/lastwrite/analyze/wesql"
+	"github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
 	"github.com/lastwrite/lastwrite/fixtures/consensuslog"
 )
 
@@ -266,7 +266,7 @@ func TestOlderCheckpointDamaged(t *testing.T) {
 	m := tables(build(2, filled(2, 20)), row{term: 2, members: list3 + "@2", applied: 20, workers: 4})
 	m["#innodb_redo/#ib_redo1"].Data[3*512+8] ^= 0x80
 	for _, n := range run(t, three(m), analyze.Options{})[0].Nodes {
-		if f := n.Facts.(*wesql.Facts); n.Name == "n2" {
+		if f := n.Facts.(*ondisk.Facts); n.Name == "n2" {
 			require.NotNil(t, f.InnoDB)
 			assert.True(t, f.InnoDB.Clean)
 			assert.EqualValues(t, 512*100+12, f.InnoDB.Checkpoint)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/wesql"
+	"github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
 	"github.com/lastwrite/lastwrite/fixtures/consensuslog"
 	parser "github.com/lastwrite/lastwrite/parse/wesql"
 )
@@ -32,7 +32,7 @@ func killed(t *testing.T) map[string]fstest.MapFS {
 // tables to entry 618, where the real server went on.
 func TestAppliedAfterRecovery(t *testing.T) {
 	c := run(t, analyzetest.Memory(killed(t)), analyze.Options{})[0]
-	f := analyzetest.NodeOf(t, c, follower).Facts.(*wesql.Facts)
+	f := analyzetest.NodeOf(t, c, follower).Facts.(*ondisk.Facts)
 	require.NotNil(t, f.Engine.AppliedIndex)
 	assert.EqualValues(t, 618, *f.Engine.AppliedIndex)
 	assert.True(t, f.Engine.AppliedExact)

@@ -9,6 +9,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/wesql/state"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 	"github.com/lastwrite/lastwrite/parse/wesql"
 )
@@ -30,38 +32,38 @@ type TailPart struct {
 	Node string
 	FS   fs.FS
 
-	m *model
+	m *ondisk.Model
 }
 
 // TailOf returns the entries of x that y lacks, without those that y has purged. It includes those that x has purged.
 func TailOf(x, y *analyze.Node) (*Tail, error) {
-	a, isNode := x.Model.(*model)
-	b, isOther := y.Model.(*model)
-	g, judged := x.Judged.(*group)
+	a, isNode := x.Model.(*ondisk.Model)
+	b, isOther := y.Model.(*ondisk.Model)
+	g, judged := x.Judged.(*state.Group)
 	if !isNode || !isOther || !judged || x.Judged != y.Judged {
 		return nil, fmt.Errorf("%s and %s have no consensus log in common", x.Name, y.Name)
 	}
 	t := &Tail{FS: a.FS, Data: a.Data}
-	for _, only := range lacks(a, b, g.fork(a, b)) {
+	for _, only := range lacks(a, b, g.Fork(a, b)) {
 		if only.Why != "purged" {
 			t.Ranges = append(t.Ranges, only.Interval)
 		}
 	}
 	var first uint64
-	if first, t.OpenStart = g.firstLacking(a, b); first <= a.position().Index {
-		t.Ranges = merge(append(t.Ranges, analyze.Interval{First: first, Last: a.position().Index}))
+	if first, t.OpenStart = firstLacking(g, a, b); first <= a.Position().Index {
+		t.Ranges = ondisk.Merge(append(t.Ranges, analyze.Interval{First: first, Last: a.Position().Index}))
 	}
-	missing := t.take(a, a.held(), t.Ranges)
-	for _, peer := range g.nodes {
-		unproven := []analyze.Interval{{First: g.sharedUpTo(a, peer) + 1, Last: math.MaxUint64}}
-		missing = t.take(peer, analyze.Without(peer.held(), unproven), missing)
+	missing := t.take(a, a.Held(), t.Ranges)
+	for _, peer := range g.Nodes {
+		unproven := []analyze.Interval{{First: sharedUpTo(g, a, peer) + 1, Last: math.MaxUint64}}
+		missing = t.take(peer, analyze.Without(peer.Held(), unproven), missing)
 	}
 	slices.SortFunc(t.Parts, func(p, q TailPart) int { return cmp.Compare(p.First, q.First) })
 	return t, nil
 }
 
 // take adds the missing entries that a log offers to the parts, and returns the others.
-func (t *Tail) take(m *model, offered, missing []analyze.Interval) []analyze.Interval {
+func (t *Tail) take(m *ondisk.Model, offered, missing []analyze.Interval) []analyze.Interval {
 	rest := analyze.Without(missing, offered)
 	for _, found := range analyze.Without(missing, rest) {
 		t.Parts = append(t.Parts, TailPart{found, m.Name, m.FS, m})
@@ -71,10 +73,10 @@ func (t *Tail) take(m *model, offered, missing []analyze.Interval) []analyze.Int
 
 // sharedUpTo returns the index up to which the log of peer is provably the history of m. By Raft's log
 // matching, an equal entry proves all before it. So does a later entry of the same term, unless a node was forced to lead.
-func (g *group) sharedUpTo(m, peer *model) uint64 {
-	end, r := peer.position(), g.relate(m, peer)
-	continuesTerm := slices.Contains(m.termsFrom(end.Index+1), end.Term) && !slices.ContainsFunc(g.nodes, (*model).forced)
-	switch f := g.fork(m, peer); {
+func sharedUpTo(g *state.Group, m, peer *ondisk.Model) uint64 {
+	end, r := peer.Position(), g.Relate(m, peer)
+	continuesTerm := slices.Contains(m.TermsFrom(end.Index+1), end.Term) && !slices.ContainsFunc(g.Nodes, (*ondisk.Model).Forced)
+	switch f := g.Fork(m, peer); {
 	case m == peer, f == nil && continuesTerm:
 		return end.Index
 	case f != nil:
@@ -85,14 +87,14 @@ func (g *group) sharedUpTo(m, peer *model) uint64 {
 
 // firstLacking returns the first index of a's history that b lacks. Where a has purged the fork, a peer may still show it.
 // isOpen says that the logs differ from their first common index on.
-func (g *group) firstLacking(a, b *model) (first uint64, isOpen bool) {
-	first = b.position().Index + 1
-	for _, witness := range g.nodes {
-		f := g.fork(witness, b)
-		if f == nil || f.Index > min(first, g.sharedUpTo(a, witness)) {
+func firstLacking(g *state.Group, a, b *ondisk.Model) (first uint64, isOpen bool) {
+	first = b.Position().Index + 1
+	for _, witness := range g.Nodes {
+		f := g.Fork(witness, b)
+		if f == nil || f.Index > min(first, sharedUpTo(g, a, witness)) {
 			continue
 		}
-		startsDifferent := f.Index > 1 && f.Index == g.relate(witness, b).First
+		startsDifferent := f.Index > 1 && f.Index == g.Relate(witness, b).First
 		first, isOpen = f.Index, startsDifferent && (isOpen || f.Index < first)
 	}
 	return first, isOpen
@@ -100,13 +102,13 @@ func (g *group) firstLacking(a, b *model) (first uint64, isOpen bool) {
 
 // Each visits all complete entries of the files that hold the part. The events of an entry start at offset in file.
 func (p *TailPart) Each(ctx context.Context, visit func(e *wesql.Entry, file string, offset int64, checksums bool)) error {
-	return p.m.eachEntry(ctx, []analyze.Interval{p.Interval}, visit)
+	return eachEntry(p.m, ctx, []analyze.Interval{p.Interval}, visit)
 }
 
-func (m *model) eachEntry(ctx context.Context, ranges []analyze.Interval, visit func(*wesql.Entry, string, int64, bool)) error {
+func eachEntry(m *ondisk.Model, ctx context.Context, ranges []analyze.Interval, visit func(*wesql.Entry, string, int64, bool)) error {
 	unchecked := map[string]bool{}
 	for _, l := range m.Chain {
 		unchecked[l.Path] = l.Log != nil && l.Log.Checksum == binlog.NoChecksum
 	}
-	return m.entries(ctx, ranges, func(e *wesql.Entry, file string, at int64) { visit(e, file, at+e.Start-e.Offset, !unchecked[file]) })
+	return m.Entries(ctx, ranges, func(e *wesql.Entry, file string, at int64) { visit(e, file, at+e.Start-e.Offset, !unchecked[file]) })
 }

@@ -20,6 +20,10 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/wesql/checks"
+	"github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/wesql/plans"
+	"github.com/lastwrite/lastwrite/analyze/wesql/state"
 )
 
 // System is the WeSQL family.
@@ -44,19 +48,19 @@ func (System) Servers() []string { return nil }
 func (System) Find(fsys fs.FS) ([]analyze.Candidate, error) {
 	out := []analyze.Candidate{}
 	err := analyze.Directories(fsys, func(name string, l analyze.Listing) bool {
-		layout := layoutOf(fsys, name, l)
+		layout := ondisk.LayoutOf(fsys, name, l)
 		if layout == "" {
 			return true
 		}
 		c := analyze.Candidate{Dir: name, Data: ".", Product: "wesql", Layout: layout}
 		switch layout {
-		case layoutPlain:
+		case ondisk.LayoutPlain:
 			c.Product = "mysql"
 			if !l.Dir("#innodb_redo") { // the host's option file may say where it is
-				c.Dir, c.Data = hostRoot(fsys, name)
+				c.Dir, c.Data = ondisk.HostRoot(fsys, name)
 			}
-		case layoutServer:
-			c.Dir, c.Data = hostRoot(fsys, name)
+		case ondisk.LayoutServer:
+			c.Dir, c.Data = ondisk.HostRoot(fsys, name)
 		}
 		out = append(out, c)
 		return false
@@ -68,8 +72,8 @@ func (System) Find(fsys fs.FS) ([]analyze.Candidate, error) {
 
 // ConfiguredDirectory implements analyze.Configurable.
 func (System) ConfiguredDirectory(machine fs.FS) (dir, product string) {
-	m := &model{FS: machine, Data: "etc"}
-	if m.configure(); !m.Conf.WeSQL.ClusterInfo.Set {
+	m := &ondisk.Model{FS: machine, Data: "etc"}
+	if m.Configure(); !m.Conf.WeSQL.ClusterInfo.Set {
 		return "", ""
 	}
 	return m.Conf.DataDir.V, "wesql"
@@ -84,8 +88,8 @@ func join(fsys fs.FS, all []analyze.Candidate) []analyze.Candidate {
 	for i, c := range all {
 		l := analyze.List(fsys, place(c))
 		switch {
-		case c.Layout == layoutStore || place(c) == ".":
-		case logIndex(fsys, place(c), l) == "":
+		case c.Layout == ondisk.LayoutStore || place(c) == ".":
+		case ondisk.LogIndex(fsys, place(c), l) == "":
 			data = append(data, i)
 		case !l.File("auto.cnf", "mysql.ibd", "ibdata1", "my.cnf") && !l.Dir("smartengine", "mysql"):
 			logs = append(logs, i)
@@ -101,11 +105,11 @@ func join(fsys fs.FS, all []analyze.Candidate) []analyze.Candidate {
 				continue
 			}
 			c := &all[d]
-			if host, _ := hostRoot(fsys, place(*c)); depth(host) < depth(root) {
+			if host, _ := ondisk.HostRoot(fsys, place(*c)); ondisk.Depth(host) < ondisk.Depth(root) {
 				root = host
 			}
 			c.Data = strings.TrimPrefix(place(*c), root+"/")
-			c.Dir, c.Layout, c.Product = root, layoutServer, "wesql"
+			c.Dir, c.Layout, c.Product = root, ondisk.LayoutServer, "wesql"
 			all[l].Layout = "" // it is no candidate of its own any more
 			break
 		}
@@ -123,77 +127,77 @@ func common(a, b string) string {
 
 // Open begins to read a node.
 func (System) Open(name string, dir fs.FS, c analyze.Candidate, o analyze.Options) (analyze.Reading, error) {
-	m := &model{Name: name, FS: dir, Data: c.Data, Layout: c.Layout, where: c.Dir, Logs: map[string]LogEvidence{}}
-	if c.Layout != layoutStore {
-		m.configure()
+	m := &ondisk.Model{Name: name, FS: dir, Data: c.Data, Layout: c.Layout, Where: c.Dir, Logs: map[string]ondisk.LogEvidence{}}
+	if c.Layout != ondisk.LayoutStore {
+		m.Configure()
 	}
-	if c.Layout == layoutServer {
-		m.locate()
+	if c.Layout == ondisk.LayoutServer {
+		m.Locate()
 	}
-	return &reading{m: m, options: o, diagnose: diagnoseEngine}, nil
+	return &ondisk.Reading{M: m, Options: o, Diagnose: checks.DiagnoseEngine}, nil
 }
 
 // Judge finds the clusters and judges each alone. Plain MySQL directories are
 // reported one by one, without a rank.
 func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Options) ([]analyze.Cluster, error) {
-	var all, plain []*model
+	var all, plain []*ondisk.Model
 	for _, n := range nodes {
-		m := n.Model.(*model)
+		m := n.Model.(*ondisk.Model)
 		m.Node = n
-		if m.Layout == layoutPlain {
+		if m.Layout == ondisk.LayoutPlain {
 			plain = append(plain, m)
 		} else {
 			all = append(all, m)
 		}
 	}
-	byName := func(a, b *model) int { return cmp.Compare(a.Name, b.Name) }
+	byName := func(a, b *ondisk.Model) int { return cmp.Compare(a.Name, b.Name) }
 	slices.SortFunc(all, byName)
 	slices.SortFunc(plain, byName)
 	// Who belongs to whom shows only when all are compared with each other.
-	compared := lists.Map(all, func(m *model) *analyze.Node { return m.Node })
+	compared := lists.Map(all, func(m *ondisk.Model) *analyze.Node { return m.Node })
 	if err := analyze.Comparable(compared); err != nil {
 		return nil, err
 	}
 	var out []analyze.Cluster
-	for _, r := range rosters(all, o) {
+	for _, r := range state.Rosters(all, o) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		out = append(out, r.judge().cluster())
+		out = append(out, cluster(judge(r)))
 	}
-	out = append(out, lists.Map(plain, (*model).plainCluster)...)
+	out = append(out, lists.Map(plain, plainCluster)...)
 	return out, nil
 }
 
 // judge takes a cluster through its stages.
-func (r *roster) judge() *group {
-	c := r.seated()
-	for _, m := range c.nodes {
-		m.Problems = c.examine(m)
+func judge(r *state.Roster) *state.Group {
+	c := r.Seated()
+	for _, m := range c.Nodes {
+		m.Problems = checks.Examine(c, m)
 		m.Node.Start = m.Problems.Forecast(m.Node.Start)
 	}
-	g := &group{membership: c, verdict: c.decide()}
-	for _, m := range g.nodes {
+	g := &state.Group{Membership: c, Verdict: c.Decide()}
+	for _, m := range g.Nodes {
 		m.Node.Judged = g
 	}
 	return g
 }
 
 // cluster makes the cluster of the report.
-func (g *group) cluster() analyze.Cluster {
-	g.problems = check.RunCluster(clusterChecks, g)
+func cluster(g *state.Group) analyze.Cluster {
+	g.Problems = check.RunCluster(checks.ClusterChecks, g)
 	c := analyze.Cluster{
-		System: "wesql", Product: "wesql", Verdict: g.verdict,
-		Histories: g.histories(), Findings: g.allProblems().Findings(), Plans: g.plans(g.drafts()...), Timeline: g.timeline(),
+		System: "wesql", Product: "wesql", Verdict: g.Verdict,
+		Histories: g.Histories(), Findings: checks.AllProblems(g).Findings(), Plans: plans.Plans(g, plans.Drafts(g)...), Timeline: g.Timeline(),
 	}
-	c.Caveats = bundleCaveats(c.Plans)
-	if id := g.clusterID(); id != noCluster {
+	c.Caveats = plans.BundleCaveats(c.Plans)
+	if id := g.ClusterID(); id != state.NoCluster {
 		c.Name = id
 	}
-	for _, m := range g.nodes {
+	for _, m := range g.Nodes {
 		c.Nodes = append(c.Nodes, m.Node)
-		members, _ := m.members()
-		for _, a := range slices.Concat(members.Addresses(), g.addr, g.learners) {
+		members, _ := m.Members()
+		for _, a := range slices.Concat(members.Addresses(), g.Addr, g.Learners) {
 			host, _, _ := strings.Cut(a, ":")
 			c.AddPeer(a, host)
 		}
@@ -202,13 +206,13 @@ func (g *group) cluster() analyze.Cluster {
 }
 
 // plainCluster reports a MySQL directory that never was in a raft cluster.
-func (m *model) plainCluster() analyze.Cluster {
-	g := &group{membership: &membership{roster: &roster{nodes: []*model{m}}}}
-	m.Problems = g.examine(m)
+func plainCluster(m *ondisk.Model) analyze.Cluster {
+	g := &state.Group{Membership: &state.Membership{Roster: &state.Roster{Nodes: []*ondisk.Model{m}}}}
+	m.Problems = checks.Examine(g.Membership, m)
 	m.Node.Start = m.Problems.Forecast(m.Node.Start)
 	m.Node.Standalone = true
 	return analyze.Cluster{
-		System: "wesql", Product: "mysql", Nodes: []*analyze.Node{m.Node}, Findings: g.allProblems().Findings(), Plans: g.plans(draftStandalone(g, m)),
+		System: "wesql", Product: "mysql", Nodes: []*analyze.Node{m.Node}, Findings: checks.AllProblems(g).Findings(), Plans: plans.Plans(g, plans.DraftStandalone(g, m)),
 		Verdict: analyze.Verdict{
 			Decided: true, MostRecent: []string{m.Name}, MostRecentStartable: []string{m.Name}, Recommended: m.Name,
 			Reason: fmt.Sprintf("%s is a MySQL directory without a consensus log, smartengine or Raft tables: "+

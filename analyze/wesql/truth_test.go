@@ -11,7 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/wesql"
+	"github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -99,7 +99,7 @@ func TestTruth(t *testing.T) {
 
 func assertNode(t *testing.T, n *analyze.Node, all truth) {
 	t.Helper()
-	want, facts := all.Nodes[n.Name], n.Facts.(*wesql.Facts)
+	want, facts := all.Nodes[n.Name], n.Facts.(*ondisk.Facts)
 	if want.UUID != "" {
 		assert.Equal(t, want.UUID, facts.ServerUUID)
 	}
@@ -136,7 +136,7 @@ func assertNode(t *testing.T, n *analyze.Node, all truth) {
 	}
 	if want.Log != nil {
 		for _, f := range want.Log.Files {
-			i := slices.IndexFunc(facts.Log.Files, func(x wesql.FileFacts) bool { return x.File == f.File })
+			i := slices.IndexFunc(facts.Log.Files, func(x ondisk.FileFacts) bool { return x.File == f.File })
 			require.GreaterOrEqual(t, i, 0, f.File)
 			got := facts.Log.Files[i]
 			assert.Equal(t, []any{f.Bytes, f.First, f.Last}, []any{got.Bytes, got.FirstIndex, got.LastIndex}, f.File)

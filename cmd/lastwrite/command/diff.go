@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
@@ -172,7 +172,7 @@ func (a *analysis) compare(ctx context.Context, env Env, nodes [2]*analyze.Node,
 	if n := lists.First(nodes[:], func(n *analyze.Node) bool { return n.Model == nil }); n != nil {
 		return nil, usage("%s has no data to compare", n.Name)
 	}
-	_, rebuilds := cowsql.ViewOf(x)
+	_, rebuilds := cowsqlstate.ViewOf(x)
 	if o.Tables && !rebuilds {
 		return a.compareTables(ctx, env, nodes, o)
 	} else if o.Patterns != nil {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
@@ -14,12 +14,12 @@ import (
 // A raftNode is a cowsql or dqlite node of the inputs.
 type raftNode struct {
 	*analyze.Node
-	view  cowsql.View
+	view  cowsqlstate.View
 	input *pathlist.Input
 }
 
 func isRaftNode(n *analyze.Node) bool {
-	_, ok := cowsql.ViewOf(n)
+	_, ok := cowsqlstate.ViewOf(n)
 	return ok
 }
 
@@ -28,7 +28,7 @@ func isRaftNode(n *analyze.Node) bool {
 func (a *analysis) raftNode(name string) (*raftNode, error) {
 	var all []*raftNode
 	for _, n := range a.nodes() {
-		if view, ok := cowsql.ViewOf(n); ok {
+		if view, ok := cowsqlstate.ViewOf(n); ok {
 			all = append(all, &raftNode{n, view, a.inputs[n.Input]})
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/manticore"
+	manticoreondisk "github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -77,7 +77,7 @@ func TestPartsOfAManticoreServer(t *testing.T) {
 		t.Cleanup(a.close)
 		got, want := a.result.Clusters[0], analyseTest(t, []argument{{n.Name, n.Path}}).result.Clusters[0]
 		assert.Equal(t, want.Nodes[0].Position, got.Nodes[0].Position)
-		assert.NotNil(t, got.Nodes[0].Facts.(*manticore.Facts).SharedMemory)
+		assert.NotNil(t, got.Nodes[0].Facts.(*manticoreondisk.Facts).SharedMemory)
 		assert.Equal(t, want.Verdict, got.Verdict)
 		assert.Len(t, got.Plans[0].Steps, len(want.Plans[0].Steps)+1, "the shared memory file is listed as left out")
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/database"
 	"github.com/lastwrite/lastwrite/internal/feature/rebuild"
@@ -31,8 +32,8 @@ func WriteRows(ctx context.Context, dir string, x, y *analyze.Node) (_ *Listing,
 	if err != nil {
 		return nil, err
 	}
-	lostView, _ := cowsql.ViewOf(x)
-	keptView, _ := cowsql.ViewOf(y)
+	lostView, _ := cowsqlstate.ViewOf(x)
+	keptView, _ := cowsqlstate.ViewOf(y)
 	lostRanges, why := rebuild.Ranges(lostView)
 	keptRanges, _ := rebuild.Ranges(keptView)
 	l := &Listing{Node: x.Name, NotIn: y.Name}
@@ -98,7 +99,7 @@ func WriteRows(ctx context.Context, dir string, x, y *analyze.Node) (_ *Listing,
 }
 
 // salvageDatabases writes the databases with the entries after a gap, as extract --salvage does.
-func salvageDatabases(ctx context.Context, dir string, v cowsql.View, l *Listing) error {
+func salvageDatabases(ctx context.Context, dir string, v cowsqlstate.View, l *Listing) error {
 	out := filepath.Join(dir, salvagedDir)
 	if err := os.Mkdir(out, 0o700); err != nil {
 		return err
@@ -149,8 +150,8 @@ func writeScripts(dir, name string, changes *database.Changes, hasGap bool, l *L
 	return err
 }
 
-func (l *Listing) addPatchCommands(kept cowsql.View) {
-	commands, target := kept.PatchCommands(patchFile)
+func (l *Listing) addPatchCommands(kept cowsqlstate.View) {
+	commands, target := cowsql.PatchCommands(kept, patchFile)
 	l.add("The SQL restores database rows, not instances, volumes or images on disk. If it fails, it changes nothing, "+
 		"and the daemon does not start until you delete %s.", target)
 	l.add("Once the cluster is up, review %s, copy it to %s, and run there:", patchFile, l.NotIn)

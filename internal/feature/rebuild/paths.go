@@ -5,14 +5,14 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
 )
 
 // Paths are the files of rebuilt databases, by the names of the databases.
 type Paths map[string]string
 
 // Into creates the directory dir, and writes the databases as of index into it.
-func Into(ctx context.Context, v cowsql.View, index uint64, dir string) (Paths, error) {
+func Into(ctx context.Context, v cowsqlstate.View, index uint64, dir string) (Paths, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}

@@ -6,7 +6,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	format "github.com/lastwrite/lastwrite/parse/cowsql"
 )
@@ -27,7 +27,7 @@ func (r Range) String() string {
 
 // Ranges returns the indexes at which the databases of a node can be rebuilt,
 // in order, and why there are no others.
-func Ranges(v cowsql.View) (list []Range, why []string) {
+func Ranges(v cowsqlstate.View) (list []Range, why []string) {
 	l := survey(v)
 	if l.doubt != "" {
 		why = append(why, l.doubt)
@@ -85,7 +85,7 @@ func Ranges(v cowsql.View) (list []Range, why []string) {
 
 // End returns the highest index that a node's files speak of, whether the
 // databases can be rebuilt there or not; 0 if there is none.
-func End(v cowsql.View) uint64 {
+func End(v cowsqlstate.View) uint64 {
 	_, end := v.Range()
 	for _, s := range v.Snapshots() {
 		end = max(end, s.Index)
@@ -99,10 +99,10 @@ type run struct{ first, last uint64 }
 // A ground is what a log and its snapshots offer.
 type ground struct {
 	runs      []run
-	snapshots []cowsql.SnapshotView // by index
-	whole     bool                  // the log begins at index 1
-	noStart   bool                  // index 1 is there and is not the first entry of a log
-	doubt     string                // why the entries from doubtful on may belong elsewhere
+	snapshots []cowsqlstate.SnapshotView // by index
+	whole     bool                       // the log begins at index 1
+	noStart   bool                       // index 1 is there and is not the first entry of a log
+	doubt     string                     // why the entries from doubtful on may belong elsewhere
 	doubtful  uint64
 	unsettled uint64 // first entry of a damaged transaction that later ones write over
 }
@@ -113,13 +113,13 @@ func (l *ground) overwritten() string {
 
 // survey looks at everything once. Entries whose indexes are not proven end
 // the log.
-func survey(v cowsql.View) ground {
+func survey(v cowsqlstate.View) ground {
 	l := ground{snapshots: v.Snapshots(), unsettled: v.Unsettled()}
-	slices.SortStableFunc(l.snapshots, func(a, b cowsql.SnapshotView) int {
+	slices.SortStableFunc(l.snapshots, func(a, b cowsqlstate.SnapshotView) int {
 		return cmp.Or(cmp.Compare(a.Index, b.Index), cmp.Compare(a.Term, b.Term))
 	})
 	l.doubt, l.doubtful = v.Unproven()
-	_ = v.Walk(0, ^uint64(0), func(e cowsql.EntryView) error {
+	_ = v.Walk(0, ^uint64(0), func(e cowsqlstate.EntryView) error {
 		if n := len(l.runs); n > 0 && l.runs[n-1].last+1 == e.Index {
 			l.runs[n-1].last = e.Index
 		} else {
@@ -198,20 +198,20 @@ func missing(first, last uint64) string {
 	return prose.Range("entry", first, last) + prose.Verb(last-first+1, " is", " are") + " missing or unreadable"
 }
 
-func unsound(s cowsql.SnapshotView) string {
+func unsound(s cowsqlstate.SnapshotView) string {
 	return fmt.Sprintf("%s is damaged (%s)", path.Base(s.File), s.Why)
 }
 
 // A plan is how to get to an index.
 type plan struct {
-	base   *cowsql.SnapshotView // nil: the empty state in front of index 1
-	from   uint64               // first entry to apply
+	base   *cowsqlstate.SnapshotView // nil: the empty state in front of index 1
+	from   uint64                    // first entry to apply
 	unsafe []string
 }
 
 // newPlan chooses the snapshot to begin with: the newest sound one, or, to
 // save what can be saved, the one after which the fewest entries are missing.
-func newPlan(v cowsql.View, index uint64, salvage bool) (plan, error) {
+func newPlan(v cowsqlstate.View, index uint64, salvage bool) (plan, error) {
 	l := survey(v)
 	p := plan{from: 1}
 	if salvage {

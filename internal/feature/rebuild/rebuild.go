@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	format "github.com/lastwrite/lastwrite/parse/cowsql"
 )
@@ -30,11 +30,11 @@ type Options struct {
 // A State is what At has written.
 type State struct {
 	Index, Term uint64
-	Snapshot    *cowsql.SnapshotView // what it begins with, nil for the empty databases before index 1
-	Entries     uint64               // log entries laid over it, barriers and configurations included
-	Files       []string             // input files that were used, relative to the host root, sorted
-	Databases   []Database           // sorted by name
-	Unsafe      []string             // why the databases are no state that ever was, nil if they are one
+	Snapshot    *cowsqlstate.SnapshotView // what it begins with, nil for the empty databases before index 1
+	Entries     uint64                    // log entries laid over it, barriers and configurations included
+	Files       []string                  // input files that were used, relative to the host root, sorted
+	Databases   []Database                // sorted by name
+	Unsafe      []string                  // why the databases are no state that ever was, nil if they are one
 }
 
 // A Database is one file that At has written.
@@ -71,7 +71,7 @@ func (e *MissingError) Error() string {
 // committed that entry is not asked. The error is a *MissingError if something
 // is missing or damaged that the state depends on; files may have been written
 // by then.
-func At(ctx context.Context, v cowsql.View, index uint64, dir string, o Options) (*State, error) {
+func At(ctx context.Context, v cowsqlstate.View, index uint64, dir string, o Options) (*State, error) {
 	p, err := newPlan(v, index, o.Salvage)
 	if err != nil {
 		return nil, err
@@ -117,12 +117,12 @@ func (b *builder) unprovenTail() error {
 // A builder is one rebuild under way.
 type builder struct {
 	ctx     context.Context
-	view    cowsql.View
+	view    cowsqlstate.View
 	options Options
 	dir     string
 	images  map[string]*image // by database name
 	names   *names
-	pending []cowsql.EntryView // frames without a commit mark, waiting for one
+	pending []cowsqlstate.EntryView // frames without a commit mark, waiting for one
 	used    map[string]bool
 	state   State
 }
@@ -158,7 +158,7 @@ func (b *builder) entries(first, last uint64) error {
 	if first > last {
 		return nil
 	}
-	return b.view.Walk(first, last, func(e cowsql.EntryView) error {
+	return b.view.Walk(first, last, func(e cowsqlstate.EntryView) error {
 		if err := b.ctx.Err(); err != nil {
 			return err
 		}
@@ -175,7 +175,7 @@ func (b *builder) entries(first, last uint64) error {
 // command applies one command as the servers do (cowsql src/fsm.c
 // fsm__apply): frames without a commit mark wait for the next one that has it
 // or for an undo, whatever their transaction is called.
-func (b *builder) command(e cowsql.EntryView) error {
+func (b *builder) command(e cowsqlstate.EntryView) error {
 	payload, err := b.view.Payload(e)
 	if err != nil {
 		return err
@@ -211,7 +211,7 @@ func (b *builder) command(e cowsql.EntryView) error {
 }
 
 // overlay writes the pages of a frames command.
-func (b *builder) overlay(e cowsql.EntryView, c format.CommandBody, m *image) error {
+func (b *builder) overlay(e cowsqlstate.EntryView, c format.CommandBody, m *image) error {
 	if len(c.Pages) == 0 {
 		return nil
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 	"github.com/lastwrite/lastwrite/internal/feature/rebuild"
@@ -24,7 +25,7 @@ import (
 const pageSize = 512
 
 // node reads a raft directory as analyze does.
-func node(t testing.TB, fsys fs.FS) cowsql.View {
+func node(t testing.TB, fsys fs.FS) cowsqlstate.View {
 	t.Helper()
 	found, err := cowsql.System{}.Find(fsys)
 	require.NoError(t, err)
@@ -50,7 +51,7 @@ func node(t testing.TB, fsys fs.FS) cowsql.View {
 	}))
 	n, err := reading.Finish(t.Context())
 	require.NoError(t, err)
-	view, ok := cowsql.ViewOf(n)
+	view, ok := cowsqlstate.ViewOf(n)
 	require.True(t, ok)
 	return view
 }

@@ -6,7 +6,7 @@ import (
 	"io"
 	"io/fs"
 
-	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	format "github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/sqlite"
 )
@@ -53,7 +53,7 @@ func (s *stream) skipTo(offset int64) error {
 }
 
 // snapshot writes the databases of a snapshot.
-func (b *builder) snapshot(v cowsql.SnapshotView) error {
+func (b *builder) snapshot(v cowsqlstate.SnapshotView) error {
 	b.used[v.File] = true
 	if v.Data == nil {
 		return b.harm(v.Index, v.File+" was not read")
@@ -72,7 +72,7 @@ func (b *builder) snapshot(v cowsql.SnapshotView) error {
 	return nil
 }
 
-func (b *builder) database(s *stream, v cowsql.SnapshotView, d format.DatabaseImage) error {
+func (b *builder) database(s *stream, v cowsqlstate.SnapshotView, d format.DatabaseImage) error {
 	m := b.image(d.Name)
 	if d.MainSize == 0 || d.PageSize == 0 {
 		return m.open()

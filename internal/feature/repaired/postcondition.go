@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/repair"
 )
@@ -48,7 +49,7 @@ func checkDatabases(clusters []analyze.Cluster) error {
 	var malformed []string
 	for _, c := range clusters {
 		for _, n := range c.Nodes {
-			if view, isRaft := cowsql.ViewOf(n); isRaft && view.IsMalformed() {
+			if view, isRaft := cowsqlstate.ViewOf(n); isRaft && view.IsMalformed() {
 				malformed = append(malformed, n.Name)
 			}
 		}

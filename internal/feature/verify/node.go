@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
@@ -153,7 +153,7 @@ func restores(c *analyze.Cluster, n *analyze.Node) (how string, ok bool) {
 	if hasUnrepairedPages(n) {
 		how, ok = "tables are damaged", false
 	}
-	if view, isRaft := cowsql.ViewOf(n); isRaft && view.IsMalformed() && (ok || n.Start.Outcome == analyze.Clean) {
+	if view, isRaft := cowsqlstate.ViewOf(n); isRaft && view.IsMalformed() && (ok || n.Start.Outcome == analyze.Clean) {
 		how, ok = "its database is malformed", false
 	}
 	if ok && n.Gaps { // a plan that works without the files does not prove that the copy is good

@@ -3,18 +3,18 @@ package verify
 import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/wesql"
+	wesqlondisk "github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
 )
 
 // objectStore returns the facts of a copy of WeSQL's object store, nil for any other node. No server starts on such a copy.
-func objectStore(n *analyze.Node) *wesql.StoreFacts {
-	if facts, ok := n.Facts.(*wesql.Facts); ok && n.Role == "objectstore" {
+func objectStore(n *analyze.Node) *wesqlondisk.StoreFacts {
+	if facts, ok := n.Facts.(*wesqlondisk.Facts); ok && n.Role == "objectstore" {
 		return facts.ObjectStore
 	}
 	return nil
 }
 
-func rebuildsDataNode(store *wesql.StoreFacts) (how string, ok bool) {
+func rebuildsDataNode(store *wesqlondisk.StoreFacts) (how string, ok bool) {
 	if store.RebuildsTo == nil {
 		return "cannot rebuild a data node: " + store.RebuildProblem, false
 	}

@@ -6,12 +6,12 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/wesql"
+	wesqlondisk "github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
 )
 
 func TestObjectStoreIsJudgedByItsRebuild(t *testing.T) {
-	store := &wesql.StoreFacts{RebuildProblem: "data.lock is missing"}
-	n := &analyze.Node{Role: "objectstore", Facts: &wesql.Facts{ObjectStore: store}, Start: analyze.Start{Outcome: analyze.Unknown}}
+	store := &wesqlondisk.StoreFacts{RebuildProblem: "data.lock is missing"}
+	n := &analyze.Node{Role: "objectstore", Facts: &wesqlondisk.Facts{ObjectStore: store}, Start: analyze.Start{Outcome: analyze.Unknown}}
 	c := &analyze.Cluster{Nodes: []*analyze.Node{n}}
 	_, ok := restores(c, n)
 	assert.False(t, ok)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/internal/feature/database"
 	format "github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/sqlite"
@@ -26,7 +27,7 @@ import (
 // A Forecast is what the analysis says about a directory before the library
 // sees it.
 type Forecast struct {
-	cowsql.Loading
+	cowsqlstate.Loading
 	Start  analyze.Start // of the whole start, restore of the snapshot included
 	Digest uint64        // of all entries, as reallib.Load has it; 0 without entries
 	Files  []string      // names after the load, sorted; corrupt-* without the time
@@ -68,7 +69,7 @@ func Predict(ctx context.Context, dir, server string) (Forecast, error) {
 	if _, err := (cowsql.System{}).Judge(ctx, []*analyze.Node{node}, analyze.Options{}); err != nil {
 		return Forecast{}, err
 	}
-	view, _ := cowsql.ViewOf(node)
+	view, _ := cowsqlstate.ViewOf(node)
 	f := Forecast{Loading: view.Loading(), Start: node.Start}
 	if f.Outcome == analyze.Clean {
 		if f.Digest, err = digest(view); err != nil {
@@ -101,7 +102,7 @@ func pastEnd(s *format.Snapshot) bool {
 
 // unsound writes the databases of a snapshot to files and lets SQLite check
 // them.
-func unsound(ctx context.Context, view cowsql.View, s cowsql.SnapshotView) (bool, error) {
+func unsound(ctx context.Context, view cowsqlstate.View, s cowsqlstate.SnapshotView) (bool, error) {
 	in, err := view.OpenSnapshot(s)
 	if err != nil {
 		return false, err
@@ -145,10 +146,10 @@ func feed(fsys fs.FS, name string, take analyze.Take) error {
 }
 
 // digest reads all entries that the loader would hold.
-func digest(view cowsql.View) (uint64, error) {
+func digest(view cowsqlstate.View) (uint64, error) {
 	sum := fnv.New64a()
 	n := 0
-	err := view.WalkLoaded(func(e cowsql.EntryView) error {
+	err := view.WalkLoaded(func(e cowsqlstate.EntryView) error {
 		n++
 		payload, err := view.Payload(e)
 		if err != nil {

@@ -11,10 +11,10 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/cowsql"
-	"github.com/lastwrite/lastwrite/analyze/galera"
-	"github.com/lastwrite/lastwrite/analyze/manticore"
-	"github.com/lastwrite/lastwrite/analyze/wesql"
+	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
+	galerastate "github.com/lastwrite/lastwrite/analyze/galera/state"
+	manticoreondisk "github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
+	wesqlondisk "github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -31,10 +31,10 @@ type family struct {
 
 func families() []family {
 	return []family{
-		{"cowsql", reflect.TypeFor[cowsql.Facts]()},
-		{"galera", reflect.TypeFor[galera.Facts]()},
-		{"manticore", reflect.TypeFor[manticore.Facts]()},
-		{"wesql", reflect.TypeFor[wesql.Facts]()},
+		{"cowsql", reflect.TypeFor[cowsqlstate.Facts]()},
+		{"galera", reflect.TypeFor[galerastate.Facts]()},
+		{"manticore", reflect.TypeFor[manticoreondisk.Facts]()},
+		{"wesql", reflect.TypeFor[wesqlondisk.Facts]()},
 	}
 }
 

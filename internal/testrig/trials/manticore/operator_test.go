@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	family "github.com/lastwrite/lastwrite/analyze/manticore"
+	manticoreondisk "github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
@@ -70,7 +70,7 @@ type report struct {
 	Findings []struct{ ID, Severity string }
 	Nodes    []struct {
 		Name  string
-		Facts struct{ Tables []family.TableFacts }
+		Facts struct{ Tables []manticoreondisk.TableFacts }
 	}
 }
 

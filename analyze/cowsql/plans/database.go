@@ -1,0 +1,217 @@
+package plans
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io/fs"
+
+	"github.com/pierrec/lz4/v4"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/checks"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/sqlite"
+)
+
+// draftFromDatabase makes an SQLite file the database of all members: the only snapshot of
+// their directories, after the end of every log and in a new term. source names the file.
+func draftFromDatabase(g *state.Group, id string, w *state.Member, source string, main, wal []byte) (plan.Draft, error) {
+	data, err := encodeSnapshot(g, w, main, wal)
+	if err != nil {
+		return plan.Draft{}, err
+	}
+	return draftFromSnapshot(g, id, w, source, analyze.Part{Data: data})
+}
+
+// draftFromSnapshot is draftFromDatabase for the data file of the snapshot.
+func draftFromSnapshot(g *state.Group, id string, w *state.Member, source string, parts ...analyze.Part) (plan.Draft, error) {
+	term := g.RecoveryTerm()
+	index := uint64(1)
+	for _, m := range g.Members {
+		index = max(index, m.Log.Last+1, m.Node.Position.Index+1)
+	}
+	base := g.Describe(w, &ondisk.File{Name: cowsql.ParseName(cowsql.SnapshotName(term, index, ondisk.ImportTimestamp))})
+	if base == nil {
+		return plan.Draft{}, errors.New("no file lists the members of the cluster")
+	}
+	dir := &repairedDirectory{Mending: state.Mending{End: index, EndTerm: term, Base: base, Config: &base.Meta.Meta.Configuration, Fence: state.Fence{Term: term}}}
+	because := source + " as the database"
+	op := analyze.Write
+	if len(parts) > 1 {
+		op = analyze.Assemble
+	}
+	dir.Steps = []analyze.Step{{Op: op, File: base.Data.Name.File, Because: because, Parts: parts}}
+	dir.writeMeta(base, because)
+	d := newDraft(g, id, w)
+	d.Strategy = "restore-database"
+	d.Restores = checks.NeedsDump
+	d.EmbedsDatabase = true
+	p, ok := distribute(g, d, dir, term)
+	if !ok {
+		return p, errors.New("none of the directories belongs to a member")
+	}
+	p.Title = plan.Title{
+		Before: []string{"restore the database from " + source},
+		After:  []string{prose.Either(d.targets == 1, "start the node", startAll(d.targets))},
+	}
+	for i := range p.Nodes {
+		p.Nodes[i].Source = "it"
+	}
+	return p, nil
+}
+
+// encodeSnapshot returns the data file of a snapshot with an SQLite file as the only database of w.
+func encodeSnapshot(g *state.Group, w *state.Member, main, wal []byte) ([]byte, error) {
+	name := state.GlobalDatabase
+	switch databases := w.Node.Facts.(*state.Facts).Databases; {
+	case len(databases) == 1:
+		name = databases[0].Name
+	case !w.IsIncusOrLXD():
+		return nil, fmt.Errorf("%s has %s, and exactly one can be replaced", w.Name(), prose.Count(len(databases), "database"))
+	}
+	image, err := sqlite.Checkpointed(main, wal)
+	if err != nil {
+		return nil, err
+	}
+	if h, _ := sqlite.ReadHeader(image, "", 0); h.PageSize != ondisk.ServerPage {
+		return nil, fmt.Errorf("its pages have %d bytes, and the servers need %d", h.PageSize, ondisk.ServerPage)
+	}
+	if w.IsIncusOrLXD() {
+		if tables, _ := sqlite.ReadTables(name, image, nil, "schema", "nodes"); len(tables["schema"]) == 0 || len(tables["nodes"]) == 0 {
+			return nil, errors.New("it is not a global database: the schema and nodes tables must have rows")
+		}
+	}
+	word := binary.LittleEndian.AppendUint64
+	data := append(word(word(state.SnapshotPrefix(name), uint64(len(image))), 0), image...) // no WAL
+	if im, _ := ondisk.ImplementationNamed(server(g, w)); !im.LZ4Only {
+		return data, nil
+	}
+	var frame bytes.Buffer
+	z := lz4.NewWriter(&frame)
+	if err := z.Apply(lz4.SizeOption(uint64(len(data))), lz4.BlockSizeOption(lz4.Block64Kb)); err != nil {
+		return nil, err
+	}
+	_, err = z.Write(data)
+	err = errors.Join(err, z.Close())
+	return frame.Bytes(), err
+}
+
+// withDump puts the plan that restores a newer db.bin before the others. The operator
+// chooses if the log may have writes that db.bin lacks.
+func withDump(g *state.Group, others []plan.Draft, w *state.Member) []plan.Draft {
+	d := checks.NewerDump(g, w)
+	if d == nil {
+		return others
+	}
+	for i := range others {
+		others[i].Title.Suffix += prose.Either(w.IsMalformed(), keepsMalformedClause, ", without the writes that only db.bin has")
+	}
+	p, err := draftFromDump(g, w, d.Member)
+	switch {
+	case err != nil:
+		p = cannotRestore("Do not start "+d.Name()+": its db.bin is newer than the log and cannot be restored from this input", err)
+		p.Never = recovery.Commands([]recovery.Action{do.Start{Why: "its next shutdown would overwrite db.bin, the last copy"}.On(d.Host())})
+	case !d.IsComplete:
+		shutdown := prose.Either(d.UsesSavedDump(), "an earlier", "the last") + " clean shutdown of " + d.Name()
+		p.Doubts = append(p.Doubts, "writes after "+shutdown+" are not in its "+d.DumpName())
+		hasWritesOfItsOwn := w.Best != nil && w.HasData(w.Best) && len(others) > 0 && others[0].ID != "take-back"
+		if hasWritesOfItsOwn && !endsBeforeDump(g, w, d.Member) {
+			offerChoice(&p, &others[0])
+		}
+	}
+	return append([]plan.Draft{p}, others...)
+}
+
+// endsBeforeDump reports whether damage ends the usable log of w at a state that db.bin of m has passed. Keeping that log then gains nothing.
+func endsBeforeDump(g *state.Group, w, m *state.Member) bool {
+	if w.IsMalformed() {
+		return !m.Summary.Malformed.IsDumpOlder
+	}
+
+	kept, _ := checks.LastIDsOf(g, w)
+	isCutShort := w.Best.End < w.Node.Position.Index
+	return isCutShort && kept != nil && len(state.TablesAhead(kept, m.Database.Dump)) == 0
+}
+
+// offerChoice makes drafts the options of a decision. An option's title is one clause, so its advice becomes a warning.
+func offerChoice(options ...*plan.Draft) {
+	for _, d := range options {
+		d.Kind = analyze.Choose
+		if d.Title.Condition != "" {
+			d.Warnings = append(d.Warnings, d.Title.Lead+".")
+			d.Title.Lead = ""
+			d.Title.Condition = ""
+		}
+	}
+}
+
+func draftFromDump(g *state.Group, w, m *state.Member) (plan.Draft, error) {
+	source := "the " + prose.If(m.UsesSavedDump(), "saved ") + "db.bin file of " + prose.Either(m.IsInPlace(), m.Name(), m.SourceName())
+	server, _ := ondisk.ImplementationNamed(server(g, w))
+	if d := bundledDump(m); d != nil && (d.WALSize == 0 || !server.NoWAL) { // collect --data fetches the files
+		p, err := draftFromSnapshot(g, "restore-dump", w, source, dumpParts(m, d, server)...)
+		if d.WALSize > 0 && server.LZ4Only && g.Options.Server == "" {
+			p.Warnings = append(p.Warnings, snapshotHasWAL)
+		}
+		return p, err
+	}
+	main, wal, err := m.ReadDump()
+	if err != nil && m.Kept {
+		return draftWithoutData(g, "restore-dump", w, source)
+	} else if err != nil {
+		return plan.Draft{}, err
+	}
+	return draftFromDatabase(g, "restore-dump", w, source, main, wal)
+}
+
+// draftWithoutData is draftFromDatabase for a bundle. repair.New refuses such a plan.
+func draftWithoutData(g *state.Group, id string, w *state.Member, source string) (plan.Draft, error) {
+	p, err := draftFromSnapshot(g, id, w, source, analyze.Part{})
+	p.Warnings = append(p.Warnings, "A bundle has no rows: to write this plan, collect with --data, or pass the directories themselves.")
+	return p, err
+}
+
+// bundledDump returns the sizes of a dump that a bundle lists, nil unless it was found intact on its host.
+func bundledDump(m *state.Member) *state.Dump {
+	if !m.Kept || !m.IsOnlyDumpIntact() && (m.Database == nil || !m.Database.IsNewerDumpIntact) {
+		return nil
+	}
+	main, err := fs.Stat(m.FS, m.Path(m.DumpName()))
+	if err != nil {
+		return nil
+	}
+
+	d := &state.Dump{DumpEvidence: state.DumpEvidence{Size: main.Size()}}
+	if wal, err := fs.Stat(m.FS, m.Path(m.DumpName()+"-wal")); err == nil {
+		d.WALSize = wal.Size()
+	}
+	if max(d.Size, d.WALSize) > sqlite.MaxSize { // no such file was checked, and the sizes decide the number of parts
+		return nil
+	}
+	return d
+}
+
+// draftFromOperator is the only plan if the operator names a file as the database.
+func draftFromOperator(g *state.Group, w *state.Member, f *analyze.DatabaseFile) plan.Draft {
+	p, err := draftFromDatabase(g, "restore-database", w, f.Name, f.Main, f.WAL)
+	if err != nil {
+		return cannotRestore(f.Name+" cannot be used as the database", err)
+	}
+	p.Sought = true // the file is the backup
+	p.Doubts = append(p.Doubts, "the database is replaced by "+f.Name+", which was not compared with it")
+	return p
+}
+
+func cannotRestore(title string, why error) plan.Draft {
+	d := plan.Ask("cannot-restore", title+": "+why.Error(), "no node can be started yet")
+	d.Sought = true
+	return d
+}

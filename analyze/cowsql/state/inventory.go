@@ -1,0 +1,134 @@
+package state
+
+import (
+	"encoding/binary"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/format/appobjects"
+	"github.com/lastwrite/lastwrite/parse/sqlite"
+)
+
+// maxInventoried is the number of databases up to which objects are listed: each costs a pass over the log.
+const maxInventoried = 8
+
+// maxInventoriedLog bounds the bytes of a pass that builds a database in memory.
+const maxInventoriedLog = 256 << 20
+
+// InventoryOf lists the objects in all databases of a state. It returns nil without rows, and a part of them with isComplete false.
+// examine, unless it is nil, sees each database that is read in memory, and may correct it.
+func (m *Model) InventoryOf(r replay, examine func(image)) (objects *appobjects.Inventory, isComplete bool) {
+	databases := m.databaseNames()
+	if m.Kept || len(databases) > maxInventoried || len(databases) == 0 {
+		return nil, false
+	}
+
+	objects = appobjects.New()
+	isComplete = true
+	for _, name := range databases {
+		pages, err := image(nil), errTooLarge
+		if m.bytesBetween(r.first-1, r.Last) <= maxInventoriedLog {
+			pages, err = r.image(name)
+		}
+		if err == nil && examine != nil {
+			examine(pages)
+		}
+
+		switch {
+		case errors.Is(err, errTooLarge):
+			err = objects.AddKubernetes(r.writes(name))
+			m.IsTooLargeToList = m.IsTooLargeToList || errors.Is(err, sqlite.ErrNoTable)
+		case err != nil:
+		case m.IsIncusOrLXD():
+			err = objects.AddGlobal(pages)
+		default:
+			err = objects.Add(pages, prose.If(len(databases) > 1, "%s.", name))
+		}
+		isComplete = isComplete && err == nil
+	}
+	return objects, isComplete
+}
+
+func IfComplete(objects *appobjects.Inventory, isComplete bool) *appobjects.Inventory {
+	if !isComplete {
+		return nil
+	}
+	return objects
+}
+
+// DumpedObjects returns the objects in db.bin, nil if it cannot be read.
+func (m *Model) DumpedObjects() *appobjects.Inventory {
+	if !m.IsIncusOrLXD() || m.File(m.DumpName()) == nil {
+		return nil
+	}
+	return IfComplete(m.InventoryOf(replay{m: m, usesDump: true, first: 1}, nil))
+}
+
+// LoggedObjects returns the objects as of the first gap in the log, nil if they cannot be read.
+func (m *Model) LoggedObjects() *appobjects.Inventory {
+	r, ok := m.ReplayUpTo(AtEnd)
+	if !ok {
+		return nil
+	}
+	return IfComplete(m.InventoryOf(r, nil))
+}
+
+// RepairedObjects returns the objects in the best directory that the member's own files give, nil if they cannot be read.
+func (m *Member) RepairedObjects() *appobjects.Inventory {
+	dir := m.Best
+	if dir == nil || len(dir.Donors) > 0 {
+		return nil
+	}
+	r := replay{m: m.Model, usesDump: dir.Dump != nil, first: 1, Last: dir.End}
+	if dir.Base != nil {
+		r.first = dir.Base.Index + 1
+	}
+	if dir.Base != nil && dir.Dump == nil {
+		r.base = &SnapshotView{File: m.Path(dir.Base.Data.Name.File), Data: dir.Base.Data.Snapshot}
+	}
+	return IfComplete(m.InventoryOf(r, nil))
+}
+
+// SalvagedObjects applies all readable entries, also those after gaps. Unless isConsistent, the result only proves that its objects existed.
+func (m *Model) SalvagedObjects() (objects *appobjects.Inventory, isConsistent bool) {
+	r, ok := m.ReplayUpTo(AtEnd)
+	if !ok {
+		r = replay{m: m, first: 1}
+	}
+	r.Last = m.Log.End
+	r.tail = View{m}.UnprovenTail()
+
+	passesCheck := true
+	objects, isComplete := m.InventoryOf(r, func(pages image) {
+		_, err := sqlite.Checkpointed(pages, nil)
+		passesCheck = passesCheck && err == nil
+		if len(pages) > 0 { // SQLite reads nothing if the size in the header is from another moment
+			binary.BigEndian.PutUint32(pages[28:], uint32(len(pages)/ondisk.ServerPage))
+		}
+	})
+	return objects, isComplete && passesCheck
+}
+
+// CountObjects returns the numbers by kind. Those of Incus and LXD always start with the instances.
+func (m *Model) CountObjects(objects *appobjects.Inventory) []analyze.ObjectCount {
+	if objects == nil {
+		return nil
+	}
+	counts := objects.Counts()
+	if m.IsIncusOrLXD() {
+		counts[appobjects.Instance] += 0
+		delete(counts, appobjects.RowKind)
+	}
+	return lists.Map(slices.SortedFunc(maps.Keys(counts), appobjects.CompareKinds), func(kind string) analyze.ObjectCount {
+		return analyze.ObjectCount{Kind: kind, Count: counts[kind]}
+	})
+}
+
+func CountOf(counts []analyze.ObjectCount, kind string) int {
+	return lists.First(counts, func(c analyze.ObjectCount) bool { return c.Kind == kind }).Count
+}

@@ -1,0 +1,117 @@
+package checks
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// CheckTwin reports a node whose history differs from that of another node, and whose data does not. It runs after the other node checks.
+func CheckTwin(m *state.Model) check.Problems {
+	if m.Twin == nil {
+		return nil
+	}
+	return check.Problems{check.New("LWG201", m.Name(), append(m.PositionEvidence(), m.RowsEvidence()...),
+		"Its history differs from that of %s, but their rows, definitions and accounts are equal, so there is nothing to choose. "+
+			"It joins by SST, because an IST needs one history.", m.Twin.Name()).With(check.NeedsResync)}
+}
+
+// differentRowsProblem describes two nodes that differ although they have committed the same seqnos.
+func differentRowsProblem(a, b *state.Model, files []string) check.Problem {
+	const mostNamed = 3
+	named := files[:min(len(files), mostNamed)]
+	tables := lists.Map(named, func(file string) string {
+		return fmt.Sprintf("%s (%s)", ondisk.TableOf(file), describeTableDifference(a, b, file))
+	})
+	if more := len(files) - len(named); more > 0 {
+		tables = append(tables, prose.Count(more, "more table"))
+	}
+
+	var evidence []analyze.Evidence
+	for _, m := range []*state.Model{a, b} {
+		if _, isRead := m.Digests.Tables[files[0]]; isRead || !m.NeverHad(files[0]) {
+			evidence = append(evidence, m.Whole(m.Layout.DataFile(files[0]), "its committed rows")...)
+		}
+	}
+	p := check.New("LWG015", "", evidence,
+		"%s and %s have committed the same seqnos, but their rows differ in %s. A write without replication leaves that, or an IST after the "+
+			"bootstrap of a node that was behind. Galera does not notice it. diff --tables --rows shows the rows. You must choose a side.",
+		a.Name(), b.Name(), prose.Join(tables))
+	p.Title = "The nodes have different rows at the same position"
+
+	places := ondisk.TablesOf(files)
+	if columns := state.ChangedColumns(a, b, files[0]); len(columns) > 0 {
+		places = append(columns, places[1:]...)
+	}
+	p.Lead = "The nodes have different rows in " + state.BriefList(places) + "."
+	return p.With(check.Diverges)
+}
+
+func describeTableDifference(a, b *state.Model, file string) string {
+	x, isOnA := a.Digests.Tables[file]
+	y, isOnB := b.Digests.Tables[file]
+	switch columns := state.ChangedColumns(a, b, file); {
+	case !isOnA && !isOnB:
+		return "only on " + prose.Either(slices.Contains(a.Digests.Skipped, file), a.Name(), b.Name())
+	case len(columns) > 0:
+		return "equal keys, with other values of " + state.BriefList(columns)
+	case !isOnA:
+		return fmt.Sprintf("only on %s, with %s", b.Name(), prose.Count(y.Rows, "row"))
+	case !isOnB:
+		return fmt.Sprintf("only on %s, with %s", a.Name(), prose.Count(x.Rows, "row"))
+	case x.Columns != y.Columns:
+		return "other columns, as during a rolling schema upgrade"
+	}
+	return fmt.Sprintf("%s on %s, %s on %s", prose.Count(x.Rows, "row"), a.Name(), prose.Number(y.Rows), b.Name())
+}
+
+// checkBackfill reports added columns that the nodes have filled with different values.
+func checkBackfill(g *state.Group) check.Problems {
+	for _, a := range g.Nodes {
+		b := lists.First(g.Nodes, func(o *state.Model) bool { return len(g.Relation(a, o).Backfilled) > 0 })
+		if b == nil {
+			continue
+		}
+
+		p := check.New("LWG202", "", append(a.RowsEvidence(), b.RowsEvidence()...),
+			"%s and %s have the same keys, but other values of %s. When ALTER TABLE adds a column, each node computes its default for the "+
+				"existing rows by itself. diff --node %[1]s --node %[2]s --tables --rows shows the values. A node that is behind may differ too.",
+			a.Name(), b.Name(), state.BriefList(g.Relation(a, b).Backfilled))
+		p.Lead = "A schema change left different values of " + state.BriefList(g.Backfilled()) + " on the nodes."
+		return check.Problems{p}
+	}
+	return nil
+}
+
+// checkUncomparedTables names the tables that a comparison of the rows has left out.
+func checkUncomparedTables(g *state.Group) check.Problems {
+	var skipped, unreadable []string
+	var evidence []analyze.Evidence
+	for _, m := range g.Nodes {
+		if slices.ContainsFunc(g.Nodes, func(o *state.Model) bool { return g.HasDigests[[2]*state.Model{m, o}] }) {
+			skipped = append(skipped, m.Digests.Skipped...)
+			unreadable = append(unreadable, m.Digests.Unreadable...)
+			evidence = append(evidence, m.Whole(m.Layout.SystemFile("ibdata1"), "data dictionary")...)
+		}
+	}
+	if len(skipped)+len(unreadable) == 0 {
+		return nil
+	}
+
+	list := func(files []string) string {
+		return state.BriefList(lists.Map(slices.Compact(slices.Sorted(slices.Values(files))), ondisk.TableOf))
+	}
+	return check.Problems{check.New("LWG203", "", evidence, "%s%sThe other InnoDB tables were compared. diff --tables has no size limit.",
+		prose.If(len(skipped) > 0, "The rows of %s did not fit into the %d MiB that are read of each node. ", list(skipped), analyze.MaxComparedBytes>>20),
+		prose.If(len(unreadable) > 0, "The rows of %s could not be read exactly on every node. ", list(unreadable)))}
+}
+
+func checkRecordedDifference(g *state.Comparison, m *state.Model) check.Problems {
+	return check.DifferentRows(m.Node, state.NodesOf(g.Nodes))
+}

@@ -1,0 +1,44 @@
+package checks
+
+import (
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
+	"github.com/lastwrite/lastwrite/analyze/internal/check"
+)
+
+// checkUnusableAhead reports a node that cannot be continued from, and whose state file or
+// write-set cache shows transactions that no usable node has. The ranking ignores such a
+// node, so an older one wins.
+func checkUnusableAhead(g *state.Group) (found check.Problems) {
+	usable := g.Usable()
+	for _, m := range g.Nodes {
+		if len(usable) == 0 || m.IsPrimary() || !m.HadOwnData() || slices.ContainsFunc(usable, func(o *state.Model) bool { return HasAllWritesOf(g, o, m) }) {
+			continue
+		}
+		found = append(found, check.New("LWG090", "", m.ConditionEvidence(),
+			"%s cannot be used (%s), and it may have committed transactions that no other node has. "+
+				"Keep its directory, and look for its missing files before you continue.", m.Name(), m.Why).
+			On(m.Name()).With(check.MayBeAhead|state.UnusableAhead).LossUnknown(m.Name()+" is unusable and may have been ahead"))
+	}
+	return found
+}
+
+// HasAllWritesOf reports whether o holds every transaction that the files of the unusable node m show.
+func HasAllWritesOf(g *state.Group, o, m *state.Model) bool {
+	rejected := uint64(0)
+	if m.Condition == state.Inconsistent {
+		rejected = 1 // the write set on which it lost the vote
+	}
+	if r := g.Relation(m, o); m.UUID != o.UUID || r.A.Data()+r.AMay > rejected {
+		return false
+	}
+	end, known := m.LastShownSeqno()
+	if !known { // only a later view without it shows that it was behind
+		_, name := m.Self()
+		view := o.LastView()
+		return o.Span.Floor.Reaches(end) && name != "" && view != nil && !slices.ContainsFunc(view.Members, m.MayBe)
+	}
+	beyond := m.Cache.Tally(o.Span.Floor.FirstUnproven(), end)
+	return beyond.Data()+beyond.Unknown <= rejected
+}

@@ -1,0 +1,27 @@
+package plans
+
+import (
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/steps/step"
+)
+
+// flushJoiners writes what the nodes have received by SST to their disks. rsync does not, and a second
+// power failure would leave them with zeroed files (LWG162). later is that of their starts.
+func flushJoiners(actions []nodeAction, later bool) (out []recovery.Action) {
+	for _, a := range actions {
+		h := a.Host()
+		if a.Kept || a.Idle || h.Remote() || h.Together() {
+			continue
+		}
+		line := "sync"
+		if h.Mount == "" { // else the host does not have that path
+			line = recovery.Line("sync -f %s", h.Data) + " || sync"
+		}
+		out = append(out, do.Run{
+			Text: line, Later: later, Does: "flush the received files to disk", Short: "flush to disk",
+			Why: "do this once the node is Synced. Until then, a power failure can destroy them",
+		}.With(step.Prepares).On(h))
+	}
+	return out
+}

@@ -1,0 +1,83 @@
+package ondisk
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/audit"
+)
+
+// Testify implements audit.Directory. It states what was read, and uses nothing that the judge has concluded.
+func (h *Host) Testify(cluster string) (t audit.Testimony) {
+	t.IsShared = len(h.Parts)+len(h.Orphans) > 1
+	p := lists.First(h.Parts, func(p *Part) bool { return p.Name == cluster })
+	if p == nil {
+		return t
+	}
+
+	for name := range h.Sizes {
+		t.WasRecovered = t.WasRecovered || strings.Contains(name, analyze.Aside)
+	}
+	t.Epoch = uint64(max(p.Entry.Epoch, 0))
+	for _, name := range slices.Sorted(slices.Values(p.Stored)) {
+		if table := h.Tables[name]; table != nil && table.Known {
+			t.Tables = append(t.Tables, audit.Table{Table: name, Commits: uint64(max(table.Whole, 0))})
+		}
+	}
+
+	// A recovery empties the node list or writes a position, and has accounted for the members by then.
+	isAsCrashed := len(p.Entry.Nodes) > 0 && !provider.HasPosition(p.State)
+	if p.View != nil && p.View.Complete && isAsCrashed {
+		t.ID = provider.ProcessID(p.View.MyUUID)
+		t.Views = make([]audit.View, 1)
+		for _, member := range p.View.Members {
+			t.Views[0].Members = append(t.Views[0].Members, audit.Member{ID: provider.ProcessID(member.UUID), Commits: true})
+		}
+	}
+	if !provider.HasHistory(p.State) {
+		return t
+	}
+
+	t.History = p.State.UUID.String()
+	t.Overwrites = p.loggedOverwrites(t.History)
+	if run, isClean := p.RunBeforeArrival(); isClean {
+		t.LeftAt = run.Stopped.UnixMilli()
+	}
+
+	if p.Cache == nil || p.Cache.UUID != t.History {
+		return t
+	}
+	t.Entries = provider.Entries(p.Cache.Own)
+	t.WithoutTID = uint64(len(p.Cache.WithoutTID))
+	for e := range p.Cache.Own.Range(p.Cache.First, p.Cache.Last) {
+		if e.TOI() {
+			t.WithoutTID++
+		}
+	}
+
+	// grastate.dat may be edited or damaged, so it counts only where the gcache ends too. After a crash
+	// only the TIDs are witnesses: the position in shared memory can be ahead of the tables.
+	t.HasLeft = provider.HasPosition(p.State) && p.View == nil
+	if t.HasLeft && p.Cache.Last == p.State.Seqno {
+		t.Witnesses = []audit.Witness{{Source: audit.StateFile, Index: uint64(p.State.Seqno)}}
+	}
+	return t
+}
+
+// loggedOverwrites returns the recent state transfers that took the node to a lower position in its present history.
+func (p *Part) loggedOverwrites(history string) (overwrites []audit.Overwrite) {
+	h := p.Host
+	for _, o := range h.Overwrites() {
+		isOldAt := func(now time.Time) bool { return now.Sub(LoggedTime(o.Line)) >= audit.OverwriteNotice }
+		facts := h.Node.Observed.Facts
+		isOld := isOldAt(LoggedTime(h.Journal.Lines[len(h.Journal.Lines)-1])) || facts != nil && isOldAt(facts.Time)
+		if o.OldSeqno > 0 && o.NewUUID == history && !isOld && !h.Node.MayHaveRecoveredSince(LoggedTime(o.Line)) {
+			overwrites = append(overwrites, audit.Overwrite{Source: audit.ServerLog, From: uint64(o.OldSeqno), WithoutTID: uint64(p.CachedWithoutTID())})
+		}
+	}
+	return overwrites
+}
