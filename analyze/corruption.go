@@ -58,14 +58,3 @@ func (n *Node) CorruptionFinding(nodes []*Node) Finding {
 	}
 	return f
 }
-
-// reportCorruption adds the finding for each running node, unless a check of its database has found the damage itself.
-func (c *Cluster) reportCorruption() {
-	for _, n := range lists.Where(c.Nodes, (*Node).HasLoggedCorruption) {
-		hasError := slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.Node == n.Name && f.isError() })
-		isReported := hasError && n.System == "cowsql" // only that family checks the database of a running server
-		if n.Observed.IsUp() && !isReported {
-			c.Findings = append(c.Findings, n.CorruptionFinding(c.Nodes))
-		}
-	}
-}

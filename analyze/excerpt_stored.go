@@ -2,7 +2,6 @@ package analyze
 
 import (
 	"bytes"
-	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
@@ -43,9 +42,9 @@ func (e *Excerpt) Stored() StoredExcerpt {
 		return new(string(content))
 	}
 	return StoredExcerpt{
-		System: e.system, Name: e.Name, Input: e.Input, Path: e.Path, Dir: e.dir, Host: e.Host, Origin: e.Origin, Listing: e.Listing,
-		State: text(e.State), View: text(e.View), Log: e.usedLines(), Status: e.Status, Facts: e.facts,
-		Pasted: e.Pasted, TextFiles: e.textFiles, IsHost: e.isHost, IsNamedByFile: e.isNamedByFile, IsWholeText: e.isWholeText,
+		System: e.System, Name: e.Name, Input: e.Input, Path: e.Path, Dir: e.Dir, Host: e.Host, Origin: e.Origin, Listing: e.Listing,
+		State: text(e.State), View: text(e.View), Log: e.usedLines(), Status: e.Status, Facts: e.Facts,
+		Pasted: e.Pasted, TextFiles: e.TextFiles, IsHost: e.IsHost, IsNamedByFile: e.IsNamedByFile, IsWholeText: e.IsWholeText,
 	}
 }
 
@@ -59,7 +58,7 @@ func (e *Excerpt) usedLines() (used []string) {
 		isUsed[strings.TrimSpace(string(line))] = true
 	}
 	isQuoted := map[int64]bool{}
-	if excerpt := excerptOfText(e.system, "", e.Log); excerpt != nil {
+	if excerpt := ExcerptOfText(e.System, "", e.Log); excerpt != nil {
 		for _, line := range excerpt.Lines {
 			isQuoted[line.Offset] = line.Text != ""
 		}
@@ -77,41 +76,4 @@ func (e *Excerpt) usedLines() (used []string) {
 		return []string{""} // there was a log
 	}
 	return used
-}
-
-// An ExcerptSource is a StoredSource that may have excerpts.
-type ExcerptSource interface {
-	StoredExcerpts() []StoredExcerpt
-}
-
-// storedExcerpts returns the excerpts of a stored source that the systems know.
-func storedExcerpts(src Source, number int, systems []System, o Options) (out []*found) {
-	stored, ok := src.(ExcerptSource)
-	if !ok {
-		return nil
-	}
-	for _, s := range stored.StoredExcerpts() {
-		i := slices.IndexFunc(systems, func(sys System) bool { return sys.Name() == s.System })
-		if i >= 0 && (o.System == "" || o.System == s.System) {
-			out = append(out, &found{system: systems[i], source: number, candidate: Candidate{Dir: "."}, stored: &StoredNode{Name: s.Name}, excerpt: s.excerpt(number)})
-		}
-	}
-	return out
-}
-
-func (s *StoredExcerpt) excerpt(input int) *Excerpt {
-	e := &Excerpt{
-		Path: s.Path, Input: input, Host: s.Host, Origin: s.Origin, Pasted: s.Pasted, Listing: s.Listing, Status: s.Status,
-		dir: s.Dir, textFiles: s.TextFiles, isHost: s.IsHost, isNamedByFile: s.IsNamedByFile, isWholeText: s.IsWholeText, facts: s.Facts,
-	}
-	if s.State != nil {
-		e.State = []byte(*s.State)
-	}
-	if s.View != nil {
-		e.View = []byte(*s.View)
-	}
-	if s.Log != nil {
-		e.Log = []byte(strings.Join(s.Log, "\n") + "\n")
-	}
-	return e
 }

@@ -22,12 +22,12 @@ func Quote(node string, at parse.Span, quote string) []Evidence {
 	return []Evidence{{Span: at, Node: node, Quote: quote}}
 }
 
-// maxQuoted is how many pieces of damage a finding quotes.
-const maxQuoted = 8
+// MaxQuoted is how many pieces of damage a finding quotes.
+const MaxQuoted = 8
 
 // QuoteDamage quotes the first pieces of a list of damage.
 func QuoteDamage(node string, list []parse.Damage) []Evidence {
-	return Gather(list[:min(len(list), maxQuoted)], func(d parse.Damage) []Evidence { return Quote(node, d.Span, d.Quote()) })
+	return Gather(list[:min(len(list), MaxQuoted)], func(d parse.Damage) []Evidence { return Quote(node, d.Span, d.Quote()) })
 }
 
 // Gather returns what get returns for each element of a list, in one list.

@@ -11,8 +11,8 @@ import (
 // FingerprintBytes is how much of the start of a file a fingerprint covers.
 const FingerprintBytes = 16384
 
-// fingerprint returns the first of some files that has content, and the SHA-256 of its start. Both are "" without one.
-func fingerprint(fsys fs.FS, dir string, files []string) (file, digest string) {
+// Fingerprint returns the first of some files that has content, and the SHA-256 of its start. Both are "" without one.
+func Fingerprint(fsys fs.FS, dir string, files []string) (file, digest string) {
 	for _, name := range files {
 		f, err := fsys.Open(path.Join(dir, name))
 		if err != nil {

@@ -6,14 +6,14 @@ import (
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 )
 
-// analyzeLog draws the conclusions from the stored lines, for a directory and for its bundle alike.
-func (o *Observation) analyzeLog(family string) {
+// AnalyzeLog draws the conclusions from the stored lines, for a directory and for its bundle alike.
+func (o *Observation) AnalyzeLog(family string) {
 	if o.Log == nil {
-		o.history = o.Last.history(family)
+		o.History = o.Last.history(family)
 		return
 	}
-	o.history = o.Log.History(family)
-	o.Last = lastRunOf(o.history)
+	o.History = o.Log.History(family)
+	o.Last = lastRunOf(o.History)
 }
 
 var runStates = map[startlog.State]RunState{
@@ -38,8 +38,8 @@ func lastRunOf(h *startlog.History) *LastRun {
 	return last
 }
 
-// failedBackup returns the run in the log of a donor's backup program, with its cause or else its first error; nil if it has neither.
-func failedBackup(h *startlog.History) *LastRun {
+// FailedBackup returns the run in the log of a donor's backup program, with its cause or else its first error; nil if it has neither.
+func FailedBackup(h *startlog.History) *LastRun {
 	if run := lastRunOf(h); run != nil && run.Cause != nil {
 		return run
 	}
@@ -58,7 +58,7 @@ func causeOf(c *startlog.Cause) *Cause {
 	}
 }
 
-func laterRun(a, b *LastRun) *LastRun {
+func LaterRun(a, b *LastRun) *LastRun {
 	if b == nil || a != nil && !b.End.After(a.End) {
 		return a
 	}
@@ -86,7 +86,7 @@ func (r *LastRun) history(family string) *startlog.History {
 		a.State = startlog.Stopped
 	}
 	if r.Error != "" {
-		a.Error = &startlog.Quote{Text: r.Error, File: r.File, Time: r.End, Answer: pageOf(family, r.Error)}
+		a.Error = &startlog.Quote{Text: r.Error, File: r.File, Time: r.End, Answer: PageOf(family, r.Error)}
 	}
 	if r.PeerCause != nil {
 		a.JoinFailures = []*startlog.Cause{r.PeerCause.logged(family, r.File)}
@@ -101,7 +101,7 @@ func (c *Cause) logged(family, file string) *startlog.Cause {
 	}
 	page := &catalogue.Page{ID: c.ID}
 	if page.ID == "" {
-		page.ID = pageOf(family, c.Quote).ID
+		page.ID = PageOf(family, c.Quote).ID
 	}
 	if c.BlamesPeers {
 		page.Stages = catalogue.Connecting
@@ -110,7 +110,7 @@ func (c *Cause) logged(family, file string) *startlog.Cause {
 	return &startlog.Cause{Quote: quote, Clause: c.Clause, Fix: c.Fix, Probable: c.Probable}
 }
 
-func pageOf(family, line string) *catalogue.Page {
+func PageOf(family, line string) *catalogue.Page {
 	if found := catalogue.FindIn(family, line); len(found) > 0 {
 		return found[0]
 	}

@@ -9,6 +9,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
+	"github.com/lastwrite/lastwrite/internal/kit/secret"
+	"github.com/lastwrite/lastwrite/parse"
 )
 
 // An Observation is what is known of a node's server, as opposed to its data. Bundles store it.
@@ -49,9 +52,9 @@ type Observation struct {
 	// IsFarBehind says that the server answers, and has yet to receive much of what its peers have.
 	IsFarBehind bool `json:"-"`
 
-	history          *startlog.History
-	stuck            string // see MarkStuck
-	isDirectoryEmpty bool   // in the copy of its host, so the node's position is from its log
+	History          *startlog.History `json:"-"`
+	Stuck            string            `json:"-"` // see MarkStuck
+	IsDirectoryEmpty bool              `json:"-"` // in the copy of its host, so the node's position is from its log
 }
 
 // A RunState is the state of a server at the end of its log. A killed server logs nothing,
@@ -93,14 +96,14 @@ type Cause struct {
 	BlamesPeers bool `json:"blames_peers,omitempty"`
 }
 
-func (o *Observation) evidence() nodestate.Evidence {
+func (o *Observation) Evidence() nodestate.Evidence {
 	if o.IsAuxiliary {
 		return nodestate.Evidence{Stopped: o.Stopped, Facts: &nodestate.Facts{Holds: o.Holds()}}
 	}
-	e := nodestate.Evidence{Running: o.Running, Opened: o.Opened, Preparing: o.Preparing, Stopped: o.Stopped, Facts: o.Facts, Settings: o.Settings, Log: o.history}
+	e := nodestate.Evidence{Running: o.Running, Opened: o.Opened, Preparing: o.Preparing, Stopped: o.Stopped, Facts: o.Facts, Settings: o.Settings, Log: o.History}
 	e.PeerChangesSchema = o.PeerChangesSchema
 	e.PeerIsBusy = o.PeerIsBusy
-	e.Stuck = o.stuck
+	e.Stuck = o.Stuck
 	if e.Log == nil {
 		e.Log = o.Last.history("")
 	}
@@ -109,61 +112,61 @@ func (o *Observation) evidence() nodestate.Evidence {
 
 // NodeState returns what the server is doing.
 func (o *Observation) NodeState() nodestate.State {
-	e := o.evidence()
+	e := o.Evidence()
 	return e.State()
 }
 
 // NeedsStop reports whether the server has to be stopped before a command to start it has any effect.
 func (o *Observation) NeedsStop() bool {
-	e := o.evidence()
+	e := o.Evidence()
 	return e.NeedsStop()
 }
 
 // AwaitsCluster reports whether the server was seen in a start that has not joined a cluster.
 func (o *Observation) AwaitsCluster() bool {
 	state := o.NodeState()
-	return o.Running && state.IsStarting() && state != nodestate.Receiving && o.history.Last().Reached < startlog.Joined
+	return o.Running && state.IsStarting() && state != nodestate.Receiving && o.History.Last().Reached < startlog.Joined
 }
 
 // IsOfLastStart reports whether a line of the server's logs was written since its last start began.
 func (o *Observation) IsOfLastStart(file string, offset int64) bool {
-	return o.history.Last().HasBegunBy(file, offset)
+	return o.History.Last().HasBegunBy(file, offset)
 }
 
 // HasRunSinceRestoredView reports whether the server's current run began with the restoration of a crashed Primary Component.
 func (o *Observation) HasRunSinceRestoredView() bool {
-	return o.history.Last().Mentions("promote to primary component")
+	return o.History.Last().Mentions("promote to primary component")
 }
 
 // IsStalled reports whether a running server did not answer a query of its database, and no overload explains that.
 func (o *Observation) IsStalled() bool {
-	e := o.evidence()
+	e := o.Evidence()
 	return e.IsStalled()
 }
 
 // WasVotedOut reports whether the log shows that the server left its cluster as inconsistent, and has not served since.
-func (o *Observation) WasVotedOut() bool { return o.history.WasVotedOut() }
+func (o *Observation) WasVotedOut() bool { return o.History.WasVotedOut() }
 
 // HasRestoredView reports whether the log shows that the last Primary Component was restored after a crash, and not forced.
-func (o *Observation) HasRestoredView() bool { return o.history.HasRestoredView() }
+func (o *Observation) HasRestoredView() bool { return o.History.HasRestoredView() }
 
 // OnlyFailedSinceShutdown reports whether the log shows a clean shutdown, and after it only starts that cannot have applied a write set.
 func (o *Observation) OnlyFailedSinceShutdown() bool {
-	return o.OnlyStartedSinceShutdown() && len(o.history.FailedStarts()) > 0
+	return o.OnlyStartedSinceShutdown() && len(o.History.FailedStarts()) > 0
 }
 
 // OnlyStartedSinceShutdown is OnlyFailedSinceShutdown, also for starts that still wait or were cancelled.
 func (o *Observation) OnlyStartedSinceShutdown() bool {
-	served := o.history.Served()
-	if served == nil || served.State != startlog.Stopped || len(o.history.Attempts) == 1 {
+	served := o.History.Served()
+	if served == nil || served.State != startlog.Stopped || len(o.History.Attempts) == 1 {
 		return false
 	}
-	return !slices.ContainsFunc(o.history.Attempts[1:], func(a *startlog.Attempt) bool { return a.Reached >= startlog.Received })
+	return !slices.ContainsFunc(o.History.Attempts[1:], func(a *startlog.Attempt) bool { return a.Reached >= startlog.Received })
 }
 
 // HasUnfinishedTransfer reports whether a start since the server last served got a donor, but not all of its data.
 func (o *Observation) HasUnfinishedTransfer() bool {
-	return slices.ContainsFunc(o.history.FailedStarts(), func(a *startlog.Attempt) bool {
+	return slices.ContainsFunc(o.History.FailedStarts(), func(a *startlog.Attempt) bool {
 		return a.Reached == startlog.Transferring || a.Reached == startlog.Streaming
 	})
 }
@@ -180,10 +183,10 @@ func (o *Observation) AbortedAhead(position string) bool {
 
 // startedWithoutDonor reports whether a start since the server last served matches, and none of them got a donor.
 func (o *Observation) startedWithoutDonor(matches func(*startlog.Attempt) bool) bool {
-	if o.history == nil {
+	if o.History == nil {
 		return false
 	}
-	starts := lists.Where(o.history.Attempts, func(a *startlog.Attempt) bool { return !a.WasUp })
+	starts := lists.Where(o.History.Attempts, func(a *startlog.Attempt) bool { return !a.WasUp })
 	gotDonor := func(a *startlog.Attempt) bool { return a.Reached >= startlog.Transferring }
 	return slices.ContainsFunc(starts, matches) && !slices.ContainsFunc(starts, gotDonor)
 }
@@ -226,9 +229,9 @@ func (o *Observation) IsUp() bool { return o.Running && o.NodeState().IsUp() }
 // Stored returns the observation as a bundle keeps it. withoutNames has no effect: findings rest on the log, so it gets pseudonyms like all evidence.
 func (o *Observation) Stored(withoutNames bool) Observation {
 	stored := *o
-	stored.LooksRunning, stored.history = false, nil
+	stored.LooksRunning, stored.History = false, nil
 	stored.IsAuxiliary = false
-	stored.stuck = ""
+	stored.Stuck = ""
 	stored.PeerChangesSchema = false
 	stored.PeerIsBusy = false
 	stored.IsFarBehind = false
@@ -286,4 +289,71 @@ func (o *Observation) RanAfterReading(other *Observation) bool {
 		return t.Add(-time.Duration(host.UTCOffset) * time.Second)
 	}
 	return !inUTC(o.Last.End, o.Facts).Before(inUTC(other.Facts.Time, other.Facts).Truncate(time.Second))
+}
+
+// WasStoppedCleanly reports whether the log shows that the last run that served was shut down, and that all later starts failed.
+func (o *Observation) WasStoppedCleanly() bool {
+	served := o.History.Served()
+	return served != nil && served.State == startlog.Stopped && len(o.History.FailedStarts()) == len(o.History.Attempts)-1
+}
+
+// JournalLog is the name of the systemd journal in Host.Logs.
+const JournalLog = "journal"
+
+// ExcerptOfLogs returns the evidence of the last starts in a history, nil if there are no lines.
+func ExcerptOfLogs(family string, logs *loghistory.History, secrets *secret.Set) *startlog.Excerpt {
+	lines := startlog.ReadLatest(logs, secrets)
+	if len(lines) == 0 {
+		return nil
+	}
+	return startlog.NewHistory(family, lines).Excerpt()
+}
+
+func ExcerptOfText(family, name string, text []byte) *startlog.Excerpt {
+	var logs loghistory.History
+	logs.Set(loghistory.InMemory(name, text), false)
+	excerpt := ExcerptOfLogs(family, &logs, &secret.Set{})
+	if excerpt != nil { // no file shows whether earlier damage was repaired
+		excerpt.Corruptions = slices.DeleteFunc(excerpt.Corruptions, func(c startlog.Corruption) bool { return !c.IsCurrent })
+	}
+	return excerpt
+}
+
+// ServesAlone reports whether the server answered that it runs without replication.
+func (o *Observation) ServesAlone() bool {
+	e := o.Evidence()
+	return e.ServesAlone()
+}
+
+// CommitBlocker returns what keeps a server that has a quorum from committing, or nil.
+func (o *Observation) CommitBlocker() *nodestate.Cause {
+	e := o.Evidence()
+	return e.CommitBlocker()
+}
+
+// WitnessPremise returns the premise that a running node serves, according to its reply, its unit and its log.
+func (n *Node) WitnessPremise() Premise {
+	claim := WitnessesAgree.Of(n.Name)
+	e := n.Observed.Evidence()
+	var evidence []Evidence
+	if said := e.Witnesses(); len(said) > 0 {
+		evidence = Quote(n.Name, parse.Span{File: ".", Field: "server"}, strings.Join(said, "; "))
+	}
+
+	switch gaps := HealthEvidence(n)[0].CheckService(); {
+	case len(gaps) == 0:
+		return claim.Shown(n.Name+" serves ("+strings.Join(e.Witnesses(), "; ")+")", evidence)
+	case gaps[0].IsUnseen, !e.Running:
+		return claim.Unknown(gaps.String(), evidence...)
+	default:
+		return claim.Contradicted(gaps.String(), evidence...)
+	}
+}
+
+// ServesApart reports whether a Galera server answered that its Primary Component has no other member, while another of the nodes serves.
+func (n *Node) ServesApart(nodes []*Node) bool {
+	e := n.Observed.Evidence()
+	return e.IsOnlyMember() && slices.ContainsFunc(nodes, func(peer *Node) bool {
+		return peer != n && peer.Observed.IsUp() && peer.Observed.State() == StateServing
+	})
 }

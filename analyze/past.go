@@ -76,7 +76,7 @@ func (e PastEvent) IsLongAgo() bool {
 	}
 
 	seen := &e.Node.Observed
-	times := []time.Time{seen.history.Last().End}
+	times := []time.Time{seen.History.Last().End}
 	if seen.Last != nil {
 		times = append(times, seen.Last.End)
 	}
@@ -148,9 +148,9 @@ func (n *Node) MayHaveRecoveredSince(logged time.Time) bool {
 	})
 }
 
-// hasSettledLeftover reports whether a finished script has set a directory aside, and so has stated what it has. A later
+// HasSettledLeftover reports whether a finished script has set a directory aside, and so has stated what it has. A later
 // script appends a time to its name. After an unfinished one, it may have the only copy of writes.
-func (n *Node) hasSettledLeftover(l Leftover) bool {
+func (n *Node) HasSettledLeftover(l Leftover) bool {
 	hasName := func(dir string) bool { return strings.HasPrefix(l.Name, path.Base(dir)) }
 	makers := lists.Where(n.records(), func(r nodestate.Record) bool { return slices.ContainsFunc(r.Aside, hasName) })
 	isUnfinished := func(r nodestate.Record) bool { return r.Finished.IsZero() }

@@ -146,7 +146,7 @@ func (o *Observation) HasRunSince(earlier *Observation) bool {
 	}
 
 	// A log without a start proves nothing: it may have been rotated since one.
-	if o.Last == nil || earlier.Last == nil || !o.history.Last().HasStartLine() {
+	if o.Last == nil || earlier.Last == nil || !o.History.Last().HasStartLine() {
 		return false
 	}
 	return o.Last.Start.Equal(earlier.Last.Start)

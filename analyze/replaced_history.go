@@ -59,8 +59,8 @@ func (n *Node) replacementEvent() PastEvent {
 // HasLostHistory reports whether a new history has recently replaced the node's data, and may lack it, as after the bootstrap of an empty node.
 func (n *Node) HasLostHistory() bool { return n.mayHaveLostWrites() && !n.formerHistory().IsYounger }
 
-// reportReplacedHistories reports each history that only the logs still know.
-func (c *Cluster) reportReplacedHistories() {
+// ReportReplacedHistories reports each history that only the logs still know.
+func (c *Cluster) ReportReplacedHistories() {
 	replaced := lists.Where(c.Nodes, func(n *Node) bool { return n.replacement() != nil })
 	for _, old := range lists.Distinct(replaced, func(n *Node) string { return n.replacement().OldUUID }) {
 		nodes := lists.Where(replaced, func(n *Node) bool { return n.replacement().OldUUID == old })

@@ -23,8 +23,8 @@ type rowDifference struct {
 	sides   map[*Node]sideSet
 }
 
-// openDifferences returns the differences that the nodes may still have.
-func openDifferences(nodes []*Node) (open []*rowDifference) {
+// OpenDifferences returns the differences that the nodes may still have.
+func OpenDifferences(nodes []*Node) (open []*rowDifference) {
 	nodes = lists.Where(nodes, func(n *Node) bool { return n.Member != "no" && n.Role != "arbitrator" && !n.Observed.IsAuxiliary })
 
 	var all []*rowDifference

@@ -2,12 +2,16 @@ package analyze
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/diagnosis/health"
+	"github.com/lastwrite/lastwrite/internal/format/loghistory"
+	"github.com/lastwrite/lastwrite/parse/listing"
 )
 
 // A Candidate is a directory that a System claims to be able to read.
@@ -168,39 +172,62 @@ type Scattered interface {
 
 var release = regexp.MustCompile(`^\d+\.\d+\.\d+$`)
 
-// takes reports whether forecasts of a family can be made for a server.
-func takes(s System, server string) bool {
+// Takes reports whether forecasts of a family can be made for a server.
+func Takes(s System, server string) bool {
 	return slices.ContainsFunc(s.Servers(), func(x string) bool {
 		return strings.EqualFold(x, server) || release.MatchString(x) && release.MatchString(server)
 	})
 }
 
-// of returns the options for one family: Server is for those that take it.
-func (o Options) of(s System) Options {
-	if !takes(s, o.Server) {
+// Of returns the options for one family: Server is for those that take it.
+func (o Options) Of(s System) Options {
+	if !Takes(s, o.Server) {
 		o.Server = ""
 	}
 	return o
 }
 
-// checkServer refuses a Server that means nothing to any of the families that
-// were found.
-func (o Options) checkServer(all []*found) error {
-	if o.Server == "" || len(all) == 0 {
-		return nil
-	}
-	var known []string
-	for _, f := range all {
-		if takes(f.system, o.Server) {
-			return nil
+// A NameReader is a family for which the names of files are evidence.
+type NameReader interface {
+	// HasOnlyNames reports whether a directory has the names of its data files, and none of their content.
+	HasOnlyNames(Listing) bool
+}
+
+// HasOnlyNames reports whether the excerpt is a data directory whose files are empty, and not a text.
+func (e *Excerpt) HasOnlyNames() bool {
+	hasSize := func(f listing.File) bool { return f.Size >= 0 }
+	isDirectory := !e.Pasted && e.Listing != nil && e.Log == nil
+	return isDirectory && len(e.Listing.Files) > 0 && !slices.ContainsFunc(e.Listing.Files, hasSize)
+}
+
+// An EmptyFinder is a System that knows an empty data directory by the option files of its host.
+type EmptyFinder interface {
+	FindEmpty(fsys fs.FS) (Candidate, bool)
+}
+
+// An ArbitratorFinder is a System with a kind of member that needs no files.
+type ArbitratorFinder interface{ Arbitrator() Candidate }
+
+// A LoggedReading says where its server logs. It is asked before Finish.
+type LoggedReading interface{ LogPlaces() loghistory.Places }
+
+// A LogReader is a LoggedReading whose evidence includes what the logs say about earlier runs.
+type LogReader interface{ ReadLogs(*loghistory.History) }
+
+// A Configurable system reads the place of its data from the configuration files of a machine.
+type Configurable interface {
+	// ConfiguredDirectory returns the absolute path of the data directory, which need not exist; "" if no server of the family is configured.
+	ConfiguredDirectory(machine fs.FS) (dir, product string)
+}
+
+// HealthEvidence returns the nodes of one cluster as the rule for "healthy" and "confirmed" sees them.
+func HealthEvidence(nodes ...*Node) []health.Member {
+	return lists.Map(nodes, func(n *Node) health.Member {
+		e := n.Observed.Evidence()
+		e.Node = n.Name
+		return health.Member{
+			Evidence: e, Family: n.System, IsFarBehind: n.Observed.IsFarBehind,
+			ServesApart: n.ServesApart(nodes), HasLoggedCorruption: n.HasLoggedCorruption(),
 		}
-		line := fmt.Sprintf("%s accepts %s", f.system.Name(), strings.Join(f.system.Servers(), ", "))
-		if len(f.system.Servers()) == 0 {
-			line = fmt.Sprintf("no forecast for %s depends on the server version; omit the flag", f.system.Name())
-		}
-		if !slices.Contains(known, line) {
-			known = append(known, line)
-		}
-	}
-	return fmt.Errorf("--server %s: %s\nit takes a version; to read hosts, use lastwrite collect --ssh", o.Server, strings.Join(known, "; "))
+	})
 }

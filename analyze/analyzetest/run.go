@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
@@ -69,7 +70,7 @@ func (n Nodes) Run(t testing.TB, systems []analyze.System, o analyze.Options) []
 	for _, name := range slices.Sorted(maps.Keys(n)) {
 		sources = append(sources, Source{name, n[name]})
 	}
-	result, err := analyze.Run(t.Context(), sources, systems, o)
+	result, err := pipeline.Run(t.Context(), sources, systems, o)
 	require.NoError(t, err)
 	require.Empty(t, result.Problems)
 	require.Empty(t, result.Empty)

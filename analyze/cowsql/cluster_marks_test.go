@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
@@ -29,7 +30,7 @@ func TestMarks(t *testing.T) {
 			sources = append(sources, analyzetest.Source{Node: name + "/" + n.Name, Dir: os.DirFS(n.Path)})
 		}
 	}
-	result, err := analyze.Run(t.Context(), sources, []analyze.System{System{}}, analyze.Options{})
+	result, err := pipeline.Run(t.Context(), sources, []analyze.System{System{}}, analyze.Options{})
 	require.NoError(t, err)
 	cards := lists.Map(result.Read, func(n analyze.ReadNode) *state.Card { return state.NewCard(n.Node) })
 	require.Greater(t, len(cards), 30)
@@ -47,7 +48,7 @@ func TestMarks(t *testing.T) {
 func TestTooManyCopies(t *testing.T) {
 	node := fixtures.Open(t, "cowsql", "clean-stop").Nodes[0]
 	sources := []analyze.Source{analyzetest.Source{Node: "copy", Dir: os.DirFS(node.Path)}}
-	result, err := analyze.Run(t.Context(), sources, []analyze.System{System{}}, analyze.Options{})
+	result, err := pipeline.Run(t.Context(), sources, []analyze.System{System{}}, analyze.Options{})
 	require.NoError(t, err)
 	copies := slices.Repeat(result.Clusters[0].Nodes, 501)
 	_, err = System{}.Judge(t.Context(), copies, analyze.Options{})

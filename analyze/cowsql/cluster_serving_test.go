@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
@@ -44,7 +45,7 @@ func collected(n int, files fstest.MapFS, reply *nodestate.Reply) *collectedHost
 
 func judgeHosts(t *testing.T, o analyze.Options, hosts ...analyze.Source) analyze.Cluster {
 	t.Helper()
-	result, err := analyze.Run(t.Context(), hosts, systems.All(), o)
+	result, err := pipeline.Run(t.Context(), hosts, systems.All(), o)
 	require.NoError(t, err)
 	require.Len(t, result.Clusters, 1)
 	analyzetest.AssertProofs(t, result.Clusters)

@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 )
@@ -49,7 +50,7 @@ func judgeBundles(t *testing.T, dirs map[string]fstest.MapFS, edit func(evidence
 	var sources []analyze.Source
 	for _, name := range slices.Sorted(maps.Keys(dirs)) {
 		source := analyzetest.Source{Node: name, Dir: dirs[name]}
-		alone, err := analyze.Run(t.Context(), []analyze.Source{source}, systems.All(), analyze.Options{})
+		alone, err := pipeline.Run(t.Context(), []analyze.Source{source}, systems.All(), analyze.Options{})
 		require.NoError(t, err)
 		read := alone.Read[0]
 
@@ -61,7 +62,7 @@ func judgeBundles(t *testing.T, dirs map[string]fstest.MapFS, edit func(evidence
 		require.NoError(t, err)
 		sources = append(sources, storedSource{source, []analyze.StoredNode{{System: "cowsql", Name: name, Candidate: read.Candidate, Evidence: evidence}}})
 	}
-	result, err := analyze.Run(t.Context(), sources, systems.All(), analyze.Options{})
+	result, err := pipeline.Run(t.Context(), sources, systems.All(), analyze.Options{})
 	require.NoError(t, err)
 	return result.Clusters[0]
 }
@@ -171,7 +172,7 @@ func TestUncommittedTransactionUnderTheLeadersRecoveryEntry(t *testing.T) {
 
 func TestReadingNoticesThatAServerHasClosedASegment(t *testing.T) {
 	dir := afterEdit(1, 5, editedLog(2, 20))
-	result, err := analyze.Run(t.Context(), []analyze.Source{analyzetest.Source{Node: "n1", Dir: dir}}, systems.All(), analyze.Options{})
+	result, err := pipeline.Run(t.Context(), []analyze.Source{analyzetest.Source{Node: "n1", Dir: dir}}, systems.All(), analyze.Options{})
 	require.NoError(t, err)
 	assert.False(t, result.Read[0].HasLostFiles())
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 )
 
 // A text is an input that holds one pasted text.
@@ -33,7 +34,7 @@ func pasted(t *testing.T, texts ...text) *analyze.Cluster {
 	for _, x := range texts {
 		sources = append(sources, x)
 	}
-	result, err := analyze.Run(context.Background(), sources, []analyze.System{cowsql.System{}}, analyze.Options{})
+	result, err := pipeline.Run(context.Background(), sources, []analyze.System{cowsql.System{}}, analyze.Options{})
 	require.NoError(t, err)
 	require.Empty(t, result.Problems)
 	require.Len(t, result.Clusters, 1)

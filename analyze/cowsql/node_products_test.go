@@ -11,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 )
 
@@ -46,7 +47,7 @@ func TestSingleMicroK8sIsNotNamedAfterItsDirectories(t *testing.T) {
 		files["failure-domain"] = file([]byte("1"))
 		source := unnamedSource{analyzetest.Source{Node: ".", Dir: below(dir, files)}}
 
-		result, err := analyze.Run(t.Context(), []analyze.Source{source}, systems.All(), analyze.Options{})
+		result, err := pipeline.Run(t.Context(), []analyze.Source{source}, systems.All(), analyze.Options{})
 		require.NoError(t, err)
 		assert.Equal(t, "server", result.Clusters[0].Nodes[0].Name, dir)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 )
@@ -38,7 +39,7 @@ func cluster(t *testing.T, n2 fstest.MapFS) analyze.Cluster {
 		sources = append(sources, analyzetest.Source{Node: name, Dir: d})
 	}
 	slices.SortFunc(sources, func(a, b analyze.Source) int { return int(a.Name()[1]) - int(b.Name()[1]) })
-	result, err := analyze.Run(t.Context(), sources, systems.All(), analyze.Options{})
+	result, err := pipeline.Run(t.Context(), sources, systems.All(), analyze.Options{})
 	require.NoError(t, err)
 	require.Len(t, result.Clusters, 1)
 	return result.Clusters[0]

@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
@@ -160,7 +161,7 @@ func TestBackupIsInstalled(t *testing.T) {
 		if tt.live != nil {
 			sources = append(sources, analyzetest.Source{Node: "host", Dir: tt.live})
 		}
-		result, err := analyze.Run(t.Context(), sources, systems.All(), analyze.Options{})
+		result, err := pipeline.Run(t.Context(), sources, systems.All(), analyze.Options{})
 		require.NoError(t, err)
 		require.Len(t, result.Clusters, 1, name)
 		analyzetest.AssertProofs(t, result.Clusters)
@@ -234,7 +235,7 @@ func TestRestoreIntoTheSnapChecksThatThereIsOne(t *testing.T) {
 	saved["logs/lxd.log"] = file(nil)
 	for host, isChecked := range map[string]bool{"": true, "systemd": false} {
 		sources := []analyze.Source{backupSource{analyzetest.Source{Node: "monday", Dir: below("lxd", saved)}}}
-		result, err := analyze.Run(t.Context(), sources, systems.All(), analyze.Options{Host: host})
+		result, err := pipeline.Run(t.Context(), sources, systems.All(), analyze.Options{Host: host})
 		require.NoError(t, err)
 		require.Equal(t, "lxd", result.Clusters[0].Product)
 		assert.Equal(t, isChecked, strings.Contains(allCommands(result.Clusters[0].Plans[0]), "test -d /var/snap/lxd/common"), host)
@@ -246,7 +247,7 @@ func TestSidesOfAForkNameTheirRows(t *testing.T) {
 	for _, n := range fixtures.Open(t, "cowsql", "split-brain-two-recoveries").Nodes {
 		sources = append(sources, analyzetest.Source{Node: n.Name, Dir: os.DirFS(n.Path)})
 	}
-	result, err := analyze.Run(t.Context(), sources, systems.All(), analyze.Options{})
+	result, err := pipeline.Run(t.Context(), sources, systems.All(), analyze.Options{})
 	require.NoError(t, err)
 	assert.Subset(t, result.Clusters[0].ObjectLosses, []analyze.ObjectLoss{
 		{Plan: "continue-from-n1", Effect: analyze.ObjectDisappears, Kind: "row", Table: "kv", Count: 6},

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
@@ -24,7 +25,7 @@ func analysed(t *testing.T, c *fixtures.Case, o analyze.Options) (map[string]*an
 	for _, n := range c.Nodes {
 		sources = append(sources, analyzetest.Source{Node: n.Name, Dir: os.DirFS(n.Path)})
 	}
-	result, err := analyze.Run(t.Context(), sources, systems.All(), o)
+	result, err := pipeline.Run(t.Context(), sources, systems.All(), o)
 	require.NoError(t, err)
 	require.Empty(t, result.Problems)
 	nodes := map[string]*analyze.Node{}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
@@ -48,7 +49,7 @@ func TestUnreadFile(t *testing.T) {
 					sources = append(sources, s)
 				}
 			}
-			r, err := analyze.Run(t.Context(), sources, systems.All(), analyze.Options{})
+			r, err := pipeline.Run(t.Context(), sources, systems.All(), analyze.Options{})
 			require.NoError(t, err, f.Name())
 			assert.NotEmpty(t, r.Clusters, f.Name())
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 )
 
 // TestStateFilesOfSeveralClusters: state files in folders of their own are of several
@@ -32,7 +33,7 @@ func TestStateFilesOfSeveralClusters(t *testing.T) {
 				last := int(dir[len(dir)-1] - '0')
 				files[dir+"/grastate.dat"] = &fstest.MapFile{Data: fmt.Appendf(nil, "# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   %d\nsafe_to_bootstrap: 0\n", uuid, 100+last)}
 			}
-			result, err := analyze.Run(t.Context(), []analyze.Source{analyze.Folder{Dir: files}}, []analyze.System{galera.System{}}, analyze.Options{})
+			result, err := pipeline.Run(t.Context(), []analyze.Source{analyze.Folder{Dir: files}}, []analyze.System{galera.System{}}, analyze.Options{})
 			require.NoError(t, err)
 			var got []string
 			for _, c := range result.Clusters {

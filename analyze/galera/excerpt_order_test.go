@@ -11,13 +11,14 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 func answerToText(t *testing.T, paste string) (analyze.Cluster, analyze.Answer) {
 	t.Helper()
 	sources := []analyze.Source{text(paste)}
-	result, err := analyze.Run(context.Background(), sources, []analyze.System{galera.System{}}, analyze.Options{})
+	result, err := pipeline.Run(context.Background(), sources, []analyze.System{galera.System{}}, analyze.Options{})
 	require.NoError(t, err)
 	require.Len(t, result.Clusters, 1)
 

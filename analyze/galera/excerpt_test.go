@@ -14,6 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 )
 
 // A text is an input that holds one pasted text.
@@ -83,7 +84,7 @@ func TestPastedStateFiles(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			result, err := analyze.Run(context.Background(), []analyze.Source{text(tt.text)}, []analyze.System{galera.System{}}, analyze.Options{})
+			result, err := pipeline.Run(context.Background(), []analyze.Source{text(tt.text)}, []analyze.System{galera.System{}}, analyze.Options{})
 			require.NoError(t, err)
 			require.Empty(t, result.Problems)
 			require.Len(t, result.Clusters, 1)
@@ -127,7 +128,7 @@ func TestSentStateFiles(t *testing.T) {
 		for name, content := range files {
 			f.files[name] = &fstest.MapFile{Data: []byte(content)}
 		}
-		result, err := analyze.Run(context.Background(), []analyze.Source{f}, []analyze.System{galera.System{}}, analyze.Options{})
+		result, err := pipeline.Run(context.Background(), []analyze.Source{f}, []analyze.System{galera.System{}}, analyze.Options{})
 		require.NoError(t, err)
 		require.Len(t, result.Clusters, 1, want)
 		var names []string
@@ -153,7 +154,7 @@ func TestPastedDataDirectory(t *testing.T) {
 		"grastate.dat\nib_logfile0\n":                                             "", // the list may go on
 		"sys\nmysql\ngrastate.dat\nib_logfile0\ngalera.cache\n":                   "", // so may one in the order of time
 	} {
-		result, err := analyze.Run(context.Background(), []analyze.Source{text(listing)}, []analyze.System{galera.System{}}, analyze.Options{})
+		result, err := pipeline.Run(context.Background(), []analyze.Source{text(listing)}, []analyze.System{galera.System{}}, analyze.Options{})
 		require.NoError(t, err)
 		require.Len(t, result.Clusters, 1, listing)
 		var ids []string

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
@@ -45,7 +46,7 @@ func (m maker) withJournal(lines string) maker {
 	for i, line := range slices.Collect(strings.Lines(lines)) {
 		source.journal = append(source.journal, journalStart.Add(time.Duration(i)*time.Second).Format(time.RFC3339)+" host "+line...)
 	}
-	result, err := analyze.Run(m.t.Context(), []analyze.Source{source}, []analyze.System{System{}}, analyze.Options{})
+	result, err := pipeline.Run(m.t.Context(), []analyze.Source{source}, []analyze.System{System{}}, analyze.Options{})
 	require.NoError(m.t, err)
 	require.Len(m.t, result.Read, 1)
 	m.Node.Observed = result.Read[0].Node.Observed

@@ -6,6 +6,7 @@ import (
 	"testing/fstest"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 )
 
@@ -16,7 +17,7 @@ func Example() {
 		text := fmt.Sprintf("# GALERA saved state\nversion: 2.1\nuuid:    5ee99582-bb8d-11e2-b8e3-23de375c1d30\nseqno:   %d\nsafe_to_bootstrap: 0\n", seqno)
 		return fstest.MapFS{"grastate.dat": &fstest.MapFile{Data: []byte(text)}}
 	}
-	result, err := analyze.Run(context.Background(), []analyze.Source{
+	result, err := pipeline.Run(context.Background(), []analyze.Source{
 		analyze.Folder{Node: "db1", Dir: state(1711)},
 		analyze.Folder{Node: "db2", Dir: state(1713)},
 	}, systems.All(), analyze.Options{})

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -34,7 +35,7 @@ func runOnHosts(t *testing.T, nodes analyzetest.Nodes, o analyze.Options, isIdle
 		sources = append(sources, hostDirectory{analyzetest.Source{Node: name, Dir: nodes[name]}, isIdle})
 	}
 
-	result, err := analyze.Run(t.Context(), sources, systems.All(), o)
+	result, err := pipeline.Run(t.Context(), sources, systems.All(), o)
 	require.NoError(t, err)
 	return result.Clusters
 }
@@ -56,7 +57,7 @@ func TestTheCheckOnAHostAccusesNoMoreThanADeepRun(t *testing.T) {
 	for _, name := range fixtures.Sample(fixtures.Cases("galera"), 3) {
 		nodes, _ := analyzetest.Case(t, "galera", name)
 
-		found := damagedTables(runOnHosts(t, nodes, analyze.Options{PageBudget: analyze.NewPageBudget(time.Hour)}, always))
+		found := damagedTables(runOnHosts(t, nodes, analyze.Options{PageBudget: pipeline.NewPageBudget(time.Hour)}, always))
 		if len(found) > 0 {
 			assert.Subset(t, damagedTables(runOnHosts(t, nodes, analyze.Options{Deep: true}, always)), found, name)
 		}
@@ -71,7 +72,7 @@ func TestTheCheckOnAHostNeedsTimeAndAnIdleDirectory(t *testing.T) {
 	alone := analyzetest.Memory(map[string]fstest.MapFS{name: dir})
 
 	run := func(budget time.Duration, isIdle func() bool) (found []string, isUnchecked bool) {
-		clusters := runOnHosts(t, alone, analyze.Options{PageBudget: analyze.NewPageBudget(budget), Choose: name}, isIdle)
+		clusters := runOnHosts(t, alone, analyze.Options{PageBudget: pipeline.NewPageBudget(budget), Choose: name}, isIdle)
 		fate := lists.First(clusters[0].Plans[0].Fates, func(f analyze.NodeFate) bool { return f.Node == name })
 		return damagedTables(clusters), fate.IsUnchecked
 	}

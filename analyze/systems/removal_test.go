@@ -21,6 +21,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
@@ -114,7 +115,7 @@ func answersWithout(t *testing.T, nodes analyzetest.Nodes, r *removal) []analyze
 			sources = append(sources, source)
 		}
 	}
-	result, err := analyze.Run(t.Context(), sources, systems.All(), analyze.Options{})
+	result, err := pipeline.Run(t.Context(), sources, systems.All(), analyze.Options{})
 	require.NoError(t, err)
 	for i := range result.Clusters {
 		c := &result.Clusters[i]

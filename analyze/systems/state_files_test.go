@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
@@ -145,7 +146,7 @@ func TestFolderWithoutDataFiles(t *testing.T) {
 			}
 
 			sources := []analyze.Source{analyzetest.Source{Node: "n1", Dir: files}}
-			result, err := analyze.Run(t.Context(), sources, systems.All(), analyze.Options{System: tt.system})
+			result, err := pipeline.Run(t.Context(), sources, systems.All(), analyze.Options{System: tt.system})
 			require.NoError(t, err)
 
 			assert.Equal(t, tt.want, lists.Map(result.Clusters, func(c analyze.Cluster) string { return c.System }))

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
@@ -27,7 +28,7 @@ type analysis struct {
 	choice     *choice.Choice
 	inputs     []*pathlist.Input
 	described  []report.Input // in the same order
-	result     *analyze.Result
+	result     *pipeline.Result
 	document   *report.Document
 	incomplete bool
 	undecided  error // lists the backups of which a restore needs one, nil if there is no such choice
@@ -85,8 +86,8 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 	if err != nil {
 		return nil, err
 	}
-	run := func(deep bool) (*analyze.Result, error) {
-		return analyze.Run(ctx, lists.Map(a.inputs, (*pathlist.Input).Source), systems.All(), analyze.Options{
+	run := func(deep bool) (*pipeline.Result, error) {
+		return pipeline.Run(ctx, lists.Map(a.inputs, (*pathlist.Input).Source), systems.All(), analyze.Options{
 			System: o.System, Server: o.Server, Lost: o.Lost, Running: o.Running, Deep: deep, Choose: o.Choose, Host: host,
 			Product: o.product, RanksOnly: o.rows == memberRows, SkipsUsage: o.skipsUsage || o.rows == noRows,
 			Names: o.names, Omitted: a.choice.Omitted, Target: target, SkipsTable: o.skipsTable, Onto: o.restoreTargets(),
@@ -95,7 +96,7 @@ func analyse(ctx context.Context, env Env, args []argument, o *inputOptions) (_ 
 		})
 	}
 	if o.beforeAnalysis != nil {
-		o.beforeAnalysis(a, func() (*analyze.Result, error) { return run(false) })
+		o.beforeAnalysis(a, func() (*pipeline.Result, error) { return run(false) })
 	}
 	result, err := run(o.Deep)
 	if err == nil && o.addPorts(result.Clusters) { // only the files have the ports

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
@@ -56,9 +57,9 @@ func judge(t *testing.T, b *bundle.Bundle, what string) {
 		sources = append(sources, &pathlist.StoredInput{Input: in, From: from, Number: i})
 	}
 	start := time.Now()
-	_, err := analyze.Run(t.Context(), sources, systems.All(), analyze.Options{})
+	_, err := pipeline.Run(t.Context(), sources, systems.All(), analyze.Options{})
 	if err != nil {
-		require.ErrorIs(t, err, analyze.ErrEvidence)
+		require.ErrorIs(t, err, pipeline.ErrEvidence)
 	}
 	require.Less(t, time.Since(start), 30*time.Second, what[:min(len(what), 2000)])
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
@@ -95,7 +96,7 @@ func (a *analysis) openFiles(ctx context.Context, env Env, command string, steps
 }
 
 // canSupplyDatabase reports whether a plan needs the rows of a database, and the unopened archives of "collect --data" have them.
-func (a *analysis) canSupplyDatabase(result *analyze.Result) bool {
+func (a *analysis) canSupplyDatabase(result *pipeline.Result) bool {
 	plans := analyze.Gather(result.Clusters, func(c analyze.Cluster) []analyze.Plan { return c.Plans })
 	isPlaceholder := func(p analyze.Part) bool { return p.Node == "" && p.Data == nil }
 	needsRows := slices.ContainsFunc(plans, func(p analyze.Plan) bool {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/report/escape"
@@ -42,7 +43,7 @@ func complete(env Env, root *cobra.Command) {
 		"server":  servers(),
 		"system":  familyCompletions(),
 	}
-	reads := map[string]func(*analyze.Result) []cobra.Completion{
+	reads := map[string]func(*pipeline.Result) []cobra.Completion{
 		"choose": nodeNames, "node": nodeNames, "not-in": nodeNames, "running": nodeNames,
 		"cluster": clusterIDs, "lost": missingMembers, "plan": planIDs,
 	}
@@ -124,7 +125,7 @@ func completeFormat(names []string) cobra.CompletionFunc {
 
 // completeFromNodes offers names that are in the nodes of the paths on
 // the command line. Large archives are left out: to unpack them takes too long.
-func completeFromNodes(env Env, names func(*analyze.Result) []cobra.Completion) cobra.CompletionFunc {
+func completeFromNodes(env Env, names func(*pipeline.Result) []cobra.Completion) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, given []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if cmd.Name() == "repair" && len(given) > 0 {
 			given = given[1:] // the plan file
@@ -157,24 +158,24 @@ func printableCompletion(c cobra.Completion) cobra.Completion {
 	return strings.Join(lists.Map(strings.SplitN(c, "\t", 2), escape.Text), "\t")
 }
 
-func planIDs(r *analyze.Result) []cobra.Completion {
+func planIDs(r *pipeline.Result) []cobra.Completion {
 	plans := analyze.Gather(r.Clusters, func(c analyze.Cluster) []analyze.Plan { return c.Plans })
 	return lists.Distinct(plans, func(p analyze.Plan) string { return cobra.CompletionWithDesc(p.ID, p.Title) })
 }
 
 // nodeNames offers each node once, also one of several clusters. Who is most
 // recent is not said: that takes more than a quick look.
-func nodeNames(r *analyze.Result) []cobra.Completion {
+func nodeNames(r *pipeline.Result) []cobra.Completion {
 	nodes := analyze.Gather(r.Clusters, func(c analyze.Cluster) []*analyze.Node { return c.Nodes })
 	return lists.Distinct(nodes, func(n *analyze.Node) string { return cobra.CompletionWithDesc(n.Name, n.System+", "+n.Path) })
 }
 
-func clusterIDs(r *analyze.Result) []cobra.Completion {
+func clusterIDs(r *pipeline.Result) []cobra.Completion {
 	return lists.Map(r.Clusters, func(c analyze.Cluster) string {
 		return cobra.CompletionWithDesc(c.ID, fmt.Sprintf("%s, %d nodes", strings.TrimSpace(c.Product+" "+c.Name), len(c.Nodes)))
 	})
 }
 
-func missingMembers(r *analyze.Result) []cobra.Completion {
+func missingMembers(r *pipeline.Result) []cobra.Completion {
 	return analyze.Gather(r.Clusters, func(c analyze.Cluster) []string { return c.Verdict.Missing })
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/previous"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
@@ -91,7 +92,7 @@ type inputOptions struct {
 
 	beforeReading func(activity string, bytes int64) // gets the size of each pass over an input
 	// beforeAnalysis runs when the inputs are open. shallow analyzes them without Deep.
-	beforeAnalysis func(a *analysis, shallow func() (*analyze.Result, error))
+	beforeAnalysis func(a *analysis, shallow func() (*pipeline.Result, error))
 }
 
 func (o *inputOptions) addFlags(f *pflag.FlagSet) {

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -32,7 +33,7 @@ func TestTextsShowProgress(t *testing.T) {
 	list, err := pathlist.Open(t.Context(), []pathlist.Path{{Path: filepath.Dir(file)}}, pathlist.Options{Progress: func(int) source.Progress { return shown }})
 	require.NoError(t, err)
 	defer list.Close()
-	_, err = analyze.Run(context.Background(), []analyze.Source{list.Inputs[0]}, systems.All(), analyze.Options{})
+	_, err = pipeline.Run(context.Background(), []analyze.Source{list.Inputs[0]}, systems.All(), analyze.Options{})
 	require.NoError(t, err)
 	assert.Equal(t, int64(1000*len(line)), shown.read)
 	assert.Equal(t, shown.started, shown.ended)

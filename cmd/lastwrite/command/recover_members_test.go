@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/report/script"
 )
@@ -24,7 +25,7 @@ func TestNoScriptStopsAPrimaryNode(t *testing.T) {
 		Plan:   &analyze.Plan{Commands: []analyze.Command{stop}},
 		Replan: script.Replan{Collect: "lastwrite collect --ssh n1,n2", Source: "i", Decisions: "--choose n1"},
 	}
-	a := &analysis{result: &analyze.Result{Clusters: []analyze.Cluster{c}}}
+	a := &analysis{result: &pipeline.Result{Clusters: []analyze.Cluster{c}}}
 	var out strings.Builder
 	env := Env{Stdout: &out, Getenv: func(string) string { return "" }, Terminal: func(io.Writer) (int, bool) { return 0, false }}
 	require.NoError(t, a.requireNotServing(env, &c, r))

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/repair"
 )
@@ -31,7 +32,7 @@ func TestRepairDecidesNothingForTheOperator(t *testing.T) {
 		o := &repairOptions{}
 		c := &analyze.Cluster{Plans: []analyze.Plan{{ID: "a"}, {ID: "b"}}}
 		tt.change(o, c)
-		assert.Equal(t, tt.isRefused, o.refuseToDecide(&analysis{options: &o.inputOptions, result: &analyze.Result{}}, c, &c.Plans[1]) != nil, name)
+		assert.Equal(t, tt.isRefused, o.refuseToDecide(&analysis{options: &o.inputOptions, result: &pipeline.Result{}}, c, &c.Plans[1]) != nil, name)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/feature/tablediff"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
@@ -44,12 +45,14 @@ func newRowCheck(ctx context.Context, env Env, o *verifyOptions) *rowCheck {
 		return nil
 	}
 	c := &rowCheck{env: env, options: o, verdicts: map[rowPair]rowVerdict{}}
-	o.beforeAnalysis = func(a *analysis, shallow func() (*analyze.Result, error)) { c.precedePageCheck(ctx, a.inputs, shallow) }
+	o.beforeAnalysis = func(a *analysis, shallow func() (*pipeline.Result, error)) {
+		c.precedePageCheck(ctx, a.inputs, shallow)
+	}
 	return c
 }
 
 // precedePageCheck compares the rows first. That verifies their pages, so the page check reads only the others.
-func (c *rowCheck) precedePageCheck(ctx context.Context, inputs []*pathlist.Input, shallow func() (*analyze.Result, error)) {
+func (c *rowCheck) precedePageCheck(ctx context.Context, inputs []*pathlist.Input, shallow func() (*pipeline.Result, error)) {
 	isBundle := func(in *pathlist.Input) bool { return in.Stored != nil }
 	if len(analyze.Gather(inputs, galeraDirectories)) < 2 || slices.ContainsFunc(inputs, isBundle) {
 		return
@@ -65,7 +68,7 @@ func (c *rowCheck) precedePageCheck(ctx context.Context, inputs []*pathlist.Inpu
 		if dirs := galeraDirectories(in); len(dirs) > 0 {
 			in.KeepMemos()
 			in.Expect(ctx, source.UntilSwept, func(name string) bool {
-				return innodb.IsTablespace(name) && slices.ContainsFunc(dirs, func(d analyze.ChosenDirectory) bool { return pathlist.IsWithin(name, d.Dir) })
+				return innodb.IsTablespace(name) && slices.ContainsFunc(dirs, func(d pipeline.ChosenDirectory) bool { return pathlist.IsWithin(name, d.Dir) })
 			})
 		}
 	}
@@ -77,13 +80,13 @@ func (c *rowCheck) precedePageCheck(ctx context.Context, inputs []*pathlist.Inpu
 	}
 }
 
-func galeraDirectories(in *pathlist.Input) []analyze.ChosenDirectory {
+func galeraDirectories(in *pathlist.Input) []pipeline.ChosenDirectory {
 	dirs, _ := in.Chosen() // the analysis reports the error
-	return lists.Where(dirs, func(d analyze.ChosenDirectory) bool { return d.System == "galera" && in.BackupSet == nil })
+	return lists.Where(dirs, func(d pipeline.ChosenDirectory) bool { return d.System == "galera" && in.BackupSet == nil })
 }
 
 // addVerdicts goes by the members of the deep analysis, and compares those that have no verdict yet.
-func (c *rowCheck) addVerdicts(ctx context.Context, result *analyze.Result, v *verify.Result) error {
+func (c *rowCheck) addVerdicts(ctx context.Context, result *pipeline.Result, v *verify.Result) error {
 	for _, cluster := range result.Clusters {
 		for _, pair := range c.compare(ctx, cluster.Nodes, result) {
 			addRowVerdict(v, pair.names[0]+" and "+pair.names[1], c.verdicts[pair])
@@ -93,7 +96,7 @@ func (c *rowCheck) addVerdicts(ctx context.Context, result *analyze.Result, v *v
 }
 
 // compare returns the pairs of one cluster, each of which then has a verdict.
-func (c *rowCheck) compare(ctx context.Context, nodes []*analyze.Node, result *analyze.Result) (pairs []rowPair) {
+func (c *rowCheck) compare(ctx context.Context, nodes []*analyze.Node, result *pipeline.Result) (pairs []rowPair) {
 	members := lists.Where(nodes, func(n *analyze.Node) bool {
 		isCopyOfMember := n.BackupSet == nil && n.Member == "yes" && !n.Observed.Running
 		return n.System == "galera" && isCopyOfMember && !n.Bundled && n.Position.Bound != analyze.None

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
@@ -32,7 +33,7 @@ func (f *Folder) isArchiveOfServer(ctx context.Context, e *pathlist.Entry) bool 
 	archive.WithoutDigests()
 	archive.BackupSet = &analyze.BackupSet{}
 	sources = append(sources, archive)
-	result, err := analyze.Run(ctx, sources, systems.All(), analyze.Options{System: e.System()})
+	result, err := pipeline.Run(ctx, sources, systems.All(), analyze.Options{System: e.System()})
 	if err != nil || len(result.Clusters) != 1 {
 		return false
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
@@ -135,7 +136,7 @@ func placeOf(in *pathlist.Input) string {
 }
 
 // Notes names what could not be read or recognized. describe says what an input without a node holds.
-func (c *Choice) Notes(result *analyze.Result, describe func(*pathlist.Input) string) []report.Note {
+func (c *Choice) Notes(result *pipeline.Result, describe func(*pathlist.Input) string) []report.Note {
 	notes := slices.Clone(c.unread)
 	for _, e := range c.unused {
 		notes = append(notes, report.Note{Severity: pathlist.Severity(e.Path, result), Path: e.Path, Text: "not read: " + e.Defect.Text})

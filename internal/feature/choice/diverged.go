@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
@@ -37,6 +38,6 @@ func haveDiverged(ctx context.Context, copies []*pathlist.Entry) bool {
 		in.WithoutDigests()
 		sources = append(sources, in.Source())
 	}
-	result, err := analyze.Run(ctx, sources, systems.All(), analyze.Options{System: "cowsql"})
+	result, err := pipeline.Run(ctx, sources, systems.All(), analyze.Options{System: "cowsql"})
 	return err == nil && slices.ContainsFunc(result.Clusters, func(c analyze.Cluster) bool { return len(c.Histories) > 1 && !c.Verdict.Decided })
 }

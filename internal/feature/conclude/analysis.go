@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
@@ -14,7 +15,7 @@ import (
 // An Analysis is the result of analyze.Run with its inputs. It tells which files are at hand, and so which commands can run here.
 type Analysis struct {
 	Inputs []*pathlist.Input
-	Result *analyze.Result
+	Result *pipeline.Result
 	Others []analyze.Cluster // that were not selected; a plan may need their files
 }
 

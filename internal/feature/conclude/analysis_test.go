@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
@@ -21,7 +22,7 @@ func TestStepsThatNeedTheFilesOfABundle(t *testing.T) {
 	reading := []analyze.Step{{Parts: []analyze.Part{{Node: "a", File: "metadata1"}}}}
 	generating := []analyze.Step{{Parts: []analyze.Part{{}}}}
 	lacksData := func(in *pathlist.Input, steps []analyze.Step) bool {
-		a := &Analysis{Inputs: []*pathlist.Input{in}, Result: &analyze.Result{}}
+		a := &Analysis{Inputs: []*pathlist.Input{in}, Result: &pipeline.Result{}}
 		return a.BundleWithoutData(steps) != nil
 	}
 

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
@@ -25,7 +26,7 @@ const (
 // analyzed returns the analysis of the nodes of a case, each a directory that is at hand.
 func analyzed(t *testing.T, nodes analyzetest.Nodes) *Analysis {
 	t.Helper()
-	a := &Analysis{Result: &analyze.Result{Clusters: nodes.Run(t, systems.All(), analyze.Options{})}}
+	a := &Analysis{Result: &pipeline.Result{Clusters: nodes.Run(t, systems.All(), analyze.Options{})}}
 	for range nodes {
 		a.Inputs = append(a.Inputs, &pathlist.Input{})
 	}

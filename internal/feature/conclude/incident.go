@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/feature/incident"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
@@ -63,7 +64,7 @@ func (a *Analysis) comparisonWith(ctx context.Context, outage *Analysis) func(cl
 	if outage == nil || slices.ContainsFunc(a.Result.Read, isDirectory) {
 		return none
 	}
-	joint, err := analyze.Run(ctx, lists.Map(slices.Concat(outage.Inputs, a.Inputs), (*pathlist.Input).Source), systems.All(), analyze.Options{})
+	joint, err := pipeline.Run(ctx, lists.Map(slices.Concat(outage.Inputs, a.Inputs), (*pathlist.Input).Source), systems.All(), analyze.Options{})
 	if err != nil || len(joint.Read) != len(outage.Result.Read)+len(a.Result.Read) {
 		return none // the summary says that only positions were compared
 	}

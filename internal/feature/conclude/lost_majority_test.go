@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
@@ -18,7 +19,7 @@ func TestRecoveredMicroK8sForbidsItsLostHosts(t *testing.T) {
 	survivor.Observed.Facts = &nodestate.Facts{Records: []nodestate.Record{record}, Reply: &nodestate.Reply{State: nodestate.Serving}}
 
 	rulesFor := func(nodes ...*analyze.Node) []analyze.Command {
-		result := &analyze.Result{Clusters: []analyze.Cluster{{System: "cowsql", Product: "microk8s", Nodes: nodes}}}
+		result := &pipeline.Result{Clusters: []analyze.Cluster{{System: "cowsql", Product: "microk8s", Nodes: nodes}}}
 		(&conclusion{Analysis: &Analysis{Result: result}}).forbidLostHosts(&result.Clusters[0])
 		return result.Clusters[0].Never
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
@@ -26,7 +27,7 @@ func TestOnlyInstalledFilesNeedANewCopy(t *testing.T) {
 	} {
 		install := analyze.Command{Node: "n2", Spec: step.Step{Object: step.Object{Takes: "n2/file"}}, Work: &analyze.Work{}}
 		plan := &analyze.Plan{Steps: test.steps, Commands: []analyze.Command{install}}
-		result := &analyze.Result{Clusters: []analyze.Cluster{{Nodes: []*analyze.Node{serving, damaged}}}}
+		result := &pipeline.Result{Clusters: []analyze.Cluster{{Nodes: []*analyze.Node{serving, damaged}}}}
 		assert.ElementsMatch(t, test.want, (&Analysis{Result: result}).runningSources(&result.Clusters[0], plan), name)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
@@ -29,7 +30,7 @@ func TestNoScriptIsPromisedBeforeANecessaryStop(t *testing.T) {
 		h := recovery.NewHost(n.Name, test.product, "", "", "")
 		commands := recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: h}, {Op: recovery.Remove, Host: h, Path: h.Data + "/file"}})
 		plans := []analyze.Plan{{Commands: commands, Script: "lastwrite plan incident -o recover.sh"}}
-		result := &analyze.Result{Clusters: []analyze.Cluster{{System: test.system, Nodes: []*analyze.Node{n}, Plans: plans}}}
+		result := &pipeline.Result{Clusters: []analyze.Cluster{{System: test.system, Nodes: []*analyze.Node{n}, Plans: plans}}}
 
 		(&conclusion{Analysis: &Analysis{Result: result}}).withdrawOffers(&result.Clusters[0])
 		assert.Equal(t, test.needsStop, plans[0].StopFirst != "", name)

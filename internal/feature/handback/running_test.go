@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	node "github.com/lastwrite/lastwrite/analyze/galera"
 	family "github.com/lastwrite/lastwrite/analyze/manticore"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -20,7 +21,7 @@ import (
 func forkedHosts(t *testing.T) (long, short *analyze.Node) {
 	dirs, _ := fixtures.View(t, "manticore", "split-brain-every-type")
 	sources := []analyze.Source{analyzetest.Source{Node: "a", Dir: dirs["node3"]}, analyzetest.Source{Node: "b", Dir: dirs["node1"]}}
-	result, err := analyze.Run(t.Context(), sources, []analyze.System{family.System{}}, analyze.Options{})
+	result, err := pipeline.Run(t.Context(), sources, []analyze.System{family.System{}}, analyze.Options{})
 	require.NoError(t, err)
 	return result.Clusters[0].Nodes[0], result.Clusters[0].Nodes[1]
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
@@ -43,7 +44,7 @@ func assertSaved(t *testing.T, c *fixtures.Case) {
 	for _, n := range c.Nodes {
 		sources, paths = append(sources, analyzetest.Source{Node: n.Name, Dir: os.DirFS(n.Path)}), append(paths, n.Name+"="+n.Path)
 	}
-	result, err := analyze.Run(t.Context(), sources, systems.All(), analyze.Options{})
+	result, err := pipeline.Run(t.Context(), sources, systems.All(), analyze.Options{})
 	require.NoError(t, err)
 	analyzetest.AssertProofs(t, result.Clusters)
 	done := map[string]bool{}

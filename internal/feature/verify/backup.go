@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
@@ -213,7 +214,7 @@ func (v *Verifier) examineFiles(ctx context.Context, e *examination) error {
 		return e.examineUnrecognized(in.FS())
 	}
 	in.WithoutDigests()
-	result, err := analyze.Run(ctx, []analyze.Source{in}, systems.All(), v.Options)
+	result, err := pipeline.Run(ctx, []analyze.Source{in}, systems.All(), v.Options)
 	if err != nil {
 		return err
 	}

@@ -20,6 +20,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
@@ -114,7 +115,7 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, root string, read R
 
 // answer sends the nodes of the current request, and the end entry.
 func (a *agent) answer(ctx context.Context) error {
-	a.pages = analyze.NewPageBudget(a.CheckPages)
+	a.pages = pipeline.NewPageBudget(a.CheckPages)
 	var failure []byte
 	err := a.sendNodes(ctx)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 )
 
@@ -24,7 +25,7 @@ func SetAsideData(root, dir string) (original string, hasFiles bool) {
 	}
 	machine := os.DirFS(root)
 	home := serverstart.FollowLinks(machine, filepath.ToSlash(below))
-	if analyze.IsSetAsideByRestore(machine, home+analyze.Aside) {
+	if pipeline.IsSetAsideByRestore(machine, home+analyze.Aside) {
 		return "", false
 	}
 	if len(analyze.List(machine, home+analyze.Aside)) == 0 || !IsServerPlace(machine, home) || IsServerPlace(machine, path.Dir(home)) {

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -33,9 +34,9 @@ type StoredInput struct {
 }
 
 var (
-	_ analyze.DiagnosingSource = (*StoredInput)(nil)
-	_ analyze.ExcerptSource    = (*StoredInput)(nil)
-	_ analyze.StoredSource     = (*StoredInput)(nil)
+	_ pipeline.DiagnosingSource = (*StoredInput)(nil)
+	_ pipeline.ExcerptSource    = (*StoredInput)(nil)
+	_ analyze.StoredSource      = (*StoredInput)(nil)
 )
 
 // OpenBundle opens a path that is a bundle. The inputs are nil for every other.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/internal/format/sqldump"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
@@ -47,8 +48,8 @@ type Entry struct {
 	LinksTo    string         // of a symbolic link
 	Defect     *Defect        // why it cannot be opened as a directory or an archive
 
-	Directories []analyze.ChosenDirectory // of a data directory
-	Content     *Input                    // of an archive that was expanded
+	Directories []pipeline.ChosenDirectory // of a data directory
+	Content     *Input                     // of an archive that was expanded
 	// HasStateFile says that another directory has the state file of a node, and so is the remainder of a copy.
 	HasStateFile bool
 	// IsForeign says that a directory is a backup in a format that is not read. Defect names the format.
@@ -119,7 +120,7 @@ func (e *Entry) DataDir() string {
 	if e.Kind != DataDirectory {
 		return e.Member
 	}
-	current := e.Directories[max(0, slices.IndexFunc(e.Directories, func(d analyze.ChosenDirectory) bool { return !d.Stale }))]
+	current := e.Directories[max(0, slices.IndexFunc(e.Directories, func(d pipeline.ChosenDirectory) bool { return !d.Stale }))]
 	return path.Join(current.Dir, current.Data)
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
@@ -177,7 +178,7 @@ func (in *Input) serverPlace(dir string) (root, data string, isOwn bool) {
 // leftovers names the directories that recoveries have left next to a data directory. The analysis reads them through Parent.
 func (in *Input) leftovers(dir string) *analyze.Leftovers {
 	parent, own := filepath.Split(in.resolved(dir))
-	names := analyze.LeftoversIn(os.DirFS(filepath.Clean(parent)), ".", analyze.OriginalPath(own))
+	names := pipeline.LeftoversIn(os.DirFS(filepath.Clean(parent)), ".", analyze.OriginalPath(own))
 
 	var leftovers analyze.Leftovers
 	for _, name := range lists.Where(names, func(name string) bool { return name != own }) {

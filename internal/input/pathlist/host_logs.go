@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/internal/input/containerstart"
@@ -19,7 +20,7 @@ import (
 
 // HostLogs returns the journal and the container's log of the server of a data directory, from the copy of its host
 // or from this machine. machine is nil unless the directory is the own one of a server of this machine.
-func (in *Input) HostLogs(ctx context.Context, dir, product string, copied analyze.CopiedHost) (machine fs.FS, logs []loghistory.Log) {
+func (in *Input) HostLogs(ctx context.Context, dir, product string, copied pipeline.CopiedHost) (machine fs.FS, logs []loghistory.Log) {
 	if c := in.options.Container; c != nil {
 		return nil, []loghistory.Log{{Parts: []loghistory.Part{loghistory.InMemory(collect.ContainerLog, c.Log)}}}
 	}

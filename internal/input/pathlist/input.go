@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
@@ -48,7 +49,7 @@ type Input struct {
 	searchErr    error
 	isTruncated  bool // it has more than maxOtherFiles
 
-	chosen      []analyze.ChosenDirectory
+	chosen      []pipeline.ChosenDirectory
 	isolated    *Entry            // the only entry that it shows, or nil
 	assembled   *mariabackup.View // nil if the files are read as they are stored
 	withoutData collect.Place     // see Options.AdmitsMissingData
@@ -59,20 +60,20 @@ type Input struct {
 }
 
 var (
-	_ analyze.BackupSource     = (*Input)(nil)
-	_ analyze.ChoosingSource   = (*Input)(nil)
-	_ analyze.DataLessSource   = (*Input)(nil)
-	_ analyze.DiagnosingSource = (*Input)(nil)
-	_ analyze.Forecaster       = (*Input)(nil)
-	_ analyze.HostLogSource    = (*Input)(nil)
-	_ analyze.HostSource       = (*Input)(nil)
-	_ analyze.IdleSource       = (*Input)(nil)
-	_ analyze.NamedSource      = (*Input)(nil)
-	_ analyze.ObservingSource  = (*Input)(nil)
-	_ analyze.ServerDirectory  = (*Input)(nil)
-	_ analyze.SurroundedSource = (*Input)(nil)
-	_ analyze.TolerantSource   = (*Input)(nil)
-	_ analyze.WatchedSource    = (*Input)(nil)
+	_ analyze.BackupSource      = (*Input)(nil)
+	_ pipeline.ChoosingSource   = (*Input)(nil)
+	_ pipeline.DataLessSource   = (*Input)(nil)
+	_ pipeline.DiagnosingSource = (*Input)(nil)
+	_ pipeline.Forecaster       = (*Input)(nil)
+	_ pipeline.HostLogSource    = (*Input)(nil)
+	_ pipeline.HostSource       = (*Input)(nil)
+	_ pipeline.IdleSource       = (*Input)(nil)
+	_ pipeline.NamedSource      = (*Input)(nil)
+	_ analyze.ObservingSource   = (*Input)(nil)
+	_ pipeline.ServerDirectory  = (*Input)(nil)
+	_ pipeline.SurroundedSource = (*Input)(nil)
+	_ pipeline.TolerantSource   = (*Input)(nil)
+	_ pipeline.WatchedSource    = (*Input)(nil)
 )
 
 // Name implements analyze.Source.
@@ -166,7 +167,7 @@ func (in *Input) Choose(e *Entry, name string) {
 }
 
 // Chosen implements analyze.ChoosingSource.
-func (in *Input) Chosen() ([]analyze.ChosenDirectory, error) { return in.chosen, in.searchErr }
+func (in *Input) Chosen() ([]pipeline.ChosenDirectory, error) { return in.chosen, in.searchErr }
 
 // BackupSetOf implements analyze.BackupSource.
 func (in *Input) BackupSetOf(string) *analyze.BackupSet { return in.BackupSet }

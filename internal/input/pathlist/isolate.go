@@ -4,8 +4,8 @@ import (
 	"context"
 	"path"
 
-	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 )
@@ -31,8 +31,8 @@ func (e *Entry) Isolate(ctx context.Context, name string, assembly *mariabackup.
 	}
 	dirs := e.Directories
 	if e.Kind == ToolBackup { // an increment has a data directory only now
-		dirs, in.searchErr = analyze.FindDirectories(in, systems.All())
-		dirs = lists.Where(dirs, func(d analyze.ChosenDirectory) bool { return path.Join(d.Dir, d.Data) == e.Member })
+		dirs, in.searchErr = pipeline.FindDirectories(in, systems.All())
+		dirs = lists.Where(dirs, func(d pipeline.ChosenDirectory) bool { return path.Join(d.Dir, d.Data) == e.Member })
 	}
 	in.Choose(&Entry{Directories: dirs}, name)
 	return in, nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
@@ -56,7 +57,7 @@ func (l *List) Notes() []report.Note {
 
 // Severity rates an archive that contributed no node. It is an error if its name suggests
 // a member, and a warning while the analysis misses members or found nothing.
-func Severity(archive string, result *analyze.Result) analyze.Severity {
+func Severity(archive string, result *pipeline.Result) analyze.Severity {
 	switch {
 	case slices.ContainsFunc(result.Clusters, func(c analyze.Cluster) bool {
 		return slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return IsPeer(archive, n.Path) })

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
 	"github.com/lastwrite/lastwrite/internal/format/mydumper"
@@ -59,8 +60,8 @@ func (l *List) search(ctx context.Context, in *Input) {
 }
 
 func (s *search) addDataDirectories() {
-	var found []analyze.ChosenDirectory
-	found, s.searchErr = analyze.FindDirectories(s.Input, systems.All())
+	var found []pipeline.ChosenDirectory
+	found, s.searchErr = pipeline.FindDirectories(s.Input, systems.All())
 	byRoot := map[[2]string]*Entry{}
 	for _, d := range found {
 		data := path.Join(d.Dir, d.Data)

@@ -8,14 +8,15 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
 // UnreadFiles implements analyze.DiagnosingSource.
-func (in *Input) UnreadFiles() (files []analyze.UnreadFile) {
+func (in *Input) UnreadFiles() (files []pipeline.UnreadFile) {
 	if in.partial != nil {
-		files = append(files, analyze.UnreadFile{Path: ".", Cause: "the archive is incomplete"})
+		files = append(files, pipeline.UnreadFile{Path: ".", Cause: "the archive is incomplete"})
 	}
 	for _, s := range in.tree.Strangers() {
 		if s.Unread && !source.IsLink(s.Reason) { // the families ask for the targets of links
@@ -29,7 +30,7 @@ func (in *Input) UnreadFiles() (files []analyze.UnreadFile) {
 func (in *Input) DoWithout(name string) { in.tree.DoWithout(name) }
 
 // UnreadFiles implements analyze.DiagnosingSource. A bundle has them among its notes.
-func (s *StoredInput) UnreadFiles() (files []analyze.UnreadFile) {
+func (s *StoredInput) UnreadFiles() (files []pipeline.UnreadFile) {
 	root := path.Clean(s.Path())
 	isDirectory := s.From.Manifest.Inputs[s.Number].Kind == string(source.Directory)
 	for _, n := range s.From.Manifest.Notes {
@@ -45,15 +46,15 @@ func (s *StoredInput) UnreadFiles() (files []analyze.UnreadFile) {
 		}
 	}
 	// A parser's error is noted again for the directory of the node, or for the input.
-	return lists.Where(files, func(dir analyze.UnreadFile) bool {
-		return !dir.Denied || !slices.ContainsFunc(files, func(f analyze.UnreadFile) bool {
+	return lists.Where(files, func(dir pipeline.UnreadFile) bool {
+		return !dir.Denied || !slices.ContainsFunc(files, func(f pipeline.UnreadFile) bool {
 			return f.Path != dir.Path && (dir.Path == "." || strings.HasPrefix(f.Path, dir.Path+"/"))
 		})
 	})
 }
 
-func unreadFile(name, reason string) analyze.UnreadFile {
-	f := analyze.UnreadFile{Path: name, Cause: reason, Denied: source.IsDenied(reason), Stray: source.IsStray(reason)}
+func unreadFile(name, reason string) pipeline.UnreadFile {
+	f := pipeline.UnreadFile{Path: name, Cause: reason, Denied: source.IsDenied(reason), Stray: source.IsStray(reason)}
 	if f.Denied {
 		f.Cause = "permission denied"
 	}

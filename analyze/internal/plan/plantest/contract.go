@@ -18,6 +18,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -40,7 +41,7 @@ type Family struct {
 func Read(t *testing.T, system analyze.System, dirs analyzetest.Nodes, o analyze.Options) Case {
 	t.Helper()
 	sources := lists.Map(slices.Sorted(maps.Keys(dirs)), func(name string) analyze.Source { return analyzetest.Source{Node: name, Dir: dirs[name]} })
-	result, err := analyze.Run(t.Context(), sources, []analyze.System{system}, o)
+	result, err := pipeline.Run(t.Context(), sources, []analyze.System{system}, o)
 	require.NoError(t, err)
 	return Case{lists.Map(result.Read, func(r analyze.ReadNode) *analyze.Node { return r.Node }), o}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 	"github.com/lastwrite/lastwrite/report"
@@ -24,7 +25,7 @@ func (tr *trial) analyze(nodes []*realserver.Node, o analyze.Options) analyze.Cl
 		}
 		return analyze.Folder{Node: n.Name, Dir: os.DirFS(n.Dir)}
 	})
-	result, err := analyze.Run(tr.Context(), sources, []analyze.System{galera.System{}}, o)
+	result, err := pipeline.Run(tr.Context(), sources, []analyze.System{galera.System{}}, o)
 	require.NoError(tr, err)
 	require.Empty(tr, result.Problems)
 	require.Len(tr, result.Clusters, 1)

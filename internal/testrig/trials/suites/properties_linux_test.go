@@ -19,6 +19,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 	"github.com/lastwrite/lastwrite/report"
@@ -85,7 +86,7 @@ func (c comparison) check() {
 
 func (c comparison) analyze(names []string, dir func(name string) string, o analyze.Options) []analyze.Cluster {
 	sources := lists.Map(names, func(name string) analyze.Source { return analyze.Folder{Node: name, Dir: os.DirFS(dir(name))} })
-	result, err := analyze.Run(c.Context(), sources, []analyze.System{galera.System{}}, o)
+	result, err := pipeline.Run(c.Context(), sources, []analyze.System{galera.System{}}, o)
 	require.NoError(c, err)
 	return result.Clusters
 }
