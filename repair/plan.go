@@ -13,9 +13,9 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/kit/clutter"
 	"github.com/lastwrite/lastwrite/parse/plain"
 )
@@ -168,10 +168,10 @@ func New(tool string, c analyze.Cluster, p analyze.Plan, identify func(node, fil
 		return nil, errors.New("no plan was written: it contains the database, and a bundle has no rows. Pass the data directories instead")
 	}
 	f := &File{Schema: Schema, Tool: tool, System: c.System, Product: c.Product, Cluster: c.ID, Plan: p, Inputs: uses(&p)}
-	f.Prechecks, f.Plan.Commands = recovery.Prechecks(p.Installed().Commands)
+	f.Prechecks, f.Plan.Commands = answer.Prechecks(p.Installed().Commands)
 	if p.Placement != nil {
 		f.Plan.Placement = f.Plan.Commands
-		_, f.Plan.Commands = recovery.Prechecks(p.Followed().Commands)
+		_, f.Plan.Commands = answer.Prechecks(p.Followed().Commands)
 	}
 
 	// The file stores each command once.

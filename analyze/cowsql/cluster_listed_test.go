@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 )
 
@@ -44,7 +44,7 @@ func TestLoneMemberWaits(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			c := judge(t, map[string]fstest.MapFS{"n3": tt.dir})
-			a := recovery.Answer(&c, []string{"n3"}, "", false)
+			a := answer.Answer(&c, []string{"n3"}, "", false)
 			assert.Equal(t, analyze.Wait, a.Kind)
 			assert.Regexp(t, "^Do not start anything yet: (members? )?"+tt.missing+` (was|were) not provided and may be ahead\.`, a.Headline)
 			assert.Contains(t, a.Headline, "10.0.0.1:9000")

@@ -13,9 +13,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
@@ -69,7 +69,7 @@ func TestAnEmptyMemberListIsRepairedUnlessTheServerAnswers(t *testing.T) {
 	for reply, want := range map[*nodestate.Reply]string{answered: "rejoin", unanswered: "mend", nil: "mend"} {
 		c := judgeHosts(t, analyze.Options{}, collected(1, files, reply))
 		assert.Equal(t, want, c.Plans[0].ID)
-		assert.Equal(t, want == "mend", recovery.NoScriptFor(&c, &c.Plans[0]) == "" && len(c.Plans[0].Commands) > 0)
+		assert.Equal(t, want == "mend", answer.NoScriptFor(&c, &c.Plans[0]) == "" && len(c.Plans[0].Commands) > 0)
 	}
 }
 
@@ -147,7 +147,7 @@ func TestAnIntactMajorityStartsWithoutTheRest(t *testing.T) {
 	waits := func(in map[string]fstest.MapFS) bool {
 		c := judge(t, in)
 		assert.True(t, c.Verdict.Provisional)
-		return recovery.Answer(&c, nil, "", false).Kind == analyze.Wait
+		return answer.Answer(&c, nil, "", false).Kind == analyze.Wait
 	}
 
 	in := map[string]fstest.MapFS{"n1": healthy(1)}

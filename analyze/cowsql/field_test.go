@@ -9,7 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
@@ -78,7 +78,7 @@ func TestAnswersOfTheField(t *testing.T) {
 			nodes, _ := analyzetest.Field(t, "cowsql", name)
 			clusters := nodes.Run(t, systems.All(), analyze.Options{})
 			require.NotEmpty(t, clusters)
-			a := recovery.Answer(&clusters[0], nil, "", false)
+			a := answer.Answer(&clusters[0], nil, "", false)
 			assert.Equal(t, want.kind, a.Kind)
 			assert.Equal(t, want.headline, a.Headline)
 			assert.Equal(t, want.loses, a.Loses.Entries)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -75,7 +75,7 @@ func TestFilesWithWhichTheApplicationRefuses(t *testing.T) {
 				assert.Contains(t, string(made["m1"][name].Data), strings.TrimLeft(line, "- "))
 			}
 			c := judge(t, made)
-			assert.Equal(t, analyze.Fine, recovery.Answer(&c, nil, "", false).Kind)
+			assert.Equal(t, analyze.Fine, answer.Answer(&c, nil, "", false).Kind)
 		})
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 )
@@ -60,7 +60,7 @@ func TestEtcdIsNamed(t *testing.T) {
 	c := judge(t, besideEtcd(3))
 	require.NotEmpty(t, c.Plans)
 	assert.Contains(t, c.Plans[0].Title, "etcd")
-	assert.NotEqual(t, analyze.Fine, recovery.Answer(&c, nil, "", false).Kind)
+	assert.NotEqual(t, analyze.Fine, answer.Answer(&c, nil, "", false).Kind)
 }
 
 func TestBlankListsAreWrittenAgain(t *testing.T) {
@@ -80,7 +80,7 @@ func TestDatabaseBehindALinkIsNotMissing(t *testing.T) {
 	c := judge(t, map[string]fstest.MapFS{"server1": linked, "server2": loaded(t, "incus-layout", "server2", ""), "server3": loaded(t, "incus-layout", "server3", "")})
 	require.Len(t, c.Verdict.Missing, 1)
 	assert.Contains(t, c.Verdict.Missing[0], "/srv/fast/global")
-	a := recovery.Answer(&c, nil, "", false)
+	a := answer.Answer(&c, nil, "", false)
 	assert.Equal(t, analyze.Wait, a.Kind)
 	assert.Equal(t, "The data directory of server1 is a symlink to /srv/fast/global, which was not copied. "+
 		"Copy server1 again and follow symlinks", a.Headline)
@@ -102,7 +102,7 @@ func TestCopyOfARunningServerHasNoData(t *testing.T) {
 	d["open-2"] = file(segment(transactions(1, 6, 4)...).Encode())
 	c := judge(t, map[string]fstest.MapFS{"n1": d})
 	require.NotEmpty(t, c.Plans)
-	a := recovery.Answer(&c, nil, "", false)
+	a := answer.Answer(&c, nil, "", false)
 	assert.Equal(t, analyze.Restore, a.Kind)
 	assert.Contains(t, a.Headline, "is unusable")
 	assert.False(t, a.Loses.Known)
@@ -113,7 +113,7 @@ func TestOneDirectoryForAllHosts(t *testing.T) {
 	dirs := map[string]fstest.MapFS{"n1": healthy(1), "n2": healthy(1), "n3": healthy(1)}
 	c := judge(t, dirs)
 	assert.Empty(t, c.Verdict.Missing)
-	assert.NotEmpty(t, recovery.NoScript(&c.Plans[0]), "a script would take each host for n1")
+	assert.NotEmpty(t, answer.NoScript(&c.Plans[0]), "a script would take each host for n1")
 	for i := 1; i <= 3; i++ {
 		assert.Contains(t, runs(c.Plans[0], ""), "Address: "+address(i))
 	}

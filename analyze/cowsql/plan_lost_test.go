@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 )
 
@@ -67,7 +67,7 @@ func TestLostClosedSegment(t *testing.T) {
 			}
 			delete(d, "cluster.yaml") // it names others
 			c := judge(t, map[string]fstest.MapFS{"n1": d})
-			assert.Equal(t, headline, recovery.Answer(&c, nil, "", false).Headline)
+			assert.Equal(t, headline, answer.Answer(&c, nil, "", false).Headline)
 		})
 	}
 }

@@ -11,8 +11,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
@@ -136,7 +136,7 @@ func TestAnAnswerOfAShortServerCancelsNoStep(t *testing.T) {
 	files[quarantinePrefix+raftlog.ClosedName(6, 8)] = file(segment(transactions(1, 6, 3)...).Encode())
 	c := analyzetest.Nodes{"n1": files}.Run(t, systems.All(), analyze.Options{Running: []string{"n1"}})[0]
 
-	answer := recovery.Answer(&c, nil, "", false)
+	answer := answer.Answer(&c, nil, "", false)
 	assert.Contains(t, answer.Headline, "corrupt-*")
 	assert.NotContains(t, answer.Headline, "Only if")
 	assert.Contains(t, allCommands(c.Plans[0]), "mv -T")

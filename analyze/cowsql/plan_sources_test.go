@@ -15,10 +15,10 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
@@ -166,7 +166,7 @@ func TestBackupIsInstalled(t *testing.T) {
 		require.Len(t, result.Clusters, 1, name)
 		analyzetest.AssertProofs(t, result.Clusters)
 		p := result.Clusters[0].Plans[0]
-		assert.Equal(t, tt.hosts > 0, recovery.TakesCopies(&p), name)
+		assert.Equal(t, tt.hosts > 0, answer.TakesCopies(&p), name)
 		assert.Equal(t, tt.hosts > 0, p.Unproven != "", name)
 		for _, c := range lists.Where(slices.Concat(p.Commands, p.Placement), func(c analyze.Command) bool { return c.Check }) {
 			assert.NotRegexp(t, `\b(mkdir|cp) `, c.Run, "a check changes nothing")

@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // withCertificate configures a certificate that ends some days after the node's last write.
@@ -43,7 +43,7 @@ func TestExpiredCertificate(t *testing.T) {
 		nodes := crashedTogether(t)
 		nodes[1].with(withCertificate(t, days))
 		c := judged(t, analyze.Options{}, nodes...)[0]
-		a := recovery.Answer(&c, nil, "", false)
+		a := answer.Answer(&c, nil, "", false)
 		assert.Equal(t, expired, strings.HasPrefix(a.Headline, "The TLS certificate for replication expired on 2026-02-28."), a.Headline)
 		assert.Equal(t, expired, slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return strings.HasPrefix(f.Remedy, "Renew") }))
 	}

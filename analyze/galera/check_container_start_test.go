@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
@@ -57,7 +58,7 @@ func TestBootstrapSettingGoesFirst(t *testing.T) {
 			assert.Contains(t, findingIDs(c, nodes[i].Name()), "LWG044")
 			p := c.Plans[0]
 			assert.Contains(t, p.Title, option.Setting())
-			assert.Empty(t, recovery.NoScript(&p))
+			assert.Empty(t, answer.NoScript(&p))
 			at := indexOfCommand(p, change)
 			require.Greater(t, at, indexOfCommand(p, "docker stop"))
 			assert.Equal(t, at, slices.IndexFunc(p.Commands, func(c analyze.Command) bool { return c.Changes }))
@@ -77,7 +78,7 @@ func TestStatefulSetLosesItsBootstrap(t *testing.T) {
 	}
 	seen := plan(&nodestate.ContainerStart{Project: "db", Options: []nodestate.StartOption{bootstrapVariable}})
 	assert.Equal(t, indexOfCommand(seen, "--replicas=0")+1, indexOfCommand(seen, "set env sts/db"))
-	assert.Empty(t, recovery.NoScript(&seen))
+	assert.Empty(t, answer.NoScript(&seen))
 	unseen := plan(nil)
 	assert.True(t, unseen.Commands[0].Spec.Traits.Has(step.IsTest))
 	assert.Contains(t, unseen.Commands[0].Run, nodestate.BitnamiBootstrap)
@@ -201,5 +202,5 @@ func TestAServingStackLosesItsBootstrapWithoutAStop(t *testing.T) {
 	assert.Equal(t, 0, indexOfCommand(p, "compose.yaml"))
 	assert.Negative(t, indexOfCommand(p, "docker stop"))
 	assert.Negative(t, indexOfCommand(p, "--no-start"))
-	assert.Empty(t, recovery.NoScript(&p))
+	assert.Empty(t, answer.NoScript(&p))
 }

@@ -7,10 +7,10 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -49,7 +49,7 @@ func TestCopiesOfARunningClusterProveNothingAboutPastLosses(t *testing.T) {
 	})
 	c := judged(t, analyze.Options{}, nodes...)[0]
 	assert.Empty(t, c.Plans[0].Commands)
-	assert.False(t, recovery.LossesOf(&c, &c.Plans[0]).Known)
+	assert.False(t, answer.LossesOf(&c, &c.Plans[0]).Known)
 }
 
 func TestRunningUnderTheZeroUUID(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // abortedByStaleBootstrap returns a node that was bootstrapped at seqno 10 and took own writes, and one that had 5 more transactions and aborted.
@@ -42,7 +42,7 @@ func TestNodeThatAbortedAheadIsACandidate(t *testing.T) {
 		stale, aborted := abortedByStaleBootstrap(t, tt.own, tt.hasLog)
 		c := judged(t, analyze.Options{}, stale, aborted)[0]
 		assert.Contains(t, planIDs(c), "continue-from-n2", name)
-		assert.Equal(t, tt.isDecision, recovery.Answer(&c, nil, "", false).Kind == analyze.Choose, name)
+		assert.Equal(t, tt.isDecision, answer.Answer(&c, nil, "", false).Kind == analyze.Choose, name)
 		if !tt.isDecision {
 			assert.Equal(t, "n2", c.Plans[0].Base, name)
 			assert.Empty(t, c.Plans[0].Loses, name)
@@ -64,5 +64,5 @@ func TestClusterThatServesBehindAStoppedNodeIsADecision(t *testing.T) {
 	joined := node(t, "n3", 1, writes("common", 10), members("n1"))
 	c := judged(t, analyze.Options{}, stale.with(running(analyze.StateServing)), joined.with(running(analyze.StateServing)), aborted)[0]
 	assert.Equal(t, []string{"continue-from-n2", "join-n1"}, planIDs(c))
-	assert.Equal(t, analyze.Choose, recovery.Answer(&c, nil, "", false).Kind)
+	assert.Equal(t, analyze.Choose, answer.Answer(&c, nil, "", false).Kind)
 }

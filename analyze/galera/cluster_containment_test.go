@@ -12,10 +12,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/binlog"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
@@ -92,11 +92,11 @@ func TestAnAddedColumnIsNoSplitBrain(t *testing.T) {
 
 	start, equalize := c.Plans[0], c.Plans[1]
 	assert.Len(t, start.Proof.Kept, 3)
-	assert.Equal(t, "nothing is lost", recovery.LossesOf(&c, &start).Text)
+	assert.Equal(t, "nothing is lost", answer.LossesOf(&c, &start).Text)
 	assert.Contains(t, start.Title, "--plan "+equalize.ID)
 	assert.Equal(t, []string{"n3"}, equalize.Proof.Kept)
 	assert.Len(t, equalize.Loses, 2)
-	assert.Contains(t, recovery.LossesOf(&c, &equalize).Text, "the values of t.a.seen")
+	assert.Contains(t, answer.LossesOf(&c, &equalize).Text, "the values of t.a.seen")
 }
 
 func TestOtherDifferencesBesideAnAddedColumnAreADecision(t *testing.T) {
@@ -143,7 +143,7 @@ func TestALargeTableIsNoDoubtUnlessItIsReplaced(t *testing.T) {
 			m.with(rowsOf(7)).with(skipping("t/big.ibd"))
 		}
 		c := judged(t, comparing, nodes...)[0]
-		return recovery.LossesOf(&c, &c.Plans[0]).Text
+		return answer.LossesOf(&c, &c.Plans[0]).Text
 	}
 
 	assert.Equal(t, "nothing is lost", loss(stoppedInTurn(t)...))

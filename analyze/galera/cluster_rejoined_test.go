@@ -8,17 +8,17 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
 func lossesByBase(c analyze.Cluster) map[string]uint64 {
 	losses := map[string]uint64{}
 	for _, p := range c.Plans {
-		if stated := recovery.LossesOf(&c, &p); stated.Kind != analyze.LossUnstated {
+		if stated := answer.LossesOf(&c, &p); stated.Kind != analyze.LossUnstated {
 			losses[p.Base] = stated.Entries
 		}
 	}
@@ -172,8 +172,8 @@ func TestLogsShowASilentISTThatTheCachesHaveLost(t *testing.T) {
 	assert.False(t, forked.Verdict.Decided)
 	assert.Contains(t, findingIDs(forked, ""), "LWG015")
 	for _, p := range forked.Plans {
-		assert.Equal(t, analyze.LosesData, recovery.LossesOf(&forked, &p).Kind)
-		assert.Zero(t, recovery.LossesOf(&forked, &p).Entries, "no file counts them")
+		assert.Equal(t, analyze.LosesData, answer.LossesOf(&forked, &p).Kind)
+		assert.Zero(t, answer.LossesOf(&forked, &p).Entries, "no file counts them")
 	}
 
 	assert.True(t, analyzed(func(n2 maker) { n2.Log.Bounds[0].Seqno = 10 }).Verdict.Decided, "n2 committed nothing of its own")

@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -106,7 +106,7 @@ func TestEqualDataEndsTheChoiceBetweenTwoUUIDs(t *testing.T) {
 	require.Equal(t, "n2", c.Verdict.Recommended, "the larger side stays")
 	assert.Contains(t, findingIDs(c, "n3"), "LWG201")
 	assert.Equal(t, analyze.FateEmptied, c.Plans[0].FateOf("n3"))
-	assert.True(t, recovery.LossesOf(&c, &c.Plans[0]).Known)
+	assert.True(t, answer.LossesOf(&c, &c.Plans[0]).Known)
 	assert.Empty(t, c.Plans[0].Loses)
 
 	chosen := comparing
@@ -156,7 +156,7 @@ func TestAnEmptiedNodeMayHaveRowsOfItsOwn(t *testing.T) {
 		c := judged(t, comparing, nodes...)[0]
 		require.True(t, c.Verdict.Decided)
 		require.Len(t, c.Plans[0].Proof.Kept, 1)
-		return recovery.LossesOf(&c, &c.Plans[0])
+		return answer.LossesOf(&c, &c.Plans[0])
 	}
 	large := withFile("t/a.ibd", analyze.MaxComparedBytes+1)
 
@@ -252,7 +252,7 @@ func TestRecordedView(t *testing.T) {
 
 func TestAnEarlierLossIsStatedApart(t *testing.T) {
 	c := judged(t, analyze.Options{}, erasedBySST(t)...)[0]
-	loses := recovery.LossesOf(&c, &c.Plans[0])
+	loses := answer.LossesOf(&c, &c.Plans[0])
 
 	assert.False(t, loses.Known, "the older keys cover the past too")
 	assert.Equal(t, analyze.LossUnstated, loses.Kind)
@@ -261,7 +261,7 @@ func TestAnEarlierLossIsStatedApart(t *testing.T) {
 	assert.Contains(t, c.Plans[0].Basis.Remedy(), "LWG200")
 
 	plain := judged(t, analyze.Options{}, stoppedInTurn(t)...)[0]
-	assert.Equal(t, analyze.Losses{Known: true, Kind: analyze.LosesNothing, Text: "nothing is lost"}, recovery.LossesOf(&plain, &plain.Plans[0]))
+	assert.Equal(t, analyze.Losses{Known: true, Kind: analyze.LosesNothing, Text: "nothing is lost"}, answer.LossesOf(&plain, &plain.Plans[0]))
 	assert.Empty(t, plain.Plans[0].Basis.Remedy())
 }
 

@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 func answerToText(t *testing.T, paste string) (analyze.Cluster, analyze.Answer) {
@@ -23,7 +23,7 @@ func answerToText(t *testing.T, paste string) (analyze.Cluster, analyze.Answer) 
 	require.Len(t, result.Clusters, 1)
 
 	c := &result.Clusters[0]
-	answer := recovery.Answer(c, []string{"paste.txt"}, "", false)
+	answer := answer.Answer(c, []string{"paste.txt"}, "", false)
 	return *c, answer
 }
 

@@ -6,7 +6,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/restore"
 )
 
 // withRemnants gives a draft that was made from state files and recovered positions its premises. Such evidence
@@ -15,7 +15,7 @@ func withRemnants(d plan.Draft, nodes []*remnant) plan.Draft {
 	d.Uncopied = lists.Map(nodes, func(r *remnant) string { return r.Name })
 	base := lists.First(nodes, func(r *remnant) bool { return r.Name == d.Base })
 
-	members := analyze.MembersPresent.Of("").Assumed(recovery.NoOthers)
+	members := analyze.MembersPresent.Of("").Assumed(restore.NoOthers)
 	if base.isLastMember(nodes) {
 		text := base.Name + " left the cluster last, or all members of its last view were provided"
 		members = analyze.MembersPresent.Of("").Shown(text, base.stated())

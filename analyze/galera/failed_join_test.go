@@ -6,8 +6,8 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
@@ -18,7 +18,7 @@ func answerForThirdNode(t *testing.T, journal string, change func(third, first *
 	n[1].with(running(analyze.StateServing))
 	n[2].withJournal(journal).Node.Observed.Facts = hostFacts("10.0.0.3", "/var/lib/mysql")
 	change(n[2].Model, n[0].Model)
-	return recovery.Answer(&judged(t, analyze.Options{}, n...)[0], nil, "", false)
+	return answer.Answer(&judged(t, analyze.Options{}, n...)[0], nil, "", false)
 }
 
 func TestCloneOfAServingMember(t *testing.T) {

@@ -9,13 +9,14 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/galera/plans"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/restore"
 )
 
 // JudgeDump implements analyze.DumpRestorer, for dumps of MariaDB, MySQL and their Galera clusters.
 func (System) JudgeDump(set *analyze.BackupSet, o analyze.Options) analyze.Cluster {
 	dump := set.Dump
 	product := productOfDump(dump)
-	r := recovery.Restore{
+	r := restore.Restore{
 		Set: set, Host: recovery.NewHost(dump.Name, product, "", o.Host, ""), Release: ondisk.ReleaseOf(dump.Server), Bytes: dump.Size, Seqno: set.Seqno,
 		Point: fmt.Sprint(dump.Completed.Unix(), dump.Size),
 	}

@@ -12,8 +12,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
@@ -104,7 +104,7 @@ func TestWaitingNodeGetsAConnectionTest(t *testing.T) {
 	seen := &n[2].withJournal(logConnecting).Node.Observed
 	seen.Running, seen.Stopped, seen.Facts = true, false, hostFacts("10.0.0.3", "/var/lib/mysql")
 	seen.Settings = &nodestate.Settings{Options: map[string]string{"wsrep_cluster_address": "gcomm://n1, [fd00::2]:5567,10.0.0.3,$(id)?pc.wait_prim=no"}}
-	step := recovery.Answer(&judged(t, analyze.Options{}, n...)[0], nil, "", false).Now[0]
+	step := answer.Answer(&judged(t, analyze.Options{}, n...)[0], nil, "", false).Now[0]
 	assert.Equal(t, "n3", step.Node)
 	assert.Contains(t, step.Run, "for p in n1/4567 fd00::2/5567;")
 }

@@ -9,11 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/checks"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
@@ -169,7 +169,7 @@ func TestTheSpaceOfAJoinerIsTestedAfterTheOthersServe(t *testing.T) {
 			assert.Equal(t, []string{"n3"}, nodesWith(analyze.Plan{Commands: p.Commands[at:]}, analyze.Starts))
 			assert.Empty(t, nodesWith(analyze.Plan{Commands: p.Commands[at:]}, analyze.Forms))
 		}
-		assert.Empty(t, recovery.NoScript(&p))
+		assert.Empty(t, answer.NoScript(&p))
 	}
 }
 

@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
@@ -26,7 +26,7 @@ func indexOfWork(p analyze.Plan, node string, is func(*analyze.Command) bool) in
 
 func answered(t *testing.T, o analyze.Options, nodes ...maker) analyze.Cluster {
 	c := judged(t, o, nodes...)[0]
-	c.Answer = recovery.Answer(&c, nil, "", false)
+	c.Answer = answer.Answer(&c, nil, "", false)
 	return c
 }
 
@@ -51,7 +51,7 @@ func TestFallbacksOfAJointStart(t *testing.T) {
 			assert.Contains(t, joint.WayOut, "If n2 does not come up, use --plan continue-from-n3")
 
 			for _, p := range joint.Procedure.Fallbacks {
-				assert.Empty(t, recovery.NoScript(&p))
+				assert.Empty(t, answer.NoScript(&p))
 				assert.Positive(t, p.Procedure.NoReturn)
 				assert.NotNil(t, p.Commands[len(p.Commands)-1].Work.Confirms)
 				assert.True(t, p.Commands[0].Spec.Traits.Has(step.InTurn))
@@ -140,8 +140,8 @@ func TestPlaceOfACauseFix(t *testing.T) {
 			c := judged(t, analyze.Options{}, staleFirst(t)...)[0]
 			tt.failure.Fix = "Remove the cause."
 			c.StartFailures = []analyze.StartFailure{tt.failure}
-			recovery.Answer(&c, nil, "", false)
-			recovery.Answer(&c, nil, "", false)
+			answer.Answer(&c, nil, "", false)
+			answer.Answer(&c, nil, "", false)
 
 			for _, p := range c.Plans {
 				fixes := lists.Where(p.Commands, func(x analyze.Command) bool { return x.Preliminary })

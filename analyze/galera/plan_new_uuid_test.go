@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
@@ -68,7 +68,7 @@ func TestPodsUnderTheZeroUUIDAreAnalyzedAfterTheirStop(t *testing.T) {
 	c := judged(t, analyze.Options{}, nodes...)[0]
 
 	assert.Equal(t, "new-uuid", c.Plans[0].ID)
-	assert.NotEmpty(t, recovery.NoScriptFor(&c, &c.Plans[0]))
+	assert.NotEmpty(t, answer.NoScriptFor(&c, &c.Plans[0]))
 }
 
 func TestUnitsStopAndStartTheirContainers(t *testing.T) {
@@ -78,7 +78,7 @@ func TestUnitsStopAndStartTheirContainers(t *testing.T) {
 	}
 	c := judged(t, analyze.Options{}, nodes...)[0]
 
-	assert.Contains(t, recovery.NoScriptFor(&c, &c.Plans[0]), "Quadlet")
+	assert.Contains(t, answer.NoScriptFor(&c, &c.Plans[0]), "Quadlet")
 	for _, command := range c.Plans[0].Commands {
 		assert.NotRegexp(t, "podman (stop|start|commit)", command.Run)
 		if command.Server() != analyze.Untouched {

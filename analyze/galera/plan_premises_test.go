@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -95,7 +95,7 @@ func TestOnlyTheDiscardedSideLosesItsClients(t *testing.T) {
 	c := judged(t, analyze.Options{}, side("n1"), side("n2"))[0]
 	c.Plans = c.Plans[:1] // as --plan does
 	require.False(t, stopsNode(c.Plans[0], "n1"))
-	assert.Contains(t, recovery.Answer(&c, nil, "", false).Headline, "Stop the clients of n2 first")
+	assert.Contains(t, answer.Answer(&c, nil, "", false).Headline, "Stop the clients of n2 first")
 }
 
 func TestNodeThatServesAloneIsEmptied(t *testing.T) {

@@ -9,11 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/galera/plans"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 func TestRestoreEmptiesEveryMember(t *testing.T) {
@@ -31,7 +31,7 @@ func TestRestoreEmptiesEveryMember(t *testing.T) {
 		assert.True(t, slices.ContainsFunc(p.Commands[:bootstrap], isEmptying), name)
 		assert.True(t, p.Commands[len(p.Commands)-1].On(name), "the last check is on %s too", name)
 	}
-	assert.Empty(t, recovery.NoScript(&p))
+	assert.Empty(t, answer.NoScript(&p))
 	assert.False(t, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.On("night") }), "a backup is no host")
 }
 
@@ -48,8 +48,8 @@ func TestDumpIsRestoredAsItsServerRan(t *testing.T) {
 func dumpPlan(server string, isGalera bool, o analyze.Options) (p analyze.Plan, pasted string) {
 	dump := &analyze.KeptDump{KeptFile: analyze.KeptFile{Paths: []string{"all.sql"}}, Name: "all", Server: server, IsGalera: isGalera}
 	p = System{}.JudgeDump(&analyze.BackupSet{Dump: dump, Logs: []analyze.KeptFile{{Paths: []string{"bin.000001"}}}, Transactions: 1}, o).Plans[0]
-	for _, group := range recovery.Blocks(p.Commands) {
-		pasted += recovery.Pasted(group...) + "\n"
+	for _, group := range answer.Blocks(p.Commands) {
+		pasted += answer.Pasted(group...) + "\n"
 	}
 	return p, pasted
 }
@@ -68,7 +68,7 @@ func TestRestoreTakesItsProgramsFromTheBackup(t *testing.T) {
 	} {
 		for _, o := range []analyze.Options{{}, {Host: "docker", Onto: []string{"shop_db1", "db2=/srv/db2"}}} {
 			p, pasted := dumpPlan(tt.server, tt.isGalera, o)
-			assert.Empty(t, recovery.NoScript(&p), tt.server)
+			assert.Empty(t, answer.NoScript(&p), tt.server)
 			if o.Host == "" {
 				assert.Regexp(t, tt.has, pasted)
 				assert.NotRegexp(t, tt.lacks, pasted)
@@ -91,7 +91,7 @@ func TestRestoreHosts(t *testing.T) {
 	assert.Contains(t, strings.Join(p.Warnings, " "), "no step is for db1")
 
 	p, pasted := dumpPlan("11.8.9-MariaDB", true, analyze.Options{Host: "docker"})
-	assert.Contains(t, recovery.NoScript(&p), "--onto")
+	assert.Contains(t, answer.NoScript(&p), "--onto")
 	assert.Contains(t, pasted, "in_image mariadb-binlog")
 	assert.NotContains(t, pasted, "systemctl")
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
@@ -125,7 +125,7 @@ func TestHeldNodeIsReleasedBeforeItsStart(t *testing.T) {
 	n[2].with(func(m *state.Model) {
 		m.Node.Observed = analyze.Observation{Stopped: true, Facts: &nodestate.Facts{Holds: []nodestate.Hold{{Unit: "mariadb.service"}}}}
 	})
-	steps := recovery.Answer(&judged(t, analyze.Options{}, n...)[0], nil, "", false).Now
+	steps := answer.Answer(&judged(t, analyze.Options{}, n...)[0], nil, "", false).Now
 	assert.Contains(t, steps[len(steps)-2].Run, "mariadb.service.d/zz-lastwrite-hold.conf")
 	assert.Equal(t, analyze.Starts, steps[len(steps)-1].Server())
 }
@@ -179,7 +179,7 @@ func TestAllJoinersStopBeforeTheCauseIsFixed(t *testing.T) {
 	n[2].with(withoutUndo).with(restarting)
 	c := judged(t, analyze.Options{}, n...)[0]
 	c.StartFailures = []analyze.StartFailure{{Nodes: []string{"n1"}, Fix: "Install rsync."}}
-	steps := recovery.Answer(&c, nil, "", false).Now
+	steps := answer.Answer(&c, nil, "", false).Now
 	before := analyze.Plan{Commands: steps[:slices.IndexFunc(steps, func(x analyze.Command) bool { return x.Task() != "" })]}
 	assert.True(t, stopsNode(before, "n2") && stopsNode(before, "n3"))
 }

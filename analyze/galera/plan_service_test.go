@@ -9,8 +9,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
@@ -25,7 +25,7 @@ func TestOnlyAReplyMakesAClusterHealthy(t *testing.T) {
 		for _, m := range n {
 			m.with(server)
 		}
-		return recovery.Answer(&judged(t, analyze.Options{}, n...)[0], nil, "", false)
+		return answer.Answer(&judged(t, analyze.Options{}, n...)[0], nil, "", false)
 	}
 
 	asked := answerWith(answering)
@@ -89,7 +89,7 @@ func TestEarlierCrashIsNoConditionOfThePlan(t *testing.T) {
 		}
 		n[2].Node.Observed.Last = &analyze.LastRun{Served: &analyze.ServedRun{Ending: analyze.OutageCrash, Time: moment}}
 		c := &judged(t, analyze.Options{}, n...)[0]
-		return recovery.LossesOf(c, &c.Plans[0])
+		return answer.LossesOf(c, &c.Plans[0])
 	}
 
 	assert.True(t, lossIfDownSince(restart.Add(time.Hour)).Known)

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
@@ -57,7 +58,7 @@ func TestStopThatFormsTheClusterIsThePointOfNoReturn(t *testing.T) {
 		for _, n := range c.Nodes {
 			n.Bundled, n.Rows.AreDamaged = true, true // so that they need a backup
 		}
-		recovery.Answer(&c, nil, "", false)
+		answer.Answer(&c, nil, "", false)
 
 		commands := c.Plans[0].Procedure.Commands
 		final := slices.IndexFunc(commands, func(c analyze.Command) bool { return c.NoReturn })

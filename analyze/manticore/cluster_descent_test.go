@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
@@ -92,7 +92,7 @@ func TestServingNodesAreResetOnlyWithoutNewWrites(t *testing.T) {
 		at := slices.IndexFunc(p.Commands, func(x analyze.Command) bool { return x.On(name) && strings.Contains(x.Run, zero) })
 		assert.Regexp(t, `grep [^&]*seqno:[^&\d]*0`, p.Commands[at].Run)
 	}
-	assert.NotEmpty(t, recovery.NoScriptFor(&c, &p), "it would refuse the stop")
+	assert.NotEmpty(t, answer.NoScriptFor(&c, &p), "it would refuse the stop")
 	assert.Equal(t, uint64(15), countedLoss(c.Plans[1]), "to keep the serving side")
 }
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/manticore"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 const (
@@ -35,7 +35,7 @@ func TestForkIsCountedAndReset(t *testing.T) {
 	for _, p := range c.Plans {
 		assert.Equal(t, map[string]uint64{"node1": 15, "node3": 2}[p.Base], countedLoss(p))
 		assert.Empty(t, p.Unproven)
-		assert.False(t, recovery.TakesCopies(&p), "a collection has no files to repair")
+		assert.False(t, answer.TakesCopies(&p), "a collection has no files to repair")
 		discarded := map[string]string{"node1": "node3", "node3": "node2"}[p.Base]
 		written := analyzetest.CarryOut(t, p, analyzetest.Memory(in))
 		assert.Contains(t, string(written[discarded][data+"/grastate.dat"].Data), zero)

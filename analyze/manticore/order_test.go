@@ -14,7 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -118,7 +118,7 @@ func TestWritesAfterAPlainStart(t *testing.T) {
 			continue
 		}
 		require.Len(t, c.Plans, 2, "n2 and n3 are equal")
-		assert.Equal(t, analyze.Choose, recovery.Answer(&c, nil, "", false).Kind)
+		assert.Equal(t, analyze.Choose, answer.Answer(&c, nil, "", false).Kind)
 		for _, p := range c.Plans {
 			for _, l := range p.Loses {
 				if p.Base == "n1" {

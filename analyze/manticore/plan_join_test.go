@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
@@ -50,7 +50,7 @@ func TestRunningNodesAreLeftAlone(t *testing.T) {
 			assert.Equal(t, c.stops, nodesWith(p, analyze.Stops))
 			assert.Equal(t, c.starts, nodesWith(p, analyze.Starts))
 			assert.Empty(t, p.Loses)
-			assert.Equal(t, c.plan != "wait", recovery.NoScriptFor(&cluster, &p) == "")
+			assert.Equal(t, c.plan != "wait", answer.NoScriptFor(&cluster, &p) == "")
 			promotes := slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.Spec.Effect.Has(step.Promotes) })
 			assert.Equal(t, strings.HasPrefix(c.plan, "force"), promotes)
 		})

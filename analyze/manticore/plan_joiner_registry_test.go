@@ -10,7 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 )
 
 func TestTheRegistryOfAJoinerIsWrittenOnItsHost(t *testing.T) {
@@ -30,7 +30,7 @@ func TestTheRegistryOfAJoinerIsWrittenOnItsHost(t *testing.T) {
 		in["n3"][registry] = file("")
 
 		p := one(t, in).Plans[0]
-		require.Equal(t, c.needsData, recovery.TakesCopies(&p), name)
+		require.Equal(t, c.needsData, answer.TakesCopies(&p), name)
 		if !c.needsData {
 			written := analyze.Gather(p.Commands, func(x analyze.Command) []string { return x.Spec.Object.Writes })
 			require.Len(t, written, 1)
@@ -46,5 +46,5 @@ func TestTheDeadChunkOfAJoinerNeedsNoRepair(t *testing.T) {
 
 	p := one(t, three(member(1), member(2), without(member(3), t1+".0.sph"))).Plans[0]
 	assert.Equal(t, analyze.FateReset, p.FateOf("n3"))
-	assert.False(t, recovery.TakesCopies(&p))
+	assert.False(t, answer.TakesCopies(&p))
 }

@@ -15,8 +15,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 const tableA = data + "/a/a"
@@ -284,7 +284,7 @@ func TestABinlogRotationIsARiskUnlessItSyncs(t *testing.T) {
 		files := standalone(30)
 		files["etc/manticoresearch/manticore.conf"] = file("searchd {\ndata_dir = /var/lib/manticore\n" + settings + "\n}\n")
 		c := one(t, map[string]fstest.MapFS{"n1": files})
-		text := recovery.LossesOf(&c, &c.Plans[0]).Text
+		text := answer.LossesOf(&c, &c.Plans[0]).Text
 		assert.Equal(t, isRisk, strings.Contains(text, "rotation"), text)
 	}
 }
@@ -317,7 +317,7 @@ func TestAChoiceNamesTheTableThatOnlyOneSideReplicates(t *testing.T) {
 		config.Data = regexp.MustCompile(`("cluster_epoch":\s*)`).ReplaceAll(config.Data, []byte("${1}1")) // after an ALTER CLUSTER
 	}
 	c := one(t, in)
-	answer := recovery.Answer(&c, nil, "", false)
+	answer := answer.Answer(&c, nil, "", false)
 	assert.Equal(t, analyze.Choose, answer.Kind)
 	assert.Contains(t, answer.Headline, "table b, which node3 has")
 }

@@ -129,8 +129,8 @@ type Action struct {
 	usesHelper bool // Run: it calls as_server
 	recreates  bool // Run: it replaces the container, and would stop its server
 
-	restore   *analyze.RestoreWork // Run: its part in the restore of a backup
-	hasMarker bool                 // Renew: a guard tells whether it has run, so a new attempt may repeat it on an empty directory
+	Restore   *analyze.RestoreWork // Run: its part in the restore of a backup
+	HasMarker bool                 // Renew: a guard tells whether it has run, so a new attempt may repeat it on an empty directory
 
 	// See Guarded.
 	isBound       bool    // it tests its node
@@ -138,8 +138,8 @@ type Action struct {
 	unguarded     *Action // Start, Bootstrap: the action before it got its guards
 }
 
-// runWith makes a Run of the action. Nothing else in this package does, so none lacks its effect.
-func (a Action) runWith(effect step.Effect) Action {
+// RunWith makes a Run of the action. Nothing else in this package does, so none lacks its effect.
+func (a Action) RunWith(effect step.Effect) Action {
 	a.Op, a.IsHarmless = Run, effect.Has(step.Prepares)
 	return a.withEffect(effect)
 }
@@ -149,7 +149,7 @@ func (a Action) withEffect(effect step.Effect) Action {
 	return a
 }
 
-func (a Action) withTraits(traits step.Traits) Action {
+func (a Action) WithTraits(traits step.Traits) Action {
 	a.Stated.Traits = traits
 	return a
 }
@@ -168,7 +168,7 @@ type List struct {
 func (a Action) startsServer() bool { return a.Op == Start || a.Op == Bootstrap || a.Op == Restart }
 
 // alike reports whether two actions are the same for different hosts.
-func alike(a, b instruction) bool {
+func alike(a, b Instruction) bool {
 	return a.Op == b.Op && a.Later == b.Later && a.reason() == b.reason()
 }
 
@@ -188,4 +188,40 @@ func Each(hosts []*Host, a Action) []Action {
 		out[i].Host = h
 	}
 	return out
+}
+
+// FixUnlessDone returns the task for the cause of an earlier failure, which a start in progress may or may not have.
+func FixUnlessDone(node, fix string) analyze.Command {
+	return analyze.Command{Node: node, Why: "unless that was done since the last failure", Run: analyze.Task(fix)}
+}
+
+// A Replacement is the copy that takes the place of a file or a directory. The original is kept beside it.
+//
+// A Replace does it all. Where other actions have to come in between, a SetAside and a later PlaceTree share one Replacement.
+type Replacement struct {
+	IsFile bool
+	From   string // slash separated, below the directory that repair wrote; "" with a Source
+
+	Source     *Host    // the stopped node that has the directory
+	SourcePath string   // the directory on that host
+	Without    []string // the files that are not taken from there
+
+	Keys []string // the files that a directory takes from its original, because no copy holds them
+	Does string   // the heading of the installation, "" for the usual one
+	Why  string   // about the copy. The Why of the action is about the original
+
+	KeepIn string // the directory that gets the original of a file, "" for its own
+}
+
+// SetsAside reports whether an action renames Path, to keep it.
+func (a Action) SetsAside() bool { return a.Op == SetAside || a.Op == Replace }
+
+// Installs reports whether an action puts something that repair wrote on its host.
+func (a Action) Installs() bool {
+	return slices.Contains([]Op{Place, PlaceTree, Replace}, a.Op) && a.From != ""
+}
+
+// replacesDirectory reports whether an action is the replacement of a directory, or the first part of it.
+func (a Action) replacesDirectory() bool {
+	return a.SetsAside() && a.Replacement != nil && !a.Replacement.IsFile
 }

@@ -24,7 +24,7 @@ type subject uint8
 const (
 	aboutFiles subject = iota
 	aboutAccess
-	aboutNode
+	AboutNode
 	aboutServer
 )
 
@@ -59,10 +59,10 @@ func Guarded(actions []Action, unchanged func(*Host) []Guard) []Action {
 	return withoutSplitStarts(out)
 }
 
-// A nodeState has what is known to hold on a node at one point of a plan.
-type nodeState struct {
+// A NodeState has what is known to hold on a node at one point of a plan.
+type NodeState struct {
 	name     string
-	analyzed []Guard // before the first action
+	Analyzed []Guard // before the first action
 	guards   []Guard
 	edited   map[string]bool // paths
 
@@ -74,15 +74,15 @@ type nodeState struct {
 
 // nodeStates are the nodes of a plan.
 type nodeStates struct {
-	all    []*nodeState
-	byName map[string]*nodeState
+	all    []*NodeState
+	byName map[string]*NodeState
 }
 
 func newNodeStates(actions []Action, unchanged func(*Host) []Guard) *nodeStates {
-	nodes := &nodeStates{byName: map[string]*nodeState{}}
+	nodes := &nodeStates{byName: map[string]*NodeState{}}
 	for _, a := range actions {
 		if nodes.byName[a.Host.Node] == nil {
-			n := &nodeState{name: a.Host.Node, analyzed: lists.Where(unchanged(a.Host), func(g Guard) bool { return !g.isForStop })}
+			n := &NodeState{name: a.Host.Node, Analyzed: lists.Where(unchanged(a.Host), func(g Guard) bool { return !g.isForStop })}
 			nodes.byName[n.name] = n
 			nodes.all = append(nodes.all, n)
 		}
@@ -94,12 +94,12 @@ func newNodeStates(actions []Action, unchanged func(*Host) []Guard) *nodeStates 
 // reset returns to the point before the first action.
 func (nodes *nodeStates) reset() {
 	for _, n := range nodes.all {
-		*n = nodeState{name: n.name, analyzed: n.analyzed, guards: n.analyzed, edited: map[string]bool{}}
+		*n = NodeState{name: n.name, Analyzed: n.Analyzed, guards: n.Analyzed, edited: map[string]bool{}}
 	}
 }
 
 // bind returns the action with the guards and the identities that hold before it.
-func (n *nodeState) bind(a Action) Action {
+func (n *NodeState) bind(a Action) Action {
 	if a.startsServer() {
 		return n.bindStart(a)
 	}
@@ -111,9 +111,9 @@ func (n *nodeState) bind(a Action) Action {
 	switch {
 	case len(a.Guards) > 0:
 	case a.Op == Configure && !n.edited[path.Clean(a.Path)]:
-		a.Guards = []Guard{hasOption(a.Lines)}
+		a.Guards = []Guard{HasOption(a.Lines)}
 	case usesState:
-		a.Guards = lists.Where(n.guards, func(g Guard) bool { return g.about == aboutFiles && !g.isLocal && !g.isForStart })
+		a.Guards = lists.Where(n.guards, func(g Guard) bool { return g.About == aboutFiles && !g.isLocal && !g.isForStart })
 		a.testsAnalysis = true
 	}
 	isChanged := func(g Guard) bool { return g.isLocal && slices.ContainsFunc(a.changedFiles(), g.isAffectedBy) }
@@ -130,16 +130,16 @@ func (n *nodeState) bind(a Action) Action {
 }
 
 // isKnown reports whether the evidence says anything about the node at this point.
-func (n *nodeState) isKnown() bool { return len(n.analyzed) > 0 && !n.hasStarted }
+func (n *NodeState) isKnown() bool { return len(n.Analyzed) > 0 && !n.hasStarted }
 
 // isReplacing reports whether an action installs what an earlier one has set aside. Its staging takes the guards of that one.
-func (n *nodeState) isReplacing(a Action) bool {
+func (n *NodeState) isReplacing(a Action) bool {
 	return (a.Op == Place || a.Op == PlaceTree || a.Op == Clone) && n.edited[path.Clean(a.Path)]
 }
 
 // bindStart guards a bootstrap, and a start that lets a transfer overwrite the node. A command of a cluster manager or
 // of kubectl is typed on any host, and starts other nodes too.
-func (n *nodeState) bindStart(a Action) Action {
+func (n *NodeState) bindStart(a Action) Action {
 	isRisky := a.Op == Bootstrap || a.Op == Start && a.Overwrites && n.isStopped
 	if !isRisky || !n.isKnown() || !a.Host.seesFiles() || a.Host.Together() {
 		return a
@@ -162,8 +162,8 @@ func (n *nodeState) bindStart(a Action) Action {
 }
 
 // withoutFileTest lets the first step of a node say so if the evidence allows no test of its files, as for a running server.
-func (n *nodeState) withoutFileTest(a Action) Action {
-	if !n.hasWarned && !slices.ContainsFunc(n.analyzed, func(g Guard) bool { return g.about == aboutFiles }) {
+func (n *NodeState) withoutFileTest(a Action) Action {
+	if !n.hasWarned && !slices.ContainsFunc(n.Analyzed, func(g Guard) bool { return g.About == aboutFiles }) {
 		n.hasWarned = true
 		a.Why = withSentence(a.Why, "this cannot test whether the data has changed since the analysis")
 	}
@@ -178,7 +178,7 @@ func withSentence(why, clause string) string {
 }
 
 // apply ends the guards that an action falsifies, and adds those that it makes true.
-func (n *nodeState) apply(a Action) {
+func (n *NodeState) apply(a Action) {
 	switch {
 	case a.Op == Stop, a.Op == Disable:
 		n.isStopped = true
@@ -199,16 +199,16 @@ func (n *nodeState) apply(a Action) {
 
 // ends reports whether a guard may fail after the action.
 func (a Action) ends(g Guard) bool {
-	demandsLine := g.key != "" && g.about == aboutFiles
+	demandsLine := g.key != "" && g.About == aboutFiles
 	editsLines := (a.Op == Edit || a.Op == Recover) && a.Only == ""
 	switch {
-	case a.Recovers && g.isDigest:
+	case a.Recovers && g.IsDigest:
 		return true
 	case a.Op == CarryOver, a.Op == Keep:
 		return false
 	case a.Op == Recover && g.key == "seqno":
 		return true
-	case editsLines && demandsLine && path.Clean(g.file) == path.Clean(a.Path):
+	case editsLines && demandsLine && path.Clean(g.File) == path.Clean(a.Path):
 		return a.lineWith(g.key) != ""
 	}
 	return slices.ContainsFunc(a.changedFiles(), g.isAffectedBy)
@@ -224,24 +224,24 @@ func (a Action) leaves(before []Guard) []Guard {
 	guards := lists.Map(a.Leaves, func(g Guard) Guard {
 		g.isForStart = true
 		g.isWritten = true
-		if g.about == aboutFiles {
-			g.refusal = cmp.Or(g.refusal, needsLastStep)
+		if g.About == aboutFiles {
+			g.Refusal = cmp.Or(g.Refusal, needsLastStep)
 		}
 		return g
 	})
 	if a.Op == Recover { // a start needs all of it
 		return append(guards, lists.Map(a.recoveryResults(), func(g Guard) Guard {
-			g.refusal, g.isWritten = needsLastStep, true
+			g.Refusal, g.isWritten = needsLastStep, true
 			return g
 		})...)
 	}
 
-	old := lists.First(before, func(g Guard) bool { return g.about == aboutFiles && path.Clean(g.file) == path.Clean(a.Path) })
-	if a.Op != Edit || len(a.Lines) == 0 || old.file != "" && !a.ends(old) {
+	old := lists.First(before, func(g Guard) bool { return g.About == aboutFiles && path.Clean(g.File) == path.Clean(a.Path) })
+	if a.Op != Edit || len(a.Lines) == 0 || old.File != "" && !a.ends(old) {
 		return guards
 	}
-	written := hasLines(a.Path, []string{cmp.Or(a.lineWith(old.key), a.Lines[0])})[0]
-	written.refusal = needsLastStep
+	written := HasLines(a.Path, []string{cmp.Or(a.lineWith(old.key), a.Lines[0])})[0]
+	written.Refusal = needsLastStep
 	written.isWritten = true
 	return append(guards, written)
 }
@@ -287,7 +287,7 @@ func (s schedule) addHostAssumptions() {
 		case a.isBound || isStopped[h.Node] && a.risksData():
 			s[i].Guards = slices.Concat([]Guard{a.accessGuard()}, a.Guards)
 			if isStopped[h.Node] && a.stage().Forbids(statetable.Running) {
-				s[i].Guards = append(s[i].Guards, h.stoppedGuard(a.whileRunning()))
+				s[i].Guards = append(s[i].Guards, h.StoppedGuard(a.whileRunning()))
 			}
 		}
 		switch {
@@ -316,24 +316,24 @@ func (a Action) whileRunning() string {
 
 // risksData reports whether an action on a host that was not analyzed needs the tests of this file. With them a pasted
 // block also tests that it has not run before, which a directory always allows.
-func (a instruction) risksData() bool {
+func (a Instruction) risksData() bool {
 	movesData := a.Op == Renew || a.Op == SetAside && (a.isRecreated || a.Path == a.Host.Data)
 	isGuardedEdit := slices.Contains(stateDependent, a.Op) && len(a.Guards) > 0
 	return movesData || a.recreates || a.phase != copyAndInstall || isGuardedEdit
 }
 
 // accessGuard holds if the shell may change the directory in which the action works.
-func (a instruction) accessGuard() Guard {
+func (a Instruction) accessGuard() Guard {
 	dir := cmp.Or(a.Dir, a.workingDirectory(), path.Dir(path.Clean(cmp.Or(a.Path, a.To))))
 	if a.isMountPoint() {
 		dir = a.Path
 	}
-	return Guard{about: aboutAccess, check: canWrite, args: arguments{theFile}, file: dir, refusal: needsRoot}
+	return Guard{About: aboutAccess, check: canWrite, args: arguments{theFile}, File: dir, Refusal: needsRoot}
 }
 
 // afterStop lets a command that runs in a volume fail while the server runs. Only the operator's shell can tell that.
 func (c command) afterStop(h *Host) command {
-	test := shell.Or(h.stoppedGuard("").test(), shell.Say("! echo", "STOP: the server is running, or its state is unknown: check that its stop was done"))
+	test := shell.Or(h.StoppedGuard("").Test(), shell.Say("! echo", "STOP: the server is running, or its state is unknown: check that its stop was done"))
 	c.code = shell.And(test, c.code)
 	if c.block != nil && c.block.Within != "" {
 		c.block.Within = test.Block() + " &&\n" + c.block.Within

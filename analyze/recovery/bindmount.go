@@ -13,8 +13,8 @@ const (
 	podmanContainers = "var/lib/containers/storage/overlay-containers/*/userdata/config.json" // the OCI runtime specification
 )
 
-// imageDataDir is the data directory in the images of MariaDB and Percona.
-const imageDataDir = "/var/lib/mysql"
+// ImageDataDir is the data directory in the images of MariaDB and Percona.
+const ImageDataDir = "/var/lib/mysql"
 
 // A mount is an entry of Docker's MountPoints, or of the mounts of a runtime specification.
 type mount struct {
@@ -45,7 +45,7 @@ func (e *container) bindMount(host fs.FS, data string) (file, source string) {
 			source := path.Clean(m.Source)
 			holdsData := source == "/"+data || data == "." && len(files) == 1 && path.IsAbs(source)
 			writable := m.RW || m.Options != nil && !slices.Contains(m.Options, "ro")
-			if m.Type == "bind" && holdsData && writable && path.Clean(m.Destination) == imageDataDir {
+			if m.Type == "bind" && holdsData && writable && path.Clean(m.Destination) == ImageDataDir {
 				return file, source
 			}
 		}
@@ -55,7 +55,7 @@ func (e *container) bindMount(host fs.FS, data string) (file, source string) {
 
 func isInVolume(dir string) bool {
 	kind, _, _ := volumeOf(dir)
-	return kind.environment().traits().startsByMount
+	return kind.Environment().Traits().StartsByMount
 }
 
 // mountsOf returns the mounts in the description of a container, none if it does not parse.
@@ -67,7 +67,7 @@ func mountsOf(host fs.FS, file string) []mount {
 	if json.Unmarshal([]byte(start(host, file)), &description) != nil {
 		return nil
 	}
-	return append(description.Mounts, description.MountPoints[imageDataDir])
+	return append(description.Mounts, description.MountPoints[ImageDataDir])
 }
 
 // IsBindMounted reports whether the files of a host show that a container runs on a data directory of it.

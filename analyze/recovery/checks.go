@@ -1,10 +1,14 @@
 package recovery
 
 import (
+	"strings"
+
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/steps/shell"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/internal/steps/tableread"
 )
 
 // A check is the function of a Guard. It must need a positive answer from each of its programs: TestGuardsFailClosed breaks them in turn.
@@ -30,11 +34,11 @@ func (g Guard) hasName(message string) bool {
 	}
 
 	// The functions for nodes and servers have messages that fit every step. For a file, another message is another remedy.
-	return g.about != aboutFiles || message == g.check.refusal
+	return g.About != aboutFiles || message == g.check.refusal
 }
 
-// test returns the code of a guard outside of any step.
-func (g Guard) test() shell.Code { return (&composer{}).test(g) }
+// Test returns the code of a guard outside of any step.
+func (g Guard) Test() shell.Code { return (&composer{}).test(g) }
 
 func (c *check) function() shell.Func {
 	die := step.Statement{Message: c.refusal, IsTest: true}.Die()
@@ -138,4 +142,27 @@ var (
 func isNamed(hosts []string) shell.Code {
 	patterns := lists.Map(hosts, func(host string) string { return "-e " + host })
 	return shell.Pipe(shell.Cmd("uname -n"), shell.Filled(append([]string{"grep -qxF"}, patterns...)...))
+}
+
+// ReadAllTables returns the test that a MariaDB or MySQL server can read all its rows. otherwise is what the operator does if it cannot.
+func (h *Host) ReadAllTables(why, otherwise string) Action {
+	return Action{
+		Op: Check, Host: h, Text: tableread.Line(), IsTest: true,
+		Does:    "read all tables",
+		Why:     why + prose.If(h.Service.Client != "mariadb", ". A damaged page can make this server exit"),
+		Failure: "not all tables were read. " + otherwise + ". If a table is damaged, run: lastwrite explain LWX023",
+	}.withEffect(step.ReadsAllRows)
+}
+
+// tableRead returns the command of that test.
+func (h *Host) tableRead(a Instruction) []command {
+	ask := h.Environment().Ask(h, a.Text)
+	ask = shell.Layouts(ask.Line(), strings.Replace(ask.Block(), a.Text, shell.Hang(tableread.SQL), 1))
+
+	sums := shell.Capture("sums", ask)
+	verdict := shell.Pipe(shell.Cmd(`printf '%s\n' "$sums"`), shell.Cmd(tableread.Verdict))
+	return []command{{
+		code:  shell.Subshell(shell.Or(shell.And(sums, verdict), shell.Group(fail("STOP: "+a.Failure)))),
+		shown: shell.Cmd("# CHECKSUM TABLE, for every table"),
+	}}
 }

@@ -28,8 +28,8 @@ func only(code shell.Code) []command { return []command{{code: code}} }
 // simple is only for a command that needs no layout.
 func simple(line string) []command { return only(shell.Cmd(line)) }
 
-// allOf runs commands until one fails.
-func allOf(commands []command) shell.Code {
+// AllOf runs commands until one fails.
+func AllOf(commands []command) shell.Code {
 	if len(commands) == 1 {
 		return commands[0].code
 	}
@@ -40,7 +40,7 @@ func allOf(commands []command) shell.Code {
 
 // A composer collects the shell code of an instruction: its place, guards, actions and checks.
 type composer struct {
-	instruction
+	Instruction
 	isPasted bool   // a person runs it, and no script that knows what is done already
 	dir      string // paths below it are relative; "" for none
 
@@ -58,16 +58,16 @@ type part struct {
 }
 
 // worded makes both forms of an action. do adds what the action does.
-func worded(a instruction, do func(*composer)) command {
-	alone := &composer{instruction: a, dir: a.Dir}
-	pasted := &composer{instruction: a, dir: cmp.Or(a.Dir, a.workingDirectory()), isPasted: true}
+func worded(a Instruction, do func(*composer)) command {
+	alone := &composer{Instruction: a, dir: a.Dir}
+	pasted := &composer{Instruction: a, dir: cmp.Or(a.Dir, a.workingDirectory()), isPasted: true}
 	for _, s := range []*composer{alone, pasted} {
 		for _, g := range a.Guards {
-			s.require(g, cmp.Or(g.refusal, prose.If(a.testsAnalysis, analyzeAgain)))
+			s.require(g, cmp.Or(g.Refusal, prose.If(a.testsAnalysis, analyzeAgain)))
 		}
 		do(s)
 		if s.checks == nil {
-			s.checks = lists.Map(a.results(), s.test)
+			s.checks = lists.Map(a.AllResults(), s.test)
 		}
 	}
 	c := command{code: alone.code(), assumed: alone.assumed(), shown: alone.shown()}
@@ -78,7 +78,7 @@ func worded(a instruction, do func(*composer)) command {
 }
 
 // behindGuards returns code that runs in the action's directory, between its guards and results.
-func behindGuards(a instruction, code shell.Code) command {
+func behindGuards(a Instruction, code shell.Code) command {
 	if len(a.Guards)+len(a.Results) == 0 && a.Dir+a.Failure == "" || isTask(code) {
 		return command{code: code}
 	}
@@ -91,7 +91,7 @@ func behindGuards(a instruction, code shell.Code) command {
 func (a Action) ownCode() shell.Code { return cmp.Or(a.Code, shell.Seq(shell.Cmd(a.Text))) }
 
 // workingDirectory returns the directory that has the files and the guards of an action, "" if it is not about single files.
-func (a instruction) workingDirectory() string {
+func (a Instruction) workingDirectory() string {
 	onFile := []Op{SetAside, Place, CutLine, Keep, Remove, Rename, Edit, EditList, Cut, Write, Append, Configure, Recover}
 	if !slices.Contains(onFile, a.Op) || a.Recursive || a.isRecreated || path.Clean(a.Path) == path.Clean(a.Host.Data) {
 		return ""
@@ -104,7 +104,7 @@ func (a instruction) workingDirectory() string {
 	}
 	files := a.changedFiles()
 	for _, g := range slices.Concat(a.fileGuards(), a.Results) {
-		files = append(files, path.Clean(cmp.Or(g.file, a.Path))+prose.If(g.isLocal, "/")) // it lists that directory
+		files = append(files, path.Clean(cmp.Or(g.File, a.Path))+prose.If(g.isLocal, "/")) // it lists that directory
 	}
 	if a.List != "" {
 		files = append(files, path.Join(a.Host.Data, path.Base(a.List)))
@@ -138,7 +138,7 @@ func (s *composer) repaired() string {
 		return Quote(path.Join("OUT", s.From))
 	}
 	node, file, _ := strings.Cut(path.Clean(s.From), "/")
-	s.set(outVariable, shell.Cmd(Line("realpath %s", "OUT/"+node)))
+	s.set(OutVariable, shell.Cmd(Line("realpath %s", "OUT/"+node)))
 	return `"$out"` + prose.If(file != "", "/%s", Quote(file))
 }
 
@@ -170,7 +170,7 @@ func (s *composer) callOrStop(message string, action shell.Code, f shell.Func, a
 // require adds a test before the actions. refusal is "" for the usual message.
 func (s *composer) require(g Guard, refusal string) {
 	p := part{Statement: step.Statement{Code: s.test(g), Message: cmp.Or(refusal, s.Failure, analyzeAgain), IsTest: true}}
-	p.testsAccess = g.about == aboutAccess && s.at(g.file) == "."
+	p.testsAccess = g.About == aboutAccess && s.at(g.File) == "."
 
 	if s.isPasted && g.hasName(p.Message) {
 		p.Code, p.exits = p.Code.CalledAs(g.check.function(), s.arguments(g)...), true
@@ -181,19 +181,19 @@ func (s *composer) require(g Guard, refusal string) {
 // test returns the code of a guard, without its message.
 func (s *composer) test(g Guard) shell.Code {
 	if g.check == nil {
-		return g.code
+		return g.Code
 	}
 
 	test := g.check.body(s.arguments(g)...)
 	if g.unlessEmpty != "" {
-		return shell.Or(hasNoData(s.at(g.unlessEmpty)), test)
+		return shell.Or(HasNoData(s.at(g.unlessEmpty)), test)
 	}
 	return test
 }
 
 func (s *composer) arguments(g Guard) []string {
 	words := lists.Where(g.args[:], func(word string) bool { return word != "" })
-	return lists.Map(words, func(word string) string { return prose.Either(word == theFile, s.at(cmp.Or(g.file, s.Path)), word) })
+	return lists.Map(words, func(word string) string { return prose.Either(word == theFile, s.at(cmp.Or(g.File, s.Path)), word) })
 }
 
 // failure returns what the step prints if one of its actions or checks fails.
@@ -211,4 +211,94 @@ func (s *composer) failure() string {
 		return "start no server: look for " + Aside
 	}
 	return prose.If(len(s.guards)+len(s.checks) > 0, analyzeAgain)
+}
+
+// OutVariable has the path of a node's directory in the output of repair.
+const OutVariable = "out"
+
+const NeedsOutput = "the output of repair is not in this directory"
+
+// dated ends the name of an original.
+const dated = step.Dated
+
+// code returns the step as a command that stands alone.
+func (s *composer) code() shell.Code {
+	enter := part{Statement: step.Statement{Code: s.enter(), IsTest: true}}
+	before := slices.Concat([]shell.Code{s.unlessDone()}, lists.Map(s.backups, step.BackUp), lists.Map(s.setsAside, step.SetAside))
+	all := slices.Concat(s.entry(enter), s.guards, s.withFailure(slices.Concat(partsOf(before), s.actions, partsOf(s.checks))))
+
+	hasState := s.dir != "" || !s.Code.IsEmpty() || s.fillsNewDirectory() || s.isBound
+	return step.UntilFailure(lists.Map(all, func(p part) step.Statement { return p.Statement }), hasState)
+}
+
+// shown returns the commands without their guards, backups and checks.
+func (s *composer) shown() shell.Code {
+	all := codesOf(s.variables)
+	if !s.startsServer() {
+		all = append(all, s.enter())
+	}
+
+	actions := s.essence
+	if actions == nil {
+		actions = codesOf(s.actions)
+	}
+	return shell.And(slices.Concat(all, lists.Map(s.setsAside, step.SetAside), actions)...)
+}
+
+// assumed returns the guards whose failure needs a new analysis.
+func (s *composer) assumed() shell.Code {
+	tests := codesOf(lists.Where(s.guards, func(p part) bool { return p.Message == analyzeAgain }))
+	if len(tests) == 0 || !s.Host.seesFiles() {
+		return shell.Code{}
+	}
+	return shell.And(s.enter(), shell.And(tests...))
+}
+
+// block returns the step as data.
+func (s *composer) block() *step.Block {
+	clauses := func(parts []part) []step.Clause { return lists.Map(parts, part.clause) }
+	isFileOperation := s.Op != Run && s.changes()
+	return &step.Block{
+		Variables: clauses(s.entry()), Directory: prose.If(s.dir != "", "%s", Quote(s.dir)),
+		Guards: clauses(s.guards), Pending: s.pending().Operand().Block(),
+		Backups: s.backups, SetsAside: s.setsAside,
+		Actions: clauses(s.withFailure(s.actions)), Checks: clauses(s.withFailure(partsOf(s.checks))),
+		Failure: s.failure(), Merges: isFileOperation || s.Op == Bootstrap && s.isBound || s.completesEmptying(),
+	}
+}
+
+func (p part) clause() step.Clause {
+	c := p.Clause()
+	c.Exits, c.TestsAccess, c.Assigns, c.Defines = p.exits, p.testsAccess, p.assigns, p.defines
+	return c
+}
+
+func (s *composer) enter() shell.Code { return shell.Cmd(prose.If(s.dir != "", "cd %s", Quote(s.dir))) }
+
+// entry returns the assignments, and what else precedes the guards. They fail like the first guard.
+func (s *composer) entry(more ...part) []part {
+	return lists.Map(slices.Concat(s.variables, more), func(p part) part {
+		if p.assigns == OutVariable {
+			p.Message = NeedsOutput
+		} else if len(s.guards) > 0 {
+			p.Message = s.guards[0].Message
+		}
+		return p
+	})
+}
+
+// withFailure gives the step's message to the parts that have none.
+func (s *composer) withFailure(parts []part) []part {
+	return lists.Map(parts, func(p part) part {
+		p.Message = cmp.Or(p.Message, s.failure())
+		return p
+	})
+}
+
+func partsOf(codes []shell.Code) []part {
+	return lists.Map(codes, func(code shell.Code) part { return part{Statement: step.Statement{Code: code}} })
+}
+
+func codesOf(parts []part) []shell.Code {
+	return lists.Map(parts, func(p part) shell.Code { return p.Code })
 }

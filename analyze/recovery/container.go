@@ -19,8 +19,8 @@ import (
 // server, with a program that takes the commands of Docker.
 type container struct {
 	name    Kind
-	program string
-	root    string           // where it keeps the volumes of its own driver
+	Program string
+	Root    string           // where it keeps the volumes of its own driver
 	copies  []*regexp.Regexp // paths of copies of these
 
 	descriptions string // the files that describe its containers: see bindMount
@@ -37,16 +37,16 @@ var (
 func (e *container) kind() Kind                { return e.name }
 func (e *container) volumes() []*regexp.Regexp { return e.copies }
 
-func (e *container) traits() traits {
-	return traits{hasContainers: true, startsByMount: true, engine: e.program}
+func (e *container) Traits() traits {
+	return traits{hasContainers: true, StartsByMount: true, Engine: e.Program}
 }
 
-func (e *container) hasPrograms(*Host) bool   { return false }
+func (e *container) HasPrograms(*Host) bool   { return false }
 func (e *container) derivedFrom(*Host) string { return "" }
 
 func (e *container) notes(h *Host) []string {
 	if h.owningUnit() != "" {
-		return []string{ownedByUnits + ", so there is no script. Follow the steps by hand, and do not reboot before the last one."}
+		return []string{OwnedByUnits + ", so there is no script. Follow the steps by hand, and do not reboot before the last one."}
 	}
 
 	hasDaemonAnswered := e.name == Docker && h.Start != nil && h.Start.Volume == "" // otherwise its files were read
@@ -69,12 +69,12 @@ var collectedBindMount = regexp.MustCompile(`(?:^|/)bind-mounts(/.+)/_data(?:/|$
 func (e *container) locate(h *Host, below string) {
 	if h.Object == "" {
 		h.Mount = h.Data
-		if h.product == "wesql" { // wesql/deploy interactive-wesql-in-docker/step3/text.md
+		if h.Product == "wesql" { // wesql/deploy interactive-wesql-in-docker/step3/text.md
 			h.Mount, h.Data = "/data/mysql", "/data/mysql/data"
 		}
 		return
 	}
-	h.Data = path.Join(e.root, h.Object, "_data", below)
+	h.Data = path.Join(e.Root, h.Object, "_data", below)
 	if path.IsAbs(h.Object) {
 		h.Data = path.Join(h.Object, below)
 	}
@@ -97,16 +97,16 @@ func MayShareHost(sites []analyze.Site) bool {
 	return len(sites) > 1 && len(volumes) == len(sites) && !slices.Contains(volumes, "")
 }
 
-// users is a line that names the running containers that have a volume.
-func (e *container) users(volume string) string {
-	return e.program + Line(" ps --filter volume=%s --format '{{.Names}}'", volume)
+// Users is a line that names the running containers that have a volume.
+func (e *container) Users(volume string) string {
+	return e.Program + Line(" ps --filter volume=%s --format '{{.Names}}'", volume)
 }
 
-func (e *container) stopped(h *Host) Guard {
+func (e *container) Stopped(h *Host) Guard {
 	if h.Object == "" {
-		return Guard{code: shell.Pipe(shell.Cmd(e.program+Line(" inspect -f '{{.State.Running}}' %s", containerName(h))), shell.Cmd("grep -qx false"))}
+		return Guard{Code: shell.Pipe(shell.Cmd(e.Program+Line(" inspect -f '{{.State.Running}}' %s", containerName(h))), shell.Cmd("grep -qx false"))}
 	}
-	return Guard{check: noneRuns, args: arguments{e.program, h.volumeFilter()}}
+	return Guard{check: noneRuns, args: arguments{e.Program, h.volumeFilter()}}
 }
 
 // noneRuns takes an engine and a filter. The engine must be in use: another one, such as a rootless one, would list no container either.
@@ -131,22 +131,22 @@ func (h *Host) namesItsVolume() bool { return h.users() != "" && strings.Contain
 // lines words an action for containers that mount the volume of a node. They are
 // found by the volume, because their names are not in the evidence. Where the
 // volume is not known, the node has the name of its container.
-func (e *container) lines(h *Host, a instruction, s *session) []command {
+func (e *container) lines(h *Host, a Instruction, s *Session) []command {
 	lines := e.commands(h, a, s)
 	if name := containerName(h); len(lines) > 0 && h.Object == "" && name != h.Node && !slices.Contains(s.unnamed, h.Node) {
 		s.unnamed = append(s.unnamed, h.Node)
-		task := analyze.Task(Line("replace %s below with the name of the container of %s", name, printable(h.Node)))
+		task := analyze.Task(Line("replace %s below with the name of the container of %s", name, Printable(h.Node)))
 		return append(simple(task), lines...)
 	}
 	return lines
 }
 
-func (e *container) commands(h *Host, a instruction, s *session) []command {
+func (e *container) commands(h *Host, a Instruction, s *Session) []command {
 	if lines := h.throughUnit(a); lines != nil {
 		return lines
 	}
 
-	run := e.program + " "
+	run := e.Program + " "
 	once := onceName(h.Node)
 	asks := a.Op == Query || a.Op == Check
 	if slices.Contains(s.once, h.Node) && (asks || a.Op == Stop || a.Op == Restart) {
@@ -166,9 +166,9 @@ func (e *container) commands(h *Host, a instruction, s *session) []command {
 	switch a.Op {
 	case Stop:
 		// The engine kills after 10 seconds, and a killed member can take the quorum with it.
-		return only(e.stop(h, prose.If(a.Stated.Traits.Has(step.StopsServing) && a.InTurn, " -t 900")))
+		return only(e.Stop(h, prose.If(a.Stated.Traits.Has(step.StopsServing) && a.InTurn, " -t 900")))
 	case Disable:
-		return only(shell.And(e.forEach(h, "update --restart=no"), e.stop(h, "")))
+		return only(shell.And(e.forEach(h, "update --restart=no"), e.Stop(h, "")))
 	case Enable:
 		return only(e.forEach(h, "update --restart=unless-stopped"))
 	case Bootstrap, Start:
@@ -178,13 +178,13 @@ func (e *container) commands(h *Host, a instruction, s *session) []command {
 		}
 		return []command{{code: e.namedStart(h, a.Op == Start), shown: shell.Cmd(run + "start " + e.containers(h, "-aq"))}}
 	case Restart:
-		return only(shell.Seq(e.stop(h, ""), e.start(h, false)))
+		return only(shell.Seq(e.Stop(h, ""), e.start(h, false)))
 	case Settle:
 		return nil
 	case Query, Check:
 		exec := e.exec(h) + e.containers(h, "-q")
 		shown := shell.Cmd(exec, h.Service.Client+" -e "+Quote(a.Text))
-		if a.Op == Check && h.program().isGalera && h.Object != "" {
+		if a.Op == Check && h.Program().IsGalera && h.Object != "" {
 			return []command{{code: e.awaitAnswer(h, a.Text), shown: shown}}
 		}
 		return []command{{code: answered(a, shell.Via(exec, h.statement("-e", a.Text)), run+"logs"), shown: shown}}
@@ -206,22 +206,22 @@ func (e *container) commands(h *Host, a instruction, s *session) []command {
 // down" a volume has none.
 func (e *container) forEach(h *Host, command string) shell.Code {
 	if h.Object == "" {
-		return shell.Cmd(e.program + " " + command + " " + e.containers(h, ""))
+		return shell.Cmd(e.Program + " " + command + " " + e.containers(h, ""))
 	}
 
 	// A pipe from ps would hide its failure.
-	return shell.And(shell.Cmd("c="+e.containers(h, "-aq")), shell.Cmd(`echo "$c" | xargs -r `+e.program+" "+command))
+	return shell.And(shell.Cmd("c="+e.containers(h, "-aq")), shell.Cmd(`echo "$c" | xargs -r `+e.Program+" "+command))
 }
 
-// stop stops the containers of the node, unless that would delete its volume.
-func (e *container) stop(h *Host, options string) shell.Code {
+// Stop stops the containers of the node, unless that would delete its volume.
+func (e *container) Stop(h *Host, options string) shell.Code {
 	stop := e.forEach(h, "stop"+options)
 	if !anonymousVolume.MatchString(h.Object) {
 		return stop
 	}
 
-	isKept := shell.Cmd(e.program + " inspect -f '{{.HostConfig.AutoRemove}}' $c | uniq | paste -s - | grep -qx false")
-	return guarded(stop, refusal{ // docker/cli docs/reference/commandline/container_run.md, "--rm"
+	isKept := shell.Cmd(e.Program + " inspect -f '{{.HostConfig.AutoRemove}}' $c | uniq | paste -s - | grep -qx false")
+	return UnlessRefused(stop, Refusal{ // docker/cli docs/reference/commandline/container_run.md, "--rm"
 		when:    shell.Seq(shell.Cmd("c="+e.containers(h, "-aq")), negated(isKept)),
 		message: "This container was run with --rm, or cannot be inspected. A stop could delete its anonymous volume. Copy the data to a named volume first.",
 	})
@@ -236,50 +236,50 @@ func (e *container) namedStart(h *Host, joins bool) shell.Code {
 	}
 
 	body := func(filter ...string) shell.Code { return e.start(h.withVolumeFilter(filter[0]), joins) }
-	return shell.Func{Name: prose.Either(joins && h.program().isGalera, "join_container", "start_container"), Body: body}.Call(h.volumeFilter())
+	return shell.Func{Name: prose.Either(joins && h.Program().IsGalera, "join_container", "start_container"), Body: body}.Call(h.volumeFilter())
 }
 
 // start starts the server's container, unless a guard refuses.
 func (e *container) start(h *Host, joins bool) shell.Code {
 	name := e.containers(h, "-aq")
-	var refusals []refusal
+	var refusals []Refusal
 	if h.Object != "" {
-		name, refusals = "$c", []refusal{e.onlyContainer(h)}
+		name, refusals = "$c", []Refusal{e.OnlyContainer(h)}
 	}
 	if joins {
-		refusals = append(refusals, e.joinGuards(h, name)...)
+		refusals = append(refusals, e.JoinGuards(h, name)...)
 	}
-	return guarded(shell.Cmd(e.program+" start "+name), refusals...)
+	return UnlessRefused(shell.Cmd(e.Program+" start "+name), refusals...)
 }
 
-// onlyContainer sets $c to the container on the node's volume. It refuses if there is none, or
+// OnlyContainer sets $c to the container on the node's volume. It refuses if there is none, or
 // several: no rule tells the server's from that of a backup job.
-func (e *container) onlyContainer(h *Host) refusal {
-	return refusal{
+func (e *container) OnlyContainer(h *Host) Refusal {
+	return Refusal{
 		when:    shell.Seq(shell.Cmd("c="+e.containers(h, "-aq")), shell.Cmd(`! [ "$(echo "$c" | wc -w)" -eq 1 ]`)),
-		show:    e.program + " ps -a --filter " + h.volumeFilter(),
-		message: "Exactly one container must use this volume. If there is none, create it without starting it (" + e.program + " compose create). If there are several, remove the others.",
+		show:    e.Program + " ps -a --filter " + h.volumeFilter(),
+		message: "Exactly one container must use this volume. If there is none, create it without starting it (" + e.Program + " compose create). If there are several, remove the others.",
 	}
 }
 
 // probe lets a script hold the node's containers, and check the guards of the start before its first step.
 func (e *container) probe(h *Host, p *analyze.Probe) {
-	needs := []refusal{e.onlyContainer(h), e.requireOwnContainer()}
-	if h.program().isGalera {
-		needs = append(needs, requirePassword(shell.Cmd(e.program+" inspect -f '{{json .Config}}' $c")))
+	needs := []Refusal{e.OnlyContainer(h), e.RequireOwnContainer()}
+	if h.Program().IsGalera {
+		needs = append(needs, RequirePassword(shell.Cmd(e.Program+" inspect -f '{{json .Config}}' $c")))
 	}
 
-	p.Engine, p.Volume, p.Startable = e.program, h.Object, guarded(shell.Cmd("true"), needs...).Line()
-	p.Log = e.program + " logs --tail 15 " + e.containers(h, "-aq")
+	p.Engine, p.Volume, p.Startable = e.Program, h.Object, UnlessRefused(shell.Cmd("true"), needs...).Line()
+	p.Log = e.Program + " logs --tail 15 " + e.containers(h, "-aq")
 	if len(h.Start.Bootstraps()) > 0 { // a step removes the setting
-		p.Startable = guarded(shell.Cmd("true"), append(h.requireComposeFiles(), needs...)...).Line()
-	} else if refusals := e.joinGuards(h, e.containers(h, "-aq")); len(refusals) > 0 {
-		p.Joinable = guarded(shell.Cmd("true"), refusals...).Line()
+		p.Startable = UnlessRefused(shell.Cmd("true"), append(h.requireComposeFiles(), needs...)...).Line()
+	} else if refusals := e.JoinGuards(h, e.containers(h, "-aq")); len(refusals) > 0 {
+		p.Joinable = UnlessRefused(shell.Cmd("true"), refusals...).Line()
 	}
 }
 
-// ask: where a server takes options for one start, a container of its own may run it.
-func (e *container) ask(h *Host, sql string) shell.Code {
+// Ask: where a server takes options for one start, a container of its own may run it.
+func (e *container) Ask(h *Host, sql string) shell.Code {
 	if h.Service.Options != "" {
 		return shell.Code{}
 	}
@@ -290,8 +290,8 @@ func (e *container) ask(h *Host, sql string) shell.Code {
 // when it stops. It has the environment of the ordinary one, where the images of
 // MySQL and WeSQL have all settings (wesql/deploy interactive-wesql-in-docker).
 func (e *container) startOnce(containers, name, options string) shell.Code {
-	environment := shell.Cmd(e.program + ` inspect -f '{{range .Config.Env}}{{println .}}{{end}}' "$c"`)
-	run := shell.Cmd(e.program+" run -d --rm --name "+name, `--env-file /dev/stdin --volumes-from "$c"`,
+	environment := shell.Cmd(e.Program + ` inspect -f '{{range .Config.Env}}{{println .}}{{end}}' "$c"`)
+	run := shell.Cmd(e.Program+" run -d --rm --name "+name, `--env-file /dev/stdin --volumes-from "$c"`,
 		`--network "`+e.inspected("{{.HostConfig.NetworkMode}}")+`"`, `"`+e.inspected("{{.Config.Image}}")+`" mysqld`)
 	return shell.And(shell.Cmd("c="+containers), shell.Pipe(environment, run.With(byOption(options)...)))
 }
@@ -313,13 +313,13 @@ func containerName(h *Host) string {
 
 // inspected is what the container $c has in a field.
 func (e *container) inspected(field string) string {
-	return "$(" + e.program + " inspect -f '" + field + `' "$c")`
+	return "$(" + e.Program + " inspect -f '" + field + `' "$c")`
 }
 
 // beside defines the function that runs a command in a container of its own, with
 // the volumes and the image of another one.
 func (e *container) beside() shell.Code {
-	run := shell.Cmd(e.program+` run --rm -i -u 0 --volumes-from "$c" --entrypoint env`, `"`+e.inspected("{{.Config.Image}}")+`" "$@"`)
+	run := shell.Cmd(e.Program+` run --rm -i -u 0 --volumes-from "$c" --entrypoint env`, `"`+e.inspected("{{.Config.Image}}")+`" "$@"`)
 	return shell.Group(shell.Seq(shell.Cmd("c=$1"), shell.Cmd("shift"), run)).Between("in_volume() ", "")
 }
 
@@ -327,7 +327,7 @@ func (e *container) beside() shell.Code {
 // the directories of the host's server: it can read them and not write to them. It
 // is "" where servers run in no container that this machine has.
 func (h *Host) ReadOnly(script string) string {
-	e, ok := h.environment().(containerEngine)
+	e, ok := h.Environment().(containerEngine)
 	if !ok {
 		return ""
 	}
@@ -335,7 +335,7 @@ func (h *Host) ReadOnly(script string) string {
 }
 
 func (e *container) readOnly(h *Host, script string) string {
-	return "c=" + e.containers(h, "-aq") + " && " + e.program + ` run --rm -u 0 --volumes-from "$c:ro" --entrypoint sh "` + e.inspected("{{.Config.Image}}") + `" -c ` + Quote(script)
+	return "c=" + e.containers(h, "-aq") + " && " + e.Program + ` run --rm -u 0 --volumes-from "$c:ro" --entrypoint sh "` + e.inspected("{{.Config.Image}}") + `" -c ` + Quote(script)
 }
 
 // containers are those of the node: found by its volume, or the one of its name. options
@@ -344,15 +344,20 @@ func (e *container) containers(h *Host, options string) string {
 	if h.Object == "" {
 		return Quote(containerName(h))
 	}
-	return "$(" + e.program + " ps " + options + " --filter " + h.volumeFilter() + ")"
+	return "$(" + e.Program + " ps " + options + " --filter " + h.volumeFilter() + ")"
 }
 
 // answered words a line that asks a server which began to start a moment ago: a check
 // waits for it, because a node that joins the first one of a Galera cluster too early
 // takes its primary component away for good. log shows what the server writes.
-func answered(a instruction, line shell.Code, log string) shell.Code {
+func answered(a Instruction, line shell.Code, log string) shell.Code {
 	if a.Op == Check {
-		return patiently(line, log)
+		return Patiently(line, log)
 	}
 	return line
+}
+
+// client is a command that passes SQL from standard input to the server's container.
+func (e *container) client(h *Host) string {
+	return e.exec(h) + "-i " + e.containers(h, "-q") + " " + h.statement("-B", "--skip-force").Line()
 }

@@ -3,6 +3,7 @@ package recovery
 import (
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/steps/shell"
 )
@@ -16,7 +17,7 @@ func (h *Host) logsInAsRoot() bool {
 
 // exec begins a command in a running container. For a variable without a value, the engine takes that of its own environment.
 func (e *container) exec(h *Host) string {
-	return e.program + " exec " + prose.If(h.logsInAsRoot(), "-e MYSQL_PWD ")
+	return e.Program + " exec " + prose.If(h.logsInAsRoot(), "-e MYSQL_PWD ")
 }
 
 // pipePassword precedes kubectl exec, which passes no variables. It is a simple command, so that a loop can repeat it.
@@ -52,21 +53,87 @@ func (h *Host) asHealthCheck(query, text string) shell.Code {
 		return shell.Code{}
 	}
 
-	return shell.Seq(shell.Cmd("f="+imageDataDir+"/"+HealthCheckFile), shell.And(
+	return shell.Seq(shell.Cmd("f="+ImageDataDir+"/"+HealthCheckFile), shell.And(
 		shell.Cmd(prose.If(text == anyStatement, "%s", `[ "${0%% *}" = SHOW ]`)),
 		shell.Cmd("[ -r $f ]"),
 		shell.Cmd(`mariadb -uroot -e "DO 0" 2>&1 | grep -q "ERROR 1045"`),
 		shell.Cmd("exec mariadb --defaults-extra-file=$f"+query)))
 }
 
-// requirePassword refuses if the definition, which a command prints as JSON, shows that it lacks the password of root.
-func requirePassword(definition shell.Code) refusal {
-	return refusal{
+// RequirePassword refuses if the definition, which a command prints as JSON, shows that it lacks the password of root.
+func RequirePassword(definition shell.Code) Refusal {
+	return Refusal{
 		when: shell.And(shell.Cmd(`[ -z "${MYSQL_PWD+set}" ]`),
 			negated(shell.Pipe(definition, shell.Cmd(`grep -vE '_(RANDOM_ROOT_PASSWORD|ROOT_PASSWORD_HASH(_FILE)?)(=[^"]|")'`), isJSON))),
 		message: "The password of root is random or hashed, so the container does not have it; or its definition cannot be read. " +
 			"A random one is in the log of the first start. " +
 			"If it is lost, enter an empty one: the account of the health check then reads the status, and no rows are compared. " +
 			"Run: read -r MYSQL_PWD; export MYSQL_PWD",
+	}
+}
+
+// A unit of Quadlet replaces a container that the engine stops, and removes it when the unit stops. So no step may
+// use the engine to stop or start it, or rely on a stopped container.
+
+const OwnedByUnits = "systemd units own the containers (Quadlet)"
+
+func IsOwnedByUnit(n *analyze.Node) bool {
+	return n.Member != "no" && n.Observed.Start != nil && n.Observed.Start.Unit != ""
+}
+
+func (h *Host) owningUnit() string {
+	if h.Start == nil {
+		return ""
+	}
+	return h.Start.Unit
+}
+
+// throughUnit words the actions that differ for a container of a unit. It returns nil for all others.
+func (h *Host) throughUnit(a Instruction) []command {
+	unit := h.owningUnit()
+	if unit == "" {
+		return nil
+	}
+
+	switch a.Op {
+	case Stop:
+		return simple(Line("systemctl stop %s", unit))
+	case Disable:
+		return simple(Line("systemctl mask --now %s", unit))
+	case Enable:
+		return simple(Line("systemctl unmask %s", unit))
+	case Bootstrap, Start:
+		return simple(Line("systemctl start %s", unit))
+	case Restart:
+		return simple(Line("systemctl restart %s", unit))
+	case Recover:
+		return simple(analyze.Task(Printable(recoveryInWords(a, unit))))
+	}
+	return nil
+}
+
+func recoveryInWords(a Instruction, unit string) string {
+	r := a.Position
+	limits := prose.If(r.AtLeast > 0, ", and a seqno of at least %d", r.AtLeast) + prose.If(r.HasCeiling, ", not above %d", r.AtMost)
+	changes := append([]string{"that seqno" + prose.If(r.KeepsSaved, " (if the file has -1)")}, a.Lines...)
+
+	return "Run the image once with podman run --rm --network none, the volumes and server options of " + unit + ", and --skip-networking --wsrep-recover. " +
+		"Continue only if the line Recovered position has the UUID " + r.History + limits + "." +
+		" Then set " + strings.Join(changes, " and ") + " in " + a.Path + "."
+}
+
+// RequireOwnContainer refuses if the container $c would not outlast its stop: a unit or Swarm replaces it, or it was run with --rm.
+// podman-compose gives every container the label of a unit, whether or not that exists.
+func (e *container) RequireOwnContainer() Refusal {
+	const owner = `"(PODMAN_SYSTEMD_UNIT|com.docker.swarm.service.name)":"[^"]+"`
+	inspect := e.Program + ` inspect -f '{{json .Config.Labels}} removed={{.HostConfig.AutoRemove}}' $c`
+	return Refusal{
+		show: inspect + " | grep -oE '" + owner + "|removed=true'",
+		when: negated(shell.Pipe(shell.Cmd(inspect),
+			shell.Cmd(`sed 's/"podman-compose@[^"]*"/""/'`),
+			shell.Cmd("grep -vE '"+owner+"'"), shell.Cmd("grep -q removed=false"))),
+		message: "A systemd unit or Swarm owns this container, its stop removes it, or it cannot be inspected. This script cannot drive that. " +
+			"Follow lastwrite analyze --steps by hand: stop and start each server through its manager, and run the recovery " +
+			"in a container with the same image, volumes and options.",
 	}
 }

@@ -19,7 +19,7 @@ const HealthCheckFile = ".my-healthcheck.cnf"
 // keepHealthCheck copies that file into "$new", if the directory that it replaces has one. old is a word of a shell.
 func (s *composer) keepHealthCheck(old string) shell.Code {
 	isData := path.Clean(s.Path) == path.Clean(s.Host.Data)
-	if !isData || !s.Host.Bare() || s.Host.product != "mariadb" || slices.Contains(s.keys(), HealthCheckFile) {
+	if !isData || !s.Host.Bare() || s.Host.Product != "mariadb" || slices.Contains(s.keys(), HealthCheckFile) {
 		return shell.Code{}
 	}
 	file := old + "/" + HealthCheckFile
@@ -48,7 +48,7 @@ func BootstrapRemedy(o nodestate.StartOption) string {
 }
 
 func (h *Host) isDefinedByCompose() bool {
-	return h.Start != nil && h.Start.Compose != nil && h.traits().startsByMount && h.Object != ""
+	return h.Start != nil && h.Start.Compose != nil && h.Traits().StartsByMount && h.Object != ""
 }
 
 // ChangeStart asks a person for a change of the definition of a container or pod, which must not start yet.
@@ -61,7 +61,7 @@ func (h *Host) ChangeStart(change, why string) Action {
 		task = "In the Compose service " + h.Start.Compose.Service + ", " + change + ". Then run: " +
 			Line("docker compose up --no-start --no-deps %s", h.Start.Compose.Service)
 	}
-	return Action{Host: h, Text: analyze.Task(printable(task)), Does: "change how the server starts", Why: why}.runWith(step.Edits)
+	return Action{Host: h, Text: analyze.Task(Printable(task)), Does: "change how the server starts", Why: why}.RunWith(step.Edits)
 }
 
 // changeStatefulSet edits the template of a set that has no pods.
@@ -81,11 +81,11 @@ func (h *Host) changeStatefulSet(own []nodestate.StartOption, edits []string) Ac
 		commands = append(commands, edit)
 	}
 	return Action{
-		Host: h, Code: shell.And(append(commands, h.podsJoin())...),
+		Host: h, Code: shell.And(append(commands, h.PodsJoin())...),
 		Does:    "in the stateful set, " + prose.Join(lists.Map(own, BootstrapRemedy)),
 		Why:     "afterwards, do the same in the manifest or in the values of the chart",
 		Failure: podsBootstrap,
-	}.runWith(step.Prepares)
+	}.RunWith(step.Prepares)
 }
 
 // isJSON ends a pipe whose filters drop a definition of one line if it has a harmful setting. So the pipe also fails without a definition.
@@ -98,25 +98,25 @@ func withoutBootstrap() shell.Code {
 		`-e '=gcomm://"'`, `-e '`+nodestate.BitnamiBootstrap+`=(yes|true|1)"'`), isJSON)
 }
 
-// joinGuards refuse to start a Galera container that bootstraps instead of joining.
-func (e *container) joinGuards(h *Host, name string) []refusal {
-	if !h.program().isGalera {
+// JoinGuards refuse to start a Galera container that bootstraps instead of joining.
+func (e *container) JoinGuards(h *Host, name string) []Refusal {
+	if !h.Program().IsGalera {
 		return nil
 	}
 
-	remedy := "Remove that setting, and list all members in its cluster address. Create it again, and do not start it (" + e.program + " compose create)."
+	remedy := "Remove that setting, and list all members in its cluster address. Create it again, and do not start it (" + e.Program + " compose create)."
 	if h.Own() != "" { // only the deployment tool knows the definition
 		remedy = "An unfinished mariadb-recovery leaves it so. Let that tool finish, from the node whose data this plan keeps. " +
 			"Run kolla-ansible mariadb-recovery -e mariadb_recover_inventory_name=NODE. If a script holds the nodes, release them first."
 	}
 
-	config := shell.Cmd(e.program + " inspect -f '{{json .Config}}' " + name)
-	refusals := []refusal{{
+	config := shell.Cmd(e.Program + " inspect -f '{{json .Config}}' " + name)
+	refusals := []Refusal{{
 		when:    negated(shell.Pipe(config, withoutBootstrap())),
 		message: "This container bootstraps at every start, or cannot be inspected. " + remedy,
 	}}
-	if h.product == "percona-xtradb-cluster" { // percona/percona-docker percona-xtradb-cluster-8.0/dockerdir/entrypoint.sh
-		refusals = append(refusals, refusal{
+	if h.Product == "percona-xtradb-cluster" { // percona/percona-docker percona-xtradb-cluster-8.0/dockerdir/entrypoint.sh
+		refusals = append(refusals, Refusal{
 			when: negated(shell.Pipe(config,
 				shell.Cmd(`awk '!/"CLUSTER_NAME=/ || /"(CLUSTER_JOIN|DISCOVERY_SERVICE|PXC_SERVICE)=[^"]|gcomm:/'`), isJSON)),
 			message: "Without CLUSTER_JOIN this container bootstraps at every start. Create it again with all members in CLUSTER_JOIN.",
@@ -129,8 +129,8 @@ const podsBootstrap = "a pod may bootstrap at every start. " +
 	"Look for --wsrep-new-cluster, an empty gcomm:// or " + nodestate.BitnamiBootstrap + ". " +
 	"Remove that setting from the stateful set (kubectl edit sts), and repeat this step"
 
-// podsJoin fails if the template of the host's stateful set has a setting that bootstraps, or cannot be read.
-func (h *Host) podsJoin() shell.Code {
+// PodsJoin fails if the template of the host's stateful set has a setting that bootstraps, or cannot be read.
+func (h *Host) PodsJoin() shell.Code {
 	settings := shell.Cmd("grep -viE", `-e '"--wsrep.new.cluster"'`, `-e '[="]gcomm://"'`,
 		`-e '`+nodestate.BitnamiBootstrap+`(=|","value":")(yes|true|1)'`)
 	return shell.Pipe(h.podTemplate(), settings, isJSON)
@@ -143,17 +143,17 @@ func (h *Host) TestPodsJoin() []Action {
 		return nil
 	}
 	return []Action{Action{
-		Host: h, IsTest: true, Decides: true, Code: h.podsJoin(), Does: "check that no pod bootstraps at every start", Failure: podsBootstrap,
-	}.runWith(step.Reads)}
+		Host: h, IsTest: true, Decides: true, Code: h.PodsJoin(), Does: "check that no pod bootstraps at every start", Failure: podsBootstrap,
+	}.RunWith(step.Reads)}
 }
 
 // AwaitJoin returns the wait for a joiner whose start command returns at once, and that a person starts before the next one.
 // later is that of the start.
 func (h *Host) AwaitJoin(later bool) []Action {
-	if !h.traits().startsByMount || h.Object == "" {
+	if !h.Traits().StartsByMount || h.Object == "" {
 		return nil
 	}
-	return []Action{{Op: Check, Host: h, Later: later, Text: synced.Query, Expect: synced, Why: "repeat this check until it prints Synced"}}
+	return []Action{{Op: Check, Host: h, Later: later, Text: Synced.Query, Expect: Synced, Why: "repeat this check until it prints Synced"}}
 }
 
 // awaitAnswer runs a query as soon as the server of the node's container accepts connections. If it never does, it shows the log.
@@ -172,7 +172,70 @@ func (e *container) repeatQuery(h *Host, statement shell.Code) shell.Code {
 	return shell.Subshell(shell.Seq(
 		shell.Cmd("c="+e.containers(h, "-aq")),
 		shell.Loop(shell.Cmd("for i in $(seq 150)"), attempt),
-		shell.Cmd(e.program+" logs --tail 20 $c"),
+		shell.Cmd(e.Program+" logs --tail 20 $c"),
 		shell.Cmd(`echo "$s"`),
 		fail("STOP: the server does not answer. If it is still starting, repeat this step")))
+}
+
+// The shell function as_server runs a command beside a stopped container or pod, with its image, mounts, variables and
+// host name, from which the server derives the name of its binary log. $OPTIONS has the server's arguments there.
+// It bypasses the entrypoint, which may ignore further arguments and start the server for good.
+
+// SplitOptions makes the shell split $OPTIONS only between two options, so that a value can contain spaces.
+const SplitOptions = `IFS=\|`
+
+// JoinValues makes one word of an option and its value, which can be the next word (MariaDB/server mysys/my_getopt.c).
+// It drops what precedes "--": that belongs to an init program.
+const JoinValues = `sed -E 's/.*"--",//; s/(--[a-z][a-z0-9_-]*)(","| +)([[:alnum:]/.$])/\1=\3/g'`
+
+// FindArguments is a filter that makes $OPTIONS of a container's command in JSON.
+func FindArguments() shell.Code {
+	// Every argument counts. A script also runs other programs, so of its words only those count that a recovery depends on.
+	argument := `-e '"--[^"\|]+"'`
+	inScript := []string{
+		`-e '--(loose.)?(defaults|datadir|log.b|server.id|innodb|lower|aria|gtid)[^ "\|]*'`,
+		`-e '--(loose.)?(early.plugin|plugin|file|keyring|hashicorp|encrypt|enforce)[^ "\|]*'`,
+	}
+
+	// The server must neither join a cluster nor create a database. With --loose it ignores the options of an entrypoint.
+	clean := shell.Filled("sed -E", `-e 's/"//g; s/^--loose./--/; /^--(wsrep|bootstrap|initialize)/d'`, `-e '/^--(no-)?defaults/!s/^--/--loose-/'`)
+	return shell.Pipe(shell.Cmd(JoinValues), shell.Cmd("grep -oE "+argument).With(inScript...), clean, shell.Cmd(`tr '\n' '|'`))
+}
+
+// serverEntry is the entrypoint of as_server. Bitnami's script names the option file itself, and its chart mounts
+// another one (bitnami/containers mariadb-galera run.sh; bitnami/charts mariadb-galera/templates/statefulset.yaml).
+var serverEntry = shell.Seq(
+	shell.Loop(shell.Cmd("for f in /opt/bitnami/mariadb/conf/my.cnf /bitnami/conf/my.cnf"),
+		shell.Cmd(`[ ! -f $f ] || OPTIONS=$(printf "%s|" --defaults-file=$f $MARIADB_EXTRA_FLAGS)`)),
+	shell.Cmd(`"$@"`)).Between("entry='", "'")
+
+// asServer defines as_server for containers. The temporary image has the container's user and variables, and
+// the option files that an entrypoint has written, as those of Percona, Bitnami and kolla do.
+// A directory of the host in $host_data is mounted at volumeRoot. Only a remote key server needs $HELPER_NETWORK.
+func (e *container) asServer() shell.Code {
+	arguments := shell.Pipe(shell.Cmd(e.Program+` inspect -f '{{json .Args}}' "$c"`), FindArguments())
+	run := shell.Cmd(e.Program+` run --rm --network "${HELPER_NETWORK:-none}" --security-opt label=disable`,
+		`--hostname "`+e.inspected("{{.Config.Hostname}}")+`"`, `${host_data:+"--volume=$host_data:`+volumeRoot+`"}`,
+		`--volumes-from "$c" -e OPTIONS="$options" --entrypoint sh "$image" -c "$entry" - "$@"`)
+
+	return shell.Subshell(shell.Seq(
+		shell.Cmd("c=$1 && shift"),
+		shell.Or(shell.Capture("image", shell.Cmd(e.Program+` commit "$c"`)), shell.Cmd("exit")),
+		shell.Cmd(`trap '`+e.Program+` rmi "$image" >/dev/null' EXIT`),
+		shell.Capture("options", arguments),
+		serverEntry,
+		run)).Between("as_server() ", "")
+}
+
+func (e *container) imageSetup() part {
+	return part{Statement: step.Statement{Code: e.asServer()}, defines: "as_server"}
+}
+
+func (e *container) inServerImage(h *Host, data string, code shell.Code) shell.Code {
+	return onHostData(data, `"`+e.containers(h, "-aq")+`"`, code)
+}
+
+// onHostData calls as_server for a container, with the directory that the host sees.
+func onHostData(data, container string, code shell.Code) shell.Code {
+	return shell.Via("host_data="+data, shell.Via("as_server "+container, shell.InShell(code)))
 }

@@ -61,7 +61,7 @@ func (r BootstrapRemoval) rewrite(h *Host) []string {
 		return nil
 	}
 
-	skip := prose.Either(h.product == "mariadb", "--skip", "--loose-skip") // MySQL knows the option only without a prefix, and ignores a loose one
+	skip := prose.Either(h.Product == "mariadb", "--skip", "--loose-skip") // MySQL knows the option only without a prefix, and ignores a loose one
 	commands := []string{
 		prose.If(has(isAddress), "%s", r.addressRewrite()),
 		prose.If(has(isAddressVariable), "%s", `s#_CLUSTER_BOOTSTRAP`+isYes+`#_CLUSTER_ADDRESS\1`+r.address()+`#I`), // it takes the place of the other
@@ -119,7 +119,7 @@ func (r BootstrapRemoval) InMountedFile(h *Host, address nodestate.StartOption) 
 		Code:  shell.And(shell.Or(hasAddress, shell.Cmd("sed -i"+dated+" -E", Quote(rewrite), file)), hasAddress),
 		Edits: "in " + path.Base(address.HostFile) + ", " + BootstrapRemedy(address), Why: why,
 		Failure: "this step failed. Set " + address.Name + " = " + r.address() + " in that file, and repeat this step",
-	}.runWith(step.Edits)
+	}.RunWith(step.Edits)
 }
 
 // compose returns the command of Compose for the project of the host's container. It runs in the project's directory.
@@ -132,17 +132,17 @@ func (h *Host) compose() (command shell.Code, files []string) {
 		With(lists.Map(c.EnvFiles, func(file string) string { return Line("--env-file %s", relative(file)) })...), files
 }
 
-// hasAllVariables fails with the warnings of Compose if it would leave variables empty, or cannot read the project
+// HasAllVariables fails with the warnings of Compose if it would leave variables empty, or cannot read the project
 // (compose-spec/compose-go template/template.go).
-func hasAllVariables(compose shell.Code) shell.Code {
+func HasAllVariables(compose shell.Code) shell.Code {
 	return shell.Group(shell.Seq(shell.Capture("said", compose.With("config -q 2>&1")),
 		shell.Cmd(`case $?$said in *'variable is not set'* | [1-9]*) ! echo "$said" ;; esac`)))
 }
 
 const exportVariables = "Export the variables with which the stack was started. Empty ones count too."
 
-// describeService defines the function that prints what must stay the same in the container of a service, one setting on each line.
-func describeService(service string) shell.Code {
+// DescribeService defines the function that prints what must stay the same in the container of a service, one setting on each line.
+func DescribeService(service string) shell.Code {
 	template := shell.Cmd("t='image={{.Image}}{{println}}user={{.Config.User}}{{println}}command={{.Path}}'")
 	arguments := shell.Cmd(`t="$t{{range .Args}} {{.}}{{end}}{{println}}{{range .Config.Env}}{{println .}}{{end}}"`)
 	mounts := shell.Cmd(`t="$t{{range .Mounts}}mount={{.Source}}:{{println .Destination}}{{end}}"`)
@@ -152,9 +152,9 @@ func describeService(service string) shell.Code {
 	return shell.Group(shell.Seq(template, arguments, mounts, inspect)).Between("describe() ", "")
 }
 
-// describeOld sets $old to that description. It may be empty only if the service has no container: nothing is compared then.
-func describeOld(service string) shell.Code {
-	hasNone := shell.Group(listsNothing(commandf("compose ps -aq %s", service)))
+// DescribeOld sets $old to that description. It may be empty only if the service has no container: nothing is compared then.
+func DescribeOld(service string) shell.Code {
+	hasNone := shell.Group(listsNothing(Commandf("compose ps -aq %s", service)))
 	return shell.And(shell.Cmd("old=$(describe)"), shell.Or(shell.Cmd(`echo "$old" | grep -q ^image=`), hasNone))
 }
 
@@ -182,9 +182,9 @@ func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOptio
 		Code: shell.And(
 			shell.Cmd(`refuse() { echo "STOP: $*"; exit 1; }`),
 			shell.Group(compose.With(`"$@"`)).Between("compose() ", ""),
-			describeService(c.Service),
-			require(hasAllVariables(shell.Cmd("compose")), "nothing was changed. "+exportVariables),
-			require(describeOld(c.Service), "nothing was changed: the container cannot be inspected"),
+			DescribeService(c.Service),
+			require(HasAllVariables(shell.Cmd("compose")), "nothing was changed. "+exportVariables),
+			require(DescribeOld(c.Service), "nothing was changed: the container cannot be inspected"),
 			remember,
 			shell.Cmd("sed -i"+dated+record+" -E").With(rewrite...).With(Words(files)),
 			compose.With(Line("up --no-start --no-deps --pull never %s", c.Service)),
@@ -192,13 +192,13 @@ func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOptio
 			require(isUnchanged, "more has changed in the container than its cluster settings: do not start it. "+
 				"Undo that change, and repeat this step. To accept it, delete "+record+" first."),
 			shell.Cmd("rm -f "+record),
-			shell.Capture("config", shell.Cmd("docker inspect -f '{{json .Config}}' "+onDocker.containers(h, "-aq"))),
+			shell.Capture("config", shell.Cmd("docker inspect -f '{{json .Config}}' "+OnDocker.containers(h, "-aq"))),
 			require(isTarget, "the setting is in another file, such as .env. Change it there, and repeat this step."+
 				prose.If(slices.ContainsFunc(own, isAddress), " The address must be %s", r.address()))),
 		Edits:   "in " + path.Base(c.Files[0]) + ", " + change,
 		Why:     "the command then creates the container again without starting it, and checks that nothing else in it has changed",
 		Failure: "this step failed. Fix the error above, and repeat this step",
-	}.runWith(step.Edits)
+	}.RunWith(step.Edits)
 }
 
 // WhileServing returns the edit of the Compose files for a member that serves. Its container stays as it is, and gets the target state
@@ -227,23 +227,23 @@ func (r BootstrapRemoval) WhileServing(h *Host) []Action {
 		Why: "this stops no server. The container keeps its old settings until you run " + Line("docker compose up -d --no-deps %s", c.Service) +
 			", which restarts that member: do so soon, while the others serve",
 		Failure: "this step failed. If no error is shown, the setting is in another file, such as .env. Change it there",
-	}.runWith(step.Prepares)}
+	}.RunWith(step.Prepares)}
 }
 
 // requireComposeFiles lets a script find out before its first step that changeComposeFiles would fail.
-func (h *Host) requireComposeFiles() (refusals []refusal) {
+func (h *Host) requireComposeFiles() (refusals []Refusal) {
 	if !h.isDefinedByCompose() || len(h.Start.Compose.Files) == 0 {
 		return nil
 	}
 
 	for _, file := range h.Start.Compose.Files {
-		refusals = append(refusals, refusal{
+		refusals = append(refusals, Refusal{
 			when: shell.Cmd(Line("[ ! -f %s ]", file)),
 			message: "This container bootstraps at every start, and its Compose file is not on this host. " +
 				"Create it again without that setting, and collect again.",
 		})
 	}
 	compose, _ := h.compose()
-	inProject := shell.And(shell.Cmd(Line("cd %s", h.Start.Compose.Dir)), hasAllVariables(compose))
-	return append(refusals, refusal{when: negated(shell.Subshell(inProject)), message: exportVariables})
+	inProject := shell.And(shell.Cmd(Line("cd %s", h.Start.Compose.Dir)), HasAllVariables(compose))
+	return append(refusals, Refusal{when: negated(shell.Subshell(inProject)), message: exportVariables})
 }

@@ -45,9 +45,9 @@ func (d deployment) isGalera() bool {
 	return d.product == "mariadb" || d.product == "percona-xtradb-cluster"
 }
 
-func stepsIn(terminal session, actions ...[]Action) []*step.Step {
+func stepsIn(terminal Session, actions ...[]Action) []*step.Step {
 	terminal.isProcedure = true
-	return lists.Map(commandsOf(slices.Concat(actions...), terminal), func(c analyze.Command) *step.Step { return &c.Spec })
+	return lists.Map(CommandsOf(slices.Concat(actions...), terminal), func(c analyze.Command) *step.Step { return &c.Spec })
 }
 
 // TestEnvironmentContract has what plans and the audit expect of every environment.
@@ -67,7 +67,7 @@ func TestEnvironmentContract(t *testing.T) {
 
 func assertRecoveryLeavesNothing(t *testing.T, hosts []*Host, stop Op) {
 	base, joiners, isHeld := hosts[2:], hosts[:2], stop == Disable
-	steps := stepsIn(session{servers: hosts},
+	steps := stepsIn(Session{servers: hosts},
 		Each(hosts, Action{Op: stop}), Each(base, Action{Op: Bootstrap, Unlock: isHeld}),
 		Each(joiners, Action{Op: Start, Unlock: isHeld, Later: true}), Each(base, Action{Op: Settle, Later: true}))
 
@@ -101,7 +101,7 @@ func assertBootstrapIsNoPlainStart(t *testing.T, hosts []*Host) {
 		return
 	}
 	commands := func(op Op) []string {
-		steps := stepsIn(session{servers: hosts}, Each(hosts[:1], Action{Op: op}))
+		steps := stepsIn(Session{servers: hosts}, Each(hosts[:1], Action{Op: op}))
 		return lists.Map(steps, func(s *step.Step) string { return s.Code.Identity })
 	}
 
@@ -119,12 +119,12 @@ var (
 
 func assertStopStatesItsReach(t *testing.T, hosts []*Host) {
 	stop := Each(hosts[:1], Action{Op: Stop})
-	for _, s := range stepsIn(session{servers: hosts}, stop) {
+	for _, s := range stepsIn(Session{servers: hosts}, stop) {
 		assert.Equal(t, stopsAll.MatchString(s.Code.Identity), slices.Contains(s.Reach.Stops, hosts[1].Node), s.Code.Line)
 		assert.Contains(t, s.Reason, s.Reach.Workloads)
 	}
 
-	for _, s := range stepsIn(session{servers: hosts, survivors: hosts[1:]}, stop) {
+	for _, s := range stepsIn(Session{servers: hosts, Survivors: hosts[1:]}, stop) {
 		assert.NotRegexp(t, stopsAll, s.Code.Identity, "beside running servers")
 		assert.Subset(t, []string{hosts[0].Node}, s.Reach.Stops)
 	}
@@ -133,9 +133,9 @@ func assertStopStatesItsReach(t *testing.T, hosts []*Host) {
 // A command that did nothing must not look like a success, and a question without an answer proves no stop.
 func assertFailsWithoutPrograms(t *testing.T, hosts []*Host) {
 	h := hosts[0]
-	lines := []string{h.stoppedGuard("").test().Line()}
+	lines := []string{h.StoppedGuard("").Test().Line()}
 	for _, op := range []Op{Stop, Disable, Bootstrap, Query} {
-		steps := stepsIn(session{servers: hosts}, []Action{{Op: op, Host: h, Text: prose.If(op == Query, "SELECT 1")}})
+		steps := stepsIn(Session{servers: hosts}, []Action{{Op: op, Host: h, Text: prose.If(op == Query, "SELECT 1")}})
 		require.NotEmpty(t, steps, "operation %d", op)
 		lines = append(lines, steps[len(steps)-1].Code.Line)
 	}

@@ -21,14 +21,14 @@ func (s *composer) resolved(p string) string {
 }
 
 // keepsName reports whether a SetAside leaves the time out of the new name, so that later commands know it.
-func (a instruction) keepsName() bool { return (a.isRecreated || a.isReadLater) && !a.isMountPoint() }
+func (a Instruction) keepsName() bool { return (a.isRecreated || a.isReadLater) && !a.isMountPoint() }
 
 // moveAside sets a file or a directory aside. Of a mount point the content is moved instead.
 func (s *composer) moveAside() {
 	file := s.at(s.Path)
 	hasStagedCopy := s.Replacement != nil
 	if s.From != "" && s.isPasted && s.Host.seesFiles() && !s.awaitsCopy { // otherwise see needsReplacement
-		s.require(Guard{code: testFile("-e", s.repaired())}, needsOutput)
+		s.require(Guard{Code: testFile("-e", s.repaired())}, NeedsOutput)
 	}
 	if s.isRecreated && !s.isMountPoint() {
 		file = s.resolved(s.Path)

@@ -73,7 +73,7 @@ func (r *LogReading) excerptsOf(t Trouble) []*analyze.Excerpt {
 
 func (r *LogReading) addFindings(found []analyze.Finding) {
 	for _, f := range found {
-		if nodeNamed(r.cluster, f.Node) == nil { // the log of a backup
+		if NodeNamed(r.cluster, f.Node) == nil { // the log of a backup
 			f.Node = ""
 		}
 		r.cluster.Findings = append(r.cluster.Findings, f)

@@ -2,11 +2,13 @@ package recovery
 
 import (
 	"fmt"
+	"path"
 	"regexp"
 	"slices"
 	"strconv"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/steps/helperpod"
 	"github.com/lastwrite/lastwrite/internal/steps/shell"
 )
@@ -76,7 +78,7 @@ func (p *podFunction) inherit(path string) any {
 }
 
 // definition returns the pod that mounts the claim $c.
-func (p *podFunction) definition() object {
+func (p *podFunction) definition() Object {
 	return helperpod.Pod{
 		Name: "%$p%", Mounts: []helperpod.Mount{{Claim: "%$c%", Path: volumeRoot}},
 		FromPod: p.inherit, FromContainer: func(field string) any { return p.inherit(p.server + field) },
@@ -89,7 +91,7 @@ func (p *podFunction) getSet() string {
 }
 
 // code defines the function. setup sets the variables that the definition uses, and entry sets $entry.
-func (p *podFunction) code(name string, definition object, setup, entry shell.Code) shell.Code {
+func (p *podFunction) code(name string, definition Object, setup, entry shell.Code) shell.Code {
 	assigned := func(text string) string {
 		return "pod='" + stringWord.ReplaceAllString(jsonWord.ReplaceAllString(text, `'"$1"'`), `'"$1"'`) + "'"
 	}
@@ -126,7 +128,7 @@ func (h *Host) scriptHelpers() shell.Code {
 
 	functions := shell.Seq(shell.Cmd("in_namespace() { "+h.kubectl()+` "$@"; }`),
 		reused("in_volume", (*podFunction).inVolume, helperEntrypoint.Between("entry='", "'")))
-	if h.program().isGalera && h.CanRunRecovery() {
+	if h.Program().IsGalera && h.CanRunRecovery() {
 		return shell.Seq(functions, reused("as_server", (*podFunction).asServer, serverEntry))
 	}
 	return functions
@@ -152,7 +154,7 @@ func (p *podFunction) asServer() shell.Code {
 	// A claim can be in a pod only once, so its volume gets a second mount point.
 	template := p.host.claim().template
 	elements := func(path string) string { return fmt.Sprintf("$(items %d)", p.field(path)) }
-	extended := func(path string, more object) string { return elements(path) + Quote(more.String()) }
+	extended := func(path string, more Object) string { return elements(path) + Quote(more.String()) }
 	spec["hostname"], spec["volumes"] = "%$h%", "@[$v]@"
 	container["image"] = fmt.Sprintf("%%$(f %d)%%", p.field(p.server+"image"))
 	container["volumeMounts"], container["env"], container["envFrom"] = "@[$m]@", "@[$e]@", p.inherit(p.server+"envFrom")
@@ -165,8 +167,8 @@ func (p *podFunction) asServer() shell.Code {
 		shell.Cmd(Line("h=${c#%s}", template+"-"), "v="+elements("volumes")),
 		shell.Or(shell.Capture("claims", claims), shell.Cmd("exit")),
 		shell.Loop(shell.Cmd("for t in $claims"), addClaim),
-		shell.Cmd("v=${v%,}", "m="+extended(p.server+"volumeMounts", object{"name": template, "mountPath": volumeRoot})),
-		shell.Capture("options", shell.Pipe(command, findArguments())),
+		shell.Cmd("v=${v%,}", "m="+extended(p.server+"volumeMounts", Object{"name": template, "mountPath": volumeRoot})),
+		shell.Capture("options", shell.Pipe(command, FindArguments())),
 		shell.Cmd("e="+elements(p.server+"env")+`'{"name":"OPTIONS","value":"'"$options"'"}'`))
 	return p.code("as_server", definition, setup, serverEntry)
 }
@@ -177,4 +179,58 @@ func (h *Host) serverContainer() string {
 		return o.container()
 	}
 	return h.options.Container
+}
+
+// inVolume returns the start of a command that runs where a volume is mounted. helper defines that function.
+func (s *Session) inVolume(helper shell.Code, volume string) string {
+	s.define = helper
+	return Line("in_volume %s", volume)
+}
+
+// within runs a command in a volume. input, which may be empty, runs in the operator's shell and feeds it.
+func (c command) within(volume string, input shell.Code) command {
+	c.code = shell.Pipe(input, shell.Via(volume, shell.InShell(c.code)))
+	if !c.shown.IsEmpty() {
+		c.shown = shell.Pipe(input, shell.Via(volume, shell.InShell(c.shown)))
+	}
+	if c.block != nil {
+		c.block.Within = prose.If(!input.IsEmpty(), "%s |\n", input.Block()) + volume
+	}
+	return c
+}
+
+// inVolume words an operation on files that the shell does not see. What repair wrote is sent there.
+func inVolume(a Instruction, volume string) []command {
+	if a.Op != Place && a.Op != PlaceTree || a.phase == switchToStaged || a.phase == installStaged {
+		return lists.Map(onFiles(a), func(c command) command { return c.within(volume, shell.Code{}) })
+	}
+	from := path.Join("OUT", a.From)
+	if a.Op == PlaceTree {
+		return []command{worded(a, (*composer).unpackTree).within(volume, shell.Cmd(Line("tar -C %s -cf - .", from)))}
+	}
+	pack := Line("tar -C %s -cf - ./%s", path.Dir(from), path.Base(from))
+	return []command{worded(a, (*composer).unpack).within(volume, shell.Cmd(pack))}
+}
+
+// unpackTree installs the directory on standard input.
+func (s *composer) unpackTree() {
+	s.placeTree(func() shell.Code { return shell.Cmd(`tar -C "$new" -xpf -`) })
+}
+
+// unpack installs the file on standard input.
+func (s *composer) unpack() {
+	s.do(shell.Cmd("mkdir -p " + s.at(path.Dir(s.Path))))
+	s.placeFile(func(to string) shell.Code { return shell.Cmd(Line("tar -xOf - ./%s", path.Base(s.From)), "> "+to) })
+}
+
+// piped copies a directory from one volume into another. What a pod prints before kubectl is attached is lost, so the
+// sender waits for a line.
+func piped(a Instruction, from, to string) shell.Code {
+	pack := shell.Cmd(Line("tar -C %s", path.Clean(a.sourcePath))+excluded(a.Lines), `--transform="s,^\./,/,;s,^/,./," -cf - .`)
+	data := Quote(path.Clean(a.Host.Data))
+	receive := shell.And(shell.Cmd("mkdir -p "+data), shell.Cmd("tar -C "+data+" -xpf -"))
+	if a.fillsNewDirectory() {
+		receive = worded(a, (*composer).unpackTree).code
+	}
+	return shell.Pipe(shell.Cmd("echo"), shell.Via(from, shell.InShell(shell.And(shell.Cmd("read go"), pack))), shell.Via(to, shell.InShell(receive)))
 }

@@ -20,7 +20,7 @@ type Kind string
 
 // environments are all kinds. A path that several know is of the last one.
 func environments() []environment {
-	return []environment{onSystemd{}, onPacemaker{}, onSnap{}, onDocker, kollaHosts, onPodman, kollaPodmanHosts, onKubernetes{}}
+	return []environment{onSystemd{}, onPacemaker{}, onSnap{}, OnDocker, kollaHosts, OnPodman, kollaPodmanHosts, onKubernetes{}}
 }
 
 // An environment answers every question about the hosts of one Kind. Nobody else
@@ -28,7 +28,7 @@ func environments() []environment {
 // environment is a type that answers all of this, and its name in the list above.
 type environment interface {
 	kind() Kind
-	traits() traits
+	Traits() traits
 
 	// volumes are the paths by which copies of volumes are recognised. The first
 	// group is the name of the volume, what follows the match lies in it.
@@ -48,14 +48,14 @@ type environment interface {
 
 	// lines words an action: how a server is stopped, held, started and asked, and how its files are changed.
 	// It tells the session what else the commands stop, and which settings they leave or remove.
-	lines(h *Host, a instruction, s *session) []command
+	lines(h *Host, a Instruction, s *Session) []command
 
-	// stopped asks the manager of the server whether that is down. With the zero Guard, the open files tell.
-	stopped(h *Host) Guard
+	// Stopped asks the manager of the server whether that is down. With the zero Guard, the open files tell.
+	Stopped(h *Host) Guard
 
-	// ask words a line that prints what the server answers to a statement, and
+	// Ask words a line that prints what the server answers to a statement, and
 	// nothing else; "" where only a person can ask it.
-	ask(h *Host, sql string) shell.Code
+	Ask(h *Host, sql string) shell.Code
 
 	// derivedFrom names the software from whose source its commands were derived, "" if they were run on the real system.
 	derivedFrom(h *Host) string
@@ -63,8 +63,8 @@ type environment interface {
 	// notes are what an operator has to know before the first command.
 	notes(h *Host) []string
 
-	// hasPrograms: the shell of the host has the server's files, options and programs.
-	hasPrograms(h *Host) bool
+	// HasPrograms: the shell of the host has the server's files, options and programs.
+	HasPrograms(h *Host) bool
 
 	// Answers to what plans ask: see the methods of Host that have their names.
 
@@ -85,7 +85,7 @@ type environment interface {
 type (
 	containerEngine interface {
 		readOnly(h *Host, script string) string
-		users(volume string) string
+		Users(volume string) string
 	}
 	replayer       interface{ replay(h *Host) string }
 	clientProvider interface{ client(h *Host) string }
@@ -95,9 +95,9 @@ type (
 	}
 )
 
-func (h *Host) environment() environment { return h.Kind.environment() }
+func (h *Host) Environment() environment { return h.Kind.Environment() }
 
-func (k Kind) environment() environment {
+func (k Kind) Environment() environment {
 	all := environments()
 	return all[max(0, slices.IndexFunc(all, func(e environment) bool { return e.kind() == k }))]
 }
@@ -161,12 +161,12 @@ type Host struct {
 
 	filterWord string // see withVolumeFilter
 
-	product string
+	Product string
 	options HostOptions
 
 	leftovers *analyze.Leftovers // see SetLeftovers
 
-	public *Host // the same host as it usually runs, if this one is closed to clients
+	Public *Host // the same host as it usually runs, if this one is closed to clients
 }
 
 // A Service says how a product is run.
@@ -191,27 +191,27 @@ type Service struct {
 
 // Bare reports whether the server is started without the script that asks the
 // storage engine for its position first, as in a container.
-func (h *Host) Bare() bool { return h.environment().bare(h) }
+func (h *Host) Bare() bool { return h.Environment().bare(h) }
 
 // Remote reports whether the commands are typed on another machine than the one
 // that has the files of the server.
-func (h *Host) Remote() bool { return h.environment().remote() }
+func (h *Host) Remote() bool { return h.Environment().remote() }
 
 // Together reports whether one command starts the servers of all hosts, in an
 // order that nobody chooses. Only a Bootstrap starts one of them alone.
-func (h *Host) Together() bool { return h.environment().together() }
+func (h *Host) Together() bool { return h.Environment().together() }
 
 // Sealed reports whether the server has options from the time when its container
 // was made: every start has them, and no file of the node names them.
-func (h *Host) Sealed() bool { return h.environment().sealed() }
+func (h *Host) Sealed() bool { return h.Environment().sealed() }
 
 // ServerPaths reports whether the commands see files under the paths that the
 // server itself uses, as its options name them.
-func (h *Host) ServerPaths() bool { return h.environment().serverPaths(h) }
+func (h *Host) ServerPaths() bool { return h.Environment().serverPaths(h) }
 
 // Managed reports whether an operator writes the state files of the host's
 // server and starts it: one command tells it which node has to be first.
-func (h *Host) Managed() bool { return h.environment().managed(h) }
+func (h *Host) Managed() bool { return h.Environment().managed(h) }
 
 // ElectsByFlag reports whether a manager starts all servers, and bootstraps the first that
 // has safe_to_bootstrap: 1 with a seqno.
@@ -222,11 +222,11 @@ func (h *Host) ElectsByFlag() bool {
 
 // NewVolume lets the server of a host start with an empty volume while others
 // serve. It is for no host where the directory is emptied instead.
-func (h *Host) NewVolume() Action { return h.environment().newVolume(h) }
+func (h *Host) NewVolume() Action { return h.Environment().newVolume(h) }
 
 // Own is the command by which people in this environment bring a cluster back,
 // beginning with this host; "" if there is none.
-func (h *Host) Own() string { return h.environment().own(h) }
+func (h *Host) Own() string { return h.Environment().own(h) }
 
 // Mounted reports whether the data directory is the root of a volume: a mount
 // point, which cannot be renamed.
@@ -251,4 +251,92 @@ func (h *Host) SetServerArguments(words []string) {
 	if len(words) > 0 {
 		h.unitArguments = &words
 	}
+}
+
+// traits are what plans may rely on in an environment. Code outside an environment's file asks for a trait, and compares no kinds.
+type traits struct {
+	IsPackaged    bool // the server runs from a package, with the option files and the start script of the host, and no agent
+	usesSystemd   bool // systemd starts and stops it
+	hasSnaps      bool // the host's shell has the snap command, and the programs of its products
+	usesSnaps     bool // snapd starts and stops the server, also if its product has a package
+	hasAgent      bool // the resource agent of a cluster manager starts it
+	hasContainers bool // a container engine on the host starts it
+	StartsByMount bool // its container is found by the volume that it mounts
+	hasPods       bool
+
+	Engine     string // the program that runs the container, if the image is the product's own
+	optionFile string // the server's option file on the host, if the environment has its own
+}
+
+func (h *Host) Traits() traits { return h.Kind.Environment().Traits() }
+
+// IsPackaged reports whether the server runs from a package, so that the option files of the host have all its options.
+func (h *Host) IsPackaged() bool { return h.Traits().IsPackaged }
+
+// UsesSystemd reports whether systemd starts and stops the servers of the host.
+func (h *Host) UsesSystemd() bool { return h.Traits().usesSystemd }
+
+// HasUnit reports whether systemd runs the server, under a known unit.
+func (h *Host) HasUnit() bool { return h.UsesSystemd() && h.Service.Unit != "" }
+
+// UsesSnaps reports whether snapd starts, stops and updates the servers.
+func (k Kind) UsesSnaps() bool { return k.Environment().Traits().usesSnaps }
+
+// HasAgent reports whether the resource agent of a cluster manager starts the servers.
+func (k Kind) HasAgent() bool { return k.Environment().Traits().hasAgent }
+
+// HasContainers reports whether a container engine on the host starts the servers.
+func (k Kind) HasContainers() bool { return k.Environment().Traits().hasContainers }
+
+// HasPods reports whether the servers run in pods.
+func (k Kind) HasPods() bool { return k.Environment().Traits().hasPods }
+
+// OptionFile returns the option file that the environment keeps on the host, without the leading slash; "" if it has none.
+func (k Kind) OptionFile() string { return k.Environment().Traits().optionFile }
+
+// HostOptions are what the operator, or collect, says about all hosts of a run. They reach NewHost by one way: as the text of
+// analyze.Options.Host, which each node has as Node.Host. Collections and bundles store that text, so a new field goes at its end.
+type HostOptions struct {
+	Kind      Kind   // "" if the evidence decides
+	Namespace string // of the pods
+	Container string // of the database, if it is not the first of its pod
+	Context   string // of kubectl, "" for the current one
+}
+
+// ParseHostOptions reads what HostOptions.String has written. A plain kind is such a text too.
+func ParseHostOptions(text string) HostOptions {
+	kind, rest, _ := strings.Cut(text, "/")
+	namespace, rest, _ := strings.Cut(rest, "/")
+	container, rest, _ := strings.Cut(rest, "/")
+	context, _, _ := strings.Cut(rest, "/")
+	context = strings.NewReplacer("%2F", "/", "%25", "%").Replace(context)
+	return HostOptions{Kind: Kind(kind), Namespace: namespace, Container: container, Context: context}
+}
+
+func (o HostOptions) String() string {
+	context := strings.NewReplacer("/", "%2F", "%", "%25").Replace(o.Context) // only this name may have a slash
+	return strings.TrimRight(strings.Join([]string{string(o.Kind), o.Namespace, o.Container, context}, "/"), "/")
+}
+
+// Kubectl begins a command line for the Kubernetes cluster of the hosts.
+func (o HostOptions) Kubectl() string {
+	if o.Context == "" {
+		return "kubectl"
+	}
+	return Line("kubectl --context=%s", o.Context)
+}
+
+// Or completes the operator's options by those that collect has found, unless the operator has named a kind.
+func (o HostOptions) Or(found HostOptions) HostOptions {
+	if o.Kind == "" {
+		o.Kind, o.Namespace, o.Container = found.Kind, found.Namespace, found.Container
+	}
+	return o
+}
+
+// WithKind returns the options for a host whose kind the evidence tells better. All other options stay.
+func WithKind(options string, kind Kind) string {
+	o := ParseHostOptions(options)
+	o.Kind = kind
+	return o.String()
 }

@@ -33,11 +33,11 @@ var (
 )
 
 var (
-	kollaHosts       = onKolla{&container{name: Kolla, program: onDocker.program, root: onDocker.root}}
-	kollaPodmanHosts = onKolla{&container{name: KollaPodman, program: onPodman.program, root: onPodman.root}}
+	kollaHosts       = onKolla{&container{name: Kolla, Program: OnDocker.Program, Root: OnDocker.Root}}
+	kollaPodmanHosts = onKolla{&container{name: KollaPodman, Program: OnPodman.Program, Root: OnPodman.Root}}
 )
 
-func (onKolla) traits() traits {
+func (onKolla) Traits() traits {
 	return traits{hasContainers: true, optionFile: KollaOptions}
 }
 
@@ -56,7 +56,7 @@ func (k Kind) withEngine(found Kind) Kind {
 // of the copy, NewHost does that.
 func (e onKolla) recognise(host fs.FS, data string) (object string, ok bool) {
 	inVolume := path.Base(data) == "_data" && exists(host, "etc/kolla") || data == "." && exists(host, KollaOptions)
-	return "", inVolume && strings.HasPrefix("/"+data, onPodman.root+"/") == (e.name == KollaPodman)
+	return "", inVolume && strings.HasPrefix("/"+data, OnPodman.Root+"/") == (e.name == KollaPodman)
 }
 
 func (e onKolla) locate(h *Host, below string) {
@@ -78,31 +78,31 @@ const login = `MYSQL_PWD=$(sed -n 's/^wsrep_sst_auth *=[^:]*://p' /` + KollaOpti
 // statement runs SQL in the container, once login gave a password. option is the one
 // of the client that takes it.
 func (e onKolla) statement(h *Host, option, text string) shell.Code {
-	return shell.Cmd(e.program+" exec -e MYSQL_PWD mariadb "+h.Service.Client+" -uroot "+option, Quote(text))
+	return shell.Cmd(e.Program+" exec -e MYSQL_PWD mariadb "+h.Service.Client+" -uroot "+option, Quote(text))
 }
 
-func (e onKolla) ask(h *Host, sql string) shell.Code {
+func (e onKolla) Ask(h *Host, sql string) shell.Code {
 	return shell.Via(login, e.statement(h, "-NBe", sql))
 }
 
 // replay is the command that applies extracted transactions.
 func (e onKolla) replay(h *Host) string {
-	return login + " " + replayScript + e.program + " exec -i -e MYSQL_PWD mariadb " + h.Service.Client + " -uroot"
+	return login + " " + replayScript + e.Program + " exec -i -e MYSQL_PWD mariadb " + h.Service.Client + " -uroot"
 }
 
 // probe: the container is started by its name, so others may share its volume.
 func (e onKolla) probe(h *Host, p *analyze.Probe) {
-	p.Log = e.program + " logs --tail 15 mariadb"
+	p.Log = e.Program + " logs --tail 15 mariadb"
 	p.ContainerUnit = kollaUnit + ".service"
-	p.Engine, p.Volume, p.Joinable = e.program, h.Object, guarded(shell.Cmd("true"), e.joinGuards(h, "mariadb")...).Line()
+	p.Engine, p.Volume, p.Joinable = e.Program, h.Object, UnlessRefused(shell.Cmd("true"), e.JoinGuards(h, "mariadb")...).Line()
 }
 
 // lines words an action. Hosts that were deployed before 2023 have no unit, and the same
 // lines have to work there: a stop of a pattern that matches no unit succeeds, and after a
 // start or disable that fails comes what the engine can do. The pattern must not match
 // kolla-mariadb_clustercheck-container, the health check of HAProxy.
-func (e onKolla) lines(h *Host, a instruction, s *session) []command {
-	run := e.program + " "
+func (e onKolla) lines(h *Host, a Instruction, s *Session) []command {
+	run := e.Program + " "
 	start := shell.Or(shell.Cmd("systemctl start "+kollaUnit), shell.Cmd(run+"start mariadb"))
 	switch a.Op {
 	case Stop:
@@ -113,13 +113,13 @@ func (e onKolla) lines(h *Host, a instruction, s *session) []command {
 	case Bootstrap:
 		return only(start)
 	case Start: // a recovery that failed leaves a container with BOOTSTRAP_ARGS=--wsrep-new-cluster
-		return only(guarded(start, e.joinGuards(h, "mariadb")...))
+		return only(UnlessRefused(start, e.JoinGuards(h, "mariadb")...))
 	case Restart:
 		return simple(run + "restart mariadb")
 	case Query:
 		return only(shell.Via(login, e.statement(h, "-e", a.Text)))
 	case Check:
-		return only(shell.Via(login, patiently(e.statement(h, "-e", a.Text), run+"logs mariadb")))
+		return only(shell.Via(login, Patiently(e.statement(h, "-e", a.Text), run+"logs mariadb")))
 	}
 	return e.container.lines(h, a, s)
 }

@@ -30,19 +30,19 @@ func (h *Host) stoppedController() step.Leftover {
 // set of somebody's own.
 func (h *Host) inBlocks() bool {
 	c := h.claim()
-	return h.Kind.HasPods() && h.product == "wesql" && !c.ownSet() && strings.Contains(c.set, "-")
+	return h.Kind.HasPods() && h.Product == "wesql" && !c.ownSet() && strings.Contains(c.set, "-")
 }
 
-// interrupts returns the test for a command that ends a server that was not seen running. Under KubeBlocks a start does, since it deletes pods.
-func interrupts(c *analyze.Cluster) func(analyze.Command) bool {
+// Interrupts returns the test for a command that ends a server that was not seen running. Under KubeBlocks a start does, since it deletes pods.
+func Interrupts(c *analyze.Cluster) func(analyze.Command) bool {
 	return func(command analyze.Command) bool {
-		return isStop(command) || command.Work != nil && command.Spec.Traits.Has(step.ReplacesPod) && !slices.ContainsFunc(c.Nodes, isRunning)
+		return IsStop(command) || command.Work != nil && command.Spec.Traits.Has(step.ReplacesPod) && !slices.ContainsFunc(c.Nodes, IsRunning)
 	}
 }
 
 // blockLines words what starts and stops pods of KubeBlocks.
-func (h *Host) blockLines(op Op, s *session) []command {
-	these, all := h.siblings(s.alike), h.siblings(s.all)
+func (h *Host) blockLines(op Op, s *Session) []command {
+	these, all := h.siblings(s.Alike), h.siblings(s.All)
 	switch {
 	case op == Stop || op == Disable:
 		return only(h.halt(these, s))
@@ -61,7 +61,7 @@ func (h *Host) blockLines(op Op, s *session) []command {
 }
 
 // halt keeps the definitions of pods and deletes them.
-func (h *Host) halt(pods []string, s *session) shell.Code {
+func (h *Host) halt(pods []string, s *Session) shell.Code {
 	s.leaves(h.stoppedController())
 	for _, pod := range pods {
 		if !slices.Contains(s.halted, pod) {
@@ -72,3 +72,7 @@ func (h *Host) halt(pods []string, s *session) shell.Code {
 		shell.And(shell.Cmd(h.kubectl()+" get pod $p -o yaml > $p.new"), shell.Cmd("mv $p.new $p.yaml")))
 	return shell.And(shell.Cmd(h.scaleControllers(0)), shell.Seq(save, h.gone(pods)))
 }
+
+func IsRunning(n *analyze.Node) bool { return n.Running }
+
+func IsStop(c analyze.Command) bool { return c.Work != nil && c.Server() == analyze.Stops }

@@ -29,8 +29,8 @@ var (
 
 func (onKubernetes) kind() Kind { return Kubernetes }
 
-func (onKubernetes) traits() traits                 { return traits{hasPods: true} }
-func (onKubernetes) hasPrograms(*Host) bool         { return false }
+func (onKubernetes) Traits() traits                 { return traits{hasPods: true} }
+func (onKubernetes) HasPrograms(*Host) bool         { return false }
 func (onKubernetes) markers(fs.FS, string) []string { return nil }
 
 func (onKubernetes) derivedFrom(h *Host) string {
@@ -72,13 +72,13 @@ func (onKubernetes) locate(h *Host, below string) {
 	h.Data, h.Mount = path.Join(volumeRoot, below), volumeRoot
 }
 
-func (onKubernetes) lines(h *Host, a instruction, s *session) []command { return h.podLines(a, s) }
+func (onKubernetes) lines(h *Host, a Instruction, s *Session) []command { return h.podLines(a, s) }
 
-// stopped also needs the claim, because another cluster or namespace would lack the pod too.
-func (onKubernetes) stopped(h *Host) Guard {
+// Stopped also needs the claim, because another cluster or namespace would lack the pod too.
+func (onKubernetes) Stopped(h *Host) Guard {
 	hasNoPod := listsNothing(shell.Cmd(h.kubectl()+Line(" get pod %s", h.claim().pod), "--ignore-not-found -o name"))
 	hasClaim := shell.Pipe(shell.Cmd(h.kubectl()+Line(" get pvc %s -o name", h.claim().volume())), shell.Cmd("grep -q ."))
-	return Guard{code: shell.And(hasNoPod, hasClaim)}
+	return Guard{Code: shell.And(hasNoPod, hasClaim)}
 }
 
 func (onKubernetes) bare(h *Host) bool {
@@ -133,8 +133,8 @@ func (h *Host) kubectl() string {
 }
 
 // patch is a command that changes the specification of a resource.
-func (h *Host) patch(kind, name string, spec object) shell.Code {
-	return shell.Via(h.kubectl()+Line(" patch %s %s --type=merge -p", kind, name), object{"spec": spec}.word())
+func (h *Host) patch(kind, name string, spec Object) shell.Code {
+	return shell.Via(h.kubectl()+Line(" patch %s %s --type=merge -p", kind, name), Object{"spec": spec}.word())
 }
 
 // scale is a command that sets the number of pods of the host's stateful set.
@@ -143,16 +143,16 @@ func (h *Host) scale(replicas int) shell.Code {
 }
 
 // runOnly lets the stateful set run these pods, and no others.
-func (h *Host) runOnly(s *session, these pods) []command {
+func (h *Host) runOnly(s *Session, these pods) []command {
 	h.notePodRange(s, these)
 	if h.claim().ownSet() { // no step ever changes its first ordinal
-		return only(h.retainingClaims(h.scale(these.count)))
+		return only(h.RetainingClaims(h.scale(these.count)))
 	}
-	return only(h.retainingClaims(h.patch("sts", h.claim().set, podRange(these.from, these.count))))
+	return only(h.RetainingClaims(h.patch("sts", h.claim().set, PodRange(these.from, these.count))))
 }
 
 // notePodRange states the consequences of a command that limits the host's stateful set to some pods.
-func (h *Host) notePodRange(s *session, kept pods) {
+func (h *Host) notePodRange(s *Session, kept pods) {
 	s.alsoStops(func(other *Host) bool {
 		isKept := kept.from <= other.Ordinal() && other.Ordinal() < kept.from+kept.count
 		return other.Kind.HasPods() && other.claim().set == h.claim().set && !isKept
@@ -166,19 +166,19 @@ func (h *Host) notePodRange(s *session, kept pods) {
 }
 
 // firstOrdinal is the setting that leaves out the lower pods. Its removal has to raise the size too, or the higher ones would stop.
-func (h *Host) firstOrdinal(s *session) step.Leftover {
+func (h *Host) firstOrdinal(s *Session) step.Leftover {
 	set := h.claim().set
-	size := slices.Max(append(h.ordinalsAmong(s.servers), h.Ordinal(), h.replicas(s.all)-1)) + 1
-	return step.Leftover{Setting: "spec.ordinals.start", Owner: set, Remedy: h.patch("sts", set, podRange(0, size)).Line(), IsProbed: true}
+	size := slices.Max(append(h.ordinalsAmong(s.servers), h.Ordinal(), h.replicas(s.All)-1)) + 1
+	return step.Leftover{Setting: "spec.ordinals.start", Owner: set, Remedy: h.patch("sts", set, PodRange(0, size)).Line(), IsProbed: true}
 }
 
 // podLines words an action for a pod whose volume a node directory is.
-func (h *Host) podLines(a instruction, s *session) []command {
+func (h *Host) podLines(a Instruction, s *Session) []command {
 	c, running := h.claim(), s.running
 	if (a.Op == Start || a.Op == Bootstrap) && a.Text != "" {
 		note := analyze.Task("put ") + a.Text + Line(" into the configuration of %s, for this start only", c.pod)
 		a.Text = ""
-		return append(simple(printable(note)), h.podLines(a, s)...)
+		return append(simple(Printable(note)), h.podLines(a, s)...)
 	}
 	if h.inBlocks() && slices.Contains([]Op{Stop, Disable, Bootstrap, Start, Restart}, a.Op) {
 		if s.started == nil {
@@ -187,11 +187,11 @@ func (h *Host) podLines(a instruction, s *session) []command {
 		return s.started
 	}
 	stopped, operator := running[c.set], h.operator()
-	hasSurvivors := len(h.ordinalsAmong(s.survivors)) > 0
+	hasSurvivors := len(h.ordinalsAmong(s.Survivors)) > 0
 	switch a.Op {
 	case Stop, Disable:
 		if hasSurvivors {
-			return h.stopBeside(s)
+			return h.StopBeside(s)
 		}
 
 		running[c.set] = pods{}
@@ -203,24 +203,24 @@ func (h *Host) podLines(a instruction, s *session) []command {
 		// stopping writes its state files once more.
 		pause := h.scale(0)
 		if operator != nil {
-			pause = operator.pause(h, s)
+			pause = operator.Pause(h, s)
 		}
-		if h.needsPeerName() && slices.ContainsFunc(s.all, func(a instruction) bool { return a.Op == Bootstrap }) {
+		if h.needsPeerName() && slices.ContainsFunc(s.All, func(a Instruction) bool { return a.Op == Bootstrap }) {
 			pause = shell.And(h.testPodNames(), pause)
 		}
-		return only(h.retainingClaims(shell.And(pause, h.gone(h.stoppedPods(s.alike)))))
+		return only(h.RetainingClaims(shell.And(pause, h.gone(h.stoppedPods(s.Alike)))))
 	case Bootstrap:
 		if operator != nil {
 			return operator.bootstrap(h, s)
 		}
 		if hasSurvivors {
-			return h.startBeside(s)
+			return h.StartBeside(s)
 		}
 
 		running[c.set] = pods{ordinal(c.pod), 1}
 		if h.needsPeerName() {
 			h.notePodRange(s, running[c.set])
-			return only(h.retainingClaims(h.withPeerName(s, h.patch("sts", c.set, podRange(h.Ordinal(), 1)))))
+			return only(h.RetainingClaims(h.withPeerName(s, h.patch("sts", c.set, PodRange(h.Ordinal(), 1)))))
 		}
 		return h.runOnly(s, running[c.set])
 	case Start:
@@ -229,13 +229,13 @@ func (h *Host) podLines(a instruction, s *session) []command {
 			return nil // it starts all pods
 		}
 		if hasSurvivors || !isPaused && !c.ownSet() { // without a stop, other pods may serve
-			return h.startBeside(s)
+			return h.StartBeside(s)
 		}
 		if s.started != nil && s.set == c.set {
 			return s.started
 		}
 		s.set = c.set
-		now := pods{0, max(stopped.from+stopped.count, h.replicas(s.alike))}
+		now := pods{0, max(stopped.from+stopped.count, h.replicas(s.Alike))}
 		running[c.set] = now
 		s.started = h.runOnly(s, now)
 		return s.started
@@ -265,8 +265,8 @@ func (h *Host) podLines(a instruction, s *session) []command {
 	return inVolume(a, h.inClaim(s))
 }
 
-// printable removes control characters from a text for a comment, which ends with its line.
-func printable(text string) string {
+// Printable removes control characters from a text for a comment, which ends with its line.
+func Printable(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsPrint(r) {
 			return r
@@ -282,19 +282,19 @@ func (onKubernetes) newVolume(h *Host) Action {
 	volume := c.volume()
 	deleteConfig := prose.If(h.hasMariadbOperator(), "%s", k+Line(" delete pvc %s --ignore-not-found --wait=false", configTemplate+"-"+c.pod))
 	var joins shell.Code
-	if h.program().isGalera && !h.Managed() { // on an empty volume nothing else prevents a bootstrap
-		joins = orStop(h.podsJoin(), podsBootstrap)
+	if h.Program().IsGalera && !h.Managed() { // on an empty volume nothing else prevents a bootstrap
+		joins = orStop(h.PodsJoin(), podsBootstrap)
 	}
 	return Action{
 		Host: h, Why: "the node starts with an empty volume and receives a full state transfer from a running member. The old volume is kept",
 		Code: shell.And(
 			joins,
 			shell.Via(k+" patch pv $("+k+Line(" get pvc %s -o jsonpath='{.spec.volumeName}') -p", volume),
-				object{"spec": object{"persistentVolumeReclaimPolicy": "Retain"}}.word()),
+				Object{"spec": Object{"persistentVolumeReclaimPolicy": "Retain"}}.word()),
 			shell.Cmd(deleteConfig), // see bootstrapFile
 			shell.Cmd(k+Line(" delete pvc %s --wait=false", volume)),
 			shell.Cmd(k+Line(" delete pod %s", c.pod))),
-	}.runWith(step.Saves | step.Stops | step.MayReplace)
+	}.RunWith(step.Saves | step.Stops | step.MayReplace)
 }
 
 // gone deletes pods and waits until they are gone. A pod of a machine that is off
@@ -306,7 +306,7 @@ func (h *Host) gone(pods []string) shell.Code {
 }
 
 // siblings are the pods of the host's stateful set that actions are for.
-func (h *Host) siblings(actions []instruction) []string {
+func (h *Host) siblings(actions []Instruction) []string {
 	var out []string
 	for _, a := range actions {
 		if c := a.Host.claim(); a.Host.Kind == h.Kind && c.set == h.claim().set && !slices.Contains(out, c.pod) {
@@ -318,7 +318,7 @@ func (h *Host) siblings(actions []instruction) []string {
 }
 
 // inClaim returns the start of a command that runs where the volume of the pod is mounted.
-func (h *Host) inClaim(s *session) string { return s.inVolume(h.helper(), h.claim().volume()) }
+func (h *Host) inClaim(s *Session) string { return s.inVolume(h.helper(), h.claim().volume()) }
 
 // volume is for scripts, which look at the files before and after each command.
 func (onKubernetes) volume(h *Host) *analyze.Volume {
@@ -347,12 +347,12 @@ func (h *Host) podState() string {
 
 func (onKubernetes) probe(h *Host, p *analyze.Probe) {
 	p.Log = h.inServer("logs") + " --tail=15"
-	p.Leftovers = h.listLeftovers().Line()
+	p.Leftovers = h.ListLeftovers().Line()
 	if h.hasMariadbOperator() {
-		p.ResumeOperator = mariadbOperator{}.resume(h).Line()
+		p.ResumeOperator = MariadbOperator{}.resume(h).Line()
 	}
-	if h.program().isGalera && !h.Managed() {
-		p.Startable = guarded(shell.Cmd("true"), requirePassword(h.podTemplate())).Line()
+	if h.Program().IsGalera && !h.Managed() {
+		p.Startable = UnlessRefused(shell.Cmd("true"), RequirePassword(h.podTemplate())).Line()
 	}
 }
 
@@ -361,13 +361,13 @@ func (h *Host) podTemplate() shell.Code {
 	return shell.Cmd(h.kubectl()+Line(" get sts %s", h.claim().set), "-o jsonpath='{.spec.template.spec.containers}'")
 }
 
-func (onKubernetes) ask(h *Host, sql string) shell.Code { return h.podStatement("-NBe", sql) }
+func (onKubernetes) Ask(h *Host, sql string) shell.Code { return h.podStatement("-NBe", sql) }
 
-// An object is one of JSON.
-type object map[string]any
+// An Object is one of JSON.
+type Object map[string]any
 
 // String returns the object as JSON, with its keys sorted.
-func (o object) String() string {
+func (o Object) String() string {
 	var b strings.Builder
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
@@ -378,17 +378,34 @@ func (o object) String() string {
 }
 
 // indented returns the object as JSON, with one key on each line.
-func (o object) indented() string {
+func (o Object) indented() string {
 	var b bytes.Buffer
 	_ = json.Indent(&b, []byte(o.String()), "  ", "  ") // it is valid
 	return b.String()
 }
 
 // word returns the object as one word of a shell.
-func (o object) word() shell.Code {
+func (o Object) word() shell.Code {
 	line := Quote(o.String())
 	if len(line) <= shell.Width {
 		return shell.Cmd(line)
 	}
 	return shell.Layouts(line, Quote(o.indented()))
+}
+
+// RetainingClaims guards code that changes the size or the ordinals of the host's stateful set.
+// It fails unless the claim retention policy can be read and keeps the claims: with whenScaled:
+// Delete, Kubernetes deletes the claim of every pod that the set no longer has (kubernetes/website
+// docs/concepts/workloads/controllers/statefulset.md, "PersistentVolumeClaim retention").
+func (h *Host) RetainingClaims(code shell.Code) shell.Code {
+	where := "kubectl edit sts"
+	if _, ok := h.operator().(MariadbOperator); ok {
+		where = "spec.storage.pvcRetentionPolicy"
+	}
+	policy := shell.Cmd(h.kubectl()+Line(" get sts %s", h.claim().set), "-o jsonpath='{.spec.persistentVolumeClaimRetentionPolicy.whenScaled} {.kind}'")
+	refuse := fail("STOP: scaling would delete the volumes. Set whenScaled to Retain first (" + where + ")")
+
+	// Older releases have no such policy. The kind tells that from an empty answer.
+	isKept := shell.Case(`"$policy"`, shell.Branch{Pattern: "Retain* | ' StatefulSet'"}, shell.Branch{Pattern: "*", Code: refuse})
+	return shell.And(shell.Capture("policy", policy), isKept, code)
 }

@@ -25,7 +25,7 @@ func (machine) sealed() bool                           { return false }
 func (machine) serverPaths(*Host) bool                 { return true }
 func (machine) managed(*Host) bool                     { return false }
 func (machine) newVolume(*Host) Action                 { return Action{} }
-func (machine) stopped(*Host) Guard                    { return Guard{} }
+func (machine) Stopped(*Host) Guard                    { return Guard{} }
 func (machine) numbered() bool                         { return false }
 
 func (machine) notes(h *Host) []string {
@@ -36,6 +36,6 @@ func (machine) notes(h *Host) []string {
 		"If they are, run lastwrite collect --docker on the host, or add --host docker, podman or kubernetes."}
 }
 
-func (machine) ask(h *Host, sql string) shell.Code {
+func (machine) Ask(h *Host, sql string) shell.Code {
 	return shell.Cmd(h.Service.Client+" -NBe", Quote(sql))
 }

@@ -18,8 +18,8 @@ var (
 	peer     = regexp.MustCompile(`^(\w[\w.-]*):?(\d*)$`)
 )
 
-// maxTestedPeers bounds the length of the command.
-const maxTestedPeers = 8
+// MaxTestedPeers bounds the length of the command.
+const MaxTestedPeers = 8
 
 // TestPeers returns the step that tests the connections from a Galera node to the peers that its log
 // names. ok is false if it names none.
@@ -31,13 +31,13 @@ func TestPeers(log []byte) (test analyze.Command, ok bool) {
 	}
 	var peers []string
 	for address := range strings.SplitSeq(string(matches[len(matches)-1][1]), ",") {
-		if m := peer.FindStringSubmatch(address); m != nil && len(peers) < maxTestedPeers {
+		if m := peer.FindStringSubmatch(address); m != nil && len(peers) < MaxTestedPeers {
 			peers = append(peers, m[1]+"/"+cmp.Or(m[2], "4567"))
 		}
 	}
 	// Minimal hosts and images have bash, but no nc.
 	each := shell.Cmd("for p in").With(lists.Map(slices.Compact(peers), Quote)...)
-	return withCode(analyze.Command{
+	return WithCode(analyze.Command{
 		Why: `on the node that failed, test the connections to its peers. "Connection refused" means that the server there is down; ` +
 			"no output for a peer means a firewall or a wrong address",
 	}, step.Reads, shell.Loop(each, shell.Cmd(`timeout 3 bash -c ": </dev/tcp/$p" && echo "$p is open"`))), len(peers) > 0

@@ -27,27 +27,27 @@ const openStackData = "mysql"
 func (openStackOperator) title() string                    { return "openstack-k8s-operators" }
 func (openStackOperator) container() string                { return "galera" }
 func (openStackOperator) recoversPosition() bool           { return false } // it reports the seqno, and does not pass it to the server
-func (openStackOperator) settle(*Host, *session) []command { return nil }
+func (openStackOperator) settle(*Host, *Session) []command { return nil }
 
 // resize sets the number of pods in the control plane, which overwrites the Galera resource
 // (openstack-k8s-operators/openstack-operator pkg/openstack/galera.go), or in that resource
 // if it stands alone.
 func (openStackOperator) resize(h *Host, replicas int) shell.Code {
 	name := strings.TrimSuffix(h.claim().set, "-galera")
-	size := object{"replicas": replicas}
-	inPlane := object{"spec": object{"galera": object{"templates": object{name: size}}}}
+	size := Object{"replicas": replicas}
+	inPlane := Object{"spec": Object{"galera": Object{"templates": Object{name: size}}}}
 	hasPlane := shell.Cmd("p=$(" + h.kubectl() + ` get openstackcontrolplane -o name) && [ -n "$p" ]`)
 	return shell.If(hasPlane, shell.Via(h.kubectl()+` patch "$p" --type=merge -p`, inPlane.word()), h.patch("galera", name, size))
 }
 
-func (o openStackOperator) pause(h *Host, _ *session) shell.Code {
+func (o openStackOperator) Pause(h *Host, _ *Session) shell.Code {
 	return shell.And(o.resize(h, 0), h.scaledToZero())
 }
 
 // bootstrap starts an odd number of pods, as api/v1beta1/galera_webhook.go advises: two
 // volumes are those of a cluster of three.
-func (o openStackOperator) bootstrap(h *Host, s *session) []command {
-	return only(h.retainingClaims(o.resize(h, h.replicas(s.all)|1)))
+func (o openStackOperator) bootstrap(h *Host, s *Session) []command {
+	return only(h.RetainingClaims(o.resize(h, h.replicas(s.All)|1)))
 }
 
 // statement logs in as the probes do: templates/galera/bin/mysql_probe.sh.
@@ -68,10 +68,10 @@ type openStackHelm struct{}
 func (openStackHelm) title() string                        { return "OpenStack-Helm" }
 func (openStackHelm) container() string                    { return "mariadb" }
 func (openStackHelm) recoversPosition() bool               { return true }
-func (openStackHelm) pause(h *Host, _ *session) shell.Code { return h.scale(0) }
-func (openStackHelm) settle(*Host, *session) []command     { return nil } // the pods that join end the state
+func (openStackHelm) Pause(h *Host, _ *Session) shell.Code { return h.scale(0) }
+func (openStackHelm) settle(*Host, *Session) []command     { return nil } // the pods that join end the state
 
-func (openStackHelm) bootstrap(h *Host, _ *session) []command {
+func (openStackHelm) bootstrap(h *Host, _ *Session) []command {
 	const prefix = "openstackhelm.openstack.org/"
 	c := h.claim()
 	variable := func(name string) shell.Code { // of the server's container
@@ -79,7 +79,7 @@ func (openStackHelm) bootstrap(h *Host, _ *session) []command {
 		return shell.Cmd(h.kubectl()+Line(" get sts %s", c.set), Line("-o jsonpath=%s", field)).Between(`"$(`, `)"`)
 	}
 	annotate := shell.Via(h.kubectl()+" annotate --overwrite configmap", variable("STATE_CONFIGMAP"))
-	return only(h.retainingClaims(shell.And(
+	return only(h.RetainingClaims(shell.And(
 		annotate.With(prefix+"cluster.state=reboot", Quote(prefix+"reboot.node="+c.pod)),
 		shell.Via(h.kubectl()+Line(" scale sts %s", c.set), variable("MARIADB_REPLICAS").Between("--replicas=", "")))))
 }

@@ -26,9 +26,9 @@ func (onPacemaker) kind() Kind     { return Pacemaker }
 func (onPacemaker) together() bool { return true }
 func (onPacemaker) numbered() bool { return true } // the host doesn't know the container's user
 
-func (onPacemaker) traits() traits { return traits{hasAgent: true} }
+func (onPacemaker) Traits() traits { return traits{hasAgent: true} }
 
-func (onPacemaker) hasPrograms(h *Host) bool { return h.Object != bundle }
+func (onPacemaker) HasPrograms(h *Host) bool { return h.Object != bundle }
 
 func (onPacemaker) derivedFrom(h *Host) string { return prose.If(h.Object == bundle, "TripleO") }
 
@@ -67,8 +67,8 @@ func (onPacemaker) inBundle(h *Host) string {
 	return ""
 }
 
-func (e onPacemaker) ask(h *Host, sql string) shell.Code {
-	return shell.Via(e.inBundle(h), e.machine.ask(h, sql))
+func (e onPacemaker) Ask(h *Host, sql string) shell.Code {
+	return shell.Via(e.inBundle(h), e.machine.Ask(h, sql))
 }
 
 // stop stops the resource. It refuses if the agent has bootstrapped by itself since the
@@ -95,17 +95,17 @@ const managerSettled = "crm_resource --wait -T 300s"
 // lines words an action. One host is enough for the manager's commands, but for the stop: the
 // manager may be off on some. Hosts of SUSE have another program than those of Red Hat: crmsh,
 // and not pcs.
-func (e onPacemaker) lines(h *Host, a instruction, s *session) []command {
+func (e onPacemaker) lines(h *Host, a Instruction, s *Session) []command {
 	if h.Object == "" {
 		h.Object = "galera"
 	}
 	manager := func(pcs, crm string, otherwise shell.Code) []command {
-		if len(s.alike) > 0 && s.alike[0].Host.Node != h.Node {
+		if len(s.Alike) > 0 && s.Alike[0].Host.Node != h.Node {
 			return nil
 		}
 		return only(shell.Or(shell.Cmd(Line(pcs, h.Object)), shell.Cmd(prose.If(h.Object != bundle, "%s", Line(crm, h.Object))), otherwise))
 	}
-	isAlone := h.Alone || len(s.survivors) > 0
+	isAlone := h.Alone || len(s.Survivors) > 0
 	here := Line(` -r %s -N "$(crm_node -n)"`, h.Object)
 	allow := shell.Cmd("crm_resource --clear" + here)
 	stopAlone := shell.And(shell.Cmd("crm_resource --ban"+here), shell.Cmd(managerSettled))
@@ -136,7 +136,7 @@ func (e onPacemaker) lines(h *Host, a instruction, s *session) []command {
 	if slices.Contains([]Op{Query, Check}, a.Op) {
 		line := shell.Cmd(e.inBundle(h), h.Service.Client+" -e", Quote(a.Text))
 		if a.Op == Check {
-			line = patiently(line, "pcs status")
+			line = Patiently(line, "pcs status")
 		}
 		return only(line)
 	}
@@ -151,7 +151,7 @@ func (onPacemaker) imageSetup() part {
 }
 
 func (onPacemaker) inServerImage(_ *Host, data string, code shell.Code) shell.Code {
-	container := shell.Cmd("podman run --rm -u 0 --network host --security-opt label=disable", "-v "+data+":"+imageDataDir,
+	container := shell.Cmd("podman run --rm -u 0 --network host --security-opt label=disable", "-v "+data+":"+ImageDataDir,
 		"-v /"+tripleOSettings+`/etc/my.cnf.d:/etc/my.cnf.d:ro`, `--entrypoint env "$image"`)
 	return shell.Via(container.Line(), shell.InShell(code.With("--loose-skip-ssl")))
 }

@@ -42,7 +42,7 @@ func (s *composer) pending() shell.Code {
 	case Cut:
 		return negated(s.test(HasSize("", s.Size)))
 	case Renew:
-		if !s.isMountPoint() && !s.hasMarker {
+		if !s.isMountPoint() && !s.HasMarker {
 			hasFiles := shell.Cmd(`ls "$d" | grep -qvxF lost+found`)
 			return shell.Or(hasFiles, shell.Cmd(`[ ! -e "$d`+Aside+`" ]`))
 		}
@@ -74,18 +74,18 @@ func negated(test shell.Code) shell.Code { return test.Between("! ", "") }
 
 // falsifies reports whether a guard is certain to fail after the action.
 func (a Action) falsifies(g Guard) bool {
-	file, p := path.Clean(cmp.Or(g.file, a.Path)), path.Clean(a.Path)
+	file, p := path.Clean(cmp.Or(g.File, a.Path)), path.Clean(a.Path)
 	switch a.Op {
 	case Recover:
-		return file == p && g.key == "seqno" && g.value == "-1"
+		return file == p && g.key == "seqno" && g.Value == "-1"
 	case Edit, Write:
 		setsOtherValue := func(line string) bool {
 			key, value, _ := strings.Cut(line, ":")
-			return key == g.key && strings.TrimSpace(value) != g.value
+			return key == g.key && strings.TrimSpace(value) != g.Value
 		}
-		return file == p && (g == IsMissing(g.file) || g.key != "" && slices.ContainsFunc(a.Lines, setsOtherValue))
+		return file == p && (g == IsMissing(g.File) || g.key != "" && slices.ContainsFunc(a.Lines, setsOtherValue))
 	case Place:
-		return file == p && g == IsMissing(g.file)
+		return file == p && g == IsMissing(g.File)
 	case Renew:
 		return g.needsFile && strings.HasPrefix(file, p+"/")
 	}

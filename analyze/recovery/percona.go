@@ -2,9 +2,12 @@ package recovery
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/internal/format/serverstart"
 	"github.com/lastwrite/lastwrite/internal/steps/shell"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
@@ -30,24 +33,24 @@ func (o perconaOperator) field(h *Host, name string) shell.Code {
 	return shell.Cmd(h.kubectl()+Line(" get pxc %s", o.resource(h)), Line("-o jsonpath=%s", "{."+name+"}")).Between(`"$(`, `)"`)
 }
 
-// pause also switches autoRecovery off. It would signal the pod with the highest seqno as
+// Pause also switches autoRecovery off. It would signal the pod with the highest seqno as
 // soon as all wait, whatever their histories are: pkg/controller/pxc/full_crash_recovery.go.
-func (o perconaOperator) pause(h *Host, s *session) shell.Code {
+func (o perconaOperator) Pause(h *Host, s *Session) shell.Code {
 	s.leaves(o.paused(h).leftover(), o.manualRecovery(h).leftover())
 
 	remember := shell.Or(o.field(h, "spec.pxc.autoRecovery").Between("[ ", " = false ]"),
 		shell.Cmd(h.kubectl()+Line(" annotate --overwrite pxc %s %s", o.resource(h), autoRecoveryNote+"=yes")))
-	return shell.And(remember, h.patch("pxc", o.resource(h), object{"pause": true, "pxc": object{"autoRecovery": false}}), h.scaledToZero())
+	return shell.And(remember, h.patch("pxc", o.resource(h), Object{"pause": true, "pxc": Object{"autoRecovery": false}}), h.scaledToZero())
 }
 
 // bootstrap signals the pod once it waits. Pod 0 may have bootstrapped without a signal:
 // its entrypoint has become the server then.
-func (o perconaOperator) bootstrap(h *Host, s *session) []command {
+func (o perconaOperator) bootstrap(h *Host, s *Session) []command {
 	signal := "test -e /tmp/recovery-case && kill -s USR1 1"
 	if h.Ordinal() == 0 {
 		signal = "grep -qx mysqld /proc/1/comm || { " + signal + "; }"
 	}
-	out := only(patiently(shell.Cmd(h.inServer("exec")+" --", Line("sh -c %s", signal)), h.inServer("logs")))
+	out := only(Patiently(shell.Cmd(h.inServer("exec")+" --", Line("sh -c %s", signal)), h.inServer("logs")))
 	if _, paused := s.running[h.claim().set]; paused {
 		s.removes(o.paused(h).leftover())
 		return append(only(o.paused(h).remedy), out...)
@@ -55,7 +58,7 @@ func (o perconaOperator) bootstrap(h *Host, s *session) []command {
 	return out
 }
 
-func (o perconaOperator) settle(h *Host, s *session) []command {
+func (o perconaOperator) settle(h *Host, s *Session) []command {
 	s.removes(o.manualRecovery(h).leftover())
 	return only(o.manualRecovery(h).remedy)
 }
@@ -63,7 +66,7 @@ func (o perconaOperator) settle(h *Host, s *session) []command {
 // manualRecovery has a remedy that switches autoRecovery on again, if it was on.
 func (o perconaOperator) manualRecovery(h *Host) operatorSetting {
 	const field = "metadata.annotations." + autoRecoveryNote
-	patch := object{"metadata": object{"annotations": object{autoRecoveryNote: nil}}, "spec": object{"pxc": object{"autoRecovery": true}}}
+	patch := Object{"metadata": Object{"annotations": Object{autoRecoveryNote: nil}}, "spec": Object{"pxc": Object{"autoRecovery": true}}}
 	return operatorSetting{
 		resource: o.resource(h), field: field, risk: "autoRecovery is off", advice: "Switch it on once all pods serve",
 		remedy: shell.Or(o.field(h, field).Between("[ -z ", " ]"), shell.Via(h.kubectl()+Line(" patch pxc %s --type=merge -p", o.resource(h)), patch.word())),
@@ -74,7 +77,7 @@ func (o perconaOperator) paused(h *Host) operatorSetting {
 	return operatorSetting{
 		resource: o.resource(h), field: "spec.pause",
 		risk: "The operator starts no pod", advice: "If no script is to finish the recovery, let it start them",
-		remedy: h.patch("pxc", o.resource(h), object{"pause": false}),
+		remedy: h.patch("pxc", o.resource(h), Object{"pause": false}),
 	}
 }
 
@@ -119,7 +122,7 @@ func (h *Host) Hold(prepared, others []*Host) (hold, release []Action) {
 		remove := Action{
 			Host: &held, Later: true, Why: "release the pod. It restarts and joins the cluster",
 			Text: file.Remedy,
-		}.runWith(step.Starts)
+		}.RunWith(step.Starts)
 		remove.Stated.Removes = []step.Leftover{file}
 		hold, release = append(hold, write), append(release, remove)
 	}
@@ -141,4 +144,53 @@ func (s *Service) UseInitScript(certain bool) {
 		s.Bootstrap, s.StopBootstrap = either(s.Bootstrap, "systemctl start mysql@bootstrap.service"), either(s.StopBootstrap, "systemctl stop mysql@bootstrap.service")
 	}
 	s.Settle = s.StopBootstrap + " && systemctl start mysql"
+}
+
+// bootstrapUnit runs the server of the Percona node that has formed the cluster, in the place of mysql.service.
+const bootstrapUnit = "mysql@bootstrap"
+
+// afterBootRefusal makes a start wait until the unit's own check passes, if it has one. The start reports a refusal that remains.
+//
+// For five minutes after a boot, "mysql-systemd check-grastate" of Percona XtraDB Cluster fails for a node without a saved seqno
+// (PXC-2985; its function check_grastate_dat is quoted in https://forums.percona.com/t/40217).
+// No evidence rules that out: a host can boot after it was read, and the steps can remove the seqno.
+func (h *Host) afterBootRefusal(op Op, lines []command) []command {
+	if h.Product != "percona-xtradb-cluster" || op != Start && op != Bootstrap {
+		return lines
+	}
+
+	unit := prose.Either(op == Bootstrap, bootstrapUnit, h.Service.Unit)
+	wait := shell.Loop(shell.Cmd("for i in $(seq 20)"), shell.Seq(
+		shell.Cmd("systemctl cat "+unit+" 2>&1 | grep -q '^Exec.*check-grastate' || break"),
+		shell.Cmd("mysql-systemd check-grastate && break"),
+		shell.Say("echo", "Waiting until the host has been up for five minutes."),
+		shell.Cmd("sleep 15")))
+	start := AllOf(lines)
+	if op == Bootstrap {
+		start = UnlessRefused(start, h.RequireBootstrapArguments()...)
+	}
+	return only(shell.And(wait, start))
+}
+
+// RequireBootstrapArguments lets Percona's bootstrap run only on the files of the ordinary unit. mysql@bootstrap gets no drop-in of
+// mysql.service: it has a command of its own, with EXTRA_ARGS (percona/percona-xtradb-cluster build-ps/debian/extra/mysql@.service).
+func (h *Host) RequireBootstrapArguments() (refusals []Refusal) {
+	if h.unitArguments == nil || !strings.Contains(h.Service.Sockets, bootstrapUnit) {
+		return nil
+	}
+
+	definition := shell.Cmd("{ systemctl cat " + bootstrapUnit + "; cat /etc/*/mysql.bootstrap; }")
+	for _, word := range *h.unitArguments {
+		if !serverstart.ParseCommand([]string{word}).RedirectsRecovery() {
+			continue
+		}
+
+		hasWord := shell.Cmd(Line("grep -qE %s", "^[^#]*"+regexp.QuoteMeta(word)+`/?([^[:alnum:]_./-]|$)`))
+		refusals = append(refusals, Refusal{
+			when: negated(shell.Pipe(definition, hasWord)),
+			message: "STOP: mysql@bootstrap would open other files than mysql.service. Put " + Printable(word) + " first in EXTRA_ARGS. " +
+				"That is in mysql.bootstrap, in /etc/default or /etc/sysconfig. Then repeat this step.",
+		})
+	}
+	return refusals
 }

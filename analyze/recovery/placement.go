@@ -22,35 +22,35 @@ func forAnyHost(actions []Action, steps []analyze.Step, unchanged func(*Host) []
 		}
 
 		dir := path.Clean(a.Path)
-		out[i].Guards = lists.Map(a.guardsWithPaths(), func(g Guard) Guard {
-			if g.about == aboutFiles && strings.HasPrefix(path.Clean(g.file)+"/", dir+"/") {
+		out[i].Guards = lists.Map(a.GuardsWithPaths(), func(g Guard) Guard {
+			if g.About == aboutFiles && strings.HasPrefix(path.Clean(g.File)+"/", dir+"/") {
 				g.unlessEmpty = dir
 				g.needsFile = false
 			}
 			return g
 		})
 		if installsCopy && a.Host.seesFiles() {
-			out[i].Guards = append(out[i].Guards, copyGuards(a.Host.Node, dir, a.Replacement.From, steps, unchanged(a.Host))...)
+			out[i].Guards = append(out[i].Guards, CopyGuards(a.Host.Node, dir, a.Replacement.From, steps, unchanged(a.Host))...)
 		}
 	}
 	return out
 }
 
-// copyGuards returns a test that the copy of a directory has an identity of its node. There is none if repair keeps no such file.
-func copyGuards(node, dir, from string, steps []analyze.Step, identities []Guard) []Guard {
-	for _, identity := range lists.Where(identities, func(g Guard) bool { return isIdentity(g) && g.value != "" }) {
-		name, isInside := strings.CutPrefix(path.Clean(identity.file), dir+"/")
+// CopyGuards returns a test that the copy of a directory has an identity of its node. There is none if repair keeps no such file.
+func CopyGuards(node, dir, from string, steps []analyze.Step, identities []Guard) []Guard {
+	for _, identity := range lists.Where(identities, func(g Guard) bool { return isIdentity(g) && g.Value != "" }) {
+		name, isInside := strings.CutPrefix(path.Clean(identity.File), dir+"/")
 		file := path.Join(from, name)
 		step := lists.First(steps, func(s analyze.Step) bool { return path.Join(s.Node, s.File) == file && len(s.Parts) == 1 })
 		if !isInside || step.Node == "" {
 			continue
 		}
 		isUnchanged := step.Op == analyze.Copy && step.Parts[0].Node == node
-		g := Guard{about: aboutNode, file: path.Join("OUT", file), refusal: "the copy of " + printable(node) + " is missing, or is that of another node"}
-		pattern := identity.key + regexp.QuoteMeta(identity.value)
+		g := Guard{About: AboutNode, File: path.Join("OUT", file), Refusal: "the copy of " + Printable(node) + " is missing, or is that of another node"}
+		pattern := identity.key + regexp.QuoteMeta(identity.Value)
 		switch isWritten, _ := regexp.Match(pattern, step.Parts[0].Data); {
-		case identity.isDigest && isUnchanged:
-			g.check, g.args = hasHash, arguments{Quote("^" + identity.value), theFile}
+		case identity.IsDigest && isUnchanged:
+			g.check, g.args = hasHash, arguments{Quote("^" + identity.Value), theFile}
 		case identity.isStable && (isUnchanged || isWritten):
 			g.check, g.args = matches, arguments{"-qE", Quote(pattern), theFile}
 		default:
@@ -61,8 +61,35 @@ func copyGuards(node, dir, from string, steps []analyze.Step, identities []Guard
 	return nil
 }
 
-// hasNoData is a test that a directory has nothing but keys, certificates and option files, which no copy brings.
-func hasNoData(dir string) shell.Code {
+// HasNoData is a test that a directory has nothing but keys, certificates and option files, which no copy brings.
+func HasNoData(dir string) shell.Code {
 	withoutOthers := shell.Cmd(`grep -vE '^\..|^lost\+found$|\.(key|crt|pem|cnf)$' | paste -s - | grep -qxF .`)
 	return shell.Or(shell.Cmd("[ ! -e "+dir+" ]"), shell.Pipe(shell.Cmd("ls -a "+dir), withoutOthers))
+}
+
+// withRequiredOutput makes each SetAside depend on the next file that its host takes from the output of repair before a start.
+// Otherwise a missing OUT would leave the node with neither its old files nor the new ones.
+func withRequiredOutput(actions []Action) []Action {
+	out, next := slices.Clone(actions), map[string]string{}
+	for i, a := range slices.Backward(out) {
+		switch node := a.Host.Node; {
+		case a.Installs():
+			next[node] = a.From
+		case a.startsServer():
+			delete(next, node)
+		case a.Op == SetAside && a.From == "":
+			out[i].From = next[node]
+		}
+	}
+	return out
+}
+
+// needsReplacement lets a SetAside fail without its replacement. OUT is where the operator's shell is, whatever the rest runs on.
+func (c command) needsReplacement(from string) command {
+	test := Line("test -e %s", path.Join("OUT", from))
+	c.code = shell.And(shell.Cmd(test), c.code)
+	if c.block != nil && c.block.Within != "" {
+		c.block.Within = test + " &&\n" + c.block.Within
+	}
+	return c
 }

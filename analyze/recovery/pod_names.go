@@ -19,11 +19,11 @@ const placeholderNote = "A temporary pod holds a name in the headless service me
 	"A failed start resets the seqno: repeat the stop and this node's steps before another"
 
 func (h *Host) needsPeerName() bool {
-	return h.Kind.HasPods() && h.program().isGalera && !h.Managed() && !h.claim().ownSet()
+	return h.Kind.HasPods() && h.Program().IsGalera && !h.Managed() && !h.claim().ownSet()
 }
 
-// bootstrapProvidesName reports whether starts failed on the name of a member's pod, and the commands have a placeholder that makes one resolve.
-func bootstrapProvidesName(c *analyze.Cluster, f analyze.StartFailure, commands []analyze.Command) bool {
+// BootstrapProvidesName reports whether starts failed on the name of a member's pod, and the commands have a placeholder that makes one resolve.
+func BootstrapProvidesName(c *analyze.Cluster, f analyze.StartFailure, commands []analyze.Command) bool {
 	if !slices.ContainsFunc(commands, func(x analyze.Command) bool { return x.Spec.Traits.Has(step.ProvidesName) }) {
 		return false
 	}
@@ -49,8 +49,8 @@ func (h *Host) ifServiceIsHeadless(code shell.Code) shell.Code {
 func (h *Host) placeholderName() string { return h.claim().set + "-lastwrite-name" }
 
 // peer returns the pod whose name the placeholder takes: one that the plan starts later, if there is one.
-func (h *Host) peer(s *session) (c claim, isPlanned bool) {
-	for _, a := range s.all {
+func (h *Host) peer(s *Session) (c claim, isPlanned bool) {
+	for _, a := range s.All {
 		if a.Op == Start && a.Host.claim().set == h.claim().set && a.Host.Ordinal() != h.Ordinal() {
 			return a.Host.claim(), true
 		}
@@ -95,7 +95,7 @@ func (h *Host) testPodNames() shell.Code {
 }
 
 // withPeerName wraps the start of the first pod.
-func (h *Host) withPeerName(s *session, start shell.Code) shell.Code {
+func (h *Host) withPeerName(s *Session, start shell.Code) shell.Code {
 	peer, isPlanned := h.peer(s)
 	k, placeholder := h.kubectl(), h.placeholderName()
 	remove := shell.Cmd(k + Line(" delete pod %s --ignore-not-found", placeholder))

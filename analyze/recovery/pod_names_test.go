@@ -24,7 +24,7 @@ func TestPlaceholderExcusesOnlyTheNamesOfMembers(t *testing.T) {
 	} {
 		cause := &nodestate.Cause{ID: test.cause, Quote: "tcp://" + test.host + ":4567", Fix: "Fix it."}
 		c := &analyze.Cluster{Nodes: []*analyze.Node{{Name: "db-0", Status: &nodestate.Status{Cause: cause}}}}
-		commands := []analyze.Command{withStep(analyze.Command{}, &step.Step{Effect: step.Edits, Traits: test.bootstrap})}
-		assert.Equal(t, test.want, bootstrapProvidesName(c, analyze.StartFailure{Fix: cause.Fix}, commands), name)
+		commands := []analyze.Command{WithStep(analyze.Command{}, &step.Step{Effect: step.Edits, Traits: test.bootstrap})}
+		assert.Equal(t, test.want, BootstrapProvidesName(c, analyze.StartFailure{Fix: cause.Fix}, commands), name)
 	}
 }

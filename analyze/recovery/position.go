@@ -36,7 +36,7 @@ func (h *Host) CanRunRecovery() bool { return h.operator() == nil || !h.operator
 
 // HasSeqno holds while a grastate.dat has a seqno other than -1.
 func HasSeqno(file string) Guard {
-	return Guard{check: matches, args: arguments{"-q", Quote("^seqno: *[0-9]"), theFile}, file: file, needsFile: true}
+	return Guard{check: matches, args: arguments{"-q", Quote("^seqno: *[0-9]"), theFile}, File: file, needsFile: true}
 }
 
 // RecoveryCommand runs the crash recovery of a packaged server, which prints its position and exits.
@@ -67,7 +67,7 @@ func (h *Host) serverRecovery(own, dir string) shell.Code {
 	var variables string
 	var options []string
 	if h.runsInImage() {
-		variables, options = splitOptions, []string{"$OPTIONS"}
+		variables, options = SplitOptions, []string{"$OPTIONS"}
 	} else if h.unitArguments != nil {
 		isKept := func(word string) bool { return !strings.HasPrefix(word, "--datadir=") } // the step names its own
 		options = lists.Map(lists.Where(*h.unitArguments, isKept), quoteOption)
@@ -79,7 +79,7 @@ func (h *Host) serverRecovery(own, dir string) shell.Code {
 	}
 
 	switch {
-	case h.product != "mariadb": // MySQL 8 logs the position as a note
+	case h.Product != "mariadb": // MySQL 8 logs the position as a note
 		options = append(options, "--loose-log-error-verbosity=3")
 	case !h.IsPackaged():
 		// An entrypoint or an agent may supply these. The server demands them, but loads no provider for a recovery
@@ -104,10 +104,10 @@ func (h *Host) runsInImage() bool { return h.Kind.HasContainers() || h.Remote() 
 func (h *Host) recoveryDirectory() string {
 	switch {
 	case h.Kind.HasAgent() && h.Object == bundle:
-		return imageDataDir
+		return ImageDataDir
 	case !h.runsInImage() || h.ServerPaths():
 		return path.Clean(h.Data)
-	case h.product != "mariadb":
+	case h.Product != "mariadb":
 		// The path would be that of a second mount. MySQL 8 also scans the directories of its InnoDB options, and aborts if it
 		// finds a tablespace twice (mysql/mysql-server storage/innobase/fil/fil0fil.cc, Tablespace_dirs::scan).
 		return ""
@@ -136,7 +136,7 @@ func (s *composer) recoverPosition() {
 	}
 	scripts = append(scripts, `"s/^seqno:`+prose.Either(r.KeepsSaved, " *-1", ".*")+`/seqno:   $s/"`)
 
-	server := shell.Cmd(prose.Either(s.Host.product == "mariadb", "mariadbd", "mysqld") + " --wsrep-recover ...")
+	server := shell.Cmd(prose.Either(s.Host.Product == "mariadb", "mariadbd", "mysqld") + " --wsrep-recover ...")
 	file := s.at(s.Path)
 	edit := sedInPlace("", scripts, file)
 	s.essence = []shell.Code{shell.Capture("s", server), edit}
@@ -155,8 +155,8 @@ func (s *composer) readSeqno() {
 	server := func(dir string) shell.Code { return h.serverRecovery(s.Position.Options, dir) }
 	dir := Quote(h.recoveryDirectory())
 
-	e, hasImage := h.environment().(imageRunner)
-	if !hasImage || !h.seesFiles() || h.environment().hasPrograms(h) {
+	e, hasImage := h.Environment().(imageRunner)
+	if !hasImage || !h.seesFiles() || h.Environment().HasPrograms(h) {
 		f := shell.Func{Name: "wsrep_recover", Body: func(w ...string) shell.Code { return seqnoOf(server(w[0]), historyIn(w[1])) }}
 		s.callOrStop(serverDidNotRun, seqnoOf(server(dir), Quote(beforeHistory+history+afterHistory)), f, dir, Quote(history))
 		return
@@ -212,13 +212,13 @@ func (s *composer) requireSeqno() {
 
 // hasRecoveredState holds if grastate.dat has all that the step would write.
 func (s *composer) hasRecoveredState() shell.Code {
-	tests := lists.Map(hasLines(s.Path, s.Lines), s.test)
+	tests := lists.Map(HasLines(s.Path, s.Lines), s.test)
 	return shell.And(append(tests, shell.Cmd(`grep -qx "seqno: *$s"`, s.at(s.Path)))...)
 }
 
 // recoveryResults hold after a Recover.
 func (a Action) recoveryResults() []Guard {
-	return append(hasLines(a.Path, a.Lines), HasSeqno(a.Path))
+	return append(HasLines(a.Path, a.Lines), HasSeqno(a.Path))
 }
 
 func allowsBootstrap(line string) bool { return strings.HasSuffix(line, "safe_to_bootstrap: 1") }

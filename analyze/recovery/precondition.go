@@ -15,41 +15,41 @@ import (
 // A Guard is an assumption of an action, with its test in the shell. Most say that a file is still as it was analyzed.
 // The file "" stands for the Path of the action.
 type Guard struct {
-	about       subject
+	About       subject
 	check       *check
 	args        arguments
-	file        string
-	code        shell.Code // the entire test, in the place of a check
+	File        string
+	Code        shell.Code // the entire test, in the place of a check
 	unlessEmpty string     // a directory without whose data the test passes, see forAnyHost
-	refusal     string     // what a failure prints: the remedy, if that is not a new analysis
+	Refusal     string     // what a failure prints: the remedy, if that is not a new analysis
 
-	key, value string // the line that it demands, if it is one
+	key, Value string // the line that it demands, if it is one
 	needsFile  bool   // it fails without the file
 	isLoose    bool   // the server may have rewritten the file since, perhaps with what an edit would write
 	isLocal    bool   // it is only for the actions that change its file
 	isWritten  bool   // an earlier action has made it true
 	isForStart bool   // see Action.Leaves
 	isStable   bool   // see HasSetting
-	isDigest   bool   // see HasFingerprint
+	IsDigest   bool   // see HasFingerprint
 	isForStop  bool   // see UntilStop
 }
 
 // HasValue holds while a file has the line "key: value".
 func HasValue(file, key, value string) Guard {
 	pattern := key + `:\s*` + literalPattern.Replace(value)
-	return Guard{check: stillHas, args: arguments{Quote(pattern), theFile}, file: file, key: key, value: value, needsFile: true}
+	return Guard{check: stillHas, args: arguments{Quote(pattern), theFile}, File: file, key: key, Value: value, needsFile: true}
 }
 
 // HasNumber holds while a file has the line "key: N", with one of the numbers.
 func HasNumber(file, key string, numbers ...int64) Guard {
 	alternatives := lists.Map(numbers, func(n int64) string { return strconv.FormatInt(n, 10) })
 	pattern := key + `:\s*(` + strings.Join(alternatives, "|") + ")"
-	return Guard{check: matches, args: arguments{"-qwE", Quote(pattern), theFile}, file: file, needsFile: true, isLoose: true}
+	return Guard{check: matches, args: arguments{"-qwE", Quote(pattern), theFile}, File: file, needsFile: true, isLoose: true}
 }
 
 // HasText holds while a file contains a text that starts and ends at word boundaries.
 func HasText(file, text string) Guard {
-	return Guard{check: stillHas, args: arguments{Quote(literalPattern.Replace(text)), theFile}, file: file, needsFile: true}
+	return Guard{check: stillHas, args: arguments{Quote(literalPattern.Replace(text)), theFile}, File: file, needsFile: true}
 }
 
 // LacksNumber holds while a file has no line "key: NUMBER".
@@ -59,22 +59,22 @@ func LacksNumber(file, key string) Guard {
 
 // HasSize holds while a file has a size.
 func HasSize(file string, size int64) Guard {
-	return Guard{check: hasSize, args: arguments{theFile, Line("%d", size)}, file: file, needsFile: true}
+	return Guard{check: hasSize, args: arguments{theFile, Line("%d", size)}, File: file, needsFile: true}
 }
 
 // IsMissing holds while a file does not exist.
 func IsMissing(file string) Guard {
-	return Guard{check: fileIs, args: arguments{"! -e", theFile}, file: file}
+	return Guard{check: fileIs, args: arguments{"! -e", theFile}, File: file}
 }
 
 // IsEmptied is IsMissing for a file that a server creates when it starts on an emptied node.
 func IsEmptied(file string) Guard {
-	return Guard{check: isEmptied, args: arguments{theFile}, file: file, refusal: notEmptied}
+	return Guard{check: isEmptied, args: arguments{theFile}, File: file, Refusal: notEmptied}
 }
 
 // HasNoTermAfter holds while no metadata file of a Raft directory has a later term.
 func HasNoTermAfter(dir string, term uint64) Guard {
-	return Guard{check: termAtMost, args: arguments{theFile, Line("%d", term)}, file: path.Join(dir, "metadata")}
+	return Guard{check: termAtMost, args: arguments{theFile, Line("%d", term)}, File: path.Join(dir, "metadata")}
 }
 
 const closedSegment, openSegment = "[0-9]+-[0-9]+", "open-[0-9]+"
@@ -90,18 +90,18 @@ func HasSegments(dir string, files []string, inUse int) Guard {
 
 	closed, count := matching(closedSegment), strconv.Itoa(inUse+1)
 	if len(closed) == 0 {
-		return Guard{check: hasFewSegments, args: arguments{theFile, Quote(`\.|` + pattern), count}, file: dir, isLocal: true}
+		return Guard{check: hasFewSegments, args: arguments{theFile, Quote(`\.|` + pattern), count}, File: dir, isLocal: true}
 	}
-	return Guard{check: logEndsAt, args: arguments{theFile, Quote(pattern), count, Quote(slices.Max(closed))}, file: dir, isLocal: true}
+	return Guard{check: logEndsAt, args: arguments{theFile, Quote(pattern), count, Quote(slices.Max(closed))}, File: dir, isLocal: true}
 }
 
 // grepping returns the guard of a check that takes the options of grep, a pattern and a file.
 func grepping(c *check, options, pattern, file string) Guard {
-	return Guard{check: c, args: arguments{options, Quote(pattern), theFile}, file: file}
+	return Guard{check: c, args: arguments{options, Quote(pattern), theFile}, File: file}
 }
 
-// hasOption holds while an option file sets one of the options, given as for Configure.
-func hasOption(options []string) Guard {
+// HasOption holds while an option file sets one of the options, given as for Configure.
+func HasOption(options []string) Guard {
 	return grepping(matches, "-qE", `^\s*(loose.)?(`+strings.Join(lists.Map(options, optionPattern), "|")+")", "")
 }
 
@@ -110,7 +110,7 @@ var literalPattern = strings.NewReplacer(`\`, `\\`, `.`, `\.`, `*`, `\*`, `[`, `
 
 // isAffectedBy reports whether a change of a file or directory can falsify the guard.
 func (g Guard) isAffectedBy(changed string) bool {
-	file := path.Clean(g.file)
+	file := path.Clean(g.File)
 	return strings.HasPrefix(changed, file) || strings.HasPrefix(file, changed+"/")
 }
 
@@ -124,5 +124,5 @@ func (h *Host) seesFiles() bool { return !h.Remote() && (!h.Bare() || h.Mount ==
 
 // Exists holds while a file or directory is there.
 func Exists(file string) Guard {
-	return Guard{check: fileIs, args: arguments{"-e", theFile}, file: file, needsFile: true}
+	return Guard{check: fileIs, args: arguments{"-e", theFile}, File: file, needsFile: true}
 }

@@ -32,9 +32,23 @@ func (p Procedure) Commands() []analyze.Command {
 	}
 
 	actions = GuardedStops(actions, p.Servers, identities)
-	terminal := session{isProcedure: true, survivors: survivorsOf(actions, p.Servers)}
+	terminal := Session{isProcedure: true, Survivors: survivorsOf(actions, p.Servers)}
 	if slices.ContainsFunc(actions, func(a Action) bool { return a.Host.Together() }) {
-		terminal.servers = lists.Map(lists.Where(p.Servers, isClusterServer), hostOf)
+		terminal.servers = lists.Map(lists.Where(p.Servers, isClusterServer), HostOf)
 	}
-	return commandsOf(ContinuingUnfinished(actions), terminal)
+	return CommandsOf(ContinuingUnfinished(actions), terminal)
+}
+
+// A HostedModel is the Model of a node that knows more about its host than the node does.
+type HostedModel interface{ RecoveryHost() *Host }
+
+// HostOf returns the host of a node that has no step.
+func HostOf(n *analyze.Node) *Host {
+	if model, ok := n.Model.(HostedModel); ok {
+		return model.RecoveryHost()
+	}
+
+	h := NewHost(n.Name, n.Product, n.Path, n.Host, n.Identity.Address)
+	h.SetStart(n.Observed.Start)
+	return h
 }

@@ -58,14 +58,14 @@ func (r Request) Line(command string) string {
 	return line
 }
 
-// withPaths returns the request for other inputs.
-func (r Request) withPaths(paths []string) Request {
+// WithPaths returns the request for other inputs.
+func (r Request) WithPaths(paths []string) Request {
 	r.Paths, r.IsOfThisHost = paths, false
 	return r
 }
 
-// withoutRestore returns the request for what only analyze or plan can do.
-func (r Request) withoutRestore() Request {
+// WithoutRestore returns the request for what only analyze or plan can do.
+func (r Request) WithoutRestore() Request {
 	r.IsRestore = false
 	return r
 }

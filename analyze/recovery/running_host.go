@@ -19,19 +19,19 @@ func UntilStop(identity Guard) Guard {
 	return identity
 }
 
-// hasHostName is the identity of a node by the name of its host. Only a collection has its value.
-func hasHostName(n *analyze.Node) Guard {
-	g := Guard{about: aboutNode, file: "/proc/sys/kernel/hostname", key: hostNameKey, isStable: true}
+// HasHostName is the identity of a node by the name of its host. Only a collection has its value.
+func HasHostName(n *analyze.Node) Guard {
+	g := Guard{About: AboutNode, File: "/proc/sys/kernel/hostname", key: hostNameKey, isStable: true}
 	if n != nil && n.Observed.Facts != nil {
-		g.value = n.Observed.Facts.HostName
+		g.Value = n.Observed.Facts.HostName
 	}
 	return g
 }
 
 // hostNameTest passes only on the hosts of these nodes, so it also protects servers that were not analyzed. It is the zero
 // Guard if a name is unknown.
-func hostNameTest(own []*nodeState) (test Guard, refuses func(name string) bool) {
-	names := lists.Map(own, func(n *nodeState) string { return identityIn(n.analyzed, hostNameKey) })
+func hostNameTest(own []*NodeState) (test Guard, refuses func(name string) bool) {
+	names := lists.Map(own, func(n *NodeState) string { return identityIn(n.Analyzed, hostNameKey) })
 	if slices.Contains(names, "") {
 		return test, func(string) bool { return false }
 	}
@@ -41,14 +41,14 @@ func hostNameTest(own []*nodeState) (test Guard, refuses func(name string) bool)
 		return prose.Either(Quote(name) == name, "'"+name+"'", Quote(name))
 	})
 
-	test = Guard{about: aboutNode, refusal: "this is not " + namesOf(own)}
+	test = Guard{About: AboutNode, Refusal: "this is not " + namesOf(own)}
 	switch node := Quote(namesOf(own)); len(hosts) {
 	case 1:
 		test.check, test.args = isHost, arguments{node, hosts[0]}
 	case 2:
 		test.check, test.args = isEitherHost, arguments{node, hosts[0], hosts[1]}
 	default:
-		test.code = isNamed(hosts)
+		test.Code = isNamed(hosts)
 	}
 	return test, func(name string) bool { return name != "" && !slices.Contains(names, name) }
 }
@@ -62,7 +62,7 @@ func serverNamed(nodes []*analyze.Node, name string) *analyze.Node {
 func WithHostNames(unchanged func(*Host) []Guard, nodes []*analyze.Node) func(*Host) []Guard {
 	return func(h *Host) []Guard {
 		guards := unchanged(h)
-		if name := hasHostName(serverNamed(nodes, h.Node)); len(guards) > 0 && name.value != "" {
+		if name := HasHostName(serverNamed(nodes, h.Node)); len(guards) > 0 && name.Value != "" {
 			return slices.Concat([]Guard{name}, guards)
 		}
 		return guards
@@ -112,15 +112,15 @@ func (a Action) stopsLocalServer() bool {
 
 // stopTest returns the tests on the host of one of several stops. They refuse the running servers that are not among those.
 func stopTest(on *Host, stops []Action, nodes, running []*analyze.Node, identities func(*Host) []Guard) nodeTest {
-	stateOf := func(h *Host) *nodeState {
-		guards := []Guard{hasHostName(serverNamed(nodes, h.Node))}
+	stateOf := func(h *Host) *NodeState {
+		guards := []Guard{HasHostName(serverNamed(nodes, h.Node))}
 		if identities != nil {
 			guards = append(guards, lists.Where(identities(h), isIdentity)...)
 		}
-		return &nodeState{name: h.Node, analyzed: guards, guards: guards}
+		return &NodeState{name: h.Node, Analyzed: guards, guards: guards}
 	}
 
-	var own, others []*nodeState
+	var own, others []*NodeState
 	isStopped := map[string]bool{}
 	for _, a := range stops {
 		if !isStopped[a.Host.Node] {
@@ -134,7 +134,7 @@ func stopTest(on *Host, stops []Action, nodes, running []*analyze.Node, identiti
 		others = append(others, stateOf(&pastedThere))
 	}
 
-	test := newNodeTest(stateOf(on).analyzed, nil, own, slices.Concat(own, others))
+	test := newNodeTest(stateOf(on).Analyzed, nil, own, slices.Concat(own, others))
 	if byName, _ := hostNameTest(own); len(test.guards) == 0 && byName != (Guard{}) {
 		test.guards = []Guard{byName}
 	}

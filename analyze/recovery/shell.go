@@ -37,9 +37,9 @@ func Words(list []string) string {
 	return strings.Join(out, " ")
 }
 
-// patiently repeats a line until it succeeds, for five minutes at most. log is
+// Patiently repeats a line until it succeeds, for five minutes at most. log is
 // the command that shows why it does not. Only the first error is printed.
-func patiently(code shell.Code, log string) shell.Code {
+func Patiently(code shell.Code, log string) shell.Code {
 	const retry = `timeout 5m sh -c '"$@" || until "$@" 2>/dev/null; do sleep 2; done' -`
 	return shell.Or(shell.Via(retry, code), shell.Group(fail("timed out after 5 minutes. Check "+log+", then retry")))
 }
@@ -57,3 +57,5 @@ func SQL(format string, values ...string) string {
 	}
 	return fmt.Sprintf(format, literals...)
 }
+
+func Commandf(format string, values ...any) shell.Code { return shell.Cmd(Line(format, values...)) }

@@ -14,17 +14,17 @@ type onSnap struct{ machine }
 
 func (onSnap) kind() Kind { return Snap }
 
-func (onSnap) traits() traits { return traits{hasSnaps: true, usesSnaps: true} }
+func (onSnap) Traits() traits { return traits{hasSnaps: true, usesSnaps: true} }
 
-func (onSnap) hasPrograms(*Host) bool { return false } // they are inside the snap
+func (onSnap) HasPrograms(*Host) bool { return false } // they are inside the snap
 
 var snapHomes = []*regexp.Regexp{regexp.MustCompile(`(?:^|/)(?:var/)?snap/([^/]+)/(?:common|current|[0-9]+)/`)}
 
 func (onSnap) volumes() []*regexp.Regexp { return snapHomes }
 
-func (onSnap) lines(h *Host, a instruction, s *session) []command { return h.snapLines(a, s) }
+func (onSnap) lines(h *Host, a Instruction, s *Session) []command { return h.snapLines(a, s) }
 
-func (onSnap) stopped(h *Host) Guard {
+func (onSnap) Stopped(h *Host) Guard {
 	if h.Service.Snap == "" {
 		return Guard{}
 	}
@@ -38,7 +38,7 @@ var isSnapStopped = &check{name: "is_snap_stopped", refusal: notStopped, body: f
 }}
 
 // snapLines words an action for a server from a snap.
-func (h *Host) snapLines(a instruction, terminal *session) []command {
+func (h *Host) snapLines(a Instruction, terminal *Session) []command {
 	s := h.Service
 	enable := shell.Cmd("snap start --enable " + s.Snap)
 	terminal.consequences.Reach.Workloads = h.stoppedWorkloads(a.Op)
@@ -72,7 +72,7 @@ func (h *Host) snapLines(a instruction, terminal *session) []command {
 
 // stoppedWorkloads names what an operation ends besides the database (canonical/lxd-pkg-snap snapcraft/commands/daemon.stop).
 func (h *Host) stoppedWorkloads(op Op) string {
-	isSnapOfLXD := h.traits().hasSnaps && !h.HasUnit() && h.Service.Snap == "lxd"
+	isSnapOfLXD := h.Traits().hasSnaps && !h.HasUnit() && h.Service.Snap == "lxd"
 	return prose.If((op == Stop || op == Disable) && isSnapOfLXD, "all its instances")
 }
 
@@ -81,7 +81,7 @@ func (h *Host) stopWarning(op Op) string {
 	switch {
 	case h.stoppedWorkloads(op) != "":
 		return "If the daemon runs, this also shuts down " + h.stoppedWorkloads(op)
-	case op == Stop && h.Service.Snap == "microk8s" && h.traits().hasSnaps:
+	case op == Stop && h.Service.Snap == "microk8s" && h.Traits().hasSnaps:
 		return "The containers keep running. The snap stays disabled until its start step, even after a boot"
 	}
 	return ""

@@ -28,26 +28,26 @@ const (
 // replaceDirectory adds a Replace, or its first part, and the staging of its copy.
 func (s *schedule) replaceDirectory(a Action) {
 	// A node with several directories has all their copies before the first is switched.
-	first := s.trailing(a.Host, instruction.preparesOrSwitchesDirectory)
+	first := s.trailing(a.Host, Instruction.preparesOrSwitchesDirectory)
 	stage := a.directoryStaging()
 	stage.leadsSwitch = first == len(*s) && a.Host.seesFiles() // it is pasted as one block with the switch
 
 	if a.Op == Replace {
 		*s = append(*s, a.installation(switchToStaged))
 	} else {
-		*s = append(*s, instruction{Action: a})
+		*s = append(*s, Instruction{Action: a})
 	}
 	s.stageBefore(first, stage)
 }
 
-func (a instruction) preparesOrSwitchesDirectory() bool {
+func (a Instruction) preparesOrSwitchesDirectory() bool {
 	return a.Replacement != nil && !a.Replacement.IsFile && a.phase != installStaged
 }
 
 // directoryStaging returns the instruction that makes the copy of a directory.
-func (a Action) directoryStaging() instruction {
+func (a Action) directoryStaging() Instruction {
 	r := a.Replacement
-	stage := instruction{Action: Action{Op: PlaceTree, Host: a.Host, Path: a.Path, From: r.From, Why: r.Why, Replacement: r}}
+	stage := Instruction{Action: Action{Op: PlaceTree, Host: a.Host, Path: a.Path, From: r.From, Why: r.Why, Replacement: r}}
 	if r.Source != nil {
 		stage.Op, stage.Source, stage.sourcePath, stage.Lines = Clone, r.Source, r.SourcePath, r.Without
 	}
@@ -58,7 +58,7 @@ func (a Action) directoryStaging() instruction {
 }
 
 // installation returns the instruction that puts the staged copy of a Replacement in its place.
-func (a Action) installation(phase installPhase) instruction {
+func (a Action) installation(phase installPhase) Instruction {
 	r := a.Replacement
 	a.Op, a.From, a.Does = PlaceTree, r.From, r.Does
 	if r.IsFile {
@@ -67,21 +67,21 @@ func (a Action) installation(phase installPhase) instruction {
 	if r.Source != nil {
 		a.Does = "install the copy"
 	}
-	return instruction{Action: a, phase: phase}
+	return Instruction{Action: a, phase: phase}
 }
 
 // stageBefore inserts the making of a copy. It takes the guards of the instruction after it, which hold at that point.
-func (s *schedule) stageBefore(at int, stage instruction) {
+func (s *schedule) stageBefore(at int, stage Instruction) {
 	next := (*s)[at]
 	stage.phase = stageCopy
-	stage.Guards = next.guardsWithPaths()
+	stage.Guards = next.GuardsWithPaths()
 	stage.isBound = next.isBound
 	stage.Later = next.Later
 	*s = slices.Insert(*s, at, stage)
 }
 
 // keys returns the files that the copy of a directory takes from the old one.
-func (a instruction) keys() []string {
+func (a Instruction) keys() []string {
 	if a.Replacement == nil {
 		return nil
 	}
@@ -94,7 +94,7 @@ func (a Action) stagedPath() string {
 }
 
 // fillsNewDirectory reports whether an action writes a directory that appears complete or not at all.
-func (a instruction) fillsNewDirectory() bool {
+func (a Instruction) fillsNewDirectory() bool {
 	return a.Op == PlaceTree || a.Op == Clone && (a.phase == stageCopy || a.isPathFree)
 }
 
@@ -122,7 +122,7 @@ func (s *composer) placeTree(fill func() shell.Code) {
 	if s.leadsSwitch || s.phase == switchToStaged {
 		s.requireFreeName(dir)
 	}
-	relabel := shell.Cmd(prose.If(s.Host.Labels && s.Host.Service.Owner != "" && !s.Host.environment().numbered(), "restorecon -R %s", dir))
+	relabel := shell.Cmd(prose.If(s.Host.Labels && s.Host.Service.Owner != "" && !s.Host.Environment().numbered(), "restorecon -R %s", dir))
 	install := shell.Cmd("mv -T "+dir+staged, dir) // it replaces an empty directory, which a server may have made, and fails on any other
 	switch s.phase {
 	case copyAndInstall:
@@ -179,12 +179,12 @@ func (s *composer) prepareCopy(prefix string, fill shell.Code) shell.Code {
 // ownedAsReplacement gives "$new" to the user of the server. In a volume only numbers are known: those of the
 // directory that it replaces, or of the one around it.
 func (s *composer) ownedAsReplacement(old string) shell.Code {
-	if owner := s.Host.Service.Owner; owner != "" && !s.Host.environment().numbered() {
+	if owner := s.Host.Service.Owner; owner != "" && !s.Host.Environment().numbered() {
 		return shell.Cmd(Line(`chown -R %s "$new"`, owner))
 	}
 	model := prose.Either(s.phase == stageCopy, old, `"$new"/..`)
 	owned := ownedLike(model, "-R ", `"$new"`)
-	if !s.Host.environment().numbered() {
+	if !s.Host.Environment().numbered() {
 		return owned
 	}
 	hasOwnUser := shell.Cmd(`[ -z "$(find ` + model + ` -maxdepth 0 -user 0 -perm -020)" ]`) // otherwise see modeOf
@@ -193,5 +193,5 @@ func (s *composer) ownedAsReplacement(old string) shell.Code {
 
 // requireStaged keeps a directory from being set aside without its replacement.
 func (s *composer) requireStaged(copied string) {
-	s.require(Guard{code: testFile("-e", copied)}, needsCopy)
+	s.require(Guard{Code: testFile("-e", copied)}, needsCopy)
 }

@@ -27,23 +27,23 @@ func (s *schedule) replaceFile(a Action) {
 // addFile adds a Place. After renames that depend on the file it is staged, so that a failed copy leaves the host as it was.
 func (s *schedule) addFile(a Action) {
 	if s.switchBefore(a) == len(*s) {
-		*s = append(*s, instruction{Action: a})
+		*s = append(*s, Instruction{Action: a})
 		return
 	}
 
-	install := instruction{Action: a, phase: installStaged}
+	install := Instruction{Action: a, phase: installStaged}
 	install.Why = ""
 	s.stageFile(install, a.Why)
 }
 
 // stageFile adds the installation of a file, and its copy before the first rename that belongs to it.
-func (s *schedule) stageFile(install instruction, why string) {
+func (s *schedule) stageFile(install Instruction, why string) {
 	first := s.switchBefore(install.Action)
 	*s = append(*s, install)
-	s.stageBefore(first, instruction{Action: Action{Op: Place, Host: install.Host, Path: install.Path, From: install.From, Why: why}})
+	s.stageBefore(first, Instruction{Action: Action{Op: Place, Host: install.Host, Path: install.Path, From: install.From, Why: why}})
 
 	isStaged := Exists(install.stagedPath())
-	isStaged.refusal = needsCopy
+	isStaged.Refusal = needsCopy
 	switches := (*s)[first+1:]
 	for i := range len(switches) - 1 { // the installation has that test anyway
 		switches[i].Guards = append(slices.Clip(switches[i].Guards), isStaged)
@@ -54,12 +54,12 @@ func (s *schedule) stageFile(install instruction, why string) {
 
 // switchBefore returns where the last instructions begin that have to wait for the copy of a file.
 func (s *schedule) switchBefore(place Action) int {
-	return s.trailing(place.Host, func(a instruction) bool { return a.canAwait(place) })
+	return s.trailing(place.Host, func(a Instruction) bool { return a.canAwait(place) })
 }
 
 // joinDirectorySwitch lets the actions after the switch of a directory be pasted in one block with it. That switch ends
 // the guards on the analyzed files, so a later block could not tell that the server has run in between.
-func joinDirectorySwitch(actions []instruction) {
+func joinDirectorySwitch(actions []Instruction) {
 	hasSwitched := false
 	for i, a := range actions {
 		actions[i].followsSwitch = a.followsSwitch || hasSwitched
@@ -68,7 +68,7 @@ func joinDirectorySwitch(actions []instruction) {
 }
 
 // canAwait reports whether an action is a part of the switch before a Place, and leaves its directory where it is.
-func (a instruction) canAwait(place Action) bool {
+func (a Instruction) canAwait(place Action) bool {
 	makesFile := a.Op == Place && a.phase != stageCopy || a.Op == Run && a.To != ""
 	isSwitch := makesFile || slices.Contains([]Op{SetAside, Rename, PlaceTree}, a.Op)
 	isAbove := func(file string) bool { return strings.HasPrefix(path.Clean(place.Path), file+"/") }
@@ -76,7 +76,7 @@ func (a instruction) canAwait(place Action) bool {
 }
 
 // movesOriginal reports whether the installation of a file ends by moving the old one into another directory.
-func (a instruction) movesOriginal() bool {
+func (a Instruction) movesOriginal() bool {
 	return a.Op == Place && a.phase == switchToStaged && a.Replacement.KeepIn != ""
 }
 

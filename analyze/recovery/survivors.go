@@ -20,7 +20,7 @@ func survivorsOf(actions []Action, servers []*analyze.Node) (hosts []*Host) {
 
 	for _, n := range servers {
 		if n.Observed.IsUp() && !isStopped[n.Name] && isClusterServer(n) {
-			hosts = append(hosts, hostOf(n))
+			hosts = append(hosts, HostOf(n))
 		}
 	}
 	return lists.Where(hosts, (*Host).Together)
@@ -44,20 +44,20 @@ func (h *Host) CanStopBeside(survivors []*Host) bool {
 	return (!h.Managed() || h.isOperatorSuspended()) && (h.Ordinal() < kept[0] || h.Ordinal() > kept[len(kept)-1])
 }
 
-// stopBeside narrows the stateful set to the pods that survive.
-func (h *Host) stopBeside(s *session) []command {
-	if !h.CanStopBeside(s.survivors) {
-		return only(shell.Group(fail("STOP: Kubernetes cannot keep " + printable(h.claim().pod) + " stopped while the other pods run. " +
+// StopBeside narrows the stateful set to the pods that survive.
+func (h *Host) StopBeside(s *Session) []command {
+	if !h.CanStopBeside(s.Survivors) {
+		return only(shell.Group(fail("STOP: Kubernetes cannot keep " + Printable(h.claim().pod) + " stopped while the other pods run. " +
 			"Give it a new volume, or stop all pods yourself and collect again.")))
 	}
 
-	kept := h.ordinalsAmong(s.survivors)
+	kept := h.ordinalsAmong(s.Survivors)
 	first, last := kept[0], kept[len(kept)-1]
-	narrow := h.patch("sts", h.claim().set, podRange(first, last+1-first))
+	narrow := h.patch("sts", h.claim().set, PodRange(first, last+1-first))
 	h.notePodRange(s, pods{first, last + 1 - first})
 
 	// A pod without a step would go too. It may serve, whether or not it was analyzed.
-	planned := h.ordinalsAmong(lists.Map(s.all, func(a instruction) *Host { return a.Host }))
+	planned := h.ordinalsAmong(lists.Map(s.All, func(a Instruction) *Host { return a.Host }))
 	low, high := first, last
 	for slices.Contains(planned, low-1) {
 		low--
@@ -65,31 +65,31 @@ func (h *Host) stopBeside(s *session) []command {
 	for slices.Contains(planned, high+1) {
 		high++
 	}
-	refusals := []refusal{{
-		when:    commandf(`[ "$first" -lt %d ] || [ "$end" -gt %d ]`, low, high+1),
+	refusals := []Refusal{{
+		when:    Commandf(`[ "$first" -lt %d ] || [ "$end" -gt %d ]`, low, high+1),
 		message: "STOP: this would also remove a pod that has no step. Collect all pods again.",
 	}}
 
 	if first > 0 { // a release without the field would drop it, and keep the pods from 0 on instead
-		trial := shell.Pipe(narrow.With("--dry-run=server -o jsonpath='{.spec.ordinals.start}'"), commandf("grep -qx %d", first))
-		refusals = append(refusals, refusal{
+		trial := shell.Pipe(narrow.With("--dry-run=server -o jsonpath='{.spec.ordinals.start}'"), Commandf("grep -qx %d", first))
+		refusals = append(refusals, Refusal{
 			when:    negated(trial),
 			message: "STOP: this Kubernetes does not accept spec.ordinals, or kubectl has failed. The serving pods could stop.",
 		})
 	}
 
-	stoppable := lists.Where(s.alike, func(a instruction) bool { return a.Host.CanStopBeside(s.survivors) })
-	return only(h.retainingClaims(shell.And(h.readPodRange(), guarded(narrow, refusals...), h.gone(h.siblings(stoppable)))))
+	stoppable := lists.Where(s.Alike, func(a Instruction) bool { return a.Host.CanStopBeside(s.Survivors) })
+	return only(h.RetainingClaims(shell.And(h.readPodRange(), UnlessRefused(narrow, refusals...), h.gone(h.siblings(stoppable)))))
 }
 
-// startBeside widens the stateful set to the pods of the step. It never narrows it, whatever has changed since the analysis.
-func (h *Host) startBeside(s *session) []command {
-	started := h.ordinalsAmong(lists.Map(s.alike, func(a instruction) *Host { return a.Host }))
+// StartBeside widens the stateful set to the pods of the step. It never narrows it, whatever has changed since the analysis.
+func (h *Host) StartBeside(s *Session) []command {
+	started := h.ordinalsAmong(lists.Map(s.Alike, func(a Instruction) *Host { return a.Host }))
 	if started[0] == 0 {
 		s.removes(h.firstOrdinal(s))
 	}
 	return only(shell.And(h.readPodRange(),
-		commandf("first=$((first < %[1]d ? first : %[1]d)) end=$((end > %[2]d ? end : %[2]d))", started[0], started[len(started)-1]+1),
+		Commandf("first=$((first < %[1]d ? first : %[1]d)) end=$((end > %[2]d ? end : %[2]d))", started[0], started[len(started)-1]+1),
 		shell.Cmd(h.kubectl()+Line(" patch sts %s --type=merge -p", h.claim().set),
 			`'{"spec":{"ordinals":{"start":'$first'},"replicas":'$((end - first))'}}'`)))
 }
@@ -102,7 +102,7 @@ func (h *Host) readPodRange() shell.Code {
 		shell.Cmd("first=$((${range%+*} + 0)) && end=$((first + ${range#*+}))"))
 }
 
-// podRange is the specification of a stateful set with count pods. It always names the first: an earlier recovery may have left another.
-func podRange(first, count int) object {
-	return object{"ordinals": object{"start": first}, "replicas": count}
+// PodRange is the specification of a stateful set with count pods. It always names the first: an earlier recovery may have left another.
+func PodRange(first, count int) Object {
+	return Object{"ordinals": Object{"start": first}, "replicas": count}
 }

@@ -17,13 +17,13 @@ type onSystemd struct{ machine }
 
 func (onSystemd) kind() Kind { return Systemd }
 
-func (onSystemd) traits() traits { return traits{isPackaged: true, usesSystemd: true, hasSnaps: true} }
+func (onSystemd) Traits() traits { return traits{IsPackaged: true, usesSystemd: true, hasSnaps: true} }
 
-func (onSystemd) hasPrograms(*Host) bool { return true }
+func (onSystemd) HasPrograms(*Host) bool { return true }
 
 func (onSystemd) locate(h *Host, _ string) { h.Data = cmp.Or(h.Service.Home, h.Data) }
 
-func (onSystemd) lines(h *Host, a instruction, s *session) []command {
+func (onSystemd) lines(h *Host, a Instruction, s *Session) []command {
 	if h.Service.Unit == "" && h.Service.Snap != "" { // there is no package of it
 		return h.snapLines(a, s)
 	}
@@ -33,10 +33,10 @@ func (onSystemd) lines(h *Host, a instruction, s *session) []command {
 	return h.afterBootRefusal(a.Op, h.unitLines(a))
 }
 
-func (onSystemd) stopped(h *Host) Guard {
+func (onSystemd) Stopped(h *Host) Guard {
 	unit := h.Service.Unit
 	if unit == "" {
-		return onSnap{}.stopped(h)
+		return onSnap{}.Stopped(h)
 	}
 
 	g := Guard{check: isUnitStopped, args: arguments{unit}}
@@ -46,9 +46,9 @@ func (onSystemd) stopped(h *Host) Guard {
 
 	switch {
 	case h.Service.StopBootstrap != "": // no unit shows a server that the init script has bootstrapped
-		return Guard{code: shell.And(g.test(), h.unusedGuard().test())}
+		return Guard{Code: shell.And(g.Test(), h.unusedGuard().Test())}
 	case Quote(unit) != unit: // a function would get only the first of several words
-		return Guard{code: g.test()}
+		return Guard{Code: g.Test()}
 	}
 	return g
 }
@@ -69,7 +69,7 @@ var (
 const isInactive = "grep -qE '(^|State=)(inactive|failed)'"
 
 // unitLines words an action for a server of a Debian or RPM package.
-func (h *Host) unitLines(a instruction) []command {
+func (h *Host) unitLines(a Instruction) []command {
 	s := h.Service
 	if s.Start != "" {
 		switch a.Op {
@@ -174,7 +174,7 @@ var quotedOrOption = regexp.MustCompile(`'[^']*'|"[^"]*"|\\.| --`)
 
 // onServer words what is the same wherever a shell reaches the files and the
 // server.
-func (h *Host) onServer(a instruction) []command {
+func (h *Host) onServer(a Instruction) []command {
 	switch a.Op {
 	case Query, Check:
 		return only(shell.Cmd(h.Service.Client+" -e", Quote(a.Text)))

@@ -41,7 +41,7 @@ func ContinuingUnfinished(actions []Action) (out []Action) {
 			first = append(first, Action{Op: Stop, Why: "it must not start without its data"})
 		}
 		isEmptied := a.Op == Renew && path.Clean(a.Path) == path.Clean(h.Data) && h.leftovers.Suffix == Aside
-		first = append(first, h.resumption(a.guardsWithPaths(), isEmptied)...)
+		first = append(first, h.resumption(a.GuardsWithPaths(), isEmptied)...)
 		for i := range first {
 			first[i].Host = h
 			first[i].Later = a.Later
@@ -83,8 +83,8 @@ func (h *Host) resumption(guards []Guard, isEmptied bool) []Action {
 	home := path.Clean(cmp.Or(h.leftovers.Home, h.Live, h.Data))
 	data := home + h.leftovers.Suffix
 	guards = append(lists.Map(guards, func(g Guard) Guard {
-		if name, isInside := strings.CutPrefix(g.file+"/", path.Clean(cmp.Or(h.Live, h.Data))+"/"); isInside {
-			g.file = path.Join(data, name)
+		if name, isInside := strings.CutPrefix(g.File+"/", path.Clean(cmp.Or(h.Live, h.Data))+"/"); isInside {
+			g.File = path.Join(data, name)
 			g.unlessEmpty = ""
 		}
 		return g
@@ -96,7 +96,7 @@ func (h *Host) resumption(guards []Guard, isEmptied bool) []Action {
 		vacate = []Action{Action{
 			Failure: "the server has made a new database there: " + analyzeAgain,
 			Does:    "remove " + home + " if it is an empty directory", Text: Line("[ ! -e %s ] || rmdir %s", home, home),
-		}.runWith(step.Prepares)}
+		}.RunWith(step.Prepares)}
 	}
 	if isEmptied {
 		return slices.Concat(vacate, []Action{{Op: Empty, Path: home, Guards: guards, Why: "the node will need a full state transfer (SST). " +

@@ -17,7 +17,7 @@ func TestTheWayOutNamesTheRestartOfAnExitedDaemon(t *testing.T) {
 		{Protocol: analyze.GaleraProtocol, Units: "mariadb"}:                   false,
 	} {
 		start := analyze.Command{Spec: step.Step{Kind: step.Start}, Work: &analyze.Work{Sites: []analyze.Site{{Node: "n1", Probe: probe}}}}
-		advice := usualWayOut(&analyze.Cluster{}, []analyze.Command{start})
+		advice := UsualWayOut(&analyze.Cluster{}, []analyze.Command{start})
 		assert.Equal(t, isNamed, strings.Contains(advice, "systemctl restart --no-block"), probe.Units)
 		assert.NotContains(t, advice, "incus.socket", "its stop shuts down the instances")
 	}

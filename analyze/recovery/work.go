@@ -25,9 +25,9 @@ type Said struct {
 	Cause, Curable string
 }
 
-// synced is a Galera node that has caught up
+// Synced is a Galera node that has caught up
 // (codership/galera galera/src/replicator_smm_stats.cpp, state2stats_str).
-var synced = Said{Query: SQL("SHOW STATUS LIKE %s", "wsrep_local_state_comment"), Value: "Synced"}
+var Synced = Said{Query: SQL("SHOW STATUS LIKE %s", "wsrep_local_state_comment"), Value: "Synced"}
 
 // changes reports whether an action changes files of its host.
 func (a Action) changes() bool {
@@ -35,13 +35,13 @@ func (a Action) changes() bool {
 	return onFiles || a.Edits != ""
 }
 
-// says is a line that a shell finds true if the server gives an answer, none if it
+// Says is a line that a shell finds true if the server gives an answer, none if it
 // cannot be asked.
-func (h *Host) says(a Said) []string {
+func (h *Host) Says(a Said) []string {
 	if a.Query == "" {
 		return nil
 	}
-	ask := h.environment().ask(h, a.Query).Line()
+	ask := h.Environment().Ask(h, a.Query).Line()
 	if ask == "" {
 		return nil
 	}
@@ -53,7 +53,7 @@ func (h *Host) says(a Said) []string {
 }
 
 // lines words an action for the host.
-func (h *Host) lines(a instruction, s *session) []command {
+func (h *Host) lines(a Instruction, s *Session) []command {
 	s.noteHold(a)
 	if a.Stated.Effect.Has(step.ReadsAllRows) {
 		return h.tableRead(a)
@@ -64,15 +64,15 @@ func (h *Host) lines(a instruction, s *session) []command {
 		}
 		a.Op = Check // a person starts it again
 	}
-	lines := h.environment().lines(h, a, s)
+	lines := h.Environment().lines(h, a, s)
 	if a.Else != "" && len(lines) == 1 {
 		a.Text, a.Else = a.Else, ""
 		// The first error is expected where the second statement works, so it is shown only if both fail.
 		first := shell.Capture("refused", shell.Group(lines[0].code).Between("", " 2>&1"))
-		return only(shell.Or(first, allOf(h.lines(a, s)), shell.Cmd(`! echo "$refused"`)))
+		return only(shell.Or(first, AllOf(h.lines(a, s)), shell.Cmd(`! echo "$refused"`)))
 	}
 	if a.When != "" && len(lines) == 1 {
-		if ask := h.environment().ask(h, a.When); !ask.IsEmpty() {
+		if ask := h.Environment().Ask(h, a.When); !ask.IsEmpty() {
 			code := shell.And(shell.Capture("rows", ask), shell.Or(shell.Cmd(`[ -z "$rows" ]`), lines[0].code))
 			return []command{{code: code, block: plainBlock(lines[0].code)}}
 		}
@@ -80,12 +80,12 @@ func (h *Host) lines(a instruction, s *session) []command {
 	if a.Unlock {
 		enable := a
 		enable.Op = Enable
-		if lines = append(h.environment().lines(h, enable, s), lines...); len(lines) == 2 {
-			lines = only(allOf(lines))
+		if lines = append(h.Environment().lines(h, enable, s), lines...); len(lines) == 2 {
+			lines = only(AllOf(lines))
 		}
 	}
 	if h.savesDump(a.Op) && len(lines) > 0 {
-		lines[0] = command{code: h.afterSavingDump(a.Action, lines[0].code), shown: lines[0].code}
+		lines[0] = command{code: h.AfterSavingDump(a.Action, lines[0].code), shown: lines[0].code}
 	}
 	if a.Op <= Restart && len(lines) > 0 && h.seesFiles() {
 		shown := lines[0].shown
@@ -96,14 +96,14 @@ func (h *Host) lines(a instruction, s *session) []command {
 }
 
 // joins is a line that waits until a server has joined its cluster, for five minutes at most. It prints the last answer.
-func (h *Host) joins(a Said, s *session) shell.Code {
-	ask := h.environment().ask(h, a.Query)
-	restart := h.environment().lines(h, instruction{Action: Action{Op: Restart, Host: h}}, s)
+func (h *Host) joins(a Said, s *Session) shell.Code {
+	ask := h.Environment().Ask(h, a.Query)
+	restart := h.Environment().lines(h, Instruction{Action: Action{Op: Restart, Host: h}}, s)
 	if ask.IsEmpty() || len(restart) != 1 {
 		return shell.Code{}
 	}
 
-	loop := h.joinLoop(a, ask, h.environment().ask(h, a.Cause), restart[0].code)
+	loop := h.joinLoop(a, ask, h.Environment().Ask(h, a.Cause), restart[0].code)
 
 	// The function splits the client's command at its spaces, which would leave quotes in the words.
 	if !h.IsPackaged() || a.Cause == "" || strings.ContainsAny(h.Service.Client, `'"`) {
@@ -142,19 +142,19 @@ func (h *Host) leaveLoopIfExited() shell.Code {
 	return shell.Code{}
 }
 
-// code words an action that is in no list.
-func (h *Host) code(a Action) shell.Code {
+// Code words an action that is in no list.
+func (h *Host) Code(a Action) shell.Code {
 	a.Host = h
-	return allOf(h.lines(instruction{Action: a}, &session{running: map[string]pods{}}))
+	return AllOf(h.lines(Instruction{Action: a}, &Session{running: map[string]pods{}}))
 }
 
-func (h *Host) site() analyze.Site {
-	if h.public != nil {
-		return h.public.site()
+func (h *Host) Site() analyze.Site {
+	if h.Public != nil {
+		return h.Public.Site()
 	}
 	return analyze.Site{
 		Node: h.Node, Kind: string(h.Kind), Data: path.Clean(cmp.Or(h.Live, h.Data)), Below: cmp.Or(h.Below, "."),
-		Volume: h.volume(), Users: h.users(), Serves: h.serves().Line(), ServesCode: h.serves(), Probe: h.probe(),
+		Volume: h.Volume(), Users: h.users(), Serves: h.Serves().Line(), ServesCode: h.Serves(), Probe: h.probe(),
 		RunsAsLogin: h.Service.Start != "",
 	}
 }
@@ -162,15 +162,15 @@ func (h *Host) site() analyze.Site {
 // users is a line that names the containers which use the data, "" for a host
 // that has none or whose volume is not known.
 func (h *Host) users() string {
-	if e, ok := h.environment().(containerEngine); ok && h.Object != "" {
-		return e.users(h.Object)
+	if e, ok := h.Environment().(containerEngine); ok && h.Object != "" {
+		return e.Users(h.Object)
 	}
 	return ""
 }
 
-// volume tells how a program reaches the data, nil where that is on the host itself.
-func (h *Host) volume() *analyze.Volume {
-	if e, ok := h.environment().(volumeProvider); ok {
+// Volume tells how a program reaches the data, nil where that is on the host itself.
+func (h *Host) Volume() *analyze.Volume {
+	if e, ok := h.Environment().(volumeProvider); ok {
 		return e.volume(h)
 	}
 	return nil

@@ -14,7 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/parse/innodb"
 )
@@ -86,5 +86,5 @@ func TestLoggedCorruptionCountsUntilItIsCured(t *testing.T) {
 
 	afterStop := run(ofPage, damaged, names[1:])
 	assert.True(t, afterStop.Plans[0].FateOf(names[0]).IsReplaced())
-	assert.Equal(t, analyze.LosesNothing, recovery.Answer(afterStop, nil, "", false).Loses.Kind)
+	assert.Equal(t, analyze.LosesNothing, answer.Answer(afterStop, nil, "", false).Loses.Kind)
 }

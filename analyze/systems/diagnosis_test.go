@@ -13,7 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
@@ -50,7 +50,7 @@ func answerWithLogs(t *testing.T, logs map[string]string, o analyze.Options) ana
 	}
 	clusters := nodes.Run(t, systems.All(), o)
 	require.Len(t, clusters, 1)
-	return recovery.Answer(&clusters[0], nil, "", false)
+	return answer.Answer(&clusters[0], nil, "", false)
 }
 
 func TestCauseComesFirst(t *testing.T) {
@@ -103,7 +103,7 @@ func TestNoStopWithoutAsking(t *testing.T) {
 			}
 			for _, running := range [][]string{nil, all} {
 				c := nodes.Run(t, systems.All(), analyze.Options{Running: running})[0]
-				a := recovery.Answer(&c, nil, "", false)
+				a := answer.Answer(&c, nil, "", false)
 				stop := slices.IndexFunc(a.Now, func(c analyze.Command) bool { return c.Work != nil && c.Server() == analyze.Stops })
 				if stop >= 0 && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.MayBeUp() }) {
 					require.Positive(t, stop)

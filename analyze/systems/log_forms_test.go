@@ -17,7 +17,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
@@ -138,7 +138,7 @@ func gistsOf(t *testing.T, nodes analyzetest.Nodes, form logForm) (gists []gist)
 	}
 
 	for _, c := range changed.Run(t, systems.All(), analyze.Options{}) {
-		c.Answer = recovery.Answer(&c, nil, "", false)
+		c.Answer = answer.Answer(&c, nil, "", false)
 		g := gist{Kind: string(c.Answer.Kind), MostRecent: c.Verdict.MostRecent, Entries: c.Answer.Loses.Entries, LosesNothing: losesNothing(&c)}
 		for _, f := range c.Findings {
 			g.Findings = append(g.Findings, f.ID+" "+f.Node)

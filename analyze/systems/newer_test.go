@@ -18,7 +18,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse"
@@ -182,7 +182,7 @@ func TestNewerReleases(t *testing.T) {
 			before := nodes.Run(t, systems.All(), analyze.Options{})[0]
 			newer, written := r.on(t, nodes)
 			c := newer.Run(t, systems.All(), analyze.Options{})[0]
-			a := recovery.Answer(&c, nil, "", false)
+			a := answer.Answer(&c, nil, "", false)
 
 			assertNoMoreConfident(t, before, c)
 			assert.False(t, a.Loses.Known, a.Loses.Text)

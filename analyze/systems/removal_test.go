@@ -20,9 +20,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
@@ -119,7 +119,7 @@ func answersWithout(t *testing.T, nodes analyzetest.Nodes, r *removal) []analyze
 	require.NoError(t, err)
 	for i := range result.Clusters {
 		c := &result.Clusters[i]
-		c.Answer = recovery.Answer(c, nil, "", false)
+		c.Answer = answer.Answer(c, nil, "", false)
 	}
 	analyzetest.AssertNoVeto(t, result.Clusters, analyze.Options{})
 	if !analyzetest.AssertProofs(t, result.Clusters) {

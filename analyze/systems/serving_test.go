@@ -11,7 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 )
 
@@ -40,9 +40,9 @@ func TestReplacedHistoryIsALoss(t *testing.T) {
 		for name, dir := range original {
 			nodes[name] = withFile{dir, fstest.MapFS{"error.log": {Data: []byte(log)}}}
 		}
-		a := recovery.Answer(&nodes.Run(t, systems.All(), all)[0], nil, "", false)
+		a := answer.Answer(&nodes.Run(t, systems.All(), all)[0], nil, "", false)
 		assert.Equal(t, isHealthy, a.Now[len(a.Now)-1].Check, "only the query is left to do: %s", a.Headline)
-		assert.Equal(t, isHealthy, a.Loses.Text == recovery.PastLossesUnchecked, local)
+		assert.Equal(t, isHealthy, a.Loses.Text == answer.PastLossesUnchecked, local)
 		assert.False(t, a.Loses.Known, local)
 	}
 }

@@ -10,8 +10,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan/plantest"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/wesql"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
@@ -72,9 +72,9 @@ func TestRebuildContinuesFromTheLeadersList(t *testing.T) {
 			}
 			assert.Equal(t, c.calls, strings.Join(calls, " "))
 			assert.Equal(t, c.calls == "", p.Kind == analyze.Fine, p.Title)
-			assert.False(t, recovery.TakesCopies(&p))
+			assert.False(t, answer.TakesCopies(&p))
 			if c.calls != "" {
-				assert.Empty(t, recovery.NoScriptFor(&clusters[0], &p))
+				assert.Empty(t, answer.NoScriptFor(&clusters[0], &p))
 				assert.Regexp(t, `SELECT CURRENT_LEADER .* = `+leader, p.Commands[0].Spec.Code.Until(), "a leading logger never has the ROLE Leader")
 			}
 		})

@@ -10,8 +10,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan/plantest"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/wesql"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
@@ -64,8 +64,8 @@ func TestLostLoggerNeedsNoRepair(t *testing.T) {
 	c := judgeRunning(t, dirs, ledBy("127.0.0.1:23301"), analyze.Options{Lost: []string{"127.0.0.1:23303"}})
 	p := &c.Plans[0]
 	assert.Regexp(t, `(?s)downgrade_follower.*log_type_node=ON.*--initialize.*upgrade_learner`, commands(p.Commands))
-	assert.False(t, recovery.TakesCopies(p))
-	assert.Empty(t, recovery.NoScriptFor(&c, p))
+	assert.False(t, answer.TakesCopies(p))
+	assert.Empty(t, answer.NoScriptFor(&c, p))
 }
 
 func TestLoggedCorruptionIsNotHealthy(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
@@ -62,7 +63,7 @@ func News(a *analyze.Answer) Mood {
 
 // isHealthy reports whether a cluster serves, and nothing points to an earlier loss.
 func isHealthy(a *analyze.Answer) bool {
-	return a.Kind == analyze.Fine && a.Loses.Text == recovery.PastLossesUnchecked
+	return a.Kind == analyze.Fine && a.Loses.Text == answer.PastLossesUnchecked
 }
 
 func sentence(text string) string {

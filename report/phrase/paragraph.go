@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // IsUndecided reports whether the commands of an answer are alternatives, and not a sequence.
@@ -25,7 +25,7 @@ func (s *Step) Paragraphs() (all []Paragraph) {
 			text, commands = Instruction(first.Task())+a.AfterTask(), commands[1:]
 		}
 		all = append(all, Paragraph{Text: text})
-		for _, group := range recovery.Blocks(commands) {
+		for _, group := range answer.Blocks(commands) {
 			if task := group[0].Task(); task != "" {
 				all = append(all, Paragraph{Text: Instruction(task)})
 			} else if group[0].Run != "" {

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // fallbacks returns the bootstraps that this script can run in the place of its joint start.
@@ -15,7 +15,7 @@ func (r *Recovery) fallbacks() []analyze.Plan {
 		return slices.ContainsFunc(sites, func(known analyze.Site) bool { return known.Node == s.Node })
 	}
 	return lists.Where(r.Plan.Procedure.Fallbacks, func(p analyze.Plan) bool {
-		return !inPods(sites) && recovery.NoScript(&p) == "" && !recovery.TakesCopies(&p) && every(Sites(&p), isKnown)
+		return !inPods(sites) && answer.NoScript(&p) == "" && !answer.TakesCopies(&p) && every(Sites(&p), isKnown)
 	})
 }
 

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -151,8 +152,8 @@ func (r *Recovery) targets(sites []analyze.Site) string {
 func (r *Recovery) answer() *analyze.Answer {
 	c := *r.Cluster
 	c.Plans, c.Verdict.Decided = []analyze.Plan{*r.Plan}, true
-	a := recovery.Answer(&c, nil, "", false)
-	a.Loses = recovery.LossesOf(&c, r.Plan) // without those of earlier scripts, which have their own records
+	a := answer.Answer(&c, nil, "", false)
+	a.Loses = answer.LossesOf(&c, r.Plan) // without those of earlier scripts, which have their own records
 	return &a
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/checks"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
@@ -14,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/restore"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/hostlayout"
 )
@@ -149,7 +151,7 @@ func membersPremise(g *state.Group, base *state.Member) analyze.Premise {
 	case why != "":
 		return claim.Unknown(why)
 	case g.Reference == nil:
-		return claim.Assumed(recovery.NoOthers)
+		return claim.Assumed(restore.NoOthers)
 	case len(replacedMembers(g)) > 0:
 		condition := "the former members " + prose.Join(replacedMembers(g)) + " had no later entries"
 		return claim.Assumed(condition, checks.ReferenceEvidence(g)...).EndedBy("add their old directories, or name them with --lost")
@@ -217,7 +219,7 @@ func (d *draft) keepUnprovenLogs() {
 		}
 		h := t.Host()
 		why := prose.Either(t.Conflict > 0, "the leader will truncate its log", "a snapshot will replace its log, which could not be compared")
-		backup := do.Keep{Recursive: true, Path: t.Live(h, t.Home()), Why: recovery.WhyKept(why, t.Node.DataBytes)}.On(h)
+		backup := do.Keep{Recursive: true, Path: t.Live(h, t.Home()), Why: answer.WhyKept(why, t.Node.DataBytes)}.On(h)
 		d.Actions = slices.Insert(d.Actions, first, backup)
 	}
 }

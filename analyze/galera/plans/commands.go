@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/restore"
 	"github.com/lastwrite/lastwrite/internal/steps/shell"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -285,7 +286,7 @@ func holdersOfMissing(g *state.Group, m, w *state.Model) string {
 	if len(ahead) == 0 || slices.ContainsFunc(ahead, hasOnlySome) || slices.ContainsFunc(g.Usable(), mayHaveThem) {
 		return " that " + w.Name() + " has"
 	}
-	return recovery.Only(ahead)
+	return restore.Only(ahead)
 }
 
 // ahead names the nodes on the side of w that hold more than m does for certain.

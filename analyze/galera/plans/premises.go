@@ -11,7 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/restore"
 )
 
 const copyAgain = "provide the present directory of each member, copied after its server has stopped"
@@ -59,7 +59,7 @@ func membersPremises(g *state.Group, base *state.Model) []analyze.Premise {
 		return append(premises, claim.Shown("each pod of the MariaDB resource was provided", checks.ResourceEvidence(g, "spec.replicas", fmt.Sprint(len(g.Nodes)))))
 	}
 
-	noOthers := claim.Assumed(recovery.NoOthers).EndedBy("provide the other members, or an error log that names them")
+	noOthers := claim.Assumed(restore.NoOthers).EndedBy("provide the other members, or an error log that names them")
 	noOthers.Advice = "add the servers' error logs, which name all members, or the directory of any other member"
 	return append(premises, noOthers)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/restore"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
@@ -31,10 +32,10 @@ func backupSet(m *state.Model) *analyze.BackupSet {
 	}}}
 }
 
-func restore(m *state.Model) recovery.Restore {
+func restoreOf(m *state.Model) restore.Restore {
 	set := backupSet(m)
 	last := set.Backups[len(set.Backups)-1]
-	r := recovery.Restore{
+	r := restore.Restore{
 		Set: set, Host: m.Host(), Release: m.Release(), Seqno: max(set.Seqno, m.Span.Floor.LastProven()),
 		Point: fmt.Sprint(last.RunID, m.UUID, m.Span.Floor.LastProven(), m.Engine.End),
 	}
@@ -60,7 +61,7 @@ func draftRestore(g *state.Group, base *state.Model) (plan.Draft, bool) {
 	if !base.Condition.Usable() && (base.Condition != state.Fresh || !base.HasUserTables() || base.Engine.Refusal != "") {
 		return plan.Draft{}, false
 	}
-	r := restore(base)
+	r := restoreOf(base)
 	actions := nodeActions(g, base)
 	var members []*recovery.Host
 	for i, a := range actions {
@@ -120,7 +121,7 @@ func takeBackupFixes(d *plan.Draft, base *state.Model, h *recovery.Host) (fixes 
 	return fixes
 }
 
-func fromRepairedCopy(r recovery.Restore, base *state.Model) recovery.Restore {
+func fromRepairedCopy(r restore.Restore, base *state.Model) restore.Restore {
 	r.Set = &analyze.BackupSet{Reaches: r.Set.Reaches, Databases: r.Set.Databases, ListsDatabases: r.Set.ListsDatabases, Backups: []analyze.KeptBackup{{
 		KeptFile: analyze.KeptFile{Paths: []string{path.Join("OUT", base.Name(), base.Data)}}, IsPrepared: true,
 	}}}
@@ -128,7 +129,7 @@ func fromRepairedCopy(r recovery.Restore, base *state.Model) recovery.Restore {
 }
 
 // CompleteRestoreDraft adds what the restores of all sources share.
-func CompleteRestoreDraft(d *plan.Draft, r recovery.Restore, place RestorePlace, source string) {
+func CompleteRestoreDraft(d *plan.Draft, r restore.Restore, place RestorePlace, source string) {
 	d.Strategy = "restore-backup"
 	d.ID = "continue-from-" + d.Base
 	d.Kind = analyze.Edit
@@ -151,8 +152,8 @@ func CompleteRestoreDraft(d *plan.Draft, r recovery.Restore, place RestorePlace,
 }
 
 // restoreInHistory is for a backup that keeps its cluster UUID, because other nodes supply the later transactions.
-func restoreInHistory(m *state.Model) recovery.Restore {
-	r := restore(m)
+func restoreInHistory(m *state.Model) restore.Restore {
+	r := restoreOf(m)
 	r.Set = &analyze.BackupSet{Backups: r.Set.Backups}
 	return r
 }

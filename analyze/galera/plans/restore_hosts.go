@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/restore"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
@@ -43,7 +44,7 @@ type RestorePlace struct {
 
 func (p RestorePlace) isNamed() bool { return len(p.members)+len(p.Onto) > 0 }
 
-func (p RestorePlace) hasVolumes() bool { return recovery.FindsContainerByVolume(p.Options) }
+func (p RestorePlace) hasVolumes() bool { return restore.FindsContainerByVolume(p.Options) }
 
 // needsOtherNodes reports whether one name has to stand for an unknown number of members.
 func (p RestorePlace) needsOtherNodes() bool {
@@ -55,7 +56,7 @@ func (p RestorePlace) lacksVolumes() bool {
 }
 
 // Assign gives a restore its hosts. Its Host is that of the backup so far.
-func (p RestorePlace) Assign(r *recovery.Restore) {
+func (p RestorePlace) Assign(r *restore.Restore) {
 	source := r.Host
 	hosts := p.members
 	addUnanalyzed := func(node, volume string) {
@@ -92,7 +93,7 @@ func (p RestorePlace) newHost(source *recovery.Host, node, volume string) *recov
 	product := prose.Either(!p.IsGalera && ondisk.IsFromMySQL(p.Product), PlainMySQL, p.Product)
 	h := recovery.NewHost(node, product, "", p.Options, "")
 	if p.hasVolumes() {
-		h = recovery.NewVolumeHost(node, product, p.Options, volume)
+		h = restore.NewVolumeHost(node, product, p.Options, volume)
 	}
 	if product == p.Product {
 		h.Service = source.Service
@@ -104,7 +105,7 @@ func (p RestorePlace) newHost(source *recovery.Host, node, volume string) *recov
 }
 
 // preface explains the placeholders of volumes.
-func (p RestorePlace) preface(r recovery.Restore) []recovery.Action {
+func (p RestorePlace) preface(r restore.Restore) []recovery.Action {
 	if !p.lacksVolumes() {
 		return nil
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/restore"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
@@ -110,7 +111,7 @@ func withReplay(r *state.RollForward, actions []recovery.Action) []recovery.Acti
 			onOthers = append(onOthers, a)
 		}
 	}
-	replay := recovery.WithReplay(actions[bootstrap], actions[bootstrap+1], r.Data()) // see bootstrapping
+	replay := restore.WithReplay(actions[bootstrap], actions[bootstrap+1], r.Data()) // see bootstrapping
 	return slices.Concat(first, replay, postponed(onOthers), actions[bootstrap+2:])
 }
 

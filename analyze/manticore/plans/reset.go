@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
@@ -149,7 +150,7 @@ func (d *directory) keepUnprovenTables(on *recovery.Host) []recovery.Action {
 	}
 
 	files := prose.Either(len(dirs) > 1, "the files of "+prose.Count(len(dirs), "table"), "these files")
-	why := recovery.WhyKept("a state transfer will overwrite "+files, size)
+	why := answer.WhyKept("a state transfer will overwrite "+files, size)
 	return lists.Map(slices.Concat(dirs, logs), func(name string) recovery.Action {
 		return do.Keep{Recursive: d.host.Dirs[name], Path: d.host.Live(on, name), Why: why}.On(on)
 	})

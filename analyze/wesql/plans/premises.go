@@ -9,7 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/restore"
 	"github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/wesql/state"
 	"github.com/lastwrite/lastwrite/parse/optionfile"
@@ -70,7 +70,7 @@ func positionEvidence(m *ondisk.Model) []analyze.Evidence {
 func membersPremise(g *state.Group, base *ondisk.Model) analyze.Premise {
 	claim := analyze.MembersPresent.Of("")
 	if len(g.Addr) == 0 {
-		return claim.Assumed(recovery.NoOthers)
+		return claim.Assumed(restore.NoOthers)
 	}
 	return claim.Shown("the provided nodes were compared with the member list "+prose.Join(g.Addr), positionEvidence(base))
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/restore"
 	"github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/wesql/state"
 )
@@ -484,7 +485,7 @@ func (w *restart) rivals() []recovery.Action {
 	leader := others[len(others)-1]
 	why := ""
 	if lacks := w.base.Log.Index - min(leader.Log.Index, w.base.Log.Index); lacks > 0 {
-		why = "you would lose " + prose.Count(lacks, "entry") + recovery.Only([]string{w.base.Name})
+		why = "you would lose " + prose.Count(lacks, "entry") + restore.Only([]string{w.base.Name})
 	} else if behind := w.starved(leader); len(behind) > 0 {
 		why = leader.Name + " would become the leader, and " + prose.Join(behind) + " could not catch up from it"
 	} else {

@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
@@ -65,7 +66,7 @@ func TestBlocks(t *testing.T) {
 }
 
 func pastedGroups(commands []analyze.Command) [][]analyze.Command {
-	return analyze.Gather(phrase.Sequence(commands), func(s phrase.Step) [][]analyze.Command { return recovery.Blocks(s.Commands) })
+	return analyze.Gather(phrase.Sequence(commands), func(s phrase.Step) [][]analyze.Command { return answer.Blocks(s.Commands) })
 }
 
 // unbreakable matches a line with one task, lastwrite command, path or SQL statement.
@@ -76,7 +77,7 @@ var temporaryInput = regexp.MustCompile(`[\w/.-]*/TestBlocks[^/]*/\d+`)
 
 func assertNarrow(t *testing.T, commands []analyze.Command) {
 	for _, group := range pastedGroups(commands) {
-		for line := range strings.SplitSeq(recovery.Pasted(group...), "\n") {
+		for line := range strings.SplitSeq(answer.Pasted(group...), "\n") {
 			line = temporaryInput.ReplaceAllString(line, "/srv")
 			assert.True(t, len(line) <= 100 || unbreakable.MatchString(line), line)
 			assert.NotRegexp(t, `die .*\|\| exit|^[( ] \w+_\w+ [^&]* && `, line, "each guard has a line of its own")
@@ -121,7 +122,7 @@ func pasteShells(t *testing.T) []pasteShell {
 
 func pastePlan(t *testing.T, a *analysis, p *analyze.Plan, shells []pasteShell) {
 	work := t.TempDir()
-	if recovery.TakesCopies(p) {
+	if answer.TakesCopies(p) {
 		in, err := a.nodeFiles()
 		require.NoError(t, err)
 		require.NoError(t, repair.Execute(t.Context(), &repair.File{Plan: *p}, in, filepath.Join(work, "OUT"), func(int64) {}, func(string) error { return nil }))
@@ -178,7 +179,7 @@ func onlyBacksUp(group []analyze.Command) bool {
 
 // assertRefusesMistakes runs a group, as a block and as its first line of JSON, where it must change nothing.
 func (h *pasteHost) assertRefusesMistakes(p *analyze.Plan, group []analyze.Command, hosts map[string]*pasteHost) {
-	var sheet recovery.Sheet
+	var sheet answer.Sheet
 	if block := sheet.Block(group...); sheet.Definitions() != "" {
 		h.assertUnchangedBy(block, p.ID+": without the functions")
 	}
@@ -187,7 +188,7 @@ func (h *pasteHost) assertRefusesMistakes(p *analyze.Plan, group []analyze.Comma
 		return
 	}
 	first := group[0]
-	text := recovery.Pasted(group...) + "\n" + first.Run
+	text := answer.Pasted(group...) + "\n" + first.Run
 	for name, other := range hosts {
 		doesTheSame := slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.On(name) && c.Run == first.Run })
 		fate := p.FateOf(name)
@@ -216,9 +217,9 @@ func (h *pasteHost) assertRunsOnce(p *analyze.Plan, group []analyze.Command) {
 		_, _ = h.paste(group)
 		require.Subset(h, h.state(h.root), before, "%s: a second backup only adds a copy", p.ID)
 	case slices.ContainsFunc(group, needsServer):
-		h.whileRunning(func() { h.assertUnchangedBy(recovery.Pasted(group...), p.ID+": started again") })
+		h.whileRunning(func() { h.assertUnchangedBy(answer.Pasted(group...), p.ID+": started again") })
 	default:
-		again := recovery.Pasted(group...)
+		again := answer.Pasted(group...)
 		if group[0].Spec.EditsText() {
 			again += "\n" + group[0].Run
 		}
@@ -306,7 +307,7 @@ func (h *pasteHost) content(name string, size int64) []byte {
 var hostPath = regexp.MustCompile(`([ =])(/[a-ce-oq-z]|/da|/dev/shm|DATA_DIR)`)
 
 func (h *pasteHost) paste(group []analyze.Command) (string, error) {
-	return h.run(recovery.Pasted(group...))
+	return h.run(answer.Pasted(group...))
 }
 
 func (h *pasteHost) run(text string) (string, error) {

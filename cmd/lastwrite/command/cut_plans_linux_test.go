@@ -19,8 +19,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/repair"
@@ -317,7 +317,7 @@ func (h *cutHosts) plan(earlier *cutRecovery, installsCopies bool) *cutRecovery 
 	if installsCopies {
 		r.Commands = r.Placement
 	}
-	if recovery.TakesCopies(&r.Plan) {
+	if answer.TakesCopies(&r.Plan) {
 		in, err := a.nodeFiles()
 		require.NoError(h, err)
 		out := filepath.Join(r.work, "OUT")
@@ -328,7 +328,7 @@ func (h *cutHosts) plan(earlier *cutRecovery, installsCopies bool) *cutRecovery 
 		isPreparation := first.Work != nil && first.Spec.IsHarmless() && !first.Check && strings.Contains(first.Run, "rmdir ")
 		for _, node := range lists.Where(h.nodes, first.On) {
 			if changesFiles(first) || isPreparation {
-				r.steps = append(r.steps, cutStep{node, recovery.Pasted(group...)})
+				r.steps = append(r.steps, cutStep{node, answer.Pasted(group...)})
 			}
 		}
 	}

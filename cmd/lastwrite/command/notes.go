@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -138,7 +139,7 @@ func noteBlocks(line func(string, ...any), label string, commands []analyze.Comm
 				if i > 0 {
 					line("# Then:")
 				}
-				for row := range strings.SplitSeq(recovery.WithOutputPath(block, d.pathFor(s.Commands)), "\n") {
+				for row := range strings.SplitSeq(answer.WithOutputPath(block, d.pathFor(s.Commands)), "\n") {
 					line("%s", row)
 				}
 			}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -79,7 +80,7 @@ func (d *delivery) note(line func(string, ...any), hostOf func(node string) stri
 	if len(d.transfers) > 0 {
 		line("FIRST send the copies that the steps install, as %s/NODE. If that disk is too small, make %[1]s a link.", hostOutput)
 		for _, t := range d.transfers {
-			line("  %s", recovery.SendCopyTo(hostOf(t.host), d.out, t.node, hostOutput))
+			line("  %s", answer.SendCopyTo(hostOf(t.host), d.out, t.node, hostOutput))
 		}
 		line("")
 	}

@@ -11,8 +11,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/restore"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/repair"
@@ -73,7 +75,7 @@ func TestNotesSendOnlyUsedCopies(t *testing.T) {
 						assertSendsUsedCopies(t, notes)
 						assertNamesUnusedCopies(t, notes, &p)
 
-						isInPlace := p.Placement != nil && !recovery.TakesCopies(&p) && !p.Restored
+						isInPlace := p.Placement != nil && !answer.TakesCopies(&p) && !p.Restored
 						assert.Equal(t, isInPlace, strings.Contains(notes, "ON THE ORIGINAL HOSTS"), p.ID)
 					}
 				}
@@ -124,7 +126,7 @@ func TestDeliveryTellsNamesApart(t *testing.T) {
 }
 
 func TestLocalStepsNeedNoTransfer(t *testing.T) {
-	staging := recovery.NewStaging(&recovery.Host{}, "point")
+	staging := restore.NewStaging(&recovery.Host{}, "point")
 	staging.Add(analyze.KeptFile{Paths: []string{"OUT/n1"}})
 
 	for _, c := range []analyze.Command{
@@ -136,6 +138,6 @@ func TestLocalStepsNeedNoTransfer(t *testing.T) {
 
 		assert.Empty(t, d.transfers)
 		assert.Empty(t, d.unused)
-		assert.NotContains(t, recovery.WithOutputPath(c.Run, d.pathFor(p.Commands)), "OUT")
+		assert.NotContains(t, answer.WithOutputPath(c.Run, d.pathFor(p.Commands)), "OUT")
 	}
 }

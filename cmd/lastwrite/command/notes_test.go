@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 )
@@ -30,10 +30,10 @@ func TestManifestIsInterrupted(t *testing.T) {
 }
 
 func TestCommandsNameTheRealPath(t *testing.T) {
-	assert.Equal(t, "cp -a /srv/new/n1 /var/lib/mysql", recovery.WithOutputPath("cp -a OUT/n1 /var/lib/mysql", "/srv/new"))
-	assert.Equal(t, "cp -a 'new/a b' /var/lib/mysqlOUT/x", recovery.WithOutputPath("cp -a 'OUT/a b' /var/lib/mysqlOUT/x", "new"))
-	assert.Equal(t, "cp -a 'OUT/a b' /x", recovery.WithOutputPath("cp -a 'OUT/a b' /x", "it's new"))
-	assert.Equal(t, "mysqld --defaults-file=/new/n1/my.cnf", recovery.WithOutputPath("mysqld --defaults-file=OUT/n1/my.cnf", "/new"))
+	assert.Equal(t, "cp -a /srv/new/n1 /var/lib/mysql", answer.WithOutputPath("cp -a OUT/n1 /var/lib/mysql", "/srv/new"))
+	assert.Equal(t, "cp -a 'new/a b' /var/lib/mysqlOUT/x", answer.WithOutputPath("cp -a 'OUT/a b' /var/lib/mysqlOUT/x", "new"))
+	assert.Equal(t, "cp -a 'OUT/a b' /x", answer.WithOutputPath("cp -a 'OUT/a b' /x", "it's new"))
+	assert.Equal(t, "mysqld --defaults-file=/new/n1/my.cnf", answer.WithOutputPath("mysqld --defaults-file=OUT/n1/my.cnf", "/new"))
 }
 
 func TestNotesHaveTheStepsOnce(t *testing.T) {

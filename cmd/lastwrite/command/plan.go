@@ -12,10 +12,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -279,7 +279,7 @@ func printRepairs(env Env, p *analyze.Plan, file string, repairs []analyze.Comma
 }
 
 func lossSentence(c *analyze.Cluster, p *analyze.Plan) string {
-	return phrase.Losses(&analyze.Answer{Loses: recovery.LossesOf(c, p)})
+	return phrase.Losses(&analyze.Answer{Loses: answer.LossesOf(c, p)})
 }
 
 func lossText(l analyze.Loss) string {

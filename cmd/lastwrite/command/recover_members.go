@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -24,7 +25,7 @@ func bystanders(c *analyze.Cluster, p *analyze.Plan, lost []string) (out []analy
 		if hasSteps || n.Member == "no" || c.IsSourceOnly(n) || slices.Contains(lost, n.Name) {
 			continue
 		}
-		if s, ok := recovery.SiteLike(n, sites[0]); ok {
+		if s, ok := answer.SiteLike(n, sites[0]); ok {
 			out = append(out, s)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -26,7 +27,7 @@ func printScriptSummary(env Env, c *analyze.Cluster, r *script.Recovery) {
 	}
 	losses := lists.Map(p.StatedLosses(), lossText)
 	if len(p.Loses) == 0 && p.Restore.Explains(p.Unproven) {
-		losses = []string{recovery.LossesOf(c, p).Amount}
+		losses = []string{answer.LossesOf(c, p).Amount}
 	}
 	if len(losses) == 0 {
 		printFolded(env, "", escape.Text(r.Labels.In(lossSentence(c, p))))

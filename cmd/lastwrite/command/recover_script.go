@@ -15,6 +15,7 @@ import (
 	"unicode"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/incident"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
@@ -67,7 +68,7 @@ func (a *analysis) scriptOf(ctx context.Context, env Env, c *analyze.Cluster, p 
 	if p.Kind == analyze.Wait && p.Sought && !a.incomplete && !slices.ContainsFunc(p.Commands, func(x analyze.Command) bool { return x.Work != nil }) {
 		return nil, &exit{ExitFindings, fmt.Errorf("no script was written. %s\nsee the manual steps: %s", p.Title, p.See)}
 	}
-	if why := recovery.NoScriptFor(c, p); why != "" {
+	if why := answer.NoScriptFor(c, p); why != "" {
 		status := ExitFindings
 		if a.incomplete {
 			status = ExitIncomplete
@@ -119,7 +120,7 @@ func (a *analysis) scriptOf(ctx context.Context, env Env, c *analyze.Cluster, p 
 		if r.Repaired, err = a.packedReplay(ctx, env, p); err != nil {
 			return nil, err
 		}
-	} else if recovery.TakesCopies(p) {
+	} else if answer.TakesCopies(p) {
 		if r.Repaired, err = a.repaired(ctx, env, c, p, o); err != nil {
 			return nil, err
 		}

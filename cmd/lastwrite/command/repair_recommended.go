@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -80,9 +80,9 @@ func (o *repairOptions) refuseToDecide(a *analysis, c *analyze.Cluster, p *analy
 	case c.Verdict.Provisional:
 		return &exit{ExitIncomplete, fmt.Errorf("no copies were written. %s\nadd what is missing, or name each lost member with --lost; "+
 			"for details: %s", c.Answer.Headline, a.analyzeLine())}
-	case first.ID != p.ID && (recovery.LossesOf(c, p) != recovery.LossesOf(c, first) || first.Kind == analyze.Wait):
+	case first.ID != p.ID && (answer.LossesOf(c, p) != answer.LossesOf(c, first) || first.Kind == analyze.Wait):
 		return usage("no copies were written: the recommended plan has only steps for the hosts. %s\n"+
-			"to write those of another plan (%s), add --plan %s", first.Title, recovery.LossesOf(c, p).Text, p.ID)
+			"to write those of another plan (%s), add --plan %s", first.Title, answer.LossesOf(c, p).Text, p.ID)
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -48,7 +49,7 @@ func (a *analysis) installerOf(ctx context.Context, env Env, c *analyze.Cluster,
 // addFiles gives the script the repaired files in a directory. If they are too large for it, there is no script.
 func (i *installer) addFiles(ctx context.Context, dir string) (err error) {
 	r := i.recovery
-	if r == nil || r.Plan.Replay != nil || !recovery.TakesCopies(r.Plan) {
+	if r == nil || r.Plan.Replay != nil || !answer.TakesCopies(r.Plan) {
 		return nil
 	}
 

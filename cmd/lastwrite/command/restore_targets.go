@@ -7,7 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/restore"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 )
 
@@ -28,7 +28,7 @@ func nodesOfSSH(values []string) []string {
 
 // restoreTargets returns the hosts or volumes of a restore. The name of a host is not that of a volume.
 func (o *inputOptions) restoreTargets() []string {
-	if len(o.Onto) > 0 || recovery.FindsContainerByVolume(o.Host) {
+	if len(o.Onto) > 0 || restore.FindsContainerByVolume(o.Host) {
 		return o.Onto
 	}
 	return lists.Where(o.sshNodes, hostTarget.MatchString)
@@ -37,7 +37,7 @@ func (o *inputOptions) restoreTargets() []string {
 func (o *inputOptions) checkRestoreTargets() error {
 	isNamed := map[string]bool{}
 	for _, target := range o.Onto {
-		switch hasVolumes := recovery.FindsContainerByVolume(o.Host); {
+		switch hasVolumes := restore.FindsContainerByVolume(o.Host); {
 		case hasVolumes && !volumeTarget.MatchString(target):
 			return usage("--onto %q is not [NODE=]VOLUME; for a bind mount, give its absolute path", target)
 		case !hasVolumes && !hostTarget.MatchString(target):

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 )
@@ -22,7 +22,7 @@ func (k *conclusion) markBundledNodes() {
 // only input is a collection without data.
 func (k *conclusion) fetchBeforeSaving(c *analyze.Cluster) {
 	if origin := k.onlyCollection(); origin != nil && k.BundleWithoutData(nil) != nil {
-		recovery.SaveAfterFetch(c, origin.RecollectLine(nil), collect.DataDir(origin.Dir))
+		answer.SaveAfterFetch(c, origin.RecollectLine(nil), collect.DataDir(origin.Dir))
 	}
 }
 

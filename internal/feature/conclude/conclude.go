@@ -6,6 +6,7 @@ import (
 	"context"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/previous"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/feature/incident"
@@ -92,7 +93,7 @@ func (k *conclusion) answer(c *analyze.Cluster) {
 		return k.repairCommands(c, p, write, send)
 	}
 	request.TableFetch, request.TableDir = k.TableFetch()
-	c.Answer = recovery.AnswerRequest(c, request, len(k.Result.Clusters)+len(k.Others) > 1)
+	c.Answer = answer.AnswerRequest(c, request, len(k.Result.Clusters)+len(k.Others) > 1)
 	k.askAboutLoneArchive(c)
 	k.withdrawOffers(c)
 	k.fetchBeforeSaving(c)

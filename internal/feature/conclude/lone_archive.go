@@ -2,7 +2,7 @@ package conclude
 
 import (
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 )
 
 // askAboutLoneArchive asks what an archive is, unless the operator has already treated it as a member.
@@ -16,8 +16,8 @@ func (k *conclusion) askAboutLoneArchive(c *analyze.Cluster) {
 	}
 
 	if c.Nodes[0].Bundled {
-		recovery.AskWhetherBundleIsOfBackup(&c.Answer, k.LoneArchive, k.CommandLine)
+		answer.AskWhetherBundleIsOfBackup(&c.Answer, k.LoneArchive, k.CommandLine)
 		return
 	}
-	recovery.AskWhetherBackup(&c.Answer, k.LoneArchive, k.CommandLine.Line("analyze"))
+	answer.AskWhetherBackup(&c.Answer, k.LoneArchive, k.CommandLine.Line("analyze"))
 }

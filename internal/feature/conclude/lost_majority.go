@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
@@ -49,7 +50,7 @@ func (k *conclusion) offerScriptWithoutMissing(c *analyze.Cluster) {
 	}
 
 	p := &c.Plans[0]
-	if !writesMembership(p) || p.Kind != analyze.Repair || recovery.NoScriptFor(c, p) != "" || len(k.OutdatedByStop(c, p)) > 0 {
+	if !writesMembership(p) || p.Kind != analyze.Repair || answer.NoScriptFor(c, p) != "" || len(k.OutdatedByStop(c, p)) > 0 {
 		return
 	}
 
@@ -59,7 +60,7 @@ func (k *conclusion) offerScriptWithoutMissing(c *analyze.Cluster) {
 	}
 
 	ports := k.newPortFlags(c, p)
-	a.Then = append(a.Then, request.ScriptWithout(a.WaitsFor, fetch, ports)...)
+	a.Then = append(a.Then, answer.ScriptWithout(request, a.WaitsFor, fetch, ports)...)
 	a.Then[len(a.Then)-1].Why += prose.If(ports != "", ". The new port keeps the lost hosts out if they return. "+portConditions)
 }
 
@@ -83,7 +84,7 @@ func (k *conclusion) newPortFlags(c *analyze.Cluster, p *analyze.Plan) (flags st
 	if c.Product != hostlayout.MicroK8s || k.HasNewAddresses {
 		return ""
 	}
-	roles := recovery.RolesOf(c, p.Commands)
+	roles := answer.RolesOf(c, p.Commands)
 	if !slices.ContainsFunc(slices.Collect(maps.Values(roles)), func(r recovery.Role) bool { return r.IsLost }) {
 		return ""
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -21,7 +22,7 @@ func (a *Analysis) Repairs(p *analyze.Plan, given recovery.Request, dirs []strin
 		if a.BundleWithoutData(p.Steps) == nil {
 			dirs = given.Paths
 		}
-		all := recovery.Repair("", file, dirs, out, "it creates a new directory for each node")
+		all := answer.Repair("", file, dirs, out, "it creates a new directory for each node")
 		all.Run += given.InputFlags
 		return []analyze.Command{all}
 	}
@@ -30,7 +31,7 @@ func (a *Analysis) Repairs(p *analyze.Plan, given recovery.Request, dirs []strin
 		own := (&repair.File{Plan: *p}).Only(node)
 		sources := own.Sources()
 		if len(sources) == 0 && a.Node(node) == nil { // a new member has no directory to pass on its host
-			return recovery.RepairNewNode(node, file, given.Paths, out)
+			return answer.RepairNewNode(node, file, given.Paths, out)
 		}
 		return a.repairOnHost(node, own, file, out)
 	})
@@ -41,7 +42,7 @@ func (a *Analysis) repairOnHost(node string, own *repair.File, file, out string)
 	sources := own.Sources()
 	if len(sources) == 0 || slices.Equal(sources, []string{node}) {
 		const why = "it creates a new directory next to the old one"
-		return recovery.Repair(node, file, []string{a.Node(node).Path}, out, why)
+		return answer.Repair(node, file, []string{a.Node(node).Path}, out, why)
 	}
 
 	// All hosts use the same path, so the files of another node need a place of their own.
@@ -55,7 +56,7 @@ func (a *Analysis) repairOnHost(node string, own *repair.File, file, out string)
 		}
 		dirs = append(dirs, name+"="+dir)
 	}
-	return recovery.Repair(node, file, dirs, out, "it also needs files from other nodes: first copy "+prose.Join(copies))
+	return answer.Repair(node, file, dirs, out, "it also needs files from other nodes: first copy "+prose.Join(copies))
 }
 
 // commonDirectory returns the top directory that has all files which steps read from a node, "." if there is none.
@@ -104,7 +105,7 @@ func (a *Analysis) onHosts(p *analyze.Plan) bool {
 func hasNeedlessCopies(c *analyze.Cluster, p *analyze.Plan) bool {
 	const largeNode = 1 << 30
 	isLarge := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.DataBytes >= largeNode && n.BackupSet == nil })
-	return isLarge && p.Script != "" && !recovery.TakesCopies(p)
+	return isLarge && p.Script != "" && !answer.TakesCopies(p)
 }
 
 // withdrawOffers removes the scripts and the repaired copies that would need files which are not at hand, and needless copies.
@@ -120,7 +121,7 @@ func (k *conclusion) withdrawOffers(c *analyze.Cluster) {
 		if p.Script != "" && k.needsStopBeforeScript(c, p) {
 			p.StopFirst = p.Script
 		}
-		if p.Script == "" || !recovery.TakesCopies(p) {
+		if p.Script == "" || !answer.TakesCopies(p) {
 			continue
 		}
 
@@ -140,7 +141,7 @@ func (k *conclusion) repairCommands(c *analyze.Cluster, p *analyze.Plan, write, 
 		return []analyze.Command{write, send}
 	}
 
-	export := []analyze.Command{recovery.WritePlan(p)}
+	export := []analyze.Command{answer.WritePlan(p)}
 	repairs := k.Repairs(p, k.CommandLine, k.Directories(), "PLAN.json", "OUT")
 	if !k.onHosts(p) {
 		return slices.Concat(export, repairs, []analyze.Command{send})
@@ -155,5 +156,5 @@ func (k *conclusion) repairCommands(c *analyze.Cluster, p *analyze.Plan, write, 
 	remote := lists.Where(repairs, func(r analyze.Command) bool { // on the other hosts, the steps only edit lines
 		return r.Node != "" && slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return takesFrom(&c, r.Node) })
 	})
-	return slices.Concat(export, here, []analyze.Command{recovery.SendPlan()}, remote)
+	return slices.Concat(export, here, []analyze.Command{answer.SendPlan()}, remote)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
@@ -28,7 +29,7 @@ func (a *Analysis) runningSources(c *analyze.Cluster, p *analyze.Plan) []string 
 	installed := *p
 	installed.Steps = lists.Where(p.Steps, func(s analyze.Step) bool { return slices.Contains(targets, s.Node) })
 
-	roles := recovery.RolesOf(c, p.Commands)
+	roles := answer.RolesOf(c, p.Commands)
 	return lists.Where((&repair.File{Plan: installed}).Sources(), func(name string) bool {
 		n := a.Node(name)
 		if n == nil || !n.Observed.IsUp() {
@@ -44,13 +45,13 @@ func (a *Analysis) runningSources(c *analyze.Cluster, p *analyze.Plan) []string 
 func (k *conclusion) repairFromNewCopies(c *analyze.Cluster, p *analyze.Plan, sources []string, write, send analyze.Command) []analyze.Command {
 	origin := k.onlyCollection()
 	if origin == nil {
-		return []analyze.Command{recovery.CopyRunning(sources, "")}
+		return []analyze.Command{answer.CopyRunning(sources, "")}
 	}
 
 	// collect replaces no bundle, and the commands that save lost writes may have used the usual directory.
 	target := *origin
 	target.Dir = filepath.Clean(origin.Dir) + "-repair"
-	fetch := recovery.CopyRunning(sources, target.RecollectLine(p.Steps))
+	fetch := answer.CopyRunning(sources, target.RecollectLine(p.Steps))
 
 	// The new analysis has to make the same plan, or none: the next steps install its result.
 	request := k.CommandLine

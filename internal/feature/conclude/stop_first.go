@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 )
 
@@ -15,7 +15,7 @@ import (
 // install repaired files.
 func (a *Analysis) OutdatedByStop(c *analyze.Cluster, p *analyze.Plan) []*analyze.Node {
 	needsFiles := map[string]bool{}
-	if recovery.TakesCopies(p) && p.Replay == nil {
+	if answer.TakesCopies(p) && p.Replay == nil {
 		for _, part := range analyze.Gather(p.Steps, func(s analyze.Step) []analyze.Part { return s.Parts }) {
 			needsFiles[part.Node] = true
 		}
@@ -28,7 +28,7 @@ func (a *Analysis) OutdatedByStop(c *analyze.Cluster, p *analyze.Plan) []*analyz
 	}
 
 	// The plan for one database of a host can also repair its other one.
-	roles := recovery.RolesOf(c, p.Commands)
+	roles := answer.RolesOf(c, p.Commands)
 	return lists.Where(a.Nodes(), func(n *analyze.Node) bool {
 		// These plans replace the entire directory, so only the entries matter, and not the names that a stop gives their files.
 		needsOnlyEntries := n.HasFixedLog && (writesMembership(p) || roles[n.Name].StopsServing)

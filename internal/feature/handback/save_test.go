@@ -13,8 +13,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
 	"github.com/lastwrite/lastwrite/fixtures"
@@ -49,7 +49,7 @@ func assertSaved(t *testing.T, c *fixtures.Case) {
 	analyzetest.AssertProofs(t, result.Clusters)
 	done := map[string]bool{}
 	for _, cluster := range result.Clusters {
-		recovery.Answer(&cluster, paths, "", false)
+		answer.Answer(&cluster, paths, "", false)
 		for _, p := range cluster.Plans {
 			for _, l := range p.Loses {
 				isSaved := slices.ContainsFunc(sameHistory(&cluster, l.Node), func(node string) bool {

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/previous"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/health"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
@@ -47,14 +47,14 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 	}
 	k.runs = runsAfter(c, x.Outages)
 	k.lost = slices.Concat(lost, analyze.Gather(k.runs, func(r nodestate.Record) []string { return r.Lost }))
-	planned := recovery.StoredLosses(before.Answer.Loses)
+	planned := answer.StoredLosses(before.Answer.Loses)
 
 	plan, problem := k.followedPlan()
 	if plan != nil && k.wasDecidedLater() {
 		x.Decision = keptData(plan.Base, "")
-		planned = recovery.StoredPlanLosses(plan)
+		planned = answer.StoredPlanLosses(plan)
 	} else if plan != nil && before.Answer.Kind == analyze.Wait { // its loss was unknown only for the time of the wait
-		planned = recovery.StoredPlanLosses(plan)
+		planned = answer.StoredPlanLosses(plan)
 	}
 
 	var kept keptHistory
@@ -63,16 +63,16 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 		problem = kept.problem
 	}
 	if problem != "" {
-		c.Answer.Loses = recovery.UnconfirmedLosses()
+		c.Answer.Loses = answer.UnconfirmedLosses()
 	}
 
 	gaps := k.checkHealth(kept, problem)
 	if problems := append(gaps.Failed().Clauses(), k.otherProblems()...); len(problems) > 0 {
-		x.Loss = sentence(prose.Sentence(recovery.AcceptedLosses(k.runs)))
+		x.Loss = sentence(prose.Sentence(answer.AcceptedLosses(k.runs)))
 		x.Recovery = &analyze.RecoveryCheck{Text: "The recovery is NOT confirmed: " + sentence(strings.Join(problems, "; "))}
 		k.withdrawHealthy(kept)
 	} else {
-		loses := recovery.Outcome{Planned: planned, Runs: k.runs, WasDecidedLater: k.wasDecidedLater(), WasCompared: kept.isProven()}.Losses()
+		loses := answer.Outcome{Planned: planned, Runs: k.runs, WasDecidedLater: k.wasDecidedLater(), WasCompared: kept.isProven()}.Losses()
 		x.Loss = sentence(prose.Sentence(loses.Text))
 		x.Recovery = &analyze.RecoveryCheck{
 			Confirmed: len(gaps) == 0, PositionsOnly: !kept.isProven(), Unseen: gaps.OfMembers().String(),

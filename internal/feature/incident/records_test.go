@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/previous"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
@@ -40,7 +40,7 @@ func recorded(name string, start time.Time, records ...nodestate.Record) *analyz
 
 func described(nodes ...*analyze.Node) *analyze.Cluster {
 	c := &analyze.Cluster{Nodes: nodes, Plans: []analyze.Plan{{Kind: analyze.Fine}}, Verdict: analyze.Verdict{Decided: true}}
-	c.Answer = recovery.Answer(c, nil, "", false)
+	c.Answer = answer.Answer(c, nil, "", false)
 	Describe(c, nil, func(*analyze.Node) time.Time { return time.Time{} })
 	return c
 }

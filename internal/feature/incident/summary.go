@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // A paragraph names at most this many outages, errors or nodes. The report has all.
@@ -64,7 +64,7 @@ func Describe(c *analyze.Cluster, lost []string, lastWrite func(*analyze.Node) t
 func ForPlan(c *analyze.Cluster, p *analyze.Plan, lost []string) *analyze.Incident {
 	chosen := *c
 	chosen.Plans, chosen.Verdict.Decided = []analyze.Plan{*p}, true
-	chosen.Answer = recovery.Answer(&chosen, nil, "", false)
+	chosen.Answer = answer.Answer(&chosen, nil, "", false)
 	return withDecision(*c.Incident, &chosen, lost)
 }
 
@@ -117,7 +117,7 @@ func leads(findings []analyze.Finding) string {
 func decision(c *analyze.Cluster) (text, loss string) {
 	headline := sentence(strings.TrimSpace(strings.TrimPrefix(c.Answer.Headline, leads(c.Findings))))
 	if !hasPlanToFollow(c.Answer.Kind) {
-		return "No plan is chosen yet. " + headline, sentence(prose.Sentence(recovery.AcceptedLosses(analyze.CurrentRecoveries(c.Nodes))))
+		return "No plan is chosen yet. " + headline, sentence(prose.Sentence(answer.AcceptedLosses(analyze.CurrentRecoveries(c.Nodes))))
 	}
 	text, loss = "Plan: "+headline, sentence(prose.Sentence(c.Answer.Loses.Text))
 	if len(c.Plans) == 0 || len(c.Plans[0].Commands) == 0 {

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/audit"
 )
 
@@ -17,7 +17,7 @@ func Run(c *analyze.Cluster, hasNewAddresses bool) *audit.Record {
 	record := &audit.Record{Ledger: ledgerOf(c, hasNewAddresses)}
 	for i := range c.Plans {
 		p := describe(c, &c.Plans[i])
-		p.DeniesLoss = isDenial(recovery.LossesOf(c, &c.Plans[i])) || i == 0 && isDenial(c.Answer.Loses)
+		p.DeniesLoss = isDenial(answer.LossesOf(c, &c.Plans[i])) || i == 0 && isDenial(c.Answer.Loses)
 		record.Plans = append(record.Plans, audit.Result{Plan: p, Vetoes: audit.Check(&record.Ledger, &p)})
 	}
 	return record

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/repair"
 )
 
@@ -26,7 +26,7 @@ func Recognize(c *analyze.Cluster, inputPath func(*analyze.Node) string) {
 	names := lists.Map(c.Nodes, func(n *analyze.Node) string { return n.Name })
 	// The file is untrusted, so none of its commands is used. Its loss statement passed the gate when the plan was made.
 	title := fmt.Sprintf("These repaired copies are valid. Install %s as described in %s", prose.Join(names), NotesName)
-	c.Plans = []analyze.Plan{f.Plan.Sequel("put-in-place", c.Verdict.Recommended, title, recovery.ReadNotes(filepath.Join(output, NotesName)))}
+	c.Plans = []analyze.Plan{f.Plan.Sequel("put-in-place", c.Verdict.Recommended, title, answer.ReadNotes(filepath.Join(output, NotesName)))}
 	c.Verdict.Provisional, c.Verdict.Missing = false, []string{}
 }
 

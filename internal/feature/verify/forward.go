@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // A RollForward says how far the files of other nodes take a Galera backup forward.
@@ -70,7 +70,7 @@ func rollForward(backup *analyze.Node, position *galera.Sources, all []*analyze.
 		out.Text = "cannot be rolled forward"
 	default:
 		out.Text = fmt.Sprintf("can be rolled forward to %s with %s from %s", prose.Seqno(out.Last), prose.Count(best.Transactions, "transaction"), source)
-		out.Extract = recovery.ExtractReplay(args, source, backup.Name, best.First, best.Last)
+		out.Extract = answer.ExtractReplay(args, source, backup.Name, best.First, best.Last)
 	}
 	if !out.Complete {
 		out.Text += fmt.Sprintf(". The cluster reached at least %s%s", prose.Seqno(end), prose.If(best.Obstacle != "", " (%s)", best.Obstacle))

@@ -87,8 +87,8 @@ func TestAContainerCanRunWithoutItsServer(t *testing.T) {
 	assert.False(t, idle.Running || idle.Stopped)
 }
 
-// answer returns what an agent sends, uncompressed: entries as pairs of name and content.
-func answer(t testing.TB, entries ...string) []byte {
+// hostAnswer returns what an agent sends, uncompressed: entries as pairs of name and content.
+func hostAnswer(t testing.TB, entries ...string) []byte {
 	var b bytes.Buffer
 	a := &agent{out: tar.NewWriter(&b)}
 	for i := 0; i < len(entries); i += 2 {
@@ -105,7 +105,7 @@ func TestBadAnswersAreRefused(t *testing.T) {
 		"ended early":           {nodeEntry, `{"name": "n"}`, bundleEntry, ""},
 		"the agent's error":     {nodeEntry, `{"name": "n"}`, bundleEntry, "", endEntry, "the agent's error"},
 	} {
-		_, err := new(Target).receive(tar.NewReader(bytes.NewReader(answer(t, entries...))), t.TempDir(), true)
+		_, err := new(Target).receive(tar.NewReader(bytes.NewReader(hostAnswer(t, entries...))), t.TempDir(), true)
 		assert.ErrorContains(t, err, want)
 	}
 }

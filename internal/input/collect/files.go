@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -25,7 +26,7 @@ func isTableFile(name string) bool { return tableFile.MatchString(path.Base(name
 // directory is checked as a whole. Raft nodes may be rebuilt because of another member, intact or not.
 func needsTableFiles(clusters []analyze.Cluster) bool {
 	return slices.ContainsFunc(clusters, func(c analyze.Cluster) bool {
-		return !c.Units.Seqnos || slices.ContainsFunc(c.Plans, func(p analyze.Plan) bool { return recovery.TakesCopies(&p) })
+		return !c.Units.Seqnos || slices.ContainsFunc(c.Plans, func(p analyze.Plan) bool { return answer.TakesCopies(&p) })
 	})
 }
 

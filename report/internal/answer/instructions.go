@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -226,7 +227,7 @@ func offers(c *analyze.Cluster) []analyze.BlockLine {
 			all[i] = analyze.BlockLine{Text: paragraph(introduction, phrase.Instruction(task))}
 			continue
 		}
-		all[i] = analyze.BlockLine{Text: prose.Either(introduction != "", introduction, "Run:"), Run: recovery.Pasted(x)}
+		all[i] = analyze.BlockLine{Text: prose.Either(introduction != "", introduction, "Run:"), Run: answer.Pasted(x)}
 	}
 	return all
 }

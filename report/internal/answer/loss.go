@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
@@ -45,7 +45,7 @@ func statement(c *analyze.Cluster) string {
 func lossTone(c *analyze.Cluster) analyze.Tone {
 	l := c.Answer.Loses.Upgraded()
 	switch {
-	case statement(c) == "", l.Text == recovery.PastLossesUnchecked:
+	case statement(c) == "", l.Text == answer.PastLossesUnchecked:
 		return ""
 	case l.Kind == analyze.LosesData:
 		return analyze.ToneFailed

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -57,7 +57,7 @@ func stretch(mark analyze.Mark, first, last uint64) analyze.Stretch {
 // answered gives the clusters of d the answers that their first plans make.
 func answered(d *report.Document) *report.Document {
 	for i := range d.Clusters {
-		d.Clusters[i].Answer = recovery.Answer(&d.Clusters[i], []string{"n1", "n2", "n3"}, "", len(d.Clusters) > 1)
+		d.Clusters[i].Answer = answer.Answer(&d.Clusters[i], []string{"n1", "n2", "n3"}, "", len(d.Clusters) > 1)
 	}
 	return d
 }

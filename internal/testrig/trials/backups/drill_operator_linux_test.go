@@ -143,12 +143,12 @@ type paste struct {
 
 // typeSteps pastes the blocks: at the desk, and over ssh into a shell of sudo.
 func (d *drill) typeSteps(until string, present []*testhost.Host) {
-	answer := analyzeFolder(d.t, d.folder, until).Clusters[0].Answer
+	given := analyzeFolder(d.t, d.folder, until).Clusters[0].Answer
 	var pastes []paste
-	for _, step := range phrase.Sequence(slices.Concat(answer.Now, answer.Then)) {
-		for _, group := range recovery.Blocks(step.Commands) {
+	for _, step := range phrase.Sequence(slices.Concat(given.Now, given.Then)) {
+		for _, group := range answer.Blocks(step.Commands) {
 			require.Empty(d.t, group[0].Task())
-			pastes = append(pastes, paste{group[0], recovery.Pasted(group...)})
+			pastes = append(pastes, paste{group[0], answer.Pasted(group...)})
 		}
 	}
 	require.NotEmpty(d.t, pastes)

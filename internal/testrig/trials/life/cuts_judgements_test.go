@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	answers "github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
 )
@@ -38,7 +38,7 @@ func (t truth) isWhole() bool { return len(t.sides) == 0 && len(t.lost) == 0 }
 
 // isNeedlessDoubt reports whether an outage deserves the plain sentence, and has got another.
 func (t truth) isNeedlessDoubt(stated analyze.Losses) bool {
-	isLeftRunning := t.hasFormed && stated.Text == recovery.PastLossesUnchecked
+	isLeftRunning := t.hasFormed && stated.Text == answers.PastLossesUnchecked
 	return t.keepsPlainSentence && !isLeftRunning && oracle.FormOf(stated) != oracle.NothingLost
 }
 
@@ -57,7 +57,7 @@ type past struct {
 // isFalseAlarm judges the report on a healthy cluster.
 func (p past) isFalseAlarm(r operator.Report) bool {
 	text := r.Answer.Loses.Text
-	isExpected := text == recovery.PastLossesUnchecked ||
+	isExpected := text == answers.PastLossesUnchecked ||
 		p.hasCrashedUnsynced && strings.Contains(text, "restarted after a crash") ||
 		p.hasAcceptedLoss && strings.HasPrefix(text, "the recovery accepted")
 	hasWarning := slices.ContainsFunc(r.Findings, func(f analyze.Finding) bool { return f.Severity != analyze.Info })
@@ -106,7 +106,7 @@ func TestProtectedWrites(t *testing.T) {
 }
 
 func TestNeedlessDoubt(t *testing.T) {
-	unchecked := analyze.Losses{Text: recovery.PastLossesUnchecked}
+	unchecked := analyze.Losses{Text: answers.PastLossesUnchecked}
 	conditional := analyze.Losses{Text: "nothing is lost if it is"}
 	stopped := truth{keepsPlainSentence: true}
 	formed := truth{keepsPlainSentence: true, hasFormed: true}
@@ -135,8 +135,8 @@ func TestFalseAlarm(t *testing.T) {
 		findings []analyze.Finding
 		isAlarm  bool
 	}{
-		{past{}, recovery.PastLossesUnchecked, []analyze.Finding{{Severity: analyze.Info}}, false},
-		{past{}, recovery.PastLossesUnchecked, []analyze.Finding{{Severity: analyze.Warning}}, true},
+		{past{}, answers.PastLossesUnchecked, []analyze.Finding{{Severity: analyze.Info}}, false},
+		{past{}, answers.PastLossesUnchecked, []analyze.Finding{{Severity: analyze.Warning}}, true},
 		{past{hasCrashedUnsynced: true}, restarted, nil, false},
 		{past{hasAcceptedLoss: true}, restarted, nil, true},
 		{past{hasAcceptedLoss: true}, accepted, nil, false},

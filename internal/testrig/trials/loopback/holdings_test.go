@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
 )
@@ -59,17 +59,17 @@ func (tr *trial) recoverAfterAttempts() bool {
 		tr.notef("%s has %d writes, and lacks %d acknowledged ones", n.Name, len(writes.Held[n.Name]), len(writes.MissingFrom(writes.Held[n.Name])))
 	}
 	c := tr.analyze(tr.cluster.Nodes, analyze.Options{})
-	answer := recovery.Answer(&c, nil, "", false)
-	isDecision := answer.Kind == analyze.Choose || answer.Kind == analyze.Wait
-	tr.notef("answer (%s): %s (%s)", answer.Kind, answer.Headline, answer.Loses.Text)
-	tr.totals[fmt.Sprintf("answers, %s", answer.Kind)]++
+	given := answer.Answer(&c, nil, "", false)
+	isDecision := given.Kind == analyze.Choose || given.Kind == analyze.Wait
+	tr.notef("answer (%s): %s (%s)", given.Kind, given.Headline, given.Loses.Text)
+	tr.totals[fmt.Sprintf("answers, %s", given.Kind)]++
 	plan, ok := tr.choosePlan(c, operatorAction{})
 	if !ok {
 		tr.violatef(saved, "no plan can be carried out")
 		return false
 	}
 	check := func(p *analyze.Plan, kept []int64) {
-		stated := recovery.LossesOf(&c, p)
+		stated := answer.LossesOf(&c, p)
 		tr.notef("plan %s: %s; really %d", p.ID, stated.Text, len(writes.MissingFrom(kept)))
 		tr.totals["loss statements, "+oracle.FormOf(stated)]++
 		if err := writes.CheckStatement(stated, kept); err != nil {

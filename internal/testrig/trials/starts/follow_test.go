@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	answers "github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 )
 
@@ -53,7 +53,7 @@ func (tr *trial) follow(a *answer, f fault, removeCause func()) error {
 func (tr *trial) typeCommands(a *answer, removeCause func()) error {
 	for _, c := range a.commands() {
 		switch {
-		case c.Run == recovery.SendPlan().Run:
+		case c.Run == answers.SendPlan().Run:
 			tr.sendPlan()
 			continue
 		case c.isTask():

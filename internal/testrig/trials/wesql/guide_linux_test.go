@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/build"
@@ -208,7 +209,7 @@ func (w *walk) follow(r operator.Report, byScript bool) {
 		require.Zero(w, status, out)
 	} else {
 		for _, c := range commands {
-			w.run(recovery.Pasted(c))
+			w.run(answer.Pasted(c))
 		}
 	}
 

@@ -1,0 +1,67 @@
+package answer
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// A draft is an answer whose headline is still in parts.
+type draft struct {
+	analyze.Answer
+	headline headline
+}
+
+// A headline has the parts of the first paragraph of an answer, in their order. A condition
+// is the beginning of a sentence that the next part ends. Only action is always there.
+type headline struct {
+	causes       []analyze.CausePart // why starts have failed
+	causeTask    string              // what has to be done about that
+	ifDown       string              // a condition: the cluster is down
+	stopClients  string              // for servers that the steps stop while they serve
+	mayRun       string              // which servers seem to run
+	ifNotRunning string              // a condition: they do not serve
+	otherCopy    string              // a better copy of the data, which has to be looked for first
+	action       string
+
+	namesFixes bool // mayRun says how to remove the causes
+
+	// These are parts of action that the block has under another label than Do.
+	title      analyze.TitleParts
+	fix        analyze.Command // it says more than causeTask, if it is set
+	question   string          // what to find out first
+	ofOptions  []string        // the sentences on the options of a choice
+	options    []analyze.OptionPart
+	assumption string
+}
+
+func (h *headline) text(c *analyze.Cluster) string {
+	text := conditional(c, prose.If(h.otherCopy != "", "First look for %s. If there is none, ", h.otherCopy), h.action)
+	text = h.stopClients + h.mayRun + conditional(c, h.ifNotRunning, text)
+	causes := lists.Map(h.causes, func(cause analyze.CausePart) string { return cause.Text + " " })
+	return strings.Join(causes, "") + h.causeTask + conditional(c, h.ifDown, text)
+}
+
+// say replaces the action with an account of the situation and an instruction. Either may be "".
+func (h *headline) say(state, instruction string) {
+	h.action = strings.TrimSpace(state + " " + instruction)
+	h.title = analyze.TitleParts{State: []string{state}}
+}
+
+func conditional(c *analyze.Cluster, condition, text string) string {
+	if condition == "" {
+		return text
+	}
+	return condition + asClause(c, text)
+}
+
+// asClause turns a headline into the continuation of a sentence. A node's name keeps its case.
+func asClause(c *analyze.Cluster, headline string) string {
+	if slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return strings.HasPrefix(headline, n.Name+" ") }) {
+		return headline
+	}
+	return prose.Clause(headline)
+}

@@ -1,0 +1,59 @@
+package answer
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+)
+
+// parts divides a headline for the answer block.
+func (h *headline) parts(c *analyze.Cluster) analyze.AnswerParts {
+	parts := analyze.AnswerParts{Causes: h.causes, Options: h.options, Assumption: h.assumption, Referrals: h.title.Referrals}
+
+	action := h.action
+	take := func(sentences []string) (taken []string) {
+		for _, sentence := range sentences {
+			if rest, ok := withoutSentence(action, sentence); ok {
+				action, taken = rest, append(taken, strings.TrimSuffix(sentence, ".")+".")
+			}
+		}
+		return taken
+	}
+
+	parts.State = take(h.title.State)
+	parts.First = take(h.title.First)
+	take(slices.Concat([]string{h.title.Repeated, h.question}, h.ofOptions)) // other fields say it
+
+	// A precondition of the steps says what ifDown says.
+	if action != "" {
+		ifNoOther := prose.If(h.otherCopy != "", "If there is no better copy of the data, ")
+		parts.Do = conditional(c, h.ifNotRunning, conditional(c, ifNoOther, action))
+	}
+
+	parts.Fix = h.fix.Task()
+	causeTask := h.causeTask + prose.If(parts.Fix != "", "On %s: %s", h.fix.Node, prose.Clause(parts.Fix))
+	question := prose.Sentence(strings.TrimPrefix(h.question, "First ")) // its label says that
+	first := lists.Map([]string{prose.If(h.otherCopy != "", "Look for %s.", h.otherCopy), causeTask, h.stopClients, h.mayRun, question}, strings.TrimSpace)
+	parts.First = append(parts.First, lists.Where(first, func(text string) bool { return text != "" })...)
+	return parts
+}
+
+// withoutSentence takes a sentence and its full stop out of a text. ok is false if the text does not have it.
+func withoutSentence(text, sentence string) (rest string, ok bool) {
+	sentence = strings.TrimSuffix(strings.TrimSpace(sentence), ".")
+	if sentence == "" {
+		return text, false
+	}
+
+	before, after, found := strings.Cut(text, sentence)
+	isWhole := after == "" || strings.HasPrefix(after, ".")
+	if !found || !isWhole {
+		return text, false
+	}
+
+	after = strings.TrimSpace(strings.TrimPrefix(after, "."))
+	return strings.TrimSpace(before + after), true
+}

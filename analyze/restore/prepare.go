@@ -1,0 +1,147 @@
+package restore
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/steps/shell"
+)
+
+// What a failed block prints.
+const (
+	outOfOrder = "this step failed, ran before, or is not the next one"
+	startOver  = "fix any cause above, and repeat this node from step 1"
+)
+
+// removeClutter makes find delete what file servers and desktops leave in every directory. A server would take it for a table or a database.
+const removeClutter = `\( -name '._*' -o -name @eaDir -o -name .AppleDouble \) -prune -exec rm -r {} +`
+
+// defineQuietly makes "quietly COMMAND" show only the end of the output, and only after a failure.
+var defineQuietly = shell.Cmd(`quietly() { "$@" > tool.log 2>&1 || ! tail -n 20 tool.log; }`)
+
+// prepare turns the copies into the directory data and the file replay.sql.
+func (r *restoreRun) prepare() recovery.Action {
+	s := r.staging
+	var does []string
+	var code []shell.Code
+	if len(r.backups) > 0 {
+		does = append(does, "prepare the copy")
+		code = append(code, r.prepareChain())
+	}
+	if r.hasSQL() {
+		does = append(does, prose.Either(len(r.logs) > 0, "decode the logs", "check the dump"))
+		code = append(code, r.writeSQL())
+	}
+	programs := prose.If(len(s.programs) > 0, "type %s && ", strings.Join(s.programs, " "))
+	var inImage shell.Code
+	if s.usesImage {
+		inImage = defineInImage(r.First.Host, "")
+	}
+	a := r.stage(r.First, s.Marker(), recovery.MarkerReady, startOver,
+		shell.Cmd(programs+"umask 077 && rm -rf files data"), inImage, shell.And(s.unpacks...), shell.And(code...),
+		shell.Cmd("rm -rf copy files "+recovery.MarkerCopied+" && sync -f ."))
+	a.Does = prose.Join(does)
+	a.Why = "the grep lines fail if it is not the analyzed backup"
+	return a
+}
+
+func (r *restoreRun) prepareChain() shell.Code {
+	code := []shell.Code{shell.Cmd("find copy"+prose.If(len(r.staging.unpacks) > 0, " files"), removeClutter)}
+	if slices.ContainsFunc(r.Set.Backups, func(b analyze.KeptBackup) bool { return !b.IsPrepared || b.HasCompressedFiles }) || len(r.backups) > 1 {
+		code = append(code, defineQuietly)
+	}
+	for i, b := range r.Set.Backups {
+		code = append(code, shell.And(r.prepareLink(i, b)...))
+	}
+	return shell.And(append(code, shell.Cmd("[ -d data/mysql ] && chmod -R u=rwX,go= data && rm -f data/g??state.dat data/galera.cache"))...)
+}
+
+func (r *restoreRun) backupTool() string {
+	return r.staging.needTool(prose.Either(r.isMariaDB(), r.program("mariadb-backup", "mariabackup"), "xtrabackup"))
+}
+
+// prepareLink applies backup i of the chain. The full backup is renamed first, so that a failed run cannot be continued.
+func (r *restoreRun) prepareLink(i int, b analyze.KeptBackup) (code []shell.Code) {
+	dir := r.backups[i]
+	if i == 0 && slices.ContainsFunc(r.Set.Backups, func(b analyze.KeptBackup) bool { return len(b.Packings) == 0 }) { // the tool changes the copy itself
+		code = append(code, shell.Cmd("rm "+recovery.MarkerCopied))
+	}
+
+	// A copy from exFAT or a Windows share is writable for everybody. The tool then ignores the options in backup-my.cnf,
+	// and finds no plugin for an encrypted backup (measured with MariaDB 11.8).
+	code = append(code, shell.Cmd("chmod -R go-w", recovery.Quote(dir)))
+
+	if b.HasCompressedFiles {
+		code = append(code, shell.Cmd("quietly "+r.backupTool()+" --decompress --remove-original", recovery.Line("--target-dir=%s", dir)))
+	}
+	if b.RunID != "" { // a nightly job may have replaced the backup
+		code = append(code, shell.Cmd(recovery.Line("grep -qwF %s", b.RunID), recovery.Quote(path.Join(dir, b.Info))))
+	}
+	if b.ToLSN != "" && (i == 0 || b.RunID == "") { // increments may have been applied to it
+		code = append(code, shell.Cmd(recovery.Line("grep -qwF %s", "to_lsn = "+b.ToLSN), recovery.Quote(path.Join(dir, b.Checkpoints))))
+	}
+	if i == 0 {
+		code = append(code, shell.Cmd("mv -T", recovery.Quote(dir), "data"))
+		if hasPrograms(r.First.Host) && b.Checkpoints != "" {
+			code = append(code, shell.Cmd("{ ! grep -s key.manag data/backup-my.cnf || "+r.printOptions()+" | grep -q key.manag; }"))
+		}
+	}
+	if i == 0 && b.IsPrepared {
+		return code
+	}
+	if r.hasXtraBackupOptions() {
+		code = append(code, r.findKeyring(prose.Either(i == 0, "data", dir)))
+	}
+	keepsTransactions := !r.isMariaDB() && i < len(r.backups)-1 // xtrabackup would roll back those that a later increment commits
+	return append(code, shell.Cmd("quietly "+r.backupTool()+" --prepare"+prose.If(keepsTransactions, " --apply-log-only")+` --target-dir="$PWD/data"`,
+		prose.If(i > 0, `--incremental-dir="$PWD"/%s`, recovery.Quote(dir)), prose.Either(r.hasXtraBackupOptions(), keyringArgument, "")))
+}
+
+// writeSQL makes replay.sql of the dump and the logs. One session runs all of it, because it changes the accounts.
+func (r *restoreRun) writeSQL() shell.Code {
+	code := []shell.Code{shell.Cmd("echo 'SET sql_safe_updates = 0;' > " + recovery.DecodedSQL)}
+	if d := r.Set.Dump; d != nil {
+		if d.Size > 0 {
+			code = append(code, recovery.Commandf(`[ "$(wc -c < %s)" -eq %d ]`, r.dump, d.Size))
+		}
+		if !d.Completed.IsZero() {
+			code = append(code, shell.Pipe(recovery.Commandf("tail %s", r.dump), recovery.Commandf("grep -aq %s", "completed on "+d.Completed.Local().Format(time.DateOnly))))
+		}
+		isLogged := r.needsReplayLog()
+		code = append(code, shell.Cmd(prose.If(isLogged, "echo 'SET sql_log_bin = 0;' >> replay.sql")), recovery.Commandf("cat %s >> replay.sql", r.dump),
+			shell.Cmd(`printf '\nFLUSH PRIVILEGES;`+prose.If(isLogged, " SET sql_log_bin = 1;")+`\n' >> replay.sql`))
+	}
+	if len(r.logs) > 0 {
+		code = append(code, r.decodeLogs()...)
+	}
+
+	decode := shell.And(slices.Concat(r.staging.sqlUnpacks, code, []shell.Code{shell.Cmd("sync " + recovery.DecodedSQL + " && mv " + recovery.DecodedSQL + " " + recovery.KeptSQL)})...)
+	return shell.And(shell.If(shell.Cmd("[ ! -e "+recovery.KeptSQL+" ]"), decode, shell.Code{}), shell.Cmd("rm -f "+recovery.DecodedSQL+" && ln "+recovery.KeptSQL+" "+recovery.DecodedSQL))
+}
+
+// decodeLogs ignores option files, because the decoder rejects common options of [client]. It succeeds on a log that ends early.
+// Since MariaDB 10.8 it rejects GTIDs that are out of order, which one local statement on a replica causes (measured with 10.11).
+func (r *restoreRun) decodeLogs() []shell.Code {
+	decoder := r.staging.needTool(r.program("mariadb-binlog", "mysqlbinlog")) + " --no-defaults"
+	if r.isMariaDB() && !r.isBefore(10, 8) {
+		decoder += prose.Either(r.Release == [2]int{}, " --loose-skip-gtid-strict-mode", " --skip-gtid-strict-mode")
+	}
+	parts := []string{decoder, recovery.Line("--start-position=%d --stop-position=%d", r.Set.Start, r.Set.Stop)}
+	parts = append(parts, lists.Map(r.logs, recovery.Quote)...)
+	parts[len(parts)-1] += " >> replay.sql"
+	code := []shell.Code{
+		shell.Filled(parts...),
+		recovery.Commandf("grep -aq %s replay.sql", fmt.Sprintf("^#.* end_log_pos %d ", r.Set.Stop)),
+	}
+	if r.isMariaDB() {
+		code = append(code, recovery.Commandf(`[ "$(grep -ac '^/.* SET @@session.gtid_seq_no=' replay.sql)" -ge %d ]`, r.Set.Transactions))
+	}
+	return code
+}
