@@ -23,8 +23,8 @@ builds:
     flags: [-trimpath, -buildvcs=false]
     ldflags:
       - -s -w -buildid=
-      - -X github.com/lastwrite/lastwrite/cmd/lastwrite/command.version={{ .Version }}
-      - -X github.com/lastwrite/lastwrite/cmd/lastwrite/command.commit={{ .Env.COMMIT }}
+      - -X github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation.version={{ .Version }}
+      - -X github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation.commit={{ .Env.COMMIT }}
     mod_timestamp: "{{ .Env.COMMIT_TIME }}"
     hooks:
       post: cp -p "{{ .Path }}" dist-extra/lastwrite-linux-{{ .Arch }}

@@ -1,7 +1,7 @@
 # make help lists the targets. CI runs .ci/run, which needs no make.
 
 PREFIX  ?= /usr/local
-VERSION ?= $(shell cat cmd/lastwrite/command/VERSION)
+VERSION ?= $(shell cat cmd/lastwrite/command/invocation/VERSION)
 COMMIT  ?= $(shell git rev-parse HEAD 2>/dev/null)
 
 package := github.com/lastwrite/lastwrite/cmd/lastwrite/command

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -85,7 +86,7 @@ func linkSome(t testing.TB, dir string) map[string]string {
 // the path of it.
 func clustersOf(t testing.TB, input string) string {
 	var stdout, stderr bytes.Buffer
-	status := command.Main([]string{"analyze", "--no-progress", "-o", "json", input}, command.Env{
+	status := command.Main([]string{"analyze", "--no-progress", "-o", "json", input}, invocation.Env{
 		Stdout: &stdout, Stderr: &stderr, Getenv: os.Getenv, Terminal: func(io.Writer) (int, bool) { return 0, false },
 	})
 	var report struct {

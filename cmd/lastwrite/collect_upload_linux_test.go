@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
@@ -85,7 +86,7 @@ func (s *mockSite) collectAndType(answer string, hosts []string) (wasAsked bool,
 	require.NoError(s, err)
 
 	var screen bytes.Buffer
-	command.Main([]string{"collect", "--out", s.out, "--path", "data", "--ssh", strings.Join(hosts, ",")}, command.Env{
+	command.Main([]string{"collect", "--out", s.out, "--path", "data", "--ssh", strings.Join(hosts, ",")}, invocation.Env{
 		Stdin: terminal, Stdout: &screen, Stderr: &screen, Getenv: func(string) string { return "" },
 		Terminal: func(io.Writer) (int, bool) { return 80, true },
 	})

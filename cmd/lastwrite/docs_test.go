@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -148,7 +149,7 @@ func besideFixtures(t *testing.T) string {
 func output(t *testing.T, dir, line string) []string {
 	t.Helper()
 	printed, status := runLine(t, dir, line)
-	require.Contains(t, []int{command.ExitOK, command.ExitFindings, command.ExitIncomplete}, status, line)
+	require.Contains(t, []int{invocation.ExitOK, invocation.ExitFindings, invocation.ExitIncomplete}, status, line)
 	return printed
 }
 
@@ -235,7 +236,7 @@ func TestManualNamesEveryCommand(t *testing.T) {
 	content, err := os.ReadFile(filepath.Join(repository, "docs", "commands.md"))
 	require.NoError(t, err)
 	var want, got []string
-	env := command.Env{Stdout: io.Discard, Stderr: io.Discard, Getenv: func(string) string { return "" }}
+	env := invocation.Env{Stdout: io.Discard, Stderr: io.Discard, Getenv: func(string) string { return "" }}
 	for _, c := range command.Root(env).Commands() {
 		if name := c.Name(); name != "man" && name != "version" {
 			want = append(want, name)

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 	"github.com/lastwrite/lastwrite/report"
@@ -45,7 +46,7 @@ func TestOpenFilesNextToNodes(t *testing.T) {
 	assert.Contains(t, string(out), "--filter volume=db1", "%s", errs)
 	holdOpen("db1/_data/ibdata1")
 	status, _, errs := cli.Run(t, "analyze", volumes)
-	assert.Equal(t, command.ExitUsage, status)
+	assert.Equal(t, invocation.ExitUsage, status)
 	assert.Contains(t, errs, "a running server seems to be using it")
 }
 
@@ -59,7 +60,7 @@ func TestNamespace(t *testing.T) {
 	assert.Contains(t, string(out), "kubectl -n shop scale sts db")
 	assert.NotRegexp(t, `kubectl (scale|patch|exec|run|get|delete)|not known`, string(out))
 	status, _, _ := cli.Run(t, "analyze", "--namespace", "shop", "--host", "docker", claims)
-	assert.Equal(t, command.ExitUsage, status)
+	assert.Equal(t, invocation.ExitUsage, status)
 }
 
 // TestPacemakerOnTheHost: a bundle of the data directory alone knows the cluster manager, and a
@@ -73,7 +74,7 @@ func TestPacemakerOnTheHost(t *testing.T) {
 		require.NoError(t, os.MkdirAll(filepath.Dir(cib), 0o700))
 		require.NoError(t, os.WriteFile(cib, []byte(`<clone id="db-clone"><primitive id="db" class="ocf" type="galera"/></clone>`), 0o600))
 		bundles = append(bundles, root+".tar.zst")
-		env := command.System()
+		env := invocation.System()
 		env.Root, env.Stdout, env.Stderr = root, io.Discard, io.Discard
 		command.Main([]string{"bundle", fmt.Sprintf("n%d=%s/var/lib/mysql", i, root), "-o", bundles[i]}, env)
 	}
@@ -99,7 +100,7 @@ func TestBindMountOnTheHost(t *testing.T) {
 		mount := fmt.Sprintf(`{"/var/lib/mysql":{"Source":"/srv/db%d","Destination":"/var/lib/mysql","Type":"bind","RW":true}}`, i)
 		require.NoError(t, os.WriteFile(description, []byte(`{"Config":{"Env":["MARIADB_ROOT_PASSWORD=hunter2"]},"MountPoints":`+mount+`}`), 0o600))
 		bundle := filepath.Join(root, fmt.Sprintf("db%d.tar.zst", i))
-		env := command.System()
+		env := invocation.System()
 		env.Root, env.Stdout, env.Stderr = root, io.Discard, io.Discard
 		command.Main([]string{"bundle", fmt.Sprintf("db%[1]d=%[2]s/srv/db%[1]d", i, root), "-o", bundle}, env)
 		packed, err := os.ReadFile(bundle)

@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 )
@@ -74,9 +75,9 @@ func (h hostileDir) patch(name string, change func(b []byte)) {
 }
 
 func hostiles() []hostile {
-	sound := []int{command.ExitOK}
-	found := []int{command.ExitOK, command.ExitFindings}
-	partly := []int{command.ExitFindings, command.ExitIncomplete}
+	sound := []int{invocation.ExitOK}
+	found := []int{invocation.ExitOK, invocation.ExitFindings}
+	partly := []int{invocation.ExitFindings, invocation.ExitIncomplete}
 	return []hostile{
 		{"control characters in an option file", func(h hostileDir) {
 			h.write("my.cnf", []byte("[mariadbd]\nwsrep_cluster_name = \x1b[31mred\x07\nwsrep_node_name=\x1b]0;evil\x07\u202e\nwsrep_cluster_address=gcomm://\x1b[2J,10.0.0.1\nwsrep_provider_options=\"pc.recovery=no;\x1b[8m\"\n"))
@@ -147,7 +148,7 @@ func TestHostileGalera(t *testing.T) {
 			before := shape(t, h.node)
 			said := answers(t, tt.status, "analyze", "--no-progress", h.node)
 			assert.Contains(t, strings.Join(strings.Fields(said), ""), tt.says) // a long path is broken
-			any := []int{command.ExitOK, command.ExitFindings, command.ExitUsage, command.ExitIncomplete}
+			any := []int{invocation.ExitOK, invocation.ExitFindings, invocation.ExitUsage, invocation.ExitIncomplete}
 			answers(t, any, "rank", h.node)
 			answers(t, any, "verify", "--deep", "--no-progress", h.node)
 			answers(t, any, "analyze", "--no-progress", "-o", "json", h.node)
@@ -163,7 +164,7 @@ func answers(t *testing.T, status []int, args ...string) string {
 	var out bytes.Buffer
 	done := make(chan int, 1)
 	go func() {
-		done <- command.Main(args, command.Env{
+		done <- command.Main(args, invocation.Env{
 			Stdout: &out, Stderr: &out, TempDir: os.TempDir(),
 			Getenv:   func(string) string { return "" },
 			Terminal: func(io.Writer) (int, bool) { return 0, false },

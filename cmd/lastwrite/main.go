@@ -7,13 +7,14 @@ import (
 	"os"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/kit/crash"
 )
 
 func main() {
 	defer crash.Exit()
 
-	env := command.System()
+	env := invocation.System()
 	command.LimitMemory(env)
 	os.Exit(command.Main(os.Args[1:], env))
 }

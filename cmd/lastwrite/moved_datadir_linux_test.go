@@ -20,6 +20,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 	"github.com/lastwrite/lastwrite/report"
@@ -81,7 +82,7 @@ func archiveHost(t *testing.T, root string) string {
 // bundleOnHost makes the bundle of movedDir, and checks that it lacks a text.
 func bundleOnHost(t *testing.T, root, redaction, hidden string) string {
 	name := root + "-" + redaction + ".tar.zst"
-	env := command.System()
+	env := invocation.System()
 	env.Root, env.Stdout, env.Stderr = root, io.Discard, io.Discard
 	command.Main([]string{"bundle", filepath.Base(root) + "=" + root + movedDir, "--redact", redaction, "-o", name}, env)
 

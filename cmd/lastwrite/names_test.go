@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -148,11 +149,11 @@ func outputs(t *testing.T, dir, redact string) string {
 		args = append(args, "-o", format+"="+filepath.Join(out, format))
 	}
 	var stdout, stderr bytes.Buffer
-	status := command.Main(args, command.Env{
+	status := command.Main(args, invocation.Env{
 		Stdout: &stdout, Stderr: &stderr, Getenv: os.Getenv,
 		Terminal: func(io.Writer) (int, bool) { return 0, false },
 	})
-	require.Contains(t, []int{command.ExitOK, command.ExitFindings, command.ExitIncomplete}, status, stderr.String())
+	require.Contains(t, []int{invocation.ExitOK, invocation.ExitFindings, invocation.ExitIncomplete}, status, stderr.String())
 	all := stdout.String() + stderr.String()
 	for _, format := range formats {
 		text, err := os.ReadFile(filepath.Join(out, format))

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -229,13 +230,13 @@ type speaker struct {
 func (s speaker) run(args ...string) {
 	s.t.Helper()
 	var out bytes.Buffer
-	status := command.Main(args, command.Env{
+	status := command.Main(args, invocation.Env{
 		Stdout: &out, Stderr: &out, TempDir: s.t.TempDir(),
 		Getenv:   func(string) string { return "" },
 		Terminal: func(io.Writer) (int, bool) { return 0, false },
 	})
 	line := strings.Join(args, " ")
-	assert.Contains(s.t, []int{command.ExitOK, command.ExitFindings, command.ExitUsage, command.ExitIncomplete}, status, line)
+	assert.Contains(s.t, []int{invocation.ExitOK, invocation.ExitFindings, invocation.ExitUsage, invocation.ExitIncomplete}, status, line)
 	assert.NotZero(s.t, out.Len(), "%s says nothing", line)
 	assertSecret(s.t, line, out.Bytes())
 }

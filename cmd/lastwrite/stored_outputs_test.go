@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -31,7 +31,7 @@ func TestStoredTicketCodesSelectAPlan(t *testing.T) {
 	for _, row := range rows {
 		code, arguments, _ := strings.Cut(row, " ")
 		_, status := runLine(t, repository, "lastwrite analyze --fail-on never fixtures/"+arguments+" --plan "+code)
-		assert.Equal(t, command.ExitOK, status, row)
+		assert.Equal(t, invocation.ExitOK, status, row)
 	}
 }
 
@@ -47,7 +47,7 @@ func TestStoredReportIsCompared(t *testing.T) {
 func TestStoredRestorePlanOpens(t *testing.T) {
 	out := filepath.Join(t.TempDir(), "out")
 	_, status := runLine(t, repository, "lastwrite repair "+storedOutputs+"restore-plan.json fixtures/sample/backup-folder.tar.zst --out '"+out+"'")
-	require.Equal(t, command.ExitOK, status)
+	require.Equal(t, invocation.ExitOK, status)
 
 	plan, err := os.ReadFile(filepath.Join(out, "plan.json"))
 	require.NoError(t, err)

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -84,9 +85,9 @@ func TestTicketsLeakNothing(t *testing.T) {
 				assert.True(t, strings.Contains(reports, f.reveals), "no report has %q", f.reveals)
 				ticket := filepath.Join(t.TempDir(), "ticket.tar.zst")
 				var said bytes.Buffer
-				env := command.Env{Stdout: &said, Stderr: &said, Getenv: os.Getenv, Terminal: func(io.Writer) (int, bool) { return 0, false }}
-				require.Equal(t, command.ExitOK, command.Main([]string{"bundle", c.Dir, "--redact", level, "-o", ticket}, env), said.String())
-				require.Equal(t, command.ExitOK, command.Main([]string{"inspect", ticket}, env), said.String())
+				env := invocation.Env{Stdout: &said, Stderr: &said, Getenv: os.Getenv, Terminal: func(io.Writer) (int, bool) { return 0, false }}
+				require.Equal(t, invocation.ExitOK, command.Main([]string{"bundle", c.Dir, "--redact", level, "-o", ticket}, env), said.String())
+				require.Equal(t, invocation.ExitOK, command.Main([]string{"inspect", ticket}, env), said.String())
 				assertSecret(t, "inspect", said.Bytes())
 				assertSecret(t, "the bundle", decompressed(t, ticket))
 			})

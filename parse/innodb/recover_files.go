@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 )
@@ -235,4 +236,82 @@ func (t *fileRecords) missing() (message string, table bool) {
 		}
 	}
 	return "", false
+}
+
+// An Unreplaced is a rebuilt table whose name still has the file that the redo log deletes. The log has that record
+// only after both renames, so the directory has lost them. Crash recovery leaves the new tablespace under its
+// temporary name, and the table is unreadable from the second start on (measured with MariaDB 11.8).
+type Unreplaced struct {
+	Name      string // such as "shop/orders"
+	Temporary string // the name of the new tablespace's file, in the same form
+	// InPlace tells that InnoDB rebuilt the table, and not the server by a copy, which renames definitions too
+	// (storage/innobase/handler/handler0alter.cc commit_try_rebuild).
+	InPlace bool
+}
+
+// unreplaced returns Recovery.Unreplaced, in the order of the new tablespaces.
+func (t *fileRecords) unreplaced() (found []Unreplaced) {
+	if t.stat == nil {
+		return nil
+	}
+	for _, id := range slices.Sorted(maps.Keys(t.named)) {
+		n := t.named[id]
+		if n.deleted || !isTemporaryName(n.former) || isTemporaryName(n.renamed) {
+			continue
+		}
+		old := t.named[t.stat(n.currentName()).Space.ID]
+		if old == nil || !old.deleted {
+			continue
+		}
+		file := t.stat("./" + n.former + ".ibd")
+		if file.Exists && (file.Space.ID == 0 || file.Space.ID == id) {
+			isInPlace := strings.HasPrefix(path.Base(old.renamed), "#sql-ib") && old.former == n.renamed
+			found = append(found, Unreplaced{Name: n.renamed, Temporary: n.former, InPlace: isInPlace})
+		}
+	}
+	return found
+}
+
+// MariaDB 10.6 and later write the first page of a new tablespace with its other pages, so until then the
+// file has no ID. Recovery defers such a file, and gives it to the last tablespace that the log knows under its
+// name. An earlier one loses its name, and ends the recovery unless a later record names or deletes it
+// (storage/innobase/log/log0recv.cc deferred_spaces.add, fil_name_process, recv_init_crash_recovery_spaces).
+// That takes a rename which is in the log and not in the directory, as after a power failure. If the later name has no
+// file either, the tablespace is missing although the log creates it (create_lsn; measured with 11.8 after a TRUNCATE).
+
+// openDeferred follows what recovery does with the file of a name in the log.
+func (t *fileRecords) openDeferred(n *named, space uint32, name string) {
+	isSettled := n.deleted || n.identified || n.deferredAs == name
+	if t.stat == nil || t.needsCreated || isSettled {
+		return
+	}
+	n.displacedFrom = ""
+	file := t.stat(name)
+	if !file.Exists || file.Space.ID != 0 && file.Space.ID != space {
+		return
+	}
+	delete(t.deferred, n.deferredAs)
+	n.deferredAs = ""
+	if file.Space.ID == space {
+		n.identified = true
+		return
+	}
+	if earlier := t.deferred[name]; earlier != nil {
+		earlier.deferredAs = ""
+		earlier.displacedFrom = name
+		earlier.wasDisplaced = true
+		earlier.found = false
+	}
+	t.deferred[name] = n
+	n.deferredAs = name
+}
+
+// displacement returns the conflict of a new tablespace whose file went to another one.
+func (n *named) displacement(space uint32) (Conflict, bool) {
+	isDisplaced := n.displacedFrom != "" && n.created && !n.deleted
+	return Conflict{File: n.displacedFrom, Error: unnamedTablespace(space), Unrenamed: true}, isDisplaced
+}
+
+func unnamedTablespace(space uint32) string {
+	return fmt.Sprintf("InnoDB: Missing FILE_CREATE, FILE_DELETE or FILE_MODIFY before FILE_CHECKPOINT for tablespace %d", space)
 }

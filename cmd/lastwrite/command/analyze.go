@@ -5,21 +5,23 @@ import (
 	"context"
 
 	"github.com/spf13/cobra"
+
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 )
 
 type analyzeOptions struct {
-	inputOptions
-	reportOptions
+	invocation.InputOptions
+	invocation.ReportOptions
 	FailOn   string
 	Previous string
 }
 
 // newAnalyzeOptions returns the options of analyze without any flag.
 func newAnalyzeOptions() *analyzeOptions {
-	return &analyzeOptions{inputOptions: inputOptions{Texts: true, Repaired: true, showsChoice: true, checksums: true, skipsPages: allTablespaces}}
+	return &analyzeOptions{InputOptions: invocation.InputOptions{Texts: true, Repaired: true, ShowsChoice: true, Checksums: true, SkipsPages: invocation.AllTablespaces}}
 }
 
-func newAnalyze(env Env) *cobra.Command {
+func newAnalyze(env invocation.Env) *cobra.Command {
 	o := newAnalyzeOptions()
 	cmd := &cobra.Command{
 		Use:   "analyze [[NAME=]PATH...]",
@@ -47,7 +49,7 @@ confirm the recovery; 3: invalid command line or input; 4: incomplete analysis;
   lastwrite analyze after --previous incident -o ticket.md
   lastwrite analyze ticket.tar.zst -o text -o report.json -o report.html`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			args, err := o.pathsOrThisHost(env, cmd, args)
+			args, err := o.PathsOrThisHost(env, cmd, args)
 			if err != nil {
 				return err
 			}
@@ -58,40 +60,40 @@ confirm the recovery; 3: invalid command line or input; 4: incomplete analysis;
 	return cmd
 }
 
-func (o *analyzeOptions) run(ctx context.Context, env Env, args []string) error {
-	if err := o.reportOptions.validate(args); err != nil {
+func (o *analyzeOptions) run(ctx context.Context, env invocation.Env, args []string) error {
+	if err := o.ReportOptions.Validate(args); err != nil {
 		return err
 	}
 	if o.FailOn != "error" && o.FailOn != "warning" && o.FailOn != "never" {
-		return usage("--fail-on %s: must be one of error, warning, never", o.FailOn)
+		return invocation.Usage("--fail-on %s: must be one of error, warning, never", o.FailOn)
 	}
 	if o.Choose != "" && o.Previous != "" {
-		return usage("--choose does not apply to --previous, which finds out by itself which side was kept")
+		return invocation.Usage("--choose does not apply to --previous, which finds out by itself which side was kept")
 	}
 	if err := o.openPrevious(ctx, env); err != nil {
 		return err
 	}
-	if o.outage != nil {
-		defer o.outage.close()
+	if o.Outage != nil {
+		defer o.Outage.Close()
 	}
-	o.Digests = o.previous.HasDigests()
-	o.redactFlag = o.Redact
-	o.isLastReading = !o.Custody // which hashes all files again
-	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
+	o.Digests = o.Earlier.HasDigests()
+	o.RedactFlag = o.Redact
+	o.IsLastReading = !o.Custody // which hashes all files again
+	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &o.InputOptions)
 	if err != nil {
 		return err
 	}
-	defer a.close()
-	if err := o.writeReports(ctx, env, a, arguments(args), &o.inputOptions); err != nil {
+	defer a.Close()
+	if err := o.WriteReports(ctx, env, a, invocation.Arguments(args), &o.InputOptions); err != nil {
 		return err
 	}
-	return cmp.Or(a.undecided, a.answered(o.FailOn))
+	return cmp.Or(a.Undecided, a.Answered(o.FailOn))
 }
 
 func (o *analyzeOptions) addFlags(cmd *cobra.Command) {
-	o.inputOptions.addFlags(cmd.Flags())
-	o.inputOptions.addMemberFlags(cmd.Flags())
-	o.reportOptions.addFlags(cmd.Flags())
+	o.InputOptions.AddFlags(cmd.Flags())
+	o.InputOptions.AddMemberFlags(cmd.Flags())
+	o.ReportOptions.AddFlags(cmd.Flags())
 	cmd.Flags().StringVar(&o.Previous, "previous", "",
 		"confirm a recovery against the outage in `PATH`: a collection, a bundle, a folder of them, or a JSON report")
 	cmd.Flags().BoolVar(&o.Custody, "custody", false, "add a chain of custody: time, program, and input digests before and after (reads the input twice)")

@@ -23,6 +23,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/kit/clutter"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
@@ -48,12 +49,12 @@ func TestBlocks(t *testing.T) {
 			}
 			t.Run(family+"/"+name, func(t *testing.T) {
 				t.Parallel()
-				var args []argument
+				var args []invocation.Argument
 				for _, n := range fixtures.Open(t, family, name).Nodes {
-					args = append(args, argument{name: n.Name, path: n.Path})
+					args = append(args, invocation.Argument{Name: n.Name, Path: n.Path})
 				}
 				a := analyseTest(t, args)
-				for _, c := range a.result.Clusters {
+				for _, c := range a.Result.Clusters {
 					assertNarrow(t, slices.Concat(c.Answer.Now, c.Answer.Then))
 					for _, p := range c.Plans {
 						assertNarrow(t, slices.Concat(p.Commands, p.Placement))
@@ -120,10 +121,10 @@ func pasteShells(t *testing.T) []pasteShell {
 	return []pasteShell{{"dash", usual}, {"bash", usual}, {filepath.Join(applets, "sh"), stubs + ":" + applets}}
 }
 
-func pastePlan(t *testing.T, a *analysis, p *analyze.Plan, shells []pasteShell) {
+func pastePlan(t *testing.T, a *invocation.Analysis, p *analyze.Plan, shells []pasteShell) {
 	work := t.TempDir()
 	if answer.TakesCopies(p) {
-		in, err := a.nodeFiles()
+		in, err := nodeFiles(a)
 		require.NoError(t, err)
 		require.NoError(t, repair.Execute(t.Context(), &repair.File{Plan: *p}, in, filepath.Join(work, "OUT"), func(int64) {}, func(string) error { return nil }))
 	}
@@ -135,7 +136,7 @@ func pastePlan(t *testing.T, a *analysis, p *analyze.Plan, shells []pasteShell) 
 	}
 	for i, sh := range shells {
 		hosts := map[string]*pasteHost{} // until their servers start
-		for _, n := range a.nodes() {
+		for _, n := range a.Nodes() {
 			if site, ok := sites[n.Name]; ok && slices.ContainsFunc(p.Commands, isPasted) {
 				hosts[n.Name] = newPasteHost(t, sh, work, n, site)
 			}

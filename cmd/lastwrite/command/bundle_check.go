@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
@@ -20,12 +21,12 @@ import (
 )
 
 // refuseEmptyBundle explains why inputs without a data directory give no bundle.
-func (a *analysis) refuseEmptyBundle(output string) error {
-	if len(a.result.Excerpts) == 0 {
-		return usage("%s was not written: the inputs contain no node", output)
+func refuseEmptyBundle(a *invocation.Analysis, output string) error {
+	if len(a.Result.Excerpts) == 0 {
+		return invocation.Usage("%s was not written: the inputs contain no node", output)
 	}
-	return usage("%s was not written: the inputs contain no node's data directory, only texts\n"+
-		"send a report on them instead: %s -v -o report.md", output, a.analyzeLine())
+	return invocation.Usage("%s was not written: the inputs contain no node's data directory, only texts\n"+
+		"send a report on them instead: %s -v -o report.md", output, a.AnalyzeLine())
 }
 
 // A checkedBundle was compared with the inputs that it was made from.
@@ -39,45 +40,43 @@ type checkedBundle struct {
 	difference string // as differenceOf
 }
 
-func unchanged(name string) string { return name }
-
-// checkedBundle writes the bundle into memory and analyzes the bytes. It returns an error if the answer is not that of a.
-func (a *analysis) checkedBundle(ctx context.Context, env Env, level report.Redaction, r *report.Redactor) (*checkedBundle, error) {
-	b, err := a.bundle(string(level), r)
+// makeCheckedBundle writes the bundle into memory and analyzes the bytes. It returns an error if the answer is not that of a.
+func makeCheckedBundle(a *invocation.Analysis, ctx context.Context, env invocation.Env, level report.Redaction, r *report.Redactor) (*checkedBundle, error) {
+	b, err := a.Bundle(string(level), r)
 	if err != nil {
 		return nil, err
 	}
-	return a.checkBundle(ctx, env, b, r)
+	return checkBundle(a, ctx, env, b, r)
 }
 
 // checkBundle is checkedBundle for a bundle that r has redacted.
-func (a *analysis) checkBundle(ctx context.Context, env Env, b *bundle.Bundle, r *report.Redactor) (*checkedBundle, error) {
-	made, err := a.compareBundle(ctx, env, b, r)
+func checkBundle(a *invocation.Analysis, ctx context.Context, env invocation.Env, b *bundle.Bundle, r *report.Redactor) (*checkedBundle, error) {
+	made, err := compareBundle(a, ctx, env, b, r)
 	if err == nil && made.difference != "" {
-		remedy := "send a report instead: " + a.analyzeLine() + " -v -o report.html"
+		remedy := "send a report instead: " + a.AnalyzeLine() + " -v -o report.html"
 		return nil, fmt.Errorf("it would give another answer\n%s\n%s", made.difference, remedy)
 	}
 	return made, err
 }
 
 // completeBundle returns a bundle that gives the answer of a, or that has a warning which says what it needs for that.
-func (a *analysis) completeBundle(ctx context.Context, env Env, level report.Redaction) (*checkedBundle, error) {
-	r := a.document.Redactor(level)
-	b, err := a.bundle(string(level), r)
+func completeBundle(a *invocation.Analysis, ctx context.Context, env invocation.Env, level report.Redaction) (*checkedBundle, error) {
+	r := a.Document.Redactor(level)
+	b, err := a.Bundle(string(level), r)
 	if err != nil {
 		return nil, err
 	}
-	return a.annotateBundle(ctx, env, b, r)
+	return annotateBundle(a, ctx, env, b, r)
 }
 
 // collectedBundle is completeBundle for collect. It also returns a bundle that cannot be analyzed by itself: the analysis of the collection reports why.
-func (a *analysis) collectedBundle(ctx context.Context, env Env) ([]byte, error) {
-	r := a.document.Redactor(report.RedactValues)
-	b, err := a.bundle(string(report.RedactValues), r)
+func collectedBundle(a *invocation.Analysis, ctx context.Context, env invocation.Env) ([]byte, error) {
+	r := a.Document.Redactor(report.RedactValues)
+	b, err := a.Bundle(string(report.RedactValues), r)
 	if err != nil {
 		return nil, err
 	}
-	if made, err := a.annotateBundle(ctx, env, b, r); err == nil {
+	if made, err := annotateBundle(a, ctx, env, b, r); err == nil {
 		return made.data, nil
 	}
 	var data bytes.Buffer
@@ -86,8 +85,8 @@ func (a *analysis) collectedBundle(ctx context.Context, env Env) ([]byte, error)
 }
 
 // annotateBundle is completeBundle for a bundle that r has redacted.
-func (a *analysis) annotateBundle(ctx context.Context, env Env, b *bundle.Bundle, r *report.Redactor) (*checkedBundle, error) {
-	made, err := a.compareBundle(ctx, env, b, r)
+func annotateBundle(a *invocation.Analysis, ctx context.Context, env invocation.Env, b *bundle.Bundle, r *report.Redactor) (*checkedBundle, error) {
+	made, err := compareBundle(a, ctx, env, b, r)
 	if err != nil || made.difference == "" {
 		return made, err
 	}
@@ -105,7 +104,7 @@ func (a *analysis) annotateBundle(ctx context.Context, env Env, b *bundle.Bundle
 const needsData = "the answer differs without the data files."
 
 // compareBundle writes a bundle into memory, and compares its answer with that of a.
-func (a *analysis) compareBundle(ctx context.Context, env Env, b *bundle.Bundle, r *report.Redactor) (*checkedBundle, error) {
+func compareBundle(a *invocation.Analysis, ctx context.Context, env invocation.Env, b *bundle.Bundle, r *report.Redactor) (*checkedBundle, error) {
 	var data bytes.Buffer
 	if err := b.Write(&data); err != nil {
 		return nil, err
@@ -114,14 +113,14 @@ func (a *analysis) compareBundle(ctx context.Context, env Env, b *bundle.Bundle,
 	if err != nil {
 		return nil, fmt.Errorf("it cannot be analyzed: %w", err)
 	}
-	defer again.close()
+	defer again.Close()
 	return &checkedBundle{
-		manifest: &b.Manifest, data: data.Bytes(), redactor: r, clusters: again.result.Clusters,
-		difference: differenceOf(a.result.Clusters, again.result.Clusters, r.Text),
+		manifest: &b.Manifest, data: data.Bytes(), redactor: r, clusters: again.Result.Clusters,
+		difference: differenceOf(a.Result.Clusters, again.Result.Clusters, r.Text),
 	}, nil
 }
 
-func analyseBundle(ctx context.Context, env Env, data []byte) (*analysis, error) {
+func analyseBundle(ctx context.Context, env invocation.Env, data []byte) (*invocation.Analysis, error) {
 	b, ok, err := bundle.Read(ctx, bytes.NewReader(data))
 	if err != nil || !ok {
 		return nil, cmp.Or(err, errors.New("it is not a bundle"))
@@ -130,13 +129,13 @@ func analyseBundle(ctx context.Context, env Env, data []byte) (*analysis, error)
 	if err != nil {
 		return nil, err
 	}
-	return analyse(ctx, env, nil, &inputOptions{Quiet: true, opened: inputs, choose: choice.ForRecovery})
+	return invocation.Analyse(ctx, env, nil, &invocation.InputOptions{Quiet: true, Opened: inputs, Chooser: choice.ForRecovery})
 }
 
 // differenceOf describes the first difference between two answers, "" if there is none. rename maps the names of want to those of got.
 func differenceOf(want, got []analyze.Cluster, rename func(string) string) string {
 	expected := conclusionsOf(want, rename)
-	found := conclusionsOf(got, unchanged)
+	found := conclusionsOf(got, invocation.Unchanged)
 	if len(expected) != len(found) {
 		return fmt.Sprintf("directories: %s\nbundle:      %s", prose.Count(len(expected), "cluster"), prose.Count(len(found), "cluster"))
 	}

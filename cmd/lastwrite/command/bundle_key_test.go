@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/format/pseudonym"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -28,7 +28,7 @@ func strictBundleOf(t *testing.T, inputs ...string) (file, text string) {
 	t.Helper()
 	file = filepath.Join(t.TempDir(), "ticket.tar.zst")
 	status, _, stderr := raftRun(t, nil, append([]string{"bundle", "--redact", "strict", "-o", file}, inputs...)...)
-	require.Equal(t, command.ExitOK, status, stderr)
+	require.Equal(t, invocation.ExitOK, status, stderr)
 
 	tree, err := source.Open(t.Context(), file, source.Options{})
 	require.NoError(t, err)
@@ -109,18 +109,18 @@ func TestSeparateStrictBundlesSayHowToCombine(t *testing.T) {
 		file, _ := strictBundleOf(t, filepath.Join(nodes, name))
 		strict, ordinary = append(strict, file), append(ordinary, filepath.Join(t.TempDir(), name+".tar.zst"))
 		status, _, stderr := raftRun(t, nil, "bundle", filepath.Join(nodes, name), "-o", ordinary[len(ordinary)-1])
-		require.Equal(t, command.ExitOK, status, stderr)
+		require.Equal(t, invocation.ExitOK, status, stderr)
 	}
 
 	for _, args := range [][]string{strict, {strict[0], "--previous", strict[1]}} {
 		status, stdout, stderr := raftRun(t, nil, append([]string{"analyze"}, args...)...)
-		assert.Equal(t, command.ExitUsage, status)
+		assert.Equal(t, invocation.ExitUsage, status)
 		assert.Empty(t, stdout)
 		assert.Contains(t, stderr, "lastwrite bundle BUNDLE... --redact strict")
 	}
 
 	combined, _ := strictBundleOf(t, ordinary...)
 	status, stdout, _ := raftRun(t, nil, "analyze", combined)
-	assert.Equal(t, command.ExitOK, status, stdout)
+	assert.Equal(t, invocation.ExitOK, status, stdout)
 	assert.Contains(t, stdout, "3 nodes analyzed")
 }

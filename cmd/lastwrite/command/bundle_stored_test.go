@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -24,21 +25,21 @@ func TestBundlesOfStoredCases(t *testing.T) {
 		cases := lists.Where(all, func(c fixtures.StoredCase) bool { return strings.HasPrefix(c.Name, family+"/") })
 		for _, stored := range fixtures.Sample(cases, 2) {
 			t.Run(stored.Name, func(t *testing.T) {
-				a, err := analyse(t.Context(), testEnv(t), []argument{{path: stored.Archive}}, &inputOptions{Quiet: true, Texts: true, admitsMissingData: true})
+				a, err := invocation.Analyse(t.Context(), testEnv(t), []invocation.Argument{{Path: stored.Archive}}, &invocation.InputOptions{Quiet: true, Texts: true, AdmitsMissingData: true})
 				require.NoError(t, err)
-				defer a.close()
-				if len(a.result.Read) == 0 || a.bundled() != nil {
+				defer a.Close()
+				if len(a.Result.Read) == 0 || a.Bundled() != nil {
 					return // it has only texts, or is a bundle
 				}
-				made, err := a.bestBundle(t.Context(), testEnv(t), report.RedactValues)
+				made, err := bestBundle(a, t.Context(), testEnv(t), report.RedactValues)
 				require.NoError(t, err)
 				if made.difference != "" {
 					t.Log(made.difference)
 					assert.True(t, asksForData(t, made))
 					return
 				}
-				require.Len(t, made.clusters, len(a.result.Clusters))
-				for i, c := range a.result.Clusters {
+				require.Len(t, made.clusters, len(a.Result.Clusters))
+				for i, c := range a.Result.Clusters {
 					assert.Equal(t, c.Verdict.Recommended, made.clusters[i].Verdict.Recommended)
 					assert.Equal(t, c.Answer.Loses.Kind, made.clusters[i].Answer.Loses.Kind)
 				}
@@ -50,7 +51,7 @@ func TestBundlesOfStoredCases(t *testing.T) {
 func asksForData(t *testing.T, made *checkedBundle) bool {
 	file := filepath.Join(t.TempDir(), "ticket.tar.zst")
 	require.NoError(t, os.WriteFile(file, made.data, 0o600))
-	return slices.ContainsFunc(analyseTest(t, []argument{{path: file}}).document.Notes, func(n report.Note) bool {
+	return slices.ContainsFunc(analyseTest(t, []invocation.Argument{{Path: file}}).Document.Notes, func(n report.Note) bool {
 		return n.Severity == analyze.Warning && strings.Contains(n.Text, "--data")
 	})
 }
@@ -59,13 +60,13 @@ func TestBundleWithAnotherAnswerAsksForTheData(t *testing.T) {
 	fixtures.FullTier(t)
 	for _, isComplete := range []bool{true, false} {
 		a := analyseTest(t, nodeArguments(fixtures.Open(t, "galera", "clean-stop-one-by-one")))
-		r := a.document.Redactor(report.RedactValues)
-		b, err := a.bundle(string(report.RedactValues), r)
+		r := a.Document.Redactor(report.RedactValues)
+		b, err := a.Bundle(string(report.RedactValues), r)
 		require.NoError(t, err)
 		if !isComplete {
 			b.Manifest.Inputs[2].Files = nil
 		}
-		made, err := a.annotateBundle(t.Context(), testEnv(t), b, r)
+		made, err := annotateBundle(a, t.Context(), testEnv(t), b, r)
 		require.NoError(t, err)
 		assert.Equal(t, !isComplete, asksForData(t, made))
 	}

@@ -7,33 +7,34 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/report"
 )
 
 // bestBundle returns a bundle that was checked against the inputs. key is for the pseudonyms.
-func (a *analysis) bestBundle(ctx context.Context, env Env, level report.Redaction) (*checkedBundle, error) {
+func bestBundle(a *invocation.Analysis, ctx context.Context, env invocation.Env, level report.Redaction) (*checkedBundle, error) {
 	if level != report.RedactStrict {
-		return a.completeBundle(ctx, env, level)
+		return completeBundle(a, ctx, env, level)
 	}
-	key, err := a.pseudonymKey(env)
+	key, err := pseudonymKey(a, env)
 	if err != nil {
 		return nil, err
 	}
-	return a.strictBundle(ctx, env, key)
+	return strictBundle(a, ctx, env, key)
 }
 
 // strictBundle also hides the names that are words which the analysis looks for, except those whose pseudonym changes its result.
-func (a *analysis) strictBundle(ctx context.Context, env Env, key []byte) (*checkedBundle, error) {
+func strictBundle(a *invocation.Analysis, ctx context.Context, env invocation.Env, key []byte) (*checkedBundle, error) {
 	keeping := func(words []string) (*checkedBundle, error) {
-		r := a.document.KeyedRedactor(report.RedactStrict, key)
+		r := a.Document.KeyedRedactor(report.RedactStrict, key)
 		r.Keep(words)
-		made, err := a.checkedBundle(ctx, env, report.RedactStrict, r)
+		made, err := makeCheckedBundle(a, ctx, env, report.RedactStrict, r)
 		if err == nil {
 			made.keptNames = words
 		}
 		return made, err
 	}
-	best, err := keeping(a.document.KeyedRedactor(report.RedactStrict, key).ReservedNames())
+	best, err := keeping(a.Document.KeyedRedactor(report.RedactStrict, key).ReservedNames())
 	if err != nil {
 		return nil, err
 	}

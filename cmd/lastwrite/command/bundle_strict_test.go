@@ -14,27 +14,28 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/format/frm"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/report"
 )
 
-func nodeArguments(c *fixtures.Case) []argument {
-	return lists.Map(c.Nodes, func(n fixtures.Node) argument { return argument{path: n.Path} })
+func nodeArguments(c *fixtures.Case) []invocation.Argument {
+	return lists.Map(c.Nodes, func(n fixtures.Node) invocation.Argument { return invocation.Argument{Path: n.Path} })
 }
 
 // assertSameAnswer compares the directories with their bundle and their strict bundle: winner, loss, errors and kind of plan.
-func assertSameAnswer(t *testing.T, args []argument) {
+func assertSameAnswer(t *testing.T, args []invocation.Argument) {
 	t.Helper()
-	a, err := analyse(t.Context(), testEnv(t), args, &inputOptions{Quiet: true, LiveOK: true, Texts: true, admitsMissingData: true})
+	a, err := invocation.Analyse(t.Context(), testEnv(t), args, &invocation.InputOptions{Quiet: true, LiveOK: true, Texts: true, AdmitsMissingData: true})
 	require.NoError(t, err)
-	defer a.close()
-	if len(a.result.Read) == 0 {
+	defer a.Close()
+	if len(a.Result.Read) == 0 {
 		t.Skip("bundle refuses texts alone")
 	}
-	assertDistinctCodes(t, a.result.Clusters)
-	if nodes := lists.Distinct(a.nodes(), nodeName); len(nodes) > 1 {
+	assertDistinctCodes(t, a.Result.Clusters)
+	if nodes := lists.Distinct(a.Nodes(), invocation.NodeName); len(nodes) > 1 {
 		assertDistinctCodesWhileRunning(t, args, nodes)
 	}
 
@@ -42,10 +43,10 @@ func assertSameAnswer(t *testing.T, args []argument) {
 		return slices.Sorted(slices.Values(lists.Map(clusters, func(c analyze.Cluster) analyze.AnswerKind { return c.Answer.Kind })))
 	}
 	for _, level := range []report.Redaction{report.RedactValues, report.RedactStrict} {
-		made, err := a.bestBundle(t.Context(), testEnv(t), level)
+		made, err := bestBundle(a, t.Context(), testEnv(t), level)
 		require.NoError(t, err, level)
-		assert.Equal(t, kindsOf(a.result.Clusters), kindsOf(made.clusters), level)
-		assert.ElementsMatch(t, planCodes(a.result.Clusters), planCodes(made.clusters), level)
+		assert.Equal(t, kindsOf(a.Result.Clusters), kindsOf(made.clusters), level)
+		assert.ElementsMatch(t, planCodes(a.Result.Clusters), planCodes(made.clusters), level)
 		assert.Empty(t, made.difference, level)
 	}
 }
@@ -74,7 +75,7 @@ func TestBundlesOfOtherCases(t *testing.T) {
 		t.Run(dir, func(t *testing.T) {
 			paths, err := filepath.Glob(filepath.Join(dir, "*"))
 			require.NoError(t, err)
-			assertSameAnswer(t, arguments(paths))
+			assertSameAnswer(t, invocation.Arguments(paths))
 		})
 	}
 }
@@ -98,7 +99,7 @@ func TestBundlesGiveTheSameAnswer(t *testing.T) {
 }
 
 // renamedGalera returns a cluster in which a node, the cluster, a database and a table have one name. The table lacks its tablespace on that node.
-func renamedGalera(t *testing.T, name string) []argument {
+func renamedGalera(t *testing.T, name string) []invocation.Argument {
 	t.Helper()
 	c := fixtures.Open(t, "galera", "clean-stop-one-by-one")
 	file := frm.FileName(name)
@@ -118,7 +119,7 @@ func renamedGalera(t *testing.T, name string) []argument {
 }
 
 // renamedManticore returns a cluster in which a node, the cluster and a table have one name.
-func renamedManticore(t *testing.T, name string) []argument {
+func renamedManticore(t *testing.T, name string) []invocation.Argument {
 	t.Helper()
 	c := fixtures.Open(t, "manticore", "clean-stop-staggered")
 	for _, n := range c.Nodes {
@@ -136,7 +137,7 @@ func renamedManticore(t *testing.T, name string) []argument {
 		require.NoError(t, os.Rename(filepath.Join(data, "t1"), filepath.Join(data, name)))
 	}
 	args := nodeArguments(c)
-	args[0].name = name
+	args[0].Name = name
 	return args
 }
 
@@ -161,8 +162,8 @@ func TestStrictReportKeepsOurWords(t *testing.T) {
 			t.Parallel()
 			args := renamedGalera(t, name)
 			a := analyseTest(t, args)
-			r := a.strictRedactor(t.Context(), testEnv(t), args, &inputOptions{Quiet: true})
-			d := r.Document(a.document)
+			r := a.StrictRedactor(t.Context(), testEnv(t), args, &invocation.InputOptions{Quiet: true})
+			d := r.Document(a.Document)
 			var pairs []string
 			for _, line := range slices.Backward(slices.Collect(strings.Lines(r.Key()))) { // a name before its beginning
 				pairs = append(pairs, strings.Split(strings.TrimSpace(line), "\t")...)
@@ -173,7 +174,7 @@ func TestStrictReportKeepsOurWords(t *testing.T) {
 				all = append(all, c.Answer.Headline, c.Answer.Loses.Text)
 				return lists.Map(all, func(s string) string { return strings.ReplaceAll(restore(s), `"`, "") })
 			}
-			assert.Equal(t, sentences(a.document.Clusters[0], strings.TrimSpace), sentences(d.Clusters[0], func(s string) string { return strings.TrimSpace(restore(s)) }))
+			assert.Equal(t, sentences(a.Document.Clusters[0], strings.TrimSpace), sentences(d.Clusters[0], func(s string) string { return strings.TrimSpace(restore(s)) }))
 			assert.NotContains(t, d.Clusters[0].Nodes[0].Name, "node1")
 		})
 	}
@@ -187,59 +188,59 @@ func TestSeparateStrictBundles(t *testing.T) {
 			c := fixtures.Open(t, family, name)
 			const key = "one secret for all hosts"
 			env := testEnv(t)
-			env.Getenv = func(name string) string { return map[string]string{keyVariable: key}[name] }
-			var bundles []argument
+			env.Getenv = func(name string) string { return map[string]string{invocation.KeyVariable: key}[name] }
+			var bundles []invocation.Argument
 			for _, n := range c.Nodes {
 				file := filepath.Join(t.TempDir(), "ticket.tar.zst")
-				require.Equal(t, ExitOK, Main([]string{"bundle", "-q", "--redact", "strict", n.Path, "-o", file}, env))
+				require.Equal(t, invocation.ExitOK, Main([]string{"bundle", "-q", "--redact", "strict", n.Path, "-o", file}, env))
 				assert.NotContains(t, unpacked(t, file), `"`+n.Name+`"`)
-				if info, err := os.Stat(file + keySuffix); assert.NoError(t, err) && runtime.GOOS != "windows" {
+				if info, err := os.Stat(file + invocation.KeySuffix); assert.NoError(t, err) && runtime.GOOS != "windows" {
 					assert.EqualValues(t, 0o600, info.Mode().Perm())
 				}
-				bundles = append(bundles, argument{path: file})
+				bundles = append(bundles, invocation.Argument{Path: file})
 			}
 			direct := analyseTest(t, nodeArguments(c))
 			together := analyseTest(t, bundles)
-			assert.Empty(t, differenceOf(direct.result.Clusters, together.result.Clusters, direct.document.KeyedRedactor(report.RedactStrict, []byte(key)).Text))
-			assert.Equal(t, direct.result.Clusters[0].Answer.Kind, together.result.Clusters[0].Answer.Kind)
-			assert.Empty(t, together.document.Redacted(report.RedactNone).Clusters[0].Plans[0].Script, "plan refuses strict bundles")
-			assert.Equal(t, ExitUsage, Main([]string{"analyze", bundles[0].path, c.Nodes[1].Path}, testEnv(t)))
+			assert.Empty(t, differenceOf(direct.Result.Clusters, together.Result.Clusters, direct.Document.KeyedRedactor(report.RedactStrict, []byte(key)).Text))
+			assert.Equal(t, direct.Result.Clusters[0].Answer.Kind, together.Result.Clusters[0].Answer.Kind)
+			assert.Empty(t, together.Document.Redacted(report.RedactNone).Clusters[0].Plans[0].Script, "plan refuses strict bundles")
+			assert.Equal(t, invocation.ExitUsage, Main([]string{"analyze", bundles[0].Path, c.Nodes[1].Path}, testEnv(t)))
 		})
 	}
 }
 
 func TestBundleCheckFindsAnotherAnswer(t *testing.T) {
 	a := analyseTest(t, nodeArguments(fixtures.Open(t, "galera", "clean-stop-one-by-one")))
-	r := a.document.Redactor(report.RedactValues)
-	b, err := a.bundle(string(report.RedactValues), r)
+	r := a.Document.Redactor(report.RedactValues)
+	b, err := a.Bundle(string(report.RedactValues), r)
 	require.NoError(t, err)
 	b.Manifest.Inputs[2].Files = nil
-	_, err = a.checkBundle(t.Context(), testEnv(t), b, r)
+	_, err = checkBundle(a, t.Context(), testEnv(t), b, r)
 	assert.ErrorContains(t, err, "another answer")
 }
 
 // TestStrictOutputsHideReservedWords: a node, the cluster, a database and a table are named like a keyword of the analysis.
 func TestStrictOutputsHideReservedWords(t *testing.T) {
 	t.Parallel()
-	args := lists.Map(renamedGalera(t, "crm"), argument.String)
+	args := lists.Map(renamedGalera(t, "crm"), invocation.Argument.String)
 	dir := t.TempDir()
 	write := func(name string, command ...string) string {
 		file := filepath.Join(dir, name)
-		require.NotEqual(t, ExitUsage, Main(append(command, "-o", file), testEnv(t)), command)
+		require.NotEqual(t, invocation.ExitUsage, Main(append(command, "-o", file), testEnv(t)), command)
 		return file
 	}
 	plain := write("plain.tar.zst", append([]string{"bundle"}, args...)...)
 	assert.Regexp(t, `\bcrm\b`, unpacked(t, plain))
 	strict := write("strict.tar.zst", "bundle", plain, "--redact", "strict")
 	assert.NotRegexp(t, `["/ ]crm["/. ]`, unpacked(t, strict))
-	assert.Equal(t, ExitUsage, Main([]string{"bundle", strict, "--redact", "strict", "-o", strict + "2"}, testEnv(t)))
+	assert.Equal(t, invocation.ExitUsage, Main([]string{"bundle", strict, "--redact", "strict", "-o", strict + "2"}, testEnv(t)))
 	for _, command := range []string{"analyze", "verify"} {
 		for _, extension := range []string{".txt", ".json"} {
 			file := write(command+extension, append([]string{command, "-v", "--redact", "strict"}, args...)...)
 			text, err := os.ReadFile(file)
 			require.NoError(t, err)
 			assert.NotRegexp(t, `(?i)\b(crm|node1)\b`, string(text), file)
-			assert.FileExists(t, file+keySuffix)
+			assert.FileExists(t, file+invocation.KeySuffix)
 		}
 	}
 }
@@ -247,9 +248,9 @@ func TestStrictOutputsHideReservedWords(t *testing.T) {
 func TestStrictBundleKeepsOnlyTheNamesThatItNeeds(t *testing.T) {
 	t.Parallel()
 	args := nodeArguments(fixtures.Open(t, "manticore", "clean-stop-staggered"))
-	args[0].name = "api"
-	args[1].name = "meta"
-	made, err := analyseTest(t, args).bestBundle(t.Context(), testEnv(t), report.RedactStrict)
+	args[0].Name = "api"
+	args[1].Name = "meta"
+	made, err := bestBundle(analyseTest(t, args), t.Context(), testEnv(t), report.RedactStrict)
 	require.NoError(t, err)
 	assert.Equal(t, []string{"meta"}, made.keptNames)
 }
@@ -257,17 +258,17 @@ func TestStrictBundleKeepsOnlyTheNamesThatItNeeds(t *testing.T) {
 func TestStrictBundleOfACollection(t *testing.T) {
 	dir := t.TempDir()
 	node := fixtures.Open(t, "cowsql", "clean-stop").Nodes[0]
-	require.NotEqual(t, ExitUsage, Main([]string{"bundle", "paris=" + node.Path, "-o", filepath.Join(dir, "paris.tar.zst")}, testEnv(t)))
+	require.NotEqual(t, invocation.ExitUsage, Main([]string{"bundle", "paris=" + node.Path, "-o", filepath.Join(dir, "paris.tar.zst")}, testEnv(t)))
 	manifest := `{"schema": "lastwrite-collection/1", "programs": ["my linux/lastwrite"], "targets": [
 		{"name": "paris", "transport": "docker", "address": "paris", "nodes": [{"name": "paris", "host": "docker"}]},
 		{"name": "lima", "transport": "docker", "address": "lima", "error": "lima is gone"}]}`
 	require.NoError(t, os.WriteFile(filepath.Join(dir, collect.ManifestName), []byte(manifest), 0o600))
-	assert.Contains(t, analyseTest(t, []argument{{path: dir}}).subject().Origins()[0].RecollectLine(nil), "--program 'my linux/lastwrite'")
+	assert.Contains(t, analyseTest(t, []invocation.Argument{{Path: dir}}).Subject().Origins()[0].RecollectLine(nil), "--program 'my linux/lastwrite'")
 
 	ticket := filepath.Join(t.TempDir(), "ticket.tar.zst")
-	require.Equal(t, ExitOK, Main([]string{"bundle", dir, "--redact", "strict", "-o", ticket}, testEnv(t)))
+	require.Equal(t, invocation.ExitOK, Main([]string{"bundle", dir, "--redact", "strict", "-o", ticket}, testEnv(t)))
 	assert.NotRegexp(t, "paris|lima", unpacked(t, ticket))
-	a := analyseTest(t, []argument{{path: ticket}})
-	assert.Equal(t, "docker", a.collectedHostKind())
-	assert.Len(t, a.failedTargets(), 1)
+	a := analyseTest(t, []invocation.Argument{{Path: ticket}})
+	assert.Equal(t, "docker", a.CollectedHostKind())
+	assert.Len(t, a.FailedTargets(), 1)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/internal/testrig/schema"
@@ -41,16 +42,16 @@ func TestBundleRoundTrip(t *testing.T) {
 				t.Parallel()
 				c := fixtures.Open(t, family, name)
 				direct, file := writeBundle(t, c, report.RedactNone)
-				a := analyseTest(t, []argument{{path: file}})
-				require.Len(t, a.document.Inputs, 1)
-				in := a.document.Inputs[0]
+				a := analyseTest(t, []invocation.Argument{{Path: file}})
+				require.Len(t, a.Document.Inputs, 1)
+				in := a.Document.Inputs[0]
 				assert.Equal(t, "bundle", in.Kind)
 				assert.Equal(t, file, in.Path)
 				assert.True(t, in.Unchanged)
 				var rendered bytes.Buffer
-				require.NoError(t, reportjson.Render(&rendered, a.document))
+				require.NoError(t, reportjson.Render(&rendered, a.Document))
 				require.NoError(t, schema.Validate(published, rendered.Bytes()))
-				want, got := comparable(t, direct), comparable(t, a.document)
+				want, got := comparable(t, direct), comparable(t, a.Document)
 				if d := cmp.Diff(want, got); d != "" {
 					t.Errorf("not the report on the directories:\n%s", d)
 				}
@@ -59,39 +60,39 @@ func TestBundleRoundTrip(t *testing.T) {
 	}
 }
 
-func testEnv(t *testing.T) Env {
-	return Env{
+func testEnv(t *testing.T) invocation.Env {
+	return invocation.Env{
 		Stdout: io.Discard, Stderr: t.Output(), TempDir: t.TempDir(),
 		Getenv: func(string) string { return "" }, Terminal: func(io.Writer) (int, bool) { return 0, false },
 	}
 }
 
-func analyseTest(t *testing.T, args []argument) *analysis {
+func analyseTest(t *testing.T, args []invocation.Argument) *invocation.Analysis {
 	t.Helper()
 	env := testEnv(t)
-	env.processes = new(source.ProcessScan) // one for all inputs, as in Main
-	a, err := analyse(t.Context(), env, args, &inputOptions{Quiet: true, LiveOK: true})
+	env.Processes = new(source.ProcessScan) // one for all inputs, as in Main
+	a, err := invocation.Analyse(t.Context(), env, args, &invocation.InputOptions{Quiet: true, LiveOK: true})
 	require.NoError(t, err)
-	t.Cleanup(a.close)
+	t.Cleanup(a.Close)
 	return a
 }
 
 // writeBundle analyses a case and writes the bundle of it.
 func writeBundle(t *testing.T, c *fixtures.Case, r report.Redaction) (direct *report.Document, file string) {
 	t.Helper()
-	var args []argument
+	var args []invocation.Argument
 	for _, n := range c.Nodes {
-		args = append(args, argument{path: n.Path})
+		args = append(args, invocation.Argument{Path: n.Path})
 	}
 	a := analyseTest(t, args)
-	b, err := a.bundle(string(r), a.document.Redactor(r))
+	b, err := a.Bundle(string(r), a.Document.Redactor(r))
 	require.NoError(t, err)
 	file = filepath.Join(t.TempDir(), "ticket.tar.zst")
 	var data bytes.Buffer
 	require.NoError(t, b.Write(&data))
 	require.NoError(t, os.WriteFile(file, data.Bytes(), 0o600))
 	assert.Less(t, data.Len(), 2<<20)
-	return a.document, file
+	return a.Document, file
 }
 
 // uncounted matches what a plan says about entries whose payloads are not

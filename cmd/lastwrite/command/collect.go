@@ -16,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/report/escape"
@@ -35,7 +36,7 @@ const defaultPageCheck = 10 * time.Second
 // allContainers is the value of --docker and --podman without names.
 const allContainers = "all"
 
-func newCollect(env Env) *cobra.Command {
+func newCollect(env invocation.Env) *cobra.Command {
 	o := &collectOptions{}
 	cmd := &cobra.Command{
 		Use:   "collect --ssh HOST,... --out DIR",
@@ -62,23 +63,25 @@ Exit status: that of analyze, or 4 if a target was not collected.`,
   lastwrite plan incident -o recover.sh`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return usage("unexpected argument %q; write lists as --ssh db1,db2 or --docker=db1,db2", args[0])
+				return invocation.Usage("unexpected argument %q; write lists as --ssh db1,db2 or --docker=db1,db2", args[0])
 			}
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case o.Agent && env.Stdin != nil:
-				return collect.Serve(cmd.Context(), env.Stdin, env.Stdout, env.Root, env.readOnHost)
+				return collect.Serve(cmd.Context(), env.Stdin, env.Stdout, env.Root, func(ctx context.Context, name string, dir string, container *collect.Container, pages analyze.PageBudget) (*collect.Evidence, error) {
+					return readOnHost(env, ctx, name, dir, container, pages)
+				})
 			case len(o.SSH)+len(o.Kubernetes)+len(o.Docker)+len(o.Podman) == 0:
-				return usage("name the targets with --ssh, --kubernetes, --docker or --podman\nusage: %s\n"+
+				return invocation.Usage("name the targets with --ssh, --kubernetes, --docker or --podman\nusage: %s\n"+
 					"for this host alone, run: sudo lastwrite analyze", cmd.UseLine())
 			case o.Context != "" && len(o.Kubernetes) == 0:
-				return usage("--context applies only to --kubernetes")
+				return invocation.Usage("--context applies only to --kubernetes")
 			case o.CheckPages < 0:
-				return usage("--check-pages needs a duration such as 10s or 5m, or 0")
+				return invocation.Usage("--check-pages needs a duration such as 10s or 5m, or 0")
 			case o.Out == "":
-				return usage("--out DIR is missing\nusage: %s", cmd.UseLine())
+				return invocation.Usage("--out DIR is missing\nusage: %s", cmd.UseLine())
 			}
 			return runCollect(cmd.Context(), env, o)
 		},
@@ -135,12 +138,12 @@ func (o *collectOptions) targets(ctx context.Context) (targets []collect.Target,
 	return targets, nil
 }
 
-func runCollect(ctx context.Context, env Env, o *collectOptions) error {
+func runCollect(ctx context.Context, env invocation.Env, o *collectOptions) error {
 	self, err := os.Executable()
 	if err != nil {
 		return err
 	}
-	resume := env.meter.Pause() // kubectl and the engines may ask for credentials
+	resume := env.Meter.Pause() // kubectl and the engines may ask for credentials
 	targets, err := o.targets(ctx)
 	resume()
 	if err != nil {
@@ -154,17 +157,19 @@ func runCollect(ctx context.Context, env Env, o *collectOptions) error {
 	defer offer.close()
 	manifest, err := collect.Run(ctx, o.Out, targets, collect.Options{
 		WantsData: offer.question(ctx), Fetched: offer.printFetched,
-		Data: o.Data, AllData: o.AllData, Paths: o.Paths, CheckPages: o.CheckPages, Prompts: onTerminal, Meter: env.meter,
+		Data: o.Data, AllData: o.AllData, Paths: o.Paths, CheckPages: o.CheckPages, Prompts: onTerminal, Meter: env.Meter,
 		Programs: slices.Concat(o.Programs, collect.InstalledPrograms(self)), Named: o.Programs,
-		Done:    func(r collect.Record) { printCollected(env.Stderr, r) },
-		Waiting: func(names []string) { fmt.Fprintf(env.Stderr, "waiting for %s\n", escape.Text(listed(names))) },
+		Done: func(r collect.Record) { printCollected(env.Stderr, r) },
+		Waiting: func(names []string) {
+			fmt.Fprintf(env.Stderr, "waiting for %s\n", escape.Text(invocation.Listed(names)))
+		},
 	})
 	release()
 	if err != nil {
 		return err
 	}
 	if len(manifest.Nodes()) == 0 {
-		return &exit{ExitIncomplete, errors.New("no node was collected, and nothing was written")}
+		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: errors.New("no node was collected, and nothing was written")}
 	}
 	fmt.Fprintf(env.Stderr, "%s has %s\n\n", escape.Text(o.Out), prose.Count(len(manifest.Nodes()), "node"))
 	a, err := offer.analysis(ctx)
@@ -172,34 +177,34 @@ func runCollect(ctx context.Context, env Env, o *collectOptions) error {
 		return err
 	}
 	hidden := lists.Where(manifest.Nodes(), func(n collect.Node) bool {
-		return n.Running && a.node(n.Name) != nil && !a.node(n.Name).Observed.Running
+		return n.Running && a.Node(n.Name) != nil && !a.Node(n.Name).Observed.Running
 	})
 	if len(hidden) > 0 { // a helper container does not see the processes of another one
 		names := lists.Map(hidden, func(n collect.Node) string { return n.Name })
-		printFolded(env, "", "These containers are running: "+listed(names)+". Check whether the cluster serves clients before you stop any.")
+		invocation.PrintFolded(env, "", "These containers are running: "+invocation.Listed(names)+". Check whether the cluster serves clients before you stop any.")
 		fmt.Fprintln(env.Stdout)
 	}
-	screen := &reportOptions{Color: "auto", NoPager: true, rerun: recovery.Line("lastwrite analyze %s", o.Out)}
-	if err := screen.render(env, env.Stdout, "text", a.document.Redacted(screen.redaction("text", env.isTerminal(env.Stdout)))); err != nil {
+	screen := &invocation.ReportOptions{Color: "auto", NoPager: true, Rerun: recovery.Line("lastwrite analyze %s", o.Out)}
+	if err := screen.Render(env, env.Stdout, "text", a.Document.Redacted(screen.Redaction("text", env.IsTerminal(env.Stdout)))); err != nil {
 		return err
 	}
-	if len(o.Docker) > 0 && !slices.ContainsFunc(a.nodes(), func(n *analyze.Node) bool { return n.Position.History != "" || n.System != "galera" }) {
+	if len(o.Docker) > 0 && !slices.ContainsFunc(a.Nodes(), func(n *analyze.Node) bool { return n.Position.History != "" || n.System != "galera" }) {
 		fmt.Fprintln(env.Stdout)
-		printFolded(env, "", "None of these containers has been in a cluster. "+collect.AfterComposeDown+".")
+		invocation.PrintFolded(env, "", "None of these containers has been in a cluster. "+collect.AfterComposeDown+".")
 	}
 	var missing []string
-	for _, c := range a.result.Clusters {
-		missing = append(missing, lists.Where(c.Verdict.Missing, func(name string) bool { return a.node(name) == nil })...)
+	for _, c := range a.Result.Clusters {
+		missing = append(missing, lists.Where(c.Verdict.Missing, func(name string) bool { return a.Node(name) == nil })...)
 	}
 	if names, flags := manifest.Uncollected(missing); len(names) > 0 {
 		fmt.Fprintln(env.Stdout)
-		printFolded(env, "", escape.Text("Not collected: "+prose.Join(names)+". Add "+prose.Verb(len(names), "it", "them")+" with:"))
+		invocation.PrintFolded(env, "", escape.Text("Not collected: "+prose.Join(names)+". Add "+prose.Verb(len(names), "it", "them")+" with:"))
 		fmt.Fprintln(env.Stdout, escape.Text(recovery.Line("lastwrite collect --out %s ", o.Out)+strings.Join(append(flags, o.sharedFlags()...), " ")))
 	}
 	if len(manifest.Failed()) > 0 {
-		return &exit{ExitIncomplete, nil}
+		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: nil}
 	}
-	return a.answered("error")
+	return a.Answered("error")
 }
 
 // sharedFlags returns the flags that apply to every target, for a shell.
@@ -231,19 +236,19 @@ func printCollected(w io.Writer, r collect.Record) {
 }
 
 // readOnHost is a collect.Reader. It does what "bundle --live-ok NAME=DIR" does, and checks pages.
-func (env Env) readOnHost(ctx context.Context, name, dir string, container *collect.Container, pages analyze.PageBudget) (*collect.Evidence, error) {
-	options := &inputOptions{LiveOK: true, Quiet: true, onHost: true, admitsMissingData: true, container: container, rows: bundledRows, pages: pages}
-	a, err := analyse(ctx, env, []argument{{name, dir}}, options)
+func readOnHost(env invocation.Env, ctx context.Context, name, dir string, container *collect.Container, pages analyze.PageBudget) (*collect.Evidence, error) {
+	options := &invocation.InputOptions{LiveOK: true, Quiet: true, OnHost: true, AdmitsMissingData: true, Container: container, RowUse: invocation.BundledRows, Pages: pages}
+	a, err := invocation.Analyse(ctx, env, []invocation.Argument{{Name: name, Path: dir}}, options)
 	if err != nil {
 		return nil, err
 	}
-	data, err := a.collectedBundle(ctx, env)
+	data, err := collectedBundle(a, ctx, env)
 	if err != nil {
-		a.close()
+		a.Close()
 		return nil, err
 	}
-	running := slices.ContainsFunc(a.result.Read, func(n analyze.ReadNode) bool { return n.Node.Observed.Running })
-	isUp := slices.ContainsFunc(a.nodes(), func(n *analyze.Node) bool { return n.Observed.IsUp() || n.Observed.NodeState() == nodestate.Receiving })
-	unsettled := !a.described[0].Unchanged && (a.incomplete || !isUp) || slices.ContainsFunc(a.result.Read, analyze.ReadNode.HasLostFiles)
-	return &collect.Evidence{Bundle: data, Running: running, Unsettled: unsettled, Clusters: a.result.Clusters, Files: a.inputs[0].FS(), Close: a.close}, nil
+	running := slices.ContainsFunc(a.Result.Read, func(n analyze.ReadNode) bool { return n.Node.Observed.Running })
+	isUp := slices.ContainsFunc(a.Nodes(), func(n *analyze.Node) bool { return n.Observed.IsUp() || n.Observed.NodeState() == nodestate.Receiving })
+	unsettled := !a.Described[0].Unchanged && (a.Incomplete || !isUp) || slices.ContainsFunc(a.Result.Read, analyze.ReadNode.HasLostFiles)
+	return &collect.Evidence{Bundle: data, Running: running, Unsettled: unsettled, Clusters: a.Result.Clusters, Files: a.Inputs[0].FS(), Close: a.Close}, nil
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/internal/kit/crash"
@@ -15,20 +16,20 @@ import (
 
 // A dataOffer asks for the files of a collection while its connections are open. It also keeps the analysis on which it has decided.
 type dataOffer struct {
-	env     Env
+	env     invocation.Env
 	dir     string
-	current *analysis // nil if the collection has not been analyzed as it is now
+	current *invocation.Analysis // nil if the collection has not been analyzed as it is now
 }
 
 // question returns collect.Options.WantsData, which is nil unless a person can answer.
 func (o *dataOffer) question(ctx context.Context) func() bool {
-	if !o.env.hasKeyboard || !o.env.isTerminal(o.env.Stderr) {
+	if !o.env.HasKeyboard || !o.env.IsTerminal(o.env.Stderr) {
 		return nil
 	}
 
 	return func() bool {
 		a, err := o.analysis(ctx)
-		if err != nil || !slices.ContainsFunc(a.result.Clusters, conclude.MayRepairRaftFiles) { // the caller meets that error again
+		if err != nil || !slices.ContainsFunc(a.Result.Clusters, conclude.MayRepairRaftFiles) { // the caller meets that error again
 			return false
 		}
 		if !o.ask(ctx) {
@@ -40,7 +41,7 @@ func (o *dataOffer) question(ctx context.Context) func() bool {
 }
 
 func (o *dataOffer) ask(ctx context.Context) bool {
-	defer o.env.meter.Pause()()
+	defer o.env.Meter.Pause()()
 	fmt.Fprint(o.env.Stderr, "\nA script that repairs this cluster needs copies of its Raft files.\n"+
 		"They contain the rows of the database, with any secrets in them.\n"+
 		"Fetch them now? [y/N] ")
@@ -68,16 +69,16 @@ func (o *dataOffer) printFetched(r collect.Record) {
 	fmt.Fprintf(o.env.Stderr, "%s: fetched its files\n", escape.Text(r.Name))
 }
 
-func (o *dataOffer) analysis(ctx context.Context) (_ *analysis, err error) {
+func (o *dataOffer) analysis(ctx context.Context) (_ *invocation.Analysis, err error) {
 	if o.current == nil {
-		o.current, err = analyse(ctx, o.env, []argument{{path: o.dir}}, &inputOptions{Repaired: true})
+		o.current, err = invocation.Analyse(ctx, o.env, []invocation.Argument{{Path: o.dir}}, &invocation.InputOptions{Repaired: true})
 	}
 	return o.current, err
 }
 
 func (o *dataOffer) close() {
 	if o.current != nil {
-		o.current.close()
+		o.current.Close()
 		o.current = nil
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
 
@@ -34,14 +34,14 @@ var outputFormats = map[string][]string{
 var formatPurposes = map[string]string{"text": "for the terminal", "json": "for scripts", "markdown": "for a ticket", "html": "a self-contained web page"}
 
 // complete tells the shell what can be after each flag and each command.
-func complete(env Env, root *cobra.Command) {
+func complete(env invocation.Env, root *cobra.Command) {
 	values := map[string][]cobra.Completion{
-		"color":   colors(),
+		"color":   invocation.Colors(),
 		"fail-on": {"error\tfindings that prevent a start or lose data", "warning\talso findings that need attention", "never\tignore all findings"},
 		"host":    recovery.Kinds(),
 		"redact":  {"none\tnothing is hidden", "values\tpasswords, keys and tokens", "strict\tthe names of hosts and data too"},
-		"server":  servers(),
-		"system":  familyCompletions(),
+		"server":  invocation.Servers(),
+		"system":  invocation.FamilyCompletions(),
 	}
 	reads := map[string]func(*pipeline.Result) []cobra.Completion{
 		"choose": nodeNames, "node": nodeNames, "not-in": nodeNames, "running": nodeNames,
@@ -86,14 +86,9 @@ func strictCompletion(root *cobra.Command) {
 		if len(args) == 0 {
 			return cmd.Help()
 		}
-		return usage("no completion for %q; supported shells: %s", args[0], oneOf(shells))
+		return invocation.Usage("no completion for %q; supported shells: %s", args[0], invocation.OneOf(shells))
 	}
 }
-
-func families() []cobra.Completion { return lists.Map(systems.All(), analyze.System.Name) }
-
-// servers are the values of --server, of all families.
-func servers() []cobra.Completion { return analyze.Gather(systems.All(), analyze.System.Servers) }
 
 // completePath offers directories and archives. What is after NAME= is
 // left to the shell.
@@ -125,13 +120,13 @@ func completeFormat(names []string) cobra.CompletionFunc {
 
 // completeFromNodes offers names that are in the nodes of the paths on
 // the command line. Large archives are left out: to unpack them takes too long.
-func completeFromNodes(env Env, names func(*pipeline.Result) []cobra.Completion) cobra.CompletionFunc {
+func completeFromNodes(env invocation.Env, names func(*pipeline.Result) []cobra.Completion) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, given []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if cmd.Name() == "repair" && len(given) > 0 {
 			given = given[1:] // the plan file
 		}
-		paths := lists.Where(arguments(given), func(a argument) bool {
-			info, err := os.Stat(a.path)
+		paths := lists.Where(invocation.Arguments(given), func(a invocation.Argument) bool {
+			info, err := os.Stat(a.Path)
 			return err == nil && (info.IsDir() || info.Mode().IsRegular() && info.Size() <= maxCompletedArchive)
 		})
 		if len(paths) == 0 {
@@ -139,17 +134,17 @@ func completeFromNodes(env Env, names func(*pipeline.Result) []cobra.Completion)
 		}
 		ctx, cancel := context.WithTimeout(cmd.Context(), completionTime)
 		defer cancel()
-		o := &inputOptions{Quiet: true, LiveOK: true, Texts: true}
+		o := &invocation.InputOptions{Quiet: true, LiveOK: true, Texts: true}
 		o.Lost, _ = cmd.Flags().GetStringSlice("lost") // the plans depend on these flags, which not every command has
 		o.Running, _ = cmd.Flags().GetStringArray("running")
 		o.Cluster, _ = cmd.Flags().GetString("cluster")
-		o.rows = memberRows
-		a, err := analyse(ctx, env, paths, o)
+		o.RowUse = invocation.MemberRows
+		a, err := invocation.Analyse(ctx, env, paths, o)
 		if err != nil {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		defer a.close()
-		return lists.Map(names(a.result), printableCompletion), cobra.ShellCompDirectiveNoFileComp
+		defer a.Close()
+		return lists.Map(names(a.Result), printableCompletion), cobra.ShellCompDirectiveNoFileComp
 	}
 }
 

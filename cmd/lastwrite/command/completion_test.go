@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -76,7 +76,7 @@ func TestCompletion(t *testing.T) {
 		t.Run(tt.line, func(t *testing.T) {
 			args := strings.Split(tt.line, " ")
 			stdout, _, status := run(0, append([]string{"__complete"}, args...)...)
-			assert.Equal(t, command.ExitOK, status)
+			assert.Equal(t, invocation.ExitOK, status)
 			lines := strings.Split(strings.TrimSpace(stdout), "\n")
 			assert.Equal(t, tt.directive, lines[len(lines)-1])
 			var offered []string
@@ -108,7 +108,7 @@ func TestCompletionOnlyReads(t *testing.T) {
 func TestCompletionScripts(t *testing.T) {
 	for _, shell := range []string{"bash", "zsh", "fish", "powershell"} {
 		stdout, stderr, status := run(0, "completion", shell)
-		assert.Equal(t, command.ExitOK, status, shell)
+		assert.Equal(t, invocation.ExitOK, status, shell)
 		assert.Empty(t, stderr, shell)
 		assert.Contains(t, stdout, "lastwrite", shell)
 	}

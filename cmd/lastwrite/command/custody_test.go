@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -28,7 +29,7 @@ func TestCustody(t *testing.T) {
 	clock := time.Date(2026, 3, 1, 2, 3, 4, 0, time.FixedZone("", 3600))
 	run := func(args ...string) (int, []byte, string) {
 		var out, errs bytes.Buffer
-		status := command.Main(args, command.Env{
+		status := command.Main(args, invocation.Env{
 			Stdout: &out, Stderr: &errs, TempDir: t.TempDir(), Getenv: func(string) string { return "" },
 			Terminal: func(io.Writer) (int, bool) { return 0, false },
 			Now:      func() time.Time { clock = clock.Add(time.Minute); return clock },

@@ -21,6 +21,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/repair"
@@ -188,10 +189,10 @@ type cutRecovery struct {
 // cutProcesses serves all analyses of the hosts, on which no server ever runs.
 var cutProcesses source.ProcessScan
 
-func analyseHosts(t *testing.T, args []argument) *analysis {
+func analyseHosts(t *testing.T, args []invocation.Argument) *invocation.Analysis {
 	env := testEnv(t)
-	env.processes = &cutProcesses
-	a, err := analyse(t.Context(), env, args, &inputOptions{Quiet: true, LiveOK: true, Host: "systemd", noDigests: true})
+	env.Processes = &cutProcesses
+	a, err := invocation.Analyse(t.Context(), env, args, &invocation.InputOptions{Quiet: true, LiveOK: true, Host: "systemd", NoDigests: true})
 	require.NoError(t, err)
 	return a
 }
@@ -202,14 +203,14 @@ func changesFiles(c analyze.Command) bool {
 
 // newCutHosts moves the files of a case to the paths that its plan names. It returns nil if the plan changes no file.
 func newCutHosts(t *testing.T, c *fixtures.Case, installsCopies bool) *cutHosts {
-	a := analyseHosts(t, lists.Map(c.Nodes, func(n fixtures.Node) argument { return argument{n.Name, n.Path} }))
-	a.close()
-	if len(a.result.Clusters) == 0 || len(a.result.Clusters[0].Plans) == 0 {
+	a := analyseHosts(t, lists.Map(c.Nodes, func(n fixtures.Node) invocation.Argument { return invocation.Argument{Name: n.Name, Path: n.Path} }))
+	a.Close()
+	if len(a.Result.Clusters) == 0 || len(a.Result.Clusters[0].Plans) == 0 {
 		return nil
 	}
-	commands := a.result.Clusters[0].Plans[0].Commands
+	commands := a.Result.Clusters[0].Plans[0].Commands
 	if installsCopies {
-		commands = a.result.Clusters[0].Plans[0].Placement
+		commands = a.Result.Clusters[0].Plans[0].Placement
 	}
 	if !slices.ContainsFunc(commands, changesFiles) {
 		return nil
@@ -227,7 +228,7 @@ func newCutHosts(t *testing.T, c *fixtures.Case, installsCopies bool) *cutHosts 
 		root := filepath.Join(h.dir, n.Name)
 		from, to := n.Path, filepath.Join(root, "var/lib/app")
 		if site := lists.First(sites, func(s analyze.Site) bool { return s.Node == n.Name }); site.Data != "" && !strings.HasPrefix(site.Data, c.Dir) {
-			from, to = filepath.Join(a.node(n.Name).Path, site.Below), filepath.Join(root, site.Data)
+			from, to = filepath.Join(a.Node(n.Name).Path, site.Below), filepath.Join(root, site.Data)
 		}
 		for from != n.Path && to != root && filepath.Base(from) == filepath.Base(to) { // with the files around it
 			from, to = filepath.Dir(from), filepath.Dir(to)
@@ -299,15 +300,17 @@ func (h *cutHosts) state(withLeftovers bool) string {
 	return strings.Join(lines, "\n")
 }
 
-func (h *cutHosts) analyse() *analysis {
-	return analyseHosts(h.T, lists.Map(h.nodes, func(node string) argument { return argument{node, filepath.Join(h.dir, node)} }))
+func (h *cutHosts) analyse() *invocation.Analysis {
+	return analyseHosts(h.T, lists.Map(h.nodes, func(node string) invocation.Argument {
+		return invocation.Argument{Name: node, Path: filepath.Join(h.dir, node)}
+	}))
 }
 
 // plan analyzes the hosts. If the answer is a choice, it takes the side of an earlier plan.
 func (h *cutHosts) plan(earlier *cutRecovery, installsCopies bool) *cutRecovery {
 	a := h.analyse()
-	defer a.close()
-	c := &a.result.Clusters[0]
+	defer a.Close()
+	c := &a.Result.Clusters[0]
 	require.NotEmpty(h, c.Plans, c.Answer.Headline)
 	at := 0
 	if earlier != nil && (c.Answer.Kind == analyze.Choose || c.Plans[0].ID == "decide") {
@@ -318,7 +321,7 @@ func (h *cutHosts) plan(earlier *cutRecovery, installsCopies bool) *cutRecovery 
 		r.Commands = r.Placement
 	}
 	if answer.TakesCopies(&r.Plan) {
-		in, err := a.nodeFiles()
+		in, err := nodeFiles(a)
 		require.NoError(h, err)
 		out := filepath.Join(r.work, "OUT")
 		require.NoError(h, repair.Execute(h.Context(), &repair.File{Plan: r.Plan}, in, out, func(int64) {}, func(string) error { return nil }))
@@ -403,8 +406,8 @@ type cutOutcome struct {
 // outcome ignores a refused bootstrap unless the plan has one: that is the first forecast for a Galera node.
 func (h *cutHosts) outcome(bootstraps bool) (o cutOutcome) {
 	a := h.analyse()
-	defer a.close()
-	c := a.result.Clusters[0]
+	defer a.Close()
+	c := a.Result.Clusters[0]
 	for _, n := range c.Nodes {
 		if n.Position.Index >= o.index && !n.Observed.Leftovers.HasData() {
 			o.index = n.Position.Index

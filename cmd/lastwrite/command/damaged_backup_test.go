@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 )
 
@@ -31,14 +31,14 @@ func TestDamageIsRestoredOnlyOnRequest(t *testing.T) {
 	for _, input := range []string{f.dir, f.path("2026-11-06")} {
 		for _, name := range []string{"restore", "plan"} {
 			status, output := f.run(nil, name, input, "-o", script)
-			assert.Equal(t, command.ExitFindings, status, output)
+			assert.Equal(t, invocation.ExitFindings, status, output)
 			assert.Regexp(t, `(?s)damaged pages in library/loans.ibd.*--choose 2026-11-06`, output)
 			assert.NoFileExists(t, script)
 		}
 	}
 
 	status, output := f.run(nil, "restore", f.dir, "--choose", "2026-11-06", "-o", script)
-	assert.Equal(t, command.ExitOK, status, output)
+	assert.Equal(t, invocation.ExitOK, status, output)
 	assert.Contains(t, output, "damaged pages")
 	assert.FileExists(t, script)
 }
@@ -48,10 +48,10 @@ func TestBundleOfBackupsSkipsDamage(t *testing.T) {
 	for _, level := range []string{"values", "strict"} {
 		bundle := filepath.Join(t.TempDir(), "ticket.tar.zst")
 		status, output := f.run(nil, "bundle", f.dir, "--redact", level, "-o", bundle)
-		require.Equal(t, command.ExitOK, status, output)
+		require.Equal(t, invocation.ExitOK, status, output)
 
 		status, output = f.run(nil, "verify", bundle)
-		assert.Equal(t, command.ExitFindings, status, output)
+		assert.Equal(t, invocation.ExitFindings, status, output)
 		assert.Regexp(t, `(?s)BAD +2026-11-06.*good +2026-11-05`, output)
 
 		_, output = f.run(nil, "analyze", bundle)
@@ -71,16 +71,16 @@ func TestDumpSkipsOnlyDamageThatItNeeds(t *testing.T) {
 		}
 
 		status, summary := dump("--table", "library.loans")
-		assert.Equal(t, command.ExitOK, status, summary)
+		assert.Equal(t, invocation.ExitOK, status, summary)
 		assert.Contains(t, summary, "the rows are from the older backup 2026-11-05")
 		assert.NotContains(t, summary, "LOST")
 
 		status, summary = dump("--table", "forum.notes")
-		assert.Equal(t, command.ExitOK, status, summary)
+		assert.Equal(t, invocation.ExitOK, status, summary)
 		assert.Contains(t, summary, "of 2026-11-06")
 
 		status, summary = dump("--table", "library.loans", "--choose", "2026-11-06")
-		assert.NotEqual(t, command.ExitOK, status, summary)
+		assert.NotEqual(t, invocation.ExitOK, status, summary)
 		assert.Contains(t, summary, "LOST in library.loans")
 	}
 }
@@ -93,7 +93,7 @@ func TestDumpReadsDamageIfNoBackupIsIntact(t *testing.T) {
 
 	for _, flags := range [][]string{nil, {"--until", "end"}} {
 		status, _, summary := raftRun(t, nil, append([]string{"dump", f.dir, "--table", "library.loans"}, flags...)...)
-		assert.NotEqual(t, command.ExitOK, status, summary)
+		assert.NotEqual(t, invocation.ExitOK, status, summary)
 		assert.Regexp(t, `LOST in library.loans.*page 4`, summary, "that is the damage of the newer backup")
 	}
 }
@@ -109,7 +109,7 @@ func TestUndoNamesTheDamagedBackupThatItSkips(t *testing.T) {
 	f.write("2026-12-28/shop/orders.ibd", table)
 
 	status, output := f.run(nil, "undo", f.dir, "--at", "0-1-30", "-o", filepath.Join(t.TempDir(), "undo"))
-	assert.Equal(t, command.ExitOK, status, output)
+	assert.Equal(t, invocation.ExitOK, status, output)
 	assert.Contains(t, output, "backup    2026-12-27")
 	assert.Contains(t, output, "The newer backup 2026-12-28 was not used")
 }

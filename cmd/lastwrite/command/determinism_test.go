@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -24,11 +25,11 @@ func TestSameBytesTwice(t *testing.T) {
 				c := fixtures.Open(t, family, name)
 				first := map[string][]byte{}
 				for range 2 {
-					a := analyseTest(t, []argument{{path: c.Dir}})
+					a := analyseTest(t, []invocation.Argument{{Path: c.Dir}})
 					for _, format := range formats {
 						var b bytes.Buffer
-						o := reportOptions{Color: "never", Verbose: true}
-						require.NoError(t, o.render(testEnv(t), &b, format, a.document))
+						o := invocation.ReportOptions{Color: "never", Verbose: true}
+						require.NoError(t, o.Render(testEnv(t), &b, format, a.Document))
 						if first[format] == nil {
 							first[format] = b.Bytes()
 							continue

@@ -23,6 +23,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
 	"github.com/lastwrite/lastwrite/report"
@@ -216,10 +217,10 @@ func TestLimitOfTheMachineIsNoDamage(t *testing.T) {
 	f := unpackFolder(t)
 	f.write("full.xb.gz", f.gzipped(f.stream("full")))
 	var stdout bytes.Buffer
-	env := command.System()
+	env := invocation.System()
 	env.Stdout = &stdout
 	env.TempDir = f.path("absent")
-	assert.Equal(t, command.ExitIncomplete, command.Main([]string{"verify", "-o", "json", f.dir}, env))
+	assert.Equal(t, invocation.ExitIncomplete, command.Main([]string{"verify", "-o", "json", f.dir}, env))
 	var v verify.Result
 	require.NoError(t, json.Unmarshal(stdout.Bytes(), &v))
 	assert.False(t, v.Restorable)
@@ -274,7 +275,7 @@ func TestDefectsOfABackupReachEveryCommand(t *testing.T) {
 	require.NoError(t, os.Truncate(filepath.Join(dir, "ib_logfile0"), 500_000))
 	for _, args := range [][]string{{"rank", dir}, {"dump", dir}} {
 		status, _, stderr := raftRun(t, nil, args...)
-		assert.Equal(t, command.ExitIncomplete, status, args)
+		assert.Equal(t, invocation.ExitIncomplete, status, args)
 		assert.Contains(t, stderr, "ib_logfile0", args)
 	}
 }

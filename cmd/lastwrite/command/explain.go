@@ -12,12 +12,13 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/docs/findings"
 )
 
 type explainOptions struct{ Color string }
 
-func newExplain(env Env) *cobra.Command {
+func newExplain(env invocation.Env) *cobra.Command {
 	o := &explainOptions{}
 	cmd := &cobra.Command{
 		Use:   "explain [ID...|MESSAGE|LOGFILE]",
@@ -36,32 +37,34 @@ Pages are formatted on a terminal, and printed as Markdown otherwise.`,
 			return completeIDs(given), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := checkColor(o.Color); err != nil {
+			if err := invocation.CheckColor(o.Color); err != nil {
 				return err
 			}
 			if len(args) == 1 && isLog(env, args[0]) {
 				return explainLog(cmd.Context(), env, args[0], o.Color)
 			}
 			text, err := explain(env, args, o.page(env))
-			return cmp.Or(err, pagedText(env, text))
+			return cmp.Or(err, invocation.PagedText(env, text))
 		},
 	}
-	cmd.Flags().StringVar(&o.Color, "color", "auto", colorUsage)
+	cmd.Flags().StringVar(&o.Color, "color", "auto", invocation.ColorUsage)
 	return cmd
 }
 
 // page returns how a page is shown.
-func (o *explainOptions) page(env Env) func(markdown string) string {
+func (o *explainOptions) page(env invocation.Env) func(markdown string) string {
 	width, terminal := env.Terminal(env.Stdout)
-	color := colored(env, env.Stdout, o.Color)
+	color := invocation.Colored(env, env.Stdout, o.Color)
 	if !terminal && !color {
 		return func(markdown string) string { return markdown }
 	}
-	return func(markdown string) string { return renderPage(markdown, min(cmp.Or(width, pageWidth), 100), color) }
+	return func(markdown string) string {
+		return renderPage(markdown, min(cmp.Or(width, invocation.PageWidth), 100), color)
+	}
 }
 
 // explain returns what is printed for the arguments.
-func explain(env Env, args []string, page func(string) string) (string, error) {
+func explain(env invocation.Env, args []string, page func(string) string) (string, error) {
 	if len(args) == 0 {
 		return catalogTable(env, findings.IDs()), nil
 	}
@@ -69,7 +72,7 @@ func explain(env Env, args []string, page func(string) string) (string, error) {
 		message := strings.Join(args, " ")
 		markdown, ok := explainMessage(message)
 		if !ok {
-			return "", usage("no page explains %q; pass the complete line, or the entire log: lastwrite explain FILE\nto list all findings: "+
+			return "", invocation.Usage("no page explains %q; pass the complete line, or the entire log: lastwrite explain FILE\nto list all findings: "+
 				"lastwrite explain", message)
 		}
 		return page(markdown), nil
@@ -79,7 +82,7 @@ func explain(env Env, args []string, page func(string) string) (string, error) {
 		id := strings.ToUpper(arg)
 		markdown, ok := findings.Page(id)
 		if !ok {
-			return "", usage("unknown finding %s; the closest are %s\nto list all findings: lastwrite explain", arg, strings.Join(nearestIDs(id), ", "))
+			return "", invocation.Usage("unknown finding %s; the closest are %s\nto list all findings: lastwrite explain", arg, strings.Join(nearestIDs(id), ", "))
 		}
 		pages = append(pages, page(linksAsCommands(findings.ForOperators(markdown), "findings")))
 	}
@@ -90,12 +93,12 @@ func explain(env Env, args []string, page func(string) string) (string, error) {
 var anID = regexp.MustCompile(`(?i)^LW[A-Z]?-?[0-9]+$`)
 
 // catalogTable lists findings with severity and title.
-func catalogTable(env Env, ids []string) string {
+func catalogTable(env invocation.Env, ids []string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%-6s  %-8s  %s\n", "ID", "SEVERITY", "TITLE")
 	for _, id := range ids {
 		e, _ := catalog.Get(id) // every page has an entry
-		b.WriteString(foldedFor(env, fmt.Sprintf("%-6s  %-8s  ", id, e.Severity), e.Title))
+		b.WriteString(invocation.FoldedFor(env, fmt.Sprintf("%-6s  %-8s  ", id, e.Severity), e.Title))
 	}
 	return b.String()
 }

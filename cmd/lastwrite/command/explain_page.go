@@ -15,6 +15,7 @@ import (
 	"github.com/yuin/goldmark/util"
 
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 )
 
 // renderPage turns the Markdown of the project's own pages into text for a
@@ -56,9 +57,6 @@ const (
 )
 
 const blockIndent = "    "
-
-// pageWidth is the width of pages where no terminal tells another.
-const pageWidth = 80
 
 // blocks writes the children of a node. prefix precedes the first, and the others are indented as far.
 func (p *pageText) blocks(parent ast.Node, prefix string) {
@@ -137,7 +135,7 @@ func (p *pageText) paint(s, style string) string {
 }
 
 func (p *pageText) paragraph(prefix, text string) {
-	p.text.WriteString(wrapHanging(p.width, prefix, len(prefix), strings.Fields(text)))
+	p.text.WriteString(invocation.WrapHanging(p.width, prefix, len(prefix), strings.Fields(text)))
 }
 
 // inline returns the text of a node's children. Code keeps its backquotes where color cannot mark it.
@@ -207,7 +205,7 @@ func (p *pageText) records(header ast.Node) {
 				p.paragraph("- ", cell)
 			} else if cell != "" {
 				words := strings.Fields(titles[i] + ": " + cell)
-				p.text.WriteString(wrapHanging(p.width, blockIndent, len(blockIndent)+2, words))
+				p.text.WriteString(invocation.WrapHanging(p.width, blockIndent, len(blockIndent)+2, words))
 			}
 		}
 	}

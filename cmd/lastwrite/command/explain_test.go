@@ -15,13 +15,14 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/docs/findings"
 )
 
 // explain runs the command on a terminal of the given width; 0 is no terminal.
 func explain(width int, args ...string) (stdout, stderr string, status int) {
 	var out, complaints bytes.Buffer
-	status = command.Main(append([]string{"explain"}, args...), command.Env{
+	status = command.Main(append([]string{"explain"}, args...), invocation.Env{
 		Stdout: &out, Stderr: &complaints, Getenv: func(string) string { return "" },
 		Terminal: func(io.Writer) (int, bool) { return width, width > 0 },
 	})
@@ -30,7 +31,7 @@ func explain(width int, args ...string) (stdout, stderr string, status int) {
 
 func TestExplainLists(t *testing.T) {
 	stdout, _, status := explain(0)
-	assert.Equal(t, command.ExitOK, status)
+	assert.Equal(t, invocation.ExitOK, status)
 	lines := strings.Split(strings.TrimSpace(stdout), "\n")
 	require.Len(t, lines, len(catalog.All())+1)
 	for i, e := range catalog.All() {
@@ -43,7 +44,7 @@ func TestExplainPage(t *testing.T) {
 	page, ok := findings.Page("LWC013")
 	require.True(t, ok)
 	stdout, _, status := explain(0, "lwc013")
-	assert.Equal(t, command.ExitOK, status)
+	assert.Equal(t, invocation.ExitOK, status)
 	assert.Equal(t, findings.ForOperators(page), stdout, "plain Markdown where there is no terminal")
 
 	stdout, _, _ = explain(0, "LWC013", "LWC014")
@@ -54,7 +55,7 @@ func TestExplainPage(t *testing.T) {
 func TestExplainOnTerminal(t *testing.T) {
 	for _, id := range findings.IDs() {
 		stdout, _, status := explain(72, "--color", "never", id)
-		assert.Equal(t, command.ExitOK, status)
+		assert.Equal(t, invocation.ExitOK, status)
 		assert.NotContains(t, stdout, "\x1b")
 		assert.NotContains(t, stdout, "##")
 		assert.NotContains(t, stdout, "```")
@@ -72,7 +73,7 @@ func TestExplainOnTerminal(t *testing.T) {
 
 func TestExplainMessage(t *testing.T) {
 	stdout, _, status := explain(0, "past last snapshot")
-	assert.Equal(t, command.ExitOK, status)
+	assert.Equal(t, invocation.ExitOK, status)
 	assert.Contains(t, stdout, "# Entries are missing between the newest snapshot and the log\n")
 	assert.Contains(t, stdout, "\n**Next:** Do not delete the file that the message names")
 	assert.Contains(t, stdout, "\nMore: `lastwrite explain LWC011`\n")
@@ -91,7 +92,7 @@ func TestExplainOtherMessages(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			stdout, stderr, status := explain(0, tt.line)
-			assert.Equal(t, command.ExitOK, status, stderr)
+			assert.Equal(t, invocation.ExitOK, status, stderr)
 			assert.Contains(t, stdout, tt.want)
 		})
 	}
@@ -107,7 +108,7 @@ func TestExplainRotatedLog(t *testing.T) {
 	require.NoError(t, z.Close())
 	require.NoError(t, os.WriteFile(file, b.Bytes(), 0o600))
 	stdout, stderr, status := explain(0, file)
-	assert.Equal(t, command.ExitOK, status, stderr)
+	assert.Equal(t, invocation.ExitOK, status, stderr)
 	assert.Contains(t, stdout, "The bootstrap was refused")
 }
 
@@ -125,7 +126,7 @@ func TestExplainRefuses(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			stdout, stderr, status := explain(0, tt.args...)
-			assert.Equal(t, command.ExitUsage, status)
+			assert.Equal(t, invocation.ExitUsage, status)
 			assert.Empty(t, stdout)
 			assert.Contains(t, stderr, tt.want)
 		})
@@ -134,11 +135,11 @@ func TestExplainRefuses(t *testing.T) {
 
 func TestExplainCompletes(t *testing.T) {
 	var out bytes.Buffer
-	status := command.Main([]string{"__complete", "explain", "LWC001", ""}, command.Env{
+	status := command.Main([]string{"__complete", "explain", "LWC001", ""}, invocation.Env{
 		Stdout: &out, Stderr: io.Discard, Getenv: func(string) string { return "" },
 		Terminal: func(io.Writer) (int, bool) { return 0, false },
 	})
-	assert.Equal(t, command.ExitOK, status)
+	assert.Equal(t, invocation.ExitOK, status)
 	assert.Contains(t, out.String(), "LWC002\tA metadata file cannot be decoded\n")
 	assert.NotContains(t, out.String(), "LWC001")
 	assert.Contains(t, out.String(), ":4\n", "no file names")

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/sqltables"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
@@ -31,7 +32,7 @@ func raftRun(t testing.TB, inputs []string, args ...string) (status int, stdout,
 		before[i] = raftDigest(t, dir)
 	}
 	var out, errs bytes.Buffer
-	status = command.Main(args, command.Env{
+	status = command.Main(args, invocation.Env{
 		Stdout: &out, Stderr: &errs, TempDir: t.TempDir(),
 		Getenv:   func(string) string { return "" },
 		Terminal: func(io.Writer) (int, bool) { return 0, false },

@@ -11,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -20,12 +21,12 @@ func TestFallbacksRunAfterAFailedJointStart(t *testing.T) {
 	t.Parallel()
 	sh := pasteShells(t)[0]
 	nodes := fixtures.Open(t, "galera", "all-killed-under-load").Nodes
-	a := analyseTest(t, lists.Map(nodes, func(n fixtures.Node) argument { return argument{name: n.Name, path: n.Path} }))
-	fallbacks := a.result.Clusters[0].Plans[0].Procedure.Fallbacks
+	a := analyseTest(t, lists.Map(nodes, func(n fixtures.Node) invocation.Argument { return invocation.Argument{Name: n.Name, Path: n.Path} }))
+	fallbacks := a.Result.Clusters[0].Plans[0].Procedure.Fallbacks
 	require.Len(t, fallbacks, 2)
 
 	for _, p := range fallbacks {
-		for _, n := range a.nodes() {
+		for _, n := range a.Nodes() {
 			steps := lists.Where(p.Commands, func(c analyze.Command) bool { return c.On(n.Name) && (c.Changes || c.LetsServerWrite()) })
 			h := newPasteHost(t, sh, t.TempDir(), n, steps[0].Work.Sites[0])
 			h.assertRefusesOtherPositions(steps[0])

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -64,7 +65,7 @@ func TestPrefixesSeparateNodes(t *testing.T) {
 		enterFiles(t, map[string]string{"text": fmt.Sprintf(prefix, 1) + recoveredLine(12) + fmt.Sprintf(prefix, 2) + recoveredLine(11)})
 		c := onlyClusterOf(t, "text")
 		assert.Len(t, c.Nodes, 2, prefix)
-		assert.Contains(t, lists.Map(c.Nodes, nodeName), first, prefix)
+		assert.Contains(t, lists.Map(c.Nodes, invocation.NodeName), first, prefix)
 	}
 }
 
@@ -81,7 +82,7 @@ func TestBareSeqnosGetOneRequest(t *testing.T) {
 func TestPlanOffersNothingThatItRefuses(t *testing.T) {
 	enterFiles(t, map[string]string{"t/db1/grastate.dat": crashedState, "t/db2/grastate.dat": crashedState})
 	screen, status := typeLine(t, testEnv(t), "plan t -o recover.sh")
-	assert.Equal(t, ExitUsage, status)
+	assert.Equal(t, invocation.ExitUsage, status)
 	assert.NotContains(t, screen, "--plan")
 	assert.Contains(t, screen, "lastwrite collect")
 }

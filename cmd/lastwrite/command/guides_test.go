@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -51,7 +52,7 @@ func assertTerminalShows(t *testing.T, arguments, excerpt string) {
 	env.Stdout = &screen
 	env.Terminal = func(w io.Writer) (int, bool) { return 80, w == &screen }
 	status := Main(append(strings.Fields(arguments), "--color=never", "--no-pager"), env)
-	require.Contains(t, []int{ExitOK, ExitFindings, ExitIncomplete}, status)
+	require.Contains(t, []int{invocation.ExitOK, invocation.ExitFindings, invocation.ExitIncomplete}, status)
 
 	rest := screen.String()
 	for part := range strings.SplitSeq(excerpt, "[...]\n") {

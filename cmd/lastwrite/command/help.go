@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/docs"
 	"github.com/lastwrite/lastwrite/docs/recovery"
 )
@@ -18,7 +19,7 @@ const (
 )
 
 // newHelp is the command that cobra would make, with topics beside commands.
-func newHelp(env Env) *cobra.Command {
+func newHelp(env invocation.Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "help [COMMAND | recovery [FAMILY] | manual [PAGE]]",
 		Short: "Show help for a command, the recovery guide, or the manual",
@@ -32,7 +33,7 @@ guide for a family or a product. help manual lists the other pages.`,
   lastwrite help manual limits`,
 		ValidArgsFunction: completeHelp,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			switch firstWord(args) {
+			switch invocation.FirstWord(args) {
 			case recoveryTopic:
 				return showRecovery(env, args[1:])
 			case manualTopic:
@@ -55,49 +56,49 @@ var pagesByTopic = map[string]string{
 }
 
 // showTopic prints the page of the manual, or the guide of the family, that a word names.
-func showTopic(env Env, word string) error {
+func showTopic(env invocation.Env, word string) error {
 	for _, name := range []string{word, pagesByTopic[word], word + "s", strings.TrimSuffix(word, "s")} {
 		if slices.Contains(docs.Names(), name) {
 			return showManual(env, name)
 		}
 	}
-	if slices.Contains(recovery.Families(), familyOf(word)) {
+	if slices.Contains(recovery.Families(), invocation.FamilyOf(word)) {
 		return showRecovery(env, []string{word})
 	}
 	if commandsByIntent[word] == "help "+recoveryTopic {
 		return showRecovery(env, nil)
 	}
-	return usage("unknown command or topic %q; see: lastwrite help", word)
+	return invocation.Usage("unknown command or topic %q; see: lastwrite help", word)
 }
 
 // showRecovery prints the walk-through of a family.
-func showRecovery(env Env, args []string) error {
+func showRecovery(env invocation.Env, args []string) error {
 	if len(args) > 1 {
-		return usage("choose one family: lastwrite help recovery %s", args[0])
+		return invocation.Usage("choose one family: lastwrite help recovery %s", args[0])
 	}
-	if page := pagesByTopic[firstWord(args)]; page == "containers" {
+	if page := pagesByTopic[invocation.FirstWord(args)]; page == "containers" {
 		return showManual(env, page)
 	}
-	family := familyOf(firstWord(args))
+	family := invocation.FamilyOf(invocation.FirstWord(args))
 	page, ok := recovery.Page(family)
 	if !ok {
-		return usage("no recovery guide for %q; available: %s. Run: lastwrite help recovery FAMILY", args[0], strings.Join(recovery.Families(), ", "))
+		return invocation.Usage("no recovery guide for %q; available: %s. Run: lastwrite help recovery FAMILY", args[0], strings.Join(recovery.Families(), ", "))
 	}
 	return showPage(env, linksAsCommands(page, "recovery"))
 }
 
 // showManual prints a page of the manual, or its table of contents for "".
-func showManual(env Env, name string) error {
+func showManual(env invocation.Env, name string) error {
 	page, ok := docs.Page(cmp.Or(name, docs.Contents))
 	if !ok {
-		return usage("the manual has no page %q; available: %s", name, oneOf(docs.Names()))
+		return invocation.Usage("the manual has no page %q; available: %s", name, invocation.OneOf(docs.Names()))
 	}
 	return showPage(env, linksAsCommands(page, "."))
 }
 
-func showPage(env Env, markdown string) error {
+func showPage(env invocation.Env, markdown string) error {
 	width, _ := env.Terminal(env.Stdout)
-	return pagedText(env, renderPage(markdown, min(cmp.Or(width, pageWidth), pageWidth), colored(env, env.Stdout, "auto")))
+	return invocation.PagedText(env, renderPage(markdown, min(cmp.Or(width, invocation.PageWidth), invocation.PageWidth), invocation.Colored(env, env.Stdout, "auto")))
 }
 
 // completeHelp offers commands, then topics, then families.
@@ -114,7 +115,7 @@ func completeHelp(cmd *cobra.Command, args []string, _ string) ([]cobra.Completi
 			cobra.CompletionWithDesc(manualTopic, "The pages of the manual"))
 		out = append(out, "tutorial", "kubernetes", "restore-backup", "get-rows-back", "verify-nightly")
 	case len(args) == 1 && args[0] == recoveryTopic:
-		out = familyCompletions()
+		out = invocation.FamilyCompletions()
 	case len(args) == 1 && args[0] == manualTopic:
 		out = docs.Names()
 	}

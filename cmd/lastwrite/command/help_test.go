@@ -15,6 +15,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/docs"
 	"github.com/lastwrite/lastwrite/docs/recovery"
 )
@@ -22,7 +23,7 @@ import (
 // run runs a command line on a terminal of the given width; 0 is no terminal.
 func run(width int, args ...string) (stdout, stderr string, status int) {
 	var out, complaints bytes.Buffer
-	status = command.Main(args, command.Env{
+	status = command.Main(args, invocation.Env{
 		Stdout: &out, Stderr: &complaints, Getenv: func(string) string { return "" },
 		Terminal: func(io.Writer) (int, bool) { return width, width > 0 },
 	})
@@ -33,7 +34,7 @@ func TestHelpRecoveryFits(t *testing.T) {
 	for _, family := range append(recovery.Families(), "") {
 		args := strings.Fields("help recovery " + family)
 		stdout, stderr, status := run(0, args...)
-		assert.Equal(t, command.ExitOK, status, family)
+		assert.Equal(t, invocation.ExitOK, status, family)
 		assert.Empty(t, stderr, family)
 		assert.NotContains(t, stdout, "\x1b", family)
 		assert.NotContains(t, stdout, "##", family)
@@ -43,7 +44,7 @@ func TestHelpRecoveryFits(t *testing.T) {
 		wide, _, _ := run(200, args...)
 		assert.Contains(t, wide, "\x1b[1;36mRecover ", family)
 		narrow, _, status := run(40, args...)
-		assert.Equal(t, command.ExitOK, status, family)
+		assert.Equal(t, invocation.ExitOK, status, family)
 		for line := range strings.Lines(strip(narrow)) {
 			if !strings.HasPrefix(line, "    ") { // commands are not broken
 				line = strings.TrimLeft(strings.TrimSuffix(line, "\n"), " -")
@@ -59,7 +60,7 @@ func TestHelpOpensEveryLink(t *testing.T) {
 	queue := []string{"help manual", "explain LWG015"}
 	for i := 0; i < len(queue); i++ {
 		stdout, stderr, status := run(0, strings.Fields(queue[i])...)
-		require.Equal(t, command.ExitOK, status, stderr)
+		require.Equal(t, invocation.ExitOK, status, stderr)
 		assert.NotRegexp(t, `\([\w./-]+\.md(#[\w-]+)?\)`, stdout, queue[i])
 		for _, m := range reference.FindAllStringSubmatch(strings.Join(strings.Fields(stdout), " "), -1) {
 			if !slices.Contains(queue, m[1]) {
@@ -80,16 +81,16 @@ func TestHelpOpensEveryLink(t *testing.T) {
 func TestEveryPageOpens(t *testing.T) {
 	for _, topic := range docs.Names() {
 		page, _, status := run(0, "help", "manual", topic)
-		assert.Equal(t, command.ExitOK, status, topic)
+		assert.Equal(t, invocation.ExitOK, status, topic)
 
 		// Without "manual", the name opens the same page, or the help of a command with that name.
 		short, _, status := run(0, "help", topic)
-		assert.Equal(t, command.ExitOK, status, topic)
+		assert.Equal(t, invocation.ExitOK, status, topic)
 		assert.True(t, short == page || strings.Contains(short, "Usage:\n  lastwrite "+topic), topic)
 	}
 	for _, line := range []string{"help backup", "help report", "help mariadb", "help incus", "help manual README"} {
 		_, stderr, status := run(0, strings.Fields(line)...)
-		assert.Equal(t, command.ExitOK, status, stderr)
+		assert.Equal(t, invocation.ExitOK, status, stderr)
 	}
 }
 
@@ -107,14 +108,14 @@ func TestEveryFamilyHasAWalkThrough(t *testing.T) {
 
 func TestHelp(t *testing.T) {
 	stdout, _, status := run(0, "help", "analyze")
-	assert.Equal(t, command.ExitOK, status)
+	assert.Equal(t, invocation.ExitOK, status)
 	assert.Contains(t, stdout, "--fail-on")
 	assert.Contains(t, stdout, "--help")
 	stdout, _, status = run(0, "help")
-	assert.Equal(t, command.ExitOK, status)
+	assert.Equal(t, invocation.ExitOK, status)
 	assert.Contains(t, stdout, "help recovery galera")
 	upper, _, status := run(0, "help", "recovery", "Galera")
-	assert.Equal(t, command.ExitOK, status)
+	assert.Equal(t, invocation.ExitOK, status)
 	assert.Contains(t, upper, "Recover a Galera cluster")
 
 	tests := []struct{ args, want string }{
@@ -125,7 +126,7 @@ func TestHelp(t *testing.T) {
 	}
 	for _, tt := range tests {
 		stdout, stderr, status := run(0, strings.Fields(tt.args)...)
-		assert.Equal(t, command.ExitUsage, status, tt.args)
+		assert.Equal(t, invocation.ExitUsage, status, tt.args)
 		assert.Empty(t, stdout, tt.args)
 		assert.Contains(t, stderr, tt.want, tt.args)
 	}
@@ -134,10 +135,10 @@ func TestHelp(t *testing.T) {
 // TestHelpFits: help is read on terminals of 80 columns, and has an example of
 // every command that takes arguments.
 func TestHelpFits(t *testing.T) {
-	root := command.Root(command.Env{Stdout: io.Discard, Stderr: io.Discard, Getenv: func(string) string { return "" }})
+	root := command.Root(invocation.Env{Stdout: io.Discard, Stderr: io.Discard, Getenv: func(string) string { return "" }})
 	for _, c := range root.Commands() {
 		stdout, stderr, status := run(0, "help", c.Name())
-		assert.Equal(t, command.ExitOK, status, c.Name())
+		assert.Equal(t, invocation.ExitOK, status, c.Name())
 		assert.Empty(t, stderr, c.Name())
 		for line := range strings.Lines(stdout) {
 			assert.LessOrEqual(t, len([]rune(strings.TrimSuffix(line, "\n"))), 80, "%s: %s", c.Name(), line)
@@ -207,7 +208,7 @@ func parses(line string, whole bool) error {
 		}
 		args = append(args, strings.Trim(w, `"'`))
 	}
-	root := command.Root(command.Env{Stdout: io.Discard, Stderr: io.Discard, Getenv: func(string) string { return "" }})
+	root := command.Root(invocation.Env{Stdout: io.Discard, Stderr: io.Discard, Getenv: func(string) string { return "" }})
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	cmd, rest, err := root.Find(args)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	manticoreondisk "github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -32,19 +33,19 @@ func TestPartsOfAServer(t *testing.T) {
 	require.NoError(t, os.Symlink("/disk2/t", at("var/lib/mysql/t")))
 	env := testEnv(t)
 	env.Root = root
-	run := func(path string) *analysis {
-		a, err := analyse(t.Context(), env, []argument{{"n1", path}}, &inputOptions{Quiet: true, LiveOK: true, NoProgress: true})
+	run := func(path string) *invocation.Analysis {
+		a, err := invocation.Analyse(t.Context(), env, []invocation.Argument{{Name: "n1", Path: path}}, &invocation.InputOptions{Quiet: true, LiveOK: true, NoProgress: true})
 		require.NoError(t, err)
-		t.Cleanup(a.close)
+		t.Cleanup(a.Close)
 		return a
 	}
-	whole := analyseTest(t, []argument{{"n1", node}}).result.Clusters[0].Nodes[0]
+	whole := analyseTest(t, []invocation.Argument{{Name: "n1", Path: node}}).Result.Clusters[0].Nodes[0]
 
 	a := run(at("var/lib/mysql"))
-	got := a.result.Clusters[0].Nodes[0]
+	got := a.Result.Clusters[0].Nodes[0]
 	assert.Equal(t, whole.Position, got.Position)
 	assert.False(t, got.Gaps)
-	b, err := a.bundle(string(report.RedactNone), a.document.Redactor(report.RedactNone))
+	b, err := a.Bundle(string(report.RedactNone), a.Document.Redactor(report.RedactNone))
 	require.NoError(t, err)
 	var files []string
 	for _, f := range b.Manifest.Inputs[0].Files {
@@ -55,15 +56,15 @@ func TestPartsOfAServer(t *testing.T) {
 
 	fixtures.CopyTo(t, at("backup/n1"), at("srv"))
 	require.NoError(t, os.Rename(at("var/lib/mysql"), at("backup/mysql")))
-	got = run(at("backup/mysql")).result.Clusters[0].Nodes[0]
+	got = run(at("backup/mysql")).Result.Clusters[0].Nodes[0]
 	assert.True(t, got.Gaps, "a copy does not get the redo log of the server that runs here")
 	assert.NotEqual(t, analyze.Exact, got.Position.Bound)
 
 	require.NoError(t, os.Rename(at("backup/mysql"), at("var/lib/mysql")))
 	require.NoError(t, os.RemoveAll(at("srv/redo")))
 	a = run(at("var/lib/mysql"))
-	assert.Equal(t, analyze.Wait, a.document.Clusters[0].Answer.Kind)
-	assert.True(t, slices.ContainsFunc(a.document.Clusters[0].Findings, func(f analyze.Finding) bool { return f.ID == "LWG068" && strings.Contains(f.Detail, "/srv/redo") }))
+	assert.Equal(t, analyze.Wait, a.Document.Clusters[0].Answer.Kind)
+	assert.True(t, slices.ContainsFunc(a.Document.Clusters[0].Findings, func(f analyze.Finding) bool { return f.ID == "LWG068" && strings.Contains(f.Detail, "/srv/redo") }))
 }
 
 // TestPartsOfAManticoreServer: on its host the data directory gives the answer of a copy of the whole host.
@@ -72,10 +73,10 @@ func TestPartsOfAManticoreServer(t *testing.T) {
 		env := testEnv(t)
 		env.Root = t.TempDir()
 		fixtures.CopyTo(t, env.Root, n.Path)
-		a, err := analyse(t.Context(), env, []argument{{n.Name, filepath.Join(env.Root, "var/lib/manticore")}}, &inputOptions{Quiet: true, LiveOK: true})
+		a, err := invocation.Analyse(t.Context(), env, []invocation.Argument{{Name: n.Name, Path: filepath.Join(env.Root, "var/lib/manticore")}}, &invocation.InputOptions{Quiet: true, LiveOK: true})
 		require.NoError(t, err)
-		t.Cleanup(a.close)
-		got, want := a.result.Clusters[0], analyseTest(t, []argument{{n.Name, n.Path}}).result.Clusters[0]
+		t.Cleanup(a.Close)
+		got, want := a.Result.Clusters[0], analyseTest(t, []invocation.Argument{{Name: n.Name, Path: n.Path}}).Result.Clusters[0]
 		assert.Equal(t, want.Nodes[0].Position, got.Nodes[0].Position)
 		assert.NotNil(t, got.Nodes[0].Facts.(*manticoreondisk.Facts).SharedMemory)
 		assert.Equal(t, want.Verdict, got.Verdict)
@@ -88,9 +89,9 @@ func TestLinkAlone(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.MkdirAll(filepath.Join(dir, "var/lib"), 0o755))
 	require.NoError(t, os.Symlink("/data/mysql", filepath.Join(dir, "var/lib/mysql")))
-	a := analyseTest(t, []argument{{"n1", dir}})
-	require.NotEmpty(t, a.document.Notes)
-	assert.True(t, slices.ContainsFunc(a.document.Notes, func(n report.Note) bool {
+	a := analyseTest(t, []invocation.Argument{{Name: "n1", Path: dir}})
+	require.NotEmpty(t, a.Document.Notes)
+	assert.True(t, slices.ContainsFunc(a.Document.Notes, func(n report.Note) bool {
 		return strings.Contains(n.Text, "var/lib/mysql is a symlink to /data/mysql, which was not copied: pass that directory")
 	}))
 }

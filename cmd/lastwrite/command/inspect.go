@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/feature/inspect"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -26,7 +27,7 @@ type inspectOptions struct {
 	LiveOK bool
 }
 
-func newInspect(env Env) *cobra.Command {
+func newInspect(env invocation.Env) *cobra.Command {
 	o := &inspectOptions{}
 	cmd := &cobra.Command{
 		Use:   "inspect PATH",
@@ -58,10 +59,10 @@ The exit status is 1 if anything is damaged.`,
   lastwrite inspect ticket.tar.zst
   lastwrite inspect n1/open-1 --hex --limit 3
   lastwrite inspect backup/node1/galera.cache --limit 20`,
-		Args: exactly(1, "one path"),
+		Args: invocation.Exactly(1, "one path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if o.Limit < 0 {
-				return usage("--limit %d: must not be negative", o.Limit)
+				return invocation.Usage("--limit %d: must not be negative", o.Limit)
 			}
 			return inspectPath(cmd.Context(), env, args[0], o)
 		},
@@ -72,7 +73,7 @@ The exit status is 1 if anything is damaged.`,
 	return cmd
 }
 
-func inspectPath(ctx context.Context, env Env, arg string, o *inspectOptions) error {
+func inspectPath(ctx context.Context, env invocation.Env, arg string, o *inspectOptions) error {
 	info, err := os.Stat(arg)
 	regular := err == nil && info.Mode().IsRegular()
 	if regular && inspect.Known(filepath.Base(arg)) {
@@ -83,95 +84,95 @@ func inspectPath(ctx context.Context, env Env, arg string, o *inspectOptions) er
 	} else if len(stored) > 0 {
 		return inspectBundle(ctx, env, stored, o)
 	}
-	tree, err := source.Open(ctx, arg, source.Options{TempDir: env.TempDir, LiveOK: o.LiveOK, Processes: env.processes, Meter: env.meter})
+	tree, err := source.Open(ctx, arg, source.Options{TempDir: env.TempDir, LiveOK: o.LiveOK, Processes: env.Processes, Meter: env.Meter})
 	var notArchive *source.NotArchiveError
 	var unusable *source.InputError
 	var incomplete *source.IncompleteError
 	switch {
 	case errors.As(err, &notArchive) && notArchive.Advice != "":
-		return &exit{ExitUsage, err}
+		return &invocation.Exit{Status: invocation.ExitUsage, Err: err}
 	case regular && (errors.As(err, &notArchive) || errors.As(err, &unusable) && unusable.Problem == source.Empty):
 		return inspectOne(ctx, env, arg, o)
 	case tree == nil:
-		return &exit{ExitUsage, err}
+		return &invocation.Exit{Status: invocation.ExitUsage, Err: err}
 	}
 	defer tree.Close()
 	if o.Hex {
-		return usage("--hex prints one file, and %s is not a file", arg)
+		return invocation.Usage("--hex prints one file, and %s is not a file", arg)
 	}
 	if err := tree.RefuseLive("."); err != nil {
-		return &exit{ExitUsage, err}
+		return &invocation.Exit{Status: invocation.ExitUsage, Err: err}
 	}
 	damaged, listErr := listTree(ctx, env, tree)
 	if listErr != nil {
 		return listErr
 	}
-	if err := requireUnchanged(ctx, pathlist.FromTree(tree)); err != nil {
+	if err := invocation.RequireUnchanged(ctx, pathlist.FromTree(tree)); err != nil {
 		return err
 	}
 	switch {
 	case errors.As(err, &incomplete):
-		return &exit{ExitIncomplete, err}
+		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
 	case damaged:
-		return &exit{ExitFindings, nil}
+		return &invocation.Exit{Status: invocation.ExitFindings, Err: nil}
 	}
 	return nil
 }
 
 // inspectOne decodes one regular file. It is opened from its directory, by the
 // same careful means as all other input.
-func inspectOne(ctx context.Context, env Env, arg string, o *inspectOptions) error {
+func inspectOne(ctx context.Context, env invocation.Env, arg string, o *inspectOptions) error {
 	real, err := filepath.EvalSymlinks(arg)
 	if err != nil {
-		return &exit{ExitUsage, err}
+		return &invocation.Exit{Status: invocation.ExitUsage, Err: err}
 	}
 	tree, err := source.Open(ctx, filepath.Dir(real), source.Options{TempDir: env.TempDir, LiveOK: true, KeepCompressed: true})
 	if err != nil {
-		return &exit{ExitUsage, err}
+		return &invocation.Exit{Status: invocation.ExitUsage, Err: err}
 	}
 	defer tree.Close()
 	f, err := inspect.Open(tree.FS(), filepath.Base(real), filepath.Base(arg))
 	if err != nil {
-		return &exit{ExitUsage, fmt.Errorf("%s: %w", arg, err)}
+		return &invocation.Exit{Status: invocation.ExitUsage, Err: fmt.Errorf("%s: %w", arg, err)}
 	}
 	defer f.Close()
 	r, err := inspect.Read(f, inspect.Options{Limit: o.Limit})
 	if err != nil {
-		return &exit{ExitIncomplete, fmt.Errorf("%s: %w", arg, err)}
+		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("%s: %w", arg, err)}
 	}
 	if r == nil {
-		return &exit{ExitIncomplete, fmt.Errorf("%s: neither its name nor its content matches a supported file type", arg)}
+		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("%s: neither its name nor its content matches a supported file type", arg)}
 	}
 	// What is shown is shown only after it is known that nothing moved.
 	var out bytes.Buffer
-	p := printer{&out}
+	p := invocation.Printer{Writer: &out}
 	if o.Hex {
-		err = p.hex(f, r)
+		err = hex(p, f, r)
 	} else {
-		p.file(f, r)
+		file(p, f, r)
 	}
 	if err != nil {
 		return err
 	}
-	if err := requireUnchanged(ctx, pathlist.FromTree(tree)); err != nil {
+	if err := invocation.RequireUnchanged(ctx, pathlist.FromTree(tree)); err != nil {
 		return err
 	}
 	if _, err := out.WriteTo(env.Stdout); err != nil {
 		return err
 	}
 	if len(r.Damage) > 0 {
-		return &exit{ExitFindings, nil}
+		return &invocation.Exit{Status: invocation.ExitFindings, Err: nil}
 	}
 	return nil
 }
 
 // listTree lists the node directories of a tree, or its root if there is none.
-func listTree(ctx context.Context, env Env, tree *source.Tree) (damaged bool, err error) {
+func listTree(ctx context.Context, env invocation.Env, tree *source.Tree) (damaged bool, err error) {
 	var dirs []string
 	for _, system := range systems.All() {
 		found, err := system.Find(tree.FS())
 		if err != nil {
-			return false, &exit{ExitIncomplete, err}
+			return false, &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
 		}
 		for _, c := range found {
 			if dir := path.Join(c.Dir, c.Data); !slices.Contains(dirs, dir) {
@@ -182,15 +183,15 @@ func listTree(ctx context.Context, env Env, tree *source.Tree) (damaged bool, er
 	if len(dirs) == 0 {
 		dirs = []string{"."}
 	}
-	p := printer{env.Stdout}
+	p := invocation.Printer{Writer: env.Stdout}
 	for i, dir := range dirs {
 		if i > 0 {
-			p.line("")
+			p.Line("")
 		}
-		p.line("%s", path.Join(filepath.ToSlash(tree.Path()), dir))
+		p.Line("%s", path.Join(filepath.ToSlash(tree.Path()), dir))
 		bad, err := listDirectory(ctx, p, tree.FS(), dir)
 		if err != nil {
-			return false, &exit{ExitIncomplete, err}
+			return false, &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
 		}
 		damaged = damaged || bad
 	}
@@ -202,7 +203,7 @@ func listTree(ctx context.Context, env Env, tree *source.Tree) (damaged bool, er
 const nameColumn = 33
 
 // listDirectory prints one line for every name in a directory.
-func listDirectory(ctx context.Context, p printer, fsys fs.FS, dir string) (damaged bool, err error) {
+func listDirectory(ctx context.Context, p invocation.Printer, fsys fs.FS, dir string) (damaged bool, err error) {
 	entries, err := fs.ReadDir(fsys, dir)
 	if err != nil {
 		return false, err
@@ -228,7 +229,7 @@ func listDirectory(ctx context.Context, p printer, fsys fs.FS, dir string) (dama
 			}
 			damaged = damaged || bad || err != nil
 		}
-		p.line("  %-*s  %s", width, e.Name(), text)
+		p.Line("  %-*s  %s", width, e.Name(), text)
 	}
 	return damaged, nil
 }

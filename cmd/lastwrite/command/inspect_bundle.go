@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
@@ -17,21 +18,21 @@ import (
 )
 
 // inspectBundle shows what a bundle reveals about a site: its names and its quoted lines.
-func inspectBundle(ctx context.Context, env Env, inputs []*pathlist.Input, o *inspectOptions) error {
+func inspectBundle(ctx context.Context, env invocation.Env, inputs []*pathlist.Input, o *inspectOptions) error {
 	from := inputs[0].Stored.From
 	if o.Hex {
-		return usage("--hex prints one file of a node, and %s is a bundle", from.Path)
+		return invocation.Usage("--hex prints one file of a node, and %s is a bundle", from.Path)
 	}
-	a, err := analyse(ctx, env, []argument{{path: from.Path}}, &inputOptions{Quiet: true, opened: inputs})
+	a, err := invocation.Analyse(ctx, env, []invocation.Argument{{Path: from.Path}}, &invocation.InputOptions{Quiet: true, Opened: inputs})
 	if err != nil {
 		return err
 	}
-	defer a.close()
+	defer a.Close()
 	m := &from.Manifest
-	p := printer{env.Stdout}
-	p.line("%s: a bundle of %s, --redact %s", from.Path, prose.Count(len(m.Nodes)+len(m.Excerpts), "node"), m.Redaction)
-	p.line("")
-	p.line("Names")
+	p := invocation.Printer{Writer: env.Stdout}
+	p.Line("%s: a bundle of %s, --redact %s", from.Path, prose.Count(len(m.Nodes)+len(m.Excerpts), "node"), m.Redaction)
+	p.Line("")
+	p.Line("Names")
 	shown := map[string]bool{}
 	list := func(label string, names []string) {
 		names = slices.Compact(slices.Sorted(slices.Values(lists.Where(names, func(name string) bool { return name != "" }))))
@@ -45,70 +46,70 @@ func inspectBundle(ctx context.Context, env Env, inputs []*pathlist.Input, o *in
 		if o.Limit > 0 && len(names) > o.Limit {
 			text = strings.Join(names[:o.Limit], ", ") + ", and " + prose.Number(len(names)-o.Limit) + " more (--limit 0 shows all)"
 		}
-		printFolded(env, "  "+label+strings.Repeat(" ", len("databases  ")-len(label)), escape.Text(text))
+		invocation.PrintFolded(env, "  "+label+strings.Repeat(" ", len("databases  ")-len(label)), escape.Text(text))
 	}
 	list("paths", lists.Map(m.Inputs, func(in bundle.Input) string { return in.Path }))
-	list("nodes", lists.Map(a.nodes(), func(n *analyze.Node) string { return n.Name }))
-	names := a.document.SiteNames()
+	list("nodes", lists.Map(a.Nodes(), func(n *analyze.Node) string { return n.Name }))
+	names := a.Document.SiteNames()
 	for _, kind := range []analyze.NameKind{analyze.HostName, analyze.ClusterName, analyze.DatabaseName, analyze.TableName, analyze.ColumnName} {
 		ofKind := lists.Where(names, func(n analyze.Name) bool { return n.Kind == kind && (kind != analyze.HostName || !shown[n.Text]) })
 		list(string(kind)+"s", lists.Map(ofKind, func(n analyze.Name) string { return n.Text }))
 	}
 	// Whatever strict redaction would replace is a word that neither a server nor this program has written.
-	r := a.document.KeyedRedactor(report.RedactStrict, nil)
+	r := a.Document.KeyedRedactor(report.RedactStrict, nil)
 	r.Value(*m)
-	for _, n := range a.result.Read {
+	for _, n := range a.Result.Read {
 		r.Value(n.Reading.Evidence(r.Text))
 	}
 	list("other", lists.Where(r.Replaced(), func(word string) bool { return !shown[word] }))
 	for i, n := range m.Nodes {
 		if n.Observed.Settings != nil {
-			p.options(n.Name, n.Observed.Settings.Options)
+			printOptions(p, n.Name, n.Observed.Settings.Options)
 		}
 		if start := n.Observed.Start; start != nil {
 			options := map[string]string{}
 			for _, o := range start.Options {
 				options[o.Name] = o.Value
 			}
-			p.options("the container of "+n.Name, options)
+			printOptions(p, "the container of "+n.Name, options)
 		}
 		observed, _ := json.Marshal(n.Observed) // it was read from JSON
-		p.quotedLines(n.Name, slices.Concat(quotesIn(from.Evidence[i]), quotesIn(observed)), o.Limit)
+		quotedLines(p, n.Name, slices.Concat(quotesIn(from.Evidence[i]), quotesIn(observed)), o.Limit)
 	}
 	for _, e := range m.Excerpts {
-		p.options(e.Name, e.Status)
-		p.quotedLines(e.Name, e.Log, o.Limit)
+		printOptions(p, e.Name, e.Status)
+		quotedLines(p, e.Name, e.Log, o.Limit)
 	}
 	return nil
 }
 
-// options prints those whose values the bundle has.
-func (p printer) options(node string, options map[string]string) {
+// printOptions prints those whose values the bundle has.
+func printOptions(p invocation.Printer, node string, options map[string]string) {
 	names := lists.Where(slices.Sorted(maps.Keys(options)), func(name string) bool { return options[name] != "" })
 	if len(names) == 0 {
 		return
 	}
-	p.line("")
-	p.line("Settings of %s", node)
+	p.Line("")
+	p.Line("Settings of %s", node)
 	for _, name := range names {
-		p.line("  %s = %s", name, options[name])
+		p.Line("  %s = %s", name, options[name])
 	}
 }
 
 // quotedLines prints the last lines, unfolded, so that they can be searched.
-func (p printer) quotedLines(node string, lines []string, limit int) {
+func quotedLines(p invocation.Printer, node string, lines []string, limit int) {
 	lines = lists.Distinct(lines, func(line string) string { return line })
 	if len(lines) == 0 {
 		return
 	}
-	p.line("")
-	p.line("Quoted lines of %s", node)
+	p.Line("")
+	p.Line("Quoted lines of %s", node)
 	if limit > 0 && len(lines) > limit {
-		p.line("  (%s omitted; --limit 0 shows all)", prose.Count(len(lines)-limit, "earlier line"))
+		p.Line("  (%s omitted; --limit 0 shows all)", prose.Count(len(lines)-limit, "earlier line"))
 		lines = lines[len(lines)-limit:]
 	}
 	for _, line := range lines {
-		p.line("  %s", line)
+		p.Line("  %s", line)
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -87,7 +87,7 @@ func TestPreviousTakesWhatAnalyzeTakes(t *testing.T) {
 	}
 
 	status, _ := f.run(nil, "analyze", given.Dir, "--previous", t.TempDir())
-	assert.Equal(t, command.ExitUsage, status)
+	assert.Equal(t, invocation.ExitUsage, status)
 }
 
 func TestBundleCarriesItsPoint(t *testing.T) {
@@ -98,7 +98,7 @@ func TestBundleCarriesItsPoint(t *testing.T) {
 	assert.Equal(t, want, f.onlyCluster(bundle, "--until", "35").Plans[0].Restore)
 
 	status, output := f.run(nil, "analyze", bundle, "--until", "33")
-	assert.Equal(t, command.ExitUsage, status)
+	assert.Equal(t, invocation.ExitUsage, status)
 	assert.Contains(t, output, "lastwrite bundle BACKUP --until 33")
 
 	ticket := f.onlyCluster(f.newBundle(f.dir, "--until", "35", "--redact", "strict")).Plans[0]
@@ -116,7 +116,7 @@ func TestUntilAlwaysRestores(t *testing.T) {
 		assert.Contains(t, c.Plans[0].Restore.LastIn, "(GTID 0-1-35)")
 
 		status, output := f.run(nil, append([]string{"analyze", f.dir, "--until", "2001-01-01T00:00Z"}, members...)...)
-		assert.Equal(t, command.ExitIncomplete, status)
+		assert.Equal(t, invocation.ExitIncomplete, status)
 		assert.NotContains(t, output, "Nothing is lost")
 	}
 

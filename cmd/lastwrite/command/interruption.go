@@ -1,36 +1,31 @@
 package command
 
-import "errors"
+import (
+	"errors"
 
-// A leftBehind is an error after which partial output remains.
-type leftBehind struct {
-	err     error
-	remains string // says what is partial, in one or more lines
-}
-
-func (e *leftBehind) Error() string { return e.err.Error() + "\n" + e.remains }
-
-func (e *leftBehind) Unwrap() error { return e.err }
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/rows"
+)
 
 // withRemainsOf returns an error that takes the place of an earlier one, and still says what is partial.
 func withRemainsOf(earlier, err error) error {
-	if partial, ok := errors.AsType[*leftBehind](earlier); ok {
-		return &leftBehind{err, partial.remains}
+	if partial, ok := errors.AsType[*rows.LeftBehind](earlier); ok {
+		return &rows.LeftBehind{Err: err, Remains: partial.Remains}
 	}
 	return err
 }
 
 // isOnlyStatus reports whether a command has finished its work, and has only a status to add.
 func isOnlyStatus(err error) bool {
-	e, ok := errors.AsType[*exit](err)
-	return ok && e.err == nil
+	e, ok := errors.AsType[*invocation.Exit](err)
+	return ok && e.Err == nil
 }
 
 // interruption replaces the error of a command that a signal has ended.
 func interruption(err error) error {
 	remains := "nothing was left behind"
-	if partial, ok := errors.AsType[*leftBehind](err); ok {
-		remains = partial.remains
+	if partial, ok := errors.AsType[*rows.LeftBehind](err); ok {
+		remains = partial.Remains
 	}
-	return &exit{ExitInterrupted, errors.New("interrupted; " + remains)}
+	return &invocation.Exit{Status: invocation.ExitInterrupted, Err: errors.New("interrupted; " + remains)}
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -53,7 +54,7 @@ func TestLessEvidence(t *testing.T) {
 
 func assertStaysCautious(t *testing.T, c *fixtures.Case, random *rand.Rand) {
 	all := nodeArguments(c)
-	before := analyseTest(t, all).document.Clusters
+	before := analyseTest(t, all).Document.Clusters
 	if len(before) != 1 || !showsLossOrFork(before[0].Answer) {
 		return
 	}
@@ -66,20 +67,20 @@ func assertStaysCautious(t *testing.T, c *fixtures.Case, random *rand.Rand) {
 			t.Run("", func(t *testing.T) {
 				args := slices.Clone(all)
 				i := random.IntN(len(args))
-				what, path := reduce(t, args[i].path, random)
+				what, path := reduce(t, args[i].Path, random)
 				if what == "" {
 					return
 				}
-				args[i].path = path
-				a, err := analyse(t.Context(), testEnv(t), args, &inputOptions{Quiet: true, LiveOK: true})
+				args[i].Path = path
+				a, err := invocation.Analyse(t.Context(), testEnv(t), args, &invocation.InputOptions{Quiet: true, LiveOK: true})
 				if err != nil { // a refusal is no good verdict
 					return
 				}
-				defer a.close()
-				if isRaftLogLeftOut(before[0], a.document) {
+				defer a.Close()
+				if isRaftLogLeftOut(before[0], a.Document) {
 					return
 				}
-				assert.False(t, isGoodVerdict(a.document), "%s: %s; with all files: %s (%s)",
+				assert.False(t, isGoodVerdict(a.Document), "%s: %s; with all files: %s (%s)",
 					c.Nodes[i].Name, what, before[0].Answer.Headline, before[0].Answer.Loses.Text)
 			})
 		}

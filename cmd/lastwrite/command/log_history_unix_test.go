@@ -17,6 +17,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -84,16 +85,16 @@ func TestLogThatIsCalledAfterItsNode(t *testing.T) {
 	c := fixtures.Open(t, "galera", "clean-stop-one-by-one")
 	log := filepath.Join(c.Dir, "node1-error.log.1")
 	require.NoError(t, os.WriteFile(log, []byte(takeLog(t, c.Node(t, "node1").Path)), 0o600))
-	directories := lists.Map(c.Nodes, func(n fixtures.Node) argument { return argument{path: n.Path} })
+	directories := lists.Map(c.Nodes, func(n fixtures.Node) invocation.Argument { return invocation.Argument{Path: n.Path} })
 
-	for way, args := range map[string][]argument{"in one folder": {{path: c.Dir}}, "as a path": append(directories, argument{path: log})} {
-		a, err := analyse(t.Context(), testEnv(t), args, &inputOptions{Quiet: true, Texts: true})
+	for way, args := range map[string][]invocation.Argument{"in one folder": {{Path: c.Dir}}, "as a path": append(directories, invocation.Argument{Path: log})} {
+		a, err := invocation.Analyse(t.Context(), testEnv(t), args, &invocation.InputOptions{Quiet: true, Texts: true})
 		require.NoError(t, err)
-		defer a.close()
+		defer a.Close()
 
-		require.Len(t, a.result.Clusters, 1, way)
-		assert.Len(t, a.nodes(), 3, way)
-		assert.True(t, ranWithoutGalera(a.result.Clusters[0], "node1"), way)
+		require.Len(t, a.Result.Clusters, 1, way)
+		assert.Len(t, a.Nodes(), 3, way)
+		assert.True(t, ranWithoutGalera(a.Result.Clusters[0], "node1"), way)
 	}
 }
 
@@ -103,11 +104,11 @@ func TestDamagedLogIsReported(t *testing.T) {
 	log := filepath.Join(c.Node(t, "node1").Path, "error.log.1.gz")
 	require.NoError(t, os.WriteFile(log, []byte("\x1f\x8b\x08\x00 cut"), 0o600))
 
-	a := analyseTest(t, []argument{{path: c.Dir}})
-	require.Len(t, a.document.Notes, 1)
-	assert.Equal(t, log, a.document.Notes[0].Path)
-	assert.Equal(t, analyze.Warning, a.document.Notes[0].Severity)
-	assert.True(t, a.result.Clusters[0].Answer.Loses.Known, "the current log covers the outage")
+	a := analyseTest(t, []invocation.Argument{{Path: c.Dir}})
+	require.Len(t, a.Document.Notes, 1)
+	assert.Equal(t, log, a.Document.Notes[0].Path)
+	assert.Equal(t, analyze.Warning, a.Document.Notes[0].Severity)
+	assert.True(t, a.Result.Clusters[0].Answer.Loses.Known, "the current log covers the outage")
 }
 
 func TestRotatedLogWithoutItsDirectoryIsOneNode(t *testing.T) {
@@ -117,20 +118,20 @@ func TestRotatedLogWithoutItsDirectoryIsOneNode(t *testing.T) {
 	for size, lines := range map[string]int{"short": 10, "long": 25_000} {
 		dir := t.TempDir()
 		noise := strings.Repeat(aborted, lines)
-		var files []argument
+		var files []invocation.Argument
 		for i, text := range []string{noise, noise, log} {
 			name := filepath.Join(dir, strings.TrimSuffix(fmt.Sprint("error.log.", i), ".0"))
 			require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
-			files = append(files, argument{path: name})
+			files = append(files, invocation.Argument{Path: name})
 		}
 
-		for way, args := range map[string][]argument{"folder": {{path: dir}}, "wildcard": files} {
-			a, err := analyse(t.Context(), testEnv(t), args, &inputOptions{Quiet: true, Texts: true})
+		for way, args := range map[string][]invocation.Argument{"folder": {{Path: dir}}, "wildcard": files} {
+			a, err := invocation.Analyse(t.Context(), testEnv(t), args, &invocation.InputOptions{Quiet: true, Texts: true})
 			require.NoError(t, err)
-			defer a.close()
+			defer a.Close()
 
-			require.Len(t, a.nodes(), 1, "%s, %s", size, way)
-			assert.True(t, ranWithoutGalera(a.result.Clusters[0], a.nodes()[0].Name), "%s, %s", size, way)
+			require.Len(t, a.Nodes(), 1, "%s, %s", size, way)
+			assert.True(t, ranWithoutGalera(a.Result.Clusters[0], a.Nodes()[0].Name), "%s, %s", size, way)
 		}
 	}
 }
@@ -147,10 +148,10 @@ func TestLogsOfAHostAreNotThoseOfAnotherDirectory(t *testing.T) {
 			c.write(filepath.Join(c.env.Root, "var/log/mysql/error.log"), takeLog(t, c.data))
 			if tt.options != "" {
 				c.write(filepath.Join(c.env.Root, "etc/my.cnf"), tt.options)
-				fixtures.CopyTo(t, filepath.Join(c.env.Root, "srv/mysql"), c.peers[0].path)
+				fixtures.CopyTo(t, filepath.Join(c.env.Root, "srv/mysql"), c.peers[0].Path)
 			}
 
-			evidence, err := c.env.readOnHost(t.Context(), c.node, c.data, nil, analyze.PageBudget{})
+			evidence, err := readOnHost(c.env, t.Context(), c.node, c.data, nil, analyze.PageBudget{})
 			require.NoError(t, err)
 			defer evidence.Close()
 
@@ -159,7 +160,7 @@ func TestLogsOfAHostAreNotThoseOfAnotherDirectory(t *testing.T) {
 			}
 
 			// In the copy of the host, they belong to the configured directory.
-			for _, cluster := range analyseTest(t, []argument{{path: c.env.Root}}).result.Clusters {
+			for _, cluster := range analyseTest(t, []invocation.Argument{{Path: c.env.Root}}).Result.Clusters {
 				for _, n := range cluster.Nodes {
 					isConfigured := tt.options != "" && n.Observed.Unused == nil
 					assert.Equal(t, isConfigured, ranWithoutGalera(cluster, n.Name), n.Name)
@@ -175,7 +176,7 @@ func TestBinaryJournalOfACopiedHost(t *testing.T) {
 	journal := fixtures.Gunzip(t, "../../../internal/format/journal/testdata/compact-zstd.journal.gz")
 	c.write(filepath.Join(c.env.Root, "var/log/journal/0123/system.journal"), string(journal))
 
-	log := analyseTest(t, []argument{{path: c.env.Root}}).nodes()[0].Observed.Log
+	log := analyseTest(t, []invocation.Argument{{Path: c.env.Root}}).Nodes()[0].Observed.Log
 	require.NotNil(t, log)
 	assert.Equal(t, "var/log/journal/0123/system.journal", log.Lines[0].File)
 }

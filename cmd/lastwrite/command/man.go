@@ -5,9 +5,11 @@ import (
 	"path/filepath"
 
 	"github.com/spf13/cobra"
+
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 )
 
-func newMan(env Env) *cobra.Command {
+func newMan(env invocation.Env) *cobra.Command {
 	dir := ""
 	cmd := &cobra.Command{
 		Use:   "man",
@@ -17,7 +19,7 @@ the program and one for each command into a directory, which it creates if
 necessary. Existing pages are not overwritten.`,
 		Example: `  lastwrite man | man -l -
   lastwrite man --dir ~/.local/share/man/man1`,
-		Args: exactly(0, "no argument"),
+		Args: invocation.Exactly(0, "no argument"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if dir == "" {
 				page, err := manPage(cmd.Root())
@@ -27,7 +29,7 @@ necessary. Existing pages are not overwritten.`,
 				return err
 			}
 			if err := os.MkdirAll(dir, 0o777); err != nil {
-				return usage("--dir %s: %w\npass a directory, or a path that does not exist", dir, err)
+				return invocation.Usage("--dir %s: %w\npass a directory, or a path that does not exist", dir, err)
 			}
 			return writePages(cmd.Root(), dir)
 		},
@@ -40,7 +42,7 @@ necessary. Existing pages are not overwritten.`,
 func writePages(cmd *cobra.Command, dir string) error {
 	page, err := manPage(cmd)
 	if err == nil {
-		err = writeNewMode(filepath.Join(dir, manName(cmd)+".1"), page, publicMode)
+		err = invocation.WriteNewMode(filepath.Join(dir, manName(cmd)+".1"), page, invocation.PublicMode)
 	}
 	for _, c := range cmd.Commands() {
 		if err == nil && c.IsAvailableCommand() {

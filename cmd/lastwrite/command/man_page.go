@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra/doc"
 	"github.com/spf13/pflag"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/kit/crash"
 )
 
@@ -31,10 +32,10 @@ func manPage(cmd *cobra.Command) ([]byte, error) {
 	page.DisableAutoGenTag, page.DisableFlagsInUseLine = true, true
 
 	// The date is that of the commit, so that equal sources give equal pages.
-	build := thisBuild()
-	date := build.time.UTC()
+	build := invocation.ThisBuild()
+	date := build.Time.UTC()
 	var roff strings.Builder
-	err := doc.GenMan(&page, &doc.GenManHeader{Date: &date, Source: "lastwrite " + build.version, Manual: "lastwrite"}, &roff)
+	err := doc.GenMan(&page, &doc.GenManHeader{Date: &date, Source: "lastwrite " + build.Version, Manual: "lastwrite"}, &roff)
 	return []byte(unhyphenated + roffCorrections.Replace(roff.String()) + manualReference), err
 }
 
@@ -42,7 +43,7 @@ func manName(cmd *cobra.Command) string { return strings.ReplaceAll(cmd.CommandP
 
 // manUse returns the forms of a command line as Markdown, without the parent's path, which cobra adds.
 func manUse(cmd *cobra.Command) string {
-	forms := strings.TrimPrefix(strings.TrimSpace(synopsis(cmd)), strings.TrimSuffix(cmd.CommandPath(), cmd.Name()))
+	forms := strings.TrimPrefix(strings.TrimSpace(invocation.Synopsis(cmd)), strings.TrimSuffix(cmd.CommandPath(), cmd.Name()))
 	return strings.ReplaceAll(escapeMarkdown(forms), "\n  ", "**\n\n**")
 }
 
@@ -79,8 +80,8 @@ func helpAsMarkdown(text string) (markdown string) {
 
 func optionsSection(cmd *cobra.Command) string {
 	section := "# OPTIONS\n\n"
-	for group, flags := range flagsByGroup(cmd) {
-		if group != ownGroup {
+	for group, flags := range invocation.FlagsByGroup(cmd) {
+		if group != invocation.OwnGroup {
 			section += "### " + string(group) + "\n\n"
 		}
 		flags.VisitAll(func(f *pflag.Flag) { section += manOption(f) })
@@ -112,12 +113,12 @@ func commandsSection(root *cobra.Command) string {
 
 func exitStatusSection() string {
 	return "# EXIT STATUS\n\n" +
-		manItem(strconv.Itoa(ExitOK), "The command completed. For analyze and collect: no finding reaches --fail-on. The cluster may still be down.") +
-		manItem(strconv.Itoa(ExitFindings), "There are findings at or above --fail-on, a backup cannot be restored (verify), or the nodes differ (diff).") +
+		manItem(strconv.Itoa(invocation.ExitOK), "The command completed. For analyze and collect: no finding reaches --fail-on. The cluster may still be down.") +
+		manItem(strconv.Itoa(invocation.ExitFindings), "There are findings at or above --fail-on, a backup cannot be restored (verify), or the nodes differ (diff).") +
 		manItem(strconv.Itoa(crash.Status), "An internal error. Do not use the output.") +
-		manItem(strconv.Itoa(ExitUsage), "The command line is wrong, or an input is missing or cannot be opened.") +
-		manItem(strconv.Itoa(ExitIncomplete), "Incomplete: a file could not be read, or there is no copy of a member that may be ahead.") +
-		manItem(strconv.Itoa(ExitInterrupted), "Interrupted. Nothing is left behind.")
+		manItem(strconv.Itoa(invocation.ExitUsage), "The command line is wrong, or an input is missing or cannot be opened.") +
+		manItem(strconv.Itoa(invocation.ExitIncomplete), "Incomplete: a file could not be read, or there is no copy of a member that may be ahead.") +
+		manItem(strconv.Itoa(invocation.ExitInterrupted), "Interrupted. Nothing is left behind.")
 }
 
 // manItem returns an item of a definition list.

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/kit/crash"
 )
 
@@ -45,7 +46,7 @@ func TestFactsOfEveryFamilyAreDocumented(t *testing.T) {
 		} `json:"$defs"`
 	}
 	require.NoError(t, json.Unmarshal([]byte(readPage(t, "docs/report.schema.json")), &schema))
-	for _, family := range families() {
+	for _, family := range invocation.Families() {
 		_, section, _ := strings.Cut(readPage(t, "docs/json.md"), "\n### facts of "+family)
 		section, _, _ = strings.Cut(section, "\n#")
 		keys := schema.Definitions[family+".Facts"].Properties
@@ -63,7 +64,7 @@ func TestExitStatusesAreListedOnce(t *testing.T) {
 		require.NoError(t, err)
 		listed = append(listed, status)
 	}
-	assert.Equal(t, []int{ExitOK, ExitFindings, crash.Status, ExitUsage, ExitIncomplete, ExitInterrupted}, listed)
+	assert.Equal(t, []int{invocation.ExitOK, invocation.ExitFindings, crash.Status, invocation.ExitUsage, invocation.ExitIncomplete, invocation.ExitInterrupted}, listed)
 	for _, name := range manualPages(t) {
 		assert.Equal(t, name == "docs/scripting.md", strings.Contains(readPage(t, name), "\n| 130 |"), name)
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -36,7 +36,7 @@ func TestManyUnrelatedFiles(t *testing.T) {
 	runtime.ReadMemStats(&before)
 	stdout, stderr, status := run(0, "analyze", name)
 	runtime.ReadMemStats(&after)
-	assert.Equal(t, command.ExitIncomplete, status)
+	assert.Equal(t, invocation.ExitIncomplete, status)
 	assert.Contains(t, stdout+stderr, "100000")
 	assert.Less(t, (after.TotalAlloc-before.TotalAlloc)/files, uint64(16<<10), "bytes for each file")
 }

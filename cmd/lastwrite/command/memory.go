@@ -4,6 +4,8 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
+
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 )
 
 // memoryLimit keeps the garbage collector from letting the heap grow to twice
@@ -17,7 +19,7 @@ const mostRoom = 128 << 20
 // LimitMemory sets the limit for the whole process, unless the environment has one,
 // and raises it for inputs that need more: a collector that can't get below its limit
 // does nothing but collect.
-func LimitMemory(env Env) {
+func LimitMemory(env invocation.Env) {
 	if env.Getenv("GOMEMLIMIT") != "" {
 		return
 	}

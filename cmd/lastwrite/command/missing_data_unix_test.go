@@ -15,6 +15,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -32,19 +33,19 @@ func TestHostWithoutDataCountsAsNotProvided(t *testing.T) {
 			env.Root, env.Stdout, env.Stderr = t.TempDir(), &output, &output
 			require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(env.Root, tt.file)), 0o755))
 			require.NoError(t, os.WriteFile(filepath.Join(env.Root, tt.file), []byte(tt.content), 0o644))
-			require.Equal(t, ExitOK, Main([]string{"bundle", "empty=" + filepath.Join(env.Root, tt.dir), "-o", stored}, env), &output)
+			require.Equal(t, invocation.ExitOK, Main([]string{"bundle", "empty=" + filepath.Join(env.Root, tt.dir), "-o", stored}, env), &output)
 
-			peer := argument{"peer", fixtures.Open(t, tt.family, tt.fixture).Nodes[0].Path}
-			c := analyseTest(t, []argument{peer, {path: stored}}).result.Clusters[0]
-			assert.Equal(t, analyseTest(t, []argument{peer}).result.Clusters[0].Verdict, c.Verdict)
+			peer := invocation.Argument{Name: "peer", Path: fixtures.Open(t, tt.family, tt.fixture).Nodes[0].Path}
+			c := analyseTest(t, []invocation.Argument{peer, {Path: stored}}).Result.Clusters[0]
+			assert.Equal(t, analyseTest(t, []invocation.Argument{peer}).Result.Clusters[0].Verdict, c.Verdict)
 			assert.Contains(t, lists.Map(c.Findings, func(f analyze.Finding) string { return f.ID }), "LWX014")
 			assert.False(t, slices.ContainsFunc(c.Answer.Now, func(x analyze.Command) bool { return x.On("empty") }))
-			assert.Len(t, analyseTest(t, []argument{{path: stored}, {"empty", peer.path}}).nodes(), 1, "its data was provided later")
+			assert.Len(t, analyseTest(t, []invocation.Argument{{Path: stored}, {Name: "empty", Path: peer.Path}}).Nodes(), 1, "its data was provided later")
 
 			for _, line := range []string{"analyze -v", "analyze -o html", "verify", "diff", "plan -o OUT.sh", "extract --node empty --out OUT"} {
 				for _, inputs := range [][]string{{stored}, {stored, peer.String()}} {
 					args := append(strings.Fields(strings.Replace(line, "OUT", filepath.Join(t.TempDir(), "out"), 1)), inputs...)
-					assert.Contains(t, []int{ExitFindings, ExitUsage, ExitIncomplete}, Main(args, env), "%s", args)
+					assert.Contains(t, []int{invocation.ExitFindings, invocation.ExitUsage, invocation.ExitIncomplete}, Main(args, env), "%s", args)
 				}
 			}
 			assert.NotContains(t, output.String(), "runtime error")

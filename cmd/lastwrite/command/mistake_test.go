@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -20,7 +21,7 @@ func TestHelpTakesPagesAndProducts(t *testing.T) {
 	} {
 		want, _, _ := run(0, strings.Fields("help "+meant)...)
 		got, stderr, status := run(0, strings.Fields("help "+guess)...)
-		assert.Equal(t, command.ExitOK, status, stderr)
+		assert.Equal(t, invocation.ExitOK, status, stderr)
 		assert.Equal(t, want, got, guess)
 	}
 	stdout, _, _ := run(0, "help", "dump")
@@ -50,7 +51,7 @@ func TestAGuessGetsTheNextCommand(t *testing.T) {
 		"analyze c:/missing":                 "check the spelling",
 	} {
 		stdout, stderr, status := run(0, strings.Fields(line)...)
-		assert.Equal(t, command.ExitUsage, status, line)
+		assert.Equal(t, invocation.ExitUsage, status, line)
 		assert.Empty(t, stdout, line)
 		assert.Contains(t, stderr, want, line)
 	}
@@ -62,7 +63,7 @@ func TestPlanTakesTheHostListOfCollect(t *testing.T) {
 	t.Chdir(t.TempDir())
 	script := func(flags string) string {
 		_, stderr, status := run(0, append([]string{"plan", nodes, "-o", "recover.sh"}, strings.Fields(flags)...)...)
-		require.Equal(t, command.ExitOK, status, stderr)
+		require.Equal(t, invocation.ExitOK, status, stderr)
 		text, err := os.ReadFile("recover.sh")
 		require.NoError(t, err)
 		require.NoError(t, os.Remove("recover.sh"))
@@ -77,7 +78,7 @@ func TestASyntaxErrorInClusterYAMLHasItsLine(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "cluster.yaml")
 	require.NoError(t, os.WriteFile(file, []byte("- ID: 1\n\tAddress: a:1\n"), 0o600))
 	_, stderr, status := run(0, "analyze", fixtures.Open(t, "cowsql", "clean-stop").Dir, "--cluster-yaml", file)
-	assert.Equal(t, command.ExitUsage, status)
+	assert.Equal(t, invocation.ExitUsage, status)
 	assert.Contains(t, stderr, "cluster.yaml: line 2: it is indented with a tab")
 }
 
@@ -88,7 +89,7 @@ func TestPipedInputGetsItsCommand(t *testing.T) {
 	defer writer.Close()
 
 	var stdout, stderr strings.Builder
-	env := command.System()
+	env := invocation.System()
 	env.Stdin, env.Stdout, env.Stderr = reader, &stdout, &stderr
 	assert.Zero(t, command.Main([]string{}, env))
 	assert.Contains(t, stderr.String(), "| lastwrite analyze -")

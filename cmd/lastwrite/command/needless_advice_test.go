@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 )
 
 const unreadyPodsArchive = "../../../fixtures/cases/galera/service-hides-unready-pods/nodes.tar.zst"
@@ -22,7 +22,7 @@ func TestUnreadyPodsNeedNoDNSFixFirst(t *testing.T) {
 func TestScriptTableHasEveryStepNumber(t *testing.T) {
 	f := folder{t, t.TempDir()}
 	_, stderr, status := run(0, "plan", unreadyPodsArchive, "-o", f.path("recover.sh"))
-	require.Equal(t, command.ExitOK, status, stderr)
+	require.Equal(t, invocation.ExitOK, status, stderr)
 
 	script := string(f.read("recover.sh"))
 	for _, c := range documentOf(t, unreadyPodsArchive).Clusters[0].Answer.Now {
@@ -39,7 +39,7 @@ func TestQuotedDaemonLogIsNotRequested(t *testing.T) {
 func TestPlanFileOffersNoRepairFromLiveFiles(t *testing.T) {
 	f := folder{t, t.TempDir()}
 	page, stderr, status := run(0, "plan", "../../../fixtures/cases/cowsql/rebuild-from-a-running-member/nodes.tar.zst", "-o", f.path("plan.json"))
-	require.Equal(t, command.ExitOK, status, stderr)
+	require.Equal(t, invocation.ExitOK, status, stderr)
 
 	assert.NotContains(t, page, "lastwrite repair")
 	assert.Regexp(t, `(?m)^  lastwrite analyze `, page)

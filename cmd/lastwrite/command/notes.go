@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -25,7 +26,7 @@ import (
 
 // writeNotes adds the script, the notes, the plan and a manifest to a repaired directory.
 // It is written in dir, and will be called out.
-func writeNotes(ctx context.Context, dir, out string, f *repair.File, script *installer, a *analysis, hashing source.Progress) error {
+func writeNotes(ctx context.Context, dir, out string, f *repair.File, script *installer, a *invocation.Analysis, hashing source.Progress) error {
 	var plan bytes.Buffer
 	if err := f.Write(&plan); err != nil {
 		return err
@@ -36,16 +37,16 @@ func writeNotes(ctx context.Context, dir, out string, f *repair.File, script *in
 		}
 	}
 	return errors.Join(
-		writeNewMode(filepath.Join(dir, repaired.PlanName), plan.Bytes(), 0o600), // it may hold a database
-		writeNew(filepath.Join(dir, repaired.NotesName), notesText(f, script, a, out)),
+		invocation.WriteNewMode(filepath.Join(dir, repaired.PlanName), plan.Bytes(), 0o600), // it may hold a database
+		invocation.WriteNew(filepath.Join(dir, repaired.NotesName), notesText(f, script, a, out)),
 		writeManifest(ctx, dir, hashing))
 }
 
 // notesText is what an operator reads with the directories in hand, which are
 // below out.
-func notesText(f *repair.File, script *installer, a *analysis, out string) []byte {
+func notesText(f *repair.File, script *installer, a *invocation.Analysis, out string) []byte {
 	var b bytes.Buffer
-	line := printer{&b}.line
+	line := invocation.Printer{Writer: &b}.Line
 	line("%s", f.Plan.Title)
 	line("created by %s; plan.json lists every step", f.Tool)
 	line("")
@@ -70,13 +71,13 @@ func notesText(f *repair.File, script *installer, a *analysis, out string) []byt
 		line("")
 	}
 
-	d := newDelivery(&f.Plan, out, a.isOnOwnHost(f))
+	d := newDelivery(&f.Plan, out, isOnOwnHost(a, f))
 	script.note(line, a, d.out+"/"+repaired.ScriptName)
 	switch {
 	case script.recovery != nil:
 		line("WITHOUT THE SCRIPT, follow the rest of this file instead.")
 		line("")
-	case a.hasStepsInPlace(&f.Plan):
+	case hasStepsInPlace(a, &f.Plan):
 		noteStepsInPlace(line, &f.Plan)
 	case f.Plan.Script != "":
 		line("FOR A SCRIPT that runs the steps, run this in the directory where the plan was created:")
@@ -84,7 +85,7 @@ func notesText(f *repair.File, script *installer, a *analysis, out string) []byt
 		line("")
 	}
 
-	d.note(line, a.hostOf)
+	d.note(line, func(node string) string { return hostOf(a, node) })
 	if f.Plan.Placement != nil {
 		line("ON A NEW HOST, first install the server, restore the keys and option files, and empty its data directory.")
 		line("")
@@ -156,11 +157,11 @@ func noteText(line func(string, ...any), margin, paragraph string) {
 }
 
 // files returns a node, nil if there is none, and the files below its directory.
-func (a *analysis) files(node string) (n *analyze.Node, list []source.ManifestFile) {
-	if n = a.node(node); n == nil {
+func files(a *invocation.Analysis, node string) (n *analyze.Node, list []source.ManifestFile) {
+	if n = a.Node(node); n == nil {
 		return nil, nil
 	}
-	for _, f := range a.inputs[n.Input].Manifest.Files {
+	for _, f := range a.Inputs[n.Input].Manifest.Files {
 		if n.Dir == "." || strings.HasPrefix(f.Path, n.Dir+"/") {
 			list = append(list, f)
 		}
@@ -170,10 +171,10 @@ func (a *analysis) files(node string) (n *analyze.Node, list []source.ManifestFi
 
 // keysOf lists the keys and passwords that lie beside the databases, by name
 // only.
-func keysOf(a *analysis, nodes []string) []string {
+func keysOf(a *invocation.Analysis, nodes []string) []string {
 	var out []string
 	for _, name := range nodes {
-		_, files := a.files(name)
+		_, files := files(a, name)
 		for _, f := range files {
 			if recovery.IsSecret(f.Path) {
 				out = append(out, name+": "+f.Path)

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/repair"
 )
@@ -97,27 +98,21 @@ func (d *delivery) note(line func(string, ...any), hostOf func(node string) stri
 }
 
 // isOnOwnHost reports whether the copies of a plan are made from the directories of this machine's servers.
-func (a *analysis) isOnOwnHost(f *repair.File) bool {
-	return !slices.ContainsFunc(conclude.RepairedNodes(&f.Plan), func(name string) bool { return !a.isOnThisHost(name) })
-}
-
-// isOnThisHost reports whether a node was read where its server runs. Only there is it known whether the server has stopped.
-func (a *analysis) isOnThisHost(node string) bool {
-	n := a.node(node)
-	return n != nil && !n.Bundled && (n.Observed.Stopped || n.Observed.Running)
+func isOnOwnHost(a *invocation.Analysis, f *repair.File) bool {
+	return !slices.ContainsFunc(conclude.RepairedNodes(&f.Plan), func(name string) bool { return !a.IsOnThisHost(name) })
 }
 
 // hostOf returns the ssh destination of a node, or a placeholder. The name of a directory or an archive proves no host.
-func (a *analysis) hostOf(node string) string {
-	if target := a.collectedSSHTargets()[node]; target != "" {
+func hostOf(a *invocation.Analysis, node string) string {
+	if target := a.CollectedSSHTargets()[node]; target != "" {
 		return target
 	}
 
 	isInFiles := func(n *analyze.Node) bool {
 		return slices.ContainsFunc(n.Names, func(name analyze.Name) bool { return name.Kind == analyze.HostName && name.Text == node })
 	}
-	isNamedByFiles := a.node(node) == nil || slices.ContainsFunc(a.nodes(), isInFiles) // a member that was not provided has no directory to be named after
-	if isNamedByFiles || slices.Contains(a.options.sshNodes, node) {
+	isNamedByFiles := a.Node(node) == nil || slices.ContainsFunc(a.Nodes(), isInFiles) // a member that was not provided has no directory to be named after
+	if isNamedByFiles || slices.Contains(a.Options.SSHNodes, node) {
 		return node
 	}
 	return "HOST-OF-" + node

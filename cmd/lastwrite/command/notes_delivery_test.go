@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/restore"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/repair"
@@ -52,7 +53,7 @@ func assertSendsUsedCopies(t *testing.T, notes string) int {
 }
 
 // notesOfStored returns the notes of a plan that has been through a plan file.
-func notesOfStored(t *testing.T, a *analysis, p *analyze.Plan) string {
+func notesOfStored(t *testing.T, a *invocation.Analysis, p *analyze.Plan) string {
 	t.Helper()
 	var stored bytes.Buffer
 	require.NoError(t, (&repair.File{Schema: repair.Schema, Plan: *p}).Write(&stored))
@@ -67,9 +68,9 @@ func TestNotesSendOnlyUsedCopies(t *testing.T) {
 		for _, name := range fixtures.Sample(fixtures.Cases(family), 1) {
 			t.Run(family+"/"+name, func(t *testing.T) {
 				t.Parallel()
-				a := analyseTest(t, []argument{{path: fixtures.Open(t, family, name).Dir}})
+				a := analyseTest(t, []invocation.Argument{{Path: fixtures.Open(t, family, name).Dir}})
 
-				for _, c := range a.result.Clusters {
+				for _, c := range a.Result.Clusters {
 					for _, p := range lists.Where(c.Plans, func(p analyze.Plan) bool { return len(p.Steps) > 0 }) {
 						notes := notesOfStored(t, a, &p)
 						assertSendsUsedCopies(t, notes)
@@ -100,7 +101,7 @@ func assertNamesUnusedCopies(t *testing.T, notes string, p *analyze.Plan) {
 }
 
 func TestNotesOfEarlierPlans(t *testing.T) {
-	a := analyseTest(t, []argument{{path: fixtures.Open(t, "cowsql", "clean-stop").Dir}})
+	a := analyseTest(t, []invocation.Argument{{Path: fixtures.Open(t, "cowsql", "clean-stop").Dir}})
 
 	for _, name := range []string{"plan-1.json", "plan-2.json"} {
 		stored, err := os.ReadFile("../../../repair/testdata/" + name)

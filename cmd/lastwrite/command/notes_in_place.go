@@ -6,14 +6,15 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
 
 // hasStepsInPlace reports whether the notes install copies that the original hosts can do without.
-func (a *analysis) hasStepsInPlace(p *analyze.Plan) bool {
+func hasStepsInPlace(a *invocation.Analysis, p *analyze.Plan) bool {
 	// The hosts do not have the data of a backup, so it must be transferred in either case.
-	hasBackup := slices.ContainsFunc(a.nodes(), func(n *analyze.Node) bool { return n.Name == p.Base && n.BackupSet != nil })
+	hasBackup := slices.ContainsFunc(a.Nodes(), func(n *analyze.Node) bool { return n.Name == p.Base && n.BackupSet != nil })
 	if hasBackup || p.Restored || p.Restore != nil {
 		return false
 	}
@@ -41,7 +42,7 @@ func noteStepsInPlace(line func(string, ...any), p *analyze.Plan) {
 }
 
 // printStepsInPlace is the short form of noteStepsInPlace for the screen.
-func printStepsInPlace(env Env, p *analyze.Plan) {
+func printStepsInPlace(env invocation.Env, p *analyze.Plan) {
 	steps := cmp.Or(p.See, "see the notes")
 	fmt.Fprintf(env.Stdout, "the original hosts need no copy; for the steps in place: %s\n", escape.Text(steps))
 }

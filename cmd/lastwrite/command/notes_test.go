@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 )
@@ -39,7 +40,7 @@ func TestCommandsNameTheRealPath(t *testing.T) {
 func TestNotesHaveTheStepsOnce(t *testing.T) {
 	env := testEnv(t)
 	out := filepath.Join(t.TempDir(), "repaired")
-	require.Equal(t, ExitOK, Main([]string{"repair", fixtures.Open(t, "cowsql", "incus-layout").Dir, "--out", out}, env))
+	require.Equal(t, invocation.ExitOK, Main([]string{"repair", fixtures.Open(t, "cowsql", "incus-layout").Dir, "--out", out}, env))
 	text, err := os.ReadFile(filepath.Join(out, repaired.NotesName))
 	require.NoError(t, err)
 	delivery, steps, _ := strings.Cut(string(text), "\nSTEPS")
@@ -51,8 +52,8 @@ func TestNotesHaveTheStepsOnce(t *testing.T) {
 }
 
 func TestNotesOfferTheEditInPlaceFirst(t *testing.T) {
-	a := analyseTest(t, []argument{{path: fixtures.Open(t, "galera", "tassta-d-lion-stopped-then-power-loss").Dir}})
-	p := &a.result.Clusters[0].Plans[0]
+	a := analyseTest(t, []invocation.Argument{{Path: fixtures.Open(t, "galera", "tassta-d-lion-stopped-then-power-loss").Dir}})
+	p := &a.Result.Clusters[0].Plans[0]
 
 	notes := notesOfStored(t, a, p)
 	assert.Equal(t, 1, assertSendsUsedCopies(t, notes))

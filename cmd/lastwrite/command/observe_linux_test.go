@@ -11,12 +11,13 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // bundleOnHost bundles /var/lib/mysql of a machine with the given error log. With locked, a
 // server seems to run: ibdata1 is locked as InnoDB locks it.
-func bundleOnHost(t *testing.T, node string, log []byte, locked bool) argument {
+func bundleOnHost(t *testing.T, node string, log []byte, locked bool) invocation.Argument {
 	root := t.TempDir()
 	at := func(name string) string { return filepath.Join(root, name) }
 	for _, dir := range []string{"etc/mysql", "var/lib", "var/log"} {
@@ -35,17 +36,17 @@ func bundleOnHost(t *testing.T, node string, log []byte, locked bool) argument {
 	env := testEnv(t)
 	env.Root = root
 	file := filepath.Join(t.TempDir(), node+".tar.zst")
-	o := &bundleOptions{inputOptions: inputOptions{LiveOK: true, Quiet: true}, Output: file, Redact: "values"}
+	o := &bundleOptions{InputOptions: invocation.InputOptions{LiveOK: true, Quiet: true}, Output: file, Redact: "values"}
 	require.NoError(t, runBundle(t.Context(), env, []string{node + "=" + at("var/lib/mysql")}, o))
-	return argument{path: file}
+	return invocation.Argument{Path: file}
 }
 
 func TestBundlesRecordTheServer(t *testing.T) {
 	fixtures.FullTier(t)
 	serving, failed := fixtures.Log(t, "port-4567-member"), fixtures.Log(t, "expired-certificate")
-	stopped := []argument{bundleOnHost(t, "node2", nil, false), bundleOnHost(t, "node3", failed, false)}
-	answer := func(first argument) analyze.Answer {
-		return analyseTest(t, append([]argument{first}, stopped...)).result.Clusters[0].Answer
+	stopped := []invocation.Argument{bundleOnHost(t, "node2", nil, false), bundleOnHost(t, "node3", failed, false)}
+	answer := func(first invocation.Argument) analyze.Answer {
+		return analyseTest(t, append([]invocation.Argument{first}, stopped...)).Result.Clusters[0].Answer
 	}
 	stops := func(c analyze.Command) bool { return c.Work != nil && c.Server() == analyze.Stops && c.On("node1") }
 

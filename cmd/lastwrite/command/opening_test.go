@@ -9,12 +9,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 func answerOfFolder(t *testing.T, dir string) analyze.Answer {
 	t.Helper()
-	return analyseTest(t, arguments([]string{dir})).document.Clusters[0].Answer
+	return analyseTest(t, invocation.Arguments([]string{dir})).Document.Clusters[0].Answer
 }
 
 func TestKilledNodesAreNotSaidToHaveStopped(t *testing.T) {
@@ -69,6 +70,6 @@ func TestPageHasTheFactThatDecidesThePlan(t *testing.T) {
 		"node2: The redo log is missing":            fixtures.Field(t, "galera", "m105-redo-log-deleted"),
 		"All 3 nodes have lost their Raft metadata": fixtures.Open(t, "cowsql", "metadata-both-missing"),
 	} {
-		assert.Contains(t, words(rendered(t, analyseTest(t, nodeArguments(given)).document, "text", true)), fact)
+		assert.Contains(t, words(rendered(t, analyseTest(t, nodeArguments(given)).Document, "text", true)), fact)
 	}
 }

@@ -105,7 +105,7 @@ func assertLossIsOnLastScreen(t *testing.T, b *analyze.AnswerBlock, page string)
 	t.Helper()
 	const rowsAbovePrompt = 23
 	if len(b.Loss) > 0 && len(b.Next) > 0 {
-		assert.LessOrEqual(t, rows(page[strings.LastIndex(page, "\n  Loss ")+1:]), rowsAbovePrompt, page)
+		assert.LessOrEqual(t, screenRows(page[strings.LastIndex(page, "\n  Loss ")+1:]), rowsAbovePrompt, page)
 	}
 }
 

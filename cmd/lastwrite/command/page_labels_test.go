@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -24,7 +25,7 @@ func TestLabelsOfThePage(t *testing.T) {
 	for _, stored := range fixtures.Stored(t, "corpus", "solved") {
 		if want, ok := pages[stored.Name]; ok {
 			t.Run(stored.Name, func(t *testing.T) {
-				page := words(rendered(t, analyseTest(t, []argument{{path: stored.Archive}}).document, "text", true))
+				page := words(rendered(t, analyseTest(t, []invocation.Argument{{Path: stored.Archive}}).Document, "text", true))
 				assert.Contains(t, page, want.has)
 				assert.NotContains(t, page, want.lacks)
 			})

@@ -16,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/report"
@@ -29,20 +30,20 @@ func ReportWithCheckedPage(t *testing.T, path string, flags ...string) string {
 	t.Helper()
 	o := newAnalyzeOptions()
 	set := pflag.NewFlagSet("analyze", pflag.ContinueOnError)
-	o.inputOptions.addFlags(set)
+	o.InputOptions.AddFlags(set)
 	require.NoError(t, set.Parse(flags))
-	o.isLastReading, o.checksBackups = true, true
+	o.IsLastReading, o.ChecksBackups = true, true
 
 	env := testEnv(t)
-	env.processes = new(source.ProcessScan)
-	a, err := analyse(t.Context(), env, []argument{{path: path}}, &o.inputOptions)
+	env.Processes = new(source.ProcessScan)
+	a, err := invocation.Analyse(t.Context(), env, []invocation.Argument{{Path: path}}, &o.InputOptions)
 	require.NoError(t, err)
-	defer a.close()
+	defer a.Close()
 
-	for _, c := range a.document.Clusters {
+	for _, c := range a.Document.Clusters {
 		assertSafeguards(t, c)
 	}
-	return rendered(t, a.document.Redacted(report.RedactValues), "json", false)
+	return rendered(t, a.Document.Redacted(report.RedactValues), "json", false)
 }
 
 // A checkedPage is the terminal's page for one cluster. It is so wide that no line is broken.

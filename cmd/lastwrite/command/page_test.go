@@ -18,6 +18,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/phrase"
@@ -32,9 +33,9 @@ func TestOneAnswerEverywhere(t *testing.T) {
 				t.Parallel()
 				given := fixtures.Open(t, family, name)
 				a := analyseTest(t, nodeArguments(given))
-				assertSameInAllFormats(t, a.document.Redacted(report.RedactValues))
-				assertSameInAllFormats(t, a.document.Redacted(report.RedactStrict))
-				assertChangesAreOutlined(t, a.document)
+				assertSameInAllFormats(t, a.Document.Redacted(report.RedactValues))
+				assertSameInAllFormats(t, a.Document.Redacted(report.RedactStrict))
+				assertChangesAreOutlined(t, a.Document)
 				assertStrictRoundTrip(t, a)
 			})
 		}
@@ -46,7 +47,7 @@ func rendered(t *testing.T, d *report.Document, format string, isTerminal bool) 
 	var out bytes.Buffer
 	env := testEnv(t)
 	env.Terminal = func(io.Writer) (int, bool) { return 80, isTerminal }
-	require.NoError(t, (&reportOptions{Color: "never", NoPager: true}).render(env, &out, format, d))
+	require.NoError(t, (&invocation.ReportOptions{Color: "never", NoPager: true}).Render(env, &out, format, d))
 	return out.String()
 }
 
@@ -83,14 +84,14 @@ func assertChangesAreOutlined(t *testing.T, d *report.Document) {
 }
 
 // assertStrictRoundTrip: each plan of the report on a strict bundle has a code that fits the same plan of the real files, and no command.
-func assertStrictRoundTrip(t *testing.T, a *analysis) {
+func assertStrictRoundTrip(t *testing.T, a *invocation.Analysis) {
 	t.Helper()
-	made, err := a.bestBundle(t.Context(), testEnv(t), report.RedactStrict)
+	made, err := bestBundle(a, t.Context(), testEnv(t), report.RedactStrict)
 	require.NoError(t, err)
-	d := report.New(reportTool(), nil, made.clusters, nil, emptyCatalog{})
+	d := report.New(invocation.ReportTool(), nil, made.clusters, nil, emptyCatalog{})
 	d.HasPseudonyms = true
 	var want, got []string
-	for _, c := range a.result.Clusters {
+	for _, c := range a.Result.Clusters {
 		for _, p := range lists.Where(c.Plans, func(p analyze.Plan) bool { return len(p.Commands) > 0 }) {
 			want = append(want, report.PlanCode(&c, &p))
 		}
@@ -124,7 +125,7 @@ func TestCodeOfAStrictReportSelectsThePlanUntilANodeChanges(t *testing.T) {
 	}
 	ticket := filepath.Join(t.TempDir(), "ticket.tar.zst")
 	status, output := run(append([]string{"bundle", "--redact", "strict", "-o", ticket}, paths...)...)
-	require.Equal(t, ExitOK, status, output)
+	require.Equal(t, invocation.ExitOK, status, output)
 	_, output = run("analyze", ticket)
 	assert.Contains(t, output, "pseudonyms")
 	codes := regexp.MustCompile(`--plan (ticket-\w+)`).FindAllStringSubmatch(output, -1)
@@ -132,11 +133,11 @@ func TestCodeOfAStrictReportSelectsThePlanUntilANodeChanges(t *testing.T) {
 
 	var bases []string
 	for _, code := range codes {
-		a, err := analyse(t.Context(), testEnv(t), nodeArguments(given), &inputOptions{Quiet: true, Plan: code[1]})
+		a, err := invocation.Analyse(t.Context(), testEnv(t), nodeArguments(given), &invocation.InputOptions{Quiet: true, Plan: code[1]})
 		require.NoError(t, err)
-		require.Len(t, a.result.Clusters[0].Plans, 1)
-		bases = append(bases, a.result.Clusters[0].Plans[0].Base)
-		a.close()
+		require.Len(t, a.Result.Clusters[0].Plans, 1)
+		bases = append(bases, a.Result.Clusters[0].Plans[0].Base)
+		a.Close()
 	}
 	assert.Contains(t, bases, "node3")
 	assert.NotEqual(t, bases[0], bases[1])
@@ -144,7 +145,7 @@ func TestCodeOfAStrictReportSelectsThePlanUntilANodeChanges(t *testing.T) {
 	require.NoError(t, os.RemoveAll(paths[1]))
 	require.NoError(t, os.Mkdir(paths[1], 0o700))
 	status, output = run(append([]string{"analyze", "--plan", codes[0][1]}, paths...)...)
-	assert.Equal(t, ExitUsage, status)
+	assert.Equal(t, invocation.ExitUsage, status)
 	assert.Contains(t, output, "does not fit these inputs")
 }
 
@@ -164,7 +165,7 @@ func TestChoicesKeepTheirOrderUnderRenaming(t *testing.T) {
 					args = append(args, names[i]+"="+n.Path)
 				}
 				slices.Sort(args)
-				c := analyseTest(t, arguments(args)).result.Clusters[0]
+				c := analyseTest(t, invocation.Arguments(args)).Result.Clusters[0]
 				for _, p := range lists.Where(c.Plans, func(p analyze.Plan) bool { return !p.Secondary }) {
 					base := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base })
 					loss := lists.Map(p.Loses, func(l analyze.Loss) uint64 { return l.Entries })

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 )
 
 func TestLongTextsArePagedOnATerminal(t *testing.T) {
@@ -20,7 +21,7 @@ func TestLongTextsArePagedOnATerminal(t *testing.T) {
 		for _, isTerminal := range []bool{true, false} {
 			out, err := os.Create(filepath.Join(t.TempDir(), "out"))
 			require.NoError(t, err)
-			status := command.Main(strings.Fields(line), command.Env{
+			status := command.Main(strings.Fields(line), invocation.Env{
 				Stdout: out, Stderr: io.Discard,
 				Getenv:   func(name string) string { return map[string]string{"PAGER": "sed 's/^/paged:/'"}[name] },
 				Terminal: func(io.Writer) (int, bool) { return 80, isTerminal },
@@ -29,7 +30,7 @@ func TestLongTextsArePagedOnATerminal(t *testing.T) {
 			text, err := os.ReadFile(out.Name())
 			require.NoError(t, err)
 			lines := strings.Count(string(text), "\n")
-			assert.Equal(t, command.ExitOK, status, line)
+			assert.Equal(t, invocation.ExitOK, status, line)
 			assert.Greater(t, lines, 20, line)
 			assert.Equal(t, map[bool]int{true: lines}[isTerminal], strings.Count(string(text), "paged:"), line)
 		}

@@ -13,9 +13,10 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/answer"
-	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/rows"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -26,12 +27,12 @@ import (
 )
 
 type planOptions struct {
-	inputOptions
+	invocation.InputOptions
 	Output string
 	SSH    []string // NODE=TARGET, for a script
 }
 
-func newPlan(env Env) *cobra.Command {
+func newPlan(env invocation.Env) *cobra.Command {
 	o := &planOptions{}
 	cmd := &cobra.Command{
 		Use:   "plan [[NAME=]PATH...] -o recover.sh|PLAN.json",
@@ -52,20 +53,20 @@ Next: review the file, then execute it with repair, or run the script.`,
   lastwrite plan n1 n2 n3 -o PLAN.json
   lastwrite plan n1 n2 n3 --plan continue-from-n2 -o PLAN.json`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			args, err := o.pathsOrThisHost(env, cmd, args)
+			args, err := o.PathsOrThisHost(env, cmd, args)
 			if err != nil {
 				return err
 			}
 			if o.Output == "" {
-				return usage("-o FILE is missing: add -o recover.sh for a script, or -o PLAN.json for repair\nusage: %s", cmd.UseLine())
+				return invocation.Usage("-o FILE is missing: add -o recover.sh for a script, or -o PLAN.json for repair\nusage: %s", cmd.UseLine())
 			}
 			if len(o.SSH) > 0 && !wantsScript(o.Output) {
-				return usage("--ssh applies only to a script: use -o recover.sh")
+				return invocation.Usage("--ssh applies only to a script: use -o recover.sh")
 			}
 			return runPlan(cmd.Context(), env, args, o)
 		},
 	}
-	o.addPlanFlags(cmd)
+	addPlanFlags(&o.InputOptions, cmd)
 	cmd.Flags().StringVarP(&o.Output, "output", "o", "", "write the plan to this new `FILE`")
 	o.addSSHFlag(cmd)
 	return cmd
@@ -76,10 +77,10 @@ func (o *planOptions) addSSHFlag(cmd *cobra.Command) {
 }
 
 // addPlanFlags adds the flags of the commands that choose a plan.
-func (o *inputOptions) addPlanFlags(cmd *cobra.Command) {
+func addPlanFlags(o *invocation.InputOptions, cmd *cobra.Command) {
 	o.Texts = true // analyze prints these commands with its own paths
-	o.addFlags(cmd.Flags())
-	o.addMemberFlags(cmd.Flags())
+	o.AddFlags(cmd.Flags())
+	o.AddMemberFlags(cmd.Flags())
 	cmd.Flags().StringVar(&o.Choose, "choose", "", "continue from this `NODE`, even if the report does not offer it")
 }
 
@@ -87,27 +88,27 @@ func isMoreThanAText(in *pathlist.Input) bool {
 	return in.Kind() != source.File || in.BackupSet != nil
 }
 
-func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error {
-	if err := checkOutput(o.Output, args); err != nil {
+func runPlan(ctx context.Context, env invocation.Env, args []string, o *planOptions) error {
+	if err := invocation.CheckOutput(o.Output, args); err != nil {
 		return err
 	}
-	o.skipsPages = allTablespaces
-	o.skipsUsage = true
-	o.sshNodes = nodesOfSSH(o.SSH)
-	o.isLastReading = true
-	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
+	o.SkipsPages = invocation.AllTablespaces
+	o.SkipsUsage = true
+	o.SSHNodes = invocation.NodesOfSSH(o.SSH)
+	o.IsLastReading = true
+	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &o.InputOptions)
 	if err != nil {
 		return err
 	}
-	defer a.close()
-	a.printProblems(env)
+	defer a.Close()
+	a.PrintProblems(env)
 
-	if len(a.inputs) > 0 && !slices.ContainsFunc(a.inputs, isMoreThanAText) {
-		return usage("plan needs data directories or bundles, not only texts\nfor what these show: %s", a.analyzeLine())
+	if len(a.Inputs) > 0 && !slices.ContainsFunc(a.Inputs, isMoreThanAText) {
+		return invocation.Usage("plan needs data directories or bundles, not only texts\nfor what these show: %s", a.AnalyzeLine())
 	}
-	if strict := lists.First(a.inputs, conclude.IsStrictBundle); strict != nil {
-		return usage("%s was created with --redact strict: its node and file names are pseudonyms, so no plan can be made from it\n"+
-			"for a line that selects the plan on the real files, run: %s", strict.Stored.From.Path, a.analyzeLine())
+	if strict := lists.First(a.Inputs, conclude.IsStrictBundle); strict != nil {
+		return invocation.Usage("%s was created with --redact strict: its node and file names are pseudonyms, so no plan can be made from it\n"+
+			"for a line that selects the plan on the real files, run: %s", strict.Stored.From.Path, a.AnalyzeLine())
 	}
 	c, p, err := o.pick(a)
 	if err != nil {
@@ -117,34 +118,34 @@ func runPlan(ctx context.Context, env Env, args []string, o *planOptions) error 
 		if c.Answer.Kind == analyze.Choose { // writeScript explains an answer that waits
 			printSubstitute(env, c, p, o.Choose)
 		}
-		return a.writeScript(ctx, env, c, p, o)
+		return writeScript(a, ctx, env, c, p, o)
 	}
-	if shortfall := shortfallOf(c, p); shortfall != "" && !a.incomplete {
-		return &exit{ExitFindings, fmt.Errorf("no plan was written: %s", shortfall)}
+	if shortfall := invocation.ShortfallOf(c, p); shortfall != "" && !a.Incomplete {
+		return &invocation.Exit{Status: invocation.ExitFindings, Err: fmt.Errorf("no plan was written: %s", shortfall)}
 	}
 
-	f, err := repair.New("lastwrite "+Version(), *c, *p, a.identify)
+	f, err := repair.New("lastwrite "+invocation.Version(), *c, *p, func(node string, file string) (repair.Digest, error) { return identify(a, node, file) })
 	if err != nil {
-		return &exit{ExitIncomplete, err}
+		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
 	}
-	if err := writeNewWith(o.Output, private.FileMode, f.Write); err != nil {
+	if err := invocation.WriteNewWith(o.Output, private.FileMode, f.Write); err != nil {
 		return err
 	}
 	printSubstitute(env, c, p, o.Choose)
-	from := a.subject().BundleWithoutData(p.Steps)
+	from := a.Subject().BundleWithoutData(p.Steps)
 	printPlan(env, c, p)
-	if sources := a.subject().ChangingSources(c, p); len(sources) > 0 {
+	if sources := a.Subject().ChangingSources(c, p); len(sources) > 0 {
 		printNeedOfNewCopy(env, p, o.Output, sources)
 	} else {
-		printRepairs(env, p, o.Output, a.subject().Repairs(p, o.request(args), a.directories(), o.Output, "NEW"))
+		printRepairs(env, p, o.Output, a.Subject().Repairs(p, o.Request(args), a.Directories(), o.Output, "NEW"))
 	}
 	if p.EmbedsDatabase {
-		printFolded(env, "", escape.Text(o.Output)+" contains the entire database, including any secrets. Do not attach it to tickets.")
+		invocation.PrintFolded(env, "", escape.Text(o.Output)+" contains the entire database, including any secrets. Do not attach it to tickets.")
 	}
 	if from != nil {
-		printFolded(env, "", escape.Text(from.Path)+" is a bundle: it is enough for the plan, but repair needs the data directories")
+		invocation.PrintFolded(env, "", escape.Text(from.Path)+" is a bundle: it is enough for the plan, but repair needs the data directories")
 	}
-	return a.status("never")
+	return a.Status("never")
 }
 
 // isPlannedElsewhere reports whether a cluster has no commands, and another cluster of the same servers has. One searchd starts all its clusters.
@@ -162,30 +163,30 @@ func isPlannedElsewhere(c *analyze.Cluster, all []analyze.Cluster) bool {
 }
 
 // pick finds the plan that the options name.
-func (o *planOptions) pick(a *analysis) (*analyze.Cluster, *analyze.Plan, error) {
-	found := lists.Where(a.result.Clusters, func(c analyze.Cluster) bool { return len(c.Plans) > 0 })
+func (o *planOptions) pick(a *invocation.Analysis) (*analyze.Cluster, *analyze.Plan, error) {
+	found := lists.Where(a.Result.Clusters, func(c analyze.Cluster) bool { return len(c.Plans) > 0 })
 	isFineAlone := func(c analyze.Cluster) bool { return c.Nodes[0].Standalone && c.Answer.Kind == analyze.Fine }
 	if others := slices.DeleteFunc(slices.Clone(found), isFineAlone); len(others) > 0 {
 		found = others
 	}
 	found = lists.Where(found, func(c analyze.Cluster) bool { return !isPlannedElsewhere(&c, found) })
 
-	unread := lists.First(a.result.Clusters, func(c analyze.Cluster) bool { return c.Unread != nil })
+	unread := lists.First(a.Result.Clusters, func(c analyze.Cluster) bool { return c.Unread != nil })
 	switch {
 	case unread.Unread != nil:
-		return nil, nil, &exit{ExitIncomplete, fmt.Errorf("no plan was written. %s", unread.Answer.Headline)}
-	case len(found) == 0 && len(a.result.Clusters) == 0:
-		return nil, nil, a.nothing()
+		return nil, nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("no plan was written. %s", unread.Answer.Headline)}
+	case len(found) == 0 && len(a.Result.Clusters) == 0:
+		return nil, nil, rows.Nothing(a)
 	case len(found) == 0:
-		return nil, nil, &exit{ExitFindings, fmt.Errorf("no recovery plan applies\nto see the findings: %s\nfor advice on each: "+
-			"lastwrite explain ID", a.analyzeLine())}
+		return nil, nil, &invocation.Exit{Status: invocation.ExitFindings, Err: fmt.Errorf("no recovery plan applies\nto see the findings: %s\nfor advice on each: "+
+			"lastwrite explain ID", a.AnalyzeLine())}
 	case len(found) > 1:
 		ids := lists.Map(found, func(c analyze.Cluster) string { return c.ID })
-		return nil, nil, usage("there are plans for several clusters (%s): choose one with --cluster", strings.Join(ids, ", "))
+		return nil, nil, invocation.Usage("there are plans for several clusters (%s): choose one with --cluster", strings.Join(ids, ", "))
 	}
 	c := &found[0]
 	if p := c.Plans[0]; p.Kind == analyze.Wait && len(p.Steps)+len(p.Commands) == 0 { // no choice of a node helps
-		return nil, nil, &exit{ExitIncomplete, errors.New(p.Title)}
+		return nil, nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: errors.New(p.Title)}
 	}
 	repaired := !wantsScript(o.Output) // a script does what the screen says
 	writes := func(p analyze.Plan) bool { return len(p.Steps) > 0 }
@@ -199,21 +200,21 @@ func (o *planOptions) pick(a *analysis) (*analyze.Cluster, *analyze.Plan, error)
 		case o.Choose != "" && i != conclude.PlanFrom(c.Plans, o.Choose):
 			continue
 		case o.Plan+o.Choose == "" && !c.Verdict.Decided && !c.IsLoneRestore() && p.Replay == nil: // a roll-forward keeps what each choice would lose
-			return nil, nil, a.undecidedPlan(c)
+			return nil, nil, undecidedPlan(a, c)
 		case p.IsVetoed() && !p.Chosen:
-			return nil, nil, &exit{ExitIncomplete, fmt.Errorf("nothing was written: %s\nto use it all the same, add --plan %s", p.Unproven, p.ID)}
+			return nil, nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("nothing was written: %s\nto use it all the same, add --plan %s", p.Unproven, p.ID)}
 		}
 		return c, p, nil
 	}
-	return nil, nil, a.noPlanFrom(o.Choose, ids)
+	return nil, nil, a.NoPlanFrom(o.Choose, ids)
 }
 
 // undecidedPlan refuses to choose among the plans of a cluster. It offers only those that recover something.
-func (a *analysis) undecidedPlan(c *analyze.Cluster) error {
+func undecidedPlan(a *invocation.Analysis, c *analyze.Cluster) error {
 	reason := "the files do not show which node to continue from: " + c.Verdict.Reason
 	offered := lists.Where(c.Plans, func(p analyze.Plan) bool { return p.Kind != analyze.Wait || p.Script != "" || len(p.Steps) > 0 })
 	if len(offered) > 0 {
-		return usage("%s\nselect a plan with --plan: %s", reason, oneOf(lists.Map(offered, func(p analyze.Plan) string { return p.ID })))
+		return invocation.Usage("%s\nselect a plan with --plan: %s", reason, invocation.OneOf(lists.Map(offered, func(p analyze.Plan) string { return p.ID })))
 	}
 
 	lines := []string{reason}
@@ -222,23 +223,14 @@ func (a *analysis) undecidedPlan(c *analyze.Cluster) error {
 			lines = append(lines, prose.If(command.Node != "", "on %s, ", command.Node)+command.Why+":", command.Run)
 		}
 	}
-	return usage("%s\nfor the whole answer: %s", strings.Join(lines, "\n"), a.analyzeLine())
-}
-
-// noPlanFrom refuses --choose, with the gravest finding about that node as the reason.
-func (a *analysis) noPlanFrom(node string, available []string) error {
-	findings := analyze.Gather(a.result.Clusters, func(c analyze.Cluster) []analyze.Finding { return c.Findings })
-	gravest := lists.First(findings, func(f analyze.Finding) bool { return f.Node == node && f.Severity != analyze.Info })
-	page, isKnown := catalog.Get(gravest.ID)
-	reason := prose.If(isKnown, "\n%s: %s (lastwrite explain %s)", node, page.Title, gravest.ID)
-	return usage("no plan continues from %q; available: %s%s", node, oneOf(available), reason)
+	return invocation.Usage("%s\nfor the whole answer: %s", strings.Join(lines, "\n"), a.AnalyzeLine())
 }
 
 // identify describes a node's file from the manifest of the input that holds
 // it.
-func (a *analysis) identify(node, file string) (repair.Digest, error) {
-	if n := a.node(node); n != nil {
-		if f := a.inputs[n.Input].Manifest.Find(path.Join(n.Dir, file)); f != nil {
+func identify(a *invocation.Analysis, node, file string) (repair.Digest, error) {
+	if n := a.Node(node); n != nil {
+		if f := a.Inputs[n.Input].Manifest.Find(path.Join(n.Dir, file)); f != nil {
 			return repair.Digest{Node: node, File: file, Size: f.Size, SHA256: f.Digest(), Modified: f.ModTime.UTC().Format(time.RFC3339)}, nil
 		}
 	}
@@ -246,24 +238,24 @@ func (a *analysis) identify(node, file string) (repair.Digest, error) {
 }
 
 // printPlan sums up what the plan does.
-func printPlan(env Env, c *analyze.Cluster, p *analyze.Plan) {
-	printFolded(env, "", escape.Text(p.Title))
+func printPlan(env invocation.Env, c *analyze.Cluster, p *analyze.Plan) {
+	invocation.PrintFolded(env, "", escape.Text(p.Title))
 	if len(p.StatedLosses()) == 0 {
-		printFolded(env, "", escape.Text(lossSentence(c, p)))
+		invocation.PrintFolded(env, "", escape.Text(lossSentence(c, p)))
 	}
 	printCosts(env, p)
 }
 
 // printNeedOfNewCopy takes the place of commands that repair would refuse.
-func printNeedOfNewCopy(env Env, p *analyze.Plan, file string, sources []string) {
+func printNeedOfNewCopy(env invocation.Env, p *analyze.Plan, file string, sources []string) {
 	fmt.Fprintf(env.Stdout, "\nwritten to %s; nothing has changed yet.\n", escape.Text(file))
-	printFolded(env, "", escape.Text("The files of "+prose.Join(sources)+" keep changing, so repair cannot execute this file on the hosts. "+
+	invocation.PrintFolded(env, "", escape.Text("The files of "+prose.Join(sources)+" keep changing, so repair cannot execute this file on the hosts. "+
 		"To see the steps that repair from a new copy:"))
 	fmt.Fprintf(env.Stdout, "  %s\n", escape.Text(p.See))
 }
 
 // printRepairs says how to execute a plan file.
-func printRepairs(env Env, p *analyze.Plan, file string, repairs []analyze.Command) {
+func printRepairs(env invocation.Env, p *analyze.Plan, file string, repairs []analyze.Command) {
 	w := env.Stdout
 	if len(p.Steps) == 0 {
 		fmt.Fprintf(w, "\nwritten to %s; it creates no directories. To see the steps for the hosts:\n  %s\n", escape.Text(file), escape.Text(p.See))
@@ -272,7 +264,7 @@ func printRepairs(env Env, p *analyze.Plan, file string, repairs []analyze.Comma
 	fmt.Fprintf(w, "\nwritten to %s; nothing has changed yet. Next:\n", escape.Text(file))
 	for _, c := range repairs {
 		if c.Node != "" {
-			printFolded(env, "", escape.Text("on "+c.Node+": "+c.Why))
+			invocation.PrintFolded(env, "", escape.Text("on "+c.Node+": "+c.Why))
 		}
 		fmt.Fprintf(w, "  %s\n", escape.Text(c.Run))
 	}
@@ -291,15 +283,15 @@ func lossText(l analyze.Loss) string {
 }
 
 // printCosts lists the losses and warnings of a plan.
-func printCosts(env Env, p *analyze.Plan) {
+func printCosts(env invocation.Env, p *analyze.Plan) {
 	for _, l := range p.StatedLosses() {
-		printFolded(env, "  loses  ", escape.Text(lossText(l)))
+		invocation.PrintFolded(env, "  loses  ", escape.Text(lossText(l)))
 	}
 	for _, rule := range phrase.Rules(p.Procedure.Never) {
-		printFolded(env, "  NEVER  ", escape.Text(rule))
+		invocation.PrintFolded(env, "  NEVER  ", escape.Text(rule))
 	}
 	for _, t := range planNotes(p.Installed()) {
-		printFolded(env, "  note   ", escape.Text(t))
+		invocation.PrintFolded(env, "  note   ", escape.Text(t))
 	}
 }
 
@@ -309,16 +301,16 @@ func planNotes(p *analyze.Procedure) []string {
 }
 
 // printSubstitute says so if a plan is neither the recommended one nor that of a chosen node.
-func printSubstitute(env Env, c *analyze.Cluster, p *analyze.Plan, chosen string) {
+func printSubstitute(env invocation.Env, c *analyze.Cluster, p *analyze.Plan, chosen string) {
 	if phrase.IsUndecided(&c.Answer) && p.Kind != analyze.Wait && !p.Chosen && chosen == "" {
-		printFolded(env, "", escape.Text(c.Answer.Headline))
-		printFolded(env, "", escape.Text("The plan "+p.ID+" is not recommended until that is settled."))
+		invocation.PrintFolded(env, "", escape.Text(c.Answer.Headline))
+		invocation.PrintFolded(env, "", escape.Text("The plan "+p.ID+" is not recommended until that is settled."))
 		fmt.Fprintln(env.Stdout)
 		return
 	}
 
 	if first := &c.Plans[0]; first.ID != p.ID && chosen == "" {
-		printFolded(env, "", escape.Text(fmt.Sprintf("The recommended plan is %s, but repair cannot write its result. This is the plan %s instead.",
+		invocation.PrintFolded(env, "", escape.Text(fmt.Sprintf("The recommended plan is %s, but repair cannot write its result. This is the plan %s instead.",
 			first.ID, p.ID)))
 		if first.See != "" {
 			fmt.Fprintf(env.Stdout, "To see the recommended steps:\n  %s\n\n", escape.Text(first.See))

@@ -17,6 +17,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report"
@@ -81,16 +82,16 @@ func TestOneProcedure(t *testing.T) {
 		for _, name := range fixtures.ByTier(names[:1], names) {
 			t.Run(family+"/"+name, func(t *testing.T) {
 				t.Parallel()
-				args := lists.Map(fixtures.Open(t, family, name).Nodes, func(n fixtures.Node) argument { return argument{n.Name, n.Path} })
+				args := lists.Map(fixtures.Open(t, family, name).Nodes, func(n fixtures.Node) invocation.Argument { return invocation.Argument{Name: n.Name, Path: n.Path} })
 				a := analyseTest(t, args)
-				if choices := a.result.Clusters[0].Answer.Choices; len(choices) > 0 {
+				if choices := a.Result.Clusters[0].Answer.Choices; len(choices) > 0 {
 					var err error
-					a, err = analyse(t.Context(), testEnv(t), args, &inputOptions{Quiet: true, Plan: choices[0].Plan})
+					a, err = invocation.Analyse(t.Context(), testEnv(t), args, &invocation.InputOptions{Quiet: true, Plan: choices[0].Plan})
 					require.NoError(t, err)
-					defer a.close()
+					defer a.Close()
 				}
 
-				if c := &a.result.Clusters[0]; !phrase.IsUndecided(&c.Answer) && len(c.Plans) > 0 && len(c.Plans[0].Commands) > 0 {
+				if c := &a.Result.Clusters[0]; !phrase.IsUndecided(&c.Answer) && len(c.Plans) > 0 && len(c.Plans[0].Commands) > 0 {
 					assertReports(t, a, &c.Plans[0])
 					assertFiles(t, a, c)
 				}
@@ -99,9 +100,9 @@ func TestOneProcedure(t *testing.T) {
 	}
 }
 
-func assertReports(t *testing.T, a *analysis, p *analyze.Plan) {
+func assertReports(t *testing.T, a *invocation.Analysis, p *analyze.Plan) {
 	t.Helper()
-	c := a.document.Clusters[0]
+	c := a.Document.Clusters[0]
 	c.Plans = c.Plans[:1]
 	d := &report.Document{Clusters: []analyze.Cluster{c}}
 	warnings := lists.Map(append(slices.Clone(p.Warnings), p.Procedure.WayOut), report.LabelsOf(d).In)
@@ -142,7 +143,7 @@ func assertReports(t *testing.T, a *analysis, p *analyze.Plan) {
 	}
 }
 
-func assertFiles(t *testing.T, a *analysis, c *analyze.Cluster) {
+func assertFiles(t *testing.T, a *invocation.Analysis, c *analyze.Cluster) {
 	t.Helper()
 	p := &c.Plans[0]
 	if p.Script != "" {
@@ -150,7 +151,7 @@ func assertFiles(t *testing.T, a *analysis, c *analyze.Cluster) {
 		env := testEnv(t)
 		env.Stdout = &screen
 		name := filepath.Join(t.TempDir(), "recover.sh")
-		require.NoError(t, a.writeScript(t.Context(), env, c, p, &planOptions{Output: name}))
+		require.NoError(t, writeScript(a, t.Context(), env, c, p, &planOptions{Output: name}))
 		script, err := os.ReadFile(name)
 		require.NoError(t, err)
 
@@ -164,13 +165,13 @@ func assertFiles(t *testing.T, a *analysis, c *analyze.Cluster) {
 		}
 		assertRendered(t, plans[0], scriptHeading, p.Commands, warnings)
 		assert.Contains(t, head, fmt.Sprintf("\nno_return=%d\n", p.Procedure.NoReturn))
-		labels := report.LabelsOf(a.document)
+		labels := report.LabelsOf(a.Document)
 		assertRendered(t, labels.In(screen.String()), scriptHeading, nil, lists.Map(append(phrase.Rules(p.Never), p.Warnings...), labels.In))
 	}
 
 	// The notes are written from a plan file.
 	var stored bytes.Buffer
-	f, err := repair.New("test", *c, *p, a.identify)
+	f, err := repair.New("test", *c, *p, func(node string, file string) (repair.Digest, error) { return identify(a, node, file) })
 	require.NoError(t, err)
 	require.NoError(t, f.Write(&stored))
 	f, err = repair.Read(&stored)
@@ -183,15 +184,15 @@ func assertFiles(t *testing.T, a *analysis, c *analyze.Cluster) {
 
 func TestFlagTableNamesRealFlags(t *testing.T) {
 	commands := Root(testEnv(t)).Commands()
-	for _, rule := range new(inputOptions).flagTable() {
+	for _, rule := range new(invocation.InputOptions).FlagTable() {
 		exists := false
 		for _, c := range commands {
-			exists = exists || c.Flags().Lookup(rule.name) != nil
+			exists = exists || c.Flags().Lookup(rule.Name) != nil
 		}
-		assert.True(t, exists, rule.name)
-		assert.Equal(t, rule.uses&^inPlanFile != 0, rule.value != nil, "%s: a repeated flag needs its value", rule.name)
+		assert.True(t, exists, rule.Name)
+		assert.Equal(t, rule.Uses&^invocation.InPlanFile != 0, rule.Value != nil, "%s: a repeated flag needs its value", rule.Name)
 	}
 
-	given := &inputOptions{Host: "docker", Lost: []string{"db3"}, Running: []string{"db1"}, Until: "7"}
-	assert.Equal(t, &inputOptions{Host: "docker", Lost: []string{"db3"}}, given.only(inPrevious))
+	given := &invocation.InputOptions{Host: "docker", Lost: []string{"db3"}, Running: []string{"db1"}, Until: "7"}
+	assert.Equal(t, &invocation.InputOptions{Host: "docker", Lost: []string{"db3"}}, given.Only(invocation.InPrevious))
 }

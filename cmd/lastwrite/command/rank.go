@@ -7,12 +7,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/text"
 )
 
-func newRank(env Env) *cobra.Command {
-	o := &analyzeOptions{inputOptions: inputOptions{Texts: true, Repaired: true}}
+func newRank(env invocation.Env) *cobra.Command {
+	o := &analyzeOptions{InputOptions: invocation.InputOptions{Texts: true, Repaired: true}}
 	cmd := &cobra.Command{
 		Use:   "rank [NAME=]PATH...",
 		Short: "Print only the ranking, one line per node, for scripts",
@@ -27,26 +28,26 @@ Next: analyze shows the reasons. The exit status is 0 regardless of findings, or
 4 if the analysis is incomplete or a member that may be ahead is missing.`,
 		Example: `  lastwrite rank n1 n2 n3
   lastwrite rank /backup/today | head -n 1`,
-		Args: atLeast(1, "a path"),
+		Args: invocation.AtLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.noDigests = true
-			o.rows = memberRows
-			o.skipsPages = allTablespaces
-			o.isLastReading = true
-			a, err := analyse(cmd.Context(), env, arguments(args), &o.inputOptions)
+			o.NoDigests = true
+			o.RowUse = invocation.MemberRows
+			o.SkipsPages = invocation.AllTablespaces
+			o.IsLastReading = true
+			a, err := invocation.Analyse(cmd.Context(), env, invocation.Arguments(args), &o.InputOptions)
 			if err != nil {
 				return err
 			}
-			defer a.close()
-			defer a.logProblems(env)
-			if err := text.Rank(env.Stdout, a.document); err != nil {
+			defer a.Close()
+			defer a.LogProblems(env)
+			if err := text.Rank(env.Stdout, a.Document); err != nil {
 				return err
 			}
-			noteLowerBounds(env.Stderr, a.document.Clusters)
-			return a.answered("never")
+			noteLowerBounds(env.Stderr, a.Document.Clusters)
+			return a.Answered("never")
 		},
 	}
-	o.inputOptions.addFlags(cmd.Flags())
+	o.InputOptions.AddFlags(cmd.Flags())
 	return cmd
 }
 

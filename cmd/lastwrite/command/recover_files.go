@@ -21,6 +21,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/repair"
@@ -30,30 +31,30 @@ import (
 // host gets all of it.
 const maxPacked = 256 << 20
 
-// repaired carries a plan out, as repair does, and packs what the commands of each
+// repairedFiles carries a plan out, as repair does, and packs what the commands of each
 // node put in place. repair itself packs its own output later, and needs no second copy.
-func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p *analyze.Plan, o *planOptions) (map[string][]byte, error) {
+func repairedFiles(a *invocation.Analysis, ctx context.Context, env invocation.Env, c *analyze.Cluster, p *analyze.Plan, o *planOptions) (map[string][]byte, error) {
 	plan := *p
-	plan.Steps = a.subject().ScriptSteps(p)
-	plan.Promise = lists.Where(p.Promise, func(x analyze.Promise) bool { return a.subject().IsBuiltForScript(p, x.Node) })
-	if from := a.subject().BundleWithoutData(plan.Steps); from != nil && from.Origin != nil {
-		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s lacks their data; to fetch it, run:\n%s\n"+
+	plan.Steps = a.Subject().ScriptSteps(p)
+	plan.Promise = lists.Where(p.Promise, func(x analyze.Promise) bool { return a.Subject().IsBuiltForScript(p, x.Node) })
+	if from := a.Subject().BundleWithoutData(plan.Steps); from != nil && from.Origin != nil {
+		return nil, &invocation.Exit{Status: invocation.ExitFindings, Err: fmt.Errorf("no script was written: it needs repaired files, and %s lacks their data; to fetch it, run:\n%s\n"+
 			"or see the manual steps: %s", from.Origin.Dir, from.Origin.RecollectLine(plan.Steps), p.See)}
 	} else if from != nil {
-		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it needs repaired files, and %s is a bundle without data\n"+
+		return nil, &invocation.Exit{Status: invocation.ExitFindings, Err: fmt.Errorf("no script was written: it needs repaired files, and %s is a bundle without data\n"+
 			"run plan on the data directories instead (for a lone survivor, on its host), or see the manual steps: %s", from.Path, p.See)}
 	}
-	if a.packsOwnOutput {
+	if a.PacksOwnOutput {
 		return nil, nil
 	}
-	if err := a.openFiles(ctx, env, "plan", plan.Steps); err != nil {
+	if err := a.OpenFiles(ctx, env, "plan", plan.Steps); err != nil {
 		return nil, err
 	}
-	f, err := repair.New("lastwrite "+Version(), *c, plan, a.identify)
+	f, err := repair.New("lastwrite "+invocation.Version(), *c, plan, func(node string, file string) (repair.Digest, error) { return identify(a, node, file) })
 	if err != nil {
-		return nil, &exit{ExitIncomplete, err}
+		return nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
 	}
-	in, err := a.nodeFiles()
+	in, err := nodeFiles(a)
 	if err != nil {
 		return nil, err
 	}
@@ -64,11 +65,11 @@ func (a *analysis) repaired(ctx context.Context, env Env, c *analyze.Cluster, p 
 	defer os.RemoveAll(temp)
 	out := filepath.Join(temp, "OUT")
 	err = repair.Execute(ctx, f, in, out, func(int64) {}, func(dir string) error {
-		_, err := keepsPromise(ctx, env, dir, f, &o.inputOptions)
+		_, err := keepsPromise(ctx, env, dir, f, &o.InputOptions)
 		return err
 	})
 	if err != nil {
-		return nil, &exit{ExitUsage, fmt.Errorf("%w\nnothing was kept", withSpaceAdvice(err, adviceOnTempDir))}
+		return nil, &invocation.Exit{Status: invocation.ExitUsage, Err: fmt.Errorf("%w\nnothing was kept", withSpaceAdvice(err, adviceOnTempDir))}
 	}
 	return packRepaired(ctx, out, p)
 }
@@ -99,7 +100,7 @@ func packRepaired(ctx context.Context, out string, p *analyze.Plan) (map[string]
 		size += len(packed[node])
 	}
 	if size > maxPacked {
-		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: it would contain %s of repaired files, but the limit is %s\n"+
+		return nil, &invocation.Exit{Status: invocation.ExitFindings, Err: fmt.Errorf("no script was written: it would contain %s of repaired files, but the limit is %s\n"+
 			"see the manual steps: %s",
 			humanize.IBytes(uint64(size)), humanize.IBytes(maxPacked), p.See)}
 	}

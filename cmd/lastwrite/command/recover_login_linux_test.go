@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -82,7 +83,7 @@ func TestScriptRebuildsWeSQLInTheLayoutOfItsGuide(t *testing.T) {
 	var out bytes.Buffer
 	env := testEnv(t)
 	env.Stdout = &out
-	require.Equal(t, ExitOK, Main(args, env), out.String())
+	require.Equal(t, invocation.ExitOK, Main(args, env), out.String())
 
 	run := func(user *syscall.Credential) (string, error) {
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute) // the script waits for a server for as long as its operator does

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/script"
 )
@@ -36,19 +37,19 @@ func bystanders(c *analyze.Cluster, p *analyze.Plan, lost []string) (out []analy
 var replanSuffix = regexp.MustCompile(`(-[2-9]|-data|-stopped)+$`)
 
 // replan returns how to collect the members of a script again.
-func (a *analysis) replan(r *script.Recovery, o *planOptions) script.Replan {
-	decisions := o.givenFlags(inReplan)
+func replan(a *invocation.Analysis, r *script.Recovery, o *planOptions) script.Replan {
+	decisions := o.GivenFlags(invocation.InReplan)
 	isSideChosen := o.Plan != "" && !r.Cluster.Verdict.Decided && r.Plan.Replay == nil // the ID of its plan can change with a stop
 	if o.Choose != "" || isSideChosen {
-		decisions = append(decisions, givenFlag{"choose", r.Plan.Base})
+		decisions = append(decisions, invocation.GivenFlag{Name: "choose", Value: r.Plan.Base})
 	}
-	out := script.Replan{Decisions: strings.TrimSpace(flagText(decisions))}
+	out := script.Replan{Decisions: strings.TrimSpace(invocation.FlagText(decisions))}
 	members := slices.Concat(script.Sites(r.Plan), r.Bystanders)
-	switch origins := a.subject().Origins(); {
+	switch origins := a.Subject().Origins(); {
 	case len(origins) > 0:
 		out.Collect, out.Source = origins[0].Manifest.CollectLine(), filepath.Base(origins[0].Dir)
 		out.Directory = replanSuffix.ReplaceAllString(out.Source, "")
-	case a.isForThisHost(r) && len(r.SSH) == 0:
+	case isForThisHost(a, r) && len(r.SSH) == 0:
 		out.IsOfThisHost = true
 	case len(r.SSH) > 0:
 		targets := lists.Map(slices.Sorted(maps.Keys(r.SSH)), func(node string) string { return node + "=" + r.SSH[node] })
@@ -62,36 +63,36 @@ func (a *analysis) replan(r *script.Recovery, o *planOptions) script.Replan {
 }
 
 // requireStoppedFirst refuses a script that its own stop would make outdated.
-func (a *analysis) requireStoppedFirst(c *analyze.Cluster, p *analyze.Plan) error {
-	outdated := lists.Map(a.subject().OutdatedByStop(c, p), nodeName)
-	nodes, lines := a.stopLines(p, func(n *analyze.Node) bool { return slices.Contains(outdated, n.Name) })
+func requireStoppedFirst(a *invocation.Analysis, c *analyze.Cluster, p *analyze.Plan) error {
+	outdated := lists.Map(a.Subject().OutdatedByStop(c, p), invocation.NodeName)
+	nodes, lines := stopLines(a, p, func(n *analyze.Node) bool { return slices.Contains(outdated, n.Name) })
 	if len(nodes) == 0 {
 		return nil
 	}
-	again := a.planAgain(p)
-	if origins := a.subject().Origins(); len(origins) > 0 {
+	again := planAgain(a, p)
+	if origins := a.Subject().Origins(); len(origins) > 0 {
 		again = "then collect again, and plan from the new collection:\n" + origins[0].RecollectLine(p.Steps)
 	}
-	return &exit{ExitFindings, fmt.Errorf("no script was written: the plan needs the files of %s as a shutdown leaves them. Stop the server first, %s\n%s",
+	return &invocation.Exit{Status: invocation.ExitFindings, Err: fmt.Errorf("no script was written: the plan needs the files of %s as a shutdown leaves them. Stop the server first, %s\n%s",
 		prose.Join(nodes), strings.Join(lines, "\n"), again)}
 }
 
 // planAgain says how to get a script once the servers have stopped, if the inputs are no collection.
-func (a *analysis) planAgain(p *analyze.Plan) string {
-	if a.options.isOfThisHost && p.Script != "" {
+func planAgain(a *invocation.Analysis, p *analyze.Plan) string {
+	if a.Options.IsOfThisHost && p.Script != "" {
 		return "then plan again:\n" + p.Script
 	}
 	return "then make new copies, and plan again"
 }
 
 // stopLines returns a plan's commands that stop selected servers which are up, each after a line that says where to run it.
-func (a *analysis) stopLines(p *analyze.Plan, applies func(*analyze.Node) bool) (nodes, lines []string) {
+func stopLines(a *invocation.Analysis, p *analyze.Plan, applies func(*analyze.Node) bool) (nodes, lines []string) {
 	for _, command := range p.Commands {
 		if command.Server() != analyze.Stops {
 			continue
 		}
 		up := lists.Where(command.Work.Sites, func(s analyze.Site) bool {
-			return a.node(s.Node) != nil && a.node(s.Node).Observed.IsUp() && applies(a.node(s.Node))
+			return a.Node(s.Node) != nil && a.Node(s.Node).Observed.IsUp() && applies(a.Node(s.Node))
 		})
 		if names := lists.Map(up, func(s analyze.Site) string { return s.Node }); len(names) > 0 {
 			nodes = append(nodes, names...)
@@ -102,21 +103,21 @@ func (a *analysis) stopLines(p *analyze.Plan, applies func(*analyze.Node) bool) 
 }
 
 // requireNotServing refuses a script that would end at its first check.
-func (a *analysis) requireNotServing(env Env, c *analyze.Cluster, r *script.Recovery) error {
-	serving := lists.Map(a.subject().StoppedWhileServing(c, r.Plan), nodeName)
-	nodes, lines := a.stopLines(r.Plan, func(n *analyze.Node) bool { return slices.Contains(serving, n.Name) })
+func requireNotServing(a *invocation.Analysis, env invocation.Env, c *analyze.Cluster, r *script.Recovery) error {
+	serving := lists.Map(a.Subject().StoppedWhileServing(c, r.Plan), invocation.NodeName)
+	nodes, lines := stopLines(a, r.Plan, func(n *analyze.Node) bool { return slices.Contains(serving, n.Name) })
 	if len(nodes) == 0 {
 		return nil
 	}
 	if r.Replan.Source == "" {
-		lines = append(lines, a.planAgain(r.Plan))
+		lines = append(lines, planAgain(a, r.Plan))
 	} else {
 		next := r.Replan.Source + "-stopped"
 		lines = append(lines, "then analyze again:", r.Replan.Collect+recovery.Line(" --out %s", next),
 			strings.TrimSpace(recovery.Line("lastwrite plan %s -o %s ", next, next+".sh")+r.Replan.Decisions), recovery.Line("sh %s", next+".sh"))
 	}
-	printFolded(env, "", escape.Text(r.Plan.Title))
+	invocation.PrintFolded(env, "", escape.Text(r.Plan.Title))
 	fmt.Fprintln(env.Stdout, "\nTo follow this plan, move the clients away and stop the service yourself,")
 	fmt.Fprintf(env.Stdout, "%s\n\n", strings.Join(lists.Map(lines, escape.Text), "\n"))
-	return &exit{ExitFindings, fmt.Errorf("no script was written: a script never stops a server that accepts writes (%s)", prose.Join(nodes))}
+	return &invocation.Exit{Status: invocation.ExitFindings, Err: fmt.Errorf("no script was written: a script never stops a server that accepts writes (%s)", prose.Join(nodes))}
 }

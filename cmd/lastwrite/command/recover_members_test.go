@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/steps/step"
 	"github.com/lastwrite/lastwrite/report/script"
 )
@@ -25,14 +26,14 @@ func TestNoScriptStopsAPrimaryNode(t *testing.T) {
 		Plan:   &analyze.Plan{Commands: []analyze.Command{stop}},
 		Replan: script.Replan{Collect: "lastwrite collect --ssh n1,n2", Source: "i", Decisions: "--choose n1"},
 	}
-	a := &analysis{result: &pipeline.Result{Clusters: []analyze.Cluster{c}}}
+	a := &invocation.Analysis{Result: &pipeline.Result{Clusters: []analyze.Cluster{c}}}
 	var out strings.Builder
-	env := Env{Stdout: &out, Getenv: func(string) string { return "" }, Terminal: func(io.Writer) (int, bool) { return 0, false }}
-	require.NoError(t, a.requireNotServing(env, &c, r))
+	env := invocation.Env{Stdout: &out, Getenv: func(string) string { return "" }, Terminal: func(io.Writer) (int, bool) { return 0, false }}
+	require.NoError(t, requireNotServing(a, env, &c, r))
 	assert.Empty(t, out.String())
 
 	last.State = analyze.StateServing
-	require.Error(t, a.requireNotServing(env, &c, r))
+	require.Error(t, requireNotServing(a, env, &c, r))
 	assert.Contains(t, out.String(), " on n2:\nsystemctl stop db\n")
 	assert.Contains(t, out.String(), "\nlastwrite plan i-stopped -o i-stopped.sh --choose n1\n")
 }

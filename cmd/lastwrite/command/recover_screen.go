@@ -11,18 +11,19 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/phrase"
 	"github.com/lastwrite/lastwrite/report/script"
 )
 
 // printScriptSummary says what a script does and loses.
-func printScriptSummary(env Env, c *analyze.Cluster, r *script.Recovery) {
+func printScriptSummary(env invocation.Env, c *analyze.Cluster, r *script.Recovery) {
 	p := r.Plan
-	printFolded(env, "", escape.Text(r.Labels.In(p.Title)))
+	invocation.PrintFolded(env, "", escape.Text(r.Labels.In(p.Title)))
 	for _, row := range phrase.RestoreRows(p) {
 		if row.Kind != phrase.OntoRow {
-			printFolded(env, fmt.Sprintf("  %-10s", row.Kind), escape.Text(row.Text))
+			invocation.PrintFolded(env, fmt.Sprintf("  %-10s", row.Kind), escape.Text(row.Text))
 		}
 	}
 	losses := lists.Map(p.StatedLosses(), lossText)
@@ -30,22 +31,22 @@ func printScriptSummary(env Env, c *analyze.Cluster, r *script.Recovery) {
 		losses = []string{answer.LossesOf(c, p).Amount}
 	}
 	if len(losses) == 0 {
-		printFolded(env, "", escape.Text(r.Labels.In(lossSentence(c, p))))
+		invocation.PrintFolded(env, "", escape.Text(r.Labels.In(lossSentence(c, p))))
 	}
 	for _, text := range losses {
-		printFolded(env, "  loses  ", escape.Text(r.Labels.In(text)))
+		invocation.PrintFolded(env, "  loses  ", escape.Text(r.Labels.In(text)))
 	}
 	for _, rule := range phrase.Rules(p.Never) {
-		printFolded(env, "  NEVER  ", escape.Text(r.Labels.In(rule)))
+		invocation.PrintFolded(env, "  NEVER  ", escape.Text(r.Labels.In(rule)))
 	}
 	for _, t := range planNotes(p.Followed()) {
-		printFolded(env, "  note   ", escape.Text(r.Labels.In(t)))
+		invocation.PrintFolded(env, "  note   ", escape.Text(r.Labels.In(t)))
 	}
 	if r.LostWarning != "" {
-		printFolded(env, "  note   ", escape.Text(r.LostWarning))
+		invocation.PrintFolded(env, "  note   ", escape.Text(r.LostWarning))
 	}
 	if len(r.Repaired) > 0 {
-		printFolded(env, "  note   ", script.ContentNotice)
+		invocation.PrintFolded(env, "  note   ", script.ContentNotice)
 	}
 	if len(p.Save) > 0 {
 		fmt.Fprintf(env.Stdout, "\nBefore the script, save the data that would be lost:\n  %s\n", strings.Join(lists.Map(p.Save, escape.Text), "\n  "))
@@ -53,7 +54,7 @@ func printScriptSummary(env Env, c *analyze.Cluster, r *script.Recovery) {
 }
 
 // scriptUse says where a script runs, and returns the command line for there.
-func (a *analysis) scriptUse(r *script.Recovery, file string) (where, run string) {
+func scriptUse(a *invocation.Analysis, r *script.Recovery, file string) (where, run string) {
 	sites := script.Sites(r.Plan)
 	nodes := scriptNodes(r)
 	inPlace, copied := recovery.Line("sh %s", file), recovery.Line("sh %s", path.Base(file))
@@ -63,9 +64,9 @@ func (a *analysis) scriptUse(r *script.Recovery, file string) (where, run string
 	case sites[0].Volume != nil:
 		return "and run it once, on a machine with kubectl", inPlace
 	case len(r.SSH) > 0:
-		return "and run it here; it reaches the hosts with ssh", prose.If(a.options.needsSudo, "sudo ") + inPlace
-	case a.isForThisHost(r):
-		return "and run it here", prose.If(a.options.needsSudo, "sudo ") + inPlace
+		return "and run it here; it reaches the hosts with ssh", prose.If(a.Options.NeedsSudo, "sudo ") + inPlace
+	case isForThisHost(a, r):
+		return "and run it here", prose.If(a.Options.NeedsSudo, "sudo ") + inPlace
 	case sites[0].RunsAsLogin:
 		return onEach + "the user that runs the server", copied
 	case r.Plan.Restore != nil && (len(nodes) == 1 || recovery.MayShareHost(sites)):
@@ -84,6 +85,6 @@ func scriptNodes(r *script.Recovery) []string {
 }
 
 // isForThisHost reports whether all steps of a script are for directories that were found on this machine.
-func (a *analysis) isForThisHost(r *script.Recovery) bool {
-	return a.options.isOfThisHost && !slices.ContainsFunc(scriptNodes(r), func(name string) bool { return a.node(name) == nil })
+func isForThisHost(a *invocation.Analysis, r *script.Recovery) bool {
+	return a.Options.IsOfThisHost && !slices.ContainsFunc(scriptNodes(r), func(name string) bool { return a.Node(name) == nil })
 }

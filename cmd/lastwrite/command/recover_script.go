@@ -3,11 +3,7 @@ package command
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
-	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"os"
 	"path"
 	"slices"
@@ -17,9 +13,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/feature/incident"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
-	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/script"
@@ -29,8 +25,8 @@ import (
 func wantsScript(file string) bool { return path.Ext(file) == ".sh" }
 
 // writeScript writes a plan as one script for all hosts, and says how to run it.
-func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster, p *analyze.Plan, o *planOptions) error {
-	r, err := a.scriptOf(ctx, env, c, p, o)
+func writeScript(a *invocation.Analysis, ctx context.Context, env invocation.Env, c *analyze.Cluster, p *analyze.Plan, o *planOptions) error {
+	r, err := scriptOf(a, ctx, env, c, p, o)
 	if err != nil {
 		return err
 	}
@@ -39,9 +35,9 @@ func (a *analysis) writeScript(ctx context.Context, env Env, c *analyze.Cluster,
 	}
 
 	printScriptSummary(env, c, r)
-	where, run := a.scriptUse(r, o.Output)
+	where, run := scriptUse(a, r, o.Output)
 	fmt.Fprintf(env.Stdout, "\nwritten to %s; nothing has changed yet. Read its header, %s:\n  %s\n", escape.Text(o.Output), escape.Text(where), escape.Text(run))
-	return a.status("never")
+	return a.Status("never")
 }
 
 func saveScript(file string, r *script.Recovery) error {
@@ -49,51 +45,51 @@ func saveScript(file string, r *script.Recovery) error {
 	if err := script.Write(&b, r); err != nil {
 		return err
 	}
-	return writeNew(file, b.Bytes())
+	return invocation.WriteNew(file, b.Bytes())
 }
 
 // scriptOf gathers the content of a plan's script, or says why there is none and what to do instead.
-func (a *analysis) scriptOf(ctx context.Context, env Env, c *analyze.Cluster, p *analyze.Plan, o *planOptions) (*script.Recovery, error) {
+func scriptOf(a *invocation.Analysis, ctx context.Context, env invocation.Env, c *analyze.Cluster, p *analyze.Plan, o *planOptions) (*script.Recovery, error) {
 	if c.Verdict.Provisional && !p.NeedsOnlyMajority {
-		return nil, &exit{ExitIncomplete, fmt.Errorf("no script was written: %s\nsee the options: %s", strings.Join(c.Verdict.Missing, ", ")+
-			" may be ahead, and was not provided", a.analyzeLine())}
+		return nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("no script was written: %s\nsee the options: %s", strings.Join(c.Verdict.Missing, ", ")+
+			" may be ahead, and was not provided", a.AnalyzeLine())}
 	}
-	if a.choice.LoneArchive != "" && len(c.Nodes) == 1 && c.Answer.Kind == analyze.Wait && len(p.Commands) > 0 {
-		return nil, usage("no script was written: %s may be a backup\n"+
-			"to restore it, pass it with --backup; if its server has not run since, add --backup=false", a.choice.LoneArchive)
+	if a.Choice.LoneArchive != "" && len(c.Nodes) == 1 && c.Answer.Kind == analyze.Wait && len(p.Commands) > 0 {
+		return nil, invocation.Usage("no script was written: %s may be a backup\n"+
+			"to restore it, pass it with --backup; if its server has not run since, add --backup=false", a.Choice.LoneArchive)
 	}
 	if len(p.Commands) == 0 {
-		return nil, &exit{ExitFindings, fmt.Errorf("no script was written: the plan has no commands (%s)", p.Title)}
+		return nil, &invocation.Exit{Status: invocation.ExitFindings, Err: fmt.Errorf("no script was written: the plan has no commands (%s)", p.Title)}
 	}
-	if p.Kind == analyze.Wait && p.Sought && !a.incomplete && !slices.ContainsFunc(p.Commands, func(x analyze.Command) bool { return x.Work != nil }) {
-		return nil, &exit{ExitFindings, fmt.Errorf("no script was written. %s\nsee the manual steps: %s", p.Title, p.See)}
+	if p.Kind == analyze.Wait && p.Sought && !a.Incomplete && !slices.ContainsFunc(p.Commands, func(x analyze.Command) bool { return x.Work != nil }) {
+		return nil, &invocation.Exit{Status: invocation.ExitFindings, Err: fmt.Errorf("no script was written. %s\nsee the manual steps: %s", p.Title, p.See)}
 	}
 	if why := answer.NoScriptFor(c, p); why != "" {
-		status := ExitFindings
-		if a.incomplete {
-			status = ExitIncomplete
+		status := invocation.ExitFindings
+		if a.Incomplete {
+			status = invocation.ExitIncomplete
 		}
-		return nil, &exit{status, fmt.Errorf("no script was written: %s\nsee the manual steps: %s", why, p.See)}
+		return nil, &invocation.Exit{Status: status, Err: fmt.Errorf("no script was written: %s\nsee the manual steps: %s", why, p.See)}
 	}
-	if err := a.requireStoppedFirst(c, p); err != nil {
+	if err := requireStoppedFirst(a, c, p); err != nil {
 		return nil, err
 	}
-	known, err := a.tellHosts(p)
+	known, err := tellHosts(a, p)
 	if err != nil {
-		return nil, &exit{ExitIncomplete, err}
+		return nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
 	}
-	r := &script.Recovery{Tool: "lastwrite " + Version(), Cluster: &a.document.Clusters[0], Plan: p, Files: func(s analyze.Site) []script.File { return known[s.Node] }}
+	r := &script.Recovery{Tool: "lastwrite " + invocation.Version(), Cluster: &a.Document.Clusters[0], Plan: p, Files: func(s analyze.Site) []script.File { return known[s.Node] }}
 	for _, s := range script.Sites(p) {
-		if n := a.node(s.Node); n != nil && !isRestoredBackup(p, s) && needsFiles(n, s) && len(known[s.Node]) == 0 {
-			return nil, &exit{ExitFindings, fmt.Errorf("no script was written: the copy of %s has nothing that identifies its host\n"+
+		if n := a.Node(s.Node); n != nil && !isRestoredBackup(p, s) && needsFiles(n, s) && len(known[s.Node]) == 0 {
+			return nil, &invocation.Exit{Status: invocation.ExitFindings, Err: fmt.Errorf("no script was written: the copy of %s has nothing that identifies its host\n"+
 				"see the manual steps: %s", s.Node, p.See)}
 		}
 	}
 	inPods := script.Sites(p)[0].Volume != nil
 	if inPods {
-		r.Labels = report.LabelsOf(a.document)
+		r.Labels = report.LabelsOf(a.Document)
 	}
-	if r.SSH, err = a.sshTargets(o.SSH, p, inPods); err != nil {
+	if r.SSH, err = sshTargets(a, o.SSH, p, inPods); err != nil {
 		return nil, err
 	}
 	r.Bystanders, r.Incident = bystanders(c, p, o.Lost), incident.ForPlan(c, p, o.Lost)
@@ -102,26 +98,26 @@ func (a *analysis) scriptOf(ctx context.Context, env Env, c *analyze.Cluster, p 
 		r.FallbackIncidents[fallback.Base] = incident.ForPlan(c, &fallback, o.Lost)
 	}
 	r.Lost = o.Lost
-	r.Problems = a.problems()
+	r.Problems = a.Problems()
 	if p.Restore != nil { // it has a step for every host
 		r.Bystanders = nil
 		if r.Directory, err = os.Getwd(); err != nil {
 			return nil, err
 		}
 	}
-	r.Replan = a.replan(r, o)
-	if err := a.requireNotServing(env, c, r); err != nil {
+	r.Replan = replan(a, r, o)
+	if err := requireNotServing(a, env, c, r); err != nil {
 		return nil, err
 	}
-	if rule := a.subject().LostHostRule(c, o.Lost); rule != "" {
+	if rule := a.Subject().LostHostRule(c, o.Lost); rule != "" {
 		r.LostWarning = "NEVER " + rule + "."
 	}
 	if p.Replay != nil {
-		if r.Repaired, err = a.packedReplay(ctx, env, p); err != nil {
+		if r.Repaired, err = packedReplay(a, ctx, env, p); err != nil {
 			return nil, err
 		}
 	} else if answer.TakesCopies(p) {
-		if r.Repaired, err = a.repaired(ctx, env, c, p, o); err != nil {
+		if r.Repaired, err = repairedFiles(a, ctx, env, c, p, o); err != nil {
 			return nil, err
 		}
 	}
@@ -139,24 +135,24 @@ func needsFiles(n *analyze.Node, s analyze.Site) bool {
 }
 
 // sshTargets parses the values of --ssh into targets by node. They override those of a collection.
-func (a *analysis) sshTargets(values []string, p *analyze.Plan, inPods bool) (map[string]string, error) {
+func sshTargets(a *invocation.Analysis, values []string, p *analyze.Plan, inPods bool) (map[string]string, error) {
 	if inPods && len(values) > 0 {
-		return nil, usage("--ssh does not apply to pods: the script reaches them with kubectl")
+		return nil, invocation.Usage("--ssh does not apply to pods: the script reaches them with kubectl")
 	}
 	targets := map[string]string{}
 	if !inPods {
-		targets = a.collectedSSHTargets()
+		targets = a.CollectedSSHTargets()
 	}
 	for _, value := range analyze.Gather(values, func(list string) []string { return strings.Split(list, ",") }) {
 		node, target := collect.SplitSSH(value)
 		if target == "" || target[0] == '-' || strings.ContainsFunc(target, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }) {
-			return nil, usage("--ssh %q is not [NODE=][USER@]HOST", value)
+			return nil, invocation.Usage("--ssh %q is not [NODE=][USER@]HOST", value)
 		}
 		if collect.HasPort(target) {
-			return nil, usage("--ssh %q has a port, which belongs in ~/.ssh/config", value)
+			return nil, invocation.Usage("--ssh %q has a port, which belongs in ~/.ssh/config", value)
 		}
-		if a.node(node) == nil && !slices.ContainsFunc(script.Sites(p), func(s analyze.Site) bool { return s.Node == node }) {
-			return nil, usage("--ssh: unknown node %q; write NODE=HOST if a host is not named like its node", node)
+		if a.Node(node) == nil && !slices.ContainsFunc(script.Sites(p), func(s analyze.Site) bool { return s.Node == node }) {
+			return nil, invocation.Usage("--ssh: unknown node %q; write NODE=HOST if a host is not named like its node", node)
 		}
 		targets[node] = target
 	}
@@ -166,22 +162,22 @@ func (a *analysis) sshTargets(values []string, p *analyze.Plan, inPods bool) (ma
 // tellHosts returns the files by which each host knows that it is a node: those of
 // the data directory, or those around it where nothing is in that, because somebody
 // deleted its content.
-func (a *analysis) tellHosts(p *analyze.Plan) (map[string][]script.File, error) {
+func tellHosts(a *invocation.Analysis, p *analyze.Plan) (map[string][]script.File, error) {
 	known := map[string][]script.File{}
 	for _, s := range script.Sites(p) {
 		if isRestoredBackup(p, s) {
 			continue
 		}
-		files, err := a.filesOf(s)
+		files, err := filesOf(a, s)
 		around := s
 		for err == nil && len(files) == 0 && around.Below != "." {
 			around.Data, around.Below = path.Dir(around.Data), path.Dir(around.Below)
-			files, err = a.filesOf(around)
+			files, err = filesOf(a, around)
 		}
 		if err != nil {
 			return nil, err
 		}
-		if n := a.node(s.Node); n != nil && mayRewriteCache(n) {
+		if n := a.Node(s.Node); n != nil && mayRewriteCache(n) {
 			files = script.UnchangedByStop(files)
 		}
 		known[s.Node] = files
@@ -200,25 +196,22 @@ func mayRewriteCache(n *analyze.Node) bool {
 	return n.Observed.Running || n.System == "galera" && n.Observed.LooksRunning && !n.Observed.Stopped
 }
 
-// knownFiles is by how many files a host knows a data directory.
-const knownFiles = 40
-
 // filesOf describes the files of a node's data directory that every start of a
 // server writes to, by which its host knows it. A node that was not given has none.
-func (a *analysis) filesOf(s analyze.Site) ([]script.File, error) {
-	n := a.node(s.Node)
+func filesOf(a *invocation.Analysis, s analyze.Site) ([]script.File, error) {
+	n := a.Node(s.Node)
 	if n == nil || n.Observed.Leftovers.HasData() {
 		return nil, nil
 	}
-	in := a.inputs[n.Input]
+	in := a.Inputs[n.Input]
 	dir := path.Join(n.Dir, s.Below)
 	if in.Stored == nil {
-		return headsOfInput(in, dir)
+		return invocation.HeadsOfInput(in, dir)
 	}
 	var out []script.File
 	for _, f := range in.Stored.From.Manifest.Inputs[in.Stored.Number].Files {
 		sum := f.Head
-		if sum == "" && f.Size <= script.HeadBytes && tells(f.Path) { // older bundles have no others
+		if sum == "" && f.Size <= script.HeadBytes && invocation.Tells(f.Path) { // older bundles have no others
 			sum = f.SHA256
 		}
 		if path.Dir(f.Path) == dir && sum != "" && !recovery.IsLeftover(f.Path) {
@@ -226,70 +219,4 @@ func (a *analysis) filesOf(s analyze.Site) ([]script.File, error) {
 		}
 	}
 	return out, nil
-}
-
-// headsOfInput is headsOf after the analysis. A file that only this fails to read was not needed.
-func headsOfInput(in *pathlist.Input, dir string) ([]script.File, error) {
-	needed := in.Unread()
-	files, err := headsOf(in.FS(), dir)
-	for _, name := range in.Unread() {
-		if !slices.Contains(needed, name) {
-			in.DoWithout(name)
-		}
-	}
-	return files, err
-}
-
-// headsOf reads the beginnings of the files that were written last in a directory.
-func headsOf(tree fs.FS, dir string) ([]script.File, error) {
-	list, err := fs.ReadDir(tree, dir)
-	if errors.Is(err, fs.ErrNotExist) { // it was deleted
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	var infos []fs.FileInfo
-	for _, e := range list {
-		if info, err := e.Info(); err == nil && info.Mode().IsRegular() && tells(e.Name()) {
-			infos = append(infos, info)
-		}
-	}
-	slices.SortStableFunc(infos, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
-	infos = infos[:min(len(infos), knownFiles)]
-	slices.SortFunc(infos, func(a, b fs.FileInfo) int { return strings.Compare(a.Name(), b.Name()) })
-	var out []script.File
-	for _, info := range infos {
-		// A file that the answer needs has withdrawn the plan by now. Without any other, the rest still identifies the directory.
-		sum, failure := digestOfHead(tree, path.Join(dir, info.Name()))
-		if err = failure; err == nil {
-			out = append(out, script.File{Name: info.Name(), SHA256: sum})
-		}
-	}
-	if len(out) == 0 {
-		return nil, err
-	}
-	return out, nil
-}
-
-func digestOfHead(tree fs.FS, name string) (string, error) {
-	f, err := tree.Open(name)
-	if err != nil {
-		return "", err
-	}
-	defer f.Close()
-
-	sum := sha256.New()
-	_, err = io.Copy(sum, io.LimitReader(f, script.HeadBytes))
-	return fmt.Sprintf("%x", sum.Sum(nil)), err
-}
-
-// tells reports whether a file belongs to the data: logs grow without a server
-// that writes, and secrets are nobody's business.
-func tells(name string) bool {
-	base := path.Base(name)
-	_, left := recovery.LeftOut(base)
-	left = left || recovery.IsLeftover(base)
-	log := slices.Contains([]string{".err", ".log"}, path.Ext(base))
-	return !left && !log && strings.TrimSpace(base) == base && !strings.ContainsFunc(base, unicode.IsControl)
 }

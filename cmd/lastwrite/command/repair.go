@@ -14,6 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/feature/conclude"
 	"github.com/lastwrite/lastwrite/internal/feature/planaudit"
@@ -30,7 +31,7 @@ type repairOptions struct {
 	Node string
 }
 
-func newRepair(env Env) *cobra.Command {
+func newRepair(env invocation.Env) *cobra.Command {
 	o := &repairOptions{}
 	cmd := &cobra.Command{
 		Use:   "repair [PLAN.json] [NAME=]PATH... --out DIR",
@@ -60,28 +61,28 @@ Next: follow restore-notes.txt. If you send the directories yourself, verify
   lastwrite repair PLAN.json n1 n2 n3 --out repaired
   lastwrite repair PLAN.json --node n2 /var/lib/mysql --out /var/lib/mysql.new
   lastwrite verify repaired --manifest repaired/MANIFEST.txt`,
-		Args: atLeast(1, "a path"),
+		Args: invocation.AtLeast(1, "a path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if o.Out == "" {
-				return usage("--out DIR is missing\nusage: %s", cmd.UseLine())
+				return invocation.Usage("--out DIR is missing\nusage: %s", cmd.UseLine())
 			}
 			if !isPlanFile(args[0]) {
 				return repairRecommended(cmd.Context(), env, args, o)
 			}
 			if len(args) == 1 {
-				return usage("a path is missing after the plan file\nusage: %s", cmd.UseLine())
+				return invocation.Usage("a path is missing after the plan file\nusage: %s", cmd.UseLine())
 			}
 			if len(o.SSH) > 0 {
-				return usage("--ssh applies only to recover.sh, which is not written from a plan file: omit %s", args[0])
+				return invocation.Usage("--ssh applies only to recover.sh, which is not written from a plan file: omit %s", args[0])
 			}
-			isGiven := func(r flagRule) bool { return cmd.Flags().Changed(r.name) }
-			if flag := lists.First(o.flagRules(inPlanFile), isGiven).name; flag != "" {
-				return usage("--%s cannot change the plan in %s: omit one of them", flag, args[0])
+			isGiven := func(r invocation.FlagRule) bool { return cmd.Flags().Changed(r.Name) }
+			if flag := lists.First(o.FlagRules(invocation.InPlanFile), isGiven).Name; flag != "" {
+				return invocation.Usage("--%s cannot change the plan in %s: omit one of them", flag, args[0])
 			}
 			return repairByFile(cmd.Context(), env, args[0], args[1:], o)
 		},
 	}
-	o.addPlanFlags(cmd)
+	addPlanFlags(&o.planOptions.InputOptions, cmd)
 	o.addSSHFlag(cmd)
 	cmd.Flags().StringVar(&o.Out, "out", "", "write the directories below this new `DIR`")
 	cmd.Flags().StringVar(&o.Node, "node", "", "write only the directory of the node with this `NAME`")
@@ -93,7 +94,7 @@ func isPlanFile(name string) bool {
 	if strings.EqualFold(filepath.Ext(name), ".json") && !strings.HasSuffix(name, "manticore.json") {
 		return true
 	}
-	file, err := openRegular(name)
+	file, err := invocation.OpenRegular(name)
 	if err != nil {
 		return false
 	}
@@ -108,62 +109,62 @@ func (o *repairOptions) part(f *repair.File) (*repair.File, error) {
 	}
 	part := f.Only(o.Node)
 	if len(part.Plan.Steps) == 0 {
-		return nil, usage("--node %s: the plan has no directory for it, only for %s", o.Node, oneOf(conclude.RepairedNodes(&f.Plan)))
+		return nil, invocation.Usage("--node %s: the plan has no directory for it, only for %s", o.Node, invocation.OneOf(conclude.RepairedNodes(&f.Plan)))
 	}
 	return part, nil
 }
 
-func repairByFile(ctx context.Context, env Env, planFile string, args []string, o *repairOptions) error {
+func repairByFile(ctx context.Context, env invocation.Env, planFile string, args []string, o *repairOptions) error {
 	f, err := readPlan(planFile)
 	if err != nil {
 		return err
 	}
-	if err := checkOutput(o.Out, args); err != nil {
+	if err := invocation.CheckOutput(o.Out, args); err != nil {
 		return err
 	}
-	paths := arguments(args)
+	paths := invocation.Arguments(args)
 	whole := f.Plan // the part of one node does not show where the base ends
 	if f, err = o.part(f); err != nil {
 		return err
 	}
-	if from := f.Sources(); o.Node != "" && len(paths) == 1 && paths[0].name == "" && len(from) == 1 {
-		paths[0].name = from[0] // on its host a directory is not called after the node
+	if from := f.Sources(); o.Node != "" && len(paths) == 1 && paths[0].Name == "" && len(from) == 1 {
+		paths[0].Name = from[0] // on its host a directory is not called after the node
 	}
-	o.printsSteps = false // they are in the file
-	o.choose = choice.Newest
-	o.names = f.Sources()
-	a, err := analyse(ctx, env, paths, &o.inputOptions)
+	o.PrintsSteps = false // they are in the file
+	o.Chooser = choice.Newest
+	o.Names = f.Sources()
+	a, err := invocation.Analyse(ctx, env, paths, &o.InputOptions)
 	if err != nil {
 		return err
 	}
-	defer a.close()
-	a.printProblems(env)
+	defer a.Close()
+	a.PrintProblems(env)
 
-	if err := a.openFiles(ctx, env, "repair", f.Plan.Steps); err != nil {
+	if err := a.OpenFiles(ctx, env, "repair", f.Plan.Steps); err != nil {
 		return err
 	}
-	if err := a.sameInputs(f); err != nil {
+	if err := sameInputs(a, f); err != nil {
 		return err
 	}
-	if vetoes := planaudit.Stored(a.result.Clusters, f.Cluster, &whole); len(vetoes) > 0 {
-		return &exit{ExitIncomplete, fmt.Errorf("no copies were written: the audit has vetoed the plan in %s, because %s (LWX021)\n"+
+	if vetoes := planaudit.Stored(a.Result.Clusters, f.Cluster, &whole); len(vetoes) > 0 {
+		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("no copies were written: the audit has vetoed the plan in %s, because %s (LWX021)\n"+
 			"create a new plan from all nodes with lastwrite plan", planFile, vetoes[0].Reason)}
 	}
-	return a.writeCopies(ctx, env, f, &installer{}, o, escape.Text(f.Plan.Title)+"\n")
+	return writeCopies(a, ctx, env, f, &installer{}, o, escape.Text(f.Plan.Title)+"\n")
 }
 
 // writeCopies executes a plan into --out. heading precedes the report of its success.
-func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, script *installer, o *repairOptions, heading string) error {
-	in, err := a.nodeFiles()
+func writeCopies(a *invocation.Analysis, ctx context.Context, env invocation.Env, f *repair.File, script *installer, o *repairOptions, heading string) error {
+	in, err := nodeFiles(a)
 	if err != nil {
 		return err
 	}
 	size := copiedBytes(f)
-	a.announceCopies(env, &f.Plan, size, o.Out)
+	announceCopies(a, env, &f.Plan, size, o.Out)
 
-	work := env.meter.Expect(2 * size) // the manifest reads the copies
-	count := func(n int64) { env.meter.Read(n, work) }
-	p := env.meter.Phase("writing")
+	work := env.Meter.Expect(2 * size) // the manifest reads the copies
+	count := func(n int64) { env.Meter.Read(n, work) }
+	p := env.Meter.Phase("writing")
 	p.Start(0)
 	var unforeseen []string
 	var malformed error
@@ -172,20 +173,20 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, scr
 		if err := script.addFiles(ctx, dir); err != nil {
 			return err
 		}
-		if err := writeNotes(ctx, dir, o.Out, f, script, a, countedProgress{env.meter.Phase("hashing"), count}); err != nil {
+		if err := writeNotes(ctx, dir, o.Out, f, script, a, invocation.CountedProgress{Phase: env.Meter.Phase("hashing"), Count: count}); err != nil {
 			return err
 		}
 		work.Done()
-		unforeseen, err = keepsPromise(ctx, env, dir, f, &o.inputOptions)
+		unforeseen, err = keepsPromise(ctx, env, dir, f, &o.InputOptions)
 		if errors.Is(err, repaired.ErrMalformed) { // the copies stay, because no better ones may exist
-			malformed, err = &exit{ExitFindings, err}, nil
+			malformed, err = &invocation.Exit{Status: invocation.ExitFindings, Err: err}, nil
 		}
 		return err
 	})
 	p.Done()
 	if err != nil {
 		err = withSpaceAdvice(err, "choose another disk for --out, or write one node with --node")
-		return &exit{ExitUsage, fmt.Errorf("%w\nnothing was kept", err)}
+		return &invocation.Exit{Status: invocation.ExitUsage, Err: fmt.Errorf("%w\nnothing was kept", err)}
 	}
 	result := "every node matches the plan"
 	if malformed != nil {
@@ -208,25 +209,25 @@ func (a *analysis) writeCopies(ctx context.Context, env Env, f *repair.File, scr
 	}
 
 	fmt.Fprintf(env.Stdout, "%s%s\n", heading, written)
-	a.printInstallation(env, &f.Plan, script, o.Out)
+	printInstallation(a, env, &f.Plan, script, o.Out)
 
-	for _, in := range a.document.Inputs {
+	for _, in := range a.Document.Inputs {
 		if !in.Unchanged {
-			return &exit{ExitIncomplete, fmt.Errorf("%s changed while it was read: %s\ntake a copy that nothing writes to, and start again with "+
-				"lastwrite plan", in.Path, shortList(in.Changed))}
+			return &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("%s changed while it was read: %s\ntake a copy that nothing writes to, and start again with "+
+				"lastwrite plan", in.Path, invocation.ShortList(in.Changed))}
 		}
 	}
 	return cmp.Or(malformed, script.failure(o.Out))
 }
 
 // printInstallation says how the copies get onto the hosts.
-func (a *analysis) printInstallation(env Env, p *analyze.Plan, script *installer, out string) {
+func printInstallation(a *invocation.Analysis, env invocation.Env, p *analyze.Plan, script *installer, out string) {
 	notes := escape.Text(filepath.Join(out, repaired.NotesName))
 	if script.recovery == nil {
 		if script.refusal != nil && !script.isPromised {
-			printFolded(env, "", escape.Text(script.reason()))
+			invocation.PrintFolded(env, "", escape.Text(script.reason()))
 		}
-		if a.hasStepsInPlace(p) {
+		if hasStepsInPlace(a, p) {
 			printStepsInPlace(env, p)
 		}
 		fmt.Fprintf(env.Stdout, "next: read %s\n", notes)
@@ -235,7 +236,7 @@ func (a *analysis) printInstallation(env Env, p *analyze.Plan, script *installer
 
 	fmt.Fprintf(env.Stdout, "to type the steps yourself, read %s\n\n", notes)
 	instruction, commands := script.instructions(a, filepath.Join(out, repaired.ScriptName))
-	printFolded(env, "", escape.Text("Next: "+instruction))
+	invocation.PrintFolded(env, "", escape.Text("Next: "+instruction))
 	for _, command := range commands {
 		fmt.Fprintf(env.Stdout, "  %s\n", escape.Text(command))
 	}
@@ -243,31 +244,31 @@ func (a *analysis) printInstallation(env Env, p *analyze.Plan, script *installer
 
 func readPlan(name string) (*repair.File, error) {
 	const first = "the first argument must be a file written by lastwrite plan"
-	in, err := openRegular(name)
+	in, err := invocation.OpenRegular(name)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, usage("%s: no such file; %s", name, first)
+		return nil, invocation.Usage("%s: no such file; %s", name, first)
 	}
 	if err != nil {
-		return nil, usage("%w; %s", err, first)
+		return nil, invocation.Usage("%w; %s", err, first)
 	}
 	defer in.Close()
 	f, err := repair.Read(in)
 	if err != nil {
-		return nil, usage("%s: %w; %s", name, err, first)
+		return nil, invocation.Usage("%s: %w; %s", name, err, first)
 	}
 	return f, nil
 }
 
 // sameInputs refuses inputs that are not what the plan was made from.
-func (a *analysis) sameInputs(f *repair.File) error {
-	files, err := a.nodeFiles()
+func sameInputs(a *invocation.Analysis, f *repair.File) error {
+	files, err := nodeFiles(a)
 	if err != nil {
 		return err
 	}
 	for _, d := range f.Inputs {
-		now, err := a.identify(d.Node, d.File)
+		now, err := identify(a, d.Node, d.File)
 		if err != nil {
-			return usage("the plan needs %s:%s, which is not in the inputs; pass the same paths and names as for the plan", d.Node, d.File)
+			return invocation.Usage("the plan needs %s:%s, which is not in the inputs; pass the same paths and names as for the plan", d.Node, d.File)
 		}
 		if d.Modified == "" && now.SHA256 == "" { // plans of version 1 have the digests of all files
 			if now.SHA256, err = digestOf(files[d.Node], d.File); err != nil {
@@ -275,7 +276,7 @@ func (a *analysis) sameInputs(f *repair.File) error {
 			}
 		}
 		if !d.Same(now) {
-			return usage("%s:%s has changed since the plan was created: its size, content or time differs\ncreate a new plan; "+
+			return invocation.Usage("%s:%s has changed since the plan was created: its size, content or time differs\ncreate a new plan; "+
 				"copy with cp -a or rsync -a to preserve times", d.Node, d.File)
 		}
 	}
@@ -293,14 +294,14 @@ func digestOf(dir fs.FS, name string) (string, error) {
 }
 
 // nodeFiles returns the files of each node by its name.
-func (a *analysis) nodeFiles() (repair.Inputs, error) {
+func nodeFiles(a *invocation.Analysis) (repair.Inputs, error) {
 	in := repair.Inputs{}
-	for _, c := range slices.Concat(a.others, a.result.Clusters) {
+	for _, c := range slices.Concat(a.Others, a.Result.Clusters) {
 		for _, n := range c.Nodes {
 			if n.Dir == "" { // known from a text
 				continue
 			}
-			dir, err := fs.Sub(a.inputs[n.Input].FS(), n.Dir)
+			dir, err := fs.Sub(a.Inputs[n.Input].FS(), n.Dir)
 			if err != nil {
 				return nil, err
 			}
@@ -312,25 +313,22 @@ func (a *analysis) nodeFiles() (repair.Inputs, error) {
 
 // keepsPromise analyses what was written and compares it with the plan. It returns
 // what keeps a server from starting that an early plan could not know.
-func keepsPromise(ctx context.Context, env Env, dir string, f *repair.File, o *inputOptions) (unforeseen []string, err error) {
-	var args []argument
+func keepsPromise(ctx context.Context, env invocation.Env, dir string, f *repair.File, o *invocation.InputOptions) (unforeseen []string, err error) {
+	var args []invocation.Argument
 	for _, p := range f.Plan.Promise {
-		if a := (argument{p.Node, filepath.Join(dir, source.NativeName(p.Node))}); !slices.Contains(args, a) {
+		if a := (invocation.Argument{Name: p.Node, Path: filepath.Join(dir, source.NativeName(p.Node))}); !slices.Contains(args, a) {
 			args = append(args, a)
 		}
 	}
 	if len(args) == 0 {
 		return nil, nil
 	}
-	options := inputOptions{System: f.System, Server: cmp.Or(o.Server, f.Plan.Server), Quiet: o.Quiet, LiveOK: true}
+	options := invocation.InputOptions{System: f.System, Server: cmp.Or(o.Server, f.Plan.Server), Quiet: o.Quiet, LiveOK: true}
 	options.Deep = f.System == "cowsql" // for its databases, whatever their size
-	a, err := analyse(ctx, env, args, &options)
+	a, err := invocation.Analyse(ctx, env, args, &options)
 	if err != nil {
 		return nil, fmt.Errorf("the result could not be analyzed: %w", err)
 	}
-	defer a.close()
-	return repaired.CheckPostconditions(f, a.result.Clusters)
+	defer a.Close()
+	return repaired.CheckPostconditions(f, a.Result.Clusters)
 }
-
-// node finds a node of the result by its name.
-func (a *analysis) node(name string) *analyze.Node { return a.subject().Node(name) }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/repair"
 )
@@ -32,7 +33,7 @@ func TestRepairDecidesNothingForTheOperator(t *testing.T) {
 		o := &repairOptions{}
 		c := &analyze.Cluster{Plans: []analyze.Plan{{ID: "a"}, {ID: "b"}}}
 		tt.change(o, c)
-		assert.Equal(t, tt.isRefused, o.refuseToDecide(&analysis{options: &o.inputOptions, result: &pipeline.Result{}}, c, &c.Plans[1]) != nil, name)
+		assert.Equal(t, tt.isRefused, o.refuseToDecide(&invocation.Analysis{Options: &o.InputOptions, Result: &pipeline.Result{}}, c, &c.Plans[1]) != nil, name)
 	}
 }
 
@@ -40,12 +41,12 @@ func TestRepairRefusesOtherInputs(t *testing.T) {
 	c := fixtures.Open(t, "cowsql", "closed-segment-checksum-middle")
 	dir := t.TempDir()
 	plan := filepath.Join(dir, "plan")
-	require.Equal(t, ExitOK, Main([]string{"plan", c.Dir, "-o", plan}, testEnv(t)))
+	require.Equal(t, invocation.ExitOK, Main([]string{"plan", c.Dir, "-o", plan}, testEnv(t)))
 	repairs := func(args ...string) bool {
 		out := filepath.Join(t.TempDir(), "out")
 		status := Main(append([]string{"repair", "--out", out}, args...), testEnv(t))
 		_, err := os.Stat(out)
-		assert.Equal(t, status == ExitOK, err == nil, args)
+		assert.Equal(t, status == invocation.ExitOK, err == nil, args)
 		return err == nil
 	}
 	assert.True(t, repairs(c.Dir))
@@ -67,29 +68,29 @@ func TestRepairRefusesOtherInputs(t *testing.T) {
 
 func TestRepairReportsAnInputThatChangedMeanwhile(t *testing.T) {
 	a := analyseTest(t, nodeArguments(fixtures.Open(t, "cowsql", "clean-stop")))
-	a.document.Inputs[0].Unchanged = false
-	err := a.writeCopies(t.Context(), testEnv(t), &repair.File{}, &installer{}, &repairOptions{Out: filepath.Join(t.TempDir(), "out")}, "")
-	assert.Equal(t, ExitIncomplete, complain(testEnv(t), err))
+	a.Document.Inputs[0].Unchanged = false
+	err := writeCopies(a, t.Context(), testEnv(t), &repair.File{}, &installer{}, &repairOptions{Out: filepath.Join(t.TempDir(), "out")}, "")
+	assert.Equal(t, invocation.ExitIncomplete, invocation.Complain(testEnv(t), err))
 }
 
 func TestRepairNeedsDataDirectories(t *testing.T) {
 	state := filepath.Join(t.TempDir(), "grastate.dat")
 	text := "# GALERA saved state\nversion: 2.1\nuuid:    6f1c2f0e-c6a1-11f0-9d3c-2b1f5a3f7a11\nseqno:   7\nsafe_to_bootstrap: 1\n"
 	require.NoError(t, os.WriteFile(state, []byte(text), 0o600))
-	assert.Equal(t, ExitIncomplete, Main([]string{"repair", state, "--out", filepath.Join(t.TempDir(), "out")}, testEnv(t)))
+	assert.Equal(t, invocation.ExitIncomplete, Main([]string{"repair", state, "--out", filepath.Join(t.TempDir(), "out")}, testEnv(t)))
 }
 
 // TestRepairByAPlanOfVersion1: it has the digests of files that are no longer hashed.
 func TestRepairByAPlanOfVersion1(t *testing.T) {
 	a := analyseTest(t, nodeArguments(fixtures.Open(t, "galera", "clean-stop-one-by-one"))[:1])
-	files, err := a.nodeFiles()
+	files, err := nodeFiles(a)
 	require.NoError(t, err)
-	d, err := a.identify("node1", "ibdata1")
+	d, err := identify(a, "node1", "ibdata1")
 	require.NoError(t, err)
 	d.Modified = ""
 	d.SHA256, err = digestOf(files[d.Node], d.File)
 	require.NoError(t, err)
-	assert.NoError(t, a.sameInputs(&repair.File{Inputs: []repair.Digest{d}}))
+	assert.NoError(t, sameInputs(a, &repair.File{Inputs: []repair.Digest{d}}))
 	d.SHA256 = "another"
-	assert.Error(t, a.sameInputs(&repair.File{Inputs: []repair.Digest{d}}))
+	assert.Error(t, sameInputs(a, &repair.File{Inputs: []repair.Digest{d}}))
 }

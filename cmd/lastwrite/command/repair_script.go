@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/feature/repaired"
 	"github.com/lastwrite/lastwrite/report/script"
 )
@@ -21,25 +22,25 @@ import (
 // An installer is the recover.sh that repair writes beside its copies.
 type installer struct {
 	recovery   *script.Recovery // nil if there is none
-	refusal    *exit            // why there is none; nil if none was asked for
+	refusal    *invocation.Exit // why there is none; nil if none was asked for
 	isPromised bool             // the analysis offers a script for the plan. Other plans have only steps to type, wherever they are written
 }
 
 // installerOf prepares the script of a plan, without its repaired files. The copies are of use without a script, so a refusal
 // ends the command only after they are written.
-func (a *analysis) installerOf(ctx context.Context, env Env, c *analyze.Cluster, p *analyze.Plan, o *repairOptions) (*installer, error) {
+func installerOf(a *invocation.Analysis, ctx context.Context, env invocation.Env, c *analyze.Cluster, p *analyze.Plan, o *repairOptions) (*installer, error) {
 	if o.Node != "" {
 		return &installer{}, nil
 	}
 
 	env.Stdout = io.Discard // a refusal prints advice that is meant for plan
-	a.packsOwnOutput = true
-	r, err := a.scriptOf(ctx, env, c, p, &o.planOptions)
+	a.PacksOwnOutput = true
+	r, err := scriptOf(a, ctx, env, c, p, &o.planOptions)
 	if err == nil {
 		return &installer{recovery: r, isPromised: true}, nil
 	}
 
-	refusal, isRefused := errors.AsType[*exit](err)
+	refusal, isRefused := errors.AsType[*invocation.Exit](err)
 	if !isRefused || ctx.Err() != nil || len(o.SSH) > 0 {
 		return nil, err
 	}
@@ -54,7 +55,7 @@ func (i *installer) addFiles(ctx context.Context, dir string) (err error) {
 	}
 
 	r.Repaired, err = packRepaired(ctx, dir, r.Plan)
-	if refusal, isRefused := errors.AsType[*exit](err); isRefused {
+	if refusal, isRefused := errors.AsType[*invocation.Exit](err); isRefused {
 		i.recovery, i.refusal = nil, refusal
 		return nil
 	}
@@ -72,11 +73,11 @@ func (i *installer) failure(out string) error {
 	if i.refusal == nil || !i.isPromised {
 		return nil
 	}
-	return &exit{ExitFindings, fmt.Errorf("%s\nthe copies are complete; install them with the steps in %s", i.reason(), filepath.Join(out, repaired.NotesName))}
+	return &invocation.Exit{Status: invocation.ExitFindings, Err: fmt.Errorf("%s\nthe copies are complete; install them with the steps in %s", i.reason(), filepath.Join(out, repaired.NotesName))}
 }
 
 // instructions say what the script in a file does, and return the commands that use it.
-func (i *installer) instructions(a *analysis, file string) (text string, commands []string) {
+func (i *installer) instructions(a *invocation.Analysis, file string) (text string, commands []string) {
 	r := i.recovery
 	text = repaired.ScriptName + prose.Either(len(r.Repaired) > 0 || r.Plan.Restore != nil,
 		" checks each host, asks, installs the repaired files, and starts the servers. ",
@@ -85,17 +86,17 @@ func (i *installer) instructions(a *analysis, file string) (text string, command
 	sites := script.Sites(r.Plan)
 	isOnPlainHosts := sites[0].Volume == nil && !recovery.MayShareHost(sites)
 	if len(r.SSH) > 0 || r.Plan.Restore != nil || !isOnPlainHosts {
-		where, run := a.scriptUse(r, file)
+		where, run := scriptUse(a, r, file)
 		return text + "Read its header, " + where + ":", []string{run}
 	}
 
 	// The steps of a lost member wait for its return.
 	nodes := lists.Where(scriptNodes(r), func(name string) bool {
-		return len(r.Lost) == 0 || a.node(name) != nil && !slices.Contains(r.Lost, name)
+		return len(r.Lost) == 0 || a.Node(name) != nil && !slices.Contains(r.Lost, name)
 	})
 	sudo := prose.If(!sites[0].RunsAsLogin, "sudo ")
 	switch {
-	case len(nodes) == 1 && a.isOnThisHost(nodes[0]):
+	case len(nodes) == 1 && a.IsOnThisHost(nodes[0]):
 		return text + "Run it here:", []string{sudo + recovery.Line("sh %s", file)}
 	case len(nodes) == 1:
 		return text + "With the host of " + nodes[0] + " as HOST:",
@@ -104,7 +105,7 @@ func (i *installer) instructions(a *analysis, file string) (text string, command
 
 	run := recovery.Line("sh %s", file)
 	for _, node := range slices.Sorted(slices.Values(nodes)) {
-		run += recovery.Line(" --ssh %s", node+"="+a.hostOf(node))
+		run += recovery.Line(" --ssh %s", node+"="+hostOf(a, node))
 	}
 	return text + "Run it here, with the [USER@]HOST of each node. Without ssh, copy it to each host, and run it there:", []string{run}
 }
@@ -116,7 +117,7 @@ func localPath(file string) string {
 }
 
 // note writes the beginning of the notes.
-func (i *installer) note(line func(string, ...any), a *analysis, file string) {
+func (i *installer) note(line func(string, ...any), a *invocation.Analysis, file string) {
 	if i.refusal != nil {
 		line("THERE IS NO %s (%s).", repaired.ScriptName, i.reason())
 		line("")

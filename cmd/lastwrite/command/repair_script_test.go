@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/repair"
 )
@@ -32,11 +33,11 @@ func TestRepairWritesTheScriptOfPlan(t *testing.T) {
 	lines := suggestedLines(page, "repair")
 	require.NotEmpty(t, lines, page)
 	screen, status := typeLine(t, testEnv(t), lines[0])
-	require.Equal(t, ExitOK, status, screen)
+	require.Equal(t, invocation.ExitOK, status, screen)
 	assert.Contains(t, screen, "recover.sh HOST:")
 
 	screen, status = typeLine(t, testEnv(t), "plan server -o recover.sh")
-	require.Equal(t, ExitOK, status, screen)
+	require.Equal(t, invocation.ExitOK, status, screen)
 	planned, err := os.ReadFile("recover.sh")
 	require.NoError(t, err)
 	written, err := os.ReadFile("repaired/recover.sh")
@@ -49,7 +50,7 @@ func TestRepairWritesTheScriptOfPlan(t *testing.T) {
 	assert.NotContains(t, string(notes), "ssh -- server", "the name of a directory is no host")
 
 	screen, status = typeLine(t, testEnv(t), "verify repaired --manifest repaired/MANIFEST.txt")
-	assert.Equal(t, ExitOK, status, screen)
+	assert.Equal(t, invocation.ExitOK, status, screen)
 }
 
 func TestOnlyPlanNeedsATemporaryDirectory(t *testing.T) {
@@ -60,11 +61,11 @@ func TestOnlyPlanNeedsATemporaryDirectory(t *testing.T) {
 	env.TempDir = "missing"
 
 	screen, status := typeLine(t, env, "repair server --out repaired")
-	assert.Equal(t, ExitOK, status, screen)
+	assert.Equal(t, invocation.ExitOK, status, screen)
 	assert.FileExists(t, "repaired/recover.sh")
 
 	screen, status = typeLine(t, env, "plan server -o recover.sh")
-	assert.NotEqual(t, ExitOK, status, screen)
+	assert.NotEqual(t, invocation.ExitOK, status, screen)
 }
 
 func TestRepairWithoutItsScriptFails(t *testing.T) {
@@ -76,7 +77,7 @@ func TestRepairWithoutItsScriptFails(t *testing.T) {
 
 	// The plan stops servers that serve, which no script does by itself.
 	screen, status := typeLine(t, testEnv(t), "repair node1 node2 node3 --running node3 --choose node1 --out repaired")
-	assert.Equal(t, ExitFindings, status, screen)
+	assert.Equal(t, invocation.ExitFindings, status, screen)
 	assert.Contains(t, screen, "no script was written")
 	assert.NoFileExists(t, "repaired/recover.sh")
 	assert.FileExists(t, "repaired/node1/ibdata1")
@@ -91,7 +92,7 @@ func TestRepairSaysThatAPlanHasNoScript(t *testing.T) {
 	require.NoError(t, os.Chmod("db/ibdata1", 0o400)) // a script could not undo the chmod -R that repairs this
 
 	screen, status := typeLine(t, testEnv(t), "repair db --out repaired")
-	assert.Equal(t, ExitOK, status, screen)
+	assert.Equal(t, invocation.ExitOK, status, screen)
 	assert.Contains(t, screen, "no script was written")
 	assert.NoFileExists(t, "repaired/recover.sh")
 	assert.FileExists(t, "repaired/db/ibdata1")

@@ -5,6 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report/escape"
 )
@@ -29,14 +30,14 @@ func copiedBytes(f *repair.File) (total int64) {
 }
 
 // announceCopies says what a long repair costs, while the operator can still take the shorter way.
-func (a *analysis) announceCopies(env Env, p *analyze.Plan, bytes int64, out string) {
+func announceCopies(a *invocation.Analysis, env invocation.Env, p *analyze.Plan, bytes int64, out string) {
 	if bytes < longRead {
 		return
 	}
 
 	fmt.Fprintf(env.Stderr, "copying %s to %s, and reading the copies again for their manifest\n", prose.Size(bytes), escape.Text(out))
 	switch {
-	case !a.hasStepsInPlace(p):
+	case !hasStepsInPlace(a, p):
 		fmt.Fprintln(env.Stderr, "This plan does not work in place: it needs data to be copied to the hosts.")
 	case p.See == "": // early plan files have no command lines
 		fmt.Fprintln(env.Stderr, "This plan also works in place on the original hosts, without copies.")

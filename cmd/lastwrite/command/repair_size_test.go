@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/repair"
 )
@@ -23,15 +24,15 @@ func TestCopiedBytesCountEachCopy(t *testing.T) {
 
 func TestLongRepairsOfferTheStepsInPlace(t *testing.T) {
 	c := fixtures.Open(t, "galera", "all-killed-under-load")
-	require.NotEmpty(t, analyseTest(t, []argument{{path: c.Dir}}).result.Clusters[0].Plans[0].Repair)
+	require.NotEmpty(t, analyseTest(t, []invocation.Argument{{Path: c.Dir}}).Result.Clusters[0].Plans[0].Repair)
 	require.NoError(t, os.Truncate(filepath.Join(c.Node(t, "node3").Path, "t/a0.ibd"), longRead))
-	a := analyseTest(t, []argument{{path: c.Dir}})
-	p := &a.result.Clusters[0].Plans[0]
+	a := analyseTest(t, []invocation.Argument{{Path: c.Dir}})
+	p := &a.Result.Clusters[0].Plans[0]
 	assert.Empty(t, p.Repair, "the report does not offer the copies")
 
 	announced := func(bytes int64) string {
 		var text strings.Builder
-		a.announceCopies(Env{Stderr: &text}, p, bytes, "out")
+		announceCopies(a, invocation.Env{Stderr: &text}, p, bytes, "out")
 		return text.String()
 	}
 

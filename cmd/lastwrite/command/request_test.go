@@ -12,7 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 )
@@ -25,7 +25,7 @@ func TestNoScriptEndsBeforeItsPoint(t *testing.T) {
 	}
 
 	status, output := plan("--until", "9999")
-	assert.Equal(t, command.ExitIncomplete, status)
+	assert.Equal(t, invocation.ExitIncomplete, status)
 	assert.Contains(t, output, "no script was written")
 	assert.Empty(t, f.onlyCluster(f.dir, "--until", "9999").Plans[0].Script)
 
@@ -34,12 +34,12 @@ func TestNoScriptEndsBeforeItsPoint(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, os.Remove(logs[len(logs)-2]))
 	status, output = plan()
-	assert.Equal(t, command.ExitFindings, status)
+	assert.Equal(t, invocation.ExitFindings, status)
 	assert.Contains(t, output, "is missing")
 	assert.NoFileExists(t, script)
 	for _, args := range [][]string{{"analyze", f.dir}, {"plan", f.dir, "-o", script + ".json"}} {
 		status, _ := f.run(nil, args...)
-		assert.Equal(t, command.ExitFindings, status, args)
+		assert.Equal(t, invocation.ExitFindings, status, args)
 	}
 	assert.NoFileExists(t, script+".json")
 
@@ -60,7 +60,7 @@ func TestTicketLineKeepsThePoint(t *testing.T) {
 	assert.Contains(t, restore.LastIn, "(GTID 0-1-35)")
 
 	status, output := f.run(nil, "analyze", f.dir, "--onto", "paris,lima", "--plan", ticket.Code)
-	assert.Equal(t, command.ExitUsage, status, output)
+	assert.Equal(t, invocation.ExitUsage, status, output)
 
 	bundle := filepath.Join(t.TempDir(), "ticket.tar.zst")
 	status, output = f.run(nil, "bundle", f.dir, "--redact", "strict", "-o", bundle)

@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 )
 
 // On its host, as collect reads it, an emptied data directory is seen with the markers next to it.
@@ -22,10 +24,10 @@ func TestHostEmptiedByARestore(t *testing.T) {
 			require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(env.Root, name)), 0o755))
 			require.NoError(t, os.WriteFile(filepath.Join(env.Root, name), []byte(content), 0o600))
 		}
-		a, err := analyse(t.Context(), env, []argument{{"db1", data}}, &inputOptions{Quiet: true, LiveOK: true, NoProgress: true, admitsMissingData: true})
+		a, err := invocation.Analyse(t.Context(), env, []invocation.Argument{{Name: "db1", Path: data}}, &invocation.InputOptions{Quiet: true, LiveOK: true, NoProgress: true, AdmitsMissingData: true})
 		require.NoError(t, err)
-		t.Cleanup(a.close)
-		require.Len(t, a.result.Clusters, 1, kept)
-		assert.Contains(t, a.result.Clusters[0].Answer.Headline, "A restore is unfinished", kept)
+		t.Cleanup(a.Close)
+		require.Len(t, a.Result.Clusters, 1, kept)
+		assert.Contains(t, a.Result.Clusters[0].Answer.Headline, "A restore is unfinished", kept)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/report/text"
 )
@@ -31,9 +32,9 @@ func TestScreenIsConsistent(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			a := analyseTest(t, []argument{{path: fixtures.Open(t, tt.family, tt.fixture).Dir}})
+			a := analyseTest(t, []invocation.Argument{{Path: fixtures.Open(t, tt.family, tt.fixture).Dir}})
 			var b bytes.Buffer
-			require.NoError(t, text.Render(&b, a.document, text.Options{Width: 200}))
+			require.NoError(t, text.Render(&b, a.Document, text.Options{Width: 200}))
 			screen := strings.Join(strings.Fields(b.String()), " ")
 			assert.Contains(t, screen, tt.has)
 			if tt.lacks != "" {

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/phrase"
@@ -26,22 +27,22 @@ func TestOneScreen(t *testing.T) {
 	look := func(family, name string, open func(testing.TB, string, string) *fixtures.Case) func(*testing.T) {
 		return func(t *testing.T) {
 			t.Parallel()
-			var args []argument
+			var args []invocation.Argument
 			given := open(t, family, name)
 			for _, n := range given.Nodes {
-				args = append(args, argument{name: n.Name, path: n.Path})
+				args = append(args, invocation.Argument{Name: n.Name, Path: n.Path})
 			}
 			a := analyseTest(t, args)
 			var b bytes.Buffer
-			require.NoError(t, text.Render(&b, a.document, text.Options{}))
+			require.NoError(t, text.Render(&b, a.Document, text.Options{}))
 			page := b.String()
-			for _, c := range a.document.Clusters {
-				assertAnswer(t, &c, page, report.LabelsOf(a.document))
+			for _, c := range a.Document.Clusters {
+				assertAnswer(t, &c, page, report.LabelsOf(a.Document))
 			}
-			if len(a.document.Clusters) == 1 {
-				assertErrorsOnScreen(t, &a.document.Clusters[0], strings.ReplaceAll(page, given.Dir+"/", ""))
+			if len(a.Document.Clusters) == 1 {
+				assertErrorsOnScreen(t, &a.Document.Clusters[0], strings.ReplaceAll(page, given.Dir+"/", ""))
 			}
-			for _, d := range []*report.Document{a.document, a.document.Redacted(report.RedactStrict)} {
+			for _, d := range []*report.Document{a.Document, a.Document.Redacted(report.RedactStrict)} {
 				for _, c := range d.Clusters {
 					assertSummary(t, d, c)
 				}
@@ -93,13 +94,13 @@ func assertErrorsOnScreen(t *testing.T, c *analyze.Cluster, page string) {
 	for _, f := range c.Findings {
 		if f.Severity == analyze.Error {
 			above, _, shown := strings.Cut(page, f.ID)
-			assert.True(t, shown && rows(above) <= 24, "%s:\n%s", f.ID, page)
+			assert.True(t, shown && screenRows(above) <= 24, "%s:\n%s", f.ID, page)
 		}
 	}
 }
 
-// rows returns how many rows a page takes on a terminal of 80 columns.
-func rows(page string) int {
+// screenRows returns how many rows a page takes on a terminal of 80 columns.
+func screenRows(page string) int {
 	n := 0
 	for line := range strings.Lines(page) {
 		n += max((displaywidth.String(strings.TrimSuffix(line, "\n"))+79)/80, 1)

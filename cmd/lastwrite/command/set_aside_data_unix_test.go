@@ -14,15 +14,16 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // A setAsideCase is a cluster of which one node is on a machine of its own.
 type setAsideCase struct {
 	*testing.T
-	env        Env
+	env        invocation.Env
 	node, data string
-	peers      []argument
+	peers      []invocation.Argument
 }
 
 // newSetAsideCase moves the folder of a node to a path of the machine. data is the directory that a recovery would rename.
@@ -32,7 +33,7 @@ func newSetAsideCase(t *testing.T, family, fixture, node, folder, data string) *
 	c.data = filepath.Join(c.env.Root, data)
 	for _, n := range fixtures.Open(t, family, fixture).Nodes {
 		if n.Name != node {
-			c.peers = append(c.peers, argument{n.Name, n.Path})
+			c.peers = append(c.peers, invocation.Argument{Name: n.Name, Path: n.Path})
 			continue
 		}
 		require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(c.env.Root, folder)), 0o700))
@@ -48,14 +49,14 @@ func (c *setAsideCase) write(name, content string) {
 
 // answers analyzes the node from a copy of its machine, and as collect reads a directory of it.
 func (c *setAsideCase) answers(collected string) map[string]analyze.Cluster {
-	evidence, err := c.env.readOnHost(c.Context(), c.node, filepath.Join(c.env.Root, collected), nil, analyze.PageBudget{})
+	evidence, err := readOnHost(c.env, c.Context(), c.node, filepath.Join(c.env.Root, collected), nil, analyze.PageBudget{})
 	require.NoError(c, err)
 	defer evidence.Close()
 	stored := filepath.Join(c.TempDir(), "node.tar.zst")
 	require.NoError(c, os.WriteFile(stored, evidence.Bundle, 0o600))
 	answers := map[string]analyze.Cluster{}
-	for way, arg := range map[string]argument{"copied": {c.node, c.env.Root}, "collected": {path: stored}} {
-		clusters := analyseTest(c.T, append(slices.Clip(c.peers), arg)).result.Clusters
+	for way, arg := range map[string]invocation.Argument{"copied": {Name: c.node, Path: c.env.Root}, "collected": {Path: stored}} {
+		clusters := analyseTest(c.T, append(slices.Clip(c.peers), arg)).Result.Clusters
 		require.Len(c, clusters, 1, way)
 		require.NotEmpty(c, clusters[0].Plans, way)
 		answers[way] = clusters[0]
@@ -144,7 +145,7 @@ func TestLeftoverThatMayBeAheadIsNotAbsent(t *testing.T) {
 	for _, suffix := range []string{analyze.Aside, analyze.Aside + "-1798549709", ".recovery-staged"} {
 		c := newSetAsideCase(t, "galera", "clean-stop-one-by-one", "node3", "var/lib/mysql", "var/lib/mysql")
 		require.NoError(t, os.Rename(c.data, c.data+suffix))
-		fixtures.CopyTo(t, c.data, c.peers[0].path)
+		fixtures.CopyTo(t, c.data, c.peers[0].Path)
 		for way, after := range c.answers("var/lib/mysql") {
 			assert.Len(t, after.Nodes, 3, way)
 			assert.False(t, after.Answer.Loses.Known, way)
@@ -163,7 +164,7 @@ func TestLeftoversAreReadOnAHostAsInItsCopy(t *testing.T) {
 			c.write(filepath.Join(c.env.Root, "etc/my.cnf"), memberOptions)
 			before := c.answers("var/lib/mysql")
 
-			fixtures.CopyTo(t, c.data+leftover, c.peers[0].path)
+			fixtures.CopyTo(t, c.data+leftover, c.peers[0].Path)
 			for way, after := range c.answers("var/lib/mysql") {
 				assert.Equal(t, before[way].Answer.Headline, after.Answer.Headline, way)
 				assert.Equal(t, before[way].Answer.Loses, after.Answer.Loses, way)

@@ -11,11 +11,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // typeLine runs a command line without quotes, and returns both streams.
-func typeLine(t *testing.T, env Env, line string) (screen string, status int) {
+func typeLine(t *testing.T, env invocation.Env, line string) (screen string, status int) {
 	t.Helper()
 	var out bytes.Buffer
 	env.Stdout, env.Stderr = &out, &out
@@ -83,7 +84,7 @@ func TestSpellingsWriteTheSameFiles(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			enterCase(t, "cases/backups/"+c.folder)
 			screen, status := typeLine(t, testEnv(t), c.lines[0])
-			require.Less(t, status, ExitUsage, screen)
+			require.Less(t, status, invocation.ExitUsage, screen)
 			first := takeOutput(t, c.output)
 			require.NotEmpty(t, first)
 
@@ -103,12 +104,12 @@ func TestTransactionsTakeEveryPoint(t *testing.T) {
 
 	for _, from := range []string{"14:05Z", "0-1-7", "bin.000002:5626"} {
 		screen, status := typeLine(t, testEnv(t), "transactions binlogs --from "+from)
-		assert.Equal(t, ExitOK, status)
+		assert.Equal(t, invocation.ExitOK, status)
 		assert.Contains(t, first, strings.TrimPrefix(screen, "--from 14:05Z is"), from)
 	}
 
 	screen, status := typeLine(t, testEnv(t), "transactions binlogs --from 0-1-99")
-	assert.Equal(t, ExitUsage, status, screen)
+	assert.Equal(t, invocation.ExitUsage, status, screen)
 }
 
 func TestUndoSuggestsCommandsThatWork(t *testing.T) {
@@ -119,14 +120,14 @@ func TestUndoSuggestsCommandsThatWork(t *testing.T) {
 		t.Run(folder, func(t *testing.T) {
 			enterCase(t, "cases/backups/"+folder)
 			screen, status := typeLine(t, testEnv(t), "undo "+c.path)
-			require.Equal(t, ExitOK, status, screen)
+			require.Equal(t, invocation.ExitOK, status, screen)
 
 			lines := suggestedLines(screen, "undo")
 			require.NotEmpty(t, lines, screen)
 			assert.Contains(t, lines[0], c.first)
 			for _, line := range append(lines, suggestedLines(screen, "dump")...) {
 				screen, status := typeLine(t, testEnv(t), line)
-				assert.Less(t, status, ExitUsage, "%s\n%s", line, screen)
+				assert.Less(t, status, invocation.ExitUsage, "%s\n%s", line, screen)
 				assert.NotEmpty(t, takeOutput(t, line[strings.LastIndex(line, " ")+1:]))
 			}
 		})
@@ -137,7 +138,7 @@ func TestDumpUntilEnd(t *testing.T) {
 	enterCase(t, "cases/backups/table-from-logs-in-the-default-format")
 	asOfBackup, _ := typeLine(t, testEnv(t), "dump backup --table shop.orders")
 	atEnd, status := typeLine(t, testEnv(t), "dump backup --table shop.orders --until end")
-	require.Equal(t, ExitOK, status, atEnd)
+	require.Equal(t, invocation.ExitOK, status, atEnd)
 	assert.NotEqual(t, asOfBackup, atEnd)
 	assert.Contains(t, atEnd, "(GTID 0-1-3)", "the last transaction")
 }
@@ -145,7 +146,7 @@ func TestDumpUntilEnd(t *testing.T) {
 func TestDumpUntilEndBehindAGap(t *testing.T) {
 	enterCase(t, "cases/backups/binary-logs-with-a-gap")
 	screen, status := typeLine(t, testEnv(t), "dump backup --until end")
-	assert.Equal(t, ExitIncomplete, status, "the end lies behind the gap")
+	assert.Equal(t, invocation.ExitIncomplete, status, "the end lies behind the gap")
 	assert.Contains(t, screen, "gap")
 }
 
@@ -165,14 +166,14 @@ func TestRestoreOnlyRestores(t *testing.T) {
 	assert.Equal(t, strings.ReplaceAll(first, "lastwrite plan ", "lastwrite restore "), restored, "a lone copy is the backup")
 
 	screen, status := typeLine(t, testEnv(t), "restore copy --backup=false -o out.sh")
-	assert.Equal(t, ExitUsage, status, screen)
+	assert.Equal(t, invocation.ExitUsage, status, screen)
 	assert.NoFileExists(t, "out.sh")
 }
 
 func TestScriptKeepsTheContext(t *testing.T) {
 	enterCase(t, "cases/galera/service-hides-unready-pods")
 	screen, status := typeLine(t, testEnv(t), "plan incident --context eks/prod -o recover.sh")
-	require.Equal(t, ExitOK, status, screen)
+	require.Equal(t, invocation.ExitOK, status, screen)
 
 	script := takeOutput(t, "recover.sh")["recover.sh"]
 	assert.Contains(t, script, "kubectl --context=eks/prod -n shop ")
@@ -186,13 +187,13 @@ func TestRestoreTakesNoServerForABackup(t *testing.T) {
 	enterCase(t, "cases/backups/old-logs-hide-the-live-ones-after-a-reset")
 	for _, flags := range []string{"", " --until end"} {
 		screen, status := typeLine(t, testEnv(t), "restore backup mysql -o out.sh"+flags)
-		assert.Equal(t, ExitUsage, status, screen)
+		assert.Equal(t, invocation.ExitUsage, status, screen)
 		assert.Contains(t, screen, "--choose 2026-12-17/all")
 		assert.NoFileExists(t, "out.sh")
 	}
 
 	screen, status := typeLine(t, testEnv(t), "restore backup mysql --choose 2026-12-17/all -o out.sh")
-	assert.Equal(t, ExitOK, status, screen)
+	assert.Equal(t, invocation.ExitOK, status, screen)
 }
 
 func TestRestoreKeepsItsHosts(t *testing.T) {

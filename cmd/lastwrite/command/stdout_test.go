@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -24,22 +25,22 @@ func TestNobodyReads(t *testing.T) {
 		args   []string
 		status int
 	}{
-		{[]string{"analyze", nodes}, command.ExitFindings},
-		{[]string{"analyze", nodes, "-o", "text", "-o", "json=" + file}, command.ExitFindings},
-		{[]string{"rank", nodes}, command.ExitOK},
-		{[]string{"verify", filepath.Join(nodes, "n1")}, command.ExitFindings},
-		{[]string{"explain"}, command.ExitOK},
-		{[]string{"help", "recovery", "galera"}, command.ExitOK},
-		{[]string{"inspect", nodes, "--limit", "0"}, command.ExitOK},
-		{[]string{"--help"}, command.ExitOK},
-		{[]string{"version"}, command.ExitOK},
+		{[]string{"analyze", nodes}, invocation.ExitFindings},
+		{[]string{"analyze", nodes, "-o", "text", "-o", "json=" + file}, invocation.ExitFindings},
+		{[]string{"rank", nodes}, invocation.ExitOK},
+		{[]string{"verify", filepath.Join(nodes, "n1")}, invocation.ExitFindings},
+		{[]string{"explain"}, invocation.ExitOK},
+		{[]string{"help", "recovery", "galera"}, invocation.ExitOK},
+		{[]string{"inspect", nodes, "--limit", "0"}, invocation.ExitOK},
+		{[]string{"--help"}, invocation.ExitOK},
+		{[]string{"version"}, invocation.ExitOK},
 	}
 	for _, tt := range tests {
 		r, w, err := os.Pipe()
 		require.NoError(t, err)
 		require.NoError(t, r.Close())
 		var complaints bytes.Buffer
-		status := command.Main(tt.args, command.Env{
+		status := command.Main(tt.args, invocation.Env{
 			Stdout: w, Stderr: &complaints, Getenv: func(string) string { return "" },
 			Terminal: func(io.Writer) (int, bool) { return 0, false },
 		})

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 )
 
 const listingWithGap = `root@n1:~# ls /var/lib/incus/database/global
@@ -26,7 +27,7 @@ func pipe(t *testing.T, text string, args ...string) (stdout, stderr string, sta
 	t.Helper()
 	var out, complaints bytes.Buffer
 	temp := t.TempDir()
-	status = command.Main(args, command.Env{
+	status = command.Main(args, invocation.Env{
 		Stdin: strings.NewReader(text), Stdout: &out, Stderr: &complaints, Getenv: func(string) string { return "" },
 		Terminal: func(io.Writer) (int, bool) { return 0, false }, TempDir: temp,
 	})
@@ -41,13 +42,13 @@ func TestPastedText(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, []byte(listingWithGap), 0o600))
 	for _, path := range []string{"-", file, "n7=" + file} {
 		stdout, stderr, status := pipe(t, listingWithGap, "analyze", "--no-progress", path)
-		assert.Equal(t, command.ExitIncomplete, status, stderr)
+		assert.Equal(t, invocation.ExitIncomplete, status, stderr)
 		assert.Contains(t, strings.Join(strings.Fields(stdout), " "), "Indexes 42 to 77 are missing (36 entries)", path)
 	}
 	_, stderr, status := pipe(t, "", "analyze", "--no-progress", "-")
-	assert.Equal(t, command.ExitIncomplete, status, stderr)
+	assert.Equal(t, invocation.ExitIncomplete, status, stderr)
 	_, stderr, status = pipe(t, "", "plan", file, "-o", filepath.Join(t.TempDir(), "plan.json"))
-	assert.Equal(t, command.ExitUsage, status)
+	assert.Equal(t, invocation.ExitUsage, status)
 	assert.Contains(t, stderr, "plan needs data directories")
 }
 
@@ -83,12 +84,12 @@ func TestExplainLog(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, []byte(log), 0o600))
 	for _, argument := range []string{"-", file, log} {
 		stdout, stderr, status := pipe(t, log, "explain", argument)
-		assert.Equal(t, command.ExitOK, status, stderr)
+		assert.Equal(t, invocation.ExitOK, status, stderr)
 		assert.Contains(t, stdout, "The redo log was written by another version")
 		assert.NotContains(t, stdout, "\x1b", "text from a log is hostile")
 	}
 	_, stderr, status := pipe(t, "hello\n", "explain", "-")
-	assert.Equal(t, command.ExitUsage, status)
+	assert.Equal(t, invocation.ExitUsage, status)
 	assert.Contains(t, stderr, "no page explains any line")
 }
 
@@ -108,7 +109,7 @@ func TestExplainPastedForms(t *testing.T) {
 		"# GALERA saved state\nversion: 2.1\nseqno: -1\n",
 	} {
 		explained, stderr, status := pipe(t, text, "explain", "-")
-		assert.Equal(t, command.ExitOK, status, stderr)
+		assert.Equal(t, invocation.ExitOK, status, stderr)
 
 		analyzed, _, _ := pipe(t, text, "analyze", "-")
 		answer, _, _ := strings.Cut(analyzed, "Add -v") // explain has no such flag
@@ -142,7 +143,7 @@ func TestTextInEveryFormat(t *testing.T) {
 		"text": `"1<2 sprockets are out`, "markdown": "`1<2 sprockets are out", "html": "<code>1&lt;2 sprockets are out",
 	} {
 		stdout, stderr, status := pipe(t, log, "analyze", "--no-progress", "-v", "-o", format, "-")
-		assert.Equal(t, command.ExitIncomplete, status, stderr)
+		assert.Equal(t, invocation.ExitIncomplete, status, stderr)
 		assert.Contains(t, stdout, quoted, format)
 		assert.NotRegexp(t, `x1y2z3|node analyzed|position unknown|Forecast|give-the-files|Incident summary|lastwrite plan`, stdout, format)
 	}

@@ -10,11 +10,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 // hostWith returns the environment of a user with sudo on the host web1, whose Incus has the directory of a node.
-func hostWith(t *testing.T, node string) Env {
+func hostWith(t *testing.T, node string) invocation.Env {
 	t.Helper()
 	env := testEnv(t)
 	env.Root = t.TempDir()
@@ -35,13 +36,13 @@ func TestThisHost(t *testing.T) {
 	env := hostWith(t, damagedIncus(t))
 
 	page, status := typeLine(t, env, "analyze")
-	require.Equal(t, ExitFindings, status, page)
+	require.Equal(t, invocation.ExitFindings, status, page)
 	assert.Contains(t, page, "web1")
 	assert.NotContains(t, page, "--live-ok")
 	require.Equal(t, []string{"sudo lastwrite plan -o recover.sh"}, suggestedLines(page, "plan"))
 
 	screen, status := typeLine(t, env, "plan -o recover.sh")
-	require.Equal(t, ExitOK, status, screen)
+	require.Equal(t, invocation.ExitOK, status, screen)
 	assert.Contains(t, screen, "\n  sudo sh recover.sh\n")
 	assert.NotContains(t, screen, "copy it to")
 
@@ -52,6 +53,6 @@ func TestThisHost(t *testing.T) {
 
 func TestThisHostHasNoServer(t *testing.T) {
 	screen, status := typeLine(t, hostWith(t, ""), "analyze")
-	assert.Equal(t, ExitUsage, status)
+	assert.Equal(t, invocation.ExitUsage, status)
 	assert.Contains(t, screen, "a path is missing")
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -38,13 +39,13 @@ func assertDistinctCodes(t *testing.T, clusters []analyze.Cluster) {
 }
 
 // renamed gives the nodes of a case names that sort as its directories do, or in reverse.
-func renamed(c *fixtures.Case, isReversed bool) []argument {
+func renamed(c *fixtures.Case, isReversed bool) []invocation.Argument {
 	args := nodeArguments(c)
 	if isReversed {
 		slices.Reverse(args)
 	}
 	for i := range args {
-		args[i].name = fmt.Sprintf("host%c", 'a'+i)
+		args[i].Name = fmt.Sprintf("host%c", 'a'+i)
 	}
 	return args
 }
@@ -63,22 +64,22 @@ func TestNamesDoNotChangeTheCodes(t *testing.T) {
 		t.Run(c[0]+"/"+c[1], func(t *testing.T) {
 			t.Parallel()
 			given := fixtures.Open(t, c[0], c[1])
-			forward := analyseTest(t, renamed(given, false)).result.Clusters
-			backward := analyseTest(t, renamed(given, true)).result.Clusters
+			forward := analyseTest(t, renamed(given, false)).Result.Clusters
+			backward := analyseTest(t, renamed(given, true)).Result.Clusters
 			assert.ElementsMatch(t, planCodes(forward), planCodes(backward))
 		})
 	}
 }
 
 // assertDistinctCodesWhileRunning declares a minority and a majority as running. That can add plans with equal fates.
-func assertDistinctCodesWhileRunning(t *testing.T, args []argument, nodes []string) {
+func assertDistinctCodesWhileRunning(t *testing.T, args []invocation.Argument, nodes []string) {
 	t.Helper()
 	for _, running := range [][]string{nodes[:1], nodes[:len(nodes)/2+1]} {
-		options := &inputOptions{Quiet: true, LiveOK: true, Texts: true, admitsMissingData: true, rows: noRows, Running: running}
-		a, err := analyse(t.Context(), testEnv(t), args, options)
+		options := &invocation.InputOptions{Quiet: true, LiveOK: true, Texts: true, AdmitsMissingData: true, RowUse: invocation.NoRows, Running: running}
+		a, err := invocation.Analyse(t.Context(), testEnv(t), args, options)
 		require.NoError(t, err)
-		assertDistinctCodes(t, a.result.Clusters)
-		a.close()
+		assertDistinctCodes(t, a.Result.Clusters)
+		a.Close()
 	}
 }
 
@@ -86,17 +87,17 @@ func TestCodeFromAnEqualPeerSelectsItsSide(t *testing.T) {
 	fixtures.FullTier(t)
 	t.Parallel()
 	args := nodeArguments(fixtures.Open(t, "manticore", "split-brain-every-type"))
-	selected := func(o inputOptions) (*analyze.Cluster, *analyze.Plan) {
-		a, err := analyse(t.Context(), testEnv(t), args, &o)
+	selected := func(o invocation.InputOptions) (*analyze.Cluster, *analyze.Plan) {
+		a, err := invocation.Analyse(t.Context(), testEnv(t), args, &o)
 		require.NoError(t, err)
-		t.Cleanup(a.close)
-		return &a.result.Clusters[0], &a.result.Clusters[0].Plans[0]
+		t.Cleanup(a.Close)
+		return &a.Result.Clusters[0], &a.Result.Clusters[0].Plans[0]
 	}
 
-	for _, side := range analyseTest(t, args).result.Clusters[0].Histories {
+	for _, side := range analyseTest(t, args).Result.Clusters[0].Histories {
 		for _, node := range side.Nodes {
-			code := report.PlanCode(selected(inputOptions{Choose: node, showsChoice: true}))
-			_, plan := selected(inputOptions{Plan: code})
+			code := report.PlanCode(selected(invocation.InputOptions{Choose: node, ShowsChoice: true}))
+			_, plan := selected(invocation.InputOptions{Plan: code})
 			assert.Contains(t, side.Nodes, plan.Base)
 		}
 	}
@@ -106,32 +107,32 @@ func TestPlanIDOfAnEqualNodeSelectsIt(t *testing.T) {
 	fixtures.FullTier(t)
 	c := fixtures.Open(t, "galera", "all-killed-under-load")
 	for _, n := range c.Nodes {
-		options := &inputOptions{Quiet: true, Plan: "continue-from-" + n.Name}
-		a, err := analyse(t.Context(), testEnv(t), []argument{{path: c.Dir}}, options)
+		options := &invocation.InputOptions{Quiet: true, Plan: "continue-from-" + n.Name}
+		a, err := invocation.Analyse(t.Context(), testEnv(t), []invocation.Argument{{Path: c.Dir}}, options)
 		require.NoError(t, err, n.Name)
-		defer a.close()
+		defer a.Close()
 
-		require.Len(t, a.result.Clusters[0].Plans, 1)
-		assert.Equal(t, n.Name, a.result.Clusters[0].Plans[0].Base)
+		require.Len(t, a.Result.Clusters[0].Plans, 1)
+		assert.Equal(t, n.Name, a.Result.Clusters[0].Plans[0].Base)
 	}
 }
 
 func TestTwinPlansHaveTheirOwnCodes(t *testing.T) {
 	t.Parallel()
 	args := nodeArguments(fixtures.Field(t, "cowsql", "same-range-twice"))
-	c := &analyseTest(t, args).result.Clusters[0]
+	c := &analyseTest(t, args).Result.Clusters[0]
 	require.Len(t, c.Plans, 2)
 
 	for _, p := range c.Plans {
 		code := report.PlanCode(c, &p)
-		a, err := analyse(t.Context(), testEnv(t), args, &inputOptions{Plan: code})
+		a, err := invocation.Analyse(t.Context(), testEnv(t), args, &invocation.InputOptions{Plan: code})
 		require.NoError(t, err)
-		t.Cleanup(a.close)
-		assert.Equal(t, p.ID, a.result.Clusters[0].Plans[0].ID)
-		assert.Equal(t, []string{code}, planCodes(a.result.Clusters))
+		t.Cleanup(a.Close)
+		assert.Equal(t, p.ID, a.Result.Clusters[0].Plans[0].ID)
+		assert.Equal(t, []string{code}, planCodes(a.Result.Clusters))
 
 		p.Proof.HasTwin = false
-		_, err = analyse(t.Context(), testEnv(t), args, &inputOptions{Plan: report.PlanCode(c, &p)})
+		_, err = invocation.Analyse(t.Context(), testEnv(t), args, &invocation.InputOptions{Plan: report.PlanCode(c, &p)})
 		assert.Error(t, err, "the code of earlier releases fits both")
 	}
 }

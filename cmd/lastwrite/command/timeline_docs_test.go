@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -19,7 +20,7 @@ func TestTimelineEventsAreDocumented(t *testing.T) {
 	events := map[string]bool{}
 	for _, family := range []string{"galera", "manticore", "wesql"} {
 		for _, name := range fixtures.Sample(fixtures.Cases(family), 2) {
-			for _, c := range analyseTest(t, []argument{{path: fixtures.Open(t, family, name).Dir}}).document.Clusters {
+			for _, c := range analyseTest(t, []invocation.Argument{{Path: fixtures.Open(t, family, name).Dir}}).Document.Clusters {
 				for _, m := range c.Timeline {
 					events[m.Event] = true
 				}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/choice"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
@@ -23,8 +24,8 @@ import (
 )
 
 type verifyOptions struct {
-	inputOptions
-	redactedOutputs
+	invocation.InputOptions
+	invocation.RedactedOutputs
 	Manifest       string
 	Write          string
 	MaxAge         string
@@ -40,7 +41,7 @@ type verifyOptions struct {
 	insistsOnPages bool // --deep was typed, so a bundle is refused
 }
 
-func newVerify(env Env) *cobra.Command {
+func newVerify(env invocation.Env) *cobra.Command {
 	o := &verifyOptions{}
 	cmd := &cobra.Command{
 		Use:   "verify [NAME=]DIR...",
@@ -77,10 +78,10 @@ there is no data directory; 130: interrupted.`,
   lastwrite verify --latest --max-age 26h /backup > verify.log 2>&1 ||
     mail -s 'backup check failed' ops < verify.log
   lastwrite verify repaired --manifest repaired/MANIFEST.txt`,
-		Args: atLeast(1, "a directory"),
+		Args: invocation.AtLeast(1, "a directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.insistsOnPages = o.Deep && cmd.Flags().Changed("deep")
-			err := o.validate(args)
+			err := o.Validate(args)
 			if err == nil {
 				err = runVerify(cmd.Context(), env, args, o)
 			}
@@ -90,11 +91,11 @@ there is no data directory; 130: interrupted.`,
 			return err
 		},
 	}
-	o.inputOptions.addFlags(cmd.Flags())
-	unlisted(cmd, "lost")
-	o.offer(cmd.Flags(), "text", "json", "markdown", "html", metricsFormat)
-	o.addRedactFlag(cmd.Flags())
-	o.addUntilFlag(cmd.Flags())
+	o.InputOptions.AddFlags(cmd.Flags())
+	invocation.Unlisted(cmd, "lost")
+	o.Offer(cmd.Flags(), "text", "json", "markdown", "html", invocation.MetricsFormat)
+	o.AddRedactFlag(cmd.Flags())
+	o.AddUntilFlag(cmd.Flags())
 	cmd.Flags().StringVar(&o.MaxAge, "max-age", "", "fail if the newest restorable point of a series is older than this `DURATION`, such as 26h or 8d")
 	cmd.Flags().StringVar(&o.MaxBackupAge, "max-backup-age", "", "fail if the newest good backup of a series, without its logs, is older than this `DURATION`")
 	cmd.Flags().BoolVar(&o.Latest, "latest", false, "check each series only back to its newest good backup, or two dumps, and list the older ones")
@@ -111,17 +112,17 @@ there is no data directory; 130: interrupted.`,
 	return cmd
 }
 
-func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) error {
+func runVerify(ctx context.Context, env invocation.Env, args []string, o *verifyOptions) error {
 	if (o.Manifest != "" || o.Write != "") && len(args) != 1 {
-		return usage("a manifest applies to one directory, but %d were passed", len(args))
+		return invocation.Usage("a manifest applies to one directory, but %d were passed", len(args))
 	}
 	if o.Write != "" {
-		if err := checkOutput(o.Write, args); err != nil {
+		if err := invocation.CheckOutput(o.Write, args); err != nil {
 			return err
 		}
 	}
 	if !slices.Contains([]string{"error", "warning", "never"}, o.FailOn) {
-		return usage("--fail-on %s: must be one of error, warning, never", o.FailOn)
+		return invocation.Usage("--fail-on %s: must be one of error, warning, never", o.FailOn)
 	}
 	maxAge, err := parseAge("--max-age", o.MaxAge)
 	if err != nil {
@@ -131,50 +132,50 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	if err != nil {
 		return err
 	}
-	if o.baseline, err = parseBaseline(o.Baseline, env.Now()); err != nil {
+	if o.BaselineOf, err = parseBaseline(o.Baseline, env.Now()); err != nil {
 		return err
 	}
 	for _, glob := range o.Exclude {
 		if _, err := path.Match(glob, ""); err != nil {
-			return usage("--exclude %s: %w", glob, err)
+			return invocation.Usage("--exclude %s: %w", glob, err)
 		}
 	}
-	o.choose, o.checksBackups = choice.All, o.Deep
-	o.maxAge = maxAge
+	o.Chooser, o.ChecksBackups = choice.All, o.Deep
+	o.BackupAge = maxAge
 	if max(maxAge, maxBackupAge) > 0 && len(args) == 1 && o.Copies == backups.ByName { // only a backup has an age; further paths may be the nodes
 		o.Copies = backups.AsBackups
 	}
 	o.Digests = o.Manifest != "" || o.Write != ""
-	o.noDigests = !o.Digests
-	o.rows = noRows
-	o.skipsPages = allTablespaces
-	o.beforeReading = func(activity string, bytes int64) { o.announce(env, activity, bytes) }
-	o.isLastReading = true
+	o.NoDigests = !o.Digests
+	o.RowUse = invocation.NoRows
+	o.SkipsPages = invocation.AllTablespaces
+	o.BeforeReading = func(activity string, bytes int64) { o.announce(env, activity, bytes) }
+	o.IsLastReading = true
 	rows := newRowCheck(ctx, env, o)
-	a, err := analyse(ctx, env, arguments(args), &o.inputOptions)
+	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &o.InputOptions)
 	if err != nil {
 		return err
 	}
-	defer a.close()
+	defer a.Close()
 	if o.insistsOnPages || o.Manifest != "" || o.Write != "" {
-		if err := a.wantFiles("verify with --deep or a manifest"); err != nil {
+		if err := a.WantFiles("verify with --deep or a manifest"); err != nil {
 			return err
 		}
 	}
-	v := verify.Clusters(reportTool(), a.result.Clusters, func(n *analyze.Node) verify.Origin { return a.inputs[n.Input] })
-	v.IsDeep = o.Deep && !slices.ContainsFunc(a.nodes(), func(n *analyze.Node) bool { return n.Bundled && !isBackupNode(n) })
-	if err := a.verifyRebuilds(ctx, v); err != nil {
+	v := verify.Clusters(invocation.ReportTool(), a.Result.Clusters, func(n *analyze.Node) verify.Origin { return a.Inputs[n.Input] })
+	v.IsDeep = o.Deep && !slices.ContainsFunc(a.Nodes(), func(n *analyze.Node) bool { return n.Bundled && !invocation.IsBackupNode(n) })
+	if err := verifyRebuilds(a, ctx, v); err != nil {
 		return err
 	}
 	if rows != nil {
-		if err := rows.addVerdicts(ctx, a.result, v); err != nil {
+		if err := rows.addVerdicts(ctx, a.Result, v); err != nil {
 			return err
 		}
 	}
-	v.RollForward(a.result.Clusters, args, handback.Reader(ctx))
-	v.Merge(a.choice.Verification)
-	if ignored := a.choice.Ignored; len(ignored) > 0 {
-		v.Notes = append(v.Notes, report.Note{Severity: analyze.Info, Path: shortList(ignored), Text: "no backup and no data directory"})
+	v.RollForward(a.Result.Clusters, args, handback.Reader(ctx))
+	v.Merge(a.Choice.Verification)
+	if ignored := a.Choice.Ignored; len(ignored) > 0 {
+		v.Notes = append(v.Notes, report.Note{Severity: analyze.Info, Path: invocation.ShortList(ignored), Text: "no backup and no data directory"})
 	}
 	if o.AllowEncrypted {
 		v.AllowEncrypted()
@@ -187,26 +188,26 @@ func runVerify(ctx context.Context, env Env, args []string, o *verifyOptions) er
 	} else if maxAge > 0 {
 		v.WarnOfOverdueJobs(maxAge, env.Now())
 	}
-	_, a.incomplete = a.inputNotes() // of the inputs that are left
-	v.Notes = append(v.Notes, a.problems()...)
+	_, a.Incomplete = a.InputNotes() // of the inputs that are left
+	v.Notes = append(v.Notes, a.Problems()...)
 	if err := o.useManifests(ctx, a, v); err != nil {
 		return err
 	}
-	a.incomplete = a.incomplete || v.HasUnchecked()
-	v.Restorable = v.Restorable && !a.incomplete
+	a.Incomplete = a.Incomplete || v.HasUnchecked()
+	v.Restorable = v.Restorable && !a.Incomplete
 	v.FailsOnWarning = o.FailOn == "warning"
 	v.LimitToEvidence()
 	if v.Backups != nil {
 		v.Backups.Summary = v.Summary()
 	}
 	v = report.Complete(v)
-	status := o.statusOf(v, a.incomplete)
+	status := o.statusOf(v, a.Incomplete)
 	if err := o.writeResult(env, a, v, args, status); err != nil {
 		return err
 	}
 	o.hasMetrics = true
-	if status != ExitOK {
-		return &exit{status, nil}
+	if status != invocation.ExitOK {
+		return &invocation.Exit{Status: status, Err: nil}
 	}
 	return nil
 }
@@ -216,13 +217,13 @@ func (o *verifyOptions) statusOf(v *verify.Result, isIncomplete bool) int {
 	isFailure := o.FailOn != "never" && v.Summary().Verdict == report.BackupBad
 	switch {
 	case isFailure && (!isIncomplete || hasSummary(v)):
-		return ExitFindings
+		return invocation.ExitFindings
 	case isIncomplete:
-		return ExitIncomplete
+		return invocation.ExitIncomplete
 	case o.FailOn != "never" && !v.Restorable:
-		return ExitFindings
+		return invocation.ExitFindings
 	}
-	return ExitOK
+	return invocation.ExitOK
 }
 
 func verdictWord(verdict string) string {
@@ -230,36 +231,36 @@ func verdictWord(verdict string) string {
 }
 
 // printNode prints the verdict on a directory, and what is wrong with it.
-func (o *verifyOptions) printNode(env Env, w io.Writer, n verify.Node) {
-	fmt.Fprint(w, foldedFor(env, fmt.Sprintf("%s  %s  %s  ", verdictWord(n.Verdict), escape.Text(n.Name), escape.Text(n.Position)), escape.Text(n.How)))
+func (o *verifyOptions) printNode(env invocation.Env, w io.Writer, n verify.Node) {
+	fmt.Fprint(w, invocation.FoldedFor(env, fmt.Sprintf("%s  %s  %s  ", verdictWord(n.Verdict), escape.Text(n.Name), escape.Text(n.Position)), escape.Text(n.How)))
 	printProblems(env, w, n)
-	pages(printer{w}, n.Checked)
+	pages(invocation.Printer{Writer: w}, n.Checked)
 	printRollForward(env, w, n.RollForward)
 	o.printBasis(env, w, n.Basis)
 }
 
-func printProblems(env Env, w io.Writer, n verify.Node) {
+func printProblems(env invocation.Env, w io.Writer, n verify.Node) {
 	for _, p := range n.Problems {
 		if isRepeated := p.Detail == prose.Sentence(n.How)+"."; !isRepeated {
-			fmt.Fprint(w, foldedFor(env, "      "+p.ID+"  ", escape.Text(p.Detail)))
+			fmt.Fprint(w, invocation.FoldedFor(env, "      "+p.ID+"  ", escape.Text(p.Detail)))
 		}
 	}
 }
 
-func printRollForward(env Env, w io.Writer, r *verify.RollForward) {
+func printRollForward(env invocation.Env, w io.Writer, r *verify.RollForward) {
 	if r != nil {
-		fmt.Fprint(w, foldedFor(env, "      ", escape.Text(r.Text)), prose.If(r.Extract != "", "%s\n", escape.Text(r.Extract)))
+		fmt.Fprint(w, invocation.FoldedFor(env, "      ", escape.Text(r.Text)), prose.If(r.Extract != "", "%s\n", escape.Text(r.Extract)))
 	}
 }
 
 // printRemarks prints what follows the verdicts.
-func printRemarks(env Env, w io.Writer, v *verify.Result) {
+func printRemarks(env invocation.Env, w io.Writer, v *verify.Result) {
 	labels := map[analyze.Severity]string{analyze.Error: "BAD   ", analyze.Warning: "warn  ", analyze.Info: "note  "}
 	for _, n := range v.Remarks() {
-		fmt.Fprint(w, foldedFor(env, labels[n.Severity], escape.Text(n.Text)))
+		fmt.Fprint(w, invocation.FoldedFor(env, labels[n.Severity], escape.Text(n.Text)))
 	}
 	for _, n := range v.Notes {
-		fmt.Fprint(w, foldedFor(env, escape.Text(n.Path)+": ", escape.Text(n.Text)))
+		fmt.Fprint(w, invocation.FoldedFor(env, escape.Text(n.Path)+": ", escape.Text(n.Text)))
 	}
 	for _, f := range v.Files {
 		fmt.Fprintf(w, "BAD   %s: %s\n", escape.Text(f.Path), f.Problem)
@@ -271,7 +272,7 @@ func printRemarks(env Env, w io.Writer, v *verify.Result) {
 
 // pages sums up what the page check found in one node, with a line for each file with
 // damage.
-func pages(p printer, checked []analyze.FileCheck) {
+func pages(p invocation.Printer, checked []analyze.FileCheck) {
 	total, kinds := uint64(0), map[string]uint64{}
 	for _, f := range checked {
 		total += f.Pages
@@ -280,7 +281,7 @@ func pages(p printer, checked []analyze.FileCheck) {
 		}
 		mended := prose.If(f.Mended > 0, "; %d of them are repaired at startup", f.Mended)
 		if f.Damaged > 0 {
-			p.line("      %s: %d of %s damaged%s", f.File, f.Damaged, prose.Count(f.Pages, "page"), mended)
+			p.Line("      %s: %d of %s damaged%s", f.File, f.Damaged, prose.Count(f.Pages, "page"), mended)
 		}
 	}
 	var parts []string
@@ -288,6 +289,18 @@ func pages(p printer, checked []analyze.FileCheck) {
 		parts = append(parts, fmt.Sprintf("%s %d", kind, kinds[kind]))
 	}
 	if len(checked) > 0 {
-		p.line("      %s, %s checked: %s", prose.Count(len(checked), "file"), prose.Count(total, "page"), strings.Join(parts, ", "))
+		p.Line("      %s, %s checked: %s", prose.Count(len(checked), "file"), prose.Count(total, "page"), strings.Join(parts, ", "))
+	}
+}
+
+// longRead is the size from which a check takes long enough to announce it.
+const longRead = 1 << 30
+
+// announce states the size of a deep check before it starts.
+// Standard error stays empty in a nightly job, where any output becomes a mail.
+func (o *verifyOptions) announce(env invocation.Env, activity string, bytes int64) {
+	isWanted := o.NoRows || bytes >= longRead && env.IsTerminal(env.Stderr)
+	if o.Deep && !o.Quiet && bytes > 0 && isWanted {
+		fmt.Fprintf(env.Stderr, "%s: %s\n", activity, prose.Size(bytes))
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/backupstream"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -124,7 +125,7 @@ func (f folder) compress(dir string) {
 // run has a clock, an hour after the last transaction of the folder, and standard input.
 func (f folder) run(stdin []byte, args ...string) (status int, output string) {
 	var out bytes.Buffer
-	status = command.Main(args, command.Env{
+	status = command.Main(args, invocation.Env{
 		Stdin: bytes.NewReader(stdin), Stdout: &out, Stderr: &out, TempDir: f.t.TempDir(),
 		Now:      func() time.Time { return time.Date(2026, 12, 28, 5, 51, 32, 0, time.UTC) },
 		Getenv:   func(string) string { return "" },
@@ -347,9 +348,9 @@ func TestVerifyFindsFilesThatDoNotBelongTogether(t *testing.T) {
 	}
 	f.write("full/shop/stale.TRN", []byte("TYPE=TRIGGERNAME\ntrigger_table=dropped\n"))
 	f.write("full/shop/audit.TRN", []byte("TYPE=TRIGGERNAME\ntrigger_table=orders\n"))
-	assert.Equal(t, command.ExitFindings, verdict(), "the triggers of a table are lost")
+	assert.Equal(t, invocation.ExitFindings, verdict(), "the triggers of a table are lost")
 	f.write("full/shop/orders.TRG", []byte("TYPE=TRIGGERS\n"))
-	assert.Equal(t, command.ExitOK, verdict())
+	assert.Equal(t, invocation.ExitOK, verdict())
 	f.write("full/ib_logfile0", f.read("inc2/ib_logfile0"))
 	_, output := f.run(nil, "verify", f.path("full"))
 	assert.Contains(t, output, "not of one backup")
@@ -360,9 +361,9 @@ func TestRenamedSystemTablespaceIsNotMissing(t *testing.T) {
 	f.write("full/backup-my.cnf", bytes.ReplaceAll(f.read("full/backup-my.cnf"), []byte("ibdata1"), []byte("system1")))
 	require.NoError(t, os.Rename(f.path("full/ibdata1"), f.path("full/system1")))
 	status, output := f.run(nil, "verify", f.path("full"))
-	assert.Equal(t, command.ExitIncomplete, status, output)
+	assert.Equal(t, invocation.ExitIncomplete, status, output)
 
 	f.remove("full/system1")
 	status, output = f.run(nil, "verify", f.path("full"))
-	assert.Equal(t, command.ExitFindings, status, output)
+	assert.Equal(t, invocation.ExitFindings, status, output)
 }

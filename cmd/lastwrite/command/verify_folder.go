@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/feature/backups"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
 	"github.com/lastwrite/lastwrite/report"
@@ -30,7 +31,7 @@ func parseAge(flag, text string) (time.Duration, error) {
 		age = time.Duration(days) * 24 * time.Hour
 	}
 	if err != nil || age <= 0 {
-		return 0, usage("%s %s: expected a duration such as 90m, 26h or 8d", flag, text)
+		return 0, invocation.Usage("%s %s: expected a duration such as 90m, 26h or 8d", flag, text)
 	}
 	return age, nil
 }
@@ -45,15 +46,15 @@ func parseBaseline(text string, now time.Time) (time.Time, error) {
 	baseline, err := backups.ParseMoment(text, time.UTC)
 	switch {
 	case err != nil || baseline.Time.IsZero():
-		return time.Time{}, usage("--baseline %s: expected a time in UTC, such as 2026-03-14 or 2026-03-14T02:00", text)
+		return time.Time{}, invocation.Usage("--baseline %s: expected a time in UTC, such as 2026-03-14 or 2026-03-14T02:00", text)
 	case baseline.Time.Sub(now) > backups.MaxZoneError:
-		return time.Time{}, usage("--baseline %s: that is in the future, and would hide every loss until then", text)
+		return time.Time{}, invocation.Usage("--baseline %s: that is in the future, and would hide every loss until then", text)
 	}
 	return baseline.Time, nil
 }
 
 // printFolder prints the newest restorable point, and a line for each backup and each range of logs. It returns the other nodes.
-func (o *verifyOptions) printFolder(env Env, w io.Writer, v *verify.Result, request verifyRequest) []verify.Node {
+func (o *verifyOptions) printFolder(env invocation.Env, w io.Writer, v *verify.Result, request verifyRequest) []verify.Node {
 	folder := v.Backups
 	printNewest(env, w, folder, request)
 	printSeries(w, folder.Series)
@@ -78,11 +79,11 @@ func (o *verifyOptions) printFolder(env Env, w io.Writer, v *verify.Result, requ
 			min(max(positionWidth, 1), widestColumn), escape.Text(cmp.Or(b.Position, "-")), b.SizeText(), b.KindText())
 		fmt.Fprintln(w, line)
 		if !n.Restorable {
-			fmt.Fprint(w, foldedFor(env, "      ", escape.Text(n.How)))
+			fmt.Fprint(w, invocation.FoldedFor(env, "      ", escape.Text(n.How)))
 			printProblems(env, w, n)
 		}
 		if !n.Restorable || o.Verbose {
-			pages(printer{w}, n.Checked)
+			pages(invocation.Printer{Writer: w}, n.Checked)
 		}
 		if n.RollForward != nil && (folder.Newest == nil || folder.Newest.Transactions == 0 || n.RollForward.Extract != "") {
 			printRollForward(env, w, n.RollForward)
@@ -93,20 +94,20 @@ func (o *verifyOptions) printFolder(env Env, w io.Writer, v *verify.Result, requ
 	return nodes
 }
 
-func printNewest(env Env, w io.Writer, folder *report.Backups, request verifyRequest) {
+func printNewest(env invocation.Env, w io.Writer, folder *report.Backups, request verifyRequest) {
 	p := folder.Newest
 	if p == nil {
-		fmt.Fprint(w, foldedFor(env, "", escape.Text("No backup is known to be restorable"+prose.If(request.Until != "", " to %s", request.Until)+".")), "\n")
+		fmt.Fprint(w, invocation.FoldedFor(env, "", escape.Text("No backup is known to be restorable"+prose.If(request.Until != "", " to %s", request.Until)+".")), "\n")
 		return
 	}
 	heading := prose.Either(request.Until == "" && !folder.IsShallow, "Newest restorable point", folder.PointHeading()) + ": "
-	fmt.Fprint(w, foldedFor(env, heading, escape.Text(backups.Clock(p.Time)+prose.If(p.Position != "", ", %s", p.Position))))
-	fmt.Fprint(w, foldedFor(env, "  from      ", escape.Text(p.Needs)))
+	fmt.Fprint(w, invocation.FoldedFor(env, heading, escape.Text(backups.Clock(p.Time)+prose.If(p.Position != "", ", %s", p.Position))))
+	fmt.Fprint(w, invocation.FoldedFor(env, "  from      ", escape.Text(p.Needs)))
 	for _, row := range p.Source.Rows() {
-		fmt.Fprint(w, foldedFor(env, fmt.Sprintf("  %-10s", row[0]), escape.Text(row[1])))
+		fmt.Fprint(w, invocation.FoldedFor(env, fmt.Sprintf("  %-10s", row[0]), escape.Text(row[1])))
 	}
 	if p.Undecided != "" {
-		fmt.Fprint(w, foldedFor(env, "  note      ", escape.Text("a restore will ask for a choice: "+p.Undecided)))
+		fmt.Fprint(w, invocation.FoldedFor(env, "  note      ", escape.Text("a restore will ask for a choice: "+p.Undecided)))
 	}
 	if b := lists.First(folder.Entries, func(b report.Backup) bool { return b.Name == p.Backup }); b.Kind != string(backups.Dump) {
 		fmt.Fprintln(w, "  steps     "+escape.Text(request.Steps))
@@ -135,10 +136,10 @@ func printSeries(w io.Writer, all []report.Series) {
 	fmt.Fprintln(w)
 }
 
-func printLogs(env Env, w io.Writer, folder *report.Backups) {
+func printLogs(env invocation.Env, w io.Writer, folder *report.Backups) {
 	for _, logs := range folder.Logs {
 		names := logs.First + prose.If(logs.Count > 1, " to %s", logs.Last)
-		fmt.Fprint(w, foldedFor(env, "logs  ", escape.Text(names+prose.If(!logs.From.IsZero(), ", from %s", logs.From.Format("2006-01-02 15:04")))))
+		fmt.Fprint(w, invocation.FoldedFor(env, "logs  ", escape.Text(names+prose.If(!logs.From.IsZero(), ", from %s", logs.From.Format("2006-01-02 15:04")))))
 	}
 	p := folder.Newest
 	for _, gap := range folder.Gaps {
@@ -146,23 +147,20 @@ func printLogs(env Env, w io.Writer, folder *report.Backups) {
 		if gap.EndsReplay && p != nil {
 			text += ". Nothing after " + cmp.Or(p.Position, p.Backup) + " can be replayed"
 		}
-		fmt.Fprint(w, foldedFor(env, prose.Either(gap.IsFault, "BAD   ", "note  "), escape.Text(text+".")))
+		fmt.Fprint(w, invocation.FoldedFor(env, prose.Either(gap.IsFault, "BAD   ", "note  "), escape.Text(text+".")))
 	}
 	if p != nil && p.Caveat != "" {
-		fmt.Fprint(w, foldedFor(env, "note  ", escape.Text(p.Caveat+".")))
+		fmt.Fprint(w, invocation.FoldedFor(env, "note  ", escape.Text(p.Caveat+".")))
 	}
 }
 
 // printBasis prints the premises of a verdict with -v.
-func (o *verifyOptions) printBasis(env Env, w io.Writer, basis analyze.Basis) {
+func (o *verifyOptions) printBasis(env invocation.Env, w io.Writer, basis analyze.Basis) {
 	if !o.Verbose {
 		return
 	}
 	for _, p := range basis {
 		files := lists.Map(p.Evidence, func(e analyze.Evidence) string { return e.File })
-		fmt.Fprint(w, foldedFor(env, fmt.Sprintf("      %-12s  ", p.Support), escape.Text(p.Text+prose.If(len(files) > 0, " [%s]", strings.Join(files, ", ")))))
+		fmt.Fprint(w, invocation.FoldedFor(env, fmt.Sprintf("      %-12s  ", p.Support), escape.Text(p.Text+prose.If(len(files) > 0, " [%s]", strings.Join(files, ", ")))))
 	}
 }
-
-// shortList joins names, and counts those after the first few.
-func shortList(names []string) string { return prose.JoinFirst(names, 5) }

@@ -5,29 +5,30 @@ import (
 	"context"
 	"os"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
 )
 
 // useManifests compares the only path with --manifest, and writes --write-manifest.
-func (o *verifyOptions) useManifests(ctx context.Context, a *analysis, v *verify.Result) error {
+func (o *verifyOptions) useManifests(ctx context.Context, a *invocation.Analysis, v *verify.Result) error {
 	if !o.Digests {
 		return nil
 	}
-	if len(a.list.Inputs) == 0 {
-		return usage("%s cannot be opened, so no manifest applies to it", a.args[0].path)
+	if len(a.List.Inputs) == 0 {
+		return invocation.Usage("%s cannot be opened, so no manifest applies to it", a.Args[0].Path)
 	}
-	files, err := a.list.Inputs[0].HashAll(ctx)
+	files, err := a.List.Inputs[0].HashAll(ctx)
 	if err != nil {
-		return &exit{ExitIncomplete, err}
+		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
 	}
 	if o.Manifest != "" {
 		f, err := os.Open(o.Manifest)
 		if err != nil {
-			return &exit{ExitUsage, err}
+			return &invocation.Exit{Status: invocation.ExitUsage, Err: err}
 		}
 		defer f.Close()
 		if err := v.CompareManifest(f, files); err != nil {
-			return usage("%s: %w", o.Manifest, err)
+			return invocation.Usage("%s: %w", o.Manifest, err)
 		}
 	}
 	if o.Write != "" {
@@ -35,7 +36,7 @@ func (o *verifyOptions) useManifests(ctx context.Context, a *analysis, v *verify
 		if err := files.WriteHashdeep(&b); err != nil {
 			return err
 		}
-		if err := writeNew(o.Write, b.Bytes()); err != nil {
+		if err := invocation.WriteNew(o.Write, b.Bytes()); err != nil {
 			return err
 		}
 	}

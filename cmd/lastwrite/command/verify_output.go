@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/escape"
@@ -14,15 +15,15 @@ import (
 	"github.com/lastwrite/lastwrite/report/markdown"
 )
 
-func (o *verifyOptions) writeResult(env Env, a *analysis, v *verify.Result, args []string, status int) error {
+func (o *verifyOptions) writeResult(env invocation.Env, a *invocation.Analysis, v *verify.Result, args []string, status int) error {
 	strict := func() *report.Redactor {
-		site := *a.document
+		site := *a.Document
 		site.Inputs = slices.Concat(site.Inputs, lists.Map(v.Nodes, func(n verify.Node) report.Input { return report.Input{Node: n.Name, Path: n.Path} }))
 		return site.Redactor(report.RedactStrict)
 	}
-	o.redactFlag = o.Redact
-	return o.writeRedacted(env, strict, func(w io.Writer, format string, r *report.Redactor) error {
-		steps := o.request(args)
+	o.RedactFlag = o.Redact
+	return o.WriteRedacted(env, strict, func(w io.Writer, format string, r *report.Redactor) error {
+		steps := o.Request(args)
 		steps.IsRestore = true
 		request := verifyRequest{Until: o.Until, Paths: args, Steps: steps.Line("analyze"), Status: status}
 		return o.render(env, w, format, r.Output(v).(*verify.Result), r.Output(request).(verifyRequest))
@@ -43,15 +44,15 @@ func hasSummary(v *verify.Result) bool {
 	return v.IsFolder() || startsWithGood && !v.Restorable
 }
 
-func (o *verifyOptions) render(env Env, w io.Writer, format string, v *verify.Result, request verifyRequest) error {
+func (o *verifyOptions) render(env invocation.Env, w io.Writer, format string, v *verify.Result, request verifyRequest) error {
 	switch format {
 	case "json":
 		return json.Render(w, v)
-	case metricsFormat:
+	case invocation.MetricsFormat:
 		return v.WriteMetrics(w, o.check(env, request.Paths, request.Status))
 	case "html", "markdown":
 		if v.Backups == nil {
-			return usage("-o %s draws backups, and there is none; for data directories use lastwrite analyze", format)
+			return invocation.Usage("-o %s draws backups, and there is none; for data directories use lastwrite analyze", format)
 		} else if format == "markdown" {
 			return markdown.Render(w, v.Page(request.Paths))
 		}

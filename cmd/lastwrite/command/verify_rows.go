@@ -11,6 +11,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/rows"
 	"github.com/lastwrite/lastwrite/internal/feature/tablediff"
 	"github.com/lastwrite/lastwrite/internal/feature/verify"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
@@ -21,7 +23,7 @@ import (
 
 // A rowCheck compares the rows of the members of each Galera cluster with those of its most advanced one, as diff --tables does.
 type rowCheck struct {
-	env      Env
+	env      invocation.Env
 	options  *verifyOptions
 	verdicts map[rowPair]rowVerdict
 }
@@ -40,13 +42,13 @@ type rowVerdict struct {
 }
 
 // newRowCheck returns nil if the flags ask for no rows.
-func newRowCheck(ctx context.Context, env Env, o *verifyOptions) *rowCheck {
+func newRowCheck(ctx context.Context, env invocation.Env, o *verifyOptions) *rowCheck {
 	if !o.Deep || o.NoRows {
 		return nil
 	}
 	c := &rowCheck{env: env, options: o, verdicts: map[rowPair]rowVerdict{}}
-	o.beforeAnalysis = func(a *analysis, shallow func() (*pipeline.Result, error)) {
-		c.precedePageCheck(ctx, a.inputs, shallow)
+	o.BeforeAnalysis = func(a *invocation.Analysis, shallow func() (*pipeline.Result, error)) {
+		c.precedePageCheck(ctx, a.Inputs, shallow)
 	}
 	return c
 }
@@ -72,7 +74,7 @@ func (c *rowCheck) precedePageCheck(ctx context.Context, inputs []*pathlist.Inpu
 			})
 		}
 	}
-	c.options.beforeReading = nil             // compare announces the size of all nodes
+	c.options.BeforeReading = nil             // compare announces the size of all nodes
 	if result, err := shallow(); err == nil { // the deep analysis meets the same error
 		for _, cluster := range result.Clusters {
 			c.compare(ctx, cluster.Nodes, result)
@@ -125,7 +127,7 @@ func (c *rowCheck) compare(ctx context.Context, nodes []*analyze.Node, result *p
 
 // compareWith reads the tables of the newest node once for all others.
 func (c *rowCheck) compareWith(ctx context.Context, newest *analyze.Node, others, all []*analyze.Node) {
-	catalog, release, err := openRows(ctx, nil, newest)
+	catalog, release, err := rows.OpenRows(ctx, nil, newest)
 	if err != nil {
 		for _, n := range others {
 			c.verdicts[pairOf(newest, n)] = rowVerdict{err: err}
@@ -134,7 +136,7 @@ func (c *rowCheck) compareWith(ctx context.Context, newest *analyze.Node, others
 	}
 	defer release()
 
-	r := newRowRequest(c.env, nil)
+	r := rows.NewRowRequest(c.env, nil)
 	r.Sides[0], r.Summaries[0] = catalog, tablediff.Summaries{}
 	r.OmitsExplained = true
 	for _, n := range others {
@@ -144,7 +146,7 @@ func (c *rowCheck) compareWith(ctx context.Context, newest *analyze.Node, others
 
 // comparePair completes a request that has its first side.
 func comparePair(ctx context.Context, r tablediff.Request, nodes [2]*analyze.Node, all []*analyze.Node) rowVerdict {
-	catalog, release, err := openRows(ctx, nil, nodes[1])
+	catalog, release, err := rows.OpenRows(ctx, nil, nodes[1])
 	if err != nil {
 		return rowVerdict{err: err}
 	}
@@ -175,7 +177,7 @@ func addRowVerdict(v *verify.Result, pair string, compared rowVerdict) {
 	undecided := lists.Where(compared.sections, func(s analyze.Section) bool { return s.History == analyze.Undecided || s.History == analyze.Apart })
 	switch {
 	case len(diverged) > 0:
-		titles := shortList(lists.Map(diverged, func(s analyze.Section) string { return s.Title }))
+		titles := invocation.ShortList(lists.Map(diverged, func(s analyze.Section) string { return s.Title }))
 		v.AddUnmet(fmt.Sprintf("%s differ in %s, and replication does not explain that; diff --tables shows the rows", pair, titles))
 	case len(undecided) > 0:
 		note(fmt.Sprintf("no verdict on the rows of %s; diff --tables says why", prose.Count(len(undecided), "table")))

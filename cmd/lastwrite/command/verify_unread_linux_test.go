@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 )
 
 // TestVerifyTellsUnreadFromMissingFiles puts a pipe in the place of a file, which not even root reads.
@@ -17,10 +17,10 @@ func TestVerifyTellsUnreadFromMissingFiles(t *testing.T) {
 		f := original.link(t)
 		f.remove("inc1", "inc2", "binlogs", file)
 		status, output := f.run(nil, "verify", f.dir)
-		assert.Equal(t, command.ExitFindings, status, output)
+		assert.Equal(t, invocation.ExitFindings, status, output)
 		require.NoError(t, syscall.Mkfifo(f.path(file), 0o600))
 		status, output = f.run(nil, "verify", f.dir)
-		assert.Equal(t, command.ExitIncomplete, status, output)
+		assert.Equal(t, invocation.ExitIncomplete, status, output)
 		assert.NotContains(t, output, "BAD")
 	}
 }

@@ -9,13 +9,15 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 )
 
 func TestBuildReportsItsCommit(t *testing.T) {
 	clone := &debug.BuildInfo{Settings: []debug.BuildSetting{{Key: "vcs.revision", Value: "abc"}, {Key: "vcs.modified", Value: "true"}}}
-	assert.Equal(t, build{version: Version(), commit: "abc with changes"}, buildOf(clone))
+	assert.Equal(t, invocation.Build{Version: invocation.Version(), Commit: "abc with changes"}, invocation.BuildOf(clone))
 	downloaded := &debug.BuildInfo{Main: debug.Module{Version: "v0.0.0-20260102030405-0123456789ab"}}
-	assert.Equal(t, build{version: Version(), commit: "0123456789ab"}, buildOf(downloaded))
+	assert.Equal(t, invocation.Build{Version: invocation.Version(), Commit: "0123456789ab"}, invocation.BuildOf(downloaded))
 }
 
 // listedVersions returns the numbers in the table of versions, which must be newest first and have the commit of each earlier one.
@@ -38,9 +40,9 @@ func listedVersions(t *testing.T) (versions []string) {
 func TestTheManualAndThePackagesHaveTheVersion(t *testing.T) {
 	versions := listedVersions(t)
 	require.NotEmpty(t, versions)
-	assert.Equal(t, Version(), versions[0], "the first row of the table in docs/dev/versions.md")
-	assert.Equal(t, "\n## "+Version()+"\n", regexp.MustCompile(`\n## .*\n`).FindString(readPage(t, "CHANGELOG.md")), "the first section of the changelog")
-	assert.Contains(t, readPage(t, "Makefile"), "$(shell cat cmd/lastwrite/command/VERSION)")
+	assert.Equal(t, invocation.Version(), versions[0], "the first row of the table in docs/dev/versions.md")
+	assert.Equal(t, "\n## "+invocation.Version()+"\n", regexp.MustCompile(`\n## .*\n`).FindString(readPage(t, "CHANGELOG.md")), "the first section of the changelog")
+	assert.Contains(t, readPage(t, "Makefile"), "$(shell cat cmd/lastwrite/command/invocation/VERSION)")
 	assert.Contains(t, readPage(t, ".goreleaser.yaml"), `version_template: "{{ .Env.VERSION }}"`)
 
 	for _, name := range []string{"README.md", "CHANGELOG.md", "docs/upgrading.md", "docs/dev/versions.md", "docs/dev/formats.md"} {

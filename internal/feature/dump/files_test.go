@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/dump"
 )
@@ -69,10 +70,10 @@ func TestReaderEndsEarly(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, reader.Close())
 	var messages strings.Builder
-	env := command.System()
+	env := invocation.System()
 	env.Stdout = writer
 	env.Stderr = &messages
-	assert.Equal(t, command.ExitIncomplete, command.Main(writeTablespace(t, storedTablespace(t, "dynamic"), storedColumns), env))
+	assert.Equal(t, invocation.ExitIncomplete, command.Main(writeTablespace(t, storedTablespace(t, "dynamic"), storedColumns), env))
 	assert.Contains(t, messages.String(), "ended early")
 	assert.NotContains(t, messages.String(), "Dumped")
 	assert.NoError(t, writer.Close())

@@ -12,13 +12,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
 func tryRun(t *testing.T, args ...string) (stdout, stderr string, status int) {
 	var out, errs bytes.Buffer
-	env := command.System()
+	env := invocation.System()
 	env.Stdout, env.Stderr, env.Root, env.TempDir = &out, &errs, "", t.TempDir()
 	status = command.Main(args, env)
 	left, err := os.ReadDir(env.TempDir)

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/feature/handback"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -35,7 +36,7 @@ func extract(t *testing.T, status int, args ...string) string {
 func runCommand(t *testing.T, status int, name string, args ...string) string {
 	t.Helper()
 	var out bytes.Buffer
-	env := command.System()
+	env := invocation.System()
 	env.Stdout, env.Stderr, env.Root = &out, &out, ""
 	require.Equal(t, status, command.Main(append([]string{name}, args...), env), out.String())
 	return out.String()
@@ -196,7 +197,7 @@ func TestSplitBrain(t *testing.T) {
 func TestRefusals(t *testing.T) {
 	t.Parallel()
 	dir, out := fixtures.Open(t, "galera", "regenerated-uuid").Dir, filepath.Join(t.TempDir(), "out")
-	assert.Contains(t, extract(t, command.ExitIncomplete, dir, "--node", "node1", "--not-in", "node3", "--out", out), "different cluster UUIDs")
+	assert.Contains(t, extract(t, invocation.ExitIncomplete, dir, "--node", "node1", "--not-in", "node3", "--out", out), "different cluster UUIDs")
 	assert.Contains(t, extract(t, 3, dir, "--node", "node1", "--not-in", "node9", "--out", out), "the available nodes are")
 	assert.Contains(t, extract(t, 3, dir, "--node", "node1", "--from", "noon", "--out", out), "neither a seqno nor a time")
 	assert.NoDirExists(t, out)
@@ -214,7 +215,7 @@ func TestPlansNameTheCommand(t *testing.T) {
 		t.Run(c.family, func(t *testing.T) {
 			t.Parallel()
 			var out bytes.Buffer
-			env := command.System()
+			env := invocation.System()
 			env.Stdout, env.Root = &out, ""
 			command.Main([]string{"analyze", fixtures.Open(t, c.family, name).Dir, "-o", "json"}, env)
 			var report struct {
@@ -224,7 +225,7 @@ func TestPlansNameTheCommand(t *testing.T) {
 			require.Len(t, report.Clusters[0].Plans[0].Save, 1)
 			args := strings.Fields(report.Clusters[0].Plans[0].Save[0])[1:]
 			args[len(args)-1] = filepath.Join(t.TempDir(), "out")
-			assert.LessOrEqual(t, command.Main(args, env), command.ExitFindings)
+			assert.LessOrEqual(t, command.Main(args, env), invocation.ExitFindings)
 			assert.Contains(t, read(t, args[len(args)-1], c.file), c.want)
 		})
 	}

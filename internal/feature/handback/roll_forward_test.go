@@ -16,6 +16,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 	"github.com/lastwrite/lastwrite/report"
@@ -24,7 +25,7 @@ import (
 // lastwrite runs a command and returns its standard output.
 func lastwrite(args ...string) string {
 	var out bytes.Buffer
-	env := command.System()
+	env := invocation.System()
 	env.Stdout, env.Stderr, env.Root = &out, new(bytes.Buffer), ""
 	command.Main(args, env)
 	return out.String()

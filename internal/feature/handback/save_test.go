@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -79,10 +80,10 @@ func sameHistory(c *analyze.Cluster, node string) []string {
 
 // runSave runs a command of Plan.Save, which may report gaps. It returns its output and its directory.
 func runSave(t *testing.T, line string) (said, dir string) {
-	args, out, env := strings.Fields(line)[1:], new(bytes.Buffer), command.System()
+	args, out, env := strings.Fields(line)[1:], new(bytes.Buffer), invocation.System()
 	args[len(args)-1] = filepath.Join(t.TempDir(), "out")
 	env.Stdout, env.Stderr, env.Root = out, out, ""
-	require.LessOrEqual(t, command.Main(args, env), command.ExitFindings, "%s: %s", line, out)
+	require.LessOrEqual(t, command.Main(args, env), invocation.ExitFindings, "%s: %s", line, out)
 	return out.String(), args[len(args)-1]
 }
 

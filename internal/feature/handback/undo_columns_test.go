@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
@@ -120,7 +121,7 @@ func TestCommandsAgreeOnTables(t *testing.T) {
 func succeed(t *testing.T, args ...string) string {
 	t.Helper()
 	var out strings.Builder
-	env := command.System()
+	env := invocation.System()
 	env.Stdout = &out
 	env.Stderr = &out
 	env.Root = ""

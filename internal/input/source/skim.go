@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"math"
+	"slices"
 	"sync/atomic"
 
 	"github.com/lastwrite/lastwrite/parse/innodb"
@@ -181,3 +182,27 @@ func (x *extent) CheckResult() *innodb.Result {
 
 // CheckResult implements innodb.Checked.
 func (f *file) CheckResult() *innodb.Result { return f.extent.CheckResult() }
+
+// A pruned store lists some of its directories as empty.
+type pruned struct {
+	store
+	skipped []string
+}
+
+// Skip makes directories of the tree appear empty.
+func (t *Tree) Skip(dirs []string) {
+	if len(dirs) == 0 {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	clear(t.listings)
+	t.store = &pruned{t.store, dirs}
+}
+
+func (p *pruned) list(name string) ([]entry, error) {
+	if slices.Contains(p.skipped, name) {
+		return nil, nil
+	}
+	return p.store.list(name)
+}

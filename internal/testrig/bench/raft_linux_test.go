@@ -23,6 +23,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/large"
 	"github.com/lastwrite/lastwrite/internal/testrig/build"
@@ -67,7 +68,7 @@ func directory(b *testing.B) string {
 }
 
 func run(b testing.TB, args ...string) {
-	env := command.Env{Stdout: io.Discard, Stderr: io.Discard, Getenv: os.Getenv, Terminal: func(io.Writer) (int, bool) { return 0, false }}
+	env := invocation.Env{Stdout: io.Discard, Stderr: io.Discard, Getenv: os.Getenv, Terminal: func(io.Writer) (int, bool) { return 0, false }}
 	require.Zero(b, command.Main(args, env))
 }
 

@@ -8,13 +8,14 @@ import (
 	"testing"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 )
 
 // Run runs a command line without environment variables and without a terminal. A veto of the audit fails the test.
 func Run(t *testing.T, args ...string) (status int, stdout []byte, stderr string) {
 	t.Helper()
 	var out, errs bytes.Buffer
-	status = command.Main(args, command.Env{
+	status = command.Main(args, invocation.Env{
 		Stdout: &out, Stderr: &errs, TempDir: t.TempDir(),
 		Getenv:   func(string) string { return "" },
 		Terminal: func(io.Writer) (int, bool) { return 0, false },

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 	"github.com/lastwrite/lastwrite/internal/testrig/reallib"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
@@ -149,7 +150,7 @@ func verifyDeep(dir string) (output string, isGood bool) { return lastwrite("ver
 
 func lastwrite(args ...string) (output string, succeeds bool) {
 	var out strings.Builder
-	env := command.Env{Stdout: &out, Stderr: &out, Getenv: os.Getenv, Terminal: func(io.Writer) (int, bool) { return 0, false }}
+	env := invocation.Env{Stdout: &out, Stderr: &out, Getenv: os.Getenv, Terminal: func(io.Writer) (int, bool) { return 0, false }}
 	status := command.Main(args, env)
 	return out.String(), status == 0
 }

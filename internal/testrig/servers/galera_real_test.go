@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 	"github.com/lastwrite/lastwrite/report"
@@ -52,7 +52,7 @@ func readGalera(t *testing.T, paths ...string) galeraReport {
 	status, stdout, stderr := cli.Run(t, append([]string{"analyze", "-o", "json"}, paths...)...)
 	var doc report.Document
 	require.NoError(t, json.Unmarshal(stdout, &doc), "analyze %s\n%s", strings.Join(paths, " "), stderr)
-	if status == command.ExitIncomplete {
+	if status == invocation.ExitIncomplete {
 		require.True(t, slices.ContainsFunc(doc.Clusters, func(c analyze.Cluster) bool { return c.Answer.Kind == analyze.Wait }),
 			"analyze %s\n%s", strings.Join(paths, " "), stderr)
 	}
@@ -80,6 +80,6 @@ func (r galeraReport) node(t *testing.T, name string) galeraNode {
 func commandOutput(t *testing.T, args ...string) []byte {
 	t.Helper()
 	status, stdout, stderr := cli.Run(t, args...)
-	require.Contains(t, []int{command.ExitOK, command.ExitFindings}, status, "lastwrite %s\n%s", strings.Join(args, " "), stderr)
+	require.Contains(t, []int{invocation.ExitOK, invocation.ExitFindings}, status, "lastwrite %s\n%s", strings.Join(args, " "), stderr)
 	return stdout
 }

@@ -21,6 +21,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 	"github.com/lastwrite/lastwrite/internal/testrig/reallib"
@@ -110,12 +111,12 @@ func (r *repairTest) remember(t *testing.T) {
 func (r *repairTest) run(t *testing.T, args ...string) []byte {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
-	status := command.Main(args, command.Env{
+	status := command.Main(args, invocation.Env{
 		Stdout: &stdout, Stderr: &stderr, TempDir: t.TempDir(),
 		Getenv:   func(string) string { return "" },
 		Terminal: func(io.Writer) (int, bool) { return 0, false },
 	})
-	require.Contains(t, []int{command.ExitOK, command.ExitFindings, command.ExitIncomplete}, status, "lastwrite %s\n%s", strings.Join(args, " "), &stderr)
+	require.Contains(t, []int{invocation.ExitOK, invocation.ExitFindings, invocation.ExitIncomplete}, status, "lastwrite %s\n%s", strings.Join(args, " "), &stderr)
 	now, err := cli.ReadTree(r.input)
 	require.NoError(t, err)
 	require.Empty(t, cmp.Diff(r.before, now), "lastwrite %s changed its inputs", args[0])

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 )
 
 var (
@@ -182,7 +183,7 @@ func cronLine(t *testing.T, root string) []string {
 
 func checkAt(now time.Time, args []string) (status int, output string) {
 	var out bytes.Buffer
-	env := command.System()
+	env := invocation.System()
 	env.Root = ""
 	env.Stdout = &out
 	env.Stderr = &out

@@ -21,6 +21,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
@@ -299,7 +300,7 @@ func lastwrite(args ...string) (status int, output string) { return lastwriteAt(
 
 func lastwriteAt(now time.Time, args ...string) (status int, output string) {
 	var out bytes.Buffer
-	env := command.System()
+	env := invocation.System()
 	env.Now = func() time.Time { return now }
 	env.Root = ""
 	env.Stdout = &out

@@ -1,0 +1,117 @@
+package rows
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/internal/feature/dump"
+	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
+	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
+	"github.com/lastwrite/lastwrite/repair"
+	"github.com/lastwrite/lastwrite/report/escape"
+)
+
+// A dumpWriter is a dump.Job or a dump.Staged.
+type dumpWriter interface {
+	WriteStream(ctx context.Context, w io.Writer) (*dump.Summary, error)
+	WriteFiles(ctx context.Context, dir string) (*dump.Summary, error)
+}
+
+func (in *dumpInput) newJob(source *dump.Source) dump.Job {
+	job := dump.Job{Source: source, Format: dump.Format(in.options.Format), CheckInput: in.unchanged, HasUnreadFiles: in.isIncomplete}
+	job.Progress = func(table string) dump.Progress { return in.env.Meter.Phase(escape.Text(table)) }
+	return job
+}
+
+func (in *dumpInput) write(ctx context.Context, source *dump.Source, plan *pointintime.Plan) (isComplete bool, err error) {
+	o := in.options
+	job := in.newJob(source)
+	in.expectTables(ctx)
+	var w dumpWriter = job
+	if plan != nil {
+		staged := dump.Staged{Job: job, Plan: plan, Destination: o.destination()}
+		if staged.LeftOut, err = in.leftOut(ctx, plan); err != nil {
+			return false, err
+		}
+		w = staged
+	}
+
+	var summary *dump.Summary
+	if o.Out == "" {
+		summary, err = in.writeStream(ctx, w)
+	} else {
+		summary, err = writeDumpFiles(ctx, w, o.Out)
+	}
+	if _, isInexact := errors.AsType[*dump.InexactError](err); isInexact {
+		return false, &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("%w\nto read what is there, leave out --until and --into", err)}
+	} else if err != nil {
+		return false, err
+	}
+
+	if !o.Quiet || !summary.IsComplete() || summary.Header.IsUnverified {
+		printLines(invocation.Printer{Writer: in.env.Stderr}, summary.Lines(shownLosses))
+	}
+	return summary.IsComplete(), summary.InputError
+}
+
+func (in *dumpInput) writeStream(ctx context.Context, w dumpWriter) (*dump.Summary, error) {
+	summary, err := w.WriteStream(ctx, in.env.Stdout)
+	unfinished, isUnfinished := errors.AsType[*dump.UnfinishedError](err)
+	switch {
+	case hasLostItsReader(in.env.Stdout): // Ctrl-C ends the client too
+		ended := &invocation.Exit{Status: invocation.ExitIncomplete, Err: errors.New("the reader of standard output ended early, so the dump is incomplete")}
+		return nil, &LeftBehind{ended, "the reader has only a part of the output; a server keeps what it has loaded of that"}
+	case isUnfinished:
+		return nil, &LeftBehind{err, unfinished.Remains}
+	}
+	return summary, err
+}
+
+func writeDumpFiles(ctx context.Context, w dumpWriter, out string) (summary *dump.Summary, err error) {
+	err = repair.NewDir(out, func(dir string) (err error) {
+		if summary, err = w.WriteFiles(ctx, dir); err != nil {
+			return fmt.Errorf("%s was not written: %w", out, err)
+		}
+		var text strings.Builder
+		printLines(invocation.Printer{Writer: &text}, summary.Lines(0))
+		return invocation.WriteNew(filepath.Join(dir, summaryFile), []byte(text.String()))
+	})
+	return summary, err
+}
+
+// failEmptyPipe follows an interruption. A client takes an empty input for success, and its status is that of the pipeline.
+func (o *dumpOptions) failEmptyPipe(w io.Writer) {
+	out, isFile := w.(*invocation.Stdout)
+	printsSQL := !o.List && o.Out == "" && o.Format == string(dump.SQL)
+	if !isFile || !printsSQL || out.HasBegun() {
+		return
+	}
+	if info, err := out.Stat(); err == nil && info.Mode()&(fs.ModeNamedPipe|fs.ModeSocket) != 0 {
+		fmt.Fprint(out, sqlout.NoOutput)
+	}
+}
+
+func hasLostItsReader(w io.Writer) bool {
+	out, isFile := w.(*invocation.Stdout)
+	if !isFile {
+		return false
+	}
+	closed, _ := out.Status()
+	return closed
+}
+
+// A LeftBehind is an error after which partial output remains.
+type LeftBehind struct {
+	Err     error
+	Remains string // says what is partial, in one or more lines
+}
+
+func (e *LeftBehind) Error() string { return e.Err.Error() + "\n" + e.Remains }
+
+func (e *LeftBehind) Unwrap() error { return e.Err }

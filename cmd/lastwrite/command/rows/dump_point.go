@@ -1,0 +1,218 @@
+package rows
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze/galera"
+	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/feature/dump"
+	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
+	"github.com/lastwrite/lastwrite/internal/feature/replay"
+	"github.com/lastwrite/lastwrite/internal/feature/tables"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+)
+
+// isStaged reports whether the tables are built in a database of their own, and then renamed.
+func (o *dumpOptions) isStaged() bool { return o.Until+o.Into != "" || o.Replace }
+
+func (o *dumpOptions) destination() pointintime.Destination {
+	return pointintime.Destination{Into: o.Into, Replaces: o.Replace}
+}
+
+func (o *dumpOptions) checkStaged() error {
+	switch {
+	case !o.isStaged():
+		return nil
+	case o.List || o.Format != string(dump.SQL):
+		return invocation.Usage("--until, --into and --replace write SQL and cannot be combined with --list or --format")
+	case o.Accounts || o.Unrecovered:
+		return invocation.Usage("--until, --into and --replace cannot be combined with --accounts or --unrecovered")
+	case o.Replace && (o.Into != "" || len(o.Tables) == 0):
+		return invocation.Usage("--replace needs --table, and cannot be combined with --into")
+	case o.Into == "":
+		return nil
+	}
+	if err := dump.CheckInto(o.Into); err != nil {
+		return invocation.Usage("--into %s: %w", o.Into, err)
+	}
+	return nil
+}
+
+// openSQLDump opens the dump that was chosen instead of a data directory.
+func (in *dumpInput) openSQLDump(ctx context.Context) (*dump.Source, error) {
+	o := in.options
+	b := in.choice.Dump
+	if o.Format != string(dump.SQL) || o.Definition != "" || o.Accounts {
+		return nil, invocation.Usage("%s is an SQL dump; --format, --definition and --accounts need a data directory or a physical backup", b.Path)
+	}
+	source, closeFile, err := dump.FromSQLDump(ctx, b, in.selection, o.Until != "")
+	if err != nil {
+		return nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("%s: %w", b.Path, err)}
+	}
+	in.closers = append(in.closers, closeFile)
+	return source, nil
+}
+
+// trace follows the selected tables from the source to the point of --until.
+func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []string) (*pointintime.Plan, error) {
+	o := in.options
+	if in.node != nil && isRaftNode(in.node) {
+		return nil, invocation.Usage("--until and --into are for MariaDB and MySQL")
+	}
+	if warnings := source.Header.Warnings; len(warnings) > 0 {
+		return nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("%s: %s\nto read what is there, leave out --until and --into", source.Header.Node, strings.Join(warnings, "\n"))}
+	}
+	backup := source.Backup()
+	if p := in.choice.Point; p != nil {
+		backup.Position = backups.Offset{Log: p.Backup.Position.File, Bytes: p.Backup.Position.Offset}
+		backup.IsComplete = backup.IsComplete && (!p.Backup.IsPhysical() || !p.Backup.Record.Partial)
+	}
+	progress := in.env.Meter.Phase("reading the logs")
+	progress.Start(0)
+	defer progress.Done()
+
+	plan, err := o.tracePlan(ctx, backup, in.choice.Point, in.choice.Shortfall)
+	if refusal, isRefusal := errors.AsType[*pointintime.Refusal](err); isRefusal && o.mistake != nil {
+		return nil, errors.New(prose.JoinFirst(refusal.Reasons, 3))
+	} else if isRefusal {
+		return nil, in.refuse(refusal, paths)
+	} else if err != nil {
+		return nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
+	}
+	if err := cmp.Or(plan.Check(o.destination()), in.checkOmissions(source, plan.Origins()), in.refuseNamesakes(plan)); err != nil {
+		return nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
+	}
+
+	if p := cmp.Or(in.choice.Point, in.choice.Source); p != nil {
+		plan.Origin = p.Origin()
+	}
+	if o.Replace && !plan.Origin.IsKnown() {
+		plan.Origin = in.originOfDirectory(ctx)
+	}
+	if o.mistake != nil {
+		plan.Origin.Cluster = cmp.Or(plan.Origin.Cluster, o.mistake.Origin.Cluster)
+	}
+	if p := in.choice.Point; p != nil && p.Caveat() != "" && (!plan.HasOtherServers || p.Replay.Seqno == 0) {
+		source.Header.Warnings = append(source.Header.Warnings, p.Caveat())
+	}
+	return plan, nil
+}
+
+// originOfDirectory identifies the cluster or the server whose data directory is dumped.
+func (in *dumpInput) originOfDirectory(ctx context.Context) replay.Origin {
+	if in.analysis == nil || in.choice.Dump != nil {
+		return replay.Origin{}
+	}
+
+	servers := lists.Where(in.choice.Servers, func(e *pathlist.Entry) bool { return e.Argument == 0 })
+	if n := in.node; n != nil {
+		if s, ok := galera.SourcesOf(n); ok && !n.Standalone && !s.HistoryName().IsZero() {
+			return replay.Origin{Cluster: s.History.String(), IsMySQL: s.IsMySQL}
+		}
+		servers = lists.Where(in.choice.Servers, func(e *pathlist.Entry) bool {
+			return e.In == in.analysis.Inputs[n.Input] && (n.Dir == "." || strings.HasPrefix(e.DataDir()+"/", n.Dir+"/"))
+		})
+	}
+	if p := in.choice.Source; p != nil && p.Backup.Kind == backups.Copy {
+		servers = []*pathlist.Entry{p.Backup.Entry}
+	}
+
+	if len(servers) != 1 {
+		return replay.Origin{}
+	}
+	return backups.OriginOfServer(ctx, servers[0])
+}
+
+func (o *dumpOptions) tracePlan(ctx context.Context, backup *pointintime.Backup, point *backups.Point, shortfall string) (*pointintime.Plan, error) {
+	switch {
+	case point == nil && o.mistake != nil:
+		return nil, &pointintime.Refusal{Reasons: []string{cmp.Or(shortfall, "no logs continue "+backup.Name)}}
+	case point == nil:
+		return pointintime.Trace(ctx, backup, &backups.Replay{}, tables.NewSelection(o.Tables), shortfall)
+	case o.mistake == nil:
+		return pointintime.Trace(ctx, backup, &point.Replay, tables.NewSelection(o.Tables), shortfall)
+	}
+
+	mistake := pointintime.Mistake{Starts: o.mistake.Starts}
+	if len(o.undone) > 0 {
+		mistake.Tables = tables.NewSelection(o.undone)
+	}
+	return pointintime.TraceUndo(ctx, backup, point, mistake, shortfall)
+}
+
+// leftOut says what the logs have for the tables after the point.
+func (in *dumpInput) leftOut(ctx context.Context, plan *pointintime.Plan) ([]string, error) {
+	if in.choice.Point == nil {
+		return nil, nil
+	}
+	progress := in.env.Meter.Phase("reading the later logs")
+	progress.Start(0)
+	defer progress.Done()
+	sentences, err := plan.ReadLater(ctx, in.choice.Point.Remainder())
+	if refusal, isRefusal := errors.AsType[*pointintime.Refusal](err); isRefusal {
+		return nil, in.refuse(refusal, nil)
+	}
+	return sentences, err
+}
+
+func (in *dumpInput) refuse(r *pointintime.Refusal, paths []string) error {
+	const shown = 10
+	if r.IsUnknownTable {
+		return unmatchedTable(errors.New(r.Reasons[0]))
+	}
+	lines := r.Reasons[:min(len(r.Reasons), shown):min(len(r.Reasons), shown)]
+	if len(r.Reasons) > shown {
+		lines = append(lines, "and "+prose.Count(len(r.Reasons)-shown, "more table"))
+	}
+	switch {
+	case r.Latest.Log != "":
+		when := prose.Either(r.LatestTime.IsZero(), "the backup itself", backups.Clock(r.LatestTime))
+		lines = append(lines, fmt.Sprintf("nothing was written; the latest exact point is %s (%s)", recovery.Line("--until %s", r.Latest.String()), when))
+	case in.options.Until != "":
+		lines = append(lines, "nothing was written; for the tables as the backup has them, leave out --until")
+	}
+	if r.IsReachable && in.choice.Point != nil {
+		lines = append(lines, in.wholeRestore(paths))
+	}
+	return &invocation.Exit{Status: invocation.ExitIncomplete, Err: errors.New(strings.Join(lines, "\n"))}
+}
+
+// wholeRestore says how a server reaches the point. restore takes whole servers only.
+func (in *dumpInput) wholeRestore(paths []string) string {
+	p := in.choice.Point
+	const start = "to reach the point, copy the tables from a spare server on which you "
+	if p.Backup.IsOfWholeServer() {
+		plan := recovery.Request{Paths: paths}.Line("restore") + recovery.Line(" --until %s", in.options.Until)
+		return start + "restore the whole backup: " + plan + " -o recover.sh"
+	}
+
+	text := start + "load " + p.Backup.Path
+	if len(p.Replay.Logs) == 0 {
+		return text
+	}
+	return text + " and the other databases that the logs change, and replay the unpacked logs: " + p.ReplayCommand()
+}
+
+func unmatchedTable(err error) error {
+	return invocation.Usage("%w\nto see the tables, use --list instead of --table; a database is 'NAME.*'", err)
+}
+
+// formerNames returns patterns for the tables that the backup has under other names than the selected ones.
+func (o *dumpOptions) formerNames(plan *pointintime.Plan) []string {
+	selected := tables.NewSelection(o.Tables)
+	names := slices.DeleteFunc(plan.Origins(), func(n pointintime.Name) bool { return selected.Has(n.Database, n.Object) })
+	return lists.Map(names, patternOf)
+}
+
+func patternOf(n pointintime.Name) string {
+	return "`" + strings.ReplaceAll(n.String(), "`", "``") + "`"
+}
