@@ -24,7 +24,7 @@ lint: ## run the linter of CI
 
 update: ## rewrite the recorded outputs; read the difference afterwards
 	go test ./report/text ./cmd/lastwrite ./internal/testrig/arch ./internal/testrig/schema -update
-	go test ./internal/kit/secret/vocabulary -update
+	go test ./kit/secret/vocabulary -update
 	LASTWRITE_TEST_FULL=1 go test ./cmd/lastwrite -run '^TestDocuments$$' -update
 
 ci: ## run all that CI runs, as root on Debian

@@ -3,7 +3,7 @@ package analyze
 import (
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
 )
 
 // A Command is one command line for the operator.

@@ -3,7 +3,7 @@ package analyze
 import (
 	"fmt"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // A Difference is how two nodes of one family compare. Each part of it is a

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/listing"
+	"github.com/lastwrite/lastwrite/parse/text/listing"
 )
 
 // An Excerpt is what was given of a node in place of its data files.

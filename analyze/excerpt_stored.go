@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
-	"github.com/lastwrite/lastwrite/parse/listing"
-	"github.com/lastwrite/lastwrite/parse/serverlog"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/parse/logs/serverlog"
+	"github.com/lastwrite/lastwrite/parse/text/listing"
 )
 
 // A StoredExcerpt is an Excerpt as a bundle keeps it. All its content is in strings, which a redaction reaches.

@@ -4,8 +4,8 @@ import (
 	"path"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // An UnusedDirectory is a data directory in the copy of a host whose server is configured for another one. Both are paths on the host.

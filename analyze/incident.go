@@ -3,7 +3,7 @@ package analyze
 import (
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
 )
 
 // An Incident is the account of an outage for a ticket. Summary is the other fields as one paragraph.

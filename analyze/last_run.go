@@ -1,9 +1,9 @@
 package analyze
 
 import (
-	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/catalogue"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
 )
 
 // AnalyzeLog draws the conclusions from the stored lines, for a directory and for its bundle alike.

@@ -3,7 +3,7 @@ package analyze
 import (
 	"fmt"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // mostCompared is how many directories are judged together, each of which is compared with

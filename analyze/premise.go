@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // Support says how well the evidence supports a premise.

@@ -1,6 +1,6 @@
 package analyze
 
-import "github.com/lastwrite/lastwrite/internal/steps/step"
+import "github.com/lastwrite/lastwrite/analyze/steps/step"
 
 // A Procedure is how a plan is executed. It is built once, and every output only renders it.
 type Procedure struct {

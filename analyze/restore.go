@@ -3,7 +3,7 @@ package analyze
 import (
 	"time"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A BackupSet says how to make a data directory of a backup as it is kept: in archives, as a chain of

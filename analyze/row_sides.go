@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // A sideSet has one bit for each side of a difference whose rows a node may have. It is empty for a node that was not compared.

@@ -1,6 +1,6 @@
 package analyze
 
-import "github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+import "github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 
 // Service returns what the server does for its clients.
 func (o *Observation) Service() nodestate.Service {

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/health"
-	"github.com/lastwrite/lastwrite/internal/format/loghistory"
-	"github.com/lastwrite/lastwrite/parse/listing"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/health"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
+	"github.com/lastwrite/lastwrite/parse/text/listing"
 )
 
 // A Candidate is a directory that a System claims to be able to read.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/parse/serverlog"
+	"github.com/lastwrite/lastwrite/parse/logs/serverlog"
 )
 
 // A Moment is one thing that happened, for the timeline of a cluster.

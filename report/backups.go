@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // Backups describes a folder of backups. Times are in UTC, and absent where nothing states them.

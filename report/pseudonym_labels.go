@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/format/pseudonym"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/report/pseudonym"
 )
 
 // labelStem begins the label of a pseudonym. It is not "node" or "db": the owner of the files would take those for real names.

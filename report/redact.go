@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/audit"
-	"github.com/lastwrite/lastwrite/internal/format/pseudonym"
+	"github.com/lastwrite/lastwrite/analyze/audit"
+	"github.com/lastwrite/lastwrite/report/pseudonym"
 )
 
 // A Redaction says what a report is to be rid of.

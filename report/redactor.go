@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/format/pseudonym"
-	"github.com/lastwrite/lastwrite/internal/kit/secret"
+	"github.com/lastwrite/lastwrite/kit/secret"
+	"github.com/lastwrite/lastwrite/report/pseudonym"
 )
 
 // A Redactor takes secrets out of evidence or of a report. With the strict redaction, it also gives a pseudonym to every token

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/feature/planaudit"
+	"github.com/lastwrite/lastwrite/analyze/planaudit"
 )
 
 // AssertNoVeto fails for each plan that the audit vetoes: either the judge or the audit is wrong.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
 )
 
 func TestACauseThatBlocksJoinersIsFixedBeforeTheBootstrap(t *testing.T) {

@@ -6,9 +6,9 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/restore"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
 func TestRestoreOntoAVolumeOfAnotherDataRoot(t *testing.T) {

@@ -9,10 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/steps/step"
-	"github.com/lastwrite/lastwrite/internal/steps/tableread"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
+	"github.com/lastwrite/lastwrite/analyze/steps/tableread"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 const scriptDir = "../../report/script/engine/"

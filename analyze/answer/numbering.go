@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
 )
 
 // Numbered returns a copy of commands in which each has the number of its step. Nothing else assigns these numbers.

@@ -4,8 +4,8 @@ import (
 	"regexp"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // Repair words the command that carries out the plan of a file: on the host of

@@ -2,8 +2,8 @@ package answer
 
 import (
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // offerReplays gives each plan that rolls forward its extract command.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/lastwrite/lastwrite/docs/findings"
+	"github.com/lastwrite/lastwrite/analyze/findings"
 )
 
 // An Entry describes one finding.

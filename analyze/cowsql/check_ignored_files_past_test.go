@@ -10,8 +10,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/fixtures"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
 func TestOnlyAFinishedScriptThatAcceptedItSettlesAQuarantine(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
 var tooBusy = &nodestate.Reply{Stalled: true, Busy: true}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // A fork of five nodes with two sides is one finding and two choices.

@@ -14,11 +14,11 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/cowsql/plans"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
-	pasted "github.com/lastwrite/lastwrite/parse/listing"
+	pasted "github.com/lastwrite/lastwrite/parse/text/listing"
 )
 
 // Recognises takes the listing of a raft directory, its member files, the directory in which

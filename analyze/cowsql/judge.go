@@ -11,7 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/cowsql/plans"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // Judge groups nodes into clusters and judges each.

@@ -7,10 +7,10 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/cowsql/checks"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/plans"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/rank"
-	"github.com/lastwrite/lastwrite/parse/hostlayout"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 )
 
 // isSingleServer reports whether a directory belongs to a server without other members.

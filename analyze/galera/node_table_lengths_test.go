@@ -6,8 +6,8 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
 func TestCrashedCopyWithoutRedoLogIsIncomplete(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/manticore/state"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // A Descent is two histories, of which Child began on an earlier state of the tables of Parent. Their seqnos

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/manticore/state"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // After a recovery, the cache of a joiner lacks what it got by a state transfer, and the steps can write any seqno.

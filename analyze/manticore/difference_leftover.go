@@ -5,10 +5,10 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/manticore/plans"
 	"github.com/lastwrite/lastwrite/analyze/manticore/state"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // HasWritesOf reports whether a directory that a recovery has left next to this one is an earlier state of it. It demands of

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/parse/listing"
+	"github.com/lastwrite/lastwrite/parse/text/listing"
 )
 
 func TestExcerpts(t *testing.T) {

@@ -13,9 +13,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan/plantest"
 	"github.com/lastwrite/lastwrite/analyze/manticore"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
 )
 
 func assertPlain(t *testing.T, p analyze.Plan) {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // reportCorruption adds the finding for each running node, unless a check of its database has found the damage itself.

@@ -7,8 +7,8 @@ import (
 	"path"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
 // uncured returns the logged reports that still hold for a data directory. No log shows that a table was

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/kit/clutter"
-	"github.com/lastwrite/lastwrite/parse/listing"
+	"github.com/lastwrite/lastwrite/kit/clutter"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/text/listing"
 )
 
 // This file decides, for all families, whether a folder is a data directory or an excerpt of one. From a

@@ -15,13 +15,13 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
-	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
-	"github.com/lastwrite/lastwrite/parse/listing"
-	"github.com/lastwrite/lastwrite/parse/paste"
-	"github.com/lastwrite/lastwrite/parse/plain"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/kit/interrupt"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/text/listing"
+	"github.com/lastwrite/lastwrite/parse/text/paste"
+	"github.com/lastwrite/lastwrite/parse/text/plain"
 )
 
 // excerptsOf reads an input that holds no data directory: for each directory the

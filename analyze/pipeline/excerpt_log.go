@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/format/logline"
+	"github.com/lastwrite/lastwrite/parse/logs/logline"
 )
 
 // isUnplacedLog reports whether the excerpt is a log that tells neither whose it is nor a position.

@@ -6,7 +6,7 @@ import (
 	"path"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/format/loghistory"
+	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
 )
 
 // longLogs are the rotated logs of an input without data directories that are too long to be parsed file by file.

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/format/loghistory"
-	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
+	"github.com/lastwrite/lastwrite/kit/interrupt"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
 )
 
 // A HostLogSource has logs that are no text files of the input.

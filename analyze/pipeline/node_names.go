@@ -9,7 +9,7 @@ import (
 	"unicode"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // nameAll gives every candidate a unique name: NAME= if the input holds one

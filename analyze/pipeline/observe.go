@@ -9,10 +9,10 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
-	"github.com/lastwrite/lastwrite/internal/format/loghistory"
-	"github.com/lastwrite/lastwrite/internal/kit/secret"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/kit/secret"
+	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
 )
 
 // observe collects what is known of the server of a node that has been read.

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/format/loghistory"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
 )
 
 // A Forecaster is a Source that learns what its Sweep will take before any source is swept, to show the progress over all of them.

@@ -9,10 +9,10 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
-	"github.com/lastwrite/lastwrite/internal/kit/secret"
-	"github.com/lastwrite/lastwrite/parse/plain"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/secret"
+	"github.com/lastwrite/lastwrite/parse/text/plain"
 )
 
 // addSecrets adds those of option files below a directory. The source reports a file that cannot be read.

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/parse/plain"
+	"github.com/lastwrite/lastwrite/parse/text/plain"
 )
 
 // Schema is the version of the reports that can be read.

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/steps/shell"
-	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
 )
 
 // An Op is what an Action does.

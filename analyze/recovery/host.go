@@ -9,10 +9,10 @@ import (
 	"sync"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
-	"github.com/lastwrite/lastwrite/internal/kit/sieve"
-	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/sieve"
 )
 
 // A Kind is how the servers of a host are run. The values are those of --host.

@@ -4,9 +4,9 @@ import (
 	"path"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/steps/shell"
-	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // An Instruction is an action, or a phase of one, with what follows from its place in the plan. Environments word instructions.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/steps/shell"
-	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
 )
 
 // MariadbOperator is mariadb-operator/mariadb-operator. The steps suspend it, start the pods as in a plain stateful set, and

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/format/serverstart"
-	"github.com/lastwrite/lastwrite/internal/steps/shell"
-	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/serverstart"
 )
 
 // perconaOperator is percona/percona-xtradb-cluster-operator. Its pods start one after

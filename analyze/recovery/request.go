@@ -2,7 +2,7 @@ package recovery
 
 import (
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A Request is the command line of an analysis. Suggested commands repeat it, so that they reach the same answer.

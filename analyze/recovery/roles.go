@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/steps/statetable"
+	"github.com/lastwrite/lastwrite/analyze/steps/statetable"
 )
 
 // A Role is what a procedure does with a node, and what the analysis saw of its server. It selects the node's rows of the state table.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
 )
 
 // Line builds a command line. The format is this program's own text; every

@@ -3,8 +3,8 @@ package recovery
 import (
 	"regexp"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // Snap hosts run the server from a snap.

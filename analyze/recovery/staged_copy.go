@@ -5,8 +5,8 @@ import (
 	"path"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A directory is replaced in two steps. All that can fail, as on a full disk, happens while the copy is staged next to

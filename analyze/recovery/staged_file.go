@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // incomingFile is the name of a file while a step copies it.

@@ -4,7 +4,7 @@ import (
 	"path"
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
 )
 
 // The host of a container has no programs of the database. A restore changes the files on the host, and runs the programs in the server's image.

@@ -2,7 +2,7 @@ package restore
 
 import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
 )
 
 // RequireDataDirectory sets $DATA to the directory on which the server will start. A restore into any other one would

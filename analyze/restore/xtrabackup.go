@@ -2,7 +2,7 @@ package restore
 
 import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
 )
 
 // hasXtraBackupOptions reports whether the steps restore a backup of XtraBackup onto a host whose option files they can read.

@@ -39,10 +39,10 @@ func TestHalfEmptyDirectories(t *testing.T) {
 		{"no folder mysql", remove("mysql/general_log.CSV"), analyze.Refuses, "System schema directory does not exist.", "LWW060"},
 		{"a table cut short", func(m fstest.MapFS) { put(m, "test/t.ibd", tablespace(2, 20, 9)) }, analyze.Clean, "", "LWW060"},
 		{"a table without a file", func(m fstest.MapFS) {
-			put(m, "mysql.ibd", string(fixtures.Gunzip(t, "../../parse/innodb/testdata/mysql/many.ibd.gz")))
+			put(m, "mysql.ibd", string(fixtures.Gunzip(t, "../../parse/mysql/innodb/testdata/mysql/many.ibd.gz")))
 		}, analyze.Clean, "", "LWW060"},
 		{"a damaged dictionary", func(m fstest.MapFS) {
-			b := fixtures.Gunzip(t, "../../parse/innodb/testdata/mysql/many.ibd.gz")
+			b := fixtures.Gunzip(t, "../../parse/mysql/innodb/testdata/mysql/many.ibd.gz")
 			b[93*16<<10+5000] ^= 1
 			put(m, "mysql.ibd", string(b))
 		}, analyze.Refuses, "Database page corruption on disk or a failed file read of page [page id: space=4294967294, page number=93]", "LWW060"},

@@ -9,9 +9,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/wesql"
 	"github.com/lastwrite/lastwrite/fixtures/consensuslog"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // n1 has the entries 11 to 20, and has purged those before.

@@ -12,8 +12,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan/plantest"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/wesql"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 var procedureCall = regexp.MustCompile(`dbms_consensus\.(\w+)\('([^']*)'`)

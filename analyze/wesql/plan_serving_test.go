@@ -11,10 +11,10 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan/plantest"
 	"github.com/lastwrite/lastwrite/analyze/wesql"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 )
 
 // judgeRunning analyzes running servers that all gave one reply.

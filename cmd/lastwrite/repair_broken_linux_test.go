@@ -18,8 +18,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/large"
+	"github.com/lastwrite/lastwrite/internal/repair"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
-	"github.com/lastwrite/lastwrite/repair"
 )
 
 // lastwrite is the program in a process of its own: this test binary under

@@ -28,14 +28,14 @@ trial.kubernetes = $(rig)/trials/pods -kubernetes '$(KUBERNETES_BIN)' -operator 
 trial.starts = $(rig)/trials/starts -starts
 
 # replay-trials.md
-trial.replay = ./internal/feature/handback -run 'RandomForks|UndoUnderLoad' -forks 300
+trial.replay = ./internal/rows/handback -run 'RandomForks|UndoUnderLoad' -forks 300
 trial.replay-raft = $(rig)/trials/raft -run IncusForks -forks 30
 
 # trials-dump.md and trials-backups.md
 trial.dump = $(rig)/trials/dump -tables 400 $(if $(ROOT),-root '$(ROOT)')
 trial.until = $(rig)/trials/dump -run Until -points 100
 trial.undo = $(rig)/trials/dump -run WhileApplicationsWrite -busy 18
-trial.dump-crashes = $(in_root) ./internal/feature/dump -run 'TestCrashes|TestDiffTables' -crashes 20 -rows 1000000
+trial.dump-crashes = $(in_root) ./internal/rows/dump -run 'TestCrashes|TestDiffTables' -crashes 20 -rows 1000000
 trial.second-restore = $(rig)/trials/backups -run TestSecondRestore -second-restore
 trial.backups = $(in_root) $(rig)/trials/backups -folders 100 -nights 1 -trials 300 -chains 20 $(if $(ROOT),,-drills 24 -programs)
 

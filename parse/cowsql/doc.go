@@ -40,7 +40,7 @@
 // TIME is in milliseconds of the event loop's clock, which counts from boot
 // (uv_snapshot.c UvSnapshotPut; measured), so that it orders nothing across
 // reboots and nodes. All other files belong to applications; see package
-// parse/hostlayout.
+// parse/cowsql/hostlayout.
 //
 // # Checksum
 //
@@ -160,7 +160,7 @@
 // this: a cut file makes them read after their buffer, and of a damaged WAL
 // SQLite uses what is before the damage, silently (measured). What
 // can be checked is that the sizes add up to the file's size, the checksums of
-// the WAL, and the structure of the pages; see package parse/sqlite.
+// the WAL, and the structure of the pages; see package parse/cowsql/sqlite.
 //
 // The data file is plain, or one LZ4 frame (magic 0x184D2204) that states the
 // size of its content and a checksum over it (canonical/raft src/compress.c

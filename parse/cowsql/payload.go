@@ -8,7 +8,7 @@ import (
 	"io"
 
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/sqlite"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 const (

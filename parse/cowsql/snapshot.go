@@ -7,7 +7,7 @@ import (
 	"io"
 
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/sqlite"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 // A Snapshot is what a snapshot's data file holds: the state of the

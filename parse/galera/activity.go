@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
 
 // Activity records when the write sets of a MariaDB or MySQL cache were written, and

@@ -3,7 +3,7 @@ package galera
 import (
 	"encoding/binary"
 
-	"github.com/lastwrite/lastwrite/internal/format/ddl"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 )
 
 // An AddedColumn is a column that a replicated ALTER TABLE adds. The names are in lower case.

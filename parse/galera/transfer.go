@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/plain"
+	"github.com/lastwrite/lastwrite/parse/text/plain"
 )
 
 // A TransferInfo is the position of a backup or state transfer: the content of

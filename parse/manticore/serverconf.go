@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/plain"
+	"github.com/lastwrite/lastwrite/parse/text/plain"
 )
 
 // Limits of a server configuration.

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/format/loghistory"
-	"github.com/lastwrite/lastwrite/internal/format/logline"
-	redaction "github.com/lastwrite/lastwrite/internal/kit/secret"
+	redaction "github.com/lastwrite/lastwrite/kit/secret"
 	"github.com/lastwrite/lastwrite/parse"
+	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
+	"github.com/lastwrite/lastwrite/parse/logs/logline"
 )
 
 // Limits of the server's log.

@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
 
 // Limits of what a Log keeps of a file that lies.

@@ -5,7 +5,7 @@ import (
 	"maps"
 
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
 // dictionarySpace is the tablespace mysql.ibd (MySQL

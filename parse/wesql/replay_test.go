@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
 // termSeven is a record of the redo log that sets current_term of the row at

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
 
 // Sizes in bytes.

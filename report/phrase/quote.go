@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // Quotes returns the quoted lines of a cluster, those of one source together. Unless all are wanted, it returns only

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // ApplicationNotes returns the sentences in the application's terms: what the answer costs, and what fills a large database.

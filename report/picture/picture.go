@@ -13,7 +13,7 @@ import (
 	"github.com/clipperhouse/displaywidth"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/kit/escape"
 )
 
 // A Chart is a drawing of Width cells, all of the same size.

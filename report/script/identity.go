@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
 )
 
 // id names the notes on the hosts, so a script resumes another one only if that runs the same commands on the same files.

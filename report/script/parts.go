@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
 )
 
 // The engine consists of parts, one in each file, whose first comment is its title. A script has

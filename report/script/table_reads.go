@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/steps/tableread"
+	"github.com/lastwrite/lastwrite/analyze/steps/tableread"
 )
 
 // tableReadSettings let the script of a MariaDB or MySQL plan read all tables of a server.

@@ -17,8 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/internal/example"
 	"github.com/lastwrite/lastwrite/report/text"
 )

@@ -3,7 +3,7 @@ package checks
 import (
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 const malformedDetail = "The database in the log fails SQLite's check, as it does after a start without some segments."

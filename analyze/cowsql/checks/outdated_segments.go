@@ -5,7 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // checkOutdatedSegments reports closed segments that all end before the loaded snapshot. The

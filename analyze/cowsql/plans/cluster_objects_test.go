@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/format/appobjects"
+	"github.com/lastwrite/lastwrite/parse/cowsql/appobjects"
 )
 
 func TestOnlyChangesOfTheDiscardedSideAreLost(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/cowsql/checks"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // PlanJoinsAgain replaces the plans for half-joined hosts: each would start its host as a cluster of its own.

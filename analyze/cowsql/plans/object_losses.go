@@ -9,8 +9,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/cowsql/checks"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/format/appobjects"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/cowsql/appobjects"
 )
 
 // keptObjects returns the objects that a plan from m keeps, nil if they cannot be read.

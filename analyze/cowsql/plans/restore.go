@@ -10,14 +10,14 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/format/appobjects"
-	"github.com/lastwrite/lastwrite/internal/steps/shell"
-	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
-	"github.com/lastwrite/lastwrite/parse/hostlayout"
+	"github.com/lastwrite/lastwrite/parse/cowsql/appobjects"
+	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 )
 
 // A restoredHost is a server that gets the data of a backup. Nothing is known of its present files.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // Table describes the sources for the report. A db.bin is listed where its log needs a repair.

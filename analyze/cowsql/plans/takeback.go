@@ -9,9 +9,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
-	"github.com/lastwrite/lastwrite/parse/sqlite"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 // draftRollback goes back to what a lone member had before a start that went on

@@ -7,10 +7,10 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/hostlayout"
-	"github.com/lastwrite/lastwrite/parse/sqlite"
+	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 // DatabaseState is what the analysis needs of the global database of Incus or LXD. It

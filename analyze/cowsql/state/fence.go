@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A Fence keeps old directories from passing for equals of the repaired ones.

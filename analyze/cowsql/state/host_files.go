@@ -5,9 +5,9 @@ import (
 	"path"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/parse/hostlayout"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 )
 
 // HostFiles returns the files of the application that belong into a copy:

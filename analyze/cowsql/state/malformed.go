@@ -1,8 +1,8 @@
 package state
 
 import (
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // markMalformedMembers finds the members whose databases stay malformed, however their logs are repaired.

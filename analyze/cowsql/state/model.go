@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/audit"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/audit"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/hostlayout"
+	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 )
 
 // A Model is what this family knows of a node.

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
-	"github.com/lastwrite/lastwrite/parse/hostlayout"
+	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 )
 
 // few nodes are compared with each other, more of them only with those that have

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
-	"github.com/lastwrite/lastwrite/parse/hostlayout"
+	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 )
 
 // WithoutRemoved takes the servers out of a configuration that do not belong to the

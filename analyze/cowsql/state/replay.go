@@ -9,7 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
-	"github.com/lastwrite/lastwrite/parse/sqlite"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 // A replay is the way from a node's files to one state of its databases.

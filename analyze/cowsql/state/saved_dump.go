@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/parse/sqlite"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 // DumpName returns the file that the analysis uses as the dump: db.bin, or a copy that a stop has made of it.

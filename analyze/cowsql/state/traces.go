@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/format/loghistory"
-	"github.com/lastwrite/lastwrite/parse/hostlayout"
+	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
+	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
 )
 
 // Traces implements analyze.TracedReading. A clean shutdown closes or removes every open segment.

@@ -2,8 +2,8 @@ package state
 
 import (
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/format/appobjects"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/cowsql/appobjects"
 )
 
 // minMeasuredSize is the size from which the report says what fills a Kubernetes datastore. A new cluster has a few MiB.

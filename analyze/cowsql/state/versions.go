@@ -3,8 +3,8 @@ package state
 import (
 	"cmp"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/parse/sqlite"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 // A Version is a row of the table nodes in the global database of Incus and

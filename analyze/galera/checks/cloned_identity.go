@@ -5,7 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // checkClonedIdentity reports a node that does not join, and whose gvwstate.dat has the identity of a serving member.

@@ -3,7 +3,7 @@ package checks
 import (
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // checkLaggingPosition reports a position in InnoDB that is lower than that of the data. An IST from

@@ -3,7 +3,7 @@ package checks
 import (
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // checkRollForward reports that caches or binary logs hold the transactions that only damaged nodes have committed.

@@ -3,7 +3,7 @@ package plans
 import (
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
 )
 
 // flushJoiners writes what the nodes have received by SST to their disks. rsync does not, and a second

@@ -7,8 +7,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // A start that finds no cluster sets the seqno in grastate.dat to -1 (codership/galera galera/src/replicator_smm.cpp

@@ -5,9 +5,9 @@ import (
 	"fmt"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // surplusRows describes the rows that a voted-out node has and base lacks, as far as the counts prove them. It is "" if they prove none.

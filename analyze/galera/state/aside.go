@@ -4,7 +4,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
 )
 
 // place returns the path of the data directory as far as it is known.

@@ -1,6 +1,6 @@
 package state
 
-import "github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+import "github.com/lastwrite/lastwrite/analyze/galera/ondisk"
 
 // A Relation is how the histories of two directories with one group UUID
 // compare.

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
-	"github.com/lastwrite/lastwrite/internal/format/serverstart"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/optionfile"
+	"github.com/lastwrite/lastwrite/parse/mysql/optionfile"
+	"github.com/lastwrite/lastwrite/parse/mysql/serverstart"
 )
 
 // This file finds the names by which the containers of a cluster reach each other. The addresses in views are

@@ -3,11 +3,11 @@ package state
 import (
 	"strconv"
 
-	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/innodb"
-	"github.com/lastwrite/lastwrite/parse/optionfile"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
+	"github.com/lastwrite/lastwrite/parse/mysql/optionfile"
 )
 
 // serverReply stands for the file of a setting that the running server has reported.

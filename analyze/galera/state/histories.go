@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/bound"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 

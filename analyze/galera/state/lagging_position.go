@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/bound"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/galera"
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
 // InnoDB's position can be lower than that of the data. NEXTVAL and CREATE TABLE ... SELECT commit without recording

@@ -3,7 +3,7 @@ package state
 import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // hasLoggedSince reports whether the node's logs have all that it did from a seqno up to its position.

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // continueFromGap judges the node again, as the server will see it.

@@ -3,11 +3,11 @@ package state
 import (
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
-	"github.com/lastwrite/lastwrite/parse/serverlog"
+	"github.com/lastwrite/lastwrite/parse/logs/serverlog"
 )
 
 // A node that is ahead of a bootstrap joins by IST once the new cluster has passed its seqno. It keeps its own write sets, skips

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // HasUserTables reports whether the directory holds a table of an application.

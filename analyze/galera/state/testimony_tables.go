@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
-	"github.com/lastwrite/lastwrite/internal/audit"
-	"github.com/lastwrite/lastwrite/internal/format/frm"
+	"github.com/lastwrite/lastwrite/analyze/audit"
+	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
+	"github.com/lastwrite/lastwrite/parse/mysql/frm"
 )
 
 // tableDigests returns the applications' tables, nil if no rows were read. It begins with the files, so a table that the reader omits is unread.

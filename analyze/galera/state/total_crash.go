@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // IsOldRestart reports whether a start in the node's log is too long ago for a warning about the crash before it.

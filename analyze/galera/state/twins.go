@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // FindTwins ends a choice in which one side has only data that the other has too. The smaller side gives way, since each of its nodes needs an SST.

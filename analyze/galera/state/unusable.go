@@ -3,7 +3,7 @@ package state
 import (
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/galera/internal/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 )
 

@@ -1,6 +1,6 @@
 package bound
 
-import "github.com/lastwrite/lastwrite/analyze/prose"
+import "github.com/lastwrite/lastwrite/kit/prose"
 
 // A Count is a number of which only bounds may be known. It cannot be read as a number, and its text names the kind of bound.
 type Count struct {

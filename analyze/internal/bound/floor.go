@@ -3,7 +3,7 @@ package bound
 import (
 	"cmp"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A Floor is a position that a node has provably reached. It has no operators, not even ==, and it prints as a bound.

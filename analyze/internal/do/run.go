@@ -2,8 +2,8 @@ package do
 
 import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/steps/shell"
-	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
 )
 
 // Run runs commands that no other operation has, or states a task for a person. It is no Operation until With has stated its effect.

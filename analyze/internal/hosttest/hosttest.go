@@ -5,8 +5,8 @@ package hosttest
 import (
 	"fmt"
 
-	"github.com/lastwrite/lastwrite/internal/steps/shell"
-	"github.com/lastwrite/lastwrite/internal/steps/step"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
 )
 
 // HasFreeSpace holds if the file system of a directory has so many MiB free. Only a measured lack of space prints the shortage.

@@ -1,7 +1,7 @@
 package provider
 
 import (
-	"github.com/lastwrite/lastwrite/internal/audit"
+	"github.com/lastwrite/lastwrite/analyze/audit"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 

@@ -3,8 +3,8 @@ package checks
 import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/manticore/state"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 func checkRecordedDifference(k *state.Ranking, m *state.Member) check.Problems {

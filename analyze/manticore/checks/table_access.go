@@ -7,9 +7,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/manticore/state"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // DeniedTable returns a table that the server's last run was not permitted to open, and has therefore removed from

@@ -13,8 +13,8 @@ import (
 	"sync"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 

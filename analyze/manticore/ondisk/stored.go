@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 )
 
 // Recall implements analyze.Reading: it restores what Evidence stored in a bundle.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/format/loghistory"
+	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // TIDs compare two histories only if the younger one began on tables of the older one. Its first node may instead have come from an

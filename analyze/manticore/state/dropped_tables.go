@@ -3,8 +3,8 @@ package state
 import (
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // droppedTables returns the tables that a stopped host has taken out of its cluster because it could not load them. A normal stop saves

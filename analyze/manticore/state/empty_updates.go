@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // An UPDATE is replicated as a statement, and gets a seqno before it runs (src/replication/commit_monitor.cpp UpdateTOI). If it matches

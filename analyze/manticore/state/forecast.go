@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/rank"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // TIDs order the histories of the members. What a member is worth as a donor follows from the forecasts of its tables.

@@ -3,8 +3,8 @@ package state
 import (
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // Both sides of a split brain keep the state UUID, and go on counting seqnos and TIDs. After a fork

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // UnexplainedOverwrites returns the overwrites of a member in this cluster that may have replaced newer tables.

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // A proof is the difference between seqno and the sum of TIDs, which is the

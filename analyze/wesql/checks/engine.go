@@ -9,11 +9,11 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/wesql/state"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/smartengine"
+	"github.com/lastwrite/lastwrite/parse/wesql/smartengine"
 )
 
 // checkEngineDirectory reports a smartengine directory that is missing although the

@@ -5,9 +5,9 @@ import (
 	"path"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/wesql/state"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // checkInnoDBFiles reports a file of InnoDB that is missing or incomplete. The

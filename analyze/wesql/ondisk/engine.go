@@ -11,10 +11,10 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/optionfile"
-	"github.com/lastwrite/lastwrite/parse/smartengine"
+	"github.com/lastwrite/lastwrite/parse/mysql/optionfile"
+	"github.com/lastwrite/lastwrite/parse/wesql/smartengine"
 )
 
 // An Engine is what the smartengine directory says.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
 // What the server says to tablespaces that are cut short or missing. All of it

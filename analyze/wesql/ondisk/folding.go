@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
 // A misfit is an option because of which the server does not take its dictionary.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/parse/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
 
 // absolute reports whether the server writes whole paths into the list of the

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 	"github.com/lastwrite/lastwrite/parse/wesql"
 )
 

@@ -10,9 +10,9 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
+	"github.com/lastwrite/lastwrite/kit/interrupt"
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
 type pageID struct{ space, number uint32 }

@@ -12,11 +12,11 @@ import (
 	"sync"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/parse/binlog"
-	"github.com/lastwrite/lastwrite/parse/innodb"
-	"github.com/lastwrite/lastwrite/parse/optionfile"
+	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
+	"github.com/lastwrite/lastwrite/parse/mysql/optionfile"
 	"github.com/lastwrite/lastwrite/parse/wesql"
 )
 

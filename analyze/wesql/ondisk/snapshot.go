@@ -12,11 +12,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
-	"github.com/lastwrite/lastwrite/parse/innodb"
-	"github.com/lastwrite/lastwrite/parse/smartengine"
+	"github.com/lastwrite/lastwrite/kit/interrupt"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
+	"github.com/lastwrite/lastwrite/parse/wesql/smartengine"
 )
 
 // A rebuild copies the two parts of the latest snapshot as they are, and checks nothing in them (wesql

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/parse/binlog"
-	"github.com/lastwrite/lastwrite/parse/optionfile"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/optionfile"
 )
 
 // Recall implements analyze.Reading: it restores what Evidence stored in a bundle.

@@ -1,7 +1,7 @@
 package ondisk
 
 import (
-	"github.com/lastwrite/lastwrite/internal/audit"
+	"github.com/lastwrite/lastwrite/analyze/audit"
 )
 
 // Testify implements audit.Directory. It states what was read, and uses nothing that the judge has concluded.

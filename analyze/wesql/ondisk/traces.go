@@ -2,10 +2,10 @@ package ondisk
 
 import (
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/format/loghistory"
-	"github.com/lastwrite/lastwrite/parse/optionfile"
-	"github.com/lastwrite/lastwrite/parse/serverlog"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
+	"github.com/lastwrite/lastwrite/parse/logs/serverlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/optionfile"
 )
 
 // Traces implements analyze.TracedReading. A clean shutdown clears the in-use flag of the consensus log.

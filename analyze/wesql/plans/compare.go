@@ -3,9 +3,9 @@ package plans
 import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/wesql/state"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // compareLogs compares the log of m with that of base, which the plan keeps up to entry last.

@@ -3,9 +3,9 @@ package plans
 import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/wesql/state"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // subject returns the proofs without which no plan discards a node.

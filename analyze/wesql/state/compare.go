@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // A Relation is what a comparison of two logs says.

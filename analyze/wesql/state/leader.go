@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/wesql/ondisk"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // replied returns what a running server answered a collection: "leader", and on the leader "voters", "learners" and "behind".

@@ -9,13 +9,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/feature/choice"
-	"github.com/lastwrite/lastwrite/internal/feature/conclude"
+	"github.com/lastwrite/lastwrite/internal/analysis/conclude"
+	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/kit/escape"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/escape"
 )
 
 type bundleOptions struct {

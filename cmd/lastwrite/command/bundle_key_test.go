@@ -18,9 +18,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
-	"github.com/lastwrite/lastwrite/internal/format/pseudonym"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/report/pseudonym"
 )
 
 // strictBundleOf returns the path of a new strict bundle, and the text of its members.

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/feature/conclude"
+	"github.com/lastwrite/lastwrite/internal/analysis/conclude"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
-	"github.com/lastwrite/lastwrite/internal/kit/crash"
-	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/kit/crash"
+	"github.com/lastwrite/lastwrite/kit/escape"
 )
 
 // A dataOffer asks for the files of a collection while its connections are open. It also keeps the analysis on which it has decided.

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/catalogue"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
-	"github.com/lastwrite/lastwrite/parse/plain"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/text/plain"
 )
 
 // isLog reports whether the argument of explain is a file, "-" or several lines, and not a message or an ID.

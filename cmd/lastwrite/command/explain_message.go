@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/catalog"
-	"github.com/lastwrite/lastwrite/docs/findings"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/catalogue"
+	"github.com/lastwrite/lastwrite/analyze/findings"
 )
 
 // explainMessage returns the Markdown that answers a line of a log. ok is false

@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze/catalog"
+	"github.com/lastwrite/lastwrite/analyze/findings"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/docs/findings"
 )
 
 // explain runs the command on a terminal of the given width; 0 is no terminal.

@@ -8,8 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/docs"
-	"github.com/lastwrite/lastwrite/docs/recovery"
+	"github.com/lastwrite/lastwrite/internal/manual"
 )
 
 // The topics of help that are not commands.
@@ -58,11 +57,11 @@ var pagesByTopic = map[string]string{
 // showTopic prints the page of the manual, or the guide of the family, that a word names.
 func showTopic(env invocation.Env, word string) error {
 	for _, name := range []string{word, pagesByTopic[word], word + "s", strings.TrimSuffix(word, "s")} {
-		if slices.Contains(docs.Names(), name) {
+		if slices.Contains(manual.Names(), name) {
 			return showManual(env, name)
 		}
 	}
-	if slices.Contains(recovery.Families(), invocation.FamilyOf(word)) {
+	if slices.Contains(manual.Families(), invocation.FamilyOf(word)) {
 		return showRecovery(env, []string{word})
 	}
 	if commandsByIntent[word] == "help "+recoveryTopic {
@@ -80,18 +79,18 @@ func showRecovery(env invocation.Env, args []string) error {
 		return showManual(env, page)
 	}
 	family := invocation.FamilyOf(invocation.FirstWord(args))
-	page, ok := recovery.Page(family)
+	page, ok := manual.Guide(family)
 	if !ok {
-		return invocation.Usage("no recovery guide for %q; available: %s. Run: lastwrite help recovery FAMILY", args[0], strings.Join(recovery.Families(), ", "))
+		return invocation.Usage("no recovery guide for %q; available: %s. Run: lastwrite help recovery FAMILY", args[0], strings.Join(manual.Families(), ", "))
 	}
 	return showPage(env, linksAsCommands(page, "recovery"))
 }
 
 // showManual prints a page of the manual, or its table of contents for "".
 func showManual(env invocation.Env, name string) error {
-	page, ok := docs.Page(cmp.Or(name, docs.Contents))
+	page, ok := manual.Page(cmp.Or(name, manual.Contents))
 	if !ok {
-		return invocation.Usage("the manual has no page %q; available: %s", name, invocation.OneOf(docs.Names()))
+		return invocation.Usage("the manual has no page %q; available: %s", name, invocation.OneOf(manual.Names()))
 	}
 	return showPage(env, linksAsCommands(page, "."))
 }
@@ -117,7 +116,7 @@ func completeHelp(cmd *cobra.Command, args []string, _ string) ([]cobra.Completi
 	case len(args) == 1 && args[0] == recoveryTopic:
 		out = invocation.FamilyCompletions()
 	case len(args) == 1 && args[0] == manualTopic:
-		out = docs.Names()
+		out = manual.Names()
 	}
 	return out, cobra.ShellCompDirectiveNoFileComp
 }

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/docs"
+	"github.com/lastwrite/lastwrite/internal/manual"
 )
 
 // relativeLink matches a Markdown link within the repository, and captures its label and its file.
@@ -36,7 +36,7 @@ func commandForPage(file string) string {
 	switch {
 	case !isPage || line == "":
 		return ""
-	case name == docs.Contents:
+	case name == manual.Contents:
 		return line
 	}
 	return line + " " + name

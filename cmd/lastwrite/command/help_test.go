@@ -16,8 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/docs"
-	"github.com/lastwrite/lastwrite/docs/recovery"
+	"github.com/lastwrite/lastwrite/internal/manual"
 )
 
 // run runs a command line on a terminal of the given width; 0 is no terminal.
@@ -31,7 +30,7 @@ func run(width int, args ...string) (stdout, stderr string, status int) {
 }
 
 func TestHelpRecoveryFits(t *testing.T) {
-	for _, family := range append(recovery.Families(), "") {
+	for _, family := range append(manual.Families(), "") {
 		args := strings.Fields("help recovery " + family)
 		stdout, stderr, status := run(0, args...)
 		assert.Equal(t, invocation.ExitOK, status, family)
@@ -73,13 +72,13 @@ func TestHelpOpensEveryLink(t *testing.T) {
 	for _, file := range files {
 		assert.Contains(t, queue, "help manual "+strings.TrimSuffix(file, ".md"))
 	}
-	for _, family := range recovery.Families() {
+	for _, family := range manual.Families() {
 		assert.Contains(t, queue, "help recovery "+family)
 	}
 }
 
 func TestEveryPageOpens(t *testing.T) {
-	for _, topic := range docs.Names() {
+	for _, topic := range manual.Names() {
 		page, _, status := run(0, "help", "manual", topic)
 		assert.Equal(t, invocation.ExitOK, status, topic)
 
@@ -103,7 +102,7 @@ func TestEveryFamilyHasAWalkThrough(t *testing.T) {
 	for _, s := range systems.All() {
 		names = append(names, s.Name())
 	}
-	assert.ElementsMatch(t, names, recovery.Families())
+	assert.ElementsMatch(t, names, manual.Families())
 }
 
 func TestHelp(t *testing.T) {

@@ -16,9 +16,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/feature/inspect"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/internal/inspect"
 )
 
 type inspectOptions struct {

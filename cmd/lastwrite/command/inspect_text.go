@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/feature/inspect"
+	"github.com/lastwrite/lastwrite/internal/inspect"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // file prints what a file says.

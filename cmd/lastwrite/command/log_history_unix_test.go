@@ -16,9 +16,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // runWithoutGalera is what a server logs that commits some transactions with wsrep_on=OFF.
@@ -173,7 +173,7 @@ func TestLogsOfAHostAreNotThoseOfAnotherDirectory(t *testing.T) {
 func TestBinaryJournalOfACopiedHost(t *testing.T) {
 	c := newSetAsideCase(t, "galera", "clean-stop-one-by-one", "node1", "var/lib/mysql", "var/lib/mysql")
 	takeLog(t, c.data)
-	journal := fixtures.Gunzip(t, "../../../internal/format/journal/testdata/compact-zstd.journal.gz")
+	journal := fixtures.Gunzip(t, "../../../parse/logs/journal/testdata/compact-zstd.journal.gz")
 	c.write(filepath.Join(c.env.Root, "var/log/journal/0123/system.journal"), string(journal))
 
 	log := analyseTest(t, []invocation.Argument{{Path: c.env.Root}}).Nodes()[0].Observed.Log

@@ -8,11 +8,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/manticore"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
-	"github.com/lastwrite/lastwrite/internal/feature/conclude"
+	"github.com/lastwrite/lastwrite/internal/analysis/conclude"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // newHistoryUnderWrites returns bundles of searchd 29.2.2. node3 was stopped last, and has 62 transactions of

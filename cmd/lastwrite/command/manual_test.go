@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/kit/crash"
+	"github.com/lastwrite/lastwrite/kit/crash"
 )
 
 const repositoryRoot = "../../.."

@@ -12,13 +12,13 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/answer"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/restore"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
-	"github.com/lastwrite/lastwrite/internal/feature/conclude"
-	"github.com/lastwrite/lastwrite/repair"
+	"github.com/lastwrite/lastwrite/internal/analysis/conclude"
+	"github.com/lastwrite/lastwrite/internal/repair"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 var (
@@ -104,7 +104,7 @@ func TestNotesOfEarlierPlans(t *testing.T) {
 	a := analyseTest(t, []invocation.Argument{{Path: fixtures.Open(t, "cowsql", "clean-stop").Dir}})
 
 	for _, name := range []string{"plan-1.json", "plan-2.json"} {
-		stored, err := os.ReadFile("../../../repair/testdata/" + name)
+		stored, err := os.ReadFile("../../../internal/repair/testdata/" + name)
 		require.NoError(t, err)
 		f, err := repair.Read(bytes.NewReader(stored))
 		require.NoError(t, err)

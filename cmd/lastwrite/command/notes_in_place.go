@@ -7,8 +7,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/feature/repaired"
-	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/internal/repair/repaired"
+	"github.com/lastwrite/lastwrite/kit/escape"
 )
 
 // hasStepsInPlace reports whether the notes install copies that the original hosts can do without.

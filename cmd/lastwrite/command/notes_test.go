@@ -14,7 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
-	"github.com/lastwrite/lastwrite/internal/feature/repaired"
+	"github.com/lastwrite/lastwrite/internal/repair/repaired"
 )
 
 // What repair wrote can be a terabyte, which is read once more: an interrupt

@@ -8,7 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/report/text"
 )
 

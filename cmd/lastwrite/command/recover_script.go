@@ -14,10 +14,10 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/feature/incident"
+	"github.com/lastwrite/lastwrite/internal/analysis/incident"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
+	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/escape"
 	"github.com/lastwrite/lastwrite/report/script"
 )
 

@@ -13,16 +13,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/analyze/planaudit"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/feature/choice"
-	"github.com/lastwrite/lastwrite/internal/feature/conclude"
-	"github.com/lastwrite/lastwrite/internal/feature/planaudit"
-	"github.com/lastwrite/lastwrite/internal/feature/repaired"
+	"github.com/lastwrite/lastwrite/internal/analysis/conclude"
+	"github.com/lastwrite/lastwrite/internal/backups/choice"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
-	"github.com/lastwrite/lastwrite/repair"
-	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/internal/repair"
+	"github.com/lastwrite/lastwrite/internal/repair/repaired"
+	"github.com/lastwrite/lastwrite/kit/escape"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 type repairOptions struct {

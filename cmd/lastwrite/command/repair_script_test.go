@@ -12,7 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
-	"github.com/lastwrite/lastwrite/repair"
+	"github.com/lastwrite/lastwrite/internal/repair"
 )
 
 // damagedIncus returns the directory of a single server with a damaged segment.

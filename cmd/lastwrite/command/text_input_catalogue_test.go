@@ -10,18 +10,18 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/catalogue"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/fixtures"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
-	"github.com/lastwrite/lastwrite/parse/paste"
+	"github.com/lastwrite/lastwrite/parse/text/paste"
 )
 
 // knownLines returns the catalogue's lines that explain knows as an argument. They match every pattern of every page.
 func knownLines(t *testing.T) (known []string) {
 	unmark := strings.NewReplacer("‹", "", "›", "")
 	for _, name := range []string{"observed.tsv", "rendered.tsv"} {
-		table, err := os.ReadFile(filepath.Join("../../../internal/diagnosis/catalogue/testdata", name))
+		table, err := os.ReadFile(filepath.Join("../../../analyze/diagnosis/catalogue/testdata", name))
 		require.NoError(t, err)
 		for row := range strings.Lines(string(table)) {
 			line := unmark.Replace(strings.Split(strings.TrimRight(row, "\r\n"), "\t")[3])

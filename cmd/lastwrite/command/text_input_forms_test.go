@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/fixtures"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 )
 
 const ticketProse = "Hello,\n\nour MariaDB cluster fails since the update to version: 10.6.12\nWe tried a restart, and it failed with an error too.\n" +

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
-	"github.com/lastwrite/lastwrite/internal/feature/verify"
+	"github.com/lastwrite/lastwrite/internal/backups/verify"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
 )

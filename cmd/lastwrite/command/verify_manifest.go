@@ -6,7 +6,7 @@ import (
 	"os"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/feature/verify"
+	"github.com/lastwrite/lastwrite/internal/backups/verify"
 )
 
 // useManifests compares the only path with --manifest, and writes --write-manifest.

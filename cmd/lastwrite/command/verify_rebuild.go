@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/feature/repaired"
-	"github.com/lastwrite/lastwrite/internal/feature/verify"
+	"github.com/lastwrite/lastwrite/internal/backups/verify"
+	"github.com/lastwrite/lastwrite/internal/repair/repaired"
 	"github.com/lastwrite/lastwrite/report"
 )
 

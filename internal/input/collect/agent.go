@@ -19,11 +19,11 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/format/serverstart"
-	"github.com/lastwrite/lastwrite/parse/optionfile"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/mysql/optionfile"
+	"github.com/lastwrite/lastwrite/parse/mysql/serverstart"
 )
 
 // A request tells the agent what to collect.

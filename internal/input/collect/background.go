@@ -3,7 +3,7 @@ package collect
 import (
 	"sync"
 
-	"github.com/lastwrite/lastwrite/internal/kit/crash"
+	"github.com/lastwrite/lastwrite/kit/crash"
 )
 
 // inBackground starts a query, and returns the function that waits for its result.

@@ -14,10 +14,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/kit/crash"
-	"github.com/lastwrite/lastwrite/internal/kit/private"
-	"github.com/lastwrite/lastwrite/internal/kit/progress"
+	"github.com/lastwrite/lastwrite/kit/crash"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/private"
+	"github.com/lastwrite/lastwrite/kit/progress"
 )
 
 // Options apply to all targets of a run.

@@ -3,9 +3,9 @@ package collect
 import (
 	"time"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // Recoveries are what runs of recover.sh have left on the host of a container.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
 )
 
 // SampleTransfer measures the growth of the volume of a joiner, whose processes the agent cannot see. It returns nil

@@ -10,7 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/systems"
-	"github.com/lastwrite/lastwrite/internal/format/serverstart"
+	"github.com/lastwrite/lastwrite/parse/mysql/serverstart"
 )
 
 // InstanceDirs are the directories of Incus and LXD that hold instances and images. They

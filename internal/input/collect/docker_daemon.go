@@ -14,9 +14,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/input/containerstart"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // requireDockerDaemon fails if the daemon that the docker client would reach is stopped. The client must not be asked: its

@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/steps/helperpod"
 	"github.com/lastwrite/lastwrite/internal/input/containerstart"
-	"github.com/lastwrite/lastwrite/internal/steps/helperpod"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 const (

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/input/containerstart"
 	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // This file finds the containers of the host on which the agent runs.

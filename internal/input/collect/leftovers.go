@@ -9,7 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
-	"github.com/lastwrite/lastwrite/internal/format/serverstart"
+	"github.com/lastwrite/lastwrite/parse/mysql/serverstart"
 )
 
 // SetAsideData returns the directory to which the last recovery renamed the data directory of a server of this machine, "" if there is none.

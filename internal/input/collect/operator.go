@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // A mariadbResource has the fields that decide a recovery (mariadb-operator/mariadb-operator api/v1alpha1/mariadb_galera_types.go).

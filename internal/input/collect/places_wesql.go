@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/format/serverstart"
+	"github.com/lastwrite/lastwrite/parse/mysql/serverstart"
 )
 
 // WeSQL's guides install no unit. They start mysqld with --defaults-file, and keep that file in a data directory below /u01,

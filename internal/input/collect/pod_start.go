@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/steps/helperpod"
 	"github.com/lastwrite/lastwrite/internal/input/containerstart"
-	"github.com/lastwrite/lastwrite/internal/steps/helperpod"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 type podVariable struct {

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/kit/crash"
+	"github.com/lastwrite/lastwrite/kit/crash"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // offerData fetches the files of a published collection over the sessions that are still open, if the caller wants them.

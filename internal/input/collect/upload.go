@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/kit/progress"
+	"github.com/lastwrite/lastwrite/kit/progress"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // The first piece of the program is sent as it is, and measures the link. Below 10 MiB/s, the time that gzip

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
-	"github.com/lastwrite/lastwrite/internal/format/serverstart"
-	"github.com/lastwrite/lastwrite/parse/optionfile"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/parse/mysql/optionfile"
+	"github.com/lastwrite/lastwrite/parse/mysql/serverstart"
 )
 
 // The options that are recorded.

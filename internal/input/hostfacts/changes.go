@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
-	"github.com/lastwrite/lastwrite/internal/format/serverstart"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/parse/mysql/serverstart"
 )
 
 // serverPackage matches the packages of the servers, their helpers and their libraries.

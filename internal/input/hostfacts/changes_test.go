@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 const dpkgLog = "2026-03-01 04:00:00 upgrade galera-4:amd64 26.4.1 26.4.2\n2026-03-01 04:00:01 status installed galera-4:amd64 26.4.2\n" +

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 )
 
 // restartPolicies is where recover.sh records the former policy of each container that it holds.

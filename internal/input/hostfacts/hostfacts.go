@@ -16,8 +16,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
-	"github.com/lastwrite/lastwrite/internal/kit/crash"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/kit/crash"
 )
 
 // A Server identifies the server to look at.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/parse/hostlayout"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 )
 
 // isolatedWait replaces replyWait for a daemon that is known to have no leader. It is still asked, and an answer counts.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 )
 
 func (r *reader) isServer(p process) bool { return slices.Contains(r.programs, p.name) }

@@ -12,7 +12,7 @@ const (
 	etcdGRPC
 )
 
-// A product is how the packages of a server run it. analyze/recovery/service.go names the sources of the units.
+// A product is how the packages of a server run it. analyze/recovery/recognise.go names the sources of the units.
 type product struct {
 	units          []string // names or patterns
 	programs       []string // names of its process

@@ -5,7 +5,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 )
 
 // transferPrograms are those that the SST scripts of Galera run, or that their options usually name.

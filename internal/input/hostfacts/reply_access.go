@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 )
 
 // accessSettings close a server to clients while its status stays Primary and Synced. A server that rejects

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
-	"github.com/lastwrite/lastwrite/internal/kit/crash"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/kit/crash"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 )
 
 // probeKey is outside /registry, so the answer has no object of Kubernetes.

@@ -5,7 +5,7 @@ package hostfacts
 import (
 	"errors"
 
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 )
 
 // StatStorage needs Linux. The result is never nil.

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/nodestate"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
-	"github.com/lastwrite/lastwrite/internal/format/serverstart"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/serverstart"
 )
 
 // unitSettings are the properties that a bundle keeps. Environment and the Exec lines can hold secrets.

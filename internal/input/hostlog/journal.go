@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/format/journal"
-	"github.com/lastwrite/lastwrite/internal/format/loghistory"
+	"github.com/lastwrite/lastwrite/parse/logs/journal"
+	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
 )
 
 // journalDirs have a directory for each machine ID (systemd-journald.service(8), "Files").

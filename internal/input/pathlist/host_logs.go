@@ -11,11 +11,11 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
-	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/internal/input/containerstart"
 	"github.com/lastwrite/lastwrite/internal/input/hostfacts"
 	"github.com/lastwrite/lastwrite/internal/input/hostlog"
+	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
 )
 
 // HostLogs returns the journal and the container's log of the server of a data directory, from the copy of its host

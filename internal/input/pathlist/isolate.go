@@ -4,10 +4,10 @@ import (
 	"context"
 	"path"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
-	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 )
 
 // Isolate returns an input with the backup or data directory of the entry as its only node. name may be "".

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // An Access is a way to read the pages of tables after their checksums were verified.

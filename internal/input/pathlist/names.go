@@ -23,7 +23,7 @@ var (
 	date          = regexp.MustCompile(`20\d\d[-_.]?[01]\d[-_.]?[0-3]\d`)
 	packingSuffix = regexp.MustCompile(`(?i)(?:` + streamSuffix + `|` + tarballSuffix + `|\.(qp|xbc|sql))(\.[^/]*)?(?P<end>/|$)`)
 
-	// serverArchive matches the archives that LXD and microcluster write during a recovery (see parse/hostlayout).
+	// serverArchive matches the archives that LXD and microcluster write during a recovery (see parse/cowsql/hostlayout).
 	// On a host whose database was deleted, such an old copy must not be taken for the node.
 	serverArchive = regexp.MustCompile(`^((lxd_)?recovery_db|db_backup\..*)\.tar\.gz$`)
 )

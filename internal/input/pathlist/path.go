@@ -10,7 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/internal/input/source"
-	"github.com/lastwrite/lastwrite/internal/kit/clutter"
+	"github.com/lastwrite/lastwrite/kit/clutter"
 )
 
 // addPath lists one path of the command line. If it is a split archive or a rotated log, it returns the other parts.

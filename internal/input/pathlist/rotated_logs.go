@@ -4,8 +4,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/lastwrite/lastwrite/internal/format/loghistory"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
 )
 
 // joinRotatedLogs adds to a path that is a log the later paths with its rotated files, as error.log* gives them. It

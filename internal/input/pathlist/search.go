@@ -13,11 +13,11 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
-	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
-	"github.com/lastwrite/lastwrite/internal/format/mydumper"
-	"github.com/lastwrite/lastwrite/internal/format/sqldump"
 	"github.com/lastwrite/lastwrite/internal/input/source"
-	"github.com/lastwrite/lastwrite/internal/kit/clutter"
+	"github.com/lastwrite/lastwrite/kit/clutter"
+	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
+	"github.com/lastwrite/lastwrite/parse/mysql/mydumper"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
 // maxOtherFiles is how many unrecognized files of one input are listed. A backup folder has a few for each backup.

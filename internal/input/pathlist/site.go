@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/format/mariabackup"
-	"github.com/lastwrite/lastwrite/internal/format/mydumper"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
+	"github.com/lastwrite/lastwrite/parse/mysql/mydumper"
 )
 
 var backupWord = regexp.MustCompile(`(?i)backup|dump|export`)

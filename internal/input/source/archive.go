@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/lastwrite/lastwrite/internal/kit/progress"
+	"github.com/lastwrite/lastwrite/kit/progress"
 )
 
 // openExtent opens path, which must be a regular file, as a whole.

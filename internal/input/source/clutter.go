@@ -7,7 +7,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/internal/kit/clutter"
+	"github.com/lastwrite/lastwrite/kit/clutter"
 )
 
 // Clutter returns the paths that were left out of the listings so far, sorted.

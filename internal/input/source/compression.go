@@ -4,7 +4,7 @@ import (
 	"bufio"
 	"io"
 
-	"github.com/lastwrite/lastwrite/internal/format/compression"
+	"github.com/lastwrite/lastwrite/parse/compression"
 )
 
 const maxWindow = compression.MaxWindow

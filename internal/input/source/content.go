@@ -6,8 +6,8 @@ import (
 	"io"
 	"regexp"
 
-	"github.com/lastwrite/lastwrite/internal/format/sqldump"
-	"github.com/lastwrite/lastwrite/internal/format/xbstream"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
+	"github.com/lastwrite/lastwrite/parse/mysql/xbstream"
 )
 
 // A Content is what the beginning of a file shows, below its compressions.

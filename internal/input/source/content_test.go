@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/internal/format/xbstream"
+	"github.com/lastwrite/lastwrite/parse/mysql/xbstream"
 )
 
 func identify(t *testing.T, file string) Content {

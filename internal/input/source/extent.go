@@ -5,9 +5,9 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/lastwrite/lastwrite/internal/format/filememo"
-	"github.com/lastwrite/lastwrite/internal/kit/progress"
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/kit/filememo"
+	"github.com/lastwrite/lastwrite/kit/progress"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
 // An extent is the content of one regular file: a whole file on disk, or a

@@ -3,7 +3,7 @@ package source
 import (
 	"context"
 
-	"github.com/lastwrite/lastwrite/internal/kit/progress"
+	"github.com/lastwrite/lastwrite/kit/progress"
 )
 
 // A forecast is the part of a command's work that is the reading of one file.

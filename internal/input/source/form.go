@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/format/compression"
-	"github.com/lastwrite/lastwrite/internal/format/xbstream"
+	"github.com/lastwrite/lastwrite/parse/compression"
+	"github.com/lastwrite/lastwrite/parse/mysql/xbstream"
 )
 
 // The containers of a Form.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/format/filememo"
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/kit/filememo"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
 // FS returns the tree for reading. Regular files opened through it implement

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/kit/clutter"
+	"github.com/lastwrite/lastwrite/kit/clutter"
 )
 
 // A host is the store of a directory with other parts of the same machine beside

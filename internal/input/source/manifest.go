@@ -20,8 +20,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/kit/crash"
+	"github.com/lastwrite/lastwrite/kit/crash"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A Manifest lists the regular files of a tree as they were when they were

@@ -1,6 +1,6 @@
 package source
 
-import "github.com/lastwrite/lastwrite/internal/format/filememo"
+import "github.com/lastwrite/lastwrite/kit/filememo"
 
 // A keptMemo belongs to one state of a file.
 type keptMemo struct {

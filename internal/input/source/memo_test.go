@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/internal/format/filememo"
+	"github.com/lastwrite/lastwrite/kit/filememo"
 )
 
 func TestAChangedFileLosesItsMemo(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"io/fs"
 	"sync/atomic"
 
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
 const passBuffer = 512 << 10

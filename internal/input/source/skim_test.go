@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	chunk "github.com/lastwrite/lastwrite/fixtures/backupstream"
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"strconv"
 
-	"github.com/lastwrite/lastwrite/internal/format/sqldump"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
 // firstPart matches the suffix that split(1) and 7-Zip give the first part: aa, 00, 001.

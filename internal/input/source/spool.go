@@ -8,7 +8,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 const (

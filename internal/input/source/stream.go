@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/format/xbstream"
+	"github.com/lastwrite/lastwrite/parse/mysql/xbstream"
 )
 
 // maxChunks bounds the memory for the places of a stream's files. Real chunks have 10 MiB.

@@ -16,7 +16,7 @@ import (
 func TestAuditStandsAlone(t *testing.T) {
 	examined := 0
 	for _, f := range files(t) {
-		if f.dir() != "internal/audit" || f.isTest() {
+		if f.dir() != "analyze/audit" || f.isTest() {
 			continue
 		}
 		examined++
@@ -35,7 +35,7 @@ func TestAuditGetsNoConclusion(t *testing.T) {
 	for _, f := range files(t) {
 		if strings.HasPrefix(path.Base(f.name), "node_testimony") {
 			testifies[f.dir()] = true
-		} else if f.dir() != "internal/feature/planaudit" || f.isTest() {
+		} else if f.dir() != "analyze/planaudit" || f.isTest() {
 			continue
 		}
 
@@ -52,7 +52,7 @@ func TestAuditGetsNoConclusion(t *testing.T) {
 // TestAuditRunsLast: it is the last pass of conclude.Run.
 func TestAuditRunsLast(t *testing.T) {
 	var statements []ast.Stmt
-	inspect(packagesIn(t, "internal/feature/conclude")[0], func(n ast.Node) {
+	inspect(packagesIn(t, "internal/analysis/conclude")[0], func(n ast.Node) {
 		if f, ok := n.(*ast.FuncDecl); ok && f.Name.Name == "Run" {
 			statements = f.Body.List
 		}
@@ -68,7 +68,7 @@ func TestAuditRunsLast(t *testing.T) {
 // TestNothingChangesAnAuditedPlan: only the analysis and the passes of conclude set the operations or the losses of a plan.
 func TestNothingChangesAnAuditedPlan(t *testing.T) {
 	audited := []string{"Base", "Commands", "Placement", "Steps", "Promise", "Fates", "Replay", "Loses", "Basis", "Unproven", "Provided"}
-	before := []string{"analyze", "internal/feature/conclude", "report/internal/example"}
+	before := []string{"analyze", "internal/analysis/conclude", "report/internal/example"}
 	onCopies := []string{
 		"report.applyGate",        // lists an unknown loss among the losses
 		"report.withholdCommands", // removes the commands that have pseudonyms

@@ -27,12 +27,12 @@ func TestCommandsDoNotEditTheAnswer(t *testing.T) {
 				owner := analyzeType(p.TypesInfo.TypeOf(field.X))
 				isAnswer := slices.Contains(parts, owner) || owner == "Result" && field.Sel.Name == "Clusters"
 				if isAnswer && !isLocalCopy(p, field.X) {
-					t.Errorf("%s: this edits the analysis: add a pass to internal/feature/conclude", p.Fset.Position(field.Pos()))
+					t.Errorf("%s: this edits the analysis: add a pass to internal/analysis/conclude", p.Fset.Position(field.Pos()))
 				}
 			}
 			if id, ok := n.(*ast.Ident); ok {
 				if f, ok := p.TypesInfo.Uses[id].(*types.Func); ok && f.Pkg() != nil && slices.Contains(passes, f.Pkg().Name()+"."+f.Name()) {
-					t.Errorf("%s: %s is a pass of internal/feature/conclude", p.Fset.Position(id.Pos()), f.Name())
+					t.Errorf("%s: %s is a pass of internal/analysis/conclude", p.Fset.Position(id.Pos()), f.Name())
 				}
 			}
 		})

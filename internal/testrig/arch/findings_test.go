@@ -20,7 +20,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/systems"
-	"github.com/lastwrite/lastwrite/docs/findings"
+	"github.com/lastwrite/lastwrite/analyze/findings"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 

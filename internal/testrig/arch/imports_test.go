@@ -11,9 +11,9 @@ import (
 // layers lists the folders of each layer, the lowest first. A package imports its own layer or a lower one.
 var layers = [][]string{
 	{"internal/kit"},
-	{"internal/steps", "internal/audit"},
+	{"analyze/steps", "analyze/audit"},
 	{"parse", "internal/format"},
-	{"internal/diagnosis", "docs"},
+	{"analyze/diagnosis", "docs"},
 	{"analyze"},
 	{"report", "internal/input"},
 	{"repair", "internal/feature"},
@@ -68,9 +68,9 @@ func TestFoldersOfInternalAreLayers(t *testing.T) {
 }
 
 // Above the formats, only the catalog reads the indexes and the dictionary of InnoDB.
-const tableCatalog = "internal/feature/tables"
+const tableCatalog = "internal/rows/tables"
 
-var dictionaryReaders = []string{"internal/format/btree", "internal/format/innodict", "internal/format/sdi"}
+var dictionaryReaders = []string{"parse/mysql/btree", "parse/mysql/innodict", "parse/mysql/sdi"}
 
 // A rule says what the packages below a directory may import from outside the module.
 type rule struct {
@@ -88,19 +88,19 @@ var rules = []rule{
 	{dir: "parse/cowsql", theirs: []string{"github.com/pierrec/lz4/v4", "golang.org/x/sys/cpu"}, forbidden: outside},
 	{dir: "parse/galera", theirs: []string{"github.com/twmb/murmur3"}, forbidden: outside},
 	// Blocks of extents are compressed.
-	{dir: "parse/smartengine", theirs: []string{"github.com/klauspost/compress/zstd", "github.com/pierrec/lz4/v4"}, forbidden: outside},
+	{dir: "parse/wesql/smartengine", theirs: []string{"github.com/klauspost/compress/zstd", "github.com/pierrec/lz4/v4"}, forbidden: outside},
 	// Page compression has six algorithms.
-	{dir: "parse/innodb", forbidden: outside, theirs: []string{
+	{dir: "parse/mysql/innodb", forbidden: outside, theirs: []string{
 		"github.com/anchore/go-lzo", "github.com/klauspost/compress", "github.com/mikelolasagasti/xz", "github.com/pierrec/lz4/v4",
 	}},
-	{dir: "parse/plain", theirs: []string{"golang.org/x/text"}, forbidden: outside},
-	{dir: "parse/sqlite", theirs: []string{"modernc.org/sqlite"}, forbidden: outside},
-	{dir: "parse/hostlayout", theirs: []string{"github.com/goccy/go-yaml"}, forbidden: outside},
+	{dir: "parse/text/plain", theirs: []string{"golang.org/x/text"}, forbidden: outside},
+	{dir: "parse/cowsql/sqlite", theirs: []string{"modernc.org/sqlite"}, forbidden: outside},
+	{dir: "parse/cowsql/hostlayout", theirs: []string{"github.com/goccy/go-yaml"}, forbidden: outside},
 
 	{dir: "analyze", forbidden: outside},
 	// A view hands out the content of compressed snapshots.
 	{dir: "analyze/cowsql", theirs: []string{"github.com/pierrec/lz4/v4"}, forbidden: outside},
-	{dir: "analyze/prose", theirs: []string{"github.com/dustin/go-humanize"}, forbidden: outside},
+	{dir: "kit/prose", theirs: []string{"github.com/dustin/go-humanize"}, forbidden: outside},
 	{dir: "analyze/internal/plan/plantest", theirs: []string{"github.com/stretchr/testify"}},
 	{dir: "analyze/analyzetest", theirs: []string{"github.com/stretchr/testify"}},
 
@@ -114,29 +114,29 @@ var rules = []rule{
 		"github.com/dustin/go-humanize", "github.com/klauspost/compress", "github.com/mikelolasagasti/xz", "golang.org/x/sync", "golang.org/x/sys", "golang.org/x/term",
 		"golang.org/x/text", "modernc.org/sqlite",
 	}},
-	{dir: "internal/kit/sieve", forbidden: outside},
-	{dir: "internal/kit/secret", forbidden: outside},
-	{dir: "internal/format/compression", forbidden: outside, theirs: []string{
+	{dir: "kit/sieve", forbidden: outside},
+	{dir: "kit/secret", forbidden: outside},
+	{dir: "parse/compression", forbidden: outside, theirs: []string{
 		"github.com/klauspost/compress", "github.com/mikelolasagasti/xz", "github.com/pierrec/lz4/v4",
 	}},
-	{dir: "internal/format/journal", theirs: []string{"github.com/pierrec/lz4/v4"}, forbidden: outside},
-	{dir: "internal/format/loghistory", forbidden: outside},
-	{dir: "internal/format/pseudonym", forbidden: outside},
-	{dir: "internal/format/logline", forbidden: outside},
-	{dir: "internal/format/sqltext", forbidden: outside},
+	{dir: "parse/logs/journal", theirs: []string{"github.com/pierrec/lz4/v4"}, forbidden: outside},
+	{dir: "parse/logs/loghistory", forbidden: outside},
+	{dir: "report/pseudonym", forbidden: outside},
+	{dir: "parse/logs/logline", forbidden: outside},
+	{dir: "parse/mysql/sqltext", forbidden: outside},
 	{dir: "internal/input/source", theirs: []string{
 		"github.com/klauspost/compress", "github.com/mikelolasagasti/xz", "github.com/pierrec/lz4/v4", "golang.org/x/sync", "golang.org/x/sys", "golang.org/x/text",
 	}},
 	{dir: "internal/input/collect", theirs: []string{"github.com/klauspost/compress", "golang.org/x/sync"}},
-	{dir: "internal/diagnosis", forbidden: outside},
-	{dir: "internal/feature/verify", forbidden: outside},
-	{dir: "internal/feature/replay", forbidden: outside},
-	{dir: "internal/feature/repaired"},
-	{dir: "internal/feature/dump"},
-	{dir: "internal/feature/shapes", forbidden: outside},
-	{dir: "internal/feature/handback"},
-	{dir: "internal/feature/independence", theirs: []string{"github.com/twmb/murmur3", "golang.org/x/text"}},
-	{dir: "internal/feature/tablediff", theirs: []string{"github.com/twmb/murmur3"}},
+	{dir: "analyze/diagnosis", forbidden: outside},
+	{dir: "internal/backups/verify", forbidden: outside},
+	{dir: "internal/rows/replay", forbidden: outside},
+	{dir: "internal/repair/repaired"},
+	{dir: "internal/rows/dump"},
+	{dir: "internal/rows/shapes", forbidden: outside},
+	{dir: "internal/rows/handback"},
+	{dir: "internal/rows/independence", theirs: []string{"github.com/twmb/murmur3", "golang.org/x/text"}},
+	{dir: "internal/rows/tablediff", theirs: []string{"github.com/twmb/murmur3"}},
 	{dir: "internal/testrig/realserver", theirs: []string{"github.com/go-sql-driver/mysql"}},
 	{dir: "internal/testrig/testhost", theirs: []string{"golang.org/x/sys", "golang.org/x/tools/txtar"}},
 	{dir: "internal/testrig/trials/operator", theirs: []string{"github.com/creack/pty", "github.com/stretchr/testify"}},
@@ -235,7 +235,7 @@ func TestRules(t *testing.T) {
 		{"parse", "os", false},
 		{"parse/cowsql", module + "/parse/sqlite", true},
 		{"parse/cowsql", module + "/analyze", false},
-		{"parse/sqlite", "github.com/pierrec/lz4/v4", false},
+		{"parse/cowsql/sqlite", "github.com/pierrec/lz4/v4", false},
 		{"analyze/cowsql", module + "/parse/cowsql", true},
 		{"analyze/cowsql", module + "/analyze/galera", false},
 		{"analyze/cowsql", module + "/analyze/catalog", true},
@@ -250,13 +250,13 @@ func TestRules(t *testing.T) {
 		{"internal/input/source", module + "/cmd/lastwrite/command", false},
 		{"analyze/galera", module + "/internal/format/frm", true},
 		{"analyze/galera", module + "/internal/feature/tables", false},
-		{"internal/kit/progress", module + "/analyze/prose", true},
-		{"internal/kit/progress", module + "/analyze", false},
-		{"internal/kit/progress", module + "/parse", false},
-		{"internal/kit/progress", module + "/internal/steps/shell", false},
-		{"internal/diagnosis/health", module + "/internal/feature/incident", false},
-		{"internal/feature/tables", module + "/internal/format/btree", true},
-		{"internal/feature/handback", module + "/internal/format/sdi", false},
+		{"kit/progress", module + "/analyze/prose", true},
+		{"kit/progress", module + "/analyze", false},
+		{"kit/progress", module + "/parse", false},
+		{"kit/progress", module + "/internal/steps/shell", false},
+		{"analyze/diagnosis/health", module + "/internal/feature/incident", false},
+		{"internal/rows/tables", module + "/internal/format/btree", true},
+		{"internal/rows/handback", module + "/internal/format/sdi", false},
 	} {
 		r, ok := ruleFor(tt.dir)
 		if !ok {

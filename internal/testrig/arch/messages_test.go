@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze/catalog"
-	"github.com/lastwrite/lastwrite/docs/findings"
+	"github.com/lastwrite/lastwrite/analyze/findings"
 )
 
 const messagesFile = root + "/docs/messages/README.md"

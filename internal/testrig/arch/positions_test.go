@@ -15,7 +15,7 @@ var ownNumber = regexp.MustCompile(`(?i)\b(index|indexes|entry|entries|seqnos?|T
 // TestPositionsAreWrittenInOnePlace: prose.Number decides how people read a seqno or
 // an index. The room "loader" is left out: its sentences are those of the C library.
 func TestPositionsAreWrittenInOnePlace(t *testing.T) {
-	speak := []string{"analyze", "report", "repair", "cmd", "internal/feature/rebuild"}
+	speak := []string{"analyze", "report", "repair", "cmd", "internal/rows/rebuild"}
 	for _, f := range files(t) {
 		speaks := slices.ContainsFunc(speak, func(dir string) bool { return below(f.name, dir) })
 		if f.isTest() || !speaks || roomOf(f.name) == "loader" {

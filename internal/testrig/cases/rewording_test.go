@@ -20,9 +20,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/build"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // TestRewordingChangesNoDecision builds a program in which every heading, reason, task and message of a step has other letters.

@@ -19,9 +19,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
-	"github.com/lastwrite/lastwrite/internal/feature/database"
+	"github.com/lastwrite/lastwrite/internal/rows/database"
 	format "github.com/lastwrite/lastwrite/parse/cowsql"
-	"github.com/lastwrite/lastwrite/parse/sqlite"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 // A Forecast is what the analysis says about a directory before the library

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/repair"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
-	"github.com/lastwrite/lastwrite/repair"
 )
 
 // TestRepairAuditsAStoredPlan edits plan files into those that earlier versions wrote.

@@ -19,7 +19,7 @@ import (
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/redolog"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
 // Where Percona XtraDB Cluster keeps its position: in page 5 of the system

@@ -11,9 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/internal/repair"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
-	"github.com/lastwrite/lastwrite/repair"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 const (

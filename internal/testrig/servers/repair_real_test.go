@@ -23,9 +23,9 @@ import (
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/repair"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 	"github.com/lastwrite/lastwrite/internal/testrig/reallib"
-	"github.com/lastwrite/lastwrite/repair"
 	"github.com/lastwrite/lastwrite/report"
 )
 

@@ -12,10 +12,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/repair"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 	"github.com/lastwrite/lastwrite/internal/testrig/reallib"
-	"github.com/lastwrite/lastwrite/parse/hostlayout"
-	"github.com/lastwrite/lastwrite/repair"
+	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 )
 
 // These tests have the sections of restore-db.md in go-cowsql, with the real library.

@@ -3,8 +3,8 @@ package invocation
 import (
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // KeyVariable names the secret that replaces the private key of a strict bundle.

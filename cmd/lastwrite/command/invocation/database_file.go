@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/parse/sqlite"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 // readDatabaseFile reads the file of --database with the WAL next to it; nil without the flag.

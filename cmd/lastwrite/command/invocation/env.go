@@ -16,8 +16,8 @@ import (
 	"golang.org/x/term"
 
 	"github.com/lastwrite/lastwrite/internal/input/source"
-	"github.com/lastwrite/lastwrite/internal/kit/progress"
-	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/kit/escape"
+	"github.com/lastwrite/lastwrite/kit/progress"
 )
 
 // The exit statuses. 2 is crash.Status.

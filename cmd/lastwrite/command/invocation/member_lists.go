@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/parse/hostlayout"
+	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 	"github.com/lastwrite/lastwrite/report"
 )

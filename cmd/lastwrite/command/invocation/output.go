@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/kit/private"
+	"github.com/lastwrite/lastwrite/kit/private"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/html"
 	"github.com/lastwrite/lastwrite/report/json"

@@ -6,7 +6,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/lastwrite/lastwrite/internal/feature/verify"
+	"github.com/lastwrite/lastwrite/internal/backups/verify"
 )
 
 const MetricsFormat = "prometheus"

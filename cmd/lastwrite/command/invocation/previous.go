@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/previous"
-	"github.com/lastwrite/lastwrite/parse/plain"
+	"github.com/lastwrite/lastwrite/parse/text/plain"
 )
 
 // IsMeantAsReport reports whether a path is a JSON file or other text, even a missing or damaged one.

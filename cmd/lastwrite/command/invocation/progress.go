@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/internal/input/source"
-	"github.com/lastwrite/lastwrite/internal/kit/progress"
+	"github.com/lastwrite/lastwrite/kit/progress"
 )
 
 // WithMeter gives the command its progress line, if standard error is a terminal.

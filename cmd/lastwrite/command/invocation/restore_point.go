@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/feature/backups"
-	"github.com/lastwrite/lastwrite/internal/feature/choice"
-	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/kit/escape"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // until returns the point to restore: that of the command line, or the one that a bundle was made with.

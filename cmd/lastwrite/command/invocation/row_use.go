@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/feature/tablediff"
-	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/internal/rows/tablediff"
+	"github.com/lastwrite/lastwrite/kit/escape"
 )
 
 // A rowUse says what the analysis of a command reads of the tables of Galera nodes.

@@ -4,9 +4,9 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/feature/backups"
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // listOptions adds a command line for each source that the resolver could not choose from.

@@ -5,7 +5,7 @@ import (
 	"os"
 	"sync"
 
-	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
+	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
 )
 
 // A Stdout is standard output as commands see it. When its reader has gone

@@ -10,14 +10,14 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/catalogue"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
-	"github.com/lastwrite/lastwrite/internal/kit/interrupt"
-	"github.com/lastwrite/lastwrite/parse/paste"
-	"github.com/lastwrite/lastwrite/parse/plain"
+	"github.com/lastwrite/lastwrite/kit/interrupt"
+	"github.com/lastwrite/lastwrite/parse/text/paste"
+	"github.com/lastwrite/lastwrite/parse/text/plain"
 )
 
 // maxTicket is the size up to which a text is searched for an error that no node accounts for.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/feature/backups"
-	"github.com/lastwrite/lastwrite/internal/feature/handback"
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/rows/handback"
 )
 
 // ParseSearchBound reads a seqno, a time, a GTID, or the position at which a transaction starts. --to includes the whole of a day or a minute.

@@ -9,14 +9,14 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/catalogue"
-	"github.com/lastwrite/lastwrite/internal/diagnosis/startlog"
-	"github.com/lastwrite/lastwrite/internal/feature/repaired"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/catalogue"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
-	"github.com/lastwrite/lastwrite/parse/paste"
-	"github.com/lastwrite/lastwrite/parse/plain"
+	"github.com/lastwrite/lastwrite/internal/repair/repaired"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/text/paste"
+	"github.com/lastwrite/lastwrite/parse/text/plain"
 )
 
 // unrecognised is what to do with an input in which no node directory was

@@ -15,10 +15,10 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/feature/database"
-	"github.com/lastwrite/lastwrite/internal/feature/rebuild"
+	"github.com/lastwrite/lastwrite/internal/rows/database"
+	"github.com/lastwrite/lastwrite/internal/rows/rebuild"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // shownValue is how many characters of a value are shown.

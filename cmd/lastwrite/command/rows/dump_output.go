@@ -10,11 +10,11 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/feature/dump"
-	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
-	"github.com/lastwrite/lastwrite/internal/feature/sqlout"
-	"github.com/lastwrite/lastwrite/repair"
-	"github.com/lastwrite/lastwrite/report/escape"
+	"github.com/lastwrite/lastwrite/internal/repair"
+	"github.com/lastwrite/lastwrite/internal/rows/dump"
+	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
+	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
+	"github.com/lastwrite/lastwrite/kit/escape"
 )
 
 // A dumpWriter is a dump.Job or a dump.Staged.

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	node "github.com/lastwrite/lastwrite/analyze/galera"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/feature/backups"
-	"github.com/lastwrite/lastwrite/internal/feature/choice"
-	"github.com/lastwrite/lastwrite/internal/feature/handback"
-	"github.com/lastwrite/lastwrite/internal/feature/pointintime"
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/internal/rows/handback"
+	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 

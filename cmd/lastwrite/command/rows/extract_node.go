@@ -7,9 +7,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // A raftNode is a cowsql or dqlite node of the inputs.

@@ -8,12 +8,12 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/feature/handback"
-	"github.com/lastwrite/lastwrite/internal/feature/shapes"
-	"github.com/lastwrite/lastwrite/repair"
+	"github.com/lastwrite/lastwrite/internal/repair"
+	"github.com/lastwrite/lastwrite/internal/rows/handback"
+	"github.com/lastwrite/lastwrite/internal/rows/shapes"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
 )
 

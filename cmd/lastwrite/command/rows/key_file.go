@@ -9,7 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/parse/innodb"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
 // maxKeyFile is how much of its key file a server reads (MariaDB plugin/file_key_management/parser.cc).

@@ -7,9 +7,9 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // tableMistake refuses the arguments of mysqldump, which takes a database and its tables after its options.

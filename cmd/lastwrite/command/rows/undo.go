@@ -3,10 +3,10 @@ package rows
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/feature/shapes"
+	"github.com/lastwrite/lastwrite/internal/rows/shapes"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 func NewUndo(env invocation.Env) *cobra.Command {

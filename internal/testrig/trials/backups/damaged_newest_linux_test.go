@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // TestDamagedNewestBackup restores three nodes without any choice. The newer of two full backups has a damaged page that no log changes.

@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
-	"github.com/lastwrite/lastwrite/internal/feature/verify"
+	"github.com/lastwrite/lastwrite/internal/backups/verify"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 var replicaServer = flag.String("replicas", "", "back up the replica of this server: mariadbd, or the path of a mysqld")

@@ -18,10 +18,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/postmortem"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 var (

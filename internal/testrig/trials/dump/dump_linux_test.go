@@ -15,9 +15,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/internal/format/frm"
 	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/postmortem"
+	"github.com/lastwrite/lastwrite/parse/mysql/frm"
 )
 
 var (

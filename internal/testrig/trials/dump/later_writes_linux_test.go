@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 const orders = `CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY, paid INT, note VARCHAR(9)); CREATE TABLE u (id INT PRIMARY KEY);

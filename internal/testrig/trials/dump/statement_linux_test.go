@@ -12,8 +12,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/lastwrite/lastwrite/internal/format/frm"
-	"github.com/lastwrite/lastwrite/internal/format/tabledef"
+	"github.com/lastwrite/lastwrite/parse/mysql/frm"
+	"github.com/lastwrite/lastwrite/parse/mysql/tabledef"
 )
 
 // checkStatementsAsDefinitions requires that the output of SHOW CREATE TABLE gives the same record layout as the .frm file.

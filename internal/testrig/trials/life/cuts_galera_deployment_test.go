@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 func (g *cutGalera) addAuxiliary(files map[string]string) *host {

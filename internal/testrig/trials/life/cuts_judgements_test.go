@@ -14,9 +14,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	answers "github.com/lastwrite/lastwrite/analyze/answer"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // The judgements of this file need no host. Each takes its exemptions from the truth, never from the report.

@@ -15,10 +15,10 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	answers "github.com/lastwrite/lastwrite/analyze/answer"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/report/phrase"
 )
 

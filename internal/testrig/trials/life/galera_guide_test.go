@@ -11,8 +11,8 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 const zeroUUID = "00000000-0000-0000-0000-000000000000"

@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 var answersPrompts = flag.Bool("prompts", false, "race: answer each prompt of recover.sh with yes, instead of passing --yes")

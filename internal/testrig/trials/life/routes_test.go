@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // A route is one way in which evidence reaches lastwrite.

@@ -18,8 +18,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 var attemptClusters = flag.Int("attempts", 0, "number of clusters whose outages are followed by common advice, with consecutive seeds")

@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
-	"github.com/lastwrite/lastwrite/internal/feature/handback"
+	"github.com/lastwrite/lastwrite/internal/rows/handback"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // checkExtraction holds a property after an outage: what the most advanced node has and the

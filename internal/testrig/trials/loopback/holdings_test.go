@@ -14,9 +14,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/answer"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 func (tr *trial) ledgerOf(n *realserver.Node, prefix string) ([]int64, error) {

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // A feature is a group of tables, with the schema changes that are run on them.

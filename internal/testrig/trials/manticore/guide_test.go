@@ -15,10 +15,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 var (

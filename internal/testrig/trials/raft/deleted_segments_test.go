@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 var deletions = flag.Int("deleted", 0, "number of single servers that run after their rejected segments were deleted")

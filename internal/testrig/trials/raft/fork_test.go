@@ -19,7 +19,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/internal/feature/handback"
+	"github.com/lastwrite/lastwrite/internal/rows/handback"
 	"github.com/lastwrite/lastwrite/internal/testrig/build"
 	"github.com/lastwrite/lastwrite/internal/testrig/postmortem"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"

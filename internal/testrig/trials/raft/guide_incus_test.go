@@ -15,12 +15,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/postmortem"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // A walker follows lxc/incus doc/howto/cluster_recover.md on three members.

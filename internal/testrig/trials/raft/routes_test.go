@@ -13,11 +13,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/analyze/prose"
 	"github.com/lastwrite/lastwrite/internal/testrig/postmortem"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // newRouteTrial returns Incus hosts with two closed segments of acknowledged writes, and the user ops, who may use sudo.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	answers "github.com/lastwrite/lastwrite/analyze/answer"
-	"github.com/lastwrite/lastwrite/analyze/lists"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 var errOutdated = errors.New("a step asks for a new analysis")

@@ -19,7 +19,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lastwrite/lastwrite/analyze/lists"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // The mock is this test binary under the names mysqld and mysql. Its servers hold their directories as InnoDB does, and share one

@@ -1,0 +1,426 @@
+package incident
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/health"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/previous"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+)
+
+// A Comparison compares the history of a node during the outage with that of a node now. It
+// returns nil if it cannot, as when only a report of the outage is at hand.
+type Comparison func(before, now string) *analyze.Section
+
+// A confirmation checks one cluster against the analysis of its outage.
+type confirmation struct {
+	before  *previous.Cluster
+	now     *analyze.Cluster
+	servers []*analyze.Node    // the nodes of now that hold data
+	earlier []*analyze.Node    // the nodes of the outage, if more than its report is at hand
+	runs    []nodestate.Record // of the scripts since the outage
+	lost    []string
+	compare Comparison
+
+	earlierFindings []analyze.Finding // on the nodes of earlier
+}
+
+// Confirm checks that a cluster has recovered as the analysis of its outage planned: it is
+// healthy, and its history contains the data that the plan keeps. It replaces the cluster's
+// incident by that of the outage, and, on success, its answer.
+func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compare Comparison, earlier ...analyze.Cluster) {
+	k := &confirmation{before: before, now: c, compare: compare}
+	for _, e := range earlier {
+		k.earlier, k.earlierFindings = append(k.earlier, e.Nodes...), append(k.earlierFindings, e.Findings...)
+	}
+	k.servers = lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Role != "arbitrator" && !n.Observed.IsAuxiliary })
+	x := analyze.Incident{Decision: "Plan: " + sentence(before.Answer.Headline)}
+	if before.Incident != nil {
+		x = *before.Incident
+	}
+	k.runs = runsAfter(c, x.Outages)
+	k.lost = slices.Concat(lost, analyze.Gather(k.runs, func(r nodestate.Record) []string { return r.Lost }))
+	planned := answer.StoredLosses(before.Answer.Loses)
+
+	plan, problem := k.followedPlan()
+	if plan != nil && k.wasDecidedLater() {
+		x.Decision = keptData(plan.Base, "")
+		planned = answer.StoredPlanLosses(plan)
+	} else if plan != nil && before.Answer.Kind == analyze.Wait { // its loss was unknown only for the time of the wait
+		planned = answer.StoredPlanLosses(plan)
+	}
+
+	var kept keptHistory
+	if plan != nil {
+		kept = k.checkHistory(plan)
+		problem = kept.problem
+	}
+	if problem != "" {
+		c.Answer.Loses = answer.UnconfirmedLosses()
+	}
+
+	gaps := k.checkHealth(kept, problem)
+	if problems := append(gaps.Failed().Clauses(), k.otherProblems()...); len(problems) > 0 {
+		x.Loss = sentence(prose.Sentence(answer.AcceptedLosses(k.runs)))
+		x.Recovery = &analyze.RecoveryCheck{Text: "The recovery is NOT confirmed: " + sentence(strings.Join(problems, "; "))}
+		k.withdrawHealthy(kept)
+	} else {
+		loses := answer.Outcome{Planned: planned, Runs: k.runs, WasDecidedLater: k.wasDecidedLater(), WasCompared: kept.isProven()}.Losses()
+		x.Loss = sentence(prose.Sentence(loses.Text))
+		x.Recovery = &analyze.RecoveryCheck{
+			Confirmed: len(gaps) == 0, PositionsOnly: !kept.isProven(), Unseen: gaps.OfMembers().String(),
+			Text: k.success(kept, gaps.OfMembers()) + k.duration(x.Outages),
+		}
+		c.Answer = analyze.Answer{Kind: analyze.Fine, Headline: x.Recovery.Text, Loses: loses}
+
+		// A recovery changes the verdict, and may change the UUID of a node.
+		c.Plans, c.Findings = nil, lists.Where(c.Findings, func(f analyze.Finding) bool { return f.ID != "LWX004" && f.ID != "LWX026" })
+	}
+	x.Summary, c.Incident = summary(c, &x), &x
+}
+
+// withdrawHealthy corrects an answer that was made without the earlier analysis, and found nothing to recover.
+func (k *confirmation) withdrawHealthy(kept keptHistory) {
+	c := k.now
+	if len(c.Plans) == 0 {
+		return
+	}
+
+	// An answer with a lead or a step has more to say than that.
+	p := &c.Plans[0]
+	running := lists.Where(k.servers, func(n *analyze.Node) bool { return n.Observed.IsUp() })
+	isIdle := p.Kind == analyze.Begin && len(p.Commands) == 0 && c.Answer.Headline == p.Title
+	isWrong := p.Kind == analyze.Fine || isIdle && kept.problem != ""
+	if !isWrong || len(running) == 0 {
+		return
+	}
+
+	state := prose.Verb(len(running), "A server is up on ", "Servers are up on ") + prose.Join(shortened(lists.Map(running, nameOf)))
+	advice := prose.If(kept.problem != "", "Check the data for the last writes before the outage, and keep all earlier copies and backups")
+	title := state + prose.If(advice != "", ". %s", advice)
+
+	c.Answer.Kind, c.Answer.Headline = analyze.Begin, title
+	c.Answer.Parts = analyze.AnswerParts{State: []string{state + "."}, Do: advice}
+	p.Kind, p.Title = analyze.Begin, title
+}
+
+// wasDecidedLater reports whether the earlier answer left the plan open: it asked for a side, or for members that a script then declared lost.
+func (k *confirmation) wasDecidedLater() bool {
+	kind := k.before.Answer.Kind
+	return kind == analyze.Choose || kind == analyze.Wait && len(k.runs) > 0
+}
+
+// wasServer reports whether a node of the earlier report stands for a host. A backup beside its single server has no outage.
+func (k *confirmation) wasServer(n previous.Node) bool {
+	if k.before.Incident == nil || len(k.now.Sources) == 0 {
+		return true
+	}
+	return slices.ContainsFunc(k.before.Incident.Outages, func(o analyze.Outage) bool { return o.Node == n.Name })
+}
+
+// checkHealth applies the rule for a healthy cluster. historyProblem says why the kept data was not found, "" if it was.
+func (k *confirmation) checkHealth(kept keptHistory, historyProblem string) health.Gaps {
+	evidence := health.Cluster{Members: analyze.HealthEvidence(k.servers...), Absent: k.absentMembers(), IsHistoryUnseen: !kept.isProven()}
+	evidence.HasDifferentRows = analyze.HaveDifferentRows(k.servers)
+	if k.now.Unread == nil && (len(k.now.Histories) > 1 || k.now.Answer.Kind == analyze.Choose) {
+		evidence.BrokenHistory = []string{"the nodes are not in one history"}
+	}
+	if historyProblem != "" {
+		evidence.BrokenHistory = append(evidence.BrokenHistory, historyProblem)
+	}
+	return evidence.Check()
+}
+
+// absentMembers names the members, of now or of the outage, that were neither collected nor declared lost.
+func (k *confirmation) absentMembers() []string {
+	absent := lists.Where(k.now.Verdict.Missing, func(name string) bool { return !slices.Contains(k.lost, name) })
+	for _, n := range lists.Where(k.before.Nodes, k.wasServer) {
+		present := slices.ContainsFunc(k.now.Nodes, func(x *analyze.Node) bool { return x.Name == n.Name })
+		if !present && len(k.now.Verdict.Missing) == 0 && !slices.Contains(k.lost, n.Name) && !slices.Contains(k.lost, n.Identity.Address) {
+			absent = append(absent, n.Name)
+		}
+	}
+	return absent
+}
+
+// otherProblems returns the signs of an unfinished recovery that the state of the servers does not show.
+func (k *confirmation) otherProblems() (problems []string) {
+	add := func(nodes []*analyze.Node, one, many string) {
+		if len(nodes) > 0 {
+			problems = append(problems, prose.Join(shortened(lists.Map(nodes, nameOf)))+" "+prose.Verb(len(nodes), one, many))
+		}
+	}
+
+	held := lists.Where(k.now.Nodes, func(n *analyze.Node) bool { return len(n.Observed.Holds()) > 0 })
+	add(held, "is held or masked, and would not start at a boot", "are held or masked, and would not start at a boot")
+	add(lists.Where(k.servers, k.showsNoService), "is not known to be serving", "are not known to be serving")
+	add(lists.Where(k.servers, k.hasMalformedDatabase), "has a malformed database", "have malformed databases")
+	problems = append(problems, k.damagedTables()...)
+	if k.now.Unread != nil {
+		problems = append(problems, "not every file was read")
+	}
+	if ids := k.errorsWithSteps(); len(ids) > 0 {
+		problems = append(problems, "the steps for "+prose.Join(ids)+" remain to be done")
+	}
+	return problems
+}
+
+// errorsWithSteps returns the errors of a cluster that serves on all nodes and still has steps to take, such as the removal
+// of a forced bootstrap. A confirmation would hide those steps.
+func (k *confirmation) errorsWithSteps() []string {
+	hasSteps := len(k.now.Plans) > 0 && len(k.now.Plans[0].Commands) > 0
+	if !hasSteps || slices.ContainsFunc(k.servers, func(n *analyze.Node) bool { return !n.Observed.Serves() }) {
+		return nil
+	}
+
+	errors := lists.Where(k.now.Findings, func(f analyze.Finding) bool { return severityOf(f) == analyze.Error })
+	return lists.Distinct(errors, func(f analyze.Finding) string { return f.ID })
+}
+
+// hasMalformedDatabase reports whether SQLite's check has found damage, which the server logs only once a query reads it.
+func (k *confirmation) hasMalformedDatabase(n *analyze.Node) bool {
+	return slices.ContainsFunc(k.now.Findings, func(f analyze.Finding) bool { return f.Node == n.Name && f.ID == "LWC111" })
+}
+
+func nameOf(n *analyze.Node) string { return n.Name }
+
+// showsNoService reports whether only a process speaks for a server: neither a reply, nor its log, nor a position
+// that has grown since the outage, which takes a quorum.
+func (k *confirmation) showsNoService(n *analyze.Node) bool {
+	if !n.Observed.MayServe() || n.Observed.State() != "" {
+		return false
+	}
+	return slices.ContainsFunc(k.before.Nodes, func(old previous.Node) bool {
+		term, index := uint64(old.Position.Term), uint64(old.Position.Index)
+		return n.Position.Term < term || n.Position.Term == term && n.Position.Index <= index
+	})
+}
+
+// followedPlan returns the plan of the earlier answer. After a split brain it is the one whose
+// side the cluster continues, by its entries or by the record of a script. Without one it returns the reason.
+func (k *confirmation) followedPlan() (plan *previous.Plan, problem string) {
+	plans, kind := k.before.Plans, k.before.Answer.Kind
+	switch {
+	case k.wasDecidedLater():
+		for i := range plans {
+			isRecorded := len(k.runs) > 0 && k.runs[len(k.runs)-1].Base == plans[i].Base
+			if kept := k.checkHistory(&plans[i]); (kept.compared || isRecorded) && kept.problem == "" {
+				return &plans[i], ""
+			}
+		}
+		return nil, "the earlier analysis asked for a decision, and nothing shows which side was kept (use a report made with --plan ID as --previous)"
+	case k.awaitedPlan() != nil:
+		return k.awaitedPlan(), ""
+	case !hasPlanToFollow(kind) || len(plans) == 0:
+		return nil, "the earlier analysis has no plan to compare with"
+	}
+	return &plans[0], ""
+}
+
+// awaitedPlan returns the plan whose result an earlier answer has waited for, from an operator, a transfer or an election.
+// It is nil unless that answer already knew which data to keep.
+func (k *confirmation) awaitedPlan() *previous.Plan {
+	verdict, plans := k.before.Verdict, k.before.Plans
+	if k.before.Answer.Kind != analyze.Wait || len(plans) == 0 || !verdict.Decided || verdict.Provisional {
+		return nil
+	}
+
+	base := plans[0].Base
+	if at := slices.IndexFunc(plans, func(p previous.Plan) bool { return p.Base == base && len(p.Fates) > 0 }); at >= 0 {
+		return &plans[at]
+	}
+
+	// Beside a running base there was nothing to do but wait.
+	wasRunning := func(o analyze.Outage) bool { return o.Node == base && o.Kind == analyze.OutageNone }
+	if k.before.Incident != nil && slices.ContainsFunc(k.before.Incident.Outages, wasRunning) {
+		return &previous.Plan{Base: base}
+	}
+	return nil
+}
+
+// keptHistory is the result of looking for the data that a plan keeps.
+type keptHistory struct {
+	base     string
+	index    uint64 // up to which the history of base has to be in the cluster
+	compared bool   // the entries themselves were found, not only the position
+	source   string // from which the cluster was rebuilt, "" if it has the entries
+	problem  string
+	// unproven are the nodes that kept their own data, and of which only the position is known. The steps may have written that.
+	unproven []string
+
+	needsQuiet bool // the counters of the tables may prove it when no client writes
+}
+
+// isProven reports whether evidence that no step writes shows the kept history.
+func (h keptHistory) isProven() bool { return h.compared && len(h.unproven) == 0 }
+
+func (k *confirmation) checkHistory(p *previous.Plan) keptHistory {
+	base := lists.First(k.before.Nodes, func(n previous.Node) bool { return n.Name == p.Base })
+	kept := keptHistory{base: p.Base, index: k.requiredIndex(p, base)}
+	if base.Name == "" || base.Position.Bound == analyze.None {
+		kept.problem = "the earlier analysis has no position to compare with"
+	}
+	hasUUID := k.now.Units.Seqnos && strings.Trim(base.Position.History, "0-") != ""
+	for _, n := range k.servers {
+		if kept.problem != "" {
+			break
+		}
+		switch s := k.compare(p.Base, n.Name); {
+		case n.Position.Bound == analyze.None:
+			kept.problem = n.Name + " has no known position"
+		case hasUUID && n.Position.History != base.Position.History:
+			kept.problem = fmt.Sprintf("the history of %s (cluster UUID %.8s, %s) was replaced, and %s is in another history (%.8s)",
+				p.Base, base.Position.History, k.place(kept.index), n.Name, n.Position.History)
+		case !k.now.Units.Seqnos && s != nil && s.History == analyze.Foreign:
+			kept.problem = fmt.Sprintf("%s is in another history than %s was", n.Name, p.Base)
+		case s != nil && k.lacksKeptData(n.Name, s, kept.index):
+			kept.problem = fmt.Sprintf("%s differs from the earlier data of %s from %s on", n.Name, p.Base, k.place(s.First))
+		case n.Position.Index < kept.index:
+			kept.problem = fmt.Sprintf("%s is at %s, and %s was at %s", n.Name, k.place(n.Position.Index), p.Base, k.place(kept.index))
+		case s != nil && s.RebuiltAt > 0 && s.RebuiltAt >= kept.index:
+			kept.compared, kept.source = true, s.RebuiltFrom
+		case s != nil && hasCompared(s, kept.index):
+			kept.compared = true
+		case hasUUID && n.Observed.JoinedWithoutPosition(): // an SST instead of the planned IST has left nothing of its own
+		case k.now.Units.Seqnos && slices.Contains(p.Fates, analyze.NodeFate{Node: n.Name, Fate: analyze.FateKept}) && k.wasBehind(n.Name, kept.index):
+			kept.unproven = append(kept.unproven, n.Name)
+		}
+	}
+
+	// A server that never stopped still has its data. Its position and its history were checked above.
+	if kept.problem == "" && hasUUID && k.hasKeptRunning(p.Base) {
+		kept.compared = true
+		if k.before.Answer.Kind == analyze.Begin { // no step has written the position of a joiner
+			kept.unproven = nil
+		}
+	}
+	return k.withTables(kept, base.Position.History)
+}
+
+// lacksKeptData reports whether a node differs from the earlier base in data up to an index.
+func (k *confirmation) lacksKeptData(name string, fromBase *analyze.Section, index uint64) bool {
+	isInKeptPart := fromBase.First > 0 && fromBase.First <= index
+	return isInKeptPart && k.hasLostData(fromBase) && !k.wasSettled(name, fromBase)
+}
+
+// wasSettled reports whether a Raft log differs from the base only where it did during the outage, whose analysis found the
+// databases identical. Such entries remain after a recovery command on logs of different lengths.
+func (k *confirmation) wasSettled(name string, fromBase *analyze.Section) bool {
+	wasFound := func(id string) bool {
+		return slices.ContainsFunc(k.earlierFindings, func(f analyze.Finding) bool { return f.ID == id })
+	}
+	if fromBase.History != analyze.Diverged || !wasFound("LWC102") || wasFound("LWC041") {
+		return false
+	}
+
+	// The node's own earlier log has to reach beyond the differences, and be unchanged: otherwise they are new.
+	own := k.compare(name, name)
+	return own != nil && own.First == 0 && hasCompared(own, fromBase.First) && hasCompared(own, fromBase.Last)
+}
+
+// hasKeptRunning reports whether the base of a plan served during the earlier analysis, and has not stopped since.
+func (k *confirmation) hasKeptRunning(base string) bool {
+	// Both sides of a split brain may have kept running, so only a script's record says which one was kept.
+	isRecorded := len(k.runs) > 0 && k.runs[len(k.runs)-1].Base == base
+	if !k.before.Verdict.Decided && !isRecorded {
+		return false
+	}
+
+	earlier := k.earlierNode(base)
+	return earlier != nil && earlier.Observed.MayServe() && nodeNamed(k.now, base).Observed.HasRunSince(&earlier.Observed)
+}
+
+func (k *confirmation) earlierNode(name string) *analyze.Node {
+	return lists.First(k.earlier, func(n *analyze.Node) bool { return n.Name == name })
+}
+
+// wasBehind reports whether a node had to receive entries to reach an index. It then has them in its cache, unless it was told
+// that it had reached it.
+func (k *confirmation) wasBehind(name string, index uint64) bool {
+	return slices.ContainsFunc(k.before.Nodes, func(n previous.Node) bool { return n.Name == name && uint64(n.Position.Index) < index })
+}
+
+// hasCompared reports whether both sides hold an index, and all that they share could be compared.
+func hasCompared(s *analyze.Section, index uint64) bool {
+	isShared := s.Common != nil && s.Common.First <= index && index <= s.Common.Last
+	return isShared && s.Equal > 0 && s.Unknown == 0
+}
+
+// hasLostData reports whether a difference concerns data. Galera's nodes also number view changes.
+func (k *confirmation) hasLostData(s *analyze.Section) bool {
+	return s.History != analyze.OneHistory || slices.ContainsFunc(s.OnlyA, func(o analyze.Only) bool {
+		return slices.ContainsFunc(o.Holds, func(c analyze.Count) bool { return !c.IsOverhead })
+	})
+}
+
+// requiredIndex returns the position of the base without the entries that the plan discards. If
+// intact Raft logs start as they are, the new leader may replace entries that no majority had.
+func (k *confirmation) requiredIndex(p *previous.Plan, base previous.Node) uint64 {
+	index := uint64(base.Position.Index)
+	for _, l := range p.Loses {
+		if l.Node == p.Base && l.From > 0 && uint64(l.To) >= index {
+			index = min(index, uint64(l.From)-1)
+		}
+	}
+	voters := lists.Where(k.before.Nodes, func(n previous.Node) bool { return !slices.Contains([]string{"standby", "spare", "learner"}, n.Role) })
+	startsAsItIs := k.before.Answer.Kind == analyze.Fine || k.before.Answer.Kind == analyze.Begin
+	if k.now.Units.Seqnos || !startsAsItIs || len(k.lost) > 0 || len(voters) == 0 {
+		return index
+	}
+	ends := slices.Sorted(slices.Values(lists.Map(voters, func(n previous.Node) uint64 { return uint64(n.Position.Index) })))
+	return min(index, ends[len(ends)/2])
+}
+
+func (k *confirmation) place(index uint64) string { return place(k.now, index) }
+
+// success words a recovery that nothing contradicts. unseen are the facts about the servers that could not be checked.
+func (k *confirmation) success(kept keptHistory, unseen health.Gaps) string {
+	opening, verb, closing := "The recovery is confirmed", "serve", ""
+	if len(unseen) > 0 {
+		opening, verb = "The data is back, but the service was not fully checked", "run"
+		closing = " " + unseen.String() + ": check that clients can write."
+	}
+
+	lowest := slices.Min(lists.Map(k.servers, func(n *analyze.Node) uint64 { return n.Position.Index }))
+	state := fmt.Sprintf("%s %s in one history, at %s or later",
+		prose.Join(shortened(lists.Map(k.servers, nameOf))), prose.Verb(len(k.servers), verb+"s", verb), k.place(lowest))
+	if kept.source != "" {
+		return fmt.Sprintf("%s: %s. It continues from %s.%s", opening, state, kept.source, closing)
+	}
+	if kept.isProven() {
+		return fmt.Sprintf("%s: %s. It contains the history of %s up to %s.%s", opening, state, kept.base, k.place(kept.index), closing)
+	}
+
+	if kept.needsQuiet {
+		return fmt.Sprintf("The service is back, but its data was not compared: %s. Its transactions could not be counted back to the tables of %s. "+
+			"If clients are writing, pause them and collect again; otherwise look up the last writes before the outage.%s", state, kept.base, closing)
+	}
+	return fmt.Sprintf("The service is back, but its data was not compared: %s. %s was at %s; only the positions%s could be compared, "+
+		"and the steps can write those. To compare the data, copy a stopped node, and run: lastwrite diff%s OLD_COPY NEW_COPY.%s",
+		state, kept.base, k.place(kept.index), prose.If(kept.compared, " of %s", prose.Join(shortened(kept.unproven))),
+		prose.If(k.now.System == "galera", " --tables"), closing)
+}
+
+// duration returns a sentence on how long all nodes were down, "" if that is not known. The first
+// host that was collected serving gives an upper bound.
+func (k *confirmation) duration(outages []analyze.Outage) string {
+	since := downSince(k.now.Nodes, outages)
+	var spans []time.Duration
+	for _, n := range k.servers {
+		if clock := clockOf(&n.Observed); clock.isKnown && !since.IsZero() {
+			spans = append(spans, n.Observed.Facts.Time.Add(-clock.offset).Sub(since))
+		}
+	}
+	if len(spans) == 0 || slices.Min(spans) <= 0 {
+		return ""
+	}
+	minutes := int(slices.Min(spans).Minutes()) + 1
+	return fmt.Sprintf(" All nodes were down for at most %d h %d min.", minutes/60, minutes%60)
+}

@@ -1,0 +1,173 @@
+package backups
+
+import (
+	"context"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
+	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
+)
+
+// DescribeBoundary adds the transactions on both sides of a point to its set. It counts those that are left out, up to the first gap.
+func (p *Point) DescribeBoundary(ctx context.Context, set *analyze.BackupSet) {
+	p.describeBoundary(ctx, set, math.MaxUint64)
+	if set.LeftOutCount > 1 {
+		set.LeftOut += ", and " + prose.Count(set.LeftOutCount-1, "later transaction")
+	}
+}
+
+// describeBoundary reads until it has counted limit transactions after the point.
+func (p *Point) describeBoundary(ctx context.Context, set *analyze.BackupSet, limit uint64) {
+	set.Server, set.Backup, set.LogRange = p.describeServer(), p.describeBackup(), p.describeLogs()
+
+	end := p.End()
+	var names analyze.Names
+	i := -1
+	for l, gap := range p.Remainder().logs(ctx) {
+		if i++; gap != nil || i == 0 && l.Name != end.Log {
+			break
+		}
+
+		var d digest
+		_, _ = l.walkEvents(ctx, func(e *binlog.Event) { // the walk to the point has reported what cannot be read
+			if set.LeftOut == "" && (i > 0 || e.Offset >= p.Replay.last.start) {
+				d.add(e)
+			}
+		}, func(x transaction) bool {
+			switch {
+			case i == 0 && x.end == end.Bytes:
+				set.LastIn = d.describe(x, &names)
+			case i == 0 && x.end < end.Bytes:
+			case !p.Reached: // no later transaction can be replayed
+				return false
+			default:
+				if set.LeftOutCount++; set.LeftOut == "" {
+					set.LeftOut = d.describe(x, &names)
+				}
+			}
+			return set.LeftOutCount < limit
+		})
+
+		if !p.Reached || set.LeftOutCount == limit {
+			break
+		}
+	}
+	set.Names = names.List
+}
+
+// A change is what a transaction does to one object. It has no values: they may be passwords or rows.
+type change struct {
+	verb, database, object string
+	newName                ddl.Place // of a renamed table
+}
+
+// A digest collects the changes of the current transaction.
+type digest struct {
+	changes []change
+	hasMore bool
+	tables  map[string]binlog.TableMap // by their IDs
+}
+
+const maxChanges = 2
+
+// rowVerbs has the types of rows events (MariaDB/server sql/log_event.h Log_event_type; 39 is MySQL's partial update).
+var rowVerbs = map[binlog.Type]string{
+	23: "INSERT INTO", 30: "INSERT INTO", 166: "INSERT INTO", 169: "INSERT INTO",
+	24: "UPDATE", 31: "UPDATE", 39: "UPDATE", 167: "UPDATE", 170: "UPDATE",
+	25: "DELETE FROM", 32: "DELETE FROM", 168: "DELETE FROM", 171: "DELETE FROM",
+}
+
+func (d *digest) add(e *binlog.Event) {
+	const idSize = 6
+	id := string(e.Body[:min(len(e.Body), idSize)])
+	switch e.Type {
+	case binlog.GTIDType, binlog.MySQLGTIDType, binlog.AnonymousGTIDType, binlog.TaggedGTIDType:
+		*d = digest{}
+	case binlog.TableMapType:
+		if table, ok := binlog.ParseTableMap(e); ok && !d.hasMore {
+			if d.tables == nil {
+				d.tables = map[string]binlog.TableMap{}
+			}
+			d.tables[id] = table
+		}
+	case binlog.QueryType:
+		d.addStatement(e)
+	default:
+		if verb := rowVerbs[e.Type]; verb != "" {
+			d.record(change{verb: verb, database: d.tables[id].Database, object: d.tables[id].Table})
+		}
+	}
+}
+
+func (d *digest) addStatement(e *binlog.Event) {
+	q, ok := binlog.ParseQuery(e)
+	s, err := rowlog.ParseStatement(&rowlog.Event{Type: e.Type, Flags: e.Flags, Body: e.Body})
+	if !ok || err != nil {
+		return
+	}
+	if s.IsBoundary() || s.IsSavepoint() || q.Class == binlog.OtherClass {
+		return
+	}
+	w := ddl.Classify(string(s.Text), s.Database)
+	if w.Verb != "" {
+		d.record(change{verb: w.Verb + prepositions[w.Verb], database: w.Target.Database, object: w.Target.Object})
+		return
+	}
+	parsed := w.Schema
+	if parsed == nil || len(parsed.Targets) == 0 || parsed.IsAboutAccounts() {
+		d.record(change{verb: string(q.Class)})
+		return
+	}
+	for _, c := range schemaChanges(string(q.Class), parsed) {
+		d.record(c)
+	}
+}
+
+// schemaChanges returns one change for each object of a statement. The names keep their case, which may tell two tables apart.
+func schemaChanges(verb string, s *ddl.Statement) (changes []change) {
+	for _, p := range s.Places {
+		if p.Role == ddl.Subject || p.Role == ddl.Partner {
+			changes = append(changes, change{verb: verb, database: p.Database, object: p.Object})
+		} else if p.Role == ddl.Renamed && len(changes) > 0 {
+			changes[len(changes)-1].newName = p
+		}
+	}
+	return changes
+}
+
+var prepositions = map[string]string{"INSERT": " INTO", "REPLACE": " INTO", "DELETE": " FROM"}
+
+func (d *digest) record(c change) {
+	switch {
+	case slices.Contains(d.changes, c):
+	case len(d.changes) < maxChanges:
+		d.changes = append(d.changes, c)
+	default:
+		d.hasMore = true
+	}
+}
+
+// describe words the transaction that has just ended, and adds its names.
+func (d *digest) describe(x transaction, names *analyze.Names) string {
+	name := func(database, object string) string {
+		names.Add(analyze.DatabaseName, database)
+		names.Add(analyze.TableName, object)
+		return strings.Trim(database+"."+object, ".")
+	}
+	texts := lists.Map(d.changes, func(c change) string {
+		text := strings.TrimSpace(c.verb + " " + name(c.database, c.object))
+		if c.newName.Object != "" {
+			text += prose.Either(strings.HasPrefix(c.verb, "RENAME"), " TO ", " RENAME TO ") + name(c.newName.Database, c.newName.Object)
+		}
+		return text
+	})
+
+	what := prose.Either(len(texts) == 0, "a transaction", strings.Join(texts, "; ")) + prose.If(d.hasMore, "; ...")
+	return Clock(x.time) + "  " + what + prose.If(x.gtidText() != "", " (GTID %s)", x.gtidText())
+}

@@ -1,0 +1,59 @@
+package choice
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/kit/prose"
+)
+
+// restoreShortfall says why a restore of p misses its target, and how to ask for p itself. It returns "" if the
+// target is reached. Without --until, the target is the end of the logs.
+func (c *chooser) restoreShortfall(p *backups.Point) string {
+	var reason string
+	switch {
+	case p.Reached:
+		return ""
+	case p.Gap != nil:
+		reason = "because " + p.Gap.Text
+	case c.Target.IsSet():
+		reason = "not at " + c.Target.Text
+	case c.unapplied[p] != "":
+		reason = "but " + c.unapplied[p]
+	default:
+		return ""
+	}
+
+	end := p.Backup.Position
+	if p.Replay.Transactions > 0 {
+		end = p.Replay.End
+	}
+	selection := recovery.Line("--until %s", fmt.Sprintf("%s:%d", end.File, end.Offset))
+	if end.File == "" {
+		selection = recovery.Line("--choose %s", p.Backup.Name) + prose.If(c.Target.IsSet(), " instead of --until")
+	}
+	return fmt.Sprintf("the restore would end at %s, %s\nto accept that point, use %s", p, reason, selection)
+}
+
+// findUnapplied notes the later logs that the restores of some points leave out, unless the user has accepted that.
+func (c *chooser) findUnapplied(ctx context.Context, points []*backups.Point) {
+	c.unapplied = map[*backups.Point]string{}
+	for _, p := range points {
+		isAccepted := c.Target.IsSet() || p.End().Log == "" && c.isChosen(p.Backup) // no --until can name the point of that backup
+		if !isAccepted && p.Gap == nil && p.Backup.Series != nil {
+			c.unapplied[p] = c.folder.Unapplied(ctx, p)
+		}
+	}
+}
+
+// noteShortfall names the logs that are left out.
+func (c *chooser) noteShortfall(p *backups.Point, where string) {
+	if p.Gap != nil {
+		c.note(analyze.Warning, where, "the binary logs cannot be followed further: %s", p.Gap.Text)
+	} else if text := c.unapplied[p]; text != "" {
+		c.note(analyze.Warning, where, "%s", text)
+	}
+}

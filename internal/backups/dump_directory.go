@@ -1,0 +1,245 @@
+package backups
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/mydumper"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
+)
+
+// isTabDirectory tells the two kinds of directories with dumps apart.
+func isTabDirectory(fsys fs.FS, dir string) bool {
+	return !mydumper.Recognize(fsys, dir, analyze.List(fsys, dir))
+}
+
+// readDumpDirectory sums up the files of mydumper, or of mysqldump --tab.
+func (b *Backup) readDumpDirectory(ctx context.Context) error {
+	files, err := b.In.Files(ctx)
+	if err != nil {
+		return err
+	}
+	b.Summary.Rows = map[sqldump.TableName]int64{}
+	if isTabDirectory(files, b.Member) {
+		b.Layout = TabFiles
+		return b.readTabFiles(ctx, analyze.List(files, b.Member))
+	}
+	b.Layout = MydumperFiles
+	d, err := mydumper.Read(files, b.Member)
+	if err != nil {
+		return err
+	}
+	return b.readMydumperFiles(ctx, d)
+}
+
+// readFile passes the content of a file in the backup's directory to use, and names the file in an error.
+func (b *Backup) readFile(ctx context.Context, name string, use func(io.Reader) error) error {
+	err := read(ctx, &pathlist.Entry{In: b.In, Member: path.Join(b.Member, name)}, func(content io.Reader, _ []string) error { return use(content) })
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	return nil
+}
+
+func (b *Backup) addFault(text string) { b.Fault = cmp.Or(b.Fault, &pathlist.Defect{Text: text}) }
+
+// AddQuotedNames adds the databases and tables that the fault and the empty files of a directory name, so that they can be redacted.
+func (b *Backup) AddQuotedNames(names *analyze.Names) {
+	quoted := strings.Join(b.EmptyFiles, " ")
+	if b.Fault != nil {
+		quoted += " " + b.Fault.Text
+	}
+
+	for _, name := range b.filed {
+		if name.Database != "" && strings.Contains(quoted, name.Database) {
+			names.Add(analyze.DatabaseName, name.Database)
+		}
+		if name.Table != "" && strings.Contains(quoted, name.Table) {
+			names.Add(analyze.TableName, name.Table)
+		}
+	}
+}
+
+// addRows counts the rows of a file.
+func (b *Backup) addRows(table sqldump.TableName, rows int64) {
+	if sqldump.IsSystemDatabase(table.Database) {
+		b.Summary.System.Rows += rows
+		return
+	}
+	b.Summary.Application.Rows += rows
+	b.Summary.Rows[table] += rows
+}
+
+func (b *Backup) contentsOf(database string) *sqldump.Contents {
+	if sqldump.IsSystemDatabase(database) {
+		return &b.Summary.System
+	}
+	return &b.Summary.Application
+}
+
+func (b *Backup) readTabFiles(ctx context.Context, listing analyze.Listing) error {
+	s := b.Summary
+	s.IsComplete = true
+	names := map[string]bool{}
+	for _, file := range listing {
+		names[file.Name()] = true
+	}
+	for _, file := range listing {
+		table, suffix, isDefinition := strings.Cut(file.Name(), ".sql")
+		if !isDefinition {
+			continue
+		}
+		b.filed = append(b.filed, sqldump.TableName{Table: table})
+		var definition *sqldump.Summary
+		err := b.readFile(ctx, file.Name(), func(content io.Reader) (err error) {
+			if definition, err = sqldump.Read(content); err == nil && (definition.Flaw.Kind != "" || !definition.IsComplete) {
+				return errors.New("it does not consist of whole statements up to its closing line")
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		if definition.Completed.After(s.Completed) {
+			s.Completed = definition.Completed
+		}
+		name := sqldump.TableName{Table: table}
+		if len(definition.DatabaseNames) > 0 {
+			s.DatabaseNames = definition.DatabaseNames
+			name.Database = s.DatabaseNames[0]
+		}
+		contents := b.contentsOf(name.Database)
+		contents.Tables += definition.Application.Tables + definition.System.Tables
+		rowFile := table + ".txt" + suffix
+		if !names[rowFile] {
+			if definition.Application.Tables > 0 { // a view has none
+				b.addFault("the dump lacks " + rowFile + ", with the rows of that table")
+			}
+			continue
+		}
+		contents.Dumped++
+		err = b.readFile(ctx, rowFile, func(content io.Reader) error {
+			rows, isComplete, err := sqldump.CountTextRows(content)
+			b.addRows(name, rows)
+			if err == nil && !isComplete {
+				return errors.New("it ends inside a row")
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (b *Backup) readMydumperFiles(ctx context.Context, d *mydumper.Dump) error {
+	s := b.Summary
+	s.Completed = d.Finished
+	s.IsComplete = !d.Finished.IsZero()
+	s.DatabaseNames = d.Databases
+	s.HasUsers = slices.Contains(d.Databases, "mysql")
+	if !s.IsComplete {
+		return nil
+	}
+
+	s.LogFile, s.LogOffset = d.Position.File, d.Position.Offset
+	if gtids := d.Position.GTIDs; strings.Contains(gtids, ":") {
+		s.GTIDSet = gtids
+	} else {
+		s.GTIDs = parseGTIDState(gtids).String()
+	}
+
+	found := map[sqldump.TableName]int64{}
+	isUncounted := map[sqldump.TableName]bool{}
+	for _, file := range d.Files {
+		table := sqldump.TableName{Database: file.Database, Table: file.Table}
+		b.filed = append(b.filed, table)
+		if file.IsOrphan {
+			b.addFault("the dump lacks the definition of the table in " + file.Name)
+		}
+		if !file.HasRows {
+			if err := b.readDefinition(ctx, table, file); err != nil {
+				return err
+			}
+			continue
+		}
+		rows, isCounted, err := b.readChunk(ctx, file)
+		if err != nil {
+			return err
+		}
+		b.contentsOf(file.Database).Dumped++
+		b.addRows(table, rows)
+		found[table] += rows
+		isUncounted[table] = isUncounted[table] || !isCounted
+	}
+	for _, table := range sortedTables(d.Rows) {
+		b.filed = append(b.filed, table)
+		b.Layout = CountedMydumperFiles
+		if stated := d.Rows[table]; found[table] < stated && !isUncounted[table] {
+			b.addFault(fmt.Sprintf("the dump has %s of %s.%s, and its metadata states %s",
+				prose.Count(found[table], "row"), table.Database, table.Table, prose.Number(stated)))
+		}
+	}
+	return nil
+}
+
+func (b *Backup) readDefinition(ctx context.Context, table sqldump.TableName, file mydumper.File) error {
+	if file.IsTable {
+		b.contentsOf(file.Database).Tables++
+		b.addRows(table, 0)
+	}
+	return b.readFile(ctx, file.Name, func(content io.Reader) error {
+		isWhole, err := mydumper.EndsWithStatement(content)
+		if err == nil && !isWhole && file.IsTable {
+			return errors.New("it ends inside a statement")
+		}
+		return err
+	})
+}
+
+// readChunk counts the rows of a file of mydumper. Those of a .dat file are not counted if they do not end with a newline.
+func (b *Backup) readChunk(ctx context.Context, file mydumper.File) (rows int64, isCounted bool, err error) {
+	var s *sqldump.Summary
+	err = b.readFile(ctx, file.Name, func(content io.Reader) (err error) {
+		switch s, err = sqldump.Read(content); {
+		case err != nil:
+			return err
+		case s.IsTruncated, s.Size == 0 && sqldump.MydumperForm.EmptyTable != sqldump.EmptyFile:
+			return errors.New("it ends inside a statement")
+		case s.Flaw.Kind != "":
+			return fmt.Errorf("line %d %s", s.Flaw.Line, s.Flaw.Kind)
+		}
+		return nil
+	})
+	switch {
+	case err != nil:
+		return 0, false, err
+	case s.Size == 0:
+		b.EmptyFiles = append(b.EmptyFiles, file.Name)
+		return 0, true, nil
+	case !s.LoadsFiles:
+		return s.Application.Rows + s.System.Rows, true, nil
+	case file.DataFile == "":
+		b.addFault("the dump lacks the .dat file that " + file.Name + " loads")
+		return 0, false, nil
+	}
+	err = b.readFile(ctx, file.DataFile, func(content io.Reader) (err error) {
+		rows, isCounted, err = sqldump.CountTextRows(content)
+		return err
+	})
+	if !isCounted {
+		rows = max(rows, 1)
+	}
+	return rows, isCounted, err
+}

@@ -1,0 +1,131 @@
+package backups
+
+import (
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+)
+
+var (
+	// rsyncTemporary matches the file that rsync writes before it renames it, and its usual directories for such files.
+	rsyncTemporary = regexp.MustCompile(`(^|/)(\.[^/]+\.[A-Za-z0-9]{6}$|\.rsync-partial/|\.~tmp~/)`)
+	calendarName   = regexp.MustCompile(`(?i)\b(` + calendarWords + `)\b`)
+)
+
+func (b *Backup) hasFailed() bool { return b.Fault != nil || b.Verdict != nil && !b.IsGood() }
+
+// removeLeftovers removes the entries that only look like failed backups. If there is nothing else, they keep their verdicts.
+func (f *Folder) removeLeftovers() {
+	lastRuns := map[string]time.Time{} // by each path that holds a backup, without its date
+	for _, b := range f.Backups {
+		if b.hasFailed() && !b.IsSealed() {
+			continue
+		}
+		when := f.timeOf(b.Entry)
+		for name := placeOf(b.Entry); name != path.Dir(name); name = path.Dir(name) {
+			if key := strings.Join(jobWords(name), " "); !when.Before(lastRuns[key]) {
+				lastRuns[key] = when
+			}
+		}
+	}
+	hasOwnBackups := slices.ContainsFunc(f.Backups, func(b *Backup) bool { return !b.MayBeUnrelated() })
+	scripts := lists.Where(f.Backups, func(b *Backup) bool { return b.hasFailed() && f.isPartOfApplication(b) })
+	isLeftover := func(b *Backup) bool {
+		switch name := outerPath(b.Entry); {
+		case b.MayBeUnrelated() && hasOwnBackups && !b.IsArgument(): // folders are often shared with other jobs
+			f.Ignored = append(f.Ignored, b.Entry)
+		case len(lastRuns) == 0 || !b.hasFailed():
+			return false
+		case slices.Contains(scripts, b), unfinishedSuffix.MatchString(name), rsyncTemporary.MatchString(name), isVacant(b, lastRuns):
+			f.Ignored = append(f.Ignored, b.file())
+		case f.IsBeingWritten != nil && f.IsBeingWritten(name):
+			f.Running = append(f.Running, b.file())
+		default:
+			return false
+		}
+		return true
+	}
+	f.Backups = slices.DeleteFunc(f.Backups, isLeftover)
+	f.Absent = slices.DeleteFunc(f.Absent, isLeftover)
+}
+
+// removeReplacedArchives lets Latest skip a damaged archive of other files, such as those of /etc, once its job has written an intact one.
+func (f *Folder) removeReplacedArchives() {
+	// Next to members, each archive may be the copy of another one.
+	if !f.Latest || len(f.Absent) == 0 || len(f.Members) > 0 {
+		return
+	}
+
+	lastIntact := map[string]time.Time{}
+	for _, e := range f.List.Entries {
+		if e.Content == nil || e.Content.Defect() != nil {
+			continue
+		}
+		if key := locationOf(cleanPath(e)); f.timeOf(e).After(lastIntact[key]) {
+			lastIntact[key] = f.timeOf(e)
+		}
+	}
+
+	isReplaced := func(b *Backup) bool {
+		failed := &item{date: b.Time, isDated: f.hasDatedName(b.Entry)}
+		return !b.IsDir && failed.precedes(lastIntact[locationOf(cleanPath(b.Entry))])
+	}
+	for _, b := range lists.Where(f.Absent, isReplaced) {
+		f.Ignored = append(f.Ignored, b.Entry)
+	}
+	f.Absent = slices.DeleteFunc(f.Absent, isReplaced)
+}
+
+// isVacant reports whether a directory has no files because retention has deleted them, or because its weekday has not come yet.
+func isVacant(b *Backup, lastRuns map[string]time.Time) bool {
+	if b.Kind != Missing || !b.IsDir || b.In.Archive != nil {
+		return false
+	}
+	name := cleanPath(b.Entry)
+	ownName := prose.Either(b.IsArgument(), path.Base(name), b.Member)
+	date := stampOf(ownName).time
+	isPast := !date.IsZero() && date.Add(24*time.Hour).Compare(lastRuns[strings.Join(jobWords(b.Place), " ")]) <= 0
+	isSlot := date.IsZero() && calendarName.MatchString(strings.ReplaceAll(ownName, "_", "-"))
+	return (isPast || isSlot) && hasNoFiles(b.In.FS(), b.Member)
+}
+
+func hasNoFiles(fsys fs.FS, dir string) bool {
+	return fs.WalkDir(fsys, dir, func(_ string, e fs.DirEntry, err error) error {
+		if err == nil && !e.IsDir() {
+			return fs.ErrExist
+		}
+		return err
+	}) == nil
+}
+
+// IsSuperseded reports whether --latest only lists a failed backup, because a later run of its series, or of the one beside which it
+// is an extra, is good or encrypted.
+func (f *Folder) IsSuperseded(b *Backup) bool {
+	if !f.Latest || !b.hasFailed() || b.Series == nil {
+		return false
+	}
+
+	s := b.Series
+	if s.Point == nil && s.IsExtra() {
+		s = s.extraOf
+	}
+	later := s.Sealed()
+	if later == nil && s.Point == nil {
+		return false
+	} else if later == nil {
+		later = s.Point.Backup
+	}
+
+	failed := &item{date: f.timeOf(b.Entry), isDated: f.hasDatedName(b.Entry)}
+	if b.Kind == Missing {
+		failed.date = b.Time
+	}
+	good := &item{date: f.timeOf(later.Entry), isDated: f.hasDatedName(later.Entry), backup: later}
+	return failed.precedes(good.provenDate())
+}

@@ -1,0 +1,163 @@
+package backups
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
+)
+
+// placeAsStated tests the file position that a backup states against the logs of one server.
+func (b *Backup) placeAsStated(ctx context.Context, w logRun, all []*Log) (placement, bool) {
+	o := b.origin
+	if o.isOfSource || o.set != "" { // placeByGTID tests these
+		return placement{}, false
+	}
+
+	l := w.named(ctx, o.position.File)
+	if l == nil || !l.hasHeader {
+		return placement{}, false
+	}
+
+	// If there is no other place, the replay makes the same test, and the log is read only once.
+	hasOwnGTIDs := len(o.state) == 0 || len(o.state) == 1 && o.state.hasServer(w.serverID())
+	isOnlyPlace := len(w) == len(all) && len(o.applied) == 0 && hasOwnGTIDs
+	position := o.position
+	if !isOnlyPlace {
+		var ok bool
+		if position, ok = b.positionIn(ctx, l); !ok {
+			return placement{}, false
+		}
+	}
+
+	p := newPlacement(position, l, w, all)
+	p.isOwn = true
+	isConfirmed := position.GTIDs != "" && position == o.position
+	p.isUnproven = !isConfirmed && position.Offset <= l.firstOffset
+
+	// Two quiet servers can be at the same GTID, too.
+	isSuspect := b.HasTime && l.Created.Sub(b.Time) > MaxZoneError && changesOnlyOthers(ctx, w.from(ctx, l.number), b)
+	if p.isUnproven || position != o.position || isSuspect {
+		p.doubt = b.whyNotOwn(ctx, l, w)
+	}
+	return p, true
+}
+
+// positionIn returns the stated position with the GTIDs that a log has there. ok is false if they contradict the backup.
+func (b *Backup) positionIn(ctx context.Context, l *Log) (position mariabackup.LogPosition, ok bool) {
+	position = b.origin.position
+	at := l.probe(ctx, position.Offset)
+	if !at.isBoundary || position.GTIDs == "" || at.state.isAt(position.GTIDs) {
+		return position, at.isBoundary
+	}
+	if !b.IsPhysical() || at.state == nil || b.Record.IsOfReplica && b.origin.applied.hasServer(l.serverID) {
+		return position, false
+	}
+
+	// mariadb-backup records gtid_current_pos. That is the GTID of the log only where the server itself has written a higher
+	// number than gtid_slave_pos has, whose rows survive a promotion and RESET MASTER (measured with MariaDB 10.11).
+	for domain, recorded := range b.origin.state {
+		logged := at.state[domain]
+		isOutrun := logged.Server == l.serverID && logged.Sequence > recorded.Sequence
+		mayBeRow := recorded.Server != l.serverID || b.origin.applied[domain] == recorded
+		if logged != recorded && (isOutrun || !mayBeRow) {
+			return position, false
+		}
+	}
+	position.GTIDs = at.state.String()
+	return position, !at.last.After(b.Time)
+}
+
+// whyNotOwn looks for evidence against a log that only its name and an offset connect with a backup. It returns "" if there is none.
+func (b *Backup) whyNotOwn(ctx context.Context, l *Log, w logRun) string {
+	release := releaseNumber.FindString(b.Server)
+	switch {
+	case release != "" && l.version != "" && release != l.version:
+		return fmt.Sprintf("%s is of release %s, and %s of %s", l.Name, l.version, b.Name, release)
+	case b.HasTime && !b.mayHaveRunDuring(l, w):
+		return l.Name + " was not open when " + b.Name + " was made"
+	case b.predates(w):
+		return b.describeReset(w)
+	case changesOnlyOthers(ctx, w.from(ctx, l.number), b):
+		return "the logs from " + l.Name + " on change no database of " + b.Name
+	}
+	return ""
+}
+
+// Every time zone is a multiple of zoneStep from UTC, and at most maxZoneOffset.
+const zoneStep, maxZoneOffset = 15 * time.Minute, 14 * time.Hour
+
+// longestRun bounds the duration of a run, of which a backup states only the end.
+func (b *Backup) longestRun() time.Duration {
+	const slowestBytesPerSecond = 20_000 // far below the rate of any tool
+	size := b.StoredSize
+	if b.Summary != nil {
+		size = b.Summary.Size
+	}
+	return time.Duration(1+size/slowestBytesPerSecond) * time.Second
+}
+
+// mayHaveRunDuring reports whether a log was open during the run of a backup, in any time zone that the backup may mean.
+func (b *Backup) mayHaveRunDuring(l *Log, w logRun) bool {
+	ended, zones := b.Time, time.Duration(0)
+	if b.Summary != nil {
+		_, offset := b.Time.Local().Zone()
+		ended, zones = b.Time.Add(time.Duration(offset)*time.Second), maxZoneOffset
+	}
+
+	next := lists.First(w, func(other *Log) bool { return other.number > l.number && !other.Created.Before(l.Created) })
+	for shift := -zones; shift <= zones; shift += zoneStep {
+		end := ended.Add(shift)
+		hadBegun := l.startedAt == 0 || !end.Before(l.Created)
+		if hadBegun && (next == nil || !end.Add(-b.longestRun()).After(next.Created)) {
+			return true
+		}
+	}
+	return false
+}
+
+// predates reports whether the very first log of a server is newer than a backup. After a reset, all positions and GTIDs recur.
+func (b *Backup) predates(w logRun) bool {
+	return b.HasTime && w[0].number == 1 && w[0].Created.After(b.Time)
+}
+
+func (b *Backup) describeReset(w logRun) string {
+	return fmt.Sprintf("%s was started after %s was made, as by RESET MASTER", w[0].Name, b.Name) +
+		prose.If(b.Kind == Dump, " (otherwise set TZ to the time zone of the dump)")
+}
+
+// nearestOwn drops the servers whose logs have the stated position too, but lie further from the backup than others that have it.
+func (f *Folder) nearestOwn(b *Backup, found []placement) []placement {
+	nearness := func(p placement) int {
+		return slices.Max(lists.Map(p.run.copiesOf(p.start.number), func(l *Log) int {
+			words := l.folderWords()
+			if slices.ContainsFunc(f.Backups, func(other *Backup) bool { return other.sharedWords(words) > b.sharedWords(words) }) {
+				return -1 // they are beside another job
+			}
+			return b.sharedWords(words)
+		}))
+	}
+	nearest := slices.Max(lists.Map(lists.Where(found, func(p placement) bool { return p.isOwn }), nearness))
+	return lists.Where(found, func(p placement) bool { return !p.isOwn || nearness(p) == nearest })
+}
+
+// withoutAbandonedBranches drops the logs of a former primary. They continue from the last replicated GTID, but the
+// backup has rows that its own server has written since, and their replay would overwrite those.
+func (b *Backup) withoutAbandonedBranches(ctx context.Context, found []placement) []placement {
+	own := lists.First(found, func(p placement) bool { return p.isOwn })
+	return lists.Where(found, func(p placement) bool {
+		if p.isOwn || parseGTIDState(p.position.GTIDs).hasServer(own.start.serverID) {
+			return true
+		}
+
+		// The source of a running replica goes on after the replica's local statements.
+		at := own.start.probe(ctx, own.position.Offset)
+		hasEnded := !p.run.end(ctx).time.After(cmp.Or(at.last, own.start.Created))
+		return !at.hasWrites && (!at.state.hasServer(own.start.serverID) || !hasEnded)
+	})
+}

@@ -1,0 +1,148 @@
+package backups
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/rows/replay"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/wesql"
+)
+
+// Provenance returns the lines with which every command names its source.
+func (p *Point) Provenance(ctx context.Context) (analyze.Provenance, []analyze.Name) {
+	var set analyze.BackupSet
+	p.describeBoundary(ctx, &set, 1)
+	return analyze.Provenance{Server: set.Server, Backup: set.Backup, Logs: set.LogRange, LastIn: set.LastIn, LeftOut: set.LeftOut}, set.Names
+}
+
+// describeServer says what identifies the server, which is often little. It has no host name, so that a redacted report can keep it.
+func (p *Point) describeServer() string {
+	b := p.Backup
+	var parts []string
+	if release := releaseNumber.FindString(b.Server); release != "" {
+		parts = append(parts, prose.Either(strings.Contains(b.Server, "MariaDB"), "MariaDB ", "MySQL ")+release)
+	}
+	if l := cmp.Or(append(slices.Clip(p.Replay.Logs), b.placement.start)...); l != nil {
+		parts = append(parts, fmt.Sprint("server_id ", l.serverID))
+	}
+	if b.cluster() != "" {
+		parts = append(parts, "cluster "+b.cluster())
+	}
+	return strings.Join(parts, ", ")
+}
+
+// DescribeServer names the writer of a log.
+func (l *Log) DescribeServer() string {
+	return fmt.Sprintf("%s %s, server_id %d", prose.Either(l.before != nil, "MariaDB", "MySQL"), l.version, l.serverID)
+}
+
+func (p *Point) describeBackup() string {
+	b := p.Backup
+	switch {
+	case b.Time.IsZero():
+		return b.Name
+	case !b.HasTime:
+		return b.Name + " of " + Clock(b.Time) + ", by its name or file"
+	case b.Summary != nil && !b.Summary.Completed.IsZero():
+		return b.Name + " of " + b.Time.Local().Format(time.DateTime) + " (its local time)"
+	}
+	return b.Name + " of " + Clock(b.Time)
+}
+
+func (p *Point) describeLogs() string {
+	r := &p.Replay
+	if r.Transactions == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s to %s", Offset{r.Logs[0].Name, r.Start}, p.End())
+}
+
+// gtidText returns "" for a transaction without a GTID.
+func (x transaction) gtidText() string {
+	if x.hasGTID {
+		return x.gtid.String()
+	}
+	return prose.If(x.source.UUID != "", "%s", x.source)
+}
+
+// Origin returns what a live server must have to be the source of the point.
+func (p *Point) Origin() replay.Origin {
+	b := p.Backup
+	o := replay.Origin{Cluster: b.cluster(), Log: p.End().Log, End: p.End().Bytes}
+	o.IsMySQL = b.origin.set != "" || b.Server != "" && !strings.Contains(b.Server, "MariaDB")
+
+	if n := len(p.Replay.Logs); n > 0 {
+		l, last := p.Replay.Logs[n-1], p.Replay.last
+		o.ServerID, o.IsMySQL, o.Start, o.GTID = l.serverID, l.before == nil, last.start, last.gtidText()
+		return o
+	}
+	if b.Server == "" && b.origin.set == "" && b.Position.GTIDs == "" { // the check differs by product
+		o.Log = ""
+	}
+
+	o.GTID = b.origin.set
+	if start := b.placement.start; start != nil {
+		o.ServerID = start.serverID
+	}
+	if b.Kind == Dump || b.placement.start != nil { // see positionIn
+		o.GTID = cmp.Or(o.GTID, b.Position.GTIDs)
+	}
+	return o
+}
+
+// OriginOfServer returns what a live server must have to be the one of a data directory, apart from a cluster UUID.
+func OriginOfServer(ctx context.Context, e *pathlist.Entry) replay.Origin {
+	if uuid := serverUUID(ctx, e); uuid != "" {
+		return replay.Origin{IsMySQL: true, ServerUUID: uuid}
+	}
+
+	// A start on the copy adds a log that the live server lacks, so the mark is the last transaction.
+	// Relay logs have the positions of another server.
+	logs := lists.Where(LogsOfServer(ctx, e), func(l *Log) bool { return l.before != nil && !strings.Contains(l.series, "relay") })
+	slices.SortStableFunc(logs, func(a, b *Log) int { return cmp.Or(b.Created.Compare(a.Created), cmp.Compare(b.number, a.number)) })
+	for _, l := range logs {
+		var last transaction
+		_, _ = l.walkEvents(ctx, func(*binlog.Event) {}, func(x transaction) bool { // a transaction before any damage is a mark too
+			last = x
+			return true
+		})
+		if last.end > 0 {
+			return replay.Origin{ServerID: l.serverID, Log: l.Name, Start: last.start, End: last.end, GTID: last.gtidText()}
+		}
+	}
+	return replay.Origin{}
+}
+
+// serverUUID returns "" unless MySQL has written the directory. MariaDB keeps the auto.cnf of a directory that it has taken over.
+func serverUUID(ctx context.Context, e *pathlist.Entry) string {
+	files, err := e.In.Files(ctx)
+	if err != nil {
+		return ""
+	}
+	if _, err := fs.Stat(files, path.Join(e.DataDir(), "aria_log_control")); err == nil {
+		return ""
+	}
+
+	file, err := files.Open(path.Join(e.DataDir(), "auto.cnf"))
+	if err != nil {
+		return ""
+	}
+	defer file.Close()
+	text, _ := io.ReadAll(io.LimitReader(file, wesql.MaxText)) // the summary says if no server is identified
+	return wesql.ParseAutoConf("auto.cnf", text).UUID
+}
+
+// ServerID returns that of the server that wrote the log.
+func (l *Log) ServerID() uint32 { return l.serverID }

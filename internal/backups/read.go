@@ -1,0 +1,167 @@
+package backups
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/kit/interrupt"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
+)
+
+func (b *Backup) files(ctx context.Context) (fs.FS, error) {
+	files, err := b.In.Files(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return fs.Sub(files, b.Member)
+}
+
+// readRecord reads what a physical backup says about itself, and compares that with its files.
+func (b *Backup) readRecord(ctx context.Context) {
+	dir, err := b.files(ctx)
+	if err != nil {
+		b.Kind = Unread
+		b.Fault = &pathlist.Defect{Text: err.Error(), IsLimit: true}
+		return
+	}
+	r := mariabackup.ReadRecord(dir)
+	b.Record = r
+	b.catalog = listTables(dir)
+	b.Server = r.Server
+	b.adoptRecordedPosition()
+	b.Defects = r.Defects(dir)
+	b.HasTime = !r.End.IsZero()
+	b.Time = cmp.Or(r.End, b.Time)
+	if unread := b.In.UnreadBelow(b.Member); unread != "" && b.Fault == nil {
+		b.Fault = &pathlist.Defect{Text: unread, IsLimit: true}
+	}
+	b.Kind = Full
+	if r.IsIncremental() {
+		b.Kind = Incremental
+	}
+}
+
+// ReadLogDefects follows the redo log of a physical backup, for damage that its size does not show.
+func (b *Backup) ReadLogDefects(ctx context.Context) []mariabackup.Defect {
+	dir, err := b.files(ctx)
+	if err != nil || len(b.Defects) > 0 { // it has a fault already
+		return nil
+	}
+	b.Defects = b.Record.LogDefects(ctx, dir, 0)
+	return b.Defects
+}
+
+// read passes the decompressed content of a file to use.
+func read(ctx context.Context, e *pathlist.Entry, use func(content io.Reader, compressions []string) error) error {
+	files, err := e.In.Files(ctx)
+	if err != nil {
+		return err
+	}
+	f, err := files.Open(e.Member)
+	if err != nil {
+		return err
+	}
+	open := files.Open
+	if e.IsArgument() {
+		open = func(name string) (fs.File, error) { return os.Open(name) }
+	}
+	joined := &splitFile{current: f, later: e.LaterParts, open: open}
+	defer joined.close()
+	content, compressions, err := source.Decompress(interrupt.Reader(ctx, joined))
+	if err != nil {
+		return err
+	}
+	defer content.Close()
+	return use(content, compressions)
+}
+
+// A splitFile reads the parts of a file one after the other.
+type splitFile struct {
+	current fs.File
+	later   []string
+	open    func(name string) (fs.File, error)
+}
+
+func (s *splitFile) Read(p []byte) (int, error) {
+	n, err := s.current.Read(p)
+	if err != io.EOF || len(s.later) == 0 {
+		return n, err
+	}
+	next, err := s.open(s.later[0])
+	if err == nil {
+		s.close()
+		s.current = next
+		s.later = s.later[1:]
+	}
+	return n, err
+}
+
+func (s *splitFile) close() { s.current.Close() }
+
+// ReadDump reads an SQL dump to its end.
+func (b *Backup) ReadDump(ctx context.Context) {
+	b.Summary = &sqldump.Summary{}
+	var err error
+	if b.IsDir {
+		err = b.readDumpDirectory(ctx)
+	} else {
+		err = read(ctx, b.Entry, func(content io.Reader, compressions []string) (err error) {
+			b.compressions = compressions
+			b.Summary, err = sqldump.Read(content)
+			return err
+		})
+	}
+	if _, isOfMachine := errors.AsType[*fs.PathError](err); isOfMachine || source.IsLimit(err) {
+		remedy := prose.Either(errors.Is(err, fs.ErrPermission), "run with sudo", "pass a readable, decompressed copy")
+		b.Fault = &pathlist.Defect{Text: "the SQL dump cannot be read here (" + err.Error() + "); " + remedy, IsLimit: true}
+	} else if err != nil {
+		b.Fault = &pathlist.Defect{Text: "the SQL dump is incomplete: the file is truncated or damaged (" + err.Error() + ")"}
+	}
+	b.AdoptSummary(b.Summary)
+}
+
+// AdoptSummary takes the contents, the position and the time of a dump from a reading of it.
+func (b *Backup) AdoptSummary(s *sqldump.Summary) {
+	b.Summary = s
+	b.catalog = &catalog{databases: s.DatabaseNames, rows: s.Rows}
+	b.Server = s.Server
+	b.adoptDumpPosition()
+	if s.Completed.IsZero() {
+		b.adoptTime(s.Times)
+	} else {
+		b.adoptTime([]time.Time{s.Completed})
+	}
+}
+
+// MaxZoneError is how far a time without a zone can be ahead of this machine's clock.
+const MaxZoneError = 26 * time.Hour
+
+// adoptTime sets the time that a dump states. If that has several meanings, it takes the latest that is not after the time of
+// the name or file: a copy renews that time, but no dump is younger than its file.
+func (b *Backup) adoptTime(meanings []time.Time) {
+	if len(meanings) == 1 {
+		b.Time = meanings[0]
+		b.HasTime = true
+		return
+	}
+
+	for _, meaning := range slices.Backward(meanings) {
+		if b.Time.IsZero() || meaning.Before(b.Time) {
+			b.Time = meaning
+			return
+		}
+		if meaning.Sub(b.Time) <= MaxZoneError { // the dump agrees with its file
+			return
+		}
+	}
+}

@@ -1,0 +1,226 @@
+package backups
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
+)
+
+// A Replay is the transactions in archived binary logs that follow a backup.
+type Replay struct {
+	Logs         []*Log // those with transactions to replay
+	Start        int64  // offset in the first
+	End          mariabackup.LogPosition
+	Transactions uint64
+	Time         time.Time // of the last one
+
+	Seqno        uint64 // of the last one that has one; 0 unless they continue the backup's seqnos
+	WithoutSeqno uint64 // transactions after that one: the logs have no seqnos for schema changes
+	Unlogged     uint64 // seqnos up to Seqno that are no transaction in the logs
+
+	first         time.Time // of the first transaction
+	last          transaction
+	databases     []databaseChange
+	endsInOpenLog bool // its server may still be writing to the last log
+}
+
+// A follower walks from a backup through the logs.
+type follower struct {
+	target        *Target
+	backup        *Backup
+	run           logRun
+	seen          Replay // includes transactions that cannot be placed against the target yet
+	accepted      Replay
+	state         gtidState
+	set           gtidSet // of the backup
+	replayed      reach
+	acceptedState gtidState
+	written       map[author]uint64 // the number of each server's last transaction with rows
+	reached       bool              // the target
+	gap           *Gap
+}
+
+// An author is a server in the GTIDs of MariaDB or MySQL.
+type author struct {
+	stream
+	serverID uint32
+}
+
+// hasWritesBeyond reports whether the replay changes rows in a transaction that another one lacks.
+func (f *follower) hasWritesBeyond(other *follower) bool {
+	for key, number := range f.written {
+		if number > other.written[key] {
+			return true
+		}
+	}
+	return false
+}
+
+// follow reads a run from the position of a backup, up to the target or the first gap.
+func follow(ctx context.Context, b *Backup, run logRun, target *Target) *follower {
+	f := &follower{backup: b, run: run, set: parseGTIDSet(b.origin.set), replayed: reach{}, acceptedState: gtidState{}, written: map[author]uint64{}}
+	f.target = target.of(b)
+	if b.Verdict.HasSeqno {
+		f.seen.Seqno = b.Verdict.Seqno
+	}
+	f.accepted = f.seen
+
+	_, number := binlog.SplitName(b.Position.File)
+	var previous *Log
+	var end ending
+	for l := range run.from(ctx, number) {
+		if f.gap = f.gapBefore(ctx, previous, l); f.gap != nil {
+			break
+		}
+
+		previous = l
+		end = f.walk(ctx, l, l.number == number)
+		if slices.Contains(f.accepted.Logs, l) {
+			f.accepted.endsInOpenLog = end.isInUse
+		}
+		if f.reached || f.gap != nil {
+			break
+		}
+	}
+	f.accepted.End.GTIDs = f.acceptedState.String()
+
+	isTruncated := previous != nil && end.isTruncated && !end.isInUse // mariadb-binlog --raw clears that flag, and writes whole events
+	if f.gap == nil && !f.reached && isTruncated {
+		f.gap = &Gap{Log: previous.Name, Text: fmt.Sprintf("%s is truncated at byte %d", previous.Name, end.offset)}
+	}
+	if f.gap != nil && f.gap.Resumes.IsZero() && previous != nil {
+		if next := lists.First(run, func(l *Log) bool { return l.number > previous.number && l.hasHeader }); next != nil {
+			f.gap.Resumes = next.Created
+		}
+	}
+
+	f.reached = f.reached || f.gap == nil && !target.time.IsZero() && end.lastEvent.After(target.time)
+	return f
+}
+
+// gapBefore returns nil if no transaction is missing before a log. previous is nil for the first one.
+func (f *follower) gapBefore(ctx context.Context, previous, l *Log) *Gap {
+	if previous != nil {
+		return previous.gapBefore(ctx, l)
+	}
+
+	start := f.backup.Position
+	if l.Name == start.File || start.GTIDs != "" && l.before.isAt(start.GTIDs) {
+		return nil
+	}
+	_, number := binlog.SplitName(start.File)
+	return gapFrom(number, l)
+}
+
+// walk adds the transactions of one log. In the backup's own log, those before its position only prove that it is the right log.
+func (f *follower) walk(ctx context.Context, l *Log, hasStart bool) ending {
+	start := f.backup.Position
+	f.state = maps.Clone(l.before)
+	isForeign := false
+	isBeforeStart := hasStart
+	arrive := func() {
+		isBeforeStart = false
+		isForeign = start.GTIDs != "" && !f.state.isAt(start.GTIDs) || f.set != nil && !f.set.includes(l.previous)
+	}
+	end, err := l.walk(ctx, func(x transaction) bool {
+		if isBeforeStart && x.end > start.Offset {
+			arrive()
+			isForeign = isForeign || x.start < start.Offset
+		}
+		isForeign = isForeign || !isBeforeStart && f.contains(x)
+		if x.hasGTID && f.state != nil {
+			f.state[x.gtid.Domain] = x.gtid
+		}
+		return isBeforeStart || !isForeign && f.add(l, x)
+	})
+	if isBeforeStart && end.offset >= start.Offset {
+		arrive()
+	}
+	gap := &Gap{Log: l.Name, IsEncrypted: end.isEncrypted}
+	switch {
+	case f.reached:
+	case end.isEncrypted:
+		gap.Text = l.Name + " is encrypted, so only a server with its key can read it"
+	case err != nil:
+		gap.Text = fmt.Sprintf("%s cannot be read (%s)", l.Name, err)
+	case end.isDamaged:
+		gap.Text = fmt.Sprintf("%s is damaged at byte %d", l.Name, end.offset)
+	case isForeign, isBeforeStart && end.isClosed:
+		gap.Text = fmt.Sprintf("%s does not match the position of %s, so it is another server's log", l.Name, f.backup.Name)
+	}
+	if gap.Text != "" {
+		f.gap = gap
+	}
+	return end
+}
+
+// add reports whether the walk goes on.
+func (f *follower) add(l *Log, x transaction) bool {
+	order, isPlaced := f.target.compareTransaction(l, x)
+	if isPlaced && order > 0 {
+		f.reached = true
+		return false
+	}
+	r := &f.seen
+	if len(r.Logs) == 0 {
+		r.Start = x.start
+		r.first = x.time
+	}
+	if len(r.Logs) == 0 || r.Logs[len(r.Logs)-1] != l {
+		r.Logs = append(r.Logs, l)
+	}
+	if x.database.name != "" {
+		r.databases = append(r.databases, x.database)
+	}
+	f.replayed.add(x)
+	r.Transactions++
+	r.End = mariabackup.LogPosition{File: l.Name, Offset: x.end}
+	r.last = x
+	if x.xid > 0 {
+		f.written[author{stream{x.gtid.Domain, x.source.UUID}, x.gtid.Server}] = max(x.gtid.Sequence, uint64(x.source.Number))
+	}
+	if x.time.After(r.Time) {
+		r.Time = x.time
+	}
+	switch {
+	case x.xid == 0:
+		r.WithoutSeqno++
+	case r.Seqno > 0 && x.xid > r.Seqno:
+		r.Unlogged += x.xid - r.Seqno - 1 - min(r.WithoutSeqno, x.xid-r.Seqno-1)
+		r.Seqno = x.xid
+		r.WithoutSeqno = 0
+	default: // written without Galera, or in another history
+		r.Seqno = 0
+	}
+	if isPlaced && (f.target.seqno == 0 || r.Seqno > 0) {
+		f.accepted = *r
+		maps.Copy(f.acceptedState, f.state)
+		f.reached = order == 0
+	}
+	return !f.reached
+}
+
+// Describe says how far a replay reaches: "seqno 1,345", or else its GTID or its log position.
+func (r *Replay) Describe() string {
+	if r.Seqno > 0 && r.WithoutSeqno == 0 {
+		return prose.Seqno(r.Seqno)
+	}
+	return describePosition(r.End)
+}
+
+func describePosition(p mariabackup.LogPosition) string {
+	switch {
+	case p.GTIDs != "":
+		return "GTID " + p.GTIDs
+	case p.File != "":
+		return fmt.Sprintf("%s:%d", p.File, p.Offset)
+	}
+	return ""
+}

@@ -1,0 +1,101 @@
+package backups
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze/rank"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+)
+
+func (b *Backup) offset() Offset { return Offset{b.Position.File, b.Position.Offset} }
+
+// compareOffsets orders two positions. ok is false unless their logs are named alike.
+func compareOffsets(a, b Offset) (order int, ok bool) {
+	seriesA, numberA := binlog.SplitName(a.Log)
+	seriesB, numberB := binlog.SplitName(b.Log)
+	return cmp.Or(cmp.Compare(numberA, numberB), cmp.Compare(a.Bytes, b.Bytes)), numberA >= 0 && numberB >= 0 && seriesA == seriesB
+}
+
+// comparePositions orders the ends of two candidates. ok is false if they may be in the logs of different servers.
+func comparePositions(a, b *candidate) (order int, ok bool) {
+	order, ok = compareOffsets(a.End(), b.End())
+	if a.sequence != nil && a.sequence == b.sequence && a.runIndex != b.runIndex {
+		return a.runIndex - b.runIndex, true
+	}
+	if a.sequence != nil && b.sequence != nil {
+		return order, ok && a.sharesRunWith(b)
+	}
+	return order, ok && !a.Backup.contradicts(b.Backup) && !b.Backup.contradicts(a.Backup)
+}
+
+// compareCandidates orders by position, and then by recorded time. Of equal states, the one with the shorter replay is the greater.
+func compareCandidates(a, b *candidate) int {
+	if a.Reached != b.Reached {
+		return rank.Int(a.Reached) - rank.Int(b.Reached)
+	}
+	if order, ok := comparePositions(a, b); ok {
+		starts, _ := compareOffsets(a.Backup.offset(), b.Backup.offset())
+		return cmp.Or(order, starts, Compare(a.Backup, b.Backup))
+	}
+	return cmp.Or(a.Time().Compare(b.Time()), Compare(a.Backup, b.Backup))
+}
+
+// isAsFarAs reports whether a candidate is known to lack no transaction of another.
+func (c *candidate) isAsFarAs(other *candidate) bool {
+	order, ok := comparePositions(c, other)
+
+	// The position of a dump with --flush-logs is after the last transaction, in the next log.
+	hasAllLogs := c.sharesRunWith(other) && c.Replay.Transactions > 0 && c.Gap == nil
+	isAhead := ok && order >= 0
+	return c.Reached || !other.Reached && (isAhead || hasAllLogs)
+}
+
+func (f *Folder) hasOnlyFileTime(b *Backup) bool {
+	return b.Kind == Dump && !b.HasTime && len(b.head.Times) == 0 && !f.hasDatedName(b.Entry)
+}
+
+// refuseUnknownOrder refuses an order that a copy of the folder, or another time zone, may have changed.
+func (r *resolver) refuseUnknownOrder(chosen *candidate, furthestFirst []*candidate) *Refusal {
+	for _, other := range furthestFirst[slices.Index(furthestFirst, chosen)+1:] {
+		isPartial := other.Backup.Series.IsExtra() && len(r.neededOf(other.Backup.lackedTables(chosen.Backup))) > 0
+		if _, ok := comparePositions(chosen, other); ok || chosen.Reached || isPartial {
+			continue
+		}
+
+		a, b := chosen.Backup, other.Backup
+		both := []*candidate{chosen, other}
+		mayBeCopied := !r.hasOnlyFileTime(b) || areConcurrent(a.Time, b.Time)
+		if r.hasOnlyFileTime(a) && chosen.Replay.Transactions == 0 && mayBeCopied {
+			return refuse(both, "%s states no time, and a copy renews that of its file, so %s may be newer", a.Name, b.Name)
+		}
+		if dump := dumpInUnknownZone(chosen, other); dump != nil {
+			return refuse(both, "%s states no time zone, and no position orders it, so either of two backups may be the newer one", dump.Name)
+		}
+	}
+	return nil
+}
+
+// dumpInUnknownZone returns the dump whose time zone decides the order of two candidates, nil if there is none.
+func dumpInUnknownZone(newer, older *candidate) *Backup {
+	lacksZone := func(c *candidate) bool {
+		return c.Backup.Kind == Dump && c.Backup.HasTime && c.Replay.Transactions == 0
+	}
+	if lacksZone(newer) == lacksZone(older) || newer.Time().Sub(cmp.Or(older.Replay.Time, older.Time())) > maxZoneOffset {
+		return nil
+	}
+
+	// A file that has kept its time shows the zone.
+	const tolerance = 5 * time.Second
+	if b := newer.Backup; lacksZone(newer) && b.Modified.Sub(b.Time).Abs() > zoneStep/2 {
+		return b
+	}
+	b := older.Backup
+	shift := b.Modified.Sub(b.Time)
+	isShifted := shift > zoneStep/2 && shift < MaxZoneError && (shift-shift.Round(zoneStep)).Abs() <= tolerance
+	if lacksZone(older) && isShifted && b.Modified.After(newer.Time()) {
+		return b
+	}
+	return nil
+}

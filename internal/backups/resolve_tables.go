@@ -1,0 +1,270 @@
+package backups
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
+	"github.com/lastwrite/lastwrite/parse/mysql/frm"
+	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
+)
+
+// tables returns the tables of a backup under their names in SQL. The value is false for those that may be views or sequences.
+func (b *Backup) tables() map[sqldump.TableName]bool {
+	if b.named != nil || b.catalog == nil {
+		return b.named
+	}
+
+	b.named = map[sqldump.TableName]bool{}
+	for name := range b.catalog.rows {
+		if b.HasDataFiles() {
+			b.named[sqldump.TableName{Database: frm.NameOfFile(name.Database), Table: frm.NameOfFile(name.Table)}] = b.catalog.hasData[name]
+		} else {
+			b.named[name] = true
+		}
+	}
+	for i := 0; b.Summary != nil && i < len(b.Summary.Sequences); i++ {
+		b.named[b.Summary.Sequences[i]] = false
+	}
+	return b.named
+}
+
+// HasTable reports whether a backup that was read has a table that matches.
+func (b *Backup) HasTable(matches func(database, table string) bool) bool {
+	for name := range b.tables() {
+		if matches(name.Database, name.Table) {
+			return true
+		}
+	}
+	return false
+}
+
+// Omission says which rows of a table the job has left out of a dump.
+func (b *Backup) Omission(name sqldump.TableName) sqldump.Omission {
+	if b.Summary == nil {
+		return 0
+	}
+	return b.Summary.Omissions[name]
+}
+
+// lackedTables returns the tables of which another backup has all rows, and this one does not.
+func (b *Backup) lackedTables(other *Backup) []sqldump.TableName {
+	lacked := map[sqldump.TableName]int64{}
+	for name, isTable := range other.tables() {
+		_, has := b.tables()[name]
+		_, hasUnqualified := b.tables()[sqldump.TableName{Table: name.Table}]
+		isInOther := isTable && other.Omission(name) == 0 && !isLeftByLoad(name)
+		if isInOther && (!has && !hasUnqualified || b.Omission(name) != 0) {
+			lacked[name] = 0
+		}
+	}
+
+	// A copy of the files has every table that existed.
+	if b.HasDataFiles() && (b.Record == nil || !b.Record.Partial) && b.Time.After(other.Time) {
+		return nil
+	}
+	return sortedTables(lacked)
+}
+
+func (r *resolver) neededOf(names []sqldump.TableName) []sqldump.TableName {
+	return lists.Where(names, func(name sqldump.TableName) bool { return r.Tables == nil || r.Tables(name.Database, name.Table) })
+}
+
+func (r *resolver) neededIn(b *Backup) []sqldump.TableName {
+	return r.neededOf(slices.Collect(maps.Keys(b.tables())))
+}
+
+// neededDatabases returns the databases in which some backups have needed tables.
+func (r *resolver) neededDatabases(all []*Backup) map[string]bool {
+	databases := map[string]bool{}
+	for _, name := range analyze.Gather(all, r.neededIn) {
+		databases[name.Database] = true
+	}
+	return databases
+}
+
+// relevance selects the backups with a needed table. With logs, its database is enough, because they may create it.
+func (r *resolver) relevance(all []*Backup) func(*Backup) bool {
+	databases := r.neededDatabases(all)
+	return func(b *Backup) bool {
+		hasDatabase := slices.ContainsFunc(b.databases(), func(name string) bool { return databases[name] })
+		return r.Tables == nil || len(r.neededIn(b)) > 0 || !r.IgnoresLogs && hasDatabase
+	}
+}
+
+// mayHaveNeededRows reports whether an unusable backup may have the needed tables of the chosen one.
+func (r *resolver) mayHaveNeededRows(b, chosen *Backup) bool {
+	if b.IsGood() {
+		return slices.ContainsFunc(r.neededIn(b), func(name sqldump.TableName) bool { return chosen.tables()[name] })
+	}
+	databases := r.neededDatabases([]*Backup{chosen})
+	return b.Series == chosen.Series || b.head.IsOfAll || slices.ContainsFunc(b.databases(), func(name string) bool { return databases[name] })
+}
+
+// A lack is a needed table that another candidate has completely.
+type lack struct {
+	table sqldump.TableName
+	in    *candidate
+}
+
+// firstComplete returns the furthest candidate that has all needed rows.
+func (r *resolver) firstComplete(ctx context.Context, furthestFirst []*candidate) (*candidate, *Refusal) {
+	// Cascades and replayed statements reach other tables. If several backups lead to the target, one with the whole database is safer.
+	databases := r.neededDatabases(lists.Map(furthestFirst, func(c *candidate) *Backup { return c.Backup }))
+	wider := *r
+	wider.Tables = func(database, _ string) bool { return databases[database] }
+	chosen := lists.First(furthestFirst, func(c *candidate) bool { return c.Reached && wider.lackOf(ctx, c, furthestFirst) == nil })
+	if chosen == nil {
+		chosen = lists.First(furthestFirst, func(c *candidate) bool { return r.lackOf(ctx, c, furthestFirst) == nil })
+	}
+	if first := furthestFirst[0]; chosen == nil {
+		text := r.describeLack(first, r.lackOf(ctx, first, furthestFirst))
+		remedy := prose.If(r.Tables != nil, "; take each part by itself, with --table DATABASE.TABLE")
+		return nil, refuse(furthestFirst, "no backup has all needed tables: %s%s", text, remedy)
+	}
+
+	for _, skipped := range furthestFirst[:slices.Index(furthestFirst, chosen)] {
+		l := r.lackOf(ctx, skipped, furthestFirst)
+		if l == nil || r.Tables != nil && chosen.Reached {
+			continue
+		}
+
+		// If a job has left the table out, or it was dropped, the earlier backup would set all other tables back.
+		isExtra := skipped.Backup.isPartOf(chosen.Backup) || skipped.Backup.isWithoutRows()
+		if !chosen.isAsFarAs(skipped) && !isExtra {
+			return nil, refuse([]*candidate{skipped, chosen}, "the newer backup %s", r.describeLack(skipped, l))
+		}
+		r.result.Warnings = append(r.result.Warnings, "a newer backup is not used: "+r.describeLack(skipped, l))
+	}
+
+	r.warnOfDroppedTables(ctx, chosen, furthestFirst)
+	return chosen, nil
+}
+
+// isPartOf reports whether a dump is one by hand of some of the tables that an earlier backup of another series has.
+func (b *Backup) isPartOf(earlier *Backup) bool {
+	isByHand := b.Kind == Dump && b.Series != earlier.Series && !b.Series.isJob()
+	return isByHand && (b.Series.IsExtra() || !haveSameForm(b, earlier))
+}
+
+// lackOf returns nil if no other candidate shows that one is incomplete.
+func (r *resolver) lackOf(ctx context.Context, c *candidate, all []*candidate) *lack {
+	for _, other := range all {
+		for _, table := range r.neededOf(c.Backup.lackedTables(other.Backup)) {
+			if c.Backup.Omission(table) != 0 {
+				return &lack{table, other}
+			}
+
+			isDefined, isKnown := r.isDefinedBetween(ctx, c, other, table)
+			if !isDefined && (isKnown || !c.Backup.supersedes(other.Backup)) {
+				return &lack{table, other}
+			}
+		}
+	}
+	return nil
+}
+
+// supersedes reports whether the tables that a backup lacks of another are taken for dropped, where no log shows it.
+// Within a job, that is wherever verify accepts the difference to the run before.
+func (b *Backup) supersedes(other *Backup) bool {
+	runs := b.Series.Backups
+	switch {
+	case !b.Time.After(other.Time):
+		return false
+	case b.Series != other.Series:
+		return len(runs) > 1 && !b.Series.IsExtra() && !other.Series.isJob()
+	}
+	return slices.Index(runs, other) > slices.Index(runs, b)+1 || !differenceOf(b, other).isLarge()
+}
+
+func (r *resolver) warnOfDroppedTables(ctx context.Context, chosen *candidate, all []*candidate) {
+	for _, other := range all {
+		for _, table := range r.neededOf(chosen.Backup.lackedTables(other.Backup)) {
+			if isDefined, _ := r.isDefinedBetween(ctx, chosen, other, table); !isDefined {
+				r.result.Warnings = append(r.result.Warnings, r.describeLack(chosen, &lack{table, other})+"; it is taken for dropped")
+				return
+			}
+		}
+	}
+}
+
+func (r *resolver) describeLack(c *candidate, l *lack) string {
+	parts := map[sqldump.Omission]string{sqldump.FilteredRows: "some rows (--where) of ", sqldump.AllRows: "the rows of "}
+	return fmt.Sprintf("%s lacks %s%s, which %s has", c.Backup.Name, parts[c.Backup.Omission(l.table)], quoteTable(l.table, &r.result.Names), l.in.Backup.Name)
+}
+
+// A definition is a logged statement that may create or remove a table, or all tables of a database.
+type definition struct {
+	at   Offset
+	name ddl.Name
+}
+
+// isDefinedBetween reports whether the logs explain why a backup lacks a table of another: they remove it before the backup, or create it afterwards.
+func (r *resolver) isDefinedBetween(ctx context.Context, c, other *candidate, table sqldump.TableName) (isDefined, isKnown bool) {
+	concerns := func(d definition) bool {
+		return d.name == ddl.NewName(table.Database, table.Table) || d.name == ddl.NewName(table.Database, "")
+	}
+
+	order, _ := compareOffsets(other.Backup.offset(), c.Backup.offset())
+	if !c.sharesRunWith(other) || order > 0 {
+		isEarlier := order > 0 && c.sharesRunWith(other) || c.Backup.Time.Before(other.Backup.Time)
+		return isEarlier && !r.IgnoresLogs && slices.ContainsFunc(c.readDefinitions(ctx, c.Point), concerns), false
+	}
+
+	if other.followed == nil {
+		other.followed = other.Point
+		if r.IgnoresLogs {
+			other.followed = follow(ctx, other.Backup, other.ownRun(), &Target{}).point()
+		}
+	}
+	isDefined = slices.ContainsFunc(other.readDefinitions(ctx, other.followed), func(d definition) bool {
+		order, _ := compareOffsets(d.at, c.Backup.offset())
+		return order < 0 && concerns(d)
+	})
+	return isDefined, other.followed.Gap == nil
+}
+
+// readDefinitions reads the replay of the candidate's backup, once.
+func (c *candidate) readDefinitions(ctx context.Context, p *Point) []definition {
+	if c.definitions != nil {
+		return c.definitions
+	}
+
+	c.definitions = []definition{}
+	for i, l := range p.Replay.Logs {
+		_, _ = l.walkEvents(ctx, func(e *binlog.Event) { // it was read for the point
+			if e.Type != binlog.QueryType || i == 0 && e.Offset < p.Replay.Start || isRowStatement(e) {
+				return
+			}
+			for _, name := range definedBy(e) {
+				c.definitions = append(c.definitions, definition{Offset{l.Name, e.Offset}, name})
+			}
+		}, func(x transaction) bool { return Offset{l.Name, x.end} != p.End() })
+	}
+	return c.definitions
+}
+
+func definedBy(e *binlog.Event) []ddl.Name {
+	if change := databaseChangeOf(e); change.isDropped {
+		return []ddl.Name{ddl.NewName(change.name, "")}
+	}
+	s, err := rowlog.ParseStatement(&rowlog.Event{Type: e.Type, Flags: e.Flags, Body: e.Body})
+	if err != nil || s.IsBoundary() {
+		return nil
+	}
+
+	parsed := ddl.Parse(string(s.Text), s.Database)
+	isRenamed := parsed.Verb == "RENAME" || parsed.Verb == "ALTER" && len(parsed.Targets) > 1
+	changesNames := isRenamed || parsed.Verb == "CREATE" || parsed.Verb == "DROP"
+	if parsed.IsAboutTables() && !parsed.IsTemporary && changesNames {
+		return parsed.Targets
+	}
+	return nil
+}

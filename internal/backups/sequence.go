@@ -1,0 +1,161 @@
+package backups
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+)
+
+// A Sequence is the binary logs of one server. Every command gets its logs from here: in the order of their writing, each in the
+// copy that reaches furthest, and with the gaps between them.
+type Sequence struct {
+	runs []logRun // a rename, a reset and a restore each begin one
+}
+
+// Sequences sorts logs by the server that has written them.
+func Sequences(ctx context.Context, logs []*Log) (all []*Sequence) {
+	for _, r := range runsOf(ctx, logs) {
+		s := lists.First(all, func(s *Sequence) bool { return r.isRestartOf(ctx, s.lastRun()) })
+		if s == nil {
+			s = &Sequence{}
+			all = append(all, s)
+		}
+		s.runs = append(s.runs, r)
+	}
+	return all
+}
+
+// sequences returns those of all logs that may continue a backup.
+func (f *Folder) sequences(ctx context.Context) []*Sequence {
+	if logs := f.allLogs(ctx); len(logs) != f.sequencedLogs {
+		f.sequenced, f.sequencedLogs = Sequences(ctx, logs), len(logs)
+	}
+	return f.sequenced
+}
+
+// locate returns the sequence of a log and the index of its run. The sequence is nil if the log is.
+func (f *Folder) locate(ctx context.Context, l *Log) (*Sequence, int) {
+	for _, s := range f.sequences(ctx) {
+		if at := slices.IndexFunc(s.runs, func(r logRun) bool { return slices.Contains(r, l) }); at >= 0 {
+			return s, at
+		}
+	}
+	return nil, 0
+}
+
+func (s *Sequence) lastRun() logRun { return s.runs[len(s.runs)-1] }
+
+// First returns any copy of the oldest log.
+func (s *Sequence) First() *Log { return s.runs[0][0] }
+
+// Last returns any copy of the newest log.
+func (s *Sequence) Last() *Log { return s.lastRun().last() }
+
+// Files returns all copies of all logs, in their order.
+func (s *Sequence) Files() []*Log { return slices.Concat(s.runs...) }
+
+// NewestTime returns the time of the last transaction in some logs, zero if there is none.
+func NewestTime(ctx context.Context, logs []*Log) (newest time.Time) {
+	for _, r := range runsOf(ctx, logs) {
+		if last := r.end(ctx).time; last.After(newest) {
+			newest = last
+		}
+	}
+	return newest
+}
+
+// restartAfter returns the gap at the end of a run, nil unless a later one has a transaction.
+func (s *Sequence) restartAfter(ctx context.Context, run int) *Gap {
+	if !slices.ContainsFunc(s.runs[run+1:], func(r logRun) bool { return len(r.written()) > 0 }) {
+		return nil
+	}
+	return s.runs[run].gapBefore(ctx, s.runs[run+1])
+}
+
+// startingWith returns the part of the sequence from a log of one of its runs on.
+func (s *Sequence) startingWith(run int, number int64) *Sequence {
+	first := lists.Where(s.runs[run], func(l *Log) bool { return l.number >= number })
+	return &Sequence{runs: append([]logRun{first}, s.runs[run+1:]...)}
+}
+
+// Since leaves out the first logs, as long as all their events are before a time. It has to read them: the header of the next log has
+// the start of the statement that rotated it (measured with MariaDB 10.11 and MySQL 8.4), and such a statement can outlast several logs.
+// It keeps the last log that was begun before the time, so that a gap after it is reported.
+func (s *Sequence) Since(ctx context.Context, start time.Time) *Sequence {
+	lastRun, lastNumber := s.lastBegunBefore(start)
+	for i, r := range s.runs[:lastRun+1] {
+		for l := range r.from(ctx, 0) {
+			if i == lastRun && l.number >= lastNumber || l.hasEventSince(ctx, start) {
+				return s.startingWith(i, l.number)
+			}
+		}
+	}
+	return s
+}
+
+// lastBegunBefore returns the first log if there is no such one.
+func (s *Sequence) lastBegunBefore(start time.Time) (run int, number int64) {
+	for i, r := range slices.Backward(s.runs) {
+		for _, l := range slices.Backward(r) {
+			if !l.Created.IsZero() && l.Created.Before(start) {
+				return i, l.number
+			}
+		}
+	}
+	return 0, s.First().number
+}
+
+// hasEventSince considers the readable part of a log.
+func (l *Log) hasEventSince(ctx context.Context, start time.Time) (has bool) {
+	see := func(e *binlog.Event) { has = has || int64(e.Time) >= start.Unix() }
+	_, _ = l.walkEvents(ctx, see, func(transaction) bool { return !has })
+	return has
+}
+
+// A SequenceVisitor reads the events of a sequence.
+type SequenceVisitor interface {
+	EventVisitor
+	BeginLog(l *Log)
+	// Gap is called wherever transactions may be missing. isDamage says that the rest of the current log cannot be read.
+	Gap(g *Gap, isDamage bool)
+}
+
+// ReadEvents shows all events and gaps to v. The end of a log that is still being written is no gap.
+func (s *Sequence) ReadEvents(ctx context.Context, v SequenceVisitor) error {
+	for i, r := range s.runs {
+		if i > 0 {
+			v.Gap(s.runs[i-1].gapBefore(ctx, r), false)
+		}
+
+		var previous *Log
+		wasDamaged := false
+		for l := range r.from(ctx, 0) {
+			// The damage of a log is the whole gap, unless the next one is missing too.
+			switch {
+			case previous == nil:
+			case wasDamaged && l.number > previous.number+1:
+				v.Gap(gapFrom(previous.number+1, l), false)
+			case !wasDamaged && l.hasHeader:
+				if g := previous.gapBefore(ctx, l); g != nil {
+					v.Gap(g, false)
+				}
+			}
+
+			v.BeginLog(l)
+			err := l.readEvents(ctx, 0, wholeLog, v)
+			damage, isDamage := errors.AsType[*LogError](err)
+			if isDamage {
+				v.Gap(&Gap{Log: l.Name, Text: damage.Text}, true)
+			} else if err != nil {
+				return fmt.Errorf("%s: %w", l.Path, err)
+			}
+			previous, wasDamaged = l, isDamage
+		}
+	}
+	return nil
+}

@@ -1,0 +1,102 @@
+package backups
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+)
+
+const (
+	// usualPause is the limit without Options.MaxAge. It lets a server rest over a long weekend.
+	usualPause = 100 * time.Hour
+	// maxProbes is the number of runs that the search for the start of a standstill reads.
+	maxProbes = 12
+)
+
+// FindStandstills warns of each series whose position used to advance, and no longer does. The backups of a stopped replica are
+// fresh and whole, but their data is old. An idle server looks the same, so that fails no backup.
+func (f *Folder) FindStandstills(ctx context.Context) {
+	for _, s := range f.Series {
+		p := s.Point
+		if f.Target.IsSet() || p == nil || p.resumesAfterBackup() {
+			continue
+		}
+
+		newest := p.Backup
+		if newest.progress.isUnreadable() {
+			s.Changes.Notes = append(s.Changes.Notes, "the replica's position in "+newest.Name+" cannot be read, so a stopped replica would not be noticed")
+		}
+
+		since, hasAdvanced := f.standsSince(ctx, newest)
+		if newest.Time.Sub(since.Time) <= cmp.Or(f.MaxAge, usualPause) {
+			continue
+		}
+
+		text := fmt.Sprintf("the position has not advanced since %s; %s is still at %s, like %s. ", Clock(since.Time), newest.Name, newest.progress.text, since.Name)
+		text += prose.Either(newest.progress.isOfReplica, "Its server is a replica: check", "If its server is a replica, check") + " SHOW REPLICA STATUS there"
+		if hasAdvanced {
+			accept := ". If nothing was written, add --baseline " + since.earliestTime().UTC().Format(BaselineLayout)
+			s.Changes.Warnings = append(s.Changes.Warnings, text+accept)
+		} else if newest.progress.isOfReplica {
+			s.Changes.Notes = append(s.Changes.Notes, text)
+		}
+	}
+}
+
+// resumesAfterBackup reports whether the logs show that the next write came only after the backup, which therefore lacks nothing.
+func (p *Point) resumesAfterBackup() bool {
+	return p.Replay.Transactions > 0 && !p.Replay.first.Before(p.Backup.Time) && !p.lacksReplicatedWrites()
+}
+
+// standsSince returns the oldest run with the progress of the newest, and whether an older one has another.
+func (f *Folder) standsSince(ctx context.Context, newest *Backup) (since *Backup, hasAdvanced bool) {
+	// With GTIDs, a running replica does not update relay-log.info (MariaDB/server sql/rpl_rli.cc Relay_log_info::stmt_done).
+	isOutdated := newest.Kind == Copy && newest.System() == "galera" && newest.Verdict.IsLive
+	if newest.progress == nil || newest.progress.kind == noProgress || isOutdated {
+		return newest, false
+	}
+
+	since = newest
+	runs := f.earlierRuns(newest)
+	for probe := 0; len(runs) > 0 && probe < maxProbes; probe++ {
+		// A busy server costs only the run before, and one that was always idle also the oldest.
+		at := len(runs) / 2
+		if since == newest {
+			at = 0
+		} else if !hasAdvanced {
+			at = len(runs) - 1
+		}
+
+		switch earlier := f.loadProgress(ctx, runs[at]); {
+		case earlier.kind != newest.progress.kind:
+			runs = slices.Delete(runs, at, at+1)
+		case earlier.text != newest.progress.text:
+			runs, hasAdvanced = runs[:at], true
+		case since == newest && !earlier.isOfReplica && haveOtherRows(newest, runs[at]): // it is written to, as a promoted replica without a log is
+			return newest, false
+		default:
+			since, runs = runs[at], runs[at+1:]
+		}
+	}
+	return since, hasAdvanced
+}
+
+// earlierRuns returns the runs before a backup that may be good, the newest first.
+func (f *Folder) earlierRuns(newest *Backup) []*Backup {
+	all := newest.Series.Backups
+	return lists.Where(all[slices.Index(all, newest)+1:], func(b *Backup) bool {
+		isOtherMember := newest.Kind == Copy && jobOf(newest.Entry) != jobOf(b.Entry)
+		mayBeGood := b.IsGood() || b.Verdict == nil && b.Fault == nil
+		return mayBeGood && !b.Time.IsZero() && f.isAfterBaseline(b) && !isOtherMember
+	})
+}
+
+func haveOtherRows(a, b *Backup) bool {
+	return a.Summary != nil && b.Summary != nil && a.schedule == b.schedule && !maps.Equal(a.Summary.Rows, b.Summary.Rows)
+}

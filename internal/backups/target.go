@@ -1,0 +1,149 @@
+package backups
+
+import (
+	"cmp"
+	"errors"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+)
+
+// A Target is the last moment that a restore includes. The zero value is the newest that the files reach.
+type Target struct {
+	Text string // as it was typed
+
+	time   time.Time
+	seqno  uint64
+	gtid   *binlog.GTID
+	source binlog.SourceGTID // of MySQL; see of
+	series string            // of a log position
+	number int64
+	offset int64
+}
+
+// ParseTarget reads the value of --until; see ParseMoment.
+func ParseTarget(text string, local *time.Location) (Target, error) {
+	t := Target{Text: strings.TrimSpace(text)}
+	if !t.IsSet() {
+		return t, nil
+	}
+	if t.IsEnd() { // every transaction is earlier
+		t.time = time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
+		return t, nil
+	}
+	if day, _ := ParseMoment(text, time.UTC); day.Length > time.Minute { // the next call returns any error
+		return t, errors.New("add the time of day, as in '" + t.Text[:len(time.DateOnly)] + " 23:59:59Z'")
+	}
+
+	m, err := ParseMoment(text, local)
+	if errors.Is(err, ErrNoMoment) {
+		err = errors.New("expected a time ('2026-03-14 09:30:00Z'), a seqno, a GTID (0-1-4711 or UUID:4711), " +
+			"a log position (mysql-bin.000042:1234), or end")
+	}
+	if m.Position.Log != "" {
+		return targetAt(m.Position), err
+	}
+	t.time, t.seqno, t.gtid = m.Time, m.Number, m.GTID
+	t.source = binlog.SourceGTID{UUID: m.UUID, Number: int64(m.Number)}
+	return t, err
+}
+
+func targetAt(end Offset) Target {
+	t := Target{Text: end.String(), offset: end.Bytes}
+	t.series, t.number = binlog.SplitName(end.Log)
+	return t
+}
+
+func parseGTID(text string) (binlog.GTID, bool) {
+	m := gtidSyntax.FindStringSubmatch(text)
+	if m == nil {
+		return binlog.GTID{}, false
+	}
+	domain, domainErr := strconv.ParseUint(m[1], 10, 32)
+	server, serverErr := strconv.ParseUint(m[2], 10, 32)
+	sequence, err := strconv.ParseUint(m[3], 10, 64)
+	return binlog.GTID{Domain: uint32(domain), Server: uint32(server), Sequence: sequence}, errors.Join(domainErr, serverErr, err) == nil
+}
+
+// IsSet reports whether the user chose a target.
+func (t *Target) IsSet() bool { return t.Text != "" }
+
+// IsEnd reports whether the target is the end of the logs. No Point counts as having reached it.
+func (t *Target) IsEnd() bool { return strings.EqualFold(t.Text, "end") }
+
+// IsPosition reports whether the target is a place in a log. Any other includes the transaction that it names.
+func (t *Target) IsPosition() bool { return t.series != "" }
+
+func (t *Target) isIn(l *Log) bool { return l.series == t.series && l.number == t.number }
+
+// of returns what the target means for a backup: UUID:NUMBER is a seqno for Galera, and a GTID for MySQL.
+func (t *Target) of(b *Backup) *Target {
+	if t.source.UUID == "" || b.StatedGTIDs() == "" || b.isOfGalera() {
+		return t
+	}
+	return &Target{Text: t.Text, source: t.source}
+}
+
+// compareBackup orders a backup and the target. ok is false if the backup has no position of the target's kind.
+func (t *Target) compareBackup(b *Backup) (order int, ok bool) {
+	switch t = t.of(b); {
+	case !t.IsSet():
+		return -1, true
+	case !t.time.IsZero() && !b.loggedTime.IsZero():
+		return t.compareTime(b.loggedTime), true
+	case !t.time.IsZero():
+		return t.compareTime(b.Time), b.HasTime
+	case t.seqno > 0:
+		return cmp.Compare(b.Verdict.Seqno, t.seqno), b.Verdict.HasSeqno
+	case t.source.UUID != "":
+		set := parseGTIDSet(b.StatedGTIDs())
+		if own := set[t.source.UUID]; len(own) > 0 {
+			return cmp.Compare(own[len(own)-1].last, t.source.Number), true
+		}
+		return -1, set != nil
+	case t.gtid != nil:
+		for text := range strings.SplitSeq(b.Position.GTIDs, ",") {
+			if g, ok := parseGTID(text); ok && g.Domain == t.gtid.Domain {
+				if g.Server != t.gtid.Server && g.Sequence == t.gtid.Sequence { // see compareTransaction
+					return -1, true
+				}
+				return cmp.Compare(g.Sequence, t.gtid.Sequence), true
+			}
+		}
+		return 0, false
+	}
+	series, number := binlog.SplitName(b.Position.File)
+	return t.comparePosition(number, b.Position.Offset), series == t.series && !b.placement.missesTarget
+}
+
+// compareTransaction orders a transaction and the target. ok is false if it cannot be placed.
+func (t *Target) compareTransaction(l *Log, x transaction) (order int, ok bool) {
+	switch {
+	case !t.IsSet():
+		return -1, true
+	case !t.time.IsZero():
+		return t.compareTime(x.time), true
+	case t.seqno > 0:
+		return cmp.Compare(x.xid, t.seqno), x.xid > 0
+	case t.source.UUID != "":
+		return cmp.Compare(x.source.Number, t.source.Number), x.source.UUID == t.source.UUID
+	case t.gtid != nil: // a local statement on a replica takes a number that its source uses later
+		isComparable := x.gtid.Server == t.gtid.Server || x.gtid.Sequence < t.gtid.Sequence
+		return cmp.Compare(x.gtid.Sequence, t.gtid.Sequence), x.hasGTID && x.gtid.Domain == t.gtid.Domain && isComparable
+	}
+	return t.comparePosition(l.number, x.end), true
+}
+
+// compareTime never returns 0, because more may have happened in the same second.
+func (t *Target) compareTime(when time.Time) int {
+	if when.After(t.time) {
+		return 1
+	}
+	return -1
+}
+
+func (t *Target) comparePosition(number, offset int64) int {
+	return cmp.Or(cmp.Compare(number, t.number), cmp.Compare(offset, t.offset))
+}

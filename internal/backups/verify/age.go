@@ -1,0 +1,171 @@
+package verify
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/report"
+)
+
+const day = 24 * time.Hour
+
+// longestPause is how old a backup without a rhythm may be under any --max-age. It lets a weekly job be a day late.
+const longestPause = 8 * day
+
+var periods = map[string]time.Duration{"weekly": 7 * day, "monthly": 31 * day, "yearly": 366 * day}
+
+// An ageLimit is a flag, and the time of a series to which it applies.
+type ageLimit struct {
+	flag    string
+	subject string
+	limit   time.Duration
+	timeOf  func(report.Series) (newest time.Time, ok bool)
+}
+
+// RequireAge fails the result unless the newest restorable point of each series is at most that old.
+func (r *Result) RequireAge(limit time.Duration, now time.Time) {
+	r.require(ageLimit{flag: "--max-age", subject: "restorable point", limit: limit, timeOf: newestTime}, now)
+}
+
+// RequireBackupAge is RequireAge for the newest good backup itself, without the logs that continue it.
+func (r *Result) RequireBackupAge(limit time.Duration, now time.Time) {
+	r.require(ageLimit{flag: "--max-backup-age", subject: "usable backup", limit: limit, timeOf: r.backupTime}, now)
+}
+
+// backupTime is newestTime without the logs.
+func (r *Result) backupTime(s report.Series) (made time.Time, ok bool) {
+	if s.Newest == nil || !s.Encrypted.IsZero() {
+		return s.Encrypted, !s.Encrypted.IsZero()
+	}
+	b := lists.First(r.entriesOf(s.Name), func(b report.Backup) bool { return b.Name == s.Newest.Backup })
+	return b.Time, true
+}
+
+// entriesOf returns the backups of a series. A hosting server has thousands of series, so they are sorted only once.
+func (r *Result) entriesOf(series string) []report.Backup {
+	if r.entries == nil {
+		r.entries = map[string][]report.Backup{}
+		for _, b := range r.Backups.Entries {
+			r.entries[b.Series] = append(r.entries[b.Series], b)
+		}
+	}
+	return r.entries[series]
+}
+
+// isRenewed reports whether a series has to be recent. Otherwise others have its databases, and those have to be.
+func (r *Result) isRenewed(s report.Series) bool {
+	hasJob := slices.ContainsFunc(r.Backups.Series, func(other report.Series) bool { return !other.IsManual && other.Newest != nil })
+	return s.Successor == "" && (!s.IsManual || !hasJob)
+}
+
+// require applies a limit. While the job that writes a series is current, a weekly or monthly extra has its period in addition.
+func (r *Result) require(a ageLimit, now time.Time) {
+	defer r.settle()
+	if r.Backups == nil || r.Backups.Newest == nil && len(r.encryptedSeries()) == 0 {
+		if len(r.withVerdict(report.BackupUnchecked)) == 0 { // else there may be one
+			r.Unmet = append(r.Unmet, a.flag+": there is no "+a.subject)
+		}
+		return
+	}
+
+	all := r.Backups.Series
+	current := lists.Where(all, func(s report.Series) bool {
+		newest, ok := a.timeOf(s)
+		return ok && a.whyTooOld(s, newest, a.limit, now) == ""
+	})
+
+	for i := range all {
+		s := &all[i]
+		newest, ok := a.timeOf(*s)
+		if !ok || !r.isRenewed(*s) || r.isTooOld[s.Name] { // without a time, its backups have failed already, or are dumps of the schema
+			continue
+		}
+
+		allowed := a.limit
+		if slices.ContainsFunc(current, func(other report.Series) bool { return other.Period != s.Period }) {
+			allowed += periods[s.Period]
+		}
+
+		// Nothing in the files tells a job that was ended from one that has died, so no time ends this failure.
+		text := a.whyTooOld(*s, newest, allowed, now)
+		if text == "" || r.hasUncheckedSince(s, now.Add(-allowed)) {
+			continue
+		}
+		s.Verdict = report.BackupBad
+		s.Reason = cmp.Or(s.Reason, text)
+		r.Unmet = append(r.Unmet, prose.If(len(all) > 1, "%s: ", s.Name)+text+prose.If(len(current) > 0, "; if that job has ended, use --exclude"))
+
+		if r.isTooOld == nil {
+			r.isTooOld = map[string]bool{}
+		}
+		r.isTooOld[s.Name] = true
+	}
+}
+
+// WarnOfOverdueJobs follows RequireAge with the same limit. Logs keep a restorable point recent after the job that makes the backups has died.
+func (r *Result) WarnOfOverdueJobs(limit time.Duration, now time.Time) {
+	if r.Backups == nil {
+		return
+	}
+
+	for i := range r.Backups.Series {
+		s := &r.Backups.Series[i]
+		made, ok := r.backupTime(*s)
+		isDated := ok && !made.IsZero()
+		if !isDated || !r.isRenewed(*s) || r.isTooOld[s.Name] {
+			continue
+		}
+
+		schedule := backups.NewSchedule(lists.Map(r.entriesOf(s.Name), func(b report.Backup) time.Time { return b.Time }))
+		rhythm := schedule.Rhythm()
+
+		isOverdue := now.Sub(made) > max(limit, longestPause, periods[s.Period]+day)
+		if rhythm > 0 {
+			isOverdue = schedule.IsOverdue(made, now) && len(r.Backups.Running) == 0
+		}
+		if !isOverdue || r.hasUncheckedSince(s, made) {
+			continue
+		}
+
+		text := prose.If(len(r.Backups.Series) > 1, "%s: ", s.Name) + "the newest usable backup is " + age(now.Sub(made)) + " old" +
+			prose.If(rhythm > 0, ", but its job ran every %s", age(rhythm)) + "; check that job, or set the limit with --max-backup-age"
+		s.Warning = text + prose.If(s.Warning != "", "; %s", s.Warning)
+	}
+}
+
+// hasUncheckedSince reports whether a recent backup of a series could not be checked, so that its age is unknown.
+func (r *Result) hasUncheckedSince(s *report.Series, since time.Time) bool {
+	unchecked := lists.Where(r.withVerdict(report.BackupUnchecked), func(n Node) bool { return !n.IsSealed })
+	return slices.ContainsFunc(r.entriesOf(s.Name), func(b report.Backup) bool {
+		return b.Time.After(since) && slices.ContainsFunc(unchecked, func(n Node) bool { return n.Name == b.Name })
+	})
+}
+
+func (a ageLimit) whyTooOld(s report.Series, made time.Time, limit time.Duration, now time.Time) string {
+	subject := "the newest " + prose.Either(s.Encrypted.IsZero(), a.subject, "encrypted backup")
+	switch {
+	case made.IsZero():
+		return a.flag + ": the newest usable backup does not state when it was made"
+	case made.Sub(now) > backups.MaxZoneError:
+		return subject + " is dated " + backups.Clock(made) + ", in the future, so its age is unknown"
+	case now.Sub(made) > limit:
+		return fmt.Sprintf("%s is %s old, and %s allows %s", subject, age(now.Sub(made)), a.flag, age(limit))
+	}
+	return ""
+}
+
+func age(d time.Duration) string {
+	switch {
+	case d < time.Minute:
+		return d.Round(time.Second).String()
+	case d >= 3*day:
+		return fmt.Sprintf("%dd", d/day) + prose.If(d%day >= time.Hour, "%dh", d%day/time.Hour)
+	}
+	minutes := int64(d / time.Minute)
+	return prose.If(minutes >= 60, "%dh", minutes/60) + prose.If(minutes%60 > 0, "%dm", minutes%60)
+}

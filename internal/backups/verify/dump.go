@@ -1,0 +1,118 @@
+package verify
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
+)
+
+func (e *examination) examineDump() {
+	s := e.Summary
+	e.node.Position = cmp.Or(e.Describe(), "-")
+	e.node.How = prose.Either(e.IsDir || len(s.Omissions) > 0, "an SQL dump", "a complete SQL dump") + prose.If(e.HasTime, " of %s", backups.Clock(e.Time)) +
+		", with " + prose.Count(s.Application.Tables, "table") + " and " + prose.Count(s.Application.Rows, "row")
+	switch {
+	case e.Fault != nil:
+		e.addDefect(fileIsReadable, e.Fault, path.Base(e.Path))
+		return
+	case !e.IsDir && s.Program == "":
+		e.examineUnknownProgram()
+	case !e.IsDir:
+		e.examineStatements()
+	case e.Layout == backups.TabFiles:
+		e.show(fileIsReadable, "each table has its definition, and a file that ends with a whole row", path.Base(e.Path))
+		e.assumeSuccess("--tab marks the end of neither the rows nor the run")
+	case s.IsComplete:
+		e.show(fileIsReadable, "each file of the dump ends with a whole statement", path.Base(e.Path))
+		e.assumeSuccess("mydumper writes its end time after an error too")
+		e.addCaveat("myloader restores it into a running server; analyze prints the commands, and plan writes no script")
+		if e.Layout != backups.CountedMydumperFiles {
+			e.addCaveat("this release of mydumper states no numbers of rows, so a deleted file with rows goes unnoticed")
+			if len(e.EmptyFiles) > 0 {
+				e.addCaveat("empty files are taken for those of --build-empty-files: " + shortList(e.EmptyFiles))
+			}
+		}
+	default:
+		e.contradict(runFinished, "the dump did not finish: metadata, which mydumper completes last, is missing or has no end time", "metadata")
+	}
+	if skipped := s.Application.Tables - s.Application.Dumped; e.IsSchemaOnly() {
+		e.addCaveat("the dump has only definitions, so it is no restorable point")
+	} else if skipped > 0 && !e.IsDir {
+		e.addCaveat("the dump has only the definition of " + prose.Count(skipped, "table"))
+	}
+	if n := e.FilteredTables(); n > 0 {
+		e.addCaveat("the dump is not complete: --where has selected the rows of " + prose.Count(n, "table"))
+	}
+	if s.HasSeveralPositions {
+		e.addCaveat(backups.SeveralPositions)
+	}
+	if s.LossyCharset != "" {
+		e.addCaveat("the dump's character set " + s.LossyCharset + " cannot hold all characters of its tables, and rows have question marks; " +
+			"dump with --default-character-set=utf8mb4")
+	}
+	if !e.HasTime && len(s.Times) > 1 {
+		e.addCaveat("the dump states its time in a translated or ambiguous form, so the latest meaning that fits its file is taken")
+	} else if !e.HasTime {
+		e.addCaveat("the dump states no time, so its age is that of its name or file, which a copy may have renewed")
+	}
+}
+
+func (e *examination) addCaveat(text string) { e.node.Caveats = append(e.node.Caveats, text) }
+
+// assumeSuccess is for a run whose files look the same after a failure.
+func (e *examination) assumeSuccess(reason string) {
+	e.premises = append(e.premises, runFinished.Of("").Standing("the job ended with exit status 0; "+reason))
+	e.node.How += ", if its job ended without an error"
+	e.addCaveat(reason + ", so only the exit status of the job shows that no rows are missing")
+}
+
+// examineUnknownProgram accuses only what no program writes: the text may be the SQL of another server.
+func (e *examination) examineUnknownProgram() {
+	s := e.Summary
+	isEmpty := s.Application.Tables+s.System.Tables == 0 && len(s.Rows) == 0
+	switch {
+	case s.IsComplete && s.Flaw.Kind == "":
+		e.examineStatements()
+	case isEmpty && s.Flaw.Kind != "":
+		e.contradict(fileIsReadable, fmt.Sprintf("it holds no backup: it has no table, and line %d %s", s.Flaw.Line, s.Flaw.Kind), path.Base(e.Path))
+	case s.IsTruncated && s.Flaw.Line >= s.Lines:
+		e.contradict(fileIsReadable, fmt.Sprintf("the SQL dump is incomplete: it ends inside a statement, in line %d", s.Lines), path.Base(e.Path))
+	case s.Flaw.Kind != "":
+		e.leaveOpen(fileIsReadable, fmt.Sprintf("line %d was not understood as a dump of MariaDB or MySQL; if it is none, use --exclude", s.Flaw.Line))
+	default:
+		e.leaveOpen(runFinished, "the SQL dump may be incomplete: it consists of whole statements, but its program is not known, nor is its closing line")
+	}
+}
+
+func (e *examination) examineStatements() {
+	s := e.Summary
+	file := path.Base(e.Path)
+	switch {
+	case s.IsUTF16:
+		e.contradict(fileIsReadable, "the SQL dump is in UTF-16, which the client refuses; write it with --result-file", file)
+	case s.Flaw.Kind != "":
+		e.contradict(fileIsReadable, fmt.Sprintf("the SQL dump is damaged or incomplete: line %d %s", s.Flaw.Line, s.Flaw.Kind), file)
+	case s.IsComplete, s.LacksEndMark:
+		e.show(fileIsReadable, "the dump consists of whole statements", file)
+	}
+	switch {
+	case s.IsComplete:
+		e.show(runFinished, "the dump has its closing line", file)
+	case !s.LacksEndMark || s.Application.Tables+s.System.Tables == 0:
+		closing := prose.Either(s.Program == sqldump.Mysqldump, `its closing line ("Dump completed")`, "the closing line of "+string(s.Program))
+		e.contradict(runFinished, fmt.Sprintf("the SQL dump is incomplete: it ends in line %d, without %s", s.Lines, closing), file)
+	case s.Program == sqldump.Mysqldump:
+		e.leaveOpen(runFinished, "the SQL dump may be incomplete: with --compact, nothing marks its end; dump without that option")
+	default:
+		e.leaveOpen(runFinished, "the SQL dump may be incomplete: in this release of "+string(s.Program)+", or with these options, nothing marks its end")
+	}
+	if s.UndefinedLine > 0 {
+		text := fmt.Sprintf("line %d of the SQL dump has rows of a table that it does not create, as with --no-create-info", s.UndefinedLine)
+		e.contradict(analyze.DataPresent, text, file)
+	}
+}

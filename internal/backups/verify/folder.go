@@ -1,0 +1,175 @@
+package verify
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/report"
+)
+
+// Result returns the verdicts on the backups that were verified, and on the entries that hold none. It is nil if there is nothing to say.
+func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Result {
+	f := v.folder
+	r := &Result{IsDeep: v.Options.Deep}
+	family := f.Family()
+	hasAccounts := slices.ContainsFunc(f.Backups, func(b *backups.Backup) bool { return b.IsGood() && (b.Summary == nil || b.Summary.HasUsers) })
+	for _, b := range slices.Concat(f.NewestFirst(), f.Absent) {
+		if b.Fault != nil && !b.HasDataFiles() {
+			v.Verify(ctx, b)
+		}
+		n, isVerified := v.nodes[b]
+		n.System = cmp.Or(n.System, family)
+		if p := f.Point; p != nil && p.Backup == b && p.Replay.Transactions > 0 {
+			n.RollForward = &RollForward{
+				Last: p.Replay.Seqno, Transactions: p.Replay.Transactions, Complete: p.Gap == nil,
+				Text: fmt.Sprintf("can be rolled forward to %s with %s from archived binary logs", p.Position(), prose.Count(p.Replay.Transactions, "transaction")),
+			}
+		}
+		if b.Kind == backups.Dump && !hasAccounts {
+			n.Caveats = append(n.Caveats, "the dump lacks the database mysql, so it is not of the whole server")
+		}
+		isNewest := f.Point != nil && f.Point.Backup == b
+		if isNewest && b.Kind == backups.Dump && b.IsOfWholeServer() && b.Summary.LacksRoutines {
+			n.Caveats = append(n.Caveats, "the dump was made without --routines, so it lacks any stored procedures and functions")
+		}
+		if isVerified && !f.IsSuperseded(b) {
+			n.Basis = b.Verdict.Basis // its series may have refuted it since
+			n.Verdict = b.Outcome()
+			n.Restorable = b.IsGood()
+			n.IsSealed = b.IsSealed() && b.Series != nil
+			n.How = cmp.Or(b.Verdict.Reason, n.How)
+			r.Nodes = append(r.Nodes, n)
+		}
+	}
+	if chosen.Refusal != nil && f.Target.IsSet() {
+		r.Unmet = append(r.Unmet, chosen.Refusal.Reason)
+	} else if text := f.UnmetTarget(); text != "" {
+		r.Unmet = append(r.Unmet, text)
+	}
+	for _, s := range f.Series {
+		r.Unmet = append(r.Unmet, s.Changes.Losses...)
+		for _, name := range s.Changes.Names.List {
+			v.names.Add(name.Kind, name.Text)
+		}
+	}
+	r.Unmet = append(r.Unmet, f.ChecksumFaults()...)
+	if len(f.Backups) > 0 {
+		r.Notes = append(seriesNotes(f), otherProducts(f)...)
+		r.Backups = describeFolder(ctx, f)
+		v.describeSource(ctx, r.Backups.Newest, chosen)
+		r.Backups.Names = v.names.List
+	} else if len(r.Nodes) == 0 {
+		return nil
+	}
+	return r
+}
+
+// describeSource completes the newest point, which may be nil.
+func (v *Verifier) describeSource(ctx context.Context, newest *report.RestorePoint, chosen backups.Resolution) {
+	if newest == nil || v.folder.Point.Backup.System() != "galera" {
+		return
+	}
+
+	source, names := v.folder.Point.Provenance(ctx)
+	newest.Source = source
+	if chosen.Refusal != nil {
+		newest.Undecided = chosen.Refusal.Reason
+	}
+	for _, name := range slices.Concat(names, chosen.Names.List) {
+		v.names.Add(name.Kind, name.Text)
+	}
+}
+
+// seriesNotes says whose logs continue the backups, which logs do not, and which changes are no warning.
+func seriesNotes(f *backups.Folder) (notes []report.Note) {
+	for _, s := range lists.Where(f.Series, func(s *backups.Series) bool { return s.Point != nil }) {
+		for _, text := range append([]string{s.Point.Junction()}, s.Changes.Notes...) {
+			if text != "" {
+				notes = append(notes, report.Note{Severity: analyze.Info, Path: f.List.Paths[s.Point.Backup.Argument].Path, Text: text})
+			}
+		}
+	}
+
+	for _, u := range lists.Where(f.Unused, func(u backups.UnusedLogs) bool { return !u.IsWarning }) {
+		notes = append(notes, report.Note{Severity: analyze.Info, Path: u.Directory, Text: u.Text})
+	}
+	return notes
+}
+
+// otherProducts has a note for each other product whose dumps lie among the backups, and for each repository.
+func otherProducts(f *backups.Folder) (notes []report.Note) {
+	dumps := map[string][]*pathlist.Entry{}
+	for _, e := range lists.Where(f.Ignored, func(e *pathlist.Entry) bool { return e.OtherProduct != "" }) {
+		dumps[e.OtherProduct] = append(dumps[e.OtherProduct], e)
+	}
+
+	for _, product := range slices.Sorted(maps.Keys(dumps)) {
+		all := dumps[product]
+		text := "a dump of " + product + prose.If(len(all) > 1, " (one of %d)", len(all)) + ", which lastwrite cannot check"
+		notes = append(notes, report.Note{Severity: analyze.Info, Path: all[len(all)-1].Path, Text: text})
+	}
+
+	for _, e := range lists.Where(f.Ignored, func(e *pathlist.Entry) bool { return e.IsRepository }) {
+		notes = append(notes, report.Note{Severity: analyze.Info, Path: e.Path, Text: e.Defect.Text})
+	}
+	return notes
+}
+
+func describeFolder(ctx context.Context, f *backups.Folder) *report.Backups {
+	others := lists.Where(f.Ignored, func(e *pathlist.Entry) bool { return !e.MayBeUnrelated() })
+	d := &report.Backups{Ignored: lists.Map(others, f.RelativePath), Running: lists.Map(f.Running, f.RelativePath)}
+	d.Series = lists.Map(f.Series, func(s *backups.Series) report.Series { return describeSeries(f, s) })
+	d.Entries = lists.Map(f.NewestFirst(), describeBackup)
+	for _, s := range f.Stretches(ctx) {
+		logs := report.LogRange{First: s.First.Name, Last: s.Last.Name, Count: s.Count, From: s.First.Created, To: s.Last.Created}
+		if p := f.Point; p != nil && p.Replay.Transactions > 0 && s.Has(p.Replay.Logs[len(p.Replay.Logs)-1]) && p.Replay.Time.After(logs.To) {
+			logs.To = p.Replay.Time
+		}
+		d.Logs = append(d.Logs, logs)
+		if g := s.Gap; g != nil {
+			d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: g.Text, From: logs.To, To: g.Resumes})
+		}
+	}
+	d.Newest = describePoint(f.Point)
+	for _, s := range f.Series {
+		if p := s.Point; p != nil && p.Gap != nil {
+			g := p.Gap
+			text := g.Text + prose.If(p != f.Point, ", after %s", p.Backup.Name)
+			d.Gaps = slices.DeleteFunc(d.Gaps, func(other report.LogGap) bool { return other.Log == g.Log && !other.IsFault })
+			d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: text, From: p.Time(), To: g.Resumes, EndsReplay: p == f.Point, IsFault: !g.IsEncrypted})
+		}
+	}
+	return report.Complete(d)
+}
+
+func describeBackup(b *backups.Backup) report.Backup {
+	d := report.Backup{Name: b.Name, Path: b.Path, Kind: string(b.Kind), Time: b.Time, Server: b.Server, Position: b.Describe(), Verdict: b.Outcome()}
+	d.Series = b.Series.Name
+	d.Size = b.StoredSize
+	d.IsIncomplete = b.Series.Changes.Incomplete == b
+	if s := b.Summary; s != nil {
+		d.Tables = s.Application.Tables
+		d.Rows = s.Application.Rows
+	}
+	if b.Parent != nil {
+		d.Parent = b.Parent.Name
+	}
+	if b.Verdict != nil {
+		d.History = b.Verdict.History
+		d.Reason = b.Verdict.Reason
+	}
+	return d
+}
+
+// IsFolder reports whether there is more to show than one backup.
+func (r *Result) IsFolder() bool {
+	return r.Backups != nil && len(r.Backups.Entries)+len(r.Backups.Logs) > 1
+}

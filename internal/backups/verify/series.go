@@ -1,0 +1,97 @@
+package verify
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/report"
+)
+
+func describeSeries(f *backups.Folder, s *backups.Series) report.Series {
+	d := report.Series{Name: s.Name, Verdict: report.BackupGood, Newest: describePoint(s.Point), Period: s.Period(), IsManual: s.IsExtra()}
+	if s.Successor != nil {
+		d.Successor = s.Successor.Name
+	}
+	d.Warning = strings.Join(s.Changes.Warnings, "; ")
+	for _, outcome := range []string{report.BackupUnchecked, report.BackupBad} {
+		if b := lists.First(s.Backups, func(b *backups.Backup) bool { return b.Verdict != nil && b.Outcome() == outcome && !f.IsSuperseded(b) }); b != nil {
+			d.Verdict = outcome
+			d.Reason = b.Name + ": " + b.Verdict.Reason
+		}
+	}
+	if p := s.Point; p != nil {
+		for _, b := range p.Backup.Chain() {
+			d.Size += b.StoredSize
+		}
+		if summary := p.Backup.Summary; summary != nil && len(summary.DatabaseNames) == 1 {
+			d.Database = summary.DatabaseNames[0]
+		}
+		if p.Gap != nil && !p.Gap.IsEncrypted {
+			d.Verdict = report.BackupBad
+			d.Reason = cmp.Or(d.Reason, p.Gap.Text)
+		}
+	}
+	if b := s.Sealed(); b != nil {
+		d.Encrypted = b.Time
+		d.Size = b.StoredSize
+	}
+	if len(s.Changes.Losses) > 0 {
+		d.Verdict = report.BackupBad
+		d.Reason = s.Changes.Losses[0]
+	}
+	return d
+}
+
+// newestTime returns the time by which the age of a series is measured. ok is false if it has no point and no encrypted file.
+func newestTime(s report.Series) (newest time.Time, ok bool) {
+	if s.Newest == nil || s.Encrypted.After(s.Newest.Time) {
+		return s.Encrypted, !s.Encrypted.IsZero()
+	}
+	return s.Newest.Time, true
+}
+
+// AllowEncrypted lets the backups pass of which only the age and the size can be seen. They stay listed, without a verdict.
+func (r *Result) AllowEncrypted() {
+	defer r.settle()
+	r.Nodes = slices.DeleteFunc(r.Nodes, func(n Node) bool { return n.IsSealed })
+	if r.Backups == nil {
+		return
+	}
+	r.AllowsEncrypted = true
+	for i := range r.Backups.Series {
+		s := &r.Backups.Series[i]
+		isOpen := func(b report.Backup) bool {
+			return b.Series == s.Name && slices.ContainsFunc(r.Nodes, func(n Node) bool { return n.Name == b.Name && !n.Restorable })
+		}
+		if s.Verdict == report.BackupUnchecked && !slices.ContainsFunc(r.Backups.Entries, isOpen) {
+			s.Verdict = report.BackupGood
+			s.Reason = ""
+		}
+	}
+}
+
+// encryptedSeries returns the names of the series whose newest backup is encrypted.
+func (r *Result) encryptedSeries() []string {
+	if r.Backups == nil {
+		return nil
+	}
+	return lists.Map(lists.Where(r.Backups.Series, func(s report.Series) bool { return !s.Encrypted.IsZero() }), func(s report.Series) string { return s.Name })
+}
+
+func describePoint(p *backups.Point) *report.RestorePoint {
+	if p == nil {
+		return nil
+	}
+	end := cmp.Or(p.Replay.End, p.Backup.Position)
+	if p.Replay.Transactions == 0 {
+		end.GTIDs = cmp.Or(end.GTIDs, p.Backup.StatedGTIDs())
+	}
+	return &report.RestorePoint{
+		Time: p.Time(), Position: p.Position(), Backup: p.Backup.Name, Needs: p.Needs(), Transactions: p.Replay.Transactions,
+		LogFile: end.File, LogOffset: end.Offset, GTIDs: end.GTIDs, Caveat: p.Caveat(),
+	}
+}

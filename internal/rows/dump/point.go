@@ -1,0 +1,246 @@
+package dump
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
+	"github.com/lastwrite/lastwrite/internal/rows/replay"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
+	"github.com/lastwrite/lastwrite/parse/mysql/tabledef"
+)
+
+// stagedFile is the only SQL file of tables that are built together.
+const stagedFile = "tables"
+
+// Backup describes a source that has all tables of its input, for pointintime.Trace.
+func (s *Source) Backup() *pointintime.Backup {
+	b := &pointintime.Backup{Name: s.Header.Node, CollationOf: s.collationOf, IsComplete: s.hasEntireServer}
+	for _, e := range s.Tables {
+		t := e.describe()
+		b.Tables = append(b.Tables, t)
+		b.IsComplete = b.IsComplete && t.Statements != nil
+	}
+	for _, o := range s.objects {
+		if o.described != nil {
+			b.Objects = append(b.Objects, o.described)
+			b.IsComplete = b.IsComplete && o.Skipped == ""
+		}
+	}
+	b.HasTriggers = b.IsComplete || s.isSQLDump
+	return b
+}
+
+// A Staged is the tables of a job as of a point, or for another database.
+type Staged struct {
+	Job
+	Plan *pointintime.Plan
+	pointintime.Destination
+	LeftOut []string // sentences about the logs after the point
+	Purpose string   // the title of an undo
+	HasGaps bool     // the logs lack a part of its selection
+}
+
+// An InexactError says that rows of the backup have turned out to be lost or in doubt.
+type InexactError struct{ Lines []string }
+
+func (e *InexactError) Error() string { return strings.Join(e.Lines, "\n") }
+
+// WriteFiles writes one file into dir.
+func (j Staged) WriteFiles(ctx context.Context, dir string) (*Summary, error) {
+	f, err := j.create(dir, stagedFile)
+	if err != nil {
+		return nil, err
+	}
+	summary, err := j.WriteStream(ctx, f)
+	return summary, cmp.Or(err, f.Sync(), f.Close())
+}
+
+// WriteStream writes the tables, and then the other objects.
+func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) {
+	base := j.Header.Title
+	source := *j.Source
+	source.Header.Notes = nil // they are about the state of the backup, and about what was not asked for
+	point := j.Plan.Point.String() + prose.If(!j.Plan.Time.IsZero(), " (%s)", backups.Clock(j.Plan.Time))
+	if j.Plan.IsUndo() {
+		source.Header.Notes = []string{j.Purpose + ". Load it once, as an account with all privileges. It changes the live tables in one transaction, at its end."}
+	} else if j.Plan.Point.Log != "" {
+		source.Header.Title += ", continued to " + point
+	}
+	j.Source = &source
+	entries := map[pointintime.Name]Entry{}
+	for _, e := range j.Tables {
+		entries[pointintime.Name{Database: e.Database, Object: e.Table}] = e
+	}
+	out := j.begin(w)
+	summary := j.newSummary()
+	summary.Header.Notes = nil
+	load := func(origin pointintime.Name, part pointintime.Part, relocate func(string) string) error {
+		out.relocate = relocate
+		out.omitsRows = part != pointintime.Contents
+		return j.load(ctx, out, entries[origin], part, summary)
+	}
+	counts, err := j.Plan.Write(ctx, out.Writer, j.Destination, pointintime.Source{Load: load, Check: j.CheckInput})
+	if err != nil {
+		_ = out.script.Abort("the dump is incomplete") // a failed write leaves the output failing too
+		return nil, &UnfinishedError{err, "the output is incomplete: its load fails, and restores no table"}
+	}
+	if err := j.writeUnreplayed(ctx, out, entries, summary); err != nil {
+		return nil, out.abort(err)
+	}
+	summary.Retry = counts.Retry
+	summary.hasUnreadFiles, summary.hasGaps = j.HasUnreadFiles(), j.HasGaps
+	out.objects(j.laterObjects(summary))
+	out.sql("%s", pointintime.EndOfLoad)
+	var rows int64
+	for _, o := range summary.Tables {
+		rows += o.Rows
+	}
+	all := append(j.Plan.Tables(), lists.Map(j.Plan.Unreplayed(), func(t pointintime.UnreplayedTable) pointintime.Name { return t.Name })...)
+	names := prose.JoinFirst(lists.Map(all, func(n pointintime.Name) string { return strings.TrimPrefix(n.String(), ".") }), 3)
+	summary.verdict = fmt.Sprintf("Dumped %s%s: %s of %s.", names, prose.If(j.Into != "", " for the database %s", j.Into), prose.Count(rows, "row"), base)
+	if j.Plan.Point.Log != "" {
+		changes := prose.Count(counts.Rows, "row change") + prose.If(counts.Statements > 0, ", %s", prose.Count(counts.Statements, "statement")) +
+			" and " + prose.Count(counts.SchemaChanges, "schema change")
+		summary.verdict += " Then " + changes + ", up to " + point + "."
+	}
+	summary.Header.Notes = append(summary.Header.Notes, j.notes(counts)...)
+	if encoded := counts.LongestEvent/3*4 + 1<<16; encoded >= defaultPacketLimit {
+		summary.Header.Notes = append(summary.Header.Notes, fmt.Sprintf("To load it, client and server need a max_allowed_packet of %dM.", encoded>>20+2))
+	}
+	return summary, j.end(out, summary)
+}
+
+// writeUnreplayed writes the tables of other engines as a dump without a point does.
+func (j Staged) writeUnreplayed(ctx context.Context, out *output, entries map[pointintime.Name]Entry, summary *Summary) error {
+	unreplayed := j.Plan.Unreplayed()
+	if len(unreplayed) == 0 {
+		return nil
+	}
+
+	out.relocate, out.omitsRows, out.into = nil, false, j.Into
+	plain, source := j.Job, *j.Source
+	source.Tables = lists.Map(unreplayed, func(t pointintime.UnreplayedTable) Entry { return entries[t.Name] })
+	plain.Source = &source
+	written, err := plain.each(ctx, func(_ Entry, _ *Outcome, write func(*output) error) error { return write(out) })
+	if err != nil {
+		return err
+	}
+
+	for i, o := range written.Tables {
+		if unreplayed[i].IsWritten {
+			o.Warnings = append(o.Warnings, "the logs have changes of it that are not replayed, because it is no table of InnoDB; it is as the backup has it")
+		}
+		if o.isCreated && o.Skipped != "" && j.Into != "" { // the steps would overwrite the files of the live table
+			o.Skipped = "it is no table of InnoDB, so it is created empty"
+		}
+		summary.Tables = append(summary.Tables, o)
+	}
+	if j.Into == "" {
+		summary.Steps = written.Steps
+	}
+	summary.InputError = written.InputError
+	return nil
+}
+
+// notes says what a load does besides restoring the tables, and what it does not.
+func (j Staged) notes(result *pointintime.Result) (notes []string) {
+	const shown = 5
+	add := func(applies bool, format string, args ...any) {
+		if applies {
+			notes = append(notes, fmt.Sprintf(format, args...))
+		}
+	}
+	join := func(names []pointintime.Name) string {
+		return prose.JoinFirst(lists.Map(names, pointintime.Name.String), shown)
+	}
+	add(len(result.Auxiliary) > 0, "To replay statements and cascades, the load also builds and drops a copy of %s. Their rows are in the counts.",
+		join(result.Auxiliary))
+	add(len(j.Plan.Foreign) > 0, "Statements ran in %s, which the backup does not have. "+
+		"The result is exact unless a trigger, view or routine there writes to these tables.", prose.JoinFirst(j.Plan.Foreign, shown))
+	add(result.StopsFilteredReplicas != "", "A replica that filters by database stops at this load, because %s. "+
+		"If there is one, load this on each server with --init-command='SET sql_log_bin = 0'.", result.StopsFilteredReplicas)
+	add(result.InSystemZone > 0, "The logs do not name the system time zone that %s used. So the load stops%s until you add %s, with a name or an offset such as +02:00.",
+		prose.Count(result.InSystemZone, "statement"), prose.If(j.Plan.Origin.IsKnown(), " on another server than the source,"), replay.TimeZoneOption)
+	rounded := j.Plan.Rounded()
+	add(len(rounded) > 0, "An SQL dump rounds the FLOAT values of %s to six digits. Restored values may be rounded, and a replayed statement that tests one "+
+		"may match other rows.%s A physical backup is exact.", join(rounded), prose.If(j.Replaces || j.Plan.IsUndo(), " A live value within that rounding stays."))
+	notes = append(notes, j.LeftOut...)
+
+	add(j.Replaces, "%s", j.Plan.Origin.Describe())
+	add(j.Replaces, "The load saves the present rows in %s. It removes the rows that were inserted after the point, and prints how many; "+
+		"lastwrite undo keeps them.", join(result.Saved))
+	add(j.Replaces && len(j.Plan.Children()) > 0, "It stops if a row of %s would lose its parent.", join(j.Plan.Children()))
+	if triggers := j.Plan.Triggers(); len(triggers) > 0 && (j.Replaces || j.Plan.IsUndo()) {
+		written := j.Plan.TriggersWriteTables()
+		add(true, "The load stops if it would fire the %s %s. %s", prose.Verb(len(triggers), "trigger", "triggers"), prose.JoinFirst(triggers, shown),
+			prose.Either(written == "", "To allow that, add --init-command='"+pointintime.FireTriggers+"'.",
+				"That would change "+written+" twice. To allow it, leave that table out with --table; or see lastwrite help manual undo."))
+	}
+	return notes
+}
+
+func (j Staged) load(ctx context.Context, out *output, e Entry, part pointintime.Part, summary *Summary) error {
+	if part == pointintime.Constraints {
+		for _, c := range e.constraints {
+			out.sql("%s", c.script(out.relocated(c.statement)))
+		}
+		return nil
+	}
+	t, err := e.open(ctx)
+	if err != nil {
+		return &InexactError{[]string{e.Name() + ": " + err.Error()}}
+	}
+	defer t.Close()
+	outcome := Outcome{Table: e.Name()}
+	if err := j.writeTable(ctx, out, t, &outcome); err != nil {
+		return fmt.Errorf("%s: %w", e.Name(), err)
+	}
+	if outcome.isInexact() {
+		const shownLosses = 5
+		return &InexactError{outcome.Lines(shownLosses)}
+	}
+	summary.Tables = append(summary.Tables, outcome)
+	return nil
+}
+
+// laterObjects returns the objects that follow the tables. A copy in another database gets none: they would act on the original tables.
+// Where tables are replaced, those of the server stay.
+func (j Staged) laterObjects(summary *Summary) (written []object) {
+	if j.Into != "" || j.Replaces {
+		names := lists.Map(j.Plan.Objects, func(o *pointintime.Object) string { return o.Kind + " " + o.Name.String() })
+		if len(names) > 0 {
+			summary.Header.Notes = append(summary.Header.Notes, "Not included with "+prose.Either(j.Replaces, "--replace", "--into")+": "+prose.JoinFirst(names, 5)+".")
+		}
+		return nil
+	}
+
+	for _, o := range j.Plan.Objects {
+		next := object{ObjectOutcome: ObjectOutcome{Kind: o.Kind, Name: o.Name.String(), Skipped: o.Skipped}}
+		if err := checkDatabase(o.Name.Database); err != nil {
+			next.Skipped = err.Error()
+		}
+		if summary.Objects = append(summary.Objects, next.ObjectOutcome); next.Skipped == "" {
+			next.script = fmt.Sprintf("%s;\nUSE %s;\n%s", tabledef.CreateDatabase(o.Name.Database, ""), tabledef.QuoteName(o.Name.Database), o.Script(o.Create))
+			written = append(written, next)
+		}
+	}
+	return written
+}
+
+// CheckInto returns an error unless a name can be that of the database for a copy.
+func CheckInto(name string) error {
+	const longest = 64
+	if _, isPlain := sqltext.Identifier(name); !isPlain || len([]rune(name)) > longest || slices.Contains([]string{"mysql", "sys"}, name) {
+		return errors.New("not a name for a database of the application")
+	}
+	return nil
+}

@@ -1,0 +1,240 @@
+package dump
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
+	"github.com/lastwrite/lastwrite/internal/rows/tables"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
+	"github.com/lastwrite/lastwrite/parse/mysql/tabledef"
+)
+
+// An sqlFile is an SQL dump. It is read once for its definitions, and once more for the rows.
+type sqlFile struct {
+	*sqldump.Index
+	read func(use func(io.Reader) error) error
+
+	next   func() (*sqldump.Statement, bool) // nil before the first rows
+	stop   func()
+	number int64 // of the last statement that next has returned
+	err    error
+}
+
+// FromSQLDump returns the selected tables and objects of an SQL dump, and a function that closes it.
+// If continuesInLogs is set, a table is only exact if it is consistent with the position that the dump states.
+func FromSQLDump(ctx context.Context, b *backups.Backup, selection *tables.Selection, continuesInLogs bool) (_ *Source, closeFile func(), _ error) {
+	f := &sqlFile{read: func(use func(io.Reader) error) error { return b.ReadContent(ctx, use) }, stop: func() {}}
+	err := f.read(func(r io.Reader) (err error) {
+		f.Index, err = sqldump.ReadIndex(r)
+		return err
+	})
+	if f.Index == nil || ctx.Err() != nil {
+		return nil, nil, cmp.Or(ctx.Err(), err)
+	}
+	if f.Program == "" && len(f.Tables) == 0 {
+		return nil, nil, errors.New("it is no SQL dump of MariaDB or MySQL")
+	}
+	if b.Summary == nil {
+		b.AdoptSummary(f.Summary)
+	}
+
+	s := &Source{Header: Header{Node: b.Name, Title: b.Path, Warnings: f.doubts(err)}, prologue: tabledef.Session, isSQLDump: true}
+	s.collationOf = func(database string) string { return f.Collations[database] }
+	s.sandbox = prose.If(f.IsSandboxed, "/*M!999999\\- enable the sandbox mode */\n")
+	for _, t := range f.Tables {
+		if selection.Has(t.Database, t.Table) {
+			s.addDumpedTable(f, t, continuesInLogs)
+		}
+	}
+	for _, o := range f.Objects {
+		if selection.Has(o.Name.Database, cmp.Or(o.Table, o.Name.Table)) {
+			s.addDumpedObject(f, o)
+		}
+	}
+	if len(s.Tables) > 0 && s.Tables[0].Database == "" {
+		s.Header.Notes = append(s.Header.Notes, "The dump names no database, so load this with mariadb DATABASE.")
+	}
+	return s, func() { f.stop() }, nil
+}
+
+// doubts says why rows of any table may be missing or wrong. err has ended the reading.
+func (f *sqlFile) doubts(err error) (doubts []string) {
+	add := func(applies bool, format string, args ...any) {
+		if applies {
+			doubts = append(doubts, fmt.Sprintf(format, args...))
+		}
+	}
+	add(err != nil, "the file is truncated or damaged after line %d (%v), so rows, keys or triggers may be missing", f.Lines, err)
+	add(err == nil && !f.IsComplete && (!f.LacksEndMark || f.IsTruncated), "the dump ends early, in line %d, so rows, keys or triggers may be missing", f.Lines)
+	add(f.Lines == 1 && len(f.Tables) == 0, "all of it is one line; if its lines end with CR alone, convert them to LF")
+	add(f.Flaw.Kind != "", "line %d %s; rows may be missing", f.Flaw.Line, f.Flaw.Kind)
+	add(f.UndefinedLine > 0, "line %d has rows of a table that the dump does not create; they are left out", f.UndefinedLine)
+	add(f.LoadsFiles, "its LOAD DATA statements are left out, with the rows in their files")
+	add(f.IsUTF16, "it was saved as UTF-16, which may have changed binary values and all characters outside of ASCII")
+	add(f.LossyCharset != "", "it was made with the character set %s, so question marks may stand for other characters", f.LossyCharset)
+	return doubts
+}
+
+func (f *sqlFile) use(database string) string {
+	return prose.If(database != "", "%s%s;\nUSE %s;\n", tabledef.CreateDatabase(database, ""), f.Collations[database], tabledef.QuoteName(database))
+}
+
+func checkDatabase(name string) error {
+	if _, isPlain := sqltext.Identifier(name); !isPlain && name != "" { // the client parses USE itself
+		return sqltext.ErrUnsafe
+	}
+	return nil
+}
+
+func definitionOf(s sqldump.Statement) definition {
+	return definition{s.Text, func(text string) string {
+		changed := s
+		changed.Text = text
+		return s.Session.Script() + changed.Script() + tabledef.Session
+	}}
+}
+
+func (s *Source) addDumpedTable(f *sqlFile, t *sqldump.Table, continuesInLogs bool) {
+	e := Entry{Database: t.Database, Table: t.Table, constraints: lists.Map(t.Constraints, definitionOf)}
+	e.open = func(context.Context) (table, error) { return dumpedTable{t, f}, checkDatabase(t.Database) }
+	e.describe = func() *pointintime.BackupTable {
+		described := &pointintime.BackupTable{Name: pointintime.Name{Database: t.Database, Object: t.Table}, Statements: []string{t.Create.Text}}
+		described.IsSequence = strings.HasPrefix(t.Create.Text, "CREATE SEQUENCE")
+		described.HasRoundedFloats = ddl.Keywords(t.Create.Text)["FLOAT"]
+		generating := f.generatingDefinition(t)
+		described.HasZoneColumns = generating != nil && !generating.RecomputesExactly()
+		for _, c := range t.Constraints {
+			described.Statements = append(described.Statements, c.Text)
+		}
+		switch engine := ddl.OtherEngine(t.Create.Text); {
+		case !continuesInLogs:
+		case t.Database == "":
+			described.Fault = "the dump names no database, so its changes cannot be found in the logs"
+		case engine != "":
+			described.HasOtherEngine = true
+			described.Fault = "its engine is " + engine + ", so its rows in the dump need not be those of the dump's position"
+		case ddl.NewPhrase(t.Create.Text).Has("WITH", "SYSTEM", "VERSIONING"):
+			described.Fault = "it is system-versioned, and a dump need not have its history"
+		}
+		return described
+	}
+	s.Tables = append(s.Tables, e)
+	for _, c := range e.constraints {
+		outcome := ObjectOutcome{Kind: "foreign key", Name: e.Name()}
+		s.objects = append(s.objects, object{ObjectOutcome: outcome, table: e.Name(), script: f.use(t.Database) + c.script(c.statement)})
+	}
+}
+
+func (s *Source) addDumpedObject(f *sqlFile, o *sqldump.Object) {
+	d := definitionOf(o.Create)
+	if strings.Contains(f.Server, "MariaDB") && ddl.Parse(d.statement, "").HasComments { // the client would remove them, or end the statement in one
+		verbatim := d.script
+		d.script = func(text string) string { return verbatim(fmt.Sprintf("EXECUTE IMMEDIATE X'%x'", text)) }
+	}
+	name := Entry{Database: o.Name.Database, Table: o.Name.Table}.Name()
+	next := object{ObjectOutcome: ObjectOutcome{Kind: strings.ToLower(o.Kind), Name: name}, script: f.use(o.Name.Database) + d.script(d.statement)}
+	if err := checkDatabase(o.Name.Database); err != nil {
+		next.Skipped = err.Error()
+	}
+	if o.Table != "" {
+		next.table = Entry{Database: o.Name.Database, Table: o.Table}.Name()
+	}
+	next.described = &pointintime.Object{
+		Kind: next.Kind, Name: pointintime.Name{Database: o.Name.Database, Object: o.Name.Table}, Table: o.Table,
+		Create: d.statement, Script: d.script, Skipped: next.Skipped,
+	}
+	s.objects = append(s.objects, next)
+}
+
+// statement returns the statement with a number. It starts again if that is before the last one.
+func (f *sqlFile) statement(number int64) (*sqldump.Statement, error) {
+	if f.next == nil || number <= f.number {
+		f.stop()
+		f.number = 0
+		f.next, f.stop = iter.Pull(func(yield func(*sqldump.Statement) bool) {
+			f.err = f.read(func(r io.Reader) error {
+				_, err := sqldump.Split(r, yield)
+				return err
+			})
+		})
+	}
+	for {
+		s, ok := f.next()
+		if !ok {
+			return nil, cmp.Or(f.err, errChanged)
+		}
+		if f.number++; f.number == number {
+			return s, nil
+		}
+	}
+}
+
+var errChanged = errors.New("the file changed while it was read")
+
+type dumpedTable struct {
+	*sqldump.Table
+	file *sqlFile
+}
+
+func (t dumpedTable) size() Size { return Size{Rows: t.Bytes} }
+
+func (dumpedTable) Close() {}
+
+func (t dumpedTable) write(_ context.Context, out *output, progress func(int64)) (*tables.Result, error) {
+	out.use(t.file.use(t.Database))
+	var session *sqldump.Session
+	write := func(s sqldump.Statement) error {
+		if session == nil || *session != s.Session {
+			session = &s.Session
+			out.sql("%s", session.Script())
+		}
+		_, err := out.WriteString(s.Script())
+		out.countError()
+		return err
+	}
+	create := t.Create
+	create.Text = out.relocated(create.Text)
+	err := write(create)
+	result := &tables.Result{}
+	for number := t.First; err == nil && number > 0 && number <= t.Last && !out.omitsRows; number++ {
+		var s *sqldump.Statement
+		if s, err = t.file.statement(number); err != nil {
+			break
+		}
+		if name, isInsert := s.Insert(); isInsert && name == t.TableName {
+			result.Rows += s.Rows
+			progress(int64(len(s.Text)))
+			err = write(*s)
+		}
+	}
+	if err == nil && result.Rows != t.Rows && !out.omitsRows {
+		err = errChanged
+	}
+	for i := 0; i < len(t.Finish) && err == nil; i++ {
+		err = write(t.Finish[i])
+	}
+	if t.IsRewritten {
+		result.Doubts = []string{"another statement than INSERT changes it in the dump, and is left out"}
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	out.sql("%s", tabledef.Session)
+	if z := newZoneCheck(out, pointintime.Name{Database: t.Database, Object: t.Table.Table}, t.file.generatingDefinition(t.Table)); z != nil {
+		z.requireZone()
+		result.Notes = []string{z.note(false)}
+	}
+	return result, nil
+}

@@ -1,0 +1,226 @@
+package handback
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/internal/rows/independence"
+	"github.com/lastwrite/lastwrite/internal/rows/replay"
+	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
+	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
+)
+
+// A transaction is one transaction or schema change. Its events stay in their files.
+type transaction struct {
+	seqno    int64
+	parts    []part // several if it was streamed
+	failedOn string // the node that saved it in a GRA file, if that is its only source
+
+	// Set by decoder.inspect.
+	time, serverID uint32
+	hasRows        bool
+	statements     [][]byte         // the texts of its schema changes
+	parsed         []*ddl.Statement // the same
+	isMySQL        bool
+	notRendered    error // why it cannot be replayed exactly
+}
+
+// A part is a sequence of events in a file.
+type part struct {
+	file *file
+	galera.Extent
+	checksums bool             // until a format description says otherwise
+	writeSet  *galera.WriteSet // nil for a binary log
+	entry     galera.Entry     // of the write set
+}
+
+// keys returns the certification keys; ok is false if a part has none.
+func (t *transaction) keys(out []galera.Key) (_ []galera.Key, ok bool, err error) {
+	for _, p := range t.parts {
+		if p.writeSet == nil || p.writeSet.Keys.Length == 0 && p.Length > 0 {
+			return out, false, nil
+		}
+		b, err := p.file.bytes(p.writeSet.Keys.Offset, p.writeSet.Keys.Length)
+		if err != nil {
+			return out, false, err
+		}
+		const smallestKey = 8
+		if out, err = p.writeSet.AppendKeys(slices.Grow(out, len(b)/smallestKey), b); err != nil {
+			return out, false, nil
+		}
+	}
+	return out, true, nil
+}
+
+// isDamage reports whether an error is about the content of a file, and not about reading it.
+func isDamage(err error) bool {
+	return errors.Is(err, rowlog.ErrMalformed) || errors.Is(err, galera.ErrWriteSet) || errors.Is(err, errTruncated)
+}
+
+// A tableMap is a table map event with what follows from it.
+type tableMap struct {
+	*rowlog.TableMap
+	event  rowlog.Event
+	name   string
+	folded ddl.Name
+
+	rendered *replay.Table // for the definition below
+	with     definition
+	claims   *independence.Table // for the same; nil until it is needed
+}
+
+// maxTableMaps is how many distinct table maps stay decoded.
+const maxTableMaps = 4096
+
+// A decoder reads the events of transactions.
+type decoder struct {
+	format   rowlog.Format // of the first description that it met
+	mysql    bool          // the events are those of MySQL
+	hasRows  bool          // it met a rows event
+	known    map[string]*tableMap
+	byID     map[uint64]*tableMap
+	event    rowlog.Event
+	location part // of event
+}
+
+func newDecoder() *decoder {
+	return &decoder{known: map[string]*tableMap{}, byID: map[uint64]*tableMap{}}
+}
+
+// outputFormat returns the format of the server that wrote the events read so far.
+func (d *decoder) outputFormat() rowlog.Format {
+	if d.format.Version == "" {
+		return rowlog.DefaultFormat(d.mysql)
+	}
+	return d.format
+}
+
+// events visits the events of t, without those that only frame a transaction. A rows event
+// comes with its table map. The event is valid during the call.
+func (d *decoder) events(t *transaction, visit func(e *rowlog.Event, table *tableMap) error) error {
+	clear(d.byID)
+	for _, p := range t.parts {
+		for at, end := p.Offset, p.Offset+p.Length; at < end; {
+			length, err := d.read(&p, at, end)
+			if err != nil {
+				return err
+			}
+			d.location = p
+			d.location.Extent = galera.Extent{Offset: at, Length: length}
+			at += length
+			table, framing, err := d.follow(&d.event)
+			if err == nil && !framing {
+				err = visit(&d.event, table)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// read reads the event at an offset into d.event.
+func (d *decoder) read(p *part, at, end int64) (length int64, err error) {
+	b, err := p.file.bytes(at, binlog.HeaderSize)
+	if err != nil {
+		return 0, err
+	}
+	if length = rowlog.Length(b); length < binlog.HeaderSize || length > end-at {
+		return 0, fmt.Errorf("%w: length %d", rowlog.ErrMalformed, length)
+	}
+	if b, err = p.file.bytes(at, length); err != nil {
+		return 0, err
+	}
+	describes := binlog.Type(b[4]) == binlog.FormatDescriptionType
+	if d.event, err = rowlog.Parse(b, p.checksums && !describes); err != nil || !describes {
+		return length, err
+	}
+	format, checksums, err := rowlog.ParseFormat(&d.event)
+	if p.checksums = checksums; d.format.Version == "" {
+		d.format = format
+	}
+	return length, err
+}
+
+// follow keeps track of table maps, and reports whether e only frames a transaction.
+func (d *decoder) follow(e *rowlog.Event) (table *tableMap, framing bool, err error) {
+	switch e.Type {
+	case binlog.FormatDescriptionType, binlog.XIDType, binlog.GTIDType, binlog.MySQLGTIDType, binlog.AnonymousGTIDType, binlog.TaggedGTIDType:
+		return nil, true, nil
+	case rowlog.IntvarType:
+		return nil, e.IsBinlogControl(), nil
+	case binlog.QueryType:
+		s, err := rowlog.ParseStatement(e)
+		return nil, s.IsBoundary(), err
+	case binlog.TableMapType:
+		if table = d.known[string(e.Body)]; table == nil {
+			m, err := rowlog.ParseTableMap(e)
+			if err != nil {
+				return nil, false, err
+			}
+			if len(d.known) == maxTableMaps {
+				clear(d.known)
+			}
+			table = &tableMap{TableMap: m, event: *e, name: m.Name(), folded: ddl.NewName(m.Database, m.Table)}
+			table.event.Body = bytes.Clone(e.Body)
+			d.known[string(e.Body)] = table
+		}
+		d.byID[rowlog.TableID(e)] = table
+		return nil, false, nil
+	}
+	if e.IsRows() {
+		d.mysql, d.hasRows = d.mysql || e.IsMySQLRows(), true
+		if table = d.byID[rowlog.TableID(e)]; table == nil {
+			return nil, false, fmt.Errorf("%w: rows without a table map", rowlog.ErrMalformed)
+		}
+	}
+	return table, false, nil
+}
+
+// inspect fills in what t holds, without decoding its rows.
+func (d *decoder) inspect(t *transaction) error {
+	const ignorable = 0x80 // LOG_EVENT_IGNORABLE_F
+	ended := true
+	err := d.events(t, func(e *rowlog.Event, table *tableMap) error {
+		t.time, t.serverID = max(t.time, e.Time), e.ServerID
+		switch {
+		case table != nil:
+			rows, err := rowlog.ParseRows(e)
+			t.hasRows, ended = true, rows.Flags&rowlog.EndOfStatement != 0
+			return err
+		case e.Type == binlog.QueryType:
+			s, _ := rowlog.ParseStatement(e) // follow has parsed it
+			if !s.IsSavepoint() {
+				t.statements = append(t.statements, bytes.Clone(s.Text))
+				t.parsed, t.isMySQL = append(t.parsed, ddl.Parse(string(s.Text), s.Database)), !d.outputFormat().IsMariaDB()
+			}
+			if err := replay.CheckStatement(&s); err != nil {
+				t.notRendered = err
+			}
+		case e.Type != binlog.TableMapType && e.Annotation() == nil && e.Flags&ignorable == 0:
+			t.notRendered = fmt.Errorf("it contains an event of the type %s", e.Type)
+		}
+		return nil
+	})
+	if !ended {
+		t.notRendered = errors.New("its last statement does not end")
+	}
+	return err
+}
+
+// digest returns a checksum of the row images of t, which is the same in a write set and in a binary log.
+func (d *decoder) digest(t *transaction) (sum uint32, err error) {
+	err = d.events(t, func(e *rowlog.Event, table *tableMap) error {
+		if rows, err := rowlog.ParseRows(e); table != nil && err == nil {
+			sum = crc32.Update(sum, crc32.IEEETable, rows.Images)
+		}
+		return nil
+	})
+	return sum, err
+}

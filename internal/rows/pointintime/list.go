@@ -1,0 +1,162 @@
+package pointintime
+
+import (
+	"context"
+	"time"
+
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/rows/shapes"
+	"github.com/lastwrite/lastwrite/internal/rows/tables"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
+)
+
+// A Filter selects transactions.
+type Filter struct {
+	shapes.Filter
+	Tables     *tables.Selection // nil for all
+	From, To   time.Time         // both are included; zero for no bound
+	Start, End backups.Offset    // those of the first and the last transaction, instead of times
+	InOrder    bool              // a long list is not grouped
+}
+
+// A Listing sums up what List has printed.
+type Listing struct {
+	*shapes.List
+	HasGaps     bool
+	IsMySQL     bool      // the server of the last log
+	First, Last time.Time // of all transactions in the logs
+}
+
+// List prints the selected transactions and each gap. No line has a value of a row. The caller escapes them.
+func List(ctx context.Context, logs *backups.Sequence, filter Filter, printLine func(string)) (*Listing, error) {
+	l := &lister{drops: dropTracker{}, filter: filter, reader: shapes.NewReader(filter.Tables)}
+	l.List = shapes.NewList(filter.Filter, filter.InOrder, printLine)
+	if err := logs.ReadEvents(ctx, l); err != nil {
+		return nil, err
+	}
+
+	l.Finish()
+	return &l.Listing, nil
+}
+
+type lister struct {
+	drops dropTracker
+	parts []droppedTable // of the current group
+
+	Listing
+	filter    Filter
+	reader    *shapes.Reader
+	maps      tableMaps
+	log       *backups.Log
+	directory string // of the last heading
+	remark    string // on the current transaction
+}
+
+// BeginLog implements backups.SequenceVisitor.
+func (l *lister) BeginLog(log *backups.Log) {
+	l.log, l.remark = log, ""
+	l.reader.Take() // the last log may have ended inside a transaction
+}
+
+// Gap implements backups.SequenceVisitor. The time up to which damage reaches is not known.
+func (l *lister) Gap(g *backups.Gap, isDamage bool) {
+	if isDamage || g.Overlaps(l.filter.From, l.filter.To) {
+		l.gap(g.Text)
+	}
+}
+
+func (l *lister) gap(text string) {
+	l.List.Gap(text)
+	l.HasGaps = true
+}
+
+// Describe implements backups.EventVisitor.
+func (l *lister) Describe(f rowlog.Format) { l.IsMySQL = !f.IsMariaDB() }
+
+func (l *lister) isInPeriod(g *backups.EventGroup) bool {
+	f := &l.filter
+	if f.Start.Log != "" && !isAtOrBefore(f.Start, g.Start) || f.End.Log != "" && !isAtOrBefore(g.Start, f.End) {
+		return false
+	}
+	return !g.Time.Before(f.From) && (f.To.IsZero() || !g.Time.After(f.To))
+}
+
+// isAtOrBefore orders two places. Logs of different series have no order.
+func isAtOrBefore(a, b backups.Offset) bool {
+	series, number := binlog.SplitName(a.Log)
+	otherSeries, otherNumber := binlog.SplitName(b.Log)
+	return series == otherSeries && (number < otherNumber || number == otherNumber && a.Bytes <= b.Bytes)
+}
+
+// Event implements backups.EventVisitor.
+func (l *lister) Event(e *rowlog.Event, g *backups.EventGroup) error {
+	m, ok := l.maps.follow(e)
+	isInPeriod := l.isInPeriod(g)
+	switch {
+	case m != nil && isInPeriod:
+		l.reader.Add(e, m.TableMap)
+	case m != nil:
+		l.reader.HasTable(m.TableMap) // it shows that a later DROP DATABASE concerns the table
+	case e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType:
+		l.noteOutcome(e, isInPeriod)
+		l.parts = append(l.parts, l.drops.add(e, g.Start)...)
+		l.reader.Add(e, nil)
+	case !isInPeriod:
+	case e.Type == incidentType:
+		l.gap("the server has logged that changes are missing after " + g.End.String())
+	case e.Type == binlog.PayloadType:
+		l.reader.AddUnread("compressed transaction, not read")
+	case !ok:
+		l.gap("the transaction at " + g.Start.String() + " has a malformed event")
+	default:
+		l.reader.Add(e, nil)
+	}
+	return nil
+}
+
+// noteOutcome is for the statements that end a transaction without committing it, or that decide an earlier one.
+func (l *lister) noteOutcome(e *rowlog.Event, isInPeriod bool) {
+	st, _ := rowlog.ParseStatement(e) // a malformed one has no text
+	verb, _ := xaStatement(string(st.Text[:min(len(st.Text), len("XA ROLLBACK "))]))
+	switch {
+	case !isInPeriod:
+	case verb == "END":
+		l.remark = "(XA, prepared)"
+	case string(st.Text) == string(binlog.Rollback):
+		l.remark = "(rolled back)"
+	case (verb == "COMMIT" || verb == "ROLLBACK") && l.filter.Tables == nil:
+		l.reader.AddUnread("XA " + verb)
+	}
+}
+
+// EndGroup implements backups.EventVisitor.
+func (l *lister) EndGroup(g *backups.EventGroup) {
+	if l.First.IsZero() || g.Time.Before(l.First) {
+		l.First = g.Time
+	}
+	if g.Time.After(l.Last) {
+		l.Last = g.Time
+	}
+
+	t := &shapes.Transaction{
+		Bound: g.Start.String(), Label: "--until " + g.Start.String(), Source: backups.SeriesOf(l.log.Name), Time: g.Time, Origin: g.GTID,
+		Remark: l.remark, Statements: l.reader.Take(),
+	}
+	if len(l.parts) > 0 { // a restore has to stop before the first
+		t.Parts = lists.Map(l.parts, func(p droppedTable) string { return p.start.String() })
+		t.Bound, t.Label = t.Parts[0], "--until "+t.Parts[0]
+	}
+	l.remark, l.parts = "", nil
+
+	if !l.isInPeriod(g) || !l.filter.Has(t.Statements) {
+		return
+	}
+
+	if directory := l.log.Directory(); directory != l.directory {
+		l.directory = directory
+		l.Remark("In " + directory + ":")
+	}
+	l.Add(t)
+}

@@ -1,0 +1,247 @@
+package replay
+
+import (
+	"encoding/base64"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
+)
+
+// An update that keeps the key of its row is reversed by column: the reversal compares and assigns only the
+// columns that the update changed. A timestamp with ON UPDATE is set back unless a later write has moved it.
+
+// A ColumnReversal is the SQL that reverses one update.
+type ColumnReversal struct {
+	// Columns are those that a later change must not have written.
+	Columns []int
+
+	batchKind
+	row            string // for people
+	key, condition string // find the row, and also compare it
+	bytes          int
+
+	// For an UPDATE: the columns and their expressions.
+	assigned []int
+	values   []string
+
+	// For a row event: one that sets the timestamps back if a condition holds, and one that keeps them.
+	isUnmoved                         string
+	withTimestamps, withoutTimestamps rowlog.Event
+}
+
+// ByColumn returns the reversal of the update c in the event e, nil if that needs the entire row.
+func (t *Table) ByColumn(tableMap, e *rowlog.Event, rows *rowlog.Rows, c *rowlog.Change, isMariaDB bool) *ColumnReversal {
+	isUnchecked := rows.Flags&(rowlog.NoForeignKeyChecks|rowlog.NoCheckConstraints) != 0
+	if !t.allowsColumns || rows.Operation != rowlog.Update || isUnchecked || len(e.Body) > maxRendered {
+		return nil
+	}
+	var changed, timestamps []int
+	for i, column := range t.columns {
+		switch {
+		case column.definition.UpdatesToNow:
+			timestamps = append(timestamps, i)
+		case !column.definition.IsGenerated && !c.Before[i].Equal(c.After[i]):
+			changed = append(changed, i)
+		}
+	}
+	isChanged := func(i int) bool { return !c.Before[i].Equal(c.After[i]) }
+	if len(changed) == 0 || slices.ContainsFunc(t.key, isChanged) {
+		return nil
+	}
+	condition, ok := t.condition(c.After, slices.Concat(t.key, changed))
+	if !ok {
+		return nil
+	}
+
+	r := &ColumnReversal{Columns: changed, row: t.name + ": " + t.Describe(c.After, t.key...), key: t.keyCondition(c.After), condition: condition}
+	r.batchKind = batchKind{columnUpdates, t, tableMap, rows.Flags &^ rowlog.EndOfStatement, fmt.Sprint(changed)}
+	r.assigned = slices.Concat(changed, timestamps)
+	r.bytes = len(condition)
+	for _, i := range r.assigned {
+		r.bytes += len(r.key) + len(c.Before[i].Bytes)
+	}
+	if r.values, ok = t.oldValues(c, changed, timestamps); ok && !t.hasTriggers {
+		return r
+	}
+
+	// A row event fires no trigger, and needs no literal. It would not compute a stored column.
+	r.isUnmoved, ok = t.condition(c.After, timestamps)
+	if !isMariaDB || !ok || slices.ContainsFunc(t.columns, func(c column) bool { return c.definition.IsGenerated && c.definition.IsData }) {
+		return nil
+	}
+	r.form = columnEvents
+	r.withTimestamps = rows.MinimalUpdate(e, t.Map, c.Before, t.key, r.assigned)
+	r.withoutTimestamps = rows.MinimalUpdate(e, t.Map, c.Before, t.key, changed)
+	return r
+}
+
+// WithoutTimestamps returns an update for ByColumn that has not moved the columns with ON UPDATE in whole seconds.
+func (t *Table) WithoutTimestamps(c *rowlog.Change) *rowlog.Change {
+	out := c.Clone()
+	for i, column := range t.columns {
+		if column.definition.UpdatesToNow && column.Scale == 0 && !slices.Contains(t.key, i) {
+			out.Before[i] = c.After[i]
+		}
+	}
+	return &out
+}
+
+// keyCondition is for an image whose key is known to be comparable.
+func (t *Table) keyCondition(image []rowlog.Value) string {
+	condition, _ := t.condition(image, t.key)
+	return condition
+}
+
+// condition requires the values of some columns of an image.
+func (t *Table) condition(image []rowlog.Value, columns []int) (_ string, ok bool) {
+	some := make([]rowlog.Value, len(image))
+	for i, v := range image {
+		some[i] = rowlog.Value{Absent: true}
+		if !slices.Contains(columns, i) {
+			continue
+		}
+		some[i] = v
+		if _, ok := t.columns[i].appendComparison(nil, "?", v); !ok || v.Absent {
+			return "", false
+		}
+	}
+	return t.oldRow(some), true
+}
+
+// oldValues returns an expression for each column. An assignment keeps ON UPDATE from firing.
+func (t *Table) oldValues(c *rowlog.Change, changed, timestamps []int) (values []string, ok bool) {
+	b := builder{Table: t}
+	literal := func(i int, image []rowlog.Value) string {
+		b.text = b.text[:0]
+		b.value(i, image[i])
+		return string(b.text)
+	}
+
+	for _, i := range changed {
+		values = append(values, literal(i, c.Before))
+	}
+	for _, i := range timestamps {
+		values = append(values, fmt.Sprintf("IF(%s <=> %s, %s, %[1]s)", t.columns[i].name, literal(i, c.After), literal(i, c.Before)))
+	}
+	return values, b.inexact == ""
+}
+
+func whereOf(reversals []*ColumnReversal) string {
+	return " WHERE " + anyOf(lists.Map(reversals, func(r *ColumnReversal) string { return r.condition }))
+}
+
+// updateOf returns the statement for reversals of the same columns in different rows.
+func updateOf(reversals []*ColumnReversal) string {
+	first := reversals[0]
+	var assignments []string
+	for n, i := range first.assigned {
+		value := first.values[n]
+		if len(reversals) > 1 { // ELSE with the column would convert the literals to a common type
+			choices := lists.Map(reversals, func(r *ColumnReversal) string { return "\n  WHEN " + r.key + " THEN " + r.values[n] })
+			value = "CASE" + strings.Join(choices, "") + "\n  END"
+		}
+		assignments = append(assignments, first.table.columns[i].name+" = "+value)
+	}
+
+	statement := "UPDATE " + first.table.source(len(reversals)) + " SET " + strings.Join(assignments, ", ") + whereOf(reversals)
+	if len(reversals) > 1 { // a row may free a unique value for the next
+		keys := lists.Map(reversals, func(r *ColumnReversal) string { return r.key })
+		statement += "\n  ORDER BY FIELD(1, " + strings.Join(keys, ", ") + ")"
+	}
+	return statement
+}
+
+// eventsOf returns the query that locks the rows, and sets @found and the events for applyEvents.
+func eventsOf(reversals []*ColumnReversal) string {
+	first := reversals[0]
+	parts := []string{"'" + encodeEvent(first.tableMap) + "'"}
+	for i, r := range reversals {
+		isLast := i == len(reversals)-1
+		part := "'" + encodeEvent(inStatement(r.withoutTimestamps, isLast)) + "'"
+		if len(r.assigned) > len(r.Columns) {
+			part = fmt.Sprintf("IF(MAX(%s AND %s), '%s', %s)", r.key, r.isUnmoved, encodeEvent(inStatement(r.withTimestamps, isLast)), part)
+		}
+		parts = append(parts, part)
+	}
+	return fmt.Sprintf("SELECT COUNT(*) = %d, CONCAT(%s), '' INTO @found, @binlog_fragment_0, @binlog_fragment_1 FROM %s%s FOR UPDATE",
+		len(reversals), strings.Join(parts, ", "), first.table.source(len(reversals)), whereOf(reversals))
+}
+
+const applyEvents = "BINLOG @binlog_fragment_0, @binlog_fragment_1"
+
+func encodeEvent(e *rowlog.Event) string {
+	var out strings.Builder
+	text := base64.NewEncoder(base64.StdEncoding, &out)
+	c := encoder{w: text}
+	c.Event(e)
+	_ = text.Close() // a strings.Builder does not fail
+	return out.String()
+}
+
+func (s *SQL) reverseByEvents(reversals []*ColumnReversal) {
+	s.describe()
+	for _, r := range reversals {
+		s.Comment("A row event sets the old values of " + r.row + ".")
+	}
+	s.w.WriteString(eventsOf(reversals) + ";\nEXECUTE " + expectFound + ";\n" + s.label + applyEvents + ";\n" + noteError + afterRowEvent)
+	s.time = 0
+}
+
+// rowByRow prepares the statement that runs one reversal in a transaction of its own, and the one that reports its failure.
+// Every error is retried: in a compound statement, a conflict with another node is a deadlock (1213) or an interrupted query (1317).
+//
+// The report is a statement of its own. A row event resets the flag for "more results" (Rows_log_event::do_apply_event calls
+// THD::reset_for_next_command), so after a result set of the same statement the client would take each reply for that of the next.
+const rowByRow = `SET @skipped = 0;
+PREPARE reverse_row FROM 'BEGIN NOT ATOMIC
+  DECLARE tries INT DEFAULT 0;
+  REPEAT BEGIN
+    DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN GET DIAGNOSTICS CONDITION 1 @error = MESSAGE_TEXT; ROLLBACK; END;
+    SET tries = tries + 1, @error = NULL;
+    START TRANSACTION;
+    IF @check = '''' THEN EXECUTE IMMEDIATE @change; SET @found = ROW_COUNT();
+    ELSE EXECUTE IMMEDIATE @check; IF @found THEN EXECUTE IMMEDIATE @change; END IF;
+    END IF;
+    COMMIT;
+  END; UNTIL @error IS NULL OR tries = 50 END REPEAT;
+  IF @error IS NULL AND NOT @found THEN SET @error = ''it is missing or was changed since''; END IF;
+  SET @skipped = @skipped + (@error IS NOT NULL);
+END';
+PREPARE report_row FROM 'SELECT @seqno AS seqno, @row AS not_restored, @error AS reason FROM DUAL WHERE @error IS NOT NULL';
+`
+
+// BeginRowByRow follows the head of a script of ReverseAlone. Only MariaDB can run it.
+func (s *SQL) BeginRowByRow() { s.w.WriteString(rowByRow + disarmAfterFailure) }
+
+// ReverseAlone writes a reversal that commits by itself. If the row has changed, the script prints it and continues.
+func (s *SQL) ReverseAlone(r *ColumnReversal) {
+	check, change := "", applyEvents
+	if r.form == columnEvents {
+		s.describe()
+		check = eventsOf([]*ColumnReversal{r})
+	} else {
+		change = updateOf([]*ColumnReversal{r})
+	}
+
+	fmt.Fprintf(s.w, "SET @row = %s, @check = %s,\n  @change = %s;\n", quoteText(r.row), quoteText(check), quoteText(change))
+	s.w.WriteString("EXECUTE reverse_row; EXECUTE report_row;\n")
+	if check != "" {
+		s.w.WriteString(afterRowEvent)
+	}
+}
+
+// EndRowByRow makes the script fail at its end if it has skipped a row.
+func (s *SQL) EndRowByRow() {
+	s.w.WriteString(rearmAfterFailure)
+	s.w.WriteString("\nSET SESSION sql_mode = IF(@skipped = 0 OR " + sqlout.IsPartialAllowed + ", @@SESSION.sql_mode,\n" +
+		"  CONCAT('lastwrite: restored all rows but the ', @skipped, ' listed above'));\n")
+}
+
+func quoteText(text string) string {
+	return string(sqltext.AppendText(nil, []byte(text), sqltext.Unicode))
+}

@@ -1,0 +1,305 @@
+// Package shapes groups logged statements by their shape: the text without its values. An application repeats a few shapes,
+// so a mistake is usually one that is rare, or that changes many rows. Lists show the shapes, and an undo can select them.
+package shapes
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/rows/tables"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
+	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
+)
+
+var idSyntax = regexp.MustCompile(`^[0-9a-f]{8}$`)
+
+// IsID reports whether a text can name a shape.
+func IsID(text string) bool { return idSyntax.MatchString(text) }
+
+func idOf(database, shape string) string {
+	return fmt.Sprintf("%.4x", sha256.Sum256([]byte(strings.ToLower(database)+"\x00"+shape)))
+}
+
+// byOperation counts inserted, updated and deleted rows.
+type byOperation [3]int64
+
+func (c *byOperation) add(other byOperation) {
+	for operation, n := range other {
+		c[operation] += n
+	}
+}
+
+func (c byOperation) total() int64 { return c[rowlog.Insert] + c[rowlog.Update] + c[rowlog.Delete] }
+
+// rowCounts has the changed rows of each table.
+type rowCounts map[string]byOperation
+
+func (c rowCounts) add(other rowCounts) {
+	for table, counts := range other {
+		counts.add(c[table])
+		c[table] = counts
+	}
+}
+
+func (c rowCounts) String() string {
+	var parts []string
+	for _, table := range slices.Sorted(maps.Keys(c)) {
+		var counts []string
+		for operation, verb := range []string{rowlog.Insert: "inserted", rowlog.Update: "updated", rowlog.Delete: "deleted"} {
+			if n := c[table][operation]; n > 0 {
+				counts = append(counts, fmt.Sprint(n, " ", verb))
+			}
+		}
+		parts = append(parts, table+": "+strings.Join(counts, ", "))
+	}
+	return strings.Join(parts, "; ")
+}
+
+// A Statement stands for all statements of one shape in a transaction.
+type Statement struct {
+	ID         string
+	IsSelected bool        // it may change a selected table
+	Tables     []ddl.Place // the known targets of a statement without row events
+
+	DroppedDatabase string
+
+	text     []byte // the start of the first one; nil if only its rows are logged
+	effect   string // what stands for a text that is not logged
+	database string // the default of a statement without row events
+	mark     string
+	isQuery  bool // it has no row events
+	isUnread bool
+	isRepair bool
+
+	rows     rowCounts
+	selected byOperation
+}
+
+// Outline returns the start of the text, without its values.
+func (s *Statement) Outline() string {
+	if s.isUnread {
+		return "(" + s.effect + ")"
+	}
+	return cmp.Or(ddl.Brief(s.text), "(statement not logged)"+prose.If(s.effect != "", " %s", s.effect))
+}
+
+// A Reader finds the statements of one transaction after another.
+type Reader struct {
+	tables      *tables.Selection // nil for all
+	isSelected  map[string]bool   // by the name of a table map
+	hasSelected map[string]bool   // the databases, in lower case, in which the events have shown a selected table
+
+	statements []*Statement
+	byID       map[string]*Statement
+
+	current    *Statement // whose row events have not ended
+	annotation []byte
+	database   string   // of the first table of current
+	effects    []string // its operations and tables
+	updated    []int    // the columns that it has changed, from 1
+	change     rowlog.Change
+}
+
+// NewReader takes the selected tables, or nil for all but lastwrite's staging tables.
+func NewReader(selection *tables.Selection) *Reader {
+	return &Reader{tables: selection, isSelected: map[string]bool{}, hasSelected: map[string]bool{}, byID: map[string]*Statement{}}
+}
+
+// Add takes the next event of a transaction. m is the table map of a rows event, and otherwise nil.
+func (r *Reader) Add(e *rowlog.Event, m *rowlog.TableMap) {
+	switch {
+	case m != nil:
+		r.addRows(e, m)
+	case e.Annotation() != nil:
+		r.endRows()
+		r.annotation = bytes.Clone(e.Annotation())
+	case e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType:
+		r.endRows()
+		r.addQuery(e)
+	}
+}
+
+// AddUnread adds a statement whose tables are not known, so that it is always selected.
+func (r *Reader) AddUnread(description string) {
+	r.merge(&Statement{ID: idOf("", description), IsSelected: true, isUnread: true, effect: description, rows: rowCounts{}}, nil)
+}
+
+// Take ends a transaction, and returns its statements in their order.
+func (r *Reader) Take() []*Statement {
+	r.endRows()
+	statements := r.statements
+	for _, s := range statements {
+		delete(r.byID, s.ID)
+		if s.isRepair {
+			s.mark = ""
+		} else if len(s.rows) > 0 {
+			s.mark = cmp.Or(ddl.Mark(nil, s.selected[rowlog.Update], s.selected[rowlog.Delete]), s.mark)
+		}
+	}
+
+	r.statements, r.annotation = nil, nil
+	return statements
+}
+
+// HasTable reports whether the table of a rows event is selected.
+func (r *Reader) HasTable(m *rowlog.TableMap) bool {
+	name := m.Name()
+	isSelected, isKnown := r.isSelected[name]
+	if isKnown {
+		return isSelected
+	}
+
+	isSelected = !isStaging(m.Database, m.Table)
+	if r.tables != nil {
+		isSelected = r.tables.Has(m.Database, m.Table)
+	}
+	r.isSelected[name] = isSelected
+	if isSelected {
+		r.hasSelected[strings.ToLower(m.Database)] = true
+	}
+	return isSelected
+}
+
+func (r *Reader) addRows(e *rowlog.Event, m *rowlog.TableMap) {
+	rows, err := rowlog.ParseRows(e)
+	if err != nil {
+		return // the caller reports malformed events
+	}
+	if r.current == nil {
+		r.current = &Statement{rows: rowCounts{}}
+		r.database = m.Database
+	}
+
+	var counts byOperation
+	counts[rows.Operation] = max(1, r.countRows(&rows, m))
+	r.current.rows.add(rowCounts{m.Name(): counts})
+	if r.HasTable(m) {
+		r.current.IsSelected = true
+		r.current.selected.add(counts)
+	}
+
+	effect := [...]string{rowlog.Insert: "insert into ", rowlog.Update: "update of ", rowlog.Delete: "delete from "}[rows.Operation] + m.Name()
+	if !slices.Contains(r.effects, effect) {
+		r.effects = append(r.effects, effect)
+	}
+	if rows.Flags&rowlog.EndOfStatement != 0 {
+		r.endRows()
+	}
+}
+
+// countRows also notes the updated columns if the text is not logged, as by default in MySQL. They tell two updates of one table apart.
+func (r *Reader) countRows(rows *rowlog.Rows, m *rowlog.TableMap) (n int64) {
+	if r.annotation != nil || rows.Operation != rowlog.Update {
+		return rows.Count(m, &r.change)
+	}
+
+	_ = rows.Each(m, &r.change, func() { // rows that cannot be decoded count as one
+		n++
+		for i, v := range r.change.After {
+			if !v.Absent && !v.Equal(r.change.Before[i]) && !slices.Contains(r.updated, i+1) {
+				r.updated = append(r.updated, i+1)
+			}
+		}
+	})
+	return n
+}
+
+func (r *Reader) endRows() {
+	s := r.current
+	if s == nil {
+		return
+	}
+
+	if r.annotation != nil {
+		s.ID = idOf(r.database, ddl.Shape(string(r.annotation)))
+		s.mark = ddl.Mark(r.annotation, 0, 0)
+		s.isRepair = isRepair(r.annotation)
+	} else {
+		slices.Sort(r.updated)
+		s.effect = prose.If(len(r.updated) > 0, "%s %s", prose.Verb(len(r.updated), "column", "columns"), strings.Trim(fmt.Sprint(r.updated), "[]"))
+		s.ID = idOf("", strings.Join(r.effects, ", ")+" "+s.effect)
+	}
+	r.merge(s, r.annotation)
+
+	r.current, r.annotation = nil, nil
+	r.effects, r.updated = r.effects[:0], r.updated[:0]
+}
+
+func (r *Reader) addQuery(e *rowlog.Event) {
+	st, err := rowlog.ParseStatement(e)
+	text := string(st.Text)
+	controlsTransaction := st.IsBoundary() || st.IsSavepoint() || text == string(binlog.Rollback) || strings.HasPrefix(text, "XA ")
+	if err != nil || controlsTransaction {
+		return
+	}
+
+	// Under MIXED, one shape can be logged both ways. Row events show the database of the table, and not the default one.
+	w := ddl.Classify(text, st.Database)
+	s := &Statement{ID: idOf(cmp.Or(w.Target.Database, st.Database), ddl.Shape(text)), database: st.Database, isQuery: true, rows: rowCounts{}}
+
+	if w.Verb != "" {
+		s.Tables = []ddl.Place{w.Target}
+	} else if w.Schema != nil && w.Schema.Kind == "TABLE" {
+		s.Tables = lists.Where(w.Schema.Places, func(p ddl.Place) bool { return p.Role == ddl.Subject })
+	} else if w.Schema != nil && dropsDatabase(w.Schema) {
+		s.DroppedDatabase = w.Schema.Places[0].Database
+	}
+
+	var isCertain bool
+	s.IsSelected, isCertain = r.namesTable(w)
+	if s.IsSelected && isCertain {
+		s.mark = ddl.Mark(st.Text, 0, 0)
+	}
+	if s.IsSelected && w.Verb == "INSERT" { // an import has the shape of the application's single rows
+		s.selected[rowlog.Insert] = int64(ddl.ParseAccess(text, st.Database).Rows)
+	}
+	r.merge(s, st.Text)
+}
+
+func dropsDatabase(st *ddl.Statement) bool {
+	return st.Kind == "DATABASE" && (st.Verb == "DROP" || st.Replaces) && len(st.Places) > 0
+}
+
+// namesTable reports whether a statement may change a selected table. isCertain is false for the drop of a database that
+// neither a pattern names, nor the events have shown with such a table.
+func (r *Reader) namesTable(w ddl.Write) (mayMatch, isCertain bool) {
+	if r.tables == nil {
+		return !writesOnlyStaging(w), true
+	}
+	if st := w.Schema; st != nil && st.Kind == "DATABASE" {
+		dropped := st.Targets[0]
+		return (st.Verb == "DROP" || st.Replaces) && r.tables.MayHave(dropped), r.hasSelected[dropped.Database] || r.tables.NamesDatabase(dropped.Database)
+	}
+
+	for _, name := range w.Tables {
+		if r.tables.MayHave(name) {
+			r.hasSelected[name.Database] = true
+			mayMatch = true
+		}
+	}
+	return mayMatch, true
+}
+
+func (r *Reader) merge(s *Statement, text []byte) {
+	first := r.byID[s.ID]
+	if first == nil {
+		s.text = bytes.Clone(text[:min(len(text), ddl.BriefBytes)])
+		r.byID[s.ID] = s
+		r.statements = append(r.statements, s)
+		return
+	}
+
+	first.IsSelected = first.IsSelected || s.IsSelected
+	first.isQuery = first.isQuery || s.isQuery
+	first.rows.add(s.rows)
+	first.selected.add(s.selected)
+}

@@ -1,0 +1,51 @@
+package ddl_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
+)
+
+func TestShapeIgnoresValuesAndSpelling(t *testing.T) {
+	seen := map[string]bool{}
+	for _, equal := range [][]string{
+		{"UPDATE t SET a = 1 WHERE id = 2", "update `t` /* job 7 */ set a=-1.5 where id='x'", "UPDATE t SET a = NULL WHERE id = x'ff';"},
+		{"UPDATE t SET a = 1", "SET STATEMENT max_statement_time = 1 FOR UPDATE t SET a = _binary 'a'"},
+		{"UPDATE t SET b = 1 WHERE id = 2"},
+		{"UPDATE t SET a = a + 1 WHERE id = 2"},
+		{"DELETE FROM t WHERE id IN (1)", "DELETE FROM t WHERE id IN (1, 2, 3)"},
+		{"INSERT INTO t (a) VALUES (NOW())", "INSERT INTO t (a) VALUES (1), (DEFAULT), (NOW())"},
+	} {
+		shape := ddl.Shape(equal[0])
+		assert.False(t, seen[shape], equal[0])
+		seen[shape] = true
+		for _, text := range equal[1:] {
+			assert.Equal(t, shape, ddl.Shape(text), text)
+		}
+	}
+}
+
+func TestClassify(t *testing.T) {
+	for text, want := range map[string]string{
+		"INSERT INTO e.t SELECT * FROM u":                           "e.t",
+		"SET STATEMENT a = 1 FOR UPDATE t SET v = (SELECT 1)":       "d.t",
+		"/* note */ DELETE LOW_PRIORITY FROM `T` WHERE a IN (1, 2)": "d.t",
+		"TRUNCATE e.t": "e.t",
+	} {
+		w := ddl.Classify(text, "d")
+		if assert.Len(t, w.Tables, 1, text) {
+			assert.Equal(t, want, w.Tables[0].String(), text)
+		}
+	}
+	assert.Subset(t, ddl.Classify("UPDATE t JOIN e.u USING (id) SET a = 1", "d").Tables, []ddl.Name{{Database: "d", Object: "t"}, {Database: "e", Object: "u"}})
+	assert.Contains(t, ddl.Classify("MERGE INTO t", "d").Tables, ddl.Name{Database: "d", Object: "t"})
+	assert.Empty(t, ddl.Classify("OPTIMIZE TABLE t", "d").Tables)
+}
+
+func TestWithoutReturning(t *testing.T) {
+	assert.Equal(t, "INSERT INTO t VALUES ('returning')", ddl.WithoutReturning("INSERT INTO t VALUES ('returning') /* a */ RETURNING id, (n)"))
+	const kept = "UPDATE t SET t.returning = @returning, `returning` = 1"
+	assert.Equal(t, kept, ddl.WithoutReturning(kept))
+}

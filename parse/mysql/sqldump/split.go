@@ -1,0 +1,149 @@
+package sqldump
+
+import (
+	"bytes"
+	"cmp"
+	"io"
+	"regexp"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
+)
+
+// A Statement is an entire statement of a dump, other than SET.
+type Statement struct {
+	Text     string // without its delimiter
+	Database string // the default one, "" if the dump does not state it
+	Session  Session
+	Rows     int64 // 0 unless it is an INSERT or REPLACE with values
+
+	delimiter string
+}
+
+// Script returns the statement for a client.
+func (s *Statement) Script() string {
+	if s.delimiter == ";" {
+		return s.Text + ";\n"
+	}
+	return "DELIMITER " + s.delimiter + "\n" + s.Text + s.delimiter + "\nDELIMITER ;\n"
+}
+
+// A Session has the variables that decide what a statement stores, as SQL. One that the dump has not set is "".
+type Session struct{ client, connection, collation, mode, timeZone, insertsHistory string }
+
+// Script returns the statements that set all variables.
+func (s Session) Script() string {
+	const defaultCharset = "'utf8mb4'"
+	script := "SET character_set_client = " + cmp.Or(s.client, defaultCharset) + ", character_set_connection = " + cmp.Or(s.connection, defaultCharset)
+	if s.collation != "" {
+		script += ", collation_connection = " + s.collation
+	}
+	return script + ",\n  sql_mode = " + cmp.Or(s.mode, "'NO_AUTO_VALUE_ON_ZERO'") + ", time_zone = " + cmp.Or(s.timeZone, "DEFAULT") + ";\n" +
+		"/*M!101100 SET system_versioning_insert_history = " + cmp.Or(s.insertsHistory, "0") + " */;\n"
+}
+
+func (s *Session) variable(name string) *string {
+	return map[string]*string{
+		"character_set_client": &s.client, "character_set_connection": &s.connection, "collation_connection": &s.collation, "sql_mode": &s.mode,
+		"time_zone": &s.timeZone, "system_versioning_insert_history": &s.insertsHistory,
+	}[name]
+}
+
+// A splitter hands out statements, and follows SET itself. So no setting of the server or of replication is passed on.
+type splitter struct {
+	visit     func(*Statement) bool
+	isStopped bool
+	session   Session
+	saved     map[string]*string // user variables
+}
+
+// Split is Read that also shows the statements to visit, until that returns false. Then the summary is of the part before.
+func Split(r io.Reader, visit func(*Statement) bool) (*Summary, error) {
+	return readWith(r, &splitter{visit: visit, saved: map[string]*string{}})
+}
+
+func (s *splitter) isDone() bool { return s != nil && s.isStopped }
+
+// read reads one statement with a function that reports whether it is entire.
+func (p *parser) read(isInsert bool, readStatement func() bool) {
+	p.hasStatements = true
+	if p.splitter == nil {
+		p.check(readStatement())
+		return
+	}
+	rowsBefore := p.rows
+	p.in.startCapture()
+	isEntire := readStatement()
+	text := bytes.TrimSuffix(p.in.endCapture(), []byte(p.delimiter))
+	if p.check(isEntire); !isEntire {
+		return
+	}
+	s := &Statement{Database: p.database, Session: p.splitter.session, Rows: p.rows - rowsBefore, delimiter: p.delimiter}
+	s.Text = strings.ReplaceAll(string(text), "\r\n", "\n") // as the client does
+	if isInsert || !p.splitter.followSet(s.Text) {
+		p.splitter.isStopped = !p.splitter.visit(s)
+	}
+}
+
+var (
+	setStatement = regexp.MustCompile(`^(?i)(/\*M?!\d*\s*)?SET\s`)
+	plainValue   = regexp.MustCompile(`^[\w,+:/-]*$`)
+)
+
+// followSet reports false for another statement than SET.
+func (s *splitter) followSet(text string) bool {
+	if !setStatement.MatchString(text) {
+		return false
+	}
+	p := ddl.NewPhrase(text)
+	p.Next()
+	for assignment := range p.Split(",") {
+		if assignment.Accept("NAMES") {
+			s.session.client = literal(assignment.Next())
+			s.session.connection = s.session.client
+			s.session.collation = ""
+			if assignment.Accept("COLLATE") {
+				s.session.collation = literal(assignment.Next())
+			}
+		} else if target := s.variable(assignment); target != nil && assignment.Accept("=") {
+			*target = s.value(assignment)
+		}
+	}
+	return true
+}
+
+// variable reads the name of a variable. It returns nil for one that is not followed.
+func (s *splitter) variable(p *ddl.Phrase) *string {
+	if !p.Accept("@", "@") && p.Accept("@") {
+		name := strings.ToLower(p.Next())
+		if s.saved[name] == nil && len(s.saved) < maxNames {
+			s.saved[name] = new(string)
+		}
+		return s.saved[name]
+	}
+	if p.Accept("SESSION") {
+		p.Accept(".")
+	}
+	return s.session.variable(strings.ToLower(p.Next()))
+}
+
+// value returns "" for an expression. The programs use those only to restore the settings of the client.
+func (s *splitter) value(p *ddl.Phrase) string {
+	if p.StartsWithAny("@") {
+		return *cmp.Or(s.variable(p), new(string))
+	}
+	if text := p.Next(); p.IsEmpty() {
+		return literal(text)
+	}
+	return ""
+}
+
+func literal(text string) string {
+	switch {
+	case !plainValue.MatchString(text) || strings.EqualFold(text, "DEFAULT"):
+		return ""
+	case text == "0" || text == "1":
+		return text
+	}
+	return "'" + text + "'"
+}
