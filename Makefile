@@ -4,7 +4,7 @@ PREFIX  ?= /usr/local
 VERSION ?= $(shell cat cmd/lastwrite/command/invocation/VERSION)
 COMMIT  ?= $(shell git rev-parse HEAD 2>/dev/null)
 
-package := github.com/lastwrite/lastwrite/cmd/lastwrite/command
+package := github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation
 ldflags := -s -w -X $(package).version=$(VERSION:v%=%) -X $(package).commit=$(COMMIT)
 
 export CGO_ENABLED = 0

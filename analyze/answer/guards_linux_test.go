@@ -153,8 +153,8 @@ var (
 	shellFunction = regexp.MustCompile(`(?m)^(\w+)\(\) (?:[{(]\n(?s:.*?)^[})]\n|.*\n)`)
 
 	// makesGuard matches all means by which Go code refuses a step, and negated commands.
-	makesGuard = regexp.MustCompile(`\bwhen:|Guard\{.*\b(check|code):|\b(g|test)\.(check|code)\b[^=\n]* = |` +
-		`\b(demand|require|guarded|orStop|doOrStop|callOrStop|grepping|fail|negated)\(|STOP|IsTest(: +| = )true|["` + "`" + `]! `)
+	makesGuard = regexp.MustCompile(`\bwhen:|Guard\{.*\b(check|Code):|\b(g|test)\.(check|Code)\b[^=\n]* = |` +
+		`\b(demand|require|UnlessRefused|orStop|doOrStop|callOrStop|grepping|fail|negated)\(|STOP|IsTest(: +| = )true|["` + "`" + `]! `)
 	// isShellGuard matches the names that recover.sh gives to its guards.
 	isShellGuard = regexp.MustCompile(`^(require_|observe|check_)`)
 )
@@ -167,7 +167,7 @@ func TestEveryGuardIsInTheTable(t *testing.T) {
 	}
 
 	var defined []string
-	for _, pattern := range []string{"../*/*.go", "../internal/*/*.go", scriptDir + "*.sh"} {
+	for _, pattern := range []string{"../*/*.go", "../internal/*/*.go", "../*/ondisk/*.go", "../*/state/*.go", "../*/checks/*.go", "../*/plans/*.go", scriptDir + "*.sh"} {
 		files, err := filepath.Glob(pattern)
 		require.NoError(t, err)
 		for _, file := range lists.Where(files, func(file string) bool { return !strings.HasSuffix(file, "_test.go") }) {
@@ -191,28 +191,28 @@ func TestEveryGuardIsInTheTable(t *testing.T) {
 
 // withoutRow has the functions that look like guards, by the reason why no program can make them pass wrongly.
 var withoutRow = map[string]string{
-	"it is a means to write guards": `guard:orStop guard:fail guard:guarded pending:negated restore_check:demand
+	"it is a means to write guards": `guard:orStop guard:fail guard:UnlessRefused pending:negated check:demand
 		composer:worded composer:doOrStop composer:require composer:do composer:callOrStop precondition:grepping
-		checks:function composer:set composer_forms:code typed:storedBlock`,
+		checks:function composer:set composer:code typed:storedBlock`,
 
 	"it places guards that have rows": `assumptions:afterStop container:start container:probe container_start:TestPodsJoin kolla:probe kolla:lines
-		container_target:changeComposeFiles container_target:requireComposeFiles kubernetes:newVolume kubernetes:probe restore_check:checkHost
-		plan_destination:requireData plan_space:spaceTestWithOffer plan_options:rejectPlaceholders
+		container_target:changeComposeFiles container_target:requireComposeFiles kubernetes:newVolume kubernetes:probe check:checkHost
+		destination:requireData space:spaceTestWithOffer options:rejectPlaceholders
 		containers.sh:require_startable hosts.sh:check_members hosts.sh:check_ahead pods.sh:check_members schedule.sh:require_survey`,
 
 	"the shell alone decides, by files, answers or the result of observe": `assumptions:accessGuard directory:moveAside directory:requireFreeName
-		precondition:IsMissing precondition:IsEmptied precondition:Exists staged_copy:requireStaged plan_restore:preparations manticore.sh:require_client
+		precondition:IsMissing precondition:IsEmptied precondition:Exists staged_copy:requireStaged restore:preparations manticore.sh:require_client
 		galera_rows.sh:require_other_reading host_starts.sh:require_running live_nodes.sh:require_live_base pacemaker.sh:require_started_by_manager
 		restore.sh:check_old_server restore.sh:require_restore_stopped steps.sh:require_yes table.sh:check_member
 		galera_second_copy.sh:require_tables_read galera_joiners.sh:require_serving_donor`,
 
-	"only the success of its programs lets it pass": `check_certificate:checkCertificateExpiry container_start:repeatQuery
-		kubernetes:gone pacemaker:lines plan_restore:confirmation shell:patiently staged_file:placeFile staging:send live_nodes.sh:require_equal_rows`,
+	"only the success of its programs lets it pass": `certificate:checkCertificateExpiry container_start:repeatQuery
+		kubernetes:gone pacemaker:lines restore:confirmation shell:Patiently staged_file:placeFile staging:send live_nodes.sh:require_equal_rows`,
 
 	"it explains early why a later command would fail or wait": `galera_fallback.sh:require_saved_view galera_hosts.sh:require_donor
 		hosts.sh:require_access pacemaker.sh:require_manager systemd.sh:require_unmasked systemd.sh:check_units work:joinLoop work:leaveLoopIfExited`,
 
 	"it only skips a repetition, behind the guards of its step": "pending:pending pending:unlessDone",
 
-	"it is no guard": "check_split_brain:differentHistories directory:emptied restore_xtrabackup:findKeyring work:lines",
+	"it is no guard": "split_brain:differentHistories directory:emptied xtrabackup:findKeyring work:lines",
 }

@@ -46,7 +46,7 @@ func typedGuards() []guardCase {
 
 func serverGuards() []guardCase {
 	stopped := func(h *recovery.Host, programs mocks) guardCase {
-		const covers = "stopped:stoppedGuard stopped:unusedGuard systemd:stopped snap:stopped container:stopped kubernetes:stopped"
+		const covers = "guard:StoppedGuard guard:unusedGuard systemd:Stopped snap:Stopped container:Stopped kubernetes:Stopped"
 		return guardCase{covers: covers, code: testOf(h.StoppedGuard("")), mocks: programs}
 	}
 	mariadb, percona := guardHostOf("mariadb", "db", ""), guardHostOf("percona-xtradb-cluster", "db", "")
@@ -63,18 +63,18 @@ func serverGuards() []guardCase {
 		stopped(withInitScript, mocks{"systemctl": "echo ActiveState=inactive", "ls": openFiles}),
 		stopped(guardHostOf("mariadb", "db", "docker"), mocks{"docker": "either false true"}),
 		{
-			covers: "stop_dump:afterSavingDump", code: guardHostOf("lxd", "db", "").AfterSavingDump(recovery.Action{}, shell.Cmd("true")).Block(),
+			covers: "stop:AfterSavingDump", code: guardHostOf("lxd", "db", "").AfterSavingDump(recovery.Action{}, shell.Cmd("true")).Block(),
 			mocks: mocks{"snap": snapAnswer}, // db.bin cannot be copied, so only a stopped daemon passes
 		},
-		{covers: "forced_stop:UnlessJoining forced_stop:stopLine", code: stuckStop, mocks: mocks{"systemctl": "either activating active", "ss": "echo State"}},
-		{covers: "forced_stop:transferTest", code: stuckStop, mocks: mocks{"systemctl": "echo activating", "ss": transferAnswer}},
+		{covers: "stop:UnlessJoining stop:stopLine", code: stuckStop, mocks: mocks{"systemctl": "either activating active", "ss": "echo State"}},
+		{covers: "stop:transferTest", code: stuckStop, mocks: mocks{"systemctl": "echo activating", "ss": transferAnswer}},
 		{covers: "hosttest:WhileStarting", code: hosttest.WhileStarting("db", shell.Cmd("true")).Block(), mocks: mocks{"systemctl": "either failed active"}},
 		{
 			covers: "pacemaker:stop", code: "pcs() { :; }\n" + guardHostOf("mariadb", "db", "pacemaker").Code(recovery.Action{Op: recovery.Stop}).Block(),
 			mocks: mocks{"crm_resource": "either 'resource galera is NOT running' 'resource galera is running on: n1 Promoted'"},
 		},
 		{
-			covers: "percona_unit:requireBootstrapArguments percona_unit:afterBootRefusal", code: unless(percona.RequireBootstrapArguments()...),
+			covers: "percona:RequireBootstrapArguments percona:afterBootRefusal", code: unless(percona.RequireBootstrapArguments()...),
 			mocks:    mocks{"systemctl": "echo ExecStart=mysqld", "cat": `either 'EXTRA_ARGS="--datadir=/srv/db"' 'EXTRA_ARGS="--datadir=/srv/db2"'`},
 			unneeded: "systemctl",
 		},
@@ -91,11 +91,11 @@ func serverGuards() []guardCase {
 			mocks: mocks{"mariadb": "either 'wsrep_cluster_size 3' 'wsrep_cluster_size 2'"},
 		},
 		{
-			covers: "table_read:tableRead table_read:ReadAllTables", code: mariadb.Code(mariadb.ReadAllTables("", "")).Block(),
+			covers: "checks:tableRead checks:ReadAllTables", code: mariadb.Code(mariadb.ReadAllTables("", "")).Block(),
 			mocks:    mocks{"mariadb": `either 'a.t\t7' 'a.t\tNULL'`},
 			isAnswer: "awk/empty awk/unexpected", // its status is the verdict
 		},
-		{covers: "work:says", code: mariadb.Says(recovery.Synced)[0], mocks: mocks{"mariadb": `either 'x\tSynced' 'x\tJoined'`}},
+		{covers: "work:Says", code: mariadb.Says(recovery.Synced)[0], mocks: mocks{"mariadb": `either 'x\tSynced' 'x\tJoined'`}},
 	}
 
 	// A new environment gets its row by itself.
@@ -127,7 +127,7 @@ func fileGuardCases() []guardCase {
 	}
 
 	const digestOfB = "0263" // of the line "b"
-	byDigest := onFile("identity:identityTest", "a b", identityOf(recovery.Guard{About: recovery.AboutNode, File: "f", IsDigest: true}, "ffff", digestOfB))
+	byDigest := onFile("identity:IdentityTest", "a b", identityOf(recovery.Guard{About: recovery.AboutNode, File: "f", IsDigest: true}, "ffff", digestOfB))
 	byDigest.isAnswer = "head/unexpected" // a file may have any content that is not another node's
 
 	copied := []analyze.Step{{Op: analyze.Copy, Node: "n", File: "f", Parts: []analyze.Part{{Node: "n"}}}}
@@ -142,20 +142,20 @@ func fileGuardCases() []guardCase {
 		onFile("precondition:HasText", "a b", recovery.HasText("f", "a")),
 		onFile("precondition:LacksNumber", "k: 'k: 2'", recovery.LacksNumber("f", "k")),
 		onFile("precondition:HasSize", "a ab", recovery.HasSize("f", 2)),
-		onFile("precondition:hasOption", "a=1 b=1", recovery.Action{Path: "f", Guards: []recovery.Guard{recovery.HasOption([]string{"a"})}}.GuardsWithPaths()...),
+		onFile("precondition:HasOption", "a=1 b=1", recovery.Action{Path: "f", Guards: []recovery.Guard{recovery.HasOption([]string{"a"})}}.GuardsWithPaths()...),
 		onFile("position:HasSeqno", "'seqno: 1' 'seqno: -1'", recovery.HasSeqno("f")),
-		onFile("postcondition:LacksMatch", "a b", recovery.LacksMatch("f", "b")),
-		onFile("postcondition:hasLines", "a b", recovery.HasLines("f", []string{"a"})...),
-		onFile("postcondition:results", "a b", results(recovery.Action{Op: recovery.CutLine, Text: "b"})...),
-		onFile("identity:identityTest", "'k: a' 'k: b'", identityOf(recovery.HasIdentity("f", "k", ""), "a", "b")),
-		onFile("identity:identityTest", "ka kb", identityOf(recovery.HasSetting("f", "k", ""), "a", strings.Repeat("b", 80))),
+		onFile("guard:LacksMatch", "a b", recovery.LacksMatch("f", "b")),
+		onFile("guard:HasLines", "a b", recovery.HasLines("f", []string{"a"})...),
+		onFile("guard:AllResults", "a b", results(recovery.Action{Op: recovery.CutLine, Text: "b"})...),
+		onFile("identity:IdentityTest", "'k: a' 'k: b'", identityOf(recovery.HasIdentity("f", "k", ""), "a", "b")),
+		onFile("identity:IdentityTest", "ka kb", identityOf(recovery.HasSetting("f", "k", ""), "a", strings.Repeat("b", 80))),
 		byDigest,
 		inDirectory("precondition:HasSegments", "1-2 3-4", recovery.HasSegments("data", []string{"1-2"}, 0)),
 		inDirectory("precondition:HasSegments", "db.bin 3-4", recovery.HasSegments("data", nil, 0)),
-		{covers: "raft_log_end:HasNoEntryAfter", code: testOf(logEnd[0]), files: "cd data && touch metadata1 $(either 1-2 1-3)"},
-		{covers: "raft_log_end:HasNoEntryAfter", code: testOf(logEnd[1]), files: "either 12345678 123456789 >data/open-1"},
-		inDirectory("placement:hasNoData", "ca.pem ibdata1", recovery.Guard{Code: recovery.HasNoData("data")}),
-		{covers: "placement:copyGuards", code: testOf(ofCopy...), files: "mkdir -p OUT/n && either b a >OUT/n/f"},
+		{covers: "guard:HasNoEntryAfter", code: testOf(logEnd[0]), files: "cd data && touch metadata1 $(either 1-2 1-3)"},
+		{covers: "guard:HasNoEntryAfter", code: testOf(logEnd[1]), files: "either 12345678 123456789 >data/open-1"},
+		inDirectory("placement:HasNoData", "ca.pem ibdata1", recovery.Guard{Code: recovery.HasNoData("data")}),
+		{covers: "placement:CopyGuards", code: testOf(ofCopy...), files: "mkdir -p OUT/n && either b a >OUT/n/f"},
 		{covers: "precondition:HasNoTermAfter", code: testOf(recovery.HasNoTermAfter("data", 10)), files: "{ head -c 16 /dev/zero; either '' z; } >data/metadata1"},
 		{covers: "running_host:hostNameTest", code: testOf(identityOf(recovery.HasHostName(nil), "a", "b")), mocks: mocks{"uname": "either a b"}},
 		{covers: "hosttest:HasFreeSpace", code: hosttest.HasFreeSpace("data", 5, "full").Block(), mocks: mocks{"df": spaceAnswer}},
@@ -176,22 +176,22 @@ func containerGuards() []guardCase {
 
 	anonymous := guardHostOf("mariadb", "docker/volumes/"+strings.Repeat("ab", 32)+"/_data", "")
 	return []guardCase{
-		inspected("container:onlyContainer", "c1 'c1 c2'", recovery.OnDocker.OnlyContainer(guardHostOf("mariadb", volume, ""))),
-		inspected("container_start:joinGuards", `{} '{"Cmd":["--wsrep-new-cluster"]}'`, joins("mariadb", "kolla")...),
-		inspected("container_start:joinGuards", `{} '{"Env":["CLUSTER_NAME=a"]}'`, joins("percona-xtradb-cluster", "")...),
-		inspected("container_login:requirePassword", `{} '{"Env":["MARIADB_RANDOM_ROOT_PASSWORD=1"]}'`, recovery.RequirePassword(shell.Cmd("docker inspect"))),
-		inspected("container_owner:requireOwnContainer", `'{"PODMAN_SYSTEMD_UNIT":"podman-compose@a"} removed=false' '{"PODMAN_SYSTEMD_UNIT":"db"} removed=false'`,
+		inspected("container:OnlyContainer", "c1 'c1 c2'", recovery.OnDocker.OnlyContainer(guardHostOf("mariadb", volume, ""))),
+		inspected("container_start:JoinGuards", `{} '{"Cmd":["--wsrep-new-cluster"]}'`, joins("mariadb", "kolla")...),
+		inspected("container_start:JoinGuards", `{} '{"Env":["CLUSTER_NAME=a"]}'`, joins("percona-xtradb-cluster", "")...),
+		inspected("container_login:RequirePassword", `{} '{"Env":["MARIADB_RANDOM_ROOT_PASSWORD=1"]}'`, recovery.RequirePassword(shell.Cmd("docker inspect"))),
+		inspected("container_login:RequireOwnContainer", `'{"PODMAN_SYSTEMD_UNIT":"podman-compose@a"} removed=false' '{"PODMAN_SYSTEMD_UNIT":"db"} removed=false'`,
 			recovery.OnDocker.RequireOwnContainer()),
 		{
-			covers: "container:stop", code: "xargs() { :; }\n" + recovery.OnDocker.Stop(anonymous, "").Block(),
+			covers: "container:Stop", code: "xargs() { :; }\n" + recovery.OnDocker.Stop(anonymous, "").Block(),
 			mocks: mocks{"docker": "case $1 in ps) echo c1 ;; *) either false true ;; esac"},
 		},
 		{
-			covers: "container_target:describeOld", mocks: mocks{"docker": "either image=db ''"},
+			covers: "container_target:DescribeOld", mocks: mocks{"docker": "either image=db ''"},
 			code: `compose() { echo c1; }; xargs() { shift; "$@"; }; ` + shell.And(recovery.DescribeService("db"), recovery.DescribeOld("db")).Block(),
 		},
 		{
-			covers: "container_target:hasAllVariables", code: recovery.HasAllVariables(shell.Cmd("docker compose")).Block(),
+			covers: "container_target:HasAllVariables", code: recovery.HasAllVariables(shell.Cmd("docker compose")).Block(),
 			mocks:    mocks{"docker": "either '' 'The X variable is not set' >&2"},
 			isAnswer: "docker/empty docker/unexpected", // config -q prints only warnings, of any kind
 		},
@@ -210,15 +210,15 @@ func podGuards() []guardCase {
 	}
 
 	return []guardCase{
-		asked("retention:retainingClaims", pod.RetainingClaims(shell.Cmd("true")), "either ' StatefulSet' 'Delete StatefulSet'"),
-		asked("container_start:podsJoin", pod.PodsJoin(), `either '[{}]' '[{"args":["--wsrep-new-cluster"]}]'`),
-		asked("operator_mariadb:pause", shell.Seq(shell.Cmd("seq() { echo 1; }"), recovery.MariadbOperator{}.Pause(managed, beside)),
+		asked("kubernetes:RetainingClaims", pod.RetainingClaims(shell.Cmd("true")), "either ' StatefulSet' 'Delete StatefulSet'"),
+		asked("container_start:PodsJoin", pod.PodsJoin(), `either '[{}]' '[{"args":["--wsrep-new-cluster"]}]'`),
+		asked("operator_mariadb:Pause", shell.Seq(shell.Cmd("seq() { echo 1; }"), recovery.MariadbOperator{}.Pause(managed, beside)),
 			"either MariaDBSuspended MariaDBRecovering"),
-		asked("operator_mariadb:awaitReadyMajority", shell.Seq(shell.Cmd("n=3; seq() { echo 1; }"), managed.AwaitReadyMajority()), "either 2 1"),
-		asked("operator_bootstrap_file:isKnownToOperator", managed.IsKnownToOperator(), "either MariaDBGaleraConfigured MariaDBReady"),
-		asked("operator_leftovers:settingWarning", managed.ListLeftovers().Between(`[ -z "$(`, `)" ]`), "either MariaDB MariaDBdb-1"),
-		asked("survivors:stopBeside", recovery.AllOf(pod.StopBeside(beside)), set("+2 +3", "1 1")),
-		asked("survivors:stopBeside", recovery.AllOf(pod.StopBeside(beside)), set("+2 +2", "1 ''")),
+		asked("operator_mariadb:AwaitReadyMajority", shell.Seq(shell.Cmd("n=3; seq() { echo 1; }"), managed.AwaitReadyMajority()), "either 2 1"),
+		asked("operator_mariadb:IsKnownToOperator", managed.IsKnownToOperator(), "either MariaDBGaleraConfigured MariaDBReady"),
+		asked("operator:settingWarning", managed.ListLeftovers().Between(`[ -z "$(`, `)" ]`), "either MariaDB MariaDBdb-1"),
+		asked("survivors:StopBeside", recovery.AllOf(pod.StopBeside(beside)), set("+2 +3", "1 1")),
+		asked("survivors:StopBeside", recovery.AllOf(pod.StopBeside(beside)), set("+2 +2", "1 ''")),
 		asked("survivors:readPodRange", recovery.AllOf(pod.StartBeside(beside)), set("1+1 +", "")),
 	}
 }
@@ -232,26 +232,26 @@ func restoreGuards() []guardCase {
 	inContainer := recovery.NewHost("db", "mariadb", "docker/volumes/db/_data", "", "")
 	return []guardCase{
 		{
-			covers: "restore_check:requireRelease", code: testOf(r.RequireRelease("mariadbd", shell.Cmd("mariadbd --version"))),
+			covers: "check:RequireRelease", code: testOf(r.RequireRelease("mariadbd", shell.Cmd("mariadbd --version"))),
 			mocks: mocks{"mariadbd": "either 'Ver 11.8.9' 'Ver 10.11.9'"},
 		},
-		{covers: "restore_check:requireSpace", code: testOf(r.RequireSpace()...), mocks: mocks{"df": spaceAnswer}},
-		{covers: "restore_check:requireNoOtherDatabase", code: shortcuts + testOf(r.RequireNoOtherDatabase()), files: "d=data/$(either shop crm); mkdir $d; : >$d/t.frm"},
+		{covers: "check:RequireSpace", code: testOf(r.RequireSpace()...), mocks: mocks{"df": spaceAnswer}},
+		{covers: "check:RequireNoOtherDatabase", code: shortcuts + testOf(r.RequireNoOtherDatabase()), files: "d=data/$(either shop crm); mkdir $d; : >$d/t.frm"},
 		{
-			covers: "restore_check:requireOptions", code: testOf(r.RequireOptions(r.First)[:2]...),
+			covers: "check:RequireOptions", code: testOf(r.RequireOptions(r.First)[:2]...),
 			mocks:    mocks{"my_print_defaults": "either --wsrep_on=OFF --wsrep_on=ON"},
 			isAnswer: "my_print_defaults/empty my_print_defaults/unexpected", // a host need not have any option that is asked for
 		},
 		{
-			covers: "restore_directory:requireDataDirectory restore_directory:requireServedDirectory", code: shortcuts + testOf(r.RequireDataDirectory(r.First)...),
+			covers: "directory:RequireDataDirectory directory:requireServedDirectory", code: shortcuts + testOf(r.RequireDataDirectory(r.First)...),
 			mocks: mocks{"mariadb": `either "$ROOT/data/" "$ROOT/bin/"`}, unneeded: "paste grep sed",
 		},
 		{
-			covers: "restore_container:requireContainer", code: testOf(restore.RequireContainer(inContainer)),
+			covers: "container:RequireContainer", code: testOf(restore.RequireContainer(inContainer)),
 			mocks: mocks{"docker": "either '" + inContainer.Data + " " + recovery.ImageDataDir + "' '" + inContainer.Data + " /backup'"},
 		},
 		{
-			covers: "restore:confirmStandalone", code: r.ConfirmStandalone().Code.Block(),
+			covers: "restore:ConfirmStandalone", code: r.ConfirmStandalone().Code.Block(),
 			files: "mkdir " + r.First.Work + " && : >" + r.First.Marker(recovery.MarkerInstalled), mocks: mocks{"mariadb": "either data bin"},
 		},
 	}

@@ -1,12 +1,3 @@
-// Package cowsql judges data directories of cowsql and dqlite nodes, and of
-// the applications built on them: Incus, LXD, MicroK8s, microcluster and other
-// programs.
-//
-// The names of the files say in which room a line of code belongs. raftdir is
-// the log as it really is on disk; loader simulates the start of the C library
-// step by step; node is one directory; cluster compares several; a check finds one
-// kind of fault and declares its effects; plan says what to do. The other files are the door. A room knows
-// those before it only. The file formats are in parse/cowsql.
 package cowsql
 
 import (

@@ -70,7 +70,7 @@ func TestADifferenceOverrulesEveryReason(t *testing.T) {
 }
 
 func TestOnlyContainmentDeclaresAnAncestor(t *testing.T) {
-	files, err := filepath.Glob("*.go")
+	files, err := filepath.Glob("*/*.go")
 	require.NoError(t, err)
 
 	var places []string
@@ -78,10 +78,10 @@ func TestOnlyContainmentDeclaresAnAncestor(t *testing.T) {
 		source, err := os.ReadFile(file)
 		require.NoError(t, err)
 		for range strings.Count(string(source), "plan.Ancestor(") + strings.Count(string(source), ": plan.Contained") {
-			places = append(places, file)
+			places = append(places, filepath.ToSlash(file))
 		}
 	}
-	assert.Equal(t, []string{"plan_containment.go"}, places)
+	assert.Equal(t, []string{"plans/containment.go"}, places)
 }
 
 func TestAnAddedColumnIsNoSplitBrain(t *testing.T) {

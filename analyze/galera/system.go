@@ -1,10 +1,3 @@
-// Package galera judges data directories of MariaDB and Percona XtraDB
-// Cluster nodes that replicate with Galera, and of their arbitrators.
-//
-// The names of its files begin with their room. node is one directory as package
-// ondisk has read it: where it ends, how a start goes. cluster compares several of them.
-// check detects one fault each, plan offers recoveries. system.go, judge.go,
-// difference.go and excerpt.go are what other packages see.
 package galera
 
 import (

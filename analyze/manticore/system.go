@@ -1,16 +1,3 @@
-// Package manticore judges data directories of Manticore Search nodes that
-// take part in replication clusters. A host may be a member of several
-// clusters: every cluster is judged alone, and one plan starts them together.
-//
-// The files are in rooms, by the first word of their names. node_*.go is what the
-// files of one host say, where they end, and what its next start makes of them.
-// cluster_*.go compares hosts: by the transactions in their tables, and by
-// seqnos that are proven where a crash left them unknown. check_*.go detects
-// faults and declares their effects, checks.go lists the checks, and plan_*.go offers
-// ways out. Ranking and plans read the effects. A room uses those
-// before it and none after it. The other files are what package analyze calls.
-//
-// The file formats are in parse/manticore and parse/galera.
 package manticore
 
 import (

@@ -6,7 +6,5 @@
 // Everything that comes from evidence passes Quote; there is no other way to
 // make a command.
 //
-// The package also holds the other promises that all families make: which
-// files no copy holds and why (LeftOut), and the answer that every report
-// begins with (Answer).
+// LeftOut says for all families which files no copy holds, and why.
 package recovery

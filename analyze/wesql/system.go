@@ -1,11 +1,3 @@
-// Package wesql judges data directories of WeSQL nodes, and copies of their
-// object stores.
-//
-// The name of a file begins with its room. node_* is one directory: what was read
-// of it, how far its log goes, how a start goes. cluster_* compares directories
-// and says who is newest, each check_* detects faults and declares their effects,
-// checks.go lists the checks, and plan_* offer ways out. Ranking and plans read the
-// effects. system.go, difference.go and excerpt.go are what other packages call.
 package wesql
 
 import (

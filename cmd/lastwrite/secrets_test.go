@@ -111,7 +111,7 @@ func plantGalera(p plant) {
 		}
 		p.write(n+"/sst_in_progress.old", secret("leftover")+"\n")
 		p.write(n+"/grastate.dat", "# "+secret("grastate-comment")+"\n")
-		head, err := os.ReadFile(filepath.Join("..", "..", "parse", "binlog", "testdata", "closed"))
+		head, err := os.ReadFile(filepath.Join("..", "..", "parse", "mysql", "binlog", "testdata", "closed"))
 		require.NoError(p.t, err)
 		head = head[:4+binary.LittleEndian.Uint32(head[13:])] // the format description
 		for _, name := range []string{"binlog.000001", "GRA_1_2.log"} {

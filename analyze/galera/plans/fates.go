@@ -25,12 +25,12 @@ type nodeAction struct {
 	Idle    bool              // no server starts with it: the host has another directory, or is lost
 	// Unproven says that the base is not shown to have all its writes, so no transfer may overwrite its files.
 	Unproven bool
-	// IsRetested says that its server's recovery takes the place of the guards on its state files: see plan_retest.go.
+	// IsRetested says that its server's recovery takes the place of the guards on its state files: see retest.go.
 	IsRetested bool
-	// GetsNewVolume says that its pod gets another volume, because no step can edit this one: see plan_pods.go.
+	// GetsNewVolume says that its pod gets another volume, because no step can edit this one: see pods.go.
 	GetsNewVolume bool
 
-	// See plan_second_copy.go.
+	// See second_copy.go.
 	Protection protection
 	JoinsLater bool // the others serve before it starts
 	IsRenamed  bool // its directory is set aside, although the base has all its writes

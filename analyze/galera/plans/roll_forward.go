@@ -94,7 +94,7 @@ func draftRollForward(g *state.Group, r *state.RollForward) (plan.Draft, bool) {
 	d.Losses = slices.DeleteFunc(d.Losses, func(l analyze.Loss) bool { return l.Entries > 0 && r.First <= l.From && l.To <= r.Last })
 	d.Uncounted = slices.DeleteFunc(d.Uncounted, func(l analyze.Loss) bool { return slices.Contains(state.Names(r.Members), l.Node) })
 	d.Conditions = append(d.Conditions,
-		prose.If(r.Unproven > 0, "the replay ends without an error"),
+		prose.If(r.MayFail > 0, "the replay ends without an error"),
 		prose.If(len(r.Unsure) > 0, "%s committed nothing after %s, where the caches end", prose.Join(state.Names(r.Unsure)), prose.Seqno(r.Last)))
 	return d, true
 }
@@ -163,9 +163,9 @@ func replayWarnings(r *state.RollForward) []string {
 	for _, m := range lists.Where(r.Damaged, func(m *state.Model) bool { return len(m.Lost) > 0 }) {
 		out = append(out, fmt.Sprintf("If the table files of %s were only moved, or their disk is not mounted, restore them and analyze again. That needs no replay.", m.Name()))
 	}
-	if r.Unproven > 0 {
+	if r.MayFail > 0 {
 		out = append(out, fmt.Sprintf("The replay has %s with a schema change, another statement, or a part of a streamed transaction. "+
-			"A statement that failed in the cluster fails again; replay.sh then stops, and says how to skip it.", prose.Count(r.Unproven, "write set")))
+			"A statement that failed in the cluster fails again; replay.sh then stops, and says how to skip it.", prose.Count(r.MayFail, "write set")))
 	}
 	if r.Base.Backup != nil {
 		out = append(out, "If you restore the backup on the host of another node, skip the steps for that node.")

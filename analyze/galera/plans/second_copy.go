@@ -12,7 +12,7 @@ import (
 )
 
 // An SST erases the joiner's files before it has read those of the donor, which may be damaged or die. So the files of one other node
-// outlast the transfers, until another intact copy exists. plan_donors.go tests the donors.
+// outlast the transfers, until another intact copy exists. donors.go tests the donors.
 
 // A protection is how a plan looks after that second copy.
 type protection uint8

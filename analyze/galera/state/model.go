@@ -27,7 +27,7 @@ type Model struct {
 	Overwritten *overwrite // nil unless an SST has replaced write sets of its own
 	Twin        *Model     // a node of another history with the same data, to which this one gives way
 
-	// See cluster_branches.go.
+	// See branches.go.
 	Origin     *lineage            // of the founder of its history, nil if no log shows it
 	Crossings  map[*Model]crossing // by the nodes of other UUIDs
 	Succession *Model              // the founder of its history, if that had all that an SST has taken from this node

@@ -20,9 +20,9 @@ type RollForward struct {
 	Members      []*Model // the replay reaches the end of each
 	Damaged      []*Model // have transactions that no intact node has
 	Unsure       []*Model // damaged nodes that may have committed more than their caches show
-	// Unproven counts the write sets whose replay may fail: schema changes, which Galera
+	// MayFail counts the write sets whose replay may fail: schema changes, which Galera
 	// replicates without their result, other statements, and fragments of streamed transactions.
-	Unproven uint64
+	MayFail uint64
 }
 
 // IsIntact reports whether a plan can continue from all data that the node's position counts.
@@ -121,7 +121,7 @@ func (r *RollForward) fromCache(first, end uint64) bool {
 		return false
 	}
 	r.Tally = c.Tally(first, c.IntactUntil(first))
-	r.Unproven = r.Data() - c.PlainTransactions(r.First, r.Last)
+	r.MayFail = r.Data() - c.PlainTransactions(r.First, r.Last)
 	return true
 }
 
@@ -129,7 +129,7 @@ func (r *RollForward) fromCache(first, end uint64) bool {
 // and the caches of other nodes.
 func (g *Group) fromAllFiles(r *RollForward, first, end uint64) bool {
 	found, ok := g.readReplay(r.Source, r.Base, first, end)
-	r.Tally, r.Unproven = ondisk.Tally{First: first, Last: end, Transactions: found.Transactions}, found.Statements
+	r.Tally, r.MayFail = ondisk.Tally{First: first, Last: end, Transactions: found.Transactions}, found.Statements
 	return ok && !found.Forked && found.First == first && found.Last == end
 }
 

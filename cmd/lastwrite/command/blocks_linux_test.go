@@ -373,7 +373,11 @@ func TestInstalledCopyHasSafeModesAndNoClutter(t *testing.T) {
 				touch shop/t.frm shop/._t.frm .DS_Store .Trashes/x; chmod -R 777 .`, h.data)
 			setup.Dir = h.work
 			require.NoError(t, setup.Run())
-			actions := []recovery.Action{{Op: recovery.Replace, Host: host, Path: host.Data, From: "n1", Replacement: &recovery.Replacement{From: "n1"}}}
+			copied := &recovery.Replacement{From: "n1"}
+			actions := []recovery.Action{
+				{Op: recovery.SetAside, Host: host, Path: host.Data, Replacement: copied},
+				{Op: recovery.PlaceTree, Host: host, Path: host.Data, From: "n1", Replacement: copied},
+			}
 			for _, group := range pastedGroups(lists.Where(recovery.Commands(actions), func(c analyze.Command) bool { return c.Changes })) {
 				out, err := h.paste(group)
 				require.NoError(t, err, out)

@@ -12,7 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/report"
 )
 
-// An Analysis is the result of analyze.Run with its inputs. It tells which files are at hand, and so which commands can run here.
+// An Analysis is the result of pipeline.Run with its inputs. It tells which files are at hand, and so which commands can run here.
 type Analysis struct {
 	Inputs []*pathlist.Input
 	Result *pipeline.Result

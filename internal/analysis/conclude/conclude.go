@@ -1,5 +1,5 @@
 // Package conclude completes the answer of an analysis. Whatever changes a cluster after
-// analyze.Run is one of its passes; commands and renderers only read the result.
+// pipeline.Run is one of its passes; commands and renderers only read the result.
 package conclude
 
 import (

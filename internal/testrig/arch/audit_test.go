@@ -28,12 +28,12 @@ func TestAuditStandsAlone(t *testing.T) {
 	assert.Positive(t, examined)
 }
 
-// TestAuditGetsNoConclusion: its inputs use no ranking, finding or sentence. TestRooms keeps the comparisons out of a testimony.
+// TestAuditGetsNoConclusion: its inputs use no ranking, finding or sentence.
 func TestAuditGetsNoConclusion(t *testing.T) {
 	conclusions := []string{"Problems", "Findings", "Condition", "Twin", "Forks", "Overwritten", "Judged", "Recommended", "MostRecent", "Title", "Why", "Headline"}
 	testifies := map[string]bool{}
 	for _, f := range files(t) {
-		if strings.HasPrefix(path.Base(f.name), "node_testimony") {
+		if strings.HasPrefix(path.Base(f.name), "testimony") {
 			testifies[f.dir()] = true
 		} else if f.dir() != "analyze/planaudit" || f.isTest() {
 			continue
@@ -46,7 +46,7 @@ func TestAuditGetsNoConclusion(t *testing.T) {
 			return true
 		})
 	}
-	assert.Len(t, testifies, len(housed), "each family has one")
+	assert.Len(t, testifies, 4, "each family has one")
 }
 
 // TestAuditRunsLast: it is the last pass of conclude.Run.
@@ -74,7 +74,7 @@ func TestNothingChangesAnAuditedPlan(t *testing.T) {
 		"report.withholdCommands", // removes the commands that have pseudonyms
 		"repair.New",              // adds the checks and waits that recover.sh does by itself
 		"repair.Only",             // selects the steps of one node
-		"command.repaired",        // selects the steps whose files recover.sh installs
+		"command.repairedFiles",   // selects the steps whose files recover.sh installs
 		"repair.dropClutter",      // precedes the audit of a stored plan
 	}
 

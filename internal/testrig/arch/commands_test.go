@@ -2,21 +2,23 @@ package arch_test
 
 import (
 	"go/ast"
+	"slices"
 	"testing"
 )
 
 // TestCommandsAreMadeInOnePlace: a command line for an operator comes from
-// analyze/recovery, which quotes every value, and what is not a value is in
+// the packages that make steps, which quote every value, and what is not a value is in
 // the source.
 func TestCommandsAreMadeInOnePlace(t *testing.T) {
+	makers := []string{"analyze/recovery", "analyze/restore", "analyze/answer", "report/internal/example"}
 	for _, f := range files(t) {
-		if f.isTest() || below(f.dir(), "analyze/recovery") || below(f.dir(), "report/internal/example") {
+		if f.isTest() || slices.Contains(makers, f.dir()) {
 			continue
 		}
 		ast.Inspect(f.syntax, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.CompositeLit:
-				if selected(n.Type, "analyze", "Command") && len(n.Elts) > 0 {
+				if selected(n.Type, "analyze", "Command") && len(n.Elts) > 0 && f.dir() != "analyze/pipeline" { // which only states a prohibition
 					t.Errorf("%s: a command that analyze/recovery did not make", f.set.Position(n.Pos()))
 				}
 			case *ast.CallExpr:

@@ -11,11 +11,11 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// TestCommandsDoNotEditTheAnswer: what changes a cluster after analyze.Run is a pass of package conclude.
+// TestCommandsDoNotEditTheAnswer: what changes a cluster after pipeline.Run is a pass of package conclude.
 func TestCommandsDoNotEditTheAnswer(t *testing.T) {
 	parts := []string{"Cluster", "Answer", "Verdict", "Plan", "Node", "Finding", "Incident"}
 	passes := []string{
-		"recovery.Answer", "recovery.AnswerRequest", "recovery.SaveAfterFetch", "incident.Describe", "incident.Confirm", "incident.Open",
+		"answer.Answer", "answer.AnswerRequest", "answer.SaveAfterFetch", "incident.Describe", "incident.Confirm", "incident.Open",
 		"repaired.Recognize", "previous.Compare",
 	}
 	for _, p := range productPackages(t) {
@@ -56,8 +56,8 @@ func TestOnlyTheGateStatesLosses(t *testing.T) {
 			}
 			writers++
 			position := p.Fset.Position(n.Pos())
-			if !slices.Contains([]string{"analyze", "analyze/recovery"}, packageDir(p)) || !strings.HasPrefix(filepath.Base(position.Filename), "losses") {
-				t.Errorf("%s: this writes a loss statement: give the gate a premise, or word it in analyze/recovery/losses*.go", position)
+			if !slices.Contains([]string{"analyze", "analyze/answer"}, packageDir(p)) || !strings.HasPrefix(filepath.Base(position.Filename), "losses") {
+				t.Errorf("%s: this writes a loss statement: give the gate a premise, or word it in analyze/answer/losses*.go", position)
 			}
 		})
 	}

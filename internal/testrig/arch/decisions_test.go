@@ -23,12 +23,12 @@ var (
 // are only looked into where Command is declared, in package analyze.
 func TestNoSentenceDecides(t *testing.T) {
 	for _, f := range files(t) {
-		works := slices.ContainsFunc([]string{"analyze", "repair", "report", "cmd"}, func(dir string) bool { return below(f.name, dir) })
+		works := slices.ContainsFunc([]string{"analyze", "internal/repair", "report", "cmd"}, func(dir string) bool { return below(f.name, dir) })
 		if f.isTest() || !works || below(f.name, "analyze/analyzetest") || below(f.name, "analyze/internal/plan/plantest") {
 			continue
 		}
 		fields := spoken
-		if f.dir() != "analyze" {
+		if f.dir() != "analyze" && f.dir() != "analyze/planaudit" { // the audit reads the commands themselves
 			fields = append(slices.Clone(spoken), "Run")
 		}
 		ast.Inspect(f.syntax, func(n ast.Node) bool {

@@ -28,7 +28,7 @@ func findEnvironments(all []*file) environments {
 		ast.Inspect(f.syntax, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.FuncDecl:
-				if n.Name.Name == "traits" && n.Recv != nil {
+				if n.Name.Name == "Traits" && n.Recv != nil {
 					if name := strings.TrimPrefix(types.ExprString(n.Recv.List[0].Type), "*"); name != "Host" {
 						e.files[f.name] = true
 						e.names[name] = true
@@ -97,7 +97,7 @@ func TestOnlyEnvironmentsCompareKinds(t *testing.T) {
 			case e.files[f.name]:
 				inEnvironments++
 			default:
-				t.Errorf("%s: a kind of host is compared; ask for a trait (%s/traits.go)", f.set.Position(n.Pos()), recoveryPackage)
+				t.Errorf("%s: a kind of host is compared; ask for a trait (%s/host.go)", f.set.Position(n.Pos()), recoveryPackage)
 			}
 			return true
 		})
@@ -134,4 +134,4 @@ func TestEveryHostGetsTheOptions(t *testing.T) {
 	}
 }
 
-var carriesHostOptions = regexp.MustCompile(`^(recovery\.)?WithKind\(|\.Host$|\boptions$`)
+var carriesHostOptions = regexp.MustCompile(`^(recovery\.)?WithKind\(|\.Host$|^p\.Options$|\boptions$`)

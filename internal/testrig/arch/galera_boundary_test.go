@@ -14,7 +14,7 @@ var passesFiles = []string{"system.go", "system_storage.go", "difference_sources
 
 // TestGaleraJudgesWithoutFiles: a bundle has only the evidence, so a file that is opened during the analysis would give it another answer.
 func TestGaleraJudgesWithoutFiles(t *testing.T) {
-	loaded := packagesIn(t, "analyze/galera", "analyze/galera/ondisk")
+	loaded := packagesIn(t, "analyze/galera", "analyze/galera/ondisk", "analyze/galera/state", "analyze/galera/checks", "analyze/galera/plans")
 	for _, p := range loaded {
 		for _, err := range p.Errors {
 			t.Error(err)

@@ -6,68 +6,54 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
-// layers lists the folders of each layer, the lowest first. A package imports its own layer or a lower one.
-var layers = [][]string{
-	{"internal/kit"},
-	{"analyze/steps", "analyze/audit"},
-	{"parse", "internal/format"},
-	{"analyze/diagnosis", "docs"},
-	{"analyze"},
-	{"report", "internal/input"},
-	{"repair", "internal/feature"},
-	{"cmd", "fixtures", "internal/testrig"},
+// floors are the top-level folders, the lowest first. A package imports its own floor or a lower one.
+var floors = []string{"docs", "fixtures", "kit", "parse", "analyze", "report", "internal", "cmd"}
+
+// floor returns the number of a package's floor, from 1, and 0 if it has none.
+func floor(dir string) int {
+	top, _, _ := strings.Cut(dir, "/")
+	return 1 + slices.Index(floors, top)
 }
 
-// layer returns the number of a package's layer, from 1, and 0 if it has none.
-func layer(dir string) int {
-	contains := func(folder string) bool { return below(dir, folder) }
-	return 1 + slices.IndexFunc(layers, func(folders []string) bool { return slices.ContainsFunc(folders, contains) })
-}
+// familyLayers are the folders of each family, the lowest first. The family's own package lies above them all.
+var familyLayers = []string{"ondisk", "state", "checks", "plans"}
 
-// isLibrary reports whether a package of analyze or report imports, of this module, only others like it. Its import path
-// is released, so it cannot move to internal/kit. It brings no layer with it, so every layer may use it.
-func isLibrary(dir string) bool {
-	if !below(dir, "analyze") && !below(dir, "report") {
-		return false
-	}
-
-	all, _ := parseFiles() // files reports its error
-	for _, f := range all {
-		if f.dir() != dir || f.isTest() {
-			continue
-		}
-		for _, imported := range f.imports() {
-			if name, isOurs := strings.CutPrefix(imported, module+"/"); isOurs && !isLibrary(name) {
-				return false
-			}
+// TestFamiliesHaveTheSameFolders: who knows one family finds the way in the others.
+func TestFamiliesHaveTheSameFolders(t *testing.T) {
+	folders := map[string][]string{}
+	for _, f := range files(t) {
+		if name := family(f.dir()); name != "" && f.dir() != "analyze/"+name {
+			folders[name] = append(folders[name], strings.TrimPrefix(f.dir(), "analyze/"+name+"/"))
 		}
 	}
-	return true
-}
 
-// TestFoldersOfInternalAreLayers: no package lies loose beside them, and the table splits no folder.
-func TestFoldersOfInternalAreLayers(t *testing.T) {
-	entries, err := os.ReadDir(filepath.Join(root, "internal"))
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	folders := slices.Concat(layers...)
-	for _, e := range entries {
-		if !slices.Contains(folders, "internal/"+e.Name()) {
-			t.Errorf("internal/%s is no layer", e.Name())
-		}
-	}
-	for _, folder := range folders {
-		if strings.Contains(strings.TrimPrefix(folder, "internal/"), "/") {
-			t.Errorf("%s is only a part of a folder", folder)
-		}
+	require.Len(t, folders, 4)
+	for name, found := range folders {
+		assert.ElementsMatch(t, familyLayers, slices.Compact(slices.Sorted(slices.Values(found))), name)
 	}
 }
 
-// Above the formats, only the catalog reads the indexes and the dictionary of InnoDB.
+// mostFiles is the number of source files that a folder may have.
+const mostFiles = 60
+
+func TestFoldersAreSmall(t *testing.T) {
+	counts := map[string]int{}
+	for _, f := range files(t) {
+		if !f.isTest() {
+			counts[f.dir()]++
+		}
+	}
+	for dir, count := range counts {
+		assert.LessOrEqual(t, count, mostFiles, "%s: split the package, or join the fragments of one job", dir)
+	}
+}
+
+// Above the decoders, only the catalog reads the indexes and the dictionary of InnoDB.
 const tableCatalog = "internal/rows/tables"
 
 var dictionaryReaders = []string{"parse/mysql/btree", "parse/mysql/innodict", "parse/mysql/sdi"}
@@ -84,23 +70,35 @@ var outside = []string{"os", "net", "syscall", "unsafe", "log", "path/filepath"}
 
 // The nearest rule above a package counts.
 var rules = []rule{
+	{dir: "kit", theirs: []string{"golang.org/x/sys", "golang.org/x/term"}},
+	{dir: "kit/escape", forbidden: outside},
+	{dir: "kit/lists", forbidden: outside},
+	{dir: "kit/prose", theirs: []string{"github.com/dustin/go-humanize"}, forbidden: outside},
+	{dir: "kit/secret", forbidden: outside},
+	{dir: "kit/sieve", forbidden: outside},
+
 	{dir: "parse", forbidden: outside},
+	{dir: "parse/compression", forbidden: outside, theirs: []string{
+		"github.com/klauspost/compress", "github.com/mikelolasagasti/xz", "github.com/pierrec/lz4/v4",
+	}},
 	{dir: "parse/cowsql", theirs: []string{"github.com/pierrec/lz4/v4", "golang.org/x/sys/cpu"}, forbidden: outside},
+	{dir: "parse/cowsql/hostlayout", theirs: []string{"github.com/goccy/go-yaml"}, forbidden: outside},
+	{dir: "parse/cowsql/sqlite", theirs: []string{"modernc.org/sqlite"}, forbidden: outside},
 	{dir: "parse/galera", theirs: []string{"github.com/twmb/murmur3"}, forbidden: outside},
-	// Blocks of extents are compressed.
-	{dir: "parse/wesql/smartengine", theirs: []string{"github.com/klauspost/compress/zstd", "github.com/pierrec/lz4/v4"}, forbidden: outside},
+	{dir: "parse/logs/journal", theirs: []string{"github.com/pierrec/lz4/v4"}, forbidden: outside},
+	{dir: "parse/mysql", theirs: []string{"github.com/klauspost/compress", "golang.org/x/text"}, forbidden: outside},
+	{dir: "parse/mysql/serverstart", forbidden: []string{"net", "syscall", "unsafe", "log"}}, // os.Expand only computes
 	// Page compression has six algorithms.
 	{dir: "parse/mysql/innodb", forbidden: outside, theirs: []string{
 		"github.com/anchore/go-lzo", "github.com/klauspost/compress", "github.com/mikelolasagasti/xz", "github.com/pierrec/lz4/v4",
 	}},
 	{dir: "parse/text/plain", theirs: []string{"golang.org/x/text"}, forbidden: outside},
-	{dir: "parse/cowsql/sqlite", theirs: []string{"modernc.org/sqlite"}, forbidden: outside},
-	{dir: "parse/cowsql/hostlayout", theirs: []string{"github.com/goccy/go-yaml"}, forbidden: outside},
+	// Blocks of extents are compressed.
+	{dir: "parse/wesql/smartengine", theirs: []string{"github.com/klauspost/compress/zstd", "github.com/pierrec/lz4/v4"}, forbidden: outside},
 
 	{dir: "analyze", forbidden: outside},
 	// A view hands out the content of compressed snapshots.
 	{dir: "analyze/cowsql", theirs: []string{"github.com/pierrec/lz4/v4"}, forbidden: outside},
-	{dir: "kit/prose", theirs: []string{"github.com/dustin/go-humanize"}, forbidden: outside},
 	{dir: "analyze/internal/plan/plantest", theirs: []string{"github.com/stretchr/testify"}},
 	{dir: "analyze/analyzetest", theirs: []string{"github.com/stretchr/testify"}},
 
@@ -108,34 +106,22 @@ var rules = []rule{
 		"github.com/dustin/go-humanize", "github.com/olekukonko/tablewriter", "github.com/clipperhouse/displaywidth",
 	}},
 
-	{dir: "repair", theirs: []string{"golang.org/x/sys", "modernc.org/sqlite"}},
-
 	{dir: "internal", theirs: []string{
 		"github.com/dustin/go-humanize", "github.com/klauspost/compress", "github.com/mikelolasagasti/xz", "golang.org/x/sync", "golang.org/x/sys", "golang.org/x/term",
 		"golang.org/x/text", "modernc.org/sqlite",
 	}},
-	{dir: "kit/sieve", forbidden: outside},
-	{dir: "kit/secret", forbidden: outside},
-	{dir: "parse/compression", forbidden: outside, theirs: []string{
-		"github.com/klauspost/compress", "github.com/mikelolasagasti/xz", "github.com/pierrec/lz4/v4",
-	}},
-	{dir: "parse/logs/journal", theirs: []string{"github.com/pierrec/lz4/v4"}, forbidden: outside},
-	{dir: "parse/logs/loghistory", forbidden: outside},
-	{dir: "report/pseudonym", forbidden: outside},
-	{dir: "parse/logs/logline", forbidden: outside},
-	{dir: "parse/mysql/sqltext", forbidden: outside},
+	{dir: "internal/backups/verify", forbidden: outside},
 	{dir: "internal/input/source", theirs: []string{
 		"github.com/klauspost/compress", "github.com/mikelolasagasti/xz", "github.com/pierrec/lz4/v4", "golang.org/x/sync", "golang.org/x/sys", "golang.org/x/text",
 	}},
 	{dir: "internal/input/collect", theirs: []string{"github.com/klauspost/compress", "golang.org/x/sync"}},
-	{dir: "analyze/diagnosis", forbidden: outside},
-	{dir: "internal/backups/verify", forbidden: outside},
-	{dir: "internal/rows/replay", forbidden: outside},
+	{dir: "internal/repair", theirs: []string{"golang.org/x/sys", "modernc.org/sqlite"}},
 	{dir: "internal/repair/repaired"},
 	{dir: "internal/rows/dump"},
-	{dir: "internal/rows/shapes", forbidden: outside},
 	{dir: "internal/rows/handback"},
 	{dir: "internal/rows/independence", theirs: []string{"github.com/twmb/murmur3", "golang.org/x/text"}},
+	{dir: "internal/rows/replay", forbidden: outside},
+	{dir: "internal/rows/shapes", forbidden: outside},
 	{dir: "internal/rows/tablediff", theirs: []string{"github.com/twmb/murmur3"}},
 	{dir: "internal/testrig/realserver", theirs: []string{"github.com/go-sql-driver/mysql"}},
 	{dir: "internal/testrig/testhost", theirs: []string{"golang.org/x/sys", "golang.org/x/tools/txtar"}},
@@ -171,7 +157,7 @@ func TestImports(t *testing.T) {
 			continue
 		}
 		r, ok := ruleFor(f.dir())
-		if !ok || layer(f.dir()) == 0 {
+		if !ok || floor(f.dir()) == 0 {
 			t.Errorf("%s: no rule says what this package may import", f.name)
 			continue
 		}
@@ -195,9 +181,9 @@ func (r rule) problem(dir, imported string) string {
 		case allowed(independentOfProduct, dir) && !allowed(independentOfProduct, name):
 			return "a mistake in a parser must not hide in a fixture"
 		case allowed(testSupport, dir):
-		case layer(name) > layer(dir) && !isLibrary(name):
+		case floor(name) > floor(dir):
 			return "imports point down only"
-		case allowed(dictionaryReaders, name) && layer(dir) > layer(name) && dir != tableCatalog:
+		case allowed(dictionaryReaders, name) && floor(dir) > floor(name) && dir != tableCatalog:
 			return "ask " + tableCatalog + " for tables"
 		case family(dir) != "" && family(name) != "" && family(dir) != family(name):
 			return "families of databases do not know each other"
@@ -219,8 +205,9 @@ func (r rule) problem(dir, imported string) string {
 // family is the database family that a package of analyze belongs to, "" for
 // those that all families share. A family has its System in system.go.
 func family(dir string) string {
-	name, ok := strings.CutPrefix(dir, "analyze/")
-	if _, err := os.Stat(filepath.Join(root, dir, "system.go")); !ok || err != nil {
+	rest, ok := strings.CutPrefix(dir, "analyze/")
+	name, _, _ := strings.Cut(rest, "/")
+	if _, err := os.Stat(filepath.Join(root, "analyze", name, "system.go")); !ok || err != nil {
 		return ""
 	}
 	return name
@@ -238,25 +225,26 @@ func TestRules(t *testing.T) {
 		{"parse/cowsql/sqlite", "github.com/pierrec/lz4/v4", false},
 		{"analyze/cowsql", module + "/parse/cowsql", true},
 		{"analyze/cowsql", module + "/analyze/galera", false},
+		{"analyze/cowsql/plans", module + "/analyze/galera/state", false},
 		{"analyze/cowsql", module + "/analyze/catalog", true},
 		{"analyze/systems", module + "/analyze/cowsql", true},
 		{"analyze/cowsql", "os/exec", false},
-		{"report/text", module + "/repair", false},
+		{"report/text", module + "/internal/repair", false},
 		{"report/text", module + "/report/internal/example", false},
 		{"fixtures/damage", module + "/fixtures/raftlog", true},
 		{"fixtures/raftlog", module + "/parse/cowsql", false},
 		{"cmd/lastwrite/command", module + "/fixtures", false},
-		{"cmd/lastwrite/command", module + "/repair", true},
+		{"cmd/lastwrite/command", module + "/internal/repair", true},
 		{"internal/input/source", module + "/cmd/lastwrite/command", false},
-		{"analyze/galera", module + "/internal/format/frm", true},
+		{"analyze/galera", module + "/parse/mysql/frm", true},
 		{"analyze/galera", module + "/internal/feature/tables", false},
-		{"kit/progress", module + "/analyze/prose", true},
+		{"kit/progress", module + "/kit/prose", true},
 		{"kit/progress", module + "/analyze", false},
 		{"kit/progress", module + "/parse", false},
 		{"kit/progress", module + "/internal/steps/shell", false},
 		{"analyze/diagnosis/health", module + "/internal/feature/incident", false},
-		{"internal/rows/tables", module + "/internal/format/btree", true},
-		{"internal/rows/handback", module + "/internal/format/sdi", false},
+		{"internal/rows/tables", module + "/parse/mysql/btree", true},
+		{"internal/rows/handback", module + "/parse/mysql/sdi", false},
 	} {
 		r, ok := ruleFor(tt.dir)
 		if !ok {

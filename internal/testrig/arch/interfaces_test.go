@@ -11,7 +11,7 @@ import (
 )
 
 // foreignProbes ask values of other modules for a method, so no type of ours can lose it.
-var foreignProbes = []string{"cmd/lastwrite/command", "parse/logs/loghistory", "parse/cowsql/sqlite"}
+var foreignProbes = []string{"cmd/lastwrite/command/invocation", "parse/logs/loghistory", "parse/cowsql/sqlite"}
 
 // A claim is that a type implements an interface.
 type claim struct{ optional, implementation *types.Named }

@@ -11,7 +11,7 @@ import (
 // TestNoJudgeAsksWhetherALogExists: a log that was rotated or emptied exists too. Judges ask what it covers.
 func TestNoJudgeAsksWhetherALogExists(t *testing.T) {
 	for _, f := range files(t) {
-		if f.isTest() || f.dir() != "analyze/galera" {
+		if f.isTest() || family(f.dir()) != "galera" || f.dir() == "analyze/galera/ondisk" {
 			continue
 		}
 		ast.Inspect(f.syntax, func(n ast.Node) bool {

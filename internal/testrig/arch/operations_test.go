@@ -9,7 +9,10 @@ import (
 
 // TestPlansStateTheirOperations: a recovery.Action accepts the fields of all kinds, so no family makes one or changes its kind.
 func TestPlansStateTheirOperations(t *testing.T) {
-	for _, p := range packagesIn(t, "analyze/cowsql", "analyze/galera", "analyze/manticore", "analyze/wesql", "analyze/internal/plan") {
+	for _, p := range productPackages(t) {
+		if family(packageDir(p)) == "" && packageDir(p) != "analyze/internal/plan" {
+			continue
+		}
 		isAction := func(e ast.Expr) bool {
 			named, ok := p.TypesInfo.TypeOf(e).(*types.Named)
 			return ok && strings.HasSuffix(named.String(), "/analyze/recovery.Action")

@@ -5,6 +5,7 @@ import (
 	"go/types"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -51,7 +52,7 @@ func TestOnlyTheBuilderMakesPlans(t *testing.T) {
 // and only the methods of Claim make a premise.
 func TestOnlyTheBuilderWritesProofs(t *testing.T) {
 	derived := []string{"Proof", "Kept", "Discarded", "Handled", "Disclosed", "Loses", "Unproven", "Provided", "Fates", "Basis"}
-	isBuilder := regexp.MustCompile(`^analyze/(internal/plan/|gate\w*\.go$|premise\.go$)`)
+	isBuilder := regexp.MustCompile(`^analyze/(internal/plan/|pipeline/gate\w*\.go$|(premise|proof|vetoes)\.go$)`)
 	for _, f := range files(t) {
 		if f.isTest() || isBuilder.MatchString(f.name) || below(f.name, "report/internal/example") {
 			continue
@@ -84,7 +85,7 @@ var planValue = regexp.MustCompile(`\.(Proof(\.\w+)?|Provided|Fates)$|^(p|plan|a
 func TestNoFindingIDDecides(t *testing.T) {
 	comparison := regexp.MustCompile(`([!=]=|case) "LW[A-Z][0-9]{3}"`)
 	for _, f := range files(t) {
-		if f.isTest() || !below(f.dir(), "analyze") || roomOf(f.name) == "check" {
+		if f.isTest() || !below(f.dir(), "analyze") || strings.HasSuffix(f.dir(), "/checks") {
 			continue
 		}
 		if found := comparison.FindString(read(t, f.name)); found != "" {

@@ -13,12 +13,12 @@ import (
 var ownNumber = regexp.MustCompile(`(?i)\b(index|indexes|entry|entries|seqnos?|TIDs?|transactions?|write sets?) (%s to )?%d`)
 
 // TestPositionsAreWrittenInOnePlace: prose.Number decides how people read a seqno or
-// an index. The room "loader" is left out: its sentences are those of the C library.
+// an index. The loader of cowsql is left out: its sentences are those of the C library.
 func TestPositionsAreWrittenInOnePlace(t *testing.T) {
-	speak := []string{"analyze", "report", "repair", "cmd", "internal/rows/rebuild"}
+	speak := []string{"analyze", "report", "internal/repair", "cmd", "internal/rows/rebuild"}
 	for _, f := range files(t) {
 		speaks := slices.ContainsFunc(speak, func(dir string) bool { return below(f.name, dir) })
-		if f.isTest() || !speaks || roomOf(f.name) == "loader" {
+		if f.isTest() || !speaks || strings.HasPrefix(f.name, "analyze/cowsql/ondisk/loader") {
 			continue
 		}
 		ast.Inspect(f.syntax, func(n ast.Node) bool {

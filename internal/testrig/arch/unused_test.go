@@ -17,8 +17,8 @@ var measures = []string{
 	"analyze.Strategy",  // ties a plan to its case in the contract test
 	"handback.Collides", // read by a template
 	// What the forecast of a load comes to, beside what the real library loaded.
-	"cowsql.Loading", "cowsql.WalkLoaded", "cowsql.Outcome", "cowsql.Error", "cowsql.Changes", "cowsql.Term", "cowsql.VotedFor",
-	"cowsql.StartIndex", "cowsql.LastIndex", "cowsql.LastTerm",
+	"state.Loading", "state.WalkLoaded", "state.Outcome", "state.Error", "state.Changes", "state.Term", "state.VotedFor",
+	"state.StartIndex", "state.LastIndex", "state.LastTerm",
 }
 
 // TestNothingIsUnused: a function that only tests reach is waste, and a parsed

@@ -31,10 +31,16 @@ const root = "../../.."
 var (
 	// speaking are the trees whose text reaches evidence or reports, and deciding those of them that interpret evidence.
 	speaking = []string{
-		"analyze", "parse", "report", "cmd", "analyze/diagnosis", "internal/feature", "parse/logs/logline", "internal/input",
-		"analyze/steps/helperpod", "docs/messages/pages", "docs/findings",
+		"analyze", "parse", "report", "cmd", "kit/prose", "internal/analysis", "internal/backups", "internal/input", "internal/inspect", "internal/rows",
+		"internal/repair/repaired", "docs/messages/pages", "docs/findings",
 	}
-	deciding = []string{"analyze", "parse", "analyze/diagnosis/startlog", "analyze/diagnosis/nodestate", "analyze/diagnosis/catalogue", "parse/logs/logline"}
+	deciding = []string{"analyze", "parse"}
+	// silent are the packages whose words stay in the program, or in SQL. Each word on a list reveals the tables and hosts of that name.
+	silent = []string{
+		"audit", "shell", "step", "statetable", "tableread", "findings", "pseudonym",
+		"appobjects", "aria", "btree", "charset", "compression", "ddl", "frm", "innodict", "journal", "loghistory", "mariabackup", "mydumper",
+		"objectdef", "rowlog", "sdi", "searchlog", "serverstart", "sqldump", "sqltext", "tabledef", "undolog", "xbstream",
+	}
 	// testSupport holds the names of examples.
 	testSupport = []string{"testdata", "analyzetest", "plantest", "example"}
 
@@ -127,6 +133,7 @@ func TestWriteOurWords(t *testing.T) {
 				own.add(string(text))
 				return err
 			case !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go"):
+			case slices.Contains(silent, filepath.Base(filepath.Dir(name))):
 			case filepath.Base(name) == "names_server.go": // its words are those of sites, such as "production"
 			case isDeciding:
 				addSource(t, name, causeIDs, own, reserved)

@@ -113,10 +113,10 @@ func Append[C any](t *testing.T, checks *[]C, added C) {
 	t.Cleanup(func() { *checks = before })
 }
 
-// strategiesInSource returns the values of Draft.Strategy in the package under test.
+// strategiesInSource returns the values of Draft.Strategy in the family under test.
 func strategiesInSource(t *testing.T) (names []string) {
 	assignment := regexp.MustCompile(`\bStrategy(?::| =)\s+"([^"]+)"|\bStrategy\b`)
-	files, err := filepath.Glob("*.go")
+	files, err := filepath.Glob("plans/*.go")
 	require.NoError(t, err)
 	for _, file := range lists.Where(files, func(file string) bool { return !strings.HasSuffix(file, "_test.go") }) {
 		source, err := os.ReadFile(file)

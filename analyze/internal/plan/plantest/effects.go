@@ -20,7 +20,7 @@ func injected(node string) check.Problem {
 	return check.Problem{Finding: analyze.Finding{ID: "LWX006", Node: node, Severity: analyze.Error, Detail: marker}}
 }
 
-// An effect is a row of the table in docs/dev/layout.md.
+// An effect is one of those that package check declares.
 type effect struct {
 	name    string
 	declare func(check.Problem) check.Problem

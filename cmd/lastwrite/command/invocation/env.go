@@ -1,6 +1,3 @@
-// Package command is the command line: one file a command, each of which
-// parses flags and wires packages together. Exit statuses are decided here and
-// nowhere else.
 package invocation
 
 import (

@@ -1,0 +1,3 @@
+// Package checks detects the faults of cowsql nodes and clusters, and declares their effects.
+// Ranking and plans read only the effects. checks.go has the ordered lists.
+package checks

@@ -1,0 +1,2 @@
+// Package plans has the strategies that recover a cowsql cluster. Each returns a draft.
+package plans

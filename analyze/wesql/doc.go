@@ -1,0 +1,3 @@
+// Package wesql judges data directories of WeSQL nodes, and copies of their
+// object stores.
+package wesql

@@ -1,0 +1,2 @@
+// Package state compares WeSQL directories, and says which is the newest.
+package state
