@@ -25,6 +25,12 @@ type Losses struct {
 	// Discards and Earlier divide the statement if something was, or may have been, lost before the plan. Both are sentences.
 	Discards string `json:"discards,omitempty"`
 	Earlier  string `json:"earlier,omitempty"`
+
+	// IsPastUnchecked says that a cluster is left running, and that nobody has looked for the losses of its earlier outages.
+	IsPastUnchecked bool `json:"-"`
+	// Notes are further sentences for the label Loss: the settings that are lost, the last write, and earlier losses that are settled.
+	// They change neither Kind nor Known.
+	Notes []string `json:"-"`
 }
 
 // Upgraded returns losses with the fields that reports and records of earlier releases lack. Those have only a text.

@@ -35,7 +35,7 @@ func discarded(own analyze.Losses) string {
 	case analyze.LosesData:
 		return "This plan discards " + own.Amount + own.Caveat + "."
 	}
-	return prose.If(own.Text == PastLossesUnchecked, "This plan discards nothing.")
+	return prose.If(own.IsPastUnchecked, "This plan discards nothing.")
 }
 
 // lostEarlier words the part of a plan that is about the past.
@@ -99,7 +99,7 @@ func counted(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 		l.Text = "data loss is unknown: " + why
 		return l
 	case len(p.Loses) == 0 && p.Provided == "" && isLeftRunning && c.Units.Recovery.MayBeAutomatic:
-		l.Text = PastLossesUnchecked
+		l.Text, l.IsPastUnchecked = PastLossesUnchecked, true
 		return l
 	case len(p.Loses) == 0:
 		return analyze.Losses{Known: true, Kind: analyze.LosesNothing, Text: "nothing is lost"}

@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -13,7 +14,7 @@ import (
 // acceptedLosses returns the losses that scripts have announced.
 func acceptedLosses(runs []nodestate.Record) []analyze.Losses {
 	lossy := lists.Where(runs, func(r nodestate.Record) bool { return r.Loss != "" })
-	return lists.Distinct(lossy, func(r nodestate.Record) analyze.Losses {
+	return lists.Map(lossy, func(r nodestate.Record) analyze.Losses {
 		return analyze.Losses{Text: r.Loss, Kind: analyze.LossKind(r.LossKind), Amount: r.LossAmount}.Upgraded()
 	})
 }
@@ -29,7 +30,7 @@ func withAcceptedLosses(runs []nodestate.Record, statement analyze.Losses) analy
 			clause = "the recovery gave up " + loss.Amount + caveat
 		}
 		isSameLoss := loss.Text == own.Text || loss.Kind == analyze.LosesData && loss.Amount == own.Amount
-		if isRepeated := strings.Contains(own.Text+";", clause+";"); !isSameLoss && !isRepeated {
+		if isRepeated := strings.Contains(own.Text+";", clause+";"); !isSameLoss && !isRepeated && !slices.Contains(clauses, clause) {
 			clauses = append(clauses, clause)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report/phrase"
@@ -21,7 +20,7 @@ func loss(c *analyze.Cluster) ([]analyze.BlockLine, analyze.Tone) {
 		texts = append(texts, prose.Sentence(row.Kind)+": "+ended(row.Text))
 	}
 
-	all := lines(append(texts, remedy(c))...)
+	all := lines(slices.Concat(texts, []string{remedy(c)}, c.Answer.Loses.Notes)...)
 	if len(all) == 0 || statement(c) == "" {
 		return all, ""
 	}
@@ -45,7 +44,7 @@ func statement(c *analyze.Cluster) string {
 func lossTone(c *analyze.Cluster) analyze.Tone {
 	l := c.Answer.Loses.Upgraded()
 	switch {
-	case statement(c) == "", l.Text == answer.PastLossesUnchecked:
+	case statement(c) == "", l.IsPastUnchecked:
 		return ""
 	case l.Kind == analyze.LosesData:
 		return analyze.ToneFailed
