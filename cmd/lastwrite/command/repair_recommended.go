@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -81,7 +82,7 @@ func (o *repairOptions) refuseToDecide(a *invocation.Analysis, c *analyze.Cluste
 	case c.Verdict.Provisional:
 		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("no copies were written. %s\nadd what is missing, or name each lost member with --lost; "+
 			"for details: %s", c.Answer.Headline, a.AnalyzeLine())}
-	case first.ID != p.ID && (answer.LossesOf(c, p) != answer.LossesOf(c, first) || first.Kind == analyze.Wait):
+	case first.ID != p.ID && (!reflect.DeepEqual(answer.LossesOf(c, p), answer.LossesOf(c, first)) || first.Kind == analyze.Wait):
 		return invocation.Usage("no copies were written: the recommended plan has only steps for the hosts. %s\n"+
 			"to write those of another plan (%s), add --plan %s", first.Title, answer.LossesOf(c, p).Text, p.ID)
 	}
