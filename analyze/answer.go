@@ -15,6 +15,9 @@ const (
 	Restore AnswerKind = "restore" // nothing can be mended
 )
 
+// HasPlan reports whether an answer of this kind follows one plan.
+func (k AnswerKind) HasPlan() bool { return k != Wait && k != Choose && k != Restore }
+
 // An Answer is what a person is to do about a cluster. Every report begins
 // with it, and it is the first plan.
 type Answer struct {
@@ -36,8 +39,6 @@ type Answer struct {
 
 	// Happened is what the evidence proves about the outage. Where only Headline tells that, it is its beginning.
 	Happened string `json:"happened,omitempty"`
-	// Remainder is the rest of a Headline that starts with Happened, so that a page does not repeat that.
-	Remainder string `json:"-"`
 	// Reason says why the plan departs from the vendor's guide, "" if it does not or Headline says why.
 	Reason string `json:"reason,omitempty"`
 

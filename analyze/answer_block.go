@@ -49,6 +49,10 @@ type AnswerParts struct {
 	Fix    string // the task of a command that First has in full, "" for none
 	Do     string
 
+	Decision          string // the Headline without its Causes
+	Account           string // as in TitleParts, if the Headline begins with it
+	TellsWhatHappened bool   // the Headline has the answer's Happened
+
 	// Options name the Choices, in their order. Assumption is what all their losses rest on, "" for nothing.
 	Options    []OptionPart
 	Assumption string
@@ -85,6 +89,7 @@ type TitleParts struct {
 	State    []string // sentences on what is the matter
 	First    []string // preconditions
 	Keeps    string   // no part of Title: sentences on what tells the plan from the other options of a choice
+	Account  string   // the one of State that says which file is missing, with its period
 	Repeated string   // a sentence that a forbidden command of the plan says too
 
 	Referrals []Referral

@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/lastwrite/lastwrite/analyze/catalog"
@@ -54,4 +55,10 @@ func (n *Names) Add(kind NameKind, texts ...string) {
 			n.seen[name], n.List = true, append(n.List, name)
 		}
 	}
+}
+
+// Level returns the severity of a finding, which is that of its page unless the check has set one.
+func (f Finding) Level() Severity {
+	page, _ := catalog.Get(f.ID)
+	return cmp.Or(f.Severity, Severity(page.Severity))
 }

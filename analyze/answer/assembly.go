@@ -26,8 +26,8 @@ func newAssembly(c *analyze.Cluster, p *analyze.Plan) assembly {
 func (r *rerun) assembleProcedures(c *analyze.Cluster) {
 	for i := range c.Plans {
 		p := &c.Plans[i]
-		p.Commands = Numbered(p.Commands)
-		p.Placement = Numbered(p.Placement)
+		p.Commands = recovery.Numbered(p.Commands)
+		p.Placement = recovery.Numbered(p.Placement)
 		s := newAssembly(c, p)
 
 		fallbacks := p.Procedure.Fallbacks

@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
@@ -48,7 +47,7 @@ func TestAnEditTestsItsNodeAndItsServer(t *testing.T) {
 		{0, "my_uuid: aa-1", "active", "STOP: the server is running"},
 		{0, "my_uuid: aa-1", "activating", "STOP: the server is running"},
 	} {
-		for _, form := range []string{edits[test.edit].Run, answer.Pasted(edits[test.edit])} {
+		for _, form := range []string{edits[test.edit].Run, recovery.Pasted(edits[test.edit])} {
 			h.must("echo 'seqno: -1' >state; echo " + test.unit + " >unit; rm -f view; [ -z '" + test.view + "' ] || echo " + test.view + " >view")
 			out, ok := h.run(form)
 			assert.Equal(t, test.refusal == "", ok, "%v: %s", test, out)
@@ -144,7 +143,7 @@ func TestAStartTestsWhatTheEarlierStepsHaveLeft(t *testing.T) {
 		{start, "true", ""},
 		{start, "echo 'seqno: -1' >state", "not emptied"},
 	} {
-		for _, form := range []string{test.command.Run, answer.Pasted(test.command), test.command.Spec.Code.Script} {
+		for _, form := range []string{test.command.Run, recovery.Pasted(test.command), test.command.Spec.Code.Script} {
 			h.must("rm -f state view; " + test.files)
 			out, ok := h.run(form)
 			assert.Equal(t, test.refusal == "", ok, "%s: %s", test.files, out)

@@ -41,10 +41,10 @@ func TestClaimNames(t *testing.T) {
 
 // TestOpenStackStartsAllPods: under both deployments a pod alone never starts.
 func TestOpenStackStartsAllPods(t *testing.T) {
-	helm := lines("mariadb", "mysql-data-mariadb-server-1", recovery.Action{Op: recovery.Bootstrap}, recovery.Action{Op: recovery.Start})
+	helm := commandLines("mariadb", "mysql-data-mariadb-server-1", recovery.Action{Op: recovery.Bootstrap}, recovery.Action{Op: recovery.Start})
 	require.Len(t, helm, 1)
 	assert.Regexp(t, `cluster\.state=reboot \S+reboot\.node=mariadb-server-1 && kubectl scale sts mariadb-server --replicas=.*MARIADB_REPLICAS`, helm[0])
-	operator := lines("mariadb", "mysql-db-openstack-galera-1", recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.Bootstrap})
+	operator := commandLines("mariadb", "mysql-db-openstack-galera-1", recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.Bootstrap})
 	assert.Contains(t, operator[0], `{"templates":{"openstack":{"replicas":0}}}`)
 	assert.Contains(t, operator[1], `{"templates":{"openstack":{"replicas":3}}}`)
 }

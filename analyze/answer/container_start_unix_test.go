@@ -21,7 +21,7 @@ func TestJoinerWithBitnamisVariableIsRefused(t *testing.T) {
 		"MARIADB_EXTRA_FLAGS=--a --wsrep-new-cluster --b": false, "MARIADB_EXTRA_FLAGS=--skip-wsrep-new-cluster": true,
 	} {
 		h := newMockHost(t, map[string]string{"docker": `case $1 in ps) echo c1 ;; inspect) echo '{"Env":["` + env + `"]}' ;; esac`})
-		_, started := h.run(lines("mariadb", dockerVolume, recovery.Action{Op: recovery.Start})[0])
+		_, started := h.run(commandLines("mariadb", dockerVolume, recovery.Action{Op: recovery.Start})[0])
 		assert.Equal(t, joins, started, env)
 	}
 }
@@ -42,7 +42,7 @@ func TestFailedStartShowsTheLog(t *testing.T) {
 		exec) if [ -e asked ]; then echo 'container is not running'; else : >asked; echo 'ERROR 2002'; fi; false ;;
 		logs) echo 'Permission denied' ;;
 		esac`})
-	out, ok := h.run(lines("mariadb", dockerVolume, recovery.Action{Op: recovery.Check, Text: "SELECT 1"})[0])
+	out, ok := h.run(commandLines("mariadb", dockerVolume, recovery.Action{Op: recovery.Check, Text: "SELECT 1"})[0])
 	assert.False(t, ok)
 	assert.Contains(t, out, "Permission denied")
 	assert.Equal(t, 2, strings.Count(h.read("calls"), "docker exec"), "it waits only for a server that starts")
@@ -50,7 +50,7 @@ func TestFailedStartShowsTheLog(t *testing.T) {
 
 // TestStopOutlastsTheOperatorsRecovery: the last scale follows the reconciliation that was running.
 func TestStopOutlastsTheOperatorsRecovery(t *testing.T) {
-	stop := lines("mariadb", "storage-db-1", recovery.Action{Op: recovery.Stop})[0]
+	stop := commandLines("mariadb", "storage-db-1", recovery.Action{Op: recovery.Stop})[0]
 	h := newMockHost(t, map[string]string{"kubectl": `[ "$1 $2" = 'get mariadb' ] || exec echo Retain
 		if [ $(grep -c 'get mariadb' calls) -lt 4 ]; then echo GaleraNotReady; else echo Suspended; fi`})
 	h.must(stop)
@@ -63,7 +63,7 @@ func TestStopOutlastsTheOperatorsRecovery(t *testing.T) {
 
 func TestUnitsThatCannotBeMasked(t *testing.T) {
 	h := newMockHost(t, map[string]string{"systemctl": `[ $1 != list-unit-files ] || printf '%s enabled\n' ssh.service jujuagentd-machine-0.service`})
-	h.must(lines("juju", "n1", recovery.Action{Op: recovery.Disable})[0])
+	h.must(commandLines("juju", "n1", recovery.Action{Op: recovery.Disable})[0])
 	assert.Contains(t, h.read("calls"), "systemctl disable --now jujuagentd-machine-0.service\n")
 }
 

@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
@@ -123,7 +122,7 @@ func TestChangedDataIsNotBlamedOnTheDefinition(t *testing.T) {
 		return []recovery.Guard{recovery.HasValue(filepath.Join(s.dir, "state"), "seqno", "-1")}
 	}))[0]
 
-	for _, form := range []string{command.Run, answer.Pasted(command)} {
+	for _, form := range []string{command.Run, recovery.Pasted(command)} {
 		out, ok := s.run(form)
 		assert.False(t, ok)
 		assert.Equal(t, "STOP: the data has changed, or cannot be tested: analyze again\n", out)
@@ -138,7 +137,7 @@ func TestContainersMayShareAMountedFile(t *testing.T) {
 	target := recovery.BootstrapRemoval{Options: []nodestate.StartOption{address}, Members: []string{"a", "b"}}
 
 	for range 2 {
-		s.must(answer.Pasted(recovery.Commands([]recovery.Action{target.InMountedFile(s.host, address)})...))
+		s.must(recovery.Pasted(recovery.Commands([]recovery.Action{target.InMountedFile(s.host, address)})...))
 		assert.Equal(t, "# was gcomm://a,b\nwsrep_cluster_address = gcomm://a,b\n", s.read("galera.cnf"))
 	}
 }

@@ -78,7 +78,7 @@ func TestContainerStart(t *testing.T) {
 				inspect) echo '` + test.config + `' ;;
 				*) test $# -gt 1 ;;
 				esac`})
-			got := lines("mariadb", volume, recovery.Action{Op: recovery.Stop}, recovery.Action{Op: test.op})
+			got := commandLines("mariadb", volume, recovery.Action{Op: recovery.Stop}, recovery.Action{Op: test.op})
 			h.must(got[0])
 			out, started := h.run(got[1])
 			assert.Equal(t, test.refusal == "", started, out)
@@ -90,7 +90,7 @@ func TestContainerStart(t *testing.T) {
 
 // TestPerconaJoiner: Percona's entrypoint bootstraps a container that has no members to join.
 func TestPerconaJoiner(t *testing.T) {
-	start := lines("percona-xtradb-cluster", "/var/lib/docker/volumes/db1/_data", recovery.Action{Op: recovery.Start})[0]
+	start := commandLines("percona-xtradb-cluster", "/var/lib/docker/volumes/db1/_data", recovery.Action{Op: recovery.Start})[0]
 	for env, joins := range map[string]bool{
 		`"CLUSTER_NAME=shop"`:                      false,
 		`"CLUSTER_NAME=shop","CLUSTER_JOIN="`:      false,
@@ -149,7 +149,7 @@ func TestWaitFindsALateContainer(t *testing.T) {
 
 // TestAutoRecoveryIsRestored: it is as it was afterwards, also if steps are typed twice.
 func TestAutoRecoveryIsRestored(t *testing.T) {
-	got := lines("percona-xtradb-cluster", "datadir-shop-pxc-2", recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.Settle})
+	got := commandLines("percona-xtradb-cluster", "datadir-shop-pxc-2", recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.Settle})
 	for before, after := range map[string]string{"false": "false", "true": "true", "": "true"} {
 		h := newMockHost(t, map[string]string{"kubectl": `case "$*" in
 			get*whenScaled*) echo Retain ;;
@@ -225,7 +225,7 @@ func TestDirectoriesStayOnTheirDisk(t *testing.T) {
 
 // TestStopKeepsAnAnonymousVolume: the engine deletes it together with a container that was run with --rm.
 func TestStopKeepsAnAnonymousVolume(t *testing.T) {
-	stop := lines("mariadb", "docker/volumes/"+strings.Repeat("ab", 32)+"/_data", recovery.Action{Op: recovery.Stop})[0]
+	stop := commandLines("mariadb", "docker/volumes/"+strings.Repeat("ab", 32)+"/_data", recovery.Action{Op: recovery.Stop})[0]
 	for autoRemove, stops := range map[string]bool{"true": false, "false": true} {
 		h := newMockHost(t, map[string]string{"docker": "echo " + autoRemove})
 		_, ok := h.run(stop)
@@ -236,7 +236,7 @@ func TestStopKeepsAnAnonymousVolume(t *testing.T) {
 
 // TestFailedScaleGivesNoAdviceToForce: a wrong namespace is no stuck pod.
 func TestFailedScaleGivesNoAdviceToForce(t *testing.T) {
-	out, ok := newMockHost(t, map[string]string{"kubectl": "exit 1"}).run(lines("mariadb", "data-db-1", recovery.Action{Op: recovery.Stop})[0])
+	out, ok := newMockHost(t, map[string]string{"kubectl": "exit 1"}).run(commandLines("mariadb", "data-db-1", recovery.Action{Op: recovery.Stop})[0])
 	assert.False(t, ok)
 	assert.Empty(t, out)
 }
@@ -244,7 +244,7 @@ func TestFailedScaleGivesNoAdviceToForce(t *testing.T) {
 // TestJujuUnitIsNamed: a pattern would start no unit that is stopped.
 func TestJujuUnitIsNamed(t *testing.T) {
 	h := newMockHost(t, map[string]string{"systemctl": `[ $1 != list-unit-files ] || echo jujud-machine-11.service enabled enabled`})
-	h.must(lines("juju", "n1", recovery.Action{Op: recovery.Start})[0])
+	h.must(commandLines("juju", "n1", recovery.Action{Op: recovery.Start})[0])
 	assert.Contains(t, h.read("calls"), "systemctl start jujud-machine-11.service\n")
 }
 
@@ -256,7 +256,7 @@ func TestKeysAreCarriedOver(t *testing.T) {
 	}
 	data := filepath.Join(h.dir, "mysql")
 	h.must("mkdir -p mysql/tls mysql/shop && touch mysql/ca.pem mysql/tls/node.key mysql/ibdata1 mysql/shop/t.ibd")
-	got := lines("mariadb", "n1", recovery.Action{Op: recovery.Renew, Path: data}, recovery.Action{Op: recovery.CarryOver, Path: data, Lines: []string{"*.key", "*.pem"}})
+	got := commandLines("mariadb", "n1", recovery.Action{Op: recovery.Renew, Path: data}, recovery.Action{Op: recovery.CarryOver, Path: data, Lines: []string{"*.key", "*.pem"}})
 	h.must(got[1]) // without an original, as after a mount point could not be renamed
 	for range 2 {
 		h.must(got[0])

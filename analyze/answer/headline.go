@@ -39,10 +39,15 @@ type headline struct {
 }
 
 func (h *headline) text(c *analyze.Cluster) string {
+	causes := lists.Map(h.causes, func(cause analyze.CausePart) string { return cause.Text + " " })
+	return strings.Join(causes, "") + h.decision(c)
+}
+
+// decision is the text after the causes.
+func (h *headline) decision(c *analyze.Cluster) string {
 	text := conditional(c, prose.If(h.otherCopy != "", "First look for %s. If there is none, ", h.otherCopy), h.action)
 	text = h.stopClients + h.mayRun + conditional(c, h.ifNotRunning, text)
-	causes := lists.Map(h.causes, func(cause analyze.CausePart) string { return cause.Text + " " })
-	return strings.Join(causes, "") + h.causeTask + conditional(c, h.ifDown, text)
+	return h.causeTask + conditional(c, h.ifDown, text)
 }
 
 // say replaces the action with an account of the situation and an instruction. Either may be "".

@@ -13,6 +13,11 @@ import (
 func (h *headline) parts(c *analyze.Cluster) analyze.AnswerParts {
 	parts := analyze.AnswerParts{Causes: h.causes, Options: h.options, Assumption: h.assumption, Referrals: h.title.Referrals}
 
+	parts.Decision = h.decision(c)
+	if len(h.causes) == 0 && h.ifDown+h.stopClients+h.mayRun+h.otherCopy == "" {
+		parts.Account = h.title.Account
+	}
+
 	action := h.action
 	take := func(sentences []string) (taken []string) {
 		for _, sentence := range sentences {

@@ -86,8 +86,8 @@ func newSiteOf(t *testing.T, product string, release [2]int, shell []string, cha
 	if log == "" {
 		set.Logs = nil
 	}
-	for _, group := range Blocks(recovery.Commands(restore.Restore{Set: set, Host: h, Release: release, Unanalyzed: []string{"db"}}.Actions())) {
-		blocks = append(blocks, Pasted(group...))
+	for _, group := range recovery.Blocks(recovery.Commands(restore.Restore{Set: set, Host: h, Release: release, Unanalyzed: []string{"db"}}.Actions())) {
+		blocks = append(blocks, recovery.Pasted(group...))
 	}
 	return blocks, holds
 }

@@ -16,7 +16,7 @@ import (
 
 // TestResumedOperatorForgetsTheOutage: with the old condition, it would stop the pods that serve.
 func TestResumedOperatorForgetsTheOutage(t *testing.T) {
-	resume := lines("mariadb", "storage-db-1", recovery.Action{Op: recovery.Settle})[0]
+	resume := commandLines("mariadb", "storage-db-1", recovery.Action{Op: recovery.Settle})[0]
 	mock := func(onStatus string) mockHost {
 		return newMockHost(t, map[string]string{"kubectl": `case $* in
 			get*eplicas*) printf 3 ;;
@@ -36,7 +36,7 @@ func TestResumedOperatorForgetsTheOutage(t *testing.T) {
 }
 
 func TestOperatorStaysSuspendedUntilMostPodsAreReady(t *testing.T) {
-	resume := lines("mariadb", "storage-db-1", recovery.Action{Op: recovery.Settle})[0]
+	resume := commandLines("mariadb", "storage-db-1", recovery.Action{Op: recovery.Settle})[0]
 	for reply, isResumed := range map[string]bool{"printf 2": true, "printf 1": false, "true": false, "false": false} {
 		h := newMockHost(t, map[string]string{
 			"kubectl": "case $* in get*readyReplicas*) " + reply + " ;; get*replicas*) printf 3 ;; esac", "seq": "echo 1 2", "sleep": "true",
@@ -64,7 +64,7 @@ func TestRecoveryEndsOnlyItsOwnSuspension(t *testing.T) {
 
 // TestFirstPodFindsAName: it starts only once a name resolves, and a set without a headless service needs no help.
 func TestFirstPodFindsAName(t *testing.T) {
-	bootstrap := lines("mariadb", "data-db-1", recovery.Action{Op: recovery.Bootstrap})[0]
+	bootstrap := commandLines("mariadb", "data-db-1", recovery.Action{Op: recovery.Bootstrap})[0]
 	for name, test := range map[string]struct {
 		service, lookup string
 		holds, starts   bool

@@ -159,7 +159,7 @@ func TestAnswerIsTheFirstPlan(t *testing.T) {
 // TestRepairIsAskedForOnce: a directory that repair wrote may be called OUT.
 func TestRepairIsAskedForOnce(t *testing.T) {
 	p := analyze.Plan{Title: "Install n1", Commands: []analyze.Command{{Run: "less /srv/OUT/restore-notes.txt"}}}
-	assert.Equal(t, answer.Numbered(p.Commands), answer.Answer(cluster(p), []string{"OUT"}, "", false).Now)
+	assert.Equal(t, recovery.Numbered(p.Commands), answer.Answer(cluster(p), []string{"OUT"}, "", false).Now)
 	p.Steps, p.Commands = []analyze.Step{{Op: analyze.Copy, Node: "n1"}}, []analyze.Command{{Run: "cp -a OUT/n1 /srv/n1", Spec: step.Step{Object: step.Object{Takes: "n1"}}, Work: &analyze.Work{}}}
 	assert.Len(t, answer.Answer(cluster(p), []string{"n1"}, "", false).Now, 3)
 

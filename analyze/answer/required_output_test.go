@@ -14,7 +14,7 @@ import (
 func TestNothingIsSetAsideWithoutItsReplacement(t *testing.T) {
 	aside := func(name string) recovery.Action { return recovery.Action{Op: recovery.SetAside, Path: "/db/" + name} }
 	replace := do.ReplaceFile{Path: "/db/c", From: "n/c"}.On(nil)
-	got := lines("incus", "n", aside("a"), recovery.Action{Op: recovery.Start}, aside("b"), replace, aside("d"))
+	got := commandLines("incus", "n", aside("a"), recovery.Action{Op: recovery.Start}, aside("b"), replace, aside("d"))
 	isGuarded := func(line string) bool { return strings.HasPrefix(line, "test -e OUT/n/c && ") }
 	assert.Contains(t, got[2], "cp -a OUT/n/c ")
 	assert.Equal(t, []bool{false, false, true, true, true, false}, lists.Map(got, isGuarded))

@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
@@ -54,7 +53,7 @@ func TestAStopOnAnotherHostDoesNothing(t *testing.T) {
 
 			for _, host := range []string{"db1", "db10"} {
 				setup := fmt.Sprintf("echo %[1]s >name; echo my_uuid: %[1]s-x >view; : >calls; ", host)
-				for _, form := range []string{command.Spec.Code.Script, answer.Pasted(command)} {
+				for _, form := range []string{command.Spec.Code.Script, recovery.Pasted(command)} {
 					out, ok := h.run(setup + form)
 					assert.Equal(t, host == "db10", ok, "%v on %s: %s", server, host, out)
 					assert.Equal(t, host == "db10", strings.Contains(h.read("calls"), "stop"), "%v on %s", server, host)
@@ -118,7 +117,7 @@ func TestAFailedQueryIsNoStop(t *testing.T) {
 			})
 			edit := commands[len(commands)-1]
 
-			for _, form := range []string{edit.Run, answer.Pasted(edit)} {
+			for _, form := range []string{edit.Run, recovery.Pasted(edit)} {
 				out, _ := h.run(`in_volume() { shift; "$@"; }; echo kept >state; ` + form)
 				assert.Equal(t, isStopped, h.read("state") == "", "%v, %s: %s", server, body, out)
 			}

@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -24,7 +23,7 @@ var forms = map[string]func([]analyze.Command) []string{
 		return lists.Map(all, func(c analyze.Command) string { return c.Run })
 	},
 	"pasted": func(all []analyze.Command) []string {
-		return lists.Map(answer.Blocks(all), func(group []analyze.Command) string { return answer.Pasted(group...) })
+		return lists.Map(recovery.Blocks(all), func(group []analyze.Command) string { return recovery.Pasted(group...) })
 	},
 }
 
@@ -113,7 +112,7 @@ func TestAFailedCopyChangesNothing(t *testing.T) {
 // A node that would lead alone loses its directory before the others start, and gets the new one afterwards.
 func TestAnEarlyRenameStaysEarly(t *testing.T) {
 	first, second := do.ReplaceInParts(do.Directory{Path: "/db", From: "n1"})
-	got := lines("wesql", "n1", first[0], recovery.Action{Op: recovery.Start}, second[0])
+	got := commandLines("wesql", "n1", first[0], recovery.Action{Op: recovery.Start}, second[0])
 	assert.Regexp(t, `^.*cp -aT .*\n.*mv -T "\$d" .*\nsystemctl start mysqld\n.*mv -T "\$d".recovery-staged "\$d" .*$`, strings.Join(got, "\n"))
 }
 

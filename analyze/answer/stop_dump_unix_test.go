@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
@@ -28,7 +27,7 @@ func stopDaemon(t *testing.T, product string, stop recovery.Action, setup string
 	stop.Host.Live = h.dir
 	command := recovery.Commands([]recovery.Action{stop})[0]
 
-	h.run("echo good >db.bin; echo frames >db.bin-wal; echo active >state\n" + setup + "\n" + answer.Pasted(command) + "\n" + command.Run)
+	h.run("echo good >db.bin; echo frames >db.bin-wal; echo active >state\n" + setup + "\n" + recovery.Pasted(command) + "\n" + command.Run)
 	files, err := filepath.Glob(filepath.Join(h.dir, recovery.SavedDumpPrefix+"*"))
 	require.NoError(t, err)
 	for _, file := range files {

@@ -39,7 +39,7 @@ func TestNoStepScalesAServingPodAway(t *testing.T) {
 		commands := recovery.CommandsOf(recovery.Each(pods(test.others), recovery.Action{Op: test.op}), recovery.Session{Survivors: pods(test.serving)})
 		require.Len(t, commands, 1, test)
 
-		out, err := exec.CommandContext(t.Context(), "sh", "-c", kubectl+"now="+test.now+"\n"+Pasted(commands...)).Output()
+		out, err := exec.CommandContext(t.Context(), "sh", "-c", kubectl+"now="+test.now+"\n"+recovery.Pasted(commands...)).Output()
 		if test.count == 0 {
 			require.Error(t, err, test)
 			assert.NotContains(t, string(out), "replicas", test)

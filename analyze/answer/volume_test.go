@@ -13,8 +13,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
-// lines words actions for a host whose directory lies at dir.
-func lines(product, dir string, actions ...recovery.Action) []string {
+// commandLines words actions for a host whose directory lies at dir.
+func commandLines(product, dir string, actions ...recovery.Action) []string {
 	h := recovery.NewHost("n", product, dir, "", "")
 	var out []string
 	for i := range actions {
@@ -35,7 +35,7 @@ func gone(pods string) string {
 func thenGone(kubectl, pods string) string { return "{ " + kubectl + " " + gone(pods) + "; }" }
 
 func TestOperatorsAreToldWhichPodIsFirst(t *testing.T) {
-	got := lines("mariadb", "storage-mariadb-galera-1/storage",
+	got := commandLines("mariadb", "storage-mariadb-galera-1/storage",
 		recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.Bootstrap}, recovery.Action{Op: recovery.Start}, recovery.Action{Op: recovery.Settle})
 	all := strings.Join(got, "\n")
 	assert.Regexp(t, `(?s)"suspend":true.*wsrep_new_cluster.*"start":1},"replicas":1.*rm -f \S+1-bootstrap.cnf.*"start":0.*"suspend":false`, all)
@@ -44,7 +44,7 @@ func TestOperatorsAreToldWhichPodIsFirst(t *testing.T) {
 
 func TestPodsOfAStatefulSet(t *testing.T) {
 	const volume = "mysql-data-shop-mariadb-galera-1-pvc-876725bc-84e3-45f0-81ac-b8cd74c2175f/data"
-	got := lines("manticore", volume, recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.Remove, Path: "/volume/data/tc.log"},
+	got := commandLines("manticore", volume, recovery.Action{Op: recovery.Stop}, recovery.Action{Op: recovery.Remove, Path: "/volume/data/tc.log"},
 		recovery.Action{Op: recovery.Bootstrap}, recovery.Action{Op: recovery.Start})
 	assert.Equal(t, []string{
 		`kubectl -n mysql scale sts shop-mariadb-galera --replicas=0 && ` + thenGone("kubectl -n mysql", "shop-mariadb-galera-1"),
@@ -102,7 +102,7 @@ func TestPodsOfKubeBlocks(t *testing.T) {
 func TestPodsOfAPlainSet(t *testing.T) {
 	h := recovery.NewHost("n1", "wesql", "data-wesql-1/data", "", "")
 	assert.Equal(t, "kubectl scale sts wesql --replicas=0 && "+thenGone("kubectl", "wesql-1"), withoutRetentionGuard(recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: h}})[0].Run))
-	stop := lines("mysql-wsrep", "data-shop-mysql-1", recovery.Action{Op: recovery.Stop})
+	stop := commandLines("mysql-wsrep", "data-shop-mysql-1", recovery.Action{Op: recovery.Stop})
 	assert.Equal(t, []string{"kubectl scale sts shop-mysql --replicas=0 && " + thenGone("kubectl", "shop-mysql-1")}, stop, "KubeBlocks runs WeSQL, not Codership's MySQL")
 }
 
@@ -135,7 +135,7 @@ func TestCloneBetweenVolumes(t *testing.T) {
 
 func TestContainersOfAVolume(t *testing.T) {
 	const data = "/var/lib/docker/volumes/shop_db1/_data"
-	got := lines("mariadb", data, recovery.Action{Op: recovery.Stop},
+	got := commandLines("mariadb", data, recovery.Action{Op: recovery.Stop},
 		recovery.Action{Op: recovery.SetAside, Path: data}, recovery.Action{Op: recovery.Empty, Path: data})
 	require.Len(t, got, 3)
 	assert.Equal(t, `c=$(docker ps -aq --filter volume=shop_db1) && echo "$c" | xargs -r docker stop`, got[0])

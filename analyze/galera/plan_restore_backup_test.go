@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/galera/plans"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
@@ -48,8 +49,8 @@ func TestDumpIsRestoredAsItsServerRan(t *testing.T) {
 func dumpPlan(server string, isGalera bool, o analyze.Options) (p analyze.Plan, pasted string) {
 	dump := &analyze.KeptDump{KeptFile: analyze.KeptFile{Paths: []string{"all.sql"}}, Name: "all", Server: server, IsGalera: isGalera}
 	p = System{}.JudgeDump(&analyze.BackupSet{Dump: dump, Logs: []analyze.KeptFile{{Paths: []string{"bin.000001"}}}, Transactions: 1}, o).Plans[0]
-	for _, group := range answer.Blocks(p.Commands) {
-		pasted += answer.Pasted(group...) + "\n"
+	for _, group := range recovery.Blocks(p.Commands) {
+		pasted += recovery.Pasted(group...) + "\n"
 	}
 	return p, pasted
 }

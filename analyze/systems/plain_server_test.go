@@ -11,8 +11,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 func answerToFiles(t *testing.T, files fstest.MapFS) (c *analyze.Cluster, findings []string) {

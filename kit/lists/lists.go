@@ -37,3 +37,17 @@ func Distinct[T any, V comparable](list []T, value func(T) V) (out []V) {
 	}
 	return out
 }
+
+// GroupBy returns the elements with equal keys, in the order in which the keys first occur.
+func GroupBy[T any](list []T, key func(T) string) (groups [][]T) {
+	index := map[string]int{}
+	for _, x := range list {
+		i, known := index[key(x)]
+		if !known {
+			i, groups = len(groups), append(groups, nil)
+			index[key(x)] = i
+		}
+		groups[i] = append(groups[i], x)
+	}
+	return groups
+}

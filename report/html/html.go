@@ -18,11 +18,12 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/internal/answer"
-	"github.com/lastwrite/lastwrite/report/phrase"
+	"github.com/lastwrite/lastwrite/report/internal/layout"
 	"github.com/lastwrite/lastwrite/report/picture"
 )
 
@@ -46,7 +47,7 @@ func Render(w io.Writer, d *report.Document) error {
 		return fmt.Errorf("the page's template: %w", err)
 	}
 	var b bytes.Buffer
-	if err := t.Execute(&b, answer.WithBlocks(d)); err != nil {
+	if err := t.Execute(&b, layout.WithBlocks(d)); err != nil {
 		return fmt.Errorf("fill the page: %w", err)
 	}
 	_, err = w.Write(b.Bytes())
@@ -57,8 +58,8 @@ func Render(w io.Writer, d *report.Document) error {
 // in the report: the template passes each through show, full or lines.
 func words() template.FuncMap {
 	return template.FuncMap{
-		"fields": answer.Fields, "clusterNotes": answer.Notes, "evidence": answer.Evidence, "restoreRows": answer.RestoreRows,
-		"identities": answer.Identities, "hasSteps": answer.HasSteps, "stepTable": answer.Steps, "typedSteps": answer.TypedSteps,
+		"fields": layout.Fields, "clusterNotes": answer.Notes, "evidence": layout.Evidence, "restoreRows": answer.RestoreRows,
+		"identities": layout.Identities, "hasSteps": answer.HasSteps, "stepTable": layout.Steps, "typedSteps": answer.TypedSteps,
 		"otherWays": answer.Shortcuts, "offers": answer.LongOffers,
 
 		"policy": policy,
@@ -87,10 +88,10 @@ func words() template.FuncMap {
 		"server": phrase.Server, "start": phrase.Start, "because": phrase.Because, "outcome": phrase.Outcome,
 		"changes": phrase.Changes, "others": phrase.Others, "facts": newFacts,
 
-		"tool": phrase.Tool, "notes": phrase.Notes, "changed": phrase.ChangedFiles, "total": total, "given": phrase.Given,
+		"tool": (*report.Document).Maker, "notes": report.MergedNotes, "changed": (*report.Document).ChangedFiles, "total": total, "given": (*report.Input).Given,
 		"comma": func(n int) string { return humanize.Comma(int64(n)) }, "size": func(n int64) string { return prose.Size(max(n, 0)) },
 		"timeAxis": newTimeAxis, "backupTime": backupTime,
-		"custody": phrase.Custody, "kept": phrase.Kept,
+		"custody": (*report.Custody).Paragraphs, "kept": report.CustodyInput.Kept,
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/internal/answer"
+	"github.com/lastwrite/lastwrite/report/internal/layout"
 )
 
 // Render writes d, a report or another document, as indented JSON. Equal
@@ -22,7 +22,7 @@ import (
 // must not see stand as \u escapes, so that the output can be looked at safely.
 func Render(w io.Writer, d any) error {
 	if r, isReport := d.(*report.Document); isReport && r != nil {
-		d = answer.WithBlocks(r)
+		d = layout.WithBlocks(r)
 	}
 
 	var buf bytes.Buffer

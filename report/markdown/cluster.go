@@ -5,9 +5,10 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/kit/prose"
-	"github.com/lastwrite/lastwrite/report/internal/answer"
-	"github.com/lastwrite/lastwrite/report/phrase"
+	"github.com/lastwrite/lastwrite/report/internal/layout"
 	"github.com/lastwrite/lastwrite/report/picture"
 )
 
@@ -85,7 +86,7 @@ func (p *page) evidenceOf(c *analyze.Cluster) {
 		p.item(0, "**"+row.Kind+"** "+text(row.Text))
 	}
 
-	for _, t := range answer.Evidence(c) {
+	for _, t := range layout.Evidence(c) {
 		p.grid(t)
 	}
 }
@@ -97,7 +98,7 @@ func (p *page) stepsOf(c *analyze.Cluster) {
 	}
 
 	p.line("### Steps")
-	p.grid(answer.Steps(c))
+	p.grid(layout.Steps(c))
 	p.fold("Commands", func() {
 		for _, shortcut := range answer.Shortcuts(c) {
 			p.line(text(shortcut.Text))
@@ -174,7 +175,7 @@ func (p *page) ranking(c *analyze.Cluster) {
 	if c.Verdict.Reason != "" {
 		p.line(text(p.labels.In(c.Verdict.Reason)))
 	}
-	p.grid(answer.Identities(c))
+	p.grid(layout.Identities(c))
 }
 
 func (p *page) forecast(c *analyze.Cluster) {

@@ -15,20 +15,20 @@ import (
 	"github.com/olekukonko/tablewriter/tw"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/internal/answer"
-	"github.com/lastwrite/lastwrite/report/phrase"
+	"github.com/lastwrite/lastwrite/report/internal/layout"
 )
 
 // Render writes d.
 func Render(w io.Writer, d *report.Document) error {
 	p := &page{labels: report.LabelsOf(d)}
-	d = answer.WithBlocks(d)
+	d = layout.WithBlocks(d)
 
-	notes := phrase.Notes(d.Notes)
+	notes := report.MergedNotes(d.Notes)
 	if len(d.Clusters) == 0 {
 		p.notes(notes)
 	}
@@ -44,7 +44,7 @@ func Render(w io.Writer, d *report.Document) error {
 	}
 
 	p.inputs(d)
-	p.line(fmt.Sprintf("Created by %s. No input was changed.", text(phrase.Tool(d))))
+	p.line(fmt.Sprintf("Created by %s. No input was changed.", text(d.Maker())))
 	_, err := w.Write(p.buf.Bytes())
 	return errors.Join(p.err, err)
 }
@@ -161,9 +161,9 @@ func (p *page) inputs(d *report.Document) {
 	}
 	p.line("## Inputs")
 	p.table([]string{"input", "kind", "files", "size", "sha256 of the manifest"}, lists.Map(d.Inputs, func(in report.Input) []string {
-		return []string{code(phrase.Given(&in)), text(in.Kind), humanize.Comma(int64(in.Files)), prose.Size(max(in.Bytes, 0)), code(in.ManifestSHA256)}
+		return []string{code(in.Given()), text(in.Kind), humanize.Comma(int64(in.Files)), prose.Size(max(in.Bytes, 0)), code(in.ManifestSHA256)}
 	}))
-	changed := phrase.ChangedFiles(d)
+	changed := d.ChangedFiles()
 	if len(changed) == 0 {
 		p.line("Input unchanged.")
 	} else {
@@ -178,10 +178,10 @@ func (p *page) custody(c *report.Custody) {
 		return
 	}
 	p.line("## Chain of custody")
-	for _, paragraph := range phrase.Custody(c) {
+	for _, paragraph := range c.Paragraphs() {
 		p.line(text(paragraph))
 	}
 	p.table([]string{"input", "SHA-256 before", "SHA-256 after", "result"}, lists.Map(c.Inputs, func(in report.CustodyInput) []string {
-		return []string{code(in.Path), code(in.Before), code(in.After), text(phrase.Kept(in))}
+		return []string{code(in.Path), code(in.Before), code(in.After), text(in.Kept())}
 	}))
 }

@@ -10,12 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/report"
-	composer "github.com/lastwrite/lastwrite/report/internal/answer"
 	"github.com/lastwrite/lastwrite/report/internal/example"
+	composer "github.com/lastwrite/lastwrite/report/internal/layout"
 	"github.com/lastwrite/lastwrite/report/markdown"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 func render(t *testing.T, d *report.Document) string {

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/report/phrase"
 	"github.com/lastwrite/lastwrite/report/text"
 )
 
@@ -84,7 +84,7 @@ func (r *Recovery) noReturnSettings() []setting {
 // happened returns the lines that describe the outage, unless the headline does that.
 func (r *Recovery) happened() []string {
 	a := &r.Cluster.Answer
-	if a.Happened == "" || a.Remainder != "" {
+	if a.Happened == "" || a.Parts.TellsWhatHappened {
 		return nil
 	}
 	return text.Wrap(a.Happened, tableWidth)

@@ -14,13 +14,13 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/kit/secret"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // HeadBytes is how much of the beginning of a file its digest is about: the
@@ -220,7 +220,7 @@ func (r *Recovery) introduction(b *bytes.Buffer, sites []analyze.Site) {
 	line("")
 	if len(r.Problems) > 0 {
 		line("About the inputs of this plan:")
-		for _, n := range phrase.Notes(r.Problems) {
+		for _, n := range report.MergedNotes(r.Problems) {
 			line("  %s: %s: %s", phrase.Severity(n.Severity), n.Path, secret.Redact(n.Text))
 		}
 		line("")

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // sharedCommands has the notations of the commands that are in several plans of a script. Each becomes a function.

@@ -2,7 +2,7 @@ package text
 
 import (
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/report/phrase"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 )
 
 // basis writes the premises of the answer, each with its evidence.

@@ -4,11 +4,11 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/report/internal/answer"
+	"github.com/lastwrite/lastwrite/report/internal/layout"
 )
 
 // labelCells is the width of the column of a block's labels.
-const labelCells = len(answer.Cause) + 2
+const labelCells = len(layout.Cause) + 2
 
 // toneStyles are all the colors of a report.
 var toneStyles = map[analyze.Tone]style{analyze.ToneSound: green, analyze.ToneDoubt: yellow, analyze.ToneFailed: red}
@@ -16,14 +16,14 @@ var toneStyles = map[analyze.Tone]style{analyze.ToneSound: green, analyze.ToneDo
 // block writes an answer.
 func (p *page) block(b *analyze.AnswerBlock) {
 	p.headline(b)
-	p.fields(answer.Fields(b))
+	p.fields(layout.Fields(b))
 }
 
 // lastBlock writes an answer at the end of a terminal's page. If the loss would scroll away while the next command stays,
 // it moves down to that command.
 func (p *page) lastBlock(b *analyze.AnswerBlock) {
-	fields := answer.Fields(b)
-	at := slices.IndexFunc(fields, func(f answer.Field) bool { return f.Label == answer.Loss })
+	fields := layout.Fields(b)
+	at := slices.IndexFunc(fields, func(f layout.Field) bool { return f.Label == layout.Loss })
 	if at >= 0 && p.try(func(q *page) { q.fields(fields[at:]) }) > screen {
 		loss := fields[at]
 		fields = slices.Delete(fields, at, at+1)
@@ -38,10 +38,10 @@ func (p *page) headline(b *analyze.AnswerBlock) {
 	p.para(0, toneStyles[b.Tone].bold(), b.Headline)
 }
 
-func (p *page) fields(fields []answer.Field) {
+func (p *page) fields(fields []layout.Field) {
 	for _, f := range fields {
 		label := piece{bold, f.Label}
-		if f.Label == answer.Never {
+		if f.Label == layout.Never {
 			label.style = red.bold()
 		}
 

@@ -4,9 +4,10 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/kit/prose"
-	"github.com/lastwrite/lastwrite/report/internal/answer"
-	"github.com/lastwrite/lastwrite/report/phrase"
+	"github.com/lastwrite/lastwrite/report/internal/layout"
 )
 
 const (
@@ -86,7 +87,7 @@ func (p *page) full(c *analyze.Cluster) {
 		}
 		p.basis(c)
 		p.blank()
-		p.grid(body, answer.Identities(c))
+		p.grid(body, layout.Identities(c))
 	}
 
 	p.incident(c)
@@ -155,7 +156,7 @@ func (p *page) startEvidence(c *analyze.Cluster) {
 }
 
 func (p *page) evidenceTables(c *analyze.Cluster) {
-	for _, t := range answer.Evidence(c) {
+	for _, t := range layout.Evidence(c) {
 		p.blank()
 		p.grid(0, t)
 	}
@@ -168,7 +169,7 @@ func (p *page) evidenceTables(c *analyze.Cluster) {
 
 func (p *page) stepTable(c *analyze.Cluster) {
 	p.blank()
-	p.grid(0, answer.Steps(c))
+	p.grid(0, layout.Steps(c))
 }
 
 // typedSteps writes the commands that are not in the block.

@@ -8,16 +8,16 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 const digestPrefix = 16 // hex digits of a digest where there is no room for all
 
 // notes writes what is to be said about the inputs as such.
 func (p *page) notes(d *report.Document, severities ...analyze.Severity) {
-	for _, n := range phrase.Notes(d.Notes) {
+	for _, n := range report.MergedNotes(d.Notes) {
 		if !slices.Contains(severities, n.Severity) {
 			continue
 		}
@@ -32,7 +32,7 @@ func (p *page) notes(d *report.Document, severities ...analyze.Severity) {
 // inputs writes what was read, and whether it stayed the same meanwhile. Unless
 // the reader wants all it is told only if it did not.
 func (p *page) inputs(d *report.Document) {
-	changed := phrase.ChangedFiles(d)
+	changed := d.ChangedFiles()
 	p.blank()
 	if p.verbose {
 		p.notes(d, analyze.Info)
@@ -66,7 +66,7 @@ func (p *page) paths(inputs []report.Input) {
 			sum = sum[:digest]
 		}
 		rows = append(rows, []piece{
-			{plain, phrase.Given(&in)}, {plain, in.Kind}, {plain, humanize.Comma(int64(in.Files))},
+			{plain, in.Given()}, {plain, in.Kind}, {plain, humanize.Comma(int64(in.Files))},
 			{plain, prose.Size(max(in.Bytes, 0))}, {dim, sum},
 		})
 	}
@@ -80,7 +80,7 @@ func (p *page) custody(c *report.Custody) {
 	}
 	p.blank()
 	p.line(0, piece{bold, "Chain of custody"})
-	for _, text := range phrase.Custody(c) {
+	for _, text := range c.Paragraphs() {
 		p.para(2, plain, text)
 	}
 	for _, in := range c.Inputs {
@@ -88,7 +88,7 @@ func (p *page) custody(c *report.Custody) {
 		if in.Before != in.After {
 			style = bold
 		}
-		p.para(2, style, in.Path+": "+phrase.Kept(in))
+		p.para(2, style, in.Path+": "+in.Kept())
 		p.entry(4, piece{dim, "before"}, len("before")+2, dim, cmp.Or(in.Before, "-"))
 		p.entry(4, piece{dim, "after"}, len("before")+2, dim, cmp.Or(in.After, "-"))
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/report/phrase"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 )
 
 // plans writes what can be done, what it costs, and the commands.

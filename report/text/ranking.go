@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // Rank writes the answer alone: a line a node, with rank, node, position and

@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // stepCells is the width of the number of a step, with its blanks.
@@ -116,7 +116,7 @@ func (p *page) steps(list []phrase.Step) {
 			case a.Text != "":
 				p.para(stepCells, plain, a.Text)
 			}
-			for _, group := range answer.Blocks(a.Commands) {
+			for _, group := range recovery.Blocks(a.Commands) {
 				p.command(s.Block, group...)
 			}
 		}

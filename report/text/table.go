@@ -13,7 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/report/internal/answer"
+	"github.com/lastwrite/lastwrite/report/internal/layout"
 )
 
 const (
@@ -25,13 +25,13 @@ const (
 )
 
 // grid writes a table of the answer.
-func (p *page) grid(indent int, t answer.Table) {
+func (p *page) grid(indent int, t layout.Table) {
 	if len(t.Rows) == 0 {
 		return
 	}
 
-	rows := lists.Map(t.Rows, func(row []answer.Cell) []piece {
-		return lists.Map(row, func(c answer.Cell) piece { return piece{toneStyles[c.Tone], p.short(c.Text)} })
+	rows := lists.Map(t.Rows, func(row []layout.Cell) []piece {
+		return lists.Map(row, func(c layout.Cell) piece { return piece{toneStyles[c.Tone], p.short(c.Text)} })
 	})
 	p.table(indent, lists.Map(t.Header, strings.ToUpper), rows)
 

@@ -12,10 +12,10 @@ import (
 	"github.com/clipperhouse/displaywidth"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/internal/answer"
-	"github.com/lastwrite/lastwrite/report/phrase"
+	"github.com/lastwrite/lastwrite/report/internal/layout"
 )
 
 // Options steer the rendering.
@@ -45,7 +45,7 @@ const (
 // these are broken only where the shell joins the lines again.
 func Render(w io.Writer, d *report.Document, o Options) error {
 	p := &page{width: max(cmp.Or(o.Width, defaultWidth), minWidth), color: o.Color, verbose: o.Verbose, rerun: o.Rerun, labels: report.LabelsOf(d)}
-	d = answer.WithBlocks(d)
+	d = layout.WithBlocks(d)
 
 	isSummary := o.Summary && !o.Verbose
 	rest := p.brief

@@ -7,7 +7,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // Build makes the plans of drafts that only ask for something, or that concern a single server.
@@ -76,7 +75,6 @@ func (d *Draft) build(a *account) analyze.Plan {
 	}
 	p.Title, p.Does, p.Start = d.Title.compose(a.fixTitles(), replaced)
 	p.Parts = d.Title.parts(a.referrals)
-	p.Account = prose.If(d.Title.MissingFile != "", "%s.", d.Title.MissingFile)
 	p.Never = slices.Concat(d.Never, recovery.Commands(a.forbidden), d.forbidEarlyStarts(replaced, a.forbidden))
 	fixes := slices.Concat(a.fixes, a.manualFixes)
 	p.NeedsServer = slices.ContainsFunc(fixes, func(fix check.Problem) bool { return fix.NeedsServer })

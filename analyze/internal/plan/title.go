@@ -44,7 +44,8 @@ func (t *Title) Require(instruction string) {
 
 func (t Title) parts(referrals []analyze.Referral) analyze.TitleParts {
 	state := distinct(append(slices.Clone(t.State), t.MissingFile))
-	return analyze.TitleParts{State: state, First: t.First, Keeps: t.Keeps, Repeated: t.Repeated, Referrals: referrals}
+	account := prose.If(t.MissingFile != "", "%s.", t.MissingFile)
+	return analyze.TitleParts{State: state, Account: account, First: t.First, Keeps: t.Keeps, Repeated: t.Repeated, Referrals: referrals}
 }
 
 // compose returns the title, and its two halves if something precedes the last clause.

@@ -21,6 +21,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
@@ -28,7 +29,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/repair"
 	"github.com/lastwrite/lastwrite/kit/clutter"
 	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // pastedCases are those of the fast tier.
@@ -67,7 +67,7 @@ func TestBlocks(t *testing.T) {
 }
 
 func pastedGroups(commands []analyze.Command) [][]analyze.Command {
-	return analyze.Gather(phrase.Sequence(commands), func(s phrase.Step) [][]analyze.Command { return answer.Blocks(s.Commands) })
+	return analyze.Gather(phrase.Sequence(commands), func(s phrase.Step) [][]analyze.Command { return recovery.Blocks(s.Commands) })
 }
 
 // unbreakable matches a line with one task, lastwrite command, path or SQL statement.
@@ -78,7 +78,7 @@ var temporaryInput = regexp.MustCompile(`[\w/.-]*/TestBlocks[^/]*/\d+`)
 
 func assertNarrow(t *testing.T, commands []analyze.Command) {
 	for _, group := range pastedGroups(commands) {
-		for line := range strings.SplitSeq(answer.Pasted(group...), "\n") {
+		for line := range strings.SplitSeq(recovery.Pasted(group...), "\n") {
 			line = temporaryInput.ReplaceAllString(line, "/srv")
 			assert.True(t, len(line) <= 100 || unbreakable.MatchString(line), line)
 			assert.NotRegexp(t, `die .*\|\| exit|^[( ] \w+_\w+ [^&]* && `, line, "each guard has a line of its own")
@@ -180,7 +180,7 @@ func onlyBacksUp(group []analyze.Command) bool {
 
 // assertRefusesMistakes runs a group, as a block and as its first line of JSON, where it must change nothing.
 func (h *pasteHost) assertRefusesMistakes(p *analyze.Plan, group []analyze.Command, hosts map[string]*pasteHost) {
-	var sheet answer.Sheet
+	var sheet recovery.Sheet
 	if block := sheet.Block(group...); sheet.Definitions() != "" {
 		h.assertUnchangedBy(block, p.ID+": without the functions")
 	}
@@ -189,7 +189,7 @@ func (h *pasteHost) assertRefusesMistakes(p *analyze.Plan, group []analyze.Comma
 		return
 	}
 	first := group[0]
-	text := answer.Pasted(group...) + "\n" + first.Run
+	text := recovery.Pasted(group...) + "\n" + first.Run
 	for name, other := range hosts {
 		doesTheSame := slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return c.On(name) && c.Run == first.Run })
 		fate := p.FateOf(name)
@@ -218,9 +218,9 @@ func (h *pasteHost) assertRunsOnce(p *analyze.Plan, group []analyze.Command) {
 		_, _ = h.paste(group)
 		require.Subset(h, h.state(h.root), before, "%s: a second backup only adds a copy", p.ID)
 	case slices.ContainsFunc(group, needsServer):
-		h.whileRunning(func() { h.assertUnchangedBy(answer.Pasted(group...), p.ID+": started again") })
+		h.whileRunning(func() { h.assertUnchangedBy(recovery.Pasted(group...), p.ID+": started again") })
 	default:
-		again := answer.Pasted(group...)
+		again := recovery.Pasted(group...)
 		if group[0].Spec.EditsText() {
 			again += "\n" + group[0].Run
 		}
@@ -308,7 +308,7 @@ func (h *pasteHost) content(name string, size int64) []byte {
 var hostPath = regexp.MustCompile(`([ =])(/[a-ce-oq-z]|/da|/dev/shm|DATA_DIR)`)
 
 func (h *pasteHost) paste(group []analyze.Command) (string, error) {
-	return h.run(answer.Pasted(group...))
+	return h.run(recovery.Pasted(group...))
 }
 
 func (h *pasteHost) run(text string) (string, error) {

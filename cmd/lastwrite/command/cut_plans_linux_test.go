@@ -20,6 +20,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -331,7 +332,7 @@ func (h *cutHosts) plan(earlier *cutRecovery, installsCopies bool) *cutRecovery 
 		isPreparation := first.Work != nil && first.Spec.IsHarmless() && !first.Check && strings.Contains(first.Run, "rmdir ")
 		for _, node := range lists.Where(h.nodes, first.On) {
 			if changesFiles(first) || isPreparation {
-				r.steps = append(r.steps, cutStep{node, answer.Pasted(group...)})
+				r.steps = append(r.steps, cutStep{node, recovery.Pasted(group...)})
 			}
 		}
 	}

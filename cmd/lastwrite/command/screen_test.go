@@ -11,12 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/phrase"
 	"github.com/lastwrite/lastwrite/report/text"
 )
 
@@ -116,7 +116,7 @@ func assertAnswer(t *testing.T, c *analyze.Cluster, page string, labels report.L
 	typed := phrase.Typed(phrase.AnswerSteps(&c.Answer))
 	assert.Contains(t, page, typed.Definitions)
 	for _, step := range typed.Steps {
-		for _, group := range answer.Blocks(step.Commands) {
+		for _, group := range recovery.Blocks(step.Commands) {
 			if group[0].Task() == "" {
 				assert.Contains(t, page, step.Block(group...))
 			}

@@ -2,6 +2,7 @@ package conclude
 
 import (
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/planaudit"
 	"github.com/lastwrite/lastwrite/internal/analysis/incident"
 )
@@ -18,7 +19,7 @@ func (k *conclusion) audit(c *analyze.Cluster) {
 	if !c.FromText {
 		incident.Describe(c, k.Lost, k.lastWrites())
 	}
-	incident.Open(c)
+	answer.Explain(c)
 }
 
 // dropVetoedFallbacks audits the fallbacks like plans. No operator selects one, so a veto removes it.

@@ -9,7 +9,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/previous"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/analysis/incident"
 	"github.com/lastwrite/lastwrite/internal/repair/repaired"
 )
 
@@ -58,7 +57,7 @@ func Run(ctx context.Context, a *Analysis, r Request) error {
 	k.eachCluster(k.answer)
 	k.describeIncidents()
 	k.confirmRecoveries(ctx)
-	k.eachCluster(incident.Open)
+	k.eachCluster(answer.Explain)
 	k.eachCluster(k.audit)
 	return nil
 }

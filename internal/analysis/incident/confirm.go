@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/health"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/previous"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
@@ -41,7 +42,7 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 		k.earlier, k.earlierFindings = append(k.earlier, e.Nodes...), append(k.earlierFindings, e.Findings...)
 	}
 	k.servers = lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Role != "arbitrator" && !n.Observed.IsAuxiliary })
-	x := analyze.Incident{Decision: "Plan: " + sentence(before.Answer.Headline)}
+	x := analyze.Incident{Decision: "Plan: " + prose.Ended(before.Answer.Headline)}
 	if before.Incident != nil {
 		x = *before.Incident
 	}
@@ -68,12 +69,12 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 
 	gaps := k.checkHealth(kept, problem)
 	if problems := append(gaps.Failed().Clauses(), k.otherProblems()...); len(problems) > 0 {
-		x.Loss = sentence(prose.Sentence(answer.AcceptedLosses(k.runs)))
-		x.Recovery = &analyze.RecoveryCheck{Text: "The recovery is NOT confirmed: " + sentence(strings.Join(problems, "; "))}
+		x.Loss = prose.Ended(prose.Sentence(answer.AcceptedLosses(k.runs)))
+		x.Recovery = &analyze.RecoveryCheck{Text: "The recovery is NOT confirmed: " + prose.Ended(strings.Join(problems, "; "))}
 		k.withdrawHealthy(kept)
 	} else {
 		loses := answer.Outcome{Planned: planned, Runs: k.runs, WasDecidedLater: k.wasDecidedLater(), WasCompared: kept.isProven()}.Losses()
-		x.Loss = sentence(prose.Sentence(loses.Text))
+		x.Loss = prose.Ended(prose.Sentence(loses.Text))
 		x.Recovery = &analyze.RecoveryCheck{
 			Confirmed: len(gaps) == 0, PositionsOnly: !kept.isProven(), Unseen: gaps.OfMembers().String(),
 			Text: k.success(kept, gaps.OfMembers()) + k.duration(x.Outages),
@@ -96,18 +97,18 @@ func (k *confirmation) withdrawHealthy(kept keptHistory) {
 	// An answer with a lead or a step has more to say than that.
 	p := &c.Plans[0]
 	running := lists.Where(k.servers, func(n *analyze.Node) bool { return n.Observed.IsUp() })
-	isIdle := p.Kind == analyze.Begin && len(p.Commands) == 0 && c.Answer.Headline == p.Title
+	isIdle := p.Kind == analyze.Begin && len(p.Commands) == 0 && len(c.Answer.Parts.Causes)+len(c.Answer.Parts.First) == 0
 	isWrong := p.Kind == analyze.Fine || isIdle && kept.problem != ""
 	if !isWrong || len(running) == 0 {
 		return
 	}
 
-	state := prose.Verb(len(running), "A server is up on ", "Servers are up on ") + prose.Join(shortened(lists.Map(running, nameOf)))
+	state := prose.Verb(len(running), "A server is up on ", "Servers are up on ") + prose.Join(prose.Shortened(lists.Map(running, nameOf)))
 	advice := prose.If(kept.problem != "", "Check the data for the last writes before the outage, and keep all earlier copies and backups")
 	title := state + prose.If(advice != "", ". %s", advice)
 
 	c.Answer.Kind, c.Answer.Headline = analyze.Begin, title
-	c.Answer.Parts = analyze.AnswerParts{State: []string{state + "."}, Do: advice}
+	c.Answer.Parts = analyze.AnswerParts{State: []string{state + "."}, Do: advice, Decision: title}
 	p.Kind, p.Title = analyze.Begin, title
 }
 
@@ -154,7 +155,7 @@ func (k *confirmation) absentMembers() []string {
 func (k *confirmation) otherProblems() (problems []string) {
 	add := func(nodes []*analyze.Node, one, many string) {
 		if len(nodes) > 0 {
-			problems = append(problems, prose.Join(shortened(lists.Map(nodes, nameOf)))+" "+prose.Verb(len(nodes), one, many))
+			problems = append(problems, prose.Join(prose.Shortened(lists.Map(nodes, nameOf)))+" "+prose.Verb(len(nodes), one, many))
 		}
 	}
 
@@ -180,7 +181,7 @@ func (k *confirmation) errorsWithSteps() []string {
 		return nil
 	}
 
-	errors := lists.Where(k.now.Findings, func(f analyze.Finding) bool { return severityOf(f) == analyze.Error })
+	errors := lists.Where(k.now.Findings, func(f analyze.Finding) bool { return f.Level() == analyze.Error })
 	return lists.Distinct(errors, func(f analyze.Finding) string { return f.ID })
 }
 
@@ -218,7 +219,7 @@ func (k *confirmation) followedPlan() (plan *previous.Plan, problem string) {
 		return nil, "the earlier analysis asked for a decision, and nothing shows which side was kept (use a report made with --plan ID as --previous)"
 	case k.awaitedPlan() != nil:
 		return k.awaitedPlan(), ""
-	case !hasPlanToFollow(kind) || len(plans) == 0:
+	case !kind.HasPlan() || len(plans) == 0:
 		return nil, "the earlier analysis has no plan to compare with"
 	}
 	return &plans[0], ""
@@ -334,7 +335,7 @@ func (k *confirmation) hasKeptRunning(base string) bool {
 	}
 
 	earlier := k.earlierNode(base)
-	return earlier != nil && earlier.Observed.MayServe() && nodeNamed(k.now, base).Observed.HasRunSince(&earlier.Observed)
+	return earlier != nil && earlier.Observed.MayServe() && recovery.NodeNamed(k.now, base).Observed.HasRunSince(&earlier.Observed)
 }
 
 func (k *confirmation) earlierNode(name string) *analyze.Node {
@@ -378,7 +379,7 @@ func (k *confirmation) requiredIndex(p *previous.Plan, base previous.Node) uint6
 	return min(index, ends[len(ends)/2])
 }
 
-func (k *confirmation) place(index uint64) string { return place(k.now, index) }
+func (k *confirmation) place(index uint64) string { return k.now.Units.Place(index) }
 
 // success words a recovery that nothing contradicts. unseen are the facts about the servers that could not be checked.
 func (k *confirmation) success(kept keptHistory, unseen health.Gaps) string {
@@ -390,7 +391,7 @@ func (k *confirmation) success(kept keptHistory, unseen health.Gaps) string {
 
 	lowest := slices.Min(lists.Map(k.servers, func(n *analyze.Node) uint64 { return n.Position.Index }))
 	state := fmt.Sprintf("%s %s in one history, at %s or later",
-		prose.Join(shortened(lists.Map(k.servers, nameOf))), prose.Verb(len(k.servers), verb+"s", verb), k.place(lowest))
+		prose.Join(prose.Shortened(lists.Map(k.servers, nameOf))), prose.Verb(len(k.servers), verb+"s", verb), k.place(lowest))
 	if kept.source != "" {
 		return fmt.Sprintf("%s: %s. It continues from %s.%s", opening, state, kept.source, closing)
 	}
@@ -404,7 +405,7 @@ func (k *confirmation) success(kept keptHistory, unseen health.Gaps) string {
 	}
 	return fmt.Sprintf("The service is back, but its data was not compared: %s. %s was at %s; only the positions%s could be compared, "+
 		"and the steps can write those. To compare the data, copy a stopped node, and run: lastwrite diff%s OLD_COPY NEW_COPY.%s",
-		state, kept.base, k.place(kept.index), prose.If(kept.compared, " of %s", prose.Join(shortened(kept.unproven))),
+		state, kept.base, k.place(kept.index), prose.If(kept.compared, " of %s", prose.Join(prose.Shortened(kept.unproven))),
 		prose.If(k.now.System == "galera", " --tables"), closing)
 }
 

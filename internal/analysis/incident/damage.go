@@ -41,7 +41,7 @@ func (k *confirmation) isCured(n *analyze.Node) bool {
 // openFindings returns those of some IDs that a node has, except as a note.
 func openFindings(findings []analyze.Finding, n *analyze.Node, ids []string) []string {
 	open := lists.Where(findings, func(f analyze.Finding) bool {
-		return f.Node == n.Name && slices.Contains(ids, f.ID) && severityOf(f) != analyze.Info
+		return f.Node == n.Name && slices.Contains(ids, f.ID) && f.Level() != analyze.Info
 	})
 	return lists.Distinct(open, func(f analyze.Finding) string { return f.ID })
 }

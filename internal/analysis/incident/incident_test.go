@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/analyze/previous"
@@ -78,7 +79,7 @@ func TestSummaryHasEachPartOnce(t *testing.T) {
 		Product:  "incus",
 		Nodes:    []*analyze.Node{{Name: "db2"}, {Name: "db1"}},
 		Findings: []analyze.Finding{{ID: "LWX007", Lead: lead}},
-		Answer:   analyze.Answer{Kind: analyze.Edit, Headline: lead + " Bootstrap db1", Loses: analyze.Losses{Text: "loses 3 transactions"}},
+		Answer:   analyze.Answer{Kind: analyze.Edit, Parts: analyze.AnswerParts{Decision: "Bootstrap db1"}, Loses: analyze.Losses{Text: "loses 3 transactions"}},
 	}
 	Describe(c, []string{"db3"}, func(*analyze.Node) time.Time { return time.Time{} })
 	assert.Equal(t, "Incus cluster of db1 and db2: db1 and db2 left no record of the time of the outage. "+lead+
@@ -198,7 +199,7 @@ func TestConfirm(t *testing.T) {
 				tt.change(c)
 			}
 			Confirm(c, outageReport(t, tt.kind), tt.lost, tt.compare)
-			Open(c)
+			answer.Explain(c)
 			assert.Equal(t, tt.confirmed, c.Incident.Recovery.Confirmed || c.Incident.Recovery.PositionsOnly)
 			assert.Contains(t, c.Incident.Summary, tt.text)
 			assert.Contains(t, c.Answer.Headline, c.Incident.Recovery.Text)

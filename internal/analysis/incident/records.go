@@ -13,19 +13,19 @@ import (
 
 // describeRuns tells what scripts have done, "" if there were none.
 func describeRuns(runs []nodestate.Record) string {
-	return joinSentences(lists.Map(runs, func(r nodestate.Record) string {
+	return prose.Paragraph(lists.Map(runs, func(r nodestate.Record) string {
 		end := "finished"
 		if r.Finished.IsZero() {
 			isSuccessor := func(o nodestate.Record) bool { return o.Begun.After(r.Begun) && !o.Finished.IsZero() }
 			end = prose.Either(slices.ContainsFunc(runs, isSuccessor), "a later one has superseded it", "has not finished")
 		}
 
-		return joinSentences(
+		return prose.Paragraph(
 			fmt.Sprintf("recover.sh began at %s UTC to continue from %s (plan %s), and %s.",
 				r.Begun.Format(time.DateTime), r.Base, r.Plan, end),
 			prose.If(len(r.Lost) > 0, "It declared %s lost.", prose.Join(r.Lost)),
 			prose.If(r.IsReplayPending, "Its replay of %s has not ended.", prose.Count(r.Replay, "transaction")),
-			prose.If(len(r.Aside) > 0, "It set aside %s.", prose.Join(shortened(r.Aside))))
+			prose.If(len(r.Aside) > 0, "It set aside %s.", prose.Join(prose.Shortened(r.Aside))))
 	})...)
 }
 

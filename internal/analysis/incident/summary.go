@@ -17,9 +17,6 @@ import (
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
-// A paragraph names at most this many outages, errors or nodes. The report has all.
-const maxNamed = 6
-
 // isBackupText marks the entry of a restore's backup. Programs that read the JSON expect one, but no paragraph tells it.
 const isBackupText = "is a backup"
 
@@ -81,14 +78,15 @@ func withDecision(x analyze.Incident, c *analyze.Cluster, lost []string) *analyz
 // cause returns the causes of failed starts, and the titles of the other errors.
 func cause(c *analyze.Cluster) string {
 	var errors []string
-	others := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Lead == "" && severityOf(f) == analyze.Error })
-	for _, same := range groupBy(others, func(f analyze.Finding) string { return f.ID }) {
+	others := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Lead == "" && f.Level() == analyze.Error })
+	for _, same := range lists.GroupBy(others, func(f analyze.Finding) string { return f.ID }) {
 		title, _, _, _ := catalog.Catalog{}.Lookup(same[0].ID)
 		nodes := lists.Distinct(same, func(f analyze.Finding) string { return f.Node })
 		nodes = slices.Sorted(slices.Values(lists.Where(nodes, func(name string) bool { return name != "" })))
-		errors = append(errors, fmt.Sprintf("%s (%s%s)", title, same[0].ID, prose.If(len(nodes) > 0, " on %s", prose.Join(shortened(nodes)))))
+		errors = append(errors, fmt.Sprintf("%s (%s%s)", title, same[0].ID, prose.If(len(nodes) > 0, " on %s", prose.Join(prose.Shortened(nodes)))))
 	}
-	return joinSentences(leads(withoutHolds(c)), prose.If(len(errors) > 0, "Errors found: %s.", strings.Join(shortened(errors), "; ")))
+	leads := prose.Paragraph(lists.Distinct(withoutHolds(c), func(f analyze.Finding) string { return f.Lead })...)
+	return prose.Paragraph(leads, prose.If(len(errors) > 0, "Errors found: %s.", strings.Join(prose.Shortened(errors), "; ")))
 }
 
 // withoutHolds returns the findings that do not quote the hold of an earlier script. That is a
@@ -103,23 +101,13 @@ func withoutHolds(c *analyze.Cluster) []analyze.Finding {
 	return lists.Where(c.Findings, func(f analyze.Finding) bool { return len(f.Evidence) == 0 || !isHold[f.Evidence[0].File] })
 }
 
-func severityOf(f analyze.Finding) analyze.Severity {
-	_, severity, _, _ := catalog.Catalog{}.Lookup(f.ID)
-	return cmp.Or(f.Severity, analyze.Severity(severity))
-}
-
-// leads returns the sentences on failed starts with which the headline starts.
-func leads(findings []analyze.Finding) string {
-	return joinSentences(lists.Distinct(findings, func(f analyze.Finding) string { return f.Lead })...)
-}
-
 // decision returns the answer without its causes, and its loss statement.
 func decision(c *analyze.Cluster) (text, loss string) {
-	headline := sentence(strings.TrimSpace(strings.TrimPrefix(c.Answer.Headline, leads(c.Findings))))
-	if !hasPlanToFollow(c.Answer.Kind) {
-		return "No plan is chosen yet. " + headline, sentence(prose.Sentence(answer.AcceptedLosses(analyze.CurrentRecoveries(c.Nodes))))
+	headline := prose.Ended(c.Answer.Parts.Decision)
+	if !c.Answer.Kind.HasPlan() {
+		return "No plan is chosen yet. " + headline, prose.Ended(prose.Sentence(answer.AcceptedLosses(analyze.CurrentRecoveries(c.Nodes))))
 	}
-	text, loss = "Plan: "+headline, sentence(prose.Sentence(c.Answer.Loses.Text))
+	text, loss = "Plan: "+headline, prose.Ended(prose.Sentence(c.Answer.Loses.Text))
 	if len(c.Plans) == 0 || len(c.Plans[0].Commands) == 0 {
 		return text, loss
 	}
@@ -129,7 +117,7 @@ func decision(c *analyze.Cluster) (text, loss string) {
 		return text + prose.If(r.LeftOut != "", " Left out: %s.", r.LeftOut), loss
 	}
 	if base := lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base }); base != nil {
-		text = keptData(p.Base, prose.If(base.Position.Bound == analyze.Exact, " at %s", place(c, continuesAt(p, base)))+" (plan "+p.ID+")")
+		text = keptData(p.Base, prose.If(base.Position.Bound == analyze.Exact, " at %s", c.Units.Place(continuesAt(p, base)))+" (plan "+p.ID+")")
 	}
 	return text, loss
 }
@@ -151,24 +139,16 @@ func keptData(base, details string) string {
 	return "Decision: continue from the data of " + base + details + "."
 }
 
-func place(c *analyze.Cluster, index uint64) string {
-	return prose.Either(c.Units.Seqnos, "seqno ", "entry ") + prose.Number(index)
-}
-
-func hasPlanToFollow(kind analyze.AnswerKind) bool {
-	return kind != analyze.Wait && kind != analyze.Choose && kind != analyze.Restore
-}
-
 // summary joins the parts of an incident. Nodes that went down alike share a clause.
 func summary(c *analyze.Cluster, x *analyze.Incident) string {
-	clauses := lists.Map(groupBy(serverOutages(x), func(o analyze.Outage) string { return o.Text }), func(same []analyze.Outage) string {
-		return prose.Join(shortened(lists.Map(same, func(o analyze.Outage) string { return o.Node }))) + " " + same[0].Text
+	clauses := lists.Map(lists.GroupBy(serverOutages(x), func(o analyze.Outage) string { return o.Text }), func(same []analyze.Outage) string {
+		return prose.Join(prose.Shortened(lists.Map(same, func(o analyze.Outage) string { return o.Node }))) + " " + same[0].Text
 	})
-	text := joinSentences(clusterLabel(c, x)+":", sentence(strings.Join(shortened(clauses), "; ")), x.Cause)
+	text := prose.Paragraph(clusterLabel(c, x)+":", prose.Ended(strings.Join(prose.Shortened(clauses), "; ")), x.Cause)
 	if x.Recovery == nil {
-		return joinSentences(text, describeRuns(analyze.CurrentRecoveries(c.Nodes)), x.Decision, x.Loss)
+		return prose.Paragraph(text, describeRuns(analyze.CurrentRecoveries(c.Nodes)), x.Decision, x.Loss)
 	}
-	return joinSentences(text, x.Decision, describeRuns(runsAfter(c, x.Outages)), x.Recovery.Text, x.Loss)
+	return prose.Paragraph(text, x.Decision, describeRuns(runsAfter(c, x.Outages)), x.Recovery.Text, x.Loss)
 }
 
 // clusterLabel names a cluster. Raft clusters have no name, so their nodes identify them.
@@ -183,38 +163,5 @@ func clusterLabel(c *analyze.Cluster, x *analyze.Incident) string {
 	if c.IsSingleServer() || c.ShowsNoCluster {
 		return c.ProductName() + " server " + prose.Join(nodes)
 	}
-	return c.ProductName() + " cluster" + prose.If(len(nodes) > 0, " of %s", prose.Join(shortened(nodes)))
-}
-
-// groupBy returns the elements with equal keys, in the order in which the keys first occur.
-func groupBy[T any](list []T, key func(T) string) (groups [][]T) {
-	index := map[string]int{}
-	for _, x := range list {
-		i, known := index[key(x)]
-		if !known {
-			i, groups = len(groups), append(groups, nil)
-			index[key(x)] = i
-		}
-		groups[i] = append(groups[i], x)
-	}
-	return groups
-}
-
-func shortened(list []string) []string {
-	if len(list) <= maxNamed {
-		return list
-	}
-	return append(slices.Clone(list[:maxNamed-1]), fmt.Sprintf("%d more", len(list)-maxNamed+1))
-}
-
-// sentence ends a text with a full stop. It may start with the name of a node, so its case stays.
-func sentence(text string) string {
-	if text == "" || strings.HasSuffix(text, "?") {
-		return text
-	}
-	return strings.TrimSuffix(text, ".") + "."
-}
-
-func joinSentences(all ...string) string {
-	return strings.Join(lists.Where(all, func(s string) bool { return s != "" }), " ")
+	return c.ProductName() + " cluster" + prose.If(len(nodes) > 0, " of %s", prose.Join(prose.Shortened(nodes)))
 }

@@ -6,11 +6,11 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // A Node is the verdict on one directory.

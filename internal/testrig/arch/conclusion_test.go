@@ -15,7 +15,7 @@ import (
 func TestCommandsDoNotEditTheAnswer(t *testing.T) {
 	parts := []string{"Cluster", "Answer", "Verdict", "Plan", "Node", "Finding", "Incident"}
 	passes := []string{
-		"answer.Answer", "answer.AnswerRequest", "answer.SaveAfterFetch", "incident.Describe", "incident.Confirm", "incident.Open",
+		"answer.Answer", "answer.AnswerRequest", "answer.SaveAfterFetch", "incident.Describe", "incident.Confirm", "answer.Explain",
 		"repaired.Recognize", "previous.Compare",
 	}
 	for _, p := range productPackages(t) {

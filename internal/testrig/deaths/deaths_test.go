@@ -24,10 +24,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/repair"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 var deaths = flag.Bool("deaths", false, "let clusters of real hosts die, and bring them back by the printed steps")
@@ -366,11 +366,11 @@ func (h hosts) writeNotes(dir string, commands []analyze.Command) {
 	b.WriteString("\nSTEPS\n")
 	var groups [][]analyze.Command
 	for _, s := range phrase.Sequence(commands) {
-		groups = append(groups, answer.Blocks(s.Commands)...)
+		groups = append(groups, recovery.Blocks(s.Commands)...)
 	}
 	for i, group := range groups {
 		c := group[0]
-		c.Run = answer.Pasted(group...)
+		c.Run = recovery.Pasted(group...)
 		if h.garbd != "" && !slices.Contains(h.names(), strings.Split(c.Node, ", ")[0]) {
 			c.Node = h.garbd
 			c.Run = strings.Replace(c.Run, "systemctl start", "systemctl --quiet start", 1) // after the other, follow waits for a database

@@ -7,12 +7,12 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // InputNotes returns all notes about the inputs: unread files, unused backups and hosts that were not collected.
@@ -52,7 +52,7 @@ func (a *Analysis) Problems() []report.Note {
 
 // shownProblems applies --quiet, which keeps only the errors about an entire input or backup.
 func (a *Analysis) shownProblems() []report.Note {
-	return phrase.Notes(lists.Where(a.Problems(), func(n report.Note) bool {
+	return report.MergedNotes(lists.Where(a.Problems(), func(n report.Note) bool {
 		isOfInput := slices.ContainsFunc(a.Inputs, func(in *pathlist.Input) bool { return in.Path() == n.Path })
 		isOfBackup := slices.Contains(a.Choice.BackupNotes, n)
 		isEssential := n.Severity == analyze.Error && (isOfInput || isOfBackup || len(a.Result.Clusters) == 0)

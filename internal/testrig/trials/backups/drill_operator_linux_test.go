@@ -13,11 +13,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // enter types a line at the desk, as the operator.
@@ -147,9 +146,9 @@ func (d *drill) typeSteps(until string, present []*testhost.Host) {
 	given := analyzeFolder(d.t, d.folder, until).Clusters[0].Answer
 	var pastes []paste
 	for _, step := range phrase.Sequence(slices.Concat(given.Now, given.Then)) {
-		for _, group := range answer.Blocks(step.Commands) {
+		for _, group := range recovery.Blocks(step.Commands) {
 			require.Empty(d.t, group[0].Task())
-			pastes = append(pastes, paste{group[0], answer.Pasted(group...)})
+			pastes = append(pastes, paste{group[0], recovery.Pasted(group...)})
 		}
 	}
 	require.NotEmpty(d.t, pastes)

@@ -14,12 +14,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	answers "github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost/clusters"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
 	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // pastePatience is how long the operator waits for a block before a new analysis.
@@ -94,13 +94,13 @@ func (l *cutLife) killAndDamage() (intact []*host) {
 func (l *cutLife) readScreen(arguments string) (pastes []paste) {
 	r := l.analyze(arguments)
 	for _, step := range phrase.Sequence(slices.Concat(r.Answer.Now, r.Answer.Then)) {
-		for _, group := range answers.Blocks(step.Commands) {
+		for _, group := range recovery.Blocks(step.Commands) {
 			c := group[0]
 			if c.Task() != "" {
 				continue
 			}
 			hosts := lists.Where(l.members, func(h *host) bool { return c.On(h.Name) })
-			pastes = append(pastes, paste{c, answers.Pasted(group...), hosts})
+			pastes = append(pastes, paste{c, recovery.Pasted(group...), hosts})
 		}
 	}
 	l.lastPastes = pastes

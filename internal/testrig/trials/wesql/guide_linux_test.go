@@ -17,7 +17,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/build"
@@ -209,7 +208,7 @@ func (w *walk) follow(r operator.Report, byScript bool) {
 		require.Zero(w, status, out)
 	} else {
 		for _, c := range commands {
-			w.run(answer.Pasted(c))
+			w.run(recovery.Pasted(c))
 		}
 	}
 

@@ -7,9 +7,15 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 )
 
-// stateOf says in a word what a server does, or how its last run ended. It is empty if the evidence shows neither.
+// A State is what the table of nodes says about a server.
+type State struct {
+	Text string
+	Tone analyze.Tone
+}
+
+// StateOf says in a word what a server does, or how its last run ended. It is empty if the evidence shows neither.
 // Green is only for a server that has no error.
-func stateOf(c *analyze.Cluster, n *analyze.Node) Cell {
+func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 	state := observedState(n)
 	if state.Text == "" && !c.IsSourceOnly(n) {
 		state = endings[n.Ended]
@@ -26,7 +32,7 @@ func stateOf(c *analyze.Cluster, n *analyze.Node) Cell {
 }
 
 // endings have a question mark where a copy of a running server, or an edit, would look the same.
-var endings = map[analyze.RunEnd]Cell{
+var endings = map[analyze.RunEnd]State{
 	analyze.EndedCleanly:      {"stopped", analyze.ToneSound},
 	analyze.SeemsEndedCleanly: {Text: "stopped?"},
 	analyze.EndedInCrash:      {"crashed", analyze.ToneFailed},
@@ -34,21 +40,21 @@ var endings = map[analyze.RunEnd]Cell{
 	analyze.EndedOutside:      {"disconnected", analyze.ToneFailed},
 }
 
-func observedState(n *analyze.Node) Cell {
+func observedState(n *analyze.Node) State {
 	s := n.Status
 	switch {
 	case hasFailed(n):
-		return Cell{s.Trouble(), analyze.ToneFailed}
+		return State{s.Trouble(), analyze.ToneFailed}
 	case s.Trouble() != "" && (s.State == nodestate.Disconnected || s.State == nodestate.Stalled):
-		return Cell{s.Trouble(), analyze.ToneFailed}
+		return State{s.Trouble(), analyze.ToneFailed}
 	case s.Trouble() != "":
-		return Cell{s.Trouble(), analyze.ToneDoubt}
+		return State{s.Trouble(), analyze.ToneDoubt}
 	case !isUp(n):
-		return Cell{}
+		return State{}
 	case s != nil && s.Service == nodestate.Serves && n.Role != "logger": // it has no tables
-		return Cell{"serving", analyze.ToneSound}
+		return State{"serving", analyze.ToneSound}
 	case s != nil && s.Service == nodestate.DoesNotServe:
-		return Cell{s.RunningLabel(), analyze.ToneFailed}
+		return State{s.RunningLabel(), analyze.ToneFailed}
 	}
-	return Cell{Text: s.RunningLabel()}
+	return State{Text: s.RunningLabel()}
 }

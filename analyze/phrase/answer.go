@@ -6,29 +6,12 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // Headline returns what to do, as a sentence.
 func Headline(a *analyze.Answer) string { return sentence(a.Headline) }
-
-// Advice returns what follows Answer.Happened on a page: the rest of the headline, and the reason for it. It is "" if nothing is left.
-func Advice(a *analyze.Answer) string {
-	if a.Happened == "" {
-		return Headline(a)
-	}
-	if a.Headline == a.Happened {
-		return a.Reason
-	}
-
-	rest := cmp.Or(a.Remainder, a.Headline) // it may start with a name, whose case stays
-	if rest != "" && !strings.HasSuffix(rest, ".") && !strings.HasSuffix(rest, "?") {
-		rest += "."
-	}
-	return strings.TrimSpace(rest + " " + a.Reason)
-}
 
 // Losses returns whether that is safe, as a sentence. Where there is nothing to
 // do, or nothing yet, it is "".
@@ -63,7 +46,7 @@ func News(a *analyze.Answer) Mood {
 
 // isHealthy reports whether a cluster serves, and nothing points to an earlier loss.
 func isHealthy(a *analyze.Answer) bool {
-	return a.Kind == analyze.Fine && a.Loses.Text == answer.PastLossesUnchecked
+	return a.Kind == analyze.Fine && a.Loses.IsPastUnchecked
 }
 
 func sentence(text string) string {

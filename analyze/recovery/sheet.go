@@ -1,11 +1,10 @@
-package answer
+package recovery
 
 import (
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -77,7 +76,36 @@ func storedBlock(stored *analyze.Block) *step.Block {
 	for _, code := range stored.Variables {
 		name, _, _ := strings.Cut(code, "=")
 		message := lists.First(b.Guards, func(step.Clause) bool { return true }).Message
-		b.Variables = append(b.Variables, step.Clause{Code: code, Assigns: name, IsTest: true, Message: prose.Either(name == recovery.OutVariable, recovery.NeedsOutput, message)})
+		b.Variables = append(b.Variables, step.Clause{Code: code, Assigns: name, IsTest: true, Message: prose.Either(name == OutVariable, NeedsOutput, message)})
 	}
 	return b
+}
+
+// Numbered returns a copy of commands in which each has the number of its step. Nothing else assigns these numbers.
+func Numbered(commands []analyze.Command) []analyze.Command {
+	commands = slices.Clone(commands)
+	number := 0
+	for i := range commands {
+		if i == 0 || !Joins(&commands[i], &commands[i-1]) {
+			number++
+		}
+		commands[i].Step = number
+	}
+	return commands
+}
+
+// Joins reports whether a command belongs to the step of the one before it. On several hosts, no server is started or stopped
+// before all of them are ready.
+func Joins(c, last *analyze.Command) bool {
+	isSamePlace := slices.Equal(c.Hosts(), last.Hosts()) && c.Later == last.Later && c.Remote == last.Remote
+	isSameWork := serverWork(c) == serverWork(last) && (serverWork(c) == analyze.Untouched || c.Why == last.Why)
+	isSeparate := c.Check || last.Check || last.Preliminary
+	return isSamePlace && !isSeparate && (len(c.Hosts()) < 2 || isSameWork)
+}
+
+func serverWork(c *analyze.Command) analyze.ServerWork {
+	if c.Work == nil {
+		return analyze.Untouched
+	}
+	return c.Server()
 }

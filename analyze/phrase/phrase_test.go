@@ -9,9 +9,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // cluster returns a cowsql cluster whose nodes end at term 1 and the indexes.
@@ -249,5 +249,5 @@ func TestNotes(t *testing.T) {
 	}
 	assert.Equal(t,
 		[]report.Note{note("error", "a", "x"), note("info", "b", "x (and 2 similar)"), note("info", "d", "y")},
-		phrase.Notes([]report.Note{note("error", "a", "x"), note("info", "b", "x"), note("info", "c", "x"), note("info", "d", "y"), note("info", "e", "x")}))
+		report.MergedNotes([]report.Note{note("error", "a", "x"), note("info", "b", "x"), note("info", "c", "x"), note("info", "d", "y"), note("info", "e", "x")}))
 }

@@ -1,8 +1,7 @@
-package incident
+package answer
 
 import (
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 
@@ -12,16 +11,21 @@ import (
 )
 
 func opened(c *analyze.Cluster) *analyze.Answer {
-	Describe(c, nil, func(*analyze.Node) time.Time { return time.Time{} })
-	Open(c)
+	c.Incident = &analyze.Incident{}
+	for _, n := range c.Nodes {
+		if last := n.Observed.Last; last != nil && last.Served != nil {
+			c.Incident.Outages = append(c.Incident.Outages, analyze.Outage{Node: n.Name, Kind: last.Served.Ending})
+		}
+	}
+	Explain(c)
 	return &c.Answer
 }
 
 func TestEndingNeedsEvidenceThatAgrees(t *testing.T) {
 	logged := func(ending analyze.OutageKind) analyze.Observation {
-		return analyze.Observation{Last: &analyze.LastRun{State: analyze.StateNotServing, WasUp: true, Served: &analyze.ServedRun{Ending: ending, Time: at(2)}}}
+		return analyze.Observation{Last: &analyze.LastRun{State: analyze.StateNotServing, WasUp: true, Served: &analyze.ServedRun{Ending: ending}}}
 	}
-	serving := &analyze.LastRun{State: analyze.StateServing, WasUp: true, End: at(1)}
+	serving := &analyze.LastRun{State: analyze.StateServing, WasUp: true}
 
 	for name, tt := range map[string]struct {
 		files analyze.Ending
@@ -85,27 +89,8 @@ func TestDepartureIsOnlyFromTheFollowedPlan(t *testing.T) {
 
 func TestTablesNameKnownFindings(t *testing.T) {
 	ids := append(lists.Map(guideRules, func(r guideRule) string { return r.id }), splitBrains...)
-	for _, id := range append(ids, analyze.Gather(faults, func(f fault) []string { return f.ids })...) {
+	for _, id := range append(ids, analyze.Gather(knownFaults, func(f fault) []string { return f.ids })...) {
 		_, _, _, isKnown := catalog.Catalog{}.Lookup(id)
 		assert.True(t, isKnown, id)
 	}
-}
-
-func TestOpeningIsCutFromTheHeadline(t *testing.T) {
-	c := &analyze.Cluster{FromText: true, Answer: analyze.Answer{Headline: "db1 is down. db2 needs a start."}}
-	Open(c)
-	assert.Equal(t, "db1 is down.", c.Answer.Happened)
-	assert.Equal(t, "db2 needs a start.", c.Answer.Remainder)
-}
-
-func TestOnlyTheFieldOfAPlanMakesItsTitleTheOpening(t *testing.T) {
-	const account, rest = "The file is missing.", "Look for it."
-	c := &analyze.Cluster{Answer: analyze.Answer{Headline: account + " " + rest}, Plans: []analyze.Plan{{Title: account + " " + rest}}}
-	Open(c)
-	assert.Equal(t, noAccount(c), c.Answer.Happened)
-
-	c.Plans[0].Account = account
-	Open(c)
-	assert.Equal(t, account, c.Answer.Happened)
-	assert.Equal(t, rest, c.Answer.Remainder)
 }

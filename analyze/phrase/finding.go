@@ -9,7 +9,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
-	"github.com/lastwrite/lastwrite/report"
 )
 
 // A Topic is all that a cluster's findings say about one thing: the findings
@@ -102,21 +101,6 @@ func Severity(severity analyze.Severity) string {
 		return "note"
 	}
 	return string(severity)
-}
-
-// ChangedFiles returns the files that changed while they were read, as paths
-// below the inputs as given.
-func ChangedFiles(d *report.Document) []string {
-	var out []string
-	for _, in := range d.Inputs {
-		for _, file := range in.Changed {
-			out = append(out, in.Path+"/"+file)
-		}
-		if !in.Unchanged && len(in.Changed) == 0 {
-			out = append(out, in.Path)
-		}
-	}
-	return out
 }
 
 // A Work is what a plan makes of one node's directory.

@@ -6,16 +6,16 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // headlineCells is the length up to which a headline names nodes. It then fits a line of a terminal.
 const headlineCells = 80
 
-// headline returns the news. It never abridges an instruction: those follow in full.
-func headline(c *analyze.Cluster) (string, analyze.Tone) {
+// blockHeadline returns the news. It never abridges an instruction: those follow in full.
+func blockHeadline(c *analyze.Cluster) (string, analyze.Tone) {
 	a := &c.Answer
 	switch {
 	case c.Incident != nil && c.Incident.Recovery != nil:
@@ -173,7 +173,7 @@ func startsUnchanged(c *analyze.Cluster) bool {
 		return false
 	}
 
-	all := commands(&c.Answer)
+	all := commandsOf(&c.Answer)
 	hasTasks := slices.ContainsFunc(all, func(x analyze.Command) bool { return x.Task() != "" })
 	hasOrder := len(lists.Where(all, startsServer)) > 1
 	return !hasTasks && !hasOrder && len(c.Answer.Parts.First)+len(c.Answer.Never) == 0
@@ -259,7 +259,7 @@ func names(c *analyze.Cluster, is func(*analyze.Node) bool) []string {
 
 // startedNodes returns the nodes whose servers the answer starts.
 func startedNodes(a *analyze.Answer) []string {
-	starts := lists.Where(commands(a), startsServer)
+	starts := lists.Where(commandsOf(a), startsServer)
 	nodes := analyze.Gather(starts, func(x analyze.Command) []string { return x.Hosts() })
 	slices.SortFunc(nodes, strings.Compare)
 	return slices.Compact(nodes)

@@ -1,4 +1,4 @@
-package answer
+package layout
 
 import (
 	"cmp"
@@ -7,10 +7,11 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // A Table has the same headings and cells in every format. One without rows is not shown.
@@ -67,7 +68,7 @@ func Nodes(c *analyze.Cluster) Table {
 			s.Data = cmp.Or(s.Data, "on "+phrase.SideName(side))
 		}
 
-		row := slices.Concat(cells("", s.Reach, s.Data), []Cell{stateOf(c, n)}, cells(s.Plan, s.Forecast))
+		row := slices.Concat(cells("", s.Reach, s.Data), []Cell{Cell(answer.StateOf(c, n))}, cells(s.Plan, s.Forecast))
 		at := -1
 		if len(c.Nodes) > manyNodes {
 			at = slices.IndexFunc(t.Rows, func(other []Cell) bool { return slices.Equal(other, row) })
@@ -115,8 +116,32 @@ func sides(c *analyze.Cluster) Table {
 		side := &c.Sides[i]
 		tables := phrase.SideTables(side, mostTables)
 		replayable := strings.TrimPrefix(phrase.Replayable(c.Sides, i), "; ")
-		text := paragraph(phrase.Side(side)+".", prose.If(tables != "", "By table: %s.", tables), ended(replayable))
+		text := prose.Paragraph(phrase.Side(side)+".", prose.If(tables != "", "By table: %s.", tables), prose.Ended(replayable))
 		t.Rows = append(t.Rows, cells(phrase.SideName(i), text))
+	}
+	return t
+}
+
+// longAction is the number of characters from which a row names several changes of files as one.
+const longAction = 110
+
+// Steps returns one row for each step. The preconditions are in the block.
+func Steps(c *analyze.Cluster) Table {
+	t := Table{Header: []string{"step", "on", "action"}}
+	if !answer.HasOutline(c) {
+		return t
+	}
+
+	for _, r := range phrase.Outline(phrase.NumberedSteps(c)) {
+		if r.First > 0 {
+			what := prose.Either(len(r.What) <= longAction, r.What, r.Brief)
+			t.Rows = append(t.Rows, cells(r.Number(), answer.HostsOf(c, r), what+prose.If(r.IsNoReturn, " (no undo)")))
+		}
+	}
+
+	// A restore has no row for each node that could say so.
+	if restore := c.Plans[0].Restore; restore != nil && restore.IsCluster && len(restore.Hosts) > 1 {
+		t.Footnote = "The other nodes start one at a time, and each gets the data by an SST."
 	}
 	return t
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 )
 
 // TypedSteps are steps whose blocks share named guards.
@@ -17,10 +17,10 @@ type TypedSteps struct {
 // Typed prepares steps for a person.
 func Typed(steps []Step) TypedSteps {
 	t := TypedSteps{Steps: slices.Clone(steps)}
-	sheet := &answer.Sheet{}
+	sheet := &recovery.Sheet{}
 	for i, s := range steps {
 		t.Steps[i].sheet = sheet
-		for _, group := range answer.Blocks(s.Commands) {
+		for _, group := range recovery.Blocks(s.Commands) {
 			sheet.Block(group...)
 		}
 	}
@@ -35,7 +35,7 @@ func Typed(steps []Step) TypedSteps {
 // Block returns what a person pastes for a group of the step's commands. It needs the definitions if the step is from Typed.
 func (s *Step) Block(group ...analyze.Command) string {
 	if s.sheet == nil {
-		return answer.Pasted(group...)
+		return recovery.Pasted(group...)
 	}
 
 	text := s.sheet.Block(group...)

@@ -1,4 +1,4 @@
-package incident
+package answer
 
 import (
 	"cmp"
@@ -12,11 +12,10 @@ import (
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
-// Open says what happened, and why the plan departs from the vendor's guide.
-// It follows Describe and Confirm.
-func Open(c *analyze.Cluster) {
+// Explain says what happened, and why the plan departs from the vendor's guide. It follows the incident and its confirmation.
+func Explain(c *analyze.Cluster) {
 	a := &c.Answer
-	a.Happened = happened(c)
+	a.Happened, a.Parts.TellsWhatHappened = happened(c)
 	a.Reason = departure(c)
 	a.Parts.Causes = withAccount(c)
 	for _, n := range c.Nodes {
@@ -26,40 +25,47 @@ func Open(c *analyze.Cluster) {
 	}
 
 	// A program that reads only the headline must not see "healthy" after a recovery that lost data.
-	if c.Incident != nil && c.Incident.Recovery != nil && !strings.HasPrefix(a.Headline, a.Happened) {
-		a.Headline = joinSentences(a.Happened, a.Headline)
+	if c.Incident != nil && c.Incident.Recovery.HasFailed() {
+		a.Headline = prose.Paragraph(a.Happened, a.Headline)
 	}
-
-	rest, isRepeated := strings.CutPrefix(a.Headline, a.Happened)
-	a.Remainder = prose.Either(isRepeated, strings.TrimSpace(rest), "")
 }
 
 // happened returns the first account that the evidence supports, from the most to the least specific.
-func happened(c *analyze.Cluster) string {
+func happened(c *analyze.Cluster) (text string, isInHeadline bool) {
+	parts := &c.Answer.Parts
 	switch {
 	case c.Incident != nil && c.Incident.Recovery != nil:
-		return c.Incident.Recovery.Text
+		return c.Incident.Recovery.Text, true
 	case c.FromText:
-		return firstSentence(c.Answer.Headline)
+		return firstSentence(c.Answer.Headline), true
 	case c.Unread != nil:
-		return c.Unread.Summary
-	case c.IsLoneRestore() && c.Nodes[0].BackupSet.DescribeDamage() != "":
-		return c.Nodes[0].BackupSet.DescribeDamage()
-	case c.IsLoneRestore() && c.Nodes[0].BackupSet != nil && c.Nodes[0].BackupSet.HasTarget:
-		return "A restore to a chosen point was requested."
+		return c.Unread.Summary, true
 	case c.IsLoneRestore():
-		return "The analyzed data is a backup, not the last state of a server."
+		return whyRestored(c.Nodes[0].BackupSet), false
+	case divergence(c) != "":
+		return divergence(c), false
+	case parts.Account != "":
+		return parts.Account, true
 	}
-	return cmp.Or(divergence(c), missingFile(c), describeAccounts(c, nodeAccounts(c)), causeInHeadline(c), firstError(c), noAccount(c))
+
+	if accounts := nodeAccounts(c); len(accounts) > 0 {
+		return describeAccounts(c, accounts), false
+	}
+	if len(parts.Causes) > 0 {
+		return parts.Causes[0].Text, true
+	}
+	return cmp.Or(firstError(c), noAccount(c)), false
 }
 
-// missingFile returns the plan's own account of a missing file. It is "" if the headline puts something else first.
-func missingFile(c *analyze.Cluster) string {
-	if len(c.Plans) == 0 {
-		return ""
+// whyRestored is the account of an input that consists of backups. set may be nil.
+func whyRestored(set *analyze.BackupSet) string {
+	switch {
+	case set.DescribeDamage() != "":
+		return set.DescribeDamage()
+	case set != nil && set.HasTarget:
+		return "A restore to a chosen point was requested."
 	}
-	account := c.Plans[0].Account
-	return prose.If(strings.HasPrefix(c.Answer.Headline, account), "%s", account)
+	return "The analyzed data is a backup, not the last state of a server."
 }
 
 // splitBrains are the errors that prove writes on two sides of one history.
@@ -70,7 +76,7 @@ func divergence(c *analyze.Cluster) string {
 	switch {
 	case len(c.Sides) > 1:
 		first := slices.Min(lists.Map(c.Sides, func(s analyze.ForkSide) uint64 { return s.First }))
-		return "Split brain: the nodes have different writes from " + place(c, first) + " on."
+		return "Split brain: the nodes have different writes from " + c.Units.Place(first) + " on."
 	case len(errorsWithID(c, splitBrains...)) > 0:
 		return "Split brain: the nodes have different writes" + prose.If(sidesOf(c) != "", " (%s)", sidesOf(c)) + "."
 	case c.Answer.Kind == analyze.Choose && len(c.Histories) > 1:
@@ -81,7 +87,7 @@ func divergence(c *analyze.Cluster) string {
 
 // sidesOf names the nodes of two histories, "" if there are more, or too many nodes. A common ancestor is on neither side.
 func sidesOf(c *analyze.Cluster) string {
-	if len(c.Histories) != 2 || len(c.Nodes) > maxNamed || len(c.Nodes) < 3 {
+	if len(c.Histories) != 2 || len(c.Nodes) > prose.MostNamed || len(c.Nodes) < 3 {
 		return ""
 	}
 
@@ -138,15 +144,15 @@ func nodeAccounts(c *analyze.Cluster) []account {
 
 // describeAccounts has a clause for each group of nodes with the same account. It is "" if there is none.
 func describeAccounts(c *analyze.Cluster, accounts []account) string {
-	groups := groupBy(accounts, func(a account) string { return a.one })
+	groups := lists.GroupBy(accounts, func(a account) string { return a.one })
 	clauses := lists.Map(groups[:min(len(groups), mostClauses)], func(same []account) string {
-		return subject(c, lists.Map(same, func(a account) string { return a.node })) + " " + prose.Verb(len(same), same[0].one, same[0].many)
+		return subjectOf(c, lists.Map(same, func(a account) string { return a.node })) + " " + prose.Verb(len(same), same[0].one, same[0].many)
 	})
-	return sentence(strings.Join(clauses, "; "))
+	return prose.Ended(strings.Join(clauses, "; "))
 }
 
-// subject names some nodes at the start of a clause.
-func subject(c *analyze.Cluster, nodes []string) string {
+// subjectOf names some nodes at the start of a clause.
+func subjectOf(c *analyze.Cluster, nodes []string) string {
 	analyzed := prose.If(len(c.Verdict.Missing) > 0, "analyzed ")
 	switch {
 	case c.IsSingleServer() && len(c.Nodes) == 1:
@@ -160,7 +166,7 @@ func subject(c *analyze.Cluster, nodes []string) string {
 }
 
 func nameList(nodes []string) string {
-	return prose.Join(shortened(lists.Map(slices.Sorted(slices.Values(nodes)), prose.Name)))
+	return prose.Join(prose.Shortened(lists.Map(slices.Sorted(slices.Values(nodes)), prose.Name)))
 }
 
 // A predicate completes a clause about one node, or about several.
@@ -233,17 +239,11 @@ func outageKind(c *analyze.Cluster, n *analyze.Node) analyze.OutageKind {
 	return lists.First(c.Incident.Outages, func(o analyze.Outage) bool { return o.Node == n.Name }).Kind
 }
 
-// causeInHeadline returns the cause of a failed start, if the headline starts with one.
-func causeInHeadline(c *analyze.Cluster) string {
-	leading := lists.First(c.Findings, func(f analyze.Finding) bool { return f.Lead != "" && strings.HasPrefix(c.Answer.Headline, f.Lead) })
-	return leading.Lead
-}
-
 // firstError returns the title of the first error as a sentence, "" if there is none.
 func firstError(c *analyze.Cluster) string {
-	f := lists.First(c.Findings, func(f analyze.Finding) bool { return severityOf(f) == analyze.Error })
+	f := lists.First(c.Findings, func(f analyze.Finding) bool { return f.Level() == analyze.Error })
 	title, _, _, _ := catalog.Catalog{}.Lookup(f.ID)
-	return sentence(cmp.Or(f.Title, title))
+	return prose.Ended(cmp.Or(f.Title, title))
 }
 
 func noAccount(c *analyze.Cluster) string {
@@ -268,5 +268,5 @@ func firstSentence(text string) string {
 
 // errorsWithID returns the errors of a cluster that have one of some IDs.
 func errorsWithID(c *analyze.Cluster, ids ...string) []analyze.Finding {
-	return lists.Where(c.Findings, func(f analyze.Finding) bool { return slices.Contains(ids, f.ID) && severityOf(f) == analyze.Error })
+	return lists.Where(c.Findings, func(f analyze.Finding) bool { return slices.Contains(ids, f.ID) && f.Level() == analyze.Error })
 }

@@ -1,4 +1,4 @@
-package incident
+package answer
 
 import (
 	"slices"
@@ -20,7 +20,7 @@ func withAccount(c *analyze.Cluster) []analyze.CausePart {
 	case divergence(c) != "":
 		happened.Findings = idsOf(errorsWithID(c, splitBrains...))
 		return slices.Insert(slices.Clone(causes), 0, happened)
-	case missingFile(c) != "": // the plan tells it
+	case c.Answer.Parts.Account != "": // the plan tells it
 		return causes
 	}
 
@@ -31,7 +31,7 @@ func withAccount(c *analyze.Cluster) []analyze.CausePart {
 	}
 
 	// Nothing else says why there is a page.
-	if happened.Text == noAccount(c) && len(causes)+len(c.Answer.Parts.State) == 0 {
+	if firstError(c) == "" && len(nodeAccounts(c))+len(causes)+len(c.Answer.Parts.State) == 0 {
 		return []analyze.CausePart{happened}
 	}
 	return causes
@@ -53,14 +53,14 @@ func describeApart(c *analyze.Cluster, accounts []account) (causes []analyze.Cau
 
 // toldFaults returns the IDs of the findings that the sentence on some accounts stands for, on every node that has them.
 func toldFaults(c *analyze.Cluster, accounts []account) (ids []string) {
-	groups := groupBy(accounts, func(a account) string { return a.one })
+	groups := lists.GroupBy(accounts, func(a account) string { return a.one })
 
 	for _, same := range groups[:min(len(groups), mostClauses)] {
 		nodes := lists.Map(same, func(a account) string { return a.node })
-		told := lists.First(faults, func(f fault) bool { return f.predicate == same[0].predicate })
+		told := lists.First(knownFaults, func(f fault) bool { return f.predicate == same[0].predicate })
 
 		for _, id := range told.ids {
-			found := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.ID == id && severityOf(f) != analyze.Info })
+			found := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.ID == id && f.Level() != analyze.Info })
 			isElsewhere := slices.ContainsFunc(found, func(f analyze.Finding) bool { return !slices.Contains(nodes, f.Node) })
 			if len(found) > 0 && !isElsewhere {
 				ids = append(ids, id)

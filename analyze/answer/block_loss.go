@@ -4,20 +4,20 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // loss returns the loss statement, what it means for the application, and how to end a doubt.
 func loss(c *analyze.Cluster) ([]analyze.BlockLine, analyze.Tone) {
 	if len(c.Answer.Choices) > 0 {
-		return lines(paragraph("It depends on your choice.", parts(c).Assumption)), analyze.ToneFailed
+		return lines(prose.Paragraph("It depends on your choice.", c.Answer.Parts.Assumption)), analyze.ToneFailed
 	}
 
 	texts := slices.Concat([]string{statement(c)}, phrase.ObjectLosses(c, false))
 	for _, row := range lists.Where(phrase.AnswerRestoreRows(c), isLossRow) {
-		texts = append(texts, prose.Sentence(row.Kind)+": "+ended(row.Text))
+		texts = append(texts, prose.Sentence(row.Kind)+": "+prose.Ended(row.Text))
 	}
 
 	all := lines(slices.Concat(texts, []string{remedy(c)}, c.Answer.Loses.Notes)...)
@@ -81,22 +81,8 @@ func options(c *analyze.Cluster) (all []analyze.BlockOption) {
 
 		one := *c
 		one.Answer.Choices = c.Answer.Choices[i : i+1]
-		text := paragraph(append([]string{phrase.Instruction(option.Loses)}, phrase.ObjectLosses(&one, false)...)...)
+		text := prose.Paragraph(append([]string{phrase.Instruction(option.Loses)}, phrase.ObjectLosses(&one, false)...)...)
 		all = append(all, analyze.BlockOption{Name: option.Name, Plan: choice.Plan, Keeps: option.Keeps, Loses: text})
 	}
 	return all
-}
-
-// optionTable gives options that nothing tells apart one row.
-func optionTable(options []analyze.BlockOption) Table {
-	var rows [][]Cell
-	for _, o := range options {
-		row := cells(o.Name, o.Keeps, o.Loses)
-		if same := slices.IndexFunc(rows, func(other []Cell) bool { return slices.Equal(other[1:], row[1:]) }); same >= 0 {
-			rows[same][0].Text += ", " + o.Name
-			continue
-		}
-		rows = append(rows, row)
-	}
-	return Table{Header: []string{"option", "keeps", "loss"}, Rows: rows}.withoutEmptyColumns()
 }

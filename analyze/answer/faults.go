@@ -1,4 +1,4 @@
-package incident
+package answer
 
 import (
 	"slices"
@@ -16,8 +16,8 @@ type fault struct {
 
 func newFault(one, many, ids string) fault { return fault{predicate{one, many}, strings.Fields(ids)} }
 
-// faults are ordered by what explains more: a missing file can make the rest look damaged.
-var faults = []fault{
+// knownFaults are ordered by what explains more: a missing file can make the rest look damaged.
+var knownFaults = []fault{
 	newFault("did not finish a state transfer (SST)", "did not finish a state transfer (SST)", "LWG005"),
 	newFault("is partly restored", "are partly restored", "LWG195"),
 	newFault("was voted out as inconsistent", "were voted out as inconsistent", "LWG007"),
@@ -58,9 +58,9 @@ func faultOf(c *analyze.Cluster, n *analyze.Node) (_ predicate, ok bool) {
 	}
 
 	own := lists.Where(c.Findings, func(f analyze.Finding) bool {
-		return f.Node == n.Name && (severityOf(f) == analyze.Error || severityOf(f) == analyze.Warning && slices.Contains(graveWarnings, f.ID))
+		return f.Node == n.Name && (f.Level() == analyze.Error || f.Level() == analyze.Warning && slices.Contains(graveWarnings, f.ID))
 	})
-	for _, f := range faults {
+	for _, f := range knownFaults {
 		if slices.ContainsFunc(own, func(found analyze.Finding) bool { return slices.Contains(f.ids, found.ID) }) {
 			return f.predicate, true
 		}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
@@ -25,7 +25,7 @@ func (s *Step) Paragraphs() (all []Paragraph) {
 			text, commands = Instruction(first.Task())+a.AfterTask(), commands[1:]
 		}
 		all = append(all, Paragraph{Text: text})
-		for _, group := range answer.Blocks(commands) {
+		for _, group := range recovery.Blocks(commands) {
 			if task := group[0].Task(); task != "" {
 				all = append(all, Paragraph{Text: Instruction(task)})
 			} else if group[0].Run != "" {

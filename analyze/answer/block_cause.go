@@ -5,14 +5,14 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // cause says what is the matter, the news first: the findings, and then how the servers ended or what they do now.
 func cause(c *analyze.Cluster) []analyze.BlockLine {
-	p := parts(c)
+	p := c.Answer.Parts
 
 	// The headline says it, and the table of nodes says where.
 	if isHealthy(c) && len(p.Causes) == 0 && !hasError(c) {
@@ -34,7 +34,7 @@ func cause(c *analyze.Cluster) []analyze.BlockLine {
 	state := lists.Where(p.State, func(text string) bool {
 		return !slices.ContainsFunc(p.Causes, func(x analyze.CausePart) bool { return x.Text == text })
 	})
-	return lines(append(found, paragraph(slices.Concat(circumstances, state, []string{phrase.WroteLast(c)})...))...)
+	return lines(append(found, prose.Paragraph(slices.Concat(circumstances, state, []string{phrase.WroteLast(c)})...))...)
 }
 
 // cited ends a text with the IDs of the findings that it stands for.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -22,10 +22,10 @@ type Step struct {
 	Check    bool // one goes on only if the answer is what What says
 	Together bool // its nodes do it at the same time
 
-	isContinued bool          // a precondition has interrupted the step, and this is its rest
-	leftovers   string        // see leftoversOf
-	last        int           // the last number, if Condensed has merged steps
-	sheet       *answer.Sheet // see Typed
+	isContinued bool            // a precondition has interrupted the step, and this is its rest
+	leftovers   string          // see leftoversOf
+	last        int             // the last number, if Condensed has merged steps
+	sheet       *recovery.Sheet // see Typed
 }
 
 // Label returns what outputs print in front of a step.
@@ -34,12 +34,12 @@ func (s *Step) Label() string { return OutlineRow{First: s.Number, Last: s.last}
 // Sequence groups the commands of a procedure by their steps. It numbers a list that has no numbers.
 func Sequence(list []analyze.Command) []Step {
 	if !slices.ContainsFunc(list, func(c analyze.Command) bool { return c.Step > 0 }) {
-		list = answer.Numbered(list)
+		list = recovery.Numbered(list)
 	}
 
 	var out []Step
 	for i, c := range list {
-		if i == 0 || c.Step != list[i-1].Step || c.Step == 0 && !answer.Joins(&c, &list[i-1]) {
+		if i == 0 || c.Step != list[i-1].Step || c.Step == 0 && !recovery.Joins(&c, &list[i-1]) {
 			nodes := c.Hosts()
 			isJointStart := !c.Later && len(nodes) > 1 && server(c) >= analyze.Starts && c.Order != analyze.OneAtATime
 			out = append(out, Step{Number: c.Step, Where: place(c), Nodes: nodes, Check: c.Check, Together: isJointStart})
@@ -94,7 +94,7 @@ func (s *Step) Actions() []Action {
 	var out []Action
 	stated := map[string]bool{"": true}
 	last := ""
-	for i, group := range answer.Blocks(s.Commands) {
+	for i, group := range recovery.Blocks(s.Commands) {
 		headings := headingsOf(group)
 		heading := headings[0]
 		if i == 0 || heading != last || heading == "" && !stated[group[0].Why] {

@@ -1,4 +1,4 @@
-package incident
+package answer
 
 import (
 	"cmp"
@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
@@ -34,7 +34,7 @@ var guideRules = []guideRule{
 func isNotBase(c *analyze.Cluster, n *analyze.Node) bool { return c.Plans[0].Base != n.Name }
 
 func isBehind(c *analyze.Cluster, n *analyze.Node) bool {
-	base := nodeNamed(c, c.Plans[0].Base).Position
+	base := nodeOrEmpty(c, c.Plans[0].Base).Position
 	return n.Position.Bound == analyze.Exact && n.Position.History == base.History && n.Position.Index < base.Index
 }
 
@@ -71,13 +71,13 @@ func editsOthers(c *analyze.Cluster, _ *analyze.Node) bool {
 
 // departure returns why the plan of an answer does not follow the vendor's guide, "" if no finding speaks against the guide.
 func departure(c *analyze.Cluster) string {
-	if !hasPlanToFollow(c.Answer.Kind) || len(c.Plans) == 0 || c.Plans[0].Restored {
+	if !c.Answer.Kind.HasPlan() || len(c.Plans) == 0 || c.Plans[0].Restored {
 		return ""
 	}
 
 	for _, rule := range guideRules {
 		for _, f := range c.Findings {
-			if f.ID == rule.id && rule.applies(c, nodeNamed(c, f.Node)) {
+			if f.ID == rule.id && rule.applies(c, nodeOrEmpty(c, f.Node)) {
 				return strings.Replace(rule.reason, "NODE", prose.Name(f.Node), 1)
 			}
 		}
@@ -85,7 +85,7 @@ func departure(c *analyze.Cluster) string {
 	return ""
 }
 
-// nodeNamed returns an empty node if there is none, as for a finding about the whole cluster.
-func nodeNamed(c *analyze.Cluster, name string) *analyze.Node {
-	return cmp.Or(lists.First(c.Nodes, func(n *analyze.Node) bool { return n.Name == name }), &analyze.Node{Name: name})
+// nodeOrEmpty returns an empty node if there is none, as for a finding about the whole cluster.
+func nodeOrEmpty(c *analyze.Cluster, name string) *analyze.Node {
+	return cmp.Or(recovery.NodeNamed(c, name), &analyze.Node{Name: name})
 }

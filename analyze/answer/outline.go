@@ -5,22 +5,20 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 const (
 	fewCommands = 3 // of a plan: they are as short as their outline
 	fewOffers   = 5 // of an undecided answer: they fit its block
 
-	longAction = 110 // characters from which a row names several changes of files as one
-
 	allHosts = "all"
 )
 
-func commands(a *analyze.Answer) []analyze.Command { return slices.Concat(a.Now, a.Then) }
+func commandsOf(a *analyze.Answer) []analyze.Command { return slices.Concat(a.Now, a.Then) }
 
 // HasOutline reports whether the steps are a table of words. That needs another command that prints them in full.
 func HasOutline(c *analyze.Cluster) bool {
@@ -28,7 +26,7 @@ func HasOutline(c *analyze.Cluster) bool {
 		return false
 	}
 
-	list := commands(&c.Answer)
+	list := commandsOf(&c.Answer)
 	return c.Plans[0].Code != "" || len(list) > fewCommands || slices.ContainsFunc(list, needsCare)
 }
 
@@ -39,7 +37,7 @@ func needsCare(x analyze.Command) bool {
 
 // HasSteps reports whether the commands stand beside the block, and not in it.
 func HasSteps(c *analyze.Cluster) bool {
-	list := commands(&c.Answer)
+	list := commandsOf(&c.Answer)
 	isLong := func(x analyze.Command) bool { return x.Block != nil || x.Changes }
 	return HasOutline(c) || len(c.Answer.Choices) == 0 && (len(list) > fewOffers || slices.ContainsFunc(list, isLong))
 }
@@ -62,29 +60,8 @@ func Shortcuts(c *analyze.Cluster) []phrase.Shortcut {
 	return lists.Where(phrase.Shortcuts(&c.Plans[0]), func(s phrase.Shortcut) bool { return s.Run != named })
 }
 
-// Steps returns one row for each step. The preconditions are in the block.
-func Steps(c *analyze.Cluster) Table {
-	t := Table{Header: []string{"step", "on", "action"}}
-	if !HasOutline(c) {
-		return t
-	}
-
-	for _, r := range phrase.Outline(phrase.NumberedSteps(c)) {
-		if r.First > 0 {
-			what := prose.Either(len(r.What) <= longAction, r.What, r.Brief)
-			t.Rows = append(t.Rows, cells(r.Number(), hosts(c, r), what+prose.If(r.IsNoReturn, " (no undo)")))
-		}
-	}
-
-	// A restore has no row for each node that could say so.
-	if restore := c.Plans[0].Restore; restore != nil && restore.IsCluster && len(restore.Hosts) > 1 {
-		t.Footnote = "The other nodes start one at a time, and each gets the data by an SST."
-	}
-	return t
-}
-
-// hosts names the nodes of a row.
-func hosts(c *analyze.Cluster, r phrase.OutlineRow) string {
+// HostsOf names the nodes of a row.
+func HostsOf(c *analyze.Cluster, r phrase.OutlineRow) string {
 	// "all" would hide an order, also that of several steps in one row.
 	isAll := len(r.Nodes) > 1 && slices.Equal(slices.Sorted(slices.Values(r.Nodes)), everyHost(c))
 	if isAll && !r.IsOrdered && r.First == r.Last {
@@ -101,7 +78,7 @@ func everyHost(c *analyze.Cluster) (names []string) {
 		names = lists.Map(c.Nodes, func(n *analyze.Node) string { return n.Name })
 	}
 
-	for _, x := range commands(&c.Answer) {
+	for _, x := range commandsOf(&c.Answer) {
 		if x.Node != "" {
 			names = append(names, x.Hosts()...)
 		}

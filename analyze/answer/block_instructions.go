@@ -6,16 +6,15 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/answer"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
-	"github.com/lastwrite/lastwrite/report/phrase"
 )
 
 // first returns all that has to be checked, read or saved before the steps.
 func first(c *analyze.Cluster) []analyze.BlockLine {
-	all := lines(parts(c).First...)
+	all := lines(c.Answer.Parts.First...)
 	all = append(all, lines(preconditions(c)...)...)
 	all = append(all, lines(lists.Distinct(referrals(c), referralText)...)...)
 
@@ -58,7 +57,7 @@ func preconditions(c *analyze.Cluster) (texts []string) {
 		}
 
 		when := lists.Where([]string{prose.If(r.IsRepair, "without the script"), dueTime(rows[:i], rows[i:])}, func(s string) bool { return s != "" })
-		switch where := hosts(c, r); where {
+		switch where := HostsOf(c, r); where {
 		case "here":
 		case allHosts:
 			when = append(when, "on all nodes")
@@ -101,15 +100,15 @@ func isInFirst(c *analyze.Cluster, task string) bool {
 
 // do returns the plan in words, and the tasks that precede the first command.
 func do(c *analyze.Cluster) []analyze.BlockLine {
-	p := parts(c)
+	p := c.Answer.Parts
 	if len(c.MayServe) > 0 && !phrase.IsUndecided(&c.Answer) {
 		p.Do = "If all members are down: " + prose.Clause(p.Do)
 	}
-	all := lines(paragraph(ended(p.Do), c.Answer.Reason))
+	all := lines(prose.Paragraph(prose.Ended(p.Do), c.Answer.Reason))
 
 	for _, option := range p.Options {
 		if option.Does != "" {
-			all = append(all, lines("Option "+option.Name+": "+ended(option.Does))...)
+			all = append(all, lines("Option "+option.Name+": "+prose.Ended(option.Does))...)
 		}
 	}
 
@@ -179,7 +178,7 @@ func inlineCommands(c *analyze.Cluster) (tasks, rest []analyze.BlockLine) {
 		return nil, nil
 	}
 
-	list := commands(&c.Answer)
+	list := commandsOf(&c.Answer)
 	for i, line := range offers(c) {
 		switch task := list[i].Task(); {
 		case isInFirst(c, task):
@@ -202,7 +201,7 @@ func LongOffers(c *analyze.Cluster) []analyze.BlockLine {
 
 // offers returns each command of an answer by itself, after where to type it and what it is for.
 func offers(c *analyze.Cluster) []analyze.BlockLine {
-	list := commands(&c.Answer)
+	list := commandsOf(&c.Answer)
 	all := make([]analyze.BlockLine, len(list))
 	for i, x := range list {
 		x.Why = phrase.OfferReason(list, i)
@@ -224,10 +223,10 @@ func offers(c *analyze.Cluster) []analyze.BlockLine {
 
 		introduction := prose.If(len(head) > 0, "%s:", prose.Sentence(strings.Join(head, ", ")))
 		if task := x.Task(); task != "" {
-			all[i] = analyze.BlockLine{Text: paragraph(introduction, phrase.Instruction(task))}
+			all[i] = analyze.BlockLine{Text: prose.Paragraph(introduction, phrase.Instruction(task))}
 			continue
 		}
-		all[i] = analyze.BlockLine{Text: prose.Either(introduction != "", introduction, "Run:"), Run: answer.Pasted(x)}
+		all[i] = analyze.BlockLine{Text: prose.Either(introduction != "", introduction, "Run:"), Run: recovery.Pasted(x)}
 	}
 	return all
 }

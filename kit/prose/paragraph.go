@@ -1,0 +1,32 @@
+package prose
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Paragraph joins the sentences that are not empty.
+func Paragraph(sentences ...string) string {
+	isEmpty := func(s string) bool { return s == "" }
+	return strings.Join(slices.DeleteFunc(slices.Clone(sentences), isEmpty), " ")
+}
+
+// Ended gives a text its full stop. It may begin with the name of a node, so its case stays.
+func Ended(text string) string {
+	if text == "" || strings.HasSuffix(text, "?") {
+		return text
+	}
+	return strings.TrimSuffix(text, ".") + "."
+}
+
+// MostNamed is how many nodes, errors or outages one paragraph names.
+const MostNamed = 6
+
+// Shortened replaces the end of a long list with its count.
+func Shortened(list []string) []string {
+	if len(list) <= MostNamed {
+		return list
+	}
+	return append(slices.Clone(list[:MostNamed-1]), fmt.Sprintf("%d more", len(list)-MostNamed+1))
+}
