@@ -18,6 +18,7 @@ type Backups struct {
 	Series  []Series       `json:"series,omitempty"`
 	Running []string       `json:"running,omitempty"` // backups that are still being written
 	Summary *BackupSummary `json:"summary,omitempty"` // of verify
+	End     time.Time      `json:"end,omitzero"`      // the latest time of a backup, an unfinished one or a log
 
 	// verify sets these for its pages.
 	IsShallow bool     `json:"-"` // not all pages were read
@@ -48,13 +49,41 @@ type Series struct {
 	Period    string        `json:"period,omitempty" redact:"keep"` // weekly, monthly or yearly, if its paths or its rhythm say so
 	Database  string        `json:"database,omitempty"`             // of dumps that have only one
 	Warning   string        `json:"warning,omitempty"`
-	IsRetired bool          `json:"retired,omitempty"` // only in old bundles: its database was taken for dropped, and the warning fails no check
+	IsRetired bool          `json:"retired,omitempty"` // its only database was dropped, so it needs no further backup
+
+	Schedule string    `json:"schedule,omitempty" redact:"keep"` // as the times of its runs show it, such as "daily"
+	Due      time.Time `json:"due,omitzero"`                     // after this time, the next backup is overdue
+	Periods  []Period  `json:"periods,omitempty"`                // the oldest first
+
 	// Encrypted is the time of its newest file, if only the age and the size of that can be seen.
 	Encrypted time.Time `json:"encrypted,omitempty,omitzero"`
 
 	// The limits on the age do not apply to these, because other series have their databases.
 	IsManual  bool   `json:"manual,omitempty"`    // its backups have no rhythm
 	Successor string `json:"successor,omitempty"` // a later job of the same server
+}
+
+// A Period is a time to which a series can be restored.
+type Period struct {
+	From         time.Time `json:"from,omitzero"`
+	To           time.Time `json:"to,omitzero"`
+	Backups      int       `json:"backups"`
+	IsContinuous bool      `json:"continuous"`    // logs lead to each transaction in it; otherwise only its backups can be restored
+	Gap          string    `json:"gap,omitempty"` // why the logs end there
+}
+
+// Text describes a period in one line, without its gap.
+func (p Period) Text() string {
+	minute := func(t time.Time) string {
+		return prose.Either(t.IsZero(), "an unknown time", t.UTC().Format("2006-01-02 15:04"))
+	}
+	switch {
+	case p.IsContinuous:
+		return "any point from " + minute(p.From) + " to " + minute(p.To)
+	case p.Backups == 1:
+		return "the backup of " + minute(p.From)
+	}
+	return prose.Count(p.Backups, "backup") + " from " + minute(p.From) + " to " + minute(p.To) + ", no point between"
 }
 
 // A RestorePoint is the newest state that can be restored, or the newest that is not after --until.
@@ -100,7 +129,7 @@ type Backup struct {
 	Tables int    `json:"tables,omitempty"` // of the application, in a dump
 	Rows   int64  `json:"rows,omitempty"`
 
-	// IsIncomplete says that it fails the check even if it can be restored: it lacks data that earlier backups have.
+	// IsIncomplete says that it lacks data, although its files are intact. Only in old bundles is its verdict good.
 	IsIncomplete bool `json:"incomplete,omitempty"`
 }
 
@@ -130,6 +159,7 @@ type LogGap struct {
 	Text       string    `json:"text"`
 	From       time.Time `json:"from,omitzero"`
 	To         time.Time `json:"to,omitzero"`
-	EndsReplay bool      `json:"ends_replay"` // it is the first one after the backup of the newest point
-	IsFault    bool      `json:"is_fault"`    // it ends the replay of a series, and encryption is not the cause
+	EndsReplay bool      `json:"ends_replay"`       // it is the first one after the backup of the newest point
+	IsFault    bool      `json:"is_fault"`          // it ends the replay of a series, and encryption is not the cause
+	IsWarning  bool      `json:"warning,omitempty"` // it is an earlier one, which the warning of a series names
 }

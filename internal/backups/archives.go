@@ -120,7 +120,7 @@ func (f *Folder) compareRuns(newest, previous *packedRun) {
 	for _, b := range previous.backups {
 		s := b.Series
 		isLastDump := b.Kind == Dump && b.IsGood() && s.Backups[0] == b
-		if !isLastDump || newest.has(s) || !f.isAfterBaseline(b) {
+		if !isLastDump || newest.has(s) || !f.isAfterBaseline(b) || s.IsDropped {
 			continue
 		}
 		s.Changes.addLasting(fmt.Sprintf("%s lacks a dump that an earlier run has: %s", f.nameOf(newest.archive), b.Name), newest.backups[len(newest.backups)-1])

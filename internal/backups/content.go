@@ -23,6 +23,8 @@ type catalog struct {
 	databases []string                    // sorted
 	rows      map[sqldump.TableName]int64 // of each table of the application; 0 if they were not counted
 	hasData   map[sqldump.TableName]bool  // of data files: the table has a file with rows, unlike a view
+	// inDictionary has the InnoDB tables of MariaDB's data files. The verdict on those compares the files with InnoDB's dictionary.
+	inDictionary map[sqldump.TableName]bool
 }
 
 func isApplicationDatabase(name string) bool { return !sqldump.IsSystemDatabase(name) }
@@ -107,7 +109,7 @@ var (
 
 // listTables returns the catalog of a physical backup, by the names of its files. An increment has a file for every table too.
 func listTables(backup fs.FS) *catalog {
-	c := &catalog{rows: map[sqldump.TableName]int64{}, hasData: map[sqldump.TableName]bool{}}
+	c := &catalog{rows: map[sqldump.TableName]int64{}, hasData: map[sqldump.TableName]bool{}, inDictionary: map[sqldump.TableName]bool{}}
 	for _, dir := range analyze.List(backup, ".") {
 		if !isDatabaseDirectory(dir) {
 			continue
@@ -120,6 +122,9 @@ func listTables(backup fs.FS) *catalog {
 			table, _, _ := strings.Cut(stem, "#") // a partition follows it, and a temporary table starts with it
 			if dataSuffix.MatchString(suffix) && !fulltextFile.MatchString(table) {
 				c.hasData[sqldump.TableName{Database: dir.Name(), Table: table}] = true
+			}
+			if hasDefinitions && strings.HasPrefix(suffix, "ibd") {
+				c.inDictionary[sqldump.TableName{Database: dir.Name(), Table: table}] = true
 			}
 			if table != "" && (suffix == "frm" || !hasDefinitions && strings.HasPrefix(suffix, "ibd")) {
 				c.rows[sqldump.TableName{Database: dir.Name(), Table: table}] = 0

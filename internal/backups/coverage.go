@@ -2,9 +2,13 @@ package backups
 
 import (
 	"context"
+	"time"
 
+	"github.com/lastwrite/lastwrite/internal/backups/schedule"
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
+
+const day = schedule.Day
 
 // The nightly check asks whether each database of each server has a recent, good backup. So a series needs none of its own
 // if others have its databases. Those are checked in turn, and no series is covered by one that it covers.
@@ -12,7 +16,7 @@ import (
 // findExtras marks the series without a rhythm whose databases other series have. They are made by hand, and nothing renews them.
 func (f *Folder) findExtras() {
 	for _, s := range f.Series {
-		s.rhythm = s.schedule().Rhythm()
+		s.rhythm = schedule.New(lists.Map(s.Backups, func(b *Backup) time.Time { return b.Time })).Rhythm()
 	}
 
 	index := f.indexCovers()
@@ -141,3 +145,21 @@ func (b *Backup) hasTablesOf(other *Backup) bool {
 
 // IsExtra reports whether a series consists of backups by hand whose databases other series have.
 func (s *Series) IsExtra() bool { return s.extraOf != nil }
+
+// isJob reports whether the backups of a series are made regularly.
+func (s *Series) isJob() bool { return s.rhythm > 0 }
+
+// findDroppedDatabases marks the series of a single database that the logs drop after its last dump.
+func (f *Folder) findDroppedDatabases(ctx context.Context) {
+	if len(f.Backups) == 0 {
+		return
+	}
+
+	newest := f.NewestFirst()[0]
+	for _, s := range f.Series {
+		last := s.Backups[0]
+		if database := last.head.Database; database != "" && last.IsGood() && !areConcurrent(last.Time, newest.Time) {
+			s.IsDropped = f.definitionsAfter(ctx, last).removes(database, "")
+		}
+	}
+}

@@ -10,13 +10,13 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/frm"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
 const (
-	// The shares of a backup's rows from which their loss is large, or a warning.
-	largeShare   = 0.25
-	notableShare = 0.1
+	// largeShare is the share of its rows whose loss spoils a backup.
+	largeShare = 0.25
 	// Below these amounts, shares mean little.
 	minLostRows  = 100
 	minLostBytes = 64 << 10
@@ -25,7 +25,7 @@ const (
 )
 
 // transientTable matches the names of tables that applications empty as a matter of routine.
-var transientTable = regexp.MustCompile(`(?i)(^|_)(sessions?|queues?|tmp|temp)$|(^|_)cache(_|$)`)
+var transientTable = regexp.MustCompile(`(?i)(^|_)(sessions?|queues?|jobs?|tmp|temp)$|(^|_)cache(_|$)`)
 
 // A load of undo or dump --replace leaves these, and the operator is told to drop them.
 var (
@@ -37,187 +37,199 @@ func isLeftByLoad(t sqldump.TableName) bool {
 	return ownDatabase.MatchString(t.Database) || savedTable.MatchString(t.Table)
 }
 
-// A difference is what the newest backup of a series lacks of an earlier one.
+// A difference is what a backup lacks of an earlier one of its series. Its tables have the names of the catalogs.
 type difference struct {
-	newest, earlier *Backup
+	later, earlier *Backup
 
 	databases []string
-	tables    []sqldump.TableName // that are missing from the other databases
-	shrunk    []sqldump.TableName // that have less than half their rows
-
-	rows, transientRows loss
-	// decline also counts the tables that have lost less than half, and those that have grown.
-	decline loss
+	missing   []sqldump.TableName // from the other databases
+	omitted   []sqldump.TableName // the job has left out their rows, or some
+	dropped   []sqldump.TableName // as InnoDB's dictionary shows
+	reduced   []sqldump.TableName // they have fewer rows
+	addedRows int64               // in new tables, which may be renamed or split ones
+	netLoss   int64               // of rows in the tables that both have
 }
 
-// A loss is the number of rows that the newest backup lacks, and that of a complete backup.
-type loss struct{ lost, of int64 }
+// differenceOf needs the catalogs of both backups. It leaves out what the logged statements explain.
+func differenceOf(later, earlier *Backup, logged definitions) *difference {
+	now, before := later.catalog, earlier.catalog
+	d := &difference{later: later, earlier: earlier}
 
-func (l loss) exceeds(share float64) bool {
-	return l.lost >= minLostRows && float64(l.lost) > share*float64(l.of)
-}
-
-// differenceOf needs the catalogs of both backups.
-func differenceOf(newest, earlier *Backup) *difference {
-	now := newest.catalog
-	before := earlier.catalog
-	d := &difference{newest: newest, earlier: earlier}
-
-	statesDatabases := len(now.databases) > 0 || newest.head.IsOfAll || newest.HasDataFiles()
+	statesDatabases := len(now.databases) > 0 || later.head.IsOfAll || later.HasDataFiles()
 	d.databases = lists.Where(before.databases, func(name string) bool {
 		matters := name == "mysql" || isApplicationDatabase(name) && !ownDatabase.MatchString(name)
-		return statesDatabases && matters && !slices.Contains(now.databases, name)
+		inSQL := d.nameInSQL(sqldump.TableName{Database: name})
+		return statesDatabases && matters && !slices.Contains(now.databases, name) && !logged.removes(inSQL.Database, "")
 	})
 
-	for _, table := range slices.DeleteFunc(sortedTables(before.rows), isLeftByLoad) {
-		had := before.rows[table]
-		has, isThere := now.rows[table]
-		sum := &d.rows
-		if transientTable.MatchString(table.Table) {
-			sum = &d.transientRows
-		}
-		sum.of += had
-
+	for _, table := range sortedTables(before.rows) {
 		_, isInDatabase := slices.BinarySearch(now.databases, table.Database)
-		switch {
-		case slices.Contains(d.databases, table.Database):
-		case !isInDatabase && len(now.databases)+len(before.databases) > 0:
-			continue
-		case !isThere:
-			d.tables = append(d.tables, table)
-		case newest.Summary != nil && 2*has < had:
-			d.shrunk = append(d.shrunk, table)
-		default:
-			if sum == &d.rows && newest.Summary != nil && earlier.Summary != nil {
-				d.decline.lost += had - has
-			}
-			continue
+		if !isLeftByLoad(table) && (isInDatabase || len(now.databases)+len(before.databases) == 0) {
+			d.compareTable(table, logged)
 		}
-		sum.lost += had - has
 	}
 
-	var rowsOfNewest int64
 	for table, rows := range now.rows {
-		if transientTable.MatchString(table.Table) || isLeftByLoad(table) {
-			continue
-		}
-		rowsOfNewest += rows
-		if _, isOld := before.rows[table]; !isOld { // the rows of a table that was renamed or split are still there
-			d.rows.lost -= rows
+		if _, isOld := before.rows[table]; !isOld && countsRows(table) {
+			d.addedRows += rows
 		}
 	}
-
-	// The earlier run may be the broken one, against which any cleanup would be large.
-	d.rows.of = max(d.rows.of, rowsOfNewest)
-	d.decline = loss{d.decline.lost + d.rows.lost, d.rows.of}
 	return d
 }
 
-// isLarge reports whether the difference fails the check for as long as the earlier backup is in the folder.
-func (d *difference) isLarge() bool {
-	if slices.ContainsFunc(d.databases, d.hadData) || d.rows.exceeds(largeShare) || d.decline.exceeds(largeShare) {
-		return true
-	}
+func (d *difference) compareTable(table sqldump.TableName, logged definitions) {
+	_, isThere := d.later.catalog.rows[table]
+	inSQL := d.nameInSQL(table)
+	before := d.earlier.catalog
 
-	// A few rows can hold most of the bytes. A physical backup also shrinks when a table is rebuilt.
-	lostBytes := d.earlier.StoredSize - d.newest.StoredSize
-	isHalved := d.newest.Summary != nil && formOf(d.newest) == formOf(d.earlier) && lostBytes > max(d.newest.StoredSize, minLostBytes)
-	return isHalved && d.rows.lost > 0 && d.transientRows.lost == 0
-}
+	// A good copy of all files has a file for each table in its dictionary. A view has no rows.
+	hasAllFiles := d.later.HasDataFiles() && (d.later.Record == nil || !d.later.Record.Partial)
+	isView := before.hasData != nil && !before.hasData[table]
 
-// hadData tells a database that matters from an empty or a scratch one.
-func (d *difference) hadData(database string) bool {
-	var rows int64
-	hasTables := false
-	for table, count := range d.earlier.catalog.rows {
-		if table.Database == database {
-			hasTables = true
-			rows += count
+	switch {
+	case !isThere && logged.removes(inSQL.Database, inSQL.Table):
+	case !isThere && hasAllFiles && (before.inDictionary[table] || isView):
+		d.dropped = append(d.dropped, table)
+	case !isThere:
+		d.missing = append(d.missing, table)
+	case d.later.Summary == nil || d.earlier.Summary == nil: // rows are counted only in dumps
+	case d.later.Omission(table) != 0 && d.earlier.Omission(table) == 0 && d.lostIn(table) > 0:
+		d.omitted = append(d.omitted, table)
+	case logged.resets(inSQL.Database, inSQL.Table):
+	default:
+		if d.lostIn(table) > 0 {
+			d.reduced = append(d.reduced, table)
+		}
+		if countsRows(table) {
+			d.netLoss += d.lostIn(table)
 		}
 	}
-
-	if d.earlier.Summary == nil { // its rows were not counted
-		return hasTables
-	}
-	return database == "mysql" || rows >= minLostRows || float64(rows) > largeShare*float64(d.rows.of)
 }
 
-// compareDifferences orders differences by their weight.
-func compareDifferences(a, b *difference) int {
-	return cmp.Or(cmp.Compare(len(a.databases), len(b.databases)), cmp.Compare(a.rows.lost, b.rows.lost))
+func (d *difference) nameInSQL(table sqldump.TableName) sqldump.TableName {
+	if d.earlier.Summary != nil {
+		return table
+	}
+	return sqldump.TableName{Database: frm.NameOfFile(table.Database), Table: frm.NameOfFile(table.Table)}
 }
 
-// notableShrinkage returns the shrunk tables that deserve a warning, the largest loss first.
-func (d *difference) notableShrinkage() []sqldump.TableName {
-	lostIn := func(table sqldump.TableName) int64 {
-		return d.earlier.catalog.rows[table] - d.newest.catalog.rows[table]
-	}
-	isMostOfBackup := loss{d.transientRows.lost, d.transientRows.of + d.rows.of}.exceeds(0.5)
-	isNotable := d.rows.exceeds(notableShare) || d.isLarge()
+func countsRows(table sqldump.TableName) bool {
+	return !transientTable.MatchString(table.Table) && !isLeftByLoad(table)
+}
 
-	tables := lists.Where(d.shrunk, func(table sqldump.TableName) bool {
-		if transientTable.MatchString(table.Table) {
-			return isMostOfBackup
+// countedRows returns the rows of a backup that are not transient.
+func (b *Backup) countedRows() (sum int64) {
+	for table, rows := range b.catalog.rows {
+		if countsRows(table) {
+			sum += rows
 		}
-		// mydumper deletes the file of a table that it could not write, however small.
-		isEmptied := d.newest.catalog.rows[table] == 0 && lostIn(table) >= minLostRows
-		return isNotable || isEmptied
-	})
-	slices.SortStableFunc(tables, func(a, b sqldump.TableName) int { return cmp.Compare(lostIn(b), lostIn(a)) })
+	}
+	return sum
+}
+
+func (d *difference) lostIn(table sqldump.TableName) int64 {
+	return d.earlier.catalog.rows[table] - d.later.catalog.rows[table]
+}
+
+// halved returns the tables that have less than half their rows, the largest loss first.
+func (d *difference) halved() []sqldump.TableName {
+	tables := lists.Where(d.reduced, func(table sqldump.TableName) bool { return d.lostIn(table) > d.later.catalog.rows[table] })
+	slices.SortStableFunc(tables, func(a, b sqldump.TableName) int { return cmp.Compare(d.lostIn(b), d.lostIn(a)) })
 	return tables
 }
 
-// describeDatabases returns "" if none is missing. It adds the names that it quotes.
-func (d *difference) describeDatabases(names *analyze.Names) string {
-	if len(d.databases) == 0 {
-		return ""
-	}
-
-	for _, name := range d.databases {
-		names.Add(analyze.DatabaseName, name)
-	}
-	return fmt.Sprintf("%s lacks the %s %s, which %s has; check the job's privileges",
-		d.newest.Name, prose.Either(len(d.databases) == 1, "database", "databases"), prose.JoinFirst(d.databases, maxListed), d.earlier.Name)
+// isLarge takes a number of lost rows. The earlier run may be the broken one, against which any cleanup would be large.
+func (d *difference) isLarge(lost int64) bool {
+	lost -= d.addedRows
+	return lost >= minLostRows && float64(lost) > largeShare*float64(max(d.earlier.countedRows(), d.later.countedRows()))
 }
 
-// describeTables returns "" if no table is missing or notably smaller. It adds the names that it quotes.
-func (d *difference) describeTables(names *analyze.Names) string {
-	quote := func(table sqldump.TableName) string { return quoteTable(table, names) }
+// gutted returns the halved tables whose loss spoils the backup.
+func (d *difference) gutted() []sqldump.TableName {
+	halved := d.halved()
+	counted := lists.Where(halved, countsRows)
+	var lost int64
+	for _, table := range counted {
+		lost += d.lostIn(table)
+	}
 
+	// A few rows can hold most of the bytes.
+	lostBytes := d.earlier.StoredSize - d.later.StoredSize
+	lostHalfItsSize := formOf(d.later) == formOf(d.earlier) && lostBytes > max(d.later.StoredSize, minLostBytes)
+	if d.isLarge(lost) || lostHalfItsSize && lost > d.addedRows && len(counted) == len(halved) {
+		return counted
+	}
+
+	// mydumper deletes the file that it could not write, and --tab marks no end, so their runs look the same after a full disk.
+	mayLoseFiles := d.later.Layout == MydumperFiles || d.later.Layout == TabFiles
+	return lists.Where(counted, func(table sqldump.TableName) bool {
+		return (mayLoseFiles || d.later.catalog.rows[table] == 0) && d.lostIn(table) >= minLostRows
+	})
+}
+
+// lack returns nil if the later backup has all that it should. It adds the names that it quotes.
+func (d *difference) lack(names *analyze.Names) *Lack {
+	lack := &Lack{Earlier: d.earlier}
 	var texts []string
-	if len(d.tables) > 0 {
-		texts = append(texts, fmt.Sprintf("%s lacks the %s %s, which %s has",
-			d.newest.Name, prose.Either(len(d.tables) == 1, "table", "tables"), prose.JoinFirst(lists.Map(d.tables, quote), maxListed), d.earlier.Name))
+	add := func(text string, tables []sqldump.TableName) {
+		texts = append(texts, text)
+		lack.tables = append(lack.tables, lists.Map(tables, d.nameInSQL)...)
 	}
 
-	if shrunk := d.notableShrinkage(); len(shrunk) > 0 {
-		texts = append(texts, d.describeShrinkage(shrunk, names))
+	if len(d.databases) > 0 {
+		for _, name := range d.databases {
+			names.Add(analyze.DatabaseName, name)
+		}
+		inThem := lists.Where(sortedTables(d.earlier.catalog.rows), func(t sqldump.TableName) bool { return slices.Contains(d.databases, t.Database) })
+		add(d.describeAbsent(prose.Verb(len(d.databases), "database", "databases"), d.databases), inThem)
+		lack.databases, lack.advice = d.databases, "; check the job's privileges"
 	}
-	if d.decline.exceeds(largeShare) && !d.rows.exceeds(largeShare) {
-		texts = append(texts, fmt.Sprintf("%s has %s fewer than the %s of %s",
-			d.newest.Name, prose.Count(d.decline.lost, "row"), prose.Number(d.decline.of), d.earlier.Name))
+	if len(d.missing) > 0 {
+		add(d.describeAbsent(prose.Verb(len(d.missing), "table", "tables"), quoteTables(d.missing, names)), d.missing)
 	}
-	return strings.Join(texts, "; ")
+	if len(d.omitted) > 0 {
+		add(d.describeAbsent("rows of", quoteTables(d.omitted, names)), d.omitted)
+	}
+
+	if gutted := d.gutted(); len(gutted) > 0 {
+		add(d.describeHalved(gutted, names), gutted)
+	} else if d.isLarge(d.netLoss) {
+		add(fmt.Sprintf("%s has %s fewer than the %s of %s", d.later.Name, prose.Count(d.netLoss-d.addedRows, "row"),
+			prose.Number(d.earlier.countedRows()), d.earlier.Name), lists.Where(d.reduced, countsRows))
+	}
+
+	if len(texts) == 0 {
+		return nil
+	}
+	lack.Text = strings.Join(texts, "; ")
+	return lack
 }
 
-// describeCleanups returns "" unless tables have lost many rows, and only their names keep that from being a warning.
-func (d *difference) describeCleanups(names *analyze.Names) string {
-	notable := d.notableShrinkage()
-	cleaned := lists.Where(d.shrunk, func(table sqldump.TableName) bool {
-		lost := d.earlier.catalog.rows[table] - d.newest.catalog.rows[table]
-		return transientTable.MatchString(table.Table) && lost >= minLostRows && !slices.Contains(notable, table)
-	})
-	if len(cleaned) == 0 {
-		return ""
+// notes describes the changes that spoil no backup.
+func (d *difference) notes(names *analyze.Names) (texts []string) {
+	if len(d.dropped) > 0 {
+		text := d.describeAbsent(prose.Verb(len(d.dropped), "table", "tables"), quoteTables(d.dropped, names))
+		texts = append(texts, text+"; a copy of the files has every table, so it was dropped or renamed on the server")
 	}
-	return d.describeShrinkage(cleaned, names) + "; tables with such names are often emptied, so this is no warning"
+	if cleaned := lists.Where(d.halved(), func(table sqldump.TableName) bool { return d.lostIn(table) >= minLostRows }); len(cleaned) > 0 {
+		texts = append(texts, d.describeHalved(cleaned, names)+"; that is taken for a cleanup")
+	}
+	return texts
 }
 
-func (d *difference) describeShrinkage(tables []sqldump.TableName, names *analyze.Names) string {
+func (d *difference) describeAbsent(noun string, quoted []string) string {
+	return fmt.Sprintf("%s lacks the %s %s, which %s has", d.later.Name, noun, prose.JoinFirst(quoted, maxListed), d.earlier.Name)
+}
+
+func (d *difference) describeHalved(tables []sqldump.TableName, names *analyze.Names) string {
 	texts := lists.Map(tables, func(t sqldump.TableName) string {
-		return fmt.Sprintf("%s (%s instead of %s)", quoteTable(t, names), prose.Number(d.newest.catalog.rows[t]), prose.Number(d.earlier.catalog.rows[t]))
+		return fmt.Sprintf("%s (%s instead of %s)", quoteTable(t, names), prose.Number(d.later.catalog.rows[t]), prose.Number(d.earlier.catalog.rows[t]))
 	})
-	return fmt.Sprintf("%s has less than half the rows of %s in %s", d.newest.Name, d.earlier.Name, prose.JoinFirst(texts, maxListed))
+	return fmt.Sprintf("%s has less than half the rows of %s in %s", d.later.Name, d.earlier.Name, prose.JoinFirst(texts, maxListed))
+}
+
+func quoteTables(tables []sqldump.TableName, names *analyze.Names) []string {
+	return lists.Map(tables, func(table sqldump.TableName) string { return quoteTable(table, names) })
 }
 
 func quoteTable(table sqldump.TableName, names *analyze.Names) string {

@@ -5,12 +5,15 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
 func TestDroppingWhatALoadHasLeftIsNoLoss(t *testing.T) {
 	orders := sqldump.TableName{Database: "shop", Table: "orders"}
-	newest := &Backup{Summary: &sqldump.Summary{}, catalog: &catalog{databases: []string{"shop"}, rows: map[sqldump.TableName]int64{orders: 500}}}
+	newest := &Backup{Entry: &pathlist.Entry{}, Summary: &sqldump.Summary{}}
+	newest.catalog = &catalog{databases: []string{"shop"}, rows: map[sqldump.TableName]int64{orders: 500}}
 
 	for dropped, isLoss := range map[sqldump.TableName]bool{
 		{Database: "lastwrite_0a1b2c3d_results", Table: "withheld_1"}: false,
@@ -19,8 +22,7 @@ func TestDroppingWhatALoadHasLeftIsNoLoss(t *testing.T) {
 		{Database: "shop", Table: "parts_replaced_2026"}:              true,
 	} {
 		before := &catalog{databases: []string{dropped.Database, "shop"}, rows: map[sqldump.TableName]int64{orders: 500, dropped: 500}}
-		d := differenceOf(newest, &Backup{Summary: &sqldump.Summary{}, catalog: before})
-		assert.Equal(t, isLoss, len(d.databases)+len(d.tables) > 0, dropped)
-		assert.Equal(t, isLoss, d.rows.lost > 0, dropped)
+		d := differenceOf(newest, &Backup{Entry: newest.Entry, Summary: &sqldump.Summary{}, catalog: before}, nil)
+		assert.Equal(t, isLoss, d.lack(&analyze.Names{}) != nil, dropped)
 	}
 }

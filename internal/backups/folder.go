@@ -29,11 +29,16 @@ type Folder struct {
 	Absent  []*Backup         // failed copies of members, and other archives that cannot be read
 	Running []*pathlist.Entry // backups that are still being written
 	Ignored []*pathlist.Entry // the outermost entries that are nothing of the above
+	// Unfinished are those of the ignored entries that are named like backups whose run has not ended.
+	Unfinished []*Backup
 
 	// FindPoints sets these.
 	Series []*Series
 	Point  *Point // the newest of all series, nil if nothing can be restored
 	Unused []UnusedLogs
+
+	// LogGaps are all gaps in the archived logs. ReadHistory sets them.
+	LogGaps []HistoryGap
 
 	queue      []*item // the next one last
 	skipped    []*item
@@ -53,6 +58,8 @@ type Folder struct {
 	serverLogs     map[*pathlist.Entry][]*Log // by member
 	sequenced      []*Sequence                // see sequences
 	sequencedLogs  int                        // how many they have
+	defined        map[*Log]definitions       // see definitionsIn
+	comparedBytes  int64                      // see Options.ComparedBytes
 }
 
 // Options say what the user has stated about the entries.
@@ -64,7 +71,11 @@ type Options struct {
 	Exclude []string // patterns of path.Match
 	Latest  bool     // each job is verified only back to its newest good backup
 	ForRows bool     // the command takes rows from a backup, and does not only check it
-	// Baseline is the time of the oldest run that the newest one is compared with; zero for all.
+	// ForRestore says that it takes the whole backup, which is therefore compared with the same runs as with Latest.
+	ForRestore bool
+	// ComparedBytes is the stored size up to which all earlier runs of a job are read for that comparison.
+	ComparedBytes int64
+	// Baseline is the time before which the user has accepted all losses and faults; zero for none.
 	Baseline time.Time
 	// MaxAge is how long the position of a series may stand still; 0 for the default.
 	MaxAge time.Duration
@@ -103,7 +114,7 @@ func NewFolder(ctx context.Context, list *pathlist.List, o Options) *Folder {
 	f := &Folder{
 		Options: o, List: list, runs: map[string]runs{}, isRecorded: map[string]bool{}, names: map[string]bool{},
 		checksums: map[string]*checksumLists{}, byToLSN: map[uint64][]*Backup{}, assemblies: map[*Backup]*mariabackup.Assembly{},
-		serverLogs: map[*pathlist.Entry][]*Log{},
+		serverLogs: map[*pathlist.Entry][]*Log{}, defined: map[*Log]definitions{},
 	}
 	f.admit(ctx, list.Entries, "")
 	return f
@@ -221,7 +232,7 @@ func (f *Folder) addLog(ctx context.Context, e *pathlist.Entry) {
 }
 
 // Walk opens the backups, the newest first, and shows each to visit. Once visit returns true, the earlier backups of the same job are
-// only listed, unless isWanted selects them. With Latest, that takes two runs of dumps, which are compared, and those before a drop in size.
+// only listed, unless isWanted selects them. Those that the newest is compared with are opened too; see nextOlderRuns.
 // Archives are released after their chain.
 func (f *Folder) Walk(ctx context.Context, isWanted func(e *pathlist.Entry, name string) bool, visit func(*Backup) (isEnough bool)) {
 	settled := map[string]time.Time{}
@@ -256,7 +267,7 @@ func (f *Folder) Walk(ctx context.Context, isWanted func(e *pathlist.Entry, name
 			// Archives with one name may be of several servers, so only the second dump with the same content ends the search.
 			key := it.group + "\x00" + cmp.Or(dumpContent(b.head), memberName(b.Entry))
 			newestGood[key] = cmp.Or(newestGood[key], it.date)
-			needsPrevious := f.Latest && b.Kind == Dump && areConcurrent(newestGood[key], it.date)
+			needsPrevious := (f.Latest || f.ForRestore) && b.Summary != nil && areConcurrent(newestGood[key], it.date)
 			if when := it.provenDate(); !needsPrevious && when.After(settled[it.group]) {
 				settled[it.group] = when
 			}

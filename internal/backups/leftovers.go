@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"cmp"
 	"io/fs"
 	"path"
 	"regexp"
@@ -42,10 +43,13 @@ func (f *Folder) removeLeftovers() {
 			f.Ignored = append(f.Ignored, b.Entry)
 		case len(lastRuns) == 0 || !b.hasFailed():
 			return false
-		case slices.Contains(scripts, b), unfinishedSuffix.MatchString(name), rsyncTemporary.MatchString(name), isVacant(b, lastRuns):
+		case slices.Contains(scripts, b), isVacant(b, lastRuns):
 			f.Ignored = append(f.Ignored, b.file())
 		case f.IsBeingWritten != nil && f.IsBeingWritten(name):
 			f.Running = append(f.Running, b.file())
+		case unfinishedSuffix.MatchString(name), rsyncTemporary.MatchString(name):
+			f.Ignored = append(f.Ignored, b.file())
+			f.Unfinished = append(f.Unfinished, b)
 		default:
 			return false
 		}
@@ -53,6 +57,42 @@ func (f *Folder) removeLeftovers() {
 	}
 	f.Backups = slices.DeleteFunc(f.Backups, isLeftover)
 	f.Absent = slices.DeleteFunc(f.Absent, isLeftover)
+}
+
+// FindDiedRuns warns of each job whose last run has left only an unfinished file.
+func (f *Folder) FindDiedRuns() {
+	if f.Target.IsSet() {
+		return
+	}
+
+	isFinished := func(b *Backup) bool { return b.IsGood() || b.IsSealed() }
+	finished := lists.Where(f.NewestFirst(), isFinished)
+	isWarned := map[*Series]bool{}
+	for _, rest := range slices.SortedFunc(slices.Values(f.Unfinished), func(a, b *Backup) int { return Compare(b, a) }) {
+		job := jobWords(finishedName(placeOf(rest.Entry)))
+		ofJob := preferring(finished, func(b *Backup) bool { return slices.Equal(jobWords(placeOf(b.Entry)), job) })
+		if len(ofJob) == 0 {
+			continue
+		}
+
+		// Beside a good backup of the same run, it is that of an attempt or of a copy.
+		last := ofJob[0]
+		if f.timeOf(rest.Entry).Sub(f.timeOf(last.Entry)) >= minInterval && !isWarned[last.Series] {
+			isWarned[last.Series] = true
+			text := "the last run did not finish: it left only " + f.RelativePath(rest.file()) + "; check that job"
+			last.Series.Changes.Warnings = append(last.Series.Changes.Warnings, text)
+		}
+	}
+}
+
+// finishedName returns the path that an unfinished file was to get.
+func finishedName(name string) string {
+	dir, base := path.Split(name)
+	if strings.HasPrefix(base, ".") && rsyncTemporary.MatchString(base) {
+		base = strings.TrimSuffix(base[1:], path.Ext(base))
+	}
+	dir = strings.TrimSuffix(strings.TrimSuffix(dir, ".rsync-partial/"), ".~tmp~/")
+	return unfinishedSuffix.ReplaceAllString(dir+base, "")
 }
 
 // removeReplacedArchives lets Latest skip a damaged archive of other files, such as those of /etc, once its job has written an intact one.
@@ -104,10 +144,11 @@ func hasNoFiles(fsys fs.FS, dir string) bool {
 	}) == nil
 }
 
-// IsSuperseded reports whether --latest only lists a failed backup, because a later run of its series, or of the one beside which it
-// is an extra, is good or encrypted.
+// IsSuperseded reports whether --latest or --baseline only lists a failed backup, because a later run of its series, or of the one
+// beside which it is an extra, is good or encrypted.
 func (f *Folder) IsSuperseded(b *Backup) bool {
-	if !f.Latest || !b.hasFailed() || b.Series == nil {
+	isAccepted := f.Latest || !b.Time.IsZero() && !f.isAfterBaseline(b)
+	if !isAccepted || !b.hasFailed() && b.Lack() == nil || b.Series == nil {
 		return false
 	}
 
@@ -119,7 +160,7 @@ func (f *Folder) IsSuperseded(b *Backup) bool {
 	if later == nil && s.Point == nil {
 		return false
 	} else if later == nil {
-		later = s.Point.Backup
+		later = cmp.Or(s.furthest, s.Point).Backup
 	}
 
 	failed := &item{date: f.timeOf(b.Entry), isDated: f.hasDatedName(b.Entry)}

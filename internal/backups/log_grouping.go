@@ -6,6 +6,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -199,7 +200,6 @@ func (r logRun) isRestartOf(ctx context.Context, earlier logRun) bool {
 type Stretch struct {
 	First, Last *Log
 	Count       int
-	Gap         *Gap // to the next stretch of the same run, nil if there is none
 }
 
 // Stretches groups the archived logs by run and number.
@@ -209,7 +209,6 @@ func (f *Folder) Stretches(ctx context.Context) (stretches []Stretch) {
 		for _, l := range r {
 			switch s := &stretches[len(stretches)-1]; {
 			case l.number > s.Last.number+1:
-				s.Gap = gapFrom(s.Last.number+1, l)
 				stretches = append(stretches, Stretch{First: l, Last: l, Count: 1})
 			case l.number > s.Last.number:
 				s.Last = l
@@ -218,6 +217,14 @@ func (f *Folder) Stretches(ctx context.Context) (stretches []Stretch) {
 		}
 	}
 	return stretches
+}
+
+// End returns the last moment that the stretch is known to cover, without reading a log.
+func (s Stretch) End() time.Time {
+	if s.Last.end == nil {
+		return s.Last.Created
+	}
+	return laterOf(s.Last.Created, s.Last.end.last.time)
 }
 
 // Has reports whether a log is one of the stretch.

@@ -9,7 +9,10 @@ import (
 )
 
 const (
-	// maxOlderRuns is the number of additional runs of one job that Latest reads because of their sizes.
+	// SmallHistory is the value of Options.ComparedBytes for all commands. Reading it takes seconds.
+	SmallHistory = 256 << 20
+
+	// maxOlderRuns is the number of additional runs of one job that are read because of their sizes.
 	maxOlderRuns = 4
 	// A run has to lose this share of its size, and this many bytes. Dates and counters alone change a compressed file by less.
 	minDrop      = 0.0001
@@ -24,24 +27,60 @@ type runHistory struct {
 	olderRuns   int // that were read because of their sizes
 }
 
-// nextOlderRuns returns for each job an unread run whose size suggests that it has data which the newest one lacks.
+// nextOlderRuns returns the unread runs that may have data which the newest of their job lacks.
 func (f *Folder) nextOlderRuns() (items []*item) {
-	if !f.Latest || f.Target.IsSet() {
+	for _, h := range f.histories {
+		if f.Latest || f.ForRows && h.hasReadDumps() {
+			items = append(items, f.olderRunsOf(h)...)
+		}
+	}
+
+	for _, it := range items {
+		it.isNeeded = true
+	}
+	return items
+}
+
+func (h *runHistory) hasReadDumps() bool {
+	return slices.ContainsFunc(h.oldestFirst, func(it *item) bool {
+		return slices.ContainsFunc(it.found, func(b *Backup) bool { return b.Summary != nil })
+	})
+}
+
+// olderRunsOf returns all dumps if they are small. Otherwise it returns the oldest, and then each run before a drop in size.
+func (f *Folder) olderRunsOf(h *runHistory) []*item {
+	runs := lists.Where(h.fullRuns(), func(it *item) bool { return !it.date.Before(f.Baseline) })
+	unread := lists.Where(runs, func(it *item) bool { return !it.isOpen })
+	if len(unread) == 0 {
 		return nil
 	}
 
-	for _, h := range f.histories {
-		if h.olderRuns == maxOlderRuns {
-			continue
-		}
-		runs := lists.Where(h.fullRuns(), func(it *item) bool { return !it.date.Before(f.Baseline) })
-		if it := firstBeforeDrop(runs); it != nil {
-			h.olderRuns++
-			it.isNeeded = true
-			items = append(items, it)
-		}
+	var size int64
+	for _, it := range unread {
+		size += it.size
 	}
-	return items
+	if h.hasReadDumps() && f.affords(size) {
+		return unread
+	}
+	if h.hasReadDumps() && (f.Latest || f.ForRestore) && !runs[0].isOpen {
+		return runs[:1]
+	}
+
+	it := firstBeforeDrop(runs)
+	if it == nil || h.olderRuns == maxOlderRuns {
+		return nil
+	}
+	h.olderRuns++
+	return []*item{it}
+}
+
+// affords reports whether some more stored bytes may be read for a comparison, and counts them.
+func (f *Folder) affords(size int64) bool {
+	if size > f.ComparedBytes-f.comparedBytes {
+		return false
+	}
+	f.comparedBytes += size
+	return true
 }
 
 // fullRuns returns the runs whose sizes can be compared, the oldest first.

@@ -23,10 +23,12 @@ type Need struct {
 
 // A Resolution is the source that meets a need. Point and Refusal are nil if no backup is a candidate.
 type Resolution struct {
-	Point    *Point // with a refusal, the newest of the candidates
-	Refusal  *Refusal
-	Warnings []string      // about the backups that were skipped, as clauses
-	Names    analyze.Names // of the tables in the texts
+	Point   *Point // with a refusal, the newest of the candidates, unless HasCompletePoint
+	Refusal *Refusal
+	// HasCompletePoint says that the refusal is about a newer backup that lacks data, and that Point is the furthest which does not.
+	HasCompletePoint bool
+	Warnings         []string      // about the backups that were skipped, as clauses
+	Names            analyze.Names // of the tables in the texts
 }
 
 // A Refusal says why the files do not decide, and what the user can choose from.
@@ -50,8 +52,7 @@ type candidate struct {
 	sequence *Sequence // has the position of the backup; nil if none has
 	runIndex int       // in that
 
-	followed    *Point       // with all logs, even if the need ignores them; nil until it is needed
-	definitions []definition // nil until they are read
+	followed *Point // with all logs, even if the need ignores them; nil until it is needed
 }
 
 // ownRun returns the run that has the position of the backup, nil if none has.
@@ -76,6 +77,7 @@ type resolver struct {
 // Resolve chooses the backup and the logs for every command, after FindPoints or Group. It takes the candidates of
 // each job, requires them to be of one server, and returns the furthest one that has all needed rows.
 func (f *Folder) Resolve(ctx context.Context, need Need) Resolution {
+	f.findLacks(ctx)
 	r := &resolver{Folder: f, Need: need}
 	all := r.candidates(ctx)
 	if len(all) == 0 {
@@ -101,7 +103,7 @@ func (r *resolver) choose(ctx context.Context, furthestFirst []*candidate) (*can
 
 	chosen, refusal := r.firstComplete(ctx, ofServer)
 	if refusal != nil {
-		return nil, refusal
+		return chosen, refusal
 	}
 
 	if !r.isChosen(chosen.Backup) {
@@ -123,9 +125,7 @@ func (r *resolver) candidates(ctx context.Context) (all []*candidate) {
 		runs := lists.Where(usable, func(b *Backup) bool { return b.Series == s })
 		for p := r.pointOf(ctx, runs); p != nil; p = r.pointOf(ctx, runs) {
 			all = append(all, &candidate{Point: p})
-			runs = lists.Where(runs[slices.Index(runs, p.Backup)+1:], func(earlier *Backup) bool {
-				return r.hasOnlyFileTime(p.Backup) || len(p.Backup.lackedTables(earlier)) > 0
-			})
+			runs = lists.Where(runs[slices.Index(runs, p.Backup)+1:], func(earlier *Backup) bool { return r.mayBeBetter(earlier, p.Backup) })
 		}
 	}
 
@@ -137,6 +137,18 @@ func (r *resolver) candidates(ctx context.Context) (all []*candidate) {
 	return all
 }
 
+// mayBeBetter takes two runs of a job.
+func (r *resolver) mayBeBetter(earlier, later *Backup) bool {
+	lack := later.lackAmong(r.Tables)
+	switch {
+	case r.hasOnlyFileTime(later):
+		return true
+	case lack != nil:
+		return earlier.lackAmong(r.Tables) == nil || earlier == lack.Earlier
+	}
+	return !later.wasComparedWith(earlier) && len(later.lackedTables(earlier)) > 0
+}
+
 // pointOf returns the newest point of some runs of one job, nil if they have none.
 func (r *resolver) pointOf(ctx context.Context, newestFirst []*Backup) *Point {
 	if len(newestFirst) == 0 {
@@ -146,7 +158,9 @@ func (r *resolver) pointOf(ctx context.Context, newestFirst []*Backup) *Point {
 	switch s := newestFirst[0].Series; {
 	case r.IgnoresLogs:
 		return &Point{Backup: newestFirst[0]}
-	case s.Point != nil && slices.Contains(newestFirst, s.Point.Backup):
+	case s.furthest != nil && slices.Contains(newestFirst, s.furthest.Backup):
+		return s.furthest
+	case s.Point != nil && slices.Contains(newestFirst, s.Point.Backup) && newestFirst[0].Lack() == nil:
 		return s.Point
 	default:
 		return r.findPoint(ctx, newestFirst, s.logs)

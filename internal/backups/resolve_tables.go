@@ -9,10 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
-	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
-	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/frm"
-	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
@@ -108,10 +105,32 @@ func (r *resolver) mayHaveNeededRows(b, chosen *Backup) bool {
 	return b.Series == chosen.Series || b.head.IsOfAll || slices.ContainsFunc(b.databases(), func(name string) bool { return databases[name] })
 }
 
-// A lack is a needed table that another candidate has completely.
-type lack struct {
-	table sqldump.TableName
-	in    *candidate
+// lackOf returns the needed data that a candidate lacks, nil if there is none. Within a job, the verdict on the backup decides.
+func (r *resolver) lackOf(ctx context.Context, c *candidate, all []*candidate) *Lack {
+	if lack := c.Backup.lackAmong(r.Tables); lack != nil {
+		r.result.Names.List = append(r.result.Names.List, c.Backup.Series.Changes.Names.List...)
+		return lack
+	}
+
+	for _, other := range all {
+		// The user has to choose between those two, and a table that is newer than a complete run does not spoil it.
+		isLaterAndIncomplete := other.Backup.wasComparedWith(c.Backup) && other.Backup.lackAmong(r.Tables) != nil && !c.isAsFarAs(other)
+		if c.Backup.wasComparedWith(other.Backup) || isLaterAndIncomplete {
+			continue
+		}
+
+		for _, table := range r.neededOf(c.Backup.lackedTables(other.Backup)) {
+			if c.Backup.Omission(table) != 0 {
+				return r.lackBeside(c, other, table)
+			}
+
+			isDefined, isKnown := r.isDefinedBetween(ctx, c, other, table)
+			if !isDefined && (isKnown || !c.Backup.supersedes(other.Backup)) {
+				return r.lackBeside(c, other, table)
+			}
+		}
+	}
+	return nil
 }
 
 // firstComplete returns the furthest candidate that has all needed rows.
@@ -124,10 +143,8 @@ func (r *resolver) firstComplete(ctx context.Context, furthestFirst []*candidate
 	if chosen == nil {
 		chosen = lists.First(furthestFirst, func(c *candidate) bool { return r.lackOf(ctx, c, furthestFirst) == nil })
 	}
-	if first := furthestFirst[0]; chosen == nil {
-		text := r.describeLack(first, r.lackOf(ctx, first, furthestFirst))
-		remedy := prose.If(r.Tables != nil, "; take each part by itself, with --table DATABASE.TABLE")
-		return nil, refuse(furthestFirst, "no backup has all needed tables: %s%s", text, remedy)
+	if chosen == nil {
+		return r.withoutCompleteOne(ctx, furthestFirst)
 	}
 
 	for _, skipped := range furthestFirst[:slices.Index(furthestFirst, chosen)] {
@@ -139,13 +156,32 @@ func (r *resolver) firstComplete(ctx context.Context, furthestFirst []*candidate
 		// If a job has left the table out, or it was dropped, the earlier backup would set all other tables back.
 		isExtra := skipped.Backup.isPartOf(chosen.Backup) || skipped.Backup.isWithoutRows()
 		if !chosen.isAsFarAs(skipped) && !isExtra {
-			return nil, refuse([]*candidate{skipped, chosen}, "the newer backup %s", r.describeLack(skipped, l))
+			r.result.HasCompletePoint = true
+			return chosen, refuse([]*candidate{skipped, chosen}, "the newer backup %s", l.Text)
 		}
-		r.result.Warnings = append(r.result.Warnings, "a newer backup is not used: "+r.describeLack(skipped, l))
+		r.result.Warnings = append(r.result.Warnings, "a newer backup is not used: "+l.Text)
 	}
 
 	r.warnOfDroppedTables(ctx, chosen, furthestFirst)
 	return chosen, nil
+}
+
+// withoutCompleteOne is for candidates that all lack something.
+func (r *resolver) withoutCompleteOne(ctx context.Context, furthestFirst []*candidate) (*candidate, *Refusal) {
+	first := furthestFirst[0]
+	lack := r.lackOf(ctx, first, furthestFirst)
+	isOffered := slices.ContainsFunc(furthestFirst, func(c *candidate) bool { return c.Backup == lack.Earlier })
+
+	switch {
+	case lack.Earlier == nil, r.isChosen(first.Backup) && len(furthestFirst) == 1: // there is nothing to choose
+		r.result.Warnings = append(r.result.Warnings, lack.Text)
+		return first, nil
+	case !isOffered: // it was only listed
+		return nil, refuse([]*candidate{first, {Point: &Point{Backup: lack.Earlier}}}, "the newer backup %s", lack.Text)
+	}
+
+	remedy := prose.If(r.Tables != nil, "; take each part by itself, with --table DATABASE.TABLE")
+	return nil, refuse(furthestFirst, "no backup has all needed tables: %s%s", lack.Text, remedy)
 }
 
 // isPartOf reports whether a dump is one by hand of some of the tables that an earlier backup of another series has.
@@ -154,68 +190,36 @@ func (b *Backup) isPartOf(earlier *Backup) bool {
 	return isByHand && (b.Series.IsExtra() || !haveSameForm(b, earlier))
 }
 
-// lackOf returns nil if no other candidate shows that one is incomplete.
-func (r *resolver) lackOf(ctx context.Context, c *candidate, all []*candidate) *lack {
-	for _, other := range all {
-		for _, table := range r.neededOf(c.Backup.lackedTables(other.Backup)) {
-			if c.Backup.Omission(table) != 0 {
-				return &lack{table, other}
-			}
-
-			isDefined, isKnown := r.isDefinedBetween(ctx, c, other, table)
-			if !isDefined && (isKnown || !c.Backup.supersedes(other.Backup)) {
-				return &lack{table, other}
-			}
-		}
-	}
-	return nil
-}
-
-// supersedes reports whether the tables that a backup lacks of another are taken for dropped, where no log shows it.
-// Within a job, that is wherever verify accepts the difference to the run before.
+// supersedes reports whether the tables that a backup lacks of another job's are taken for dropped, where no log shows it.
 func (b *Backup) supersedes(other *Backup) bool {
-	runs := b.Series.Backups
-	switch {
-	case !b.Time.After(other.Time):
-		return false
-	case b.Series != other.Series:
-		return len(runs) > 1 && !b.Series.IsExtra() && !other.Series.isJob()
-	}
-	return slices.Index(runs, other) > slices.Index(runs, b)+1 || !differenceOf(b, other).isLarge()
+	isLaterJob := len(b.Series.Backups) > 1 && !b.Series.IsExtra() && b.Time.After(other.Time)
+	return isLaterJob && (b.Series == other.Series || !other.Series.isJob())
 }
 
 func (r *resolver) warnOfDroppedTables(ctx context.Context, chosen *candidate, all []*candidate) {
-	for _, other := range all {
+	for _, other := range lists.Where(all, func(other *candidate) bool { return !chosen.Backup.wasComparedWith(other.Backup) }) {
 		for _, table := range r.neededOf(chosen.Backup.lackedTables(other.Backup)) {
 			if isDefined, _ := r.isDefinedBetween(ctx, chosen, other, table); !isDefined {
-				r.result.Warnings = append(r.result.Warnings, r.describeLack(chosen, &lack{table, other})+"; it is taken for dropped")
+				r.result.Warnings = append(r.result.Warnings, r.lackBeside(chosen, other, table).Text+"; it is taken for dropped")
 				return
 			}
 		}
 	}
 }
 
-func (r *resolver) describeLack(c *candidate, l *lack) string {
+// lackBeside describes a table that another candidate has completely.
+func (r *resolver) lackBeside(c, other *candidate, table sqldump.TableName) *Lack {
 	parts := map[sqldump.Omission]string{sqldump.FilteredRows: "some rows (--where) of ", sqldump.AllRows: "the rows of "}
-	return fmt.Sprintf("%s lacks %s%s, which %s has", c.Backup.Name, parts[c.Backup.Omission(l.table)], quoteTable(l.table, &r.result.Names), l.in.Backup.Name)
-}
-
-// A definition is a logged statement that may create or remove a table, or all tables of a database.
-type definition struct {
-	at   Offset
-	name ddl.Name
+	text := fmt.Sprintf("%s lacks %s%s, which %s has", c.Backup.Name, parts[c.Backup.Omission(table)], quoteTable(table, &r.result.Names), other.Backup.Name)
+	return &Lack{Text: text, Earlier: other.Backup}
 }
 
 // isDefinedBetween reports whether the logs explain why a backup lacks a table of another: they remove it before the backup, or create it afterwards.
 func (r *resolver) isDefinedBetween(ctx context.Context, c, other *candidate, table sqldump.TableName) (isDefined, isKnown bool) {
-	concerns := func(d definition) bool {
-		return d.name == ddl.NewName(table.Database, table.Table) || d.name == ddl.NewName(table.Database, "")
-	}
-
 	order, _ := compareOffsets(other.Backup.offset(), c.Backup.offset())
 	if !c.sharesRunWith(other) || order > 0 {
 		isEarlier := order > 0 && c.sharesRunWith(other) || c.Backup.Time.Before(other.Backup.Time)
-		return isEarlier && !r.IgnoresLogs && slices.ContainsFunc(c.readDefinitions(ctx, c.Point), concerns), false
+		return isEarlier && !r.IgnoresLogs && r.definitionsInReplay(ctx, c.Point).concerns(table.Database, table.Table), false
 	}
 
 	if other.followed == nil {
@@ -224,47 +228,5 @@ func (r *resolver) isDefinedBetween(ctx context.Context, c, other *candidate, ta
 			other.followed = follow(ctx, other.Backup, other.ownRun(), &Target{}).point()
 		}
 	}
-	isDefined = slices.ContainsFunc(other.readDefinitions(ctx, other.followed), func(d definition) bool {
-		order, _ := compareOffsets(d.at, c.Backup.offset())
-		return order < 0 && concerns(d)
-	})
-	return isDefined, other.followed.Gap == nil
-}
-
-// readDefinitions reads the replay of the candidate's backup, once.
-func (c *candidate) readDefinitions(ctx context.Context, p *Point) []definition {
-	if c.definitions != nil {
-		return c.definitions
-	}
-
-	c.definitions = []definition{}
-	for i, l := range p.Replay.Logs {
-		_, _ = l.walkEvents(ctx, func(e *binlog.Event) { // it was read for the point
-			if e.Type != binlog.QueryType || i == 0 && e.Offset < p.Replay.Start || isRowStatement(e) {
-				return
-			}
-			for _, name := range definedBy(e) {
-				c.definitions = append(c.definitions, definition{Offset{l.Name, e.Offset}, name})
-			}
-		}, func(x transaction) bool { return Offset{l.Name, x.end} != p.End() })
-	}
-	return c.definitions
-}
-
-func definedBy(e *binlog.Event) []ddl.Name {
-	if change := databaseChangeOf(e); change.isDropped {
-		return []ddl.Name{ddl.NewName(change.name, "")}
-	}
-	s, err := rowlog.ParseStatement(&rowlog.Event{Type: e.Type, Flags: e.Flags, Body: e.Body})
-	if err != nil || s.IsBoundary() {
-		return nil
-	}
-
-	parsed := ddl.Parse(string(s.Text), s.Database)
-	isRenamed := parsed.Verb == "RENAME" || parsed.Verb == "ALTER" && len(parsed.Targets) > 1
-	changesNames := isRenamed || parsed.Verb == "CREATE" || parsed.Verb == "DROP"
-	if parsed.IsAboutTables() && !parsed.IsTemporary && changesNames {
-		return parsed.Targets
-	}
-	return nil
+	return r.definitionsBetween(ctx, other.Backup, c.Backup).removes(table.Database, table.Table), other.followed.Gap == nil
 }

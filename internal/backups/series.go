@@ -20,12 +20,18 @@ import (
 type Series struct {
 	Name    string
 	Backups []*Backup // the newest first
-	Point   *Point    // nil if nothing can be restored
+	Point   *Point    // nil if nothing can be restored. It is of a backup that lacks data only if all do, or if the user has named that
+	Periods []Period
 	Changes Changes
 
 	// Successor is a later job of the same server that has its databases, nil if none is known.
 	Successor *Series
+	// IsDropped says that the logs drop its only database.
+	IsDropped bool
 
+	furthest     *Point // whether or not its backup lacks data
+	lacks        map[*Backup][]*Lack
+	standsSince  time.Time     // see FindStandstills
 	logs         []*Log        // the archived ones that may continue it
 	rhythm       time.Duration // 0 if it has none
 	extraOf      *Series       // see findExtras
@@ -35,7 +41,7 @@ type Series struct {
 // Sealed returns the newest backup of which only age and size can be seen, nil if there is none after the newest point.
 func (s *Series) Sealed() *Backup {
 	b := lists.First(s.Backups, (*Backup).IsSealed)
-	if b != nil && s.Point != nil && !b.Time.After(s.Point.Backup.Time) {
+	if p := cmp.Or(s.furthest, s.Point); b != nil && p != nil && !b.Time.After(p.Backup.Time) {
 		return nil
 	}
 	return b
@@ -319,12 +325,26 @@ func (f *Folder) FindPoints(ctx context.Context, isCandidate func(*Backup) bool)
 		s.logs = logs[s]
 		candidates := lists.Where(s.Backups, func(b *Backup) bool { return isCandidate(b) && !b.IsSchemaOnly() })
 		s.Point = f.findPoint(ctx, candidates, logs[s])
+		s.furthest = s.Point
 	}
 	dropForeignGaps(logs)
 	f.findReplacedJobs(ctx)
 	f.findChanges(ctx)
 	f.findUnusedLogs(ctx)
+	for _, s := range f.Series {
+		f.preferCompletePoint(ctx, s, isCandidate)
+	}
 	f.Point = f.newestOfAnyServer()
+}
+
+// preferCompletePoint replaces the point of a backup that lacks data.
+func (f *Folder) preferCompletePoint(ctx context.Context, s *Series, isCandidate func(*Backup) bool) {
+	if s.Point == nil || s.Point.Backup.Lack() == nil {
+		return
+	}
+
+	complete := lists.Where(s.Backups, func(b *Backup) bool { return isCandidate(b) && !b.IsSchemaOnly() && b.Lack() == nil })
+	s.Point = cmp.Or(f.findPoint(ctx, complete, s.logs), s.Point)
 }
 
 // newestOfAnyServer returns the point that heads the list of a folder, unless Resolve chooses one. Nothing is restored from it.

@@ -192,11 +192,11 @@ func TestAStoppedJobIsNotThePastOfAnother(t *testing.T) {
 	}
 }
 
-func TestLatestReadsTwoRunsOfEachSeries(t *testing.T) {
+func TestLatestReadsTheLastTwoRunsAndTheFirst(t *testing.T) {
 	f := walkDumps(t, slices.Concat(nightly("xDAYy/a.sql", "db", "shop", 0, 1, 2, 3, 4), nightly("xDAYy/b.sql", "db", "crm", 5, 1, 2, 3, 4)))
 	require.Len(t, f.Series, 2)
 	for _, s := range f.Series {
-		assert.Equal(t, []Kind{Dump, Dump, Unread, Unread}, lists.Map(s.Backups, func(b *Backup) Kind { return b.Kind }), s.Name)
+		assert.Equal(t, []Kind{Dump, Dump, Unread, Dump}, lists.Map(s.Backups, func(b *Backup) Kind { return b.Kind }), s.Name)
 	}
 }
 

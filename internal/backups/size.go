@@ -74,7 +74,7 @@ func formOf(b *Backup) string {
 	return strings.Join(lists.Where(splitWords(name), chainWord.MatchString), " ") + strings.TrimPrefix(name, pathlist.Stem(name))
 }
 
-// compareSizes warns if the full backup or dump of the newest point has less than half the size of the one before.
+// compareSizes notes if the full backup or dump of the newest point has less than half the size of the one before.
 // Nothing else can be seen of an encrypted file, so it fails, and is compared with all earlier ones.
 func (f *Folder) compareSizes(s *Series) {
 	newest := s.Sealed()
@@ -101,9 +101,10 @@ func (f *Folder) compareSizes(s *Series) {
 		isHalved := 2*newest.StoredSize < b.StoredSize && (isPrevious || !s.isOfLargerJob(b, newest))
 		text := fmt.Sprintf("%s (%s) is much smaller than %s (%s)", newest.Name, prose.Size(newest.StoredSize), b.Name, prose.Size(b.StoredSize))
 		if isHalved && isSealed {
+			s.lacks[newest] = []*Lack{{Text: text, Earlier: b}}
 			s.Changes.addLasting(text, newest)
 		} else if isHalved {
-			s.Changes.Warnings = append(s.Changes.Warnings, text)
+			s.Changes.Notes = append(s.Changes.Notes, text)
 		}
 		if isHalved || !isSealed {
 			return

@@ -20,11 +20,11 @@ const (
 )
 
 // FindStandstills warns of each series whose position used to advance, and no longer does. The backups of a stopped replica are
-// fresh and whole, but their data is old. An idle server looks the same, so that fails no backup.
+// fresh and whole, but their data is old. An idle server looks the same, so that fails the check, but no backup.
 func (f *Folder) FindStandstills(ctx context.Context) {
 	for _, s := range f.Series {
 		p := s.Point
-		if f.Target.IsSet() || p == nil || p.resumesAfterBackup() {
+		if f.Target.IsSet() || p == nil || p.resumesAfterBackup() || p.isOfIdlePrimary() {
 			continue
 		}
 
@@ -41,12 +41,29 @@ func (f *Folder) FindStandstills(ctx context.Context) {
 		text := fmt.Sprintf("the position has not advanced since %s; %s is still at %s, like %s. ", Clock(since.Time), newest.Name, newest.progress.text, since.Name)
 		text += prose.Either(newest.progress.isOfReplica, "Its server is a replica: check", "If its server is a replica, check") + " SHOW REPLICA STATUS there"
 		if hasAdvanced {
-			accept := ". If nothing was written, add --baseline " + since.earliestTime().UTC().Format(BaselineLayout)
+			accept := ". If nothing was written, add " + baselineFlag(since.earliestTime())
+			s.standsSince = since.Time
 			s.Changes.Warnings = append(s.Changes.Warnings, text+accept)
 		} else if newest.progress.isOfReplica {
 			s.Changes.Notes = append(s.Changes.Notes, text)
 		}
 	}
+}
+
+// DataTime is Time, except that the point of a series that stands still is dated by the first backup with its position.
+func (p *Point) DataTime() time.Time {
+	if s := p.Backup.Series; s != nil && s.Point == p && !s.standsSince.IsZero() && !p.Replay.Time.After(s.standsSince) {
+		return s.standsSince
+	}
+	return p.Time()
+}
+
+// isOfIdlePrimary reports whether the server's own logs show that it has only had writes of its own, and none since the backup.
+func (p *Point) isOfIdlePrimary() bool {
+	b := p.Backup
+	isReplica := b.progress == nil || b.progress.isOfReplica || len(b.origin.applied) > 0
+	hasOwnWrites := b.placement.isOwn && len(p.run.written()) > 0 && !p.run.isReplica()
+	return !isReplica && hasOwnWrites && p.Replay.Transactions == 0
 }
 
 // resumesAfterBackup reports whether the logs show that the next write came only after the backup, which therefore lacks nothing.

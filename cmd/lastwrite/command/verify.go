@@ -19,6 +19,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/backups/verify"
 	"github.com/lastwrite/lastwrite/internal/rows/handback"
 	"github.com/lastwrite/lastwrite/kit/escape"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -31,6 +32,7 @@ type verifyOptions struct {
 	MaxAge         string
 	MaxBackupAge   string
 	Baseline       string
+	AsOf           string
 	Verbose        bool
 	NoRows         bool
 	FailOn         string
@@ -52,11 +54,16 @@ accepts copies of data directories, snapshots of running servers, backups by
 mariadb-backup (directories or streams, full or incremental), and SQL dumps.
 Other members are not needed.
 
-For a folder of backups it prints a verdict, the newest restorable point of each
-server or database, and one line for each backup. Archived binary logs in the
-folder extend those points. The newest run is compared with earlier ones: a
-missing database or a large loss of rows fails until it is cured, or accepted
-with --baseline. Smaller losses are a warning, once.
+For a folder of backups it prints a verdict, and for each job its schedule and
+the periods to which it can be restored. No flag is needed. The check fails if:
+
+  - a backup is damaged, or lacks a table, rows or characters;
+  - a job is overdue by its own schedule, or its last run did not finish;
+  - the backups are those of a replica that has stopped;
+  - an archived binary log is damaged or missing.
+
+A DROP in the logs explains a missing table; --baseline accepts other losses.
+For an old copy of a folder, add --as-of end.
 
 With the nodes of its cluster after it, verify also reports how far their caches
 and binary logs roll a Galera backup forward.
@@ -71,12 +78,11 @@ A compressed archive is unpacked into $TMPDIR, which needs room for its
 system files and logs. A directory or a plain .tar is read in place.
 
 Exit status 0: everything can be restored with all its data; 1: something
-cannot, is missing, differs from the manifest, or fails a limit on its age or
---until; 3: invalid command line or input; 4: something was not checked, or
-there is no data directory; 130: interrupted.`,
-		Example: `  lastwrite verify /backup/today/n1
-  lastwrite verify --latest --max-age 26h /backup > verify.log 2>&1 ||
-    mail -s 'backup check failed' ops < verify.log
+cannot, is missing or overdue, differs from the manifest, or fails --until;
+3: invalid command line or input; 4: something was not checked, or there is no
+data directory; 130: interrupted.`,
+		Example: `  lastwrite verify /backup
+  lastwrite verify old-copy --as-of end
   lastwrite verify repaired --manifest repaired/MANIFEST.txt`,
 		Args: invocation.AtLeast(1, "a directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -97,11 +103,12 @@ there is no data directory; 130: interrupted.`,
 	o.AddRedactFlag(cmd.Flags())
 	o.AddUntilFlag(cmd.Flags())
 	cmd.Flags().StringVar(&o.MaxAge, "max-age", "", "fail if the newest restorable point of a series is older than this `DURATION`, such as 26h or 8d")
-	cmd.Flags().StringVar(&o.MaxBackupAge, "max-backup-age", "", "fail if the newest good backup of a series, without its logs, is older than this `DURATION`")
-	cmd.Flags().BoolVar(&o.Latest, "latest", false, "check each series only back to its newest good backup, or two dumps, and list the older ones")
-	cmd.Flags().StringVar(&o.Baseline, "baseline", "", "accept a loss: compare only with the runs since this `TIME` in UTC, such as 2026-03-14T02:00")
+	cmd.Flags().StringVar(&o.MaxBackupAge, "max-backup-age", "", "replace the schedules: fail if the newest good backup of a series is older than this `DURATION`")
+	cmd.Flags().StringVar(&o.AsOf, "as-of", "", "measure ages from this `TIME` in UTC, or with \"end\" from the newest file (default: now)")
+	cmd.Flags().BoolVar(&o.Latest, "latest", false, "check each series only back to its newest good backup, and no earlier logs")
+	cmd.Flags().StringVar(&o.Baseline, "baseline", "", "accept the losses and faults before this `TIME` in UTC, such as 2026-03-14T02:00")
 	cmd.Flags().StringArrayVar(&o.Exclude, "exclude", nil, "ignore the entries whose name or path matches this `PATTERN` (repeatable)")
-	cmd.Flags().StringVar(&o.FailOn, "fail-on", "error", "exit with status 1 for results of this `SEVERITY` or worse: error, warning, never")
+	cmd.Flags().StringVar(&o.FailOn, "fail-on", "warning", "exit with status 1 for results of this `SEVERITY` or worse: error, warning, never")
 	cmd.Flags().BoolVar(&o.AllowEncrypted, "allow-encrypted", false, "let encrypted backups pass by their age and size")
 	cmd.Flags().StringVar(&o.CheckName, "check-name", "", "label all metrics with this `NAME`, if several checks write them")
 	cmd.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "show the premises of each verdict, with their evidence")
@@ -133,6 +140,10 @@ func runVerify(ctx context.Context, env invocation.Env, args []string, o *verify
 		return err
 	}
 	if o.BaselineOf, err = parseBaseline(o.Baseline, env.Now()); err != nil {
+		return err
+	}
+	asOf, err := parseAsOf(o.AsOf)
+	if err != nil {
 		return err
 	}
 	for _, glob := range o.Exclude {
@@ -180,14 +191,7 @@ func runVerify(ctx context.Context, env invocation.Env, args []string, o *verify
 	if o.AllowEncrypted {
 		v.AllowEncrypted()
 	}
-	if maxAge > 0 {
-		v.RequireAge(maxAge, env.Now())
-	}
-	if maxBackupAge > 0 {
-		v.RequireBackupAge(maxBackupAge, env.Now())
-	} else if maxAge > 0 {
-		v.WarnOfOverdueJobs(maxAge, env.Now())
-	}
+	o.checkAges(v, a, asOf.instead(env.Now(), v), maxAge, maxBackupAge)
 	_, a.Incomplete = a.InputNotes() // of the inputs that are left
 	v.Notes = append(v.Notes, a.Problems()...)
 	if err := o.useManifests(ctx, a, v); err != nil {
@@ -195,7 +199,9 @@ func runVerify(ctx context.Context, env invocation.Env, args []string, o *verify
 	}
 	a.Incomplete = a.Incomplete || v.HasUnchecked()
 	v.Restorable = v.Restorable && !a.Incomplete
-	v.FailsOnWarning = o.FailOn == "warning"
+	if o.FailOn == "warning" {
+		v.FailOnWarnings()
+	}
 	v.LimitToEvidence()
 	if v.Backups != nil {
 		v.Backups.Summary = v.Summary()
@@ -254,14 +260,27 @@ func printRollForward(env invocation.Env, w io.Writer, r *verify.RollForward) {
 }
 
 // printRemarks prints what follows the verdicts.
-func printRemarks(env invocation.Env, w io.Writer, v *verify.Result) {
+func (o *verifyOptions) printRemarks(env invocation.Env, w io.Writer, v *verify.Result) {
 	labels := map[analyze.Severity]string{analyze.Error: "BAD   ", analyze.Warning: "warn  ", analyze.Info: "note  "}
-	for _, n := range v.Remarks() {
+	shown := map[analyze.Severity]int{}
+	hidden := 0
+	isShown := func(n report.Note) bool {
+		shown[n.Severity]++
+		if !o.Verbose && v.IsFolder() && shown[n.Severity] > maxRemarks {
+			hidden++
+			return false
+		}
+		return true
+	}
+
+	for _, n := range lists.Where(v.Remarks(), isShown) {
 		fmt.Fprint(w, invocation.FoldedFor(env, labels[n.Severity], escape.Text(n.Text)))
 	}
-	for _, n := range v.Notes {
+	for _, n := range lists.Where(v.Notes, isShown) {
 		fmt.Fprint(w, invocation.FoldedFor(env, escape.Text(n.Path)+": ", escape.Text(n.Text)))
 	}
+	printHidden(w, hidden, "remark")
+
 	for _, f := range v.Files {
 		fmt.Fprintf(w, "BAD   %s: %s\n", escape.Text(f.Path), f.Problem)
 	}

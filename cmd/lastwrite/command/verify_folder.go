@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"strconv"
+	"slices"
 	"strings"
-	"text/tabwriter"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
@@ -19,48 +17,64 @@ import (
 	"github.com/lastwrite/lastwrite/report"
 )
 
-// parseAge reads a duration such as 26h or 8d. It returns 0 for "".
-func parseAge(flag, text string) (time.Duration, error) {
-	if text == "" {
-		return 0, nil
+// Without -v, a folder of any size gives about a screen of each of these.
+const (
+	maxSeries  = 12
+	maxPeriods = 4 // of one series
+	maxBackups = 16
+	maxRanges  = 4  // of logs
+	maxRemarks = 12 // of one severity
+)
+
+func printHidden(w io.Writer, count int, noun string) {
+	if count > 0 {
+		fmt.Fprintf(w, "      -v shows %s\n", prose.Count(count, "more "+noun))
 	}
-	age, err := time.ParseDuration(text)
-	if number, isDays := strings.CutSuffix(text, "d"); isDays {
-		var days uint64
-		days, err = strconv.ParseUint(number, 10, 16)
-		age = time.Duration(days) * 24 * time.Hour
-	}
-	if err != nil || age <= 0 {
-		return 0, invocation.Usage("%s %s: expected a duration such as 90m, 26h or 8d", flag, text)
-	}
-	return age, nil
 }
 
-// parseBaseline reads a day or a minute in UTC, as the screen shows them. It returns the zero time for "".
-func parseBaseline(text string, now time.Time) (time.Time, error) {
-	if text == "" {
-		return time.Time{}, nil
+// limit returns how many of some lines are printed.
+func (o *verifyOptions) limit(count, most int) int {
+	if o.Verbose {
+		return count
 	}
-
-	// The value is copied from a message into a cron job, so it means the same in every zone.
-	baseline, err := backups.ParseMoment(text, time.UTC)
-	switch {
-	case err != nil || baseline.Time.IsZero():
-		return time.Time{}, invocation.Usage("--baseline %s: expected a time in UTC, such as 2026-03-14 or 2026-03-14T02:00", text)
-	case baseline.Time.Sub(now) > backups.MaxZoneError:
-		return time.Time{}, invocation.Usage("--baseline %s: that is in the future, and would hide every loss until then", text)
-	}
-	return baseline.Time, nil
+	return min(count, most)
 }
 
-// printFolder prints the newest restorable point, and a line for each backup and each range of logs. It returns the other nodes.
+// shownBackups selects from a long list the newest backups that have failed, and the newest two of each series that have not.
+func (o *verifyOptions) shownBackups(all []report.Backup) map[string]bool {
+	const newestOfSeries = 2
+	hasFailed := func(b report.Backup) bool { return b.ShownVerdict() == report.BackupBad || b.Reason != "" }
+
+	shown := all
+	if o.limit(len(all), maxBackups) < len(all) {
+		counts := map[string]int{}
+		recent := lists.Where(all, func(b report.Backup) bool {
+			if !hasFailed(b) {
+				counts[b.Series]++
+			}
+			return !hasFailed(b) && counts[b.Series] <= newestOfSeries
+		})
+		failed := lists.Where(all, hasFailed)
+		shown = slices.Concat(failed[:min(len(failed), maxBackups/2)], recent[:min(len(recent), maxBackups/2)])
+	}
+
+	isShown := map[string]bool{}
+	for _, b := range shown {
+		isShown[b.Name] = true
+	}
+	return isShown
+}
+
+// printFolder prints the newest restorable point, the jobs, the backups and the ranges of logs. It returns the other nodes.
 func (o *verifyOptions) printFolder(env invocation.Env, w io.Writer, v *verify.Result, request verifyRequest) []verify.Node {
 	folder := v.Backups
 	printNewest(env, w, folder, request)
-	printSeries(w, folder.Series)
+	o.printSeries(env, w, folder.Series)
+
+	isShown := o.shownBackups(folder.Entries)
 	nameWidth := 0
 	positionWidth := 0
-	for _, b := range folder.Entries {
+	for _, b := range lists.Where(folder.Entries, func(b report.Backup) bool { return isShown[b.Name] }) {
 		nameWidth = max(nameWidth, len(escape.Text(b.Name)))
 		positionWidth = max(positionWidth, len(escape.Text(b.Position)))
 	}
@@ -74,6 +88,10 @@ func (o *verifyOptions) printFolder(env invocation.Env, w io.Writer, v *verify.R
 			nodes = nodes[1:]
 			word = verdictWord(prose.Either(b.IsIncomplete, report.BackupBad, n.Verdict))
 		}
+		if !isShown[b.Name] {
+			continue
+		}
+
 		when := prose.Either(b.Time.IsZero(), "-", b.Time.Format("2006-01-02 15:04"))
 		line := fmt.Sprintf("%s  %-*s  %-16s  %-*s  %8s  %s", word, min(nameWidth, widestColumn), escape.Text(b.Name), when,
 			min(max(positionWidth, 1), widestColumn), escape.Text(cmp.Or(b.Position, "-")), b.SizeText(), b.KindText())
@@ -82,7 +100,7 @@ func (o *verifyOptions) printFolder(env invocation.Env, w io.Writer, v *verify.R
 			fmt.Fprint(w, invocation.FoldedFor(env, "      ", escape.Text(n.How)))
 			printProblems(env, w, n)
 		}
-		if !n.Restorable || o.Verbose {
+		if !n.Restorable && !n.IsIncomplete || o.Verbose {
 			pages(invocation.Printer{Writer: w}, n.Checked)
 		}
 		if n.RollForward != nil && (folder.Newest == nil || folder.Newest.Transactions == 0 || n.RollForward.Extract != "") {
@@ -90,12 +108,14 @@ func (o *verifyOptions) printFolder(env invocation.Env, w io.Writer, v *verify.R
 		}
 		o.printBasis(env, w, n.Basis)
 	}
-	printLogs(env, w, folder)
+	printHidden(w, len(folder.Entries)-len(isShown), "backup")
+	o.printLogs(env, w, folder)
 	return nodes
 }
 
 func printNewest(env invocation.Env, w io.Writer, folder *report.Backups, request verifyRequest) {
 	p := folder.Newest
+	printWorstSeries(env, w, folder)
 	if p == nil {
 		fmt.Fprint(w, invocation.FoldedFor(env, "", escape.Text("No backup is known to be restorable"+prose.If(request.Until != "", " to %s", request.Until)+".")), "\n")
 		return
@@ -115,40 +135,97 @@ func printNewest(env invocation.Env, w io.Writer, folder *report.Backups, reques
 	fmt.Fprintln(w)
 }
 
-// printSeries prints the newest point of each series, if there are several.
-func printSeries(w io.Writer, all []report.Series) {
-	if len(all) < 2 {
-		return
-	}
-	words := map[string]string{report.BackupGood: "ok", report.BackupPassed: "ok", report.BackupBad: "FAILED", report.BackupUnchecked: "unknown"}
-	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "  series\tnewest point\tsize\tverdict")
-	for _, s := range all {
-		point := "none\t-"
-		if !s.Encrypted.IsZero() {
-			point = backups.Clock(s.Encrypted) + ", encrypted\t" + prose.Size(s.Size)
-		} else if s.Newest != nil {
-			point = backups.Clock(s.Newest.Time) + "\t" + prose.Size(s.Size)
+// worstFirst orders the series by their verdicts, and those that have failed by the age of their points.
+func worstFirst(all []report.Series) []report.Series {
+	weights := map[string]int{report.BackupBad: 2, report.BackupUnchecked: 1}
+	return slices.SortedStableFunc(slices.Values(all), func(a, b report.Series) int {
+		if a.Verdict != report.BackupBad || b.Verdict != report.BackupBad {
+			return weights[b.Verdict] - weights[a.Verdict]
 		}
-		fmt.Fprintf(table, "  %s\t%s\t%s\n", escape.Text(s.Name), point, words[s.Verdict])
-	}
-	_ = table.Flush() // like the other lines of the screen
-	fmt.Fprintln(w)
+		return cmp.Or(a.Newest, &report.RestorePoint{}).Time.Compare(cmp.Or(b.Newest, &report.RestorePoint{}).Time)
+	})
 }
 
-func printLogs(env invocation.Env, w io.Writer, folder *report.Backups) {
-	for _, logs := range folder.Logs {
+// printWorstSeries keeps the newest point of one job from passing for that of another, which has failed.
+func printWorstSeries(env invocation.Env, w io.Writer, folder *report.Backups) {
+	if len(folder.Series) < 2 || folder.Newest == nil {
+		return
+	}
+
+	worst := worstFirst(folder.Series)[0]
+	switch {
+	case worst.Verdict != report.BackupBad, !worst.Encrypted.IsZero():
+	case worst.Newest == nil:
+		fmt.Fprint(w, invocation.FoldedFor(env, "Worst job: ", escape.Text(worst.Name+" has no usable backup")))
+	case worst.Newest.Time.Before(folder.Newest.Time):
+		fmt.Fprint(w, invocation.FoldedFor(env, "Worst job: ", escape.Text(worst.Name+" reaches only "+backups.Clock(worst.Newest.Time))))
+	}
+}
+
+// printSeries says which jobs and schedules were assumed, and to which times each can be restored.
+func (o *verifyOptions) printSeries(env invocation.Env, w io.Writer, all []report.Series) {
+	words := map[string]string{report.BackupGood: "ok", report.BackupPassed: "ok", report.BackupBad: "FAILED", report.BackupUnchecked: "unknown"}
+	shown := o.limit(len(all), maxSeries)
+	for _, s := range worstFirst(all)[:shown] {
+		fmt.Fprint(w, invocation.FoldedFor(env, "job   ", escape.Text(s.Name+": "+words[s.Verdict]+"; "+o.describeSchedule(s))))
+		if !s.Encrypted.IsZero() {
+			fmt.Fprintf(w, "        an encrypted backup of %s, %s\n", backups.Clock(s.Encrypted), prose.Size(s.Size))
+		}
+
+		hidden := len(s.Periods) - o.limit(len(s.Periods), maxPeriods)
+		for _, p := range slices.Backward(s.Periods[hidden:]) {
+			if p.Gap != "" {
+				fmt.Fprint(w, invocation.FoldedFor(env, "        gap: ", escape.Text(p.Gap)))
+			}
+			fmt.Fprintln(w, "        "+p.Text())
+		}
+		printHidden(w, hidden, "period")
+	}
+
+	printHidden(w, len(all)-shown, "job")
+	if len(all) > 0 {
+		fmt.Fprintln(w)
+	}
+}
+
+func (o *verifyOptions) describeSchedule(s report.Series) string {
+	schedule := cmp.Or(s.Schedule, "no schedule")
+	switch {
+	case s.IsRetired:
+		return "its database was dropped"
+	case s.Successor != "":
+		return "replaced by " + s.Successor
+	case !s.Due.IsZero():
+		return schedule + ", next backup due by " + s.Due.UTC().Format("2006-01-02 15:04")
+	case s.IsManual:
+		return "made by hand"
+	case s.Schedule == "" && o.MaxAge+o.MaxBackupAge == "":
+		return "no schedule, so only --max-backup-age checks its age"
+	}
+	return schedule
+}
+
+func (o *verifyOptions) printLogs(env invocation.Env, w io.Writer, folder *report.Backups) {
+	hidden := len(folder.Logs) - o.limit(len(folder.Logs), maxRanges)
+	for _, logs := range folder.Logs[hidden:] {
 		names := logs.First + prose.If(logs.Count > 1, " to %s", logs.Last)
 		fmt.Fprint(w, invocation.FoldedFor(env, "logs  ", escape.Text(names+prose.If(!logs.From.IsZero(), ", from %s", logs.From.Format("2006-01-02 15:04")))))
 	}
+	printHidden(w, hidden, "log range")
+
 	p := folder.Newest
-	for _, gap := range folder.Gaps {
+	accepted := lists.Where(folder.Gaps, func(g report.LogGap) bool { return !g.IsFault && !g.IsWarning })
+	faults := lists.Where(folder.Gaps, func(g report.LogGap) bool { return g.IsFault })
+	gaps := slices.Concat(faults, accepted)
+	shown := o.limit(len(gaps), maxRanges)
+	for _, gap := range gaps[:shown] {
 		text := "gap in the binary logs: " + gap.Text
 		if gap.EndsReplay && p != nil {
 			text += ". Nothing after " + cmp.Or(p.Position, p.Backup) + " can be replayed"
 		}
 		fmt.Fprint(w, invocation.FoldedFor(env, prose.Either(gap.IsFault, "BAD   ", "note  "), escape.Text(text+".")))
 	}
+	printHidden(w, len(gaps)-shown, "gap")
 	if p != nil && p.Caveat != "" {
 		fmt.Fprint(w, invocation.FoldedFor(env, "note  ", escape.Text(p.Caveat+".")))
 	}

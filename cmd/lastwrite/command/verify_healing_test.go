@@ -15,9 +15,9 @@ import (
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
-// nightlyCheck runs the manual's check, and asserts that the first word agrees with the status.
+// nightlyCheck checks the newest runs, and asserts that the first word agrees with the status.
 func (f folder) nightlyCheck(more ...string) (status int, output string) {
-	status, output = f.run(nil, append([]string{"verify", "--latest", "--fail-on", "warning", f.dir}, more...)...)
+	status, output = f.run(nil, append([]string{"verify", "--latest", "--as-of", "end", f.dir}, more...)...)
 	assert.Regexp(f.t, map[int]string{0: "^OK: ", 1: "^FAILED: ", 4: "^UNKNOWN: "}[status], output)
 	return status, strings.Join(strings.Fields(output), " ")
 }

@@ -68,6 +68,6 @@ func (o *verifyOptions) render(env invocation.Env, w io.Writer, format string, v
 	for _, n := range nodes {
 		o.printNode(env, w, n)
 	}
-	printRemarks(env, w, v)
+	o.printRemarks(env, w, v)
 	return nil
 }

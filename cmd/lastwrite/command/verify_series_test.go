@@ -70,7 +70,9 @@ func TestVerifyEveryNight(t *testing.T) {
 		"old failure":        {func(f folder) { f.write("daily/shop_2026-12-08.sql", nil) }, 0, "shop_2026-12-08"},
 		"new failure":        {func(f folder) { f.write(newest, nil) }, 1, "empty"},
 		"temporary file":     {func(f folder) { f.write(newest+".tmp", f.read(newest)[:300]) }, 0, "not backups"},
-		"rsync's file":       {func(f folder) { f.write("daily/.shop_2026-12-29.sql.a8Bc0Z", f.read(newest)[:300]) }, 0, "not backups"},
+		"rsync's file":       {func(f folder) { f.write("daily/.shop_2026-12-29.sql.a8Bc0Z", f.read(newest)[:300]) }, 1, "did not finish"},
+		"healed remainder":   {func(f folder) { f.write("daily/shop_2026-12-26.sql.part", f.read(newest)[:300]) }, 0, "not backups"},
+		"empty remainder":    {func(f folder) { f.write("daily/shop_2026-12-29.sql.tmp", nil) }, 1, "did not finish"},
 		"emptied directory":  {func(f folder) { f.writeDump("2026-12-28", "crm", 28, 5); mkdir(f, "2026-12-01") }, 0, "not backups"},
 		"empty weekday":      {func(f folder) { f.writeDump("Monday", "crm", 28, 5); mkdir(f, "Friday") }, 0, "not backups"},
 		"empty newest":       {func(f folder) { f.writeDump("2026-12-27", "crm", 28, 5); mkdir(f, "2026-12-29") }, 1, "2026-12-29"},
@@ -98,11 +100,16 @@ func TestTheBackupHasAnAgeOfItsOwn(t *testing.T) {
 	f.writeDump("backup", "shop", 22, 5)
 	f.writeDump("backup", "shop", 23, 5)
 	for flags, want := range map[string]int{
-		"--max-age 30d":                                       0,
-		"--max-age 30d --fail-on warning":                     1,
-		"--max-age 30d --fail-on warning --max-backup-age 8d": 0,
-		"--max-backup-age 26h":                                1,
-		"--max-backup-age soon":                               3,
+		"":                         1,
+		"--fail-on error":          0,
+		"--as-of end":              0,
+		"--as-of 2026-12-23T20:00": 0,
+		"--as-of 2026-12-25T20:00": 1,
+		"--as-of soon":             3,
+		"--max-age 30d":            0,
+		"--max-backup-age 8d":      0,
+		"--max-backup-age 26h":     1,
+		"--max-backup-age soon":    3,
 	} {
 		status, output := f.run(nil, append(strings.Fields("verify "+flags), f.path("backup"))...)
 		assert.Equal(t, want, status, "%s: %s", flags, output)
@@ -170,10 +177,9 @@ func TestMetricsDoNotStayGreen(t *testing.T) {
 		assert.Subset(t, samples(0, f.path("backup"), "--fail-on", "warning"), passed)
 		assert.Subset(t, samples(3, failure...), []string{`lastwrite_verify_ok{check="a"} 0`, `lastwrite_verify_status{check="a"} 3`})
 	}
-	f.writeDump("backup", "shop", 27, 50)
-	f.writeDump("backup", "shop", 28, 5)
-	assert.Contains(t, samples(0, f.path("backup")), `lastwrite_verify_warnings{check="a"} 1`)
-	assert.Subset(t, samples(1, f.path("backup"), "--fail-on", "warning"), []string{`lastwrite_verify_status{check="a"} 1`, `lastwrite_verify_ok{check="a"} 0`})
+	f.write("backup/shop_2026-12-29.sql.part", nil)
+	assert.Contains(t, samples(0, f.path("backup"), "--fail-on", "error"), `lastwrite_verify_warnings{check="a"} 1`)
+	assert.Subset(t, samples(1, f.path("backup")), []string{`lastwrite_verify_status{check="a"} 1`, `lastwrite_verify_ok{check="a"} 0`})
 }
 
 func TestVerifyIncrementAfterSST(t *testing.T) {

@@ -65,6 +65,8 @@ func (c *chooser) verifyAll(ctx context.Context) {
 	f.Account(ctx)
 	f.FindPoints(ctx, func(*backups.Backup) bool { return true })
 	f.FindStandstills(ctx)
+	f.FindDiedRuns()
+	f.ReadHistory(ctx)
 	c.resolveRestore(ctx)
 }
 

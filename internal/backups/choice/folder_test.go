@@ -21,6 +21,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/backups/verify"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -153,22 +154,20 @@ func TestNewestRunIsComparedWithEarlierOnes(t *testing.T) {
 	before := []string{"shop.orders=900", "shop.items=200", "shop.tags=100", "shop.sessions=800", "wiki.pages=150", "scratch.t=3"}
 	with := func(i int, tables ...string) []string { return slices.Replace(slices.Clone(before), i, i+1, tables...) }
 	for name, tt := range map[string]struct {
-		tables        []string
-		loss, warning string
-		lasts         bool
-		notes         int
+		tables []string
+		loss   string
+		notes  int
 	}{
 		"unchanged":           {tables: before},
 		"more":                {tables: append(slices.Clone(before), "crm.people=1")},
-		"no small database":   {tables: with(4), loss: "database wiki", lasts: true},
+		"no small database":   {tables: with(4), loss: "database wiki"},
 		"no scratch database": {tables: with(5), loss: "database scratch"},
-		"no large table":      {tables: with(0), loss: "shop.orders", lasts: true},
-		"no small table":      {tables: with(2), warning: "shop.tags"},
-		"renamed table":       {tables: with(0, "shop.purchases=900"), warning: "shop.orders"},
-		"large table emptied": {tables: with(0, "shop.orders=0"), loss: "shop.orders (0 instead of 900)", lasts: true},
-		"small table emptied": {tables: with(2, "shop.tags=0"), warning: "shop.tags (0 instead of 100)"},
-		"a tenth of the rows": {tables: with(1, "shop.items=20"), warning: "shop.items (20 instead of 200)"},
-		"small table cleaned": {tables: with(1, "shop.items=90")},
+		"no large table":      {tables: with(0), loss: "shop.orders"},
+		"no small table":      {tables: with(2), loss: "shop.tags"},
+		"renamed table":       {tables: with(0, "shop.purchases=900"), loss: "shop.orders"},
+		"large table emptied": {tables: with(0, "shop.orders=0"), loss: "shop.orders (0 instead of 900)"},
+		"small table emptied": {tables: with(2, "shop.tags=0"), loss: "shop.tags (0 instead of 100)"},
+		"small table cleaned": {tables: with(1, "shop.items=20"), notes: 1},
 		"sessions emptied":    {tables: with(3, "shop.sessions=0"), notes: 1},
 	} {
 		f := testFolder{t, t.TempDir()}
@@ -181,8 +180,7 @@ func TestNewestRunIsComparedWithEarlierOnes(t *testing.T) {
 		result := f.check(3, true)
 		assert.Equal(t, tt.loss == "", result.Restorable, name)
 		assert.Contains(t, strings.Join(result.Unmet, ""), tt.loss, name)
-		assert.Equal(t, min(len(tt.warning), 1), result.Warnings(), name)
-		assert.Contains(t, result.Backups.Series[0].Warning, tt.warning, name)
+		assert.Equal(t, prose.Either(tt.loss == "", "all-2026-03-03", "all-2026-03-02"), result.Backups.Newest.Backup, name)
 		assert.Len(t, result.Notes, tt.notes, name)
 
 		// Growth hides the loss in the size of the newest run, but not in the step before it.
@@ -190,34 +188,35 @@ func TestNewestRunIsComparedWithEarlierOnes(t *testing.T) {
 			write(day, append(slices.Clone(tt.tables), fmt.Sprintf("crm.events=%d", 25*(day-3))))
 			if day == 4 || day == 11 {
 				result = f.check(day, true)
-				assert.Equal(t, !tt.lasts, result.Restorable, "%s, day %d", name, day)
+				assert.Equal(t, tt.loss == "", result.Restorable, "%s, day %d", name, day)
 				assert.Zero(t, result.Warnings(), name)
 			}
 		}
-		assert.Equal(t, !tt.lasts, f.check(11, false).Restorable, "%s, without --latest", name)
+		assert.Equal(t, tt.loss == "", f.check(11, false).Restorable, "%s, without --latest", name)
 
 		write(12, append(slices.Clone(before), "crm.events=300", "crm.people=1", "shop.purchases=900"))
 		assert.True(t, f.check(12, true).Restorable, "%s is cured", name)
 	}
 }
 
-func TestOlderRunsAreReadOnlyAfterADrop(t *testing.T) {
+func TestOfLargeDumpsOnlySomeAreCompared(t *testing.T) {
 	for name, tt := range map[string]struct {
 		rowsOf func(day int) int
 		read   int
 	}{
-		"constant":    {func(int) int { return 1000 }, 2},
-		"growing":     {func(day int) int { return 1000 + 10*day }, 2},
-		"fluctuating": {func(day int) int { return 1000 + day*day*37%61 }, 2},
-		"one drop":    {func(day int) int { return 1000 - min(day/10, 1)*100 }, 3},
-		"cleanups":    {func(day int) int { return 1000 + day%6*20 }, 3},
+		"constant":    {func(int) int { return 1000 }, 3},
+		"growing":     {func(day int) int { return 1000 + 10*day }, 3},
+		"fluctuating": {func(day int) int { return 1000 + day*day*37%61 }, 3},
+		"one drop":    {func(day int) int { return 1000 - min(day/10, 1)*100 }, 4},
+		"cleanups":    {func(day int) int { return 1000 + day%6*20 }, 4},
 		"decline":     {func(day int) int { return 1000 - 30*day }, 3},
 	} {
 		f := testFolder{t, t.TempDir()}
 		for day := 1; day <= 20; day++ {
 			f.write(fmt.Sprintf("all-2026-03-%02d.sql", day), night(day), dumpOf(night(day), "", fmt.Sprintf("shop.orders=%d", tt.rowsOf(day))))
 		}
-		assert.Len(t, f.check(20, true).Nodes, tt.read, name)
+		read := lists.Where(f.check(20, true).Backups.Entries, func(b report.Backup) bool { return b.Kind != "unread" })
+		assert.Len(t, read, tt.read, name)
 	}
 }
 

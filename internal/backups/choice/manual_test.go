@@ -1,6 +1,7 @@
 package choice
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/report"
 )
 
 func TestDumpsByHandDoNotFailTheNightlyCheck(t *testing.T) {
@@ -28,16 +30,23 @@ func TestDumpsByHandDoNotFailTheNightlyCheck(t *testing.T) {
 	assert.NotEmpty(t, f.check(12, true).Unmet, "the job has stopped")
 }
 
-func TestADroppedTableNeedsNoChoice(t *testing.T) {
+func TestAMissingTableNeedsAChoiceOnEveryNight(t *testing.T) {
 	f := testFolder{t, t.TempDir()}
 	f.write("all-2026-03-01.sql", night(1), dumpOf(night(1), "", "mysql.db=1", "shop.orders=500", "shop.scratch=5"))
-	f.write("all-2026-03-02.sql", night(2), dumpOf(night(2), "", "mysql.db=1", "shop.orders=500"))
-	c := f.choose(ForRecovery, false)
-	require.Nil(t, c.Undecided)
-	assert.Equal(t, "all-2026-03-02", c.Verification.Backups.Newest.Backup)
 
-	f.write("all-2026-03-03.sql", night(3), dumpOf(night(3), "", "mysql.db=1", "shop.users=1"))
-	assert.NotNil(t, f.choose(ForRecovery, false).Undecided, "nearly all rows are missing")
+	for day := 2; day <= 6; day++ {
+		tables := []string{"mysql.db=1", fmt.Sprintf("shop.orders=%d", 500+50*day), "shop.reports=1"}
+		f.write(night(day).Format("all-2006-01-02.sql"), night(day), dumpOf(night(day), "", tables[:2+min(day/3, 1)]...))
+
+		c := f.choose(ForRecovery, false)
+		require.NotNil(t, c.Undecided, day)
+		assert.Contains(t, c.Undecided.Reason, "shop.scratch", day)
+		assert.Equal(t, "all-2026-03-01", c.Verification.Backups.Newest.Backup, day)
+
+		for _, b := range f.check(day, false).Backups.Entries {
+			assert.Equal(t, b.Name != "all-2026-03-01", b.Verdict == report.BackupBad, b.Name)
+		}
+	}
 }
 
 var anyNames = []string{
@@ -146,6 +155,10 @@ func TestAJobIsOverdueByItsRhythm(t *testing.T) {
 		"weekly, one missed":       {[]int{1, 8}, 16, true},
 		"on weekdays, on a Sunday": {[]int{5, 6, 9, 10, 11, 12, 13}, 15, false},
 		"on weekdays, on Tuesday":  {[]int{5, 6, 9, 10, 11, 12, 13}, 17, true},
+		"first week, on a Sunday":  {[]int{2, 3, 4, 5, 6}, 8, false},
+		"first week, on Monday":    {[]int{2, 3, 4, 5, 6}, 9, true},
+		"every day, on a Saturday": {[]int{1, 2, 3, 4, 5, 6}, 7, true},
+		"a week after a failure":   {[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 11, 12, 13, 14, 15, 16}, 17, true},
 		"twice a week":             {[]int{2, 5, 9, 12}, 15, false},
 	} {
 		f := testFolder{t, t.TempDir()}

@@ -18,7 +18,7 @@ import (
 
 // ForRecovery chooses the members, and the backups of the newest restorable point. It verifies each job only back to that point.
 func ForRecovery(ctx context.Context, list *pathlist.List, r Request) (*Choice, error) {
-	r.ForRows = true
+	r.ForRows, r.ForRestore = true, true
 	c := newComparingChooser(ctx, list, r)
 	f := c.folder
 	c.hasStandaloneServer = isOfStandaloneServer(ctx, f)
@@ -38,6 +38,7 @@ func ForRecovery(ctx context.Context, list *pathlist.List, r Request) (*Choice, 
 		isChosen := func(b *backups.Backup) bool { return slices.Contains(c.Names, b.Name) }
 		hasChoice := slices.ContainsFunc(f.Backups, isChosen)
 		f.FindPoints(ctx, func(b *backups.Backup) bool { return !hasChoice || isChosen(b) })
+		f.FindStandstills(ctx)
 		c.resolveRestore(ctx)
 	}
 	if c.isUndecided() && c.hasNodes() { // a report on them would pass for the answer
@@ -70,7 +71,8 @@ func (c *chooser) resolveRestore(ctx context.Context) {
 		databases := f.Point.Backup.Summary.DatabaseNames
 		shown = f.Resolve(ctx, backups.Need{Accepts: hasRows, Tables: func(database, _ string) bool { return slices.Contains(databases, database) }})
 	}
-	if shown.Point != nil && f.Point != nil && f.Point.Backup.System() == "galera" && !c.hasNodes() {
+	isComplete := shown.Point != nil && (shown.Point.Backup.Lack() == nil || c.isChosen(shown.Point.Backup))
+	if isComplete && f.Point != nil && f.Point.Backup.System() == "galera" && !c.hasNodes() {
 		f.Point = shown.Point
 	}
 	c.Verification = c.verifier.Result(ctx, shown)
@@ -214,6 +216,9 @@ func (c *chooser) notePoint(p *backups.Point) {
 		c.note(severity, where, "for all backups, run lastwrite verify; for an earlier point, use --until")
 	}
 	c.noteShortfall(p, where)
+	if since := p.DataTime(); since.Before(p.Time()) {
+		c.note(analyze.Warning, where, "its data is that of %s: the position has not advanced since, as on a stopped replica", backups.Clock(since))
+	}
 	for _, caveat := range []string{p.Caveat(), p.Junction()} {
 		if caveat != "" {
 			c.note(analyze.Warning, where, "%s", caveat)
@@ -253,7 +258,7 @@ func (c *chooser) noteOmitted(chosen []*backups.Backup) {
 			if !isPassedOver {
 				omitted = append(omitted, b)
 			}
-			if b.IsGood() || b.Verdict == nil {
+			if b.IsGood() && b.Lack() == nil || b.Verdict == nil {
 				break
 			}
 		}
@@ -287,6 +292,8 @@ func whyOmitted(b *backups.Backup) string {
 		return "this backup cannot be restored: " + cmp.Or(b.Damage(), b.Verdict.Reason)
 	case !b.IsGood():
 		return "this backup was not checked: " + b.Verdict.Reason
+	case b.Lack() != nil:
+		return "this backup is incomplete: " + b.Lack().Text
 	case b.IsSchemaOnly():
 		return "this SQL dump has no rows, only the definitions of its tables"
 	case b.IsFiltered():

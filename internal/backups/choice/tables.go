@@ -24,6 +24,8 @@ type Tables struct {
 	SkipsFile func(file string) bool
 	// Through is a place after the target, up to which Point continues with the backup of the target. It is zero for none.
 	Through backups.Offset
+	// OnlyLists says that no row is read, so that a complete backup can stand in for a newer one without a question.
+	OnlyLists bool
 
 	Dump    *backups.Backup // nil unless the source is an SQL dump, which is no input
 	Point   *backups.Point  // nil without a target
@@ -67,7 +69,7 @@ func (t *Tables) Choose(ctx context.Context, list *pathlist.List, r Request) (*C
 
 	resolved := t.resolveWithoutLogs(ctx, c, ends)
 	switch {
-	case resolved.Refusal != nil:
+	case resolved.Refusal != nil && (!t.OnlyLists || !resolved.HasCompletePoint):
 		return nil, resolved.Refusal
 	case resolved.Point == nil:
 		if b := lists.First(f.NewestFirst(), func(b *backups.Backup) bool { return b.Kind == backups.Dump && b.IsDir }); b != nil && len(ends) == 0 {

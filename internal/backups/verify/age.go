@@ -7,12 +7,13 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/backups/schedule"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
 )
 
-const day = 24 * time.Hour
+const day = schedule.Day
 
 // longestPause is how old a backup without a rhythm may be under any --max-age. It lets a weekly job be a day late.
 const longestPause = 8 * day
@@ -60,7 +61,7 @@ func (r *Result) entriesOf(series string) []report.Backup {
 // isRenewed reports whether a series has to be recent. Otherwise others have its databases, and those have to be.
 func (r *Result) isRenewed(s report.Series) bool {
 	hasJob := slices.ContainsFunc(r.Backups.Series, func(other report.Series) bool { return !other.IsManual && other.Newest != nil })
-	return s.Successor == "" && (!s.IsManual || !hasJob)
+	return s.Successor == "" && !s.IsRetired && (!s.IsManual || !hasJob)
 }
 
 // require applies a limit. While the job that writes a series is current, a weekly or monthly extra has its period in addition.
@@ -107,13 +108,41 @@ func (r *Result) require(a ageLimit, now time.Time) {
 	}
 }
 
-// WarnOfOverdueJobs follows RequireAge with the same limit. Logs keep a restorable point recent after the job that makes the backups has died.
-func (r *Result) WarnOfOverdueJobs(limit time.Duration, now time.Time) {
+// End returns the latest time in the folder, zero if it has none.
+func (r *Result) End() time.Time {
 	if r.Backups == nil {
-		return
+		return time.Time{}
 	}
+	return endOf(r.Backups, nil) // old bundles state none
+}
 
-	for i := range r.Backups.Series {
+// DescribeSchedules notes how often each job has run.
+func (r *Result) DescribeSchedules() {
+	for i := 0; r.Backups != nil && i < len(r.Backups.Series); i++ {
+		s := &r.Backups.Series[i]
+		switch rhythm := r.scheduleOf(s).Rhythm(); rhythm {
+		case 0:
+		case day:
+			s.Schedule = "daily"
+		case schedule.Week:
+			s.Schedule = "weekly"
+		case schedule.Month:
+			s.Schedule = "monthly"
+		default:
+			s.Schedule = "every " + age(rhythm.Round(time.Hour))
+		}
+	}
+}
+
+func (r *Result) scheduleOf(s *report.Series) schedule.Schedule {
+	return schedule.New(lists.Map(r.entriesOf(s.Name), func(b report.Backup) time.Time { return b.Time }))
+}
+
+// WarnOfOverdueJobs follows DescribeSchedules, and RequireAge with the same limit, which may be 0. Logs keep a restorable point recent
+// after the job that makes the backups has died.
+func (r *Result) WarnOfOverdueJobs(limit time.Duration, now time.Time) {
+	end := r.End()
+	for i := 0; r.Backups != nil && i < len(r.Backups.Series); i++ {
 		s := &r.Backups.Series[i]
 		made, ok := r.backupTime(*s)
 		isDated := ok && !made.IsZero()
@@ -121,21 +150,32 @@ func (r *Result) WarnOfOverdueJobs(limit time.Duration, now time.Time) {
 			continue
 		}
 
-		schedule := backups.NewSchedule(lists.Map(r.entriesOf(s.Name), func(b report.Backup) time.Time { return b.Time }))
-		rhythm := schedule.Rhythm()
-
-		isOverdue := now.Sub(made) > max(limit, longestPause, periods[s.Period]+day)
-		if rhythm > 0 {
-			isOverdue = schedule.IsOverdue(made, now) && len(r.Backups.Running) == 0
-		}
-		if !isOverdue || r.hasUncheckedSince(s, made) {
-			continue
+		s.Due = r.scheduleOf(s).Due(made)
+		if s.Due.IsZero() && limit > 0 {
+			s.Due = made.Add(max(limit, longestPause, periods[s.Period]+day))
 		}
 
-		text := prose.If(len(r.Backups.Series) > 1, "%s: ", s.Name) + "the newest usable backup is " + age(now.Sub(made)) + " old" +
-			prose.If(rhythm > 0, ", but its job ran every %s", age(rhythm)) + "; check that job, or set the limit with --max-backup-age"
-		s.Warning = text + prose.If(s.Warning != "", "; %s", s.Warning)
+		// A later run that lacks data, or was not checked, has a verdict of its own.
+		hasLaterRun := slices.ContainsFunc(r.entriesOf(s.Name), func(b report.Backup) bool { return b.Time.After(made) && b.IsIncomplete })
+		isOverdue := !s.Due.IsZero() && now.After(s.Due) && len(r.Backups.Running) == 0
+		if isOverdue && !hasLaterRun && !r.hasUncheckedSince(s, made) {
+			s.Warning = r.describeOverdue(s, now.Sub(made), end.After(s.Due)) + prose.If(s.Warning != "", "; %s", s.Warning)
+		}
 	}
+}
+
+// describeOverdue tells a job that has stopped while other files arrived from a folder that may only be an old copy.
+func (r *Result) describeOverdue(s *report.Series, since time.Duration, hasNewerFiles bool) string {
+	text := prose.If(len(r.Backups.Series) > 1, "%s: ", s.Name) + "the newest " + prose.If(!s.Encrypted.IsZero(), "encrypted ") + "backup is " + age(since) + " old" +
+		prose.If(s.Schedule != "", ", but its job ran %s", s.Schedule)
+	if hasNewerFiles {
+		return text + "; check that job. If it has ended, use --exclude, and for another schedule --max-backup-age"
+	}
+
+	if s.Verdict == report.BackupGood && s.Encrypted.IsZero() && r.IsDeep {
+		text += ". It can be restored"
+	}
+	return text + "; check that job, or add --as-of end if this is an old copy of the folder"
 }
 
 // hasUncheckedSince reports whether a recent backup of a series could not be checked, so that its age is unknown.

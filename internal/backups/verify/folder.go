@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/backups"
@@ -46,6 +48,11 @@ func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Resul
 			n.Restorable = b.IsGood()
 			n.IsSealed = b.IsSealed() && b.Series != nil
 			n.How = cmp.Or(b.Verdict.Reason, n.How)
+			if lack := b.Lack(); lack != nil && b.IsGood() {
+				n.Verdict, n.Restorable, n.IsIncomplete = report.BackupBad, false, true
+				n.How = "it" + strings.TrimPrefix(lack.Text, b.Name)
+				n.Basis = append(slices.Clip(n.Basis), analyze.DataPresent.Of("").Contradicted(n.How))
+			}
 			r.Nodes = append(r.Nodes, n)
 		}
 	}
@@ -129,32 +136,40 @@ func describeFolder(ctx context.Context, f *backups.Folder) *report.Backups {
 	d.Series = lists.Map(f.Series, func(s *backups.Series) report.Series { return describeSeries(f, s) })
 	d.Entries = lists.Map(f.NewestFirst(), describeBackup)
 	for _, s := range f.Stretches(ctx) {
-		logs := report.LogRange{First: s.First.Name, Last: s.Last.Name, Count: s.Count, From: s.First.Created, To: s.Last.Created}
+		logs := report.LogRange{First: s.First.Name, Last: s.Last.Name, Count: s.Count, From: s.First.Created, To: s.End()}
 		if p := f.Point; p != nil && p.Replay.Transactions > 0 && s.Has(p.Replay.Logs[len(p.Replay.Logs)-1]) && p.Replay.Time.After(logs.To) {
 			logs.To = p.Replay.Time
 		}
 		d.Logs = append(d.Logs, logs)
-		if g := s.Gap; g != nil {
-			d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: g.Text, From: logs.To, To: g.Resumes})
-		}
 	}
+	for _, g := range f.LogGaps {
+		d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: g.Text, From: g.Begins, To: g.Resumes, IsWarning: g.IsWarning})
+	}
+	d.End = endOf(d, lists.Map(f.Unfinished, func(b *backups.Backup) time.Time { return b.Time }))
+
 	d.Newest = describePoint(f.Point)
 	for _, s := range f.Series {
 		if p := s.Point; p != nil && p.Gap != nil {
 			g := p.Gap
 			text := g.Text + prose.If(p != f.Point, ", after %s", p.Backup.Name)
-			d.Gaps = slices.DeleteFunc(d.Gaps, func(other report.LogGap) bool { return other.Log == g.Log && !other.IsFault })
 			d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: text, From: p.Time(), To: g.Resumes, EndsReplay: p == f.Point, IsFault: !g.IsEncrypted})
 		}
 	}
 	return report.Complete(d)
 }
 
+// endOf returns the latest of the times in a folder, and of some others.
+func endOf(d *report.Backups, times []time.Time) time.Time {
+	times = append(times, d.End)
+	times = append(times, lists.Map(d.Entries, func(b report.Backup) time.Time { return b.Time })...)
+	times = append(times, lists.Map(d.Logs, func(l report.LogRange) time.Time { return l.To })...)
+	return slices.MaxFunc(times, time.Time.Compare)
+}
+
 func describeBackup(b *backups.Backup) report.Backup {
 	d := report.Backup{Name: b.Name, Path: b.Path, Kind: string(b.Kind), Time: b.Time, Server: b.Server, Position: b.Describe(), Verdict: b.Outcome()}
 	d.Series = b.Series.Name
 	d.Size = b.StoredSize
-	d.IsIncomplete = b.Series.Changes.Incomplete == b
 	if s := b.Summary; s != nil {
 		d.Tables = s.Application.Tables
 		d.Rows = s.Application.Rows
@@ -165,6 +180,9 @@ func describeBackup(b *backups.Backup) report.Backup {
 	if b.Verdict != nil {
 		d.History = b.Verdict.History
 		d.Reason = b.Verdict.Reason
+	}
+	if lack := b.Lack(); lack != nil {
+		d.Verdict, d.Reason, d.IsIncomplete = report.BackupBad, lack.Text, true
 	}
 	return d
 }

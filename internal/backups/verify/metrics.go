@@ -52,7 +52,7 @@ func (r *Result) WriteMetrics(w io.Writer, check Check) error {
 		fmt.Fprintf(&out, "lastwrite_%s%s %d\n", name, labels([2]string{"check", cmp.Or(check.Name, check.Paths)}), value)
 	}
 	ofCheck("verify_status", "Exit status of the check: 0 passed, 1 failed, 3 invalid input, 4 not checked.", int64(check.Status))
-	ofCheck("verify_warnings", "Series whose newest run is overdue, or has lost a table, rows or size.", int64(r.Warnings()))
+	ofCheck("verify_warnings", "Series that are overdue or stand still, or have an unfinished run or an earlier gap in their logs.", int64(r.Warnings()))
 	ofCheck("verify_timestamp_seconds", "Time of the check.", check.Time.Unix())
 	bySeries := func(name, help string, value func(report.Series) int64) {
 		if r.Backups == nil {

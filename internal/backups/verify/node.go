@@ -15,19 +15,20 @@ import (
 
 // A Node is the verdict on one directory.
 type Node struct {
-	Name       string              `json:"name"`
-	Path       string              `json:"path"`
-	System     string              `json:"system" redact:"keep"`
-	Product    string              `json:"product" redact:"keep"`
-	Restorable bool                `json:"restorable"`
-	Verdict    string              `json:"verdict" redact:"keep"` // good, passed, bad, unchecked
-	Position   string              `json:"position"`
-	How        string              `json:"how"` // how to restore it, or why that is not possible
-	Problems   []Problem           `json:"problems"`
-	Checked    []analyze.FileCheck `json:"checked"`             // none with --deep=false
-	Caveats    []string            `json:"caveats,omitempty"`   // what the verdict does not cover
-	IsSealed   bool                `json:"encrypted,omitempty"` // only its age and size can be seen
-	Live       bool                `json:"-"`                   // the server was not shut down
+	Name         string              `json:"name"`
+	Path         string              `json:"path"`
+	System       string              `json:"system" redact:"keep"`
+	Product      string              `json:"product" redact:"keep"`
+	Restorable   bool                `json:"restorable"`
+	Verdict      string              `json:"verdict" redact:"keep"` // good, passed, bad, unchecked
+	Position     string              `json:"position"`
+	How          string              `json:"how"` // how to restore it, or why that is not possible
+	Problems     []Problem           `json:"problems"`
+	Checked      []analyze.FileCheck `json:"checked"`              // none with --deep=false
+	Caveats      []string            `json:"caveats,omitempty"`    // what the verdict does not cover
+	IsSealed     bool                `json:"encrypted,omitempty"`  // only its age and size can be seen
+	IsIncomplete bool                `json:"incomplete,omitempty"` // its files are intact, but it lacks data
+	Live         bool                `json:"-"`                    // the server was not shut down
 
 	Basis analyze.Basis `json:"basis,omitempty"` // the premises of the verdict
 

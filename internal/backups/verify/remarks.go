@@ -45,7 +45,7 @@ func (r *Result) Remarks() (remarks []report.Note) {
 		add(analyze.Info, shortList(names[caveat])+": "+caveat+".")
 	}
 	if live := lists.Where(good, func(n Node) bool { return n.Live }); len(live) > 0 {
-		add(analyze.Info, prose.Join(lists.Map(live, func(n Node) string { return n.Name }))+": not shut down cleanly. The copy is valid if all files are "+
+		add(analyze.Info, shortList(lists.Map(live, func(n Node) string { return n.Name }))+": not shut down cleanly. The copy is valid if all files are "+
 			"from the same point in time: from a host that is down, or from a snapshot. Files copied one by one from a running server are not a "+
 			"backup, even if no error is found.")
 	}
@@ -66,9 +66,12 @@ func (r *Result) folderNotes() (texts []string) {
 		texts = append(texts, shortList(encrypted)+": only the age and size of encrypted backups can be checked without their key"+
 			prose.If(!r.AllowsEncrypted, "; --allow-encrypted accepts that"))
 	}
-	if extras := lists.Where(folder.Series, func(s report.Series) bool { return !r.isRenewed(s) && s.Newest != nil }); len(extras) > 0 {
+	if extras := lists.Where(folder.Series, func(s report.Series) bool { return !r.isRenewed(s) && !s.IsRetired && s.Newest != nil }); len(extras) > 0 {
 		texts = append(texts, shortList(lists.Map(extras, func(s report.Series) string { return s.Name }))+
 			": no limit on the age applies, because other backups have the same databases. Check another server's backups by themselves")
+	}
+	if dropped := lists.Where(folder.Series, func(s report.Series) bool { return s.IsRetired }); len(dropped) > 0 {
+		texts = append(texts, shortList(lists.Map(dropped, func(s report.Series) string { return s.Name }))+": no limit on the age applies, because the database was dropped")
 	}
 	if len(folder.Running) > 0 {
 		texts = append(texts, "still being written: "+shortList(folder.Running))

@@ -13,6 +13,8 @@ import (
 
 func describeSeries(f *backups.Folder, s *backups.Series) report.Series {
 	d := report.Series{Name: s.Name, Verdict: report.BackupGood, Newest: describePoint(s.Point), Period: s.Period(), IsManual: s.IsExtra()}
+	d.IsRetired = s.IsDropped
+	d.Periods = lists.Map(s.Periods, describePeriod)
 	if s.Successor != nil {
 		d.Successor = s.Successor.Name
 	}
@@ -42,6 +44,14 @@ func describeSeries(f *backups.Folder, s *backups.Series) report.Series {
 	if len(s.Changes.Losses) > 0 {
 		d.Verdict = report.BackupBad
 		d.Reason = s.Changes.Losses[0]
+	}
+	return d
+}
+
+func describePeriod(p backups.Period) report.Period {
+	d := report.Period{From: p.From, To: p.To, Backups: p.Backups, IsContinuous: p.IsContinuous}
+	if p.Gap != nil {
+		d.Gap = p.Gap.Text
 	}
 	return d
 }
@@ -83,7 +93,7 @@ func (r *Result) encryptedSeries() []string {
 }
 
 func describePoint(p *backups.Point) *report.RestorePoint {
-	if p == nil {
+	if p == nil || p.Backup.Lack() != nil {
 		return nil
 	}
 	end := cmp.Or(p.Replay.End, p.Backup.Position)
@@ -91,7 +101,7 @@ func describePoint(p *backups.Point) *report.RestorePoint {
 		end.GTIDs = cmp.Or(end.GTIDs, p.Backup.StatedGTIDs())
 	}
 	return &report.RestorePoint{
-		Time: p.Time(), Position: p.Position(), Backup: p.Backup.Name, Needs: p.Needs(), Transactions: p.Replay.Transactions,
+		Time: p.DataTime(), Position: p.Position(), Backup: p.Backup.Name, Needs: p.Needs(), Transactions: p.Replay.Transactions,
 		LogFile: end.File, LogOffset: end.Offset, GTIDs: end.GTIDs, Caveat: p.Caveat(),
 	}
 }

@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -17,7 +18,8 @@ func firstName(nodes []Node) string {
 }
 
 func (r *Result) failures() (texts []string) {
-	if bad := r.withVerdict(report.BackupBad); len(bad) > 0 {
+	isBroken := func(n Node) bool { return !n.IsIncomplete } // Unmet says what the others lack
+	if bad := lists.Where(r.withVerdict(report.BackupBad), isBroken); len(bad) > 0 {
 		texts = append(texts, firstName(bad)+" cannot be restored")
 	}
 	if r.hasGap() {
@@ -30,19 +32,34 @@ func (r *Result) failures() (texts []string) {
 		first, _, _ := strings.Cut(r.Unmet[0], ";")
 		texts = append(texts, first)
 	}
-	if len(texts) == 0 && r.FailsOnWarning && r.Warnings() > 0 {
+	if len(texts) == 0 && r.failsOnWarning && r.Warnings() > 0 {
 		first, _, _ := strings.Cut(r.warnedSeries()[0].Warning, ";")
 		texts = append(texts, first)
 	}
 	return texts
 }
 
-// warnedSeries returns the series with a warning that needs attention. Old bundles also have those of retired series, which do not.
+// warnedSeries returns the series with a warning that needs attention. That of a retired series does not.
 func (r *Result) warnedSeries() []report.Series {
 	if r.Backups == nil {
 		return nil
 	}
 	return lists.Where(r.Backups.Series, func(s report.Series) bool { return s.Warning != "" && !s.IsRetired })
+}
+
+// FailOnWarnings lets each warning fail its series, and so the check.
+func (r *Result) FailOnWarnings() {
+	r.failsOnWarning = true
+	r.Restorable = r.Restorable && r.Warnings() == 0
+	if r.Backups == nil {
+		return
+	}
+
+	for i := range r.Backups.Series {
+		if s := &r.Backups.Series[i]; s.Warning != "" && !s.IsRetired {
+			s.Verdict, s.Reason = report.BackupBad, cmp.Or(s.Reason, s.Warning)
+		}
+	}
 }
 
 // Warnings counts the series with a warning.

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
@@ -36,7 +37,7 @@ type Result struct {
 	Unmet []string `json:"unmet,omitempty"`
 
 	AllowsEncrypted bool `json:"-"` // see AllowEncrypted
-	FailsOnWarning  bool `json:"-"`
+	failsOnWarning  bool // see FailOnWarnings
 
 	// These are by series.
 	isTooOld map[string]bool
@@ -121,6 +122,7 @@ func mergeBackups(a, b *report.Backups) *report.Backups {
 		Newest: newest, Entries: slices.Concat(a.Entries, b.Entries), Logs: slices.Concat(a.Logs, b.Logs),
 		Gaps: slices.Concat(a.Gaps, b.Gaps), Ignored: slices.Concat(a.Ignored, b.Ignored),
 		Series: slices.Concat(a.Series, b.Series), Running: slices.Concat(a.Running, b.Running), Names: slices.Concat(a.Names, b.Names),
+		End: slices.MaxFunc([]time.Time{a.End, b.End}, time.Time.Compare),
 	}
 }
 

@@ -35,6 +35,7 @@ type check struct {
 	Text   []string
 	Lines  int
 	Status *int
+	Clock  bool // verify measures ages from today
 
 	Plan  []string
 	Loses *int
@@ -118,8 +119,17 @@ func (r *caseRun) check(c check, report *result) {
 
 var whiteSpace = regexp.MustCompile(`[\s\p{Z}]+`)
 
+// asOf lets verify judge a stored folder as of its newest file, unless the check is about its age.
+func (c check) asOf() []string {
+	isAboutAge := func(arg string) bool { return strings.HasPrefix(arg, "--max-") || strings.HasPrefix(arg, "--as-of") }
+	if c.Text[0] != "verify" || c.Clock || slices.ContainsFunc(c.Text, isAboutAge) {
+		return nil
+	}
+	return []string{"--as-of", "end"}
+}
+
 func (r *caseRun) checkText(c check) {
-	res := r.run(slices.Concat(c.Text, r.inputs)...)
+	res := r.run(slices.Concat(c.Text, c.asOf(), r.inputs)...)
 	lines := strings.Split(strings.TrimSuffix(res.stdout, "\n"), "\n")
 	lines = lines[:min(len(lines), cmp.Or(c.Lines, len(lines)))]
 

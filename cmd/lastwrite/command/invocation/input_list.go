@@ -91,7 +91,8 @@ func (a *Analysis) openInputs(ctx context.Context, env Env, o *InputOptions) err
 	request := choice.Request{
 		Options: backups.Options{
 			System: o.System, Copies: o.Copies, Target: target, Exclude: o.Exclude, Latest: o.Latest, Baseline: o.BaselineOf, MaxAge: o.BackupAge,
-			Names: lists.Where(append(slices.Clip(o.Names), o.Choose), func(name string) bool { return name != "" }),
+			ComparedBytes: backups.SmallHistory,
+			Names:         lists.Where(append(slices.Clip(o.Names), o.Choose), func(name string) bool { return name != "" }),
 		},
 		Texts: o.Texts, Check: analyze.Options{Deep: o.ChecksBackups},
 	}

@@ -59,6 +59,7 @@ func (in *dumpInput) open(ctx context.Context, args []invocation.Argument) (*dum
 	o.NoDigests = true
 	o.Names = []string{o.Node}
 	o.Chooser = in.choice.Choose
+	in.choice.OnlyLists = o.List
 	if !o.List {
 		in.choice.SkipsFile = o.SkipsPages
 	}

@@ -1,0 +1,181 @@
+package backups
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/kit/lists"
+)
+
+// A Period is a time to which a series can be restored.
+type Period struct {
+	From, To     time.Time
+	Backups      int
+	IsContinuous bool // logs lead to each transaction in it; otherwise only the backups themselves can be restored
+	Gap          *Gap // ends it; nil if none does
+}
+
+// A HistoryGap is a damaged or missing log anywhere among the archived ones.
+type HistoryGap struct {
+	*Gap
+	IsWarning bool // among the changes of a series
+}
+
+// ReadHistory finds the periods of each series, and the gaps in all archived logs. With Latest, it reads no further log.
+func (f *Folder) ReadHistory(ctx context.Context) {
+	if f.Target.IsSet() {
+		return
+	}
+
+	for _, s := range f.Series {
+		s.Periods = f.periodsOf(ctx, s)
+	}
+	for _, r := range runsOf(ctx, f.Logs) {
+		f.findGapsIn(ctx, r)
+	}
+}
+
+// periodsOf replays the logs from the oldest backup on, and again from the first backup after each gap.
+func (f *Folder) periodsOf(ctx context.Context, s *Series) (periods []Period) {
+	if s.Point == nil {
+		return nil
+	}
+
+	var reached *Point // the end of the last period
+	for _, b := range slices.Backward(s.Backups) {
+		isComplete := b.IsGood() && b.Lack() == nil && !b.IsSchemaOnly()
+		if !isComplete || f.Latest && b != s.Point.Backup {
+			continue
+		}
+		if reached != nil && reached.passes(b) {
+			last := &periods[len(periods)-1]
+			last.Backups++
+			last.To = laterOf(last.To, b.Time)
+			continue
+		}
+
+		reached = f.furthestFrom(ctx, b)
+		isContinuous := reached.Replay.Transactions > 0
+		if n := len(periods); n > 0 && !isContinuous && !periods[n-1].IsContinuous {
+			periods[n-1].Backups++
+			periods[n-1].To = b.Time
+			continue
+		}
+
+		period := Period{From: b.Time, To: reached.Time(), Backups: 1, IsContinuous: isContinuous}
+		if isContinuous {
+			period.Gap = reached.Gap
+		}
+		periods = append(periods, period)
+	}
+	return periods
+}
+
+func laterOf(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+// passes reports whether the replay of a point goes through the state of a later backup.
+func (p *Point) passes(b *Backup) bool {
+	if p.Replay.Transactions == 0 {
+		return false
+	}
+
+	// The position of a dump with --flush-logs is after the last transaction, in the next log.
+	if order, ok := compareOffsets(b.offset(), p.End()); ok && p.restart == nil {
+		return order <= 0 || p.Gap == nil && p.run.has(b.Position.File) && b.Position.Offset <= p.run.last().firstOffset
+	}
+	return !b.Time.After(p.Replay.Time)
+}
+
+func (f *Folder) furthestFrom(ctx context.Context, b *Backup) *Point {
+	s := b.Series
+	if b == s.Point.Backup {
+		return s.Point
+	}
+
+	// Most logs are deleted long before the backups, and placing a backup reads one.
+	mayContinue := func(l *Log) bool { return l.Created.Before(b.Time.Add(MaxZoneError)) }
+	if !slices.ContainsFunc(s.logs, mayContinue) {
+		return &Point{Backup: b}
+	}
+	return cmp.Or(f.findPoint(ctx, []*Backup{b}, s.logs), &Point{Backup: b})
+}
+
+func (f *Folder) findGapsIn(ctx context.Context, r logRun) {
+	var previous *Log
+	for l := range r.from(ctx, 0) {
+		if previous != nil {
+			f.addGapAfter(ctx, r, previous, l)
+		}
+		previous = l
+	}
+	f.addGapAfter(ctx, r, previous, nil)
+}
+
+// addGapAfter takes two neighbours in a run. next is nil at its end.
+func (f *Folder) addGapAfter(ctx context.Context, r logRun, l, next *Log) {
+	isMissing := next != nil && next.number > l.number+1
+	if f.Latest || l.unsupported() != nil || l.ending(ctx).isEncrypted { // only the numbers can be seen
+		if isMissing {
+			g := gapFrom(l.number+1, next)
+			g.Begins = l.Created
+			f.addGap(r, g, !f.Latest && !f.isRetention(g, l, next))
+		}
+		return
+	}
+
+	end := l.ending(ctx)
+	damage := &Gap{Log: l.Name, Begins: cmp.Or(end.lastEvent, l.Created)}
+	switch {
+	case !l.hasHeader && l.storedSize == 0 && next == nil: // its copy has only begun
+	case !l.hasHeader:
+		damage.Text = l.Name + " is damaged at its beginning"
+	case end.isDamaged:
+		damage.Text = fmt.Sprintf("%s is damaged at byte %d", l.Name, end.offset)
+	case next == nil && end.isTruncated && !end.isInUse:
+		damage.Text = fmt.Sprintf("%s is truncated at byte %d", l.Name, end.offset)
+	case next != nil && (next.hasHeader || isMissing):
+		if g := l.gapBefore(ctx, next); g != nil {
+			f.addGap(r, g, !isMissing || !f.isRetention(g, l, next))
+		}
+	}
+
+	if damage.Text != "" {
+		if next != nil {
+			damage.Resumes = next.Created
+		}
+		f.addGap(r, damage, true)
+	}
+}
+
+// isRetention reports whether missing logs were deleted with their backups, as when each weekly folder keeps the logs of its day.
+func (f *Folder) isRetention(g *Gap, before, after *Log) bool {
+	isInside := func(b *Backup) bool { return b.Time.Sub(g.Begins) > day && g.Resumes.Sub(b.Time) > day }
+	return before.Directory() != after.Directory() && g.Resumes.Sub(g.Begins) > 3*day && !slices.ContainsFunc(f.Backups, isInside)
+}
+
+func (f *Folder) addGap(r logRun, g *Gap, isFault bool) {
+	endsPoint := func(s *Series) bool { return s.Point != nil && s.Point.Gap != nil && s.Point.Gap.Log == g.Log }
+	if len(f.Series) == 0 || slices.ContainsFunc(f.Series, endsPoint) { // that is an error already
+		return
+	}
+
+	// A lost log never comes back, so the baseline accepts it.
+	over := cmp.Or(g.Resumes, g.Begins, f.NewestFirst()[0].Time)
+	isWarning := isFault && (f.Baseline.IsZero() || over.After(f.Baseline))
+	f.LogGaps = append(f.LogGaps, HistoryGap{g, isWarning})
+	if !isWarning {
+		return
+	}
+
+	owner := cmp.Or(lists.First(f.Series, func(s *Series) bool { return slices.Contains(s.logs, r[0]) }), f.Series[0])
+	text := g.Text + ", so no restore or undo can pass it; if there is no other copy, add " + baselineFlag(over.Add(time.Minute))
+	owner.Changes.Warnings = append(owner.Changes.Warnings, text)
+}
