@@ -106,7 +106,7 @@ type outcome struct {
 
 func outcomeOf(t *testing.T, args ...string) outcome {
 	t.Helper()
-	status, v := verifyJSON(t, args...)
+	status, v := verifyJSON(t, append([]string{"--as-of", "end"}, args...)...)
 	o := outcome{status: status, verdicts: map[string]string{}}
 	for _, n := range v.Nodes {
 		o.verdicts[n.Name] = n.Verdict
@@ -220,7 +220,7 @@ func TestLimitOfTheMachineIsNoDamage(t *testing.T) {
 	env := invocation.System()
 	env.Stdout = &stdout
 	env.TempDir = f.path("absent")
-	assert.Equal(t, invocation.ExitIncomplete, command.Main([]string{"verify", "--as-of", "end", "-o", "json", f.dir}, env))
+	assert.Equal(t, invocation.ExitIncomplete, command.Main([]string{"verify", "-o", "json", f.dir}, env))
 	var v verify.Result
 	require.NoError(t, json.Unmarshal(stdout.Bytes(), &v))
 	assert.False(t, v.Restorable)
@@ -307,7 +307,7 @@ func TestStrictBundleHidesTheNamesOfBackups(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "ticket.tar.zst")
 	status, output := f.run(nil, "bundle", "--redact", "strict", f.dir, "-o", file)
 	require.Zero(t, status, output)
-	status, output = f.run(nil, "verify", "--as-of", "end", "-o", "json", file)
+	status, output = f.run(nil, "verify", "-o", "json", file)
 	assert.Zero(t, status)
 	assert.Contains(t, output, "seqno 41")
 	assert.NotContains(t, output, "bank")
