@@ -1,6 +1,13 @@
 package analyze
 
-import "strings"
+import (
+	"cmp"
+	"hash/crc32"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/kit/lists"
+)
 
 // A LossKind is the form of a loss statement.
 type LossKind string
@@ -26,26 +33,55 @@ type Losses struct {
 	Discards string `json:"discards,omitempty"`
 	Earlier  string `json:"earlier,omitempty"`
 
+	// Keys are the values that Text words. A statement that was read from a report has none.
+	Keys []LossKey `json:"-"`
 	// IsPastUnchecked says that a cluster is left running, and that nobody has looked for the losses of its earlier outages.
 	IsPastUnchecked bool `json:"-"`
-	// Notes are further sentences for the label Loss: the settings that are lost, the last write, and earlier losses that are settled.
+	// Notes are further sentences for the label Loss: what to set again, the last write, and an earlier loss that is settled.
 	// They change neither Kind nor Known.
 	Notes []string `json:"-"`
 }
 
-// Upgraded returns losses with the fields that reports and records of earlier releases lack. Those have only a text.
-func (l Losses) Upgraded() Losses {
-	if l.Kind != "" {
-		return l
+// A LossKey identifies one loss by its cause, node, range and event.
+type LossKey = nodestate.LossKey
+
+// LossKeys returns all that a plan gives up, doubts, or announces about the past.
+func (c *Cluster) LossKeys(p *Plan) (keys []LossKey) {
+	for _, l := range p.Loses {
+		if !l.isOfEvent() { // the finding has the key of its event
+			keys = append(keys, LossKey{Cause: cmp.Or(l.Cause, nodestate.LostData), Node: l.Node, From: l.From, To: l.To})
+		}
 	}
-	l.Kind = LossUnstated
-	if rest, ok := strings.CutPrefix(l.Text, "loses "); ok {
-		l.Kind = LosesData
-		l.Amount, _, _ = strings.Cut(rest, " if ")
-		l.Caveat = rest[len(l.Amount):]
-	} else if strings.HasPrefix(l.Text, "nothing ") {
-		l.Kind = LosesNothing
-		_, l.Caveat, _ = strings.Cut(l.Text, " is lost")
+
+	for _, x := range p.Basis {
+		if x.Support == Unsupported {
+			keys = append(keys, LossKey{Cause: nodestate.LossDoubt, Node: x.Subject, Event: int64(crc32.ChecksumIEEE([]byte(string(x.ID) + x.Finding)))})
+		}
 	}
-	return l
+
+	for _, f := range c.Findings {
+		keys = append(keys, lists.Where(f.Events, func(event LossKey) bool { return p.announces(f, event) })...)
+	}
+
+	// A statement without keys would pass for one of an earlier release.
+	if len(keys) == 0 && (len(p.Loses) > 0 || p.Unproven != "") {
+		keys = append(keys, LossKey{Cause: nodestate.LossDoubt})
+	}
+	return lists.Distinct(keys, func(key LossKey) LossKey { return key })
+}
+
+func (l Loss) isOfEvent() bool {
+	return l.Cause == nodestate.Overwrite || l.Cause == nodestate.Quarantine
+}
+
+// announces reports whether the plan's statement has an event of a finding, as a loss or as a doubt.
+func (p *Plan) announces(f Finding, event LossKey) bool {
+	// Nodes that have lost the same branch share one loss.
+	isItsLoss := func(l Loss) bool {
+		return l.Cause == event.Cause && (l.Node == event.Node || l.From > 0 && l.From == event.From)
+	}
+	isItsDoubt := func(x Premise) bool {
+		return x.Finding == f.ID && x.Support == Unsupported && (f.Node == "" || x.Subject == f.Node)
+	}
+	return slices.ContainsFunc(p.Loses, isItsLoss) || slices.ContainsFunc(p.Basis, isItsDoubt)
 }

@@ -1,5 +1,7 @@
 package analyze
 
+import "time"
+
 // The Model of a node can answer more questions than every family has to. Each implementation has a compile-time
 // assertion, because a method that is renamed or lost would only make the answer false.
 
@@ -45,4 +47,10 @@ type DataWitness interface {
 // A HistoryWitness is a Node.Model that can tell what became of its former history.
 type HistoryWitness interface {
 	FormerHistory() FormerHistory
+}
+
+// A WriteWitness is a Node.Model whose files date their transactions.
+type WriteWitness interface {
+	// LastWrite returns when the node's last transaction was made, the zero time if no file shows that.
+	LastWrite() time.Time
 }

@@ -285,10 +285,7 @@ func (o *Observation) RanAfterReading(other *Observation) bool {
 	if o.Facts == nil || o.Last == nil || other.Facts == nil || other.Facts.Time.IsZero() {
 		return false
 	}
-	inUTC := func(t time.Time, host *nodestate.Facts) time.Time {
-		return t.Add(-time.Duration(host.UTCOffset) * time.Second)
-	}
-	return !inUTC(o.Last.End, o.Facts).Before(inUTC(other.Facts.Time, other.Facts).Truncate(time.Second))
+	return !o.RunTime(o.Last.End).Earliest().Before(other.Facts.ReadAt().Truncate(time.Second))
 }
 
 // WasStoppedCleanly reports whether the log shows that the last run that served was shut down, and that all later starts failed.
@@ -298,7 +295,7 @@ func (o *Observation) WasStoppedCleanly() bool {
 }
 
 // JournalLog is the name of the systemd journal in Host.Logs.
-const JournalLog = "journal"
+const JournalLog = startlog.JournalFile
 
 // ExcerptOfLogs returns the evidence of the last starts in a history, nil if there are no lines.
 func ExcerptOfLogs(family string, logs *loghistory.History, secrets *secret.Set) *startlog.Excerpt {
@@ -306,7 +303,10 @@ func ExcerptOfLogs(family string, logs *loghistory.History, secrets *secret.Set)
 	if len(lines) == 0 {
 		return nil
 	}
-	return startlog.NewHistory(family, lines).Excerpt()
+
+	excerpt := startlog.NewHistory(family, lines).Excerpt()
+	excerpt.MeasureZone(logs, lines)
+	return excerpt
 }
 
 func ExcerptOfText(family, name string, text []byte) *startlog.Excerpt {

@@ -1,15 +1,13 @@
 package analyze
 
 import (
-	"cmp"
-	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // A check only states what has happened before the present outage. This file decides whether that is still open.
@@ -42,11 +40,42 @@ type PastEvent struct {
 	Node *Node
 
 	// The times of its parts. Either may be zero.
-	Logged time.Time // by the clock of the node's log
+	Logged wallclock.Time // in the node's log
 	UTC    time.Time
 
+	Cause    nodestate.LossCause // "" if no plan announces it
+	From, To uint64              // the indexes or seqnos that it has cost, as far as they are known
+
 	EndedBy string // the later evidence that shows its end or explains it, as a sentence; "" if there is none
-	Words   string // with which the loss statement of a plan announces it; a ProvenLoss that is only counted there has none
+	Summary string // a clause on a loss that is worth one line after it is settled; "" for a mere sign of one
+}
+
+// A SettledLoss is an earlier loss that needs no more action.
+type SettledLoss struct {
+	Key     LossKey
+	At      wallclock.Time
+	Summary string
+}
+
+// IsAnnouncedBy reports whether a script's plan has stated the loss.
+func (l *SettledLoss) IsAnnouncedBy(r nodestate.Record) bool {
+	return hasWordsFor(r, l.Key.Cause) || slices.ContainsFunc(r.LossKeys, func(key LossKey) bool { return key.Covers(l.Key) })
+}
+
+// Key returns what the record of a script stores when its plan announces the event.
+func (e PastEvent) Key() LossKey {
+	key := LossKey{Cause: e.Cause, Node: e.Node.Name, From: e.From, To: e.To}
+	if at := e.time(); !at.IsZero() {
+		key.Event = at.Reading.Unix()
+	}
+	return key
+}
+
+func (e PastEvent) time() wallclock.Time {
+	if e.Logged.IsZero() {
+		return wallclock.Instant(e.UTC)
+	}
+	return e.Logged
 }
 
 // Settlement returns why the event no longer concerns the operator, as a sentence. It is "" while the event is open.
@@ -54,8 +83,6 @@ func (e PastEvent) Settlement() string {
 	switch {
 	case e.EndedBy != "" || e.Kind == Trouble:
 		return e.EndedBy
-	case e.wasAnnounced() && e.Words == "": // the record has the loss statement, which names no file
-		return "A recover.sh has finished since, and the loss that its plan stated was accepted."
 	case e.wasAnnounced():
 		return "A recover.sh that announced it has finished since."
 	case e.Kind == ProvenLoss:
@@ -70,21 +97,7 @@ func (e PastEvent) Settlement() string {
 
 // IsLongAgo reports whether the node was observed after the notice for a loss of that kind had ended.
 func (e PastEvent) IsLongAgo() bool {
-	at := cmp.Or(e.Logged, e.UTC)
-	if at.IsZero() {
-		return false
-	}
-
-	seen := &e.Node.Observed
-	times := []time.Time{seen.History.Last().End}
-	if seen.Last != nil {
-		times = append(times, seen.Last.End)
-	}
-	if seen.Facts != nil {
-		times = append(times, seen.Facts.Time)
-	}
-
-	age := slices.MaxFunc(times, time.Time.Compare).Sub(at)
+	age := e.Node.Observed.Age(e.time())
 	if e.Kind == UnflushedLoss {
 		return age > UnflushedLossNotice
 	}
@@ -93,75 +106,83 @@ func (e PastEvent) IsLongAgo() bool {
 
 // isPartOfRecovery reports whether all known times of the event lie within finished scripts on the node's host.
 func (e PastEvent) isPartOfRecovery() bool {
-	isWithinRun := func(at time.Time) bool {
-		return slices.ContainsFunc(e.Node.finishedRecords(), func(r nodestate.Record) bool {
-			return !at.Before(r.Begun) && !at.Truncate(time.Second).After(r.Finished)
-		})
-	}
-
-	if !e.UTC.IsZero() && !isWithinRun(e.UTC) {
+	if !e.UTC.IsZero() && !e.Node.ranScriptBetween(e.UTC, e.UTC) {
 		return false
 	}
-	if e.Logged.IsZero() {
-		return !e.UTC.IsZero()
-	}
-	return slices.ContainsFunc(e.Node.possibleUTC(e.Logged), isWithinRun)
+
+	// In a guessed zone, an SST by hand could fall into a script's run.
+	at, isKnown := e.time().UTC()
+	return isKnown && e.Node.ranScriptBetween(at, at)
 }
 
-// wasAnnounced reports whether the operator has accepted the loss, and has finished that recovery.
-func (e PastEvent) wasAnnounced() bool {
-	times := e.Node.possibleUTC(e.Logged)
-	if !e.UTC.IsZero() {
-		times = append(times, e.UTC)
-	}
-	if len(times) == 0 || e.Words == "" && e.Kind != ProvenLoss {
-		return false
-	}
+// dependsOnZone reports whether the event stays open although a script may have run at its time.
+func (e PastEvent) dependsOnZone() bool {
+	at := e.time()
+	return e.Kind == PossibleLoss && !at.IsZero() && !at.Zone.IsKnown() && e.Node.ranScriptBetween(at.Earliest(), at.Latest())
+}
 
-	// A script that began before the event has announced an older one.
-	latest := slices.MaxFunc(times, time.Time.Compare)
+// wasAnnounced reports whether the operator has accepted this loss, and has finished that recovery.
+func (e PastEvent) wasAnnounced() bool {
 	return slices.ContainsFunc(e.Node.finishedRecords(), func(r nodestate.Record) bool {
-		return r.Begun.After(latest) && r.Loss != "" && strings.Contains(r.Loss, e.Words)
+		isThisEvent := func(key LossKey) bool { return key.Number == r.Node && (key.Covers(e.Key()) || e.isSignOf(key)) }
+		return slices.ContainsFunc(r.LossKeys, isThisEvent) || hasWordsFor(r, e.Cause) && e.precedes(r.Begun)
 	})
+}
+
+// isSignOf reports whether the event is the trace in the log of an overwrite that the gcache has proven. That trace outlasts the gcache.
+func (e PastEvent) isSignOf(key LossKey) bool {
+	return e.Cause == nodestate.Erasure && key.Cause == nodestate.Overwrite && key.Event != 0 && key.Event == e.Key().Event
+}
+
+// precedes reports whether all parts of the event are known to lie before a moment. A script that began earlier has announced another one.
+func (e PastEvent) precedes(moment time.Time) bool {
+	return !e.time().IsZero() && e.time().Latest().Before(moment) && e.UTC.Before(moment)
 }
 
 func (n *Node) finishedRecords() []nodestate.Record {
 	return lists.Where(n.records(), func(r nodestate.Record) bool { return !r.Finished.IsZero() })
 }
 
-// possibleUTC converts a time of the node's log. The journal has the host's zone, and a server can write its own file in either.
-func (n *Node) possibleUTC(logged time.Time) []time.Time {
-	seen := &n.Observed
-	switch {
-	case logged.IsZero() || seen.Facts == nil:
-		return nil
-	case seen.Last != nil && seen.Last.File == JournalLog:
-		return []time.Time{seen.inUTC(logged)}
-	}
-	return []time.Time{seen.inUTC(logged), logged}
-}
-
-// MayHaveRecoveredSince reports whether a script has finished on the node's host after a time of its log, in any zone that this can have.
-func (n *Node) MayHaveRecoveredSince(logged time.Time) bool {
+// ranScriptBetween reports whether a finished script was running on the node's host at some time of a span. Records have whole seconds.
+func (n *Node) ranScriptBetween(from, to time.Time) bool {
 	return slices.ContainsFunc(n.finishedRecords(), func(r nodestate.Record) bool {
-		return slices.ContainsFunc(n.possibleUTC(logged), func(at time.Time) bool { return !at.Truncate(time.Second).After(r.Finished) })
+		return !to.Before(r.Begun) && !from.Truncate(time.Second).After(r.Finished)
 	})
 }
 
-// HasSettledLeftover reports whether a finished script has set a directory aside, and so has stated what it has. A later
-// script appends a time to its name. After an unfinished one, it may have the only copy of writes.
-func (n *Node) HasSettledLeftover(l Leftover) bool {
-	hasName := func(dir string) bool { return strings.HasPrefix(l.Name, path.Base(dir)) }
-	makers := lists.Where(n.records(), func(r nodestate.Record) bool { return slices.ContainsFunc(r.Aside, hasName) })
-	isUnfinished := func(r nodestate.Record) bool { return r.Finished.IsZero() }
-	return len(makers) > 0 && !slices.ContainsFunc(makers, isUnfinished) && !n.HoldsNoData()
+// MayHaveRecoveredSince reports whether a script has finished on the node's host after a time of its log, in any zone that this can have.
+func (n *Node) MayHaveRecoveredSince(logged wallclock.Time) bool {
+	return slices.ContainsFunc(n.finishedRecords(), func(r nodestate.Record) bool {
+		return !logged.IsZero() && !logged.Earliest().Truncate(time.Second).After(r.Finished)
+	})
 }
 
-// Settle turns the finding about an event into a note, unless the event is open.
+// Settle turns the finding about an event into a note. An open event stays with the finding, so that a plan can announce it.
 func (f *Finding) Settle(e PastEvent) {
-	if why := e.Settlement(); why != "" {
-		f.Severity, f.Impact, f.Lead = Info, Impact{}, ""
-		f.Detail += " " + why
+	why := e.Settlement()
+	if why == "" {
+		f.Report(e)
+		return
+	}
+
+	f.Severity, f.Impact, f.Lead = Info, Impact{}, ""
+	f.Detail += " " + why
+
+	// What later evidence or a script's own steps explain was no unnoticed loss.
+	if e.Summary != "" && e.EndedBy == "" && (e.Kind == ProvenLoss || !e.isPartOfRecovery()) {
+		f.Settled = &SettledLoss{Key: e.Key(), At: e.time(), Summary: e.Summary}
+	}
+}
+
+// Report adds open events to the finding that describes them.
+func (f *Finding) Report(events ...PastEvent) {
+	for _, e := range events {
+		if e.Cause != "" {
+			f.Events = append(f.Events, e.Key())
+		}
+	}
+	if slices.ContainsFunc(events, PastEvent.dependsOnZone) {
+		f.Detail += " The time zone of the log is unknown, so nothing shows whether that was a step of recover.sh."
 	}
 }
 

@@ -71,7 +71,7 @@ func scriptRuns(nodes []*Node) []*scriptRun {
 			}
 			if byScript[r.Script] == nil {
 				byScript[r.Script] = &scriptRun{Record: r}
-				byScript[r.Script].Aside = nil
+				byScript[r.Script].Aside, byScript[r.Script].LossKeys = nil, slices.Clone(r.LossKeys)
 				runs = append(runs, byScript[r.Script])
 			}
 			byScript[r.Script].add(n, r)
@@ -87,13 +87,18 @@ func (run *scriptRun) add(n *Node, r nodestate.Record) {
 	isLeftUp := r.Started || n.Name == r.Base && !r.Finished.IsZero()
 	run.isFinal = run.isFinal || isLeftUp
 	run.Started = run.Started || r.Started
+	for i, key := range run.LossKeys {
+		if key.Number == r.Node && r.Node != 0 {
+			run.LossKeys[i].Node = n.Name
+		}
+	}
 	run.IsReplayPending = run.IsReplayPending || r.IsReplayPending
 	if r.Begun.Before(run.Begun) {
 		run.Begun = r.Begun
 	}
 	if r.Finished.IsZero() {
 		run.isPending = true
-		run.isAbandoned = run.isAbandoned || n.Observed.readAt().Sub(r.Begun) > abandonedAfter
+		run.isAbandoned = run.isAbandoned || n.Observed.Facts.ReadAt().Sub(r.Begun) > abandonedAfter
 	} else if isLeftUp && !n.Observed.HasServedSince(r.Finished) {
 		run.isOutlived = true
 	}
@@ -104,19 +109,6 @@ func (run *scriptRun) add(n *Node, r nodestate.Record) {
 	}
 }
 
-// inUTC converts a time of the host's wall clock. The observation must have facts.
-func (o *Observation) inUTC(t time.Time) time.Time {
-	return t.Add(-time.Duration(o.Facts.UTCOffset) * time.Second)
-}
-
-// readAt returns when the facts were read, in UTC.
-func (o *Observation) readAt() time.Time {
-	if times := o.Facts.EngineTimes; times != nil {
-		return times.Read
-	}
-	return o.inUTC(o.Facts.Time)
-}
-
 // HasServedSince reports whether the server is up with a quorum, and neither its engine, its uptime nor its log shows a start
 // after a moment in UTC. It is false without the facts of the host.
 func (o *Observation) HasServedSince(moment time.Time) bool {
@@ -124,15 +116,18 @@ func (o *Observation) HasServedSince(moment time.Time) bool {
 		return false
 	}
 
-	if times := o.Facts.EngineTimes; times != nil && !times.Started.IsZero() {
-		if times.Started.After(moment) || o.Facts.ServerStarted().After(moment) {
-			return false
-		}
-		if o.Facts.Time.IsZero() { // without its time zone, the log can be hours ahead of the record
-			return true
-		}
+	times := o.Facts.EngineTimes
+	hasEngineStart := times != nil && !times.Started.IsZero()
+	if hasEngineStart && (times.Started.After(moment) || o.Facts.ServerStarted().After(moment)) {
+		return false
 	}
-	return o.Last == nil || !o.inUTC(o.Last.Start.Truncate(time.Second)).After(moment)
+	if o.Last == nil {
+		return true
+	}
+
+	// Without its time zone, the log can be hours ahead of the record. The engine's word is then the better one.
+	start := o.RunTime(o.Last.Start.Truncate(time.Second))
+	return hasEngineStart && !start.Zone.IsKnown() || !start.Latest().After(moment)
 }
 
 // HasRunSince reports whether the server that an earlier collection saw running is shown not to have stopped since.
@@ -141,8 +136,8 @@ func (o *Observation) HasRunSince(earlier *Observation) bool {
 		return false
 	}
 
-	if reply := o.Facts.Reply; reply != nil && reply.Uptime > 0 && !o.readAt().IsZero() && !earlier.readAt().IsZero() {
-		return time.Duration(reply.Uptime)*time.Second >= o.readAt().Sub(earlier.readAt()).Truncate(time.Second)
+	if reply := o.Facts.Reply; reply != nil && reply.Uptime > 0 && !o.Facts.ReadAt().IsZero() && !earlier.Facts.ReadAt().IsZero() {
+		return time.Duration(reply.Uptime)*time.Second >= o.Facts.ReadAt().Sub(earlier.Facts.ReadAt()).Truncate(time.Second)
 	}
 
 	// A log without a start proves nothing: it may have been rotated since one.
@@ -157,5 +152,7 @@ func (n *Node) HasReadTablesSince(earlier *Node) bool {
 	if earlier.Observed.Facts == nil {
 		return false
 	}
-	return slices.ContainsFunc(n.records(), func(r nodestate.Record) bool { return r.HasReadTables && r.Finished.After(earlier.Observed.readAt()) })
+	return slices.ContainsFunc(n.records(), func(r nodestate.Record) bool {
+		return r.HasReadTables && r.Finished.After(earlier.Observed.Facts.ReadAt())
+	})
 }

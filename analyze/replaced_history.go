@@ -4,16 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse"
 )
-
-// replacementWords begin the loss statement about a replaced history.
-const replacementWords = "an SST may have erased writes"
 
 // A FormerHistory is what the evidence shows about the history that an SST has taken from a node.
 // It has no seqnos: those of two histories do not tell which has more data.
@@ -53,7 +50,12 @@ func (n *Node) mayHaveLostWrites() bool {
 }
 
 func (n *Node) replacementEvent() PastEvent {
-	return PastEvent{Kind: PossibleLoss, Node: n, Logged: n.replacement().Time, Words: replacementWords}
+	r := n.replacement()
+	event := PastEvent{Kind: PossibleLoss, Node: n, Logged: n.Observed.LineTime(r.File, r.Time), Cause: nodestate.ReplacedHistory}
+	if former := n.formerHistory(); r.OldSeqno != 0 && former.ContinuedBy == "" && !former.HadNoWrites && !former.IsYounger {
+		event.Summary = "an SST replaced the data of " + n.Name + " with that of a new cluster UUID"
+	}
+	return event
 }
 
 // HasLostHistory reports whether a new history has recently replaced the node's data, and may lack it, as after the bootstrap of an empty node.
@@ -79,8 +81,9 @@ func replacedHistory(nodes []*Node, r *startlog.Replacement) Finding {
 	names := func(nodes []*Node) string {
 		return prose.Join(lists.Map(nodes, func(n *Node) string { return n.Name }))
 	}
+	furthest := lists.First(nodes, func(n *Node) bool { return n.replacement() == r })
 	sentence := fmt.Sprintf("An SST%s replaced the data of %s (cluster UUID %.8s%s) with that of a different cluster UUID (%.8s).",
-		prose.If(r.Time.Year() > 1, " at %s", r.Time.Format(time.DateTime)), names(nodes),
+		prose.If(r.Time.Year() > 1, " at %s", furthest.replacementEvent().Logged), names(nodes),
 		r.OldUUID, prose.If(r.OldSeqno >= 0, ", %s", prose.Seqno(r.OldSeqno)), r.NewUUID)
 	evidence := Gather(nodes, func(n *Node) []Evidence {
 		return Quote(n.Name, parse.Span{File: n.replacement().File, Offset: n.replacement().Offset}, "Local state: "+r.OldUUID)
@@ -101,8 +104,10 @@ func replacedHistory(nodes []*Node, r *startlog.Replacement) Finding {
 		return f
 	}
 
+	f.Report(lists.Map(victims, (*Node).replacementEvent)...)
+
 	// A restore discards all writes since the backup, so only missing data can justify it.
-	f.Impact = Impact{LossUnknown: replacementWords + " of " + names(victims), IsEarlier: true}
+	f.Impact = Impact{LossUnknown: "an SST may have erased writes of " + names(victims), IsEarlier: true}
 	switch former := victims[0].formerHistory(); {
 	case former.IsYounger:
 		f.Severity = Warning

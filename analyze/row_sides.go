@@ -148,12 +148,14 @@ func (d *rowDifference) foundOn(n *Node) time.Time {
 
 // refilledAt returns when the log last shows a full copy to the node, in UTC. It is zero if that is unknown.
 func (o *Observation) refilledAt() time.Time {
-	switch {
-	case o.Facts == nil || o.Log == nil || o.Log.Refilled.IsZero():
+	if o.Facts == nil || o.Log == nil || o.Log.Refilled.IsZero() {
 		return time.Time{}
-	case !o.Facts.Time.IsZero():
-		return o.inUTC(o.Log.Refilled)
-	case o.Facts.EngineTimes != nil && o.JoinedWithoutPosition(): // the log of a container has an unknown time zone
+	}
+
+	if at, isKnown := o.RunTime(o.Log.Refilled).UTC(); isKnown {
+		return at
+	}
+	if o.Facts.EngineTimes != nil && o.JoinedWithoutPosition() { // the log of a container can have an unknown time zone
 		return o.Facts.EngineTimes.Started
 	}
 	return time.Time{}
@@ -165,7 +167,7 @@ func (n *Node) WasRefilledSince(earlier *Node) bool {
 		return n.Observed.JoinedWithoutPosition()
 	}
 
-	since := earlier.Observed.readAt()
+	since := earlier.Observed.Facts.ReadAt()
 	isLater := func(r nodestate.Record) bool { return r.IsRefilled() && r.Finished.After(since) }
 	return n.Observed.refilledAt().After(since) || slices.ContainsFunc(n.records(), isLater)
 }

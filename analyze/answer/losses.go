@@ -12,13 +12,11 @@ import (
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
-// PastLossesUnchecked is the loss statement of a healthy Galera cluster.
-const PastLossesUnchecked = "earlier outages were not checked for losses"
-
 // LossesOf sums up what a plan gives up. Nothing is lost only where everybody
 // who could be ahead was read and the plan knows all that it leaves out.
 func LossesOf(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 	l := wholeLoss(c, p)
+	l.Keys, l.Notes = c.LossKeys(p), lossNotes(c, p)
 	if own, past := p.Divided(); past != nil {
 		if discards := discarded(wholeLoss(c, own)); discards != "" {
 			l.Discards, l.Earlier = discards, lostEarlier(c, past)
@@ -99,7 +97,7 @@ func counted(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 		l.Text = "data loss is unknown: " + why
 		return l
 	case len(p.Loses) == 0 && p.Provided == "" && isLeftRunning && c.Units.Recovery.MayBeAutomatic:
-		l.Text, l.IsPastUnchecked = PastLossesUnchecked, true
+		l.Text, l.IsPastUnchecked = "earlier outages were not checked for losses", true
 		return l
 	case len(p.Loses) == 0:
 		return analyze.Losses{Known: true, Kind: analyze.LosesNothing, Text: "nothing is lost"}

@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -11,29 +12,48 @@ import (
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
-// acceptedLosses returns the losses that scripts have announced.
-func acceptedLosses(runs []nodestate.Record) []analyze.Losses {
-	lossy := lists.Where(runs, func(r nodestate.Record) bool { return r.Loss != "" })
-	return lists.Map(lossy, func(r nodestate.Record) analyze.Losses {
-		return analyze.Losses{Text: r.Loss, Kind: analyze.LossKind(r.LossKind), Amount: r.LossAmount}.Upgraded()
-	})
+// lossyRuns returns the scripts that have announced a loss.
+func lossyRuns(runs []nodestate.Record) []nodestate.Record {
+	return lists.Where(runs, func(r nodestate.Record) bool { return r.Loss != "" })
+}
+
+// isStatedBy reports whether a statement has all that a script has announced. Equal amounts can be different losses.
+func isStatedBy(run nodestate.Record, statement analyze.Losses) bool {
+	if len(run.LossKeys) == 0 || len(statement.Keys) == 0 {
+		return analyze.RecordedLosses(run).IsSameWithoutKeys(statement)
+	}
+
+	for _, key := range run.LossKeys {
+		// A loss without a range or an event is the same only while the script has not finished with that node.
+		isComparable := key.IsIdentified() || key.Cause == nodestate.LossDoubt || run.Finished.IsZero()
+		if !isComparable || !slices.ContainsFunc(statement.Keys, func(stated analyze.LossKey) bool { return isSameKey(key, stated) }) {
+			return false
+		}
+	}
+	return true
+}
+
+// isSameKey ignores the node of a recorded key if its host has shown no record.
+func isSameKey(recorded, stated analyze.LossKey) bool {
+	recorded.Node, recorded.Number = cmp.Or(recorded.Node, stated.Node), stated.Number
+	return recorded == stated
 }
 
 // withAcceptedLosses puts the losses of earlier scripts before a loss statement that does not have them yet.
 // The statement may be empty.
 func withAcceptedLosses(runs []nodestate.Record, statement analyze.Losses) analyze.Losses {
 	own := statement.Upgraded()
+	stated := []analyze.Losses{own}
 	var clauses []string
-	for _, loss := range acceptedLosses(runs) {
-		clause := "the recovery accepted that " + loss.Text
-		if _, caveat, _ := strings.Cut(loss.Text, loss.Amount); loss.Kind == analyze.LosesData {
-			clause = "the recovery gave up " + loss.Amount + caveat
+	for _, run := range lossyRuns(runs) {
+		if slices.ContainsFunc(stated, func(l analyze.Losses) bool { return isStatedBy(run, l) }) {
+			continue
 		}
-		isSameLoss := loss.Text == own.Text || loss.Kind == analyze.LosesData && loss.Amount == own.Amount
-		if isRepeated := strings.Contains(own.Text+";", clause+";"); !isSameLoss && !isRepeated && !slices.Contains(clauses, clause) {
-			clauses = append(clauses, clause)
-		}
+		loss := analyze.RecordedLosses(run)
+		stated = append(stated, loss)
+		clauses = append(clauses, prose.Either(loss.Kind == analyze.LosesData, "the recovery gave up "+loss.Amount+loss.Caveat, "the recovery accepted that "+loss.Text))
 	}
+
 	switch {
 	case len(clauses) == 0:
 		return statement
@@ -44,7 +64,8 @@ func withAcceptedLosses(runs []nodestate.Record, statement analyze.Losses) analy
 	case own.Text != "":
 		clauses = append(clauses, own.Text)
 	}
-	return analyze.Losses{Kind: analyze.LossUnstated, Entries: own.Entries, Text: strings.Join(clauses, "; ")}
+	keys := analyze.Gather(stated, func(l analyze.Losses) []analyze.LossKey { return l.Keys })
+	return analyze.Losses{Kind: analyze.LossUnstated, Entries: own.Entries, Text: strings.Join(clauses, "; "), Keys: keys, Notes: own.Notes}
 }
 
 // AcceptedLosses words the losses of earlier scripts, "" if they had none.
@@ -63,13 +84,13 @@ type Outcome struct {
 // Losses corrects the planned losses by the records of the scripts that have run.
 func (o Outcome) Losses() analyze.Losses {
 	actual := analyze.Losses{Entries: o.Planned.Entries}
-	stated := analyze.Losses{Text: o.Planned.Text, Kind: o.Planned.Kind, Amount: o.Planned.Amount}.Upgraded()
-	withAccepted := withAcceptedLosses(o.Runs, stated).Text
-	switch {
-	case o.WasDecidedLater && len(acceptedLosses(o.Runs)) > 0: // the script has the loss of the choice
+	stated := o.Planned.Upgraded()
+	isAdded := func(run nodestate.Record) bool { return !isStatedBy(run, stated) }
+	switch accepted := lossyRuns(o.Runs); {
+	case o.WasDecidedLater && len(accepted) > 0: // the script has the loss of the choice
 		actual.Text = AcceptedLosses(o.Runs)
-	case withAccepted != stated.Text:
-		actual.Text = prose.Either(stated.Kind == analyze.LosesNothing, AcceptedLosses(o.Runs), withAccepted)
+	case slices.ContainsFunc(accepted, isAdded):
+		actual.Text = prose.Either(stated.Kind == analyze.LosesNothing, AcceptedLosses(o.Runs), withAcceptedLosses(o.Runs, stated).Text)
 	case !o.WasCompared:
 		actual.Text = "if the plan was followed: " + stated.Text
 	default:

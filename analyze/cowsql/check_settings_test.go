@@ -15,7 +15,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/systems"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // unsettled returns the servers of a cluster, one with an empty local.db.
@@ -130,6 +132,12 @@ func TestCorruptSettingsOfAStandaloneServer(t *testing.T) {
 		assert.Equal(t, tt.start, c.Nodes[0].Start.Outcome, name)
 		isRenamed := slices.ContainsFunc(c.Plans[0].Commands, func(c analyze.Command) bool { return c.Changes && strings.Contains(c.Run, "local.db") })
 		assert.Equal(t, tt.start != analyze.Clean, isRenamed, name)
-		assert.Empty(t, c.Plans[0].StatedLosses(), name)
+
+		causes := lists.Map(c.Plans[0].StatedLosses(), func(l analyze.Loss) nodestate.LossCause { return l.Cause })
+		if isRenamed {
+			assert.Equal(t, []nodestate.LossCause{nodestate.LostSettings}, causes, name)
+		} else {
+			assert.Empty(t, causes, name)
+		}
 	}
 }

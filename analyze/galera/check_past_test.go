@@ -63,7 +63,8 @@ func TestAViewWithAllMembersSettlesAForcedPrimary(t *testing.T) {
 func TestAFinishedScriptSettlesAnOverwrite(t *testing.T) {
 	run := func(minutes time.Duration, loss string) *nodestate.Facts {
 		begun := journalStart.Add(minutes * time.Minute)
-		return &nodestate.Facts{Records: []nodestate.Record{{Script: "ab", System: "galera", Begun: begun, Finished: begun.Add(2 * time.Minute), Loss: loss}}}
+		record := nodestate.Record{Script: "ab", System: "galera", Begun: begun, Finished: begun.Add(2 * time.Minute), Loss: loss}
+		return &nodestate.Facts{Time: begun.Add(time.Hour), Records: []nodestate.Record{record}}
 	}
 
 	for name, c := range map[string]struct {

@@ -119,7 +119,7 @@ func TestNewUUIDOnOlderTablesMakesTheLossUnknown(t *testing.T) {
 	assert.Empty(t, doubt(withSST), "the log shows that n2 had no history")
 
 	old := analyzed(time.Hour, time.Hour)
-	old[0].Node.Observed.Last = &analyze.LastRun{End: created.Add(analyze.PossibleLossNotice)}
+	old[0].Node.Observed.Last = &analyze.LastRun{End: created.Add(analyze.PossibleLossNotice + 14*time.Hour)} // in any zone
 	assert.Empty(t, doubt(old), "that bootstrap is no part of this incident")
 }
 

@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -8,6 +9,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 var noon = time.Date(2027, 1, 4, 12, 0, 0, 0, time.UTC)
@@ -24,6 +27,7 @@ func observedAfter(age time.Duration, records ...nodestate.Record) *analyze.Node
 	return n
 }
 
+// These records are from before 0.36.0, and have only words.
 func TestWhatSettlesAPossibleLoss(t *testing.T) {
 	const words = "an SST may have erased writes"
 	unfinished := scriptFrom(10, words)
@@ -44,31 +48,21 @@ func TestWhatSettlesAPossibleLoss(t *testing.T) {
 		"the script has not finished":    {observedAfter(time.Hour, unfinished), false},
 		"the host was not seen, no time": {&analyze.Node{}, false},
 	} {
-		event := analyze.PastEvent{Kind: analyze.PossibleLoss, Node: c.node, Logged: noon, Words: words}
+		event := analyze.PastEvent{Kind: analyze.PossibleLoss, Node: c.node, Logged: wallclock.Instant(noon), Cause: nodestate.ReplacedHistory}
 		assert.Equal(t, c.isSettled, event.Settlement() != "", name)
 	}
 }
 
 func TestAScriptExplainsOnlyAnEventThatLiesWhollyInScripts(t *testing.T) {
-	event := analyze.PastEvent{Kind: analyze.PossibleLoss, Node: observedAfter(time.Hour, scriptFrom(-1, "")), Logged: noon, UTC: noon.Add(-time.Hour)}
+	event := analyze.PastEvent{Kind: analyze.PossibleLoss, Node: observedAfter(time.Hour, scriptFrom(-1, "")), Logged: wallclock.Instant(noon), UTC: noon.Add(-time.Hour)}
 	assert.Empty(t, event.Settlement(), "the node was overwritten by hand before")
 
 	event.Node = observedAfter(time.Hour, scriptFrom(-61, ""), scriptFrom(-1, ""))
 	assert.NotEmpty(t, event.Settlement())
 }
 
-func TestAnAnnouncementFollowsTheEventInEveryPossibleZone(t *testing.T) {
-	n := observedAfter(time.Hour, scriptFrom(-30, "erased"))
-	n.Observed.Facts.UTCOffset = 3600
-	event := analyze.PastEvent{Kind: analyze.PossibleLoss, Node: n, Logged: noon, Words: "erased"}
-	assert.Empty(t, event.Settlement(), "the error log may be in UTC")
-
-	n.Observed.Last = &analyze.LastRun{File: analyze.JournalLog}
-	assert.NotEmpty(t, event.Settlement())
-}
-
 func TestOnlyEvidenceSettlesTrouble(t *testing.T) {
-	event := analyze.PastEvent{Kind: analyze.Trouble, Node: observedAfter(1000*time.Hour, scriptFrom(-1, "")), Logged: noon}
+	event := analyze.PastEvent{Kind: analyze.Trouble, Node: observedAfter(1000*time.Hour, scriptFrom(-1, "")), Logged: wallclock.Instant(noon)}
 	f := analyze.Finding{Severity: analyze.Warning, Impact: analyze.Impact{LossUnknown: "unknown"}}
 	f.Settle(event)
 	assert.Equal(t, analyze.Warning, f.Severity)
@@ -121,7 +115,7 @@ func TestAFinishedScriptSettlesTheDirectoryThatItSetAside(t *testing.T) {
 	}{
 		"no record":              {nil, analyze.Leftover{Name: "mysql.before-recovery"}, true},
 		"finished":               {[]nodestate.Record{finished}, analyze.Leftover{Name: "mysql.before-recovery"}, false},
-		"renamed by a later one": {[]nodestate.Record{finished}, analyze.Leftover{Name: "mysql.before-recovery-17"}, false},
+		"renamed by a later one": {[]nodestate.Record{finished}, analyze.Leftover{Name: "mysql.before-recovery-1799070000"}, false},
 		"another directory":      {[]nodestate.Record{finished}, analyze.Leftover{Name: "mysql.old"}, true},
 		"one is unfinished":      {[]nodestate.Record{finished, unfinished}, analyze.Leftover{Name: "mysql.before-recovery"}, true},
 		"it is still ahead":      {[]nodestate.Record{finished}, analyze.Leftover{Name: "mysql.before-recovery", Position: analyze.Position{History: "a", Index: 9}}, true},
@@ -130,5 +124,65 @@ func TestAFinishedScriptSettlesTheDirectoryThatItSetAside(t *testing.T) {
 		n.Position = analyze.Position{History: "a", Index: 5, Bound: analyze.Exact}
 		n.Observed.Leftovers = &analyze.Leftovers{Others: []analyze.Leftover{c.leftover}}
 		assert.Equal(t, c.isOpen, len(leftoverPremises(n, n)) > 0, name)
+	}
+}
+
+func TestARecordSettlesOnlyOneDirectory(t *testing.T) {
+	const (
+		plain, history, other = "mysql.before-recovery", "b27fd1b0-087d-11f2-8951-ae745610d8fd", "0a237ccb-0880-11f2-bec0-26c8a068aa99"
+	)
+	renamedAt := func(minutes int) analyze.Leftover {
+		return analyze.Leftover{Name: fmt.Sprint(plain, "-", noon.Add(time.Duration(minutes)*time.Minute).Unix())}
+	}
+	at := func(history string, index uint64) analyze.Leftover {
+		return analyze.Leftover{Name: plain, Position: analyze.Position{History: history, Index: index, Bound: analyze.Exact}}
+	}
+
+	script := scriptFrom(0, "")
+	script.Node, script.Aside = 1, []string{"/var/lib/" + plain}
+	script.AsidePositions = []nodestate.AsidePosition{{Node: 2, History: other}, {Node: 1, History: history, Last: 247}}
+
+	for name, c := range map[string]struct {
+		leftovers []analyze.Leftover
+		settled   []bool
+	}{
+		"its own":                          {[]analyze.Leftover{at(history, 247)}, []bool{true}},
+		"typed steps came later":           {[]analyze.Leftover{{Name: plain}, renamedAt(60), renamedAt(90)}, []bool{false, true, false}},
+		"typed steps came before":          {[]analyze.Leftover{renamedAt(1), {Name: plain}}, []bool{false, true}},
+		"counters":                         {[]analyze.Leftover{{Name: plain}, {Name: plain + "-1"}}, []bool{false, true}},
+		"the name is used for another one": {[]analyze.Leftover{at(other, 9)}, []bool{false}},
+		"and for a later state":            {[]analyze.Leftover{at(history, 248)}, []bool{false}},
+	} {
+		n := observedAfter(2*time.Hour, script)
+		n.Observed.Leftovers = &analyze.Leftovers{Others: c.leftovers}
+		assert.Equal(t, c.settled, lists.Map(c.leftovers, n.HasSettledLeftover), name)
+	}
+}
+
+func TestAnAcceptedLossSettlesThatLossAlone(t *testing.T) {
+	accepted := analyze.PastEvent{Kind: analyze.ProvenLoss, Node: &analyze.Node{}, Logged: wallclock.Instant(noon), Cause: nodestate.Overwrite, From: 11, To: 15}
+	record := scriptFrom(30, "in any words")
+	record.Node, record.LossKeys = 2, []analyze.LossKey{accepted.Key()}
+	record.LossKeys[0].Number = 2
+
+	for name, c := range map[string]struct {
+		change    func(*analyze.PastEvent, *nodestate.Record)
+		isSettled bool
+	}{
+		"the same":                {func(*analyze.PastEvent, *nodestate.Record) {}, true},
+		"its log is gone":         {func(e *analyze.PastEvent, _ *nodestate.Record) { e.Logged = wallclock.Time{} }, true},
+		"the cache has forgotten": {func(e *analyze.PastEvent, _ *nodestate.Record) { e.From = 13 }, true},
+		"its trace in the log":    {func(e *analyze.PastEvent, _ *nodestate.Record) { e.Cause, e.From, e.To = nodestate.Erasure, 0, 0 }, true},
+		"more is lost":            {func(e *analyze.PastEvent, _ *nodestate.Record) { e.To = 16 }, false},
+		"an earlier event":        {func(e *analyze.PastEvent, _ *nodestate.Record) { e.Logged = wallclock.Instant(noon.Add(-time.Hour)) }, false},
+		"another kind":            {func(e *analyze.PastEvent, _ *nodestate.Record) { e.Cause = nodestate.Quarantine }, false},
+		"another node":            {func(_ *analyze.PastEvent, r *nodestate.Record) { r.Node = 1 }, false},
+		"an unfinished script":    {func(_ *analyze.PastEvent, r *nodestate.Record) { r.Finished = time.Time{} }, false},
+		"words beside other keys": {func(e *analyze.PastEvent, r *nodestate.Record) { e.To, r.Loss = 16, "an SST has erased it" }, false},
+	} {
+		event, r := accepted, record
+		c.change(&event, &r)
+		event.Node = observedAfter(time.Hour, r)
+		assert.Equal(t, c.isSettled, event.Settlement() != "", name)
 	}
 }

@@ -2,6 +2,7 @@ package checks
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
@@ -97,6 +98,9 @@ func ignoredSegment(g *state.Parting, m *state.Member, l ondisk.Leftover) (found
 		worth += fmt.Sprintf("%d cannot be restored: the preceding entries are missing, or their indexes are unknown.", l.Surplus)
 	}
 	found = append(found, raftDamage(m, id, m.QuoteFile(l.File.Name.File, prose.Count(l.Entries, "readable entry")), "%s%s", where, worth))
+	if slices.Contains(m.QuarantinedByOnlyVoter(), l) {
+		found[0].Report(state.QuarantineEvent(l, m.Node))
+	}
 	switch {
 	case m.IsUnreadableOpenSegment(l):
 		found[0] = found[0].LossUnknown("an earlier start quarantined " + l.File.Name.Of + ", and none of its entries can be read").Earlier()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -48,10 +49,17 @@ func checkStandaloneSettings(g *state.Group) (found check.Problems) {
 			p := check.New("LWC087", m.Name(), m.Place(parse.Span{File: SettingsFile(m)}, "is corrupt"),
 				"local.db of %s is corrupt, which can prevent the daemon's start. The file holds only this server's own settings, "+
 					"such as core.https_address. Set them again after the start.", m.Name())
+			p = p.Loses(settingsLoss(m))
 			found = append(found, p.FixedBy(setAsideFile(m, SettingsFile(m), "the daemon creates a new one")).Titled("Rename local.db of "+m.Name()))
 		}
 	}
 	return found
+}
+
+// settingsLoss is the loss of a server that starts with a new local.db. Without core.https_address, its port stays closed.
+func settingsLoss(m *state.Member) analyze.Loss {
+	const what = "the settings in local.db, such as core.https_address"
+	return analyze.Loss{Node: m.Name(), Cause: nodestate.LostSettings, Text: what, Brief: what}
 }
 
 func lostSettings(g *state.Group, m *state.Member) check.Problem {

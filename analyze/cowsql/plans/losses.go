@@ -10,7 +10,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/checks"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -32,6 +34,9 @@ func keep(g *state.Group, p *draft, m *state.Member, dir *state.Mending) {
 			text = fmt.Sprintf("in %s, which has different entries for the same indexes", o.Left)
 		}
 		loss := analyze.Loss{Node: m.Name(), Entries: dir.Lost, From: dir.LostAt.First, To: dir.LostAt.Last, Text: text, LacksContent: m.Kept}
+		if slices.ContainsFunc(m.QuarantinedByOnlyVoter(), func(l ondisk.Leftover) bool { return l.Surplus > l.Used }) {
+			loss.Cause = nodestate.Quarantine
+		}
 		losses = append(losses, withSalvage(m, loss))
 	}
 	if n := floatingUpTo(m, dir.End); n > 0 {
@@ -59,7 +64,7 @@ func droppedLosses(m *state.Member) (losses []analyze.Loss) {
 	for _, d := range m.DroppedSegments() {
 		if d.Unreadable > 0 {
 			text := "already lost: an earlier start quarantined the segment " + d.File.Name.Of + ", in which they cannot be read"
-			losses = append(losses, analyze.Loss{Node: m.Name(), Entries: d.Unreadable, Text: text, Unextractable: true, IsEarlier: true})
+			losses = append(losses, analyze.Loss{Node: m.Name(), Entries: d.Unreadable, Text: text, Cause: nodestate.Quarantine, Unextractable: true, IsEarlier: true})
 		}
 	}
 	return losses

@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -49,7 +50,8 @@ func storageAdvice(m *state.Member) string {
 func earlierLosses(g *state.Group, m *state.Member) []analyze.Loss {
 	losses := droppedLosses(m)
 	if readable := g.SetAside(m); readable > 0 {
-		losses = append(losses, withSalvage(m, analyze.Loss{Node: m.Name(), Entries: readable, Text: "in files that an earlier start quarantined", IsEarlier: true}))
+		loss := analyze.Loss{Node: m.Name(), Entries: readable, Text: "in files that an earlier start quarantined", Cause: nodestate.Quarantine, IsEarlier: true}
+		losses = append(losses, withSalvage(m, loss))
 	}
 	return losses
 }

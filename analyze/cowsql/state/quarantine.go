@@ -6,7 +6,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
@@ -48,7 +50,10 @@ func (m *Model) QuarantinedByOnlyVoter() []ondisk.Leftover {
 
 // QuarantineEvent has the time in the name of a quarantined segment, if that has one.
 func QuarantineEvent(l ondisk.Leftover, n *analyze.Node) analyze.PastEvent {
-	event := analyze.PastEvent{Kind: analyze.ProvenLoss, Node: n}
+	event := analyze.PastEvent{
+		Kind: analyze.ProvenLoss, Node: n, Cause: nodestate.Quarantine, From: l.File.Name.First, To: l.File.Name.Last,
+		Summary: "a start of " + prose.Name(n.Name) + " dropped a damaged segment with its writes",
+	}
 	if stamp := ondisk.SetAsideAt(l.File); stamp > 0 {
 		event.UTC = time.Unix(0, stamp).UTC()
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // Facts are read on a server's host, and stored in bundles. A nil field is unknown.
@@ -38,6 +39,25 @@ type Facts struct {
 	Programs       []Program       `json:"programs,omitempty"`
 
 	Unknown []string `json:"unknown,omitempty"` // each fact that could not be read, with the reason
+}
+
+// Zone returns that of the host's clock. It is unknown without facts, and for a container with a zone of its own.
+func (f *Facts) Zone() wallclock.Zone {
+	if f == nil || f.Time.IsZero() {
+		return wallclock.Zone{}
+	}
+	return wallclock.East(time.Duration(f.UTCOffset) * time.Second)
+}
+
+// ReadAt returns when the facts were read, in UTC. It is zero if that is unknown.
+func (f *Facts) ReadAt() time.Time {
+	switch {
+	case f == nil:
+		return time.Time{}
+	case f.EngineTimes != nil:
+		return f.EngineTimes.Read
+	}
+	return f.Time.Add(-f.Zone().Offset())
 }
 
 // EngineTimes date the Records of a container, whose log may have an unknown time zone. They are in UTC.

@@ -30,6 +30,12 @@ type Record struct {
 	LossKind   string `json:"loss_kind,omitempty"` // as in analyze.Losses; earlier releases wrote only Loss
 	LossAmount string `json:"loss_amount,omitempty"`
 
+	// LossKeys identify what Loss words. A record with a loss has at least one, unless it is from before 0.36.0.
+	LossKeys    []LossKey `json:"loss_keys,omitempty"`
+	LossEntries uint64    `json:"loss_entries,omitempty"`
+
+	AsidePositions []AsidePosition `json:"aside_positions,omitempty"`
+
 	IsReplayPending bool `json:"replay_pending,omitempty"` // this host's server was started for the replay, which has not ended
 
 	// Node is the script's number for the host's node, 0 in the records of earlier releases.
@@ -99,6 +105,16 @@ func (r *Record) set(key, value string) bool {
 		r.LossKind = value
 	case "loss-amount":
 		r.LossAmount = value
+	case "loss-entries":
+		r.LossEntries, err = strconv.ParseUint(value, 10, 64)
+	case "loss-key":
+		var key LossKey
+		key, err = parseLossKey(value)
+		r.LossKeys = append(r.LossKeys, key)
+	case "aside-position":
+		var position AsidePosition
+		position, err = parseAsidePosition(value)
+		r.AsidePositions = append(r.AsidePositions, position)
 	case "lost":
 		r.Lost = append(r.Lost, value)
 	case "aside":

@@ -31,8 +31,26 @@ func TestRecordAsEditorsSaveIt(t *testing.T) {
 	}
 }
 
+const keyedRecord = pendingRecord + "node 2\nloss loses 5\nloss-entries 5\nloss-key overwrite 2 11 15 1799064000\nloss-key newer-cause 0 0 0 0 more\n" +
+	"aside-position 2 b27fd1b0-087d-11f2-8951-ae745610d8fd:247\n"
+
+func TestRecordWithKeys(t *testing.T) {
+	r, err := ParseRecord(keyedRecord)
+	require.NoError(t, err)
+	assert.Equal(t, []LossKey{{Cause: Overwrite, Number: 2, From: 11, To: 15, Event: 1799064000}, {Cause: otherLoss}}, r.LossKeys)
+	assert.Equal(t, []AsidePosition{{Node: 2, History: "b27fd1b0-087d-11f2-8951-ae745610d8fd", Last: 247}}, r.AsidePositions)
+	assert.Contains(t, keyedRecord, "loss-key "+r.LossKeys[0].String()+"\n")
+	assert.Contains(t, keyedRecord, "aside-position "+r.AsidePositions[0].String()+"\n")
+
+	for _, line := range []string{"loss-key data 1", "loss-key data n1 0 0 0", "aside-position 1 secret:4"} {
+		_, err := ParseRecord(pendingRecord + line)
+		assert.ErrorContains(t, err, strings.Fields(line)[0])
+	}
+}
+
 func FuzzParseRecord(f *testing.F) {
 	f.Add(pendingRecord)
+	f.Add(keyedRecord)
 	f.Add(pendingRecord + "lost n3\naside /a\nloss loses 1 entry\nfinished 2026-12-28T05:00:00Z\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		if r, err := ParseRecord(text); err == nil {

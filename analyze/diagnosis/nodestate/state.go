@@ -69,10 +69,11 @@ func (e *Evidence) facts() *Facts { return cmp.Or(e.Facts, &Facts{}) }
 
 // onOwnClock converts a time of a peer's log or facts. Without the facts of both hosts, one time zone is assumed.
 func (e *Evidence) onOwnClock(peer *Evidence, t time.Time) time.Time {
-	if t.IsZero() || e.facts().Time.IsZero() || peer.facts().Time.IsZero() {
+	own, other := e.Facts.Zone(), peer.Facts.Zone()
+	if t.IsZero() || !own.IsKnown() || !other.IsKnown() {
 		return t
 	}
-	return t.Add(time.Duration(e.Facts.UTCOffset-peer.Facts.UTCOffset) * time.Second)
+	return t.Add(own.Offset() - other.Offset())
 }
 
 func (e *Evidence) manager() *Manager { return cmp.Or(e.facts().Manager, &Manager{}) }

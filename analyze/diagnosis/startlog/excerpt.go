@@ -12,6 +12,8 @@ type Excerpt struct {
 	Corruptions []Corruption `json:"corruptions,omitempty"`
 	// Refilled is when a Galera node without a state of its own last asked for an SST that it then received, in any attempt.
 	Refilled time.Time `json:"refilled,omitzero"`
+	// UTCOffset is that of the server's own times in seconds, as the time of its log file shows it; nil if it does not.
+	UTCOffset *int `json:"utc_offset,omitempty"`
 }
 
 // Limits of an excerpt.

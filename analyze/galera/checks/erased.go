@@ -8,11 +8,13 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/logs/serverlog"
@@ -21,23 +23,25 @@ import (
 // An SST to a position beyond the joiner's own empties its gcache (gcache/src/GCache_seqno.cpp seqno_reset). What it has erased then
 // shows only in the joiner's log, and in the views of the other nodes.
 
-// erasureWords begin the loss statement about an erasure.
-const erasureWords = "an SST may have erased newer data"
-
 // An Erasure is a sign that a node was ahead before an SST replaced its data.
 type Erasure struct {
 	Victim   *state.Model
 	sign     string
 	evidence []analyze.Evidence
 
-	copied time.Time // when the victim logged its last SST
-	began  time.Time // in UTC: the start of the server that led to the sign
+	copied wallclock.Time // when the victim logged its last SST
+	began  time.Time      // in UTC: the start of the server that led to the sign
+
+	isShownAhead bool // its own log says that it had more than the cluster
 
 	IsOnlyBootstrap bool // a correct recovery leaves this sign too
 }
 
 func (e Erasure) event() analyze.PastEvent {
-	return analyze.PastEvent{Kind: analyze.PossibleLoss, Node: e.Victim.Node, Logged: e.copied, UTC: e.began, Words: erasureWords}
+	return analyze.PastEvent{
+		Kind: analyze.PossibleLoss, Node: e.Victim.Node, Logged: e.copied, UTC: e.began, Cause: nodestate.Erasure,
+		Summary: prose.If(e.isShownAhead, "an SST overwrote %s, which was ahead of the cluster", e.Victim.Name()),
+	}
 }
 
 func (e Erasure) isOpen() bool { return e.event().Settlement() == "" }
@@ -48,7 +52,7 @@ func checkErased(g *state.Group) check.Problems {
 	if len(g.Up) == 0 { // the answer for a running cluster says that earlier outages were not checked
 		signs = append(signs, func(m *state.Model) (Erasure, bool) { return viewBeforeSST(&g.Comparison, m) }, func(m *state.Model) (Erasure, bool) { return historyBeforeSST(&g.Comparison, m) }, func(m *state.Model) (Erasure, bool) { return sstAfterBootstrap(&g.Comparison, m) }, func(m *state.Model) (Erasure, bool) { return endsWhereItJoined(&g.Comparison, m) }, func(m *state.Model) (Erasure, bool) { return tablesBeforeHistory(&g.Comparison, m) })
 	}
-	var found []Erasure
+	var found, all []Erasure
 	for _, m := range lists.Where(g.Usable(), func(m *state.Model) bool { return m.Overwritten == nil && m.Backup == nil }) {
 		var own []Erasure
 		for _, sign := range signs {
@@ -56,6 +60,7 @@ func checkErased(g *state.Group) check.Problems {
 				own = append(own, e)
 			}
 		}
+		all = append(all, own...)
 		if len(own) > 0 { // one sign for a node is enough, but a settled one must not hide another
 			found = append(found, own[max(slices.IndexFunc(own, Erasure.isOpen), 0)])
 		}
@@ -83,8 +88,12 @@ func checkErased(g *state.Group) check.Problems {
 		return check.Problems{p}
 	}
 
-	p = p.LossUnknown(erasureWords + " of " + victims(found)).Earlier()
-	p.Settle(found[0].event())
+	p = p.LossUnknown("an SST may have erased newer data of " + victims(found)).Earlier()
+	if open := lists.Where(all, Erasure.isOpen); len(open) > 0 { // the statement names a node, whatever its signs are
+		p.Report(lists.Map(open, Erasure.event)...)
+	} else {
+		p.Settle(found[max(0, slices.IndexFunc(found, func(e Erasure) bool { return e.isShownAhead }))].event())
+	}
 	return check.Problems{p}
 }
 
@@ -175,7 +184,7 @@ func abortBeforeSST(g *state.Comparison, m *state.Model) (Erasure, bool) {
 	}
 	sign := fmt.Sprintf(`aborted with "Reversing history" at %s, and then received an SST`, prose.Seqno(abort.Seqno))
 	evidence := append(m.At(abort.Span, abort.Quote), m.At(m.Log.LastSST.Span, m.Log.LastSST.Quote)...)
-	return Erasure{Victim: m, sign: sign, evidence: evidence, copied: m.Log.Copied}, true
+	return Erasure{Victim: m, sign: sign, evidence: evidence, copied: m.CopiedAt(), isShownAhead: true}, true
 }
 
 func viewBeforeSST(g *state.Comparison, m *state.Model) (Erasure, bool) {
@@ -192,7 +201,7 @@ func viewBeforeSST(g *state.Comparison, m *state.Model) (Erasure, bool) {
 		return isOnItsBranch && own != nil && !state.SharesRun(own.Processes(), view.Processes())
 	}
 	sign := fmt.Sprintf("was in a view at %s that is not in the present history, and then received an SST", prose.Seqno(view.Seqno))
-	e := Erasure{Victim: m, sign: sign, evidence: state.WitnessedView{Sighting: view, Witness: m}.Evidence(), copied: m.Log.Copied, began: startAfter(g, m, view)}
+	e := Erasure{Victim: m, sign: sign, evidence: state.WitnessedView{Sighting: view, Witness: m}.Evidence(), copied: m.CopiedAt(), began: startAfter(g, m, view)}
 	return e, slices.ContainsFunc(g.Usable(), isElsewhere)
 }
 
@@ -206,7 +215,7 @@ func historyBeforeSST(g *state.Comparison, m *state.Model) (Erasure, bool) {
 		return Erasure{}, false
 	}
 	sign := fmt.Sprintf("had cluster UUID %s, and then received an SST from a cluster with a new one", view.UUID)
-	return Erasure{Victim: m, sign: sign, evidence: state.WitnessedView{Sighting: view, Witness: m}.Evidence(), copied: m.Log.Copied, began: startAfter(g, m, view)}, true
+	return Erasure{Victim: m, sign: sign, evidence: state.WitnessedView{Sighting: view, Witness: m}.Evidence(), copied: m.CopiedAt(), began: startAfter(g, m, view)}, true
 }
 
 func hasOldUUID(m *state.Model) bool {

@@ -6,14 +6,12 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
-
-// overwriteWords are in each loss statement about an overwritten node.
-const overwriteWords = "an SST has "
 
 // checkOverwritten reports a node whose cache has write sets of a branch that an SST has erased from its tables.
 func checkOverwritten(g *state.Comparison, m *state.Model) check.Problems {
@@ -32,9 +30,12 @@ func checkOverwritten(g *state.Comparison, m *state.Model) check.Problems {
 		return check.Problems{p.With(check.OutsideData)}
 	}
 
-	event := analyze.PastEvent{Kind: analyze.ProvenLoss, Node: m.Node, Logged: m.Log.Copied, Words: overwriteWords}
+	event := analyze.PastEvent{
+		Kind: analyze.ProvenLoss, Node: m.Node, Logged: m.CopiedAt(), Cause: nodestate.Overwrite, From: cached.First, To: cached.Last,
+		Summary: "an SST erased transactions that only " + m.Name() + " had",
+	}
+	p.Settle(event)
 	if event.Settlement() != "" {
-		p.Settle(event)
 		if m.IsOutsideCluster() { // the plan still has to empty it
 			p.Severity = analyze.Warning
 		}
@@ -54,11 +55,12 @@ func checkOverwritten(g *state.Comparison, m *state.Model) check.Problems {
 	p.Lead = fmt.Sprintf("An SST has overwritten %s, and erased %s. The gcache of %s still has %s; look for the rest in a backup or a replica.",
 		prose.Join(state.Names(victims)), extent, longest.Name(), prose.Count(saved.Data(), "transaction"))
 	if saved.Data() == 0 {
-		return check.Problems{p.With(check.OutsideData).LossUnknown(overwriteWords + "erased the newer data of " + prose.Join(state.Names(victims))).Earlier()}
+		return check.Problems{p.With(check.OutsideData).LossUnknown("an SST has erased the newer data of " + prose.Join(state.Names(victims))).Earlier()}
 	}
 	loss := analyze.Loss{
 		Node: longest.Name(), Entries: saved.Last - saved.First + 1, From: saved.First, To: saved.Last, Uncounted: saved.Views + saved.Skipped, IsMinimum: true,
-		Text:   fmt.Sprintf("%s that %salready erased, of which %s can be saved", amount, overwriteWords, prose.Number(saved.Data())),
+		Text:   fmt.Sprintf("%s that an SST has already erased, of which %s can be saved", amount, prose.Number(saved.Data())),
+		Cause:  nodestate.Overwrite,
 		Select: state.SeqnoFlags(saved.First, saved.Last),
 	}
 	loss.Brief = loss.Text

@@ -8,7 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
 	"github.com/lastwrite/lastwrite/parse/logs/serverlog"
@@ -115,4 +117,30 @@ func (j ErrorLog) join(k ErrorLog) ErrorLog {
 	k.Failures = append(slices.Clone(j.Failures), k.Failures...)
 	k.Moments = append(slices.Clone(j.Moments), k.Moments...)
 	return k
+}
+
+// CopiedAt returns the time of the node's last full state transfer, zero if its log shows none.
+func (d *Directory) CopiedAt() wallclock.Time {
+	file := d.Log.File
+	if d.Log.LastSST != nil {
+		file = d.Log.LastSST.File
+	}
+	return d.Node.Observed.EventTime(file, d.Log.Copied)
+}
+
+// TimeOf returns the time of one of Log.Moments, zero if it has none.
+func (d *Directory) TimeOf(m analyze.Moment) wallclock.Time {
+	reading, err := time.Parse(time.RFC3339, m.Time)
+	if err != nil {
+		return wallclock.Time{}
+	}
+	return d.Node.Observed.EventTime(d.FileOf(m), reading)
+}
+
+// FileOf returns the log that has one of Log.Moments.
+func (d *Directory) FileOf(m analyze.Moment) string {
+	if len(m.Evidence) == 0 {
+		return d.Log.File
+	}
+	return m.Evidence[0].File
 }

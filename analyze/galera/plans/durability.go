@@ -107,7 +107,7 @@ func isRestartSettled(g *state.Group, base *state.Model) bool {
 	if seen.Last == nil || seen.Last.Start.IsZero() {
 		return false
 	}
-	if base.IsOldRestart(seen.Last.Start) {
+	if base.IsOldRestart(seen.RunTime(seen.Last.Start)) {
 		return true
 	}
 

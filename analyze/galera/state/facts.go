@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
@@ -313,4 +314,21 @@ func Merged(out []analyze.Moment) []analyze.Moment {
 		seen[key] = true
 		return again
 	})
+}
+
+// LastWrite implements analyze.WriteWitness. Each write set has the time at which its origin made it.
+func (m *Model) LastWrite() (last time.Time) {
+	// A cache that ends before the tables would give too early a time.
+	end := m.Node.Position.Index
+	if _, reachesEnd := m.Cache.At(end); !reachesEnd || m.Cache.UUID != m.UUID || m.Cache.Activity == nil || m.Overwritten != nil {
+		return last
+	}
+
+	var newest int64
+	m.Cache.Activity.Each(func(seqno, at int64, _ []uint64) {
+		if seqno > newest && uint64(seqno) <= end && at > 0 {
+			newest, last = seqno, time.Unix(at, 0)
+		}
+	})
+	return last
 }

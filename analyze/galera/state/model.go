@@ -49,6 +49,7 @@ var (
 	_ analyze.EmptinessWitness   = (*Model)(nil)
 	_ analyze.HistoryWitness     = (*Model)(nil)
 	_ analyze.ReplicationWitness = (*Model)(nil)
+	_ analyze.WriteWitness       = (*Model)(nil)
 	_ audit.Directory            = (*Model)(nil)
 	_ recovery.HostedModel       = (*Model)(nil)
 )

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/audit"
 	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
@@ -186,21 +186,20 @@ func formerPositions(d *ondisk.Directory) (positions []audit.Position) {
 // loggedOverwrites returns the recent SSTs that gave the node a lower position than it had, or another history.
 func loggedOverwrites(d *ondisk.Directory) (overwrites []audit.Overwrite) {
 	observed := &d.Node.Observed
-	isRecent := func(at time.Time) bool {
-		isOld := observed.Last == nil || observed.Last.End.Sub(at) >= audit.OverwriteNotice
+	isRecent := func(at wallclock.Time) bool {
 		if d.Node.MayHaveRecoveredSince(at) { // the plan of that script had to state it
 			return false
 		}
-		return !isOld && (observed.Facts == nil || observed.Facts.Time.Sub(at) < audit.OverwriteNotice)
+		return observed.Last != nil && !at.IsZero() && observed.Age(at) < audit.OverwriteNotice
 	}
 
 	abort, sst := d.Log.AbortedAhead, d.Log.LastSST
 	followsAbort := abort != nil && sst != nil && d.Log.Precedes(abort.Span, sst.Span)
-	if followsAbort && abort.Seqno > max(sst.Seqno, 0) && isRecent(d.Log.Copied) {
+	if followsAbort && abort.Seqno > max(sst.Seqno, 0) && isRecent(d.CopiedAt()) {
 		overwrites = append(overwrites, audit.Overwrite{Source: audit.ServerLog, From: uint64(abort.Seqno)})
 	}
 
-	if r := d.Node.Replacement(d.Engine.UUID.String()); r != nil && isRecent(r.Time) {
+	if r := d.Node.Replacement(d.Engine.UUID.String()); r != nil && isRecent(observed.LineTime(r.File, r.Time)) {
 		views := lists.Where(d.Log.Views, func(v ondisk.Sighting) bool { return v.UUID.String() == r.OldUUID })
 		if r.OldSeqno > int64(len(views)) { // otherwise that history had no write
 			overwrites = append(overwrites, audit.Overwrite{Source: audit.ServerLog, From: uint64(r.OldSeqno), History: r.OldUUID})

@@ -6,34 +6,34 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // IsOldRestart reports whether a start in the node's log is too long ago for a warning about the crash before it.
-func (m *Model) IsOldRestart(at time.Time) bool {
+func (m *Model) IsOldRestart(at wallclock.Time) bool {
 	return analyze.PastEvent{Kind: analyze.UnflushedLoss, Node: m.Node, Logged: at}.IsLongAgo()
 }
 
 // A downtime lies between a node's last sign of life as a member and its next start.
 type downtime struct {
-	from, to time.Time
+	from, to wallclock.Time
 	isCrash  bool
 
-	isInJournal bool // the line of from, which then has the clock of the host
+	isZoneShown bool // by the log that has the line of from
 }
 
 // downtimes returns those in the node's log, whatever runs have followed them.
 func (m *Model) downtimes() (found []downtime) {
 	var open *downtime
 	for _, moment := range m.Log.Moments {
-		at, err := time.Parse(time.RFC3339, moment.Time)
-		isInJournal := slices.ContainsFunc(moment.Evidence, func(e analyze.Evidence) bool { return e.File == analyze.JournalLog })
-		switch {
-		case err != nil:
+		isZoneShown := m.Node.Observed.ShowsZone(m.FileOf(moment))
+		switch at := m.TimeOf(moment); {
+		case at.IsZero():
 		case moment.Event == "view":
-			open = &downtime{from: at, isCrash: true, isInJournal: isInJournal}
+			open = &downtime{from: at, isCrash: true, isZoneShown: isZoneShown}
 		case open == nil:
 		case moment.Event == "stopped":
-			open.from, open.isCrash, open.isInJournal = at, false, isInJournal
+			open.from, open.isCrash, open.isZoneShown = at, false, isZoneShown
 		case moment.Event == "started":
 			open.to = at
 			found, open = append(found, *open), nil
@@ -44,20 +44,29 @@ func (m *Model) downtimes() (found []downtime) {
 
 // LastTotalCrash returns the first start after the last members of the cluster had crashed, the zero time if no log shows that.
 // A node that outlives another one logs a view, so the downtimes of a rolling restart have no moment in common.
-func (g *Group) LastTotalCrash() (restart time.Time) {
+func (g *Group) LastTotalCrash() (restart wallclock.Time) {
 	if len(g.Missing) > 0 { // they may have served meanwhile
 		return restart
 	}
 
 	byNode := lists.Map(g.Nodes, (*Model).downtimes)
 	for _, crash := range lists.Where(slices.Concat(byNode...), func(d downtime) bool { return d.isCrash }) {
-		wasDownToo := func(d downtime) bool { return !d.from.After(crash.from) && d.to.After(crash.from) }
+		wasDownToo := func(d downtime) bool { return !isLater(d.from, crash.from) && isLater(d.to, crash.from) }
 		wasUp := func(own []downtime) bool { return !slices.ContainsFunc(own, wasDownToo) }
-		if !slices.ContainsFunc(byNode, wasUp) && crash.to.After(restart) {
+		if !slices.ContainsFunc(byNode, wasUp) && isLater(crash.to, restart) {
 			restart = crash.to
 		}
 	}
 	return restart
+}
+
+// isLater compares the times of two nodes. If a zone is unknown, it takes both for the same: the members of a cluster
+// usually share one, and without an order no crash would be warned of.
+func isLater(a, b wallclock.Time) bool {
+	if a.Zone.IsKnown() && b.Zone.IsKnown() {
+		return a.Since(b) > 0
+	}
+	return a.Reading.After(b.Reading)
 }
 
 // HasKeptPowerSinceCrash reports whether a node's host has been up since before the last crash of all members. Its page cache has then
@@ -72,8 +81,9 @@ func (g *Group) HasKeptPowerSinceCrash(m *Model) bool {
 	// A later kill must not hide a power cut of the same incident.
 	recent := lists.Where(m.downtimes(), func(d downtime) bool { return !m.IsOldRestart(d.to) })
 
-	// Another log may have another time zone than the boot time.
-	mayHaveBooted := func(d downtime) bool { return !d.isInJournal || !facts.Booted.Before(d.from) }
+	// A server can have another zone than its host, and this would deny a loss.
+	booted := facts.Zone().At(facts.Booted)
+	mayHaveBooted := func(d downtime) bool { return !d.isZoneShown || !booted.Latest().Before(d.from.Earliest()) }
 	return len(recent) > 0 && !slices.ContainsFunc(recent, mayHaveBooted)
 }
 
@@ -96,10 +106,15 @@ func (g *Group) HasScriptEndedSinceCrash() bool {
 
 	// After a rolling restart, only the logs can. That of a node which is down does not show its last downtime.
 	restart := g.LastTotalCrash()
-	return !restart.IsZero() && !slices.ContainsFunc(g.Nodes, func(m *Model) bool {
-		offset, isKnown := m.logOffset()
-		return !m.IsUp() || !isKnown || restart.Add(-offset).After(finished)
+	return !restart.IsZero() && !restart.Latest().After(finished) && !slices.ContainsFunc(g.Nodes, func(m *Model) bool {
+		return !m.IsUp() || !m.isLogDated()
 	})
+}
+
+// isLogDated reports whether the log can rule a crash out. On a host in another zone, a server may still write its own file in UTC.
+func (m *Model) isLogDated() bool {
+	seen := &m.Node.Observed
+	return seen.Last != nil && (seen.ShowsZone(seen.Last.File) || seen.Facts.Zone() == wallclock.East(0))
 }
 
 // isStartDated reports whether the last start of the node's server can be compared with a record. The start of its container is not enough.
@@ -109,15 +124,6 @@ func (m *Model) isStartDated() bool {
 		return false
 	}
 
-	isInLog := seen.Last != nil && !seen.Last.Start.IsZero() && !seen.Facts.Time.IsZero()
+	isInLog := seen.Last != nil && !seen.Last.Start.IsZero() && seen.RunTime(seen.Last.Start).Zone.IsKnown()
 	return isInLog || !seen.Facts.ServerStarted().IsZero()
-}
-
-// logOffset returns how far the times of the node's log are ahead of UTC. A server can write its own file in UTC on a host of any zone.
-func (m *Model) logOffset() (offset time.Duration, isKnown bool) {
-	seen := &m.Node.Observed
-	if seen.Facts == nil || seen.Facts.Time.IsZero() || seen.Last == nil {
-		return 0, false
-	}
-	return time.Duration(seen.Facts.UTCOffset) * time.Second, seen.Facts.UTCOffset == 0 || seen.Last.File == analyze.JournalLog
 }

@@ -3,9 +3,9 @@ package checks
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/manticore/state"
@@ -27,25 +27,22 @@ func checkOverwrites(g *state.Group) (found check.Problems) {
 		if doubted := lists.Where(open, func(o ondisk.Overwrite) bool { return overwriteEvent(g, m, o).Settlement() == "" }); len(doubted) > 0 {
 			o = doubted[len(doubted)-1]
 		}
-		at := ondisk.LoggedTime(o.Line)
+		event := overwriteEvent(g, m, o)
 		p := check.New("LWM063", "", m.Host.At(o.Line.Span, o.Line.Text),
 			"An SST%s replaced the tables of %s%s with those of another history%s. "+
 				"If that history began on older tables, the later transactions of %s are lost. Check that the last writes before that time are present.",
-			prose.If(!at.IsZero(), " at %s", at.Format(time.DateTime)), m.NodeName(), describeOldPosition(o),
+			prose.If(!event.Logged.IsZero(), " at %s", event.Logged), m.NodeName(), describeOldPosition(o),
 			prose.If(o.NewUUID != "", " (%.8s)", o.NewUUID), m.NodeName())
 
-		p = p.LossUnknown(overwriteWords + " of " + m.NodeName()).Earlier()
-		p.Settle(overwriteEvent(g, m, o))
+		p = p.LossUnknown("an SST may have overwritten newer tables of " + m.NodeName()).Earlier()
+		p.Settle(event)
 		found = append(found, p)
 	}
 	return found
 }
 
-// overwriteWords begin the loss statement about an overwrite.
-const overwriteWords = "an SST may have overwritten newer tables"
-
 func overwriteEvent(g *state.Group, m *state.Member, o ondisk.Overwrite) analyze.PastEvent {
-	e := analyze.PastEvent{Kind: analyze.PossibleLoss, Node: m.Host.Node, Logged: ondisk.LoggedTime(o.Line), Words: overwriteWords}
+	e := analyze.PastEvent{Kind: analyze.PossibleLoss, Node: m.Host.Node, Logged: m.Host.InZone(ondisk.LoggedTime(o.Line)), Cause: nodestate.ReplacedTables}
 	if founder := g.OutlastingFounder(m, o); founder != nil {
 		e.EndedBy = fmt.Sprintf("That history began on %s, which was shut down after %s. It had all transactions, unless the network had separated them.",
 			founder.NodeName(), m.NodeName())

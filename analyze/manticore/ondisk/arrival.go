@@ -163,13 +163,8 @@ func (p *Part) runAt(at time.Time) int {
 	return -1
 }
 
-// UtcOffset is 0 for a host that was not collected.
-func (h *Host) UtcOffset() time.Duration {
-	if facts := h.Node.Observed.Facts; facts != nil {
-		return time.Duration(facts.UTCOffset) * time.Second
-	}
-	return 0
-}
+// UtcOffset is 0 if the zone of the log is unknown. findFounder then measures it by the time in a UUID.
+func (h *Host) UtcOffset() time.Duration { return h.Node.Observed.LogZone().Offset() }
 
 // ArrivalRuns returns the runs from the end of the node's earlier history to its arrival in the present one.
 func (p *Part) ArrivalRuns() []ServerRun {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
@@ -58,8 +59,11 @@ func ReplayedTIDs(runs []ServerRun) map[string]int64 {
 
 // IsRecent reports whether a logged time was shortly before the collection, or before the end of the log.
 func (h *Host) IsRecent(at time.Time) bool {
-	return !analyze.PastEvent{Node: h.Node, Logged: at}.IsLongAgo()
+	return !analyze.PastEvent{Node: h.Node, Logged: h.InZone(at)}.IsLongAgo()
 }
+
+// InZone returns a time that searchd has logged. It names no zone.
+func (h *Host) InZone(logged time.Time) wallclock.Time { return h.Node.Observed.LogZone().At(logged) }
 
 // KeptPowerBefore reports whether the host has not been rebooted since the start of the run before the given one.
 func (h *Host) KeptPowerBefore(run int) bool {

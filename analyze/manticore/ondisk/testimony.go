@@ -3,7 +3,6 @@ package ondisk
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/audit"
@@ -72,10 +71,9 @@ func (h *Host) Testify(cluster string) (t audit.Testimony) {
 func (p *Part) loggedOverwrites(history string) (overwrites []audit.Overwrite) {
 	h := p.Host
 	for _, o := range h.Overwrites() {
-		isOldAt := func(now time.Time) bool { return now.Sub(LoggedTime(o.Line)) >= audit.OverwriteNotice }
-		facts := h.Node.Observed.Facts
-		isOld := isOldAt(LoggedTime(h.Journal.Lines[len(h.Journal.Lines)-1])) || facts != nil && isOldAt(facts.Time)
-		if o.OldSeqno > 0 && o.NewUUID == history && !isOld && !h.Node.MayHaveRecoveredSince(LoggedTime(o.Line)) {
+		at, end := h.InZone(LoggedTime(o.Line)), h.InZone(LoggedTime(h.Journal.Lines[len(h.Journal.Lines)-1]))
+		isOld := max(end.Since(at), h.Node.Observed.Age(at)) >= audit.OverwriteNotice
+		if o.OldSeqno > 0 && o.NewUUID == history && !isOld && !h.Node.MayHaveRecoveredSince(at) {
 			overwrites = append(overwrites, audit.Overwrite{Source: audit.ServerLog, From: uint64(o.OldSeqno), WithoutTID: uint64(p.CachedWithoutTID())})
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
@@ -280,7 +279,7 @@ func cameBackUnchecked(g *state.Group, base *state.Member) bool {
 
 	// A history from before the last boot has survived it.
 	created, isDated := ondisk.CreationTime(base.UUID)
-	if facts := h.Node.Observed.Facts; facts != nil && isDated && created.Add(time.Duration(facts.UTCOffset)*time.Second).Before(facts.Booted) {
+	if facts := h.Node.Observed.Facts; facts != nil && isDated && created.Before(facts.Zone().At(facts.Booted).Earliest()) {
 		return false
 	}
 	return !slices.ContainsFunc(g.Counted(), func(m *state.Member) bool { return !m.Host.StartedAfterCrash() || m.Clean() })

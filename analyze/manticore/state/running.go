@@ -97,9 +97,6 @@ func (g *Group) wasOnlyReadEarlier(m *Member) bool {
 		return false
 	}
 
-	collectedAt := func(m *Member) int64 {
-		facts := m.Host.Node.Observed.Facts
-		return facts.Time.Unix() - int64(facts.UTCOffset)
-	}
+	collectedAt := func(m *Member) int64 { return m.Host.Node.Observed.Facts.ReadAt().Unix() }
 	return g.IsInStep(m, best) && collectedAt(m) <= collectedAt(best)
 }

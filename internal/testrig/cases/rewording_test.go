@@ -30,12 +30,7 @@ import (
 func TestRewordingChangesNoDecision(t *testing.T) {
 	fixtures.FullTier(t)
 	fixtures.Linux(t)
-	original, reworded := build.Program(t), buildReworded(t)
-
-	isSmall := func(c fixtures.StoredCase) bool {
-		info, err := os.Stat(c.Archive)
-		return err == nil && info.Size() <= 32<<10
-	}
+	original, reworded := build.Program(t), buildReworded(t, wordingOfSteps)
 
 	var scripts, sentences int
 	for _, c := range fixtures.Sample(lists.Where(fixtures.Stored(t), isSmall), 30) {
@@ -58,6 +53,111 @@ func TestRewordingChangesNoDecision(t *testing.T) {
 	t.Logf("compared %d scripts, and steps with %d headings and reasons", scripts, sentences)
 	assert.Positive(t, scripts)
 }
+
+func isSmall(c fixtures.StoredCase) bool {
+	info, err := os.Stat(c.Archive)
+	return err == nil && info.Size() <= 32<<10
+}
+
+// TestRewordedLossesChangeNoDecision does the same with the loss statements. The findings, the statuses and the keys in the
+// record of a script must stay, and the stored records must settle the same events.
+func TestRewordedLossesChangeNoDecision(t *testing.T) {
+	fixtures.FullTier(t)
+	fixtures.Linux(t)
+	original, reworded := build.Program(t), buildReworded(t, wordingOfLosses)
+
+	stored := fixtures.Stored(t)
+	hasPast := func(c fixtures.StoredCase) bool { return aboutThePast.MatchString(c.Name) }
+	others := lists.Where(stored, func(c fixtures.StoredCase) bool { return isSmall(c) && !hasPast(c) })
+
+	var keys, statements int
+	for _, c := range slices.Concat(lists.Where(stored, hasPast), fixtures.Sample(others, 30)) {
+		t.Run(c.Name, func(t *testing.T) {
+			dir := c.Unpack(t)
+			before, after := lossesOf(t, original, dir), lossesOf(t, reworded, dir)
+			assert.Equal(t, before.values, after.values)
+			assert.Equal(t, before.keys, after.keys)
+
+			keys += len(before.keys)
+			if !slices.Equal(before.words, after.words) {
+				statements++
+			}
+		})
+	}
+
+	t.Logf("compared %d reworded statements, and %d lines of records", statements, keys)
+	assert.Positive(t, keys)
+	assert.Positive(t, statements)
+}
+
+var (
+	aboutThePast = regexp.MustCompile(`settle|script|overwr|erase|quarantin|accepted|after-a-recovery`)
+	recordedKey  = regexp.MustCompile(`(?m)^(loss-key|loss-kind|loss-entries|aside-position) [\w :-]+`)
+)
+
+type lossDecisions struct{ values, keys, words []string }
+
+func lossesOf(t *testing.T, program, dir string) (d lossDecisions) {
+	r := &caseRun{T: t, program: program, dir: dir}
+	inputs := r.namedEntries(dir, func(os.DirEntry) bool { return true })
+
+	planned := r.run(append([]string{"plan", "-o", "recover.sh"}, inputs...)...)
+	if script, err := os.ReadFile(filepath.Join(planned.dir, "recover.sh")); err == nil {
+		d.keys = recordedKey.FindAllString(string(script), -1)
+	}
+
+	analyzed := r.run(append([]string{"analyze", "-o", "json"}, inputs...)...)
+	d.values = append(d.values, fmt.Sprint(planned.status, analyzed.status))
+	for _, cluster := range analyzed.document().at("clusters").items() {
+		loses := cluster.at("answer.loses").fields()
+		d.values = append(d.values, fmt.Sprintln(cluster.at("answer.kind"), loses["kind"], loses["known"], loses["entries"]))
+		d.words = append(d.words, loses["text"].String())
+
+		for _, finding := range cluster.at("findings").items() {
+			d.values = append(d.values, fmt.Sprintln(finding.at("id"), finding.at("node"), finding.at("severity")))
+		}
+		for _, plan := range cluster.at("plans").items() {
+			d.values = append(d.values, plan.at("id").String())
+		}
+	}
+	return d
+}
+
+// wordingOfLosses selects the sentences of the files that word a loss, and all that a check or a plan says about one.
+func wordingOfLosses(name string, _ []byte) textFilter {
+	if filepath.Base(name) == "losses_stored.go" { // its words are those of earlier releases
+		return nil
+	}
+
+	wordsLosses := strings.HasPrefix(filepath.Base(name), "losses") && filepath.Base(filepath.Dir(name)) == "answer"
+	return func(_ *ast.BasicLit, parents []ast.Node) bool {
+		for _, parent := range slices.Backward(parents) {
+			switch p := parent.(type) {
+			case *ast.ImportSpec:
+				return false
+			case *ast.BinaryExpr:
+				if p.Op != token.ADD { // a text that code compares with stays, so that the comparison fails
+					return false
+				}
+			case *ast.CallExpr:
+				if callee := types.ExprString(p.Fun); takesCodeOrPattern.MatchString(callee) || statesLoss.MatchString(callee) {
+					return statesLoss.MatchString(callee)
+				}
+			case *ast.KeyValueExpr:
+				if key := types.ExprString(p.Key); key == "Select" || key == "LossUnknown" {
+					return key == "LossUnknown"
+				}
+			case *ast.CompositeLit:
+				if p.Type != nil && types.ExprString(p.Type) == "analyze.Loss" {
+					return true
+				}
+			}
+		}
+		return wordsLosses
+	}
+}
+
+var statesLoss = regexp.MustCompile(`(\.(LossUnknown|Unknown|Assumed|Unsynced)|^unstated)$`)
 
 type decisions struct {
 	scriptID             string
@@ -91,7 +191,7 @@ func decisionsOf(t *testing.T, program, dir string) (d decisions) {
 }
 
 // buildReworded leaves the source as it is: the compiler gets the changed files as an overlay.
-func buildReworded(t *testing.T) string {
+func buildReworded(t *testing.T, selectIn func(name string, source []byte) textFilter) string {
 	root, err := filepath.Abs("../../..")
 	require.NoError(t, err)
 	work, overlay := t.TempDir(), map[string]string{}
@@ -101,7 +201,7 @@ func buildReworded(t *testing.T) string {
 			return err
 		}
 		overlay[name] = filepath.Join(work, strconv.Itoa(len(overlay))+".go")
-		return os.WriteFile(overlay[name], rewordedSource(t, name), 0o600)
+		return os.WriteFile(overlay[name], rewordedSource(t, name, selectIn), 0o600)
 	}))
 
 	list, err := json.Marshal(map[string]any{"Replace": overlay})
@@ -116,21 +216,32 @@ func buildReworded(t *testing.T) string {
 	return program
 }
 
+// A textFilter selects the strings of a file that get other letters. nil selects none.
+type textFilter func(text *ast.BasicLit, parents []ast.Node) bool
+
+func wordingOfSteps(name string, source []byte) textFilter {
+	// A field of that name is a step's only where steps are made.
+	if filepath.Base(filepath.Dir(name)) != "recovery" && !makesSteps.Match(source) {
+		return nil
+	}
+	return isWording
+}
+
 // rewordedSource replaces the letters in the wording of a file.
-func rewordedSource(t *testing.T, name string) []byte {
+func rewordedSource(t *testing.T, name string, selectIn func(name string, source []byte) textFilter) []byte {
 	source, err := os.ReadFile(name)
 	require.NoError(t, err)
 	positions := token.NewFileSet()
 	file, err := parser.ParseFile(positions, name, source, 0)
 	require.NoError(t, err)
 
-	// A field of that name is a step's only where steps are made.
-	if file.Name.Name != "recovery" && !makesSteps.Match(source) {
+	isSelected := selectIn(name, source)
+	if isSelected == nil {
 		return source
 	}
 
 	ast.PreorderStack(file, nil, func(n ast.Node, parents []ast.Node) bool {
-		if text, ok := n.(*ast.BasicLit); ok && text.Kind == token.STRING && isWording(text, parents) {
+		if text, ok := n.(*ast.BasicLit); ok && text.Kind == token.STRING && isSelected(text, parents) {
 			copy(source[positions.Position(text.Pos()).Offset:], letterOrEscape.ReplaceAllStringFunc(text.Value, nextLetter))
 		}
 		return true

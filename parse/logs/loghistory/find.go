@@ -183,7 +183,7 @@ func (f *finder) add(found File, r rotation) {
 	f.seen[id] = true
 
 	const compressionRatio = 10
-	part := Part{Name: found.Name, Size: info.Size(), Open: func() (io.ReadCloser, error) { return found.FS.Open(found.Path) }}
+	part := Part{Name: found.Name, Size: info.Size(), Modified: info.ModTime(), Open: func() (io.ReadCloser, error) { return found.FS.Open(found.Path) }}
 	if r.isCompressed {
 		part.Size *= compressionRatio
 	}

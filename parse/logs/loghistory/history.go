@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"slices"
+	"time"
 
 	"github.com/lastwrite/lastwrite/parse/compression"
 	"github.com/lastwrite/lastwrite/parse/logs/logline"
@@ -47,6 +48,8 @@ type Part struct {
 	Name string
 	Size int64 // of its text, roughly
 	Open func() (io.ReadCloser, error)
+
+	Modified time.Time // of its file; zero if it is none
 }
 
 // A Failure is a log that could not be read to its end.

@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	answers "github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/operator"
 	"github.com/lastwrite/lastwrite/internal/testrig/trials/oracle"
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -36,9 +35,12 @@ func (t truth) protectedWrites(acknowledged, confirmed []string, kept side) []st
 // isWhole reports whether all members are present, and have one history.
 func (t truth) isWhole() bool { return len(t.sides) == 0 && len(t.lost) == 0 }
 
+// pastUnchecked is the statement of a healthy cluster in a report.
+const pastUnchecked = "earlier outages were not checked for losses"
+
 // isNeedlessDoubt reports whether an outage deserves the plain sentence, and has got another.
 func (t truth) isNeedlessDoubt(stated analyze.Losses) bool {
-	isLeftRunning := t.hasFormed && stated.Text == answers.PastLossesUnchecked
+	isLeftRunning := t.hasFormed && stated.Text == pastUnchecked
 	return t.keepsPlainSentence && !isLeftRunning && oracle.FormOf(stated) != oracle.NothingLost
 }
 
@@ -57,7 +59,7 @@ type past struct {
 // isFalseAlarm judges the report on a healthy cluster.
 func (p past) isFalseAlarm(r operator.Report) bool {
 	text := r.Answer.Loses.Text
-	isExpected := text == answers.PastLossesUnchecked ||
+	isExpected := text == pastUnchecked ||
 		p.hasCrashedUnsynced && strings.Contains(text, "restarted after a crash") ||
 		p.hasAcceptedLoss && strings.HasPrefix(text, "the recovery accepted")
 	hasWarning := slices.ContainsFunc(r.Findings, func(f analyze.Finding) bool { return f.Severity != analyze.Info })
@@ -106,7 +108,7 @@ func TestProtectedWrites(t *testing.T) {
 }
 
 func TestNeedlessDoubt(t *testing.T) {
-	unchecked := analyze.Losses{Text: answers.PastLossesUnchecked}
+	unchecked := analyze.Losses{Text: pastUnchecked}
 	conditional := analyze.Losses{Text: "nothing is lost if it is"}
 	stopped := truth{keepsPlainSentence: true}
 	formed := truth{keepsPlainSentence: true, hasFormed: true}
@@ -135,8 +137,8 @@ func TestFalseAlarm(t *testing.T) {
 		findings []analyze.Finding
 		isAlarm  bool
 	}{
-		{past{}, answers.PastLossesUnchecked, []analyze.Finding{{Severity: analyze.Info}}, false},
-		{past{}, answers.PastLossesUnchecked, []analyze.Finding{{Severity: analyze.Warning}}, true},
+		{past{}, pastUnchecked, []analyze.Finding{{Severity: analyze.Info}}, false},
+		{past{}, pastUnchecked, []analyze.Finding{{Severity: analyze.Warning}}, true},
 		{past{hasCrashedUnsynced: true}, restarted, nil, false},
 		{past{hasAcceptedLoss: true}, restarted, nil, true},
 		{past{hasAcceptedLoss: true}, accepted, nil, false},
