@@ -102,7 +102,8 @@ func chooseBack(m *state.Member, stay, back plan.Draft, idle bool) []plan.Draft 
 		stay.Title.Suffix += ", without the writes that only db.bin has"
 		stay.Losses = append(stay.Losses, analyze.Loss{Node: m.Name(), Text: "the writes that only db.bin has", Unextractable: true})
 	} else if dropped, ok := m.LastReusedSegment(); ok && dropped.Surplus > 0 && dropped.Unreadable > 0 {
-		stay.Title.Suffix += ", without the " + prose.Count(dropped.Surplus+dropped.Unreadable, "entry") + " of its quarantined segment"
+		stay.Title.Suffix += fmt.Sprintf(", without the %s of its quarantined segment, of which %s can be read",
+			prose.Count(dropped.Surplus+dropped.Unreadable, "entry"), prose.Number(dropped.Surplus))
 	}
 	switch {
 	case idle:
