@@ -48,6 +48,12 @@ type AnswerParts struct {
 	First  []string
 	Fix    string // the task of a command that First has in full, "" for none
 	Do     string
+	Later  []string // the tasks that are due during the steps
+
+	// MayServe is what to do first about servers that seem to run. IfUp is the command line for the case that they do.
+	MayServe, IfUp string
+	// NoScript says why the plan has no script, and what would give one. It is a clause, "" if there is a script or no step.
+	NoScript string
 
 	Decision          string // the Headline without its Causes
 	Account           string // as in TitleParts, if the Headline begins with it
@@ -91,6 +97,7 @@ type TitleParts struct {
 	Keeps    string   // no part of Title: sentences on what tells the plan from the other options of a choice
 	Account  string   // the one of State that says which file is missing, with its period
 	Repeated string   // a sentence that a forbidden command of the plan says too
+	IfLost   []string // no part of Title: the absent members that another plan replaces once they are declared lost
 
 	Referrals []Referral
 }

@@ -47,6 +47,9 @@ type Command struct {
 	Spec step.Step `json:"-"`
 	// Work says where a script runs it, nil where only a person can.
 	Work *Work `json:"-"`
+
+	// AsksServer marks the check whether a server that the steps stop is up.
+	AsksServer bool `json:"-"`
 }
 
 // Server returns what the command does with the servers of its nodes.

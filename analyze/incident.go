@@ -25,6 +25,8 @@ type Outage struct {
 	Kind OutageKind `json:"kind"`
 	Time string     `json:"time"` // as in Moment, "" if unknown; of a killed server, its last sign of life
 	Text string     `json:"text"` // follows the name of the node
+
+	IsBackup bool `json:"backup,omitempty"` // the entry stands for the backup of a restore, and for no server
 }
 
 // An OutageKind is how a server stopped serving.

@@ -58,6 +58,10 @@ type Premise struct {
 	Advice string `json:"-"`
 	// Finding is the ID of the page that the Remedy names, "" if it names none.
 	Finding string `json:"-"`
+	// NeedsLookUp is set by EndedByLookUp.
+	NeedsLookUp bool `json:"-"`
+	// IsRoutine marks a condition that even a healthy directory has after a clean stop.
+	IsRoutine bool `json:"-"`
 	// IsEarlier says that it is about data that was gone before any step: no plan discards that, or brings it back.
 	IsEarlier bool `json:"earlier,omitempty"`
 
@@ -131,6 +135,12 @@ func (p Premise) InGeneral() Premise {
 // EndedBy names the way to end a doubt or a condition, as an imperative clause.
 func (p Premise) EndedBy(remedy string) Premise {
 	p.Remedy = remedy
+	return p
+}
+
+// EndedByLookUp says that only the application's last writes can end a doubt, whatever the usual remedy is.
+func (p Premise) EndedByLookUp() Premise {
+	p.NeedsLookUp = true
 	return p
 }
 

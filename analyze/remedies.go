@@ -3,10 +3,7 @@ package analyze
 import "cmp"
 
 // LookUpLastWrites ends every doubt about a loss, where no file can.
-const LookUpLastWrites = "after the recovery, " + LookUpLastWritesNow
-
-// LookUpLastWritesNow takes its place in a plan that recovers nothing.
-const LookUpLastWritesNow = "look up the application's last acknowledged writes"
+const LookUpLastWrites = "look up the application's last acknowledged writes"
 
 // Remedy returns the way to end the doubt or the condition that the loss statement names first, "" if it has none.
 func (b Basis) Remedy() string {

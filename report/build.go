@@ -64,10 +64,6 @@ func applyGate(c *analyze.Cluster, plans []analyze.Plan) {
 			c.Plans[i].Loses = *Complete(&stated)
 		}
 	}
-	for i, f := range c.Findings {
-		c.Findings[i].Decisive = len(plans) == 0 || plans[0].Affects(f) ||
-			slices.ContainsFunc(plans[0].Loses, func(l analyze.Loss) bool { return l.Node == f.Node })
-	}
 }
 
 // finish sorts a cluster, fills in what the analysis left open, and adds the

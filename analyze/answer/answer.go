@@ -31,6 +31,9 @@ func AnswerRequest(c *analyze.Cluster, given recovery.Request, several bool) ana
 	decide(a, c, given, several)
 	a.Headline = a.headline.text(c)
 	a.Parts = a.headline.parts(c)
+	if len(c.Plans) > 0 && len(c.Plans[0].Commands) > 0 && c.Plans[0].Script == "" {
+		a.Parts.NoScript = cmp.Or(NoScriptFor(c, &c.Plans[0]), "not all members were analyzed")
+	}
 	a.Loses = withAcceptedLosses(analyze.CurrentRecoveries(c.Nodes), a.Loses) // a recovery with a loss must never look lossless
 	return a.Answer
 }
@@ -53,7 +56,7 @@ func decide(a *draft, c *analyze.Cluster, given recovery.Request, several bool) 
 		a.Now = append(lists.Map(c.StartFailures, causeFix), askForBackup(c)...)
 		return
 	}
-	r := rerun{Request: given}
+	r := rerun{Request: given, analysis: given.Line("analyze")}
 	if len(c.Plans) > 0 && c.Plans[0].Chosen {
 		r.PlanFlags += recovery.Line(" --plan %s", c.Plans[0].ID)
 	}
@@ -147,7 +150,8 @@ func hasData(n *analyze.Node) bool { return n.Position.Index > 0 }
 // A rerun is the end of a command line that analyses the same again.
 type rerun struct {
 	recovery.Request
-	cluster string // chooses one of several clusters, "" for the only one
+	analysis string // the whole command line, without a choice of plan or cluster
+	cluster  string // chooses one of several clusters, "" for the only one
 }
 
 func (r *rerun) line(command string) string {
@@ -203,7 +207,6 @@ func toChooseFrom(c *analyze.Cluster, first *analyze.Plan) []analyze.Plan {
 // may lose data are not the first thing to see.
 func (r *rerun) askForMissing(a *draft, c *analyze.Cluster) {
 	missing, best := c.Verdict.Missing, c.Verdict.Recommended
-	are := prose.Verb(len(missing), "is", "are")
 	members := prose.If(!slices.ContainsFunc(missing, untypable), "%s ", prose.Verb(len(missing), "member", "members"))
 	a.headline.action = fmt.Sprintf("Do not start anything yet: %s%s %s not provided and may be ahead.",
 		members, prose.Join(lists.Map(missing, c.MemberLabel)), prose.Verb(len(missing), "was", "were"))
@@ -227,13 +230,20 @@ func (r *rerun) askForMissing(a *draft, c *analyze.Cluster) {
 		return slices.Contains(missing, name)
 	})
 	whole := r.WithPaths(data).Line("analyze")
-	without := r.Line("analyze")
 	for _, m := range missing {
 		whole += recovery.Line(" %s=DIRECTORY", m)
-		without += recovery.Line(" --lost %s", m)
 	}
 	a.Now = append(a.Now, analyze.Command{Run: whole, Why: "once you have the missing data directories or bundles, run"})
-	a.Then = append(a.Then, analyze.Command{Run: without, Why: fmt.Sprintf("only if %s %s permanently lost, run", prose.Join(missing), are)})
+	a.Then = append(a.Then, declareLost(r.Line("analyze"), missing))
+}
+
+// declareLost returns the command that repeats an analysis without some members.
+func declareLost(analysis string, members []string) analyze.Command {
+	for _, m := range members {
+		analysis += recovery.Line(" --lost %s", m)
+	}
+	why := fmt.Sprintf("only if %s %s permanently lost, run", prose.Join(members), prose.Verb(len(members), "is", "are"))
+	return analyze.Command{Run: analysis, Why: why}
 }
 
 // mostAdvancedSoFar names the nodes that share the first rank.
@@ -286,7 +296,7 @@ func (r *rerun) follow(a *draft, c *analyze.Cluster, p *analyze.Plan) {
 	}
 	a.Never, a.Save = append(slices.Clone(p.Never), a.Never...), p.Save
 	a.Inspect = append(offerDump(c, p.Base, r.Request), offerTableDiffs(c, p, r.Request)...)
-	looksStopped := a.Loses.Kind == analyze.LosesNothing && p.Provided == analyze.NoOpenSegmentDeleted
+	looksStopped := a.Loses.Kind == analyze.LosesNothing && hasOnlyRoutineCondition(p)
 	isLossless := a.Loses.Known && a.Loses.Entries == 0 || looksStopped
 	if a.Kind == analyze.Begin && isLossless && healthy(c) && !slices.ContainsFunc(c.Nodes, recovery.IsRunning) {
 		isUnchecked := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.IsDatabaseUnchecked })
@@ -314,11 +324,20 @@ func (r *rerun) follow(a *draft, c *analyze.Cluster, p *analyze.Plan) {
 	}
 	a.Now = append(a.Now, commands[:later]...)
 	a.Then = append(a.Then, commands[later:]...)
-
-	newInterruption(c, p.Commands).qualify(&a.headline)
-	if len(a.headline.causes) > 0 {
-		a.headline.causeTask = a.headline.askForFix(c, commands)
+	if lost := p.Parts.IfLost; len(lost) > 0 {
+		a.Then = append(a.Then, declareLost(r.analysis, lost))
 	}
+
+	newInterruption(c, p.Commands).qualify(&a.headline, r.analysis)
+	if len(a.headline.causes) > 0 {
+		a.headline.askForFix(c, commands)
+	}
+}
+
+// hasOnlyRoutineCondition reports whether a plan assumes no more than it would for any directory that was stopped cleanly.
+func hasOnlyRoutineCondition(p *analyze.Plan) bool {
+	conditions := lists.Where(p.Basis, func(x analyze.Premise) bool { return x.Support == analyze.Assumed && !x.Standing })
+	return len(conditions) > 0 && !slices.ContainsFunc(conditions, func(x analyze.Premise) bool { return !x.IsRoutine })
 }
 
 // whichUsed asks what decides a split brain: the data tells how much each side

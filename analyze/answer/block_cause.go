@@ -15,7 +15,7 @@ func cause(c *analyze.Cluster) []analyze.BlockLine {
 	p := c.Answer.Parts
 
 	// The headline says it, and the table of nodes says where.
-	if isHealthy(c) && len(p.Causes) == 0 && !hasError(c) {
+	if isHealthy(c) && len(p.Causes)+len(untoldCauses(c)) == 0 {
 		return nil
 	}
 
@@ -27,7 +27,7 @@ func cause(c *analyze.Cluster) []analyze.BlockLine {
 			circumstances = append(circumstances, x.Text)
 		}
 	}
-	for _, t := range untoldErrors(c) {
+	for _, t := range untoldCauses(c) {
 		found = append(found, Title(c, &t)+".")
 	}
 
@@ -61,20 +61,21 @@ func isTold(c *analyze.Cluster, f analyze.Finding) bool {
 	return isQuoted || slices.ContainsFunc(c.Answer.Parts.Causes, standsForIt) || slices.ContainsFunc(c.Answer.Never, statesItsRisk)
 }
 
-// untoldErrors starts with the errors about the data that the plan keeps or loses.
-func untoldErrors(c *analyze.Cluster) []phrase.Topic {
+// untoldCauses returns all errors and the decisive warnings. It starts with the errors about the data that the plan keeps or loses.
+func untoldCauses(c *analyze.Cluster) []phrase.Topic {
 	errors := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Severity == analyze.Error && !isTold(c, f) })
 	decisive := lists.Where(errors, func(f analyze.Finding) bool { return f.Decisive })
 	others := lists.Where(errors, func(f analyze.Finding) bool { return !f.Decisive })
-	return phrase.Topics(append(decisive, others...))
+	warnings := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Severity == analyze.Warning && f.Decisive && !isTold(c, f) })
+	return phrase.Topics(slices.Concat(decisive, others, warnings))
 }
 
 // Warnings returns the warnings that a short page shows beside the block, and counts the others. Beside an error, it shows only
 // those about data that the plan gives up.
 func Warnings(c *analyze.Cluster) (shown []phrase.Topic, omitted int) {
-	warnings := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Severity == analyze.Warning && !isTold(c, f) })
+	warnings := lists.Where(c.Findings, func(f analyze.Finding) bool { return f.Severity == analyze.Warning && !f.Decisive && !isTold(c, f) })
 	isBesideError := slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool {
-		isFailedStart := f.ID == "LWX007"
+		isFailedStart := f.Node == "" && f.Lead != ""
 		return f.Severity == analyze.Error && !isFailedStart && !c.FromText
 	})
 
@@ -109,7 +110,7 @@ func Notes(c *analyze.Cluster, all bool) []string {
 			notes = append(notes, text)
 		}
 	}
-	return append(notes, phrase.DatabaseUsage(c.Usage)...)
+	return slices.Concat(lists.Distinct(notes, prose.Ended), phrase.DatabaseUsage(c.Usage))
 }
 
 // UsualWayOut returns what to do if a start hangs, unless the plan has its own advice, which is among the Notes.

@@ -12,10 +12,16 @@ import (
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
-// first returns all that has to be checked, read or saved before the steps.
+// first returns all that has to be checked, read or saved before the steps. It leaves what is due later to do.
 func first(c *analyze.Cluster) []analyze.BlockLine {
-	all := lines(c.Answer.Parts.First...)
-	all = append(all, lines(preconditions(c)...)...)
+	parts := &c.Answer.Parts
+	all := lines(parts.First...)
+	if parts.MayServe != "" {
+		all = append(all, withRerun(c, parts.MayServe, prose.Either(len(c.StartFailures) > 0, "Then analyze again", "If a server is up, analyze again")))
+	}
+
+	due, _ := preconditions(c)
+	all = append(all, due...)
 	all = append(all, lines(lists.Distinct(referrals(c), referralText)...)...)
 
 	if phrase.IsUndecided(&c.Answer) {
@@ -43,20 +49,34 @@ func referrals(c *analyze.Cluster) []analyze.Referral {
 	return lists.Where(c.Answer.Parts.Referrals, func(r analyze.Referral) bool { return slices.Contains(notices, r.Warning) })
 }
 
-// preconditions words the rows of the outline that have no number. One that is not due at the beginning names its step.
-func preconditions(c *analyze.Cluster) (texts []string) {
+// withRerun ends a check of the servers with the command for those that are up, if there is one.
+func withRerun(c *analyze.Cluster, check, condition string) analyze.BlockLine {
+	switch ifUp := c.Answer.Parts.IfUp; {
+	case ifUp == "", len(c.MayServe) > 0: // Next has that command
+		return analyze.BlockLine{Text: check}
+	case c.Plans[0].Code != "": // the paths are pseudonyms
+		return analyze.BlockLine{Text: check + " " + condition + ", with --running."}
+	default:
+		return analyze.BlockLine{Text: check + " " + condition + ":", Run: ifUp}
+	}
+}
+
+// preconditions words the rows of the outline that have no number. Those that are not due at the beginning name their step.
+func preconditions(c *analyze.Cluster) (due, later []analyze.BlockLine) {
 	if !HasOutline(c) {
-		return nil
+		return nil, nil
 	}
 
 	rows := phrase.Outline(phrase.NumberedSteps(c))
 	for i, r := range rows {
 		isDoneByScript := r.IsRepair && c.Plans[0].Script != "" // the typed steps have it
-		if isNumbered(r) || isInFirst(c, r.Fix) || isDoneByScript {
+		isAsked := r.AsksServer && c.Answer.Parts.MayServe != ""
+		if isNumbered(r) || isInFirst(c, r.Fix) || isDoneByScript || isAsked {
 			continue
 		}
 
-		when := lists.Where([]string{prose.If(r.IsRepair, "without the script"), dueTime(rows[:i], rows[i:])}, func(s string) bool { return s != "" })
+		step := dueTime(rows[:i], rows[i:])
+		when := lists.Where([]string{prose.If(r.IsRepair, "without the script"), step}, func(s string) bool { return s != "" })
 		switch where := HostsOf(c, r); where {
 		case "here":
 		case allHosts:
@@ -69,9 +89,18 @@ func preconditions(c *analyze.Cluster) (texts []string) {
 		if r.Fix != "" {
 			what = prose.Clause(r.Fix)
 		}
-		texts = append(texts, phrase.Instruction(prose.If(len(when) > 0, "%s: ", strings.Join(when, ", "))+what))
+		line := analyze.BlockLine{Text: phrase.Instruction(prose.If(len(when) > 0, "%s: ", strings.Join(when, ", ")) + what)}
+		if r.AsksServer {
+			line = withRerun(c, line.Text, "Otherwise, analyze again")
+		}
+
+		if step == "" {
+			due = append(due, line)
+		} else {
+			later = append(later, line)
+		}
 	}
-	return texts
+	return due, later
 }
 
 func isNumbered(r phrase.OutlineRow) bool { return r.First > 0 }
@@ -98,7 +127,7 @@ func isInFirst(c *analyze.Cluster, task string) bool {
 	return task != "" && task == c.Answer.Parts.Fix
 }
 
-// do returns the plan in words, and the tasks that precede the first command.
+// do returns the plan in words, the tasks that are due during its steps, and those that precede the first command.
 func do(c *analyze.Cluster) []analyze.BlockLine {
 	p := c.Answer.Parts
 	if len(c.MayServe) > 0 && !phrase.IsUndecided(&c.Answer) {
@@ -112,19 +141,23 @@ func do(c *analyze.Cluster) []analyze.BlockLine {
 		}
 	}
 
+	_, later := preconditions(c)
 	tasks, _ := inlineCommands(c)
-	return append(all, tasks...)
+	return slices.Concat(all, lines(p.Later...), later, tasks)
 }
 
 // next returns what to type.
 func next(c *analyze.Cluster) []analyze.BlockLine {
 	if HasOutline(c) {
 		shortcut := NextCommand(&c.Plans[0])
-		all := []analyze.BlockLine{{Text: shortcut.Text, Run: shortcut.Run}}
+		all := append(whyNoScript(c), analyze.BlockLine{Text: shortcut.Text, Run: shortcut.Run})
 		if offersCopies(c) {
 			all = append(all, analyze.BlockLine{Text: "Or write that script together with repaired copies:", Run: c.Plans[0].Repair})
 		}
 		return withServingPlan(c, all)
+	}
+	if LeavesOffersToSteps(c) {
+		return []analyze.BlockLine{{Text: phrase.TypeTheSteps, Run: c.Plans[0].See}}
 	}
 	if HasSteps(c) {
 		return lines("Follow the steps of this report.")
@@ -134,14 +167,22 @@ func next(c *analyze.Cluster) []analyze.BlockLine {
 	return typed
 }
 
+// whyNoScript explains the typed steps of Next. The other commands there lead to a script themselves.
+func whyNoScript(c *analyze.Cluster) []analyze.BlockLine {
+	p := &c.Plans[0]
+	if p.Code != "" || p.Script != "" || p.Fetch != "" {
+		return nil
+	}
+	return lines(prose.If(c.Answer.Parts.NoScript != "", "There is no script: %s", prose.Ended(c.Answer.Parts.NoScript)))
+}
+
 // withServingPlan puts the plan for a majority that may still serve before the commands for one that is down.
 func withServingPlan(c *analyze.Cluster, ifDown []analyze.BlockLine) []analyze.BlockLine {
 	if len(c.MayServe) == 0 {
 		return ifDown
 	}
 
-	flags := lists.Map(c.MayServe, func(name string) string { return recovery.Line(" --running %s", name) })
-	serving := analyze.BlockLine{Text: "If " + prose.Join(c.MayServe) + " serve, use this plan:", Run: c.Plans[0].See + strings.Join(flags, "")}
+	serving := analyze.BlockLine{Text: "If " + prose.Join(c.MayServe) + " serve, use this plan:", Run: c.Plans[0].See + runningFlags(c.MayServe)}
 	ifDown[0].Text = "Only if all members are down: " + prose.Clause(ifDown[0].Text)
 	return append([]analyze.BlockLine{serving}, ifDown...)
 }
@@ -169,7 +210,7 @@ func NextCommand(plan *analyze.Plan) phrase.Shortcut {
 	case plan.Fetch != "":
 		return phrase.Shortcut{Text: phrase.FetchForScript, Run: plan.Fetch}
 	}
-	return phrase.Shortcut{Text: "To print the commands, and type them yourself:", Run: plan.See}
+	return phrase.Shortcut{Text: phrase.TypeTheSteps, Run: plan.See}
 }
 
 // inlineCommands returns the commands of an answer that are few enough for its block: the tasks at their beginning, and the rest.
@@ -189,6 +230,12 @@ func inlineCommands(c *analyze.Cluster) (tasks, rest []analyze.BlockLine) {
 		}
 	}
 	return tasks, rest
+}
+
+// LeavesOffersToSteps reports whether Next names --steps for the LongOffers, which are then the commands of the first plan.
+func LeavesOffersToSteps(c *analyze.Cluster) bool {
+	isOfPlan := len(c.Plans) > 0 && c.Plans[0].See != "" && len(c.Answer.WaitsFor) == 0
+	return isOfPlan && len(LongOffers(c)) > 0
 }
 
 // LongOffers returns the commands of an undecided answer that do not fit its block.

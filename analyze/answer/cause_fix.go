@@ -109,27 +109,27 @@ func causeFix(f analyze.StartFailure) analyze.Command {
 	return recovery.WithTask(analyze.Command{Node: strings.Join(f.Nodes, ", "), Does: does, Preliminary: true}, step.Edits, f.Fix)
 }
 
-// askForFix returns the sentence of the headline that asks for the first fix among commands, "" if they have none.
-func (h *headline) askForFix(c *analyze.Cluster, commands []analyze.Command) string {
-	remark := ""
+// askForFix adds the sentence that asks for the first fix among commands, if they have one.
+func (h *headline) askForFix(c *analyze.Cluster, commands []analyze.Command) {
 	for _, fix := range lists.Where(commands, isCauseFix) {
 		at := slices.IndexFunc(c.StartFailures, func(f analyze.StartFailure) bool { return causeFix(f).Run == fix.Run })
 		if at < 0 { // a test of the connection
 			continue
 		}
 		if recovery.BootstrapProvidesName(c, c.StartFailures[at], commands) { // another cause may still need its fix first
-			remark = "Fix DNS only if the bootstrap step fails: the names of pods resolve again once one is Ready. "
+			h.laterTask = "Fix DNS only if the bootstrap step fails: the names of pods resolve again once one is Ready. "
 			continue
 		}
 
 		task := prose.Sentence(cmp.Or(c.StartFailures[at].Task, "fix this cause"))
 		if fix.Later {
-			return prose.If(!h.namesFixes, "%s once the cluster is up. ", task)
+			h.laterTask = prose.If(len(h.serving) == 0, "%s once the cluster is up. ", task)
+			return
 		}
 		if c.StartFailures[at].Task == "" {
 			h.fix = fix
 		}
-		return task + prose.Either(isCauseFix(commands[0]), " before any other step. ", " before the next start. ")
+		h.causeTask, h.laterTask = task+prose.Either(isCauseFix(commands[0]), " before any other step. ", " before the next start. "), ""
+		return
 	}
-	return remark
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
@@ -43,8 +42,9 @@ func sitesOf(commands []analyze.Command) (sites []analyze.Site) {
 }
 
 // runningLead warns in the headline where the evidence points to a running server: it was
-// seen, its log ends without quorum, or another node has failed to join it since. namesFixes is set if the text says how to fix that node.
-func runningLead(c *analyze.Cluster) (text, condition string, namesFixes bool) {
+// seen, its log ends without quorum, or another node has failed to join it since. leftRunning are the nodes
+// that another plan would leave running; the text then says how to fix the failed one.
+func runningLead(c *analyze.Cluster) (text, condition string, leftRunning []string) {
 	nodes := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Observed.MayBeUp() })
 	named := func(is func(*analyze.Observation) bool) []string {
 		return lists.Map(lists.Where(nodes, func(n *analyze.Node) bool { return is(&n.Observed) }), func(n *analyze.Node) string { return n.Name })
@@ -55,16 +55,16 @@ func runningLead(c *analyze.Cluster) (text, condition string, namesFixes bool) {
 	failedToJoin := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.Last != nil && n.Observed.Last.Cause != nil })
 	switch {
 	case len(running) > 0 && len(named((*analyze.Observation).IsStalled)) == len(running):
-		return servers(running) + prose.Verb(len(running), " is", " are") + " running, but answered no query. ", "If that persists, ", false
+		return servers(running) + prose.Verb(len(running), " is", " are") + " running, but answered no query. ", "If that persists, ", nil
 	case len(running) > 0:
 		return servers(running) + prose.Verb(len(running), " is", " are") + " running. ",
-			"Only if " + prose.Either(c.IsSingleServer(), "it does not answer, ", "the cluster is down, "), false
+			"Only if " + prose.Either(c.IsSingleServer(), "it does not answer, ", "the cluster is down, "), nil
 	case len(withoutQuorum) > 0:
-		return servers(withoutQuorum) + " lost quorum and may still be running, so check that first. ", "If all nodes are down, ", false
+		return servers(withoutQuorum) + " lost quorum and may still be running, so check that first. ", "If all nodes are down, ", nil
 	case len(serving) > 0 && failedToJoin:
-		return servers(serving) + " may still be running, so check that first. " + adviceIfServing(c, serving), "If all nodes are down, ", true
+		return servers(serving) + " may still be running, so check that first. " + adviceIfServing(c, serving), "If all nodes are down, ", serving
 	}
-	return "", "", false
+	return "", "", nil
 }
 
 // adviceIfServing says what to do if only some nodes have failed. The steps for a total outage would stop the others.
@@ -73,9 +73,7 @@ func adviceIfServing(c *analyze.Cluster, serving []string) string {
 	for _, f := range c.StartFailures {
 		advice += "For " + prose.Join(f.Nodes) + ", " + prose.Clause(f.Fix) + " "
 	}
-
-	flags := lists.Map(serving, func(name string) string { return recovery.Line("--running %s", name) })
-	return advice + "Then analyze again with " + strings.Join(flags, " ") + ". "
+	return advice
 }
 
 func servers(nodes []string) string {

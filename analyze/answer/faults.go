@@ -58,7 +58,8 @@ func faultOf(c *analyze.Cluster, n *analyze.Node) (_ predicate, ok bool) {
 	}
 
 	own := lists.Where(c.Findings, func(f analyze.Finding) bool {
-		return f.Node == n.Name && (f.Level() == analyze.Error || f.Level() == analyze.Warning && slices.Contains(graveWarnings, f.ID))
+		isGrave := f.Level() == analyze.Warning && (f.Decisive || slices.Contains(graveWarnings, f.ID))
+		return f.Node == n.Name && (f.Level() == analyze.Error || isGrave)
 	})
 	for _, f := range knownFaults {
 		if slices.ContainsFunc(own, func(found analyze.Finding) bool { return slices.Contains(f.ids, found.ID) }) {

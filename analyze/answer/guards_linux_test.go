@@ -193,7 +193,9 @@ func TestEveryGuardIsInTheTable(t *testing.T) {
 var withoutRow = map[string]string{
 	"it is a means to write guards": `guard:orStop guard:fail guard:UnlessRefused pending:negated check:demand
 		composer:worded composer:doOrStop composer:require composer:do composer:callOrStop precondition:grepping
-		checks:function composer:set composer:code typed:storedBlock`,
+		checks:function composer:set composer:code sheet:storedBlock`,
+
+	"it only tells people about a STOP": `paragraph:BlockAdvice typed:Typed`,
 
 	"it places guards that have rows": `assumptions:afterStop container:start container:probe container_start:TestPodsJoin kolla:probe kolla:lines
 		container_target:changeComposeFiles container_target:requireComposeFiles kubernetes:newVolume kubernetes:probe check:checkHost

@@ -15,6 +15,7 @@ import (
 // Explain says what happened, and why the plan departs from the vendor's guide. It follows the incident and its confirmation.
 func Explain(c *analyze.Cluster) {
 	a := &c.Answer
+	markDecisive(c)
 	a.Happened, a.Parts.TellsWhatHappened = happened(c)
 	a.Reason = departure(c)
 	a.Parts.Causes = withAccount(c)

@@ -31,7 +31,8 @@ func withAccount(c *analyze.Cluster) []analyze.CausePart {
 	}
 
 	// Nothing else says why there is a page.
-	if firstError(c) == "" && len(nodeAccounts(c))+len(causes)+len(c.Answer.Parts.State) == 0 {
+	hasReason := slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.IsError() || f.Decisive })
+	if !hasReason && len(nodeAccounts(c))+len(causes)+len(c.Answer.Parts.State) == 0 {
 		return []analyze.CausePart{happened}
 	}
 	return causes

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
@@ -27,7 +28,9 @@ type headline struct {
 	otherCopy    string              // a better copy of the data, which has to be looked for first
 	action       string
 
-	namesFixes bool // mayRun says how to remove the causes
+	laterTask string   // as causeTask, if the steps begin without it
+	serving   []string // the nodes of mayRun, if another plan would leave them running. mayRun then has the fixes
+	ifUp      string   // the command line that names running servers
 
 	// These are parts of action that the block has under another label than Do.
 	title      analyze.TitleParts
@@ -46,8 +49,18 @@ func (h *headline) text(c *analyze.Cluster) string {
 // decision is the text after the causes.
 func (h *headline) decision(c *analyze.Cluster) string {
 	text := conditional(c, prose.If(h.otherCopy != "", "First look for %s. If there is none, ", h.otherCopy), h.action)
-	text = h.stopClients + h.mayRun + conditional(c, h.ifNotRunning, text)
-	return h.causeTask + conditional(c, h.ifDown, text)
+	text = h.stopClients + h.mayRun + h.askAgain() + conditional(c, h.ifNotRunning, text)
+	return h.causeTask + h.laterTask + conditional(c, h.ifDown, text)
+}
+
+// askAgain names the flags for servers that turn out to serve. The block has the whole command instead.
+func (h *headline) askAgain() string {
+	return prose.If(len(h.serving) > 0, "Then analyze again with%s. ", runningFlags(h.serving))
+}
+
+// runningFlags begins with a space.
+func runningFlags(nodes []string) string {
+	return strings.Join(lists.Map(nodes, func(name string) string { return recovery.Line(" --running %s", name) }), "")
 }
 
 // say replaces the action with an account of the situation and an instruction. Either may be "".

@@ -39,10 +39,15 @@ func (h *headline) parts(c *analyze.Cluster) analyze.AnswerParts {
 	}
 
 	parts.Fix = h.fix.Task()
-	causeTask := h.causeTask + prose.If(parts.Fix != "", "On %s: %s", h.fix.Node, prose.Clause(parts.Fix))
+	causeTask := prose.Either(parts.Fix != "", "On "+h.fix.Node+": "+prose.Clause(parts.Fix), h.causeTask)
 	question := prose.Sentence(strings.TrimPrefix(h.question, "First ")) // its label says that
-	first := lists.Map([]string{prose.If(h.otherCopy != "", "Look for %s.", h.otherCopy), causeTask, h.stopClients, h.mayRun, question}, strings.TrimSpace)
+	first := lists.Map([]string{prose.If(h.otherCopy != "", "Look for %s.", h.otherCopy), causeTask, h.stopClients, question}, strings.TrimSpace)
 	parts.First = append(parts.First, lists.Where(first, func(text string) bool { return text != "" })...)
+
+	if h.laterTask != "" {
+		parts.Later = []string{strings.TrimSpace(h.laterTask)}
+	}
+	parts.MayServe, parts.IfUp = strings.TrimSpace(h.mayRun), h.ifUp
 	return parts
 }
 

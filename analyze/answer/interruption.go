@@ -69,8 +69,8 @@ func (x *interruption) stops(n *analyze.Node) bool {
 	return slices.ContainsFunc(x.stopped, func(s analyze.Site) bool { return s.Node == n.Name })
 }
 
-// qualify puts the conditions of the stops into a headline.
-func (x *interruption) qualify(h *headline) {
+// qualify puts the conditions of the stops into a headline. analysis is the command line of this run.
+func (x *interruption) qualify(h *headline, analysis string) {
 	c, traits := x.cluster, x.cluster.Units.Recovery
 
 	// A plan that leaves the running servers alone is not for a cluster that is down, and its title names them.
@@ -78,9 +78,18 @@ func (x *interruption) qualify(h *headline) {
 	stopped := len(lists.Where(running, x.stops))
 	sparesRunning := stopped < len(running) && (stopped == 0 || traits.SparesServing)
 	appliesWhileUp := x.isSplit || sparesRunning || x.opensOtherData
-	mayRun, condition, namesFixes := runningLead(c)
+	mayRun, condition, serving := runningLead(c)
 	if len(x.stopped) > 0 && !appliesWhileUp {
-		h.mayRun, h.ifNotRunning, h.namesFixes = mayRun, condition, namesFixes
+		h.mayRun, h.ifNotRunning, h.serving = mayRun, condition, serving
+	}
+
+	switch _, _, needsOtherPlan := x.outcomes(); {
+	case len(h.serving) > 0:
+		h.ifUp = analysis + runningFlags(h.serving)
+	case needsOtherPlan && len(x.asked) == 1:
+		h.ifUp = analysis + runningFlags([]string{x.asked[0].Node})
+	case needsOtherPlan && len(x.asked) > 1:
+		h.ifUp = analysis + " --running NODE"
 	}
 
 	if interrupted := lists.Where(x.serving, x.stops); traits.SparesServing && len(interrupted) > 0 {
@@ -104,8 +113,8 @@ func (x *interruption) withCheck(commands []analyze.Command) []analyze.Command {
 	names := lists.Map(sites, func(s analyze.Site) string { return s.Node })
 	ask := recovery.WithCode(analyze.Command{Node: strings.Join(names, ", "), Check: true, Preliminary: true, Remote: commands[at].Remote},
 		step.Reads, sites[0].ServesCode)
-	rule, outcomes := x.outcomes()
-	ask.Spec.Heading.Short = rule
+	rule, outcomes, _ := x.outcomes()
+	ask.Spec.Heading.Short, ask.AsksServer = rule, true
 
 	ask.Why = prose.Verb(len(sites), "The server", "The servers") + " may still be running"
 	if task := ask.Task(); task != "" { // the outcomes follow the instruction that they refer to
@@ -119,27 +128,28 @@ func (x *interruption) withCheck(commands []analyze.Command) []analyze.Command {
 	return slices.Insert(commands, at, ask)
 }
 
-// outcomes says what the result of the check means: as a row of an outline, and beside its command.
-func (x *interruption) outcomes() (rule, text string) {
+// outcomes says what the result of the check means: as a row of an outline, and beside its command. needsOtherPlan is set
+// if a server that is up has to be named in a new analysis.
+func (x *interruption) outcomes() (rule, text string, needsOtherPlan bool) {
 	switch c := x.cluster; {
 	case c.Units.Recovery.SparesServing && !x.isSplit:
 		sparesIsolated := slices.ContainsFunc(x.asked, func(s analyze.Site) bool { return x.forbids(s, statetable.Isolated) })
 		result := prose.Either(sparesIsolated, "connects", "prints Primary")
-		return "continue only if the server is " + prose.Either(sparesIsolated, "down", "not Primary") + "; otherwise, use --running",
-			"If this command " + result + prose.If(len(x.asked) > 1, " on any of them") + ", do not continue: rerun lastwrite with --running NODE"
+		return "continue only if the server is " + prose.Either(sparesIsolated, "down", "not Primary"),
+			"If this command " + result + prose.If(len(x.asked) > 1, " on any of them") + ", do not continue: rerun lastwrite with --running NODE", true
 	case x.opensOtherData:
 		return "check whether the server is up; if clients have written since, analyze again",
-			"If this check succeeds, it serves the database that the next steps replace. Analyze again if clients have written to it since"
+			"If this check succeeds, it serves the database that the next steps replace. Analyze again if clients have written to it since", false
 	case len(c.Nodes) == 1 || len(c.Sources) > 0:
 		return "continue only if the server is down",
-			"If this check succeeds, the server is up and needs no recovery: skip the remaining steps"
+			"If this check succeeds, the server is up and needs no recovery: skip the remaining steps", false
 	case x.isSplit:
 		return "if the server is up, stop its clients; if they have written since, analyze again",
-			"A node on which this check succeeds still accepts writes. Stop its clients, and analyze again if they have written since"
+			"A node on which this check succeeds still accepts writes. Stop its clients, and analyze again if they have written since", false
 	case len(c.Plans) > 0 && c.Plans[0].KeepsMembership:
 		return "if the cluster is up, run the steps only on the nodes that are down",
-			"If this check succeeds, the cluster is up: run the following steps only on the nodes that are down. If it fails, run all steps"
+			"If this check succeeds, the cluster is up: run the following steps only on the nodes that are down. If it fails, run all steps", false
 	}
-	return "continue only if the cluster is down; otherwise, use --running",
-		"If this check succeeds, the cluster is up: do not continue. Rerun lastwrite with --running NODE for each node that runs"
+	return "continue only if the cluster is down",
+		"If this check succeeds, the cluster is up: do not continue. Rerun lastwrite with --running NODE for each node that runs", true
 }

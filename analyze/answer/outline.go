@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/phrase"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -14,6 +15,7 @@ import (
 const (
 	fewCommands = 3 // of a plan: they are as short as their outline
 	fewOffers   = 5 // of an undecided answer: they fit its block
+	fewLines    = 5 // of one command in a block
 
 	allHosts = "all"
 )
@@ -30,6 +32,11 @@ func HasOutline(c *analyze.Cluster) bool {
 	return c.Plans[0].Code != "" || len(list) > fewCommands || slices.ContainsFunc(list, needsCare)
 }
 
+// OffersScript reports whether Next has the command that writes a script.
+func OffersScript(c *analyze.Cluster) bool {
+	return HasOutline(c) && c.Plans[0].Script != "" && c.Plans[0].StopFirst == ""
+}
+
 // needsCare reports whether a command stops a server or changes files, so that it must be read with its guards.
 func needsCare(x analyze.Command) bool {
 	return x.Changes || x.Repairs || x.Block != nil || x.Spec.Effect.Has(step.Stops)
@@ -38,8 +45,12 @@ func needsCare(x analyze.Command) bool {
 // HasSteps reports whether the commands stand beside the block, and not in it.
 func HasSteps(c *analyze.Cluster) bool {
 	list := commandsOf(&c.Answer)
-	isLong := func(x analyze.Command) bool { return x.Block != nil || x.Changes }
 	return HasOutline(c) || len(c.Answer.Choices) == 0 && (len(list) > fewOffers || slices.ContainsFunc(list, isLong))
+}
+
+// isLong reports whether a command changes files, or would push the answer off the screen.
+func isLong(x analyze.Command) bool {
+	return x.Changes || x.Block != nil && strings.Count(recovery.Pasted(x), "\n") >= fewLines
 }
 
 // TypedSteps returns the steps with their commands, none if they are in the block or are alternatives.

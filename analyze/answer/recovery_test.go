@@ -350,5 +350,5 @@ func TestMadeFileIsTakenBack(t *testing.T) {
 	assert.Empty(t, answer.NoScript(p))
 	line.To = ""
 	p.Commands = recovery.Commands([]recovery.Action{{Op: recovery.Stop, Host: h}, line, {Op: recovery.Start, Host: h}})
-	assert.Contains(t, answer.NoScript(p), "could not undo this command")
+	assert.Contains(t, answer.NoScript(p), "could not undo this step")
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // NoScript says why a plan cannot be one script for all hosts, "" if it can. Until
@@ -24,7 +25,7 @@ func NoScript(p *analyze.Plan) string {
 		c := &p.Commands[i]
 		w := c.Work
 		if w == nil || len(w.Sites) == 0 {
-			return "one step must be done by hand: " + cmp.Or(c.Task(), c.Run)
+			return "one step must be done by hand: " + stepName(c)
 		}
 		if first == nil {
 			first = &w.Sites[0]
@@ -39,7 +40,7 @@ func NoScript(p *analyze.Plan) string {
 		byHand := c.Task() != ""
 		allByHand = allByHand && byHand
 		if !started && !byHand && !canUndo(c) {
-			return "a script could not undo this command: " + c.Run
+			return "a script could not undo this step: " + prose.Ended(stepName(c)) + " Once it is done by hand, analyze again for a script"
 		}
 		names := append([]string{c.Node}, c.Spec.Object.Files...)
 		if byHand {
@@ -54,6 +55,9 @@ func NoScript(p *analyze.Plan) string {
 	}
 	return ""
 }
+
+// stepName prefers words, because a command can fill a screen.
+func stepName(c *analyze.Command) string { return cmp.Or(c.Task(), c.Does, c.Why, c.Run) }
 
 // canUndo reports whether a script can undo a command: it starts a server that the
 // command stopped, and puts back the files that the command changed. A check has

@@ -12,7 +12,8 @@ import (
 // would stop a server which was seen running and which the script cannot ask whether it serves clients.
 func NoScriptFor(c *analyze.Cluster, p *analyze.Plan) string {
 	if base := recovery.NodeNamed(c, p.Base); base != nil && base.IsExcerpt {
-		return "a script recognizes each node by its data files, and only state files or positions were provided"
+		return "a script recognizes each node by its data files, and only state files or positions were provided. " +
+			"For a script, pass the data directories, or a collection"
 	}
 
 	if slices.ContainsFunc(c.Nodes, recovery.IsOwnedByUnit) {

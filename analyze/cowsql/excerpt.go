@@ -491,7 +491,7 @@ func judgeListed(nodes []*listed) analyze.Cluster {
 	for _, l := range nodes {
 		hosts = append(hosts, recovery.ExcerptHost(l.Excerpt, l.node.Product, l.node.Host))
 	}
-	c.Plans = plan.Build(plan.AskForFiles(title, hosts))
+	c.Plans = plan.Build(plan.AskForFiles(title, hosts).Because(describeListings(nodes)))
 	return c
 }
 

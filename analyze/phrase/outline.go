@@ -19,6 +19,7 @@ type OutlineRow struct {
 	Brief       string // What, with the changes of files as one
 	Fix         string // the whole task, if the row only removes the cause of a failed start
 	IsRepair    bool   // it writes repaired copies
+	AsksServer  bool   // it only checks whether a server is up
 	IsNoReturn  bool
 	IsOrdered   bool // the order of Nodes matters
 
@@ -131,6 +132,7 @@ func (s *Step) outline() OutlineRow {
 	if first := &s.Commands[0]; len(s.Commands) == 1 && first.Preliminary && !first.Check {
 		row.Fix = first.Task()
 	}
+	row.AsksServer = len(s.Commands) == 1 && s.Commands[0].AsksServer
 
 	for _, c := range s.Commands {
 		row.inTurn = row.inTurn || c.Spec.Traits.Has(step.InTurn)

@@ -54,6 +54,9 @@ const FetchForScript = "For a script, fetch the data files, and plan from the ne
 // StopForScript introduces Plan.StopFirst.
 const StopForScript = "For a script, you must first stop a server and analyze again. This prints how:"
 
+// TypeTheSteps introduces the command line with --steps.
+const TypeTheSteps = "To print the commands, and type them yourself:"
+
 // Shortcuts returns the alternatives to the steps by hand.
 func Shortcuts(p *analyze.Plan) (all []Shortcut) {
 	if p.Code != "" {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse"
@@ -31,7 +32,7 @@ func diagnoseStarts(c *analyze.Cluster) {
 	}
 	failed = lists.Where(failed, func(n *analyze.Node) bool { return !adoptsCauseOfCheck(c, n) })
 	for _, n := range lists.Where(failed, func(n *analyze.Node) bool { return planRemovesCause(c, n) }) {
-		n.Status.Cause.Fix, n.Status.Cause.Finding = "", relatedError(c, n).ID
+		n.Status.Cause.Fix, n.Status.Cause.Finding = "", cmp.Or(relatedError(c, n).ID, faultBehindCrash(c, n).ID)
 		nodestate.DemoteIncidental(n.Status.Evidence)
 	}
 	for _, kind := range lists.Distinct(failed, failureKindOf) {
@@ -151,7 +152,7 @@ func planRemovesCause(c *analyze.Cluster, n *analyze.Node) bool {
 		return len(c.Plans) > 0
 	case cause.Clause != "":
 		return false
-	case isRepairedByPlan(c, relatedError(c, n)):
+	case isRepairedByPlan(c, relatedError(c, n)), faultBehindCrash(c, n).ID != "":
 		return true
 	case !hasServerUp(c) && isRefused: // the files say more than a line without a cause
 		return true
@@ -162,6 +163,19 @@ func planRemovesCause(c *analyze.Cluster, n *analyze.Node) bool {
 		}
 	}
 	return isRefused && relatedError(c, n).Node == n.Name
+}
+
+// faultBehindCrash returns the error in a node's own files that explains a start without a known cause, or an empty finding.
+// Only a server that has ended by itself counts: no file makes the kernel or systemd end it.
+func faultBehindCrash(c *analyze.Cluster, n *analyze.Node) analyze.Finding {
+	s := n.Status
+	wasEnded := s.EndedBy != startlog.Server && s.EndedBy != ""
+	if s.Cause.ID != nodestate.UnknownCause || wasEnded || s.FailedInTransfer() || len(c.Plans) == 0 {
+		return analyze.Finding{}
+	}
+	return lists.First(c.Findings, func(f analyze.Finding) bool {
+		return f.Node == n.Name && f.IsError() && f.Impact.Harmless == "" && c.Plans[0].Handles(f)
+	})
 }
 
 // isRepairedByPlan reports whether a step of the first plan removes a finding.

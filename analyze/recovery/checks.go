@@ -157,12 +157,24 @@ func (h *Host) ReadAllTables(why, otherwise string) Action {
 // tableRead returns the command of that test.
 func (h *Host) tableRead(a Instruction) []command {
 	ask := h.Environment().Ask(h, a.Text)
-	ask = shell.Layouts(ask.Line(), strings.Replace(ask.Block(), a.Text, shell.Hang(tableread.SQL), 1))
+	read := readingTables(ask)
+	if ask == (machine{}).Ask(h, a.Text) { // in a container, the statements are part of another command line
+		read = read.CalledAs(readAllTables, h.Service.Client)
+	}
 
-	sums := shell.Capture("sums", ask)
-	verdict := shell.Pipe(shell.Cmd(`printf '%s\n' "$sums"`), shell.Cmd(tableread.Verdict))
 	return []command{{
-		code:  shell.Subshell(shell.Or(shell.And(sums, verdict), shell.Group(fail("STOP: "+a.Failure)))),
+		code:  shell.Subshell(shell.Or(read, shell.Group(fail("STOP: "+a.Failure)))),
 		shown: shell.Cmd("# CHECKSUM TABLE, for every table"),
 	}}
+}
+
+var readAllTables = shell.Func{Name: "read_all_tables", Body: func(client ...string) shell.Code {
+	return readingTables(shell.Cmd(client[0]+" -NBe", Quote(tableread.Line())))
+}}
+
+// readingTables passes only if ask, which sends the statements of package tableread, gets a checksum for each table.
+func readingTables(ask shell.Code) shell.Code {
+	ask = shell.Layouts(ask.Line(), strings.Replace(ask.Block(), tableread.Line(), shell.Hang(tableread.SQL), 1))
+	verdict := shell.Pipe(shell.Cmd(`printf '%s\n' "$sums"`), shell.Cmd(tableread.Verdict))
+	return shell.And(shell.Capture("sums", ask), verdict)
 }

@@ -35,10 +35,9 @@ func (p *page) summary(c *analyze.Cluster) {
 
 	p.evidenceTables(c)
 	p.stepTable(c)
-	if !hasOutline {
+	if !hasOutline && !answer.LeavesOffersToSteps(c) {
 		p.typedSteps(c)
 	}
-	p.checkedRecovery(c)
 	p.clusterNotes(c, false)
 
 	rest := prose.If(omitted > 0, "%s and ", prose.Count(omitted, "warning"))
@@ -49,7 +48,7 @@ func (p *page) summary(c *analyze.Cluster) {
 	p.para(0, dim, p.lastLine(rest+"all details", hasOutline && answer.NextCommand(&c.Plans[0]).Run != c.Plans[0].See))
 }
 
-// brief follows the block in a pipe or a file: the evidence, all commands, and the errors and warnings.
+// brief follows the block in a pipe or a file: the evidence, the commands unless a script has them, and the errors and warnings.
 func (p *page) brief(c *analyze.Cluster) {
 	p.clusterNotes(c, false)
 	p.quotes(c)
@@ -57,7 +56,11 @@ func (p *page) brief(c *analyze.Cluster) {
 	p.evidenceTables(c)
 	p.stepTable(c)
 	p.wayOut(c)
-	p.typedSteps(c)
+	if answer.OffersScript(c) {
+		p.shortcuts(c)
+	} else {
+		p.typedSteps(c)
+	}
 
 	id, omitted := p.reasons(c)
 	if !c.FromText {
@@ -170,6 +173,14 @@ func (p *page) evidenceTables(c *analyze.Cluster) {
 func (p *page) stepTable(c *analyze.Cluster) {
 	p.blank()
 	p.grid(0, layout.Steps(c))
+}
+
+// shortcuts writes the ways to the commands that the block does not name.
+func (p *page) shortcuts(c *analyze.Cluster) {
+	for _, s := range answer.Shortcuts(c) {
+		p.shortcut(s)
+	}
+	p.shortcut(phrase.Shortcut{Text: phrase.TypeTheSteps, Run: c.Plans[0].See})
 }
 
 // typedSteps writes the commands that are not in the block.

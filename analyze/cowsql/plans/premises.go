@@ -64,6 +64,7 @@ func logEndPremises(m *state.Member) []analyze.Premise {
 		return []analyze.Premise{analyze.LatestState.Of("").Assumed(condition, m.Itself("a snapshot, and no segment")...).Earlier()}
 	}
 	condition := analyze.LatestState.Of("").Assumed(analyze.NoOpenSegmentDeleted, m.Itself("no used open segment")...)
+	condition.IsRoutine = true
 	if m.IsInPlace() && m.IsIncusOrLXD() {
 		condition = condition.EndedBy(daemonLogRequest(m))
 	}

@@ -118,7 +118,7 @@ func assumedEnd(g *state.Group, m, base *state.Model) analyze.Premise {
 		last = max(last, o.LastLoggedSeqno())
 	}
 	predicate := fmt.Sprintf("committed nothing after %s (the damaged files show nothing later)", prose.Seqno(last))
-	return analyze.InHistory.Of(m.Name()).AssumedOfSubject(predicate, m.PositionEvidence()...).EndedBy(analyze.LookUpLastWrites)
+	return analyze.InHistory.Of(m.Name()).AssumedOfSubject(predicate, m.PositionEvidence()...).EndedByLookUp()
 }
 
 // compareUnusable compares a directory that no plan continues from. It may have been taken for an

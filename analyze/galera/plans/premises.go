@@ -38,7 +38,7 @@ func membersPremises(g *state.Group, base *state.Model) []analyze.Premise {
 	view := g.NewestView()
 	switch why := g.Unseen(); {
 	case why != "":
-		return append(premises, claim.Unknown(why).EndedBy(analyze.LookUpLastWrites))
+		return append(premises, claim.Unknown(why).EndedByLookUp())
 	case g.Verdict.Provisional:
 		missing := g.Verdict.Missing
 		return append(premises, claim.Unknown(prose.Join(missing)+prose.Verb(len(missing), " was", " were")+" not provided").InGeneral())

@@ -28,6 +28,7 @@ type Title struct {
 	First       []string // and those that are preconditions
 	Keeps       string   // see analyze.TitleParts
 	Repeated    string   // a sentence of Sequel that a forbidden command says too
+	IfLost      []string // see analyze.TitleParts
 }
 
 // Tell puts sentences on what is the matter in front of a title.
@@ -45,7 +46,7 @@ func (t *Title) Require(instruction string) {
 func (t Title) parts(referrals []analyze.Referral) analyze.TitleParts {
 	state := distinct(append(slices.Clone(t.State), t.MissingFile))
 	account := prose.If(t.MissingFile != "", "%s.", t.MissingFile)
-	return analyze.TitleParts{State: state, Account: account, First: t.First, Keeps: t.Keeps, Repeated: t.Repeated, Referrals: referrals}
+	return analyze.TitleParts{State: state, Account: account, First: t.First, Keeps: t.Keeps, Repeated: t.Repeated, IfLost: t.IfLost, Referrals: referrals}
 }
 
 // compose returns the title, and its two halves if something precedes the last clause.

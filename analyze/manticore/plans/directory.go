@@ -318,12 +318,12 @@ func (d *directory) nodesFor(c *manticore.Cluster, w *state.Member) []string {
 	}
 	d.asksAll = true
 	if moving {
-		d.warnings = append(d.warnings, fmt.Sprintf("Containers get new addresses in the order in which they start, so %s contacts all nodes of %s. "+
-			"Start it only after the previous node is synced.", d.host.Name, c.Name))
+		d.warnings = append(d.warnings, fmt.Sprintf("Containers get new addresses in the order in which they start, so a joiner contacts all nodes of %s. "+
+			"Start each only after the previous node is synced.", c.Name))
 		return slices.Clone(all)
 	}
-	d.warnings = append(d.warnings, fmt.Sprintf("The address of %s is unknown, so %s contacts all nodes of %s. "+
-		"Start it only after the previous node is synced.", w.NodeName(), d.host.Name, c.Name))
+	d.warnings = append(d.warnings, fmt.Sprintf("The address of %s is unknown, so a joiner contacts all nodes of %s. "+
+		"Start each only after the previous node is synced.", w.NodeName(), c.Name))
 	return others
 }
 

@@ -136,7 +136,7 @@ func completeFromNodes(env invocation.Env, names func(*pipeline.Result) []cobra.
 		defer cancel()
 		o := &invocation.InputOptions{Quiet: true, LiveOK: true, Texts: true}
 		o.Lost, _ = cmd.Flags().GetStringSlice("lost") // the plans depend on these flags, which not every command has
-		o.Running, _ = cmd.Flags().GetStringArray("running")
+		o.Running, _ = cmd.Flags().GetStringSlice("running")
 		o.Cluster, _ = cmd.Flags().GetString("cluster")
 		o.RowUse = invocation.MemberRows
 		a, err := invocation.Analyse(ctx, env, paths, o)

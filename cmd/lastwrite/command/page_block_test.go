@@ -144,7 +144,7 @@ func assertColors(t *testing.T, d *report.Document) {
 
 func TestLossMovesToTheNextCommandOfALongAnswer(t *testing.T) {
 	c := analyze.Cluster{Answer: analyze.Answer{
-		Kind: analyze.Begin, Headline: "Start the nodes", Loses: analyze.Losses{Kind: analyze.LosesData, Text: "loses 7 entries"},
+		Kind: analyze.Begin, Parts: analyze.AnswerParts{Do: "Start the nodes"}, Loses: analyze.Losses{Kind: analyze.LosesData, Text: "loses 7 entries"},
 		Now: []analyze.Command{{Run: "start-them"}},
 	}}
 	page := func() string { return rendered(t, &report.Document{Clusters: []analyze.Cluster{c}}, "text", true) }

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/fixtures"
@@ -122,7 +123,12 @@ func assertReports(t *testing.T, a *invocation.Analysis, p *analyze.Plan) {
 	if !strings.Contains(piped, "\nSTEP  ") {
 		numbered = nil
 	}
-	assertRendered(t, stepTable.ReplaceAllString(piped, ""), textHeading, numbered, notes)
+	typed := numbered
+	if answer.OffersScript(&c) { // the page leaves them to --steps
+		typed = nil
+		assert.Contains(t, piped, p.See)
+	}
+	assertRendered(t, stepTable.ReplaceAllString(piped, ""), textHeading, typed, notes)
 	assertRendered(t, rendered(html.Render(&b, d)), htmlHeading, numbered, notes)
 	beforePlans, _, _ := strings.Cut(rendered(markdown.Render(&b, d)), "<summary>Plans")
 	assertRendered(t, beforePlans, taskHeading, numbered, notes)

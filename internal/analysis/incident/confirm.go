@@ -404,7 +404,7 @@ func (k *confirmation) success(kept keptHistory, unseen health.Gaps) string {
 			"If clients are writing, pause them and collect again; otherwise look up the last writes before the outage.%s", state, kept.base, closing)
 	}
 	return fmt.Sprintf("The service is back, but its data was not compared: %s. %s was at %s; only the positions%s could be compared, "+
-		"and the steps can write those. To compare the data, copy a stopped node, and run: lastwrite diff%s OLD_COPY NEW_COPY.%s",
+		"and those do not prove the data. To compare the data, copy a stopped node, and run: lastwrite diff%s OLD_COPY NEW_COPY.%s",
 		state, kept.base, k.place(kept.index), prose.If(kept.compared, " of %s", prose.Join(prose.Shortened(kept.unproven))),
 		prose.If(k.now.System == "galera", " --tables"), closing)
 }

@@ -17,12 +17,9 @@ import (
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
-// isBackupText marks the entry of a restore's backup. Programs that read the JSON expect one, but no paragraph tells it.
-const isBackupText = "is a backup"
-
-// serverOutages returns the outages without the entry of a backup.
+// serverOutages returns the outages without the entry of a restore's backup. Programs that read the JSON expect that, but no paragraph tells it.
 func serverOutages(x *analyze.Incident) []analyze.Outage {
-	return lists.Where(x.Outages, func(o analyze.Outage) bool { return o.Text != isBackupText })
+	return lists.Where(x.Outages, func(o analyze.Outage) bool { return !o.IsBackup })
 }
 
 // Describe sets the incident of a cluster that has its answer. It adds the outages to its timeline.
@@ -40,7 +37,7 @@ func Describe(c *analyze.Cluster, lost []string, lastWrite func(*analyze.Node) t
 			continue
 		}
 		if c.IsLoneRestore() {
-			x.Outages = append(x.Outages, analyze.Outage{Node: n.Name, Kind: analyze.OutageUnknown, Text: isBackupText})
+			x.Outages = append(x.Outages, analyze.Outage{Node: n.Name, Kind: analyze.OutageUnknown, Text: "is a backup", IsBackup: true})
 			continue
 		}
 		o := outageOf(n, lastWrite(n), moments[n.Name])

@@ -130,7 +130,14 @@ func (c check) asOf() []string {
 
 func (r *caseRun) checkText(c check) {
 	res := r.run(slices.Concat(c.Text, c.asOf(), r.inputs)...)
-	lines := strings.Split(strings.TrimSuffix(res.stdout, "\n"), "\n")
+	page := res.stdout
+
+	// The whole page of an analysis includes the commands, which it leaves to --steps.
+	if c.Text[0] == "analyze" && c.Lines == 0 && !slices.Contains(c.Text, "--steps") && !slices.Contains(c.Text, "-o") {
+		page += "\n" + r.run(slices.Concat(c.Text, []string{"--steps"}, r.inputs)...).stdout
+	}
+
+	lines := strings.Split(strings.TrimSuffix(page, "\n"), "\n")
 	lines = lines[:min(len(lines), cmp.Or(c.Lines, len(lines)))]
 
 	c.compare(res, c.Say, quoted(whiteSpace.ReplaceAllString(strings.Join(lines, "\n"), " ")))

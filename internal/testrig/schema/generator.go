@@ -2,6 +2,7 @@ package schema
 
 import (
 	"fmt"
+	"path"
 	"reflect"
 	"strings"
 
@@ -56,9 +57,18 @@ func whole(positive bool) object {
 	return object{"anyOf": []any{number, object{"type": "string", "pattern": digits}}}
 }
 
-// reference defines a struct once. Its name is that of package and type.
+// nameOf returns the name of package and type. All families have the same packages, so the family takes their place.
+func nameOf(t reflect.Type) string {
+	family, layer := path.Split(t.PkgPath())
+	if layer == "state" || layer == "ondisk" {
+		return path.Base(family) + "." + t.Name()
+	}
+	return t.String()
+}
+
+// reference defines a struct once.
 func (g *generator) reference(t reflect.Type) object {
-	name := t.String()
+	name := nameOf(t)
 	if g.defs[name] == nil {
 		g.defs[name] = object{} // it may contain itself
 		g.defs[name] = g.object(t)
@@ -68,7 +78,7 @@ func (g *generator) reference(t reflect.Type) object {
 
 func (g *generator) object(t reflect.Type) object {
 	properties, required := object{}, []any{}
-	g.fields(t, t.String(), properties, &required)
+	g.fields(t, nameOf(t), properties, &required)
 	return object{"type": "object", "properties": properties, "required": required}
 }
 

@@ -105,7 +105,7 @@ func (o *InputOptions) AddFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.Host, "host", "", "print commands for hosts of this `KIND`: "+strings.Join(recovery.Kinds(), ", ")+
 		" (default: detected from the paths)")
 	f.StringSliceVar(&o.Lost, "lost", nil, "these `MEMBERS` are permanently lost: names or addresses, separated by commas")
-	f.StringArrayVar(&o.Running, "running", nil, "the server of this `NODE` is up, although its copy looks crashed (repeatable)")
+	f.StringSliceVar(&o.Running, "running", nil, "the servers of these `NODES` are up, although their copies look crashed")
 	o.AddBackupFlag(f)
 	f.BoolVar(&o.LiveOK, "live-ok", false, "read directories even if a server is running on them")
 	f.BoolVar(&o.NoProgress, "no-progress", false, "hide the progress bar")
