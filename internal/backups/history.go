@@ -59,6 +59,12 @@ func (f *Folder) periodsOf(ctx context.Context, s *Series) (periods []Period) {
 
 		reached = f.furthestFrom(ctx, b)
 		isContinuous := reached.Replay.Transactions > 0
+
+		// They end before the newest backup, because the log of its position has not been archived yet.
+		f.Unused = slices.DeleteFunc(f.Unused, func(u UnusedLogs) bool {
+			return isContinuous && !u.IsWarning && u.Exceed == nil && slices.Contains(reached.run, u.last)
+		})
+
 		if n := len(periods); n > 0 && !isContinuous && !periods[n-1].IsContinuous {
 			periods[n-1].Backups++
 			periods[n-1].To = b.Time
@@ -70,6 +76,15 @@ func (f *Folder) periodsOf(ctx context.Context, s *Series) (periods []Period) {
 			period.Gap = reached.Gap
 		}
 		periods = append(periods, period)
+	}
+
+	// The later backups of a stopped replica add nothing.
+	if since := s.Point.DataTime(); since.Before(s.Point.Time()) && len(periods) > 0 {
+		last := &periods[len(periods)-1]
+		last.To = since
+		if last.From.After(since) {
+			last.From = since
+		}
 	}
 	return periods
 }

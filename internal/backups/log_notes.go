@@ -15,6 +15,8 @@ type UnusedLogs struct {
 	Text      string // a clause that names them
 	Exceed    *Point // they have GTIDs after this point; nil if nothing shows that
 	IsWarning bool   // among the changes of its series
+
+	last *Log
 }
 
 func (f *Folder) findUnusedLogs(ctx context.Context) {
@@ -60,7 +62,7 @@ func (r logRun) describeUnused() string {
 }
 
 func (f *Folder) addUnused(ctx context.Context, r logRun, points []*Point) {
-	u := UnusedLogs{Directory: r.last().Directory(), Text: r.describeUnused()}
+	u := UnusedLogs{Directory: r.last().Directory(), Text: r.describeUnused(), last: r.last()}
 	have := prose.Either(r.isSeveral(), "have", "has")
 	end := r.end(ctx)
 

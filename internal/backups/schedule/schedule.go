@@ -68,7 +68,8 @@ func calendarPeriod(interval time.Duration) time.Duration {
 }
 
 // Due returns the time by which the job should have made the backup after the one of a time. It is zero without a rhythm.
-func (s Schedule) Due(newest time.Time) time.Time {
+// lastWrite is the latest known transaction of the server.
+func (s Schedule) Due(newest, lastWrite time.Time) time.Time {
 	if s.Rhythm() == 0 {
 		return time.Time{}
 	}
@@ -77,7 +78,7 @@ func (s Schedule) Due(newest time.Time) time.Time {
 	pause := s.usualPause()
 	grace := max(pause/12, 2*time.Hour)
 	next := newest.Add(pause)
-	for next.Sub(newest) < Week && s.restsAt(next) {
+	for next.Sub(newest) < Week && s.restsAt(next, lastWrite) {
 		next = next.Add(min(s.Rhythm(), Day))
 	}
 	return next.Add(grace)
@@ -99,16 +100,17 @@ func (s Schedule) usualPause() (longest time.Duration) {
 }
 
 // restsAt reports whether the job skips the run of a time, as one for working days does.
-func (s Schedule) restsAt(due time.Time) bool {
+func (s Schedule) restsAt(due, lastWrite time.Time) bool {
 	tolerance := min(3*time.Hour, s.Rhythm())
 	oldest := s[len(s)-1]
 	if earlier := due.Add(-Week); oldest.Before(earlier.Add(tolerance)) {
 		return !slices.ContainsFunc(s, func(t time.Time) bool { return t.Sub(earlier).Abs() <= tolerance }) && s.skipsWeekdayOf(due)
 	}
 
-	// The runs of one working week do not show what the job does on a weekend.
+	// The runs of one working week do not show what the job does on a weekend. It may rest if its server does.
 	const mondayToFriday = 4 * Day
-	return isWeekend(due) && s[0].Sub(oldest) >= mondayToFriday-tolerance && !slices.ContainsFunc(s, isWeekend)
+	isWorkingWeek := s[0].Sub(oldest) >= mondayToFriday-tolerance && !slices.ContainsFunc(s, isWeekend)
+	return isWorkingWeek && isWeekend(due) && lastWrite.Before(due)
 }
 
 // skipsWeekdayOf tells a day of rest from one whose run has failed once.

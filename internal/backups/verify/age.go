@@ -150,15 +150,19 @@ func (r *Result) WarnOfOverdueJobs(limit time.Duration, now time.Time) {
 			continue
 		}
 
-		s.Due = r.scheduleOf(s).Due(made)
+		// A later run that lacks data has a verdict of its own.
+		if b := lists.First(r.entriesOf(s.Name), func(b report.Backup) bool { return b.IsIncomplete }); b.Time.After(made) {
+			made = b.Time
+		}
+
+		lastWrite, _ := newestTime(*s)
+		s.Due = r.scheduleOf(s).Due(made, lastWrite)
 		if s.Due.IsZero() && limit > 0 {
 			s.Due = made.Add(max(limit, longestPause, periods[s.Period]+day))
 		}
 
-		// A later run that lacks data, or was not checked, has a verdict of its own.
-		hasLaterRun := slices.ContainsFunc(r.entriesOf(s.Name), func(b report.Backup) bool { return b.Time.After(made) && b.IsIncomplete })
 		isOverdue := !s.Due.IsZero() && now.After(s.Due) && len(r.Backups.Running) == 0
-		if isOverdue && !hasLaterRun && !r.hasUncheckedSince(s, made) {
+		if isOverdue && !r.hasUncheckedSince(s, made) {
 			s.Warning = r.describeOverdue(s, now.Sub(made), end.After(s.Due)) + prose.If(s.Warning != "", "; %s", s.Warning)
 		}
 	}

@@ -71,7 +71,12 @@ func (l *life) live(takesPhysical bool) *life {
 	runAt := func(when time.Time, statements string) {
 		s.run(l.t, fmt.Sprintf("SET timestamp = %d; %s", when.Unix(), statements))
 	}
-	runAt(l.at(-1, 22), "RESET MASTER; "+lifeSchema)
+
+	// After a restart, no redo log can repair the pages of these tables.
+	s.run(l.t, lifeSchema)
+	s.stop(l.t)
+	s.start(l.t)
+	runAt(l.at(-1, 22), "RESET MASTER; USE shop")
 
 	for day := range nightsOfLife {
 		mustShell(l.t, nightScript, s.path("s"), l.file(day, ""))

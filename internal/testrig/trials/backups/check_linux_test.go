@@ -147,7 +147,7 @@ func (c *checker) compareChoices(d *drawnFolder, now time.Time, what string) {
 	named, args := result.Backups.Newest, []string{"restore", d.root}
 	if d.isByDatabase {
 		named = lists.First(result.Backups.Series, func(s report.Series) bool { return strings.Contains(s.Name, "shop") }).Newest
-		args = []string{"dump", "--table", "shop.*", "--until", "end", d.root}
+		args = []string{"dump", "--table", "shop.*", d.root}
 	}
 	require.NotNil(c.t, named, what)
 	entry := lists.First(result.Backups.Entries, func(b report.Backup) bool { return b.Name == named.Backup })
