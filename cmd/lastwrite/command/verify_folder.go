@@ -19,7 +19,7 @@ import (
 
 // Without -v, a folder of any size gives about a screen of each of these.
 const (
-	maxSeries  = 12
+	maxSeries  = 6
 	maxPeriods = 4 // of one series
 	maxBackups = 16
 	maxRanges  = 4  // of logs
@@ -40,22 +40,13 @@ func (o *verifyOptions) limit(count, most int) int {
 	return min(count, most)
 }
 
-// shownBackups selects from a long list the newest backups that have failed, and the newest two of each series that have not.
+// shownBackups selects from a long list the newest two of each series that have failed, and the newest two that have not.
 func (o *verifyOptions) shownBackups(all []report.Backup) map[string]bool {
-	const newestOfSeries = 2
 	hasFailed := func(b report.Backup) bool { return b.ShownVerdict() == report.BackupBad || b.Reason != "" }
-
 	shown := all
 	if o.limit(len(all), maxBackups) < len(all) {
-		counts := map[string]int{}
-		recent := lists.Where(all, func(b report.Backup) bool {
-			if !hasFailed(b) {
-				counts[b.Series]++
-			}
-			return !hasFailed(b) && counts[b.Series] <= newestOfSeries
-		})
-		failed := lists.Where(all, hasFailed)
-		shown = slices.Concat(failed[:min(len(failed), maxBackups/2)], recent[:min(len(recent), maxBackups/2)])
+		others := lists.Where(all, func(b report.Backup) bool { return !hasFailed(b) })
+		shown = slices.Concat(newestOfEachSeries(lists.Where(all, hasFailed), maxBackups/2), newestOfEachSeries(others, maxBackups/4))
 	}
 
 	isShown := map[string]bool{}
@@ -63,6 +54,16 @@ func (o *verifyOptions) shownBackups(all []report.Backup) map[string]bool {
 		isShown[b.Name] = true
 	}
 	return isShown
+}
+
+func newestOfEachSeries(newestFirst []report.Backup, most int) []report.Backup {
+	const ofOneSeries = 2
+	counts := map[string]int{}
+	newest := lists.Where(newestFirst, func(b report.Backup) bool {
+		counts[b.Series]++
+		return counts[b.Series] <= ofOneSeries
+	})
+	return newest[:min(len(newest), most)]
 }
 
 // printFolder prints the newest restorable point, the jobs, the backups and the ranges of logs. It returns the other nodes.

@@ -231,3 +231,25 @@ func TestVerifyDefinitionWithoutEngine(t *testing.T) {
 	assert.Equal(t, 1, status)
 	assert.Contains(t, output, "orders")
 }
+
+func TestALongListIsShortened(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	for _, database := range strings.Fields("ads blog crm docs erp forum git hr mail news") {
+		for day := 1; day <= 28; day++ {
+			f.writeDump("daily", database, day, 5)
+		}
+	}
+	f.remove("daily/news_2026-12-27.sql", "daily/news_2026-12-28.sql")
+	f.write("daily/blog_2026-12-03.sql", nil)
+
+	status, output := f.run(nil, "verify", f.dir)
+	assert.Equal(t, 1, status)
+	assert.Less(t, strings.Count(output, "\n"), 45, output)
+	assert.Regexp(t, `(?s)Worst job: news.sql reaches only 2026-12-26.*job +news.sql: FAILED; daily.*BAD +daily/blog_2026-12-03`, output)
+
+	_, output = f.run(nil, "verify", "-v", f.dir)
+	assert.Equal(t, 277, strings.Count(output, "\ngood "))
+
+	status, output = f.run(nil, "verify", f.dir, "--exclude", "news_*", "--baseline", "2026-12-04")
+	assert.Zero(t, status, output)
+}

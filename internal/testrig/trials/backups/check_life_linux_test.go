@@ -111,6 +111,11 @@ func (l *life) takePhysical(s *plainServer, night int) {
 mariadb-backup --no-defaults --user=root --socket="$S" --backup --target-dir="$to" "$@"
 sed -i "s/_time = .*/_time = $when/" "$to"/*backup_info`
 
+	// Without a checkpoint between two nights, an increment also fits the base of the one before.
+	s.stop(l.t)
+	s.start(l.t)
+	s.run(l.t, "USE shop")
+
 	args := []string{s.path("s"), l.file(night, "physical"), l.at(night, 3).Format(time.DateTime)}
 	if night%7 > 0 {
 		args = append(args, "--incremental-basedir="+l.file(night-1, "physical"))
