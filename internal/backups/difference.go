@@ -40,6 +40,7 @@ func isLeftByLoad(t sqldump.TableName) bool {
 // A difference is what a backup lacks of an earlier one of its series. Its tables have the names of the catalogs.
 type difference struct {
 	later, earlier *Backup
+	logged         definitions
 
 	databases []string
 	missing   []sqldump.TableName // from the other databases
@@ -53,7 +54,7 @@ type difference struct {
 // differenceOf needs the catalogs of both backups. It leaves out what the logged statements explain.
 func differenceOf(later, earlier *Backup, logged definitions) *difference {
 	now, before := later.catalog, earlier.catalog
-	d := &difference{later: later, earlier: earlier}
+	d := &difference{later: later, earlier: earlier, logged: logged}
 
 	statesDatabases := len(now.databases) > 0 || later.head.IsOfAll || later.HasDataFiles()
 	d.databases = lists.Where(before.databases, func(name string) bool {
@@ -65,7 +66,7 @@ func differenceOf(later, earlier *Backup, logged definitions) *difference {
 	for _, table := range sortedTables(before.rows) {
 		_, isInDatabase := slices.BinarySearch(now.databases, table.Database)
 		if !isLeftByLoad(table) && (isInDatabase || len(now.databases)+len(before.databases) == 0) {
-			d.compareTable(table, logged)
+			d.compareTable(table)
 		}
 	}
 
@@ -77,7 +78,7 @@ func differenceOf(later, earlier *Backup, logged definitions) *difference {
 	return d
 }
 
-func (d *difference) compareTable(table sqldump.TableName, logged definitions) {
+func (d *difference) compareTable(table sqldump.TableName) {
 	_, isThere := d.later.catalog.rows[table]
 	inSQL := d.nameInSQL(table)
 	before := d.earlier.catalog
@@ -87,7 +88,7 @@ func (d *difference) compareTable(table sqldump.TableName, logged definitions) {
 	isView := before.hasData != nil && !before.hasData[table]
 
 	switch {
-	case !isThere && logged.removes(inSQL.Database, inSQL.Table):
+	case !isThere && d.logged.removes(inSQL.Database, inSQL.Table):
 	case !isThere && hasAllFiles && (before.inDictionary[table] || isView):
 		d.dropped = append(d.dropped, table)
 	case !isThere:
@@ -95,7 +96,7 @@ func (d *difference) compareTable(table sqldump.TableName, logged definitions) {
 	case d.later.Summary == nil || d.earlier.Summary == nil: // rows are counted only in dumps
 	case d.later.Omission(table) != 0 && d.earlier.Omission(table) == 0 && d.lostIn(table) > 0:
 		d.omitted = append(d.omitted, table)
-	case logged.resets(inSQL.Database, inSQL.Table):
+	case d.logged.resets(inSQL.Database, inSQL.Table):
 	default:
 		if d.lostIn(table) > 0 {
 			d.reduced = append(d.reduced, table)
@@ -163,7 +164,8 @@ func (d *difference) gutted() []sqldump.TableName {
 	// mydumper deletes the file that it could not write, and --tab marks no end, so their runs look the same after a full disk.
 	mayLoseFiles := d.later.Layout == MydumperFiles || d.later.Layout == TabFiles
 	return lists.Where(counted, func(table sqldump.TableName) bool {
-		return (mayLoseFiles || d.later.catalog.rows[table] == 0) && d.lostIn(table) >= minLostRows
+		isEmptied := d.later.catalog.rows[table] == 0 && !d.logged.deletesFrom(table.Database, table.Table)
+		return (mayLoseFiles || isEmptied) && d.lostIn(table) >= minLostRows
 	})
 }
 

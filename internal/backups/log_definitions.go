@@ -3,6 +3,7 @@ package backups
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -11,13 +12,16 @@ import (
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
-// A definition is a logged statement that creates, empties or removes a table, or a database.
+// A definition is a logged statement that creates, empties or removes a table or a database, or deletes rows.
 type definition struct {
 	at        Offset
 	time      time.Time
+	lastAt    int64 // differs from the offset only for deletes
+	lastTime  time.Time
 	name      ddl.Name
 	isRemoval bool
 	keepsRows bool // CREATE TABLE IF NOT EXISTS, which some applications run at each start
+	isDelete  bool // it stands for all deletes from the table in one log
 }
 
 // definitions are in the order of the logs.
@@ -34,17 +38,22 @@ func (d definition) isAbout(database, table string) bool {
 
 // resets reports whether a statement has discarded the rows of a table.
 func (all definitions) resets(database, table string) bool {
-	return slices.ContainsFunc(all, func(d definition) bool { return d.isAbout(database, table) && !d.keepsRows })
+	return slices.ContainsFunc(all, func(d definition) bool { return d.isAbout(database, table) && !d.keepsRows && !d.isDelete })
+}
+
+// deletesFrom reports whether rows of a table were deleted, however few.
+func (all definitions) deletesFrom(database, table string) bool {
+	return slices.ContainsFunc(all, func(d definition) bool { return d.isAbout(database, table) && d.isDelete })
 }
 
 func (all definitions) concerns(database, table string) bool {
-	return slices.ContainsFunc(all, func(d definition) bool { return d.isAbout(database, table) })
+	return slices.ContainsFunc(all, func(d definition) bool { return d.isAbout(database, table) && !d.isDelete })
 }
 
 // removes goes by the last statement: a table that was dropped and created again belongs in the next backup.
 func (all definitions) removes(database, table string) bool {
 	for _, d := range slices.Backward(all) {
-		if d.isAbout(database, table) {
+		if d.isAbout(database, table) && !d.isDelete {
 			return d.isRemoval
 		}
 	}
@@ -67,7 +76,7 @@ func (f *Folder) definitionsBetween(ctx context.Context, earlier, later *Backup)
 	// A run from before a reset has the same positions.
 	from, to := earlier.Time.Add(-MaxZoneError-earlier.longestRun()), later.Time.Add(MaxZoneError)
 	hasResets := slices.ContainsFunc(f.sequences(ctx), func(s *Sequence) bool { return len(s.runs) > 1 })
-	return lists.Where(found, func(d definition) bool { return !hasResets || d.time.After(from) && d.time.Before(to) })
+	return lists.Where(found, func(d definition) bool { return !hasResets || d.lastTime.After(from) && d.time.Before(to) })
 }
 
 // definitionsAfter returns the statements that the logs have after a backup.
@@ -98,7 +107,7 @@ func (f *Folder) definitionsInRange(ctx context.Context, r logRun, from, to Offs
 		}
 
 		found = append(found, lists.Where(f.definitionsIn(ctx, l), func(d definition) bool {
-			return (l.number > first || d.at.Bytes >= from.Bytes) && (l.number < last || d.at.Bytes < to.Bytes)
+			return (l.number > first || d.lastAt >= from.Bytes) && (l.number < last || d.at.Bytes < to.Bytes)
 		})...)
 	}
 	return found
@@ -116,7 +125,7 @@ func (f *Folder) definitionsDuring(ctx context.Context, b *Backup, from, to time
 			}
 		}
 	}
-	return lists.Where(found, func(d definition) bool { return !d.time.Before(from) && (to.IsZero() || !d.time.After(to)) })
+	return lists.Where(found, func(d definition) bool { return !d.lastTime.Before(from) && (to.IsZero() || !d.time.After(to)) })
 }
 
 // definitionsIn reads a log, once.
@@ -126,12 +135,26 @@ func (f *Folder) definitionsIn(ctx context.Context, l *Log) definitions {
 		return found
 	}
 
+	var deletes deleteFinder
+	firstDelete := map[ddl.Name]int{}
 	_, _ = l.walkEvents(ctx, func(e *binlog.Event) { // an unread statement explains nothing
-		if e.Type != binlog.QueryType && e.Type != binlog.QueryCompressedType || isRowStatement(e) {
+		when := time.Unix(int64(e.Time), 0).UTC()
+		name, isDelete := deletes.add(e)
+		if at, isKnown := firstDelete[name]; isDelete && isKnown {
+			found[at].lastAt, found[at].lastTime = e.Offset, when
 			return
 		}
-		for _, d := range definedBy(e) {
-			d.at, d.time = Offset{l.Name, e.Offset}, time.Unix(int64(e.Time), 0).UTC()
+
+		var added definitions
+		if isDelete {
+			firstDelete[name] = len(found)
+			added = definitions{{name: name, isDelete: true}}
+		} else if (e.Type == binlog.QueryType || e.Type == binlog.QueryCompressedType) && !isRowStatement(e) {
+			added = definedBy(e)
+		}
+
+		for _, d := range added {
+			d.at, d.time, d.lastAt, d.lastTime = Offset{l.Name, e.Offset}, when, e.Offset, when
 			found = append(found, d)
 		}
 	}, func(transaction) bool { return true })
@@ -164,4 +187,33 @@ func definedBy(e *binlog.Event) (found definitions) {
 		found = append(found, definition{name: name, isRemoval: isOldName || parsed.Verb == "DROP", keepsRows: mayExist})
 	}
 	return found
+}
+
+// A deleteFinder recognizes deletes in row events and in statements.
+type deleteFinder struct {
+	tables map[uint64]ddl.Name // of the current transaction
+}
+
+func (f *deleteFinder) add(e *binlog.Event) (table ddl.Name, isDelete bool) {
+	event := rowlog.Event{Type: e.Type, Flags: e.Flags, Body: e.Body}
+	switch {
+	case e.Type == binlog.XIDType:
+		clear(f.tables)
+	case e.Type == binlog.TableMapType:
+		if m, ok := binlog.ParseTableMap(e); ok {
+			if f.tables == nil {
+				f.tables = map[uint64]ddl.Name{}
+			}
+			f.tables[rowlog.TableID(&event)] = ddl.NewName(m.Database, m.Table)
+		}
+	case strings.HasPrefix(rowVerbs[e.Type], "DELETE"):
+		table, isDelete = f.tables[rowlog.TableID(&event)]
+	case e.Type == binlog.QueryType:
+		s, err := rowlog.ParseStatement(&event)
+		if err == nil && strings.EqualFold(string(s.Text[:min(len(s.Text), len("DELETE"))]), "DELETE") {
+			target, verb := ddl.WrittenTable(string(s.Text), s.Database)
+			return target.Name(), verb != ""
+		}
+	}
+	return table, isDelete
 }

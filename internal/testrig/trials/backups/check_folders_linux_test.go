@@ -77,6 +77,12 @@ func drawFolder(random *rand.Rand, lives []*life, s scheme, fault, root string) 
 		d.last = random.IntN(nightsOfLife)
 	}
 	d.first = d.last - 6 - random.IntN(9)
+
+	// Only an earlier weekend tells a job for working days from one that has died on Friday.
+	if !s.runsIn(5) && !d.restsOnWeekends {
+		d.first = min(d.first, d.last-9)
+	}
+
 	if s.isPhysical {
 		d.first -= d.first % 7
 	} else if len(d.runs()) < 3 || fault == "stopped replica" {
