@@ -41,10 +41,13 @@ func (o *Observation) LineTime(file string, reading time.Time) wallclock.Time {
 	return cmp.Or(o.namedZone(file), o.LogZone()).At(reading)
 }
 
-// RunTime is LineTime for the file of the last run, which has the times of Last.
-func (o *Observation) RunTime(reading time.Time) wallclock.Time {
-	return o.LineTime(cmp.Or(o.Last, &LastRun{}).File, reading)
+// RunZone is the zone of LineTime for the file of the last run, which has the times of Last.
+func (o *Observation) RunZone() wallclock.Zone {
+	return o.LineTime(cmp.Or(o.Last, &LastRun{}).File, time.Time{}).Zone
 }
+
+// RunTime returns a time of Last.
+func (o *Observation) RunTime(reading time.Time) wallclock.Time { return o.RunZone().At(reading) }
 
 // EventTime returns the time of a serverlog.Event in a file. That is in UTC already if its line names a zone.
 func (o *Observation) EventTime(file string, reading time.Time) wallclock.Time {

@@ -5,17 +5,28 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/logs/serverlog"
 )
 
 // A Moment is one thing that happened, for the timeline of a cluster.
 type Moment struct {
-	Time     string     `json:"time"` // RFC 3339, UTC
+	Time     string     `json:"time"` // RFC 3339, in UTC unless IsLocal
 	Node     string     `json:"node"`
 	Event    string     `json:"event"` // one word; docs/json.md lists them
 	Text     string     `json:"text"`
 	Evidence []Evidence `json:"evidence"`
+
+	IsLocal bool `json:"local_time,omitempty"` // Time is as a log has it, in an unknown zone
+}
+
+// At returns the moment with a time from a log.
+func (m Moment) At(logged wallclock.Time) Moment {
+	instant, isKnown := logged.UTC()
+	m.Time, m.IsLocal = cmp.Or(instant, logged.Reading).Format(time.RFC3339), !isKnown
+	return m
 }
 
 // SortMoments puts the oldest first.

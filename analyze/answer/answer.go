@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 	"unicode"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -13,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // Answer is what a person is to do about a cluster. It is made from the first
@@ -342,12 +342,11 @@ func hasOnlyRoutineCondition(p *analyze.Plan) bool {
 
 // whichUsed asks what decides a split brain: the data tells how much each side
 // wrote, and not which of it mattered to anybody.
-func whichUsed(parted string) string {
-	at, err := time.Parse(time.RFC3339, parted)
-	if err != nil {
+func whichUsed(parted wallclock.Time) string {
+	if parted.IsZero() {
 		return "First find out which side the application was writing to."
 	}
-	return "First find out which side the application has written to since " + at.UTC().Format(time.DateTime) + " UTC."
+	return "First find out which side the application has written to since " + parted.String() + "."
 }
 
 // touched says what a plan does to the directories.

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -20,6 +21,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/restore"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // hostile are names that an archive can hold.
@@ -216,7 +218,7 @@ func TestAnswerOfAnOpenQuestion(t *testing.T) {
 	a := answer.Answer(c, []string{"n1", "n2"}, " --lost n3", false)
 	assert.Equal(t, analyze.Choose, a.Kind)
 	assert.Contains(t, a.Headline, "n1 or from n2. First find out which side the application was writing to.")
-	c.Parted = "2026-11-21T23:40:39Z"
+	c.Parted = wallclock.East(time.Hour).At(time.Date(2026, 11, 22, 0, 40, 39, 0, time.UTC))
 	assert.Contains(t, answer.Answer(c, []string{"n1", "n2"}, "", false).Headline, "has written to since 2026-11-21 23:40:39 UTC.")
 	assert.True(t, slices.ContainsFunc(a.Now, func(c analyze.Command) bool { return c.Run == "lastwrite analyze n1 n2 --lost n3 --plan a" }), "without --lost the plan is another one")
 

@@ -2,11 +2,13 @@ package galera
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // TestWhenTheSidesParted: the logs say when a split brain began, and nothing does
@@ -17,6 +19,7 @@ func TestWhenTheSidesParted(t *testing.T) {
 		"all-killed-under-load":             "",
 	} {
 		nodes, _ := analyzetest.Case(t, "galera", name)
-		assert.Equal(t, want, judgedAs(t, nodes, analyze.Options{}).Parted, name)
+		parted := judgedAs(t, nodes, analyze.Options{}).Parted
+		assert.Equal(t, want, prose.If(!parted.IsZero(), "%s", parted.Reading.Format(time.RFC3339)), name)
 	}
 }

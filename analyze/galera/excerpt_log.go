@@ -162,7 +162,7 @@ func (l *logEnd) followShift(e *serverlog.Event) {
 
 // addMoment adds the events that only matter where logs are all the evidence.
 func (l *logEnd) addMoment(e *serverlog.Event) {
-	m := analyze.Moment{Time: e.Time.UTC().Format(time.RFC3339), Evidence: []analyze.Evidence{{Span: e.Span, Quote: string(e.Kind)}}}
+	m := analyze.Moment{Time: e.Time.UTC().Format(time.RFC3339), IsLocal: !e.HasZone, Evidence: []analyze.Evidence{{Span: e.Span, Quote: string(e.Kind)}}}
 	switch {
 	case e.Time.IsZero():
 		return

@@ -276,7 +276,10 @@ func (j *ErrorLog) moments(log *serverlog.Log) {
 		if e.Time.IsZero() {
 			continue
 		}
-		j.Moments = append(j.Moments, analyze.Moment{Time: e.Time.UTC().Format(time.RFC3339), Node: node, Event: event, Text: text, Evidence: []analyze.Evidence{{Span: e.Span, Quote: string(e.Kind)}}})
+		j.Moments = append(j.Moments, analyze.Moment{
+			Time: e.Time.UTC().Format(time.RFC3339), IsLocal: !e.HasZone, Node: node, Event: event, Text: text,
+			Evidence: []analyze.Evidence{{Span: e.Span, Quote: string(e.Kind)}},
+		})
 	}
 	j.Moments = slices.Clone(j.Moments[max(0, len(j.Moments)-MaxMoments):])
 }
@@ -290,15 +293,14 @@ func (j *ErrorLog) MomentsOf(node string) []analyze.Moment {
 	})
 }
 
-// ViewTime is when the server printed the configuration that has a seqno, "" if it
-// did not.
-func (j *ErrorLog) ViewTime(seqno uint64) string {
+// MomentOfView is the one at which the server printed the configuration that has a seqno. It has no time if it did not.
+func (j *ErrorLog) MomentOfView(seqno uint64) analyze.Moment {
 	for _, v := range j.Views {
 		for _, x := range j.Moments {
 			if v.Seqno == seqno && slices.ContainsFunc(x.Evidence, func(e analyze.Evidence) bool { return e.Span == v.Source }) {
-				return x.Time
+				return x
 			}
 		}
 	}
-	return ""
+	return analyze.Moment{}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/mysql/frm"
 )
@@ -276,14 +277,17 @@ func (g *Roster) ShareProduct() {
 }
 
 func (g *Group) Timeline() []analyze.Moment {
-	return Merged(analyze.Gather(g.All, func(m *Model) []analyze.Moment { return m.Log.MomentsOf(m.Name()) }))
+	return Merged(analyze.Gather(g.All, (*Model).moments))
+}
+
+func (m *Model) moments() []analyze.Moment {
+	return lists.Map(m.Log.MomentsOf(m.Name()), func(x analyze.Moment) analyze.Moment { return x.At(m.TimeOf(x)) })
 }
 
 // Parted is when two histories of one group began to differ: the first of their
 // nodes saw a new configuration there, because a group that takes different writes
-// has split before. It is "" if nothing tells, in the form of a Moment.
-func (g *Group) Parted() string {
-	first := ""
+// has split before. It is zero if nothing tells.
+func (g *Group) Parted() (first wallclock.Time) {
 	for i, a := range g.Nodes {
 		for _, b := range g.Nodes[i+1:] {
 			r := g.Relation(a, b)
@@ -291,7 +295,7 @@ func (g *Group) Parted() string {
 				continue
 			}
 			for _, m := range []*Model{a, b} {
-				if at := m.Log.ViewTime(r.Diverge); at != "" && (first == "" || at < first) {
+				if at := m.TimeOf(m.Log.MomentOfView(r.Diverge)); !at.IsZero() && (first.IsZero() || isLater(first, at)) {
 					first = at
 				}
 			}

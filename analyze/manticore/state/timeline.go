@@ -42,9 +42,8 @@ func (g *Group) Timeline() []analyze.Moment {
 				if kind.event == "" || err != nil {
 					continue
 				}
-				out = append(out, analyze.Moment{
-					Time: at.Format(time.RFC3339), Node: m.NodeName(), Event: kind.event, Text: kind.text, Evidence: m.Host.At(x.Span, x.Text),
-				})
+				moment := analyze.Moment{Node: m.NodeName(), Event: kind.event, Text: kind.text, Evidence: m.Host.At(x.Span, x.Text)}
+				out = append(out, moment.At(m.Host.InZone(at)))
 			}
 		}
 	}

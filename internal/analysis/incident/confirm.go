@@ -415,8 +415,8 @@ func (k *confirmation) duration(outages []analyze.Outage) string {
 	since := downSince(k.now.Nodes, outages)
 	var spans []time.Duration
 	for _, n := range k.servers {
-		if clock := clockOf(&n.Observed); clock.isKnown && !since.IsZero() {
-			spans = append(spans, n.Observed.Facts.Time.Add(-clock.offset).Sub(since))
+		if read := n.Observed.Facts.ReadAt(); !read.IsZero() && !since.IsZero() {
+			spans = append(spans, read.Sub(since))
 		}
 	}
 	if len(spans) == 0 || slices.Min(spans) <= 0 {

@@ -46,7 +46,7 @@ func TestOutages(t *testing.T) {
 		},
 		"a later start wrote to the files": {
 			analyze.Observation{Running: true, Last: &analyze.LastRun{State: analyze.StateStarting, Start: at(6), Served: killed}},
-			at(7), analyze.OutageCrash, "crashed", "after 2026-03-01 21:02:00, and hung in a start at 2026-03-01 21:06:00",
+			at(7), analyze.OutageCrash, "crashed", "after 2026-03-01 21:02:00 local time, and hung in a start at 2026-03-01 21:06:00",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -263,5 +263,19 @@ func TestPositionsConfirmNothing(t *testing.T) {
 		assert.Equal(t, !isConfirmed, c.Incident.Recovery.PositionsOnly, compared)
 		assert.Equal(t, isConfirmed, c.Answer.Loses.Known, compared)
 		assert.Equal(t, !isConfirmed, strings.Contains(c.Answer.Headline, "lastwrite diff"), compared)
+	}
+}
+
+func TestTheTimelineHasOneLineForAnOutageInAnyZone(t *testing.T) {
+	stopped := time.Date(2027, 1, 4, 12, 0, 0, 0, time.UTC)
+	for _, offset := range []time.Duration{-8 * time.Hour, 0, 9 * time.Hour} {
+		n := &analyze.Node{Name: "db1"}
+		n.Observed.Facts = &nodestate.Facts{Time: stopped.Add(offset + time.Hour), UTCOffset: int(offset.Seconds())}
+		n.Observed.Last = &analyze.LastRun{WasUp: true, Served: &analyze.ServedRun{Ending: analyze.OutageShutdown, Time: stopped.Add(offset)}}
+
+		o := outageOf(n, time.Time{}, nil)
+		assert.Equal(t, "2027-01-04T12:00:00Z", o.line().Time, offset)
+		assert.True(t, o.isToldBy(analyze.Moment{Time: "2027-01-04T12:00:00Z", Event: "stopped"}), offset)
+		assert.Equal(t, stopped, downSince([]*analyze.Node{n}, []analyze.Outage{o.Outage}), offset)
 	}
 }

@@ -8,60 +8,63 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // An outage is how a node went down, with its line for the timeline.
 type outage struct {
 	analyze.Outage
 	event, moment string // as in analyze.Moment; "" for no line
+	at            wallclock.Time
 }
 
-func timedOutage(kind analyze.OutageKind, at time.Time, text, event, moment string) outage {
-	if at.Year() == 0 {
+// timedOutage stores the time as the node's log has it. Reports of earlier releases do so too.
+func timedOutage(kind analyze.OutageKind, at wallclock.Time, text, event, moment string) outage {
+	if at.Reading.Year() == 0 {
 		return outage{Outage: analyze.Outage{Kind: kind, Text: text}}
 	}
-	return outage{analyze.Outage{Kind: kind, Time: at.UTC().Format(time.RFC3339), Text: text}, event, moment}
+	return outage{analyze.Outage{Kind: kind, Time: at.Reading.UTC().Format(time.RFC3339), Text: text}, event, moment, at}
 }
 
-// A hostClock is the clock whose times a node's logs show. Most logs do not name their time zone.
-type hostClock struct {
-	offset  time.Duration // from UTC
-	isKnown bool
-}
-
-func clockOf(seen *analyze.Observation) hostClock {
-	if seen.Facts == nil || seen.Facts.Time.IsZero() {
-		return hostClock{}
-	}
-	return hostClock{time.Duration(seen.Facts.UTCOffset) * time.Second, true}
-}
-
-// format prints a time of the clock, in UTC if its zone is known. Syslog has no year.
-func (c hostClock) format(t time.Time) string {
-	return t.Add(-c.offset).UTC().Format(prose.Either(t.Year() == 0, time.Stamp, time.DateTime)) + prose.If(c.isKnown, " UTC")
+// line returns the outage for the timeline.
+func (o outage) line() analyze.Moment {
+	return analyze.Moment{Node: o.Node, Event: o.event, Text: o.moment}.At(o.at)
 }
 
 // isToldBy reports whether the family's timeline has the outage already.
 func (o outage) isToldBy(m analyze.Moment) bool {
 	const shutdownTime = time.Minute // between the first and the last line of one shutdown or crash
-	at, _ := time.Parse(time.RFC3339, o.Time)
+	at, _ := time.Parse(time.RFC3339, o.line().Time)
 	told, _ := time.Parse(time.RFC3339, m.Time)
 	return (m.Event == o.event || m.Event == "died") && told.Sub(at).Abs() <= shutdownTime
 }
 
+// timeOf returns the time of an outage in a report, zero if it has none.
+func timeOf(nodes []*analyze.Node, o analyze.Outage) wallclock.Time {
+	reading, err := time.Parse(time.RFC3339, o.Time)
+	if err != nil {
+		return wallclock.Time{}
+	}
+	if n := lists.First(nodes, func(n *analyze.Node) bool { return n.Name == o.Node }); n != nil {
+		return n.Observed.RunTime(reading)
+	}
+	return wallclock.Time{Reading: reading}
+}
+
 // outageOf returns what the evidence proves of the end of a node's service. moments are its own.
 func outageOf(n *analyze.Node, lastWrite time.Time, moments []analyze.Moment) (o outage) {
-	seen, clock := &n.Observed, clockOf(&n.Observed)
+	seen, zone := &n.Observed, n.Observed.RunZone()
 	switch last := seen.Last; {
 	case seen.IsUp(), seen.IsAuxiliary && seen.Running: // an arbitrator runs, but is never up as a data node
 		o.Kind, o.Text = analyze.OutageNone, "still ran"+prose.If(seen.State() == analyze.StateNoQuorum, " without quorum")
 	case last != nil && !last.WasUp && !last.Start.IsZero():
-		o = outageBeforeStart(last, clock)
+		o = outageBeforeStart(last, zone)
 		o.Text += prose.Either(seen.Running && last.State == analyze.StateStarting, ", and hung in a start", ", and did not complete a start")
-		o.Text += " at " + clock.format(last.Start)
+		o.Text += " at " + zone.At(last.Start).String()
 	case last != nil && last.Served != nil && last.Served.Ending != analyze.OutageUnknown:
-		o = loggedOutage(last.Served, clock)
+		o = loggedOutage(last.Served, zone)
 	case wasRecoveredAfterCrash(n):
 		o = unloggedOutage(seen, time.Time{}, moments)
 	default:
@@ -79,25 +82,25 @@ func wasRecoveredAfterCrash(n *analyze.Node) bool {
 }
 
 // loggedOutage is that of a server which logged its end.
-func loggedOutage(run *analyze.ServedRun, clock hostClock) outage {
+func loggedOutage(run *analyze.ServedRun, zone wallclock.Zone) outage {
 	words := map[analyze.OutageKind][2]string{
 		analyze.OutageShutdown: {"shut down", "was shut down"}, analyze.OutageCrash: {"crashed", "crashes"}, analyze.OutageLeft: {"left the cluster", "leaves the cluster"},
 	}[run.Ending]
 	if words[0] == "" { // a later release wrote the bundle
 		words = [2]string{"went down", "goes down"}
 	}
-	return timedOutage(run.Ending, run.Time, words[0]+" at "+clock.format(run.Time), string(run.Ending), words[1])
+	return timedOutage(run.Ending, zone.At(run.Time), words[0]+" at "+zone.At(run.Time).String(), string(run.Ending), words[1])
 }
 
 // outageBeforeStart is that of a server which was started again in vain. That has changed the times of its files.
-func outageBeforeStart(last *analyze.LastRun, clock hostClock) outage {
+func outageBeforeStart(last *analyze.LastRun, zone wallclock.Zone) outage {
 	switch run := last.Served; {
 	case run == nil:
 		return outage{Outage: analyze.Outage{Kind: analyze.OutageUnknown, Text: "went down at an unknown time"}}
 	case run.Ending == analyze.OutageUnknown:
-		return timedOutage(analyze.OutageCrash, run.Time, "went down without a shutdown after "+clock.format(run.Time), "crashed", "crashes after this time: no shutdown is logged")
+		return timedOutage(analyze.OutageCrash, zone.At(run.Time), "went down without a shutdown after "+zone.At(run.Time).String(), "crashed", "crashes after this time: no shutdown is logged")
 	default:
-		return loggedOutage(run, clock)
+		return loggedOutage(run, zone)
 	}
 }
 
@@ -106,7 +109,8 @@ func outageBeforeStart(last *analyze.LastRun, clock hostClock) outage {
 func unloggedOutage(seen *analyze.Observation, lastWrite time.Time, moments []analyze.Moment) outage {
 	logShowsUp := seen.State() == analyze.StateServing || seen.State() == analyze.StateNoQuorum
 	unclean := seen.LooksRunning || logShowsUp
-	at, sign := lastSignOfLife(seen, lastWrite, moments)
+	reading, sign := lastSignOfLife(seen, lastWrite, moments)
+	at := seen.RunTime(reading)
 	switch {
 	case at.IsZero():
 		return outage{Outage: analyze.Outage{Kind: analyze.OutageUnknown, Text: "left no record of " + prose.Either(unclean, "a shutdown", "the time of the outage")}}
@@ -118,23 +122,23 @@ func unloggedOutage(seen *analyze.Observation, lastWrite time.Time, moments []an
 	return timedOutage(analyze.OutageUnknown, at, "went down "+sign, "", "")
 }
 
-// lastSignOfLife returns the latest time at which a server is known to have run, and the evidence for it.
+// lastSignOfLife returns the latest time at which a server is known to have run, by the clock of its log, and the evidence for it.
 func lastSignOfLife(seen *analyze.Observation, lastWrite time.Time, moments []analyze.Moment) (at time.Time, sign string) {
 	consider := func(t time.Time, text string) {
 		if !t.IsZero() && (at.IsZero() || t.After(at)) {
 			at, sign = t, "(last "+text+")"
 		}
 	}
-	clock, utc := clockOf(seen), hostClock{isKnown: true}
+	zone := seen.RunZone()
 	if !lastWrite.IsZero() {
-		consider(lastWrite.Add(clock.offset), "write: "+utc.format(lastWrite))
+		consider(lastWrite.Add(zone.Offset()), "write: "+wallclock.Instant(lastWrite).String())
 	}
 	if seen.Last != nil {
-		consider(seen.Last.End, "log line: "+clock.format(seen.Last.End))
+		consider(seen.Last.End, "log line: "+zone.At(seen.Last.End).String())
 	}
 	for _, m := range moments {
 		if t, err := time.Parse(time.RFC3339, m.Time); err == nil && m.Event == "died" { // WeSQL's entries have times
-			consider(t.Add(clock.offset), "log entry: "+utc.format(t))
+			consider(t.Add(zone.Offset()), "log entry: "+wallclock.Instant(t).String())
 		}
 	}
 	return at, sign
@@ -143,16 +147,12 @@ func lastSignOfLife(seen *analyze.Observation, lastWrite time.Time, moments []an
 // downSince returns when the last node of a cluster went down, in UTC. It is zero if one still
 // ran, or if the time or the zone of one is not known.
 func downSince(nodes []*analyze.Node, outages []analyze.Outage) (last time.Time) {
-	clocks := map[string]hostClock{}
-	for _, n := range nodes {
-		clocks[n.Name] = clockOf(&n.Observed)
-	}
 	for _, o := range outages {
-		at, err := time.Parse(time.RFC3339, o.Time)
-		if err != nil || !clocks[o.Node].isKnown {
+		at, isKnown := timeOf(nodes, o).UTC()
+		if !isKnown {
 			return time.Time{}
 		}
-		if at = at.Add(-clocks[o.Node].offset); at.After(last) {
+		if at.After(last) {
 			last = at
 		}
 	}

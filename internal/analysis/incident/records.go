@@ -34,7 +34,8 @@ func runsAfter(c *analyze.Cluster, outages []analyze.Outage) []nodestate.Record 
 	runs := analyze.CurrentRecoveries(c.Nodes)
 	var last time.Time
 	for _, o := range outages {
-		if at, err := time.Parse(time.RFC3339, o.Time); err == nil && at.After(last) {
+		// In an unknown zone, a script too many only adds its loss to the summary.
+		if at := timeOf(c.Nodes, o).Earliest(); at.After(last) {
 			last = at
 		}
 	}

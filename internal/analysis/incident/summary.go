@@ -43,7 +43,7 @@ func Describe(c *analyze.Cluster, lost []string, lastWrite func(*analyze.Node) t
 		o := outageOf(n, lastWrite(n), moments[n.Name])
 		x.Outages = append(x.Outages, o.Outage)
 		if o.event != "" && !slices.ContainsFunc(moments[n.Name], o.isToldBy) {
-			c.Timeline = append(c.Timeline, analyze.Moment{Time: o.Time, Node: n.Name, Event: o.event, Text: o.moment})
+			c.Timeline = append(c.Timeline, o.line())
 		}
 	}
 	analyze.SortMoments(c.Timeline)

@@ -151,6 +151,7 @@ type Event struct {
 	Line       int64     // counted from 1, through all files of the log
 	Kind       Kind      //
 	Time       time.Time // zero if the line has none; what the clock on the wall showed if it has no zone
+	HasZone    bool      // the line names one, so Time is in UTC
 	Incomplete bool      // the block ends before it is complete
 
 	Position, Other Position

@@ -103,7 +103,7 @@ func (g *reader) line(line []byte, off int64) {
 	}
 	g.current = Event{
 		Span: parse.Span{File: g.log.File, Offset: off, Length: int64(len(line))},
-		Line: g.log.Lines, Time: h.Stamp.UTC(),
+		Line: g.log.Lines, Time: h.Stamp.UTC(), HasZone: h.Stamp.HasZone,
 	}
 	g.message(h, message, &g.current)
 	g.run.port(message)
