@@ -4,10 +4,8 @@ package compression
 import (
 	"bufio"
 	"bytes"
-	"compress/bzip2"
 	"io"
 
-	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
 	"github.com/mikelolasagasti/xz"
 	"github.com/pierrec/lz4/v4"
@@ -23,8 +21,8 @@ const magicSize = 16
 
 // Readers are the decoders by the names that Of returns. A reader that is an io.Closer must be closed.
 var Readers = map[string]func(io.Reader) (io.Reader, error){
-	"gzip":   func(r io.Reader) (io.Reader, error) { return gzip.NewReader(r) },
-	"bzip2":  func(r io.Reader) (io.Reader, error) { return bzip2.NewReader(r), nil },
+	"gzip":   newGzip,
+	"bzip2":  newBzip2,
 	"xz":     func(r io.Reader) (io.Reader, error) { return xz.NewReader(r, MaxWindow) },
 	"lz4":    func(r io.Reader) (io.Reader, error) { return lz4.NewReader(r), nil },
 	"qpress": func(r io.Reader) (io.Reader, error) { return qpress.NewReader(r) },
@@ -47,6 +45,7 @@ func Of(head []byte) string {
 		{"\xfd7zXZ\x00", "xz"},
 		{"BZh", "bzip2"},
 		{"\x04\x22\x4d\x18", "lz4"},
+		{"\x02\x21\x4c\x18", "lz4"}, // its legacy format
 		{qpress.Magic, "qpress"},
 	} {
 		if bytes.HasPrefix(head, []byte(known.magic)) {

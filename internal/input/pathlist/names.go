@@ -8,7 +8,7 @@ import (
 
 // The suffixes of file names.
 const (
-	compressionSuffix = `(\.(gz|zst|xz|bz2|lz4|lzma|lz|z))?`
+	compressionSuffix = `(\.(gz|zst|xz|bz2|lz4|lzma|lz|lzo|lrz|bz3|zpaq|sz|s2|br|z))?`
 	streamSuffix      = `\.(xb|xbs|[mx]bstream)` + compressionSuffix
 	tarballSuffix     = `\.(tar` + compressionSuffix + `|tgz|tzst|txz|tbz2?|zip|7z|rar)`
 	cipherSuffix      = `\.(gpg|pgp|age|enc|xbcrypt)`

@@ -151,7 +151,7 @@ func (a *archive) read(ctx context.Context) error {
 		whole.r = whole.seeker
 		return a.readTar(ctx, whole, x)
 	case format == "":
-		foreign := cmp.Or(encryption(head), sqlDump(head))
+		foreign := cmp.Or(encryption(head), sqlDump(head), unmarkedForm(a.path, head))
 		return &NotArchiveError{Path: a.path, What: foreign.What, Advice: foreign.Advice}
 	default:
 		return &NotArchiveError{Path: a.path, What: format}

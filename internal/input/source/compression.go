@@ -18,6 +18,11 @@ const inputBuffer = 64 << 10
 // decompressors are the compressions by the names that sniff gives them.
 var decompressors = compression.Readers
 
+// isCompressed reports whether a file begins with a compression, even if that cannot be removed.
+func isCompressed(head []byte) bool {
+	return compression.Of(head) != "" || compression.Unread(head) != ""
+}
+
 // A decompressed reader has the content of a file below its compressions.
 type decompressed struct {
 	*bufio.Reader
@@ -36,8 +41,13 @@ func decompress(r io.Reader) (*decompressed, error) {
 			return d, err
 		}
 		format := sniff(d.head)
-		if decompressors[format] == nil || len(d.compressions) == maxCompressions {
+		switch program := compression.Unread(d.head); {
+		case program != "":
+			return d, limitError("lastwrite does not read the format of " + program)
+		case decompressors[format] == nil:
 			return d, nil
+		case len(d.compressions) == maxCompressions:
+			return d, limitError("it is compressed more than twice")
 		}
 		d.compressions = append(d.compressions, format)
 		if r, err = decompressors[format](d.Reader); err != nil {

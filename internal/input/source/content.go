@@ -41,7 +41,10 @@ func (t *Tree) Identify(name string) (Content, error) {
 	if err != nil && err != io.EOF {
 		return OtherContent, inputError(name, err)
 	}
-	if head = head[:n]; decompressors[sniff(head)] == nil && !toolMessage.Match(head) {
+	if head = head[:n]; !isCompressed(head) && !toolMessage.Match(head) {
+		if form := unmarkedForm(name, head); form.What != "" && contentOf(head) == OtherContent {
+			return OtherContent, &NotArchiveError{Path: name, What: form.What, Advice: form.Advice}
+		}
 		return contentOf(head), nil
 	}
 	d, err := decompress(io.NewSectionReader(x, 0, min(x.size, maxFirstBlock)))

@@ -7,6 +7,7 @@ import (
 	"path"
 	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
@@ -48,6 +49,24 @@ func encryption(head []byte) Foreign {
 		return Foreign{What: "encrypted with xbcrypt", Advice: pipeFrom("xbcrypt -d --encrypt-algo=AES256 --encrypt-key-file=KEYFILE -i FILE")}
 	}
 	return Foreign{}
+}
+
+// unmarkedName matches a backup in a form without a signature. Encryption has none if it is given a key instead of a password.
+var unmarkedName = regexp.MustCompile(`(?i)\.(?:sql|tar|tgz|xb|xbs|[mx]bstream)(?:\.\w+)?\.(br|enc)$`)
+
+// unmarkedForm recognizes such a file by its name. The result is zero for any other.
+func unmarkedForm(name string, head []byte) Foreign {
+	const shortest = 100 // less than the header of any dump needs
+
+	// A failed job leaves a message, zeros or nearly nothing under the same name.
+	m := unmarkedName.FindStringSubmatch(name)
+	switch {
+	case m == nil, len(head) < shortest, utf8.Valid(head[:shortest]):
+		return Foreign{}
+	case strings.EqualFold(m[1], "br"):
+		return Foreign{What: "compressed with brotli, by its name", Advice: "decompress it into a pipe: brotli -dc FILE | lastwrite verify -"}
+	}
+	return Foreign{What: "encrypted, by its name", Advice: pipeFrom("COMMAND")}
 }
 
 // sqlDump recognizes the output of mariadb-dump or mysqldump by its first block. The result is zero for any other file.

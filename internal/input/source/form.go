@@ -64,6 +64,9 @@ func sniff(head []byte) string {
 	if isTarHeader(head) {
 		return Tar
 	}
+	if program := compression.Unread(head); program != "" {
+		return "compressed with " + program + ", which is not read"
+	}
 	return ""
 }
 
