@@ -215,7 +215,9 @@ func (t dumpedTable) write(_ context.Context, out *output, progress func(int64))
 		if name, isInsert := s.Insert(); isInsert && name == t.TableName {
 			result.Rows += s.Rows
 			progress(int64(len(s.Text)))
-			err = write(*s)
+			insert := *s
+			insert.Text = t.file.RefusedValues[t.TableName].Repair(s.Text)
+			err = write(insert)
 		}
 	}
 	if err == nil && result.Rows != t.Rows && !out.omitsRows {

@@ -24,6 +24,8 @@ var (
 const maxNames = 1 << 20
 
 type table struct {
+	name         TableName
+	columns      []column // see endDefinition
 	isCreated    bool
 	isDumped     bool
 	isFiltered   bool
@@ -94,7 +96,7 @@ func (p *parser) tableNamed(text []byte) *table {
 		if len(p.tables) == maxNames {
 			return &table{}
 		}
-		p.tables[name] = &table{}
+		p.tables[name] = &table{name: name}
 	}
 	p.tables[name].hasAppliedGTIDs = name.hasAppliedGTIDs()
 	return p.tables[name]
@@ -163,7 +165,8 @@ func (p *parser) noteStatement(line []byte) *table {
 	p.notePosition(line)
 	if m := createTable.FindSubmatch(line); m != nil {
 		t := p.tableNamed(m[1])
-		*t = table{isCreated: true}
+		*t = table{name: t.name, isCreated: true}
+		p.checkDefinition(t)
 		p.IsComplete = p.IsComplete && !p.isOtherProgram()
 		return t
 	}

@@ -58,6 +58,10 @@ type Summary struct {
 	Flaw          Flaw   // the first one
 	UndefinedLine int64  // of the first rows for a table that the dump does not create, 0 if there are none
 	LossyCharset  string // the dump's character set, if a table has a larger one and its rows have question marks
+
+	Refusal       Refusal // the first one
+	RefusedValues map[TableName]RefusedValues
+	WideTable     TableName // the first one that InnoDB's strict mode refuses by default; zero if there is none
 }
 
 // A TableName names a table. Database is "" if the dump does not state it.

@@ -144,6 +144,9 @@ func (p *parser) readStatement(created *table) (isWhole bool) {
 			if created != nil && hasPrefix(line, ") ENGINE=") {
 				created.isInnoDB = hasPrefix(line, ") ENGINE=InnoDB")
 				created.storesRows = created.isInnoDB || hasPrefix(line, ") ENGINE=MyISAM") || hasPrefix(line, ") ENGINE=Aria")
+				p.endDefinition(created, line)
+			} else if created != nil {
+				created.noteColumn(line)
 			}
 			if m := wideCharset.FindSubmatch(line); m != nil && created != nil {
 				created.charset = max(created.charset, string(m[1]))
@@ -168,6 +171,7 @@ func (p *parser) readInsert(line []byte) (isWhole bool) {
 	if t.firstRowLine == 0 {
 		t.firstRowLine = p.in.line()
 	}
+	p.checkValues(t)
 	if !p.skipToValues() {
 		return false
 	}

@@ -1,0 +1,141 @@
+package sqldump
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+)
+
+// A Refusal is a whole statement that the server of a dump rejects with any settings. The client stops there.
+type Refusal struct {
+	Kind  RefusalKind // "" if there is none
+	Line  int64
+	Table TableName
+}
+
+// A RefusalKind is the predicate of a sentence about a line.
+type RefusalKind string
+
+// The kinds of refusals (measured with MySQL 8.4 and MariaDB 10.11). MariaDB's dump program writes the first three for a server of MySQL.
+const (
+	GeneratedValues RefusalKind = "has values for a generated column, which MySQL refuses (error 3105)"
+	BinaryJSON      RefusalKind = "has JSON values in the character set binary, which MySQL refuses (error 3144)"
+	ProtectedTable  RefusalKind = "replaces a table of InnoDB's statistics, which MySQL refuses (error 3554)"
+	VirtualDatabase RefusalKind = "changes information_schema or performance_schema, which the server refuses (error 1044)"
+)
+
+func (p *parser) refuse(kind RefusalKind, table TableName) {
+	if p.Refusal.Kind == "" {
+		p.Refusal = Refusal{kind, p.in.line(), table}
+	}
+}
+
+// isOfMySQL reports whether the dump states a server of MySQL, of a major release or a later one. Servers that only speak its protocol
+// state their own name after its version.
+func (p *parser) isOfMySQL(major int) bool {
+	number, _, _ := strings.Cut(p.Server, ".")
+	isOther := func(name string) bool { return strings.Contains(strings.ToLower(p.Server), name) }
+
+	// A proxy can state any version, but only MariaDB has its tables of accounts.
+	const firstOfMariaDB = 10
+	isInRange := toInt(number) >= major && toInt(number) != firstOfMariaDB && p.tables[TableName{"mysql", "global_priv"}] == nil
+	return isInRange && !slices.ContainsFunc([]string{"maria", "maxscale", "tidb", "vitess", "oceanbase"}, isOther)
+}
+
+// checkDefinition looks at the creation of a table. mysqldump itself writes only the rows of InnoDB's statistics.
+func (p *parser) checkDefinition(t *table) {
+	isStatistics := t.name.Database == "mysql" && (t.name.Table == "innodb_index_stats" || t.name.Table == "innodb_table_stats")
+	switch {
+	case p.Server == "":
+	case t.name.Database == "information_schema", t.name.Database == "performance_schema":
+		p.refuse(VirtualDatabase, t.name)
+	case isStatistics && p.isOfMySQL(8):
+		p.refuse(ProtectedTable, t.name)
+	}
+}
+
+// checkValues looks at the first rows of the INSERT that begins here.
+func (p *parser) checkValues(t *table) {
+	const lookahead = 32 << 10
+	isBinary := p.charset == "binary"
+	isSuspect := func(c column) bool { return c.isGenerated || c.isJSON && isBinary }
+	if p.Program != Mysqldump || !slices.ContainsFunc(t.columns, isSuspect) || !p.isOfMySQL(5) {
+		return
+	}
+
+	text := p.in.peek(lookahead)
+	columns := t.columnsOf(text)
+	for v := range valuesOf(text) {
+		if v.number >= len(columns) {
+			return
+		}
+
+		switch c, value := columns[v.number], text[v.start:v.end]; {
+		case c.isGenerated && !bytes.EqualFold(value, []byte("DEFAULT")):
+			p.refuseValue(GeneratedValues, t, v.number)
+		case c.isJSON && isBinary && hasPrefix(value, "'"):
+			p.refuseValue(BinaryJSON, t, v.number)
+		}
+	}
+}
+
+func (p *parser) refuseValue(kind RefusalKind, t *table, number int) {
+	p.refuse(kind, t.name)
+	if p.RefusedValues == nil {
+		p.RefusedValues = map[TableName]RefusedValues{}
+	}
+	if p.RefusedValues[t.name] == nil {
+		p.RefusedValues[t.name] = RefusedValues{}
+	}
+	p.RefusedValues[t.name][number] = kind
+}
+
+// columnsOf returns the columns for which an INSERT has values, nil if its text ends within their list.
+func (t *table) columnsOf(insert []byte) []column {
+	_, rest, _ := bytes.Cut(insert, []byte(" INTO "))
+	_, rest = cutName(rest)
+	if !hasPrefix(rest, " (") {
+		return slices.DeleteFunc(slices.Clone(t.columns), func(c column) bool { return c.isInvisible })
+	}
+
+	var named []column
+	for rest = rest[len(" ("):]; len(named) < len(t.columns); rest = rest[len(", "):] {
+		var name string
+		name, rest = cutName(rest)
+		at := slices.IndexFunc(t.columns, func(c column) bool { return c.name == name })
+		if at < 0 {
+			return nil
+		}
+
+		named = append(named, t.columns[at])
+		if !hasPrefix(rest, ", ") {
+			return named
+		}
+	}
+	return nil
+}
+
+// RefusedValues says why the server refuses some values in each row of a table, by their numbers from 0.
+type RefusedValues map[int]RefusalKind
+
+// Repair returns an INSERT that stores the same rows, and that the server accepts.
+func (r RefusedValues) Repair(insert string) string {
+	if len(r) == 0 {
+		return insert
+	}
+
+	var repaired strings.Builder
+	copied := 0
+	for v := range valuesOf([]byte(insert)) {
+		switch r[v.number] {
+		case GeneratedValues:
+			repaired.WriteString(insert[copied:v.start] + "DEFAULT")
+			copied = v.end
+		case BinaryJSON:
+			repaired.WriteString(insert[copied:v.start] + "CONVERT(" + insert[v.start:v.end] + " USING utf8mb4)")
+			copied = v.end
+		default:
+		}
+	}
+	return repaired.String() + insert[copied:]
+}
