@@ -36,6 +36,10 @@ type Sources struct {
 	IsRunning    bool // its server ran while it was read
 	IsRecalled   bool // Index is from a bundle, so the files may be later copies
 
+	// These are nil unless InnoDB's recovery was reproduced exactly.
+	Commits  *innodb.Commits
+	Prepared []innodb.Prepared
+
 	Cache     string        // galera.cache, "" if it is missing
 	Index     *galera.Index // empty if the cache is of another history
 	RowsOnly  []bool        // for each entry of Index, see galera.Activity.RowsOnly
@@ -92,6 +96,9 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 	}
 	if m.Engine != nil {
 		s.Holes, s.IsClean = m.Engine.Holes, m.Engine.Clean
+	}
+	if m.Engine != nil && m.Engine.Exact && !m.Engine.UndoErased {
+		s.Commits, s.Prepared = m.Engine.Commits, m.Engine.Prepared
 	}
 	if !m.Condition.Usable() {
 		s.Defect = m.Why

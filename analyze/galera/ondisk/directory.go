@@ -151,6 +151,8 @@ type Engine struct {
 	Holes    []uint64 // seqnos between the two that a start loses silently
 	Mended   int      // torn pages that were replaced by copies
 
+	Commits *innodb.Commits `json:"-"` // nil in a bundle, which has the verdicts on its backups instead
+
 	Listed bool     `json:",omitempty"` // the dictionary could be read
 	Gone   []string `json:",omitempty"` // tablespaces that it lists and no file is
 	// Absent are files that InnoDB needs, beside those of tables, and that are not there.

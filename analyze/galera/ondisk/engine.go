@@ -224,7 +224,7 @@ func newEngine(r *innodb.Recovery, f *engineFiles) *Engine {
 	e := &Engine{
 		UUID: r.Position.UUID, Seqno: r.Position.Seqno, From: string(r.From), At: f.span(r.At), Exact: r.Bound == innodb.Exact,
 		Clean: r.Log.Clean, Refusal: r.StartError, Beyond: r.Beyond, Prepared: r.Prepared, Settled: r.Settled.Seqno, Mended: r.Mended, Version: r.Log.Creator, Pending: r.Log.Pending,
-		Checkpoint: r.Log.Checkpoint, End: r.Log.End, Resized: r.SizeDiffers, UndoErased: r.UndoErased,
+		Checkpoint: r.Log.Checkpoint, End: r.Log.End, Resized: r.SizeDiffers, UndoErased: r.UndoErased, Commits: new(r.Commits),
 	}
 	if r.StartError != "" {
 		e.Refused = f.span(parse.Span{File: r.StartErrorFile}).File

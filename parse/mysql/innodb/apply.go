@@ -36,6 +36,8 @@ type image struct {
 	current uint64 // end of the mini-transaction that is being applied
 	within  uint64 // and of the last that changed the page
 
+	loggedAt, orderedAt uint64 // ends of the last mini-transactions that write the offset in the binary log, and the seqno
+
 	overwritten []bool // by offset; nil unless the page is one of SYS_TABLES
 }
 
@@ -179,6 +181,7 @@ func (t *target) write(kind byte, body []byte) bool {
 		if at+len(body) > size {
 			return false
 		}
+		t.noteCommit(at, len(body))
 		if !t.skip {
 			copy(t.bytes[at:], body)
 			t.wrote(at, len(body))

@@ -183,6 +183,7 @@ type Recovery struct {
 	Beyond   *Beyond // nil unless the log is damaged
 	Mended   int     // torn pages that were replaced by copies of the doublewrite area
 	Prepared []Prepared
+	Commits  Commits
 
 	// Tables are those of the dictionary that need a file of their own, in the
 	// order of their tablespaces; nil if it cannot be read or is not up to date.

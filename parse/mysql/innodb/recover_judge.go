@@ -55,6 +55,7 @@ func (r *recovery) judge() {
 	r.logged(blind)
 	r.comparePast()
 	r.Settled = r.Position
+	r.readCommits()
 	r.undoLogs()
 	if pages.lost {
 		r.reason(TooManyUndoPages, parse.Span{File: r.files.System[0].Name})
@@ -215,6 +216,8 @@ func (r *recovery) undoLogs() {
 			r.Prepared = append(r.Prepared, prepared)
 		} else if u.blind && bytes.Contains(u.bytes, []byte(xidPrefix)) {
 			r.reason(PreparedUnknown, span)
+		} else if !u.blind {
+			r.Commits.countPrepared(u.bytes, at)
 		}
 	}
 	if len(r.Prepared) == 0 {
