@@ -24,6 +24,9 @@ type BackupSet struct {
 	Seqno        uint64     `json:"seqno,omitempty"`                 // of the last one that has a seqno, 0 if none has
 	// EndsInOpenLog says that a server may be appending to the last log while it is copied.
 	EndsInOpenLog bool `json:"ends_in_open_log,omitempty"`
+	// Prepared counts the transactions that the backup has caught in their commits. They are rolled back, unless CommitsPrepared says that its position has them.
+	Prepared        int  `json:"prepared,omitempty"`
+	CommitsPrepared bool `json:"commits_prepared,omitempty"`
 	// Shortfall says why the set ends before the requested point or before its logs do, or has damage that the user has not accepted. It is "" otherwise.
 	Shortfall string `json:"shortfall,omitempty"`
 
@@ -41,6 +44,9 @@ type BackupSet struct {
 	LastIn   string `json:"last_in,omitempty"`  // the last transaction of the point, "" if no log has it
 	LeftOut  string `json:"left_out,omitempty"` // the first one after it, "" if no log has one
 	Names    []Name `json:"-"`                  // the databases and tables in these
+
+	// Destructive has a line for each replayed statement that destroys data, with the --until that stops before it.
+	Destructive []string `json:"destructive,omitempty"`
 
 	LeftOutCount   uint64   `json:"left_out_count,omitempty"`  // the transactions that the logs have after the point
 	Databases      []string `json:"databases,omitempty"`       // of the application, at the point
@@ -91,6 +97,8 @@ type RestoreSummary struct {
 	Databases    []string `json:"databases,omitempty"`             // of the application, at the point
 	Removes      []string `json:"removes,omitempty"`               // the databases that only the provided server has
 	Lacks        string   `json:"lacks,omitempty"`                 // what the backup does not hold
+	// Destructive has a line for each replayed statement that destroys data, with the --until that stops before it.
+	Destructive []string `json:"destructive,omitempty"`
 	// Advice says how to name the hosts, "" if they have names.
 	Advice string `json:"advice,omitempty"`
 }
@@ -124,6 +132,7 @@ type KeptDump struct {
 	Completed time.Time `json:"completed,omitzero"`             // zero if it is not stated
 
 	LacksRoutines bool `json:"lacks_routines,omitempty"` // it has no stored procedures and functions, even if its server had some
+	HasWideTable  bool `json:"has_wide_table,omitempty"` // InnoDB's strict mode would refuse it
 }
 
 // A DumpRestorer is a System that plans the restore of an SQL dump.

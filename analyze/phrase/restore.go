@@ -67,6 +67,9 @@ func RestoreRows(p *analyze.Plan) []EvidenceRow {
 	for _, row := range (analyze.Provenance{Server: r.Server, Backup: r.Backup, Logs: r.Logs, LastIn: r.LastIn, LeftOut: r.LeftOut}).Rows() {
 		rows = append(rows, EvidenceRow{row[0], row[1]})
 	}
+	for _, text := range r.Destructive {
+		rows = append(rows, EvidenceRow{"replays", text})
+	}
 	rows = append(rows, []EvidenceRow{{"lacks", r.Lacks}, databaseRow(r), {"keeps", r.Keeps}, {OntoRow, r.Advice}}...)
 	return slices.DeleteFunc(rows, func(row EvidenceRow) bool { return row.Text == "" })
 }

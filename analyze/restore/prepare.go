@@ -36,8 +36,10 @@ func (r *restoreRun) prepare() recovery.Action {
 		code = append(code, r.prepareChain())
 	}
 	if r.hasSQL() {
-		does = append(does, prose.Either(len(r.logs) > 0, "decode the logs", "check the dump"))
 		code = append(code, r.writeSQL())
+	}
+	if len(r.logs) > 0 || r.dump != "" {
+		does = append(does, prose.Either(len(r.logs) > 0, "decode the logs", "check the dump"))
 	}
 	programs := prose.If(len(s.programs) > 0, "type %s && ", strings.Join(s.programs, " "))
 	var inImage shell.Code
@@ -113,6 +115,9 @@ func (r *restoreRun) writeSQL() shell.Code {
 		}
 		if !d.Completed.IsZero() {
 			code = append(code, shell.Pipe(recovery.Commandf("tail %s", r.dump), recovery.Commandf("grep -aq %s", "completed on "+d.Completed.Local().Format(time.DateOnly))))
+		}
+		if d.HasWideTable {
+			code = append(code, shell.Cmd("echo 'SET innodb_strict_mode = 0;' >> replay.sql"))
 		}
 		isLogged := r.needsReplayLog()
 		code = append(code, shell.Cmd(prose.If(isLogged, "echo 'SET sql_log_bin = 0;' >> replay.sql")), recovery.Commandf("cat %s >> replay.sql", r.dump),

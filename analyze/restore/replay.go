@@ -81,6 +81,9 @@ func (r *restoreRun) replay() []recovery.Action {
 	if r.dump != "" {
 		does = append(does, "load the dump")
 	}
+	if n := r.Set.Prepared; n > 0 {
+		does = append(does, prose.Either(r.Set.CommitsPrepared, "commit ", "roll back ")+prose.Count(n, "prepared transaction"))
+	}
 	if len(r.logs) > 0 {
 		does = append(does, "replay "+prose.Either(r.dump == "", prose.Count(r.Set.Transactions, "transaction"), "the logs"))
 	}
@@ -93,12 +96,23 @@ func (r *restoreRun) replay() []recovery.Action {
 	return []recovery.Action{a}
 }
 
+// preparedOption makes a server end the prepared transactions, and exit. Without it, they stop every start that has neither Galera nor
+// their binary log (MariaDB/server sql/handler.cc ha_recover). A server without a log of transactions only exits with --bootstrap,
+// at the end of its input (measured with 10.11).
+func (r *restoreRun) preparedOption() string {
+	return "--bootstrap --tc-heuristic-recover=" + prose.Either(r.Set.CommitsPrepared, "COMMIT", "ROLLBACK")
+}
+
 // runPrivateServer starts the server's program itself: no variable passes options through the units of all products and releases.
 // The server ends with the shell. SIGTERM is a clean shutdown.
 func (r *restoreRun) runPrivateServer() shell.Code {
 	h := r.First
-	server := shell.Cmd(r.program("mariadbd", "mysqld")+" "+serverArguments(h.Host)+` --datadir="$DATA" --socket="$socket" --pid-file="$socket.pid"`).
-		With(r.replayOptions()...).Between("{ ", " > server.log 2>&1 & }")
+	program := shell.Cmd(r.program("mariadbd", "mysqld") + " " + serverArguments(h.Host) + ` --datadir="$DATA" --socket="$socket" --pid-file="$socket.pid"`).
+		With(r.replayOptions()...)
+	server := program.Between("{ ", " > server.log 2>&1 & }")
+	if r.Set.Prepared > 0 { // its status depends on the plugins; if it has not ended them, the next start fails
+		server = shell.And(program.With(r.preparedOption()).Between("{ ", " < /dev/null > server.log 2>&1 || true; }"), server)
+	}
 	login := shell.Code{}
 	client := h.Service.Client + ` -uroot -h localhost --protocol=socket -S "$socket"`
 	switch {

@@ -145,7 +145,10 @@ func (r *restoreRun) program(mariadb, mysql string) string {
 	return prose.Either(r.isMariaDB() && !r.isBefore(10, 5), mariadb, mysql)
 }
 
-func (r *restoreRun) hasSQL() bool { return r.dump != "" || len(r.logs) > 0 }
+// hasSQL reports whether a private server runs before the real one. A node of Galera can end its prepared transactions itself.
+func (r *restoreRun) hasSQL() bool {
+	return r.dump != "" || len(r.logs) > 0 || r.Set.Prepared > 0 && r.Host.Standalone
+}
 
 // lastMarker is the file that exists once the data directory has the promised point.
 func (r *restoreRun) lastMarker() string {
@@ -266,7 +269,7 @@ func (r Restore) Summary() *analyze.RestoreSummary {
 		Server: r.Set.Server, Backup: r.Set.Backup, Logs: r.Set.LogRange,
 		Hosts: lists.Map(append([]*recovery.Host{r.Host}, r.Others...), func(h *recovery.Host) string { return h.Node }),
 
-		LeftOutCount: r.Set.LeftOutCount, Databases: r.Set.Databases, Removes: r.Set.Removes,
+		LeftOutCount: r.Set.LeftOutCount, Databases: r.Set.Databases, Removes: r.Set.Removes, Destructive: r.Set.Destructive,
 	}
 	if d := r.Set.Dump; d != nil && d.LacksRoutines {
 		s.Lacks = "any stored routines: the dump was made without --routines"
@@ -304,6 +307,10 @@ func (r *restoreRun) finishByHand() []recovery.Action {
 	actions := []recovery.Action{
 		r.task(step.Stops, "Stop the server."+prose.If(isCluster, " Stop all other nodes too, keep their old volumes, and give them empty ones.")),
 		r.installByHand(),
+	}
+	if r.hasSQL() && r.Set.Prepared > 0 {
+		actions = append(actions, r.task(step.Commits, "Run the server once with "+strings.Join(r.replayOptions(), " ")+" "+r.preparedOption()+
+			", and an empty input. It ends the prepared transactions of the backup, and exits."))
 	}
 	if r.hasSQL() {
 		actions = append(actions, r.task(step.Commits, "Start the server with "+strings.Join(r.replayOptions(), " ")+

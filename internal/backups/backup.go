@@ -79,6 +79,7 @@ type Backup struct {
 	named        map[sqldump.TableName]bool // see tables
 	labelled     *label                     // see label
 	isLinked     bool
+	isZoneKnown  bool     // of a dump: its file confirms the zone of Time
 	compressions []string // of a dump that was read
 }
 
@@ -88,7 +89,8 @@ type Verdict struct {
 	History  string // Galera's cluster UUID, "" for a standalone server
 	Seqno    uint64
 	HasSeqno bool
-	IsLive   bool // it is a copy of a server that was not shut down
+	IsLive   bool   // it is a copy of a server that was not shut down
+	Pages    *Pages // of a physical backup; nil if they do not show its position exactly
 
 	Position analyze.Position // of its node, in any family
 	Reach    string           // the same in words, for the other families

@@ -3,9 +3,11 @@ package backups
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"io"
+	"io/fs"
 	"maps"
 	"math"
 	"path"
@@ -15,6 +17,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
@@ -31,6 +34,7 @@ type Log struct {
 	storedSize   int64
 	contentSize  int64            // of a compressed log, once it is known
 	endsEarly    bool             // its compressed stream is damaged
+	limit        error            // of this program or this machine, if one keeps it from being read
 	hasHeader    bool             // its first event is readable
 	startedAt    uint32           // the time in that event. It is 0 if an applier of Galera has rotated the log
 	isAfterStart bool             // a start of the server or a reset has begun it, and no rotation
@@ -71,7 +75,7 @@ func newLog(ctx context.Context, e *pathlist.Entry) *Log {
 		return nil
 	}
 	l.storedSize = e.Size
-	_ = read(ctx, l.Entry, func(content io.Reader, compressions []string) error { // the error recurs if the log is needed
+	err := read(ctx, l.Entry, func(content io.Reader, compressions []string) error {
 		const headSize, markedEvents = 1 << 20, 64
 		l.compressions = compressions
 		events := binlog.NewReader(content, l.Name, headSize, binlog.Options{})
@@ -94,6 +98,11 @@ func newLog(ctx context.Context, e *pathlist.Entry) *Log {
 		}
 		return nil
 	})
+
+	// Any other error recurs if the log is needed.
+	if l.limit = l.unsupported(); source.IsLimit(err) || errors.Is(err, fs.ErrPermission) {
+		l.limit = err
+	}
 	return l
 }
 

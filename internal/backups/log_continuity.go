@@ -15,6 +15,7 @@ type Gap struct {
 	Log         string // the name of the missing or damaged log
 	Text        string // a clause
 	IsEncrypted bool   // nothing is damaged
+	IsLimit     bool   // of this program, so the log may be intact
 	Begins      time.Time
 	Resumes     time.Time // zero if it is not known
 
@@ -49,7 +50,10 @@ func (l *Log) isContinuedBy(ctx context.Context, next *Log) bool {
 	// reset, so an older log needs more than those.
 	if end.state != nil && next.before != nil {
 		isRestart := isShutdown && next.isAfterStart && isNextNumber
-		return maps.Equal(end.state, next.before) && (isRotation || isRestart || l.mayPrecede(next))
+		if isRotation {
+			return end.state.hasAllOf(next.before)
+		}
+		return maps.Equal(end.state, next.before) && (isRestart || l.mayPrecede(next))
 	}
 
 	hasGTIDs := len(end.set) > 0 && !end.hasAnonymous && next.previous != nil
@@ -69,6 +73,17 @@ func (l *Log) isContinuedBy(ctx context.Context, next *Log) bool {
 	return next.isAfterStart && (isShutdown || !end.isInUse)
 }
 
+// hasAllOf reports whether another state differs only by domains that it lacks. FLUSH BINARY LOGS DELETE_DOMAIN_ID drops those from the list
+// of the log that it begins (MariaDB/server sql/log.cc MYSQL_BIN_LOG::rotate_and_purge).
+func (s gtidState) hasAllOf(other gtidState) bool {
+	for domain, g := range other {
+		if s[domain] != g {
+			return false
+		}
+	}
+	return true
+}
+
 // mayPrecede is false if the other log is older, despite its higher number. An archive keeps such logs after RESET MASTER.
 func (l *Log) mayPrecede(next *Log) bool {
 	return next.Created.IsZero() || !next.Created.Before(l.Created)
@@ -83,7 +98,9 @@ func (l *Log) gapBefore(ctx context.Context, next *Log) *Gap {
 	end := l.ending(ctx)
 	g := gapFrom(l.number+1, next)
 	g.Begins = end.lastEvent
-	if end.isTruncated || !end.isClosed && next.number == l.number+1 && next.hasHeader {
+	if l.limit != nil {
+		g.Log, g.Text, g.IsLimit = l.Name, l.describeLimit(), true
+	} else if end.isTruncated || !end.isClosed && next.number == l.number+1 && next.hasHeader {
 		g.Log = l.Name
 		g.Text = fmt.Sprintf("%s ends early, at byte %d", l.Name, end.offset)
 	}
@@ -96,12 +113,18 @@ func gapFrom(expected int64, next *Log) *Gap {
 	g.Log, g.Text = missingLogs(expected, next)
 	switch {
 	case expected != next.number:
+	case next.limit != nil:
+		g.Text, g.IsLimit = next.describeLimit(), true
 	case !next.hasHeader:
 		g.Text = next.Name + " is damaged at its beginning"
 	default:
 		g.Text = next.Name + " does not continue " + prose.If(next.before != nil, "the GTIDs of ") + "the log before it"
 	}
 	return g
+}
+
+func (l *Log) describeLimit() string {
+	return fmt.Sprintf("%s cannot be read here (%s)", l.Name, l.limit)
 }
 
 func missingLogs(first int64, next *Log) (name, text string) {

@@ -36,9 +36,11 @@ func (f *Folder) Place(ctx context.Context, b *Backup) {
 		return
 	}
 
+	gap := f.placeByPages(ctx, b)
+
 	// The nodes of a cluster may give the same GTID to different transactions, and share a server_id.
-	best := placement{position: b.origin.position, isForeign: map[*Log]bool{}}
-	if !b.isOfGalera() || b.origin.position.File == "" {
+	best := placement{position: b.origin.position, isForeign: map[*Log]bool{}, gap: gap}
+	if gap == nil && (!b.isOfGalera() || b.origin.position.File == "") {
 		b.readSources(ctx)
 		best = f.furthest(ctx, b, f.placements(ctx, b, all), all)
 	}

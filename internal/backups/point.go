@@ -164,10 +164,14 @@ func (p *Point) BackupSet() *analyze.BackupSet {
 		r.Dump = &analyze.KeptDump{
 			KeptFile: locateFile(b.Entry, b.compressions), Name: b.Name, Path: b.Path, Server: b.Server,
 			IsGalera: b.Summary.IsGalera, Size: b.Summary.Size, Completed: b.Summary.Completed, LacksRoutines: b.Summary.LacksRoutines,
+			HasWideTable: b.Summary.WideTable.Table != "",
 		}
 		return r
 	}
 	r.Backups = lists.Map(p.Backup.Chain(), (*Backup).kept)
+	if pages := p.Backup.pages(); pages != nil {
+		r.Prepared, r.CommitsPrepared = pages.Prepared, pages.Prepared > 0 && pages.Committed == pages.Prepared
+	}
 	return r
 }
 

@@ -56,7 +56,7 @@ func (p *Point) describeBackup() string {
 	case !b.HasTime:
 		return b.Name + " of " + Clock(b.Time) + ", by its name or file"
 	case b.Summary != nil && !b.Summary.Completed.IsZero():
-		return b.Name + " of " + b.Time.Local().Format(time.DateTime) + " (its local time)"
+		return b.Name + " of " + b.Summary.Completed.Local().Format(time.DateTime) + " (its local time)"
 	}
 	return b.Name + " of " + Clock(b.Time)
 }
@@ -66,7 +66,11 @@ func (p *Point) describeLogs() string {
 	if r.Transactions == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s to %s", Offset{r.Logs[0].Name, r.Start}, p.End())
+	text := fmt.Sprintf("%s to %s", Offset{r.Logs[0].Name, r.Start}, p.End())
+	if p.Backup.isMoved() {
+		text += fmt.Sprintf("; the position that the backup records, %s, does not match its data", p.Backup.recorded())
+	}
+	return text
 }
 
 // gtidText returns "" for a transaction without a GTID.

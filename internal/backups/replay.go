@@ -148,6 +148,8 @@ func (f *follower) walk(ctx context.Context, l *Log, hasStart bool) ending {
 	case f.reached:
 	case end.isEncrypted:
 		gap.Text = l.Name + " is encrypted, so only a server with its key can read it"
+	case l.limit != nil:
+		gap.Text, gap.IsLimit = l.describeLimit(), true
 	case err != nil:
 		gap.Text = fmt.Sprintf("%s cannot be read (%s)", l.Name, err)
 	case end.isDamaged:

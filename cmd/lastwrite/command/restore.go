@@ -21,8 +21,11 @@ the point that they reach, what is lost, and the steps, and changes nothing.
 With -o recover.sh it writes a script that runs these steps: on the hosts of
 --ssh, the first of which receives the backup, or where you run it.
 
-To stop just before a mistake, take --until from lastwrite transactions. For
-single tables use dump, and to reverse one statement and keep the rest, undo.
+If each database has its own dump, it prints one command that loads them all.
+
+It names the destructive statements that it would replay, each with the --until
+that stops before it; lastwrite transactions lists all others. For single tables
+use dump, and to reverse one statement and keep the rest, undo.
 
 The exit status is 1 if the logs do not reach the point, or no backup is intact.`,
 		Example: `  lastwrite restore /backup
@@ -30,7 +33,14 @@ The exit status is 1 if the logs do not reach the point, or no backup is intact.
   lastwrite restore /backup --until binlog.000002:536 -o recover.sh`,
 		Args: invocation.AtLeast(1, "a backup"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if !slices.ContainsFunc(preview.Outputs, wantsScript) {
+			hasScript := slices.ContainsFunc(preview.Outputs, wantsScript)
+			if hasScript || len(preview.Outputs) == 0 {
+				if isDone, err := restoreDatabases(cmd.Context(), env, args, preview.InputOptions, hasScript); isDone || err != nil {
+					return err
+				}
+			}
+
+			if !hasScript {
 				preview.SSHNodes, preview.SSHFlags = invocation.NodesOfSSH(script.SSH), invocation.RepeatFlag("--ssh", script.SSH)
 				return preview.run(cmd.Context(), env, args)
 			}

@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
@@ -44,12 +45,25 @@ func (c *chooser) takeRestoredServer(ctx context.Context, points []*backups.Poin
 	return server
 }
 
+// describeDestructions names what a replay would destroy again. A mistake is the usual reason for a restore, and the logs have it too.
+func describeDestructions(ctx context.Context, p *backups.Point, set *analyze.BackupSet) {
+	found, err := pointintime.FindDestructions(ctx, &p.Replay, nil)
+
+	var names analyze.Names
+	set.Destructive = pointintime.DescribeDestructions(found, &names)
+	set.Names = append(set.Names, names.List...)
+	if err != nil {
+		set.Destructive = append(set.Destructive, "statements that were not searched for mistakes: "+err.Error())
+	}
+}
+
 // describeContent adds what the page of a restore says about the data at its point. server may be nil.
 func describeContent(ctx context.Context, p *backups.Point, server *pathlist.Entry, set *analyze.BackupSet) {
 	if p.Backup.System() != "galera" {
 		return
 	}
 	p.DescribeBoundary(ctx, set)
+	describeDestructions(ctx, p, set)
 
 	if set.Databases, set.ListsDatabases = p.Databases(ctx); !set.ListsDatabases || server == nil {
 		return

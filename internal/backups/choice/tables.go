@@ -43,6 +43,7 @@ type Tables struct {
 func (t *Tables) Choose(ctx context.Context, list *pathlist.List, r Request) (*Choice, error) {
 	r.ForRows = true
 	c := newComparingChooser(ctx, list, r)
+	c.verifier.RewritesStatements = true
 	if r.Target.IsSet() {
 		return t.chooseAtPoint(ctx, c)
 	}

@@ -26,6 +26,8 @@ import (
 // A Verifier decides whether the backups of a folder can be restored with all their data.
 type Verifier struct {
 	Options analyze.Options
+	// RewritesStatements says that the command takes the rows of a dump, and does not pass its statements to a server as they are.
+	RewritesStatements bool
 
 	folder *backups.Folder
 	nodes  map[*backups.Backup]Node
@@ -41,6 +43,9 @@ func NewVerifier(f *backups.Folder, o analyze.Options) *Verifier {
 type examination struct {
 	*backups.Backup
 	assessment
+
+	names              *analyze.Names // in its texts
+	rewritesStatements bool
 }
 
 // Verify gives a backup its verdict unless it has one, and reports whether it is good.
@@ -49,7 +54,8 @@ func (v *Verifier) Verify(ctx context.Context, b *backups.Backup) bool {
 		return b.IsGood()
 	}
 	b.Verdict = &backups.Verdict{}
-	e := &examination{b, assessment{node: Node{Name: b.Name, Path: b.Path, System: b.System(), Position: "-"}}}
+	e := &examination{Backup: b, names: &v.names, rewritesStatements: v.RewritesStatements}
+	e.node = Node{Name: b.Name, Path: b.Path, System: b.System(), Position: "-"}
 	required := []analyze.PremiseID{fileIsReadable}
 	switch {
 	case b.Kind == backups.Dump:
@@ -283,6 +289,7 @@ func (v *Verifier) examineNode(ctx context.Context, e *examination, c *analyze.C
 	if !isSound || !e.IsPhysical() {
 		return nil
 	}
+	e.examinePosition(n)
 	if e.Record.Partial {
 		e.node.Caveats = append(e.node.Caveats, "the backup was limited to some databases or tables; no InnoDB table is missing, but others may be")
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/backups"
@@ -48,6 +49,7 @@ func (e *examination) examineDump() {
 	if n := e.FilteredTables(); n > 0 {
 		e.addCaveat("the dump is not complete: --where has selected the rows of " + prose.Count(n, "table"))
 	}
+	e.examineRefusal()
 	if s.HasSeveralPositions {
 		e.addCaveat(backups.SeveralPositions)
 	}
@@ -60,6 +62,32 @@ func (e *examination) examineDump() {
 	} else if !e.HasTime {
 		e.addCaveat("the dump states no time, so its age is that of its name or file, which a copy may have renewed")
 	}
+}
+
+// statementsLoad is a premise only where the server of a dump refuses one.
+const statementsLoad analyze.PremiseID = "backup-loads"
+
+// examineRefusal is about the statements that are whole, and still stop a load. dump and undo write their own.
+func (e *examination) examineRefusal() {
+	s := e.Summary
+	if s.WideTable.Table != "" {
+		e.addCaveat("the rows of " + e.quoteTable(s.WideTable) + " are too wide for InnoDB's strict mode (error 1118); restore and dump turn that off, " +
+			"and a load by hand needs SET innodb_strict_mode = 0")
+	}
+	if s.Refusal.Kind == "" || e.rewritesStatements {
+		return
+	}
+
+	remedy := prose.Either(s.Refusal.Kind == sqldump.VirtualDatabase, "leave that database out of the job", "make it with MySQL's own mysqldump")
+	text := fmt.Sprintf("the SQL dump does not load: line %d, for %s, %s; %s. lastwrite dump writes its databases so that they load",
+		s.Refusal.Line, e.quoteTable(s.Refusal.Table), s.Refusal.Kind, remedy)
+	e.contradict(statementsLoad, text, path.Base(e.Path))
+}
+
+func (e *examination) quoteTable(name sqldump.TableName) string {
+	e.names.Add(analyze.DatabaseName, name.Database)
+	e.names.Add(analyze.TableName, name.Table)
+	return strings.TrimPrefix(name.Database+"."+name.Table, ".")
 }
 
 func (e *examination) addCaveat(text string) { e.node.Caveats = append(e.node.Caveats, text) }

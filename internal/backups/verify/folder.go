@@ -56,6 +56,7 @@ func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Resul
 			r.Nodes = append(r.Nodes, n)
 		}
 	}
+	r.Nodes = append(r.Nodes, uncheckedLogs(f)...)
 	if chosen.Refusal != nil && f.Target.IsSet() {
 		r.Unmet = append(r.Unmet, chosen.Refusal.Reason)
 	} else if text := f.UnmetTarget(); text != "" {
@@ -77,6 +78,22 @@ func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Resul
 		return nil
 	}
 	return r
+}
+
+// uncheckedLogs returns the logs at which a limit of this program ends a replay.
+func uncheckedLogs(f *backups.Folder) (nodes []Node) {
+	for _, s := range f.Series {
+		if s.Point == nil || s.Point.Gap == nil || !s.Point.Gap.IsLimit {
+			continue
+		}
+
+		a := assessment{node: Node{Name: s.Point.Gap.Log, Path: s.Point.Gap.Log, System: "galera", Position: "-"}}
+		a.leaveOpen(fileIsReadable, s.Point.Gap.Text)
+		if !slices.ContainsFunc(nodes, func(n Node) bool { return n.Name == a.node.Name }) {
+			nodes = append(nodes, a.conclude(fileIsReadable))
+		}
+	}
+	return nodes
 }
 
 // describeSource completes the newest point, which may be nil.
@@ -133,7 +150,7 @@ func otherProducts(f *backups.Folder) (notes []report.Note) {
 func describeFolder(ctx context.Context, f *backups.Folder) *report.Backups {
 	others := lists.Where(f.Ignored, func(e *pathlist.Entry) bool { return !e.MayBeUnrelated() })
 	d := &report.Backups{Ignored: lists.Map(others, f.RelativePath), Running: lists.Map(f.Running, f.RelativePath)}
-	d.Series = lists.Map(f.Series, func(s *backups.Series) report.Series { return describeSeries(f, s) })
+	d.Series = lists.Map(f.Series, func(s *backups.Series) report.Series { return describeSeries(ctx, f, s) })
 	d.Entries = lists.Map(f.NewestFirst(), describeBackup)
 	for _, s := range f.Stretches(ctx) {
 		logs := report.LogRange{First: s.First.Name, Last: s.Last.Name, Count: s.Count, From: s.First.Created, To: s.End()}
@@ -152,7 +169,7 @@ func describeFolder(ctx context.Context, f *backups.Folder) *report.Backups {
 		if p := s.Point; p != nil && p.Gap != nil {
 			g := p.Gap
 			text := g.Text + prose.If(p != f.Point, ", after %s", p.Backup.Name)
-			d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: text, From: p.Time(), To: g.Resumes, EndsReplay: p == f.Point, IsFault: !g.IsEncrypted})
+			d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: text, From: p.Time(), To: g.Resumes, EndsReplay: p == f.Point, IsFault: !g.IsEncrypted && !g.IsLimit})
 		}
 	}
 	return report.Complete(d)

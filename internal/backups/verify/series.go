@@ -2,6 +2,7 @@ package verify
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 	"time"
@@ -11,14 +12,14 @@ import (
 	"github.com/lastwrite/lastwrite/report"
 )
 
-func describeSeries(f *backups.Folder, s *backups.Series) report.Series {
+func describeSeries(ctx context.Context, f *backups.Folder, s *backups.Series) report.Series {
 	d := report.Series{Name: s.Name, Verdict: report.BackupGood, Newest: describePoint(s.Point), Period: s.Period(), IsManual: s.IsExtra()}
 	d.IsRetired = s.IsDropped
 	d.Periods = lists.Map(s.Periods, describePeriod)
 	if s.Successor != nil {
 		d.Successor = s.Successor.Name
 	}
-	d.Warning = strings.Join(s.Changes.Warnings, "; ")
+	d.Warning = strings.Join(slices.Concat(s.Changes.Warnings, lockWarnings(ctx, s.Point)), "; ")
 	for _, outcome := range []string{report.BackupUnchecked, report.BackupBad} {
 		if b := lists.First(s.Backups, func(b *backups.Backup) bool { return b.Verdict != nil && b.Outcome() == outcome && !f.IsSuperseded(b) }); b != nil {
 			d.Verdict = outcome
@@ -32,7 +33,7 @@ func describeSeries(f *backups.Folder, s *backups.Series) report.Series {
 		if summary := p.Backup.Summary; summary != nil && len(summary.DatabaseNames) == 1 {
 			d.Database = summary.DatabaseNames[0]
 		}
-		if p.Gap != nil && !p.Gap.IsEncrypted {
+		if p.Gap != nil && !p.Gap.IsEncrypted && !p.Gap.IsLimit {
 			d.Verdict = report.BackupBad
 			d.Reason = cmp.Or(d.Reason, p.Gap.Text)
 		}
@@ -46,6 +47,14 @@ func describeSeries(f *backups.Folder, s *backups.Series) report.Series {
 		d.Reason = s.Changes.Losses[0]
 	}
 	return d
+}
+
+// lockWarnings names a backup whose job does not lock the copied server. p may be nil.
+func lockWarnings(ctx context.Context, p *backups.Point) []string {
+	if p == nil || p.Backup.LockFault(ctx) == "" {
+		return nil
+	}
+	return []string{p.Backup.Name + ": " + p.Backup.LockFault(ctx)}
 }
 
 func describePeriod(p backups.Period) report.Period {

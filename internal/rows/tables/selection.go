@@ -46,6 +46,22 @@ var (
 	listItem   = regexp.MustCompile("(?:" + quotedName.String() + "|[^,])+|^,*$")
 )
 
+// Pattern quotes a text, if NewSelection would otherwise split or change it.
+func Pattern(text string) string {
+	if !strings.ContainsAny(text, "`,") && text == strings.TrimSpace(text) {
+		return text
+	}
+	return "`" + strings.ReplaceAll(text, "`", "``") + "`"
+}
+
+// Patterns returns each pattern by itself.
+func (s *Selection) Patterns() (texts []string) {
+	for _, p := range s.patterns {
+		texts = append(texts, Pattern(p.text))
+	}
+	return texts
+}
+
 // IsSystemDatabase reports whether a database is the server's own.
 func IsSystemDatabase(name string) bool {
 	return slices.Contains([]string{"mysql", "sys", "performance_schema"}, name)

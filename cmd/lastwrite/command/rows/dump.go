@@ -3,6 +3,7 @@ package rows
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -48,7 +49,8 @@ views, triggers, routines and events follow the rows.
 
 PATH is a data directory, a backup or an archive of MariaDB 10.5 to 11.8, of
 MySQL 8, or of a cowsql or dqlite node. It can also be one .ibd file, or an SQL
-dump, from which --table takes tables or databases.
+dump, from which --table takes tables or databases. If a folder has a dump for
+each database, each is taken from its own.
 
 With --until, PATH has backups and archived binary logs, and the tables are
 written as of that point; lastwrite transactions finds it. What cannot be
@@ -133,15 +135,13 @@ func dumpTables(ctx context.Context, env invocation.Env, args []string, o *dumpO
 	}()
 
 	source, plan, err := in.prepareWithPages(ctx, args)
-	if err != nil {
+	if _, isUndecided := errors.AsType[*invocation.UndecidedError](err); isUndecided {
+		return dumpEachDatabase(ctx, env, args, o, err)
+	} else if err != nil {
 		return err
 	}
-	isComplete := true
-	if o.List {
-		err = listTables(ctx, invocation.Printer{Writer: env.Stdout}, source)
-	} else {
-		isComplete, err = in.write(ctx, source, plan)
-	}
+
+	isComplete, err := in.writeOrList(ctx, source, plan)
 	switch {
 	case err != nil:
 		return err
@@ -151,6 +151,21 @@ func dumpTables(ctx context.Context, env invocation.Env, args []string, o *dumpO
 		return &invocation.Exit{Status: invocation.ExitFindings, Err: nil}
 	}
 	return nil
+}
+
+func (in *dumpInput) writeOrList(ctx context.Context, source *dump.Source, plan *pointintime.Plan) (isComplete bool, err error) {
+	if in.options.List {
+		return true, listTables(ctx, invocation.Printer{Writer: in.env.Stdout}, source)
+	}
+	return in.write(ctx, source, plan)
+}
+
+// openChosen opens the source, which it chooses unless the caller has.
+func (in *dumpInput) openChosen(ctx context.Context, args []string) (*dump.Source, error) {
+	if in.choice.Dump != nil {
+		return in.openSQLDump(ctx)
+	}
+	return in.open(ctx, invocation.Arguments(args))
 }
 
 // prepareWithPages opens the source a second time if the plan needs other tables than the selected ones: an archive was unpacked without their pages.
@@ -183,7 +198,7 @@ func (in *dumpInput) prepare(ctx context.Context, args, others []string) (*dump.
 	if in.selection = tables.NewSelection(o.Tables); o.isStaged() { // any table may get a selected name, or cascade into one
 		in.selection = tables.NewSelection(nil)
 	}
-	source, err := in.open(ctx, invocation.Arguments(args))
+	source, err := in.openChosen(ctx, args)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -202,8 +202,11 @@ func (in *dumpInput) wholeRestore(paths []string) string {
 	return text + " and the other databases that the logs change, and replay the unpacked logs: " + p.ReplayCommand()
 }
 
+// An unmatchedError says that a pattern selects no table.
+type unmatchedError struct{ error }
+
 func unmatchedTable(err error) error {
-	return invocation.Usage("%w\nto see the tables, use --list instead of --table; a database is 'NAME.*'", err)
+	return invocation.Usage("%w\nto see the tables, use --list instead of --table; a database is 'NAME.*'", unmatchedError{err})
 }
 
 // formerNames returns patterns for the tables that the backup has under other names than the selected ones.
@@ -214,5 +217,5 @@ func (o *dumpOptions) formerNames(plan *pointintime.Plan) []string {
 }
 
 func patternOf(n pointintime.Name) string {
-	return "`" + strings.ReplaceAll(n.String(), "`", "``") + "`"
+	return tables.Pattern(n.String())
 }

@@ -1,0 +1,122 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
+	"github.com/lastwrite/lastwrite/internal/rows/tables"
+	"github.com/lastwrite/lastwrite/kit/escape"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+)
+
+// restoreDatabases answers for a job that writes a dump of each database. isDone is false for any other backups.
+// Such dumps have no accounts, so they are loaded into a running server, and replace none.
+func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions, wantsScript bool) (isDone bool, err error) {
+	if o.Choose != "" || slices.Contains(args, "-") {
+		return false, nil
+	}
+
+	each := choice.Databases{IsForRestore: true}
+	o.Chooser, o.IsRestore, o.Quiet = each.Choose, false, true
+	quiet := env
+	quiet.Stderr = new(strings.Builder) // the usual way reports its errors itself
+	a, err := invocation.Analyse(ctx, quiet, invocation.Arguments(args), &o)
+	if err != nil {
+		return false, context.Cause(ctx)
+	}
+	defer a.Close()
+	if len(each.Parts) == 0 {
+		return false, nil
+	}
+	defer a.LogProblems(env)
+
+	missed := lists.Where(each.Parts, func(p choice.Database) bool { return p.Undecided != nil || p.Shortfall != "" })
+	present := lists.Where(each.Parts, func(p choice.Database) bool { return !p.IsDropped || p.Shortfall != "" })
+	printDatabaseAnswer(env, present, missed, loadCommand(present, missed, args, o.Until))
+	for _, part := range each.Parts {
+		if err := printDatabase(ctx, env, part); err != nil {
+			return true, err
+		}
+	}
+
+	switch {
+	case wantsScript:
+		return true, &invocation.Exit{Status: invocation.ExitIncomplete, Err: errors.New("no script was written: dumps without accounts replace no server. Use the command above")}
+	case len(missed) > 0, len(present) == 0:
+		return true, &invocation.Exit{Status: invocation.ExitFindings, Err: nil}
+	}
+	return true, nil
+}
+
+// loadCommand returns the command line that loads all databases which reach the point, "" if none does.
+func loadCommand(all, missed []choice.Database, paths []string, until string) string {
+	reached := lists.Where(all, func(p choice.Database) bool { return p.Undecided == nil && p.Shortfall == "" })
+	if len(reached) == 0 {
+		return ""
+	}
+
+	line := recovery.Request{Paths: paths}.Line("dump")
+	for i := 0; i < len(reached) && len(missed) > 0; i++ {
+		line += recovery.Line(" --table %s", tables.Pattern(reached[i].Name+".*"))
+	}
+	if reached[0].Point != nil {
+		line += recovery.Line(" --until %s", prose.Either(until == "", "end", until))
+	}
+	return line + " | " + prose.Either(strings.Contains(reached[0].Dump.Server, "MariaDB"), "mariadb", "mysql")
+}
+
+func printDatabaseAnswer(env invocation.Env, all, missed []choice.Database, command string) {
+	if len(all) == 0 {
+		invocation.PrintFolded(env, "", "No database is left at that point. Choose an earlier one.")
+		return
+	}
+
+	names := lists.Map(missed, func(p choice.Database) string { return p.Name })
+	headline := prose.Count(len(all), "database") + " can be restored, but data may be lost."
+	if len(missed) > 0 {
+		headline = fmt.Sprintf("%d of %s can be restored to that point, and %s cannot.", len(all)-len(missed), prose.Count(len(all), "database"), prose.JoinFirst(names, 5))
+	}
+	invocation.PrintFolded(env, "", escape.Text(headline))
+
+	hasLogs := slices.ContainsFunc(all, func(p choice.Database) bool { return p.Point != nil })
+	invocation.PrintFolded(env, "  Loss   ", "The files do not show how much was written after "+prose.Either(hasLogs, "the point", "each dump")+
+		". The dumps have no accounts or privileges.")
+	if command != "" {
+		invocation.PrintFolded(env, "  Next   ", "Load them into a running server. The load stops at a table that exists, so drop or rename those first:")
+		fmt.Fprintln(env.Stdout, escape.Text(command))
+	}
+}
+
+// printDatabase names the source of a database, and the destructive statements of its replay.
+func printDatabase(ctx context.Context, env invocation.Env, part choice.Database) error {
+	row := func(kind, text string) {
+		if text != "" {
+			invocation.PrintFolded(env, fmt.Sprintf("  %-9s", kind), escape.Text(text))
+		}
+	}
+
+	fmt.Fprintf(env.Stdout, "\n%s\n", escape.Text(part.Name))
+	if part.Undecided != nil {
+		row("cannot", part.Undecided.Reason)
+		return nil
+	}
+	row("to", part.Source.String()+prose.If(part.IsDropped, ": it is dropped by then, and is not restored"))
+	row("from", part.Source.Needs())
+	row("cannot", part.Shortfall)
+
+	selection := tables.NewSelection([]string{tables.Pattern(part.Name + ".*")})
+	found, err := pointintime.FindDestructions(ctx, &part.Source.Replay, selection)
+	for _, line := range pointintime.DescribeDestructions(found, new(analyze.Names)) {
+		row("replays", line)
+	}
+	return err
+}

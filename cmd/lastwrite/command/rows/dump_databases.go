@@ -1,0 +1,146 @@
+package rows
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/internal/repair"
+	"github.com/lastwrite/lastwrite/internal/rows/dump"
+	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
+	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
+	"github.com/lastwrite/lastwrite/internal/rows/tables"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/frm"
+)
+
+// A databaseDump is one database of a run that takes each from its own SQL dump.
+type databaseDump struct {
+	*dumpInput
+	name   string
+	source *dump.Source
+	plan   *pointintime.Plan
+}
+
+// dumpEachDatabase follows a refusal to take all tables from one backup. It returns that refusal unless each database has its own dump.
+func dumpEachDatabase(ctx context.Context, env invocation.Env, args []string, o *dumpOptions, refusal error) error {
+	// A replacement is one transaction, and --into is one database.
+	if o.Replace || o.Into != "" || o.Node != "" || slices.Contains(args, "-") {
+		return refusal
+	}
+
+	var each choice.Databases
+	search := o.InputOptions
+	search.Chooser = each.Choose
+	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &search)
+	if err != nil {
+		return refusal
+	}
+	defer a.Close()
+
+	patterns := patternsOfParts(each.Parts, o.Tables)
+	if patterns == nil {
+		return refusal
+	}
+	defer a.LogProblems(env)
+
+	// Nothing is written until every database is known to reach the point.
+	var all []databaseDump
+	for _, part := range lists.Where(each.Parts, func(p choice.Database) bool { return len(patterns[p.Name]) > 0 }) {
+		if part.Undecided != nil {
+			return &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("%s: %w\nto go on, select databases with --table 'NAME.*'", part.Name, part.Undecided)}
+		}
+
+		options := *o
+		options.Tables = patterns[part.Name]
+		d := databaseDump{dumpInput: &dumpInput{env: env, options: &options, choice: part.Tables}, name: part.Name}
+		defer d.close()
+
+		d.source, d.plan, err = d.prepare(ctx, args, nil)
+		if _, isEmpty := errors.AsType[unmatchedError](err); isEmpty && len(o.Tables) == 0 {
+			invocation.Printer{Writer: env.Stderr}.Line("The database %s %s, and is left out.", part.Name, prose.Either(part.IsDropped, "is dropped before the point", "has no table"))
+		} else if err != nil {
+			return err
+		} else {
+			all = append(all, d)
+		}
+	}
+	return writeDatabases(ctx, env, all, o)
+}
+
+// patternsOfParts returns the selection in each database. It is nil if there are no parts, or if a pattern of the user fits none.
+func patternsOfParts(parts []choice.Database, selected []string) map[string][]string {
+	if len(parts) == 0 {
+		return nil
+	}
+
+	patterns := map[string][]string{}
+	if len(selected) == 0 {
+		for _, part := range parts {
+			patterns[part.Name] = []string{tables.Pattern(part.Name + ".*")}
+		}
+		return patterns
+	}
+
+	for _, pattern := range tables.NewSelection(selected).Patterns() {
+		has, isMatched := tables.NewSelection([]string{pattern}).Has, false
+		for _, part := range parts {
+			isOwn := func(database, table string) bool { return database == part.Name && has(database, table) }
+			isOfOther := func(database, table string) bool { return database != part.Name && has(database, table) }
+			switch {
+			case !part.Dump.HasTable(isOwn) && pattern != tables.Pattern(part.Name+".*"):
+			case part.Dump.HasTable(isOfOther): // they would be written twice
+				return nil
+			default:
+				patterns[part.Name], isMatched = append(patterns[part.Name], pattern), true
+			}
+		}
+		if !isMatched {
+			return nil
+		}
+	}
+	return patterns
+}
+
+// writeDatabases writes one stream, or a directory for each database.
+func writeDatabases(ctx context.Context, env invocation.Env, all []databaseDump, o *dumpOptions) (err error) {
+	isComplete := true
+	writeAll := func(place func(databaseDump)) error {
+		for _, d := range all {
+			place(d)
+			isWhole, err := d.writeOrList(ctx, d.source, d.plan)
+			if err != nil {
+				return err
+			}
+			isComplete = isComplete && isWhole
+		}
+		return nil
+	}
+
+	switch {
+	case o.List:
+		err = writeAll(func(databaseDump) {})
+	case o.Out != "":
+		err = repair.NewDir(o.Out, func(dir string) error {
+			return writeAll(func(d databaseDump) { d.options.Out = filepath.Join(dir, frm.FileName(d.name)) })
+		})
+	default:
+		// The end of one database must not pass for the end of all.
+		script := sqlout.New(env.Stdout, sqlout.MySQL)
+		if err = writeAll(func(d databaseDump) { d.env.Stdout = script }); err == nil {
+			err = script.Finish()
+		} else {
+			_ = script.Abort("the dump is incomplete") // a failed write leaves the output failing too
+		}
+	}
+
+	if err == nil && !isComplete {
+		return &invocation.Exit{Status: invocation.ExitFindings, Err: nil}
+	}
+	return err
+}

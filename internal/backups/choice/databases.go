@@ -1,0 +1,76 @@
+package choice
+
+import (
+	"context"
+
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/kit/lists"
+)
+
+// Databases chooses a dump for each database, where a job writes them to separate files.
+type Databases struct {
+	// IsForRestore takes the dumps as verify judges them, and follows the logs, if there are any, without a target too.
+	IsForRestore bool
+
+	Parts []Database // nil unless the paths have such dumps of one server
+}
+
+// A Database is the choice for one database.
+type Database struct {
+	Name string
+	Tables
+	Undecided *backups.Refusal // nil if Tables has a source
+	IsDropped bool             // before the point
+}
+
+// Choose is a Func.
+func (d *Databases) Choose(ctx context.Context, list *pathlist.List, r Request) (*Choice, error) {
+	r.ForRows = true
+	c := newComparingChooser(ctx, list, r)
+	c.verifier.RewritesStatements = !d.IsForRestore
+	f := c.folder
+	if c.hasNodes() || d.IsForRestore && !f.MayHaveDumpsOfEachDatabase() {
+		return &c.Choice, nil
+	}
+
+	new(Tables).verifyToSource(ctx, c)
+	if len(f.Backups) == 1 { // that has spared it the verdict
+		c.verifier.Verify(ctx, f.Backups[0])
+	}
+	isSource := func(b *backups.Backup) bool { return b.IsGood() && !b.IsSchemaOnly() && c.isReadable(ctx, b) }
+	followsLogs := c.Target.IsSet() || d.IsForRestore && len(f.Logs) > 0
+	if followsLogs {
+		f.FindPoints(ctx, func(b *backups.Backup) bool { return isSource(b) && c.isUsable(ctx, b) })
+	} else {
+		f.Group()
+		c.noteUnappliedLogs()
+	}
+
+	for _, p := range f.ResolveEachDatabase(ctx, backups.Need{Accepts: isSource, IgnoresLogs: !followsLogs}) {
+		part := Database{Name: p.Database, Undecided: p.Refusal, IsDropped: p.IsDropped}
+		part.Dump = p.Point.Backup
+		if p.Refusal == nil {
+			part.adopt(c, p.Resolution)
+		}
+		if p.Refusal == nil && followsLogs {
+			part.Point, part.Shortfall = p.Point, c.shortfallOfPart(ctx, p.Point)
+		}
+		d.Parts = append(d.Parts, part)
+	}
+
+	// One dump needs no parts, except to show what its logs would replay.
+	sources := lists.Distinct(d.Parts, func(p Database) *backups.Backup { return p.Dump })
+	if len(sources) == 1 && (!d.IsForRestore || d.Parts[0].Point == nil || d.Parts[0].Point.Replay.Transactions == 0) {
+		d.Parts = nil
+	}
+	return c.finish(ctx)
+}
+
+// shortfallOfPart is shortfall, with the end of the logs as the default target.
+func (c *chooser) shortfallOfPart(ctx context.Context, p *backups.Point) string {
+	if c.Target.IsSet() || p.Gap != nil || p.Backup.Position.File == "" {
+		return shortfall(ctx, p, c.folder)
+	}
+	return c.folder.Unapplied(ctx, p)
+}

@@ -1,0 +1,71 @@
+package backups
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
+	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
+)
+
+func TestPlaceOfASeqno(t *testing.T) {
+	l := &Log{Name: "bin.000001"}
+	at := func(bytes int64) Offset { return Offset{l.Name, bytes} }
+	before := logged{transaction{start: 50, end: 100, xid: 10}, l}
+	after := func(xid uint64) logged { return logged{transaction{start: 300, end: 400, xid: xid}, l} }
+	twoChanges := []Offset{at(200), at(300)}
+
+	for name, tt := range map[string]struct {
+		crossing
+		want Offset
+	}{
+		"its own transaction":         {crossing{10, before, after(13), twoChanges}, at(100)},
+		"the first schema change":     {crossing{11, before, after(13), twoChanges}, at(200)},
+		"the last schema change":      {crossing{12, before, after(13), twoChanges}, at(300)},
+		"a view":                      {crossing{11, before, after(14), nil}, at(100)},
+		"a view among schema changes": {crossing{11, before, after(14), twoChanges}, Offset{}},
+		"just before the logs":        {crossing{12, logged{}, after(13), nil}, at(300)},
+		"long before the logs":        {crossing{5, logged{}, after(13), nil}, Offset{}},
+	} {
+		assert.Equal(t, tt.want, tt.place(), name)
+	}
+}
+
+func TestOnlyACommitOfGaleraRefutesTheRecordWithoutLogs(t *testing.T) {
+	outruns := func(file string, offset, seqno uint64) bool {
+		last := innodb.CommitMark{LogPosition: innodb.LogPosition{File: file, Offset: offset}, Seqno: seqno}
+		b := &Backup{
+			Record:  &mariabackup.Record{Position: mariabackup.LogPosition{File: "bin.000006", Offset: 500}},
+			Verdict: &Verdict{Pages: &Pages{Commits: innodb.Commits{Last: last}}},
+		}
+		return b.outrunsRecord()
+	}
+
+	assert.True(t, outruns("./bin.000007", 4, 9))
+	assert.True(t, outruns("./db2-bin.000001", 4, 9))
+	assert.False(t, outruns("./bin.000006", 400, 9), "a schema change has followed")
+	assert.False(t, outruns("./bin.000007", 4, 0), "the logs may have been reset")
+	assert.False(t, outruns("", 0, 0))
+}
+
+func TestZoneOfADump(t *testing.T) {
+	clock := time.Date(2027, 1, 4, 2, 0, 0, 0, time.UTC)
+	stated := time.Date(2027, 1, 4, 2, 0, 0, 0, time.Local)
+	dump := func(modified time.Time) *Backup {
+		b := &Backup{Entry: &pathlist.Entry{Modified: modified}}
+		b.AdoptSummary(&sqldump.Summary{Completed: stated})
+		return b
+	}
+
+	inLosAngeles := dump(clock.Add(8*time.Hour + 2*time.Second))
+	assert.Equal(t, clock.Add(8*time.Hour), inLosAngeles.Time)
+	assert.Equal(t, inLosAngeles.Time, inLosAngeles.latestTime())
+
+	copied := dump(clock.AddDate(0, 1, 0))
+	assert.Equal(t, stated, copied.Time)
+	assert.Equal(t, clock.Add(12*time.Hour), copied.latestTime(), "it may be of any zone")
+}

@@ -1,0 +1,114 @@
+package backups
+
+import (
+	"context"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/kit/lists"
+)
+
+// A Part is one database of a server whose job writes a dump for each, with its source.
+type Part struct {
+	Database string
+	Resolution
+	IsDropped bool // by the replay
+}
+
+// ResolveEachDatabase is Resolve for each database by itself. It returns nil unless the sources are dumps of one server, without its accounts.
+// A database that the logs create is a part too.
+func (f *Folder) ResolveEachDatabase(ctx context.Context, need Need) []Part {
+	var parts []Part
+	for _, database := range f.dumpedDatabases() {
+		if r := f.Resolve(ctx, need.within(database)); r.Point != nil || r.Refusal != nil {
+			parts = append(parts, Part{Database: database, Resolution: r})
+		} else if lacking := f.newestDumpOf(database); lacking != nil {
+			reason := "no usable dump has the database " + database + " at that point; lastwrite verify says why"
+			parts = append(parts, Part{Database: database, Resolution: Resolution{Point: &Point{Backup: lacking}, Refusal: &Refusal{Reason: reason}}})
+		}
+	}
+
+	sources := lists.Distinct(parts, func(p Part) *Backup { return p.Point.Backup })
+	isOfJob := func(b *Backup) bool {
+		return b.Kind == Dump && !b.IsOfWholeServer() && f.areOfOneJob(ctx, b, sources[0])
+	}
+	if len(lists.Where(sources, isOfJob)) < len(sources) {
+		return nil
+	}
+	return followDatabases(ctx, parts)
+}
+
+// within limits a need to one database.
+func (n Need) within(database string) Need {
+	limited := n
+	limited.Tables = func(d, table string) bool { return d == database && (n.Tables == nil || n.Tables(d, table)) }
+	limited.Accepts = func(b *Backup) bool { return slices.Contains(b.databases(), database) && n.Accepts(b) }
+	return limited
+}
+
+// dumpedDatabases returns those that any dump names, even a failed one: a database must not be left out in silence.
+func (f *Folder) dumpedDatabases() (names []string) {
+	for _, b := range lists.Where(f.Backups, func(b *Backup) bool { return b.Kind == Dump }) {
+		names = append(names, b.databases()...)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(names)))
+}
+
+func (f *Folder) newestDumpOf(database string) *Backup {
+	return lists.First(f.NewestFirst(), func(b *Backup) bool { return b.Kind == Dump && slices.Contains(b.databases(), database) })
+}
+
+// areOfOneJob reports whether two dumps have their positions in the same logs, or else paths that differ only by their databases.
+func (f *Folder) areOfOneJob(ctx context.Context, a, b *Backup) bool {
+	if a.isOfOtherServer(b) || kinshipByUUID(a, b) == differentServers {
+		return false
+	}
+
+	f.Place(ctx, a)
+	f.Place(ctx, b)
+	logsOfA, _ := f.locate(ctx, f.logAtPosition(ctx, a))
+	logsOfB, _ := f.locate(ctx, f.logAtPosition(ctx, b))
+	areProven := !a.placement.isUnproven && !b.placement.isUnproven
+	if logsOfA != nil && logsOfB != nil && (logsOfA != logsOfB || areProven) {
+		return logsOfA == logsOfB
+	}
+
+	var ofDatabases []string
+	for _, name := range slices.Concat(a.databases(), b.databases()) {
+		ofDatabases = append(ofDatabases, jobWords(name)...)
+	}
+	otherWords := func(dump *Backup) []string {
+		return lists.Where(jobWords(placeOf(dump.Entry)), func(word string) bool { return !slices.Contains(ofDatabases, word) })
+	}
+	return slices.Equal(otherWords(a), otherWords(b))
+}
+
+// followDatabases applies the logged creations and drops. A new database needs no dump, so it takes any whose replay creates it.
+func followDatabases(ctx context.Context, dumped []Part) (parts []Part) {
+	var created []Part
+	for _, p := range dumped {
+		atPoint, _ := p.Point.Databases(ctx)
+		p.IsDropped = p.Refusal == nil && !slices.Contains(atPoint, p.Database)
+		parts = append(parts, p)
+
+		for _, name := range atPoint {
+			isKnown := slices.ContainsFunc(slices.Concat(dumped, created), func(other Part) bool { return other.Database == name })
+			if !isKnown && p.Refusal == nil {
+				created = append(created, Part{Database: name, Resolution: Resolution{Point: p.Point}})
+			}
+		}
+	}
+	return append(parts, created...)
+}
+
+// MayHaveDumpsOfEachDatabase reports whether the heads of the dumps name several databases, or one beside logs, and nothing looks like
+// a backup of a whole server. It is for a folder that was not walked yet.
+func (f *Folder) MayHaveDumpsOfEachDatabase() bool {
+	isWhole := func(it *item) bool {
+		return it.head.IsOfAll || it.Kind == pathlist.ToolBackup || it.Kind == pathlist.DataDirectory || it.Signature == source.StreamContent
+	}
+	named := lists.Where(f.queue, func(it *item) bool { return it.head.Database != "" })
+	databases := len(lists.Distinct(named, func(it *item) string { return it.head.Database }))
+	return !slices.ContainsFunc(f.queue, isWhole) && (databases > 1 || databases == 1 && len(f.Logs) > 0)
+}

@@ -1,0 +1,139 @@
+package pointintime
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/rank"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/rows/shapes"
+	"github.com/lastwrite/lastwrite/internal/rows/tables"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
+	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
+)
+
+// A Destruction is a statement that destroys data, by the marks of a list of transactions. One that recurs stands for all its runs.
+type Destruction struct {
+	Mark    string
+	Targets []ddl.Place
+	Count   int
+
+	// These are of its last run.
+	Time  time.Time
+	Until backups.Offset // the point before it
+}
+
+// FindDestructions returns those that a replay repeats, in its order. selection is nil for all tables.
+func FindDestructions(ctx context.Context, r *backups.Replay, selection *tables.Selection) ([]*Destruction, error) {
+	f := &destructionFinder{drops: dropTracker{}, reader: shapes.NewReader(selection), byKey: map[string]*Destruction{}}
+	err := r.ReadEvents(ctx, f)
+
+	found := lists.Where(f.found, func(d *Destruction) bool { return d.Count > 0 })
+	slices.SortStableFunc(found, compareDestructions)
+	return found, err
+}
+
+func compareDestructions(a, b *Destruction) int {
+	return rank.Int(isAtOrBefore(b.Until, a.Until)) - rank.Int(isAtOrBefore(a.Until, b.Until))
+}
+
+type destructionFinder struct {
+	reader *shapes.Reader
+	maps   tableMaps
+	drops  dropTracker
+	parts  []droppedTable // of the current group
+
+	found []*Destruction
+	byKey map[string]*Destruction
+}
+
+// Describe implements backups.EventVisitor.
+func (*destructionFinder) Describe(rowlog.Format) {}
+
+// Event implements backups.EventVisitor.
+func (f *destructionFinder) Event(e *rowlog.Event, g *backups.EventGroup) error {
+	if m, _ := f.maps.follow(e); m != nil {
+		f.reader.Add(e, m.TableMap)
+		return nil
+	}
+
+	if e.Type == binlog.QueryType {
+		f.parts = append(f.parts, f.drops.add(e, g.Start)...)
+	}
+	f.reader.Add(e, nil)
+	return nil
+}
+
+// EndGroup implements backups.EventVisitor.
+func (f *destructionFinder) EndGroup(g *backups.EventGroup) {
+	until := g.Start
+	if len(f.parts) > 0 { // a restore has to stop before the first part of a DROP DATABASE
+		until = f.parts[0].start
+		f.forgetParts()
+	}
+
+	for _, s := range f.reader.Take() {
+		if s.Mark() == "" || !s.IsSelected {
+			continue
+		}
+
+		key := s.ID + s.Mark()
+		if f.byKey[key] == nil {
+			f.byKey[key] = &Destruction{Mark: s.Mark(), Targets: s.Targets()}
+			f.found = append(f.found, f.byKey[key])
+		}
+		d := f.byKey[key]
+		d.Count, d.Time, d.Until = d.Count+1, g.Time, until
+	}
+}
+
+// forgetParts takes back the transactions that have turned out to belong to a DROP DATABASE.
+func (f *destructionFinder) forgetParts() {
+	for _, d := range f.found {
+		if slices.ContainsFunc(f.parts, func(p droppedTable) bool { return p.start == d.Until }) {
+			d.Count = 0
+		}
+	}
+	f.parts = nil
+}
+
+// DescribeDestructions returns a line for each of the likeliest mistakes, and one for all others. It adds the names in them.
+func DescribeDestructions(all []*Destruction, names *analyze.Names) []string {
+	const most = 6
+
+	// What recurs is a routine of the application, and so are most large changes. The newest is the likeliest reason for a restore.
+	doubt := func(d *Destruction) int {
+		return 2*rank.Int(d.Count > 1) + rank.Int(strings.HasPrefix(d.Mark, "LARGE"))
+	}
+	shown := slices.SortedStableFunc(slices.Values(all), func(a, b *Destruction) int {
+		return cmp.Or(doubt(a)-doubt(b), compareDestructions(b, a))
+	})[:min(len(all), most)]
+	slices.SortStableFunc(shown, compareDestructions)
+
+	lines := lists.Map(shown, func(d *Destruction) string { return d.describe(names) })
+	if others := len(all) - len(shown); others > 0 {
+		lines = append(lines, prose.Count(others, "other destructive statement")+", which lastwrite transactions lists")
+	}
+	return lines
+}
+
+func (d *Destruction) describe(names *analyze.Names) string {
+	const mostTargets = 3
+	targets := lists.Map(d.Targets, func(p ddl.Place) string {
+		names.Add(analyze.DatabaseName, p.Database)
+		names.Add(analyze.TableName, p.Object)
+		return prose.Either(p.Object == "", "the database "+p.Database, p.Database+"."+p.Object)
+	})
+
+	what := d.Mark + prose.If(len(targets) > 0, " (%s)", prose.JoinFirst(targets, mostTargets))
+	when := prose.If(d.Count > 1, ", %s, last", prose.Count(d.Count, "time")) + " at " + backups.Clock(d.Time)
+	return what + when + "; to stop before it, use " + recovery.Line("--until %s", d.Until.String())
+}
