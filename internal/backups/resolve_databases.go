@@ -84,6 +84,21 @@ func (f *Folder) areOfOneJob(ctx context.Context, a, b *Backup) bool {
 	return slices.Equal(otherWords(a), otherWords(b))
 }
 
+// FailedDatabases returns the databases that the job of a dump writes to other files, none of which is good.
+func (f *Folder) FailedDatabases(ctx context.Context, b *Backup) []string {
+	if b.IsOfWholeServer() {
+		return nil
+	}
+
+	return lists.Where(f.dumpedDatabases(), func(name string) bool {
+		mayBeGood := func(other *Backup) bool {
+			return slices.Contains(other.databases(), name) && (other.Verdict == nil || other.IsGood())
+		}
+		isOwn := slices.Contains(b.databases(), name)
+		return !isOwn && !slices.ContainsFunc(f.Backups, mayBeGood) && f.areOfOneJob(ctx, b, f.newestDumpOf(name))
+	})
+}
+
 // followDatabases applies the logged creations and drops. A new database needs no dump, so it takes any whose replay creates it.
 func followDatabases(ctx context.Context, dumped []Part) (parts []Part) {
 	var created []Part

@@ -106,7 +106,8 @@ func printDatabase(ctx context.Context, env invocation.Env, part choice.Database
 
 	fmt.Fprintf(env.Stdout, "\n%s\n", escape.Text(part.Name))
 	if part.Undecided != nil {
-		row("cannot", part.Undecided.Reason)
+		choices := recovery.Line(". For the choices, run lastwrite dump with --table %s", tables.Pattern(part.Name+".*"))
+		row("cannot", part.Undecided.Reason+prose.If(len(part.Undecided.Options) > 0, "%s", choices))
 		return nil
 	}
 	row("to", part.Source.String()+prose.If(part.IsDropped, ": it is dropped by then, and is not restored"))

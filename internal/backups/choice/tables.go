@@ -36,6 +36,7 @@ type Tables struct {
 	Source  *backups.Point    // at the target, or else the backup itself; nil if the source is a node
 	IsNamed bool              // the user has asked for that very backup
 	Damaged []*backups.Backup // the newer backups that were skipped for a damaged page in one of the tables
+	Failed  []string          // the databases that the job of Dump writes to other files, none of which is good
 	Servers []*pathlist.Entry // the data directories of MariaDB and MySQL that are no backups
 }
 
@@ -44,7 +45,16 @@ func (t *Tables) Choose(ctx context.Context, list *pathlist.List, r Request) (*C
 	r.ForRows = true
 	c := newComparingChooser(ctx, list, r)
 	c.verifier.RewritesStatements = true
-	if r.Target.IsSet() {
+
+	chosen, err := t.choose(ctx, c)
+	if t.Dump != nil && !t.IsNamed {
+		t.Failed = c.folder.FailedDatabases(ctx, t.Dump)
+	}
+	return chosen, err
+}
+
+func (t *Tables) choose(ctx context.Context, c *chooser) (*Choice, error) {
+	if c.Target.IsSet() {
 		return t.chooseAtPoint(ctx, c)
 	}
 	defer c.noteUnappliedLogs()

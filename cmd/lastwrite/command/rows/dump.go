@@ -141,6 +141,12 @@ func dumpTables(ctx context.Context, env invocation.Env, args []string, o *dumpO
 		return err
 	}
 
+	// Without a selection, the output would pass for all databases.
+	if failed := in.choice.Failed; len(failed) > 0 && len(o.Tables) == 0 && !o.List {
+		text := "no dump of " + invocation.ShortList(failed) + " can be used; lastwrite verify says why\nto go on, select databases with --table 'NAME.*'"
+		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: errors.New(text)}
+	}
+
 	isComplete, err := in.writeOrList(ctx, source, plan)
 	switch {
 	case err != nil:
