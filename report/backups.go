@@ -48,7 +48,7 @@ type Series struct {
 	Size      int64         `json:"size"`                           // stored bytes of the backups that restore Newest, or of the encrypted file
 	Period    string        `json:"period,omitempty" redact:"keep"` // weekly, monthly or yearly, if its paths or its rhythm say so
 	Database  string        `json:"database,omitempty"`             // of dumps that have only one
-	Warning   string        `json:"warning,omitempty"`
+	Warning   string        `json:"warning"`
 	IsRetired bool          `json:"retired,omitempty"` // its only database was dropped, so it needs no further backup
 
 	Schedule string    `json:"schedule,omitempty" redact:"keep"` // as the times of its runs show it, such as "daily"
