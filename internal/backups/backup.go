@@ -106,7 +106,7 @@ func (b *Backup) Damage() string {
 	return b.Verdict.Damage
 }
 
-// IsGood reports whether the backup was verified, and every premise holds.
+// IsGood reports whether the backup was verified, and every premise about its own files holds. It may still have a Lack.
 func (b *Backup) IsGood() bool { return b.Verdict != nil && b.Verdict.Basis.Holds() }
 
 // IsSealed reports whether only the age and the size of the backup can be seen: it is encrypted, or an archive of 7-Zip.
@@ -140,10 +140,13 @@ func (b *Backup) IsIntact() bool { return b.HasDataFiles() && b.Fault == nil && 
 // RunPattern returns a key that the backup shares with those whose paths differ in a date.
 func (b *Backup) RunPattern() string { return withoutRun(outerPath(b.Entry)) }
 
-// Outcome returns the verdict on the backup as reports have it.
+// Outcome returns the whole verdict on the backup, as reports have it.
 func (b *Backup) Outcome() string {
 	if b.Verdict == nil {
 		return report.BackupUnchecked
+	}
+	if b.IsGood() && b.Lack() != nil {
+		return report.BackupBad
 	}
 	return OutcomeOf(b.Verdict.Basis)
 }

@@ -102,6 +102,11 @@ func (p *Point) passes(b *Backup) bool {
 		return false
 	}
 
+	// The log of its position may not be archived yet.
+	if gtids := b.Position.GTIDs; gtids != "" && gtids == p.Replay.End.GTIDs && p.Gap == nil {
+		return true
+	}
+
 	// The position of a dump with --flush-logs is after the last transaction, in the next log.
 	if order, ok := compareOffsets(b.offset(), p.End()); ok && p.restart == nil {
 		return order <= 0 || p.Gap == nil && p.run.has(b.Position.File) && b.Position.Offset <= p.run.last().firstOffset

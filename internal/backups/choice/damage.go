@@ -14,7 +14,7 @@ import (
 // describeVerdict tells the analysis what verify has found in the backup of a restore.
 func (c *chooser) describeVerdict(b *backups.Backup, set *analyze.BackupSet) {
 	set.IsDeep = c.Check.Deep
-	set.IsRejected = b.Outcome() == report.BackupBad
+	set.IsRejected = b.Outcome() == report.BackupBad && !b.IsGood() // no page shows what it lacks
 	set.Damage = b.Damage()
 	if skipped := c.damagedAfter(b); len(skipped) > 0 && !c.isChosen(b) {
 		set.Skipped = "the newer backup " + skipped[0].Name + ", because " + skipped[0].Damage()

@@ -288,12 +288,12 @@ func whyOmitted(b *backups.Backup) string {
 	switch {
 	case b.Verdict == nil:
 		return "this backup was not read; check it with lastwrite verify"
+	case b.IsGood() && b.Lack() != nil:
+		return "this backup is incomplete: " + b.Lack().Text
 	case b.Outcome() == report.BackupBad:
 		return "this backup cannot be restored: " + cmp.Or(b.Damage(), b.Verdict.Reason)
 	case !b.IsGood():
 		return "this backup was not checked: " + b.Verdict.Reason
-	case b.Lack() != nil:
-		return "this backup is incomplete: " + b.Lack().Text
 	case b.IsSchemaOnly():
 		return "this SQL dump has no rows, only the definitions of its tables"
 	case b.IsFiltered():

@@ -45,11 +45,11 @@ func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Resul
 		if isVerified && !f.IsSuperseded(b) {
 			n.Basis = b.Verdict.Basis // its series may have refuted it since
 			n.Verdict = b.Outcome()
-			n.Restorable = b.IsGood()
+			n.Restorable = n.Verdict == report.BackupGood
 			n.IsSealed = b.IsSealed() && b.Series != nil
 			n.How = cmp.Or(b.Verdict.Reason, n.How)
 			if lack := b.Lack(); lack != nil && b.IsGood() {
-				n.Verdict, n.Restorable, n.IsIncomplete = report.BackupBad, false, true
+				n.IsIncomplete = true
 				n.How = "it" + strings.TrimPrefix(lack.Text, b.Name)
 				n.Basis = append(slices.Clip(n.Basis), analyze.DataPresent.Of("").Contradicted(n.How))
 			}
