@@ -173,9 +173,11 @@ func (r *resolver) withoutCompleteOne(ctx context.Context, furthestFirst []*cand
 	isOffered := slices.ContainsFunc(furthestFirst, func(c *candidate) bool { return c.Backup == lack.Earlier })
 
 	switch {
-	case lack.Earlier == nil, r.isChosen(first.Backup) && len(furthestFirst) == 1: // there is nothing to choose
+	case r.IsNamed(first.Backup) && len(furthestFirst) == 1, lack.Earlier == nil && r.Tables == nil: // a restore then writes no script
 		r.result.Warnings = append(r.result.Warnings, lack.Text)
 		return first, nil
+	case lack.Earlier == nil:
+		return nil, refuse([]*candidate{first}, "%s", lack.Text)
 	case !isOffered: // it was only listed
 		return nil, refuse([]*candidate{first, {Point: &Point{Backup: lack.Earlier}}}, "the newer backup %s", lack.Text)
 	}

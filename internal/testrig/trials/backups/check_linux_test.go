@@ -23,10 +23,7 @@ import (
 	"github.com/lastwrite/lastwrite/report"
 )
 
-var (
-	checkRounds  = flag.Int("checks", 0, "number of rounds; each draws seven sound folders of every layout, and one with each fault")
-	checkControl = flag.String("control", "", "also count the results of this build of lastwrite")
-)
+var checkRounds = flag.Int("checks", 0, "number of rounds; each draws seven sound folders of every layout, and one with each fault")
 
 // TestPlainCheck runs verify without flags on drawn folders. Real restores decide whether each is sound.
 func TestPlainCheck(t *testing.T) {
@@ -87,7 +84,7 @@ func (c *checker) check(d *drawnFolder) {
 		c.counts[kind+", wrong"]++
 		keep(c.t, d.root, fmt.Sprintf("check-%d", c.counts["sound"]+c.counts["faulty"]))
 	}
-	if *checkControl != "" && (exec.CommandContext(c.t.Context(), *checkControl, "verify", d.root).Run() == nil) != (harm == nil) {
+	if *controlProgram != "" && (exec.CommandContext(c.t.Context(), *controlProgram, "verify", d.root).Run() == nil) != (harm == nil) {
 		c.counts[kind+", control wrong"]++
 	}
 
