@@ -149,7 +149,7 @@ func planTone(c *analyze.Cluster) analyze.Tone {
 // restoredPoint follows "restored".
 func restoredPoint(c *analyze.Cluster) string {
 	if r := c.Plans[0].Restore; r != nil {
-		if when, _, _ := strings.Cut(r.Point, ", "); strings.HasSuffix(when, "UTC") {
+		if when, _ := r.PointParts(); when != "" {
 			return "to " + when
 		}
 	}

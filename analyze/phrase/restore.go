@@ -2,7 +2,6 @@ package phrase
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -21,8 +20,8 @@ func restoreTitle(c *analyze.Cluster) string {
 	if r.IsCluster {
 		what = c.ProductName() + " cluster" + prose.If(c.Name != "", ` "%s"`, c.Name)
 	}
-	when, position, _ := strings.Cut(r.Point, ", ")
-	if !strings.HasSuffix(when, "UTC") {
+	when, position := r.PointParts()
+	if when == "" {
 		return "Restore the " + what + prose.Either(position == "", " from a backup", " to "+position)
 	}
 	return "Restore the " + what + " to " + when + prose.If(position != "", " (%s)", position)

@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 const (
@@ -96,7 +97,8 @@ func parseStamp(fields []string) stamp {
 	if len(n) == 1 {
 		return stamp{time.Unix(int64(n[0]), 0).UTC(), true}
 	}
-	return stamp{time.Date(n[1], time.Month(n[2]), n[3], n[4], n[5], n[6], 0, time.Local).UTC(), fields[4] != ""}
+	reading := time.Date(n[1], time.Month(n[2]), n[3], n[4], n[5], n[6], 0, time.UTC)
+	return stamp{wallclock.Zone{}.At(reading).Estimate(), fields[4] != ""}
 }
 
 // stampOf returns the date in the last element of a path that has one. The directories above it may be dated for other reasons.

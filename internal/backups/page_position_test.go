@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
@@ -54,7 +55,7 @@ func TestOnlyACommitOfGaleraRefutesTheRecordWithoutLogs(t *testing.T) {
 
 func TestZoneOfADump(t *testing.T) {
 	clock := time.Date(2027, 1, 4, 2, 0, 0, 0, time.UTC)
-	stated := time.Date(2027, 1, 4, 2, 0, 0, 0, time.Local)
+	stated := wallclock.Zone{}.At(clock).Estimate()
 	dump := func(modified time.Time) *Backup {
 		b := &Backup{Entry: &pathlist.Entry{Modified: modified}}
 		b.AdoptSummary(&sqldump.Summary{Completed: stated})

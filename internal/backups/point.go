@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
 
@@ -107,7 +108,7 @@ func Clock(t time.Time) string {
 	if t.IsZero() {
 		return "an unknown time"
 	}
-	return t.UTC().Format(time.DateTime) + " UTC"
+	return wallclock.Of(t).String()
 }
 
 // String gives the time and the position.

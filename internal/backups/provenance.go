@@ -9,7 +9,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
@@ -55,8 +54,6 @@ func (p *Point) describeBackup() string {
 		return b.Name
 	case !b.HasTime:
 		return b.Name + " of " + Clock(b.Time) + ", by its name or file"
-	case b.Summary != nil && !b.Summary.Completed.IsZero():
-		return b.Name + " of " + b.Summary.Completed.Local().Format(time.DateTime) + " (its local time)"
 	}
 	return b.Name + " of " + Clock(b.Time)
 }

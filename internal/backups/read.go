@@ -139,8 +139,9 @@ func (b *Backup) AdoptSummary(s *sqldump.Summary) {
 	if s.Completed.IsZero() {
 		b.adoptTime(s.Times)
 	} else {
-		b.adoptCompletion(s.Completed)
+		b.adoptTime([]time.Time{s.Completed})
 	}
+	b.adoptZone()
 }
 
 // MaxZoneError is how far a time without a zone can be ahead of this machine's clock.
@@ -164,46 +165,4 @@ func (b *Backup) adoptTime(meanings []time.Time) {
 			return
 		}
 	}
-}
-
-// adoptCompletion sets the time of a dump from its closing line, which has the wall clock of an unknown zone. The file was last written
-// at that moment, so if it has kept its time, the two differ by the offset of the zone.
-func (b *Backup) adoptCompletion(inLocalZone time.Time) {
-	// A compressor or a network may finish the file a little later. A longer delay would let more copies pass for originals.
-	const longestDelay = 20 * time.Second
-
-	b.Time, b.HasTime = inLocalZone, true
-	sinceClock := b.file().Modified.Sub(wallClock(inLocalZone))
-	toUTC := sinceClock.Round(zoneStep)
-	delay := sinceClock - toUTC
-
-	b.isZoneKnown = -maxZoneOffset <= toUTC && toUTC <= maxWestOffset && -clockTolerance <= delay && delay <= longestDelay
-	if b.isZoneKnown {
-		b.Time = wallClock(inLocalZone).Add(toUTC)
-	}
-}
-
-// maxWestOffset is how far a zone can be behind UTC.
-const maxWestOffset = 12 * time.Hour
-
-// wallClock returns the time in UTC that has the same digits as a time has on this machine.
-func wallClock(t time.Time) time.Time {
-	_, offset := t.Local().Zone()
-	return t.Add(time.Duration(offset) * time.Second).UTC()
-}
-
-// latestTime returns the latest moment at which a backup can have ended. Without a known zone, a dump may be from any, but is not
-// younger than its file.
-func (b *Backup) latestTime() time.Time {
-	if b.Summary == nil || b.Summary.Completed.IsZero() || b.isZoneKnown {
-		return b.Time
-	}
-
-	latest := wallClock(b.Summary.Completed).Add(maxWestOffset)
-	if modified := b.file().Modified; modified.Before(latest) && modified.After(b.Time) {
-		return modified
-	} else if modified.Before(latest) { // an archive may have reset the time of the file
-		return b.Time
-	}
-	return latest
 }

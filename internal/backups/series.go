@@ -391,7 +391,7 @@ func (f *Folder) UnmetTarget() string {
 	case !f.Target.IsSet() || f.Point != nil && f.Point.Reached:
 		return ""
 	case f.Point == nil:
-		return "no usable backup is known to be from before " + f.Target.Text
+		return "no usable backup is known to be from before " + f.Target.Text + f.zoneDoubt()
 	}
-	return fmt.Sprintf("the backups and binary logs do not reach %s. The last point before it is %s", f.Target.Text, f.Point)
+	return fmt.Sprintf("the backups and binary logs do not reach %s. The last point before it is %s", f.Target.Text, f.Point) + f.zoneDoubt()
 }

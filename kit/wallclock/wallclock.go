@@ -1,7 +1,10 @@
 // Package wallclock has the times that logs and dumps state. Most of them name no time zone.
 package wallclock
 
-import "time"
+import (
+	"sync"
+	"time"
+)
 
 // Every zone is a multiple of Step from UTC, and lies between these.
 const (
@@ -92,4 +95,33 @@ func (t Time) String() string {
 		return instant.Format(time.DateTime) + " UTC"
 	}
 	return t.Reading.Format(time.DateTime) + " " + Local
+}
+
+// Estimate returns the instant, for code that sorts or measures ages. Without a zone, it assumes that of this machine.
+// The result then remembers that it is a guess: see Of.
+func (t Time) Estimate() time.Time {
+	if instant, ok := t.UTC(); ok || t.IsZero() {
+		return instant
+	}
+
+	r := t.Reading
+	guess := time.Date(r.Year(), r.Month(), r.Day(), r.Hour(), r.Minute(), r.Second(), r.Nanosecond(), time.Local)
+	_, offset := guess.Zone()
+	return guess.In(guessedZone(offset))
+}
+
+var guessedZones sync.Map
+
+// guessedZone returns one location for each offset, so that equal estimates are equal values.
+func guessedZone(offset int) *time.Location {
+	zone, _ := guessedZones.LoadOrStore(offset, time.FixedZone(Local, offset))
+	return zone.(*time.Location)
+}
+
+// Of is the inverse of Estimate. Any other time is an instant.
+func Of(t time.Time) Time {
+	if name, offset := t.Zone(); name == Local {
+		return Time{Reading: t.UTC().Add(time.Duration(offset) * time.Second)}
+	}
+	return Instant(t)
 }

@@ -27,6 +27,9 @@ func TestOnlyAKnownZoneIsPrintedAsUTC(t *testing.T) {
 	known, unknown := East(2*time.Hour).At(noon), Zone{}.At(noon)
 	assert.Equal(t, "2027-01-04 10:00:00 UTC", known.String())
 	assert.Equal(t, "2027-01-04 12:00:00 local time", unknown.String())
+
+	assert.Equal(t, known.String(), Of(known.Estimate()).String())
+	assert.Equal(t, unknown, Of(unknown.Estimate()))
 }
 
 func TestAnUnknownZoneShortensAnAge(t *testing.T) {

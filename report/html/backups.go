@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -134,5 +135,5 @@ func backupTime(t time.Time) string {
 	if t.IsZero() {
 		return "unknown"
 	}
-	return t.UTC().Format(time.DateTime) + " UTC"
+	return wallclock.Of(t).String()
 }

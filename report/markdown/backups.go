@@ -6,11 +6,12 @@ import (
 
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/report"
 )
 
 func backupTime(t time.Time) string {
-	return prose.Either(t.IsZero(), "unknown", t.UTC().Format(time.DateTime)+" UTC")
+	return prose.Either(t.IsZero(), "unknown", wallclock.Of(t).String())
 }
 
 func verdictCell(verdict, reason string) string {

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
@@ -156,7 +157,7 @@ func newPosition(fields []string) LogPosition {
 }
 
 // endTime converts end_time, which is local and has no zone. The UUID of the run is made at the same moment and
-// has the time in UTC (RFC 9562, version 1), which gives the offset. Without it, the zone of this machine is assumed.
+// has the time in UTC (RFC 9562, version 1), which gives the offset. Without it, the result is only an estimate.
 func endTime(local, runID string) time.Time {
 	asUTC, err := time.Parse(time.DateTime, local)
 	if err != nil {
@@ -170,8 +171,7 @@ func endTime(local, runID string) time.Time {
 			return asUTC.Add(-offset)
 		}
 	}
-	t, _ := time.ParseInLocation(time.DateTime, local, time.Local) // it was parsed above
-	return t.UTC()
+	return wallclock.Zone{}.At(asUTC).Estimate()
 }
 
 // readEither reads a file under the name that MariaDB 11.1 and later use, or the older one.

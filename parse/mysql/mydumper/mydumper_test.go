@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
@@ -33,7 +34,8 @@ func TestRead(t *testing.T) {
 		d, err := Read(files, ".")
 		require.NoError(t, err)
 		rows := map[sqldump.TableName]int64{{Database: "my-shop", Table: "a"}: 7}
-		assert.Equal(t, &Dump{Finished: time.Date(2026, 3, 14, 2, 10, 0, 0, time.Local).UTC(), Databases: []string{"my-shop"}, Files: want, Rows: rows}, d)
+		finished := wallclock.Zone{}.At(time.Date(2026, 3, 14, 2, 10, 0, 0, time.UTC)).Estimate()
+		assert.Equal(t, &Dump{Finished: finished, Databases: []string{"my-shop"}, Files: want, Rows: rows}, d)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"time"
 
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/text/plain"
 )
 
@@ -93,7 +94,7 @@ func readMysqldumpHead(text []byte) Head {
 
 func (f *Form) readHead(text []byte) Head {
 	h := Head{
-		Program: f.program, Host: submatch(f.host, text), Database: submatch(f.database, text), Times: readTimes(submatch(f.time, text), time.Local),
+		Program: f.program, Host: submatch(f.host, text), Database: submatch(f.database, text), Times: readTimes(submatch(f.time, text), wallclock.Zone{}),
 		form: f, isEndingOptional: f.mayLackEnding != nil && f.mayLackEnding.Match(text),
 	}
 	for i, ending := range f.Endings {

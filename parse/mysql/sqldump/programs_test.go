@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 func TestErrorsInComments(t *testing.T) {
@@ -66,7 +68,7 @@ func TestStatedTimes(t *testing.T) {
 	} {
 		times := read(t, []byte(head+"\r\n")).Times
 		assert.Len(t, times, meanings, head)
-		assert.Contains(t, times, want, head)
+		assert.Contains(t, lists.Map(times, time.Time.UTC), want, head)
 	}
 	assert.Empty(t, ReadHead([]byte(phpMyAdmin+"Server version: 10.11.19-MariaDB-1:10.11.19+maria~ubu2204\n")).Times)
 	assert.Empty(t, ReadHead([]byte(phpMyAdmin+"Generation Time: Feb 31, 2016 at 02:05 PM\n")).Times)

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 const monthNames = "jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec"
@@ -18,9 +20,9 @@ var (
 	englishMonth = regexp.MustCompile(`(?i)^(` + monthNames + `)[a-z]* \d\d?,? \d{4}|\d[-. ]+(?:de )?(` + monthNames + `)`)
 )
 
-// readTimes returns every time that a text may mean, the earliest first, in UTC. There are several if the name of the month or of
+// readTimes returns every time that a text may mean, the earliest first. Without a zone, each is a wallclock estimate. There are several if the name of the month or of
 // the half of the day is translated (phpMyAdmin's Util::localisedDate, with the formats of its catalogues).
-func readTimes(text string, zone *time.Location) (times []time.Time) {
+func readTimes(text string, zone wallclock.Zone) (times []time.Time) {
 	for _, layout := range []string{time.DateTime + " -0700", time.RFC1123Z} {
 		if t, err := time.Parse(layout, text); err == nil {
 			return []time.Time{t.UTC()}
@@ -34,9 +36,9 @@ func readTimes(text string, zone *time.Location) (times []time.Time) {
 	suffix := strings.ToUpper(strings.TrimSpace(m[5]))
 	for _, date := range readDates(m[1], suffix != "") {
 		for _, hour := range readHours(toInt(m[2]), suffix) {
-			t := time.Date(date.year, time.Month(date.month), date.day, hour, toInt(m[3]), toInt(m[4]), 0, zone)
+			t := time.Date(date.year, time.Month(date.month), date.day, hour, toInt(m[3]), toInt(m[4]), 0, time.UTC)
 			if int(t.Month()) == date.month && t.Day() == date.day { // otherwise there is no such day
-				times = append(times, t.UTC())
+				times = append(times, zone.At(t).Estimate())
 			}
 		}
 	}
@@ -98,9 +100,9 @@ func toInt(digits string) int {
 
 // Times returns what a closing line states, nil if that is no time.
 func (e *Ending) Times(line []byte) []time.Time {
-	zone := time.Local
+	var zone wallclock.Zone
 	if e.isUTC {
-		zone = time.UTC
+		zone = wallclock.East(0)
 	}
 	return readTimes(submatch(e.Line, line), zone)
 }
