@@ -348,11 +348,13 @@ func (f *Folder) preferCompletePoint(ctx context.Context, s *Series, isCandidate
 }
 
 // newestOfAnyServer returns the point that heads the list of a folder, unless Resolve chooses one. Nothing is restored from it.
-// A dump of some databases counts only if there is no backup of a whole server.
+// A dump of some databases counts only if there is no backup of a whole server, and one that lacks data only if all do.
 func (f *Folder) newestOfAnyServer() (best *Point) {
 	for _, s := range f.Series {
 		switch p := s.Point; {
-		case p == nil:
+		case p == nil, best != nil && best.Backup.Lack() == nil && p.Backup.Lack() != nil:
+		case best != nil && best.Backup.Lack() != nil && p.Backup.Lack() == nil:
+			best = p
 		case best == nil, cmp.Or(p.Backup.coverage()-best.Backup.coverage(), p.Time().Compare(best.Time()), Compare(p.Backup, best.Backup)) > 0:
 			best = p
 		}
