@@ -46,7 +46,6 @@ const exampleShell = `HOME=$PWD TZ=UTC; export HOME TZ
 link() { mkdir -p "$(dirname "$2")" && ln -s "$1" "$2"; }
 nodes() { for i in 1 2 3; do link "$1$i" "$2$i"; done; }
 journalctl() { cat "$GALERA/node3/error.log"; }
-mail() { sed 's/^/mailed: /'; }
 man() { cat; }
 mariadb() { cat; }
 `
@@ -122,11 +121,9 @@ var exampleRuns = map[string]exampleRun{
 	"lastwrite dump all.sql.gz --table 'shop.*' --into shop_copy | mariadb":          {`gzip <"$DUMP/backup/shop.sql" >all.sql.gz`, 0, "shop_copy"},
 
 	"lastwrite verify /backup/db1":                               {withBackups + "; mv backup/full backup/db1", 0, "good"},
-	"lastwrite verify /backup/today/n1":                          {`link "$RAFT" backup/today`, 0, "good"},
+	"lastwrite verify /backup":                                   {withBackups + "; rm backup/binlogs/binlog.000003", 1, "FAILED"},
+	"lastwrite verify old-copy --as-of end":                      {withBackups + "; mv backup old-copy", 0, "OK: "},
 	"lastwrite verify repaired --manifest repaired/MANIFEST.txt": {withRaftNodes + "; lastwrite repair n1 n2 n3 --out repaired", 0, "good"},
-	"lastwrite verify --latest --max-age 26h /backup > verify.log 2>&1 || mail -s 'backup check failed' ops < verify.log": {
-		withBackups + "; rm backup/binlogs/binlog.000003", 0, "mailed: FAILED",
-	},
 
 	"lastwrite explain":        {"", 0, "LWG015"},
 	"lastwrite explain LWC013": {"", 0, "LWC013"},
