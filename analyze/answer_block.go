@@ -33,6 +33,12 @@ type BlockLine struct {
 	Run  string `json:"run,omitempty"`
 }
 
+// A Refusal says why an input gives no plan, and what to do with it instead.
+type Refusal struct {
+	Cause, Do string
+	Next      BlockLine
+}
+
 // A BlockOption is one of the plans between which a person has to decide.
 type BlockOption struct {
 	Name  string `json:"name"`

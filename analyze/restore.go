@@ -29,6 +29,11 @@ type BackupSet struct {
 	CommitsPrepared bool `json:"commits_prepared,omitempty"`
 	// Shortfall says why the set ends before the requested point or before its logs do, or has damage that the user has not accepted. It is "" otherwise.
 	Shortfall string `json:"shortfall,omitempty"`
+	// Obstacle has the parts of Shortfall. SetObstacle sets both.
+	Obstacle Obstacle `json:"obstacle,omitzero"`
+	// Time and Position are the parts of Reaches. Read them with Point.
+	Time     string `json:"time,omitempty" redact:"keep"`
+	Position string `json:"position,omitempty" redact:"keep"`
 
 	// These have the verdict of verify.
 	IsDeep     bool   `json:"deep,omitempty"`     // it has read all pages
@@ -48,10 +53,29 @@ type BackupSet struct {
 	// Destructive has a line for each replayed statement that destroys data, with the --until that stops before it.
 	Destructive []string `json:"destructive,omitempty"`
 
+	// Tables are those of the application in the backup, before the logs. A rehearsal compares its server with them.
+	Tables []KeptTable `json:"-" report:"-"`
+
 	LeftOutCount   uint64   `json:"left_out_count,omitempty"`  // the transactions that the logs have after the point
 	Databases      []string `json:"databases,omitempty"`       // of the application, at the point
 	ListsDatabases bool     `json:"lists_databases,omitempty"` // Databases is known
 	Removes        []string `json:"removes,omitempty"`         // the databases that only the provided server has
+}
+
+// An Obstacle is why a restore gets no script until the user accepts it.
+type Obstacle struct {
+	Reason string `json:"reason"` // a clause
+	Accept string `json:"accept"` // a clause with the flags that ask for this very restore
+
+	IsEarlyEnd bool `json:"early_end,omitempty"` // the restore ends before its target, or before the logs do
+	IsGap      bool `json:"gap,omitempty"`       // a missing or damaged log is the reason for that
+}
+
+// SetObstacle notes why the restore needs the user's consent. The zero value changes nothing.
+func (s *BackupSet) SetObstacle(o Obstacle) {
+	if o.Reason != "" {
+		s.Obstacle, s.Shortfall = o, o.Reason+"\n"+o.Accept
+	}
 }
 
 // DescribeDamage returns the sentences about damaged pages that have decided or impair a restore, "" if there are none. s may be nil.
@@ -70,6 +94,8 @@ func (s *BackupSet) Doubt() string {
 	switch {
 	case s != nil && s.LeftOutCount > 0:
 		return doubtOfLeftOut(s.LeftOutCount)
+	case s != nil && s.Obstacle.IsGap:
+		return "the logs from the gap on are not replayed, and more may have followed"
 	case s != nil && s.Transactions > 0:
 		return "the files do not show how much was written after the last binary log"
 	}
@@ -83,6 +109,8 @@ func doubtOfLeftOut(transactions uint64) string {
 // A RestoreSummary is what the page of a restore shows.
 type RestoreSummary struct {
 	Point     string   `json:"point,omitempty"` // its time and position
+	Time      string   `json:"-" redact:"keep"` // the parts of Point
+	Position  string   `json:"-" redact:"keep"`
 	IsCluster bool     `json:"cluster"`
 	Hosts     []string `json:"hosts"` // the first receives the backup
 	From      string   `json:"from,omitempty"`
@@ -101,6 +129,22 @@ type RestoreSummary struct {
 	Destructive []string `json:"destructive,omitempty"`
 	// Advice says how to name the hosts, "" if they have names.
 	Advice string `json:"advice,omitempty"`
+
+	Source RestoreSource `json:"-" report:"-"`
+}
+
+// A RestoreSource is what a restore needs to know about its backup, whatever the hosts are.
+type RestoreSource struct {
+	Set     *BackupSet
+	Product string
+	Release [2]int // of the server that was backed up, zero if it is not known
+	Bytes   int64  // of the data
+}
+
+// A KeptTable is a table in a backup.
+type KeptTable struct {
+	Database, Table string
+	Rows            int64 // 0 if they were not counted
 }
 
 // Explains reports whether a doubt says no more than that LeftOutCount is a lower bound. s may be nil.
@@ -133,6 +177,8 @@ type KeptDump struct {
 
 	LacksRoutines bool `json:"lacks_routines,omitempty"` // it has no stored procedures and functions, even if its server had some
 	HasWideTable  bool `json:"has_wide_table,omitempty"` // InnoDB's strict mode would refuse it
+
+	Into string `json:"-" report:"-"` // the database for a dump that selects none, "" for any other
 }
 
 // A DumpRestorer is a System that plans the restore of an SQL dump.

@@ -66,4 +66,7 @@ type Note struct {
 	Severity analyze.Severity `json:"severity" redact:"keep"`
 	Path     string           `json:"path"`
 	Text     string           `json:"text"`
+
+	// Refusal divides Text for a page that has no other answer. It may be empty.
+	Refusal analyze.Refusal `json:"-"`
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // Maker returns the program that made a report, with its version.
@@ -74,7 +76,9 @@ func MergedNotes(list []Note) []Note {
 	}
 	for i, n := range same {
 		if n > 0 {
-			out[i].Text += fmt.Sprintf(" (and %d similar)", n)
+			more := fmt.Sprintf(" (and %d similar)", n)
+			out[i].Text += more
+			out[i].Refusal.Cause += prose.If(out[i].Refusal.Cause != "", "%s", more)
 		}
 	}
 	return out

@@ -31,9 +31,7 @@ func AnswerRequest(c *analyze.Cluster, given recovery.Request, several bool) ana
 	decide(a, c, given, several)
 	a.Headline = a.headline.text(c)
 	a.Parts = a.headline.parts(c)
-	if len(c.Plans) > 0 && len(c.Plans[0].Commands) > 0 && c.Plans[0].Script == "" {
-		a.Parts.NoScript = cmp.Or(NoScriptFor(c, &c.Plans[0]), "not all members were analyzed")
-	}
+	explainNoScript(c, &a.Parts)
 	a.Loses = withAcceptedLosses(analyze.CurrentRecoveries(c.Nodes), a.Loses) // a recovery with a loss must never look lossless
 	return a.Answer
 }

@@ -148,10 +148,8 @@ func planTone(c *analyze.Cluster) analyze.Tone {
 
 // restoredPoint follows "restored".
 func restoredPoint(c *analyze.Cluster) string {
-	if r := c.Plans[0].Restore; r != nil {
-		if when, _ := r.PointParts(); when != "" {
-			return "to " + when
-		}
+	if r := c.Plans[0].Restore; r != nil && r.Time != "" {
+		return "to " + r.Time
 	}
 	return "from a backup"
 }

@@ -13,6 +13,8 @@ func withAccount(c *analyze.Cluster) []analyze.CausePart {
 	happened := analyze.CausePart{Text: c.Answer.Happened, IsNews: true}
 
 	switch {
+	case c.IsLoneRestore() && len(causes) > 0 && c.Nodes[0].BackupSet.DescribeDamage() == "": // that it is a backup is then no news
+		return causes
 	case c.Incident != nil && c.Incident.Recovery != nil, c.IsLoneRestore():
 		return slices.Insert(slices.Clone(causes), 0, happened)
 	case c.FromText, c.Unread != nil: // the plan tells it

@@ -35,6 +35,11 @@ func (System) JudgeDump(set *analyze.BackupSet, o analyze.Options) analyze.Clust
 	}
 }
 
+// SourceOfDump returns what the restore of a dump needs to know.
+func SourceOfDump(set *analyze.BackupSet) analyze.RestoreSource {
+	return analyze.RestoreSource{Set: set, Product: productOfDump(set.Dump), Release: ondisk.ReleaseOf(set.Dump.Server), Bytes: set.Dump.Size}
+}
+
 // productOfDump goes by the version of the server. MySQL has no releases 10 to 13, and an option can remove the name of MariaDB.
 func productOfDump(dump *analyze.KeptDump) string {
 	release := ondisk.ReleaseOf(dump.Server)

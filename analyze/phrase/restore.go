@@ -20,11 +20,10 @@ func restoreTitle(c *analyze.Cluster) string {
 	if r.IsCluster {
 		what = c.ProductName() + " cluster" + prose.If(c.Name != "", ` "%s"`, c.Name)
 	}
-	when, position := r.PointParts()
-	if when == "" {
-		return "Restore the " + what + prose.Either(position == "", " from a backup", " to "+position)
+	if r.Time == "" {
+		return "Restore the " + what + prose.Either(r.Position == "", " from a backup", " to "+r.Position)
 	}
-	return "Restore the " + what + " to " + when + prose.If(position != "", " (%s)", position)
+	return "Restore the " + what + " to " + r.Time + prose.If(r.Position != "", " (%s)", r.Position)
 }
 
 // ShowsNodes reports whether a page has the nodes with their positions, histories and forecasts. A text has none, and the

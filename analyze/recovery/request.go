@@ -69,3 +69,8 @@ func (r Request) WithoutRestore() Request {
 	r.IsRestore = false
 	return r
 }
+
+// KeptRehearsal returns the commands that restore the backups on a private server, and leave that running. flags are quoted, and begin with a space.
+func (r Request) KeptRehearsal(flags string) string {
+	return r.Line("restore") + flags + " --rehearse -o rehearse.sh && sh rehearse.sh --keep"
+}

@@ -28,30 +28,39 @@ var defineQuietly = shell.Cmd(`quietly() { "$@" > tool.log 2>&1 || ! tail -n 20 
 
 // prepare turns the copies into the directory data and the file replay.sql.
 func (r *restoreRun) prepare() recovery.Action {
-	s := r.staging
 	var does []string
-	var code []shell.Code
 	if len(r.backups) > 0 {
 		does = append(does, "prepare the copy")
+	}
+	if len(r.logs) > 0 || r.dump != "" {
+		does = append(does, prose.Either(len(r.logs) > 0, "decode the logs", "check the dump"))
+	}
+
+	a := r.stage(r.First, r.staging.Marker(), recovery.MarkerReady, startOver, r.preparationCode(), shell.Cmd(removeCopies))
+	a.Does = prose.Join(does)
+	a.Why = "the grep lines fail if it is not the analyzed backup"
+	return a
+}
+
+const removeCopies = "rm -rf copy files " + recovery.MarkerCopied + " && sync -f ."
+
+// preparationCode runs in the work directory. It also notes the programs that it needs.
+func (r *restoreRun) preparationCode() shell.Code {
+	s := r.staging
+	var code []shell.Code
+	if len(r.backups) > 0 {
 		code = append(code, r.prepareChain())
 	}
 	if r.hasSQL() {
 		code = append(code, r.writeSQL())
 	}
-	if len(r.logs) > 0 || r.dump != "" {
-		does = append(does, prose.Either(len(r.logs) > 0, "decode the logs", "check the dump"))
-	}
+
 	programs := prose.If(len(s.programs) > 0, "type %s && ", strings.Join(s.programs, " "))
 	var inImage shell.Code
 	if s.usesImage {
 		inImage = defineInImage(r.First.Host, "")
 	}
-	a := r.stage(r.First, s.Marker(), recovery.MarkerReady, startOver,
-		shell.Cmd(programs+"umask 077 && rm -rf files data"), inImage, shell.And(s.unpacks...), shell.And(code...),
-		shell.Cmd("rm -rf copy files "+recovery.MarkerCopied+" && sync -f ."))
-	a.Does = prose.Join(does)
-	a.Why = "the grep lines fail if it is not the analyzed backup"
-	return a
+	return shell.And(shell.Cmd(programs+"umask 077 && rm -rf files data"), inImage, shell.And(s.unpacks...), shell.And(code...))
 }
 
 func (r *restoreRun) prepareChain() shell.Code {
@@ -83,6 +92,9 @@ func (r *restoreRun) prepareLink(i int, b analyze.KeptBackup) (code []shell.Code
 	if b.HasCompressedFiles {
 		code = append(code, shell.Cmd("quietly "+r.backupTool()+" --decompress --remove-original", recovery.Line("--target-dir=%s", dir)))
 	}
+	if r.isRehearsal {
+		code = append(code, recovery.Commandf("use_keys %s", dir))
+	}
 	if b.RunID != "" { // a nightly job may have replaced the backup
 		code = append(code, shell.Cmd(recovery.Line("grep -qwF %s", b.RunID), recovery.Quote(path.Join(dir, b.Info))))
 	}
@@ -91,7 +103,7 @@ func (r *restoreRun) prepareLink(i int, b analyze.KeptBackup) (code []shell.Code
 	}
 	if i == 0 {
 		code = append(code, shell.Cmd("mv -T", recovery.Quote(dir), "data"))
-		if hasPrograms(r.First.Host) && b.Checkpoints != "" {
+		if hasPrograms(r.First.Host) && b.Checkpoints != "" && !r.isRehearsal {
 			code = append(code, shell.Cmd("{ ! grep -s key.manag data/backup-my.cnf || "+r.printOptions()+" | grep -q key.manag; }"))
 		}
 	}
@@ -120,9 +132,10 @@ func (r *restoreRun) writeSQL() shell.Code {
 			code = append(code, shell.Cmd("echo 'SET innodb_strict_mode = 0;' >> replay.sql"))
 		}
 		isLogged := r.needsReplayLog()
-		code = append(code, shell.Cmd(prose.If(isLogged, "echo 'SET sql_log_bin = 0;' >> replay.sql")), recovery.Commandf("cat %s >> replay.sql", r.dump),
+		code = append(code, r.appendDatabase(), shell.Cmd(prose.If(isLogged, "echo 'SET sql_log_bin = 0;' >> replay.sql")), recovery.Commandf("cat %s >> replay.sql", r.dump),
 			shell.Cmd(`printf '\nFLUSH PRIVILEGES;`+prose.If(isLogged, " SET sql_log_bin = 1;")+`\n' >> replay.sql`))
 	}
+	code = append(code, r.appendComparison())
 	if len(r.logs) > 0 {
 		code = append(code, r.decodeLogs()...)
 	}

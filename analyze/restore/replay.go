@@ -77,7 +77,17 @@ func (r *restoreRun) replay() []recovery.Action {
 		return nil
 	}
 	h := r.First
-	var does []string
+	isReady := shell.And(shell.Cmd("[ -e "+recovery.DecodedSQL+" ]"), h.requireStopped())
+	a := r.stage(h, recovery.MarkerInstalled, recovery.MarkerReplayed, startOver, isReady, asServer(h.Host, r.runPrivateServer()), r.finish())
+	a.Why = "the server is closed to clients" + prose.If(r.startsNewCluster(), ". %s", prose.Sentence(newHistory)) +
+		prose.If(r.dump == "" && hasPrograms(h.Host), ". If the login fails, put the password from the time of the backup into ~/.my.cnf, and paste this again")
+	a.Does = prose.Join(r.loading())
+	a.To = h.Work
+	return []recovery.Action{a}
+}
+
+// loading lists what the private server does.
+func (r *restoreRun) loading() (does []string) {
 	if r.dump != "" {
 		does = append(does, "load the dump")
 	}
@@ -87,13 +97,7 @@ func (r *restoreRun) replay() []recovery.Action {
 	if len(r.logs) > 0 {
 		does = append(does, "replay "+prose.Either(r.dump == "", prose.Count(r.Set.Transactions, "transaction"), "the logs"))
 	}
-	isReady := shell.And(shell.Cmd("[ -e "+recovery.DecodedSQL+" ]"), h.requireStopped())
-	a := r.stage(h, recovery.MarkerInstalled, recovery.MarkerReplayed, startOver, isReady, asServer(h.Host, r.runPrivateServer()), r.finish())
-	a.Why = "the server is closed to clients" + prose.If(r.startsNewCluster(), ". %s", prose.Sentence(newHistory)) +
-		prose.If(r.dump == "" && hasPrograms(h.Host), ". If the login fails, put the password from the time of the backup into ~/.my.cnf, and paste this again")
-	a.Does = prose.Join(does)
-	a.To = h.Work
-	return []recovery.Action{a}
+	return does
 }
 
 // preparedOption makes a server end the prepared transactions, and exit. Without it, they stop every start that has neither Galera nor

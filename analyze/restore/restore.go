@@ -43,6 +43,7 @@ type restoreRun struct {
 	dump    string
 
 	keepsHistory bool // another plan takes the backup for one of its nodes
+	isRehearsal  bool // it runs in a private directory, and knows no option file
 }
 
 // A restoreHost is a host with its work directory. If only the host knows its data directory, Data is a symbolic link in there.
@@ -147,7 +148,8 @@ func (r *restoreRun) program(mariadb, mysql string) string {
 
 // hasSQL reports whether a private server runs before the real one. A node of Galera can end its prepared transactions itself.
 func (r *restoreRun) hasSQL() bool {
-	return r.dump != "" || len(r.logs) > 0 || r.Set.Prepared > 0 && r.Host.Standalone
+	endsPrepared := r.Set.Prepared > 0 && r.Host.Standalone
+	return r.dump != "" || len(r.logs) > 0 || endsPrepared || r.isRehearsal
 }
 
 // lastMarker is the file that exists once the data directory has the promised point.
@@ -270,7 +272,10 @@ func (r Restore) Summary() *analyze.RestoreSummary {
 		Hosts: lists.Map(append([]*recovery.Host{r.Host}, r.Others...), func(h *recovery.Host) string { return h.Node }),
 
 		LeftOutCount: r.Set.LeftOutCount, Databases: r.Set.Databases, Removes: r.Set.Removes, Destructive: r.Set.Destructive,
+
+		Source: analyze.RestoreSource{Set: r.Set, Product: r.Host.Product, Release: r.Release, Bytes: r.Bytes},
 	}
+	s.Time, s.Position = r.Set.Point()
 	if d := r.Set.Dump; d != nil && d.LacksRoutines {
 		s.Lacks = "any stored routines: the dump was made without --routines"
 	}

@@ -158,14 +158,18 @@ func (s *Staging) Actions(bytes int64) (actions []recovery.Action) {
 	}.RunWith(step.Edits))
 }
 
-// send copies the originals with the function root, which runs a command on the host. A pipe would hide a failure of the sender.
+// send copies the originals with the function root, which runs a command on the host.
 func (s *Staging) send() shell.Code {
+	return shell.And(recovery.Commandf("work=%s", s.Dir), s.sendToWork())
+}
+
+// sendToWork is send for the directory in $work. A pipe would hide a failure of the sender.
+func (s *Staging) sendToWork() shell.Code {
 	// GNU tar ends with 1 if a file grew while it was read (tar src/create.c dump_file0). The next step checks the decoded log.
 	isGrowing := prose.If(s.mayGrow, ` || [ "$?${grows:-}" = 1yes ]`)
 	transfer := shell.Pipe(shell.Cmd(`said=$({ { tar -chf - -C "$@"`+isGrowing+` || echo failed >&3; }`),
 		shell.Cmd(`root tar -xof - -C "$to" || echo failed; } 3>&1) && [ -z "$said" ]`))
 	code := []shell.Code{
-		recovery.Commandf("work=%s", s.Dir),
 		shell.Cmd(`root test -e "$work/` + recovery.MarkerChecked + `" && root test ! -e "$work/` + recovery.MarkerReady + `"`),
 		shell.Cmd(`root rm -rf "$work/` + recovery.MarkerCopied + `" "$work/copy" && root mkdir -m 700 "$work/copy"`),
 		shell.Group(shell.And(shell.Cmd(`to=$work/copy/$1 && shift && root mkdir "$to"`), transfer)).Between("send() ", ""),

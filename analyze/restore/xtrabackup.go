@@ -7,7 +7,8 @@ import (
 
 // hasXtraBackupOptions reports whether the steps restore a backup of XtraBackup onto a host whose option files they can read.
 func (r *restoreRun) hasXtraBackupOptions() bool {
-	return !r.isMariaDB() && hasPrograms(r.First.Host) && len(r.Set.Backups) > 0 && r.Set.Backups[0].Checkpoints != ""
+	hasOptionFiles := hasPrograms(r.First.Host) && !r.isRehearsal
+	return !r.isMariaDB() && hasOptionFiles && len(r.Set.Backups) > 0 && r.Set.Backups[0].Checkpoints != ""
 }
 
 // keyringArgument passes what findKeyring has found.

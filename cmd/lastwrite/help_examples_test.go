@@ -104,6 +104,7 @@ var exampleRuns = map[string]exampleRun{
 	"lastwrite extract n1 --at 60 --out before-the-accident":                   {withRaftNodes, 0, "60"},
 
 	"lastwrite restore /backup":                                         {withBackups, 0, "lastwrite restore ./backup -o recover.sh"},
+	"lastwrite restore /backup --rehearse -o rehearse.sh":               {withBackups, 0, "sh rehearse.sh"},
 	"lastwrite restore /backup --until binlog.000002:536 -o recover.sh": {withBackups, 0, "sh recover.sh"},
 
 	"lastwrite transactions /var/lib/mysql --table shop.orders --min-rows 100": {withRowLog, 0, "200 updated"},

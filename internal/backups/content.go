@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/mysql/frm"
 	"github.com/lastwrite/lastwrite/parse/mysql/mydumper"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
@@ -136,4 +137,31 @@ func listTables(backup fs.FS) *catalog {
 		}
 	}
 	return c
+}
+
+// KeptTables returns the tables of the application by the names that a server gives them, and the rows of a dump.
+func (b *Backup) KeptTables() (tables []analyze.KeptTable) {
+	if b.Summary != nil {
+		for _, t := range sortedTables(b.Summary.Rows) {
+			if !slices.Contains(b.Summary.Sequences, t) { // a dump sets its value in other ways than by a row
+				tables = append(tables, analyze.KeptTable{Database: cmp.Or(b.defaultDatabase(), t.Database), Table: t.Table, Rows: b.Summary.Rows[t]})
+			}
+		}
+		return tables
+	}
+
+	if b.catalog != nil {
+		for _, t := range sortedTables(b.catalog.rows) {
+			tables = append(tables, analyze.KeptTable{Database: frm.NameOfFile(t.Database), Table: frm.NameOfFile(t.Table)})
+		}
+	}
+	return tables
+}
+
+// defaultDatabase returns where to load a dump that selects no database, "" for any other backup.
+func (b *Backup) defaultDatabase() string {
+	if b.Summary == nil || b.Summary.Databases > 0 {
+		return ""
+	}
+	return cmp.Or(lists.First(b.Summary.DatabaseNames, isApplicationDatabase), "restored")
 }

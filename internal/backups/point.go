@@ -158,7 +158,8 @@ func (p *Point) Caveat() string {
 // BackupSet returns what the steps for the point need to know.
 func (p *Point) BackupSet() *analyze.BackupSet {
 	r := &analyze.BackupSet{Start: p.Replay.Start, Stop: p.Replay.End.Offset, Transactions: p.Replay.Transactions, Reaches: p.String(), Seqno: p.Replay.Seqno}
-	r.Sources = p.Needs()
+	r.Time, r.Position = prose.If(!p.Time().IsZero(), "%s", Clock(p.Time())), p.Position()
+	r.Sources, r.Tables = p.Needs(), p.Backup.KeptTables()
 	r.EndsInOpenLog = p.Replay.endsInOpenLog
 	r.Logs = lists.Map(p.Replay.Logs, func(l *Log) analyze.KeptFile { return locateFile(l.Entry, l.compressions) })
 	if b := p.Backup; b.Kind == Dump {
@@ -167,6 +168,7 @@ func (p *Point) BackupSet() *analyze.BackupSet {
 			IsGalera: b.Summary.IsGalera, Size: b.Summary.Size, Completed: b.Summary.Completed, LacksRoutines: b.Summary.LacksRoutines,
 			HasWideTable: b.Summary.WideTable.Table != "",
 		}
+		r.Dump.Into = b.defaultDatabase()
 		return r
 	}
 	r.Backups = lists.Map(p.Backup.Chain(), (*Backup).kept)

@@ -56,14 +56,31 @@ func Render(w io.Writer, d *report.Document, o Options) error {
 		rest = p.summary
 	}
 
-	if isSummary || o.AnswerLast {
+	switch refusal := layout.RefusalBlock(d); {
+	case refusal != nil:
+		p.refusal(d, refusal, isSummary || o.AnswerLast)
+	case isSummary || o.AnswerLast:
 		p.answersLast(d, rest)
-	} else {
+	default:
 		p.answersFirst(d, rest)
 	}
 
 	_, err := w.Write(append(bytes.TrimRight(p.buf.Bytes(), "\n"), '\n'))
 	return errors.Join(p.err, err)
+}
+
+// refusal writes a report without a cluster. Its block has the errors.
+func (p *page) refusal(d *report.Document, b *analyze.AnswerBlock, isLast bool) {
+	if !isLast {
+		p.block(b)
+		p.blank()
+	}
+	p.notes(d, analyze.Warning)
+	p.inputs(d)
+	if isLast {
+		p.blank()
+		p.block(b)
+	}
 }
 
 // answersFirst writes a report that is read from its beginning. rest writes what follows the block of a cluster.

@@ -122,9 +122,10 @@ func takeBackupFixes(d *plan.Draft, base *state.Model, h *recovery.Host) (fixes 
 }
 
 func fromRepairedCopy(r restore.Restore, base *state.Model) restore.Restore {
-	r.Set = &analyze.BackupSet{Reaches: r.Set.Reaches, Databases: r.Set.Databases, ListsDatabases: r.Set.ListsDatabases, Backups: []analyze.KeptBackup{{
-		KeptFile: analyze.KeptFile{Paths: []string{path.Join("OUT", base.Name(), base.Data)}}, IsPrepared: true,
-	}}}
+	r.Set = &analyze.BackupSet{
+		Reaches: r.Set.Reaches, Time: r.Set.Time, Position: r.Set.Position, Databases: r.Set.Databases, ListsDatabases: r.Set.ListsDatabases,
+		Backups: []analyze.KeptBackup{{KeptFile: analyze.KeptFile{Paths: []string{path.Join("OUT", base.Name(), base.Data)}}, IsPrepared: true}},
+	}
 	return r
 }
 

@@ -21,28 +21,17 @@ import (
 // restoreDatabases answers for a job that writes a dump of each database. isDone is false for any other backups.
 // Such dumps have no accounts, so they are loaded into a running server, and replace none.
 func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions, wantsScript bool) (isDone bool, err error) {
-	if o.Choose != "" || slices.Contains(args, "-") {
-		return false, nil
-	}
-
-	each := choice.Databases{IsForRestore: true}
-	o.Chooser, o.IsRestore, o.Quiet = each.Choose, false, true
-	quiet := env
-	quiet.Stderr = new(strings.Builder) // the usual way reports its errors itself
-	a, err := invocation.Analyse(ctx, quiet, invocation.Arguments(args), &o)
-	if err != nil {
+	a, parts := chooseDatabases(ctx, env, args, o)
+	if len(parts) == 0 {
 		return false, context.Cause(ctx)
 	}
 	defer a.Close()
-	if len(each.Parts) == 0 {
-		return false, nil
-	}
 	defer a.LogProblems(env)
 
-	missed := lists.Where(each.Parts, func(p choice.Database) bool { return p.Undecided != nil || p.Shortfall != "" })
-	present := lists.Where(each.Parts, func(p choice.Database) bool { return !p.IsDropped || p.Shortfall != "" })
+	missed := lists.Where(parts, func(p choice.Database) bool { return p.Undecided != nil || p.Shortfall != "" })
+	present := lists.Where(parts, func(p choice.Database) bool { return !p.IsDropped || p.Shortfall != "" })
 	printDatabaseAnswer(env, present, missed, loadCommand(present, missed, args, o.Until))
-	for _, part := range each.Parts {
+	for _, part := range parts {
 		if err := printDatabase(ctx, env, part); err != nil {
 			return true, err
 		}
@@ -57,6 +46,26 @@ func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o 
 	return true, nil
 }
 
+// chooseDatabases returns the dump for each database, and the open analysis. It returns nothing for any other backups.
+func chooseDatabases(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions) (*invocation.Analysis, []choice.Database) {
+	if o.Choose != "" || slices.Contains(args, "-") {
+		return nil, nil
+	}
+
+	each := choice.Databases{IsForRestore: true}
+	o.Chooser, o.IsRestore, o.Quiet = each.Choose, false, true
+	env.Stderr = new(strings.Builder) // the usual way reports its errors itself
+	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &o)
+	if err != nil {
+		return nil, nil
+	}
+	if len(each.Parts) == 0 {
+		a.Close()
+		return nil, nil
+	}
+	return a, each.Parts
+}
+
 // loadCommand returns the command line that loads all databases which reach the point, "" if none does.
 func loadCommand(all, missed []choice.Database, paths []string, until string) string {
 	reached := lists.Where(all, func(p choice.Database) bool { return p.Undecided == nil && p.Shortfall == "" })
@@ -64,14 +73,20 @@ func loadCommand(all, missed []choice.Database, paths []string, until string) st
 		return ""
 	}
 
-	line := recovery.Request{Paths: paths}.Line("dump")
-	for i := 0; i < len(reached) && len(missed) > 0; i++ {
-		line += recovery.Line(" --table %s", tables.Pattern(reached[i].Name+".*"))
+	client := prose.Either(strings.Contains(reached[0].Dump.Server, "MariaDB"), "mariadb", "mysql")
+	return "lastwrite " + dumpArguments(reached, len(missed) > 0, paths, until) + " | " + client
+}
+
+// dumpArguments make lastwrite print the SQL of some databases. They are quoted.
+func dumpArguments(parts []choice.Database, isSelection bool, paths []string, until string) string {
+	line := strings.TrimPrefix(recovery.Request{Paths: paths}.Line("dump"), "lastwrite ")
+	for i := 0; i < len(parts) && isSelection; i++ {
+		line += recovery.Line(" --table %s", tables.Pattern(parts[i].Name+".*"))
 	}
-	if reached[0].Point != nil {
+	if parts[0].Point != nil {
 		line += recovery.Line(" --until %s", prose.Either(until == "", "end", until))
 	}
-	return line + " | " + prose.Either(strings.Contains(reached[0].Dump.Server, "MariaDB"), "mariadb", "mysql")
+	return line
 }
 
 func printDatabaseAnswer(env invocation.Env, all, missed []choice.Database, command string) {

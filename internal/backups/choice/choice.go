@@ -35,6 +35,8 @@ type Choice struct {
 	Verification *verify.Result
 	// Undecided says why no backup was chosen for a restore although several fit, nil otherwise.
 	Undecided *backups.Refusal
+	// Loadable is the point of the only dump that is omitted just because it has no accounts, nil if there is none.
+	Loadable *backups.Point
 	// Ignored are the unrelated entries beside members.
 	Ignored []string
 	// LoneArchive is the path of the only member if it may as well be a backup.
@@ -111,7 +113,7 @@ func (c *chooser) addBackup(ctx context.Context, p *backups.Point, name string) 
 	in.BackupSet = p.BackupSet()
 	in.BackupSet.IsSelection = name != ""
 	in.BackupSet.HasTarget = c.isRequested(p.Backup)
-	in.BackupSet.Shortfall = c.restoreShortfall(p)
+	in.BackupSet.SetObstacle(c.restoreShortfall(p))
 	c.Inputs = append(c.Inputs, in)
 	return in, nil
 }

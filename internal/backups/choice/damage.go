@@ -22,13 +22,15 @@ func (c *chooser) describeVerdict(b *backups.Backup, set *analyze.BackupSet) {
 
 	// The resolver takes it only if no backup is complete.
 	if lack := b.Lack(); lack != nil && !c.isChosen(b) {
-		set.Shortfall = lack.Text + "\nto restore it nevertheless, use " + recovery.Line("--choose %s", b.Name)
+		set.SetObstacle(analyze.Obstacle{Reason: lack.Text, Accept: "to restore it nevertheless, use " + recovery.Line("--choose %s", b.Name)})
 	}
 
 	// The server starts on damaged pages, so nothing else would keep them out of the whole cluster.
 	if set.Damage != "" && !c.isChosen(b) {
-		set.Shortfall = b.Name + " cannot be restored with all its data: " + set.Damage + ". No intact backup was found\n" +
-			"to restore it with that damage, use " + recovery.Line("--choose %s", b.Name)
+		set.SetObstacle(analyze.Obstacle{
+			Reason: b.Name + " cannot be restored with all its data: " + set.Damage + ". No intact backup was found",
+			Accept: "to restore it with that damage, use " + recovery.Line("--choose %s", b.Name),
+		})
 	}
 }
 

@@ -13,7 +13,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/verify"
-	"github.com/lastwrite/lastwrite/internal/input/bundle"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -139,7 +138,9 @@ func (c *chooser) recallBundles() error {
 		}
 		c.Verification = stored.Merge(c.Verification)
 		c.Omitted = append(c.Omitted, from.Manifest.Omitted...)
-		c.BackupNotes = append(c.BackupNotes, lists.Map(from.Manifest.BackupNotes, func(n bundle.Note) report.Note { return report.Note(n) })...)
+		for _, n := range from.Manifest.BackupNotes {
+			c.BackupNotes = append(c.BackupNotes, report.Note{Severity: n.Severity, Path: n.Path, Text: n.Text})
+		}
 	}
 	return nil
 }

@@ -3,12 +3,10 @@ package choice
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"path/filepath"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -263,6 +261,10 @@ func (c *chooser) noteOmitted(chosen []*backups.Backup) {
 			}
 		}
 	}
+	if loadable := lists.Where(omitted, isLoadable); len(loadable) == 1 {
+		c.Loadable = pointOf(loadable[0])
+	}
+
 	for i, b := range omitted {
 		if b.Kind != backups.Missing {
 			c.Omitted = append(c.Omitted, omit(b))
@@ -273,7 +275,7 @@ func (c *chooser) noteOmitted(chosen []*backups.Backup) {
 			severity = analyze.Error
 		}
 		if i < maxNotes {
-			c.note(severity, b.Path, "%s", whyOmitted(b))
+			c.noteOmission(severity, b)
 		} else if i == maxNotes {
 			c.note(severity, b.Path, "not used, like %s; lastwrite verify lists them", prose.Count(len(omitted)-1, "other backup"))
 		}
@@ -281,39 +283,6 @@ func (c *chooser) noteOmitted(chosen []*backups.Backup) {
 	if text := f.UnmetTarget(); text != "" {
 		c.note(analyze.Error, f.List.Paths[0].Path, "%s", text)
 	}
-}
-
-func whyOmitted(b *backups.Backup) string {
-	point := &backups.Point{Backup: b}
-	switch {
-	case b.Verdict == nil:
-		return "this backup was not read; check it with lastwrite verify"
-	case b.IsGood() && b.Lack() != nil:
-		return "this backup is incomplete: " + b.Lack().Text
-	case b.Outcome() == report.BackupBad:
-		return "this backup cannot be restored: " + cmp.Or(b.Damage(), b.Verdict.Reason)
-	case !b.IsGood():
-		return "this backup was not checked: " + b.Verdict.Reason
-	case b.IsSchemaOnly():
-		return "this SQL dump has no rows, only the definitions of its tables"
-	case b.IsFiltered():
-		return "this SQL dump was made with --where, so it has only some rows"
-	case b.IsSplitInArchive():
-		return "the parts of this SQL dump are inside an archive; unpack it, and pass the result"
-	case b.Kind == backups.Dump && b.IsDir:
-		point = pointOf(b)
-		return fmt.Sprintf("this dump reaches %s, but needs a running server: %s", point, point.LoadOfDirectory())
-	case !b.IsOfWholeServer() && isContinuedByLogs(b):
-		r := b.Series.Point.Replay
-		return fmt.Sprintf("this is a complete SQL dump of %s, not a data directory. The binary logs have %s. To load both into a running server, "+
-			"use the output of lastwrite dump with the same paths and %s", point, prose.Count(r.Transactions, "later transaction"),
-			recovery.Line("--until %s", fmt.Sprintf("%s:%d", r.End.File, r.End.Offset)))
-	case !b.IsOfWholeServer():
-		return fmt.Sprintf("this is a complete SQL dump of %s, not a data directory. Load it into a running server with its client, "+
-			"or check all backups with lastwrite verify", point)
-	}
-	return fmt.Sprintf("this backup of %s is not used; to restore it, add %s", point, recovery.Line("--choose %s", b.Name)) +
-		prose.If(b.Kind == backups.Copy, ". If it is another member, add --backup=false")
 }
 
 // pointOf returns the point of a backup with the logs that are known to continue it.

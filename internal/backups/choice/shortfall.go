@@ -10,13 +10,13 @@ import (
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
-// restoreShortfall says why a restore of p misses its target, and how to ask for p itself. It returns "" if the
+// restoreShortfall says why a restore of p misses its target, and how to ask for p itself. It is empty if the
 // target is reached. Without --until, the target is the end of the logs.
-func (c *chooser) restoreShortfall(p *backups.Point) string {
+func (c *chooser) restoreShortfall(p *backups.Point) analyze.Obstacle {
 	var reason string
 	switch {
 	case p.Reached:
-		return ""
+		return analyze.Obstacle{}
 	case p.Gap != nil:
 		reason = "because " + p.Gap.Text
 	case c.Target.IsSet():
@@ -24,7 +24,7 @@ func (c *chooser) restoreShortfall(p *backups.Point) string {
 	case c.unapplied[p] != "":
 		reason = "but " + c.unapplied[p]
 	default:
-		return ""
+		return analyze.Obstacle{}
 	}
 
 	end := p.Backup.Position
@@ -35,7 +35,10 @@ func (c *chooser) restoreShortfall(p *backups.Point) string {
 	if end.File == "" {
 		selection = recovery.Line("--choose %s", p.Backup.Name) + prose.If(c.Target.IsSet(), " instead of --until")
 	}
-	return fmt.Sprintf("the restore would end at %s, %s\nto accept that point, use %s", p, reason, selection)
+	return analyze.Obstacle{
+		Reason: fmt.Sprintf("the restore would end at %s, %s", p, reason), Accept: "to accept that point, use " + selection,
+		IsEarlyEnd: true, IsGap: p.Gap != nil,
+	}
 }
 
 // findUnapplied notes the later logs that the restores of some points leave out, unless the user has accepted that.

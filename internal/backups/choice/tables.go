@@ -242,7 +242,7 @@ func (c *chooser) whyNoPoint() string {
 		switch {
 		case len(lines) > shown || b.Verdict == nil:
 		case !b.IsGood(), b.IsSchemaOnly():
-			lines = append(lines, b.Path+": "+whyOmitted(b))
+			lines = append(lines, b.Path+": "+describeOmission(b))
 		case b.Kind == backups.Dump && b.IsDir:
 			lines = append(lines, whyNoDirectory(b))
 		case (&backups.Point{Backup: b}).Doubt() != "":

@@ -26,6 +26,7 @@ var sentenceFields = map[string]string{
 	"Plan":           "Title Unproven Provided",
 	"Premise":        "Text Remedy",
 	"RecoveryCheck":  "Text",
+	"RestoreSummary": "Point",
 	"BackupSet":      "Shortfall Reaches",
 }
 

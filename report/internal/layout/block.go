@@ -2,11 +2,13 @@
 package layout
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -19,6 +21,19 @@ func WithBlocks(d *report.Document) *report.Document {
 		c.Answer.Block = report.Complete(answer.BlockOf(c))
 	}
 	return &out
+}
+
+// RefusalBlock returns the answer of a report that has only errors about its inputs, nil for any other.
+func RefusalBlock(d *report.Document) *analyze.AnswerBlock {
+	errors := lists.Where(report.MergedNotes(d.Notes), func(n report.Note) bool { return n.Severity == analyze.Error })
+	if len(d.Clusters) > 0 || len(errors) == 0 {
+		return nil
+	}
+
+	return answer.BlockOfRefusals(lists.Map(errors, func(n report.Note) analyze.Refusal {
+		n.Refusal.Cause = prose.If(n.Path != "", "%s: ", n.Path) + cmp.Or(n.Refusal.Cause, n.Text)
+		return n.Refusal
+	}))
 }
 
 // The labels of a block, in their order.

@@ -30,9 +30,9 @@ func (a *Analysis) Bundle(redaction string, r *report.Redactor) (*bundle.Bundle,
 	}
 	for _, n := range a.Document.Notes {
 		if slices.Contains(a.Choice.BackupNotes, n) && a.Choice.Verification != nil {
-			m.BackupNotes = append(m.BackupNotes, bundle.Note(n))
+			m.BackupNotes = append(m.BackupNotes, bundle.Note{Severity: n.Severity, Path: n.Path, Text: n.Text})
 		} else {
-			m.Notes = append(m.Notes, bundle.Note(n))
+			m.Notes = append(m.Notes, bundle.Note{Severity: n.Severity, Path: n.Path, Text: n.Text})
 		}
 	}
 	if len(m.Inputs) == 0 { // there are only verdicts

@@ -186,20 +186,13 @@ func (in *dumpInput) refuse(r *pointintime.Refusal, paths []string) error {
 	return &invocation.Exit{Status: invocation.ExitIncomplete, Err: errors.New(strings.Join(lines, "\n"))}
 }
 
-// wholeRestore says how a server reaches the point. restore takes whole servers only.
+// wholeRestore says how a private server reaches the point.
 func (in *dumpInput) wholeRestore(paths []string) string {
-	p := in.choice.Point
-	const start = "to reach the point, copy the tables from a spare server on which you "
-	if p.Backup.IsOfWholeServer() {
-		plan := recovery.Request{Paths: paths}.Line("restore") + recovery.Line(" --until %s", in.options.Until)
-		return start + "restore the whole backup: " + plan + " -o recover.sh"
+	flags := recovery.Line(" --until %s", in.options.Until)
+	if b := in.choice.Point.Backup; !b.IsOfWholeServer() { // without its name, the rehearsal would repeat this dump
+		flags += recovery.Line(" --choose %s", b.Name)
 	}
-
-	text := start + "load " + p.Backup.Path
-	if len(p.Replay.Logs) == 0 {
-		return text
-	}
-	return text + " and the other databases that the logs change, and replay the unpacked logs: " + p.ReplayCommand()
+	return "to reach the point, copy the tables from a private server:\n" + recovery.Request{Paths: paths}.KeptRehearsal(flags)
 }
 
 // An unmatchedError says that a pattern selects no table.

@@ -1,0 +1,146 @@
+package restore
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
+	"github.com/lastwrite/lastwrite/kit/escape"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
+)
+
+// A Rehearsal is a restore into a private directory, with a server that nothing else can reach.
+// Its code runs in that directory, except Copy, which runs where the paths of the backups are valid.
+type Rehearsal struct {
+	Point, From string // as on the page of the restore
+
+	IsMariaDB      bool
+	Release        [2]int // of the server that was backed up, zero if it is not known
+	IsPhysical     bool
+	Server, Client string
+	Programs       []string // the others that it needs
+	Bytes          int64    // of free space, at least
+
+	Copy       shell.Code // empty if Prepare reads the backups itself
+	Prepare    shell.Code // leaves replay.sql, and the directory data unless Initialize does
+	Initialize shell.Code
+	Loads      string // what replay.sql does, as a heading
+
+	ServerOptions, ClientOptions string
+	EndPrepared                  string // the options of a run that ends the prepared transactions, "" if there are none
+
+	Tables, Counted int // that replay.sql looks for, and those of them whose rows it counts
+}
+
+// serverFiles is the room that an empty server takes, mostly for its redo log.
+const serverFiles = 200 << 20
+
+// Rehearse returns the rehearsal of a restore. It shares the code that copies, prepares and decodes with the real one.
+func Rehearse(s analyze.RestoreSource) Rehearsal {
+	run := rehearsalRun(s)
+	x := run.rehearsal()
+	x.Point, x.From = s.Set.Reaches, s.Set.Sources
+	x.Copy, x.Prepare = run.staging.sendToWork(), shell.And(run.preparationCode(), shell.Cmd(removeCopies))
+	x.Programs = slices.Concat(x.Programs, run.staging.programs)
+	x.Loads = prose.Join(run.loading())
+	if !x.IsPhysical {
+		x.Bytes += s.Bytes // the SQL stays until it is loaded
+	}
+	return x
+}
+
+// RehearseLoad returns the rehearsal of a restore that is one command of lastwrite. arguments are quoted, and make it print the SQL.
+// Of the source's Set, only the tables count.
+func RehearseLoad(s analyze.RestoreSource, arguments string) Rehearsal {
+	run := rehearsalRun(s)
+	x := run.rehearsal()
+	x.Point, x.From, x.Loads = s.Set.Reaches, s.Set.Sources, "load the databases"
+	x.Prepare = shell.And(shell.Cmd("write_sql "+arguments+" > "+recovery.DecodedSQL), run.appendComparison())
+	x.Bytes += s.Bytes
+	return x
+}
+
+func rehearsalRun(s analyze.RestoreSource) *restoreRun {
+	host := recovery.NewHost("", s.Product, "", "", "") // only its programs matter
+	host.Standalone = true
+
+	run := Restore{Set: s.Set, Host: host, Release: s.Release, Bytes: s.Bytes}.Run()
+	run.isRehearsal = true
+	return run
+}
+
+func (r *restoreRun) rehearsal() Rehearsal {
+	x := Rehearsal{
+		IsMariaDB: r.isMariaDB(), Release: r.Release, IsPhysical: len(r.backups) > 0, Bytes: r.Bytes + serverFiles,
+		Server: r.program("mariadbd", "mysqld"), Client: r.program("mariadb", "mysql"),
+		ServerOptions: strings.Join(r.replayOptions(), " "), ClientOptions: r.replayClientOptions(),
+		EndPrepared: prose.If(r.Set.Prepared > 0, "%s", r.preparedOption()),
+		Tables:      len(r.Set.Tables), Counted: len(lists.Where(r.Set.Tables, isCounted)),
+	}
+
+	// No option file says whether the logs have GTIDs, and only this mode takes transactions of both kinds.
+	if !r.isMariaDB() && !r.isBefore(5, 7) {
+		x.ServerOptions += " --gtid-mode=OFF_PERMISSIVE"
+	}
+
+	switch installer := r.program("mariadb-install-db", "mysql_install_db"); {
+	case x.IsPhysical:
+	case r.isMariaDB():
+		x.Programs = []string{installer}
+		x.Initialize = shell.Cmd("initialize_with " + installer + " --skip-test-db")
+	default:
+		x.Initialize = shell.Cmd("initialize_with mysqld --initialize-insecure")
+	}
+	return x
+}
+
+// isCounted is false for a table without rows in the backup: it may be a view, or a MERGE table that shows the rows of others.
+func isCounted(t analyze.KeptTable) bool { return t.Rows > 0 }
+
+// DiffersMark starts each line that the comparison prints.
+const DiffersMark = "lastwrite-differs"
+
+// appendComparison adds the statements that compare the server with the backup. They precede the logs, which change both tables and rows.
+func (r *restoreRun) appendComparison() shell.Code {
+	if !r.isRehearsal || len(r.Set.Tables) == 0 {
+		return shell.Code{}
+	}
+
+	statements := append([]string{"SET NAMES utf8mb4;"}, analyze.Gather(r.Set.Tables, comparisonOf)...)
+	return shell.Cmd(`printf '%s\n'`).With(lists.Map(statements, recovery.Quote)...).With(">> " + recovery.DecodedSQL)
+}
+
+// comparisonOf returns statements that print a line if a table is missing, or has other rows than the backup. Texts are in hexadecimal,
+// so that no SQL mode of the dump changes their meaning.
+func comparisonOf(t analyze.KeptTable) []string {
+	label := fmt.Sprintf("'%s', %s", DiffersMark, hexText(escape.Text(t.Database+"."+t.Table)))
+	entry := fmt.Sprintf("information_schema.tables WHERE table_schema = %s AND table_name = %s", hexText(t.Database), hexText(t.Table))
+	statements := []string{fmt.Sprintf("SELECT %s, 'is missing' FROM DUAL WHERE NOT EXISTS (SELECT 1 FROM %s);", label, entry)}
+
+	database, isDatabaseValid := sqltext.Identifier(t.Database)
+	table, isTableValid := sqltext.Identifier(t.Table)
+	if !isCounted(t) || !isDatabaseValid || !isTableValid {
+		return statements
+	}
+
+	// The dump of a system-versioned table can have its history too, which COUNT(*) omits.
+	isPlain := "EXISTS (SELECT 1 FROM " + entry + " AND table_type = 'BASE TABLE')"
+	return append(statements, fmt.Sprintf("SELECT %s, 'has', COUNT(*), 'rows, and the backup has %d' FROM %s.%s HAVING COUNT(*) <> %d AND %s;",
+		label, t.Rows, database, table, t.Rows, isPlain))
+}
+
+func hexText(text string) string { return fmt.Sprintf("_utf8mb4 x'%x'", text) }
+
+// appendDatabase selects the database for a dump that names none. Only a rehearsal loads such a dump.
+func (r *restoreRun) appendDatabase() shell.Code {
+	name, isValid := sqltext.Identifier(r.Set.Dump.Into)
+	if r.Set.Dump.Into == "" || !isValid {
+		return shell.Code{}
+	}
+	return shell.Cmd(`printf '%s\n'`, recovery.Quote("CREATE DATABASE "+name+";"), recovery.Quote("USE "+name+";"), ">> "+recovery.DecodedSQL)
+}

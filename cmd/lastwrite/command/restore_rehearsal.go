@@ -1,0 +1,144 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/restore"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/kit/escape"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/report/rehearsal"
+)
+
+// runRehearsal writes the script that rehearses what restore would do with the same paths and flags.
+func runRehearsal(cmd *cobra.Command, env invocation.Env, args []string, o *analyzeOptions) error {
+	if i := slices.IndexFunc(flagsOfHosts, cmd.Flags().Changed); i >= 0 {
+		return invocation.Usage("--%s is not for --rehearse: a rehearsal runs where you start its script", flagsOfHosts[i])
+	}
+	if slices.Contains(args, "-") {
+		return invocation.Usage("a rehearsal reads the backup again, so it cannot come from a pipe")
+	}
+	file := "rehearse.sh"
+	if len(o.Outputs) > 0 {
+		file = o.Outputs[0]
+	}
+	if len(o.Outputs) > 1 || !wantsScript(file) {
+		return invocation.Usage("--rehearse writes one script: use -o with a name that ends with .sh")
+	}
+	if err := invocation.CheckOutput(file, args); err != nil {
+		return err
+	}
+
+	r, err := chooseRehearsal(cmd.Context(), env, args, o.InputOptions)
+	if err != nil {
+		return err
+	}
+
+	origin := rehearsal.Origin{Version: invocation.Version()}
+	origin.Program, _ = os.Executable() // without it, the script looks in PATH
+	origin.Program = cmp.Or(origin.Program, "lastwrite")
+	if origin.Directory, err = os.Getwd(); err != nil {
+		return err
+	}
+	if err := invocation.WriteNew(file, rehearsal.Script(r, origin)); err != nil {
+		return err
+	}
+
+	invocation.PrintFolded(env, "to     ", escape.Text(r.Point))
+	invocation.PrintFolded(env, "from   ", escape.Text(r.From))
+	fmt.Fprintf(env.Stdout, "\nwritten to %s. Run it as any user; with --keep, it leaves its server running:\n  %s\n",
+		escape.Text(file), escape.Text(recovery.Line("sh %s", file)))
+	return nil
+}
+
+var flagsOfHosts = []string{"ssh", "onto", "host", "steps"}
+
+// chooseRehearsal tries the kinds of restores in the order of the command itself.
+func chooseRehearsal(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions) (restore.Rehearsal, error) {
+	if a, parts := chooseDatabases(ctx, env, args, o); len(parts) > 0 {
+		defer a.Close()
+		a.PrintProblems(env)
+		return rehearseDatabases(parts, args, o.Until)
+	}
+
+	o.SkipsUsage = true
+	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &o)
+	if err != nil {
+		return restore.Rehearsal{}, err
+	}
+	defer a.Close()
+
+	// restore leaves a dump without accounts to the operator's own client.
+	if p := a.Choice.Loadable; p != nil && len(a.Result.Clusters) == 0 {
+		if reachesTarget := p.Gap == nil && (o.Until == "" || p.Reached); reachesTarget {
+			return restore.Rehearse(galera.SourceOfDump(p.BackupSet())), nil
+		}
+	}
+
+	a.PrintProblems(env)
+	c, p, err := (&planOptions{InputOptions: o, Output: "rehearse.sh"}).pick(a)
+	switch {
+	case err != nil:
+		return restore.Rehearsal{}, err
+	case p.Restore == nil:
+		return restore.Rehearsal{}, noRehearsal(invocation.ExitIncomplete, "only the restore of a backup of MariaDB or MySQL can be rehearsed\nfor this input, see: "+a.AnalyzeLine())
+	case invocation.ShortfallOf(c, p) != "":
+		return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, invocation.ShortfallOf(c, p))
+	}
+	return restore.Rehearse(p.Restore.Source), nil
+}
+
+func noRehearsal(status int, why string) error {
+	return &invocation.Exit{Status: status, Err: errors.New("no script was written: " + why)}
+}
+
+// rehearseDatabases rehearses the command that restore prints for the dumps of several databases.
+func rehearseDatabases(parts []choice.Database, paths []string, until string) (restore.Rehearsal, error) {
+	for _, p := range parts {
+		if p.Undecided != nil {
+			return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, p.Name+": "+p.Undecided.Reason)
+		}
+		if p.Shortfall != "" {
+			return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, p.Name+": "+p.Shortfall)
+		}
+	}
+
+	if !slices.ContainsFunc(parts, func(p choice.Database) bool { return !p.IsDropped }) {
+		return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, "no database is left at that point. Choose an earlier one with --until")
+	}
+
+	source := galera.SourceOfDump(parts[0].Source.BackupSet())
+	dumps := lists.Distinct(parts, func(p choice.Database) *backups.Backup { return p.Dump })
+	source.Bytes = 0
+	for _, dump := range dumps {
+		source.Bytes += dump.Summary.Size
+	}
+
+	newest := slices.MaxFunc(parts, func(a, b choice.Database) int { return a.Source.Time().Compare(b.Source.Time()) })
+	source.Set = &analyze.BackupSet{
+		Reaches: newest.Source.String(), Tables: analyze.Gather(parts, unchangedTables),
+		Sources: "the dumps of " + prose.JoinFirst(lists.Map(parts, func(p choice.Database) string { return p.Name }), prose.MostNamed),
+	}
+	return restore.RehearseLoad(source, dumpArguments(parts, false, paths, until)), nil
+}
+
+// unchangedTables returns the tables of a database that no log changes: only their rows are known without a server.
+func unchangedTables(p choice.Database) []analyze.KeptTable {
+	if p.Source.Replay.Transactions > 0 {
+		return nil
+	}
+	return lists.Where(p.Dump.KeptTables(), func(t analyze.KeptTable) bool { return t.Database == p.Name })
+}

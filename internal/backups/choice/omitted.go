@@ -1,0 +1,72 @@
+package choice
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/report"
+)
+
+// noteOmission says why a backup is not used, and what to do with it.
+func (c *chooser) noteOmission(severity analyze.Severity, b *backups.Backup) {
+	cause, advice := whyOmitted(b)
+	note := report.Note{Severity: severity, Path: b.Path, Text: describeOmission(b)}
+
+	paths := recovery.Request{Paths: lists.Map(c.folder.List.Paths, func(p pathlist.Path) string { return p.Path })}
+	note.Refusal = analyze.Refusal{Cause: cause, Do: advice, Next: analyze.BlockLine{Text: "To check all backups, run:", Run: paths.Line("verify")}}
+	c.BackupNotes = append(c.BackupNotes, note)
+}
+
+func describeOmission(b *backups.Backup) string {
+	cause, advice := whyOmitted(b)
+	return cause + prose.If(advice != "", ". %s", advice)
+}
+
+// isLoadable reports whether a backup is a complete dump without accounts, which a client loads into a running server.
+func isLoadable(b *backups.Backup) bool {
+	if b.Kind != backups.Dump || b.Verdict == nil || !b.IsGood() || b.Lack() != nil {
+		return false
+	}
+	isPartial := b.IsSchemaOnly() || b.IsFiltered()
+	return !isPartial && !b.IsDir && !b.IsSplitInArchive() && !b.IsOfWholeServer()
+}
+
+// whyOmitted returns a clause, and a sentence without its period or "".
+func whyOmitted(b *backups.Backup) (cause, advice string) {
+	point := &backups.Point{Backup: b}
+	switch {
+	case b.Verdict == nil:
+		return "this backup was not read; check it with lastwrite verify", ""
+	case b.IsGood() && b.Lack() != nil:
+		return "this backup is incomplete: " + b.Lack().Text, ""
+	case b.Outcome() == report.BackupBad:
+		return "this backup cannot be restored: " + cmp.Or(b.Damage(), b.Verdict.Reason), ""
+	case !b.IsGood():
+		return "this backup was not checked: " + b.Verdict.Reason, ""
+	case b.IsSchemaOnly():
+		return "this SQL dump has no rows, only the definitions of its tables", ""
+	case b.IsFiltered():
+		return "this SQL dump was made with --where, so it has only some rows", ""
+	case b.IsSplitInArchive():
+		return "the parts of this SQL dump are inside an archive", "Unpack it, and pass the result"
+	case b.Kind == backups.Dump && b.IsDir:
+		point = pointOf(b)
+		return fmt.Sprintf("this dump reaches %s, but needs a running server", point), prose.Sentence(point.LoadOfDirectory())
+	case isLoadable(b) && isContinuedByLogs(b):
+		r := b.Series.Point.Replay
+		return fmt.Sprintf("this is a complete SQL dump of %s, not a data directory. The binary logs have %s", point, prose.Count(r.Transactions, "later transaction")),
+			"To load " + b.Name + " and its logs into a running server, use the output of lastwrite dump with the same paths and " +
+				recovery.Line("--until %s", fmt.Sprintf("%s:%d", r.End.File, r.End.Offset))
+	case isLoadable(b):
+		return fmt.Sprintf("this is a complete SQL dump of %s, not a data directory", point),
+			"Load " + b.Path + " into a running server with its client"
+	}
+	return fmt.Sprintf("this backup of %s is not used", point), "To restore it, add " + recovery.Line("--choose %s", b.Name) +
+		prose.If(b.Kind == backups.Copy, ". If it is another member, add --backup=false")
+}
