@@ -35,8 +35,8 @@ type BlockLine struct {
 
 // A Refusal says why an input gives no plan, and what to do with it instead.
 type Refusal struct {
-	Cause, Do string
-	Next      BlockLine
+	Cause, Loss, Do string
+	Next            BlockLine
 }
 
 // A BlockOption is one of the plans between which a person has to decide.

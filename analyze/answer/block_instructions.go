@@ -94,7 +94,8 @@ func preconditions(c *analyze.Cluster) (due, later []analyze.BlockLine) {
 			line = withRerun(c, line.Text, "Otherwise, analyze again")
 		}
 
-		if step == "" {
+		// The check of the servers decides whether this is the right plan at all.
+		if step == "" || r.AsksServer {
 			due = append(due, line)
 		} else {
 			later = append(later, line)
@@ -152,7 +153,7 @@ func next(c *analyze.Cluster) []analyze.BlockLine {
 		shortcut := NextCommand(&c.Plans[0])
 		all := append(whyNoScript(c), analyze.BlockLine{Text: shortcut.Text, Run: shortcut.Run})
 		if offersCopies(c) {
-			all = append(all, analyze.BlockLine{Text: "Or write that script together with repaired copies:", Run: c.Plans[0].Repair})
+			all = append(all, analyze.BlockLine{Text: "It has the repairs. To also get the repaired directories, run instead:", Run: c.Plans[0].Repair})
 		}
 		return withServingPlan(c, all)
 	}

@@ -122,6 +122,9 @@ func nodeAccounts(c *analyze.Cluster) []account {
 		if p, ok := faultOf(c, n); ok {
 			faults = append(faults, account{n.Name, p})
 		} else if p, ok := endingOf(c, n); ok {
+			if p == stoppedCleanly && hasFailed(n) { // its last start is told too, and did not end so
+				p = stoppedEarlier
+			}
 			endings = append(endings, account{n.Name, p})
 		}
 	}
@@ -175,6 +178,7 @@ type predicate struct{ one, many string }
 
 var (
 	stoppedCleanly  = predicate{"stopped cleanly", "stopped cleanly"}
+	stoppedEarlier  = predicate{"had stopped cleanly before", "had stopped cleanly before"}
 	leftCluster     = predicate{"left the cluster", "left the cluster"}
 	crashed         = predicate{"crashed", "crashed"}
 	crashedOrCopied = predicate{"crashed, or was copied while running", "crashed, or were copied while running"}
@@ -183,7 +187,7 @@ var (
 	closedLog       = predicate{"has no open segment, as after a clean stop", "have no open segment, as after a clean stop"}
 	isRunning       = predicate{"is running", "are running"}
 
-	endingOrder = []predicate{stoppedCleanly, savedPosition, closedLog, leftCluster, crashed, crashedOrCopied, savedNoPosition, isRunning}
+	endingOrder = []predicate{stoppedCleanly, stoppedEarlier, savedPosition, closedLog, leftCluster, crashed, crashedOrCopied, savedNoPosition, isRunning}
 )
 
 var runEnds = map[predicate]analyze.RunEnd{

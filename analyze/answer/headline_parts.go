@@ -40,6 +40,7 @@ func (h *headline) parts(c *analyze.Cluster) analyze.AnswerParts {
 
 	parts.Fix = h.fix.Task()
 	causeTask := prose.Either(parts.Fix != "", "On "+h.fix.Node+": "+prose.Clause(parts.Fix), h.causeTask)
+	causeTask = prose.If(len(h.serving) == 0, "%s", causeTask)           // otherwise mayRun has the fixes
 	question := prose.Sentence(strings.TrimPrefix(h.question, "First ")) // its label says that
 	first := lists.Map([]string{prose.If(h.otherCopy != "", "Look for %s.", h.otherCopy), causeTask, h.stopClients, question}, strings.TrimSpace)
 	parts.First = append(parts.First, lists.Where(first, func(text string) bool { return text != "" })...)

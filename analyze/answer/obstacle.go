@@ -15,6 +15,11 @@ func explainNoScript(c *analyze.Cluster, parts *analyze.AnswerParts) {
 	}
 	p := &c.Plans[0]
 
+	if p.Proof.Strategy == "salvage" {
+		parts.NoScript = "what can be saved shows only at each step"
+		return
+	}
+
 	base := recovery.NodeNamed(c, p.Base)
 	if p.Restore == nil || base == nil || base.BackupSet == nil || base.BackupSet.Obstacle.Reason == "" {
 		parts.NoScript = prose.Either(c.Verdict.Provisional && NoScriptFor(c, p) == "", "not all members were analyzed", NoScriptFor(c, p))

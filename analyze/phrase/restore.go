@@ -41,7 +41,8 @@ func databaseRow(r *analyze.RestoreSummary) EvidenceRow {
 		return EvidenceRow{"removes", prose.Verb(len(r.Removes), "the database ", "the databases ") + prose.JoinFirst(r.Removes, most) +
 			"; the restore stops until you confirm that"}
 	case len(r.Databases) > 0:
-		return EvidenceRow{"removes", "any database besides " + prose.JoinFirst(r.Databases, most) + ", but only after you allow that"}
+		return EvidenceRow{"removes", "any database on the host that the backup lacks, after asking you. The backup has " +
+			prose.Verb(len(r.Databases), "the database ", "the databases ") + prose.JoinFirst(r.Databases, most)}
 	}
 	return EvidenceRow{}
 }

@@ -26,7 +26,7 @@ func checkCrashedTables(g *state.Comparison, m *state.Model) check.Problems {
 			"Copy its files before the start, because the server may repair it at the first access.", state).
 		With(check.Demoted).LossUnknown(state).
 		FixedBy(do.Run{
-			Title: "copy the crashed tables", Why: state,
+			Title: "save a copy of the crashed tables", Why: state,
 			Text: analyze.Task("Copy the files of each crashed table now. Once the server is up, run REPAIR TABLE on it."),
 		}.With(step.Edits).On(m.Host()))}
 }

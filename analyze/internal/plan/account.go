@@ -175,7 +175,7 @@ func (a *account) leave(p check.Problem, host *recovery.Host) outcome {
 	default:
 		const reason = "no step of this plan handles it"
 		a.warn(p, reason+", so read that page before you start")
-		a.refer(p, reason)
+		a.refer(p, prose.If(p.Impact.LossUnknown == "", reason)) // otherwise the loss statement says what is at stake
 	}
 	if p.Impact.LossUnknown != "" {
 		return disclosed

@@ -20,6 +20,7 @@ func (c *chooser) noteOmission(severity analyze.Severity, b *backups.Backup) {
 
 	paths := recovery.Request{Paths: lists.Map(c.folder.List.Paths, func(p pathlist.Path) string { return p.Path })}
 	note.Refusal = analyze.Refusal{Cause: cause, Do: advice, Next: analyze.BlockLine{Text: "To check all backups, run:", Run: paths.Line("verify")}}
+	note.Refusal.Loss = prose.If(isLoadable(b), "The files do not show how much was written after the backups.")
 	c.BackupNotes = append(c.BackupNotes, note)
 }
 
