@@ -10,7 +10,7 @@ import (
 
 // BlockOfRefusals is the answer for inputs that have no node and no restore. It has the labels of any other answer.
 func BlockOfRefusals(refusals []analyze.Refusal) *analyze.AnswerBlock {
-	next := lists.Distinct(refusals, func(r analyze.Refusal) analyze.BlockLine { return r.Next })
+	next := lists.Map(lists.GroupBy(refusals, func(r analyze.Refusal) string { return r.Next.Run }), nextOf)
 	hasAdvice := slices.ContainsFunc(refusals, func(r analyze.Refusal) bool { return r.Do != "" })
 	return &analyze.AnswerBlock{
 		Headline: prose.Either(hasAdvice, "These backups cannot replace a whole server as they are.", "There is no plan for this input."), Tone: analyze.ToneDoubt,
@@ -20,4 +20,10 @@ func BlockOfRefusals(refusals []analyze.Refusal) *analyze.AnswerBlock {
 		Do:    lines(lists.Distinct(refusals, func(r analyze.Refusal) string { return prose.Ended(r.Do) })...),
 		Next:  lists.Where(next, func(line analyze.BlockLine) bool { return line.Run != "" }),
 	}
+}
+
+// nextOf introduces a command that several refusals share. One with advice names a usable backup, so no other has to be found.
+func nextOf(same []analyze.Refusal) analyze.BlockLine {
+	at := slices.IndexFunc(same, func(r analyze.Refusal) bool { return r.Do != "" })
+	return same[max(at, 0)].Next
 }

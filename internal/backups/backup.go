@@ -79,7 +79,6 @@ type Backup struct {
 	named        map[sqldump.TableName]bool // see tables
 	labelled     *label                     // see label
 	isLinked     bool
-	isZoneKnown  bool     // of a dump: its file confirms the zone of Time
 	compressions []string // of a dump that was read
 }
 

@@ -73,7 +73,7 @@ func (c *donorChecks) announceRepairs(d *plan.Draft) {
 		d.Title.Condition = "If you reload the tables instead"
 		return
 	}
-	d.Title.Suffix += ". The steps pause for the repair of " + prose.Join(damaged) + ", while the cluster serves"
+	d.Title.Suffix += ". The steps pause until you have repaired the tables of " + prose.Join(damaged) + ", so that no SST copies the damage. The cluster serves meanwhile"
 }
 
 // indispensable returns the running nodes without those that the repair of their tables stops.

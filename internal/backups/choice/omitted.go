@@ -21,6 +21,9 @@ func (c *chooser) noteOmission(severity analyze.Severity, b *backups.Backup) {
 	paths := recovery.Request{Paths: lists.Map(c.folder.List.Paths, func(p pathlist.Path) string { return p.Path })}
 	note.Refusal = analyze.Refusal{Cause: cause, Do: advice, Next: analyze.BlockLine{Text: "To check all backups, run:", Run: paths.Line("verify")}}
 	note.Refusal.Loss = prose.If(isLoadable(b), "The files do not show how much was written after the backups.")
+	if b.Verdict != nil && !b.IsGood() && b.Outcome() == report.BackupBad {
+		note.Refusal.Next.Text = "Use another backup. To find a good one, give the folder of your backups to this command:"
+	}
 	c.BackupNotes = append(c.BackupNotes, note)
 }
 
