@@ -28,6 +28,7 @@ type EventGroup struct {
 	Start, End Offset // End is known after its last event
 	Time       time.Time
 	GTID       string // "" if it has none
+	XID        uint64 // known after its last event: the seqno on a Galera node; 0 for a schema change
 }
 
 // An EventVisitor reads events. What it is given is valid during the call.
@@ -93,7 +94,7 @@ func (l *Log) readEvents(ctx context.Context, start, end int64, v EventVisitor) 
 				return err
 			}
 			if isLast {
-				group.End = Offset{l.Name, e.End()}
+				group.End, group.XID = Offset{l.Name, e.End()}, g.current.xid
 				v.EndGroup(&group)
 			}
 		}

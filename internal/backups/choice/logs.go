@@ -72,6 +72,8 @@ func (l *Logs) Choose(ctx context.Context, list *pathlist.List, r Request) (*Cho
 	if named := lists.First(f.Backups, c.isChosen); named != nil && len(l.Found) > 0 {
 		c.verifier.Verify(ctx, named)
 		l.Backup, l.Found = named.Name, f.LogsOf(ctx, named, l.Found)
+	} else if named != nil && named.Kind != backups.Copy { // a copy may be the node whose cache is meant
+		l.Backup = named.Name
 	}
 	if len(l.Found) > 0 && l.ForUndo {
 		var err error

@@ -21,6 +21,9 @@ import (
 // stagedFile is the only SQL file of tables that are built together.
 const stagedFile = "tables"
 
+// StagedFile is its name in the directory.
+const StagedFile = stagedFile + ".sql"
+
 // Backup describes a source that has all tables of its input, for pointintime.Trace.
 func (s *Source) Backup() *pointintime.Backup {
 	b := &pointintime.Backup{Name: s.Header.Node, CollationOf: s.collationOf, IsComplete: s.hasEntireServer}

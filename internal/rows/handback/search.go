@@ -147,6 +147,7 @@ func (s *Search) List(ctx context.Context, inOrder bool, printLine func(string))
 		statements, _, err := s.statementsOf(t)
 		list.Add(&shapes.Transaction{
 			Bound: prose.Number(t.seqno), Label: prose.Seqno(t.seqno), Time: time.Unix(int64(t.time), 0), Origin: s.lost.origin(t), Statements: statements,
+			XID: uint64(t.seqno),
 		})
 		return err
 	})

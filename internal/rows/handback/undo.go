@@ -11,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/rows/independence"
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
+	"github.com/lastwrite/lastwrite/internal/rows/shapes"
 	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -125,7 +126,7 @@ func (s *Search) undoPass(ctx context.Context, dir string, parents *keptParents)
 	u.requireNoCascades()
 	u.reusedKeys.write(u.sql)
 	u.repetition.write(u.sql)
-	if u.sql.Commit(); u.withheld != nil {
+	if u.sql.CommitWithSavepoints(u.claims()); u.withheld != nil {
 		u.withheld.Commit()
 		err = u.writeWithheldRows(ctx)
 	}
@@ -137,6 +138,14 @@ func (s *Search) undoPass(ctx context.Context, dir string, parents *keptParents)
 	}
 	u.endIfPartial()
 	return u.summary, errors.Join(err, checkNotOverwritten(s.lost, inRange))
+}
+
+// claims returns what the script tells later lists. A selection that it reverses only in part stays among their mistakes.
+func (u *undoer) claims() []string {
+	if u.summary.WithheldRows > 0 || len(u.summary.Irreversible) > u.summary.doubts {
+		return []string{shapes.NoClaim}
+	}
+	return u.summary.InLogs.Claims.Names()
 }
 
 // endIfPartial makes the scripts fail after their commit, unless they reverse the entire selection.

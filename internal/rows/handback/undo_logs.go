@@ -53,6 +53,7 @@ type spooled struct {
 	start, end   backups.Offset
 	time         uint32
 	gtid         string
+	xid          uint64
 	log          *backups.Log
 	gap          string
 	isRolledBack bool
@@ -174,7 +175,7 @@ func (s *spool) Event(e *rowlog.Event, g *backups.EventGroup) error {
 // EndGroup implements backups.EventVisitor.
 func (s *spool) EndGroup(g *backups.EventGroup) {
 	if s.hasBegun(g) {
-		s.current.end = g.End
+		s.current.end, s.current.xid = g.End, g.XID
 		s.current.Length = s.file.size - s.current.Offset
 		s.entries = append(s.entries, s.current)
 	}

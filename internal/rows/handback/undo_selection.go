@@ -28,6 +28,7 @@ type LogSelection struct {
 	// Databases are those that they drop.
 	Databases []string
 	Origin    replay.Origin // also of a selection in a cache
+	Claims    shapes.Claims // likewise
 }
 
 // findRange finds the selected transactions, their shapes and their tables.
@@ -87,10 +88,13 @@ func (u *undoer) addToSelection(t *transaction, statements []*shapes.Statement, 
 		u.schema.AddRelated(u.related, m.folded)
 		s.noteTables(ddl.Place{Database: m.Database, Object: m.Table})
 	}
+	xid := uint64(t.seqno)
 	if u.lost.spool != nil {
 		entry := u.lost.spool.entries[t.seqno-1]
 		s.InLogs.Starts, s.InLogs.End = append(s.InLogs.Starts, entry.start), entry.end
+		xid = entry.xid
 	}
+	s.InLogs.Claims.Add(statements, xid)
 }
 
 // noteSource extends the times of the selection to a transaction, and makes that the mark of its server.

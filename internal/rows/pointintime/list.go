@@ -142,7 +142,7 @@ func (l *lister) EndGroup(g *backups.EventGroup) {
 
 	t := &shapes.Transaction{
 		Bound: g.Start.String(), Label: "--until " + g.Start.String(), Source: backups.SeriesOf(l.log.Name), Time: g.Time, Origin: g.GTID,
-		Remark: l.remark, Statements: l.reader.Take(),
+		Remark: l.remark, XID: g.XID, Statements: l.reader.Take(),
 	}
 	if len(l.parts) > 0 { // a restore has to stop before the first
 		t.Parts = lists.Map(l.parts, func(p droppedTable) string { return p.start.String() })
@@ -150,11 +150,11 @@ func (l *lister) EndGroup(g *backups.EventGroup) {
 	}
 	l.remark, l.parts = "", nil
 
-	if !l.isInPeriod(g) || !l.filter.Has(t.Statements) {
+	if !l.isInPeriod(g) {
 		return
 	}
 
-	if directory := l.log.Directory(); directory != l.directory {
+	if directory := l.log.Directory(); directory != l.directory && l.filter.Has(t.Statements) {
 		l.directory = directory
 		l.Remark("In " + directory + ":")
 	}

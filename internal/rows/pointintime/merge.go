@@ -176,7 +176,7 @@ func (s *stage) installProcedures() {
 	s.disarmAfterError()
 
 	s.run("CREATE TABLE %s.%s", s.work(), targetsTable)
-	s.run("CREATE TABLE %s.%s", s.results(), summaryTable)
+	s.run("CREATE TABLE %s.%s%s", s.results(), summaryTable, s.claims())
 	s.createTemporaryTables()
 	s.run("SET @lastwrite_shared_seconds = %s", s.sharedSeconds())
 	for _, t := range s.built {
@@ -193,6 +193,14 @@ func (s *stage) installProcedures() {
 			fmt.Fprintf(s.w, "\nDELIMITER ;;\n%sDELIMITER ;\n", qualifier.Replace(string(text)))
 		}
 	})
+}
+
+// claims returns the table option that tells later lists what an undo reverses.
+func (s *stage) claims() string {
+	if !s.IsUndo() || len(s.schema.mistake.Claims) == 0 {
+		return ""
+	}
+	return " COMMENT '" + strings.Join(s.schema.mistake.Claims, " ") + "'" // they are plain identifiers
 }
 
 // withoutLogging is for procedures and triggers. A replica that filters by table lacks their databases, and would stop at them.

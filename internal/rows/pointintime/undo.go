@@ -19,6 +19,7 @@ import (
 type Mistake struct {
 	Starts []backups.Offset  // in order
 	Tables *tables.Selection // nil for all; the children that their cascades reach are added
+	Claims []string          // see shapes.Claims
 }
 
 // maxRuns limits the time of a load: a run may have to read its tables several times.

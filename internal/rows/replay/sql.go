@@ -162,12 +162,18 @@ func (s *SQL) begin() {
 }
 
 // Commit ends the block.
-func (s *SQL) Commit() {
+func (s *SQL) Commit() { s.CommitWithSavepoints(nil) }
+
+// CommitWithSavepoints is Commit, and leaves some plain identifiers in the logged transaction.
+func (s *SQL) CommitWithSavepoints(names []string) {
 	if !s.open {
 		return
 	}
 
 	s.unlessStaged(rollBackAfterFailure)
+	for _, name := range names {
+		s.w.WriteString("SAVEPOINT " + name + ";\n")
+	}
 	s.w.WriteString("COMMIT;\n")
 	s.countError()
 	s.unlessStaged(restoreAutocommit)

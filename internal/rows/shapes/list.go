@@ -21,10 +21,13 @@ type Transaction struct {
 	Time   time.Time
 	Origin string // its GTID or its node, "" if it has none
 	Remark string // follows the statement
+	XID    uint64 // its seqno in a cache, or its XID in a log
 
 	Statements []*Statement
 	// Parts has the bounds of the earlier transactions that its DROP DATABASE has logged. Bound is then the first of them.
 	Parts []string
+
+	number int // in the list
 }
 
 // A Filter selects transactions, beyond their tables and times.
@@ -59,6 +62,7 @@ type List struct {
 
 	HasWrites     bool // a listed transaction changes or deletes rows
 	HasStatements bool // one does so without row events
+	Reversed      int  // statements that Mistakes leaves out, because an undo has reversed them
 
 	filter    Filter
 	isInOrder bool
@@ -84,8 +88,10 @@ type group struct {
 	isLarge     bool // each of them is
 	count       int
 	first, last *Transaction
-	lines       []string  // of the first few
-	mistakes    []Mistake // the same, for Mistakes
+	lines       []string // of the first few
+
+	suspects  []suspect // those that are no repair, and are not reversed; nil with isRoutine
+	isRoutine bool      // there are too many to keep
 }
 
 // NewList returns a list that groups its transactions by shape, unless they are few, or inOrder or a shape is set.
@@ -105,10 +111,14 @@ func (l *List) Remark(line string) {
 
 // Add lists a transaction if it passes the filter.
 func (l *List) Add(t *Transaction) {
+	if len(t.Statements) > 0 {
+		l.settle(t.Statements[0].claims)
+	}
 	if !l.filter.Has(t.Statements) {
 		return
 	}
 	l.Matches++
+	t.number = l.Matches
 	for _, bound := range t.Parts {
 		l.isPart[bound] = true
 	}
@@ -185,21 +195,30 @@ func (l *List) addToGroup(t *Transaction, s *Statement) {
 	key := groupKey{t.Source, s.ID, s.mark, s.selected.total() >= ddl.LargeChange}
 	g := l.byKey[key]
 	if g == nil {
-		g = &group{Statement: *s, isLarge: key.isLarge, first: t}
-		g.rows, g.selected = rowCounts{}, byOperation{}
+		g = newGroup(t, s, key.isLarge)
 		l.byKey[key] = g
 		l.groups = append(l.groups, g)
 	}
 
+	g.add(t, s)
+	g.suspect(t, s)
+	if g.count <= mostRare {
+		g.lines = append(g.lines, t.line(s))
+	}
+}
+
+func newGroup(t *Transaction, s *Statement, isLarge bool) *group {
+	g := &group{Statement: *s, isLarge: isLarge, first: t}
+	g.rows, g.selected = rowCounts{}, byOperation{}
+	return g
+}
+
+func (g *group) add(t *Transaction, s *Statement) {
 	g.count++
 	g.last = t
 	g.isQuery = g.isQuery || s.isQuery
 	g.rows.add(s.rows)
 	g.selected.add(s.selected)
-	if g.count <= mostRare {
-		g.lines = append(g.lines, t.line(s))
-		g.mistakes = append(g.mistakes, s.mistake(columns(clock(t.Time), s.describe(), t.Remark, s.arrow()), t, t))
-	}
 }
 
 // Gap adds a line about transactions that are missing.
@@ -220,7 +239,7 @@ func (l *List) Finish() {
 	}
 	l.printLines(l.remarks)
 
-	l.sortGroups()
+	sortGroups(l.groups)
 	l.printLine(fmt.Sprintf("%s by the shape of their statements, rare and large ones first:", prose.Count(l.Matches, "transaction")))
 	for _, g := range l.groups {
 		if g.count <= mostRare {
@@ -233,8 +252,8 @@ func (l *List) Finish() {
 }
 
 // sortGroups puts marked and large changes first, and then rare ones.
-func (l *List) sortGroups() {
-	slices.SortStableFunc(l.groups, func(a, b *group) int {
+func sortGroups(groups []*group) {
+	slices.SortStableFunc(groups, func(a, b *group) int {
 		return cmp.Or(compareBools(b.standsOut(), a.standsOut()), cmp.Compare(a.count, b.count),
 			cmp.Compare(b.selected.total(), a.selected.total()), b.last.Time.Compare(a.last.Time))
 	})

@@ -78,7 +78,11 @@ type Statement struct {
 	mark     string
 	isQuery  bool // it has no row events
 	isUnread bool
-	isRepair bool
+	isAlter  bool
+	isRepair bool // it belongs to the load of an undo or a dump
+
+	time   uint32  // of the first one
+	claims []claim // of its transaction, if it is the first of a repair
 
 	rows     rowCounts
 	selected byOperation
@@ -107,11 +111,14 @@ type Reader struct {
 	effects    []string // its operations and tables
 	updated    []int    // the columns that it has changed, from 1
 	change     rowlog.Change
+
+	own      ownWork            // of the current transaction
+	promised map[string][]claim // by the summary table of a staged undo that has not committed
 }
 
 // NewReader takes the selected tables, or nil for all but lastwrite's staging tables.
 func NewReader(selection *tables.Selection) *Reader {
-	return &Reader{tables: selection, isSelected: map[string]bool{}, hasSelected: map[string]bool{}, byID: map[string]*Statement{}}
+	return &Reader{tables: selection, isSelected: map[string]bool{}, hasSelected: map[string]bool{}, byID: map[string]*Statement{}, promised: map[string][]claim{}}
 }
 
 // Add takes the next event of a transaction. m is the table map of a rows event, and otherwise nil.
@@ -139,14 +146,17 @@ func (r *Reader) Take() []*Statement {
 	statements := r.statements
 	for _, s := range statements {
 		delete(r.byID, s.ID)
-		if s.isRepair {
+		if s.isRepair = s.isRepair || r.own.isOwn; s.isRepair {
 			s.mark = ""
 		} else if len(s.rows) > 0 {
 			s.mark = cmp.Or(ddl.Mark(nil, s.selected[rowlog.Update], s.selected[rowlog.Delete]), s.mark)
 		}
 	}
 
-	r.statements, r.annotation = nil, nil
+	if len(statements) > 0 {
+		statements[0].claims = r.own.claims
+	}
+	r.statements, r.annotation, r.own = nil, nil, ownWork{}
 	return statements
 }
 
@@ -175,9 +185,10 @@ func (r *Reader) addRows(e *rowlog.Event, m *rowlog.TableMap) {
 		return // the caller reports malformed events
 	}
 	if r.current == nil {
-		r.current = &Statement{rows: rowCounts{}}
+		r.current = &Statement{rows: rowCounts{}, time: e.Time}
 		r.database = m.Database
 	}
+	r.noteOwnRows(m)
 
 	var counts byOperation
 	counts[rows.Operation] = max(1, r.countRows(&rows, m))
@@ -236,6 +247,7 @@ func (r *Reader) endRows() {
 
 func (r *Reader) addQuery(e *rowlog.Event) {
 	st, err := rowlog.ParseStatement(e)
+	r.noteOwnQuery(&st)
 	text := string(st.Text)
 	controlsTransaction := st.IsBoundary() || st.IsSavepoint() || text == string(binlog.Rollback) || strings.HasPrefix(text, "XA ")
 	if err != nil || controlsTransaction {
@@ -244,12 +256,13 @@ func (r *Reader) addQuery(e *rowlog.Event) {
 
 	// Under MIXED, one shape can be logged both ways. Row events show the database of the table, and not the default one.
 	w := ddl.Classify(text, st.Database)
-	s := &Statement{ID: idOf(cmp.Or(w.Target.Database, st.Database), ddl.Shape(text)), database: st.Database, isQuery: true, rows: rowCounts{}}
+	s := &Statement{ID: idOf(cmp.Or(w.Target.Database, st.Database), ddl.Shape(text)), database: st.Database, isQuery: true, rows: rowCounts{}, time: e.Time}
 
 	if w.Verb != "" {
 		s.Tables = []ddl.Place{w.Target}
 	} else if w.Schema != nil && w.Schema.Kind == "TABLE" {
 		s.Tables = lists.Where(w.Schema.Places, func(p ddl.Place) bool { return p.Role == ddl.Subject })
+		s.isAlter = w.Schema.Verb == "ALTER"
 	} else if w.Schema != nil && dropsDatabase(w.Schema) {
 		s.DroppedDatabase = w.Schema.Places[0].Database
 	}

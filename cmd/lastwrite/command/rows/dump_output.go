@@ -9,12 +9,14 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/repair"
 	"github.com/lastwrite/lastwrite/internal/rows/dump"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
 	"github.com/lastwrite/lastwrite/kit/escape"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A dumpWriter is a dump.Job or a dump.Staged.
@@ -56,6 +58,11 @@ func (in *dumpInput) write(ctx context.Context, source *dump.Source, plan *point
 
 	if !o.Quiet || !summary.IsComplete() || summary.Header.IsUnverified {
 		printLines(invocation.Printer{Writer: in.env.Stderr}, summary.Lines(shownLosses))
+	}
+	if plan != nil && o.Out != "" && !o.Quiet {
+		p := invocation.Printer{Writer: in.env.Stderr}
+		p.Line("Load it as an account with all privileges:")
+		p.Line("%s < %s", prose.Either(plan.Origin.IsMySQL, "mysql", "mariadb"), recovery.Words([]string{filepath.Join(o.Out, dump.StagedFile)}))
 	}
 	return summary.IsComplete(), summary.InputError
 }

@@ -142,7 +142,7 @@ func (o *dumpOptions) tracePlan(ctx context.Context, backup *pointintime.Backup,
 		return pointintime.Trace(ctx, backup, &point.Replay, tables.NewSelection(o.Tables), shortfall)
 	}
 
-	mistake := pointintime.Mistake{Starts: o.mistake.Starts}
+	mistake := pointintime.Mistake{Starts: o.mistake.Starts, Claims: o.mistake.Claims.Names()}
 	if len(o.undone) > 0 {
 		mistake.Tables = tables.NewSelection(o.undone)
 	}
@@ -199,7 +199,7 @@ func (in *dumpInput) wholeRestore(paths []string) string {
 type unmatchedError struct{ error }
 
 func unmatchedTable(err error) error {
-	return invocation.Usage("%w\nto see the tables, use --list instead of --table; a database is 'NAME.*'", unmatchedError{err})
+	return invocation.Usage("%w\nto see the tables, run dump with only the paths and --list; a database is 'NAME.*'", unmatchedError{err})
 }
 
 // formerNames returns patterns for the tables that the backup has under other names than the selected ones.

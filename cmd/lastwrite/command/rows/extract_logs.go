@@ -96,8 +96,8 @@ func printRestoreCommands(p invocation.Printer, logs *choice.Logs, list *pointin
 	if list.HasWrites {
 		paths := prose.Either(list.HasStatements, input, recovery.Words(args)+o.InputFlags())
 		p.Line("To reverse a wrong UPDATE, DELETE or TRUNCATE, and keep the later writes:")
-		p.Line("lastwrite undo %s%s%s %s --out undo", paths, table, invocation.RepeatFlag("--shape", o.Shapes),
-			prose.Either(o.Shapes != nil, "--from LOG:OFFSET --to LOG:OFFSET", "--at LOG:OFFSET"))
+		p.Line("lastwrite undo %s%s%s %s --out %s", paths, table, invocation.RepeatFlag("--shape", o.Shapes),
+			prose.Either(o.Shapes != nil, "--from LOG:OFFSET --to LOG:OFFSET", "--at LOG:OFFSET"), unusedName("undo"))
 	}
 	p.Line("The --until of a line stops just before its transaction; its time or GTID would")
 	p.Line("include it. For a dropped table, or for everything:")

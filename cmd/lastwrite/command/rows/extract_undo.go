@@ -57,7 +57,12 @@ func searchTransactions(ctx context.Context, env invocation.Env, args []string, 
 		return err
 	}
 	defer a.Close()
-	defer a.LogProblems(env)
+	isRepeated := false // with positions; that search reports on the inputs
+	defer func() {
+		if !isRepeated {
+			a.LogProblems(env)
+		}
+	}()
 
 	if len(logs.Found) > 0 && hasTimeOfDay(o) {
 		from, to, err = boundsOnLastDay(o, env, func() (time.Time, error) { return backups.NewestTime(ctx, logs.Found), nil })
@@ -79,7 +84,11 @@ func searchTransactions(ctx context.Context, env invocation.Env, args []string, 
 		return invocation.Usage("a position or a GTID needs the binary logs: pass their files too. For the cache of a Galera node, --from and --to take seqnos")
 	}
 
-	request, err := searchRequest(a, o)
+	ofCache := *o
+	if o.Undo && logs.Backup != "" { // --choose names no node
+		ofCache.Node = ""
+	}
+	request, err := searchRequest(a, &ofCache)
 	isLoneNodeWithoutCache := err == nil && request.Node.Cache == "" && len(a.Nodes()) == 1
 	isLoneMySQL := len(a.Nodes()) == 1 && a.Nodes()[0].Product == "mysql"
 	hasNoNode := err != nil && len(a.Nodes()) == 0
@@ -105,11 +114,11 @@ func searchTransactions(ctx context.Context, env invocation.Env, args []string, 
 	}
 
 	request.From, request.To = from, to
-	open := func(string) (*handback.Search, error) { return handback.OpenSearch(ctx, request, criteria(o)) }
 	if o.Undo {
-		return undoTransactions(ctx, invocation.Printer{Writer: env.Stdout}, o, open, nil)
+		isRepeated, err = undoFromCache(ctx, env, request, logs.HasBackups && !logs.AreOfCopy, args, o)
+		return err
 	}
-	s, err := open("")
+	s, err := handback.OpenSearch(ctx, request, criteria(o))
 	if err != nil {
 		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
 	}
@@ -200,7 +209,7 @@ func listTransactions(ctx context.Context, p invocation.Printer, s *handback.Sea
 	default:
 		printGroupHint(p, list)
 		p.Line("To write the SQL that reverses a transaction:")
-		p.Line("lastwrite undo %s --at SEQNO --out undo", input)
+		p.Line("lastwrite undo %s --at SEQNO --out %s", input, unusedName("undo"))
 		p.Line("For the --until of a restore, list the binary logs instead: pass their files or their folder.")
 	}
 	if hasGaps {

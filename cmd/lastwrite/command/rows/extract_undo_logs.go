@@ -23,7 +23,7 @@ func undoFromLogs(a *invocation.Analysis, ctx context.Context, env invocation.En
 
 	a.AcceptPartialInput()
 	open := func(dir string) (*handback.Search, error) { return handback.OpenLogSearch(ctx, r, criteria(o), dir) }
-	return undoTransactions(ctx, invocation.Printer{Writer: env.Stdout}, o, open, &undoStager{env: env, args: args, options: o, logs: logs})
+	return undoTransactions(ctx, invocation.Printer{Writer: env.Stdout}, o, open, &undoStager{env: env, args: args, options: o, logs: logs}, nil)
 }
 
 // definitionsOf returns the data directory that came with the logs, nil if there is none. MySQL's tablespaces need no analysis.

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/repair"
 	"github.com/lastwrite/lastwrite/internal/rows/handback"
+	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/shapes"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
@@ -24,8 +25,11 @@ type undoManifest struct {
 	*handback.UndoSummary
 }
 
-// undoTransactions writes the directory of --out. open may keep a temporary file in it. stager is nil for the cache of a Galera node.
-func undoTransactions(ctx context.Context, p invocation.Printer, o *invocation.ExtractOptions, open func(dir string) (*handback.Search, error), stager *undoStager) error {
+// undoTransactions writes the directory of --out. open may keep a temporary file in it. stager is nil for the cache of a Galera node;
+// unusedBackup then says why a backup among the paths is not used, and is nil if there is none.
+func undoTransactions(ctx context.Context, p invocation.Printer, o *invocation.ExtractOptions, open func(dir string) (*handback.Search, error), stager *undoStager,
+	unusedBackup error,
+) error {
 	out := filepath.Clean(o.Out)
 	var s *handback.UndoSummary
 	var unmatched error
@@ -45,6 +49,12 @@ func undoTransactions(ctx context.Context, p invocation.Printer, o *invocation.E
 			if s, err = stager.replace(ctx, dir, s); err != nil {
 				return err
 			}
+		}
+
+		if unusedBackup != nil {
+			s.Notes = append(s.Notes, "The backup was not used: "+strings.ReplaceAll(unusedBackup.Error(), "\n", "; ")+".")
+		} else if stager == nil && len(s.Irreversible) > 0 {
+			s.Notes = append(s.Notes, "With a backup and the binary logs, an undo also reverses TRUNCATE and cascades: see lastwrite help get-rows-back.")
 		}
 
 		var summary bytes.Buffer
@@ -76,6 +86,10 @@ func printUndo(p invocation.Printer, s *handback.UndoSummary, o *invocation.Extr
 		printGaps(p, s)
 		printStagedUndo(p, s, file, limit)
 		load()
+		if s.Staged.MayFire {
+			para(p, 0, "If it stops at a trigger, and that may treat the restored rows as new writes, run this instead:")
+			p.Line("%s --init-command='%s' < %s", prose.Either(s.MySQL, "mysql", "mariadb"), pointintime.FireTriggers, file(handback.UndoFile))
+		}
 		return
 	}
 
@@ -97,9 +111,6 @@ func printUndo(p invocation.Printer, s *handback.UndoSummary, o *invocation.Extr
 	}
 	for _, note := range s.Notes {
 		para(p, 0, "%s", note)
-	}
-	if !s.IsOfLogs() && len(s.Irreversible) > 0 {
-		para(p, 0, "With a backup and the binary logs, an undo also reverses TRUNCATE and cascades: see lastwrite help get-rows-back.")
 	}
 	if s.Advice != "" {
 		printLines(p, strings.Split(s.Advice, "\n"))

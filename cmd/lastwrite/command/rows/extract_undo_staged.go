@@ -62,7 +62,7 @@ func (u *undoStager) replace(ctx context.Context, dir string, direct *handback.U
 	selection := invocation.RepeatFlag("--table", o.Tables) + invocation.RepeatFlag("--shape", o.Shapes) + prose.If(o.MinRows != 0, " --min-rows %d", o.MinRows)
 	if !u.hasBackup() {
 		direct.Notes = append(direct.Notes, "With a backup from before, an undo also reverses statements, TRUNCATE and cascades, and compares the live values:")
-		direct.Advice = "lastwrite undo " + pathsWithBackup(o, u.logs, u.args) + selection + undoBounds(o.From, o.To) + " --out undo2"
+		direct.Advice = "lastwrite undo " + pathsWithBackup(o, u.logs, u.args) + selection + undoBounds(o.From, o.To) + " --out " + unusedName("undo2", o.Out)
 		return direct, nil
 	}
 
@@ -117,7 +117,8 @@ func (u *undoStager) explainRefusal(ctx context.Context, direct *handback.UndoSu
 		first, _, _ := strings.Cut(err.Error(), "\n")
 		if isSame := strings.Contains(reason.Error(), first); isSame || len(names) > 0 {
 			direct.Notes = append(direct.Notes, "dump --until cannot write the earlier tables either"+prose.If(!isSame, ": %s", first)+
-				". Restore a backup from before the mistake on a spare server, and copy the rows from there. They lack the changes since that backup.")
+				". This restores a private server up to the mistake, or as far as the logs lead. Copy the rows from there.")
+			direct.Advice = recovery.Request{Paths: u.args}.KeptRehearsal(u.pointFlags(direct))
 			return
 		}
 	}
@@ -128,9 +129,13 @@ func (u *undoStager) explainRefusal(ctx context.Context, direct *handback.UndoSu
 
 // dumpCommand returns the command line that writes some tables as of just before the mistake.
 func (u *undoStager) dumpCommand(direct *handback.UndoSummary, tables []string) string {
+	return "lastwrite dump " + pathsWithBackup(u.options, u.logs, u.args) + cmp.Or(invocation.RepeatFlag("--table", tables), " --table DB.TABLE") + u.pointFlags(direct)
+}
+
+// pointFlags returns the flags of dump and restore that stop just before the mistake, each after a space.
+func (u *undoStager) pointFlags(direct *handback.UndoSummary) string {
 	named := prose.If(u.logs.Backup != "", "%s", recovery.Line(" --choose %s", u.logs.Backup))
-	return "lastwrite dump " + pathsWithBackup(u.options, u.logs, u.args) + named + cmp.Or(invocation.RepeatFlag("--table", tables), " --table DB.TABLE") +
-		recovery.Line(" --until %s", direct.InLogs.Starts[0].String())
+	return named + recovery.Line(" --until %s", direct.InLogs.Starts[0].String())
 }
 
 // tryDump returns why dump --until would refuse some tables as of just before the mistake.
@@ -194,6 +199,7 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 		Backup: in.choice.Point.Backup.Path, Tables: lists.Map(plan.Tables(), pointintime.Name.String), Results: plan.Results(),
 		Warnings: slices.Concat(summary.Header.Warnings, plan.Unfollowed()),
 		Later:    later, Rewritten: plan.Rewritten(), Retry: summary.Retry,
+		MayFire: len(plan.Triggers()) > 0 && plan.TriggersWriteTables() == "",
 	}, notes)
 	for _, table := range summary.Tables {
 		staged.Staged.Rows += table.Rows

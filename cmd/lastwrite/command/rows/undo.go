@@ -1,6 +1,12 @@
 package rows
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -87,13 +93,16 @@ func printMistakes(p invocation.Printer, list *shapes.List, in mistakeInputs, o 
 	} else {
 		p.Line("The likeliest mistakes among %s:", prose.Count(list.Matches, "transaction"))
 	}
-	for _, m := range mistakes[:min(len(mistakes), shown)] {
+	for _, m := range shapes.Likeliest(mistakes, shown) {
 		p.Line("")
 		p.Line("%s", m.Text)
 		p.Line("  %s", remedy(o, m, in))
 	}
 
 	p.Line("")
+	if list.Reversed > 0 {
+		p.Line("Not shown: %s that an undo has reversed.", prose.Count(list.Reversed, "statement"))
+	}
 	p.Line("To list all transactions%s:", prose.If(len(mistakes) > shown, ", with %d more of this kind", len(mistakes)-shown))
 	p.Line("  lastwrite transactions %s%s", in.direct, invocation.RepeatFlag("--table", o.Tables))
 }
@@ -105,9 +114,21 @@ func remedy(o *invocation.ExtractOptions, m shapes.Mistake, in mistakeInputs) st
 		return "The cache lacks the earlier rows. With a backup and the binary logs, run: lastwrite undo BACKUP LOGS"
 	case m.IsDrop:
 		tables := prose.Either(len(m.Tables) > 0, invocation.RepeatFlag("--table", m.Tables), " --table DB.TABLE")
-		return "lastwrite dump " + in.withBackup + tables + recovery.Line(" --until %s --out dropped", m.First)
+		into := prose.If(m.AlteredIn != "", "%s", recovery.Line(" --into %s", m.AlteredIn+"_earlier")) // the load refuses a table that exists
+		return "lastwrite dump " + in.withBackup + tables + recovery.Line(" --until %s", m.First) + into + " --out " + unusedName("dropped")
 	}
 
 	line := "lastwrite undo " + prose.Either(m.IsStatement, in.withBackup, in.direct) + invocation.RepeatFlag("--table", o.Tables)
-	return line + prose.If(m.Selection != "", " %s", m.Selection) + undoBounds(m.First, m.Last) + " --out undo"
+	return line + prose.If(m.Selection != "", " %s", m.Selection) + undoBounds(m.First, m.Last) + " --out " + unusedName("undo")
+}
+
+// unusedName returns a value for --out that does not exist, and is not among those that are about to.
+func unusedName(name string, taken ...string) string {
+	stem := strings.TrimRight(name, "0123456789")
+	for n := 2; ; n++ {
+		if _, err := os.Lstat(name); err != nil && !slices.ContainsFunc(taken, func(t string) bool { return filepath.Clean(t) == name }) {
+			return name
+		}
+		name = fmt.Sprint(stem, n)
+	}
 }

@@ -1,0 +1,65 @@
+package servers
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+var suggestion = regexp.MustCompile(`(?m)^  lastwrite ((?:undo|dump) .* --out (\S+))$`)
+
+func (c *cutTrial) screen(args string) string {
+	cmd := exec.CommandContext(c.Context(), c.program, strings.Fields(args)...)
+	cmd.Dir = c.dir
+	out, _ := cmd.CombinedOutput() // the rows show the outcome
+	c.Logf("$ lastwrite %s\n%s", args, out)
+	return string(out)
+}
+
+// followSuggestion runs the only command that undo suggests, with more paths, and loads its SQL.
+func (c *cutTrial) followSuggestion(paths, more string) (screen string) {
+	found := suggestion.FindAllStringSubmatch(c.screen("undo "+paths), -1)
+	require.Len(c, found, 1)
+	screen = c.screen(found[0][1] + more)
+
+	file := regexp.MustCompile(`(?m)^mariadb < (\S+)$`).FindStringSubmatch(screen)
+	require.NotNil(c, file)
+	sql, err := os.ReadFile(filepath.Join(c.dir, file[1]))
+	require.NoError(c, err)
+	c.sql(string(sql))
+	return screen
+}
+
+// Each mistake is the only suggestion, because the earlier ones are reversed.
+func TestSuggestedUndosOnGalera(t *testing.T) {
+	t.Parallel()
+	c := newCutTrial(t)
+	c.sql(`CREATE DATABASE school; USE school; CREATE TABLE classes (id INT PRIMARY KEY, n INT);
+		CREATE TABLE pupils (id INT PRIMARY KEY, class INT, age INT, FOREIGN KEY (class) REFERENCES classes (id) ON DELETE CASCADE);
+		INSERT INTO classes SELECT seq, seq FROM seq_1_to_20; INSERT INTO pupils SELECT seq, 1 + seq % 20, seq FROM seq_1_to_200`)
+	c.shell(`mkdir backup; mariadb-dump "$@" --single-transaction --master-data=2 --databases school > backup/school.sql; ln -s "$0" node`)
+	const rows = "SELECT * FROM school.classes; SELECT * FROM school.pupils"
+	before := c.sql(rows)
+
+	for _, m := range []struct{ mistake, paths, more string }{
+		{"DELETE FROM school.classes WHERE id <= 5", "node", " backup"},
+		{"UPDATE school.pupils SET age = 0", "node", ""},
+		{"TRUNCATE school.pupils", "node backup", ""},
+		{"UPDATE school.pupils SET age = 0", "node backup", ""},
+	} {
+		c.sql(m.mistake)
+		assert.NotContains(t, c.followSuggestion(m.paths, m.more), "With a backup")
+		require.Equal(t, before, c.sql(rows), m.mistake)
+	}
+	assert.Contains(t, c.screen("undo node"), "4 statements that an undo has reversed")
+
+	c.sql("ALTER TABLE school.pupils DROP COLUMN age")
+	c.followSuggestion("node backup", "")
+	assert.Equal(t, "20100\n", c.sql("SELECT SUM(age) FROM school_earlier.pupils"))
+}
