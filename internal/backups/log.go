@@ -198,6 +198,7 @@ type transaction struct {
 	source     binlog.SourceGTID // MySQL's GTID, zero if it has none
 	xid        uint64            // the seqno on a Galera node; 0 for a schema change or a table without transactions
 	database   databaseChange
+	announced  uint64 // see AnnounceUnlogged
 }
 
 // walk shows the complete transactions of a log to visit, until that returns false.
@@ -295,7 +296,7 @@ func (g *grouper) add(e *binlog.Event) bool {
 		}
 		q, _ := binlog.ParseQuery(e)
 		if !g.hasBody && q.Class != binlog.Begin {
-			g.current.database = databaseChangeOf(e)
+			g.current.database, g.current.announced = databaseChangeOf(e), announcedBy(e)
 		}
 		g.hasBody = g.hasBody || q.Class == binlog.Begin
 		isLast = !g.hasBody || q.Class == binlog.Commit || q.Class == binlog.Rollback

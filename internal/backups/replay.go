@@ -28,7 +28,8 @@ type Replay struct {
 	first         time.Time // of the first transaction
 	last          transaction
 	databases     []databaseChange
-	endsInOpenLog bool // its server may still be writing to the last log
+	announced     uint64 // seqnos that a load of lastwrite is still to leave out of the log
+	endsInOpenLog bool   // its server may still be writing to the last log
 }
 
 // A follower walks from a backup through the logs.
@@ -181,6 +182,7 @@ func (f *follower) add(l *Log, x transaction) bool {
 	if x.database.name != "" {
 		r.databases = append(r.databases, x.database)
 	}
+	r.followLoad(x)
 	f.replayed.add(x)
 	r.Transactions++
 	r.End = mariabackup.LogPosition{File: l.Name, Offset: x.end}
@@ -195,7 +197,7 @@ func (f *follower) add(l *Log, x transaction) bool {
 	case x.xid == 0:
 		r.WithoutSeqno++
 	case r.Seqno > 0 && x.xid > r.Seqno:
-		r.Unlogged += x.xid - r.Seqno - 1 - min(r.WithoutSeqno, x.xid-r.Seqno-1)
+		r.countUnlogged(x.xid - r.Seqno - 1 - min(r.WithoutSeqno, x.xid-r.Seqno-1))
 		r.Seqno = x.xid
 		r.WithoutSeqno = 0
 	default: // written without Galera, or in another history

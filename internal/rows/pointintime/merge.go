@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -187,12 +188,12 @@ func (s *stage) installProcedures() {
 
 	qualifier := strings.NewReplacer("results.", s.results()+".", "CREATE PROCEDURE ", "CREATE PROCEDURE "+s.work()+".")
 	files, _ := procedures.ReadDir("procedures") // embedded files can be read
-	s.withoutLogging(func() {
-		for _, f := range files {
-			text, _ := procedures.ReadFile("procedures/" + f.Name())
-			fmt.Fprintf(s.w, "\nDELIMITER ;;\n%sDELIMITER ;\n", qualifier.Replace(string(text)))
-		}
-	})
+	var script strings.Builder
+	for _, f := range files {
+		text, _ := procedures.ReadFile("procedures/" + f.Name())
+		fmt.Fprintf(&script, "\nDELIMITER ;;\n%sDELIMITER ;\n", qualifier.Replace(string(text)))
+	}
+	s.withoutLogging(strings.Count(script.String(), "CREATE PROCEDURE "), func() { s.w.WriteString(script.String()) })
 }
 
 // claims returns the table option that tells later lists what an undo reverses.
@@ -204,8 +205,9 @@ func (s *stage) claims() string {
 }
 
 // withoutLogging is for procedures and triggers. A replica that filters by table lacks their databases, and would stop at them.
-func (s *stage) withoutLogging(write func()) {
+func (s *stage) withoutLogging(statements int, write func()) {
 	s.run("SET @lastwrite_logs = @@log_bin AND @@sql_log_bin")
+	s.executeIf("@lastwrite_logs AND @galera", "%s", backups.AnnounceUnlogged(s.work()+".targets", statements))
 	s.execute("IF(@lastwrite_logs, 'SET sql_log_bin = 0', NULL)")
 	write()
 	s.execute("IF(@lastwrite_logs, 'SET sql_log_bin = 1', NULL)")

@@ -76,7 +76,7 @@ func (w *changeWriter) createLaterTriggers(t *table, insert string) {
 	}
 
 	w.triggerSettings = "" // an earlier load in this session may have left others
-	w.withoutLogging(func() {
+	w.withoutLogging(2, func() {
 		for _, trigger := range []struct{ event, columns string }{{"UPDATE", updated}, {"DELETE", fmt.Sprint(entireRow)}} {
 			name := fmt.Sprint(w.nameOf(t.database), ".", w.prefix, "later_", trigger.event, w.numberOf(t))
 			w.run("CREATE TRIGGER %s AFTER %s ON %s FOR EACH ROW\n  %s\n  SELECT UUID_SHORT(), @lastwrite_later_run, %s, %s FROM DUAL WHERE @lastwrite_later_run > 0",

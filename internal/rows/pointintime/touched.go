@@ -128,7 +128,7 @@ func (w *changeWriter) recordKeys(t *table) {
 		return
 	}
 
-	w.withoutLogging(func() {
+	w.withoutLogging(3, func() {
 		before, after := k.names("OLD."), k.names("NEW.")
 		for _, trigger := range []struct{ event, keys string }{{"INSERT", after}, {"UPDATE", before + ", " + after}, {"DELETE", before}} {
 			name := fmt.Sprint(w.nameOf(t.database), ".", w.prefix, trigger.event, w.numberOf(t))
@@ -176,7 +176,7 @@ func (w *changeWriter) compareWithCopy(t *table, r *run) {
 	// The stage may go on to replay later statements, whose rows are no part of the difference.
 	delete(w.touched, t)
 	if len(k.triggers) > 0 && t.rewrites.hasStatements {
-		w.withoutLogging(func() {
+		w.withoutLogging(len(k.triggers), func() {
 			for _, name := range k.triggers {
 				w.run("DROP TRIGGER %s", name)
 			}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/fixtures"
 )
 
 var suggestion = regexp.MustCompile(`(?m)^  lastwrite ((?:undo|dump) .* --out (\S+))$`)
@@ -27,13 +29,16 @@ func (c *cutTrial) followSuggestion(paths, more string) (screen string) {
 	found := suggestion.FindAllStringSubmatch(c.screen("undo "+paths), -1)
 	require.Len(c, found, 1)
 	screen = c.screen(found[0][1] + more)
+	c.loadAsPrinted(screen)
+	return screen
+}
 
+func (c *cutTrial) loadAsPrinted(screen string) {
 	file := regexp.MustCompile(`(?m)^mariadb < (\S+)$`).FindStringSubmatch(screen)
 	require.NotNil(c, file)
 	sql, err := os.ReadFile(filepath.Join(c.dir, file[1]))
 	require.NoError(c, err)
 	c.sql(string(sql))
-	return screen
 }
 
 // Each mistake is the only suggestion, because the earlier ones are reversed.
@@ -62,4 +67,25 @@ func TestSuggestedUndosOnGalera(t *testing.T) {
 	c.sql("ALTER TABLE school.pupils DROP COLUMN age")
 	c.followSuggestion("node backup", "")
 	assert.Equal(t, "20100\n", c.sql("SELECT SUM(age) FROM school_earlier.pupils"))
+}
+
+// The procedures of a load have seqnos, but are not logged. Only other seqnos raise a doubt about the logs.
+func TestAnUndoLeavesNoUnexplainedSeqnos(t *testing.T) {
+	t.Parallel()
+	backup := fixtures.Program(t, "mariadb-backup")
+	c := newCutTrial(t)
+	c.sql("CREATE DATABASE shop; CREATE TABLE shop.t (id INT PRIMARY KEY); INSERT INTO shop.t VALUES (1), (2)")
+	c.shell(`mkdir backup; ` + backup + ` "$@" --datadir="$0" --backup --galera-info --target-dir=backup/full; ln -s "$0" node`)
+	c.sql("TRUNCATE shop.t")
+	seqno := strings.Fields(c.sql("SHOW STATUS LIKE 'wsrep_last_committed'"))[1]
+	c.loadAsPrinted(c.screen("undo node backup --out undo --at " + seqno))
+	require.Equal(t, "1\n2\n", c.sql("SELECT id FROM shop.t"))
+
+	const doubt = "in no binary log"
+	c.sql("INSERT INTO shop.t VALUES (3)")
+	assert.NotContains(t, c.screen("dump backup node --table shop.t --until end --out a"), doubt)
+	assert.FileExists(t, filepath.Join(c.dir, "a", "tables.sql"))
+
+	c.sql("SET sql_log_bin = 0; INSERT INTO shop.t VALUES (4); SET sql_log_bin = 1; INSERT INTO shop.t VALUES (5)")
+	assert.Contains(t, c.screen("dump backup node --table shop.t --until end --out b"), "1 seqno after the backup is "+doubt)
 }
