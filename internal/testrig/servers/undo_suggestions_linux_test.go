@@ -12,6 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/build"
+	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
 var suggestion = regexp.MustCompile(`(?m)^  lastwrite ((?:undo|dump) .* --out (\S+))$`)
@@ -88,4 +90,16 @@ func TestAnUndoLeavesNoUnexplainedSeqnos(t *testing.T) {
 
 	c.sql("SET sql_log_bin = 0; INSERT INTO shop.t VALUES (4); SET sql_log_bin = 1; INSERT INTO shop.t VALUES (5)")
 	assert.Contains(t, c.screen("dump backup node --table shop.t --until end --out b"), "1 seqno after the backup is "+doubt)
+}
+
+func TestAnUndoIsRecognizedWithoutBinaryLogs(t *testing.T) {
+	t.Parallel()
+	node := realserver.Available(t).NewCluster(t, 1, realserver.Options{Provider: map[string]string{"gcache.size": "8M"}}).Nodes[0]
+	require.NoError(t, node.Bootstrap(t.Context()))
+	c := cutTrial{t, node, t.TempDir(), build.LocalProgramOr(t, *cutProgram)}
+	c.sql("CREATE DATABASE shop; CREATE TABLE shop.t (id INT PRIMARY KEY, n INT); INSERT INTO shop.t VALUES (1, 1), (2, 2); UPDATE shop.t SET n = 0")
+	c.shell(`ln -s "$0" node`)
+
+	c.followSuggestion("node", "")
+	assert.Contains(t, c.screen("undo node"), "None of")
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
 	"github.com/lastwrite/lastwrite/kit/escape"
@@ -79,6 +80,9 @@ func (a *Analysis) baseOfRestore(clusters []analyze.Cluster) (string, error) {
 	switch {
 	case len(bases) == len(nodes), slices.ContainsFunc(bases, isChosen):
 		return "", nil
+	case len(bases) == 0 && a.Choice.Loadable != nil:
+		line := recovery.Request{Paths: lists.Map(a.Args, func(arg Argument) string { return arg.Path })}.Line("dump") + recovery.Line(" --until %s", a.until())
+		return "", &Exit{ExitIncomplete, Usage("%s has no accounts, so it cannot replace a server\nto write its tables as of that point, run: %s > tables.sql", a.Choice.Loadable.Backup.Path, line)}
 	case len(bases) == 0:
 		return "", &Exit{ExitIncomplete, Usage("no usable backup is known to be from before %s\nto see why, run lastwrite verify on the backups", a.until())}
 	case a.Options.Choose != "":
