@@ -188,7 +188,8 @@ func TestAnswerNeverClaimsWhatIsNotProven(t *testing.T) {
 
 	p.Unproven, p.Loses = "", []analyze.Loss{{Node: "n2", Entries: 235}}
 	assert.Equal(t, analyze.Losses{Known: true, Entries: 235, Text: "loses 235 transactions that only n2 has",
-		Kind: analyze.LosesData, Amount: "235 transactions that only n2 has"}, answer.Answer(cluster(p), []string{"n1", "n2"}, "", false).Loses)
+		Kind: analyze.LosesData, Amount: "235 transactions that only n2 has", Keys: []analyze.LossKey{{Cause: "data", Node: "n2"}}},
+		answer.Answer(cluster(p), []string{"n1", "n2"}, "", false).Loses)
 
 	p.Loses, p.Provided = nil, restore.NoOthers
 	assert.Equal(t, analyze.Losses{Text: "nothing is lost if the cluster had no other members",

@@ -43,7 +43,7 @@ func TestNoMemberIsAheadOfAConfirmedLeader(t *testing.T) {
 	c := judgeRunning(t, loggers, ledBy("10.0.0.3:13306"), analyze.Options{})
 	assert.False(t, c.Verdict.Provisional)
 	assert.Equal(t, analyze.Wait, c.Plans[0].Kind, "the member may be intact")
-	assert.Contains(t, commands(c.Plans[0].Commands), "--lost 10.0.0.1:13306")
+	assert.Contains(t, commands(answer.Answer(&c, []string{"l2", "l3"}, "", false).Then), "lastwrite analyze l2 l3 --lost 10.0.0.1:13306")
 
 	assert.True(t, judgeRunning(t, loggers, nil, analyze.Options{}).Verdict.Provisional, "not asked")
 	assert.True(t, judgeRunning(t, loggers, ledBy("10.0.0.1:13306"), analyze.Options{}).Verdict.Provisional, "the leader is missing")

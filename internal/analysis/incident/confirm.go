@@ -335,7 +335,8 @@ func (k *confirmation) hasKeptRunning(base string) bool {
 	}
 
 	earlier := k.earlierNode(base)
-	return earlier != nil && earlier.Observed.MayServe() && recovery.NodeNamed(k.now, base).Observed.HasRunSince(&earlier.Observed)
+	now := recovery.NodeNamed(k.now, base)
+	return earlier != nil && now != nil && earlier.Observed.MayServe() && now.Observed.HasRunSince(&earlier.Observed)
 }
 
 func (k *confirmation) earlierNode(name string) *analyze.Node {
