@@ -120,27 +120,27 @@ func (j ErrorLog) join(k ErrorLog) ErrorLog {
 }
 
 // CopiedAt returns the time of the node's last full state transfer, zero if its log shows none.
-func (d *Directory) CopiedAt() wallclock.Time {
-	file := d.Log.File
-	if d.Log.LastSST != nil {
-		file = d.Log.LastSST.File
+func (m *Directory) CopiedAt() wallclock.Time {
+	file := m.Log.File
+	if m.Log.LastSST != nil {
+		file = m.Log.LastSST.File
 	}
-	return d.Node.Observed.EventTime(file, d.Log.Copied)
+	return m.Node.Observed.EventTime(file, m.Log.Copied)
 }
 
 // TimeOf returns the time of one of Log.Moments, zero if it has none.
-func (d *Directory) TimeOf(m analyze.Moment) wallclock.Time {
-	reading, err := time.Parse(time.RFC3339, m.Time)
+func (m *Directory) TimeOf(moment analyze.Moment) wallclock.Time {
+	reading, err := time.Parse(time.RFC3339, moment.Time)
 	if err != nil {
 		return wallclock.Time{}
 	}
-	return d.Node.Observed.EventTime(d.FileOf(m), reading)
+	return m.Node.Observed.EventTime(m.FileOf(moment), reading)
 }
 
 // FileOf returns the log that has one of Log.Moments.
-func (d *Directory) FileOf(m analyze.Moment) string {
-	if len(m.Evidence) == 0 {
-		return d.Log.File
+func (m *Directory) FileOf(moment analyze.Moment) string {
+	if len(moment.Evidence) == 0 {
+		return m.Log.File
 	}
-	return m.Evidence[0].File
+	return moment.Evidence[0].File
 }
