@@ -16,8 +16,10 @@ import (
 func first(c *analyze.Cluster) []analyze.BlockLine {
 	parts := &c.Answer.Parts
 	all := lines(parts.First...)
-	if parts.MayServe != "" {
-		all = append(all, withRerun(c, parts.MayServe, prose.Either(len(c.StartFailures) > 0, "Then analyze again", "If a server is up, analyze again")))
+	if len(parts.Serving) > 0 {
+		all = append(all, withRerun(c, parts.MayServe, "Then analyze again"))
+	} else {
+		all = append(all, lines(parts.MayServe)...)
 	}
 
 	due, _ := preconditions(c)
@@ -70,7 +72,8 @@ func preconditions(c *analyze.Cluster) (due, later []analyze.BlockLine) {
 	rows := phrase.Outline(phrase.NumberedSteps(c))
 	for i, r := range rows {
 		isDoneByScript := r.IsRepair && c.Plans[0].Script != "" // the typed steps have it
-		isAsked := r.AsksServer && c.Answer.Parts.MayServe != ""
+		serving := c.Answer.Parts.Serving
+		isAsked := r.AsksServer && len(lists.Where(r.Nodes, func(node string) bool { return slices.Contains(serving, node) })) == len(r.Nodes)
 		if isNumbered(r) || isInFirst(c, r.Fix) || isDoneByScript || isAsked {
 			continue
 		}
@@ -90,7 +93,7 @@ func preconditions(c *analyze.Cluster) (due, later []analyze.BlockLine) {
 			what = prose.Clause(r.Fix)
 		}
 		line := analyze.BlockLine{Text: phrase.Instruction(prose.If(len(when) > 0, "%s: ", strings.Join(when, ", ")) + what)}
-		if r.AsksServer {
+		if r.AsksServer && len(serving) == 0 {
 			line = withRerun(c, line.Text, "Otherwise, analyze again")
 		}
 

@@ -48,7 +48,7 @@ func (h *headline) parts(c *analyze.Cluster) analyze.AnswerParts {
 	if h.laterTask != "" {
 		parts.Later = []string{strings.TrimSpace(h.laterTask)}
 	}
-	parts.MayServe, parts.IfUp = strings.TrimSpace(h.mayRun), h.ifUp
+	parts.MayServe, parts.IfUp, parts.Serving = strings.TrimSpace(h.mayRun), h.ifUp, h.serving
 	return parts
 }
 

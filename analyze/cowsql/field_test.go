@@ -35,8 +35,8 @@ func outcomes() map[string]outcome {
 			`Choosing "now" loses 202 entries that only backup-before has.`, 0, "LWC042"},
 		"deleted-segment-other-node-has-it": {analyze.Repair, "Repair n1, then start both nodes", 0, "LWC011"},
 		"global-directories-only":           {analyze.Fine, "The database is fine. Start all members as they are", 0, ""},
-		"gone-on-after-automatic-recovery": {analyze.Choose, `Your decision: there are 2 options. Option 1: Start node "host" as it is, without the 79 readable ` +
-			`entries of its quarantined segment. This loses 80 entries. Option 2: Roll node "host" back ` +
+		"gone-on-after-automatic-recovery": {analyze.Choose, `Your decision: there are 2 options. Option 1: Start node "host" as it is, without the 80 ` +
+			`entries of its quarantined segment, of which 79 can be read. This loses 80 entries. Option 2: Roll node "host" back ` +
 			"to the state before its last start. This loses the last 33 entries.", 0, "LWC027"},
 		"incus-global-deleted-on-two": {analyze.Repair, "First look for a backup or another member with more complete data. If there is none, " +
 			"rebuild server1 and server3 from server2, then start all 3 nodes", 0, "LWC061"},

@@ -87,6 +87,12 @@ func (s *mockSite) collect(args ...string) (status int, output string) {
 	return status, stderr + string(stdout)
 }
 
+// steps returns the commands for the collection.
+func (s *mockSite) steps() string {
+	_, stdout, _ := cli.Run(s.T, "analyze", s.out, "--steps")
+	return string(stdout)
+}
+
 func onOwnHost(_ int, node string) string { return node + "/data" }
 
 func TestCollectAddsAHostThatWasUnreachable(t *testing.T) {
@@ -223,7 +229,7 @@ func TestCollectFromKubernetes(t *testing.T) {
 	s.write("persistentvolumeclaims,pods.json", `{"items": [`+items+`]}`)
 	_, out := s.collect("--kubernetes", "shop/db")
 	assert.Contains(t, out, "has 3 nodes")
-	assert.Contains(t, out, "kubectl -n shop scale")
+	assert.Contains(t, s.steps(), "kubectl -n shop scale")
 	created := s.read("created")
 	for text, count := range map[string]int{`"image":"server"`: 3, `"nodeName":"worker7"`: 1, `"readOnly":true`: 6, "fsGroup": 0} {
 		assert.Equal(t, count, strings.Count(created, text), text)
@@ -249,7 +255,7 @@ func TestCollectFromDocker(t *testing.T) {
 	s.write("containers.json", string(text))
 	_, out := s.collect("--docker")
 	assert.Contains(t, out, "has 3 nodes")
-	assert.Contains(t, out, "docker ps -aq --filter volume=shop_"+s.nodes[0])
+	assert.Contains(t, s.steps(), "docker ps -aq --filter volume=shop_"+s.nodes[0])
 	assert.Equal(t, 3, strings.Count(s.read("runs"), "/_data:ro "))
 }
 

@@ -55,7 +55,7 @@ func TestCollectRecordsTheStart(t *testing.T) {
 	s.write("containers.json", string(text))
 	_, out := s.collect("--docker")
 	assert.Contains(t, strings.Join(strings.Fields(out), " "), "On "+s.nodes[0]+", remove --wsrep-new-cluster.")
-	assert.Contains(t, out, "docker compose -p payroll")
+	assert.Contains(t, s.steps(), "docker compose -p payroll")
 	stored := unpackedBundle(t, filepath.Join(s.out, s.nodes[0]+".tar.zst"))
 	assert.Contains(t, stored, "payroll")
 	assert.NotContains(t, stored, "hunter2")

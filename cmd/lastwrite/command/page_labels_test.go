@@ -18,7 +18,7 @@ func TestLabelsOfThePage(t *testing.T) {
 		"galera/recovered-stack-after-a-power-cut":          {"same position as", "most advanced will be emptied"},
 		"galera/dump-ibdata1-deleted":                       {"belongs to no cluster", "no cluster position"},
 		"galera/stale-backup-copy":                          {"stale copy stopped will be emptied", "not a member"},
-		"galera/socket-directory-missing":                   {"as its owner. Then analyze again with --running node1 --running node2.", "once the cluster is up"},
+		"galera/socket-directory-missing":                   {"as its owner. Then analyze again: lastwrite analyze", "once the cluster is up"},
 		"manticore/closed-node-restarted-after-a-power-cut": {"nothing to recover", "after the recovery"},
 	}
 

@@ -96,6 +96,12 @@ func (p checkedPage) assertHeadline() {
 		case strings.HasPrefix(sentence, "Do not bootstrap: a joint start"):
 			assert.Regexp(p, `Do not bootstrap|Never Bootstrap any node`, words(p.text))
 			continue
+		case strings.HasPrefix(sentence, "Then analyze again with "): // the block has the whole command
+			sentence = strings.TrimPrefix(sentence, "Then analyze again with ")
+		case strings.HasPrefix(sentence, "Fix this cause before ") && a.Parts.Fix != "": // First has the fix itself
+			sentence = a.Parts.Fix
+		case strings.Contains(sentence, " before ") && len(a.Parts.Serving) > 0 && len(p.cluster.StartFailures) > 0:
+			sentence = p.cluster.StartFailures[0].Fix
 		case a.Kind == analyze.Fine && strings.Contains(sentence, " is healthy: it is up on "):
 			sentence = "is healthy"
 		}
@@ -196,12 +202,23 @@ func (p checkedPage) outline() []pageRow {
 	})
 }
 
-var firstField = regexp.MustCompile(`(?ms)^  First .*?^  (Do|Never|Next) `)
+var (
+	firstField = regexp.MustCompile(`(?ms)^  First .*?^  (Do|Never|Next) `)
+	doField    = regexp.MustCompile(`(?ms)^  Do .*?^  (Never|Next) `)
+)
 
-// assertPrecondition: a line under First has the condition, its hosts, and the step at which it is due.
+// assertPrecondition: a line has the condition, its hosts, and the step at which it is due. It is under First, or under Do if steps precede it.
 func (p checkedPage) assertPrecondition(x analyze.Command, isAfterStep bool) {
 	lines := strings.Split(firstField.FindString(p.text), "\n")
+	if isAfterStep && !x.AsksServer {
+		lines = append(lines, strings.Split(doField.FindString(p.text), "\n")...)
+	}
+
 	condition := conditionOf(x)
+	isNotNamed := func(name string) bool { return !slices.Contains(p.cluster.Answer.Parts.Serving, name) }
+	if x.AsksServer && !slices.ContainsFunc(x.Hosts(), isNotNamed) { // one sentence has the check, and its result
+		condition, isAfterStep = "may still be running, so check that first. If", false
+	}
 	if condition == "" && x.Node == "" && p.cluster.Plans[0].Script != "" { // the script writes and sends the copies itself
 		return
 	}

@@ -103,6 +103,6 @@ func TestDiffOfStoredClusters(t *testing.T) {
 	for _, s := range sections {
 		assert.Equal(t, analyze.Diverged, s.History)
 	}
-	answer, _ := run(t, 1, "analyze", votedOut)
+	answer, _ := run(t, 1, "analyze", votedOut, "--steps")
 	assert.Regexp(t, `(?s)lastwrite diff \S+ --node node[12] --node node3 --tables\n.*systemctl start`, answer)
 }
