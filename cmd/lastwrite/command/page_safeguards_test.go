@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
@@ -60,6 +61,9 @@ func assertSafeguards(t *testing.T, c analyze.Cluster) {
 	d := &report.Document{Clusters: []analyze.Cluster{c}}
 	var b bytes.Buffer
 	require.NoError(t, text.Render(&b, d, text.Options{Summary: true, Width: 5000}))
+	if answer.LeavesOffersToSteps(&c) { // nobody gets these commands without their conditions
+		require.NoError(t, text.Steps(&b, d, text.Options{Width: 5000}))
+	}
 	p := checkedPage{T: t, cluster: &c, text: b.String(), labels: report.LabelsOf(d)}
 
 	assertSameBlock(t, d)
