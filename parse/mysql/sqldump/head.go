@@ -3,7 +3,6 @@ package sqldump
 import (
 	"bytes"
 	"cmp"
-	"io"
 	"regexp"
 	"time"
 
@@ -40,14 +39,9 @@ var (
 // Recognize reports whether a file starts like the dump of a known program, whether or not a client can load it.
 func Recognize(head []byte) bool { return ReadHead(head).Program != "" }
 
-func decoded(text []byte) []byte {
-	text, _ = io.ReadAll(plain.Decoded(bytes.NewReader(text))) // memory can be read
-	return text
-}
-
 // OtherProduct returns the database whose dump starts with these bytes, "" if it is MariaDB or MySQL, or is not known.
 func OtherProduct(head []byte) string {
-	head = decoded(head)
+	head = plain.DecodedBytes(head)
 	for _, product := range otherProducts {
 		if product.header.Match(head) {
 			return cmp.Or(product.name, submatch(product.header, head))
@@ -58,7 +52,7 @@ func OtherProduct(head []byte) string {
 
 // ReadHead returns what the first bytes of a file state. Program is "" unless it is a known dump of MariaDB or MySQL.
 func ReadHead(head []byte) Head {
-	text := decoded(head)
+	text := plain.DecodedBytes(head)
 	if !bytes.Contains(text, []byte("-- ")) && !bytes.Contains(text, []byte("/*")) || OtherProduct(head) != "" {
 		return Head{}
 	}

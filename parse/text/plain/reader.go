@@ -27,6 +27,12 @@ func Decoded(r io.Reader) io.Reader {
 	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
 }
 
+// DecodedBytes is Decoded for a text in memory. It saves the reader's buffers, which add up in a search of many files.
+func DecodedBytes(text []byte) []byte {
+	text, _, _ = transform.Bytes(unicode.BOMOverride(transform.Nop), text) // invalid input is replaced, and is no error
+	return text
+}
+
 // IsText reports whether a person can read what comes next, and passes over zeros
 // before it: a log that logrotate emptied while the server wrote begins with them.
 func IsText(in *bufio.Reader) bool {
