@@ -38,8 +38,10 @@ func (h *headline) parts(c *analyze.Cluster) analyze.AnswerParts {
 		parts.Do = conditional(c, h.ifNotRunning, conditional(c, ifNoOther, action))
 	}
 
+	// Beside servers that run, Do may be a wait. It cannot end well before the fix, so the line has to ask for it.
+	lead := prose.Either(slices.ContainsFunc(c.Nodes, isUp), "Fix this cause on ", "On ")
 	parts.Fix = h.fix.Task()
-	causeTask := prose.Either(parts.Fix != "", "On "+h.fix.Node+": "+prose.Clause(parts.Fix), h.causeTask)
+	causeTask := prose.Either(parts.Fix != "", lead+h.fix.Node+": "+prose.Clause(parts.Fix), h.causeTask)
 	causeTask = prose.If(len(h.serving) == 0, "%s", causeTask)           // otherwise mayRun has the fixes
 	question := prose.Sentence(strings.TrimPrefix(h.question, "First ")) // its label says that
 	first := lists.Map([]string{prose.If(h.otherCopy != "", "Look for %s.", h.otherCopy), causeTask, h.stopClients, question}, strings.TrimSpace)

@@ -78,7 +78,7 @@ func TestLogsAlone(t *testing.T) {
 		{"an unknown error ends the start", map[string]string{"t.txt": "2026-03-02 08:00:01 0 [ERROR] out of sprockets\n2026-03-02 08:00:01 0 [ERROR] Aborting\n"},
 			"ticket", `^From text only .*SELECT 1.* journalctl -b -u 'mariadb.*"out of sprockets"`, "galera_new_cluster|systemctl start"},
 		{"no page knows any line", map[string]string{"t.txt": "# lxd --debug\nmount failed: password=x1y2z3 is wrong\n"},
-			"ticket", `^LXD, .* "mount failed.* lxd sql global.* journalctl .* lastwrite collect`, "x1y2z3"},
+			"ticket", `^LXD, .* lxd sql global.* journalctl .* lastwrite collect.* "mount failed`, "x1y2z3"},
 		{"the start has not completed", map[string]string{"t.txt": "[Sun Aug 24 13:32:00.231 2025] [25] starting daemon version '7.0.1' ...\n"},
 			"ticket", "has not completed.* whether the server runs", "systemctl st"},
 		{"the cause is in the donor's log", map[string]string{"a.log": log("sst-password-donor"), "b.log": log("sst-password-joiner")},
