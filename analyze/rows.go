@@ -33,6 +33,8 @@ type RowDigests struct {
 	// Skipped are the tables that did not fit into the budget, and Unreadable the others that Tables lacks. Older bundles have neither.
 	Skipped    []string `json:"skipped,omitempty"`
 	Unreadable []string `json:"unreadable,omitempty"`
+	// Damaged are the files of the data directory in which a damaged page has made a table unreadable.
+	Damaged []string `json:"damaged,omitempty"`
 	// Backfills has the tables in which each node has filled an added column by itself.
 	Backfills map[string]Backfill `json:"backfills,omitempty"`
 }

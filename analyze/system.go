@@ -81,7 +81,7 @@ type Options struct {
 	// SkipsWriteSets reads a gcache only if the position of the rows depends on it. It is for the same callers as SkipsTable.
 	SkipsWriteSets bool
 
-	// PageBudget lets a run that is not Deep check the tables of stopped Galera nodes on their own hosts.
+	// PageBudget lets a run that is not Deep check the tables of stopped Galera nodes.
 	PageBudget PageBudget
 
 	// Database is to replace the database of a cowsql or dqlite cluster; nil for none.

@@ -7,8 +7,10 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 )
 
-// NewPageBudget returns a budget for runs that follow each other.
-func NewPageBudget(limit time.Duration) analyze.PageBudget { return analyze.PageBudget{Left: &limit} }
+// NewPageBudget returns a budget of time for runs that follow each other.
+func NewPageBudget(limit time.Duration) analyze.PageBudget {
+	return analyze.PageBudget{Bytes: analyze.AllPages, Left: &limit}
+}
 
 // An IdleSource is an input that knows whether a server may write to the tables of a data directory.
 type IdleSource interface {
@@ -18,7 +20,7 @@ type IdleSource interface {
 // forNode returns the budget for one data directory. It allows no check where a server could write unnoticed.
 func forNode(b analyze.PageBudget, src analyze.Source, c analyze.Candidate) analyze.PageBudget {
 	source, ok := src.(IdleSource)
-	if !ok || b.Left == nil {
+	if !ok || b.Bytes == 0 {
 		return analyze.PageBudget{}
 	}
 

@@ -11,7 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/parse"
 )
 
-// CheckPages reports the damage that a deep run, or collect on the host, has found in the files of tables.
+// CheckPages reports the damage that was found in the files of tables.
 func CheckPages(_ *state.Comparison, m *state.Model) (found check.Problems) {
 	byKind := map[ondisk.FaultKind]pageList{}
 	for _, fault := range m.PageFaults() {

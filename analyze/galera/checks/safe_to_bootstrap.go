@@ -43,6 +43,11 @@ func checkSafeToBootstrap(g *state.Group) (found check.Problems) {
 	}
 	for _, m := range claim {
 		switch {
+		case g.Verdict.Decided && !slices.Contains(g.Verdict.MostRecent, m.Name()) && isOnlyDamaged(g, m):
+			p := check.New("LWG018", m.Name(), m.At(m.State.SafeField.Span, "1"),
+				"safe_to_bootstrap is 1, but tables of %s are damaged. A bootstrap from this node makes it the donor of the others.", m.Name())
+			p.Title = "A damaged node has safe_to_bootstrap: 1"
+			found = append(found, p)
 		case g.Verdict.Decided && !slices.Contains(g.Verdict.MostRecent, m.Name()):
 			found = append(found, check.New("LWG018", m.Name(), m.At(m.State.SafeField.Span, "1"),
 				"safe_to_bootstrap is 1, but %s is at %s and %s is at %s. A bootstrap from this node succeeds and loses the transactions in between.",
@@ -53,4 +58,9 @@ func checkSafeToBootstrap(g *state.Group) (found check.Problems) {
 		}
 	}
 	return found
+}
+
+// isOnlyDamaged reports whether a node has damaged tables, and is not behind the recommended one.
+func isOnlyDamaged(g *state.Group, m *state.Model) bool {
+	return m.HasDamagedTables() && m.Span.Floor.Covers(g.Node(g.Verdict.Recommended).Span.Ceiling)
 }

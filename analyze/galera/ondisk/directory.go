@@ -51,7 +51,7 @@ type Evidence struct {
 
 	Certificate *Certificate `json:"certificate,omitempty"`
 
-	PageCheck *PageCheck `json:"page_check,omitempty"` // nil unless collect has checked tables
+	PageCheck *PageCheck `json:"page_check,omitempty"` // nil unless tables were checked within a budget
 
 	// UpgradedTo is the version that mariadb-upgrade recorded, "" if there is none. Later releases may have run since.
 	UpgradedTo string `json:"upgraded_to,omitempty"`

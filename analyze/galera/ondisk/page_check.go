@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"errors"
 	"io"
 	"maps"
 	"path"
@@ -16,14 +17,14 @@ import (
 	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
-// A PageCheck is what collect has found in the tables of a stopped node, within its time limit.
+// A PageCheck is what was found in the tables of a stopped node, within a budget.
 type PageCheck struct {
 	// IsComplete says that every row is in a page whose checksum was tested.
 	IsComplete bool        `json:"complete"`
 	Faults     []PageFault `json:"faults,omitempty"`
 }
 
-// HasCheckedTables reports whether all tables were checked, on the host or by a deep run. PageFaults has the result.
+// HasCheckedTables reports whether all tables were checked, within a budget or by a deep run. PageFaults has the result.
 func (m *Directory) HasCheckedTables() bool {
 	return m.isDeep && m.coversAllRows() || m.PageCheck != nil && m.PageCheck.IsComplete
 }
@@ -58,6 +59,7 @@ type limitedCheck struct {
 
 	logTimes  map[string]time.Time // of the redo log's files, before the first page was read
 	isPartial bool                 // a tablespace was not read to its end
+	left      int64                // of budget.Bytes
 }
 
 // beginPageCheck reads tablespaces into Pages until the budget ends. It returns nil if the node is not to be checked.
@@ -69,7 +71,7 @@ func (m *Reader) beginPageCheck(ctx context.Context, budget analyze.PageBudget) 
 		return nil
 	}
 
-	c := &limitedCheck{Reader: m, budget: budget, logTimes: m.redoLogTimes()}
+	c := &limitedCheck{Reader: m, budget: budget, logTimes: m.redoLogTimes(), left: budget.Bytes}
 	budget.Spend(ctx, c.readTablespaces)
 	return c
 }
@@ -84,12 +86,35 @@ func (c *limitedCheck) readTablespaces(ctx context.Context) {
 	names = slices.DeleteFunc(names, layout.isInnerCopy)
 	isSystem := func(name string) bool { return strings.HasPrefix(path.Base(name), "ibdata") && path.Ext(name) == "" }
 
+	system := slices.Sorted(slices.Values(lists.Where(names, isSystem)))
+	others := slices.DeleteFunc(names, isSystem)
+	shares := c.allot(system, others)
+
 	// Without the doublewrite copies, a page that the crash has torn would pass for lost.
-	if !c.readDoublewriteFiles() || !c.readAll(ctx, lists.Where(names, isSystem)) {
+	if !c.readDoublewriteFiles() || !c.readAll(ctx, system, shares) {
 		c.Pages, c.isPartial = nil, true
 		return
 	}
-	c.isPartial = !c.readAll(ctx, slices.DeleteFunc(names, isSystem))
+	c.readAll(ctx, others, shares)
+}
+
+// allot returns how many bytes are read from the start of each file. The system tablespace begins with the doublewrite copies.
+// It gets a quarter of the budget, and what the other files leave.
+func (c *limitedCheck) allot(system, others []string) map[string]int64 {
+	shares := map[string]int64{}
+	give := func(names []string, most int64) {
+		for _, name := range names {
+			more := min(c.Sizes[name]-shares[name], most)
+			shares[name] += more
+			most -= more
+			c.left -= more
+		}
+	}
+
+	give(system, c.left/4)
+	give(others, c.left)
+	give(system, c.left)
+	return shares
 }
 
 // isInnerCopy reports whether a tablespace is in the data directory, but not where the server looks for it.
@@ -125,32 +150,40 @@ func (c *limitedCheck) readDoublewriteFiles() (ok bool) {
 	return true
 }
 
-// readAll adds tablespaces to Pages, and reports whether it has read all to their ends. The source reports a read that fails.
-func (c *limitedCheck) readAll(ctx context.Context, names []string) (isWhole bool) {
+// errShareSpent ends the check of a file that is larger than its share of the budget.
+var errShareSpent = errors.New("the budget has ended")
+
+// readAll adds tablespaces to Pages, and reports whether it has read the share of each. The source reports a read that fails.
+func (c *limitedCheck) readAll(ctx context.Context, names []string, shares map[string]int64) (ok bool) {
 	type outcome struct {
 		tablespace Tablespace
 		err        error
 	}
 
-	isWhole = true
+	ok = true
 	for _, o := range readInParallel(names, func(name string) outcome {
-		result, err := c.verify(ctx, name)
+		result, err := c.verify(ctx, name, shares[name])
 		return outcome{NewTablespace(result), err}
 	}) {
-		isWhole = isWhole && o.err == nil
-		if o.err == nil || o.tablespace.Damaged > 0 {
+		ok = ok && (o.err == nil || errors.Is(o.err, errShareSpent))
+		c.isPartial = c.isPartial || o.err != nil
+		if o.err == nil || o.tablespace.Damaged > 0 || len(o.tablespace.Copies) > 0 {
 			c.Pages = append(c.Pages, o.tablespace)
 		}
 	}
-	return isWhole
+	return ok
 }
 
 // maxReadSize is how much of a file is read between two looks at the clock.
 const maxReadSize = 1 << 20
 
-func (c *limitedCheck) verify(ctx context.Context, name string) (innodb.Result, error) {
+func (c *limitedCheck) verify(ctx context.Context, name string, share int64) (innodb.Result, error) {
 	if err := ctx.Err(); err != nil {
 		return innodb.Result{}, err
+	}
+	isWhole := share == c.Sizes[name]
+	if share == 0 && !isWhole {
+		return innodb.Result{}, errShareSpent
 	}
 
 	files := engineFiles{paths: map[string]string{}}
@@ -160,9 +193,17 @@ func (c *limitedCheck) verify(ctx context.Context, name string) (innodb.Result, 
 		return innodb.Result{}, err
 	}
 
+	// An archive has checked the file while it was unpacked, and has kept only some of its pages.
+	if checked, ok := in.At.(innodb.Checked); ok && checked.CheckResult() != nil {
+		return innodb.Verify(nil, in.At, in.Size, name)
+	}
+
 	at := readerAtFunc(func(p []byte, offset int64) (int, error) {
 		if err := ctx.Err(); err != nil {
 			return 0, err
+		}
+		if !isWhole && offset >= share {
+			return 0, errShareSpent
 		}
 		return in.At.ReadAt(p, offset)
 	})
@@ -179,9 +220,10 @@ func (c *limitedCheck) finish(ctx context.Context) {
 	c.countMendedPages()
 	isComplete := !c.isPartial && c.coversAllRows()
 
+	hasRoom := c.ariaBytes() <= c.left
 	c.budget.Spend(ctx, func(ctx context.Context) {
-		err := c.checkOtherFiles(ctx, true)
-		isComplete = isComplete && err == nil
+		err := c.checkOtherFiles(ctx, hasRoom)
+		isComplete = isComplete && hasRoom && err == nil
 	})
 	faults := lists.Where(c.PageFaults(), func(f PageFault) bool { return f.Kind != RestorablePages })
 	c.Pages, c.Copies = nil, nil
@@ -192,6 +234,16 @@ func (c *limitedCheck) finish(ctx context.Context) {
 	default:
 		c.PageCheck = &PageCheck{IsComplete: isComplete, Faults: faults}
 	}
+}
+
+// ariaBytes returns the size of the files outside InnoDB whose pages have checksums.
+func (c *limitedCheck) ariaBytes() (sum int64) {
+	for file, size := range c.DataSizes() {
+		if extension := path.Ext(file); extension == ".MAI" || extension == ".MAD" {
+			sum += size
+		}
+	}
+	return sum
 }
 
 // redoLogTimes opens the files, because a listing has the times of its own moment.

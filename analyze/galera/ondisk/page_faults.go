@@ -39,8 +39,25 @@ type PageFault struct {
 // maxFaultEvidence is how many places a fault keeps.
 const maxFaultEvidence = 2
 
-// PageFaults returns what a deep run has found in the files of tables, or else what collect has found on the host.
-func (m *Directory) PageFaults() (faults []PageFault) {
+// PageFaults returns what the check of the pages has found in the files of tables, and the damage that the reader of rows has met beyond it.
+func (m *Directory) PageFaults() []PageFault {
+	faults := slices.Clip(m.checkedFaults())
+	if m.Digests == nil {
+		return faults
+	}
+
+	for _, name := range m.Digests.Damaged {
+		file := m.Layout.DataFile(name)
+		if !slices.ContainsFunc(faults, func(f PageFault) bool { return f.File == file && f.Kind != RestorablePages }) {
+			damage := parse.Damage{Span: parse.Span{File: file}, Kind: parse.BadValue, Want: "readable rows", Got: "a damaged page"}
+			faults = append(faults, PageFault{file, DamagedPages, "at least 1 page", []parse.Damage{damage}})
+		}
+	}
+	return faults
+}
+
+// checkedFaults returns the result of a deep run, or else that of the check within a budget.
+func (m *Directory) checkedFaults() (faults []PageFault) {
 	if m.PageCheck != nil && len(m.Pages) == 0 {
 		return m.PageCheck.Faults
 	}

@@ -33,6 +33,7 @@ type repairOptions struct {
 
 func newRepair(env invocation.Env) *cobra.Command {
 	o := &repairOptions{}
+	o.Pages.Bytes = analyze.AllPages // it reads each file anyway, and its copies replace the originals
 	cmd := &cobra.Command{
 		Use:   "repair [PLAN.json] [NAME=]PATH... --out DIR",
 		Short: "Write repaired copies, and the script that installs them",
@@ -325,6 +326,7 @@ func keepsPromise(ctx context.Context, env invocation.Env, dir string, f *repair
 	}
 	options := invocation.InputOptions{System: f.System, Server: cmp.Or(o.Server, f.Plan.Server), Quiet: o.Quiet, LiveOK: true}
 	options.Deep = f.System == "cowsql" // for its databases, whatever their size
+	options.Pages = o.Pages
 	a, err := invocation.Analyse(ctx, env, args, &options)
 	if err != nil {
 		return nil, fmt.Errorf("the result could not be analyzed: %w", err)

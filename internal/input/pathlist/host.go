@@ -82,7 +82,7 @@ func (o Options) onMachine(dir string) (root, below string, ok bool) {
 // IsServerDirectory reports whether the input is the data directory of a server of this machine.
 func (in *Input) IsServerDirectory() bool { return in.tree.HasHostParts() }
 
-// IsIdle reports whether the input is on this machine, and no server has opened the tables of a data directory in it.
+// IsIdle reports whether no server has opened the tables of a data directory in the input.
 // The helper of a container does not see its processes, so a container that runs is never idle.
 func (in *Input) IsIdle(dir string) bool {
 	if container := in.options.Container; container != nil && container.Running && !container.Restarting {
@@ -90,7 +90,7 @@ func (in *Input) IsIdle(dir string) bool {
 	}
 
 	_, isOpened := in.tree.HeldByServer(dir)
-	return in.mayBeOnMachine() && !isOpened
+	return !isOpened
 }
 
 // Observe implements analyze.ObservingSource. The logs of the machine belong to a directory

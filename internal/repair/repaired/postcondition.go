@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
+	galerastate "github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/internal/repair"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
@@ -42,7 +43,7 @@ func CheckPostconditions(f *repair.File, clusters []analyze.Cluster) (warnings [
 	for i := range clusters {
 		errs = append(errs, cowsql.CheckElection(&clusters[i]))
 	}
-	return warnings, cmp.Or(errors.Join(errs...), checkDatabases(clusters))
+	return warnings, cmp.Or(errors.Join(errs...), checkDatabases(clusters), checkTables(clusters))
 }
 
 func checkDatabases(clusters []analyze.Cluster) error {
@@ -58,6 +59,20 @@ func checkDatabases(clusters []analyze.Cluster) error {
 		return nil
 	}
 	return fmt.Errorf("%w in the result for %s\nsee: lastwrite explain LWC111", ErrMalformed, prose.Join(malformed))
+}
+
+// checkTables reports the copies of Galera nodes that have damaged tables. A plan keeps such a node if no intact one can replace it,
+// or if it was made without reading that page.
+func checkTables(clusters []analyze.Cluster) error {
+	for _, c := range clusters {
+		for _, n := range c.Nodes {
+			if m, isGalera := n.Model.(*galerastate.Model); isGalera && m.HasDamagedTables() {
+				found := m.Problems.With(galerastate.DamagedTables)[0]
+				return fmt.Errorf("%w in the result for %s: %s\nsee: lastwrite explain %s", ErrMalformed, n.Name, found.Detail, found.ID)
+			}
+		}
+	}
+	return nil
 }
 
 // discardsAsPlanned reports whether a node starts without transactions whose loss the plan has announced.

@@ -88,10 +88,16 @@ func digestsOf(ctx context.Context, c *tables.Catalog, storage *galera.Storage) 
 			d.Skipped = append(d.Skipped, file)
 			continue
 		}
-		isExact := addTable(ctx, d, c, e, storage)
-		if !isExact {
-			d.Unreadable = append(d.Unreadable, file)
+
+		known := storage.DamagedFiles()
+		if isExact := addTable(ctx, d, c, e, storage); isExact {
+			continue
 		}
+		d.Unreadable = append(d.Unreadable, file)
+
+		// The next start may discard the file of an interrupted schema change.
+		isNewDamage := func(name string) bool { return !slices.Contains(known, name) && !storage.IsChanging(name) }
+		d.Damaged = append(d.Damaged, lists.Where(storage.DamagedFiles(), isNewDamage)...)
 	}
 
 	d.IsComplete = len(d.Skipped)+len(d.Unreadable) == 0

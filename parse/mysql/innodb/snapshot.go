@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"sync"
 
 	"github.com/lastwrite/lastwrite/parse"
 )
@@ -40,6 +41,8 @@ type Snapshot struct {
 	segments    []pageID // rollback segments, by the number that a roll pointer has
 	uncommitted map[uint64]bool
 	emptied     map[uint64]bool // by table ID
+
+	damaged sync.Map // the names for DamagedFiles
 }
 
 // OpenSnapshot reads the redo log and finds the open transactions. isPrepared says that a backup tool

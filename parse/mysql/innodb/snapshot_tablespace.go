@@ -143,6 +143,7 @@ func (t *Tablespace) ReadUnverified(number uint32, page []byte) error {
 }
 
 func (t *Tablespace) readStored(read pageReader, number uint32, page []byte) error {
+	isDamaged := false
 	f, at, err := read(number, page)
 	switch {
 	case err != nil:
@@ -155,12 +156,25 @@ func (t *Tablespace) readStored(read pageReader, number uint32, page []byte) err
 			t.checked.add(t.Space, number, verdict)
 		}
 		err = t.decodeChecked(number, page, verdict)
+		isDamaged = !verdict.Good()
 	}
 	if err != nil && !errors.Is(err, ErrEncrypted) && t.restore(number, page) {
 		t.usedCopy.Store(true)
 		return nil
 	}
+	if isDamaged {
+		t.snapshot.damaged.Store(f.Name, true)
+	}
 	return err
+}
+
+// DamagedFiles returns the sorted names of the files in which a read has met a damaged page that no recovery restores.
+func (s *Snapshot) DamagedFiles() (names []string) {
+	for name := range s.damaged.Range {
+		names = append(names, name.(string))
+	}
+	slices.Sort(names)
+	return names
 }
 
 func (t *Tablespace) decode(number uint32, page []byte) error {

@@ -93,7 +93,7 @@ func Analyse(ctx context.Context, env Env, args []Argument, o *InputOptions) (_ 
 			Product: o.product, RanksOnly: o.RowUse == MemberRows, SkipsUsage: o.SkipsUsage || o.RowUse == NoRows,
 			Names: o.Names, Omitted: a.Choice.Omitted, Target: target, SkipsTable: o.SkipsTable, Onto: o.restoreTargets(),
 			Members: o.Members, Addresses: o.Addresses, Uncollected: a.FailedTargets(), Database: database, ReadReplay: handback.Reader(ctx),
-			Rows: o.RowUse.reader(ctx, env), SkipsWriteSets: o.SkipsWriteSets, PageBudget: o.Pages, Earlier: o.Earlier.PositionsInOutage(),
+			Rows: o.RowUse.reader(ctx, env), SkipsWriteSets: o.SkipsWriteSets, PageBudget: o.pageBudget(), Earlier: o.Earlier.PositionsInOutage(),
 		})
 	}
 	if o.BeforeAnalysis != nil {

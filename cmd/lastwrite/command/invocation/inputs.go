@@ -88,7 +88,7 @@ type InputOptions struct {
 	Checksums bool               // nor does it, but see pathlist.OnlyChecksums
 	OnHost    bool               // the input is a data directory that was found on its host
 	Container *collect.Container // with onHost: of the server, nil on a host
-	Pages     analyze.PageBudget // with onHost
+	Pages     analyze.PageBudget // replaces that of RowUse
 	Earlier   *previous.Report   // to compare with, nil for none
 	Opened    []*pathlist.Input  // the inputs, if they are open already
 	Outage    *Analysis          // of the collection that previous was made from, nil for a JSON report

@@ -18,6 +18,14 @@ const (
 	NoRows                     // the command has no use for the answer, or reads the rows itself
 )
 
+// pageBudget lets each command that compares rows check pages too, so that all of them choose the same base.
+func (o *InputOptions) pageBudget() analyze.PageBudget {
+	if o.Pages.Bytes == 0 && (o.RowUse == comparedRows || o.RowUse == BundledRows) {
+		return analyze.PageBudget{Bytes: analyze.MaxCheckedBytes}
+	}
+	return o.Pages
+}
+
 func (u rowUse) reader(ctx context.Context, env Env) analyze.RowReader {
 	reader := tablediff.Reader(ctx)
 	digests := reader.Digests
