@@ -140,21 +140,29 @@ func describeWriteSet(m *state.Model, e galera.Entry, other *state.Model) string
 	return out
 }
 
-// only itemises what m has and other does not. After a difference nothing that
-// the other has is the same.
+// only itemises what m has and other does not. Histories can meet again after a difference, by an IST.
 func only(m *state.Model, other *state.Model, difference uint64) (out []analyze.Only) {
 	add := func(why, text string, first, last uint64) {
 		if first > last {
 			return
 		}
-		t := m.Cache.Tally(first, last)
+
+		all := m.Cache.Tally(first, last)
+		t := m.WithoutShared(all, other)
+		more := sources(m, first, last, other)
+		seqnos := prose.Range("seqno", first, last)
+		if shared := all.Data() - t.Data(); shared > 0 {
+			seqnos = "a part of " + seqnos
+			more = append(more, fmt.Sprintf("not counted: %s that %s has too", prose.Count(shared, "transaction"), other.Name()))
+		}
+
 		out = append(out, analyze.Only{
-			Interval: analyze.Interval{First: first, Last: last}, Why: why, Text: fmt.Sprintf(text, m.Node.Name, prose.Range("seqno", first, last), other.Node.Name),
+			Interval: analyze.Interval{First: first, Last: last}, Why: why, Text: fmt.Sprintf(text, m.Node.Name, seqnos, other.Node.Name),
 			Holds: analyze.Counts(analyze.Count{Noun: "transaction", N: t.Transactions}, analyze.Count{Noun: "schema change", N: t.Schema},
 				analyze.Count{Noun: "view change", N: t.Views, IsOverhead: true},
 				analyze.Count{Noun: "skipped write set", N: t.Skipped}, analyze.Count{Noun: "uncached seqno", N: t.Unknown},
 				analyze.Count{Noun: "byte", N: t.Bytes, IsOverhead: true}),
-			More: sources(m, first, last, other),
+			More: more,
 		})
 	}
 	committed := func(first, last uint64) { add("committed", "only %[1]s committed %[2]s", first, last) }
@@ -194,14 +202,14 @@ func only(m *state.Model, other *state.Model, difference uint64) (out []analyze.
 	return out
 }
 
-// sources says which nodes wrote a run of the cache, the busiest first.
+// sources says which nodes wrote the part of a run of the cache that other lacks, the busiest first.
 func sources(m *state.Model, first, last uint64, other *state.Model) []string {
 	if m.Cache == nil || last > ondisk.MaxSeqno {
 		return nil
 	}
 	counts := map[string]int{}
 	for e := range m.Cache.Index.Range(int64(first), int64(last)) {
-		if u, ok := m.Cache.Index.Source(e); ok {
+		if u, ok := m.Cache.Index.Source(e); ok && !other.HasCommitted(e) {
 			counts[processName(m, u, other)]++
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"io/fs"
 	"path"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
@@ -49,6 +50,8 @@ type Sources struct {
 	Processes map[galera.UUID]string // wsrep_node_name of the members that it saw in this history
 	ErrorLogs []string
 
+	earlierHistory int64 // the seqno from which Index has write sets of an earlier history, 0 if it has none
+
 	// OpenInnoDB opens those of InnoDB's files that can be opened. It is nil if there is none.
 	OpenInnoDB func() (files innodb.Files, release func())
 	// OpenStorage recovers InnoDB in memory. It is nil if there is none.
@@ -61,6 +64,23 @@ func (s *Sources) HistoryName() galera.UUID {
 		return galera.UUID{}
 	}
 	return s.History
+}
+
+// ForgetEarlierHistory removes the write sets that an earlier history has left in the cache, before it is compared with another.
+func (s *Sources) ForgetEarlierHistory() {
+	if s.earlierHistory == 0 {
+		return
+	}
+	s.Index = s.Index.Without(func(e galera.Entry) bool { return e.Seqno >= s.earlierHistory })
+	s.RowsOnly = s.RowsOnly[:s.Index.Len()]
+	s.Upper = max(s.Lower, min(s.Upper, s.earlierHistory-1))
+}
+
+// HasCommitted reports whether the node's tables have a write set that equals one of another node.
+func (s *Sources) HasCommitted(e galera.Entry) bool {
+	own, isCached := s.Index.Find(e.Seqno)
+	isApplied := isCached && e.Seqno <= s.Lower && s.Failed[e.Seqno] == "" && !slices.Contains(s.Holes, uint64(e.Seqno))
+	return isApplied && !own.Skipped() && !own.Damaged() && !e.Skipped() && !e.Damaged() && !own.Differs(e)
 }
 
 // SourcesOf returns the sources of a database node of this family.
@@ -85,6 +105,9 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 		if cache.UUID == s.History {
 			s.Index, s.Upper = cache.Index, int64(cache.Received())
 			s.RowsOnly = cmp.Or(cache.Activity, &galera.Activity{}).RowsOnly(s.Index)
+			if first, isFound := state.EarlierHistoryStart(cache); isFound {
+				s.earlierHistory = first
+			}
 		}
 	}
 	if m.Span.Known {

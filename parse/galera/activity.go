@@ -28,6 +28,9 @@ type Activity struct {
 // maxActiveTables is how many tables an Activity tells apart.
 const maxActiveTables = 1 << 16
 
+// MaxTablesOfWriteSet is how many tables an Activity records for one write set.
+const MaxTablesOfWriteSet = 256
+
 func (a *Activity) add(seqno, time int64, tables []uint64, rowsOnly bool) {
 	if a.count%8 == 0 {
 		a.RowsOnlyBase64 = append(a.RowsOnlyBase64, 0)
@@ -196,8 +199,7 @@ func (s *eventScanner) tableMap(a *Activity, body []byte) {
 		index, a.Tables = uint64(len(a.Tables)), append(a.Tables, m)
 		s.known[string(body[8:end])] = index
 	}
-	const mostOfOne = 256
-	if len(s.tables) < mostOfOne && !slices.Contains(s.tables, index) {
+	if len(s.tables) < MaxTablesOfWriteSet && !slices.Contains(s.tables, index) {
 		s.tables = append(s.tables, index)
 	}
 }

@@ -61,6 +61,9 @@ func (s *scanner) sort() {
 	})
 }
 
+// OneBuffer is what the damage of different buffers with one seqno wants. Bundles store these words.
+const OneBuffer = "one buffer of this seqno"
+
 // dropDuplicates keeps the first of equal buffers of one seqno, and none of
 // different ones. It returns the highest seqno of the latter, -1 if there is
 // none.
@@ -78,7 +81,7 @@ func (s *scanner) dropDuplicates() int64 {
 		} else {
 			worst = first.Seqno
 			s.cache.damageAt(parse.Mismatch, first.Offset(), int64(first.Size), fmt.Sprintf("buffer[%d]", first.Seqno),
-				"one buffer of this seqno", fmt.Sprintf("another one at %d", x.entries[i+1].Offset()))
+				OneBuffer, fmt.Sprintf("another one at %d", x.entries[i+1].Offset()))
 		}
 		i = end
 	}

@@ -62,6 +62,11 @@ func (c *Cache) At(seqno uint64) (galera.Entry, bool) {
 	return c.Index.Find(int64(seqno))
 }
 
+// HasRivalBuffers reports whether the file has two different buffers of one seqno, which one history never writes.
+func (c *Cache) HasRivalBuffers() bool {
+	return slices.ContainsFunc(c.Damage, func(d parse.Damage) bool { return d.Kind == parse.Mismatch && d.Want == galera.OneBuffer })
+}
+
 // IsCreateSelect reports whether the sender of a write set may have committed it without advancing its position.
 func (c *Cache) IsCreateSelect(seqno int64) bool {
 	_, found := slices.BinarySearch(c.CreateSelects, seqno)

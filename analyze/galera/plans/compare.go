@@ -165,6 +165,8 @@ func compareFormerMember(g *state.Group, m, base *state.Model) plan.Comparison {
 		return containedBecause(g, m, base, analyze.InHistory.Of(m.Name()).Shown(base.Name()+" has the write sets of "+m.Name(), m.PositionEvidence()))
 	case checks.HasAllWritesOf(g, base, m):
 		return containedBecause(g, m, base, append(premises, g.SharedHistory(m, base))...)
+	case g.OwnWritesOfVotedOut(m, base) > 0:
+		return countedFork(g, m, base)
 	case isLogged && !base.Span.Floor.Reaches(end):
 		loss := loss(g, m, base, base.Span.Floor.FirstUnproven(), end)
 		loss.Unextractable = !m.CacheFits() || base.Span.Floor.Reaches(m.Cache.Received())

@@ -33,6 +33,9 @@ func directorySteps(m *state.Model, state galera.SavedState, because string) []a
 		if slices.Contains(duplicates, name) {
 			why = "LWG144"
 		}
+		if name == m.Layout.Cache && m.Unnamed() { // see setAsideOldCache
+			why = "LWG009"
+		}
 		if m.CompletedName(name) == "" {
 			why = "LWG161"
 		}

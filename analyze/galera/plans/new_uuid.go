@@ -218,11 +218,11 @@ func stopBaseLast(g *state.Group, base *state.Model, others []nodeAction) (out [
 func beginHistory(g *state.Group, base *state.Model) []recovery.Action {
 	h, file := base.Host(), stateFile(base)
 	state := galera.SavedState{UUID: base.UUID, Seqno: int64(base.Span.Floor.LastProven()), SafeToBootstrap: true}
-	out := []recovery.Action{do.Edit{
-		Path: file, Lines: changedLines(galera.SavedState{Seqno: -1, SafeToBootstrap: true}, state),
-		Guards: []recovery.Guard{zeroUUIDGuard(base), recovery.HasValue(file, "safe_to_bootstrap", "1")},
-		Why:    "the node begins a new history. The command refuses unless it has left the cluster last",
-	}.On(h)}
+	hasLeftLast := []recovery.Guard{zeroUUIDGuard(base), recovery.HasValue(file, "safe_to_bootstrap", "1")}
+	out := append(setAsideOldCache(base, hasLeftLast), do.Edit{
+		Path: file, Lines: changedLines(galera.SavedState{Seqno: -1, SafeToBootstrap: true}, state), Guards: hasLeftLast,
+		Why: "the node begins a new history. The command refuses unless it has left the cluster last",
+	}.On(h))
 	if !h.Bare() {
 		return out
 	}
@@ -231,6 +231,17 @@ func beginHistory(g *state.Group, base *state.Model) []recovery.Action {
 		Path: base.On(h, base.Layout.StateFile("gvwstate.dat")), Lines: aloneView(g, base),
 		Why: "with a single-node view, a normal container start forms the Primary Component",
 	}.On(h))
+}
+
+// setAsideOldCache is for a node that leaves the zero UUID. The provider resets its gcache without erasing it, and the next recovery of
+// that file takes the old write sets for those of the new history (codership/galera gcache/src/gcache_rb_store.cpp, reset and scan).
+func setAsideOldCache(m *state.Model, guards []recovery.Guard) []recovery.Action {
+	if !m.Unnamed() || m.Cache == nil {
+		return nil
+	}
+
+	const why = "its write sets are of the old history. The server makes a new file of the same size"
+	return []recovery.Action{do.SetAside{Path: m.On(m.Host(), m.Layout.Cache), Guards: guards, Title: "set the old gcache aside", Why: why}.On(m.Host())}
 }
 
 // askToStopAll is for a manager that stops all members at once. No node is sure to be the last, so the stopped files have to decide.

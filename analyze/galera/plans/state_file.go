@@ -69,13 +69,14 @@ func (a nodeAction) stateEdits(isBase bool) []recovery.Action {
 
 	h := a.Host()
 	if !provider.IsEditable(a.Model.State) {
-		return append(replaceStateFile(a.Model, newStateFile(a.Model)), a.editsOfNewStateFile(isBase)...)
+		return slices.Concat(setAsideOldCache(a.Model, stateGuards(a.Model, h)), replaceStateFile(a.Model, newStateFile(a.Model)), a.editsOfNewStateFile(isBase))
 	}
 
 	// Some operators set the flag of the base themselves.
 	have := a.Model.State.SavedState
 	isSafe := isBase && (have.SafeToBootstrap || !h.StartsAllAtOnce() || h.ElectsByFlag())
-	return a.positionEdits(have, isSafe, stateGuards(a.Model, h))
+	guards := stateGuards(a.Model, h)
+	return append(setAsideOldCache(a.Model, guards), a.positionEdits(have, isSafe, guards)...)
 }
 
 // editsOfNewStateFile follow the step that writes newStateFile.

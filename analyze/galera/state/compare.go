@@ -16,7 +16,7 @@ type Relation struct {
 	Separated WitnessedView // the proof of Diverge, where the caches have none
 	// HasRejoined says that the nodes met again after Diverge, and no cache shows from when. Their own writes cannot be counted.
 	HasRejoined bool
-	// Tables are the tablespaces whose rows differ, if only they show the divergence. Diverge is then the position of both, not where it began.
+	// Tables are the tablespaces whose rows differ, if only they show the divergence. Diverge is then the lower position, not where it began.
 	Tables []string
 	// Backfilled are the added columns that each node has filled with other values, if nothing else differs. That is no fork.
 	Backfilled []string
@@ -58,12 +58,24 @@ func Compare(a, b *Model) Relation {
 		return r
 	}
 	r.Overlap, r.From, r.To = true, uint64(from), uint64(to)
-	if seqno, ok := x.FirstDifference(y); ok {
+	switch seqno, differs := x.FirstDifference(y); {
+	case !differs:
+	case a.endsBefore(uint64(seqno)) || b.endsBefore(uint64(seqno)): // it is in no table of that node, and its next start discards it
+		r.Overlap, r.To = seqno > from, uint64(seqno-1)
+	default:
 		r.Diverge, r.Open = uint64(seqno), seqno == from && from > 1
 		r.A, r.AMay = a.committed(r.Diverge)
 		r.B, r.BMay = b.committed(r.Diverge)
 	}
+	if !r.Overlap {
+		return Relation{}
+	}
 	return r
+}
+
+// endsBefore reports whether a node has provably not committed a seqno. The files of a running server lag behind it.
+func (m *Model) endsBefore(seqno uint64) bool {
+	return m.Condition.Usable() && !m.IsUp() && m.Span.Known && m.Span.Ceiling.AtMost(seqno-1)
 }
 
 // committed counts what the node committed from a seqno on; may is what it

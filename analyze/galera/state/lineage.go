@@ -251,14 +251,41 @@ func (m *Model) ForgetEarlierHistory() {
 	m.WholeCache, m.Cache = m.Cache, &kept
 }
 
-// EarlierHistoryStart returns the start of the last gapless range of a cache, if all views in that range have another cluster UUID.
+// EarlierHistoryStart returns the start of the last gapless range of a cache, if that range is of another history.
 func EarlierHistoryStart(c *ondisk.Cache) (seqno int64, ok bool) {
 	if c == nil || c.Last == 0 || c.UUID.IsZero() {
 		return 0, false
 	}
 
-	// A plan can name a history that had the zero UUID, and keeps its seqnos.
-	mayBePresent := func(view galera.Change) bool { return view.Group == c.UUID || view.Group.IsZero() }
-	views := lists.Where(c.Changes, func(view galera.Change) bool { return view.Seqno >= int64(c.First) })
-	return int64(c.First), len(views) > 0 && !slices.ContainsFunc(views, mayBePresent)
+	first := int64(c.First)
+	isPresent := func(view galera.Change) bool { return view.Group == c.UUID }
+	views := lists.Where(c.Changes, func(view galera.Change) bool { return view.Seqno >= first })
+	before := lists.Where(c.Changes, func(view galera.Change) bool { return view.Seqno < first && isPresent(view) })
+
+	switch {
+	case slices.ContainsFunc(views, isPresent):
+		return first, false
+	case len(before) == 0: // a plan can name a history that had the zero UUID, and keeps its seqnos
+		return first, len(views) > 0 && !slices.ContainsFunc(views, func(view galera.Change) bool { return view.Group.IsZero() })
+	}
+
+	// No history goes on under another UUID. Without a view, it takes two witnesses: a gap can hide the view that new members began with.
+	return first, len(views) > 0 || c.HasRivalBuffers() && !hasWriteOfMember(c, before)
+}
+
+// hasWriteOfMember reports whether a member of some views may have made a write set in the last gapless range of a cache.
+func hasWriteOfMember(c *ondisk.Cache, views []galera.Change) bool {
+	var members []galera.UUID
+	for _, view := range views {
+		for _, member := range view.Members {
+			members = append(members, member.UUID)
+		}
+	}
+
+	for e := range c.Index.Range(int64(c.First), int64(c.Last)) {
+		if source, ok := c.Index.Source(e); ok && slices.ContainsFunc(members, source.SameProcess) {
+			return true
+		}
+	}
+	return false
 }

@@ -13,8 +13,8 @@ import (
 // A node that is ahead of a bootstrap joins by IST once the new cluster has passed its seqno. It keeps its own write sets, skips
 // those that the cluster ordered under the same seqnos, and shares all later ones (measured with MariaDB 10.11).
 
-// hasCommitted reports whether the node has committed a write set that equals one of another node.
-func (m *Model) hasCommitted(e galera.Entry) bool {
+// HasCommitted reports whether the node has committed a write set that equals one of another node.
+func (m *Model) HasCommitted(e galera.Entry) bool {
 	if !m.CacheFits() || !m.Span.Floor.Reaches(uint64(e.Seqno)) {
 		return false
 	}
@@ -29,13 +29,15 @@ func (m *Model) WithoutShared(t ondisk.Tally, others ...*Model) ondisk.Tally {
 		return t
 	}
 	for e := range m.Cache.Index.Range(int64(t.First), int64(t.Last)) {
-		hasIt := func(o *Model) bool { return o.UUID == m.UUID && o.hasCommitted(e) }
+		hasIt := func(o *Model) bool { return o.UUID == m.UUID && o.HasCommitted(e) }
 		switch {
 		case e.Type() != galera.WriteSetAction, e.Skipped(), !slices.ContainsFunc(others, hasIt):
 		case e.TOI():
 			t.Schema -= min(t.Schema, 1)
+			t.Bytes -= min(t.Bytes, uint64(e.Size))
 		default:
 			t.Transactions -= min(t.Transactions, 1)
+			t.Bytes -= min(t.Bytes, uint64(e.Size))
 		}
 	}
 	return t
@@ -45,6 +47,16 @@ func (m *Model) WithoutShared(t ondisk.Tally, others ...*Model) ondisk.Tally {
 func (g *Comparison) SharedAfterFork(a, b *Model) uint64 {
 	own := g.Relation(a, b).A
 	return own.Data() - a.WithoutShared(own, b).Data()
+}
+
+// OwnWritesOfVotedOut counts the write sets that a voted-out node has committed on a branch of its own, and that o lacks.
+// It is 0 unless the caches show that branch. One differing write set is no branch: the vote was on it.
+func (g *Comparison) OwnWritesOfVotedOut(m, o *Model) uint64 {
+	r := g.Relation(m, o)
+	if m.Condition != Inconsistent || !m.Span.Exact() || r.Diverge == 0 || r.AMay > 0 || r.A.Data() <= 1 {
+		return 0
+	}
+	return m.WithoutShared(r.A, o).Data()
 }
 
 // lastDifference returns the highest seqno at which two caches differ, if an equal entry follows it, and otherwise 0.
@@ -58,7 +70,7 @@ func lastDifference(a, b *Model, r Relation) uint64 {
 		case ok && e.Differs(other):
 			last = uint64(e.Seqno)
 			beforeEqual = 0
-		case b.hasCommitted(e):
+		case b.HasCommitted(e):
 			beforeEqual = last
 		}
 	}
