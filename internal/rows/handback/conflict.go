@@ -66,6 +66,13 @@ type fork struct {
 	keys []galera.Key // reused
 }
 
+// begin makes the fork ready for its first claim.
+func (f *fork) begin(lost *side, c *catalog) {
+	f.lost, f.schema = lost, c.schema()
+	f.kept, f.withheld, f.serials = independence.Set{}, independence.Set{}, independence.Serials{}
+	f.migratedDatabases, f.migratingClients = map[string]int64{}, map[connection]int64{}
+}
+
 // prepareFork reads the kept side, and the transactions of the lost side that precede the selection.
 func (x *Extraction) prepareFork(ctx context.Context) error {
 	f := x.fork
@@ -74,17 +81,18 @@ func (x *Extraction) prepareFork(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	f.lost, f.schema, f.kept, f.withheld = x.lost, c.schema(), independence.Set{}, independence.Set{}
-	f.migratedDatabases, f.migratingClients = map[string]int64{}, map[connection]int64{}
+	f.begin(x.lost, c)
 	withSequences := map[string]bool{}
 	for _, name := range x.kept.own.sequences() {
 		withSequences[name.Database] = true
 	}
-	f.serials, f.hasSequences = independence.Serials{}, len(withSequences) > 0
+	f.hasSequences = len(withSequences) > 0
 	err = x.kept.walk(ctx, f.first, x.kept.node.Upper, func(r *record) (err error) {
 		hasKeys := r.kind != gap
 		if r.kind == applied {
-			f.keptCount++
+			if !x.isShared(r.transaction) {
+				f.keptCount++
+			}
 			hasKeys, err = f.claims(x.kept, r.transaction, claimVisitor{
 				claim: func(c independence.Claim, _ *claimant) { f.kept.Add(c, r.first) },
 				row: func(by *claimant) {
@@ -103,7 +111,7 @@ func (x *Extraction) prepareFork(ctx context.Context) error {
 		return err
 	}
 	return x.lost.walk(ctx, f.first, min(x.first-1, x.lost.received()), func(r *record) (err error) {
-		if r.transaction != nil {
+		if r.transaction != nil && !x.isShared(r.transaction) {
 			_, _, err = f.check(r.transaction)
 			f.conflicts = nil
 		}

@@ -16,6 +16,9 @@ func NewRequest(source, base *analyze.Node, all []*analyze.Node) (r Request, ok 
 		if !ok {
 			continue
 		}
+		if base != nil {
+			sources.ForgetEarlierHistory()
+		}
 		if r.All = append(r.All, sources); n.Name == source.Name {
 			r.Node = sources
 		} else if base != nil && n.Name == base.Name {
@@ -60,7 +63,7 @@ func (x *Extraction) dryRun(ctx context.Context) (analyze.Replayable, error) {
 			out.Obstacle = prose.Range("seqno", r.first, r.last) + ": " + r.reason
 			return errObstacle
 		}
-		if t := r.transaction; t != nil {
+		if t := r.transaction; t != nil && !x.isShared(t) {
 			switch withheld, _, err := w.judge(t); {
 			case err != nil:
 				return err

@@ -15,6 +15,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	node "github.com/lastwrite/lastwrite/analyze/galera"
@@ -36,6 +37,7 @@ type Request struct {
 	NotIn    *node.Sources   // nil: From and To alone select
 	All      []*node.Sources // whose files may fill gaps
 	From, To Bound
+	Skip     []int64 // the transactions at which earlier replays have stopped
 	Progress Progress
 }
 
@@ -57,10 +59,12 @@ type Extraction struct {
 	progress Progress
 
 	span
-	committed int64  // transactions after it are withheld
-	unsafe    string // why all are withheld, "" if they are not
-	fork      *fork  // nil unless the kept side has transactions of its own
-	notes     []string
+	committed  int64  // transactions after it are withheld
+	unsafe     string // why all are withheld, "" if they are not
+	fork       *fork  // nil unless the kept side has transactions of its own
+	skips      *skips // nil without Request.Skip
+	difference int64  // the first seqno at which the caches differ, 0 if they do not
+	notes      []string
 }
 
 // Open makes the selection. The caller closes the result.
@@ -84,10 +88,30 @@ func Open(ctx context.Context, r Request) (_ *Extraction, err error) {
 	} else if x.first == math.MaxInt64 || r.From.Seqno > 0 {
 		x.first = max(r.From.Seqno, 1)
 	}
-	if err := x.survey(ctx, &r); err != nil || x.fork == nil {
+	if err := x.survey(ctx, &r); err != nil {
 		return x, err
 	}
-	return x, x.prepareFork(ctx)
+
+	if len(r.Skip) > 0 {
+		x.first = max(x.first, slices.Max(r.Skip))
+	}
+	if x.fork != nil {
+		err = x.prepareFork(ctx)
+	}
+	if err == nil && len(r.Skip) > 0 {
+		err = x.prepareSkips(ctx, r.Skip)
+	}
+	return x, err
+}
+
+// isShared reports whether both nodes have committed a transaction after their histories parted. An IST joins such nodes
+// without an error. It remains a write of the kept side, with which others can conflict.
+func (x *Extraction) isShared(t *transaction) bool {
+	if x.difference == 0 || t.seqno <= x.difference {
+		return false
+	}
+	e, isCached := x.lost.node.Index.Find(t.seqno)
+	return isCached && x.kept.node.HasCommitted(e)
 }
 
 // Close closes the input files.
@@ -111,7 +135,9 @@ func (x *Extraction) subtract(ctx context.Context, r *Request) (err error) {
 		return err
 	}
 	base := b.Lower
-	switch shared, difference := a.Index.LastShared(b.Index); {
+	shared, difference := a.Index.LastShared(b.Index)
+	x.difference = difference
+	switch {
 	case difference > 0 && shared > 0:
 		base = min(base, shared)
 	case difference > 0:

@@ -21,7 +21,7 @@ func (x *Extraction) Preview(ctx context.Context, limit int) (*Preview, error) {
 		if r.kind == gap {
 			p.Lines, p.HasGaps = append(p.Lines, fmt.Sprintf("%s: %s", prose.Range("seqno", r.first, r.last), r.reason)), true
 		}
-		if r.transaction == nil {
+		if r.transaction == nil || x.isShared(r.transaction) {
 			return nil
 		}
 		verdict := ""

@@ -28,6 +28,7 @@ type Summary struct {
 	Discarded     int64 `json:"discarded"`  // failed certification or rolled back
 	Fragments     int64 `json:"fragments"`  // of streamed transactions, without their last
 	NotLogged     int64 `json:"not_logged"` // in no cache, and without an event in a complete binary log
+	Shared        int64 `json:"shared"`     // transactions that NotIn has too, although the histories had parted
 	Gaps          []Gap `json:"gaps"`
 
 	Replayable int64      `json:"replayable"` // transactions and schema changes in the replay files
@@ -72,6 +73,7 @@ const (
 	NotRendered Reason = "not_rendered"
 	Uncommitted Reason = "uncommitted"
 	Unverified  Reason = "unverified"
+	Skipped     Reason = "skipped"
 )
 
 // Withheld counts the transactions that are withheld for one reason.
@@ -223,6 +225,7 @@ func (s *Summary) Paragraphs() (head, details []string) {
 		n    int64
 		text string
 	}{
+		{s.Shared, prose.Count(s.Shared, "transaction") + " that " + s.NotIn + " has too"},
 		{s.ViewChanges, prose.Count(s.ViewChanges, "view change")},
 		{s.Discarded, prose.Count(s.Discarded, "write set") + " that failed certification or rolled back"},
 		{s.Fragments, prose.Count(s.Fragments, "fragment") + " of streamed transactions"},

@@ -68,7 +68,7 @@ func (x *Extraction) Write(ctx context.Context, dir string, f Format) (_ *Summar
 	if f == Script {
 		head[1] = "Run it with " + ReplayFiles + ".sh, as an account with all privileges, before applications write."
 	} else {
-		head = append(head, "To continue after an error, extract from the same copies with --from and the seqno of the block that has the reported line.")
+		head = append(head, "If it stops at a changed row, summary.txt has the command that continues. Its SEQNO is that of the block with the reported line.")
 	}
 	if w.replayed, err = w.newScript(ReplayFiles, f, head, ""); err != nil {
 		return nil, err
@@ -164,6 +164,11 @@ func (w *writer) record(r *record) error {
 	if t == nil {
 		return nil
 	}
+	if w.isShared(t) {
+		w.summary.Shared++
+		return nil
+	}
+
 	why, detail, err := w.judge(t)
 	if err != nil {
 		return err
@@ -231,7 +236,11 @@ func (w *writer) judge(t *transaction) (why *Withheld, detail string, err error)
 	if w.blocked != nil {
 		return w.blocked, w.blocked.Text, nil
 	}
-	return nil, "", nil
+
+	if detail, err = w.skips.check(t); detail != "" {
+		why = &Withheld{Reason: Skipped, Text: "--skip names them, or they may depend on one that it names"}
+	}
+	return why, detail, err
 }
 
 func (h *history) heading(t *transaction) string {

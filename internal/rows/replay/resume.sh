@@ -47,7 +47,9 @@ if [ "$seqno" != "$last" ]; then
 	echo "CREATE TABLE IF NOT EXISTS $unfinished (id INT PRIMARY KEY) ENGINE = InnoDB;" | "$@" || fail "Nothing was replayed."
 	awk -v applied="$seqno" '/^-- [$][$] [0-9]+$/ { skip = ($3 + 0 <= applied + 0) } !skip' "$here/replay.sql" | "$@"
 	progress "$@"
-	[ "$seqno" = "$last" ] || fail "The replay stopped after seqno $seqno of $last. Keep the applications away, remove the cause above, and run this again."
+	next=$(awk -v applied="$seqno" '/^-- [$][$] [0-9]+$/ && $3 + 0 > applied + 0 { print $3; exit }' "$here/replay.sql")
+	[ "$seqno" = "$last" ] || fail "The replay stopped after seqno $seqno of $last. Keep the applications away, remove the cause above, and run this again." \
+		"If a row has changed since, leave that transaction out: run lastwrite extract again, with --skip $next and a new --out."
 fi
 echo "FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS; DROP TABLE IF EXISTS $unfinished;" | "$@" || fail "The end of the replay could not be recorded. Run this again."
 if [ -n "$partial" ]; then

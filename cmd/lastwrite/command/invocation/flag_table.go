@@ -72,6 +72,7 @@ func (o *InputOptions) FlagTable() []FlagRule {
 		{Name: "not-in", group: transactionGroup},
 		{Name: "from", group: transactionGroup},
 		{Name: "to", group: transactionGroup},
+		{Name: "skip", group: transactionGroup},
 		{Name: "shape", group: transactionGroup},
 		{Name: "min-rows", group: transactionGroup},
 		{Name: "in-order", group: transactionGroup},

@@ -100,8 +100,9 @@ type ExtractOptions struct {
 	At      uint64
 	Salvage bool
 
-	NotIn, From, To string // select transactions instead of databases
-	Format          string // of the replay files
+	NotIn, From, To string  // select transactions instead of databases
+	Format          string  // of the replay files
+	Skip            []int64 // the seqnos at which earlier replays have stopped
 
 	List, Undo bool
 	Suggests   bool // with List: print only the likeliest mistakes

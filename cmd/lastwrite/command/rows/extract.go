@@ -79,6 +79,7 @@ to reverse a wrong statement, undo.`,
 	cmd.Flags().StringVar(&o.NotIn, "not-in", "", "extract only the writes that the node with this `NAME` does not have")
 	cmd.Flags().StringVar(&o.From, "from", "", "Galera: start at this `SEQNO` or time")
 	cmd.Flags().StringVar(&o.To, "to", "", "Galera: end with this `SEQNO` or time")
+	cmd.Flags().Int64SliceVar(&o.Skip, "skip", nil, "Galera: continue a replay that has stopped at this `SEQNO`, without that transaction (repeatable)")
 	cmd.Flags().StringVar(&o.Format, "format", "", "Galera: write the replay as `KIND`: sql (the default), a resumable script, or a binlog, which checks no row")
 	cmd.Flags().Uint64Var(&o.At, "at", 0, "as of this log `INDEX` (default: the last one)")
 	cmd.Flags().BoolVar(&o.Salvage, "salvage", false, "continue despite missing entries, and mark the result unsafe")

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -36,6 +37,10 @@ func checkFormat(o *invocation.ExtractOptions) error {
 		return invocation.Usage("--format %s: not one of sql, binlog, script", o.Format)
 	case o.Format != "" && !selectsTransactions(o):
 		return invocation.Usage("--format needs --not-in, --from or --to")
+	case len(o.Skip) > 0 && !selectsTransactions(o):
+		return invocation.Usage("--skip needs the --not-in, --from or --to of the replay that has stopped")
+	case len(o.Skip) > 0 && slices.Min(o.Skip) < 1:
+		return invocation.Usage("--skip %d: a seqno is at least 1", slices.Min(o.Skip))
 	}
 	return nil
 }
@@ -54,8 +59,8 @@ func extractTransactions(a *invocation.Analysis, ctx context.Context, env invoca
 		return err
 	}
 	if listingWriters[node.System] != nil {
-		if o.Format != "" {
-			return invocation.Usage("--format is only for Galera")
+		if o.Format != "" || len(o.Skip) > 0 {
+			return invocation.Usage("%s is only for Galera", prose.Either(o.Format != "", "--format", "--skip"))
 		}
 		return extractListing(a, ctx, env, o, node, notIn)
 	}
@@ -74,7 +79,7 @@ func extractTransactions(a *invocation.Analysis, ctx context.Context, env invoca
 	}
 	meter := env.Meter.Phase("extracting")
 	defer meter.Done()
-	request.Progress = meter
+	request.Progress, request.Skip = meter, o.Skip
 	x, err := handback.Open(ctx, request)
 	if err != nil {
 		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
@@ -82,20 +87,36 @@ func extractTransactions(a *invocation.Analysis, ctx context.Context, env invoca
 	defer x.Close()
 	var s *handback.Summary
 	format := cmp.Or(handback.Format(o.Format), handback.SQLOnly)
+	next := continuation(a, o)
 	err = writeExtracted(a, ctx, o.Out, func(dir string) (err error) {
 		if s, err = x.Write(ctx, dir, format); err != nil {
 			return err
 		}
 		var summary bytes.Buffer
-		printTransactions(invocation.Printer{Writer: &summary}, s, format, ".", 0)
+		printTransactions(invocation.Printer{Writer: &summary}, s, format, ".", next, 0)
 		return writeSummary(dir, &transactionsManifest{"lastwrite.transactions/1", invocation.ReportTool(), report.Complete(s)}, summary.Bytes())
 	})
 	if err != nil {
 		return err
 	}
 	meter.Done()
-	printTransactions(invocation.Printer{Writer: env.Stdout}, s, format, filepath.Clean(o.Out), shownLines)
+	printTransactions(invocation.Printer{Writer: env.Stdout}, s, format, filepath.Clean(o.Out), next, shownLines)
 	return extracted(a, s.Complete())
+}
+
+// continuation returns the command that continues a replay which has stopped. The operator fills in SEQNO.
+func continuation(a *invocation.Analysis, o *invocation.ExtractOptions) string {
+	flags := []invocation.GivenFlag{
+		{Name: "node", Value: o.Node}, {Name: "not-in", Value: o.NotIn}, {Name: "from", Value: o.From}, {Name: "to", Value: o.To}, {Name: "format", Value: o.Format},
+	}
+	for _, seqno := range o.Skip { // what depends on them stays withheld
+		flags = append(flags, invocation.GivenFlag{Name: "skip", Value: strconv.FormatInt(seqno, 10)})
+	}
+
+	round := len(o.Skip) + 1
+	out := strings.TrimSuffix(filepath.Clean(o.Out), fmt.Sprintf("-%d", round)) + fmt.Sprintf("-%d", round+1)
+	flags = append(flags, invocation.GivenFlag{Name: "skip", Value: "SEQNO"}, invocation.GivenFlag{Name: "out", Value: out})
+	return a.Options.Request(lists.Map(a.Args, invocation.Argument.String)).Line("extract") + invocation.FlagText(flags)
 }
 
 func writeSummary(dir string, manifest any, summary []byte) error {
@@ -160,7 +181,7 @@ func extractSides(a *invocation.Analysis, o *invocation.ExtractOptions) (node, n
 }
 
 // printTransactions prints the summary of the files in dir, with at most limit tables and gaps, all if it is 0.
-func printTransactions(p invocation.Printer, s *handback.Summary, format handback.Format, dir string, limit int) {
+func printTransactions(p invocation.Printer, s *handback.Summary, format handback.Format, dir, next string, limit int) {
 	shown := *s
 	if limit > 0 {
 		shown.Tables, shown.Gaps = s.Tables[:min(limit, len(s.Tables))], s.Gaps[:min(limit, len(s.Gaps))]
@@ -204,13 +225,18 @@ func printTransactions(p invocation.Printer, s *handback.Summary, format handbac
 		return
 	}
 	printReplay(p, s, format, file)
+
+	if format == handback.SQLOnly {
+		para(p, 0, "If it stops at a row that has changed, it names a seqno. To continue without that transaction and those that depend on it, run:")
+		p.Line("%s", next)
+	}
 }
 
 // printReplay prints how to load a replay.
 func printReplay(p invocation.Printer, s *handback.Summary, format handback.Format, file func(name string) string) {
 	switch format {
 	case handback.SQLOnly:
-		para(p, 0, "%s.sql checks every old row. If it stops, extract again with --from and the seqno at which it stopped.", handback.ReplayFiles)
+		para(p, 0, "%s.sql checks every old row.", handback.ReplayFiles)
 	case handback.BinlogOnly:
 		para(p, 0, "%s.binlog checks neither its server nor the old rows, so it overwrites newer values.", handback.ReplayFiles)
 	}
