@@ -15,9 +15,22 @@ type RowReader struct {
 	// ColumnDigests returns a digest of each column of a table, nil if that has no key or cannot be read exactly.
 	// The values of a single column are easy to guess, so these digests must never be stored.
 	ColumnDigests func(n *Node, tablespace string) map[string]uint64
+	// AcrossGap compares tables of two nodes at different positions, with the write sets between them. Any of all may supply those.
+	AcrossGap func(nodes [2]*Node, all []*Node, tablespaces []string) map[string]TableResult
 	// IsForBundle says that the nodes will be compared without their files, so all that a comparison may need is read.
 	IsForBundle bool
 }
+
+// A TableResult says whether replication explains all differences of a table on two nodes.
+type TableResult uint8
+
+// The results.
+const (
+	NoVerdict TableResult = iota
+	RowsAgree
+	RowsDiffer
+	BackfillDiffers // only in added columns: see Backfill
+)
 
 // A Row has the values that are not NULL, as text, by the names of their columns.
 type Row map[string]string
@@ -35,6 +48,9 @@ type RowDigests struct {
 	Unreadable []string `json:"unreadable,omitempty"`
 	// Damaged are the files of the data directory in which a damaged page has made a table unreadable.
 	Damaged []string `json:"damaged,omitempty"`
+	// Cascaded are those of Tables whose rows a foreign key can change. Older bundles do not list them.
+	Cascaded      []string `json:"cascaded,omitempty"`
+	ListsCascaded bool     `json:"lists_cascaded,omitempty"`
 	// Backfills has the tables in which each node has filled an added column by itself.
 	Backfills map[string]Backfill `json:"backfills,omitempty"`
 }

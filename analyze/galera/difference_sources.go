@@ -80,7 +80,8 @@ func (s *Sources) ForgetEarlierHistory() {
 func (s *Sources) HasCommitted(e galera.Entry) bool {
 	own, isCached := s.Index.Find(e.Seqno)
 	isApplied := isCached && e.Seqno <= s.Lower && s.Failed[e.Seqno] == "" && !slices.Contains(s.Holes, uint64(e.Seqno))
-	return isApplied && !own.Skipped() && !own.Damaged() && !e.Skipped() && !e.Damaged() && !own.Differs(e)
+	areIntact := !own.Skipped() && !own.Damaged() && !e.Skipped() && !e.Damaged()
+	return isApplied && areIntact && !own.Differs(e)
 }
 
 // SourcesOf returns the sources of a database node of this family.

@@ -53,6 +53,25 @@ func differentRowsProblem(a, b *state.Model, files []string) check.Problem {
 	return p.With(check.Diverges)
 }
 
+// unexplainedRowsProblem describes two nodes that differ in more than the write sets which one of them has missed.
+func unexplainedRowsProblem(a, b *state.Model, files []string) check.Problem {
+	if a.Span.Last() > b.Span.Last() {
+		a, b = b, a
+	}
+
+	tables := state.BriefList(ondisk.TablesOf(files))
+	file := func(m *state.Model) []analyze.Evidence {
+		return m.Whole(m.Layout.DataFile(files[0]), "its committed rows")
+	}
+	p := check.New("LWG015", "", append(file(a), file(b)...),
+		"%s is behind %s, but the write sets that it has missed do not explain their different rows in %s. A write without replication "+
+			"leaves that, on either node, and an IST would keep it. diff --tables --rows shows the rows. You must choose a side.",
+		a.Name(), b.Name(), tables)
+	p.Title = "The nodes have different rows that no write set explains"
+	p.Lead = "The nodes have different rows in " + tables + "."
+	return p.With(check.Diverges)
+}
+
 func describeTableDifference(a, b *state.Model, file string) string {
 	x, isOnA := a.Digests.Tables[file]
 	y, isOnB := b.Digests.Tables[file]
@@ -81,7 +100,7 @@ func checkBackfill(g *state.Group) check.Problems {
 
 		p := check.New("LWG202", "", append(a.RowsEvidence(), b.RowsEvidence()...),
 			"%s and %s have the same keys, but other values of %s. When ALTER TABLE adds a column, each node computes its default for the "+
-				"existing rows by itself. diff --node %[1]s --node %[2]s --tables --rows shows the values. A node that is behind may differ too.",
+				"existing rows by itself. diff --node %[1]s --node %[2]s --tables --rows shows the values.",
 			a.Name(), b.Name(), state.BriefList(g.Relation(a, b).Backfilled))
 		p.Lead = "A schema change left different values of " + state.BriefList(g.Backfilled()) + " on the nodes."
 		return check.Problems{p}
@@ -93,7 +112,9 @@ func checkBackfill(g *state.Group) check.Problems {
 func checkUncomparedTables(g *state.Group) check.Problems {
 	var skipped, unreadable []string
 	var evidence []analyze.Evidence
+	hasGap := false
 	for _, m := range g.Nodes {
+		hasGap = hasGap || slices.ContainsFunc(g.Nodes, func(o *state.Model) bool { return g.HaveGap(m, o) })
 		if slices.ContainsFunc(g.Nodes, func(o *state.Model) bool { return g.HasDigests[[2]*state.Model{m, o}] }) {
 			skipped = append(skipped, m.Digests.Skipped...)
 			unreadable = append(unreadable, m.Digests.Unreadable...)
@@ -107,9 +128,11 @@ func checkUncomparedTables(g *state.Group) check.Problems {
 	list := func(files []string) string {
 		return state.BriefList(lists.Map(slices.Compact(slices.Sorted(slices.Values(files))), ondisk.TableOf))
 	}
-	return check.Problems{check.New("LWG203", "", evidence, "%s%sThe other InnoDB tables were compared. diff --tables has no size limit.",
+	return check.Problems{check.New("LWG203", "", evidence,
+		"%s%sThe other InnoDB tables were compared%s. diff --tables has no size limit.",
 		prose.If(len(skipped) > 0, "The rows of %s did not fit into the %d MiB that are read of each node. ", list(skipped), analyze.MaxComparedBytes>>20),
-		prose.If(len(unreadable) > 0, "The rows of %s could not be read exactly on every node. ", list(unreadable)))}
+		prose.If(len(unreadable) > 0, "The rows of %s could not be read exactly on every node. ", list(unreadable)),
+		prose.If(hasGap, ", as far as the missed write sets allow"))}
 }
 
 func checkRecordedDifference(g *state.Comparison, m *state.Model) check.Problems {

@@ -110,6 +110,9 @@ func began(u galera.UUID) string {
 }
 
 func forkProblem(g *state.Group, a, b *state.Model, r state.Relation) check.Problem {
+	if len(r.Tables) > 0 && g.HaveGap(a, b) {
+		return unexplainedRowsProblem(a, b, r.Tables)
+	}
 	if len(r.Tables) > 0 {
 		return differentRowsProblem(a, b, r.Tables)
 	}

@@ -2,6 +2,7 @@ package plans
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
@@ -23,7 +24,11 @@ func describeContainment(g *state.Group, m, base *state.Model, c state.Containme
 
 	switch r := g.Relation(m, base); c.Difference {
 	case state.OtherRows:
-		return uncountedFork(m, fmt.Sprintf("the rows that differ from those of %s in %s", base.Name(), state.BriefList(ondisk.TablesOf(r.Tables))))
+		fork := uncountedFork(m, fmt.Sprintf("the rows that differ from those of %s in %s", base.Name(), state.BriefList(ondisk.TablesOf(r.Tables))))
+		if g.HaveGap(m, base) && m.Span.Last() > base.Span.Last() {
+			fork.Losses = slices.Insert(fork.Losses, 0, loss(g, m, base, base.Span.Last()+1, m.Span.Last()))
+		}
+		return fork
 	case state.LoggedWrites:
 		return uncountedFork(m, fmt.Sprintf("the writes from %s on that %s does not have; the gcaches do not count them", prose.Seqno(r.Diverge), base.Name()))
 	case state.OwnWriteSets:
@@ -77,7 +82,7 @@ func uncomparedRowsPremises(g *state.Group, m, base *state.Model) []analyze.Prem
 		why = "their rows were not compared"
 	case g.ShouldHaveSameRows(m, base) && len(m.SkippedTables())+len(base.SkippedTables()) > 0:
 		why = "some tables are too large to be compared here"
-	default: // a node that is behind has other rows in any case
+	default:
 		return nil
 	}
 

@@ -86,6 +86,10 @@ func outsideWritesPremises(g *state.Group, base *state.Model) []analyze.Premise 
 			premises = append(premises, claim.Shown(m.Name()+" has the same rows as "+peer.Name(), m.RowsEvidence()))
 			continue
 		}
+		if g.OnlyLacksWriteSets(m, base) {
+			continue
+		}
+
 		switch {
 		case m.Condition.Usable() && m.SwitchedOff() && !m.HasLoggedRunsWithoutGalera() && !m.IsUp():
 			premises = append(premises, claim.Unknown(m.Name()+" may have written without replication: wsrep_on is off in its option file, "+

@@ -88,7 +88,8 @@ func (g *Comparison) Undecidable(list []*Model) string {
 				return fmt.Sprintf("Split brain: %s and %s committed different write sets from %s on. You must choose a side; "+
 					"the other side loses its transactions.", a.Name(), b.Name(), prose.Seqno(r.Diverge))
 			case len(r.Tables) > 0:
-				return fmt.Sprintf("%s and %s have different rows at the same position. You must choose a side.", a.Name(), b.Name())
+				return fmt.Sprintf("%s and %s have different rows%s. You must choose a side.", a.Name(), b.Name(),
+					prose.Either(g.HaveGap(a, b), ", beyond those that their write sets explain", " at the same position"))
 			case r.MayFork() && r.Separated.Sighting != nil:
 				return fmt.Sprintf("%s and %s were in separate views from %s on, and both may have committed transactions there. You must choose a side.",
 					a.Name(), b.Name(), prose.Seqno(r.Diverge))

@@ -39,6 +39,8 @@ type Comparison struct {
 	Reach     map[*Model]bounds           // of the data, without view changes of its own
 	Sizes     map[*Model]map[string]int64 // of the files in the data directory
 
+	gapResults map[[2]*Model]tableResults // of the pairs of which one node is behind
+
 	HasDigests map[[2]*Model]bool // the pairs whose rows were compared
 	Failing    []string           // the nodes whose starts fail for a cause of their own
 	IsReplayed bool               // the base is to receive the write sets of the other nodes by a replay

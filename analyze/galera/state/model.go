@@ -35,6 +35,7 @@ type Model struct {
 	hasTriedDigests bool
 	RowSelection    rowSelection                 // from which Digests are read
 	columnDigests   map[string]map[string]uint64 // by table and column, of tables that differ
+	readAcrossGap   map[*Model]tableResults      // by the node that is ahead
 
 	// IsReinstated says that the saved position was invalidated, and the node is a candidate all the same: see reinstate.
 	IsReinstated bool

@@ -53,7 +53,8 @@ func (g *Comparison) SharedAfterFork(a, b *Model) uint64 {
 // It is 0 unless the caches show that branch. One differing write set is no branch: the vote was on it.
 func (g *Comparison) OwnWritesOfVotedOut(m, o *Model) uint64 {
 	r := g.Relation(m, o)
-	if m.Condition != Inconsistent || !m.Span.Exact() || r.Diverge == 0 || r.AMay > 0 || r.A.Data() <= 1 {
+	isCounted := m.Span.Exact() && r.Diverge > 0 && r.AMay == 0
+	if m.Condition != Inconsistent || !isCounted || r.A.Data() <= 1 {
 		return 0
 	}
 	return m.WithoutShared(r.A, o).Data()

@@ -12,7 +12,7 @@ import (
 // CompareRows ends a doubt about rows that no seqno counts.
 const CompareRows = "compare the rows with lastwrite diff --tables"
 
-// relateByRows reads the rows of the nodes whose comparison can change the answer, and records the pairs that differ at one position.
+// relateByRows reads the rows of the nodes whose comparison can change the answer, and records the pairs that differ.
 // The files of a running server are not of one moment, and its peers continue from it, so nothing is compared then.
 func (g *Comparison) relateByRows() {
 	if g.Options.Rows.Digests == nil || slices.ContainsFunc(g.Nodes, (*Model).IsUp) {
@@ -22,11 +22,16 @@ func (g *Comparison) relateByRows() {
 
 	candidates := lists.Where(g.Nodes, func(m *Model) bool { return m.Condition.Usable() || m.Condition == Inconsistent })
 	completed := maps.Clone(g.relations) // each pair is judged by the other files alone, whatever the order
+	var gaps [][2]*Model
+	var suspects []string
 	for i, a := range candidates {
 		for _, b := range candidates[i+1:] {
 			isLevel := g.ShouldHaveSameRows(a, b)
 			isKnownAncestor := g.Relation(a, b).Ancestry.isShown() && !g.areRivals(a, b)
-			if isKnownAncestor && !isLevel && !a.MayBeVotedOut() && !b.MayBeVotedOut() { // their rows differ only by the write sets between them
+			lower, higher := byPosition(a, b)
+			hasGap := g.isBehind(lower, higher)
+			hasVote := a.MayBeVotedOut() || b.MayBeVotedOut()
+			if isKnownAncestor && !isLevel && !hasGap && !hasVote { // no file shows what lies between them
 				continue
 			}
 			a.ReadDigests(g.Options.Rows, candidates)
@@ -41,7 +46,20 @@ func (g *Comparison) relateByRows() {
 				r := g.relationByRows(a, b)
 				completed[[2]*Model{a, b}] = r
 				completed[[2]*Model{b, a}] = r.reversed()
+				suspects = append(suspects, DifferentTables(a, b)...)
 			}
+			if hasGap {
+				gaps = append(gaps, [2]*Model{lower, higher})
+			}
+		}
+	}
+
+	g.compareAcrossGaps(gaps, suspects)
+	for _, pair := range gaps {
+		if a, b := pair[0], pair[1]; !g.explainsDifference(a, b) {
+			r := g.relationAcrossGap(a, b)
+			completed[pair] = r
+			completed[[2]*Model{b, a}] = r.reversed()
 		}
 	}
 	g.relations = completed
@@ -67,6 +85,11 @@ func (g *Comparison) relationByRows(a, b *Model) Relation {
 		a.readColumnDigests(g.Options.Rows, tables[0])
 		b.readColumnDigests(g.Options.Rows, tables[0])
 	}
+	return forkByRows(a, b, tables)
+}
+
+// forkByRows returns the relation of two nodes whose tables differ in a way that no write set explains.
+func forkByRows(a, b *Model, tables []string) Relation {
 	return Relation{Diverge: max(1, min(a.Span.Last(), b.Span.Last())), HasRejoined: true, AMay: 1, BMay: 1, Tables: tables}
 }
 
@@ -107,14 +130,28 @@ func (m *Model) RowsEvidence() []analyze.Evidence {
 	return m.Whole(m.Layout.SystemFile("ibdata1"), "the committed rows of all InnoDB tables")
 }
 
-// HasOtherRows reports whether the rows of a node differ from those of a peer at its position, apart from backfilled columns.
+// HasOtherRows reports whether the rows of a node differ from those of a peer, apart from missed write sets and backfilled columns.
 func (g *Comparison) HasOtherRows(m *Model) bool {
 	return slices.ContainsFunc(g.Nodes, func(o *Model) bool { return len(g.Relation(m, o).Tables) > 0 })
 }
 
-// WereCompared reports whether a difference in the tables that were read would have been found.
+// WereCompared reports whether two nodes were compared in each table that differs between any nodes.
 func (g *Comparison) WereCompared(a, b *Model) bool {
-	return g.HasDigests[[2]*Model{a, b}] && g.ShouldHaveSameRows(a, b) && !g.explainsDifference(a, b)
+	if !g.HasDigests[[2]*Model{a, b}] || g.explainsDifference(a, b) {
+		return false
+	}
+	return g.ShouldHaveSameRows(a, b) || g.haveVerdictsOn(a, b, g.disputedTables())
+}
+
+// disputedTables returns the tablespaces that differ between any two nodes, if only in an added column.
+func (g *Comparison) disputedTables() (files []string) {
+	for pair, r := range g.relations {
+		files = append(files, r.Tables...)
+		if len(r.Backfilled) > 0 {
+			files = slices.AppendSeq(files, maps.Keys(pair[0].Digests.Backfills))
+		}
+	}
+	return files
 }
 
 // MayBeOnOtherSide reports whether m may have the rows of a peer that differs from base. An IST would keep them.

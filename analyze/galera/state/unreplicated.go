@@ -12,6 +12,21 @@ import (
 // MissesWritesOf reports whether o lacks what m wrote without replication: it took
 // no full state transfer since, as far as its log covers the time.
 func (g *Comparison) MissesWritesOf(o, m *Model) bool {
+	return m.loggedWritesBypass(o) && !g.refutesOwnWrites(m, o)
+}
+
+// WroteAloneWithoutEffect reports whether the rows refute what the log of a node says about writes that another one lacks.
+func (g *Comparison) WroteAloneWithoutEffect(m *Model) bool {
+	return !g.WroteAlone(m) && slices.ContainsFunc(g.Usable(), m.loggedWritesBypass)
+}
+
+// refutesOwnWrites reports whether nothing remains of what m committed without replication, or o has it too. A log shows only that it committed.
+func (g *Comparison) refutesOwnWrites(m, o *Model) bool {
+	return (g.HasNoOwnRows(m, o) || g.OnlyLacksWriteSets(o, m)) && len(m.OwnRows(o)) == 0
+}
+
+// loggedWritesBypass is MissesWritesOf by the logs alone.
+func (m *Model) loggedWritesBypass(o *Model) bool {
 	u := m.Log.Unreplicated
 	if u == nil || o == m || !o.Condition.Usable() || o.UUID != m.UUID {
 		return false
@@ -76,5 +91,13 @@ func (m *Model) StrayLoss() analyze.Loss {
 
 // MayDiverge reports whether the rows of a node may differ from what its position says.
 func (g *Comparison) MayDiverge(m *Model) bool {
-	return m.MayBeVotedOut() || g.WroteAlone(m) || m.ServesAlone() || g.HasOtherRows(m)
+	peers := lists.Where(g.Usable(), func(o *Model) bool { return o != m })
+	agreesWithAll := len(peers) > 0 && !slices.ContainsFunc(peers, func(o *Model) bool { return !g.HasNoOwnRows(m, o) })
+	hasOpenVote := m.MayBeVotedOut() && !agreesWithAll
+	return hasOpenVote || g.WroteAlone(m) || m.ServesAlone() || g.HasOtherRows(m)
+}
+
+// HasNoOwnRows reports whether a comparison of all tables has shown that m has the data of base, apart from missed write sets.
+func (g *Comparison) HasNoOwnRows(m, base *Model) bool {
+	return g.HaveSameData(m, base) || g.OnlyLacksWriteSets(m, base)
 }

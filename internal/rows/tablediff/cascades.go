@@ -50,8 +50,13 @@ func newCascades(c *comparison) *cascades {
 	return x
 }
 
+func changesRows(action string) bool { return action == "CASCADE" || action == "SET NULL" }
+
+func changesChildRows(k tabledef.ForeignKey) bool {
+	return changesRows(k.OnDelete) || changesRows(k.OnUpdate)
+}
+
 func (x *cascades) addLink(child *tables.Entry, d *tabledef.Table, k tabledef.ForeignKey) {
-	changesRows := func(action string) bool { return action == "CASCADE" || action == "SET NULL" }
 	l := &link{number: len(x.links), onDelete: changesRows(k.OnDelete), onUpdate: changesRows(k.OnUpdate), deletes: k.OnDelete == "CASCADE"}
 	parent := x.behind().Find(k.ParentDatabase, k.ParentTable)
 	if parent == nil || !l.onDelete && !l.onUpdate {

@@ -36,6 +36,19 @@ func newCodec(t *tables.Table) *codec {
 	return &codec{t.Definition, t.Key(), lists.Where(t.Columns, func(c tables.Column) bool { return c.IsInserted })}
 }
 
+// codecOf is newCodec without the columns that the request omits.
+func (c *comparison) codecOf(t *tables.Table) *codec {
+	codec := newCodec(t)
+	if c.omits == nil {
+		return codec
+	}
+
+	for _, omitted := range c.omits(t) {
+		codec.columns = slices.DeleteFunc(codec.columns, func(column tables.Column) bool { return column.Name == omitted.Name })
+	}
+	return codec
+}
+
 func (c *codec) matches(other *codec) bool {
 	sameName := func(a, b tables.Column) bool { return a.Name == b.Name }
 	return slices.EqualFunc(c.key, other.key, sameName) && slices.EqualFunc(c.columns, other.columns, sameName)
@@ -111,7 +124,7 @@ func (c *comparison) scan(ctx context.Context, t *tables.Table, s tables.Scan) (
 
 // digest visits the digests of the rows that pass a filter, or of all if it is nil.
 func (c *comparison) digest(ctx context.Context, t *tables.Table, filter func(*tables.Row) bool, visit func(digest)) (*tables.Result, error) {
-	codec := newCodec(t)
+	codec := c.codecOf(t)
 	return c.scan(ctx, t, tables.Scan{
 		Encode: func(out []byte, row *tables.Row) ([]byte, error) {
 			if filter != nil && !filter(row) {

@@ -34,6 +34,9 @@ func Reader(ctx context.Context) analyze.RowReader {
 			withExactCatalog(ctx, n, func(c *tables.Catalog, _ *galera.Storage) { digests = columnDigests(ctx, c, tablespace) })
 			return digests
 		},
+		AcrossGap: func(nodes [2]*analyze.Node, all []*analyze.Node, tablespaces []string) map[string]analyze.TableResult {
+			return acrossGap(ctx, nodes, all, tablespaces)
+		},
 	}
 }
 
@@ -66,7 +69,7 @@ func systemRows(ctx context.Context, c *tables.Catalog, names []string) (all [][
 func digestsOf(ctx context.Context, c *tables.Catalog, storage *galera.Storage) *analyze.RowDigests {
 	storage.PrefetchBudget()
 	selection := tables.NewSelection(nil)
-	d := &analyze.RowDigests{Tables: map[string]analyze.TableDigest{}, Backfills: map[string]analyze.Backfill{}}
+	d := &analyze.RowDigests{Tables: map[string]analyze.TableDigest{}, Backfills: map[string]analyze.Backfill{}, ListsCascaded: true}
 	definitions, areKnown := otherDefinitions(ctx, c, selection)
 	for _, e := range selection.Filter(c.Entries) {
 		file := tablespaceOf(e)
@@ -120,9 +123,7 @@ func addTable(ctx context.Context, d *analyze.RowDigests, c *tables.Catalog, e *
 	defer t.Close()
 
 	columns := newCodec(t).columns
-	backfill := newBackfill(t, func(c tables.Column) bool {
-		return t.IsAddedInstantly(c) || storage.WasAdded(e.Database, e.Table, c.Name)
-	})
+	backfill := backfillOf(t, storage)
 	sums, rows, isExact := sumHashes(ctx, t, 1+backfill.hashCount(), func(out []byte, row *tables.Row) ([]byte, error) {
 		hash, out, err := hashTuple(out, columns, row.Value)
 		if err != nil {
@@ -136,10 +137,19 @@ func addTable(ctx context.Context, d *analyze.RowDigests, c *tables.Catalog, e *
 
 	types := lists.Map(columns, func(c tables.Column) string { return fmt.Sprint(c.Name, " ", c.Type) })
 	d.Tables[tablespaceOf(e)] = analyze.TableDigest{Columns: murmur3.StringSum64(strings.Join(types, "\x00")), Rows: rows, Sum: sums[0]}
+	if slices.ContainsFunc(t.Definition.ForeignKeys, changesChildRows) {
+		d.Cascaded = append(d.Cascaded, tablespaceOf(e))
+	}
 	if len(backfill.added) > 0 {
 		d.Backfills[tablespaceOf(e)] = backfill.digests(sums[1:])
 	}
 	return true
+}
+
+func backfillOf(t *tables.Table, storage *galera.Storage) backfill {
+	return newBackfill(t, func(c tables.Column) bool {
+		return t.IsAddedInstantly(c) || storage.WasAdded(t.Database, t.Table, c.Name)
+	})
 }
 
 // otherDefinitions returns the views, triggers, routines, events and accounts, and whether the files show all of them.

@@ -53,7 +53,7 @@ func (c *comparison) summarize(ctx context.Context, side int, e *tables.Entry) (
 	}
 	defer t.Close()
 
-	s := &summary{definition: murmur3.StringSum64(definitionOf(t)), codec: newCodec(t), sums: newBucketSums(t.Bytes())}
+	s := &summary{definition: murmur3.StringSum64(definitionOf(t)), codec: c.codecOf(t), sums: newBucketSums(t.Bytes())}
 	if t.Definition.IsSequence {
 		return s, nil
 	}

@@ -28,6 +28,9 @@ type Request struct {
 	Summaries [2]Summaries // nil for a side that is compared only once
 	// OmitsExplained spares the second pass over a table whose differences the write sets explain. Its Explained is 0 then.
 	OmitsExplained bool
+
+	isWanted func(*tables.Entry) bool            // narrows Selection to some tables, without other objects; may be nil
+	omits    func(*tables.Table) []tables.Column // the columns that are not compared; may be nil
 }
 
 // A Progress shows how far a pass over a table is.
@@ -94,7 +97,11 @@ func Compare(ctx context.Context, r Request) (*Result, error) {
 	c := &comparison{Request: r, spill: &spill{dir: r.TempDir}}
 	defer c.spill.close()
 	names := slices.SortedFunc(slices.Values(r.Selection.Filter(slices.Concat(r.Sides[0].Entries, r.Sides[1].Entries))), (*tables.Entry).Compare)
-	c.compareObjects()
+	if r.isWanted != nil {
+		names = lists.Where(names, r.isWanted)
+	} else {
+		c.compareObjects()
+	}
 	if err := r.Selection.Unmatched(); err != nil {
 		return nil, err
 	}
