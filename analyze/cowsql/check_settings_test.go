@@ -134,10 +134,29 @@ func TestCorruptSettingsOfAStandaloneServer(t *testing.T) {
 		assert.Equal(t, tt.start != analyze.Clean, isRenamed, name)
 
 		causes := lists.Map(c.Plans[0].StatedLosses(), func(l analyze.Loss) nodestate.LossCause { return l.Cause })
-		if isRenamed {
+		if name == "truncated" {
 			assert.Equal(t, []nodestate.LossCause{nodestate.LostSettings}, causes, name)
 		} else {
 			assert.Empty(t, causes, name)
 		}
+	}
+}
+
+func TestReadableSettingsAreKept(t *testing.T) {
+	const insert = "INSERT OR REPLACE INTO config (key, value) VALUES ('core.https_address'"
+	for page, isComplete := range map[int]bool{1: false, 2: true} {
+		dirs := map[string]fstest.MapFS{}
+		for _, server := range []string{"server1", "server2", "server3"} {
+			dirs[server] = loaded(t, "incus-layout", server, "")
+		}
+		damaged := slices.Clone(dirs["server2"]["database/local.db"].Data)
+		clear(damaged[(page-1)*4096 : page*4096])
+		dirs["server2"]["database/local.db"] = file(damaged)
+
+		plan := judge(t, dirs).Plans[0]
+		steps := strings.Join(lists.Map(plan.Commands, func(c analyze.Command) string { return c.Run }), "\n")
+		assert.Contains(t, steps, insert, page)
+		assert.Equal(t, isComplete, strings.Contains(steps, "DELETE FROM config"), "the donor's settings go only if the own ones are all known")
+		assert.Equal(t, isComplete, len(plan.StatedLosses()) == 0, page)
 	}
 }

@@ -4,11 +4,9 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
-	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -17,7 +15,6 @@ import (
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
-	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 )
 
 // Incus and LXD keep in local.db, beside the database, who a member is and where the
@@ -32,34 +29,43 @@ func checkSettings(g *state.Group, _ *state.Member) (found check.Problems) {
 	list := WithoutSettings(g)
 	title := "Restore local.db of " + prose.Join(state.Names(list))
 	for _, m := range list {
-		found = append(found, lostSettings(g, m).FixedBy(settingsActions(g, m)...).Titled(title))
+		found = append(found, withSettingsLoss(lostSettings(g, m), m).FixedBy(settingsActions(g, m)...).Titled(title))
 	}
 	return found
 }
 
-// IsStandaloneDaemon reports whether the log is that of Incus or LXD before any join, whose Raft address is "1".
+// IsStandaloneDaemon reports whether the log is that of a single Incus or LXD server. That may be the only member of a cluster.
 func IsStandaloneDaemon(g *state.Group) bool {
+	// The rescued settings have the old address, so they do not fit a move.
+	isOnlyMember := g.Reference != nil && len(g.Reference.Servers) == 1 && len(g.Members) == 1 && len(g.Options.Addresses) == 0
+	return isOnlyMember || hasNeverJoined(g)
+}
+
+// hasNeverJoined reports whether the log has the Raft address of a daemon before clustering is enabled.
+func hasNeverJoined(g *state.Group) bool {
 	return g.Reference != nil && len(g.Reference.Servers) == 1 && g.Reference.Servers[0].Address == "1"
 }
 
-// checkStandaloneSettings reports a corrupt local.db of a standalone daemon, which starts without the file.
+// checkStandaloneSettings reports a corrupt local.db of a single daemon, which needs no other member's file.
 func checkStandaloneSettings(g *state.Group) (found check.Problems) {
 	for _, m := range g.Members {
 		if m.IsStarted() && HasBrokenSettings(m) {
-			p := check.New("LWC087", m.Name(), m.Place(parse.Span{File: SettingsFile(m)}, "is corrupt"),
-				"local.db of %s is corrupt, which can prevent the daemon's start. The file holds only this server's own settings, "+
-					"such as core.https_address. Set them again after the start.", m.Name())
-			p = p.Loses(settingsLoss(m))
-			found = append(found, p.FixedBy(setAsideFile(m, SettingsFile(m), "the daemon creates a new one")).Titled("Rename local.db of "+m.Name()))
+			found = append(found, renewSettings(g, m))
 		}
 	}
 	return found
 }
 
-// settingsLoss is the loss of a server that starts with a new local.db. Without core.https_address, its port stays closed.
-func settingsLoss(m *state.Member) analyze.Loss {
-	const what = "the settings in local.db, such as core.https_address"
-	return analyze.Loss{Node: m.Name(), Cause: nodestate.LostSettings, Text: what, Brief: what}
+// renewSettings lets a standalone daemon create another local.db, with the settings that are still readable.
+func renewSettings(g *state.Group, m *state.Member) check.Problem {
+	p := check.New("LWC087", m.Name(), m.Place(parse.Span{File: SettingsFile(m)}, "is corrupt"),
+		"local.db of %s is corrupt, which can prevent the daemon's start. The file holds only this server's own settings.", m.Name())
+
+	kept := rescuedSettings(m).List
+	rename := setAsideFile(m, SettingsFile(m), "the daemon creates a new one")
+	seed := patchSettings(m, SeedSettings(g, m), "the new local.db gets the settings that are still readable")
+	title := "Rename local.db of " + m.Name() + prose.If(len(kept) > 0, " and keep its settings (%s)", settingNames(kept))
+	return withSettingsLoss(p, m).FixedBy(append(seed, rename)...).Titled(title)
 }
 
 func lostSettings(g *state.Group, m *state.Member) check.Problem {
@@ -85,9 +91,7 @@ func lostSettings(g *state.Group, m *state.Member) check.Problem {
 		m.Name(), state)
 }
 
-// settingsActions give a member the settings of another one, with its own address. The
-// daemon runs the statements in patch.local.sql before it reads them (lxc/incus
-// internal/server/db/node/open.go EnsureSchema).
+// settingsActions give a member the settings of another one, with its own address.
 func settingsActions(g *state.Group, m *state.Member) (out []recovery.Action) {
 	const knows = "local.db stores the server's identity"
 	h := m.Host()
@@ -109,11 +113,7 @@ func settingsActions(g *state.Group, m *state.Member) (out []recovery.Action) {
 		rerun := fmt.Sprintf("Run lastwrite again with --id %s=ADDRESS to write this host's address into the file: %s.", m.Name(), whoElse(g))
 		return append(out, task(rerun, "otherwise it would identify as the other member"))
 	}
-	patch := path.Join(path.Dir(file), "patch.local.sql")
-	for _, statement := range MoveDaemon(donor.Layout.LocalDB, m.Server.Address) {
-		out = append(out, do.Append{Why: knows, Path: patch, Lines: []string{statement + ";"}}.On(h))
-	}
-	return out
+	return append(out, patchSettings(m, adaptSettings(m, donor), knows)...)
 }
 
 // withSettings returns a member with settings that others can take over, nil if there is none.
@@ -165,23 +165,3 @@ func HasBrokenSettings(m *state.Member) bool {
 
 // SettingsFile is where the settings of a member are.
 func SettingsFile(m *state.Member) string { return path.Join(path.Dir(m.Data), "local.db") }
-
-// MoveDaemon are the statements on local.db after which Incus or LXD listens at
-// a new address (lxc/incus internal/server/cluster/recover.go Reconfigure).
-func MoveDaemon(db *hostlayout.LocalDB, address string) []string {
-	old, core := db.ClusterAddress.V, db.CoreAddress.V
-	if old == "" || address == "" || old == address {
-		return nil
-	}
-	host := func(a string) string { return a[:max(0, strings.LastIndexByte(a, ':'))] }
-	out := []string{recovery.SQL("UPDATE config SET value = %s WHERE key = 'cluster.https_address'", address)}
-	switch {
-	case core == old:
-		core = address
-	case host(core) == host(old):
-		core = host(address) + core[len(host(core)):]
-	default: // it is for clients, or any address
-		return out
-	}
-	return append(out, recovery.SQL("UPDATE config SET value = %s WHERE key = 'core.https_address'", core))
-}

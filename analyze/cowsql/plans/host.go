@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/checks"
@@ -21,6 +22,7 @@ import (
 // applicationFiles writes the member lists of the next membership and returns the
 // files that it wrote.
 func applicationFiles(g *state.Group, p *plan.Draft, m *state.Member, next *membership) (written []string) {
+	written = seedSettings(g, p, m)
 	if next == nil {
 		for _, c := range corrections(g, m) {
 			written = append(written, c.File)
@@ -61,6 +63,26 @@ func applicationFiles(g *state.Group, p *plan.Draft, m *state.Member, next *memb
 	}
 	moveHost(g, m, nodes, write)
 	return written
+}
+
+// seedSettings gives the copy of a single server the readable settings of the local.db that it leaves out.
+func seedSettings(g *state.Group, p *plan.Draft, m *state.Member) (written []string) {
+	if !checks.HasBrokenSettings(m) || !checks.IsStandaloneDaemon(g) {
+		return nil
+	}
+	statements := checks.SeedSettings(g, m)
+	if len(statements) == 0 {
+		return nil
+	}
+
+	file := checks.PatchFile(m)
+	s := analyze.Step{Op: analyze.Write, Node: m.Name(), File: file, Because: "the settings that local.db still has"}
+	if slices.Contains(m.HostFiles(), file) {
+		s.Op, s.Parts = analyze.Assemble, []analyze.Part{{Node: m.Name(), File: file, Length: -1}}
+	}
+	s.Parts = append(s.Parts, analyze.Part{Data: []byte("\n" + strings.Join(statements, "\n") + "\n")})
+	p.Steps = append(p.Steps, s)
+	return []string{file}
 }
 
 // raftNodes brings the table raft_nodes of local.db in line with the targets.

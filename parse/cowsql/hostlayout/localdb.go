@@ -15,7 +15,7 @@ import (
 const maxLocalDB = 64 << 20
 
 // A LocalDB is what the local.db of an Incus or LXD member says about the
-// cluster. Other tables and other configuration keys are not read out.
+// cluster. Other configuration keys are read out only if the file has to be replaced.
 type LocalDB struct {
 	File           string        `json:"file"`
 	Nodes          []Node        `json:"nodes"`           // raft_nodes, in the order of ids
@@ -24,6 +24,8 @@ type LocalDB struct {
 	WALMode        bool          `json:"wal_mode"`        // the database is in WAL mode
 	WAL            bool          `json:"wal"`             // local.db-wal lies beside it and was read
 	Journal        bool          `json:"journal"`         // local.db-journal lies beside it: a transaction was cut off and is still to be rolled back
+
+	Rescued *Settings `json:"rescued,omitempty"` // only of a corrupt or damaged file
 }
 
 // Own returns the member's own record as the daemon determines it: the row of
@@ -93,10 +95,12 @@ func (r *reader) localDB(p string) {
 	tables, damage := sqlite.ReadTables(p, main, wal, "raft_nodes", "config")
 	r.damage(damage)
 	if r.app.HasCorruptLocalDB() { // the daemon gets nothing from it either
+		l.Rescued = rescueSettings(main, wal)
 		return
 	}
 	if _, err := sqlite.Checkpointed(main, wal); err != nil && len(damage) == 0 && !l.Journal {
 		r.damage([]parse.Damage{{Span: parse.Span{File: p, Field: integrityField}, Kind: parse.BadValue, Want: "an intact database", Got: err.Error()}})
+		l.Rescued = rescueSettings(main, wal)
 	}
 	for _, table := range []string{"raft_nodes", "config"} {
 		if _, ok := tables[table]; !ok && len(damage) == 0 {

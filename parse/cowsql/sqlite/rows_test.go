@@ -122,3 +122,13 @@ func FuzzReadTables(f *testing.F) {
 		}
 	})
 }
+
+func FuzzScanPairs(f *testing.F) {
+	f.Add(sample(f, "types.db"), []byte(nil))
+	f.Add(sample(f, "wal.db"), sample(f, "wal.db-wal"))
+	f.Fuzz(func(t *testing.T, main, wal []byte) {
+		for _, pairs := range ScanPairs(main, wal) {
+			require.NotEmpty(t, pairs)
+		}
+	})
+}
