@@ -429,6 +429,10 @@ func hostScenarios(t *testing.T) []scenario {
 		{sighting{"LWC058", "server1", "database/lxd_recovery_db.tar.gz"}, "left over", host(func(d fstest.MapFS) {
 			d["database/lxd_recovery_db.tar.gz"] = file([]byte{0x1f, 0x8b})
 		})},
+		{sighting{"LWC080", "n1", "cluster.yaml"}, "another address", damaged(func(d fstest.MapFS) {
+			d["cluster.yaml"] = file([]byte("- ID: 1\n  Address: 10.9.9.9:19001\n"))
+		})},
+		{sighting{"LWC080", "n1", "cluster.yaml"}, "truncated in an address", damaged(func(d fstest.MapFS) { d["cluster.yaml"] = file([]byte("- Address: 127.0.")) })},
 		{sighting{"LWC080", "n1", "cluster.yaml"}, "after a power cut", damaged(func(d fstest.MapFS) { d["cluster.yaml"] = file(nil) })},
 		{sighting{"LWC081", "n1", ""}, "of dqlite 1.16", oldSnapshot(t)},
 		{sighting{"LWC082", "n1", ""}, "beside k8sd", besideEtcd(1)},

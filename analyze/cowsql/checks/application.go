@@ -48,9 +48,10 @@ func checkApplicationStart(g *state.Parting, m *state.Member) (found check.Probl
 	if !m.IsStarted() {
 		return found
 	}
-	for _, file := range l.Blank() {
-		found = append(found, check.New("LWC080", m.Name(), m.Place(parse.Span{File: file}, "no record"),
-			"The application starts, finds no member to contact, and never becomes available. The plan rewrites the file from the log.").
+	for _, d := range m.DeadEnds() {
+		found = append(found, check.New("LWC080", m.Name(), m.Place(parse.Span{File: d.File}, d.Fault),
+			"Its %s %s. The application starts, finds no member to contact, and never becomes available. The plan rewrites the file from the log.",
+			path.Base(d.File), d.Fault).
 			With(check.NeedsFix|NeedsRewrite).Harmless(beforeDatabase))
 	}
 	return found

@@ -13,7 +13,7 @@ import (
 func (g *Parting) ServingMembers() []*Member {
 	asksForRecovery := g.Options.Choose != "" || len(g.Options.Addresses)+len(g.Options.Target) > 0 || g.Options.Database != nil
 	up := lists.Where(g.Members, func(m *Member) bool {
-		isPlausible := m.IsInPlace() && (m.Serves() || m.Load.Starts() && len(m.Layout.Blank()) == 0) // a daemon in a restart loop runs for a moment
+		isPlausible := m.IsInPlace() && (m.Serves() || m.Load.Starts() && len(m.DeadEnds()) == 0) // a daemon in a restart loop runs for a moment
 		return m.Node.Observed.IsUp() && m.TakesPart() && m.Wrong == "" && isPlausible
 	})
 	if len(up) == 0 || g.Reference == nil || asksForRecovery || g.ForkReason() != "" {

@@ -25,8 +25,8 @@ func (g *Parting) MarkStuckMembers() {
 
 		// A server that has completed its start has the list in memory.
 		hasStarted := m.Serves() || seen.Last != nil && seen.Last.WasUp
-		if blank := m.Layout.Blank(); len(blank) > 0 && !hasStarted && m.Load.Starts() {
-			seen.MarkStuck("its " + path.Base(blank[0]) + " is empty")
+		if files := m.DeadEnds(); len(files) > 0 && !hasStarted && m.Load.Starts() {
+			seen.MarkStuck("its " + path.Base(files[0].File) + " " + files[0].Fault)
 		}
 
 		// A full disk explains why a log stands still, and no election would help.
