@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/catalog"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -50,6 +51,7 @@ func decide(a *draft, c *analyze.Cluster, given recovery.Request, several bool) 
 		if !slices.ContainsFunc(c.Nodes, hasData) {
 			answerWithoutPosition(a, c)
 		}
+		a.headline.action += lastResort(c)
 		a.Inspect = offerDump(c, "", given)
 		a.Now = append(lists.Map(c.StartFailures, causeFix), askForBackup(c)...)
 		return
@@ -86,11 +88,21 @@ func decide(a *draft, c *analyze.Cluster, given recovery.Request, several bool) 
 	}
 }
 
+// lastResort says how Incus and LXD get their instances back if the database is gone for good.
+// A member's local.db has to go too: with it, the daemon waits for its cluster.
+func lastResort(c *analyze.Cluster) string {
+	tool := phrase.ImportCommand(c)
+	return prose.If(tool != "", ` If the database is gone for good, stop the daemon on each host, rename its directory "database", and start it. `+
+		`Then "%s" imports that host's instances and volumes from their storage pools.`, tool)
+}
+
 // answerWithoutPosition is for inputs in which no node has a position in a cluster.
 func answerWithoutPosition(a *draft, c *analyze.Cluster) {
 	standalone := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Standalone })
 	if len(standalone) == 0 {
-		a.headline.say("The input contains no data.", "Find the data directories, or restore from a backup.")
+		areSpares := len(c.Nodes) > 0 && !slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Role != "spare" })
+		a.headline.say(prose.Either(areSpares, "A spare has no copy of the database.", "The input contains no data."),
+			"Find the data directories, or restore from a backup.")
 		return
 	}
 

@@ -45,6 +45,9 @@ func guessNotice(c *analyze.Cluster, commands []analyze.Command) string {
 	where := prose.If(len(nodes) < len(c.Nodes), " on %s", prose.Join(nodes))
 
 	remedy := "use lastwrite collect"
+	if product := recovery.Programs(c.Product); product.Service.Home != "" && dirs[0] == product.Data {
+		return dirs[0] + where + " is a guess. For the package of a distribution, add --host systemd."
+	}
 	if c.System == "cowsql" { // no file of these servers names their directory
 		remedy = "type the steps with the right path, and do not use recover.sh"
 	}
@@ -52,14 +55,20 @@ func guessNotice(c *analyze.Cluster, commands []analyze.Command) string {
 }
 
 // guessedDirectory returns the default directory that the commands use for a node, "" if the evidence shows it or another one.
-// Snaps have fixed paths, and the steps for pods look up their volumes.
+// The steps for pods look up their volumes. Snaps have fixed paths, but a product that also has a package may not be a snap.
 func guessedDirectory(n *analyze.Node, site analyze.Site) string {
-	if kind := recovery.Kind(site.Kind); n == nil || !kind.Environment().Traits().IsPackaged && !kind.HasAgent() {
+	if n == nil {
 		return ""
 	}
 
-	product := recovery.Programs(n.Product)
+	kind, product := recovery.Kind(site.Kind), recovery.Programs(n.Product)
 	usual := cmp.Or(product.Service.Home, product.Data)
+	switch {
+	case kind.UsesSnaps() && product.Service.Home != "" && recovery.ParseHostOptions(n.Host).Kind == "":
+		usual = product.Data
+	case !kind.Environment().Traits().IsPackaged && !kind.HasAgent():
+		return ""
+	}
 	if !path.IsAbs(usual) || !strings.HasPrefix(site.Data+"/", usual+"/") {
 		return ""
 	}

@@ -171,7 +171,7 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 		return prose.Either(c.ShowsNoCluster, "has tables, and belongs to no cluster", "has tables, but no cluster position")
 	case n.Empty && n.Observed.HasUnfinishedTransfer():
 		return "empty after a failed state transfer"
-	case n.Empty:
+	case n.Empty && n.Role != "spare":
 		return "empty: is its disk mounted?"
 	case n.HasLoggedCorruption() && (n.Observed.IsUp() || fateOf(c, n).IsReplaced()):
 		return damaged

@@ -52,11 +52,16 @@ func ObjectLosses(c *analyze.Cluster, isFull bool) (sentences []string) {
 	if slices.ContainsFunc(shown, func(l analyze.ObjectLoss) bool { return l.Table == "" && len(l.Names) == 0 }) {
 		sentences = append(sentences, "For the names, analyze the directories with --redact none.")
 	}
-	// lxc/incus and canonical/lxd doc/howto/disaster_recovery.md
-	if tool := map[string]string{"incus": "incus admin recover", "lxd": "lxd recover"}[c.Product]; tool != "" && !isStillRunning && mayMissStorageRecords(c, shown) {
+	if tool := ImportCommand(c); tool != "" && !isStillRunning && mayMissStorageRecords(c, shown) {
 		sentences = append(sentences, "Once the daemon runs, \""+tool+"\" can import missing instances and volumes from their storage pools.")
 	}
 	return sentences
+}
+
+// ImportCommand returns the product's command that imports instances from their storage pools, "" if it has none
+// (lxc/incus and canonical/lxd doc/howto/disaster_recovery.md).
+func ImportCommand(c *analyze.Cluster) string {
+	return map[string]string{"incus": "incus admin recover", "lxd": "lxd recover"}[c.Product]
 }
 
 // AbridgedObjectLosses returns in full the sentences of ObjectLosses that a short page cuts.
@@ -66,7 +71,8 @@ func AbridgedObjectLosses(c *analyze.Cluster) []string {
 }
 
 func mayMissStorageRecords(c *analyze.Cluster, losses []analyze.ObjectLoss) bool {
-	isUnknown := c.Answer.Kind == analyze.Restore || c.Answer.Kind != analyze.Wait && len(c.Plans) > 0 && c.Plans[0].Unproven != ""
+	// Without any plan, the answer itself names the import.
+	isUnknown := len(c.Plans) > 0 && (c.Answer.Kind == analyze.Restore || c.Answer.Kind != analyze.Wait && c.Plans[0].Unproven != "")
 	return len(c.Sources) > 0 && isUnknown || slices.ContainsFunc(losses, func(l analyze.ObjectLoss) bool {
 		return l.Effect == analyze.ObjectDisappears && (l.Kind == appobjects.Instance || l.Kind == appobjects.Volume)
 	})

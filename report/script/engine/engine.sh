@@ -23,6 +23,7 @@ stop() {
 
 # replan ends the script because an assumption of the plan has failed.
 replan() {
+	require_analyzed_package #[incus]
 	if [ -n "$stage" ] || [ "$mode" = survey ]; then stop 4 "$1"; fi # the caller adds the rest
 	if is_restore; then stop 4 "$(say "$1" && state_left && restore_advice)"; fi #[galera_hosts]
 	stop 4 "$1

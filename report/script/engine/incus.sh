@@ -44,6 +44,17 @@ save_dump() {
 		stop 1 "The server of $self was not stopped: that would overwrite db.bin, which cannot be copied. Is the disk full?"
 }
 
+# require_analyzed_package names the flag if LXD is installed here in another way than the plan assumes. A copy of "database" does not show the way.
+require_analyzed_package() {
+	[ ! -d "${data:-/}" ] || return 0
+	case $data in
+	/var/snap/lxd/*) actual=/var/lib/lxd flag=systemd ;;
+	/var/lib/lxd/*) actual=/var/snap/lxd/common/lxd flag=snap ;;
+	*) return 0 ;;
+	esac
+	[ ! -d $actual/database ] || stop 4 "LXD on this host has its data in $actual, not in $data. Write the script again, and add:  --host $flag"
+}
+
 advise_dump_copy() { say "A stop overwrites db.bin. Copy it first:" "${dump_copy:-}"; }
 
 # has_daemon_exited tells whether only "waitready" is left of a start. It keeps the unit activating for ten minutes.
