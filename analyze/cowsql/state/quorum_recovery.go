@@ -62,7 +62,7 @@ func (m *Member) IsReadmitted(survivor *Member) bool {
 func (m *Member) HasRevoked(s cowsql.Server) bool {
 	// Certificates are matched to members by name, so a missing one alone proves nothing about a present member.
 	_, last := m.Configuration()
-	if m.Layout.Product != hostlayout.Incus || last == nil || s.ID == m.ID || serverIn(last, s.ID) != nil {
+	if !m.IsIncusOrLXD() || last == nil || s.ID == m.ID || serverIn(last, s.ID) != nil {
 		return false
 	}
 

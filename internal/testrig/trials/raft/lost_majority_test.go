@@ -107,6 +107,20 @@ func TestIncusSurvivorIsStillRunning(t *testing.T) {
 	p.requireServing(survivor)
 }
 
+func TestLXDLostHostsReturn(t *testing.T) {
+	c := clusters.NewLXD()
+	p := newPageTrial(t, c.Cluster)
+	p.write, p.read = c.CreateProfile, c.Profiles
+	p.requireServing(c.Hosts()...)
+
+	survivor := p.loseMajority()
+	p.planAndRun(p.planLine(p.collect("incident")))
+	p.requireServing(survivor)
+
+	require.NoError(t, p.returnLostHosts("systemctl start --no-block lxd.service"))
+	p.requireServing(survivor)
+}
+
 const startDatastore = "systemctl start snap.microk8s.daemon-k8s-dqlite"
 
 func newMicroK8sTrial(t *testing.T) (*pageTrial, *clusters.MicroK8s) {
