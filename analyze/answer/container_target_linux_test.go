@@ -1,6 +1,7 @@
 package answer_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -27,6 +28,7 @@ func addressOf(members string) nodestate.StartOption {
 // mockCompose creates its one container from compose.yaml and the file "shell", which stands for the exported variables.
 const mockCompose = `case $* in
 	*'config -q') [ ! -e warnings ] || cat warnings >&2 ;;
+	*'config --hash'*) echo db1 $(cksum <compose.yaml); echo other $(grep -s shared compose.yaml) ;;
 	*'config db1') echo services:; cat compose.yaml shell ;;
 	*'up --no-start'*) cat compose.yaml shell >container ;;
 	*ps\ *) echo c1 ;;
@@ -81,6 +83,48 @@ func TestComposeFileReachesTheTargetState(t *testing.T) {
 		}
 		assert.Contains(t, s.read("calls"), "docker compose -p shop -f compose.yaml up --no-start --no-deps --pull never db1\n")
 	}
+}
+
+func TestOnlyTheMembersServicesAreEdited(t *testing.T) {
+	const definition = `x-common: &common
+  command: %[1]s
+services:
+
+  # the shop
+  db1:
+    command: %[1]s
+  db10:
+    environment:
+      db1: x
+    command: %[2]s
+  "db2":
+    command: %[1]s
+  old-db2:
+    command: %[2]s
+x-last: %[1]s`
+	const before, after = "--wsrep-new-cluster", "--skip-wsrep-new-cluster"
+	for _, lineEnd := range []string{"\n", "\r\n"} {
+		text := strings.ReplaceAll(definition, "\n", lineEnd)
+		s := newStack(t, fmt.Sprintf(text, before, before), newClusterArgument)
+		target := recovery.BootstrapRemoval{Options: s.host.Start.Options, Services: []string{"db1", "db2"}}
+
+		// The container of the mock has the whole file, so the step's last check fails.
+		s.run(recovery.Commands([]recovery.Action{target.On(s.host, false)})[0].Run)
+		assert.Equal(t, fmt.Sprintf(text, after, before)+"\n", s.read("compose.yaml"))
+	}
+}
+
+func TestASharedSettingIsNotEdited(t *testing.T) {
+	const definition = "x-shared: &shared --wsrep-new-cluster"
+	s := newStack(t, definition, newClusterArgument)
+	serving := recovery.BootstrapRemoval{Options: s.host.Start.Options}.WhileServing(s.host)
+	for _, step := range []string{s.step(), recovery.Commands(serving)[0].Run} {
+		out, ok := s.run(step)
+		assert.False(t, ok)
+		assert.Contains(t, out, "other services share")
+		assert.Equal(t, definition+"\n", s.read("compose.yaml"))
+	}
+	assert.NotContains(t, s.read("calls"), "up --no-start")
 }
 
 func TestNothingElseMayChangeInAContainer(t *testing.T) {

@@ -205,11 +205,11 @@ var withoutRow = map[string]string{
 	"the shell alone decides, by files, answers or the result of observe": `assumptions:accessGuard directory:moveAside directory:requireFreeName
 		precondition:IsMissing precondition:IsEmptied precondition:Exists staged_copy:requireStaged restore:preparations manticore.sh:require_client
 		galera_rows.sh:require_other_reading host_starts.sh:require_running live_nodes.sh:require_live_base pacemaker.sh:require_started_by_manager
-		restore.sh:check_old_server restore.sh:require_restore_stopped steps.sh:require_yes table.sh:check_member
+		restore.sh:check_old_server restore.sh:require_restore_stopped steps.sh:require_yes table.sh:check_member incus.sh:require_analyzed_package
 		galera_second_copy.sh:require_tables_read galera_joiners.sh:require_serving_donor`,
 
 	"only the success of its programs lets it pass": `certificate:checkCertificateExpiry container_start:repeatQuery
-		kubernetes:gone pacemaker:lines restore:confirmation shell:Patiently staged_file:placeFile staging:send live_nodes.sh:require_equal_rows`,
+		container_target:editServices kubernetes:gone pacemaker:lines restore:confirmation shell:Patiently staged_file:placeFile staging:send live_nodes.sh:require_equal_rows`,
 
 	"it explains early why a later command would fail or wait": `galera_fallback.sh:require_saved_view galera_hosts.sh:require_donor
 		hosts.sh:require_access pacemaker.sh:require_manager systemd.sh:require_unmasked systemd.sh:check_units work:joinLoop work:leaveLoopIfExited`,

@@ -17,6 +17,8 @@ import (
 type BootstrapRemoval struct {
 	Options []nodestate.StartOption // of all members, that differ from the target state
 	Members []string                // nil if they are not known
+
+	Services []string // of Compose, that are members
 }
 
 func (r BootstrapRemoval) address() string {
@@ -158,11 +160,36 @@ func DescribeOld(service string) shell.Code {
 	return shell.And(shell.Cmd("old=$(describe)"), shell.Or(shell.Cmd(`echo "$old" | grep -q ^image=`), hasNone))
 }
 
+// skipOtherServices is an awk program. It prints a command for sed that skips each line of a service whose name does not match $own.
+// It knows only YAML's block style. Everything outside the services is edited, because members may take their settings from there.
+const skipOtherServices = `/^[ \r]*(#|$)/ { next } { i = match($0, /[^ ]/) } i == 1 { s = /^services *:/; d = o = 0; next } ` +
+	`s && !d { d = i } i == d { o = $0 !~ "^ *[^ a-zA-Z0-9]?(" ENVIRON["own"] ")[^ a-zA-Z0-9._-]? *:" } o { print NR "b" }`
+
+// editServices applies a rewrite to the members' part of the Compose files, and keeps each original with a suffix.
+// A file may have a second cluster, or share its settings with one. If Compose sees a change in another service, the originals return.
+func (r BootstrapRemoval) editServices(h *Host, rewrite []string, suffix string) shell.Code {
+	compose, files := h.compose()
+	services := slices.Compact(slices.Sorted(slices.Values(append([]string{h.Start.Compose.Service}, r.Services...))))
+	eachFile := func(code shell.Code) shell.Code { return shell.Loop(shell.Cmd("for f in", Words(files)), code) }
+
+	hashes := shell.And(shell.Capture("all", compose.With("config --hash '*'")), shell.Cmd(`echo "$all" | sed -E "/^($own) /d" | sort`))
+	edit := shell.Cmd(`sed -i"$kept" -E -e "$(own=$own awk `+Quote(skipOtherServices)+` "$f")"`).With(rewrite...).With(`"$f" || exit`)
+	undo := shell.Group(shell.Seq(eachFile(shell.Cmd(`mv "$f$kept" "$f"`)), shell.Cmd("echo", Quote("STOP: "+sharedSettings)), shell.Cmd("exit 1")))
+	return shell.And(
+		shell.Cmd("own="+Quote(strings.Join(lists.Map(services, regexp.QuoteMeta), "|")), "kept="+dated+suffix),
+		shell.Group(hashes).Between("others() ", ""),
+		shell.Cmd("before=$(others)"),
+		eachFile(edit),
+		shell.Or(shell.Cmd(`[ "$(others)" = "$before" ]`), undo))
+}
+
+const sharedSettings = "nothing was changed: other services share these settings. Make the change by hand, for the members alone, and repeat this step."
+
 // changeComposeFiles edits the project's files, and creates the container again without starting it. "compose create" would
 // also replace the containers that it depends on, which may serve.
 func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOption, rewrite []string) Action {
 	c := h.Start.Compose
-	compose, files := h.compose()
+	compose, _ := h.compose()
 	require := func(test shell.Code, message string) shell.Code { return shell.Or(test, shell.Say("refuse", message)) }
 
 	// The digest outlasts a failed attempt, so that the next one compares with the original container too.
@@ -186,7 +213,7 @@ func (r BootstrapRemoval) changeComposeFiles(h *Host, own []nodestate.StartOptio
 			require(HasAllVariables(shell.Cmd("compose")), "nothing was changed. "+exportVariables),
 			require(DescribeOld(c.Service), "nothing was changed: the container cannot be inspected"),
 			remember,
-			shell.Cmd("sed -i"+dated+record+" -E").With(rewrite...).With(Words(files)),
+			r.editServices(h, rewrite, record),
 			compose.With(Line("up --no-start --no-deps --pull never %s", c.Service)),
 			shell.Cmd("new=$(describe)"),
 			require(isUnchanged, "more has changed in the container than its cluster settings: do not start it. "+
@@ -214,12 +241,12 @@ func (r BootstrapRemoval) WhileServing(h *Host) []Action {
 	}
 
 	c := h.Start.Compose
-	compose, files := h.compose()
+	compose, _ := h.compose()
 	bootstraps := shell.Cmd("grep -ciE", `-e '--wsrep.new.cluster'`, `-e "gcomm://['\"]?$"`, `-e '`+nodestate.BitnamiBootstrap+`: .?(yes|true|1)'`)
 	return []Action{Action{
 		Host: h, Dir: c.Dir,
 		Code: shell.And(
-			shell.Cmd("sed -i"+dated+" -E").With(rewrite...).With(Words(files)),
+			r.editServices(h, rewrite, ""),
 			shell.Capture("config", compose.With(Line("config %s", c.Service))),
 			shell.Cmd(`echo "$config" | grep -q ^services:`),
 			shell.Pipe(shell.Cmd(`echo "$config"`), bootstraps, shell.Cmd("grep -qx 0"))),

@@ -74,7 +74,14 @@ func offTarget(g *state.Comparison, m *state.Model) []nodestate.StartOption {
 // TargetOf returns the change of a node's project. All of its nodes get the same edit, so the second one changes no file.
 func TargetOf(g *state.Comparison, m *state.Model) recovery.BootstrapRemoval {
 	project := lists.Where(g.Nodes, func(o *state.Model) bool { return o.Project() == m.Project() })
-	return recovery.BootstrapRemoval{Options: analyze.Gather(project, func(m *state.Model) []nodestate.StartOption { return offTarget(g, m) }), Members: g.ContainerAddresses()}
+	target := recovery.BootstrapRemoval{Members: g.ContainerAddresses()}
+	for _, o := range project {
+		target.Options = append(target.Options, offTarget(g, o)...)
+		if start := o.Node.Observed.Start; start != nil && start.Compose != nil {
+			target.Services = append(target.Services, start.Compose.Service)
+		}
+	}
+	return target
 }
 
 // withTargetState gives a problem the changes after which the node's container is in the target state.
