@@ -149,6 +149,10 @@ func provocations(t *testing.T) []provocation {
 		{"LWG061", "n1", []maker{n("n1").with(func(m *state.Model) {
 			m.Obstacles = []ondisk.Obstacle{{Error: ondisk.DeniedMessage("grastate.dat"), At: parse.Span{File: "grastate.dat"}, Like: "ibdata1"}}
 		})}},
+		{"LWG045", "n1", []maker{n("n1").with(func(m *state.Model) {
+			m.Sizes["t/log.ARZ"] = 1
+			m.Layout.Server.Archive = optionfile.Value[string]{At: at, Set: true, V: "OFF"}
+		})}},
 		{"LWG144", "n1", []maker{n("n1").with(func(m *state.Model) {
 			m.Tables.SameID, m.Tables.Unused = [][2]string{{"t/a.ibd", "t/b.ibd"}}, []string{"t/b.ibd"}
 		})}},

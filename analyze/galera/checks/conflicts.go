@@ -5,10 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
@@ -33,6 +35,61 @@ func checkTablespaceConflicts(_ *state.Comparison, m *state.Model) (found check.
 		}.On(h)))
 	}
 	return found
+}
+
+// checkCopiedTablespaces reports copies in the data directory of MySQL 8.
+func checkCopiedTablespaces(_ *state.Comparison, m *state.Model) (found check.Problems) {
+	for _, o := range m.ObstaclesOf(ondisk.CopiedTablespace) {
+		evidence := m.At(o.At, "duplicate tablespace ID")
+		p := check.New("LWG144", m.Name(), evidence, "The data directory has a copy of a tablespace (%s), so the server %s.", o.Quote, ends(o.Error))
+		if len(o.Without) == 0 {
+			p = check.New("LWG144", m.Name(), evidence, "Files share a tablespace ID (%s), so the server %s. The dictionary does not show which is "+
+				"the copy. Move that one out of the data directory.", o.Quote, ends(o.Error))
+			p = p.With(check.NeedsFix | check.Demoted)
+		} else {
+			p = p.FixedBy(hideCopies(m, o.Without)...)
+		}
+
+		p.Severity = analyze.Error
+		found = append(found, p.Refuses(o.Error).Harmless("the server ends before it changes a file"))
+	}
+	return found
+}
+
+// hideCopies returns the renames after which the server no longer finds the copies.
+func hideCopies(m *state.Model, copies []string) (actions []recovery.Action) {
+	const why = "the server does not start beside a copy of a tablespace"
+	h, isCopy := m.Host(), map[string]bool{}
+	for _, name := range copies {
+		isCopy[name] = true
+	}
+
+	// A folder is in use if it has another tablespace, or a table of another engine, whose definition is in a .sdi file.
+	isUsed := map[string]bool{".": true, "mysql": true}
+	for file := range m.DataFiles() {
+		folder, rest, _ := strings.Cut(file, "/")
+		isOtherTablespace := path.Ext(file) == ".ibd" && !isCopy[m.Layout.DataFile(file)]
+		isDefinition := path.Ext(rest) == ".sdi" && !strings.Contains(rest, "/")
+		isUsed[folder] = isUsed[folder] || rest == "" || isOtherTablespace || isDefinition
+	}
+
+	var names []string
+	for _, name := range copies {
+		file := strings.TrimPrefix(name, m.Data+"/")
+		folder, _, _ := strings.Cut(file, "/")
+		switch {
+		case isUsed[folder]:
+			names = append(names, file)
+			actions = append(actions, do.SetAside{Path: m.On(h, name), Why: why}.On(h))
+		case !slices.Contains(names, folder):
+			names = append(names, folder)
+			from, to := m.On(h, m.Layout.DataFile(folder)), m.On(h, m.Layout.DataFile("."+folder+".copy"))
+			actions = append(actions, do.Rename{Path: from, To: to, Why: why}.On(h))
+		}
+	}
+
+	actions[0].Title = "rename " + ondisk.FileList(names)
+	return actions
 }
 
 // checkTablespaceIDs reports leftover files that the server ignores, and on which mariabackup fails (measured with MariaDB 10.11).

@@ -2,6 +2,7 @@ package checks
 
 import (
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -78,6 +79,32 @@ func checkRecoveryOptions(_ *state.Comparison, m *state.Model) (found check.Prob
 	if m.SwitchedOff() {
 		add(s.WsrepOn.At, "wsrep_on = OFF", "wsrep_on is off: the server would run standalone, and its writes would not be replicated.",
 			setOption(m, s.WsrepOn.At, "wsrep_on = ON", "set wsrep_on = ON so that writes are replicated"))
+	}
+	return found
+}
+
+// checkDisabledEngines reports options that switch off a plugin of MariaDB which has tables here
+// (mariadb 10.11 sql/sql_plugin.cc test_plugin_options). MySQL has no such option for InnoDB or partitions.
+func checkDisabledEngines(_ *state.Comparison, m *state.Model) (found check.Problems) {
+	s := m.Layout.Server
+	for _, plugin := range []struct {
+		name, extension string
+		option          optionfile.Value[string]
+	}{{"innodb", ".ibd", s.InnoDB}, {"archive", ".ARZ", s.Archive}, {"partition", ".par", s.Partition}} {
+		isOn, isSwitch := optionfile.ParseBool(plugin.option.V)
+		hasOption := m.Node.Product == ondisk.MariaDB || plugin.name == "archive"
+		if isOn || !isSwitch || !hasOption {
+			continue
+		}
+
+		for _, file := range slices.Sorted(maps.Keys(m.DataSizes())) {
+			if path.Ext(file) == plugin.extension && !m.IsUnused(file) {
+				text := fmt.Sprintf("The options switch off the plugin %s, so the server cannot open tables such as %s.", plugin.name, file)
+				fix := setOption(m, plugin.option.At, plugin.name+" = ON", "set "+plugin.name+" = ON, because tables need that plugin")
+				found = append(found, optionProblem(m, plugin.option.At, plugin.name+" = OFF", text).FixedBy(fix...))
+				break
+			}
+		}
 	}
 	return found
 }

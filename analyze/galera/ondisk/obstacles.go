@@ -30,6 +30,10 @@ type Obstacle struct {
 	Conflict  bool `json:",omitempty"` // it is an innodb.Conflict
 	Discarded bool `json:",omitempty"` // as in innodb.Conflict
 	Unrenamed bool `json:",omitempty"` // likewise
+	Copied    bool `json:",omitempty"` // MySQL 8 finds a tablespace twice; Without has the copies
+
+	// AllFiles: every file has this owner or mode, as in many copies. It is an obstacle only on the server's own host.
+	AllFiles bool `json:",omitempty"`
 }
 
 // OfBinlog reports whether the newest binary log cannot be read, which decides
@@ -47,6 +51,7 @@ const (
 	WrongOption
 	WrongMode
 	ConflictingFile
+	CopiedTablespace
 )
 
 // Kind returns which check describes the obstacle.
@@ -54,6 +59,8 @@ func (o Obstacle) Kind() ObstacleKind {
 	switch {
 	case o.ReadOnly:
 		return WrongMode
+	case o.Copied:
+		return CopiedTablespace
 	case o.Conflict:
 		return ConflictingFile
 	case o.Like != "" || o.Tree:

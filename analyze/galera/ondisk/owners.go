@@ -71,8 +71,8 @@ func (m *Reader) findDeniedFiles() {
 		o := Obstacle{Error: need.refusal, At: parse.Span{File: file}, Quote: fmt.Sprintf("mode %04o", info.Mode().Perm())}
 		switch uid := ownerOf(info).uid; {
 		case info.IsDir() && !keepsDirectoryOwners:
-		case uid == server.uid && !isProtected:
-			o.ReadOnly = true
+		case uid == server.uid:
+			o.ReadOnly, o.AllFiles = true, isProtected
 			readOnly = append(readOnly, o)
 		case uid != server.uid && server.uid != 0:
 			o.Like, o.Tree = like, true
@@ -81,6 +81,26 @@ func (m *Reader) findDeniedFiles() {
 		}
 	}
 	m.Obstacles = slices.Concat(m.Obstacles, summarize(foreign), summarize(readOnly))
+	if err == nil && server.uid == 0 {
+		m.findRestoreByRoot(ownerOf(top), infos)
+	}
+}
+
+// findRestoreByRoot is for files that are all root's. A restore into the server's empty directory leaves only that with the right owner.
+func (m *Reader) findRestoreByRoot(ofDirectory owner, infos map[string]fs.FileInfo) {
+	const name, readWrite = "ibdata1", 6
+	info := infos[name]
+	if ofDirectory.uid == 0 || info == nil || info.Sys() == nil || ofDirectory.permissions(info)&readWrite == readWrite {
+		return
+	}
+	if user, _ := m.Layout.resolveStart(m.FS).Settings.Last("user"); user.Value == "root" || user.Value == "0" {
+		return
+	}
+
+	m.Obstacles = append(m.Obstacles, Obstacle{
+		Error: DeniedMessage(name), At: parse.Span{File: m.Layout.DataFile(name)}, Like: m.Data, Tree: true, AllFiles: true,
+		Quote: fmt.Sprintf("owned by root, like all files; the directory is owned by user %d", ofDirectory.uid),
+	})
 }
 
 // summarize returns one obstacle for all that have one fix: the first that ends a start, if any does.

@@ -81,7 +81,7 @@ func (m *Reader) FindTableFiles(r *innodb.Recovery) error {
 	t.AriaLog = m.missingAriaLog(clean)
 	if !m.HasSystemFile(".frm") { // MySQL 8, or a copy that was made without definitions
 		m.FindUnusedTablespaces(r, nil)
-		return nil
+		return m.findCopiedTablespaces()
 	}
 	defined := slices.Concat(r.Tables, r.Created, lists.Where(r.Shared, func(t innodb.Table) bool { return !t.Stale }))
 	defined = slices.DeleteFunc(defined, m.hasFormerDefinition)

@@ -54,3 +54,17 @@ func TestATableThatTheLogCreatesAgainIsNotMislabeled(t *testing.T) {
 		assert.Equal(t, isSwapped, len(swapped) > 0, id)
 	}
 }
+
+func TestTheDictionaryTellsWhichTablespaceIsTheCopy(t *testing.T) {
+	for dictionary, want := range map[string][]string{
+		"\x00./t/a.ibd\x00./t/b.ibd": {"a_bak/a.ibd"},
+		"./t/a.ibd./a_bak/a.ibd":     nil,
+		"encrypted":                  nil,
+	} {
+		m := readerOfTablespaces(t, map[string]uint32{"t/a.ibd": 7, "a_bak/a.ibd": 7, ".old/a.ibd": 7, "t/b.ibd": 8}, dictionaryFile)
+		m.FS = fstest.MapFS{dictionaryFile: {Data: []byte(dictionary)}}
+		require.NoError(t, m.findCopiedTablespaces())
+		require.Len(t, m.Obstacles, 1, dictionary)
+		assert.Equal(t, want, m.Obstacles[0].Without, dictionary)
+	}
+}

@@ -265,7 +265,10 @@ const (
 )
 
 func (m *Model) ObstaclesOf(kind ondisk.ObstacleKind) []ondisk.Obstacle {
-	return lists.Where(m.Obstacles, func(o ondisk.Obstacle) bool { return o.Kind() == kind })
+	// The images of containers correct the owner themselves, and a server that is up has shown that it may use its files.
+	seen := &m.Node.Observed
+	isStoppedOnHost := seen.Facts != nil && seen.Start == nil && !seen.Running
+	return lists.Where(m.Obstacles, func(o ondisk.Obstacle) bool { return o.Kind() == kind && (!o.AllFiles || isStoppedOnHost) })
 }
 
 func (m *Model) InTheWay() []string {

@@ -28,6 +28,9 @@ func TestSingleServerFaults(t *testing.T) {
 		{"tc.log", "head -c 24576 /dev/zero | tr '\\0' A >tc.log && chown mysql: tc.log"},
 		{"Aria control file", ": >aria_log_control"},
 		{"owner", "chown root: ibdata1"},
+		{"owner of all files", "chown -R root: ./*"},
+		{"mode of all files", "find . -type f -exec chmod a-w {} +"},
+		{"disabled engine", `printf '[mysqld]\nskip-innodb\n' >` + lateOptions},
 		{"moved redo log", "mv ib_logfile0 ib_logfile0.bak"},
 		{"unknown option", `printf '[mysqld]\nquery_cache_typo=1\n' >` + lateOptions},
 	} {

@@ -36,18 +36,7 @@ const (
 // find it there, and the server's own recovery brings it to the page. That goes
 // wrong if either reads the log to another end.
 func TestGaleraMySQL(t *testing.T) {
-	fixtures.FullTier(t)
-	version, err := exec.Command("mysqld", "--no-defaults", "--version").Output()
-	if err != nil || bytes.Contains(version, []byte("MariaDB")) {
-		t.Skip("no MySQL here: see .ci/in-root, and install mysql-server in it")
-	}
-	t.Log(string(version))
-	s := &mysqlServer{T: t, dir: t.TempDir(), random: rand.New(rand.NewPCG(*crashSeed, 0))}
-	require.NoError(t, os.Chmod(filepath.Dir(s.dir), 0o755))
-	require.NoError(t, exec.Command("chown", "nobody", s.dir).Run())
-	data := filepath.Join(s.dir, "data")
-	out, err := s.command(data, "--initialize-insecure").CombinedOutput()
-	require.NoError(t, err, "%s", out)
+	s, data := newMySQLServer(t)
 	for round := range max(1, *crashes) {
 		s.crash(data)
 		dead := filepath.Join(s.dir, fmt.Sprintf("crash%d", round))
@@ -72,6 +61,23 @@ type mysqlServer struct {
 	*testing.T
 	dir    string
 	random *rand.Rand
+}
+
+// newMySQLServer also returns a new data directory.
+func newMySQLServer(t *testing.T) (s *mysqlServer, data string) {
+	fixtures.FullTier(t)
+	version, err := exec.Command("mysqld", "--no-defaults", "--version").Output()
+	if err != nil || bytes.Contains(version, []byte("MariaDB")) {
+		t.Skip("no MySQL here: see .ci/in-root, and install mysql-server in it")
+	}
+	t.Log(string(version))
+	s = &mysqlServer{T: t, dir: t.TempDir(), random: rand.New(rand.NewPCG(*crashSeed, 0))}
+	require.NoError(t, os.Chmod(filepath.Dir(s.dir), 0o755))
+	require.NoError(t, exec.Command("chown", "nobody", s.dir).Run())
+	data = filepath.Join(s.dir, "data")
+	out, err := s.command(data, "--initialize-insecure").CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	return s, data
 }
 
 func (s *mysqlServer) command(data string, more ...string) *exec.Cmd {

@@ -15,7 +15,7 @@ var kept = []string{
 	"datadir", "log_error", "server_id", "pid_file", "port", "bind_address", "socket", "basedir", "tmpdir", "user", "read_only",
 	"default_storage_engine", "lower_case_table_names", "plugin_load", "plugin_load_add", "plugin_dir",
 	"innodb_tmpdir", "slave_load_tmpdir", "replica_load_tmpdir", "secure_file_priv", "innodb_temp_tablespaces_dir", "slow_query_log_file", "general_log_file",
-	"persisted_globals_load",
+	"persisted_globals_load", "innodb", "archive", "partition",
 
 	"log_bin", "log_bin_index", "log_basename", "log_tc", "log_tc_size", "sync_binlog", "encrypt_binlog", "binlog_checksum", "binlog_format",
 	"max_binlog_size", "expire_logs_days", "binlog_expire_logs_seconds", "log_slave_updates", "log_replica_updates", "gtid_mode",

@@ -41,6 +41,11 @@ type Server struct {
 	DoublewriteDir    Value[string] `option:"innodb_doublewrite_dir" json:",omitempty"`
 	AriaLogDir        Value[string] `option:"aria_log_dir_path" json:",omitempty"`
 
+	// Plugins that hold tables. Each is ON, OFF or FORCE.
+	InnoDB    Value[string] `option:"innodb" json:",omitempty"`
+	Archive   Value[string] `option:"archive" json:",omitempty"`
+	Partition Value[string] `option:"partition" json:",omitempty"`
+
 	WeSQL WeSQL
 }
 
