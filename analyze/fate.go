@@ -1,5 +1,7 @@
 package analyze
 
+import "github.com/lastwrite/lastwrite/kit/lists"
+
 // A Fate is what a plan does with the data of a node.
 type Fate string
 
@@ -19,17 +21,15 @@ type NodeFate struct {
 	Fate Fate   `json:"fate" redact:"keep"`
 	// NeededBytes is the free space that a full copy to the node needs, 0 without one.
 	NeededBytes uint64 `json:"-"`
-	// IsUnchecked says that a Galera node keeps tables which are not known to be intact, and which an SST may copy.
-	IsUnchecked bool `json:"-"`
 
-	SecondCopy `json:"-"`
+	Transfer `json:"-"`
 }
 
-// SecondCopy marks the node whose files have to outlast the state transfers, until the donors are known to be intact.
-type SecondCopy struct {
-	IsSecondCopy bool
-	AwaitsIST    bool // of any joiner: it keeps its files only if it starts before the cache of the base has moved on
-	NeedsBackup  bool // no step can keep them, or read the base first
+// A Transfer says what can happen to the files of a Galera node beyond its fate.
+type Transfer struct {
+	IsOverwritten bool // an SST replaces them
+	AwaitsIST     bool // it keeps them only if it starts before the cache of the base has moved on
+	HandsOver     bool // it is a damaged base, and gets an SST once others have joined by IST
 }
 
 // IsReplaced reports whether a step has to discard the node's data before the node may start.
@@ -43,4 +43,9 @@ func (p *Plan) FateOf(node string) Fate {
 		}
 	}
 	return ""
+}
+
+// TransferTo returns the zero value for a node that is no Galera node.
+func (p *Plan) TransferTo(node string) Transfer {
+	return lists.First(p.Fates, func(f NodeFate) bool { return f.Node == node }).Transfer
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
@@ -41,10 +42,10 @@ func (s assembly) riskOf(n *analyze.Node, changes []analyze.Command) risk {
 		return riskDamaged
 	case s.isInDoubt(analyze.FilesComplete, n.Name):
 		return riskDoubted
-	case s.secondCopy().Node == n.Name && s.secondCopy().NeedsBackup, s.isLastCopy(n):
-		return riskLastCopy
-	case fate == analyze.FateReset, fate == analyze.FateEmptied:
+	case s.plan.TransferTo(n.Name).IsOverwritten, fate == analyze.FateReset, fate == analyze.FateEmptied:
 		return riskReplaced
+	case s.isLastCopy(n):
+		return riskLastCopy
 	case fate == analyze.FateRebuilt, s.isRewritten(n, changes):
 		return riskRewritten
 	}
@@ -53,14 +54,10 @@ func (s assembly) riskOf(n *analyze.Node, changes []analyze.Command) risk {
 	return noRisk
 }
 
-func (s assembly) secondCopy() analyze.NodeFate {
-	return lists.First(s.plan.Fates, func(f analyze.NodeFate) bool { return f.IsSecondCopy })
-}
-
-// isLastCopy is for a family that chooses no second copy itself. If transfers overwrite all other nodes in place, that is the most advanced.
+// isLastCopy is for a family that sets no directory aside. If transfers overwrite all other nodes in place, that is the most advanced.
 func (s assembly) isLastCopy(n *analyze.Node) bool {
 	base := recovery.NodeNamed(s.cluster, s.plan.Base)
-	if s.plan.FateOf(n.Name) != analyze.FateResynced || s.secondCopy().Node != "" || base == nil || s.plan.Restored {
+	if s.plan.FateOf(n.Name) != analyze.FateResynced || base == nil || s.plan.Restored {
 		return false
 	}
 
@@ -76,10 +73,10 @@ func lacksCopy(n *analyze.Node) bool {
 	return hasOwnData && (n.Bundled || n.IsExcerpt || n.LacksTables)
 }
 
-// isPreserved reports whether the steps rename or copy the entire data directory before a server writes to it.
+// isPreserved reports whether the steps rename or copy the entire data directory before a server starts on it.
 func isPreserved(n *analyze.Node, changes []analyze.Command) bool {
 	for _, x := range changes {
-		if isIrreversible(x) {
+		if isIrreversible(x) && !x.Spec.Effect.Has(step.Recovers) { // any later use of the files begins with a crash recovery too
 			break
 		}
 

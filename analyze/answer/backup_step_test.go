@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
 )
 
 // A backupCase is a plan that stops two crashed nodes, bootstraps n1, and lets n2 join.
@@ -42,7 +43,7 @@ func (c *backupCase) loseWrites() { c.Loses = []analyze.Loss{{Node: "n2"}} }
 func (c *backupCase) emptyJoiner() {
 	c.loseWrites()
 	c.Fates[1].Fate = analyze.FateEmptied
-	c.actions = slices.Insert(c.actions, 2, recovery.Action{Op: recovery.Renew, Host: c.joinerHost, Path: c.joinerHost.Data})
+	c.actions = slices.Insert(c.actions, 2, recovery.Action{Op: recovery.Renew, Host: c.joinerHost, Path: c.joinerHost.Data, Also: "grastate.dat"})
 }
 
 func TestBackupsAreInProportion(t *testing.T) {
@@ -50,22 +51,25 @@ func TestBackupsAreInProportion(t *testing.T) {
 		change       func(*backupCase)
 		first, later string // the nodes that are backed up before and after the bootstrap
 	}{
-		"a crash":                  {change: func(*backupCase) {}},
-		"an SST after a full read": {change: func(c *backupCase) { c.Fates[1].Fate, c.Fates[1].IsSecondCopy = analyze.FateResynced, true }},
-		"an SST to all others":     {change: func(c *backupCase) { c.Fates[1].Fate = analyze.FateResynced }, later: "n2"},
-		"an SST, an unknown loss":  {change: func(c *backupCase) { c.Fates[1].Fate, c.Unproven = analyze.FateResynced, "why" }, later: "n2"},
-		"a loss":                   {change: (*backupCase).loseWrites, later: "n2"},
-		"a loss, with a copy":      {change: func(c *backupCase) { c.loseWrites(); c.joiner.Bundled = false }},
-		"an unproven history":      {change: func(c *backupCase) { c.Basis = analyze.Basis{analyze.InHistory.Of("n2").Assumed("if")} }, later: "n2"},
-		"other rows":               {change: func(c *backupCase) { c.joiner.Rows.MayDiverge = true }, later: "n2"},
-		"no fate":                  {change: func(c *backupCase) { c.Fates = c.Fates[:1] }, later: "n2"},
-		"a reset":                  {change: func(c *backupCase) { c.Fates[1].Fate = analyze.FateReset }, later: "n2"},
-		"the last other copy": {change: func(c *backupCase) {
-			c.Fates[1].SecondCopy = analyze.SecondCopy{IsSecondCopy: true, NeedsBackup: true}
-		}, later: "n2"},
-		"a damaged base":         {change: func(c *backupCase) { c.base.Rows.AreDamaged = true }, first: "n1", later: "n2"},
-		"a replay":               {change: func(c *backupCase) { c.Replay = &analyze.Replay{} }, first: "n1"},
-		"a renamed directory":    {change: func(c *backupCase) { c.emptyJoiner(); c.joinerHost.Spared = "lost+found" }},
+		"a crash":                 {change: func(*backupCase) {}},
+		"an SST to all others":    {change: func(c *backupCase) { c.Fates[1].Fate = analyze.FateResynced }, later: "n2"},
+		"an SST, an unknown loss": {change: func(c *backupCase) { c.Fates[1].Fate, c.Unproven = analyze.FateResynced, "why" }, later: "n2"},
+		"a loss":                  {change: (*backupCase).loseWrites, later: "n2"},
+		"a loss, with a copy":     {change: func(c *backupCase) { c.loseWrites(); c.joiner.Bundled = false }},
+		"an unproven history":     {change: func(c *backupCase) { c.Basis = analyze.Basis{analyze.InHistory.Of("n2").Assumed("if")} }, later: "n2"},
+		"other rows":              {change: func(c *backupCase) { c.joiner.Rows.MayDiverge = true }, later: "n2"},
+		"no fate":                 {change: func(c *backupCase) { c.Fates = c.Fates[:1] }, later: "n2"},
+		"a reset":                 {change: func(c *backupCase) { c.Fates[1].Fate = analyze.FateReset }, later: "n2"},
+		"an SST in a joint start": {change: func(c *backupCase) { c.Fates[1].IsOverwritten = true }, later: "n2"},
+		"a damaged base":          {change: func(c *backupCase) { c.base.Rows.AreDamaged = true }, first: "n1", later: "n2"},
+		"a replay":                {change: func(c *backupCase) { c.Replay = &analyze.Replay{} }, first: "n1"},
+		"a renamed directory":     {change: func(c *backupCase) { c.emptyJoiner(); c.joinerHost.Spared = "lost+found" }},
+		"a crash recovery before the rename": {change: func(c *backupCase) {
+			c.emptyJoiner()
+			c.joinerHost.Spared = "lost+found"
+			c.actions = slices.Insert(c.actions, 2, recovery.Action{Host: c.joinerHost, Text: "recover"}.RunWith(step.Recovers|step.Irreversible))
+		}},
+		"no mount point":         {change: func(c *backupCase) { c.emptyJoiner(); c.actions[2].Also = "" }},
 		"a possible mount point": {change: (*backupCase).emptyJoiner, later: "n2"},
 		"a joiner that runs": {first: "n2", change: func(c *backupCase) {
 			c.loseWrites()

@@ -22,7 +22,7 @@ const (
 	PositionTested Rule = "position-tested" // no step accepts a lower seqno from a server than its files have
 	StopsSafe      Rule = "stops-safe"      // no stop replaces the only db.bin, or forms a cluster by surprise
 	ReachNamed     Rule = "reach-named"     // no step ends a server or a workload that it does not name
-	SecondCopy     Rule = "second-copy"     // the data of a second node survives until the kept data has been read in full
+	CopyKept       Rule = "copy-kept"       // a state transfer overwrites no files of which there is no copy
 	NoneLeft       Rule = "none-left"       // a temporary setting has a remedy, and a step removes a dangerous one
 )
 
@@ -54,7 +54,7 @@ func Check(l *Ledger, p *Plan) []Veto {
 	a.checkStopOrder()
 	for _, steps := range [][]Step{p.Steps, p.Installation} {
 		a.checkReach(steps)
-		a.checkSecondCopy(steps)
+		a.checkCopies(steps)
 		a.checkLeftovers(steps)
 	}
 	for _, n := range a.Nodes {

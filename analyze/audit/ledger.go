@@ -36,8 +36,6 @@ type Node struct {
 	// RanAlone says that it has served without replication, and IsUnsafe that Galera has invalidated its state.
 	RanAlone bool `json:"ran_alone,omitempty"`
 	IsUnsafe bool `json:"unsafe,omitempty"`
-	// HasIntactPages says that all pages of its tables were checked, and none was damaged.
-	HasIntactPages bool `json:"intact_pages,omitempty"`
 
 	// Listed are the addresses in the table nodes of Incus. A quorum recovery leaves them there, and a removal does not.
 	Listed []string `json:"listed,omitempty"`

@@ -14,6 +14,8 @@ type Plan struct {
 	Installation []Step `json:"installation,omitempty"`
 	// EndsInAnalysis says that it is no complete recovery: a new analysis continues from the state that it leaves.
 	EndsInAnalysis bool `json:"ends_in_analysis,omitempty"`
+	// SavesEveryNode says that its family keeps the files of each node that a transfer overwrites.
+	SavesEveryNode bool `json:"saves_every_node,omitempty"`
 
 	Losses []Loss `json:"losses"`
 	// Doubts are the nodes whose writes it says that it may give up. "" says that of all writes after the kept data.
@@ -68,7 +70,6 @@ type Step struct {
 	Starts     []string `json:"starts,omitempty"`
 	Saves      []string `json:"saves,omitempty"`
 	Overwrites []string `json:"overwrites,omitempty"`
-	ReadsAll   []string `json:"reads_all,omitempty"` // it fails unless their servers can read all rows
 
 	EndsWorkloads  bool `json:"ends_workloads,omitempty"`
 	NamesWorkloads bool `json:"names_workloads,omitempty"`

@@ -29,12 +29,10 @@ func (a *audit) checkReach(steps []Step) {
 	}
 }
 
-// checkSecondCopy vetoes the state transfer that erases the last other copy. The donor may have damage that no analysis has seen.
-func (a *audit) checkSecondCopy(steps []Step) {
-	if a.base == nil || a.base.IsBackup { // a backup itself remains
-		return
-	}
-	if a.base.HasIntactPages {
+// checkCopies vetoes a state transfer that erases files of which no copy exists. The donor may have damage that no analysis has seen.
+// A family that sets no directory aside has to keep only the last one.
+func (a *audit) checkCopies(steps []Step) {
+	if a.base == nil {
 		return
 	}
 
@@ -46,14 +44,8 @@ func (a *audit) checkSecondCopy(steps []Step) {
 		}
 	}
 
-	hasKeptData := map[string]bool{a.base.Name: true}
 	for _, s := range steps {
-		if slices.ContainsFunc(s.ReadsAll, func(name string) bool { return hasKeptData[name] }) {
-			return
-		}
-
 		mark(isSaved, s.Saves, true)
-		mark(hasKeptData, s.Overwrites, true)
 		for _, name := range s.Overwrites {
 			n := copies[name]
 			if n == nil || isSaved[name] {
@@ -61,8 +53,9 @@ func (a *audit) checkSecondCopy(steps []Step) {
 			}
 
 			delete(copies, name)
-			if len(copies) == 0 && !n.IsUnsafe {
-				a.veto(SecondCopy, n, fmt.Sprintf("step %d overwrites %s, the last other copy, before %s has been read in full", s.Number, name, a.base.Name))
+			isLastCopy := len(copies) == 0 && !n.IsUnsafe && !a.base.IsBackup // a backup itself remains
+			if a.plan.SavesEveryNode || isLastCopy {
+				a.veto(CopyKept, n, fmt.Sprintf("step %d overwrites %s, and no earlier step has kept its files", s.Number, name))
 			}
 		}
 	}

@@ -22,13 +22,10 @@ func TestRulesOfSteps(t *testing.T) {
 		"workloads end":                   {[]Step{{EndsWorkloads: true}}, ReachNamed},
 		"as announced":                    {[]Step{{EndsWorkloads: true, NamesWorkloads: true}}, ""},
 
-		"all copies are overwritten": {[]Step{{Overwrites: b}, {Overwrites: c}}, SecondCopy},
-		"the read comes too late":    {[]Step{{Overwrites: both}, {ReadsAll: base}}, SecondCopy},
-		"so does the backup":         {[]Step{{Overwrites: both}, {Saves: c}}, SecondCopy},
-		"other data is read":         {[]Step{{ReadsAll: b}, {Overwrites: both}}, SecondCopy},
+		"all copies are overwritten": {[]Step{{Overwrites: b}, {Overwrites: c}}, CopyKept},
+		"the backup comes too late":  {[]Step{{Overwrites: both}, {Saves: c}}, CopyKept},
 		"one copy stays":             {[]Step{{Overwrites: b}}, ""},
 		"one is saved":               {[]Step{{Saves: c}, {Overwrites: both}}, ""},
-		"a receiver is read":         {[]Step{{Overwrites: b}, {ReadsAll: b}, {Overwrites: c}}, ""},
 
 		"a setting stays":           {[]Step{{Removes: forced}, {Leaves: forced}}, NoneLeft},
 		"it stays after a failure":  {[]Step{{Leaves: []Setting{{Name: "forced", Owner: "db"}}}, {Removes: forced}}, NoneLeft},
@@ -50,14 +47,15 @@ func TestRulesOfSteps(t *testing.T) {
 	}
 }
 
-func TestABaseWithIntactPagesNeedsNoRead(t *testing.T) {
-	witnesses := []Witness{{Source: Engine, Index: 7}}
-	ledger := Ledger{Nodes: []*Node{{Name: "a", LacksCopy: true, Witnesses: witnesses}, {Name: "b", LacksCopy: true, Witnesses: witnesses}}}
-	plan := &Plan{Base: "a", Steps: []Step{{Overwrites: []string{"b"}}}}
-	assert.Len(t, Check(&ledger, plan), 1)
+func TestAFamilyThatSavesEveryNode(t *testing.T) {
+	var ledger Ledger
+	for _, name := range []string{"a", "b", "c"} {
+		ledger.Nodes = append(ledger.Nodes, &Node{Name: name, LacksCopy: true, Witnesses: []Witness{{Source: Engine, Index: 7}}})
+	}
 
-	ledger.Nodes[0].HasIntactPages = true
-	assert.Empty(t, Check(&ledger, plan))
+	b := []string{"b"}
+	assert.Len(t, Check(&ledger, &Plan{Base: "a", SavesEveryNode: true, Steps: []Step{{Overwrites: b}}}), 1)
+	assert.Empty(t, Check(&ledger, &Plan{Base: "a", SavesEveryNode: true, Steps: []Step{{Saves: b}, {Overwrites: b}}}))
 }
 
 func TestLeftoversForTheNextAnalysis(t *testing.T) {

@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/galera/plans"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
@@ -73,16 +74,23 @@ func TestFlagIsClearedOnOtherNodes(t *testing.T) {
 	for _, kind := range recovery.Kinds() {
 		p := planFrom(t, "db-0", kind, killedAt(t, "db-0", 30), killedAt(t, "db-1", 20).state(historyA, -1, true), farBehind(t, "db-2").state(historyA, 3, true))
 		assert.Regexp(t, `(?m)^db-1: .*safe_to_bootstrap: 0/`, transcript(p.Commands), kind)
-		assert.Regexp(t, `(?m)^db-2: .*safe_to_bootstrap: 0/`, transcript(p.Commands), kind)
-		assert.Regexp(t, `(?m)^db-2: .*safe_to_bootstrap: 0/`, transcript(p.Placement), kind)
+
+		// The flag of db-2 goes aside with its directory, before another node starts.
+		for _, commands := range [][]analyze.Command{p.Commands, p.Placement} {
+			isSaved := func(c analyze.Command) bool { return c.On("db-2") && c.Spec.Effect.Has(step.Saves) }
+			at := slices.IndexFunc(commands, isSaved)
+			require.GreaterOrEqual(t, at, 0, kind)
+			assert.False(t, commands[at].Later, kind)
+		}
 	}
 }
 
-// TestTypedSeqnoIsCorrected: an entrypoint would pass it on, and the node would join as one that is ahead.
-func TestTypedSeqnoIsCorrected(t *testing.T) {
-	p := planFrom(t, "n1", "", killedAt(t, "n1", 30), farBehind(t, "n2").crashed(3).state(historyA, 999999, false), farBehind(t, "n3"),
-		killedAt(t, "n4", 20))
+// TestStateFileOfAnOverwrittenNodeIsCorrected: an entrypoint would pass a typed seqno on, and the node would join as one that is ahead.
+func TestStateFileOfAnOverwrittenNodeIsCorrected(t *testing.T) {
+	p := planFrom(t, "n1", "docker", killedAt(t, "n1", 30).with(asPercona), farBehind(t, "n2").crashed(3).state(historyA, 999999, true).with(asPercona),
+		farBehind(t, "n3").with(asPercona), killedAt(t, "n4", 20).with(asPercona))
 	assert.Regexp(t, `(?m)^n2: .*seqno:   -1/`, transcript(p.Commands))
+	assert.Regexp(t, `(?m)^n2: .*safe_to_bootstrap: 0/`, transcript(p.Commands))
 	assert.NotRegexp(t, `(?m)^n3: .*grastate.dat.before-recovery`, transcript(p.Commands))
 }
 

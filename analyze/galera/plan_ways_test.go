@@ -138,7 +138,7 @@ func TestRestoredWithoutPositions(t *testing.T) {
 	}
 	plans := judged(t, analyze.Options{}, list...)[0].Plans
 	require.Len(t, plans, 1)
-	assert.Equal(t, "Edit grastate.dat on n1, bootstrap n1, then start the others", plans[0].Title)
+	assert.Equal(t, "Edit grastate.dat on n1, bootstrap n1, empty n2 and n3, then start the others", plans[0].Title)
 	assert.Contains(t, plans[0].Unproven, "the nodes were not compared")
 }
 

@@ -59,7 +59,7 @@ func declaredEffects(c *analyze.Cluster, p *analyze.Plan) (effects []audit.Effec
 
 func commandEffects(commands []analyze.Command) (effects []audit.Effect) {
 	serverKinds := map[analyze.ServerWork]audit.Kind{analyze.Stops: audit.Stop, analyze.Starts: audit.Start, analyze.Forms: audit.Bootstrap}
-	isEmptied := map[string]bool{}
+	isEmptied, hasFormed, hasHeir := map[string]bool{}, map[string]bool{}, false
 	for _, command := range commands {
 		w := command.Work
 		if w == nil {
@@ -80,6 +80,16 @@ func commandEffects(commands []analyze.Command) (effects []audit.Effect) {
 			}
 			if len(command.Spec.Object.Files) > 0 {
 				effects = append(effects, stateEffects(site.Node, command.Spec.Object.Files[0], []byte(strings.Join(slices.Concat(command.Spec.Object.Sets, command.Spec.Object.Writes), "\n")+"\n"))...)
+			}
+
+			// The data of the first node lives on in one that has joined it with its own files.
+			joins := command.Server() == analyze.Starts && len(hasFormed) > 0 && !hasFormed[site.Node]
+			hasHeir = hasHeir || joins && !isEmptied[site.Node]
+			if command.Server() == analyze.Forms {
+				hasFormed[site.Node] = true
+			}
+			if hasHeir && hasFormed[site.Node] {
+				continue
 			}
 
 			// A directory that is set aside stays empty, unless a later command installs or renames one.

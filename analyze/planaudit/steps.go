@@ -25,7 +25,7 @@ func stepsOf(p *analyze.Procedure) (steps []audit.Step) {
 			s.Overwrites = nil
 		}
 
-		nodes := slices.Concat(s.Stops, s.Reaches, s.Starts, s.Saves, s.Overwrites, s.ReadsAll)
+		nodes := slices.Concat(s.Stops, s.Reaches, s.Starts, s.Saves, s.Overwrites)
 		if len(nodes)+len(s.Leaves)+len(s.Removes) > 0 || s.EndsWorkloads {
 			steps = append(steps, s)
 		}
@@ -46,7 +46,7 @@ func stepOf(c analyze.Command) audit.Step {
 		Number: c.Step,
 		Stops:  nodesWith(step.Stops), Reaches: s.Reach.Stops,
 		Starts: append(nodesWith(step.Starts), s.Reach.Starts...),
-		Saves:  nodesWith(step.Saves), Overwrites: s.Reach.Overwrites, ReadsAll: nodesWith(step.ReadsAllRows),
+		Saves:  nodesWith(step.Saves), Overwrites: s.Reach.Overwrites,
 
 		EndsWorkloads:  s.Reach.Workloads != "" || workloadStop.MatchString(s.Code.Identity),
 		NamesWorkloads: s.Reach.Workloads != "",

@@ -108,6 +108,17 @@ func (h *Host) inServer(verb string) string {
 	return line
 }
 
+// FlushData returns the command that writes the files of a running server to their disk.
+func (h *Host) FlushData() string {
+	switch {
+	case h.Remote():
+		return h.inServer("exec") + " -- sync"
+	case h.Mount != "": // the host does not have that path
+		return "sync"
+	}
+	return Line("sync -f %s", h.Data) + " || sync"
+}
+
 // podStatement runs SQL in the server's container. option is the client's option that takes it.
 func (h *Host) podStatement(option, text string) shell.Code {
 	statement := h.statement(option, text)

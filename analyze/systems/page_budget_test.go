@@ -12,10 +12,10 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
-	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
@@ -73,8 +73,7 @@ func TestTheCheckOnAHostNeedsTimeAndAnIdleDirectory(t *testing.T) {
 
 	run := func(budget time.Duration, isIdle func() bool) (found []string, isUnchecked bool) {
 		clusters := runOnHosts(t, alone, analyze.Options{PageBudget: pipeline.NewPageBudget(budget), Choose: name}, isIdle)
-		fate := lists.First(clusters[0].Plans[0].Fates, func(f analyze.NodeFate) bool { return f.Node == name })
-		return damagedTables(clusters), fate.IsUnchecked
+		return damagedTables(clusters), !clusters[0].Nodes[0].Model.(*state.Model).HasCheckedTables()
 	}
 
 	const table = "mysql/innodb_table_stats.ibd"

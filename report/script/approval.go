@@ -116,6 +116,9 @@ func undoOf(s *phrase.Step, isFinal bool) string {
 }
 
 func effectOf(s *phrase.Step, commands []analyze.Command) string {
+	if first := commands[0]; first.Spec.Effect.Has(step.ReadsAllRows) { // it can take hours
+		return first.Does + "; changes nothing"
+	}
 	if s.Check {
 		return "check; changes nothing"
 	}

@@ -75,7 +75,7 @@ func (r *Recovery) sections(s *schedule) []section {
 	return []section{
 		{"The expected result.", targetSettings(r.Plan, s.members)},
 		{"The kind of the plan.", slices.Concat(r.planSettings(s.members), r.noReturnSettings(), leftovers)},
-		{"The schedule, in numbers of steps and of nodes.", slices.Concat(s.settings(), s.secondCopySettings(), r.tableReadSettings(s))},
-		{"For the ticket, and for the next analysis.", reports},
+		{"The schedule, in numbers of steps and of nodes.", slices.Concat(s.settings(), s.transferSettings(), r.tableReadSettings(s))},
+		{"For the ticket, and for the next analysis.", append(reports, r.equalRowsSettings(s)...)},
 	}
 }

@@ -39,7 +39,10 @@ func (r *Recovery) backupRequests() (requests []backupRequest) {
 func (r *Recovery) canAskTogether(first, second backupRequest) bool {
 	// A copy is consistent only after the stop of its server.
 	hasStopBetween := r.has(func(c analyze.Command) bool { return isStop(c) && first.before <= c.Step && c.Step < second.before })
-	return first.before == second.before || !r.Plan.DestroysData() && !hasStopBetween
+
+	// --yes stops at such a request, so the other nodes have to serve by then.
+	isForTransfer := slices.ContainsFunc(second.nodes, func(node string) bool { return r.Plan.TransferTo(node).IsOverwritten })
+	return first.before == second.before || !r.Plan.DestroysData() && !hasStopBetween && !isForTransfer
 }
 
 func backupBefore(requests []backupRequest, step int) (request backupRequest, isDue bool) {

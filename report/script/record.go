@@ -37,7 +37,7 @@ func (r *Recovery) recordHead(members []analyze.Site) string {
 
 	var refilled []string
 	for i, s := range members {
-		if fate := r.Plan.FateOf(s.Node); fate == analyze.FateResynced || fate.IsReplaced() {
+		if fate := r.Plan.FateOf(s.Node); fate == analyze.FateResynced || fate.IsReplaced() || r.Plan.TransferTo(s.Node).HandsOver {
 			refilled = append(refilled, fmt.Sprint(i+1))
 		}
 	}

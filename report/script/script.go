@@ -160,14 +160,23 @@ func (r *Recovery) answer() *analyze.Answer {
 // incidentSummary returns the paragraph for the ticket, "" if there is none about this plan,
 // and the Unix time at which the last node went down, 0 if that is not known.
 func (r *Recovery) incidentSummary() (summary string, downSince int64) {
+	x := r.incident()
+	if x == nil {
+		return "", 0
+	}
+	return r.text(x.Summary), max(0, x.DownSince.Unix())
+}
+
+// incident returns the incident of this plan, nil if there is none with a loss statement.
+func (r *Recovery) incident() *analyze.Incident {
 	x := r.Incident
 	if x == nil && len(r.Cluster.Plans) > 0 && r.Cluster.Plans[0].ID == r.Plan.ID {
 		x = r.Cluster.Incident
 	}
 	if x == nil || x.Loss == "" {
-		return "", 0
+		return nil
 	}
-	return r.text(x.Summary), max(0, x.DownSince.Unix())
+	return x
 }
 
 // repaired writes the archives after the last command, where no shell reads them.

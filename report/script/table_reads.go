@@ -15,7 +15,7 @@ func (r *Recovery) tableReadSettings(s *schedule) []setting {
 
 	getsOtherData := func(site analyze.Site) bool {
 		isBackup := slices.ContainsFunc(r.Cluster.Nodes, func(n *analyze.Node) bool { return n.Name == site.Node && n.BackupSet != nil })
-		return r.Plan.Restored || isBackup || r.Plan.FateOf(site.Node).IsReplaced()
+		return r.Plan.Restored || isBackup || r.Plan.FateOf(site.Node).IsReplaced() || r.Plan.TransferTo(site.Node).HandsOver
 	}
 	return []setting{
 		{"replaced_nodes", numbersWhere(s.members, getsOtherData), "cleanup reads their new tables before it deletes their old data"},

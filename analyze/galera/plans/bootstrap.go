@@ -57,7 +57,6 @@ func draftBootstrapWith(g *state.Group, base *state.Model, actions []nodeAction)
 		}
 		return mayRewriteStateFiles(m) || m == base && needsRecovery(m) && slices.ContainsFunc(g.Nodes, g.IsUnable)
 	})
-	actions = withSecondCopy(g, base, actions, everyNode)
 	d := draftBootstrapFates(g, base, actions)
 	if externalPathsCondition(actions) == "" && !base.Engine.NeedsTables { // else no copy would be complete
 		d.Steps, d.Promise = repairSteps(g, base, actions)
@@ -75,7 +74,7 @@ func draftBootstrapWith(g *state.Group, base *state.Model, actions []nodeAction)
 	hold, release := holds(base, actions)
 	stop := slices.Concat(withDefinitionChanges(stopping(g, actions), base, actions), stopArbitrators(g, arbitratorNodes(g)),
 		hold, broughtBack(g, actions), mounted(actions), putBackFirst(base, actions))
-	start := withAbandonedReplay(base, starting(g, base, actions, release))
+	start := withAbandonedReplay(base, withHandover(g, &d, base, actions, starting(g, base, actions, release)))
 	d.Actions, d.Placement = slices.Concat(stop, edits, emptying, start), slices.Concat(stop, copies, emptying, start)
 	completeRestore(g, &d, base)
 	return d, d.IsFeasible()

@@ -44,8 +44,8 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 	why := "the node will need a full state transfer (SST). Keep the renamed directory until the recovery is confirmed"
 	if a.Unproven && m.DataSize() != "" {
 		why += ": it may have the only copy of some writes. It stays on the disk" + m.DataSize()
-	} else if a.IsRenamed {
-		why += ": it is your backup in case the donor is damaged. It stays on the disk" + m.DataSize()
+	} else if m.DataSize() != "" {
+		why += ": it is your backup of this node. It stays on the disk" + m.DataSize()
 	}
 	if h.Spared == "" && !isPlainDirectory(a.Model) { // see recovery.Renew
 		why += ". On a mount point no directory is kept, and the SST replaces all files: keep a copy on another disk"
@@ -69,6 +69,9 @@ func emptyDataDir(a nodeAction) []recovery.Action {
 		first := []string{l.StateFile("grastate.dat"), l.Cache, m.RedoFile(), l.SystemFile("ibdata1"), l.Undo + "/undo001", l.Index}
 		if at := slices.IndexFunc(first, func(name string) bool { return i == 0 || path.Dir(name) == p.Below }); at >= 0 {
 			renew.Otherwise = m.On(h, first[at])
+		}
+		if i == 0 && h.Spared == "" && isPlainDirectory(m) { // the step then renames it, or fails
+			renew.Otherwise = ""
 		}
 		out = append(out, renew.On(h))
 	}
@@ -144,8 +147,7 @@ func starting(g *state.Group, w *state.Model, actions []nodeAction, release []re
 	out := append(Bootstrapping(w.Host(), expected), release...)
 	others := slices.DeleteFunc(slices.Clone(actions), func(a nodeAction) bool { return a.Model == w || a.Idle })
 	slices.SortStableFunc(others, func(a, b nodeAction) int {
-		return cmp.Or(cmp.Compare(rank.Int(g.IsUnable(a.Model)), rank.Int(g.IsUnable(b.Model))),
-			cmp.Compare(rank.Int(!a.Kept), rank.Int(!b.Kept)), secondCopyLast(a, b))
+		return cmp.Or(cmp.Compare(rank.Int(g.IsUnable(a.Model)), rank.Int(g.IsUnable(b.Model))), inJoinOrder(w)(a, b))
 	})
 	if w.Host().Together() && len(others) > 0 {
 		why := "wait until wsrep_local_state_comment is Synced on each"
@@ -153,7 +155,7 @@ func starting(g *state.Group, w *state.Model, actions []nodeAction, release []re
 			why += fmt.Sprintf(". A full state transfer (SST) goes to %s", prose.Join(full)) + g.Volume(w)
 		}
 		out = append(out, do.OnEach(lists.Map(others, nodeAction.Host), do.Start{Later: true, Why: why})...)
-		out = append(out, awaitManagedPods(others)...)
+		out = slices.Concat(out, awaitManagedPods(others), flushJoiners(others, true))
 		others = nil
 	}
 	for _, a := range others {
@@ -161,7 +163,7 @@ func starting(g *state.Group, w *state.Model, actions []nodeAction, release []re
 		if a.Kept && a.Join.Events > 0 {
 			why += ". Expect an IST" + prose.If(a.Span.Exact() && w.Span.Exact(), " of %s", prose.Count(a.Join.Events, "write set"))
 		} else if !a.Kept {
-			why += ". Expect a full state transfer" + g.Volume(w) + a.lastCopyNote()
+			why += ". Expect a full state transfer" + g.Volume(w)
 		}
 		if a.Host().Sealed() && a.Node.Product == ondisk.Percona {
 			why += ". In Percona's image a container joins only with CLUSTER_JOIN: recreate it with that variable"

@@ -2,6 +2,7 @@ package plans
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
@@ -13,9 +14,9 @@ import (
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
-// With a damaged page on the donor, an SST by mariabackup fails after it has erased the joiner, and one by rsync copies the damage.
-// Two nodes with the same damage then outvote the intact one (measured with MariaDB 11.8). Galera may choose any Synced member
-// as the donor. So each member that collect has not checked is read before the first SST that it could send, while the base serves.
+// With a damaged page on the donor, an SST by mariabackup fails, and the joiner's old directory remains. One by rsync copies the damage,
+// and two nodes with the same damage then outvote the intact one (measured with MariaDB 11.8). So a donor that collect has not checked
+// is read before such an SST, while the base serves.
 
 func hasKnownDamage(m *state.Model) bool {
 	return m.Node.HasLoggedCorruption() || m.HasDamagedTables()
@@ -29,7 +30,7 @@ func isProvenIntact(m *state.Model) bool {
 // canAwaitDonors reports whether a step can run while the base serves, and before the server of a node starts.
 // Pacemaker, and most operators, start the joiners themselves once the base is up.
 func (a nodeAction) canAwaitDonors(base *state.Model) bool {
-	return a.JoinsLater && !base.Host().StartsAllAtOnce() && !base.Host().Kind.HasAgent()
+	return !a.IsInQuorum && !base.Host().StartsAllAtOnce() && !base.Host().Kind.HasAgent()
 }
 
 // donorChecks adds the steps that test the donors of one plan.
@@ -41,7 +42,7 @@ type donorChecks struct {
 	replaced, reloaded []*state.Model // the damaged members whose repair a step asks for, by its kind
 }
 
-// checkDonors adds the reads of unchecked donors, the repair of damaged ones, and the last test of the second copy.
+// checkDonors adds the reads of unchecked donors, and the repair of damaged ones.
 func checkDonors(g *state.Group, d plan.Draft) plan.Draft {
 	c := &donorChecks{Group: g, base: g.Node(d.Base), nodes: d.Nodes}
 	if c.base == nil || d.Restore != nil { // a restore reads its own tables
@@ -107,8 +108,9 @@ func (c *donorChecks) addTo(actions []recovery.Action) (out []recovery.Action) {
 		rest = rest[len(batch):]
 
 		receiver := c.receiverIn(batch)
+		needsRead := receiver.NeedsSST && c.needsIntactDonor(receiver)
 		if receiver.CanAwaitDonors {
-			donors := untested(before)
+			donors := lists.Where(untested(before), func(m *state.Model) bool { return needsRead || hasKnownDamage(m) })
 			out = append(out, c.test(donors, before, receiver.Name, batch[0].Later)...)
 			for _, m := range donors {
 				isTested[m] = true
@@ -116,24 +118,56 @@ func (c *donorChecks) addTo(actions []recovery.Action) (out []recovery.Action) {
 		}
 
 		// A member that starts together with the receiver can become its donor too.
-		if receiver.NeedsSST && len(untested(c.keptMembers(actions[:len(actions)-len(rest)]))) > 0 {
+		if needsRead && len(untested(c.keptMembers(actions[:len(actions)-len(rest)]))) > 0 {
 			hasUntestedDonor = true
 		}
 		out = append(out, batch...)
 	}
 
-	// An IST copies no pages, so without an SST only a backup and the damage that collect has found need a step.
+	// An IST copies no pages, so without such an SST only a backup and the damage that collect has found need a step.
 	members, later := c.keptMembers(actions), actions[len(actions)-1].Later
 	remaining := lists.Where(untested(members), func(m *state.Model) bool {
 		return hasUntestedDonor || m.Backup != nil || m.HasDamagedTables() && !m.IsUp()
 	})
 	out = append(out, c.test(remaining, members, "", later)...)
 
-	// A server that kept running may answer from its buffer pool, and hide the damage on its disk that an SST copies.
-	if hasUntestedDonor || c.base.IsUp() {
-		out = append(out, c.readSecondCopy(actions, later)...)
+	// A server that kept running may answer from its buffer pool, and hide the damage on its disk that rsync copies.
+	receiver := lists.First(c.nodes, func(n plan.Node) bool { return n.NeedsSST && startOf(actions, n.Name) >= 0 })
+	keptRunning := c.base.IsUp() && !slices.ContainsFunc(actions, func(a recovery.Action) bool { return a.Op == recovery.Bootstrap })
+	if keptRunning && receiver.NeedsSST && !checksPages(sstMethod(c.Group, c.Node(receiver.Name))) {
+		why := "do this once the node is Synced. Keep all old data until this succeeds: its SST copies damaged pages too"
+		out = append(out, c.read(c.Node(receiver.Name), why, "Keep all old data", later))
 	}
 	return out
+}
+
+// checksPages reports whether an SST method fails at a damaged InnoDB page
+// (MariaDB/server extra/mariabackup/fil_cur.cc xb_fil_cur_read; percona/percona-xtrabackup has the same function).
+func checksPages(method string) bool {
+	return slices.Contains([]string{"mariabackup", "mariadb-backup", "xtrabackup", "xtrabackup-v2"}, method)
+}
+
+// needsIntactDonor reports whether an SST from damaged tables could do more harm than to fail.
+func (c *donorChecks) needsIntactDonor(receiver plan.Node) bool {
+	m := c.Node(receiver.Name)
+	losesOldFiles := receiver.IsOverwritten || lacksSpace(m, receiver.NeededBytes) // the operator may delete them to make room
+	return losesOldFiles || !checksPages(sstMethod(c.Group, m))
+}
+
+// hasKnownDonor reports whether the plan has one SST, and the Synced member with the lowest wsrep_local_index sends it.
+// Galera chooses that one unless an option says otherwise (codership/galera gcs/src/gcs_group.cpp group_find_node_by_state).
+func (c *donorChecks) hasKnownDonor() bool {
+	mayChooseOtherwise := func(m *state.Model) bool {
+		seen := &m.Node.Observed
+		if seen.Settings == nil {
+			return true
+		}
+		option := func(name string) string { return seen.Start.Option(name).Value + seen.Settings.Options[name] }
+		return option("wsrep_sst_donor") != "" || strings.Contains(option("wsrep_provider_options"), "gmcast.segment")
+	}
+
+	receivers := lists.Where(c.nodes, func(n plan.Node) bool { return n.NeedsSST })
+	return len(receivers) == 1 && !slices.ContainsFunc(c.Group.Nodes, mayChooseOtherwise)
 }
 
 // batchLength counts the first actions that no step may separate: one, or the starts that a manager or the operator does at once.
@@ -162,6 +196,10 @@ func (c *donorChecks) keptMembers(done []recovery.Action) []*state.Model {
 		n := c.planned(m.Name())
 		return m != c.base && serves && n.Fate == analyze.FateKept && !n.NeedsSST
 	})
+
+	if c.planned(c.base.Name()).HandsOver { // it has left before any SST
+		return others
+	}
 	return append([]*state.Model{c.base}, others...)
 }
 
@@ -169,19 +207,29 @@ func (c *donorChecks) keptMembers(done []recovery.Action) []*state.Model {
 func (c *donorChecks) test(donors, members []*state.Model, joiner string, later bool) (steps []recovery.Action) {
 	// Reading a page that is known to be damaged could only stop the server.
 	for _, m := range lists.Where(donors, func(m *state.Model) bool { return !hasKnownDamage(m) }) {
-		steps = append(steps, readDonor(m, joiner, later))
+		read := c.readDonor(m, joiner, later)
+		if joiner != "" && len(members) > 1 && c.hasKnownDonor() {
+			read.Why += ". Only the Synced node with the lowest wsrep_local_index needs this step"
+			read = read.WithTraits(step.IsForDonor)
+		}
+		steps = append(steps, read)
 	}
 	return append(steps, c.repair(lists.Where(donors, hasKnownDamage), members, joiner, later)...)
 }
 
-func readDonor(m *state.Model, joiner string, later bool) recovery.Action {
-	why, otherwise := "do this once the node is Synced. Its tables are not known to be intact", "Keep all old data"
-	if joiner != "" {
-		why = "this node may send the SST to " + joiner + ", which would copy a damaged page or fail on it"
-		otherwise = "Do not start " + joiner + ", and keep its data"
+func (c *donorChecks) readDonor(m *state.Model, joiner string, later bool) recovery.Action {
+	if joiner == "" {
+		return c.read(m, "do this once the node is Synced. Its tables are not known to be intact", "Keep all old data", later)
 	}
 
+	why := "this node may send the SST to " + joiner + ", which would copy a damaged page or fail on it"
+	return c.read(m, why, "Do not start "+joiner+", and keep its data", later)
+}
+
+// read states the size of the base for every node, so that they can share a step.
+func (c *donorChecks) read(m *state.Model, why, otherwise string, later bool) recovery.Action {
 	read := m.Host().ReadAllTables(why, otherwise)
+	read.Does += c.Volume(c.base)
 	read.Later = later
 	return read
 }
@@ -189,8 +237,13 @@ func readDonor(m *state.Model, joiner string, later bool) recovery.Action {
 // repair asks for the repair of damaged members, and tests it. The cluster serves meanwhile.
 func (c *donorChecks) repair(damaged, members []*state.Model, joiner string, later bool) (steps []recovery.Action) {
 	intact := state.Names(lists.Where(members, func(m *state.Model) bool { return !hasKnownDamage(m) }))
-	second := lists.First(c.nodes, func(n plan.Node) bool { return n.IsSecondCopy && n.Fate != analyze.FateKept })
-	source := prose.Either(second.Name == "", "a backup", "the files of "+second.Name)
+	hasOldTables := func(n plan.Node) bool {
+		m := c.Node(n.Name)
+		hasData := m != nil && m.Condition.Usable() && !m.Node.Empty
+		return n.NeedsSST && m != c.base && hasData && m.UUID == c.base.UUID
+	}
+	others := lists.Map(lists.Where(c.nodes, hasOldTables), func(n plan.Node) string { return n.Name })
+	source := prose.Either(len(others) == 0, "a backup", "the old files of "+strings.Join(others, " or "))
 
 	for _, m := range damaged {
 		task := do.Run{
@@ -207,22 +260,7 @@ func (c *donorChecks) repair(damaged, members []*state.Model, joiner string, lat
 		} else {
 			c.reloaded = append(c.reloaded, m)
 		}
-		steps = append(steps, task.With(step.Prepares).On(m.Host()), readDonor(m, joiner, later))
+		steps = append(steps, task.With(step.Prepares).On(m.Host()), c.readDonor(m, joiner, later))
 	}
 	return steps
-}
-
-// readSecondCopy returns the read of the second copy's new tables, which cleanup awaits before it deletes the old ones.
-func (c *donorChecks) readSecondCopy(actions []recovery.Action, later bool) []recovery.Action {
-	second := lists.First(c.nodes, func(n plan.Node) bool { return n.IsSecondCopy })
-	m := c.Node(second.Name)
-	if m == nil || second.Fate != analyze.FateEmptied || startOf(actions, second.Name) < 0 {
-		return nil
-	}
-
-	read := m.Host().ReadAllTables(
-		"do this once the node is Synced. Keep its old data until this succeeds: an SST copies damaged pages too",
-		"Keep the old data of "+m.Name())
-	read.Later = later
-	return []recovery.Action{read}
 }

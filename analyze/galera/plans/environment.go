@@ -42,13 +42,13 @@ func correctStateFile(m *state.Model) []recovery.Action {
 // those of any other: an emptied node with an empty cluster address would bootstrap.
 func (a nodeAction) beforeSST() (edits, emptying []recovery.Action) {
 	setup, _ := a.fixes(false)
-	if a.IsRetested && a.IsRenamed {
-		return append(setup, a.retest(false)...), emptyDataDir(a)
-	}
-	if a.IsRetested {
+	isInPlace := a.fate() == analyze.FateResynced
+	switch {
+	case a.IsRetested && isInPlace:
 		return append(setup, a.retest(false)...), nil
-	}
-	if a.fate() == analyze.FateResynced {
+	case a.IsRetested:
+		return append(setup, a.retest(false)...), emptyDataDir(a)
+	case isInPlace:
 		return append(setup, correctStateFile(a.Model)...), nil
 	}
 	return setup, emptyDataDir(a)
@@ -147,7 +147,7 @@ func environmentWarnings(g *state.Group, w *state.Model, actions []nodeAction) (
 }
 
 // agentAgrees reports whether Pacemaker's agent, left alone, bootstraps a node that has all
-// data of w. It takes a node with the flag and a seqno, else the highest seqno of any
+// data of w, and overwrites no other. It takes a node with the flag and a seqno, else the highest seqno of any
 // history (ClusterLabs/resource-agents heartbeat/galera.in detect_first_master).
 func agentAgrees(g *state.Group, w *state.Model, actions []nodeAction) bool {
 	if !g.Verdict.Decided || g.Verdict.Provisional || len(g.Options.Lost) > 0 || !slices.Contains(g.Verdict.MostRecent, w.Name()) {
@@ -161,6 +161,6 @@ func agentAgrees(g *state.Group, w *state.Model, actions []nodeAction) bool {
 			return true
 		}
 		elected := state.SafeToBootstrap && state.Seqno >= 0
-		return !a.Kept && !a.Lagging || elected && w.Span.Floor.IsAbove(a.Span.Ceiling)
+		return !a.Kept || elected && w.Span.Floor.IsAbove(a.Span.Ceiling)
 	})
 }

@@ -33,7 +33,7 @@ func addFallbacks(g *state.Group, joint *plan.Draft, view state.Restore) {
 
 // draftFallback bootstraps base from every state in which a failed joint start can leave the members of a view.
 func draftFallback(g *state.Group, base *state.Model, view state.Restore) (plan.Draft, bool) {
-	actions := withSecondCopy(g, base, withRetests(g, base, actionsWithoutLost(g, base), everyNode), everyNode)
+	actions := withRetests(g, base, actionsWithoutLost(g, base), func(*state.Model) bool { return true })
 	used := lists.Where(actions, func(a nodeAction) bool { return !a.Idle })
 	if slices.ContainsFunc(used, func(a nodeAction) bool { return slices.Contains(view.Nodes, a.Model) && !a.IsRetested }) {
 		return plan.Draft{}, false
@@ -83,11 +83,11 @@ func withJointStart(g *state.Group, bootstraps []plan.Draft, joint plan.Draft, i
 		return slices.ContainsFunc(view.Nodes, isOut) && !isOut(g.Node(first.Base)) && first.LosesNoMoreThan(&joint)
 	}
 
-	// A joint start that overwrites all other members leaves no second copy.
-	needsBackup := func(d *plan.Draft) bool {
-		return slices.ContainsFunc(d.Nodes, func(n plan.Node) bool { return n.NeedsBackup })
+	// A member of a joint start needs its files for that, so they cannot be set aside before an SST.
+	overwrites := func(d *plan.Draft) bool {
+		return slices.ContainsFunc(d.Nodes, func(n plan.Node) bool { return n.IsOverwritten })
 	}
-	isRiskier = isRiskier || needsBackup(&joint) && !needsBackup(first) && first.LosesNoMoreThan(&joint)
+	isRiskier = isRiskier || overwrites(&joint) && !overwrites(first) && first.LosesNoMoreThan(&joint)
 
 	switch {
 	case avoids(g.IsLost):

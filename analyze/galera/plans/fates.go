@@ -21,7 +21,7 @@ type nodeAction struct {
 	Limits  seqnoLimits       // of the position that its server recovers
 	Join    state.Join        // how it joins the base
 	Reason  string            // why it needs an SST: a finding, for Step.Because
-	Lagging bool              // it is only too far behind: its donor notices, and sends everything
+	Lagging bool              // it is only too far behind: its donor would notice, and send everything
 	Idle    bool              // no server starts with it: the host has another directory, or is lost
 	// Unproven says that the base is not shown to have all its writes, so no transfer may overwrite its files.
 	Unproven bool
@@ -29,11 +29,10 @@ type nodeAction struct {
 	IsRetested bool
 	// GetsNewVolume says that its pod gets another volume, because no step can edit this one: see pods.go.
 	GetsNewVolume bool
-
-	// See second_copy.go.
-	Protection protection
-	JoinsLater bool // the others serve before it starts
-	IsRenamed  bool // its directory is set aside, although the base has all its writes
+	// StaysInPlace says that the base has all its writes, and that no step can set its files aside: see set_aside.go.
+	StaysInPlace bool
+	// IsInQuorum says that no server answers before its start.
+	IsInQuorum bool
 }
 
 // nodeActions decides about all nodes of a cluster that continues from base.
@@ -105,12 +104,14 @@ func decideNode(g *state.Group, m, base *state.Model) nodeAction {
 		a.Kept, a.State, a.Join = true, stateToWrite(m, false), transfer
 		a.Limits = limitsOfJoiner(g, base)
 	}
+
+	a.StaysInPlace = !a.Unproven && !canSetAside(g, m, base)
 	return a
 }
 
 // discarded returns the action that empties the node instead.
 func (a nodeAction) discarded(reason string) nodeAction {
-	return nodeAction{Model: a.Model, Join: state.Join{How: state.SST}, Reason: reason, Idle: a.Idle, Unproven: a.Unproven}
+	return nodeAction{Model: a.Model, Join: state.Join{How: state.SST}, Reason: reason, Idle: a.Idle, Unproven: a.Unproven, StaysInPlace: a.StaysInPlace}
 }
 
 func (a nodeAction) fate() analyze.Fate {
@@ -121,7 +122,7 @@ func (a nodeAction) fate() analyze.Fate {
 		return analyze.FateUnused
 	case a.GetsNewVolume:
 		return analyze.FateEmptied
-	case !a.needsOldFiles() && (a.Lagging || a.Node.Empty && a.Cache == nil): // it asks for an SST as it is
+	case a.StaysInPlace && a.Lagging, !a.Unproven && a.Node.Empty && a.Cache == nil: // it asks for an SST as it is
 		return analyze.FateResynced
 	case a.isResetInPlace():
 		return analyze.FateReset
@@ -129,14 +130,12 @@ func (a nodeAction) fate() analyze.Fate {
 	return analyze.FateEmptied
 }
 
-func (a nodeAction) needsOldFiles() bool { return a.Unproven || a.IsRenamed }
-
-// isResetInPlace reports whether the old files stay in a volume until the SST replaces them. On a host they move to
+// isResetInPlace reports whether the old files stay in a volume until the SST replaces them. On a host they always move to
 // the directory that the SST spares: MariaDB's unit runs InnoDB's recovery first, and fails on damaged files
-// (MariaDB/server scripts/galera_recovery.sh). In a container they move there only if they may be needed again.
+// (MariaDB/server scripts/galera_recovery.sh).
 func (a nodeAction) isResetInPlace() bool {
 	h := a.Host()
-	return h.Mounted() && (h.Spared == "" || !h.IsPackaged() && !a.needsOldFiles())
+	return h.Mounted() && (h.Spared == "" || !h.IsPackaged() && a.StaysInPlace)
 }
 
 // withDonor returns problems as they are in a cluster that continues from base. An SST does not
@@ -176,11 +175,10 @@ func draftFates(g *state.Group, base *state.Model, actions []nodeAction) plan.Dr
 	d := plan.Draft{Base: base.Name(), Kind: analyze.Begin, Problems: withDonor(g.Problems, base), SameSide: func(a string, b string) bool { return oneSide(g, a, b) }, Premises: premises(g, base)}
 	for _, a := range actions {
 		n := plan.Node{Name: a.Name(), Fate: a.fate(), Repairs: check.NeedsStateFile | state.ExternalPaths | state.UnreplicatedWrites}
-		n.SecondCopy = analyze.SecondCopy{IsSecondCopy: a.Protection != unprotected, NeedsBackup: a.Protection == byBackup}
-		n.IsUnchecked = a.Kept && base.Backup == nil && !isProvenIntact(a.Model)
-		if a.Model != base && !a.Idle && !staysUp(g, a) {
-			n.NeedsSST, n.CanAwaitDonors = !a.keepsFiles(), a.canAwaitDonors(base)
-			n.AwaitsIST = a.keepsFiles() && a.JoinsLater && startsAlone(a.Model)
+		staysUp := a.Kept && slices.Contains(g.Up, a.Model)
+		if a.Model != base && !a.Idle && !staysUp {
+			n.NeedsSST, n.CanAwaitDonors = a.needsSST(), a.canAwaitDonors(base)
+			n.Transfer = analyze.Transfer{IsOverwritten: a.isOverwritten(), AwaitsIST: !a.needsSST() && !a.IsInQuorum && startsAlone(a.Model)}
 		}
 		if len(base.Lost) > 0 { // putBackFirst
 			n.Repairs |= state.NeedsTables

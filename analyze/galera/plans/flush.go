@@ -11,15 +11,16 @@ import (
 func flushJoiners(actions []nodeAction, later bool) (out []recovery.Action) {
 	for _, a := range actions {
 		h := a.Host()
-		if a.Kept || a.Idle || h.Remote() || h.Together() {
+		if a.Kept || a.Idle {
 			continue
 		}
-		line := "sync"
-		if h.Mount == "" { // else the host does not have that path
-			line = recovery.Line("sync -f %s", h.Data) + " || sync"
+
+		// No command of its own starts such a server, so none has waited for its transfer.
+		if h.Kind.HasAgent() {
+			out = append(out, awaitSynced(h, later))
 		}
 		out = append(out, do.Run{
-			Text: line, Later: later, Does: "flush the received files to disk", Short: "flush to disk",
+			Text: h.FlushData(), Later: later, Does: "flush the received files to disk", Short: "flush to disk",
 			Why: "do this once the node is Synced. Until then, a power failure can destroy them",
 		}.With(step.Prepares).On(h))
 	}

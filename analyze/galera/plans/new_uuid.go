@@ -112,7 +112,6 @@ func draftNewUUID(g *state.Group, base *state.Model, serving []*state.Model) pla
 		}
 		return a
 	})
-	actions = withSecondCopy(g, base, actions, everyNode)
 	d := draftFates(g, base, actions)
 	d.Strategy = "new-uuid"
 	d.ID, d.Kind = newUUIDPrefix+base.Name(), analyze.Edit

@@ -28,7 +28,7 @@ func WithOperator(g *state.Group, plans []plan.Draft) []plan.Draft {
 	wait := plan.Ask("wait-for-operator", title, "the operator has not finished yet")
 	wait.Preface = []analyze.Command{g.Nodes[0].Host().AwaitOperator()}
 	wait.Base, wait.Sought = plans[0].Base, true
-	wait.Title.Suffix = ". The other pods may get an SST: for a second copy, take a snapshot of one of their volumes" +
+	wait.Title.Suffix = ". An SST may overwrite the other pods: to keep their files, take snapshots of their volumes" +
 		". If the operator is not done within 10 minutes, collect again. To take over now, add --plan " + plans[0].ID
 	wait.Never = []analyze.Command{{Why: "delete pods, scale the set or force a bootstrap while the operator recovers"}}
 	return append([]plan.Draft{wait}, plans...)

@@ -55,10 +55,14 @@ func (a nodeAction) rejoinPinned() []recovery.Action {
 func awaitManagedPods(joiners []nodeAction) (checks []recovery.Action) {
 	for _, a := range joiners {
 		if h := a.Host(); h.Kind.HasPods() && h.StartsAllAtOnce() {
-			synced := h.Service.Joined
-			synced.Slow = true
-			checks = append(checks, do.Check{Later: true, SQL: synced.Query, Expect: synced, Why: "repeat this until it prints Synced"}.On(h))
+			checks = append(checks, awaitSynced(h, true))
 		}
 	}
 	return checks
+}
+
+func awaitSynced(h *recovery.Host, later bool) recovery.Action {
+	synced := h.Service.Joined
+	synced.Slow = true
+	return do.Check{Later: later, SQL: synced.Query, Expect: synced, Why: "repeat this until it prints Synced"}.On(h)
 }

@@ -58,15 +58,13 @@ func draftRestoreView(g *state.Group) (plan.Draft, bool) {
 func draftViewFates(g *state.Group, base *state.Model, view state.Restore) (d plan.Draft, members, others []nodeAction) {
 	for _, a := range withRetests(g, base, actionsWithoutLost(g, base), mayRewriteStateFiles) {
 		if a.State = stateToWrite(a.Model, false); slices.Contains(view.Nodes, a.Model) {
-			members = append(members, nodeAction{Model: a.Model, Kept: true, State: a.State, Join: joinInView(a.Model, base)})
+			members = append(members, nodeAction{Model: a.Model, Kept: true, State: a.State, Join: joinInView(a.Model, base), IsInQuorum: true})
 		} else {
 			others = append(others, a)
 		}
 	}
 
-	all := withSecondCopy(g, base, slices.Concat(members, others), func(m *state.Model) bool { return !slices.Contains(view.Nodes, m) })
-	members, others = all[:len(members)], all[len(members):]
-	d = draftFates(g, base, all)
+	d = draftFates(g, base, slices.Concat(members, others))
 	for i, a := range members {
 		text := a.Name() + " is in the saved view, whose members continue from the most advanced of them"
 		d.Nodes[i].Comparison = containedBecause(g, a.Model, base, analyze.InHistory.Of(a.Name()).Shown(text, a.FinalViewEvidence()))
@@ -100,7 +98,7 @@ func startViewAndJoiners(g *state.Group, base *state.Model, view state.Restore, 
 	behind := lists.Where(view.Nodes, func(m *state.Model) bool { return joinInView(m, base).How == state.SST })
 	why += prose.If(len(behind) > 0, ". Expect a full state transfer%s to %s", g.Volume(base), prose.Join(state.Names(behind)))
 	starts := do.OnEach(lists.Map(view.Nodes, (*state.Model).Host), do.Start{Order: analyze.AllTogether, Why: why})
-	for _, a := range slices.SortedStableFunc(slices.Values(joiners), secondCopyLast) {
+	for _, a := range slices.SortedStableFunc(slices.Values(joiners), inJoinOrder(base)) {
 		changes := a.preparation()
 		when := "do this once the cluster is Primary. The node needs a full state transfer" + g.Volume(base)
 		if a.Kept {

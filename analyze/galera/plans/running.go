@@ -175,9 +175,12 @@ func draftJoinSurvivors(g *state.Group, force bool) plan.Draft {
 			return nodeAction{Model: a.Model, Join: state.Join{How: state.SST}, Reason: cmp.Or(a.Reason, "LWG015"), Unproven: true}
 		}
 		a.Kept = a.Kept || slices.Contains(g.Up, a.Model)
+		if !force && !w.IsPrimary() && !needsPrimaryCheck(g, w) { // the quorum returns only if it keeps its identity
+			a.IsInQuorum, a.StaysInPlace = true, a.StaysInPlace || !a.Unproven && a.Lagging
+		}
 		return a
 	})
-	all = withSecondCopy(g, w, withNewVolumes(g, all), func(*state.Model) bool { return force || w.IsPrimary() || needsPrimaryCheck(g, w) })
+	all = withNewVolumes(g, all)
 	p := draftFates(g, w, all)
 	p.Strategy = "join-survivors"
 	p.ID = "join-" + w.Name()
@@ -190,7 +193,7 @@ func draftJoinSurvivors(g *state.Group, force bool) plan.Draft {
 		promotion = forcePrimary(g, w)
 	}
 	down := lists.Where(all, func(a nodeAction) bool { return !slices.Contains(g.Up, a.Model) && !a.Idle })
-	for _, a := range slices.SortedStableFunc(slices.Values(down), secondCopyLast) {
+	for _, a := range slices.SortedStableFunc(slices.Values(down), inJoinOrder(w)) {
 		m := a.Model
 		if isPinned(g, m) {
 			starts = append(starts, a.rejoinPinned()...)
@@ -212,7 +215,15 @@ func draftJoinSurvivors(g *state.Group, force bool) plan.Draft {
 			kills = append(kills, killHungStart(m)...)
 		}
 		if len(changes) > 0 || m.Node.Observed.NeedsStop() && !waitsForQuorum {
-			stops, edits = append(stops, stopBeforeJoin(g, m)), append(edits, changes...)
+			stops = append(stops, stopBeforeJoin(g, m))
+		}
+
+		// Until its turn, a node that needs an SST keeps its files in place, and can take over from a donor that dies.
+		order := orderOfJoins(g, down, force)
+		if order == analyze.OneAtATime && !a.Kept && !m.IsUp() {
+			starts = append(starts, changes...)
+		} else {
+			edits = append(edits, changes...)
 		}
 		if waitsForMissing(g, m) && len(changes) == 0 { // its start would only hang
 			waiting = append(waiting, m.Name())
@@ -220,12 +231,11 @@ func draftJoinSurvivors(g *state.Group, force bool) plan.Draft {
 		}
 
 		transfer := prose.Either(a.Kept, "it needs an IST", "it needs an SST"+g.Volume(w))
-		order := orderOfJoins(g, down, force)
 		switch order {
 		case analyze.AllTogether:
 			transfer = "run the command on these nodes at the same time. It blocks until all of them are up"
 		case analyze.OneAtATime:
-			transfer += ". Wait until it is Synced before you start the next node" + a.lastCopyNote()
+			transfer += ". Wait until it is Synced before you start the next node"
 		}
 		starts = append(starts, do.Start{Order: order, Why: transfer}.On(m.Host()))
 		if force || w.IsPrimary() {

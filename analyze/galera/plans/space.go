@@ -89,7 +89,7 @@ func requireSpace(g *state.Group, d plan.Draft) plan.Draft {
 			continue
 		}
 
-		// Even the steps that set its data aside need some room. The volume may be too small for a second copy, so they ask for no more.
+		// Even the steps that set its data aside need some room. The volume may be too small for two copies, so they ask for no more.
 		if lacksSpace(m, spareBytes) {
 			tests = append(tests, spaceTest(m, spareBytes, advice))
 			shortage = fmt.Sprintf("%s needs %s of free space at first, and %s for its SST", m.Name(), state.RoundedSize(spareBytes), state.RoundedSize(needed))
@@ -131,7 +131,7 @@ func canServeWithout(g *state.Group, n plan.Node, d *plan.Draft) bool {
 	}
 
 	// Beside running servers a test comes first, unless only the renamed directory can make room.
-	return n.Fate == analyze.FateEmptied && (d.Actions[start].Later || base.Node.Observed.NodeState() == nodestate.Serving)
+	return n.Fate == analyze.FateEmptied && (d.Actions[start].Later || n.CanAwaitDonors)
 }
 
 func startOf(actions []recovery.Action, node string) int {

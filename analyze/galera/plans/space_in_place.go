@@ -26,7 +26,6 @@ func transferInPlace(g *state.Group, n plan.Node, base *state.Model) (advice, of
 	}
 
 	cost := costOfDeletion(g, n, base) + prose.If(isMountPoint(m), ", and what earlier recoveries have kept on that disk")
-	cost += prose.If(n.IsSecondCopy, ". It is also the last other copy, if a table of %s is damaged", base.Name())
 	advice += ". You can also decide to delete it, once the other nodes serve and you have checked their data. That destroys " + cost
 	return advice, "If you decide to delete the old data for good, run: " + command
 }
@@ -40,7 +39,7 @@ func costOfDeletion(g *state.Group, n plan.Node, base *state.Model) string {
 	case decideNode(g, m, base).Unproven:
 		return "any writes that only " + n.Name + " has"
 	}
-	return "the old tables and binary logs of " + n.Name
+	return "the old tables and binary logs of " + n.Name + ", and any rows that were written there without replication"
 }
 
 func isMountPoint(m *state.Model) bool { return Storage(m).MountPoint == Storage(m).Path }

@@ -33,7 +33,7 @@ func draftStandalone(g *state.Group) (plan.Draft, bool) {
 	d := plan.Draft{
 		Strategy: "standalone", ID: "repair-" + m.Name(), Kind: analyze.Begin, Base: m.Name(), Problems: g.Problems, Guards: guards(g),
 		Title:    plan.Title{Before: lists.Distinct(fixes, describeFix), After: []string{"start the server"}},
-		Nodes:    []plan.Node{{Name: m.Name(), Fate: analyze.FateKept, IsUnchecked: !isProvenIntact(m)}},
+		Nodes:    []plan.Node{{Name: m.Name(), Fate: analyze.FateKept}},
 		Premises: standalonePremises(m),
 		Doubts:   doubtsOfQuarantine(m),
 		Actions:  slices.Concat([]recovery.Action{stop}, fixes, []recovery.Action{do.Start{}.On(h)}),

@@ -2,6 +2,7 @@ package state
 
 import (
 	"fmt"
+	"strconv"
 
 	"github.com/lastwrite/lastwrite/analyze"
 )
@@ -23,9 +24,25 @@ func (m *Model) Serves(position uint64) uint64 {
 
 	// A running donor drops nothing. Its position passes the end of the cache only because that was read first.
 	if c.First <= position && (position <= c.Last || m.IsUp()) {
-		return c.First
+		return max(c.First, m.reportedCacheStart())
 	}
 	return position + 1
+}
+
+// reportedCacheStart returns the lowest seqno that a running server says it can send, 0 if it has not said so.
+// Its file can still have older write sets, which the server has discarded (measured with MariaDB 11.8).
+func (m *Model) reportedCacheStart() uint64 {
+	facts := m.Node.Observed.Facts
+	if facts == nil || facts.Reply == nil {
+		return 0
+	}
+
+	// An empty cache reports -1, also as an unsigned number.
+	seqno, err := strconv.ParseInt(facts.Reply.Values["wsrep_local_cached_downto"], 10, 64)
+	if err != nil {
+		return 0
+	}
+	return uint64(max(seqno, 0))
 }
 
 // CacheFits reports whether the node has a cache that is of the same history as

@@ -29,7 +29,6 @@ func (m *Model) Testify(string) audit.Testimony {
 	t.IsUnsafe = !provider.HasHistory(d.State) || d.KilledInDDL() || d.Log.Inconsistent != nil
 	t.IsOutsider = m.HasUserTables() && !hasTraceOfGalera(d) && !m.IsNamedByMember
 	t.Overwrites = loggedOverwrites(d)
-	t.HasIntactPages = d.HasCheckedTables() && len(d.PageFaults()) == 0
 	if d.View != nil {
 		t.ID = provider.ProcessID(d.View.MyUUID)
 	} else if !d.Log.UUID.IsZero() {

@@ -61,9 +61,7 @@ func (d *Draft) build(a *account) analyze.Plan {
 		Proof:    a.proof,
 	}
 	for _, n := range d.Nodes {
-		p.Fates = append(p.Fates, analyze.NodeFate{
-			Node: n.Name, Fate: n.Fate, NeededBytes: n.NeededBytes, IsUnchecked: n.IsUnchecked, SecondCopy: n.SecondCopy,
-		})
+		p.Fates = append(p.Fates, analyze.NodeFate{Node: n.Name, Fate: n.Fate, NeededBytes: n.NeededBytes, Transfer: n.Transfer})
 	}
 	replaced := d.replacements()
 	if p.Kind == analyze.Begin && (len(replaced) > 0 || slices.ContainsFunc(a.fixes, editsFiles)) {

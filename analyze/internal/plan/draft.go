@@ -48,8 +48,7 @@ type Node struct {
 	Losses     []analyze.Loss // what the steps give up besides, such as unreplicated tables
 
 	NeededBytes uint64 // as in analyze.NodeFate
-	analyze.SecondCopy
-	IsUnchecked    bool // as in analyze.NodeFate
+	analyze.Transfer
 	NeedsSST       bool // it joins, and gets a full copy from a member that Galera chooses
 	CanAwaitDonors bool // a step can test those members before this node starts
 

@@ -87,6 +87,7 @@ const (
 	IsCompared                      // it prints one line, which must be the same on all its hosts
 	ComparesRows                    // a script that reaches all members runs its own comparison instead
 	TestsSpace                      // of a joiner, after the other nodes serve
+	IsForDonor                      // of its hosts, only the one that will send the next SST needs it
 	IsAdvice                        // it fixes an earlier failure, and a start without the fix cannot lose data
 	NeedsServer                     // it waits for a server that an earlier step has started
 	IsSlow                          // its wait can take as long as a state transfer

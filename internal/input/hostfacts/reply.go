@@ -162,7 +162,7 @@ var (
 const maxAddressList = 1000
 
 var keptStatus = regexp.MustCompile(`^(?:wsrep_(?:cluster_(?:status|size|state_uuid)|local_state_comment|ready|last_committed|` +
-	`local_recv_queue|flow_control_(?:active|requested))|` +
+	`local_(?:recv_queue|cached_downto)|flow_control_(?:active|requested))|` +
 	`cluster_\w+_(?:status|node_state|size)|read_only_leader)$`)
 
 func galeraReply(values map[string]string) *nodestate.Reply {

@@ -61,16 +61,15 @@ func TestAJoinerOutsideTheClusterIsNotAdopted(t *testing.T) {
 	})
 }
 
-func TestTheDonorIsReadAfterTheSecondCopyWasAdopted(t *testing.T) {
+func TestAnUnplannedSSTIsRefusedAfterAnAdoption(t *testing.T) {
 	fixtures.FullTier(t)
 	t.Parallel()
 	withSite(t, "all-killed-under-load", "continue-from-node1", func(s sshSite) {
 		s.pauseAfterBootstrap()
 		s.host("node2").do(joinsByHand)
 		s.env = append(s.env, "CACHED_FROM=5000", "REACHES=6000")
-		s.do(`echo NULL >"$HOST/checksum"`)
 
-		assert.Contains(t, s.runBeside(1, "--yes"), "Not read: shop.orders")
+		assert.Contains(t, s.runBeside(1, "--yes"), "A new plan sets those files aside first")
 		s.assertServing("node1 node2")
 	})
 }

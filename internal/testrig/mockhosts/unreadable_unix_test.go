@@ -28,16 +28,16 @@ func TestAnUnreadableTableKeepsTheOldData(t *testing.T) {
 
 		host("node2").setBuckets(corruptIndex)
 		assert.Contains(t, one.runBeside(1, "--yes"), "node2: ERROR 1034 (HY000): Index for table 'orders' is corrupt")
-		require.Len(t, kept(), 1)
+		require.Len(t, kept(), 2)
 		one.runBeside(1, "cleanup", "--yes")
-		require.Len(t, kept(), 1)
+		require.Len(t, kept(), 2)
 
 		// The next comparison does not meet the damage.
 		host("node2").setBuckets("")
 		host("node2").do(`echo NULL >"$HOST/checksum"`)
 		assert.Contains(t, one.runBeside(1, "--yes"), "Not read: shop.orders")
 		one.runBeside(1, "cleanup", "--yes")
-		require.Len(t, kept(), 1)
+		require.Len(t, kept(), 2)
 
 		host("node2").do(`rm "$HOST/checksum"`)
 		one.runBeside(0, "compare")
@@ -45,7 +45,7 @@ func TestAnUnreadableTableKeepsTheOldData(t *testing.T) {
 		// No comparison has met this damage.
 		one.do(`for h in "$HOST"/../node[12]; do echo NULL >"$h/checksum"; done`)
 		assert.Contains(t, one.runBeside(1, "cleanup", "--yes"), "Not read: shop.orders")
-		require.Len(t, kept(), 1)
+		require.Len(t, kept(), 2)
 
 		one.do(`rm "$HOST"/../node?/checksum`)
 		one.runBeside(0, "cleanup", "--yes")

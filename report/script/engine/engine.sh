@@ -74,7 +74,7 @@ usage() {
 	say "  --ssh NODE=TARGET run all steps on all hosts from here (repeat for each node)" #[hosts]
 	say "  --local           run only this host's steps, ignoring the preset ssh targets" #[hosts]
 	say "  --no-space-check  do not compare the free space with the size of a state transfer" #[galera_hosts]
-	say "  --in-place NODE   delete the old data of this joiner if its state transfer needs the space" #[galera_hosts]
+	say "  --in-place NODE   let a state transfer destroy the old data of this joiner, if that cannot be kept" #[galera]
 	say "  --bootstrap NODE  leave a joint start, and bootstrap this node" #[galera_hosts]
 	say "  --no-peer-check   do not probe the Galera port of the other nodes before a start" #[galera_hosts]
 }
@@ -149,9 +149,9 @@ read_options() {
 	mode=go task='' yes=no stepwise=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes
 	sudo=${SUDO_USER:+sudo }
 	quote "$0" && again="${sudo}sh $quoted"
-	space_check=yes donor_is_watched=no is_member=no in_place='' DISCARD='' #[galera_hosts]
+	space_check=yes donor_is_watched=no is_member=no DISCARD='' #[galera_hosts]
 	bootstrap=''
-	compare_seconds='' other_reading='' #[galera]
+	compare_seconds='' other_reading='' in_place='' #[galera]
 	relay='' alone=no #[hosts]
 	while [ $# -gt 0 ]; do
 		case $1 in
@@ -168,7 +168,7 @@ read_options() {
 		--no-peer-check) peer_check=no again="$again $1" ;;
 		--no-space-check) space_check=no again="$again $1" ;; #[galera_hosts]
 		--discard) [ $# -gt 1 ] || stop 3 "$1 needs a value."; DISCARD=$2 again="$again $1 $(word "$2")"; shift ;; #[galera_hosts]
-		--in-place) [ $# -gt 1 ] || stop 3 "$1 needs a node."; in_place="$in_place $2"; shift ;; #[galera_hosts]
+		--in-place) [ $# -gt 1 ] || stop 3 "$1 needs a node."; in_place="$in_place $2"; shift ;; #[galera]
 		--bootstrap) [ $# -gt 1 ] || stop 3 "$1 needs a node."; bootstrap=$2 again="$again $1 $(word "$2")"; shift ;; #[galera_hosts]
 		--local) targets='' again="$again --local" ;;
 		# These, --stage and --password-stdin are how --ssh calls the script on a host. #[hosts]

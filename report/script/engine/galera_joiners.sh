@@ -11,7 +11,6 @@ If the file system compresses data, add --no-space-check."
 
 	if can_transfer_in_place; then
 		offer="A transfer in place fits. It deletes the old data of $self ($(size_of_mib "$old_mib")), which is the only copy of any rows that the others lack."
-		[ "$me" != "$renamed_copy" ] || offer="$offer It is also the last other copy, if a table of the donor is damaged."
 		if ! is_in "$self" "$in_place"; then
 			[ "$yes$relay" != yes ] || stop_alone "$(say "$shortage" "$remedy" "$offer" "To accept that, add:  --in-place $(word "$self")")"
 			require_yes '' "$(say "$shortage" "$offer" "$(old_directories)" "Delete it?")"

@@ -29,7 +29,7 @@ require_equal_rows() {
 
 	require_assumptions "$everyone"
 	all_members=$everyone all_asked=$checksums checksums=yes
-	everyone=$(surveyed_with state serving)
+	everyone=$(surveyed_with state serving) not_read=$(without "$doubted_nodes" "$(surveyed_with state serving)")
 	read_rows
 	record_comparison
 	everyone=$all_members checksums=$all_asked
@@ -39,6 +39,13 @@ require_equal_rows() {
 		say "$differences" "This plan gives all nodes the rows of $(called "$base"), and keeps the old directories of the others." \
 			"To keep the rows of another node, plan again with --plan new-uuid-from-NODE."
 		require_yes "The rows are not known to be equal, and no server was stopped" "Continue with the rows of $(called "$base")?"
+	elif [ -z "$not_read" ]; then
+		for number in $doubted_nodes; do
+			as_root "$number" "umask 077; mkdir -p $(word "$keep/$id/$number") && touch $(word "$keep/$id/$number/rows-equal")" </dev/null
+		done
 	fi
 	as_root "$base" "umask 077; mkdir -p $(word "$keep/$id/$base") && touch $accepted" </dev/null
 }
+
+# is_doubt_ended tells whether that comparison has refuted all that the plan doubts.
+is_doubt_ended() { [ -n "$doubted_nodes" ] && as_root "$base" "test -f $(word "$keep/$id/$base/rows-equal")" </dev/null; }

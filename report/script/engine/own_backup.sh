@@ -10,13 +10,15 @@ expect_backup() {
 
 	say "" "-  $(called "$2"): $3"
 	[ "$mode" = go ] || return 0
-	await_backup
+	await_backup "$2"
 	record "$state/backed-up-$1" ''
 }
 
+# await_backup NODES
 await_backup() {
 	if [ "$yes" = yes ]; then
-		say "   With --yes, this script assumes that you have it."
+		require_in_place "$1" #[galera]
+		say "   With --yes, this script continues without waiting for it."
 		return
 	fi
 	ask "   [Enter] the backup is complete   [q] quit:"

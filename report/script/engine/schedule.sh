@@ -35,7 +35,7 @@ everywhere() {
 }
 
 run_everywhere() {
-	left_out='' transfer_advice='' batch_steps='' batch_nodes='' read_donors=''
+	left_out='' transfer_advice='' batch_steps='' batch_nodes=''
 	for current in $(say "$all" | cut -d ' ' -f 1); do step_everywhere; done
 	[ -z "$left_out" ] || end_without_joiners
 
@@ -49,6 +49,7 @@ run_everywhere() {
 
 	say "" "All steps are done on all hosts."
 	remind_of_holds "$unwatched"
+	if is_doubt_ended; then incident=$incident_if_equal; fi #[galera]
 	show_incident "$(reported_by "$everyone $base" confirmed | tail -n 1)"
 	[ -z "$lost_warning" ] || say "" "$lost_warning"
 	[ -z "$unreached" ] || say "NOT done on $(called "$unreached"), which had no target. If such a host comes back, run this there first:" \
@@ -79,7 +80,8 @@ step_everywhere() {
 	subtract "$those" "$left_out" && those=$remaining
 	[ -n "$those" ] && ! is_in "$current" "$advice_steps" || return 0
 	if is_in "$current" "$comparison_steps"; then require_equal_rows; return; fi #[galera]
-	case $current in backup*) (show_step); await_backup; return ;; esac
+	case $current in backup*) if [ "$those" = "$base" ] && is_doubt_ended; then return 0; fi ;; esac #[galera]
+	case $current in backup*) (show_step); await_backup "$those"; return ;; esac
 
 	# A later step of the other nodes may need all members.
 	if [ -n "$left_out" ] && [ "$current" -gt "$first_join" ] && [ -n "$(without "$those" "$joiners")" ]; then end_without_joiners; fi
@@ -87,6 +89,7 @@ step_everywhere() {
 	(step_asks=no; show_step; [ $step_asks = yes ]) && asks=yes || asks=no
 	subtract "$those" "$everyone" && absent=$remaining
 	subtract "$those" "$absent" && unreached=$unreached${absent:+ $absent} those=$remaining
+	if is_in "$current" "$donor_steps"; then keep_only_donor; fi #[galera]
 	[ -n "$those" ] || return 0
 	if asks_each && [ "$asks" = yes ]; then
 		ask "   [Enter] run it there   [q] quit:"
@@ -160,8 +163,8 @@ stage_on() {
 	fi
 
 	for turn in $1; do
+		is_in "$turn" "$left_out" || require_ist "$turn" #[galera]
 		if is_in "$turn" "$left_out"; then continue; fi
-		test_donors "$turn" #[galera]
 		require_survey
 		run_batch "$turn" "$2" "Step $current is not done"
 	done

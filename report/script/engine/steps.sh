@@ -96,7 +96,6 @@ reconcile() {
 	if [ "$marked" = "$count" ]; then is_stage_pending; return; fi #[galera_hosts]
 	if is_adopted && [ "$count" -lt "$start_command" ]; then return 1; fi #[galera_hosts]
 	if is_latest_start; then reconcile_start "$@"; return; fi #[hosts]
-	if [ "$command_kind" = reads ] && [ "$me" = "$renamed_copy" ] && [ ! -f "$state/tables-read" ]; then return 0; fi # it was skipped #[galera]
 	[ ! -f "$run/done" ]
 }
 
@@ -159,7 +158,7 @@ perform() {
 	[ $status -eq 0 ] || command_failed "The command failed with status $status" $#
 	if [ "$command_kind" = recovers ]; then confirm_position; fi #[galera_hosts]
 	if [ "$command_kind" = recovers ]; then confirm_pod_position; fi #[galera_pods]
-	if [ "$command_kind" = reads ]; then record "$state/tables-read" ''; fi #[galera]
+	if [ "$command_kind" = reads ]; then record "$state/tables-read" ''; fi #[galera_hosts]
 
 	case $how in
 	edits | moves) [ $# -eq 0 ] || files record_result ;;
@@ -205,7 +204,7 @@ command_failed() {
 	case $how.$2 in edits.[1-9]* | moves.[1-9]*) edit_failed "$1, and its files were restored" ;; esac
 
 	require_login "$(cat "$run/output")" #[password]
-	if [ "$command_kind" = reads ]; then show_second_copy; fi #[galera_hosts]
+	if [ "$command_kind" = reads ]; then show_old_data; fi #[galera_hosts]
 	check_members
 	case $how in starts | forms) repeat_start "$1"; return ;; esac #[hosts]
 	stop 1 "$1. Fix the cause, then run this script again.$(failure_details)"

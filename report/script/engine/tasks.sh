@@ -39,7 +39,6 @@ To finish the recovery, run this script again. To remove only its holds:  $again
 
 # cleanup deletes the originals and copies that the steps kept. The log stays.
 cleanup() {
-	require_tables_read #[galera]
 	require_no_unreadable_table #[galera]
 	[ -f "$state/finished" ] || stop 1 "Nothing was deleted: the steps of $self are not finished."
 #[if galera]

@@ -41,21 +41,24 @@ func TestAFailedTransferReplacesNoFurtherData(t *testing.T) {
 
 		one.runBeside(1, "--yes")
 		assert.Equal(t, strings.Repeat(stopped, 3)+"bootstrap\nfailure\nfailure\nfailure\n", one.calls())
-		intact, _ := filepath.Glob(filepath.Join(one.dir, "node[12]/ibdata1"))
-		assert.Len(t, intact, 1)
+		for pattern, count := range map[string]int{"node[12]/ibdata1": 1, "node[12].before-recovery/ibdata1": 1} {
+			intact, _ := filepath.Glob(filepath.Join(one.dir, pattern))
+			assert.Len(t, intact, count, pattern)
+		}
 	})
 }
 
 func TestAnUncheckedDonorIsReadBeforeTheFirstSST(t *testing.T) {
 	t.Parallel()
-	text, nodes := scriptWithTransfers(t)
+	text, nodes := scriptWithTransfers(t, "--running", "node3")
 	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
+		host("node3").do("galera_new_cluster")
 		one := withSSH(host("node1"))
 		one.program("systemctl", receivingStart+hostPrograms()["systemctl"])
 
 		host("node3").do(`echo NULL >"$HOST/checksum"`)
 		assert.Contains(t, one.runBeside(1, "--yes"), "Not read: shop.orders")
-		assert.Equal(t, strings.Repeat(stopped, 3)+"bootstrap\n", one.calls())
+		assert.NotContains(t, one.calls(), "start\n")
 
 		host("node3").do(`rm "$HOST/checksum"`)
 		one.runBeside(0, "--yes")
@@ -64,7 +67,7 @@ func TestAnUncheckedDonorIsReadBeforeTheFirstSST(t *testing.T) {
 }
 
 // A base that kept running may pass its own read from memory.
-func TestTheSecondCopyStaysUntilAllTablesAreRead(t *testing.T) {
+func TestTheOldDataStaysUntilAllTablesAreRead(t *testing.T) {
 	fixtures.FullTier(t)
 	t.Parallel()
 	text, nodes := scriptWithTransfers(t, "--running", "node3")
@@ -80,7 +83,7 @@ func TestTheSecondCopyStaysUntilAllTablesAreRead(t *testing.T) {
 		one.do(`for h in "$HOST"/../node[12]; do echo NULL >"$h/checksum"; done`)
 		assert.Contains(t, one.runBeside(1, "--yes"), "Not read: shop.orders")
 		one.runBeside(1, "cleanup", "--yes")
-		require.Len(t, kept(), 1)
+		require.Len(t, kept(), 2)
 
 		one.do(`rm "$HOST"/../node?/checksum`)
 		one.runBeside(0, "--yes")
@@ -90,19 +93,18 @@ func TestTheSecondCopyStaysUntilAllTablesAreRead(t *testing.T) {
 	})
 }
 
-func TestTheDonorIsReadBeforeAnUnplannedSST(t *testing.T) {
-	fixtures.FullTier(t)
+func TestAnUnplannedSSTOverwritesNoNode(t *testing.T) {
 	t.Parallel()
 	text, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
 	withShells(t, []string{"sh"}, text, nodes, func(host func(string) *scriptHost) {
 		one := withSSH(host("node1"))
-		one.env = append(one.env, "CACHED_FROM=5000", "REACHES=6000")
+		env := one.env
 
-		host("node2").do(`echo NULL >"$HOST/checksum"`)
-		one.runBeside(1, "--yes")
-		assert.Less(t, strings.Count(one.calls(), "start\n"), 2)
+		one.env = append(slices.Clone(env), "CACHED_FROM=5000", "REACHES=6000")
+		assert.Contains(t, one.runBeside(1, "--yes"), "A new plan sets those files aside first")
+		assert.NotContains(t, one.calls(), "\nstart\n")
 
-		host("node2").do(`rm "$HOST/checksum"`)
+		one.env = env
 		one.runBeside(0, "--yes")
 		assert.Equal(t, 2, strings.Count(one.calls(), "start\n"))
 	})

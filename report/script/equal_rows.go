@@ -1,0 +1,55 @@
+package script
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
+	"github.com/lastwrite/lastwrite/kit/lists"
+)
+
+// zeroUUIDFinding says that the members of a cluster may have different rows.
+const zeroUUIDFinding = "LWG009"
+
+// equalRowsSettings let the comparison before the first stop end the doubt of a plan, if no other doubt remains then.
+func (r *Recovery) equalRowsSettings(s *schedule) []setting {
+	if s.system != "galera" || inPods(s.members) {
+		return nil
+	}
+
+	doubted, summary := "", ""
+	if r.onlyDoubtsRows() {
+		doubted = numbersWhere(s.members, func(site analyze.Site) bool { return r.comparesRowsOf(site.Node) })
+		summary = r.incidentWithoutDoubt()
+	}
+	return []setting{{"doubted_nodes", doubted, "equal rows on them end the doubt about a loss"}, {name: "incident_if_equal", value: summary}}
+}
+
+func (r *Recovery) comparesRowsOf(node string) bool {
+	return r.has(func(c analyze.Command) bool { return c.Spec.Traits.Has(step.ComparesRows) && isOn(c, node) })
+}
+
+func (r *Recovery) onlyDoubtsRows() bool {
+	isLeftOut := func(f analyze.NodeFate) bool { return f.Fate != analyze.FateUnused && !r.comparesRowsOf(f.Node) }
+	if len(r.Plan.Loses) > 0 || slices.ContainsFunc(r.Plan.Fates, isLeftOut) {
+		return false
+	}
+
+	// A table that all nodes have lost leaves their rows equal, and so do commits that none has flushed.
+	isOtherError := func(f analyze.Finding) bool { return f.Severity == analyze.Error && f.ID != zeroUUIDFinding }
+	isAboutRows := func(p analyze.Premise) bool {
+		return r.comparesRowsOf(p.Subject) && (p.ID == analyze.FilesComplete || p.ID == analyze.InHistory)
+	}
+	doubts := lists.Where(r.Plan.Basis, func(p analyze.Premise) bool { return !p.Holds() })
+	return len(doubts) > 0 && every(doubts, isAboutRows) && !slices.ContainsFunc(r.Cluster.Findings, isOtherError)
+}
+
+// incidentWithoutDoubt returns the paragraph for the ticket, with the result of the comparison in the place of the loss.
+func (r *Recovery) incidentWithoutDoubt() string {
+	x := r.incident()
+	if x == nil {
+		return ""
+	}
+	return r.text(strings.Replace(x.Summary, x.Loss, "Before the stop, all nodes had equal rows in their InnoDB tables.", 1))
+}
