@@ -20,10 +20,10 @@ func TestDamagedBase(t *testing.T) {
 
 	budgets := []struct {
 		name, flags string
-		status      int // of the first script
+		isFound     bool
 	}{
-		{"within the budget", "", 5},
-		{"beyond the budget", " --check-pages 1ms", 1},
+		{"within the budget", "", true},
+		{"beyond the budget", " --check-pages 1ms", false},
 	}
 	for _, method := range []string{"mariabackup", "rsync"} {
 		t.Run(method, func(parent *testing.T) {
@@ -34,14 +34,14 @@ func TestDamagedBase(t *testing.T) {
 					d.T, d.targets = t, site.targets+budget.flags
 					defer d.logJournalsOnFailure()
 
-					d.recoverFromDamagedBase(budget.status)
+					d.recoverFromDamagedBase(budget.isFound)
 				}))
 			}
 		})
 	}
 }
 
-func (d *desk) recoverFromDamagedBase(firstStatus int) {
+func (d *desk) recoverFromDamagedBase(isFound bool) {
 	d.run("stop", "node1")
 	d.asRoot("node3", writePastCache, 0)
 	d.run("stop", "node2")
@@ -54,17 +54,11 @@ func (d *desk) recoverFromDamagedBase(firstStatus int) {
 
 	d.plan("")
 	d.enter("rm -rf first damaged after; cp -a incident first; lastwrite analyze first")
-	d.must(firstStatus, "sh recover.sh --yes")
-	d.asRoot("node1", "! pgrep -x mariadbd && innochecksum /var/lib/mysql*/shop/archive.ibd", 0)
-
-	// An operator who looks again before the repair is not reassured.
-	assert.NotContains(d, d.collectAndRead("damaged", " --previous first", 1), confirmedVerdict)
-
-	// Both screens lead to the stop of the damaged node.
-	d.run("stop", "node3")
-	d.plan("")
-	d.enter("lastwrite analyze incident")
+	if !isFound {
+		d.findDamageInTransfer()
+	}
 	d.must(0, "sh recover.sh --yes")
+	d.asRoot("node3", "! innochecksum /var/lib/mysql.before-recovery/shop/archive.ibd", 0)
 
 	assert.Contains(d, d.collectAndRead("after", " --previous incident", 0), confirmedVerdict)
 	for _, host := range d.machines {
@@ -73,4 +67,19 @@ func (d *desk) recoverFromDamagedBase(firstStatus int) {
 	d.assertAllWrites()
 	d.must(0, "sh recover.sh cleanup --yes")
 	d.everywhere("rm -rf /var/lib/mysql.before-recovery*")
+}
+
+// findDamageInTransfer runs a script that knows of no damage, and plans again.
+func (d *desk) findDamageInTransfer() {
+	d.must(1, "sh recover.sh --yes")
+	d.asRoot("node1", "! pgrep -x mariadbd", 0)
+	d.assertArchiveSurvives("node1")
+
+	// An operator who looks again before the repair is not reassured.
+	assert.NotContains(d, d.collectAndRead("damaged", " --previous first", 1), confirmedVerdict)
+
+	// That screen leads to the stop of the damaged node.
+	d.run("stop", "node3")
+	d.plan("")
+	d.enter("lastwrite analyze incident")
 }

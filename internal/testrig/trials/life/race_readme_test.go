@@ -21,6 +21,8 @@ import (
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
+var offeredInPlace = regexp.MustCompile(`--in-place \S+( --in-place \S+)*`)
+
 var answersPrompts = flag.Bool("prompts", false, "race: answer each prompt of recover.sh with yes, instead of passing --yes")
 
 // The requests with which plan refuses to write a script.
@@ -134,7 +136,14 @@ func (c *race) runScript() (err error) {
 	if *answersPrompts {
 		return c.desk.RunScript(c.ctx, "yes yes | sh recover.sh")
 	}
-	return c.desk.RunScript(c.ctx, "exec sh recover.sh --yes")
+
+	// Like the guide's operator, this one gives up the old files of a joiner that has no room for them.
+	err = c.desk.RunScript(c.ctx, "exec sh recover.sh --yes")
+	if consent := offeredInPlace.FindString(fmt.Sprint(err)); consent != "" {
+		c.countCommands(1)
+		return c.desk.RunScript(c.ctx, "exec sh recover.sh --yes "+consent)
+	}
+	return err
 }
 
 // awaitRestart lets a restarting server make another attempt, as it would while a person reads the plan.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"sync"
 	"testing"
 
@@ -24,16 +25,16 @@ func damageArchive(page int) string {
 	return fmt.Sprintf("printf damage | dd of=/var/lib/mysql/shop/archive.ibd bs=1 seek=%d conv=notrunc", page<<14+3392)
 }
 
-// TestSecondCopy recovers clusters whose joiners both need an SST from node3. Whatever is wrong with that donor, all nodes end with
+// TestSetAside recovers clusters whose joiners need an SST. Whatever is wrong with the donor, all nodes end with
 // the rows of an idle table, as the servers counted them before the outage.
-func TestSecondCopy(t *testing.T) {
+func TestSetAside(t *testing.T) {
 	if !*deaths {
 		t.Skip("clusters of real hosts die only with -deaths")
 	}
 
 	situations := []situation{
-		{"sound", soundDonor}, {"damaged", damagedDonor}, {"unchecked", uncheckedDonor}, {"mount point", secondCopyOnMountPoint},
-		{"no room", secondCopyWithoutRoom}, {"lost IST", cacheMovesOn}, {"dying", dyingDonor},
+		{"sound", soundDonor}, {"routine", routineSST}, {"damaged", damagedDonor}, {"unchecked", uncheckedDonor},
+		{"mount point", oldDataOnMountPoint}, {"no room", joinerWithoutRoom}, {"lost IST", cacheMovesOn}, {"dying", dyingDonor},
 	}
 	for _, method := range []string{"mariabackup", "rsync"} {
 		t.Run(method, func(parent *testing.T) {
@@ -99,12 +100,56 @@ func (d *desk) reloadArchive() {
 		FLUSH TABLES shop.archive FOR EXPORT; UNLOCK TABLES; DROP DATABASE old_rows'`, 0)
 }
 
+// writeWithoutReplication gives a node 50 rows that no position counts.
+func (d *desk) writeWithoutReplication(host string) {
+	d.asRoot(host, "mariadb shop -e 'SET wsrep_on = OFF; INSERT INTO archive SELECT seq, \"only here\" FROM seq_9001_to_9050'", 0)
+}
+
+// assertRowsAreKept dumps those rows from the old data of a node.
+func (d *desk) assertRowsAreKept(host string) {
+	const dump = `old=$(dirname "$(find /var/lib/mysql*/ -path '*before*recovery*' -name ibdata1)") && lastwrite dump "$old" --table shop.archive`
+	assert.Equal(d, "50", strings.TrimSpace(d.asRoot(host, dump+" 2>/dev/null | grep -o 'only here' | wc -l", 0)))
+}
+
+// assertArchiveSurvives passes if a host has the intact table, in its data directory or in the one that was set aside.
+func (d *desk) assertArchiveSurvives(host string) {
+	d.asRoot(host, `find /var/lib/mysql*/ -name archive.ibd -size +500k -exec innochecksum {} \; -print | grep -q archive`, 0)
+}
+
 func soundDonor(d *desk) {
+	d.writeWithoutReplication("node1")
+	d.writeWithoutReplication("node2")
 	d.leaveBehind()
 	d.plan("")
 
 	assert.NotContains(d, d.must(0, "echo | sh recover.sh"), "read all tables")
-	d.asRoot("node2", "test ! -e /var/lib/mysql.before-recovery", 0)
+	d.assertRowsAreKept("node1")
+	d.assertRowsAreKept("node2")
+
+	d.must(0, "sh recover.sh cleanup --yes")
+	d.everywhere("test ! -e /var/lib/mysql.before-recovery")
+}
+
+var selectedDonor = regexp.MustCompile(`Selected \S+ \((\w+)\)\S* as donor`)
+
+// routineSST joins one node to two that serve. The servers count their reads.
+func routineSST(d *desk) {
+	const countReads = `mariadb -NBe "SHOW GLOBAL STATUS LIKE 'Com_checksum'"`
+	d.writeWithoutReplication("node2")
+	d.leaveBehindRunningBase()
+	d.asRoot("node1", "systemctl start mariadb", 0)
+	before := map[string]string{"node1": d.run("on", "node1", countReads), "node3": d.run("on", "node3", countReads)}
+
+	d.plan("")
+	d.must(0, "sh recover.sh --yes")
+	d.assertRowsAreKept("node2")
+
+	donor := selectedDonor.FindStringSubmatch(d.asRoot("node2", "journalctl -u mariadb | grep 'as donor' | tail -n 1", 0))
+	require.NotNil(d, donor)
+	isByRsync := strings.Contains(d.run("on", "node2", "mariadb -NBe 'SELECT @@wsrep_sst_method'"), "rsync")
+	for host, reads := range before {
+		assert.Equal(d, isByRsync && host == donor[1], reads != d.run("on", host, countReads), "whether %s was read", host)
+	}
 }
 
 // damagedDonor has damage that collect finds.
@@ -121,7 +166,7 @@ func damagedDonor(d *desk) {
 	d.must(0, "sh recover.sh cleanup --yes")
 }
 
-// uncheckedDonor has damage that only the read before the first SST finds.
+// uncheckedDonor has damage that only mariabackup finds, or the read before an SST by rsync.
 func uncheckedDonor(d *desk) {
 	d.leaveBehind()
 	d.asRoot("node3", damageArchive(14), 0)
@@ -129,7 +174,7 @@ func uncheckedDonor(d *desk) {
 	d.plan("")
 	d.must(1, "sh recover.sh --yes")
 	for _, host := range d.machines[:2] {
-		d.asRoot(host, "innochecksum /var/lib/mysql/shop/archive.ibd", 0)
+		d.assertArchiveSurvives(host)
 	}
 
 	page := d.collectAndRead("damaged", "", 1)
@@ -142,36 +187,45 @@ func uncheckedDonor(d *desk) {
 	assert.NotContains(d, d.collectAndRead("reloaded", "", 0), "LWX023")
 }
 
-// leaveBehindRunningBase starts node3 again. Its buffer pool could hide damage, so the plan renames the second copy.
+// leaveBehindRunningBase starts node3 again. No page of a running server is checked.
 func (d *desk) leaveBehindRunningBase() {
 	d.leaveBehind()
 	d.asRoot("node3", "galera_new_cluster", 0)
 }
 
-func secondCopyOnMountPoint(d *desk) {
+func oldDataOnMountPoint(d *desk) {
 	const oldTables = "find /var/lib/mysql/ -mindepth 3 -name archive.ibd"
+	d.writeWithoutReplication("node2")
 	d.leaveBehindRunningBase()
 	unmount := d.mountDataDirectory("node2")
 	d.plan("")
 	d.must(0, "sh recover.sh --yes")
 	d.asRoot("node2", "innochecksum $("+oldTables+")", 0)
+	d.assertRowsAreKept("node2")
 
 	d.must(0, "sh recover.sh cleanup --yes")
 	assert.Empty(d, d.asRoot("node2", oldTables, 0))
 	unmount()
 }
 
-func secondCopyWithoutRoom(d *desk) {
+// joinerWithoutRoom has a disk that is 70 % full, and a damaged donor.
+func joinerWithoutRoom(d *desk) {
+	d.writeWithoutReplication("node2")
 	d.leaveBehind()
 	d.asRoot("node3", damageArchive(16)+" && galera_new_cluster", 0)
 	unmount := d.mountDataDirectory("node2")
-	d.asRoot("node2", `cd /var/lib/mysql && mount -o remount,size=$(($(du -sm . | cut -f 1) + 67))m .`, 0)
+	d.asRoot("node2", `cd /var/lib/mysql && mount -o remount,size=$(($(du -sm . | cut -f 1) * 10 / 7))m .`, 0)
 	d.plan("")
 
 	d.must(1, "sh recover.sh --yes")
 	d.asRoot("node2", "innochecksum /var/lib/mysql/shop/archive.ibd", 0)
 	d.reloadArchive()
-	d.must(0, "sh recover.sh --yes")
+
+	assert.Contains(d, d.must(1, "sh recover.sh --yes"), "--in-place node2")
+	assert.Contains(d, d.run("on", "node1", "mariadb -NBe \"SHOW STATUS LIKE 'wsrep_cluster_size'\""), "2")
+	d.asRoot("node2", "grep -rl --include=archive.ibd 'only here' /var/lib/mysql/lost+found", 0)
+
+	d.must(0, "sh recover.sh --yes --in-place node2")
 	unmount()
 }
 
@@ -184,7 +238,12 @@ func cacheMovesOn(d *desk) {
 	d.plan("")
 	d.asRoot("node3", writePastCache, 0)
 
+	assert.Contains(d, d.must(1, "sh recover.sh --yes"), "A new plan sets those files aside first")
+	d.everywhere("test ! -e /var/lib/mysql.before-recovery && test -f /var/lib/mysql/shop/archive.ibd")
+
+	d.plan("")
 	d.must(1, "sh recover.sh --yes")
+	d.assertArchiveSurvives("node1")
 	d.asRoot("node2", "innochecksum /var/lib/mysql/shop/archive.ibd", 0)
 	d.reloadArchive()
 	d.must(0, "sh recover.sh --yes")
@@ -210,7 +269,7 @@ func dyingDonor(d *desk) {
 	survivors.plan("--lost node3")
 	survivors.must(0, "sh recover.sh --yes")
 
-	// An empty host takes its place, so all rows come from the second copy.
+	// An empty host takes its place, so all rows come from the files of node2.
 	d.wake("node3")
 	d.everywhere("ip neighbour flush all")
 	d.asRoot("node3", "find /var/lib/mysql -mindepth 1 -delete && "+rejoin, 0)
