@@ -1,0 +1,61 @@
+package sqlite
+
+import (
+	"database/sql"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// indexedDatabase has pages of 512 bytes: the table on page 2, its index on page 3, and sqlite_sequence on page 4.
+func indexedDatabase(t testing.TB) []byte {
+	name := filepath.Join(t.TempDir(), "test.db")
+	db, err := sql.Open("sqlite", name)
+	require.NoError(t, err)
+	_, err = db.Exec(`PRAGMA page_size = 512; CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT UNIQUE);
+		WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 100) INSERT INTO t (name) SELECT 'name' || i FROM n`)
+	require.NoError(t, errors.Join(err, db.Close()))
+	image, err := os.ReadFile(name)
+	require.NoError(t, err)
+	return image
+}
+
+func TestReindexed(t *testing.T) {
+	intact := indexedDatabase(t)
+	without := func(number int64) []byte {
+		file := pages{slices.Clone(intact), 512}
+		clear(file.page(number))
+		return file.image
+	}
+
+	rebuilt, err := Reindexed(without(3))
+	require.NoError(t, err)
+	tables, _ := ReadTables("", rebuilt, nil, "t")
+	assert.Len(t, tables["t"], 100)
+
+	_, err = Reindexed(without(2))
+	assert.ErrorIs(t, err, ErrMalformed)
+}
+
+func TestSequenceIn(t *testing.T) {
+	image := indexedDatabase(t)
+	page := pages{image, 512}.page(int64(SequencePage(image)))
+	assert.Equal(t, map[string]int64{"t": 100}, SequenceIn(page))
+	assert.Nil(t, SequenceIn(make([]byte, 512)))
+}
+
+func FuzzReindexed(f *testing.F) {
+	f.Add(indexedDatabase(f))
+	f.Fuzz(func(t *testing.T, image []byte) {
+		SequenceIn(image)
+		if rebuilt, err := Reindexed(image); err == nil {
+			_, err := Checkpointed(rebuilt, nil)
+			assert.NoError(t, err)
+		}
+	})
+}
