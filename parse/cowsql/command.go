@@ -30,6 +30,8 @@ type CommandBody struct {
 	PageSize int
 	Pages    []uint64 // page numbers, from 1
 	Content  []byte   // len(Pages) pages, shares the payload's memory
+
+	ContentOffset int // in the payload
 }
 
 // ParseCommand decodes the payload of a command entry (cowsql src/command.c
@@ -66,6 +68,7 @@ func ParseCommand(file, prefix string, base int64, payload []byte) (CommandBody,
 		for i := int64(0); i < n && c.OK(); i++ {
 			b.Pages = append(b.Pages, c.U64("page_number"))
 		}
+		b.ContentOffset = len(payload) - int(c.Left())
 		b.Content = c.Bytes("content", n*int64(b.PageSize))
 	default:
 		c.FailAt("type", kindOfUnknownCommand(payload, parse.BadValue), base+1, 1, "1 to 4", fmt.Sprint(uint8(b.Type)))

@@ -1,0 +1,271 @@
+package overlay
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
+)
+
+const (
+	// maxEnds is how many ends of runs are tried for one base, from the last one backwards: once across gaps, and once without.
+	maxEnds = 16
+	// maxCheckedBytes bounds the databases that one search checks. The first state of each of those series is checked in any case.
+	maxCheckedBytes = 96 << 20
+)
+
+// A Result has the states that matter, each nil if there is none.
+type Result struct {
+	Best    *State // the latest intact one
+	Proven  *State // the latest proven one
+	Fullest *State // the latest one, intact or not
+}
+
+// A placedBase is a base with its place in the log.
+type placedBase struct {
+	*Base
+	Place
+	root uint64 // of sqlite_sequence
+	ids  int64  // how many it has given out
+}
+
+// A candidate is a state before its check.
+type candidate struct {
+	base     *placedBase
+	end      int
+	hasNoGap bool
+	isFirst  bool  // of its series
+	ids      int64 // how many it has given out
+}
+
+// Search lays the runs over each base, and checks the results from the latest to the earliest, until one is proven.
+func (l *Log) Search(bases []*Base) (result Result, err error) {
+	placed, err := l.placeAll(bases)
+	if err != nil {
+		return Result{}, err
+	}
+
+	var candidates []candidate
+	for _, base := range placed {
+		own, err := l.candidatesOn(base, placed)
+		if err != nil {
+			return Result{}, err
+		}
+		candidates = append(candidates, own...)
+	}
+	slices.SortStableFunc(candidates, func(a, b candidate) int { return compareProgress(b, a) })
+
+	budget := maxCheckedBytes
+	for _, c := range candidates {
+		if result.Best != nil && !c.hasNoGap || budget < 0 && !c.isFirst {
+			continue
+		}
+		s, err := l.build(c)
+		if err != nil {
+			return Result{}, err
+		}
+		budget -= len(s.Image)
+
+		result.Fullest = cmp.Or(result.Fullest, s)
+		if s.IsIntact {
+			result.Best = cmp.Or(result.Best, s)
+		}
+		if s.IsProven {
+			result.Proven = s
+			break
+		}
+	}
+	return result, nil
+}
+
+func (l *Log) placeAll(bases []*Base) (all []*placedBase, err error) {
+	for _, base := range bases {
+		placed := &placedBase{Base: base, root: sqlite.SequencePage(base.Image)}
+		placed.ids = idsBeyond(sqlite.SequenceIn(pageOf(base.Image, placed.root)), nil)
+		if placed.Place, err = l.Locate(base); err != nil {
+			return nil, err
+		}
+		all = append(all, placed)
+	}
+	return all, nil
+}
+
+// compareProgress orders states by their content. With equal ids and equal entries, the one on the later base has fewer outdated pages.
+func compareProgress(a, b candidate) int {
+	return cmp.Or(
+		cmp.Compare(a.ids, b.ids),
+		cmp.Compare(a.end, b.end),
+		cmp.Compare(a.base.ids, b.base.ids),
+		preferTrue(a.hasNoGap, b.hasNoGap),
+		cmp.Compare(a.base.Next.Run, b.base.Next.Run),
+		preferTrue(a.base.PrecedesStart, b.base.PrecedesStart), // a start after the dump would have given out an id
+		cmp.Compare(a.base.Index, b.base.Index),
+	)
+}
+
+func preferTrue(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return 1
+	}
+	return -1
+}
+
+// candidatesOn returns the states to try on a base, the one with all later runs first.
+func (l *Log) candidatesOn(placed *placedBase, all []*placedBase) (candidates []candidate, err error) {
+	gap := l.firstGap(placed.Place)
+
+	// A dump with ids that the entries before it lack shows a gap that the names of the files hide.
+	for _, other := range all {
+		if !other.PrecedesStart || other.Next.Run < placed.Next.Run || other.Next.Run >= gap || other.IsMatched {
+			continue
+		}
+		ids, err := l.idsAt(placed, other.Next.Run)
+		if err != nil {
+			return nil, err
+		}
+		if ids < other.ids {
+			gap = other.Next.Run
+		}
+	}
+
+	for end := len(l.Runs); end >= placed.Next.Run; end-- {
+		isTried := end > max(gap, len(l.Runs)-maxEnds) || end <= gap && end > gap-maxEnds || end == placed.Next.Run
+		if !isTried {
+			continue
+		}
+		c := candidate{base: placed, end: end, hasNoGap: end <= gap, isFirst: end == len(l.Runs) || end == gap}
+		if c.ids, err = l.idsAt(placed, end); err != nil {
+			return nil, err
+		}
+		candidates = append(candidates, c)
+	}
+	return candidates, nil
+}
+
+// firstGap returns the first run after a place that entries may be missing before, or the number of runs.
+func (l *Log) firstGap(p Place) int {
+	if !p.IsLinked {
+		return p.Next.Run
+	}
+	for i := p.Next.Run + 1; i < len(l.Runs); i++ {
+		// A start has closed the first run under indexes that hide the gap before the base. It has not loaded the base, so what
+		// it wrote afterwards has other pages as its ground.
+		hidesGap := p.IsRenumbered && i == p.Next.Run+1
+		if !l.Runs[i].Follows || hidesGap {
+			return i
+		}
+	}
+	return len(l.Runs)
+}
+
+// idsAt returns how many ids a base and the runs before end have given out.
+func (l *Log) idsAt(base *placedBase, end int) (int64, error) {
+	for _, run := range slices.Backward(l.Runs[base.Next.Run:end]) {
+		if _, last, err := l.idsOf(run, base.root); err != nil || last != nil {
+			return max(base.ids, idsBeyond(last, nil)), err
+		}
+	}
+	return base.ids, nil
+}
+
+// build makes the database of a candidate, and checks it.
+func (l *Log) build(c candidate) (*State, error) {
+	s := &State{Base: c.base.Base, Start: c.base.Next, End: c.end}
+	var err error
+	if s.Image, err = l.lay(*s, c.hasNoGap); err != nil {
+		return nil, err
+	}
+
+	checked, err := sqlite.Checkpointed(s.Image, nil)
+	if err == nil && (c.hasNoGap || l.rewritesAll(*s, len(checked)/pageSize)) {
+		s.Image, s.IsIntact, s.IsProven = checked, true, true
+		return s, nil
+	}
+
+	// An index has no data of its own, and its pages are the most likely to be outdated: each write changes another one.
+	needsIndexes := err != nil
+	if needsIndexes {
+		checked, err = sqlite.Reindexed(s.Image)
+	}
+	if err == nil && !breaksForeignKeys(checked, s.Base.Image) {
+		s.Image, s.IsIntact, s.IsReindexed = checked, true, needsIndexes
+	}
+	return s, nil
+}
+
+// rewritesAll reports whether the entries after the last gap of a state have written each of its pages. The base then does not matter.
+func (l *Log) rewritesAll(s State, pages int) bool {
+	isWritten := map[uint64]bool{}
+	for i := s.End - 1; i >= s.Start.Run; i-- {
+		for _, t := range l.Runs[i].Transactions {
+			for _, p := range t.Pages {
+				if p.Number <= uint64(pages) {
+					isWritten[p.Number] = true
+				}
+			}
+		}
+		if !l.Runs[i].Follows {
+			break
+		}
+	}
+	return len(isWritten) == pages
+}
+
+// lay returns the base with the last version of each page. It reads no other versions.
+func (l *Log) lay(s State, hasNoGap bool) ([]byte, error) {
+	image := slices.Clone(s.Base.Image)
+	isLaid := map[uint64]bool{}
+	for i := s.End - 1; i >= s.Start.Run; i-- {
+		transactions := l.Runs[i].Transactions
+		if i == s.Start.Run {
+			transactions = transactions[s.Start.Transaction:]
+		}
+		for _, t := range slices.Backward(transactions) {
+			for _, p := range slices.Backward(t.Pages) {
+				if isLaid[p.Number] || p.Number > sqlite.MaxSize/pageSize { // a database with such a page fails its check
+					continue
+				}
+				isLaid[p.Number] = true
+				image = append(image, make([]byte, max(0, int(p.Number)*pageSize-len(image)))...)
+				if err := l.Read(l.Runs[i].File, p, pageOf(image, p.Number)); err != nil {
+					return nil, err
+				}
+			}
+		}
+	}
+
+	// Page 1 has the size of the database. If its last version is in a gap, SQLite would not read the pages that were added there.
+	if !hasNoGap && !isLaid[1] && len(image) > len(s.Base.Image) {
+		binary.BigEndian.PutUint32(image[28:], uint32(len(image)/pageSize))
+	}
+	return image, nil
+}
+
+// breaksForeignKeys reports whether a database has a row without its parent that its base does not have too.
+func breaksForeignKeys(image, base []byte) bool {
+	found := sqlite.ForeignKeyViolations(image)
+	if len(found) == 0 {
+		return false
+	}
+
+	type row struct {
+		table, parent string
+		id            int64
+	}
+	known := map[row]bool{}
+	for _, v := range sqlite.ForeignKeyViolations(base) {
+		for _, id := range v.RowIDs {
+			known[row{v.Table, v.Parent, id}] = true
+		}
+	}
+	for _, v := range found {
+		if slices.ContainsFunc(v.RowIDs, func(id int64) bool { return !known[row{v.Table, v.Parent, id}] }) {
+			return true
+		}
+	}
+	return false
+}
