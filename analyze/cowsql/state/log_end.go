@@ -48,7 +48,7 @@ func (g *Register) WhyLogEndsEarly(m *Member) string {
 		return "at a snapshot"
 	case last.Size >= fullSegmentSize && last.Name.Last >= last.Name.First:
 		return "with a full segment"
-	case m.IsIncusOrLXD() && g.hasTermWithoutEntries():
+	case g.hasTermWithoutEntries():
 		return "before the last election"
 	case m.hasHeartbeatAfterLogEnd():
 		return "before the last change of local.db"
@@ -73,8 +73,8 @@ func (m *Member) hasHeartbeatAfterLogEnd() bool {
 	return !end.IsZero() && local.ModTime().Sub(end) > copyDuration
 }
 
-// hasTermWithoutEntries reports whether all voters have stored a term of which no log has an entry. A leader of Incus or LXD writes
-// heartbeats every few seconds. During a shutdown, only those that stop last see such an election.
+// hasTermWithoutEntries reports whether all voters have stored a term of which no log has an entry. A new leader soon writes
+// one, unless the application is idle. During a shutdown, only those that stop last see such an election.
 func (g *Register) hasTermWithoutEntries() bool {
 	var logged uint64
 	for _, m := range g.Members {
