@@ -1,6 +1,7 @@
 package cowsql_test
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
 	"slices"
@@ -82,6 +83,26 @@ func TestRenumberedEntriesAreNoSplitBrain(t *testing.T) {
 
 	members["n1"] = node(1, 1, torn, later[:1], []raftlog.Entry{writing("app", 3, make([]byte, 4096))}, later[1:])
 	assert.NotEmpty(t, judge(t, members).Plans[0].Loses, "one of the entries before them is its own")
+}
+
+// n1 has served with renumbered entries, and no check calls its database malformed.
+func TestRenumberedEntriesOfAnIntactLogAreNoLoss(t *testing.T) {
+	t.Parallel()
+	pages := func(first, count int) (entries []raftlog.Entry) {
+		for number := first; number < first+count; number++ {
+			entries = append(entries, writing("app", uint64(number), bytes.Repeat([]byte{byte(100 + number)}, 4096)))
+		}
+		return entries
+	}
+	start, later, last := append([]raftlog.Entry{change(1, voters(3))}, pages(1, 5)...), pages(8, 6), pages(14, 3)
+	whole := [][]raftlog.Entry{start, pages(6, 2), later, last}
+	members := map[string]fstest.MapFS{"n1": node(1, 1, start, later, later[4:], last), "n2": node(2, 1, whole...), "n3": node(3, 1, whole...)}
+	c := judge(t, members)
+	assert.Equal(t, analyze.FateRebuilt, c.Plans[0].FateOf("n1"))
+	assert.Empty(t, c.Plans[0].Loses)
+
+	members["n1"] = node(1, 1, start, later[:5], pages(20, 1), later[4:], last)
+	assert.NotEmpty(t, judge(t, members).Plans[0].Loses, "one of them is its own")
 }
 
 func postcondition(c analyze.Cluster) error {

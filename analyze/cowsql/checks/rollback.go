@@ -122,14 +122,15 @@ func outvoted(g *state.Group, w *state.Member) *outvote {
 	return &out
 }
 
-// followsUpTo is agreesUpTo without the single entries that recovery commands made the members skip: those are no sign of an older state.
+// followsUpTo is agreesUpTo without the single entries that recovery commands made the members skip, and without renumbered
+// copies of the entries of w: those are no sign of an older state.
 func followsUpTo(g *state.Group, w, m *state.Member) uint64 {
 	r := g.Relation(w, m)
 	if r.Shift != 0 {
 		return 0
 	}
 	for _, d := range r.Diffs {
-		if d.Last == r.To || !state.IsSkip(w, m, d) {
+		if d.Last == r.To || !state.IsSkip(w, m, d) && !m.HasRenumberedRun(w, d, w.Log.End) {
 			return d.First - 1
 		}
 	}

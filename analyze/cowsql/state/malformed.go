@@ -39,19 +39,24 @@ func (m *Member) hasRenumberedTail(intact *Member, r Relation) bool {
 	return m.hasEntriesOf(intact, Span{r.Diffs[0].First, m.Log.End}, uint64(-r.Tail))
 }
 
-// HasRenumberedRun reports whether a run of a malformed log is also in the log of base, under higher indexes up to end.
-// It is a renumbered tail after which the leader has sent further entries.
+// HasRenumberedRun reports whether a run of the log is also in that of base, under higher indexes up to end. A start has closed
+// open segments in the place of a missing one, and the leader may have sent further entries since. The run has no writes of its own.
 func (m *Member) HasRenumberedRun(base *Member, run Span, end uint64) bool {
-	if !m.failsCheck() {
+	const maxTried = 64 // places with the same first entry; barriers are all alike
+
+	first, _, ok := m.Log.At(run.First)
+	if !ok || m.Log.CommandsIn(run.First, run.Last) == 0 {
 		return false
 	}
-
-	for shift := uint64(1); run.Last+shift <= min(end, base.Log.End); shift++ {
-		if _, _, ok := base.Log.At(run.First + shift); !ok { // the search ends at a gap, which may be of any length
-			return false
-		}
-		if m.hasEntriesOf(base, run, shift) {
-			return true
+	tried := 0
+	for _, s := range base.Log.Stretches {
+		for index := max(s.First, run.First+1); index <= s.Last() && index+run.Last-run.First <= end && tried < maxTried; index++ {
+			if !s.At(index).Same(first) {
+				continue
+			}
+			if tried++; m.hasEntriesOf(base, run, index-run.First) {
+				return true
+			}
 		}
 	}
 	return false
