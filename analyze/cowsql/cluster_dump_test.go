@@ -14,6 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures"
@@ -68,8 +69,12 @@ func TestDumpOfTheLastStopFillsHoles(t *testing.T) {
 		{"the last segment is missing", func(f fstest.MapFS) { delete(f, dir+last) }, 1026, 1026, true},
 		{"open segments took the indexes of the last one", func(f fstest.MapFS) {
 			delete(f, dir+last)
-			f[dir+"open-1"] = file(append(later(2, 2).Encode(), make([]byte, 4096)...))
+			f[dir+"open-1"] = file(append(later(2, 1000).Encode(), make([]byte, 4096)...))
 		}, 1026, 1028, true},
+		{"and their pages would damage it", func(f fstest.MapFS) {
+			delete(f, dir+last)
+			f[dir+"open-1"] = file(append(later(2, 2).Encode(), make([]byte, 4096)...))
+		}, 0, 1029, false},
 		{"a start set the last segment aside", func(f fstest.MapFS) {
 			rename(f, dir+last, dir+"corrupt-1797830004978598721-"+last)
 			f[dir+"open-1"] = again(t, f[dir+before], 1, 1) // as the database is
@@ -139,4 +144,50 @@ func TestDumpThatTheLogWentOnWithout(t *testing.T) {
 	assert.Equal(t, "take-back", c.Plans[1].ID)
 	assert.Equal(t, analyze.Choose, c.Plans[0].Kind)
 	assert.NotEmpty(t, c.Plans[0].Loses)
+}
+
+// endOfStandalone ends the log of standalone.
+const endOfStandalone = "0000000000001027-0000000000001342"
+
+// Neither the length of a gap before db.bin nor the lack of all earlier files costs a write.
+func TestDumpWithoutTheStartOfTheLog(t *testing.T) {
+	t.Parallel()
+	files := standalone(t)
+	maps.DeleteFunc(files, func(name string, _ *fstest.MapFile) bool {
+		return strings.HasPrefix(name, globalDir+"0") && name != globalDir+endOfStandalone
+	})
+
+	c := judge(t, map[string]fstest.MapFS{"server1": files})
+	assert.Empty(t, c.Plans[0].Loses)
+	assert.Empty(t, c.Plans[0].Unproven)
+	assert.Equal(t, "global/db.bin", bestSource(c))
+}
+
+// The entries of a damaged directory continue the db.bin of a copy beside it.
+func TestBaseFromAnotherDirectory(t *testing.T) {
+	t.Parallel()
+	whole := standalone(t)
+	copied := maps.Clone(whole)
+	delete(copied, globalDir+endOfStandalone)
+	delete(copied, globalDir+"db.bin")
+	delete(copied, globalDir+"db.bin-wal")
+	earlier := loggedImage(t, copied)
+
+	damaged := maps.Clone(whole)
+	maps.DeleteFunc(damaged, func(name string, _ *fstest.MapFile) bool {
+		return strings.Contains(name, "db.bin") || strings.HasPrefix(name, globalDir+"0") && name != globalDir+endOfStandalone
+	})
+	onlyDump := fstest.MapFS{globalDir + "db.bin": file(earlier), globalDir + "metadata1": whole[globalDir+"metadata1"]}
+
+	c := judge(t, map[string]fstest.MapFS{"server1": withSibling(damaged, onlyDump, "global.old")})
+	assert.Equal(t, "restore-intact-state", c.Plans[0].ID)
+	assert.Equal(t, "global.old/db.bin and later entries", bestSource(c))
+}
+
+// loggedImage returns the database at the end of a server's log.
+func loggedImage(t *testing.T, files fstest.MapFS) []byte {
+	view, _ := state.ViewOf(judge(t, map[string]fstest.MapFS{"server1": files}).Nodes[0])
+	image, _, err := view.M.Image(state.AtEnd)
+	require.NoError(t, err)
+	return image
 }

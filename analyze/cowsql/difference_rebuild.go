@@ -6,6 +6,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/cowsql/checks"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
@@ -27,13 +28,12 @@ func findRebuild(earlier, later *state.Model) *rebuild {
 		}
 
 		sum := state.ContentSum(s.Data.Snapshot.Databases[0].PageCRC)
-		found := earlier.Summary.Malformed
-		needsIntactState := found != nil && (!found.IsDumpIntact || found.IsDumpOlder)
+		found := lists.First(earlier.Summary.Found, func(s state.FoundState) bool { return s.Sum == sum })
 		switch {
 		case needsDumpWith(earlier, sum), hasDatedDump(earlier, s) && isEarlierStateOf(earlier, later):
 			return &rebuild{later.Node.Name, s.Index, "the earlier db.bin"}
-		case needsIntactState && sum != 0 && sum == found.IntactSum:
-			return &rebuild{later.Node.Name, s.Index, "the earlier database as of entry " + prose.Number(found.IntactAt)}
+		case found.Sum != 0:
+			return &rebuild{later.Node.Name, s.Index, "the earlier database as of entry " + prose.Number(found.End)}
 		}
 		return nil // it has replaced the content of any older snapshot
 	}

@@ -79,6 +79,7 @@ func judgeServer(own *state.Model, backups []*state.Model, o analyze.Options) an
 	node := own.Node
 	groups := lists.Map(slices.Concat(own.WithSiblings(), backups), func(m *state.Model) *state.Group { return judge([]*state.Member{{Model: m}}, o) })
 	for _, g := range groups {
+		g.OtherSources = lists.Where(slices.Concat(own.WithSiblings(), backups), func(m *state.Model) bool { return m != g.Members[0].Model })
 		if !own.IsBackup() {
 			g.Destination = groups[0].Members[0]
 		}

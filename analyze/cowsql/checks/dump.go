@@ -13,7 +13,16 @@ import (
 // checkDumpAtLogEnd reports a lone member whose log has no gap, and whose db.bin has pages
 // that no entry wrote. The repaired directory takes db.bin as its snapshot.
 func checkDumpAtLogEnd(g *state.Parting, m *state.Member) check.Problems {
-	if len(m.Log.Holes) > 0 || g.DumpOf(m, m.Log).Index == 0 {
+	d := g.DumpOf(m, m.Log)
+	if HasHiddenGap(m) {
+		p := check.New("LWC024", m.Name(), m.QuoteFile(m.DumpName(), "has changes that are not in the log"),
+			"A segment is missing before entry %s, and a start has given its indexes to later entries. db.bin still has its changes.", prose.Number(d.Hidden))
+		return check.Problems{p.With(NeedsDump).LossUnknown("db.bin of " + m.Name() + " has writes that are not in the log")}
+	}
+	if len(m.Log.Holes) > 0 || d.Index == 0 {
+		return nil
+	}
+	if r, _ := m.ReplayUpTo(state.AtEnd); r.Last < m.Log.End && m.Log.First > 2 { // the gap is before the log, and checkGaps reports it
 		return nil
 	}
 	text := "A closed segment is missing before the open segments. At startup the server silently assigns its indexes to other entries and applies " +
@@ -24,6 +33,11 @@ func checkDumpAtLogEnd(g *state.Parting, m *state.Member) check.Problems {
 	}
 	return check.Problems{raftDamage(m, "LWC024", m.QuoteFile(m.DumpName(), "has changes that are not in the log"),
 		"%s db.bin is the database as of the last clean shutdown, and the plan continues from it.", text)}
+}
+
+// HasHiddenGap reports whether only db.bin shows that entries are missing between the closed segments of an intact database.
+func HasHiddenGap(m *state.Member) bool {
+	return m.Dump != nil && m.Dump.Hidden > 0 && m.Dump.Hidden <= m.Log.LastClosed() && !m.IsMalformed()
 }
 
 // checkNewerDump reports a db.bin with rows that neither the log of its own member nor

@@ -132,8 +132,8 @@ func withDump(g *state.Group, others []plan.Draft, w *state.Member) []plan.Draft
 
 // endsBeforeDump reports whether damage ends the usable log of w at a state that db.bin of m has passed. Keeping that log then gains nothing.
 func endsBeforeDump(g *state.Group, w, m *state.Member) bool {
-	if w.IsMalformed() {
-		return !m.Summary.Malformed.IsDumpOlder
+	if w.IsMalformed() { // see withIntactDump
+		return true
 	}
 
 	kept, _ := checks.LastIDsOf(g, w)

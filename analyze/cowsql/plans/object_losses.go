@@ -20,9 +20,8 @@ func keptObjects(g *state.Group, m *state.Member, d *plan.Draft) *appobjects.Inv
 		return nil
 	case len(g.Serving) > 0 && m.Best.Dump != nil: // the server has loaded only the log
 		return m.LoggedObjects()
-	case d.EmbedsDatabase && restoresIntactState(g, m):
-		r, _ := m.ReplayUpTo(m.Summary.Malformed.IntactAt) // it was replayed before
-		return state.IfComplete(m.InventoryOf(r, nil))
+	case foundStateOf(g, d) != nil:
+		return foundStateOf(g, d).Objects
 	case d.EmbedsDatabase:
 		return checks.NewerDump(g, m).DumpedObjects()
 	case d.ID == "take-back":
@@ -97,6 +96,14 @@ func (server *singleServer) effectsOf(s *Source, d *plan.Draft) objectEffects {
 	if salvaged, isConsistent := later.SalvagedObjects(); isAhead(salvaged) || !d.EmbedsDatabase && lostEntries(d) > 0 {
 		compareWith(salvaged, isConsistent)
 	}
+	for _, found := range s.Summary.Found {
+		if !covers(kept, found) && isLaterThan(s, d, found) {
+			compareWith(found.Objects, true)
+		}
+	}
+	if s.found != nil && d == &s.drafts[0] && s.found.HasLaterWrites {
+		compareWith(s.LoggedObjects(), true)
+	}
 	if dumped := s.DumpedObjects(); isAhead(dumped) || dumped != nil && s.hasBypassedDump() && !s.rollsBack(d) {
 		compareWith(dumped, true)
 
@@ -115,6 +122,15 @@ func (server *singleServer) effectsOf(s *Source, d *plan.Draft) objectEffects {
 		}
 	}
 	return effects
+}
+
+// isLaterThan reports whether a state of the search is ranked above a draft.
+func isLaterThan(s *Source, d *plan.Draft, found state.FoundState) bool {
+	own := foundStateOf(s.Group, d)
+	if d == &s.drafts[0] {
+		own = s.found
+	}
+	return own == nil || own.Sum != found.Sum && found.Sum == s.Summary.Found[0].Sum
 }
 
 // grouped returns one loss for each effect and kind, the gravest first.

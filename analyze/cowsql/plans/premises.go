@@ -153,6 +153,8 @@ func membersPremise(g *state.Group, base *state.Member) analyze.Premise {
 		return claim.Unknown(why)
 	case g.Reference == nil:
 		return claim.Assumed(restore.NoOthers)
+	case g.IsSoleVoter() && len(checks.ReferenceEvidence(g)) == 0 && !base.HasPeers() && !base.ForgotSettings():
+		return claim.Shown("the application's member list has no other server", base.Itself("no configuration in the log"))
 	case len(replacedMembers(g)) > 0:
 		condition := "the former members " + prose.Join(replacedMembers(g)) + " had no later entries"
 		return claim.Assumed(condition, checks.ReferenceEvidence(g)...).EndedBy("add their old directories, or name them with --lost")

@@ -11,12 +11,10 @@ import (
 
 // Table describes the sources for the report. A db.bin is listed where its log needs a repair.
 func (server *singleServer) Table() (rows []analyze.DataSource) {
-	stamp := func(t time.Time) string { return prose.If(t.Unix() > 0, "%s", t.Format(time.RFC3339)) }
 	for _, s := range server.Sources {
 		log := analyze.DataSource{Name: s.SourceName(), Modified: stamp(s.LastWritten()), Index: s.end(), Holds: s.Summary.LogHolds, Note: server.note(s)}
-		if s.usesIntactState() {
-			intact := analyze.DataSource{Name: log.Name + " at entry " + prose.Number(s.keptEnd), Index: s.keptEnd, Holds: s.Summary.Holds, Note: log.Note}
-			rows = append(rows, analyze.DataSource{Name: log.Name, Modified: log.Modified, Note: analyze.SourceMalformed}, intact)
+		if s.found != nil {
+			rows = append(rows, s.foundRows(log)...)
 			continue
 		}
 
@@ -51,19 +49,48 @@ func (server *singleServer) Table() (rows []analyze.DataSource) {
 }
 
 func (s *Source) usesDump() bool {
+	if s.found != nil {
+		return false
+	}
 	fillsGap := s.Best != nil && s.Best.Dump != nil
 	if fillsGap || len(s.drafts) == 0 {
 		return fillsGap && !s.isServing()
 	}
 	first := &s.drafts[0]
-	restoresDump := first.EmbedsDatabase && s.Group.Options.Database == nil && !s.usesIntactState()
+	restoresDump := first.EmbedsDatabase && s.Group.Options.Database == nil
 	return restoresDump || s.rollsBack(first) && s.hasBypassedDump()
 }
 
-// usesIntactState reports whether the first draft restores an earlier state of the log.
-func (s *Source) usesIntactState() bool {
-	return len(s.drafts) > 0 && s.drafts[0].EmbedsDatabase && s.Group.Options.Database == nil && restoresIntactState(s.Group, s.Member)
+// foundRows lists the log as it is, and then the states that the search has made. log has the note of the source.
+func (s *Source) foundRows(log analyze.DataSource) []analyze.DataSource {
+	own := analyze.DataSource{Name: log.Name, Modified: log.Modified, Holds: log.Holds, Note: analyze.SourceIncomplete}
+	if s.IsMalformed() {
+		own.Holds, own.Note = nil, analyze.SourceMalformed
+	}
+	rows := []analyze.DataSource{own}
+	if file := s.File(s.DumpName()); file != nil && len(s.Summary.DumpHolds) > 0 {
+		rows = append(rows, analyze.DataSource{Name: path.Join(log.Name, s.DumpName()), Modified: stamp(s.Modified(file)), Holds: s.Summary.DumpHolds, Note: "older"})
+	}
+
+	for i, found := range s.Summary.Found {
+		row := analyze.DataSource{Name: prose.Either(found.IsOnOwnLog, "snapshot", found.Base) + " and later entries", Index: found.End, Holds: found.Holds}
+		switch {
+		case found.IsOnOwnLog && found.IsProven && !found.IsBeforeStart:
+			row.Name = log.Name + " at entry " + prose.Number(found.End)
+		case found.Base == "":
+			row.Name = "all readable entries"
+		case found.Entries == 0:
+			row.Name = found.Base
+		}
+		if row.Note = prose.Either(found.IsProven, "proven", "intact"); i == 0 {
+			row.Note = log.Note
+		}
+		rows = append(rows, row)
+	}
+	return rows
 }
+
+func stamp(t time.Time) string { return prose.If(t.Unix() > 0, "%s", t.Format(time.RFC3339)) }
 
 // hasBypassedDump reports whether the server has continued without writes that are in db.bin.
 func (s *Source) hasBypassedDump() bool {

@@ -21,6 +21,7 @@ type Source struct {
 	keptLog *ondisk.History       // that the first draft continues
 	keptEnd uint64                // the last index of keptLog whose writes the first draft keeps
 	objects *appobjects.Inventory // that the first draft keeps; nil if they were not read
+	found   *state.FoundState     // that the first draft installs, nil if it is none of the search
 }
 
 // A singleServer has one destination, and the sources from which a plan can fill it.
@@ -35,8 +36,11 @@ func NewSingleServer(groups []*state.Group) *singleServer {
 	for _, g := range groups {
 		s := &Source{Member: g.Members[0], Group: g, drafts: Drafts(g), keptLog: g.Members[0].Log}
 		s.keptEnd = s.end()
-		if s.usesIntactState() {
-			s.keptEnd = s.Summary.Malformed.IntactAt
+		if len(s.drafts) > 0 {
+			s.found = foundStateOf(g, &s.drafts[0])
+		}
+		if s.found != nil {
+			s.keptEnd = s.found.End
 		}
 		if len(s.drafts) > 0 && s.rollsBack(&s.drafts[0]) {
 			_, before, _ := g.RolledBackMember(s.Member)
@@ -69,8 +73,11 @@ func (s *Source) isUsable() bool {
 
 // keepsMalformed reports whether the first draft leaves the server on a malformed database.
 func (s *Source) keepsMalformed() bool {
-	return s.IsMalformed() && !s.usesDump() && !s.usesIntactState() && s.keptLog == s.Log
+	return s.IsMalformed() && !s.usesDump() && s.found == nil && s.keptLog == s.Log
 }
+
+// isUnproven reports whether the first draft installs a database that only passes SQLite's checks.
+func (s *Source) isUnproven() bool { return s.found != nil && !s.found.IsProven }
 
 // end returns the last index that the source's log can keep.
 func (s *Source) end() uint64 {
@@ -85,14 +92,11 @@ func (s *Source) summarize(all []*Source) {
 	if s.Kept {
 		return
 	}
-	*s.Summary = state.SourceSummary{
-		Dumps: s.Summary.Dumps, IsSegmentMissing: s.Summary.IsSegmentMissing, IdleSince: s.Summary.IdleSince,
-		Integrity: s.Summary.Integrity, Malformed: s.Summary.Malformed,
-	}
+	s.Summary.ForgetComparisons()
 	s.Summary.Holds = s.CountObjects(s.objects)
 	s.Summary.DumpHolds = s.CountObjects(s.DumpedObjects())
 	s.Summary.LogHolds = s.Summary.Holds
-	if s.usesDump() {
+	if s.usesDump() || s.found != nil {
 		s.Summary.LogHolds = s.CountObjects(s.LoggedObjects())
 	}
 	if s.objects == nil {
@@ -115,7 +119,7 @@ func (s *Source) summarize(all []*Source) {
 
 // provenEnd is end without the open segments, if db.bin stands in for a lost segment before them: their indexes have shifted.
 func (s *Source) provenEnd() uint64 {
-	if s.usesIntactState() {
+	if s.found != nil && s.found.IsProven && s.found.IsOnOwnLog {
 		return s.keptEnd
 	}
 	if s.usesDump() && len(s.Log.Holes) == 0 {
@@ -151,6 +155,8 @@ func (s *Source) hasWritesOf(other *Source) bool {
 	switch fork := s.forkWith(other); {
 	case own.Origin != theirs.Origin:
 		return theirs.IsFresh()
+	case (s.found != nil || other.found != nil) && state.SameObjects(own, theirs): // the search does not keep indexes
+		return true
 	case own.Origin == 0:
 		return s.continuesLogOf(other)
 	case fork == 0 && (s.isServing() || other.isServing()): // the files of a running server are a lower bound
@@ -237,7 +243,11 @@ func (server *singleServer) prefers(a, b *Source) bool {
 	switch {
 	case !a.isUsable() || !b.isUsable():
 		return a.isUsable() || !b.isUsable() && !b.HasWrites() && a.HasWrites()
-	case b.Supersedes(a) || server.isRetired(a):
+	case server.isRetired(a):
+		return false
+	case b.isUnproven() && !a.isUnproven() && a.Supersedes(b):
+		return true
+	case b.Supersedes(a):
 		return false
 	case a.keepsMalformed() != b.keepsMalformed():
 		return b.keepsMalformed()
@@ -343,6 +353,9 @@ func (server *singleServer) accountForOthers(s *Source, d *plan.Draft) {
 
 func (s *Source) hasUnusableEntriesAfter(kept *Source) bool {
 	reach := s.Node.Position.Index + uint64(len(s.Log.Unplaced))
+	if s.found != nil {
+		return reach > kept.Node.Position.Index && s.found.HasLaterRest
+	}
 	return reach > kept.Node.Position.Index && (reach > s.end() || !s.isUsable())
 }
 

@@ -92,9 +92,13 @@ func Drafts(g *state.Group) []plan.Draft {
 	switch {
 	case base == nil, !g.Verdict.Decided && base.Best != nil:
 	case base.IsMalformed():
-		out = withIntactSource(g, out, base)
+		out = withIntactDump(g, out, base)
 	default:
 		out = withDump(g, out, base)
+	}
+	out = withFoundStates(g, out)
+	if len(out) > 0 && base != nil && base.IsMalformed() {
+		warnOfMalformedStart(&out[0])
 	}
 	if len(out) == 0 {
 		add(askForFirstSegment(g))

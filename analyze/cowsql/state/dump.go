@@ -4,16 +4,15 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/binary"
-	"errors"
 	"io"
 	"io/fs"
 	"maps"
-	"math"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/cowsql/overlay"
 )
 
 // A Dump is db.bin, the global database as Incus and LXD write it beside the log
@@ -33,6 +32,7 @@ type DumpEvidence struct {
 	Index         uint64 `json:"index,omitempty"`        // at which the database was like this, 0 if nothing proves one
 	Since         uint64 `json:"since,omitempty"`        // first index from which the log continued without the dump's writes, 0 if it did not
 	IsInLog       bool   `json:"in_log,omitempty"`       // the log or a snapshot has each of its pages
+	Hidden        uint64 `json:"hidden,omitempty"`       // the index before which the log lacks pages of the dump, if no file name shows that, and Index is 0
 	Size          int64  `json:"size"`
 	WALSize       int64  `json:"wal_size,omitempty"`
 }
@@ -74,17 +74,14 @@ func (d *Dump) read(dir fs.FS, file string) error {
 	return nil
 }
 
-// gaps are the places at which the log may lack what the dump has, the last one
-// first: its holes, or the place before its open segments. A closed one that is
-// missing there leaves no hole, as the next start gives its indexes to others.
-func gaps(h *ondisk.History) []ondisk.Hole {
+// lastGap is the last place at which the log may lack what the dump has: a hole, or the place before its open segments.
+// A closed segment that is missing there leaves no hole, as the next start gives its indexes to others.
+func lastGap(h *ondisk.History) ondisk.Hole {
 	if len(h.Holes) == 0 {
 		closed := h.LastClosed()
-		return []ondisk.Hole{{First: closed + 1, Last: closed}}
+		return ondisk.Hole{First: closed + 1, Last: closed}
 	}
-	out := slices.Clone(h.Holes)
-	slices.SortFunc(out, func(a, b ondisk.Hole) int { return cmp.Compare(b.Last, a.Last) })
-	return out
+	return slices.MaxFunc(h.Holes, func(a, b ondisk.Hole) int { return cmp.Compare(a.Last, b.Last) })
 }
 
 // SnapshotPrefix returns the start of a snapshot in format 1 with one database. The
@@ -135,20 +132,8 @@ func (g *comparison) DumpOf(m *Member, log *ondisk.History) *Dump {
 // dateDump finds the place of db.bin in a log.
 func (m *Member) dateDump(log *ondisk.History) {
 	d := m.Dump
-	end := log.End
-	for _, x := range gaps(log) {
-		if d.Index = m.dumpedAt(log, x, end, d.Pages); d.Index > 0 {
-			switch isStale, wentOn := m.compareDumpIDs(x); {
-			case isStale:
-				d.Index = 0
-			case wentOn:
-				d.Index = 0
-				d.Since = x.Last + 1
-			}
-			break
-		}
-		end = x.First - 1
-	}
+	m.placeDump(log)
+
 	// The run that replaced a saved dump has written the end of the log, so that dump cannot follow it.
 	if m.UsesSavedDump() && len(log.Holes) == 0 && !m.IsBeforeStart {
 		d.Index = 0
@@ -188,117 +173,131 @@ func (g *comparison) hasOtherServers(m *Member) bool {
 	return slices.ContainsFunc(g.Members, func(o *Member) bool { return o != m && (!m.sameServer(o.Model) || m.HasPeers()) })
 }
 
-// dumpCompletes reports whether the dump has everything that the log lacks: the log
-// alone proves that entries are missing, and no longer does if the database had the
-// pages of the dump right after the hole.
-func (m *Member) dumpCompletes(hole ondisk.Hole, dumpedPages int) bool {
-	alone, err := m.provesMissing(0, 0)
-	withDump, err2 := m.provesMissing(hole.Last+1, dumpedPages)
-	return err == nil && err2 == nil && alone != "" && withDump == ""
+// placeDump sets the Index of the dump if the log provably continues from it, and otherwise what the dump shows about the log.
+func (m *Member) placeDump(log *ondisk.History) {
+	d, gap := m.Dump, lastGap(log)
+	earlier := m.stateBefore(log, gap)
+	runs, isComplete, err := m.readRuns(log, GlobalDatabase, earlier.Index)
+	if err != nil { // a running server has renamed a segment: see HasLostFiles
+		return
+	}
+
+	reach := log.ContiguousFrom(max(earlier.Index, 1) + 1)
+	hasGap := len(log.Holes) > 0 || reach < log.End
+	unseen, hasLoggedChange := traceDump(d.Pages, earlier, runs, gap)
+	d.IsInLog = len(unseen) == 0 && isComplete
+	if !hasGap && (d.IsInLog || !isComplete) {
+		return
+	}
+
+	base := m.dumpAsBase()
+	if base == nil {
+		return
+	}
+	place, err := runs.Locate(base)
+	switch {
+	case err != nil:
+	case place.IsMatched || place.Next.Run < len(runs.Runs):
+		m.continueDump(log, runs, base, place, reach)
+	case len(unseen) == 0: // nothing is missing that the dump has
+	case earlier.Index == 0 && log.First > 2, m.isDumpOlderThan(gap.Last): // its pages may be older than those of the log
+	case !hasLoggedChange && (hasGap || !m.dumpHasLastIDs(earlier.Index) && !m.hasUnloggedPage(log, earlier.Index, d.Pages, unseen)):
+		// Nothing shows that it is newer than the snapshot.
+	case log.End <= max(gap.Last, cowsql.ParseName(gap.File).Last): // the server has stopped at the end of the damaged or missing segment
+		d.Index = max(gap.Last, cowsql.ParseName(gap.File).Last)
+	case m.hasContinuedWithoutDump(gap):
+		d.Since = gap.Last + 1
+	}
 }
 
-// compareDumpIDs compares the ids that SQLite gives once in a database. isStale reports
-// that the dump is older than the log before a hole, or than a snapshot in it; wentOn that what follows the hole
-// was written by a program that had lost what the dump has.
-func (m *Member) compareDumpIDs(x ondisk.Hole) (isStale, wentOn bool) {
-	tablesBefore, _, err := m.ReadTables(x.Last, Sequence)
-	tablesAfter, _, err2 := m.ReadTables(AtEnd, Sequence)
-	if errors.Join(err, err2) != nil || m.Database == nil || m.Database.Dump == nil {
-		return false, false
+// continueDump is placeDump for a dump that has a place among the entries. The snapshot and the log give the database up to reach.
+func (m *Member) continueDump(log *ondisk.History, runs *overlay.Log, base *overlay.Base, place overlay.Place, reach uint64) {
+	index := runs.IndexBefore(place.Next)
+	isInOwnPart := index <= reach
+	switch newest := m.NewestState(); {
+	case index == 0, isInOwnPart && m.Dump.IsInLog:
+		return
+	case newest != nil && newest.Sound() && index < newest.Index, !place.IsMatched && m.isDumpOlderThan(index):
+		return
 	}
-	dumped, before, now := m.Database.Dump, LastIDs(tablesBefore), LastIDs(tablesAfter)
-	if len(TablesAhead(before, dumped)) > 0 {
-		return true, false
+
+	// The repaired log ends at its next hole, and all up to there has to be proven.
+	result, err := runs.Search([]*overlay.Base{base})
+	switch {
+	case err != nil:
+	case result.Proven != nil && runs.IndexBefore(overlay.Position{Run: result.Proven.End}) >= log.ContiguousFrom(index+1) && !place.IsRenumbered:
+		m.Dump.Index = index
+	case isInOwnPart && !m.hasDatabase(result.Fullest.Image):
+		m.Dump.Hidden = index + 1
 	}
-	return false, !maps.Equal(now, before) && len(TablesAhead(dumped, now)) > 0
 }
 
-// dumpedAt returns the index at which the database was as in the dump, 0 if
-// nothing proves one. After a hole of the log, and up to end, every page that entries
-// write has to come out as in the dump: three transactions are a proof. With
-// fewer it is the end of the damaged segment, where the program stopped, if the
-// dump has changes from before the hole and pages as no entry left them, and is
-// older than what follows.
-func (m *Member) dumpedAt(log *ondisk.History, hole ondisk.Hole, end uint64, dumped []uint32) uint64 {
-	stopped := max(hole.Last, cowsql.ParseName(hole.File).Last)
-	now := &state{Databases: map[string][]uint32{}}
+// hasDatabase reports whether the log gives these pages. Later entries have then rewritten all that missing ones wrote.
+func (m *Member) hasDatabase(pages image) bool {
+	own, _, err := m.Image(AtEnd)
+	return err == nil && own.ContentSum() == pages.ContentSum()
+}
+
+// stateBefore returns the snapshot from which the dump is traced, or an empty state.
+func (m *Member) stateBefore(log *ondisk.History, gap ondisk.Hole) *state {
+	before := &state{Databases: map[string][]uint32{}}
 	for _, s := range m.Pairs {
 		// Without a hole the oldest one is taken: the entries after the newest may be too few to date the dump.
-		hasOlder := len(log.Holes) == 0 && now.Index > 0 && log.First <= now.Index+1 && !s.IsImported()
-		if s.Sound() && s.Data.Snapshot != nil && s.Index < hole.First && !hasOlder {
-			now = stateOf(s)
+		hasOlder := len(log.Holes) == 0 && before.Index > 0 && log.First <= before.Index+1 && !s.IsImported()
+		if s.Sound() && s.Data.Snapshot != nil && s.Index < gap.First && !hasOlder {
+			before = stateOf(s)
 		}
 	}
-	if now.Index == 0 && log.First > 2 {
-		return 0 // nobody knows what was there
-	}
-	unseen := map[int]bool{} // pages as no entry left them
+	return before
+}
+
+// traceDump returns the pages of a dump that neither a snapshot nor an entry after it has left so.
+// hasLoggedChange reports that the dump has a page as the entries before a gap have last changed it.
+func traceDump(dumped []uint32, snapshot *state, runs *overlay.Log, gap ondisk.Hole) (unseen map[int]bool, hasLoggedChange bool) {
+	unseen = map[int]bool{}
+	current := map[int]uint32{}
 	for i := range dumped {
-		if dumped[i] != at(now.Databases[GlobalDatabase], i) {
+		if current[i] = at(snapshot.Databases[GlobalDatabase], i); current[i] != dumped[i] {
 			unseen[i] = true
 		}
 	}
-	differ := map[int]bool{}  // pages that were written after the hole
-	changed := map[int]bool{} // by entries before the hole
-	proven, transactions := uint64(0), 0
-	atStop, older := true, end <= stopped
-	err := View{m.Model}.Pages(now.Index+1, end, func(e EntryView, c cowsql.CommandBody) error {
-		if c.Database != GlobalDatabase {
-			return nil
-		}
-		if e.Index > hole.Last {
-			transactions++
-		}
-		was := map[int]uint32{}
-		for _, page := range c.Pages {
-			if page > 0 && page <= math.MaxInt32 { // SQLite has no others
-				was[int(page)-1] = at(now.Databases[GlobalDatabase], int(page)-1)
-			}
-		}
-		now.lay(c)
-		for i, old := range was {
-			is := at(now.Databases[GlobalDatabase], i)
-			if e.Index < hole.First && is != old {
-				changed[i] = is == at(dumped, i)
-			}
-			if is == at(dumped, i) {
-				delete(differ, i)
-				delete(unseen, i)
+
+	isAsChanged := map[int]bool{}
+	for _, run := range runs.Runs {
+		for _, t := range run.Transactions {
+			index := run.First + uint64(t.Position)
+			if run.First == 0 || index <= snapshot.Index {
 				continue
 			}
-			if e.Index > hole.Last {
-				differ[i] = true
+			for _, page := range lists.Where(t.Pages, func(p overlay.Page) bool { return p.Number <= uint64(len(dumped)) }) {
+				i := int(page.Number) - 1
+				if index < gap.First && page.CRC != current[i] {
+					isAsChanged[i] = page.CRC == dumped[i]
+				}
+				if current[i] = page.CRC; page.CRC == dumped[i] {
+					delete(unseen, i)
+				}
 			}
-			older = older || e.Index > stopped && old == at(dumped, i)
 		}
-		if e.Index > hole.Last && e.Index <= stopped {
-			atStop = len(differ) == 0
-		}
-		if transactions >= ondisk.ShiftProof && len(differ) == 0 {
-			proven = e.Index
-		}
-		return nil
-	})
-	m.Dump.IsInLog = err == nil && len(unseen) == 0
-	newer := slices.Contains(slices.Collect(maps.Values(changed)), true)
-	if !newer && len(unseen) > 0 && len(log.Holes) == 0 {
-		newer = m.dumpHasLastIDs(now.Index) || m.hasUnloggedPage(log, now.Index, dumped, unseen)
 	}
-	switch {
-	case err != nil:
-		return 0
-	case proven > 0 && len(log.Holes) > 0:
-		return proven
-	case len(unseen) == 0: // nothing is missing that the dump has
-		return 0
-	case proven > 0:
-		return proven
-	case older && atStop && (newer || m.dumpCompletes(hole, len(dumped))):
-		return stopped
-	case len(log.Holes) == 0 && end > stopped && m.idsSkipDump(stopped):
-		return stopped
-	}
-	return 0
+	return unseen, slices.Contains(slices.Collect(maps.Values(isAsChanged)), true)
+}
+
+// idsAt returns the last ids as of an index, or of the first gap before it. They are nil if they cannot be read.
+func (m *Member) idsAt(index uint64) map[string]int64 {
+	tables, _, _ := m.ReadTables(index, Sequence) // without ids nothing is proven
+	return LastIDs(tables)
+}
+
+// isDumpOlderThan reports whether the log, or a snapshot, has given out ids up to an index that the dump has not.
+func (m *Member) isDumpOlderThan(index uint64) bool {
+	return m.Database != nil && m.Database.Dump != nil && len(TablesAhead(m.idsAt(index), m.Database.Dump)) > 0
+}
+
+// hasContinuedWithoutDump reports whether the entries after a gap have given out ids. None of them continues those of the dump.
+func (m *Member) hasContinuedWithoutDump(gap ondisk.Hole) bool {
+	last := m.idsAt(AtEnd)
+	return last != nil && !maps.Equal(last, m.idsAt(gap.Last))
 }
 
 // hasUnloggedPage reports whether one of the unseen pages of the dump is not in the entries up to a snapshot either.
@@ -322,29 +321,6 @@ func (m *Member) hasUnloggedPage(log *ondisk.History, snapshotIndex uint64, dump
 		return nil
 	})
 	return err == nil && len(unlogged) > 0
-}
-
-// idsSkipDump reports whether the ids are behind those of the dump at an index, and beyond them after their next change.
-// The dump is then of a state between two adjacent entries. The pages do not show that if both runs wrote the same ones.
-func (m *Member) idsSkipDump(index uint64) bool {
-	const maxTried = 16 // each rebuilds the database; a start of the daemon soon records an operation
-	idsAt := func(index uint64) map[string]int64 {
-		tables, _, _ := m.ReadTables(index, Sequence) // without ids nothing is proven
-		return LastIDs(tables)
-	}
-	isAfter := func(a, b map[string]int64) bool {
-		return b != nil && len(TablesAhead(a, b)) > 0 && len(TablesAhead(b, a)) == 0
-	}
-	before := idsAt(index)
-	if m.Database == nil || !isAfter(m.Database.Dump, before) {
-		return false
-	}
-	for next := index + 1; next <= min(index+maxTried, m.Log.End); next++ {
-		if ids := idsAt(next); !maps.Equal(ids, before) {
-			return isAfter(ids, m.Database.Dump)
-		}
-	}
-	return false
 }
 
 // dumpHasLastIDs reports whether the dump has exactly the ids of the end of the log, of
@@ -390,8 +366,11 @@ func (g *comparison) missSegment() {
 	why := "the entries use pages that no entry wrote"
 	if !m.Kept {
 		var err error
-		why, err = m.provesMissing(0, 0)
+		why, err = m.provesMissing()
 		m.Summary.IsSegmentMissing = err == nil && why != ""
+	}
+	if hidden := m.Dump.Hidden; hidden > m.Log.LastClosed() && !m.Summary.IsSegmentMissing {
+		why, m.Summary.IsSegmentMissing = m.DumpName()+" has pages that no entry wrote", true
 	}
 	failsWithOpen := m.FailsOnlyWithOpenSegments() && !m.Node.Observed.Running
 	if failsWithOpen && !m.Summary.IsSegmentMissing {
@@ -426,13 +405,7 @@ func (m *Member) BeforeStart() (d *ondisk.Directory, since uint64) {
 	default:
 		return nil, 0
 	}
-	out := *m.Directory
-	out.Open = slices.DeleteFunc(slices.Clone(aside), func(f *ondisk.File) bool { return f.Name.First > 0 })
-	out.Closed = slices.DeleteFunc(slices.Concat(m.Closed, aside), func(f *ondisk.File) bool {
-		return f.Name.First == 0 || f.Name.Kind == cowsql.KindClosed && f.Name.Last >= since
-	})
-	out.Pairs = slices.DeleteFunc(slices.Clone(m.Pairs), func(s *ondisk.Snapshot) bool { return s.Index >= since })
-	return &out, since
+	return m.withQuarantined(aside, since), since
 }
 
 // IsSoleVoter reports whether the only provided member is the only voter.

@@ -115,7 +115,8 @@ type Group struct {
 	Verdict  analyze.Verdict
 	Torn     *Member // the best one, if nobody can say which of two of its segments counts
 
-	Destination *Member // of a single server that was copied from its host: where a backup is installed
+	Destination  *Member  // of a single server that was copied from its host: where a backup is installed
+	OtherSources []*Model // of a single server: its other directories and backups
 }
 
 // Relation returns how two members compare; the diffs are symmetric.

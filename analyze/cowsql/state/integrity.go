@@ -35,7 +35,7 @@ const (
 type MalformedLog struct {
 	At           uint64 `json:"at,omitempty"`           // the index that was checked
 	IntactAt     uint64 `json:"intact_at"`              // the last snapshot or end of a segment at which the databases are intact
-	IntactSum    uint64 `json:"intact_sum,omitempty"`   // the contentSum of that state, 0 if no plan can restore it
+	IntactSum    uint64 `json:"intact_sum,omitempty"`   // only in bundles before 0.37.0: the ContentSum of that state
 	IsOnlyInOpen bool   `json:"only_in_open,omitempty"` // they are intact without the open segments
 	IsDumpIntact bool   `json:"dump_intact,omitempty"`
 	IsDumpOlder  bool   `json:"dump_older,omitempty"` // than the database at IntactAt
@@ -104,8 +104,8 @@ func (m *Model) findIntactSources(ctx context.Context, malformedAt uint64, isDee
 	var logged map[string]int64
 	if r, ok := m.lastIntactState(ctx, malformedAt, isDeep); ok {
 		found.IntactAt, found.IsOnlyInOpen = r.Last, r.Last >= m.Log.LastClosed()
-		if pages := m.OnlyDatabaseAt(r.Last); pages != nil {
-			found.IntactSum, logged = pages.ContentSum(), intactIDs(pages, nil)
+		if pages := m.onlyDatabaseAt(r.Last); pages != nil {
+			logged = intactIDs(pages, nil)
 		}
 	}
 
@@ -131,8 +131,8 @@ func (m *Model) lastIntactState(ctx context.Context, before uint64, isDeep bool)
 	return replay{}, false
 }
 
-// OnlyDatabaseAt returns the database as of an index, nil if the node has several, or if it cannot become a snapshot.
-func (m *Model) OnlyDatabaseAt(index uint64) image {
+// onlyDatabaseAt returns the database as of an index, nil if the node has several, or if it cannot become a snapshot.
+func (m *Model) onlyDatabaseAt(index uint64) image {
 	names := m.databaseNames()
 	if len(names) != 1 {
 		return nil

@@ -96,12 +96,19 @@ func (m *Member) RepairedObjects() *appobjects.Inventory {
 
 // SalvagedObjects applies all readable entries, also those after gaps. Unless isConsistent, the result only proves that its objects existed.
 func (m *Model) SalvagedObjects() (objects *appobjects.Inventory, isConsistent bool) {
+	if !m.Kept && !m.hasWholeLog() {
+		if s, err := m.search(m.Log, nil); err == nil && s.hasLastEntries() { // the replay below also takes large databases
+			objects, isComplete := m.objectsIn(s.Fullest.Image)
+			return objects, isComplete && s.Fullest.IsIntact
+		}
+	}
+
 	r, ok := m.ReplayUpTo(AtEnd)
 	if !ok {
 		r = replay{m: m, first: 1}
 	}
 	r.Last = m.Log.End
-	r.tail = View{m}.UnprovenTail()
+	r.crossesGaps = true
 
 	passesCheck := true
 	objects, isComplete := m.InventoryOf(r, func(pages image) {

@@ -29,9 +29,8 @@ type growth struct {
 // provesMissing says how the entries since the newest snapshot prove that others are
 // missing, "" if they don't: a database has pages that none of them wrote, or has
 // counted changes that none of them made. SQLite counts at most one for each
-// transaction. If dumped is not 0, the global database of Incus and LXD is taken to
-// have its first dumped pages at index, whoever wrote them.
-func (m *Model) provesMissing(index uint64, dumped int) (why string, err error) {
+// transaction.
+func (m *Model) provesMissing() (why string, err error) {
 	grown := map[string]*growth{}
 	from := uint64(1)
 	if s := m.NewestSnapshot(); s != nil {
@@ -51,9 +50,6 @@ func (m *Model) provesMissing(index uint64, dumped int) (why string, err error) 
 		if db == nil {
 			db = &growth{written: map[uint64]bool{}}
 			grown[c.Database] = db
-		}
-		if c.Database == GlobalDatabase && dumped > 0 && e.Index >= index {
-			db.whole, db.changes, dumped = max(db.whole, uint64(dumped)), 0, 0
 		}
 		for i, n := range c.Pages {
 			db.written[n] = true

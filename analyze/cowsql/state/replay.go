@@ -17,8 +17,8 @@ type replay struct {
 	m           *Model
 	base        *SnapshotView // nil if the log has everything, or with usesDump
 	usesDump    bool
-	first, Last uint64      // the entries that follow; unreadable ones are skipped
-	tail        []EntryView // entries without indexes that follow those
+	first, Last uint64 // the entries that follow; unreadable ones are skipped
+	crossesGaps bool   // all entries after the base follow instead, also those without indexes
 }
 
 // ReplayUpTo returns the replay of the newest intact snapshot and the entries after it, up to an index or the first gap.
@@ -93,13 +93,12 @@ func (r replay) writes(name string) sqlite.Writes {
 			}
 			return nil
 		}
-		err := view.Pages(r.first, r.Last, apply)
-		for _, e := range r.tail {
-			if c, damage, err := view.Command(e); err == nil && damage == nil {
-				_ = apply(e, c) // it never fails
-			}
+		if !r.crossesGaps {
+			return view.Pages(r.first, r.Last, apply)
 		}
-		return err
+		payloads := payloadReader{m: r.m}
+		defer payloads.close()
+		return view.WalkStretches(view.Stretches(r.first-1), payloads.transactions(apply))
 	}
 }
 

@@ -44,7 +44,16 @@ type SourceSummary struct {
 	Integrity        Integrity              `json:"integrity,omitempty" redact:"keep"`
 	Malformed        *MalformedLog          `json:"malformed,omitempty"`
 	Usage            *analyze.DatabaseUsage `json:"usage,omitempty"`      // without the names of keys
+	Found            []FoundState           `json:"found,omitempty"`      // the states of the search that add to its other plans, the best one first
 	IdleSince        []uint64               `json:"idle_since,omitempty"` // indexes from which the daemon wrote only its own state
+
+	searched searchCache
+}
+
+// ForgetComparisons removes what an earlier comparison of the sources has recorded.
+func (s *SourceSummary) ForgetComparisons() {
+	s.IsUnused, s.Origin = false, 0
+	s.Supersedes, s.HasObjectsOf, s.Losses, s.Usage = nil, nil, nil, nil
 }
 
 func (r *Reading) AddSibling(data string) *Reading {

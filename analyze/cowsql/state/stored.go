@@ -41,6 +41,9 @@ func (r *Reading) restore(k *Evidence) error {
 	r.layout = &layout{Application: k.Layout, Name: k.Product, Stale: k.Stale, Note: k.Note, Etcd: k.Etcd}
 	r.kept, r.versions, r.database = true, k.Versions, k.Database
 	r.summary = k.Summary
+	if old := k.Summary.Malformed; old != nil && old.IntactSum != 0 && (!old.IsDumpIntact || old.IsDumpOlder) {
+		r.summary.Found = []FoundState{{IsProven: true, IsOnOwnLog: true, HasLaterRest: true, End: old.IntactAt, Sum: old.IntactSum, Holds: k.Summary.Holds}}
+	}
 	if r.digests = k.Pages; k.Pages != nil && len(k.Pages.Indexes) != len(k.Pages.Sums) {
 		return errors.New("the page digests do not match their indexes")
 	}

@@ -1,9 +1,10 @@
 package state
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"path"
 	"slices"
 
@@ -52,20 +53,27 @@ func (v View) Range() (first, last uint64) { return v.M.Log.First, v.M.Log.Last 
 
 // Walk calls f for the readable entries from first to last in order.
 func (v View) Walk(first, last uint64, f func(EntryView) error) error {
-	for _, s := range v.M.Log.Stretches {
-		if s.Last() < first || s.First > last {
-			continue
+	touched := lists.Where(v.M.Log.Stretches, func(s ondisk.Stretch) bool { return s.Last() >= first && s.First <= last })
+	return v.WalkStretches(touched, func(e EntryView) error {
+		if e.Index < first || e.Index > last {
+			return nil
 		}
+		return f(e)
+	})
+}
+
+// WalkStretches calls f for the entries of some stretches. Those of a stretch without indexes have the index 0.
+func (v View) WalkStretches(stretches []ondisk.Stretch, f func(EntryView) error) error {
+	for _, s := range stretches {
 		file := path.Join(v.M.Data, s.File)
 		for pos, e := range s.Run.All() {
 			if pos < s.From || pos >= s.To {
 				continue
 			}
-			index := s.First + uint64(pos-s.From)
-			if index < first || index > last {
-				continue
+			view := EntryView{0, e.Term, e.Type, e.Size, e.CRC, file, e.Offset}
+			if s.First > 0 {
+				view.Index = s.First + uint64(pos-s.From)
 			}
-			view := EntryView{index, e.Term, e.Type, e.Size, e.CRC, file, e.Offset}
 			if err := f(view); err != nil {
 				return err
 			}
@@ -78,14 +86,7 @@ func (v View) Walk(first, last uint64, f func(EntryView) error) error {
 func (v View) Pages(first, last uint64, f func(EntryView, cowsql.CommandBody) error) error {
 	payloads := payloadReader{m: v.M}
 	defer payloads.close()
-
-	return v.Walk(first, last, func(e EntryView) error {
-		c, damage, err := payloads.command(e)
-		if err != nil || damage != nil || c.Type != cowsql.CommandFrames {
-			return err
-		}
-		return f(e, c)
-	})
+	return v.Walk(first, last, payloads.transactions(f))
 }
 
 // Command reads the command that an entry holds; none if it is of another type.
@@ -168,24 +169,19 @@ func (m *Model) HasUnprovenOpenEntries() bool {
 
 func isOpen(s ondisk.Stretch) bool { return cowsql.ParseName(s.File).Kind == cowsql.KindOpen }
 
-// UnprovenTail returns the entries of all open segments in the order of writing, without their
-// indexes. It returns none if the indexes of all of them are proven.
-func (v View) UnprovenTail() (entries []EntryView) {
-	if !v.M.HasUnprovenOpenEntries() {
-		return nil
-	}
-	for _, s := range lists.Where(slices.Concat(v.M.Log.Stretches, v.M.Log.Unplaced), isOpen) {
-		for pos, e := range s.Run.All() {
-			if pos >= s.From && pos < s.To {
-				entries = append(entries, EntryView{Term: e.Term, Type: e.Type, Size: e.Size, CRC: e.CRC, File: path.Join(v.M.Data, s.File), Offset: e.Offset})
-			}
+// Stretches returns all readable entries that follow an index, in the order of writing. Those without proven indexes always count as later.
+func (v View) Stretches(after uint64) (stretches []ondisk.Stretch) {
+	for _, run := range v.M.runsOf(v.M.Log) {
+		s := ondisk.Stretch(run.Stretch)
+		if s.First > 0 && !run.IsUnproven && s.First <= after {
+			covered := min(after, s.Last()) - s.First + 1
+			s.First, s.From = s.First+covered, s.From+int(covered)
+		}
+		if s.From < s.To {
+			stretches = append(stretches, s)
 		}
 	}
-	counter := func(e EntryView) uint64 { return cowsql.ParseName(path.Base(e.File)).Counter }
-	slices.SortFunc(entries, func(a, b EntryView) int {
-		return cmp.Or(cmp.Compare(counter(a), counter(b)), cmp.Compare(a.Offset, b.Offset))
-	})
-	return entries
+	return stretches
 }
 
 // Unsettled returns the first entry of a damaged transaction that is in the log as
@@ -262,4 +258,88 @@ func (v View) WalkLoaded(f func(EntryView) error) error {
 		}
 	}
 	return nil
+}
+
+// errMoved says that a file does not hold what was read before.
+var errMoved = errors.New("content changed while it was read")
+
+// A payloadReader reads entries a second time. It keeps their segment open and reuses its memory,
+// so a payload is valid only until the next one is read.
+type payloadReader struct {
+	m *Model
+
+	name   string // of the open segment
+	opened fs.File
+	flips  []cowsql.Flip
+	buffer []byte
+}
+
+// read returns the payload of an entry, if it still has its checksum.
+func (r *payloadReader) read(e EntryView) ([]byte, error) {
+	if err := r.open(e.File); err != nil {
+		return nil, err
+	}
+	at, ok := r.opened.(io.ReaderAt)
+	if !ok {
+		return nil, &fs.PathError{Op: "read", Path: e.File, Err: errors.ErrUnsupported}
+	}
+
+	r.buffer = slices.Grow(r.buffer[:0], int(e.Size))[:e.Size] // Size bytes were read from this file once already
+	if _, err := at.ReadAt(r.buffer, e.Offset); err != nil {
+		return nil, err
+	}
+
+	cowsql.FlipBack(r.buffer, e.Offset, r.flips)
+	if cowsql.CRC(0, r.buffer) != e.CRC {
+		return nil, &fs.PathError{Op: "read", Path: e.File, Err: errMoved}
+	}
+	return r.buffer, nil
+}
+
+// command reads the command that an entry holds; none if it is of another type.
+func (r *payloadReader) command(e EntryView) (c cowsql.CommandBody, damage *parse.Damage, err error) {
+	if e.Type != cowsql.Command {
+		return c, nil, nil
+	}
+	payload, err := r.read(e)
+	if err != nil {
+		return c, nil, err
+	}
+	c, damage = cowsql.ParseCommand(e.File, "command", e.Offset, payload)
+	return c, damage, nil
+}
+
+// transactions returns a function for a walk that calls f for the entries with pages.
+func (r *payloadReader) transactions(f func(EntryView, cowsql.CommandBody) error) func(EntryView) error {
+	return func(e EntryView) error {
+		c, damage, err := r.command(e)
+		if err != nil || damage != nil || c.Type != cowsql.CommandFrames {
+			return err
+		}
+		return f(e, c)
+	}
+}
+
+func (r *payloadReader) open(name string) error {
+	if r.opened != nil && r.name == name {
+		return nil
+	}
+	r.close()
+
+	opened, err := r.m.FS.Open(name)
+	if err != nil {
+		return err
+	}
+	r.name, r.opened, r.flips = name, opened, nil
+	if f := r.m.File(Relative(r.m.Data, name)); f != nil {
+		r.flips = f.Flips
+	}
+	return nil
+}
+
+func (r *payloadReader) close() {
+	if r.opened != nil {
+		r.opened.Close()
+		r.opened = nil
+	}
 }

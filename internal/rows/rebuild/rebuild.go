@@ -31,6 +31,7 @@ type Options struct {
 type State struct {
 	Index, Term uint64
 	Snapshot    *cowsqlstate.SnapshotView // what it begins with, nil for the empty databases before index 1
+	Dump        string                    // the db.bin that it begins with instead, "" if there is none
 	Entries     uint64                    // log entries laid over it, barriers and configurations included
 	Files       []string                  // input files that were used, relative to the host root, sorted
 	Databases   []Database                // sorted by name
@@ -78,40 +79,20 @@ func At(ctx context.Context, v cowsqlstate.View, index uint64, dir string, o Opt
 	}
 	b := &builder{ctx: ctx, view: v, options: o, dir: dir, images: map[string]*image{}, names: newNames(),
 		state: State{Index: index, Snapshot: p.base, Unsafe: p.unsafe}, used: map[string]bool{}}
+	if o.Salvage && index >= End(v) {
+		return b.salvage(p)
+	}
+
 	if p.base != nil {
 		b.state.Term = p.base.Term
 		if err := b.snapshot(*p.base); err != nil {
 			return nil, err
 		}
 	}
-	if err := b.entries(p.from, index); err != nil {
+	if err := v.Walk(p.from, index, b.entry); err != nil {
 		return nil, err
 	}
-	if o.Salvage && index >= End(v) {
-		if err := b.unprovenTail(); err != nil {
-			return nil, err
-		}
-	}
 	return b.finish()
-}
-
-// unprovenTail applies the open segments once more, with the entries that have no known index.
-// Entries hold entire pages, so applying one twice changes nothing.
-func (b *builder) unprovenTail() error {
-	tail := b.view.UnprovenTail()
-	if len(tail) == 0 {
-		return nil
-	}
-	b.pending, b.state.Unsafe = nil, append(b.state.Unsafe, "entries of open segments whose indexes are unknown were applied last")
-	for _, e := range tail {
-		if b.used[e.File] = true; e.Type != format.Command {
-			continue
-		}
-		if err := b.command(e); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // A builder is one rebuild under way.
@@ -153,23 +134,23 @@ func (b *builder) image(name string) *image {
 	return m
 }
 
-// entries applies the log from first to last.
-func (b *builder) entries(first, last uint64) error {
-	if first > last {
+// entry applies one entry of the log.
+func (b *builder) entry(e cowsqlstate.EntryView) error {
+	if err := b.ctx.Err(); err != nil {
+		return err
+	}
+	b.count(e)
+	if e.Type != format.Command {
 		return nil
 	}
-	return b.view.Walk(first, last, func(e cowsqlstate.EntryView) error {
-		if err := b.ctx.Err(); err != nil {
-			return err
-		}
-		b.state.Entries++
-		b.state.Term = e.Term
-		b.used[e.File] = true
-		if e.Type != format.Command {
-			return nil
-		}
-		return b.command(e)
-	})
+	return b.command(e)
+}
+
+// count records an entry as a part of the result.
+func (b *builder) count(e cowsqlstate.EntryView) {
+	b.state.Entries++
+	b.state.Term = e.Term
+	b.used[e.File] = true
 }
 
 // command applies one command as the servers do (cowsql src/fsm.c

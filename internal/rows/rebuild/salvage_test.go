@@ -28,6 +28,6 @@ func TestSalvageAppliesEntriesWithoutIndexes(t *testing.T) {
 	require.EqualValues(t, 3, rebuild.End(v))
 	state, err := rebuild.At(t.Context(), v, rebuild.End(v), out, rebuild.Options{Salvage: true})
 	require.NoError(t, err)
-	assert.Contains(t, state.Unsafe, "entries of open segments whose indexes are unknown were applied last")
+	assert.Contains(t, state.Unsafe, "entries whose indexes are unknown were applied in the order of their files")
 	assert.Equal(t, []byte{1, 15}, fills(t, filepath.Join(out, state.Databases[0].File)))
 }

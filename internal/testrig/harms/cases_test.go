@@ -35,7 +35,7 @@ var pastHarms = []harm{
 	{"harms/cowsql/old-recovery-archive-waits", "", checks{runs("solo", `mv .*recovery_db\.tar\.gz`)}},
 	{"harms/cowsql/open-segments-deleted-everywhere", "", checks{admitsLoss, finds("LWC100")}},
 	{"harms/cowsql/rejected-segments-deleted-daemon-runs", "", checks{
-		finds("LWC111"), repairedRows("server1", "profiles", 2372), runsOnlyAfter(`systemctl stop`, `cp -p db.bin `),
+		finds("LWC111"), repairedRows("server1", "profiles", 2402), runsOnlyAfter(`systemctl stop`, `cp -p db.bin `),
 	}},
 	{"harms/cowsql/revoked-members-are-rebuilt", "--plan continue-from-server2", checks{
 		keeps("server2"), hasScript, runs("server1", `mask`), neverRuns("server1", `systemctl start`), neverRuns("server3", `systemctl start`),

@@ -69,6 +69,9 @@ func newExtractManifest(ctx context.Context, n *raftNode, s *rebuild.State, dir 
 	if s.Snapshot != nil {
 		m.Snapshot = &extractedFrom{path.Base(s.Snapshot.File), s.Snapshot.Term, s.Snapshot.Index}
 	}
+	if s.Dump != "" { // it has neither a term nor an index
+		m.Snapshot = &extractedFrom{File: path.Base(s.Dump)}
+	}
 	used := map[string]bool{}
 	for _, f := range s.Files {
 		used[path.Join(n.Dir, f)] = true
