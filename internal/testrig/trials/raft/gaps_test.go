@@ -1,0 +1,344 @@
+//go:build trials
+
+package raft
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/testrig/postmortem"
+	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
+	"github.com/lastwrite/lastwrite/kit/lists"
+)
+
+var (
+	gapCount = flag.Int("gaps", 0, "number of damages to the log of one Incus server, and of one demo application")
+	released = flag.String("released", "", "with -gaps: earlier releases, separated by commas, that must never keep more")
+)
+
+// damagesOfOneCrash is how many damages are drawn before the server writes and crashes again.
+const damagesOfOneCrash = 6
+
+// A ledger has the last acknowledged value of each key, and "" for one that was deleted.
+type ledger map[string]string
+
+// lostIn counts the keys whose last acknowledged write a database lacks.
+func (l ledger) lostIn(values map[string]string) (lost int) {
+	for key, value := range l {
+		if values[key] != value {
+			lost++
+		}
+	}
+	return lost
+}
+
+// A singleServer is a real server that the trial writes to, damages and repairs.
+type singleServer interface {
+	home() string    // the directory that is analyzed
+	raftDir() string // relative to it
+	query() string   // returns the keys and their values
+
+	start() (log string, isUp bool)
+	stop()
+	kill()
+	put(key, value string, exists bool) (stored string)
+	values(keys ledger) (map[string]string, error)
+}
+
+// A gapTrial damages copies of the directory that one crash has left.
+type gapTrial struct {
+	*testing.T
+	*series
+	server  singleServer
+	random  *rand.Rand
+	scratch string
+	ledger  ledger
+	keys    []string
+}
+
+func TestGapsInIncus(t *testing.T) {
+	if *gapCount == 0 {
+		t.Skip("this trial runs only with -gaps")
+	}
+	runSites(t, 1, func(uint64) int { return 1 }, func(s *site) {
+		(&gapTrial{T: s.T, series: s.series, server: incusServer{s}, random: s.random, scratch: s.scratch}).run()
+	})
+}
+
+func TestGapsInDemo(t *testing.T) {
+	if *gapCount == 0 {
+		t.Skip("this trial runs only with -gaps")
+	}
+	all := newSeries(t)
+	d := newDemo(t, all.program)
+	server := demoServer{d, d.freeAddresses(1)[0], &http.Client{Transport: &http.Transport{}}}
+	(&gapTrial{T: t, series: all, server: server, random: rand.New(rand.NewPCG(*firstSeed, 3)), scratch: d.dir}).run()
+	t.Logf("totals:\n%s", all.summary())
+}
+
+func (g *gapTrial) run() {
+	g.ledger = ledger{}
+	g.mustStart()
+	g.write(1050) // enough for a snapshot
+
+	var outcomes []gapOutcome
+	for i := 0; i < *gapCount && g.hasTime(); i++ {
+		if i%damagesOfOneCrash == 0 {
+			g.writeAndCrash(i > 0)
+		}
+		g.replace(g.server.home(), g.path("crashed"))
+		o := gapOutcome{story: fmt.Sprintf("%d: %s; %s", i, g.damage(), g.afterwards()), dir: g.path(fmt.Sprint(i, "/server")), ledger: maps.Clone(g.ledger)}
+		g.replace(o.dir, g.server.home())
+		g.recoverServer(&o)
+		outcomes = append(outcomes, o)
+	}
+
+	g.Log("the server has stopped; the rest only reads files")
+	for i, o := range outcomes {
+		if !g.compare(o) || !o.holds {
+			postmortem.Keep(g.T, filepath.Dir(o.dir), *keep, fmt.Sprint(strings.ReplaceAll(g.Name(), "/", "-"), "-", i))
+		}
+		require.NoError(g, os.RemoveAll(o.dir))
+	}
+}
+
+// A gapOutcome is one damaged directory, and what the real server had after its repair.
+type gapOutcome struct {
+	story  string
+	dir    string
+	ledger ledger
+	lost   int
+	holds  bool // the server has served the result, and the answer was true
+}
+
+func (g *gapTrial) path(name string) string { return filepath.Join(g.scratch, name) }
+
+func (g *gapTrial) replace(target, source string) {
+	require.NoError(g, os.RemoveAll(target))
+	require.NoError(g, os.MkdirAll(filepath.Dir(target), 0o755))
+	require.NoError(g, testhost.Copy(g.Context(), source, target))
+}
+
+
+func (g *gapTrial) mustStart() {
+	log, isUp := g.server.start()
+	require.True(g, isUp, log)
+}
+
+// write creates keys, and changes or deletes one in five.
+func (g *gapTrial) write(count int) {
+	for range count {
+		key, value := fmt.Sprintf("k%08x", g.random.Uint32()), fmt.Sprint(g.random.Uint32(), strings.Repeat("x", g.random.IntN(100)))
+		if len(g.keys) > 0 && g.random.IntN(5) == 0 {
+			key, value = pick(g.random, g.keys...), pick(g.random, value, value, "")
+		} else {
+			g.keys = append(g.keys, key)
+		}
+		if g.ledger[key] != value {
+			g.ledger[key] = g.server.put(key, value, g.ledger[key] != "")
+		}
+	}
+}
+
+// writeAndCrash continues the server's life with two clean stops, and saves what a crash then leaves.
+func (g *gapTrial) writeAndCrash(isDown bool) {
+	if isDown {
+		g.replace(g.server.home(), g.path("crashed"))
+		g.mustStart()
+	}
+	g.write(20 + g.random.IntN(100))
+	g.server.stop()
+	g.replace(g.path("earlier"), g.server.home())
+
+	g.mustStart()
+	g.write(100 + g.random.IntN(250))
+	g.server.stop()
+
+	for range 1 + g.random.IntN(2) {
+		g.mustStart()
+		g.write(20 + g.random.IntN(100))
+		g.server.kill()
+	}
+	g.replace(g.path("crashed"), g.server.home())
+}
+
+// rejectedSegment finds the file in the messages of a start that meets a gap.
+var rejectedSegment = regexp.MustCompile(`closed segment (\d{16}-\d{16})(?: is past last snapshot|: first index)`)
+
+// afterwards does what an owner does before asking for help.
+func (g *gapTrial) afterwards() string {
+	attempt := pick(g.random, "nothing", "a start", "the guide's deletion")
+	g.totals["afterwards: "+attempt]++
+	switch attempt {
+	case "a start":
+		g.server.start()
+		g.server.kill()
+	case "the guide's deletion":
+		g.followGuide()
+	}
+	return attempt
+}
+
+// followGuide deletes each segment that a start rejects, and counts what the server then lacks.
+func (g *gapTrial) followGuide() {
+	defer g.server.kill()
+	for {
+		log, isUp := g.server.start()
+		rejected := rejectedSegment.FindAllStringSubmatch(log, -1)
+		if isUp || len(rejected) == 0 {
+			g.gradeGuide(isUp)
+			return
+		}
+		g.server.kill()
+		require.NoError(g, os.Remove(filepath.Join(g.server.home(), g.server.raftDir(), rejected[len(rejected)-1][1])))
+	}
+}
+
+func (g *gapTrial) gradeGuide(isUp bool) {
+	if isUp {
+		if values, err := g.server.values(g.ledger); err == nil {
+			g.totals["guide: serves"]++
+			g.totals["guide: writes lost where it serves"] += g.ledger.lostIn(values)
+			return
+		}
+	}
+	g.totals["guide: does not start, or cannot read its table"]++
+}
+
+// recoverServer carries out the first plan, and asks the real server.
+func (g *gapTrial) recoverServer(o *gapOutcome) {
+	c, repaired := g.repair(g.program, o.dir)
+	o.lost, o.holds = len(o.ledger), true
+	if repaired != "" {
+		o.lost, o.holds = g.serve(repaired, o.story)
+	}
+
+	first := lists.First(c.Plans, func(analyze.Plan) bool { return true })
+	g.Logf("%s: lost %d of %d; %s (%s)", o.story, o.lost, len(o.ledger), first.ID, c.Answer.Loses.Text)
+	o.holds = assert.False(g, c.Answer.Loses.Kind == analyze.LosesNothing && o.lost > 0, "%s: %s", o.story, c.Answer.Loses.Text) && o.holds
+	g.count("this program", c, repaired, o.lost)
+	if strings.Contains(first.Unproven, "passes SQLite's checks") {
+		g.totals["states that are only intact"]++
+		g.totals["states that are only intact, and not exact"] += min(o.lost, 1)
+	}
+}
+
+// compare reports whether neither the brute-force search nor an earlier release keeps more.
+func (g *gapTrial) compare(o gapOutcome) bool {
+	best := bestByBruteForce(g.T, filepath.Join(o.dir, g.server.raftDir()), g.server.query(), o.ledger)
+	holds := assert.LessOrEqual(g, o.lost, best, "%s: the brute-force search keeps more", o.story)
+	g.totals["brute force: writes lost"] += best
+
+	for program := range strings.FieldsFuncSeq(*released, func(r rune) bool { return r == ',' }) {
+		earlier, repaired := g.repair(program, o.dir)
+		lost := g.lostInCopy(repaired, o.ledger)
+		g.Logf("%s: lost %d, brute force %d, %s %d", o.story, o.lost, best, filepath.Base(program), lost)
+		holds = assert.LessOrEqual(g, o.lost, lost, "%s: %s keeps more", o.story, program) && holds
+		g.count(filepath.Base(program), earlier, repaired, lost)
+		if lost > best {
+			g.totals[filepath.Base(program)+": keeps less than the brute-force search"]++
+		}
+	}
+	return holds
+}
+
+func (g *gapTrial) count(program string, c analyze.Cluster, repaired string, lost int) {
+	g.totals[program+": writes lost"] += lost
+	switch {
+	case repaired == "":
+		g.totals[program+": no plan"]++
+	case c.Answer.Loses.Kind == analyze.LosesNothing && lost > 0:
+		g.totals[program+": says falsely that nothing is lost"]++
+	case c.Answer.Loses.Kind == analyze.LosesNothing:
+		g.totals[program+": says rightly that nothing is lost"]++
+	case lost == 0:
+		g.totals[program+": loses nothing, with a doubt"]++
+	default:
+		g.totals[program+": loses writes, and says that it may"]++
+	}
+}
+
+// repair carries out the first plan of a program, and returns the directory that it gives, "" if there is none.
+func (g *gapTrial) repair(program, in string) (c analyze.Cluster, repaired string) {
+	out := g.path("OUT")
+	text, _ := exec.CommandContext(g.Context(), program, "analyze", in, "-o", "json").Output() // its status is that of the answer
+	var report struct{ Clusters []analyze.Cluster }
+	require.NoError(g, json.Unmarshal(text, &report))
+	require.Len(g, report.Clusters, 1)
+
+	c = report.Clusters[0]
+	switch {
+	case len(c.Plans) == 0 || c.Plans[0].Base == "":
+		return c, ""
+	case c.Plans[0].ID == "start" && strings.Contains(c.Plans[0].Title, "A start does not repair that"):
+		return c, ""
+	case c.Plans[0].ID == "start":
+		return c, in
+	}
+	require.NoError(g, os.RemoveAll(out))
+	if text, err := exec.CommandContext(g.Context(), program, "repair", in, "--plan", c.Plans[0].ID, "--out", out).CombinedOutput(); err != nil {
+		g.Logf("%s repair: %v\n%s", program, err, text)
+		return c, ""
+	}
+	metadata, err := filepath.Glob(filepath.Join(out, "*", g.server.raftDir(), "metadata*"))
+	require.NoError(g, err)
+	require.NotEmpty(g, metadata)
+	return c, strings.TrimSuffix(filepath.Dir(metadata[0]), strings.TrimSuffix("/"+g.server.raftDir(), "/."))
+}
+
+// serve starts the real server on a directory, which then has to be read, take a write, and be read again after a restart.
+func (g *gapTrial) serve(dir, story string) (lost int, isServed bool) {
+	g.replace(filepath.Join(g.server.home(), g.server.raftDir()), filepath.Join(dir, g.server.raftDir()))
+	defer g.server.kill()
+
+	for _, isRestart := range []bool{false, true} {
+		log, isUp := g.server.start()
+		if !assert.True(g, isUp, "%s: the server does not start: %s", story, log) {
+			return len(g.ledger), false
+		}
+		values, err := g.server.values(g.ledger)
+		if !assert.NoError(g, err, story) {
+			return len(g.ledger), false
+		}
+		if lost = max(lost, g.ledger.lostIn(values)); !isRestart {
+			g.server.put("after", "the repair", false)
+			g.server.kill()
+		}
+	}
+	g.totals["states that the real server served"]++
+	return lost, true
+}
+
+// lostInCopy counts the loss in the directory of an earlier release without a server. A malformed database loses all.
+func (g *gapTrial) lostInCopy(dir string, acknowledged ledger) int {
+	out := g.path("extracted")
+	require.NoError(g, os.RemoveAll(out))
+	if dir == "" || exec.CommandContext(g.Context(), g.program, "extract", dir, "--out", out).Run() != nil {
+		return len(acknowledged)
+	}
+
+	files, err := filepath.Glob(filepath.Join(out, "d*"))
+	require.NoError(g, err)
+	if len(files) == 0 {
+		return len(acknowledged)
+	}
+	values, err := readValues(files[0], g.server.query())
+	if err != nil {
+		return len(acknowledged)
+	}
+	return acknowledged.lostIn(values)
+}
