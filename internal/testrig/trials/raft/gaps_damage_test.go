@@ -29,7 +29,9 @@ func (g *gapTrial) namesOf(kind cowsql.FileKind) (names []cowsql.Name) {
 	for _, e := range entries {
 		names = append(names, cowsql.ParseName(e.Name()))
 	}
-	slices.SortFunc(names, func(a, b cowsql.Name) int { return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Index, b.Index)) })
+	slices.SortFunc(names, func(a, b cowsql.Name) int {
+		return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Index, b.Index))
+	})
 	return lists.Where(names, func(n cowsql.Name) bool { return n.Kind == kind })
 }
 

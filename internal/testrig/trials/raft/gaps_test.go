@@ -133,7 +133,6 @@ func (g *gapTrial) replace(target, source string) {
 	require.NoError(g, testhost.Copy(g.Context(), source, target))
 }
 
-
 func (g *gapTrial) mustStart() {
 	log, isUp := g.server.start()
 	require.True(g, isUp, log)
