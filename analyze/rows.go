@@ -48,7 +48,7 @@ type RowDigests struct {
 	Unreadable []string `json:"unreadable,omitempty"`
 	// Damaged are the files of the data directory in which a damaged page has made a table unreadable.
 	Damaged []string `json:"damaged,omitempty"`
-	// Cascaded are those of Tables whose rows a foreign key can change. Older bundles do not list them.
+	// Cascaded are those of Tables whose rows a foreign key or system versioning can change. Older bundles do not list them.
 	Cascaded      []string `json:"cascaded,omitempty"`
 	ListsCascaded bool     `json:"lists_cascaded,omitempty"`
 	// Backfills has the tables in which each node has filled an added column by itself.

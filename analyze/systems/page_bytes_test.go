@@ -16,8 +16,12 @@ func TestABudgetInBytes(t *testing.T) {
 	t.Parallel()
 	nodes, _ := analyzetest.Field(t, "galera", "damaged-page-is-read-and-not-reported")
 	dirs := nodes.Load(t)
-	run := func(o analyze.Options) []string { return damagedTables(runOnHosts(t, analyzetest.Memory(dirs), o, always)) }
-	within := func(bytes int64) analyze.Options { return analyze.Options{PageBudget: analyze.PageBudget{Bytes: bytes}} }
+	run := func(o analyze.Options) []string {
+		return damagedTables(runOnHosts(t, analyzetest.Memory(dirs), o, always))
+	}
+	within := func(bytes int64) analyze.Options {
+		return analyze.Options{PageBudget: analyze.PageBudget{Bytes: bytes}}
+	}
 	damaged := []string{"db1 LWG049"}
 
 	const systemTablespace = "ibdata1"

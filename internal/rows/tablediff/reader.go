@@ -137,7 +137,7 @@ func addTable(ctx context.Context, d *analyze.RowDigests, c *tables.Catalog, e *
 
 	types := lists.Map(columns, func(c tables.Column) string { return fmt.Sprint(c.Name, " ", c.Type) })
 	d.Tables[tablespaceOf(e)] = analyze.TableDigest{Columns: murmur3.StringSum64(strings.Join(types, "\x00")), Rows: rows, Sum: sums[0]}
-	if slices.ContainsFunc(t.Definition.ForeignKeys, changesChildRows) {
+	if t.Definition.IsVersioned || slices.ContainsFunc(t.Definition.ForeignKeys, changesChildRows) {
 		d.Cascaded = append(d.Cascaded, tablespaceOf(e))
 	}
 	if len(backfill.added) > 0 {
