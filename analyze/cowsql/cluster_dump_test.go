@@ -181,7 +181,7 @@ func TestBaseFromAnotherDirectory(t *testing.T) {
 
 	c := judge(t, map[string]fstest.MapFS{"server1": withSibling(damaged, onlyDump, "global.old")})
 	assert.Equal(t, "restore-intact-state", c.Plans[0].ID)
-	assert.Equal(t, "global.old/db.bin and later entries", bestSource(c))
+	assert.Equal(t, "global.old/db.bin + entries", bestSource(c))
 }
 
 // loggedImage returns the database at the end of a server's log.

@@ -73,7 +73,7 @@ func (s *Source) foundRows(log analyze.DataSource) []analyze.DataSource {
 	}
 
 	for i, found := range s.Summary.Found {
-		row := analyze.DataSource{Name: prose.Either(found.IsOnOwnLog, "snapshot", found.Base) + " and later entries", Index: found.End, Holds: found.Holds}
+		row := analyze.DataSource{Name: prose.Either(found.IsOnOwnLog, "snapshot", found.Base) + " + entries", Index: found.End, Holds: found.Holds}
 		switch {
 		case found.IsOnOwnLog && found.IsProven && !found.IsBeforeStart:
 			row.Name = log.Name + " at entry " + prose.Number(found.End)
