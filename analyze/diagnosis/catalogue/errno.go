@@ -65,6 +65,9 @@ var (
 	// Linux returns ENOSPC and EMFILE for the limits of inotify too: inotify_add_watch(2), inotify_init(2). "dial unix" is a client's error.
 	misleadingErrorText = regexp.MustCompile(`permission denied for user |completed with error|script aborted with error|sst (?:sending |request )?failed|` +
 		`state transfer (?:to|from) .* failed|application state transfer|inotify|dial unix`)
+	portOperation = regexp.MustCompile(`\bbind[(:]|failed to listen|dial tcp`)
+	pathOperation = regexp.MustCompile(`unix|\.sock|mount`)
+
 	noteLevel    = regexp.MustCompile(`\[(?:note|info|system)\]|l(?:eve|v)l=(?:info|debug|dbug)`)
 	warningLevel = regexp.MustCompile(`\[warning\]|l(?:eve|v)l=warn`)
 )
@@ -76,7 +79,7 @@ func findOSError(line string) *osError {
 			continue
 		}
 		if at := strings.LastIndex(line, e.text); at >= 0 && beforeErrorText.MatchString(line[:at]) {
-			return &osErrors[i]
+			return osErrors[i].after(line[:at])
 		}
 	}
 	m := errorNumber.FindStringSubmatch(line)
@@ -89,6 +92,14 @@ func findOSError(line string) *osError {
 		}
 	}
 	return nil
+}
+
+// after returns the error as it applies to the operation that a line names before it. EACCES of a TCP socket concerns no file: bind(2), connect(2).
+func (e *osError) after(operation string) *osError {
+	if e.pageID == "permission-denied" && portOperation.MatchString(operation) && !pathOperation.MatchString(operation) {
+		return &osError{e.number, e.text, "port-denied"}
+	}
+	return e
 }
 
 // osErrorPage returns the page of a line's operating system error, or nil if there is none or a matching pattern explains more.

@@ -28,8 +28,9 @@ type Page struct {
 	Fix      string // one imperative sentence
 	Probable bool   // the line has other explanations than Cause
 	Stages   Stage
-	Persists bool // the server starts despite the error, which remains
-	IsFault  bool // without a Cause: Title names why a start fails, and not only how
+	Explains string // the ID of another cause, without which the line explains no failure
+	Persists bool   // the server starts despite the error, which remains
+	IsFault  bool   // without a Cause: Title names why a start fails, and not only how
 
 	file     string   // without its extension
 	products []string // of the family that print these messages; empty for all
@@ -159,6 +160,8 @@ func (p *Page) addParagraph(paragraph string) {
 		p.Normal = value == "normal"
 	case label == "Persists":
 		p.Persists = true
+	case label == "Explains":
+		p.Explains = value
 	case label == "Fix":
 		p.Fix = value
 	case label == "Stage":

@@ -104,7 +104,7 @@ func (a *Attempt) rootCause(clues []clue) (found *clue, probable bool) {
 	} else if a.WasUp {
 		stages = 0
 	}
-	inStage := func(c clue) bool { return c.Answer.Cause != "" && c.Answer.Stages&stages != 0 }
+	inStage := func(c clue) bool { return c.Answer.Cause != "" && c.Answer.Stages&stages != 0 && c.Answer.Explains == "" }
 	found = a.firstClue(clues,
 		func(c clue) bool { return inStage(c) && c.isCertainCause() },
 		func(c clue) bool { return inStage(c) && (failure != nil || a.State == Starting) })
@@ -113,6 +113,10 @@ func (a *Attempt) rootCause(clues []clue) (found *clue, probable bool) {
 		isConfirmed := failure != nil && failure.Offset != found.Offset && failure.Answer.Title == found.Answer.Title
 		if failure != nil {
 			a.witnesses = append(a.witnesses, failure.Offset)
+		}
+		if deeper := a.firstClue(clues, func(c clue) bool { return c.Answer.Explains == found.Answer.ID }); deeper != nil {
+			a.witnesses = append(a.witnesses, found.Offset)
+			return deeper, false
 		}
 		return found, found.Answer.Probable && !isConfirmed
 	case failure != nil:

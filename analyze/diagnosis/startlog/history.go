@@ -123,8 +123,15 @@ func (h *History) IsRestarting() bool {
 // LastRun returns the run that shows best how the server is doing: the last, or the failed one that it repeats.
 func (h *History) LastRun() *Run {
 	last := h.Last()
-	if h.IsRestarting() && last.Error == nil && !last.IsBackup && last.Reached < Joined {
-		return &h.Failure().Run
+	if !h.IsRestarting() || last.Error != nil || last.IsBackup {
+		return &last.Run
+	}
+
+	// A start that has joined may succeed. It shows nothing new until it has outlasted the failed one.
+	failure := h.Failure()
+	isAsYoung := failure.HasStartLine() && last.End.Sub(last.Start) <= failure.End.Sub(failure.Start)+warningGap
+	if last.Reached < Joined || isAsYoung {
+		return &failure.Run
 	}
 	return &last.Run
 }
