@@ -130,7 +130,7 @@ func doubtsOfQuarantine(m *state.Model) (doubts []string) {
 	for _, o := range m.Obstacles {
 		isAriaLog := slices.ContainsFunc(o.Without, func(file string) bool { return path.Base(file) == "aria_log_control" })
 		switch {
-		case len(o.Without) == 0:
+		case len(o.Without) == 0, o.Copied:
 		case isAriaLog && !m.Engine.Clean && m.HasAriaTables():
 			doubts = append(doubts, "the last changes to Aria tables may be only in the damaged Aria log")
 		case !isAriaLog && len(m.Engine.Prepared) > 0:
