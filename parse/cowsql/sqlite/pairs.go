@@ -23,43 +23,16 @@ func ScanPairs(main, wal []byte) (pages [][]Pair) {
 }
 
 func leafPairs(page []byte, size int) (pairs []Pair) {
-	c := pageCheck{page: page, usable: size}
-	if len(page) < size || page[0] != tableLeaf || c.tree(0) != nil {
+	arePairs := true
+	isIntact := eachCell(page, 0, size, func(c Cell) {
+		c.columns = []string{"id", "key", "value"}
+		key, hasKey := c.Value("key").([]byte)
+		value, hasValue := c.Value("value").([]byte)
+		pairs = append(pairs, Pair{string(key), string(value)})
+		arePairs = arePairs && hasKey && hasValue
+	})
+	if !isIntact || !arePairs {
 		return nil
 	}
-
-	leaf, _ := c.readNode(0)
-	for i := range leaf.cells {
-		pair, ok := readPair(page[c.u16(leaf.pointers()+2*i):])
-		if !ok {
-			return nil
-		}
-		pairs = append(pairs, pair)
-	}
 	return pairs
-}
-
-// readPair decodes a cell whose record has NULL for the rowid's column, and two texts (sqlite.org/fileformat2.html, "Record Format").
-func readPair(cell []byte) (_ Pair, ok bool) {
-	var fields [6]uint64 // payload size, rowid, header size, and the three types
-	for i := range fields {
-		value, n := varint(cell)
-		if n == 0 {
-			return Pair{}, false
-		}
-		fields[i], cell = value, cell[n:]
-	}
-
-	const emptyText = 13 // each byte of a text adds 2 to its type
-	payload, header, keyType, valueType := fields[0], fields[2], fields[4], fields[5]
-	if fields[3] != 0 || min(keyType, valueType) < emptyText || keyType%2 == 0 || valueType%2 == 0 {
-		return Pair{}, false
-	}
-
-	// A further column, or a value that continues on another page, makes the sizes disagree.
-	key, value := (keyType-emptyText)/2, (valueType-emptyText)/2
-	if key+value > uint64(len(cell)) || header+key+value != payload {
-		return Pair{}, false
-	}
-	return Pair{string(cell[:key]), string(cell[key : key+value])}, true
 }
