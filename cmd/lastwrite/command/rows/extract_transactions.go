@@ -87,25 +87,25 @@ func extractTransactions(a *invocation.Analysis, ctx context.Context, env invoca
 	defer x.Close()
 	var s *handback.Summary
 	format := cmp.Or(handback.Format(o.Format), handback.SQLOnly)
-	next := continuation(a, o)
 	err = writeExtracted(a, ctx, o.Out, func(dir string) (err error) {
 		if s, err = x.Write(ctx, dir, format); err != nil {
 			return err
 		}
 		var summary bytes.Buffer
-		printTransactions(invocation.Printer{Writer: &summary}, s, format, ".", next, 0)
+		printTransactions(invocation.Printer{Writer: &summary}, s, format, ".", continuation("lastwrite extract PATH...", o, "NEW-DIR"), 0)
 		return writeSummary(dir, &transactionsManifest{"lastwrite.transactions/1", invocation.ReportTool(), report.Complete(s)}, summary.Bytes())
 	})
 	if err != nil {
 		return err
 	}
 	meter.Done()
+	next := continuation(a.Options.Request(lists.Map(a.Args, invocation.Argument.String)).Line("extract"), o, nextOut(o))
 	printTransactions(invocation.Printer{Writer: env.Stdout}, s, format, filepath.Clean(o.Out), next, shownLines)
 	return extracted(a, s.Complete())
 }
 
-// continuation returns the command that continues a replay which has stopped. The operator fills in SEQNO.
-func continuation(a *invocation.Analysis, o *invocation.ExtractOptions) string {
+// continuation completes the command that continues a replay which has stopped. The operator fills in SEQNO.
+func continuation(command string, o *invocation.ExtractOptions, out string) string {
 	flags := []invocation.GivenFlag{
 		{Name: "node", Value: o.Node}, {Name: "not-in", Value: o.NotIn}, {Name: "from", Value: o.From}, {Name: "to", Value: o.To}, {Name: "format", Value: o.Format},
 	}
@@ -113,10 +113,14 @@ func continuation(a *invocation.Analysis, o *invocation.ExtractOptions) string {
 		flags = append(flags, invocation.GivenFlag{Name: "skip", Value: strconv.FormatInt(seqno, 10)})
 	}
 
-	round := len(o.Skip) + 1
-	out := strings.TrimSuffix(filepath.Clean(o.Out), fmt.Sprintf("-%d", round)) + fmt.Sprintf("-%d", round+1)
 	flags = append(flags, invocation.GivenFlag{Name: "skip", Value: "SEQNO"}, invocation.GivenFlag{Name: "out", Value: out})
-	return a.Options.Request(lists.Map(a.Args, invocation.Argument.String)).Line("extract") + invocation.FlagText(flags)
+	return command + invocation.FlagText(flags)
+}
+
+// nextOut numbers the directories of one replay: lost, lost-2, lost-3.
+func nextOut(o *invocation.ExtractOptions) string {
+	round := len(o.Skip) + 1
+	return strings.TrimSuffix(filepath.Clean(o.Out), fmt.Sprintf("-%d", round)) + fmt.Sprintf("-%d", round+1)
 }
 
 func writeSummary(dir string, manifest any, summary []byte) error {
