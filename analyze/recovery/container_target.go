@@ -173,7 +173,7 @@ func (r BootstrapRemoval) editServices(h *Host, rewrite []string, suffix string)
 	eachFile := func(code shell.Code) shell.Code { return shell.Loop(shell.Cmd("for f in", Words(files)), code) }
 
 	hashes := shell.And(shell.Capture("all", compose.With("config --hash '*'")), shell.Cmd(`echo "$all" | sed -E "/^($own) /d" | sort`))
-	edit := shell.Cmd(`sed -i"$kept" -E -e "$(own=$own awk `+Quote(skipOtherServices)+` "$f")"`).With(rewrite...).With(`"$f" || exit`)
+	edit := shell.Cmd(`sed -i"$kept" -E -e "$(own=$own awk ` + Quote(skipOtherServices) + ` "$f")"`).With(rewrite...).With(`"$f" || exit`)
 	undo := shell.Group(shell.Seq(eachFile(shell.Cmd(`mv "$f$kept" "$f"`)), shell.Cmd("echo", Quote("STOP: "+sharedSettings)), shell.Cmd("exit 1")))
 	return shell.And(
 		shell.Cmd("own="+Quote(strings.Join(lists.Map(services, regexp.QuoteMeta), "|")), "kept="+dated+suffix),

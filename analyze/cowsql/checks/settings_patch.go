@@ -26,7 +26,9 @@ const clusterAddressKey = "cluster.https_address"
 func isClusterAddress(s hostlayout.Setting) bool { return s.Key == clusterAddressKey }
 
 // PatchFile is where the statements for a member's settings are.
-func PatchFile(m *state.Member) string { return path.Join(path.Dir(SettingsFile(m)), "patch.local.sql") }
+func PatchFile(m *state.Member) string {
+	return path.Join(path.Dir(SettingsFile(m)), "patch.local.sql")
+}
 
 // rescuedSettings returns what is readable of a broken local.db.
 func rescuedSettings(m *state.Member) hostlayout.Settings {

@@ -104,7 +104,9 @@ func (a *Attempt) rootCause(clues []clue) (found *clue, probable bool) {
 	} else if a.WasUp {
 		stages = 0
 	}
-	inStage := func(c clue) bool { return c.Answer.Cause != "" && c.Answer.Stages&stages != 0 && c.Answer.Explains == "" }
+	inStage := func(c clue) bool {
+		return c.Answer.Cause != "" && c.Answer.Stages&stages != 0 && c.Answer.Explains == ""
+	}
 	found = a.firstClue(clues,
 		func(c clue) bool { return inStage(c) && c.isCertainCause() },
 		func(c clue) bool { return inStage(c) && (failure != nil || a.State == Starting) })
