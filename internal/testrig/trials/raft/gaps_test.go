@@ -230,9 +230,9 @@ func (g *gapTrial) recoverServer(o *gapOutcome) {
 	g.Logf("%s: lost %d of %d; %s (%s)", o.story, o.lost, len(o.ledger), first.ID, c.Answer.Loses.Text)
 	o.holds = assert.False(g, c.Answer.Loses.Kind == analyze.LosesNothing && o.lost > 0, "%s: %s", o.story, c.Answer.Loses.Text) && o.holds
 	g.count("this program", c, repaired, o.lost)
-	if strings.Contains(first.Unproven, "passes SQLite's checks") {
-		g.totals["states that are only intact"]++
-		g.totals["states that are only intact, and not exact"] += min(o.lost, 1)
+	if c.Answer.Kind == analyze.Choose {
+		g.totals["choices"]++
+		g.totals["choices whose first option lacks writes"] += min(o.lost, 1)
 	}
 }
 
