@@ -35,6 +35,7 @@ type Model struct {
 
 	digests     *PageDigests    // see pageDigests
 	digestedLog *ondisk.History // that digests are of
+	searched    searchCache
 
 	AcceptedQuarantines []ondisk.Leftover // not among those of Log
 

@@ -117,7 +117,7 @@ type runKey struct {
 // transactionsOf lists the pages that a stretch writes. It reads each stretch once.
 func (m *Model) transactionsOf(s ondisk.Stretch, database string) ([]overlay.Transaction, error) {
 	key := runKey{s.Run, s.From, s.To}
-	if known, ok := m.Summary.searched.transactions[key]; ok {
+	if known, ok := m.searched.transactions[key]; ok {
 		return known, nil
 	}
 
@@ -148,10 +148,10 @@ func (m *Model) transactionsOf(s ondisk.Stretch, database string) ([]overlay.Tra
 		return nil, err
 	}
 
-	if m.Summary.searched.transactions == nil {
-		m.Summary.searched.transactions = map[runKey][]overlay.Transaction{}
+	if m.searched.transactions == nil {
+		m.searched.transactions = map[runKey][]overlay.Transaction{}
 	}
-	m.Summary.searched.transactions[key] = transactions
+	m.searched.transactions[key] = transactions
 	return transactions, nil
 }
 

@@ -133,7 +133,7 @@ func (m *Model) compareWithPresent(found *FoundState, former *ondisk.History) {
 // search lays a history on the bases of m and of the donors.
 func (m *Model) search(h *ondisk.History, donors []*Model) (*search, error) {
 	key := searchKey{h, h.Floating, len(donors)}
-	if known := m.Summary.searched.searches[key]; known != nil {
+	if known := m.searched.searches[key]; known != nil {
 		return known, nil
 	}
 
@@ -166,10 +166,10 @@ func (m *Model) search(h *ondisk.History, donors []*Model) (*search, error) {
 		return nil, err
 	}
 
-	if m.Summary.searched.searches == nil {
-		m.Summary.searched.searches = map[searchKey]*search{}
+	if m.searched.searches == nil {
+		m.searched.searches = map[searchKey]*search{}
 	}
-	m.Summary.searched.searches[key] = s
+	m.searched.searches[key] = s
 	return s, nil
 }
 

@@ -46,8 +46,6 @@ type SourceSummary struct {
 	Usage            *analyze.DatabaseUsage `json:"usage,omitempty"`      // without the names of keys
 	Found            []FoundState           `json:"found,omitempty"`      // the states of the search that add to its other plans, the best one first
 	IdleSince        []uint64               `json:"idle_since,omitempty"` // indexes from which the daemon wrote only its own state
-
-	searched searchCache
 }
 
 // ForgetComparisons removes what an earlier comparison of the sources has recorded.
