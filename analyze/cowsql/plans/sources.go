@@ -180,11 +180,19 @@ func (s *Source) mayHaveRunApartFrom(other *Source) bool {
 
 // hasImportedWritesOf reports whether two logs fork only because a repair has replaced entries of s with db.bin, and reused their indexes.
 func (s *Source) hasImportedWritesOf(other *Source, fork uint64) bool {
+	return s.wasRepairedApartFrom(other, fork) && len(other.objects.NotIn(s.objects)) == 0 && len(other.objects.ChangedIn(s.objects)) == 0
+}
+
+// wasRepairedApartFrom reports whether only s has the snapshot of a repair before the index at which two logs fork.
+func (s *Source) wasRepairedApartFrom(other *Source, fork uint64) bool {
 	precedesFork := func(p *ondisk.Snapshot) bool { return p.IsImported() && p.Index < fork }
-	if !slices.ContainsFunc(s.Pairs, precedesFork) || slices.ContainsFunc(other.Pairs, precedesFork) {
-		return false
-	}
-	return len(other.objects.NotIn(s.objects)) == 0 && len(other.objects.ChangedIn(s.objects)) == 0
+	return slices.ContainsFunc(s.Pairs, precedesFork) && !slices.ContainsFunc(other.Pairs, precedesFork)
+}
+
+// isRepairOf reports whether s is the server's intact log, which a repair has made of a damaged copy.
+func (s *Source) isRepairOf(other *Source) bool {
+	isIntact := s.IsInPlace() && s.Load.Starts() && !s.IsMalformed()
+	return isIntact && !other.Load.Starts() && s.wasRepairedApartFrom(other, other.Log.End+1) && state.Compare(s.Log, other.Log).Commands > 0
 }
 
 // continuesLogOf compares two sources by their logs alone. Without common entries, only a known old copy counts as an ancestor.
@@ -251,6 +259,8 @@ func (server *singleServer) prefers(a, b *Source) bool {
 		return false
 	case a.keepsMalformed() != b.keepsMalformed():
 		return b.keepsMalformed()
+	case b.isRepairOf(a): // the owner has decided between them, and has written since
+		return a.Supersedes(b)
 	}
 	return a.Supersedes(b) || slices.Compare(a.weight(), b.weight()) > 0
 }
@@ -267,6 +277,9 @@ func (s *Source) weight() []int {
 func (server *singleServer) isRival(s *Source) bool {
 	best := server.Best
 	if s.keepsMalformed() && best.IsMalformed() { // the copy from before its stop
+		return false
+	}
+	if best.isRepairOf(s) { // what that repair gave up is stated as a loss, and has a plan of its own
 		return false
 	}
 	hasOwnObjects := !s.Summary.IsUnused && !slices.Contains(best.Summary.HasObjectsOf, s.SourceName())

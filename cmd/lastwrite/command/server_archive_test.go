@@ -99,6 +99,7 @@ func TestRunAfterARepairDoesNotCompleteTheOldCopy(t *testing.T) {
 	c := documentOf(t, "testdata/repaired-beside-its-damaged-copy.tar.zst").Clusters[0]
 	assert.Equal(t, "global", lists.First(c.Sources, func(s analyze.DataSource) bool { return s.Note == "best" }).Name)
 	assert.Equal(t, analyze.Begin, c.Answer.Kind)
+	assert.Contains(t, c.Answer.Loses.Text, "the changes that only database.bak/global has", "its open segment has a fourth instance")
 }
 
 // The archive has a server after a repair from db.bin, a write and a restart. Its first snapshot and its log do not lead to the second.
