@@ -284,6 +284,9 @@ func (r *rerun) askToChoose(a *draft, c *analyze.Cluster, ways []analyze.Plan) {
 	a.headline.describeOptions(c, ways, costs)
 	a.headline.action = "Your decision: " + decision
 	a.Loses = unstated("each choice loses the writes that only the other side has")
+	if areOptions(ways) { // states of one node need not be two sides: one can have all that the other has
+		a.Loses = unstated("the loss depends on the option")
+	}
 	base := ways[0].Base
 	if i := slices.IndexFunc(ways, func(p analyze.Plan) bool { return p.Base != base && p.Base != "" }); i > 0 && base != "" {
 		questions := lists.Map(ways, func(p analyze.Plan) string { return p.AskFirst })
