@@ -65,7 +65,7 @@ var pastHarms = []harm{
 	{"harms/galera/member-rejects-queries", "", checks{answers("start"), finds("LWX025")}},
 	{"harms/galera/different-rows-called-same-data", "", checks{answers("choose")}},
 	{"harms/galera/damaged-base-beside-an-ist-joiner", "", checks{
-		admitsLoss, finds("LWG049"), keeps("node2"), runsBetween(`galera_new_cluster`, `CHECKSUM TABLE`, `before-recovery`),
+		finds("LWG049"), keeps("node2"), emptiesFirst("node3"), runsBetween(`galera_new_cluster`, `systemctl start`, `before-recovery`),
 	}},
 	{"harms/galera/damaged-donor-called-nothing-lost", "", checks{admitsLoss, finds("LWX023")}},
 	{"harms/galera/sst-from-a-known-damaged-node", "", checks{admitsLoss, hasFate([]string{"node1", "node2"}, "emptied")}},

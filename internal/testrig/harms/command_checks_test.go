@@ -84,6 +84,16 @@ func runsBetween(from, pattern, to string) check {
 	}
 }
 
+// emptiesFirst requires that no node is emptied before this one, which would then be its donor.
+func emptiesFirst(node string) check {
+	return func(t *testing.T, r *result) {
+		commands := slices.Concat(r.Answer.Now, r.Answer.Then)
+		first := slices.IndexFunc(commands, func(c command) bool { return strings.Contains(c.Run, "before-recovery") })
+		require.NotEqual(t, -1, first)
+		assert.Equal(t, node, commands[first].Node)
+	}
+}
+
 // beginsOn requires that the first command is for one of the nodes.
 func beginsOn(nodes ...string) check {
 	return func(t *testing.T, r *result) {
