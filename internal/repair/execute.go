@@ -22,6 +22,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/kit/private"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 // Inputs gives access to the nodes that a plan names: the files of a node,
@@ -177,7 +178,11 @@ func (w *writer) sql(ctx context.Context, name string, statements []string) (err
 	if _, err := w.root.Stat(name); err != nil {
 		return err
 	}
-	db, err := sql.Open("sqlite", filepath.Join(w.dir, name))
+	uri, err := sqlite.FileURI(filepath.Join(w.dir, name), nil)
+	if err != nil {
+		return err
+	}
+	db, err := sql.Open("sqlite", uri)
 	if err != nil {
 		return err
 	}

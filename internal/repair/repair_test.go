@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -111,6 +112,12 @@ func TestExecuteRunsStatements(t *testing.T) {
 	var id, n int
 	require.NoError(t, db.QueryRow("SELECT id, count(*) FROM raft_nodes").Scan(&id, &n))
 	require.Equal(t, []int{2, 1}, []int{id, n})
+
+	if runtime.GOOS != "windows" {
+		parent := t.TempDir()
+		require.NoError(t, Execute(t.Context(), f, in, filepath.Join(parent, "o?x#%41"), uncounted, fine))
+		only(t, parent, "o?x#%41")
+	}
 }
 
 // Whatever goes wrong, nothing is left behind.

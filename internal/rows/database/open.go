@@ -17,11 +17,12 @@ import (
 	"fmt"
 	"net/url"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"modernc.org/sqlite"
 	sqlitelib "modernc.org/sqlite/lib"
+
+	sqlitefile "github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 // ErrUnreadable says that SQLite does not accept a file as a database, or not
@@ -73,14 +74,6 @@ func open(ctx context.Context, path string) (*file, error) {
 
 // dsn returns the data source name that opens path and changes nothing.
 func dsn(path string) (string, error) {
-	abs, err := filepath.Abs(path)
-	if err != nil {
-		return "", err
-	}
-	abs = filepath.ToSlash(abs)
-	if !strings.HasPrefix(abs, "/") {
-		abs = "/" + abs // a drive letter
-	}
 	query := url.Values{
 		"mode":       {"ro"},
 		"immutable":  {"1"},
@@ -93,7 +86,7 @@ func dsn(path string) (string, error) {
 			"mmap_size(0)",
 		},
 	}
-	return (&url.URL{Scheme: "file", Path: abs}).String() + "?" + query.Encode(), nil
+	return sqlitefile.FileURI(path, query)
 }
 
 func (f *file) close() error { return f.db.Close() }
