@@ -1,7 +1,10 @@
 package script
 
 import (
+	"fmt"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/fixtures"
 )
 
@@ -39,6 +43,34 @@ func TestQuotedTextStaysText(t *testing.T) {
 		out, err := exec.CommandContext(t.Context(), words[0], slices.Concat(words[1:], []string{"-c", code, "sh"}, texts)...).CombinedOutput()
 		require.NoError(t, err, "%s", out)
 		assert.Equal(t, strings.Join(texts, "|")+"|", string(out), shell)
+	}
+}
+
+func TestCommandsPassAnyLoginShell(t *testing.T) {
+	fixtures.Linux(t)
+	texts := []string{"plain", "/*!100102 x */", `SELECT 'a', '\'', "\\", '%b\c\0101'`, "two\nlines", "$HOME `id` {a,b} ~ * ü"}
+	command := "printf '%s|' " + recovery.Words(texts) + "; cat"
+
+	for _, login := range []string{"sh", "tcsh", "fish", "zsh"} {
+		for _, asUser := range []bool{false, true} {
+			t.Run(fmt.Sprint(login, " as the user: ", asUser), func(t *testing.T) {
+				if login != "sh" {
+					fixtures.Program(t, login)
+				}
+
+				bin := t.TempDir()
+				require.NoError(t, os.WriteFile(filepath.Join(bin, "id"), []byte("#!/bin/sh\necho 0\n"), 0o755))
+				uses := features{"login": asUser}
+				code := selectLines(source("engine"), uses) + selectLines(source("remote"), uses) +
+					`connect() { "$login" -c "$2"; }; login=$1; echo input | as_root 1 "$2"`
+				run := exec.CommandContext(t.Context(), "sh", "-c", code, "sh", login, command)
+				run.Env = append(os.Environ(), "HOME="+bin, "PATH="+bin+":"+os.Getenv("PATH"))
+
+				out, err := run.Output()
+				require.NoError(t, err, "%s", out)
+				assert.Equal(t, strings.Join(texts, "|")+"|input\n", string(out))
+			})
+		}
 	}
 }
 

@@ -28,9 +28,15 @@ connect() {
 # shellcheck disable=SC2016 # the host expands these
 as_root() {
 	if [ "$one_host" = yes ]; then sh -c "$2"; return; fi #[containers]
-	quote "$2" #[!login]
-	connect "$1" 'sh -c '\''[ "$(id -u)" = 0 ] || set -- sudo -n "$@"; exec "$@"'\'" sh sh -c $quoted" #[!login]
-	connect "$1" "sh -lc $(word "cd && $2")" #[login]
+	launcher='set -- sh -c "$(printf %b "$1")"; [ "$(id -u)" = 0 ] || set -- sudo -n "$@"; exec "$@"' #[!login]
+	launcher='exec sh -lc "cd && $(printf %b "$1")"' #[login]
+	connect "$1" "sh -c '$launcher' sh '$(encode_for_login "$2")'"
+}
+
+# encode_for_login prints a text that all login shells leave as it is between single quotes, and that printf %b restores.
+# Even there, csh expands an exclamation mark and refuses a line break, and fish reads a backslash before a quote or a backslash.
+encode_for_login() {
+	say "$1" | LC_ALL=C awk '{ gsub(/\\/, "\\0134"); gsub(/\047/, "\\0047"); gsub(/!/, "\\0041"); printf "%s\\0012", $0 }'
 }
 
 # there runs this script on the host of a node. Standard input carries the password, which
