@@ -111,6 +111,9 @@ func Write(w io.Writer, r *Recovery) error {
 	r.writePlans(&b, members)
 
 	writeSettings(&b, "What the script prints when it ends.", r.closingSettings())
+	if inPods(members) {
+		fmt.Fprintf(&b, "context_advice=%s\n", recovery.Quote(r.contextAdvice()))
+	}
 	r.nodes(&b, members)
 	fmt.Fprintf(&b, "all_nodes='%s'\n", numbersWhere(members, func(analyze.Site) bool { return true }))
 	probes(&b, members)

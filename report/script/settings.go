@@ -76,3 +76,13 @@ func (r *Recovery) closingSettings() []setting {
 		{name: "superseded", value: r.text(strings.Join(analyze.SupersededScripts(r.Cluster.Nodes), " "))},
 	}
 }
+
+// contextAdvice says how to see which Kubernetes cluster the steps use. The current context is irrelevant if they name one.
+func (r *Recovery) contextAdvice() string {
+	for _, n := range r.Cluster.Nodes {
+		if name := recovery.ParseHostOptions(n.Host).Context; name != "" {
+			return r.text("The steps use the context " + name + ".")
+		}
+	}
+	return "Check: kubectl config current-context"
+}

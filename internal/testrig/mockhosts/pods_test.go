@@ -145,6 +145,20 @@ func podScriptWithData(t *testing.T) (script string, volumes []string) {
 	return script, volumes
 }
 
+func TestPodScriptNamesItsContext(t *testing.T) {
+	t.Parallel()
+	_, volumes := podScriptWithData(t)
+	script := filepath.Join(t.TempDir(), "recover.sh")
+	status, out, errs := cli.Run(t, append([]string{"plan", "--context", "east", "-o", script}, volumes...)...)
+	require.Zero(t, status, "%s%s", out, errs)
+
+	withPods(t, script, nil, func(c *podCluster) {
+		said := c.run(4, "--yes")
+		assert.Contains(c, said, "Is this the right cluster? The steps use the context east.")
+		assert.NotContains(c, said, "current-context")
+	})
+}
+
 // run runs the script where kubectl is.
 func (c *podCluster) run(status int, args ...string) string {
 	c.Helper()

@@ -11,7 +11,7 @@ reach() {
 	[ "$mode" = show ] || cksum </dev/null >/dev/null || stop 1 "Nothing was done: cksum is missing or failing here, so the answers of pods cannot be compared."
 	for one in $me; do
 		locate "$one"
-		now=$(eval "$server") || stop 4 "Nothing was done: the volume of $self does not exist, or kubectl cannot reach it. Is this the right cluster? Check: kubectl config current-context"
+		now=$(eval "$server") || stop 4 "Nothing was done: the volume of $self does not exist, or kubectl cannot reach it. Is this the right cluster? $context_advice"
 		if is_in "$first_stage" 'start serve watch' || manager_may_start; then continue; fi
 		[ "$mode" = go ] || continue
 		refusal=$(eval "${ask_startable:-true}" 2>&1) || stop 1 "Nothing was done. $refusal"
@@ -34,7 +34,7 @@ require_idle_pod() {
 	reply=''
 	observe
 	case $seen.${now##* }.$reply in
-	serving.*) replan "Nothing was done: the pod ${now%% *} is serving. Is this the right cluster? Check: kubectl config current-context
+	serving.*) replan "Nothing was done: the pod ${now%% *} is serving. Is this the right cluster? $context_advice
 If it is, its data is newer than the analysis." ;;
 	down.* | isolated.* | starting.True.*'ERROR 200'[23]*) ;; # its client has found no server
 	silent.* | *.True.*) stop 1 "Nothing was done: the pod ${now%% *} may be serving, and its server cannot be asked: ${reply:-$reason}
