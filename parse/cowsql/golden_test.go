@@ -123,7 +123,7 @@ func TestSampleCommands(t *testing.T) {
 	b := sample(t, "frames")
 	c, damage := ParseCommand("frames", "", 0, b)
 	require.Nil(t, damage)
-	assert.Equal(t, CommandBody{Type: CommandFrames, Database: "demo", Commit: true, PageSize: 4096, Pages: c.Pages, Content: b[48:]}, c)
+	assert.Equal(t, CommandBody{Type: CommandFrames, Database: "demo", Commit: true, PageSize: 4096, Pages: c.Pages, Content: b[48:], ContentOffset: 48}, c)
 	assert.Len(t, c.Pages, 1)
 	assert.Len(t, c.Content, 4096)
 

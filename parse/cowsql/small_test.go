@@ -223,11 +223,11 @@ func TestCommands(t *testing.T) {
 		{"open, name of 8 bytes", raftlog.Open("12345678"), CommandBody{Type: CommandOpen, Database: "12345678"}},
 		{"undo", raftlog.Undo(7), CommandBody{Type: CommandUndo}},
 		{"checkpoint", raftlog.Checkpoint("demo"), CommandBody{Type: CommandCheckpoint, Database: "demo"}},
-		{"no pages", raftlog.Frames{Database: "d"}.Encode(), CommandBody{Type: CommandFrames, Database: "d", Commit: true, Content: []byte{}}},
+		{"no pages", raftlog.Frames{Database: "d"}.Encode(), CommandBody{Type: CommandFrames, Database: "d", Commit: true, Content: []byte{}, ContentOffset: 40}},
 		{"partial", raftlog.Frames{Database: "d", TxID: 5, Truncate: 6, Partial: true, PageSize: 512, Pages: []raftlog.Page{{Number: 3, Data: page(512)}}}.Encode(),
-			CommandBody{Type: CommandFrames, Database: "d", PageSize: 512, Pages: []uint64{3}, Content: page(512)}},
+			CommandBody{Type: CommandFrames, Database: "d", PageSize: 512, Pages: []uint64{3}, Content: page(512), ContentOffset: 48}},
 		{"pages of 32768 bytes", raftlog.Frames{Database: "d", PageSize: 32768, Pages: []raftlog.Page{{Number: 1, Data: make([]byte, 32768)}}}.Encode(),
-			CommandBody{Type: CommandFrames, Database: "d", Commit: true, PageSize: 32768, Pages: []uint64{1}, Content: make([]byte, 32768)}},
+			CommandBody{Type: CommandFrames, Database: "d", Commit: true, PageSize: 32768, Pages: []uint64{1}, Content: make([]byte, 32768), ContentOffset: 48}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, damage := ParseCommand("f", "", 0, c.data)
