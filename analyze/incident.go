@@ -49,6 +49,8 @@ type RecoveryCheck struct {
 	PositionsOnly bool `json:"positions_only,omitempty"`
 	// Unseen says what could not be checked about the servers. It is set only if nothing contradicts the recovery.
 	Unseen string `json:"unseen,omitempty"`
+
+	NeedsRows bool `json:"-"` // a comparison of the running members is the next step
 }
 
 // HasFailed reports whether the evidence contradicts the recovery. r may be nil.

@@ -42,7 +42,9 @@ func RecoveriesSince(nodes []*Node, moment time.Time) []nodestate.Record {
 
 // SupersededScripts returns the IDs of the unfinished scripts that a plan for these nodes replaces. No later plan takes over a replay.
 func SupersededScripts(nodes []*Node) []string {
-	unfinished := lists.Where(Gather(nodes, (*Node).records), func(r nodestate.Record) bool { return r.Finished.IsZero() && r.Replay == 0 })
+	unfinished := lists.Where(Gather(nodes, (*Node).records), func(r nodestate.Record) bool {
+		return r.Finished.IsZero() && r.Replay == 0 && r.Plan != nodestate.ComparisonPlan
+	})
 	return lists.Distinct(unfinished, func(r nodestate.Record) string { return r.Script })
 }
 

@@ -159,11 +159,25 @@ func cluster(g *state.Group) analyze.Cluster {
 	c.Sides = g.Sides()
 	c.Plans = plans.Subject(g).Build(lists.Map(plans.WithOperator(g, plans.WithRollForward(g, plans.Drafts(g))), func(d plan.Draft) plan.Draft { return plans.CompleteDraft(g, d) })...)
 	c.IsRankedByPrevious = g.IsRankedByPrevious()
+	c.Comparable = comparableSites(g.Nodes)
 	g.AddPeers(&c)
 	for _, m := range g.NonMembers {
 		addNonMember(&c, m)
 	}
 	return c
+}
+
+// comparableSites returns the Primary members that a script can query. A pod has no place for the result.
+func comparableSites(members []*state.Model) (sites []analyze.Site) {
+	for _, m := range lists.Where(members, (*state.Model).IsPrimary) {
+		if s := m.Host().Site(); s.Volume == nil && s.Probe != nil && s.Probe.Protocol == analyze.GaleraProtocol {
+			sites = append(sites, s)
+		}
+	}
+	if len(sites) < 2 {
+		return nil
+	}
+	return sites
 }
 
 // addNonMember lists a server that is outside the cluster, with the errors that its files have on their own.

@@ -31,6 +31,7 @@ func (r *Recovery) comparedTables(b *bytes.Buffer, members []analyze.Site) {
 	// Where the list may lack a table, the script continues with all others. The caches say nothing about a restored backup.
 	needsAll := len(tables) == 0 || len(tables) > maxNamedTables || hasSchemaChange || r.Plan.Restore != nil
 	needsAll = needsAll || analyze.HaveDifferentRows(r.Cluster.Nodes) // the donor of the repair may not have been compared
+	needsAll = needsAll || r.onlyCompares()
 	tables = tables[:min(len(tables), maxNamedTables)]
 
 	b.WriteString("\n# The tables of the last write sets, in hexadecimal, and whether the other tables are compared after them.\n")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
@@ -17,6 +18,9 @@ func (r *Recovery) recordHead(members []analyze.Site) string {
 	add("system", r.Cluster.System)
 	add("plan", r.Plan.ID)
 	add("base", r.Plan.Base)
+	if base := recovery.NodeNamed(r.Cluster, r.Plan.Base); base != nil && nodestate.IsUUID(base.Position.History) && r.Plan.Restore == nil {
+		add("keeps", r.analyzedPosition(base.Name))
+	}
 	if r.losesData() {
 		loses := r.answer().Loses
 		add("loss", loses.Text)

@@ -93,8 +93,12 @@ func Write(w io.Writer, r *Recovery) error {
 
 	var b bytes.Buffer
 	b.WriteString("#!/bin/sh\n")
-	r.introduction(&b, sites)
-	listChanges(&b, r.withPlanFeatures(uses))
+	if r.onlyCompares() {
+		r.introduceComparison(&b)
+	} else {
+		r.introduction(&b, sites)
+		listChanges(&b, r.withPlanFeatures(uses))
+	}
 	fmt.Fprintf(&b, "#\n# The code after the plan has the SHA-256 %x.\n", sha256.Sum256([]byte(engine)))
 	b.WriteString("# shellcheck disable=SC2034 # not every family reads every setting\n" + selfCheck)
 
@@ -108,6 +112,7 @@ func Write(w io.Writer, r *Recovery) error {
 	fmt.Fprintf(&b, "\nid=%s\nkeep=%s\ntitle=%s\n", r.id(members), keep, recovery.Quote(r.title()))
 	fmt.Fprintf(&b, "preset_targets=%s\n", recovery.Quote(r.targets(members)))
 	b.WriteString(prose.If(uses["galera"], "%s", galeraDefaults))
+	b.WriteString(prose.If(r.onlyCompares(), "only_compares=yes\n"))
 	r.writePlans(&b, members)
 
 	writeSettings(&b, "What the script prints when it ends.", r.closingSettings())
@@ -127,7 +132,7 @@ func Write(w io.Writer, r *Recovery) error {
 
 // galeraDefaults are the settings that only some plans of that family write.
 const galeraDefaults = `
-last_tables='' all_tables=no
+last_tables='' all_tables=no only_compares=no
 restore_id='' restore_members='' last_marker='' marked=0 work='' backup_directory='' first_directory=''
 `
 

@@ -31,6 +31,10 @@ func (r *Recovery) writeSteps(b *bytes.Buffer, plan *schedule, shared sharedComm
 		fmt.Fprintf(b, "count=%d\n", plan.earlierCommands)
 	}
 
+	if len(plan.steps) == 0 {
+		b.WriteString("true\n")
+	}
+
 	backups := r.backupRequests()
 	for i, s := range plan.steps {
 		if i > 0 {

@@ -12,6 +12,9 @@ import (
 // RecordSchema is the first line of the record that recover.sh leaves on a host. Each other line is a key, a space and a value.
 const RecordSchema = "lastwrite.record/1"
 
+// ComparisonPlan is the plan of a script that only compares rows.
+const ComparisonPlan = "compare-rows"
+
 // A Record is what a run of recover.sh has decided and done on a host.
 type Record struct {
 	Script   string    `json:"script" redact:"keep"` // hexadecimal, and the same on all hosts
@@ -47,6 +50,17 @@ type Record struct {
 	// History and Seqno are the position of a Galera node before the steps. History is "" if it is unknown.
 	History string `json:"history,omitempty" redact:"keep"`
 	Seqno   uint64 `json:"seqno,omitempty"`
+
+	// KeptHistory and KeptSeqno are the position of Base in the analysis behind the script.
+	KeptHistory string    `json:"kept_history,omitempty" redact:"keep"`
+	KeptSeqno   uint64    `json:"kept_seqno,omitempty"`
+	Agreement   Agreement `json:"agreement,omitzero"`
+}
+
+// An Agreement is a comparison that has ended, and has found the same rows on some nodes.
+type Agreement struct {
+	Found time.Time `json:"found"` // by the host's clock
+	Nodes []int     `json:"nodes"`
 }
 
 // A Difference is a table in which the script has found different rows.
@@ -130,10 +144,11 @@ func (r *Record) set(key, value string) bool {
 	case "refills":
 		r.Refills, err = parseNumbers(value, " ")
 	case "position":
-		history, seqno, _ := strings.Cut(value, ":")
-		r.History = history
-		r.Seqno, err = strconv.ParseUint(seqno, 10, 64)
-		return err == nil && strings.Trim(history, "0123456789abcdef-") == ""
+		r.History, r.Seqno, err = parsePosition(value)
+	case "keeps":
+		r.KeptHistory, r.KeptSeqno, err = parsePosition(value)
+	case "agreed":
+		r.Agreement, err = parseAgreement(value)
 	case "tables-read":
 		r.HasReadTables = true
 	case "differs":
@@ -146,6 +161,26 @@ func (r *Record) set(key, value string) bool {
 		r.Finished, err = parseUTC(value)
 	}
 	return err == nil
+}
+
+// parsePosition reads UUID:SEQNO.
+func parsePosition(value string) (history string, seqno uint64, err error) {
+	history, number, _ := strings.Cut(value, ":")
+	if strings.Trim(history, "0123456789abcdef-") != "" {
+		return "", 0, errors.New("it has no UUID")
+	}
+	seqno, err = strconv.ParseUint(number, 10, 64)
+	return history, seqno, err
+}
+
+// parseAgreement reads TIME NODES, with nodes such as 1,2,3.
+func parseAgreement(value string) (a Agreement, err error) {
+	found, nodes, _ := strings.Cut(value, " ")
+	if a.Found, err = parseUTC(found); err != nil {
+		return Agreement{}, err
+	}
+	a.Nodes, err = parseNumbers(nodes, ",")
+	return a, err
 }
 
 // maxSides is more than a cluster has members.

@@ -48,6 +48,19 @@ func TestRecordWithKeys(t *testing.T) {
 	}
 }
 
+func TestRecordOfAComparison(t *testing.T) {
+	r, err := ParseRecord(pendingRecord + "keeps b27fd1b0-087d-11f2-8951-ae745610d8fd:247\nagreed 2026-12-28T05:00:00Z 1,3\n")
+	require.NoError(t, err)
+	assert.Equal(t, "b27fd1b0-087d-11f2-8951-ae745610d8fd", r.KeptHistory)
+	assert.EqualValues(t, 247, r.KeptSeqno)
+	assert.Equal(t, []int{1, 3}, r.Agreement.Nodes)
+
+	for _, line := range []string{"keeps secret:4", "agreed today 1", "agreed 2026-12-28T05:00:00Z", "agreed 2026-12-28T05:00:00Z db1"} {
+		_, err := ParseRecord(pendingRecord + line)
+		assert.ErrorContains(t, err, strings.Fields(line)[0])
+	}
+}
+
 func FuzzParseRecord(f *testing.F) {
 	f.Add(pendingRecord)
 	f.Add(keyedRecord)

@@ -318,16 +318,25 @@ func pcBootstrap(h *recovery.Host, why string) recovery.Action {
 	return a.On(h)
 }
 
-// forcePrimary leaves the statement to a script only if that can watch every other node, and none of them may run.
-func forcePrimary(g *state.Group, w *state.Model) []recovery.Action {
+// forcePrimary leaves the statement to a script only if that can ask every member which was not declared lost.
+func forcePrimary(g *state.Group, w *state.Model) (actions []recovery.Action) {
+	// Another survivor may have found a majority since the analysis, and w would then be a second cluster.
+	for _, m := range lists.Where(g.Up, func(m *state.Model) bool { return m != w }) {
+		actions = append(actions, checkComponent(m.Host(), "non-Primary", "Continue only if it prints non-Primary"))
+	}
+
 	promotion := pcBootstrap(w.Host(), "make this node Primary. Run this on one node only, and only while no other node is Primary")
-	promotion.Promotes = len(g.Up) == 1 && len(g.Absent()) == 0 && w.UnitState() != ""
-	return []recovery.Action{promotion, checkPrimary(w.Host(), "Continue only if it prints Primary")}
+	promotion.Promotes = !g.Verdict.Provisional && w.UnitState() != ""
+	return append(actions, promotion, checkPrimary(w.Host(), "Continue only if it prints Primary"))
 }
 
 func checkPrimary(h *recovery.Host, why string) recovery.Action {
-	primary := recovery.Said{Query: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"), Value: "Primary"}
-	return do.Check{SQL: primary.Query, Expect: primary, Why: why}.On(h)
+	return checkComponent(h, "Primary", why)
+}
+
+func checkComponent(h *recovery.Host, status, why string) recovery.Action {
+	expected := recovery.Said{Query: recovery.SQL("SHOW STATUS LIKE %s", "wsrep_cluster_status"), Value: status}
+	return do.Check{SQL: expected.Query, Expect: expected, Why: why}.On(h)
 }
 
 func survivorTitle(g *state.Group, down, waiting []string, force bool) plan.Title {

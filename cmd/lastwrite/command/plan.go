@@ -30,6 +30,8 @@ type planOptions struct {
 	invocation.InputOptions
 	Output string
 	SSH    []string // NODE=TARGET, for a script
+
+	Compare bool
 }
 
 func newPlan(env invocation.Env) *cobra.Command {
@@ -51,7 +53,8 @@ Next: review the file, then execute it with repair, or run the script.`,
 		Example: `  sudo lastwrite plan -o recover.sh
   lastwrite plan n1 n2 n3 -o recover.sh
   lastwrite plan n1 n2 n3 -o PLAN.json
-  lastwrite plan n1 n2 n3 --plan continue-from-n2 -o PLAN.json`,
+  lastwrite plan n1 n2 n3 --plan continue-from-n2 -o PLAN.json
+  lastwrite plan incident --compare -o compare.sh`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, err := o.PathsOrThisHost(env, cmd, args)
 			if err != nil {
@@ -63,11 +66,15 @@ Next: review the file, then execute it with repair, or run the script.`,
 			if len(o.SSH) > 0 && !wantsScript(o.Output) {
 				return invocation.Usage("--ssh applies only to a script: use -o recover.sh")
 			}
+			if o.Compare && (!wantsScript(o.Output) || o.Plan+o.Choose != "") {
+				return invocation.Usage("--compare writes a script without a plan: use -o compare.sh, and omit --plan and --choose")
+			}
 			return runPlan(cmd.Context(), env, args, o)
 		},
 	}
 	addPlanFlags(&o.InputOptions, cmd)
 	cmd.Flags().StringVarP(&o.Output, "output", "o", "", "write the plan to this new `FILE`")
+	cmd.Flags().BoolVar(&o.Compare, "compare", false, "write a script that only compares the rows of the running Galera members")
 	o.addSSHFlag(cmd)
 	return cmd
 }
@@ -109,6 +116,9 @@ func runPlan(ctx context.Context, env invocation.Env, args []string, o *planOpti
 	if strict := lists.First(a.Inputs, conclude.IsStrictBundle); strict != nil {
 		return invocation.Usage("%s was created with --redact strict: its node and file names are pseudonyms, so no plan can be made from it\n"+
 			"for a line that selects the plan on the real files, run: %s", strict.Stored.From.Path, a.AnalyzeLine())
+	}
+	if o.Compare {
+		return writeComparison(a, env, o)
 	}
 	c, p, err := o.pick(a)
 	if err != nil {

@@ -11,7 +11,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/health"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/previous"
-	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
@@ -50,7 +49,7 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 	k.lost = slices.Concat(lost, analyze.Gather(k.runs, func(r nodestate.Record) []string { return r.Lost }))
 	planned := answer.StoredLosses(before.Answer.Loses)
 
-	plan, problem := k.followedPlan()
+	plan, kept := k.followedPlan()
 	if plan != nil && k.wasDecidedLater() {
 		x.Decision = keptData(plan.Base, "")
 		planned = answer.StoredPlanLosses(plan)
@@ -58,28 +57,27 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 		planned = answer.StoredPlanLosses(plan)
 	}
 
-	var kept keptHistory
-	if plan != nil {
-		kept = k.checkHistory(plan)
-		problem = kept.problem
-	}
-	if problem != "" {
+	if kept.problem+kept.unknown != "" {
 		c.Answer.Loses = answer.UnconfirmedLosses()
 	}
 
-	gaps := k.checkHealth(kept, problem)
+	gaps := k.checkHealth(kept)
 	if problems := append(gaps.Failed().Clauses(), k.otherProblems()...); len(problems) > 0 {
 		x.Loss = prose.Ended(prose.Sentence(answer.AcceptedLosses(k.runs)))
 		x.Recovery = &analyze.RecoveryCheck{Text: "The recovery is NOT confirmed: " + prose.Ended(strings.Join(problems, "; "))}
 		k.withdrawHealthy(kept)
 	} else {
 		loses := answer.Outcome{Planned: planned, Runs: k.runs, WasDecidedLater: k.wasDecidedLater(), WasCompared: kept.isProven()}.Losses()
+		if kept.unknown != "" {
+			loses = answer.UnconfirmedLosses()
+		}
 		x.Loss = prose.Ended(prose.Sentence(loses.Text))
 		x.Recovery = &analyze.RecoveryCheck{
 			Confirmed: len(gaps) == 0, PositionsOnly: !kept.isProven(), Unseen: gaps.OfMembers().String(),
 			Text: k.success(kept, gaps.OfMembers()) + k.duration(x.Outages),
 		}
 		c.Answer = analyze.Answer{Kind: analyze.Fine, Headline: x.Recovery.Text, Loses: loses}
+		x.Recovery.NeedsRows = k.needsRows(kept)
 
 		// A recovery changes the verdict, and may change the UUID of a node.
 		c.Plans, c.Findings = nil, lists.Where(c.Findings, func(f analyze.Finding) bool { return f.ID != "LWX004" && f.ID != "LWX026" })
@@ -126,15 +124,15 @@ func (k *confirmation) wasServer(n previous.Node) bool {
 	return slices.ContainsFunc(k.before.Incident.Outages, func(o analyze.Outage) bool { return o.Node == n.Name })
 }
 
-// checkHealth applies the rule for a healthy cluster. historyProblem says why the kept data was not found, "" if it was.
-func (k *confirmation) checkHealth(kept keptHistory, historyProblem string) health.Gaps {
+// checkHealth applies the rule for a healthy cluster.
+func (k *confirmation) checkHealth(kept keptHistory) health.Gaps {
 	evidence := health.Cluster{Members: analyze.HealthEvidence(k.servers...), Absent: k.absentMembers(), IsHistoryUnseen: !kept.isProven()}
 	evidence.HasDifferentRows = analyze.HaveDifferentRows(k.servers)
 	if k.now.Unread == nil && (len(k.now.Histories) > 1 || k.now.Answer.Kind == analyze.Choose) {
 		evidence.BrokenHistory = []string{"the nodes are not in one history"}
 	}
-	if historyProblem != "" {
-		evidence.BrokenHistory = append(evidence.BrokenHistory, historyProblem)
+	if kept.problem != "" {
+		evidence.BrokenHistory = append(evidence.BrokenHistory, kept.problem)
 	}
 	return evidence.Check()
 }
@@ -204,183 +202,12 @@ func (k *confirmation) showsNoService(n *analyze.Node) bool {
 	})
 }
 
-// followedPlan returns the plan of the earlier answer. After a split brain it is the one whose
-// side the cluster continues, by its entries or by the record of a script. Without one it returns the reason.
-func (k *confirmation) followedPlan() (plan *previous.Plan, problem string) {
-	plans, kind := k.before.Plans, k.before.Answer.Kind
-	switch {
-	case k.wasDecidedLater():
-		for i := range plans {
-			isRecorded := len(k.runs) > 0 && k.runs[len(k.runs)-1].Base == plans[i].Base
-			if kept := k.checkHistory(&plans[i]); (kept.compared || isRecorded) && kept.problem == "" {
-				return &plans[i], ""
-			}
-		}
-		return nil, "the earlier analysis asked for a decision, and nothing shows which side was kept (use a report made with --plan ID as --previous)"
-	case k.awaitedPlan() != nil:
-		return k.awaitedPlan(), ""
-	case !kind.HasPlan() || len(plans) == 0:
-		return nil, "the earlier analysis has no plan to compare with"
-	}
-	return &plans[0], ""
-}
-
-// awaitedPlan returns the plan whose result an earlier answer has waited for, from an operator, a transfer or an election.
-// It is nil unless that answer already knew which data to keep.
-func (k *confirmation) awaitedPlan() *previous.Plan {
-	verdict, plans := k.before.Verdict, k.before.Plans
-	if k.before.Answer.Kind != analyze.Wait || len(plans) == 0 || !verdict.Decided || verdict.Provisional {
-		return nil
-	}
-
-	base := plans[0].Base
-	if at := slices.IndexFunc(plans, func(p previous.Plan) bool { return p.Base == base && len(p.Fates) > 0 }); at >= 0 {
-		return &plans[at]
-	}
-
-	// Beside a running base there was nothing to do but wait.
-	wasRunning := func(o analyze.Outage) bool { return o.Node == base && o.Kind == analyze.OutageNone }
-	if k.before.Incident != nil && slices.ContainsFunc(k.before.Incident.Outages, wasRunning) {
-		return &previous.Plan{Base: base}
-	}
-	return nil
-}
-
-// keptHistory is the result of looking for the data that a plan keeps.
-type keptHistory struct {
-	base     string
-	index    uint64 // up to which the history of base has to be in the cluster
-	compared bool   // the entries themselves were found, not only the position
-	source   string // from which the cluster was rebuilt, "" if it has the entries
-	problem  string
-	// unproven are the nodes that kept their own data, and of which only the position is known. The steps may have written that.
-	unproven []string
-
-	needsQuiet bool // the counters of the tables may prove it when no client writes
-}
-
-// isProven reports whether evidence that no step writes shows the kept history.
-func (h keptHistory) isProven() bool { return h.compared && len(h.unproven) == 0 }
-
-func (k *confirmation) checkHistory(p *previous.Plan) keptHistory {
-	base := lists.First(k.before.Nodes, func(n previous.Node) bool { return n.Name == p.Base })
-	kept := keptHistory{base: p.Base, index: k.requiredIndex(p, base)}
-	if base.Name == "" || base.Position.Bound == analyze.None {
-		kept.problem = "the earlier analysis has no position to compare with"
-	}
-	hasUUID := k.now.Units.Seqnos && strings.Trim(base.Position.History, "0-") != ""
-	for _, n := range k.servers {
-		if kept.problem != "" {
-			break
-		}
-		switch s := k.compare(p.Base, n.Name); {
-		case n.Position.Bound == analyze.None:
-			kept.problem = n.Name + " has no known position"
-		case hasUUID && n.Position.History != base.Position.History:
-			kept.problem = fmt.Sprintf("the history of %s (cluster UUID %.8s, %s) was replaced, and %s is in another history (%.8s)",
-				p.Base, base.Position.History, k.place(kept.index), n.Name, n.Position.History)
-		case !k.now.Units.Seqnos && s != nil && s.History == analyze.Foreign:
-			kept.problem = fmt.Sprintf("%s is in another history than %s was", n.Name, p.Base)
-		case s != nil && k.lacksKeptData(n.Name, s, kept.index):
-			kept.problem = fmt.Sprintf("%s differs from the earlier data of %s from %s on", n.Name, p.Base, k.place(s.First))
-		case n.Position.Index < kept.index:
-			kept.problem = fmt.Sprintf("%s is at %s, and %s was at %s", n.Name, k.place(n.Position.Index), p.Base, k.place(kept.index))
-		case s != nil && s.RebuiltAt > 0 && s.RebuiltAt >= kept.index:
-			kept.compared, kept.source = true, s.RebuiltFrom
-		case s != nil && hasCompared(s, kept.index):
-			kept.compared = true
-		case hasUUID && n.Observed.JoinedWithoutPosition(): // an SST instead of the planned IST has left nothing of its own
-		case k.now.Units.Seqnos && slices.Contains(p.Fates, analyze.NodeFate{Node: n.Name, Fate: analyze.FateKept}) && k.wasBehind(n.Name, kept.index):
-			kept.unproven = append(kept.unproven, n.Name)
-		}
-	}
-
-	// A server that never stopped still has its data. Its position and its history were checked above.
-	if kept.problem == "" && hasUUID && k.hasKeptRunning(p.Base) {
-		kept.compared = true
-		if k.before.Answer.Kind == analyze.Begin { // no step has written the position of a joiner
-			kept.unproven = nil
-		}
-	}
-	return k.withTables(kept, base.Position.History)
-}
-
-// lacksKeptData reports whether a node differs from the earlier base in data up to an index.
-func (k *confirmation) lacksKeptData(name string, fromBase *analyze.Section, index uint64) bool {
-	isInKeptPart := fromBase.First > 0 && fromBase.First <= index
-	return isInKeptPart && k.hasLostData(fromBase) && !k.wasSettled(name, fromBase)
-}
-
-// wasSettled reports whether a Raft log differs from the base only where it did during the outage, whose analysis found the
-// databases identical. Such entries remain after a recovery command on logs of different lengths.
-func (k *confirmation) wasSettled(name string, fromBase *analyze.Section) bool {
-	wasFound := func(id string) bool {
-		return slices.ContainsFunc(k.earlierFindings, func(f analyze.Finding) bool { return f.ID == id })
-	}
-	if fromBase.History != analyze.Diverged || !wasFound("LWC102") || wasFound("LWC041") {
-		return false
-	}
-
-	// The node's own earlier log has to reach beyond the differences, and be unchanged: otherwise they are new.
-	own := k.compare(name, name)
-	return own != nil && own.First == 0 && hasCompared(own, fromBase.First) && hasCompared(own, fromBase.Last)
-}
-
-// hasKeptRunning reports whether the base of a plan served during the earlier analysis, and has not stopped since.
-func (k *confirmation) hasKeptRunning(base string) bool {
-	// Both sides of a split brain may have kept running, so only a script's record says which one was kept.
-	isRecorded := len(k.runs) > 0 && k.runs[len(k.runs)-1].Base == base
-	if !k.before.Verdict.Decided && !isRecorded {
-		return false
-	}
-
-	earlier := k.earlierNode(base)
-	now := recovery.NodeNamed(k.now, base)
-	return earlier != nil && now != nil && earlier.Observed.MayServe() && now.Observed.HasRunSince(&earlier.Observed)
-}
-
-func (k *confirmation) earlierNode(name string) *analyze.Node {
-	return lists.First(k.earlier, func(n *analyze.Node) bool { return n.Name == name })
-}
-
-// wasBehind reports whether a node had to receive entries to reach an index. It then has them in its cache, unless it was told
-// that it had reached it.
-func (k *confirmation) wasBehind(name string, index uint64) bool {
-	return slices.ContainsFunc(k.before.Nodes, func(n previous.Node) bool { return n.Name == name && uint64(n.Position.Index) < index })
-}
-
-// hasCompared reports whether both sides hold an index, and all that they share could be compared.
-func hasCompared(s *analyze.Section, index uint64) bool {
-	isShared := s.Common != nil && s.Common.First <= index && index <= s.Common.Last
-	return isShared && s.Equal > 0 && s.Unknown == 0
-}
-
-// hasLostData reports whether a difference concerns data. Galera's nodes also number view changes.
-func (k *confirmation) hasLostData(s *analyze.Section) bool {
-	return s.History != analyze.OneHistory || slices.ContainsFunc(s.OnlyA, func(o analyze.Only) bool {
-		return slices.ContainsFunc(o.Holds, func(c analyze.Count) bool { return !c.IsOverhead })
-	})
-}
-
-// requiredIndex returns the position of the base without the entries that the plan discards. If
-// intact Raft logs start as they are, the new leader may replace entries that no majority had.
-func (k *confirmation) requiredIndex(p *previous.Plan, base previous.Node) uint64 {
-	index := uint64(base.Position.Index)
-	for _, l := range p.Loses {
-		if l.Node == p.Base && l.From > 0 && uint64(l.To) >= index {
-			index = min(index, uint64(l.From)-1)
-		}
-	}
-	voters := lists.Where(k.before.Nodes, func(n previous.Node) bool { return !slices.Contains([]string{"standby", "spare", "learner"}, n.Role) })
-	startsAsItIs := k.before.Answer.Kind == analyze.Fine || k.before.Answer.Kind == analyze.Begin
-	if k.now.Units.Seqnos || !startsAsItIs || len(k.lost) > 0 || len(voters) == 0 {
-		return index
-	}
-	ends := slices.Sorted(slices.Values(lists.Map(voters, func(n previous.Node) uint64 { return uint64(n.Position.Index) })))
-	return min(index, ends[len(ends)/2])
-}
-
 func (k *confirmation) place(index uint64) string { return k.now.Units.Place(index) }
+
+// needsRows reports whether a comparison of the running members can add to what is known.
+func (k *confirmation) needsRows(kept keptHistory) bool {
+	return !kept.isProven() && !kept.hasEqualRows && len(k.now.Comparable) == len(k.servers)
+}
 
 // success words a recovery that nothing contradicts. unseen are the facts about the servers that could not be checked.
 func (k *confirmation) success(kept keptHistory, unseen health.Gaps) string {
@@ -400,11 +227,22 @@ func (k *confirmation) success(kept keptHistory, unseen health.Gaps) string {
 		return fmt.Sprintf("%s: %s. It contains the history of %s up to %s.%s", opening, state, kept.base, k.place(kept.index), closing)
 	}
 
+	const notCompared = "The service is back, but its data was not compared: "
+	if kept.unknown != "" {
+		return fmt.Sprintf(notCompared+"%s. %s. Look up the last writes before the outage.%s", state, prose.Sentence(kept.unknown), closing)
+	}
+	if k.needsRows(kept) {
+		return fmt.Sprintf(notCompared+"%s. Positions do not prove that the members have the data of %s, so compare their rows.%s", state, kept.base, closing)
+	}
+	if kept.hasEqualRows {
+		return fmt.Sprintf(notCompared+"%s. All members have the same rows, but nothing shows that %s has kept its data of %s. "+
+			"Look up the last writes before the outage.%s", state, kept.base, k.place(kept.index), closing)
+	}
 	if kept.needsQuiet {
-		return fmt.Sprintf("The service is back, but its data was not compared: %s. Its transactions could not be counted back to the tables of %s. "+
+		return fmt.Sprintf(notCompared+"%s. Its transactions could not be counted back to the tables of %s. "+
 			"If clients are writing, pause them and collect again; otherwise look up the last writes before the outage.%s", state, kept.base, closing)
 	}
-	return fmt.Sprintf("The service is back, but its data was not compared: %s. %s was at %s; only the positions%s could be compared, "+
+	return fmt.Sprintf(notCompared+"%s. %s was at %s; only the positions%s could be compared, "+
 		"and those do not prove the data. To compare the data, copy a stopped node, and run: lastwrite diff%s OLD_COPY NEW_COPY.%s",
 		state, kept.base, k.place(kept.index), prose.If(kept.compared, " of %s", prose.Join(prose.Shortened(kept.unproven))),
 		prose.If(k.now.System == "galera", " --tables"), closing)

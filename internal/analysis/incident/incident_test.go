@@ -181,8 +181,9 @@ func TestConfirm(t *testing.T) {
 		"one is corrupt":   {analyze.Edit, same, corrupt, nil, false, "db1 has logged"},
 		"one is lost":      {analyze.Edit, same, func(c *analyze.Cluster) { c.Nodes = c.Nodes[:2] }, []string{"db3"}, true, "db1 and db2 serve"},
 		"second side kept": {analyze.Choose, forkAt(81, analyze.Forked, "transaction"), nil, nil, true, "Discarded on db1: 20 transactions."},
-		"side unknown":     {analyze.Choose, none, nil, nil, false, "which side"},
-		"no plan":          {analyze.Wait, same, nil, nil, false, "no plan"},
+		"side unknown":     {analyze.Choose, none, nil, nil, true, "which side"},
+		"no side is left":  {analyze.Choose, none, func(c *analyze.Cluster) { c.Nodes[0].Position.History = "v" }, nil, false, "continues no side"},
+		"no plan":          {analyze.Wait, same, nil, nil, true, "Data loss unknown"},
 		"uncommitted tail": {analyze.Begin, forkAt(91, analyze.Forked, "entry"), asRaft, nil, true, "up to entry 90."},
 		"committed entry":  {analyze.Begin, forkAt(90, analyze.Forked, "entry"), asRaft, nil, false, "from entry 90 on"},
 		"no log, no progress": {analyze.Begin, same, func(c *analyze.Cluster) {

@@ -269,7 +269,7 @@ func galeraSituations() []situation {
 	}
 }
 
-// rebootBesideSurvivor needs pc.bootstrap, for which there is no script: the steps are typed.
+// rebootBesideSurvivor types the steps around pc.bootstrap.
 func rebootBesideSurvivor(d *desk) {
 	d.under(6*time.Second, func() { d.run("kill", "node2", "node3") })
 	d.wake("node3")

@@ -3,7 +3,6 @@
 package deaths
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -52,9 +51,7 @@ func confirmJoin(d *desk) {
 	d.must(0, "sh recover.sh --yes")
 	assert.Contains(d, d.verdict(0, "--previous incident"), "The recovery is confirmed")
 
-	// Two images of each row push the write sets of the outage out of every gcache.
-	d.sql("node1", "CREATE TABLE shop.pictures (id INT PRIMARY KEY, b LONGBLOB); INSERT INTO shop.pictures VALUES (1, '');"+
-		strings.Repeat("UPDATE shop.pictures SET b = REPEAT(UUID(), 100000);", 25)+"DROP TABLE shop.pictures")
+	d.overwriteCaches()
 	assert.Contains(d, d.verdict(0, "--previous incident"), "The recovery is confirmed")
 }
 
@@ -99,7 +96,7 @@ func repairByHand(d *desk) {
 	d.joinWithOtherRow()
 	restart := func(between string) {
 		d.asRoot("node2", "systemctl stop mariadb && "+between+" && systemctl start mariadb", 0)
-		d.everywhere(retried(`mariadb -NBe "SHOW STATUS LIKE 'wsrep_local_state_comment'" | grep Synced`))
+		d.awaitSynced()
 	}
 
 	restart("true")

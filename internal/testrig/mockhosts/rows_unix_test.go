@@ -15,6 +15,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 func lastLine(out string) string {
@@ -128,6 +129,37 @@ func TestRowsAreComparedByHand(t *testing.T) {
 		assert.Contains(t, compare(1, digests), "DIFFERENT in shop.orders")
 		two.do(`echo 682 >"$HOST/position"`)
 		assert.Contains(t, compare(1, digests), "shop.orders (unequal, but read at other seqnos")
+	})
+}
+
+func TestComparisonWithoutAPlan(t *testing.T) {
+	t.Parallel()
+	collections := fixtures.StoredCase{Archive: "../../../analyze/diagnosis/health/testdata/join.tar.zst"}.Unpack(t)
+	text := scriptText(t, append(sshTargets(), "--compare", filepath.Join(collections, "after"))...)
+	_, nodes := scriptOf(t, "grastate-deleted", sshTargets()...)
+
+	withScript(t, text, nodes, func(host func(string) *scriptHost) {
+		for _, n := range nodes {
+			host(n.Name).do(`echo active >"$HOST/unit"; echo 681 >"$HOST/position"`)
+		}
+		one := withSSH(host("node1"))
+		agreed := func() [][]int {
+			return lists.Map(recordsOf(one), func(r nodestate.Record) []int { return r.Agreement.Nodes })
+		}
+		all := []int{1, 2, 3}
+
+		assert.Contains(t, one.runBeside(3, "undo"), "only compares rows")
+		assert.Contains(t, lastLine(one.runBeside(0)), "node1, node2, node3: equal in shop.orders.")
+		assert.Equal(t, [][]int{all, all, all}, agreed())
+
+		host("node2").setBuckets("bucket 7 1 1")
+		assert.Contains(t, lastLine(one.runBeside(1)), "DIFFERENT in shop.orders")
+		assert.Equal(t, [][]int{nil, nil, nil}, agreed())
+		assert.Len(t, recordsOf(one)[0].Differences, 1)
+
+		host("node2").setBuckets(`echo "ERROR 1366 (HY000): the value"`)
+		one.runBeside(1)
+		assert.Equal(t, [][]int{nil, nil, nil}, agreed())
 	})
 }
 

@@ -174,6 +174,7 @@ read_options() {
 		# These, --stage and --password-stdin are how --ssh calls the script on a host. #[hosts]
 		--survey) mode=survey ;; #[hosts]
 		--identify | --leftovers) mode=${1#--} ;; #[hosts]
+		--open-record) mode=open-record ;; #[galera_hosts]
 		--watched-donor) donor_is_watched=yes ;; #[galera_hosts]
 		--member) is_member=yes ;; #[galera_hosts]
 		--alone) alone=yes ;; #[galera_hosts]
@@ -197,6 +198,12 @@ $2" again="$again --ssh $quoted" ;;
 		esac
 		shift
 	done
+#[if galera_hosts]
+	if [ $only_compares = yes ]; then
+		is_in "$mode" 'go compare open-record' || stop 3 "This script only compares rows. Run it without $task."
+		[ "$mode" = open-record ] || mode=compare task=compare
+	fi
+#[end]
 	[ -z "$other_reading" ] || [ "$task.$targets" = compare. ] || stop 3 "--with belongs to the task compare, without --ssh." #[galera_hosts]
 	case $given in '' | *[!0-9]*) stop 3 "--after needs a step number." ;; esac
 }

@@ -19,6 +19,7 @@ read_rows() {
 	sides_found=$(results_of sides)
 	corruptions=$(results_of corrupt | sort -u)
 	unfinished=$(results_of 'late|large|unsettled|unreadable|failed|silent|denied|moved|unmatched')
+	compared_nodes=$(cat "$rows/readers" 2>/dev/null)
 	open_differences=$(remaining_differences)
 	rm -rf "$rows"
 }
@@ -415,7 +416,6 @@ lacks_differing_table() {
 remaining_differences() {
 	is_whole=no
 	if [ -n "$(results_of listed)" ] && [ -z "$unfinished$(results_of busy)" ]; then is_whole=yes; fi
-	compared=$(cat "$rows/readers" 2>/dev/null)
 
 	{
 		results_of marked
@@ -430,7 +430,7 @@ is_refuted() {
 	if [ "$2" = all ]; then
 		[ -z "$(results_of unreached)" ] || return 1
 	else
-		for member in $(say "$2" | tr , ' '); do is_in "$member" "$compared" || return 1; done
+		for member in $(say "$2" | tr , ' '); do is_in "$member" "$compared_nodes" || return 1; done
 	fi
 	results_of cleared | grep -qxF -e "$1" || { [ $is_whole = yes ] && ! grep -qF -e " $1 " "$rows/tables"; }
 }
@@ -449,14 +449,37 @@ $rows_summary"
 record_comparison() {
 #[if hosts]
 	# A host without steps has no notes, but a comparison by hand may end there.
-	if [ -n "$sides_found" ] && is_by_hand && is_in "$me" "$(bystanders)" && [ ! -f "$state/record" ]; then
-		(umask 077 && locate "$me" && write_record)
+	if is_by_hand; then
+		if [ -n "$sides_found" ] || [ $only_compares = yes ] && is_in "$me" "$(bystanders)"; then (locate "$me" && open_record); fi
+	elif [ $only_compares = yes ]; then
+		for member in $everyone; do there "$member" --open-record || say "The result could NOT be recorded on $(called "$member")."; done
 	fi
 #[end]
 	recording="line=$(word "$(date -u '+%Y-%m-%d %H:%M:%S')  $rows_summary"); [ ! -f log ] || printf '%s\\n' \"\$line\" >>log"
 	for member in $(record_keepers); do in_state_of "$member" "$recording" </dev/null; done
 	store_differences "$sides_found"
+	record_agreement #[hosts]
 }
+#[if hosts]
+
+open_record() { [ -f "$state/record" ] || (umask 077 && mkdir -p "$state" && write_record); }
+
+# record_agreement tells the next analysis which nodes had equal rows. A comparison that has not ended neither shows nor refutes that.
+# shellcheck disable=SC2016 # the host expands these
+record_agreement() {
+	if [ -n "$open_differences$corruptions" ]; then
+		agreement=true
+	elif [ -n "$equal_tables" ] && [ -z "$unfinished" ]; then
+		agreement='echo "agreed $(date -u +%Y-%m-%dT%H:%M:%SZ) '$(say "$compared_nodes" | tr ' ' ,)'"'
+	else
+		return 0
+	fi
+
+	recording="[ ! -s record ] || { { grep -v '^agreed ' record && $agreement; } >record.new && { sync record.new; mv -f record.new record; }; }"
+	for member in $(record_keepers); do in_state_of "$member" "$recording" </dev/null; done
+	return 0
+}
+#[end]
 
 advise_on_differences() {
 	say "The nodes have DIFFERENT rows or columns, although Galera reports no error:" "$(say "$differences" | sed 's/^/  /')" "" \

@@ -17,6 +17,7 @@ enter_host() {
 	[ "$mode" = show ] || require_tools
 	notice_other_run
 	identify
+	if [ "$mode" = open-record ]; then open_record; exit; fi #[galera]
 	find_services && known_services=$service_units #[systemd]
 	if [ "$mode" = survey ]; then trap report_member EXIT; fi
 	enter_fallback #[galera]

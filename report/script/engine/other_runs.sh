@@ -17,6 +17,7 @@ list_runs() {
 		name=${notes#"$keep"/}
 		case $name in *[!0-9a-f]*/* | */*[!0-9a-z]*) continue ;; esac
 		is_same_server "$notes/record" || continue #[hosts]
+		! grep -qx 'plan compare-rows' "$notes/record" || continue #[galera_hosts]
 		[ "${name#*/}" = pods ] || continue #[pods]
 		ls "$notes"/*/begun >/dev/null 2>&1 || continue #[pods]
 		read -r day time _ 2>/dev/null <"$notes/log" && say "$day $time ${name%/*} ${name#*/}"

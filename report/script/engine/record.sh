@@ -20,6 +20,7 @@ describe_progress() {
 	[ ! -f "$state/finished" ] || sed 's/ /T/; s/ UTC$/Z/; s/^/finished /' "$state/finished"
 	[ ! -f "$state/tables-read" ] || say "tables-read yes" #[galera_hosts]
 	[ ! -f "$state/rows-differ" ] || grep -s '^differs ' "$state/record" #[galera_hosts|manticore]
+	grep -s '^agreed ' "$state/record" #[galera_hosts]
 	[ ! -f "$state/edited" ] || kept_originals | while read -r original; do [ ! -d "$original" ] || say "aside $original"; done
 }
 #[if galera_hosts]
