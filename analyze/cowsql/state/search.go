@@ -162,6 +162,9 @@ func (m *Model) search(h *ondisk.History, donors []*Model) (*search, error) {
 	if s.log, _, err = m.readRuns(h, names[0], oldest); err != nil {
 		return nil, err
 	}
+	if s.log.OutgrowsMemory() {
+		return nil, errNotSearched
+	}
 	if s.Result, err = s.log.Search(bases); err != nil {
 		return nil, err
 	}

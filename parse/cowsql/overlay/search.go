@@ -39,6 +39,20 @@ type candidate struct {
 	ids      int64 // how many it has given out
 }
 
+// OutgrowsMemory reports whether the entries have made the database larger than any that can be checked. Each result would lack pages.
+func (l *Log) OutgrowsMemory() bool {
+	for _, run := range l.Runs {
+		for _, t := range run.Transactions {
+			if slices.ContainsFunc(t.Pages, Page.isBeyondLimit) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (p Page) isBeyondLimit() bool { return p.Number > sqlite.MaxSize/pageSize }
+
 // Search lays the runs over each base, and checks the results from the latest to the earliest, until one is proven.
 func (l *Log) Search(bases []*Base) (result Result, err error) {
 	placed, err := l.placeAll(bases)
@@ -226,7 +240,7 @@ func (l *Log) lay(s State, hasNoGap bool) ([]byte, error) {
 		}
 		for _, t := range slices.Backward(transactions) {
 			for _, p := range slices.Backward(t.Pages) {
-				if isLaid[p.Number] || p.Number > sqlite.MaxSize/pageSize { // a database with such a page fails its check
+				if isLaid[p.Number] || p.isBeyondLimit() { // a database with such a page fails its check
 					continue
 				}
 				isLaid[p.Number] = true
