@@ -120,7 +120,7 @@ kill -9 $(cat "$KEEP"/*/*/busy/process)`,
 const answersAsPrimary = `answer_as_primary() {
 	case "$*" in
 	*'CHECKSUM TABLE'*EXTENDED*) printf 'mysql.db\t7\n' ;;
-	*wsrep%*) printf 'wsrep_cluster_status\tPrimary\nwsrep_local_state_comment\tSynced\nwsrep_cluster_size\t3\n'
+	*wsrep%*) printf 'wsrep_cluster_status\tPrimary\nwsrep_local_state_comment\tSynced\nwsrep_cluster_size\t3\nwsrep_local_cached_downto\t1\n'
 		printf 'wsrep_cluster_state_uuid\t4b745218-e609-11f1-81e7-6ab4a564cbbd\nwsrep_last_committed\t%s\n' "${REACHES:-681}" ;;
 	*committed*) printf 'wsrep_last_committed\t%s\n' "${REACHES:-681}" ;;
 	*) printf 'wsrep_local_state_comment\tSynced\n' ;;

@@ -82,6 +82,9 @@ require_ist() {
 	require_assumptions "$everyone"
 	[ "$(surveyed "$1" state)" = down ] || return 0
 
+	# That survey has waited for a base that was without a quorum for a moment.
+	if can_join_by_ist "$1"; then return 0; fi
+
 	left_out="$left_out $1"
 	say "   $(called "$1") is not started: the gcache of $(called "$base") is not known to reach back to it, and an SST would overwrite its files."
 	transfer_advice="A new plan sets those files aside first. Collect again:
