@@ -235,9 +235,9 @@ func TestAbortedReplacementChangesNoRow(t *testing.T) {
 		_, _ = second.node.SQL(t.Context(), writer) // it may lose a conflict itself
 	}
 
-	// The writer leaves the upper half alone, so none of its rows is withheld.
+	// The writer leaves the upper half alone, so none of its rows is withheld. Those of the lower half are, if it was faster than the load.
 	want := "1000\n"
-	if err := <-loaded; err != nil {
+	if err := <-loaded; err != nil && !strings.Contains(err.Error(), "the load has committed; rows withheld: ") {
 		require.Regexp(t, "nothing was changed|ERROR 1213", err.Error())
 		want = "0\n"
 	}
