@@ -59,6 +59,7 @@ type AnswerParts struct {
 	// MayServe is what to do first about servers that seem to run. IfUp is the command line for the case that they do.
 	MayServe, IfUp string
 	Serving        []string // the nodes that MayServe tells to leave running
+	ToClose        []string // the nodes to take away from the clients, because another side takes writes too
 	// NoScript says why the plan has no script, and what would give one. It is a clause, "" if there is a script or no step.
 	NoScript string
 

@@ -45,14 +45,18 @@ type Observation struct {
 	LooksRunning bool `json:"-"` // the files are those of a crashed or a running server
 	// IsAuxiliary says that the server is no data node of its cluster, so that its state says nothing about the cluster's.
 	IsAuxiliary bool `json:"-"`
-	// PeerChangesSchema says that a member of its cluster was seen executing a schema change, which explains a pause by flow control.
-	PeerChangesSchema bool `json:"-"`
+	// SchemaChange and PeerIsJoining are those of nodestate.Evidence.
+	SchemaChange  *nodestate.SchemaChange `json:"-"`
+	PeerIsJoining bool                    `json:"-"`
 	// PeerIsBusy says that a member to which it may relay queries was too busy to answer.
 	PeerIsBusy bool `json:"-"`
 	// IsFarBehind says that the server answers, and has yet to receive much of what its peers have.
 	IsFarBehind bool `json:"-"`
+	// IsOutdated is that of nodestate.Evidence.
+	IsOutdated bool `json:"-"`
 
 	History          *startlog.History `json:"-"`
+	OverruledHistory *startlog.History `json:"-"` // in the place of History, if the operator says that the server runs by now
 	Stuck            string            `json:"-"` // see MarkStuck
 	IsDirectoryEmpty bool              `json:"-"` // in the copy of its host, so the node's position is from its log
 }
@@ -101,9 +105,10 @@ func (o *Observation) Evidence() nodestate.Evidence {
 		return nodestate.Evidence{Stopped: o.Stopped, Facts: &nodestate.Facts{Holds: o.Holds()}}
 	}
 	e := nodestate.Evidence{Running: o.Running, Opened: o.Opened, Preparing: o.Preparing, Stopped: o.Stopped, Facts: o.Facts, Settings: o.Settings, Log: o.History}
-	e.PeerChangesSchema = o.PeerChangesSchema
+	e.SchemaChange, e.PeerIsJoining = o.SchemaChange, o.PeerIsJoining
 	e.PeerIsBusy = o.PeerIsBusy
 	e.Stuck = o.Stuck
+	e.IsOutdated = o.IsOutdated
 	if e.Log == nil {
 		e.Log = o.Last.history("")
 	}
@@ -232,9 +237,11 @@ func (o *Observation) Stored(withoutNames bool) Observation {
 	stored.LooksRunning, stored.History = false, nil
 	stored.IsAuxiliary = false
 	stored.Stuck = ""
-	stored.PeerChangesSchema = false
+	stored.SchemaChange, stored.PeerIsJoining = nil, false
 	stored.PeerIsBusy = false
 	stored.IsFarBehind = false
+	stored.IsOutdated = false
+	stored.OverruledHistory = nil
 	return stored
 }
 

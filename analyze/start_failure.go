@@ -26,6 +26,7 @@ type StartFailure struct {
 // AssessServers sets the Status of the nodes of one cluster. hasOthers says that members without evidence may be up.
 // Run calls it for every cluster; a family whose plans read the result calls it earlier.
 func AssessServers(nodes []*Node, hasOthers bool) {
+	markOutdated(nodes)
 	for i, status := range statusesOf(nodes, hasOthers) {
 		nodes[i].Status = status
 	}

@@ -30,6 +30,7 @@ func AnswerRequest(c *analyze.Cluster, given recovery.Request, several bool) ana
 	a := &draft{Answer: analyze.Answer{Now: []analyze.Command{}, Then: []analyze.Command{}, Never: append([]analyze.Command{}, c.Never...), WaitsFor: []string{}}}
 	a.headline.causes = lead(c)
 	decide(a, c, given, several)
+	a.headline.closeSide(nodesToClose(c, a.Kind), a.Kind)
 	a.Headline = a.headline.text(c)
 	a.Parts = a.headline.parts(c)
 	explainNoScript(c, &a.Parts)

@@ -18,6 +18,8 @@ const headlineCells = 80
 func blockHeadline(c *analyze.Cluster) (string, analyze.Tone) {
 	a := &c.Answer
 	switch {
+	case len(a.Parts.ToClose) > 0:
+		return closingHeadline(a.Parts.ToClose), analyze.ToneFailed
 	case c.Incident != nil && c.Incident.Recovery != nil:
 		return recoveryHeadline(c)
 	case c.FromText && hasError(c):
@@ -61,6 +63,8 @@ func waitHeadline(c *analyze.Cluster) (string, analyze.Tone) {
 	running := names(c, isUp)
 
 	switch {
+	case slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Observed.IsOutdated }):
+		return "The cluster changed while it was read: collect again.", analyze.ToneDoubt
 	case len(failed) > 0 && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Status.IsDoomed() }):
 		return naming(c, failed, " cannot start until the cause is fixed."), analyze.ToneFailed
 	case len(failed) > 0:
@@ -186,7 +190,14 @@ func runningHeadline(c *analyze.Cluster, running []string, cost string, tone ana
 		state = prose.Number(uint64(len(running))) + " of " + prose.Count(len(c.Nodes), "node") + prose.Verb(len(running), " is", " are") + " running"
 	}
 
+	stalled := names(c, func(n *analyze.Node) bool { return n.Status != nil && n.Status.State == nodestate.Stalled })
+	desynced := names(c, func(n *analyze.Node) bool { return len(analyze.HealthEvidence(n)[0].CheckSync()) > 0 })
+
 	switch {
+	case len(stalled) > 0: // writes wait now, which is more urgent than an earlier loss
+		return naming(c, stalled, prose.Verb(len(stalled), " is", " are")+" running, but cannot commit."), analyze.ToneFailed
+	case len(desynced) > 0 && !hasError(c):
+		return naming(c, desynced, prose.Verb(len(desynced), " is", " are")+" desynced, and behind the other nodes."), analyze.ToneDoubt
 	case tone == analyze.ToneFailed && cost != "":
 		return state + cost + ".", tone
 	case tone == analyze.ToneFailed, hasError(c), slices.ContainsFunc(c.Nodes, isStuck):

@@ -30,6 +30,7 @@ type headline struct {
 
 	laterTask string   // as causeTask, if the steps begin without it
 	serving   []string // the nodes of mayRun, if another plan would leave them running. mayRun then has the fixes
+	toClose   []string // the nodes of stopClients, if another side takes writes too
 	ifUp      string   // the command line that names running servers
 
 	// These are parts of action that the block has under another label than Do.

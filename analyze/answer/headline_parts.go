@@ -13,6 +13,7 @@ import (
 func (h *headline) parts(c *analyze.Cluster) analyze.AnswerParts {
 	parts := analyze.AnswerParts{Causes: h.causes, Options: h.options, Assumption: h.assumption, Referrals: h.title.Referrals}
 
+	parts.ToClose = h.toClose
 	parts.Decision = h.decision(c)
 	if len(h.causes) == 0 && h.ifDown+h.stopClients+h.mayRun+h.otherCopy == "" {
 		parts.Account = h.title.Account

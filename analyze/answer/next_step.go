@@ -41,7 +41,7 @@ func healthFix(n *analyze.Node) analyze.Command {
 	gap := lists.First(analyze.HealthEvidence(n)[0].Check(), func(g health.Gap) bool { return g.Fix != "" })
 	restart := prose.If(gap.RestartIf != "", " If %s, restart only this server%s.", gap.RestartIf, recovery.StopAdvice(n))
 	does := prose.Either(gap.Condition == health.HasRoom, "free disk space", "bring the server back")
-	if gap.Condition == health.TakesQueries {
+	if gap.Condition == health.TakesQueries || gap.Condition == health.IsInService {
 		does = "open the server to clients"
 	}
 	return recovery.WithTask(analyze.Command{Node: n.Name, Does: does, Preliminary: true}, step.Edits, gap.Fix+restart)

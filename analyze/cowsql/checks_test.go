@@ -116,6 +116,7 @@ func TestEveryFindingIsProvoked(t *testing.T) {
 	seen["LWC095"] = true                       // TestBestSource
 	seen["LWC103"] = true                       // TestRenumberedHosts
 	seen["LWC104"] = true                       // TestOnlyAnAnswerShowsALeader
+	seen["LWC112"] = true                       // TestMembersThatCannotReachEachOther
 	seen["LWC102"] = true                       // TestDifferentLogsWithIdenticalPages
 	seen["LWC096"] = true                       // TestRaftMemberThatTheDaemonDoesNotList
 	seen["LWC097"] = true                       // TestCopiesUnderEachOthersNames

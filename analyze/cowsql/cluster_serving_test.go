@@ -105,6 +105,65 @@ func TestAStuckFollowerIsNoMemberThatWasReadEarlier(t *testing.T) {
 	}
 }
 
+func TestTheTimesOfAnUnwatchedLog(t *testing.T) {
+	start := []raftlog.Entry{change(1, voters(3))}
+	writtenAt := func(d time.Duration, files fstest.MapFS) fstest.MapFS {
+		for _, f := range files {
+			f.ModTime = collectedAt.Add(d)
+		}
+		return files
+	}
+
+	for name, x := range map[string]struct {
+		lag             int
+		own, peers      time.Duration
+		isStuck, isFine bool
+	}{
+		"far behind for a minute":      {150, -time.Minute, -5 * time.Second, true, false},
+		"a little behind for a minute": {3, -time.Minute, -5 * time.Second, false, false},
+		"it receives entries":          {150, -2 * time.Second, -time.Second, false, true},
+		"the peers were read later":    {150, -time.Minute, time.Hour, false, true},
+		"all are idle":                 {0, -time.Hour, -time.Hour, false, true},
+	} {
+		member := func(n, entries int, written time.Duration) analyze.Source {
+			return collected(n, writtenAt(written, node(n, 1, start, transactions(1, 2, entries))), answered)
+		}
+		c := judgeHosts(t, analyze.Options{}, member(1, 4+x.lag, x.peers), member(2, 4+x.lag, x.peers), member(3, 4, x.own))
+		assert.Equal(t, x.isStuck, analyzetest.NodeOf(t, c, "n3").Status.IsStuck(), name)
+		assert.Equal(t, x.isFine, c.Plans[0].Kind == analyze.Fine, name)
+	}
+}
+
+func TestMembersThatCannotReachEachOther(t *testing.T) {
+	member := func(n int, start time.Time, reply *nodestate.Reply) analyze.Source {
+		line := func(second time.Duration, text string) string {
+			return start.Add(second*time.Second).Format("2006-01-02T15:04:05-0700") + " host " + text + "\n"
+		}
+		const daemon = `k8s-dqlite[7]: level=warning msg="[go-dqlite] attempt 1: server `
+		journal := line(0, "systemd[1]: Started snap.microk8s.daemon-k8s-dqlite.service - Service.") +
+			line(20, daemon+address(n)+`: no known leader"`) +
+			line(25, daemon+address(n%3+1)+": dial: dial tcp "+address(n%3+1)+`: i/o timeout"`)
+
+		h := collected(n, healthy(n), reply)
+		h.host.Logs = map[string][]byte{analyze.JournalLog: []byte(journal)}
+		return h
+	}
+
+	for name, x := range map[string]struct {
+		apart      time.Duration
+		reply      *nodestate.Reply
+		isReported bool
+	}{
+		"they ran together":     {0, nil, true},
+		"one after another":     {time.Hour, nil, false},
+		"they have since found": {0, answered, false},
+	} {
+		start := collectedAt.Add(-5 * time.Hour)
+		c := judgeHosts(t, analyze.Options{}, member(1, start, x.reply), member(2, start.Add(x.apart), x.reply), member(3, start.Add(2*x.apart), x.reply))
+		assert.Equal(t, x.isReported, slices.Contains(alarms(c), "LWC112"), name)
+	}
+}
+
 func TestRenumberedHosts(t *testing.T) {
 	hosts := func(reply *nodestate.Reply) (all []analyze.Source) {
 		for n := 1; n <= 3; n++ {
@@ -207,5 +266,18 @@ func TestAMemberThatHasJustStartedFarBehindIsNotHealthyYet(t *testing.T) {
 		p := clusters[0].Plans[0]
 		assert.Equal(t, isFine, p.Kind == analyze.Fine, p.Title)
 		assert.Empty(t, p.Commands)
+	}
+}
+
+func TestTwoLeadersAreWritingSides(t *testing.T) {
+	start, shared := []raftlog.Entry{change(1, voters(3))}, transactions(1, 2, 8)
+	majority := func(n int) analyze.Source {
+		return collected(n, node(n, 2, start, shared, transactions(2, 10, 4)), answered)
+	}
+	recovered := node(1, 3, start, shared, []raftlog.Entry{change(1, voters(1))}, transactions(3, 50, 4))
+
+	for reply, want := range map[*nodestate.Reply]int{answered: 2, unanswered: 1} {
+		c := judgeHosts(t, analyze.Options{}, collected(1, recovered, reply), majority(2), majority(3))
+		assert.Len(t, c.WritingSides, want)
 	}
 }

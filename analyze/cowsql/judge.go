@@ -128,6 +128,7 @@ func cluster(g *state.Group, drafts []plan.Draft) analyze.Cluster {
 	slices.Sort(products)
 	c.Product = strings.Join(products, ", ")
 	c.Histories = g.Histories()
+	c.WritingSides = g.WritingSides()
 	c.MayServe = checks.UnseenMajority(g)
 	c.Plans = plans.Subject(g).Build(drafts...)
 	g.AddPeers(&c)

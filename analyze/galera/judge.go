@@ -77,7 +77,7 @@ func judge(g state.Roster, clusters int) *state.Group {
 		m.Twin = nil
 	}
 	g.ShareProduct()
-	g.ShareSchemaChange()
+	g.ExplainWaits()
 	g.FindBranches()
 	c := g.Compared()
 	if c.FindOverwrites() {
@@ -156,7 +156,7 @@ func cluster(g *state.Group) analyze.Cluster {
 	c.Histories = lists.Map(g.Histories, func(h state.History) analyze.History {
 		return analyze.History{ID: h.ID, Nodes: state.Names(h.Nodes), Ranking: g.Ranking(h)}
 	})
-	c.Sides = g.Sides()
+	c.Sides, c.WritingSides = g.Sides(), g.WritingSides()
 	c.Plans = plans.Subject(g).Build(lists.Map(plans.WithOperator(g, plans.WithRollForward(g, plans.Drafts(g))), func(d plan.Draft) plan.Draft { return plans.CompleteDraft(g, d) })...)
 	c.IsRankedByPrevious = g.IsRankedByPrevious()
 	c.Comparable = comparableSites(g.Nodes)

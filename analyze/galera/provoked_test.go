@@ -48,6 +48,7 @@ func provocations(t *testing.T) []provocation {
 		{"LWG187", "n1", []maker{n("n1").with(nodeNamed("n2")), n("n2").with(nodeNamed("n1"))}},
 		{"LWG181", "r", []maker{n("n1"), n("r").with(neverJoined).with(withSource)}},
 		{"LWG182", "n2", []maker{n("n1"), n("n2").with(withSource)}},
+		{"LWG209", "r", []maker{n("n1"), replicaWith(t, nodestate.Source{Error: 1236})}},
 		{"LWG184", "n1", []maker{askedInVain(t, n("n1"))}},
 		{"LWG185", "n2", restartedWithTableOn(t, "n1")},
 		{"LWG183", "n1", []maker{n("n1").with(running(analyze.StateServing)).with(freeSpace(0)).with(replying(false, nil))}},

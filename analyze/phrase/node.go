@@ -243,6 +243,8 @@ func firstRank(c *analyze.Cluster, n *analyze.Node) string {
 		return ""
 	case n.Position.History == zeroUUID && n.Observed.IsUp() && n.Lacks != "": // equal seqnos say nothing there
 		return n.Lacks
+	case furthest > n.Position.Index && len(analyze.HealthEvidence(n)[0].CheckSync()) > 0:
+		return "desynced, " + prose.Number(furthest-n.Position.Index) + " lower"
 	case n.Observed.IsUp() && furthest > n.Position.Index: // running members are read at different moments
 		return prose.Number(furthest-n.Position.Index) + " lower when it was read"
 	case fateOf(c, n).IsReplaced() && slices.ContainsFunc(peers, isEqualBase): // "most advanced" would read as a loss

@@ -84,7 +84,7 @@ func reportNoService(c *analyze.Cluster, n *analyze.Node, gaps health.Gaps) {
 
 	evidence := analyze.Quote(n.Name, parse.Span{File: ".", Field: "server"}, gaps.String())
 	f := addServerError(c, "LWX025", n, evidence, gaps.About(n.Name)+".")
-	if closed := gaps.In(health.TakesQueries); len(closed) > 0 { // its status does not show that
+	if closed := gaps.In(health.TakesQueries, health.IsInService); len(closed) > 0 { // its status does not show that
 		f.Lead = closed.String() + "."
 	}
 }

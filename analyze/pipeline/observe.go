@@ -65,6 +65,7 @@ func assumeRunning(o *analyze.Observation) {
 	}
 	o.Running, o.Opened, o.Stopped, o.Preparing, o.Facts = true, true, false, false, nil
 	if state := o.NodeState(); !state.IsUp() && state != nodestate.Disconnected && !isInTransfer(o) {
+		o.OverruledHistory = o.History
 		o.Last, o.Log, o.History = nil, nil, nil
 	}
 }

@@ -51,6 +51,8 @@ func diagnoseStarts(c *analyze.Cluster) {
 	for _, n := range c.Nodes {
 		switch s := n.Status; {
 		case s == nil || s.Cause != nil:
+		case n.Observed.IsOutdated:
+			addLead(c, "LWX028", s.Summary, "", analyze.Quote(n.Name, parse.Span{File: ".", Field: "server"}, string(s.State)))
 		case s.State == nodestate.Held:
 			addLead(c, "LWX011", s.Summary, "", analyze.Quote(n.Name, parse.Span{File: s.Holds[0].File}, s.Holds[0].Unit))
 		case s.IsStuck():

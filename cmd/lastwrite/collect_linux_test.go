@@ -13,6 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
@@ -314,4 +315,42 @@ func TestAChoiceBetweenUUIDsLeadsToTheRows(t *testing.T) {
 	s.collect(fetch[4:]...)
 	status, _, stderr := cli.Run(t, compare[1:]...)
 	assert.Equal(t, 1, status, stderr)
+}
+
+func TestCollectReadsOutdatedNodesAgain(t *testing.T) {
+	fixtures.FullTier(t)
+	s := newMockSite(t, "cowsql", "lagging-node-stale", onOwnHost)
+	self, err := os.Executable()
+	require.NoError(t, err)
+	targets := lists.Map(s.nodes, func(name string) collect.Target {
+		target, err := collect.SSHTarget(name, []string{"data"})
+		require.NoError(t, err)
+		return target
+	})
+
+	// The node keeps changing, and its host is off in the second round.
+	var bundles []string
+	var reread []collect.Record
+	changing := s.nodes[0]
+	outdated := func() []string {
+		bundle, err := os.ReadFile(filepath.Join(s.out, changing+".tar.zst"))
+		require.NoError(t, err)
+		if bundles = append(bundles, string(bundle)); len(bundles) == 1 {
+			s.write(changing+"/data/later", "")
+		} else {
+			require.NoError(t, os.Rename(filepath.Join(s.dir, changing), filepath.Join(s.dir, "off")))
+		}
+		return []string{changing}
+	}
+
+	m, err := collect.Run(t.Context(), s.out, targets, collect.Options{
+		Programs: []string{self}, Done: func(collect.Record) {}, Waiting: func([]string) {},
+		Outdated: outdated, Rereading: func([]string) {}, Reread: func(r collect.Record) { reread = append(reread, r) },
+	})
+	require.NoError(t, err)
+	require.Len(t, reread, 2)
+	assert.NotEqual(t, bundles[0], bundles[1])
+	assert.NotEmpty(t, reread[1].Error)
+	assert.Empty(t, m.Failed(), "the earlier reading stays")
+	assert.Len(t, m.Nodes(), len(s.nodes))
 }

@@ -69,6 +69,7 @@ var clusterChecks = []check.Cluster[*state.Group]{
 	checkQuorum,
 	checkHostAddresses,
 	checkLeaderless,
+	checkUnreachable,
 	checkRanking,
 }
 
@@ -131,7 +132,8 @@ func EscalateFaults(m *state.Member) {
 
 // RunClusterChecks runs the checks that follow the verdict, and collects the findings.
 func RunClusterChecks(g *state.Group) {
-	if len(g.Serving) > 0 { // they are about the next election
+	if len(g.Serving) > 0 { // the others are about the next election
+		g.Problems = checkUnreachable(g)
 		g.Reported = lists.Where(ProblemsWith(g, g.Member(g.Verdict.Recommended)), func(p check.Problem) bool { return p.ID != "" })
 		return
 	}

@@ -86,6 +86,8 @@ func draftRejoin(g *state.Group, base *state.Member) (plan.Draft, bool) {
 		addRejoinSteps(g, p, fixes)
 	case len(g.StuckFollowers()) > 0:
 		askForElection(g, p)
+	case len(g.Problems) > 0: // beside running members, only broken links are a problem of the cluster
+		p.Title.Suffix = ". Once the members reach each other, check that clients can write"
 	case len(leftOut) > 0:
 		p.Never[0] = recovery.Never(quorumRecovery) // the recovery is over, so a restart does no harm
 		them := prose.Verb(len(leftOut), "it", "them")

@@ -33,6 +33,23 @@ func (g *Parting) ServingMembers() []*Member {
 	return up
 }
 
+// WritingSides returns the groups of members that have leaders of their own. A fork alone does not show two leaders, because
+// a member relays its queries: one side has to have left the other out of a recovery.
+func (g *Group) WritingSides() [][]string {
+	if g.ForkReason() == "" {
+		return nil
+	}
+
+	hasLeft := func(m, other *Member) bool {
+		_, c := m.Configuration()
+		return c != nil && m.Log.Reconfigured() && serverIn(c, other.ID) == nil
+	}
+	return analyze.FindWritingSides(NodesOf(g.Members), func(x, y *analyze.Node) bool {
+		a, b := g.Member(x.Name), g.Member(y.Name)
+		return hasLeft(a, b) || hasLeft(b, a)
+	})
+}
+
 // ShareOverload records on all members that one was too busy to answer. It may be the leader, for which the others wait.
 func ShareOverload(members []*Member) {
 	isBusy := slices.ContainsFunc(members, func(m *Member) bool { return m.Node.Observed.IsUp() && m.Node.Observed.Facts.IsBusy() })

@@ -54,10 +54,24 @@ func (m *Member) hasJustStarted() bool {
 	return seen.Last != nil && seen.Facts != nil && seen.Facts.Time.Sub(seen.Last.Start) < catchUpTime
 }
 
-// markCatchingUp finds the serving members that lag, and have not run long enough to show whether they receive entries.
+// hasOldLogBeside is for a member whose log was not watched. It reports whether the log had not changed for long when its
+// host was read, although that of a peer has changed at about that time or before.
+func (m *Member) hasOldLogBeside(peer *Member) bool {
+	facts, written := m.Node.Observed.Facts, m.LastWritten()
+	if facts == nil || facts.RaftLog != nil || written.IsZero() {
+		return false
+	}
+
+	read, theirs := facts.ReadAt(), peer.LastWritten()
+	return read.Sub(written) > catchUpTime && theirs.Sub(written) > catchUpTime && theirs.Sub(read) < catchUpTime
+}
+
+// markCatchingUp finds the serving members that lag, and of which it is not known yet whether they receive entries.
 func (g *Group) markCatchingUp(base *Member) {
 	for _, m := range g.Serving {
-		m.Node.Observed.IsFarBehind = m.Serves() && !m.IsSpare() && m.hasJustStarted() && m.lagsBehind(base)
+		isCatchingUp := m.hasJustStarted() && m.lagsBehind(base)
+		mayStandStill := m.Compare(base) < 0 && m.hasOldLogBeside(base)
+		m.Node.Observed.IsFarBehind = m.Serves() && !m.IsSpare() && (isCatchingUp || mayStandStill)
 	}
 }
 
@@ -71,6 +85,11 @@ func (m *Member) standsStillBehind(peer *Member) bool {
 	const delivery = time.Second
 	switch own, theirs := m.Node.Observed.Facts.RaftLog, peer.Node.Observed.Facts.RaftLog; {
 	case own == nil:
+		// After a quiet time, a few entries can arrive between the listing of the files and the look at the host.
+		wasReadLater := m.Node.Observed.Facts.ReadAt().Sub(peer.LastWritten()) > delivery
+		if wasReadLater && m.hasOldLogBeside(peer) && m.lagsBehind(peer) {
+			return true
+		}
 	case own.IdleUntil.IsZero(): // it is catching up
 		return false
 	case theirs != nil && own.IdleUntil.Sub(theirs.Written) > delivery:

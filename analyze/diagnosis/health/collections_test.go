@@ -50,6 +50,10 @@ func faults() []fault {
 		{"catches up", "galera", false, func(o *analyze.Observation) { o.Facts.Reply.Values["wsrep_local_state_comment"] = "Joined" }},
 		{"long queue", "galera", false, func(o *analyze.Observation) { o.Facts.Reply.Values["wsrep_local_recv_queue"] = "50000" }},
 		{"frozen", "galera", true, func(o *analyze.Observation) { o.Facts.Reply.Frozen = true }},
+		{"desynced and behind", "galera", false, func(o *analyze.Observation) {
+			o.Facts.Reply.Values["wsrep_local_state_comment"], o.Facts.Reply.Values["wsrep_local_recv_queue"] = "Donor/Desynced", "502"
+		}},
+		{"in maintenance", "galera", true, func(o *analyze.Observation) { o.Facts.Reply.IsInMaintenance = true }},
 		{"apart", "galera", true, func(o *analyze.Observation) { o.Facts.Reply.Values["wsrep_cluster_size"] = "1" }},
 		{"rejects queries", "galera", true, func(o *analyze.Observation) { o.Facts.Reply.RejectsQueries = true }},
 		{"receives tables", "manticore", false, func(o *analyze.Observation) { replaceReply(o, nodestate.Receiving, "synced", "joining") }},
@@ -160,6 +164,15 @@ func TestOneSpoiledFactIsNeitherHealthyNorConfirmed(t *testing.T) {
 			})
 		}
 	})
+}
+
+func TestTheShortLockOfABackupIsNoAlarm(t *testing.T) {
+	dir, _ := rewritten(t, unpack(t, "galera/healthy-collection"), 1, func(o *analyze.Observation) {
+		reply := o.Facts.Reply
+		reply.Values["wsrep_local_state_comment"], reply.Values["wsrep_local_recv_queue"] = "Donor/Desynced", "502"
+		reply.Activity = &nodestate.Activity{}
+	})
+	assert.Equal(t, analyze.Fine, analyzed(t, dir).Answer.Kind)
 }
 
 func TestAClusterWithoutAnyQuorumHasStatus1(t *testing.T) {

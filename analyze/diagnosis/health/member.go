@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -21,6 +20,9 @@ const (
 
 	// maxQueue is the number of waiting write sets that still counts as a moment's delay.
 	maxQueue = 1000
+
+	// flowControlQueue is the default of gcs.fc_limit. With a longer queue, a Synced node would pause the others.
+	flowControlQueue = 16
 )
 
 // A Member is one server, with what the comparison with its peers has shown.
@@ -67,6 +69,8 @@ func (m *Member) CheckService() Gaps {
 		return m.fails(Answers, "is down", "are down")
 	case !m.Running:
 		return m.fails(Answers, "is not known to be running", "are not known to be running")
+	case m.IsOutdated:
+		return m.unseen(Answers, "was read before the cluster changed", "were read before the cluster changed")
 	case state == nodestate.Stalled:
 		return m.blockedCommits()
 	case m.Stuck != "":
@@ -102,7 +106,7 @@ func (m *Member) CheckService() Gaps {
 }
 
 func (m *Member) blockedCommits() Gaps {
-	condition := KeepsUp
+	condition := Commits
 	if m.CommitBlocker().IsAboutSpace() {
 		condition = HasRoom
 	}
@@ -115,13 +119,15 @@ func (m *Member) reply() *nodestate.Reply {
 	return cmp.Or(cmp.Or(m.Facts, &nodestate.Facts{}).Reply, &nodestate.Reply{})
 }
 
-func (m *Member) checkAccess() Gaps {
-	if !m.reply().RejectsQueries {
-		return nil
+func (m *Member) checkAccess() (gaps Gaps) {
+	switch reply := m.reply(); {
+	case reply.RejectsQueries:
+		gaps = m.fails(TakesQueries, "rejects queries", "reject queries")
+		gaps[0].Fix = "Unless it is closed for maintenance, run SET GLOBAL wsrep_reject_queries = NONE there."
+	case reply.IsInMaintenance:
+		gaps = m.fails(IsInService, "is in maintenance mode, so proxies send it no clients", "are in maintenance mode, so proxies send them no clients")
+		gaps[0].Fix = "Once its maintenance is over, run SET GLOBAL pxc_maint_mode = DISABLED there."
 	}
-
-	gaps := m.fails(TakesQueries, "rejects queries", "reject queries")
-	gaps[0].Fix = "Unless it is closed for maintenance, run SET GLOBAL wsrep_reject_queries = NONE there."
 	return gaps
 }
 
@@ -134,9 +140,31 @@ func (m *Member) checkProgress() Gaps {
 		return gaps
 	}
 
-	queue, _ := strconv.Atoi(values["wsrep_local_recv_queue"]) // only Galera has it
-	if m.IsFarBehind || queue > maxQueue || values["wsrep_local_state_comment"] == "Joined" {
+	if gaps := m.CheckSync(); len(gaps) > 0 {
+		return gaps
+	}
+	if m.IsFarBehind || m.reply().Queue() > maxQueue || values["wsrep_local_state_comment"] == "Joined" {
 		return m.fails(KeepsUp, "has not caught up with the others", "have not caught up with the others")
+	}
+	return nil
+}
+
+// CheckSync returns a gap if a desynced Galera server stays behind the others. That is the price of a backup or of a
+// state transfer, so it is no error while no client waits.
+func (m *Member) CheckSync() Gaps {
+	reply := m.reply()
+
+	// Without the process list, one look cannot tell the short lock of a backup from a hung one.
+	mayBeFrozen := reply.Activity == nil && reply.Queue() > flowControlQueue
+	queued := prose.Count(reply.Queue(), "write set")
+
+	switch {
+	case !reply.IsDesynced() || reply.Queue() == 0:
+	case reply.Frozen:
+		rest := " none of the " + queued + " in "
+		return m.fails(IsSynced, "is desynced, and applies"+rest+"its queue", "are desynced, and apply"+rest+"their queues")
+	case mayBeFrozen, reply.Queue() > maxQueue:
+		return m.fails(IsSynced, "is desynced, and has yet to apply "+queued, "are desynced, and have yet to apply "+queued)
 	}
 	return nil
 }

@@ -137,15 +137,28 @@ type Reply struct {
 	Stalled bool              `json:"stalled,omitempty"`             // it took a query of the database, and failed or did not answer in time
 	Busy    bool              `json:"busy,omitempty"`                // it did not answer in time, but was working
 	Alone   bool              `json:"alone,omitempty"`               // a Galera server without replication
-	Frozen  bool              `json:"frozen,omitempty"`              // a Galera server had a backlog, and committed nothing for several seconds
+	Frozen  bool              `json:"frozen,omitempty"`              // a Galera server committed nothing for several seconds, although something waited
 	Values  map[string]string `json:"values,omitempty"`
-	// ChangesSchema says that a Galera server with a backlog was executing a schema change, which waited for nothing.
+	// Activity is nil unless the process list of a Galera server was read.
+	Activity *Activity `json:"activity,omitempty"`
+	// ChangesSchema is all that bundles up to 0.36.0 have of Activity: a server with a backlog was executing a schema change.
 	ChangesSchema bool `json:"changes_schema,omitempty"`
 	// Uptime is the age in seconds of a Galera server, 0 if it is unknown.
 	Uptime uint32 `json:"uptime,omitempty"`
 
 	RejectsQueries bool `json:"rejects_queries,omitempty"` // wsrep_reject_queries is set
 	IsReadOnly     bool `json:"is_read_only,omitempty"`    // read_only or super_read_only is set on a Galera server
+	// IsInMaintenance says that pxc_maint_mode is MAINTENANCE, for which proxies send the server no clients.
+	IsInMaintenance bool `json:"is_in_maintenance,omitempty"`
+
+	Sources []Source `json:"sources,omitempty"` // of a server without Galera
+}
+
+// A Source is the state of one connection of an asynchronous replica.
+type Source struct {
+	IsReceiving bool `json:"is_receiving,omitempty"`
+	IsApplying  bool `json:"is_applying,omitempty"`
+	Error       int  `json:"error,omitempty"` // the number of the last one
 }
 
 // clusterVariable matches the status variables of Manticore, which have the name of a cluster in theirs.

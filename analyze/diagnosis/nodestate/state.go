@@ -57,10 +57,14 @@ type Evidence struct {
 	BackupError startlog.Quote
 	// DamageStopsTransfers says that such a backup has met a damaged page, and nothing shows a repair.
 	DamageStopsTransfers bool
-	// PeerChangesSchema says that a member of its cluster was seen executing a schema change.
-	PeerChangesSchema bool
+	// SchemaChange is the statement for which the commits of the server have waited for several seconds, or nil.
+	SchemaChange *SchemaChange
+	// PeerIsJoining says that another member was in a state transfer, whose donor this server may be.
+	PeerIsJoining bool
 	// PeerIsBusy says that a member to which it may relay queries was too busy to answer.
 	PeerIsBusy bool
+	// IsOutdated says that the server was seen without a quorum, and that later readings of its peers show that it may have one by now.
+	IsOutdated bool
 	// Stuck says how the files or the position of a running server show that it takes no part in its cluster. It follows "because".
 	Stuck string
 }

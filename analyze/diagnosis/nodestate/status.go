@@ -60,6 +60,11 @@ func (c *cluster) assess(e *Evidence) *Status {
 	s := &Status{State: e.State(), Observed: e.Running || e.Stopped, Holds: facts.Holds, Unknown: facts.Unknown, Since: formatTime(last.Start)}
 	s.Service = e.Service()
 	s.stuck = e.Stuck
+	if e.IsOutdated {
+		s.Summary = e.Node + " had no quorum when it was read, but the cluster has changed since."
+		return s
+	}
+
 	if !s.State.IsUp() {
 		c.explain(s, e)
 	} else if s.State == NoQuorum || e.IsStalled() {

@@ -42,6 +42,7 @@ type Attempt struct {
 	lines        []Line
 	seen         [milestoneCount]bool
 	lastAt       [milestoneCount]time.Time
+	gainedQuorum time.Time
 	cluesFrom    int     // the line at which the server last made progress
 	servedAt     int     // the line at which it first served
 	intervention int     // the line that ended it from outside, if EndedBy says so
@@ -206,6 +207,9 @@ func (a *Attempt) isUp() bool {
 }
 
 func (a *Attempt) markServing() {
+	if a.State != Running {
+		a.gainedQuorum = a.End
+	}
 	a.cluesFrom = len(a.lines)
 	a.State, a.WasUp, a.Reached, a.EndedBy, a.servedAt = Running, true, Served, "", cmp.Or(a.servedAt, a.cluesFrom)
 }

@@ -88,6 +88,9 @@ func (a *Attempt) essentialLines() []bool {
 	for _, i := range last {
 		keep[i] = true
 	}
+	for _, i := range a.failedSearch() {
+		keep[i] = true
+	}
 	for _, i := range a.routineErrors() { // for a peer that has no good start of its own
 		keep[i] = true
 	}

@@ -1,11 +1,16 @@
 package checks
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse"
 )
 
 // checkNonMembers reports the servers that were provided with the cluster, and are no members of it.
@@ -16,13 +21,32 @@ func checkNonMembers(g *state.Group) (found check.Problems) {
 		isUnknown := m.Role() == state.RoleStandalone && !m.IsConfiguredWithoutGalera()
 		found = append(found, check.New("LWG181", m.Name(), m.RoleEvidence(),
 			"It is %s without Galera. No step changes it.%s", kind, prose.If(isUnknown, ifMember)))
-		if m.Role() == state.RoleReplica && slices.ContainsFunc(g.Nodes, mayLoseBinlogs) {
+		if stopped := checkReplicaStatus(m); len(stopped) > 0 {
+			found = append(found, stopped...)
+		} else if m.Role() == state.RoleReplica && slices.ContainsFunc(g.Nodes, mayLoseBinlogs) {
 			found = append(found, check.New("LWG182", m.Name(), m.RoleEvidence(),
 				"If its source has crashed or gets an SST, replication to %s may fail with error 1236. Check SHOW SLAVE STATUS there after the recovery.",
 				m.Name()))
 		}
 	}
 	return found
+}
+
+// checkReplicaStatus reports a server that has answered that its replication is stopped. The cluster does not depend on it.
+func checkReplicaStatus(m *state.Model) check.Problems {
+	stopped := lists.Where(m.Node.Observed.Reply().Sources, func(s nodestate.Source) bool { return !s.IsReceiving || !s.IsApplying })
+	if len(stopped) == 0 {
+		return nil
+	}
+
+	source := slices.MaxFunc(stopped, func(a, b nodestate.Source) int { return cmp.Compare(a.Error, b.Error) })
+	fault := prose.Either(source.IsReceiving, "applies nothing from its source", "receives nothing from its source") +
+		prose.If(source.Error != 0, ", after error %d", source.Error)
+	evidence := analyze.Quote(m.Name(), parse.Span{File: ".", Field: "server"}, "it "+fault)
+
+	p := check.New("LWG209", m.Name(), evidence, "It %s. Its clients read old data.", fault)
+	p.Lead = "The replica " + m.Name() + " " + fault + "."
+	return check.Problems{p}
 }
 
 func mayLoseBinlogs(m *state.Model) bool { return m.HasCrashed() || m.Problems.Has(check.NeedsResync) }

@@ -74,6 +74,8 @@ type Directory struct {
 
 	Sightings     []Sighting // every configuration that its cache and its log show, by seqno
 	StateModified time.Time  // of grastate.dat, zero if there is none
+	// AlterStarted is when an unfinished ALTER TABLE wrote the new definition of its table, zero if there is none.
+	AlterStarted time.Time
 	// WithGap is the engine as it was read, if the analysis has replaced Engine with its state at the gap of the redo log.
 	WithGap *Engine
 	// WholeCache is the cache as it was read, if the analysis has removed from Cache the write sets that the tables no longer have.

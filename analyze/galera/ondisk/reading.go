@@ -10,6 +10,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -122,6 +123,7 @@ func (r *Reading) Finish(ctx context.Context) (*analyze.Node, error) {
 			pageCheck.finish(ctx)
 		}
 		m.ExcuseRemadePages()
+		m.readAlterStart()
 		if r.options.Deep || m.Backup != nil {
 			errs = append(errs, m.checkOtherFiles(ctx, r.options.Deep && r.options.SkipsTable == nil))
 		}
@@ -149,6 +151,23 @@ func (m *Reader) readHints() {
 	m.UpgradedTo = cmp.Or(m.UpgradedTo, m.readUpgradeInfo())
 	if info, err := fs.Stat(m.FS, m.Layout.StateFile("grastate.dat")); err == nil {
 		m.StateModified = info.ModTime()
+	}
+}
+
+// readAlterStart needs the targets of ddl_recovery.log, and only the list of files that a bundle has too.
+func (m *Reader) readAlterStart() {
+	if len(m.Tables.Changing) == 0 {
+		return
+	}
+
+	// An earlier crash can have left such a file too, but ddl_recovery.log no longer names that.
+	for _, name := range m.AlterLeftovers() {
+		if path.Ext(name) != ".frm" || !m.IsChanging(strings.TrimPrefix(name, m.Data+"/")) {
+			continue
+		}
+		if info, err := fs.Stat(m.FS, name); err == nil {
+			m.AlterStarted = info.ModTime()
+		}
 	}
 }
 

@@ -36,6 +36,7 @@ func (r *Reading) recalled(ctx context.Context) (_ *analyze.Node, err error) {
 	err = errors.Join(err, m.follow(ctx))
 	m.listings = m.listFiles()
 	m.readHints()
+	m.readAlterStart()
 	m.MergeViews()
 	m.reopenPrepared()
 	m.Node = r.node(m)

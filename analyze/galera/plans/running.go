@@ -26,6 +26,9 @@ func survivorPlans(g *state.Group) []plan.Draft { return withNewUUID(g, plansWit
 func plansWithoutStop(g *state.Group) []plan.Draft {
 	w := g.Up[0]
 	wait, mustWait := askToWait(g)
+	if slices.ContainsFunc(g.Nodes, func(m *state.Model) bool { return m.Node.Observed.IsOutdated }) {
+		return []plan.Draft{wait}
+	}
 	if !mustWait || startsOnlyOnFullDisks(g) || w.Node.Observed.State() == analyze.StateNoQuorum {
 		return joinDrafts(g, w)
 	}
@@ -267,10 +270,6 @@ func draftJoinSurvivors(g *state.Group, force bool) plan.Draft {
 		p.Kind, p.Sought = analyze.Wait, true
 	} else if len(down)+len(arbitrators) == 0 && !force {
 		p.SetIdleTitle(state.NodesOf(g.Up), g.AbsentFromServing())
-		if busy := state.Names(lists.Where(g.Up, (*state.Model).IsChangingSchema)); len(busy) > 0 && p.Kind == analyze.Fine {
-			p.Title = plan.Title{Lead: "Commits wait for a schema change on " + prose.Join(busy) + ": let it finish. There is nothing to recover"}
-			p.Title.Tell("The cluster is up on " + prose.Join(state.Names(g.Up)))
-		}
 	}
 	if w.IsPrimary() && !g.Verdict.Provisional {
 		endBootstrapsOfServing(g, &p)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -113,11 +114,11 @@ func (g *Comparison) WasReadLater(m, serving *Model) bool {
 	return view != nil && !serving.IsBootstrap(view) && m.Node.Observed.RanAfterReading(&serving.Node.Observed)
 }
 
-// ShareSchemaChange records on all nodes that one is executing a schema change. Those that have finished it wait for the slowest.
-func (g *Roster) ShareSchemaChange() {
-	isInProgress := slices.ContainsFunc(g.Nodes, (*Model).IsChangingSchema)
+// ExplainWaits records on each node what its files and its peers show about commits that wait.
+func (g *Roster) ExplainWaits() {
+	hasJoiner := slices.ContainsFunc(g.Nodes, func(m *Model) bool { return m.Node.Observed.NodeState() == nodestate.Receiving })
 	for _, m := range g.Nodes {
-		m.Node.Observed.PeerChangesSchema = isInProgress
+		m.Node.Observed.SchemaChange, m.Node.Observed.PeerIsJoining = m.blockingSchemaChange(), hasJoiner
 	}
 }
 

@@ -1,7 +1,11 @@
 package state
 
 import (
+	"strconv"
+	"time"
+
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 )
 
@@ -26,10 +30,57 @@ func (m *Model) IsDown() bool { return !m.Node.Observed.Running }
 // IsOutsideCluster reports whether the server is down or waiting, so that the files are those of its last run as a member.
 func (m *Model) IsOutsideCluster() bool { return m.IsDown() || m.IsWaiting() }
 
-// IsChangingSchema reports whether the server was seen executing a schema change while commits waited.
+// IsChangingSchema reports whether the server was seen executing a schema change, however short.
 func (m *Model) IsChangingSchema() bool {
-	facts := m.Node.Observed.Facts
-	return facts != nil && facts.Reply != nil && facts.Reply.ChangesSchema
+	reply := m.Node.Observed.Reply()
+	return reply.Waits().SchemaChange != nil || reply.ChangesSchema
+}
+
+// longSchemaChange is the age from which the files alone show that a schema change is an outage. A collection watches as long.
+const longSchemaChange = 5 * time.Second
+
+// blockingSchemaChange returns the schema change for which the commits of the server wait, or nil.
+func (m *Model) blockingSchemaChange() *nodestate.SchemaChange {
+	reply := m.Node.Observed.Reply()
+	if reply.State != nodestate.Serving { // without a quorum, it would commit nothing anyway
+		return nil
+	}
+	if reply.Activity == nil {
+		return m.schemaChangeWithoutProcessList()
+	}
+
+	change := reply.Activity.SchemaChange
+	if change == nil || !reply.Frozen {
+		return nil
+	}
+
+	// A client can also alter a temporary table, or use wsrep_on=OFF or the method RSU. That holds no other commit.
+	holdsWriteSet := !reply.IsDesynced() && (reply.HasBacklog() || m.hasUncommittedWriteSets())
+	if change.IsReplicated || holdsWriteSet || reply.Activity.WaitingWrites > 0 {
+		return change
+	}
+	return nil
+}
+
+// schemaChangeWithoutProcessList is for a bundle of an earlier release, or a server that has refused the query.
+func (m *Model) schemaChangeWithoutProcessList() *nodestate.SchemaChange {
+	seen := &m.Node.Observed
+	if !m.AlterStarted.IsZero() && !seen.Reply().IsDesynced() && m.hasUncommittedWriteSets() {
+		if age := seen.Facts.ReadAt().Sub(m.AlterStarted); age >= longSchemaChange {
+			return &nodestate.SchemaChange{Kind: "ALTER TABLE", Seconds: uint32(age / time.Second)}
+		}
+	}
+
+	if seen.Reply().Frozen && seen.Reply().ChangesSchema {
+		return &nodestate.SchemaChange{}
+	}
+	return nil
+}
+
+// hasUncommittedWriteSets reports whether the gcache has a later seqno than the server has answered as committed.
+func (m *Model) hasUncommittedWriteSets() bool {
+	committed, err := strconv.ParseUint(m.Node.Observed.Reply().Values["wsrep_last_committed"], 10, 64)
+	return err == nil && m.Cache != nil && m.Cache.Last > committed
 }
 
 // IsWriterAlive reports whether the process that last committed to the directory still runs.

@@ -49,6 +49,23 @@ func (g *Group) Sides() (out []analyze.ForkSide) {
 	return out
 }
 
+// WritingSides returns the Primary Components that take writes.
+func (g *Group) WritingSides() [][]string {
+	return analyze.FindWritingSides(NodesOf(g.Nodes), func(x, y *analyze.Node) bool {
+		a, b := g.Node(x.Name), g.Node(y.Name)
+		return g.RunsApart(a, b) && areInSeparateComponents(a, b)
+	})
+}
+
+// areInSeparateComponents tells two Primary Components from one whose members have different rows, as after an IST across a fork.
+func areInSeparateComponents(a, b *Model) bool {
+	x, y := a.Node.Observed.Reply().Values, b.Node.Observed.Reply().Values
+	if x["wsrep_cluster_state_uuid"] != y["wsrep_cluster_state_uuid"] || x["wsrep_cluster_size"] == "1" || y["wsrep_cluster_size"] == "1" {
+		return true
+	}
+	return len(a.SavedProcesses()) > 0 && len(b.SavedProcesses()) > 0 && !SharesRun(a.SavedProcesses(), b.SavedProcesses())
+}
+
 // maxCompared is how many bytes of write sets a side may have for the analysis to look for conflicts.
 const maxCompared = 256 << 20
 

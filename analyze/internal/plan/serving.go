@@ -18,6 +18,10 @@ func nodeNames(nodes []*analyze.Node) string {
 
 // AskToWait returns the draft that leaves starts and transfers in progress alone, and false if there are none. The nodes need their Status.
 func AskToWait(base string, nodes []*analyze.Node) (Draft, bool) {
+	if outdated := lists.Where(nodes, func(n *analyze.Node) bool { return n.Observed.IsOutdated }); len(outdated) > 0 {
+		return askToCollectAgain(base, nodeNames(outdated)), true
+	}
+
 	busy := lists.Where(nodes, func(n *analyze.Node) bool { return n.Status.IsInProgress() })
 	names := nodeNames(busy)
 	d := Ask("wait", "Wait until any state transfer has ended and the start of "+names+" is complete, then analyze again", "a start is still in progress")
@@ -34,6 +38,13 @@ func AskToWait(base string, nodes []*analyze.Node) (Draft, bool) {
 			". Then collect and analyze again.")}}
 	}
 	return d, len(busy) > 0
+}
+
+func askToCollectAgain(base, outdated string) Draft {
+	d := Ask("collect-again", "Collect all nodes again: "+outdated+" may have joined by now", "the cluster changed while it was read")
+	d.Base, d.Sought = base, true
+	d.Never = []analyze.Command{recovery.Never("stop or change " + outdated + " on the evidence of this collection")}
+	return d
 }
 
 // addEarlierCauses keeps a draft from advising a wait that cannot end well.
@@ -84,7 +95,8 @@ func (d *Draft) SetIdleTitle(up []*analyze.Node, absent []string) {
 	// The steps for an error that no plan repairs may need a restart or a restore.
 	hasOwnSteps := slices.ContainsFunc(errors, func(p check.Problem) bool { return p.Remedy == "" })
 	mayRestartServing := slices.ContainsFunc(gaps.In(health.HasRoom), func(g health.Gap) bool { return g.RestartIf != "" })
-	if hasOwnSteps || mayRestartServing || len(gaps.Failed().In(health.IsIntact, health.HasSameRows, health.ContinuesHistory)) > 0 {
+	mayNeedStop := hasOwnSteps || mayRestartServing || len(gaps.Failed().In(health.IsIntact, health.HasSameRows, health.ContinuesHistory)) > 0
+	if mayNeedStop && !isChangingSchema(up) {
 		d.Never = []analyze.Command{{Why: "stop a server or force a new cluster, unless the steps for an error say so"}}
 	}
 
@@ -104,16 +116,21 @@ func idleAdvice(gaps health.Gaps, up []*analyze.Node, hasErrors bool) string {
 	full, cutOff := gaps.Fixable().In(health.HasRoom), gaps.Fixable().In(health.Answers, health.HasQuorum)
 	absent, lost := gaps.In(health.IsPresent).Members(), analyze.DeclaredLost(up)
 	behind, closed := gaps.In(health.KeepsUp), gaps.In(health.TakesQueries)
+	desynced := gaps.In(health.IsSynced)
 
 	switch {
 	case len(full) > 0:
 		return "Free disk space on " + prose.Join(full.Members()) + ", then collect again"
 	case len(cutOff) > 0:
 		return cutOff.String() + ". Check the network" + prose.If(len(cutOff.In(health.Answers)) > 0, ", and whether the server hangs")
+	case len(gaps.In(health.Commits)) > 0:
+		return "Collect again once commits continue"
 	case len(gaps.In(health.HasSameRows)) > 0:
 		return "Decide which side has the right data, and give the other side a full copy"
 	case len(closed) > 0:
 		return "Set wsrep_reject_queries to NONE on " + prose.Join(closed.Members())
+	case len(gaps.In(health.IsInService)) > 0:
+		return "End the maintenance of " + prose.Join(gaps.In(health.IsInService).Members())
 	case len(gaps.In(health.HasWriter)) > 0:
 		return "Turn read_only off on the member that is to take the writes"
 	case len(absent) > 0 && len(lost) > 0:
@@ -121,6 +138,9 @@ func idleAdvice(gaps health.Gaps, up []*analyze.Node, hasErrors bool) string {
 			prose.If(len(absent) > len(lost), ". Any other member that is down needs a normal start")
 	case len(absent) > 0:
 		return "The data of " + prose.Join(absent) + " was not analyzed. A member that is down needs a normal start"
+	case len(desynced) > 0 && !hasErrors:
+		return desynced.String() + ". Keep clients away from " + prose.Join(desynced.Members()) + ". If a backup is running there, let it finish. " +
+			"Otherwise end the session that holds a lock, such as FLUSH TABLES WITH READ LOCK, or turn wsrep_desync off. Then collect again"
 	case len(behind) > 0 && !hasErrors:
 		return behind.String() + ". Collect again in a minute"
 	case len(gaps.Failed()) > 0:

@@ -156,6 +156,12 @@ func runCollect(ctx context.Context, env invocation.Env, o *collectOptions) erro
 	offer := &dataOffer{env: env, dir: o.Out}
 	defer offer.close()
 	manifest, err := collect.Run(ctx, o.Out, targets, collect.Options{
+		Outdated: func() []string { return outdatedNodes(ctx, offer) },
+		Rereading: func(names []string) {
+			offer.close()
+			fmt.Fprintf(env.Stderr, "the cluster has changed meanwhile; reading %s again\n", escape.Text(invocation.Listed(names)))
+		},
+		Reread:    func(r collect.Record) { printReread(env.Stderr, r) },
 		WantsData: offer.question(ctx), Fetched: offer.printFetched,
 		Data: o.Data, AllData: o.AllData, Paths: o.Paths, CheckPages: o.CheckPages, Prompts: onTerminal, Meter: env.Meter,
 		Programs: slices.Concat(o.Programs, collect.InstalledPrograms(self)), Named: o.Programs,
@@ -233,6 +239,25 @@ func printCollected(w io.Writer, r collect.Record) {
 	for _, n := range r.Nodes {
 		fmt.Fprintf(w, "%s: collected %s%s\n", escape.Text(n.Name), escape.Text(n.Path), prose.If(n.Running, " (its server is running)"))
 	}
+}
+
+// outdatedNodes names the nodes that were read before their cluster changed.
+func outdatedNodes(ctx context.Context, offer *dataOffer) []string {
+	a, err := offer.analysis(ctx)
+	if err != nil { // runCollect meets that error again
+		return nil
+	}
+
+	outdated := analyze.Gather(a.Result.Clusters, func(c analyze.Cluster) []*analyze.Node { return analyze.ReadBeforeChange(c.Nodes) })
+	return lists.Map(outdated, func(n *analyze.Node) string { return n.Name })
+}
+
+func printReread(w io.Writer, r collect.Record) {
+	if r.Error != "" {
+		fmt.Fprintf(w, "%s: NOT read again, so its first reading stays: %s\n", escape.Text(r.Name), escape.Text(r.Error))
+		return
+	}
+	printCollected(w, r)
 }
 
 // readOnHost is a collect.Reader. It does what "bundle --live-ok NAME=DIR" does, and checks pages.

@@ -172,8 +172,10 @@ func (a *agent) findNodes() ([]Node, error) {
 		return nil, err
 	}
 
-	former := lists.Map(formerPlaces(os.DirFS(a.root)), func(p Place) string { return filepath.Join(a.root, p.Dir) })
-	inUse := lists.Where(dirs, func(dir string) bool { return !slices.Contains(former, dir) })
+	// The server's own directory keeps the name of the host.
+	machine := os.DirFS(a.root)
+	secondary := lists.Map(slices.Concat(formerPlaces(machine), arbitratorPlaces(machine)), func(p Place) string { return filepath.Join(a.root, p.Dir) })
+	inUse := lists.Where(dirs, func(dir string) bool { return !slices.Contains(secondary, dir) })
 	return lists.Map(dirs, func(dir string) Node {
 		n := Node{Name: a.Name, Path: dir}
 		if len(dirs) > 1 && !slices.Equal(inUse, []string{dir}) {
@@ -218,8 +220,8 @@ func (a *agent) findDataDirs() (dirs []string, err error) {
 			seen, empty = append(seen, info), append(empty, dir)
 		}
 	}
-	if arbitrator := a.findArbitrator(dirs); arbitrator != "" {
-		return []string{arbitrator}, nil
+	if all, ok := a.withArbitrator(dirs); ok {
+		return all, nil
 	}
 	if len(dirs) > 0 { // beside a node, an empty directory is the leftover of a package
 		return a.withoutUnusedServers(dirs), nil
@@ -232,22 +234,6 @@ func (a *agent) findDataDirs() (dirs []string, err error) {
 		}
 	}
 	return empty, nil
-}
-
-// findArbitrator returns the configuration file of garbd on a host that is no data node, or "". Such a host
-// often has the data directory of an unused server package.
-func (a *agent) findArbitrator(dirs []string) string {
-	machine := os.DirFS(a.root)
-	places := arbitratorPlaces(machine)
-	isMember := slices.ContainsFunc(configuredPlaces(machine), func(p Place) bool { return p.Family == "galera" })
-	isOtherNode := func(dir string) bool {
-		files := analyze.List(os.DirFS(dir), ".")
-		return len(a.Paths) > 0 || !files.File("ibdata1") || files.File("grastate.dat", "galera.cache", "master.info")
-	}
-	if len(places) == 0 || a.Container != nil || isMember || slices.ContainsFunc(dirs, isOtherNode) {
-		return ""
-	}
-	return filepath.Join(a.root, places[0].Dir)
 }
 
 // accessDenied names the way to read a directory that this user cannot.

@@ -35,6 +35,12 @@ type Options struct {
 	Waiting func(names []string) // called regularly with the targets that are not
 	Meter   *progress.Meter      // paused while a client may ask for a password
 
+	// Outdated is called once the bundles are written, and returns the nodes that were read before the cluster changed.
+	// Their targets are read again, between Rereading and a call of Reread for each.
+	Outdated  func() []string
+	Rereading func(targets []string)
+	Reread    func(Record)
+
 	// WantsData is called once the bundles are written, if the connections to all their hosts are still open.
 	// If it returns true, the collection also gets the files, as with Data.
 	WantsData func() bool
@@ -106,7 +112,9 @@ func Run(ctx context.Context, dir string, targets []Target, o Options) (*Manifes
 	if err := publish(dir, staging, manifest, records); err != nil {
 		return nil, err
 	}
-	err = offerData(ctx, dir, staging, manifest, targets, o)
+	if err = rereadOutdated(ctx, dir, staging, manifest, targets, o); err == nil {
+		err = offerData(ctx, dir, staging, manifest, targets, o)
+	}
 	private.HandOverTree(dir)
 	return manifest, err
 }
@@ -203,6 +211,18 @@ func collectAll(ctx context.Context, staging string, targets []Target, o Options
 		}
 	}
 	return records
+}
+
+// replaceRecords publishes later answers of targets in the place of their first. Those that failed are ignored.
+func replaceRecords(dir, staging string, m *Manifest, records []Record) error {
+	answered := lists.Where(records, func(r Record) bool { return r.Error == "" })
+	for _, r := range answered {
+		m.Targets[slices.IndexFunc(m.Targets, func(old Record) bool { return old.Name == r.Name })] = r
+	}
+	if err := checkNames(m.Nodes()); err != nil {
+		return err
+	}
+	return publish(dir, staging, m, answered)
 }
 
 // publish moves the files of the new records into the collection, and the manifest last.

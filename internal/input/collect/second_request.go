@@ -30,15 +30,7 @@ func offerData(ctx context.Context, dir, staging string, m *Manifest, targets []
 	for _, r := range records {
 		o.Fetched(r)
 	}
-
-	fetched := lists.Where(records, func(r Record) bool { return r.Error == "" })
-	for _, r := range fetched {
-		m.Targets[slices.IndexFunc(m.Targets, func(old Record) bool { return old.Name == r.Name })] = r
-	}
-	if err := checkNames(m.Nodes()); err != nil {
-		return err
-	}
-	return publish(dir, staging, m, fetched)
+	return replaceRecords(dir, staging, m, records)
 }
 
 // fetchAll asks each open session for its files, and ends it.

@@ -57,51 +57,11 @@ func (r *reader) askOnce(ctx context.Context, limit time.Duration, unixSockets [
 		case r.protocol == galeraSQL:
 			r.askGalera(context.WithoutCancel(ctx), limit, connection)
 			r.askServingGalera(context.WithoutCancel(ctx), limit, connection)
+			r.askReplica(context.WithoutCancel(ctx), limit, connection)
 		default:
 			r.query(ctx, wesqlReply, wesqlStatus, connection...)
 		}
 	}
-}
-
-// frozenSamples is how often a server with a backlog has to repeat its position before it counts as frozen.
-const frozenSamples = 5
-
-// askGalera watches a server that has a backlog until it commits.
-func (r *reader) askGalera(ctx context.Context, limit time.Duration, connection []string) {
-	ask := func() *nodestate.Reply {
-		ctx, cancel := context.WithTimeout(ctx, limit)
-		defer cancel()
-		return r.query(ctx, galeraReply, "SHOW GLOBAL STATUS LIKE 'wsrep_%'", connection...)
-	}
-	first := ask()
-	if first == nil || !first.HasBacklog() || limit == busyWait { // a backlog is normal under overload
-		return
-	}
-	changesSchema := r.isChangingSchema(ctx, connection)
-	isFrozen := true
-	for i := 0; i < frozenSamples && isFrozen; i++ {
-		time.Sleep(sampleInterval)
-		changesSchema = changesSchema || r.isChangingSchema(ctx, connection)
-		next := ask()
-		isFrozen = next != nil && next.HasBacklog() && next.Values["wsrep_last_committed"] == first.Values["wsrep_last_committed"]
-	}
-	r.facts.Reply.Frozen = isFrozen
-	r.facts.Reply.ChangesSchema = changesSchema
-}
-
-// schemaChangeStates lists the states of the threads that have a schema change, of clients and appliers alike. The statements stay on the server.
-const schemaChangeStates = "SELECT ID, STATE FROM information_schema.PROCESSLIST " +
-	"WHERE INFO REGEXP '^([[:space:]]|/[*][^*]*[*]/)*(ALTER|CREATE|DROP|TRUNCATE|OPTIMIZE|REPAIR|ANALYZE)[[:space:]]'"
-
-// workingState matches the states in which a statement rebuilds or scans a table (MariaDB/server sql/mysqld.cc, the stage_ definitions).
-// A schema change that waits for a lock, or for its turn behind a blocked applier, has another one.
-var workingState = regexp.MustCompile(`(?i)alter(ing)? table|copy to tmp table|enabling keys|repair|recreating table|statistics`)
-
-func (r *reader) isChangingSchema(ctx context.Context, connection []string) bool {
-	ctx, cancel := context.WithTimeout(ctx, replyWait)
-	defer cancel()
-	out, err := r.runStatement(ctx, schemaChangeStates, connection)
-	return !r.failed("process list of the server", err) && workingState.Match(out)
 }
 
 // plainValue matches a value that is worth keeping, and too plain to hide anything in.

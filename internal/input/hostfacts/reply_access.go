@@ -10,7 +10,7 @@ import (
 
 // accessSettings close a server to clients while its status stays Primary and Synced. A server that rejects
 // queries still answers this statement (measured with MariaDB 11.8).
-const accessSettings = "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('wsrep_reject_queries', 'read_only', 'super_read_only')"
+const accessSettings = "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('wsrep_reject_queries', 'read_only', 'super_read_only', 'pxc_maint_mode')"
 
 // askServingGalera completes the reply of a server in a Primary Component.
 func (r *reader) askServingGalera(ctx context.Context, limit time.Duration, connection []string) {
@@ -36,6 +36,7 @@ func (r *reader) askAccess(ctx context.Context, reply *nodestate.Reply, connecti
 	values := parsePairs(string(out), "\t")
 	isSet := func(name, unset string) bool { return values[name] != "" && values[name] != unset }
 	reply.RejectsQueries = isSet("wsrep_reject_queries", "NONE")
+	reply.IsInMaintenance = values["pxc_maint_mode"] == "MAINTENANCE"
 	reply.IsReadOnly = isSet("read_only", "OFF") || isSet("super_read_only", "OFF")
 }
 

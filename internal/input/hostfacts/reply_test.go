@@ -3,58 +3,16 @@ package hostfacts
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 	"testing/fstest"
-	"testing/synctest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
 )
-
-func TestOnlyABacklogWithoutProgressIsFrozen(t *testing.T) {
-	for _, tt := range []struct {
-		state           string
-		queue, progress int
-		isFrozen        bool
-	}{{"Synced", 0, 0, false}, {"Synced", 30, 1, false}, {"Synced", 30, 0, true}, {"Donor/Desynced", 30, 0, false}} {
-		synctest.Test(t, func(t *testing.T) {
-			seqno := 0
-			r := &reader{Machine: Machine{Run: func(_ context.Context, argv ...string) ([]byte, error) {
-				if !slices.Contains(argv, "--skip-ssl") {
-					return nil, errors.New("mariadb: ERROR 2026 (HY000): TLS/SSL error")
-				}
-				seqno += tt.progress
-				return fmt.Appendf(nil, "wsrep_local_state_comment\t%s\nwsrep_local_recv_queue\t%d\nwsrep_last_committed\t%d\n", tt.state, tt.queue, seqno), nil
-			}}}
-			r.askGalera(t.Context(), replyWait, nil)
-			require.NotNil(t, r.facts.Reply)
-			assert.Equal(t, tt.isFrozen, r.facts.Reply.Frozen, "%+v", tt)
-		})
-	}
-}
-
-func TestOnlyAWorkingSchemaChangeExplainsABacklog(t *testing.T) {
-	for state, isWorking := range map[string]bool{
-		"copy to tmp table": true, "altering table": true, "Waiting for table metadata lock": false, "acquiring total order isolation": false,
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			r := &reader{Machine: Machine{Run: func(_ context.Context, argv ...string) ([]byte, error) {
-				if slices.Contains(argv, "--execute="+schemaChangeStates) {
-					return []byte("7\t" + state + "\n"), nil
-				}
-				return []byte("wsrep_local_state_comment\tSynced\nwsrep_local_recv_queue\t30\n"), nil
-			}}}
-			r.askGalera(t.Context(), replyWait, nil)
-			assert.Equal(t, isWorking, r.facts.Reply.ChangesSchema, state)
-		})
-	}
-}
 
 func TestKeptDirectoriesAreNamed(t *testing.T) {
 	r := &reader{Machine: Machine{Root: fstest.MapFS{"db/mysql.before-recovery/ibdata1": {}, "db/mysql/ibdata1": {}}}}

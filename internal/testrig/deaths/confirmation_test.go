@@ -42,10 +42,6 @@ func (d *desk) overwriteCaches() {
 		strings.Repeat("UPDATE shop.pictures SET b = REPEAT(UUID(), 100000);", 25)+"DROP TABLE shop.pictures")
 }
 
-func (d *desk) awaitSynced() {
-	d.everywhere(retried(`mariadb -NBe "SHOW STATUS LIKE 'wsrep_local_state_comment'" | grep Synced`))
-}
-
 func confirmScriptedBootstrap(d *desk) {
 	d.run("stop", "node3")
 	d.sql("node1", "UPDATE shop.orders SET n = n + 1 WHERE id = 1")
