@@ -3,25 +3,12 @@
 package life
 
 import (
-	"fmt"
-	"strings"
-
-	"github.com/stretchr/testify/require"
-
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
-// addArbitrator runs garbd under Debian's unit. The nodes list its address from their next start on.
 func (g *cutGalera) addArbitrator() {
-	addresses := lists.Map(g.members, func(h *host) string { return h.Address + ":4567" })
-	h := g.addAuxiliary(map[string]string{"/etc/default/garb": fmt.Sprintf("GALERA_NODES=%q\nGALERA_GROUP=shop\n", strings.Join(addresses, " "))})
-	for _, node := range g.members {
-		option := "[mysqld]\nwsrep_cluster_address = gcomm://" + strings.Join(addresses, ",") + "," + h.Address + "\n"
-		require.NoError(g, node.WriteFiles(map[string]string{"/etc/mysql/mariadb.conf.d/82-arbitrator.cnf": option}))
-	}
-	g.on(h, "systemctl start garb")
-	require.NoError(g, g.awaitService(g.members))
+	g.server.addArbitrator()
 	g.tally("clusters with an arbitrator")
 }
 

@@ -20,15 +20,6 @@ import (
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
-func (g *cutGalera) addAuxiliary(files map[string]string) *host {
-	h, err := g.cluster.AddHost()
-	require.NoError(g, err)
-	require.NoError(g, h.Boot(g.ctx))
-	require.NoError(g, h.WriteFiles(files))
-	g.auxiliary = append(g.auxiliary, h)
-	return h
-}
-
 // addReplica adds a server without Galera that replicates from the first node, and never loses power.
 func (g *cutGalera) addReplica() {
 	source := g.members[0]

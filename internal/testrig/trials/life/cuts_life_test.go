@@ -5,7 +5,6 @@ package life
 import (
 	"math/rand/v2"
 	"regexp"
-	"slices"
 	"testing"
 	"time"
 
@@ -52,9 +51,8 @@ type selfStarter interface {
 // each outage is graded by its truth. The life ends after the first outage that violates a property.
 type cutLife struct {
 	*life
-	database  cutFamily
-	outages   int
-	auxiliary []*host // an arbitrator or a replica: it is collected, and is no data node
+	database cutFamily
+	outages  int
 
 	// Of the current outage:
 	isDurable   bool
@@ -148,8 +146,6 @@ func (l *cutLife) tally(name string) { l.add(l.familyName+": "+name, 1) }
 func (l *cutLife) sleep(least, most time.Duration) {
 	time.Sleep(least + time.Duration(l.random.Int64N(int64(most-least))))
 }
-
-func (l *cutLife) allHosts() []*host { return slices.Concat(l.members, l.auxiliary) }
 
 func (l *cutLife) oneIn(n int) bool { return l.random.IntN(n) == 0 }
 

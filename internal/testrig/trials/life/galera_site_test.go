@@ -215,6 +215,18 @@ func (g *galera) configure(hosts ...*host) {
 	}
 }
 
+// addArbitrator runs garbd under Debian's unit. The nodes list its address from their next start on.
+func (g *galera) addArbitrator() {
+	addresses := lists.Map(g.members, func(h *host) string { return h.Address + ":4567" })
+	h := g.addAuxiliary(map[string]string{"/etc/default/garb": fmt.Sprintf("GALERA_NODES=%q\nGALERA_GROUP=shop\n", strings.Join(addresses, " "))})
+	for _, node := range g.members {
+		option := "[mysqld]\nwsrep_cluster_address = gcomm://" + strings.Join(addresses, ",") + "," + h.Address + "\n"
+		require.NoError(g, node.WriteFiles(map[string]string{g.optionDir() + "/82-arbitrator.cnf": option}))
+	}
+	g.on(h, "systemctl start garb")
+	require.NoError(g, g.awaitSize(time.Minute, g.members, len(g.members)+1))
+}
+
 // markBooted tells startAtBoot that a host has not booted since. A boot empties /run.
 const markBooted = "touch /run/trial-booted"
 

@@ -40,7 +40,8 @@ func init() { families["galera"] = newGalera }
 // galera is Debian's MariaDB.
 type galera struct {
 	*life
-	changes int // numbers the objects that events create
+	changes     int // numbers the objects that events create
+	arbitrators int // that awaitService expects beside the hosts
 
 	positions map[string]int64 // by host: what its server has told the last recovery by the guide
 }
@@ -254,7 +255,7 @@ func (g *galera) awaitService(hosts []*host) error {
 }
 
 func (g *galera) awaitWithin(limit time.Duration, hosts []*host) error {
-	return g.awaitSize(limit, hosts, len(hosts))
+	return g.awaitSize(limit, hosts, len(hosts)+g.arbitrators)
 }
 
 // awaitSize waits until hosts are synced in a cluster with this many members.

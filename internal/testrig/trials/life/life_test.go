@@ -110,6 +110,7 @@ type life struct {
 	dir        string
 	cluster    *clusters.Cluster
 	members    []*host
+	auxiliary  []*host // an arbitrator or a replica: it is collected, and is no data node
 
 	number int            // of the present outage
 	cloned int            // how often
@@ -321,6 +322,17 @@ func (l *life) enterOnAll(hosts []*host, commands ...string) error {
 		return nil
 	})
 }
+
+func (l *life) addAuxiliary(files map[string]string) *host {
+	h, err := l.cluster.AddHost()
+	require.NoError(l, err)
+	require.NoError(l, h.Boot(l.ctx))
+	require.NoError(l, h.WriteFiles(files))
+	l.auxiliary = append(l.auxiliary, h)
+	return h
+}
+
+func (l *life) allHosts() []*host { return slices.Concat(l.members, l.auxiliary) }
 
 // divide returns count of the members and the others, in random order.
 func (l *life) divide(count int) (some, others []*host) {

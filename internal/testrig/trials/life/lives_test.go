@@ -32,7 +32,7 @@ var (
 	events      = flag.Int("events", 2, "events before each outage")
 	scriptShare = flag.Int("script", 50, "percentage of the plans that recover.sh executes")
 	keep        = flag.String("keep", "", "directory for the evidence of answers that are not plain and right (default: the temporary directory)")
-	only        = flag.String("only", "", "a regular expression for the names of aimed recoveries, power cuts, mistakes or procedures")
+	only        = flag.String("only", "", "a regular expression for the names of aimed recoveries, long outages, power cuts, mistakes or procedures")
 	suite       = flag.String("suite", "trixie", "the Debian release whose MariaDB runs")
 	program     = flag.String("program", "", "the statically linked lastwrite to test (default: build it)")
 )

@@ -6,9 +6,11 @@ import (
 	"flag"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -27,6 +29,9 @@ var (
 // longOutages is how many of its ordinary outages a family has, unless it is a longLiver.
 const longOutages = 5
 
+// operatorDelay is how long clients meet an outage before the operator collects.
+const operatorDelay = 3 * time.Second
+
 // A longLiver is a family with outages that an operator causes or has to think about.
 type longLiver interface {
 	longOutages() []longOutage
@@ -42,10 +47,13 @@ type longOutage struct {
 type outageFacts struct {
 	hasControl bool // the vendor's guide applies. Otherwise the ledger is the only oracle
 
-	keeps []*host // after a split brain: the side with the acknowledged writes. The other one has writes too
+	keeps   []*host // after a split brain: the side with the acknowledged writes. The other one has writes too
+	mayLose bool    // a node has rows of its own, which no client has written
 
 	cause       string // what the first page must name
 	removeCause func() // as the operator does after reading it
+
+	tidy func() // undoes what the trial needed for the outage, after the last word
 }
 
 func withControl(s step) longOutage {
@@ -68,23 +76,31 @@ func (r *run) liveLong(t *testing.T, familyName string, seed uint64, s site) {
 		return t
 	})
 
-	t.Run(fmt.Sprintf("%s/long/seed=%d", familyName, seed), func(t *testing.T) {
-		l := newLife(t, r, familyName, seed, s)
-		l.notef("site: %s", l.site)
-		l.family.form()
+	t.Run(fmt.Sprintf("%s/long/seed=%d", familyName, seed), func(t *testing.T) { newLife(t, r, familyName, seed, s).liveLong() })
+	if familyName == "galera" {
+		s = append(lists.Where(s, func(t trait) bool { return t != tlsAccess }), withArbitrator) // this garbd has no certificate
+		t.Run(fmt.Sprintf("%s/arbitrator/seed=%d", familyName, seed), func(t *testing.T) { newLife(t, r, familyName, seed, s).liveLong() })
+	}
+}
 
-		all := lists.Map(shuffled(l.random, l.family.outages())[:longOutages], withControl)
-		if family, ok := l.family.(longLiver); ok {
-			all = family.longOutages()
-		}
-		for _, outage := range all {
-			l.number++
+func (l *life) liveLong() {
+	l.notef("site: %s", l.site)
+	l.family.form()
+
+	all := lists.Map(shuffled(l.random, l.family.outages())[:longOutages], withControl)
+	if family, ok := l.family.(longLiver); ok {
+		all = family.longOutages()
+	}
+
+	selected := regexp.MustCompile(*only)
+	for _, outage := range all {
+		if l.number++; selected.MatchString(outage.name) {
 			l.clearDesk()
 			l.load(l.members...)
 			l.notef("OUTAGE %d: %s", l.number, outage.name)
 			l.recoverLong(outage.run())
 		}
-	})
+	}
 }
 
 // recoverLong grades the first answer, the questions of the script, and the last word.
@@ -95,8 +111,16 @@ func (l *life) recoverLong(facts outageFacts) {
 	}
 	l.family.startAtBoot()
 
+	// The ledger must not have the writes of a side that is to be discarded.
+	writers := l.members
+	if facts.keeps != nil {
+		writers = facts.keeps
+	}
+	stopWriters := l.startWriters(writers...)
+	time.Sleep(operatorDelay)
+
 	wasRight := l.gradeRelease(facts)
-	require.NoError(l, l.desk.Connect(l.ctx, l.members))
+	require.NoError(l, l.desk.Connect(l.ctx, l.allHosts()))
 	a := answer{"collect", l.analyze(l.collect("incident"))}
 	flaw := flawOf(a, facts)
 	l.countGrade("first answers", flaw)
@@ -118,9 +142,18 @@ func (l *life) recoverLong(facts outageFacts) {
 		a.Report = l.analyze(strings.Replace(a.Arguments, incident, "incident-data", 1))
 	}
 
-	l.countGrade("scripts", l.runScript(a, facts))
+	if !a.isFine() { // otherwise the outage has ended with its cause
+		l.countGrade("scripts", l.runScript(a, facts))
+	}
+	require.NoError(l, l.family.awaitService(l.members))
+	lastFlaw := l.flawOfLastWord(incident, facts.keeps != nil || facts.mayLose)
+	stopWriters()
+
 	l.requireRecovered(facts, expected)
-	l.countGrade("last words", l.flawOfLastWord(incident, facts.keeps != nil))
+	l.countGrade("last words", lastFlaw)
+	if facts.tidy != nil {
+		facts.tidy()
+	}
 }
 
 // gradeRelease lets the earlier release collect and answer. It reports whether that answer had no flaw.
@@ -131,8 +164,8 @@ func (l *life) gradeRelease(facts outageFacts) bool {
 
 	desk, err := operator.NewDesk(filepath.Join(l.desk.Dir, "release"), *release, l.record)
 	require.NoError(l, err)
-	require.NoError(l, desk.Connect(l.ctx, l.members))
-	desk.Shell(l.ctx, "lastwrite collect --ssh "+strings.Join(names(l.members), ",")+" --out incident") // its status is that of the answer
+	require.NoError(l, desk.Connect(l.ctx, l.allHosts()))
+	desk.Shell(l.ctx, "lastwrite collect --ssh "+strings.Join(names(l.allHosts()), ",")+" --out incident") // its status is that of the answer
 
 	r, err := desk.Analyze(l.ctx, "incident")
 	flaw := fmt.Sprint(err)
@@ -159,7 +192,7 @@ func flawOf(a answer, facts outageFacts) string {
 		if strings.Contains(a.Answer.Headline, "Wait until") {
 			return "it waits for a start that must fail: " + a.Answer.Headline
 		}
-		if a.Answer.Kind == analyze.Wait { // for the fix
+		if a.Answer.Kind == analyze.Wait || facts.mayLose { // for the fix; or the doubt is justified
 			return ""
 		}
 	}
@@ -172,7 +205,7 @@ func flawOf(a answer, facts outageFacts) string {
 
 // runScript answers each question with yes, and returns the one that was needless, or "".
 func (l *life) runScript(a answer, facts outageFacts) string {
-	targets := lists.Map(l.members, func(h *host) string { return " --ssh " + h.Name + "=" + h.Name })
+	targets := lists.Map(l.allHosts(), func(h *host) string { return " --ssh " + h.Name + "=" + h.Name })
 	require.NoError(l, l.desk.Run(l.ctx, "lastwrite plan "+a.Arguments+strings.Join(targets, "")+" -o recover.sh"))
 	screen, status := l.desk.Shell(l.ctx, "yes yes | sh recover.sh")
 	require.Zero(l, status, screen)
@@ -180,7 +213,7 @@ func (l *life) runScript(a answer, facts outageFacts) string {
 	asksForYes := strings.Contains(screen, "This plan loses data, or may")
 	assert.False(l, facts.keeps != nil && !asksForYes, "the script has discarded a side without asking")
 	switch {
-	case asksForYes && facts.keeps == nil:
+	case asksForYes && facts.keeps == nil && !facts.mayLose:
 		return "it asks to accept a loss: " + a.Answer.Loses.Text
 	case strings.Contains(screen, "Another recovery script is unfinished"):
 		return "it calls another script unfinished"
@@ -194,15 +227,24 @@ func (l *life) requireRecovered(facts outageFacts, expected expectation) {
 		return
 	}
 
-	require.NoError(l, l.family.awaitService(l.members))
 	contents, err := l.readAll(l.members)
 	require.NoError(l, err)
 	require.Empty(l, contents.Lacks(l.acknowledged()), "acknowledged writes are missing")
 }
 
-// flawOfLastWord collects the recovered cluster, which has to be confirmed without an alarm.
+var comparison = regexp.MustCompile(`(?m)^lastwrite plan .*--compare.*`)
+
+// flawOfLastWord collects the recovered cluster, which has to be confirmed without an alarm, at the latest after the comparison that it prints.
 func (l *life) flawOfLastWord(incident string, wasLossAccepted bool) string {
-	r := l.analyze(l.collect("recovered") + " --previous " + incident)
+	page, _ := l.desk.Shell(l.ctx, "lastwrite analyze "+l.collect("recovered")+" --previous "+incident)
+	recovered := "recovered"
+	if command := comparison.FindString(page); command != "" {
+		l.count(l.familyName + ", long: last words that ask for a comparison")
+		require.NoError(l, l.desk.Run(l.ctx, command))
+		recovered = l.collect("compared")
+	}
+
+	r := l.analyze(recovered + " --previous " + incident)
 	if r.Incident == nil || r.Incident.Recovery == nil {
 		return "the recovery was not checked"
 	}

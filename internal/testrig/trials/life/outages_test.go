@@ -77,7 +77,17 @@ func (l *life) stopAfterCrash() {
 
 // startLoad starts a client on each writer, and returns once they have had some writes acknowledged.
 func (l *life) startLoad(writers ...*host) (stop func()) {
-	before := len(l.acknowledged())
+	wanted := len(l.acknowledged()) + 10 + l.random.IntN(20)
+	stop = l.startWriters(writers...)
+	require.Eventually(l, func() bool {
+		now, _ := l.cluster.Ledger.Read()
+		return len(now) >= wanted
+	}, serviceTimeout, 100*time.Millisecond, "%v acknowledge no writes", names(writers))
+	return stop
+}
+
+// startWriters starts a client on each host, which writes whenever its server answers.
+func (l *life) startWriters(writers ...*host) (stop func()) {
 	ctx, cancel := context.WithCancel(l.ctx)
 	var clients sync.WaitGroup
 	for _, h := range writers {
@@ -93,12 +103,6 @@ func (l *life) startLoad(writers ...*host) (stop func()) {
 		clients.Wait()
 	}
 	l.Cleanup(stop)
-
-	wanted := before + 10 + l.random.IntN(20)
-	require.Eventually(l, func() bool {
-		now, _ := l.cluster.Ledger.Read()
-		return len(now) >= wanted
-	}, serviceTimeout, 100*time.Millisecond, "%v acknowledge no writes", names(writers))
 	return stop
 }
 

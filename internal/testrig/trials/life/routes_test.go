@@ -60,7 +60,7 @@ func (l *life) copyWithLogs(dir string) string {
 }
 
 func (l *life) collect(dir string) string {
-	out, _ := l.desk.Shell(l.ctx, "lastwrite collect --ssh "+strings.Join(names(l.members), ",")+" --out "+dir)
+	out, _ := l.desk.Shell(l.ctx, "lastwrite collect --ssh "+strings.Join(names(l.allHosts()), ",")+" --out "+dir)
 	require.DirExists(l, filepath.Join(l.desk.Dir, dir), out)
 	return dir
 }
