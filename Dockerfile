@@ -1,7 +1,7 @@
 # The static binary alone, to run beside a volume:
 #   docker build -t lastwrite .
 #   docker run --rm -v VOLUME:/data:ro lastwrite analyze /data
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -ldflags '-s -w' -o /lastwrite ./cmd/lastwrite

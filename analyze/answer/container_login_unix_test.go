@@ -54,7 +54,7 @@ func TestWhatAScriptNeedsOfAContainer(t *testing.T) {
 		`"MARIADB_ROOT_PASSWORD_HASH=*A"`:                           "export MYSQL_PWD",
 		`"PODMAN_SYSTEMD_UNIT":"db1.service"`:                       "db1.service",
 		`"com.docker.swarm.service.name":"shop_db"`:                 "shop_db",
-		`{} removed=true`:                                           "removed=true",
+		`{} removed=true`: "removed=true",
 	} {
 		h := newMockHost(t, map[string]string{"docker": "[ $1 != ps ] || exec echo c1; echo '{" + definition + "} removed=false' | sed '/removed=true/s/removed=false//'"})
 		out, ok := h.run("unset MYSQL_PWD; " + probeOf(dockerVolume).Startable)

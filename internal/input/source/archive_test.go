@@ -225,7 +225,7 @@ func TestDamagedArchivesServeWhatIsWhole(t *testing.T) {
 		{"cut between members", "x.tar.gz", gzipOf(t, plain[:512+100_352]), "", 1, "its end-of-archive marker is missing"},
 		{"cut behind the last member", "x.tar.gz", packed[:len(packed)-4], "", 2, "it is truncated"},
 		{"wrong checksum", "x.tar.gz", flip(packed, len(packed)-6), "", 2, "the archive checksum is wrong"},
-		{"wrong checksum", "x.tar.zst", flip(zstdOf(t, plain), len(zstdOf(t, plain))-1), "", 2, "the archive checksum is wrong"},
+		{"wrong checksum", "x.tar.zst", flip(zstdOf(t, plain), len(zstdOf(t, plain))-1), "n1/second", 1, "the archive checksum is wrong"}, // the decoder withholds the last block
 		{"broken header", "x.tar", flip(plain, 512+100_352+100), "", 1, "a tar header"},
 		{"lies about a size", "x.tar", huge, "n1/second", 1, "it is truncated"},
 		{"lies about a size", "x.tar.gz", gzipOf(t, huge), "n1/second", 1, "it is truncated"},
