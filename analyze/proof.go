@@ -191,3 +191,6 @@ func NeedsNewer(nodes []string) Plan {
 
 // NewerFormats returns the places whose format number is higher than this program knows.
 func (n *Node) NewerFormats() []parse.Damage { return lists.Where(n.Damage, parse.Damage.IsNewer) }
+
+// PlanWithoutSteps returns the plan of a script that changes no server, and so has no loss to prove.
+func PlanWithoutSteps(id string) *Plan { return &Plan{ID: id} }

@@ -37,3 +37,16 @@ func askWhetherBackup(a *analyze.Answer, archive, analysis, analysisOfArchive st
 		Never:    []analyze.Command{{Why: "unpack a backup and start it by hand: it would continue the old history from an earlier point"}},
 	}
 }
+
+// OfferComparison adds the command that completes the check of a recovery. planLine is the command plan with its quoted inputs.
+func OfferComparison(c *analyze.Cluster, planLine string, knowsHosts bool) {
+	if !c.Incident.Recovery.NeedsRows {
+		return
+	}
+
+	run := planLine + " --compare -o compare.sh"
+	if knowsHosts { // otherwise plan says where the script runs
+		run += " && sh compare.sh"
+	}
+	c.Answer.Now = append(c.Answer.Now, analyze.Command{Run: run, Why: "compare the rows of the running members, then collect and analyze again"})
+}

@@ -57,6 +57,7 @@ const (
 	withGalera     = `nodes "$GALERA/node" db`
 	withSplitBrain = `nodes "$SPLIT/node" db`
 	withCollection = `link "$COLLECTION/incident" incident`
+	withServing    = `tar -xf "$FIXTURES/../analyze/diagnosis/health/testdata/join.tar.zst"; mv after incident`
 	withBackups    = `tar -xf "$FIXTURES/sample/backup-folder.tar.zst"`
 	withRowLog     = `link "$ROW_LOG/binlogs" backup; link "$ROW_LOG/binlogs" var/lib/mysql`
 	withTicket     = withRaftNodes + `; lastwrite bundle n1 n2 n3 -o ticket.tar.zst`
@@ -81,6 +82,7 @@ var exampleRuns = map[string]exampleRun{
 	"lastwrite analyze ticket.tar.zst -o text -o report.json -o report.html": {withTicket, 0, "3 nodes"},
 
 	"lastwrite plan incident -o recover.sh":                        {withCollection, 0, "sh recover.sh"},
+	"lastwrite plan incident --compare -o compare.sh":              {withServing, 0, "sh compare.sh"},
 	"lastwrite plan n1 n2 n3 -o recover.sh":                        {`nodes "$GALERA/node" n`, 0, "sh recover.sh"},
 	"lastwrite restore /backup --ssh db1,db2,db3 -o recover.sh":    {withBackups, 0, "sh recover.sh"},
 	"lastwrite plan n1 n2 n3 -o PLAN.json":                         {withRaftNodes, 0, "PLAN.json"},

@@ -21,8 +21,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/kit/fileuri"
 	"github.com/lastwrite/lastwrite/kit/private"
-	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 // Inputs gives access to the nodes that a plan names: the files of a node,
@@ -178,7 +178,7 @@ func (w *writer) sql(ctx context.Context, name string, statements []string) (err
 	if _, err := w.root.Stat(name); err != nil {
 		return err
 	}
-	uri, err := sqlite.FileURI(filepath.Join(w.dir, name), nil)
+	uri, err := fileuri.Of(filepath.Join(w.dir, name), nil)
 	if err != nil {
 		return err
 	}

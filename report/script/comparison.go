@@ -14,7 +14,7 @@ import (
 func Comparison(tool string, c *analyze.Cluster) *Recovery {
 	return &Recovery{
 		Tool: tool, Cluster: c, Bystanders: c.Comparable,
-		Plan:  &analyze.Plan{ID: nodestate.ComparisonPlan},
+		Plan:  analyze.PlanWithoutSteps(nodestate.ComparisonPlan),
 		Files: func(analyze.Site) []File { return nil }, // those of a running server keep changing
 	}
 }

@@ -49,7 +49,7 @@ func TestWhatRefutesADifferenceOfRows(t *testing.T) {
 		released + "result listed all; result unreached node3":  true,
 	} {
 		script := "unfinished=''; echo 1 2 3 >readers; : >tables; " + code +
-			"; recall_differences; open_differences=$(remaining_differences); store_differences ''"
+			"; recall_differences; compared_nodes=$(cat readers); open_differences=$(remaining_differences); store_differences ''"
 		assert.Equal(t, isKept, keepsDifference(t, "galera_rows", script), code)
 	}
 }

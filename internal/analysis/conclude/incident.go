@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/analysis/incident"
@@ -41,22 +42,9 @@ func (k *conclusion) confirmRecoveries(ctx context.Context) {
 	k.eachCluster(func(c *analyze.Cluster) {
 		if before := k.Previous.ClusterOf(c); before != nil {
 			incident.Confirm(c, before, k.Lost, func(a, b string) *analyze.Section { return compare(c.Name, a, b) }, earlier...)
-			k.offerComparison(c)
+			answer.OfferComparison(c, k.CommandLine.Line("plan"), len(k.Origins()) > 0)
 		}
 	})
-}
-
-// offerComparison adds the command that completes the check of a recovery.
-func (k *conclusion) offerComparison(c *analyze.Cluster) {
-	if !c.Incident.Recovery.NeedsRows {
-		return
-	}
-
-	run := k.CommandLine.Line("plan") + " --compare -o compare.sh"
-	if len(k.Origins()) > 0 { // otherwise plan says where the script runs
-		run += " && sh compare.sh"
-	}
-	c.Answer.Now = append(c.Answer.Now, analyze.Command{Run: run, Why: "compare the rows of the running members, then collect and analyze again"})
 }
 
 // lastWrites returns when each node last wrote. Only the times of a server's own files count.

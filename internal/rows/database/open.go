@@ -22,7 +22,7 @@ import (
 	"modernc.org/sqlite"
 	sqlitelib "modernc.org/sqlite/lib"
 
-	sqlitefile "github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
+	"github.com/lastwrite/lastwrite/kit/fileuri"
 )
 
 // ErrUnreadable says that SQLite does not accept a file as a database, or not
@@ -86,7 +86,7 @@ func dsn(path string) (string, error) {
 			"mmap_size(0)",
 		},
 	}
-	return sqlitefile.FileURI(path, query)
+	return fileuri.Of(path, query)
 }
 
 func (f *file) close() error { return f.db.Close() }

@@ -42,7 +42,7 @@ func TestALossNeedsATypedYes(t *testing.T) {
 		require.NotEmpty(t, files)
 		content, err := os.ReadFile(files[0])
 		require.NoError(t, err)
-		assert.Regexp(t, `^lastwrite.record/1\nsystem galera\nplan \S+\nbase node1\nloss .+\nloss-kind data\nloss-amount .+\n`+
+		assert.Regexp(t, `^lastwrite.record/1\nsystem galera\nplan \S+\nbase node1\nkeeps [-0-9a-f]{36}:\d+\nloss .+\nloss-kind data\nloss-amount .+\n`+
 			`loss-entries \d+\nloss-key data [\d ]+\naside-position \d [-0-9a-f]{36}:\d+\n`+
 			`refills [\d ]+\nscript \w+\nnode \d\ndata /.+\nbegun \S+Z\nposition [-0-9a-f]{36}:\d+\n$`, string(content))
 		_, err = nodestate.ParseRecord(string(content))

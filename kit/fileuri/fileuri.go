@@ -1,4 +1,5 @@
-package sqlite
+// Package fileuri names a file for the SQLite driver.
+package fileuri
 
 import (
 	"net/url"
@@ -6,8 +7,8 @@ import (
 	"strings"
 )
 
-// FileURI returns the data source name of a file. The driver would cut a plain path at a question mark.
-func FileURI(path string, query url.Values) (string, error) {
+// Of returns the data source name of a file. The driver would cut a plain path at a question mark.
+func Of(path string, query url.Values) (string, error) {
 	abs, err := filepath.Abs(path)
 	if err != nil {
 		return "", err
