@@ -41,9 +41,9 @@ func AskToWait(base string, nodes []*analyze.Node) (Draft, bool) {
 }
 
 func askToCollectAgain(base, outdated string) Draft {
-	d := Ask("collect-again", "Collect all nodes again: "+outdated+" may have joined by now", "the cluster changed while it was read")
+	d := Ask("collect-again", "Collect all nodes and analyze again: "+outdated+" may have joined by now", "the cluster changed while it was read")
 	d.Base, d.Sought = base, true
-	d.Never = []analyze.Command{recovery.Never("stop or change " + outdated + " on the evidence of this collection")}
+	d.Never = []analyze.Command{recovery.Never("stop or change " + outdated + " before you have collected again")}
 	return d
 }
 

@@ -174,7 +174,7 @@ read_options() {
 		# These, --stage and --password-stdin are how --ssh calls the script on a host. #[hosts]
 		--survey) mode=survey ;; #[hosts]
 		--identify | --leftovers) mode=${1#--} ;; #[hosts]
-		--open-record) mode=open-record ;; #[galera_hosts]
+		--open-record) mode='open-record' ;; #[galera_hosts]
 		--watched-donor) donor_is_watched=yes ;; #[galera_hosts]
 		--member) is_member=yes ;; #[galera_hosts]
 		--alone) alone=yes ;; #[galera_hosts]
