@@ -58,18 +58,20 @@ func (r *run) nestedCopy(n analyze.ReadNode) string {
 	}
 
 	fsys := r.sources[n.Node.Input].FS()
-	for _, e := range analyze.List(fsys, n.Candidate.Dir) {
+	entries := analyze.List(fsys, n.Candidate.Dir)
+	files := lists.Where(entries, func(e fs.DirEntry) bool { return e.Type().IsRegular() })
+	for _, e := range entries {
 		if !e.IsDir() || keptOnPurpose.MatchString(e.Name()) {
 			continue
 		}
-		if dir := path.Join(n.Candidate.Dir, e.Name()); r.isLaterCopy(fsys, dir, n) {
+		if dir := path.Join(n.Candidate.Dir, e.Name()); r.isLaterCopy(fsys, dir, n, files) {
 			return e.Name()
 		}
 	}
 	return ""
 }
 
-func (r *run) isLaterCopy(fsys fs.FS, dir string, outer analyze.ReadNode) bool {
+func (r *run) isLaterCopy(fsys fs.FS, dir string, outer analyze.ReadNode, outerFiles []fs.DirEntry) bool {
 	// A family that searches inside its nodes has read that directory, so the positions decide.
 	inner := lists.First(r.result.Read, func(n analyze.ReadNode) bool {
 		return n.System == outer.System && n.Node.Input == outer.Node.Input && holdsData(dir, n.Candidate)
@@ -82,9 +84,7 @@ func (r *run) isLaterCopy(fsys fs.FS, dir string, outer analyze.ReadNode) bool {
 	// A directory for the server's logs or tablespaces has none of the files that the outer one has.
 	const leastCommonFiles = 2
 	listing := analyze.List(fsys, dir)
-	common := lists.Where(analyze.List(fsys, outer.Candidate.Dir), func(e fs.DirEntry) bool {
-		return e.Type().IsRegular() && listing.File(e.Name())
-	})
+	common := lists.Where(outerFiles, func(e fs.DirEntry) bool { return listing.File(e.Name()) })
 	if len(common) < leastCommonFiles {
 		return false
 	}

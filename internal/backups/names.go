@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"iter"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -13,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/memo"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
@@ -62,6 +64,51 @@ type stamp struct {
 
 // cutDates returns a path with # in place of its dates, and the latest of them. A name has no zone, so it is that of this machine.
 func cutDates(name string) (masked string, latest stamp) {
+	for part := range datedParts(name) {
+		cut := cutPart(part)
+		masked += cut.masked
+		for _, date := range cut.dates {
+			if found := parseStamp(date); found.time.After(latest.time) {
+				latest = found
+			}
+		}
+	}
+	return masked, latest
+}
+
+// datedParts splits a path after each slash that no date can span. The paths of a folder repeat few parts.
+func datedParts(name string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		start := 0
+		for i := 1; i < len(name); i++ {
+			if name[i-1] != '/' || unicode.IsDigit(rune(name[i])) {
+				continue
+			}
+			if !yield(name[start:i]) {
+				return
+			}
+			start = i
+		}
+		yield(name[start:])
+	}
+}
+
+// A datedPart is a part of a path with # in place of its dates, and their numbers.
+type datedPart struct {
+	masked string
+	dates  [][]int
+}
+
+// A folder can have ten thousand backups, and each rule reads all their names again.
+var (
+	cutPart       = memo.Func(findDates)
+	maskRotation  = memo.Func(func(name string) string { return rotation.ReplaceAllString(name, "#") })
+	maskNumbers   = memo.Func(func(element string) string { return calendarOrNumber.ReplaceAllString(element, "#") })
+	cutUnfinished = memo.Func(func(end string) string { return unfinishedSuffix.ReplaceAllString(end, "") })
+	wordsOfJob    = memo.Func(findJobWords)
+)
+
+func findDates(name string) (cut datedPart) {
 	if !isoDateBeforeYear.MatchString(name) {
 		name = yearLast.ReplaceAllString(name, "${1}#")
 	}
@@ -74,13 +121,12 @@ func cutDates(name string) (masked string, latest stamp) {
 				at[3] = at[dayEnd]
 			}
 
-			if found := parseStamp(fields); found.time.After(latest.time) {
-				latest = found
-			}
+			cut.dates = append(cut.dates, dateNumbers(fields))
 			name = name[:at[2]] + "#" + name[at[3]:]
 		}
 	}
-	return name, latest
+	cut.masked = name
+	return cut
 }
 
 // isHash reports whether a text starts with a random word whose first digits only look like a time, as 2011e26b does and 0200db1 does not.
@@ -89,16 +135,28 @@ func isHash(text string) bool {
 	return m != nil && !serverAfterClock.MatchString(m[1])
 }
 
-func parseStamp(fields []string) stamp {
-	n := lists.Map(fields, func(field string) int {
-		number, _ := strconv.Atoi(field) // 0 for a field that is absent
-		return number
-	})
-	if len(n) == 1 {
-		return stamp{time.Unix(int64(n[0]), 0).UTC(), true}
+// dateNumbers returns a Unix time alone, or the year, month and day with those fields of a clock that are present.
+func dateNumbers(fields []string) (numbers []int) {
+	if len(fields) > 1 { // the first has the whole date
+		fields = fields[1:]
 	}
-	reading := time.Date(n[1], time.Month(n[2]), n[3], n[4], n[5], n[6], 0, time.UTC)
-	return stamp{wallclock.Zone{}.At(reading).Estimate(), fields[4] != ""}
+	for _, field := range fields {
+		if number, err := strconv.Atoi(field); err == nil {
+			numbers = append(numbers, number)
+		}
+	}
+	return numbers
+}
+
+func parseStamp(numbers []int) stamp {
+	if len(numbers) == 1 {
+		return stamp{time.Unix(int64(numbers[0]), 0).UTC(), true}
+	}
+
+	var n [6]int
+	hasClock := copy(n[:], numbers) > 3
+	reading := time.Date(n[0], time.Month(n[1]), n[2], n[3], n[4], n[5], 0, time.UTC)
+	return stamp{wallclock.Zone{}.At(reading).Estimate(), hasClock}
 }
 
 // stampOf returns the date in the last element of a path that has one. The directories above it may be dated for other reasons.
@@ -114,14 +172,21 @@ func stampOf(name string) stamp {
 
 // withoutRun returns a path without suffixes, and with # in place of what a job changes from run to run.
 func withoutRun(name string) string {
-	masked, _ := cutDates(pathlist.Stem(unfinishedSuffix.ReplaceAllString(name, "")))
-	return rotation.ReplaceAllString(strings.ReplaceAll(masked, "_", "-"), "#")
+	masked, _ := cutDates(pathlist.Stem(withoutUnfinished(name)))
+	return maskRotation(strings.ReplaceAll(masked, "_", "-"))
+}
+
+// withoutUnfinished returns a path without an unfinishedSuffix.
+func withoutUnfinished(name string) string {
+	const longestSuffix = len("-in-progress")
+	at := max(0, len(name)-longestSuffix)
+	return name[:at] + cutUnfinished(name[at:])
 }
 
 // pattern returns a path with # in place of all numbers, and of the names of days and months.
 func pattern(name string) string {
-	name = unfinishedSuffix.ReplaceAllString(path.Clean(name), "")
-	return calendarOrNumber.ReplaceAllString(strings.ReplaceAll(name, "_", "-"), "#")
+	name = strings.ReplaceAll(withoutUnfinished(path.Clean(name)), "_", "-")
+	return strings.Join(lists.Map(strings.Split(name, "/"), maskNumbers), "/")
 }
 
 func isSeparator(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
@@ -134,9 +199,10 @@ func wordsWithout(name, database string) []string {
 }
 
 // pathWords returns the words of a path that do not change from run to run, in their order. Without a date, its numbers count the runs.
-func pathWords(name string) (words []string) {
+func pathWords(name string) []string { return slices.Clone(wordsOfJob(withoutRun(name))) }
+
+func findJobWords(masked string) (words []string) {
 	const shortestRandomWord, longestServerNumber = 5, 3
-	masked := withoutRun(name)
 	numbersNameServers := strings.Contains(masked, "#") || address.MatchString(masked)
 	if !numbersNameServers {
 		masked = serverNumber.ReplaceAllString(masked, "$1$2$3$4")
@@ -170,7 +236,7 @@ func scheduleOf(e *pathlist.Entry) string {
 }
 
 func isDumpPath(name string) bool {
-	return pathlist.IsDumpName(unfinishedSuffix.ReplaceAllString(name, ""))
+	return pathlist.IsDumpName(withoutUnfinished(name))
 }
 
 // dumpSuffix tells the dumps of a job from its other backups.

@@ -43,7 +43,7 @@ func Recognize(head []byte) bool { return ReadHead(head).Program != "" }
 func OtherProduct(head []byte) string {
 	head = plain.DecodedBytes(head)
 	for _, product := range otherProducts {
-		if product.header.Match(head) {
+		if bytes.Contains(head, []byte(product.mention)) && product.header.Match(head) {
 			return cmp.Or(product.name, submatch(product.header, head))
 		}
 	}
@@ -58,6 +58,10 @@ func ReadHead(head []byte) Head {
 	}
 
 	for _, form := range forms {
+		if !bytes.Contains(text, []byte(form.mention)) {
+			continue
+		}
+
 		switch at := form.Header.FindIndex(text); {
 		case at == nil:
 		case form != mysqldumpForm:

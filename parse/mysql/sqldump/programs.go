@@ -22,6 +22,8 @@ const (
 type Form struct {
 	program Program
 
+	// mention is a text that every match of Header has. The search for it is a hundred times faster.
+	mention string
 	// Header matches the first bytes. The first groups of host, database and time have their values there.
 	Header               *regexp.Regexp
 	host, database, time *regexp.Regexp
@@ -76,7 +78,7 @@ var forms = []*Form{
 	{
 		// phpmyadmin/phpmyadmin libraries/classes/Plugins/Export/ExportSql.php (5.2): exportHeader, exportFooter, getTableDef and exportData.
 		// The words of an error are translated, but the server's number is not. The tables pma__* are the program's own.
-		program: PhpMyAdmin, Header: re(leadingComments + `(?:--|#) phpMyAdmin `),
+		program: PhpMyAdmin, mention: "phpMyAdmin", Header: re(leadingComments + `(?:--|#) phpMyAdmin `),
 		host:     firstValue,
 		database: re("(?m)^-- [^`\n]*(?::|：) *`([^`]+)`\r?$"),
 		time:     re(`(?m)^(?:--|#) [^:：\n]+(?::|：) *([^\n]*\d[^\n]* \d\d?[:.]\d\d\b[^\r\n]*)`),
@@ -89,7 +91,7 @@ var forms = []*Form{
 	{
 		// vrana/adminer adminer/dump.inc.php, and dumpData and dumpFooter in adminer/include/adminer.inc.php. Between its first and
 		// last line, it writes a comment only for the server's bare message. Older releases do not name the zone.
-		program: Adminer, Header: re(leadingComments + `(?:--|#) Adminer `),
+		program: Adminer, mention: "Adminer", Header: re(leadingComments + `(?:--|#) Adminer `),
 		database: firstUse,
 		Endings:  []Ending{{Line: re(`^-- (` + isoTime + `)(?: UTC)?\s*$`), isUTC: true}},
 		failure:  re(`^-- .*\pL`),
@@ -98,14 +100,14 @@ var forms = []*Form{
 	{
 		// HeidiSQL/HeidiSQL source/tabletools.pas: DoExport and EXPORT_FILE_FOOTER; source/const.inc MsgSQLError. It states no time.
 		// It writes the error of a definition, but not one that occurs while it reads rows.
-		program: HeidiSQL, Header: re(leadingComments + `(?:--|#) HeidiSQL `),
+		program: HeidiSQL, mention: "HeidiSQL", Header: re(leadingComments + `(?:--|#) HeidiSQL `),
 		host: firstValue, database: firstUse,
 		Endings: []Ending{{announcedBy: "SET @OLD_CHARACTER_SET_CLIENT", Line: re(`^/\*!40101 SET CHARACTER_SET_CLIENT=@OLD_CHARACTER_SET_CLIENT \*/;`)}},
 		failure: re(`^/\* [^*(]*\(\d{4}\) ?(:|：)`),
 	},
 	{
 		// Sequel-Ace/Sequel-Ace Source/Controllers/DataExport/Exporters/SPSQLExporter.m exportOperation, which comes from Sequel Pro.
-		program: Sequel, Header: re(leadingComments + `# Sequel (?:Ace|Pro) (?:SQL )?dump`),
+		program: Sequel, mention: "Sequel", Header: re(leadingComments + `# Sequel (?:Ace|Pro) (?:SQL )?dump`),
 		host:     re(`(?m)^# [^:\n]+: (\S+) \(MySQL `),
 		database: re(`(?m) \(MySQL .*\n# [^:\n]+: ([^\r\n]+)`),
 		time:     re(`(?m)^# [^:\n]+: (` + isoTime + ` [+-]\d{4})`),
@@ -114,13 +116,13 @@ var forms = []*Form{
 	},
 	{
 		// webyog/sqlyog-community MySQLDump::Title, Header and Footer. It states no time. "(ALL)" stands for all databases.
-		program: SQLyog, Header: re(`^\s*/\*\s+SQLyog `),
+		program: SQLyog, mention: "SQLyog", Header: re(`^\s*/\*\s+SQLyog `),
 		database: re(`(?m)^MySQL - .* : Database - ([^(\r\n][^\r\n]*)`),
 		Endings:  []Ending{{announcedBy: "SET @OLD_SQL_NOTES", Line: re(`^/\*!40111 SET SQL_NOTES=@OLD_SQL_NOTES \*/;`)}},
 	},
 	{
 		// Navicat has no public source. This is the form of its dumps in public repositories.
-		program: Navicat, Header: re(leadingComments + `/\*\s+Navicat `),
+		program: Navicat, mention: "Navicat", Header: re(leadingComments + `/\*\s+Navicat `),
 		host:     re(`(?m)^ ?Source Host +: (\S+)`),
 		database: re(`(?m)^ ?Source (?:Schema|Database) +: ([^\r\n]+)`),
 		time:     re(`(?m)^ ?Date: ([^\r\n]+)`),
@@ -128,7 +130,7 @@ var forms = []*Form{
 	},
 	{
 		// druidfi/mysqldump-php Mysqldump.php: getDumpFileHeader and getDumpFileFooter.
-		program: MysqldumpPHP, Header: re(leadingComments + `-- mysqldump-php `),
+		program: MysqldumpPHP, mention: "mysqldump-php", Header: re(leadingComments + `-- mysqldump-php `),
 		host:     re(`(?m)^-- Host: (\S+)`),
 		database: re(`(?m)^-- Host: \S*\s+Database: ([^\r\n]+)`),
 		Endings:  []Ending{{Line: re(`^-- Dump completed(?: on: (.+))?$`)}},
@@ -157,18 +159,18 @@ var MydumperForm = &Form{
 
 // otherProducts match the first bytes of dumps that MariaDB and MySQL cannot load. The first group is the product, unless the row names it.
 var otherProducts = []struct {
-	name   string
-	header *regexp.Regexp
+	name, mention string
+	header        *regexp.Regexp
 }{
 	// postgres/postgres src/bin/pg_dump/pg_backup_archiver.c: TEXT_DUMP_HEADER, TEXT_DUMPALL_HEADER and WriteHead.
-	{"PostgreSQL", re(`^PGDMP`)},
-	{"PostgreSQL", re(leadingComments + `-- PostgreSQL database (?:cluster )?dump`)},
+	{"PostgreSQL", "PGDMP", re(`^PGDMP`)},
+	{"PostgreSQL", "PostgreSQL", re(leadingComments + `-- PostgreSQL database (?:cluster )?dump`)},
 	// What .dump of the shell of SQLite 3.40 writes.
-	{"SQLite", re(`^(?:/\*.*\*/\r?\n)?PRAGMA foreign_keys=OFF;\r?\nBEGIN TRANSACTION;`)},
+	{"SQLite", "PRAGMA", re(`^(?:/\*.*\*/\r?\n)?PRAGMA foreign_keys=OFF;\r?\nBEGIN TRANSACTION;`)},
 	// Adminer, Navicat and HeidiSQL also export other products, and name them in their headers. A host may have such a name too.
-	{"", re(leadingComments + `-- Adminer \S+ ` + productName)},
-	{"", re(leadingComments + `/\*\s+Navicat [^*]*?Source Server Type *: ` + productName)},
-	{"", re(leadingComments + `-- [^:\n]*: +` + productName + ` \d.*\n(?:--.*\n)*?-- HeidiSQL `)},
+	{"", "Adminer", re(leadingComments + `-- Adminer \S+ ` + productName)},
+	{"", "Navicat", re(leadingComments + `/\*\s+Navicat [^*]*?Source Server Type *: ` + productName)},
+	{"", "HeidiSQL", re(leadingComments + `-- [^:\n]*: +` + productName + ` \d.*\n(?:--.*\n)*?-- HeidiSQL `)},
 }
 
 const productName = `((?i:PostgreSQL|SQLite|Oracle|MS SQL|(?:Microsoft )?SQL Server|MongoDB))`
