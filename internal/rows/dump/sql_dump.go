@@ -196,7 +196,7 @@ func (t dumpedTable) write(_ context.Context, out *output, progress func(int64))
 	var session *sqldump.Session
 	write := func(s sqldump.Statement) error {
 		if session == nil || *session != s.Session {
-			session = &s.Session
+			session = new(s.Session)
 			out.sql("%s", session.Script())
 		}
 		_, err := out.WriteString(s.Script())
@@ -212,9 +212,9 @@ func (t dumpedTable) write(_ context.Context, out *output, progress func(int64))
 		if s, err = t.file.statement(number); err != nil {
 			break
 		}
-		if name, isInsert := s.Insert(); isInsert && name == t.TableName {
+		if s.Rows > 0 && s.Table == t.TableName {
 			result.Rows += s.Rows
-			progress(int64(len(s.Text)))
+			progress(s.Size)
 			insert := *s
 			insert.Text = t.file.RefusedValues[t.TableName].Repair(s.Text)
 			err = write(insert)

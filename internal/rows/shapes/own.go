@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
@@ -15,9 +16,11 @@ import (
 
 var stagingName = regexp.MustCompile(`^lastwrite_[0-9a-f]{8}_`)
 
-func isStaging(database, table string) bool {
-	return stagingName.MatchString(database) || stagingName.MatchString(table)
+func isStagingName(name string) bool {
+	return strings.HasPrefix(name, "lastwrite_") && stagingName.MatchString(name)
 }
+
+func isStaging(database, table string) bool { return isStagingName(database) || isStagingName(table) }
 
 // writesOnlyStaging is false for the RENAME TABLE that gives a table its final name.
 func writesOnlyStaging(w ddl.Write) bool {
@@ -106,7 +109,7 @@ func (r *Reader) noteOwnQuery(st *rowlog.Statement) {
 
 // noteOwnRows recognizes the transaction of a staged load, also if the texts of its statements are not logged.
 func (r *Reader) noteOwnRows(m *rowlog.TableMap) {
-	if !stagingName.MatchString(m.Database) {
+	if !isStagingName(m.Database) {
 		return
 	}
 

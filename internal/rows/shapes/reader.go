@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"maps"
 	"regexp"
@@ -26,7 +27,8 @@ var idSyntax = regexp.MustCompile(`^[0-9a-f]{8}$`)
 func IsID(text string) bool { return idSyntax.MatchString(text) }
 
 func idOf(database, shape string) string {
-	return fmt.Sprintf("%.4x", sha256.Sum256([]byte(strings.ToLower(database)+"\x00"+shape)))
+	sum := sha256.Sum256([]byte(strings.ToLower(database) + "\x00" + shape))
+	return hex.EncodeToString(sum[:4])
 }
 
 // byOperation counts inserted, updated and deleted rows.
@@ -45,9 +47,13 @@ type rowCounts map[string]byOperation
 
 func (c rowCounts) add(other rowCounts) {
 	for table, counts := range other {
-		counts.add(c[table])
-		c[table] = counts
+		c.addTo(table, counts)
 	}
+}
+
+func (c rowCounts) addTo(table string, counts byOperation) {
+	counts.add(c[table])
+	c[table] = counts
 }
 
 func (c rowCounts) String() string {
@@ -111,6 +117,7 @@ type Reader struct {
 	effects    []string // its operations and tables
 	updated    []int    // the columns that it has changed, from 1
 	change     rowlog.Change
+	known      knownShapes
 
 	own      ownWork            // of the current transaction
 	promised map[string][]claim // by the summary table of a staged undo that has not committed
@@ -192,15 +199,18 @@ func (r *Reader) addRows(e *rowlog.Event, m *rowlog.TableMap) {
 
 	var counts byOperation
 	counts[rows.Operation] = max(1, r.countRows(&rows, m))
-	r.current.rows.add(rowCounts{m.Name(): counts})
+	name := m.Name()
+	r.current.rows.addTo(name, counts)
 	if r.HasTable(m) {
 		r.current.IsSelected = true
 		r.current.selected.add(counts)
 	}
 
-	effect := [...]string{rowlog.Insert: "insert into ", rowlog.Update: "update of ", rowlog.Delete: "delete from "}[rows.Operation] + m.Name()
-	if !slices.Contains(r.effects, effect) {
-		r.effects = append(r.effects, effect)
+	if r.annotation == nil {
+		effect := [...]string{rowlog.Insert: "insert into ", rowlog.Update: "update of ", rowlog.Delete: "delete from "}[rows.Operation] + name
+		if !slices.Contains(r.effects, effect) {
+			r.effects = append(r.effects, effect)
+		}
 	}
 	if rows.Flags&rowlog.EndOfStatement != 0 {
 		r.endRows()
@@ -231,8 +241,7 @@ func (r *Reader) endRows() {
 	}
 
 	if r.annotation != nil {
-		s.ID = idOf(r.database, ddl.Shape(string(r.annotation)))
-		s.mark = ddl.Mark(r.annotation, 0, 0)
+		s.ID, s.mark = r.known.describe(r.database, r.annotation)
 		s.isRepair = isRepair(r.annotation)
 	} else {
 		slices.Sort(r.updated)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/parse"
@@ -54,7 +55,9 @@ type GTID struct {
 	Sequence       uint64
 }
 
-func (g GTID) String() string { return fmt.Sprintf("%d-%d-%d", g.Domain, g.Server, g.Sequence) }
+func (g GTID) String() string {
+	return strconv.FormatUint(uint64(g.Domain), 10) + "-" + strconv.FormatUint(uint64(g.Server), 10) + "-" + strconv.FormatUint(g.Sequence, 10)
+}
 
 // GTIDStandalone is a flag of a MariaDB GTID event: the next event is the whole
 // transaction (log_event.h Gtid_log_event::FL_STANDALONE).

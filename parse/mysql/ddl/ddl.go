@@ -143,13 +143,15 @@ func (p *parser) next() (t token) {
 
 // accept consumes a sequence of keywords if it is next.
 func (p *parser) accept(keywords ...string) bool {
-	ahead := *p
-	for _, k := range keywords {
-		if ahead.next().keyword() != k {
+	if len(p.tokens) < len(keywords) {
+		return false
+	}
+	for i, k := range keywords {
+		if t := &p.tokens[i]; t.kind > bareWord || !strings.EqualFold(t.text, k) {
 			return false
 		}
 	}
-	*p = ahead
+	p.tokens = p.tokens[len(keywords):]
 	return true
 }
 

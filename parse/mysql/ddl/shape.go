@@ -30,6 +30,19 @@ func Shape(text string) string {
 	return strings.Join(words, " ")
 }
 
+// AppendSkeleton appends the tokens of a statement without its values and comments. Statements with one skeleton have the same Shape and
+// Mark, so it is a key for remembering those. It takes a tenth of their time.
+func AppendSkeleton(key []byte, text string) []byte {
+	for t := range eachToken(text) {
+		key = append(key, 0, byte(t.kind))
+		isNumber := t.kind == bareWord && t.text[0] >= '0' && t.text[0] <= '9'
+		if !isNumber && t.kind != literal {
+			key = append(key, t.text...)
+		}
+	}
+	return key
+}
+
 // isIntroducer reports whether a word belongs to the string that follows it, as in X'ff' and _binary 'a'.
 func isIntroducer(word string) bool {
 	return word[0] == '_' || len(word) == 1 && strings.Contains("bBnNxX", word)

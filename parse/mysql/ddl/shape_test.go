@@ -49,3 +49,39 @@ func TestWithoutReturning(t *testing.T) {
 	const kept = "UPDATE t SET t.returning = @returning, `returning` = 1"
 	assert.Equal(t, kept, ddl.WithoutReturning(kept))
 }
+
+func TestEqualSkeletonsHaveOneShapeAndMark(t *testing.T) {
+	type description struct{ shape, mark string }
+	known := map[string]description{}
+	statements := []string{
+		"UPDATE t SET a = 1", "UPDATE t SET a = 22", "UPDATE t SET a = 'WHERE'", "UPDATE t SET a = 1 /* WHERE */", "UPDATE t SET a = 1 /*! WHERE b */",
+		"UPDATE t SET a = 1 WHERE b = 2", "UPDATE t SET a = 3 WHERE b = 4", "UPDATE u SET a = 1", "UPDATE `t` SET a = 1", "UPDATE t SET a = _binary 'x'",
+		"DELETE FROM t", "DELETE FROM t LIMIT 1", "INSERT INTO t VALUES ('a')", "INSERT INTO t VALUES ('b')", "DROP TABLE t", "DROP TEMPORARY TABLE t",
+	}
+	for _, text := range statements {
+		key, want := string(ddl.AppendSkeleton(nil, text)), description{ddl.Shape(text), ddl.Mark([]byte(text), 0, 0)}
+		if earlier, isKnown := known[key]; isKnown {
+			assert.Equal(t, want, earlier, text)
+		}
+		known[key] = want
+	}
+	assert.LessOrEqual(t, len(known), len(statements)-3, "other values give the same skeleton")
+}
+
+func TestInsertReaderAgreesWithWrittenTable(t *testing.T) {
+	var r ddl.InsertReader
+	for _, text := range []string{
+		"INSERT INTO t VALUES (1)", "INSERT INTO t VALUES (2)", "INSERT INTO t2 VALUES (1)", "INSERT INTO t (a) VALUES (1)", "INSERT INTO t . u VALUES (1)",
+		"INSERT INTO `t`VALUES (1)", "INSERT INTO `t``V` VALUES (1)", "INSERT INTO `t`/**/.u VALUES (1)", "REPLACE d.t(a) VALUES (1)", "REPLACE d.t(b) VALUES (1)",
+	} {
+		for _, database := range []string{"shop", "shop", "crm", "shop"} {
+			want, _ := ddl.WrittenTable(text, database)
+			got, ok := r.Table(text, database)
+			assert.True(t, ok, text)
+			assert.Equal(t, want, got, text)
+		}
+	}
+
+	_, ok := r.Table("UPDATE t SET a = 1", "shop")
+	assert.False(t, ok)
+}

@@ -47,7 +47,8 @@ var (
 
 func isWordByte(b byte) bool {
 	isLetter, isDigit := b|0x20 >= 'a' && b|0x20 <= 'z', b >= '0' && b <= '9'
-	return isLetter || isDigit || b >= 0x80 || strings.IndexByte("_$", b) >= 0
+	isSign := b == '_' || b == '$'
+	return isLetter || isDigit || isSign || b >= 0x80
 }
 
 // tokenize splits a statement. The content of a versioned comment is SQL.

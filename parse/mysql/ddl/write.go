@@ -36,7 +36,7 @@ func Classify(text, database string) Write {
 // headOf returns a parser for the first tokens of a statement of any size.
 func headOf(text, database string) *parser {
 	const headTokens = 16
-	p := &parser{database: database}
+	p := &parser{database: database, tokens: make([]token, 0, headTokens)}
 	for t := range eachStatementToken(text) {
 		if !t.isSkipped() {
 			p.tokens = append(p.tokens, t)
@@ -64,6 +64,31 @@ func WrittenTable(text, database string) (table Place, verb string) {
 		return Place{}, ""
 	}
 	return table, verb
+}
+
+// An InsertReader finds the tables of statements that follow each other. A dump repeats the same start up to millions of times.
+type InsertReader struct {
+	start, database string // of the last INSERT, up to the first byte that cannot belong to its name
+	table           Place
+}
+
+// Table is WrittenTable for a statement with rows. ok is false for any other than INSERT and REPLACE.
+func (r *InsertReader) Table(text, database string) (table Place, ok bool) {
+	if r.start != "" && database == r.database && strings.HasPrefix(text, r.start) {
+		return r.table, true
+	}
+
+	table, verb := WrittenTable(text, database)
+	if verb != "INSERT" && verb != "REPLACE" {
+		return table, false
+	}
+
+	// Only a dot continues a name, after any white space or comment.
+	r.start = ""
+	if rest := strings.TrimLeft(text[table.end:], " "); table.end > 0 && (strings.HasPrefix(rest, "(") || strings.HasPrefix(rest, "V")) {
+		r.start, r.database, r.table = strings.Clone(text[:len(text)-len(rest)+1]), database, table
+	}
+	return table, true
 }
 
 // StartsAsWrite recognizes most statements that change rows, by their first seven bytes.

@@ -46,24 +46,14 @@ type objectName struct {
 
 func nameAt(p ddl.Place) TableName { return TableName{p.Database, p.Object} }
 
-// Insert returns the table of a statement with rows, and removes the database from its text.
-func (s *Statement) Insert() (table TableName, ok bool) {
-	if s.Rows == 0 {
-		return table, false
-	}
-	place, verb := ddl.WrittenTable(s.Text, s.Database)
-	s.Text = place.Unqualified(s.Text)
-	return nameAt(place), verb != ""
-}
-
 // ReadIndex reads a dump to its end. With an error, the index is of the part before it.
 func ReadIndex(r io.Reader) (_ *Index, err error) {
 	x := &Index{Collations: map[string]string{}, tables: map[TableName]*Table{}, objects: map[objectName]*Object{}}
-	x.Summary, err = Split(r, func(s *Statement) bool {
+	x.Summary, err = readWith(r, &splitter{omitsRows: true, saved: map[string]*string{}, visit: func(s *Statement) bool {
 		x.statements++
 		x.add(s)
 		return true
-	})
+	}})
 	x.Tables = slices.DeleteFunc(x.Tables, func(t *Table) bool { return x.tables[t.TableName] != t })
 	var views, others []*Object
 	for _, o := range x.Objects {
@@ -82,8 +72,8 @@ func ReadIndex(r io.Reader) (_ *Index, err error) {
 }
 
 func (x *Index) add(s *Statement) {
-	if name, isInsert := s.Insert(); isInsert {
-		if t := x.tables[name]; t != nil { // Summary.UndefinedLine reports the others
+	if s.Rows > 0 {
+		if t := x.tables[s.Table]; t != nil { // Summary.UndefinedLine reports the others
 			t.addRows(s, x.statements)
 		}
 		return
@@ -120,7 +110,7 @@ func (t *Table) addRows(s *Statement, number int64) {
 	}
 	t.Last = number
 	t.Rows += s.Rows
-	t.Bytes += int64(len(s.Text))
+	t.Bytes += s.Size
 }
 
 // addWrite takes SETVAL. Some programs also empty a table before its rows.

@@ -38,9 +38,10 @@ type scanner struct {
 
 	hasQuestionMark bool // in a string
 
-	isCapturing bool
-	captured    []byte // the text since startCapture that has left the buffer
-	captureAt   int    // where the rest of it starts
+	isCapturing  bool
+	captured     []byte // the text since startCapture that has left the buffer
+	captureAt    int    // where the rest of it starts
+	captureLimit int
 }
 
 func newScanner(r io.Reader) *scanner { return &scanner{source: r, buffer: make([]byte, 0, 1<<16)} }
@@ -74,7 +75,7 @@ func (s *scanner) peek(n int) []byte {
 func (s *scanner) fill() {
 	line := s.line()
 	if s.isCapturing {
-		s.captured = append(s.captured, s.buffer[s.captureAt:s.at]...)
+		s.capture()
 		s.captureAt = 0
 	}
 	kept := copy(s.buffer, s.buffer[s.at:])
@@ -92,8 +93,14 @@ func (s *scanner) fill() {
 	}
 }
 
-func (s *scanner) startCapture() {
-	s.isCapturing = true
+func (s *scanner) capture() {
+	text := s.buffer[s.captureAt:s.at]
+	s.captured = append(s.captured, text[:min(len(text), s.captureLimit-len(s.captured))]...)
+}
+
+// startCapture keeps the following text, up to a length.
+func (s *scanner) startCapture(limit int) {
+	s.isCapturing, s.captureLimit = true, limit
 	s.captured = s.captured[:0]
 	s.captureAt = s.at
 }
@@ -101,7 +108,7 @@ func (s *scanner) startCapture() {
 // endCapture returns the text that was read since startCapture. It is valid until the next capture.
 func (s *scanner) endCapture() []byte {
 	s.isCapturing = false
-	s.captured = append(s.captured, s.buffer[s.captureAt:s.at]...)
+	s.capture()
 	return s.captured
 }
 

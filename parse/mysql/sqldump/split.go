@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"io"
+	"math"
 	"regexp"
 	"strings"
 
@@ -12,10 +13,12 @@ import (
 
 // A Statement is an entire statement of a dump, other than SET.
 type Statement struct {
-	Text     string // without its delimiter
+	Text     string // without its delimiter. That of an INSERT names no database before its table
 	Database string // the default one, "" if the dump does not state it
 	Session  Session
-	Rows     int64 // 0 unless it is an INSERT or REPLACE with values
+	Rows     int64     // 0 unless it is an INSERT or REPLACE with values
+	Table    TableName // of the rows
+	Size     int64     // in the dump
 
 	delimiter string
 }
@@ -53,11 +56,15 @@ func (s *Session) variable(name string) *string {
 type splitter struct {
 	visit     func(*Statement) bool
 	isStopped bool
+	omitsRows bool // the text of an INSERT is only its beginning
+	inserts   ddl.InsertReader
+	current   Statement
 	session   Session
 	saved     map[string]*string // user variables
 }
 
 // Split is Read that also shows the statements to visit, until that returns false. Then the summary is of the part before.
+// The next statement overwrites the one that visit gets.
 func Split(r io.Reader, visit func(*Statement) bool) (*Summary, error) {
 	return readWith(r, &splitter{visit: visit, saved: map[string]*string{}})
 }
@@ -71,15 +78,27 @@ func (p *parser) read(isInsert bool, readStatement func() bool) {
 		p.check(readStatement())
 		return
 	}
-	rowsBefore := p.rows
-	p.in.startCapture()
+
+	limit := math.MaxInt
+	if isInsert && p.splitter.omitsRows {
+		limit = HeadSize
+	}
+	rowsBefore, start := p.rows, p.in.offset()
+	p.in.startCapture(limit)
 	isEntire := readStatement()
 	text := bytes.TrimSuffix(p.in.endCapture(), []byte(p.delimiter))
 	if p.check(isEntire); !isEntire {
 		return
 	}
-	s := &Statement{Database: p.database, Session: p.splitter.session, Rows: p.rows - rowsBefore, delimiter: p.delimiter}
+
+	s := &p.splitter.current
+	*s = Statement{Database: p.database, Session: p.splitter.session, Rows: p.rows - rowsBefore, delimiter: p.delimiter}
+	s.Size = p.in.offset() - start - int64(len(p.delimiter))
 	s.Text = strings.ReplaceAll(string(text), "\r\n", "\n") // as the client does
+	if s.Rows > 0 {
+		place, _ := p.splitter.inserts.Table(s.Text, s.Database) // only an INSERT has rows
+		s.Table, s.Text = nameAt(place), place.Unqualified(s.Text)
+	}
 	if isInsert || !p.splitter.followSet(s.Text) {
 		p.splitter.isStopped = !p.splitter.visit(s)
 	}
