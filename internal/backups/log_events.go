@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"strconv"
 	"time"
 
 	"github.com/lastwrite/lastwrite/parse"
@@ -21,7 +22,7 @@ type Offset struct {
 }
 
 // String returns the value for --until.
-func (o Offset) String() string { return fmt.Sprintf("%s:%d", o.Log, o.Bytes) }
+func (o Offset) String() string { return o.Log + ":" + strconv.FormatInt(o.Bytes, 10) }
 
 // An EventGroup is a transaction or a schema change.
 type EventGroup struct {

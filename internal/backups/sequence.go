@@ -83,7 +83,7 @@ func (s *Sequence) startingWith(run int, number int64) *Sequence {
 	return &Sequence{runs: append([]logRun{first}, s.runs[run+1:]...)}
 }
 
-// Since leaves out the first logs, as long as all their events are before a time. It has to read them: the header of the next log has
+// Since leaves out the first logs, as long as all their events are before a time. It has to read those of the last day: the header of the next log has
 // the start of the statement that rotated it (measured with MariaDB 10.11 and MySQL 8.4), and such a statement can outlast several logs.
 // It keeps the last log that was begun before the time, so that a gap after it is reported.
 func (s *Sequence) Since(ctx context.Context, start time.Time) *Sequence {
@@ -93,6 +93,17 @@ func (s *Sequence) Since(ctx context.Context, start time.Time) *Sequence {
 			if i == lastRun && l.number >= lastNumber || l.hasEventSince(ctx, start) {
 				return s.startingWith(i, l.number)
 			}
+		}
+	}
+	return s
+}
+
+// AtPosition leaves out the logs before a position, except the last one: a DROP DATABASE can begin there, and a gap can follow it.
+func (s *Sequence) AtPosition(start Offset) *Sequence {
+	series, number := binlog.SplitName(start.Log)
+	for i, r := range s.runs {
+		if at := slices.IndexFunc(r, func(l *Log) bool { return l.series == series && l.number >= number }); at >= 0 {
+			return s.startingWith(i, r[max(0, at-1)].number)
 		}
 	}
 	return s
@@ -112,6 +123,11 @@ func (s *Sequence) lastBegunBefore(start time.Time) (run int, number int64) {
 
 // hasEventSince considers the readable part of a log.
 func (l *Log) hasEventSince(ctx context.Context, start time.Time) (has bool) {
+	// No event is later than its file, and a copy only renews that time. One before the log's first event is not the file's own.
+	if l.Modified.After(l.Created) && !l.Created.IsZero() && start.Sub(l.Modified) > MaxZoneError {
+		return false
+	}
+
 	see := func(e *binlog.Event) { has = has || int64(e.Time) >= start.Unix() }
 	_, _ = l.walkEvents(ctx, see, func(transaction) bool { return !has })
 	return has

@@ -2,9 +2,11 @@ package backups
 
 import (
 	"encoding/binary"
+	"fmt"
 	"slices"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -103,4 +105,24 @@ func TestRunsAndCopies(t *testing.T) {
 		{"2026-03-01/bin.000001", "2026-03-01/bin.000002", "2026-03-01/bin.000003"},
 		{"2026-03-03/bin.000001", "2026-03-04/bin.000002"},
 	}, places)
+}
+
+func TestSeekingKeepsTheLogBeforeTheStart(t *testing.T) {
+	const day = 86400
+	files := fstest.MapFS{}
+	for n := range uint32(4) {
+		file := anonymousLog{begins: n * 3 * day, transactions: 5, end: fmt.Sprintf("bin.%06d", n+2)}.file()
+		file.ModTime = time.Unix(int64(1e9+n*3*day+5), 0)
+		files[fmt.Sprintf("bin.%06d", n+1)] = file
+	}
+	all := Sequences(t.Context(), folderOf(t, files).Logs)
+	require.Len(t, all, 1)
+
+	for start, want := range map[string]string{"bin.000001": "bin.000001", "bin.000004": "bin.000003", "other.000004": "bin.000001", "": "bin.000001"} {
+		assert.Equal(t, want, all[0].AtPosition(Offset{Log: start}).First().Name, start)
+	}
+
+	// A log that was last written days earlier is not read, so its later bytes do not matter.
+	binary.LittleEndian.PutUint32(files["bin.000001"].Data[len(files["bin.000001"].Data)-len("bin.000002")-8-2*binlog.HeaderSize-8:], 2e9)
+	assert.Equal(t, "bin.000003", all[0].Since(t.Context(), time.Unix(1e9+7*day, 0)).First().Name)
 }

@@ -52,6 +52,13 @@ type reversedRow struct {
 
 // reverse reverses the selected rows of a transaction of the range.
 func (u *undoer) reverse(t *transaction) error {
+	// The next transaction is before this one, so a window that starts here would be read for each of them.
+	if p := t.parts[0]; p.Length <= windowSize {
+		if err := p.file.readBackward(p.Offset, p.Offset+p.Length); err != nil {
+			return err
+		}
+	}
+
 	if !u.isSelected[t.seqno] {
 		return u.keep(t)
 	}

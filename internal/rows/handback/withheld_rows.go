@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
+	"github.com/lastwrite/lastwrite/kit/memo"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 	"github.com/lastwrite/lastwrite/parse/mysql/tabledef"
@@ -21,10 +22,11 @@ const (
 
 // withheldTables writes a table for each definition of each table that has withheld rows. It has no constraints.
 type withheldTables struct {
-	w       *bufio.Writer
-	names   map[string]string // quoted, by the original name and the columns
-	isTaken map[string]bool
-	count   int64
+	w            *bufio.Writer
+	names        map[string]string // quoted, by the original name and the columns
+	isTaken      map[string]bool
+	plainColumns func(*tabledef.Table) string
+	count        int64
 }
 
 func (o *outputs) newWithheldTables() (*withheldTables, error) {
@@ -34,7 +36,7 @@ func (o *outputs) newWithheldTables() (*withheldTables, error) {
 	}
 	fmt.Fprintf(w, "-- The withheld rows, as tables of a new database. It changes no table of an application.\n%sCREATE DATABASE %s;\nUSE %[2]s;\nSET autocommit = 0;\n",
 		tabledef.Session, WithheldDatabase)
-	return &withheldTables{w: w, names: map[string]string{}, isTaken: map[string]bool{}}, nil
+	return &withheldTables{w: w, names: map[string]string{}, isTaken: map[string]bool{}, plainColumns: memo.Func((*tabledef.Table).PlainColumns)}, nil
 }
 
 // A withheldTable writes the rows of one table map.
@@ -50,7 +52,7 @@ func (t *withheldTables) table(s *side, m *tableMap, seqno int64) withheldTable 
 	out := withheldTable{withheldTables: t, rendered: s.table(m, seqno)}
 	columns := ""
 	if d := m.with.table; d != nil && d.Fits(m.TableMap) {
-		if columns = d.PlainColumns(); columns != "" {
+		if columns = t.plainColumns(d); columns != "" {
 			out.definition = d
 		}
 	}
@@ -89,14 +91,14 @@ func (t withheldTable) add(seqno int64, operation rowlog.Operation, c *rowlog.Ch
 			continue
 		}
 		t.count++
-		line := fmt.Appendf(nil, "INSERT INTO %s VALUES (%d, %d, '%s', '%s', %s", t.name, t.count, seqno,
+		line := fmt.Appendf(t.w.AvailableBuffer(), "INSERT INTO %s VALUES (%d, %d, '%s', '%s', %s", t.name, t.count, seqno,
 			[...]string{"insert", "update", "delete"}[operation], [...]string{"old", "new"}[i], sqltext.AppendText(nil, []byte(reason), sqltext.Unicode))
 		if t.definition != nil {
 			line = t.definition.AppendPlainValues(line, image)
 		} else {
 			line = t.rendered.AppendValues(line, image)
 		}
-		t.w.WriteString(string(line) + ");\n")
+		t.w.Write(append(line, ");\n"...))
 		if t.count%1000 == 0 { // Galera limits the size of a transaction
 			t.w.WriteString("COMMIT;\n")
 		}

@@ -25,6 +25,7 @@ type Filter struct {
 type Listing struct {
 	*shapes.List
 	HasGaps     bool
+	IsPartial   bool      // logs before the selection were not read
 	IsMySQL     bool      // the server of the last log
 	First, Last time.Time // of all transactions in the logs
 }
@@ -33,7 +34,12 @@ type Listing struct {
 func List(ctx context.Context, logs *backups.Sequence, filter Filter, printLine func(string)) (*Listing, error) {
 	l := &lister{drops: dropTracker{}, filter: filter, reader: shapes.NewReader(filter.Tables)}
 	l.List = shapes.NewList(filter.Filter, filter.InOrder, printLine)
-	if err := logs.ReadEvents(ctx, l); err != nil {
+
+	needed := logs.Since(ctx, filter.From).AtPosition(filter.Start)
+	if l.IsPartial = needed.First() != logs.First(); l.IsPartial {
+		l.First = logs.First().Created
+	}
+	if err := needed.ReadEvents(ctx, l); err != nil {
 		return nil, err
 	}
 
@@ -49,14 +55,15 @@ type lister struct {
 	filter    Filter
 	reader    *shapes.Reader
 	maps      tableMaps
-	log       *backups.Log
-	directory string // of the last heading
+	series    string // of the current log
+	directory string // likewise
+	heading   string // the last directory that was printed
 	remark    string // on the current transaction
 }
 
 // BeginLog implements backups.SequenceVisitor.
 func (l *lister) BeginLog(log *backups.Log) {
-	l.log, l.remark = log, ""
+	l.series, l.directory, l.remark = backups.SeriesOf(log.Name), log.Directory(), ""
 	l.reader.Take() // the last log may have ended inside a transaction
 }
 
@@ -140,23 +147,22 @@ func (l *lister) EndGroup(g *backups.EventGroup) {
 		l.Last = g.Time
 	}
 
-	t := &shapes.Transaction{
-		Bound: g.Start.String(), Label: "--until " + g.Start.String(), Source: backups.SeriesOf(l.log.Name), Time: g.Time, Origin: g.GTID,
-		Remark: l.remark, XID: g.XID, Statements: l.reader.Take(),
-	}
-	if len(l.parts) > 0 { // a restore has to stop before the first
-		t.Parts = lists.Map(l.parts, func(p droppedTable) string { return p.start.String() })
-		t.Bound, t.Label = t.Parts[0], "--until "+t.Parts[0]
-	}
+	statements, remark, parts := l.reader.Take(), l.remark, l.parts
 	l.remark, l.parts = "", nil
-
 	if !l.isInPeriod(g) {
 		return
 	}
 
-	if directory := l.log.Directory(); directory != l.directory && l.filter.Has(t.Statements) {
-		l.directory = directory
-		l.Remark("In " + directory + ":")
+	t := &shapes.Transaction{Bound: g.Start.String(), Source: l.series, Time: g.Time, Origin: g.GTID, Remark: remark, XID: g.XID, Statements: statements}
+	if len(parts) > 0 { // a restore has to stop before the first
+		t.Parts = lists.Map(parts, func(p droppedTable) string { return p.start.String() })
+		t.Bound = t.Parts[0]
+	}
+	t.Label = "--until " + t.Bound
+
+	if l.directory != l.heading && l.filter.Has(t.Statements) {
+		l.heading = l.directory
+		l.Remark("In " + l.directory + ":")
 	}
 	l.Add(t)
 }

@@ -66,7 +66,7 @@ func listLogsOfServer(ctx context.Context, p invocation.Printer, logs *choice.Lo
 		printRestoreCommands(p, logs, l, args, o)
 	}
 	if filter.Tables != nil && filter.Tables.Unmatched() != nil {
-		p.Line("%s that the logs change.", filter.Tables.Unmatched())
+		p.Line("%s that the logs change%s.", filter.Tables.Unmatched(), prose.If(l.IsPartial, " after --from"))
 	}
 	if l.HasGaps {
 		return &invocation.Exit{Status: invocation.ExitFindings, Err: nil}
