@@ -201,8 +201,9 @@ func (t *target) write(kind byte, body []byte) bool {
 			return false
 		}
 		if !t.skip {
-			for i := 0; i < length; i += len(body) {
-				copy(t.bytes[at+i:at+length], body)
+			run := t.bytes[at : at+length]
+			for filled := copy(run, body); filled < length; filled *= 2 {
+				copy(run[filled:], run[:filled])
 			}
 			t.wrote(at, length)
 		}
