@@ -47,7 +47,8 @@ line per file. It reads:
                    manifests, logs and extents of the engine
 
 For a bundle it prints the names, settings and quoted lines that it contains, to
-review before you send it.
+review before you send it. For recover.sh it checks that the code after the
+plan is that of this version of lastwrite.
 
 With --hex it prints an annotated hex dump of one file. Data is never shown,
 because it may contain secrets: rows, pages and statements appear as byte
@@ -76,6 +77,9 @@ The exit status is 1 if anything is damaged.`,
 func inspectPath(ctx context.Context, env invocation.Env, arg string, o *inspectOptions) error {
 	info, err := os.Stat(arg)
 	regular := err == nil && info.Mode().IsRegular()
+	if regular && wantsScript(arg) {
+		return inspectScript(env, arg)
+	}
 	if regular && inspect.Known(filepath.Base(arg)) {
 		return inspectOne(ctx, env, arg, o)
 	}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -263,9 +264,18 @@ func TestScriptExplainsEachCommand(t *testing.T) {
 		for _, args := range [][]string{{"--dry-run"}, {"--yes", "--after", "2"}} {
 			out := host("node2").run(0, args...)
 			assert.Regexp(t, `\n3  node2: [^.]*grastate\.dat, and set safe_to_bootstrap: 1; bootstrap the cluster\n   [A-Z]`, out)
-			assert.Regexp(t, `\n   Bootstrap the cluster\. .*\n(\( die.*\n(  .*\n)+  )?galera_new_cluster`, out)
+			assert.Contains(t, out, "\n   Bootstrap the cluster. ")
+			showsShell := regexp.MustCompile(`\n   Bootstrap the cluster\. .*\n(\( die.*\n(  .*\n)+  )?galera_new_cluster`).MatchString(out)
+			assert.Equal(t, args[0] == "--dry-run", showsShell, "a run leaves the shell to its log")
 			assert.Equal(t, args[0] == "--dry-run", strings.Contains(out, "die()"), "only a dry run shows the guards")
 		}
+
+		logs, err := filepath.Glob(filepath.Join(host("node2").dir, "keep/*/*/*/log"))
+		require.NoError(t, err)
+		require.Len(t, logs, 1)
+		log, err := os.ReadFile(logs[0])
+		require.NoError(t, err)
+		assert.Contains(t, string(log), "galera_new_cluster")
 	})
 }
 

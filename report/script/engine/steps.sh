@@ -30,7 +30,7 @@ kind() { next_kind=$1; }
 # assumes TEST repeats the guards of the next command that test the analyzed files. It tells why that command has failed.
 assumes() { next_assumed=$1; }
 
-# shows TEXT is the next command without its guards, for the screen. --dry-run and the log have all of it.
+# shows TEXT is the next command without its guards, for --step. --dry-run and the log have all of it.
 shows() { next_display=$1; }
 
 # repeats COMMAND has the next start without its guards, for the attempts after the first. #[hosts]
@@ -86,8 +86,14 @@ run() {
 	case $mode in
 	go) if is_approved; then perform "$@"; fi ;;
 	status) say "$display" "   $(cat "$run/done" 2>/dev/null || say "not done")" ;;
-	*) say "$display" ;;
+	*) show_command ;;
 	esac
+}
+
+# show_command leaves the shell to the log, unless the operator has to approve or run it.
+show_command() {
+	case $task.$is_manual in --dry-run.* | *.yes) ;; *) asks_each || return 0 ;; esac
+	say "$display"
 }
 
 # reconcile compares the notes on a command with the host. It fails if the command has had its effect.
@@ -114,7 +120,7 @@ require_yes() {
 
 # is_approved shows a command, and asks whether to run it. It fails if the answer is to skip it.
 is_approved() {
-	[ -n "$stage" ] || say "$display"
+	[ -n "$stage" ] || show_command
 #[if hosts]
 	[ "$order$stage" != together ] || say "   This start blocks until $(called "$with") start too. Run this script there now, without waiting for this host."
 #[end]
@@ -207,7 +213,8 @@ command_failed() {
 	if [ "$command_kind" = reads ]; then show_old_data; fi #[galera_hosts]
 	check_members
 	case $how in starts | forms) repeat_start "$1"; return ;; esac #[hosts]
-	stop 1 "$1. Fix the cause, then run this script again.$(failure_details)"
+	stop 1 "$1. Fix the cause, then run this script again.
+The command is in $state/log.$(failure_details)"
 }
 
 edit_failed() {
