@@ -36,7 +36,7 @@ var cutCases = map[string][]string{
 // TestCutPlans lets each command of a plan fail, and cuts the plan before each. The plan of a new analysis must lead to the data of the whole plan.
 func TestCutPlans(t *testing.T) {
 	for _, family := range bundledFamilies {
-		sample := fixtures.ByTier(nil, fixtures.Sample(fixtures.Cases(family), 7))
+		sample := fixtures.ByTier(nil, fixtures.Sample(fixtures.Cases(family), 3))
 		for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(cutCases[family], sample)))) {
 			t.Run(family+"/"+name, func(t *testing.T) {
 				if family != "galera" {

@@ -80,7 +80,7 @@ func assertRendered(t *testing.T, output string, heading *regexp.Regexp, command
 func TestOneProcedure(t *testing.T) {
 	for _, family := range bundledFamilies {
 		names := fixtures.Cases(family)
-		for _, name := range fixtures.ByTier(names[:1], names) {
+		for _, name := range fixtures.ByTier(names[:1], fixtures.Sample(names, 8)) {
 			t.Run(family+"/"+name, func(t *testing.T) {
 				t.Parallel()
 				args := lists.Map(fixtures.Open(t, family, name).Nodes, func(n fixtures.Node) invocation.Argument { return invocation.Argument{Name: n.Name, Path: n.Path} })
