@@ -182,6 +182,7 @@ func planFlag(c *analyze.Cluster, i int) string {
 // offerSteps gives each plan the command lines that print its steps, and that write
 // them as a script.
 func (r *rerun) offerSteps(c *analyze.Cluster) {
+	r.IsRestore = r.IsRestore || c.IsLoneRestore()
 	for i := range c.Plans {
 		p := &c.Plans[i]
 		if len(p.Commands) == 0 {

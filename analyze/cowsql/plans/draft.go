@@ -25,7 +25,7 @@ type draft struct {
 	targets int                       // how many get a new membership
 }
 
-const snapshotHasWAL = "dqlite 1.18.3 and 1.18.4 cannot load the snapshot that is made of db.bin. For them, add --server dqlite-1.18.4."
+const snapshotHasWAL = "dqlite 1.18.3 and 1.18.4 cannot load the snapshot that is made from db.bin. For them, add --server dqlite-1.18.4."
 
 func newDraft(g *state.Group, id string, base *state.Member) *draft {
 	d := &draft{base: base, byNode: map[string]check.Problems{}, started: map[string]treatment{}}

@@ -26,21 +26,14 @@ func newAnalyze(env invocation.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "analyze [[NAME=]PATH...]",
 		Short: "Diagnose a failed cluster, and print the recovery steps",
-		Long: `analyze finds the data directories in the paths, ranks the nodes of each
-cluster, predicts whether each node starts, and prints the findings and the
-recovery steps. It never changes its input. Without a path it examines this
-host, also while a server runs; that usually needs sudo.
+		Long: `analyze ranks the nodes of a cluster, says why they do not start, and prints the
+recovery steps. Without a path it examines this host, which usually needs sudo.
 
-PATH is a directory that collect wrote, a data directory, a bundle, an archive
-(.zip, .tar, .tar.gz, .tar.xz, .tar.zst, .tar.bz2, or its parts made by split),
-or a directory or archive that contains several of these. Text works too: the
-output of ls, state files, and logs. Use - to read a file from standard input.
+PATH is a collection, a data directory, a bundle, an archive or a log, or a
+folder of these. - is standard input.
 
-Next: explain describes a finding, and plan writes a recovery plan or script.
-
-Exit status 0: no finding reaches --fail-on; 1: one does, or --previous does not
-confirm the recovery; 3: invalid command line or input; 4: incomplete analysis;
-130: interrupted. 0 does not mean that the cluster is up or needs no steps.`,
+The exit status is 1 for an error, and 4 if the analysis is incomplete. 0 does
+not mean that the cluster is up.`,
 		Example: `  sudo lastwrite analyze                  # this host
   lastwrite analyze incident              # written by lastwrite collect
   lastwrite analyze n1 n2 n3
@@ -57,6 +50,8 @@ confirm the recovery; 3: invalid command line or input; 4: incomplete analysis;
 		},
 	}
 	o.addFlags(cmd)
+	invocation.Unlisted(cmd, "onto", "until") // restore shows them
+	invocation.ListFirst(cmd, "output", "verbose", "steps", "lost", "previous")
 	return cmd
 }
 

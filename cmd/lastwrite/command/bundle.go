@@ -74,6 +74,7 @@ variable LASTWRITE_PSEUDONYM_KEY has the same secret for each.`,
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "hide the progress bar and warnings about individual files")
 	f.StringVarP(&o.Output, "output", "o", "", "write the bundle to this new `FILE`, a .tar.zst")
 	f.StringVar(&o.Redact, "redact", string(report.RedactValues), invocation.RedactUsage)
+	invocation.ListFirst(cmd, "output", "redact")
 	return cmd
 }
 

@@ -80,24 +80,15 @@ func helpAsMarkdown(text string) (markdown string) {
 
 func optionsSection(cmd *cobra.Command) string {
 	section := "# OPTIONS\n\n"
-	for group, flags := range invocation.FlagsByGroup(cmd) {
-		if group != invocation.OwnGroup {
-			section += "### " + string(group) + "\n\n"
-		}
-		flags.VisitAll(func(f *pflag.Flag) { section += manOption(f) })
+	common, others := invocation.VisibleFlags(cmd)
+	for _, f := range slices.Concat(common, others) {
+		section += manOption(f)
 	}
 	return section
 }
 
 func manOption(f *pflag.Flag) string {
-	argument, text := pflag.UnquoteUsage(f)
-	tag := strings.TrimSpace("--" + f.Name + " " + argument)
-	if f.Shorthand != "" {
-		tag = "-" + f.Shorthand + ", " + tag
-	}
-	if !slices.Contains([]string{"", "false", "0", "0s", "[]"}, f.DefValue) {
-		text += " (default " + f.DefValue + ")"
-	}
+	tag, text := invocation.FlagTag(f), invocation.FlagUsage(f)
 	return manItem(tag, text)
 }
 

@@ -31,7 +31,7 @@ func readPage(t *testing.T, name string) string {
 func manualPages(t *testing.T) []string {
 	t.Helper()
 	var pages []string
-	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md"} {
+	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "docs/dev/rules/*.md"} {
 		found, err := fs.Glob(os.DirFS(repositoryRoot), pattern)
 		require.NoError(t, err)
 		pages = append(pages, found...)

@@ -39,17 +39,11 @@ func newPlan(env invocation.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan [[NAME=]PATH...] -o recover.sh|PLAN.json",
 		Short: "Write the script that recovers a cluster, or a plan for repair",
-		Long: `plan analyzes the nodes and writes one of the recovery plans to a new file: the
-first, unless you choose another. The file lists every step and the digest of
-every input file that it uses; repair refuses to work on different files.
-Without a path, plan examines this host, as analyze does.
+		Long: `plan writes the recommended recovery as a shell script, which checks each host,
+asks, and runs the steps. Read its header before you run it. Without a path,
+plan examines this host.
 
-If the file name ends with .sh, plan writes a shell script instead. Run it on
-each host: it identifies the node, executes that node's steps, verifies them,
-and stops at the first failed check. Its undo command reverts the changes. The
-hosts need nothing else.
-
-Next: review the file, then execute it with repair, or run the script.`,
+With a file name that does not end in .sh, it writes a plan file for repair.`,
 		Example: `  sudo lastwrite plan -o recover.sh
   lastwrite plan n1 n2 n3 -o recover.sh
   lastwrite plan n1 n2 n3 -o PLAN.json
@@ -76,6 +70,8 @@ Next: review the file, then execute it with repair, or run the script.`,
 	cmd.Flags().StringVarP(&o.Output, "output", "o", "", "write the plan to this new `FILE`")
 	cmd.Flags().BoolVar(&o.Compare, "compare", false, "write a script that only compares the rows of the running Galera members")
 	o.addSSHFlag(cmd)
+	invocation.Unlisted(cmd, "onto", "until") // restore shows them
+	invocation.ListFirst(cmd, "output", "ssh", "plan", "choose", "lost", "compare")
 	return cmd
 }
 

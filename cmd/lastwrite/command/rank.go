@@ -48,6 +48,7 @@ Next: analyze shows the reasons. The exit status is 0 regardless of findings, or
 		},
 	}
 	o.InputOptions.AddFlags(cmd.Flags())
+	invocation.ListFirst(cmd, "lost")
 	return cmd
 }
 

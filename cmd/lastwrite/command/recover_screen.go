@@ -72,8 +72,8 @@ func scriptUse(a *invocation.Analysis, r *script.Recovery, file string) (where, 
 	case r.Plan.Restore != nil && (len(nodes) == 1 || recovery.MayShareHost(sites)):
 		return "and run it as root on the database host, which needs the backup under the same path. For another host, add --ssh", copied
 	case r.Plan.Restore != nil:
-		return onEach + "root. " + prose.Sentence(r.Plan.Restore.Hosts[0]) +
-			" needs the backup under the same path. To run all steps from here, add --ssh HOST,HOST,...", copied
+		return "copy it to every node, and run it on each as root. The node that receives the backup" +
+			" needs it under the same path. To run all steps from here, add --ssh HOST,HOST,...", copied
 	case recovery.MayShareHost(sites):
 		return "copy it to the host of the containers (to each, if there are several), and run it there as root", copied
 	}

@@ -37,27 +37,11 @@ func newRepair(env invocation.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "repair [PLAN.json] [NAME=]PATH... --out DIR",
 		Short: "Write repaired copies, and the script that installs them",
-		Long: `repair makes the recommended plan, says what it loses, and writes one repaired
-directory per node into a new directory. The inputs are never changed. After a
-split brain it asks for --plan or --choose. With a file from lastwrite plan, it
-executes that plan on the inputs that it was created from.
+		Long: `repair writes a repaired directory for each node, and recover.sh, which installs
+them. It analyzes its result, and keeps nothing unless that matches the plan.
+After a split brain it needs --plan or --choose.
 
-The result is analyzed like any other input; if it does not match the plan,
-nothing is kept and the command fails.
-
-DIR also gets recover.sh, which installs the repaired files on the hosts,
-restore-notes.txt (how to run it, the same steps to type, and the keys to
-restore), MANIFEST.txt (hashdeep) and plan.json. There is no script with --node,
-with a plan file, or for a plan with only manual steps. If it cannot be
-written for another reason, the copies are kept, and the exit status is 1.
-
-With --node, only that node's directory is written, typically on its own host.
-Pass the nodes that its files come from, which for most plans is only that node.
-Unchanged files are cloned if the file system supports it, and copied in the
-kernel otherwise.
-
-Next: follow restore-notes.txt. If you send the directories yourself, verify
---manifest checks on the hosts that all files have arrived.`,
+Next, follow restore-notes.txt in the new directory.`,
 		Example: `  lastwrite repair n1 n2 n3 --out repaired
   lastwrite repair PLAN.json n1 n2 n3 --out repaired
   lastwrite repair PLAN.json --node n2 /var/lib/mysql --out /var/lib/mysql.new
@@ -87,6 +71,8 @@ Next: follow restore-notes.txt. If you send the directories yourself, verify
 	o.addSSHFlag(cmd)
 	cmd.Flags().StringVar(&o.Out, "out", "", "write the directories below this new `DIR`")
 	cmd.Flags().StringVar(&o.Node, "node", "", "write only the directory of the node with this `NAME`")
+	invocation.Unlisted(cmd, "onto", "until") // restore shows them
+	invocation.ListFirst(cmd, "out", "ssh", "plan", "choose", "lost", "node")
 	return cmd
 }
 

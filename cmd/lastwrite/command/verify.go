@@ -48,39 +48,12 @@ func newVerify(env invocation.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify [NAME=]DIR...",
 		Short: "Check whether a backup or a repaired copy can be restored",
-		Long: `verify reports for each data directory whether it can be restored, unchanged or
-after editing a small file, up to which position, and otherwise why not. It
-accepts copies of data directories, snapshots of running servers, backups by
-mariadb-backup (directories or streams, full or incremental), and SQL dumps.
-Other members are not needed.
+		Long: `verify checks whether backups can be restored, and up to which point. It reads
+mariadb-backup's files, SQL dumps, copies of data directories, and binary logs.
 
-For a folder of backups it prints a verdict, and for each job its schedule and
-the periods to which it can be restored. No flag is needed. The check fails if:
-
-  - a backup is damaged, or lacks a table, rows or characters;
-  - a job is overdue by its own schedule, or its last run did not finish;
-  - the backups are those of a replica that has stopped;
-  - an archived binary log is damaged or missing.
-
-A DROP in the logs explains a missing table; --baseline accepts other losses.
-For an old copy of a folder, add --as-of end.
-
-With the nodes of its cluster after it, verify also reports how far their caches
-and binary logs roll a Galera backup forward.
-
-Every page of every InnoDB tablespace is checked: its checksum, page number and
-tablespace ID. The rows of several Galera nodes are compared too, which takes
-more processor time; --no-rows omits that. A cowsql or dqlite database gets
-SQLite's integrity check, whatever its size. With --deep=false, or from a
-bundle, the pages are not read, and the best verdict is "passed".
-
-A compressed archive is unpacked into $TMPDIR, which needs room for its
-system files and logs. A directory or a plain .tar is read in place.
-
-Exit status 0: everything can be restored with all its data; 1: something
-cannot, is missing or overdue, differs from the manifest, or fails --until;
-3: invalid command line or input; 4: something was not checked, or there is no
-data directory; 130: interrupted.`,
+It fails, with status 1, if a backup is damaged or lacks data, a job is overdue,
+a replica has stopped, or a log is damaged or missing. No flag is needed for
+that. Status 4 means that something was not checked.`,
 		Example: `  lastwrite verify /backup
   lastwrite verify old-copy --as-of end
   lastwrite verify repaired --manifest repaired/MANIFEST.txt`,
@@ -116,6 +89,7 @@ data directory; 130: interrupted.`,
 	cmd.Flags().BoolVar(&o.NoRows, "no-rows", false, "do not compare the rows of Galera nodes")
 	cmd.Flags().StringVar(&o.Manifest, "manifest", "", "compare a single DIR with this hashdeep `FILE` (paths relative to DIR)")
 	cmd.Flags().StringVar(&o.Write, "write-manifest", "", "write a manifest of a single DIR to this new `FILE`")
+	invocation.ListFirst(cmd, "output", "as-of", "baseline", "max-backup-age", "exclude", "latest")
 	return cmd
 }
 

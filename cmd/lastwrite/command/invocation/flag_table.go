@@ -1,28 +1,12 @@
 package invocation
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
-
-// A flagGroup is a heading in the help of a command.
-type flagGroup string
-
-const (
-	OwnGroup         flagGroup = "Flags"
-	transactionGroup flagGroup = "To select transactions"
-	memberGroup      flagGroup = "To describe the members"
-	planGroup        flagGroup = "To choose a plan"
-	restoreGroup     flagGroup = "To restore a backup"
-	inputGroup       flagGroup = "To control what is read"
-	outputGroup      flagGroup = "To control what is printed"
-)
-
-var flagGroups = []flagGroup{OwnGroup, transactionGroup, memberGroup, planGroup, restoreGroup, inputGroup, outputGroup}
 
 // A flagUse says where a flag of one command line is needed again.
 type flagUse uint8
@@ -38,7 +22,6 @@ const (
 // A FlagRule describes a flag beyond its own usage.
 type FlagRule struct {
 	Name  string
-	group flagGroup
 	Uses  flagUse
 	Value any // a pointer into the options, if the flag is repeated
 
@@ -50,42 +33,24 @@ type FlagRule struct {
 // FlagTable returns the rules, in the order in which command lines repeat the flags. A flag without one is a command's own.
 func (o *InputOptions) FlagTable() []FlagRule {
 	return []FlagRule{
-		{Name: "system", group: inputGroup, Uses: inAllHints | InPrevious, Value: &o.System},
-		{Name: "server", group: memberGroup, Uses: inPlanHints | InReplan | InPrevious, Value: &o.Server},
-		{Name: "host", group: memberGroup, Uses: inPlanHints | InPrevious, Value: &o.Host},
-		{Name: "namespace", group: memberGroup, Uses: inPlanHints | InPrevious | InPlanFile, Value: &o.Namespace, placeholder: "NAME"},
-		{Name: "context", group: memberGroup, Uses: inPlanHints | InPlanFile, Value: &o.Context, placeholder: "NAME"},
-		{Name: "database", group: planGroup, Uses: inPlanHints | InReplan | InPlanFile, Value: &o.Database, placeholder: "FILE"},
-		{Name: "cluster-yaml", group: planGroup, Uses: inPlanHints | InReplan | InPlanFile, Value: &o.ClusterYAML, placeholder: "FILE"},
-		{Name: "choose", group: planGroup, Uses: inPlanHints | InPlanFile, Value: &o.Choose},
-		{Name: "until", group: restoreGroup, Uses: inPlanHints | InPlanFile, Value: &o.Until},
-		{Name: "onto", group: restoreGroup, Uses: inPlanHints, Value: (*commaList)(&o.Onto), placeholder: "HOSTS"},
-		{Name: "lost", group: memberGroup, Uses: inPlanHints | InReplan | InPrevious, Value: &o.Lost},
-		{Name: "running", group: memberGroup, Uses: inPlanHints, Value: &o.Running},
-		{Name: "id", group: memberGroup, Uses: inPlanHints | InReplan | InPlanFile, Value: &o.Members},
-		{Name: "address", group: memberGroup, Uses: inPlanHints | InReplan | InPlanFile, Value: &o.Addresses, placeholder: "MEMBER=HOST:PORT"},
+		{Name: "system", Uses: inAllHints | InPrevious, Value: &o.System},
+		{Name: "server", Uses: inPlanHints | InReplan | InPrevious, Value: &o.Server},
+		{Name: "host", Uses: inPlanHints | InPrevious, Value: &o.Host},
+		{Name: "namespace", Uses: inPlanHints | InPrevious | InPlanFile, Value: &o.Namespace, placeholder: "NAME"},
+		{Name: "context", Uses: inPlanHints | InPlanFile, Value: &o.Context, placeholder: "NAME"},
+		{Name: "database", Uses: inPlanHints | InReplan | InPlanFile, Value: &o.Database, placeholder: "FILE"},
+		{Name: "cluster-yaml", Uses: inPlanHints | InReplan | InPlanFile, Value: &o.ClusterYAML, placeholder: "FILE"},
+		{Name: "choose", Uses: inPlanHints | InPlanFile, Value: &o.Choose},
+		{Name: "until", Uses: inPlanHints | InPlanFile, Value: &o.Until},
+		{Name: "onto", Uses: inPlanHints, Value: (*commaList)(&o.Onto), placeholder: "HOSTS"},
+		{Name: "lost", Uses: inPlanHints | InReplan | InPrevious, Value: &o.Lost},
+		{Name: "running", Uses: inPlanHints, Value: &o.Running},
+		{Name: "id", Uses: inPlanHints | InReplan | InPlanFile, Value: &o.Members},
+		{Name: "address", Uses: inPlanHints | InReplan | InPlanFile, Value: &o.Addresses, placeholder: "MEMBER=HOST:PORT"},
 
 		// A hint adds these two with the plan that it is about.
-		{Name: "plan", group: planGroup, Uses: InPlanFile},
-		{Name: "cluster", group: planGroup, Uses: InPlanFile},
-
-		{Name: "not-in", group: transactionGroup},
-		{Name: "from", group: transactionGroup},
-		{Name: "to", group: transactionGroup},
-		{Name: "skip", group: transactionGroup},
-		{Name: "shape", group: transactionGroup},
-		{Name: "min-rows", group: transactionGroup},
-		{Name: "in-order", group: transactionGroup},
-		{Name: "backup", group: inputGroup},
-		{Name: "live-ok", group: inputGroup},
-		{Name: "exclude", group: inputGroup},
-		{Name: "key-file", group: inputGroup},
-		{Name: "redact", group: outputGroup},
-		{Name: "custody", group: outputGroup},
-		{Name: "no-pager", group: outputGroup},
-		{Name: "color", group: outputGroup},
-		{Name: "no-progress", group: outputGroup},
-		{Name: "quiet", group: outputGroup},
+		{Name: "plan", Uses: InPlanFile},
+		{Name: "cluster", Uses: InPlanFile},
 	}
 }
 
@@ -132,9 +97,4 @@ func (o *InputOptions) Only(use flagUse) *InputOptions {
 		}
 	}
 	return kept
-}
-
-func groupOfFlag(name string) flagGroup {
-	rule := lists.First(new(InputOptions).FlagTable(), func(r FlagRule) bool { return r.Name == name })
-	return cmp.Or(rule.group, OwnGroup)
 }

@@ -127,7 +127,6 @@ func (o *InputOptions) AddMemberFlags(f *pflag.FlagSet) {
 		"`MEMBER=HOST:PORT` (repeatable)")
 	f.StringVar(&o.Database, "database", "", "cowsql and dqlite: use this SQLite `FILE` as the database of the repaired copies")
 	f.StringVar(&o.ClusterYAML, "cluster-yaml", "", "cowsql and dqlite: write one directory for each member in this `FILE`, named after its address")
-	f.Lookup("id").DefValue, f.Lookup("address").DefValue = "", "" // none, instead of []
 }
 
 // An Argument is one [NAME=]PATH of the command line.
@@ -162,6 +161,14 @@ func CheckOutput(out string, args []string) error {
 		return err
 	}
 	return OutsideInputs(out, args)
+}
+
+// CheckOutputDirectory is CheckOutput for a directory. Whoever names it like an SQL file expects a file.
+func CheckOutputDirectory(out string, args []string) error {
+	if strings.EqualFold(filepath.Ext(out), ".sql") {
+		return Usage("--out %s: this flag names a new directory for several files\nleave out .sql; to get one file from dump, redirect its output with >", out)
+	}
+	return CheckOutput(out, args)
 }
 
 // OutsideInputs refuses an output path that lies inside an input.

@@ -3,12 +3,10 @@ package invocation
 import (
 	"cmp"
 	"fmt"
-	"iter"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
@@ -47,7 +45,7 @@ func UsageText(env Env, jobs []Job) func(*cobra.Command) error {
 				fmt.Fprintf(&b, "  %-*s %s\n", c.NamePadding(), c.Name(), c.Short)
 			}
 		}
-		for line := range strings.Lines(groupedFlags(cmd, min(cmp.Or(width, PageWidth), PageWidth))) {
+		for line := range strings.Lines(describeFlags(cmd, min(cmp.Or(width, PageWidth), PageWidth))) {
 			b.WriteString(strings.TrimRight(line, " \n") + "\n")
 		}
 		if !cmd.HasParent() {
@@ -69,39 +67,6 @@ func Synopsis(cmd *cobra.Command) string {
 	return "  " + cmd.UseLine()
 }
 
-// groupedFlags describes the flags of a command.
-func groupedFlags(cmd *cobra.Command, width int) (text string) {
-	for group, flags := range FlagsByGroup(cmd) {
-		text += "\n" + string(group) + ":\n" + flags.FlagUsagesWrapped(width)
-	}
-	return text
-}
-
-// FlagsByGroup yields the visible flags of a command, by task if there are many.
-func FlagsByGroup(cmd *cobra.Command) iter.Seq2[flagGroup, *pflag.FlagSet] {
-	const mostUngrouped = 12
-	var flags []*pflag.Flag
-	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		if !f.Hidden {
-			flags = append(flags, f)
-		}
-	})
-
-	return func(yield func(flagGroup, *pflag.FlagSet) bool) {
-		for _, group := range flagGroups {
-			set := pflag.NewFlagSet("", pflag.ContinueOnError)
-			for _, f := range flags {
-				if len(flags) > mostUngrouped && groupOfFlag(f.Name) == group || len(flags) <= mostUngrouped && group == OwnGroup {
-					set.AddFlag(f)
-				}
-			}
-			if set.HasFlags() && !yield(group, set) {
-				return
-			}
-		}
-	}
-}
-
 // groupCommands returns the subcommands of cmd under their headings.
 func groupCommands(cmd *cobra.Command, jobs []Job) []Job {
 	rest := lists.Where(cmd.Commands(), func(c *cobra.Command) bool {
@@ -115,19 +80,6 @@ func groupCommands(cmd *cobra.Command, jobs []Job) []Job {
 		return []Job{{"Commands", rest}}
 	}
 	return nil
-}
-
-// Unlisted keeps flags that every command with nodes takes out of the help of
-// one for which they change nothing.
-func Unlisted(cmd *cobra.Command, names ...string) {
-	for _, name := range names {
-		cmd.Flags().Lookup(name).Hidden = true
-	}
-}
-
-// ListOnly leaves all other flags of a command out of its help. They still work.
-func ListOnly(cmd *cobra.Command, names ...string) {
-	cmd.Flags().VisitAll(func(f *pflag.Flag) { f.Hidden = !slices.Contains(names, f.Name) })
 }
 
 // PageWidth is the width of pages where no terminal tells another.

@@ -40,32 +40,11 @@ func NewDiff(env invocation.Env) *cobra.Command {
 		Use:   "diff [NAME=]A [NAME=]B",
 		Short: "Show where the histories of two nodes diverge",
 		Long: `diff shows where the histories of two nodes of one cluster diverge, and which
-writes only one of them has.
+writes only one of them has. For cowsql and dqlite it also counts the rows that
+differ; for Galera, --tables does.
 
-For cowsql and dqlite it compares the logs entry by entry. It then rebuilds the
-databases of both nodes in a temporary directory, at their last common index and
-at the end of each log, and counts the rows that differ.
-
-For Galera it compares state UUIDs, positions, and the gcaches seqno by seqno:
-the first write set that differs, the write sets that only one node committed,
-and whether each would join the other by IST or SST. With --tables it compares
-the rows of two stopped nodes instead. Differences that the write sets between
-their positions explain do not count.
-
-For Manticore it compares every replication cluster that both hosts belong to:
-state UUIDs, seqnos, each table's binlog by TID and content, and the gcaches. It
-also lists the clusters that only one host belongs to.
-
-For two WeSQL nodes, or a node and an object store, it compares the consensus
-logs entry by entry, and shows the entries that each would delete if the other
-became the leader.
-
-Nodes without a common history are not compared further. A and B are directories
-or archives with one node each. For a path with several nodes, choose two with
---node. For bundles, only the histories are compared, not the databases.
-
-Rows may contain secrets, so they are shown only with --rows (cowsql, dqlite and
-Galera). The exit status is 1 if anything differs.`,
+A and B have one node each. For a path with several, choose two with --node.
+The exit status is 1 if anything differs.`,
 		Example: `  lastwrite diff n1 n2
   lastwrite diff db1 db2 --tables --rows    # Galera: the rows that diverged
   lastwrite diff backup.tar.zst --node n1 --node n3 -o json
@@ -88,12 +67,13 @@ Galera). The exit status is 1 if anything differs.`,
 	o.InputOptions.AddFlags(cmd.Flags())
 	invocation.Unlisted(cmd, "lost", "server", "host")
 	o.Offer(cmd.Flags(), "text", "json")
-	cmd.Flags().StringArrayVar(&o.Nodes, "node", nil, "compare the node with this `NAME`, if a path contains several (use it twice)")
+	cmd.Flags().StringSliceVar(&o.Nodes, "node", nil, "compare these two `NODES`, if a path contains several")
 	cmd.Flags().BoolVar(&o.Rows, "rows", false, "show the rows that differ, which may contain secrets")
 	cmd.Flags().BoolVar(&o.Tables, "tables", false, "Galera: compare the rows of all tables")
 	cmd.Flags().StringArrayVar(&o.Patterns, "table", nil, "Galera: compare the rows of this `DB.TABLE`; * and ? are wildcards (repeatable)")
 	addKeyFileFlag(cmd.Flags(), &o.KeyFile)
 	cmd.Flags().IntVar(&o.Limit, "limit", 20, "show at most `N` entries, rows and tables in each list; 0 for all")
+	invocation.ListFirst(cmd, "node", "tables", "table", "rows", "limit", "output")
 	return cmd
 }
 

@@ -44,35 +44,13 @@ func NewDump(env invocation.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "dump [NAME=]PATH [OTHER_NODE...]",
 		Short: "Write tables as SQL, from a backup or a node that does not start",
-		Long: `dump writes CREATE TABLE and the rows of each table, without a server. The
-views, triggers, routines and events follow the rows.
+		Long: `dump writes tables as SQL, without a server. PATH is a data directory, a backup,
+an SQL dump or an .ibd file of MariaDB or MySQL, or a cowsql or dqlite node.
+With --until, it adds the changes from the binary logs, up to that point.
 
-PATH is a data directory, a backup or an archive of MariaDB 10.5 to 11.8, of
-MySQL 8, or of a cowsql or dqlite node. It can also be one .ibd file, or an SQL
-dump, from which --table takes tables or databases. If a folder has a dump for
-each database, each is taken from its own.
-
-With --until, PATH has backups and archived binary logs, and the tables are
-written as of that point; lastwrite transactions finds it. What cannot be
-reproduced exactly is refused (status 4), with the latest point that is exact.
-Loading stops at a table that exists. With --replace, it saves the present rows,
-and changes those that differ in one transaction; later writes are removed,
-which undo would keep. With --into, the tables go into another database.
-
-The rows are those that the server would show after its recovery. For a crashed
-MariaDB node or an unprepared backup, dump applies the redo log in memory and
-leaves uncommitted changes out. Where that is not possible it stops, unless you
-pass --unrecovered.
-
-A damaged page does not end the dump. The lost key ranges are listed, with the
-number of rows that each OTHER_NODE has in them. For MyISAM and Aria tables it
-prints the steps that copy their files. The databases mysql and sys are dumped
-only if --table names them.
-
-The summary goes to standard error. The exit status is 1 if a table or another
-object was skipped, or if rows are lost or in doubt. The SQL then ends with an
-error in the client, unless that has run SET @lastwrite_allow_partial = 1. SQL
-whose writing was interrupted always fails.`,
+A damaged page does not end the dump. The summary on standard error lists the
+lost rows, and how many of them each OTHER_NODE has. The exit status is then 1,
+and the SQL ends with an error. mysql and sys are dumped only with --table.`,
 		Example: `  lastwrite dump db1 --list
   lastwrite dump backup.tar.zst --table shop.orders | mariadb
   lastwrite dump /backup --table shop.orders --until binlog.000002:536 | mariadb
@@ -106,6 +84,7 @@ whose writing was interrupted always fails.`,
 	cmd.Flags().BoolVar(&o.Accounts, "accounts", false, "also write MariaDB's accounts, with their password hashes")
 	cmd.Flags().BoolVar(&o.List, "list", false, "print the tables and their sizes, and no rows")
 	cmd.Flags().BoolVar(&o.Unrecovered, "unrecovered", false, "read the pages as they are if the log cannot be applied")
+	invocation.ListFirst(cmd, "table", "list", "until", "into", "replace", "out")
 	return cmd
 }
 
@@ -116,7 +95,7 @@ func (o *dumpOptions) check(args []string) error {
 	case o.List && o.Out != "":
 		return invocation.Usage("--list writes no files and cannot be combined with --out")
 	case o.Out != "":
-		return invocation.CheckOutput(o.Out, args)
+		return invocation.CheckOutputDirectory(o.Out, args)
 	}
 	return nil
 }

@@ -28,31 +28,14 @@ func NewExtract(env invocation.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "extract [NAME=]PATH... --out DIR",
 		Short: "Save the transactions that a recovery would lose",
-		Long: `With --node A --not-in B, extract writes what A has committed and B lacks.
+		Long: `With --node A --not-in B, extract writes SQL for what A has committed and B
+lacks. Writes that may conflict with B's are withheld, and the exit status is
+then 1. DIR/summary.txt says what to do with the files.
 
-Of Galera it reads write-set caches, binary logs and GRA files. DIR gets
-replay.sql, which applies the transactions on B, and summary.txt, which accounts
-for every seqno. After a split brain the replay has only what is independent of
-B's writes; the rest is in withheld.sql and in conflicts.txt and .html, with
-both versions of each row. --from and --to take a seqno or a time, and also work
-without --not-in. A time needs a zone (Z, +01:00) unless this machine is in UTC.
-If a committed transaction is missing or withheld, the exit status is 1, and so
-is that of the client, once it has applied the others.
+Without these flags, it writes the SQLite databases of a cowsql or dqlite node,
+as of its last log entry, committed or not.
 
-Of cowsql and dqlite it writes SQL for the rows that only A changed, of WeSQL
-the entries of the log as SQL, and of Manticore SQL for its lost documents.
-
-Without these flags, extract writes the SQLite databases of a cowsql or dqlite
-node as of a log index: by default its last entry, committed or not. DIR gets
-one file a database and MANIFEST.json, which names the input files with their
-digests. The exit status is 1 if SQLite finds a file corrupt. Where entries are
-missing extract refuses, and lists the indexes that are available. With
---salvage it writes what is left, in files that end with .unsafe (status 1).
-For Manticore, --salvage writes the transactions that a node's files hold and
-that a start of it does not serve.
-
-Rows are written to DIR only, never to the terminal. For a table use dump, and
-to reverse a wrong statement, undo.`,
+For a table use dump, and to reverse a wrong statement, undo.`,
 		Example: `  lastwrite extract db1 db2 db3 --node db3 --not-in db1 --out lost
   lastwrite extract db3 --from '2026-03-01 21:14:00Z' --to 700 --out since
   lastwrite extract n1 --out n1.databases
@@ -83,11 +66,12 @@ to reverse a wrong statement, undo.`,
 	cmd.Flags().StringVar(&o.Format, "format", "", "Galera: write the replay as `KIND`: sql (the default), a resumable script, or a binlog, which checks no row")
 	cmd.Flags().Uint64Var(&o.At, "at", 0, "as of this log `INDEX` (default: the last one)")
 	cmd.Flags().BoolVar(&o.Salvage, "salvage", false, "continue despite missing entries, and mark the result unsafe")
+	invocation.ListFirst(cmd, "out", "node", "not-in", "from", "to", "skip", "format", "at", "salvage")
 	return cmd
 }
 
 func extract(ctx context.Context, env invocation.Env, args []string, o *invocation.ExtractOptions) error {
-	if err := cmp.Or(checkFormat(o), invocation.CheckOutput(o.Out, args)); err != nil {
+	if err := cmp.Or(checkFormat(o), invocation.CheckOutputDirectory(o.Out, args)); err != nil {
 		return err
 	}
 	o.Names = []string{o.Node, o.NotIn}

@@ -39,7 +39,7 @@ func searchTransactions(ctx context.Context, env invocation.Env, args []string, 
 	from, to, err := o.SearchBounds(time.Time{})
 	err = cmp.Or(checkSearch(o), err)
 	if err == nil && o.Undo {
-		err = invocation.CheckOutput(o.Out, args)
+		err = invocation.CheckOutputDirectory(o.Out, args)
 	}
 	if err != nil {
 		return err

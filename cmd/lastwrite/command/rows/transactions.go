@@ -11,8 +11,8 @@ func NewTransactions(env invocation.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "transactions [NAME=]PATH...",
 		Short: "List what ran when, from binary logs or a Galera cache",
-		Long: `transactions lists those in the cache of a Galera node, or in binary logs:
-files, a backup folder, or the data directory of a standalone server. The server
+		Long: `transactions lists what a server has committed. It reads the cache of a Galera
+node, or binary logs: files, a backup folder, or a data directory. The server
 may be running. It prints no values of rows.
 
 It marks DROP, TRUNCATE and large changes. A long list is grouped by the shape
@@ -42,6 +42,6 @@ func addSearchFlags(o *invocation.ExtractOptions, cmd *cobra.Command, verb strin
 	f.StringVar(&o.Node, "node", "", "read the Galera node with this `NAME`, if the paths contain several")
 	f.StringVar(&o.Node, "choose", "", "use the backup with this `NAME`, and the logs of its server")
 	f.StringArrayVar(&o.Tables, "table", nil, verb+" only the changes of this `DB.TABLE`; * and ? are wildcards (repeatable)")
-	f.StringArrayVar(&o.Shapes, "shape", nil, verb+" only transactions with a statement of this `ID` from the list (repeatable)")
+	f.StringSliceVar(&o.Shapes, "shape", nil, verb+" only transactions with a statement of this `ID` from the list (repeatable)")
 	f.Int64Var(&o.MinRows, "min-rows", 0, verb+" only transactions that change at least `N` rows")
 }
