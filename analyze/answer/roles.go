@@ -28,11 +28,16 @@ func RolesOf(c *analyze.Cluster, commands []analyze.Command) map[string]recovery
 			r.IsEdited = r.IsEdited || len(command.Spec.Object.Files) > 0
 			r.IsRecovered = r.IsRecovered || command.Spec.Effect.Has(step.Recovers)
 			r.IsBootstrapped = r.IsBootstrapped || command.Server() == analyze.Forms
-			r.StartsTogether = r.StartsTogether || isStart(command) && !command.Later && len(w.Sites) > 1
+			r.StartsTogether = r.StartsTogether || isJointStart(command)
 			r.StopsServing = r.StopsServing || command.Spec.Traits.Has(step.StopsServing)
 			r.IsLost = (r.IsLost || !hasSteps[s.Node]) && command.Later && recovery.IsStop(command)
 			roles[s.Node], hasSteps[s.Node] = r, true
 		}
 	}
 	return roles
+}
+
+// isJointStart is false for nodes that take turns: they join members that already serve.
+func isJointStart(c analyze.Command) bool {
+	return isStart(c) && !c.Later && len(c.Work.Sites) > 1 && c.Order != analyze.OneAtATime
 }

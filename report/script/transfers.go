@@ -38,7 +38,10 @@ func (s *schedule) transferSettings() []setting {
 // istSeqno returns the position from which a Galera joiner is planned to get an IST, "" for any other node.
 func (r *Recovery) istSeqno(s *schedule, name string) string {
 	node := lists.First(r.Cluster.Nodes, func(n *analyze.Node) bool { return n.Name == name })
-	if node == nil || s.system != "galera" || !s.isJoiner(name) || r.Plan.FateOf(name) != analyze.FateKept {
+
+	// Without this seqno, a step of ist_steps would never start the node.
+	joins := s.isJoiner(name) || r.Plan.TransferTo(name).AwaitsIST
+	if node == nil || s.system != "galera" || !joins || r.Plan.FateOf(name) != analyze.FateKept {
 		return ""
 	}
 	return strconv.FormatUint(node.Position.Index, 10)
