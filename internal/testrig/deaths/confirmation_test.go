@@ -91,7 +91,7 @@ func compareWithoutPlan(d *desk) {
 
 // promoteOneOfTwoSurvivors gives node3 the weight of a majority, and switches it off for good.
 func promoteOneOfTwoSurvivors(d *desk) {
-	d.sql("node3", "SET GLOBAL wsrep_provider_options = 'pc.weight=3'")
+	d.sql("node3", "SET GLOBAL wsrep_provider_pc_weight = 3")
 	d.sql("node1", "UPDATE shop.orders SET n = 99 WHERE id = 3")
 	d.run("kill", "node3")
 	for _, host := range []string{"node1", "node2"} {

@@ -117,8 +117,13 @@ func holdByLock(d *desk) {
 	assert.Contains(d, d.page(0), "The cluster is healthy")
 }
 
+// replicationRules adds or deletes the rules that drop Galera's packets in the network namespace of a host. ssh still works.
+func replicationRules(verb string) string {
+	return "for end in sport dport; do ip rule " + verb + " ipproto tcp $end 4567 blackhole; done"
+}
+
 func (d *desk) isolate(host string) {
-	d.sql(host, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=1'")
+	d.asRoot(host, replicationRules("add"), 0)
 	d.asRoot(host, retried(`mariadb -NBe "SHOW STATUS LIKE 'wsrep_cluster_status'" | grep non-Primary`), 0)
 	d.asRoot("node1", retried(`mariadb -NBe "SHOW STATUS LIKE 'wsrep_cluster_size'" | grep -w 2`), 0)
 }
@@ -131,21 +136,22 @@ func returnDuringCollection(d *desk) {
 case "$*" in *"-- node3 "*) ;; *"-- node"*) until [ -e /tmp/returned ]; do sleep 0.2; done ;; esac
 exec /usr/bin/ssh "$@"`
 	d.must(0, recovery.Line("mkdir -p slow && echo %s >slow/ssh && chmod +x slow/ssh", slowSSH))
-	heal := recovery.Line("ssh node3 %s", `sudo mariadb -e "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=0'"; `+
+	heal := recovery.Line("ssh node3 %s", recovery.Line("sudo sh -c %s; ", replicationRules("del"))+
 		retried(`sudo mariadb -NBe "SHOW STATUS LIKE 'wsrep_local_state_comment'" | grep -w Synced`))
 
 	out := d.must(0, "(sleep 6; "+heal+"; touch /tmp/returned) & rm -rf now; PATH=$PWD/slow:$PATH lastwrite collect "+d.targets+" --out now")
-	assert.Contains(d, out, "reading node3 again")
+	assert.Regexp(d, `reading .*node3 again`, out)
 	assert.Contains(d, out, "The cluster is healthy")
 }
 
 func writeOnTwoSides(d *desk) {
 	d.isolate("node3")
-	d.sql("node3", "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=YES'")
+	defer d.asRoot("node3", replicationRules("del"), 0)
+	d.sql("node3", "SET GLOBAL wsrep_provider_pc_bootstrap = ON")
 	d.asRoot("node3", retried(`mariadb -e "INSERT INTO shop.orders (note) VALUES ('right')"`), 0)
 	d.sql("node1", "INSERT INTO shop.orders (note) VALUES ('left')")
 
-	assert.Contains(d, d.page(4), "Split brain: take node3 away from the clients now.")
+	assert.Contains(d, d.page(1), "Split brain: take node3 away from the clients now.")
 }
 
 func replaceByArbitrator(d *desk) {

@@ -33,7 +33,7 @@ func TestSetAside(t *testing.T) {
 	}
 
 	situations := []situation{
-		{"sound", soundDonor}, {"routine", routineSST}, {"damaged", damagedDonor}, {"unchecked", uncheckedDonor},
+		{"sound", soundDonor}, {"way back", returnToKeptDirectory}, {"routine", routineSST}, {"damaged", damagedDonor}, {"unchecked", uncheckedDonor},
 		{"mount point", oldDataOnMountPoint}, {"no room", joinerWithoutRoom}, {"lost IST", cacheMovesOn}, {"dying", dyingDonor},
 	}
 	for _, method := range []string{"mariabackup", "rsync"} {
@@ -130,6 +130,27 @@ func soundDonor(d *desk) {
 	d.everywhere("test ! -e /var/lib/mysql.before-recovery")
 }
 
+// returnToKeptDirectory follows the guide from a finished recovery back to the old data of node1.
+func returnToKeptDirectory(d *desk) {
+	d.writeWithoutReplication("node1")
+	d.leaveBehind()
+	d.plan("--choose node3") // the rows of node1 and node2 differ
+	d.must(0, "sh recover.sh --yes")
+
+	for _, host := range d.machines {
+		d.run("stop", host)
+	}
+	d.asRoot("node1", "mv -T /var/lib/mysql /var/lib/mysql.recovered && mv -T /var/lib/mysql.before-recovery /var/lib/mysql", 0)
+	d.plan("--choose node1")
+	d.must(0, "sh recover.sh --yes")
+
+	for _, host := range d.machines {
+		assert.Equal(d, "50", d.sql(host, "SELECT COUNT(*) FROM shop.archive WHERE note = 'only here'"), host)
+	}
+	d.sql("node1", "DELETE FROM shop.archive WHERE note = 'only here'")
+	d.asRoot("node1", "rm -r /var/lib/mysql.recovered", 0)
+}
+
 var selectedDonor = regexp.MustCompile(`Selected \S+ \((\w+)\)\S* as donor`)
 
 // routineSST joins one node to two that serve. The servers count their reads.
@@ -214,6 +235,9 @@ func joinerWithoutRoom(d *desk) {
 	d.leaveBehind()
 	d.asRoot("node3", damageArchive(16)+" && galera_new_cluster", 0)
 	unmount := d.mountDataDirectory("node2")
+
+	// Without more data, the fixed reserve of an SST would exceed the whole disk.
+	d.asRoot("node2", "cd /var/lib/mysql && mount -o remount,size=1g . && head -c 100M /dev/zero >export.bin", 0)
 	d.asRoot("node2", `cd /var/lib/mysql && mount -o remount,size=$(($(du -sm . | cut -f 1) * 10 / 7))m .`, 0)
 	d.plan("")
 
@@ -236,7 +260,9 @@ func cacheMovesOn(d *desk) {
 	}
 	d.asRoot("node3", damageArchive(18)+" && rm -f /var/lib/mysql/ib_buffer_pool && galera_new_cluster", 0)
 	d.plan("")
-	d.asRoot("node3", writePastCache, 0)
+
+	// A running server frees its cache only after many transactions. Until then it writes page files, and can still send an IST.
+	d.asRoot("node3", `yes "REPLACE INTO shop.filler VALUES (1, REPEAT(UUID(), 500));" | head -n 1500 | mariadb`, 0)
 
 	assert.Contains(d, d.must(1, "sh recover.sh --yes"), "A new plan sets those files aside first")
 	d.everywhere("test ! -e /var/lib/mysql.before-recovery && test -f /var/lib/mysql/shop/archive.ibd")
