@@ -51,7 +51,8 @@ func withAcceptedLosses(runs []nodestate.Record, statement analyze.Losses) analy
 		}
 		loss := analyze.RecordedLosses(run)
 		stated = append(stated, loss)
-		clauses = append(clauses, prose.Either(loss.Kind == analyze.LosesData, "the recovery gave up "+loss.Amount+loss.Caveat, "the recovery accepted that "+loss.Text))
+		gaveUp := strings.Replace("the recovery gave up "+loss.Amount, "gave up up to ", "gave up at most ", 1)
+		clauses = append(clauses, prose.Either(loss.Kind == analyze.LosesData, gaveUp+loss.Caveat, "the recovery accepted that "+loss.Text))
 	}
 
 	switch {

@@ -89,6 +89,7 @@ var lostRange = regexp.MustCompile(`LOST in shop.archive: the rows after id=(\d+
 
 // reloadArchive does what the page LWX023 says, with the data directory of node2 as the older copy.
 func (d *desk) reloadArchive() {
+	d.sql("node3", "SET GLOBAL innodb_max_purge_lag_wait = 0; DO SLEEP(2)") // so that no file changes during the dump
 	gap := lostRange.FindStringSubmatch(d.asRoot("node3", "lastwrite dump --live-ok /var/lib/mysql --table shop.archive --out /srv/rows", 1))
 	require.NotNil(d, gap)
 	d.must(0, "ssh node2 sudo lastwrite dump /var/lib/mysql --table shop.archive --into old_rows | ssh node3 sudo mariadb")

@@ -47,9 +47,13 @@ func (r *rowsTrial) bundled() analyze.Cluster {
 
 func TestGaleraRowsOfAHealthyNodeThatIsBehind(t *testing.T) {
 	r := newRowsTrial(t, 2)
-	r.sql(0, createShop)
+	r.sql(0, createShop+`CREATE TABLE terms (id INT PRIMARY KEY, days INT) WITH SYSTEM VERSIONING;
+		INSERT INTO terms SELECT id, id FROM orders; UPDATE terms SET days = 0 WHERE id < 9; DELETE FROM terms WHERE id > 40;
+		CREATE SEQUENCE numbers NOCACHE; INSERT INTO events VALUES (NEXTVAL(numbers));`)
 
 	for _, missed := range []string{
+		"DO 0;",
+		"UPDATE terms SET days = 1; INSERT INTO events VALUES (NEXTVAL(numbers));",
 		"DELETE FROM orders WHERE id < 5; UPDATE orders SET id = id + 100 WHERE id BETWEEN 5 AND 9;",
 		"SET wsrep_trx_fragment_size = 1; BEGIN; UPDATE prices SET cents = 0; UPDATE orders SET amount = 1; COMMIT; BEGIN; DELETE FROM prices; ROLLBACK;",
 		"TRUNCATE events; ALTER TABLE prices ADD tax INT DEFAULT 7; CREATE TABLE copy SELECT * FROM orders; UPDATE orders SET amount = 2;",
