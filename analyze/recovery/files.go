@@ -178,8 +178,11 @@ func configured(options []string) []string {
 
 // optionPattern matches the name of "name = value" with hyphens or underscores.
 func optionPattern(option string) string {
-	name, _, _ := strings.Cut(option, " = ")
-	return strings.ReplaceAll(strings.ReplaceAll(name, "-", "_"), "_", "[-_]")
+	name, value, _ := strings.Cut(option, " = ")
+
+	// A prefix can have switched it off, as in skip-innodb (MariaDB mysys/my_getopt.c special_opt_prefix).
+	prefix := prose.If(value == "ON", "((skip|disable)[-_])?")
+	return prefix + strings.ReplaceAll(strings.ReplaceAll(name, "-", "_"), "_", "[-_]")
 }
 
 func optionLine(names string) string {

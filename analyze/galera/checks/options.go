@@ -101,7 +101,14 @@ func checkDisabledEngines(_ *state.Comparison, m *state.Model) (found check.Prob
 			if path.Ext(file) == plugin.extension && !m.IsUnused(file) {
 				text := fmt.Sprintf("The options switch off the plugin %s, so the server cannot open tables such as %s.", plugin.name, file)
 				fix := setOption(m, plugin.option.At, plugin.name+" = ON", "set "+plugin.name+" = ON, because tables need that plugin")
-				found = append(found, optionProblem(m, plugin.option.At, plugin.name+" = OFF", text).FixedBy(fix...))
+				problem := optionProblem(m, plugin.option.At, plugin.name+" = OFF", text).FixedBy(fix...)
+
+				// The server aborts without its default engine (MariaDB sql/mysqld.cc init_default_storage_engine_impl).
+				if plugin.name == "innodb" && (!s.Engine.Set || strings.EqualFold(s.Engine.V, "innodb")) {
+					problem = problem.Refuses("Unknown/unsupported storage engine: InnoDB")
+					problem.Lead = "The options of " + m.Name() + " switch off InnoDB, so its server does not start."
+				}
+				found = append(found, problem)
 				break
 			}
 		}

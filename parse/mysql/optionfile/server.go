@@ -44,6 +44,7 @@ type Server struct {
 	// Plugins that hold tables. Each is ON, OFF or FORCE.
 	InnoDB    Value[string] `option:"innodb" json:",omitempty"`
 	Archive   Value[string] `option:"archive" json:",omitempty"`
+	Engine    Value[string] `option:"default_storage_engine" json:",omitempty"`
 	Partition Value[string] `option:"partition" json:",omitempty"`
 
 	WeSQL WeSQL
