@@ -99,15 +99,17 @@ func BenchmarkSmallTransactions(b *testing.B) {
 		node, sql := startShapeServer(b)
 		sql("CREATE DATABASE shop; USE shop; CREATE TABLE carts (id INT PRIMARY KEY, n INT, token CHAR(32)) SELECT seq AS id, 0 AS n, MD5(seq) AS token " +
 			"FROM seq_0_to_9999; FLUSH LOGS")
-		log := strings.Fields(sql("SHOW MASTER STATUS"))[0]
+		start := strings.Fields(sql("DO SLEEP(1); SHOW MASTER STATUS")) // after the checkpoint event
+		log := start[0]
 		sql("USE shop; SET binlog_format = ROW;\nDELIMITER ;;\nFOR i IN 1..%d DO UPDATE carts SET n = i WHERE id = i %% 10000; END FOR;;", 20_000*tenths)
+		last := strings.TrimSpace(sql("SELECT @@gtid_binlog_pos"))
 		require.NoError(b, node.Stop(b.Context()))
 
 		file, out := filepath.Join(node.Dir, log), filepath.Join(b.TempDir(), "out")
 		measureReads(b, "transactions", "carts", program, "transactions", file)
 		measureReads(b, "short-form", "", decoder, "--no-defaults", "--short-form", "--result-file="+out, file)
 		measureReads(b, "flashback", "", decoder, "--no-defaults", "--flashback", "--result-file="+out, file)
-		measureReads(b, "undo", "undo.sql", "sh", "-c", `rm -rf "$2"; exec "$0" undo "$1" --from "$3:4" --out "$2"`, program, node.Dir, out, log)
+		measureReads(b, "undo", "undo.sql", "sh", "-c", `rm -rf "$2"; exec "$0" undo "$1" --from "$3" --to "$4" --out "$2"`, program, node.Dir, out, log+":"+start[1], last)
 	})
 }
 
