@@ -50,7 +50,6 @@ not mean that the cluster is up.`,
 		},
 	}
 	o.addFlags(cmd)
-	invocation.Unlisted(cmd, "onto", "until") // restore shows them
 	invocation.ListFirst(cmd, "output", "verbose", "steps", "lost", "previous")
 	return cmd
 }

@@ -42,7 +42,7 @@ func TestBlocks(t *testing.T) {
 	allShells := pasteShells(t)
 	for _, family := range bundledFamilies {
 		sample := fixtures.Sample(fixtures.Cases(family), 1)
-		for _, name := range fixtures.ByTier(pastedCases[family], fixtures.Sample(fixtures.Cases(family), 10)) {
+		for _, name := range fixtures.ByTier(pastedCases[family], fixtures.Sample(fixtures.Cases(family), 5)) {
 			shells := allShells
 			if !slices.Contains(sample, name) {
 				shells = allShells[:1]

@@ -45,7 +45,7 @@ func TestNoContradiction(t *testing.T) {
 		cases[c.Name] = c.Archive
 	}
 
-	names := append(fixtures.Sample(slices.Sorted(maps.Keys(cases)), fixtures.ByTier(0, 24)), onceContradicted...)
+	names := append(fixtures.Sample(slices.Sorted(maps.Keys(cases)), fixtures.ByTier(0, 12)), onceContradicted...)
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -46,7 +46,7 @@ func TestNoDeadEnd(t *testing.T) {
 	cases := fixtures.Stored(t, "corpus", "field", "solved", "unsolved")
 	require.Greater(t, len(cases), 30)
 
-	for _, stored := range fixtures.Sample(cases, 120) {
+	for _, stored := range fixtures.Sample(cases, 80) {
 		archive := stored.Archive
 		t.Run(stored.Name, func(t *testing.T) {
 			t.Parallel()

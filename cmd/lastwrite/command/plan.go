@@ -70,7 +70,6 @@ With a file name that does not end in .sh, it writes a plan file for repair.`,
 	cmd.Flags().StringVarP(&o.Output, "output", "o", "", "write the plan to this new `FILE`")
 	cmd.Flags().BoolVar(&o.Compare, "compare", false, "write a script that only compares the rows of the running Galera members")
 	o.addSSHFlag(cmd)
-	invocation.Unlisted(cmd, "onto", "until") // restore shows them
 	invocation.ListFirst(cmd, "output", "ssh", "plan", "choose", "lost", "compare")
 	return cmd
 }

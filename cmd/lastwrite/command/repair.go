@@ -71,7 +71,6 @@ Next, follow restore-notes.txt in the new directory.`,
 	o.addSSHFlag(cmd)
 	cmd.Flags().StringVar(&o.Out, "out", "", "write the directories below this new `DIR`")
 	cmd.Flags().StringVar(&o.Node, "node", "", "write only the directory of the node with this `NAME`")
-	invocation.Unlisted(cmd, "onto", "until") // restore shows them
 	invocation.ListFirst(cmd, "out", "ssh", "plan", "choose", "lost", "node")
 	return cmd
 }

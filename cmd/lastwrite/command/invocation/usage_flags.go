@@ -39,6 +39,7 @@ var briefUsages = map[string]string{
 	"namespace":       "the pods are in this Kubernetes namespace",
 	"node":            "select one of several nodes",
 	"plan":            "use this plan; analyze -v lists them",
+	"onto":            "restore a backup onto these hosts; see restore",
 	"quiet":           "hide progress, and warnings about single files",
 	"redact":          "none, values (secrets) or strict (names too)",
 	"running":         "these servers are up, although they look crashed",
