@@ -34,7 +34,8 @@ func inspectScript(env invocation.Env, name string) error {
 		return &invocation.Exit{Status: invocation.ExitFindings, Err: fmt.Errorf("%s is NOT as lastwrite %s writes it: %w", name, invocation.Version(), err)}
 	}
 
-	invocation.PrintFolded(env, "", fmt.Sprintf("%s: lines %d to %d are the unchanged code of lastwrite %s.", escape.Text(name), first, last, invocation.Version()))
+	proven := fmt.Sprintf("%s: lines %d to %d are the unchanged code of lastwrite %s.", escape.Text(name), first, last, invocation.Version())
+	invocation.PrintFolded(env, "", proven)
 	invocation.PrintFolded(env, "", fmt.Sprintf("Lines 1 to %d are the header, and the commands of this plan. Those are not checked: review them.", first-1))
 	return nil
 }
