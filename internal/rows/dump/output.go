@@ -97,10 +97,12 @@ func (o *output) use(statements string) {
 
 // countError follows a statement that builds a table for a later point. That table is only published if none has failed.
 func (o *output) countError() {
-	if o.relocate != nil {
+	if o.countsErrors() {
 		o.sql("%s", replay.CountError)
 	}
 }
+
+func (o *output) countsErrors() bool { return o.relocate != nil }
 
 func (o *output) relocated(statement string) string {
 	if o.relocate == nil {

@@ -25,10 +25,8 @@ type sqlFile struct {
 	*sqldump.Index
 	read func(use func(io.Reader) error) error
 
-	next   func() (*sqldump.Statement, bool) // nil before the first rows
-	stop   func()
-	number int64 // of the last statement that next has returned
-	err    error
+	rows *sqldump.RowReader // nil before the first rows
+	stop func()             // closes the file of rows
 }
 
 // FromSQLDump returns the selected tables and objects of an SQL dump, and a function that closes it.
@@ -157,30 +155,33 @@ func (s *Source) addDumpedObject(f *sqlFile, o *sqldump.Object) {
 	s.objects = append(s.objects, next)
 }
 
-// statement returns the statement with a number. It starts again if that is before the last one.
-func (f *sqlFile) statement(number int64) (*sqldump.Statement, error) {
-	if f.next == nil || number <= f.number {
-		f.stop()
-		f.number = 0
-		f.next, f.stop = iter.Pull(func(yield func(*sqldump.Statement) bool) {
-			f.err = f.read(func(r io.Reader) error {
-				_, err := sqldump.Split(r, yield)
-				return err
-			})
-		})
-	}
-	for {
-		s, ok := f.next()
-		if !ok {
-			return nil, cmp.Or(f.err, errChanged)
-		}
-		if f.number++; f.number == number {
-			return s, nil
+// readRows shows the INSERT statements of a table to visit. It opens the file again if they are before those of the last table.
+func (f *sqlFile) readRows(t *sqldump.Table, mayJoin bool, visit func(sqldump.Statement) error) error {
+	if f.rows == nil || f.rows.HasPassed(t) {
+		if err := f.reopen(); err != nil {
+			return err
 		}
 	}
+	return f.rows.Read(t, mayJoin, visit)
 }
 
-var errChanged = errors.New("the file changed while it was read")
+func (f *sqlFile) reopen() (err error) {
+	f.stop()
+	f.rows = nil
+
+	// read only lends its reader, so it has to wait in a coroutine.
+	next, stop := iter.Pull(func(yield func(io.Reader) bool) {
+		err = f.read(func(r io.Reader) error {
+			yield(r)
+			return nil
+		})
+	})
+	f.stop = stop
+	if r, isOpen := next(); isOpen {
+		f.rows = f.NewRowReader(r)
+	}
+	return err
+}
 
 type dumpedTable struct {
 	*sqldump.Table
@@ -207,21 +208,15 @@ func (t dumpedTable) write(_ context.Context, out *output, progress func(int64))
 	create.Text = out.relocated(create.Text)
 	err := write(create)
 	result := &tables.Result{}
-	for number := t.First; err == nil && number > 0 && number <= t.Last && !out.omitsRows; number++ {
-		var s *sqldump.Statement
-		if s, err = t.file.statement(number); err != nil {
-			break
-		}
-		if s.Rows > 0 && s.Table == t.TableName {
-			result.Rows += s.Rows
-			progress(s.Size)
-			insert := *s
-			insert.Text = t.file.RefusedValues[t.TableName].Repair(s.Text)
-			err = write(insert)
-		}
-	}
-	if err == nil && result.Rows != t.Rows && !out.omitsRows {
-		err = errChanged
+	if err == nil && t.Rows > 0 && !out.omitsRows {
+		refused := t.file.RefusedValues[t.TableName]
+		mayJoin := len(refused) == 0 && !out.countsErrors() // both concern each statement
+		err = t.file.readRows(t.Table, mayJoin, func(insert sqldump.Statement) error {
+			result.Rows += insert.Rows
+			progress(insert.Size)
+			insert.Text = refused.Repair(insert.Text)
+			return write(insert)
+		})
 	}
 	for i := 0; i < len(t.Finish) && err == nil; i++ {
 		err = write(t.Finish[i])

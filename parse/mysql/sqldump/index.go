@@ -14,9 +14,8 @@ type Index struct {
 	Objects    []*Object         // the views last, each after those that it uses
 	Collations map[string]string // of the databases that it creates, as clauses
 
-	statements int64
-	tables     map[TableName]*Table
-	objects    map[objectName]*Object
+	tables  map[TableName]*Table
+	objects map[objectName]*Object
 }
 
 // A Table is a table or a sequence in a dump.
@@ -27,8 +26,9 @@ type Table struct {
 	Constraints []Statement // add foreign keys, and need the keys of all tables
 
 	Rows, Bytes int64
-	First, Last int64 // the numbers of the statements with its rows, from 1; 0 if there are none
-	IsRewritten bool  // another statement than INSERT changes it after its rows
+	IsRewritten bool // another statement than INSERT changes it after its rows
+
+	batches []batch
 }
 
 // An Object is a view, a trigger, a routine or an event.
@@ -49,11 +49,7 @@ func nameAt(p ddl.Place) TableName { return TableName{p.Database, p.Object} }
 // ReadIndex reads a dump to its end. With an error, the index is of the part before it.
 func ReadIndex(r io.Reader) (_ *Index, err error) {
 	x := &Index{Collations: map[string]string{}, tables: map[TableName]*Table{}, objects: map[objectName]*Object{}}
-	x.Summary, err = readWith(r, &splitter{omitsRows: true, saved: map[string]*string{}, visit: func(s *Statement) bool {
-		x.statements++
-		x.add(s)
-		return true
-	}})
+	x.Summary, err = readWith(r, newSplitter(x.add))
 	x.Tables = slices.DeleteFunc(x.Tables, func(t *Table) bool { return x.tables[t.TableName] != t })
 	var views, others []*Object
 	for _, o := range x.Objects {
@@ -74,7 +70,7 @@ func ReadIndex(r io.Reader) (_ *Index, err error) {
 func (x *Index) add(s *Statement) {
 	if s.Rows > 0 {
 		if t := x.tables[s.Table]; t != nil { // Summary.UndefinedLine reports the others
-			t.addRows(s, x.statements)
+			t.addRows(s)
 		}
 		return
 	}
@@ -102,15 +98,6 @@ func (x *Index) add(s *Statement) {
 		x.objects[objectName{o.Kind, o.Name}] = o
 		x.Objects = append(x.Objects, o)
 	}
-}
-
-func (t *Table) addRows(s *Statement, number int64) {
-	if t.First == 0 {
-		t.First = number
-	}
-	t.Last = number
-	t.Rows += s.Rows
-	t.Bytes += s.Size
 }
 
 // addWrite takes SETVAL. Some programs also empty a table before its rows.

@@ -49,6 +49,7 @@ func TestIndexHasTheRowsOfTheSummary(t *testing.T) {
 
 func FuzzReadIndex(f *testing.F) {
 	f.Add([]byte(export))
+	f.Add([]byte(twoTables + "INSERT INTO `a` VALUES (1);\nINSERT INTO `a` VALUES (2);\nINSERT INTO `b` VALUES (3);\nINSERT INTO `a` VALUES (4);\n"))
 	for _, other := range otherPrograms {
 		f.Add([]byte(other.head + otherBody + other.ending))
 	}
@@ -57,7 +58,7 @@ func FuzzReadIndex(f *testing.F) {
 		require.NoError(t, err)
 		for _, table := range x.Tables {
 			assert.Regexp(t, `^CREATE (TABLE|SEQUENCE) `, table.Create.Text)
-			assert.LessOrEqual(t, table.First, table.Last)
+			assert.Equal(t, rowScript(t, x, table, dump, false), rowScript(t, x, table, dump, true))
 		}
 	})
 }

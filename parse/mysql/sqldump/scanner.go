@@ -2,7 +2,9 @@ package sqldump
 
 import (
 	"bytes"
+	"hash/crc32"
 	"io"
+	"sync"
 )
 
 // A byteSet is the bytes at which a scanner stops.
@@ -38,13 +40,26 @@ type scanner struct {
 
 	hasQuestionMark bool // in a string
 
+	keepsSum bool
+	sum      uint32 // of the text before buffer[summed]
+	summed   int
+
 	isCapturing  bool
 	captured     []byte // the text since startCapture that has left the buffer
 	captureAt    int    // where the rest of it starts
 	captureLimit int
 }
 
-func newScanner(r io.Reader) *scanner { return &scanner{source: r, buffer: make([]byte, 0, 1<<16)} }
+// A mark is a place in the text, with the checksum of all before it.
+type mark struct {
+	offset int64
+	sum    uint32
+}
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+// buffers are reused, because a folder can have thousands of dumps that are smaller than one.
+var buffers = sync.Pool{New: func() any { return new([1 << 16]byte) }}
 
 // line returns the number of the line of the next byte.
 func (s *scanner) line() int64 {
@@ -55,6 +70,15 @@ func (s *scanner) line() int64 {
 
 // offset returns that of the next byte.
 func (s *scanner) offset() int64 { return s.size - int64(len(s.buffer)-s.at) }
+
+// mark returns the place of the next byte.
+func (s *scanner) mark() mark {
+	if s.keepsSum {
+		s.sum = crc32.Update(s.sum, castagnoli, s.buffer[s.summed:s.at])
+		s.summed = s.at
+	}
+	return mark{s.offset(), s.sum}
+}
 
 // lines returns the number of lines, once all are read.
 func (s *scanner) lines() int64 {
@@ -78,9 +102,9 @@ func (s *scanner) fill() {
 		s.capture()
 		s.captureAt = 0
 	}
+	s.mark()
 	kept := copy(s.buffer, s.buffer[s.at:])
-	s.at = 0
-	s.counted = 0
+	s.at, s.counted, s.summed = 0, 0, 0
 	var n int
 	n, s.err = s.source.Read(s.buffer[kept:cap(s.buffer)])
 	s.buffer = s.buffer[:kept+n]

@@ -3,7 +3,6 @@ package sqldump
 import (
 	"bytes"
 	"cmp"
-	"io"
 	"math"
 	"regexp"
 	"strings"
@@ -20,7 +19,16 @@ type Statement struct {
 	Table    TableName // of the rows
 	Size     int64     // in the dump
 
-	delimiter string
+	origin
+}
+
+// An origin is where and how a statement stands in its dump.
+type origin struct {
+	start, end mark
+	syntax
+	isAfterEnd  bool // the closing line precedes it
+	isRepeat    bool // it begins a line, with the same words as the statement before
+	isQualified bool // the dump names a database before its table
 }
 
 // Script returns the statement for a client.
@@ -53,23 +61,18 @@ func (s *Session) variable(name string) *string {
 }
 
 // A splitter hands out statements, and follows SET itself. So no setting of the server or of replication is passed on.
+// Of an INSERT, it gives only the beginning. The next statement overwrites the one that visit gets.
 type splitter struct {
-	visit     func(*Statement) bool
-	isStopped bool
-	omitsRows bool // the text of an INSERT is only its beginning
-	inserts   ddl.InsertReader
-	current   Statement
-	session   Session
-	saved     map[string]*string // user variables
+	visit   func(*Statement)
+	inserts ddl.InsertReader
+	current Statement
+	session Session
+	saved   map[string]*string // user variables
 }
 
-// Split is Read that also shows the statements to visit, until that returns false. Then the summary is of the part before.
-// The next statement overwrites the one that visit gets.
-func Split(r io.Reader, visit func(*Statement) bool) (*Summary, error) {
-	return readWith(r, &splitter{visit: visit, saved: map[string]*string{}})
+func newSplitter(visit func(*Statement)) *splitter {
+	return &splitter{visit: visit, saved: map[string]*string{}}
 }
-
-func (s *splitter) isDone() bool { return s != nil && s.isStopped }
 
 // read reads one statement with a function that reports whether it is entire.
 func (p *parser) read(isInsert bool, readStatement func() bool) {
@@ -80,28 +83,40 @@ func (p *parser) read(isInsert bool, readStatement func() bool) {
 	}
 
 	limit := math.MaxInt
-	if isInsert && p.splitter.omitsRows {
+	if isInsert {
 		limit = HeadSize
 	}
-	rowsBefore, start := p.rows, p.in.offset()
+	rowsBefore, start := p.rows, p.in.mark()
 	p.in.startCapture(limit)
 	isEntire := readStatement()
-	text := bytes.TrimSuffix(p.in.endCapture(), []byte(p.delimiter))
+	captured := p.in.endCapture()
 	if p.check(isEntire); !isEntire {
 		return
 	}
 
+	if text := clientText(captured, p.delimiter); isInsert || !p.splitter.followSet(text) {
+		p.show(text, start, p.rows-rowsBefore, false)
+	}
+}
+
+// clientText returns a statement as the client sends it.
+func clientText(statement []byte, delimiter string) string {
+	return strings.ReplaceAll(string(bytes.TrimSuffix(statement, []byte(delimiter))), "\r\n", "\n")
+}
+
+// show hands out the statement that has just ended.
+func (p *parser) show(text string, start mark, rows int64, isRepeat bool) {
 	s := &p.splitter.current
-	*s = Statement{Database: p.database, Session: p.splitter.session, Rows: p.rows - rowsBefore, delimiter: p.delimiter}
-	s.Size = p.in.offset() - start - int64(len(p.delimiter))
-	s.Text = strings.ReplaceAll(string(text), "\r\n", "\n") // as the client does
-	if s.Rows > 0 {
-		place, _ := p.splitter.inserts.Table(s.Text, s.Database) // only an INSERT has rows
-		s.Table, s.Text = nameAt(place), place.Unqualified(s.Text)
+	s.Text, s.Database, s.Session, s.Rows, s.Table = text, p.database, p.splitter.session, rows, TableName{}
+	s.origin = origin{start: start, end: p.in.mark(), syntax: p.syntax, isAfterEnd: p.IsComplete, isRepeat: isRepeat}
+	s.Size = s.end.offset - start.offset - int64(len(p.delimiter))
+
+	if rows > 0 { // only an INSERT has rows
+		place, _ := p.splitter.inserts.Table(text, s.Database)
+		s.Table, s.Text = nameAt(place), place.Unqualified(text)
+		s.isQualified = len(s.Text) != len(text)
 	}
-	if isInsert || !p.splitter.followSet(s.Text) {
-		p.splitter.isStopped = !p.splitter.visit(s)
-	}
+	p.splitter.visit(s)
 }
 
 var (

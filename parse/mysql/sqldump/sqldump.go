@@ -117,19 +117,15 @@ func readWith(r io.Reader, splitter *splitter) (*Summary, error) {
 	mark := head[:min(len(head), 4)]
 	s := &Summary{Head: ReadHead(head), LacksEndMark: true, IsUTF16: bytes.HasPrefix(mark, []byte("\xff\xfe")) || bytes.HasPrefix(mark, []byte("\xfe\xff"))}
 	s.IsUTF16 = s.IsUTF16 || bytes.Count(mark, []byte{0}) == 2
-	p := &parser{Summary: s, in: newScanner(plain.Decoded(raw)), delimiter: ";", selected: map[string]bool{}, tables: map[TableName]*table{}}
-	p.splitter = splitter
-	p.applied = map[string]appliedGTID{}
+	p := newParser(s, syntax{delimiter: ";"}, splitter)
 	if p.isOtherProgram() {
 		s.LacksEndMark = s.ending == nil || s.isEndingOptional
 		p.enterDatabase(s.Database, false)
 	}
-	p.readAll()
+	p.readAll(plain.Decoded(raw))
 	if headErr != nil && !errors.Is(headErr, io.EOF) { // Peek has consumed it
 		p.in.err = headErr
 	}
-	s.Size = p.in.size
-	s.Lines = p.in.lines()
 	if p.in.zeroLine > 0 {
 		s.Flaw = Flaw{ZeroBytes, p.in.zeroLine}
 	}

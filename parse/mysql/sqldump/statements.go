@@ -3,6 +3,7 @@ package sqldump
 import (
 	"bytes"
 	"hash/crc32"
+	"io"
 	"regexp"
 	"strings"
 )
@@ -28,16 +29,13 @@ var (
 // A parser splits a dump into statements by the client's rules for quotes, comments and DELIMITER.
 type parser struct {
 	*Summary
-	in           *scanner
-	delimiter    string
-	lacksEscapes bool // sql_mode has NO_BACKSLASH_ESCAPES
+	syntax
+	in *scanner
 
-	hasComments bool
 	hasRoutines bool // a section for them, which may be empty
 	isInDump    bool // after a header, and before its closing line
 	charset     string
-	rows        int64 // of all tables so far
-	database    string
+	rows        int64           // of all tables so far
 	selected    map[string]bool // by each named database: whether a USE selects it
 	tables      map[TableName]*table
 	section     dataSection
@@ -46,10 +44,27 @@ type parser struct {
 
 	hasStatements bool // one was read
 
+	// repeat is a newline and the last INSERT up to its rows, "" if that is not known. Most statements of a dump begin as the one before.
+	repeat        string
+	repeatedTable *table
+
 	isOfSource bool                   // a comment has announced the position of a replica's source
 	applied    map[string]appliedGTID // by domain
 
 	splitter *splitter // nil unless the statements are wanted
+}
+
+// A syntax is what earlier statements have decided about the reading of the next.
+type syntax struct {
+	delimiter    string
+	database     string
+	lacksEscapes bool // sql_mode has NO_BACKSLASH_ESCAPES
+	hasComments  bool
+}
+
+// newParser returns a parser that adds to a summary. splitter may be nil.
+func newParser(s *Summary, start syntax, splitter *splitter) *parser {
+	return &parser{Summary: s, syntax: start, splitter: splitter, selected: map[string]bool{}, tables: map[TableName]*table{}, applied: map[string]appliedGTID{}}
 }
 
 func (p *parser) flag(kind FlawKind, line int64) {
@@ -60,8 +75,13 @@ func (p *parser) flag(kind FlawKind, line int64) {
 
 func hasPrefix(line []byte, prefix string) bool { return bytes.HasPrefix(line, []byte(prefix)) }
 
-func (p *parser) readAll() {
-	for !p.splitter.isDone() && p.in.skipSpace() {
+// readAll reads a text to its end.
+func (p *parser) readAll(text io.Reader) {
+	buffer := buffers.Get().(*[1 << 16]byte)
+	defer buffers.Put(buffer)
+	p.in = &scanner{source: text, buffer: buffer[:0], keepsSum: p.splitter != nil}
+
+	for p.in.skipSpace() {
 		if p.in.accept(p.delimiter) {
 			continue
 		}
@@ -69,6 +89,7 @@ func (p *parser) readAll() {
 		switch line := p.in.peekLine(); {
 		case hasPrefix(line, "INSERT "), hasPrefix(line, "REPLACE "), p.Program != Mysqldump && otherInsert.Match(line):
 			p.read(true, func() bool { return p.readInsert(line) })
+			p.readRepeats()
 		case hasPrefix(line, "--"), hasPrefix(line, "#"):
 			p.noteComment(line)
 			p.in.skipTo(lineEnd)
@@ -95,6 +116,7 @@ func (p *parser) readAll() {
 			p.read(false, func() bool { return p.readStatement(p.noteStatement(line)) })
 		}
 	}
+	p.Size, p.Lines = p.in.size, p.in.lines()
 	p.summarize()
 }
 
@@ -155,13 +177,13 @@ func (p *parser) readStatement(created *table) (isWhole bool) {
 	}
 }
 
-// readInsert counts the rows of a statement. All must have the same number of values.
+// readInsert reads a statement that begins with a line.
 func (p *parser) readInsert(line []byte) (isWhole bool) {
+	p.repeat = ""
+	repeat, start := "\n"+string(line), p.in.offset()
 	_, target, _ := bytes.Cut(line, []byte(" INTO "))
-	readRow := p.readRow
 	if p.Program != Mysqldump {
 		target = line[len(otherInsert.Find(line)):]
-		readRow = p.readExpressions
 		p.IsComplete = p.IsComplete && !p.isOtherProgram()
 	}
 	if p.IsComplete && !bytes.Contains(target, []byte("VALUES")) { // a script has added it
@@ -175,9 +197,35 @@ func (p *parser) readInsert(line []byte) (isWhole bool) {
 	if !p.skipToValues() {
 		return false
 	}
-	if p.Program != Mysqldump { // each statement may name other columns
-		t.values = 0
+	if length := p.in.offset() - start; length < int64(len(repeat)) {
+		p.repeat, p.repeatedTable = repeat[:1+length], t
 	}
+	return p.readRows(t)
+}
+
+// readRepeats reads the statements that begin as the last INSERT does.
+func (p *parser) readRepeats() {
+	for p.repeat != "" && p.in.startsWith(p.repeat) {
+		p.in.at++
+		beginning, start, rowsBefore := p.repeat[1:], p.in.mark(), p.rows
+		p.checkValues(p.repeatedTable)
+		p.in.at += len(beginning)
+
+		isEntire := p.readRows(p.repeatedTable)
+		if p.check(isEntire); isEntire && p.splitter != nil {
+			p.show(beginning, start, p.rows-rowsBefore, true)
+		}
+	}
+}
+
+// readRows counts the rows of an INSERT, and reads its end. All must have the same number of values.
+func (p *parser) readRows(t *table) (isWhole bool) {
+	readRow := p.readRow
+	if p.Program != Mysqldump {
+		readRow = p.readExpressions
+		t.values = 0 // each statement may name other columns
+	}
+
 	p.in.hasQuestionMark = false
 	for {
 		p.skipFiller()
