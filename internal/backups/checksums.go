@@ -15,6 +15,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -109,6 +110,10 @@ func (f *Folder) CompareChecksum(ctx context.Context, b *Backup) (list string, m
 func readChecksums(dir fs.FS, isChecked bool) *checksumLists {
 	result := &checksumLists{sums: map[string]checksum{}}
 	listing := analyze.List(dir, ".")
+	if !slices.ContainsFunc(listing, func(e fs.DirEntry) bool { return checksumFile.MatchString(e.Name()) }) {
+		return result
+	}
+
 	present := map[string]bool{}
 	newest := map[string]time.Time{} // by name without its date
 	for _, e := range lists.Where(listing, func(e fs.DirEntry) bool { return !checksumFile.MatchString(e.Name()) }) {

@@ -44,6 +44,9 @@ func readHead(ctx context.Context, e *pathlist.Entry) (head sqldump.Head) {
 		}
 		return head
 	}
+	if e.DumpHead != nil && len(e.LaterParts) == 0 { // a first part may be shorter than a head
+		return *e.DumpHead
+	}
 	_ = read(ctx, e, func(content io.Reader, _ []string) error { // the verdict reports an error
 		text, err := io.ReadAll(io.LimitReader(content, sqldump.HeadSize))
 		head = sqldump.ReadHead(text)

@@ -156,7 +156,7 @@ func (d *difference) gutted() []sqldump.TableName {
 
 	// A few rows can hold most of the bytes.
 	lostBytes := d.earlier.StoredSize - d.later.StoredSize
-	lostHalfItsSize := formOf(d.later) == formOf(d.earlier) && lostBytes > max(d.later.StoredSize, minLostBytes)
+	lostHalfItsSize := lostBytes > max(d.later.StoredSize, minLostBytes) && formOf(d.later) == formOf(d.earlier)
 	if d.isLarge(lost) || lostHalfItsSize && lost > d.addedRows && len(counted) == len(halved) {
 		return counted
 	}

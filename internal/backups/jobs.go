@@ -58,8 +58,7 @@ func (f *Folder) separateNumberedServers(oldestFirst []*jobRun) {
 	for i, r := range oldestFirst[1:] {
 		name := withoutRun(f.RelativePath(r.entry))
 		isCounter := !strings.Contains(name, "#") && len(strings.Join(digits.FindAllString(name, -1), "")) < shortestDate
-		differsInNumbers := pattern(oldestFirst[i].path) == pattern(r.path)
-		if isCounter && differsInNumbers && areConcurrent(oldestFirst[i].time, r.time) {
+		if isCounter && areConcurrent(oldestFirst[i].time, r.time) && pattern(oldestFirst[i].path) == pattern(r.path) {
 			for _, r := range oldestFirst {
 				r.name = r.undatedPath()
 			}

@@ -2,8 +2,9 @@
 package wallclock
 
 import (
-	"sync"
 	"time"
+
+	"github.com/lastwrite/lastwrite/kit/memo"
 )
 
 // Every zone is a multiple of Step from UTC, and lies between these.
@@ -110,13 +111,8 @@ func (t Time) Estimate() time.Time {
 	return guess.In(guessedZone(offset))
 }
 
-var guessedZones sync.Map
-
 // guessedZone returns one location for each offset, so that equal estimates are equal values.
-func guessedZone(offset int) *time.Location {
-	zone, _ := guessedZones.LoadOrStore(offset, time.FixedZone(Local, offset))
-	return zone.(*time.Location)
-}
+var guessedZone = memo.Func(func(offset int) *time.Location { return time.FixedZone(Local, offset) })
 
 // Of is the inverse of Estimate. Any other time is an instant.
 func Of(t time.Time) Time {

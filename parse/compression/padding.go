@@ -4,6 +4,8 @@ import (
 	"bufio"
 	"compress/bzip2"
 	"io"
+	"io/fs"
+	"sync"
 
 	"github.com/klauspost/compress/gzip"
 )
@@ -16,10 +18,12 @@ type paddedGzip struct {
 	err    error
 }
 
+// gzipReaders are reused: making one costs as much as decoding a small file.
+var gzipReaders = sync.Pool{New: func() any { return new(gzip.Reader) }}
+
 func newGzip(r io.Reader) (io.Reader, error) {
-	in := bufio.NewReader(r)
-	member, err := gzip.NewReader(in)
-	if err != nil {
+	in, member := bufio.NewReader(r), gzipReaders.Get().(*gzip.Reader)
+	if err := member.Reset(in); err != nil {
 		return nil, err
 	}
 	member.Multistream(false)
@@ -33,6 +37,15 @@ func (g *paddedGzip) Read(p []byte) (n int, _ error) {
 		}
 	}
 	return n, g.err
+}
+
+// Close lets another file use the decoder.
+func (g *paddedGzip) Close() error {
+	if g.member != nil {
+		gzipReaders.Put(g.member)
+	}
+	g.member, g.err = nil, fs.ErrClosed
+	return nil
 }
 
 // nextMember returns io.EOF if only padding is left.

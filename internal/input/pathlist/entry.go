@@ -44,6 +44,7 @@ type Entry struct {
 	FilesSize  int64          // of a directory: of the files directly in it
 	Modified   time.Time      // of a directory: the latest of its files; zero if it is unknown
 	Signature  source.Content // of a file
+	DumpHead   *sqldump.Head  // of a file with the signature of a dump
 	LaterParts []string       // of a split dump: members of In, or paths of this machine if the dump is a path of the command line
 	LinksTo    string         // of a symbolic link
 	Defect     *Defect        // why it cannot be opened as a directory or an archive
@@ -165,6 +166,15 @@ func (e *Entry) describeDirectory(fsys fs.FS, dir string) {
 
 func (e *Entry) hasArchiveSignature() bool {
 	return e.Signature == source.TarContent || e.Signature == source.ZipContent || e.Signature == source.StreamContent
+}
+
+// identify reads the beginning of the entry's file, which a tree has under a name.
+func (e *Entry) identify(tree *source.Tree, name string) error {
+	found, err := tree.Identify(name)
+	if e.Signature = found.Content; e.Signature == source.DumpContent {
+		e.DumpHead = &found.DumpHead
+	}
+	return err
 }
 
 // classify applies the signature of a file that is no archive.

@@ -4,6 +4,9 @@ import (
 	"path"
 	"regexp"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/memo"
 )
 
 // The suffixes of file names.
@@ -21,7 +24,7 @@ var (
 	dumpName      = regexp.MustCompile(`(?i)\.sql` + compressionSuffix + `$`)
 	cipherName    = regexp.MustCompile(`(?i)` + cipherSuffix + `$`)
 	date          = regexp.MustCompile(`20\d\d[-_.]?[01]\d[-_.]?[0-3]\d`)
-	packingSuffix = regexp.MustCompile(`(?i)(?:` + streamSuffix + `|` + tarballSuffix + `|\.(qp|xbc|sql))(\.[^/]*)?(?P<end>/|$)`)
+	packingSuffix = regexp.MustCompile(`(?i)(?:` + streamSuffix + `|` + tarballSuffix + `|\.(qp|xbc|sql))(\.[^/]*)?$`)
 
 	// serverArchive matches the archives that LXD and microcluster write during a recovery (see parse/cowsql/hostlayout).
 	// On a host whose database was deleted, such an old copy must not be taken for the node.
@@ -85,7 +88,12 @@ func Decrypted(name string) string {
 }
 
 // Stem returns a path without the suffixes of archives and dumps.
-func Stem(name string) string { return packingSuffix.ReplaceAllString(name, "${end}") }
+func Stem(name string) string {
+	return strings.Join(lists.Map(strings.Split(name, "/"), stemOfElement), "/")
+}
+
+// stemOfElement is remembered, because the rules for backups read each name many times.
+var stemOfElement = memo.Func(func(element string) string { return packingSuffix.ReplaceAllString(element, "") })
 
 // IsPeer reports whether the path of an archive differs from that of a node in numbers
 // only, as n3.7z does from n1/data and db3/mysql.zip from db1/mysql.tar.gz.

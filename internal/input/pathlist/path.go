@@ -75,7 +75,7 @@ func (l *List) addFile(ctx context.Context, number int, info fs.FileInfo) error 
 		l.addEntry(e)
 		return nil
 	}
-	e.Signature, _ = file.Identify(onlyFile(file)) // opening it as an archive gives the error
+	_ = e.identify(file, onlyFile(file)) // opening it as an archive gives the error
 	if !e.hasArchiveSignature() {
 		tree, rejection := source.Open(ctx, e.Path, l.options.Source)
 		if tree == nil {
@@ -147,7 +147,7 @@ func (l *List) addPipedFile(ctx context.Context, number int, r io.Reader) error 
 	if info, err := fs.Stat(file.FS(), source.StreamName); err == nil {
 		e.Size = info.Size()
 	}
-	e.Signature, err = file.Identify(source.StreamName)
+	err = e.identify(file, source.StreamName)
 	l.addSingleFile(file, e, rejection)
 	return err
 }

@@ -259,8 +259,7 @@ func (e *Entry) isBackupFile() bool {
 }
 
 func (s *search) identify(e *Entry) {
-	var err error
-	if e.Signature, err = s.tree.Identify(e.Member); err != nil {
+	if err := e.identify(s.tree, e.Member); err != nil {
 		e.Defect = defectOf(err, e.Member)
 	}
 	base := path.Base(e.Member)

@@ -3,6 +3,8 @@ package source
 import (
 	"bufio"
 	"io"
+	"slices"
+	"sync"
 
 	"github.com/lastwrite/lastwrite/parse/compression"
 )
@@ -14,6 +16,9 @@ const maxCompressions = 2
 
 // inputBuffer is the buffer in front of a decompressor.
 const inputBuffer = 64 << 10
+
+// inputBuffers are reused, because a folder can have thousands of files that are smaller than one.
+var inputBuffers = sync.Pool{New: func() any { return bufio.NewReaderSize(nil, inputBuffer) }}
 
 // decompressors are the compressions by the names that sniff gives them.
 var decompressors = compression.Readers
@@ -29,6 +34,7 @@ type decompressed struct {
 	head         []byte   // the first block, valid until the first read
 	compressions []string // the outer one first
 	closers      []io.Closer
+	buffers      []*bufio.Reader
 }
 
 // decompress removes the compressions that r begins with. The result must be closed, also after an error.
@@ -36,7 +42,9 @@ func decompress(r io.Reader) (*decompressed, error) {
 	d := new(decompressed)
 	for {
 		var err error
-		d.Reader = bufio.NewReaderSize(r, inputBuffer)
+		d.Reader = inputBuffers.Get().(*bufio.Reader)
+		d.Reset(r)
+		d.buffers = append(d.buffers, d.Reader)
 		if d.head, err = d.Peek(tarBlock); err != nil && err != io.EOF {
 			return d, err
 		}
@@ -60,9 +68,15 @@ func decompress(r io.Reader) (*decompressed, error) {
 }
 
 func (d *decompressed) close() {
-	for _, c := range d.closers {
+	// A decoder may read ahead in a goroutine until it is closed, so it has to end before its source is reused.
+	for _, c := range slices.Backward(d.closers) {
 		c.Close() // its errors were those of Read
 	}
+	for _, buffer := range d.buffers {
+		buffer.Reset(nil)
+		inputBuffers.Put(buffer)
+	}
+	*d = decompressed{}
 }
 
 // Decompress returns the content of a file, and the programs that compressed it, the outer one first.

@@ -29,45 +29,65 @@ const (
 // maxFirstBlock is more than any compression needs for the first block of its content.
 const maxFirstBlock = 8 << 20
 
+// An Identity is what Identify finds.
+type Identity struct {
+	Content  Content
+	DumpHead sqldump.Head // with DumpContent
+}
+
 // Identify reads the beginning of a file. It leaves no trace among the tree's opened files and strangers.
-func (t *Tree) Identify(name string) (Content, error) {
+func (t *Tree) Identify(name string) (Identity, error) {
 	x, err := t.store.open(name)
 	if err != nil {
-		return OtherContent, inputError(name, err)
+		return Identity{}, inputError(name, err)
 	}
 	defer x.close()
 	head := make([]byte, min(x.size, sqldump.HeadSize))
 	n, err := x.ReadAt(head, 0)
 	if err != nil && err != io.EOF {
-		return OtherContent, inputError(name, err)
+		return Identity{}, inputError(name, err)
 	}
 	if head = head[:n]; !isCompressed(head) && !toolMessage.Match(head) {
-		if form := unmarkedForm(name, head); form.What != "" && contentOf(head) == OtherContent {
-			return OtherContent, &NotArchiveError{Path: name, What: form.What, Advice: form.Advice}
+		found := identityOf(head)
+		if form := unmarkedForm(name, head); form.What != "" && found.Content == OtherContent {
+			return Identity{}, &NotArchiveError{Path: name, What: form.What, Advice: form.Advice}
 		}
-		return contentOf(head), nil
+		return found, nil
 	}
 	d, err := decompress(io.NewSectionReader(x, 0, min(x.size, maxFirstBlock)))
 	defer d.close()
 	if IsLimit(err) {
-		return OtherContent, fmt.Errorf("it cannot be decompressed here (%w); decompress it, and pass the result", err)
+		return Identity{}, fmt.Errorf("it cannot be decompressed here (%w); decompress it, and pass the result", err)
 	} else if err != nil {
-		return OtherContent, nil // opening it as an archive names the damage
+		return Identity{}, nil // opening it as an archive names the damage
 	}
 	head, _ = d.Peek(sqldump.HeadSize) // the part before an error is enough
-	if content := contentOf(head); content != OtherContent || !toolMessage.Match(head) {
-		return content, nil
+	if found := identityOf(head); found.Content != OtherContent || !toolMessage.Match(head) {
+		return found, nil
 	}
 	if head, _ = d.Peek(inputBuffer); bytes.Contains(head, []byte(xbstream.Magic)) {
-		return MixedStreamContent, nil
+		return Identity{Content: MixedStreamContent}, nil
 	}
-	return OtherContent, nil
+	return Identity{}, nil
 }
 
 // toolMessage matches the first lines that a backup tool writes to standard error.
 var toolMessage = regexp.MustCompile(`(?i)^[[:print:]\s]{0,600}(mariadb-backup|mariabackup|xtrabackup|Connecting to (MariaDB|MySQL) server)`)
 
-func contentOf(head []byte) Content {
+func identityOf(head []byte) Identity {
+	if content := binaryContentOf(head); content != OtherContent {
+		return Identity{Content: content}
+	}
+	if dump := sqldump.ReadHead(head); dump.Program != "" && len(head) >= len("-- MySQL dump 9") {
+		return Identity{DumpContent, dump}
+	}
+	if sqldump.OtherProduct(head) != "" {
+		return Identity{Content: OtherDumpContent}
+	}
+	return Identity{}
+}
+
+func binaryContentOf(head []byte) Content {
 	switch format := sniff(head[:min(len(head), tarBlock)]); {
 	case format == Tar:
 		return TarContent
@@ -79,10 +99,6 @@ func contentOf(head []byte) Content {
 		return LogContent
 	case encryption(head).What != "":
 		return EncryptedContent
-	case len(head) >= len("-- MySQL dump 9") && sqldump.Recognize(head):
-		return DumpContent
-	case sqldump.OtherProduct(head) != "":
-		return OtherDumpContent
 	}
 	return OtherContent
 }
@@ -96,6 +112,9 @@ func LaterParts(first string) []string {
 }
 
 func laterParts(first string, open opener) []string {
+	if !isNamedLikeFirstPart(first) {
+		return nil
+	}
 	x, err := open(first)
 	if err != nil {
 		return nil

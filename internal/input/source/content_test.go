@@ -17,9 +17,9 @@ func identify(t *testing.T, file string) Content {
 	tree, err := OpenFile(file, file, Options{})
 	require.NoError(t, err)
 	defer tree.Close()
-	content, err := tree.Identify(filepath.Base(file))
+	found, err := tree.Identify(filepath.Base(file))
 	require.NoError(t, err)
-	return content
+	return found.Content
 }
 
 func TestIdentify(t *testing.T) {

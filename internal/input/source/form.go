@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/parse/compression"
 	"github.com/lastwrite/lastwrite/parse/mysql/xbstream"
@@ -54,7 +53,7 @@ func sniff(head []byte) string {
 		{"Rar!\x1a\x07", "a RAR archive, which is not read"},
 		{"SQLite format 3\x00", "a SQLite database"},
 	} {
-		if strings.HasPrefix(string(head), known.magic) {
+		if bytes.HasPrefix(head, []byte(known.magic)) {
 			return known.format
 		}
 	}

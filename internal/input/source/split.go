@@ -13,6 +13,11 @@ import (
 // firstPart matches the suffix that split(1) and 7-Zip give the first part: aa, 00, 001.
 var firstPart = regexp.MustCompile(`(a{2,}|0+1?|[._-]1)$`)
 
+func isNamedLikeFirstPart(name string) bool {
+	const decisiveBytes = 2 // the expression would try every start
+	return firstPart.MatchString(name[max(0, len(name)-decisiveBytes):])
+}
+
 // Parts returns the files that were joined to read a split archive, named like the first
 // one in the call of Open or OpenMember. It returns nil for any other tree.
 func (t *Tree) Parts() []string {
@@ -25,7 +30,7 @@ func (t *Tree) Parts() []string {
 // joinParts replaces the first part of a split archive with the concatenation of all parts.
 // Names alone do not prove a split: backup.01 and backup.02 may both be complete archives.
 func (a *archive) joinParts(first string, open opener) error {
-	if !firstPart.MatchString(first) || !isFirstPart(a.box) {
+	if !isNamedLikeFirstPart(first) || !isFirstPart(a.box) {
 		return nil
 	}
 	names := []string{first}
