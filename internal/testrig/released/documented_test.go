@@ -50,9 +50,10 @@ func readTree(t *testing.T, isWanted func(path string) bool) string {
 	return text.String()
 }
 
-// isUserPage excludes the upgrade steps, which have to name what is gone.
+// isUserPage includes the rules that the manual links to. It excludes the upgrade steps, which have to name what is gone.
 func isUserPage(path string) bool {
-	isManual := strings.HasPrefix(path, "docs/") && !strings.HasPrefix(path, "docs/dev/") && path != "docs/upgrading.md"
+	isForContributors := strings.HasPrefix(path, "docs/dev/") && !strings.HasPrefix(path, "docs/dev/rules/")
+	isManual := strings.HasPrefix(path, "docs/") && !isForContributors && path != "docs/upgrading.md"
 	return path == "README.md" || isManual && strings.HasSuffix(path, ".md")
 }
 
