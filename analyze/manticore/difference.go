@@ -262,7 +262,7 @@ func tellTable(m *state.Member, name string, facts *analyze.Facts, key string) b
 	case t == nil:
 		facts.Add(key, "", "%s does not have it", m.NodeName())
 		return false
-	case m.Member != "no" && !slices.Contains(m.Tables, name):
+	case m.Member != "no" && !m.Replicates(name):
 		facts.Add(key, "", "%s does not replicate it in this cluster", m.NodeName())
 	case t.Refused != "":
 		facts.Add(key, "", "%s does not load it: %s", m.NodeName(), t.Refused)

@@ -92,7 +92,7 @@ type jsonReader struct {
 // readJSON reads one value and what follows it. A value for which keep is
 // false is read and not stored. The value is nil if the text holds none.
 func readJSON(in io.Reader, file string, keep func(depth int, key string) bool) (*jsonValue, *parse.Damage, error) {
-	r := &jsonReader{file: file, in: bufio.NewReaderSize(in, 64<<10), keep: keep}
+	r := &jsonReader{file: file, in: bufio.NewReader(in), keep: keep}
 	c, ok := r.space()
 	if !ok {
 		return nil, r.damage, r.err

@@ -34,7 +34,7 @@ func askWhetherDeleted(g *state.Group) (plan.Draft, bool) {
 func StandaloneDraft(g *state.Group) plan.Draft {
 	m := *g.Members[0]
 	h := m.Host
-	m.Tables = slices.Sorted(maps.Keys(h.Tables))
+	m.SetTables(slices.Sorted(maps.Keys(h.Tables)))
 	if h.HasUnreadLogs && !m.IsUp() {
 		return plan.AskForNewerProgram([]string{h.Name})
 	}

@@ -251,7 +251,7 @@ func askToAddTable(g *state.Group) (plan.Draft, bool) {
 	for _, founder := range lists.Where(g.Counted(), (*state.Member).IsUp) {
 		for _, name := range founder.Host.Unserved(founder.Tables) {
 			holder := lists.First(g.Counted(), func(m *state.Member) bool {
-				isLocal := !slices.Contains(m.Tables, name) && m.IntactDocuments(name) != nil && m.Host.Tables[name].Rewind == nil
+				isLocal := !m.Replicates(name) && m.IntactDocuments(name) != nil && m.Host.Tables[name].Rewind == nil
 				hasMore := func(o *state.Member) bool {
 					return o.IntactDocuments(name) != nil && o.Host.Held(name) > m.Host.Held(name)
 				}
@@ -275,7 +275,7 @@ func askToAddTable(g *state.Group) (plan.Draft, bool) {
 func askAboutUnsharedTables(choices []*state.Member) string {
 	for _, m := range choices {
 		isUnshared := func(name string) bool {
-			return slices.ContainsFunc(choices, func(o *state.Member) bool { return o.Entry != nil && !slices.Contains(o.Tables, name) })
+			return slices.ContainsFunc(choices, func(o *state.Member) bool { return o.Entry != nil && !o.Replicates(name) })
 		}
 		if tables := lists.Where(m.Tables, isUnshared); len(tables) > 0 {
 			return fmt.Sprintf("Not all nodes replicate table %s, which %s has: searchd drops a table from its cluster if it cannot load it. "+

@@ -86,7 +86,7 @@ func (c *comparison) compare(a, b *Member) relation {
 		note(order, "an ALTER CLUSTER ran in between")
 	}
 	for _, name := range Union(a.Tables, b.Tables) {
-		inA, inB := slices.Contains(a.Tables, name), slices.Contains(b.Tables, name)
+		inA, inB := a.Replicates(name), b.Replicates(name)
 		if inA != inB {
 			// A later ALTER CLUSTER explains it, or one of them lost the table.
 			if !epochs {
@@ -223,9 +223,13 @@ func (r *Roster) Alone(m, o *Member, name string) int64 {
 		return int64(at)
 	}
 	have, _ := o.TID(name)
+	if m.UUID == o.UUID || len(m.Tables) != 1 {
+		return have + 1
+	}
+
 	newM, okM := r.since(m)
 	newO, okO := r.since(o)
-	if m.UUID != o.UUID && okM && okO && len(m.Tables) == 1 { // the histories parted
+	if okM && okO { // the histories parted
 		have = min(have-newO, m.Host.Held(name)-newM)
 	}
 	return have + 1

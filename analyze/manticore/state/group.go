@@ -57,13 +57,26 @@ type Group struct {
 type Member struct {
 	*ondisk.Part
 	Standing
-	Tables   []string
+	Tables   []string // see SetTables
 	UUID     string
 	Start    analyze.Start  // forecast of a plain start
 	Problems check.Problems // found by the node checks
 	Skips    []Skip         // see findSkips
 	Past     int            // members of one number have a past in common
+
+	isReplicated map[string]bool
 }
+
+// SetTables states which tables the member replicates.
+func (m *Member) SetTables(names []string) {
+	m.Tables, m.isReplicated = names, make(map[string]bool, len(names))
+	for _, name := range names {
+		m.isReplicated[name] = true
+	}
+}
+
+// Replicates reports whether a table is among Tables. There can be thousands.
+func (m *Member) Replicates(name string) bool { return m.isReplicated[name] }
 
 // A Standing says whether a host is a member, and whether its tables count.
 type Standing struct {
@@ -78,7 +91,7 @@ func (m *Member) NodeName() string { return m.Host.Name }
 // does not replicate the table, or if the number says nothing.
 func (m *Member) TID(name string) (tid int64, ok bool) {
 	t := m.Host.Tables[name]
-	if t == nil || t.Meta == nil || !t.Known || !slices.Contains(m.Tables, name) {
+	if t == nil || t.Meta == nil || !t.Known || !m.Replicates(name) {
 		return 0, false
 	}
 	return t.Whole, true
@@ -209,12 +222,13 @@ func Members(parts []*ondisk.Part, chosen string) []*Member {
 	tables, history := allTables(parts, named), onlyHistory(counted)
 	var out []*Member
 	for _, p := range parts {
-		m := &Member{Part: p, Standing: standings[p], Tables: tables, UUID: p.HistoryUUID(), Start: p.Host.Start(p)}
+		m := &Member{Part: p, Standing: standings[p], UUID: p.HistoryUUID(), Start: p.Host.Start(p)}
+		m.SetTables(tables)
 		if p.Entry != nil {
-			m.Tables = slices.Concat(p.Stored, droppedTables(p, parts))
+			m.SetTables(slices.Concat(p.Stored, droppedTables(p, parts)))
 		}
 		if p.Entry != nil && !p.Host.Salvage.Whole && len(p.Host.Salvage.Tables) == 0 { // the file may end within its list of tables
-			m.Tables = Union(m.Tables, lists.Where(tables, func(name string) bool { return p.Host.Tables[name] != nil }))
+			m.SetTables(Union(m.Tables, lists.Where(tables, func(name string) bool { return p.Host.Tables[name] != nil })))
 		}
 		if m.UUID == "" && m.Counts {
 			m.UUID = history

@@ -291,7 +291,7 @@ func (m *Member) droppedBy(o *Member) []string {
 	}
 	return lists.Where(m.Tables, func(name string) bool {
 		tid, ok := m.TID(name)
-		return ok && !slices.Contains(o.Tables, name) && o.Host.Held(name) <= tid
+		return ok && !o.Replicates(name) && o.Host.Held(name) <= tid
 	})
 }
 

@@ -50,7 +50,7 @@ func (c *comparison) skipsAgainst(m, peer *Member) (skips []Skip) {
 
 	for _, name := range m.Tables {
 		at, differs := ForkAt(m.Host, peer.Host, name)
-		if !differs || !slices.Contains(peer.Tables, name) {
+		if !differs || !peer.Replicates(name) {
 			continue
 		}
 		if count := countSkipped(m.Host.Digests(name), peer.Host.Digests(name), at, ondisk.RunTogether(m.Part, peer.Part)); count > 0 {
