@@ -71,33 +71,44 @@ func NewDir(out string, fill func(dir string) error) (err error) {
 // a directory whose name and content say that it is not complete.
 func Execute(ctx context.Context, f *File, in Inputs, out string, add func(n int64), finish func(dir string) error) error {
 	return NewDir(out, func(dir string) error {
-		if err := os.WriteFile(filepath.Join(dir, Marker), []byte("lastwrite was still writing this directory.\n"), 0o600); err != nil {
-			return err
-		}
-		root, err := os.OpenRoot(dir)
-		if err != nil {
-			return err
-		}
-		defer root.Close()
-		w := &writer{root: root, dir: dir, in: in, add: add}
-		if free, err := source.FreeSpace(dir); err == nil { // not every file system tells
-			if err := w.checkSpace(f.Plan.Steps, free); err != nil {
-				return err
-			}
-		}
-		for i, s := range f.Plan.Steps {
-			if err := ctx.Err(); err != nil {
-				return err
-			}
-			if err := w.step(ctx, s); err != nil {
-				return fmt.Errorf("step %d (%s %s): %w", i+1, s.Op, path.Join(s.Node, s.File), err)
-			}
-		}
-		if err := finish(dir); err != nil {
-			return err
-		}
-		return root.Remove(Marker)
+		w := &writer{dir: dir, in: in, add: add, syncs: true}
+		return w.execute(ctx, f, finish)
 	})
+}
+
+// Try carries a plan out into an empty temporary directory. It syncs nothing, because nothing there is kept.
+func Try(ctx context.Context, f *File, in Inputs, dir string, finish func(dir string) error) error {
+	w := &writer{dir: dir, in: in, add: func(int64) {}}
+	return w.execute(ctx, f, finish)
+}
+
+func (w *writer) execute(ctx context.Context, f *File, finish func(dir string) error) (err error) {
+	if err := os.WriteFile(filepath.Join(w.dir, Marker), []byte("lastwrite was still writing this directory.\n"), 0o600); err != nil {
+		return err
+	}
+	if w.root, err = os.OpenRoot(w.dir); err != nil {
+		return err
+	}
+	defer w.root.Close()
+
+	if free, err := source.FreeSpace(w.dir); err == nil { // not every file system tells
+		if err := w.checkSpace(f.Plan.Steps, free); err != nil {
+			return err
+		}
+	}
+	for i, s := range f.Plan.Steps {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := w.step(ctx, s); err != nil {
+			return fmt.Errorf("step %d (%s %s): %w", i+1, s.Op, path.Join(s.Node, s.File), err)
+		}
+	}
+
+	if err := finish(w.dir); err != nil {
+		return err
+	}
+	return w.root.Remove(Marker)
 }
 
 // A writer creates the files of one output.
@@ -106,6 +117,9 @@ type writer struct {
 	dir  string
 	in   Inputs
 	add  func(n int64)
+
+	syncs   bool
+	lastDir string // of the last file, so it exists
 }
 
 func nativePath(name string) string { return filepath.FromSlash(source.NativeName(name)) }
@@ -135,9 +149,10 @@ func (w *writer) step(ctx context.Context, s analyze.Step) error {
 	})
 }
 
-// create writes a new file and syncs it.
+// create writes a new file.
 func (w *writer) create(name string, fill func(*os.File) error) error {
-	if dir := filepath.Dir(name); dir != "." {
+	if dir := filepath.Dir(name); dir != "." && dir != w.lastDir {
+		w.lastDir = dir
 		if err := w.root.MkdirAll(dir, 0o700); err != nil && strings.Contains(dir, ":") {
 			return fmt.Errorf("%w\nFAT, exFAT and Windows shares allow no colon in a name: write to another disk", err)
 		} else if err != nil {
@@ -149,7 +164,7 @@ func (w *writer) create(name string, fill func(*os.File) error) error {
 		return err
 	}
 	err = fill(f)
-	if err == nil {
+	if err == nil && w.syncs {
 		err = f.Sync()
 	}
 	return errors.Join(err, f.Close())

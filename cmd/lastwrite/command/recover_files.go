@@ -11,7 +11,6 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"syscall"
 	"time"
@@ -63,15 +62,14 @@ func repairedFiles(a *invocation.Analysis, ctx context.Context, env invocation.E
 		return nil, withSpaceAdvice(err, adviceOnTempDir)
 	}
 	defer os.RemoveAll(temp)
-	out := filepath.Join(temp, "OUT")
-	err = repair.Execute(ctx, f, in, out, func(int64) {}, func(dir string) error {
+	err = repair.Try(ctx, f, in, temp, func(dir string) error {
 		_, err := keepsPromise(ctx, env, dir, f, &o.InputOptions)
 		return err
 	})
 	if err != nil {
 		return nil, &invocation.Exit{Status: invocation.ExitUsage, Err: fmt.Errorf("%w\nnothing was kept", withSpaceAdvice(err, adviceOnTempDir))}
 	}
-	return packRepaired(ctx, out, p)
+	return packRepaired(ctx, temp, p)
 }
 
 const adviceOnTempDir = "the files for the script are prepared there: set TMPDIR to a larger file system"
