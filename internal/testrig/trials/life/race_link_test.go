@@ -90,7 +90,7 @@ func TestUpload(t *testing.T) {
 	installed := seconds(collect + "installed")
 
 	t.Logf("a plain copy: %.1f s; collect: %.1f s (%.2f); with an installed program: %.1f s (%.3f)", plain, sent, sent/plain, installed, installed/plain)
-	assert.Less(t, sent/plain, 0.4)
+	assert.Less(t, sent/plain, 0.45, "gzip leaves 0.39 of the program, and the probe and the collection add 0.03")
 	assert.Less(t, installed/plain, 0.05)
 	for _, h := range l.members {
 		l.on(h, "cmp ~ops/copy "+installedProgram+" && ! ls -d /tmp/lastwrite.* /var/tmp/lastwrite.* 2>/dev/null | grep .")
