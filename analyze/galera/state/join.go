@@ -5,6 +5,7 @@ import (
 	"regexp"
 
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
+	"github.com/lastwrite/lastwrite/kit/memo"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
@@ -104,9 +105,10 @@ var (
 	localFile = regexp.MustCompile(`(^|/)(lost\+found|\.sst)/|(state\.dat|\.log|\.err|\.\d{6}(\.idx)?)$`)
 )
 
-func IsTransferred(name string) bool {
-	return !WorkFile.MatchString(name) && !localFile.MatchString(name)
-}
+func IsTransferred(name string) bool { return isTransferred(name) }
+
+// isTransferred is remembered, because each draft of a plan asks for all files of a node.
+var isTransferred = memo.Func(func(name string) bool { return !WorkFile.MatchString(name) && !localFile.MatchString(name) })
 
 // FoundNoDonor reports whether the node asked for a state transfer that never began, so that its files are still its own. The request
 // alone writes sst_in_progress and the zero UUID. All data nodes wait like this if they rejoin an arbitrator that has outlived them,

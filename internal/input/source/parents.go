@@ -2,6 +2,7 @@ package source
 
 import (
 	"os"
+	"path"
 	"sync"
 )
 
@@ -26,18 +27,30 @@ func (p *parents) get(root *os.Root, name string) *os.Root {
 	if dir := p.open[name]; dir != nil {
 		return dir
 	}
-
-	// The last element makes the name before it a directory on the way, which is never opened if it is a FIFO or a device.
-	dir, err := root.OpenRoot(NativeName(name) + "/.")
-	if err != nil {
-		return nil
-	}
-	if len(p.open) >= maxParents || p.open == nil {
+	if len(p.open) >= maxParents-1 || p.open == nil { // up to two are added
 		p.closeLocked()
 		p.open = map[string]*os.Root{}
 	}
-	p.open[name] = dir
-	return dir
+
+	// A node can have thousands of directories side by side. A link among them may leave their parent, and needs the root.
+	if above := path.Dir(name); above != "." {
+		isAboveOpen := p.open[above] != nil || p.add(above, root, above)
+		if isAboveOpen && p.add(name, p.open[above], path.Base(name)) {
+			return p.open[name]
+		}
+	}
+	p.add(name, root, name)
+	return p.open[name]
+}
+
+// add opens the directory that the tree calls name, and from calls local. It reports whether it could.
+func (p *parents) add(name string, from *os.Root, local string) bool {
+	// The last element makes the name before it a directory on the way, which is never opened if it is a FIFO or a device.
+	dir, err := from.OpenRoot(NativeName(local) + "/.")
+	if err == nil {
+		p.open[name] = dir
+	}
+	return err == nil
 }
 
 func (p *parents) close() {
