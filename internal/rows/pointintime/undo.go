@@ -200,7 +200,7 @@ func (s *schema) noteAltered(t *table, l *logged, columns []string) {
 	} else if t.rewrites != nil {
 		t.rewrites.current = t.columns
 	}
-	isTruncated := ddl.Mark([]byte(l.text), 0, 0) == ddl.Truncates
+	isTruncated := ddl.Mark(l.text) == ddl.Truncates
 	if !isTruncated && (isSelected || !l.parsed.KeepsRows || !slices.Equal(columns, t.columns)) {
 		s.noteRedefined(t, "was altered")
 	}

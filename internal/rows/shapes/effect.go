@@ -10,7 +10,7 @@ import (
 func Effect(statements []*Statement) string {
 	var queries []string
 	var first uint32
-	rows := rowCounts{}
+	var rows rowCounts
 	for i, s := range statements {
 		if i == 0 {
 			first = s.time

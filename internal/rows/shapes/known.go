@@ -7,27 +7,56 @@ const (
 	mostKnown    = 4 << 10
 )
 
-// knownShapes remembers what follows from the text of a statement, because an application repeats few of them.
-type knownShapes struct {
-	key        []byte // reused
-	bySkeleton map[string]knownShape
+// A knownShape is what follows from the text of a statement.
+type knownShape struct {
+	words, mark  string
+	database, id string // of the last call of idIn
 }
 
-type knownShape struct{ id, mark string }
+func newShape(text string) *knownShape {
+	return &knownShape{words: ddl.Shape(text), mark: ddl.Mark(text)}
+}
 
-func (k *knownShapes) describe(database string, text []byte) (id, mark string) {
+// idIn returns the ID of the shape in a database.
+func (s *knownShape) idIn(database string) string {
+	if s.id == "" || s.database != database {
+		s.database, s.id = database, idOf(database, s.words)
+	}
+	return s.id
+}
+
+// knownShapes remembers shapes, because an application repeats few of them.
+type knownShapes struct {
+	key        []byte // reused
+	bySkeleton map[string]*knownShape
+}
+
+func (k *knownShapes) find(text string) *knownShape {
 	if len(text) > longestKnown {
-		return idOf(database, ddl.Shape(string(text))), ddl.Mark(text, 0, 0)
+		return newShape(text)
 	}
 
-	k.key = ddl.AppendSkeleton(append(k.key[:0], database...), string(text))
-	shape, isKnown := k.bySkeleton[string(k.key)]
-	if !isKnown {
+	k.key = ddl.AppendSkeleton(k.key[:0], text)
+	shape := k.bySkeleton[string(k.key)]
+	if shape == nil {
 		if k.bySkeleton == nil || len(k.bySkeleton) == mostKnown {
-			k.bySkeleton = map[string]knownShape{}
+			k.bySkeleton = map[string]*knownShape{}
 		}
-		shape = knownShape{idOf(database, ddl.Shape(string(text))), ddl.Mark(text, 0, 0)}
+		shape = newShape(text)
 		k.bySkeleton[string(k.key)] = shape
 	}
-	return shape.id, shape.mark
+	return shape
+}
+
+// An annotation is what a reader keeps of the statement that is logged before its rows.
+type annotation struct {
+	isSet    bool
+	shape    *knownShape
+	start    []byte // of its text; reused
+	isRepair bool
+}
+
+func (a *annotation) read(text []byte, known *knownShapes) {
+	a.isSet, a.shape, a.isRepair = true, known.find(string(text)), isRepair(text)
+	a.start = append(a.start[:0], text[:min(len(text), ddl.BriefBytes)]...)
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
@@ -123,7 +122,10 @@ func (l *List) Add(t *Transaction) {
 		l.isPart[bound] = true
 	}
 
-	selected := lists.Where(t.Statements, func(s *Statement) bool { return s.IsSelected })
+	selected := t.Statements
+	if slices.ContainsFunc(selected, isUnselected) {
+		selected = slices.DeleteFunc(slices.Clone(selected), isUnselected)
+	}
 	for _, s := range selected {
 		l.HasStatements = l.HasStatements || s.writesWithoutRows()
 		l.HasWrites = l.HasWrites || s.writesWithoutRows() || s.overwritesRows()
@@ -141,6 +143,8 @@ func (l *List) Add(t *Transaction) {
 	}
 }
 
+func isUnselected(s *Statement) bool { return !s.IsSelected }
+
 // writesWithoutRows reports whether a statement may change rows that the log does not have.
 func (s *Statement) writesWithoutRows() bool {
 	return s.isQuery && (s.mark == ddl.Truncates || !ddl.IsSchemaChange(string(s.text)))
@@ -156,12 +160,12 @@ func (t *Transaction) summary(selected []*Statement) *Statement {
 		return cmp.Or(compareBools(a.mark != "", b.mark != ""), compareBools(a.isQuery, b.isQuery), cmp.Compare(a.selected.total(), b.selected.total()))
 	})
 
-	shown.rows, shown.selected = rowCounts{}, byOperation{}
+	shown.rows, shown.selected = nil, byOperation{}
 	for _, s := range t.Statements {
 		shown.rows.add(s.rows)
 		shown.selected.add(s.selected)
 	}
-	shown.mark = cmp.Or(shown.mark, ddl.Mark(nil, shown.selected[rowlog.Update], shown.selected[rowlog.Delete]))
+	shown.mark = cmp.Or(shown.mark, ddl.SizeMark(shown.selected[rowlog.Update], shown.selected[rowlog.Delete]))
 	return &shown
 }
 
@@ -209,7 +213,7 @@ func (l *List) addToGroup(t *Transaction, s *Statement) {
 
 func newGroup(t *Transaction, s *Statement, isLarge bool) *group {
 	g := &group{Statement: *s, isLarge: isLarge, first: t}
-	g.rows, g.selected = rowCounts{}, byOperation{}
+	g.rows, g.selected = nil, byOperation{}
 	return g
 }
 

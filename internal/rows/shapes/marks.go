@@ -1,7 +1,6 @@
 package shapes
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -19,9 +18,9 @@ func (s *Statement) Targets() []ddl.Place {
 	}
 
 	targets := slices.Clone(s.Tables)
-	for _, name := range slices.Sorted(maps.Keys(s.rows)) {
-		if counts := s.rows[name]; counts.total() > counts[rowlog.Insert] {
-			database, table, _ := strings.Cut(name, ".")
+	for _, t := range s.rows {
+		if t.total() > t.byOperation[rowlog.Insert] {
+			database, table, _ := strings.Cut(t.table, ".")
 			targets = append(targets, ddl.Place{Database: database, Object: table})
 		}
 	}

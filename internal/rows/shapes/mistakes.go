@@ -38,7 +38,7 @@ func (g *group) suspect(t *Transaction, s *Statement) {
 	case len(g.suspects) == mostMarked || len(g.suspects) == 2*mostRare && !g.standsOut():
 		g.suspects, g.isRoutine = nil, true
 	default:
-		g.suspects = append(g.suspects, suspect{t, s, s.key(t.XID)})
+		g.suspects = append(g.suspects, suspect{t, s, s.occurrence(t.XID).key(s.ID)})
 	}
 }
 

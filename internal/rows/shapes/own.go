@@ -53,35 +53,50 @@ var (
 // A claim covers the statements of one shape from one transaction to another, which it names by their keys.
 type claim struct{ shape, first, last string }
 
-// key tells a statement from the others of its shape. It is the same in a binary log and in the cache of a Galera node.
-func (s *Statement) key(xid uint64) string {
+// An occurrence tells a statement from the others of its shape. It is the same in a binary log and in the cache of a Galera node.
+type occurrence struct {
+	time uint32
+	xid  uint64
+}
+
+func (s *Statement) occurrence(xid uint64) occurrence {
 	if len(s.rows) == 0 && ddl.IsSchemaChange(string(s.text)) {
 		xid = 0 // only the cache has the seqno of a schema change
 	}
-	return idOf(s.ID, fmt.Sprint(s.time, " ", xid))
+	return occurrence{s.time, xid}
 }
 
+func (o occurrence) key(shape string) string { return idOf(shape, fmt.Sprint(o.time, " ", o.xid)) }
+
 // Claims collects what an undo reverses.
-type Claims struct{ list []claim }
+type Claims struct{ list []reversedRange }
+
+// A reversedRange is a claim whose keys are not computed yet.
+type reversedRange struct {
+	shape       string
+	first, last occurrence
+}
+
+func (r reversedRange) name() string {
+	return claimPrefix + r.shape + "_" + r.first.key(r.shape) + "_" + r.last.key(r.shape)
+}
 
 // Add takes the statements of the next reversed transaction. xid is its seqno, or the XID in its log.
 func (c *Claims) Add(statements []*Statement, xid uint64) {
 	for _, s := range statements {
-		i := slices.IndexFunc(c.list, func(known claim) bool { return known.shape == s.ID })
+		i := slices.IndexFunc(c.list, func(known reversedRange) bool { return known.shape == s.ID })
 		switch {
 		case !s.IsSelected:
 		case i >= 0:
-			c.list[i].last = s.key(xid)
+			c.list[i].last = s.occurrence(xid)
 		case len(c.list) < mostClaims: // the others stay among the suggestions
-			c.list = append(c.list, claim{s.ID, s.key(xid), s.key(xid)})
+			c.list = append(c.list, reversedRange{s.ID, s.occurrence(xid), s.occurrence(xid)})
 		}
 	}
 }
 
 // Names returns the claims as identifiers of SQL.
-func (c *Claims) Names() []string {
-	return lists.Map(c.list, func(c claim) string { return claimPrefix + c.shape + "_" + c.first + "_" + c.last })
-}
+func (c *Claims) Names() []string { return lists.Map(c.list, reversedRange.name) }
 
 func parseClaims(text []byte) []claim {
 	return lists.Map(claimSyntax.FindAllStringSubmatch(string(text), mostClaims), func(m []string) claim { return claim{m[1], m[2], m[3]} })

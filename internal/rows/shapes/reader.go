@@ -8,7 +8,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -29,45 +28,6 @@ func IsID(text string) bool { return idSyntax.MatchString(text) }
 func idOf(database, shape string) string {
 	sum := sha256.Sum256([]byte(strings.ToLower(database) + "\x00" + shape))
 	return hex.EncodeToString(sum[:4])
-}
-
-// byOperation counts inserted, updated and deleted rows.
-type byOperation [3]int64
-
-func (c *byOperation) add(other byOperation) {
-	for operation, n := range other {
-		c[operation] += n
-	}
-}
-
-func (c byOperation) total() int64 { return c[rowlog.Insert] + c[rowlog.Update] + c[rowlog.Delete] }
-
-// rowCounts has the changed rows of each table.
-type rowCounts map[string]byOperation
-
-func (c rowCounts) add(other rowCounts) {
-	for table, counts := range other {
-		c.addTo(table, counts)
-	}
-}
-
-func (c rowCounts) addTo(table string, counts byOperation) {
-	counts.add(c[table])
-	c[table] = counts
-}
-
-func (c rowCounts) String() string {
-	var parts []string
-	for _, table := range slices.Sorted(maps.Keys(c)) {
-		var counts []string
-		for operation, verb := range []string{rowlog.Insert: "inserted", rowlog.Update: "updated", rowlog.Delete: "deleted"} {
-			if n := c[table][operation]; n > 0 {
-				counts = append(counts, fmt.Sprint(n, " ", verb))
-			}
-		}
-		parts = append(parts, table+": "+strings.Join(counts, ", "))
-	}
-	return strings.Join(parts, "; ")
 }
 
 // A Statement stands for all statements of one shape in a transaction.
@@ -99,7 +59,10 @@ func (s *Statement) Outline() string {
 	if s.isUnread {
 		return "(" + s.effect + ")"
 	}
-	return cmp.Or(ddl.Brief(s.text), "(statement not logged)"+prose.If(s.effect != "", " %s", s.effect))
+	if outline := ddl.Brief(s.text); outline != "" {
+		return outline
+	}
+	return "(statement not logged)" + prose.If(s.effect != "", " %s", s.effect)
 }
 
 // A Reader finds the statements of one transaction after another.
@@ -112,7 +75,7 @@ type Reader struct {
 	byID       map[string]*Statement
 
 	current    *Statement // whose row events have not ended
-	annotation []byte
+	annotation annotation
 	database   string   // of the first table of current
 	effects    []string // its operations and tables
 	updated    []int    // the columns that it has changed, from 1
@@ -135,7 +98,7 @@ func (r *Reader) Add(e *rowlog.Event, m *rowlog.TableMap) {
 		r.addRows(e, m)
 	case e.Annotation() != nil:
 		r.endRows()
-		r.annotation = bytes.Clone(e.Annotation())
+		r.annotation.read(e.Annotation(), &r.known)
 	case e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType:
 		r.endRows()
 		r.addQuery(e)
@@ -144,7 +107,7 @@ func (r *Reader) Add(e *rowlog.Event, m *rowlog.TableMap) {
 
 // AddUnread adds a statement whose tables are not known, so that it is always selected.
 func (r *Reader) AddUnread(description string) {
-	r.merge(&Statement{ID: idOf("", description), IsSelected: true, isUnread: true, effect: description, rows: rowCounts{}}, nil)
+	r.merge(&Statement{ID: idOf("", description), IsSelected: true, isUnread: true, effect: description}, nil)
 }
 
 // Take ends a transaction, and returns its statements in their order.
@@ -156,14 +119,14 @@ func (r *Reader) Take() []*Statement {
 		if s.isRepair = s.isRepair || r.own.isOwn; s.isRepair {
 			s.mark = ""
 		} else if len(s.rows) > 0 {
-			s.mark = cmp.Or(ddl.Mark(nil, s.selected[rowlog.Update], s.selected[rowlog.Delete]), s.mark)
+			s.mark = cmp.Or(ddl.SizeMark(s.selected[rowlog.Update], s.selected[rowlog.Delete]), s.mark)
 		}
 	}
 
 	if len(statements) > 0 {
 		statements[0].claims = r.own.claims
 	}
-	r.statements, r.annotation, r.own = nil, nil, ownWork{}
+	r.statements, r.annotation.isSet, r.own = nil, false, ownWork{}
 	return statements
 }
 
@@ -192,7 +155,7 @@ func (r *Reader) addRows(e *rowlog.Event, m *rowlog.TableMap) {
 		return // the caller reports malformed events
 	}
 	if r.current == nil {
-		r.current = &Statement{rows: rowCounts{}, time: e.Time}
+		r.current = &Statement{time: e.Time}
 		r.database = m.Database
 	}
 	r.noteOwnRows(m)
@@ -206,7 +169,7 @@ func (r *Reader) addRows(e *rowlog.Event, m *rowlog.TableMap) {
 		r.current.selected.add(counts)
 	}
 
-	if r.annotation == nil {
+	if !r.annotation.isSet {
 		effect := [...]string{rowlog.Insert: "insert into ", rowlog.Update: "update of ", rowlog.Delete: "delete from "}[rows.Operation] + name
 		if !slices.Contains(r.effects, effect) {
 			r.effects = append(r.effects, effect)
@@ -219,7 +182,7 @@ func (r *Reader) addRows(e *rowlog.Event, m *rowlog.TableMap) {
 
 // countRows also notes the updated columns if the text is not logged, as by default in MySQL. They tell two updates of one table apart.
 func (r *Reader) countRows(rows *rowlog.Rows, m *rowlog.TableMap) (n int64) {
-	if r.annotation != nil || rows.Operation != rowlog.Update {
+	if r.annotation.isSet || rows.Operation != rowlog.Update {
 		return rows.Count(m, &r.change)
 	}
 
@@ -240,32 +203,33 @@ func (r *Reader) endRows() {
 		return
 	}
 
-	if r.annotation != nil {
-		s.ID, s.mark = r.known.describe(r.database, r.annotation)
-		s.isRepair = isRepair(r.annotation)
+	var text []byte
+	if a := &r.annotation; a.isSet {
+		s.ID, s.mark, s.isRepair, text = a.shape.idIn(r.database), a.shape.mark, a.isRepair, a.start
 	} else {
 		slices.Sort(r.updated)
 		s.effect = prose.If(len(r.updated) > 0, "%s %s", prose.Verb(len(r.updated), "column", "columns"), strings.Trim(fmt.Sprint(r.updated), "[]"))
 		s.ID = idOf("", strings.Join(r.effects, ", ")+" "+s.effect)
 	}
-	r.merge(s, r.annotation)
+	r.merge(s, text)
 
-	r.current, r.annotation = nil, nil
+	r.current, r.annotation.isSet = nil, false
 	r.effects, r.updated = r.effects[:0], r.updated[:0]
 }
 
 func (r *Reader) addQuery(e *rowlog.Event) {
 	st, err := rowlog.ParseStatement(e)
 	r.noteOwnQuery(&st)
-	text := string(st.Text)
-	controlsTransaction := st.IsBoundary() || st.IsSavepoint() || text == string(binlog.Rollback) || strings.HasPrefix(text, "XA ")
+	controlsTransaction := st.IsBoundary() || st.IsSavepoint() || string(st.Text) == string(binlog.Rollback) || bytes.HasPrefix(st.Text, []byte("XA "))
 	if err != nil || controlsTransaction {
 		return
 	}
+	text := string(st.Text)
+	shape := r.known.find(text)
 
 	// Under MIXED, one shape can be logged both ways. Row events show the database of the table, and not the default one.
 	w := ddl.Classify(text, st.Database)
-	s := &Statement{ID: idOf(cmp.Or(w.Target.Database, st.Database), ddl.Shape(text)), database: st.Database, isQuery: true, rows: rowCounts{}, time: e.Time}
+	s := &Statement{ID: shape.idIn(cmp.Or(w.Target.Database, st.Database)), database: st.Database, isQuery: true, time: e.Time}
 
 	if w.Verb != "" {
 		s.Tables = []ddl.Place{w.Target}
@@ -279,7 +243,7 @@ func (r *Reader) addQuery(e *rowlog.Event) {
 	var isCertain bool
 	s.IsSelected, isCertain = r.namesTable(w)
 	if s.IsSelected && isCertain {
-		s.mark = ddl.Mark(st.Text, 0, 0)
+		s.mark = shape.mark
 	}
 	if s.IsSelected && w.Verb == "INSERT" { // an import has the shape of the application's single rows
 		s.selected[rowlog.Insert] = int64(ddl.ParseAccess(text, st.Database).Rows)

@@ -66,9 +66,10 @@ func TestMark(t *testing.T) {
 		"UPDATE t SET a = (SELECT b FROM u WHERE c)": "UPDATE ALL", "UPDATE t SET a = 1 WHERE b": "", "UPDATE t JOIN u USING (a) SET b = 1": "",
 		"DELETE FROM t WHERE a": "", "ALTER TABLE t DROP INDEX a": "", "DROP TEMPORARY TABLE t": "", "INSERT INTO t VALUES ('DROP TABLE t')": "",
 	} {
-		assert.Equal(t, want, ddl.Mark([]byte(text), 99, 99), text)
+		assert.Equal(t, want, ddl.Mark(text), text)
 	}
-	assert.Contains(t, ddl.Mark(nil, 0, 100), "LARGE DELETE")
+	assert.Contains(t, ddl.SizeMark(0, 100), "LARGE DELETE")
+	assert.Empty(t, ddl.SizeMark(99, 99))
 }
 
 func TestBriefHidesValuesInEveryMode(t *testing.T) {
@@ -87,7 +88,7 @@ func FuzzChange(f *testing.F) {
 		st.Rewrite(text, func(_ int, p ddl.Place) string { return p.Unqualified(text) + p.From(text) })
 		st.WhyNotRepeatable(text)
 		ddl.ColumnsAfter(text, append(ddl.Columns(text), "a", "c"))
-		ddl.Mark([]byte(text), 0, 0)
+		ddl.Mark(text)
 		ddl.Classify(text, "d")
 		ddl.Shape(text)
 		ddl.WithoutReturning(text)

@@ -59,7 +59,7 @@ func TestEqualSkeletonsHaveOneShapeAndMark(t *testing.T) {
 		"DELETE FROM t", "DELETE FROM t LIMIT 1", "INSERT INTO t VALUES ('a')", "INSERT INTO t VALUES ('b')", "DROP TABLE t", "DROP TEMPORARY TABLE t",
 	}
 	for _, text := range statements {
-		key, want := string(ddl.AppendSkeleton(nil, text)), description{ddl.Shape(text), ddl.Mark([]byte(text), 0, 0)}
+		key, want := string(ddl.AppendSkeleton(nil, text)), description{ddl.Shape(text), ddl.Mark(text)}
 		if earlier, isKnown := known[key]; isKnown {
 			assert.Equal(t, want, earlier, text)
 		}

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
 type tokenKind uint8
@@ -45,11 +46,19 @@ var (
 	lineComment      = regexp.MustCompile(`^(#|--(\s|$))`)
 )
 
-func isWordByte(b byte) bool {
-	isLetter, isDigit := b|0x20 >= 'a' && b|0x20 <= 'z', b >= '0' && b <= '9'
-	isSign := b == '_' || b == '$'
-	return isLetter || isDigit || isSign || b >= 0x80
+// wordBytes marks the bytes of a bare word.
+var wordBytes = findWordBytes()
+
+func findWordBytes() (isWord [256]bool) {
+	for b := range isWord {
+		isLetter, isDigit := b|0x20 >= 'a' && b|0x20 <= 'z', b >= '0' && b <= '9'
+		isSign := b == '_' || b == '$'
+		isWord[b] = isLetter || isDigit || isSign || b >= 0x80
+	}
+	return isWord
 }
+
+func isWordByte(b byte) bool { return wordBytes[b] }
 
 // tokenize splits a statement. The content of a versioned comment is SQL.
 func tokenize(text string) []token { return slices.Collect(eachToken(text)) }
@@ -169,8 +178,9 @@ func quotedToken(text string, kind tokenKind) (t token, length int) {
 // Outline returns a statement on one line, without its comments, and with ? for each string and number.
 func Outline(text string) string {
 	var out strings.Builder
+	out.Grow(min(len(text), BriefBytes))
 	end := 0
-	for _, t := range tokenize(text) {
+	for t := range eachToken(text) {
 		if t.kind == comment {
 			continue
 		}
@@ -202,7 +212,12 @@ func Brief(statement []byte) string {
 			isCut = true
 		}
 	}
-	text := []rune(Outline(start))
+
+	outline := Outline(start)
+	if !isCut && len(outline) <= shown && utf8.ValidString(outline) {
+		return outline
+	}
+	text := []rune(outline)
 	if isCut || len(text) > shown {
 		return string(text[:min(len(text), shown)]) + " ..."
 	}

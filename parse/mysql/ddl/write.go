@@ -144,18 +144,19 @@ const (
 	Drops     = "DROP"     // removes a database, a table, a partition or a column
 )
 
-// Mark returns the label of a statement that destroys data, and otherwise "".
-func Mark(statement []byte, updated, deleted int64) string {
+// SizeMark returns the label of a change of many rows, and otherwise "".
+func SizeMark(updated, deleted int64) string {
 	switch {
 	case deleted >= LargeChange:
 		return "LARGE DELETE"
 	case updated >= LargeChange:
 		return "LARGE UPDATE"
 	}
-	return destruction(string(statement))
+	return ""
 }
 
-func destruction(text string) string {
+// Mark returns the label of a statement that destroys data, and otherwise "".
+func Mark(text string) string {
 	w := Classify(text, "")
 	if w.Verb == "DELETE" || w.Verb == "UPDATE" {
 		depth := 0 // the WHERE of a subquery limits nothing

@@ -54,10 +54,12 @@ type TableMap struct {
 	Database, Table string
 	Columns         []Column
 	HasTriggers     bool // only MariaDB records it
+
+	name string
 }
 
 // Name returns database.table.
-func (m *TableMap) Name() string { return m.Database + "." + m.Table }
+func (m *TableMap) Name() string { return m.name }
 
 // TableID returns the number that connects a rows event with its table map.
 func TableID(e *Event) uint64 { return littleEndian(e.Body[:min(6, len(e.Body))]) }
@@ -72,6 +74,8 @@ func ParseTableMap(e *Event) (*TableMap, error) {
 		*name = string(c.text())
 		c.take(1)
 	}
+	m.name = m.Database + "." + m.Table
+
 	types := c.take(c.count())
 	meta := cursor{b: c.take(c.count())}
 	for _, t := range types {
