@@ -3,11 +3,11 @@ package handback
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"math"
 	"slices"
+	"strconv"
 
 	node "github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -57,6 +57,7 @@ type history struct {
 	failed   map[int64]*node.Sources
 	notes    []string // about files that could not be used
 	progress func(bytes int64)
+	clock    clock
 
 	onlyStatements bool // a walk need not read transactions that are known to have none
 }
@@ -198,11 +199,11 @@ func (h *history) walk(ctx context.Context, first, last int64, visit func(*recor
 			return context.Cause(ctx)
 		}
 		r, err := h.read(ctx, streams, seqno, first, last)
-		if err == nil && r.transaction != nil {
+		if err == nil && r.transaction != nil && h.spool == nil { // a spool inspects what it copies
 			err = h.decoder.inspect(r.transaction)
 		}
 		if isDamage(err) {
-			r, err = record{kind: gap, first: seqno, last: seqno, reason: "damaged: " + err.Error()}, nil
+			r, err = record{kind: gap, first: seqno, last: seqno, reason: damageReason(err)}, nil
 		}
 		if err == nil {
 			err = visit(&r)
@@ -214,6 +215,8 @@ func (h *history) walk(ctx context.Context, first, last int64, visit func(*recor
 	}
 	return nil
 }
+
+func damageReason(err error) string { return "damaged: " + err.Error() }
 
 // read returns the record that starts at seqno, in a walk from first to last.
 func (h *history) read(ctx context.Context, streams *streams, seqno, first, last int64) (record, error) {
@@ -266,7 +269,7 @@ func (h *history) fromFailed(seqno int64) (record, error) {
 func (h *history) origin(t *transaction) string {
 	ws := t.parts[0].writeSet
 	if ws == nil {
-		return fmt.Sprintf("server_id %d", t.serverID)
+		return "server_id " + strconv.FormatUint(uint64(t.serverID), 10)
 	}
 	for _, p := range h.peers {
 		if name, ok := p.Processes[ws.Source]; ok {

@@ -185,33 +185,46 @@ func (d *decoder) follow(e *rowlog.Event) (table *tableMap, framing bool, err er
 
 // inspect fills in what t holds, without decoding its rows.
 func (d *decoder) inspect(t *transaction) error {
+	in := inspection{transaction: t}
+	err := d.events(t, func(e *rowlog.Event, table *tableMap) error { return in.add(e, table, d) })
+	in.finish()
+	return err
+}
+
+// An inspection fills in a transaction from its events.
+type inspection struct {
+	*transaction
+	isInStatement bool
+}
+
+// add takes an event that does not only frame the transaction.
+func (t *inspection) add(e *rowlog.Event, table *tableMap, d *decoder) error {
 	const ignorable = 0x80 // LOG_EVENT_IGNORABLE_F
-	ended := true
-	err := d.events(t, func(e *rowlog.Event, table *tableMap) error {
-		t.time, t.serverID = max(t.time, e.Time), e.ServerID
-		switch {
-		case table != nil:
-			rows, err := rowlog.ParseRows(e)
-			t.hasRows, ended = true, rows.Flags&rowlog.EndOfStatement != 0
-			return err
-		case e.Type == binlog.QueryType:
-			s, _ := rowlog.ParseStatement(e) // follow has parsed it
-			if !s.IsSavepoint() {
-				t.statements = append(t.statements, bytes.Clone(s.Text))
-				t.parsed, t.isMySQL = append(t.parsed, ddl.Parse(string(s.Text), s.Database)), !d.outputFormat().IsMariaDB()
-			}
-			if err := replay.CheckStatement(&s); err != nil {
-				t.notRendered = err
-			}
-		case e.Type != binlog.TableMapType && e.Annotation() == nil && e.Flags&ignorable == 0:
-			t.notRendered = fmt.Errorf("it contains an event of the type %s", e.Type)
+	t.time, t.serverID = max(t.time, e.Time), e.ServerID
+	switch {
+	case table != nil:
+		rows, err := rowlog.ParseRows(e)
+		t.hasRows, t.isInStatement = true, rows.Flags&rowlog.EndOfStatement == 0
+		return err
+	case e.Type == binlog.QueryType:
+		s, _ := rowlog.ParseStatement(e) // follow has parsed it
+		if !s.IsSavepoint() {
+			t.statements = append(t.statements, bytes.Clone(s.Text))
+			t.parsed, t.isMySQL = append(t.parsed, ddl.Parse(string(s.Text), s.Database)), !d.outputFormat().IsMariaDB()
 		}
-		return nil
-	})
-	if !ended {
+		if err := replay.CheckStatement(&s); err != nil {
+			t.notRendered = err
+		}
+	case e.Type != binlog.TableMapType && e.Annotation() == nil && e.Flags&ignorable == 0:
+		t.notRendered = fmt.Errorf("it contains an event of the type %s", e.Type)
+	}
+	return nil
+}
+
+func (t *inspection) finish() {
+	if t.isInStatement {
 		t.notRendered = errors.New("its last statement does not end")
 	}
-	return err
 }
 
 // digest returns a checksum of the row images of t, which is the same in a write set and in a binary log.

@@ -36,8 +36,8 @@ type undoer struct {
 	rowByRow      *replay.SQL // nil once a reversal needs an entire row
 	withheldRows  *withheldTables
 
-	isSelected map[int64]bool
-	shapes     map[string]*Shape // by ID
+	selected []int64           // ascending
+	shapes   map[string]*Shape // by ID
 
 	catalog        *catalog
 	schema         *independence.Schema
@@ -76,7 +76,7 @@ func (s *Search) Undo(ctx context.Context, dir string) (*UndoSummary, error) {
 // undoPass leaves no files if it has to be repeated.
 func (s *Search) undoPass(ctx context.Context, dir string, parents *keptParents) (_ *UndoSummary, err error) {
 	u := &undoer{Search: s, outputs: outputs{dir: dir}, staying: independence.Set{}, related: map[ddl.Name]bool{}, cascaded: map[ddl.Name]int64{}}
-	u.isSelected, u.shapes = map[int64]bool{}, map[string]*Shape{}
+	u.shapes = map[string]*Shape{}
 	u.parents, u.isKept = parents, map[*tableMap]bool{}
 	u.stamped.isStamped = map[stamp]bool{}
 	defer func() {
@@ -118,8 +118,9 @@ func (s *Search) undoPass(ctx context.Context, dir string, parents *keptParents)
 		return nil, err
 	}
 	u.rowByRow.BeginRowByRow()
+	r := u.newReversal()
 	for _, t := range slices.Backward(inRange) {
-		if err := errors.Join(context.Cause(ctx), u.reverse(t)); err != nil {
+		if err := errors.Join(context.Cause(ctx), r.reverse(t)); err != nil {
 			return nil, errors.Join(checkNotOverwritten(s.lost, inRange), err)
 		}
 	}

@@ -17,6 +17,9 @@ import (
 // cascadeTargets has the tables that the cascades of a transaction may have reached. It is nil if that is not known.
 type cascadeTargets map[ddl.Name]bool
 
+// noCascades is never changed.
+var noCascades = cascadeTargets{}
+
 func (c cascadeTargets) isEmpty() bool { return c != nil && len(c) == 0 }
 
 func (n *nodeTables) tableKeys() map[uint64]ddl.Name {
@@ -42,7 +45,7 @@ func (c *catalog) mayCascade(tables map[ddl.Name]bool) bool {
 
 func (u *undoer) cascadeTargets(t *transaction) (targets cascadeTargets, err error) {
 	if !u.mayCascade {
-		return cascadeTargets{}, nil
+		return noCascades, nil
 	}
 	hasKeys := false
 	if u.keys, hasKeys, err = t.keys(u.keys[:0]); !hasKeys || !u.decoder.outputFormat().IsMariaDB() {
@@ -103,6 +106,10 @@ func (r *reversal) reportCascades() {
 			r.lostTables[name] = true
 		}
 	}
+	if len(r.lostTables)+len(r.likelyTables) == 0 {
+		return
+	}
+
 	for _, name := range slices.SortedFunc(maps.Keys(r.lostTables), compareNames) {
 		r.summary.cannotUndo(r.t.seqno, "a foreign key cascade may have deleted or changed rows of "+name.String()+", and those are not logged")
 		r.cascaded[name] = r.t.seqno

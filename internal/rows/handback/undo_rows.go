@@ -23,10 +23,10 @@ const (
 type rowsEvent struct {
 	part
 	table     *tableMap
-	statement []byte // the start of the statement
+	statement string // the start of the statement, "" if that is not logged
 }
 
-// A reversal is the state of the undo of one transaction.
+// A reversal is the state of the undo of one transaction. Its memory is reused for the next.
 type reversal struct {
 	*undoer
 	t          *transaction
@@ -34,14 +34,17 @@ type reversal struct {
 	hasDeletes bool
 	lostTables map[ddl.Name]bool // whose rows its cascades changed for good
 	explained  map[ddl.Name]bool // whose keys its events or known foreign keys account for
-	isStarted  map[*replay.SQL]bool
+
+	events        []rowsEvent
+	heading, name string        // of t
+	started       []*replay.SQL // the scripts that have the heading
 
 	locked       map[ddl.Name][]ddl.Name // see lockedChildren
 	likelyTables map[ddl.Name]bool       // children that only the logs show
 	isReported   map[ddl.Name]bool       // their parents
 
 	batch     *replay.Batch // of undo.sql
-	statement []byte        // the last one that it quotes
+	statement string        // the last one that it quotes
 }
 
 // A reversedRow is a change with the SQL that reverses it by column, or with nil if that needs the entire row.
@@ -50,8 +53,32 @@ type reversedRow struct {
 	byColumn *replay.ColumnReversal
 }
 
+func (u *undoer) newReversal() *reversal {
+	return &reversal{
+		undoer: u, batch: u.sql.NewBatch(replay.MaxBatchRows),
+		lostTables: map[ddl.Name]bool{}, explained: map[ddl.Name]bool{}, likelyTables: map[ddl.Name]bool{}, isReported: map[ddl.Name]bool{},
+	}
+}
+
+// begin forgets the last transaction.
+func (r *reversal) begin(t *transaction) (err error) {
+	r.t, r.hasDeletes, r.locked, r.started, r.statement = t, false, nil, r.started[:0], ""
+	r.heading, r.name = r.lost.heading(t), r.lost.name(t.seqno)
+	for _, tables := range [...]map[ddl.Name]bool{r.lostTables, r.explained, r.likelyTables, r.isReported} {
+		clear(tables)
+	}
+
+	if r.targets, err = r.cascadeTargets(t); err != nil {
+		return err
+	}
+	if r.asksServer() && r.decoder.outputFormat().IsMariaDB() {
+		r.locked, err = r.lockedChildren(t)
+	}
+	return err
+}
+
 // reverse reverses the selected rows of a transaction of the range.
-func (u *undoer) reverse(t *transaction) error {
+func (r *reversal) reverse(t *transaction) error {
 	// The next transaction is before this one, so a window that starts here would be read for each of them.
 	if p := t.parts[0]; p.Length <= windowSize {
 		if err := p.file.readBackward(p.Offset, p.Offset+p.Length); err != nil {
@@ -59,41 +86,34 @@ func (u *undoer) reverse(t *transaction) error {
 		}
 	}
 
-	if !u.isSelected[t.seqno] {
-		return u.keep(t)
+	if !r.isSelected(t.seqno) {
+		return r.keep(t)
 	}
-	events, obstacle, err := u.rowsEvents(t)
+	obstacle, err := r.findRowsEvents(t)
 	if err != nil {
 		return err
 	}
+
 	for i, st := range t.parsed {
-		if u.hasStatement(st) && !st.IsMaintenance() {
-			u.summary.cannotUndo(t.seqno, "no old rows or definitions are logged for "+ddl.Brief(t.statements[i]))
+		if r.hasStatement(st) && !st.IsMaintenance() {
+			r.summary.cannotUndo(t.seqno, "no old rows or definitions are logged for "+ddl.Brief(t.statements[i]))
 		}
 	}
-	isSelected := slices.ContainsFunc(events, func(e rowsEvent) bool { return u.hasTable(e.table) })
-	if obstacle == "" && len(t.parsed) > 0 && !slices.ContainsFunc(t.parsed, u.hasStatement) {
+	isSelected := slices.ContainsFunc(r.events, func(e rowsEvent) bool { return r.hasTable(e.table) })
+	if obstacle == "" && len(t.parsed) > 0 && !slices.ContainsFunc(t.parsed, r.hasStatement) {
 		obstacle = "it also has statements without row events"
 	}
 	if isSelected && obstacle != "" {
-		u.summary.cannotUndo(t.seqno, obstacle)
+		r.summary.cannotUndo(t.seqno, obstacle)
 	}
 	if !isSelected || obstacle != "" || len(t.parsed) > 0 {
-		return u.keep(t)
-	}
-	r := reversal{undoer: u, t: t, lostTables: map[ddl.Name]bool{}, explained: map[ddl.Name]bool{}, isStarted: map[*replay.SQL]bool{}}
-	r.batch = u.sql.NewBatch(replay.MaxBatchRows)
-	if r.targets, err = u.cascadeTargets(t); err != nil {
-		return err
-	}
-	r.likelyTables, r.isReported = map[ddl.Name]bool{}, map[ddl.Name]bool{}
-	if u.asksServer() && u.decoder.outputFormat().IsMariaDB() {
-		if r.locked, err = u.lockedChildren(t); err != nil {
-			return err
-		}
+		return r.keep(t)
 	}
 
-	for _, at := range slices.Backward(events) {
+	if err := r.begin(t); err != nil {
+		return err
+	}
+	for _, at := range slices.Backward(r.events) {
 		if err := r.reverseEvent(at); err != nil {
 			return err
 		}
@@ -103,21 +123,23 @@ func (u *undoer) reverse(t *transaction) error {
 	return nil
 }
 
-// rowsEvents locates the rows events of a transaction, and returns why they cannot be reversed, "" if they can.
-func (u *undoer) rowsEvents(t *transaction) (events []rowsEvent, obstacle string, err error) {
+// findRowsEvents locates the rows events of a transaction, and returns why they cannot be reversed, "" if they can.
+func (r *reversal) findRowsEvents(t *transaction) (obstacle string, err error) {
 	switch {
 	case t.notRendered != nil:
 		obstacle = t.notRendered.Error()
 	case t.failedOn != "":
 		obstacle = "it failed to apply on " + t.failedOn
 	}
-	var statement []byte
-	err = u.decoder.events(t, func(e *rowlog.Event, m *tableMap) error {
+
+	statement := ""
+	r.events = r.events[:0]
+	err = r.decoder.events(t, func(e *rowlog.Event, m *tableMap) error {
 		switch {
 		case e.Annotation() != nil:
-			statement = []byte(replay.Shorten(e.Annotation()))
+			statement = replay.Shorten(e.Annotation())
 		case m != nil:
-			events = append(events, rowsEvent{u.decoder.location, m, statement})
+			r.events = append(r.events, rowsEvent{r.decoder.location, m, statement})
 		case e.Type == binlog.QueryType:
 			if s, _ := rowlog.ParseStatement(e); bytes.HasPrefix(s.Text, []byte("ROLLBACK TO ")) {
 				obstacle = "its events include rows that it rolled back to a savepoint"
@@ -125,7 +147,7 @@ func (u *undoer) rowsEvents(t *transaction) (events []rowsEvent, obstacle string
 		}
 		return nil
 	})
-	return events, obstacle, err
+	return obstacle, err
 }
 
 func (r *reversal) reverseEvent(at rowsEvent) error {
@@ -266,14 +288,14 @@ func (r *reversal) opposition(m *tableMap, table *independence.Table, c reversed
 }
 
 func (r *reversal) start(sql *replay.SQL) {
-	if r.isStarted[sql] {
+	if slices.Contains(r.started, sql) {
 		return
 	}
-	r.isStarted[sql] = true
+	r.started = append(r.started, sql)
 
-	sql.Heading(r.lost.heading(r.t))
+	sql.Heading(r.heading)
 	if r.summary.IsOfLogs() {
-		sql.Position(r.lost.name(r.t.seqno))
+		sql.Position(r.name)
 	} else {
 		sql.Seqno(r.t.seqno)
 	}
@@ -297,16 +319,16 @@ func (r *reversal) write(sql *replay.SQL, at rowsEvent, rows *rowlog.Rows, chang
 		return
 	}
 	r.start(sql)
-	batch, isQuoted := r.batch, bytes.Equal(at.statement, r.statement)
+	batch, isQuoted := r.batch, at.statement == r.statement
 	if sql == r.withheld { // a reviewer copies single rows
 		batch, isQuoted = sql.NewBatch(1), false
 		defer batch.Flush()
 	} else {
 		r.statement = at.statement
 	}
-	if at.statement != nil && !isQuoted {
+	if at.statement != "" && !isQuoted {
 		batch.Flush()
-		sql.Comment("reverses: " + string(at.statement))
+		sql.Comment("reverses: " + at.statement)
 	}
 
 	table := r.lost.table(at.table, r.t.seqno)

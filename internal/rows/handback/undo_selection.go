@@ -64,7 +64,7 @@ func (u *undoer) findRange(ctx context.Context) error {
 
 func (u *undoer) addToSelection(t *transaction, statements []*shapes.Statement, maps []*tableMap) {
 	s := u.summary
-	u.isSelected[t.seqno] = true
+	u.selected = append(u.selected, t.seqno)
 	s.First, s.Last = cmp.Or(s.First, t.seqno), t.seqno
 	s.Transactions++
 	u.noteSource(t)
@@ -91,10 +91,15 @@ func (u *undoer) addToSelection(t *transaction, statements []*shapes.Statement, 
 	xid := uint64(t.seqno)
 	if u.lost.spool != nil {
 		entry := u.lost.spool.entries[t.seqno-1]
-		s.InLogs.Starts, s.InLogs.End = append(s.InLogs.Starts, entry.start), entry.end
+		s.InLogs.Starts, s.InLogs.End = append(s.InLogs.Starts, entry.start), backups.Offset{Log: entry.start.Log, Bytes: entry.end}
 		xid = entry.xid
 	}
 	s.InLogs.Claims.Add(statements, xid)
+}
+
+func (u *undoer) isSelected(seqno int64) bool {
+	_, found := slices.BinarySearch(u.selected, seqno)
+	return found
 }
 
 // noteSource extends the times of the selection to a transaction, and makes that the mark of its server.
@@ -118,11 +123,11 @@ func (u *undoer) noteSource(t *transaction) {
 		return
 	}
 
-	e := &u.lost.spool.entries[t.seqno-1]
+	e := u.lost.spool.entries[t.seqno-1]
 	if o.Log != e.log.Name {
 		s.Source.Server, s.Source.Logs = e.log.DescribeServer(), "in "+e.log.Directory()
 	}
-	o.ServerID, o.Log, o.Start, o.End, o.GTID = e.log.ServerID(), e.log.Name, e.start.Bytes, e.end.Bytes, e.gtid
+	o.ServerID, o.Log, o.Start, o.End, o.GTID = e.log.ServerID(), e.log.Name, e.start.Bytes, e.end, e.gtid
 }
 
 // SourceLines name the source, and the times of the selection.

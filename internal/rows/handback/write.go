@@ -244,7 +244,20 @@ func (w *writer) judge(t *transaction) (why *Withheld, detail string, err error)
 }
 
 func (h *history) heading(t *transaction) string {
-	return h.name(t.seqno) + ", " + formatTime(t.time) + ", written on " + h.origin(t)
+	return h.name(t.seqno) + ", " + h.clock.format(t.time) + ", written on " + h.origin(t)
+}
+
+// A clock remembers the last time that it has formatted: neighboring transactions mostly share it.
+type clock struct {
+	seconds uint32
+	text    string
+}
+
+func (c *clock) format(seconds uint32) string {
+	if c.text == "" || c.seconds != seconds {
+		c.seconds, c.text = seconds, formatTime(seconds)
+	}
+	return c.text
 }
 
 func formatTime(seconds uint32) string {

@@ -46,16 +46,21 @@ func (r Row) WrittenColumns(visit func(Claim)) {
 // ColumnClaims is Claims for an update that assigns only some columns. It also claims the columns that
 // share a unique or foreign key with them, since it would combine their new values with its old ones.
 func (r Row) ColumnClaims(assigned []int, visit func(Claim)) {
-	claimed := append([]int{presence}, assigned...)
-	keys := slices.Clone(r.unique)
-	for _, link := range slices.Concat(r.parents, r.Children) {
-		keys = append(keys, link.key)
-	}
-	for _, k := range keys {
-		if slices.ContainsFunc(k.Columns, func(i int) bool { return slices.Contains(assigned, i) }) {
-			claimed = append(claimed, k.Columns...)
+	claimed := append(append(make([]int, 0, 16), presence), assigned...)
+	claimKey := func(columns []int) {
+		if slices.ContainsFunc(columns, func(i int) bool { return slices.Contains(assigned, i) }) {
+			claimed = append(claimed, columns...)
 		}
 	}
+	for i := range r.unique {
+		claimKey(r.unique[i].Columns)
+	}
+	for _, links := range [...][]Link{r.parents, r.Children} {
+		for i := range links {
+			claimKey(links[i].key.Columns)
+		}
+	}
+
 	r.Claims(func(c Claim) {
 		if c.Cause != SameRow {
 			visit(c)

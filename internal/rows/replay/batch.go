@@ -115,19 +115,21 @@ func (b *Batch) Flush() {
 
 	switch {
 	case b.form == columnUpdates:
-		s.changeRows(updateOf(b.reversals), len(b.reversals))
+		s.scratch = appendUpdate(s.scratch[:0], b.reversals)
+		s.changeRows(s.scratch, len(b.reversals))
 	case b.form == columnEvents:
 		s.reverseByEvents(b.reversals)
 	case len(b.rows) == 1:
 		s.Rows(b.table, b.tableMap, b.rows[0].event)
 	case b.form == plainDeletes:
 		conditions := anyOf(lists.Map(oldRows, b.table.oldRow))
-		s.changeRows("DELETE FROM "+b.table.name+" USING "+b.table.source(len(oldRows))+"\n  WHERE "+conditions, len(oldRows))
+		s.scratch = appendAll(s.scratch[:0], "DELETE FROM ", b.table.name, " USING ", b.table.source(len(oldRows)), "\n  WHERE ", conditions)
+		s.changeRows(s.scratch, len(oldRows))
 	default:
 		b.writeEvents(oldRows)
 	}
 
-	b.reversals, b.rows, b.children, b.bytes = nil, nil, nil, 0
+	b.reversals, b.rows, b.children, b.bytes = b.reversals[:0], nil, nil, 0
 	clear(b.isChanged)
 }
 
@@ -144,8 +146,10 @@ func (b *Batch) writeEvents(oldRows [][]rowlog.Value) {
 }
 
 // changeRows writes a statement that has to change a number of rows.
-func (s *SQL) changeRows(statement string, count int) {
-	s.w.WriteString(s.label + statement + ";\n")
+func (s *SQL) changeRows(statement []byte, count int) {
+	s.w.WriteString(s.label)
+	s.w.Write(statement)
+	s.w.WriteString(";\n")
 	if count == 1 {
 		s.w.WriteString("EXECUTE " + expectOneRow + ";\n")
 	} else {
@@ -153,8 +157,10 @@ func (s *SQL) changeRows(statement string, count int) {
 	}
 }
 
+const orElse = "\n  OR "
+
 // anyOf joins conditions that have no OR outside of parentheses.
-func anyOf(conditions []string) string { return strings.Join(conditions, "\n  OR ") }
+func anyOf(conditions []string) string { return strings.Join(conditions, orElse) }
 
 // source names the table in a search for a number of keys. With outdated statistics, the server would read and lock
 // the whole table for each batch (measured with MariaDB 10.11).

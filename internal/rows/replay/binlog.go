@@ -24,14 +24,11 @@ type Binlog struct {
 // NewBinlog starts a log.
 func NewBinlog(w *bufio.Writer, f rowlog.Format) *Binlog {
 	w.WriteString("\xfebin")
-	b := &Binlog{encoder{w: w, position: 4, size: 4}}
+	b := &Binlog{encoder{w: w, position: 4}}
 	description := f.Event()
 	b.Event(&description)
 	return b
 }
-
-// Size returns the bytes of the log so far.
-func (b *Binlog) Size() int64 { return b.size }
 
 // Begin starts a transaction.
 func (b *Binlog) Begin(time, serverID uint32) {
@@ -48,7 +45,6 @@ func (b *Binlog) Commit(time, serverID uint32, seqno int64) {
 type encoder struct {
 	w        io.Writer // whose owner checks for errors
 	position uint32    // wraps around, as in the server's logs
-	size     int64
 	scratch  [binlog.HeaderSize]byte
 }
 
@@ -56,12 +52,7 @@ type encoder struct {
 func (c *encoder) Event(e *rowlog.Event) {
 	length := uint32(binlog.HeaderSize + len(e.Body) + crc32.Size)
 	c.position += length
-	c.size += int64(length)
-	b := append(binary.LittleEndian.AppendUint32(c.scratch[:0], e.Time), byte(e.Type))
-	for _, n := range [...]uint32{e.ServerID, length, c.position} {
-		b = binary.LittleEndian.AppendUint32(b, n)
-	}
-	b = binary.LittleEndian.AppendUint16(b, e.Flags)
+	b := e.AppendHeader(c.scratch[:0], length, c.position)
 	sum := crc32.Update(crc32.ChecksumIEEE(b), crc32.IEEETable, e.Body)
 	_, _ = c.w.Write(b)
 	_, _ = c.w.Write(e.Body)

@@ -2,12 +2,13 @@ package replay
 
 import (
 	"encoding/base64"
+	"encoding/binary"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
-	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 )
@@ -41,8 +42,8 @@ func (t *Table) ByColumn(tableMap, e *rowlog.Event, rows *rowlog.Rows, c *rowlog
 		return nil
 	}
 	var changed, timestamps []int
-	for i, column := range t.columns {
-		switch {
+	for i := range t.columns {
+		switch column := &t.columns[i]; {
 		case column.definition.UpdatesToNow:
 			timestamps = append(timestamps, i)
 		case !column.definition.IsGenerated && !c.Before[i].Equal(c.After[i]):
@@ -53,14 +54,16 @@ func (t *Table) ByColumn(tableMap, e *rowlog.Event, rows *rowlog.Rows, c *rowlog
 	if len(changed) == 0 || slices.ContainsFunc(t.key, isChanged) {
 		return nil
 	}
-	condition, ok := t.condition(c.After, slices.Concat(t.key, changed))
+	condition, ok := t.condition(c.After, t.key, changed)
 	if !ok {
 		return nil
 	}
 
-	r := &ColumnReversal{Columns: changed, row: t.name + ": " + t.Describe(c.After, t.key...), key: t.keyCondition(c.After), condition: condition}
-	r.batchKind = batchKind{columnUpdates, t, tableMap, rows.Flags &^ rowlog.EndOfStatement, fmt.Sprint(changed)}
-	r.assigned = slices.Concat(changed, timestamps)
+	t.scratch = t.appendDescription(append(append(t.scratch[:0], t.name...), ": "...), c.After, t.key)
+	r := &ColumnReversal{Columns: changed, row: string(t.scratch), condition: condition}
+	r.key, _ = t.condition(c.After, t.key, nil) // a part of the condition above
+	r.batchKind = batchKind{columnUpdates, t, tableMap, rows.Flags &^ rowlog.EndOfStatement, t.encodeColumns(changed)}
+	r.assigned = append(slices.Clip(changed), timestamps...)
 	r.bytes = len(condition)
 	for _, i := range r.assigned {
 		r.bytes += len(r.key) + len(c.Before[i].Bytes)
@@ -70,7 +73,7 @@ func (t *Table) ByColumn(tableMap, e *rowlog.Event, rows *rowlog.Rows, c *rowlog
 	}
 
 	// A row event fires no trigger, and needs no literal. It would not compute a stored column.
-	r.isUnmoved, ok = t.condition(c.After, timestamps)
+	r.isUnmoved, ok = t.condition(c.After, nil, timestamps)
 	if !isMariaDB || !ok || slices.ContainsFunc(t.columns, func(c column) bool { return c.definition.IsGenerated && c.definition.IsData }) {
 		return nil
 	}
@@ -91,69 +94,103 @@ func (t *Table) WithoutTimestamps(c *rowlog.Change) *rowlog.Change {
 	return &out
 }
 
-// keyCondition is for an image whose key is known to be comparable.
-func (t *Table) keyCondition(image []rowlog.Value) string {
-	condition, _ := t.condition(image, t.key)
-	return condition
+// encodeColumns returns a string that only the same list has.
+func (t *Table) encodeColumns(columns []int) string {
+	t.scratch = t.scratch[:0]
+	for _, i := range columns {
+		t.scratch = binary.AppendUvarint(t.scratch, uint64(i))
+	}
+	return string(t.scratch)
 }
 
-// condition requires the values of some columns of an image.
-func (t *Table) condition(image []rowlog.Value, columns []int) (_ string, ok bool) {
-	some := make([]rowlog.Value, len(image))
+// condition requires the values of some columns of an image: those of a key, and others.
+func (t *Table) condition(image []rowlog.Value, key, others []int) (_ string, ok bool) {
+	text := t.scratch[:0]
 	for i, v := range image {
-		some[i] = rowlog.Value{Absent: true}
-		if !slices.Contains(columns, i) {
+		if !slices.Contains(key, i) && !slices.Contains(others, i) {
 			continue
 		}
-		some[i] = v
-		if _, ok := t.columns[i].appendComparison(nil, "?", v); !ok || v.Absent {
+
+		longer, ok := t.appendTerm(text, i, v)
+		if !ok {
 			return "", false
 		}
+		if !t.columns[i].definition.IsGenerated {
+			text = longer
+		}
 	}
-	return t.oldRow(some), true
+
+	t.scratch = endTerms(text, 0)
+	return string(t.scratch), true
 }
 
 // oldValues returns an expression for each column. An assignment keeps ON UPDATE from firing.
 func (t *Table) oldValues(c *rowlog.Change, changed, timestamps []int) (values []string, ok bool) {
-	b := builder{Table: t}
+	ok = true
 	literal := func(i int, image []rowlog.Value) string {
-		b.text = b.text[:0]
-		b.value(i, image[i])
-		return string(b.text)
+		var isExact bool
+		t.scratch, isExact = t.columns[i].appendValue(t.scratch[:0], image[i])
+		ok = ok && isExact
+		return string(t.scratch)
 	}
 
+	values = make([]string, 0, len(changed)+len(timestamps))
 	for _, i := range changed {
 		values = append(values, literal(i, c.Before))
 	}
 	for _, i := range timestamps {
-		values = append(values, fmt.Sprintf("IF(%s <=> %s, %s, %[1]s)", t.columns[i].name, literal(i, c.After), literal(i, c.Before)))
+		name := t.columns[i].name
+		values = append(values, "IF("+name+" <=> "+literal(i, c.After)+", "+literal(i, c.Before)+", "+name+")")
 	}
-	return values, b.inexact == ""
+	return values, ok
 }
 
-func whereOf(reversals []*ColumnReversal) string {
-	return " WHERE " + anyOf(lists.Map(reversals, func(r *ColumnReversal) string { return r.condition }))
+func appendAll(out []byte, texts ...string) []byte {
+	for _, text := range texts {
+		out = append(out, text...)
+	}
+	return out
 }
 
-// updateOf returns the statement for reversals of the same columns in different rows.
-func updateOf(reversals []*ColumnReversal) string {
+func appendWhere(out []byte, reversals []*ColumnReversal) []byte {
+	for i, r := range reversals {
+		out = appendAll(out, prose.Either(i == 0, " WHERE ", orElse), r.condition)
+	}
+	return out
+}
+
+// appendUpdate appends the statement for reversals of the same columns in different rows.
+func appendUpdate(out []byte, reversals []*ColumnReversal) []byte {
 	first := reversals[0]
-	var assignments []string
+	out = appendAll(out, "UPDATE ", first.table.source(len(reversals)))
 	for n, i := range first.assigned {
-		value := first.values[n]
-		if len(reversals) > 1 { // ELSE with the column would convert the literals to a common type
-			choices := lists.Map(reversals, func(r *ColumnReversal) string { return "\n  WHEN " + r.key + " THEN " + r.values[n] })
-			value = "CASE" + strings.Join(choices, "") + "\n  END"
-		}
-		assignments = append(assignments, first.table.columns[i].name+" = "+value)
+		out = appendAll(out, prose.Either(n == 0, " SET ", ", "), first.table.columns[i].name, " = ")
+		out = appendAssigned(out, reversals, n)
 	}
 
-	statement := "UPDATE " + first.table.source(len(reversals)) + " SET " + strings.Join(assignments, ", ") + whereOf(reversals)
-	if len(reversals) > 1 { // a row may free a unique value for the next
-		keys := lists.Map(reversals, func(r *ColumnReversal) string { return r.key })
-		statement += "\n  ORDER BY FIELD(1, " + strings.Join(keys, ", ") + ")"
+	out = appendWhere(out, reversals)
+	if len(reversals) == 1 {
+		return out
 	}
-	return statement
+
+	out = append(out, "\n  ORDER BY FIELD(1"...) // a row may free a unique value for the next
+	for _, r := range reversals {
+		out = appendAll(out, ", ", r.key)
+	}
+	return append(out, ')')
+}
+
+// appendAssigned appends the expression for the assigned column number n.
+func appendAssigned(out []byte, reversals []*ColumnReversal, n int) []byte {
+	if len(reversals) == 1 {
+		return append(out, reversals[0].values[n]...)
+	}
+
+	out = append(out, "CASE"...)
+	for _, r := range reversals {
+		out = appendAll(out, "\n  WHEN ", r.key, " THEN ", r.values[n])
+	}
+	return append(out, "\n  END"...) // ELSE with the column would convert the literals to a common type
 }
 
 // eventsOf returns the query that locks the rows, and sets @found and the events for applyEvents.
@@ -169,7 +206,7 @@ func eventsOf(reversals []*ColumnReversal) string {
 		parts = append(parts, part)
 	}
 	return fmt.Sprintf("SELECT COUNT(*) = %d, CONCAT(%s), '' INTO @found, @binlog_fragment_0, @binlog_fragment_1 FROM %s%s FOR UPDATE",
-		len(reversals), strings.Join(parts, ", "), first.table.source(len(reversals)), whereOf(reversals))
+		len(reversals), strings.Join(parts, ", "), first.table.source(len(reversals)), appendWhere(nil, reversals))
 }
 
 const applyEvents = "BINLOG @binlog_fragment_0, @binlog_fragment_1"
@@ -220,16 +257,18 @@ func (s *SQL) BeginRowByRow() { s.w.WriteString(rowByRow + disarmAfterFailure) }
 
 // ReverseAlone writes a reversal that commits by itself. If the row has changed, the script prints it and continues.
 func (s *SQL) ReverseAlone(r *ColumnReversal) {
-	check, change := "", applyEvents
+	check := ""
 	if r.form == columnEvents {
 		s.describe()
-		check = eventsOf([]*ColumnReversal{r})
+		check, s.scratch = eventsOf([]*ColumnReversal{r}), append(s.scratch[:0], applyEvents...)
 	} else {
-		change = updateOf([]*ColumnReversal{r})
+		s.scratch = appendUpdate(s.scratch[:0], []*ColumnReversal{r})
 	}
 
-	fmt.Fprintf(s.w, "SET @row = %s, @check = %s,\n  @change = %s;\n", quoteText(r.row), quoteText(check), quoteText(change))
-	s.w.WriteString("EXECUTE reverse_row; EXECUTE report_row;\n")
+	text := appendQuoted(append(s.w.AvailableBuffer(), "SET @row = "...), []byte(r.row))
+	text = appendQuoted(append(text, ", @check = "...), []byte(check))
+	text = appendQuoted(append(text, ",\n  @change = "...), s.scratch)
+	s.w.Write(append(text, ";\nEXECUTE reverse_row; EXECUTE report_row;\n"...))
 	if check != "" {
 		s.w.WriteString(afterRowEvent)
 	}
@@ -242,6 +281,6 @@ func (s *SQL) EndRowByRow() {
 		"  CONCAT('lastwrite: restored all rows but the ', @skipped, ' listed above'));\n")
 }
 
-func quoteText(text string) string {
-	return string(sqltext.AppendText(nil, []byte(text), sqltext.Unicode))
-}
+func quoteText(text string) string { return string(appendQuoted(nil, []byte(text))) }
+
+func appendQuoted(out, text []byte) []byte { return sqltext.AppendText(out, text, sqltext.Unicode) }

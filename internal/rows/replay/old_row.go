@@ -45,33 +45,45 @@ func (c *column) appendComparison(out []byte, name string, v rowlog.Value) (_ []
 
 // appendOldRow appends the condition that a row has all comparable values of an image.
 func (t *Table) appendOldRow(out []byte, row []rowlog.Value) (_ []byte, isComplete bool) {
-	const and = " AND "
 	start, isComplete := len(out), true
 	for i, v := range row {
-		c := &t.columns[i]
-		if c.definition.IsGenerated {
-			continue
-		}
-		if v.Absent {
-			isComplete = false
-			continue
-		}
-		if c.IsString() && slices.Contains(t.key, i) { // the exact comparison cannot use the index
-			out, _ = c.appendValue(append(append(out, c.name...), " = "...), v)
-			if out = append(out, and...); c.isPadded() {
-				continue
-			}
-		}
-		if longer, ok := c.appendComparison(out, c.name, v); ok {
-			out = append(longer, and...)
-		} else {
-			isComplete = false
+		if !t.columns[i].definition.IsGenerated {
+			var ok bool
+			out, ok = t.appendTerm(out, i, v)
+			isComplete = isComplete && ok
 		}
 	}
+	return endTerms(out, start), isComplete && len(out) > start
+}
+
+const afterTerm = " AND "
+
+// appendTerm appends the condition that the column i has the value v, and afterTerm. ok is false if the value cannot be compared exactly.
+func (t *Table) appendTerm(out []byte, i int, v rowlog.Value) (_ []byte, ok bool) {
+	c := &t.columns[i]
+	if v.Absent {
+		return out, false
+	}
+
+	if c.IsString() && slices.Contains(t.key, i) { // the exact comparison cannot use the index
+		out, _ = c.appendValue(append(append(out, c.name...), " = "...), v)
+		if out = append(out, afterTerm...); c.isPadded() {
+			return out, true
+		}
+	}
+
+	if longer, ok := c.appendComparison(out, c.name, v); ok {
+		return append(longer, afterTerm...), true
+	}
+	return out, false
+}
+
+// endTerms makes one condition of the terms that follow the offset start.
+func endTerms(out []byte, start int) []byte {
 	if len(out) == start {
-		return append(out, "TRUE"...), false
+		return append(out, "TRUE"...)
 	}
-	return out[:len(out)-len(and)], isComplete
+	return out[:len(out)-len(afterTerm)]
 }
 
 func (t *Table) oldRow(row []rowlog.Value) string {

@@ -31,7 +31,7 @@ func resumableFiles(t *testing.T) (sql, shell string) {
 			r.Mark(seqno)
 			s.Heading("a block")
 			r.Begin(seqno, false)
-			s.changeRows(fmt.Sprint("change_", seqno), 1)
+			s.changeRows(fmt.Append(nil, "change_", seqno), 1)
 			r.End(seqno)
 		}
 		r.Finish(w, "")

@@ -39,6 +39,7 @@ type SQL struct {
 	open      bool // a transaction is
 	builder   builder
 	change    rowlog.Change
+	scratch   []byte // a statement of an undo
 	label     string // precedes the statements whose errors do not name the seqno
 	time      uint32 // the timestamp of the session, 0 for the clock
 	lookedUp  *Table // whose column names the session has
@@ -121,7 +122,8 @@ func (s *SQL) Seqno(seqno int64) {
 
 // Position is Seqno for a transaction that has only a place in a binary log.
 func (s *SQL) Position(place string) {
-	fmt.Fprintf(s.w, "SET @seqno = %s;\n", quoteText(place))
+	text := appendQuoted(append(s.w.AvailableBuffer(), "SET @seqno = "...), []byte(place))
+	s.w.Write(append(text, ";\n"...))
 	s.time, s.lookedUp = 0, nil
 }
 

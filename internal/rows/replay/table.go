@@ -27,6 +27,8 @@ type Table struct {
 	hasZoneColumns        bool // a stored generated column may depend on the time zone
 	hasPrimaryKey         bool // key is that index, and no other unique one
 	allowsColumns         bool // an update can be reversed by column
+
+	scratch []byte // in which ByColumn builds its strings
 }
 
 type column struct {
@@ -236,16 +238,21 @@ const maxShown = 200
 // Describe returns a row for people: `id` = 7, `name` = 'x'. The caller escapes it for its output.
 // It has only the listed columns, if there are any.
 func (t *Table) Describe(row []rowlog.Value, columns ...int) string {
-	b := builder{Table: t}
+	return string(t.appendDescription(nil, row, columns))
+}
+
+func (t *Table) appendDescription(out []byte, row []rowlog.Value, columns []int) []byte {
+	b := builder{Table: t, text: out}
 	b.list(row, ", ", func(i int) bool { return len(columns) == 0 || slices.Contains(columns, i) }, func(i int) {
-		b.add(t.columns[i].name + " = ")
+		b.add(t.columns[i].name)
+		b.add(" = ")
 		v := row[i]
 		v.Bytes = v.Bytes[:min(len(v.Bytes), maxShown)]
 		if b.value(i, v); len(v.Bytes) < len(row[i].Bytes) {
 			b.add(fmt.Sprintf("... (%d bytes)", len(row[i].Bytes)))
 		}
 	})
-	return string(b.text)
+	return b.text
 }
 
 // AppendValues appends the literals of a row for people, each after a comma. A value that the image lacks is NULL.

@@ -49,6 +49,15 @@ type Event struct {
 // Length returns the length of the event whose header starts b.
 func Length(header []byte) int64 { return int64(binary.LittleEndian.Uint32(header[9:])) }
 
+// AppendHeader appends the header of e, for a log in which it has a length and ends at a position.
+func (e *Event) AppendHeader(out []byte, length, end uint32) []byte {
+	out = append(binary.LittleEndian.AppendUint32(out, e.Time), byte(e.Type))
+	for _, n := range [...]uint32{e.ServerID, length, end} {
+		out = binary.LittleEndian.AppendUint32(out, n)
+	}
+	return binary.LittleEndian.AppendUint16(out, e.Flags)
+}
+
 // Parse splits the event b into header and body. It expands the compressed events
 // of MariaDB (log_bin_compress) into their plain types.
 func Parse(b []byte, hasChecksum bool) (Event, error) {

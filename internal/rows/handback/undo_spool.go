@@ -1,0 +1,212 @@
+package handback
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
+)
+
+// An undo reads backwards, and a log may be compressed, inside an archive, or growing. So the events from the selection on are
+// copied into one temporary file. Their transactions are numbered from 1, and these numbers stand for seqnos.
+
+// spoolFile is removed when the search is closed.
+const spoolFile = "events.tmp"
+
+// A spool is the copy of the events, without those that only frame a transaction. Their checksums are verified and removed.
+type spool struct {
+	from, to Bound
+	file     *file
+	buffer   *bufio.Writer
+	decoder  *decoder
+
+	log     *backups.Log // that is being read
+	entries []*spooled
+	keys    loggedKeys
+
+	// The transaction that is being read.
+	current      spooled
+	content      inspection
+	isRolledBack bool
+}
+
+// A spooled is a transaction in the spool, or a gap.
+type spooled struct {
+	galera.Extent
+	start          backups.Offset
+	end            int64
+	time, serverID uint32
+	hasRows        bool
+	gtid           string
+	xid            uint64
+	log            *backups.Log
+	gap            string
+	unusual        *transaction // nil unless it has statements or cannot be rendered, so that most entries stay small
+}
+
+func newSpool(f *os.File, from, to Bound, d *decoder) *spool {
+	return &spool{
+		from: from, to: to, file: &file{label: spoolFile, r: f}, buffer: bufio.NewWriterSize(f, windowSize), decoder: d,
+		keys: loggedKeys{}, content: inspection{transaction: &transaction{}},
+	}
+}
+
+// A temporary is a file that is removed when it is closed.
+type temporary struct{ *os.File }
+
+func (t temporary) Close() error { return errors.Join(t.File.Close(), os.Remove(t.Name())) }
+
+// fill copies the transactions from the first selected one to the end of the logs.
+func (s *spool) fill(ctx context.Context, logs *backups.Sequence) error {
+	if err := logs.Since(ctx, s.from.Time).ReadEvents(ctx, s); err != nil {
+		return err
+	}
+	return s.buffer.Flush()
+}
+
+// BeginLog implements backups.SequenceVisitor.
+func (s *spool) BeginLog(l *backups.Log) { s.log = l }
+
+// Gap implements backups.SequenceVisitor.
+func (s *spool) Gap(g *backups.Gap, _ bool) {
+	s.current = spooled{} // the next run may have a transaction at the same position
+	s.addGap(backups.Offset{Log: g.Log}, g.Text)
+}
+
+func (s *spool) addGap(at backups.Offset, reason string) {
+	if len(s.entries) > 0 || s.from.Position.Log == "" {
+		s.entries = append(s.entries, &spooled{start: at, gap: reason})
+	}
+}
+
+// Describe implements backups.EventVisitor.
+func (s *spool) Describe(f rowlog.Format) { s.decoder.format = f }
+
+func (s *spool) hasBegun(g *backups.EventGroup) bool {
+	return len(s.entries) > 0 || g.Start == s.from.Position || !s.from.Time.IsZero() && !g.Time.Before(s.from.Time)
+}
+
+// Event implements backups.EventVisitor.
+func (s *spool) Event(e *rowlog.Event, g *backups.EventGroup) error {
+	const randType, userVariableType, incidentType = 13, 14, 26
+	if !s.hasBegun(g) && e.Type == binlog.QueryType {
+		s.keys.add(e)
+	}
+	if !s.hasBegun(g) {
+		return nil
+	}
+	if g.Start != s.current.start {
+		s.begin(g)
+	}
+
+	switch e.Type {
+	case rowlog.IntvarType, randType, userVariableType: // no statement is reversed, so its values do not matter
+		return nil
+	case incidentType:
+		s.addGap(g.End, "the server has logged that changes are missing")
+		return nil
+	case binlog.PayloadType:
+		s.current.gap = "it is compressed (binlog_transaction_compression)"
+		return nil
+	case binlog.QueryType:
+		statement, _ := rowlog.ParseStatement(e) // follow reports a malformed one
+		s.isRolledBack = string(statement.Text) == string(binlog.Rollback)
+	}
+
+	if s.current.gap == "" {
+		if err := s.copy(e); err != nil {
+			s.current.gap = damageReason(err)
+		}
+	}
+	return nil
+}
+
+func (s *spool) begin(g *backups.EventGroup) {
+	s.current = spooled{Extent: galera.Extent{Offset: s.file.size}, start: g.Start, gtid: g.GTID, log: s.log}
+	*s.content.transaction = transaction{time: uint32(g.Time.Unix())}
+	s.content.isInStatement, s.isRolledBack = false, false
+	clear(s.decoder.byID)
+}
+
+// copy inspects and writes an event. It fails if that is malformed.
+func (s *spool) copy(e *rowlog.Event) error {
+	table, isFraming, err := s.decoder.follow(e)
+	if err != nil || isFraming {
+		return err
+	}
+
+	length := binlog.HeaderSize + len(e.Body)
+	s.buffer.Write(e.AppendHeader(s.buffer.AvailableBuffer(), uint32(length), 0))
+	s.buffer.Write(e.Body)
+	s.file.size += int64(length)
+	return s.content.add(e, table, s.decoder)
+}
+
+// EndGroup implements backups.EventVisitor.
+func (s *spool) EndGroup(g *backups.EventGroup) {
+	if !s.hasBegun(g) {
+		return
+	}
+
+	t := s.content.transaction
+	s.content.finish()
+	if s.isRolledBack && t.notRendered == nil {
+		t.notRendered = errors.New("it was rolled back, so only its changes of tables without transactions took effect")
+	}
+
+	e := s.current
+	e.Length, e.end, e.xid = s.file.size-e.Offset, g.End.Bytes, g.XID
+	e.time, e.serverID, e.hasRows = t.time, t.serverID, t.hasRows
+	if len(t.statements) > 0 || t.notRendered != nil {
+		e.unusual = new(*t)
+	}
+	s.entries = append(s.entries, &e)
+}
+
+// bounds returns the selection in numbers and times.
+func (s *spool) bounds() (from, to Bound, err error) {
+	number := func(flag string, b Bound) (Bound, error) {
+		if b.Position.Log == "" {
+			return b, nil
+		}
+		i := slices.IndexFunc(s.entries, func(e *spooled) bool { return e.start == b.Position })
+		if i < 0 {
+			return b, fmt.Errorf("%s %s is not the start of a transaction%s; lastwrite transactions shows the positions",
+				flag, b.Position, prose.If(flag == "--to", " at or after --from"))
+		}
+		return Bound{Seqno: int64(i) + 1}, nil
+	}
+	from, errFrom := number("--from", s.from)
+	to, errTo := number("--to", s.to)
+	return from, to, cmp.Or(errFrom, errTo)
+}
+
+// record returns the transaction or the gap with a number.
+func (s *spool) record(number int64) record {
+	e := s.entries[number-1]
+	if e.gap != "" {
+		return record{kind: gap, first: number, last: number, reason: e.gap}
+	}
+
+	t := &transaction{time: e.time, serverID: e.serverID, hasRows: e.hasRows}
+	if e.unusual != nil {
+		*t = *e.unusual
+	}
+	t.seqno, t.parts = number, []part{{file: s.file, Extent: e.Extent}}
+	return record{kind: applied, first: number, last: number, transaction: t}
+}
+
+// position returns where the transaction with a number starts, or the log of a gap.
+func (s *spool) position(number int64) string {
+	start := s.entries[number-1].start
+	return prose.Either(start.Bytes == 0, start.Log, start.String())
+}
