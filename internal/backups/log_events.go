@@ -22,7 +22,10 @@ type Offset struct {
 }
 
 // String returns the value for --until.
-func (o Offset) String() string { return o.Log + ":" + strconv.FormatInt(o.Bytes, 10) }
+func (o Offset) String() string {
+	var digits [20]byte
+	return o.Log + ":" + string(strconv.AppendInt(digits[:0], o.Bytes, 10))
+}
 
 // An EventGroup is a transaction or a schema change.
 type EventGroup struct {
@@ -75,10 +78,20 @@ func (l *Log) readEvents(ctx context.Context, start, end int64, v EventVisitor) 
 		size = 1 << 62 // the reader finds the end
 	}
 	return read(ctx, l.Entry, func(content io.Reader, _ []string) error {
+		var events *binlog.Reader
 		var pieces []byte // of a large event
-		events := binlog.NewReader(content, l.Name, size, binlog.Options{Piece: 256 << 10, Each: func(b []byte) { pieces = append(pieces, b...) }})
+		collect := func(piece []byte) {
+			// The reader has compared the length with the rest of the file, so this is no more than it is about to read.
+			if length := events.Event.Length; len(pieces) == 0 && len(l.compressions) == 0 && length > int64(cap(pieces)) {
+				pieces = make([]byte, 0, length)
+			}
+			pieces = append(pieces, piece...)
+		}
+		events = binlog.NewReader(content, l.Name, size, binlog.Options{Piece: 256 << 10, Each: collect})
+
 		g := l.newTracker()
 		var group EventGroup
+		var shown rowlog.Event
 		for ; events.Offset < end && events.Next(); pieces = pieces[:0] {
 			e := &events.Event
 			if !e.Whole() {
@@ -91,7 +104,8 @@ func (l *Log) readEvents(ctx context.Context, start, end int64, v EventVisitor) 
 			if g.current.start == e.Offset {
 				group = EventGroup{Start: Offset{l.Name, e.Offset}, Time: g.current.time, GTID: gtidOf(e)}
 			}
-			if err := l.show(e, &group, v); err != nil {
+			shown = rowlog.Event{Time: e.Time, Type: e.Type, ServerID: e.ServerID, Flags: e.Flags, Body: e.Body}
+			if err := l.show(&shown, e.Offset, &group, v); err != nil {
 				return err
 			}
 			if isLast {
@@ -118,21 +132,20 @@ func gtidOf(e *binlog.Event) string {
 	return ""
 }
 
-func (l *Log) show(e *binlog.Event, group *EventGroup, v EventVisitor) error {
-	event := rowlog.Event{Time: e.Time, Type: e.Type, ServerID: e.ServerID, Flags: e.Flags, Body: e.Body}
-	err := event.Uncompress()
+func (l *Log) show(e *rowlog.Event, offset int64, group *EventGroup, v EventVisitor) error {
+	err := e.Uncompress()
 	if e.Type == binlog.FormatDescriptionType {
-		event.Body = append(e.Body[:len(e.Body):len(e.Body)], 0, 0, 0, 0) // the reader has removed the checksum
+		e.Body = append(e.Body[:len(e.Body):len(e.Body)], 0, 0, 0, 0) // the reader has removed the checksum
 		var format rowlog.Format
-		if format, _, err = rowlog.ParseFormat(&event); err == nil {
+		if format, _, err = rowlog.ParseFormat(e); err == nil {
 			v.Describe(format)
 			return nil
 		}
 	}
 	if err != nil {
-		return &LogError{fmt.Sprintf("%s is damaged at byte %d", l.Name, e.Offset)}
+		return &LogError{fmt.Sprintf("%s is damaged at byte %d", l.Name, offset)}
 	}
-	return v.Event(&event, group)
+	return v.Event(e, group)
 }
 
 // whyIncomplete returns nil if the reader has come to the offset end, or to the end of an intact log.

@@ -35,11 +35,12 @@ func (r logRun) serverID() uint32 {
 	return 0
 }
 
+func compareNumber(l *Log, number int64) int { return cmp.Compare(l.number, number) }
+
 // copiesOf returns the copies of the log with a number.
 func (r logRun) copiesOf(number int64) logRun {
-	byNumber := func(l *Log, n int64) int { return cmp.Compare(l.number, n) }
-	from, _ := slices.BinarySearchFunc(r, number, byNumber)
-	to, _ := slices.BinarySearchFunc(r, number+1, byNumber)
+	from, _ := slices.BinarySearchFunc(r, number, compareNumber)
+	to, _ := slices.BinarySearchFunc(r, number+1, compareNumber)
 	return r[from:to:to]
 }
 

@@ -83,14 +83,14 @@ func (s *Sequence) startingWith(run int, number int64) *Sequence {
 	return &Sequence{runs: append([]logRun{first}, s.runs[run+1:]...)}
 }
 
-// Since leaves out the first logs, as long as all their events are before a time. It has to read those of the last day: the header of the next log has
+// Since leaves out the first logs, as long as all their events are before a time. It has to read the recent ones: the header of the next log has
 // the start of the statement that rotated it (measured with MariaDB 10.11 and MySQL 8.4), and such a statement can outlast several logs.
 // It keeps the last log that was begun before the time, so that a gap after it is reported.
 func (s *Sequence) Since(ctx context.Context, start time.Time) *Sequence {
 	lastRun, lastNumber := s.lastBegunBefore(start)
 	for i, r := range s.runs[:lastRun+1] {
 		for l := range r.from(ctx, 0) {
-			if i == lastRun && l.number >= lastNumber || l.hasEventSince(ctx, start) {
+			if i == lastRun && l.number >= lastNumber || !r.hasEndedLongBefore(l, start) && l.hasEventSince(ctx, start) {
 				return s.startingWith(i, l.number)
 			}
 		}
@@ -121,13 +121,59 @@ func (s *Sequence) lastBegunBefore(start time.Time) (run int, number int64) {
 	return 0, s.First().number
 }
 
-// hasEventSince considers the readable part of a log.
-func (l *Log) hasEventSince(ctx context.Context, start time.Time) (has bool) {
-	// No event is later than its file, and a copy only renews that time. One before the log's first event is not the file's own.
-	if l.Modified.After(l.Created) && !l.Created.IsZero() && start.Sub(l.Modified) > MaxZoneError {
-		return false
+// hasEndedLongBefore needs two signs. The head of the next log can be too old: a replay from mariadb-binlog, and a replica, rotate with the time
+// of the original statement. The time of the file can be too old as well, because any tool may set it.
+func (r logRun) hasEndedLongBefore(l *Log, start time.Time) bool {
+	isLongBefore := func(t time.Time) bool {
+		return !t.Before(l.Created) && start.Sub(t) > MaxZoneError // a time before the beginning of the log is not that of its end
 	}
 
+	next := r.after(l.number)
+	return next != nil && !l.Created.IsZero() && isLongBefore(next.Created) && isLongBefore(l.Modified)
+}
+
+// after returns any copy of the first log with a higher number, nil if there is none.
+func (r logRun) after(number int64) *Log {
+	if at, _ := slices.BinarySearchFunc(r, number+1, compareNumber); at < len(r) {
+		return r[at]
+	}
+	return nil
+}
+
+// AroundGTID leaves out the first logs of each run, as long as the later heads show that the server had not reached a GTID. A replay of older
+// logs repeats GTIDs out of their order. So all later logs stay, and one earlier log, whose end may be in the middle of such a replay.
+func (s *Sequence) AroundGTID(gtid Moment) *Sequence {
+	around := &Sequence{}
+	for _, r := range s.runs {
+		earlier, last := r[0], r[0]
+		for next := r.after(last.number); next != nil && next.beginsBefore(gtid) && next.beginsAfter(last); next = r.after(last.number) {
+			earlier, last = last, next
+		}
+		around.runs = append(around.runs, r[slices.Index(r, earlier):])
+	}
+	return around
+}
+
+// beginsBefore reports whether the head of a log lacks a GTID. It is false if the head has no GTIDs that can be read.
+func (l *Log) beginsBefore(gtid Moment) bool {
+	if g := gtid.GTID; g != nil {
+		return l.before != nil && l.before[g.Domain].Sequence < g.Sequence
+	}
+	return l.previous != nil && !l.previous.has(binlog.SourceGTID{UUID: gtid.UUID, Number: int64(gtid.Number)})
+}
+
+// beginsAfter reports whether the head of a log has all GTIDs of an earlier one. Otherwise they are out of order, and the heads show nothing.
+func (l *Log) beginsAfter(earlier *Log) bool {
+	for domain, g := range earlier.before {
+		if l.before[domain].Sequence < g.Sequence {
+			return false
+		}
+	}
+	return l.previous.includes(earlier.previous)
+}
+
+// hasEventSince considers the readable part of a log.
+func (l *Log) hasEventSince(ctx context.Context, start time.Time) (has bool) {
 	see := func(e *binlog.Event) { has = has || int64(e.Time) >= start.Unix() }
 	_, _ = l.walkEvents(ctx, see, func(transaction) bool { return !has })
 	return has

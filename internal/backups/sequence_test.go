@@ -107,22 +107,74 @@ func TestRunsAndCopies(t *testing.T) {
 	}, places)
 }
 
-func TestSeekingKeepsTheLogBeforeTheStart(t *testing.T) {
-	const day = 86400
+const secondsOfDay = 86400
+
+// rotatedLogs returns four logs, of which each was begun three days after the last, and its file was written then.
+func rotatedLogs(t *testing.T, change func(fstest.MapFS)) *Sequence {
 	files := fstest.MapFS{}
 	for n := range uint32(4) {
-		file := anonymousLog{begins: n * 3 * day, transactions: 5, end: fmt.Sprintf("bin.%06d", n+2)}.file()
-		file.ModTime = time.Unix(int64(1e9+n*3*day+5), 0)
-		files[fmt.Sprintf("bin.%06d", n+1)] = file
+		files[fmt.Sprintf("bin.%06d", n+1)] = anonymousLog{begins: n * 3 * secondsOfDay, transactions: 5, end: fmt.Sprintf("bin.%06d", n+2)}.file()
 	}
+	change(files)
+
 	all := Sequences(t.Context(), folderOf(t, files).Logs)
 	require.Len(t, all, 1)
+	for _, l := range all[0].Files() {
+		l.Modified = l.Created.Add(5 * time.Second)
+	}
+	return all[0]
+}
 
+func TestSeekingKeepsTheLogBeforeTheStart(t *testing.T) {
+	logs := rotatedLogs(t, func(fstest.MapFS) {})
 	for start, want := range map[string]string{"bin.000001": "bin.000001", "bin.000004": "bin.000003", "other.000004": "bin.000001", "": "bin.000001"} {
-		assert.Equal(t, want, all[0].AtPosition(Offset{Log: start}).First().Name, start)
+		assert.Equal(t, want, logs.AtPosition(Offset{Log: start}).First().Name, start)
+	}
+}
+
+func TestATimeSkipsALogOnlyIfTheNextHeadAndTheFileAgree(t *testing.T) {
+	// The last transaction of the first log is far later than the others, so the answer shows whether that log was read.
+	logs := rotatedLogs(t, func(files fstest.MapFS) {
+		data := files["bin.000001"].Data
+		binary.LittleEndian.PutUint32(data[len(data)-len("bin.000002")-8-2*binlog.HeaderSize-8:], 2e9)
+	})
+	firstSince := func(days float64) string {
+		return logs.Since(t.Context(), time.Unix(1e9+int64(days*secondsOfDay), 0)).First().Name
 	}
 
-	// A log that was last written days earlier is not read, so its later bytes do not matter.
-	binary.LittleEndian.PutUint32(files["bin.000001"].Data[len(files["bin.000001"].Data)-len("bin.000002")-8-2*binlog.HeaderSize-8:], 2e9)
-	assert.Equal(t, "bin.000003", all[0].Since(t.Context(), time.Unix(1e9+7*day, 0)).First().Name)
+	assert.Equal(t, "bin.000003", firstSince(7))
+	assert.Equal(t, "bin.000001", firstSince(3.5), "the next log was begun only hours earlier")
+
+	logs.First().Modified = time.Unix(2e9, 0)
+	assert.Equal(t, "bin.000001", firstSince(7), "the file was written later")
+}
+
+func TestSeekingAGTID(t *testing.T) {
+	const uuid = "11111111-2222-3333-4444-555555555555"
+	for _, tt := range []struct {
+		heads  []uint64 // the last number before each log, 0 if that cannot be read
+		number uint64
+		first  int64
+	}{
+		{[]uint64{1, 10, 20, 30, 40}, 5, 0},
+		{[]uint64{1, 10, 20, 30, 40}, 30, 1},
+		{[]uint64{1, 10, 20, 30, 40}, 31, 2},
+		{[]uint64{1, 10, 20, 30, 40}, 99, 3},
+		{[]uint64{1, 10, 0, 30, 40}, 35, 0},
+		{[]uint64{1, 10, 20, 5, 8, 40}, 35, 1},
+	} {
+		var run logRun
+		for i, last := range tt.heads {
+			l := &Log{number: int64(i)}
+			if last > 0 {
+				l.before, l.previous = gtidState{7: {Domain: 7, Sequence: last}}, gtidSet{uuid: {{1, int64(last)}}}
+			}
+			run = append(run, l)
+		}
+
+		logs := &Sequence{runs: []logRun{run, run}}
+		for _, gtid := range []Moment{{GTID: &binlog.GTID{Domain: 7, Sequence: tt.number}}, {UUID: uuid, Number: tt.number}} {
+			assert.Equal(t, []logRun{run[tt.first:], run[tt.first:]}, logs.AroundGTID(gtid).runs, "%v", tt)
+		}
+	}
 }

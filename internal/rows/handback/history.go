@@ -191,14 +191,17 @@ func (h *history) received() int64 {
 // bytes returns about how much a walk reads.
 func (h *history) bytes(first, last int64) int64 { return h.node.Index.Bytes(first, last) }
 
-// walk visits all seqnos from first to last, in order. Transactions are inspected.
+// walk visits all seqnos from first to last, in order. Transactions are inspected. The record is valid during the call.
 func (h *history) walk(ctx context.Context, first, last int64, visit func(*record) error) error {
 	streams := &streams{history: h, open: map[streamID]*stream{}, next: first}
+	var r record
 	for seqno := first; seqno <= last; {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		r, err := h.read(ctx, streams, seqno, first, last)
+
+		var err error
+		r, err = h.read(ctx, streams, seqno, first, last)
 		if err == nil && r.transaction != nil && h.spool == nil { // a spool inspects what it copies
 			err = h.decoder.inspect(r.transaction)
 		}

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"iter"
 	"os"
 	"path/filepath"
 	"slices"
@@ -119,7 +120,7 @@ func (s *Search) undoPass(ctx context.Context, dir string, parents *keptParents)
 	}
 	u.rowByRow.BeginRowByRow()
 	r := u.newReversal()
-	for _, t := range slices.Backward(inRange) {
+	for t := range u.newestFirst(inRange) {
 		if err := errors.Join(context.Cause(ctx), r.reverse(t)); err != nil {
 			return nil, errors.Join(checkNotOverwritten(s.lost, inRange), err)
 		}
@@ -177,7 +178,18 @@ func (u *undoer) newSQL(name string, head []string, guard string) (*replay.SQL, 
 	return sql, nil
 }
 
-// readHistory returns the transactions of the range, and records the claims of all later ones.
+// newestFirst yields the transactions of the range. cached are those of readHistory.
+func (u *undoer) newestFirst(cached []*transaction) iter.Seq[*transaction] {
+	if spool := u.lost.spool; spool != nil {
+		return spool.backward(u.summary.First, u.summary.Last)
+	}
+
+	reversed := slices.Clone(cached)
+	slices.Reverse(reversed)
+	return slices.Values(reversed)
+}
+
+// readHistory records the claims of the transactions after the range. It returns those of the range in a cache, which only a forward walk can find.
 func (u *undoer) readHistory(ctx context.Context) (inRange []*transaction, err error) {
 	if u.summary.Transactions == 0 {
 		return nil, nil
@@ -188,7 +200,9 @@ func (u *undoer) readHistory(ctx context.Context) (inRange []*transaction, err e
 			u.lastGap = r.first
 		case r.transaction == nil:
 		case r.first <= u.summary.Last:
-			inRange = append(inRange, r.transaction)
+			if u.lost.spool == nil {
+				inRange = append(inRange, r.transaction)
+			}
 			u.stamped.until = max(u.stamped.until, r.transaction.time)
 		default:
 			return u.keep(r.transaction)

@@ -82,13 +82,16 @@ func (u *undoer) asksServer() bool {
 	return u.summary.IsOfLogs() && !u.catalog.isCurrent
 }
 
-func (r *reversal) noteCascades(original independence.Row) {
+func (r *reversal) noteCascades(original independence.Row) error {
 	if len(original.Before) > 0 && r.asksServer() {
-		r.noteParent(original)
+		if err := r.noteParent(original); err != nil {
+			return err
+		}
 	}
 	if len(original.Before) == 0 || r.targets.isEmpty() {
-		return
+		return nil
 	}
+
 	r.hasDeletes = r.hasDeletes || len(original.After) == 0
 	r.summary.hasUnknownCascades = r.summary.hasUnknownCascades || !original.HasAllForeignKeys
 	r.summary.mayLackChildren = r.summary.mayLackChildren || !original.HasAllForeignKeys && len(original.After) == 0
@@ -98,6 +101,7 @@ func (r *reversal) noteCascades(original independence.Row) {
 			r.lostTables[child] = true
 		}
 	})
+	return nil
 }
 
 func (r *reversal) reportCascades() {

@@ -1,8 +1,11 @@
 package handback
 
 import (
+	"context"
+	"errors"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/rows/independence"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
@@ -14,6 +17,39 @@ import (
 
 // loggedKeys has the foreign keys that the logs have created before the selection, by their child.
 type loggedKeys map[ddl.Name][]ddl.ForeignKey
+
+// errReached ends the reading of the logs.
+var errReached = errors.New("the selection begins")
+
+// readLoggedKeys reads the logs up to the first selected transaction.
+func readLoggedKeys(ctx context.Context, logs *backups.Sequence, isSelected func(*backups.EventGroup) bool) (loggedKeys, error) {
+	r := &keyReader{keys: loggedKeys{}, isSelected: isSelected}
+	if err := logs.ReadEvents(ctx, r); err != nil && !errors.Is(err, errReached) {
+		return nil, err
+	}
+	return r.keys, nil
+}
+
+// A keyReader is a backups.SequenceVisitor.
+type keyReader struct {
+	keys       loggedKeys
+	isSelected func(*backups.EventGroup) bool
+}
+
+func (*keyReader) BeginLog(*backups.Log)        {}
+func (*keyReader) Gap(*backups.Gap, bool)       {}
+func (*keyReader) Describe(rowlog.Format)       {}
+func (*keyReader) EndGroup(*backups.EventGroup) {}
+
+func (r *keyReader) Event(e *rowlog.Event, g *backups.EventGroup) error {
+	if r.isSelected(g) {
+		return errReached
+	}
+	if e.Type == binlog.QueryType {
+		r.keys.add(e)
+	}
+	return nil
+}
 
 // add takes a query event. It forgets all keys of a table that has lost one.
 func (k loggedKeys) add(e *rowlog.Event) {
@@ -104,7 +140,7 @@ func (u *undoer) lockedChildren(t *transaction) (children map[ddl.Name][]ddl.Nam
 type changedParent struct {
 	name       ddl.Name
 	known      []ddl.Name // the children whose cascades the files show
-	logged     []ddl.Name // those that loggedKeys has
+	logged     []ddl.Name // those that loggedKeys has; only with hasDeletes
 	hasDeletes bool
 
 	updated         []int // columns, from 1
@@ -112,10 +148,10 @@ type changedParent struct {
 }
 
 // noteParent takes a row of the selection, in binary logs.
-func (r *reversal) noteParent(original independence.Row) {
+func (r *reversal) noteParent(original independence.Row) error {
 	i := slices.IndexFunc(r.changedParents, func(p *changedParent) bool { return p.name == original.Name })
 	if i < 0 {
-		p := &changedParent{name: original.Name, logged: r.lost.spool.keys.childrenOf(original.Name)}
+		p := &changedParent{name: original.Name}
 		for _, link := range original.Children {
 			if link.Constraint.OnDelete != ddl.Restrict {
 				p.known = append(p.known, link.Constraint.Child)
@@ -134,7 +170,15 @@ func (r *reversal) noteParent(original independence.Row) {
 		}
 	}
 	if len(original.After) > 0 || r.isReported[p.name] {
-		return
+		return nil
+	}
+
+	if !p.hasDeletes {
+		keys, err := r.lost.spool.keys()
+		if err != nil {
+			return err
+		}
+		p.logged = keys.childrenOf(p.name)
 	}
 
 	p.hasDeletes, r.isReported[p.name] = true, true
@@ -143,6 +187,7 @@ func (r *reversal) noteParent(original independence.Row) {
 			r.likelyTables[child] = true
 		}
 	}
+	return nil
 }
 
 // mayHaveSetNull spares the load a query that opens all tables of MariaDB, which locks the children of an update too.

@@ -63,7 +63,8 @@ func (u *undoer) newReversal() *reversal {
 // begin forgets the last transaction.
 func (r *reversal) begin(t *transaction) (err error) {
 	r.t, r.hasDeletes, r.locked, r.started, r.statement = t, false, nil, r.started[:0], ""
-	r.heading, r.name = r.lost.heading(t), r.lost.name(t.seqno)
+	r.name = r.lost.name(t.seqno)
+	r.heading = r.lost.headingWith(r.name, t)
 	for _, tables := range [...]map[ddl.Name]bool{r.lostTables, r.explained, r.likelyTables, r.isReported} {
 		clear(tables)
 	}
@@ -159,7 +160,7 @@ func (r *reversal) reverseEvent(at rowsEvent) error {
 		return err
 	}
 	e, m := &r.decoder.event, at.table
-	table := r.lost.claimTable(r.schema, m, r.t.seqno)
+	table := r.lost.claimTable(r.schema, m, r.t.seqno) // it also sets m.rendered
 	r.explained[m.folded] = true
 	if table.Definition != nil && table.Definition.IsSequence { // its numbers stay used
 		return nil
@@ -177,10 +178,12 @@ func (r *reversal) reverseEvent(at rowsEvent) error {
 		return nil
 	}
 	var reversed, withheld []reversedRow
-	rendered, isMariaDB := r.lost.table(m, r.t.seqno), r.decoder.outputFormat().IsMariaDB()
+	rendered, isMariaDB := m.rendered, r.decoder.outputFormat().IsMariaDB()
 	for _, c := range slices.Backward(changes) {
 		if rows.Flags&rowlog.NoForeignKeyChecks == 0 {
-			r.noteCascades(independence.Row{Table: table, Before: c.Before, After: c.After})
+			if err := r.noteCascades(independence.Row{Table: table, Before: c.Before, After: c.After}); err != nil {
+				return err
+			}
 		}
 		undone := &c
 		if rows.Operation == rowlog.Update && r.stamped.has(rendered, c.After, e.Time) {
@@ -331,7 +334,7 @@ func (r *reversal) write(sql *replay.SQL, at rowsEvent, rows *rowlog.Rows, chang
 		sql.Comment("reverses: " + at.statement)
 	}
 
-	table := r.lost.table(at.table, r.t.seqno)
+	table := at.table.rendered
 	if sql == r.sql && r.summary.IsOfLogs() && r.lost.node.IsMySQL && !r.isRequired[at.table.folded] {
 		batch.Flush()
 		sql.RequireDefinition(table)

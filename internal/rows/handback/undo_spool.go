@@ -6,8 +6,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"os"
 	"slices"
+	"sync"
 
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -31,7 +33,8 @@ type spool struct {
 
 	log     *backups.Log // that is being read
 	entries []*spooled
-	keys    loggedKeys
+	usual   transaction                // see record
+	keys    func() (loggedKeys, error) // read when they are first needed
 
 	// The transaction that is being read.
 	current      spooled
@@ -56,7 +59,7 @@ type spooled struct {
 func newSpool(f *os.File, from, to Bound, d *decoder) *spool {
 	return &spool{
 		from: from, to: to, file: &file{label: spoolFile, r: f}, buffer: bufio.NewWriterSize(f, windowSize), decoder: d,
-		keys: loggedKeys{}, content: inspection{transaction: &transaction{}},
+		content: inspection{transaction: &transaction{}},
 	}
 }
 
@@ -67,7 +70,10 @@ func (t temporary) Close() error { return errors.Join(t.File.Close(), os.Remove(
 
 // fill copies the transactions from the first selected one to the end of the logs.
 func (s *spool) fill(ctx context.Context, logs *backups.Sequence) error {
-	if err := logs.Since(ctx, s.from.Time).ReadEvents(ctx, s); err != nil {
+	logs = logs.Since(ctx, s.from.Time)
+	s.keys = sync.OnceValues(func() (loggedKeys, error) { return readLoggedKeys(ctx, logs, s.hasReached) })
+
+	if err := logs.AtPosition(s.from.Position).ReadEvents(ctx, s); err != nil {
 		return err
 	}
 	return s.buffer.Flush()
@@ -91,16 +97,19 @@ func (s *spool) addGap(at backups.Offset, reason string) {
 // Describe implements backups.EventVisitor.
 func (s *spool) Describe(f rowlog.Format) { s.decoder.format = f }
 
-func (s *spool) hasBegun(g *backups.EventGroup) bool {
-	return len(s.entries) > 0 || g.Start == s.from.Position || !s.from.Time.IsZero() && !g.Time.Before(s.from.Time)
+func (s *spool) hasBegun(g *backups.EventGroup) bool { return len(s.entries) > 0 || s.hasReached(g) }
+
+// hasReached reports whether a transaction can be the first of the selection.
+func (s *spool) hasReached(g *backups.EventGroup) bool {
+	if s.from.Time.IsZero() {
+		return g.Start == s.from.Position
+	}
+	return !g.Time.Before(s.from.Time)
 }
 
 // Event implements backups.EventVisitor.
 func (s *spool) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	const randType, userVariableType, incidentType = 13, 14, 26
-	if !s.hasBegun(g) && e.Type == binlog.QueryType {
-		s.keys.add(e)
-	}
 	if !s.hasBegun(g) {
 		return nil
 	}
@@ -190,23 +199,38 @@ func (s *spool) bounds() (from, to Bound, err error) {
 	return from, to, cmp.Or(errFrom, errTo)
 }
 
-// record returns the transaction or the gap with a number.
+// record returns the transaction or the gap with a number. A transaction without statements is valid until the next call.
 func (s *spool) record(number int64) record {
 	e := s.entries[number-1]
 	if e.gap != "" {
 		return record{kind: gap, first: number, last: number, reason: e.gap}
 	}
 
-	t := &transaction{time: e.time, serverID: e.serverID, hasRows: e.hasRows}
-	if e.unusual != nil {
-		*t = *e.unusual
+	t := e.unusual
+	if t == nil {
+		t = &s.usual
+		t.time, t.serverID, t.hasRows = e.time, e.serverID, e.hasRows
 	}
-	t.seqno, t.parts = number, []part{{file: s.file, Extent: e.Extent}}
+	t.seqno, t.parts = number, append(t.parts[:0], part{file: s.file, Extent: e.Extent})
 	return record{kind: applied, first: number, last: number, transaction: t}
+}
+
+// backward yields the transactions from the number last down to first.
+func (s *spool) backward(first, last int64) iter.Seq[*transaction] {
+	return func(yield func(*transaction) bool) {
+		for number := last; number >= max(first, 1); number-- {
+			if t := s.record(number).transaction; t != nil && !yield(t) {
+				return
+			}
+		}
+	}
 }
 
 // position returns where the transaction with a number starts, or the log of a gap.
 func (s *spool) position(number int64) string {
 	start := s.entries[number-1].start
-	return prose.Either(start.Bytes == 0, start.Log, start.String())
+	if start.Bytes == 0 {
+		return start.Log
+	}
+	return start.String()
 }

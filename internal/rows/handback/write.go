@@ -243,8 +243,10 @@ func (w *writer) judge(t *transaction) (why *Withheld, detail string, err error)
 	return why, detail, err
 }
 
-func (h *history) heading(t *transaction) string {
-	return h.name(t.seqno) + ", " + h.clock.format(t.time) + ", written on " + h.origin(t)
+func (h *history) heading(t *transaction) string { return h.headingWith(h.name(t.seqno), t) }
+
+func (h *history) headingWith(name string, t *transaction) string {
+	return name + ", " + h.clock.format(t.time) + ", written on " + h.origin(t)
 }
 
 // A clock remembers the last time that it has formatted: neighboring transactions mostly share it.

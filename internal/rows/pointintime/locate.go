@@ -3,6 +3,7 @@ package pointintime
 import (
 	"context"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
@@ -10,8 +11,15 @@ import (
 
 // Locate returns where the transactions with a GTID start. A server that was reset or restored may have used it more than once.
 func Locate(ctx context.Context, logs *backups.Sequence, gtid string) ([]backups.Offset, error) {
+	moment, _ := backups.ParseMoment(gtid, time.UTC) // any other text is in no log
+	around := logs.AroundGTID(moment)
 	l := &locator{gtid: gtid}
-	err := logs.ReadEvents(ctx, l)
+	err := around.ReadEvents(ctx, l)
+
+	// Without gtid_strict_mode, a session can give its transaction any number, which the heads of the logs do not show.
+	if err == nil && len(l.starts) == 0 && len(around.Files()) < len(logs.Files()) {
+		err = logs.ReadEvents(ctx, l)
+	}
 	return l.starts, err
 }
 

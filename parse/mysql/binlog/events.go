@@ -56,7 +56,9 @@ type GTID struct {
 }
 
 func (g GTID) String() string {
-	return strconv.FormatUint(uint64(g.Domain), 10) + "-" + strconv.FormatUint(uint64(g.Server), 10) + "-" + strconv.FormatUint(g.Sequence, 10)
+	text := strconv.AppendUint(make([]byte, 0, 48), uint64(g.Domain), 10)
+	text = strconv.AppendUint(append(text, '-'), uint64(g.Server), 10)
+	return string(strconv.AppendUint(append(text, '-'), g.Sequence, 10))
 }
 
 // GTIDStandalone is a flag of a MariaDB GTID event: the next event is the whole

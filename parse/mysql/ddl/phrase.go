@@ -87,7 +87,7 @@ func (p *Phrase) Source() string {
 	}
 	end := p.tokens[len(p.tokens)-1].end
 	if strings.HasPrefix(p.source[end:], " /*") {
-		_, length := firstToken(p.source[end+1:])
+		_, _, length := firstToken(p.source[end+1:])
 		end += 1 + length
 	}
 	return p.source[p.tokens[0].start:end]

@@ -76,13 +76,11 @@ func eachToken(text string) iter.Seq[token] {
 			case strings.HasPrefix(rest, "*/") && !strings.HasPrefix(rest, "*/*"):
 				at += 2
 			default:
-				t, length := firstToken(rest)
-				t.start = at
-				t.end = at + length
-				if !yield(t) {
+				kind, content, length := firstToken(rest)
+				if !yield(token{kind, content, at, at + length}) {
 					return
 				}
-				at = t.end
+				at += length
 			}
 		}
 	}
@@ -136,13 +134,13 @@ func withSettings(set token, text string) token {
 	return set
 }
 
-func firstToken(text string) (t token, length int) {
+func firstToken(text string) (kind tokenKind, content string, length int) {
 	switch {
 	case isWordByte(text[0]):
 		for length < len(text) && isWordByte(text[length]) {
 			length++
 		}
-		return token{kind: bareWord, text: text[:length]}, length
+		return bareWord, text[:length], length
 	case text[0] == '`':
 		return quotedToken(text, quotedName)
 	case text[0] == '"':
@@ -151,15 +149,15 @@ func firstToken(text string) (t token, length int) {
 		return quotedToken(text, literal)
 	case strings.HasPrefix(text, "/*"):
 		_, rest, _ := strings.Cut(text[2:], "*/")
-		return token{kind: comment}, len(text) - len(rest)
+		return comment, "", len(text) - len(rest)
 	case (text[0] == '#' || text[0] == '-') && lineComment.MatchString(text):
 		_, rest, _ := strings.Cut(text, "\n")
-		return token{kind: comment}, len(text) - len(rest)
+		return comment, "", len(text) - len(rest)
 	}
-	return token{text: text[:1]}, 1
+	return symbol, text[:1], 1
 }
 
-func quotedToken(text string, kind tokenKind) (t token, length int) {
+func quotedToken(text string, kind tokenKind) (_ tokenKind, content string, length int) {
 	quote := text[:1]
 	for at := 1; at < len(text); at++ {
 		switch {
@@ -169,10 +167,10 @@ func quotedToken(text string, kind tokenKind) (t token, length int) {
 		case strings.HasPrefix(text[at+1:], quote):
 			at++
 		default:
-			return token{kind: kind, text: strings.ReplaceAll(text[1:at], quote+quote, quote)}, at + 1
+			return kind, strings.ReplaceAll(text[1:at], quote+quote, quote), at + 1
 		}
 	}
-	return token{kind: kind, text: text[1:]}, len(text)
+	return kind, text[1:], len(text)
 }
 
 // Outline returns a statement on one line, without its comments, and with ? for each string and number.

@@ -20,6 +20,17 @@ import (
 // needsLogs reports whether only binary logs have such a bound.
 func needsLogs(b handback.Bound) bool { return b.Position.Log != "" || b.GTID != "" && b.Seqno == 0 }
 
+// locateGTIDs replaces the GTIDs of both bounds. Those of --at are the same, and need one search.
+func locateGTIDs(ctx context.Context, logs *choice.Logs, from, to handback.Bound) (first, last handback.Bound, err error) {
+	first, err = locateGTID(ctx, logs, "--from", from)
+	if err != nil || to == from {
+		return first, first, err
+	}
+
+	last, err = locateGTID(ctx, logs, "--to", to)
+	return first, last, err
+}
+
 // locateGTID replaces a GTID by the position of its transaction.
 func locateGTID(ctx context.Context, logs *choice.Logs, flag string, b handback.Bound) (handback.Bound, error) {
 	if b.GTID == "" || b.Seqno > 0 && logs.HasSeqnos {

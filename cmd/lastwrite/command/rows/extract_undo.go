@@ -1,6 +1,7 @@
 package rows
 
 import (
+	"bufio"
 	"cmp"
 	"context"
 	"errors"
@@ -68,10 +69,7 @@ func searchTransactions(ctx context.Context, env invocation.Env, args []string, 
 		from, to, err = boundsOnLastDay(o, env, func() (time.Time, error) { return backups.NewestTime(ctx, logs.Found), nil })
 	}
 	if err == nil && len(logs.Found) > 0 {
-		var errTo error
-		from, err = locateGTID(ctx, &logs, "--from", from)
-		to, errTo = locateGTID(ctx, &logs, "--to", to)
-		err = cmp.Or(err, errTo)
+		from, to, err = locateGTIDs(ctx, &logs, from, to)
 	}
 	switch {
 	case err != nil:
@@ -79,7 +77,9 @@ func searchTransactions(ctx context.Context, env invocation.Env, args []string, 
 	case len(logs.Found) > 0 && o.Undo:
 		return undoFromLogs(a, ctx, env, &logs, from, to, args, o)
 	case len(logs.Found) > 0:
-		return listLogs(ctx, invocation.Printer{Writer: env.Stdout}, &logs, from, to, args, o)
+		p, flush := listOutput(env)
+		defer flush()
+		return listLogs(ctx, p, &logs, from, to, args, o)
 	case logs.HasPlaces:
 		return invocation.Usage("a position or a GTID needs the binary logs: pass their files too. For the cache of a Galera node, --from and --to take seqnos")
 	}
@@ -123,7 +123,20 @@ func searchTransactions(ctx context.Context, env invocation.Env, args []string, 
 		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
 	}
 	defer s.Close()
-	return listTransactions(ctx, invocation.Printer{Writer: env.Stdout}, s, args, o)
+
+	p, flush := listOutput(env)
+	defer flush()
+	return listTransactions(ctx, p, s, args, o)
+}
+
+// listOutput buffers a list, which can have millions of lines. A terminal gets each line when it is found.
+func listOutput(env invocation.Env) (_ invocation.Printer, flush func()) {
+	if env.IsTerminal(env.Stdout) {
+		return invocation.Printer{Writer: env.Stdout}, func() {}
+	}
+
+	w := bufio.NewWriter(env.Stdout)
+	return invocation.Printer{Writer: w}, func() { _ = w.Flush() } // the standard output remembers its errors
 }
 
 func newestTimeOfCache(ctx context.Context, request handback.Request) (time.Time, error) {
