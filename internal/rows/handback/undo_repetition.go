@@ -1,6 +1,9 @@
 package handback
 
 import (
+	"bytes"
+	"slices"
+
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
@@ -23,12 +26,21 @@ func (g *repetitionGuard) add(t *replay.Table, operation rowlog.Operation, rever
 		}
 
 		if g.table == nil {
-			g.table, g.row, g.identity = t, c.Before, t.Identity(c.Before)
+			g.table, g.row, g.identity = t, copyImage(c.Before), t.Identity(c.Before)
 		}
 		if t.Identity(c.Before) == g.identity {
 			g.copies++
 		}
 	}
+}
+
+// copyImage also copies the bytes of the values, which the next read of the file overwrites.
+func copyImage(image []rowlog.Value) []rowlog.Value {
+	copied := slices.Clone(image)
+	for i, v := range copied {
+		copied[i].Bytes = bytes.Clone(v.Bytes)
+	}
+	return copied
 }
 
 func (g *repetitionGuard) write(sql *replay.SQL) {
