@@ -3,6 +3,7 @@ package sqltext
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/hex"
 	"strings"
 	"unicode/utf8"
@@ -38,7 +39,12 @@ func CharsetOf(collation uint16) Charset {
 // IsPlain reports whether b means the same between quotes for every client and in
 // every sql_mode, and is visible in an editor: no backslash, no control character.
 func IsPlain(b []byte, c Charset) bool {
-	for i := 0; i < len(b); {
+	i := 0
+	for i+wordSize <= len(b) && !needsCloserLook(binary.LittleEndian.Uint64(b[i:])) {
+		i += wordSize
+	}
+
+	for i < len(b) {
 		if b[i] < utf8.RuneSelf {
 			if b[i] < ' ' || b[i] == '\\' || b[i] == 0x7f {
 				return false

@@ -23,3 +23,13 @@ func TestEveryByteAtEveryPlaceOfAWord(t *testing.T) {
 		}
 	}
 }
+
+func TestIsPlainSeesEveryByteOfAWord(t *testing.T) {
+	for b := range 256 {
+		for place := range 20 {
+			text := []byte(strings.Repeat("a", 20))
+			text[place] = byte(b)
+			require.Equal(t, b >= ' ' && b <= '~' && b != '\\', sqltext.IsPlain(text, sqltext.Unicode), "%q", text)
+		}
+	}
+}
