@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,7 +42,7 @@ func (f *Folder) sequences(ctx context.Context) []*Sequence {
 // locate returns the sequence of a log and the index of its run. The sequence is nil if the log is.
 func (f *Folder) locate(ctx context.Context, l *Log) (*Sequence, int) {
 	for _, s := range f.sequences(ctx) {
-		if at := slices.IndexFunc(s.runs, func(r logRun) bool { return slices.Contains(r, l) }); at >= 0 {
+		if at := s.runOf(l); at >= 0 {
 			return s, at
 		}
 	}
@@ -82,6 +83,17 @@ func (s *Sequence) startingWith(run int, number int64) *Sequence {
 	first := lists.Where(s.runs[run], func(l *Log) bool { return l.number >= number })
 	return &Sequence{runs: append([]logRun{first}, s.runs[run+1:]...)}
 }
+
+// runOf returns the index of the run of a log, -1 if that is not in the sequence.
+func (s *Sequence) runOf(l *Log) int {
+	return slices.IndexFunc(s.runs, func(r logRun) bool { return slices.Contains(r, l) })
+}
+
+// CompareRuns orders two logs by their runs. Each run can use the same positions again. A log of another server is before all.
+func (s *Sequence) CompareRuns(a, b *Log) int { return cmp.Compare(s.runOf(a), s.runOf(b)) }
+
+// FromRunOf leaves out the runs before that of a log. For nil, it leaves out none.
+func (s *Sequence) FromRunOf(l *Log) *Sequence { return &Sequence{runs: s.runs[max(0, s.runOf(l)):]} }
 
 // Since leaves out the first logs, as long as all their events are before a time. It has to read the recent ones: the header of the next log has
 // the start of the statement that rotated it (measured with MariaDB 10.11 and MySQL 8.4), and such a statement can outlast several logs.

@@ -28,7 +28,8 @@ type Bound struct {
 	Seqno    int64
 	Time     time.Time
 	Position backups.Offset
-	GTID     string // as it was typed, if it may be one. Whoever has the logs replaces it by Position
+	GTID     string       // as it was typed, if it may be one. Whoever has the logs replaces it by Position and In
+	In       *backups.Log // after a reset, the server uses each position again
 }
 
 // A Request selects transactions.

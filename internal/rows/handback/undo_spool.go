@@ -31,6 +31,7 @@ type spool struct {
 	buffer   *bufio.Writer
 	decoder  *decoder
 
+	logs    *backups.Sequence
 	log     *backups.Log // that is being read
 	entries []*spooled
 	usual   transaction                // see record
@@ -70,7 +71,8 @@ func (t temporary) Close() error { return errors.Join(t.File.Close(), os.Remove(
 
 // fill copies the transactions from the first selected one to the end of the logs.
 func (s *spool) fill(ctx context.Context, logs *backups.Sequence) error {
-	logs = logs.Since(ctx, s.from.Time)
+	s.logs = logs
+	logs = logs.FromRunOf(s.from.In).Since(ctx, s.from.Time)
 	s.keys = sync.OnceValues(func() (loggedKeys, error) { return readLoggedKeys(ctx, logs, s.hasReached) })
 
 	if err := logs.AtPosition(s.from.Position).ReadEvents(ctx, s); err != nil {
@@ -187,7 +189,7 @@ func (s *spool) bounds() (from, to Bound, err error) {
 		if b.Position.Log == "" {
 			return b, nil
 		}
-		i := slices.IndexFunc(s.entries, func(e *spooled) bool { return e.start == b.Position })
+		i := slices.IndexFunc(s.entries, func(e *spooled) bool { return s.startsAt(e, b) })
 		if i < 0 {
 			return b, fmt.Errorf("%s %s is not the start of a transaction%s; lastwrite transactions shows the positions",
 				flag, b.Position, prose.If(flag == "--to", " at or after --from"))
@@ -197,6 +199,11 @@ func (s *spool) bounds() (from, to Bound, err error) {
 	from, errFrom := number("--from", s.from)
 	to, errTo := number("--to", s.to)
 	return from, to, cmp.Or(errFrom, errTo)
+}
+
+// startsAt also compares the runs where it can, because another transaction may have had the same position before a reset.
+func (s *spool) startsAt(e *spooled, b Bound) bool {
+	return e.start == b.Position && (b.In == nil || s.logs.CompareRuns(e.log, b.In) == 0)
 }
 
 // record returns the transaction or the gap with a number. A transaction without statements is valid until the next call.

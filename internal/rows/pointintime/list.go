@@ -17,7 +17,7 @@ type Filter struct {
 	shapes.Filter
 	Tables     *tables.Selection // nil for all
 	From, To   time.Time         // both are included; zero for no bound
-	Start, End backups.Offset    // those of the first and the last transaction, instead of times
+	Start, End Place             // those of the first and the last transaction, instead of times
 	InOrder    bool              // a long list is not grouped
 }
 
@@ -32,10 +32,10 @@ type Listing struct {
 
 // List prints the selected transactions and each gap. No line has a value of a row. The caller escapes them.
 func List(ctx context.Context, logs *backups.Sequence, filter Filter, printLine func(string)) (*Listing, error) {
-	l := &lister{drops: dropTracker{}, filter: filter, reader: shapes.NewReader(filter.Tables)}
+	l := &lister{drops: dropTracker{}, logs: logs, filter: filter, reader: shapes.NewReader(filter.Tables)}
 	l.List = shapes.NewList(filter.Filter, filter.InOrder, printLine)
 
-	needed := logs.Since(ctx, filter.From).AtPosition(filter.Start)
+	needed := logs.FromRunOf(filter.Start.In).Since(ctx, filter.From).AtPosition(filter.Start.Offset)
 	if l.IsPartial = needed.First() != logs.First(); l.IsPartial {
 		l.First = logs.First().Created
 	}
@@ -52,6 +52,7 @@ type lister struct {
 	parts []droppedTable // of the current group
 
 	Listing
+	logs      *backups.Sequence
 	filter    Filter
 	reader    *shapes.Reader
 	maps      tableMaps
@@ -59,12 +60,23 @@ type lister struct {
 	directory string // likewise
 	heading   string // the last directory that was printed
 	remark    string // on the current transaction
+
+	// The order of the current run and those of the bounds, 0 where that is not known.
+	toStartRun, toEndRun int
 }
 
 // BeginLog implements backups.SequenceVisitor.
 func (l *lister) BeginLog(log *backups.Log) {
 	l.series, l.directory, l.remark = backups.SeriesOf(log.Name), log.Directory(), ""
 	l.reader.Take() // the last log may have ended inside a transaction
+	l.toStartRun, l.toEndRun = l.compareRun(log, l.filter.Start), l.compareRun(log, l.filter.End)
+}
+
+func (l *lister) compareRun(log *backups.Log, bound Place) int {
+	if bound.In == nil {
+		return 0
+	}
+	return l.logs.CompareRuns(log, bound.In)
 }
 
 // Gap implements backups.SequenceVisitor. The time up to which damage reaches is not known.
@@ -84,7 +96,9 @@ func (l *lister) Describe(f rowlog.Format) { l.IsMySQL = !f.IsMariaDB() }
 
 func (l *lister) isInPeriod(g *backups.EventGroup) bool {
 	f := &l.filter
-	if f.Start.Log != "" && !isAtOrBefore(f.Start, g.Start) || f.End.Log != "" && !isAtOrBefore(g.Start, f.End) {
+	hasBegun := f.Start.Log == "" || l.toStartRun > 0 || l.toStartRun == 0 && isAtOrBefore(f.Start.Offset, g.Start)
+	isUnfinished := f.End.Log == "" || l.toEndRun < 0 || l.toEndRun == 0 && isAtOrBefore(g.Start, f.End.Offset)
+	if !hasBegun || !isUnfinished {
 		return false
 	}
 	return !g.Time.Before(f.From) && (f.To.IsZero() || !g.Time.After(f.To))

@@ -9,8 +9,14 @@ import (
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
+// A Place is the start of a transaction.
+type Place struct {
+	backups.Offset
+	In *backups.Log // nil if only the name of the log is known, which several runs of a server can have
+}
+
 // Locate returns where the transactions with a GTID start. A server that was reset or restored may have used it more than once.
-func Locate(ctx context.Context, logs *backups.Sequence, gtid string) ([]backups.Offset, error) {
+func Locate(ctx context.Context, logs *backups.Sequence, gtid string) ([]Place, error) {
 	moment, _ := backups.ParseMoment(gtid, time.UTC) // any other text is in no log
 	around := logs.AroundGTID(moment)
 	l := &locator{gtid: gtid}
@@ -26,16 +32,17 @@ func Locate(ctx context.Context, logs *backups.Sequence, gtid string) ([]backups
 // A locator is a backups.SequenceVisitor.
 type locator struct {
 	gtid   string
-	starts []backups.Offset
+	log    *backups.Log
+	starts []Place
 }
 
-func (*locator) BeginLog(*backups.Log)                          {}
+func (l *locator) BeginLog(log *backups.Log)                    { l.log = log }
 func (*locator) Gap(*backups.Gap, bool)                         {}
 func (*locator) Describe(rowlog.Format)                         {}
 func (*locator) Event(*rowlog.Event, *backups.EventGroup) error { return nil }
 
 func (l *locator) EndGroup(g *backups.EventGroup) {
 	if strings.EqualFold(g.GTID, l.gtid) {
-		l.starts = append(l.starts, g.Start)
+		l.starts = append(l.starts, Place{g.Start, l.log})
 	}
 }

@@ -41,7 +41,7 @@ func locateGTID(ctx context.Context, logs *choice.Logs, flag string, b handback.
 	if logs.Sequence == nil {
 		servers = backups.Sequences(ctx, logs.Found)
 	}
-	var starts []backups.Offset
+	var starts []pointintime.Place
 	for _, own := range servers {
 		found, err := pointintime.Locate(ctx, own, b.GTID)
 		if err != nil {
@@ -54,9 +54,9 @@ func locateGTID(ctx context.Context, logs *choice.Logs, flag string, b handback.
 	case 0:
 		return b, invocation.Usage("%s %s: no transaction in the binary logs has that GTID; lastwrite transactions lists them", flag, b.GTID)
 	case 1:
-		return handback.Bound{Position: starts[0]}, nil
+		return handback.Bound{Position: starts[0].Offset, In: starts[0].In}, nil
 	}
-	return b, invocation.Usage("%s %s: several transactions have that GTID; use one of %s", flag, b.GTID, invocation.OneOf(lists.Map(starts, backups.Offset.String)))
+	return b, invocation.Usage("%s %s: several transactions have that GTID; use one of %s", flag, b.GTID, invocation.OneOf(lists.Map(starts, pointintime.Place.String)))
 }
 
 var errNoBound = errors.New("neither a seqno nor a time such as '2026-03-01 21:14:00Z'")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"path"
+	"slices"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -14,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/shapes"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
@@ -25,6 +27,10 @@ func listLogs(ctx context.Context, p invocation.Printer, logs *choice.Logs, from
 
 	// Servers name their logs alike, so a common list would not show whose position a line has.
 	servers := backups.Sequences(ctx, logs.Found)
+	if in := cmp.Or(from.In, to.In); in != nil { // the positions of a GTID mean nothing in the logs of another server
+		servers = lists.Where(servers, func(own *backups.Sequence) bool { return slices.Contains(own.Files(), in) })
+	}
+
 	var failure error
 	for i, own := range servers {
 		if last := own.Last(); len(servers) > 1 {
@@ -41,7 +47,8 @@ func listLogs(ctx context.Context, p invocation.Printer, logs *choice.Logs, from
 }
 
 func listLogsOfServer(ctx context.Context, p invocation.Printer, logs *choice.Logs, from, to handback.Bound, args []string, o *invocation.ExtractOptions) error {
-	filter := pointintime.Filter{Filter: criteria(o).Filter, From: from.Time, To: to.Time, Start: from.Position, End: to.Position, InOrder: o.InOrder}
+	filter := pointintime.Filter{Filter: criteria(o).Filter, From: from.Time, To: to.Time, InOrder: o.InOrder}
+	filter.Start, filter.End = pointintime.Place{Offset: from.Position, In: from.In}, pointintime.Place{Offset: to.Position, In: to.In}
 	if len(o.Tables) > 0 {
 		filter.Tables = tables.NewSelection(o.Tables)
 	}
