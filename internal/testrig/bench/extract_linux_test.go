@@ -50,6 +50,10 @@ func BenchmarkExtract(b *testing.B) {
 	program := build.Program(b)
 	measure := func(name, result string, args ...string) {
 		b.Run(name, func(b *testing.B) {
+			// On a virtual machine, the first use of free memory for the page cache can triple the system time.
+			require.NoError(b, os.RemoveAll(result))
+			timed(b, 0, args...)
+
 			report, peak := cpuTime(b, syscall.RUSAGE_CHILDREN), 0
 			for b.Loop() {
 				require.NoError(b, os.RemoveAll(result))

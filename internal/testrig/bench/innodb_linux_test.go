@@ -125,11 +125,14 @@ func BenchmarkInnochecksum(b *testing.B) {
 }
 
 // cpuTime starts to count the processor time of this process or of its
-// children; the result of it reports the time for each run. Other than the
+// children; the result of it reports the time and the bytes read for each run. Other than the
 // time that passes, it does not depend on what else the machine does.
 func cpuTime(b *testing.B, who int) (report func()) {
-	start := processorTime(b, who)
-	return func() { b.ReportMetric(float64(processorTime(b, who)-start)/float64(b.N), "cpu-ns/op") }
+	start, readBefore := processorTime(b, who), bytesRead(b)
+	return func() {
+		b.ReportMetric(float64(processorTime(b, who)-start)/float64(b.N), "cpu-ns/op")
+		b.ReportMetric(float64(bytesRead(b)-readBefore)/float64(b.N<<20), "read-MiB")
+	}
 }
 
 // processorTime returns the nanoseconds that this process, or its children, have used.

@@ -160,7 +160,7 @@ func measureReads(b *testing.B, name, expected string, args ...string) {
 	fixtures.Program(b, "/usr/bin/time")
 	b.Run(name, func(b *testing.B) {
 		defer cpuTime(b, syscall.RUSAGE_CHILDREN)()
-		start, peak := bytesRead(b), 0
+		peak := 0
 		for b.Loop() {
 			var out string
 			out, peak = timed(b, 0, args...)
@@ -168,7 +168,6 @@ func measureReads(b *testing.B, name, expected string, args ...string) {
 			require.NoError(b, os.RemoveAll(planFile))
 		}
 		b.ReportMetric(float64(peak), "peak-KiB")
-		b.ReportMetric(float64(bytesRead(b)-start)/float64(b.N<<20), "read-MiB")
 	})
 }
 
