@@ -15,7 +15,7 @@ import (
 type Moment struct {
 	Time     string     `json:"time"` // RFC 3339, in UTC unless IsLocal
 	Node     string     `json:"node"`
-	Event    string     `json:"event"` // one word; docs/json.md lists them
+	Event    string     `json:"event"` // one word; docs/json-keys.md lists them
 	Text     string     `json:"text"`
 	Evidence []Evidence `json:"evidence"`
 

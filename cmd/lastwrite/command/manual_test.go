@@ -47,7 +47,7 @@ func TestFactsOfEveryFamilyAreDocumented(t *testing.T) {
 	}
 	require.NoError(t, json.Unmarshal([]byte(readPage(t, "docs/report.schema.json")), &schema))
 	for _, family := range invocation.Families() {
-		_, section, _ := strings.Cut(readPage(t, "docs/json/keys.md"), "\n### facts of "+family)
+		_, section, _ := strings.Cut(readPage(t, "docs/json-keys.md"), "\n### facts of "+family)
 		section, _, _ = strings.Cut(section, "\n#")
 		keys := schema.Definitions[family+".Facts"].Properties
 		require.NotEmpty(t, keys, family)

@@ -14,7 +14,7 @@ import (
 
 func TestTimelineEventsAreDocumented(t *testing.T) {
 	fixtures.FullTier(t)
-	page, err := os.ReadFile("../../../docs/json/keys.md")
+	page, err := os.ReadFile("../../../docs/json-keys.md")
 	require.NoError(t, err)
 	row := regexp.MustCompile("(?m)^\\| `timeline\\[\\]`.*").FindString(string(page))
 	events := map[string]bool{}

@@ -141,7 +141,7 @@ func TestProgramHasTheDocumentedNames(t *testing.T) {
 
 	// TestPublished compares the report's schema with its types. This covers the tables of all formats.
 	t.Run("JSON keys", func(t *testing.T) {
-		tables := captured(keyTable, string(readFile(t, repository+"docs/json/keys.md")))
+		tables := captured(keyTable, string(readFile(t, repository+"docs/json-keys.md")))
 		columns := captured(keyColumn, strings.Join(tables, ""))
 		documented, present := captured(keyName, strings.Join(columns, " ")), captured(jsonTag, source)
 		require.Contains(t, documented, "object_losses")
