@@ -100,7 +100,7 @@ func trimEnd(line string) string {
 
 // cellLines wraps a cell. Each line gets the style anew, because other columns come between them.
 func (p *page) cellLines(cell piece, width int) string {
-	lines := fill(cell.text, width)
+	lines := fill(cell.text, width, chop)
 	for i, line := range lines {
 		lines[i] = p.paint(cell.style, line)
 	}

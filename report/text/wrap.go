@@ -9,17 +9,25 @@ import (
 
 // Wrap breaks s, which must be safe, into lines of at most width cells: at
 // blanks, and inside a word only where the word is wider than a line. It
-// returns at least one line.
-func Wrap(s string, width int) []string { return fill(s, max(width, 20)) }
+// returns at least one line. An absolute path stays whole even then: people
+// copy it into commands, where its first part could name another directory.
+func Wrap(s string, width int) []string { return fill(s, max(width, 20), chopUnlessPath) }
+
+func chopUnlessPath(word string, width int) []string {
+	if strings.HasPrefix(strings.TrimLeft(word, "'"), "/") {
+		return []string{word}
+	}
+	return chop(word, width)
+}
 
 // longest is how many lines a word may take.
 const longest = 3
 
-// fill is Wrap for any width. Blanks inside a line are kept.
-func fill(s string, width int) []string {
+// fill is Wrap for any width, with a function that cuts wide words. Blanks inside a line are kept.
+func fill(s string, width int, cut func(word string, width int) []string) []string {
 	var words []string
 	for word := range strings.SplitSeq(strings.Trim(s, " "), " ") {
-		words = append(words, chop(shorten(word, longest*width), width)...)
+		words = append(words, cut(shorten(word, longest*width), width)...)
 	}
 
 	var lines []string

@@ -17,6 +17,7 @@ func TestWrap(t *testing.T) {
 		"2026-03-01  4:00:01":               {"2026-03-01  4:00:01"},
 		"start it with --wsrep-new-cluster": {"start it with", "--wsrep-new-cluster"},
 		"a " + long + "yz b":                {"a", long, "yz b"},
+		"rm -rf /" + long + "/old-* b":      {"rm -rf", "/" + long + "/old-*", "b"},
 		"a" + strings.Repeat(" ", 99) + "b": {"a", "b"},
 	} {
 		assert.Equal(t, want, text.Wrap(given, 20), given)
