@@ -67,28 +67,40 @@ func (s *scanner) skipPlain(text []byte, end int) {
 	s.offset = i
 }
 
-// skipEnclosed stops at the closer. A doubled quote is the end of one string, and the start of another.
+// skipEnclosed stops at the closer. A doubled quote that end divides is the end of one string, and the start of another.
 func (s *scanner) skipEnclosed(text []byte, end int) {
 	hasEscapes := s.dialect == MySQL && (s.closer == '\'' || s.closer == '"')
-	i := s.offset
-	if n := bytes.IndexByte(text[i:end], s.closer); s.closer != endOfComment { // most strings have no escape
-		if n < 0 {
-			n = end - i
-		}
-		if !hasEscapes || bytes.IndexByte(text[i:i+n], '\\') < 0 {
-			s.offset += n
+	for s.offset <= end {
+		at := s.offset + indexOf(text[s.offset:end], s.closer)
+
+		switch {
+		case hasEscapes && endsWithEscape(text[s.offset:at]):
+			s.offset = at + 1
+		case s.closer == '\'' && at+1 < end && text[at+1] == '\'':
+			s.offset = at + 2
+		case s.closer == endOfComment && at < end && !bytes.HasPrefix(text[at:], []byte("*/")):
+			s.offset = at + 1
+		default:
+			s.offset = at
 			return
 		}
 	}
+}
 
-	for ; i < end; i++ {
-		if c := text[i]; c == '\\' && hasEscapes {
-			i++
-		} else if c == s.closer && (c != endOfComment || bytes.HasPrefix(text[i:], []byte("*/"))) {
-			break
-		}
+// indexOf returns the length of a text if it lacks the byte.
+func indexOf(text []byte, c byte) int {
+	if i := bytes.IndexByte(text, c); i >= 0 {
+		return i
 	}
-	s.offset = i
+	return len(text)
+}
+
+// endsWithEscape reports whether a part of a string ends with a backslash that is not escaped itself.
+func endsWithEscape(text []byte) (isOdd bool) {
+	for i := len(text) - 1; i >= 0 && text[i] == '\\'; i-- {
+		isOdd = !isOdd
+	}
+	return isOdd
 }
 
 func (s *scanner) close() {
