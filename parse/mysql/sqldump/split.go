@@ -22,7 +22,7 @@ type Statement struct {
 	origin
 }
 
-// An origin is where and how a statement stands in its dump.
+// An origin is the place and the form of a statement in its dump.
 type origin struct {
 	start, end mark
 	syntax

@@ -56,7 +56,8 @@ func locateGTID(ctx context.Context, logs *choice.Logs, flag string, b handback.
 	case 1:
 		return handback.Bound{Position: starts[0].Offset, In: starts[0].In}, nil
 	}
-	return b, invocation.Usage("%s %s: several transactions have that GTID; use one of %s", flag, b.GTID, invocation.OneOf(lists.Map(starts, pointintime.Place.String)))
+	positions := invocation.OneOf(lists.Map(starts, pointintime.Place.String))
+	return b, invocation.Usage("%s %s: several transactions have that GTID; use one of %s", flag, b.GTID, positions)
 }
 
 var errNoBound = errors.New("neither a seqno nor a time such as '2026-03-01 21:14:00Z'")
