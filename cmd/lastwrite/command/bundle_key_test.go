@@ -102,6 +102,33 @@ func TestDigestsConfirmNoAddress(t *testing.T) {
 	}
 }
 
+func TestAFolderWithOneStrictBundleOpens(t *testing.T) {
+	nodes := fixtures.Open(t, "cowsql", "kill9-under-load").Dir
+	file, _ := strictBundleOf(t, nodes)
+	status, direct, stderr := raftRun(t, nil, "rank", file)
+	require.Zero(t, status, stderr)
+
+	outer := folder{t, filepath.Dir(filepath.Dir(file))}
+	ticket := filepath.Base(filepath.Dir(file))
+	outer.write(ticket+"/README.txt", []byte("Please have a look.\n"))
+	opens := func(path string) {
+		status, ranking, stderr := raftRun(t, nil, "rank", path)
+		assert.Zero(t, status, stderr)
+		assert.Equal(t, direct, ranking)
+	}
+	opens(outer.path(ticket))
+
+	status, _, stderr = raftRun(t, nil, "analyze", outer.path(ticket), filepath.Join(nodes, "n1"))
+	assert.Equal(t, invocation.ExitUsage, status, "real names still do not fit")
+	assert.Contains(t, stderr, "a key of its own")
+
+	outer.tarball(ticket)
+	archives, err := filepath.Glob(outer.path(ticket + ".t*"))
+	require.NoError(t, err)
+	require.Len(t, archives, 1)
+	opens(archives[0])
+}
+
 func TestSeparateStrictBundlesSayHowToCombine(t *testing.T) {
 	nodes := fixtures.Open(t, "cowsql", "kill9-under-load").Dir
 	var strict, ordinary []string

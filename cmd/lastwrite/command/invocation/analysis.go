@@ -129,6 +129,9 @@ func Analyse(ctx context.Context, env Env, args []Argument, o *InputOptions) (_ 
 		return nil, Usage("--cluster-yaml needs the directories of exactly one cowsql or dqlite cluster")
 	}
 	a.Result = result
+	if err := a.requireOneKey(); err != nil {
+		return nil, err
+	}
 	if again := a.optionsForVacantNodes(env, o); again != nil {
 		a.Close()
 		return Analyse(ctx, env, args, again)

@@ -124,7 +124,7 @@ func (a *Analysis) openInputs(ctx context.Context, env Env, o *InputOptions) err
 	for _, in := range a.Inputs {
 		in.ForecastsSweep = o.IsLastReading
 	}
-	return a.requireOneKey()
+	return nil
 }
 
 // RequireUnchanged returns an error if an input changed while it was read.
