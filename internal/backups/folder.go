@@ -343,7 +343,7 @@ func (f *Folder) open(ctx context.Context, it *item) (physical []*item) {
 	b := &Backup{Entry: it.Entry, Time: f.timeOf(it.Entry), Fault: it.In.Defect(), head: it.head, listedTime: it.date}
 	switch {
 	case err != nil:
-		b.Kind, b.Fault = Unread, &pathlist.Defect{Text: "its archive cannot be opened again: " + err.Error()}
+		b.Kind, b.Fault = Unread, &pathlist.Defect{Text: "its archive cannot be opened again: " + err.Error(), IsLimit: true}
 	case it.Kind == pathlist.Dump:
 		b.Kind = Dump
 	case it.Kind == pathlist.DataDirectory:

@@ -142,10 +142,11 @@ func (f *Folder) findGapsIn(ctx context.Context, r logRun) {
 // addGapAfter takes two neighbours in a run. next is nil at its end.
 func (f *Folder) addGapAfter(ctx context.Context, r logRun, l, next *Log) {
 	isMissing := next != nil && next.number > l.number+1
+	isEncrypted := !f.Latest && l.limit == nil && l.ending(ctx).isEncrypted // that read may find a limit
 	if l.limit != nil {
 		f.addGap(r, &Gap{Log: l.Name, Text: l.describeLimit(), Begins: l.Created, IsLimit: true}, false)
 	}
-	if f.Latest || l.limit != nil || l.ending(ctx).isEncrypted { // only the numbers can be seen
+	if f.Latest || l.limit != nil || isEncrypted { // only the numbers can be seen
 		if isMissing {
 			g := gapFrom(l.number+1, next)
 			g.Begins = l.Created

@@ -1,13 +1,12 @@
 package backups
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"hash/crc32"
 	"io"
-	"io/fs"
 	"maps"
 	"math"
 	"path"
@@ -75,7 +74,7 @@ func newLog(ctx context.Context, e *pathlist.Entry) *Log {
 		return nil
 	}
 	l.storedSize = e.Size
-	err := read(ctx, l.Entry, func(content io.Reader, compressions []string) error {
+	_ = l.read(ctx, func(content io.Reader, compressions []string) error { // damage recurs if the log is needed
 		const headSize, markedEvents = 1 << 20, 64
 		l.compressions = compressions
 		events := binlog.NewReader(content, l.Name, headSize, binlog.Options{})
@@ -83,7 +82,7 @@ func newLog(ctx context.Context, e *pathlist.Entry) *Log {
 			l.readHeader(&events.Event)
 		}
 		if !events.Next() {
-			return nil
+			return events.Err()
 		}
 		switch events.Event.Type {
 		case binlog.GTIDListType:
@@ -96,14 +95,19 @@ func newLog(ctx context.Context, e *pathlist.Entry) *Log {
 			l.noteTime(&events.Event)
 			l.marks = append(l.marks, crc32.ChecksumIEEE(events.Event.Body)^events.Event.Time)
 		}
-		return nil
+		return events.Err()
 	})
-
-	// Any other error recurs if the log is needed.
-	if l.limit = l.unsupported(); source.IsLimit(err) || errors.Is(err, fs.ErrPermission) {
-		l.limit = err
-	}
+	l.limit = cmp.Or(l.limit, l.unsupported())
 	return l
+}
+
+// read passes the content to use. A failure of this program or this machine becomes the limit of the log: it shows no damage.
+func (l *Log) read(ctx context.Context, use func(content io.Reader, compressions []string) error) error {
+	err := read(ctx, l.Entry, use)
+	if source.IsLimit(err) {
+		l.limit = cmp.Or(l.limit, err)
+	}
+	return err
 }
 
 // readHeader takes the format description. Its field "created" is set only at a start (MariaDB/server sql/log.cc
@@ -213,7 +217,7 @@ func (l *Log) walkEvents(ctx context.Context, see func(*binlog.Event), visit fun
 	}
 
 	size := l.size(ctx)
-	err = read(ctx, l.Entry, func(content io.Reader, _ []string) error {
+	err = l.read(ctx, func(content io.Reader, _ []string) error {
 		events := binlog.NewReader(content, l.Name, size, binlog.Options{})
 		t := l.newTracker()
 		t.end.isDamaged = l.endsEarly
@@ -240,10 +244,10 @@ func (l *Log) size(ctx context.Context) int64 {
 	}
 
 	if l.contentSize == 0 {
-		_ = read(ctx, l.Entry, func(content io.Reader, _ []string) (err error) { // what precedes an error is read
+		_ = l.read(ctx, func(content io.Reader, _ []string) (err error) { // what precedes an error is read
 			l.contentSize, err = io.Copy(io.Discard, io.LimitReader(content, math.MaxUint32))
 			l.endsEarly = err != nil
-			return nil
+			return err
 		})
 	}
 	return l.contentSize

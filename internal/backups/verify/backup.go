@@ -81,6 +81,7 @@ func (v *Verifier) Verify(ctx context.Context, b *backups.Backup) bool {
 	if b.Fault == nil {
 		v.examineChecksum(ctx, e)
 	}
+	e.withdrawIfUnread()
 	n := e.conclude(required...)
 	b.Name = n.Name
 	b.Verdict.Basis = n.Basis
@@ -89,6 +90,20 @@ func (v *Verifier) Verify(ctx context.Context, b *backups.Backup) bool {
 	b.Verdict.Damage = prose.If(!n.Restorable, "%s", e.describeDamage())
 	v.nodes[b] = n
 	return b.IsGood()
+}
+
+// withdrawIfUnread replaces the faults of a backup of which a file could not be opened: the checks take that for a missing or damaged one.
+func (e *examination) withdrawIfUnread() {
+	if !e.HasDataFiles() || e.Fault != nil || len(analyze.Basis(e.premises).Texts(analyze.Contradicted)) == 0 {
+		return
+	}
+	for b := e.Backup; b != nil; b = b.Parent {
+		if unread := b.In.UnreadBelow(b.Member); unread != "" && b.Fault == nil {
+			e.premises, e.node.Problems, e.damagedFiles = nil, nil, nil
+			e.leaveOpen(fileIsReadable, unread)
+			return
+		}
+	}
 }
 
 // checksumMatches is a premise only where a checksum file is beside the backup.

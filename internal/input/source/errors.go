@@ -128,9 +128,12 @@ func (e *IncompleteError) Unwrap() error { return e.Err }
 // IsDamage is false if the archive may be intact, and exceeds a limit or uses a method that is not supported.
 func (e *IncompleteError) IsDamage() bool { return !IsLimit(e.Err) }
 
-// IsLimit reports whether an error of decompressing or unpacking is due to a limit of this program or this machine.
+// IsLimit reports whether an error of opening, reading, decompressing or unpacking is due to this program or this machine.
+// The file may then be intact.
 func IsLimit(err error) bool {
 	_, isLimit := errors.AsType[limitError](err)
+	_, isOfSystem := errors.AsType[syscall.Errno](err)
+	isLimit = isLimit || isOfSystem && !errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission)
 	unsupported := []error{errEncrypted, zip.ErrAlgorithm, xz.ErrOptions, xz.ErrMemlimit, zstd.ErrWindowSizeExceeded, zstd.ErrDecoderSizeExceeded}
 	return isLimit || IsDiskFull(err) || slices.ContainsFunc(unsupported, func(known error) bool { return errors.Is(err, known) })
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -16,6 +17,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -135,7 +137,13 @@ func (t *Tree) describe(name string) (fs.FileInfo, error) {
 	if info != nil {
 		return info, nil
 	}
-	return t.store.lstat(name)
+
+	// Most callers take any error for a missing file. The way to a file needs descriptors too.
+	info, err := t.store.lstat(name)
+	if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) || errors.Is(err, syscall.EIO) {
+		t.report(Stranger{Path: name, Reason: "file that cannot be opened: " + reason(err), Unread: true})
+	}
+	return info, err
 }
 
 // Opened returns the regular files that were opened through FS so far, as they

@@ -129,8 +129,8 @@ func (h Header) lines() []string {
 // Lines returns nothing for a table without damage.
 func (o Outcome) Lines(maxLosses int) (lines []string) {
 	add := func(kind, text string) { lines = append(lines, fmt.Sprintf("%s %s: %s", kind, o.Table, text)) }
-	addLoss := func(text string, peers []string) {
-		add("LOST in", text)
+	addLoss := func(kind, text string, peers []string) {
+		add(kind, text)
 		for _, peer := range peers {
 			lines = append(lines, "  "+peer)
 		}
@@ -152,7 +152,7 @@ func (o Outcome) Lines(maxLosses int) (lines []string) {
 			add("LOST in", prose.Count(len(o.Losses)-i, "more range")+", which the dump lists after the table's rows")
 			break
 		}
-		addLoss(loss.String(), loss.Peers)
+		addLoss(prose.Either(loss.IsUnread, "NOT READ in", "LOST in"), loss.String(), loss.Peers)
 	}
 	if o.Unverified > 0 {
 		add("note on", "the dump lists "+prose.Count(o.Unverified, "lost row")+` as "unverified", with values that may be wrong, and does not load them`)
@@ -165,7 +165,7 @@ func (o Outcome) Lines(maxLosses int) (lines []string) {
 			add("LOST in", "values of "+prose.Count(len(o.Partial)-i, "more row")+", which the dump lists after the table's rows")
 			break
 		}
-		addLoss(row.String(), row.Peers)
+		addLoss("LOST in", row.String(), row.Peers)
 	}
 	return lines
 }

@@ -42,6 +42,8 @@ type Loss struct {
 	Cause  string `json:"cause"` // the first
 	Pages  int    `json:"pages"` // at least; the number of their rows is unknown
 	Rows   int64  `json:"rows"`  // on readable pages
+	// IsUnread says that the file could not be opened, so the rows may be intact.
+	IsUnread bool `json:"unread,omitempty"`
 	// Peers say what other nodes have in the range.
 	Peers []string `json:"peers,omitempty"`
 
@@ -66,7 +68,9 @@ func (r *Result) add(next run) {
 	switch {
 	case next.cause != nil:
 		if !r.isInLoss {
-			r.Losses = append(r.Losses, Loss{Partition: r.partition, After: r.lastKey, Cause: next.cause.Error(), rowsBefore: r.Rows})
+			r.Losses = append(r.Losses, Loss{
+				Partition: r.partition, After: r.lastKey, Cause: next.cause.Error(), IsUnread: isFailedOpen(next.cause), rowsBefore: r.Rows,
+			})
 		}
 		loss := &r.Losses[len(r.Losses)-1]
 		loss.Pages, loss.Rows, loss.firstKey = loss.Pages+next.pages, loss.Rows+next.rows, cmp.Or(loss.firstKey, next.first)

@@ -53,7 +53,11 @@ func (s Salvage) Run(ctx context.Context, t *Table, result *Result) error {
 			return ctx.Err()
 		}
 		if leaf.partition != current {
+			t.Close()
 			current = leaf.partition
+			if err := current.file.open(); err != nil {
+				return err
+			}
 			strict = current.index.NewReader()
 			lenient = current.index.In(unverifiedPages{current.space}).NewReader()
 		}

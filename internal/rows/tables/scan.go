@@ -45,12 +45,18 @@ func (s Scan) Run(ctx context.Context, t *Table) (*Result, error) {
 	result := &Result{Doubts: slices.Clone(t.doubts)}
 	for _, p := range t.partitions {
 		result.startPartition(p.name)
-		if p.err != nil {
-			result.add(run{cause: p.err})
+		cause := p.err
+		if cause == nil && !p.isEmptied {
+			cause = p.file.open()
+		}
+		if cause != nil {
+			result.add(run{cause: cause})
 			continue
 		}
 		if !p.isEmptied {
-			if err := s.runPartition(ctx, t, p, result); err != nil {
+			err := s.runPartition(ctx, t, p, result)
+			p.file.Close()
+			if err != nil {
 				return nil, err
 			}
 		}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -34,7 +33,7 @@ type partition struct {
 	number    int
 	snapshot  *innodb.Snapshot
 	space     *innodb.Tablespace
-	file      io.Closer
+	file      *tableFile // open only while the partition is read
 	index     *btree.Index
 	positions []int // of the stored columns in a row
 	isEmptied bool
@@ -62,10 +61,10 @@ func (c *Catalog) Open(ctx context.Context, e *Entry) (*Table, error) {
 	for _, where := range slices.Concat(e.places, e.missingPartitions(d)) {
 		p := &partition{name: where.partitionName(), number: len(t.partitions)}
 		p.err = t.openPartition(ctx, p, where)
+		p.file.Close()
 		t.partitions = append(t.partitions, p)
 	}
 	if !slices.ContainsFunc(t.partitions, func(p *partition) bool { return p.err == nil }) {
-		t.Close()
 		return nil, t.partitions[0].err
 	}
 	return t, nil
@@ -74,9 +73,7 @@ func (c *Catalog) Open(ctx context.Context, e *Entry) (*Table, error) {
 // Close closes the files of the table.
 func (t *Table) Close() {
 	for _, p := range t.partitions {
-		if p.file != nil {
-			p.file.Close()
-		}
+		p.file.Close()
 	}
 }
 

@@ -218,35 +218,29 @@ func (c *Catalog) readSmall(name string) ([]byte, error) {
 }
 
 // openRaw opens a file for reading at any offset.
-func (c *Catalog) openRaw(name string) (innodb.File, io.Closer, error) {
+func (c *Catalog) openRaw(name string) (innodb.File, *tableFile, error) {
 	if c.storage.Files[name] == "" {
 		return innodb.File{}, nil, fmt.Errorf("%s is missing", name)
 	}
-	f, err := c.storage.FS.Open(c.storage.Files[name])
-	if err != nil {
+	f := &tableFile{fsys: c.storage.FS, name: c.storage.Files[name]}
+	if err := f.open(); err != nil {
 		return innodb.File{}, nil, err
 	}
-	info, err := f.Stat()
-	at, ok := f.(io.ReaderAt)
-	if err != nil || !ok {
-		f.Close()
-		return innodb.File{}, nil, cmp.Or(err, errors.ErrUnsupported)
-	}
-	return innodb.File{Name: name, At: at, Size: info.Size()}, f, nil
+	return innodb.File{Name: name, At: f, Size: f.size}, f, nil
 }
 
 // openFile opens a tablespace. A file that is not there counts as empty, since the redo log may create it.
-func (c *Catalog) openFile(name string, id uint32) (*innodb.Tablespace, io.Closer, error) {
+func (c *Catalog) openFile(name string, id uint32) (*innodb.Tablespace, *tableFile, error) {
 	return c.openIn(c.Snapshot, name, id)
 }
 
-func (c *Catalog) openIn(s *innodb.Snapshot, name string, id uint32) (*innodb.Tablespace, io.Closer, error) {
+func (c *Catalog) openIn(s *innodb.Snapshot, name string, id uint32) (*innodb.Tablespace, *tableFile, error) {
 	if c.storage.Files[name] == "" {
 		space, err := s.Tablespace(innodb.File{Name: name, At: bytes.NewReader(nil)}, id)
 		if err != nil {
 			return nil, nil, fmt.Errorf("%s is missing", cmp.Or(name, fmt.Sprintf("the file of tablespace %d", id)))
 		}
-		return space, io.NopCloser(nil), nil
+		return space, nil, nil
 	}
 	file, closer, err := c.openRaw(name)
 	if err != nil {
@@ -272,9 +266,9 @@ func (c *Catalog) formatOf(name string) innodb.Space {
 
 // openSpace opens the tablespace with an id. Its file has another name after an interrupted RENAME, and in
 // a backup during which the table was renamed or rebuilt (MariaDB extra/mariabackup/xtrabackup.cc backup_fix_ddl).
-func (c *Catalog) openSpace(name string, id uint32) (*innodb.Tablespace, io.Closer, error) {
+func (c *Catalog) openSpace(name string, id uint32) (*innodb.Tablespace, *tableFile, error) {
 	if id == 0 && c.Snapshot.System() != nil {
-		return c.Snapshot.System(), io.NopCloser(nil), nil
+		return c.Snapshot.System(), nil, nil
 	}
 	space, file, err := c.openFile(name, id)
 	if id == innodb.NoID || err == nil && space.Format().ID == id {

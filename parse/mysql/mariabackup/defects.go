@@ -38,6 +38,9 @@ func defect(kind DefectKind, file, format string, args ...any) []Defect {
 // Defects compares the backup at the root of fsys with its record, and with what --prepare needs beside the tablespaces.
 // It reads only small files and headers; see LogDefects.
 func (r *Record) Defects(fsys fs.FS) []Defect {
+	if r.unread != nil { // it would be taken for a missing file
+		return r.unread
+	}
 	if unfinished := r.unfinished(fsys); unfinished != nil {
 		return unfinished // anything else may be missing for that reason
 	}

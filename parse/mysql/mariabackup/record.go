@@ -10,6 +10,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"encoding/hex"
+	"errors"
 	"io"
 	"io/fs"
 	"regexp"
@@ -55,6 +56,8 @@ type Record struct {
 
 	info *galera.BackupInfo
 	log  logHeader
+
+	unread []Defect // for a file of the record that could not be opened
 }
 
 // A LogPosition is a place in the binary log of one server.
@@ -84,10 +87,10 @@ var systemFileOption = regexp.MustCompile(`(?m)^innodb_data_file_path\s*=\s*(?:[
 func ReadRecord(fsys fs.FS) *Record {
 	r := &Record{info: &galera.BackupInfo{}, log: readLogHeader(fsys)}
 	var text []byte
-	if r.Checkpoints, text = readEither(fsys, "checkpoints"); r.Checkpoints != "" {
+	if r.Checkpoints, text = r.readEither(fsys, "checkpoints"); r.Checkpoints != "" {
 		r.readCheckpoints(galera.ParseBackupInfo(r.Checkpoints, text))
 	}
-	if r.Info, text = readEither(fsys, "info"); r.Info != "" {
+	if r.Info, text = r.readEither(fsys, "info"); r.Info != "" {
 		r.info = galera.ParseBackupInfo(r.Info, text)
 	}
 	r.RunID = r.info.Get("uuid")
@@ -131,7 +134,7 @@ func (r *Record) readPosition(fsys fs.FS) {
 	if m := recordedPosition.FindStringSubmatch(r.info.Get("binlog_pos")); m != nil {
 		recorded = newPosition(m[1:])
 	}
-	fields := append(strings.Fields(readText(fsys, "binlog_info")), "", "", "")
+	fields := append(strings.Fields(r.readText(fsys, "binlog_info")), "", "", "")
 	noted := newPosition(fields)
 	switch {
 	case recorded.File == "":
@@ -175,10 +178,14 @@ func endTime(local, runID string) time.Time {
 }
 
 // readEither reads a file under the name that MariaDB 11.1 and later use, or the older one.
-func readEither(fsys fs.FS, suffix string) (name string, text []byte) {
+func (r *Record) readEither(fsys fs.FS, suffix string) (name string, text []byte) {
 	for _, prefix := range []string{"mariadb_backup_", "xtrabackup_"} {
-		if text, err := readHead(fsys, prefix+suffix, galera.MaxText); err == nil {
+		text, err := readHead(fsys, prefix+suffix, galera.MaxText)
+		if err == nil {
 			return prefix + suffix, text
+		}
+		if !errors.Is(err, fs.ErrNotExist) {
+			r.unread = defect(Unpreparable, prefix+suffix, "its record was not checked (%s)", err)
 		}
 	}
 	return "", nil

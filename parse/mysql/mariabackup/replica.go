@@ -21,15 +21,15 @@ var (
 )
 
 // readText returns one of the small files of the record, "" if it is missing.
-func readText(fsys fs.FS, suffix string) string {
-	_, text := readEither(fsys, suffix)
+func (r *Record) readText(fsys fs.FS, suffix string) string {
+	_, text := r.readEither(fsys, suffix)
 	text, _ = io.ReadAll(plain.Decoded(bytes.NewReader(text))) // memory can be read
 	return string(text)
 }
 
 // readSource reads how far a replica had applied the log of its source.
 func (r *Record) readSource(fsys fs.FS) {
-	text := readText(fsys, "slave_info")
+	text := r.readText(fsys, "slave_info")
 	sources := len(sourceChange.FindAllStringIndex(text, 2))
 	r.IsOfReplica = sources > 0
 
