@@ -13,9 +13,6 @@ const AllowPartial = "SET " + allowVariable + " = 1"
 // IsPartialAllowed is the SQL condition for that, in the dialect MySQL.
 const IsPartialAllowed = allowVariable + " <=> 1"
 
-// NoOutput stands for SQL that could not begin. It is a syntax error in each dialect.
-const NoOutput = "'lastwrite was interrupted, and has written no SQL';\n"
-
 // PartialOption returns the option of the client that accepts a partial load.
 func (d Dialect) PartialOption() string {
 	if d == SQLite {

@@ -3,7 +3,7 @@
 // A client runs an unterminated last statement, and takes the end of its input for success (MariaDB/server client/mysql.cc and
 // mysql/mysql-server client/mysql.cc read_and_execute, sqlite/sqlite src/shell.c.in process_input). A killed program cannot append
 // an error. So the output fails at any time until it is finished: a file at its first line, and a stream at its last byte.
-// Finished output is the text that was written, and nothing else.
+// Finished output is the text that was written; only a stream with a guard has one more statement, without effect.
 package sqlout
 
 import (
@@ -45,7 +45,13 @@ func New(w io.Writer, d Dialect) *Writer {
 	if f, start, ok := asFile(w); ok {
 		t = &file{w: f, start: start}
 	}
-	return &Writer{Writer: bufio.NewWriterSize(t, bufferSize), dialect: d, target: t}
+	script := &Writer{Writer: bufio.NewWriterSize(t, bufferSize), dialect: d, target: t}
+
+	// As a part of the text, it reaches the client only together with the start of a statement that fails.
+	if g, ok := w.(Guarded); ok {
+		_, _ = script.WriteString(g.TakeGuardEnd()) // the buffer is empty
+	}
+	return script
 }
 
 // Finish makes the SQL loadable, unless a write has failed.

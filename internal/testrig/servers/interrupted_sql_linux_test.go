@@ -275,7 +275,26 @@ func (c *cutTrial) check(k sqlKind, random *rand.Rand) {
 	}
 }
 
-// TestInterruptedSQLFails: once output has begun, a client ends with status 0 only if it is complete.
+// checkEarlyEnds loads the output of a command that is refused, or killed after its first byte.
+func (c *cutTrial) checkEarlyEnds(k sqlKind) {
+	for _, mistake := range []string{" --tabel shop.a", " --table none.none", " missing/path"} {
+		refused := k
+		refused.args += mistake
+		got := c.run(refused, 0, -1)
+		require.False(c, got.isFinished, mistake)
+		out, err := c.load(k, got.sql)
+		assert.Error(c, err, mistake)
+		assert.Regexp(c, failedByCut, out, mistake)
+	}
+
+	if got := c.run(k, syscall.SIGKILL, 1); !got.isFinished {
+		out, err := c.load(k, got.sql)
+		assert.Error(c, err, got.sql)
+		assert.Regexp(c, failedByCut, out)
+	}
+}
+
+// TestInterruptedSQLFails: a client ends with status 0 only if it is complete.
 func TestInterruptedSQLFails(t *testing.T) {
 	t.Parallel()
 	shared := newCutTrial(t)
@@ -284,6 +303,9 @@ func TestInterruptedSQLFails(t *testing.T) {
 			c := shared
 			c.T = t
 			c.check(k, rand.New(rand.NewPCG(*cutSeed, uint64(i))))
+			if k.output == "|" || k.output == ">" {
+				c.checkEarlyEnds(k)
+			}
 		})
 	}
 }

@@ -16,18 +16,21 @@ type Stdout struct {
 	Writer io.Writer // to the file, beside the progress line
 	Gone   func()    // called once, when nobody reads any more
 
+	guardEnd string
+
 	mu     sync.Mutex
-	isUsed bool
 	closed bool
 	failed error // the first that was no closed pipe
 }
 
-var _ sqlout.File = (*Stdout)(nil)
+var (
+	_ sqlout.File    = (*Stdout)(nil)
+	_ sqlout.Guarded = (*Stdout)(nil)
+)
 
 func (s *Stdout) Write(p []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.isUsed = s.isUsed || len(p) > 0
 	if s.closed {
 		return len(p), nil
 	}
@@ -54,10 +57,13 @@ func (s *Stdout) Stat() (os.FileInfo, error) { return s.File.Stat() }
 // Fd is what the width of a terminal is asked of.
 func (s *Stdout) Fd() uintptr { return s.File.Fd() }
 
-func (s *Stdout) HasBegun() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.isUsed
+// GuardSQL makes a client fail unless complete SQL follows. It bypasses Write: a reader that has ended already must not look like a finished one.
+func (s *Stdout) GuardSQL() { s.guardEnd = sqlout.Guard(s.File) }
+
+// TakeGuardEnd implements sqlout.Guarded.
+func (s *Stdout) TakeGuardEnd() (end string) {
+	end, s.guardEnd = s.guardEnd, ""
+	return end
 }
 
 // Status returns whether the reader has gone away, and the error that a

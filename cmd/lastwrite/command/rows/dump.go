@@ -57,18 +57,21 @@ and the SQL ends with an error. mysql and sys are dumped only with --table.`,
   lastwrite dump all.sql.gz --table 'shop.*' --into shop_copy | mariadb
   lastwrite dump db1 db2 --table 'shop.*' --out tables
   lastwrite dump shop/orders.ibd --format jsonl`,
-		Args: invocation.AtLeast(1, "a path"),
+		Args: func(cmd *cobra.Command, args []string) error {
+			o.guardOutput(env.Stdout)
+			return invocation.AtLeast(1, "a path")(cmd, args)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := cmp.Or(tableMistake(args), o.check(args), o.checkStaged()); err != nil {
 				return err
 			}
-			err := dumpTables(cmd.Context(), env, args, o)
-			if err != nil && cmd.Context().Err() != nil {
-				o.failEmptyPipe(env.Stdout)
-			}
-			return err
+			return dumpTables(cmd.Context(), env, args, o)
 		},
 	}
+	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		o.guardOutput(env.Stdout)
+		return cmd.Parent().FlagErrorFunc()(cmd, err)
+	})
 	o.AddFlags(cmd.Flags())
 	invocation.Unlisted(cmd, "lost", "server", "host", "running")
 	cmd.Flags().StringVar(&o.Node, "node", "", "dump the node with this `NAME`, if PATH contains several")

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"path/filepath"
 	"strings"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/repair"
 	"github.com/lastwrite/lastwrite/internal/rows/dump"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
-	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
@@ -92,15 +90,11 @@ func writeDumpFiles(ctx context.Context, w dumpWriter, out string) (summary *dum
 	return summary, err
 }
 
-// failEmptyPipe follows an interruption. A client takes an empty input for success, and its status is that of the pipeline.
-func (o *dumpOptions) failEmptyPipe(w io.Writer) {
-	out, isFile := w.(*invocation.Stdout)
-	printsSQL := !o.List && o.Out == "" && o.Format == string(dump.SQL)
-	if !isFile || !printsSQL || out.HasBegun() {
-		return
-	}
-	if info, err := out.Stat(); err == nil && info.Mode()&(fs.ModeNamedPipe|fs.ModeSocket) != 0 {
-		fmt.Fprint(out, sqlout.NoOutput)
+// guardOutput precedes every check of the command line and the inputs: the client's status is that of the pipeline.
+// A misspelled --format counts as SQL, since its reader may be a client.
+func (o *dumpOptions) guardOutput(w io.Writer) {
+	if out, isFile := w.(*invocation.Stdout); isFile && !o.List && o.Out == "" && o.Format != string(dump.JSONL) {
+		out.GuardSQL()
 	}
 }
 
