@@ -38,8 +38,8 @@ type BackupSet struct {
 	// These have the verdict of verify.
 	IsDeep     bool   `json:"deep,omitempty"`     // it has read all pages
 	IsRejected bool   `json:"rejected,omitempty"` // the analysis then reads all pages too, so that its findings say why
-	Damage     string `json:"damage,omitempty"`   // a clause about the damaged pages, "" if none were found
-	Skipped    string `json:"skipped,omitempty"`  // a clause about the newest backup, if it is not used because of such pages
+	Damage     string `json:"damage,omitempty"`   // a clause about why the backup is bad, "" if it is not
+	Skipped    string `json:"skipped,omitempty"`  // a clause about the newest backup, if it cannot be used
 
 	// These are for the page of the restore. They name tables, and have no values.
 	Sources  string `json:"sources,omitempty"` // the backups and logs that the point needs
@@ -78,7 +78,7 @@ func (s *BackupSet) SetObstacle(o Obstacle) {
 	}
 }
 
-// DescribeDamage returns the sentences about damaged pages that have decided or impair a restore, "" if there are none. s may be nil.
+// DescribeDamage returns the sentences about a bad backup that has decided or impairs a restore, "" if there are none. s may be nil.
 func (s *BackupSet) DescribeDamage() string {
 	switch {
 	case s == nil:

@@ -38,7 +38,7 @@ func happened(c *analyze.Cluster) (text string, isInHeadline bool) {
 	case c.Incident != nil && c.Incident.Recovery != nil:
 		return c.Incident.Recovery.Text, true
 	case c.FromText:
-		return firstSentence(c.Answer.Headline), true
+		return prose.FirstSentence(c.Answer.Headline), true
 	case c.Unread != nil:
 		return c.Unread.Summary, true
 	case c.IsLoneRestore():
@@ -257,18 +257,6 @@ func noAccount(c *analyze.Cluster) string {
 		return "The input has no data files, and does not show what happened."
 	}
 	return "The files do not show how the " + prose.Either(len(c.Nodes) == 1 || c.IsSingleServer(), "server", "servers") + " stopped."
-}
-
-// firstSentence returns a text up to the first full stop that is outside quotes.
-func firstSentence(text string) string {
-	isQuoted := false
-	for i, r := range text {
-		isQuoted = isQuoted != (r == '"')
-		if !isQuoted && strings.HasPrefix(text[i:], ". ") {
-			return text[:i+1]
-		}
-	}
-	return text
 }
 
 // errorsWithID returns the errors of a cluster that have one of some IDs.

@@ -28,7 +28,7 @@ func explainNoScript(c *analyze.Cluster, parts *analyze.AnswerParts) {
 
 	obstacle := base.BackupSet.Obstacle
 	parts.NoScript = "it needs your decision. " + prose.Sentence(obstacle.Accept)
-	if base.BackupSet.Damage == "" { // the account of a restore has that
+	if base.BackupSet.Damage == "" || obstacle.IsEarlyEnd || !c.IsLoneRestore() { // else the account of the restore has it
 		parts.Causes = append(slices.Clone(parts.Causes), analyze.CausePart{Text: prose.Ended(asSentence(obstacle)), IsNews: true})
 	}
 	if obstacle.IsGap {

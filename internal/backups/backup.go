@@ -95,6 +95,7 @@ type Verdict struct {
 	Reach    string           // the same in words, for the other families
 	Reason   string           // why it is not good
 	Damage   string           // see Backup.Damage
+	Fault    string           // names the files, where Reason only has the consequence; "" otherwise
 }
 
 // Damage returns a clause about the damaged pages that verification has found in the backup or in its bases, "" if it has found none.
@@ -103,6 +104,19 @@ func (b *Backup) Damage() string {
 		return ""
 	}
 	return b.Verdict.Damage
+}
+
+// WhyBad returns a clause about what the backup lacks or has damaged. It is "" unless the outcome is bad.
+func (b *Backup) WhyBad() string {
+	switch {
+	case b.Outcome() != report.BackupBad:
+		return ""
+	case b.IsGood():
+		return b.Lack().Text
+	case b.Parent != nil && !b.Parent.IsGood() && b.Parent.WhyBad() != "":
+		return "its base " + b.Parent.Name + " cannot be restored: " + b.Parent.WhyBad()
+	}
+	return cmp.Or(b.Verdict.Damage, b.Verdict.Fault, b.Verdict.Reason)
 }
 
 // IsGood reports whether the backup was verified, and every premise about its own files holds. It may still have a Lack.

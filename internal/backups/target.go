@@ -74,6 +74,14 @@ func (t *Target) IsSet() bool { return t.Text != "" }
 // IsEnd reports whether the target is the end of the logs. No Point counts as having reached it.
 func (t *Target) IsEnd() bool { return strings.EqualFold(t.Text, "end") }
 
+// Second returns the last second that the target includes. It is zero unless the target is a time.
+func (t *Target) Second() time.Time {
+	if t.IsEnd() {
+		return time.Time{}
+	}
+	return t.time.Truncate(time.Second)
+}
+
 // IsPosition reports whether the target is a place in a log. Any other includes the transaction that it names.
 func (t *Target) IsPosition() bool { return t.series != "" }
 

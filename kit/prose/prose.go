@@ -138,6 +138,18 @@ func Sentence(text string) string {
 	return string(unicode.ToUpper(r)) + text[n:]
 }
 
+// FirstSentence returns a text up to the first full stop that is outside quotes.
+func FirstSentence(text string) string {
+	isQuoted := false
+	for i, r := range text {
+		isQuoted = isQuoted != (r == '"')
+		if !isQuoted && strings.HasPrefix(text[i:], ". ") {
+			return text[:i+1]
+		}
+	}
+	return text
+}
+
 // If returns a text where it is true, and "" elsewhere.
 func If(yes bool, format string, args ...any) string {
 	if !yes {

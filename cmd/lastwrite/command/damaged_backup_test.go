@@ -3,6 +3,7 @@ package command_test
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -41,6 +42,45 @@ func TestDamageIsRestoredOnlyOnRequest(t *testing.T) {
 	assert.Equal(t, invocation.ExitOK, status, output)
 	assert.Contains(t, output, "damaged pages")
 	assert.FileExists(t, script)
+}
+
+func TestNoBadBackupGetsAScriptUnasked(t *testing.T) {
+	original := unpackFolder(t)
+	for name, c := range map[string]struct {
+		removed      []string
+		input, cause string
+	}{
+		"alone":            {[]string{"inc1", "inc2", "binlogs", "full/shop/orders.ibd"}, "full", "shop/orders.ibd"},
+		"in a folder":      {[]string{"inc1", "inc2", "binlogs", "full/shop/orders.ibd"}, ".", "shop/orders.ibd"},
+		"with logs":        {[]string{"inc1", "inc2", "full/shop/orders.ibd"}, ".", "shop/orders.ibd"},
+		"below increments": {[]string{"full/shop/orders.ibd"}, ".", "shop/orders.ibd"},
+		"a definition":     {[]string{"inc1", "inc2", "binlogs", "full/shop/orders.frm"}, "full", "orders"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := original.link(t)
+			f.remove(c.removed...)
+			script := filepath.Join(t.TempDir(), "recover.sh")
+			status, output := f.run(nil, "verify", f.path(c.input))
+			require.Equal(t, invocation.ExitFindings, status, output)
+
+			for _, command := range [][]string{{"restore"}, {"restore", "--rehearse"}, {"plan"}} {
+				status, output = f.run(nil, append(command, f.path(c.input), "-o", script)...)
+				assert.NotZero(t, status, output)
+				assert.Contains(t, output, c.cause)
+				require.NoFileExists(t, script)
+			}
+
+			status, output = f.run(nil, "restore", f.path(c.input), "--choose", "full", "-o", script)
+			if !slices.Contains(c.removed, "binlogs") { // leaving them out is a second decision
+				require.Contains(t, output, "pass only "+f.path("full"))
+				status, output = f.run(nil, "restore", f.path("full"), "--choose", "full", "-o", script)
+			}
+			require.Zero(t, status, output)
+			text, err := os.ReadFile(script)
+			require.NoError(t, err)
+			assert.Contains(t, string(text[:600]), c.cause, "in the header")
+		})
+	}
 }
 
 func TestBundleOfBackupsSkipsDamage(t *testing.T) {

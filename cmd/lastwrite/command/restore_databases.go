@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,9 +22,9 @@ import (
 // restoreDatabases answers for a job that writes a dump of each database. isDone is false for any other backups.
 // Such dumps have no accounts, so they are loaded into a running server, and replace none.
 func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions, wantsScript bool) (isDone bool, err error) {
-	a, parts := chooseDatabases(ctx, env, args, o)
+	a, parts, err := chooseDatabases(ctx, env, args, o)
 	if len(parts) == 0 {
-		return false, context.Cause(ctx)
+		return false, cmp.Or(err, context.Cause(ctx))
 	}
 	defer a.Close()
 	defer a.LogProblems(env)
@@ -47,23 +48,25 @@ func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o 
 }
 
 // chooseDatabases returns the dump for each database, and the open analysis. It returns nothing for any other backups.
-func chooseDatabases(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions) (*invocation.Analysis, []choice.Database) {
+func chooseDatabases(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions) (*invocation.Analysis, []choice.Database, error) {
 	if o.Choose != "" || slices.Contains(args, "-") {
-		return nil, nil
+		return nil, nil, nil
 	}
 
 	each := choice.Databases{IsForRestore: true}
 	o.Chooser, o.IsRestore, o.Quiet = each.Choose, false, true
 	env.Stderr = new(strings.Builder) // the usual way reports its errors itself
 	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &o)
-	if err != nil {
-		return nil, nil
+	if _, isUndecided := errors.AsType[*invocation.UndecidedError](err); isUndecided { // about the point
+		return nil, nil, err
+	} else if err != nil {
+		return nil, nil, nil
 	}
 	if len(each.Parts) == 0 {
 		a.Close()
-		return nil, nil
+		return nil, nil, nil
 	}
-	return a, each.Parts
+	return a, each.Parts, nil
 }
 
 // loadCommand returns the command line that loads all databases which reach the point, "" if none does.

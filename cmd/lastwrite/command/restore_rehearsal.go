@@ -68,21 +68,35 @@ var flagsOfHosts = []string{"ssh", "onto", "host", "steps"}
 
 // chooseRehearsal tries the kinds of restores in the order of the command itself.
 func chooseRehearsal(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions) (restore.Rehearsal, error) {
-	if a, parts := chooseDatabases(ctx, env, args, o); len(parts) > 0 {
-		defer a.Close()
-		a.PrintProblems(env)
-		return rehearseDatabases(parts, args, o.Until)
+	a, parts, err := chooseDatabases(ctx, env, args, o)
+	if err == nil && len(parts) == 0 {
+		o.SkipsUsage, o.ShowsChoice = true, false // --choose may name a dump that is no node
+		a, err = invocation.Analyse(ctx, env, invocation.Arguments(args), &o)
 	}
-
-	o.SkipsUsage = true
-	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &o)
 	if err != nil {
 		return restore.Rehearsal{}, err
 	}
 	defer a.Close()
 
+	r, err := rehearsalOf(env, a, parts, args, o)
+
+	// A rehearsal runs unattended, and its success is taken for that of the last run of the backup job.
+	if skipped := a.Choice.Skipped; err == nil && skipped != nil {
+		accept := "to rehearse the older backup, use " + recovery.Line("--choose %s", skipped.Used)
+		return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, "it would skip "+skipped.Text+"\n"+accept)
+	}
+	return r, err
+}
+
+// rehearsalOf takes the dumps of the parts, if there are any, and otherwise the backup that the analysis has chosen.
+func rehearsalOf(env invocation.Env, a *invocation.Analysis, parts []choice.Database, args []string, o invocation.InputOptions) (restore.Rehearsal, error) {
+	if len(parts) > 0 {
+		a.PrintProblems(env)
+		return rehearseDatabases(parts, args, o.Until)
+	}
+
 	// restore leaves a dump without accounts to the operator's own client.
-	if p := a.Choice.Loadable; p != nil && len(a.Result.Clusters) == 0 {
+	if p := a.Choice.Loadable; p != nil && len(a.Result.Clusters) == 0 && (o.Choose == "" || o.Choose == p.Backup.Name) {
 		if reachesTarget := p.Gap == nil && (o.Until == "" || p.Reached); reachesTarget {
 			return restore.Rehearse(galera.SourceOfDump(p.BackupSet())), nil
 		}

@@ -37,6 +37,8 @@ type Choice struct {
 	Undecided *backups.Refusal
 	// Loadable is the point of the only dump that is omitted just because it has no accounts, nil if there is none.
 	Loadable *backups.Point
+	// Skipped is a newer backup that a restore cannot use, nil if there is none or the user has named the older one.
+	Skipped *Skip
 	// Ignored are the unrelated entries beside members.
 	Ignored []string
 	// LoneArchive is the path of the only member if it may as well be a backup.

@@ -1,6 +1,7 @@
 package choice
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -15,23 +17,48 @@ import (
 func (c *chooser) describeVerdict(b *backups.Backup, set *analyze.BackupSet) {
 	set.IsDeep = c.Check.Deep
 	set.IsRejected = b.Outcome() == report.BackupBad && !b.IsGood() // no page shows what it lacks
-	set.Damage = b.Damage()
-	if skipped := c.damagedAfter(b); len(skipped) > 0 && !c.isChosen(b) {
-		set.Skipped = "the newer backup " + skipped[0].Name + ", because " + skipped[0].Damage()
+	set.Damage = b.WhyBad()
+	if skip := c.skipBefore(b); skip != nil {
+		set.Skipped = skip.Text
 	}
 
-	// The resolver takes it only if no backup is complete.
-	if lack := b.Lack(); lack != nil && !c.isChosen(b) {
-		set.SetObstacle(analyze.Obstacle{Reason: lack.Text, Accept: "to restore it nevertheless, use " + recovery.Line("--choose %s", b.Name)})
-	}
-
-	// The server starts on damaged pages, so nothing else would keep them out of the whole cluster.
-	if set.Damage != "" && !c.isChosen(b) {
+	// A server starts on damaged pages and without a table's file, so nothing else would keep them out of the whole cluster.
+	if b.Outcome() == report.BackupBad && !c.isChosen(b) {
+		hasGood := slices.ContainsFunc(c.folder.Backups, func(other *backups.Backup) bool { return other.Outcome() == report.BackupGood })
 		set.SetObstacle(analyze.Obstacle{
-			Reason: b.Name + " cannot be restored with all its data: " + set.Damage + ". No intact backup was found",
-			Accept: "to restore it with that damage, use " + recovery.Line("--choose %s", b.Name),
+			Reason: b.Name + " cannot be restored with all its data: " + set.Damage + prose.If(!hasGood, ". No intact backup was found"),
+			Accept: "to restore it nevertheless, use " + recovery.Line("--choose %s", b.Name),
 		})
 	}
+}
+
+// A Skip says that a restore takes an older backup, because a newer one cannot be used.
+type Skip struct {
+	Text string // names the newer backup, and the reason
+	Used string // the name of the older one
+}
+
+// skipBefore returns the newest backup that a restore has to skip to get to the used one, nil if there is none or the user has named that.
+func (c *chooser) skipBefore(used *backups.Backup) *Skip {
+	if c.isChosen(used) {
+		return nil
+	}
+
+	b := lists.First(c.folder.NewestFirst(), func(b *backups.Backup) bool {
+		// A damaged file may not show its job. An unchecked one of another job, such as a dump of another product, is no fault.
+		isUnusable := b.Outcome() == report.BackupBad || b.Outcome() == report.BackupUnchecked && b.Verdict != nil && b.Series == used.Series
+		isInReach := !c.Target.IsSet() || c.Target.IsEnd() || !b.Time.After(c.Target.Second())
+		return isUnusable && isInReach && backups.Compare(b, used) > 0
+	})
+	if b == nil {
+		return nil
+	}
+	reason := cmp.Or(b.WhyBad(), "it was not checked: "+b.Verdict.Reason)
+	return &Skip{Text: "the newer backup " + b.Name + ", because " + reason, Used: used.Name}
+}
+
+func (c *chooser) noteSkipped(used *backups.Backup) {
+	c.Skipped = cmp.Or(c.Skipped, c.skipBefore(used))
 }
 
 // checkNeededPages lets the verdicts cover the pages of the needed tables, if that can lead to another backup.

@@ -52,8 +52,12 @@ func (d *Databases) Choose(ctx context.Context, list *pathlist.List, r Request) 
 		part.Dump = p.Point.Backup
 		if p.Refusal == nil {
 			part.adopt(c, p.Resolution)
+			c.noteSkipped(part.Dump)
 		}
 		if p.Refusal == nil && followsLogs {
+			if err := c.refuseMistakeAtTarget(ctx, p.Point); err != nil {
+				return nil, err
+			}
 			part.Point, part.Shortfall = p.Point, c.shortfallOfPart(ctx, p.Point)
 		}
 		d.Parts = append(d.Parts, part)

@@ -117,12 +117,16 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 		return nil, err
 	}
 	for _, p := range points {
+		if err := c.refuseMistakeAtTarget(ctx, p); err != nil {
+			return nil, err
+		}
 		in, err := c.addBackup(ctx, p, prose.If(!c.isSelfExplanatory(p.Backup), "%s", p.Backup.Name))
 		if err != nil {
 			return nil, err
 		}
 		describeContent(ctx, p, server, in.BackupSet)
 		c.describeVerdict(p.Backup, in.BackupSet)
+		c.noteSkipped(p.Backup)
 		c.notePoint(p)
 		if s := p.Backup.Summary; s != nil && len(s.Omissions) > 0 {
 			c.note(analyze.Warning, p.Backup.Path, "this dump lacks some or all rows of %s, and so will the restored server", prose.Count(len(s.Omissions), "table"))
@@ -133,6 +137,12 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 		c.note(analyze.Error, f.List.Paths[0].Path, "no restore is planned: %s", c.Undecided.Reason)
 	} else {
 		c.noteOmitted(chosen)
+	}
+	if c.Loadable != nil && len(points) == 0 {
+		if err := c.refuseMistakeAtTarget(ctx, c.Loadable); err != nil {
+			return nil, err
+		}
+		c.noteSkipped(c.Loadable.Backup)
 	}
 	if err := c.recallBundles(); err != nil {
 		return nil, err
@@ -261,7 +271,11 @@ func (c *chooser) noteOmitted(chosen []*backups.Backup) {
 			}
 		}
 	}
-	if loadable := lists.Where(omitted, isLoadable); len(loadable) == 1 {
+	loadable := lists.Where(omitted, isLoadable)
+	if named := lists.Where(f.Backups, c.isChosen); len(named) > 0 {
+		loadable = lists.Where(named, isLoadable)
+	}
+	if len(loadable) == 1 {
 		c.Loadable = pointOf(loadable[0])
 	}
 

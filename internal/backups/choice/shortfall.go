@@ -7,7 +7,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/report"
 )
 
 // restoreShortfall says why a restore of p misses its target, and how to ask for p itself. It is empty if the
@@ -25,6 +27,15 @@ func (c *chooser) restoreShortfall(p *backups.Point) analyze.Obstacle {
 		reason = "but " + c.unapplied[p]
 	default:
 		return analyze.Obstacle{}
+	}
+
+	// No log is matched with a bad backup, so no --until can select its point.
+	if b := p.Backup; b.Outcome() == report.BackupBad && !b.IsGood() && b.Chain() != nil {
+		paths := lists.Distinct(b.Chain(), func(link *backups.Backup) string { return link.Path })
+		return analyze.Obstacle{
+			Reason: fmt.Sprintf("the restore would end at %s, because no binary log is replayed on a bad backup", p),
+			Accept: "to accept that point, pass only " + recovery.Words(paths) + prose.If(c.Target.IsSet(), ", without --until"), IsEarlyEnd: true,
+		}
 	}
 
 	end := p.Backup.Position

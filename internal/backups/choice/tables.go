@@ -201,6 +201,9 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 		return c.finish(ctx)
 	}
 
+	if err := c.refuseMistakeAtTarget(ctx, resolved.Point); err != nil {
+		return nil, err
+	}
 	t.adopt(c, resolved)
 	t.Point, t.Shortfall = resolved.Point, shortfall(ctx, resolved.Point, f)
 	if t.Shortfall == "" && t.Through.Log != "" {

@@ -88,6 +88,7 @@ func (v *Verifier) Verify(ctx context.Context, b *backups.Backup) bool {
 	b.Verdict.IsLive = n.Live
 	b.Verdict.Reason = prose.If(!n.Restorable, "%s", n.How)
 	b.Verdict.Damage = prose.If(!n.Restorable, "%s", e.describeDamage())
+	b.Verdict.Fault = e.fault
 	v.nodes[b] = n
 	return b.IsGood()
 }
@@ -99,7 +100,7 @@ func (e *examination) withdrawIfUnread() {
 	}
 	for b := e.Backup; b != nil; b = b.Parent {
 		if unread := b.In.UnreadBelow(b.Member); unread != "" && b.Fault == nil {
-			e.premises, e.node.Problems, e.damagedFiles = nil, nil, nil
+			e.premises, e.node.Problems, e.damagedFiles, e.fault = nil, nil, nil, ""
 			e.leaveOpen(fileIsReadable, unread)
 			return
 		}

@@ -3,6 +3,7 @@ package verify
 import (
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
@@ -89,6 +90,9 @@ func (a *assessment) assessDirectory(c *analyze.Cluster, n *analyze.Node, origin
 	holds := analyze.Basis(a.premises[first:]).Holds()
 	if !holds {
 		a.node.Problems = append(a.node.Problems, problems...)
+	}
+	if !holds && len(problems) > 0 {
+		a.fault = strings.TrimSuffix(prose.FirstSentence(problems[0].Detail), ".")
 	}
 	return holds
 }

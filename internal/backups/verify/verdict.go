@@ -28,6 +28,7 @@ type assessment struct {
 	premises []analyze.Premise
 
 	damagedFiles []string // with pages that crash recovery does not repair
+	fault        string   // a clause from the first finding that prevents a restore
 }
 
 func (a *assessment) evidence(files ...string) (all []analyze.Evidence) {

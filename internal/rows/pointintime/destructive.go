@@ -33,12 +33,24 @@ type Destruction struct {
 
 // FindDestructions returns those that a replay repeats, in its order. selection is nil for all tables.
 func FindDestructions(ctx context.Context, r *backups.Replay, selection *tables.Selection) ([]*Destruction, error) {
-	f := &destructionFinder{drops: dropTracker{}, reader: shapes.NewReader(selection), byKey: map[string]*Destruction{}}
+	f := newDestructionFinder(selection)
 	err := r.ReadEvents(ctx, f)
 
 	found := lists.Where(f.found, func(d *Destruction) bool { return d.Count > 0 })
 	slices.SortStableFunc(found, compareDestructions)
 	return found, err
+}
+
+// FirstDestructionAt returns the first one that a replay repeats of those in one second, nil if there is none.
+func FirstDestructionAt(ctx context.Context, r *backups.Replay, second time.Time) (*Destruction, error) {
+	f := newDestructionFinder(nil)
+	f.second = second
+	err := r.ReadEvents(ctx, f)
+	return f.first, err
+}
+
+func newDestructionFinder(selection *tables.Selection) *destructionFinder {
+	return &destructionFinder{drops: dropTracker{}, reader: shapes.NewReader(selection), byKey: map[string]*Destruction{}}
 }
 
 func compareDestructions(a, b *Destruction) int {
@@ -53,6 +65,9 @@ type destructionFinder struct {
 
 	found []*Destruction
 	byKey map[string]*Destruction
+
+	second time.Time // zero unless first is wanted
+	first  *Destruction
 }
 
 // Describe implements backups.EventVisitor.
@@ -92,6 +107,11 @@ func (f *destructionFinder) EndGroup(g *backups.EventGroup) {
 		}
 		d := f.byKey[key]
 		d.Count, d.Time, d.Until = d.Count+1, g.Time, until
+
+		// A DROP DATABASE takes the place of its first part.
+		if g.Time.Equal(f.second) && (f.first == nil || until != g.Start && isAtOrBefore(until, f.first.Until)) {
+			f.first = new(*d)
+		}
 	}
 }
 
@@ -125,15 +145,21 @@ func DescribeDestructions(all []*Destruction, names *analyze.Names) []string {
 	return lines
 }
 
-func (d *Destruction) describe(names *analyze.Names) string {
+// Title returns the mark with the tables.
+func (d *Destruction) Title() string {
 	const mostTargets = 3
 	targets := lists.Map(d.Targets, func(p ddl.Place) string {
-		names.Add(analyze.DatabaseName, p.Database)
-		names.Add(analyze.TableName, p.Object)
 		return prose.Either(p.Object == "", "the database "+p.Database, p.Database+"."+p.Object)
 	})
+	return d.Mark + prose.If(len(targets) > 0, " (%s)", prose.JoinFirst(targets, mostTargets))
+}
 
-	what := d.Mark + prose.If(len(targets) > 0, " (%s)", prose.JoinFirst(targets, mostTargets))
+func (d *Destruction) describe(names *analyze.Names) string {
+	for _, p := range d.Targets {
+		names.Add(analyze.DatabaseName, p.Database)
+		names.Add(analyze.TableName, p.Object)
+	}
+
 	when := prose.If(d.Count > 1, ", %s, last", prose.Count(d.Count, "time")) + " at " + backups.Clock(d.Time)
-	return what + when + "; to stop before it, use " + recovery.Line("--until %s", d.Until.String())
+	return d.Title() + when + "; to stop before it, use " + recovery.Line("--until %s", d.Until.String())
 }

@@ -38,7 +38,9 @@ func dumpEachDatabase(ctx context.Context, env invocation.Env, args []string, o 
 	search := o.InputOptions
 	search.Chooser = each.Choose
 	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &search)
-	if err != nil {
+	if _, isUndecided := errors.AsType[*invocation.UndecidedError](err); isUndecided { // about the point
+		return err
+	} else if err != nil {
 		return refusal
 	}
 	defer a.Close()
