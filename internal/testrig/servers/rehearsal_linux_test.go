@@ -31,7 +31,11 @@ func newRehearsal(t *testing.T, name string) rehearsal {
 	require.GreaterOrEqual(t, at, 0, name)
 
 	r := rehearsal{t, stored[at].Unpack(t), filepath.Join(t.TempDir(), "rehearse.sh"), t.TempDir()}
-	write := exec.CommandContext(t.Context(), "sh", "-c", `"$0" restore * --rehearse -o "$1"`, build.LocalProgramOr(t, ""), r.script)
+	line := `"$0" restore * --rehearse -o "$1"`
+	if name == "almost-half-of-all-rows-gone" { // its newest dump is bad
+		line += " --choose all-2026-12-30"
+	}
+	write := exec.CommandContext(t.Context(), "sh", "-c", line, build.LocalProgramOr(t, ""), r.script)
 	write.Dir = r.input
 	out, err := write.CombinedOutput()
 	require.NoError(t, err, "%s", out)
