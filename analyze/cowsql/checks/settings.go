@@ -149,10 +149,10 @@ func WithoutSettings(g *state.Group) []*state.Member {
 // is its own.
 func settingsOf(m *state.Member, servers []cowsql.Server) *cowsql.Server {
 	db := m.Layout.LocalDB
-	if db == nil || m.Server == nil || db.ClusterAddress.V == m.Server.Address {
+	if db == nil || m.Server == nil || db.ClusterEndpoint() == m.Server.Address {
 		return nil
 	}
-	i := slices.IndexFunc(servers, func(s cowsql.Server) bool { return s.Address == db.ClusterAddress.V })
+	i := slices.IndexFunc(servers, func(s cowsql.Server) bool { return s.Address == db.ClusterEndpoint() })
 	if i < 0 {
 		return nil
 	}

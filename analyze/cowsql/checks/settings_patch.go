@@ -1,10 +1,10 @@
 package checks
 
 import (
+	"net/netip"
 	"path"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
@@ -117,19 +117,29 @@ func patchSettings(m *state.Member, statements []string, why string) []recovery.
 // MoveDaemon are the statements on local.db after which Incus or LXD listens at
 // a new address (lxc/incus internal/server/cluster/recover.go Reconfigure).
 func MoveDaemon(db *hostlayout.LocalDB, address string) []string {
-	old, core := db.ClusterAddress.V, db.CoreAddress.V
+	old, core := db.ClusterEndpoint(), db.CoreEndpoint()
 	if old == "" || address == "" || old == address {
 		return nil
 	}
-	host := func(a string) string { return a[:max(0, strings.LastIndexByte(a, ':'))] }
 	out := []string{recovery.SQL("UPDATE config SET value = %s WHERE key = 'cluster.https_address'", address)}
+
+	oldHost, oldPort := hostlayout.SplitAddress(old)
+	coreHost, corePort := hostlayout.SplitAddress(core)
+	newHost, _ := hostlayout.SplitAddress(address)
 	switch {
-	case core == old:
-		core = address
-	case host(core) == host(old):
-		core = host(address) + core[len(host(core)):]
-	default: // it is for clients, or any address
+	case core == "" || !isSameHost(coreHost, oldHost): // it is for clients, or any address
 		return out
+	case corePort == oldPort:
+		core = address
+	default:
+		core = hostlayout.WithPort(newHost, corePort)
 	}
 	return append(out, recovery.SQL("UPDATE config SET value = %s WHERE key = 'core.https_address'", core))
+}
+
+// isSameHost also equates two spellings of one IPv6 address.
+func isSameHost(a, b string) bool {
+	ipA, errA := netip.ParseAddr(a)
+	ipB, errB := netip.ParseAddr(b)
+	return a == b || errA == nil && errB == nil && ipA == ipB
 }

@@ -32,14 +32,14 @@ func checkMemberRows(g *state.Group, w *state.Member) (found check.Problems) {
 	}
 	for _, m := range g.Members {
 		db := m.Layout.LocalDB
-		if !m.IsStarted() || db == nil || m.Server == nil || hasAddress(rows, db.ClusterAddress.V) {
+		if !m.IsStarted() || db == nil || m.Server == nil || hasAddress(rows, db.ClusterEndpoint()) {
 			continue
 		}
 		switch own, ok := ownRow(g, m, rows); {
 		case HasBrokenSettings(m) && !IsStandaloneDaemon(g): // checkSettings restores the file
 		case len(g.Reference.Servers) == 1 && len(db.Nodes) == 0:
 			found = append(found, standaloneRowProblem(m, w))
-		case ok && len(db.Nodes) > 0 && db.ClusterAddress.V == m.Server.Address:
+		case ok && len(db.Nodes) > 0 && db.ClusterEndpoint() == m.Server.Address:
 			found = append(found, addressProblem(m, w, own, m.Server.Address, "local.db and the log have it at "+m.Server.Address))
 		}
 	}

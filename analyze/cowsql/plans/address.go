@@ -2,7 +2,6 @@ package plans
 
 import (
 	"maps"
-	"net/netip"
 	"path"
 	"slices"
 	"strconv"
@@ -19,7 +18,8 @@ import (
 func addressNow(g *state.Group, s cowsql.Server) string {
 	for _, name := range slices.Sorted(maps.Keys(g.Options.Addresses)) {
 		if g.IsCalled(s, name) && strings.Contains(s.Address, ":") { // a stand-alone server has none
-			return withPort(g.Options.Addresses[name], s.Address)
+			_, oldPort := hostlayout.SplitAddress(s.Address)
+			return hostlayout.WithPort(g.Options.Addresses[name], oldPort)
 		}
 	}
 	return s.Address
@@ -99,7 +99,7 @@ func placedByOthers(g *state.Group, m *state.Member) bool {
 func addressOfOwner(m *state.Member) string {
 	l := m.Layout
 	if l.LocalDB != nil {
-		return l.LocalDB.ClusterAddress.V
+		return l.LocalDB.ClusterEndpoint()
 	}
 	if l.Info == nil || l.Cluster == nil || l.Info.ID.V != m.ID {
 		return ""
@@ -116,18 +116,6 @@ func everHad(m *state.Member, address string) bool {
 	return slices.ContainsFunc(m.EveryConfiguration(), func(c cowsql.Configuration) bool {
 		return slices.ContainsFunc(c.Servers, func(s cowsql.Server) bool { return s.Address == address })
 	})
-}
-
-// withPort returns an address with the port of the old one, unless it has one.
-func withPort(address, old string) string {
-	port := old[strings.LastIndexByte(old, ':'):]
-	switch ip, err := netip.ParseAddr(address); {
-	case err == nil && ip.Is6():
-		return "[" + address + "]" + port
-	case err == nil, !strings.Contains(address, ":"):
-		return address + port
-	}
-	return address
 }
 
 // moveHost writes the files beside the raft directory in which a member's

@@ -38,7 +38,7 @@ func (l *LocalDB) Own() (n Node, ok bool) {
 		return Node{ID: set(uint64(1), at), Address: set("1", at), Role: set(Voter, at), At: at}, true
 	}
 	for _, n := range l.Nodes {
-		if n.Address.V == l.ClusterAddress.V {
+		if n.Address.V == l.ClusterEndpoint() {
 			return n, true
 		}
 	}

@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
-	"net"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/analysis/conclude"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 )
 
 // whyAddressIsUnused explains, by family, when --address has an effect.
@@ -69,9 +69,7 @@ func (o *InputOptions) unusedFlags(clusters []analyze.Cluster) (warnings []strin
 
 // mentionsAddress reports whether a plan writes or types an address, which may lack its port.
 func mentionsAddress(p *analyze.Plan, address string) bool {
-	if _, _, err := net.SplitHostPort(address); err != nil && !strings.Contains(address, ":") {
-		address += ":"
-	}
+	address = hostlayout.WithPort(address, "") // the colon keeps 10.0.0.1 from matching 10.0.0.12
 	inPart := func(part analyze.Part) bool { return bytes.Contains(part.Data, []byte(address)) }
 	return slices.ContainsFunc(p.Commands, func(c analyze.Command) bool {
 		return c.Work != nil && strings.Contains(c.Spec.Object.Argument, address)
