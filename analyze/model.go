@@ -26,6 +26,12 @@ type ConfiguredModel interface {
 	NamesDataDirectory() bool
 }
 
+// An InstanceModel is the Model of a server that can run under another unit than that of its package.
+type InstanceModel interface {
+	// Instance returns that unit. If the evidence does not tell, it returns the candidates instead.
+	Instance() (unit string, possible []string)
+}
+
 // A ClusterComparer is the Model of a node that can be in several clusters.
 type ClusterComparer interface {
 	CompareIn(cluster string, other *Node) *Section

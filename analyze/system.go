@@ -27,6 +27,8 @@ type Candidate struct {
 	Beside string `json:"beside,omitempty" redact:"keep"`
 	// Unused is set if the copy of a host shows that its server has another directory. A bundle has it in the Observation.
 	Unused *UnusedDirectory `json:"-"`
+	// Instance is the unit, such as mariadb@a, that the copy of a host has for the directory. It outlasts Separate.
+	Instance string `json:"-"`
 	// Siblings are the directories below Dir with other states of the same database, one in each line. A bundle has them in the evidence.
 	Siblings string `json:"-"`
 	// Path is Dir with the path of the input before it. Only System.Open gets it.

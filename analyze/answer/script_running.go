@@ -2,6 +2,7 @@ package answer
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -18,6 +19,10 @@ func NoScriptFor(c *analyze.Cluster, p *analyze.Plan) string {
 
 	if slices.ContainsFunc(c.Nodes, recovery.IsOwnedByUnit) {
 		return recovery.OwnedByUnits + ", and a script cannot hold or start them"
+	}
+
+	if why := whyInstanceHasNoScript(c); why != "" {
+		return why
 	}
 
 	// No test could let such a script continue: without the volume it may lose the newest data, and with it the analysis is outdated.
@@ -61,4 +66,22 @@ func servesAnotherHistory(n *analyze.Node, p *analyze.Plan) bool {
 	return n != nil && n.System == "manticore" && slices.ContainsFunc(p.Basis, func(x analyze.Premise) bool {
 		return x.ID == analyze.LatestState && x.Subject == n.Name && x.Support == analyze.Shown
 	})
+}
+
+// whyInstanceHasNoScript refuses all servers under units such as mariadb@a: a script reads the peers and the log from the options of the package's unit.
+func whyInstanceHasNoScript(c *analyze.Cluster) string {
+	for _, n := range c.Nodes {
+		model, ok := n.Model.(analyze.InstanceModel)
+		if !ok {
+			continue
+		}
+		switch unit, possible := model.Instance(); {
+		case unit != "":
+			return n.Name + " is the instance " + unit + ", and a script handles only the unit of the package"
+		case len(possible) > 0:
+			return n.Name + " may be the instance " + strings.Join(possible, " or ") + ", but the steps are for the unit of the package. " +
+				"For the right steps, use lastwrite collect, or copy /etc with only that data directory, under its full path"
+		}
+	}
+	return ""
 }

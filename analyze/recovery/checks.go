@@ -149,7 +149,7 @@ func (h *Host) ReadAllTables(why, otherwise string) Action {
 	return Action{
 		Op: Check, Host: h, Text: tableread.Line(), IsTest: true,
 		Does:    "read all tables",
-		Why:     why + prose.If(h.Service.Client != "mariadb", ". A damaged page can make this server exit"),
+		Why:     why + prose.If(!h.Service.HasMariaDBClient(), ". A damaged page can make this server exit"),
 		Failure: "not all tables were read. " + otherwise + ". If a table is damaged, run: lastwrite explain LWX023",
 	}.withEffect(step.ReadsAllRows)
 }

@@ -183,6 +183,9 @@ type Service struct {
 	Options   string // variable of the units' environment that holds options of the server
 	Joined    Said   // of a server that is in its cluster, and has caught up
 
+	// NewCluster is the option by which an ordinary start bootstraps, if there is no command for that.
+	NewCluster string
+
 	// StopBootstrap stops a server that Bootstrap started outside of any unit, "" if it starts none so.
 	StopBootstrap string
 	// Start and Stop are the commands of a server without a unit. The options of one start are appended to Start.

@@ -112,7 +112,7 @@ func (h *Host) unitLines(a Instruction) []command {
 		if s.Bootstrap != "" {
 			return simple(s.Bootstrap)
 		}
-		return only(s.withOptions(a.Text, units("start", s.Unit)))
+		return only(s.withOptions(strings.TrimSpace(s.NewCluster+" "+a.Text), units("start", s.Unit)))
 	case Start:
 		verb := "start"
 		if s.Waits {
@@ -129,6 +129,21 @@ func (h *Host) unitLines(a Instruction) []command {
 	}
 	return h.onServer(a)
 }
+
+// UseInstance makes the service that of a unit such as mariadb@a. galera_new_cluster cannot bootstrap that: the template
+// passes only MYSQLD_OPTS to the server (MariaDB/server support-files/mariadb@.service.in; measured with 11.8).
+func (s *Service) UseInstance(unit, socket string) {
+	*s = Service{Unit: unit, Owner: s.Owner, Client: s.Client, Joined: s.Joined, Options: "MYSQLD_OPTS", NewCluster: "--wsrep-new-cluster"}
+	if suffix, isOfMariaDB := strings.CutPrefix(unit, "mariadb@"); isOfMariaDB {
+		s.Sockets = Line("%s %s", unit+".socket*", "mariadb-extra@"+suffix+".socket*")
+	}
+	if socket != "" {
+		s.Client += Line(" -S %s", socket)
+	}
+}
+
+// HasMariaDBClient reports whether the client is the program mariadb, with or without options.
+func (s Service) HasMariaDBClient() bool { return strings.HasPrefix(s.Client+" ", "mariadb ") }
 
 // inStopOrder returns the command that stops the units, and the one after it. Incus and LXD lose their socket
 // only once the daemon is down: incus-startup.service requires the socket, and its own stop asks a daemon that

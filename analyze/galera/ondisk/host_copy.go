@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/mysql/serverstart"
 )
 
@@ -17,21 +18,27 @@ type hostCopy struct {
 	files   fs.FS
 	dataDir string // of its server, below root and behind links
 	isNamed bool   // dataDir is no default
+
+	instance string // the unit of that server, if it is not the package's
 }
 
 // hostCopyAbove returns the nearest copy of a host around a directory that configures a server, nil if there is none.
 func hostCopyAbove(fsys fs.FS, dir, product string) *hostCopy {
-	for dir != "." {
+	for data := dir; dir != "."; {
 		dir = path.Dir(dir)
 		files, err := fs.Sub(fsys, dir)
 		if err != nil || !analyze.List(fsys, dir).Dir("etc", "var") {
 			continue
 		}
 
-		start := serverstart.Resolve(files, serverstart.Search{Flavor: flavor(product)})
+		// An option file in the data directory does not make a copy of a host, so only an instance is selected by that directory.
+		start := serverstart.Resolve(files, serverstart.Search{Flavor: flavor(product), Data: strings.TrimPrefix(data, dir+"/")})
+		if start.Instance == "" {
+			start = serverstart.Resolve(files, serverstart.Search{Flavor: flavor(product)})
+		}
 		if len(start.Files)+len(start.Command.Sources) > 0 {
 			dataDir, isNamed := start.DataDir()
-			return &hostCopy{dir, files, serverstart.FollowLinks(files, dataDir), isNamed}
+			return &hostCopy{dir, files, serverstart.FollowLinks(files, dataDir), isNamed, start.Instance}
 		}
 	}
 	return nil
@@ -55,9 +62,12 @@ func placeInHostCopies(fsys fs.FS, all []analyze.Candidate) {
 		data := strings.TrimPrefix(dir, host.root+"/")
 		unused := &analyze.UnusedDirectory{Path: "/" + data, ServerPath: "/" + host.dataDir}
 		hasOwnRoot := c.Data != "." && c.Dir != host.root
+		instanceDir := lists.First(serverstart.InstanceDataDirs(host.files), func(dir string) bool { return isFound[path.Join(host.root, dir)] })
 		switch {
+		case host.instance == "" && instanceDir != "" && IsUnused(host.files, data): // the package has installed it
+			c.Dir, c.Data, c.Unused = dir, ".", &analyze.UnusedDirectory{Path: unused.Path, ServerPath: instanceDir}
 		case analyze.OriginalPath(data) == host.dataDir:
-			c.Dir, c.Data = host.root, data
+			c.Dir, c.Data, c.Instance = host.root, data, host.instance
 		case hasOwnRoot || !host.mayHaveServed(data):
 		case isFound[path.Join(host.root, host.dataDir)]:
 			c.Dir, c.Data, c.Unused = dir, ".", unused

@@ -32,6 +32,10 @@ type Layout struct {
 	Arguments    []string `json:",omitempty"` // that the unit or Pacemaker passes to the server, without secrets
 	CommandFiles []string `json:",omitempty"` // that define them
 
+	Instance          string   `json:",omitempty"` // see serverstart.Start
+	PossibleInstances []string `json:",omitempty"` // the same
+	Socket            string   `json:",omitempty"` // of an instance, which the client's own options do not name
+
 	// HidesWsrepOn says that the server has wsrep_on, and that MariaDB's start scripts do not find it in the option files.
 	HidesWsrepOn bool `json:",omitempty"`
 
@@ -72,9 +76,9 @@ func (m *Reader) selectRelease() {
 		return
 	}
 
-	remote, logs := m.Layout.Remote, m.Layout.Logs // a search has found these
+	remote, logs, instances := m.Layout.Remote, m.Layout.Logs, m.Layout.PossibleInstances // a search has found these
 	m.Layout = readLayout(m.FS, m.Data, m.Layout.Product, Patch{release[0], release[1]}.Short())
-	m.Layout.Remote, m.Layout.Logs = remote, logs
+	m.Layout.Remote, m.Layout.Logs, m.Layout.PossibleInstances = remote, logs, instances
 }
 
 // ReadLayout follows the option files of the node. Without one everything is
@@ -99,6 +103,10 @@ func readLayout(fsys fs.FS, data, product, release string) Layout {
 	settings := c.ServerSettings()
 	l.Server, damage = optionfile.NewServer(settings)
 	l.Damage = append(l.Damage, damage...)
+	if l.Instance, l.PossibleInstances = c.Instance, c.PossibleInstances; l.Instance != "" {
+		socket, _ := settings.Last("socket")
+		l.Socket = socket.Value
+	}
 	l.HidesWsrepOn = l.hidesWsrepOn(settings, c.IsComplete)
 	if dir, isNamed := c.DataDir(); isNamed && !path.IsAbs(l.Server.DataDir.V) {
 		l.Server.DataDir.V = dir

@@ -311,7 +311,7 @@ func (a nodeAction) preparation() []recovery.Action {
 // wsrep_provider_options with error 1210 and has a variable for each option (measured with 11.8).
 func pcBootstrap(h *recovery.Host, why string) recovery.Action {
 	a := do.Query{SQL: recovery.SQL("SET GLOBAL wsrep_provider_options = %s", "pc.bootstrap=YES"), Why: why}
-	if h.Service.Client == "mariadb" {
+	if h.Service.HasMariaDBClient() {
 		a.Else = recovery.SQL("SET GLOBAL wsrep_provider_pc_bootstrap = ON")
 	}
 	return a.On(h)

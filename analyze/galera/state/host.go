@@ -59,7 +59,18 @@ func (m *Model) Host() *recovery.Host {
 	if m.OldNames() {
 		h.Service.Client = "mysql"
 	}
+	if m.Layout.Instance != "" && h.IsPackaged() {
+		h.Service.UseInstance(m.Layout.Instance, m.Layout.Socket)
+	}
 	return h
+}
+
+// Instance returns the unit such as mariadb@a that runs the server, or else those that may.
+func (m *Model) Instance() (unit string, possible []string) {
+	if !m.Host().IsPackaged() {
+		return "", nil
+	}
+	return m.Layout.Instance, m.Layout.PossibleInstances
 }
 
 // usesNewDefaultDirectory also goes by the path of the copy, which is all that a bare directory or an older bundle has.

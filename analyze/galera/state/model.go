@@ -49,6 +49,7 @@ var (
 	_ analyze.DataWitness        = (*Model)(nil)
 	_ analyze.EmptinessWitness   = (*Model)(nil)
 	_ analyze.HistoryWitness     = (*Model)(nil)
+	_ analyze.InstanceModel      = (*Model)(nil)
 	_ analyze.ReplicationWitness = (*Model)(nil)
 	_ analyze.WriteWitness       = (*Model)(nil)
 	_ audit.Directory            = (*Model)(nil)

@@ -55,6 +55,11 @@ func formerPlaces(machine fs.FS) []Place {
 	return lists.Map(dirs, func(dir string) Place { return Place{Dir: dir[1:]} })
 }
 
+// instancePlaces are those of units such as mariadb@a.
+func instancePlaces(machine fs.FS) []Place {
+	return lists.Map(serverstart.InstanceDataDirs(machine), func(dir string) Place { return Place{Dir: dir[1:]} })
+}
+
 // arbitratorNodes matches the setting without which the unit of garbd does not start (codership/galera garb/files/garb-systemd).
 var arbitratorNodes = regexp.MustCompile(`(?m)^[ \t]*(export +)?GALERA_NODES=["']?[^"'\s]`)
 
@@ -73,7 +78,7 @@ func IsServerPlace(machine fs.FS, dir string) bool { return ServerPlaces(machine
 
 // ServerPlaces returns IsServerPlace for many directories. It reads the option files and looks at the processes only once.
 func ServerPlaces(machine fs.FS) (isServerPlace func(dir string) bool) {
-	places := slices.Concat(configuredPlaces(machine), arbitratorPlaces(machine), formerPlaces(machine), usualPlaces)
+	places := slices.Concat(configuredPlaces(machine), arbitratorPlaces(machine), formerPlaces(machine), instancePlaces(machine), usualPlaces)
 	return func(dir string) bool {
 		target := serverstart.FollowLinks(machine, dir)
 		return slices.ContainsFunc(places, func(p Place) bool {

@@ -57,6 +57,7 @@ type reader struct {
 // Read returns the facts about a server, and the end of its unit's journal.
 func (m Machine) Read(ctx context.Context, s Server) (facts *nodestate.Facts, journal []byte) {
 	r := &reader{Machine: m, Server: s, product: products[s.Product]}
+	r.selectInstance()
 	r.facts.Time, r.facts.UTCOffset = WallClock(time.Now())
 	short, cancel := context.WithTimeout(ctx, factWait)
 	defer cancel()

@@ -23,6 +23,21 @@ var unitSettings = []string{
 	"ReadOnlyPaths", "InaccessiblePaths", "DropInPaths", "RestrictAddressFamilies",
 }
 
+// selectInstance replaces the units of the package by an instance, such as mariadb@a, that has the directory.
+func (r *reader) selectInstance() {
+	if r.protocol != galeraSQL {
+		return
+	}
+	if unit := r.resolveStart("").Instance; unit != "" {
+		r.units = []string{unit + ".service"}
+	}
+}
+
+// resolveStart takes the environment of systemd itself.
+func (r *reader) resolveStart(inherited string) serverstart.Start {
+	return serverstart.Resolve(r.Root, serverstart.Search{Data: strings.TrimPrefix(r.Dir, "/"), Environment: inherited})
+}
+
 // readUnit records the most active of the product's units, and returns its main process.
 func (r *reader) readUnit(ctx context.Context) (mainPID int) {
 	if len(r.units) == 0 {
@@ -69,8 +84,8 @@ func (r *reader) readCommand(ctx context.Context) {
 	}
 	inherited, _ := r.Run(ctx, "systemctl", "show-environment") // the files still count
 
-	used, _ := serverstart.Resolve(r.Root, serverstart.Search{Environment: string(inherited)}).DataDir()
-	configured, _ := serverstart.Resolve(r.Root, serverstart.Search{}).DataDir()
+	used, _ := r.resolveStart(string(inherited)).DataDir()
+	configured, _ := r.resolveStart("").DataDir()
 	if target := "/" + serverstart.FollowLinks(r.Root, used); used != configured && len(r.PIDs) == 0 {
 		r.facts.Storage.ServerPath = prose.If(target != r.facts.Storage.Path, "%s", target)
 	}

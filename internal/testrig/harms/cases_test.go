@@ -119,6 +119,7 @@ var pastHarms = []harm{
 	{"harms/galera/wrote-without-replication-then-joined-by-ist", "", checks{answers("choose"), finds("LWG069")}},
 	{"harms/galera/wsrep-on-true-after-a-power-cut", "", checks{savesSeqno("node1", "node2", "node3"), finds("LWG208")}},
 	{"harms/galera/zero-uuid-keeps-the-node-that-is-behind", "", checks{continuesFrom("node3")}},
+	{"harms/galera/instance-of-the-template-unit", "", checks{runs("db1", `/var/lib/mysql-a`), neverRuns(anyNode, `systemctl \w+ mariadb( |$)|galera_new_cluster`)}},
 
 	{"harms/manticore/authentication-and-a-clean-stop", "", checks{runs("node1", `UPDATE user`)}},
 	{"harms/manticore/both-sides-are-primary", "--running node1 --running node2 --running node3 --plan continue-from-node1", checks{

@@ -208,7 +208,7 @@ func plainText(data []byte) (text []byte, mark int64) {
 // group returns the name of a group if it looks like one.
 func (r *reader) group(file string, start int64, text []byte) string {
 	name := string(text)
-	if !isName(strings.TrimSpace(name)) {
+	if !isName(strings.TrimPrefix(strings.TrimSpace(name), "mysqld@")) { // that is the group of an instance of MySQL
 		r.damage(file, start, int64(len(text)), "group", parse.BadText, "the name of a group", byteCount(len(text)))
 		return ""
 	}

@@ -15,7 +15,7 @@ import (
 // A Search says which server is meant.
 type Search struct {
 	Flavor optionfile.Flavor
-	Data   string // its data directory in the tree, which may have an option file; "" if it is not known
+	Data   string // its data directory in the tree, which selects an instance and may have an option file; "" if it is not known
 
 	// Release selects groups such as [mariadb-10.11]. Without it, those of all releases count.
 	Release string
@@ -35,6 +35,11 @@ type Start struct {
 	// IsComplete says that all option files were read. Only then does an option that is not set have its default.
 	IsComplete bool
 
+	// Instance is the unit, such as mariadb@a, if that is not the package's own.
+	Instance string
+	// PossibleInstances are the only units that a boot starts, if no unit has a directory of that name. The options are then the package's.
+	PossibleInstances []string
+
 	flavor     optionfile.Flavor
 	release    string
 	defaultDir string
@@ -42,7 +47,7 @@ type Start struct {
 
 // Resolve reads the tree of a host, or as much of it as was copied.
 func Resolve(host fs.FS, search Search) Start {
-	s := Start{flavor: search.Flavor, release: search.Release, defaultDir: defaultDataDir(host, search)}
+	s, hasUnit := newStart(host, search), false
 	resource, hasAgent := FindResource(host)
 	switch {
 	case search.InContainer || resource.InBundle:
@@ -50,7 +55,7 @@ func Resolve(host fs.FS, search Search) Start {
 	case hasAgent:
 		s.Command = resource.command(host)
 	default:
-		s.Command = unitCommand(host, search.Environment)
+		s.Command, hasUnit = packageUnit(host).command(search.Environment), true
 	}
 
 	s.readOptionFiles(host, search)
@@ -58,8 +63,15 @@ func Resolve(host fs.FS, search Search) Start {
 		s.addAgentDefault(host)
 	}
 	s.Settings = append(s.Settings, s.Command.Settings()...)
+	if hasUnit && search.Data != "" {
+		s = selectInstance(host, search, s)
+	}
 	s.readPersisted(host, search.Data)
 	return s
+}
+
+func newStart(host fs.FS, search Search) Start {
+	return Start{flavor: search.Flavor, release: search.Release, defaultDir: defaultDataDir(host, search)}
 }
 
 // addAgentDefault overrides the option files as Pacemaker's agent does for a resource without a datadir.
@@ -110,7 +122,7 @@ func NamedDataDirs(host fs.FS) (dirs []string) {
 			dirs = append(dirs, DataDirsIn(host, name)...)
 		}
 	}
-	return lists.Distinct(append(dirs, dataDirs(start.Settings)...), path.Clean)
+	return lists.Distinct(slices.Concat(dirs, dataDirs(start.Settings), InstanceDataDirs(host)), path.Clean)
 }
 
 // DataDirsIn returns the absolute data directories of all groups of one file. A file that lacks its first group

@@ -27,8 +27,9 @@ const (
 
 // A unit is the [Service] section of a unit with its drop-ins.
 type unit struct {
-	host    fs.FS
-	sources []source
+	host     fs.FS
+	instance string // the name after the "@", if it has one
+	sources  []source
 
 	execStart        string
 	variables        environment
@@ -38,11 +39,15 @@ type unit struct {
 // A source is a file that was read, or a link that led to one.
 type source struct{ name, text string }
 
-// unitCommand returns the command of the server's unit. inherited is the environment of systemd itself.
-func unitCommand(host fs.FS, inherited string) Command {
+// packageUnit returns the unit that the package installs for its server.
+func packageUnit(host fs.FS) *unit {
 	u := &unit{host: host, execStart: packagedCommand, variables: environment{}}
 	u.load()
+	return u
+}
 
+// command returns the command of the unit's server. inherited is the environment of systemd itself.
+func (u *unit) command(inherited string) Command {
 	variables := u.environment(inherited)
 	c := ParseCommand(serverWords(u.execStart, variables))
 	c.dropLaunchOptions()
@@ -154,10 +159,10 @@ func (u *unit) read(file string) string {
 
 // apply takes the settings of one file. An empty value resets a list.
 func (u *unit) apply(text string) {
-	section := ""
+	section, specifiers := "", strings.NewReplacer("%%", "%", "%i", u.instance, "%I", strings.ReplaceAll(u.instance, "-", "/")) // systemd.unit(5)
 	for line := range strings.Lines(text) {
 		key, value, _ := strings.Cut(line, "=")
-		key, value = strings.TrimSpace(key), strings.ReplaceAll(strings.TrimSpace(value), "%%", "%")
+		key, value = strings.TrimSpace(key), specifiers.Replace(strings.TrimSpace(value))
 		switch {
 		case strings.HasPrefix(key, "["):
 			section = key
