@@ -35,6 +35,13 @@ func (s *schedule) transferSettings() []setting {
 		setting{"donor_steps", strings.Join(donorSteps, " "), "only the donor of the next SST does them"})
 }
 
+// keepsFiles reports whether a Galera node joins with its own files, and the plan announces no SST over them.
+func (r *Recovery) keepsFiles(s *schedule, name string) bool {
+	transfer := r.Plan.TransferTo(name)
+	joins := s.system == "galera" && r.Plan.Restore == nil && !s.roles[name].IsBootstrapped
+	return joins && r.Plan.FateOf(name) == analyze.FateKept && !transfer.IsOverwritten && !transfer.HandsOver
+}
+
 // istSeqno returns the position from which a Galera joiner is planned to get an IST, "" for any other node.
 func (r *Recovery) istSeqno(s *schedule, name string) string {
 	node := lists.First(r.Cluster.Nodes, func(n *analyze.Node) bool { return n.Name == name })

@@ -18,11 +18,14 @@ func joinerHasWrongOption(d *desk) {
 	d.plan("")
 	d.asRoot("node3", `printf '[mysqld]\nmax_conections = 9\n' >`+file, 0)
 
-	d.must(1, "yes yes | sh recover.sh")
+	d.must(4, "yes yes | sh recover.sh")
 	d.asRoot("node1", servesUnheld, 0)
 	d.asRoot("node2", servesUnheld, 0)
 
+	// The abort has erased its position, so only a new plan may start it.
 	d.asRoot("node3", "rm "+file, 0)
+	d.must(4, "sh recover.sh --yes")
+	d.plan("")
 	d.must(0, "sh recover.sh --yes")
 }
 

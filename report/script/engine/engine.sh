@@ -298,6 +298,7 @@ main() {
 			[ -f "$state/finished" ] || approve
 		fi
 		begin_run
+		if [ "${stage:-hold}.$first_stage" = hold.start ]; then check_members && hold_waiting_server; fi #[galera_hosts]
 		if is_restore; then resume_restore; fi #[galera_hosts]
 		;;
 	show) show_plan ;;

@@ -68,6 +68,55 @@ discard_partial_transfer() {
 	rm -f "$state/failed-join"
 }
 
+# Galera erases the position in grastate.dat while a node joins (codership/galera galera/src/saved_state.cpp, mark_unsafe).
+# After a start that aborts there, the next one asks for an SST, whoever issues it.
+
+# hold_before_start keeps the manager from restarting a server that no step has stopped. A server that serves has joined already.
+hold_before_start() {
+	[ "$protocol" = galera ] && [ "$seen" != serving ] && [ -n "$units$engine" ] || return 0
+	if engine_is_off; then return 0; fi #[containers]
+	is_held || hold_server ''
+}
+
+# hold_waiting_server precedes all steps: the stop or start of another node can let this one join.
+hold_waiting_server() {
+	[ "$first_stage.$phase" = start.untouched ] && is_in "$seen" 'starting isolated' || return 0
+	hold_before_start
+	record "$state/held" ''
+}
+
+is_held_waiting() { [ "$first_stage.$phase" = start.untouched ] && [ -f "$state/held" ]; }
+
+# note_failed_start follows each look at a server that is down. It keeps the errors for the last screen.
+note_failed_start() {
+	[ "$protocol" = galera ] && [ ! -f "$state/served-$which" ] || return 0
+	[ "$phase" = started ] || is_held_waiting || return 0
+
+	if [ "${active:-}" = failed ]; then start_errors >"$state/start-errors"; fi #[systemd]
+	[ "$keeps_files" = yes ] && ! has_saved_position && has_run || return 0
+	: >"$state/lost-position"
+	rm -f "$permit" # the hold also covers a start by hand again #[systemd]
+}
+
+# withdraw_permit ends a run that leaves a start unfinished. No run may see that start abort, so the hold has to refuse the next one.
+withdraw_permit() {
+	[ "$keeps_files.$phase" = yes.started ] && [ -f "$permit" ] || return 0
+	for unit in $(services); do
+		if never_ready "$unit"; then rm -f "$permit"; fi
+	done
+}
+
+# has_saved_position: with the seqno -1, only some units recover the position, and the others get an SST.
+has_saved_position() { grep -qs "^uuid: *$expected_history" "$data/grastate.dat" && grep -qs '^seqno: *[0-9]' "$data/grastate.dat"; }
+
+# has_lost_position tells whether another start could erase files that the plan keeps.
+has_lost_position() { [ -f "$state/lost-position" ] && [ "$seen" = down ]; }
+
+lost_position_notice() {
+	say "The failed start has erased the position of $1, so another one could overwrite its data by an SST." \
+		"Fix the cause. The next plan protects that data."
+}
+
 # can_repeat_start needs a run that has watched the start: only that shows that the node has never served.
 can_repeat_start() {
 	[ $is_watching = yes ] && ! is_adopted && ! is_restore || return 1

@@ -61,6 +61,16 @@ protect_other_joiners() {
 $recollect --out $(word "$(next_collection)")"
 }
 
+# require_lasting_quorum ends the run if the first joiner of a bootstrapped node has died in its view. That node is one of two,
+# so it becomes non-Primary within seconds, and the next joiner would hang (measured with MariaDB 11.8).
+require_lasting_quorum() {
+	[ $forms = yes ] || return 0
+	require_assumptions "$everyone"
+	[ "$(surveyed_with state serving).$(surveyed "$base" size)" = "$base.2" ] || return 0
+	[ "$(surveyed_with lost-position yes)" = "$unable" ] || return 0 # any other joiner can be started again, which restores the quorum
+	replan "$(say "$(called "$unable") has died in the cluster of $(called "$base"), which loses its quorum by that." "$(lost_position_notice "$(called "$unable")")")"
+}
+
 has_joined() { [ "$(in_state_of "$1" "[ ! -f served-$1 ] || echo joined" </dev/null)" = joined ]; }
 
 # can_join_by_ist NODE succeeds only if the gcache of the base still has the first write set that the node lacks.

@@ -2,6 +2,7 @@
 # Starting the server of a host, and repeating a start that has failed.
 
 ready_to_start() {
+	if has_lost_position; then give_up_node "The server of $self was not started again"; fi #[galera]
 	if [ "$node_state" = failed ]; then prepare_repeat; fi
 	if is_replay_pending; then prepare_repeat; fi #[galera]
 	data_shape >"$state/before-start"
@@ -16,6 +17,7 @@ ready_to_start() {
 		startable
 	fi
 	prepare_start #[galera]
+	if [ "$how" = starts ]; then hold_before_start; fi #[galera]
 }
 
 # require_running reacts to a server that has ended while it is waited for. A container or unit may need a moment to show up.
@@ -34,6 +36,7 @@ require_running() {
 # repeat_start FAILURE returns once a start command has succeeded. A run makes three attempts, if it can see that each has ended.
 repeat_start() {
 	while [ "$reaction" = retry ] && [ $attempts -lt 3 ] && has_own_manager && [ -f "$state/start-command" ]; do
+		if has_lost_position; then break; fi #[galera]
 		attempts=$((attempts + 1))
 		say "   $1. Attempt $attempts of 3."
 		sleep 3
@@ -64,7 +67,14 @@ prepare_repeat() {
 
 # give_up_node FAILURE ends a run for a fault that concerns only this host. --ssh may continue with the others.
 give_up_node() {
-	note_failed_transfer #[galera]
+#[if galera]
+	note_failed_transfer
+	if has_lost_position; then
+		failure=$(say "$1." "$(lost_position_notice "$self")$(failure_details)")
+		[ -n "$stage" ] || is_joint_member "$me" || replan "$failure"
+		stop_alone "$failure"
+	fi
+#[end]
 	stop_alone "$1. Fix the cause, then run this script again.$(failure_details)"
 }
 

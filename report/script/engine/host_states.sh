@@ -2,6 +2,7 @@
 # The states of the table that only a host can see.
 
 refine_state() {
+	if [ "$seen" = down ]; then note_failed_start; fi #[galera]
 	case $phase.$seen in
 	started.down) classify_ended_start ;;
 	*.starting)

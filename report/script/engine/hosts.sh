@@ -57,6 +57,7 @@ check_ahead() {
 	if is_restore; then require_own_restore; fi #[galera]
 	[ "$phase" = untouched ] && [ "$first_stage" != lost ] || return 0
 	require_manager #[pacemaker]
+	require_package_unit #[systemd galera]
 	if is_in "$first_stage" 'serve watch' || is_in "$me" "$joiners"; then return 0; fi
 
 	require_startable #[containers]

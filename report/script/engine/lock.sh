@@ -87,6 +87,7 @@ on_exit() {
 	exit_status=$?
 	end_progress
 	[ -z "$watchdog" ] || kill -9 "$watchdog" 2>/dev/null #[hosts]
+	withdraw_permit #[galera_hosts systemd]
 	case ${worker:+$how} in
 	stops) ;; # the next run waits for it
 	asks | waits) kill "$worker" 2>/dev/null; unlock ;;

@@ -35,7 +35,7 @@ everywhere() {
 }
 
 run_everywhere() {
-	left_out='' transfer_advice='' batch_steps='' batch_nodes=''
+	left_out='' are_waiting_held=no transfer_advice='' batch_steps='' batch_nodes=''
 	for current in $(say "$all" | cut -d ' ' -f 1); do step_everywhere; done
 	[ -z "$left_out" ] || end_without_joiners
 
@@ -96,6 +96,7 @@ step_everywhere() {
 		agrees || stop 5 "To continue, run the same command again. To release the held services instead, add: release"
 	fi
 
+	[ $are_waiting_held = yes ] || hold_waiting_everywhere #[galera]
 	[ "$when" != sends ] || deliver_backup #[galera]
 	[ "$current" != "${stop_steps%% *}" ] || hold_everywhere
 	[ "$current" != "$recovery_step" ] || recover_everywhere #[galera]
@@ -128,6 +129,17 @@ hold_everywhere() {
 	# Where all servers are down, each stop only sets its own hold.
 	are_all_down || run_batch "$held_nodes" hold "The service is not held"
 	is_surveyed=yes
+}
+
+# hold_waiting_everywhere holds the servers that wait for their cluster, and that no step stops.
+hold_waiting_everywhere() {
+	are_waiting_held=yes
+	waiting_nodes=$(without "$(nodes_at start)" "$(surveyed_with state down) $(surveyed_with state serving)")
+	[ -n "$waiting_nodes" ] || return 0
+
+	step_when=$when when=each
+	run_batch "$waiting_nodes" hold "The service is not held"
+	when=$step_when
 }
 
 # recover_everywhere runs the crash recoveries at the same time. That of a joiner is brought forward only if its files have changed.
@@ -248,6 +260,7 @@ leave_out() {
 	fi
 	[ -z "$(without "$unable" "$dispensable")" ] || fail_batch
 
+	[ "$1" = recover ] || require_lasting_quorum #[galera]
 	left_out="$left_out $unable"
 	say "   Continuing without $(called "$unable")."
 	[ "$1" = recover ] || protect_other_joiners #[galera]
@@ -257,6 +270,10 @@ end_without_joiners() {
 	require_assumptions "$everyone"
 	missing=$(without "$left_out" "$(surveyed_with state serving)")
 	[ -n "$missing" ] || stop 1 "$(say "The steps of $(called "$left_out") are not all done." "$(show_survey)" "" "To finish them, run the same command again.")"
+#[if galera]
+	lost_positions=$(surveyed_with lost-position yes)
+	[ -z "$lost_positions" ] || replan "$(say "Not in the cluster yet: $(called "$missing")." "$(lost_position_notice "$(called "$lost_positions")")")"
+#[end]
 	give_up "Not in the cluster yet: $(called "$missing"). See the errors above.${transfer_advice:+
 $transfer_advice}"
 }

@@ -160,6 +160,7 @@ perform() {
 	note_for_rewind #[galera_pods]
 	record "$run/begun" ''
 	run_logged "$@"
+	if [ "$how.$status.$protocol.$engine" = starts.0.galera.docker ]; then hold_containers; fi # a new container has its restart policy again #[galera containers]
 	if [ "$command_kind" = recovers ]; then files accept_server_writes; fi #[galera]
 	[ $status -eq 0 ] || command_failed "The command failed with status $status" $#
 	if [ "$command_kind" = recovers ]; then confirm_position; fi #[galera_hosts]
@@ -240,7 +241,8 @@ revert_edit() {
 set_phase() {
 	for one in $me; do
 		record "$state/phase-$one" "$1" && record "$state/latest" "$count"
-		rm -f "$state/served-$one" "$state/failed-join" "$state/failed-transfer"
+		rm -f "$state/served-$one" "$state/failed-join" "$state/failed-transfer" "$state/lost-position"
+		[ "$1" != started ] || rm -f "$state/start-errors" #[galera_hosts]
 	done
 }
 

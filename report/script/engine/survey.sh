@@ -21,7 +21,11 @@ report_member() (
 	if [ "$seen.$started.${reaction:-}" = serving.no.refuse ]; then report_field unplanned yes; fi
 	if is_held; then report_field held yes; fi
 	if [ -f "$state/log" ]; then report_field finished-step "$(finished_steps)"; fi
-	report_reach #[galera]
+#[if galera]
+	report_reach
+	if has_lost_position; then report_field lost-position yes; fi
+	if [ "$seen" = down ] && [ -s "$state/start-errors" ]; then report_field start-error "$(cat "$state/start-errors")"; fi
+#[end]
 )
 
 # surveyed NODE FIELD prints a field of the node's last survey.
@@ -105,6 +109,12 @@ show_survey() {
 	for number in $everyone; do
 		say "  $(called "$number"): $(surveyed "$number" description | grep . || say unknown)"
 	done | sort
+#[if galera]
+	for number in $everyone; do
+		read_field "$scratch/survey-$number" start-error || continue
+		say "The start of $(called "$number") has failed with:" "$(say "$field_values" | sed 's/^/    /')"
+	done
+#[end]
 
 	if [ -n "$(surveyed_with unplanned yes)" ] && [ "$(surveyed "$base" state)" != serving ]; then warn_of_base ''; fi
 	[ -z "$(surveyed_with held yes)" ] || hold_notice

@@ -59,13 +59,13 @@ observe_units() {
 	unit_seen=$seen
 }
 
-# server_log prints the last lines that the server has logged, without control characters.
+# server_log LINES [FILTER] prints the last lines that the server has logged, without control characters. The filter gets each log by itself.
 server_log() {
 	{
-		for unit in $(services); do journalctl -q -u "$unit" -n "$1" -o cat --no-pager; done
+		for unit in $(services); do journalctl -q -u "$unit" -n "$1" -o cat --no-pager | "${2:-cat}"; done
 #[if galera]
 		error_log=$(eval "$ask_peers" | sed -n 's/^--log[-_]error=//p' | tail -n 1)
-		[ -z "$error_log" ] || (cd "$data" && [ -f "$error_log" ] && tail -n "$1" -- "$error_log")
+		[ -z "$error_log" ] || (cd "$data" && [ -f "$error_log" ] && tail -n "$1" -- "$error_log" | "${2:-cat}")
 #[end]
 	} 2>/dev/null | tr -d '\000-\011\013-\037\177' | cut -c 1-200
 }
@@ -77,9 +77,30 @@ latest_log_line() {
 	} | sed -n '$s/^/; last log line: /p'
 }
 
+# select_start_errors prints the first error of the last start in a log, and the one on which the server gave up. Later ones are consequences.
+# A restart by systemd belongs to the start before it. Without the level ERROR, any line that mentions an error counts.
+select_start_errors() {
+	awk '
+		/Scheduled restart job|scheduling restart/ { restarts = 1 }
+		/^Starting .*[.][.][.]$/ { by_unit = 1; if (!restarts) first = fatal = latest = mention = ""; restarts = 0 }
+		!by_unit && /(Starting MariaDB .*|starting) as process/ { first = fatal = latest = mention = "" }
+		/Aborted connection/ { next }
+		/ERROR.* Aborting/ && latest != "" { if (fatal == "") fatal = latest; next }
+		/\[ERROR]/ { latest = $0; if (first == "") first = $0; next }
+		tolower($0) ~ /error/ { last_mention = $0; if (mention == "") mention = $0 }
+		END {
+			if (first == "") { first = mention; latest = last_mention }
+			if (fatal == "") fatal = latest
+			if (first != "") print first
+			if (fatal != "" && fatal != first) print fatal
+		}'
+}
+
+start_errors() { { server_log 200 | grep 'No space left' | tail -n 1; server_log 5000 select_start_errors; } | awk '!is_printed[$0]++'; }
+
 log_excerpt() {
-	errors=$({ server_log 200 | grep 'No space left' | tail -n 1; server_log 60 | grep -i error | grep -v 'Aborted connection' | tail -n 3; } | sed 's/^/    /')
-	if [ -n "$errors" ]; then say "" "The last errors in its log:" "$errors"; fi
+	errors=$(start_errors | sed 's/^/    /')
+	if [ -n "$errors" ]; then say "" "The errors of its start:" "$errors"; fi
 }
 
 # hold_units keeps the units from starting or restarting by themselves. Whether they are
@@ -119,6 +140,30 @@ require_unmasked() {
 	for unit in $(services); do
 		[ "$(unit_property "$unit" LoadState)" != masked ] || has_own_mask "$unit" ||
 			stop_alone "$unit is masked, and not by a recovery script. To allow its start on $self:  systemctl unmask $unit"
+	done
+}
+
+# list_instances prints the units such as mariadb@a that run or are enabled. Percona bootstraps its own server with mysql@bootstrap.
+list_instances() {
+	{
+		systemctl list-units --plain --no-legend --state=active,activating 'mariadb@*.service' 'mysql*@*.service'
+		ls -d "$unit_dir"/*.wants/*@*.service
+	} 2>/dev/null | sed -nE 's,^(.*/| *)((mariadb|mysqld?)@[^ /]+)\.service( .*)?$,\2,p' | grep -v '@bootstrap$' | sort -u
+}
+
+# require_package_unit covers the plans whose inputs did not show an instance: bare copies, and backups. The steps would leave it
+# running, and start a second server. Without analyzed files, only an enabled unit shows that the package's server is meant.
+require_package_unit() {
+	[ -n "$units" ] || return 0
+	for instance in $(list_instances); do
+		case $instance in mariadb@*) group_suffix=.${instance#*@} ;; *) group_suffix=@${instance#*@} ;; esac
+		instance_data=$(my_print_defaults --defaults-group-suffix="$group_suffix" mysqld server mariadb mariadbd 2>/dev/null | sed -n 's/^--datadir=//p' | tail -n 1)
+
+		if [ "$(resolved "${instance_data:-/var/lib/mysql}")" != "$(resolved "$data")" ]; then
+			if [ -n "$analyzed" ] || [ "$(unit_property "$(services | sed q)" UnitFileState)" = enabled ]; then continue; fi
+		fi
+		stop 1 "Nothing was done: $self has the instance $instance${instance_data:+, with its data in $instance_data}, and this script handles only the unit of the package.
+For the steps of an instance, run lastwrite collect, and type them. If the package's server is meant, disable and stop the instance."
 	done
 }
 

@@ -55,6 +55,7 @@ find_stage() {
 
 # note_serving ends the hold of a started node. Whatever happens to the others, it can then start again after a crash or a boot.
 note_serving() {
+	if [ $synced = yes ] && is_held_waiting; then release_holds; fi #[galera_hosts]
 	[ "$phase" = started ] || return 0
 	: >"$state/served-$which" #[galera]
 	if is_restore || is_replay_pending; then return 0; fi #[galera_hosts]
@@ -89,8 +90,9 @@ describe_refusal() {
 	finished.*) say "This script finished here at $(cat "$state/finished"), and the server of $self is not up now: $reason" "This is a new outage." ;;
 	serve.untouched.*) say "The plan relies on $self, which no longer serves: $reason." ;;
 	serve.*.isolated) say "The server of $self has left the Primary Component: $reason." ;;
-	*.started.*) say "The server of $self went down after this script started it: $reason.$(failure_details)" ;;
-	*.changed) describe_changes ;; #[hosts]
+	*.started.*) describe_ended_server "went down after this script started it" ;;
+	*.changed) if is_held_waiting; then describe_ended_server "went down while it waited for its cluster"; else describe_changes; fi ;; #[galera_hosts]
+	*.changed) describe_changes ;; #[hosts !galera]
 	*.receiving) say "The server of $self receives a state transfer, so a cluster is up. Leave it running." ;;
 	stop.*.isolated)
 		say "The server of $self runs without a quorum ($reason), and the analysis took it for down." \
@@ -98,6 +100,12 @@ describe_refusal() {
 		;;
 	*) foreign_start ;;
 	esac
+}
+
+describe_ended_server() {
+	say "The server of $self $1: $reason."
+	if has_lost_position; then lost_position_notice "$self"; fi #[galera_hosts]
+	if [ "$mode" != survey ] || [ ! -s "$state/start-errors" ]; then failure_details; fi # show_survey prints those errors
 }
 
 foreign_start() {
