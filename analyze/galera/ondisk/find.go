@@ -173,7 +173,7 @@ func hostRoot(fsys fs.FS, name string) (root, data string) {
 
 // NewReading begins to read a node.
 func NewReading(name string, dir fs.FS, c analyze.Candidate, o analyze.Options) *Reading {
-	r := &Reading{name: name, dir: dir, candidate: c, options: o, layout: ReadLayout(dir, c.Data, c.Product)}
+	r := &Reading{name: name, dir: dir, candidate: c, options: o, layout: readLayout(dir, c.Data, c.Product, "", path.Join(c.Path, c.Data))}
 	if c.Instance != "" && r.layout.Instance == "" { // the copy has several servers, so this one is read without its options
 		r.layout.PossibleInstances = []string{c.Instance}
 	}

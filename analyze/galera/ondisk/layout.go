@@ -22,6 +22,7 @@ const KollaVolume = "/mariadb/_data"
 type Layout struct {
 	Product string `json:"-"` // whose option files these are; only while the files are read
 	release string // the same for the groups of a release; "" for all
+	origin  string // the same for an instance: see serverstart.Search
 	Server  optionfile.Server
 	Options []string      // option files that were read
 	Ignored []string      // of them, those that the server does not read because everybody may write to them
@@ -61,7 +62,8 @@ type Layout struct {
 func (l *Layout) resolveStart(fsys fs.FS) serverstart.Start {
 	kind, _ := recovery.Recognise(fsys, l.Data)
 	return serverstart.Resolve(fsys, serverstart.Search{
-		Flavor: flavor(l.Product), Release: l.release, Data: l.Data, InContainer: kind.HasContainers(), OptionFile: kind.OptionFile(),
+		Flavor: flavor(l.Product), Release: l.release, Data: l.Data, Origin: l.origin,
+		InContainer: kind.HasContainers(), OptionFile: kind.OptionFile(),
 	})
 }
 
@@ -77,17 +79,19 @@ func (m *Reader) selectRelease() {
 	}
 
 	remote, logs, instances := m.Layout.Remote, m.Layout.Logs, m.Layout.PossibleInstances // a search has found these
-	m.Layout = readLayout(m.FS, m.Data, m.Layout.Product, Patch{release[0], release[1]}.Short())
+	m.Layout = readLayout(m.FS, m.Data, m.Layout.Product, Patch{release[0], release[1]}.Short(), m.Layout.origin)
 	m.Layout.Remote, m.Layout.Logs, m.Layout.PossibleInstances = remote, logs, instances
 }
 
 // ReadLayout follows the option files of the node. Without one everything is
 // in the data directory.
-func ReadLayout(fsys fs.FS, data, product string) Layout { return readLayout(fsys, data, product, "") }
+func ReadLayout(fsys fs.FS, data, product string) Layout {
+	return readLayout(fsys, data, product, "", "")
+}
 
-func readLayout(fsys fs.FS, data, product, release string) Layout {
+func readLayout(fsys fs.FS, data, product, release, origin string) Layout {
 	l := Layout{Product: product, Data: data, States: data, Cache: path.Join(data, "galera.cache"), System: data, Redo: data, Undo: data, Binlog: data}
-	l.release = release
+	l.release, l.origin = release, origin
 	c := l.resolveStart(fsys)
 	l.Arguments, l.CommandFiles = c.Command.PublicArguments(), c.Command.Sources
 	for _, f := range c.Files {

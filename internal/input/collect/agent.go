@@ -327,8 +327,11 @@ func (a *agent) sendNode(ctx context.Context, n Node) error {
 
 // configurationFiles returns the files from which a server gets its options. They can hold passwords under any name.
 func configurationFiles(node fs.FS) []string {
-	start := serverstart.Resolve(node, serverstart.Search{})
-	names := append(lists.Map(start.Files, func(f optionfile.File) string { return f.Name }), start.Command.Sources...)
+	var names []string
+	for _, start := range append(serverstart.Instances(node), serverstart.Resolve(node, serverstart.Search{})) {
+		names = slices.Concat(names, lists.Map(start.Files, func(f optionfile.File) string { return f.Name }), start.Command.Sources)
+	}
+	names = lists.Distinct(names, path.Clean)
 	return slices.DeleteFunc(names, recovery.IsSecret) // HasFile knows those
 }
 

@@ -1,6 +1,7 @@
 package serverstart
 
 import (
+	"cmp"
 	"io/fs"
 	"path"
 	"regexp"
@@ -120,10 +121,14 @@ func selectInstance(host fs.FS, search Search, own Start) Start {
 	}
 
 	data := FollowLinks(host, search.Data)
+	origin := path.Join("/", cmp.Or(strings.ReplaceAll(search.Origin, `\`, "/"), data))
 	for _, matches := range []func(dir string) bool{
 		func(dir string) bool { return dir == data },
-		func(dir string) bool { return strings.HasPrefix(data, dir+".") },  // it was renamed
-		func(dir string) bool { return path.Base(dir) == path.Base(data) }, // it was copied without its path
+		func(dir string) bool { return strings.HasSuffix(origin, "/"+dir) },
+		func(dir string) bool {
+			return strings.HasPrefix(data, dir+".") || strings.HasPrefix(origin, "/"+dir+".")
+		}, // it was renamed
+		func(dir string) bool { return path.Base(dir) == path.Base(origin) }, // it was copied without its path
 	} {
 		for _, s := range candidates {
 			if dir, _ := s.DataDir(); matches(FollowLinks(host, dir)) {
@@ -138,10 +143,15 @@ func selectInstance(host fs.FS, search Search, own Start) Start {
 	return own
 }
 
+// Instances returns the starts of all instances of a host.
+func Instances(host fs.FS) []Start {
+	return lists.Map(findInstances(host, Resolve(host, Search{}).Settings), func(i instance) Start { return i.resolve(host, Search{}) })
+}
+
 // InstanceDataDirs returns the data directories that the options of a host's instances name.
 func InstanceDataDirs(host fs.FS) (dirs []string) {
-	for _, i := range findInstances(host, Resolve(host, Search{}).Settings) {
-		if dir, isNamed := i.resolve(host, Search{}).DataDir(); isNamed {
+	for _, s := range Instances(host) {
+		if dir, isNamed := s.DataDir(); isNamed {
 			dirs = append(dirs, dir)
 		}
 	}

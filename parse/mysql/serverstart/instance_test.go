@@ -50,5 +50,10 @@ func TestInstances(t *testing.T) {
 		assert.ElementsMatch(t, c.possible, start.PossibleInstances, name)
 	}
 
+	// On a live host, the tree is the data directory itself, with the option files added to it.
+	for origin, want := range map[string]string{"/new": "mariadb@b", "/old": ""} {
+		assert.Equal(t, want, Resolve(enabledB.host(), Search{Data: ".", Origin: origin}).Instance, origin)
+	}
+
 	assert.Contains(t, Resolve(enabledB.host(), Search{Data: "new"}).Command.Sources, wants+"mariadb@b.service", "collect has to take the link along")
 }

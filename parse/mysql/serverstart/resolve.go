@@ -17,6 +17,9 @@ type Search struct {
 	Flavor optionfile.Flavor
 	Data   string // its data directory in the tree, which selects an instance and may have an option file; "" if it is not known
 
+	// Origin is the path under which the operator or collect has named that directory. It selects an instance if Data does not.
+	Origin string
+
 	// Release selects groups such as [mariadb-10.11]. Without it, those of all releases count.
 	Release string
 
