@@ -67,6 +67,10 @@ func scriptGuards(t *testing.T) []guardCase {
 		mocks{"my_print_defaults": "echo --wsrep_cluster_address=gcomm://n2", "bash": `[ "$HARM" ]`})
 	alone.isAnswer = "bash/denied" // status 1 is a refused connection
 
+	instance := row("systemd.sh:require_package_unit", "systemd", "units=db unit_dir=. data=/srv/db analyzed=yes; require_package_unit",
+		mocks{"systemctl": "echo mariadb@a.service loaded active running", "my_print_defaults": "either --datadir=/srv/a --datadir=/srv/db"})
+	instance.isAnswer = "systemctl/empty systemctl/unexpected" // it lists no instance
+
 	unchanged := row("files.sh:unchanged", "", `data=data analyzed="$(read -r sum _ <sum; echo "$sum") f"; unchanged`, nil)
 	unchanged.files, unchanged.unneeded = "echo a | sha256sum >sum; either a b >data/f", "grep"
 
@@ -89,7 +93,7 @@ func scriptGuards(t *testing.T) []guardCase {
 	unmarked.files = `[ -z "$HARM" ] || : >unreadable-2`
 
 	return []guardCase{
-		alone, unchanged, ownRestore, tools, newData, marked, unmarked,
+		alone, instance, unchanged, ownRestore, tools, newData, marked, unmarked,
 		row("galera_pods.sh:require_analyzed_seqno", "galera_pods",
 			`: >"$state.unconfirmed"; rm() { :; }; restore_files() { :; }; restart_limit=7; require_analyzed_seqno "$(server)"`, mocks{"server": "either 7 8"}),
 		row("survey.sh:require_assumptions", "survey fields", `: >survey-1; scratch=.; there() { ssh; }; called() { :; }; sed() { :; }

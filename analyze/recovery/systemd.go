@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/steps/shell"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
@@ -140,6 +141,16 @@ func (s *Service) UseInstance(unit, socket string) {
 	if socket != "" {
 		s.Client += Line(" -S %s", socket)
 	}
+}
+
+// PrintDefaults begins the command that prints the options of the host's server. Those of an instance are in groups or files of its own.
+func (h *Host) PrintDefaults() string {
+	words := []string{"my_print_defaults"}
+	if strings.Contains(h.Service.Unit, "@") && h.unitArguments != nil {
+		selectsFiles := func(word string) bool { return strings.HasPrefix(word, "--defaults-") }
+		words = append(words, lists.Map(lists.Where(*h.unitArguments, selectsFiles), quoteOption)...)
+	}
+	return strings.Join(words, " ")
 }
 
 // HasMariaDBClient reports whether the client is the program mariadb, with or without options.

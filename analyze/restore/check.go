@@ -101,13 +101,15 @@ func recordData(owner string) shell.Code {
 	return shell.Cmd(`echo "DATA='$DATA' OLD='$PWD/old-$(date +%s)' OWNER=` + owner + `" > paths`)
 }
 
-func (r *restoreRun) printOptions() string {
-	return "my_print_defaults " + prose.Either(r.isMariaDB(), "--mysqld", "mysqld server")
+func (r *restoreRun) printOptions() string { return r.printOptionsOn(r.Host) }
+
+func (r *restoreRun) printOptionsOn(h *recovery.Host) string {
+	return h.PrintDefaults() + " " + prose.Either(r.isMariaDB(), "--mysqld", "mysqld server")
 }
 
 // RequireOptions reads the option files, and sets $DATA.
 func (r *restoreRun) RequireOptions(h restoreHost) []recovery.Guard {
-	guards := []recovery.Guard{demand("the option files cannot be read", shell.Cmd("options=$("+r.printOptions()+" && echo --read=all)"),
+	guards := []recovery.Guard{demand("the option files cannot be read", shell.Cmd("options=$("+r.printOptionsOn(h.Host)+" && echo --read=all)"),
 		shell.Cmd(`option() { echo "$options" | sed -n "s/^--\(loose.\)*$1=//p" | tail -n 1 | grep .; }`), shell.Cmd(`[ "$(option read)" = all ]`))}
 	if r.Host.Standalone {
 		guards = append(guards, demand("this host has wsrep_on, and the backup is of a standalone server", shell.Cmd("! option wsrep.on | grep -iE 'on|1|true'")))

@@ -145,21 +145,25 @@ require_unmasked() {
 
 # list_instances prints the units such as mariadb@a that run or are enabled. Percona bootstraps its own server with mysql@bootstrap.
 list_instances() {
-	{
-		systemctl list-units --plain --no-legend --state=active,activating 'mariadb@*.service' 'mysql*@*.service'
-		ls -d "$unit_dir"/*.wants/*@*.service
-	} 2>/dev/null | sed -nE 's,^(.*/| *)((mariadb|mysqld?)@[^ /]+)\.service( .*)?$,\2,p' | grep -v '@bootstrap$' | sort -u
+	running=$(systemctl list-units --plain --no-legend --state=active,activating 'mariadb@*.service' 'mysql*@*.service') || return
+	say "$running" "$unit_dir"/*.wants/*@*.service | while read -r listed_unit; do
+		listed_unit=${listed_unit%%.service*} && listed_unit=${listed_unit##*/}
+		case $listed_unit in *@bootstrap) ;; mariadb@* | mysql@* | mysqld@*) say "$listed_unit" ;; esac
+	done
 }
 
 # require_package_unit covers the plans whose inputs did not show an instance: bare copies, and backups. The steps would leave it
 # running, and start a second server. Without analyzed files, only an enabled unit shows that the package's server is meant.
 require_package_unit() {
 	[ -n "$units" ] || return 0
-	for instance in $(list_instances); do
+	instances=$(list_instances) || stop 1 "Nothing was done: the units of $self are unknown, because systemctl list-units has failed."
+
+	for instance in $instances; do
 		case $instance in mariadb@*) group_suffix=.${instance#*@} ;; *) group_suffix=@${instance#*@} ;; esac
 		instance_data=$(my_print_defaults --defaults-group-suffix="$group_suffix" mysqld server mariadb mariadbd 2>/dev/null | sed -n 's/^--datadir=//p' | tail -n 1)
 
-		if [ "$(resolved "${instance_data:-/var/lib/mysql}")" != "$(resolved "$data")" ]; then
+		# An instance whose directory is unknown may have this one.
+		if [ "$instance_data" != "${instance_data#/}" ] && [ "$(resolved "$instance_data")" != "$(resolved "$data")" ]; then
 			if [ -n "$analyzed" ] || [ "$(unit_property "$(services | sed q)" UnitFileState)" = enabled ]; then continue; fi
 		fi
 		stop 1 "Nothing was done: $self has the instance $instance${instance_data:+, with its data in $instance_data}, and this script handles only the unit of the package.
