@@ -67,6 +67,8 @@ type Options struct {
 	// size.
 	Piece int
 	Each  func([]byte)
+	// KeepsWhole selects the types whose bodies are never shortened. Memory then grows with the longest of those events.
+	KeepsWhole func(Type) bool
 }
 
 // A Reader walks over the events of a log, once, from the front to the first
@@ -289,7 +291,9 @@ func (r *Reader) large(h *Header) bool {
 			r.Offset = begin
 			return r.cut(h, have)
 		}
-		if body == nil {
+		if r.o.KeepsWhole != nil && r.o.KeepsWhole(h.Type) {
+			body = append(body, b...)
+		} else if body == nil {
 			body = bytes.Clone(b[:min(n, keptBody)])
 		}
 		if tail > 0 {

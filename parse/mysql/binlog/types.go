@@ -20,6 +20,7 @@ const (
 	XIDType               Type = 16
 	ExecuteLoadQueryType  Type = 18
 	TableMapType          Type = 19
+	IncidentType          Type = 26
 	WriteRowsType         Type = 30
 	MySQLGTIDType         Type = 33
 	AnonymousGTIDType     Type = 34
@@ -38,6 +39,7 @@ const (
 	GTIDListType         Type = 163
 	StartEncryptionType  Type = 164
 	QueryCompressedType  Type = 165
+	PartialRowsType      Type = 172 // a fragment of a rows event, since 12.3
 )
 
 // typeNames are the names that SHOW BINLOG EVENTS prints.
@@ -52,7 +54,7 @@ var typeNames = [...]string{
 	101: "Consensus_log", 102: "Previous_consensus_index", 103: "Consensus_cluster_info", 104: "Consensus_empty",
 	160: "Annotate_rows", 161: "Binlog_checkpoint", 162: "Gtid", 163: "Gtid_list", 164: "Start_encryption", 165: "Query_compressed",
 	166: "Write_rows_compressed_v1", 167: "Update_rows_compressed_v1", 168: "Delete_rows_compressed_v1",
-	169: "Write_rows_compressed", 170: "Update_rows_compressed", 171: "Delete_rows_compressed",
+	169: "Write_rows_compressed", 170: "Update_rows_compressed", 171: "Delete_rows_compressed", 172: "Partial_rows",
 }
 
 // Known reports whether servers write events of this type.
@@ -65,8 +67,26 @@ func (t Type) String() string {
 	return "type " + strconv.Itoa(int(t))
 }
 
-// FlagInUse of a format description: the log was not closed.
-const FlagInUse uint16 = 0x0001
+// Unread describes an event that may change data in a way that no package here decodes. It is "" for all others.
+// A server skips an unknown event only if that has FlagIgnorable (MariaDB/server sql/log_event.cc Log_event::read_log_event).
+func Unread(t Type, flags uint16) string {
+	switch {
+	case t == PartialRowsType:
+		return "fragments of a large row event (Partial_rows)"
+	case flags&FlagIgnorable != 0:
+	case !t.Known():
+		return "an event of the unknown " + t.String()
+	case t >= 6 && t <= 8, t == 10, t == 12, t >= 20 && t <= 22: // LOAD DATA before MySQL 5.0, and rows before 5.1.16
+		return "an event of the obsolete type " + t.String()
+	}
+	return ""
+}
+
+// The flags of an event.
+const (
+	FlagInUse     uint16 = 0x0001 // of a format description: the log was not closed
+	FlagIgnorable uint16 = 0x0080
+)
 
 // A Checksum is the checksum algorithm of a log.
 type Checksum uint8

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/parse/mysql/charset"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 )
 
 // The functions of this file take rows of the dictionary of MySQL 8, to which the caller has added "db".
@@ -122,8 +123,6 @@ var backslashAndByte = regexp.MustCompile(`(?s)\\.?`)
 // withPlainEscapes returns Create with the same meaning, and only escapes that are no commands of the client.
 // In a string, the server drops any other backslash (measured with MySQL 8.4). In a comment, it is doubled.
 func (o *Object) withPlainEscapes() string {
-	const ansiQuotes, noBackslashEscapes = 1 << 2, 1 << 20
-
 	// In other character sets, the byte of a backslash can be a part of a character.
 	if o.sqlMode&noBackslashEscapes != 0 || !slices.Contains([]string{"utf8", "utf8mb3", "utf8mb4", "latin1", "ascii"}, o.charset) {
 		return o.Create
@@ -157,7 +156,9 @@ func (o *Object) withPlainEscapes() string {
 func (o *Object) ofMySQL() *Object {
 	o.isMySQL, o.Create = true, o.withPlainEscapes()
 	hasSpecialByte := strings.ContainsAny(stringEscape.ReplaceAllString(o.Create, ""), "\\\x00")
-	if hasSpecialByte || clientCommand.MatchString(o.Create) || strings.Contains(o.Create, mysqlDelimiter) {
+	syntax := sqltext.Syntax{IsMySQL: true, LacksEscapes: o.sqlMode&noBackslashEscapes != 0, HasANSIQuotes: o.sqlMode&ansiQuotes != 0, Charset: o.charset}
+	hazard := syntax.FindHazard([]byte(o.Create), func() bool { return true })
+	if hasSpecialByte || hazard != "" || syntax.HasCRLFInName([]byte(o.Create)) || clientCommand.MatchString(o.Create) || strings.Contains(o.Create, mysqlDelimiter) {
 		o.Err = cmp.Or(o.Err, errors.New("the client could take a part of its text for a command of its own"))
 	}
 	return o

@@ -11,6 +11,7 @@ type Row map[string]string
 
 // Bits of sql_mode (MariaDB/server sql/sql_class.h).
 const (
+	ansiQuotes         = 1 << 2
 	oracleMode         = 1 << 9
 	noBackslashEscapes = 1 << 20
 )

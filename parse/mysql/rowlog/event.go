@@ -114,6 +114,9 @@ func (e *Event) expand(tail []byte) error {
 	return nil
 }
 
+// Unread describes an event whose changes cannot be decoded, and is "" for all others.
+func (e *Event) Unread() string { return binlog.Unread(e.Type, e.Flags) }
+
 // IsRows reports whether e changes rows.
 func (e *Event) IsRows() bool {
 	return e.Type >= writeRowsV1 && e.Type <= deleteRowsV1 || e.IsMySQLRows()

@@ -78,7 +78,10 @@ func (p *parser) withWholeName(text []byte) []byte {
 	if !bytes.HasSuffix(line, text) {
 		return text
 	}
-	whole := bytes.ReplaceAll(p.in.peek(maxPeeked)[len(line)-len(text):], []byte("\r\n"), newline)
+	whole := p.in.peek(maxPeeked)[len(line)-len(text):]
+	if p.hasCRLF { // otherwise a CR is a part of the name
+		whole = bytes.ReplaceAll(whole, []byte("\r\n"), newline)
+	}
 	if hasPrefix(line, "--") {
 		whole = bytes.ReplaceAll(whole, []byte("\n-- "), newline)
 	}
@@ -147,7 +150,7 @@ func (p *parser) noteComment(line []byte) {
 		p.endDump()
 		if times := ending.Times(line); times != nil {
 			p.Times = times
-			p.Completed = times[0]
+			p.Completed, p.CompletedOn = times[0], submatch(completionDate, line)
 		}
 	} else if m := server.FindSubmatch(line); m != nil {
 		p.Server = string(m[1])

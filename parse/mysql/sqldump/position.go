@@ -16,6 +16,9 @@ var (
 	sourceComment = regexp.MustCompile(`^-- (Position to start replication .*\(the (source|master) |The following is the SQL position of the replication)`)
 	gtids         = regexp.MustCompile(`^(?:-- )?SET GLOBAL gtid_slave_pos='([\d,-]+)'`)
 	gtidSet       = regexp.MustCompile(`^(?:/\* )?SET @@GLOBAL.GTID_PURGED=(?:/\*!80000 '\+'\*/ )?'\+?([\w:,\s-]+)'`)
+	// startPosition is what --galera-info writes (MariaDB/server client/mysqldump.cc, since 10.11.17).
+	startPosition  = regexp.MustCompile(`^SET GLOBAL wsrep_start_position = '[-0-9a-f:,]*';`)
+	completionDate = regexp.MustCompile(` completed on (\d{4}-\d\d-\d\d)`)
 	// appliedRow has domain_id, sub_id, server_id and seq_no.
 	appliedRow = regexp.MustCompile(`^\((\d{1,10}),(\d{1,19}),(\d{1,10}),(\d{1,19})\)`)
 )
@@ -44,6 +47,7 @@ func (p *parser) notePosition(line []byte) {
 	if m := gtids.FindSubmatch(line); m != nil {
 		p.GTIDs = string(m[1])
 	}
+	p.SetsStartPosition = p.SetsStartPosition || startPosition.Match(line)
 
 	m := position.FindSubmatch(line)
 	if m == nil {

@@ -4,6 +4,9 @@ import (
 	"bytes"
 	"slices"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 )
 
 // A Refusal is a whole statement that the server of a dump rejects with any settings. The client stops there.
@@ -23,6 +26,27 @@ const (
 	ProtectedTable  RefusalKind = "replaces a table of InnoDB's statistics, which MySQL refuses (error 3554)"
 	VirtualDatabase RefusalKind = "changes information_schema or performance_schema, which the server refuses (error 1044)"
 )
+
+// HidingProgram is no refusal of the server: the client would run a part of the program's text with the privileges of the load.
+const HidingProgram RefusalKind = "ends a stored program that could hide another statement"
+
+func (p *parser) clientSyntax() sqltext.Syntax {
+	return sqltext.Syntax{IsMySQL: !strings.Contains(p.Server, "MariaDB"), LacksEscapes: p.lacksEscapes}
+}
+
+// checkProgram reports whether a routine, trigger or event is a HidingProgram.
+func (p *parser) checkProgram(text []byte) bool {
+	if !p.clientSyntax().MayHideInProgram(text) {
+		return false
+	}
+
+	name := TableName{Table: p.database}
+	if places := ddl.Parse(string(text), p.database).Places; len(places) > 0 {
+		name = nameAt(places[0])
+	}
+	p.refuse(HidingProgram, name)
+	return true
+}
 
 func (p *parser) refuse(kind RefusalKind, table TableName) {
 	if p.Refusal.Kind == "" {

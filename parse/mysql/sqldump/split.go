@@ -18,6 +18,7 @@ type Statement struct {
 	Rows     int64     // 0 unless it is an INSERT or REPLACE with values
 	Table    TableName // of the rows
 	Size     int64     // in the dump
+	IsUnsafe bool      // a client could run a part of it as another statement, or change a name in it
 
 	origin
 }
@@ -74,10 +75,14 @@ func newSplitter(visit func(*Statement)) *splitter {
 	return &splitter{visit: visit, saved: map[string]*string{}}
 }
 
+// maxProgram is the most that is checked of a stored program: the default of max_allowed_packet in MySQL, and more than MariaDB's.
+const maxProgram = 64 << 20
+
 // read reads one statement with a function that reports whether it is entire.
 func (p *parser) read(isInsert bool, readStatement func() bool) {
 	p.hasStatements = true
-	if p.splitter == nil {
+	isProgram := !isInsert && p.delimiter != ";"
+	if p.splitter == nil && !isProgram {
 		p.check(readStatement())
 		return
 	}
@@ -85,6 +90,8 @@ func (p *parser) read(isInsert bool, readStatement func() bool) {
 	limit := math.MaxInt
 	if isInsert {
 		limit = HeadSize
+	} else if p.splitter == nil {
+		limit = maxProgram
 	}
 	rowsBefore, start := p.rows, p.in.mark()
 	p.in.startCapture(limit)
@@ -94,6 +101,12 @@ func (p *parser) read(isInsert bool, readStatement func() bool) {
 		return
 	}
 
+	hides := isProgram && p.checkProgram(bytes.TrimSuffix(captured, []byte(p.delimiter)))
+	if p.splitter == nil {
+		return
+	}
+
+	p.splitter.current.IsUnsafe = hides || !isInsert && p.clientSyntax().HasCRLFInName(captured)
 	if text := clientText(captured, p.delimiter); isInsert || !p.splitter.followSet(text) {
 		p.show(text, start, p.rows-rowsBefore, false)
 	}

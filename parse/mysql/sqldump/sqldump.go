@@ -24,6 +24,9 @@ type Summary struct {
 	GTIDs     string
 	GTIDSet   string // MySQL's, from before the first table
 
+	CompletedOn       string // the date of that closing line, as it is written there
+	SetsStartPosition bool   // it assigns to wsrep_start_position, as --galera-info does
+
 	// HasSeveralPositions means that dumps of different states were appended to one file. It then states no position.
 	HasSeveralPositions bool
 

@@ -60,6 +60,7 @@ type syntax struct {
 	database     string
 	lacksEscapes bool // sql_mode has NO_BACKSLASH_ESCAPES
 	hasComments  bool
+	hasCRLF      bool // a program of Windows has converted its lines
 }
 
 // newParser returns a parser that adds to a summary. splitter may be nil.
@@ -80,6 +81,8 @@ func (p *parser) readAll(text io.Reader) {
 	buffer := buffers.Get().(*[1 << 16]byte)
 	defer buffers.Put(buffer)
 	p.in = &scanner{source: text, buffer: buffer[:0], keepsSum: p.splitter != nil}
+	first, _, _ := bytes.Cut(p.in.peek(maxPeeked), newline)
+	p.hasCRLF = p.hasCRLF || bytes.HasSuffix(first, []byte("\r"))
 
 	for p.in.skipSpace() {
 		if p.in.accept(p.delimiter) {
