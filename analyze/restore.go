@@ -6,6 +6,12 @@ import (
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
+// How the output of mariadb-binlog or mysqlbinlog can be given to the client.
+const (
+	PlainDecoding    = "plain"
+	FilteredDecoding = "filtered" // without its comments on tables, because a name has a line break
+)
+
 // A BackupSet says how to make a data directory of a backup as it is kept: in archives, as a chain of
 // increments, and with archived binary logs.
 type BackupSet struct {
@@ -22,6 +28,8 @@ type BackupSet struct {
 	Transactions uint64     `json:"transactions,omitempty"`
 	Reaches      string     `json:"reaches,omitempty" redact:"keep"` // the time and position of the last one
 	Seqno        uint64     `json:"seqno,omitempty"`                 // of the last one that has a seqno, 0 if none has
+	// Decoding is PlainDecoding or FilteredDecoding. It is "" without logs, and in a bundle whose logs were not checked for that.
+	Decoding string `json:"decoding,omitempty" redact:"keep"`
 	// EndsInOpenLog says that a server may be appending to the last log while it is copied.
 	EndsInOpenLog bool `json:"ends_in_open_log,omitempty"`
 	// Prepared counts the transactions that the backup has caught in their commits. They are rolled back, unless CommitsPrepared says that its position has them.
@@ -69,6 +77,8 @@ type Obstacle struct {
 
 	IsEarlyEnd bool `json:"early_end,omitempty"` // the restore ends before its target, or before the logs do
 	IsGap      bool `json:"gap,omitempty"`       // a missing or damaged log is the reason for that
+	// IsUnsupported says that the gap is a log that cannot be replayed, although it may be intact.
+	IsUnsupported bool `json:"unsupported,omitempty"`
 }
 
 // SetObstacle notes why the restore needs the user's consent. The zero value changes nothing.
@@ -174,6 +184,9 @@ type KeptDump struct {
 	IsGalera  bool      `json:"is_galera,omitempty"`            // it has the table mysql.wsrep_cluster
 	Size      int64     `json:"size,omitempty"`                 // of the text, in bytes
 	Completed time.Time `json:"completed,omitzero"`             // zero if it is not stated
+
+	CompletedOn       string `json:"completed_on,omitempty" redact:"keep"` // the date as its closing line has it, "" if that is not known
+	SetsStartPosition bool   `json:"sets_start_position,omitempty"`        // it assigns to wsrep_start_position
 
 	LacksRoutines bool `json:"lacks_routines,omitempty"` // it has no stored procedures and functions, even if its server had some
 	HasWideTable  bool `json:"has_wide_table,omitempty"` // InnoDB's strict mode would refuse it

@@ -31,7 +31,7 @@ func explainNoScript(c *analyze.Cluster, parts *analyze.AnswerParts) {
 	if base.BackupSet.Damage == "" || obstacle.IsEarlyEnd || !c.IsLoneRestore() { // else the account of the restore has it
 		parts.Causes = append(slices.Clone(parts.Causes), analyze.CausePart{Text: prose.Ended(asSentence(obstacle)), IsNews: true})
 	}
-	if obstacle.IsGap {
+	if obstacle.IsGap && !obstacle.IsUnsupported {
 		parts.First = append(parts.First, "Look for an intact copy of that log, and add it: the restore then reaches further.")
 	}
 }

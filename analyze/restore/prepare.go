@@ -5,7 +5,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -38,8 +37,19 @@ func (r *restoreRun) prepare() recovery.Action {
 
 	a := r.stage(r.First, r.staging.Marker(), recovery.MarkerReady, startOver, r.preparationCode(), shell.Cmd(removeCopies))
 	a.Does = prose.Join(does)
-	a.Why = "the grep lines fail if it is not the analyzed backup"
+	a.Why = "the grep lines fail if it is not the analyzed backup" + r.filterReason()
 	return a
+}
+
+// filterReason returns a further sentence if the decoded logs are filtered.
+func (r *restoreRun) filterReason() string {
+	switch {
+	case len(r.logs) == 0, r.Set.Decoding == analyze.PlainDecoding:
+		return ""
+	case r.Set.Decoding == analyze.FilteredDecoding:
+		return ". A table's name has a line break, so sed deletes the comments in which it would run as SQL"
+	}
+	return ". The bundle does not show whether a logged statement hides another one: plan again from the backups and logs themselves"
 }
 
 const removeCopies = "rm -rf copy files " + recovery.MarkerCopied + " && sync -f ."
@@ -125,14 +135,14 @@ func (r *restoreRun) writeSQL() shell.Code {
 		if d.Size > 0 {
 			code = append(code, recovery.Commandf(`[ "$(wc -c < %s)" -eq %d ]`, r.dump, d.Size))
 		}
-		if !d.Completed.IsZero() {
-			code = append(code, shell.Pipe(recovery.Commandf("tail %s", r.dump), recovery.Commandf("grep -aq %s", "completed on "+d.Completed.Local().Format(time.DateOnly))))
+		if d.CompletedOn != "" {
+			code = append(code, shell.Pipe(recovery.Commandf("tail %s", r.dump), recovery.Commandf("grep -aq %s", "completed on "+d.CompletedOn)))
 		}
 		if d.HasWideTable {
 			code = append(code, shell.Cmd("echo 'SET innodb_strict_mode = 0;' >> replay.sql"))
 		}
 		isLogged := r.needsReplayLog()
-		code = append(code, r.appendDatabase(), shell.Cmd(prose.If(isLogged, "echo 'SET sql_log_bin = 0;' >> replay.sql")), recovery.Commandf("cat %s >> replay.sql", r.dump),
+		code = append(code, r.appendDatabase(), shell.Cmd(prose.If(isLogged, "echo 'SET sql_log_bin = 0;' >> replay.sql")), r.appendDump(),
 			shell.Cmd(`printf '\nFLUSH PRIVILEGES;`+prose.If(isLogged, " SET sql_log_bin = 1;")+`\n' >> replay.sql`))
 	}
 	code = append(code, r.appendComparison())
@@ -144,6 +154,16 @@ func (r *restoreRun) writeSQL() shell.Code {
 	return shell.And(shell.If(shell.Cmd("[ ! -e "+recovery.KeptSQL+" ]"), decode, shell.Code{}), shell.Cmd("rm -f "+recovery.DecodedSQL+" && ln "+recovery.KeptSQL+" "+recovery.DecodedSQL))
 }
 
+// appendDump leaves out the statement of --galera-info. A server without a provider refuses it, and the restore begins a new history.
+func (r *restoreRun) appendDump() shell.Code {
+	d := r.Set.Dump
+	isUnknown := d.IsGalera && d.CompletedOn == "" // a bundle has both facts or neither
+	if !d.SetsStartPosition && !isUnknown {
+		return recovery.Commandf("cat %s >> replay.sql", r.dump)
+	}
+	return shell.Filled("LC_ALL=C sed", recovery.Quote("/^SET GLOBAL wsrep_start_position = .[-0-9a-f:,]*.;/d"), recovery.Line("%s >> replay.sql", r.dump))
+}
+
 // decodeLogs ignores option files, because the decoder rejects common options of [client]. It succeeds on a log that ends early.
 // Since MariaDB 10.8 it rejects GTIDs that are out of order, which one local statement on a replica causes (measured with 10.11).
 func (r *restoreRun) decodeLogs() []shell.Code {
@@ -153,11 +173,16 @@ func (r *restoreRun) decodeLogs() []shell.Code {
 	}
 	parts := []string{decoder, recovery.Line("--start-position=%d --stop-position=%d", r.Set.Start, r.Set.Stop)}
 	parts = append(parts, lists.Map(r.logs, recovery.Quote)...)
-	parts[len(parts)-1] += " >> replay.sql"
-	code := []shell.Code{
-		shell.Filled(parts...),
-		recovery.Commandf("grep -aq %s replay.sql", fmt.Sprintf("^#.* end_log_pos %d ", r.Set.Stop)),
+
+	// A pipe would hide a failure of the decoder, and the filter must not see the dump.
+	isPlain := r.Set.Decoding == analyze.PlainDecoding
+	parts[len(parts)-1] += prose.Either(isPlain, " >> replay.sql", " > logs.sql")
+	code := []shell.Code{shell.Filled(parts...)}
+	if !isPlain {
+		code = append(code, shell.Cmd(recovery.TableCommentFilter(), "logs.sql >> replay.sql && rm logs.sql"))
 	}
+
+	code = append(code, recovery.Commandf("grep -aq %s replay.sql", fmt.Sprintf("^#.* end_log_pos %d ", r.Set.Stop)))
 	if r.isMariaDB() {
 		code = append(code, recovery.Commandf(`[ "$(grep -ac '^/.* SET @@session.gtid_seq_no=' replay.sql)" -ge %d ]`, r.Set.Transactions))
 	}

@@ -53,6 +53,9 @@ func (f *Folder) takeCensus() *census {
 	for _, l := range f.Logs {
 		c.occupy(l.Entry, nil)
 	}
+	for _, e := range f.innoDBLogs {
+		c.occupy(e, nil)
+	}
 	for _, e := range f.List.Entries {
 		if e.Kind == pathlist.BundleFile || e.Kind == pathlist.DataDirectory || e.Kind == pathlist.ToolBackup || e.Kind == pathlist.Dump {
 			c.occupy(e, nil)

@@ -28,7 +28,8 @@ func (p *Point) ReplayCommand() string {
 	if p.isOfMariaDB() {
 		decoder, client = "mariadb-binlog", "mariadb"
 	}
-	return fmt.Sprintf("%s --start-position=%d --stop-position=%d %s | %s --binary-mode", decoder, p.Replay.Start, p.Replay.End.Offset, logs, client)
+	filter := prose.If(p.Replay.needsFilter, " | %s", recovery.TableCommentFilter())
+	return fmt.Sprintf("%s --start-position=%d --stop-position=%d %s%s | %s --binary-mode", decoder, p.Replay.Start, p.Replay.End.Offset, logs, filter, client)
 }
 
 // LoadOfDirectory says how a running server gets to a point whose dump has its own files for each table.

@@ -65,18 +65,9 @@ func (f *Folder) UnlistSkipped() {
 
 // LogsOfServer returns the binary logs in a data directory, or in the copy of its host.
 func LogsOfServer(ctx context.Context, e *pathlist.Entry) (logs []*Log) {
-	const maxDepth = 3 // var/log/mysql
-	files, err := e.In.Files(ctx)
-	if err != nil {
-		return nil
-	}
-	_ = fs.WalkDir(files, e.Member, func(name string, file fs.DirEntry, err error) error { // the caller reports that there is no log
-		below := strings.TrimPrefix(name, e.Member+"/")
-		if err == nil && file.IsDir() && name != e.Member && strings.Count(below, "/") >= maxDepth {
-			return fs.SkipDir
-		}
-		if err != nil || !file.Type().IsRegular() || SeriesOf(name) == "" {
-			return ctx.Err()
+	visitFilesOfServer(ctx, e, func(name, below string, file fs.DirEntry) {
+		if SeriesOf(name) == "" {
+			return
 		}
 		entry := &pathlist.Entry{Kind: pathlist.BinaryLog, Path: path.Join(e.Path, below), Argument: e.Argument, In: e.In, Member: name}
 		entry.Place = path.Join(e.Place, below)
@@ -86,11 +77,40 @@ func LogsOfServer(ctx context.Context, e *pathlist.Entry) (logs []*Log) {
 		if l := newLog(ctx, entry); l != nil {
 			logs = append(logs, l)
 		}
-		return nil
 	})
 	isBinaryLog := map[string]bool{} // Aria's logs have such names too
 	for _, l := range logs {
 		isBinaryLog[l.series] = isBinaryLog[l.series] || l.hasHeader
 	}
 	return slices.DeleteFunc(logs, func(l *Log) bool { return !isBinaryLog[l.series] })
+}
+
+// innoDBLogsOfServer returns the names of the .ibb files of a server.
+func innoDBLogsOfServer(ctx context.Context, e *pathlist.Entry) (names []string) {
+	visitFilesOfServer(ctx, e, func(name, _ string, _ fs.DirEntry) {
+		if path.Ext(name) == ".ibb" {
+			names = append(names, path.Base(name))
+		}
+	})
+	return names
+}
+
+// visitFilesOfServer shows the regular files that are near enough to be logs, each also with its path below the entry.
+func visitFilesOfServer(ctx context.Context, e *pathlist.Entry, visit func(name, below string, file fs.DirEntry)) {
+	const maxDepth = 3 // var/log/mysql
+	files, err := e.In.Files(ctx)
+	if err != nil {
+		return
+	}
+
+	_ = fs.WalkDir(files, e.Member, func(name string, file fs.DirEntry, err error) error { // the caller reports that there is no log
+		below := strings.TrimPrefix(name, e.Member+"/")
+		if err == nil && file.IsDir() && name != e.Member && strings.Count(below, "/") >= maxDepth {
+			return fs.SkipDir
+		}
+		if err == nil && file.Type().IsRegular() {
+			visit(name, below, file)
+		}
+		return ctx.Err()
+	})
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
@@ -54,6 +55,7 @@ type Folder struct {
 	byToLSN    map[uint64][]*Backup
 	assemblies map[*Backup]*mariabackup.Assembly // valid while their inputs are open
 
+	innoDBLogs     []*pathlist.Entry          // see UnreadLogs
 	serverArchives []*pathlist.Entry          // see isArchiveOfServer
 	serverLogs     map[*pathlist.Entry][]*Log // by member
 	sequenced      []*Sequence                // see sequences
@@ -131,6 +133,8 @@ func (f *Folder) admit(ctx context.Context, entries []*pathlist.Entry, group str
 		switch {
 		case f.isExcluded(e):
 			f.excluded = append(f.excluded, e)
+		case e.Signature == source.InnoDBLogContent, !e.IsDir && path.Ext(e.Path) == ".ibb": // the server fills the next one with zeros
+			f.innoDBLogs = append(f.innoDBLogs, e)
 		case e.Kind == pathlist.Other, f.System != "" && e.System() != "" && e.System() != f.System:
 		case e.Kind == pathlist.BinaryLog:
 			f.addLog(ctx, e)

@@ -211,14 +211,18 @@ func (l *Log) walk(ctx context.Context, visit func(transaction) bool) (ending, e
 }
 
 // walkEvents is walk, and shows each event to see first.
-func (l *Log) walkEvents(ctx context.Context, see func(*binlog.Event), visit func(transaction) bool) (end ending, err error) {
+func (l *Log) walkEvents(ctx context.Context, see func(*binlog.Event), visit func(transaction) bool) (ending, error) {
+	return l.walkWith(ctx, binlog.Options{}, see, visit)
+}
+
+func (l *Log) walkWith(ctx context.Context, o binlog.Options, see func(*binlog.Event), visit func(transaction) bool) (end ending, err error) {
 	if err := l.unsupported(); err != nil {
 		return end, err
 	}
 
 	size := l.size(ctx)
 	err = l.read(ctx, func(content io.Reader, _ []string) error {
-		events := binlog.NewReader(content, l.Name, size, binlog.Options{})
+		events := binlog.NewReader(content, l.Name, size, o)
 		t := l.newTracker()
 		t.end.isDamaged = l.endsEarly
 		isStopped := false

@@ -4,10 +4,17 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"path"
+	"slices"
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/kit/escape"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // A Gap is a place at which the logs cannot be followed.
@@ -16,8 +23,11 @@ type Gap struct {
 	Text        string // a clause
 	IsEncrypted bool   // nothing is damaged
 	IsLimit     bool   // of this program, so the log may be intact
-	Begins      time.Time
-	Resumes     time.Time // zero if it is not known
+	// IsUnsupported says that the limit is in the content, so another copy of the log does not help.
+	IsUnsupported bool
+	Begins        time.Time
+	Resumes       time.Time      // zero if it is not known
+	Names         []analyze.Name // the databases and tables in Text
 
 	restart logRun // the run that begins there, nil if the gap is inside one
 }
@@ -144,4 +154,76 @@ func (r logRun) gapBefore(ctx context.Context, later logRun) *Gap {
 		Log: first.Name, Begins: r.lastEvent(ctx), Resumes: first.Created, restart: later,
 		Text: fmt.Sprintf("the logs were %s after %s, and begin again with %s of %s", cause, r.last().Name, first.Name, Clock(first.Created)),
 	}
+}
+
+// newDecoderCheck returns nil if lastwrite itself applies the logs to a backup. It reads no dump with files for each table.
+func (f *Folder) newDecoderCheck(b *Backup) *rowlog.DecoderCheck {
+	if f.ForRows && !f.ForRestore && (b.Kind != Dump || !b.IsDir) {
+		return nil
+	}
+	return &rowlog.DecoderCheck{}
+}
+
+// inspection returns how a walk has to read a log to find its first obstacle after the position of the backup.
+func (f *follower) inspection(l *Log, hasStart bool) (binlog.Options, func(*binlog.Event)) {
+	f.obstacle = nil // the last log has ended inside that transaction
+	if f.decoder == nil {
+		return binlog.Options{}, func(*binlog.Event) {}
+	}
+
+	f.decoder.IsMySQL = l.before == nil
+	return binlog.Options{KeepsWhole: rowlog.NeedsWholeEvent}, func(e *binlog.Event) {
+		if f.obstacle == nil && (!hasStart || e.Offset >= f.backup.Position.Offset) {
+			f.obstacle = l.obstacleIn(e, f.decoder)
+		}
+	}
+}
+
+// obstacleIn returns nil if the server's decoder and client can replay an event.
+func (l *Log) obstacleIn(e *binlog.Event, decoder *rowlog.DecoderCheck) *Gap {
+	if e.Type == binlog.IncidentType { // the decoder prints a syntax error for it
+		return &Gap{Log: l.Name, Text: fmt.Sprintf("the server has logged that changes are missing, in %s at byte %d", l.Name, e.Offset)}
+	}
+	o := decoder.Check(&rowlog.Event{Type: e.Type, Flags: e.Flags, Body: e.Body})
+	if o == nil {
+		return nil
+	}
+
+	var names analyze.Names
+	names.Add(analyze.DatabaseName, o.Object.Database, escape.Text(o.Object.Database))
+	names.Add(analyze.TableName, o.Object.Object, escape.Text(o.Object.Object))
+	object := escape.Text(o.Object.Database + prose.If(o.Object.Object != "", ".%s", o.Object.Object))
+	text := fmt.Sprintf("%s cannot be replayed safely: at byte %d%s it has %s", l.Name, e.Offset, prose.If(object != "", ", for %s,", object), o.Event)
+	return &Gap{Log: l.Name, Text: text, IsLimit: true, IsUnsupported: true, Names: names.List}
+}
+
+// UnreadLogs returns the gap of the logs that MariaDB writes with binlog_storage_engine=innodb, nil if the paths have none.
+func (f *Folder) UnreadLogs(ctx context.Context) *Gap {
+	names := lists.Map(f.innoDBLogs, func(e *pathlist.Entry) string { return path.Base(cleanPath(e)) })
+	for _, server := range f.Servers() {
+		if !HasWriteSetCache(ctx, server) { // the server refuses that log with Galera
+			names = append(names, innoDBLogsOfServer(ctx, server)...)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+
+	first, last := slices.Min(names), slices.Max(names)
+	text := first + prose.If(last != first, " to %s", last) + " cannot be read: logs of binlog_storage_engine=innodb are not supported"
+	return &Gap{Log: first, Text: text, IsLimit: true, IsUnsupported: true}
+}
+
+// GapNames returns the databases and tables that the gaps of the points and periods name.
+func (f *Folder) GapNames() (names []analyze.Name) {
+	for _, s := range f.Series {
+		gaps := lists.Map(s.Periods, func(p Period) *Gap { return p.Gap })
+		if s.Point != nil {
+			gaps = append(gaps, s.Point.Gap)
+		}
+		for _, g := range lists.Where(gaps, func(g *Gap) bool { return g != nil }) {
+			names = append(names, g.Names...)
+		}
+	}
+	return names
 }

@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"cmp"
 	"context"
 	"io/fs"
 	"path"
@@ -59,9 +60,18 @@ func (f *Folder) allLogs(ctx context.Context) []*Log {
 	return slices.Concat(f.Logs, slices.Concat(f.logsOfServers(ctx)...))
 }
 
-// findPoint returns the newest point of some backups. The logs in a data directory count only if they continue one of them:
-// the server may have purged its logs, or be another one, and neither is a fault of the backups.
+// findPoint returns the newest point of some backups, nil if they have none.
 func (f *Folder) findPoint(ctx context.Context, newestFirst []*Backup, archived []*Log) *Point {
+	p := f.followAllLogs(ctx, newestFirst, archived)
+	if p != nil && !p.Reached && p.Backup.System() == "galera" { // logs that were not read may continue it
+		p.Gap = cmp.Or(f.UnreadLogs(ctx), p.Gap)
+	}
+	return p
+}
+
+// followAllLogs counts the logs in a data directory only if they continue one of the backups: the server may have purged
+// its logs, or be another one, and neither is a fault of the backups.
+func (f *Folder) followAllLogs(ctx context.Context, newestFirst []*Backup, archived []*Log) *Point {
 	base := f.newestOf(ctx, newestFirst, archived)
 	if base == nil {
 		return nil

@@ -52,7 +52,7 @@ func (f *Folder) newestOf(ctx context.Context, newestFirst []*Backup, all []*Log
 		if unfollowed[series] && !p.Reached {
 			delete(unfollowed, series)
 			delete(unfollowed, stated) // Place has compared them
-			p = follow(ctx, b, p.run, target).point()
+			p = followChecked(ctx, b, p.run, target, f.newDecoderCheck(b)).point()
 		}
 
 		if len(p.run) > 0 {
@@ -160,13 +160,19 @@ func (p *Point) BackupSet() *analyze.BackupSet {
 	r := &analyze.BackupSet{Start: p.Replay.Start, Stop: p.Replay.End.Offset, Transactions: p.Replay.Transactions, Reaches: p.String(), Seqno: p.Replay.Seqno}
 	r.Time, r.Position = prose.If(!p.Time().IsZero(), "%s", Clock(p.Time())), p.Position()
 	r.Sources, r.Tables = p.Needs(), p.Backup.KeptTables()
+	if p.Gap != nil {
+		r.Names = p.Gap.Names
+	}
 	r.EndsInOpenLog = p.Replay.endsInOpenLog
+	if len(p.Replay.Logs) > 0 {
+		r.Decoding = prose.Either(p.Replay.needsFilter, analyze.FilteredDecoding, analyze.PlainDecoding)
+	}
 	r.Logs = lists.Map(p.Replay.Logs, func(l *Log) analyze.KeptFile { return locateFile(l.Entry, l.compressions) })
 	if b := p.Backup; b.Kind == Dump {
 		r.Dump = &analyze.KeptDump{
 			KeptFile: locateFile(b.Entry, b.compressions), Name: b.Name, Path: b.Path, Server: b.Server,
 			IsGalera: b.Summary.IsGalera, Size: b.Summary.Size, Completed: b.Summary.Completed, LacksRoutines: b.Summary.LacksRoutines,
-			HasWideTable: b.Summary.WideTable.Table != "",
+			HasWideTable: b.Summary.WideTable.Table != "", CompletedOn: b.Summary.CompletedOn, SetsStartPosition: b.Summary.SetsStartPosition,
 		}
 		r.Dump.Into = b.defaultDatabase()
 		return r

@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
+	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // A Replay is the transactions in archived binary logs that follow a backup.
@@ -28,6 +29,7 @@ type Replay struct {
 	WithoutSeqno uint64 // transactions after that one: the logs have no seqnos for schema changes
 	Unlogged     uint64 // seqnos up to Seqno that are no transaction in the logs
 
+	needsFilter   bool      // see rowlog.DecoderCheck
 	first         time.Time // of the first transaction
 	last          transaction
 	databases     []databaseChange
@@ -49,6 +51,9 @@ type follower struct {
 	written       map[author]uint64 // the number of each server's last transaction with rows
 	reached       bool              // the target
 	gap           *Gap
+
+	decoder  *rowlog.DecoderCheck // nil unless the server's decoder and client are to replay the transactions
+	obstacle *Gap                 // what it has found since the last transaction
 }
 
 // An author is a server in the GTIDs of MariaDB or MySQL.
@@ -69,7 +74,13 @@ func (f *follower) hasWritesBeyond(other *follower) bool {
 
 // follow reads a run from the position of a backup, up to the target or the first gap.
 func follow(ctx context.Context, b *Backup, run logRun, target *Target) *follower {
+	return followChecked(ctx, b, run, target, nil)
+}
+
+// followChecked also ends before the first transaction in which decoder, unless it is nil, finds an obstacle.
+func followChecked(ctx context.Context, b *Backup, run logRun, target *Target, decoder *rowlog.DecoderCheck) *follower {
 	f := &follower{backup: b, run: run, set: parseGTIDSet(b.origin.set), replayed: reach{}, acceptedState: gtidState{}, written: map[author]uint64{}}
+	f.decoder = decoder
 	f.target = target.of(b)
 	if b.Verdict.HasSeqno {
 		f.seen.Seqno = b.Verdict.Seqno
@@ -133,7 +144,8 @@ func (f *follower) walk(ctx context.Context, l *Log, hasStart bool) ending {
 		isBeforeStart = false
 		isForeign = start.GTIDs != "" && !f.state.isAt(start.GTIDs) || f.set != nil && !f.set.includes(l.previous)
 	}
-	end, err := l.walk(ctx, func(x transaction) bool {
+	options, inspect := f.inspection(l, hasStart)
+	end, err := l.walkWith(ctx, options, inspect, func(x transaction) bool {
 		if isBeforeStart && x.end > start.Offset {
 			arrive()
 			isForeign = isForeign || x.start < start.Offset
@@ -163,6 +175,8 @@ func (f *follower) walk(ctx context.Context, l *Log, hasStart bool) ending {
 	}
 	if gap.Text != "" {
 		f.gap = gap
+	} else if f.obstacle != nil && !f.obstacle.IsLimit && !f.reached { // changes are missing, although no transaction follows
+		f.gap = f.obstacle
 	}
 	return end
 }
@@ -174,7 +188,13 @@ func (f *follower) add(l *Log, x transaction) bool {
 		f.reached = true
 		return false
 	}
+	if f.obstacle != nil {
+		f.gap = f.obstacle
+		return false
+	}
+
 	r := &f.seen
+	r.needsFilter = f.decoder != nil && f.decoder.NeedsFilter
 	if len(r.Logs) == 0 {
 		r.Start = x.start
 		r.first = x.time

@@ -48,7 +48,7 @@ func (c *chooser) restoreShortfall(p *backups.Point) analyze.Obstacle {
 	}
 	return analyze.Obstacle{
 		Reason: fmt.Sprintf("the restore would end at %s, %s", p, reason), Accept: "to accept that point, use " + selection,
-		IsEarlyEnd: true, IsGap: p.Gap != nil,
+		IsEarlyEnd: true, IsGap: p.Gap != nil, IsUnsupported: p.Gap != nil && p.Gap.IsUnsupported,
 	}
 }
 

@@ -79,6 +79,9 @@ func (e *examination) examineRefusal() {
 	}
 
 	remedy := prose.Either(s.Refusal.Kind == sqldump.VirtualDatabase, "leave that database out of the job", "make it with MySQL's own mysqldump")
+	if s.Refusal.Kind == sqldump.HidingProgram {
+		remedy = "find out who created it, and drop it"
+	}
 	text := fmt.Sprintf("the SQL dump does not load: line %d, for %s, %s; %s. lastwrite dump writes its databases so that they load",
 		s.Refusal.Line, e.quoteTable(s.Refusal.Table), s.Refusal.Kind, remedy)
 	e.contradict(statementsLoad, text, path.Base(e.Path))

@@ -73,7 +73,7 @@ func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Resul
 		r.Notes = append(seriesNotes(f), otherProducts(f)...)
 		r.Backups = describeFolder(ctx, f)
 		v.describeSource(ctx, r.Backups.Newest, chosen)
-		r.Backups.Names = v.names.List
+		r.Backups.Names = slices.Concat(v.names.List, f.GapNames())
 	} else if len(r.Nodes) == 0 {
 		return nil
 	}

@@ -24,6 +24,7 @@ const (
 	DumpContent
 	LogContent       // a binary log
 	OtherDumpContent // the dump of another product than MariaDB or MySQL
+	InnoDBLogContent // a binary log of binlog_storage_engine=innodb
 )
 
 // maxFirstBlock is more than any compression needs for the first block of its content.
@@ -97,6 +98,8 @@ func binaryContentOf(head []byte) Content {
 		return StreamContent
 	case bytes.HasPrefix(head, []byte("\xfebin")), bytes.HasPrefix(head, []byte("\xfdbin")):
 		return LogContent
+	case bytes.HasPrefix(head, []byte("\xfe\xfe\x0d\x01")): // MariaDB/server storage/innobase/include/fsp_binlog.h IBB_MAGIC
+		return InnoDBLogContent
 	case encryption(head).What != "":
 		return EncryptedContent
 	}

@@ -88,6 +88,14 @@ func (f *sqlFile) use(database string) string {
 	return prose.If(database != "", "%s%s;\nUSE %s;\n", tabledef.CreateDatabase(database, ""), f.Collations[database], tabledef.QuoteName(database))
 }
 
+// checkDefinition refuses a definition that a client would not run as the server of the dump had it.
+func checkDefinition(database string, create sqldump.Statement) error {
+	if create.IsUnsafe {
+		return sqltext.ErrUnsafe
+	}
+	return checkDatabase(database)
+}
+
 func checkDatabase(name string) error {
 	if _, isPlain := sqltext.Identifier(name); !isPlain && name != "" { // the client parses USE itself
 		return sqltext.ErrUnsafe
@@ -105,7 +113,7 @@ func definitionOf(s sqldump.Statement) definition {
 
 func (s *Source) addDumpedTable(f *sqlFile, t *sqldump.Table, continuesInLogs bool) {
 	e := Entry{Database: t.Database, Table: t.Table, constraints: lists.Map(t.Constraints, definitionOf)}
-	e.open = func(context.Context) (table, error) { return dumpedTable{t, f}, checkDatabase(t.Database) }
+	e.open = func(context.Context) (table, error) { return dumpedTable{t, f}, checkDefinition(t.Database, t.Create) }
 	e.describe = func() *pointintime.BackupTable {
 		described := &pointintime.BackupTable{Name: pointintime.Name{Database: t.Database, Object: t.Table}, Statements: []string{t.Create.Text}}
 		described.IsSequence = strings.HasPrefix(t.Create.Text, "CREATE SEQUENCE")
@@ -142,7 +150,7 @@ func (s *Source) addDumpedObject(f *sqlFile, o *sqldump.Object) {
 	}
 	name := Entry{Database: o.Name.Database, Table: o.Name.Table}.Name()
 	next := object{ObjectOutcome: ObjectOutcome{Kind: strings.ToLower(o.Kind), Name: name}, script: f.use(o.Name.Database) + d.script(d.statement)}
-	if err := checkDatabase(o.Name.Database); err != nil {
+	if err := checkDefinition(o.Name.Database, o.Create); err != nil {
 		next.Skipped = err.Error()
 	}
 	if o.Table != "" {

@@ -37,6 +37,9 @@ func VisitChanges(ctx context.Context, r Request, v ChangeVisitor) error {
 		if t == nil {
 			return nil
 		}
+		if t.unread != "" {
+			v.Unknown(fmt.Sprintf("%s has %s", prose.Seqno(t.seqno), t.unread))
+		}
 		for _, st := range t.parsed {
 			if !st.IsMaintenance() {
 				v.Statement(st, slices.Concat(st.Tables, redefined(st, false)), t.seqno)

@@ -149,6 +149,10 @@ func (s *Search) List(ctx context.Context, inOrder bool, printLine func(string))
 			Bound: prose.Number(t.seqno), Label: prose.Seqno(t.seqno), Time: time.Unix(int64(t.time), 0), Origin: s.lost.origin(t), Statements: statements,
 			XID: uint64(t.seqno),
 		})
+		if t.unread != "" {
+			list.Gap(fmt.Sprintf("%s: %s", prose.Seqno(t.seqno), t.notRendered))
+			hasGaps = true
+		}
 		return err
 	})
 	list.Finish()

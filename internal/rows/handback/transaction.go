@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/rows/independence"
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
@@ -27,7 +28,9 @@ type transaction struct {
 	statements     [][]byte         // the texts of its schema changes
 	parsed         []*ddl.Statement // the same
 	isMySQL        bool
-	notRendered    error // why it cannot be replayed exactly
+	notRendered    error  // why it cannot be replayed exactly
+	hasLineBreak   bool   // in the name of a table
+	unread         string // describes an event whose changes are not known
 }
 
 // A part is a sequence of events in a file.
@@ -68,6 +71,8 @@ type tableMap struct {
 	event  rowlog.Event
 	name   string
 	folded ddl.Name
+
+	hasLineBreak bool
 
 	rendered *replay.Table // for the definition below
 	with     definition
@@ -169,6 +174,7 @@ func (d *decoder) follow(e *rowlog.Event) (table *tableMap, framing bool, err er
 			}
 			table = &tableMap{TableMap: m, event: *e, name: m.Name(), folded: ddl.NewName(m.Database, m.Table)}
 			table.event.Body = bytes.Clone(e.Body)
+			table.hasLineBreak = strings.Contains(m.Database+m.Table, "\n")
 			d.known[string(e.Body)] = table
 		}
 		d.byID[rowlog.TableID(e)] = table
@@ -199,7 +205,6 @@ type inspection struct {
 
 // add takes an event that does not only frame the transaction.
 func (t *inspection) add(e *rowlog.Event, table *tableMap, d *decoder) error {
-	const ignorable = 0x80 // LOG_EVENT_IGNORABLE_F
 	t.time, t.serverID = max(t.time, e.Time), e.ServerID
 	switch {
 	case table != nil:
@@ -215,14 +220,20 @@ func (t *inspection) add(e *rowlog.Event, table *tableMap, d *decoder) error {
 		if err := replay.CheckStatement(&s); err != nil {
 			t.notRendered = err
 		}
-	case e.Type != binlog.TableMapType && e.Annotation() == nil && e.Flags&ignorable == 0:
+	case e.Type == binlog.TableMapType:
+		t.hasLineBreak = t.hasLineBreak || d.byID[rowlog.TableID(e)].hasLineBreak
+	case e.Unread() != "":
+		t.unread = e.Unread()
+	case e.Annotation() == nil && e.Flags&binlog.FlagIgnorable == 0:
 		t.notRendered = fmt.Errorf("it contains an event of the type %s", e.Type)
 	}
 	return nil
 }
 
 func (t *inspection) finish() {
-	if t.isInStatement {
+	if t.unread != "" {
+		t.notRendered = errors.New("it has " + t.unread + ", which lastwrite cannot read")
+	} else if t.isInStatement {
 		t.notRendered = errors.New("its last statement does not end")
 	}
 }

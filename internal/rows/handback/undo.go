@@ -214,6 +214,9 @@ func (u *undoer) readHistory(ctx context.Context) (inRange []*transaction, err e
 
 // keep records the claims of a transaction that is not reversed.
 func (u *undoer) keep(t *transaction) error {
+	if t.unread != "" { // it may have changed any row
+		u.lastGap = max(u.lastGap, t.seqno)
+	}
 	for _, st := range t.parsed {
 		if st.OnlyCreates {
 			continue

@@ -100,7 +100,7 @@ func (r *reversal) reverse(t *transaction) error {
 			r.summary.cannotUndo(t.seqno, "no old rows or definitions are logged for "+ddl.Brief(t.statements[i]))
 		}
 	}
-	isSelected := slices.ContainsFunc(r.events, func(e rowsEvent) bool { return r.hasTable(e.table) })
+	isSelected := t.unread != "" || slices.ContainsFunc(r.events, func(e rowsEvent) bool { return r.hasTable(e.table) })
 	if obstacle == "" && len(t.parsed) > 0 && !slices.ContainsFunc(t.parsed, r.hasStatement) {
 		obstacle = "it also has statements without row events"
 	}

@@ -52,7 +52,7 @@ func (u *undoer) findRange(ctx context.Context) error {
 			return nil
 		}
 		statements, maps, err := u.statementsOf(t)
-		if err == nil && u.filter.Has(statements) {
+		if err == nil && (u.filter.Has(statements) || t.unread != "") { // no filter can exclude what was not read
 			u.addToSelection(t, statements, maps)
 		}
 		return err

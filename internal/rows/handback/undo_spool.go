@@ -111,7 +111,7 @@ func (s *spool) hasReached(g *backups.EventGroup) bool {
 
 // Event implements backups.EventVisitor.
 func (s *spool) Event(e *rowlog.Event, g *backups.EventGroup) error {
-	const randType, userVariableType, incidentType = 13, 14, 26
+	const randType, userVariableType = 13, 14
 	if !s.hasBegun(g) {
 		return nil
 	}
@@ -122,7 +122,7 @@ func (s *spool) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	switch e.Type {
 	case rowlog.IntvarType, randType, userVariableType: // no statement is reversed, so its values do not matter
 		return nil
-	case incidentType:
+	case binlog.IncidentType:
 		s.addGap(g.End, "the server has logged that changes are missing")
 		return nil
 	case binlog.PayloadType:

@@ -2,12 +2,14 @@ package handback
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
+	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
@@ -43,6 +45,7 @@ type script struct {
 	sql       *replay.SQL
 	binlog    *replay.Binlog
 	resumable *replay.Resumable
+	decoder   rowlog.DecoderCheck // of the binary log so far
 }
 
 // A writer distributes the selection over the files.
@@ -220,6 +223,11 @@ func (w *writer) judge(t *transaction) (why *Withheld, detail string, err error)
 	case t.failedOn != "":
 		w.block(Unverified, fmt.Sprintf("%s failed to apply on %s, and no file shows whether another node committed it", this, t.failedOn))
 	}
+	if w.blocked == nil && w.replayed.binlog != nil {
+		if _, hazard := w.checkForDecoder(w.replayed, t); hazard != "" {
+			w.block(NotRendered, fmt.Sprintf("%s %s; --format sql can replay it", this, hazard))
+		}
+	}
 	if w.blocked == nil && w.fork != nil {
 		c, known, err := w.fork.check(t)
 		switch {
@@ -267,6 +275,15 @@ func formatTime(seconds uint32) string {
 }
 
 func (w *writer) transaction(out *script, t *transaction) error {
+	if out.binlog != nil {
+		if after, hazard := w.checkForDecoder(out, t); hazard == "" {
+			out.decoder = after
+		} else { // judge has withheld it, so the SQL has it
+			out.sql.Comment("It is not in the binary log, because it " + hazard + ".")
+			out = &script{sql: out.sql}
+		}
+	}
+
 	// A schema change commits by itself; that of CREATE TABLE ... SELECT is inside of its transaction.
 	framed := out.binlog != nil && (t.hasRows || len(t.statements) == 0)
 	if framed {
@@ -305,6 +322,32 @@ func (w *writer) transaction(out *script, t *transaction) error {
 		out.sql.Commit()
 	}
 	return err
+}
+
+// checkForDecoder returns why a part of a transaction would run as SQL if the binary log of out had it, "" if none would.
+// No filter is offered for that file: whoever gets it will decode it in the usual way.
+func (w *writer) checkForDecoder(out *script, t *transaction) (after rowlog.DecoderCheck, hazard string) {
+	after = out.decoder
+	if len(t.statements) == 0 && t.notRendered == nil && !t.hasLineBreak {
+		return after, ""
+	}
+
+	after.IsMySQL = w.summary.MySQL
+	_ = w.decoder.events(t, func(e *rowlog.Event, table *tableMap) error { // the writing reports what cannot be read
+		if e.Type == binlog.QueryType && t.notRendered == nil {
+			e = w.forClient(&script{}, t, e)
+		}
+		if table != nil && table.hasLineBreak {
+			hazard = cmp.Or(hazard, "changes "+escape.Text(table.name)+", whose name has a line break and would run as SQL")
+		} else if o := after.Check(e); o != nil && e.Unread() == "" { // only this form can keep an unread event
+			hazard = cmp.Or(hazard, "has "+o.Event)
+		}
+		return nil
+	})
+	if after.NeedsFilter {
+		hazard = cmp.Or(hazard, "opens a table whose name has a line break and would run as SQL")
+	}
+	return after, hazard
 }
 
 func (w *writer) eventAsSQL(sql *replay.SQL, t *transaction, e *rowlog.Event, table *tableMap) {

@@ -111,6 +111,8 @@ func (r *laterReader) Event(e *rowlog.Event, g *backups.EventGroup) error {
 		r.context = rowlog.Context{}
 	case e.Type == binlog.PayloadType:
 		return &backups.LogError{Text: "a compressed transaction follows"}
+	case e.Unread() != "":
+		return &backups.LogError{Text: "a later transaction has " + e.Unread()}
 	default:
 		r.context.Add(e)
 	}

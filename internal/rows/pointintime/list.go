@@ -60,6 +60,7 @@ type lister struct {
 	directory string // likewise
 	heading   string // the last directory that was printed
 	remark    string // on the current transaction
+	unread    string // describes an event of it that cannot be read
 
 	// The order of the current run and those of the bounds, 0 where that is not known.
 	toStartRun, toEndRun int
@@ -125,10 +126,13 @@ func (l *lister) Event(e *rowlog.Event, g *backups.EventGroup) error {
 		l.parts = append(l.parts, l.drops.add(e, g.Start)...)
 		l.reader.Add(e, nil)
 	case !isInPeriod:
-	case e.Type == incidentType:
+	case e.Type == binlog.IncidentType:
 		l.gap("the server has logged that changes are missing after " + g.End.String())
 	case e.Type == binlog.PayloadType:
 		l.reader.AddUnread("compressed transaction, not read")
+	case e.Unread() != "":
+		l.reader.Add(e, nil)
+		l.unread = e.Unread()
 	case !ok:
 		l.gap("the transaction at " + g.Start.String() + " has a malformed event")
 	default:
@@ -161,8 +165,8 @@ func (l *lister) EndGroup(g *backups.EventGroup) {
 		l.Last = g.Time
 	}
 
-	statements, remark, parts := l.reader.Take(), l.remark, l.parts
-	l.remark, l.parts = "", nil
+	statements, remark, parts, unread := l.reader.Take(), l.remark, l.parts, l.unread
+	l.remark, l.parts, l.unread = "", nil, ""
 	if !l.isInPeriod(g) {
 		return
 	}
@@ -179,4 +183,7 @@ func (l *lister) EndGroup(g *backups.EventGroup) {
 		l.Remark("In " + l.directory + ":")
 	}
 	l.Add(t)
+	if unread != "" {
+		l.gap("the transaction at " + g.Start.String() + " has " + unread + ", which lastwrite cannot read")
+	}
 }

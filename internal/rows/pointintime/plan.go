@@ -122,7 +122,7 @@ func Trace(ctx context.Context, backup *Backup, replay *backups.Replay, selectio
 	}
 	if len(reasons) > 0 {
 		isUnknown := s.unmatched() != nil && len(s.departed) == 0 && shortfall == ""
-		isReachable := shortfall == "" && s.unmatched() == nil
+		isReachable := shortfall == "" && s.unmatched() == nil && !t.hasUnread
 		return nil, &Refusal{Reasons: reasons, Latest: t.latest, LatestTime: t.latestTime, IsUnknownTable: isUnknown, IsReachable: isReachable}
 	}
 

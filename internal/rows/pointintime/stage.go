@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
+	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
@@ -160,7 +161,7 @@ func (p *Plan) Check(to Destination) error {
 		for _, c := range append([]*change{{to: t.first}}, t.changes...) {
 			_, isPlainTable := sqltext.Identifier(c.to.table)
 			if _, isPlain := sqltext.Identifier(cmp.Or(into, c.to.database.name)); !isPlain || !isPlainTable {
-				return fmt.Errorf("%s: %w", t.name(), sqltext.ErrUnsafe)
+				return fmt.Errorf("%s: %w", escape.Text(t.name().String()), sqltext.ErrUnsafe)
 			}
 		}
 		if other, isTaken := byName[t.table]; isTaken && into != "" && t.isSelected {

@@ -55,6 +55,8 @@ func (maps *tableMaps) follow(e *rowlog.Event) (m *tableMap, ok bool) {
 
 // A tracer applies the events to a schema.
 type tracer struct {
+	hasUnread bool // a restore would stop at that event too
+
 	*schema
 	maps     tableMaps
 	prepared map[string]backups.Offset // XA transactions that are not committed, by their ID
@@ -97,13 +99,8 @@ func (t *tracer) noteIfExact() {
 	}
 }
 
-const incidentType binlog.Type = 26
-
-// Flags of an event.
-const (
-	threadSpecific = 0x4  // LOG_EVENT_THREAD_SPECIFIC_F: the statement uses a temporary table
-	ignorableFlag  = 0x80 // LOG_EVENT_IGNORABLE_F
-)
+// threadSpecific is the flag LOG_EVENT_THREAD_SPECIFIC_F of an event: the statement uses a temporary table.
+const threadSpecific = 0x4
 
 // Event implements backups.EventVisitor.
 func (t *tracer) Event(e *rowlog.Event, g *backups.EventGroup) error {
@@ -128,12 +125,13 @@ func (t *tracer) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	case t.context.Add(e):
 	case e.Type == binlog.XAPrepareType && (len(e.Body) == 0 || e.Body[0] == 0): // else MySQL has committed it in one phase
 		t.prepared[t.xaID] = g.Start
-	case e.Type == incidentType:
+	case e.Type == binlog.IncidentType:
 		t.breakAll("the server has logged that changes are missing, after the transaction")
 	case e.Type == binlog.PayloadType:
 		t.breakAll("it may have been changed by a compressed transaction (binlog_transaction_compression)")
-	case !e.Type.Known() && e.Flags&ignorableFlag == 0:
-		t.breakAll("it may have been changed by an event of " + e.Type.String())
+	case e.Unread() != "":
+		t.hasUnread = true
+		t.breakAll("it may have been changed by " + e.Unread())
 	}
 	return nil
 }

@@ -90,7 +90,7 @@ func FuzzRows(f *testing.F) {
 		for line := range strings.Lines(text) {
 			require.True(t, slices.ContainsFunc(starts, func(s string) bool { return strings.HasPrefix(line, s) }), "%q", line)
 			if line = strings.TrimSuffix(line, "\n"); !strings.HasPrefix(line, "-- ") {
-				require.True(t, sqltext.IsPlain([]byte(line), sqltext.Unicode) && isBalanced([]byte(line)), "%q", line)
+				require.True(t, sqltext.IsPlain([]byte(line), sqltext.Unicode) && isOneStatement([]byte(line)), "%q", line)
 			}
 		}
 	})

@@ -46,7 +46,13 @@ func CheckStatement(st *rowlog.Statement) error {
 }
 
 func isPlainSavepoint(text []byte) bool {
-	return sqltext.IsPlain(text, sqltext.Unicode) && isBalanced(text) && !bytes.ContainsRune(text, ';')
+	return sqltext.IsPlain(text, sqltext.Unicode) && !bytes.ContainsRune(text, ';') && isOneStatement(text)
+}
+
+// isOneStatement reports whether all clients end a text without backslashes where the server does. /*M! is a comment only for MySQL.
+func isOneStatement(text []byte) bool {
+	s := rowlog.Statement{Text: text}
+	return s.FindHazard(sqltext.Syntax{}) == "" && (!bytes.Contains(text, []byte("/*M!")) || s.FindHazard(sqltext.Syntax{IsMySQL: true}) == "")
 }
 
 // Statement writes a statement that has passed CheckStatement, in the session that it had.
@@ -169,29 +175,5 @@ func isVerbatim(text []byte, c sqltext.Charset) bool {
 		}
 	}
 	start := versioned.ReplaceAll(leadingGap.ReplaceAll(text, nil), nil)
-	return serverVerb.Match(start) && isBalanced(text) && !bytes.Contains(bytes.ToLower(text), []byte("delimiter"))
-}
-
-// isBalanced reports whether all quotes and comments end within text, which has no
-// backslashes. The content of a versioned comment is SQL.
-func isBalanced(text []byte) bool {
-	for len(text) > 0 {
-		start, end := 1, ""
-		switch {
-		case bytes.IndexByte([]byte("'\"`"), text[0]) >= 0:
-			end = string(text[:1])
-		case text[0] == '#', bytes.HasPrefix(text, []byte("-- ")), bytes.HasPrefix(text, []byte("--\t")):
-			if end = "\n"; !bytes.Contains(text, []byte(end)) {
-				return true
-			}
-		case bytes.HasPrefix(text, []byte("/*")) && !versioned.Match(text):
-			start, end = 2, "*/"
-		}
-		_, rest, found := bytes.Cut(text[start:], []byte(end))
-		if !found {
-			return false
-		}
-		text = rest
-	}
-	return true
+	return serverVerb.Match(start) && isOneStatement(text) && !bytes.Contains(bytes.ToLower(text), []byte("delimiter"))
 }

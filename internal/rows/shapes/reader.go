@@ -102,7 +102,18 @@ func (r *Reader) Add(e *rowlog.Event, m *rowlog.TableMap) {
 	case e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType:
 		r.endRows()
 		r.addQuery(e)
+	case e.Unread() != "":
+		r.addUnreadEvent()
 	}
+}
+
+// addUnreadEvent keeps the text of the statement, if that is logged.
+func (r *Reader) addUnreadEvent() {
+	text := ""
+	if r.annotation.isSet {
+		text = ddl.Brief(r.annotation.start) + ", "
+	}
+	r.AddUnread(text + "rows not read")
 }
 
 // AddUnread adds a statement whose tables are not known, so that it is always selected.

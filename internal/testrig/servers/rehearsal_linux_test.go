@@ -86,6 +86,8 @@ func TestRehearsalsPass(t *testing.T) {
 	for name, says := range map[string]string{
 		"restore-to-an-earlier-point":               "replay 15 transactions",
 		"almost-half-of-all-rows-gone":              "the same number of rows in each",
+		"dump-sets-the-start-position":              "load the dump",
+		"line-break-in-the-name-of-a-table":         "replay the logs",
 		"dumps-of-each-database-cannot-be-restored": "load the databases",
 	} {
 		t.Run(name, func(t *testing.T) { newRehearsal(t, name).expect(0, says) })

@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
+	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
@@ -169,7 +170,7 @@ func (in *dumpInput) refuse(r *pointintime.Refusal, paths []string) error {
 	if r.IsUnknownTable {
 		return unmatchedTable(errors.New(r.Reasons[0]))
 	}
-	lines := r.Reasons[:min(len(r.Reasons), shown):min(len(r.Reasons), shown)]
+	lines := lists.Map(r.Reasons[:min(len(r.Reasons), shown)], escape.Text) // a name may have a line break
 	if len(r.Reasons) > shown {
 		lines = append(lines, "and "+prose.Count(len(r.Reasons)-shown, "more table"))
 	}

@@ -80,6 +80,8 @@ func searchTransactions(ctx context.Context, env invocation.Env, args []string, 
 		p, flush := listOutput(env)
 		defer flush()
 		return listLogs(ctx, p, &logs, from, to, args, o)
+	case logs.Unread != "":
+		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: errors.New(logs.Unread)}
 	case logs.HasPlaces:
 		return invocation.Usage("a position or a GTID needs the binary logs: pass their files too. For the cache of a Galera node, --from and --to take seqnos")
 	}

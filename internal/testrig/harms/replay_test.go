@@ -1,0 +1,46 @@
+package harms
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/lastwrite/lastwrite/fixtures"
+	"github.com/lastwrite/lastwrite/internal/testrig/cli"
+)
+
+// These harms came from events that were skipped, or that the client read in another way than their server.
+func TestNoCommandPassesWhatItCannotReplay(t *testing.T) {
+	for _, c := range []struct {
+		name   string
+		args   []string // OUT stands for a new path
+		status int
+		says   string
+	}{
+		{"line-break-in-the-name-of-a-table", []string{"restore", "--steps"}, 0, `> logs.sql &&\s+LC_ALL=C sed`},
+		{"line-break-in-the-name-of-a-table", []string{"dump", "--until", "end"}, 4, `shop.a\\nCREATE`},
+		{"dump-sets-the-start-position", []string{"restore", "--steps", "--onto", "db1"}, 0, `sed '/\^SET GLOBAL wsrep_start_position`},
+		{"logged-procedure-hides-a-statement", []string{"restore", "-o", "OUT"}, 1, `shop.report`},
+		{"logged-procedure-hides-a-statement", []string{"restore", "--rehearse", "-o", "OUT"}, 1, `shop.report`},
+		{"fragmented-update-in-a-replay", []string{"restore", "--rehearse", "-o", "OUT"}, 1, `shop.docs, it has fragments`},
+		{"fragmented-delete-within-an-undo", []string{"undo", "--from", "0-1-13", "--to", "0-1-15", "--out", "OUT"}, 1, `CANNOT BE UNDONE: bin.000003:800`},
+		{"fragmented-delete-within-an-undo", []string{"undo", "--at", "0-1-13", "--out", "OUT"}, 1, `WITHHELD: 10 rows`},
+		{"logs-in-innodb-follow-the-backups", []string{"dump", "--table", "shop.orders", "--until", "end"}, 4, `binlog-000003.ibb cannot be read`},
+		{"logs-in-innodb-follow-the-backups", []string{"undo", "--at", "0-1-10", "--out", "OUT"}, 4, `binlog-000003.ibb cannot be read`},
+	} {
+		t.Run(c.name+" "+c.args[0], func(t *testing.T) {
+			t.Parallel()
+			args := append(c.args, fixtures.Unpack(t, "cases/backups/"+c.name))
+			for i := range args {
+				if args[i] == "OUT" {
+					args[i] = filepath.Join(t.TempDir(), "out.sh")
+				}
+			}
+
+			status, stdout, messages := cli.Run(t, args...)
+			assert.Equal(t, c.status, status, messages)
+			assert.Regexp(t, c.says, string(stdout)+messages)
+		})
+	}
+}
