@@ -37,6 +37,7 @@ trial.until = $(rig)/trials/dump -run Until -points 100
 trial.undo = $(rig)/trials/dump -run WhileApplicationsWrite -busy 18
 trial.dump-crashes = $(in_root) ./internal/rows/dump -run 'TestCrashes|TestDiffTables' -crashes 20 -rows 1000000
 trial.second-restore = $(rig)/trials/backups -run TestSecondRestore -second-restore
+trial.names = $(rig)/trials/backups -run HostileNames -names 30
 trial.backups = $(in_root) $(rig)/trials/backups -folders 100 -nights 1 -trials 300 -chains 20 $(if $(ROOT),,-drills 24 -programs)
 
 # differential.md
@@ -49,7 +50,7 @@ trial.deaths = $(rig)/deaths -deaths -skip $(value faults)
 trial.faults = $(rig)/deaths -deaths -run $(value faults)
 
 # These run servers or libraries on this machine itself, which only the second tier does.
-second_tier := galera attempts guides-wesql replay undo dump-crashes backups differential crashloop deaths
+second_tier := names galera attempts guides-wesql replay undo dump-crashes backups differential crashloop deaths
 
 trial_names = $(sort $(patsubst trial.%,%,$(filter trial.%,$(.VARIABLES))))
 
