@@ -53,8 +53,15 @@ func ParseTarget(text string, local *time.Location) (Target, error) {
 
 func targetAt(end Offset) Target {
 	t := Target{Text: end.String(), offset: end.Bytes}
-	t.series, t.number = binlog.SplitName(end.Log)
+	t.series, t.number = splitLogName(end.Log)
 	return t
+}
+
+var innoDBLogName = regexp.MustCompile(`^binlog-(\d{6,10})\.ibb$`)
+
+// splitLogName also takes the logs of binlog_storage_engine=innodb. They are not read, but a backup states its position in one.
+func splitLogName(name string) (series string, number int64) {
+	return binlog.SplitName(innoDBLogName.ReplaceAllString(name, "ibb.$1"))
 }
 
 func parseGTID(text string) (binlog.GTID, bool) {
@@ -123,7 +130,7 @@ func (t *Target) compareBackup(b *Backup) (order int, ok bool) {
 		}
 		return 0, false
 	}
-	series, number := binlog.SplitName(b.Position.File)
+	series, number := splitLogName(b.Position.File)
 	return t.comparePosition(number, b.Position.Offset), series == t.series && !b.placement.missesTarget
 }
 
@@ -193,7 +200,7 @@ func ParseMoment(text string, local *time.Location) (Moment, error) {
 
 	file, digits, _ := strings.Cut(text, ":")
 	offset, err := strconv.ParseUint(digits, 10, 63)
-	if err != nil || SeriesOf(file) == "" {
+	if err != nil || SeriesOf(file) == "" && !innoDBLogName.MatchString(file) {
 		return Moment{}, ErrNoMoment
 	}
 	return Moment{Position: Offset{file, int64(offset)}}, nil

@@ -90,7 +90,8 @@ func FuzzRows(f *testing.F) {
 		for line := range strings.Lines(text) {
 			require.True(t, slices.ContainsFunc(starts, func(s string) bool { return strings.HasPrefix(line, s) }), "%q", line)
 			if line = strings.TrimSuffix(line, "\n"); !strings.HasPrefix(line, "-- ") {
-				require.True(t, sqltext.IsPlain([]byte(line), sqltext.Unicode) && isOneStatement([]byte(line)), "%q", line)
+				hazard := sqltext.Syntax{}.FindHazard([]byte(line), func() bool { return true }) // a line may have several statements
+				require.True(t, sqltext.IsPlain([]byte(line), sqltext.Unicode) && hazard == "", "%q", line)
 			}
 		}
 	})

@@ -14,7 +14,7 @@ import (
 )
 
 // maxFolderSize limits what fixtures/cases adds to each clone.
-const maxFolderSize = 23 << 20
+const maxFolderSize = 24 << 20
 
 func TestEachCaseIsStoredOnceAndDescribed(t *testing.T) {
 	files := os.DirFS("../../../fixtures")

@@ -157,8 +157,8 @@ func (o *Object) ofMySQL() *Object {
 	o.isMySQL, o.Create = true, o.withPlainEscapes()
 	hasSpecialByte := strings.ContainsAny(stringEscape.ReplaceAllString(o.Create, ""), "\\\x00")
 	syntax := sqltext.Syntax{IsMySQL: true, LacksEscapes: o.sqlMode&noBackslashEscapes != 0, HasANSIQuotes: o.sqlMode&ansiQuotes != 0, Charset: o.charset}
-	hazard := syntax.FindHazard([]byte(o.Create), func() bool { return true })
-	if hasSpecialByte || hazard != "" || syntax.HasCRLFInName([]byte(o.Create)) || clientCommand.MatchString(o.Create) || strings.Contains(o.Create, mysqlDelimiter) {
+	isMisread := syntax.FindHazard([]byte(o.Create), func() bool { return true }) != "" || syntax.HasCRLFInName([]byte(o.Create))
+	if hasSpecialByte || isMisread || clientCommand.MatchString(o.Create) || strings.Contains(o.Create, mysqlDelimiter) {
 		o.Err = cmp.Or(o.Err, errors.New("the client could take a part of its text for a command of its own"))
 	}
 	return o

@@ -293,13 +293,16 @@ func doubleByteTest(charset string) func(first, second byte) bool {
 }
 
 func isBig5Pair(first, second byte) bool {
-	return 0xa1 <= first && first <= 0xf9 && (0x40 <= second && second <= 0x7e || 0xa1 <= second && second <= 0xfe)
+	return isWithin(first, 0xa1, 0xf9) && (isWithin(second, 0x40, 0x7e) || isWithin(second, 0xa1, 0xfe))
 }
 
 func isGBKPair(first, second byte) bool {
-	return 0x81 <= first && first <= 0xfe && 0x40 <= second && second <= 0xfe && second != 0x7f
+	return isWithin(first, 0x81, 0xfe) && isWithin(second, 0x40, 0xfe) && second != 0x7f
 }
 
 func isShiftJISPair(first, second byte) bool {
-	return (0x81 <= first && first <= 0x9f || 0xe0 <= first && first <= 0xfc) && 0x40 <= second && second <= 0xfc && second != 0x7f
+	isLead := isWithin(first, 0x81, 0x9f) || isWithin(first, 0xe0, 0xfc)
+	return isLead && isWithin(second, 0x40, 0xfc) && second != 0x7f
 }
+
+func isWithin(c, low, high byte) bool { return low <= c && c <= high }
