@@ -38,6 +38,8 @@ type namesRound struct {
 
 	statesAt map[string][]string // the source's contents at the end of each transaction
 	final    []string
+
+	hasLateDump bool // its program has succeeded
 }
 
 func nameTrialRounds(t *testing.T) (rounds int, drawn uint64) {
@@ -136,7 +138,10 @@ func (r *namesRound) liveADay(random *rand.Rand, mayHide bool) {
 	r.mustSh(dump+" > sql/all.sql", r.source.path("s"))
 	r.site.work(mayHide)
 	r.archiveLogs()
-	r.sh("mkdir late && "+dump+" > late/all.sql", r.source.path("s")) // it fails at a routine that the server can no longer parse
+
+	// The dump programs fail at a routine that the server can no longer parse, and that of MySQL at some names of databases.
+	status, _ := r.sh("mkdir late && "+dump+" > late/all.sql", r.source.path("s"))
+	r.hasLateDump = status == 0
 }
 
 func (r *namesRound) archiveLogs() {
@@ -168,7 +173,7 @@ func (r *namesRound) rehearseLogs() {
 
 func (r *namesRound) rehearseDump() {
 	if status, out := r.sh("rm rehearse.sh; lastwrite restore late --rehearse -o rehearse.sh"); status != 0 {
-		assert.True(r, r.site.hasHidden, "a needless refusal: %s", out)
+		assert.True(r, r.site.hasHidden || !r.hasLateDump, "a needless refusal: %s", out)
 		r.outcomes["rehearsal of a dump: refused"]++
 		return
 	}
