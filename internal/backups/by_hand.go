@@ -28,8 +28,17 @@ func (p *Point) ReplayCommand() string {
 	if p.isOfMariaDB() {
 		decoder, client = "mariadb-binlog", "mariadb"
 	}
-	filter := prose.If(p.Replay.needsFilter, " | %s", recovery.TableCommentFilter())
+	filter := prose.If(p.Replay.filtered != nil, " | %s", recovery.TableCommentFilter())
 	return fmt.Sprintf("%s --start-position=%d --stop-position=%d %s%s | %s --binary-mode", decoder, p.Replay.Start, p.Replay.End.Offset, logs, filter, client)
+}
+
+// FilterNote warns of a table whose name would run as SQL in a replay by hand, and is "" if there is none.
+func (p *Point) FilterNote() string {
+	if p.Replay.filtered == nil {
+		return ""
+	}
+	return "the logs change " + describeObject(*p.Replay.filtered) + ", whose name has a line break. lastwrite restore replays it safely, " +
+		"but in a plain pipe from mariadb-binlog or mysqlbinlog it runs as SQL"
 }
 
 // LoadOfDirectory says how a running server gets to a point whose dump has its own files for each table.

@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
@@ -189,12 +190,21 @@ func (l *Log) obstacleIn(e *binlog.Event, decoder *rowlog.DecoderCheck) *Gap {
 		return nil
 	}
 
-	var names analyze.Names
-	names.Add(analyze.DatabaseName, o.Object.Database, escape.Text(o.Object.Database))
-	names.Add(analyze.TableName, o.Object.Object, escape.Text(o.Object.Object))
-	object := escape.Text(o.Object.Database + prose.If(o.Object.Object != "", ".%s", o.Object.Object))
+	object := describeObject(o.Object)
 	text := fmt.Sprintf("%s cannot be replayed safely: at byte %d%s it has %s", l.Name, e.Offset, prose.If(object != "", ", for %s,", object), o.Event)
-	return &Gap{Log: l.Name, Text: text, IsLimit: true, IsUnsupported: true, Names: names.List}
+	return &Gap{Log: l.Name, Text: text, IsLimit: true, IsUnsupported: true, Names: namesOf(o.Object)}
+}
+
+func describeObject(o ddl.Place) string {
+	return escape.Text(o.Database + prose.If(o.Object != "", ".%s", o.Object))
+}
+
+// namesOf returns what a strict redaction has to hide of describeObject.
+func namesOf(o ddl.Place) []analyze.Name {
+	var names analyze.Names
+	names.Add(analyze.DatabaseName, o.Database, escape.Text(o.Database))
+	names.Add(analyze.TableName, o.Object, escape.Text(o.Object))
+	return names.List
 }
 
 // UnreadLogs returns the gap of the logs that MariaDB writes with binlog_storage_engine=innodb, nil if the paths have none.
@@ -214,12 +224,15 @@ func (f *Folder) UnreadLogs(ctx context.Context) *Gap {
 	return &Gap{Log: first, Text: text, IsLimit: true, IsUnsupported: true}
 }
 
-// GapNames returns the databases and tables that the gaps of the points and periods name.
-func (f *Folder) GapNames() (names []analyze.Name) {
+// NamesInLogs returns the databases and tables that the gaps and the notes on the logs name.
+func (f *Folder) NamesInLogs() (names []analyze.Name) {
 	for _, s := range f.Series {
 		gaps := lists.Map(s.Periods, func(p Period) *Gap { return p.Gap })
 		if s.Point != nil {
 			gaps = append(gaps, s.Point.Gap)
+		}
+		if s.Point != nil && s.Point.Replay.filtered != nil {
+			names = append(names, namesOf(*s.Point.Replay.filtered)...)
 		}
 		for _, g := range lists.Where(gaps, func(g *Gap) bool { return g != nil }) {
 			names = append(names, g.Names...)

@@ -165,7 +165,7 @@ func (p *Point) BackupSet() *analyze.BackupSet {
 	}
 	r.EndsInOpenLog = p.Replay.endsInOpenLog
 	if len(p.Replay.Logs) > 0 {
-		r.Decoding = prose.Either(p.Replay.needsFilter, analyze.FilteredDecoding, analyze.PlainDecoding)
+		r.Decoding = prose.Either(p.Replay.filtered != nil, analyze.FilteredDecoding, analyze.PlainDecoding)
 	}
 	r.Logs = lists.Map(p.Replay.Logs, func(l *Log) analyze.KeptFile { return locateFile(l.Entry, l.compressions) })
 	if b := p.Backup; b.Kind == Dump {

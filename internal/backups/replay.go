@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
@@ -29,8 +30,8 @@ type Replay struct {
 	WithoutSeqno uint64 // transactions after that one: the logs have no seqnos for schema changes
 	Unlogged     uint64 // seqnos up to Seqno that are no transaction in the logs
 
-	needsFilter   bool      // see rowlog.DecoderCheck
-	first         time.Time // of the first transaction
+	filtered      *ddl.Place // see rowlog.DecoderCheck
+	first         time.Time  // of the first transaction
 	last          transaction
 	databases     []databaseChange
 	announced     uint64 // seqnos that a load of lastwrite is still to leave out of the log
@@ -194,7 +195,9 @@ func (f *follower) add(l *Log, x transaction) bool {
 	}
 
 	r := &f.seen
-	r.needsFilter = f.decoder != nil && f.decoder.NeedsFilter
+	if f.decoder != nil {
+		r.filtered = f.decoder.Filtered
+	}
 	if len(r.Logs) == 0 {
 		r.Start = x.start
 		r.first = x.time

@@ -73,7 +73,7 @@ func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Resul
 		r.Notes = append(seriesNotes(f), otherProducts(f)...)
 		r.Backups = describeFolder(ctx, f)
 		v.describeSource(ctx, r.Backups.Newest, chosen)
-		r.Backups.Names = slices.Concat(v.names.List, f.GapNames())
+		r.Backups.Names = slices.Concat(v.names.List, f.NamesInLogs())
 	} else if len(r.Nodes) == 0 {
 		return nil
 	}
@@ -115,7 +115,7 @@ func (v *Verifier) describeSource(ctx context.Context, newest *report.RestorePoi
 // seriesNotes says whose logs continue the backups, which logs do not, and which changes are no warning.
 func seriesNotes(f *backups.Folder) (notes []report.Note) {
 	for _, s := range lists.Where(f.Series, func(s *backups.Series) bool { return s.Point != nil }) {
-		for _, text := range append([]string{s.Point.Junction()}, s.Changes.Notes...) {
+		for _, text := range append([]string{s.Point.Junction(), s.Point.FilterNote()}, s.Changes.Notes...) {
 			if text != "" {
 				notes = append(notes, report.Note{Severity: analyze.Info, Path: f.List.Paths[s.Point.Backup.Argument].Path, Text: text})
 			}

@@ -34,8 +34,8 @@ type Obstacle struct {
 // A DecoderCheck finds the obstacles in the events of one run of the decoder.
 type DecoderCheck struct {
 	IsMySQL bool
-	// NeedsFilter says that a table's name has a line break, so the output is safe only after TableCommentFilter.
-	NeedsFilter bool
+	// Filtered is the first table whose name has a line break, nil if there is none. The output is then safe only after TableCommentFilter.
+	Filtered *ddl.Place
 
 	mimicsComment bool // the filter would delete a part of a statement
 	table         binlog.TableMap
@@ -84,10 +84,11 @@ func (c *DecoderCheck) checkTableMap(e *Event) *Obstacle {
 		return nil
 	}
 
+	table := ddl.Place{Database: c.table.Database, Object: c.table.Table}
 	if c.mimicsComment || strings.Contains(c.table.Database+"`.`"+c.table.Table, tableCommentEnd) {
-		return &Obstacle{"rows of a table whose name has a line break, and would run as SQL", ddl.Place{Database: c.table.Database, Object: c.table.Table}}
+		return &Obstacle{"rows of a table whose name has a line break, and would run as SQL", table}
 	}
-	c.NeedsFilter = true
+	c.Filtered = cmp.Or(c.Filtered, &table)
 	return nil
 }
 
@@ -149,7 +150,7 @@ func (c *DecoderCheck) checkMimicry(text []byte) sqltext.Hazard {
 	if !bytes.Contains(text, []byte(tableCommentStart[:len(tableCommentStart)-1])) {
 		return ""
 	}
-	if c.mimicsComment = true; c.NeedsFilter {
+	if c.mimicsComment = true; c.Filtered != nil {
 		return "the text of a comment of the decoder"
 	}
 	return ""

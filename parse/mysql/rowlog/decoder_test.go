@@ -69,7 +69,7 @@ func TestDecoderCheck(t *testing.T) {
 				found = check.Check(e)
 			}
 
-			assert.Equal(t, c.needsFilter, check.NeedsFilter)
+			assert.Equal(t, c.needsFilter, check.Filtered != nil)
 			if c.obstacle == "" {
 				assert.Nil(t, found)
 				return
