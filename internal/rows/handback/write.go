@@ -223,7 +223,7 @@ func (w *writer) judge(t *transaction) (why *Withheld, detail string, err error)
 	case t.failedOn != "":
 		w.block(Unverified, fmt.Sprintf("%s failed to apply on %s, and no file shows whether another node committed it", this, t.failedOn))
 	}
-	if w.blocked == nil && w.replayed.binlog != nil {
+	if w.blocked == nil && w.replayed != nil && w.replayed.binlog != nil { // a dry run has no script
 		if _, hazard := w.checkForDecoder(w.replayed, t); hazard != "" {
 			w.block(NotRendered, fmt.Sprintf("%s %s; --format sql can replay it", this, hazard))
 		}

@@ -161,7 +161,7 @@ func (p *Plan) Check(to Destination) error {
 		for _, c := range append([]*change{{to: t.first}}, t.changes...) {
 			_, isPlainTable := sqltext.Identifier(c.to.table)
 			if _, isPlain := sqltext.Identifier(cmp.Or(into, c.to.database.name)); !isPlain || !isPlainTable {
-				return fmt.Errorf("%s: %w", escape.Text(t.name().String()), sqltext.ErrUnsafe)
+				return fmt.Errorf("%s: %w; leave it out of --table, or take it from restore --rehearse", escape.Text(t.name().String()), sqltext.ErrUnsafe)
 			}
 		}
 		if other, isTaken := byName[t.table]; isTaken && into != "" && t.isSelected {

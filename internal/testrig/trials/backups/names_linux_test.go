@@ -134,13 +134,13 @@ func (r *namesRound) liveADay(random *rand.Rand, mayHide bool) {
 	r.site.afterWrite = r.noteState
 	r.site.addObjects()
 	dump := prose.Either(r.source.isMySQL(), "mysqldump --no-defaults --source-data=2", "mariadb-dump --no-defaults --master-data=2") +
-		` -uroot -S "$1" -A -R --single-transaction`
+		` -uroot -S "$1" -A --single-transaction`
 	r.mustSh(dump+" > sql/all.sql", r.source.path("s"))
 	r.site.work(mayHide)
 	r.archiveLogs()
 
 	// The dump programs fail at a routine that the server can no longer parse, and that of MySQL at some names of databases.
-	status, _ := r.sh("mkdir late && "+dump+" > late/all.sql", r.source.path("s"))
+	status, _ := r.sh("mkdir late && "+dump+" --routines > late/all.sql", r.source.path("s"))
 	r.hasLateDump = status == 0
 }
 
