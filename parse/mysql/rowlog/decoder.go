@@ -194,9 +194,10 @@ func (s *Session) Syntax(isMySQL bool) sqltext.Syntax {
 
 // FindHazard returns why a client may not run the statement as its server did.
 func (s *Statement) FindHazard(syntax sqltext.Syntax) sqltext.Hazard {
-	return syntax.FindHazard(s.Text, s.isStoredProgram)
+	return syntax.FindHazard(s.Text, s.hasBody)
 }
 
-func (s *Statement) isStoredProgram() bool {
-	return ddl.Parse(string(s.Text), s.Database).IsStoredProgram()
+// hasBody reports whether the statement is one of those that have semicolons within them. A replay wraps one that may fail in a block.
+func (s *Statement) hasBody() bool {
+	return bytes.HasPrefix(s.Text, []byte("BEGIN NOT ATOMIC ")) || ddl.Parse(string(s.Text), s.Database).IsStoredProgram()
 }

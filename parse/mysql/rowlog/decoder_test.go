@@ -51,6 +51,7 @@ func TestDecoderCheck(t *testing.T) {
 		"plain":                     {events: []*Event{tableMapOf("d", "a`b"), queryOf(utf8mb4, "表", "DROP TABLE `a\nb`"), mimic}},
 		"a line break":              {events: []*Event{broken}, needsFilter: true},
 		"in a compressed one":       {events: []*Event{payloadOf(t, tableMapOf("d\n", "t"))}, needsFilter: true},
+		"a block":                   {events: []*Event{queryOf(utf8mb4, "d", "BEGIN NOT ATOMIC DO 1; END")}},
 		"an ignorable event":        {events: []*Event{{Type: 250, Flags: binlog.FlagIgnorable}}},
 		"a name that ends the sed":  {events: []*Event{tableMapOf("d", " mapped to number 1\nb")}, obstacle: "line break", object: ddl.Place{Database: "d", Object: " mapped to number 1\nb"}},
 		"a text that starts it":     {events: []*Event{broken, mimic}, obstacle: "comment of the decoder", object: table, needsFilter: true},
