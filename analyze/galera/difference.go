@@ -62,6 +62,7 @@ func (System) Compare(_ context.Context, x, y *analyze.Node, limit int) (*analyz
 		s.Identical = s.History == analyze.OneHistory && sameEnd && sameContent
 	}
 	adoptConclusion(&s, a.Concluded[b])
+	adoptRejections(&s, a, b)
 	d := &analyze.Difference{A: side(a, b), B: side(b, a), Sections: []analyze.Section{s}}
 	how := []string{describeJoin(a, b, &d.Facts, "a_joins_b"), describeJoin(b, a, &d.Facts, "b_joins_a")}
 	if (s.History == analyze.Forked || s.History == analyze.Undecided) && slices.Contains(how, state.IST) {

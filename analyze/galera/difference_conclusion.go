@@ -1,6 +1,7 @@
 package galera
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -34,4 +35,33 @@ func adoptConclusion(s *analyze.Section, concluded state.Conclusion) {
 		return
 	}
 	s.Identical = false
+}
+
+// adoptRejections adds the transactions that one node has committed, and that a vote has rolled back on the other. Both gcaches have them.
+func adoptRejections(s *analyze.Section, a, b *state.Model) {
+	if s.History == analyze.Foreign {
+		return
+	}
+
+	onlyA, onlyB := rejectedOnly(a, b, s.OnlyA), rejectedOnly(b, a, s.OnlyB)
+	if len(onlyA)+len(onlyB) == 0 {
+		return
+	}
+	s.OnlyA, s.OnlyB, s.Identical = append(onlyA, s.OnlyA...), append(onlyB, s.OnlyB...), false
+	if s.First == 0 && (s.History == analyze.OneHistory || s.History == analyze.Apart) {
+		s.History, s.Reason = analyze.Forked, "a vote rolled back on one of them what the other had committed"
+	}
+}
+
+// rejectedOnly omits the seqnos that are listed already.
+func rejectedOnly(m, other *state.Model, listed []analyze.Only) (out []analyze.Only) {
+	for _, seqno := range m.RejectedOnlyOn(other) {
+		if !slices.ContainsFunc(listed, func(o analyze.Only) bool { return o.First <= seqno && seqno <= o.Last }) {
+			out = append(out, analyze.Only{
+				Interval: analyze.Interval{First: seqno, Last: seqno}, Why: "committed", Holds: analyze.Counts(analyze.Count{Noun: "transaction", N: 1}),
+				Text: "only " + m.Name() + " committed " + prose.Seqno(seqno),
+			})
+		}
+	}
+	return out
 }

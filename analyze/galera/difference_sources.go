@@ -29,6 +29,8 @@ type Sources struct {
 	HasPosition  bool              // without one Lower is 0; an unknown Upper is the end of the cache
 	Forks        map[string]uint64 // by node: the seqno from which views show a split brain that the caches do not
 	Holes        []uint64          // seqnos below its position that a start of the node loses
+	Rejected     []uint64          // seqnos that it has committed, and that a vote has rolled back on other nodes
+	RolledBack   []uint64          // seqnos that a vote has rolled back on this node
 	Defect       string            // why its data cannot be continued from, "" if it can
 	IsBackup     bool              // a backup tool wrote it
 	IsVotedOut   bool
@@ -96,7 +98,7 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 		IsUnnamed: m.HistoryName() != m.UUID, IsRunning: n.Running || n.Observed.IsUp(), IsRecalled: n.IsRecalled,
 		IsBackup: m.Backup != nil, IsVotedOut: m.Condition == state.Inconsistent, IsMySQL: ondisk.IsFromMySQL(n.Product),
 		Binlogs: files.BinlogFiles(), Failed: map[int64]string{}, Processes: map[galera.UUID]string{},
-		ErrorLogs: m.Layout.Logs, Forks: m.Forks, OpenInnoDB: files.OpenInnoDB,
+		Rejected: m.RejectedSeqnos(), ErrorLogs: m.Layout.Logs, Forks: m.Forks, OpenInnoDB: files.OpenInnoDB,
 	}
 	s.OpenStorage = func(ctx context.Context) (*Storage, error) { return openStorage(m, ctx, nil) }
 	if cache := cmp.Or(m.WholeCache, m.Cache); cache != nil {
@@ -105,6 +107,7 @@ func SourcesOf(n *analyze.Node) (*Sources, bool) {
 		}
 		if cache.UUID == s.History {
 			s.Index, s.Upper = cache.Index, int64(cache.Received())
+			s.RolledBack = m.VotedRollbacks()
 			s.RowsOnly = cmp.Or(cache.Activity, &galera.Activity{}).RowsOnly(s.Index)
 			if first, isFound := state.EarlierHistoryStart(cache); isFound {
 				s.earlierHistory = first

@@ -79,6 +79,7 @@ func judge(g state.Roster, clusters int) *state.Group {
 	g.ShareProduct()
 	g.ExplainWaits()
 	g.FindBranches()
+	g.FindRejections()
 	c := g.Compared()
 	if c.FindOverwrites() {
 		c = g.Compared()

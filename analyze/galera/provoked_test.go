@@ -39,6 +39,7 @@ func provocations(t *testing.T) []provocation {
 		{"LWG186", "n2", overwrittenBySST(t)},
 		{"LWG200", "", erasedBySST(t)},
 		{"LWG201", "n3", renewedWithSameData(t)},
+		{"LWG210", "n1", rolledBackByVote(t)},
 		{"LWG202", "", backfilledApart(t)},
 		{"LWG203", "", []maker{n("n1").with(rowsOf(7)).with(skipping("t/big.ibd")), n("n2").with(rowsOf(7)).with(skipping("t/big.ibd"))}},
 		{"LWG205", "", underOperator([]maker{n("n1")}, func(o *nodestate.Operator, _ int) { o.Forced = nodestate.ThisPod })},

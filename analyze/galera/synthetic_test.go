@@ -35,9 +35,10 @@ func uuid(t *testing.T, text string) galera.UUID {
 
 // An action is one ordered event of a history.
 type action struct {
-	data string   // content of a write set, "" for a view
-	toi  bool     // a schema change
-	view []string // members
+	data      string   // content of a write set, "" for a view
+	toi       bool     // a schema change
+	view      []string // members
+	isSkipped bool     // it failed certification, or a vote rolled it back
 }
 
 // writes returns n write sets whose content differs by their label.
@@ -87,6 +88,9 @@ func (m maker) cache(history string, first int64, list []action) maker {
 	ring := gcachering.Ring{GID: history, Size: 1 << 18}
 	for i, a := range list {
 		b := gcachering.Buffer{Seqno: first + int64(i), Flags: 1}
+		if a.isSkipped {
+			b.Flags |= 2
+		}
 		if a.view != nil {
 			b.Type, b.Payload = 3, gcachering.Change{Group: history, Seqno: b.Seqno, ConfID: b.Seqno, Members: a.view}.Encode()
 		} else {

@@ -11,6 +11,7 @@ import (
 var NodeChecks = []check.Node[*state.Comparison, *state.Model]{
 	checkServesAlone,
 	checkCondition,
+	checkRejected,
 	checkOverwritten,
 	checkUnflushedCopy,
 	checkRedoDamage,
@@ -82,6 +83,7 @@ var SurvivorChecks = []check.Cluster[*state.Group]{
 	checkHistories,
 	checkUnusableAhead,
 	checkErased,
+	checkEarlierRejections,
 	checkFailedTransfers,
 	checkOperatorSettings,
 	checkOtherClusters,
@@ -97,6 +99,7 @@ var ClusterChecks = []check.Cluster[*state.Group]{
 	checkHistories,
 	checkUnusableAhead,
 	checkErased,
+	checkEarlierRejections,
 	checkBackfill,
 	checkUncomparedTables,
 	checkRollForward,

@@ -78,6 +78,9 @@ func evictionProblem(m *state.Model) check.Problem {
 	for _, f := range m.Failed {
 		evidence = append(evidence, m.Whole(f.File, fmt.Sprintf("write set %s", prose.Number(f.Seqno)))...)
 	}
+	if len(m.Rejected) > 0 {
+		evidence = append(evidence, m.Rejected[0].Evidence...)
+	}
 	for _, v := range m.Log.Votes {
 		if m.Log.Inconsistent == nil || v.Seqno == m.Log.Inconsistent.Seqno {
 			evidence = append(evidence, m.At(v.Span, v.Quote)...)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
@@ -52,12 +53,9 @@ func ownBranchProblem(g *state.Group, m, other *state.Model) check.Problem {
 }
 
 // HasAllWritesOf reports whether o holds every transaction that the files of the unusable node m show.
+// It leaves out those that a vote has rolled back: a plan lists them as a loss of their own.
 func HasAllWritesOf(g *state.Group, o, m *state.Model) bool {
-	rejected := uint64(0)
-	if m.Condition == state.Inconsistent {
-		rejected = 1 // the write set on which it lost the vote
-	}
-	if r := g.Relation(m, o); m.UUID != o.UUID || r.A.Data()+r.AMay > rejected {
+	if r := g.Relation(m, o); m.UUID != o.UUID || r.A.Data()+r.AMay > 0 {
 		return false
 	}
 	end, known := m.LastShownSeqno()
@@ -66,6 +64,11 @@ func HasAllWritesOf(g *state.Group, o, m *state.Model) bool {
 		view := o.LastView()
 		return o.Span.Floor.Reaches(end) && name != "" && view != nil && !slices.ContainsFunc(view.Members, m.MayBe)
 	}
-	beyond := m.Cache.Tally(o.Span.Floor.FirstUnproven(), end)
-	return beyond.Data()+beyond.Unknown <= rejected
+
+	first := o.Span.Floor.FirstUnproven()
+	voted := lists.Where(append(m.UnappliedSeqnos(), m.RejectedSeqnos()...), func(seqno uint64) bool {
+		return first <= seqno && seqno <= end && m.Cache.Tally(seqno, seqno).MayHold()
+	})
+	beyond := m.Cache.Tally(first, end)
+	return beyond.Data()+beyond.Unknown <= uint64(len(voted))
 }

@@ -5,6 +5,7 @@ package ondisk
 
 import (
 	"io/fs"
+	"slices"
 	"strings"
 	"time"
 
@@ -218,6 +219,8 @@ type ErrorLog struct {
 	Views        []Sighting     // configurations that it printed
 	Inconsistent *LogLine       // it left as inconsistent in its last run
 	Votes        []LogLine      // lines of votes on that seqno
+	Unapplied    *LogLine       `json:",omitempty"` // the write set that it could not apply when it left
+	Rollbacks    []LogLine      `json:",omitempty"` // the last votes, of any run, that an error has won
 	LostQuorum   *LogLine       // the last component was not primary
 	LeftPrimary  bool           `json:",omitempty"` // it began its shutdown in a Primary Component with other members
 	Bootstrapped *LogLine       // made primary by hand in its last run
@@ -255,6 +258,36 @@ func (m *Directory) SavedPosition() (u galera.UUID, seqno int64, ok bool) {
 		return galera.UUID{}, -1, false
 	}
 	return m.State.UUID, m.State.Seqno, true
+}
+
+// FailedFile returns the GRA file of a seqno, "" if there is none. Its name has no cluster UUID, so it may be of an earlier history.
+func (m *Directory) FailedFile(seqno uint64) string {
+	return lists.First(m.Failed, func(f FailedWriteSet) bool { return f.Seqno == seqno }).File
+}
+
+// VotedRollbacks returns the seqnos that the gcache shows as rolled back by a vote, and not by certification. Both set the
+// same mark, so it takes a GRA file, the log, or a view. A view names only a vote that it has decided (gcs/src/gcs_group.cpp gcs_group_act_conf).
+func (m *Directory) VotedRollbacks() []uint64 {
+	if m.Cache == nil {
+		return nil
+	}
+
+	seqnos := lists.Map(m.Failed, func(f FailedWriteSet) uint64 { return f.Seqno })
+	for _, view := range m.Cache.Changes {
+		if view.Group == m.Cache.UUID && view.VoteCode != 0 && view.VoteSeqno > 0 {
+			seqnos = append(seqnos, uint64(view.VoteSeqno))
+		}
+	}
+	for _, line := range m.Log.Rollbacks {
+		if line.UUID == m.Cache.UUID && line.Seqno > 0 {
+			seqnos = append(seqnos, uint64(line.Seqno))
+		}
+	}
+
+	return lists.Where(slices.Compact(slices.Sorted(slices.Values(seqnos))), func(seqno uint64) bool {
+		e, isCached := m.Cache.At(seqno)
+		return isCached && e.Skipped()
+	})
 }
 
 // A FailedTransfer is a state transfer that its donor gave up.

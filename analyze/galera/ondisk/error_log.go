@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -49,13 +50,7 @@ func NewErrorLog(log *serverlog.Log) ErrorLog {
 			j.Inconsistent = newStatement(e, e.Position)
 		}
 	}
-	for _, e := range log.Of(serverlog.VoteInitiated, serverlog.VoteResponded) {
-		if e.Line >= run {
-			s := newStatement(e, e.Position)
-			s.Quote = fmt.Sprintf("%s votes %s on %s %s", e.Member.Name, e.Code, prose.Seqno(e.Position.Seqno), e.Text)
-			j.Votes = append(j.Votes, *s)
-		}
-	}
+	j.votes(log, run)
 	if e, ok := log.LastOf(serverlog.DiskFull); ok && e.Line >= run {
 		j.FullDisk = newStatement(e, serverlog.Position{})
 	}
@@ -70,6 +65,34 @@ func NewErrorLog(log *serverlog.Log) ErrorLog {
 	j.diedOfOption(log)
 	j.moments(log)
 	return j
+}
+
+// votes reads the consistency votes. The code 0 stands for success, and any other for an error
+// (codership/galera galera/src/replicator_smm.cpp process_vote and process_apply_error).
+func (j *ErrorLog) votes(log *serverlog.Log, run int64) {
+	for _, e := range log.Of(serverlog.VoteInitiated, serverlog.VoteResponded) {
+		if e.Line >= run {
+			s := newStatement(e, e.Position)
+			s.Quote = fmt.Sprintf("%s votes %s on %s %s", e.Member.Name, e.Code, prose.Seqno(e.Position.Seqno), e.Text)
+			j.Votes = append(j.Votes, *s)
+		}
+	}
+
+	for _, e := range log.Of(serverlog.VoteTally, serverlog.Inconsistent) {
+		hasErrorWon := strings.Trim(e.Code, "0") != ""
+		if e.Kind == serverlog.Inconsistent { // it has the code of the loser, and none if that was an error
+			hasErrorWon = e.Code == "0"
+		}
+
+		switch {
+		case !e.Position.Set:
+		case hasErrorWon:
+			j.Rollbacks = append(j.Rollbacks, *newStatement(e, e.Position))
+		case e.Kind == serverlog.Inconsistent && e.Line >= run:
+			j.Unapplied = newStatement(e, e.Position)
+		}
+	}
+	j.Rollbacks = j.Rollbacks[max(len(j.Rollbacks)-MaxMoments, 0):]
 }
 
 // offeredPosition returns the position that the last start has given to the group communication, nil if it has not come that far.

@@ -161,8 +161,9 @@ func compareFormerMember(g *state.Group, m, base *state.Model) plan.Comparison {
 	}
 	isLogged := m.Condition == state.Backwards && m.UUID == base.UUID && g.Relation(m, base).Diverge == 0 && end == m.LastLoggedSeqno()
 	switch {
-	case checks.HasAllWritesOf(g, base, m) && m.Condition == state.Inconsistent: // it differs by the write set of the vote
-		return containedBecause(g, m, base, analyze.InHistory.Of(m.Name()).Shown(base.Name()+" has the write sets of "+m.Name(), m.PositionEvidence()))
+	case checks.HasAllWritesOf(g, base, m) && m.Condition == state.Inconsistent: // rejectedLosses has those of the vote
+		text := fmt.Sprintf("%s has the %swrite sets of %s", base.Name(), prose.If(len(m.Rejected) > 0, "other "), m.Name())
+		return containedBecause(g, m, base, analyze.InHistory.Of(m.Name()).Shown(text, m.PositionEvidence()))
 	case checks.HasAllWritesOf(g, base, m):
 		return containedBecause(g, m, base, append(premises, g.SharedHistory(m, base))...)
 	case g.OwnWritesOfVotedOut(m, base) > 0:

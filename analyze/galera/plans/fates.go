@@ -199,7 +199,7 @@ func draftFates(g *state.Group, base *state.Model, actions []nodeAction) plan.Dr
 			d.Premises = append(d.Premises, uncomparedRowsPremises(g, a.Model, base)...)
 		}
 		if !a.Kept {
-			n.Losses = append(n.Losses, surplusLosses(g, a.Model, base)...)
+			n.Losses = slices.Concat(n.Losses, rejectedLosses(g, a.Model, base, n.Comparison.Losses), surplusLosses(g, a.Model, base))
 			n.NeededBytes = a.neededSpace(base)
 			d.Uncounted = append(d.Uncounted, uncountedWrites(g, a.Model, base)...)
 		}

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
 // ReinstateCandidates reinstates the nodes with an invalidated position that are ahead of all usable ones, and the one that the operator
@@ -25,15 +24,12 @@ func (g *Comparison) ReinstateCandidates() bool {
 	return len(candidates) > 0
 }
 
-// hasWritesBeyond reports whether m has committed write sets that o has not, apart from one on which they may have voted.
+// hasWritesBeyond reports whether m has committed write sets that o has not.
 func (g *Comparison) hasWritesBeyond(m, o *Model) bool {
 	r := g.Relation(m, o)
 	if r.Diverge == 0 {
 		isAbove := m.Span.Known && !o.IsUp() && m.Span.Floor.IsAbove(o.Span.Ceiling)
 		return isAbove && m.Cache.Tally(o.Span.Last()+1, m.Span.Floor.LastProven()).MayHold()
-	}
-	if e, ok := o.Cache.At(r.Diverge); ok && e.Type() == galera.WriteSetAction && m.MayBeVotedOut() {
-		return r.A.Data() > 1
 	}
 	return r.A.Data() > 0
 }

@@ -66,6 +66,9 @@ func backfilledColumns(a, b *Model, table string) []string {
 	return differentColumns(table, own.Zoned.Columns, other.Zoned.Columns)
 }
 
+// IsOnlyBackfilled reports whether a table differs between two nodes only in added columns.
+func IsOnlyBackfilled(a, b *Model, table string) bool { return len(backfilledColumns(a, b, table)) > 0 }
+
 // ChangedColumns returns the columns in which rows with equal keys differ, nil if that is not known.
 func ChangedColumns(a, b *Model, table string) []string {
 	columns := differentColumns(table, a.columnDigests[table], b.columnDigests[table])
@@ -97,4 +100,9 @@ func BriefList(all []string) string {
 		all = append(all[:mostNamed:mostNamed], prose.Number(len(all)-mostNamed)+" more")
 	}
 	return prose.Join(all)
+}
+
+// BriefSeqnos names the first of some seqnos, and counts the others.
+func BriefSeqnos(seqnos []uint64) string {
+	return prose.Verb(len(seqnos), "seqno ", "seqnos ") + BriefList(lists.Map(seqnos, prose.Number))
 }

@@ -24,8 +24,9 @@ type Model struct {
 	Concluded map[*Model]Conclusion // by peer
 	Problems  check.Problems        // of the node checks
 
-	Overwritten *overwrite // nil unless an SST has replaced write sets of its own
-	Twin        *Model     // a node of another history with the same data, to which this one gives way
+	Overwritten *overwrite  // nil unless an SST has replaced write sets of its own
+	Rejected    []Rejection // the write sets in its tables that a vote has rolled back on the other nodes, by seqno
+	Twin        *Model      // a node of another history with the same data, to which this one gives way
 
 	// See branches.go.
 	Origin     *lineage            // of the founder of its history, nil if no log shows it

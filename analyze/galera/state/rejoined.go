@@ -50,11 +50,11 @@ func (g *Comparison) SharedAfterFork(a, b *Model) uint64 {
 }
 
 // OwnWritesOfVotedOut counts the write sets that a voted-out node has committed on a branch of its own, and that o lacks.
-// It is 0 unless the caches show that branch. One differing write set is no branch: the vote was on it.
+// It is 0 unless the caches show that branch.
 func (g *Comparison) OwnWritesOfVotedOut(m, o *Model) uint64 {
 	r := g.Relation(m, o)
 	isCounted := m.Span.Exact() && r.Diverge > 0 && r.AMay == 0
-	if m.Condition != Inconsistent || !isCounted || r.A.Data() <= 1 {
+	if m.Condition != Inconsistent || !isCounted {
 		return 0
 	}
 	return m.WithoutShared(r.A, o).Data()

@@ -69,7 +69,7 @@ func (m *Model) mayHaveOwnRows() bool {
 // compareUnchangedTables compares the digests of the tables that the missed transactions cannot have changed.
 func compareUnchangedTables(lower, higher *Model) tableResults {
 	results := tableResults{}
-	changed, areKnown := higher.tablesChangedAfter(lower.Span.Last())
+	changed, areKnown := higher.tablesChangedIn(lower.Span.Last()+1, higher.Span.Last())
 
 	// No write set names the rows that a foreign key changes.
 	if !areKnown || !lower.Digests.ListsCascaded || !higher.Digests.ListsCascaded {
@@ -93,10 +93,9 @@ func compareUnchangedTables(lower, higher *Model) tableResults {
 	return results
 }
 
-// tablesChangedAfter returns the tablespaces whose rows the node's write sets change, from a seqno up to its position.
-func (m *Model) tablesChangedAfter(seqno uint64) (changed map[string]bool, areKnown bool) {
+// tablesChangedIn returns the tablespaces whose rows the node's write sets in a range of seqnos change.
+func (m *Model) tablesChangedIn(first, last uint64) (changed map[string]bool, areKnown bool) {
 	// A statement does not name its tables, and a streamed transaction may have begun earlier.
-	first, last := seqno+1, m.Span.Last()
 	if t := m.Cache.Tally(first, last); !m.CacheFits() || t.Unknown > 0 || m.Cache.PlainTransactions(first, last) != t.Data() {
 		return nil, false
 	}
@@ -121,6 +120,20 @@ func (m *Model) tablesChangedAfter(seqno uint64) (changed map[string]bool, areKn
 		areKnown = areKnown && (isRead || slices.Contains(m.Digests.Skipped, file) || slices.Contains(m.Digests.Unreadable, file))
 	}
 	return changed, areKnown
+}
+
+// MayChangeAt returns a test of whether the write sets at some seqnos may change the rows of a tablespace. It needs the node's digests.
+func (m *Model) MayChangeAt(seqnos []uint64) func(file string) bool {
+	changed := map[string]bool{}
+	areKnown := m.Digests.ListsCascaded || len(seqnos) == 0
+	for _, seqno := range seqnos {
+		tables, isKnown := m.tablesChangedIn(seqno, seqno)
+		maps.Copy(changed, tables)
+		areKnown = areKnown && isKnown
+	}
+	return func(file string) bool {
+		return !areKnown || changed[file] || len(seqnos) > 0 && slices.Contains(m.Digests.Cascaded, file)
+	}
 }
 
 // compareChangedTables adds verdicts on those of some tables that have none yet. Each is read once, however often the cluster is judged.

@@ -58,9 +58,23 @@ func (m *Model) Testify(string) audit.Testimony {
 		t.Unordered = uint64(max(d.Engine.Seqno-d.Engine.Settled, 0))
 	}
 	if d.Cache != nil && d.Cache.UUID == history {
-		t.Entries = provider.Entries(d.Cache.Index)
+		t.Entries = withRollbacks(provider.Entries(d.Cache.Index), d.VotedRollbacks())
 	}
 	return t
+}
+
+// withRollbacks states a write set that a vote has rolled back as an entry without data. It differs from that of a node which has committed it.
+func withRollbacks(entries audit.Cursor, rolledBack []uint64) audit.Cursor {
+	if len(rolledBack) == 0 {
+		return entries
+	}
+	return func() audit.Entry {
+		e := entries()
+		if _, isRolledBack := slices.BinarySearch(rolledBack, e.Index); isRolledBack {
+			return audit.Entry{Index: e.Index}
+		}
+		return e
+	}
 }
 
 func hasTraceOfGalera(d *ondisk.Directory) bool {

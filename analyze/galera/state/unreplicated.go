@@ -93,7 +93,7 @@ func (m *Model) StrayLoss() analyze.Loss {
 func (g *Comparison) MayDiverge(m *Model) bool {
 	peers := lists.Where(g.Usable(), func(o *Model) bool { return o != m })
 	agreesWithAll := len(peers) > 0 && !slices.ContainsFunc(peers, func(o *Model) bool { return !g.HasNoOwnRows(m, o) })
-	hasOpenVote := m.MayBeVotedOut() && !agreesWithAll
+	hasOpenVote := (m.MayBeVotedOut() || len(m.Rejected) > 0) && !agreesWithAll
 	return hasOpenVote || g.WroteAlone(m) || m.ServesAlone() || g.HasOtherRows(m)
 }
 

@@ -20,6 +20,7 @@ import (
 
 	node "github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
@@ -40,6 +41,8 @@ type Request struct {
 	From, To Bound
 	Skip     []int64 // the transactions at which earlier replays have stopped
 	Progress Progress
+	// IncludesRolledBack adds the transactions within the bounds that a vote has rolled back on Node itself. It is for a request without NotIn.
+	IncludesRolledBack bool
 }
 
 // A Progress is told how many bytes there are to read, and how many were read.
@@ -65,6 +68,7 @@ type Extraction struct {
 	fork       *fork  // nil unless the kept side has transactions of its own
 	skips      *skips // nil without Request.Skip
 	difference int64  // the first seqno at which the caches differ, 0 if they do not
+	contained  int64  // the kept side has the transactions up to here, except the rejected ones
 	notes      []string
 }
 
@@ -81,6 +85,9 @@ func Open(ctx context.Context, r Request) (_ *Extraction, err error) {
 		return nil, err
 	}
 	x.lost.changes.isOnlySide = r.NotIn == nil
+	if r.IncludesRolledBack {
+		x.lost.rejected = slices.Concat(x.lost.rejected, r.Node.RolledBack)
+	}
 	x.span, x.committed = span{x.lost.nextCached(1), x.lost.received()}, r.Node.Upper
 	if r.NotIn != nil {
 		if err := x.subtract(ctx, &r); err != nil {
@@ -105,10 +112,15 @@ func Open(ctx context.Context, r Request) (_ *Extraction, err error) {
 	return x, err
 }
 
-// isShared reports whether both nodes have committed a transaction after their histories parted. An IST joins such nodes
+// isShared reports whether both nodes have committed a transaction after a vote, or after their histories parted. An IST joins such nodes
 // without an error. It remains a write of the kept side, with which others can conflict.
 func (x *Extraction) isShared(t *transaction) bool {
-	if x.difference == 0 || t.seqno <= x.difference {
+	switch {
+	case x.lost.isRejected(t.seqno):
+		return false
+	case t.seqno <= x.contained:
+		return true
+	case x.difference == 0 || t.seqno <= x.difference:
 		return false
 	}
 	e, isCached := x.lost.node.Index.Find(t.seqno)
@@ -158,7 +170,16 @@ func (x *Extraction) subtract(ctx context.Context, r *Request) (err error) {
 	if len(b.Holes) > 0 {
 		x.note("A start of %s loses %s, below its position. Extract them with --from and --to.", b.Name, prose.Places("seqno", b.Holes))
 	}
-	return x.surveyKept(ctx, r)
+	if err := x.surveyKept(ctx, r); err != nil {
+		return err
+	}
+
+	// The position of the kept node counts the seqnos that a vote has rolled back, so the selection starts before it.
+	x.lost.rejected = lists.Where(a.Rejected, func(seqno uint64) bool { return !slices.Contains(b.Rejected, seqno) })
+	if len(x.lost.rejected) > 0 && int64(x.lost.rejected[0]) <= base {
+		x.first, x.contained = int64(x.lost.rejected[0]), base
+	}
+	return nil
 }
 
 // surveyKept reads what the kept node has after the shared history.

@@ -55,6 +55,7 @@ type history struct {
 	logsRead bool
 	spool    *spool // instead of all other files
 	failed   map[int64]*node.Sources
+	rejected []uint64 // the seqnos that count as transactions although a vote has rolled them back
 	notes    []string // about files that could not be used
 	progress func(bytes int64)
 	clock    clock
@@ -64,6 +65,7 @@ type history struct {
 
 func newHistory(n *node.Sources, all []*node.Sources, open *files, d *decoder) (*history, error) {
 	h := &history{node: n, peers: []*node.Sources{n}, files: open, decoder: d, failed: map[int64]*node.Sources{}, progress: func(int64) {}}
+	h.rejected = n.Rejected
 	for _, p := range all {
 		if p != n && p.History == n.History {
 			h.peers = append(h.peers, p)
@@ -162,12 +164,16 @@ func (c *cache) holds(e galera.Entry) bool {
 // find returns the first intact copy of a seqno, nil if there is none.
 func (h *history) find(seqno int64) (*cache, galera.Entry) {
 	for _, c := range h.caches {
-		if e, ok := c.index.Find(seqno); ok && c.holds(e) {
+		// An IST sends a skipped write set without its content, and so without its flags.
+		e, ok := c.index.Find(seqno)
+		if ok && c.holds(e) && (e.Flags != 0 || !h.isRejected(seqno)) {
 			return c, e
 		}
 	}
 	return nil, galera.Entry{}
 }
+
+func (h *history) isRejected(seqno int64) bool { return slices.Contains(h.rejected, uint64(seqno)) }
 
 // nextCached returns the first seqno from seqno on that a cache has an entry for.
 func (h *history) nextCached(seqno int64) int64 {

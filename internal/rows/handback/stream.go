@@ -38,7 +38,7 @@ func (s *streams) take(r *record, c *cache, e galera.Entry) error {
 	case e.Type() != galera.WriteSetAction:
 		r.kind = viewChange
 		return nil
-	case e.Skipped():
+	case e.Skipped() && !s.isRejected(e.Seqno):
 		r.kind = discarded
 		return nil
 	case s.onlyStatements && s.decoder.hasRows && c.rowsOnly != nil && c.rowsOnly[c.index.Search(e.Seqno)]:

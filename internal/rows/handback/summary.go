@@ -74,6 +74,7 @@ const (
 	Uncommitted Reason = "uncommitted"
 	Unverified  Reason = "unverified"
 	Skipped     Reason = "skipped"
+	Rejected    Reason = "rejected"
 )
 
 // Withheld counts the transactions that are withheld for one reason.

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
@@ -159,6 +160,9 @@ func (w *writer) block(reason Reason, text string) {
 }
 
 func (w *writer) record(r *record) error {
+	if r.kind == gap && w.isContained(r) {
+		return nil
+	}
 	w.summary.count(r, r.first > w.committed)
 	if r.kind == gap && r.first <= w.committed {
 		w.block(AfterGap, "they follow a gap, and may depend on what is missing")
@@ -211,10 +215,18 @@ func (w *writer) record(r *record) error {
 	return w.transaction(out, t)
 }
 
+// isContained reports whether the kept side has all seqnos of a record.
+func (x *Extraction) isContained(r *record) bool {
+	isInRecord := func(seqno uint64) bool { return r.first <= int64(seqno) && int64(seqno) <= r.last }
+	return r.last <= x.contained && !slices.ContainsFunc(x.lost.rejected, isInRecord)
+}
+
 // judge returns why a transaction is withheld, nil if it is not, and the same for this one alone.
 func (w *writer) judge(t *transaction) (why *Withheld, detail string, err error) {
 	this := prose.Seqno(t.seqno)
 	switch {
+	case w.lost.isRejected(t.seqno): // it has failed on these rows before
+		w.block(Rejected, "the majority could not apply "+this+" and rolled it back in a vote, and later ones may depend on it")
 	case t.seqno > w.committed:
 		text := w.lost.node.Name + " received them and did not commit them; --to includes them"
 		return &Withheld{Reason: Uncommitted, Text: text}, "received and not committed", nil

@@ -115,6 +115,8 @@ var pastHarms = []harm{
 	{"harms/galera/undo-truncated-before-a-clean-stop", "", checks{continuesFrom("db1"), replaces("db2"), neverWritesSeqno(anyNode, 64)}},
 	{"harms/galera/unrelated-container-beside-a-healthy-cluster", "", checks{leavesAlone("wiki-db"), keepsServing("node1", "node2", "node3")}},
 	{"harms/galera/voted-out-node-has-its-own-rows", "", checks{admitsLoss}},
+	{"cases/galera/voted-out-update-is-nothing-lost", "", checks{replaces("db3"), countsLoss("continue-from-db1", 1)}},
+	{"cases/galera/voted-out-writer-has-nothing-to-extract", "", checks{replaces("db1"), countsLoss("continue-from-db2", 1)}},
 	{"harms/galera/wrote-without-replication-after-crash", "", checks{continuesFrom("db1"), replaces("db2", "db3")}},
 	{"harms/galera/wrote-without-replication-then-joined-by-ist", "", checks{answers("choose"), finds("LWG069")}},
 	{"harms/galera/wsrep-on-true-after-a-power-cut", "", checks{savesSeqno("node1", "node2", "node3"), finds("LWG208")}},

@@ -80,6 +80,9 @@ func extractTransactions(a *invocation.Analysis, ctx context.Context, env invoca
 	meter := env.Meter.Phase("extracting")
 	defer meter.Done()
 	request.Progress, request.Skip = meter, o.Skip
+
+	// In a range, such a transaction would keep all later ones from the replay.
+	request.IncludesRolledBack = notIn == nil && request.From.Seqno > 0 && request.From.Seqno == request.To.Seqno
 	x, err := handback.Open(ctx, request)
 	if err != nil {
 		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
