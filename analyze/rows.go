@@ -53,6 +53,8 @@ type RowDigests struct {
 	ListsCascaded bool     `json:"lists_cascaded,omitempty"`
 	// Backfills has the tables in which each node has filled an added column by itself.
 	Backfills map[string]Backfill `json:"backfills,omitempty"`
+	// KeyBackfills has the tables in which such a column is a part of the key. Unlike Backfills, it separates those columns too.
+	KeyBackfills map[string]Backfill `json:"key_backfills,omitempty"`
 }
 
 // A Backfill separates the values that ALTER TABLE ... ADD COLUMN computes on each node from the rest of a table.

@@ -74,11 +74,14 @@ var splitBrains = []string{"LWC042", "LWG015", "LWM029", "LWW020"}
 
 // divergence tells of nodes that do not share one history, "" if they do.
 func divergence(c *analyze.Cluster) string {
+	differences := errorsWithID(c, splitBrains...)
 	switch {
 	case len(c.Sides) > 1:
 		first := slices.Min(lists.Map(c.Sides, func(s analyze.ForkSide) uint64 { return s.First }))
 		return "Split brain: the nodes have different writes from " + c.Units.Place(first) + " on."
-	case len(errorsWithID(c, splitBrains...)) > 0:
+	case len(differences) > 0 && !slices.ContainsFunc(differences, func(f analyze.Finding) bool { return !f.IsOneHistory }):
+		return "" // their leads have the cause
+	case len(differences) > 0:
 		return "Split brain: the nodes have different writes" + prose.If(sidesOf(c) != "", " (%s)", sidesOf(c)) + "."
 	case c.Answer.Kind == analyze.Choose && len(c.Histories) > 1:
 		return "The nodes have different histories" + prose.If(sidesOf(c) != "", " (%s)", sidesOf(c)) + "."

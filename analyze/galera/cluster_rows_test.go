@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -286,4 +287,38 @@ func TestCountsDecideTheConditionOnAVotedOutNode(t *testing.T) {
 		assert.Equal(t, tt.want, p.Basis[at].Support, name)
 		assert.Equal(t, tt.want == analyze.Contradicted, len(p.Loses) > 0, name)
 	}
+}
+
+func TestNodeThatOnlyLacksATable(t *testing.T) {
+	withTable := func(m *state.Model) { m.Digests.Tables["t/own.ibd"] = analyze.TableDigest{Columns: 1, Rows: 40} }
+	plans := func(lacking ...func(*state.Model)) (keepsTable, dropsTable analyze.Plan) {
+		nodes := stoppedInTurn(t)
+		for _, change := range lacking {
+			change(nodes[0].Model)
+		}
+		c := judged(t, comparing, nodes[0], nodes[1].with(rowsOf(7)).with(withTable))[0]
+		require.False(t, c.Verdict.Decided, "the table may have been dropped on purpose")
+		from := func(base string) analyze.Plan {
+			return lists.First(c.Plans, func(p analyze.Plan) bool { return p.Base == base })
+		}
+		return from("n2"), from("n1")
+	}
+
+	keepsTable, dropsTable := plans(rowsOf(7))
+	assert.Empty(t, keepsTable.Loses)
+	assert.Equal(t, "t.own was not dropped on n1 on purpose", keepsTable.Provided)
+	assert.Equal(t, analyze.FateEmptied, keepsTable.FateOf("n1"))
+	require.Len(t, dropsTable.Loses, 1)
+	assert.Contains(t, dropsTable.Loses[0].Text, "t.own")
+
+	keepsTable, _ = plans(rowsOf(7), func(m *state.Model) {
+		m.Digests = &analyze.RowDigests{Skipped: []string{"t/a.ibd"}}
+	})
+	assert.Contains(t, keepsTable.Provided, "some tables were not compared")
+
+	keepsTable, _ = plans(rowsOf(8))
+	assert.NotEmpty(t, keepsTable.Loses, "it also has other rows")
+
+	keepsTable, _ = plans(rowsOf(7), func(m *state.Model) { m.Digests.Tables["t/renamed.ibd"] = analyze.TableDigest{Columns: 1, Rows: 40} })
+	assert.NotEmpty(t, keepsTable.Loses, "it also has a table of its own")
 }

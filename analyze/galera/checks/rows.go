@@ -22,8 +22,8 @@ func CheckTwin(m *state.Model) check.Problems {
 			"It joins by SST, because an IST needs one history.", m.Twin.Name()).With(check.NeedsResync)}
 }
 
-// differentRowsProblem describes two nodes that differ although they have committed the same seqnos.
-func differentRowsProblem(a, b *state.Model, files []string) check.Problem {
+// describeTables names the first tables that differ between two nodes, each with its difference.
+func describeTables(a, b *state.Model, files []string) string {
 	const mostNamed = 3
 	named := files[:min(len(files), mostNamed)]
 	tables := lists.Map(named, func(file string) string {
@@ -32,7 +32,11 @@ func differentRowsProblem(a, b *state.Model, files []string) check.Problem {
 	if more := len(files) - len(named); more > 0 {
 		tables = append(tables, prose.Count(more, "more table"))
 	}
+	return prose.Join(tables)
+}
 
+// differentRowsProblem describes two nodes that differ although they have committed the same seqnos.
+func differentRowsProblem(a, b *state.Model, files []string) check.Problem {
 	var evidence []analyze.Evidence
 	for _, m := range []*state.Model{a, b} {
 		if _, isRead := m.Digests.Tables[files[0]]; isRead || !m.NeverHad(files[0]) {
@@ -42,7 +46,7 @@ func differentRowsProblem(a, b *state.Model, files []string) check.Problem {
 	p := check.New("LWG015", "", evidence,
 		"%s and %s have committed the same seqnos, but their rows differ in %s. A write without replication leaves that, or an IST after the "+
 			"bootstrap of a node that was behind. Galera does not notice it. diff --tables --rows shows the rows. You must choose a side.",
-		a.Name(), b.Name(), prose.Join(tables))
+		a.Name(), b.Name(), describeTables(a, b, files))
 	p.Title = "The nodes have different rows at the same position"
 
 	places := ondisk.TablesOf(files)
@@ -69,6 +73,22 @@ func unexplainedRowsProblem(a, b *state.Model, files []string) check.Problem {
 		a.Name(), b.Name(), tables)
 	p.Title = "The nodes have different rows that no write set explains"
 	p.Lead = "The nodes have different rows in " + tables + "."
+	if keys := analyze.Gather(files, a.BackfilledKeys); len(keys) > 0 { // the missed write sets name their rows by those keys
+		p.Lead += " A schema change may have given each node its own values of the key " + state.BriefList(keys) + "."
+	}
+	return p.With(check.Diverges)
+}
+
+// lackedTablesProblem describes a node that differs from another only by tables that it lacks.
+func lackedTablesProblem(g *state.Group, m, other *state.Model, files []string) check.Problem {
+	tables, holders := state.BriefList(ondisk.TablesOf(files)), g.HoldersOf(other, files)
+	fact := fmt.Sprintf("%s lacks %s, which %s %s", m.Name(), tables, prose.Join(holders), prose.Verb(len(holders), "has", "have"))
+	p := check.New("LWG015", "", other.Whole(other.Layout.DataFile(files[0]), "a table that "+m.Name()+" lacks"),
+		"%s and %s have committed the same seqnos, and differ in %s. No other difference was found. A CREATE TABLE that fails on one node leaves that, "+
+			"and so does a CREATE or DROP without replication. You must choose whether the cluster keeps %s.",
+		m.Name(), other.Name(), describeTables(m, other, files), prose.Verb(len(files), "the table", "the tables"))
+	p.Title = "A table exists only on some nodes"
+	p.Lead, p.IsOneHistory = fact+".", true
 	return p.With(check.Diverges)
 }
 
@@ -97,6 +117,9 @@ func checkBackfill(g *state.Group) check.Problems {
 		if b == nil {
 			continue
 		}
+		if keys := g.DifferentKeys(); len(keys) > 0 {
+			return check.Problems{differentKeysProblem(a, b, keys)}
+		}
 
 		p := check.New("LWG202", "", append(a.RowsEvidence(), b.RowsEvidence()...),
 			"%s and %s have the same keys, but other values of %s. When ALTER TABLE adds a column, each node computes its default for the "+
@@ -106,6 +129,17 @@ func checkBackfill(g *state.Group) check.Problems {
 		return check.Problems{p}
 	}
 	return nil
+}
+
+// differentKeysProblem describes added columns that have become a part of a key.
+func differentKeysProblem(a, b *state.Model, keys []string) check.Problem {
+	p := check.New("LWG202", "", append(a.RowsEvidence(), b.RowsEvidence()...),
+		"The nodes have the same writes, but other values of %s, a part of the table's key. When ALTER TABLE adds a column, each node computes its "+
+			"default for the existing rows by itself. The next change of such a row gets a node voted out, so one node must be the source of all others.",
+		state.BriefList(keys))
+	p.Title = "A schema change has given the rows different keys"
+	p.Lead = "A schema change gave each node its own values of the key " + state.BriefList(keys) + "."
+	return p
 }
 
 // checkUncomparedTables names the tables that a comparison of the rows has left out.

@@ -113,6 +113,11 @@ func forkProblem(g *state.Group, a, b *state.Model, r state.Relation) check.Prob
 	if len(r.Tables) > 0 && g.HaveGap(a, b) {
 		return unexplainedRowsProblem(a, b, r.Tables)
 	}
+	for _, pair := range [][2]*state.Model{{a, b}, {b, a}} {
+		if files := g.LackedTables(pair[0], pair[1]); len(files) > 0 {
+			return lackedTablesProblem(g, pair[0], pair[1], files)
+		}
+	}
 	if len(r.Tables) > 0 {
 		return differentRowsProblem(a, b, r.Tables)
 	}

@@ -23,6 +23,9 @@ func draftCompleteView(g *state.Group) (plan.Draft, bool) {
 		slices.ContainsFunc(view.Nodes, func(m *state.Model) bool { return !canRestoreUnchanged(g, m, base) }) {
 		return plan.Draft{}, false
 	}
+	if len(g.DifferentKeys()) > 0 { // see draftRestoreView
+		return plan.Draft{}, false
+	}
 	d, members, others := draftViewFates(g, base, view)
 	d.Strategy = "complete-view"
 	joiners := lists.Where(others, func(a nodeAction) bool { return !a.Idle })

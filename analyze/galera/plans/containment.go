@@ -18,12 +18,18 @@ func containedBecause(g *state.Group, m, base *state.Model, reasons ...analyze.P
 
 // describeContainment turns a result into the losses and premises of a plan.
 func describeContainment(g *state.Group, m, base *state.Model, c state.Containment) plan.Comparison {
-	if c.Result == state.Contained {
+	if c.Result == state.Contained || c.Result == state.OnlyLacksTables {
 		return plan.Ancestor(c.Premises...)
 	}
 
 	switch r := g.Relation(m, base); c.Difference {
 	case state.OtherRows:
+		if files := g.LackedTables(base, m); len(files) > 0 {
+			fork := uncountedFork(m, fmt.Sprintf("%s, which %s lacks", state.BriefList(ondisk.TablesOf(files)), base.Name()))
+			fork.Losses[0].Brief = fork.Losses[0].Text
+			return fork
+		}
+
 		fork := uncountedFork(m, fmt.Sprintf("the rows that differ from those of %s in %s", base.Name(), state.BriefList(ondisk.TablesOf(r.Tables))))
 		if g.HaveGap(m, base) && m.Span.Last() > base.Span.Last() {
 			fork.Losses = slices.Insert(fork.Losses, 0, loss(g, m, base, base.Span.Last()+1, m.Span.Last()))
@@ -67,7 +73,8 @@ func ownTablesPremises(g *state.Group, m, base *state.Model) []analyze.Premise {
 		return nil
 	}
 
-	doubt := fmt.Sprintf("only %s has %s", m.Name(), state.BriefList(ondisk.TablesOf(files)))
+	holders := g.HoldersOf(m, files)
+	doubt := fmt.Sprintf("only %s %s %s", prose.Join(holders), prose.Verb(len(holders), "has", "have"), state.BriefList(ondisk.TablesOf(files)))
 	evidence := m.Whole(m.Layout.DataFile(files[0]), "a table that "+base.Name()+" lacks")
 	return []analyze.Premise{analyze.InHistory.Of(m.Name()).Unknown(doubt, evidence...).EndedBy(state.CompareRows)}
 }

@@ -84,6 +84,8 @@ func decideNode(g *state.Group, m, base *state.Model) nodeAction {
 		a.Reason = prose.Either(r.Fork() || r.HasRejoined, "LWG015", "LWG016")
 	case g.MayBeOnOtherSide(m, base):
 		a.Reason = "LWG015"
+	case g.MayHaveOtherKeys(m, base):
+		a.Reason = "LWG202"
 	case g.Apart(m, base):
 		a.Reason = "LWG069"
 	case resync != "":

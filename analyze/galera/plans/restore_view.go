@@ -17,8 +17,9 @@ const needsNoBootstrap = "Do not bootstrap: a joint start restores the saved Pri
 
 // draftRestoreView starts all members of the last view, which restore the Primary Component by themselves.
 func draftRestoreView(g *state.Group) (plan.Draft, bool) {
+	// A joint start keeps the data of all members, and with it the keys that each has computed.
 	view, ok := g.Restorable()
-	if !ok || slices.ContainsFunc(view.Nodes, func(m *state.Model) bool { return m.Host().Bare() || m.Host().Together() }) {
+	if !ok || len(g.DifferentKeys()) > 0 || slices.ContainsFunc(view.Nodes, func(m *state.Model) bool { return m.Host().Bare() || m.Host().Together() }) {
 		return plan.Draft{}, false
 	}
 	base := g.Node(g.Verdict.Recommended)

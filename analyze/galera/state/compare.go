@@ -18,7 +18,7 @@ type Relation struct {
 	HasRejoined bool
 	// Tables are the tablespaces whose rows differ, if only they show the divergence. Diverge is then the lower position, not where it began.
 	Tables []string
-	// Backfilled are the added columns that each node has filled with other values, if nothing else differs. That is no fork.
+	// Backfilled are the added columns that each node has filled with other values, in tables that differ in nothing else. That is no fork.
 	Backfilled []string
 }
 

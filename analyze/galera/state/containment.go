@@ -1,9 +1,12 @@
 package state
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A ContainmentResult says whether one node has all data of another.
@@ -13,6 +16,7 @@ const (
 	NotCompared ContainmentResult = iota
 	Contained
 	Different
+	OnlyLacksTables // contained if the premises hold, which only the operator knows
 )
 
 // A differenceKind names the witness of a difference.
@@ -50,12 +54,32 @@ func (g *Comparison) Containment(m, base *Model, reasons ...analyze.Premise) Con
 	}
 
 	switch {
+	case kind == OtherRows && len(g.LackedTables(m, base)) > 0:
+		return Containment{Result: OnlyLacksTables, Premises: g.lackedTablesPremises(m, base)}
 	case kind != 0:
 		return Containment{Result: Different, Difference: kind}
 	case len(reasons) == 0:
 		return Containment{Result: NotCompared}
 	}
 	return Containment{Result: Contained, Premises: reasons}
+}
+
+// lackedTablesPremises return the assumptions under which a node that lacks tables of base has nothing of its own.
+// No file tells a failed CREATE TABLE from a DROP TABLE without replication, which an SST would reverse.
+func (g *Comparison) lackedTablesPremises(m, base *Model) []analyze.Premise {
+	claim := analyze.InHistory.Of(m.Name())
+	files := g.LackedTables(m, base)
+	assumption := fmt.Sprintf("%s %s not dropped on %s on purpose", BriefList(ondisk.TablesOf(files)), prose.Verb(len(files), "was", "were"), m.Name())
+	remedy := "find out whether the applications need " + BriefList(ondisk.TablesOf(files))
+	premises := []analyze.Premise{claim.Assumed(assumption, m.RowsEvidence()...).EndedBy(remedy)}
+
+	// An unread table that only base has does not matter.
+	isUncompared := func(file string) bool { _, isRead := m.Digests.Tables[file]; return isRead }
+	if !m.Digests.IsComplete || slices.ContainsFunc(slices.Concat(base.Digests.Skipped, base.Digests.Unreadable), isUncompared) {
+		assumption = fmt.Sprintf("%s has no rows that %s lacks (some tables were not compared)", m.Name(), base.Name())
+		premises = append(premises, analyze.NoOutsideWrites.Of(m.Name()).Assumed(assumption, m.RowsEvidence()...).EndedBy(CompareRows))
+	}
+	return premises
 }
 
 // findDifference returns the first witness of data that m has and base lacks, 0 if there is none. A higher position

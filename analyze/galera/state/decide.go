@@ -87,6 +87,8 @@ func (g *Comparison) Undecidable(list []*Model) string {
 			case r.Fork():
 				return fmt.Sprintf("Split brain: %s and %s committed different write sets from %s on. You must choose a side; "+
 					"the other side loses its transactions.", a.Name(), b.Name(), prose.Seqno(r.Diverge))
+			case len(g.LackedTables(a, b))+len(g.LackedTables(b, a)) > 0:
+				return fmt.Sprintf("Only one of %s and %s has %s. You must choose a side.", a.Name(), b.Name(), BriefList(ondisk.TablesOf(r.Tables)))
 			case len(r.Tables) > 0:
 				return fmt.Sprintf("%s and %s have different rows%s. You must choose a side.", a.Name(), b.Name(),
 					prose.Either(g.HaveGap(a, b), ", beyond those that their write sets explain", " at the same position"))

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -54,7 +55,16 @@ func backfilledColumns(a, b *Model, table string) []string {
 	}
 
 	// Rest has the keys, so neither node has a row of its own.
-	own, other := a.Digests.Backfills[table], b.Digests.Backfills[table]
+	if columns := differentBackfill(table, a.Digests.Backfills[table], b.Digests.Backfills[table]); len(columns) > 0 {
+		return columns
+	}
+
+	// Without the keys, each row still has an equal one on the other node.
+	return differentBackfill(table, a.Digests.KeyBackfills[table], b.Digests.KeyBackfills[table])
+}
+
+// differentBackfill returns the added columns that differ, nil unless the rest of the table is equal.
+func differentBackfill(table string, own, other analyze.Backfill) []string {
 	if own.Rest == other.Rest {
 		return differentColumns(table, own.Columns, other.Columns)
 	}
@@ -64,6 +74,16 @@ func backfilledColumns(a, b *Model, table string) []string {
 		return nil
 	}
 	return differentColumns(table, own.Zoned.Columns, other.Zoned.Columns)
+}
+
+// BackfilledKeys returns the qualified names of the key columns of a table that each node has filled by itself.
+func (m *Model) BackfilledKeys(table string) (columns []string) {
+	for _, name := range slices.Sorted(maps.Keys(m.Digests.KeyBackfills[table].Columns)) {
+		if _, isOutsideKey := m.Digests.Backfills[table].Columns[name]; !isOutsideKey {
+			columns = append(columns, ondisk.TableOf(table)+"."+name)
+		}
+	}
+	return columns
 }
 
 // IsOnlyBackfilled reports whether a table differs between two nodes only in added columns.

@@ -167,6 +167,8 @@ func (m *Model) readColumnDigests(rows analyze.RowReader, table string) {
 func (m *Model) DropGuessableDigests() {
 	const fewestRows = 10
 	if m.Digests != nil {
-		maps.DeleteFunc(m.Digests.Backfills, func(table string, _ analyze.Backfill) bool { return m.Digests.Tables[table].Rows < fewestRows })
+		isTiny := func(table string, _ analyze.Backfill) bool { return m.Digests.Tables[table].Rows < fewestRows }
+		maps.DeleteFunc(m.Digests.Backfills, isTiny)
+		maps.DeleteFunc(m.Digests.KeyBackfills, isTiny)
 	}
 }

@@ -177,6 +177,10 @@ func (g *Comparison) relationAcrossGap(a, b *Model) Relation {
 
 	r := g.Relation(a, b)
 	for _, file := range results.with(analyze.BackfillDiffers) {
+		if columns := backfilledColumns(a, b, file); len(columns) > 0 { // no missed write set has changed the table
+			r.Backfilled = append(r.Backfilled, columns...)
+			continue
+		}
 		for _, column := range slices.Sorted(maps.Keys(a.Digests.Backfills[file].Columns)) {
 			if a.Digests.Backfills[file].Columns[column] != b.Digests.Backfills[file].Columns[column] {
 				r.Backfilled = append(r.Backfilled, ondisk.TableOf(file)+"."+column)

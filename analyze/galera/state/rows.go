@@ -85,7 +85,9 @@ func (g *Comparison) relationByRows(a, b *Model) Relation {
 		a.readColumnDigests(g.Options.Rows, tables[0])
 		b.readColumnDigests(g.Options.Rows, tables[0])
 	}
-	return forkByRows(a, b, tables)
+	fork := forkByRows(a, b, tables)
+	fork.Backfilled = r.Backfilled
+	return fork
 }
 
 // forkByRows returns the relation of two nodes whose tables differ in a way that no write set explains.
@@ -149,6 +151,7 @@ func (g *Comparison) disputedTables() (files []string) {
 		files = append(files, r.Tables...)
 		if len(r.Backfilled) > 0 {
 			files = slices.AppendSeq(files, maps.Keys(pair[0].Digests.Backfills))
+			files = slices.AppendSeq(files, maps.Keys(pair[0].Digests.KeyBackfills))
 		}
 	}
 	return files
@@ -165,6 +168,41 @@ func (g *Comparison) Backfilled() (columns []string) {
 		columns = append(columns, r.Backfilled...)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(columns)))
+}
+
+// DifferentKeys returns those of Backfilled that are a part of a table's key.
+func (g *Comparison) DifferentKeys() []string {
+	var keys []string
+	for _, m := range lists.Where(g.Nodes, func(m *Model) bool { return m.Digests != nil }) {
+		for table := range m.Digests.KeyBackfills {
+			keys = append(keys, m.BackfilledKeys(table)...)
+		}
+	}
+	return lists.Where(g.Backfilled(), func(column string) bool { return slices.Contains(keys, column) })
+}
+
+// MayHaveOtherKeys reports whether a schema change may have given the rows of m other keys than those of base.
+// An applier finds a row by its key, so the next change of such a row would get a node voted out.
+func (g *Comparison) MayHaveOtherKeys(m, base *Model) bool {
+	return slices.ContainsFunc(g.DifferentKeys(), func(column string) bool {
+		return !g.WereCompared(m, base) || slices.Contains(g.Relation(m, base).Backfilled, column)
+	})
+}
+
+// LackedTables returns the tablespaces of other that m lacks, if their rows differ in nothing else. m then has no data of its own there.
+func (g *Comparison) LackedTables(m, other *Model) []string {
+	files := g.Relation(m, other).Tables
+	if len(files) == 0 || !slices.Equal(files, slices.Sorted(slices.Values(other.tablesAbsentFrom(m)))) {
+		return nil
+	}
+	return files
+}
+
+// HoldersOf returns the nodes in the history of m that have all of some tablespaces.
+func (g *Comparison) HoldersOf(m *Model, files []string) []string {
+	return Names(lists.Where(g.Nodes, func(o *Model) bool {
+		return o == m || o.Condition.Usable() && o.UUID == m.UUID && !slices.ContainsFunc(files, o.NeverHad)
+	}))
 }
 
 // OwnRows lists the tables without replication that have something on m, and not the same

@@ -31,8 +31,12 @@ func (k *confirmation) followedPlan() (*previous.Plan, keptHistory) {
 // chosenPlan returns the plan whose side of a split brain the cluster continues, by its entries or by the record of a script.
 func (k *confirmation) chosenPlan() (*previous.Plan, keptHistory) {
 	var problems []string
-	for i := range k.before.Plans {
-		p := &k.before.Plans[i]
+
+	// Sides that differ only in rows or tables have the same entries, so a record decides first.
+	plans := k.before.Plans
+	first := max(0, slices.IndexFunc(plans, func(p previous.Plan) bool { return k.isRecorded(p.Base) }))
+	for i := range plans {
+		p := &plans[(first+i)%len(plans)]
 		kept := k.checkHistory(p)
 		if (kept.compared || k.isRecorded(p.Base)) && kept.problem+kept.unknown == "" {
 			return p, kept

@@ -32,12 +32,13 @@ type backfill struct {
 	isZoned bool     // there are some
 }
 
-func newBackfill(t *tables.Table, wasAdded func(tables.Column) bool) (b backfill) {
+// newBackfill leaves the columns of the key in the rest, unless withKey is set.
+func newBackfill(t *tables.Table, withKey bool, wasAdded func(tables.Column) bool) (b backfill) {
 	codec := newCodec(t)
 	for _, c := range codec.columns {
 		isKey := slices.ContainsFunc(codec.key, func(k tables.Column) bool { return k.Name == c.Name })
 		switch value := c.ComputedDefault(); {
-		case isKey, value == "", !wasAdded(c): // rows with other keys are other rows, and an INSERT replicates its values
+		case isKey && !withKey, value == "", !wasAdded(c): // an INSERT replicates its values
 			b.rest = append(b.rest, c)
 		case ddl.HasVolatileDefault(value):
 			b.added = append(b.added, c)

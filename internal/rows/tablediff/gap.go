@@ -19,7 +19,7 @@ func acrossGap(ctx context.Context, nodes [2]*analyze.Node, all []*analyze.Node,
 			results = compareTablespaces(ctx, r, tablespaces)
 
 			// A table that is equal without the columns which each node has filled by itself has no rows of its own.
-			r.omits = func(t *tables.Table) []tables.Column { return backfillOf(t, storage).added }
+			r.omits = func(t *tables.Table) []tables.Column { return backfillOf(t, storage, false).added }
 			different := lists.Where(tablespaces, func(file string) bool { return results[file] == analyze.RowsDiffer })
 			for file, result := range compareTablespaces(ctx, r, different) {
 				if result == analyze.RowsAgree {

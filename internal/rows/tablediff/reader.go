@@ -69,7 +69,9 @@ func systemRows(ctx context.Context, c *tables.Catalog, names []string) (all [][
 func digestsOf(ctx context.Context, c *tables.Catalog, storage *galera.Storage) *analyze.RowDigests {
 	storage.PrefetchBudget()
 	selection := tables.NewSelection(nil)
-	d := &analyze.RowDigests{Tables: map[string]analyze.TableDigest{}, Backfills: map[string]analyze.Backfill{}, ListsCascaded: true}
+	d := &analyze.RowDigests{
+		Tables: map[string]analyze.TableDigest{}, Backfills: map[string]analyze.Backfill{}, KeyBackfills: map[string]analyze.Backfill{}, ListsCascaded: true,
+	}
 	definitions, areKnown := otherDefinitions(ctx, c, selection)
 	for _, e := range selection.Filter(c.Entries) {
 		file := tablespaceOf(e)
@@ -123,13 +125,19 @@ func addTable(ctx context.Context, d *analyze.RowDigests, c *tables.Catalog, e *
 	defer t.Close()
 
 	columns := newCodec(t).columns
-	backfill := backfillOf(t, storage)
-	sums, rows, isExact := sumHashes(ctx, t, 1+backfill.hashCount(), func(out []byte, row *tables.Row) ([]byte, error) {
+	backfill, keyBackfill := backfillOf(t, storage, false), backfillOf(t, storage, true)
+	if len(keyBackfill.added) == len(backfill.added) {
+		keyBackfill.added = nil
+	}
+	sums, rows, isExact := sumHashes(ctx, t, 1+backfill.hashCount()+keyBackfill.hashCount(), func(out []byte, row *tables.Row) ([]byte, error) {
 		hash, out, err := hashTuple(out, columns, row.Value)
 		if err != nil {
 			return out, err
 		}
-		return backfill.appendHashes(binary.LittleEndian.AppendUint64(out, hash), row)
+		if out, err = backfill.appendHashes(binary.LittleEndian.AppendUint64(out, hash), row); err != nil {
+			return out, err
+		}
+		return keyBackfill.appendHashes(out, row)
 	})
 	if !isExact {
 		return false
@@ -141,13 +149,16 @@ func addTable(ctx context.Context, d *analyze.RowDigests, c *tables.Catalog, e *
 		d.Cascaded = append(d.Cascaded, tablespaceOf(e))
 	}
 	if len(backfill.added) > 0 {
-		d.Backfills[tablespaceOf(e)] = backfill.digests(sums[1:])
+		d.Backfills[tablespaceOf(e)] = backfill.digests(sums[1 : 1+backfill.hashCount()])
+	}
+	if len(keyBackfill.added) > 0 {
+		d.KeyBackfills[tablespaceOf(e)] = keyBackfill.digests(sums[1+backfill.hashCount():])
 	}
 	return true
 }
 
-func backfillOf(t *tables.Table, storage *galera.Storage) backfill {
-	return newBackfill(t, func(c tables.Column) bool {
+func backfillOf(t *tables.Table, storage *galera.Storage, withKey bool) backfill {
+	return newBackfill(t, withKey, func(c tables.Column) bool {
 		return t.IsAddedInstantly(c) || storage.WasAdded(t.Database, t.Table, c.Name)
 	})
 }
