@@ -12,6 +12,7 @@ trial.galera = $(in_root) $(rig)/trials/loopback -trials 30
 trial.attempts = $(rig)/trials/loopback -run EarlierAttempts -attempts 10 -outages 3
 trial.raft = $(rig)/trials/raft -trials 30
 trial.manticore = $(rig)/trials/manticore -run TestManticore -trials 12
+trial.losses = $(rig)/trials/losses -draws 10
 
 # trials-race.md and trials-lives.md
 trial.race = $(rig)/trials/life -run '^TestRace$$' -race-outages
@@ -49,8 +50,8 @@ faults := '^TestScript(Faults|Surprises)$$'
 trial.deaths = $(rig)/deaths -deaths -skip $(value faults)
 trial.faults = $(rig)/deaths -deaths -run $(value faults)
 
-# These run servers or libraries on this machine itself, which only the second tier does.
-second_tier := names galera attempts guides-wesql replay undo dump-crashes backups differential crashloop deaths
+# These run servers or libraries on this machine itself, or read the optional data, which only the second tier does.
+second_tier := names galera attempts losses guides-wesql replay undo dump-crashes backups differential crashloop deaths
 
 trial_names = $(sort $(patsubst trial.%,%,$(filter trial.%,$(.VARIABLES))))
 
