@@ -53,6 +53,10 @@ func checkFailedTransfers(g *state.Group) (found check.Problems) {
 
 // endOfFailure words the evidence that the joiner of a transfer, which failed in the log of a witness, has joined since. It is "" without any.
 func endOfFailure(g *state.Group, witness *state.Model, f ondisk.FailedTransfer) string {
+	if f.IsEnded { // the joiner may be absent by now, or have other data
+		return "A later transfer to " + f.Joiner + " has succeeded."
+	}
+
 	joiner := lists.First(g.All, func(o *state.Model) bool { _, name := o.Self(); return name == f.Joiner })
 	if joiner == nil || !joiner.Condition.Usable() {
 		return ""

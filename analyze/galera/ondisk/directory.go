@@ -239,6 +239,9 @@ type ErrorLog struct {
 	Option       *RefusedOption `json:",omitempty"`          // of which the last start died
 	Failures     []FailedTransfer
 	Moments      []analyze.Moment // without the node
+
+	// Transferred are the joiners of the transfers that succeeded. They only end the failures of an earlier log.
+	Transferred []string `json:"-"`
 }
 
 // A LogLine is one line of the error log.
@@ -297,6 +300,16 @@ type FailedTransfer struct {
 	// Missing is a seqno that the donor's write-set cache did not hold any more,
 	// 0 if that was not the reason.
 	Missing int64
+	// IsEnded says that the log has a later transfer to this joiner, which has succeeded.
+	IsEnded bool `json:",omitempty"`
+}
+
+// endFailures marks the failures so far whose joiner has now received its transfer.
+func (j *ErrorLog) endFailures(joiners ...string) {
+	for i := range j.Failures {
+		f := &j.Failures[i]
+		f.IsEnded = f.IsEnded || slices.Contains(joiners, f.Joiner)
+	}
 }
 
 // Processes returns the UUIDs of the members.

@@ -280,10 +280,15 @@ func (j *ErrorLog) moments(log *serverlog.Log) {
 		case serverlog.TransferDone:
 			if e.Flag {
 				missing = 0
+				j.endFailures(e.Member.Name)
+				if !slices.Contains(j.Transferred, e.Member.Name) {
+					j.Transferred = append(j.Transferred, e.Member.Name)
+				}
 				continue
 			}
 			event, text, node = "failed", fmt.Sprintf("fails as the donor for %s", e.Member.Name), e.Donor.Name
-			j.Failures = append(j.Failures, FailedTransfer{LogLine{Span: e.Span, Seqno: -1, Quote: fmt.Sprintf("State transfer from %s to %s failed", e.Donor.Name, e.Member.Name)}, e.Donor.Name, e.Member.Name, missing})
+			line := LogLine{Span: e.Span, Seqno: -1, Quote: fmt.Sprintf("State transfer from %s to %s failed", e.Donor.Name, e.Member.Name)}
+			j.Failures = append(j.Failures, FailedTransfer{LogLine: line, Donor: e.Donor.Name, Joiner: e.Member.Name, Missing: missing})
 		case serverlog.ClusterView:
 			if e.To != "primary" || e.Incomplete {
 				continue

@@ -114,7 +114,9 @@ func (j ErrorLog) join(k ErrorLog) ErrorLog {
 	k.Histories = lists.Distinct(slices.Concat(k.Histories, j.Histories), func(u galera.UUID) galera.UUID { return u })
 	k.Bounds = append(slices.Clone(j.Bounds), k.Bounds...)
 	k.Views = append(slices.Clone(j.Views), k.Views...)
-	k.Failures = append(slices.Clone(j.Failures), k.Failures...)
+	j.Failures = slices.Clone(j.Failures)
+	j.endFailures(k.Transferred...)
+	k.Failures, k.Transferred = append(j.Failures, k.Failures...), slices.Concat(j.Transferred, k.Transferred)
 	k.Moments = append(slices.Clone(j.Moments), k.Moments...)
 	return k
 }
