@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -31,7 +32,7 @@ func (n *Node) recordedLeftovers() (names []string) {
 
 	for _, r := range records {
 		for _, dir := range r.Aside {
-			if l, ok := n.leftoverFrom(r, dir, names); ok && l.fitsPosition(r) {
+			if l, ok := n.leftoverFrom(r, dir, names); ok && l.fitsPosition(r) && n.isTraceable(l, r, dir) {
 				names = append(names, l.Name)
 			}
 		}
@@ -72,10 +73,27 @@ func (l Leftover) suffixAfter(dir string) int64 {
 	return number
 }
 
+// isTraceable reports whether more than the order of the names links a renamed leftover to a script: its cluster UUID, or the record
+// of the script that renamed it. Steps without a record have renamed it otherwise, and those may as well have made it.
+func (n *Node) isTraceable(l Leftover, r nodestate.Record, dir string) bool {
+	suffix := l.suffixAfter(dir)
+	if suffix == math.MaxInt64 || !nodestate.IsUUID(l.Position.History) {
+		return true
+	}
+
+	hasItsHistory := l.Position.History == cmp.Or(asidePosition(r).History, r.History)
+	renamed := time.Unix(suffix, 0)
+	return hasItsHistory || n.ranScriptBetween(renamed, renamed)
+}
+
+func asidePosition(r nodestate.Record) nodestate.AsidePosition {
+	return lists.First(r.AsidePositions, func(p nodestate.AsidePosition) bool { return p.Node == r.Node })
+}
+
 // fitsPosition reports whether the leftover has nothing beyond what the script's plan has seen. If it does, somebody has
 // removed the script's directory, and other steps have used the name again.
 func (l Leftover) fitsPosition(r nodestate.Record) bool {
-	seen := lists.First(r.AsidePositions, func(p nodestate.AsidePosition) bool { return p.Node == r.Node })
+	seen := asidePosition(r)
 	if seen.History == "" || !nodestate.IsUUID(l.Position.History) {
 		return true
 	}

@@ -186,3 +186,27 @@ func TestAnAcceptedLossSettlesThatLossAlone(t *testing.T) {
 		assert.Equal(t, c.isSettled, event.Settlement() != "", name)
 	}
 }
+
+func TestARenamedDirectoryNeedsALinkToItsScript(t *testing.T) {
+	const history = "b27fd1b0-087d-11f2-8951-ae745610d8fd"
+	renamed := analyze.Leftover{Name: fmt.Sprint("mysql.before-recovery-", noon.Add(time.Hour).Unix()), Position: analyze.Position{History: history}}
+
+	script := scriptFrom(0, "")
+	script.Aside = []string{"/var/lib/mysql.before-recovery"}
+	withHistory := script
+	withHistory.History = history
+
+	for name, c := range map[string]struct {
+		records   []nodestate.Record
+		isSettled bool
+	}{
+		"only its name":             {[]nodestate.Record{script}, false},
+		"its cluster UUID":          {[]nodestate.Record{withHistory}, true},
+		"a later script renamed it": {[]nodestate.Record{script, scriptFrom(59, "")}, true},
+		"that one had ended":        {[]nodestate.Record{script, scriptFrom(30, "")}, false},
+	} {
+		n := observedAfter(2*time.Hour, c.records...)
+		n.Observed.Leftovers = &analyze.Leftovers{Others: []analyze.Leftover{renamed}}
+		assert.Equal(t, c.isSettled, n.HasSettledLeftover(renamed), name)
+	}
+}
