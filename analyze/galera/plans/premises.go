@@ -70,6 +70,8 @@ func whyOutdated(g *state.Group, members []ondisk.Peer) string {
 	switch {
 	case slices.ContainsFunc(dirs, (*state.Model).IsUp):
 		return "the other nodes saw a later position than the files show"
+	case slices.ContainsFunc(dirs, func(m *state.Model) bool { return m.Node.Observed.Leftovers.HasData() }):
+		return "only a directory that an earlier recovery has set aside is left of " + prose.Join(state.PeerNames(members))
 	case slices.ContainsFunc(dirs, func(m *state.Model) bool { return m.FlushesLate() && !m.Clean() }):
 		return "the last commits did not reach the disk (innodb_flush_log_at_trx_commit is not 1), or the copy is older"
 	}

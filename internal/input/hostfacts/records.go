@@ -7,6 +7,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/text/plain"
@@ -44,7 +45,8 @@ func (m Machine) ContainerRecords(dirs []string) (records []nodestate.Record, un
 // isOwn reports whether a record is about this server. A host can have several, as that of a MicroCloud does.
 func (r *reader) isOwn(record *nodestate.Record) bool {
 	contains := func(dir, other string) bool { return strings.HasPrefix(path.Clean(other)+"/", path.Clean(dir)+"/") }
-	return record.Data == "" || contains(record.Data, r.Dir) || contains(r.Dir, record.Data)
+	home := analyze.OriginalPath(r.Dir) // a directory that was set aside may be read in its place
+	return record.Data == "" || contains(record.Data, home) || contains(home, record.Data)
 }
 
 func (r *reader) readRecord(file string) (nodestate.Record, error) {

@@ -30,4 +30,8 @@ func TestRecordsAreRead(t *testing.T) {
 		Begun: time.Date(2026, 12, 28, 4, 58, 0, 0, time.UTC), Finished: time.Date(2026, 12, 28, 4, 59, 35, 0, time.UTC),
 	}}, r.facts.Records)
 	assert.Len(t, r.facts.Unknown, 2, "an unreadable record is reported")
+
+	standIn := &reader{Server: Server{Dir: "/var/lib/mysql.before-recovery"}, Machine: r.Machine}
+	standIn.readRecords()
+	assert.Equal(t, r.facts.Records, standIn.facts.Records, "the directory that is read in the place of an empty one")
 }
