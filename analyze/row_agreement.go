@@ -68,8 +68,19 @@ func (o *Observation) hasStayedUpSince(moment time.Time) bool {
 // WasKeptByScript reports whether a finished script has continued from this node at a position, and the node has served ever since.
 // That script has checked the node's files and its server against the position.
 func (n *Node) WasKeptByScript(history string, seqno uint64) bool {
-	return slices.ContainsFunc(n.finishedRecords(), func(r nodestate.Record) bool {
-		isSameData := r.Base == n.Name && r.KeptHistory == history && r.KeptSeqno == seqno
-		return isSameData && history != "" && n.Observed.hasStayedUpSince(r.Finished)
+	return slices.ContainsFunc(n.recordsThatKept(history, seqno), func(r nodestate.Record) bool { return n.Observed.hasStayedUpSince(r.Finished) })
+}
+
+// WasStartedByScript reports whether a finished script has started this node at a position, and has finished on the host of a peer too.
+func (n *Node) WasStartedByScript(history string, seqno uint64, peer *Node) bool {
+	return slices.ContainsFunc(n.recordsThatKept(history, seqno), func(r nodestate.Record) bool {
+		return r.Started && !peer.recordOf(r.Script).Finished.IsZero()
+	})
+}
+
+// recordsThatKept returns the finished scripts that have continued from this node at a position.
+func (n *Node) recordsThatKept(history string, seqno uint64) []nodestate.Record {
+	return lists.Where(n.finishedRecords(), func(r nodestate.Record) bool {
+		return history != "" && r.Base == n.Name && r.KeptHistory == history && r.KeptSeqno == seqno
 	})
 }

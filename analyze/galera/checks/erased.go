@@ -32,6 +32,8 @@ type Erasure struct {
 	copied wallclock.Time // when the victim logged its last SST
 	began  time.Time      // in UTC: the start of the server that led to the sign
 
+	explanation string // the evidence that makes the sign harmless, as a sentence
+
 	isShownAhead bool // its own log says that it had more than the cluster
 
 	IsOnlyBootstrap bool // a correct recovery leaves this sign too
@@ -39,7 +41,7 @@ type Erasure struct {
 
 func (e Erasure) event() analyze.PastEvent {
 	return analyze.PastEvent{
-		Kind: analyze.PossibleLoss, Node: e.Victim.Node, Logged: e.copied, UTC: e.began, Cause: nodestate.Erasure,
+		Kind: analyze.PossibleLoss, Node: e.Victim.Node, Logged: e.copied, UTC: e.began, Cause: nodestate.Erasure, EndedBy: e.explanation,
 		Summary: prose.If(e.isShownAhead, "an SST overwrote %s, which was ahead of the cluster", e.Victim.Name()),
 	}
 }
@@ -49,7 +51,7 @@ func (e Erasure) isOpen() bool { return e.event().Settlement() == "" }
 // checkErased reports the nodes that an SST may have overwritten, if no gcache has their former write sets.
 func checkErased(g *state.Group) check.Problems {
 	signs := []func(*state.Model) (Erasure, bool){func(m *state.Model) (Erasure, bool) { return abortBeforeSST(&g.Comparison, m) }}
-	if len(g.Up) == 0 { // the answer for a running cluster says that earlier outages were not checked
+	if len(g.Up) == 0 { // the answer for a running cluster does not vouch for the time before its start
 		signs = append(signs, func(m *state.Model) (Erasure, bool) { return viewBeforeSST(&g.Comparison, m) }, func(m *state.Model) (Erasure, bool) { return historyBeforeSST(&g.Comparison, m) }, func(m *state.Model) (Erasure, bool) { return sstAfterBootstrap(&g.Comparison, m) }, func(m *state.Model) (Erasure, bool) { return endsWhereItJoined(&g.Comparison, m) }, func(m *state.Model) (Erasure, bool) { return tablesBeforeHistory(&g.Comparison, m) })
 	}
 	var found, all []Erasure
@@ -263,7 +265,7 @@ func hasLongHistory(m *state.Model) bool {
 
 // sstAfterBootstrap is for a node whose logs do not cover a bootstrap. Another node was bootstrapped although this one was in its last view, and so
 // may have been ahead. An IST would have left the write sets before that bootstrap in its gcache.
-func sstAfterBootstrap(g *state.Comparison, m *state.Model) (Erasure, bool) {
+func sstAfterBootstrap(g *state.Comparison, m *state.Model) (found Erasure, ok bool) {
 	if hasOtherBranchWithout(g, m, 0) {
 		return Erasure{}, false
 	}
@@ -274,11 +276,24 @@ func sstAfterBootstrap(g *state.Comparison, m *state.Model) (Erasure, bool) {
 			if m.Span.Floor.Exceeds(view.Seqno) && !hasJoinedByIST && !isLogged && isRecentSeqno(o, view.Seqno) {
 				sign := fmt.Sprintf("may have received an SST after a node was bootstrapped at %s that had not left the cluster last. "+
 					"The error logs of that time would show whether any node was ahead", prose.Seqno(view.Seqno))
-				return Erasure{Victim: m, sign: sign, evidence: state.WitnessedView{Sighting: view, Witness: o}.Evidence(), began: startOf(o, view), IsOnlyBootstrap: true}, true
+				found = Erasure{Victim: m, sign: sign, evidence: state.WitnessedView{Sighting: view, Witness: o}.Evidence(), began: startOf(o, view), IsOnlyBootstrap: true}
+				if found.began.IsZero() && isBootstrapOfScript(g, m, view) {
+					found.explanation = "That bootstrap was a step of recover.sh, whose plan had compared the nodes and stated its loss."
+				}
+				if ok = true; found.isOpen() { // a settled bootstrap must not hide another one
+					return found, true
+				}
 			}
 		}
 	}
-	return Erasure{}, false
+	return found, ok
+}
+
+// isBootstrapOfScript reports whether a finished script, in which m took part, has continued from the node and the position of a bootstrap.
+// The host of that node needs the record too: after its return to an earlier snapshot, a second bootstrap has the same position.
+func isBootstrapOfScript(g *state.Comparison, m *state.Model, bootstrap *ondisk.Sighting) bool {
+	base := lists.First(g.Nodes, func(o *state.Model) bool { return len(bootstrap.Members) == 1 && o.Is(bootstrap.Members[0]) })
+	return base != nil && base.Node.WasStartedByScript(m.UUID.String(), bootstrap.Seqno-1, m.Node)
 }
 
 // startOf returns when the server of a bootstrap started, the zero time if it has kept the ID of an earlier run.
