@@ -18,6 +18,9 @@ func Explain(c *analyze.Cluster) {
 	markDecisive(c)
 	a.Happened, a.Parts.TellsWhatHappened = happened(c)
 	a.Reason = departure(c)
+	if faults := faultsBesideService(c); faults != "" {
+		a.Headline = prose.Paragraph(faults, a.Headline)
+	}
 	a.Parts.Causes = withAccount(c)
 	for _, n := range c.Nodes {
 		if ending, ok := endingOf(c, n); ok {
@@ -29,6 +32,16 @@ func Explain(c *analyze.Cluster) {
 	if c.Incident != nil && c.Incident.Recovery.HasFailed() {
 		a.Headline = prose.Paragraph(a.Happened, a.Headline)
 	}
+}
+
+// faultsBesideService says why a plan touches some nodes of a cluster that serves, "" if its headline begins with a cause already.
+func faultsBesideService(c *analyze.Cluster) string {
+	isConfirmation := c.Incident != nil && c.Incident.Recovery != nil
+	isTold := len(c.Answer.Parts.Causes) > 0 || c.Answer.Parts.TellsWhatHappened || isConfirmation
+	if isTold || !c.Answer.Kind.HasPlan() || !slices.ContainsFunc(c.Nodes, isUp) {
+		return ""
+	}
+	return describeAccounts(c, lists.Where(nodeAccounts(c), func(a account) bool { return !slices.Contains(endingOrder, a.predicate) }))
 }
 
 // happened returns the first account that the evidence supports, from the most to the least specific.
