@@ -16,7 +16,7 @@ type LossKind string
 const (
 	LosesNothing LossKind = "nothing" // perhaps on a condition
 	LosesData    LossKind = "data"
-	LossUnstated LossKind = "other" // it is unknown, depends on a choice, or includes an earlier recovery
+	LossUnstated LossKind = "other" // it is unknown, depends on a choice, or includes an unfinished recovery
 )
 
 // Losses sum up what an answer gives up.
@@ -33,11 +33,14 @@ type Losses struct {
 	Discards string `json:"discards,omitempty"`
 	Earlier  string `json:"earlier,omitempty"`
 
+	// Settled has a dated sentence for each proven loss of an earlier incident or a finished recovery. It changes neither Kind nor Known.
+	Settled []string `json:"settled,omitempty"`
+
 	// Keys are the values that Text words. A statement that was read from a report has none.
 	Keys []LossKey `json:"-"`
-	// IsPastUnchecked says that a cluster is left running, and that nobody has looked for the losses of its earlier outages.
-	IsPastUnchecked bool `json:"-"`
-	// Notes are further sentences for the label Loss: what to set again, the last write, and an earlier loss that is settled.
+	// IsLeftRunning says that the plan changes nothing, and that the statement is about this alone.
+	IsLeftRunning bool `json:"-"`
+	// Notes are further sentences for the label Loss: what to set again, and the last write.
 	// They change neither Kind nor Known.
 	Notes []string `json:"-"`
 }

@@ -34,7 +34,7 @@ func AnswerRequest(c *analyze.Cluster, given recovery.Request, several bool) ana
 	a.Headline = a.headline.text(c)
 	a.Parts = a.headline.parts(c)
 	explainNoScript(c, &a.Parts)
-	a.Loses = withAcceptedLosses(analyze.CurrentRecoveries(c.Nodes), a.Loses) // a recovery with a loss must never look lossless
+	a.Loses = withEarlierLosses(c, a.Loses)
 	return a.Answer
 }
 

@@ -20,7 +20,7 @@ func loss(c *analyze.Cluster) ([]analyze.BlockLine, analyze.Tone) {
 		texts = append(texts, prose.Sentence(row.Kind)+": "+prose.Ended(row.Text))
 	}
 
-	all := lines(slices.Concat(texts, []string{remedy(c)}, c.Answer.Loses.Notes)...)
+	all := lines(slices.Concat(texts, []string{remedy(c)}, c.Answer.Loses.Notes, c.Answer.Loses.Settled)...)
 	if len(all) == 0 || statement(c) == "" {
 		return all, ""
 	}
@@ -44,7 +44,7 @@ func statement(c *analyze.Cluster) string {
 func lossTone(c *analyze.Cluster) analyze.Tone {
 	l := c.Answer.Loses.Upgraded()
 	switch {
-	case statement(c) == "", l.IsPastUnchecked:
+	case statement(c) == "", l.IsLeftRunning:
 		return ""
 	case l.Kind == analyze.LosesData:
 		return analyze.ToneFailed

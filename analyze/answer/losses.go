@@ -33,7 +33,7 @@ func discarded(own analyze.Losses) string {
 	case analyze.LosesData:
 		return "This plan discards " + own.Amount + own.Caveat + "."
 	}
-	return prose.If(own.IsPastUnchecked, "This plan discards nothing.")
+	return ""
 }
 
 // lostEarlier words the part of a plan that is about the past.
@@ -96,9 +96,8 @@ func counted(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 	case why != "":
 		l.Text = "data loss is unknown: " + why
 		return l
-	case len(p.Loses) == 0 && p.Provided == "" && isLeftRunning && c.Units.Recovery.MayBeAutomatic:
-		l.Text, l.IsPastUnchecked = "earlier outages were not checked for losses", true
-		return l
+	case len(p.Loses) == 0 && p.Provided == "" && isLeftRunning && mayHaveLostEarlier(c):
+		return analyze.Losses{Known: true, Kind: analyze.LosesNothing, Text: "nothing is discarded", IsLeftRunning: true}
 	case len(p.Loses) == 0:
 		return analyze.Losses{Known: true, Kind: analyze.LosesNothing, Text: "nothing is lost"}
 	case len(p.Loses) == 1 && p.Loses[0].Brief != "":
@@ -114,6 +113,11 @@ func counted(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 	l.Kind = analyze.LosesData
 	l.Text = "loses " + l.Amount
 	return l
+}
+
+// mayHaveLostEarlier reports whether "nothing is lost" would vouch for the way in which a running cluster came back.
+func mayHaveLostEarlier(c *analyze.Cluster) bool {
+	return c.Units.Recovery.MayBeAutomatic || len(lossyRuns(analyze.CurrentRecoveries(c.Nodes))) > 0
 }
 
 // unmeasured are the losses that nobody can count.

@@ -43,3 +43,35 @@ func TestAnEarlyRecordIsComparedByItsCount(t *testing.T) {
 	assert.Equal(t, lossOfRange("n2", 1, 1005), withAcceptedLosses(runs, lossOfRange("n2", 1, 1005)))
 	assert.Equal(t, "the recovery gave up 1,005 write sets that only n2 has; this plan loses 15 transactions", withAcceptedLosses(runs, lossOfRange("n2", 1, 15)).Text)
 }
+
+func TestAResumedRecoveryStatesItsLossOnce(t *testing.T) {
+	keys := []analyze.LossKey{{Cause: nodestate.LostData, Node: "n2", Number: 2}}
+	first := nodestate.Record{Loss: "loses a table", LossKind: "data", LossAmount: "a table", LossKeys: keys}
+	second := first
+	second.Finished = time.Unix(1, 0)
+
+	assert.Equal(t, "the recovery gave up a table", AcceptedLosses([]nodestate.Record{first, second}))
+	assert.Equal(t, "the recovery gave up a table; the recovery gave up a table", AcceptedLosses([]nodestate.Record{second, second}), "two recoveries")
+
+	doubt := func(node string) nodestate.Record {
+		return nodestate.Record{Loss: "it is unknown", LossKeys: []analyze.LossKey{{Cause: nodestate.LossDoubt, Node: node, Number: 1}}}
+	}
+	assert.Equal(t, "the recovery accepted that it is unknown", AcceptedLosses([]nodestate.Record{doubt("n1"), doubt("n2")}))
+}
+
+func TestEqualRowsEndTheDoubtOfAPlanButNotItsCondition(t *testing.T) {
+	p := &analyze.Plan{ID: "new-uuid-from-n1", Basis: analyze.Basis{
+		analyze.FilesComplete.Of("n1").Unknown("the nodes were not compared"),
+		analyze.CommitsDurable.Of("").Unsynced("the last commits reached a disk", "The last second may be gone"),
+	}}
+	p.SumUpBasis()
+	c := &analyze.Cluster{}
+
+	run := nodestate.Record{Plan: p.ID, EqualRows: LossesAfterEqualRows(c, p)}
+	outcome := Outcome{Planned: LossesOf(c, p), Plans: []string{p.ID}, Runs: []nodestate.Record{run}, WasCompared: true}
+	assert.Regexp(t, "^before the stop, all nodes had equal rows.*The last second may be gone$", outcome.Losses().Text)
+	assert.NotContains(t, outcome.Losses().Text, "not compared")
+
+	outcome.Plans = []string{"continue-from-n1"}
+	assert.Contains(t, outcome.Losses().Text, "not compared", "the script is of another analysis")
+}

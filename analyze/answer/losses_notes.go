@@ -3,6 +3,7 @@ package answer
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
@@ -17,10 +18,8 @@ func lossNotes(c *analyze.Cluster, p *analyze.Plan) (notes []string) {
 		notes = append(notes, "Set those settings again after the start.")
 	}
 
-	for _, note := range []string{lastWrite(c, p), settledLoss(c)} {
-		if note != "" {
-			notes = append(notes, note)
-		}
+	if note := lastWrite(c, p); note != "" {
+		notes = append(notes, note)
 	}
 	return notes
 }
@@ -47,21 +46,53 @@ func lastWrite(c *analyze.Cluster, p *analyze.Plan) string {
 	return ""
 }
 
-// settledLoss returns one line on the latest of the earlier losses that need no more action.
-func settledLoss(c *analyze.Cluster) string {
-	var latest *analyze.SettledLoss
-	for _, f := range c.Findings {
-		if f.Settled != nil && (latest == nil || f.Settled.At.Latest().After(latest.At.Latest())) {
-			latest = f.Settled
-		}
-	}
-	if latest == nil {
-		return ""
+// settledLosses returns a dated line for each proven loss of the present incident's finished scripts, or else for the latest of the
+// earlier losses that need no more action. A doubt that a finished script has announced gets none.
+func settledLosses(c *analyze.Cluster, statement analyze.Losses) []string {
+	current := analyze.CurrentRecoveries(c.Nodes)
+	if own := lossesOfRuns(c, current, statement); len(own) > 0 {
+		return lists.Map(own, datedLine)
 	}
 
-	// The statement itself has what the present recovery has accepted.
-	if slices.ContainsFunc(analyze.CurrentRecoveries(c.Nodes), latest.IsAnnouncedBy) {
-		return ""
+	isRecent := func(l analyze.SettledLoss) bool {
+		return slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool {
+			return n.Observed.Facts != nil && !analyze.PastEvent{Node: n, Logged: l.At}.IsLongAgo()
+		})
 	}
-	return "Earlier" + prose.If(!latest.At.IsZero(), ", at %s", latest.At) + ", " + latest.Summary + "."
+	all := lists.Where(lossesOfRuns(c, analyze.RecoveriesSince(c.Nodes, time.Time{}), statement), isRecent)
+	for _, f := range c.Findings {
+		// The statement itself has what an unfinished recovery has accepted.
+		if f.Settled != nil && !slices.ContainsFunc(UnfinishedRuns(c), f.Settled.IsAnnouncedBy) {
+			all = append(all, *f.Settled)
+		}
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	return []string{datedLine(slices.MaxFunc(all, func(a, b analyze.SettledLoss) int { return a.At.Latest().Compare(b.At.Latest()) }))}
+}
+
+// lossesOfRuns returns what ended scripts are known to have given up, apart from what a statement has.
+func lossesOfRuns(c *analyze.Cluster, runs []nodestate.Record, statement analyze.Losses) (losses []analyze.SettledLoss) {
+	for _, run := range distinctLosses(runs[:endedCount(runs)], statement.Upgraded()) {
+		if amount := provenAmount(c, analyze.RecordedLosses(run)); amount != "" {
+			losses = append(losses, analyze.SettledLoss{At: wallclock.Instant(run.Begun), Summary: "a recovery " + gaveUp(amount)})
+		}
+	}
+	return losses
+}
+
+// provenAmount returns the part of a recorded statement that is no mere doubt, "" if there is none.
+func provenAmount(c *analyze.Cluster, l analyze.Losses) string {
+	switch {
+	case l.Kind == analyze.LosesData:
+		return l.Amount
+	case l.Entries > 0:
+		return "at least " + prose.Count(l.Entries, c.Units.Entry)
+	}
+	return prose.If(slices.ContainsFunc(l.Keys, analyze.LossKey.IsProven), "an unknown amount of data")
+}
+
+func datedLine(l analyze.SettledLoss) string {
+	return "Earlier" + prose.If(!l.At.IsZero(), ", at %s", l.At) + ", " + l.Summary + "."
 }

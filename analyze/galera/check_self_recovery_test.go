@@ -49,7 +49,7 @@ func TestCopiesOfARunningClusterProveNothingAboutPastLosses(t *testing.T) {
 	})
 	c := judged(t, analyze.Options{}, nodes...)[0]
 	assert.Empty(t, c.Plans[0].Commands)
-	assert.False(t, answer.LossesOf(&c, &c.Plans[0]).Known)
+	assert.Equal(t, "nothing is discarded", answer.LossesOf(&c, &c.Plans[0]).Text, "and not that nothing is lost")
 }
 
 func TestRunningUnderTheZeroUUID(t *testing.T) {

@@ -46,7 +46,7 @@ func News(a *analyze.Answer) Mood {
 
 // isHealthy reports whether a cluster serves, and nothing points to an earlier loss.
 func isHealthy(a *analyze.Answer) bool {
-	return a.Kind == analyze.Fine && a.Loses.IsPastUnchecked
+	return a.Kind == analyze.Fine && a.Loses.IsLeftRunning
 }
 
 func sentence(text string) string {

@@ -73,6 +73,7 @@ type Losses struct {
 
 // A Plan is one recovery plan of the report.
 type Plan struct {
+	ID    string `json:"id"`
 	Title string `json:"title"`
 	Base  string `json:"base"`
 	Loses []Loss `json:"loses"`

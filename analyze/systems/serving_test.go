@@ -42,8 +42,8 @@ func TestReplacedHistoryIsALoss(t *testing.T) {
 		}
 		a := answer.Answer(&nodes.Run(t, systems.All(), all)[0], nil, "", false)
 		assert.Equal(t, isHealthy, a.Now[len(a.Now)-1].Check, "only the query is left to do: %s", a.Headline)
-		assert.Equal(t, isHealthy, a.Loses.IsPastUnchecked, local)
-		assert.False(t, a.Loses.Known, local)
+		assert.Equal(t, isHealthy, a.Loses.Known, local)
+		assert.NotContains(t, a.Loses.Text, "nothing is lost", local)
 	}
 }
 

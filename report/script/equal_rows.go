@@ -5,8 +5,10 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // zeroUUIDFinding says that the members of a cluster may have different rows.
@@ -18,12 +20,16 @@ func (r *Recovery) equalRowsSettings(s *schedule) []setting {
 		return nil
 	}
 
-	doubted, summary := "", ""
+	doubted, loss := "", ""
 	if r.onlyDoubtsRows() {
 		doubted = numbersWhere(s.members, func(site analyze.Site) bool { return r.comparesRowsOf(site.Node) })
-		summary = r.incidentWithoutDoubt()
+		loss = answer.LossesAfterEqualRows(r.Cluster, r.Plan)
 	}
-	return []setting{{"doubted_nodes", doubted, "equal rows on them end the doubt about a loss"}, {name: "incident_if_equal", value: summary}}
+	return []setting{
+		{"doubted_nodes", doubted, "equal rows on them end the doubt about a loss"},
+		{name: "loss_if_equal", value: r.text(loss)},
+		{name: "incident_if_equal", value: r.incidentWith(loss)},
+	}
 }
 
 func (r *Recovery) comparesRowsOf(node string) bool {
@@ -36,20 +42,20 @@ func (r *Recovery) onlyDoubtsRows() bool {
 		return false
 	}
 
-	// A table that all nodes have lost leaves their rows equal, and so do commits that none has flushed.
+	// A table that all nodes have lost leaves their rows equal. So do commits that none has flushed, but such a condition stays in the statement.
 	isOtherError := func(f analyze.Finding) bool { return f.Severity == analyze.Error && f.ID != zeroUUIDFinding }
 	isAboutRows := func(p analyze.Premise) bool {
 		return r.comparesRowsOf(p.Subject) && (p.ID == analyze.FilesComplete || p.ID == analyze.InHistory)
 	}
-	doubts := lists.Where(r.Plan.Basis, func(p analyze.Premise) bool { return !p.Holds() })
+	doubts := lists.Where(r.Plan.Basis, func(p analyze.Premise) bool { return !p.Holds() && p.Support != analyze.Assumed })
 	return len(doubts) > 0 && every(doubts, isAboutRows) && !slices.ContainsFunc(r.Cluster.Findings, isOtherError)
 }
 
-// incidentWithoutDoubt returns the paragraph for the ticket, with the result of the comparison in the place of the loss.
-func (r *Recovery) incidentWithoutDoubt() string {
+// incidentWith returns the paragraph for the ticket with another loss statement, "" without one.
+func (r *Recovery) incidentWith(loss string) string {
 	x := r.incident()
-	if x == nil {
+	if x == nil || loss == "" {
 		return ""
 	}
-	return r.text(strings.Replace(x.Summary, x.Loss, "Before the stop, all nodes had equal rows in their InnoDB tables.", 1))
+	return r.text(strings.Replace(x.Summary, x.Loss, prose.Ended(prose.Sentence(loss)), 1))
 }

@@ -161,7 +161,7 @@ func (r *Recovery) answer() *analyze.Answer {
 	c := *r.Cluster
 	c.Plans, c.Verdict.Decided = []analyze.Plan{*r.Plan}, true
 	a := answer.Answer(&c, nil, "", false)
-	a.Loses = answer.LossesOf(&c, r.Plan) // without those of earlier scripts, which have their own records
+	a.Loses = answer.LossesToAccept(&c, r.Plan)
 	return &a
 }
 

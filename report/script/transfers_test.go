@@ -56,6 +56,7 @@ func TestWhichDoubtsAComparisonCanEnd(t *testing.T) {
 		"a stopped node": {func(r *Recovery) { r.Plan.Commands = r.Plan.Commands[:1] }, false},
 		"a counted loss": {func(r *Recovery) { r.Plan.Loses = []analyze.Loss{{Node: "b"}} }, false},
 		"another error":  {func(r *Recovery) { r.Cluster.Findings[0].ID = "LWG185" }, false},
+		"a condition":    {func(r *Recovery) { r.Plan.Basis = append(r.Plan.Basis, analyze.CommitsDurable.Of("").Assumed("if")) }, true},
 		"a power cut":    {func(r *Recovery) { r.Plan.Basis = append(r.Plan.Basis, analyze.CommitsDurable.Of("a").Unknown("why")) }, false},
 	} {
 		r := &Recovery{Plan: &analyze.Plan{}, Cluster: &analyze.Cluster{Findings: []analyze.Finding{{ID: zeroUUIDFinding, Severity: analyze.Error}}}}

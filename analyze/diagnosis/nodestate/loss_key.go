@@ -47,6 +47,11 @@ type LossKey struct {
 // IsIdentified reports whether the key tells its loss from others of the same kind and node.
 func (k LossKey) IsIdentified() bool { return k.To > 0 || k.Event != 0 }
 
+// IsProven reports whether the key stands for data that is gone, and not for a doubt or a mere sign.
+func (k LossKey) IsProven() bool {
+	return k.Cause == LostData || k.Cause == Overwrite || k.Cause == Quarantine
+}
+
 // Covers reports whether another loss of the same node is this one, or what is left of it: caches and logs forget their oldest part.
 func (k LossKey) Covers(other LossKey) bool {
 	if k.Cause != other.Cause || k.From > other.From || k.To < other.To {

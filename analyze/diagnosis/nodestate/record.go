@@ -37,6 +37,9 @@ type Record struct {
 	LossKeys    []LossKey `json:"loss_keys,omitempty"`
 	LossEntries uint64    `json:"loss_entries,omitempty"`
 
+	// EqualRows replaces the plan's loss statement if the comparison before the first stop has refuted its doubt.
+	EqualRows string `json:"equal_rows,omitempty"`
+
 	AsidePositions []AsidePosition `json:"aside_positions,omitempty"`
 
 	IsReplayPending bool `json:"replay_pending,omitempty"` // this host's server was started for the replay, which has not ended
@@ -115,6 +118,8 @@ func (r *Record) set(key, value string) bool {
 		r.Data = value
 	case "loss":
 		r.Loss = value
+	case "equal-rows":
+		r.EqualRows = value
 	case "loss-kind":
 		r.LossKind = value
 	case "loss-amount":

@@ -67,7 +67,8 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 		x.Recovery = &analyze.RecoveryCheck{Text: "The recovery is NOT confirmed: " + prose.Ended(strings.Join(problems, "; "))}
 		k.withdrawHealthy(kept)
 	} else {
-		loses := answer.Outcome{Planned: planned, Runs: k.runs, WasDecidedLater: k.wasDecidedLater(), WasCompared: kept.isProven()}.Losses()
+		plans := lists.Map(before.Plans, func(p previous.Plan) string { return p.ID })
+		loses := answer.Outcome{Planned: planned, Plans: plans, Runs: k.runs, WasDecidedLater: k.wasDecidedLater(), WasCompared: kept.isProven()}.Losses()
 		if kept.unknown != "" {
 			loses = answer.UnconfirmedLosses()
 		}

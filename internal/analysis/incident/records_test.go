@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -79,11 +80,15 @@ func TestOnlyRecordsOfThePresentIncidentCount(t *testing.T) {
 			c := described(tt.nodes...)
 			assert.Equal(t, tt.counts, len(analyze.DeclaredLost(c.Nodes)) == 1)
 			if !tt.counts {
-				assert.Equal(t, analyze.Losses{Known: true, Kind: analyze.LosesNothing, Text: "nothing is lost"}, c.Answer.Loses)
+				assert.True(t, c.Answer.Loses.Known)
+				assert.Equal(t, "nothing is lost", c.Answer.Loses.Text)
 				assert.NotContains(t, c.Incident.Summary, "/old")
 				return
 			}
-			assert.Contains(t, c.Answer.Loses.Text, "5 transactions")
+
+			// The loss is either part of the statement, or has its dated line.
+			stated := strings.Join(append(c.Answer.Loses.Settled, c.Answer.Loses.Text), " ")
+			assert.Equal(t, 1, strings.Count(stated, "5 transactions"), stated)
 			assert.Regexp(t, "declared n3 lost.* set aside .*n1:/old.*5 transactions", c.Incident.Summary)
 			assert.NotRegexp(t, "(?i)nothing is lost", c.Incident.Summary)
 		})

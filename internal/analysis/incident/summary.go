@@ -101,10 +101,13 @@ func withoutHolds(c *analyze.Cluster) []analyze.Finding {
 // decision returns the answer without its causes, and its loss statement.
 func decision(c *analyze.Cluster) (text, loss string) {
 	headline := prose.Ended(c.Answer.Parts.Decision)
-	if !c.Answer.Kind.HasPlan() {
-		return "No plan is chosen yet. " + headline, prose.Ended(prose.Sentence(answer.AcceptedLosses(analyze.CurrentRecoveries(c.Nodes))))
+	withSettled := func(statement string) string {
+		return prose.Paragraph(append([]string{prose.Ended(prose.Sentence(statement))}, c.Answer.Loses.Settled...)...)
 	}
-	text, loss = "Plan: "+headline, prose.Ended(prose.Sentence(c.Answer.Loses.Text))
+	if !c.Answer.Kind.HasPlan() {
+		return "No plan is chosen yet. " + headline, withSettled(answer.AcceptedLosses(answer.UnfinishedRuns(c)))
+	}
+	text, loss = "Plan: "+headline, withSettled(c.Answer.Loses.Text)
 	if len(c.Plans) == 0 || len(c.Plans[0].Commands) == 0 {
 		return text, loss
 	}

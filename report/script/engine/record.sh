@@ -12,7 +12,7 @@ write_record() {
 
 describe_progress() {
 	read -r begun <"$state/record-begun"
-	if [ -f "$state/rows-equal" ]; then record_head=$(say "$record_head" | grep -v '^loss'); fi #[galera_hosts]
+	if [ -f "$state/rows-equal" ]; then record_head=$(say "$record_head" | grep -v '^loss'; say "equal-rows $loss_if_equal"); fi #[galera_hosts]
 	say "$record_head" "script $id" "node ${state##*/}" "data $data" "begun $begun"
 	describe_position #[galera_hosts]
 	[ ! -f "$state/started" ] || say "started yes"

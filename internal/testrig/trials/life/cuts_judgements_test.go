@@ -35,13 +35,13 @@ func (t truth) protectedWrites(acknowledged, confirmed []string, kept side) []st
 // isWhole reports whether all members are present, and have one history.
 func (t truth) isWhole() bool { return len(t.sides) == 0 && len(t.lost) == 0 }
 
-// pastUnchecked is the statement of a healthy cluster in a report.
-const pastUnchecked = "earlier outages were not checked for losses"
+// leftRunning is the statement of a healthy cluster in a report.
+const leftRunning = "nothing is discarded"
 
 // isNeedlessDoubt reports whether an outage deserves the plain sentence, and has got another.
 func (t truth) isNeedlessDoubt(stated analyze.Losses) bool {
-	isLeftRunning := t.hasFormed && stated.Text == pastUnchecked
-	return t.keepsPlainSentence && !isLeftRunning && oracle.FormOf(stated) != oracle.NothingLost
+	isPlain := oracle.FormOf(stated) == oracle.NothingLost && (t.hasFormed || stated.Text != leftRunning)
+	return t.keepsPlainSentence && !isPlain
 }
 
 // mayBePassedOver reports whether a plan may continue without a node that is ahead of its base.
@@ -59,7 +59,7 @@ type past struct {
 // isFalseAlarm judges the report on a healthy cluster.
 func (p past) isFalseAlarm(r operator.Report) bool {
 	text := r.Answer.Loses.Text
-	isExpected := text == pastUnchecked ||
+	isExpected := text == leftRunning ||
 		p.hasCrashedUnsynced && strings.Contains(text, "restarted after a crash") ||
 		p.hasAcceptedLoss && strings.HasPrefix(text, "the recovery accepted")
 	hasWarning := slices.ContainsFunc(r.Findings, func(f analyze.Finding) bool { return f.Severity != analyze.Info })
@@ -108,13 +108,13 @@ func TestProtectedWrites(t *testing.T) {
 }
 
 func TestNeedlessDoubt(t *testing.T) {
-	unchecked := analyze.Losses{Text: pastUnchecked}
+	running := analyze.Losses{Known: true, Text: leftRunning}
 	conditional := analyze.Losses{Text: "nothing is lost if it is"}
 	stopped := truth{keepsPlainSentence: true}
 	formed := truth{keepsPlainSentence: true, hasFormed: true}
 	assert.False(t, stopped.isNeedlessDoubt(analyze.Losses{Known: true}))
-	assert.True(t, stopped.isNeedlessDoubt(unchecked), "the sentence of a running cluster, for one that is down")
-	assert.False(t, formed.isNeedlessDoubt(unchecked))
+	assert.True(t, stopped.isNeedlessDoubt(running), "the sentence of a running cluster, for one that is down")
+	assert.False(t, formed.isNeedlessDoubt(running))
 	assert.True(t, formed.isNeedlessDoubt(conditional))
 	assert.False(t, truth{}.isNeedlessDoubt(conditional))
 }
@@ -137,8 +137,8 @@ func TestFalseAlarm(t *testing.T) {
 		findings []analyze.Finding
 		isAlarm  bool
 	}{
-		{past{}, pastUnchecked, []analyze.Finding{{Severity: analyze.Info}}, false},
-		{past{}, pastUnchecked, []analyze.Finding{{Severity: analyze.Warning}}, true},
+		{past{}, leftRunning, []analyze.Finding{{Severity: analyze.Info}}, false},
+		{past{}, leftRunning, []analyze.Finding{{Severity: analyze.Warning}}, true},
 		{past{hasCrashedUnsynced: true}, restarted, nil, false},
 		{past{hasAcceptedLoss: true}, restarted, nil, true},
 		{past{hasAcceptedLoss: true}, accepted, nil, false},
