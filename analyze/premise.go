@@ -255,6 +255,7 @@ const (
 	CommitsDurable  PremiseID = "commits-durable"   // the servers wrote acknowledged commits to a disk
 	DisksFlush      PremiseID = "disks-flush"       // the disks kept what the servers flushed
 	LatestState     PremiseID = "latest-state"      // each directory is the latest state of its node
+	Balanced        PremiseID = "balanced"          // each range of the input is in the result, or is superseded
 	StepsKeepData   PremiseID = "steps-keep-data"   // the steps themselves give up nothing
 )
 

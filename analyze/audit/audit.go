@@ -15,6 +15,7 @@ type Rule string
 // The rules. Their checks are in the files rule_*.go.
 const (
 	NoneAhead      Rule = "none-ahead"      // no witness of another node exceeds the kept data, unless that is counted
+	Balanced       Rule = "balanced"        // "Nothing is lost" needs a balance without a lost or an unread range
 	BaseKept       Rule = "base-kept"       // no step discards the base, falsifies a position or reverts the members
 	NoneDifferent  Rule = "none-different"  // differing entries and tables are counted, and unread is not equal
 	OnlyMembers    Rule = "only-members"    // only members are touched, and each member has its own directory
@@ -42,7 +43,8 @@ type Record struct {
 // A Result is the audit of one plan.
 type Result struct {
 	Plan
-	Vetoes []Veto `json:"vetoes"`
+	Balance Balance `json:"balance,omitempty"`
+	Vetoes  []Veto  `json:"vetoes"`
 }
 
 // Check returns the rules that a plan violates.
@@ -61,6 +63,9 @@ func Check(l *Ledger, p *Plan) []Veto {
 		a.checkRecoveredPosition(n)
 		a.checkSetAside(n)
 		a.checkDumpIsSaved(n)
+	}
+	if len(a.vetoes) == 0 { // each other rule names the fault better
+		a.checkBalance()
 	}
 	return a.vetoes
 }

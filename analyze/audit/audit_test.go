@@ -64,12 +64,12 @@ func without(kind Kind) change {
 func logs(a, b string) change { return func(o *outage) { o.a.has(a); o.b.has(b) } }
 
 func counts(node string, entries uint64) change {
-	return func(o *outage) { o.Losses = append(o.Losses, Loss{node, entries}) }
+	return func(o *outage) { o.Losses = append(o.Losses, Loss{Node: node, Entries: entries}) }
 }
 
 func doubts(node string) change { return func(o *outage) { o.Doubts = []string{node} } }
 
-func violated(changes ...change) (rule Rule) {
+func outageWith(changes ...change) (*Ledger, *Plan) {
 	o := &outage{Plan: Plan{Base: "a", DeniesLoss: true, Effects: []Effect{{Node: "a", Kind: Bootstrap}, {Node: "b", Kind: Replace}, {Node: "b", Kind: Start}}}}
 	effect("b", SetAside, 0)(o)
 	o.a.Node = Node{Name: "a", ID: "1", History: "h"}
@@ -80,7 +80,11 @@ func violated(changes ...change) (rule Rule) {
 
 	ledger := NewLedger([]Testimony{o.a, o.b})
 	ledger.IsRaft = o.isRaft
-	for _, v := range Check(&ledger, &o.Plan) {
+	return &ledger, &o.Plan
+}
+
+func violated(changes ...change) (rule Rule) {
+	for _, v := range Check(outageWith(changes...)) {
 		rule = v.Rule
 	}
 	return rule

@@ -21,22 +21,30 @@ type Testimony struct {
 	Entries Cursor                    // nil without a log
 	Digests map[TableName]TableDigest // nil if no rows were read
 	Local   map[TableName]bool        // see Table.IsLocal
+
+	Loose    []Loose
+	Counters *Counters // of the database that its numbered log gives, nil if that was not read
 }
 
 // NewLedger condenses the testimonies of a cluster's nodes.
 func NewLedger(testimonies []Testimony) Ledger {
 	var l Ledger
-	var cursors []Cursor
 	var tables []map[TableName]TableDigest
 	isLocal := map[TableName]bool{}
 	for _, t := range testimonies {
 		l.Nodes = append(l.Nodes, new(t.Node))
-		cursors = append(cursors, t.Entries)
 		tables = append(tables, t.Digests)
 		maps.Copy(isLocal, t.Local)
 	}
 
+	loose := l.setHoldings(testimonies)
+	var cursors []Cursor
+	for i, t := range testimonies {
+		cursors = append(cursors, loose.watch(i, t.Entries))
+	}
 	l.setLogs(cursors)
+	loose.setPlaces(&l)
+
 	l.setTables(tables, isLocal)
 	return l
 }
@@ -79,7 +87,7 @@ func (l *Ledger) setLogs(cursors []Cursor) {
 
 		for i, variant := range variants {
 			if variant > 0 {
-				l.Nodes[i].appendEntry(index, variant, heads[i].IsWrite && !isVoid, continues)
+				l.Nodes[i].appendEntry(heads[i], variant, heads[i].IsWrite && !isVoid, continues)
 				heads[i] = cursors[i]()
 			}
 		}
@@ -122,15 +130,16 @@ func sameHolders(a, b []int) bool {
 	return slices.EqualFunc(a, b, func(x, y int) bool { return (x > 0) == (y > 0) })
 }
 
-func (n *Node) appendEntry(index uint64, variant int, isWrite, continuesRun bool) {
+func (n *Node) appendEntry(e Entry, variant int, isWrite, continuesRun bool) {
 	if !continuesRun {
-		n.Log = append(n.Log, Run{First: index, Variant: variant})
+		n.Log = append(n.Log, Run{First: e.Index, Variant: variant, Term: e.Term})
 	}
 
 	run := &n.Log[len(n.Log)-1]
-	run.Last = index
+	run.Last = e.Index
 	if isWrite {
 		run.Writes++
+		run.LastWrite = e.Index
 	}
 }
 

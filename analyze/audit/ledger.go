@@ -46,6 +46,8 @@ type Node struct {
 	Unordered uint64 `json:"unordered,omitempty"`
 	// WithoutTID counts the writes in the Log of a Manticore node that raised no TID.
 	WithoutTID uint64 `json:"without_tid,omitempty"`
+	// LeastCommits counts those that raise a TID for certain.
+	LeastCommits uint64 `json:"least_commits,omitempty"`
 	// LeftAt is when a Manticore node was shut down in its earlier history, in Unix milliseconds.
 	LeftAt int64 `json:"left_at,omitempty"`
 	// Former has the last positions that it logged in earlier histories, if it began its present one itself.
@@ -56,6 +58,23 @@ type Node struct {
 	// WritesDump says that its daemon replaces db.bin when it stops.
 	WritesDump bool `json:"writes_dump,omitempty"`
 
+	// Term is the one that a Raft member has stored. MayLackEnd says that nothing shows its last segment to be among its files.
+	Term       uint64 `json:"term,omitempty"`
+	MayLackEnd bool   `json:"may_lack_end,omitempty"`
+	// HasBlankEnd says that its open segments have no entry, so that they would also follow a closed segment that is missing.
+	HasBlankEnd bool `json:"blank_end,omitempty"`
+	// MalformedFrom is the first entry with which its database may fail SQLite's check, 0 unless it fails at the end.
+	MalformedFrom uint64 `json:"malformed_from,omitempty"`
+	// EndsInRecovery says that a tool has written the last entry of its log.
+	EndsInRecovery bool `json:"ends_in_recovery,omitempty"`
+
+	// Directory tells that of a single server from its leftovers and backups. HasRowsOf are those whose rows were all found in it.
+	Directory string   `json:"directory,omitempty"`
+	HasRowsOf []string `json:"has_rows_of,omitempty"`
+	// IdleFrom are indexes from which its entries change no row that a person has written.
+	IdleFrom []uint64 `json:"idle_from,omitempty"`
+
+	Holdings   []Holding   `json:"holdings,omitempty"`
 	Witnesses  []Witness   `json:"witnesses"`
 	Log        []Run       `json:"log"`
 	Tables     []Table     `json:"tables"`
@@ -85,6 +104,16 @@ const (
 	ServerLog    Source = "server-log"
 	Text         Source = "text" // a pasted state file or listing
 	Rows         Source = "rows"
+	Cache        Source = "gcache"
+
+	OpenSegment Source = "open-segment" // whose indexes are not proven
+	Segment     Source = "segment"      // a closed, quarantined or renamed one, or a part of it, that has no place in the log
+	Dump        Source = "dump"         // db.bin
+	Sibling     Source = "sibling"      // another Raft directory of the same host, whose log was read
+	Leftover    Source = "leftover"     // a directory that a recovery has set aside
+	Finding     Source = "finding"      // data of which only a check of the family knows
+	Gap         Source = "gap"          // entries of which only the name of a file is left
+	StoredTerm  Source = "stored-term"
 )
 
 // A Witness is a file that shows how far the data of a node goes, at least.
@@ -100,6 +129,9 @@ type Run struct {
 	Last    uint64 `json:"last"`
 	Writes  uint64 `json:"writes"`  // the entries that change data
 	Variant int    `json:"variant"` // equal on the nodes that have equal entries here
+
+	Term      uint64 `json:"term,omitempty"`       // of its first entry
+	LastWrite uint64 `json:"last_write,omitempty"` // the index of that
 }
 
 // A Table stands for the rows of one table.

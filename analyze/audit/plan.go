@@ -7,6 +7,8 @@ type Plan struct {
 	ID      string   `json:"id"`
 	Base    string   `json:"base"` // the node whose data it says it keeps
 	Effects []Effect `json:"effects"`
+	// Origin is nil if the plan continues only from the log or the tables of its base.
+	Origin *Origin `json:"origin,omitempty"`
 	// Stops are those before the first start, in their order.
 	Stops []StopStep `json:"stops,omitempty"`
 	// Steps are in their order. Installation has those that put repaired copies in place, if they differ.
@@ -20,10 +22,42 @@ type Plan struct {
 	Losses []Loss `json:"losses"`
 	// Doubts are the nodes whose writes it says that it may give up. "" says that of all writes after the kept data.
 	Doubts []string `json:"doubts"`
+	// Conditions are the nodes of which it says that another directory may have later writes.
+	Conditions []string `json:"conditions,omitempty"`
 	// DoubtsMembers says that it allows for members that were not provided.
 	DoubtsMembers bool `json:"doubts_members"`
 	// DeniesLoss says that its statement is "Nothing is lost", without a condition.
 	DeniesLoss bool `json:"denies_loss"`
+}
+
+// An Origin is what a plan makes its data of. It says which input is used, and never that this has everything.
+type Origin struct {
+	// Node, Source and Name identify a holding. Source is Text for a file of the operator, and RaftLog for a state of the node's own files.
+	Node   string `json:"node,omitempty"`
+	Source Source `json:"source" redact:"keep"`
+	Name   string `json:"name,omitempty"`
+
+	// Index is the last numbered entry that is applied, and Files are the holdings of Node that are applied too.
+	Index uint64   `json:"index,omitempty"`
+	Files []string `json:"files,omitempty"`
+	// Through is the last index that is applied of these, as they count. It is 0 if they are applied whole.
+	Through uint64 `json:"through,omitempty"`
+	// LacksFiles says that the evidence is of a bundle that does not list them.
+	LacksFiles bool `json:"lacks_files,omitempty"`
+	// HasGaps says that entries are missing between those, whose pages may not have been written again.
+	HasGaps bool `json:"gaps,omitempty"`
+	// IsRestIdle says that the later entries of Node were laid over it, and changed no row that a person has written.
+	IsRestIdle bool `json:"rest_idle,omitempty"`
+	// IsContinued says that the log of the base follows it.
+	IsContinued bool `json:"continued,omitempty"`
+}
+
+// has reports whether a holding is applied. o may be nil.
+func (o *Origin) has(n *Node, h *Holding) bool {
+	if o == nil || o.Node != n.Name {
+		return false
+	}
+	return h.Name == o.Name || slices.Contains(o.Files, h.Name) || o.Source == Sibling && h.Directory == o.Name
 }
 
 // A Kind is what an operation does to a node.
@@ -92,6 +126,11 @@ type Setting struct {
 type Loss struct {
 	Node    string `json:"node"`
 	Entries uint64 `json:"entries"` // 0 if it has no upper bound
+	First   uint64 `json:"first,omitempty"`
+	Last    uint64 `json:"last,omitempty"`
+
+	IsUncommitted  bool `json:"uncommitted,omitempty"`
+	IsUnreplicated bool `json:"unreplicated,omitempty"` // it counts no write set
 }
 
 // admits reports whether the plan tells the operator that so many writes of a node are lost, or may be.
@@ -106,7 +145,7 @@ func (a *audit) admits(n *Node, writes uint64) bool {
 
 	var counted uint64
 	for _, loss := range a.plan.Losses {
-		if !a.concerns(loss, n) {
+		if loss.IsUnreplicated || !a.concerns(loss, n) {
 			continue
 		}
 		if loss.Entries == 0 || isUncountable {

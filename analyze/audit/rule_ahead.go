@@ -14,37 +14,53 @@ func (a *audit) checkAhead(n *Node) {
 	a.checkTableCommits(n)
 
 	end := n.end()
-	kept := a.endAfterPlan(a.base)
 	if len(a.base.Witnesses) == 0 || n.History != a.base.History || a.hasLostElection(n) {
 		return
 	}
 
-	// Raft's election finds every committed entry in the logs that stay in use.
-	for _, voter := range a.Nodes {
-		if a.IsRaft && a.does(voter, Keep) && !a.does(voter, Replace) {
-			kept = max(kept, a.endAfterPlan(voter))
-		}
-	}
+	kept := a.keptEnd()
 	if writes := a.writesAfter(n, kept); writes > 0 && !a.admits(n, writes) {
 		a.veto(NoneAhead, n, fmt.Sprintf("%s is at %d and the kept data at %d, but the plan does not count that loss", n.Name, end.Index, kept))
 	}
 }
 
+// keptEnd returns the last index of the logs or tables that stay in use.
+func (a *audit) keptEnd() uint64 {
+	kept := a.endAfterPlan(a.base)
+	for _, n := range a.Nodes {
+		if a.staysInElection(n) {
+			kept = max(kept, a.endAfterPlan(n))
+		}
+	}
+	return kept
+}
+
+// staysInElection reports whether a Raft log stays in use. The election finds every committed entry in such logs.
+func (a *audit) staysInElection(n *Node) bool {
+	return a.IsRaft && a.does(n, Keep) && !a.does(n, Replace)
+}
+
 // checkTableCommits is checkAhead for Manticore, whose crashed nodes may have no seqno.
 func (a *audit) checkTableCommits(n *Node) {
+	if ahead := a.tablesAhead(n); len(ahead) > 0 && !a.admits(n, 1) {
+		a.veto(NoneAhead, n, fmt.Sprintf("%s has more commits in %s than %s, but the plan does not count that loss", n.Name, ahead[0].name(), a.base.Name))
+	}
+}
+
+// tablesAhead returns the Manticore tables of a node that have more commits than those of the base.
+func (a *audit) tablesAhead(n *Node) (ahead []Table) {
 	// A table that was created again counts from the beginning.
 	if n.History == a.base.History && n.Epoch < a.base.Epoch {
-		return
+		return nil
 	}
 
 	ofBase := a.base.tablesByName()
 	for _, t := range n.Tables {
-		kept := ofBase[t.name()].Commits
-		if kept > 0 && t.Commits > kept && !a.admits(n, 1) {
-			a.veto(NoneAhead, n, fmt.Sprintf("%s has more commits in %s than %s, but the plan does not count that loss", n.Name, t.name(), a.base.Name))
-			return
+		if kept := ofBase[t.name()].Commits; kept > 0 && t.Commits > kept {
+			ahead = append(ahead, t)
 		}
 	}
+	return ahead
 }
 
 // endAfterPlan returns the last index that a node can have if it keeps its data.

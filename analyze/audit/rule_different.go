@@ -60,13 +60,20 @@ func (a *audit) isReplayed(r Run) bool {
 // checkTables compares the tables of a node that is replaced, or that stays under "Nothing is lost".
 func (a *audit) checkTables(n *Node) {
 	matters := a.does(n, Replace) || a.does(n, Start) && a.plan.DeniesLoss
-	if !matters || !a.canCompareRows(n) || !a.isLevel(n) || a.admits(n, 1) {
-		return
+	if differing := a.differingTables(n); matters && len(differing) > 0 && !a.admits(n, 1) {
+		a.veto(NoneDifferent, n, fmt.Sprintf("%s of %s is not the same on %s, but the plan does not say so", differing[0].name(), n.Name, a.base.Name))
+	}
+}
+
+// differingTables returns the tables of a node that the base lacks or has with other rows, although both have the same writes.
+func (a *audit) differingTables(n *Node) (differing []Table) {
+	if !a.canCompareRows(n) || !a.isLevel(n) {
+		return nil
 	}
 
 	// The base then has changes on top of the node's rows, or one of them has failed in the middle of a write set.
 	if a.base.RanAlone && !n.RanAlone || a.base.IsUnsafe || n.IsUnsafe {
-		return
+		return nil
 	}
 
 	ofBase := a.base.tablesByName()
@@ -74,10 +81,10 @@ func (a *audit) checkTables(n *Node) {
 		other, isShared := ofBase[own.name()]
 		differs := own.Variant > 0 && other.Variant > 0 && own.Variant != other.Variant
 		if (differs || !isShared) && !own.IsLocal {
-			a.veto(NoneDifferent, n, fmt.Sprintf("%s of %s is not the same on %s, but the plan does not say so", own.name(), n.Name, a.base.Name))
-			return
+			differing = append(differing, own)
 		}
 	}
+	return differing
 }
 
 // isLevel reports whether a node has exactly the writes of the base. Otherwise their tables differ in any case.

@@ -2,6 +2,8 @@ package pipeline
 
 import (
 	"cmp"
+	"github.com/lastwrite/lastwrite/analyze/audit"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"math"
 	"slices"
 	"strconv"
@@ -33,6 +35,31 @@ func orderChoices(c *analyze.Cluster) {
 	slices.SortStableFunc(choices, func(a, b analyze.Plan) int { return ranks[a.Base].compare(ranks[b.Base]) })
 	for i, place := range places {
 		c.Plans[place] = choices[i]
+	}
+}
+
+// optionsOf returns the places of the plans between which the operator has to choose.
+func optionsOf(c *analyze.Cluster) (places []int) {
+	for i, p := range c.Plans {
+		isChoiceOfNode := !c.Verdict.Decided && !p.Secondary && p.Replay == nil && p.Kind != analyze.Wait
+		if p.Kind == analyze.Choose || isChoiceOfNode {
+			places = append(places, i)
+		}
+	}
+	return places
+}
+
+// demoteOptionsThatKeepLess puts an option after each one that keeps all of it and more, whatever their losses are called.
+func demoteOptionsThatKeepLess(c *analyze.Cluster, balances map[string]audit.Balance) {
+	places := optionsOf(c)
+	options := lists.Map(places, func(at int) analyze.Plan { return c.Plans[at] })
+	for _, at := range places {
+		isBest := func(p analyze.Plan) bool {
+			return !slices.ContainsFunc(options, func(other analyze.Plan) bool { return len(balances[p.ID].LostBeyond(balances[other.ID])) > 0 })
+		}
+		next := max(0, slices.IndexFunc(options, isBest))
+		c.Plans[at] = options[next]
+		options = slices.Delete(options, next, next+1)
 	}
 }
 

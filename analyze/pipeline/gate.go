@@ -2,6 +2,8 @@ package pipeline
 
 import (
 	"fmt"
+	"github.com/lastwrite/lastwrite/analyze/audit"
+	"github.com/lastwrite/lastwrite/analyze/planaudit"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -11,7 +13,9 @@ import (
 
 // gate completes the basis of every plan with what only the whole run knows, and sums it up in Plan.Unproven and
 // Plan.Provided. All commands and outputs derive the loss statement from these. A cluster with unread files has no plan by now.
-func gate(c *analyze.Cluster) {
+// It returns the balances of the options, by their IDs.
+func gate(c *analyze.Cluster) map[string]audit.Balance {
+	scale := planaudit.NewScale(c)
 	for _, p := range plansAndFallbacks(c) {
 		premises := slices.Concat(p.Basis, unknownLosses(c, p), admitOutsiders(c, p))
 		if c.Verdict.Provisional && !p.NeedsOnlyMajority {
@@ -25,10 +29,19 @@ func gate(c *analyze.Cluster) {
 			premises = append(premises, analyze.LatestState.Of("").Assumed(condition).EndedBy("stop the clients, then copy or collect again"))
 		}
 		p.Basis = analyze.NewBasis(nil, premises)
+		_, unlisted := scale.Weigh(p)
+		stateBalance(c, p, unlisted)
 		addRemedies(p)
 		p.SumUpBasis()
 	}
+
+	balances := map[string]audit.Balance{}
+	for _, at := range optionsOf(c) {
+		balances[c.Plans[at].ID], _ = scale.Weigh(&c.Plans[at])
+	}
+	stateWhatOptionsDrop(c, balances)
 	dropCostlierFallbacks(c)
+	return balances
 }
 
 // testsLatestState reports whether the steps themselves make sure that a node has committed nothing since it was read.

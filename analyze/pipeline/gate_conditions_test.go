@@ -171,7 +171,7 @@ func TestOmittedBackupMayBeAhead(t *testing.T) {
 	assert.Equal(t, losesNothing, got, "the base serves")
 	_, got = gated(func(c *analyze.Cluster, p *analyze.Plan) {
 		c.Nodes[0].BackupSet = &analyze.BackupSet{}
-		p.Replay = &analyze.Replay{}
+		p.Replay = &analyze.Replay{Last: c.Nodes[0].Position.Index}
 		weighBackups(c, nil)
 	})
 	assert.Equal(t, losesNothing, got, "the replay accounts for what follows the backup")

@@ -278,14 +278,15 @@ func (r *run) judge(ctx context.Context) error {
 		weighBackups(c, r.options.Omitted)
 		weighLeftovers(c)
 		r.doubtDuplicates(ctx, c)
-		gate(c)
+		c.Units = r.systems[slices.IndexFunc(r.systems, func(s analyze.System) bool { return s.Name() == c.System })].Units()
+		balances := gate(c)
 		if r.options.Choose == "" {
 			orderChoices(c)
+			demoteOptionsThatKeepLess(c, balances)
 			orderSides(c)
 		}
 		c.ID = fmt.Sprintf("%s-%d", c.System, i+1)
 		analyze.SortMoments(c.Timeline)
-		c.Units = r.systems[slices.IndexFunc(r.systems, func(s analyze.System) bool { return s.Name() == c.System })].Units()
 	}
 	return nil
 }

@@ -18,7 +18,7 @@ func Run(c *analyze.Cluster, hasNewAddresses bool) *audit.Record {
 	for i := range c.Plans {
 		p := describe(c, &c.Plans[i])
 		p.DeniesLoss = isDenial(answer.LossesOf(c, &c.Plans[i])) || i == 0 && isDenial(c.Answer.Loses)
-		record.Plans = append(record.Plans, audit.Result{Plan: p, Vetoes: audit.Check(&record.Ledger, &p)})
+		record.Plans = append(record.Plans, audit.Result{Plan: p, Balance: balanceOf(&record.Ledger, &c.Plans[i], &p), Vetoes: audit.Check(&record.Ledger, &p)})
 	}
 	return record
 }
@@ -63,6 +63,7 @@ func testimonyOf(n *analyze.Node, cluster string) (t audit.Testimony) {
 	}
 
 	t.Name = n.Name
+	t.Loose = append(t.Loose, leftoversOf(n)...)
 	t.IsRunning = n.Running || n.Observed.IsUp()
 	t.LacksCopy = (n.Bundled || n.IsExcerpt || n.LacksTables) && !n.HoldsNoData()
 	return t
@@ -71,7 +72,7 @@ func testimonyOf(n *analyze.Node, cluster string) (t audit.Testimony) {
 func isDenial(l analyze.Losses) bool { return l.Known && l.Entries == 0 }
 
 func describe(c *analyze.Cluster, p *analyze.Plan) audit.Plan {
-	out := audit.Plan{ID: p.ID, Base: p.Base, Effects: effectsOf(c, p), Stops: stopsOf(p), DoubtsMembers: c.Verdict.Provisional}
+	out := audit.Plan{ID: p.ID, Base: p.Base, Origin: p.Origin, Effects: effectsOf(c, p), Stops: stopsOf(p), DoubtsMembers: c.Verdict.Provisional}
 	out.Steps = stepsOf(p.Followed())
 	out.EndsInAnalysis, out.SavesEveryNode = p.Kind == analyze.Wait, c.System == "galera"
 	if p.Placement != nil {
@@ -79,17 +80,19 @@ func describe(c *analyze.Cluster, p *analyze.Plan) audit.Plan {
 	}
 
 	for _, l := range p.Loses {
-		if l.Unreplicated { // it counts no write set
-			continue
-		}
 		if l.IsMinimum {
 			l.Entries = 0
 		}
-		out.Losses = append(out.Losses, audit.Loss{Node: l.Node, Entries: l.Entries})
+		out.Losses = append(out.Losses, audit.Loss{
+			Node: l.Node, Entries: l.Entries, First: l.From, Last: l.To, IsUncommitted: l.Uncommitted, IsUnreplicated: l.Unreplicated,
+		})
 	}
 
 	for _, premise := range lists.Where(p.Basis, isDoubt) {
 		out.DoubtsMembers = out.DoubtsMembers || premise.ID == analyze.MembersPresent
+		if premise.ID == analyze.LatestState && premise.Subject != "" {
+			out.Conditions = append(out.Conditions, premise.Subject)
+		}
 		if subject, ok := doubtedWrites(premise, p.Base); ok {
 			out.Doubts = append(out.Doubts, subject)
 		}

@@ -29,6 +29,11 @@ type WriteSets struct {
 	LastUpdates []int64          `json:"last_updates,omitempty"` // the seqnos of the latest UPDATEs; likewise
 }
 
+// Updates counts the UPDATEs. isAll is false if there may be more.
+func (w *WriteSets) Updates() (count int, isAll bool) {
+	return len(w.LastUpdates), len(w.LastUpdates) < maxUpdates
+}
+
 // ReadWriteSets reads the first command of each write set of a cache.
 func ReadWriteSets(r io.ReaderAt, c *galera.Cache) (*WriteSets, error) {
 	w := &WriteSets{LastWrite: map[string]int64{}, LastAlter: map[string]int64{}}

@@ -84,7 +84,7 @@ func words() template.FuncMap {
 		"tally": phrase.Tally, "topics": phrase.Topics, "severity": phrase.Severity, "place": phrase.Place,
 		"loss": phrase.Loss, "works": phrase.Steps, "steps": steps, "answered": phrase.IsAnswered,
 		"basis": phrase.Basis, "basisTitle": func() string { return phrase.BasisTitle }, "premise": phrase.Premise,
-		"extracts": phrase.Extracts, "hasDigests": hasDigests,
+		"balances": layout.Balances, "extracts": phrase.Extracts, "hasDigests": hasDigests,
 		"server": phrase.Server, "start": phrase.Start, "because": phrase.Because, "outcome": phrase.Outcome,
 		"changes": phrase.Changes, "others": phrase.Others, "facts": newFacts,
 

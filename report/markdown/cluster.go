@@ -41,6 +41,9 @@ func (p *page) cluster(c *analyze.Cluster, several bool) {
 	if len(phrase.Basis(c)) > 0 {
 		p.fold(phrase.BasisTitle, func() { p.basis(c) })
 	}
+	for _, b := range layout.Balances(c) {
+		p.fold(b.Title, func() { p.grid(b.Table) })
+	}
 	if phrase.ShowsNodes(c) {
 		p.fold("Forecast for "+text(phrase.Start(c, phrase.Server(c))), func() { p.forecast(c) })
 		p.fold("History", func() { p.picture(c) })

@@ -3,6 +3,7 @@ package text
 import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/phrase"
+	"github.com/lastwrite/lastwrite/report/internal/layout"
 )
 
 // basis writes the premises of the answer, each with its evidence.
@@ -22,5 +23,13 @@ func (p *page) basis(c *analyze.Cluster) {
 		if places := phrase.PremisePlaces(x); places != "" {
 			p.entry(inner, piece{}, labelCells, dim, places)
 		}
+	}
+}
+
+// balances writes what the plans of the answer make of each range of the input.
+func (p *page) balances(c *analyze.Cluster) {
+	for _, b := range layout.Balances(c) {
+		p.section(b.Title, "all that its files hold or prove")
+		p.grid(inner, b.Table)
 	}
 }

@@ -89,6 +89,7 @@ func (p *page) full(c *analyze.Cluster) {
 			p.para(body, plain, c.Verdict.Reason)
 		}
 		p.basis(c)
+		p.balances(c)
 		p.blank()
 		p.grid(body, layout.Identities(c))
 	}

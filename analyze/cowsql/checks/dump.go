@@ -1,8 +1,6 @@
 package checks
 
 import (
-	"slices"
-
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/rank"
@@ -59,8 +57,7 @@ func checkNewerDump(g *state.Group, w *state.Member) check.Problems {
 // A newerDump is a member whose db.bin is ahead of the logs.
 type newerDump struct {
 	*state.Member
-	Tables     []string // in which it is ahead
-	IsComplete bool     // it provably has all that the logs have
+	Tables []string // in which it is ahead
 }
 
 // NewerDump returns the newest db.bin that is ahead of the directory made from w, nil if none is.
@@ -91,13 +88,7 @@ func NewerDump(g *state.Group, w *state.Member) *newerDump {
 	if best == nil {
 		return nil
 	}
-	// A clean stop writes db.bin and closes the open segments. So if w has none, and its
-	// own db.bin is ahead too, it has not run since its log was cut.
-	isOfLastStop := len(w.Open) == 0 && !w.UsesSavedDump()
-	hasNotRunSince := kept != nil && w.Best.Lost == 0 && isOfLastStop && slices.Contains(ahead, w)
-	dumped := best.Database.Dump
-	othersHaveMore := slices.ContainsFunc(ahead, func(m *state.Member) bool { return len(state.TablesAhead(m.Database.Dump, dumped)) > 0 })
-	return &newerDump{best, state.TablesAhead(dumped, kept), hasNotRunSince && !othersHaveMore && len(state.TablesAhead(kept, dumped)) == 0}
+	return &newerDump{best, state.TablesAhead(best.Database.Dump, kept)}
 }
 
 // rollbackLacksDump reports whether the state before the last start cannot be restored, or ends before a db.bin whose place in the log is not proven.

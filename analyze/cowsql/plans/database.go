@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"github.com/lastwrite/lastwrite/analyze/audit"
 	"io/fs"
 
 	"github.com/pierrec/lz4/v4"
@@ -119,18 +120,17 @@ func withDump(g *state.Group, others []plan.Draft, w *state.Member) []plan.Draft
 	case err != nil:
 		p = cannotRestore("Do not start "+d.Name()+": its db.bin is newer than the log and cannot be restored from this input", err)
 		p.Never = recovery.Commands([]recovery.Action{do.Start{Why: "its next shutdown would overwrite db.bin, the last copy"}.On(d.Host())})
-	case !d.IsComplete:
-		shutdown := prose.Either(d.UsesSavedDump(), "an earlier", "the last") + " clean shutdown of " + d.Name()
-		p.Doubts = append(p.Doubts, "writes after "+shutdown+" are not in its "+d.DumpName())
-		hasWritesOfItsOwn := w.Best != nil && w.HasData(w.Best) && len(others) > 0 && others[0].ID != "take-back"
-		if hasWritesOfItsOwn && !endsBeforeDump(g, w, d.Member) {
+	default:
+		p.Origin = &audit.Origin{Node: d.Name(), Source: audit.Dump, Name: d.DumpName()}
+		isRival := w.Best != nil && w.HasData(w.Best) && len(others) > 0 && others[0].ID != "take-back"
+		if isRival && !endsBeforeDump(g, w, d.Member) {
 			offerChoice(&p, &others[0])
 		}
 	}
 	return append([]plan.Draft{p}, others...)
 }
 
-// endsBeforeDump reports whether damage ends the usable log of w at a state that db.bin of m has passed. Keeping that log then gains nothing.
+// endsBeforeDump reports whether the usable log of w ends at a state that db.bin of m has passed. Keeping that log then gains nothing.
 func endsBeforeDump(g *state.Group, w, m *state.Member) bool {
 	if w.IsMalformed() { // see withIntactDump
 		return true
@@ -138,7 +138,10 @@ func endsBeforeDump(g *state.Group, w, m *state.Member) bool {
 
 	kept, _ := checks.LastIDsOf(g, w)
 	isCutShort := w.Best.End < w.Node.Position.Index
-	return isCutShort && kept != nil && len(state.TablesAhead(kept, m.Database.Dump)) == 0
+
+	// A clean stop writes db.bin and closes the open segments. So if its own db.bin is ahead, w has not run since its log was cut.
+	hasNotRunSince := w.Best.Lost == 0 && len(w.Open) == 0 && !w.UsesSavedDump() && checks.HasDumpAheadOf(w, kept)
+	return (isCutShort || hasNotRunSince) && kept != nil && len(state.TablesAhead(kept, m.Database.Dump)) == 0
 }
 
 // offerChoice makes drafts the options of a decision. An option's title is one clause, so its advice becomes a warning.
@@ -205,6 +208,7 @@ func draftFromOperator(g *state.Group, w *state.Member, f *analyze.DatabaseFile)
 	if err != nil {
 		return cannotRestore(f.Name+" cannot be used as the database", err)
 	}
+	p.Origin = &audit.Origin{Source: audit.Text}
 	p.Sought = true // the file is the backup
 	p.Doubts = append(p.Doubts, "the database is replaced by "+f.Name+", which was not compared with it")
 	return p

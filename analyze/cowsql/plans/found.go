@@ -2,6 +2,7 @@ package plans
 
 import (
 	"cmp"
+	"github.com/lastwrite/lastwrite/analyze/audit"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -182,6 +183,12 @@ func draftFromFound(g *state.Group, id string, w *state.Member, found state.Foun
 		p, err = draftFromDatabase(g, id, w, foundSource(w, found), found.Image, nil)
 	}
 
+	p.Origin = &audit.Origin{Node: w.Name(), Source: audit.RaftLog, Index: found.End, HasGaps: !found.IsProven, LacksFiles: found.Inputs == nil}
+	p.Origin.IsRestIdle = found.IsRestIdle()
+	if found.Inputs != nil {
+		p.Origin.Index, p.Origin.Files = found.Inputs.Index, found.Inputs.Files
+	}
+
 	if !found.IsProven {
 		p.Doubts = append(p.Doubts, "entries are missing, and their changes may be too, although the database passes SQLite's checks"+
 			prose.If(found.IsReindexed, " with rebuilt indexes"))
@@ -189,8 +196,6 @@ func draftFromFound(g *state.Group, id string, w *state.Member, found state.Foun
 	switch {
 	case found.Entries == 0 && !found.IsOnOwnLog:
 		p.Doubts = append(p.Doubts, "the writes after "+found.Base+" are in no intact database")
-	case found.HasLaterRest:
-		p.Doubts = append(p.Doubts, "the writes after entry "+prose.Number(found.End)+" are in no intact database")
 	case !found.IsBeforeStart && hasDroppedWrites(g, w):
 		p.Doubts = append(p.Doubts, "an earlier start has quarantined entries that may not be in it")
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"github.com/lastwrite/lastwrite/analyze/audit"
 	"maps"
 	"slices"
 	"strings"
@@ -44,6 +45,8 @@ func keep(g *state.Group, p *draft, m *state.Member, dir *state.Mending) {
 	}
 	if dir.Dump == nil {
 		losses = append(losses, droppedLosses(m)...)
+	} else {
+		p.Origin = &audit.Origin{Node: m.Name(), Source: audit.Dump, Name: m.DumpName(), Index: dir.Dump.Index, IsContinued: true}
 	}
 	if m != p.base {
 		losses = append(losses, unreadableLoss(m, p.base.Best.End)...)

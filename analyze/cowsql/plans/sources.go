@@ -1,6 +1,7 @@
 package plans
 
 import (
+	"github.com/lastwrite/lastwrite/analyze/audit"
 	"maps"
 	"slices"
 
@@ -291,6 +292,15 @@ func (server *singleServer) givenUp(s *Source) []*Source {
 	return lists.Where(server.Sources, func(other *Source) bool { return other != s && !server.isRetired(other) })
 }
 
+// asOrigin says that a plan continues from this directory, although the report describes another one of its host.
+func (s *Source) asOrigin() *audit.Origin {
+	origin := &audit.Origin{Node: s.Name(), Source: audit.Sibling, Name: s.SourceName(), HasGaps: s.isUnproven()}
+	if !s.usesDump() {
+		origin.Through = s.keptEnd
+	}
+	return origin
+}
+
 func (s *Source) PlanID() string { return "use-" + directoryName.Replace(s.SourceName()) }
 
 // Drafts returns all plans from the best source, and one from each other usable source.
@@ -315,6 +325,9 @@ func (server *singleServer) Drafts() []plan.Draft {
 		s.drafts = s.drafts[:1]
 		d := &s.drafts[0]
 		d.ID = s.PlanID()
+		if !s.IsBackup() || s.Name() == best.Name() { // a backup is a node of its own
+			d.Origin = s.asOrigin()
+		}
 		d.Secondary = !server.isRival(s)
 		if server.isRival(s) {
 			offerChoice(d, &best.drafts[0])
@@ -367,7 +380,7 @@ func (server *singleServer) accountForOthers(s *Source, d *plan.Draft) {
 func (s *Source) hasUnusableEntriesAfter(kept *Source) bool {
 	reach := s.Node.Position.Index + uint64(len(s.Log.Unplaced))
 	if s.found != nil {
-		return reach > kept.Node.Position.Index && s.found.HasLaterRest
+		return reach > kept.Node.Position.Index && reach > s.found.End && !s.found.IsRestIdle()
 	}
 	return reach > kept.Node.Position.Index && (reach > s.end() || !s.isUsable())
 }

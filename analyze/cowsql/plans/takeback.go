@@ -2,6 +2,7 @@ package plans
 
 import (
 	"fmt"
+	"github.com/lastwrite/lastwrite/analyze/audit"
 	"maps"
 	"slices"
 	"strings"
@@ -29,6 +30,7 @@ func draftRollback(g *state.Group, w *state.Member) (p plan.Draft, idle, ok bool
 	}
 	p, ok = draftRepairInPlace(back, changed)
 	p.Strategy = "take-back"
+	p.Origin = originBeforeStart(changed, since)
 	p.ID, p.Title = "take-back", plan.Title{Before: []string{"roll " + plan.NodeLabel(w.Name()) + " back to the state before its last start"}}
 	if idle = idleSince(w, since); idle {
 		tellDropped(&p, droppedSentence(w), "")
@@ -39,6 +41,27 @@ func draftRollback(g *state.Group, w *state.Member) (p plan.Draft, idle, ok bool
 		p.Losses, p.SameSide = lossOf(g, w, w, state.Span{First: since, Last: lastUnquarantined(w)}), nil // other entries under the same indexes
 	}
 	return p, idle, ok
+}
+
+// originBeforeStart returns what a rollback keeps: the log up to an index, and then the quarantined segments or db.bin.
+func originBeforeStart(before *state.Member, since uint64) *audit.Origin {
+	origin := &audit.Origin{Node: before.Name(), Source: audit.RaftLog, Index: since - 1}
+	if before.Best == nil {
+		return origin
+	}
+
+	origin.Through = before.Best.End
+	origin.Index = min(origin.Index, origin.Through)
+	if before.Best.Dump != nil {
+		origin.Files = append(origin.Files, before.DumpName())
+	}
+	for _, f := range slices.Concat(before.Closed, before.Open) {
+		isApplied := slices.ContainsFunc(before.Best.Chunks, func(c state.Chunk) bool { return c.From.File == f.Name.File })
+		if f.Name.Kind == cowsql.KindCorrupt && (f.Name.First > 0 || isApplied) {
+			origin.Files = append(origin.Files, f.Name.File)
+		}
+	}
+	return origin
 }
 
 // lastUnquarantined returns the end of the log without the quarantined files that may follow it. A rollback restores those.

@@ -24,7 +24,7 @@ const (
 )
 
 // mayLackLogEnd reports whether nothing shows that the member's last segment was provided.
-func (m *Member) mayLackLogEnd() bool {
+func (m *Model) mayLackLogEnd() bool {
 	return !m.HasCurrentOpenSegment() && !m.Node.Running && !m.Node.Observed.WasStoppedCleanly()
 }
 
@@ -48,8 +48,6 @@ func (g *Register) WhyLogEndsEarly(m *Member) string {
 		return "at a snapshot"
 	case last.Size >= fullSegmentSize && last.Name.Last >= last.Name.First:
 		return "with a full segment"
-	case g.hasTermWithoutEntries():
-		return "before the last election"
 	case m.hasHeartbeatAfterLogEnd():
 		return "before the last change of local.db"
 	}
@@ -71,23 +69,6 @@ func (m *Member) hasHeartbeatAfterLogEnd() bool {
 	// An election changes the metadata without closing a segment.
 	end := m.Modified(lists.Where(m.Files, func(f *ondisk.File) bool { return f.Name.Kind != cowsql.KindMetadata })...)
 	return !end.IsZero() && local.ModTime().Sub(end) > copyDuration
-}
-
-// hasTermWithoutEntries reports whether all voters have stored a term of which no log has an entry. A new leader soon writes
-// one, unless the application is idle. During a shutdown, only those that stop last see such an election.
-func (g *Register) hasTermWithoutEntries() bool {
-	var logged uint64
-	for _, m := range g.Members {
-		if m.Log.Last > m.Log.End { // it ends with the entry of a recovery, which does not get the current term
-			return false
-		}
-		logged = max(logged, m.Node.Position.Term)
-	}
-
-	return !slices.ContainsFunc(lists.Where(g.Reference.Servers, IsVoter), func(s cowsql.Server) bool {
-		m := g.Owner(s)
-		return m != nil && m.Load.Term <= logged
-	})
 }
 
 // VotersEndingEarly returns the voters whose logs may lack their ends, if an entry can have been committed without all other provided ones.

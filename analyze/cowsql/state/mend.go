@@ -361,7 +361,7 @@ func (g *Register) SetAside(m *Member) (n uint64) {
 
 // OnlyPromised reports whether nothing but the name of the last segment speaks
 // of the indexes in a hole: the file ends with a whole entry.
-func (m *Member) OnlyPromised(x ondisk.Hole) bool {
+func (m *Model) OnlyPromised(x ondisk.Hole) bool {
 	f := m.File(x.File)
 	return x.File != "" && x.Last > m.Log.Last && f.Content() != nil && f.Content().Stop == cowsql.EndOfFile
 }

@@ -51,8 +51,9 @@ func (m *Model) provesMissing() (why string, err error) {
 			db = &growth{written: map[uint64]bool{}}
 			grown[c.Database] = db
 		}
+		var last uint64
 		for i, n := range c.Pages {
-			db.written[n] = true
+			db.written[n], last = true, max(last, n)
 			if page := c.Content[i*c.PageSize:]; n == 1 {
 				changes := binary.BigEndian.Uint32(page[24:])
 				if db.changes > 0 && changes > db.changes+1 {
@@ -64,6 +65,11 @@ func (m *Model) provesMissing() (why string, err error) {
 		for db.written[db.whole+1] {
 			db.whole++
 			delete(db.written, db.whole)
+		}
+
+		// A transaction that lets a database grow writes its new size into page 1.
+		if c.Commit && db.size > 0 && last > db.size && why == "" {
+			why = fmt.Sprintf("entry %s writes page %d of %s, which has %d pages", prose.Number(e.Index), last, c.Database, db.size)
 		}
 		if c.Commit && db.whole < db.size && why == "" {
 			why = fmt.Sprintf("no entry wrote page %d of %s, which has %d pages at entry %s", db.whole+1, c.Database, db.size, prose.Number(e.Index))

@@ -20,7 +20,7 @@ type FoundState struct {
 	IsProven       bool `json:"proven,omitempty"`       // no page can be missing; otherwise it only passes SQLite's checks
 	IsReindexed    bool `json:"reindexed,omitempty"`    // it passes them only with rebuilt indexes
 	IsBeforeStart  bool `json:"before_start,omitempty"` // it has quarantined entries in the place of those that were written since
-	HasLaterRest   bool `json:"later_rest,omitempty"`   // entries that it leaves out may have writes of clients
+	HasLaterRest   bool `json:"later_rest,omitempty"`   // laid over it, the entries that it leaves out change objects, or cannot be read
 	HasLaterWrites bool `json:"later_writes,omitempty"` // with IsBeforeStart: clients have written since that start
 	IsSmaller      bool `json:"smaller,omitempty"`      // those writes have made at least as many objects as it brings back
 
@@ -31,8 +31,16 @@ type FoundState struct {
 	Sum        uint64                `json:"sum"`               // its ContentSum
 	Holds      []analyze.ObjectCount `json:"holds,omitempty"`
 
+	Inputs *StateInputs `json:"inputs,omitempty"` // nil in bundles before 0.39.0
+
 	Image   []byte                `json:"-"`
 	Objects *appobjects.Inventory `json:"-"`
+}
+
+// StateInputs says which files of its member a state is made of.
+type StateInputs struct {
+	Index uint64   `json:"index"`           // the last entry of the member's present log that it has
+	Files []string `json:"files,omitempty"` // db.bin, and the segments that have no place in that log
 }
 
 // errNotSearched says that no search is possible: a plan can install only one database, and has to hold it in memory.
@@ -274,12 +282,34 @@ func (m *Model) describe(s *search, state *overlay.State) FoundState {
 		found.Entries += stretch.To - stretch.From
 	}
 	found.Holds = m.CountObjects(found.Objects)
+	found.Inputs = m.inputsOf(s, state)
 
-	// A start on a wrong state adds entries that give no intact database. They are no loss if they change no object.
 	if s.log.TransactionsAfter(*state) > 0 {
 		found.HasLaterRest = !m.IsIncusOrLXD() || s.Fullest.Base != state.Base || !SameObjects(IfComplete(m.objectsIn(s.Fullest.Image)), found.Objects)
 	}
 	return found
+}
+
+// IsRestIdle reports whether the entries that a state leaves out are those of a start that lacked db.bin, and change no object.
+// Entries that do not fit the member's own log prove nothing by that: they follow missing ones, which may be all that leads to their pages.
+func (s *FoundState) IsRestIdle() bool { return !s.HasLaterRest && !s.IsOnOwnLog && s.Entries > 0 }
+
+// inputsOf returns what a state has of the member's files. Its base stands for the entries before it.
+func (m *Model) inputsOf(s *search, state *overlay.State) *StateInputs {
+	inputs := &StateInputs{Index: state.Base.Index}
+	if o := s.bases[state.Base]; o.holder == m && o.snapshot == nil && !state.Base.HasIndex {
+		inputs.Files = append(inputs.Files, m.DumpName())
+	}
+
+	log, _ := m.numberedLog()
+	for _, run := range s.log.Runs[:state.End] {
+		if _, present, _ := log.At(run.First); run.First > 0 && present.File == run.File {
+			inputs.Index = max(inputs.Index, run.Last())
+		} else if !slices.Contains(inputs.Files, run.File) {
+			inputs.Files = append(inputs.Files, run.File)
+		}
+	}
+	return inputs
 }
 
 // objectsIn lists the objects of the only database, or a part of them with isComplete false.

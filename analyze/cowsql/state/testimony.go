@@ -1,6 +1,9 @@
 package state
 
 import (
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"path"
+	"slices"
 	"strconv"
 
 	"github.com/lastwrite/lastwrite/analyze/audit"
@@ -33,15 +36,21 @@ func (m *Model) Testify(string) (t audit.Testimony) {
 	}
 	t.Views = t.Views[max(0, len(t.Views)-2):]
 
-	// After a missing segment, the indexes of the entries are guesses.
-	if m.Log.Floating != "" {
-		t.Unread = append(t.Unread, audit.RaftLog)
-		return t
+	log, unnumbered := m.numberedLog()
+	if log.End > 0 {
+		t.Witnesses = append(t.Witnesses, audit.Witness{Source: audit.RaftLog, Term: log.EndTerm, Index: log.End})
 	}
-	if m.Log.End > 0 {
-		t.Witnesses = append(t.Witnesses, audit.Witness{Source: audit.RaftLog, Term: m.Log.EndTerm, Index: m.Log.End})
+	t.Entries, t.Loose = entriesOf(log.Stretches), m.holdings(unnumbered)
+
+	t.Term, t.MayLackEnd, t.EndsInRecovery = m.storedTerm(), m.mayLackLogEnd(), m.Log.Last > m.Log.End
+	t.HasBlankEnd = m.HasCurrentOpenSegment() && !m.Log.OpenEntries() && !m.Node.Running
+	t.Directory, t.HasRowsOf, t.IdleFrom = m.SourceName(), m.Summary.Supersedes, m.Summary.IdleSince
+	if found := m.Summary.Malformed; found != nil && !found.IsOnlyInOpen {
+		t.MalformedFrom = found.IntactAt + 1
 	}
-	t.Entries = entriesOf(m.Log.Stretches)
+	if m.Database != nil && m.Summary.Malformed == nil { // the ids of a malformed database prove nothing
+		t.Counters = countersOf(m.Database.Index, m.Database.Log)
+	}
 	return t
 }
 
@@ -64,10 +73,184 @@ func entriesOf(stretches []ondisk.Stretch) audit.Cursor {
 		}
 
 		index = max(index+1, stretches[0].First)
-		d := stretches[0].At(index)
-		if d.Type != cowsql.Command { // their padding means nothing
-			return audit.Entry{Index: index, Term: d.Term}
-		}
-		return audit.Entry{Index: index, Term: d.Term, Digest: uint64(d.Size)<<32 | uint64(d.CRC), IsWrite: true}
+		return auditedEntry(index, stretches[0].At(index))
 	}
+}
+
+func auditedEntry(index uint64, d ondisk.Digest) audit.Entry {
+	if d.Type != cowsql.Command { // their padding means nothing
+		return audit.Entry{Index: index, Term: d.Term}
+	}
+	return audit.Entry{Index: index, Term: d.Term, Digest: uint64(d.Size)<<32 | uint64(d.CRC), IsWrite: true}
+}
+
+// numberedLog returns the part of the log whose indexes are proven, and the stretches that are left out of it.
+func (m *Model) numberedLog() (log *ondisk.History, rest []ondisk.Stretch) {
+	log = m.Log
+	keep := func(isNumbered func(ondisk.Stretch) bool) {
+		log = &ondisk.History{Stretches: lists.Where(log.Stretches, isNumbered)}
+		log.Finish()
+		log.FindArtificial(m.NewestSnapshot())
+	}
+
+	malformed := m.Summary.Malformed
+	if log.Floating != "" || malformed != nil && malformed.IsOnlyInOpen {
+		log = log.Proven(m.NewestSnapshot())
+	}
+
+	// A start has closed the open segments in the place of a missing one.
+	if m.Log.Floating != "" && malformed != nil && !malformed.IsOnlyInOpen {
+		keep(func(s ondisk.Stretch) bool { return s.Last() <= malformed.IntactAt })
+	}
+
+	// After a start has reused the indexes of a quarantined segment, the rest of that only seems to continue the log.
+	if dropped, isReused := m.LastReusedSegment(); isReused {
+		keep(func(s ondisk.Stretch) bool { return s.First < dropped.First || !m.isQuarantined(s) })
+	}
+
+	if log != m.Log {
+		rest = lists.Where(m.Log.Stretches, func(s ondisk.Stretch) bool {
+			_, numbered, _ := log.At(s.First)
+			return numbered != s
+		})
+	}
+	return log, rest
+}
+
+// holdings lists all that the host has outside of the numbered log.
+func (m *Model) holdings(unnumbered []ondisk.Stretch) (all []audit.Loose) {
+	leftovers := m.leftoverHoldings(unnumbered)
+	for _, s := range slices.Concat(unnumbered, m.Log.Unplaced) {
+		if slices.ContainsFunc(leftovers, func(l audit.Loose) bool { return l.Name == s.File }) {
+			continue
+		}
+		if len(all) == 0 || all[len(all)-1].Name != s.File {
+			all = append(all, segmentHolding(s.File))
+		}
+		addEntries(&all[len(all)-1], s)
+	}
+
+	all = slices.Concat(all, leftovers, m.overlappedHoldings(), m.gapHoldings(), m.dumpHoldings(""))
+	for _, s := range m.Siblings {
+		all = slices.Concat(all, s.directoryHoldings(), s.dumpHoldings(s.SourceName()))
+	}
+	return all
+}
+
+func segmentHolding(file string) audit.Loose {
+	if cowsql.ParseName(file).Kind == cowsql.KindOpen {
+		return audit.Loose{Holding: audit.Holding{Source: audit.OpenSegment, Name: file}}
+	}
+	return audit.Loose{Holding: audit.Holding{Source: audit.Segment, Name: file}}
+}
+
+func addEntries(l *audit.Loose, s ondisk.Stretch) {
+	for position := s.From; position < s.To; position++ {
+		e := auditedEntry(0, ondisk.DigestAt(s.Run, position))
+		if s.First > 0 {
+			e.Index = s.First + uint64(position-s.From)
+		}
+		l.Entries, l.Term = append(l.Entries, e), max(l.Term, e.Term)
+	}
+}
+
+func fileHolding(f *ondisk.File) audit.Loose {
+	l := segmentHolding(f.Name.File)
+	if f.Name.First > 0 && f.Name.First <= f.Name.Last {
+		l.First, l.Last = f.Name.First, f.Name.Last
+	}
+	for _, run := range f.Runs() {
+		addEntries(&l, ondisk.WholeRun(0, f, run))
+	}
+	return l
+}
+
+// leftoverHoldings returns the quarantined and renamed segments with entries that the numbered log has not taken.
+func (m *Model) leftoverHoldings(unnumbered []ondisk.Stretch) (all []audit.Loose) {
+	dropped := m.DroppedSegments()
+	for _, l := range slices.Concat(m.Log.Leftovers, m.AcceptedQuarantines) {
+		at := slices.IndexFunc(dropped, func(d DroppedSegment) bool { return d.File == l.File && d.Unreadable+d.Surplus > 0 })
+		wasDropped := at >= 0 || m.IsUnreadableOpenSegment(l)
+		isUnnumbered := slices.ContainsFunc(unnumbered, func(s ondisk.Stretch) bool { return s.File == l.File.Name.File })
+		if l.Surplus == 0 && !wasDropped && !isUnnumbered {
+			continue
+		}
+
+		h := fileHolding(l.File)
+		h.WasDropped, h.IsSettled = wasDropped, slices.Contains(m.AcceptedQuarantines, l)
+		h.WasRenamed = l.File.Name.Kind != cowsql.KindCorrupt
+		all = append(all, h)
+	}
+	return all
+}
+
+// overlappedHoldings returns the closed segments that have other or further entries than the one which has their place in the log.
+func (m *Model) overlappedHoldings() (all []audit.Loose) {
+	for _, o := range m.Log.Overlaps {
+		if f := m.File(o.Left); f != nil && o.Differ+o.Tail > 0 {
+			l := fileHolding(f)
+			if o.Same && o.Differ == 0 {
+				l.CutAt = cowsql.ParseName(o.Kept).Last
+			}
+			all = append(all, l)
+		}
+	}
+	return all
+}
+
+func (m *Model) gapHoldings() (all []audit.Loose) {
+	for _, x := range m.Log.Holes {
+		all = append(all, audit.Loose{Holding: audit.Holding{Source: audit.Gap, Name: x.File, First: x.First, Last: x.Last, IsDoubtful: m.OnlyPromised(x)}})
+	}
+	return all
+}
+
+// dumpHoldings returns db.bin, or the copy that stands for it. directory is "" for the node's own.
+func (m *Model) dumpHoldings(directory string) []audit.Loose {
+	if !m.IsIncusOrLXD() || m.File(m.DumpName()) == nil {
+		return nil
+	}
+
+	dump := audit.Loose{Holding: audit.Holding{Source: audit.Dump, Name: path.Join(directory, m.DumpName()), Directory: directory, Term: m.storedTerm()}}
+	if m.Database != nil && m.Database.Dump != nil {
+		dump.Counters = countersOf(0, m.Database.Dump)
+		dump.Counters.Sum = m.Database.DumpSum
+	}
+
+	// A clean stop writes db.bin and closes the open segments, and each start makes new ones.
+	dump.IsOfLastStop = directory == "" && len(m.Open) == 0 && !m.UsesSavedDump()
+	return []audit.Loose{dump}
+}
+
+// directoryHoldings returns the log of a directory beside the node's own.
+func (m *Model) directoryHoldings() []audit.Loose {
+	if !m.HasWrites() {
+		return nil
+	}
+
+	l := audit.Loose{Holding: audit.Holding{
+		Source: audit.Sibling, Name: m.SourceName(), Directory: m.SourceName(), First: 1, Last: m.Node.Position.Index, Term: m.Node.Position.Term,
+		HasRowsOf: m.Summary.Supersedes,
+	}}
+	for _, s := range slices.Concat(m.Log.Stretches, m.Log.Unplaced) {
+		addEntries(&l, s)
+	}
+	return []audit.Loose{l}
+}
+
+// storedTerm returns the highest term that the member's files name. It has seen no entry of a later one.
+func (m *Model) storedTerm() (term uint64) {
+	for _, f := range m.Files {
+		if f.Name.Kind == cowsql.KindMetadata && f.Size == cowsql.MetadataSize && f.Metadata.Format == 1 && f.Metadata.Term < MostTerms {
+			term = max(term, f.Metadata.Term)
+		}
+	}
+	return term
+}
+
+func countersOf(index uint64, ids map[string]int64) *audit.Counters {
+	if ids == nil {
+		return nil
+	}
+	return &audit.Counters{Index: index, Schema: ids["schema"], IDs: ids}
 }

@@ -34,11 +34,23 @@ func (g *comparison) proveIndexes() {
 				m.Log.EndsEarly = false
 				m.Log.Floating = fmt.Sprintf("every entry is %s lower than on %s, which has the same entries: "+
 					"earlier entries are missing", prose.Count(uint64(-r.Shift), "index"), o.Name())
-			case m.Log.Floating != "" && o.Log.Floating == "" && agree:
+			case m.Log.Floating != "" && o.Log.Floating == "" && agree && o.hasFirstUnprovenEntry(m):
 				m.Log.Floating, m.Log.EndsEarly = "", false
 			}
 		}
 	}
+}
+
+// hasFirstUnprovenEntry reports whether m has the entry with which the unproven part of another log begins, at the same index.
+// Equal entries before that say nothing about the open segments.
+func (m *Member) hasFirstUnprovenEntry(other *Member) bool {
+	_, unproven := other.numberedLog()
+	if len(unproven) == 0 {
+		return true
+	}
+	first := unproven[0]
+	own, _, has := m.Log.At(first.First)
+	return has && own.Same(first.At(first.First))
 }
 
 // Candidates are the members that can be continued from, each with the best directory

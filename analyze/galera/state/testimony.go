@@ -52,6 +52,9 @@ func (m *Model) Testify(string) audit.Testimony {
 	t.History = history.String()
 	t.Witnesses = positionWitnesses(d)
 	t.MayReach = uint64(highestPossibleSeqno(d))
+	if saved, seqno, isSaved := d.SavedPosition(); isSaved && saved != history && seqno > 0 {
+		t.Loose = []audit.Loose{{Holding: audit.Holding{Source: audit.StateFile, History: saved.String(), First: 1, Last: uint64(seqno)}}}
+	}
 	t.Views = lastStatedView(d)
 	t.Former = formerPositions(d)
 	if slices.ContainsFunc(d.Engine.Prepared, func(p innodb.Prepared) bool { return p.SharesSegment }) {

@@ -50,7 +50,7 @@ func (d *Draft) build(a *account) analyze.Plan {
 	p := analyze.Plan{
 		ID: d.ID, Base: d.Base, Kind: d.Kind, Server: d.Server, Steps: d.Steps, Promise: d.Promise, Replay: d.Replay, Uncounted: d.Uncounted,
 		AskFirst: d.AskFirst, Sought: d.Sought, Restored: d.Restored, Secondary: d.Secondary, EmbedsDatabase: d.EmbedsDatabase,
-		KeepsMembership: d.KeepsMembership, NeedsOnlyMajority: d.NeedsOnlyMajority, Restore: d.Restore,
+		KeepsMembership: d.KeepsMembership, NeedsOnlyMajority: d.NeedsOnlyMajority, Restore: d.Restore, Origin: d.Origin,
 
 		Loses:    append([]analyze.Loss{}, a.losses...),
 		Basis:    basis,

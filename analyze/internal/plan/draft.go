@@ -5,6 +5,7 @@
 package plan
 
 import (
+	"github.com/lastwrite/lastwrite/analyze/audit"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -120,6 +121,7 @@ type Draft struct {
 	Restored       bool
 	Secondary      bool
 	EmbedsDatabase bool
+	Origin         *audit.Origin
 }
 
 // Ask returns a draft that only requests files or a decision. doubt says why the loss is unknown.

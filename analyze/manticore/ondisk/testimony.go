@@ -1,6 +1,9 @@
 package ondisk
 
 import (
+	"cmp"
+	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/manticore"
 	"slices"
 	"strings"
 
@@ -14,6 +17,10 @@ import (
 func (h *Host) Testify(cluster string) (t audit.Testimony) {
 	t.IsShared = len(h.Parts)+len(h.Orphans) > 1
 	p := lists.First(h.Parts, func(p *Part) bool { return p.Name == cluster })
+	if len(h.Parts) == 0 && len(h.Orphans) == 1 { // manticore.json has lost the name of its cluster
+		p = new(*h.Orphans[0])
+		p.Entry = cmp.Or(p.Entry, &manticore.Cluster{})
+	}
 	if p == nil {
 		return t
 	}
@@ -58,6 +65,8 @@ func (h *Host) Testify(cluster string) (t audit.Testimony) {
 		}
 	}
 
+	t.LeastCommits = p.leastCommits(&t)
+
 	// grastate.dat may be edited or damaged, so it counts only where the gcache ends too. After a crash
 	// only the TIDs are witnesses: the position in shared memory can be ahead of the tables.
 	t.HasLeft = provider.HasPosition(p.State) && p.View == nil
@@ -65,6 +74,26 @@ func (h *Host) Testify(cluster string) (t audit.Testimony) {
 		t.Witnesses = []audit.Witness{{Source: audit.StateFile, Index: uint64(p.State.Seqno)}}
 	}
 	return t
+}
+
+// leastCommits returns how many write sets of the gcache raise a TID for certain, 0 if that cannot be compared with the tables.
+// An UPDATE that matches nothing raises none.
+func (p *Part) leastCommits(t *audit.Testimony) uint64 {
+	if p.Cache.WriteSets == nil || len(t.Tables) < len(p.Stored) {
+		return 0
+	}
+	updates, isAll := p.Cache.WriteSets.Updates()
+	if !isAll {
+		return 0
+	}
+
+	var writes uint64
+	for e := range p.Cache.Own.Range(p.Cache.First, p.Cache.Last) {
+		if e.Type() == galera.WriteSetAction && !e.Damaged() {
+			writes++
+		}
+	}
+	return writes - min(writes, t.WithoutTID+uint64(updates))
 }
 
 // loggedOverwrites returns the recent state transfers that took the node to a lower position in its present history.

@@ -1,0 +1,60 @@
+package audit
+
+// A crashed Manticore node has no seqno. Its tables count commits, and its gcache has what it received.
+
+// inFlight is how many write sets a member receives before flow control stops the others (galera gcs/src/gcs_params.cpp, gcs.fc_limit).
+const inFlight = 16
+
+// firstUnapplied returns the first write set in the gcache of a node that the commits of no table account for, 0 if there is none.
+// It is the latest that the counts allow, since the TIDs also count commits that the gcache does not have.
+func (r *result) firstUnapplied(n *Node) uint64 {
+	if r.hasEnd || r.base.IsRunning || n.History != r.base.History || len(n.Log) == 0 {
+		return 0
+	}
+
+	var most uint64
+	for _, peer := range r.Nodes {
+		// A dropped table has taken its commits along.
+		if peer.History == n.History && peer.Epoch > uint64(len(peer.Tables))+1 {
+			return 0
+		}
+		most = max(most, peer.tableCommits()+1-max(peer.Epoch, 1))
+	}
+
+	if last := n.Log[len(n.Log)-1].Last; n.LeastCommits > most {
+		return last - min(last, n.LeastCommits-most) + 1
+	}
+	return 0
+}
+
+// unappliedRanges divides a run at the first write set that no table has. A client gets its answer only after its own node has
+// committed, so one for each member is no loss. More can have been in flight, and many more prove that the tables have lost commits.
+func (r *result) unappliedRanges(n *Node, run Range, unapplied uint64) (ranges []Range) {
+	if run.First < unapplied {
+		ranges = r.split(n, Range{Source: run.Source, First: run.First, Last: unapplied - 1})
+		run.First, run.Writes = unapplied, 0
+	}
+
+	switch count := n.Log[len(n.Log)-1].Last - unapplied + 1; {
+	case count <= uint64(len(r.Nodes)):
+		run.Fate, run.Reason = Superseded, onlyReceived
+	case count <= inFlight:
+		run.Fate, run.Reason = Unread, MayBeInFlight
+	default:
+		run.Fate, run.Reason = Unread, inNoTable
+	}
+	return append(ranges, run)
+}
+
+func (r *result) fateWithoutPosition(n *Node, last uint64) (Fate, Reason) {
+	isInCache := len(r.base.Log) > 0 && last <= r.base.Log[len(r.base.Log)-1].Last
+	switch {
+	case n == r.base, isInCache:
+		return Kept, ""
+	case n.hasTIDs() && r.base.hasTIDs() && len(r.tablesAhead(n)) == 0 && !r.listsLoss(n):
+		return Superseded, sameRows
+	case r.listsLoss(n):
+		return Lost, afterEnd
+	}
+	return Unread, notCompared
+}
