@@ -25,7 +25,7 @@ var (
 	memoryFiles   = regexp.MustCompile(`(^|/)mcrpl_\w+$`)
 	errorLogs     = regexp.MustCompile(`(^|/)(error|mysqld|mariadb|searchd)\.log$|\.err$`)
 	configuration = regexp.MustCompile(`\.(cnf|conf)$|(^|/)manticore\.json$`)
-	storedSeqno   = regexp.MustCompile(`(?m)^seqno: +[1-9]`)
+	storedSeqno   = regexp.MustCompile(`(?m)^uuid: .*\nseqno: +[1-9]\d*$`)
 )
 
 // replicated is the family of Galera or of Manticore.
@@ -211,7 +211,7 @@ func (f *replicated) trace(m *damagedMember) string {
 	}
 
 	for _, name := range f.find(m.dir, stateFiles) {
-		if f.isUnchanged(m, name) && storedSeqno.Match(f.read(m.dir, name)) {
+		if position := storedSeqno.Find(f.read(m.dir, name)); position != nil && f.isUnchanged(m, name) && !f.hasDonorStored(m, name, position) {
 			return "the seqno in " + name
 		}
 	}
@@ -223,6 +223,12 @@ func (f *replicated) trace(m *damagedMember) string {
 		}
 	}
 	return ""
+}
+
+// hasDonorStored reports whether the earlier state has the same position. Its missing rows were then not replicated, and no seqno shows them.
+func (f *replicated) hasDonorStored(m *damagedMember, name string, position []byte) bool {
+	state, err := os.ReadFile(filepath.Join(f.dir, m.donor, name))
+	return m.donor != "" && err == nil && bytes.Equal(storedSeqno.Find(state), position)
 }
 
 func (f *replicated) isUnchanged(m *damagedMember, name string) bool {
