@@ -155,13 +155,14 @@ func lost(c *analyze.Cluster, p *analyze.Plan, entries uint64) string {
 		first, last = min(first, x.From), max(last, x.To)
 	}
 	text := prose.Count(entries, c.Units.Entry)
-	if slices.ContainsFunc(list, func(x analyze.Loss) bool { return x.IsMinimum }) {
+	isMinimum := slices.ContainsFunc(list, func(x analyze.Loss) bool { return x.IsMinimum })
+	if isMinimum {
 		text = "at least " + text
 	}
 	switch {
 	case !slices.Contains(whose, p.Base):
 		text += restore.Only(whose)
-	case len(whose) == 1 && last-first+1 == entries && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base && n.Position.Index == last }):
+	case !isMinimum && len(whose) == 1 && last-first+1 == entries && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base && n.Position.Index == last }):
 		return "the last " + prose.Either(entries == 1, c.Units.Entry, text)
 	default:
 		isDamaged := slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Name == p.Base && len(n.Damage) > 0 })

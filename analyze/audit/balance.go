@@ -41,9 +41,10 @@ type Reason string
 const (
 	AfterDump Reason = "a server may have written after it"
 	// MayBeMisnamed is for a last segment whose name is one entry too high, as dqlite has left it (k3s-io/k3s issue 1639).
-	MayBeMisnamed Reason = "only the name of the file has it"
-	MayBeInFlight Reason = "received, and in no table"
-	NoOpenSegment Reason = "no log has an entry of it, and open segments are missing"
+	MayBeMisnamed  Reason = "only the name of the file has it"
+	MayBeInFlight  Reason = "received, and in no table"
+	NoOpenSegment  Reason = "no log has an entry of it, and open segments are missing"
+	IncompleteDump Reason = "it is incomplete, and was not compared"
 	// OnlyInStateFile is for a cluster UUID that only grastate.dat has.
 	OnlyInStateFile Reason = "no table or gcache has its cluster UUID"
 )
@@ -62,6 +63,7 @@ const (
 	onlyReceived    Reason = "received, and not committed here"
 	sameRows        Reason = "the kept data has their rows"
 	foundByCheck    Reason = "see the loss of the plan"
+	bypassed        Reason = "the log has gone on without its pages"
 	truncated       Reason = "a leader has had them removed"
 	inNoTable       Reason = "no table has them"
 	malformed       Reason = "they give a malformed database"

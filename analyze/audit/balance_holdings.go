@@ -90,8 +90,11 @@ func (r *result) gapRanges(n *Node, h *Holding, x Range) []Range {
 
 // fateOfDump compares the ids of a dump with those of the result.
 func (r *result) fateOfDump(holder *Node, h *Holding) (Fate, Reason) {
-	if r.precedesOrigin(h) {
+	switch {
+	case r.precedesOrigin(h):
 		return Superseded, olderState
+	case h.WasDropped && !r.keepsRunning(): // its ids may be lower by now
+		return Lost, bypassed
 	}
 
 	isAhead := false
@@ -114,6 +117,8 @@ func (r *result) fateOfDump(holder *Node, h *Holding) (Fate, Reason) {
 		return Lost, higherIDs
 	case !isAhead && h.Term > 0 && r.isOutvoted(holder, h.Term):
 		return Superseded, olderState
+	case h.IsDoubtful && hasWholeLog && holder == r.base && len(r.Nodes) == 1: // it was the only witness of the end of that log
+		return Unread, IncompleteDump
 	case len(h.Places) == 0 && hasWholeLog: // it is too large, empty or damaged
 		return Superseded, copyOfLog
 	}
@@ -195,7 +200,7 @@ func (r *result) withFateOfEntries(n *Node, h *Holding, x Range) Range {
 		x.Fate, x.Reason = Superseded, olderState
 	case h.Last > 0 && h.Last <= r.end:
 		x.Fate, x.Reason = Lost, otherEntries
-	case h.Term > r.highestTerm(), h.Last > r.end && r.plan.Origin == nil:
+	case h.Term > r.highestTerm(), h.Last > r.end && r.plan.Origin == nil, r.countsLossOf(n):
 		x.Fate, x.Reason = Lost, afterEnd
 	default:
 		x.Fate, x.Reason = Unread, notPlaced

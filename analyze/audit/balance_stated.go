@@ -18,7 +18,16 @@ func (r *result) withStatedLosses(b Balance) Balance {
 			b = append(b, Range{Nodes: []string{n.Name}, Source: Finding, Fate: Unread, Reason: foundByCheck})
 		}
 	}
+
+	if r.plan.IsUnproven && len(b.Missing()) == 0 {
+		b = append(b, Range{Nodes: []string{r.base.Name}, Source: Finding, Fate: Unread, Reason: foundByCheck})
+	}
 	return b
+}
+
+// countsLossOf reports whether the plan lists entries of a node as lost.
+func (r *result) countsLossOf(n *Node) bool {
+	return slices.ContainsFunc(r.plan.Losses, func(loss Loss) bool { return loss.Node == n.Name && !loss.IsUnreplicated && !loss.IsUncommitted })
 }
 
 func (b Balance) misses(node string) bool {

@@ -74,6 +74,9 @@ func TestBalancePlacesEntriesByTheirContent(t *testing.T) {
 	assert.Equal(t, []string{"b open-segment 0-0, 2 writes: lost"}, missing(kept, holds(open, "cdec", 0)), "an application repeats a write")
 	assert.Equal(t, []string{"b open-segment 0-0, 2 writes: lost"}, missing(kept, holds(open, "cd", 6)), "a later term")
 	assert.Equal(t, []string{"b open-segment 0-0, 2 writes: unread"}, missing(kept, holds(open, "ef", 0)))
+	assert.Len(t, missing(kept, holds(open, "efd", 0)), 1, "two runs end with the same write")
+	assert.Len(t, missing(kept, holds(open, "aefd", 0)), 1, "and begin with one")
+	assert.Empty(t, missing(raftLogs("   cd", "va"), holds(open, "abcd", 0)), "a snapshot has the first ones")
 
 	longer := Holding{Source: Segment, Name: "1-6", First: 1, Last: 6, CutAt: 5}
 	assert.Empty(t, missing(kept, holds(longer, "vabcde", 0)), "the old file of a truncation")
@@ -98,6 +101,9 @@ func TestBalanceOfDumps(t *testing.T) {
 
 	assert.Empty(t, missing(equal, dumpOf(5, true)))
 	assert.Equal(t, []string{"b dump 0-0, 0 writes: lost"}, missing(equal, dumpOf(9, true)))
+
+	bypassed := func(o *outage) { o.b.Loose[0].WasDropped = true }
+	assert.Len(t, missing(equal, dumpOf(4, false), bypassed), 1, "the log has overtaken its ids")
 
 	// Two of three voters have stopped with no more than the dump.
 	assert.Empty(t, missing(equal, dumpOf(9, true), installsDump, hasStoppedWith(8)))
@@ -137,6 +143,13 @@ func TestDenialNeedsABalance(t *testing.T) {
 
 	assert.Equal(t, Balanced, violated(laterTerm...))
 	assert.Empty(t, violated(append(laterTerm, func(o *outage) { o.DeniesLoss = false })...))
+}
+
+func TestReturnOverTheWritesOfTheDaemon(t *testing.T) {
+	returns := []change{raftLogs("vxxyy", "vxx"), effect("a", EndAt, 3)}
+
+	assert.Equal(t, BaseKept, violated(returns...))
+	assert.Empty(t, violated(append(returns, func(o *outage) { o.a.IdleFrom = []uint64{4} })...))
 }
 
 func TestLostBeyond(t *testing.T) {

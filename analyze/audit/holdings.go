@@ -25,7 +25,7 @@ type Holding struct {
 	IsOfLastStop bool `json:"of_last_stop,omitempty"`
 	// WasRenamed says that a person has taken a segment out of the log.
 	WasRenamed bool `json:"renamed,omitempty"`
-	// IsDoubtful says of a gap that its file ends with a whole entry, so that its name may be wrong.
+	// IsDoubtful says of a gap that its file ends with a whole entry, so that its name may be wrong. Of a dump it says that it is incomplete.
 	IsDoubtful bool `json:"doubtful,omitempty"`
 	// CutAt is the end of a shorter segment with the same start. A truncation writes that, and may fail to remove this one.
 	CutAt uint64 `json:"cut_at,omitempty"`
@@ -92,7 +92,9 @@ type matcher struct {
 type loosePlace struct {
 	holding  *Holding
 	position uint64 // among its entries
+	distance uint64 // from its previous write, 0 if it is the first
 	later    uint64 // its writes after that
+	tried    uint64 // those of them that have a loosePlace
 }
 
 // A shiftKey stands for one way to lay a holding over the log of a node.
@@ -104,7 +106,10 @@ type shiftKey struct {
 
 type match struct {
 	Place
-	entries int
+	entries uint64
+	first   loosePlace
+	before  uint64 // the index at which the log would have the write before first, 0 if there is none
+	last    loosePlace
 }
 
 // setHoldings stores the holdings of each node, and places the databases among them.
@@ -147,15 +152,26 @@ func (c *Counters) placeAt(node, dump string, other *Counters) Place {
 }
 
 func (m *matcher) add(h *Holding, entries []Entry) {
-	for position, e := range slices.Backward(entries) {
-		if !e.IsWrite { // all barriers are alike
-			continue
+	var writes []int // all barriers are alike
+	for position, e := range entries {
+		if e.IsWrite {
+			writes = append(writes, position)
 		}
-		h.LastWrite = max(h.LastWrite, e.Index)
+	}
+
+	var tried uint64
+	for i, position := range slices.Backward(writes) {
+		e := entries[position]
+		place := loosePlace{holding: h, position: uint64(position), later: h.Writes, tried: tried}
+		if i > 0 {
+			place.distance = uint64(position - writes[i-1])
+		}
+
+		h.Writes, h.LastWrite = h.Writes+1, max(h.LastWrite, e.Index)
 		if e.Index = 0; len(m.places[e]) < mostEqualEntries {
-			m.places[e] = append(m.places[e], loosePlace{holding: h, position: uint64(position), later: h.Writes})
+			m.places[e] = append(m.places[e], place)
+			tried++
 		}
-		h.Writes++
 	}
 }
 
@@ -172,10 +188,13 @@ func (m *matcher) watch(node int, log Cursor) Cursor {
 		for _, p := range m.places[content] {
 			key := shiftKey{holding: p.holding, node: node, shift: e.Index - p.position}
 			if m.shifts[key] == nil {
-				m.shifts[key] = &match{}
+				m.shifts[key] = &match{first: p}
+				if p.distance > 0 {
+					m.shifts[key].before = e.Index - min(e.Index, p.distance)
+				}
 			}
 			found := m.shifts[key]
-			found.Index, found.Later = e.Index, p.later
+			found.Index, found.Later, found.last = e.Index, p.later, p
 			found.entries++
 		}
 		return e
@@ -187,7 +206,7 @@ func (m *matcher) setPlaces(l *Ledger) {
 	best := map[shiftKey]*match{}
 	for key, found := range m.shifts {
 		key.shift = 0
-		if known := best[key]; known == nil || found.beats(known) {
+		if known := best[key]; found.isWholeIn(l.Nodes[key.node]) && (known == nil || found.beats(known)) {
 			best[key] = found
 		}
 	}
@@ -198,6 +217,13 @@ func (m *matcher) setPlaces(l *Ledger) {
 		place.Node = l.Nodes[key.node].Name
 		key.holding.Places = append(key.holding.Places, place)
 	}
+}
+
+// isWholeIn reports whether a log has all writes of the holding up to the last match, as far back as it goes.
+// Single equal entries prove nothing: each start and each stop of a daemon can write the same pages.
+func (m *match) isWholeIn(n *Node) bool {
+	_, hasOtherBefore := n.runAt(m.before)
+	return !hasOtherBefore && m.entries == m.first.tried-m.last.tried+1
 }
 
 // beats prefers, of equally good places, the one that leaves more writes outside of the log.

@@ -26,6 +26,8 @@ type Plan struct {
 	Conditions []string `json:"conditions,omitempty"`
 	// DoubtsMembers says that it allows for members that were not provided.
 	DoubtsMembers bool `json:"doubts_members"`
+	// IsUnproven says that its statement is "Data loss is unknown".
+	IsUnproven bool `json:"unproven,omitempty"`
 	// DeniesLoss says that its statement is "Nothing is lost", without a condition.
 	DeniesLoss bool `json:"denies_loss"`
 }

@@ -22,6 +22,9 @@ func (a *audit) checkBaseStays() {
 // checkBaseEnd vetoes a plan that silently gives up the last writes of the base itself.
 func (a *audit) checkBaseEnd() {
 	kept := a.endAfterPlan(a.base)
+	if slices.Contains(a.base.IdleFrom, kept+1) { // only the daemon has written since
+		return
+	}
 	if writes := a.writesAfter(a.base, kept); writes > 0 && !a.base.IsRunning && !a.admits(a.base, writes) {
 		a.veto(BaseKept, a.base, fmt.Sprintf("%s goes back from %d to %d, but the plan does not count that loss", a.base.Name, a.base.end().Index, kept))
 	}

@@ -34,6 +34,8 @@ func stateBalance(c *analyze.Cluster, p *analyze.Plan, unlisted audit.Balance) {
 		case r.Source == audit.StoredTerm:
 			condition := fmt.Sprintf("%s on %s (the log ends before the last election)", analyze.NoOpenSegmentDeleted, prose.Join(r.Nodes))
 			premise = claim.Assumed(condition).EndedBy("look for open-* files on the hosts, or collect from them")
+		case r.Reason == audit.IncompleteDump:
+			premise = claim.Assumed("no closed segment was deleted (db.bin is incomplete)").EndedByLookUp()
 		case r.Reason == audit.MayBeMisnamed:
 			premise = claim.Assumed(r.Name + " was misnamed, and not truncated")
 		case r.Reason == audit.MayBeInFlight:

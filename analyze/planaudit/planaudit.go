@@ -73,7 +73,7 @@ func isDenial(l analyze.Losses) bool { return l.Known && l.Entries == 0 }
 
 func describe(c *analyze.Cluster, p *analyze.Plan) audit.Plan {
 	out := audit.Plan{ID: p.ID, Base: p.Base, Origin: p.Origin, Effects: effectsOf(c, p), Stops: stopsOf(p), DoubtsMembers: c.Verdict.Provisional}
-	out.Steps = stepsOf(p.Followed())
+	out.Steps, out.IsUnproven = stepsOf(p.Followed()), p.Basis.Doubt() != ""
 	out.EndsInAnalysis, out.SavesEveryNode = p.Kind == analyze.Wait, c.System == "galera"
 	if p.Placement != nil {
 		out.Installation = stepsOf(p.Installed())

@@ -38,6 +38,7 @@ func keep(g *state.Group, p *draft, m *state.Member, dir *state.Mending) {
 		if slices.ContainsFunc(m.QuarantinedByOnlyVoter(), func(l ondisk.Leftover) bool { return l.Surplus > l.Used }) {
 			loss.Cause = nodestate.Quarantine
 		}
+		loss.IsMinimum = m.Log.Floating != "" && dir.Dump == nil && len(g.Members) == 1 // nothing counts the missing segment before them
 		losses = append(losses, withSalvage(m, loss))
 	}
 	if n := floatingUpTo(m, dir.End); n > 0 {

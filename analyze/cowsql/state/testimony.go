@@ -207,11 +207,19 @@ func (m *Model) gapHoldings() (all []audit.Loose) {
 
 // dumpHoldings returns db.bin, or the copy that stands for it. directory is "" for the node's own.
 func (m *Model) dumpHoldings(directory string) []audit.Loose {
-	if !m.IsIncusOrLXD() || m.File(m.DumpName()) == nil {
+	name := m.DumpName()
+	if m.File(name) == nil {
+		name += "-wal"
+	}
+	if !m.IsIncusOrLXD() || m.File(name) == nil {
 		return nil
 	}
 
-	dump := audit.Loose{Holding: audit.Holding{Source: audit.Dump, Name: path.Join(directory, m.DumpName()), Directory: directory, Term: m.storedTerm()}}
+	dump := audit.Loose{Holding: audit.Holding{Source: audit.Dump, Name: path.Join(directory, name), Directory: directory, Term: m.storedTerm()}}
+	dump.IsDoubtful = m.Database != nil && m.Database.Log != nil && m.Database.Dump == nil && len(m.Open) == 0
+	dump.WasDropped = slices.ContainsFunc(m.Summary.Dumps, func(e DumpEvidence) bool {
+		return e.LogEnd == m.Log.End && !e.IsBeforeStart && e.Since+e.Hidden > 0
+	})
 	if m.Database != nil && m.Database.Dump != nil {
 		dump.Counters = countersOf(0, m.Database.Dump)
 		dump.Counters.Sum = m.Database.DumpSum
