@@ -42,7 +42,6 @@ const (
 	AfterDump Reason = "a server may have written after it"
 	// MayBeMisnamed is for a last segment whose name is one entry too high, as dqlite has left it (k3s-io/k3s issue 1639).
 	MayBeMisnamed  Reason = "only the name of the file has it"
-	MayBeInFlight  Reason = "received, and in no table"
 	NoOpenSegment  Reason = "no log has an entry of it, and open segments are missing"
 	IncompleteDump Reason = "it is incomplete, and was not compared"
 	// OnlyInStateFile is for a cluster UUID that only grastate.dat has.

@@ -2,9 +2,6 @@ package audit
 
 // A crashed Manticore node has no seqno. Its tables count commits, and its gcache has what it received.
 
-// inFlight is how many write sets a member receives before flow control stops the others (galera gcs/src/gcs_params.cpp, gcs.fc_limit).
-const inFlight = 16
-
 // firstUnapplied returns the first write set in the gcache of a node that the commits of no table account for, 0 if there is none.
 // It is the latest that the counts allow, since the TIDs also count commits that the gcache does not have.
 func (r *result) firstUnapplied(n *Node) uint64 {
@@ -28,19 +25,15 @@ func (r *result) firstUnapplied(n *Node) uint64 {
 }
 
 // unappliedRanges divides a run at the first write set that no table has. A client gets its answer only after its own node has
-// committed, so one for each member is no loss. More can have been in flight, and many more prove that the tables have lost commits.
+// committed, so one for each member is no loss. More were in flight too, or the tables have lost their commits.
 func (r *result) unappliedRanges(n *Node, run Range, unapplied uint64) (ranges []Range) {
 	if run.First < unapplied {
 		ranges = r.split(n, Range{Source: run.Source, First: run.First, Last: unapplied - 1})
 		run.First, run.Writes = unapplied, 0
 	}
 
-	switch count := n.Log[len(n.Log)-1].Last - unapplied + 1; {
-	case count <= uint64(len(r.Nodes)):
-		run.Fate, run.Reason = Superseded, onlyReceived
-	case count <= inFlight:
-		run.Fate, run.Reason = Unread, MayBeInFlight
-	default:
+	run.Fate, run.Reason = Superseded, onlyReceived
+	if count := n.Log[len(n.Log)-1].Last - unapplied + 1; count > uint64(len(r.Nodes)) {
 		run.Fate, run.Reason = Unread, inNoTable
 	}
 	return append(ranges, run)

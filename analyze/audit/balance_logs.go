@@ -87,10 +87,16 @@ func (r *result) stateRanges(n *Node) (ranges []Range) {
 		covered = w.Index
 	}
 
+	// No node commits what it has not received.
+	reach := n.MayReach
+	if len(n.Log) > 0 && n.Log[len(n.Log)-1].Last >= covered {
+		reach = min(reach, n.Log[len(n.Log)-1].Last)
+	}
+
 	// The server of the base keeps whatever it recovers.
 	first := max(covered, r.end) + 1
-	if n != r.base && n.MayReach >= first && n.History == r.base.History {
-		x := Range{Source: Engine, First: first, Last: n.MayReach, Fate: Unread, Reason: endNotProven}
+	if n != r.base && reach >= first && n.History == r.base.History {
+		x := Range{Source: Engine, First: first, Last: reach, Fate: Unread, Reason: endNotProven}
 		if fate, reason := r.fateAfterEnd(n, x.First, x.Last); fate != Lost {
 			x.Fate, x.Reason = fate, reason
 		}
@@ -143,7 +149,8 @@ func (r *result) split(n *Node, whole Range) (ranges []Range) {
 
 	fork, _ := r.differingWrites(n)
 	unsound := r.firstUnsound(n)
-	starts := []uint64{whole.First, fork, unsound, r.end + 1, whole.Last + 1}
+	rejoined := r.rejoinedAt(n, fork)
+	starts := []uint64{whole.First, fork, rejoined, unsound, r.end + 1, whole.Last + 1}
 	starts = slices.DeleteFunc(starts, func(index uint64) bool { return index < whole.First || index > whole.Last+1 })
 	slices.Sort(starts)
 	starts = slices.Compact(starts)
@@ -155,7 +162,7 @@ func (r *result) split(n *Node, whole Range) (ranges []Range) {
 		}
 
 		switch {
-		case fork > 0 && first >= fork:
+		case fork > 0 && first >= fork && (rejoined == 0 || first < rejoined):
 			x.Fate, x.Reason = r.fateOfOwnEntries(n, x.First, x.Last, otherEntries)
 		case first > r.end:
 			x.Fate, x.Reason = r.fateAfterEnd(n, x.First, x.Last)
@@ -167,6 +174,20 @@ func (r *result) split(n *Node, whole Range) (ranges []Range) {
 		ranges = append(ranges, x)
 	}
 	return ranges
+}
+
+// rejoinedAt returns the seqno from which a node has the write sets of the base again after a fork, 0 if it has not. An IST leaves that.
+func (r *result) rejoinedAt(n *Node, fork uint64) (seqno uint64) {
+	for _, run := range n.Log {
+		switch _, isShared := r.base.runAt(run.First); {
+		case !isShared, fork == 0, run.First < fork:
+		case r.differs(run):
+			seqno = 0
+		case seqno == 0:
+			seqno = run.First
+		}
+	}
+	return seqno
 }
 
 // firstUnsound returns the index from which the result is the malformed log of a node, 0 if it is not.

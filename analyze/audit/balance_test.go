@@ -55,6 +55,7 @@ func TestBalanceOfNumberedLogs(t *testing.T) {
 	assert.Empty(t, missing(logs("vxxy", "vxx")))
 	assert.Empty(t, missing(logs("vxx", "vxxvv")), "views")
 	assert.Empty(t, missing(logs("vxx", "vxxy"), func(o *outage) { o.b.Witnesses[0].Index = 3 }), "only received")
+	assert.Empty(t, missing(logs("vxyzz", "vxvzz")), "a view in the place of a write, and then an IST")
 
 	assert.Equal(t, []string{"b raft-log 4-6, 2 writes: lost"}, missing(raftLogs("vxx", "vxxyvz")))
 	assert.Equal(t, []string{"b raft-log 3-4, 2 writes: lost"}, missing(raftLogs("vxxx", "vxyz")), "a fork")

@@ -92,7 +92,7 @@ func TestTestimonyHasAnotherVariantAfterAVote(t *testing.T) {
 		return ledger.Nodes[0].Log[len(ledger.Nodes[0].Log)-1]
 	}
 	assert.Less(t, last(kept).First, uint64(11), "a mark alone may be that of a failed certification")
-	assert.Equal(t, audit.Run{First: 11, Last: 11, Writes: 1, Variant: 1}, last(kept.with(failedOn(11))))
+	assert.Equal(t, audit.Run{First: 11, Last: 11, Writes: 1, Variant: 1, LastWrite: 11}, last(kept.with(failedOn(11))))
 }
 
 func TestWriterWithARestoredStateFileGetsNoIST(t *testing.T) {

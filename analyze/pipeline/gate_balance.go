@@ -38,8 +38,6 @@ func stateBalance(c *analyze.Cluster, p *analyze.Plan, unlisted audit.Balance) {
 			premise = claim.Assumed("no closed segment was deleted (db.bin is incomplete)").EndedByLookUp()
 		case r.Reason == audit.MayBeMisnamed:
 			premise = claim.Assumed(r.Name + " was misnamed, and not truncated")
-		case r.Reason == audit.MayBeInFlight:
-			premise = claim.Assumed("no client got an answer for " + prose.Range("seqno", r.First, r.Last) + ", which no table has").EndedByLookUp()
 		case r.Reason == audit.OnlyInStateFile:
 			premise = claim.Assumed("the other cluster UUID in grastate.dat of " + prose.Join(r.Nodes) + " has no writes that you still need")
 		case isConditional(r):

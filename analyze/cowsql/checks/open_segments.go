@@ -26,6 +26,9 @@ func checkOpenSegments(g *state.Parting, m *state.Member) (found check.Problems)
 			"The server would place the entries of the open segments %s too low: another node's log shows that a closed segment is missing before them. "+
 				"Pages would be applied to the wrong state: rows disappear, and the database may be corrupted.", prose.Count(n, "index")))
 	}
+	for _, r := range m.Log.Repeats {
+		found = append(found, repeatProblem(m, r))
+	}
 	if m.Log.Floating != "" {
 		id := "LWC024"
 		if m.Log.EndsEarly {
@@ -154,4 +157,14 @@ func mayDecideElection(g *state.Parting, m *state.Member) bool {
 		}
 		return false
 	})
+}
+
+// repeatProblem describes an open segment that an old copy has brought back, as "cp -a OLD/* DIR" does.
+func repeatProblem(m *state.Member, r ondisk.Repeat) check.Problem {
+	entries := prose.Range("entry", r.First, r.Last)
+	p := raftDamage(m, "LWC016", m.QuoteFile(r.File, "repeats "+entries),
+		"%s is from an earlier copy of the directory: a closed segment has its content as %s. The server would silently apply it again, "+
+			"over later writes: rows disappear, and the database may be corrupted.", r.File, entries).With(check.BlocksStart)
+	p.Severity, p.Title = analyze.Error, "An open segment repeats a closed one"
+	return p
 }

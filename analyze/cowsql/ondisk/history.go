@@ -71,6 +71,7 @@ type History struct {
 	Holes      []Hole
 	Unplaced   []Stretch // valid batches whose index is not known; First is 0
 	Overlaps   []Overlap
+	Repeats    []Repeat // they are no part of it
 	Artificial []Artificial
 	// Floating: the index of the open segments' entries is not proven.
 	Floating  string
@@ -135,8 +136,9 @@ func ReadHistory(d *Directory, newest *Snapshot) *History {
 	if newest != nil && len(closed) == 0 {
 		next = max(next, newest.Index+1)
 	}
-	h.findUnproven(closed, d.Open, newest)
-	h.placeOpen(d.Open, next)
+	open := h.withoutRepeats(d.Open)
+	h.findUnproven(closed, open, newest)
+	h.placeOpen(open, next)
 	h.Finish()
 	h.TakeLeftovers(slices.DeleteFunc(d.Leftovers(), func(f *File) bool { // what is part of the log already
 		return slices.Contains(d.Closed, f) || slices.Contains(d.Open, f)

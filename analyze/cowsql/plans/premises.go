@@ -53,6 +53,11 @@ func earlyEndPremises(g *state.Group) []analyze.Premise {
 // logEndPremises returns the condition under which the log of a single server has its last writes. Without its open
 // segments, the directory of a crashed server equals that of a clean stop, and no peer can show the difference.
 func logEndPremises(m *state.Member) []analyze.Premise {
+	if len(m.Log.Repeats) > 0 {
+		old := m.Log.Repeats[0].File
+		return []analyze.Premise{analyze.LatestState.Of("").Assumed("the old "+old+" has not overwritten a later one", m.QuoteFile(old, "")...)}
+	}
+
 	isWitnessed := m.IsInPlace() && (m.Node.Running || m.Node.Observed.WasStoppedCleanly())
 	if isWitnessed || m.HasCurrentOpenSegment() {
 		return nil

@@ -71,6 +71,23 @@ func (m *Member) hasHeartbeatAfterLogEnd() bool {
 	return !end.IsZero() && local.ModTime().Sub(end) > copyDuration
 }
 
+// wasClosedAfterElection reports whether the times of the files show that the last segment was still open when the member stored its term.
+// A leader that stops cleanly hands over, and so begins a term in which an idle application writes nothing.
+func (m *Model) wasClosedAfterElection() bool {
+	if len(m.Sorted) == 0 {
+		return false
+	}
+	closed := m.Modified(m.Sorted[len(m.Sorted)-1])
+	elected := m.Modified(lists.Where(m.Files, func(f *ondisk.File) bool { return f.Name.Kind == cowsql.KindMetadata })...)
+
+	// A copy that does not preserve times writes the files in any order.
+	hasOwnTimes := slices.ContainsFunc(m.Files, func(f *ondisk.File) bool {
+		modified := m.Modified(f)
+		return !modified.IsZero() && closed.Sub(modified) > copyDuration
+	})
+	return hasOwnTimes && !elected.IsZero() && !closed.Before(elected)
+}
+
 // VotersEndingEarly returns the voters whose logs may lack their ends, if an entry can have been committed without all other provided ones.
 func (g *Register) VotersEndingEarly() (early []*Member) {
 	if g.Reference == nil {

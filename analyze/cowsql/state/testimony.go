@@ -42,7 +42,7 @@ func (m *Model) Testify(string) (t audit.Testimony) {
 	}
 	t.Entries, t.Loose = entriesOf(log.Stretches), m.holdings(unnumbered)
 
-	t.Term, t.MayLackEnd, t.EndsInRecovery = m.storedTerm(), m.mayLackLogEnd(), m.Log.Last > m.Log.End
+	t.Term, t.MayLackEnd, t.EndsInRecovery = m.storedTerm(), m.mayLackLogEnd() && !m.wasClosedAfterElection(), m.Log.Last > m.Log.End
 	t.HasBlankEnd = m.HasCurrentOpenSegment() && !m.Log.OpenEntries() && !m.Node.Running
 	t.Directory, t.HasRowsOf, t.IdleFrom = m.SourceName(), m.Summary.Supersedes, m.Summary.IdleSince
 	if found := m.Summary.Malformed; found != nil && !found.IsOnlyInOpen {
@@ -128,6 +128,10 @@ func (m *Model) holdings(unnumbered []ondisk.Stretch) (all []audit.Loose) {
 			all = append(all, segmentHolding(s.File))
 		}
 		addEntries(&all[len(all)-1], s)
+	}
+
+	for _, r := range m.Log.Repeats {
+		all = append(all, fileHolding(m.File(r.File)))
 	}
 
 	all = slices.Concat(all, leftovers, m.overlappedHoldings(), m.gapHoldings(), m.dumpHoldings(""))
