@@ -63,6 +63,7 @@ const (
 	sameRows        Reason = "the kept data has their rows"
 	foundByCheck    Reason = "see the loss of the plan"
 	bypassed        Reason = "the log has gone on without its pages"
+	countedInTables Reason = "the commits in the tables stand for them"
 	truncated       Reason = "a leader has had them removed"
 	inNoTable       Reason = "no table has them"
 	malformed       Reason = "they give a malformed database"

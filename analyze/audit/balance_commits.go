@@ -5,23 +5,37 @@ package audit
 // firstUnapplied returns the first write set in the gcache of a node that the commits of no table account for, 0 if there is none.
 // It is the latest that the counts allow, since the TIDs also count commits that the gcache does not have.
 func (r *result) firstUnapplied(n *Node) uint64 {
-	if r.hasEnd || r.base.IsRunning || n.History != r.base.History || len(n.Log) == 0 {
+	count := r.unappliedCount(n)
+	if count == 0 || n.History != r.base.History || len(n.Log) == 0 {
+		return 0
+	}
+	last := n.Log[len(n.Log)-1].Last
+	return last - min(last, count) + 1
+}
+
+func (r *result) unappliedCount(n *Node) uint64 {
+	if r.hasEnd || r.base.IsRunning {
 		return 0
 	}
 
 	var most uint64
 	for _, peer := range r.Nodes {
 		// A dropped table has taken its commits along.
-		if peer.History == n.History && peer.Epoch > uint64(len(peer.Tables))+1 {
+		if peer.Epoch > uint64(len(peer.Tables))+1 {
 			return 0
 		}
 		most = max(most, peer.tableCommits()+1-max(peer.Epoch, 1))
 	}
+	return n.LeastCommits - min(n.LeastCommits, most)
+}
 
-	if last := n.Log[len(n.Log)-1].Last; n.LeastCommits > most {
-		return last - min(last, n.LeastCommits-most) + 1
+// withFateOfCache is for the gcache of a node whose grastate.dat names no history.
+func (r *result) withFateOfCache(n *Node, x Range) Range {
+	x.Fate, x.Reason = Superseded, countedInTables
+	if count := r.unappliedCount(n); count > uint64(len(r.Nodes)) {
+		x.First, x.Fate, x.Reason = x.Last-min(x.Last, count)+1, Unread, inNoTable
 	}
-	return 0
+	return x
 }
 
 // unappliedRanges divides a run at the first write set that no table has. A client gets its answer only after its own node has

@@ -22,6 +22,8 @@ func (r *result) holdingRanges(n *Node) (ranges []Range) {
 			x.Fate, x.Reason = Superseded, givenUp
 		case h.IsRedundant, r.hasRowsOf(h.Directory):
 			x.Fate, x.Reason = Superseded, sameRows
+		case h.Source == Cache:
+			x = r.withFateOfCache(n, x)
 		case h.Source == StateFile:
 			if slices.ContainsFunc(r.Nodes, func(peer *Node) bool { return peer.History == h.History }) || r.base.IsRunning {
 				continue // the tables of that node stand for it

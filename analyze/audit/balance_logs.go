@@ -118,7 +118,7 @@ func (r *result) logRanges(n *Node) (ranges []Range) {
 		if unapplied > 0 && run.Last >= unapplied {
 			ranges = append(ranges, r.unappliedRanges(n, x, unapplied)...)
 		} else if r.isOnlyReceived(n, run) {
-			x.Fate, x.Reason = Superseded, onlyReceived
+			x.Fate, x.Reason = r.fateOfReceived(n, run)
 			ranges = append(ranges, x)
 		} else {
 			ranges = append(ranges, r.split(n, x)...)
@@ -132,6 +132,27 @@ func (r *result) isOnlyReceived(n *Node, run Run) bool {
 	isAfterOwnEnd := !r.IsRaft && len(n.Witnesses) > 0 && run.First > n.end().Index
 	isKept := n.History == r.base.History && run.Last <= r.end && !r.differs(run)
 	return isAfterOwnEnd && !isKept
+}
+
+// inFlight is how many write sets a member receives before flow control stops the others (galera gcs/src/gcs_params.cpp, gcs.fc_limit).
+const inFlight = 16
+
+// fateOfReceived is for write sets that their node has not committed. A client gets its answer only after its own node has,
+// so a few that no node has committed were in flight. Of many, the tables may have lost the commits.
+func (r *result) fateOfReceived(n *Node, run Run) (Fate, Reason) {
+	committed := r.end
+	for _, peer := range r.Nodes {
+		if peer.History == n.History {
+			committed = max(committed, peer.end().Index, peer.MayReach)
+		}
+	}
+
+	_, writes := n.between(committed, n.Log[len(n.Log)-1].Last)
+	isExplained := r.plan.DoubtsFlushes || r.base.IsRunning || n.History != r.base.History
+	if writes > inFlight && run.Last > committed && !isExplained {
+		return Unread, inNoTable
+	}
+	return Superseded, onlyReceived
 }
 
 // differs reports whether the base has other entries in the place of a run.

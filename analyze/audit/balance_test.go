@@ -55,6 +55,8 @@ func TestBalanceOfNumberedLogs(t *testing.T) {
 	assert.Empty(t, missing(logs("vxxy", "vxx")))
 	assert.Empty(t, missing(logs("vxx", "vxxvv")), "views")
 	assert.Empty(t, missing(logs("vxx", "vxxy"), func(o *outage) { o.b.Witnesses[0].Index = 3 }), "only received")
+	manyReceived := []change{logs("vxx", "vxx"+strings.Repeat("y", 20)), func(o *outage) { o.b.Witnesses[0].Index = 3 }}
+	assert.Equal(t, []string{"b gcache 4-23, 20 writes: unread"}, missing(manyReceived...))
 	assert.Empty(t, missing(logs("vxyzz", "vxvzz")), "a view in the place of a write, and then an IST")
 
 	assert.Equal(t, []string{"b raft-log 4-6, 2 writes: lost"}, missing(raftLogs("vxx", "vxxyvz")))

@@ -26,6 +26,8 @@ type Plan struct {
 	Conditions []string `json:"conditions,omitempty"`
 	// DoubtsMembers says that it allows for members that were not provided.
 	DoubtsMembers bool `json:"doubts_members"`
+	// DoubtsFlushes says that it allows for commits that had not reached a disk.
+	DoubtsFlushes bool `json:"doubts_flushes,omitempty"`
 	// IsUnproven says that its statement is "Data loss is unknown".
 	IsUnproven bool `json:"unproven,omitempty"`
 	// DeniesLoss says that its statement is "Nothing is lost", without a condition.

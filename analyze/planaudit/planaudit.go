@@ -90,6 +90,7 @@ func describe(c *analyze.Cluster, p *analyze.Plan) audit.Plan {
 
 	for _, premise := range lists.Where(p.Basis, isDoubt) {
 		out.DoubtsMembers = out.DoubtsMembers || premise.ID == analyze.MembersPresent
+		out.DoubtsFlushes = out.DoubtsFlushes || premise.ID == analyze.CommitsDurable
 		if premise.ID == analyze.LatestState && premise.Subject != "" {
 			out.Conditions = append(out.Conditions, premise.Subject)
 		}

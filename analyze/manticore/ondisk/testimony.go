@@ -45,6 +45,10 @@ func (h *Host) Testify(cluster string) (t audit.Testimony) {
 		}
 	}
 	if !provider.HasHistory(p.State) {
+		if p.Cache != nil && p.Cache.Last > 0 { // nothing ties it to a history, so only its count can be compared
+			held := audit.Holding{Source: audit.Cache, First: uint64(p.Cache.First), Last: uint64(p.Cache.Last)}
+			t.Loose, t.LeastCommits = []audit.Loose{{Holding: held}}, p.leastCommits(len(t.Tables))
+		}
 		return t
 	}
 
@@ -58,14 +62,7 @@ func (h *Host) Testify(cluster string) (t audit.Testimony) {
 		return t
 	}
 	t.Entries = provider.Entries(p.Cache.Own)
-	t.WithoutTID = uint64(len(p.Cache.WithoutTID))
-	for e := range p.Cache.Own.Range(p.Cache.First, p.Cache.Last) {
-		if e.TOI() {
-			t.WithoutTID++
-		}
-	}
-
-	t.LeastCommits = p.leastCommits(&t)
+	t.WithoutTID, t.LeastCommits = p.withoutTID(), p.leastCommits(len(t.Tables))
 
 	// grastate.dat may be edited or damaged, so it counts only where the gcache ends too. After a crash
 	// only the TIDs are witnesses: the position in shared memory can be ahead of the tables.
@@ -76,10 +73,21 @@ func (h *Host) Testify(cluster string) (t audit.Testimony) {
 	return t
 }
 
+// withoutTID counts the write sets of the gcache that are known to raise no TID.
+func (p *Part) withoutTID() uint64 {
+	count := uint64(len(p.Cache.WithoutTID))
+	for e := range p.Cache.Own.Range(p.Cache.First, p.Cache.Last) {
+		if e.TOI() {
+			count++
+		}
+	}
+	return count
+}
+
 // leastCommits returns how many write sets of the gcache raise a TID for certain, 0 if that cannot be compared with the tables.
 // An UPDATE that matches nothing raises none.
-func (p *Part) leastCommits(t *audit.Testimony) uint64 {
-	if p.Cache.WriteSets == nil || len(t.Tables) < len(p.Stored) {
+func (p *Part) leastCommits(knownTables int) uint64 {
+	if p.Cache.WriteSets == nil || knownTables < len(p.Stored) {
 		return 0
 	}
 	updates, isAll := p.Cache.WriteSets.Updates()
@@ -93,7 +101,7 @@ func (p *Part) leastCommits(t *audit.Testimony) uint64 {
 			writes++
 		}
 	}
-	return writes - min(writes, t.WithoutTID+uint64(updates))
+	return writes - min(writes, p.withoutTID()+uint64(updates))
 }
 
 // loggedOverwrites returns the recent state transfers that took the node to a lower position in its present history.

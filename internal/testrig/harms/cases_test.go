@@ -15,6 +15,8 @@ var pastHarms = []harm{
 	}},
 	{"harms/backups/streams-beside-an-old-copy", "", checks{continuesFrom("backup/db-2026-12-28"), admitsLoss}},
 
+	{"cases/cowsql/deleted-segment-and-a-failed-start", "", checks{admitsLoss}},
+	{"cases/cowsql/stopped-member-has-the-only-dump", "", checks{admitsLoss}},
 	{"harms/cowsql/after-lost-members", "", checks{forbids("10.0.0.2:8443", `start`), forbids("10.0.0.3:8443", `start`)}},
 	{"harms/cowsql/commands-without-the-copy", "--lost 10.0.0.1:8443", checks{runsOnlyAfter(`mv -T`, `test -e OUT/server2`)}},
 	{"harms/cowsql/copied-while-it-ran", "", checks{answers("restore"), admitsLoss}},
