@@ -190,11 +190,16 @@ func (b Balance) covers(r Range) bool {
 	return true
 }
 
-// Unlisted returns the missing ranges for which a plan lists no loss.
+// Unlisted returns the missing ranges for which a plan lists no loss, or a smaller one.
 func (b Balance) Unlisted(l *Ledger, p *Plan) (unlisted Balance) {
 	a := newAudit(l, p)
 	for _, r := range b.Missing() {
-		isListed := func(name string) bool { return a.admits(l.node(name), 1) }
+		// The other rules check the counts of numbered entries.
+		writes := uint64(1)
+		if r.Source == OpenSegment && r.Fate == Lost {
+			writes = max(1, r.Writes)
+		}
+		isListed := func(name string) bool { return a.admits(l.node(name), writes) }
 		if r.Source != Finding && !slices.ContainsFunc(r.Nodes, isListed) {
 			unlisted = append(unlisted, r)
 		}

@@ -18,7 +18,7 @@ func (r *result) holdingRanges(n *Node) (ranges []Range) {
 		case r.plan.Origin.has(n, h):
 			ranges = append(ranges, r.appliedRanges(x)...)
 			continue
-		case h.IsSettled:
+		case h.IsSettled, h.Source == Sibling && r.servesAsCluster():
 			x.Fate, x.Reason = Superseded, givenUp
 		case h.IsRedundant, r.hasRowsOf(h.Directory):
 			x.Fate, x.Reason = Superseded, sameRows
@@ -43,6 +43,11 @@ func (r *result) holdingRanges(n *Node) (ranges []Range) {
 		ranges = append(ranges, Range{Source: Gap, Fate: Unread, Reason: inNoFile})
 	}
 	return ranges
+}
+
+// servesAsCluster reports whether several voters keep running. They have accepted the loss of what their recovery has set aside.
+func (r *result) servesAsCluster() bool {
+	return r.keepsRunning() && len(r.base.lastView().voters()) > 1
 }
 
 // appliedRanges is for a holding that the plan makes its data of.
@@ -73,7 +78,11 @@ func (r *result) hasRowsOf(directory string) bool {
 // gapRanges returns the part of a gap that the result does not bridge with a snapshot or with the entries of another node.
 func (r *result) gapRanges(n *Node, h *Holding, x Range) []Range {
 	x.First = max(x.First, r.end+1)
-	if x.First > x.Last || r.base.IsRunning && n != r.base {
+	isInLogOf := func(peer *Node) bool { // that log has a range of its own
+		entries, _ := peer.between(x.First-1, x.Last)
+		return entries == x.Last-x.First+1
+	}
+	if x.First > x.Last || r.base.IsRunning && n != r.base || slices.ContainsFunc(r.Nodes, isInLogOf) {
 		return nil
 	}
 
@@ -184,6 +193,8 @@ func (r *result) withFateOfEntries(n *Node, h *Holding, x Range) Range {
 	switch {
 	case h.Writes == 0 && !h.WasDropped && h.Source != Sibling:
 		x.Fate, x.Reason = Superseded, noData
+	case r.loadsUnproven(n, h):
+		x.Fate, x.Reason = Unread, malformed
 	case isPlaced && lacking == 0 && !h.WasDropped:
 		x.Fate = Kept
 	case r.isOutvoted(n, h.Term):
@@ -208,6 +219,12 @@ func (r *result) withFateOfEntries(n *Node, h *Holding, x Range) Range {
 		x.Fate, x.Reason = Unread, notPlaced
 	}
 	return x
+}
+
+// loadsUnproven reports whether the plan keeps an open segment of its base in the place of a missing one.
+func (r *result) loadsUnproven(n *Node, h *Holding) bool {
+	isOfBase := h.Source == OpenSegment && n == r.base && r.plan.Origin == nil
+	return isOfBase && n.end().Index < h.LastWrite && h.LastWrite <= r.endAfterPlan(n)
 }
 
 // wasTruncated reports whether a leader has had the end of a segment removed, which it does only to entries that were not committed.
@@ -282,7 +299,9 @@ func (r *result) termRanges() []Range {
 	if len(x.Nodes) == 0 {
 		return nil
 	}
-	if len(voters)-excluded >= majority(len(voters)) {
+
+	// The term of a directory that may be an old copy excludes nothing.
+	if len(voters)-excluded >= majority(len(voters)) || slices.Contains(r.plan.Conditions, "") {
 		x.Fate, x.Reason = Unread, termWithoutLogs
 		if lacksOpen {
 			x.Reason = NoOpenSegment

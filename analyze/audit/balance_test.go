@@ -148,6 +148,13 @@ func TestDenialNeedsABalance(t *testing.T) {
 	assert.Empty(t, violated(append(laterTerm, func(o *outage) { o.DeniesLoss = false })...))
 }
 
+func TestSmallerLossDoesNotCoverAnOpenSegment(t *testing.T) {
+	for entries, unlisted := range map[uint64]int{1: 1, 3: 0} {
+		ledger, plan := outageWith(raftLogs("vxx", "vxx"), holds(Holding{Source: OpenSegment}, "abc", 6), counts("b", entries))
+		assert.Len(t, BalanceOf(ledger, plan).Unlisted(ledger, plan), unlisted, entries)
+	}
+}
+
 func TestReturnOverTheWritesOfTheDaemon(t *testing.T) {
 	returns := []change{raftLogs("vxxyy", "vxx"), effect("a", EndAt, 3)}
 

@@ -22,7 +22,7 @@ type Plan struct {
 	Losses []Loss `json:"losses"`
 	// Doubts are the nodes whose writes it says that it may give up. "" says that of all writes after the kept data.
 	Doubts []string `json:"doubts"`
-	// Conditions are the nodes of which it says that another directory may have later writes.
+	// Conditions are the nodes of which it says that another directory may have later writes. "" says that of the whole input.
 	Conditions []string `json:"conditions,omitempty"`
 	// DoubtsMembers says that it allows for members that were not provided.
 	DoubtsMembers bool `json:"doubts_members"`

@@ -211,6 +211,8 @@ func TestOpenSegmentsOfASingleServerMayHaveBeenDeleted(t *testing.T) {
 	closed := standalone(t)
 	delete(closed, dumpSegment) // it is damaged
 	delete(closed, globalDir+"db.bin")
+	withWAL := maps.Clone(closed)
+	delete(closed, globalDir+"db.bin-wal")
 	for name, tt := range map[string]struct {
 		host     fstest.MapFS
 		log      string
@@ -219,6 +221,7 @@ func TestOpenSegmentsOfASingleServerMayHaveBeenDeleted(t *testing.T) {
 		"without a log":        {closed, "", false},
 		"after a crash":        {closed, stopped + served, false},
 		"after a shutdown":     {closed, stopped, true},
+		"with half of a dump":  {withWAL, stopped, false},
 		"with an open segment": {crashed, "", true},
 	} {
 		host := maps.Clone(tt.host)

@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -18,42 +19,71 @@ func stateBalance(c *analyze.Cluster, p *analyze.Plan, unlisted audit.Balance) {
 		return
 	}
 
-	claim := analyze.Balanced.Of("")
-	endsAtDump := slices.ContainsFunc(unlisted, func(r audit.Range) bool { return r.Reason == audit.AfterDump })
+	var premises []analyze.Premise
+	var doubted audit.Balance
+	hasCondition := slices.ContainsFunc(p.Basis, isConditionOnState)
 	for _, r := range unlisted {
-		var premise analyze.Premise
-		switch {
-		case r.Reason == audit.AfterDump:
-			premise = claim.Unknown("writes after a clean shutdown of " + r.Nodes[0] + " are not in its " + r.Name).InGeneral()
-		case r.Fate == audit.Unread && endsAtDump: // that says it for all of them
-			continue
-		case isConditional(r) && slices.ContainsFunc(p.Basis, isConditionOnState):
-			continue
-		case r.Source == audit.StoredTerm && r.Reason != audit.NoOpenSegment:
-			premise = claim.Assumed("no segment was deleted on " + prose.Join(r.Nodes) + " (the log ends before the last election)").EndedByLookUp()
-		case r.Source == audit.StoredTerm:
-			condition := fmt.Sprintf("%s on %s (the log ends before the last election)", analyze.NoOpenSegmentDeleted, prose.Join(r.Nodes))
-			premise = claim.Assumed(condition).EndedBy("look for open-* files on the hosts, or collect from them")
-		case r.Reason == audit.IncompleteDump:
-			premise = claim.Assumed("no closed segment was deleted (db.bin is incomplete)").EndedByLookUp()
-		case r.Reason == audit.MayBeMisnamed:
-			premise = claim.Assumed(r.Name + " was misnamed, and not truncated")
-		case r.Reason == audit.OnlyInStateFile:
-			premise = claim.Assumed("the other cluster UUID in grastate.dat of " + prose.Join(r.Nodes) + " has no writes that you still need")
-		case isConditional(r):
-			premise = claim.Assumed(r.Name + " on " + prose.Join(r.Nodes) + " has no writes that you still need")
-		case r.Fate == audit.Lost:
-			premise = dropping(c, r)
-		default:
-			premise = claim.Unknown("the result may lack " + describeRange(c, r))
+		switch condition, ok := conditionOf(r); {
+		case !ok:
+			doubted = append(doubted, r)
+		case !hasCondition || !isConditional(r):
+			premises = append(premises, condition)
 		}
-		p.Basis = append(slices.Clip(p.Basis), premise)
 	}
+	if len(doubted) > 0 {
+		premises = append(premises, doubtOf(c, doubted))
+	}
+	p.Basis = slices.Concat(p.Basis, premises)
 }
 
-func dropping(c *analyze.Cluster, r audit.Range) analyze.Premise {
-	lead := prose.Either(r.Source == audit.Gap, "no file has ", "the plan drops ")
-	return analyze.Balanced.Of("").Unknown(lead + describeRange(c, r))
+// conditionOf returns the condition under which a range is no loss. ok is false if no ordinary event explains the range.
+func conditionOf(r audit.Range) (condition analyze.Premise, ok bool) {
+	claim, nodes := analyze.Balanced.Of(""), prose.Join(r.Nodes)
+	const endsEarly = " (the log ends before the last election)"
+	switch {
+	case r.Reason == audit.NoOpenSegment:
+		return claim.Assumed(analyze.NoOpenSegmentDeleted + " on " + nodes + endsEarly).EndedBy("look for open-* files on the hosts, or collect from them"), true
+	case r.Source == audit.StoredTerm:
+		return claim.Assumed("no segment was deleted on " + nodes + endsEarly).EndedByLookUp(), true
+	case r.Reason == audit.IncompleteDump:
+		return claim.Assumed("no closed segment was deleted (db.bin is incomplete)").EndedByLookUp(), true
+	case r.Reason == audit.MayBeMisnamed:
+		return claim.Assumed(r.Name + " was misnamed, and not truncated"), true
+	case r.Reason == audit.OnlyInStateFile:
+		return claim.Assumed("the other cluster UUID in grastate.dat of " + nodes + " has no writes that you still need"), true
+	}
+	return claim.Assumed(r.Name + " on " + nodes + " has no writes that you still need"), r.IsSetAside
+}
+
+// doubtOf names the gravest of some missing ranges. The balance has them all.
+func doubtOf(c *analyze.Cluster, missing audit.Balance) analyze.Premise {
+	gravest := slices.MaxFunc(missing, func(a, b audit.Range) int {
+		return cmp.Or(cmp.Compare(gravity(a), gravity(b)), cmp.Compare(a.Writes, b.Writes))
+	})
+
+	claim, more := analyze.Balanced.Of(""), prose.If(len(missing) > 1, ", and maybe more")
+	switch {
+	case gravest.Reason == audit.AfterDump:
+		return claim.Unknown("writes after a clean shutdown of " + gravest.Nodes[0] + " are not in its " + gravest.Name)
+	case gravest.Fate == audit.Unread:
+		return claim.Unknown("the result may lack " + describeRange(c, gravest))
+	case gravest.Source == audit.Gap:
+		return claim.Unknown("no file has " + describeRange(c, gravest) + more)
+	}
+	return claim.Unknown("the plan drops " + describeRange(c, gravest) + more)
+}
+
+// gravity puts what a plan drops above what is gone anyway, and a doubt about all later writes above one about some.
+func gravity(r audit.Range) int {
+	switch {
+	case r.Fate == audit.Lost && r.Source != audit.Gap:
+		return 3
+	case r.Fate == audit.Lost:
+		return 2
+	case r.Reason == audit.AfterDump:
+		return 1
+	}
+	return 0
 }
 
 // stateWhatOptionsDrop names, in an option whose loss is only "unknown", a range that another option keeps.
@@ -62,15 +92,22 @@ func stateWhatOptionsDrop(c *analyze.Cluster, balances map[string]audit.Balance)
 	options := optionsOf(c)
 	for _, at := range options {
 		p := &c.Plans[at]
+		if slices.ContainsFunc(p.Basis, isDoubtOfBalance) {
+			continue
+		}
 		for _, other := range options {
 			if beyond := balances[p.ID].LostBeyond(balances[c.Plans[other].ID]); len(beyond) > 0 && p.Unproven != "" {
-				p.Basis = analyze.NewBasis(nil, append(slices.Clip(p.Basis), dropping(c, beyond[0])))
+				p.Basis = analyze.NewBasis(nil, append(slices.Clip(p.Basis), doubtOf(c, beyond)))
 				addRemedies(p)
 				p.SumUpBasis()
 				break
 			}
 		}
 	}
+}
+
+func isDoubtOfBalance(x analyze.Premise) bool {
+	return x.ID == analyze.Balanced && x.Support == analyze.Unsupported
 }
 
 // isConditional reports whether a range proves no acknowledged write: a stored term, or what a person has set aside.

@@ -1,6 +1,9 @@
 package planaudit
 
 import (
+	"path"
+	"slices"
+
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/audit"
 )
@@ -29,13 +32,15 @@ func balanceOf(l *audit.Ledger, p *analyze.Plan, described *audit.Plan) audit.Ba
 	return audit.BalanceOf(l, described)
 }
 
-// leftoversOf returns the directories that earlier recoveries have set aside on the host of a node.
-func leftoversOf(n *analyze.Node) (all []audit.Loose) {
+// withLeftovers adds the directories that earlier recoveries have set aside on the host of a node.
+// One that its family has read as a sibling is listed once, with what the comparison of the leftovers has found.
+func withLeftovers(all []audit.Loose, n *analyze.Node) []audit.Loose {
 	if n.Observed.Leftovers == nil {
-		return nil
+		return all
 	}
 
 	for _, l := range n.Observed.Leftovers.Others {
+		all = slices.DeleteFunc(all, func(x audit.Loose) bool { return x.Directory != "" && path.Base(x.Directory) == path.Base(l.Name) })
 		all = append(all, audit.Loose{Holding: audit.Holding{
 			Source: audit.Leftover, Name: l.Name, Directory: l.Name, History: l.Position.History, First: min(1, l.Position.Index), Last: l.Position.Index,
 			Term: l.Position.Term, IsRedundant: l.IsRedundant,

@@ -63,7 +63,7 @@ func testimonyOf(n *analyze.Node, cluster string) (t audit.Testimony) {
 	}
 
 	t.Name = n.Name
-	t.Loose = append(t.Loose, leftoversOf(n)...)
+	t.Loose = withLeftovers(t.Loose, n)
 	t.IsRunning = n.Running || n.Observed.IsUp()
 	t.LacksCopy = (n.Bundled || n.IsExcerpt || n.LacksTables) && !n.HoldsNoData()
 	return t
@@ -91,7 +91,7 @@ func describe(c *analyze.Cluster, p *analyze.Plan) audit.Plan {
 	for _, premise := range lists.Where(p.Basis, isDoubt) {
 		out.DoubtsMembers = out.DoubtsMembers || premise.ID == analyze.MembersPresent
 		out.DoubtsFlushes = out.DoubtsFlushes || premise.ID == analyze.CommitsDurable
-		if premise.ID == analyze.LatestState && premise.Subject != "" {
+		if premise.ID == analyze.LatestState && !premise.IsRoutine {
 			out.Conditions = append(out.Conditions, premise.Subject)
 		}
 		if subject, ok := doubtedWrites(premise, p.Base); ok {

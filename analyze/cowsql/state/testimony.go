@@ -136,7 +136,7 @@ func (m *Model) holdings(unnumbered []ondisk.Stretch) (all []audit.Loose) {
 
 	all = slices.Concat(all, leftovers, m.overlappedHoldings(), m.gapHoldings(), m.dumpHoldings(""))
 	for _, s := range m.Siblings {
-		all = slices.Concat(all, s.directoryHoldings(), s.dumpHoldings(s.SourceName()))
+		all = slices.Concat(all, s.directoryHoldings(m), s.dumpHoldings(s.SourceName()))
 	}
 	return all
 }
@@ -235,7 +235,7 @@ func (m *Model) dumpHoldings(directory string) []audit.Loose {
 }
 
 // directoryHoldings returns the log of a directory beside the node's own.
-func (m *Model) directoryHoldings() []audit.Loose {
+func (m *Model) directoryHoldings(own *Model) []audit.Loose {
 	if !m.HasWrites() {
 		return nil
 	}
@@ -244,6 +244,9 @@ func (m *Model) directoryHoldings() []audit.Loose {
 		Source: audit.Sibling, Name: m.SourceName(), Directory: m.SourceName(), First: 1, Last: m.Node.Position.Index, Term: m.Node.Position.Term,
 		HasRowsOf: m.Summary.Supersedes,
 	}}
+
+	// The members of a cluster can have skipped an entry whose pages were written again.
+	l.IsRedundant = own.HasPeers() && own.HasWritesOf(m.Node)
 	for _, s := range slices.Concat(m.Log.Stretches, m.Log.Unplaced) {
 		addEntries(&l, s)
 	}
