@@ -230,7 +230,9 @@ func (m *Model) dumpHoldings(directory string) []audit.Loose {
 	}
 
 	// A clean stop writes db.bin and closes the open segments, and each start makes new ones.
-	dump.IsOfLastStop = directory == "" && len(m.Open) == 0 && !m.UsesSavedDump()
+	// Where the whole log was removed, their absence shows nothing.
+	hasLog := m.Database != nil && m.Database.Log != nil
+	dump.IsOfLastStop = directory == "" && hasLog && len(m.Open) == 0 && !m.UsesSavedDump()
 	return []audit.Loose{dump}
 }
 
