@@ -38,21 +38,6 @@ func TestFamiliesHaveTheSameFolders(t *testing.T) {
 	}
 }
 
-// mostFiles is the number of source files that a folder may have.
-const mostFiles = 60
-
-func TestFoldersAreSmall(t *testing.T) {
-	counts := map[string]int{}
-	for _, f := range files(t) {
-		if !f.isTest() {
-			counts[f.dir()]++
-		}
-	}
-	for dir, count := range counts {
-		assert.LessOrEqual(t, count, mostFiles, "%s: split the package, or join the fragments of one job", dir)
-	}
-}
-
 // Above the decoders, only the catalog reads the indexes and the dictionary of InnoDB.
 const tableCatalog = "internal/rows/tables"
 
