@@ -107,7 +107,7 @@ func (d *digest) add(e *binlog.Event) {
 
 func (d *digest) addStatement(e *binlog.Event) {
 	q, ok := binlog.ParseQuery(e)
-	s, err := rowlog.ParseStatement(&rowlog.Event{Type: e.Type, Flags: e.Flags, Body: e.Body})
+	s, err := rowlog.ParseStatement(e)
 	if !ok || err != nil {
 		return
 	}

@@ -185,7 +185,7 @@ func (l *Log) obstacleIn(e *binlog.Event, decoder *rowlog.DecoderCheck) *Gap {
 	if e.Type == binlog.IncidentType { // the decoder prints a syntax error for it
 		return &Gap{Log: l.Name, Text: fmt.Sprintf("the server has logged that changes are missing, in %s at byte %d", l.Name, e.Offset)}
 	}
-	o := decoder.Check(&rowlog.Event{Type: e.Type, Flags: e.Flags, Body: e.Body})
+	o := decoder.Check(e)
 	if o == nil {
 		return nil
 	}

@@ -22,7 +22,7 @@ func databaseChangeOf(e *binlog.Event) databaseChange {
 	if q, _ := binlog.ParseQuery(e); q.Class != "CREATE DATABASE" && q.Class != "DROP DATABASE" {
 		return databaseChange{}
 	}
-	s, err := rowlog.ParseStatement(&rowlog.Event{Type: e.Type, Flags: e.Flags, Body: e.Body})
+	s, err := rowlog.ParseStatement(e)
 	if err != nil {
 		return databaseChange{}
 	}

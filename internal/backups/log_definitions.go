@@ -169,7 +169,7 @@ func definedBy(e *binlog.Event) (found definitions) {
 	if change := databaseChangeOf(e); change.name != "" {
 		return definitions{{name: ddl.NewName(change.name, ""), isRemoval: change.isDropped}}
 	}
-	s, err := rowlog.ParseStatement(&rowlog.Event{Type: e.Type, Flags: e.Flags, Body: e.Body})
+	s, err := rowlog.ParseStatement(e)
 	if err != nil || s.IsBoundary() {
 		return nil
 	}
@@ -195,7 +195,6 @@ type deleteFinder struct {
 }
 
 func (f *deleteFinder) add(e *binlog.Event) (table ddl.Name, isDelete bool) {
-	event := rowlog.Event{Type: e.Type, Flags: e.Flags, Body: e.Body}
 	switch {
 	case e.Type == binlog.XIDType:
 		clear(f.tables)
@@ -204,12 +203,12 @@ func (f *deleteFinder) add(e *binlog.Event) (table ddl.Name, isDelete bool) {
 			if f.tables == nil {
 				f.tables = map[uint64]ddl.Name{}
 			}
-			f.tables[rowlog.TableID(&event)] = ddl.NewName(m.Database, m.Table)
+			f.tables[rowlog.TableID(e)] = ddl.NewName(m.Database, m.Table)
 		}
 	case strings.HasPrefix(rowVerbs[e.Type], "DELETE"):
-		table, isDelete = f.tables[rowlog.TableID(&event)]
+		table, isDelete = f.tables[rowlog.TableID(e)]
 	case e.Type == binlog.QueryType:
-		s, err := rowlog.ParseStatement(&event)
+		s, err := rowlog.ParseStatement(e)
 		if err == nil && strings.EqualFold(string(s.Text[:min(len(s.Text), len("DELETE"))]), "DELETE") {
 			target, verb := ddl.WrittenTable(string(s.Text), s.Database)
 			return target.Name(), verb != ""

@@ -39,7 +39,7 @@ type EventGroup struct {
 type EventVisitor interface {
 	Describe(f rowlog.Format)
 	// Event gets all other events. g is the group that started last.
-	Event(e *rowlog.Event, g *EventGroup) error
+	Event(e *binlog.Event, g *EventGroup) error
 	EndGroup(g *EventGroup)
 }
 
@@ -91,11 +91,11 @@ func (l *Log) readEvents(ctx context.Context, start, end int64, v EventVisitor) 
 
 		g := l.newTracker()
 		var group EventGroup
-		var shown rowlog.Event
+		var shown binlog.Event
 		for ; events.Offset < end && events.Next(); pieces = pieces[:0] {
 			e := &events.Event
 			if !e.Whole() {
-				e.Body = pieces
+				e.Body, e.Omitted = pieces, 0
 			}
 			if e.Offset < start && e.Type != binlog.FormatDescriptionType {
 				continue
@@ -104,8 +104,8 @@ func (l *Log) readEvents(ctx context.Context, start, end int64, v EventVisitor) 
 			if g.current.start == e.Offset {
 				group = EventGroup{Start: Offset{l.Name, e.Offset}, Time: g.current.time, GTID: gtidOf(e)}
 			}
-			shown = rowlog.Event{Time: e.Time, Type: e.Type, ServerID: e.ServerID, Flags: e.Flags, Body: e.Body}
-			if err := l.show(&shown, e.Offset, &group, v); err != nil {
+			shown = *e // show changes it
+			if err := l.show(&shown, &group, v); err != nil {
 				return err
 			}
 			if isLast {
@@ -132,8 +132,8 @@ func gtidOf(e *binlog.Event) string {
 	return ""
 }
 
-func (l *Log) show(e *rowlog.Event, offset int64, group *EventGroup, v EventVisitor) error {
-	err := e.Uncompress()
+func (l *Log) show(e *binlog.Event, group *EventGroup, v EventVisitor) error {
+	err := rowlog.Uncompress(e)
 	if e.Type == binlog.FormatDescriptionType {
 		e.Body = append(e.Body[:len(e.Body):len(e.Body)], 0, 0, 0, 0) // the reader has removed the checksum
 		var format rowlog.Format
@@ -143,7 +143,7 @@ func (l *Log) show(e *rowlog.Event, offset int64, group *EventGroup, v EventVisi
 		}
 	}
 	if err != nil {
-		return &LogError{fmt.Sprintf("%s is damaged at byte %d", l.Name, offset)}
+		return &LogError{fmt.Sprintf("%s is damaged at byte %d", l.Name, e.Offset)}
 	}
 	return v.Event(e, group)
 }
@@ -168,6 +168,6 @@ func isRowStatement(e *binlog.Event) bool {
 	if e.Type != binlog.QueryType {
 		return false
 	}
-	s, err := rowlog.ParseStatement(&rowlog.Event{Type: e.Type, Flags: e.Flags, Body: e.Body})
+	s, err := rowlog.ParseStatement(e)
 	return err == nil && ddl.StartsAsWrite(string(s.Text[:min(len(s.Text), len("INSERT "))]))
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
@@ -45,7 +46,7 @@ func VisitChanges(ctx context.Context, r Request, v ChangeVisitor) error {
 				v.Statement(st, slices.Concat(st.Tables, redefined(st, false)), t.seqno)
 			}
 		}
-		return x.decoder.events(t, func(e *rowlog.Event, m *tableMap) error {
+		return x.decoder.events(t, func(e *binlog.Event, m *tableMap) error {
 			if m == nil {
 				return nil
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/independence"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
@@ -151,8 +152,8 @@ func (f *fork) claims(s *side, t *transaction, v claimVisitor) (hasKeys bool, er
 		f.schema.StatementClaims(st, visit)
 	}
 	statement := "" // that caused the next rows
-	err = s.decoder.events(t, func(e *rowlog.Event, m *tableMap) error {
-		if text := e.Annotation(); f.hasSequences && drawsValue.Match(text) {
+	err = s.decoder.events(t, func(e *binlog.Event, m *tableMap) error {
+		if text := rowlog.Annotation(e); f.hasSequences && drawsValue.Match(text) {
 			statement = string(text)
 		}
 		if m == nil {
@@ -182,7 +183,7 @@ func (f *fork) claims(s *side, t *transaction, v claimVisitor) (hasKeys bool, er
 var drawsValue = regexp.MustCompile(`(?i)(next|last|curr)val|value\s+for`)
 
 // eachRow visits the rows of an event. Rows that cannot be decoded are one change of a table without a definition.
-func (s *side) eachRow(schema *independence.Schema, t *transaction, e *rowlog.Event, m *tableMap, visit func(independence.Row)) {
+func (s *side) eachRow(schema *independence.Schema, t *transaction, e *binlog.Event, m *tableMap, visit func(independence.Row)) {
 	rows, _ := rowlog.ParseRows(e) // inspect has parsed it
 	row := independence.Row{Table: s.claimTable(schema, m, t.seqno), HasCertificationKeys: rows.Flags&rowlog.NoForeignKeyChecks == 0}
 	err := rows.Each(m.TableMap, &s.change, func() {

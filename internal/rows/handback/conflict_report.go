@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
@@ -46,7 +47,7 @@ func (s *side) rowChanges(t *transaction, visit func(*rowChange)) error {
 		visit(&rowChange{Seqno: t.seqno, After: escape.Text(replay.Shorten(text))})
 	}
 	var change rowlog.Change
-	return s.decoder.events(t, func(e *rowlog.Event, m *tableMap) error {
+	return s.decoder.events(t, func(e *binlog.Event, m *tableMap) error {
 		if m == nil {
 			return nil
 		}

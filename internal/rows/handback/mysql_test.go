@@ -18,7 +18,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/handback"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
-	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // A mysqlServer is a server of Oracle's MySQL 8, whose events are those of Percona XtraDB Cluster.
@@ -86,13 +85,13 @@ func (s *mysqlServer) state() string {
 func (s *mysqlServer) asNode(log string) *node.Sources {
 	const history = "9bf0ddff-e604-11f1-9b6b-02ee1c0faeaa"
 	var groups [][]byte
-	for rest := []byte(read(s, s.dir, "data", log))[4:]; len(rest) > 0; rest = rest[rowlog.Length(rest):] {
+	for rest := []byte(read(s, s.dir, "data", log))[4:]; len(rest) > 0; rest = rest[binlog.Length(rest):] {
 		kind := binlog.Type(rest[4])
 		if kind == binlog.AnonymousGTIDType {
 			groups = append(groups, nil)
 		}
 		if last := len(groups) - 1; last >= 0 && kind != binlog.RotateType {
-			groups[last] = append(groups[last], rest[:rowlog.Length(rest)]...)
+			groups[last] = append(groups[last], rest[:binlog.Length(rest)]...)
 		}
 	}
 	ring := gcachering.Ring{GID: history, Size: 1 << 20}

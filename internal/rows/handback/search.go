@@ -14,8 +14,8 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
-	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // A Search selects transactions of one node, which may be running, to list them or to undo them.
@@ -115,7 +115,7 @@ func (s *Search) hasStatement(st *ddl.Statement) bool {
 
 // statementsOf returns the statements of a transaction, and the selected tables that have row events in it.
 func (s *Search) statementsOf(t *transaction) (statements []*shapes.Statement, maps []*tableMap, err error) {
-	err = s.decoder.events(t, func(e *rowlog.Event, m *tableMap) error {
+	err = s.decoder.events(t, func(e *binlog.Event, m *tableMap) error {
 		if m == nil {
 			s.reader.Add(e, nil)
 			return nil

@@ -68,7 +68,7 @@ func isDamage(err error) bool {
 // A tableMap is a table map event with what follows from it.
 type tableMap struct {
 	*rowlog.TableMap
-	event  rowlog.Event
+	event  binlog.Event
 	name   string
 	folded ddl.Name
 
@@ -89,7 +89,7 @@ type decoder struct {
 	hasRows  bool          // it met a rows event
 	known    map[string]*tableMap
 	byID     map[uint64]*tableMap
-	event    rowlog.Event
+	event    binlog.Event
 	location part // of event
 }
 
@@ -107,7 +107,7 @@ func (d *decoder) outputFormat() rowlog.Format {
 
 // events visits the events of t, without those that only frame a transaction. A rows event
 // comes with its table map. The event is valid during the call.
-func (d *decoder) events(t *transaction, visit func(e *rowlog.Event, table *tableMap) error) error {
+func (d *decoder) events(t *transaction, visit func(e *binlog.Event, table *tableMap) error) error {
 	clear(d.byID)
 	for _, p := range t.parts {
 		for at, end := p.Offset, p.Offset+p.Length; at < end; {
@@ -136,7 +136,7 @@ func (d *decoder) read(p *part, at, end int64) (length int64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	if length = rowlog.Length(b); length < binlog.HeaderSize || length > end-at {
+	if length = binlog.Length(b); length < binlog.HeaderSize || length > end-at {
 		return 0, fmt.Errorf("%w: length %d", rowlog.ErrMalformed, length)
 	}
 	if b, err = p.file.bytes(at, length); err != nil {
@@ -154,11 +154,11 @@ func (d *decoder) read(p *part, at, end int64) (length int64, err error) {
 }
 
 // follow keeps track of table maps, and reports whether e only frames a transaction.
-func (d *decoder) follow(e *rowlog.Event) (table *tableMap, framing bool, err error) {
+func (d *decoder) follow(e *binlog.Event) (table *tableMap, framing bool, err error) {
 	switch e.Type {
 	case binlog.FormatDescriptionType, binlog.XIDType, binlog.GTIDType, binlog.MySQLGTIDType, binlog.AnonymousGTIDType, binlog.TaggedGTIDType:
 		return nil, true, nil
-	case rowlog.IntvarType:
+	case binlog.IntvarType:
 		return nil, e.IsBinlogControl(), nil
 	case binlog.QueryType:
 		s, err := rowlog.ParseStatement(e)
@@ -192,7 +192,7 @@ func (d *decoder) follow(e *rowlog.Event) (table *tableMap, framing bool, err er
 // inspect fills in what t holds, without decoding its rows.
 func (d *decoder) inspect(t *transaction) error {
 	in := inspection{transaction: t}
-	err := d.events(t, func(e *rowlog.Event, table *tableMap) error { return in.add(e, table, d) })
+	err := d.events(t, func(e *binlog.Event, table *tableMap) error { return in.add(e, table, d) })
 	in.finish()
 	return err
 }
@@ -204,7 +204,7 @@ type inspection struct {
 }
 
 // add takes an event that does not only frame the transaction.
-func (t *inspection) add(e *rowlog.Event, table *tableMap, d *decoder) error {
+func (t *inspection) add(e *binlog.Event, table *tableMap, d *decoder) error {
 	t.time, t.serverID = max(t.time, e.Time), e.ServerID
 	switch {
 	case table != nil:
@@ -224,7 +224,7 @@ func (t *inspection) add(e *rowlog.Event, table *tableMap, d *decoder) error {
 		t.hasLineBreak = t.hasLineBreak || d.byID[rowlog.TableID(e)].hasLineBreak
 	case e.Unread() != "":
 		t.unread = e.Unread()
-	case e.Annotation() == nil && e.Flags&binlog.FlagIgnorable == 0:
+	case rowlog.Annotation(e) == nil && e.Flags&binlog.FlagIgnorable == 0:
 		t.notRendered = fmt.Errorf("it contains an event of the type %s", e.Type)
 	}
 	return nil
@@ -240,7 +240,7 @@ func (t *inspection) finish() {
 
 // digest returns a checksum of the row images of t, which is the same in a write set and in a binary log.
 func (d *decoder) digest(t *transaction) (sum uint32, err error) {
-	err = d.events(t, func(e *rowlog.Event, table *tableMap) error {
+	err = d.events(t, func(e *binlog.Event, table *tableMap) error {
 		if rows, err := rowlog.ParseRows(e); table != nil && err == nil {
 			sum = crc32.Update(sum, crc32.IEEETable, rows.Images)
 		}

@@ -16,8 +16,8 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
-	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // The scripts of an undo.
@@ -230,7 +230,7 @@ func (u *undoer) keep(t *transaction) error {
 			return err
 		}
 	}
-	return u.decoder.events(t, func(e *rowlog.Event, m *tableMap) error {
+	return u.decoder.events(t, func(e *binlog.Event, m *tableMap) error {
 		// One event of an unrelated table shows that it was written, in case its foreign keys are not known.
 		if m != nil && (u.related[m.folded] || !u.isKept[m]) {
 			u.isKept[m] = true
@@ -240,7 +240,7 @@ func (u *undoer) keep(t *transaction) error {
 	})
 }
 
-func (u *undoer) keepRows(t *transaction, e *rowlog.Event, m *tableMap, targets cascadeTargets) {
+func (u *undoer) keepRows(t *transaction, e *binlog.Event, m *tableMap, targets cascadeTargets) {
 	table := u.lost.table(m, t.seqno)
 	u.lost.eachRow(u.schema, t, e, m, func(row independence.Row) {
 		row.HasNoChildren = targets.isEmpty()

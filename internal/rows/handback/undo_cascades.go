@@ -6,9 +6,9 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/rows/independence"
 	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/frm"
-	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // A cascade has no row events, but MariaDB adds a certification key for each row that it changes. So a
@@ -52,7 +52,7 @@ func (u *undoer) cascadeTargets(t *transaction) (targets cascadeTargets, err err
 		return nil, err
 	}
 	own, written := make([]uint64, 0, len(u.keys)), make([]uint64, 0, len(u.keys))
-	err = u.decoder.events(t, func(e *rowlog.Event, m *tableMap) error {
+	err = u.decoder.events(t, func(e *binlog.Event, m *tableMap) error {
 		if m != nil {
 			u.lost.eachRow(u.schema, t, e, m, func(row independence.Row) { own = row.AppendKeyValues(own) })
 		}

@@ -41,7 +41,7 @@ func (*keyReader) Gap(*backups.Gap, bool)       {}
 func (*keyReader) Describe(rowlog.Format)       {}
 func (*keyReader) EndGroup(*backups.EventGroup) {}
 
-func (r *keyReader) Event(e *rowlog.Event, g *backups.EventGroup) error {
+func (r *keyReader) Event(e *binlog.Event, g *backups.EventGroup) error {
 	if r.isSelected(g) {
 		return errReached
 	}
@@ -52,7 +52,7 @@ func (r *keyReader) Event(e *rowlog.Event, g *backups.EventGroup) error {
 }
 
 // add takes a query event. It forgets all keys of a table that has lost one.
-func (k loggedKeys) add(e *rowlog.Event) {
+func (k loggedKeys) add(e *binlog.Event) {
 	st, err := rowlog.ParseStatement(e)
 	if err != nil || ddl.StartsAsWrite(string(st.Text[:min(len(st.Text), len("INSERT "))])) || st.IsBoundary() {
 		return
@@ -103,7 +103,7 @@ func (u *undoer) lockedChildren(t *transaction) (children map[ddl.Name][]ddl.Nam
 	var idle, parents []ddl.Name // of the current statement
 	hasRows := map[ddl.Name]bool{}
 	hasTriggers := false
-	err = u.decoder.events(t, func(e *rowlog.Event, m *tableMap) error {
+	err = u.decoder.events(t, func(e *binlog.Event, m *tableMap) error {
 		if e.Type == binlog.TableMapType {
 			mapped := u.decoder.byID[rowlog.TableID(e)]
 			idle, hasTriggers = append(idle, mapped.folded), hasTriggers || mapped.HasTriggers

@@ -40,7 +40,7 @@ func newLogWriter(t *testing.T) *logWriter {
 }
 
 func (w *logWriter) add(kind binlog.Type, parts ...[]byte) {
-	w.log.Event(&rowlog.Event{Time: 1e9, Type: kind, ServerID: 1, Body: slices.Concat(parts...)})
+	w.log.Event(&binlog.Event{Time: 1e9, Type: kind, ServerID: 1, Body: slices.Concat(parts...)})
 }
 
 func littleEndian(n uint64, size int) []byte { return binary.LittleEndian.AppendUint64(nil, n)[:size] }

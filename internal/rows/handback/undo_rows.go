@@ -135,10 +135,10 @@ func (r *reversal) findRowsEvents(t *transaction) (obstacle string, err error) {
 
 	statement := ""
 	r.events = r.events[:0]
-	err = r.decoder.events(t, func(e *rowlog.Event, m *tableMap) error {
+	err = r.decoder.events(t, func(e *binlog.Event, m *tableMap) error {
 		switch {
-		case e.Annotation() != nil:
-			statement = replay.Shorten(e.Annotation())
+		case rowlog.Annotation(e) != nil:
+			statement = replay.Shorten(rowlog.Annotation(e))
 		case m != nil:
 			r.events = append(r.events, rowsEvent{r.decoder.location, m, statement})
 		case e.Type == binlog.QueryType:

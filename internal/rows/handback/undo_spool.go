@@ -110,8 +110,7 @@ func (s *spool) hasReached(g *backups.EventGroup) bool {
 }
 
 // Event implements backups.EventVisitor.
-func (s *spool) Event(e *rowlog.Event, g *backups.EventGroup) error {
-	const randType, userVariableType = 13, 14
+func (s *spool) Event(e *binlog.Event, g *backups.EventGroup) error {
 	if !s.hasBegun(g) {
 		return nil
 	}
@@ -120,7 +119,7 @@ func (s *spool) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	}
 
 	switch e.Type {
-	case rowlog.IntvarType, randType, userVariableType: // no statement is reversed, so its values do not matter
+	case binlog.IntvarType, binlog.RandType, binlog.UserVarType: // no statement is reversed, so its values do not matter
 		return nil
 	case binlog.IncidentType:
 		s.addGap(g.End, "the server has logged that changes are missing")
@@ -149,7 +148,7 @@ func (s *spool) begin(g *backups.EventGroup) {
 }
 
 // copy inspects and writes an event. It fails if that is malformed.
-func (s *spool) copy(e *rowlog.Event) error {
+func (s *spool) copy(e *binlog.Event) error {
 	table, isFraming, err := s.decoder.follow(e)
 	if err != nil || isFraming {
 		return err

@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
 	"github.com/lastwrite/lastwrite/kit/memo"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 	"github.com/lastwrite/lastwrite/parse/mysql/tabledef"
@@ -107,7 +108,7 @@ func (t withheldTable) add(seqno int64, operation rowlog.Operation, c *rowlog.Ch
 
 // addTransaction writes all rows of a transaction that can be decoded.
 func (t *withheldTables) addTransaction(s *side, tx *transaction, reason string) error {
-	return s.decoder.events(tx, func(e *rowlog.Event, m *tableMap) error {
+	return s.decoder.events(tx, func(e *binlog.Event, m *tableMap) error {
 		if m == nil {
 			return nil
 		}

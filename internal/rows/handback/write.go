@@ -310,7 +310,7 @@ func (w *writer) transaction(out *script, t *transaction) error {
 	if t.notRendered != nil {
 		out.sql.NotRendered(t.notRendered.Error()) // it is withheld, so both forms are written
 	}
-	err := w.decoder.events(t, func(e *rowlog.Event, table *tableMap) error {
+	err := w.decoder.events(t, func(e *binlog.Event, table *tableMap) error {
 		if e.Type == binlog.QueryType && t.notRendered == nil {
 			e = w.forClient(out, t, e)
 		}
@@ -345,7 +345,7 @@ func (w *writer) checkForDecoder(out *script, t *transaction) (after rowlog.Deco
 	}
 
 	after.IsMySQL = w.summary.MySQL
-	_ = w.decoder.events(t, func(e *rowlog.Event, table *tableMap) error { // the writing reports what cannot be read
+	_ = w.decoder.events(t, func(e *binlog.Event, table *tableMap) error { // the writing reports what cannot be read
 		if e.Type == binlog.QueryType && t.notRendered == nil {
 			e = w.forClient(&script{}, t, e)
 		}
@@ -362,10 +362,10 @@ func (w *writer) checkForDecoder(out *script, t *transaction) (after rowlog.Deco
 	return after, hazard
 }
 
-func (w *writer) eventAsSQL(sql *replay.SQL, t *transaction, e *rowlog.Event, table *tableMap) {
+func (w *writer) eventAsSQL(sql *replay.SQL, t *transaction, e *binlog.Event, table *tableMap) {
 	switch {
-	case e.Annotation() != nil:
-		sql.Original(e.Annotation())
+	case rowlog.Annotation(e) != nil:
+		sql.Original(rowlog.Annotation(e))
 	case e.Type == binlog.QueryType:
 		s, _ := rowlog.ParseStatement(e) // inspect has parsed it
 		if t.notRendered != nil {
@@ -385,7 +385,7 @@ func (w *writer) eventAsSQL(sql *replay.SQL, t *transaction, e *rowlog.Event, ta
 }
 
 // forClient returns a query event whose statement has its original effect when a client sends it.
-func (w *writer) forClient(out *script, t *transaction, e *rowlog.Event) *rowlog.Event {
+func (w *writer) forClient(out *script, t *transaction, e *binlog.Event) *binlog.Event {
 	s, _ := rowlog.ParseStatement(e) // inspect has parsed it
 	text := replay.ForClient(&s, !t.isMySQL, w.failures[t.seqno] != "")
 	if out.sql != nil && !bytes.HasPrefix(text, s.Text) {

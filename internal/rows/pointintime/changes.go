@@ -105,7 +105,7 @@ func (w *changeWriter) EndGroup(*backups.EventGroup) {
 }
 
 // Event implements backups.EventVisitor.
-func (w *changeWriter) Event(e *rowlog.Event, g *backups.EventGroup) error {
+func (w *changeWriter) Event(e *binlog.Event, g *backups.EventGroup) error {
 	w.event++
 	for len(w.steps) > 0 && w.steps[0].event == w.event {
 		w.removeObjects()
@@ -143,7 +143,7 @@ func (w *changeWriter) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	return nil
 }
 
-func (w *changeWriter) addToBatch(e *rowlog.Event, g *backups.EventGroup) {
+func (w *changeWriter) addToBatch(e *binlog.Event, g *backups.EventGroup) {
 	if w.batched += len(e.Body); w.batched >= batchBytes && !w.schema.savepoints[g.Start] {
 		w.sql.Commit()
 		w.batched = 0
@@ -151,7 +151,7 @@ func (w *changeWriter) addToBatch(e *rowlog.Event, g *backups.EventGroup) {
 }
 
 // writeRows checks the foreign keys of a delete as its origin did. That only looks at children, and all children in the stage are current.
-func (w *changeWriter) writeRows(e *rowlog.Event, m *tableMap, updatesKey bool) {
+func (w *changeWriter) writeRows(e *binlog.Event, m *tableMap, updatesKey bool) {
 	rows, _ := rowlog.ParseRows(e) // Trace has parsed it
 	home := w.locations[w.current[m.name()]].database
 	if t := w.current[m.name()]; t.hasZoneColumns() && !w.schema.format.IsMariaDB() { // see replay.SQL.rowEvent

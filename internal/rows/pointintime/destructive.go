@@ -74,7 +74,7 @@ type destructionFinder struct {
 func (*destructionFinder) Describe(rowlog.Format) {}
 
 // Event implements backups.EventVisitor.
-func (f *destructionFinder) Event(e *rowlog.Event, g *backups.EventGroup) error {
+func (f *destructionFinder) Event(e *binlog.Event, g *backups.EventGroup) error {
 	if m, _ := f.maps.follow(e); m != nil {
 		f.reader.Add(e, m.TableMap)
 		return nil

@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
@@ -36,7 +37,7 @@ type tableDrops struct {
 }
 
 // add takes a query event. For a DROP DATABASE, it returns the earlier parts.
-func (d dropTracker) add(e *rowlog.Event, start backups.Offset) []droppedTable {
+func (d dropTracker) add(e *binlog.Event, start backups.Offset) []droppedTable {
 	st, err := rowlog.ParseStatement(e)
 	if err != nil || ddl.StartsAsWrite(string(st.Text[:min(len(st.Text), len("INSERT "))])) || st.IsBoundary() {
 		return nil

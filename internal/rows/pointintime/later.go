@@ -96,7 +96,7 @@ func (r *laterReader) Describe(f rowlog.Format) {
 func (r *laterReader) EndGroup(g *backups.EventGroup) { r.end = g.Time }
 
 // Event implements backups.EventVisitor.
-func (r *laterReader) Event(e *rowlog.Event, g *backups.EventGroup) error {
+func (r *laterReader) Event(e *binlog.Event, g *backups.EventGroup) error {
 	m, _ := r.maps.follow(e)
 	switch {
 	case m != nil:
@@ -119,7 +119,7 @@ func (r *laterReader) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	return nil
 }
 
-func (r *laterReader) addRows(e *rowlog.Event, m *tableMap) {
+func (r *laterReader) addRows(e *binlog.Event, m *tableMap) {
 	t := r.findOrAbsent(m.name())
 	rows, err := rowlog.ParseRows(e)
 	if err != nil {

@@ -59,7 +59,7 @@ func (p *Plan) readLaterWrites(ctx context.Context, remainder *backups.Remainder
 func (f *laterWriteFinder) Describe(rowlog.Format) {}
 
 // Event implements backups.EventVisitor.
-func (f *laterWriteFinder) Event(e *rowlog.Event, g *backups.EventGroup) error {
+func (f *laterWriteFinder) Event(e *binlog.Event, g *backups.EventGroup) error {
 	m, ok := f.maps.follow(e)
 	switch {
 	case f.schema.mistake.isSelected[g.Start]:
@@ -73,7 +73,7 @@ func (f *laterWriteFinder) Event(e *rowlog.Event, g *backups.EventGroup) error {
 			f.reader.Add(e, m.TableMap)
 			f.noteSecond(e)
 		}
-	case e.Annotation() != nil:
+	case rowlog.Annotation(e) != nil:
 		f.reader.Add(e, nil)
 	case e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType:
 		if f.statementMayWrite(e, g) {
@@ -87,7 +87,7 @@ func (f *laterWriteFinder) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	return nil
 }
 
-func (f *laterWriteFinder) recordRows(e *rowlog.Event, m *tableMap, g *backups.EventGroup) {
+func (f *laterWriteFinder) recordRows(e *binlog.Event, m *tableMap, g *backups.EventGroup) {
 	if rows, err := rowlog.ParseRows(e); err == nil && f.group > 0 {
 		f.schema.noteLaterRows(f.schema.findOrAbsent(m.name()), m, &rows, &f.maps.change, place{f.group, g.Start})
 	}
@@ -124,7 +124,7 @@ func (f *laterWriteFinder) recordSchemaChange(w ddl.Write, text string) {
 
 // noteSecond is for a write that may have given a column with ON UPDATE the same value as the mistake.
 // The time zone of a DATETIME is not known, but zones differ by quarters of an hour.
-func (f *laterWriteFinder) noteSecond(e *rowlog.Event) {
+func (f *laterWriteFinder) noteSecond(e *binlog.Event) {
 	if m := f.schema.mistake; m.seconds[e.Time] {
 		m.sharedSeconds = appendNew(m.sharedSeconds, e.Time%900)
 	}
@@ -162,7 +162,7 @@ func (f *laterWriteFinder) EndGroup(g *backups.EventGroup) {
 }
 
 // rowsMayWrite leaves out inserts: the load sees each one that takes the place of an old row.
-func (f *laterWriteFinder) rowsMayWrite(e *rowlog.Event, m *tableMap) bool {
+func (f *laterWriteFinder) rowsMayWrite(e *binlog.Event, m *tableMap) bool {
 	rows, err := rowlog.ParseRows(e)
 	t := f.schema.findOrAbsent(m.name())
 	if err != nil || rows.Operation == rowlog.Insert {
@@ -180,7 +180,7 @@ func (f *laterWriteFinder) noteInsert(written ...*table) {
 	f.HasInserts = f.HasInserts || shareTable(written, f.tables)
 }
 
-func (f *laterWriteFinder) statementMayWrite(event *rowlog.Event, g *backups.EventGroup) bool {
+func (f *laterWriteFinder) statementMayWrite(event *binlog.Event, g *backups.EventGroup) bool {
 	st, err := rowlog.ParseStatement(event)
 	if err != nil || st.IsBoundary() {
 		return false

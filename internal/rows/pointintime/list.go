@@ -113,7 +113,7 @@ func isAtOrBefore(a, b backups.Offset) bool {
 }
 
 // Event implements backups.EventVisitor.
-func (l *lister) Event(e *rowlog.Event, g *backups.EventGroup) error {
+func (l *lister) Event(e *binlog.Event, g *backups.EventGroup) error {
 	m, ok := l.maps.follow(e)
 	isInPeriod := l.isInPeriod(g)
 	switch {
@@ -142,7 +142,7 @@ func (l *lister) Event(e *rowlog.Event, g *backups.EventGroup) error {
 }
 
 // noteOutcome is for the statements that end a transaction without committing it, or that decide an earlier one.
-func (l *lister) noteOutcome(e *rowlog.Event, isInPeriod bool) {
+func (l *lister) noteOutcome(e *binlog.Event, isInPeriod bool) {
 	st, _ := rowlog.ParseStatement(e) // a malformed one has no text
 	verb, _ := xaStatement(string(st.Text[:min(len(st.Text), len("XA ROLLBACK "))]))
 	switch {

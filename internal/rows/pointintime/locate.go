@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
@@ -39,7 +40,7 @@ type locator struct {
 func (l *locator) BeginLog(log *backups.Log)                    { l.log = log }
 func (*locator) Gap(*backups.Gap, bool)                         {}
 func (*locator) Describe(rowlog.Format)                         {}
-func (*locator) Event(*rowlog.Event, *backups.EventGroup) error { return nil }
+func (*locator) Event(*binlog.Event, *backups.EventGroup) error { return nil }
 
 func (l *locator) EndGroup(g *backups.EventGroup) {
 	if strings.EqualFold(g.GTID, l.gtid) {

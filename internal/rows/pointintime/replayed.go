@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/tabledef"
@@ -77,7 +78,7 @@ func (w *changeWriter) relocateText(text string, e *effect) string {
 	return ddl.ParseAccess(text, "").Relocate(text, func(name string) string { return w.nameOf(e.databases[name]) })
 }
 
-func (w *changeWriter) writeStatement(event *rowlog.Event, e *effect) {
+func (w *changeWriter) writeStatement(event *binlog.Event, e *effect) {
 	st, _ := rowlog.ParseStatement(event) // Trace has parsed it
 	text := w.relocateText(string(st.Text), e)
 	if len(e.objects) == 0 { // the client would print the returned rows; a function in the clause could write

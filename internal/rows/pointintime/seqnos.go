@@ -64,7 +64,7 @@ func (l *cachedLocator) BeginLog(log *backups.Log) {
 func (*cachedLocator) Gap(*backups.Gap, bool) {}
 func (*cachedLocator) Describe(rowlog.Format) {}
 
-func (l *cachedLocator) Event(e *rowlog.Event, _ *backups.EventGroup) error {
+func (l *cachedLocator) Event(e *binlog.Event, _ *backups.EventGroup) error {
 	if m, _ := l.maps.follow(e); m != nil { // a malformed event leaves its transaction unmatched
 		l.reader.Add(e, m.TableMap)
 	} else if e.Type != binlog.PayloadType {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
@@ -40,7 +41,7 @@ const (
 
 func hasNonASCII(p ddl.Place) bool { return !isASCII(p.Database + p.Object) }
 
-func (s *schema) statement(st *rowlog.Statement, e *rowlog.Event) {
+func (s *schema) statement(st *rowlog.Statement, e *binlog.Event) {
 	session, err := st.Session(s.format.IsMariaDB())
 	if errors.Is(err, rowlog.ErrNotCommitted) {
 		return

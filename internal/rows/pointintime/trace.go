@@ -20,13 +20,13 @@ type tableMaps struct {
 
 type tableMap struct {
 	*rowlog.TableMap
-	event rowlog.Event
+	event binlog.Event
 }
 
 func (m *tableMap) name() Name { return Name{m.Database, m.Table} }
 
 // follow returns the table map of a rows event, and nil for other events. ok is false if e is malformed.
-func (maps *tableMaps) follow(e *rowlog.Event) (m *tableMap, ok bool) {
+func (maps *tableMaps) follow(e *binlog.Event) (m *tableMap, ok bool) {
 	const limit = 4096
 	if e.IsRows() {
 		m = maps.byID[rowlog.TableID(e)]
@@ -103,7 +103,7 @@ func (t *tracer) noteIfExact() {
 const threadSpecific = 0x4
 
 // Event implements backups.EventVisitor.
-func (t *tracer) Event(e *rowlog.Event, g *backups.EventGroup) error {
+func (t *tracer) Event(e *binlog.Event, g *backups.EventGroup) error {
 	t.event++
 	t.group = *g
 	if t.mistake != nil && t.mistake.isSelected[g.Start] {
@@ -136,7 +136,7 @@ func (t *tracer) Event(e *rowlog.Event, g *backups.EventGroup) error {
 	return nil
 }
 
-func (t *tracer) rows(e *rowlog.Event, m *tableMap) {
+func (t *tracer) rows(e *binlog.Event, m *tableMap) {
 	changed := t.require(m.name())
 	rows, err := rowlog.ParseRows(e)
 	if err != nil {
@@ -173,7 +173,7 @@ func (t *tracer) rows(e *rowlog.Event, m *tableMap) {
 	}
 }
 
-func (t *tracer) query(e *rowlog.Event) {
+func (t *tracer) query(e *binlog.Event) {
 	st, err := rowlog.ParseStatement(e)
 	text := string(st.Text)
 	switch verb, id := xaStatement(text); {

@@ -12,7 +12,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
-	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // newTracer has the chain country <- customer <- orders, and a table whose trigger writes orders. Every column is a TINYINT.
@@ -44,11 +43,11 @@ func newTracer(patterns string, isComplete bool) *tracer {
 }
 
 // events returns those of a statement in the database d, or of "ROWS TABLE OPERATION IMAGES".
-func events(text string) []rowlog.Event {
+func events(text string) []binlog.Event {
 	var table, operation, images string
 	if n, _ := fmt.Sscanf(text, "ROWS %s %s %s", &table, &operation, &images); n < 3 {
 		const status = "\x04\x2d\x00\x2d\x00\x2d\x00" // utf8mb4
-		return []rowlog.Event{{Type: binlog.QueryType, Body: []byte("\x00\x00\x00\x00\x00\x00\x00\x00\x01\x00\x00\x07\x00" + status + "d\x00" + text)}}
+		return []binlog.Event{{Type: binlog.QueryType, Body: []byte("\x00\x00\x00\x00\x00\x00\x00\x00\x01\x00\x00\x07\x00" + status + "d\x00" + text)}}
 	}
 	const id = "\x01\x00\x00\x00\x00\x00\x00\x00"
 	before, after, isUpdate := strings.Cut(images, ">")
@@ -58,7 +57,7 @@ func events(text string) []rowlog.Event {
 		rows = id + width + "\xff\xff\x00" + before + "\x00" + after
 	}
 	names := "\x01d\x00" + string(rune(len(table))) + table + "\x00"
-	return []rowlog.Event{
+	return []binlog.Event{
 		{Type: binlog.TableMapType, Body: []byte(id + names + width + strings.Repeat("\x01", len(before)) + "\x00\x00")},
 		{Type: map[string]binlog.Type{"insert": 23, "update": 24, "delete": 25}[operation], Body: []byte(rows)},
 	}

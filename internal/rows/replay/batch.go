@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
@@ -30,14 +31,14 @@ const (
 type batchKind struct {
 	form     batchForm
 	table    *Table
-	tableMap *rowlog.Event
+	tableMap *binlog.Event
 	flags    uint16 // the server takes them from the first event of a statement
 	detail   string // the assigned columns, or the operation
 }
 
 // An entireRow is an event with one update or delete.
 type entireRow struct {
-	event *rowlog.Event
+	event *binlog.Event
 	old   []rowlog.Value
 }
 
@@ -78,7 +79,7 @@ func (b *Batch) Reverse(r *ColumnReversal) {
 
 // Change adds an event with one update or delete of an entire row, and keeps it. The script fails if a row of children refers to that row.
 // Deletes are in no order, so the caller flushes between those of a table that refers to itself.
-func (b *Batch) Change(t *Table, tableMap, e *rowlog.Event, children []Child) {
+func (b *Batch) Change(t *Table, tableMap, e *binlog.Event, children []Child) {
 	s := b.sql
 	rows, count, err := s.render(t, e)
 	c := s.change.Clone()
@@ -135,7 +136,7 @@ func (b *Batch) Flush() {
 
 func (b *Batch) writeEvents(oldRows [][]rowlog.Value) {
 	s := b.sql
-	events := lists.Map(b.rows, func(r entireRow) *rowlog.Event { return r.event })
+	events := lists.Map(b.rows, func(r entireRow) *binlog.Event { return r.event })
 	for _, e := range events {
 		_, _, _ = s.render(b.table, e) // Change has decoded it
 		s.commentRows()

@@ -38,7 +38,7 @@ func (b *Binlog) Begin(time, serverID uint32) {
 
 // Commit ends a transaction. Its XID is the seqno, as in the logs of a Galera node.
 func (b *Binlog) Commit(time, serverID uint32, seqno int64) {
-	b.Event(&rowlog.Event{Time: time, Type: binlog.XIDType, ServerID: serverID, Body: binary.LittleEndian.AppendUint64(nil, uint64(seqno))})
+	b.Event(&binlog.Event{Time: time, Type: binlog.XIDType, ServerID: serverID, Body: binary.LittleEndian.AppendUint64(nil, uint64(seqno))})
 }
 
 // An encoder writes events with their positions and checksums.
@@ -49,7 +49,7 @@ type encoder struct {
 }
 
 // Event appends an event.
-func (c *encoder) Event(e *rowlog.Event) {
+func (c *encoder) Event(e *binlog.Event) {
 	length := uint32(binlog.HeaderSize + len(e.Body) + crc32.Size)
 	c.position += length
 	b := e.AppendHeader(c.scratch[:0], length, c.position)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 )
@@ -32,11 +33,11 @@ type ColumnReversal struct {
 
 	// For a row event: one that sets the timestamps back if a condition holds, and one that keeps them.
 	isUnmoved                         string
-	withTimestamps, withoutTimestamps rowlog.Event
+	withTimestamps, withoutTimestamps binlog.Event
 }
 
 // ByColumn returns the reversal of the update c in the event e, nil if that needs the entire row.
-func (t *Table) ByColumn(tableMap, e *rowlog.Event, rows *rowlog.Rows, c *rowlog.Change, isMariaDB bool) *ColumnReversal {
+func (t *Table) ByColumn(tableMap, e *binlog.Event, rows *rowlog.Rows, c *rowlog.Change, isMariaDB bool) *ColumnReversal {
 	isUnchecked := rows.Flags&(rowlog.NoForeignKeyChecks|rowlog.NoCheckConstraints) != 0
 	if !t.allowsColumns || rows.Operation != rowlog.Update || isUnchecked || len(e.Body) > maxRendered {
 		return nil
@@ -211,7 +212,7 @@ func eventsOf(reversals []*ColumnReversal) string {
 
 const applyEvents = "BINLOG @binlog_fragment_0, @binlog_fragment_1"
 
-func encodeEvent(e *rowlog.Event) string {
+func encodeEvent(e *binlog.Event) string {
 	var out strings.Builder
 	text := base64.NewEncoder(base64.StdEncoding, &out)
 	c := encoder{w: text}

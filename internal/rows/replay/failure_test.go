@@ -36,7 +36,7 @@ func TestEveryRowChangeIsCheckedInsideOfATransaction(t *testing.T) {
 
 func TestAnUndoCommitsOnlyIfEveryRowWasAsExpected(t *testing.T) {
 	table := &Table{name: "t", columns: []column{{name: "n"}}, hasPrimaryKey: true}
-	event := rowlog.Event{Body: make([]byte, 8)}
+	event := binlog.Event{Body: make([]byte, 8)}
 	sql := script(func(s *SQL) {
 		b := s.NewBatch(MaxBatchRows)
 		for _, form := range []batchForm{columnUpdates, columnEvents} {

@@ -4,11 +4,12 @@ import (
 	"fmt"
 
 	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // leaveZone follows row events whose generated columns the server has computed. The script fails unless it got the logged values.
-func (s *SQL) leaveZone(t *Table, events []*rowlog.Event) {
+func (s *SQL) leaveZone(t *Table, events []*binlog.Event) {
 	s.w.WriteString("SET SESSION time_zone = '+00:00';\n")
 	if !t.hasZoneColumns || !t.hasNames {
 		return

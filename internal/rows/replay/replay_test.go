@@ -32,7 +32,7 @@ const tableHead = "\x01\x00\x00\x00\x00\x00\x00\x00\x01d\x00\x01t\x00"
 
 // render returns the SQL for a rows event. Its columns are called c; known gives them a definition.
 func render(table string, typ binlog.Type, rows string, known bool) (text, inexact string, err error) {
-	mapEvent := &rowlog.Event{Type: binlog.TableMapType, Body: []byte(tableHead + table)}
+	mapEvent := &binlog.Event{Type: binlog.TableMapType, Body: []byte(tableHead + table)}
 	m, err := rowlog.ParseTableMap(mapEvent)
 	if err != nil {
 		return "", "", err
@@ -44,7 +44,7 @@ func render(table string, typ binlog.Type, rows string, known bool) (text, inexa
 			d.Logged = append(d.Logged, tabledef.Column{Name: "c", Type: c.Type, CollationID: 45})
 		}
 	}
-	e := &rowlog.Event{Type: typ, Body: []byte("\x01\x00\x00\x00\x00\x00\x01\x00" + rows)}
+	e := &binlog.Event{Type: typ, Body: []byte("\x01\x00\x00\x00\x00\x00\x01\x00" + rows)}
 	return script(func(s *SQL) { _, inexact = s.Rows(NewTable(m, d, ""), mapEvent, e) }), inexact, nil
 }
 
@@ -98,9 +98,9 @@ func FuzzRows(f *testing.F) {
 }
 
 // statement returns a query event of a client that uses utf8mb4.
-func statement(status, text string) *rowlog.Event {
+func statement(status, text string) *binlog.Event {
 	status = "\x04\x2d\x00\x2d\x00\x08\x00" + status
-	return &rowlog.Event{Type: binlog.QueryType, Body: []byte(strings.Repeat("\x00", 11) + string([]byte{byte(len(status)), 0}) + status + "\x00" + text)}
+	return &binlog.Event{Type: binlog.QueryType, Body: []byte(strings.Repeat("\x00", 11) + string([]byte{byte(len(status)), 0}) + status + "\x00" + text)}
 }
 
 func TestStatements(t *testing.T) {
@@ -118,7 +118,7 @@ func TestStatements(t *testing.T) {
 		require.NoError(t, CheckStatement(&st))
 		assert.Contains(t, script(func(s *SQL) { s.Statement(&st) }), want)
 	}
-	for why, e := range map[string]*rowlog.Event{
+	for why, e := range map[string]*binlog.Event{
 		"status variable 200 is unknown": statement("\xc8", "DROP TABLE t"),
 		"account that ran it":            statement("", "ALTER USER CURRENT_USER() IDENTIFIED BY 'x'"),
 	} {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
 	"github.com/lastwrite/lastwrite/kit/escape"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
@@ -188,7 +189,7 @@ const maxRendered = 1 << 20
 
 // Rows writes the rows event e of the table t, whose table map is the event tableMap. It
 // returns the number of rows, and the reason if they are written as a BINLOG statement.
-func (s *SQL) Rows(t *Table, tableMap, e *rowlog.Event) (count int64, inexact string) {
+func (s *SQL) Rows(t *Table, tableMap, e *binlog.Event) (count int64, inexact string) {
 	b := &s.builder
 	rows, count, err := s.render(t, e)
 	s.begin()
@@ -212,7 +213,7 @@ func (s *SQL) Rows(t *Table, tableMap, e *rowlog.Event) (count int64, inexact st
 }
 
 // render fills the builder, and leaves the last row in s.change.
-func (s *SQL) render(t *Table, e *rowlog.Event) (rows rowlog.Rows, count int64, err error) {
+func (s *SQL) render(t *Table, e *binlog.Event) (rows rowlog.Rows, count int64, err error) {
 	b := &s.builder
 	b.Table, b.text, b.inexact = t, b.text[:0], t.inexact
 	rows, err = rowlog.ParseRows(e)
@@ -269,7 +270,7 @@ func (s *SQL) plainRows(t *Table, flags uint16) {
 }
 
 // checkedRowEvents writes one event for each row, because an event can change the same row twice.
-func (s *SQL) checkedRowEvents(t *Table, tableMap, e *rowlog.Event, rows *rowlog.Rows) {
+func (s *SQL) checkedRowEvents(t *Table, tableMap, e *binlog.Event, rows *rowlog.Rows) {
 	_ = rows.Each(t.Map, &s.change, func() { // the caller has decoded them
 		s.requireOldRow(t, s.change.Before)
 		single := rows.Single(e, &s.change)
@@ -289,14 +290,14 @@ func (s *SQL) commentRows() {
 
 // rowEvent writes rows events of one table as a BINLOG statement. MariaDB takes stored generated columns from the events,
 // and MySQL computes them again in the zone of the session (measured with 10.11 and 8.4).
-func (s *SQL) rowEvent(t *Table, tableMap *rowlog.Event, events ...*rowlog.Event) {
+func (s *SQL) rowEvent(t *Table, tableMap *binlog.Event, events ...*binlog.Event) {
 	s.describe()
 	if !s.format.IsMariaDB() && (t.hasZoneColumns || !t.hasNames) {
 		s.w.WriteString("SET SESSION time_zone = " + LikeliestZone + ";\n" + noteError)
 		defer s.leaveZone(t, events)
 	}
 
-	statement := []*rowlog.Event{tableMap}
+	statement := []*binlog.Event{tableMap}
 	for i, e := range events {
 		statement = append(statement, inStatement(*e, i == len(events)-1))
 	}
@@ -308,7 +309,7 @@ func (s *SQL) rowEvent(t *Table, tableMap *rowlog.Event, events ...*rowlog.Event
 }
 
 // inStatement returns a rows event that ends its statement, or one that does not.
-func inStatement(e rowlog.Event, isLast bool) *rowlog.Event {
+func inStatement(e binlog.Event, isLast bool) *binlog.Event {
 	if isLast != (e.Body[6]&rowlog.EndOfStatement != 0) {
 		e.Body = bytes.Clone(e.Body)
 		e.Body[6] ^= rowlog.EndOfStatement
@@ -342,7 +343,7 @@ func (s *SQL) requireStrictEvents() {
 // afterRowEvent restores what the server takes from the header and the flags of a row event.
 const afterRowEvent = "SET SESSION foreign_key_checks = 1, unique_checks = 1, timestamp = DEFAULT;\n"
 
-func (s *SQL) binlog(events ...*rowlog.Event) {
+func (s *SQL) binlog(events ...*binlog.Event) {
 	s.w.WriteString("BINLOG '")
 	text := base64.NewEncoder(base64.StdEncoding, s.w)
 	c := encoder{w: text}

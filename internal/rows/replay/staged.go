@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 )
@@ -33,7 +34,7 @@ func (s *SQL) describeStaged() {
 
 // StagedRows writes a rows event as a BINLOG statement, without a check of the old rows. Foreign keys are only checked,
 // and only cascade, if cascades is set.
-func (s *SQL) StagedRows(tableMap, e *rowlog.Event, cascades bool) {
+func (s *SQL) StagedRows(tableMap, e *binlog.Event, cascades bool) {
 	s.describeStaged()
 	s.begin()
 	last := *e

@@ -22,9 +22,9 @@ func add(r *Reader, text string) {
 	}
 
 	const id = "\x01\x00\x00\x00\x00\x00\x01\x00"
-	m, err := rowlog.ParseTableMap(&rowlog.Event{Type: binlog.TableMapType, Body: []byte(id + "\x01d\x00\x01t\x00\x01\x01\x00\x00")})
+	m, err := rowlog.ParseTableMap(&binlog.Event{Type: binlog.TableMapType, Body: []byte(id + "\x01d\x00\x01t\x00\x01\x01\x00\x00")})
 	if err == nil {
-		r.Add(&rowlog.Event{Type: 25, Body: []byte(id + "\x01\xff" + strings.Repeat("\x00\x07", count))}, m)
+		r.Add(&binlog.Event{Type: 25, Body: []byte(id + "\x01\xff" + strings.Repeat("\x00\x07", count))}, m)
 	}
 }
 

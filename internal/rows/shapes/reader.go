@@ -92,13 +92,13 @@ func NewReader(selection *tables.Selection) *Reader {
 }
 
 // Add takes the next event of a transaction. m is the table map of a rows event, and otherwise nil.
-func (r *Reader) Add(e *rowlog.Event, m *rowlog.TableMap) {
+func (r *Reader) Add(e *binlog.Event, m *rowlog.TableMap) {
 	switch {
 	case m != nil:
 		r.addRows(e, m)
-	case e.Annotation() != nil:
+	case rowlog.Annotation(e) != nil:
 		r.endRows()
-		r.annotation.read(e.Annotation(), &r.known)
+		r.annotation.read(rowlog.Annotation(e), &r.known)
 	case e.Type == binlog.QueryType || e.Type == binlog.ExecuteLoadQueryType:
 		r.endRows()
 		r.addQuery(e)
@@ -160,7 +160,7 @@ func (r *Reader) HasTable(m *rowlog.TableMap) bool {
 	return isSelected
 }
 
-func (r *Reader) addRows(e *rowlog.Event, m *rowlog.TableMap) {
+func (r *Reader) addRows(e *binlog.Event, m *rowlog.TableMap) {
 	rows, err := rowlog.ParseRows(e)
 	if err != nil {
 		return // the caller reports malformed events
@@ -228,7 +228,7 @@ func (r *Reader) endRows() {
 	r.effects, r.updated = r.effects[:0], r.updated[:0]
 }
 
-func (r *Reader) addQuery(e *rowlog.Event) {
+func (r *Reader) addQuery(e *binlog.Event) {
 	st, err := rowlog.ParseStatement(e)
 	r.noteOwnQuery(&st)
 	controlsTransaction := st.IsBoundary() || st.IsSavepoint() || string(st.Text) == string(binlog.Rollback) || bytes.HasPrefix(st.Text, []byte("XA "))

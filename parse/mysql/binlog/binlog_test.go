@@ -420,7 +420,7 @@ func requireSound(t *testing.T, data []byte) {
 	visit := func(e *Event, _ bool) {
 		require.GreaterOrEqual(t, e.Offset, int64(0))
 		require.LessOrEqual(t, e.End(), size)
-		require.LessOrEqual(t, int64(len(e.Body)), e.BodyLen)
+		require.GreaterOrEqual(t, e.Omitted, int64(0))
 		ParseGTID(e)
 		ParseSourceGTID(e)
 		ParseXID(e)

@@ -22,41 +22,6 @@ const maxFormat = 512
 // hold.
 const keptBody = 256
 
-// A Header is the header of an event.
-type Header struct {
-	Offset   int64 // of the event in its file
-	Time     uint32
-	Type     Type
-	ServerID uint32
-	Length   int64 // with header and checksum
-	Flags    uint16
-}
-
-// End returns the offset after the event.
-func (h *Header) End() int64 { return h.Offset + h.Length }
-
-// decode reads a header from at least HeaderSize bytes.
-func (h *Header) decode(b []byte, off int64) {
-	_ = b[HeaderSize-1]
-	h.Offset = off
-	h.Time = binary.LittleEndian.Uint32(b)
-	h.Type = Type(b[4])
-	h.ServerID = binary.LittleEndian.Uint32(b[5:])
-	h.Length = int64(binary.LittleEndian.Uint32(b[9:]))
-	h.Flags = binary.LittleEndian.Uint16(b[17:])
-}
-
-// An Event is one event of a log.
-type Event struct {
-	Header
-	Body    []byte        // between header and checksum, up to the limit; valid until the next event
-	BodyLen int64         // of the whole body
-	Wrong   *parse.Damage // its checksum; only with Options.Lenient, else the walk ends there
-}
-
-// Whole reports whether Body is all of the body.
-func (e *Event) Whole() bool { return int64(len(e.Body)) == e.BodyLen }
-
 // Options say where and how a Reader begins.
 type Options struct {
 	Offset   int64    // of the first byte that the reader gets; 0: the magic is there
@@ -244,7 +209,7 @@ func (r *Reader) small(h *Header) bool {
 
 // take hands out an event whose last n bytes are at the front of the buffer.
 func (r *Reader) take(h *Header, body []byte, bodyLen int64, n int) bool {
-	r.Event.Body, r.Event.BodyLen = body, bodyLen
+	r.Event.Body, r.Event.Omitted = body, bodyLen-int64(len(body))
 	r.skip(n)
 	if h.Type == StartEncryptionType {
 		if r.Checksum == CRC32 {

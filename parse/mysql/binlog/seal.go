@@ -86,7 +86,7 @@ func (r *Reader) unseal() bool {
 	if length < HeaderSize+checksumSize || length > left {
 		return r.stop(r.Offset, left, "encrypted event", parse.Truncated, fmt.Sprintf("%d bytes", length), fmt.Sprintf("%d left", left))
 	}
-	r.Event = Event{Header: Header{Offset: r.Offset, Length: length}, BodyLen: length - HeaderSize - checksumSize}
+	r.Event = Event{Header: Header{Offset: r.Offset, Length: length}, Omitted: length - HeaderSize - checksumSize}
 	if length > int64(len(r.buf)) {
 		for length > 0 {
 			n := int(min(length, int64(len(r.buf))))
@@ -107,7 +107,7 @@ func (r *Reader) unseal() bool {
 		return false
 	}
 	r.Event.decode(b, r.Offset)
-	r.Event.Body = b[HeaderSize : length-checksumSize]
+	r.Event.Body, r.Event.Omitted = b[HeaderSize:length-checksumSize], 0
 	r.skip(int(length))
 	return true
 }

@@ -16,16 +16,24 @@ const (
 	QueryType             Type = 2
 	StopType              Type = 3
 	RotateType            Type = 4
+	IntvarType            Type = 5
+	RandType              Type = 13
+	UserVarType           Type = 14
 	FormatDescriptionType Type = 15
 	XIDType               Type = 16
 	ExecuteLoadQueryType  Type = 18
 	TableMapType          Type = 19
+	WriteRowsV1Type       Type = 23
+	DeleteRowsV1Type      Type = 25
 	IncidentType          Type = 26
+	RowsQueryType         Type = 29 // MySQL: the original statement
 	WriteRowsType         Type = 30
+	DeleteRowsType        Type = 32
 	MySQLGTIDType         Type = 33
 	AnonymousGTIDType     Type = 34
 	PreviousGTIDsType     Type = 35
 	XAPrepareType         Type = 38
+	PartialUpdateType     Type = 39 // MySQL: an update with JSON differences
 	PayloadType           Type = 40 // a compressed transaction
 	TaggedGTIDType        Type = 42
 
@@ -34,12 +42,15 @@ const (
 	ConsensusClusterInfoType   Type = 103
 	ConsensusEmptyType         Type = 104
 
-	BinlogCheckpointType Type = 161 // MariaDB
-	GTIDType             Type = 162
-	GTIDListType         Type = 163
-	StartEncryptionType  Type = 164
-	QueryCompressedType  Type = 165
-	PartialRowsType      Type = 172 // a fragment of a rows event, since 12.3
+	AnnotateType            Type = 160 // MariaDB
+	BinlogCheckpointType    Type = 161
+	GTIDType                Type = 162
+	GTIDListType            Type = 163
+	StartEncryptionType     Type = 164
+	QueryCompressedType     Type = 165
+	FirstCompressedRowsType Type = 166
+	LastCompressedRowsType  Type = 171
+	PartialRowsType         Type = 172 // a fragment of a rows event, since 12.3
 )
 
 // typeNames are the names that SHOW BINLOG EVENTS prints.
@@ -69,11 +80,11 @@ func (t Type) String() string {
 
 // Unread describes an event that may change data in a way that no package here decodes. It is "" for all others.
 // A server skips an unknown event only if that has FlagIgnorable (MariaDB/server sql/log_event.cc Log_event::read_log_event).
-func Unread(t Type, flags uint16) string {
-	switch {
+func (h *Header) Unread() string {
+	switch t := h.Type; {
 	case t == PartialRowsType:
 		return "fragments of a large row event (Partial_rows)"
-	case flags&FlagIgnorable != 0:
+	case h.Flags&FlagIgnorable != 0:
 	case !t.Known():
 		return "an event of the unknown " + t.String()
 	case t >= 6 && t <= 8, t == 10, t == 12, t >= 20 && t <= 22: // LOAD DATA before MySQL 5.0, and rows before 5.1.16

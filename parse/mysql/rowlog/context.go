@@ -7,11 +7,6 @@ import (
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
 
-const (
-	randType    binlog.Type = 13
-	userVarType binlog.Type = 14
-)
-
 // A Context has the values that the events before a statement give it (MariaDB/server sql/log_event.cc: Intvar_log_event,
 // Rand_log_event and User_var_log_event).
 type Context struct {
@@ -29,11 +24,11 @@ type Variable struct {
 }
 
 // Add reports whether e belongs to the context of a statement.
-func (x *Context) Add(e *Event) bool {
+func (x *Context) Add(e *binlog.Event) bool {
 	c := cursor{b: e.Body}
 	set := func(name string) { x.Settings = append(x.Settings, Setting{name, strconv.FormatUint(c.uint(8), 10)}) }
 	switch e.Type {
-	case IntvarType:
+	case binlog.IntvarType:
 		switch c.u8() {
 		case 1:
 			set("last_insert_id")
@@ -41,10 +36,10 @@ func (x *Context) Add(e *Event) bool {
 			set("insert_id")
 			x.HasInsertID = true
 		}
-	case randType:
+	case binlog.RandType:
 		set("rand_seed1")
 		set("rand_seed2")
-	case userVarType:
+	case binlog.UserVarType:
 		v, ok := parseVariable(&c)
 		x.Variables = append(x.Variables, v)
 		x.IsMalformed = x.IsMalformed || !ok

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
@@ -21,11 +22,11 @@ var variables = map[string]string{
 func TestUserVariables(t *testing.T) {
 	for body, want := range variables {
 		var whole, short rowlog.Context
-		assert.True(t, whole.Add(&rowlog.Event{Type: 14, Body: []byte(body)}))
+		assert.True(t, whole.Add(&binlog.Event{Type: 14, Body: []byte(body)}))
 		assert.False(t, whole.IsMalformed, want)
 		assert.Equal(t, want, whole.Variables[0].Literal)
 
-		short.Add(&rowlog.Event{Type: 14, Body: []byte(body[:len(body)-2])})
+		short.Add(&binlog.Event{Type: 14, Body: []byte(body[:len(body)-2])})
 		assert.True(t, short.IsMalformed, want)
 	}
 }
@@ -36,7 +37,7 @@ func FuzzContext(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
 		var c rowlog.Context
-		if c.Add(&rowlog.Event{Type: 14, Body: body}); !c.IsMalformed {
+		if c.Add(&binlog.Event{Type: 14, Body: body}); !c.IsMalformed {
 			assert.Regexp(t, `^(X'[0-9a-f]*'|[-+.()\w ]+)$`, c.Variables[0].Literal)
 		}
 	})

@@ -47,20 +47,20 @@ type DecoderCheck struct {
 // NeedsWholeEvent reports whether the check needs more than the start of a body.
 func NeedsWholeEvent(t binlog.Type) bool {
 	switch t {
-	case binlog.QueryType, binlog.QueryCompressedType, binlog.ExecuteLoadQueryType, binlog.TableMapType, binlog.PayloadType, userVarType:
+	case binlog.QueryType, binlog.QueryCompressedType, binlog.ExecuteLoadQueryType, binlog.TableMapType, binlog.PayloadType, binlog.UserVarType:
 		return true
 	}
 	return false
 }
 
 // Check takes the next event. It returns nil if that can be replayed.
-func (c *DecoderCheck) Check(e *Event) *Obstacle {
+func (c *DecoderCheck) Check(e *binlog.Event) *Obstacle {
 	switch e.Type {
 	case binlog.TableMapType:
 		return c.checkTableMap(e)
 	case binlog.QueryType, binlog.QueryCompressedType, binlog.ExecuteLoadQueryType:
 		return c.checkQuery(*e)
-	case userVarType:
+	case binlog.UserVarType:
 		v, _ := parseVariable(&cursor{b: e.Body}) // the decoder reports a malformed one
 		return c.checkName(v.Name, "a user variable", ddl.Place{})
 	case binlog.PayloadType:
@@ -78,8 +78,8 @@ func (c *DecoderCheck) Check(e *Event) *Obstacle {
 	return nil
 }
 
-func (c *DecoderCheck) checkTableMap(e *Event) *Obstacle {
-	c.table, _ = binlog.ParseTableMap(&binlog.Event{Type: e.Type, Body: e.Body}) // the decoder reports a malformed one
+func (c *DecoderCheck) checkTableMap(e *binlog.Event) *Obstacle {
+	c.table, _ = binlog.ParseTableMap(e) // the decoder reports a malformed one
 	if !strings.Contains(c.table.Database, "\n") && !strings.Contains(c.table.Table, "\n") {
 		return nil
 	}
@@ -92,8 +92,8 @@ func (c *DecoderCheck) checkTableMap(e *Event) *Obstacle {
 	return nil
 }
 
-func (c *DecoderCheck) checkQuery(e Event) *Obstacle {
-	err := e.Uncompress()
+func (c *DecoderCheck) checkQuery(e binlog.Event) *Obstacle {
+	err := Uncompress(&e)
 	s, parseErr := ParseStatement(&e)
 	if cmp.Or(err, parseErr) != nil {
 		return &Obstacle{Event: "a malformed statement"}
@@ -158,7 +158,7 @@ func (c *DecoderCheck) checkMimicry(text []byte) sqltext.Hazard {
 
 // checkPayload checks the events of a compressed transaction. Its header is fields of a type, a length and a value, up to the type 0
 // (mysql/mysql-server libs/mysql/binlog/event/codecs/binary.cpp Transaction_payload::decode). The events have no checksums.
-func (c *DecoderCheck) checkPayload(e *Event) *Obstacle {
+func (c *DecoderCheck) checkPayload(e *binlog.Event) *Obstacle {
 	header := cursor{b: e.Body}
 	for header.count() != 0 {
 		header.take(header.count())
@@ -176,7 +176,7 @@ func (c *DecoderCheck) checkPayload(e *Event) *Obstacle {
 		if inner.Type == binlog.PayloadType {
 			return unreadable
 		}
-		if o := c.Check(&Event{Type: inner.Type, Flags: inner.Flags, Body: inner.Body}); o != nil {
+		if o := c.Check(inner); o != nil {
 			return o
 		}
 	}

@@ -12,7 +12,6 @@ package rowlog
 import (
 	"bytes"
 	"compress/zlib"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -20,63 +19,27 @@ import (
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
 
-// Event types besides those of package binlog.
-const (
-	IntvarType        binlog.Type = 5
-	RowsQueryType     binlog.Type = 29 // MySQL: the original statement
-	PartialUpdateType binlog.Type = 39 // MySQL: an update with JSON differences
-	AnnotateType      binlog.Type = 160
-
-	writeRowsV1, deleteRowsV1       binlog.Type = 23, 25
-	writeRowsV2, deleteRowsV2       binlog.Type = 30, 32
-	firstCompressed, lastCompressed binlog.Type = 166, 171
-)
-
 // ErrMalformed means that an event is not what its type requires.
 var ErrMalformed = errors.New("malformed event")
 
 func malformed(what string) error { return fmt.Errorf("%w: %s", ErrMalformed, what) }
 
-// An Event is one event without its checksum.
-type Event struct {
-	Time     uint32 // seconds since 1970
-	Type     binlog.Type
-	ServerID uint32
-	Flags    uint16
-	Body     []byte
-}
-
-// Length returns the length of the event whose header starts b.
-func Length(header []byte) int64 { return int64(binary.LittleEndian.Uint32(header[9:])) }
-
-// AppendHeader appends the header of e, for a log in which it has a length and ends at a position.
-func (e *Event) AppendHeader(out []byte, length, end uint32) []byte {
-	out = append(binary.LittleEndian.AppendUint32(out, e.Time), byte(e.Type))
-	for _, n := range [...]uint32{e.ServerID, length, end} {
-		out = binary.LittleEndian.AppendUint32(out, n)
-	}
-	return binary.LittleEndian.AppendUint16(out, e.Flags)
-}
-
 // Parse splits the event b into header and body. It expands the compressed events
 // of MariaDB (log_bin_compress) into their plain types.
-func Parse(b []byte, hasChecksum bool) (Event, error) {
+func Parse(b []byte, hasChecksum bool) (binlog.Event, error) {
 	if hasChecksum {
 		b = b[:max(0, len(b)-4)]
 	}
 	if len(b) < binlog.HeaderSize {
-		return Event{}, malformed("shorter than its header")
+		return binlog.Event{}, malformed("shorter than its header")
 	}
-	e := Event{
-		Time: binary.LittleEndian.Uint32(b), Type: binlog.Type(b[4]), ServerID: binary.LittleEndian.Uint32(b[5:]),
-		Flags: binary.LittleEndian.Uint16(b[17:]), Body: b[binlog.HeaderSize:],
-	}
-	err := e.Uncompress()
+	e := binlog.Split(b)
+	err := Uncompress(&e)
 	return e, err
 }
 
 // Uncompress expands a compressed event of MariaDB into its plain type.
-func (e *Event) Uncompress() error {
+func Uncompress(e *binlog.Event) error {
 	switch {
 	case e.Type == binlog.QueryCompressedType:
 		e.Type = binlog.QueryType
@@ -84,22 +47,22 @@ func (e *Event) Uncompress() error {
 		if err != nil {
 			return err
 		}
-		return e.expand(s.Text)
-	case e.Type >= firstCompressed && e.Type <= lastCompressed:
-		n := e.Type - firstCompressed
-		e.Type = [...]binlog.Type{writeRowsV1, writeRowsV2}[n/3] + n%3
+		return expand(e, s.Text)
+	case e.Type >= binlog.FirstCompressedRowsType && e.Type <= binlog.LastCompressedRowsType:
+		n := e.Type - binlog.FirstCompressedRowsType
+		e.Type = [...]binlog.Type{binlog.WriteRowsV1Type, binlog.WriteRowsType}[n/3] + n%3
 		r, err := ParseRows(e)
 		if err != nil {
 			return err
 		}
-		return e.expand(r.Images)
+		return expand(e, r.Images)
 	}
 	return nil
 }
 
 // expand replaces tail, the end of the body, by its uncompressed form: a byte with
 // the size of the length, the length, and zlib data.
-func (e *Event) expand(tail []byte) error {
+func expand(e *binlog.Event, tail []byte) error {
 	c := cursor{b: tail}
 	length := bigEndian(c.take(int(c.u8() & 7)))
 	z, err := zlib.NewReader(bytes.NewReader(c.b))
@@ -114,33 +77,13 @@ func (e *Event) expand(tail []byte) error {
 	return nil
 }
 
-// Unread describes an event whose changes cannot be decoded, and is "" for all others.
-func (e *Event) Unread() string { return binlog.Unread(e.Type, e.Flags) }
-
-// IsRows reports whether e changes rows.
-func (e *Event) IsRows() bool {
-	return e.Type >= writeRowsV1 && e.Type <= deleteRowsV1 || e.IsMySQLRows()
-}
-
-// IsMySQLRows reports whether e is a rows event of version 2, which only MySQL writes.
-func (e *Event) IsMySQLRows() bool {
-	return e.Type >= writeRowsV2 && e.Type <= deleteRowsV2 || e.Type == PartialUpdateType
-}
-
-// IsBinlogControl reports whether e is the mark with which Percona XtraDB Cluster starts a write set of a
-// session without sql_log_bin (percona/percona-xtradb-cluster libs/mysql/binlog/event/statement_events.h
-// BINLOG_CONTROL_EVENT). It changes no data.
-func (e *Event) IsBinlogControl() bool {
-	return e.Type == IntvarType && len(e.Body) > 0 && e.Body[0] == 3
-}
-
 // Annotation returns the statement that caused the rows events after e, nil if e
 // has another type.
-func (e *Event) Annotation() []byte {
+func Annotation(e *binlog.Event) []byte {
 	switch {
-	case e.Type == AnnotateType:
+	case e.Type == binlog.AnnotateType:
 		return e.Body
-	case e.Type == RowsQueryType && len(e.Body) > 0:
+	case e.Type == binlog.RowsQueryType && len(e.Body) > 0:
 		return e.Body[1:]
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
@@ -59,7 +60,7 @@ func FuzzEvent(f *testing.F) {
 func TestPerconaStatusVariables(t *testing.T) {
 	for status, timestamp := range map[string]string{"\x12\xff\x00\x15\x00\x80\x01": "7", "\x80\x01\x00\x00": "7.000001"} {
 		body := append(make([]byte, 11), byte(len(status)), 0)
-		s, err := rowlog.ParseStatement(&rowlog.Event{Time: 7, Body: append(body, status+"\x00DROP TABLE t"...)})
+		s, err := rowlog.ParseStatement(&binlog.Event{Time: 7, Body: append(body, status+"\x00DROP TABLE t"...)})
 		require.NoError(t, err)
 		session, err := s.Session(false)
 		require.NoError(t, err)

@@ -21,9 +21,9 @@ const (
 
 // ParseFormat reads a format description whose Body still ends with its checksum,
 // which is there whether or not the events after it have one.
-func ParseFormat(e *Event) (f Format, checksums bool, err error) {
+func ParseFormat(e *binlog.Event) (f Format, checksums bool, err error) {
 	b := e.Body
-	if len(b) < formatFixed+int(deleteRowsV1)+5 || len(b) > formatFixed+255+5 {
+	if len(b) < formatFixed+int(binlog.DeleteRowsV1Type)+5 || len(b) > formatFixed+255+5 {
 		return f, false, malformed("size of the format description")
 	}
 	if binary.LittleEndian.Uint16(b) != 4 || b[formatFixed-1] != binlog.HeaderSize {
@@ -40,9 +40,9 @@ func DefaultFormat(mysql bool) Format {
 	lengths := []byte{56, 13, 0, 8, 0, 18, 0, 4, 4, 4, 4, 18, 0, 0, 0, 0, 4, 26, 8, 0, 0, 0, 8, 8, 8, 2, 0, 0, 0, 10, 10, 10}
 	f := Format{"8.0.0", append(lengths, 42, 42, 0, 18, 52, 0, 10, 40, 0)}
 	if !mysql {
-		f = Format{"10.4.0-MariaDB", make([]byte, lastCompressed)}
+		f = Format{"10.4.0-MariaDB", make([]byte, binlog.LastCompressedRowsType)}
 		copy(f.postHeaders, lengths)
-		copy(f.postHeaders[AnnotateType:], []byte{4, 19, 4, 0, 13, 8, 8, 8, 10, 10, 10})
+		copy(f.postHeaders[binlog.AnnotateType:], []byte{4, 19, 4, 0, 13, 8, 8, 8, 10, 10, 10})
 	}
 	f.postHeaders[binlog.FormatDescriptionType-1] = byte(formatFixed + len(f.postHeaders))
 	return f
@@ -53,9 +53,9 @@ func (f Format) IsMariaDB() bool { return strings.Contains(f.Version, "MariaDB")
 
 // Event returns the description of a log with CRC-32 checksums. Its time of creation
 // is 0: any other tells the server that applies it to roll back and to drop temporary tables.
-func (f Format) Event() Event {
+func (f Format) Event() binlog.Event {
 	b := make([]byte, formatFixed, formatFixed+len(f.postHeaders)+1)
 	b[0], b[formatFixed-1] = 4, binlog.HeaderSize
 	copy(b[2:2+versionSize-1], f.Version)
-	return Event{Type: binlog.FormatDescriptionType, ServerID: 1, Body: append(append(b, f.postHeaders...), byte(binlog.CRC32))}
+	return binlog.Event{Type: binlog.FormatDescriptionType, ServerID: 1, Body: append(append(b, f.postHeaders...), byte(binlog.CRC32))}
 }

@@ -5,10 +5,12 @@ import (
 	"compress/flate"
 	"io"
 	"slices"
+
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
 
 // Single returns an event like e, which r was parsed from, that has only the row c and ends its statement.
-func (r *Rows) Single(e *Event, c *Change) Event {
+func (r *Rows) Single(e *binlog.Event, c *Change) binlog.Event {
 	out := *e
 	out.Body = slices.Concat(e.Body[:len(e.Body)-len(r.Images)], c.images[0], c.images[1])
 	out.Body[6] |= EndOfStatement
@@ -16,15 +18,15 @@ func (r *Rows) Single(e *Event, c *Change) Event {
 }
 
 // Inverse returns the event that reverses some rows of e, in the order of changes. Only generated columns may be absent.
-func (r *Rows) Inverse(e *Event, changes []Change) Event {
+func (r *Rows) Inverse(e *binlog.Event, changes []Change) binlog.Event {
 	out := *e
 	out.Body = bytes.Clone(e.Body[:len(e.Body)-len(r.Images)])
 	out.Body[6] |= EndOfStatement
 	switch r.Operation {
 	case Insert:
-		out.Type += deleteRowsV1 - writeRowsV1
+		out.Type += binlog.DeleteRowsV1Type - binlog.WriteRowsV1Type
 	case Delete:
-		out.Type -= deleteRowsV1 - writeRowsV1
+		out.Type -= binlog.DeleteRowsV1Type - binlog.WriteRowsV1Type
 	case Update:
 		out.Body = slices.Concat(out.Body[:len(out.Body)-2*len(r.present[0])], r.present[1], r.present[0])
 	}
@@ -35,7 +37,7 @@ func (r *Rows) Inverse(e *Event, changes []Change) Event {
 }
 
 // MinimalUpdate returns an event like the update e that finds a row by its key, and assigns some columns. image has the values of both.
-func (r *Rows) MinimalUpdate(e *Event, m *TableMap, image []Value, key, assigned []int) Event {
+func (r *Rows) MinimalUpdate(e *binlog.Event, m *TableMap, image []Value, key, assigned []int) binlog.Event {
 	keyBits, keyImage := encodeImage(m, image, key)
 	assignedBits, assignedImage := encodeImage(m, image, assigned)
 	out := *e
@@ -74,7 +76,7 @@ func (c *Change) IsPartial() bool {
 }
 
 // WithText returns the query event e, which s was parsed from, with another statement.
-func (s *Statement) WithText(e *Event, text []byte) Event {
+func (s *Statement) WithText(e *binlog.Event, text []byte) binlog.Event {
 	out := *e
 	out.Body = slices.Concat(e.Body[:len(e.Body)-len(s.Text)], text)
 	return out
@@ -104,7 +106,7 @@ func (v Value) Uncompress(w io.Writer) error {
 }
 
 // InDatabase returns the table map e, which m was parsed from, for a table of the same name in another database.
-func (m *TableMap) InDatabase(e *Event, database string) Event {
+func (m *TableMap) InDatabase(e *binlog.Event, database string) binlog.Event {
 	const nameAt = 8
 	out := *e
 	out.Body = slices.Concat(e.Body[:nameAt], []byte{byte(len(database))}, []byte(database), e.Body[nameAt+1+len(m.Database):])

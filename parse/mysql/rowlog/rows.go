@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"math/bits"
+
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
 
 // An Operation is what a rows event does.
@@ -36,12 +38,12 @@ type Rows struct {
 }
 
 // ParseRows reads the header of a rows event.
-func ParseRows(e *Event) (Rows, error) {
+func ParseRows(e *binlog.Event) (Rows, error) {
 	c := cursor{b: e.Body}
 	c.take(6)
-	r := Rows{Operation: Operation(e.Type - writeRowsV1), Flags: c.u16(), partial: e.Type == PartialUpdateType}
+	r := Rows{Operation: Operation(e.Type - binlog.WriteRowsV1Type), Flags: c.u16(), partial: e.Type == binlog.PartialUpdateType}
 	if e.IsMySQLRows() {
-		r.Operation = Operation(e.Type - writeRowsV2)
+		r.Operation = Operation(e.Type - binlog.WriteRowsType)
 		c.take(int(c.u16()) - 2)
 	}
 	if r.partial {

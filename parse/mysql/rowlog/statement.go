@@ -20,7 +20,7 @@ type Statement struct {
 }
 
 // ParseStatement reads a query event, or the LOAD DATA that was logged as a statement.
-func ParseStatement(e *Event) (Statement, error) {
+func ParseStatement(e *binlog.Event) (Statement, error) {
 	const suppressUse = 0x8 // LOG_EVENT_SUPPRESS_USE_F
 	c := cursor{b: e.Body}
 	c.take(8)
@@ -42,11 +42,11 @@ func ParseStatement(e *Event) (Statement, error) {
 }
 
 // NewStatement returns a query event without a database. It resets sql_mode: in Oracle mode BEGIN starts a block.
-func NewStatement(text string, time, serverID uint32) Event {
+func NewStatement(text string, time, serverID uint32) binlog.Event {
 	const fixed, status = 13, 9
 	body := make([]byte, fixed+status+1, fixed+status+1+len(text))
 	body[fixed-2], body[fixed] = status, 1
-	return Event{Time: time, Type: binlog.QueryType, ServerID: serverID, Body: append(body, text...)}
+	return binlog.Event{Time: time, Type: binlog.QueryType, ServerID: serverID, Body: append(body, text...)}
 }
 
 // IsBoundary reports whether s only starts or commits a transaction.

@@ -1,5 +1,7 @@
 package rowlog
 
+import "github.com/lastwrite/lastwrite/parse/mysql/binlog"
+
 // A ColumnType is a field type of the server (MariaDB/server include/mysql_com.h
 // enum_field_types).
 type ColumnType uint8
@@ -62,10 +64,10 @@ type TableMap struct {
 func (m *TableMap) Name() string { return m.name }
 
 // TableID returns the number that connects a rows event with its table map.
-func TableID(e *Event) uint64 { return littleEndian(e.Body[:min(6, len(e.Body))]) }
+func TableID(e *binlog.Event) uint64 { return littleEndian(e.Body[:min(6, len(e.Body))]) }
 
 // ParseTableMap reads a table map.
-func ParseTableMap(e *Event) (*TableMap, error) {
+func ParseTableMap(e *binlog.Event) (*TableMap, error) {
 	const hasTriggers = 1 << 14 // TM_BIT_HAS_TRIGGERS_F
 	c := cursor{b: e.Body}
 	c.take(6)
