@@ -36,14 +36,14 @@ func (p *Point) describeBoundary(ctx context.Context, set *analyze.BackupSet, li
 
 		var d digest
 		_, _ = l.walkEvents(ctx, func(e *binlog.Event) { // the walk to the point has reported what cannot be read
-			if set.LeftOut == "" && (i > 0 || e.Offset >= p.Replay.last.start) {
+			if set.LeftOut == "" && (i > 0 || e.Offset >= p.Replay.last.Start) {
 				d.add(e)
 			}
 		}, func(x transaction) bool {
 			switch {
-			case i == 0 && x.end == end.Bytes:
+			case i == 0 && x.End == end.Bytes:
 				set.LastIn = d.describe(x, &names)
-			case i == 0 && x.end < end.Bytes:
+			case i == 0 && x.End < end.Bytes:
 			case !p.Reached: // no later transaction can be replayed
 				return false
 			default:
@@ -169,5 +169,5 @@ func (d *digest) describe(x transaction, names *analyze.Names) string {
 	})
 
 	what := prose.Either(len(texts) == 0, "a transaction", strings.Join(texts, "; ")) + prose.If(d.hasMore, "; ...")
-	return Clock(x.time) + "  " + what + prose.If(x.gtidText() != "", " (GTID %s)", x.gtidText())
+	return Clock(x.Time) + "  " + what + prose.If(x.GTIDText() != "", " (GTID %s)", x.GTIDText())
 }

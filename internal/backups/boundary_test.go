@@ -27,7 +27,7 @@ func TestStatementsAreDescribedWithoutValues(t *testing.T) {
 	} {
 		var d digest
 		d.add(&binlog.Event{Header: binlog.Header{Type: binlog.QueryType}, Body: rowlog.NewStatement(statement, 0, 1).Body})
-		assert.Equal(t, "2026-03-14 09:30:00 UTC  "+want, d.describe(transaction{time: time.Date(2026, 3, 14, 9, 30, 0, 0, time.UTC)}, &analyze.Names{}))
+		assert.Equal(t, "2026-03-14 09:30:00 UTC  "+want, d.describe(transaction{Time: time.Date(2026, 3, 14, 9, 30, 0, 0, time.UTC)}, &analyze.Names{}))
 	}
 }
 
@@ -46,7 +46,7 @@ func TestGTIDTargetPassesLocalStatements(t *testing.T) {
 	require.NoError(t, err)
 	f := &follower{target: &target, replayed: reach{}}
 	for i, g := range []binlog.GTID{{Server: 1, Sequence: 8}, {Server: 2, Sequence: 9}, {Server: 2, Sequence: 10}, {Server: 1, Sequence: 9}} {
-		assert.Equal(t, i < 3, f.add(&Log{}, transaction{gtid: g, hasGTID: true}), g)
+		assert.Equal(t, i < 3, f.add(&Log{}, transaction{GTID: g, HasGTID: true}), g)
 	}
 	assert.True(t, f.reached)
 	assert.EqualValues(t, 4, f.accepted.Transactions)

@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/mydumper"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
@@ -157,7 +158,7 @@ func (b *Backup) readMydumperFiles(ctx context.Context, d *mydumper.Dump) error 
 	if gtids := d.Position.GTIDs; strings.Contains(gtids, ":") {
 		s.GTIDSet = gtids
 	} else {
-		s.GTIDs = parseGTIDState(gtids).String()
+		s.GTIDs = binlog.ParseGTIDState(gtids).String()
 	}
 
 	found := map[sqldump.TableName]int64{}

@@ -17,7 +17,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
-	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
 
@@ -37,8 +36,8 @@ type Log struct {
 	hasHeader    bool             // its first event is readable
 	startedAt    uint32           // the time in that event. It is 0 if an applier of Galera has rotated the log
 	isAfterStart bool             // a start of the server or a reset has begun it, and no rotation
-	before       gtidState        // nil unless it is a log of MariaDB
-	previous     gtidSet          // nil unless it is a log of MySQL
+	before       binlog.GTIDState // nil unless it is a log of MariaDB
+	previous     binlog.GTIDSet   // nil unless it is a log of MySQL
 	serverID     uint32           // of its writer
 	firstAuthor  uint32           // the server_id of its first transaction, 0 if it has none
 	firstOffset  int64            // of its first transaction, or else of its end
@@ -50,19 +49,6 @@ type Log struct {
 	isArchived   bool             // it is in no data directory
 
 	undatedDirectory string // see folder
-}
-
-// A gtidState has the last GTID of each replication domain.
-type gtidState map[uint32]binlog.GTID
-
-func (s gtidState) String() string {
-	return strings.Join(lists.Map(slices.Sorted(maps.Keys(s)), func(domain uint32) string { return s[domain].String() }), ",")
-}
-
-// isAt compares the state with a list of GTIDs in any order.
-func (s gtidState) isAt(gtids string) bool {
-	sorted := func(list string) []string { return slices.Sorted(strings.SplitSeq(list, ",")) }
-	return s != nil && slices.Equal(sorted(s.String()), sorted(gtids))
 }
 
 var compressionSuffix = regexp.MustCompile(`\.(gz|zst|xz|bz2|lz4)$`)
@@ -86,9 +72,9 @@ func newLog(ctx context.Context, e *pathlist.Entry) *Log {
 		}
 		switch events.Event.Type {
 		case binlog.GTIDListType:
-			l.before = parseGTIDList(events.Event.Body)
+			l.before = binlog.ParseGTIDList(events.Event.Body)
 		case binlog.PreviousGTIDsType:
-			l.previous = parsePreviousGTIDs(events.Event.Body)
+			l.previous = binlog.ParsePreviousGTIDs(events.Event.Body)
 		}
 		l.findFirstTransaction(events)
 		for len(l.marks) < markedEvents && events.Next() {
@@ -130,12 +116,12 @@ func (l *Log) noteTime(e *binlog.Event) {
 
 // findFirstTransaction starts at the current event.
 func (l *Log) findFirstTransaction(events *binlog.Reader) {
-	var g grouper
+	var g binlog.Grouper
 	for more := true; more && !l.lacksGroups; more = events.Next() {
 		e := &events.Event
 		l.noteTime(e)
-		g.add(e)
-		if g.isOpen {
+		g.Add(e)
+		if g.IsOpen() {
 			l.firstAuthor, l.firstOffset = e.ServerID, e.Offset
 			return
 		}
@@ -176,33 +162,11 @@ func SeriesOf(file string) string {
 	return series
 }
 
-// parseGTIDList reads the state at the start of a log. The last entry of a domain is its latest
-// (MariaDB/server sql/rpl_gtid.cc rpl_binlog_state::get_gtid_list).
-func parseGTIDList(body []byte) gtidState {
-	const countSize, entrySize = 4, 16
-	if len(body) < countSize {
-		return nil
-	}
-	state := gtidState{}
-	count := binary.LittleEndian.Uint32(body) & 0x0fffffff
-	for rest := body[countSize:]; count > 0 && len(rest) >= entrySize; rest = rest[entrySize:] {
-		g := binlog.GTID{Domain: binary.LittleEndian.Uint32(rest), Server: binary.LittleEndian.Uint32(rest[4:]), Sequence: binary.LittleEndian.Uint64(rest[8:])}
-		state[g.Domain] = g
-		count--
-	}
-	return state
-}
-
-// A transaction is one event group of a log.
+// A transaction is one event group of a log, with what its statement means for a restore.
 type transaction struct {
-	start, end int64
-	time       time.Time
-	gtid       binlog.GTID
-	hasGTID    bool
-	source     binlog.SourceGTID // MySQL's GTID, zero if it has none
-	xid        uint64            // the seqno on a Galera node; 0 for a schema change or a table without transactions
-	database   databaseChange
-	announced  uint64 // see AnnounceUnlogged
+	binlog.Transaction
+	database  databaseChange
+	announced uint64 // see AnnounceUnlogged
 }
 
 // walk shows the complete transactions of a log to visit, until that returns false.
@@ -228,7 +192,7 @@ func (l *Log) walkWith(ctx context.Context, o binlog.Options, see func(*binlog.E
 		isStopped := false
 		for !isStopped && events.Next() {
 			see(&events.Event)
-			isStopped = t.add(&events.Event) && !visit(t.current)
+			isStopped = t.add(&events.Event) && !visit(t.end.last)
 		}
 
 		end = t.finish(events)
@@ -272,47 +236,4 @@ func (l *Log) isCopyOf(other *Log) bool {
 	haveSameState := l.before == nil || other.before == nil || maps.Equal(l.before, other.before)
 	startsAlike := l.startedAt == other.startedAt && haveSameState && slices.Equal(l.marks[:shared], other.marks[:shared])
 	return l.Name == other.Name && l.serverID == other.serverID && startsAlike
-}
-
-// A grouper finds the ends of transactions (MariaDB/server sql/rpl_parallel.cc is_group_ending).
-type grouper struct {
-	current transaction
-	isOpen  bool
-	hasBody bool // it ends with a commit, and not with its first statement
-}
-
-// add reports whether an event completes the current transaction.
-func (g *grouper) add(e *binlog.Event) bool {
-	isLast := false
-	switch e.Type {
-	case binlog.GTIDType, binlog.MySQLGTIDType, binlog.AnonymousGTIDType, binlog.TaggedGTIDType:
-		*g = grouper{current: transaction{start: e.Offset, time: time.Unix(int64(e.Time), 0).UTC()}, isOpen: true}
-		g.current.source, _ = binlog.ParseSourceGTID(e)
-		if gtid, flags, ok := binlog.ParseGTID(e); ok && e.Type == binlog.GTIDType {
-			g.current.gtid = gtid
-			g.current.hasGTID = true
-			g.hasBody = flags&binlog.GTIDStandalone == 0
-		}
-	case binlog.XIDType:
-		g.current.xid, _ = binlog.ParseXID(e)
-		isLast = true
-	case binlog.XAPrepareType, binlog.PayloadType:
-		isLast = true
-	case binlog.QueryType, binlog.QueryCompressedType:
-		if g.hasBody && isRowStatement(e) { // with MIXED nearly all are, and their class would take the most time
-			break
-		}
-		q, _ := binlog.ParseQuery(e)
-		if !g.hasBody && q.Class != binlog.Begin {
-			g.current.database, g.current.announced = databaseChangeOf(e), announcedBy(e)
-		}
-		g.hasBody = g.hasBody || q.Class == binlog.Begin
-		isLast = !g.hasBody || q.Class == binlog.Commit || q.Class == binlog.Rollback
-	}
-	if !isLast || !g.isOpen {
-		return false
-	}
-	g.isOpen = false
-	g.current.end = e.End()
-	return true
 }

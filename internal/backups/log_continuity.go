@@ -62,7 +62,7 @@ func (l *Log) isContinuedBy(ctx context.Context, next *Log) bool {
 	if end.state != nil && next.before != nil {
 		isRestart := isShutdown && next.isAfterStart && isNextNumber
 		if isRotation {
-			return end.state.hasAllOf(next.before)
+			return end.state.HasAllOf(next.before)
 		}
 		return maps.Equal(end.state, next.before) && (isRestart || l.mayPrecede(next))
 	}
@@ -74,7 +74,7 @@ func (l *Log) isContinuedBy(ctx context.Context, next *Log) bool {
 	case !isNextNumber, !l.mayPrecede(next):
 		return false
 	case hasGTIDs:
-		return end.set.includes(next.previous) && next.previous.includes(end.set)
+		return end.set.Includes(next.previous) && next.previous.Includes(end.set)
 	case end.rotatesTo != "": // only the folder tells the next log from another server's
 		return announced == next.number && !next.isAfterStart && l.Directory() == next.Directory()
 	}
@@ -82,17 +82,6 @@ func (l *Log) isContinuedBy(ctx context.Context, next *Log) bool {
 	// A log without a rotate event is followed by a start of the server. After a crash, MySQL clears the flag of the log that it
 	// recovers (measured with 8.4), so a file that still has the flag was copied earlier, and may lack its end.
 	return next.isAfterStart && (isShutdown || !end.isInUse)
-}
-
-// hasAllOf reports whether another state differs only by domains that it lacks. FLUSH BINARY LOGS DELETE_DOMAIN_ID drops those from the list
-// of the log that it begins (MariaDB/server sql/log.cc MYSQL_BIN_LOG::rotate_and_purge).
-func (s gtidState) hasAllOf(other gtidState) bool {
-	for domain, g := range other {
-		if s[domain] != g {
-			return false
-		}
-	}
-	return true
 }
 
 // mayPrecede is false if the other log is older, despite its higher number. An archive keeps such logs after RESET MASTER.

@@ -101,15 +101,15 @@ func (l *Log) readEvents(ctx context.Context, start, end int64, v EventVisitor) 
 				continue
 			}
 			isLast := g.add(e)
-			if g.current.start == e.Offset {
-				group = EventGroup{Start: Offset{l.Name, e.Offset}, Time: g.current.time, GTID: gtidOf(e)}
+			if x := &g.grouper.Current; x.Start == e.Offset {
+				group = EventGroup{Start: Offset{l.Name, e.Offset}, Time: x.Time, GTID: x.GTIDText()}
 			}
 			shown = *e // show changes it
 			if err := l.show(&shown, &group, v); err != nil {
 				return err
 			}
 			if isLast {
-				group.End, group.XID = Offset{l.Name, e.End()}, g.current.xid
+				group.End, group.XID = Offset{l.Name, e.End()}, g.end.last.XID
 				v.EndGroup(&group)
 			}
 		}
@@ -120,16 +120,6 @@ func (l *Log) readEvents(ctx context.Context, start, end int64, v EventVisitor) 
 		}
 		return cmp.Or(ctx.Err(), l.whyIncomplete(events, end))
 	})
-}
-
-func gtidOf(e *binlog.Event) string {
-	if gtid, _, ok := binlog.ParseGTID(e); ok {
-		return gtid.String()
-	}
-	if gtid, ok := binlog.ParseSourceGTID(e); ok {
-		return gtid.String()
-	}
-	return ""
 }
 
 func (l *Log) show(e *binlog.Event, group *EventGroup, v EventVisitor) error {

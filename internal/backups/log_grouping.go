@@ -224,7 +224,7 @@ func (s Stretch) End() time.Time {
 	if s.Last.end == nil {
 		return s.Last.Created
 	}
-	return laterOf(s.Last.Created, s.Last.end.last.time)
+	return laterOf(s.Last.Created, s.Last.end.last.Time)
 }
 
 // Has reports whether a log is one of the stretch.

@@ -117,13 +117,3 @@ func TestGTIDOfMySQLIsATarget(t *testing.T) {
 		assert.Equal(t, isReached, got.accepted.End.Offset == starts[5], text)
 	}
 }
-
-func FuzzGTIDSets(f *testing.F) {
-	f.Add([]byte(sourceA + ":5-9:1-4:11," + sourceB + ":1"))
-	f.Add(slices.Concat([]byte{1, 7: 0}, make([]byte, 16), []byte{1, 7: 0}, []byte{1, 7: 0}, []byte{9, 7: 0}))
-	f.Fuzz(func(t *testing.T, data []byte) {
-		parsePreviousGTIDs(data)
-		set := parseGTIDSet(string(data))
-		assert.True(t, set.includes(set))
-	})
-}

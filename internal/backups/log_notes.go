@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
 
 // UnusedLogs are the archived logs of a run that continues no newest point.
@@ -190,10 +191,10 @@ func (p *Point) Junction() string {
 
 // lacksReplicatedWrites reports whether the replayed logs never had what the server of the backup has received from a source.
 func (p *Point) lacksReplicatedWrites() bool {
-	if at := p.Backup.placement; at.isOwn && len(p.Backup.origin.applied) == 1 && p.Backup.origin.applied.hasServer(at.start.serverID) {
+	if at := p.Backup.placement; at.isOwn && len(p.Backup.origin.applied) == 1 && p.Backup.origin.applied.HasServer(at.start.serverID) {
 		return false // no server is its own source, so it was rebuilt from its replica
 	}
-	return p.Replay.Transactions > 0 && !p.Backup.isOfGalera() && !parseGTIDState(p.Backup.Position.GTIDs).includes(p.Backup.origin.applied)
+	return p.Replay.Transactions > 0 && !p.Backup.isOfGalera() && !binlog.ParseGTIDState(p.Backup.Position.GTIDs).Includes(p.Backup.origin.applied)
 }
 
 // Doubt says why logs that have the position of the backup may be another server's, "" if nothing suggests that.

@@ -143,15 +143,15 @@ func (r logRun) end(ctx context.Context) logEnd {
 	l := r.furthest(ctx, number)
 	how := l.ending(ctx)
 
-	end := logEnd{reach: reachOf(how.state, how.set), time: how.last.time, at: Offset{l.Name, how.last.end}}
+	end := logEnd{reach: reachOf(how.state, how.set), time: how.last.Time, at: Offset{l.Name, how.last.End}}
 	end.isIntact = how.isIntact() && r.last().hasHeader
-	if how.last.end > 0 { // the set of a log that has tagged GTIDs is not read
+	if how.last.End > 0 { // the set of a log that has tagged GTIDs is not read
 		end.reach.add(how.last)
 	}
 
 	later := reachOf(r.last().before, r.last().previous)
 	if !later.exceeds(end.reach) {
-		end.gtid = how.last.gtidText()
+		end.gtid = how.last.GTIDText()
 		return end
 	}
 	for key, number := range later { // a log is missing

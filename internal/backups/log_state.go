@@ -17,10 +17,10 @@ type probe struct {
 	isEvent    bool // an event starts or ends there
 	isBoundary bool // and that is outside of all transactions
 
-	state     gtidState // nil unless it is a log of MariaDB
-	last      time.Time // of the latest transaction before it, zero if the log has none
-	hasWrites bool      // the log's own MariaDB server has committed rows before it
-	end       ending    // of the log, if that is before the offset
+	state     binlog.GTIDState // nil unless it is a log of MariaDB
+	last      time.Time        // of the latest transaction before it, zero if the log has none
+	hasWrites bool             // the log's own MariaDB server has committed rows before it
+	end       ending           // of the log, if that is before the offset
 }
 
 // probe reads a log up to an offset, once.
@@ -34,15 +34,15 @@ func (l *Log) probe(ctx context.Context, offset int64) *probe {
 	p.end, _ = l.walkEvents(ctx, func(e *binlog.Event) { // the replay reports what cannot be read
 		p.isEvent = p.isEvent || e.Offset == offset || e.End() == offset
 	}, func(x transaction) bool {
-		if x.end > offset {
-			isInside = x.start < offset
+		if x.End > offset {
+			isInside = x.Start < offset
 			return false
 		}
-		if x.hasGTID && p.state != nil {
-			p.state[x.gtid.Domain] = x.gtid
-			p.hasWrites = p.hasWrites || x.xid > 0 && x.gtid.Server == l.serverID
+		if x.HasGTID && p.state != nil {
+			p.state[x.GTID.Domain] = x.GTID
+			p.hasWrites = p.hasWrites || x.XID > 0 && x.GTID.Server == l.serverID
 		}
-		p.last = x.time
+		p.last = x.Time
 		return true
 	})
 	p.isBoundary = p.isEvent && !isInside
@@ -81,9 +81,9 @@ type ending struct {
 	lastEvent time.Time // of the last one that has a time
 	last      transaction
 
-	state        gtidState // after the last transaction; nil unless it is a log of MariaDB
-	set          gtidSet   // the same for MySQL
-	hasAnonymous bool      // a transaction has no GTID
+	state        binlog.GTIDState // after the last transaction; nil unless it is a log of MariaDB
+	set          binlog.GTIDSet   // the same for MySQL
+	hasAnonymous bool             // a transaction has no GTID
 
 	isClosed  bool   // by a rotation or a shutdown
 	rotatesTo string // the name in its rotate event, "" if it ends with none
@@ -100,15 +100,15 @@ func (end *ending) isIntact() bool { return !end.isDamaged && !end.isTruncated &
 
 // A tracker follows the events of a log to its ending.
 type tracker struct {
-	grouper
-	end ending
+	grouper binlog.Grouper
+	end     ending
 }
 
 func (l *Log) newTracker() *tracker {
-	return &tracker{end: ending{state: maps.Clone(l.before), set: l.previous.clone()}}
+	return &tracker{end: ending{state: maps.Clone(l.before), set: l.previous.Clone()}}
 }
 
-// add reports whether an event completes the current transaction.
+// add reports whether an event completes a transaction, which is then the last of the ending.
 func (t *tracker) add(e *binlog.Event) bool {
 	end := &t.end
 	if e.Time > 0 {
@@ -121,17 +121,20 @@ func (t *tracker) add(e *binlog.Event) bool {
 		end.rotatesTo, _ = binlog.ParseRotate(e) // without a name, no log continues this one
 	}
 
-	if !t.grouper.add(e) {
+	if !t.grouper.Add(e) {
 		return false
 	}
 
-	x := t.current
+	x := transaction{Transaction: t.grouper.Current}
+	if x.IsStatement {
+		x.database, x.announced = databaseChangeOf(e), announcedBy(e)
+	}
 	end.last = x
 	switch {
-	case x.hasGTID && end.state != nil:
-		end.state[x.gtid.Domain] = x.gtid
-	case x.source.UUID != "" && end.set != nil:
-		end.set.add(x.source.UUID, interval{x.source.Number, x.source.Number})
+	case x.HasGTID && end.state != nil:
+		end.state[x.GTID.Domain] = x.GTID
+	case x.Source.UUID != "" && end.set != nil:
+		end.set.Add(x.Source)
 	default:
 		end.hasAnonymous = true
 	}

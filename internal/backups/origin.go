@@ -3,11 +3,10 @@ package backups
 import (
 	"cmp"
 	"context"
-	"maps"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 )
 
@@ -17,50 +16,9 @@ type origin struct {
 	position   mariabackup.LogPosition
 	isOfSource bool // the file position is in the logs of a replica's source
 
-	state   gtidState // MariaDB: the last transactions of the backup; empty unless they are exactly known
-	applied gtidState // MariaDB: the last ones that came from a source. They may be outdated
-	set     string    // MySQL
-}
-
-func parseGTIDState(list string) gtidState {
-	state := gtidState{}
-	for text := range strings.SplitSeq(list, ",") {
-		if g, ok := parseGTID(text); ok {
-			state[g.Domain] = g
-		}
-	}
-	return state
-}
-
-// withLater returns the later GTID of each domain. Without log_slave_updates, the state of a replica's log has only its own writes.
-func (s gtidState) withLater(other gtidState) gtidState {
-	later := gtidState{}
-	maps.Copy(later, s)
-	for domain, g := range other {
-		if g.Sequence > later[domain].Sequence {
-			later[domain] = g
-		}
-	}
-	return later
-}
-
-// isOutrunBy reports whether other has a higher number of the same server in a domain.
-func (s gtidState) isOutrunBy(other gtidState) bool {
-	for domain, g := range s {
-		if other[domain].Server == g.Server && other[domain].Sequence > g.Sequence {
-			return true
-		}
-	}
-	return false
-}
-
-func (s gtidState) hasServer(id uint32) bool {
-	for _, g := range s {
-		if g.Server == id {
-			return true
-		}
-	}
-	return false
+	state   binlog.GTIDState // MariaDB: the last transactions of the backup; empty unless they are exactly known
+	applied binlog.GTIDState // MariaDB: the last ones that came from a source. They may be outdated
+	set     string           // MySQL
 }
 
 func (b *Backup) adoptDumpPosition() {
@@ -68,20 +26,20 @@ func (b *Backup) adoptDumpPosition() {
 	r := s.Replication
 	o := origin{
 		position: mariabackup.LogPosition{File: s.LogFile, Offset: s.LogOffset, GTIDs: s.GTIDs},
-		state:    parseGTIDState(s.GTIDs), applied: parseGTIDState(r.Applied), set: s.GTIDSet,
+		state:    binlog.ParseGTIDState(s.GTIDs), applied: binlog.ParseGTIDState(r.Applied), set: s.GTIDSet,
 	}
 
 	switch {
 	case r.Sources > 0 && s.LogFile == "":
 		o.position.File, o.position.Offset = r.LogFile, r.LogOffset
 		o.isOfSource = true
-		o.applied = o.applied.withLater(o.state)
+		o.applied = o.applied.WithLater(o.state)
 		o.state = o.applied // the dump program stops the replica
-	case o.state.isOutrunBy(o.applied):
+	case o.state.IsOutrunBy(o.applied):
 		// One server has written both GTIDs, so the row is from before its logs were reset, or from the dump that rebuilt it.
 		o.applied = nil
 	case s.LogFile != "" && r.IsTransactional: // without a position, the tables may have been read at different times
-		o.state = o.state.withLater(o.applied)
+		o.state = o.state.WithLater(o.applied)
 	}
 
 	b.origin = o
@@ -91,12 +49,12 @@ func (b *Backup) adoptDumpPosition() {
 
 func (b *Backup) adoptRecordedPosition() {
 	r := b.Record
-	o := origin{position: r.Position, applied: parseGTIDState(r.Source.GTIDs), set: r.GTIDSet}
+	o := origin{position: r.Position, applied: binlog.ParseGTIDState(r.Source.GTIDs), set: r.GTIDSet}
 	if r.Position.File == "" && r.IsOfReplica {
 		o.position = r.Source
 		o.isOfSource = true
 	}
-	o.state = parseGTIDState(cmp.Or(r.Position.GTIDs, r.Source.GTIDs))
+	o.state = binlog.ParseGTIDState(cmp.Or(r.Position.GTIDs, r.Source.GTIDs))
 
 	b.origin = o
 	b.Position = o.position
@@ -119,7 +77,7 @@ func (b *Backup) readSources(ctx context.Context) {
 
 	rows, _ := tables.SystemRows(ctx, dir, "gtid_slave_pos") // without them, the source's logs are reported as unused
 	for _, row := range rows {
-		b.origin.applied = b.origin.applied.withLater(parseGTIDState(row["domain_id"] + "-" + row["server_id"] + "-" + row["seq_no"]))
+		b.origin.applied = b.origin.applied.WithLater(binlog.ParseGTIDState(row["domain_id"] + "-" + row["server_id"] + "-" + row["seq_no"]))
 	}
 }
 
@@ -138,26 +96,26 @@ type stream struct {
 	uuid   string
 }
 
-func reachOf(state gtidState, set gtidSet) reach {
+func reachOf(state binlog.GTIDState, set binlog.GTIDSet) reach {
 	r := reach{}
 	for domain, g := range state {
 		r[stream{domain: domain}] = g.Sequence
 	}
 	for uuid, intervals := range set {
-		r[stream{uuid: uuid}] = uint64(intervals[len(intervals)-1].last)
+		r[stream{uuid: uuid}] = uint64(intervals[len(intervals)-1].Last)
 	}
 	return r
 }
 
 func (b *Backup) reach() reach {
-	return reachOf(b.origin.state.withLater(b.origin.applied), parseGTIDSet(b.origin.set))
+	return reachOf(b.origin.state.WithLater(b.origin.applied), binlog.ParseGTIDSet(b.origin.set))
 }
 
 func (r reach) add(x transaction) {
-	if x.hasGTID {
-		r[stream{domain: x.gtid.Domain}] = x.gtid.Sequence
-	} else if key := (stream{uuid: x.source.UUID}); key.uuid != "" {
-		r[key] = max(r[key], uint64(x.source.Number))
+	if x.HasGTID {
+		r[stream{domain: x.GTID.Domain}] = x.GTID.Sequence
+	} else if key := (stream{uuid: x.Source.UUID}); key.uuid != "" {
+		r[key] = max(r[key], uint64(x.Source.Number))
 	}
 }
 

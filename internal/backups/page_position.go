@@ -141,7 +141,7 @@ func (f *Folder) placeByPages(ctx context.Context, b *Backup) *Gap {
 	if l := run.named(ctx, found.Log); l != nil && l.probe(ctx, found.Bytes).isBoundary {
 		position.GTIDs = l.probe(ctx, found.Bytes).state.String()
 	}
-	b.origin.position, b.origin.state = position, parseGTIDState(position.GTIDs)
+	b.origin.position, b.origin.state = position, binlog.ParseGTIDState(position.GTIDs)
 	return nil
 }
 
@@ -151,9 +151,9 @@ type logged struct {
 	log *Log
 }
 
-func (x logged) startOffset() Offset { return Offset{x.log.Name, x.start} }
+func (x logged) startOffset() Offset { return Offset{x.log.Name, x.Start} }
 
-func (x logged) endOffset() Offset { return Offset{x.log.Name, x.end} }
+func (x logged) endOffset() Offset { return Offset{x.log.Name, x.End} }
 
 // walkFrom shows the transactions of consecutive logs to visit, until that returns false.
 func (r logRun) walkFrom(ctx context.Context, first *Log, visit func(logged) bool) {
@@ -178,8 +178,8 @@ func (r logRun) rotatedFrom(ctx context.Context, l *Log) *Log {
 func (r logRun) commitBefore(ctx context.Context, place Offset) (last logged) {
 	for l := r.named(ctx, place.Log); l != nil && last.log == nil; l = r.rotatedFrom(ctx, l) {
 		_, _ = l.walk(ctx, func(x transaction) bool { // the replay reports what cannot be read
-			isEarlier := l.Name != place.Log || x.end <= place.Bytes
-			if isEarlier && x.xid > 0 {
+			isEarlier := l.Name != place.Log || x.End <= place.Bytes
+			if isEarlier && x.XID > 0 {
 				last = logged{x, l}
 			}
 			return isEarlier
@@ -236,7 +236,7 @@ func (b *Backup) findWithoutSeqnos(ctx context.Context, runs []logRun) (Offset, 
 func (r logRun) commitAfter(ctx context.Context, earlier logged) Offset {
 	start := earlier.endOffset()
 	r.walkFrom(ctx, earlier.log, func(x logged) bool {
-		isNext := x.xid > 0 && isBefore(earlier.endOffset(), x.endOffset())
+		isNext := x.XID > 0 && isBefore(earlier.endOffset(), x.endOffset())
 		if isNext {
 			start = x.startOffset()
 		}
@@ -264,7 +264,7 @@ func (b *Backup) findBySeqno(ctx context.Context, runs []logRun) (Offset, logRun
 	// The logs of the copied node have its last commit, at the mark and with its seqno.
 	for i := 0; i < len(runs) && p.Last.Seqno > 0; i++ {
 		r := runs[i]
-		if marked := r.commitBefore(ctx, p.last()); marked.log != nil && marked.endOffset() == p.last() && marked.xid == p.Last.Seqno {
+		if marked := r.commitBefore(ctx, p.last()); marked.log != nil && marked.endOffset() == p.last() && marked.XID == p.Last.Seqno {
 			c := b.crossingNear(ctx, r, marked.log, p.last())
 			if c.contains(recorded) && !b.outrunsRecord() && (!r.has(recorded.Log) || b.hasRecorded(ctx, r)) {
 				return recorded, r
@@ -301,7 +301,7 @@ func (b *Backup) findBySeqno(ctx context.Context, runs []logRun) (Offset, logRun
 func continuesWithoutLog(b *Backup, runs []logRun) bool {
 	for _, r := range runs {
 		for i := 0; i < len(r) && !r.has(b.recorded().Log); i++ {
-			if r[i].before.isAt(b.Record.Position.GTIDs) {
+			if r[i].before.IsAt(b.Record.Position.GTIDs) {
 				return true
 			}
 		}
@@ -317,12 +317,12 @@ func (b *Backup) contradictionIn(ctx context.Context, r logRun) (crossing, bool)
 
 	// A transaction that has left its mark is in the data. With another number than the seqno there, it was written without Galera.
 	if previous.log != nil {
-		if mark := p.markOf(previous); mark != nil && mark.Seqno != previous.xid {
+		if mark := p.markOf(previous); mark != nil && mark.Seqno != previous.XID {
 			return crossing{}, false
 		}
 	}
 
-	if previous.xid > seqno {
+	if previous.XID > seqno {
 		for first = previous.log; r.firstXID(ctx, first) > seqno && r.rotatedFrom(ctx, first) != nil; {
 			first = r.rotatedFrom(ctx, first)
 		}
@@ -334,13 +334,13 @@ func (b *Backup) contradictionIn(ctx context.Context, r logRun) (crossing, bool)
 		return crossing{}, false
 	}
 	c := b.crossingNear(ctx, r, first, recorded)
-	return c, c.before.log != nil && isBefore(recorded, c.before.endOffset()) && seqno-c.before.xid <= maxUnlogged
+	return c, c.before.log != nil && isBefore(recorded, c.before.endOffset()) && seqno-c.before.XID <= maxUnlogged
 }
 
 // firstXID returns the first one from a log on, 0 if there is none.
 func (r logRun) firstXID(ctx context.Context, l *Log) (xid uint64) {
 	r.walkFrom(ctx, l, func(x logged) bool {
-		xid = x.xid
+		xid = x.XID
 		return xid == 0
 	})
 	return xid
@@ -353,14 +353,14 @@ func (b *Backup) crossingNear(ctx context.Context, r logRun, first *Log, place O
 
 	r.walkFrom(ctx, first, func(x logged) bool {
 		isPast := !isBefore(x.startOffset(), place)
-		isAfterBackup := b.HasTime && x.time.After(b.Time.Add(clockError))
-		isInData := x.xid <= c.seqno && (!isPast || x.xid > c.before.xid && !isAfterBackup)
+		isAfterBackup := b.HasTime && x.Time.After(b.Time.Add(clockError))
+		isInData := x.XID <= c.seqno && (!isPast || x.XID > c.before.XID && !isAfterBackup)
 
 		switch {
-		case x.xid > 0 && isInData:
+		case x.XID > 0 && isInData:
 			c = crossing{seqno: c.seqno, before: x}
 		case c.after.log != nil:
-		case x.xid > 0:
+		case x.XID > 0:
 			c.after = x
 		case len(c.between) <= maxUnlogged:
 			c.between = append(c.between, x.endOffset())
@@ -383,12 +383,12 @@ func (c crossing) place() Offset {
 	schemaChanges := uint64(len(c.between))
 
 	switch {
-	case hasBefore && (c.before.xid == c.seqno || schemaChanges == 0):
+	case hasBefore && (c.before.XID == c.seqno || schemaChanges == 0):
 		return c.before.endOffset()
-	case hasAfter && c.after.xid == c.seqno+1:
+	case hasAfter && c.after.XID == c.seqno+1:
 		return c.after.startOffset()
-	case hasBefore && hasAfter && schemaChanges <= maxUnlogged && c.after.xid == c.before.xid+schemaChanges+1:
-		return c.between[c.seqno-c.before.xid-1]
+	case hasBefore && hasAfter && schemaChanges <= maxUnlogged && c.after.XID == c.before.XID+schemaChanges+1:
+		return c.between[c.seqno-c.before.XID-1]
 	}
 	return Offset{}
 }

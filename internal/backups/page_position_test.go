@@ -16,8 +16,8 @@ import (
 func TestPlaceOfASeqno(t *testing.T) {
 	l := &Log{Name: "bin.000001"}
 	at := func(bytes int64) Offset { return Offset{l.Name, bytes} }
-	before := logged{transaction{start: 50, end: 100, xid: 10}, l}
-	after := func(xid uint64) logged { return logged{transaction{start: 300, end: 400, xid: xid}, l} }
+	before := logged{transaction{Start: 50, End: 100, XID: 10}, l}
+	after := func(xid uint64) logged { return logged{transaction{Start: 300, End: 400, XID: xid}, l} }
 	twoChanges := []Offset{at(200), at(300)}
 
 	for name, tt := range map[string]struct {

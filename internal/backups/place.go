@@ -201,8 +201,8 @@ func (b *Backup) fits(ctx context.Context, l *Log) bool {
 		return false
 	}
 	at := l.probe(ctx, b.Position.Offset)
-	hasGTIDs := b.Position.GTIDs == "" || at.state.isAt(b.Position.GTIDs)
-	return at.isBoundary && hasGTIDs && (parseGTIDSet(b.origin.set) == nil || b.placement.start != nil)
+	hasGTIDs := b.Position.GTIDs == "" || at.state.IsAt(b.Position.GTIDs)
+	return at.isBoundary && hasGTIDs && (binlog.ParseGTIDSet(b.origin.set) == nil || b.placement.start != nil)
 }
 
 // logAtPosition returns the log that fits the position of a placed backup, nil if there is none.
@@ -285,7 +285,7 @@ func (f *Folder) furthest(ctx context.Context, b *Backup, found []placement, all
 	for i, other := range walks {
 		// The server's own logs win against those that end earlier, unless those have its position too. Only GTIDs can then show a replica.
 		areBothOwn := i != at && best.isOwn && found[i].isOwn
-		mayBeReplica := areBothOwn && best.start.serverID != found[i].start.serverID && other.accepted.last.gtidText() != ""
+		mayBeReplica := areBothOwn && best.start.serverID != found[i].start.serverID && other.accepted.last.GTIDText() != ""
 		isFork := (areBothOwn || !best.isOwn) && other.hasWritesBeyond(walks[at])
 		if isFork || areBothOwn && !mayBeReplica {
 			best.branches = []*Point{walks[at].point(), other.point()}
@@ -301,7 +301,7 @@ func (b *Backup) isStated(p mariabackup.LogPosition) bool {
 // mayBeOf reports whether the stated file position may be one in a run. If so, a log that does not fit it is a fault.
 func (b *Backup) mayBeOf(ctx context.Context, w logRun) bool {
 	o := b.origin
-	isSource := o.applied.hasServer(w.serverID())
+	isSource := o.applied.HasServer(w.serverID())
 	switch {
 	case w.serverID() == 0, w.last().series != SeriesOf(o.position.File) && !isSource: // nothing shows it, or no replay looks at them
 		return true
@@ -311,7 +311,7 @@ func (b *Backup) mayBeOf(ctx context.Context, w logRun) bool {
 		return !w.isReplica()
 	case isSource:
 		return false
-	case len(o.applied) > 0 && b.IsPhysical() && !w.isReplica() && !o.state.hasServer(w.serverID()):
+	case len(o.applied) > 0 && b.IsPhysical() && !w.isReplica() && !o.state.HasServer(w.serverID()):
 		return false // its own logs, without log_slave_updates: the record has gtid_current_pos (measured with MariaDB 10.11)
 	case o.set == "" && (len(o.state) == 0 || len(o.applied) > 0 || !w.isReplica()):
 		return true
@@ -325,7 +325,7 @@ func (b *Backup) mayBeOf(ctx context.Context, w logRun) bool {
 // gapIn takes logs in which a backup has no place. It returns nil unless they are of its source, and go on after the backup.
 func (b *Backup) gapIn(ctx context.Context, logs []*Log) *Gap {
 	own := b.reach()
-	logs = lists.Where(logs, func(l *Log) bool { return l.isArchived && b.origin.state.hasServer(l.serverID) })
+	logs = lists.Where(logs, func(l *Log) bool { return l.isArchived && b.origin.state.HasServer(l.serverID) })
 	at := slices.IndexFunc(logs, func(l *Log) bool { return reachOf(l.before, nil).exceeds(own) })
 
 	// If the log before that is whole, it has the GTID, and was rejected as that of an unrelated server.

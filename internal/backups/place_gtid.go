@@ -30,7 +30,7 @@ func (f *Folder) placeByGTID(ctx context.Context, b *Backup, w logRun, all []*Lo
 	}
 
 	// The source itself has the GTIDs at the stated position, so this is another server with its ID.
-	if b.origin.isOfSource && b.origin.applied.hasServer(w.serverID()) {
+	if b.origin.isOfSource && b.origin.applied.HasServer(w.serverID()) {
 		return placement{}, false
 	}
 
@@ -48,16 +48,16 @@ func (f *Folder) placeByGTID(ctx context.Context, b *Backup, w logRun, all []*Lo
 func (b *Backup) mayHideOwnWrites(source uint32) bool {
 	o := b.origin
 	if b.IsPhysical() {
-		return !b.Record.IsOfReplica && o.applied.hasServer(source)
+		return !b.Record.IsOfReplica && o.applied.HasServer(source)
 	}
-	return !o.isOfSource && o.position.GTIDs != "" && !o.state.isAt(o.position.GTIDs)
+	return !o.isOfSource && o.position.GTIDs != "" && !o.state.IsAt(o.position.GTIDs)
 }
 
 // findGTIDs returns nil if no log has such a position.
 func (f *Folder) findGTIDs(ctx context.Context, b *Backup, w logRun) (*Log, mariabackup.LogPosition) {
-	set := parseGTIDSet(b.origin.set)
-	logs := lists.Where(w, func(l *Log) bool { return set != nil && l.previous != nil && set.includes(l.previous) })
-	logs = append(logs, lists.Where(f.mayShareGTIDs(b, w), func(l *Log) bool { return l.before != nil && b.origin.state.includes(l.before) })...)
+	set := binlog.ParseGTIDSet(b.origin.set)
+	logs := lists.Where(w, func(l *Log) bool { return set != nil && l.previous != nil && set.Includes(l.previous) })
+	logs = append(logs, lists.Where(f.mayShareGTIDs(b, w), func(l *Log) bool { return l.before != nil && b.origin.state.Includes(l.before) })...)
 
 	// The backup ends in the last log that starts within it. The log that it names comes first, so that its position stays.
 	isNamed := func(l *Log) int { return rank.Int(l.Name == b.origin.position.File) }
@@ -100,8 +100,8 @@ func (l *Log) preferStated(ctx context.Context, b *Backup, found mariabackup.Log
 
 	isEvent, skipsNothing := false, true
 	_, _ = l.walkEvents(ctx, func(e *binlog.Event) { isEvent = isEvent || e.Offset == stated.Offset }, func(x transaction) bool { // it was read before
-		skipsNothing = x.end <= stated.Offset || x.start >= found.Offset
-		return x.end <= stated.Offset
+		skipsNothing = x.End <= stated.Offset || x.Start >= found.Offset
+		return x.End <= stated.Offset
 	})
 	if isEvent && skipsNothing {
 		found.Offset = stated.Offset
@@ -114,7 +114,7 @@ func (l *Log) preferStated(ctx context.Context, b *Backup, found mariabackup.Log
 func (f *Folder) mayShareGTIDs(b *Backup, w logRun) []*Log {
 	o := b.origin
 	mayBeOfGalera := !b.IsOfWholeServer() && len(o.applied) == 0 // only the system tables would show it
-	isReplicated := o.applied.hasServer(w.serverID()) || !o.state.hasServer(w.serverID()) && !mayBeOfGalera
+	isReplicated := o.applied.HasServer(w.serverID()) || !o.state.HasServer(w.serverID()) && !mayBeOfGalera
 	if len(o.state) == 0 || !isReplicated || b.isOfGalera() {
 		return nil
 	}
@@ -128,9 +128,6 @@ func (f *Folder) mayShareGTIDs(b *Backup, w logRun) []*Log {
 		return isNear[l.Directory()]
 	})
 }
-
-// includes reports whether no domain of other is ahead.
-func (s gtidState) includes(other gtidState) bool { return maps.Equal(s.withLater(other), s) }
 
 // endOfState returns the position at which each domain of a log has the GTID of a backup of MariaDB. The backup may have more domains.
 func (l *Log) endOfState(ctx context.Context, b *Backup) (position mariabackup.LogPosition, ok bool) {
@@ -151,20 +148,20 @@ func (l *Log) endOfState(ctx context.Context, b *Backup) (position mariabackup.L
 			hasOtherDatabase = hasOtherDatabase || name != "" && isApplicationDatabase(name)
 		}
 
-		goal := wanted[x.gtid.Domain]
+		goal := wanted[x.GTID.Domain]
 		switch {
 		case position.Offset > 0:
-		case state[x.gtid.Domain] == goal: // also a domain that the backup lacks
-			position.Offset = x.start
+		case state[x.GTID.Domain] == goal: // also a domain that the backup lacks
+			position.Offset = x.Start
 		default:
-			state[x.gtid.Domain] = x.gtid
+			state[x.GTID.Domain] = x.GTID
 			last = x
 		}
 		return position.Offset == 0 || !hasOwnDatabase
 	})
 
 	// Equal GTIDs are chance if the log is about other databases, or if the backup is older than its supposed last transaction.
-	isUnrelated := hasOtherDatabase && !hasOwnDatabase || b.HasTime && last.time.Sub(b.Time) > MaxZoneError
+	isUnrelated := hasOtherDatabase && !hasOwnDatabase || b.HasTime && last.Time.Sub(b.Time) > MaxZoneError
 	ok = err == nil && len(state) > 0 && !isUnrelated
 	for domain, g := range state {
 		ok = ok && g == wanted[domain]
@@ -174,17 +171,17 @@ func (l *Log) endOfState(ctx context.Context, b *Backup) (position mariabackup.L
 
 // contains reports whether the GTIDs of a backup include a transaction that follows its position. It must not be applied twice.
 func (f *follower) contains(x transaction) bool {
-	if !x.hasGTID {
-		return f.set.has(x.source)
+	if !x.HasGTID {
+		return f.set.Has(x.Source)
 	}
 
 	// What a server writes after the position in its own log is new, whatever numbers gtid_slave_pos has kept.
-	if p := f.backup.placement; p.isOwn && x.gtid.Server == p.start.serverID {
+	if p := f.backup.placement; p.isOwn && x.GTID.Server == p.start.serverID {
 		return false
 	}
 
 	// In a domain of the position itself, numbers may go back: gtid_strict_mode is off by default.
-	_, isLogged := f.state[x.gtid.Domain]
-	last := f.backup.origin.state[x.gtid.Domain]
-	return f.state != nil && !isLogged && x.gtid.Server == last.Server && x.gtid.Sequence <= last.Sequence
+	_, isLogged := f.state[x.GTID.Domain]
+	last := f.backup.origin.state[x.GTID.Domain]
+	return f.state != nil && !isLogged && x.GTID.Server == last.Server && x.GTID.Sequence <= last.Sequence
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 )
 
@@ -25,7 +26,7 @@ func (b *Backup) placeAsStated(ctx context.Context, w logRun, all []*Log) (place
 	}
 
 	// If there is no other place, the replay makes the same test, and the log is read only once.
-	hasOwnGTIDs := len(o.state) == 0 || len(o.state) == 1 && o.state.hasServer(w.serverID())
+	hasOwnGTIDs := len(o.state) == 0 || len(o.state) == 1 && o.state.HasServer(w.serverID())
 	isOnlyPlace := len(w) == len(all) && len(o.applied) == 0 && hasOwnGTIDs
 	position := o.position
 	if !isOnlyPlace {
@@ -52,10 +53,10 @@ func (b *Backup) placeAsStated(ctx context.Context, w logRun, all []*Log) (place
 func (b *Backup) positionIn(ctx context.Context, l *Log) (position mariabackup.LogPosition, ok bool) {
 	position = b.origin.position
 	at := l.probe(ctx, position.Offset)
-	if !at.isBoundary || position.GTIDs == "" || at.state.isAt(position.GTIDs) {
+	if !at.isBoundary || position.GTIDs == "" || at.state.IsAt(position.GTIDs) {
 		return position, at.isBoundary
 	}
-	if !b.IsPhysical() || at.state == nil || b.Record.IsOfReplica && b.origin.applied.hasServer(l.serverID) {
+	if !b.IsPhysical() || at.state == nil || b.Record.IsOfReplica && b.origin.applied.HasServer(l.serverID) {
 		return position, false
 	}
 
@@ -151,13 +152,13 @@ func (f *Folder) nearestOwn(b *Backup, found []placement) []placement {
 func (b *Backup) withoutAbandonedBranches(ctx context.Context, found []placement) []placement {
 	own := lists.First(found, func(p placement) bool { return p.isOwn })
 	return lists.Where(found, func(p placement) bool {
-		if p.isOwn || parseGTIDState(p.position.GTIDs).hasServer(own.start.serverID) {
+		if p.isOwn || binlog.ParseGTIDState(p.position.GTIDs).HasServer(own.start.serverID) {
 			return true
 		}
 
 		// The source of a running replica goes on after the replica's local statements.
 		at := own.start.probe(ctx, own.position.Offset)
 		hasEnded := !p.run.end(ctx).time.After(cmp.Or(at.last, own.start.Created))
-		return !at.hasWrites && (!at.state.hasServer(own.start.serverID) || !hasEnded)
+		return !at.hasWrites && (!at.state.HasServer(own.start.serverID) || !hasEnded)
 	})
 }

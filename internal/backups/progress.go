@@ -37,7 +37,7 @@ func (p *progress) isUnreadable() bool { return p != nil && p.isOfReplica && p.k
 
 // progress prefers what came from the source, because a stopped replica may still log statements of its own.
 func (o origin) progress(source mariabackup.LogPosition, isOfReplica bool) *progress {
-	state := o.state.withLater(o.applied)
+	state := o.state.WithLater(o.applied)
 	if isOfReplica {
 		state = o.applied
 	}

@@ -70,14 +70,6 @@ func (p *Point) describeLogs() string {
 	return text
 }
 
-// gtidText returns "" for a transaction without a GTID.
-func (x transaction) gtidText() string {
-	if x.hasGTID {
-		return x.gtid.String()
-	}
-	return prose.If(x.source.UUID != "", "%s", x.source)
-}
-
 // Origin returns what a live server must have to be the source of the point.
 func (p *Point) Origin() replay.Origin {
 	b := p.Backup
@@ -86,7 +78,7 @@ func (p *Point) Origin() replay.Origin {
 
 	if n := len(p.Replay.Logs); n > 0 {
 		l, last := p.Replay.Logs[n-1], p.Replay.last
-		o.ServerID, o.IsMySQL, o.Start, o.GTID = l.serverID, l.before == nil, last.start, last.gtidText()
+		o.ServerID, o.IsMySQL, o.Start, o.GTID = l.serverID, l.before == nil, last.Start, last.GTIDText()
 		return o
 	}
 	if b.Server == "" && b.origin.set == "" && b.Position.GTIDs == "" { // the check differs by product
@@ -119,8 +111,8 @@ func OriginOfServer(ctx context.Context, e *pathlist.Entry) replay.Origin {
 			last = x
 			return true
 		})
-		if last.end > 0 {
-			return replay.Origin{ServerID: l.serverID, Log: l.Name, Start: last.start, End: last.end, GTID: last.gtidText()}
+		if last.End > 0 {
+			return replay.Origin{ServerID: l.serverID, Log: l.Name, Start: last.Start, End: last.End, GTID: last.GTIDText()}
 		}
 	}
 	return replay.Origin{}

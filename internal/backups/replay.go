@@ -45,10 +45,10 @@ type follower struct {
 	run           logRun
 	seen          Replay // includes transactions that cannot be placed against the target yet
 	accepted      Replay
-	state         gtidState
-	set           gtidSet // of the backup
+	state         binlog.GTIDState
+	set           binlog.GTIDSet // of the backup
 	replayed      reach
-	acceptedState gtidState
+	acceptedState binlog.GTIDState
 	written       map[author]uint64 // the number of each server's last transaction with rows
 	reached       bool              // the target
 	gap           *Gap
@@ -80,7 +80,7 @@ func follow(ctx context.Context, b *Backup, run logRun, target *Target) *followe
 
 // followChecked also ends before the first transaction in which decoder, unless it is nil, finds an obstacle.
 func followChecked(ctx context.Context, b *Backup, run logRun, target *Target, decoder *rowlog.DecoderCheck) *follower {
-	f := &follower{backup: b, run: run, set: parseGTIDSet(b.origin.set), replayed: reach{}, acceptedState: gtidState{}, written: map[author]uint64{}}
+	f := &follower{backup: b, run: run, set: binlog.ParseGTIDSet(b.origin.set), replayed: reach{}, acceptedState: binlog.GTIDState{}, written: map[author]uint64{}}
 	f.decoder = decoder
 	f.target = target.of(b)
 	if b.Verdict.HasSeqno {
@@ -128,7 +128,7 @@ func (f *follower) gapBefore(ctx context.Context, previous, l *Log) *Gap {
 	}
 
 	start := f.backup.Position
-	if l.Name == start.File || start.GTIDs != "" && l.before.isAt(start.GTIDs) {
+	if l.Name == start.File || start.GTIDs != "" && l.before.IsAt(start.GTIDs) {
 		return nil
 	}
 	_, number := binlog.SplitName(start.File)
@@ -143,17 +143,17 @@ func (f *follower) walk(ctx context.Context, l *Log, hasStart bool) ending {
 	isBeforeStart := hasStart
 	arrive := func() {
 		isBeforeStart = false
-		isForeign = start.GTIDs != "" && !f.state.isAt(start.GTIDs) || f.set != nil && !f.set.includes(l.previous)
+		isForeign = start.GTIDs != "" && !f.state.IsAt(start.GTIDs) || f.set != nil && !f.set.Includes(l.previous)
 	}
 	options, inspect := f.inspection(l, hasStart)
 	end, err := l.walkWith(ctx, options, inspect, func(x transaction) bool {
-		if isBeforeStart && x.end > start.Offset {
+		if isBeforeStart && x.End > start.Offset {
 			arrive()
-			isForeign = isForeign || x.start < start.Offset
+			isForeign = isForeign || x.Start < start.Offset
 		}
 		isForeign = isForeign || !isBeforeStart && f.contains(x)
-		if x.hasGTID && f.state != nil {
-			f.state[x.gtid.Domain] = x.gtid
+		if x.HasGTID && f.state != nil {
+			f.state[x.GTID.Domain] = x.GTID
 		}
 		return isBeforeStart || !isForeign && f.add(l, x)
 	})
@@ -199,8 +199,8 @@ func (f *follower) add(l *Log, x transaction) bool {
 		r.filtered = f.decoder.Filtered
 	}
 	if len(r.Logs) == 0 {
-		r.Start = x.start
-		r.first = x.time
+		r.Start = x.Start
+		r.first = x.Time
 	}
 	if len(r.Logs) == 0 || r.Logs[len(r.Logs)-1] != l {
 		r.Logs = append(r.Logs, l)
@@ -211,20 +211,20 @@ func (f *follower) add(l *Log, x transaction) bool {
 	r.followLoad(x)
 	f.replayed.add(x)
 	r.Transactions++
-	r.End = mariabackup.LogPosition{File: l.Name, Offset: x.end}
+	r.End = mariabackup.LogPosition{File: l.Name, Offset: x.End}
 	r.last = x
-	if x.xid > 0 {
-		f.written[author{stream{x.gtid.Domain, x.source.UUID}, x.gtid.Server}] = max(x.gtid.Sequence, uint64(x.source.Number))
+	if x.XID > 0 {
+		f.written[author{stream{x.GTID.Domain, x.Source.UUID}, x.GTID.Server}] = max(x.GTID.Sequence, uint64(x.Source.Number))
 	}
-	if x.time.After(r.Time) {
-		r.Time = x.time
+	if x.Time.After(r.Time) {
+		r.Time = x.Time
 	}
 	switch {
-	case x.xid == 0:
+	case x.XID == 0:
 		r.WithoutSeqno++
-	case r.Seqno > 0 && x.xid > r.Seqno:
-		r.countUnlogged(x.xid - r.Seqno - 1 - min(r.WithoutSeqno, x.xid-r.Seqno-1))
-		r.Seqno = x.xid
+	case r.Seqno > 0 && x.XID > r.Seqno:
+		r.countUnlogged(x.XID - r.Seqno - 1 - min(r.WithoutSeqno, x.XID-r.Seqno-1))
+		r.Seqno = x.XID
 		r.WithoutSeqno = 0
 	default: // written without Galera, or in another history
 		r.Seqno = 0

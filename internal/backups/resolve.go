@@ -260,7 +260,7 @@ func (r *resolver) refuseBranches(c *candidate) *Refusal {
 	for _, p := range lists.Where(branches, func(p *Point) bool { return p.Replay.Transactions > 0 }) {
 		l := p.Replay.Logs[0]
 		text := fmt.Sprintf("server_id %d in %s, up to %s", l.serverID, l.Directory(), Clock(p.Replay.Time))
-		refusal.Options = append(refusal.Options, Option{Text: text, Until: cmp.Or(p.Replay.last.gtidText(), p.End().String())})
+		refusal.Options = append(refusal.Options, Option{Text: text, Until: cmp.Or(p.Replay.last.GTIDText(), p.End().String())})
 	}
 	return refusal
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
 
 // A kinship is what the files show about the servers of two backups. A primary and its replicas count as one.
@@ -114,7 +115,7 @@ func kinshipByUUID(a, b *Backup) kinship {
 	}
 
 	// A server that was cloned from another has that one's UUID in its set too, and so has a promoted replica.
-	ofA, ofB := slices.Sorted(maps.Keys(parseGTIDSet(a.origin.set))), slices.Sorted(maps.Keys(parseGTIDSet(b.origin.set)))
+	ofA, ofB := slices.Sorted(maps.Keys(binlog.ParseGTIDSet(a.origin.set))), slices.Sorted(maps.Keys(binlog.ParseGTIDSet(b.origin.set)))
 	switch {
 	case len(ofA) == 0 || len(ofB) == 0:
 		return unknownServers
@@ -172,6 +173,6 @@ func (r logRun) encloses(b *Backup) bool {
 // replays reports whether the logs of a replica end with the same transaction as those of another point.
 func (p *Point) replays(other *Point) bool {
 	last, otherLast := p.Replay.last, other.Replay.last
-	isReplicated := last.hasGTID && last.gtid.Server != p.Replay.Logs[0].serverID
-	return isReplicated && last.gtid == otherLast.gtid && last.time.Equal(otherLast.time)
+	isReplicated := last.HasGTID && last.GTID.Server != p.Replay.Logs[0].serverID
+	return isReplicated && last.GTID == otherLast.GTID && last.Time.Equal(otherLast.Time)
 }

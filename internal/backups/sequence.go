@@ -171,7 +171,7 @@ func (l *Log) beginsBefore(gtid Moment) bool {
 	if g := gtid.GTID; g != nil {
 		return l.before != nil && l.before[g.Domain].Sequence < g.Sequence
 	}
-	return l.previous != nil && !l.previous.has(binlog.SourceGTID{UUID: gtid.UUID, Number: int64(gtid.Number)})
+	return l.previous != nil && !l.previous.Has(binlog.SourceGTID{UUID: gtid.UUID, Number: int64(gtid.Number)})
 }
 
 // beginsAfter reports whether the head of a log has all GTIDs of an earlier one. Otherwise they are out of order, and the heads show nothing.
@@ -181,7 +181,7 @@ func (l *Log) beginsAfter(earlier *Log) bool {
 			return false
 		}
 	}
-	return l.previous.includes(earlier.previous)
+	return l.previous.Includes(earlier.previous)
 }
 
 // hasEventSince considers the readable part of a log.

@@ -167,7 +167,7 @@ func TestSeekingAGTID(t *testing.T) {
 		for i, last := range tt.heads {
 			l := &Log{number: int64(i)}
 			if last > 0 {
-				l.before, l.previous = gtidState{7: {Domain: 7, Sequence: last}}, gtidSet{uuid: {{1, int64(last)}}}
+				l.before, l.previous = binlog.GTIDState{7: {Domain: 7, Sequence: last}}, binlog.GTIDSet{uuid: {{First: 1, Last: int64(last)}}}
 			}
 			run = append(run, l)
 		}

@@ -64,17 +64,6 @@ func splitLogName(name string) (series string, number int64) {
 	return binlog.SplitName(innoDBLogName.ReplaceAllString(name, "ibb.$1"))
 }
 
-func parseGTID(text string) (binlog.GTID, bool) {
-	m := gtidSyntax.FindStringSubmatch(text)
-	if m == nil {
-		return binlog.GTID{}, false
-	}
-	domain, domainErr := strconv.ParseUint(m[1], 10, 32)
-	server, serverErr := strconv.ParseUint(m[2], 10, 32)
-	sequence, err := strconv.ParseUint(m[3], 10, 64)
-	return binlog.GTID{Domain: uint32(domain), Server: uint32(server), Sequence: sequence}, errors.Join(domainErr, serverErr, err) == nil
-}
-
 // IsSet reports whether the user chose a target.
 func (t *Target) IsSet() bool { return t.Text != "" }
 
@@ -114,14 +103,14 @@ func (t *Target) compareBackup(b *Backup) (order int, ok bool) {
 	case t.seqno > 0:
 		return cmp.Compare(b.Verdict.Seqno, t.seqno), b.Verdict.HasSeqno
 	case t.source.UUID != "":
-		set := parseGTIDSet(b.StatedGTIDs())
+		set := binlog.ParseGTIDSet(b.StatedGTIDs())
 		if own := set[t.source.UUID]; len(own) > 0 {
-			return cmp.Compare(own[len(own)-1].last, t.source.Number), true
+			return cmp.Compare(own[len(own)-1].Last, t.source.Number), true
 		}
 		return -1, set != nil
 	case t.gtid != nil:
 		for text := range strings.SplitSeq(b.Position.GTIDs, ",") {
-			if g, ok := parseGTID(text); ok && g.Domain == t.gtid.Domain {
+			if g, ok := binlog.ParseGTIDText(text); ok && g.Domain == t.gtid.Domain {
 				if g.Server != t.gtid.Server && g.Sequence == t.gtid.Sequence { // see compareTransaction
 					return -1, true
 				}
@@ -140,16 +129,16 @@ func (t *Target) compareTransaction(l *Log, x transaction) (order int, ok bool) 
 	case !t.IsSet():
 		return -1, true
 	case !t.time.IsZero():
-		return t.compareTime(x.time), true
+		return t.compareTime(x.Time), true
 	case t.seqno > 0:
-		return cmp.Compare(x.xid, t.seqno), x.xid > 0
+		return cmp.Compare(x.XID, t.seqno), x.XID > 0
 	case t.source.UUID != "":
-		return cmp.Compare(x.source.Number, t.source.Number), x.source.UUID == t.source.UUID
+		return cmp.Compare(x.Source.Number, t.source.Number), x.Source.UUID == t.source.UUID
 	case t.gtid != nil: // a local statement on a replica takes a number that its source uses later
-		isComparable := x.gtid.Server == t.gtid.Server || x.gtid.Sequence < t.gtid.Sequence
-		return cmp.Compare(x.gtid.Sequence, t.gtid.Sequence), x.hasGTID && x.gtid.Domain == t.gtid.Domain && isComparable
+		isComparable := x.GTID.Server == t.gtid.Server || x.GTID.Sequence < t.gtid.Sequence
+		return cmp.Compare(x.GTID.Sequence, t.gtid.Sequence), x.HasGTID && x.GTID.Domain == t.gtid.Domain && isComparable
 	}
-	return t.comparePosition(l.number, x.end), true
+	return t.comparePosition(l.number, x.End), true
 }
 
 // compareTime never returns 0, because more may have happened in the same second.
@@ -179,7 +168,6 @@ type Moment struct {
 var ErrNoMoment = errors.New("neither a time nor a position")
 
 var (
-	gtidSyntax   = regexp.MustCompile(`^(\d{1,10})-(\d{1,10})-(\d{1,19})$`)
 	timeSyntax   = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)(?:[T ](\d\d?:\d\d)(:\d\d(?:[.,]\d+)?)?)? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?$`)
 	numberSyntax = regexp.MustCompile(`^(?:([[:xdigit:]-]{36}):(?:1-)?)?0*([1-9][\d,]*)$`)
 )
@@ -194,7 +182,7 @@ func ParseMoment(text string, local *time.Location) (Moment, error) {
 		number, err := strconv.ParseUint(strings.ReplaceAll(m[2], ",", ""), 10, 62)
 		return Moment{Number: number, UUID: strings.ToLower(m[1])}, err
 	}
-	if g, ok := parseGTID(text); ok {
+	if g, ok := binlog.ParseGTIDText(text); ok {
 		return Moment{GTID: &g}, nil
 	}
 

@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
 
@@ -72,7 +71,7 @@ func (h *history) readBinlogs(ctx context.Context, from int64) error {
 		} else if err != nil {
 			return err
 		}
-		groups, rotated, err := h.readGroups(ctx, f)
+		groups, rotated, err := h.groupsIn(ctx, f)
 		if err == nil && !rotated {
 			err = finish()
 			run = nil
@@ -90,36 +89,22 @@ func (h *history) readBinlogs(ctx context.Context, from int64) error {
 	return err
 }
 
-// readGroups returns the complete groups of a log, and whether the next log continues it.
-func (h *history) readGroups(ctx context.Context, f *file) (groups []group, rotated bool, err error) {
+// groupsIn returns the complete groups of a log, and whether the next log continues it.
+func (h *history) groupsIn(ctx context.Context, f *file) (groups []group, rotated bool, err error) {
 	r := binlog.NewReader(io.NewSectionReader(f.r, 0, f.size), f.label, f.size, binlog.Options{})
-	var g *group
+	var g binlog.Grouper
 	for r.Next() && ctx.Err() == nil {
-		e, ends := &r.Event, false
-		switch rotated = e.Type == binlog.RotateType; e.Type {
-		case binlog.GTIDType, binlog.MySQLGTIDType, binlog.AnonymousGTIDType, binlog.TaggedGTIDType:
-			_, flags, mariaDB := binlog.ParseGTID(e)
-			g = &group{serverID: e.ServerID, alone: !mariaDB || flags&binlog.GTIDStandalone != 0}
-			g.part = part{file: f, Extent: galera.Extent{Offset: e.Offset}, checksums: r.Checksum == binlog.CRC32}
-		case binlog.XIDType:
-			if xid, _ := binlog.ParseXID(e); g != nil {
-				g.xid, ends = int64(xid), true
-			}
-		case binlog.PayloadType: // the seqno of a compressed transaction is inside; as a group without one it stays a gap
-			if g != nil {
-				g.alone, ends = false, true
-			}
-		case binlog.QueryType, binlog.QueryCompressedType:
-			if q, _ := binlog.ParseQuery(e); g != nil {
-				g.alone = g.alone && q.Class != binlog.Begin
-				ends = g.alone || q.Class == binlog.Commit || q.Class == binlog.Rollback
-			}
+		rotated = r.Event.Type == binlog.RotateType
+		if !g.Add(&r.Event) {
+			continue
 		}
-		if ends {
-			g.part.Length = e.End() - g.part.Offset
-			groups, g = append(groups, *g), nil
-		}
+
+		// The seqno of a compressed transaction is inside it. As a group without one, it stays a gap.
+		x := &g.Current
+		events := part{file: f, Offset: x.Start, Length: x.End - x.Start, checksums: r.Checksum == binlog.CRC32}
+		groups = append(groups, group{part: events, xid: int64(x.XID), alone: x.IsStatement, serverID: x.ServerID})
 	}
+
 	switch {
 	case r.Encrypted:
 		h.notes = append(h.notes, f.label+" is encrypted and was not used.")

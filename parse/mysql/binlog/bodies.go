@@ -135,24 +135,33 @@ type Query struct {
 // ParseQuery reads a statement event (type 2, and 165 without the class). The
 // text of the statement is not kept.
 func ParseQuery(e *Event) (q Query, ok bool) {
-	if e.Type != QueryType && e.Type != QueryCompressedType && e.Type != ExecuteLoadQueryType || len(e.Body) < 13 {
+	database, text, ok := splitQuery(e)
+	if !ok {
 		return q, false
 	}
+
+	q.Database = strings.ToValidUTF8(string(database), "\uFFFD")
+	if q.Class = Compressed; e.Type == QueryType {
+		q.Class = Classify(text)
+	}
+	return q, true
+}
+
+func splitQuery(e *Event) (database, text []byte, ok bool) {
+	if e.Type != QueryType && e.Type != QueryCompressedType && e.Type != ExecuteLoadQueryType || len(e.Body) < 13 {
+		return nil, nil, false
+	}
+
 	b := e.Body
-	database, status := int(b[8]), int(binary.LittleEndian.Uint16(b[11:]))
+	name, status := int(b[8]), int(binary.LittleEndian.Uint16(b[11:]))
 	b = b[13:]
 	if e.Type == ExecuteLoadQueryType {
 		b = b[min(len(b), 13):]
 	}
-	if len(b) < status+database+1 {
-		return q, false
+	if len(b) < status+name+1 {
+		return nil, nil, false
 	}
-	b = b[status:]
-	q.Database = strings.ToValidUTF8(string(b[:database]), "\uFFFD")
-	if q.Class = Compressed; e.Type == QueryType {
-		q.Class = Classify(b[database+1:])
-	}
-	return q, true
+	return b[status : status+name], b[status+name+1:], true
 }
 
 // A TableMap names the table that the rows events after it are about.

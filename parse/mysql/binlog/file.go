@@ -25,8 +25,6 @@ type Walk struct {
 	// before SafeEnd is whole transactions.
 	Open    int64
 	SafeEnd int64
-	began   bool // inside of one, after BEGIN
-	alone   bool // the next statement is one of its own
 }
 
 // A File is what could be read of one log.
@@ -85,6 +83,7 @@ func (f *File) islands(at io.ReaderAt, checksum Checksum, s Settings) error {
 // walk goes over events and sums up.
 func walk(r *Reader, s Settings, good bool) Walk {
 	w := Walk{Types: map[Type]int64{}, XIDs: map[uint64]bool{}, Open: -1}
+	g := Grouper{AcceptsMissingGTID: true}
 	for r.Next() {
 		e := &r.Event
 		if w.Events == 0 {
@@ -101,7 +100,11 @@ func walk(r *Reader, s Settings, good bool) Walk {
 		if name, ok := ParseBinlogCheckpoint(e); ok {
 			w.Checkpoint = name
 		}
-		w.transaction(e)
+		if g.Add(e); g.IsOpen() {
+			w.Open = g.Current.Start
+		} else {
+			w.Open, w.SafeEnd = -1, e.End()
+		}
 		if s.Visit != nil {
 			s.Visit(e, good)
 		}
@@ -111,41 +114,4 @@ func walk(r *Reader, s Settings, good bool) Walk {
 		w.Offset, w.SafeEnd = w.End, w.End
 	}
 	return w
-}
-
-// transaction follows where transactions begin and end.
-func (w *Walk) transaction(e *Event) {
-	begin := func() {
-		if w.Open < 0 {
-			w.Open = e.Offset
-		}
-	}
-	end := func() { w.Open, w.began, w.alone = -1, false, false }
-	switch e.Type {
-	case GTIDType:
-		begin()
-		_, flags, _ := ParseGTID(e)
-		w.alone = flags&GTIDStandalone != 0
-		w.began = !w.alone
-	case MySQLGTIDType, AnonymousGTIDType, TaggedGTIDType:
-		begin()
-		w.alone, w.began = true, false
-	case QueryType, QueryCompressedType:
-		q, _ := ParseQuery(e)
-		switch {
-		case q.Class == Begin || q.Class == "XA START":
-			begin()
-			w.began, w.alone = true, false
-		case q.Class == Commit, q.Class == Rollback, !w.began, w.alone:
-			end()
-		}
-	case XIDType, XAPrepareType, PayloadType:
-		end()
-	case TableMapType:
-		begin()
-		w.began = true
-	}
-	if w.Open < 0 {
-		w.SafeEnd = e.End()
-	}
 }

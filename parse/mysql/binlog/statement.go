@@ -22,11 +22,15 @@ const (
 	Begin    Class = "BEGIN"
 	Commit   Class = "COMMIT"
 	Rollback Class = "ROLLBACK"
+
+	XAStart    Class = "XA START"
+	XACommit   Class = "XA COMMIT"
+	XARollback Class = "XA ROLLBACK"
 )
 
 // told are the classes, of one word or two.
 var told = []Class{
-	Begin, Commit, Rollback, "ROLLBACK TO", "SAVEPOINT", "RELEASE", "XA START", "XA BEGIN", "XA END", "XA PREPARE", "XA COMMIT", "XA ROLLBACK",
+	Begin, Commit, Rollback, "ROLLBACK TO", "SAVEPOINT", "RELEASE", XAStart, "XA BEGIN", "XA END", "XA PREPARE", XACommit, XARollback,
 	"CREATE", "CREATE TABLE", "CREATE DATABASE", "CREATE USER", "ALTER", "ALTER TABLE", "ALTER DATABASE", "ALTER USER",
 	"DROP", "DROP TABLE", "DROP DATABASE", "DROP USER", "RENAME", "RENAME TABLE", "TRUNCATE", "GRANT", "REVOKE", "SET", "SET PASSWORD",
 	"INSERT", "UPDATE", "DELETE", "REPLACE", "LOAD", "CALL", "SELECT", "DO",
