@@ -53,4 +53,5 @@ type OmittedBackup struct {
 	// Time is only shown. Unless IsTimeStated, it is taken from the name or the file of the backup.
 	Time         time.Time `json:"time,omitzero"`
 	IsTimeStated bool      `json:"is_time_stated,omitempty"`
+	IsLocalTime  bool      `json:"local_time,omitempty"` // Time is the reading of a clock whose zone is unknown
 }

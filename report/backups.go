@@ -5,6 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // Backups describes a folder of backups. Times are in UTC, and absent where nothing states them.
@@ -31,6 +32,32 @@ type Backups struct {
 // PointHeading returns the name of the newest point, which promises a restore only after a full check.
 func (b *Backups) PointHeading() string {
 	return prose.Either(b.IsShallow, "Latest point", "Restorable point")
+}
+
+// A Moment is the time of a backup or of a point, with what is known about its zone.
+type Moment struct {
+	Time      time.Time `json:"time,omitzero"`             // an estimate if Latest is set
+	UTCOffset int       `json:"utc_offset,omitempty"`      // seconds by which the clock that has stated it is ahead of Time
+	Latest    time.Time `json:"latest,omitempty,omitzero"` // only if the zone of that clock is unknown: the last instant that it can mean
+}
+
+// MomentOf returns a time as reports store it.
+func MomentOf(t wallclock.Time) Moment {
+	m := Moment{Time: t.Estimate(), UTCOffset: int(t.Reading.Sub(t.Estimate()) / time.Second)}
+	if !t.Zone.IsKnown() {
+		m.Latest = t.Latest()
+	}
+	return m
+}
+
+// Clock is the inverse of MomentOf.
+func (m Moment) Clock() wallclock.Time {
+	zone := wallclock.East(time.Duration(m.UTCOffset) * time.Second)
+	reading := m.Time.UTC().Add(zone.Offset())
+	if m.Latest.IsZero() {
+		return zone.At(reading)
+	}
+	return wallclock.Zone{}.At(reading).Assuming(zone).NotAfter(m.Latest)
 }
 
 // A BackupSummary is the verdict on all backups.
@@ -63,6 +90,16 @@ type Series struct {
 	Successor string `json:"successor,omitempty"` // a later job of the same server
 }
 
+// EncryptedClock returns Encrypted with its zone, which the entry of that file has.
+func (s Series) EncryptedClock(entries []Backup) wallclock.Time {
+	for _, b := range entries {
+		if b.Series == s.Name && b.Time.Equal(s.Encrypted) {
+			return b.Clock()
+		}
+	}
+	return wallclock.Instant(s.Encrypted)
+}
+
 // A Period is a time to which a series can be restored.
 type Period struct {
 	From         time.Time `json:"from,omitzero"`
@@ -88,15 +125,15 @@ func (p Period) Text() string {
 
 // A RestorePoint is the newest state that can be restored, or the newest that is not after --until.
 type RestorePoint struct {
-	Time         time.Time `json:"time,omitzero"`
-	Position     string    `json:"position"` // a seqno, GTID or log position, in words
-	Backup       string    `json:"backup"`   // the last one that the restore applies
-	Needs        string    `json:"needs"`    // all that it applies, in words
-	Transactions uint64    `json:"transactions"`
-	LogFile      string    `json:"log_file"` // the position in the binary log after the last transaction
-	LogOffset    int64     `json:"log_offset"`
-	GTIDs        string    `json:"gtids"`
-	Caveat       string    `json:"caveat,omitempty"`
+	Moment
+	Position     string `json:"position"` // a seqno, GTID or log position, in words
+	Backup       string `json:"backup"`   // the last one that the restore applies
+	Needs        string `json:"needs"`    // all that it applies, in words
+	Transactions uint64 `json:"transactions"`
+	LogFile      string `json:"log_file"` // the position in the binary log after the last transaction
+	LogOffset    int64  `json:"log_offset"`
+	GTIDs        string `json:"gtids"`
+	Caveat       string `json:"caveat,omitempty"`
 
 	// These are set only for the newest point of a folder.
 	Source    analyze.Provenance `json:"source,omitzero"`
@@ -113,16 +150,16 @@ const (
 
 // A Backup is one run of a backup tool.
 type Backup struct {
-	Name     string    `json:"name"`
-	Path     string    `json:"path"`
-	Kind     string    `json:"kind" redact:"keep"` // full, incremental, dump, copy, missing, encrypted, unread
-	Time     time.Time `json:"time,omitzero"`      // the end of the run, or else the last change of its files
-	Server   string    `json:"server"`             // version of its source
-	History  string    `json:"history"`            // Galera's cluster UUID
-	Position string    `json:"position"`
-	Parent   string    `json:"parent"`                // the base of an increment
-	Verdict  string    `json:"verdict" redact:"keep"` // good, passed, bad, unchecked
-	Reason   string    `json:"reason"`                // why it is not good
+	Name     string `json:"name"`
+	Path     string `json:"path"`
+	Kind     string `json:"kind" redact:"keep"` // full, incremental, dump, copy, missing, encrypted, unread
+	Moment          // the end of the run, or else the last change of its files
+	Server   string `json:"server"`  // version of its source
+	History  string `json:"history"` // Galera's cluster UUID
+	Position string `json:"position"`
+	Parent   string `json:"parent"`                // the base of an increment
+	Verdict  string `json:"verdict" redact:"keep"` // good, passed, bad, unchecked
+	Reason   string `json:"reason"`                // why it is not good
 
 	Series string `json:"series,omitempty"`
 	Size   int64  `json:"size,omitempty"`   // stored bytes

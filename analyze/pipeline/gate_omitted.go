@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // mayBeAheadOf is false only if the positions prove it. File times do not: a failed start or a copy renews them.
@@ -26,7 +27,8 @@ func mayBeAheadOf(b analyze.OmittedBackup, n *analyze.Node) bool {
 func remedy(b analyze.OmittedBackup, base *analyze.Node) string {
 	backupTime := "the time that lastwrite verify shows for that backup"
 	if !b.Time.IsZero() {
-		backupTime = "the time of that backup (" + b.Time.UTC().Format(time.DateTime) + " UTC" + prose.If(!b.IsTimeStated, ", by its name or file") + ")"
+		backupTime = "the time of that backup (" + b.Time.UTC().Format(time.DateTime) + prose.Either(b.IsLocalTime, " "+wallclock.Local, " UTC") +
+			prose.If(!b.IsTimeStated, ", by its name or file") + ")"
 	}
 	text := "compare " + backupTime + " with the last write of " + base.Name
 

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // A census knows which paths hold something, and what the names of those paths look like.
@@ -207,7 +208,9 @@ const minSealedSize = 100
 func (f *Folder) failedBackup(e *pathlist.Entry) *Backup {
 	b := &Backup{Entry: e, Kind: Missing, Time: f.timeOf(e), Fault: faultOf(e)}
 	if e.IsDir {
-		b.Time = cmp.Or(timeOfSnapshot(e), b.Time)
+		if last := timeOfSnapshot(e); !last.IsZero() {
+			b.Time = wallclock.Instant(last)
+		}
 	}
 
 	if isSealed(e) && e.Size < minSealedSize {

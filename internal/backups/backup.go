@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 	"github.com/lastwrite/lastwrite/report"
@@ -46,7 +47,7 @@ type Backup struct {
 	*pathlist.Entry
 	Name       string
 	Kind       Kind
-	Time       time.Time               // when the run ended; if it states none, when its files were last changed
+	Time       wallclock.Time          // when the run ended; if it states none, when its files were last changed
 	HasTime    bool                    // the backup states Time
 	Server     string                  // version of its source
 	Position   mariabackup.LogPosition // as it states it; after Place, in the logs that continue it
@@ -71,7 +72,7 @@ type Backup struct {
 	unpacked     []*pathlist.Entry          // the backups in an archive that was only listed; nil until it is opened
 	runPath      string                     // see chooseRunPaths
 	job          string                     // by its path
-	listedTime   time.Time                  // of its run, before that was opened
+	listedTime   wallclock.Time             // of its run, before that was opened
 	schedule     string                     // see scheduleOf
 	head         sqldump.Head               // of a dump, read or not
 	filed        []sqldump.TableName        // the tables after which the files of a dump are named
@@ -141,7 +142,7 @@ func Compare(a, b *Backup) int {
 		}
 		return []uint64{b.Record.LastLSN, b.Record.FromLSN}
 	}
-	return cmp.Or(a.Time.Compare(b.Time), slices.Compare(lsns(a), lsns(b)), cmp.Compare(a.Path, b.Path))
+	return cmp.Or(a.Time.Estimate().Compare(b.Time.Estimate()), slices.Compare(lsns(a), lsns(b)), cmp.Compare(a.Path, b.Path))
 }
 
 // HasDataFiles reports whether the backup can be analyzed as a data directory.

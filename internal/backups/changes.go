@@ -31,10 +31,10 @@ func (c *Changes) addLasting(text string, newest *Backup) {
 
 // earliestTime is the time of a run for the baseline. The start in its name counts too, because only that is known once it is no longer read.
 func (b *Backup) earliestTime() time.Time {
-	if !b.listedTime.IsZero() && b.listedTime.Before(b.Time) {
-		return b.listedTime
+	if listed := b.listedTime.Estimate(); !listed.IsZero() && listed.Before(b.Time.Estimate()) {
+		return listed
 	}
-	return b.Time
+	return b.Time.Estimate()
 }
 
 func (f *Folder) isAfterBaseline(b *Backup) bool { return !b.earliestTime().Before(f.Baseline) }
@@ -82,15 +82,15 @@ func (f *Folder) findMissingDumps() {
 			continue
 		}
 
-		interval := current[0].Time.Sub(current[1].Time)
+		interval := current[0].since(current[1])
 		for _, s := range siblings {
 			last := s.Backups[0]
 			database := last.head.Database
-			isRarer := len(s.Backups) > 1 && last.Time.Sub(s.Backups[1].Time) > interval*3/2
+			isRarer := len(s.Backups) > 1 && last.since(s.Backups[1]) > interval*3/2
 			mayBeByHand := database == "" && len(s.Backups) == 1 || s.IsExtra()
 			// A dump that was written much later than the others may be another server's, whose turn has not come yet.
 			isOfEarlierRun := slices.ContainsFunc(current[1:], func(run *Backup) bool {
-				offset := last.Time.Sub(run.Time)
+				offset := last.since(run)
 				return offset > -interval/2 && offset < min(minInterval, interval/2) && (run == current[1] || len(s.Backups) > 1)
 			})
 			isCovered := mayBeByHand || s.Successor != nil || s.IsDropped

@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // A Role says what the copies of data directories are.
@@ -98,7 +99,7 @@ func (f *Folder) IsBesideMembers(in *pathlist.Input) bool {
 }
 
 // timeOf returns when an entry that records no time was made: at the date in its name, or else at the last change of its files.
-func (f *Folder) timeOf(e *pathlist.Entry) time.Time {
+func (f *Folder) timeOf(e *pathlist.Entry) wallclock.Time {
 	changes := []time.Time{e.Modified}
 	if e.In != nil && e.In.Archive != nil {
 		changes = append(changes, e.In.Archive.Modified)
@@ -110,14 +111,28 @@ func (f *Folder) timeOf(e *pathlist.Entry) time.Time {
 		named = stampOf(prose.Either(namesRun, placeOf(e), outerPath(e)))
 	}
 	if named.time.IsZero() {
-		return cmp.Or(changes...)
+		return wallclock.Instant(cmp.Or(changes...))
 	}
+	return named.refinedBy(changes)
+}
+
+// refinedBy adds what the times of the files say about a stamp, the outermost file last. Those of a later copy say nothing.
+func (s stamp) refinedBy(changes []time.Time) wallclock.Time {
+	named := s.zone.At(s.time)
+	end := named.Latest()
+	if !s.hasClock {
+		end = end.Add(day)
+	}
+
 	for _, changed := range slices.Backward(changes) {
-		if since := changed.Sub(named.time); !named.hasClock && since >= 0 && since < 24*time.Hour {
-			return changed
+		switch since := changed.Sub(s.time); {
+		case !s.hasClock && since >= 0 && since < day:
+			return wallclock.Instant(changed)
+		case !named.IsAfter(changed) && !changed.After(end):
+			return named.NotAfter(changed)
 		}
 	}
-	return named.time
+	return named
 }
 
 var backupWord = regexp.MustCompile(`(?i)backup|(^|[^a-z])(bak|bkp|cold|snap(shot)?s?|nightly|daily|weekly|monthly)([^a-z]|$)`)

@@ -16,7 +16,7 @@ const day = schedule.Day
 // findExtras marks the series without a rhythm whose databases other series have. They are made by hand, and nothing renews them.
 func (f *Folder) findExtras() {
 	for _, s := range f.Series {
-		s.rhythm = schedule.New(lists.Map(s.Backups, func(b *Backup) time.Time { return b.Time })).Rhythm()
+		s.rhythm = schedule.New(lists.Map(s.Backups, func(b *Backup) time.Time { return b.Time.Estimate() })).Rhythm()
 	}
 
 	index := f.indexCovers()
@@ -42,7 +42,7 @@ func (s *Series) mayBeExtraOf(other *Backup) bool {
 	// Neither has a rhythm. A dump by hand must not hide a job that has stopped, nor may a mere part.
 	mayBeFirstRun := own.label().isDated && shareHours(own, other)
 	hasAll := len(other.lackedTables(own)) == 0 || len(other.tables()) > len(own.tables())
-	return other.Time.After(own.Time) && hasAll && !mayBeFirstRun
+	return other.since(own) > 0 && hasAll && !mayBeFirstRun
 }
 
 // findReplacedJobs marks the jobs whose databases a later job of the same server has.
@@ -52,7 +52,7 @@ func (f *Folder) findReplacedJobs(ctx context.Context) {
 		own := s.Point.Backup
 		s.Successor = index.coverOf(s, func(other *Backup) bool {
 			// Servers that are all called localhost have the same contents, so this needs evidence.
-			isLater := other.Time.After(own.Time) && len(other.lackedTables(own)) == 0
+			isLater := other.since(own) > 0 && len(other.lackedTables(own)) == 0
 			return isLater && (s.isContinuedBy(other.Series) || other.Series.isJob() && f.areOfOneServer(ctx, s.Point, other.Series.Point))
 		})
 
@@ -65,7 +65,7 @@ func (f *Folder) findReplacedJobs(ctx context.Context) {
 // files are moved.
 func (s *Series) isContinuedBy(later *Series) bool {
 	first := later.Backups[len(later.Backups)-1]
-	return areConcurrent(s.Backups[0].Time.Add(s.rhythm), first.Time)
+	return (first.since(s.Backups[0]) - s.rhythm).Abs() < minInterval
 }
 
 // areOfOneServer reports whether UUIDs or logs prove that. b may be nil.

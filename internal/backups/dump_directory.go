@@ -111,7 +111,7 @@ func (b *Backup) readTabFiles(ctx context.Context, listing analyze.Listing) erro
 		if err != nil {
 			return err
 		}
-		if definition.Completed.After(s.Completed) {
+		if definition.Completed.Reading.After(s.Completed.Reading) {
 			s.Completed = definition.Completed
 		}
 		name := sqldump.TableName{Table: table}

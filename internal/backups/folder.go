@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
@@ -89,11 +90,11 @@ type Options struct {
 type item struct {
 	*pathlist.Entry
 	job     string
-	head    sqldump.Head // of a dump
-	group   string       // the runs of one job that can be ordered unopened; "" if there is no other
-	isDated bool         // by its name; otherwise date is the time of its file
-	date    time.Time    // orders the work
-	isPart  bool         // of an archive of the group, so it is read with that
+	head    sqldump.Head   // of a dump
+	group   string         // the runs of one job that can be ordered unopened; "" if there is no other
+	isDated bool           // by its name; otherwise date is the time of its file
+	date    wallclock.Time // orders the work
+	isPart  bool           // of an archive of the group, so it is read with that
 	isOpen  bool
 	backup  *Backup
 
@@ -144,7 +145,9 @@ func (f *Folder) admit(ctx context.Context, entries []*pathlist.Entry, group str
 			items = append(items, f.newItem(ctx, e, group))
 		}
 	}
-	slices.SortFunc(items, func(a, b *item) int { return cmp.Or(a.date.Compare(b.date), cmp.Compare(a.Path, b.Path)) })
+	slices.SortFunc(items, func(a, b *item) int {
+		return cmp.Or(a.date.Estimate().Compare(b.date.Estimate()), cmp.Compare(a.Path, b.Path))
+	})
 	if group == "" {
 		f.groupItems(items)
 	}
@@ -240,7 +243,7 @@ func (f *Folder) addLog(ctx context.Context, e *pathlist.Entry) {
 // Archives are released after their chain.
 func (f *Folder) Walk(ctx context.Context, isWanted func(e *pathlist.Entry, name string) bool, visit func(*Backup) (isEnough bool)) {
 	settled := map[string]time.Time{}
-	newestGood := map[string]time.Time{}
+	newestGood := map[string]wallclock.Time{}
 	lastRead := map[string]*item{}
 	for ctx.Err() == nil {
 		if len(f.queue) == 0 {
@@ -295,18 +298,18 @@ func (it *item) mayHaveMoreThan(newest *item) bool {
 
 // provenDate is the date of an opened item. A copy renews the time of a file, so the time that the backup states limits it.
 func (it *item) provenDate() time.Time {
-	if b := it.backup; !it.isDated && b.HasTime && b.Time.Before(it.date) {
-		return b.Time
+	if b := it.backup; !it.isDated && b.HasTime && b.Time.Estimate().Before(it.date.Estimate()) {
+		return b.Time.Estimate()
 	}
-	return it.date
+	return it.date.Estimate()
 }
 
 // precedes reports whether an item is an earlier run than one of that date. Undated files of one night may be of different servers.
 func (it *item) precedes(date time.Time) bool {
 	if it.isDated {
-		return it.date.Before(date)
+		return it.date.Estimate().Before(date)
 	}
-	return !it.date.IsZero() && it.date.Add(oneNight).Before(date)
+	return !it.date.IsZero() && it.date.Estimate().Add(oneNight).Before(date)
 }
 
 // Release closes the archives that are needed neither for members, nor for some backups and their chains, nor for other inputs.

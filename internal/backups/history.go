@@ -53,7 +53,7 @@ func (f *Folder) periodsOf(ctx context.Context, s *Series) (periods []Period) {
 		if reached != nil && reached.passes(b) {
 			last := &periods[len(periods)-1]
 			last.Backups++
-			last.To = laterOf(last.To, b.Time)
+			last.To = laterOf(last.To, b.Time.Estimate())
 			continue
 		}
 
@@ -67,11 +67,11 @@ func (f *Folder) periodsOf(ctx context.Context, s *Series) (periods []Period) {
 
 		if n := len(periods); n > 0 && !isContinuous && !periods[n-1].IsContinuous {
 			periods[n-1].Backups++
-			periods[n-1].To = b.Time
+			periods[n-1].To = b.Time.Estimate()
 			continue
 		}
 
-		period := Period{From: b.Time, To: reached.Time(), Backups: 1, IsContinuous: isContinuous}
+		period := Period{From: b.Time.Estimate(), To: reached.Time().Estimate(), Backups: 1, IsContinuous: isContinuous}
 		if isContinuous {
 			period.Gap = reached.Gap
 		}
@@ -79,7 +79,7 @@ func (f *Folder) periodsOf(ctx context.Context, s *Series) (periods []Period) {
 	}
 
 	// The later backups of a stopped replica add nothing.
-	if since := s.Point.DataTime(); since.Before(s.Point.Time()) && len(periods) > 0 {
+	if since := s.Point.DataTime().Estimate(); since.Before(s.Point.Time().Estimate()) && len(periods) > 0 {
 		last := &periods[len(periods)-1]
 		last.To = since
 		if last.From.After(since) {
@@ -111,7 +111,7 @@ func (p *Point) passes(b *Backup) bool {
 	if order, ok := compareOffsets(b.offset(), p.End()); ok && p.restart == nil {
 		return order <= 0 || p.Gap == nil && p.run.has(b.Position.File) && b.Position.Offset <= p.run.last().firstOffset
 	}
-	return !b.Time.After(p.Replay.Time)
+	return !b.Time.Estimate().After(p.Replay.Time)
 }
 
 func (f *Folder) furthestFrom(ctx context.Context, b *Backup) *Point {
@@ -121,7 +121,7 @@ func (f *Folder) furthestFrom(ctx context.Context, b *Backup) *Point {
 	}
 
 	// Most logs are deleted long before the backups, and placing a backup reads one.
-	mayContinue := func(l *Log) bool { return l.Created.Before(b.Time.Add(MaxZoneError)) }
+	mayContinue := func(l *Log) bool { return !b.endedLongBefore(l.Created) }
 	if !slices.ContainsFunc(s.logs, mayContinue) {
 		return &Point{Backup: b}
 	}
@@ -181,7 +181,9 @@ func (f *Folder) addGapAfter(ctx context.Context, r logRun, l, next *Log) {
 
 // isRetention reports whether missing logs were deleted with their backups, as when each weekly folder keeps the logs of its day.
 func (f *Folder) isRetention(g *Gap, before, after *Log) bool {
-	isInside := func(b *Backup) bool { return b.Time.Sub(g.Begins) > day && g.Resumes.Sub(b.Time) > day }
+	isInside := func(b *Backup) bool {
+		return b.Time.Estimate().Sub(g.Begins) > day && g.Resumes.Sub(b.Time.Estimate()) > day
+	}
 	return before.Directory() != after.Directory() && g.Resumes.Sub(g.Begins) > 3*day && !slices.ContainsFunc(f.Backups, isInside)
 }
 
@@ -192,7 +194,7 @@ func (f *Folder) addGap(r logRun, g *Gap, isFault bool) {
 	}
 
 	// A lost log never comes back, so the baseline accepts it.
-	over := cmp.Or(g.Resumes, g.Begins, f.NewestFirst()[0].Time)
+	over := cmp.Or(g.Resumes, g.Begins, f.NewestFirst()[0].Time.Estimate())
 	isWarning := isFault && (f.Baseline.IsZero() || over.After(f.Baseline))
 	f.LogGaps = append(f.LogGaps, HistoryGap{g, isWarning})
 	if !isWarning {

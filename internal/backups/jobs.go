@@ -5,17 +5,17 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // A jobRun is a backup, opened or not, whose job is sought.
 type jobRun struct {
 	entry *pathlist.Entry
 	path  string // of the entry, or of its archive if that stands for it
-	time  time.Time
+	time  wallclock.Time
 	// content identifies the server, the databases and the kind, as the backup states them; "" if it states none.
 	content string
 	name    string // the key of its path
@@ -26,14 +26,16 @@ func (r *jobRun) undatedPath() string { return withoutRun(r.path) + dumpSuffix(r
 
 var digits = regexp.MustCompile(`\d+`)
 
-func areConcurrent(a, b time.Time) bool { return a.Sub(b).Abs() < minInterval }
+func areConcurrent(a, b wallclock.Time) bool {
+	return a.Estimate().Sub(b.Estimate()).Abs() < minInterval
+}
 
 // assignJobs gives the runs of one job the same key. When in doubt, runs stay apart: a job that has stopped must not
 // pass for the past of another. Servers that are all called localhost write the same content, so a name that repeats
 // is a job of its own. Only the names that occur once are joined.
 func (f *Folder) assignJobs(all []*jobRun) {
 	all = slices.SortedStableFunc(slices.Values(all), func(a, b *jobRun) int {
-		return cmp.Or(a.time.Compare(b.time), cmp.Compare(a.entry.Path, b.entry.Path))
+		return cmp.Or(a.time.Estimate().Compare(b.time.Estimate()), cmp.Compare(a.entry.Path, b.entry.Path))
 	})
 	for _, same := range groupBy(all, func(r *jobRun) string { return r.content + "\x00" + r.name }) {
 		f.separateNumberedServers(same)
@@ -134,7 +136,7 @@ func joinByStem(oldestFirst []*namedRun, stemOf func(*namedRun) string) {
 func takeTurns(oldestFirst []*namedRun) bool {
 	const shortestRotation = 3
 	for i := 1; i < len(oldestFirst); i++ {
-		if oldestFirst[i].time.Sub(oldestFirst[i-1].time) < oneNight {
+		if oldestFirst[i].time.Estimate().Sub(oldestFirst[i-1].time.Estimate()) < oneNight {
 			return false
 		}
 	}

@@ -98,6 +98,9 @@ func (f *Folder) compareWithWitnesses(ctx context.Context, b *Backup, witnesses 
 		if lack == nil && isNewest && i == 0 {
 			s.Changes.Notes = append(s.Changes.Notes, d.notes(&s.Changes.Names)...)
 		}
+		if lack == nil && isNewest {
+			s.Changes.Notes = append(s.Changes.Notes, d.zoneNotes(&s.Changes.Names)...)
+		}
 	}
 
 	if largest != nil {
@@ -128,7 +131,7 @@ func (s *Series) isOfLargerJob(earlier, later *Backup) bool {
 	}
 
 	latest := lists.First(s.Backups, func(b *Backup) bool { return b.schedule == earlier.schedule })
-	isInterleaved := slices.ContainsFunc(s.Backups, func(b *Backup) bool { return b.schedule == later.schedule && b.Time.Before(latest.Time) })
+	isInterleaved := slices.ContainsFunc(s.Backups, func(b *Backup) bool { return b.schedule == later.schedule && latest.since(b) > 0 })
 	if latest.catalog != nil && earlier.catalog != nil {
 		return isInterleaved && differenceOf(latest, earlier, nil).lack(&analyze.Names{}) == nil
 	}

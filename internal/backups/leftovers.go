@@ -28,7 +28,7 @@ func (f *Folder) removeLeftovers() {
 		if b.hasFailed() && !b.IsSealed() {
 			continue
 		}
-		when := f.timeOf(b.Entry)
+		when := f.timeOf(b.Entry).Estimate()
 		for name := placeOf(b.Entry); name != path.Dir(name); name = path.Dir(name) {
 			if key := strings.Join(jobWords(name), " "); !when.Before(lastRuns[key]) {
 				lastRuns[key] = when
@@ -77,7 +77,7 @@ func (f *Folder) FindDiedRuns() {
 
 		// Beside a good backup of the same run, it is that of an attempt or of a copy.
 		last := ofJob[0]
-		if f.timeOf(rest.Entry).Sub(f.timeOf(last.Entry)) >= minInterval && !isWarned[last.Series] {
+		if f.timeOf(rest.Entry).Estimate().Sub(f.timeOf(last.Entry).Estimate()) >= minInterval && !isWarned[last.Series] {
 			isWarned[last.Series] = true
 			text := "the last run did not finish: it left only " + f.RelativePath(rest.file()) + "; check that job"
 			last.Series.Changes.Warnings = append(last.Series.Changes.Warnings, text)
@@ -107,8 +107,8 @@ func (f *Folder) removeReplacedArchives() {
 		if e.Content == nil || e.Content.Defect() != nil {
 			continue
 		}
-		if key := locationOf(cleanPath(e)); f.timeOf(e).After(lastIntact[key]) {
-			lastIntact[key] = f.timeOf(e)
+		if key, when := locationOf(cleanPath(e)), f.timeOf(e).Estimate(); when.After(lastIntact[key]) {
+			lastIntact[key] = when
 		}
 	}
 
@@ -164,7 +164,7 @@ func (f *Folder) IsSuperseded(b *Backup) bool {
 	}
 
 	failed := &item{date: f.timeOf(b.Entry), isDated: f.hasDatedName(b.Entry)}
-	if b.Kind == Missing {
+	if b.Kind == Missing && b.Time.Zone.IsKnown() { // that of its files; see timeOfSnapshot
 		failed.date = b.Time
 	}
 	good := &item{date: f.timeOf(later.Entry), isDated: f.hasDatedName(later.Entry), backup: later}

@@ -34,12 +34,8 @@ func (b *Backup) contradicts(other *Backup) bool {
 		return false
 	}
 
-	margin := b.longestRun()
-	if (b.Kind == Dump) != (other.Kind == Dump) { // only one of them has a zone
-		margin += maxZoneOffset
-	}
 	order, _ := compareOffsets(b.offset(), other.offset())
-	isLater := b.HasTime && other.HasTime && b.Time.Sub(other.Time) > margin
+	isLater := b.HasTime && other.HasTime && b.Time.Since(other.Time) > b.longestRun()
 	return isLater && order < 0
 }
 
@@ -99,7 +95,7 @@ func shareHours(a, b *Backup) bool {
 	if a.Time.IsZero() || b.Time.IsZero() {
 		return true
 	}
-	apart := a.Time.Sub(b.Time).Abs() % day
+	apart := a.since(b).Abs() % day
 	return min(apart, day-apart) <= spread
 }
 

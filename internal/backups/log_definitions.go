@@ -60,12 +60,13 @@ func (all definitions) removes(database, table string) bool {
 	return false
 }
 
-// definitionsBetween returns the statements that the logs have between two backups. Without positions, their times decide.
+// definitionsBetween returns the statements that the logs have between two backups. Without positions, their times decide,
+// in any zone that they may have.
 func (f *Folder) definitionsBetween(ctx context.Context, earlier, later *Backup) definitions {
 	f.Place(ctx, earlier)
 	f.Place(ctx, later)
 	if order, ok := compareOffsets(earlier.offset(), later.offset()); !ok || order > 0 {
-		return f.definitionsDuring(ctx, later, earlier.Time.Add(-earlier.longestRun()), later.Time)
+		return f.definitionsDuring(ctx, later, earlier.Time.Earliest().Add(-earlier.longestRun()), later.Time.Latest())
 	}
 
 	var found definitions
@@ -74,9 +75,10 @@ func (f *Folder) definitionsBetween(ctx context.Context, earlier, later *Backup)
 	}
 
 	// A run from before a reset has the same positions.
-	from, to := earlier.Time.Add(-MaxZoneError-earlier.longestRun()), later.Time.Add(MaxZoneError)
 	hasResets := slices.ContainsFunc(f.sequences(ctx), func(s *Sequence) bool { return len(s.runs) > 1 })
-	return lists.Where(found, func(d definition) bool { return !hasResets || d.lastTime.After(from) && d.time.Before(to) })
+	return lists.Where(found, func(d definition) bool {
+		return !hasResets || !earlier.beganLongAfter(d.lastTime) && !later.endedLongBefore(d.time)
+	})
 }
 
 // definitionsAfter returns the statements that the logs have after a backup.
@@ -87,7 +89,7 @@ func (f *Folder) definitionsAfter(ctx context.Context, b *Backup) definitions {
 		}
 		return f.definitionsInReplay(ctx, p)
 	}
-	return f.definitionsDuring(ctx, b, b.Time, time.Time{})
+	return f.definitionsDuring(ctx, b, b.Time.Earliest(), time.Time{})
 }
 
 // definitionsInReplay returns the statements that a restore of a point applies.

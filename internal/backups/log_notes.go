@@ -71,7 +71,7 @@ func (f *Folder) addUnused(ctx context.Context, r logRun, points []*Point) {
 	doubted := lists.First(points, func(p *Point) bool { return p.Doubt() != "" && r.has(p.Backup.Position.File) })
 	isCovered := slices.ContainsFunc(points, func(p *Point) bool { return p.reach().covers(end.reach) })
 	beginsLater := !r.isReplica() && !slices.ContainsFunc(points, func(p *Point) bool {
-		return p.Reached || p.Backup.Position.File == "" || !r[0].Created.After(p.Time()) || !end.time.After(p.Time())
+		return p.Reached || p.Backup.Position.File == "" || !r[0].Created.After(p.Time().Estimate()) || !end.time.After(p.Time().Estimate())
 	})
 
 	var warned *Point
@@ -84,7 +84,7 @@ func (f *Folder) addUnused(ctx context.Context, r logRun, points []*Point) {
 			prose.If(end.gtid != "", ", up to GTID %s", end.gtid)) + "that backup has no position there, and may be of another server"
 
 		// The logs of a second server are always a little ahead or behind.
-		if end.time.After(exceeded.Time()) && exceeded.Replay.Transactions == 0 && exceeded.Gap == nil && len(points) == 1 {
+		if end.time.After(exceeded.Time().Estimate()) && exceeded.Replay.Transactions == 0 && exceeded.Gap == nil && len(points) == 1 {
 			warned = exceeded
 		}
 	case beginsLater:
@@ -124,7 +124,7 @@ func (f *Folder) Unapplied(ctx context.Context, p *Point) string {
 			}
 
 			end := r.end(ctx)
-			isLater := end.time.After(p.Time())
+			isLater := end.time.After(p.Time().Estimate())
 			if order, ok := compareOffsets(end.at, p.End()); s == own { // the time of a dump may be in another zone
 				isLater = i > ownRun || ok && order > 0
 			}
@@ -199,4 +199,4 @@ func (p *Point) lacksReplicatedWrites() bool {
 
 // Doubt says why logs that have the position of the backup may be another server's, "" if nothing suggests that.
 // They are used only for a backup that a flag names.
-func (p *Point) Doubt() string { return p.Backup.placement.doubt }
+func (p *Point) Doubt() string { return p.Backup.placement.doubt.clause }

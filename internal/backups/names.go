@@ -58,11 +58,12 @@ var (
 
 // A stamp is the date in a path.
 type stamp struct {
-	time     time.Time // zero if there is none
+	time     time.Time      // as it is written, labelled UTC; zero if there is none
+	zone     wallclock.Zone // known only for a Unix time
 	hasClock bool
 }
 
-// cutDates returns a path with # in place of its dates, and the latest of them. A name has no zone, so it is that of this machine.
+// cutDates returns a path with # in place of its dates, and the latest of them.
 func cutDates(name string) (masked string, latest stamp) {
 	for part := range datedParts(name) {
 		cut := cutPart(part)
@@ -150,13 +151,13 @@ func dateNumbers(fields []string) (numbers []int) {
 
 func parseStamp(numbers []int) stamp {
 	if len(numbers) == 1 {
-		return stamp{time.Unix(int64(numbers[0]), 0).UTC(), true}
+		return stamp{time.Unix(int64(numbers[0]), 0).UTC(), wallclock.East(0), true}
 	}
 
 	var n [6]int
 	hasClock := copy(n[:], numbers) > 3
 	reading := time.Date(n[0], time.Month(n[1]), n[2], n[3], n[4], n[5], 0, time.UTC)
-	return stamp{wallclock.Zone{}.At(reading).Estimate(), hasClock}
+	return stamp{time: reading, hasClock: hasClock}
 }
 
 // stampOf returns the date in the last element of a path that has one. The directories above it may be dated for other reasons.

@@ -49,7 +49,7 @@ func (h *runHistory) hasReadDumps() bool {
 
 // olderRunsOf returns all dumps if they are small. Otherwise it returns the oldest, and then each run before a drop in size.
 func (f *Folder) olderRunsOf(h *runHistory) []*item {
-	runs := lists.Where(h.fullRuns(), func(it *item) bool { return !it.date.Before(f.Baseline) })
+	runs := lists.Where(h.fullRuns(), func(it *item) bool { return !it.date.IsBefore(f.Baseline) })
 	unread := lists.Where(runs, func(it *item) bool { return !it.isOpen })
 	if len(unread) == 0 {
 		return nil

@@ -353,7 +353,7 @@ func (b *Backup) crossingNear(ctx context.Context, r logRun, first *Log, place O
 
 	r.walkFrom(ctx, first, func(x logged) bool {
 		isPast := !isBefore(x.startOffset(), place)
-		isAfterBackup := b.HasTime && x.Time.After(b.Time.Add(clockError))
+		isAfterBackup := b.HasTime && b.Time.IsBefore(x.Time.Add(-clockError))
 		isInData := x.XID <= c.seqno && (!isPast || x.XID > c.before.XID && !isAfterBackup)
 
 		switch {

@@ -2,15 +2,11 @@ package backups
 
 import (
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/lastwrite/lastwrite/internal/input/pathlist"
-	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
-	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
 func TestPlaceOfASeqno(t *testing.T) {
@@ -51,22 +47,4 @@ func TestOnlyACommitOfGaleraRefutesTheRecordWithoutLogs(t *testing.T) {
 	assert.False(t, outruns("./bin.000006", 400, 9), "a schema change has followed")
 	assert.False(t, outruns("./bin.000007", 4, 0), "the logs may have been reset")
 	assert.False(t, outruns("", 0, 0))
-}
-
-func TestZoneOfADump(t *testing.T) {
-	clock := time.Date(2027, 1, 4, 2, 0, 0, 0, time.UTC)
-	stated := wallclock.Zone{}.At(clock).Estimate()
-	dump := func(modified time.Time) *Backup {
-		b := &Backup{Entry: &pathlist.Entry{Modified: modified}}
-		b.AdoptSummary(&sqldump.Summary{Completed: stated})
-		return b
-	}
-
-	inLosAngeles := dump(clock.Add(8*time.Hour + 2*time.Second))
-	assert.Equal(t, clock.Add(8*time.Hour), inLosAngeles.Time)
-	assert.Equal(t, inLosAngeles.Time, inLosAngeles.latestTime())
-
-	copied := dump(clock.AddDate(0, 1, 0))
-	assert.Equal(t, stated, copied.Time)
-	assert.Equal(t, clock.Add(12*time.Hour), copied.latestTime(), "it may be of any zone")
 }

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 )
@@ -18,16 +18,24 @@ type placement struct {
 	isForeign map[*Log]bool // the position means nothing in these
 	gap       *Gap          // the logs of its source resume only after the backup
 
-	start      *Log     // has the position; nil if none was found
-	run        logRun   // of start
-	isOwn      bool     // the position is the stated one
-	isUnproven bool     // every log has that offset, and no GTID confirms it
-	doubt      string   // why logs with that offset may be another server's, as a clause
+	start      *Log   // has the position; nil if none was found
+	run        logRun // of start
+	isOwn      bool   // the position is the stated one
+	isUnproven bool   // every log has that offset, and no GTID confirms it
+	doubt      doubt
 	branches   []*Point // the ends of logs that continue the backup with different transactions
 
 	amongLogs    int  // how many were known
 	missesTarget bool // that is a file position in foreign logs
 }
+
+// A doubt is a reason why logs with the offset of a backup may be another server's. The zero value is none.
+type doubt struct {
+	clause        string
+	dependsOnZone bool // it would not arise in every zone that the backup may have
+}
+
+func (d doubt) exists() bool { return d != doubt{} }
 
 // Place decides whose logs continue a backup, and sets its position in them.
 func (f *Folder) Place(ctx context.Context, b *Backup) {
@@ -60,7 +68,9 @@ func (f *Folder) Place(ctx context.Context, b *Backup) {
 	b.Position = best.position
 
 	// A dump states no time zone, so its own time may be on the wrong side of the target.
-	if target := f.Target.time; b.Kind == Dump && !target.IsZero() && (!b.HasTime || target.Sub(b.Time).Abs() < MaxZoneError) {
+	target := f.Target.time
+	isFar := b.HasTime && (b.endedLongBefore(target) || b.beganLongAfter(target))
+	if b.Kind == Dump && !target.IsZero() && !isFar {
 		if l := f.logAtPosition(ctx, b); l != nil {
 			b.loggedTime = cmp.Or(l.probe(ctx, b.Position.Offset).last, l.Created)
 		}
@@ -76,10 +86,10 @@ func (f *Folder) placements(ctx context.Context, b *Backup, all []*Log) (found [
 	for _, w := range f.possibleRuns(ctx, b) {
 		p, ok := f.placeIn(ctx, b, w, all)
 		switch {
-		case ok && p.doubt != "" && !f.isChosen(b):
+		case ok && p.doubt.exists() && !f.isChosen(b):
 			faulty.exclude(w)
 			faulty.doubt = p.doubt
-			dependsOnZone = dependsOnZone || b.Kind == Dump && p.doubt == b.describeReset(w)
+			dependsOnZone = dependsOnZone || p.doubt.dependsOnZone
 		case ok:
 			faulty.exclude(w)
 			found = append(found, p)
@@ -91,7 +101,7 @@ func (f *Folder) placements(ctx context.Context, b *Backup, all []*Log) (found [
 		}
 	}
 
-	// In a wrong time zone, the true logs may be the doubted ones. Others must not win by that.
+	// Without the zone of the backup, the true logs may be the doubted ones. Others must not win by that.
 	if dependsOnZone {
 		found = lists.Where(found, func(p placement) bool { return !p.isUnproven })
 	}
@@ -116,10 +126,25 @@ func (f *Folder) placeIn(ctx context.Context, b *Backup, w logRun, all []*Log) (
 
 	// With both, these are either the logs of a replica's source, or its own, which have reached an outdated GTID after the backup.
 	byGTID, ok := f.placeByGTID(ctx, b, w, all)
-	if ok && (!isOwn || !byGTID.start.probe(ctx, byGTID.position.Offset).last.After(b.Time)) {
+	if !ok {
+		return own, isOwn
+	} else if !isOwn {
 		return byGTID, true
 	}
-	return own, isOwn
+
+	reached := byGTID.start.probe(ctx, byGTID.position.Offset).last
+	order, isKnown := b.Time.Compare(wallclock.Instant(reached))
+	if order < 0 {
+		return own, true
+	}
+
+	// The wrong one of two places would skip or repeat transactions.
+	isRefuted := own.doubt.exists() && !own.doubt.dependsOnZone
+	if !isKnown && !byGTID.isOwn && !isRefuted {
+		clause := b.Name + " states no time zone, so " + byGTID.start.Name + " may have reached its GTID only after it was made"
+		byGTID.doubt = doubt{clause: clause, dependsOnZone: true}
+	}
+	return byGTID, true
 }
 
 // possibleRuns returns the runs of all servers during which a backup may have been made.
@@ -141,14 +166,8 @@ func (s *Sequence) mayHaveMade(ctx context.Context, b *Backup, run int) bool {
 		return true
 	}
 
-	// A dump states no time zone, but a file that has kept its time shows it.
-	var doubt time.Duration
-	if b.Summary != nil && b.file().Modified.Sub(b.Time).Abs() > zoneStep/2 {
-		doubt = MaxZoneError
-	}
-
-	isEarlier := run > 0 && b.Time.Add(doubt).Before(s.runs[run-1].lastEvent(ctx))
-	isLater := run+1 < len(s.runs) && b.Time.Add(-doubt-b.longestRun()).After(s.runs[run+1][0].Created)
+	isEarlier := run > 0 && b.Time.IsBefore(s.runs[run-1].lastEvent(ctx))
+	isLater := run+1 < len(s.runs) && b.Time.IsAfter(s.runs[run+1][0].Created.Add(b.longestRun()))
 	return !isEarlier && !isLater
 }
 
@@ -168,7 +187,7 @@ func (b *Backup) runIn(ctx context.Context, logs []*Log) logRun {
 	runs := lists.Where(runsOf(ctx, lists.Where(logs, func(l *Log) bool { return l.series == series })), func(r logRun) bool {
 		// No log after that of the position is older than the backup, unless it is from before a reset.
 		created := r.last().Created
-		isOutdated := b.HasTime && !created.IsZero() && created.Add(MaxZoneError+b.longestRun()).Before(b.Time)
+		isOutdated := b.HasTime && !created.IsZero() && b.beganLongAfter(created)
 		return r.has(b.Position.File) || r.last().number > number && !isOutdated
 	})
 	if len(runs) == 0 {

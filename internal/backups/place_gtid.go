@@ -22,8 +22,12 @@ func (f *Folder) placeByGTID(ctx context.Context, b *Backup, w logRun, all []*Lo
 
 	p := newPlacement(position, start, w, all)
 	p.isOwn = b.isStated(position)
-	if !p.isOwn && b.predates(w) && start.probe(ctx, position.Offset).last.After(b.Time) {
-		p.doubt = b.describeReset(w)
+	if !p.isOwn && b.mayPredate(w) {
+		// A replica logs the time of its source, so a transaction that is older than the first log was not written after a reset.
+		reached := start.probe(ctx, position.Offset).last
+		if b.Time.IsBefore(reached) || !reached.Before(w[0].Created) {
+			p.doubt = b.resetDoubt(w)
+		}
 	}
 	if b.origin.position.File == "" || b.isStated(position) {
 		return p, true
@@ -39,7 +43,7 @@ func (f *Folder) placeByGTID(ctx context.Context, b *Backup, w logRun, all []*Lo
 	mayHideWrites := b.mayHideOwnWrites(w.serverID())
 	if own := b.reach(); len(own) > 1 || mayHideWrites {
 		end := w.end(ctx)
-		return p, !own.exceeds(end.reach) && !mayHideWrites || end.time.After(b.Time)
+		return p, !own.exceeds(end.reach) && !mayHideWrites || b.Time.IsBefore(end.time)
 	}
 	return p, true
 }
@@ -161,7 +165,7 @@ func (l *Log) endOfState(ctx context.Context, b *Backup) (position mariabackup.L
 	})
 
 	// Equal GTIDs are chance if the log is about other databases, or if the backup is older than its supposed last transaction.
-	isUnrelated := hasOtherDatabase && !hasOwnDatabase || b.HasTime && last.Time.Sub(b.Time) > MaxZoneError
+	isUnrelated := hasOtherDatabase && !hasOwnDatabase || b.HasTime && b.endedLongBefore(last.Time)
 	ok = err == nil && len(state) > 0 && !isUnrelated
 	for domain, g := range state {
 		ok = ok && g == wanted[domain]

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 )
@@ -42,7 +41,7 @@ func (b *Backup) placeAsStated(ctx context.Context, w logRun, all []*Log) (place
 	p.isUnproven = !isConfirmed && position.Offset <= l.firstOffset
 
 	// Two quiet servers can be at the same GTID, too.
-	isSuspect := b.HasTime && l.Created.Sub(b.Time) > MaxZoneError && changesOnlyOthers(ctx, w.from(ctx, l.number), b)
+	isSuspect := b.HasTime && b.endedLongBefore(l.Created) && changesOnlyOthers(ctx, w.from(ctx, l.number), b)
 	if p.isUnproven || position != o.position || isSuspect {
 		p.doubt = b.whyNotOwn(ctx, l, w)
 	}
@@ -71,27 +70,24 @@ func (b *Backup) positionIn(ctx context.Context, l *Log) (position mariabackup.L
 		}
 	}
 	position.GTIDs = at.state.String()
-	return position, !at.last.After(b.Time)
+	return position, !b.Time.IsBefore(at.last)
 }
 
-// whyNotOwn looks for evidence against a log that only its name and an offset connect with a backup. It returns "" if there is none.
-func (b *Backup) whyNotOwn(ctx context.Context, l *Log, w logRun) string {
+// whyNotOwn looks for evidence against a log that only its name and an offset connect with a backup.
+func (b *Backup) whyNotOwn(ctx context.Context, l *Log, w logRun) doubt {
 	release := releaseNumber.FindString(b.Server)
 	switch {
 	case release != "" && l.version != "" && release != l.version:
-		return fmt.Sprintf("%s is of release %s, and %s of %s", l.Name, l.version, b.Name, release)
+		return doubt{clause: fmt.Sprintf("%s is of release %s, and %s of %s", l.Name, l.version, b.Name, release)}
 	case b.HasTime && !b.mayHaveRunDuring(l, w):
-		return l.Name + " was not open when " + b.Name + " was made"
-	case b.predates(w):
-		return b.describeReset(w)
+		return doubt{clause: l.Name + " was not open when " + b.Name + " was made"}
 	case changesOnlyOthers(ctx, w.from(ctx, l.number), b):
-		return "the logs from " + l.Name + " on change no database of " + b.Name
+		return doubt{clause: "the logs from " + l.Name + " on change no database of " + b.Name}
+	case b.mayPredate(w):
+		return b.resetDoubt(w)
 	}
-	return ""
+	return doubt{}
 }
-
-// Every time zone is a multiple of zoneStep from UTC, and at most maxZoneOffset.
-const zoneStep, maxZoneOffset = 15 * time.Minute, 14 * time.Hour
 
 // longestRun bounds the duration of a run, of which a backup states only the end.
 func (b *Backup) longestRun() time.Duration {
@@ -105,15 +101,8 @@ func (b *Backup) longestRun() time.Duration {
 
 // mayHaveRunDuring reports whether a log was open during the run of a backup, in any time zone that the backup may mean.
 func (b *Backup) mayHaveRunDuring(l *Log, w logRun) bool {
-	ended, zones := b.Time, time.Duration(0)
-	if b.Summary != nil {
-		_, offset := b.Time.Local().Zone()
-		ended, zones = b.Time.Add(time.Duration(offset)*time.Second), maxZoneOffset
-	}
-
 	next := lists.First(w, func(other *Log) bool { return other.number > l.number && !other.Created.Before(l.Created) })
-	for shift := -zones; shift <= zones; shift += zoneStep {
-		end := ended.Add(shift)
+	for end := range b.Time.Meanings() {
 		hadBegun := l.startedAt == 0 || !end.Before(l.Created)
 		if hadBegun && (next == nil || !end.Add(-b.longestRun()).After(next.Created)) {
 			return true
@@ -122,14 +111,17 @@ func (b *Backup) mayHaveRunDuring(l *Log, w logRun) bool {
 	return false
 }
 
-// predates reports whether the very first log of a server is newer than a backup. After a reset, all positions and GTIDs recur.
-func (b *Backup) predates(w logRun) bool {
-	return b.HasTime && w[0].number == 1 && w[0].Created.After(b.Time)
+// mayPredate reports whether the very first log of a server may be newer than a backup. After a reset, all positions and GTIDs recur.
+func (b *Backup) mayPredate(w logRun) bool {
+	return b.HasTime && w[0].number == 1 && w[0].Created.After(b.Time.Earliest())
 }
 
-func (b *Backup) describeReset(w logRun) string {
-	return fmt.Sprintf("%s was started after %s was made, as by RESET MASTER", w[0].Name, b.Name) +
-		prose.If(b.Kind == Dump, " (otherwise set TZ to the time zone of the dump)")
+func (b *Backup) resetDoubt(w logRun) doubt {
+	if b.Time.IsBefore(w[0].Created) {
+		return doubt{clause: fmt.Sprintf("%s was started after %s was made, as by RESET MASTER", w[0].Name, b.Name)}
+	}
+	clause := fmt.Sprintf("%s states no time zone, so %s may have been started after it was made, as by RESET MASTER", b.Name, w[0].Name)
+	return doubt{clause: clause, dependsOnZone: true}
 }
 
 // nearestOwn drops the servers whose logs have the stated position too, but lie further from the backup than others that have it.

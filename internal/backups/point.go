@@ -65,7 +65,7 @@ func (f *Folder) newestOf(ctx context.Context, newestFirst []*Backup, all []*Log
 		if !p.Reached {
 			p.Gap = cmp.Or(p.Gap, p.restart)
 		}
-		if best == nil || p.Time().After(best.Time()) {
+		if best == nil || p.CompareTime(best) > 0 {
 			best = p
 		}
 	}
@@ -77,11 +77,16 @@ func (f *follower) point() *Point {
 }
 
 // Time returns when the database was in this state.
-func (p *Point) Time() time.Time {
-	if p.Replay.Time.After(p.Backup.Time) {
-		return p.Replay.Time
+func (p *Point) Time() wallclock.Time {
+	if p.Replay.Time.After(p.Backup.Time.Earliest()) {
+		return wallclock.Instant(p.Replay.Time)
 	}
 	return p.Backup.Time
+}
+
+// CompareTime orders two points by their estimated times.
+func (p *Point) CompareTime(other *Point) int {
+	return p.Time().Estimate().Compare(other.Time().Estimate())
 }
 
 // Position names the last transaction, "" if nothing does.
@@ -103,17 +108,20 @@ func (b *Backup) Describe() string {
 	return describePosition(b.Position)
 }
 
-// Clock writes a time as all screens about backups do.
-func Clock(t time.Time) string {
+// Clock is DescribeTime for an instant.
+func Clock(t time.Time) string { return DescribeTime(wallclock.Instant(t)) }
+
+// DescribeTime writes a time as all screens about backups do.
+func DescribeTime(t wallclock.Time) string {
 	if t.IsZero() {
 		return "an unknown time"
 	}
-	return wallclock.Of(t).String()
+	return t.String()
 }
 
 // String gives the time and the position.
 func (p *Point) String() string {
-	return Clock(p.Time()) + prose.If(p.Position() != "", ", %s", p.Position())
+	return DescribeTime(p.Time()) + prose.If(p.Position() != "", ", %s", p.Position())
 }
 
 // Needs lists what a restore of the point applies.
@@ -148,8 +156,9 @@ func (p *Point) Caveat() string {
 	// and a dump does not state its options.
 	b := p.Backup
 	statesOnlySet := b.Kind == Dump && b.origin.set != "" && b.origin.position.File == ""
-	if statesOnlySet && p.Replay.Transactions > 0 && p.Replay.first.Before(b.Time) {
-		return "the server was written to during " + b.Name + ", which states only a GTID set. That is its position only if mysqldump 8.0.32 or later " +
+	if statesOnlySet && p.Replay.Transactions > 0 && p.Replay.first.Before(b.Time.Latest()) {
+		was := prose.Either(b.Time.IsAfter(p.Replay.first), "was", "may have been")
+		return "the server " + was + " written to during " + b.Name + ", which states only a GTID set. That is its position only if mysqldump 8.0.32 or later " +
 			"made it with --single-transaction, or any with --lock-all-tables"
 	}
 	return ""
@@ -158,7 +167,7 @@ func (p *Point) Caveat() string {
 // BackupSet returns what the steps for the point need to know.
 func (p *Point) BackupSet() *analyze.BackupSet {
 	r := &analyze.BackupSet{Start: p.Replay.Start, Stop: p.Replay.End.Offset, Transactions: p.Replay.Transactions, Reaches: p.String(), Seqno: p.Replay.Seqno}
-	r.Time, r.Position = prose.If(!p.Time().IsZero(), "%s", Clock(p.Time())), p.Position()
+	r.Time, r.Position = prose.If(!p.Time().IsZero(), "%s", DescribeTime(p.Time())), p.Position()
 	r.Sources, r.Tables = p.Needs(), p.Backup.KeptTables()
 	if p.Gap != nil {
 		r.Names = p.Gap.Names
@@ -171,7 +180,7 @@ func (p *Point) BackupSet() *analyze.BackupSet {
 	if b := p.Backup; b.Kind == Dump {
 		r.Dump = &analyze.KeptDump{
 			KeptFile: locateFile(b.Entry, b.compressions), Name: b.Name, Path: b.Path, Server: b.Server,
-			IsGalera: b.Summary.IsGalera, Size: b.Summary.Size, Completed: b.Summary.Completed, LacksRoutines: b.Summary.LacksRoutines,
+			IsGalera: b.Summary.IsGalera, Size: b.Summary.Size, Completed: b.Summary.Completed.Reading, LacksRoutines: b.Summary.LacksRoutines,
 			HasWideTable: b.Summary.WideTable.Table != "", CompletedOn: b.Summary.CompletedOn, SetsStartPosition: b.Summary.SetsStartPosition,
 		}
 		r.Dump.Into = b.defaultDatabase()

@@ -53,9 +53,9 @@ func (p *Point) describeBackup() string {
 	case b.Time.IsZero():
 		return b.Name
 	case !b.HasTime:
-		return b.Name + " of " + Clock(b.Time) + ", by its name or file"
+		return b.Name + " of " + DescribeTime(b.Time) + ", by its name or file"
 	}
-	return b.Name + " of " + Clock(b.Time)
+	return b.Name + " of " + DescribeTime(b.Time)
 }
 
 func (p *Point) describeLogs() string {

@@ -8,12 +8,12 @@ import (
 	"io/fs"
 	"os"
 	"slices"
-	"time"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/kit/interrupt"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
@@ -42,6 +42,7 @@ func (b *Backup) readRecord(ctx context.Context) {
 	b.Defects = r.Defects(dir)
 	b.HasTime = !r.End.IsZero()
 	b.Time = cmp.Or(r.End, b.Time)
+	b.adoptZone()
 	if unread := b.In.UnreadBelow(b.Member); unread != "" && b.Fault == nil {
 		b.Fault = &pathlist.Defect{Text: unread, IsLimit: true}
 	}
@@ -139,17 +140,14 @@ func (b *Backup) AdoptSummary(s *sqldump.Summary) {
 	if s.Completed.IsZero() {
 		b.adoptTime(s.Times)
 	} else {
-		b.adoptTime([]time.Time{s.Completed})
+		b.adoptTime([]wallclock.Time{s.Completed})
 	}
 	b.adoptZone()
 }
 
-// MaxZoneError is how far a time without a zone can be ahead of this machine's clock.
-const MaxZoneError = 26 * time.Hour
-
 // adoptTime sets the time that a dump states. If that has several meanings, it takes the latest that is not after the time of
 // the name or file: a copy renews that time, but no dump is younger than its file.
-func (b *Backup) adoptTime(meanings []time.Time) {
+func (b *Backup) adoptTime(meanings []wallclock.Time) {
 	if len(meanings) == 1 {
 		b.Time = meanings[0]
 		b.HasTime = true
@@ -157,11 +155,11 @@ func (b *Backup) adoptTime(meanings []time.Time) {
 	}
 
 	for _, meaning := range slices.Backward(meanings) {
-		if b.Time.IsZero() || meaning.Before(b.Time) {
+		if b.Time.IsZero() || meaning.Estimate().Before(b.Time.Estimate()) {
 			b.Time = meaning
 			return
 		}
-		if meaning.Sub(b.Time) <= MaxZoneError { // the dump agrees with its file
+		if !meaning.IsAfter(b.Time.Latest()) { // the dump agrees with its file
 			return
 		}
 	}

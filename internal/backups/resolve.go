@@ -288,7 +288,7 @@ func (r *resolver) refuseUnusableRival(c *candidate) *Refusal {
 		switch {
 		case isTwin && !slices.ContainsFunc(b.Series.Backups, r.Accepts):
 			return refuse(only, "%s may be of another server than %s, which cannot be used: %s", c.Backup.Name, b.Name, b.whyUnusable())
-		case !isTwin && r.IgnoresLogs && b.Time.After(c.Backup.Time):
+		case !isTwin && r.IgnoresLogs && b.since(c.Backup) > 0:
 			return refuse(only, "%s is newer than %s, but cannot be used: %s", b.Name, c.Backup.Name, b.whyUnusable())
 		}
 	}

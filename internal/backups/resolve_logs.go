@@ -88,7 +88,7 @@ func (f *Folder) severalSequences(ctx context.Context, all []*Sequence) error {
 			}
 			return slices.ContainsFunc(s.runs, func(r logRun) bool {
 				p, ok := f.placeIn(ctx, b, r, nil)
-				return ok && p.isOwn && p.doubt == ""
+				return ok && p.isOwn && !p.doubt.exists()
 			})
 		})
 		isOffered := func(o Option) bool { return o.Backup == b.Name }

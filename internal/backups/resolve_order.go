@@ -3,7 +3,6 @@ package backups
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
@@ -39,7 +38,7 @@ func compareCandidates(a, b *candidate) int {
 		starts, _ := compareOffsets(a.Backup.offset(), b.Backup.offset())
 		return cmp.Or(order, starts, Compare(a.Backup, b.Backup))
 	}
-	return cmp.Or(a.Time().Compare(b.Time()), Compare(a.Backup, b.Backup))
+	return cmp.Or(a.CompareTime(b.Point), Compare(a.Backup, b.Backup))
 }
 
 // isAsFarAs reports whether a candidate is known to lack no transaction of another.
@@ -78,24 +77,21 @@ func (r *resolver) refuseUnknownOrder(chosen *candidate, furthestFirst []*candid
 }
 
 // dumpInUnknownZone returns the dump whose time zone decides the order of two candidates, nil if there is none.
-func dumpInUnknownZone(newer, older *candidate) *Backup {
-	lacksZone := func(c *candidate) bool {
-		return c.Backup.Kind == Dump && c.Backup.HasTime && c.Replay.Transactions == 0
-	}
-	if lacksZone(newer) == lacksZone(older) || newer.Time().Sub(cmp.Or(older.Replay.Time, older.Time())) > maxZoneOffset {
+func dumpInUnknownZone(a, b *candidate) *Backup {
+	// Two dumps are taken to be of one clock.
+	if _, isKnown := a.Time().Compare(b.Time()); isKnown || a.hasTimeOfDump() == b.hasTimeOfDump() {
 		return nil
 	}
 
-	// A file that has kept its time shows the zone.
-	const tolerance = 5 * time.Second
-	if b := newer.Backup; lacksZone(newer) && b.Modified.Sub(b.Time).Abs() > zoneStep/2 {
-		return b
-	}
-	b := older.Backup
-	shift := b.Modified.Sub(b.Time)
-	isShifted := shift > zoneStep/2 && shift < MaxZoneError && (shift-shift.Round(zoneStep)).Abs() <= tolerance
-	if lacksZone(older) && isShifted && b.Modified.After(newer.Time()) {
-		return b
+	for _, c := range []*candidate{a, b} {
+		if c.hasTimeOfDump() && !c.Backup.Time.Zone.IsKnown() {
+			return c.Backup
+		}
 	}
 	return nil
+}
+
+// hasTimeOfDump reports whether only the line of a dump dates a candidate.
+func (c *candidate) hasTimeOfDump() bool {
+	return c.Backup.Kind == Dump && c.Backup.HasTime && c.Replay.Transactions == 0
 }

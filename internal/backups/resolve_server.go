@@ -94,7 +94,7 @@ func provenKinship(a, b *candidate) kinship {
 func (p *Point) isOutdatedBeside(other *Point) bool {
 	s := p.Backup.Series
 	isSpare := s.IsExtra() || s.isJob() && s.isContinuedBy(other.Backup.Series)
-	return isSpare && other.Backup.Time.Sub(p.Time()) > day+oneNight
+	return isSpare && other.Backup.Time.Estimate().Sub(p.Time().Estimate()) > day+oneNight
 }
 
 // warnOfAssumedServer says if a backup in a folder of its own has won against one that nothing connects with it.
@@ -166,7 +166,7 @@ func kinshipByLogs(a, b *candidate) kinship {
 // it was copied, and an older backup may be from before a reset.
 func (r logRun) encloses(b *Backup) bool {
 	p := b.Position
-	isOlder := b.HasTime && b.Time.Add(MaxZoneError).Before(r[0].Created)
+	isOlder := b.HasTime && b.endedLongBefore(r[0].Created)
 	return r.has(p.File) && !isOlder && (r.last().Name != p.File || p.Offset <= r.last().storedSize)
 }
 

@@ -64,7 +64,7 @@ func (b *Backup) lackedTables(other *Backup) []sqldump.TableName {
 	}
 
 	// A copy of the files has every table that existed.
-	if b.HasDataFiles() && (b.Record == nil || !b.Record.Partial) && b.Time.After(other.Time) {
+	if b.HasDataFiles() && (b.Record == nil || !b.Record.Partial) && b.since(other) > 0 {
 		return nil
 	}
 	return sortedTables(lacked)
@@ -194,7 +194,7 @@ func (b *Backup) isPartOf(earlier *Backup) bool {
 
 // supersedes reports whether the tables that a backup lacks of another job's are taken for dropped, where no log shows it.
 func (b *Backup) supersedes(other *Backup) bool {
-	isLaterJob := len(b.Series.Backups) > 1 && !b.Series.IsExtra() && b.Time.After(other.Time)
+	isLaterJob := len(b.Series.Backups) > 1 && !b.Series.IsExtra() && b.since(other) > 0
 	return isLaterJob && (b.Series == other.Series || !other.Series.isJob())
 }
 
@@ -220,7 +220,7 @@ func (r *resolver) lackBeside(c, other *candidate, table sqldump.TableName) *Lac
 func (r *resolver) isDefinedBetween(ctx context.Context, c, other *candidate, table sqldump.TableName) (isDefined, isKnown bool) {
 	order, _ := compareOffsets(other.Backup.offset(), c.Backup.offset())
 	if !c.sharesRunWith(other) || order > 0 {
-		isEarlier := order > 0 && c.sharesRunWith(other) || c.Backup.Time.Before(other.Backup.Time)
+		isEarlier := order > 0 && c.sharesRunWith(other) || other.Backup.since(c.Backup) > 0
 		return isEarlier && !r.IgnoresLogs && r.definitionsInReplay(ctx, c.Point).concerns(table.Database, table.Table), false
 	}
 

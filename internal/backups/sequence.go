@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
 
@@ -137,7 +138,7 @@ func (s *Sequence) lastBegunBefore(start time.Time) (run int, number int64) {
 // of the original statement. The time of the file can be too old as well, because any tool may set it.
 func (r logRun) hasEndedLongBefore(l *Log, start time.Time) bool {
 	isLongBefore := func(t time.Time) bool {
-		return !t.Before(l.Created) && start.Sub(t) > MaxZoneError // a time before the beginning of the log is not that of its end
+		return !t.Before(l.Created) && start.Sub(t) > wallclock.Spread // a time before the beginning of the log is not that of its end
 	}
 
 	next := r.after(l.number)

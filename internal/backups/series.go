@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // A Series is the backups of one server or cluster, or the dumps of the same databases of one.
@@ -31,17 +32,17 @@ type Series struct {
 
 	furthest     *Point // whether or not its backup lacks data
 	lacks        map[*Backup][]*Lack
-	standsSince  time.Time     // see FindStandstills
-	logs         []*Log        // the archived ones that may continue it
-	rhythm       time.Duration // 0 if it has none
-	extraOf      *Series       // see findExtras
-	hasFasterJob bool          // with its databases
+	standsSince  wallclock.Time // see FindStandstills
+	logs         []*Log         // the archived ones that may continue it
+	rhythm       time.Duration  // 0 if it has none
+	extraOf      *Series        // see findExtras
+	hasFasterJob bool           // with its databases
 }
 
 // Sealed returns the newest backup of which only age and size can be seen, nil if there is none after the newest point.
 func (s *Series) Sealed() *Backup {
 	b := lists.First(s.Backups, (*Backup).IsSealed)
-	if p := cmp.Or(s.furthest, s.Point); b != nil && p != nil && !b.Time.After(p.Backup.Time) {
+	if p := cmp.Or(s.furthest, s.Point); b != nil && p != nil && b.since(p.Backup) <= 0 {
 		return nil
 	}
 	return b
@@ -66,6 +67,7 @@ func (p partition) join(a, b string) {
 
 // groupSeries joins the backups that share a job, a chain, a server process or a cluster UUID.
 func (f *Folder) groupSeries() (all []*Series) {
+	f.assumeZones()
 	f.chooseRunPaths()
 	newestFirst := f.NewestFirst()
 	jobs := f.jobsOf(newestFirst)
@@ -355,7 +357,7 @@ func (f *Folder) newestOfAnyServer() (best *Point) {
 		case p == nil, best != nil && best.Backup.Lack() == nil && p.Backup.Lack() != nil:
 		case best != nil && best.Backup.Lack() != nil && p.Backup.Lack() == nil:
 			best = p
-		case best == nil, cmp.Or(p.Backup.coverage()-best.Backup.coverage(), p.Time().Compare(best.Time()), Compare(p.Backup, best.Backup)) > 0:
+		case best == nil, cmp.Or(p.Backup.coverage()-best.Backup.coverage(), p.CompareTime(best), Compare(p.Backup, best.Backup)) > 0:
 			best = p
 		}
 	}

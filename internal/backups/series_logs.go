@@ -95,7 +95,7 @@ func (f *Folder) withdrawContestedLogs(assigned map[*Series][]*Log) {
 		}
 		p := &b.placement
 		p.exclude(slices.Collect(maps.Keys(p.isForeign)))
-		p.doubt = fmt.Sprintf("%s states an offset that every log has, and %s fits the same logs", b.Name, rival.Name)
+		p.doubt = doubt{clause: fmt.Sprintf("%s states an offset that every log has, and %s fits the same logs", b.Name, rival.Name)}
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 const (
@@ -34,11 +35,11 @@ func (f *Folder) FindStandstills(ctx context.Context) {
 		}
 
 		since, hasAdvanced := f.standsSince(ctx, newest)
-		if newest.Time.Sub(since.Time) <= cmp.Or(f.MaxAge, usualPause) {
+		if newest.since(since) <= cmp.Or(f.MaxAge, usualPause) {
 			continue
 		}
 
-		text := fmt.Sprintf("the position has not advanced since %s; %s is still at %s, like %s. ", Clock(since.Time), newest.Name, newest.progress.text, since.Name)
+		text := fmt.Sprintf("the position has not advanced since %s; %s is still at %s, like %s. ", DescribeTime(since.Time), newest.Name, newest.progress.text, since.Name)
 		text += prose.Either(newest.progress.isOfReplica, "Its server is a replica: check", "If its server is a replica, check") + " SHOW REPLICA STATUS there"
 		if hasAdvanced {
 			accept := ". If nothing was written, add " + baselineFlag(since.earliestTime())
@@ -51,8 +52,8 @@ func (f *Folder) FindStandstills(ctx context.Context) {
 }
 
 // DataTime is Time, except that the point of a series that stands still is dated by the first backup with its position.
-func (p *Point) DataTime() time.Time {
-	if s := p.Backup.Series; s != nil && s.Point == p && !s.standsSince.IsZero() && !p.Replay.Time.After(s.standsSince) {
+func (p *Point) DataTime() wallclock.Time {
+	if s := p.Backup.Series; s != nil && s.Point == p && !s.standsSince.IsZero() && !p.Replay.Time.After(s.standsSince.Estimate()) {
 		return s.standsSince
 	}
 	return p.Time()
@@ -68,7 +69,7 @@ func (p *Point) isOfIdlePrimary() bool {
 
 // resumesAfterBackup reports whether the logs show that the next write came only after the backup, which therefore lacks nothing.
 func (p *Point) resumesAfterBackup() bool {
-	return p.Replay.Transactions > 0 && !p.Replay.first.Before(p.Backup.Time) && !p.lacksReplicatedWrites()
+	return p.Replay.Transactions > 0 && !p.Replay.first.Before(p.Backup.Time.Latest()) && !p.lacksReplicatedWrites()
 }
 
 // standsSince returns the oldest run with the progress of the newest, and whether an older one has another.

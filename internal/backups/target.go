@@ -99,7 +99,7 @@ func (t *Target) compareBackup(b *Backup) (order int, ok bool) {
 	case !t.time.IsZero() && !b.loggedTime.IsZero():
 		return t.compareTime(b.loggedTime), true
 	case !t.time.IsZero():
-		return t.compareTime(b.latestTime()), b.HasTime
+		return t.compareTime(b.Time.Latest()), b.HasTime
 	case t.seqno > 0:
 		return cmp.Compare(b.Verdict.Seqno, t.seqno), b.Verdict.HasSeqno
 	case t.source.UUID != "":

@@ -16,7 +16,7 @@ func TestTheFileOfADumpShowsItsZone(t *testing.T) {
 	for offset := -8 * time.Hour; offset <= 9*time.Hour; offset += 30 * time.Minute {
 		dump := func(modified time.Time) *Backup {
 			b := &Backup{Entry: &pathlist.Entry{Modified: modified}, Kind: Dump}
-			b.AdoptSummary(&sqldump.Summary{Completed: wallclock.Zone{}.At(ended.Add(offset)).Estimate()})
+			b.AdoptSummary(&sqldump.Summary{Completed: wallclock.Zone{}.At(ended.Add(offset))})
 			return b
 		}
 		isBefore := func(b *Backup, target time.Time) bool {
@@ -25,13 +25,18 @@ func TestTheFileOfADumpShowsItsZone(t *testing.T) {
 		}
 
 		kept := dump(ended.Add(time.Second))
-		assert.Equal(t, "2027-01-04 10:00:00 UTC", Clock(kept.Time), offset)
+		assert.Equal(t, "2027-01-04 10:00:00 UTC", DescribeTime(kept.Time), offset)
 		assert.True(t, isBefore(kept, ended.Add(time.Minute)), offset)
 		assert.False(t, isBefore(kept, ended.Add(-time.Minute)), offset)
 
 		copied := dump(ended.AddDate(0, 0, 3))
-		assert.NotContains(t, Clock(copied.Time), "UTC", offset)
+		assert.NotContains(t, DescribeTime(copied.Time), "UTC", offset)
 		assert.False(t, isBefore(copied, ended.Add(-time.Minute)), offset)
 		assert.True(t, isBefore(copied, ended.Add(24*time.Hour)), offset)
+
+		uploaded := dump(ended.Add(5 * time.Minute))
+		assert.NotContains(t, DescribeTime(uploaded.Time), "UTC", offset)
+		assert.False(t, isBefore(uploaded, ended.Add(-time.Minute)), offset)
+		assert.True(t, isBefore(uploaded, ended.Add(6*time.Minute)), offset)
 	}
 }

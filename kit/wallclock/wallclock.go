@@ -2,9 +2,8 @@
 package wallclock
 
 import (
+	"iter"
 	"time"
-
-	"github.com/lastwrite/lastwrite/kit/memo"
 )
 
 // Every zone is a multiple of Step from UTC, and lies between these.
@@ -13,6 +12,9 @@ const (
 	westernmost = -12 * time.Hour
 	easternmost = 14 * time.Hour
 )
+
+// Spread is how far two correct clocks can be apart.
+const Spread = easternmost - westernmost
 
 // A Zone is the distance of a clock from UTC. The zero value is unknown.
 type Zone struct {
@@ -41,16 +43,34 @@ func (z Zone) IsKnown() bool { return z.isKnown }
 func (z Zone) Offset() time.Duration { return z.east }
 
 // At returns the time at which a clock in this zone had a reading.
-func (z Zone) At(reading time.Time) Time { return Time{reading, z} }
+func (z Zone) At(reading time.Time) Time { return Time{Reading: reading, Zone: z} }
 
 // A Time is the reading of a clock, with its zone if that is known. The zero value means that there is none.
 type Time struct {
 	Reading time.Time // as printed, labelled UTC
 	Zone    Zone
+
+	// These count only without a zone.
+	assumed time.Duration // see Assuming
+	limit   time.Time     // see NotAfter
 }
 
 // Instant returns a time that does not depend on a zone.
 func Instant(t time.Time) Time { return East(0).At(t.UTC()) }
+
+// Assuming returns the time with the zone that Estimate takes if its own is unknown. No comparison relies on that.
+func (t Time) Assuming(z Zone) Time {
+	t.assumed = z.east
+	return t
+}
+
+// NotAfter returns the time with a last possible instant, such as that of the file that states it. It ignores one that no zone fits.
+func (t Time) NotAfter(limit time.Time) Time {
+	if !t.IsZero() && !t.Zone.isKnown && !limit.Before(t.Earliest()) {
+		t.limit = limit.UTC()
+	}
+	return t
+}
 
 // IsZero reports whether there is no time.
 func (t Time) IsZero() bool { return t.Reading.IsZero() }
@@ -67,7 +87,12 @@ func (t Time) UTC() (instant time.Time, ok bool) {
 func (t Time) Earliest() time.Time { return t.inZoneOr(easternmost) }
 
 // Latest returns the last instant that the time can mean.
-func (t Time) Latest() time.Time { return t.inZoneOr(westernmost) }
+func (t Time) Latest() time.Time {
+	if !t.Zone.isKnown && !t.limit.IsZero() {
+		return t.limit
+	}
+	return t.inZoneOr(westernmost)
+}
 
 func (t Time) inZoneOr(offset time.Duration) time.Time {
 	if instant, ok := t.UTC(); ok || t.IsZero() {
@@ -75,6 +100,32 @@ func (t Time) inZoneOr(offset time.Duration) time.Time {
 	}
 	return t.Reading.Add(-offset)
 }
+
+// Meanings returns the instant of the reading in each zone that it may have, the earliest first.
+func (t Time) Meanings() iter.Seq[time.Time] {
+	return func(yield func(time.Time) bool) {
+		for instant := t.Earliest(); !instant.After(t.inZoneOr(westernmost)); instant = instant.Add(Step) {
+			if !yield(instant) {
+				return
+			}
+		}
+	}
+}
+
+// Compare orders two times, which may be of different clocks. isKnown is false if an unknown zone decides the order.
+func (t Time) Compare(other Time) (order int, isKnown bool) {
+	order = t.Earliest().Compare(other.Latest())
+	if order != t.Latest().Compare(other.Earliest()) {
+		return 0, false
+	}
+	return order, true
+}
+
+// IsBefore reports whether the time precedes an instant in every zone that it may have. It is not the opposite of IsAfter.
+func (t Time) IsBefore(instant time.Time) bool { return t.Latest().Before(instant) }
+
+// IsAfter reports whether the time follows an instant in every zone that it may have.
+func (t Time) IsAfter(instant time.Time) bool { return t.Earliest().After(instant) }
 
 // Since returns the least time that can have passed since an earlier one of the same host. Two times without a zone are of one clock.
 func (t Time) Since(earlier Time) time.Duration {
@@ -98,26 +149,6 @@ func (t Time) String() string {
 	return t.Reading.Format(time.DateTime) + " " + Local
 }
 
-// Estimate returns the instant, for code that sorts or measures ages. Without a zone, it assumes that of this machine.
-// The result then remembers that it is a guess: see Of.
-func (t Time) Estimate() time.Time {
-	if instant, ok := t.UTC(); ok || t.IsZero() {
-		return instant
-	}
-
-	r := t.Reading
-	guess := time.Date(r.Year(), r.Month(), r.Day(), r.Hour(), r.Minute(), r.Second(), r.Nanosecond(), time.Local)
-	_, offset := guess.Zone()
-	return guess.In(guessedZone(offset))
-}
-
-// guessedZone returns one location for each offset, so that equal estimates are equal values.
-var guessedZone = memo.Func(func(offset int) *time.Location { return time.FixedZone(Local, offset) })
-
-// Of is the inverse of Estimate. Any other time is an instant.
-func Of(t time.Time) Time {
-	if name, offset := t.Zone(); name == Local {
-		return Time{Reading: t.UTC().Add(time.Duration(offset) * time.Second)}
-	}
-	return Instant(t)
-}
+// Estimate returns the instant, for code that sorts times or looks for their rhythm. Without a zone, it takes the assumed one,
+// or else UTC. It never depends on the zone of this machine.
+func (t Time) Estimate() time.Time { return t.inZoneOr(t.assumed) }

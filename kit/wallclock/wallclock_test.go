@@ -27,9 +27,41 @@ func TestOnlyAKnownZoneIsPrintedAsUTC(t *testing.T) {
 	known, unknown := East(2*time.Hour).At(noon), Zone{}.At(noon)
 	assert.Equal(t, "2027-01-04 10:00:00 UTC", known.String())
 	assert.Equal(t, "2027-01-04 12:00:00 local time", unknown.String())
+}
 
-	assert.Equal(t, known.String(), Of(known.Estimate()).String())
-	assert.Equal(t, unknown, Of(unknown.Estimate()))
+func TestAnUnknownZoneLeavesNearTimesUnordered(t *testing.T) {
+	unknown := Zone{}.At(noon)
+	for name, tt := range map[string]struct {
+		time    Time
+		other   time.Duration // after noon
+		order   int
+		isKnown bool
+	}{
+		"equal instants":        {East(time.Hour).At(noon), -time.Hour, 0, true},
+		"a known zone":          {East(time.Hour).At(noon), 0, -1, true},
+		"the same reading":      {unknown, 0, 0, false},
+		"the westernmost zone":  {unknown, 12 * time.Hour, 0, false},
+		"beyond it":             {unknown, 12*time.Hour + time.Second, -1, true},
+		"beyond the east":       {unknown, -14*time.Hour - time.Second, 1, true},
+		"an assumed zone":       {unknown.Assuming(East(time.Hour)), 0, 0, false},
+		"after the limit":       {unknown.NotAfter(noon.Add(-time.Hour)), 0, -1, true},
+		"a limit before it all": {unknown.NotAfter(noon.Add(-15 * time.Hour)), 0, 0, false},
+	} {
+		other := noon.Add(tt.other)
+		order, isKnown := tt.time.Compare(Instant(other))
+		assert.Equal(t, tt.order, order, name)
+		assert.Equal(t, tt.isKnown, isKnown, name)
+		assert.Equal(t, order < 0, tt.time.IsBefore(other), name)
+		assert.Equal(t, order > 0, tt.time.IsAfter(other), name)
+	}
+}
+
+func TestOnlyEvidenceMovesAnEstimate(t *testing.T) {
+	berlin := East(time.Hour)
+	assert.Equal(t, noon, Zone{}.At(noon).Estimate())
+	assert.Equal(t, noon.Add(-time.Hour), Zone{}.At(noon).Assuming(berlin).Estimate())
+	assert.Equal(t, noon, Instant(noon).Assuming(berlin).Estimate())
+	assert.Zero(t, Time{}.Assuming(berlin).Estimate())
 }
 
 func TestAnUnknownZoneShortensAnAge(t *testing.T) {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/kit/prose"
-	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -56,7 +55,7 @@ func newTimeAxis(b *report.Backups) *timeAxis {
 	for _, kind := range []string{"full", "incremental", "dump", "copy", "missing", "encrypted", "unread"} {
 		for _, e := range slices.Backward(b.Entries) {
 			if e.Kind == kind {
-				a.mark(kind, e.Time, e.Time, "backup-"+e.ShownVerdict(), e.Name+", "+backupTime(e.Time)+": "+cmp.Or(e.Reason, e.ShownVerdict()))
+				a.mark(kind, e.Time, e.Time, "backup-"+e.ShownVerdict(), e.Name+", "+backupTime(e.Moment)+": "+cmp.Or(e.Reason, e.ShownVerdict()))
 			}
 		}
 	}
@@ -131,9 +130,11 @@ func (a *timeAxis) addTicks() {
 	}
 }
 
-func backupTime(t time.Time) string {
-	if t.IsZero() {
+func backupTime(m report.Moment) string {
+	if m.Time.IsZero() {
 		return "unknown"
 	}
-	return wallclock.Of(t).String()
+	return m.Clock().String()
 }
+
+func logTime(t time.Time) string { return backupTime(report.Moment{Time: t}) }

@@ -90,7 +90,7 @@ func words() template.FuncMap {
 
 		"tool": (*report.Document).Maker, "notes": report.MergedNotes, "changed": (*report.Document).ChangedFiles, "total": total, "given": (*report.Input).Given,
 		"comma": func(n int) string { return humanize.Comma(int64(n)) }, "size": func(n int64) string { return prose.Size(max(n, 0)) },
-		"timeAxis": newTimeAxis, "backupTime": backupTime,
+		"timeAxis": newTimeAxis, "backupTime": backupTime, "logTime": logTime,
 		"custody": (*report.Custody).Paragraphs, "kept": report.CustodyInput.Kept,
 	}
 }

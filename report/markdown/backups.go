@@ -2,16 +2,14 @@ package markdown
 
 import (
 	"cmp"
-	"time"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
-	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/report"
 )
 
-func backupTime(t time.Time) string {
-	return prose.Either(t.IsZero(), "unknown", wallclock.Of(t).String())
+func backupTime(m report.Moment) string {
+	return prose.Either(m.Time.IsZero(), "unknown", m.Clock().String())
 }
 
 func verdictCell(verdict, reason string) string {
@@ -26,21 +24,21 @@ func (p *page) backups(folder *report.Backups) {
 	if point := folder.Newest; point == nil {
 		p.line("No backup is known to be restorable.")
 	} else {
-		p.line(text(folder.PointHeading() + ": " + backupTime(point.Time) + prose.If(point.Position != "", ", %s", point.Position) + ", from " + point.Needs + "." +
+		p.line(text(folder.PointHeading() + ": " + backupTime(point.Moment) + prose.If(point.Position != "", ", %s", point.Position) + ", from " + point.Needs + "." +
 			prose.If(point.Caveat != "", " %s.", point.Caveat)))
 	}
 	if len(folder.Series) > 1 {
 		p.table([]string{"Series", folder.PointHeading(), "Verdict"}, lists.Map(folder.Series, func(s report.Series) []string {
 			newest := "none"
 			if s.Newest != nil {
-				newest = backupTime(s.Newest.Time)
+				newest = backupTime(s.Newest.Moment)
 			}
 			return []string{text(s.Name), text(newest), verdictCell(s.Verdict, s.Reason)}
 		}))
 	}
 	p.table([]string{"Backup", "Time", "Position", "Size", "Kind", "Verdict"}, lists.Map(folder.Entries, func(b report.Backup) []string {
 		return []string{
-			text(b.Name), text(backupTime(b.Time)), cell(cmp.Or(b.Position, "-")), cell(b.SizeText()), text(b.KindText()),
+			text(b.Name), text(backupTime(b.Moment)), cell(cmp.Or(b.Position, "-")), cell(b.SizeText()), text(b.KindText()),
 			verdictCell(b.ShownVerdict(), b.Reason),
 		}
 	}))

@@ -141,7 +141,7 @@ func rehearseDatabases(parts []choice.Database, paths []string, until string) (r
 		source.Bytes += dump.Summary.Size
 	}
 
-	newest := slices.MaxFunc(parts, func(a, b choice.Database) int { return a.Source.Time().Compare(b.Source.Time()) })
+	newest := slices.MaxFunc(parts, func(a, b choice.Database) int { return a.Source.CompareTime(b.Source) })
 	source.Set = &analyze.BackupSet{
 		Reaches: newest.Source.String(), Tables: analyze.Gather(parts, unchangedTables),
 		Sources: "the dumps of " + prose.JoinFirst(lists.Map(parts, func(p choice.Database) string { return p.Name }), prose.MostNamed),

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/verify"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // parseAge reads a duration such as 26h or 8d. It returns 0 for "".
@@ -40,7 +41,7 @@ func parseBaseline(text string, now time.Time) (time.Time, error) {
 	switch {
 	case err != nil || baseline.Time.IsZero():
 		return time.Time{}, invocation.Usage("--baseline %s: expected a time in UTC, such as 2026-03-14 or 2026-03-14T02:00", text)
-	case baseline.Time.Sub(now) > backups.MaxZoneError:
+	case baseline.Time.Sub(now) > wallclock.Spread:
 		return time.Time{}, invocation.Usage("--baseline %s: that is in the future, and would hide every loss until then", text)
 	}
 	return baseline.Time, nil
@@ -88,7 +89,7 @@ func (o *verifyOptions) checkAges(v *verify.Result, a *invocation.Analysis, now 
 
 	// A bundle shows a folder as it was, and no job adds to it. A clock that is behind the files would hide a stopped job.
 	isBundle := slices.ContainsFunc(a.Inputs, func(in *pathlist.Input) bool { return in.Stored != nil })
-	if o.AsOf == "" && (isBundle || v.End().Sub(now) > backups.MaxZoneError) {
+	if o.AsOf == "" && (isBundle || v.End().Sub(now) > wallclock.Spread) {
 		now = v.End()
 	}
 

@@ -70,7 +70,7 @@ func newestOfEachSeries(newestFirst []report.Backup, most int) []report.Backup {
 func (o *verifyOptions) printFolder(env invocation.Env, w io.Writer, v *verify.Result, request verifyRequest) []verify.Node {
 	folder := v.Backups
 	printNewest(env, w, folder, request)
-	o.printSeries(env, w, folder.Series)
+	o.printSeries(env, w, folder)
 
 	isShown := o.shownBackups(folder.Entries)
 	nameWidth := 0
@@ -122,7 +122,7 @@ func printNewest(env invocation.Env, w io.Writer, folder *report.Backups, reques
 		return
 	}
 	heading := prose.Either(request.Until == "" && !folder.IsShallow, "Newest restorable point", folder.PointHeading()) + ": "
-	fmt.Fprint(w, invocation.FoldedFor(env, heading, escape.Text(backups.Clock(p.Time)+prose.If(p.Position != "", ", %s", p.Position))))
+	fmt.Fprint(w, invocation.FoldedFor(env, heading, escape.Text(backups.DescribeTime(p.Clock())+prose.If(p.Position != "", ", %s", p.Position))))
 	fmt.Fprint(w, invocation.FoldedFor(env, "  from      ", escape.Text(p.Needs)))
 	for _, row := range p.Source.Rows() {
 		fmt.Fprint(w, invocation.FoldedFor(env, fmt.Sprintf("  %-10s", row[0]), escape.Text(row[1])))
@@ -159,18 +159,19 @@ func printWorstSeries(env invocation.Env, w io.Writer, folder *report.Backups) {
 	case worst.Newest == nil:
 		fmt.Fprint(w, invocation.FoldedFor(env, "Worst job: ", escape.Text(worst.Name+" has no usable backup")))
 	case worst.Newest.Time.Before(folder.Newest.Time):
-		fmt.Fprint(w, invocation.FoldedFor(env, "Worst job: ", escape.Text(worst.Name+" reaches only "+backups.Clock(worst.Newest.Time))))
+		fmt.Fprint(w, invocation.FoldedFor(env, "Worst job: ", escape.Text(worst.Name+" reaches only "+backups.DescribeTime(worst.Newest.Clock()))))
 	}
 }
 
 // printSeries says which jobs and schedules were assumed, and to which times each can be restored.
-func (o *verifyOptions) printSeries(env invocation.Env, w io.Writer, all []report.Series) {
+func (o *verifyOptions) printSeries(env invocation.Env, w io.Writer, folder *report.Backups) {
+	all := folder.Series
 	words := map[string]string{report.BackupGood: "ok", report.BackupPassed: "ok", report.BackupBad: "FAILED", report.BackupUnchecked: "unknown"}
 	shown := o.limit(len(all), maxSeries)
 	for _, s := range worstFirst(all)[:shown] {
 		fmt.Fprint(w, invocation.FoldedFor(env, "job   ", escape.Text(s.Name+": "+words[s.Verdict]+"; "+o.describeSchedule(s))))
 		if !s.Encrypted.IsZero() {
-			fmt.Fprintf(w, "        an encrypted backup of %s, %s\n", backups.Clock(s.Encrypted), prose.Size(s.Size))
+			fmt.Fprintf(w, "        an encrypted backup of %s, %s\n", backups.DescribeTime(s.EncryptedClock(folder.Entries)), prose.Size(s.Size))
 		}
 
 		hidden := len(s.Periods) - o.limit(len(s.Periods), maxPeriods)

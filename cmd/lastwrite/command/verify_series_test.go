@@ -116,7 +116,7 @@ func TestTheBackupHasAnAgeOfItsOwn(t *testing.T) {
 	}
 
 	f.run(nil, "verify", f.path("backup"), "-o", "prometheus="+f.path("metrics"))
-	made := time.Date(2026, 12, 23, 2, 0, 0, 0, time.Local).Unix()
+	made := time.Date(2026, 12, 23, 2, 0, 0, 0, time.UTC).Unix()
 	assert.Contains(t, string(f.read("metrics")), fmt.Sprintf("lastwrite_backup_run_timestamp_seconds{series=\"shop.sql\"} %d\n", made))
 }
 

@@ -47,7 +47,7 @@ func (c *chooser) skipBefore(used *backups.Backup) *Skip {
 	b := lists.First(c.folder.NewestFirst(), func(b *backups.Backup) bool {
 		// A damaged file may not show its job. An unchecked one of another job, such as a dump of another product, is no fault.
 		isUnusable := b.Outcome() == report.BackupBad || b.Outcome() == report.BackupUnchecked && b.Verdict != nil && b.Series == used.Series
-		isInReach := !c.Target.IsSet() || c.Target.IsEnd() || !b.Time.After(c.Target.Second())
+		isInReach := !c.Target.IsSet() || c.Target.IsEnd() || !b.Time.IsAfter(c.Target.Second())
 		return isUnusable && isInReach && backups.Compare(b, used) > 0
 	})
 	if b == nil {

@@ -78,7 +78,7 @@ func TestNoNameOfADumpByHandChangesTheCheckOrTheChoice(t *testing.T) {
 
 			tables := &Tables{Matches: func(_, table string) bool { return table == "orders" }}
 			f.choose(tables.Choose, false)
-			assert.Equal(t, night(9).UTC(), tables.Dump.Time, "%s beside %s", name, layout)
+			assert.Equal(t, night(9).UTC(), tables.Dump.Time.Estimate(), "%s beside %s", name, layout)
 		}
 	}
 }

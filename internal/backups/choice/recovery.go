@@ -224,8 +224,8 @@ func (c *chooser) notePoint(p *backups.Point) {
 		c.note(severity, where, "for all backups, run lastwrite verify; for an earlier point, use --until")
 	}
 	c.noteShortfall(p, where)
-	if since := p.DataTime(); since.Before(p.Time()) {
-		c.note(analyze.Warning, where, "its data is that of %s: the position has not advanced since, as on a stopped replica", backups.Clock(since))
+	if since := p.DataTime(); since.Estimate().Before(p.Time().Estimate()) {
+		c.note(analyze.Warning, where, "its data is that of %s: the position has not advanced since, as on a stopped replica", backups.DescribeTime(since))
 	}
 	for _, caveat := range []string{p.Caveat(), p.Junction()} {
 		if caveat != "" {
@@ -312,7 +312,10 @@ func isContinuedByLogs(b *backups.Backup) bool {
 }
 
 func omit(b *backups.Backup) analyze.OmittedBackup {
-	omitted := analyze.OmittedBackup{Name: b.Name, System: b.System(), Time: b.Time.UTC(), IsTimeStated: b.HasTime}
+	omitted := analyze.OmittedBackup{Name: b.Name, System: b.System(), Time: b.Time.Estimate(), IsTimeStated: b.HasTime}
+	if !b.Time.IsZero() && !b.Time.Zone.IsKnown() {
+		omitted.Time, omitted.IsLocalTime = b.Time.Reading, true
+	}
 	if b.Verdict != nil {
 		omitted.Position = b.Verdict.Position
 	}

@@ -292,5 +292,5 @@ func shortfall(ctx context.Context, p *backups.Point, f *backups.Folder) string 
 	case p.Replay.Transactions == 0:
 		return "no binary log has a transaction after " + p.Backup.Name + ", which ends in " + p.Backup.Position.File
 	}
-	return "the binary logs end before that point, at " + backups.Clock(p.Time())
+	return "the binary logs end before that point, at " + backups.DescribeTime(p.Time())
 }

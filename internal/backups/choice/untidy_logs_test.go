@@ -286,11 +286,14 @@ func TestAnUndoStatesItsCost(t *testing.T) {
 			file := filepath.Join(s.dir, nightly+".sql")
 			dump, err := os.ReadFile(file)
 			require.NoError(t, err)
+			original, err := os.Stat(file)
+			require.NoError(t, err)
 
 			// The additional rows repeat the first one, which only a server would mind.
 			insert := regexp.MustCompile("INSERT INTO `customers` VALUES\\s*(\\([^)]*\\),)").FindSubmatchIndex(dump)
 			require.NotNil(t, insert)
 			s.write(nightly+".sql", slices.Concat(dump[:insert[2]], bytes.Repeat(dump[insert[2]:insert[3]], rows), dump[insert[2]:]))
+			require.NoError(t, os.Chtimes(file, original.ModTime(), original.ModTime())) // it shows the zone
 
 			_, output := s.run("undo --from MISTAKE --to MISTAKE")
 			assert.Regexp(t, `inserts [\d,]+ rows .* replicas`, strings.Join(strings.Fields(output), " "))

@@ -16,7 +16,7 @@ const (
 	MinInterval = 50 * time.Minute
 )
 
-// A Schedule is the times of the runs of a job, the newest first.
+// A Schedule is the times of the runs of a job, the newest first. Weekdays are those in the location of each time.
 type Schedule []time.Time
 
 // New takes the times of all backups, good or not.
@@ -118,10 +118,10 @@ func (s Schedule) skipsWeekdayOf(due time.Time) bool {
 	if s.Rhythm() < Day && s.usualPause() > s.Rhythm()*2 { // it has hours of rest too
 		return true
 	}
-	return !slices.ContainsFunc(s, func(t time.Time) bool { return t.Local().Weekday() == due.Local().Weekday() })
+	return !slices.ContainsFunc(s, func(t time.Time) bool { return t.Weekday() == due.Weekday() })
 }
 
 func isWeekend(t time.Time) bool {
-	weekday := t.Local().Weekday()
+	weekday := t.Weekday()
 	return weekday == time.Saturday || weekday == time.Sunday
 }

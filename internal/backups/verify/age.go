@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/backups/schedule"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -25,12 +26,12 @@ type ageLimit struct {
 	flag    string
 	subject string
 	limit   time.Duration
-	timeOf  func(report.Series) (newest time.Time, ok bool)
+	timeOf  func(report.Series) (newest wallclock.Time, ok bool)
 }
 
 // RequireAge fails the result unless the newest restorable point of each series is at most that old.
 func (r *Result) RequireAge(limit time.Duration, now time.Time) {
-	r.require(ageLimit{flag: "--max-age", subject: "restorable point", limit: limit, timeOf: newestTime}, now)
+	r.require(ageLimit{flag: "--max-age", subject: "restorable point", limit: limit, timeOf: r.newestTime}, now)
 }
 
 // RequireBackupAge is RequireAge for the newest good backup itself, without the logs that continue it.
@@ -39,12 +40,12 @@ func (r *Result) RequireBackupAge(limit time.Duration, now time.Time) {
 }
 
 // backupTime is newestTime without the logs.
-func (r *Result) backupTime(s report.Series) (made time.Time, ok bool) {
+func (r *Result) backupTime(s report.Series) (made wallclock.Time, ok bool) {
 	if s.Newest == nil || !s.Encrypted.IsZero() {
-		return s.Encrypted, !s.Encrypted.IsZero()
+		return s.EncryptedClock(r.entriesOf(s.Name)), !s.Encrypted.IsZero()
 	}
 	b := lists.First(r.entriesOf(s.Name), func(b report.Backup) bool { return b.Name == s.Newest.Backup })
-	return b.Time, true
+	return b.Clock(), true
 }
 
 // entriesOf returns the backups of a series. A hosting server has thousands of series, so they are sorted only once.
@@ -135,7 +136,13 @@ func (r *Result) DescribeSchedules() {
 }
 
 func (r *Result) scheduleOf(s *report.Series) schedule.Schedule {
-	return schedule.New(lists.Map(r.entriesOf(s.Name), func(b report.Backup) time.Time { return b.Time }))
+	return schedule.New(lists.Map(r.entriesOf(s.Name), func(b report.Backup) time.Time { return onItsClock(b.Clock()) }))
+}
+
+// onItsClock returns the estimate of a time with the weekday that its job has seen.
+func onItsClock(t wallclock.Time) time.Time {
+	east := t.Reading.Sub(t.Estimate())
+	return t.Estimate().In(time.FixedZone("", int(east/time.Second)))
 }
 
 // WarnOfOverdueJobs follows DescribeSchedules, and RequireAge with the same limit, which may be 0. Logs keep a restorable point recent
@@ -151,26 +158,27 @@ func (r *Result) WarnOfOverdueJobs(limit time.Duration, now time.Time) {
 		}
 
 		// A later run that lacks data has a verdict of its own.
-		if b := lists.First(r.entriesOf(s.Name), func(b report.Backup) bool { return b.IsIncomplete }); b.Time.After(made) {
-			made = b.Time
+		if b := lists.First(r.entriesOf(s.Name), func(b report.Backup) bool { return b.IsIncomplete }); b.Time.After(made.Estimate()) {
+			made = b.Clock()
 		}
 
-		lastWrite, _ := newestTime(*s)
-		s.Due = r.scheduleOf(s).Due(made, lastWrite)
-		if s.Due.IsZero() && limit > 0 {
-			s.Due = made.Add(max(limit, longestPause, periods[s.Period]+day))
+		lastWrite, _ := r.newestTime(*s)
+		if due := r.scheduleOf(s).Due(onItsClock(made), lastWrite.Estimate()); !due.IsZero() {
+			s.Due = made.Latest().Add(due.Sub(made.Estimate())) // it has to be overdue in every zone
+		} else if limit > 0 {
+			s.Due = made.Latest().Add(max(limit, longestPause, periods[s.Period]+day))
 		}
 
 		isOverdue := !s.Due.IsZero() && now.After(s.Due) && len(r.Backups.Running) == 0
-		if isOverdue && !r.hasUncheckedSince(s, made) {
-			s.Warning = r.describeOverdue(s, now.Sub(made), end.After(s.Due)) + prose.If(s.Warning != "", "; %s", s.Warning)
+		if isOverdue && !r.hasUncheckedSince(s, made.Estimate()) {
+			s.Warning = r.describeOverdue(s, ageAt(now, made), end.After(s.Due)) + prose.If(s.Warning != "", "; %s", s.Warning)
 		}
 	}
 }
 
 // describeOverdue tells a job that has stopped while other files arrived from a folder that may only be an old copy.
-func (r *Result) describeOverdue(s *report.Series, since time.Duration, hasNewerFiles bool) string {
-	text := prose.If(len(r.Backups.Series) > 1, "%s: ", s.Name) + "the newest " + prose.If(!s.Encrypted.IsZero(), "encrypted ") + "backup is " + age(since) + " old" +
+func (r *Result) describeOverdue(s *report.Series, since string, hasNewerFiles bool) string {
+	text := prose.If(len(r.Backups.Series) > 1, "%s: ", s.Name) + "the newest " + prose.If(!s.Encrypted.IsZero(), "encrypted ") + "backup is " + since + " old" +
 		prose.If(s.Schedule != "", ", but its job ran %s", s.Schedule)
 	if hasNewerFiles {
 		return text + "; check that job. If it has ended, use --exclude, and for another schedule --max-backup-age"
@@ -190,17 +198,22 @@ func (r *Result) hasUncheckedSince(s *report.Series, since time.Time) bool {
 	})
 }
 
-func (a ageLimit) whyTooOld(s report.Series, made time.Time, limit time.Duration, now time.Time) string {
+func (a ageLimit) whyTooOld(s report.Series, made wallclock.Time, limit time.Duration, now time.Time) string {
 	subject := "the newest " + prose.Either(s.Encrypted.IsZero(), a.subject, "encrypted backup")
 	switch {
 	case made.IsZero():
 		return a.flag + ": the newest usable backup does not state when it was made"
-	case made.Sub(now) > backups.MaxZoneError:
-		return subject + " is dated " + backups.Clock(made) + ", in the future, so its age is unknown"
-	case now.Sub(made) > limit:
-		return fmt.Sprintf("%s is %s old, and %s allows %s", subject, age(now.Sub(made)), a.flag, age(limit))
+	case made.IsAfter(now.Add(day)):
+		return subject + " is dated " + backups.DescribeTime(made) + ", in the future, so its age is unknown"
+	case made.IsBefore(now.Add(-limit)):
+		return fmt.Sprintf("%s is %s old, and %s allows %s", subject, ageAt(now, made), a.flag, age(limit))
 	}
 	return ""
+}
+
+// ageAt describes the least age that a time has in any zone.
+func ageAt(now time.Time, made wallclock.Time) string {
+	return prose.If(!made.Zone.IsKnown(), "at least ") + age(now.Sub(made.Latest()))
 }
 
 func age(d time.Duration) string {

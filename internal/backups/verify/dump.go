@@ -15,7 +15,7 @@ import (
 func (e *examination) examineDump() {
 	s := e.Summary
 	e.node.Position = cmp.Or(e.Describe(), "-")
-	e.node.How = prose.Either(e.IsDir || len(s.Omissions) > 0, "an SQL dump", "a complete SQL dump") + prose.If(e.HasTime, " of %s", backups.Clock(e.Time)) +
+	e.node.How = prose.Either(e.IsDir || len(s.Omissions) > 0, "an SQL dump", "a complete SQL dump") + prose.If(e.HasTime, " of %s", backups.DescribeTime(e.Time)) +
 		", with " + prose.Count(s.Application.Tables, "table") + " and " + prose.Count(s.Application.Rows, "row")
 	switch {
 	case e.Fault != nil:

@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -162,14 +163,14 @@ func describeFolder(ctx context.Context, f *backups.Folder) *report.Backups {
 	for _, g := range f.LogGaps {
 		d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: g.Text, From: g.Begins, To: g.Resumes, IsWarning: g.IsWarning})
 	}
-	d.End = endOf(d, lists.Map(f.Unfinished, func(b *backups.Backup) time.Time { return b.Time }))
+	d.End = endOf(d, lists.Map(f.Unfinished, func(b *backups.Backup) time.Time { return notInFuture(b.Time) }))
 
 	d.Newest = describePoint(f.Point)
 	for _, s := range f.Series {
 		if p := s.Point; p != nil && p.Gap != nil {
 			g := p.Gap
 			text := g.Text + prose.If(p != f.Point, ", after %s", p.Backup.Name)
-			d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: text, From: p.Time(), To: g.Resumes, EndsReplay: p == f.Point, IsFault: !g.IsEncrypted && !g.IsLimit})
+			d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: text, From: p.Time().Estimate(), To: g.Resumes, EndsReplay: p == f.Point, IsFault: !g.IsEncrypted && !g.IsLimit})
 		}
 	}
 	return report.Complete(d)
@@ -178,13 +179,22 @@ func describeFolder(ctx context.Context, f *backups.Folder) *report.Backups {
 // endOf returns the latest of the times in a folder, and of some others.
 func endOf(d *report.Backups, times []time.Time) time.Time {
 	times = append(times, d.End)
-	times = append(times, lists.Map(d.Entries, func(b report.Backup) time.Time { return b.Time })...)
+	times = append(times, lists.Map(d.Entries, func(b report.Backup) time.Time { return notInFuture(b.Clock()) })...)
 	times = append(times, lists.Map(d.Logs, func(l report.LogRange) time.Time { return l.To })...)
 	return slices.MaxFunc(times, time.Time.Compare)
 }
 
+// notInFuture returns the estimate of a time, unless its file shows that it is too late.
+func notInFuture(t wallclock.Time) time.Time {
+	if t.IsBefore(t.Estimate()) {
+		return t.Latest()
+	}
+	return t.Estimate()
+}
+
 func describeBackup(b *backups.Backup) report.Backup {
-	d := report.Backup{Name: b.Name, Path: b.Path, Kind: string(b.Kind), Time: b.Time, Server: b.Server, Position: b.Describe(), Verdict: b.Outcome()}
+	d := report.Backup{Name: b.Name, Path: b.Path, Kind: string(b.Kind), Server: b.Server, Position: b.Describe(), Verdict: b.Outcome()}
+	d.Moment = report.MomentOf(b.Time)
 	d.Series = b.Series.Name
 	d.Size = b.StoredSize
 	if s := b.Summary; s != nil {

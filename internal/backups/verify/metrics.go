@@ -65,12 +65,12 @@ func (r *Result) WriteMetrics(w io.Writer, check Check) error {
 	}
 	bySeries("backup_ok", "1 if the checked backups of the series have no fault and are recent enough.", func(s report.Series) int64 { return isGood[s.Verdict] })
 	bySeries("backup_timestamp_seconds", "Time of the newest restorable point or encrypted backup, 0 if there is none.", func(s report.Series) int64 {
-		newest, _ := newestTime(s)
-		return max(newest.Unix(), 0)
+		newest, _ := r.newestTime(s)
+		return max(notInFuture(newest).Unix(), 0)
 	})
 	bySeries("backup_run_timestamp_seconds", "Time of the newest usable or encrypted backup without its logs, 0 if there is none.", func(s report.Series) int64 {
 		made, _ := r.backupTime(s)
-		return max(made.Unix(), 0)
+		return max(notInFuture(made).Unix(), 0)
 	})
 	bySeries("backup_size_bytes", "Stored size of the backups that restore that point.", func(s report.Series) int64 { return s.Size })
 	_, err := io.WriteString(w, out.String())

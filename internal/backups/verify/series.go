@@ -5,10 +5,10 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -39,7 +39,7 @@ func describeSeries(ctx context.Context, f *backups.Folder, s *backups.Series) r
 		}
 	}
 	if b := s.Sealed(); b != nil {
-		d.Encrypted = b.Time
+		d.Encrypted = b.Time.Estimate()
 		d.Size = b.StoredSize
 	}
 	if len(s.Changes.Losses) > 0 {
@@ -66,11 +66,11 @@ func describePeriod(p backups.Period) report.Period {
 }
 
 // newestTime returns the time by which the age of a series is measured. ok is false if it has no point and no encrypted file.
-func newestTime(s report.Series) (newest time.Time, ok bool) {
+func (r *Result) newestTime(s report.Series) (newest wallclock.Time, ok bool) {
 	if s.Newest == nil || s.Encrypted.After(s.Newest.Time) {
-		return s.Encrypted, !s.Encrypted.IsZero()
+		return s.EncryptedClock(r.entriesOf(s.Name)), !s.Encrypted.IsZero()
 	}
-	return s.Newest.Time, true
+	return s.Newest.Clock(), true
 }
 
 // AllowEncrypted lets the backups pass of which only the age and the size can be seen. They stay listed, without a verdict.
@@ -110,7 +110,7 @@ func describePoint(p *backups.Point) *report.RestorePoint {
 		end.GTIDs = cmp.Or(end.GTIDs, p.Backup.StatedGTIDs())
 	}
 	return &report.RestorePoint{
-		Time: p.DataTime(), Position: p.Position(), Backup: p.Backup.Name, Needs: p.Needs(), Transactions: p.Replay.Transactions,
+		Moment: report.MomentOf(p.DataTime()), Position: p.Position(), Backup: p.Backup.Name, Needs: p.Needs(), Transactions: p.Replay.Transactions,
 		LogFile: end.File, LogOffset: end.Offset, GTIDs: end.GTIDs, Caveat: p.Caveat(),
 	}
 }

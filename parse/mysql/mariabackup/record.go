@@ -34,14 +34,14 @@ type Record struct {
 	Checkpoints string // name of the file with the LSNs, "" if it is missing
 	Info        string // name of the file with times and versions, "" if it is missing
 
-	Type     string    // backup_type
-	FromLSN  uint64    // an increment has the pages that changed after it
-	ToLSN    uint64    // the server's last checkpoint during the run
-	LastLSN  uint64    // the end of the copied redo log
-	RunID    string    // a UUID that the server made for the run
-	Server   string    // its version
-	End      time.Time // in UTC; zero if it is not recorded
-	Partial  bool      // made with --databases, --tables or their like
+	Type     string         // backup_type
+	FromLSN  uint64         // an increment has the pages that changed after it
+	ToLSN    uint64         // the server's last checkpoint during the run
+	LastLSN  uint64         // the end of the copied redo log
+	RunID    string         // a UUID that the server made for the run
+	Server   string         // its version
+	End      wallclock.Time // zero if it is not recorded
+	Partial  bool           // made with --databases, --tables or their like
 	Position LogPosition
 	GTIDSet  string // MySQL's
 
@@ -159,22 +159,21 @@ func newPosition(fields []string) LogPosition {
 	return p
 }
 
-// endTime converts end_time, which is local and has no zone. The UUID of the run is made at the same moment and
-// has the time in UTC (RFC 9562, version 1), which gives the offset. Without it, the result is only an estimate.
-func endTime(local, runID string) time.Time {
-	asUTC, err := time.Parse(time.DateTime, local)
+// endTime reads end_time, which is local and has no zone. The UUID of the run is made at the same moment and
+// has the time in UTC (RFC 9562, version 1), which gives the zone.
+func endTime(local, runID string) wallclock.Time {
+	reading, err := time.Parse(time.DateTime, local)
 	if err != nil {
-		return time.Time{}
+		return wallclock.Time{}
 	}
+
+	var zone wallclock.Zone
 	if id, err := hex.DecodeString(strings.ReplaceAll(runID, "-", "")); err == nil && len(id) == 16 && id[6]>>4 == 1 {
 		const secondsBeforeUnix = 12219292800
 		ticks := uint64(binary.BigEndian.Uint16(id[6:])&0xfff)<<48 | uint64(binary.BigEndian.Uint16(id[4:]))<<32 | uint64(binary.BigEndian.Uint32(id))
-		difference := asUTC.Sub(time.Unix(int64(ticks/1e7)-secondsBeforeUnix, 0))
-		if offset := difference.Round(15 * time.Minute); offset.Abs() <= 14*time.Hour && (difference-offset).Abs() < 2*time.Minute {
-			return asUTC.Add(-offset)
-		}
+		zone = wallclock.Measure(reading, time.Unix(int64(ticks/1e7)-secondsBeforeUnix, 0), 2*time.Minute)
 	}
-	return wallclock.Zone{}.At(asUTC).Estimate()
+	return zone.At(reading)
 }
 
 // readEither reads a file under the name that MariaDB 11.1 and later use, or the older one.

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
@@ -47,7 +47,7 @@ func Recognize(fsys fs.FS, dir string, entries []fs.DirEntry) bool {
 
 // A Dump is what the metadata and the names of the files say.
 type Dump struct {
-	Finished  time.Time // in UTC, from the local time of this machine; zero if the run did not finish
+	Finished  wallclock.Time // without a zone; zero if the run did not finish
 	Position  Position
 	Databases []string                    // sorted
 	Files     []File                      // with SQL

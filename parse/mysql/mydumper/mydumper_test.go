@@ -34,7 +34,7 @@ func TestRead(t *testing.T) {
 		d, err := Read(files, ".")
 		require.NoError(t, err)
 		rows := map[sqldump.TableName]int64{{Database: "my-shop", Table: "a"}: 7}
-		finished := wallclock.Zone{}.At(time.Date(2026, 3, 14, 2, 10, 0, 0, time.UTC)).Estimate()
+		finished := wallclock.Zone{}.At(time.Date(2026, 3, 14, 2, 10, 0, 0, time.UTC))
 		assert.Equal(t, &Dump{Finished: finished, Databases: []string{"my-shop"}, Files: want, Rows: rows}, d)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"regexp"
-	"time"
 
 	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/text/plain"
@@ -23,7 +22,7 @@ type Head struct {
 	FirstOfAll string // the database that such a dump starts with, "" if the first bytes do not show it
 
 	// Times has the time that the dump states, in UTC, or all that it may mean, the earliest first. Read adds that of the closing line.
-	Times []time.Time
+	Times []wallclock.Time
 
 	form             *Form   // nil if the program is not known
 	ending           *Ending // of another program than mysqldump; nil if it writes none

@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 const otherBody = "CREATE TABLE IF NOT EXISTS `a` (\n  `id` int,\n  `note` text\n);\nCREATE TABLE `empty` (`id` int);\n" +
@@ -66,7 +68,7 @@ func TestOtherPrograms(t *testing.T) {
 		assert.False(t, read(t, []byte(dump+"\n"+tt.head+otherBody)).IsComplete, "a second dump that ends early")
 	}
 	adminer := otherPrograms[2]
-	assert.Equal(t, time.Date(2026, 3, 14, 2, 0, 0, 0, time.UTC), read(t, []byte(adminer.head+adminer.ending)).Times[0])
+	assert.Equal(t, wallclock.Instant(time.Date(2026, 3, 14, 2, 0, 0, 0, time.UTC)), read(t, []byte(adminer.head+adminer.ending)).Times[0])
 }
 
 func TestDumpsWithoutAnEndMark(t *testing.T) {

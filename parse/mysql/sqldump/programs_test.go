@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 func TestErrorsInComments(t *testing.T) {
@@ -47,7 +48,7 @@ func TestErrorsInComments(t *testing.T) {
 
 func TestStatedTimes(t *testing.T) {
 	const phpMyAdmin = "-- phpMyAdmin SQL Dump\n-- version 5.2.1\n-- https://www.phpmyadmin.net/\n-- Host: 127.0.0.1:3306\n-- "
-	want := time.Date(2016, 3, 8, 14, 5, 0, 0, time.Local).UTC()
+	want := time.Date(2016, 3, 8, 14, 5, 0, 0, time.UTC)
 	for head, meanings := range map[string]int{
 		phpMyAdmin + "Generation Time: Mar 08, 2016 at 02:05 PM":     1,
 		phpMyAdmin + "Erstellungszeit: 08. Mrz 2016 um 14:05":        12,
@@ -68,7 +69,7 @@ func TestStatedTimes(t *testing.T) {
 	} {
 		times := read(t, []byte(head+"\r\n")).Times
 		assert.Len(t, times, meanings, head)
-		assert.Contains(t, lists.Map(times, time.Time.UTC), want, head)
+		assert.Contains(t, lists.Map(times, wallclock.Time.Estimate), want, head)
 	}
 	assert.Empty(t, ReadHead([]byte(phpMyAdmin+"Server version: 10.11.19-MariaDB-1:10.11.19+maria~ubu2204\n")).Times)
 	assert.Empty(t, ReadHead([]byte(phpMyAdmin+"Generation Time: Feb 31, 2016 at 02:05 PM\n")).Times)

@@ -9,17 +9,17 @@ import (
 	"errors"
 	"io"
 	"slices"
-	"time"
 
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/text/plain"
 )
 
 // A Summary describes a dump.
 type Summary struct {
 	Head
-	Server    string    // its version, "" if it is not stated
-	Completed time.Time // of the closing line of mysqldump, which states no zone: in UTC, from the local time of this machine. Zero if there is none
-	LogFile   string    // "" without --master-data
+	Server    string         // its version, "" if it is not stated
+	Completed wallclock.Time // of the closing line of mysqldump, which states no zone. Zero if there is none
+	LogFile   string         // "" without --master-data
 	LogOffset int64
 	GTIDs     string
 	GTIDSet   string // MySQL's, from before the first table

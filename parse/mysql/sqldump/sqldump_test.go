@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/fixtures"
-	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // sample was written by mariadb-dump 10.11.19 --all-databases --single-transaction --master-data=2 --gtid.
@@ -38,7 +37,7 @@ func TestRead(t *testing.T) {
 		s := read(t, variant)
 		assert.True(t, s.IsComplete && s.HasUsers && !s.LacksEndMark, name)
 		assert.Equal(t, []any{"binlog.000002", int64(2787), "0-1-29"}, []any{s.LogFile, s.LogOffset, s.GTIDs}, name)
-		assert.Equal(t, "2026-12-28 04:51:24 local time", wallclock.Of(s.Completed).String(), name)
+		assert.Equal(t, "2026-12-28 04:51:24 local time", s.Completed.String(), name)
 	}
 }
 

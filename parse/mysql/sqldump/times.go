@@ -20,12 +20,14 @@ var (
 	englishMonth = regexp.MustCompile(`(?i)^(` + monthNames + `)[a-z]* \d\d?,? \d{4}|\d[-. ]+(?:de )?(` + monthNames + `)`)
 )
 
-// readTimes returns every time that a text may mean, the earliest first. Without a zone, each is a wallclock estimate. There are several if the name of the month or of
+// readTimes returns every time that a text may mean, the earliest first. There are several if the name of the month or of
 // the half of the day is translated (phpMyAdmin's Util::localisedDate, with the formats of its catalogues).
-func readTimes(text string, zone wallclock.Zone) (times []time.Time) {
+func readTimes(text string, zone wallclock.Zone) (times []wallclock.Time) {
 	for _, layout := range []string{time.DateTime + " -0700", time.RFC1123Z} {
 		if t, err := time.Parse(layout, text); err == nil {
-			return []time.Time{t.UTC()}
+			_, seconds := t.Zone()
+			east := time.Duration(seconds) * time.Second
+			return []wallclock.Time{wallclock.East(east).At(t.UTC().Add(east))}
 		}
 	}
 
@@ -38,13 +40,13 @@ func readTimes(text string, zone wallclock.Zone) (times []time.Time) {
 		for _, hour := range readHours(toInt(m[2]), suffix) {
 			t := time.Date(date.year, time.Month(date.month), date.day, hour, toInt(m[3]), toInt(m[4]), 0, time.UTC)
 			if int(t.Month()) == date.month && t.Day() == date.day { // otherwise there is no such day
-				times = append(times, zone.At(t).Estimate())
+				times = append(times, zone.At(t))
 			}
 		}
 	}
 
-	slices.SortFunc(times, time.Time.Compare)
-	return slices.CompactFunc(times, time.Time.Equal)
+	slices.SortFunc(times, func(a, b wallclock.Time) int { return a.Reading.Compare(b.Reading) })
+	return slices.Compact(times)
 }
 
 type date struct{ year, month, day int }
@@ -99,7 +101,7 @@ func toInt(digits string) int {
 }
 
 // Times returns what a closing line states, nil if that is no time.
-func (e *Ending) Times(line []byte) []time.Time {
+func (e *Ending) Times(line []byte) []wallclock.Time {
 	var zone wallclock.Zone
 	if e.isUTC {
 		zone = wallclock.East(0)
