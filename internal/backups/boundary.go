@@ -11,7 +11,6 @@ import (
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
-	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // DescribeBoundary adds the transactions on both sides of a point to its set. It counts those that are left out, up to the first gap.
@@ -65,6 +64,7 @@ func (p *Point) describeBoundary(ctx context.Context, set *analyze.BackupSet, li
 type change struct {
 	verb, database, object string
 	newName                ddl.Place // of a renamed table
+	isAltered              bool      // its verb does not say that it is renamed
 }
 
 // A digest collects the changes of the current transaction.
@@ -76,11 +76,13 @@ type digest struct {
 
 const maxChanges = 2
 
+const deleteFrom = "DELETE FROM"
+
 // rowVerbs has the types of rows events (MariaDB/server sql/log_event.h Log_event_type; 39 is MySQL's partial update).
 var rowVerbs = map[binlog.Type]string{
 	23: "INSERT INTO", 30: "INSERT INTO", 166: "INSERT INTO", 169: "INSERT INTO",
 	24: "UPDATE", 31: "UPDATE", 39: "UPDATE", 167: "UPDATE", 170: "UPDATE",
-	25: "DELETE FROM", 32: "DELETE FROM", 168: "DELETE FROM", 171: "DELETE FROM",
+	25: deleteFrom, 32: deleteFrom, 168: deleteFrom, 171: deleteFrom,
 }
 
 func (d *digest) add(e *binlog.Event) {
@@ -96,7 +98,7 @@ func (d *digest) add(e *binlog.Event) {
 			}
 			d.tables[id] = table
 		}
-	case binlog.QueryType:
+	case binlog.QueryType, binlog.QueryCompressedType:
 		d.addStatement(e)
 	default:
 		if verb := rowVerbs[e.Type]; verb != "" {
@@ -106,42 +108,46 @@ func (d *digest) add(e *binlog.Event) {
 }
 
 func (d *digest) addStatement(e *binlog.Event) {
-	q, ok := binlog.ParseQuery(e)
-	s, err := rowlog.ParseStatement(e)
-	if !ok || err != nil {
+	s, ok := statementIn(e)
+	if !ok {
 		return
 	}
-	if s.IsBoundary() || s.IsSavepoint() || q.Class == binlog.OtherClass {
-		return
+
+	var changes []change
+	if parsed := ddl.SchemaChange(s.Text, s.Database); parsed == nil {
+		changes = rowChanges(ddl.Effects(string(s.Text), s.Database))
+	} else if !parsed.IsAboutAccounts() { // their names are not shown
+		changes = schemaChanges(parsed)
 	}
-	w := ddl.Classify(string(s.Text), s.Database)
-	if w.Verb != "" {
-		d.record(change{verb: w.Verb + prepositions[w.Verb], database: w.Target.Database, object: w.Target.Object})
-		return
+	if words := binlog.Classify(s.Text).Words(); len(changes) == 0 && words != "" {
+		changes = []change{{verb: words}}
 	}
-	parsed := w.Schema
-	if parsed == nil || len(parsed.Targets) == 0 || parsed.IsAboutAccounts() {
-		d.record(change{verb: string(q.Class)})
-		return
-	}
-	for _, c := range schemaChanges(string(q.Class), parsed) {
+
+	for _, c := range changes {
 		d.record(c)
 	}
 }
 
-// schemaChanges returns one change for each object of a statement. The names keep their case, which may tell two tables apart.
-func schemaChanges(verb string, s *ddl.Statement) (changes []change) {
-	for _, p := range s.Places {
-		if p.Role == ddl.Subject || p.Role == ddl.Partner {
-			changes = append(changes, change{verb: verb, database: p.Database, object: p.Object})
-		} else if p.Role == ddl.Renamed && len(changes) > 0 {
-			changes[len(changes)-1].newName = p
+func rowChanges(effects ddl.EffectList) (changes []change) {
+	for _, e := range effects {
+		if e.Kind != ddl.Unknown {
+			changes = append(changes, change{verb: e.Words, database: e.Table.Database, object: e.Table.Object})
 		}
 	}
 	return changes
 }
 
-var prepositions = map[string]string{"INSERT": " INTO", "REPLACE": " INTO", "DELETE": " FROM"}
+// schemaChanges returns one change for each object of a statement. The names keep their case, which may tell two tables apart.
+func schemaChanges(s *ddl.Statement) (changes []change) {
+	for _, p := range s.Places {
+		if p.Role == ddl.Subject || p.Role == ddl.Partner {
+			changes = append(changes, change{verb: s.Words(), database: p.Database, object: p.Object, isAltered: s.OnTargets.Has(ddl.Altered)})
+		} else if p.Role == ddl.Successor && len(changes) > 0 {
+			changes[len(changes)-1].newName = p
+		}
+	}
+	return changes
+}
 
 func (d *digest) record(c change) {
 	switch {
@@ -163,7 +169,7 @@ func (d *digest) describe(x transaction, names *analyze.Names) string {
 	texts := lists.Map(d.changes, func(c change) string {
 		text := strings.TrimSpace(c.verb + " " + name(c.database, c.object))
 		if c.newName.Object != "" {
-			text += prose.Either(strings.HasPrefix(c.verb, "RENAME"), " TO ", " RENAME TO ") + name(c.newName.Database, c.newName.Object)
+			text += prose.Either(c.isAltered, " RENAME TO ", " TO ") + name(c.newName.Database, c.newName.Object)
 		}
 		return text
 	})

@@ -18,6 +18,8 @@ func TestStatementsAreDescribedWithoutValues(t *testing.T) {
 		"INSERT IGNORE INTO shop.cards VALUES ('4111111111111')":   "INSERT INTO shop.cards",
 		"delete from shop.orders where note = 'secret'":            "DELETE FROM shop.orders",
 		"CREATE USER clerk IDENTIFIED BY 'secret'":                 "CREATE USER",
+		"SET STATEMENT lock_wait_timeout = 1 FOR TRUNCATE s.a":     "TRUNCATE TABLE s.a",
+		"DELETE x FROM s.a JOIN s.b x USING (id)":                  "DELETE FROM s.b",
 		"DROP DATABASE shop":                                       "DROP DATABASE shop",
 		"DROP TABLE Shop.Orders, Shop.orders":                      "DROP TABLE Shop.Orders; DROP TABLE Shop.orders",
 		"rename table s.a to s.b":                                  "RENAME TABLE s.a TO s.b",

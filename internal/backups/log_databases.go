@@ -9,7 +9,6 @@ import (
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/frm"
-	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // A databaseChange is a statement that creates or drops a database.
@@ -19,18 +18,12 @@ type databaseChange struct {
 }
 
 func databaseChangeOf(e *binlog.Event) databaseChange {
-	if q, _ := binlog.ParseQuery(e); q.Class != "CREATE DATABASE" && q.Class != "DROP DATABASE" {
-		return databaseChange{}
+	for _, effect := range slices.Backward(effectsOf(e)) { // CREATE OR REPLACE drops it first
+		if effect.IsOfDatabase() && (effect.Kind == ddl.Created || effect.Kind == ddl.Dropped) {
+			return databaseChange{effect.Table.Database, effect.Kind == ddl.Dropped}
+		}
 	}
-	s, err := rowlog.ParseStatement(e)
-	if err != nil {
-		return databaseChange{}
-	}
-	parsed := ddl.Parse(string(s.Text), s.Database)
-	if len(parsed.Places) == 0 {
-		return databaseChange{}
-	}
-	return databaseChange{parsed.Places[0].Database, parsed.Verb == "DROP"}
+	return databaseChange{}
 }
 
 // Databases returns the databases of the application at the point, sorted. ok is false if the backup cannot be listed.

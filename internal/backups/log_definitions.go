@@ -3,7 +3,6 @@ package backups
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -12,17 +11,25 @@ import (
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
-// A definition is a logged statement that creates, empties or removes a table or a database, or deletes rows.
+// A definition is what a logged statement or row event has done to a table or a database, if that can explain a difference between backups.
 type definition struct {
-	at        Offset
-	time      time.Time
-	lastAt    int64 // differs from the offset only for deletes
-	lastTime  time.Time
-	name      ddl.Name
-	isRemoval bool
-	keepsRows bool // CREATE TABLE IF NOT EXISTS, which some applications run at each start
-	isDelete  bool // it stands for all deletes from the table in one log
+	at       Offset
+	time     time.Time
+	lastAt   int64 // differs from the offset only for losesRows
+	lastTime time.Time
+	name     ddl.Name
+	fate     tableFate
 }
+
+type tableFate uint8
+
+const (
+	startsAnew tableFate = iota // it is created, or another table takes its name
+	mayExist                    // CREATE TABLE IF NOT EXISTS, which some applications run at each start
+	vanishes                    // it is dropped, or gets another name
+	isCleared                   // it still exists, but has lost all rows, or those of some partitions
+	losesRows                   // it stands for all deletes from the table in one log
+)
 
 // definitions are in the order of the logs.
 type definitions []definition
@@ -33,28 +40,33 @@ func (d definition) isAbout(database, table string) bool {
 	if database == "" {
 		return d.name.Object == name.Object
 	}
-	return d.name == name || d.name == ddl.NewName(database, "") && d.isRemoval
+	return d.name == name || d.name == ddl.NewName(database, "") && d.fate == vanishes
 }
 
-// resets reports whether a statement has discarded the rows of a table.
+func (all definitions) has(database, table string, fates ...tableFate) bool {
+	return slices.ContainsFunc(all, func(d definition) bool { return d.isAbout(database, table) && slices.Contains(fates, d.fate) })
+}
+
+// resets reports whether a statement has discarded the rows of a table, or a part of them whose size is not logged.
 func (all definitions) resets(database, table string) bool {
-	return slices.ContainsFunc(all, func(d definition) bool { return d.isAbout(database, table) && !d.keepsRows && !d.isDelete })
+	return all.has(database, table, startsAnew, vanishes, isCleared)
 }
 
 // deletesFrom reports whether rows of a table were deleted, however few.
 func (all definitions) deletesFrom(database, table string) bool {
-	return slices.ContainsFunc(all, func(d definition) bool { return d.isAbout(database, table) && d.isDelete })
+	return all.has(database, table, losesRows)
 }
 
+// concerns reports whether a statement has created or removed a table.
 func (all definitions) concerns(database, table string) bool {
-	return slices.ContainsFunc(all, func(d definition) bool { return d.isAbout(database, table) && !d.isDelete })
+	return all.has(database, table, startsAnew, mayExist, vanishes)
 }
 
 // removes goes by the last statement: a table that was dropped and created again belongs in the next backup.
 func (all definitions) removes(database, table string) bool {
 	for _, d := range slices.Backward(all) {
-		if d.isAbout(database, table) && !d.isDelete {
-			return d.isRemoval
+		if d.isAbout(database, table) && d.fate != losesRows {
+			return d.fate == vanishes
 		}
 	}
 	return false
@@ -137,25 +149,19 @@ func (f *Folder) definitionsIn(ctx context.Context, l *Log) definitions {
 		return found
 	}
 
-	var deletes deleteFinder
+	finder := definitionFinder{tables: map[uint64]ddl.Name{}}
 	firstDelete := map[ddl.Name]int{}
 	_, _ = l.walkEvents(ctx, func(e *binlog.Event) { // an unread statement explains nothing
 		when := time.Unix(int64(e.Time), 0).UTC()
-		name, isDelete := deletes.add(e)
-		if at, isKnown := firstDelete[name]; isDelete && isKnown {
-			found[at].lastAt, found[at].lastTime = e.Offset, when
-			return
-		}
+		for _, d := range finder.add(e) {
+			if d.fate == losesRows {
+				if at, isKnown := firstDelete[d.name]; isKnown {
+					found[at].lastAt, found[at].lastTime = e.Offset, when
+					continue
+				}
+				firstDelete[d.name] = len(found)
+			}
 
-		var added definitions
-		if isDelete {
-			firstDelete[name] = len(found)
-			added = definitions{{name: name, isDelete: true}}
-		} else if (e.Type == binlog.QueryType || e.Type == binlog.QueryCompressedType) && !isRowStatement(e) {
-			added = definedBy(e)
-		}
-
-		for _, d := range added {
 			d.at, d.time, d.lastAt, d.lastTime = Offset{l.Name, e.Offset}, when, e.Offset, when
 			found = append(found, d)
 		}
@@ -167,54 +173,80 @@ func (f *Folder) definitionsIn(ctx context.Context, l *Log) definitions {
 	return found
 }
 
-func definedBy(e *binlog.Event) (found definitions) {
-	if change := databaseChangeOf(e); change.name != "" {
-		return definitions{{name: ddl.NewName(change.name, ""), isRemoval: change.isDropped}}
-	}
-	s, err := rowlog.ParseStatement(e)
-	if err != nil || s.IsBoundary() {
-		return nil
-	}
-
-	parsed := ddl.Parse(string(s.Text), s.Database)
-	isRenamed := parsed.Verb == "RENAME" || parsed.Verb == "ALTER" && len(parsed.Targets) > 1
-	changesTables := isRenamed || slices.Contains([]string{"CREATE", "DROP", "TRUNCATE"}, parsed.Verb)
-	if !parsed.IsAboutTables() || parsed.IsTemporary || !changesTables {
-		return nil
-	}
-
-	mayExist := parsed.Verb == "CREATE" && parsed.IsConditional && !parsed.Replaces
-	for i, name := range parsed.Targets {
-		isOldName := isRenamed && i%2 == 0
-		found = append(found, definition{name: name, isRemoval: isOldName || parsed.Verb == "DROP", keepsRows: mayExist})
-	}
-	return found
-}
-
-// A deleteFinder recognizes deletes in row events and in statements.
-type deleteFinder struct {
+// A definitionFinder reads row events and statements.
+type definitionFinder struct {
 	tables map[uint64]ddl.Name // of the current transaction
+	found  definitions         // reused
 }
 
-func (f *deleteFinder) add(e *binlog.Event) (table ddl.Name, isDelete bool) {
+// add returns the definitions of an event, without their places.
+func (f *definitionFinder) add(e *binlog.Event) definitions {
+	f.found = f.found[:0]
 	switch {
 	case e.Type == binlog.XIDType:
 		clear(f.tables)
 	case e.Type == binlog.TableMapType:
 		if m, ok := binlog.ParseTableMap(e); ok {
-			if f.tables == nil {
-				f.tables = map[uint64]ddl.Name{}
-			}
 			f.tables[rowlog.TableID(e)] = ddl.NewName(m.Database, m.Table)
 		}
-	case strings.HasPrefix(rowVerbs[e.Type], "DELETE"):
-		table, isDelete = f.tables[rowlog.TableID(e)]
-	case e.Type == binlog.QueryType:
-		s, err := rowlog.ParseStatement(e)
-		if err == nil && strings.EqualFold(string(s.Text[:min(len(s.Text), len("DELETE"))]), "DELETE") {
-			target, verb := ddl.WrittenTable(string(s.Text), s.Database)
-			return target.Name(), verb != ""
+	case rowVerbs[e.Type] == deleteFrom:
+		if name, ok := f.tables[rowlog.TableID(e)]; ok {
+			f.note(name, losesRows)
+		}
+	default:
+		for _, effect := range effectsOf(e) {
+			f.addEffect(effect)
 		}
 	}
-	return table, isDelete
+	return f.found
+}
+
+func (f *definitionFinder) note(name ddl.Name, fate tableFate) {
+	f.found = append(f.found, definition{name: name, fate: fate})
+}
+
+// addEffect takes only what is proven: a definition excuses a backup that lacks something, so an unknown effect must not count.
+func (f *definitionFinder) addEffect(e ddl.Effect) {
+	name := e.Table.Name()
+	switch {
+	case e.Kind == ddl.Created && e.IsConditional:
+		f.note(name, mayExist)
+	case e.Kind == ddl.Created:
+		f.note(name, startsAnew)
+	case e.Kind == ddl.Dropped:
+		f.note(name, vanishes)
+	case e.Kind == ddl.Renamed:
+		f.note(name, vanishes)
+		f.note(e.Other.Name(), startsAnew)
+	case e.Kind == ddl.Exchanged:
+		f.note(name, isCleared)
+		f.note(e.Other.Name(), isCleared)
+	case e.Kind == ddl.Emptied, e.Kind == ddl.RowsRemoved && e.IsOfPartitions:
+		f.note(name, isCleared)
+	case e.Kind == ddl.RowsRemoved:
+		f.note(name, losesRows)
+	}
+}
+
+// statementIn returns the statement of a query event, also of a compressed one. ok is false for any other event, and for one that controls a transaction.
+func statementIn(e *binlog.Event) (s rowlog.Statement, ok bool) {
+	if e.Type != binlog.QueryType && e.Type != binlog.QueryCompressedType {
+		return s, false
+	}
+
+	plain := *e
+	if rowlog.Uncompress(&plain) != nil {
+		return s, false
+	}
+	s, err := rowlog.ParseStatement(&plain)
+	control, _ := s.Control()
+	return s, err == nil && control == rowlog.NoControl
+}
+
+func effectsOf(e *binlog.Event) ddl.EffectList {
+	s, ok := statementIn(e)
+	if !ok {
+		return nil
+	}
+	return ddl.Effects(string(s.Text), s.Database)
 }

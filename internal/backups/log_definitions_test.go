@@ -15,11 +15,7 @@ import (
 func loggedAs(statements ...string) (logged definitions) {
 	for _, text := range statements {
 		e := &binlog.Event{Header: binlog.Header{Type: binlog.QueryType}, Body: []byte("\x00\x00\x00\x00\x00\x00\x00\x00\x04\x00\x00\x00\x00shop\x00" + text)}
-		if name, isDelete := new(deleteFinder).add(e); isDelete {
-			logged = append(logged, definition{name: name, isDelete: true})
-		} else {
-			logged = append(logged, definedBy(e)...)
-		}
+		logged = append(logged, new(definitionFinder).add(e)...)
 	}
 	return logged
 }
@@ -49,7 +45,17 @@ func TestOnlyTheRightStatementExplainsALoss(t *testing.T) {
 		{missing, []string{"DROP TABLE carts", "CREATE TABLE carts (a INT)"}, false},
 		{missing, []string{"RENAME TABLE carts TO old, new TO carts"}, false},
 		{missing, []string{"TRUNCATE TABLE carts", "DELETE FROM carts"}, false},
+		{missing, []string{"ALTER TABLE carts EXCHANGE PARTITION p WITH TABLE old"}, false},
+		{missing, []string{"ALTER TABLE carts CONVERT PARTITION p TO TABLE old"}, false},
+		{missing, []string{"ALTER TABLE orders CONVERT TABLE carts TO PARTITION p VALUES IN (1)"}, true},
 		{0, nil, false},
+		{0, []string{"/* job=relay */ DELETE FROM carts WHERE a > 0"}, true},
+		{0, []string{"DELETE c FROM orders JOIN carts c USING (a)"}, true},
+		{0, []string{"DELETE o FROM orders o JOIN carts USING (a)"}, false},
+		{0, []string{"ALTER TABLE carts DROP PARTITION p"}, true},
+		{0, []string{"ALTER TABLE carts TRUNCATE PARTITION p"}, true},
+		{0, []string{"ALTER TABLE orders EXCHANGE PARTITION p WITH TABLE carts"}, true},
+		{0, []string{"ALTER TABLE carts ADD b INT", "UPDATE carts SET b = 1", "SELECT carts()"}, false},
 		{0, []string{"TRUNCATE TABLE carts"}, true},
 		{0, []string{"DELETE FROM carts WHERE a < 9"}, true},
 		{0, []string{"DELETE FROM orders"}, false},
@@ -58,4 +64,10 @@ func TestOnlyTheRightStatementExplainsALoss(t *testing.T) {
 		lack := differenceOf(dumpWith(tt.carts), dumpWith(200), loggedAs(tt.statements...)).lack(&analyze.Names{})
 		assert.Equal(t, tt.isExplained, lack == nil, "%+v", tt)
 	}
+}
+
+// A replay that only empties a table cannot supply it to a backup that lacks it.
+func TestOnlyADefinitionReplacesATable(t *testing.T) {
+	assert.True(t, loggedAs("CREATE TABLE carts (a INT)").concerns("shop", "carts"))
+	assert.False(t, loggedAs("TRUNCATE carts", "DELETE FROM carts", "ALTER TABLE carts EXCHANGE PARTITION p WITH TABLE old").concerns("shop", "carts"))
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
-	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
@@ -152,12 +151,4 @@ func (l *Log) whyIncomplete(events *binlog.Reader, end int64) error {
 		return &LogError{fmt.Sprintf("%s is damaged or truncated at byte %d", l.Name, events.Offset)}
 	}
 	return nil
-}
-
-func isRowStatement(e *binlog.Event) bool {
-	if e.Type != binlog.QueryType {
-		return false
-	}
-	s, err := rowlog.ParseStatement(e)
-	return err == nil && ddl.StartsAsWrite(string(s.Text[:min(len(s.Text), len("INSERT "))]))
 }

@@ -116,7 +116,7 @@ func (s *Source) addDumpedTable(f *sqlFile, t *sqldump.Table, continuesInLogs bo
 	e.open = func(context.Context) (table, error) { return dumpedTable{t, f}, checkDefinition(t.Database, t.Create) }
 	e.describe = func() *pointintime.BackupTable {
 		described := &pointintime.BackupTable{Name: pointintime.Name{Database: t.Database, Object: t.Table}, Statements: []string{t.Create.Text}}
-		described.IsSequence = strings.HasPrefix(t.Create.Text, "CREATE SEQUENCE")
+		described.IsSequence = ddl.Parse(t.Create.Text, "").Kind == "SEQUENCE"
 		described.HasRoundedFloats = ddl.Keywords(t.Create.Text)["FLOAT"]
 		generating := f.generatingDefinition(t)
 		described.HasZoneColumns = generating != nil && !generating.RecomputesExactly()

@@ -81,13 +81,16 @@ func (c *catalog) readEarlierStatements(ctx context.Context, s *side, end int64)
 
 func (c *catalog) addStatement(st *ddl.Statement) {
 	c.keys = append(c.keys, st.ForeignKeys...)
-	switch {
-	case st.Kind != "TABLE" && st.Kind != "DATABASE" || st.Verb == "DROP":
-	case st.Verb == "CREATE":
-		c.defined[st.Targets[0]] = c.defined[st.Targets[0]] || !st.IsConditional
-	default:
-		for i := 1; i < len(st.Targets); i += 2 {
-			c.rename(st.Targets[i-1], st.Targets[i])
+	if st.Kind != "TABLE" && st.Kind != "DATABASE" {
+		return
+	}
+
+	for _, e := range st.OnTables {
+		switch {
+		case e.Kind == ddl.Created && !e.IsConditional:
+			c.defined[e.Table.Name()] = true
+		case e.Kind == ddl.Renamed:
+			c.rename(e.Table.Name(), e.Other.Name())
 		}
 	}
 }

@@ -3,7 +3,6 @@ package handback
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
@@ -42,8 +41,11 @@ func VisitChanges(ctx context.Context, r Request, v ChangeVisitor) error {
 			v.Unknown(fmt.Sprintf("%s has %s", prose.Seqno(t.seqno), t.unread))
 		}
 		for _, st := range t.parsed {
+			if st.OnTables.IsAnywhere() {
+				v.Unknown(prose.Seqno(t.seqno) + " has a statement whose tables are not known")
+			}
 			if !st.IsMaintenance() {
-				v.Statement(st, slices.Concat(st.Tables, redefined(st, false)), t.seqno)
+				v.Statement(st, reached(st), t.seqno)
 			}
 		}
 		return x.decoder.events(t, func(e *binlog.Event, m *tableMap) error {

@@ -281,7 +281,7 @@ func (t *transaction) connection() connection {
 func (t *transaction) migratedDatabases() (databases []string) {
 	for _, st := range t.parsed {
 		for _, name := range slices.Concat(st.Targets, st.Tables) {
-			if st.Verb != "TRUNCATE" && !st.IsAboutAccounts() {
+			if !st.OnTargets.HasOnly(ddl.Emptied) && !st.IsAboutAccounts() {
 				databases = append(databases, name.Database)
 			}
 		}

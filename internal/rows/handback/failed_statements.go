@@ -7,7 +7,6 @@ import (
 	"iter"
 	"maps"
 	"regexp"
-	"slices"
 	"time"
 
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -106,7 +105,7 @@ func (f *failureFinder) evidence(t *transaction) string {
 		}
 	}
 	switch {
-	case len(st.Tables) != 1 || st.Verb == "TRUNCATE":
+	case len(st.Tables) != 1 || st.OnTables.HasOnly(ddl.Emptied):
 	case bytes.Equal(f.previous[st.Tables[0]], text):
 		return "it repeats the previous change of its table"
 	case f.hadNoEffect(t):
@@ -131,11 +130,16 @@ func preconditions(st *ddl.Statement) iter.Seq2[object, bool] {
 		if st.Kind == "INDEX" || st.Kind == "USER" { // their names are unique only with a table or a host
 			return
 		}
-		for i, name := range st.Targets {
-			isNew := st.Verb == "CREATE" || st.Verb == "RENAME" && i%2 == 1
-			isDecided := slices.Index(st.Targets, name) == i && (i == 0 || st.Verb != "ALTER")
-			if isDecided && !yield(objectOf(st, name), !isNew) {
-				return
+
+		// Only the first effect on a name finds it as it was before the statement.
+		isSeen := map[ddl.Name]bool{}
+		for _, e := range st.OnTargets {
+			for i, name := range (ddl.EffectList{e}).Names() {
+				isNew := e.Kind == ddl.Created || e.Kind == ddl.Renamed && i == 1
+				if !isSeen[name] && !yield(objectOf(st, name), !isNew) {
+					return
+				}
+				isSeen[name] = true
 			}
 		}
 	}
@@ -168,8 +172,8 @@ func (f *failureFinder) hadNoEffect(t *transaction) bool {
 	switch {
 	case st.Kind == "TRIGGER":
 		return false
-	case st.IsAboutTables() && st.Verb != "ALTER":
-		return isKnown && exists != (st.Verb == "CREATE")
+	case st.IsAboutTables() && !st.OnTables.Has(ddl.Altered):
+		return isKnown && exists != st.OnTables.Has(ddl.Created)
 	case f.kept == nil || t.seqno > f.lost.node.Lower || !changesDefinition.Match(t.statements[0]):
 		return false
 	}
@@ -184,18 +188,29 @@ func (f *failureFinder) hadNoEffect(t *transaction) bool {
 // apply records the effect of a statement. A DROP of several objects removes those that exist, even if it fails.
 func (f *failureFinder) apply(t *transaction, hasFailed bool) {
 	st := t.parsed[0]
-	if hasFailed && (st.Verb != "DROP" || len(st.Targets) < 2) {
+	if hasFailed && (!st.OnTargets.HasOnly(ddl.Dropped) || len(st.Targets) < 2) {
 		return
 	}
 	for _, name := range st.Tables {
 		f.previous[name] = t.statements[0]
 	}
-	for i, name := range st.Targets {
-		if st.Kind == "DATABASE" && (st.Verb == "DROP" || st.Verb == "CREATE" && !st.IsConditional) {
+
+	for _, e := range st.OnTargets {
+		name := e.Table.Name()
+		if e.IsOfDatabase() && (e.Kind == ddl.Dropped || e.Kind == ddl.Created && !e.IsConditional) {
 			f.emptied[name.Database] = true
 			maps.DeleteFunc(f.exists, func(o object, _ bool) bool { return o.name.Database == name.Database })
 		}
-		isOldName := i%2 == 0 && i+1 < len(st.Targets)
-		f.exists[objectOf(st, name)] = st.Verb != "DROP" && !isOldName
+
+		switch e.Kind {
+		case ddl.Unknown:
+		case ddl.Dropped:
+			f.exists[objectOf(st, name)] = false
+		case ddl.Renamed:
+			f.exists[objectOf(st, name)] = false
+			f.exists[objectOf(st, e.Other.Name())] = true
+		default:
+			f.exists[objectOf(st, name)] = true
+		}
 	}
 }

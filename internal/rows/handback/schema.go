@@ -39,7 +39,7 @@ func (l *schemaLog) add(r *record) {
 	}
 	l.statements = append(l.statements, r.transaction)
 	for i, st := range r.transaction.parsed {
-		if !utf8.Valid(r.transaction.statements[i]) {
+		if !st.IsOfRows && !utf8.Valid(r.transaction.statements[i]) {
 			l.any = append(l.any, span{r.first, r.last})
 		}
 		if st.OnlyCreates && l.isOnlySide {
@@ -54,7 +54,9 @@ func (l *schemaLog) add(r *record) {
 // redefined returns the tables and databases whose columns, keys or triggers a statement may change.
 func redefined(st *ddl.Statement, isMySQL bool) []ddl.Name {
 	switch {
-	case st.IsMaintenance() || st.IsAboutAccounts() || st.Verb == "TRUNCATE":
+	case st.IsMaintenance() || st.IsAboutAccounts() || st.OnTargets.HasOnly(ddl.Emptied):
+		return nil
+	case st.IsOfRows:
 		return nil
 	case st.Kind == "":
 		return st.Mentions
@@ -64,6 +66,15 @@ func redefined(st *ddl.Statement, isMySQL bool) []ddl.Name {
 		return []ddl.Name{{Database: st.Targets[0].Database}}
 	}
 	return st.Tables
+}
+
+// reached returns the tables and databases whose definitions or rows a statement may change. A view or a trigger can pass a write on,
+// so every name in a statement that changes rows counts.
+func reached(st *ddl.Statement) []ddl.Name {
+	if st.IsOfRows {
+		return st.Mentions
+	}
+	return slices.Concat(st.Tables, redefined(st, false))
 }
 
 // mayChange reports whether a seqno in s may have changed a table.

@@ -110,7 +110,7 @@ func (s *Search) Unmatched() error {
 
 // hasStatement reports whether a statement may change a selected table.
 func (s *Search) hasStatement(st *ddl.Statement) bool {
-	return s.tables == nil || slices.ContainsFunc(slices.Concat(st.Tables, redefined(st, false)), s.tables.MayHave)
+	return s.tables == nil || st.OnTables.IsAnywhere() || slices.ContainsFunc(reached(st), s.tables.MayHave)
 }
 
 // statementsOf returns the statements of a transaction, and the selected tables that have row events in it.

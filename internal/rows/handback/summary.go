@@ -143,7 +143,7 @@ func (s *Summary) countTransaction(t *transaction, why *Withheld) {
 	}
 	switch {
 	case why != nil && why.Reason == Uncommitted:
-	case len(t.statements) > 0 && !t.hasRows:
+	case len(t.parsed) > 0 && !t.parsed[0].IsOfRows && !t.hasRows:
 		s.SchemaChanges++
 	default:
 		s.Transactions++

@@ -52,6 +52,7 @@ type undoer struct {
 	changedParents []*changedParent
 	hasIdleTables  bool // a selected statement has mapped a table without changing it
 	lastGap        int64
+	lacksRows      map[int64]bool // the kept transactions that changed rows without row events
 	shown          []withheldRow
 	repetition     repetitionGuard
 	reusedKeys     reusedKeyGuard
@@ -77,6 +78,7 @@ func (s *Search) Undo(ctx context.Context, dir string) (*UndoSummary, error) {
 // undoPass leaves no files if it has to be repeated.
 func (s *Search) undoPass(ctx context.Context, dir string, parents *keptParents) (_ *UndoSummary, err error) {
 	u := &undoer{Search: s, outputs: outputs{dir: dir}, staying: independence.Set{}, related: map[ddl.Name]bool{}, cascaded: map[ddl.Name]int64{}}
+	u.lacksRows = map[int64]bool{}
 	u.shapes = map[string]*Shape{}
 	u.parents, u.isKept = parents, map[*tableMap]bool{}
 	u.stamped.isStamped = map[stamp]bool{}
@@ -218,6 +220,12 @@ func (u *undoer) keep(t *transaction) error {
 		u.lastGap = max(u.lastGap, t.seqno)
 	}
 	for _, st := range t.parsed {
+		if st.OnTables.IsAnywhere() { // such as the call of a stored function
+			u.lastGap = max(u.lastGap, t.seqno)
+		}
+		if st.IsOfRows || st.OnTables.IsAnywhere() {
+			u.lacksRows[t.seqno] = true
+		}
 		if st.OnlyCreates {
 			continue
 		}

@@ -54,18 +54,18 @@ func (r *keyReader) Event(e *binlog.Event, g *backups.EventGroup) error {
 // add takes a query event. It forgets all keys of a table that has lost one.
 func (k loggedKeys) add(e *binlog.Event) {
 	st, err := rowlog.ParseStatement(e)
-	if err != nil || ddl.StartsAsWrite(string(st.Text[:min(len(st.Text), len("INSERT "))])) || st.IsBoundary() {
+	if err != nil || st.IsBoundary() {
 		return
 	}
-	text := string(st.Text)
-	p := ddl.Classify(text, st.Database).Schema
+	p := ddl.SchemaChange(st.Text, st.Database)
 	if p == nil || p.IsTemporary || p.Kind != "TABLE" && p.Kind != "DATABASE" {
 		return
 	}
 
-	dropsKey := ddl.NewPhrase(text).Has("DROP", "FOREIGN") || ddl.NewPhrase(text).Has("DROP", "CONSTRAINT")
-	if p.Verb == "DROP" || p.Verb == "RENAME" || p.Replaces || dropsKey {
-		for _, name := range p.Targets {
+	words := ddl.NewPhrase(string(st.Text))
+	dropsKey := words.Has("DROP", "FOREIGN") || words.Has("DROP", "CONSTRAINT")
+	if p.OnTables.Has(ddl.Dropped, ddl.Renamed) || dropsKey {
+		for _, name := range p.OnTables.Names() {
 			delete(k, name)
 			if p.Kind == "DATABASE" {
 				k.forgetDatabase(name.Database)

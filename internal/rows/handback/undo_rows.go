@@ -1,7 +1,6 @@
 package handback
 
 import (
-	"bytes"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/rows/independence"
@@ -16,6 +15,7 @@ import (
 // The causes for which only an undo withholds a row.
 const (
 	laterGap          independence.Cause = "later gap"
+	laterStatement    independence.Cause = "statement without row events"
 	unknownDefinition independence.Cause = "unknown definition"
 )
 
@@ -142,7 +142,8 @@ func (r *reversal) findRowsEvents(t *transaction) (obstacle string, err error) {
 		case m != nil:
 			r.events = append(r.events, rowsEvent{r.decoder.location, m, statement})
 		case e.Type == binlog.QueryType:
-			if s, _ := rowlog.ParseStatement(e); bytes.HasPrefix(s.Text, []byte("ROLLBACK TO ")) {
+			s, _ := rowlog.ParseStatement(e) // inspect has parsed it
+			if control, _ := s.Control(); control == rowlog.RollbackToSavepoint {
 				obstacle = "its events include rows that it rolled back to a savepoint"
 			}
 		}
@@ -287,6 +288,11 @@ func (r *reversal) opposition(m *tableMap, table *independence.Table, c reversed
 		return collision{}, 0
 	}
 	r.stay(inverse, opponent)
+
+	// Such a statement has the claims of a schema change, because it may have changed any row of its tables.
+	if r.lacksRows[opponent] && (first.Cause == independence.SchemaChange || first.Cause == laterGap) {
+		first.Cause = laterStatement
+	}
 	return r.lost.collision(first, &claimant{name: m.name, table: m}, r.t.seqno), opponent
 }
 

@@ -129,7 +129,8 @@ func (s *spool) Event(e *binlog.Event, g *backups.EventGroup) error {
 		return nil
 	case binlog.QueryType:
 		statement, _ := rowlog.ParseStatement(e) // follow reports a malformed one
-		s.isRolledBack = string(statement.Text) == string(binlog.Rollback)
+		control, _ := statement.Control()
+		s.isRolledBack = control == rowlog.Rollback
 	}
 
 	if s.current.gap == "" {

@@ -122,14 +122,14 @@ func (s *Schema) StatementClaims(st *ddl.Statement, visit func(Claim)) {
 		claim(definition, name, changes)
 		claim(definition, name, reliesOn)
 		claim(drawnValues, name, changes)
-		if st.Verb == "CREATE" {
+		if st.Defines() {
 			continue
 		}
 		for _, k := range s.byParent[name] {
 			claim(definition, k.Child, changes)
 		}
 	}
-	if st.Verb == "ALTER" { // existing rows become children
+	if st.OnTargets.Has(ddl.Altered) { // existing rows become children
 		for _, k := range st.ForeignKeys {
 			claim(definition, k.Parent, changes)
 			claim(indirectly, k.Child, reliesOn)

@@ -199,7 +199,7 @@ func (w *changeWriter) nameAt(s step, i int, p ddl.Place) string {
 		return w.parent(s.places[i].name(), s.places[i])
 	case p.Role == ddl.Template:
 		return w.staged(s.places[i].location)
-	case p.Role == ddl.Renamed:
+	case p.Role == ddl.Successor:
 		return w.staged(s.to)
 	case p.Role == ddl.Subject && s.parsed.Kind == "INDEX":
 		return ""

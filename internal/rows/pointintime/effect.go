@@ -64,17 +64,17 @@ func (s *schema) effectOf(text, database string, a *ddl.Access) *effect {
 	if known != nil && known.version == s.version && len(a.Tables) == 1 { // that one is the target
 		return known
 	}
-	w := ddl.Classify(text, database)
-	if known != nil && known.version == s.version && w.Verb != "" {
+	target, isSole := ddl.Effects(text, database).Sole()
+	if known != nil && known.version == s.version && isSole {
 		return known
 	}
 
 	f := s.newEffectFinder()
 	switch {
-	case w.Verb != "":
-		f.write(nameAt(w.Target), a)
+	case isSole:
+		f.write(nameAt(target.Table), a)
 	case a.Inserts || a.Updates || a.Deletes:
-		f.writeAny(w.Tables, a, nil)
+		f.writeAny(ddl.Mentions(text, database), a, nil)
 		if len(f.written) == 0 { // all its names were taken for aliases, but one is a table that the backup lacks
 			for _, p := range a.Tables {
 				f.write(nameAt(p), a)
@@ -82,7 +82,7 @@ func (s *schema) effectOf(text, database string, a *ddl.Access) *effect {
 		}
 	case !a.Selects: // it is not understood; a query only writes through its functions
 		f.inserts, f.updates, f.deletes = true, true, true
-		f.writeAny(w.Tables, &ddl.Access{Inserts: true, Updates: true, Deletes: true}, nil)
+		f.writeAny(ddl.Mentions(text, database), &ddl.Access{Inserts: true, Updates: true, Deletes: true}, nil)
 	}
 	f.refer(a, database)
 	f.addForeignKeys()
@@ -94,7 +94,7 @@ func (s *schema) effectOf(text, database string, a *ddl.Access) *effect {
 	if len(s.effects) > remembered {
 		clear(s.effects)
 	}
-	if w.Verb != "" {
+	if isSole {
 		s.effects[key] = f.effect
 	}
 	return f.effect

@@ -145,10 +145,9 @@ func (r *laterReader) addRows(e *binlog.Event, m *tableMap) {
 
 func (r *laterReader) addStatement(st *rowlog.Statement) {
 	text := string(st.Text)
-	if p := ddl.Classify(text, st.Database).Schema; p != nil {
+	if p := ddl.SchemaChange(st.Text, st.Database); p != nil {
 		for t, changes := range r.changes {
-			dropsDatabase := p.Kind == "DATABASE" && p.Verb == "DROP" && p.Targets[0] == ddl.NewName(t.database.name, "")
-			if dropsDatabase || !p.IsTemporary && slices.Contains(p.Tables, t.name().folded()) {
+			if !p.IsAdministration() && p.OnTables.MayChange(t.name().folded()) {
 				changes.schemaChanges++
 			}
 		}

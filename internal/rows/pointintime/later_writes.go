@@ -106,18 +106,20 @@ func (f *laterWriteFinder) recordStatement(e *effect, g *backups.EventGroup) {
 }
 
 // recordSchemaChange follows the columns, which later row events have in other positions.
-func (f *laterWriteFinder) recordSchemaChange(w ddl.Write, text string) {
-	st := w.Schema
+func (f *laterWriteFinder) recordSchemaChange(st *ddl.Statement, text string) {
+	if f.group == 0 {
+		return
+	}
+
 	for _, t := range f.tables {
-		isOfDatabase := st.Kind == "DATABASE" && st.Targets[0] == ddl.NewName(t.database.name, "")
-		isSubject := len(st.Places) > 0 && st.Places[0].Name() == t.name().folded()
-		isRenamed := slices.ContainsFunc(st.Places, func(p ddl.Place) bool { return p.Role == ddl.Renamed }) || st.Verb == "RENAME"
-		switch {
-		case f.group == 0, st.IsTemporary, !isOfDatabase && (st.Kind != "TABLE" || !slices.Contains(w.Tables, t.name().folded())):
-		case st.Verb == "DROP", st.Replaces && (isSubject || isOfDatabase), isRenamed:
-			f.isRedefined = true
-		case st.Verb == "ALTER" && isSubject && !t.rewrites.followAlter(text):
-			f.isRedefined = true
+		for _, e := range st.OnTables {
+			switch {
+			case !e.MayChange(t.name().folded()):
+			case e.Kind == ddl.Dropped, e.Kind == ddl.Renamed:
+				f.isRedefined = true
+			case e.Kind == ddl.Altered && st.Kind == "TABLE" && !t.rewrites.followAlter(text):
+				f.isRedefined = true
+			}
 		}
 	}
 }
@@ -186,9 +188,9 @@ func (f *laterWriteFinder) statementMayWrite(event *binlog.Event, g *backups.Eve
 		return false
 	}
 	text := string(st.Text)
-	if w := ddl.Classify(text, st.Database); w.Schema != nil {
-		f.recordSchemaChange(w, text)
-		return !w.Schema.IsMaintenance() && slices.ContainsFunc(f.tables, func(t *table) bool { return slices.Contains(w.Tables, t.name().folded()) })
+	if change := ddl.SchemaChange(st.Text, st.Database); change != nil {
+		f.recordSchemaChange(change, text)
+		return slices.ContainsFunc(f.tables, func(t *table) bool { return change.OnTables.MayChange(t.name().folded()) })
 	}
 
 	a := ddl.ParseAccess(text, st.Database)

@@ -144,15 +144,16 @@ func (l *lister) Event(e *binlog.Event, g *backups.EventGroup) error {
 // noteOutcome is for the statements that end a transaction without committing it, or that decide an earlier one.
 func (l *lister) noteOutcome(e *binlog.Event, isInPeriod bool) {
 	st, _ := rowlog.ParseStatement(e) // a malformed one has no text
-	verb, _ := xaStatement(string(st.Text[:min(len(st.Text), len("XA ROLLBACK "))]))
-	switch {
+	switch control, _ := st.Control(); {
 	case !isInPeriod:
-	case verb == "END":
+	case control == rowlog.XAEnd:
 		l.remark = "(XA, prepared)"
-	case string(st.Text) == string(binlog.Rollback):
+	case control == rowlog.Rollback:
 		l.remark = "(rolled back)"
-	case (verb == "COMMIT" || verb == "ROLLBACK") && l.filter.Tables == nil:
-		l.reader.AddUnread("XA " + verb)
+	case control == rowlog.XACommit && l.filter.Tables == nil:
+		l.reader.AddUnread("XA COMMIT")
+	case control == rowlog.XARollback && l.filter.Tables == nil:
+		l.reader.AddUnread("XA ROLLBACK")
 	}
 }
 

@@ -58,7 +58,7 @@ const changedInLogs = "it was created or changed after the backup; lastwrite tra
 func (s *schema) changeObjects(l *logged) {
 	p := l.parsed
 	kind := strings.ToLower(p.Kind)
-	if p.Verb == "DROP" {
+	if p.OnTargets.HasOnly(ddl.Dropped) {
 		for _, place := range p.Places {
 			for _, o := range s.existing(kind, nameAt(place)) {
 				o.isDropped = true
@@ -68,10 +68,10 @@ func (s *schema) changeObjects(l *logged) {
 	}
 	o := &Object{Kind: kind, Name: nameAt(p.Places[0]), Create: l.text, Skipped: changedInLogs}
 	earlier := s.existing(kind, o.Name)
-	if p.Verb == "CREATE" && !p.Replaces && len(earlier) > 0 && p.Kind != "PACKAGE" {
+	if p.OnTargets.HasOnly(ddl.Created) && len(earlier) > 0 && p.Kind != "PACKAGE" {
 		return // IF NOT EXISTS
 	}
-	if p.Verb == "CREATE" && l.unsafe == "" {
+	if p.Defines() && l.unsafe == "" {
 		o.Script = s.loggedScript(l)
 	}
 	if kind == triggerKind && len(p.Places) > 1 {
@@ -83,7 +83,7 @@ func (s *schema) changeObjects(l *logged) {
 	added := s.addObject(o)
 	for _, old := range earlier {
 		old.isDropped = true
-		if p.Verb != "CREATE" && kind != "view" || p.Kind == "PACKAGE" { // ALTER keeps the body
+		if !p.Defines() && kind != "view" || p.Kind == "PACKAGE" { // ALTER keeps the body
 			added.mentions = slices.Concat(added.mentions, old.mentions)
 			added.Create += ";\n" + old.Create
 		}

@@ -27,11 +27,6 @@ type logged struct {
 	unsafe string
 }
 
-// rowlessVerbs start the other logged statements that change no InnoDB table of an application. SET is SET PASSWORD or SET DEFAULT ROLE.
-var rowlessVerbs = []string{"REPAIR", "SET", "INSTALL", "UNINSTALL", "RELEASE"}
-
-var definitionVerbs = []string{"CREATE", "ALTER", "DROP"}
-
 const (
 	notUnderstood = "is not understood"
 	unclearQuotes = "has backslashes that cannot be told from escapes"
@@ -50,8 +45,8 @@ func (s *schema) statement(st *rowlog.Statement, e *binlog.Event) {
 	l.isThreadSpecific = e.Flags&threadSpecific != 0
 	mayLackEscapes := err != nil || session.LacksEscapes || l.charset == sqltext.Opaque
 	l.hasUnclearQuotes = mayLackEscapes && strings.Contains(l.text, `\`) || session.HasANSIQuotes && ddl.HasEscapeInDoubleQuotes(l.text)
-	if ddl.IsSchemaChange(l.text) {
-		l.Statement, l.parsed = st.Clone(), ddl.Classify(l.text, st.Database).Schema
+	if l.parsed = ddl.SchemaChange(st.Text, st.Database); l.parsed != nil {
+		l.Statement = st.Clone()
 	}
 
 	p := l.parsed
@@ -79,9 +74,9 @@ func (s *schema) statement(st *rowlog.Statement, e *binlog.Event) {
 	case p.IsTemporary && ddl.CopiesRows(l.text):
 		s.runFunctions(l)
 		return
-	case p.IsTemporary, p.IsMaintenance(), p.IsAboutAccounts(), slices.Contains(rowlessVerbs, p.Verb):
+	case p.IsTemporary, p.IsMaintenance(), p.IsAboutAccounts(), p.IsAdministration():
 		return
-	case p.Kind == "" && (slices.Contains(definitionVerbs, p.Verb) || ddl.NewPhrase(l.text).IsEmpty()):
+	case p.Kind == "" && !p.OnTables.IsAnywhere():
 		// Such as ALTER INSTANCE, or the comment that a server logs in place of an event. It changes no table that it does not name.
 		l.unsafe = notUnderstood
 		s.followWrites(l)
@@ -101,7 +96,7 @@ func (s *schema) statement(st *rowlog.Statement, e *binlog.Event) {
 // mayConcernTemporary is false for a whole definition: that is how a server logs the copy of a temporary table.
 func mayConcernTemporary(p *ddl.Statement, text string) bool {
 	copies := slices.ContainsFunc(p.Places, func(p ddl.Place) bool { return p.Role == ddl.Template }) || ddl.CopiesRows(text)
-	return p.Verb != "DROP" && (p.Verb != "CREATE" || p.Kind != "TABLE" || copies)
+	return !p.OnTargets.HasOnly(ddl.Dropped) && (!p.Defines() || p.Kind != "TABLE" || copies)
 }
 
 func isASCII(text string) bool {
@@ -127,16 +122,16 @@ func (s *schema) changeDatabase(l *logged) {
 	p := l.parsed
 	name := p.Places[0].Database
 	d := s.database(name)
-	if p.Verb == "DROP" || p.Replaces {
+	if p.OnTables.Has(ddl.Dropped) {
 		s.dropDatabase(d)
 	}
 	isKnownToBeAbsent := d.isDropped || !d.exists && s.backup.IsComplete
 	switch {
-	case p.Verb == "CREATE" && (!p.IsConditional || isKnownToBeAbsent):
+	case p.OnTables.Has(ddl.Created) && (!p.IsConditional || isKnownToBeAbsent):
 		s.count++
 		d = &database{number: s.count, name: name, hasCollation: l.unsafe == "", isLogged: l.unsafe == "", exists: true}
 		s.databases[name] = d
-	case p.Verb == "ALTER" && (ddl.Collation(l.text) != "" || ddl.NewPhrase(l.text).Has("DEFAULT")):
+	case p.OnTables.Has(ddl.Altered) && (ddl.Collation(l.text) != "" || ddl.NewPhrase(l.text).Has("DEFAULT")):
 		d.hasCollation = l.unsafe == ""
 	default:
 		return
@@ -170,22 +165,24 @@ func (s *schema) changeTables(l *logged) {
 	switch {
 	case p.Kind == "INDEX" && len(p.Places) == 2:
 		s.alter(l, p.Places[1])
-	case p.Kind == "INDEX":
+	case p.Kind == "INDEX", p.OnTargets.HasOnly(ddl.Unknown):
 		s.breakAll("it may have been changed by a statement that is not understood")
-	case p.Verb == "CREATE":
-		s.create(l)
-	case p.Verb == "DROP":
-		for _, place := range p.Places {
-			if t := s.find(nameAt(place), !p.IsConditional); t != nil {
-				s.drop(t)
-			}
-		}
-	case p.Verb == "RENAME":
-		for i := 0; i+1 < len(p.Places); i += 2 {
-			s.renamePair(l, nameAt(p.Places[i]), nameAt(p.Places[i+1]))
-		}
-	default:
+	case p.OnTargets.Has(ddl.Altered, ddl.Emptied):
 		s.alter(l, p.Places[0])
+	case p.Defines():
+		s.create(l)
+	default:
+		s.dropAndRename(l)
+	}
+}
+
+func (s *schema) dropAndRename(l *logged) {
+	for _, e := range l.parsed.OnTables {
+		if e.Kind == ddl.Renamed {
+			s.renamePair(l, nameAt(e.Table), nameAt(e.Other))
+		} else if t := s.find(nameAt(e.Table), !e.IsConditional); t != nil {
+			s.drop(t)
+		}
 	}
 }
 
@@ -269,7 +266,7 @@ func (s *schema) alter(l *logged, place ddl.Place) {
 	from := t.location
 	for _, other := range p.Places {
 		switch other.Role {
-		case ddl.Renamed:
+		case ddl.Successor:
 			if nameAt(other) != t.name() {
 				s.replace(nameAt(other))
 				s.rename(t, s.locate(nameAt(other)))
@@ -279,7 +276,7 @@ func (s *schema) alter(l *logged, place ddl.Place) {
 		}
 	}
 	defer s.noteAltered(t, l, slices.Clone(t.columns))
-	if s.addChange(l, t, from); p.Verb != "ALTER" || p.Kind != "TABLE" {
+	if s.addChange(l, t, from); !p.OnTargets.Has(ddl.Altered) || p.Kind != "TABLE" {
 		return
 	}
 	t.fits = nil
@@ -303,7 +300,7 @@ func (s *schema) alter(l *logged, place ddl.Place) {
 
 func (s *schema) addChange(l *logged, t *table, from location) {
 	if why := cmp.Or(l.unsafe, l.parsed.WhyNotRepeatable(l.text)); why != "" {
-		s.breakDefinition(t, "its "+l.parsed.Verb+" "+l.parsed.Kind+" "+why)
+		s.breakDefinition(t, "its "+l.parsed.Words()+" "+why)
 	}
 	c := s.newChange(l, from, t.location)
 	for _, place := range l.parsed.Places {

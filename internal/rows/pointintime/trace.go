@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/backups"
@@ -175,44 +174,35 @@ func (t *tracer) rows(e *binlog.Event, m *tableMap) {
 
 func (t *tracer) query(e *binlog.Event) {
 	st, err := rowlog.ParseStatement(e)
-	text := string(st.Text)
-	switch verb, id := xaStatement(text); {
-	case err != nil:
+	if err != nil {
 		t.breakAll("the logs have a malformed event")
-	case st.IsBoundary():
-		t.commitWithoutXID(&st)
-	case st.IsSavepoint():
-		if strings.HasPrefix(text, string(binlog.Rollback)) {
-			t.savepoints[t.group.Start] = true
-		}
-	case text == string(binlog.Rollback):
-		t.uncommitted[t.group.Start] = true
-	case verb != "":
-		t.xa(verb, id)
-	default:
+		return
+	}
+
+	switch control, name := st.Control(); control {
+	case rowlog.NoControl:
 		t.statement(&st, e)
+	case rowlog.Begin, rowlog.Savepoint:
+	case rowlog.Commit:
+		t.commitWithoutXID()
+	case rowlog.RollbackToSavepoint:
+		t.savepoints[t.group.Start] = true
+	case rowlog.Rollback:
+		t.uncommitted[t.group.Start] = true
+	default:
+		t.xa(control, string(name))
 	}
 }
 
-// xaStatement splits the text that the server writes, such as XA COMMIT X'61',X”,1.
-func xaStatement(text string) (verb, id string) {
-	rest, isXA := strings.CutPrefix(text, "XA ")
-	if !isXA {
-		return "", ""
-	}
-	verb, id, _ = strings.Cut(rest, " ")
-	return verb, id
-}
-
-func (t *tracer) xa(verb, id string) {
+func (t *tracer) xa(control rowlog.Control, id string) {
 	start, isPrepared := t.prepared[id]
 	switch {
-	case verb == "COMMIT" && !isPrepared:
+	case control == rowlog.XACommit && !isPrepared:
 		t.breakAll("it may have been changed by an XA transaction that was prepared before the backup, and committed")
-	case verb == "ROLLBACK" && isPrepared:
+	case control == rowlog.XARollback && isPrepared:
 		t.uncommitted[start] = true
 		delete(t.prepared, id)
-	case verb == "COMMIT":
+	case control == rowlog.XACommit:
 		delete(t.prepared, id)
 	default:
 		t.xaID = id

@@ -8,7 +8,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
-	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 )
 
@@ -154,10 +153,8 @@ func (s *schema) noteChangedRows(t *table) {
 }
 
 // commitWithoutXID is for a group that ends with COMMIT. A change of InnoDB would have ended it with an XID event.
-func (s *schema) commitWithoutXID(st *rowlog.Statement) {
+func (s *schema) commitWithoutXID() {
 	for _, t := range s.ofDefaultEngine {
-		if string(st.Text) == "COMMIT" {
-			s.breakDefinition(t, "it was created with a default engine that is not InnoDB: its rows were changed without a transaction")
-		}
+		s.breakDefinition(t, "it was created with a default engine that is not InnoDB: its rows were changed without a transaction")
 	}
 }

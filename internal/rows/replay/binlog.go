@@ -32,7 +32,7 @@ func NewBinlog(w *bufio.Writer, f rowlog.Format) *Binlog {
 
 // Begin starts a transaction.
 func (b *Binlog) Begin(time, serverID uint32) {
-	e := rowlog.NewStatement(string(binlog.Begin), time, serverID)
+	e := rowlog.NewStatement("BEGIN", time, serverID)
 	b.Event(&e)
 }
 

@@ -13,16 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 )
 
-var (
-	// Replayed, such a statement would change the account of the operator.
-	ownAccount = regexp.MustCompile(`(?is)^\W*(GRANT|REVOKE|SET|(ALTER|CREATE|DROP|RENAME)\s+(USER|ROLE))\b.*\b(CURRENT_USER\b|CURRENT_ROLE\b|USER\s*\(\s*\))`)
-	// None of these words is a command of the clients.
-	serverVerb = regexp.MustCompile(`(?i)^(CREATE|ALTER|DROP|RENAME|TRUNCATE|GRANT|REVOKE|SET|ANALYZE|OPTIMIZE|REPAIR|FLUSH|` +
-		`BEGIN|EXECUTE|INSERT|UPDATE|DELETE|REPLACE)\s`)
-	leadingGap = regexp.MustCompile(`(?s)^(\s|/\*[^!M].*?\*/)*`)
-	versioned  = regexp.MustCompile(`^/\*M?!\d*\s*`)
-	recent     = regexp.MustCompile(`^(10\.1\d|1[1-9]\.|[2-9]\d\.)`)
-)
+var recent = regexp.MustCompile(`^(10\.1\d|1[1-9]\.|[2-9]\d\.)`)
 
 // CheckStatement returns why a statement cannot be replayed exactly, nil if it can.
 func CheckStatement(st *rowlog.Statement) error {
@@ -39,7 +30,7 @@ func CheckStatement(st *rowlog.Statement) error {
 		return errors.New("the name of its time zone is not plain text")
 	case st.IsSavepoint() && !isPlainSavepoint(st.Text):
 		return errors.New("the name of a savepoint cannot be quoted for the client")
-	case !ddl.StartsAsWrite(string(st.Text[:min(len(st.Text), len("INSERT "))])) && ownAccount.Match(st.Text):
+	case ddl.ChangesOwnAccount(st.Text): // replayed, it would change the account of the operator
 		return errors.New("it refers to the account that ran it")
 	}
 	return nil
@@ -174,6 +165,5 @@ func isVerbatim(text []byte, c sqltext.Charset) bool {
 			return false
 		}
 	}
-	start := versioned.ReplaceAll(leadingGap.ReplaceAll(text, nil), nil)
-	return serverVerb.Match(start) && isOneStatement(text) && !bytes.Contains(bytes.ToLower(text), []byte("delimiter"))
+	return sqltext.StartsForServer(text) && isOneStatement(text) && !bytes.Contains(bytes.ToLower(text), []byte("delimiter"))
 }

@@ -147,7 +147,7 @@ func isUnselected(s *Statement) bool { return !s.IsSelected }
 
 // writesWithoutRows reports whether a statement may change rows that the log does not have.
 func (s *Statement) writesWithoutRows() bool {
-	return s.isQuery && (s.mark == ddl.Truncates || !ddl.IsSchemaChange(string(s.text)))
+	return s.isQuery && (s.mark == ddl.Truncates || !s.isSchemaChange)
 }
 
 func (s *Statement) overwritesRows() bool {

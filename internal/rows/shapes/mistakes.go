@@ -121,8 +121,7 @@ func (l *List) Mistakes() (found []Mistake) {
 
 // overwrites reports whether a statement changes or deletes rows that existed.
 func (s *Statement) overwrites() bool {
-	verb := ddl.Classify(string(s.text), s.database).Verb
-	return s.overwritesRows() || s.isQuery && slices.Contains([]string{"UPDATE", "DELETE", "REPLACE"}, verb)
+	return s.overwritesRows() || s.changesRows
 }
 
 func (s *Statement) mistake(text string, first, last *Transaction) Mistake {

@@ -23,10 +23,10 @@ func isStagingName(name string) bool {
 func isStaging(database, table string) bool { return isStagingName(database) || isStagingName(table) }
 
 // writesOnlyStaging is false for the RENAME TABLE that gives a table its final name.
-func writesOnlyStaging(w ddl.Write) bool {
-	names := w.Tables
-	if w.Schema != nil {
-		names = slices.Concat(names, w.Schema.Targets)
+func writesOnlyStaging(effects ddl.EffectList, change *ddl.Statement) bool {
+	names := effects.Names()
+	if change != nil { // also its triggers and procedures
+		names = append(names, change.Targets...)
 	}
 	return len(names) > 0 && !slices.ContainsFunc(names, func(n ddl.Name) bool { return !isStaging(n.Database, n.Object) })
 }
@@ -47,7 +47,7 @@ const (
 
 var (
 	claimSyntax  = regexp.MustCompile(claimPrefix + `([0-9a-f]{8})_([0-9a-f]{8})_([0-9a-f]{8})\b`)
-	summaryTable = regexp.MustCompile(`^CREATE TABLE (lastwrite_[0-9a-f]{8}_results\.summary) `)
+	summaryTable = regexp.MustCompile(`^lastwrite_[0-9a-f]{8}_results\.summary$`)
 )
 
 // A claim covers the statements of one shape from one transaction to another, which it names by their keys.
@@ -60,7 +60,7 @@ type occurrence struct {
 }
 
 func (s *Statement) occurrence(xid uint64) occurrence {
-	if len(s.rows) == 0 && ddl.IsSchemaChange(string(s.text)) {
+	if len(s.rows) == 0 && s.isSchemaChange {
 		xid = 0 // only the cache has the seqno of a schema change
 	}
 	return occurrence{s.time, xid}
@@ -114,11 +114,15 @@ func (r *Reader) noteOwnQuery(st *rowlog.Statement) {
 		return
 	}
 
-	if m := summaryTable.FindSubmatch(st.Text); m != nil {
-		r.promised[string(m[1])] = parseClaims(st.Text)
-	} else if st.IsSavepoint() {
+	if st.IsSavepoint() {
 		r.own.isOwn = true
 		r.own.claims = append(r.own.claims, parseClaims(st.Text)...)
+		return
+	}
+	for _, e := range ddl.Effects(string(st.Text), st.Database) {
+		if name := e.Table.Name().String(); e.Kind == ddl.Created && summaryTable.MatchString(name) {
+			r.promised[name] = parseClaims(st.Text)
+		}
 	}
 }
 

@@ -47,6 +47,10 @@ type Statement struct {
 	isAlter  bool
 	isRepair bool // it belongs to the load of an undo or a dump
 
+	// Of a statement without row events.
+	isSchemaChange bool
+	changesRows    bool // it updates or deletes some that exist
+
 	time   uint32  // of the first one
 	claims []claim // of its transaction, if it is the first of a repair
 
@@ -231,53 +235,68 @@ func (r *Reader) endRows() {
 func (r *Reader) addQuery(e *binlog.Event) {
 	st, err := rowlog.ParseStatement(e)
 	r.noteOwnQuery(&st)
-	controlsTransaction := st.IsBoundary() || st.IsSavepoint() || string(st.Text) == string(binlog.Rollback) || bytes.HasPrefix(st.Text, []byte("XA "))
-	if err != nil || controlsTransaction {
+	if control, _ := st.Control(); err != nil || control != rowlog.NoControl {
 		return
 	}
 	text := string(st.Text)
 	shape := r.known.find(text)
+	effects, change := effectsOf(&st, text)
 
 	// Under MIXED, one shape can be logged both ways. Row events show the database of the table, and not the default one.
-	w := ddl.Classify(text, st.Database)
-	s := &Statement{ID: shape.idIn(cmp.Or(w.Target.Database, st.Database)), database: st.Database, isQuery: true, time: e.Time}
+	sole, isSole := effects.Sole()
+	s := &Statement{ID: shape.idIn(cmp.Or(sole.Table.Database, st.Database)), database: st.Database, isQuery: true, time: e.Time}
+	s.isSchemaChange = change != nil
+	s.changesRows = change == nil && slices.ContainsFunc(effects, changesExistingRows)
 
-	if w.Verb != "" {
-		s.Tables = []ddl.Place{w.Target}
-	} else if w.Schema != nil && w.Schema.Kind == "TABLE" {
-		s.Tables = lists.Where(w.Schema.Places, func(p ddl.Place) bool { return p.Role == ddl.Subject })
-		s.isAlter = w.Schema.Verb == "ALTER"
-	} else if w.Schema != nil && dropsDatabase(w.Schema) {
-		s.DroppedDatabase = w.Schema.Places[0].Database
+	switch {
+	case isSole:
+		s.Tables = []ddl.Place{sole.Table}
+	case change != nil && change.Kind == "TABLE":
+		s.Tables = lists.Where(change.Places, func(p ddl.Place) bool { return p.Role == ddl.Subject })
+		s.isAlter = effects.Has(ddl.Altered)
+	case len(effects) > 0 && dropsDatabase(effects[0]):
+		s.DroppedDatabase = effects[0].Table.Database
 	}
 
 	var isCertain bool
-	s.IsSelected, isCertain = r.namesTable(w)
+	if r.tables == nil {
+		s.IsSelected, isCertain = !writesOnlyStaging(effects, change), true
+	} else {
+		s.IsSelected, isCertain = r.reachesSelection(effects)
+	}
 	if s.IsSelected && isCertain {
 		s.mark = shape.mark
 	}
-	if s.IsSelected && w.Verb == "INSERT" { // an import has the shape of the application's single rows
+	if s.IsSelected && sole.IsInsert { // an import has the shape of the application's single rows
 		s.selected[rowlog.Insert] = int64(ddl.ParseAccess(text, st.Database).Rows)
 	}
 	r.merge(s, st.Text)
 }
 
-func dropsDatabase(st *ddl.Statement) bool {
-	return st.Kind == "DATABASE" && (st.Verb == "DROP" || st.Replaces) && len(st.Places) > 0
+// effectsOf also returns the parsed statement, if it is a schema change.
+func effectsOf(st *rowlog.Statement, text string) (ddl.EffectList, *ddl.Statement) {
+	if change := ddl.SchemaChange(st.Text, st.Database); change != nil {
+		return change.OnTables, change
+	}
+	return ddl.Effects(text, st.Database), nil
 }
 
-// namesTable reports whether a statement may change a selected table. isCertain is false for the drop of a database that
-// neither a pattern names, nor the events have shown with such a table.
-func (r *Reader) namesTable(w ddl.Write) (mayMatch, isCertain bool) {
-	if r.tables == nil {
-		return !writesOnlyStaging(w), true
+func changesExistingRows(e ddl.Effect) bool { return e.Kind != ddl.Unknown && !e.IsInsert }
+
+func dropsDatabase(e ddl.Effect) bool { return e.Kind == ddl.Dropped && e.IsOfDatabase() }
+
+// reachesSelection reports whether a statement may change a selected table. isCertain is false if its tables are not known, and for the
+// drop of a database that neither a pattern names, nor the events have shown with such a table.
+func (r *Reader) reachesSelection(effects ddl.EffectList) (mayMatch, isCertain bool) {
+	if effects.IsAnywhere() {
+		return true, false
 	}
-	if st := w.Schema; st != nil && st.Kind == "DATABASE" {
-		dropped := st.Targets[0]
-		return (st.Verb == "DROP" || st.Replaces) && r.tables.MayHave(dropped), r.hasSelected[dropped.Database] || r.tables.NamesDatabase(dropped.Database)
+	if len(effects) > 0 && effects[0].IsOfDatabase() {
+		name := effects[0].Table.Name()
+		return dropsDatabase(effects[0]) && r.tables.MayHave(name), r.hasSelected[name.Database] || r.tables.NamesDatabase(name.Database)
 	}
 
-	for _, name := range w.Tables {
+	for _, name := range effects.Names() {
 		if r.tables.MayHave(name) {
 			r.hasSelected[name.Database] = true
 			mayMatch = true
@@ -297,6 +316,7 @@ func (r *Reader) merge(s *Statement, text []byte) {
 
 	first.IsSelected = first.IsSelected || s.IsSelected
 	first.isQuery = first.isQuery || s.isQuery
+	first.changesRows = first.changesRows || s.changesRows
 	first.rows.add(s.rows)
 	first.selected.add(s.selected)
 }

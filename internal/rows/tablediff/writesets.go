@@ -96,8 +96,8 @@ func readWriteSets(ctx context.Context, c *comparison) (*writeSets, error) {
 }
 
 func (w *writeSets) Statement(st *ddl.Statement, changed []ddl.Name, seqno int64) {
-	isReplacement := st.Verb == "CREATE" && !st.OnlyCreates
-	isRemoval := st.IsAboutTables() && (st.Verb == "DROP" || len(st.Targets) > 1 || isReplacement)
+	mayReplace := st.OnTables.Has(ddl.Created) && !st.OnlyCreates
+	isRemoval := st.IsAboutTables() && (st.OnTables.Has(ddl.Dropped, ddl.Renamed) || mayReplace)
 	for _, name := range changed {
 		isNoOp := st.OnlyCreates && w.isBehind[name] && w.removals[name] == 0
 		if !isNoOp && st.Kind != "TRIGGER" {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/frm"
 	"github.com/lastwrite/lastwrite/parse/mysql/sdi"
 	"github.com/lastwrite/lastwrite/parse/mysql/tabledef"
@@ -41,7 +42,7 @@ func withoutRows(in *bufio.Reader) (text []byte, err error) {
 	var end []byte // the last bytes of the line
 	for {
 		part, err := in.ReadSlice('\n')
-		if startsLine && (bytes.HasPrefix(part, []byte("INSERT ")) || bytes.HasPrefix(part, []byte("REPLACE "))) {
+		if startsLine && ddl.StartsRowsOfDump(part) {
 			isInRows = true
 		}
 		if !isInRows {

@@ -28,6 +28,14 @@ const (
 	XARollback Class = "XA ROLLBACK"
 )
 
+// Words returns the class for people, "" if it is no words of SQL.
+func (c Class) Words() string {
+	if c == Compressed || c == OtherClass {
+		return ""
+	}
+	return string(c)
+}
+
 // told are the classes, of one word or two.
 var told = []Class{
 	Begin, Commit, Rollback, "ROLLBACK TO", "SAVEPOINT", "RELEASE", XAStart, "XA BEGIN", "XA END", "XA PREPARE", XACommit, XARollback,

@@ -65,6 +65,9 @@ func TestMark(t *testing.T) {
 		"ALTER TABLE t ADD b INT, DROP a": "DROP", "ALTER TABLE t TRUNCATE PARTITION p": "TRUNCATE", "TRUNCATE t": "TRUNCATE", "DELETE FROM d.t": "DELETE ALL",
 		"UPDATE t SET a = (SELECT b FROM u WHERE c)": "UPDATE ALL", "UPDATE t SET a = 1 WHERE b": "", "UPDATE t JOIN u USING (a) SET b = 1": "",
 		"DELETE FROM t WHERE a": "", "ALTER TABLE t DROP INDEX a": "", "DROP TEMPORARY TABLE t": "", "INSERT INTO t VALUES ('DROP TABLE t')": "",
+		`UPDATE t SET a = 'c:\' WHERE b`: "", `UPDATE t SET a = 'it\'s WHERE b'`: "UPDATE ALL", `UPDATE t SET a = '\' WHERE b -- '`: "",
+		"UPDATE t AS x SET x.limit = @where": "UPDATE ALL", "UPDATE t SET a = 1. WHERE b": "", "UPDATE t PARTITION (p) SET a = 1": "",
+		"DELETE IGNORE FROM t": "DELETE ALL", "ALTER TABLE t DROP PARTITION p": "DROP", "DROP VIEW v": "",
 	} {
 		assert.Equal(t, want, ddl.Mark(text), text)
 	}
@@ -89,7 +92,6 @@ func FuzzChange(f *testing.F) {
 		st.WhyNotRepeatable(text)
 		ddl.ColumnsAfter(text, append(ddl.Columns(text), "a", "c"))
 		ddl.Mark(text)
-		ddl.Classify(text, "d")
 		ddl.Shape(text)
 		ddl.WithoutReturning(text)
 		assert.Regexp(t, `^( (COLLATE|CHARACTER SET) '\w+')*$`, ddl.Collation(text))

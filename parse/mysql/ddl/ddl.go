@@ -1,5 +1,5 @@
-// Package ddl finds the objects that a statement of MariaDB or MySQL changes and refers to.
-// It is not a full parser: a statement that it does not recognize has no targets.
+// Package ddl finds what a statement of MariaDB or MySQL does, and the objects that it refers to. Start at Effects.
+// It is not a full parser: a statement that it does not recognize has no targets, and an unknown effect.
 package ddl
 
 import (
@@ -37,7 +37,7 @@ type ForeignKey struct {
 
 // A Statement describes a schema change.
 type Statement struct {
-	Verb        string // CREATE, ALTER, DROP, RENAME, TRUNCATE, GRANT, ...
+	Verb        string // CREATE, ALTER, DROP, RENAME, TRUNCATE, GRANT, ... Outside of parse, the effects decide
 	Kind        string // TABLE, INDEX, TRIGGER, DATABASE, ...; "" if it is not recognized
 	Targets     []Name // the objects that it creates, changes or drops, with the new names of renamed ones
 	Tables      []Name // the tables, views and sequences whose definitions or rows it changes
@@ -45,6 +45,10 @@ type Statement struct {
 	ForeignKeys []ForeignKey
 	Places      []Place // in the order of the text; those with the role Parent are in the order of ForeignKeys
 
+	OnTables  EffectList // the result of Effects
+	OnTargets EffectList // also on the objects that are no tables, and on temporary tables
+
+	IsOfRows      bool // it is a query or changes rows, and so is no schema change
 	Replaces      bool // OR REPLACE
 	IsTemporary   bool
 	IsConditional bool // IF EXISTS, IF NOT EXISTS or OR REPLACE
@@ -55,8 +59,20 @@ type Statement struct {
 
 // IsMaintenance reports whether the statement changes neither rows nor definitions.
 func (s *Statement) IsMaintenance() bool {
-	return s.Verb == "ANALYZE" || s.Verb == "OPTIMIZE" || s.Verb == "FLUSH"
+	return s.Verb == "ANALYZE" && !s.IsOfRows || s.Verb == "OPTIMIZE" || s.Verb == "FLUSH"
 }
+
+// IsAdministration reports whether a logged statement is one of the others that change no InnoDB table of an application.
+// SET is SET PASSWORD or SET DEFAULT ROLE.
+func (s *Statement) IsAdministration() bool {
+	return slices.Contains([]string{"REPAIR", "SET", "INSTALL", "UNINSTALL", "RELEASE"}, s.Verb)
+}
+
+// Defines reports whether the text is the definition of a new object, and not a change of one that exists.
+func (s *Statement) Defines() bool { return s.OnTargets.Has(Created) && !s.OnTargets.Has(Altered) }
+
+// Words names a statement of a known kind for people, such as DROP TABLE.
+func (s *Statement) Words() string { return s.Verb + " " + s.Kind }
 
 // IsStoredProgram reports whether the statement concerns an object whose source text the server keeps.
 func (s *Statement) IsStoredProgram() bool { return slices.Contains(programKinds, s.Kind) }
@@ -83,6 +99,25 @@ type parser struct {
 
 // Parse describes a statement that ran with a default database.
 func Parse(text, database string) *Statement {
+	plain, isClear := withClearQuotes(text)
+	s := parse(plain, database)
+	s.IsOfRows = !IsSchemaChange(text)
+	if s.Kind != "" {
+		s.OnTargets = s.effectsOnTargets(plain)
+	}
+
+	switch {
+	case s.IsOfRows:
+		s.OnTables = rowEffects(text, database)
+	case !isClear && s.Verb == "ALTER" && s.Kind == "TABLE": // only there can a string hide a clause with an effect
+		s.OnTables = slices.Concat(s.OnTargets[:1], unknownEffects())
+	default:
+		s.OnTables = s.effectsOnTables(plain)
+	}
+	return s
+}
+
+func parse(text, database string) *Statement {
 	all := slices.Collect(eachStatementToken(text))
 	s := &Statement{HasComments: slices.ContainsFunc(all, func(t token) bool { return t.kind == comment })}
 	p := parser{slices.DeleteFunc(all, token.isSkipped), database}
@@ -203,7 +238,7 @@ func (p *parser) targets(s *Statement) {
 		for p.skipPast(",", "TO") {
 			role := Subject
 			if s.Verb == "RENAME" && len(s.Targets)%2 == 1 {
-				role = Renamed
+				role = Successor
 			}
 			s.Targets = append(s.Targets, p.locate(s, role))
 		}
@@ -233,7 +268,7 @@ func (p *parser) tableClauses(s *Statement) {
 		case p.accept("RENAME"):
 			if !p.acceptAny("COLUMN", "INDEX", "KEY") {
 				p.acceptAny("TO", "AS", "=")
-				s.Targets = append(s.Targets, p.locate(s, Renamed))
+				s.Targets = append(s.Targets, p.locate(s, Successor))
 			}
 		case p.accept("TABLE"): // EXCHANGE PARTITION, CONVERT
 			s.Targets = append(s.Targets, p.locate(s, Partner))

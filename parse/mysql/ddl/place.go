@@ -7,12 +7,12 @@ type Role uint8
 
 // The roles.
 const (
-	Subject  Role = iota // it is created, changed, renamed or dropped
-	Renamed              // the new name of the subject before it
-	Owner                // the table of an index or a trigger
-	Parent               // of a foreign key
-	Template             // of CREATE TABLE ... LIKE
-	Partner              // it gives or takes the rows of a partition
+	Subject   Role = iota // it is created, changed, renamed or dropped
+	Successor             // the new name of the subject before it
+	Owner                 // the table of an index or a trigger
+	Parent                // of a foreign key
+	Template              // of CREATE TABLE ... LIKE
+	Partner               // it gives or takes the rows of a partition
 )
 
 // A Place is a name in the text of a statement, in its own case.

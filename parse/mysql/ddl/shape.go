@@ -7,6 +7,10 @@ var valueWords = wordSet("NULL TRUE FALSE DEFAULT")
 
 // Shape returns a text that is equal for statements which differ only in their values, in the number of those, in comments and in spelling.
 func Shape(text string) string {
+	if _, isInsert := insertEffect(text, ""); !isInsert { // its rows are not read
+		text, _ = withClearQuotes(text)
+	}
+
 	var words []string
 	var previous token
 	for t := range eachStatementToken(text) {
@@ -33,6 +37,11 @@ func Shape(text string) string {
 // AppendSkeleton appends the tokens of a statement without its values and comments. Statements with one skeleton have the same Shape and
 // Mark, so it is a key for remembering those. It takes a tenth of their time.
 func AppendSkeleton(key []byte, text string) []byte {
+	text, isClear := withClearQuotes(text)
+	if !isClear {
+		key = append(key, '?')
+	}
+
 	for t := range eachToken(text) {
 		key = append(key, 0, byte(t.kind))
 		isNumber := t.kind == bareWord && t.text[0] >= '0' && t.text[0] <= '9'

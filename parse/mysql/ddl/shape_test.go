@@ -27,23 +27,6 @@ func TestShapeIgnoresValuesAndSpelling(t *testing.T) {
 	}
 }
 
-func TestClassify(t *testing.T) {
-	for text, want := range map[string]string{
-		"INSERT INTO e.t SELECT * FROM u":                           "e.t",
-		"SET STATEMENT a = 1 FOR UPDATE t SET v = (SELECT 1)":       "d.t",
-		"/* note */ DELETE LOW_PRIORITY FROM `T` WHERE a IN (1, 2)": "d.t",
-		"TRUNCATE e.t": "e.t",
-	} {
-		w := ddl.Classify(text, "d")
-		if assert.Len(t, w.Tables, 1, text) {
-			assert.Equal(t, want, w.Tables[0].String(), text)
-		}
-	}
-	assert.Subset(t, ddl.Classify("UPDATE t JOIN e.u USING (id) SET a = 1", "d").Tables, []ddl.Name{{Database: "d", Object: "t"}, {Database: "e", Object: "u"}})
-	assert.Contains(t, ddl.Classify("MERGE INTO t", "d").Tables, ddl.Name{Database: "d", Object: "t"})
-	assert.Empty(t, ddl.Classify("OPTIMIZE TABLE t", "d").Tables)
-}
-
 func TestWithoutReturning(t *testing.T) {
 	assert.Equal(t, "INSERT INTO t VALUES ('returning')", ddl.WithoutReturning("INSERT INTO t VALUES ('returning') /* a */ RETURNING id, (n)"))
 	const kept = "UPDATE t SET t.returning = @returning, `returning` = 1"
@@ -57,6 +40,7 @@ func TestEqualSkeletonsHaveOneShapeAndMark(t *testing.T) {
 		"UPDATE t SET a = 1", "UPDATE t SET a = 22", "UPDATE t SET a = 'WHERE'", "UPDATE t SET a = 1 /* WHERE */", "UPDATE t SET a = 1 /*! WHERE b */",
 		"UPDATE t SET a = 1 WHERE b = 2", "UPDATE t SET a = 3 WHERE b = 4", "UPDATE u SET a = 1", "UPDATE `t` SET a = 1", "UPDATE t SET a = _binary 'x'",
 		"DELETE FROM t", "DELETE FROM t LIMIT 1", "INSERT INTO t VALUES ('a')", "INSERT INTO t VALUES ('b')", "DROP TABLE t", "DROP TEMPORARY TABLE t",
+		`UPDATE t SET a = 'c:\' WHERE b = 2`, `UPDATE t SET a = '\' WHERE b = 2 -- '`,
 	}
 	for _, text := range statements {
 		key, want := string(ddl.AppendSkeleton(nil, text)), description{ddl.Shape(text), ddl.Mark(text)}
@@ -68,14 +52,14 @@ func TestEqualSkeletonsHaveOneShapeAndMark(t *testing.T) {
 	assert.LessOrEqual(t, len(known), len(statements)-3, "other values give the same skeleton")
 }
 
-func TestInsertReaderAgreesWithWrittenTable(t *testing.T) {
+func TestInsertReaderAgreesWithEffects(t *testing.T) {
 	var r ddl.InsertReader
 	for _, text := range []string{
 		"INSERT INTO t VALUES (1)", "INSERT INTO t VALUES (2)", "INSERT INTO t2 VALUES (1)", "INSERT INTO t (a) VALUES (1)", "INSERT INTO t . u VALUES (1)",
 		"INSERT INTO `t`VALUES (1)", "INSERT INTO `t``V` VALUES (1)", "INSERT INTO `t`/**/.u VALUES (1)", "REPLACE d.t(a) VALUES (1)", "REPLACE d.t(b) VALUES (1)",
 	} {
 		for _, database := range []string{"shop", "shop", "crm", "shop"} {
-			want, _ := ddl.WrittenTable(text, database)
+			want := ddl.Effects(text, database)[0].Table
 			got, ok := r.Table(text, database)
 			assert.True(t, ok, text)
 			assert.Equal(t, want, got, text)

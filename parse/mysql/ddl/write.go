@@ -1,42 +1,16 @@
 package ddl
 
 import (
-	"slices"
+	"bytes"
+	"regexp"
 	"strings"
 )
 
-// A Write says which tables a logged statement changes.
-type Write struct {
-	// Tables has all that it may change, except through triggers, views, routines and foreign keys. It errs towards more names.
-	Tables []Name
+const headTokens = 16
 
-	// Verb is INSERT, REPLACE, UPDATE or DELETE if the statement changes the rows of Target alone, and otherwise "".
-	Verb   string
-	Target Place
-
-	Schema *Statement // nil for a query, or a statement that changes rows
-}
-
-// Classify describes a statement that ran with a default database. It is the one place that decides what a logged statement writes.
-func Classify(text, database string) Write {
-	if target, verb := WrittenTable(text, database); verb != "" {
-		return Write{Tables: []Name{target.Name()}, Verb: verb, Target: target}
-	}
-	if !IsSchemaChange(text) {
-		return Write{Tables: Mentions(text, database)}
-	}
-
-	st := Parse(text, database)
-	if st.Kind == "" && !st.IsMaintenance() && !st.IsAboutAccounts() { // it is not understood
-		return Write{Tables: st.Mentions, Schema: st}
-	}
-	return Write{Tables: st.Tables, Schema: st}
-}
-
-// headOf returns a parser for the first tokens of a statement of any size.
-func headOf(text, database string) *parser {
-	const headTokens = 16
-	p := &parser{database: database, tokens: make([]token, 0, headTokens)}
+// headOf returns the first tokens of a statement of any size.
+func headOf(text string) *Phrase {
+	p := &Phrase{text, make([]token, 0, headTokens)}
 	for t := range eachStatementToken(text) {
 		if !t.isSkipped() {
 			p.tokens = append(p.tokens, t)
@@ -48,22 +22,30 @@ func headOf(text, database string) *parser {
 	return p
 }
 
-// WrittenTable returns the table of an INSERT or REPLACE, or of an UPDATE or DELETE of one table. verb is "" for other statements.
-func WrittenTable(text, database string) (table Place, verb string) {
-	p := headOf(text, database)
-	verb = p.next().keyword()
-	for _, modifier := range []string{"LOW_PRIORITY", "DELAYED", "HIGH_PRIORITY", "QUICK", "IGNORE", "INTO", "FROM"} {
-		p.accept(modifier)
+// skipAnalyze consumes the prefix with which MariaDB runs a statement and shows its plan.
+func (p *Phrase) skipAnalyze() {
+	if p.Accept("ANALYZE") && p.Accept("FORMAT", "=") {
+		p.Next()
 	}
-	table = p.place(Subject)
-	switch {
-	case verb == "INSERT", verb == "REPLACE":
-	case verb == "UPDATE" && p.accept("SET"):
-	case verb == "DELETE" && (len(p.tokens) == 0 || p.acceptAny("WHERE", "ORDER", "LIMIT", ";")):
-	default:
-		return Place{}, ""
+}
+
+// skipAll consumes some keywords in any order.
+func (p *Phrase) skipAll(words ...string) {
+	for p.StartsWithAny(words...) {
+		p.Next()
 	}
-	return table, verb
+}
+
+// table consumes the name of a table. It is zero if something else follows.
+func (p *Phrase) table(database string) Place {
+	if p.IsEmpty() || !p.tokens[0].isName() && !p.StartsWithAny(".") {
+		return Place{}
+	}
+
+	names := parser{p.tokens, database}
+	place := names.place(Subject)
+	p.tokens = names.tokens
+	return place
 }
 
 // An InsertReader finds the tables of statements that follow each other. A dump repeats the same start up to millions of times.
@@ -72,16 +54,17 @@ type InsertReader struct {
 	table           Place
 }
 
-// Table is WrittenTable for a statement with rows. ok is false for any other than INSERT and REPLACE.
+// Table returns the table of a statement with rows. ok is false for any other than INSERT and REPLACE.
 func (r *InsertReader) Table(text, database string) (table Place, ok bool) {
 	if r.start != "" && database == r.database && strings.HasPrefix(text, r.start) {
 		return r.table, true
 	}
 
-	table, verb := WrittenTable(text, database)
-	if verb != "INSERT" && verb != "REPLACE" {
-		return table, false
+	e, ok := insertEffect(text, database)
+	if !ok {
+		return Place{}, false
 	}
+	table = e.Table
 
 	// Only a dot continues a name, after any white space or comment.
 	r.start = ""
@@ -91,23 +74,43 @@ func (r *InsertReader) Table(text, database string) (table Place, ok bool) {
 	return table, true
 }
 
-// StartsAsWrite recognizes most statements that change rows, by their first seven bytes.
-func StartsAsWrite(text string) bool {
+// startsAsWrite recognizes most statements that change rows, by their first seven bytes.
+func startsAsWrite(text string) bool {
 	start := text[:min(len(text), len("INSERT "))]
 	return strings.EqualFold(start, "INSERT ") || strings.EqualFold(start, "UPDATE ") || strings.EqualFold(start, "DELETE ")
 }
 
-// IsSchemaChange reports whether Parse describes a statement. Otherwise it changes rows, and may be too large for Parse.
+// IsSchemaChange is false for a query or a statement that changes rows, which may be too large for Parse.
 func IsSchemaChange(text string) bool {
-	if StartsAsWrite(text) {
+	if startsAsWrite(text) {
 		return false
 	}
-	p := headOf(text, "")
-	if p.accept("ANALYZE") && p.accept("FORMAT", "=") { // MariaDB runs the statement that follows
-		p.next()
-	}
-	return !p.acceptAny("INSERT", "REPLACE", "UPDATE", "DELETE", "LOAD", "SELECT", "DO", "CALL", "WITH")
+	p := headOf(text)
+	p.skipAnalyze()
+	return !p.StartsWithAny("INSERT", "REPLACE", "UPDATE", "DELETE", "LOAD", "SELECT", "DO", "CALL", "WITH")
 }
+
+// SchemaChange is Parse for a statement of any size. It returns nil unless that is a schema change.
+func SchemaChange(text []byte, database string) *Statement {
+	if startsAsWrite(headText(text)) || !IsSchemaChange(string(text)) { // the first test spares a copy
+		return nil
+	}
+	return Parse(string(text), database)
+}
+
+// StartsRowsOfDump reports whether a line of a dump is the first of a statement with rows.
+func StartsRowsOfDump(line []byte) bool {
+	return bytes.HasPrefix(line, []byte("INSERT ")) || bytes.HasPrefix(line, []byte("REPLACE "))
+}
+
+var ownAccount = regexp.MustCompile(`(?is)^\W*(GRANT|REVOKE|SET|(ALTER|CREATE|DROP|RENAME)\s+(USER|ROLE))\b.*\b(CURRENT_USER\b|CURRENT_ROLE\b|USER\s*\(\s*\))`)
+
+// ChangesOwnAccount reports whether a statement about accounts may refer to the one that runs it.
+func ChangesOwnAccount(text []byte) bool {
+	return !startsAsWrite(headText(text)) && ownAccount.Match(text)
+}
+
+func headText(text []byte) string { return string(text[:min(len(text), len("INSERT "))]) }
 
 // Mentions returns, once, every word that may be the name of an object.
 func Mentions(text, database string) (names []Name) {
@@ -157,39 +160,9 @@ func SizeMark(updated, deleted int64) string {
 
 // Mark returns the label of a statement that destroys data, and otherwise "".
 func Mark(text string) string {
-	w := Classify(text, "")
-	if w.Verb == "DELETE" || w.Verb == "UPDATE" {
-		depth := 0 // the WHERE of a subquery limits nothing
-		for t := range eachToken(text) {
-			switch word := t.keyword(); {
-			case t.kind == symbol && t.text == "(":
-				depth++
-			case t.kind == symbol && t.text == ")":
-				depth--
-			case depth == 0 && (word == "WHERE" || word == "LIMIT"):
-				return ""
-			}
-		}
-		return w.Verb + " ALL"
-	}
-
-	s := w.Schema
-	switch {
-	case s == nil || s.IsTemporary || !slices.Contains([]string{"TABLE", "DATABASE", "SEQUENCE"}, s.Kind):
-		return ""
-	case s.Verb == "DROP" || s.Replaces:
-		return Drops
-	case s.Verb == "TRUNCATE":
-		return Truncates
-	case s.Verb != "ALTER":
-		return ""
-	}
-	for clause := range afterTableName(text).Split(",") {
-		switch {
-		case clause.Accept("TRUNCATE"):
-			return Truncates
-		case clause.Accept("DROP") && (clause.StartsWithAny("PARTITION") || isColumn(*clause)):
-			return Drops
+	for _, e := range Effects(text, "") {
+		if e.mark != "" {
+			return e.mark
 		}
 	}
 	return ""

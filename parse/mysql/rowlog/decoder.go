@@ -113,10 +113,10 @@ func (c *DecoderCheck) checkQuery(e binlog.Event) *Obstacle {
 		return nil
 	}
 	o := &Obstacle{Event: fmt.Sprintf("a statement that could hide another one (%s)", hazard), Object: ddl.Place{Database: s.Database}}
-	if w := ddl.Classify(string(s.Text), s.Database); w.Verb != "" {
-		o.Object = w.Target
-	} else if w.Schema != nil && len(w.Schema.Places) > 0 {
-		o.Object = w.Schema.Places[0]
+	if effect, ok := ddl.Effects(string(s.Text), s.Database).Sole(); ok {
+		o.Object = effect.Table
+	} else if change := ddl.SchemaChange(s.Text, s.Database); change != nil && len(change.Places) > 0 {
+		o.Object = change.Places[0]
 	}
 	return o
 }

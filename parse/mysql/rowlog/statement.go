@@ -49,16 +49,6 @@ func NewStatement(text string, time, serverID uint32) binlog.Event {
 	return binlog.Event{Time: time, Type: binlog.QueryType, ServerID: serverID, Body: append(body, text...)}
 }
 
-// IsBoundary reports whether s only starts or commits a transaction.
-func (s *Statement) IsBoundary() bool {
-	return string(s.Text) == string(binlog.Begin) || string(s.Text) == string(binlog.Commit)
-}
-
-// IsSavepoint reports whether s sets a savepoint or rolls back to one.
-func (s *Statement) IsSavepoint() bool {
-	return bytes.HasPrefix(s.Text, []byte("SAVEPOINT ")) || bytes.HasPrefix(s.Text, []byte("ROLLBACK TO "))
-}
-
 // A Setting is a session variable with its value as a number.
 type Setting struct{ Name, Value string }
 

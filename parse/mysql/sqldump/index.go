@@ -109,9 +109,10 @@ func (x *Index) addWrite(s *Statement) {
 		}
 		return
 	}
-	place, verb := ddl.WrittenTable(s.Text, s.Database)
-	if t := x.tables[nameAt(place)]; t != nil && (t.Rows > 0 || verb != "DELETE") {
-		t.IsRewritten = true
+	for _, e := range ddl.Effects(s.Text, s.Database) {
+		if t := x.tables[nameAt(e.Table)]; t != nil && (t.Rows > 0 || e.Kind == ddl.Written) {
+			t.IsRewritten = true
+		}
 	}
 }
 
@@ -124,7 +125,7 @@ func (x *Index) addSchemaChange(s *Statement, st *ddl.Statement) {
 	t := x.tables[name]
 	text := s.Text
 	s.Text = place.Unqualified(text)
-	reachesOthers := slices.ContainsFunc(st.Places, func(p ddl.Place) bool { return p.Role == ddl.Renamed || p.Role == ddl.Partner })
+	reachesOthers := slices.ContainsFunc(st.Places, func(p ddl.Place) bool { return p.Role == ddl.Successor || p.Role == ddl.Partner })
 	switch {
 	case st.IsTemporary:
 	case st.Verb == "CREATE" && st.Kind != "INDEX":

@@ -46,6 +46,19 @@ func (x Syntax) FindHazard(text []byte, isProgram func() bool) Hazard {
 	return ""
 }
 
+var (
+	// None of these words is a command of the clients.
+	serverVerb = regexp.MustCompile(`(?i)^(CREATE|ALTER|DROP|RENAME|TRUNCATE|GRANT|REVOKE|SET|ANALYZE|OPTIMIZE|REPAIR|FLUSH|` +
+		`BEGIN|EXECUTE|INSERT|UPDATE|DELETE|REPLACE)\s`)
+	leadingGap = regexp.MustCompile(`(?s)^(\s|/\*[^!M].*?\*/)*`)
+	versioned  = regexp.MustCompile(`^/\*M?!\d*\s*`)
+)
+
+// StartsForServer reports whether the first word of a text is known to be no command of a client.
+func StartsForServer(text []byte) bool {
+	return serverVerb.Match(versioned.ReplaceAll(leadingGap.ReplaceAll(text, nil), nil))
+}
+
 // MayHideInProgram is FindHazard for a stored program as the dump programs write it. They wrap a trigger in an executable comment, so
 // the comments of its author are no hazard here.
 func (x Syntax) MayHideInProgram(text []byte) bool {
