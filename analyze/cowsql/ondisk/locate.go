@@ -19,6 +19,25 @@ func (h *History) CommandsIn(first, last uint64) uint64 {
 	return n
 }
 
+// ShiftOf returns how much higher this log has the entries of a stretch than the stretch says, 0 if it has not.
+func (h *History) ShiftOf(s Stretch) uint64 {
+	isContradicted, writes := false, 0
+	for index := s.First; index <= s.Last(); index++ {
+		own, _, has := h.At(index)
+		isContradicted = isContradicted || has && !own.Same(s.At(index))
+		if s.At(index).Type == cowsql.Command {
+			writes++
+		}
+	}
+
+	// A member that is only behind can end with a few writes that the application has repeated since.
+	if !isContradicted && (writes < leastRepeatedWrites || h.agrees(s, s.First)) {
+		return 0
+	}
+	first, _ := h.Locate(s)
+	return first - min(first, s.First)
+}
+
 // Lift moves the entries of open segments from an index on up by n indexes.
 func (h *History) Lift(from, n uint64) bool {
 	if slices.ContainsFunc(h.Stretches, func(s Stretch) bool {
@@ -31,8 +50,13 @@ func (h *History) Lift(from, n uint64) bool {
 			h.Stretches[i].First += n
 		}
 	}
-	h.Holes = append(h.Holes, Hole{First: from, Last: from + n - 1})
-	h.Leftovers, h.Lifted = nil, n
+	if last := len(h.Holes) - 1; h.Lifted > 0 && last >= 0 && h.Holes[last].Last+1 == from {
+		h.Holes[last].Last += n
+	} else {
+		h.Holes = append(h.Holes, Hole{First: from, Last: from + n - 1})
+	}
+	h.Leftovers = nil
+	h.Lifted += n
 	h.Finish()
 	return true
 }

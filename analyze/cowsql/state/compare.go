@@ -156,19 +156,41 @@ func relate(members []*Member) map[[2]*Member]Relation {
 // open segment does not hold the index of its first entry, so a closed one that
 // is missing before it makes them count from too low. It reports whether it
 // moved any.
-func (g *comparison) liftOpen() bool {
-	lifted := false
-	for _, m := range g.Members {
-		for _, o := range g.Members {
-			if r := g.Relation(m, o); r.Tail < 0 && m.Log.Lift(r.Diffs[len(r.Diffs)-1].First, uint64(-r.Tail)) {
+func (g *comparison) liftOpen() (lifted bool) {
+	// A member can rise to the indexes of one that rises later.
+	for range g.Members {
+		hasMoved := false
+		for _, m := range g.Members {
+			if from, n := g.openShift(m); n > 0 && m.Log.Lift(from, n) {
 				m.Log.TakeLeftovers(m.Leftovers(), m.NewestState())
 				m.moved()
-				lifted = true
-				break
+				hasMoved, lifted = true, true
 			}
+		}
+		if !hasMoved {
+			break
 		}
 	}
 	return lifted
+}
+
+// openShift returns the first open segment of m that another log has under higher indexes, and the largest such difference.
+// A missing file can only lower an index.
+func (g *comparison) openShift(m *Member) (from, n uint64) {
+	for _, s := range m.Log.Stretches {
+		if !isOpen(s) {
+			continue
+		}
+		for _, o := range g.Members {
+			if o != m {
+				n = max(n, o.Log.ShiftOf(s))
+			}
+		}
+		if n > 0 {
+			return s.First, n
+		}
+	}
+	return 0, 0
 }
 
 // moved tells the node where its log ends now that entries got other indexes.

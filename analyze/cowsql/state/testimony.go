@@ -257,8 +257,10 @@ func (m *Model) directoryHoldings(own *Model) []audit.Loose {
 
 // storedTerm returns the highest term that the member's files name. It has seen no entry of a later one.
 func (m *Model) storedTerm() (term uint64) {
+	const mostStored = 1 << 53 // a higher one is damage, and no JSON number
+
 	for _, f := range m.Files {
-		if f.Name.Kind == cowsql.KindMetadata && f.Size == cowsql.MetadataSize && f.Metadata.Format == 1 && f.Metadata.Term < MostTerms {
+		if f.Name.Kind == cowsql.KindMetadata && f.Size == cowsql.MetadataSize && f.Metadata.Format == 1 && f.Metadata.Term < mostStored {
 			term = max(term, f.Metadata.Term)
 		}
 	}
