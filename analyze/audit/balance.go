@@ -96,6 +96,7 @@ func (a *audit) balance() (b Balance) {
 	}
 
 	r := a.result()
+	places := map[line]int{} // nodes with the same range share it
 	for _, n := range a.Nodes {
 		if n.IsOutsider && n != a.base {
 			continue
@@ -106,7 +107,11 @@ func (a *audit) balance() (b Balance) {
 			own = own.extended(x)
 		}
 		for _, x := range own {
-			b = b.shared(x)
+			if at, isKnown := places[x.line()]; isKnown {
+				b[at].Nodes = append(b[at].Nodes, n.Name)
+			} else {
+				places[x.line()], b = len(b), append(b, x)
+			}
 		}
 	}
 	b = r.withStatedLosses(slices.Concat(b, r.rangesAfterDump(), r.termRanges()))
@@ -124,7 +129,7 @@ func (b Balance) extended(x Range) Balance {
 	}
 
 	last := &b[len(b)-1]
-	if last.Last+1 != x.First || !last.isOfKind(x) {
+	if last.Last+1 != x.First || last.kind() != x.kind() {
 		return append(b, x)
 	}
 	last.Last = x.Last
@@ -132,21 +137,23 @@ func (b Balance) extended(x Range) Balance {
 	return b
 }
 
-// shared adds a range, or only its node if another node has the same.
-func (b Balance) shared(x Range) Balance {
-	for i, known := range b {
-		isSameRange := known.First == x.First && known.Last == x.Last && known.Term == x.Term && known.Writes == x.Writes
-		if isSameRange && known.isOfKind(x) {
-			b[i].Nodes = append(b[i].Nodes, x.Nodes...)
-			return b
-		}
+// A kind is what two ranges have in common if one can continue the other, and a line if they differ only in their nodes.
+type (
+	kind struct {
+		source Source
+		name   string
+		fate   Fate
+		reason Reason
 	}
-	return append(b, x)
-}
+	line struct {
+		kind
+		first, last, term, writes uint64
+	}
+)
 
-func (r Range) isOfKind(other Range) bool {
-	return r.Source == other.Source && r.Name == other.Name && r.Fate == other.Fate && r.Reason == other.Reason
-}
+func (r Range) kind() kind { return kind{r.Source, r.Name, r.Fate, r.Reason} }
+
+func (r Range) line() line { return line{r.kind(), r.First, r.Last, r.Term, r.Writes} }
 
 // Missing returns the ranges that are lost or unread.
 func (b Balance) Missing() Balance {

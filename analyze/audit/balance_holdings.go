@@ -111,7 +111,7 @@ func (r *result) fateOfDump(holder *Node, h *Holding) (Fate, Reason) {
 	isAhead := false
 	for _, n := range r.Nodes {
 		p, isCompared := h.placeIn(n)
-		if fork, _ := r.differingWrites(n); !isCompared || fork > 0 {
+		if !isCompared || r.relations[n].fork > 0 {
 			continue
 		}
 		if p.Later == 0 && (p.Index <= r.end || r.haveNoData(n, r.end+1, p.Index)) {
@@ -238,7 +238,7 @@ func (r *result) wasTruncated(h *Holding) bool {
 func (r *result) lackingWrites(h *Holding) (lacking uint64, isPlaced bool) {
 	for _, n := range r.logs {
 		p, ok := h.placeIn(n)
-		if fork, _ := r.differingWrites(n); !ok || fork > 0 && fork <= p.Index {
+		if fork := r.relations[n].fork; !ok || fork > 0 && fork <= p.Index {
 			continue
 		}
 

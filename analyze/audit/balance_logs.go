@@ -13,13 +13,30 @@ type result struct {
 	logs []*Node
 	// origin is the holding that it is made of, nil if it continues a log.
 	origin *Holding
+
+	relations map[*Node]relation
+}
+
+// A relation is what a pass over the log and the tables of a node shows about it and the base.
+type relation struct {
+	fork     uint64 // the first index with another entry, 0 if there is none
+	rejoined uint64 // see rejoinedAt
+
+	hasEqualRows    bool
+	hasNoOwnCommits bool // in the Manticore tables of another history
 }
 
 func (a *audit) result() *result {
 	r := &result{audit: a, end: a.keptEnd(), hasEnd: len(a.base.Witnesses) > 0 || a.IsRaft, logs: []*Node{a.base}}
+	r.relations = map[*Node]relation{}
 	for _, n := range a.Nodes {
 		if n != a.base && a.staysInElection(n) {
 			r.logs = append(r.logs, n)
+		}
+
+		fork, _ := a.differingWrites(n)
+		r.relations[n] = relation{
+			fork: fork, rejoined: r.rejoinedAt(n, fork), hasEqualRows: a.hasEqualRows(n), hasNoOwnCommits: n.hasTIDs() && !a.hasOwnCommits(n),
 		}
 	}
 
@@ -54,7 +71,7 @@ func (r *result) reachOfOrigin() (reach uint64) {
 
 // keptTerm returns the highest term that the result is shown to have of a node's log.
 func (r *result) keptTerm(n *Node) (term uint64) {
-	if first, _ := r.differingWrites(n); first > 0 {
+	if r.relations[n].fork > 0 {
 		return 0
 	}
 
@@ -113,15 +130,20 @@ func (r *result) logRanges(n *Node) (ranges []Range) {
 	}
 
 	unapplied := r.firstUnapplied(n)
+	doubted := r.firstDoubtedReceipt(n)
 	for _, run := range n.Log {
 		x := Range{Source: source, First: run.First, Last: run.Last, Writes: run.Writes}
-		if unapplied > 0 && run.Last >= unapplied {
+		switch {
+		case unapplied > 0 && run.Last >= unapplied:
 			ranges = append(ranges, r.unappliedRanges(n, x, unapplied)...)
-		} else if r.isOnlyReceived(n, run) {
-			x.Fate, x.Reason = r.fateOfReceived(n, run)
-			ranges = append(ranges, x)
-		} else {
+		case !r.isOnlyReceived(n, run):
 			ranges = append(ranges, r.split(n, x)...)
+		case doubted > 0 && run.Last >= doubted:
+			x.Fate, x.Reason = Unread, inNoTable
+			ranges = append(ranges, x)
+		default:
+			x.Fate, x.Reason = Superseded, onlyReceived
+			ranges = append(ranges, x)
 		}
 	}
 	return ranges
@@ -137,22 +159,24 @@ func (r *result) isOnlyReceived(n *Node, run Run) bool {
 // inFlight is how many write sets a member receives before flow control stops the others (galera gcs/src/gcs_params.cpp, gcs.fc_limit).
 const inFlight = 16
 
-// fateOfReceived is for write sets that their node has not committed. A client gets its answer only after its own node has,
-// so a few that no node has committed were in flight. Of many, the tables may have lost the commits.
-func (r *result) fateOfReceived(n *Node, run Run) (Fate, Reason) {
+// firstDoubtedReceipt returns the first of the write sets in a gcache that no node has committed, if they are many, and otherwise 0.
+// A client gets its answer only after its own node has committed, so a few were in flight. Of many, the tables may have lost the commits.
+func (r *result) firstDoubtedReceipt(n *Node) uint64 {
+	isExplained := r.plan.DoubtsFlushes || r.base.IsRunning || n.History != r.base.History
+	if isExplained || len(n.Log) == 0 {
+		return 0
+	}
+
 	committed := r.end
 	for _, peer := range r.Nodes {
 		if peer.History == n.History {
 			committed = max(committed, peer.end().Index, peer.MayReach)
 		}
 	}
-
-	_, writes := n.between(committed, n.Log[len(n.Log)-1].Last)
-	isExplained := r.plan.DoubtsFlushes || r.base.IsRunning || n.History != r.base.History
-	if writes > inFlight && run.Last > committed && !isExplained {
-		return Unread, inNoTable
+	if _, writes := n.between(committed, n.Log[len(n.Log)-1].Last); writes > inFlight {
+		return committed + 1
 	}
-	return Superseded, onlyReceived
+	return 0
 }
 
 // differs reports whether the base has other entries in the place of a run.
@@ -168,9 +192,7 @@ func (r *result) split(n *Node, whole Range) (ranges []Range) {
 		return []Range{whole}
 	}
 
-	fork, _ := r.differingWrites(n)
-	unsound := r.firstUnsound(n)
-	rejoined := r.rejoinedAt(n, fork)
+	fork, rejoined, unsound := r.relations[n].fork, r.relations[n].rejoined, r.firstUnsound(n)
 	starts := []uint64{whole.First, fork, rejoined, unsound, r.end + 1, whole.Last + 1}
 	starts = slices.DeleteFunc(starts, func(index uint64) bool { return index < whole.First || index > whole.Last+1 })
 	slices.Sort(starts)
@@ -265,7 +287,7 @@ func (r *result) fateOfOwnEntries(n *Node, first, last uint64, reason Reason) (F
 		return Superseded, noData
 	case r.isIdle(n, first):
 		return Superseded, housekeeping
-	case n != r.base && r.hasEqualRows(n), r.hasRowsOf(n.Directory):
+	case n != r.base && r.relations[n].hasEqualRows, r.hasRowsOf(n.Directory):
 		return Superseded, sameRows
 	case r.isOutvoted(n, n.end().Term):
 		return Superseded, outvoted
@@ -293,7 +315,7 @@ func (r *result) haveNoData(n *Node, first, last uint64) bool {
 }
 
 func (r *result) mayHaveWrite(n *Node, first, last uint64) bool {
-	return slices.ContainsFunc(n.Log, func(run Run) bool { return run.Writes > 0 && run.First <= last && first <= run.LastWrite })
+	return slices.ContainsFunc(n.runsBetween(first-1, last), func(run Run) bool { return run.Writes > 0 && first <= run.LastWrite })
 }
 
 // isOutvoted reports whether the result has the log of a leader that was elected after some entries of a node.
@@ -311,7 +333,7 @@ func (r *result) fateInOtherHistory(n *Node, x Range) (Fate, Reason) {
 		return Lost, otherHistory
 	case r.wasCarriedOver(n.History, x.Last, r.base.History):
 		return Kept, renumbered
-	case r.hasEqualRows(n), n.hasTIDs() && !r.hasOwnCommits(n):
+	case r.relations[n].hasEqualRows, r.relations[n].hasNoOwnCommits:
 		return Superseded, sameRows
 	case n.History == "" || r.base.History == "":
 		return Unread, notCompared
@@ -325,7 +347,7 @@ func (r *result) tableRanges(n *Node) (ranges []Range) {
 	if n.hasTIDs() && len(ahead) < len(n.Tables) && n.History == r.base.History {
 		ranges = append(ranges, Range{Source: Rows, Fate: Kept})
 	}
-	if n == r.base || r.base.IsRunning || r.hasEqualRows(n) {
+	if n == r.base || r.base.IsRunning || r.relations[n].hasEqualRows {
 		return ranges
 	}
 

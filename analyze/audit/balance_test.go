@@ -174,3 +174,15 @@ func TestLostBeyond(t *testing.T) {
 	assert.Empty(t, from("a", fork).LostBeyond(from("b", fork)), "each keeps something of its own")
 	assert.Empty(t, from("a", ahead).LostBeyond(from("b", ahead, unreplicated)), "also if no log shows that")
 }
+
+// BenchmarkBalanceOfManyRuns has logs that differ at every second entry, and a gap after every tenth.
+func BenchmarkBalanceOfManyRuns(b *testing.B) {
+	for _, count := range []int{200, 2000} {
+		ledger, plan := outageWith(logs(strings.Repeat("axaxaxaxa ", count), strings.Repeat("ayayayaya ", count)+strings.Repeat("zz ", count)))
+		b.Run(fmt.Sprint(count), func(b *testing.B) {
+			for b.Loop() {
+				BalanceOf(ledger, plan).Unlisted(ledger, plan)
+			}
+		})
+	}
+}

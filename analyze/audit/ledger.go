@@ -3,6 +3,7 @@ package audit
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 )
 
@@ -207,12 +208,19 @@ func (n *Node) runAt(index uint64) (Run, bool) {
 	return n.Log[i], true
 }
 
+// runsBetween returns the runs with an entry after one index and up to another.
+func (n *Node) runsBetween(after, last uint64) []Run {
+	if last <= after {
+		return nil
+	}
+	from := sort.Search(len(n.Log), func(i int) bool { return n.Log[i].Last > after })
+	to := sort.Search(len(n.Log), func(i int) bool { return n.Log[i].First > last })
+	return n.Log[from:to]
+}
+
 // between returns how many of the entries after one index and up to another the node has, and how many of these certainly are writes.
 func (n *Node) between(after, last uint64) (entries, writes uint64) {
-	for _, r := range n.Log {
-		if r.Last <= after || r.First > last || last <= after {
-			continue
-		}
+	for _, r := range n.runsBetween(after, last) {
 		inside := min(r.Last, last) - max(r.First-1, after)
 		outside := r.Last - r.First + 1 - inside
 		entries += inside
