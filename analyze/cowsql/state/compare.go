@@ -186,7 +186,12 @@ func (g *comparison) openShift(m *Member) (from, n uint64) {
 				n = max(n, o.Log.ShiftOf(s))
 			}
 		}
-		if n > 0 {
+
+		switch {
+		case n == 0:
+		case s.First == m.Log.First: // the whole log is shifted, which proveIndexes reports
+			return 0, 0
+		default:
 			return s.First, n
 		}
 	}
