@@ -45,7 +45,7 @@ func (m *Model) Testify(string) (t audit.Testimony) {
 	t.Term, t.MayLackEnd, t.EndsInRecovery = m.storedTerm(), m.mayLackLogEnd() && !m.wasClosedAfterElection(), m.Log.Last > m.Log.End
 	t.HasBlankEnd = m.HasCurrentOpenSegment() && !m.Log.OpenEntries() && !m.Node.Running
 	t.Directory, t.HasRowsOf, t.IdleFrom = m.SourceName(), m.Summary.Supersedes, m.Summary.IdleSince
-	if found := m.Summary.Malformed; found != nil && !found.IsOnlyInOpen {
+	if found := m.malformedAsNumbered(); found != nil && !found.IsOnlyInOpen {
 		t.MalformedFrom = found.IntactAt + 1
 	}
 	if m.Database != nil && m.Summary.Malformed == nil { // the ids of a malformed database prove nothing
@@ -84,6 +84,14 @@ func auditedEntry(index uint64, d ondisk.Digest) audit.Entry {
 	return audit.Entry{Index: index, Term: d.Term, Digest: uint64(d.Size)<<32 | uint64(d.CRC), IsWrite: true}
 }
 
+// malformedAsNumbered returns the failed check of the database, nil if another member has given the open segments their indexes since.
+func (m *Model) malformedAsNumbered() *MalformedLog {
+	if found := m.Summary.Malformed; found != nil && (!found.IsOnlyInOpen || m.Log.Lifted == 0) {
+		return found
+	}
+	return nil
+}
+
 // numberedLog returns the part of the log whose indexes are proven, and the stretches that are left out of it.
 func (m *Model) numberedLog() (log *ondisk.History, rest []ondisk.Stretch) {
 	log = m.Log
@@ -93,7 +101,7 @@ func (m *Model) numberedLog() (log *ondisk.History, rest []ondisk.Stretch) {
 		log.FindArtificial(m.NewestSnapshot())
 	}
 
-	malformed := m.Summary.Malformed
+	malformed := m.malformedAsNumbered()
 	if log.Floating != "" || malformed != nil && malformed.IsOnlyInOpen {
 		log = log.Proven(m.NewestSnapshot())
 	}
